@@ -2,11 +2,11 @@ package runner
 
 import "time"
 
-// Hurry has the runner wait no longer than that between two attempts.
-func (r *Runner) Hurry(most time.Duration) { r.longestPause = most }
+// Hurry limits the pause between two attempts.
+func (r *Runner) Hurry(most time.Duration) { r.timing.MaxPause = most }
 
-// GiveUpUploadsAfter sets how long an upload through a shell may stand still.
-func (r *Runner) GiveUpUploadsAfter(limit time.Duration) { r.uploadStall = limit }
+// GiveUpUploadsAfter sets how long an upload through a shell may make no progress.
+func (r *Runner) GiveUpUploadsAfter(limit time.Duration) { r.timing.UploadStall = limit }
 
-// GiveUpOnScriptsAfter sets how long what cannot be ended is waited for.
-func (r *Runner) GiveUpOnScriptsAfter(limit time.Duration) { r.unended = limit }
+// GiveUpOnScriptsAfter sets how long to wait for a script that cannot be killed.
+func (r *Runner) GiveUpOnScriptsAfter(limit time.Duration) { r.timing.KillWait = limit }

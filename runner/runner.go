@@ -1,80 +1,101 @@
-// Package runner carries plays out: it is the only part that talks to hosts.
-//
-// From the outside to the inside, a file each: a [Runner] makes a run, which
-// has hosts and stages. A stage does its segments one after another, on all of
-// its hosts at once, or in turns (roll). In a segment every host has a span of
-// its numbered work. That is guarded (host): whatever goes wrong in it is the
-// host's own outcome, and what may be tried again is (retry). Then it
-// is done part by part: what is delegated by a deputy, what is late once it is
-// made, and all else by converge, which observes, plans, and either foresees
-// (check) or sends a chain (apply). What a host is sent goes over its link, the
-// session with its shell, and nothing else does.
-//
-// One goroutine at a time works on a host. Others may only put questions to it
-// (value), have it do what is delegated (deputy), or end what runs there
-// (interrupt, watch).
 package runner
 
 import (
+	"context"
 	"time"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/engine"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Runner carries out plays. Dialer is required; the zero value of every other
-// field is its default. A Runner may be used for one run after another, not
-// for two at once.
+// Runner is the engine without the safeguards of a [Client], which most programs should
+// use instead. It does not choose a transport for each host, check the limit, or ask
+// before destroying data, and its hints name flags of the command.
+//
+// Dialer is required. Fields without a comment are as in [Options].
 type Runner struct {
 	Dialer   transport.Dialer
-	Reporter report.Reporter // nil discards the events
+	Reporter report.Reporter
 
-	Check       bool                   // probe and plan only; nothing is changed
-	Forks       int                    // hosts at a time; 0 means 64
-	DialTimeout time.Duration          // for the whole way to a host; 0 means 10 s; its shell is given three times as long to answer
-	LockWait    time.Duration          // how long to wait, in all, for hosts that other runs work on; at least 3 s, as a run that has just ended may hold them for a moment
-	TaskTimeout time.Duration          // for one run of one script; 0 means for ever; see [recipes.Limits]
-	FactTimeout time.Duration          // for the probe of one fact, if TaskTimeout is not less; 0 means 30 s
-	Tries       int                    // how often a task is tried at most; 0 means once; see [recipes.Limits]
-	Limit       func(host string) bool // nil means every host
+	Check       bool // probe and plan only; nothing is changed
+	Forks       int
+	DialTimeout time.Duration
+	LockWait    time.Duration
+	TaskTimeout time.Duration // for one script; 0 means no limit
+	FactTimeout time.Duration
+	Tries       int
+	Limit       func(host string) bool // nil means all hosts
 
-	// Secrets returns what must not be shown, besides what the tasks know; nil
-	// means nothing. It is asked often and from several goroutines, and what it
-	// returns may grow.
+	// Secrets returns values to mask besides those of the play; the list may grow. It
+	// is called often and from several goroutines, and may be nil.
 	Secrets func() []sh.Secret
 
-	// Serial is how many hosts do a stage at a time, where the stage does not
-	// say so itself and has nothing that rolls; nil means all.
-	Serial recipes.Batches
-
-	// MaxFail is that of stages that do not say themselves how many hosts may
-	// fail, see [recipes.Stage.MaxFail]. It lets no [recipes.Rolling] go on
-	// that would stop.
+	Serial  recipes.Batches
 	MaxFail recipes.Size
-
-	// Approve, if set, is asked before a change is carried out, and shown the
-	// event by which check mode would tell of it, with its Digest. An error
-	// fails the task with a [*RefusedError], and nothing of it is done. It may
-	// be asked several times about one change, and from several goroutines.
 	Approve func(planned report.Event) error
 
-	longestPause time.Duration // between two attempts of any kind; 0 means what is due; only tests are in such a hurry
-	uploadStall  time.Duration // how long an upload through a shell may stand still; 0 means [stall.Limit]; as above
-	unended      time.Duration // how long what cannot be ended is waited for; 0 means [grace]; as above
+	timing session.Timing
 }
 
-func (r *Runner) dialTimeout() time.Duration {
-	if r.DialTimeout > 0 {
-		return r.DialTimeout
+func (r *Runner) engine() engine.Engine {
+	return engine.Engine{
+		Dialer: r.Dialer, Reporter: r.Reporter, Secrets: r.Secrets, Approve: r.Approve, Limit: r.Limit,
+		Check: r.Check, Forks: r.Forks, Tries: r.Tries, Serial: r.Serial, MaxFail: r.MaxFail,
+		DialTimeout: r.DialTimeout, LockWait: r.LockWait, TaskTimeout: r.TaskTimeout, FactTimeout: r.FactTimeout,
+		Audience: fault.Command, Timing: r.timing,
 	}
-	return 10 * time.Second
 }
 
-func (r *Runner) forks() int {
-	if r.Forks > 0 {
-		return r.Forks
-	}
-	return 64
+// Apply builds a play and runs its stages in order. A host that fails does no later
+// work. Once a host has been contacted, the last event is always a summary.
+//
+// If the play needs facts, Apply gathers them and builds it again; after 8 rounds that is
+// a [*recipes.NeedsError]. A host that cannot be asked has failed, and if the whole play
+// depends on its answer, no host does anything. A host that a stage creates (see
+// [recipes.Stage.Creates]) is asked after that stage, and the play must then still begin
+// with the same stages; asking for it earlier is a [*TooEarlyError].
+//
+// The error holds that of build or of the context, and a multierror.Error with a
+// [*TaskError], [*HostError], [*LockedError], [*StoppedError] or [*UnmadeError] for each
+// failed host and each finding of a read-only stage. An unreachable host that the recipe
+// does without (see [recipes.SkipUnreachable]) is not an error.
+func (r *Runner) Apply(ctx context.Context, build func(recipes.Facts) (*recipes.Play, error)) (report.Summary, error) {
+	return r.engine().Apply(ctx, build)
+}
+
+// Run is like Apply for stages that are already built. If their play needs facts, it
+// returns a [*recipes.NeedsError] and contacts no host.
+//
+// Deprecated: Use [Client.Apply], which also gathers facts.
+func (r *Runner) Run(ctx context.Context, stages []*recipes.Stage) (report.Summary, error) {
+	return r.engine().Run(ctx, stages)
+}
+
+// ExecResult is what a command did on Host: its exit Status, Stdout, Stderr and how long
+// it Took. Err is a [*HostError] or a [*TimeoutError] if it did not run to its end.
+type ExecResult = engine.ExecResult
+
+// Exec runs the script on the hosts, and calls each with one masked result at a time. It
+// takes no lock, and reports only progress and new host keys. The error is that of the
+// context, or a [*PanicError] of each, which is then not called again.
+func (r *Runner) Exec(ctx context.Context, hosts []inventory.Host, s sh.Script, each func(ExecResult)) error {
+	return r.engine().Exec(ctx, hosts, s, each)
+}
+
+// Gather returns facts of the hosts within Limit, in one round trip per host. It takes no
+// lock and reports no summary. The error holds that of the context, and a
+// multierror.Error with a [*HostError] or a [*TaskError] for each host that failed.
+func (r *Runner) Gather(ctx context.Context, needs []recipes.Need) (recipes.Facts, error) {
+	return r.engine().Gather(ctx, needs, nil)
+}
+
+// GatherEach is like Gather, and calls each with one host's facts at a time as they arrive.
+func (r *Runner) GatherEach(ctx context.Context, needs []recipes.Need, each func(host string, said recipes.Facts)) (recipes.Facts, error) {
+	return r.engine().Gather(ctx, needs, each)
 }

@@ -1,0 +1,79 @@
+package converge
+
+import (
+	"context"
+
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+)
+
+// apply sends as many of the plans as it can in one chain, and returns how many are
+// done. The others have been probed again.
+func apply(ctx context.Context, h *Host, plans []plan) (done int, err error) {
+	links, err := link(ctx, h, plans)
+	if err != nil {
+		return 0, err
+	}
+	first := plans[0].item.id
+	b := newBatch(h.items[first : first+len(plans)])
+	b.Chain = links
+	b.Printed = func(id int, line string) { h.items[id].progress(line) }
+	b.Applying = func(id int) {
+		h.applying.Store(h.items[id])
+		h.items[id].progress("")
+	}
+	h.cache.touched = h.fleet.changes.Add(1) // now, because the results may never arrive
+	c := chain{host: h, plans: plans, first: first}
+	if err := h.session.Do(ctx, b, c.handle); err != nil {
+		return 0, c.interrupted(ctx, err)
+	}
+	if c.failure != nil {
+		return 0, c.failure
+	}
+	c.reportUpTo(c.done)
+	return c.done, nil
+}
+
+// link turns the leading plans into a chain. It ends after a reboot, and before
+// anything that may turn out differently once the links before it are applied: a task
+// that cannot be planned, a change that is refused, or an upload, which may take long.
+func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err error) {
+	handlers := forecast{}
+	for i := range plans {
+		p, it := &plans[i], plans[i].item
+		if p.err != nil || i > 0 && p.change.Upload() != nil {
+			break
+		}
+		seen := handlers.output(it)
+		if seen != it.seen.Stdout {
+			*p = it.planFrom(seen)
+		}
+		l := session.Link{ID: it.id, Seen: seen, Change: p.change, Notify: it.notify}
+		if err = p.approve(seen); err == nil {
+			err = h.session.Prepare(ctx, &l, it.progress)
+		}
+		if err != nil && i == 0 {
+			return nil, unlinked(ctx, *p, err)
+		} else if err != nil {
+			break
+		}
+		if links = append(links, l); !p.change.Empty() {
+			handlers.add(it)
+		}
+		if p.change.Reboots > 0 {
+			break
+		}
+	}
+	return links, nil
+}
+
+// unlinked returns the error for a plan that was refused, or whose upload failed.
+func unlinked(ctx context.Context, p plan, err error) error {
+	if fault.Is[*fault.RefusedError](err) {
+		return p.fail(err)
+	}
+	if _, lost := p.item.host.run(ctx); lost != nil { // the connection failed, not the task
+		return lost
+	}
+	return &failedTry{plan: p, err: err}
+}

@@ -1,0 +1,91 @@
+package converge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"sync"
+	"time"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/transport"
+)
+
+const (
+	redials   = 3 // attempts to reach a host that was lost
+	maxLosses = 3 // lost connections in a row without a task result in between
+)
+
+// connection decides when to connect a host's session, and when to give up.
+type connection struct {
+	host   *Host
+	policy recipes.Unreachable // of the current stage
+	losses int                 // since the last task result
+
+	mu      sync.Mutex // hosts that query this one use the fields below, too
+	working bool
+	early   *earlyFailure
+}
+
+// earlyFailure is why a host could not be locked before its first stage. That stage
+// reports it without dialing again, unless some host has changed since.
+type earlyFailure struct {
+	err     error
+	at      int64 // see [Fleet.changes]
+	reached bool  // the host was up, but its shell did not work
+}
+
+func (e *earlyFailure) Error() string { return e.err.Error() }
+func (e *earlyFailure) Unwrap() error { return e.err }
+
+func (c *connection) connect(ctx context.Context, attempts int) error {
+	c.mu.Lock()
+	early := c.early
+	c.early = nil
+	c.mu.Unlock()
+	if early != nil && early.at == c.host.fleet.changes.Load() {
+		return early
+	}
+	return c.host.session.Connect(ctx, attempts)
+}
+
+// reach connects, and keeps trying for as long as the stage allows. It does not wait
+// for what time cannot fix: sudo, an untrusted host key, or a missing local file.
+func (c *connection) reach(ctx context.Context) error {
+	h := c.host
+	deadline := time.Now().Add(c.policy.Wait())
+	for attempt, pause := 1, time.Second; ; attempt, pause = attempt+1, min(2*pause, 30*time.Second) {
+		err := c.connect(ctx, redials)
+		if err == nil || ctx.Err() != nil || fault.Is[*transport.BecomeError](err) || fault.Is[*transport.UnknownHostError](err) {
+			return err
+		}
+		left := time.Until(deadline)
+		if left <= 0 || errors.Is(err, fs.ErrNotExist) {
+			early, ok := err.(*earlyFailure)
+			h.Outcome.unreached = !h.session.Status().Responded && !(ok && early.reached)
+			return err
+		}
+		h.events.Progress("", h.Name, "connecting", fmt.Sprintf("attempt %d failed, trying for %s more: %v", attempt, left.Round(time.Second), fault.WithoutHost(err)))
+		if h.fleet.cfg.Timing.Sleep(ctx, min(pause, left)) != nil {
+			return err
+		}
+	}
+}
+
+func (c *connection) setWorking(working bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.working = working
+}
+
+// recoverIfIdle replaces a broken shell for a host that queries this one. A host that
+// is working must notice the loss itself.
+func (c *connection) recoverIfIdle() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.working {
+		c.host.session.Recover()
+	}
+}

@@ -1,0 +1,105 @@
+package converge
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// definition returns the fields of a task as text: equal tasks have equal
+// definitions. Secrets are left out.
+//
+// Unlike the scripts that a task makes of its fields, the definition is the
+// same in the next release of hrun: fields that are not set are left out, so
+// that new ones change nothing.
+func definition(task tasks.Task) string {
+	task = unwrap(task)
+	d := definer{seen: map[uintptr]bool{}}
+	if handler, ok := task.(recipes.Debt); ok {
+		d.value(reflect.ValueOf(&handler.Handler.Action).Elem())
+	} else {
+		d.value(reflect.ValueOf(&task).Elem())
+	}
+	return d.String()
+}
+
+// definer writes values. It calls no methods, since those of values in
+// unexported fields cannot be called.
+type definer struct {
+	strings.Builder
+	seen map[uintptr]bool // pointers that were followed: a value may hold itself
+}
+
+func (d *definer) value(v reflect.Value) {
+	if v.Type() == reflect.TypeFor[sh.Secret]() {
+		return
+	}
+	switch v.Kind() {
+	case reflect.Interface:
+		if !v.IsNil() {
+			d.WriteString(v.Elem().Type().Name() + " ")
+			d.value(v.Elem())
+		}
+	case reflect.Pointer:
+		if !v.IsNil() && !d.seen[v.Pointer()] {
+			d.seen[v.Pointer()] = true
+			d.value(v.Elem())
+		}
+	case reflect.Struct:
+		if locked(v.Type()) {
+			return
+		}
+		d.WriteString("{")
+		for field, f := range v.Fields() {
+			if !locked(f.Type()) && !f.IsZero() {
+				d.WriteString(field.Name + ":")
+				d.value(f)
+				d.WriteString(" ")
+			}
+		}
+		d.WriteString("}")
+	case reflect.Slice, reflect.Array:
+		d.WriteString("[")
+		for i := range v.Len() {
+			d.value(v.Index(i))
+			d.WriteString(" ")
+		}
+		d.WriteString("]")
+	case reflect.Map:
+		keys := v.MapKeys()
+		slices.SortFunc(keys, func(a, b reflect.Value) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
+		d.WriteString("[")
+		for _, key := range keys {
+			d.value(key)
+			d.WriteString(":")
+			d.value(v.MapIndex(key))
+			d.WriteString(" ")
+		}
+		d.WriteString("]")
+	case reflect.String:
+		d.WriteString(strconv.Quote(v.String()))
+	case reflect.Func, reflect.Chan, reflect.UnsafePointer: // not data
+	default:
+		_, _ = fmt.Fprintf(d, "%v", v) // a builder takes everything
+	}
+}
+
+// locked reports whether a struct has a lock. Others may be changing it, such as a
+// client that tasks share, so it does not say what a task is to do.
+func locked(t reflect.Type) bool {
+	if t.Kind() != reflect.Struct {
+		return false
+	}
+	for field := range t.Fields() {
+		if pkg := field.Type.PkgPath(); pkg == "sync" || pkg == "sync/atomic" || locked(field.Type) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,78 @@
+package converge
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// factStage is the stage that events about facts belong to.
+const factStage = "facts"
+
+// Gather asks the host for facts, normally in one round trip. A fact that cannot be
+// gathered is reported like a failed task, and fails the host.
+func (h *Host) Gather(ctx context.Context, needs []recipes.Need) recipes.Facts {
+	facts := recipes.Facts{}
+	if h.Failed() || ctx.Err() != nil {
+		return facts
+	}
+	h.events.Progress(factStage, h.Name, "gathering facts", "")
+	var failed error
+	err := h.conn.retry(ctx, func() error {
+		results, err := h.run(ctx, factScripts(h.fleet.cfg, needs)...)
+		for i, r := range results {
+			if r.Err != nil {
+				failed = cmp.Or(failed, reportFact(h, needs[i], report.Failed, r.Err))
+			} else {
+				facts.Add(h.Name, needs[i].Name, r.Stdout)
+			}
+		}
+		if needs = needs[len(results):]; err == nil && len(needs) > 0 { // one timed out
+			return errNewShell
+		}
+		return cmp.Or(err, failed)
+	})
+	if err != nil || ctx.Err() != nil {
+		h.Fail(ctx, factStage, err)
+	}
+	return facts
+}
+
+func factScripts(cfg Config, needs []recipes.Need) []session.Script {
+	timeout := cmp.Or(cfg.FactTimeout, 30*time.Second)
+	if cfg.TaskTimeout > 0 {
+		timeout = min(timeout, cfg.TaskTimeout)
+	}
+	scripts := make([]session.Script, len(needs))
+	for i, n := range needs {
+		scripts[i] = session.Script{Purpose: session.Fact, Body: n.Probe, Timeout: timeout}
+	}
+	return scripts
+}
+
+// RejectFact fails the host because the play cannot use its answer.
+func (h *Host) RejectFact(ctx context.Context, n recipes.Need) {
+	if !h.Failed() && ctx.Err() == nil {
+		h.Fail(ctx, factStage, reportFact(h, n, report.Failed, n.Refused))
+	}
+}
+
+// PostponeFact reports a fact of an absent host as waiting.
+func (h *Host) PostponeFact(n recipes.Need) {
+	h.fleet.planned.Store(true)
+	_ = reportFact(h, n, report.Waiting, h.Outcome.absent)
+}
+
+// reportFact reports a fact as if it were a task, and returns that task's error.
+func reportFact(h *Host, n recipes.Need, r report.Result, why error) error {
+	h.Outcome.count(r)
+	e := report.Event{Kind: report.Task, Stage: factStage, Host: h.Name, Task: "fact " + n.Name, Result: r, Err: why}
+	explain(h, &e)
+	h.events.Emit(e)
+	return h.events.Mask.Error(&fault.TaskError{Host: h.Name, Stage: factStage, Task: e.Task, Err: why})
+}

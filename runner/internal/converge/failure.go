@@ -1,0 +1,75 @@
+package converge
+
+import (
+	"context"
+	"errors"
+
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+var (
+	errInterrupted = errors.New("interrupted; how far it came is unknown")
+	errLost        = errors.New("the connection broke; how far it came is unknown")
+)
+
+// Fail ends the host's work, and reports the error unless a task already has.
+func (h *Host) Fail(ctx context.Context, stage string, err error) {
+	switch {
+	case fault.Is[*fault.TaskError](err):
+		h.failUnfinished(errLost)
+		h.Outcome.err = err
+	case ctx.Err() != nil:
+		h.failUnfinished(errInterrupted)
+		h.Outcome.err = ctx.Err()
+	default:
+		h.failHost(stage, h.failUnfinished(errLost), err)
+	}
+}
+
+// failHost reports a host that is unreachable, locked or lost. Task is the one that
+// it was applying, if any.
+func (h *Host) failHost(stage, task string, err error) {
+	o := &h.Outcome
+	e := report.Event{Kind: report.Host, Stage: stage, Host: h.Name, Result: report.Unreachable, Hint: h.events.Hint(err)}
+	if locked, ok := errors.AsType[*fault.LockedError](err); ok {
+		o.err, e.Err = locked, locked
+	} else {
+		known, ok := errors.AsType[*fault.HostError](err)
+		lost := !ok || known.Lost
+		if lost {
+			e.Result = report.Lost
+		}
+		e.Err = h.events.Mask.Error(fault.WithoutHost(err))
+		o.err = &fault.HostError{Host: h.Name, Lost: lost, Task: task, Err: e.Err}
+	}
+	o.counts.Unreachable = true
+	if o.unreached && h.conn.policy.Skips() {
+		o.excused, e.Hint = true, "the recipe does without this host; it is not counted as failed"
+	}
+	h.events.Emit(e)
+}
+
+// failUnfinished reports the task whose remedy was running, and those that were
+// waiting for another try. It returns the name of the last one.
+func (h *Host) failUnfinished(why error) (task string) {
+	if it := h.applying.Swap(nil); it != nil && !it.reported {
+		it.failures++
+		it.report(report.Failed, why)
+		task = it.task.String()
+	}
+	for _, it := range h.items {
+		if it.lastErr != nil && !it.reported {
+			it.report(report.Failed, it.lastErr)
+			task = it.task.String()
+		}
+	}
+	return task
+}
+
+// failOnPanic, if deferred, fails the host for a panic that no task accounts for.
+func (h *Host) failOnPanic() {
+	if recovered := recover(); recovered != nil && !h.Failed() {
+		h.failHost("", "", fault.NewPanicError(recovered))
+	}
+}

@@ -1,0 +1,172 @@
+// Package converge brings one host to its desired state: it probes the host's tasks,
+// plans them, and then either applies the changes (apply.go) or only reports them
+// (check.go). It retries tasks and records each host's outcome. When a host does
+// which [Part] of its work is up to package schedule.
+//
+// One goroutine at a time works on a host. Others may only query it (query.go) or
+// delegate a task to it (delegate.go).
+package converge
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/event"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// Session is what this package needs of a host. [session.Session] implements it with
+// a shell and documents the methods; package simulation implements it in memory.
+type Session interface {
+	Connect(ctx context.Context, attempts int) error
+	Do(context.Context, session.Batch, func(session.Result)) error
+	Prepare(ctx context.Context, l *session.Link, progress func(string)) error
+	AwaitReboot(context.Context, session.Reboot) (rebooted bool, err error)
+	SetLock(session.Lock)
+	Status() session.Status
+	Recover()
+	Release()
+	Close()
+}
+
+// Config is what all hosts of a run have in common. Open, Events and Forks are
+// required; runner.Options documents the fields of the same name.
+type Config struct {
+	Open   func(inventory.Host) Session
+	Events *event.Emitter
+	Timing session.Timing
+
+	Check       bool
+	Forks       int
+	TaskTimeout time.Duration
+	FactTimeout time.Duration
+	Tries       int
+	Limit       func(host string) bool
+	Approve     func(planned report.Event) error
+
+	// Sequential does all work in the caller's goroutine, even that of hosts
+	// that may wait for each other. It is for simulated hosts.
+	Sequential bool
+
+	// Assume may supply the change of a task that would fail because it cannot be
+	// planned. It is for simulated hosts, which do not show side effects of changes.
+	Assume func(stage, host string, probable tasks.Change, err error) (tasks.Change, error)
+}
+
+// Fleet is the hosts of one run.
+type Fleet struct {
+	cfg     Config
+	hosts   map[string]*Host
+	changes atomic.Int64 // counts remedies on all hosts; the clock that dates observations
+	planned atomic.Bool  // check mode: some host would change
+}
+
+// NewFleet returns a fleet without hosts.
+func NewFleet(cfg Config) *Fleet { return &Fleet{cfg: cfg, hosts: map[string]*Host{}} }
+
+// Host returns a host, and adds it if it is new. No host may be at work then.
+func (f *Fleet) Host(in inventory.Host) *Host {
+	if f.hosts[in.Name] == nil {
+		f.hosts[in.Name] = newHost(f, in)
+	}
+	return f.hosts[in.Name]
+}
+
+// Lookup returns the host of that name, or nil.
+func (f *Fleet) Lookup(name string) *Host { return f.hosts[name] }
+
+// Hosts returns all hosts, sorted by name.
+func (f *Fleet) Hosts() []*Host {
+	return slices.SortedFunc(maps.Values(f.hosts), func(a, b *Host) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+// Selected reports whether the run's limit includes the host.
+func (f *Fleet) Selected(name string) bool { return f.cfg.Limit == nil || f.cfg.Limit(name) }
+
+// Check reports whether the run is in check mode.
+func (f *Fleet) Check() bool { return f.cfg.Check }
+
+// Changed reports whether the run has started to change any host.
+func (f *Fleet) Changed() bool { return f.changes.Load() > 0 }
+
+// Width says how many hosts work at the same time.
+type Width int
+
+// The widths other than a number of hosts.
+const (
+	Forks Width = 0 // as configured
+	All   Width = -1
+)
+
+// Each calls work for every host, and waits. A panic fails only that host.
+func (f *Fleet) Each(w Width, hosts []*Host, work func(*Host)) {
+	began := f.changes.Load()
+	f.parallel(w, len(hosts), func(i int) {
+		h := hosts[i]
+		defer h.failOnPanic()
+		if h.cache.since = began; f.width(w) == 1 {
+			h.cache.since = f.changes.Load()
+		}
+		work(h)
+	})
+}
+
+func (f *Fleet) width(w Width) int {
+	if f.cfg.Sequential {
+		return 1
+	}
+	return cmp.Or(int(w), f.cfg.Forks)
+}
+
+// parallel calls work with 0 to n-1. A goroutine starts only once it can run.
+func (f *Fleet) parallel(w Width, n int, work func(int)) {
+	var g errgroup.Group
+	g.SetLimit(f.width(w))
+	for i := range n {
+		if f.cfg.Sequential {
+			work(i)
+		} else {
+			g.Go(func() error { work(i); return nil })
+		}
+	}
+	_ = g.Wait() // work records its own failures
+}
+
+// Barrier marks a point between stages. Until the next one, hosts that query each
+// other go by the state that they have now.
+func (f *Fleet) Barrier() {
+	for _, h := range f.hosts {
+		h.atBarrier.failed, h.atBarrier.changing = h.Failed(), h.Outcome.changing()
+		h.conn.policy = recipes.Unreachable{}
+	}
+}
+
+// Counts returns the counts of every host.
+func (f *Fleet) Counts() map[string]report.Counts {
+	all := make(map[string]report.Counts, len(f.hosts))
+	for name, h := range f.hosts {
+		c := h.Outcome.counts
+		c.Trips = h.session.Status().Trips
+		all[name] = c
+	}
+	return all
+}
+
+// Close disconnects all hosts, and drops the secrets that were cached for the run.
+func (f *Fleet) Close() {
+	hosts := f.Hosts()
+	f.Each(All, hosts, func(h *Host) { h.session.Close() })
+	for _, h := range hosts {
+		inventory.EndRun(h.inventory)
+	}
+}

@@ -1,0 +1,61 @@
+package converge
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/recipes"
+)
+
+// leftover lists the handlers that were pending when a host was first probed.
+type leftover struct {
+	dir   directory
+	path  string
+	files []string
+}
+
+// directory identifies a directory, also among several names of one machine.
+type directory struct{ boot, inode string }
+
+// parseLeftover parses the output of [recipes.Pending].
+func parseLeftover(output string) leftover {
+	lines := strings.Split(strings.TrimSuffix(output, "\n"), "\n")
+	if len(lines) < 2 {
+		return leftover{}
+	}
+	return leftover{dir: directory{inode: lines[0]}, path: lines[1], files: lines[2:]}
+}
+
+// WarnOfLeftovers names the pending handlers that this run does not declare. They may
+// belong to another recipe, but if they were renamed, nothing will ever run them. Call
+// it after all stages.
+func (f *Fleet) WarnOfLeftovers() {
+	type file struct {
+		dir  directory
+		name string
+	}
+	known := map[file]bool{}
+	for _, h := range f.hosts {
+		for _, d := range h.Handlers() {
+			known[file{h.leftover.dir, d.File()}] = true
+		}
+	}
+	hosts := map[string][]string{} // by path
+	for _, h := range f.Hosts() {
+		for _, name := range h.leftover.files {
+			if at := (file{h.leftover.dir, name}); !known[at] {
+				known[at] = true
+				path := h.leftover.path + "/" + name
+				hosts[path] = append(hosts[path], h.Name)
+			}
+		}
+	}
+	for _, path := range slices.Sorted(maps.Keys(hosts)) {
+		if handler := recipes.PendingHandler(path[strings.LastIndexByte(path, '/')+1:]); handler != "" {
+			f.cfg.Events.Warn(fmt.Sprintf("%s: %s is pending from an earlier run, and this run does not have it: apply the recipe that it belongs to; if it was renamed or removed, do its work by hand and remove %s",
+				strings.Join(hosts[path], ", "), handler, path))
+		}
+	}
+}

@@ -1,0 +1,137 @@
+package converge
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+)
+
+// LockGrace is the least time to wait for a lock: the shell of a run that has just
+// ended may take a moment to exit.
+const LockGrace = 3 * time.Second
+
+// lockSlice is how long one shell waits for a lock before its holder is reported again.
+const lockSlice = 10 * time.Second
+
+// Lock is the run's lock on one host. The host's shell holds it, and takes it with its
+// first round trip. In check mode it is never taken.
+type Lock struct {
+	host     *Host
+	scope    string
+	whole    bool // the run needs the machine to itself
+	required bool
+	conflict *fault.LockedError // of the last attempt
+}
+
+// Cover extends the lock to work in a scope. The empty scope is the whole machine.
+func (l *Lock) Cover(scope string) {
+	if l.scope, l.whole = scope, l.whole || scope == ""; l.whole {
+		l.scope = ""
+	}
+}
+
+// Prefer makes the next shell take the lock if it is free, so that the shell that
+// gathers facts can also apply changes.
+func (l *Lock) Prefer(take bool) {
+	l.host.session.SetLock(session.Lock{Take: take && !l.host.fleet.cfg.Check, Optional: true, Scope: l.scope})
+}
+
+// Require says whether the run needs the lock, and closes a shell that does not match.
+func (l *Lock) Require(required bool) {
+	l.required = required && !l.host.fleet.cfg.Check
+	l.setWait(LockGrace)
+	switch s := l.host.session.Status(); {
+	case !s.Open:
+	case s.Lock.Take && s.Lock.Scope != l.scope:
+		l.host.Disconnect() // the connection names its uploads by scope, too
+	case s.Lock.Take != l.required:
+		l.Release()
+	}
+}
+
+func (l *Lock) setWait(wait time.Duration) {
+	l.host.session.SetLock(session.Lock{Take: l.required, Wait: wait, Scope: l.scope})
+}
+
+// Required reports whether the run needs the lock.
+func (l *Lock) Required() bool { return l.required }
+
+// Held reports whether the run has the lock.
+func (l *Lock) Held() bool { return l.host.session.Status().Locked }
+
+// ID is the same in all runs and for all names of a machine. It is empty until the
+// host has tried its lock.
+func (l *Lock) ID() string { return l.host.session.Status().LockID }
+
+// Conflict says which other run held the lock at the last attempt; it may be nil.
+func (l *Lock) Conflict() *fault.LockedError { return l.conflict }
+
+// Unavailable reports whether the last attempt did not get a working shell.
+func (l *Lock) Unavailable() bool { return l.host.conn.early != nil }
+
+// Release gives up the lock, and the observations that were made under it.
+func (l *Lock) Release() {
+	l.host.session.Release()
+	l.host.invalidate()
+	l.host.cache.primed = false
+}
+
+// Try takes the lock if it is free, and probes the host in the same round trip. First
+// is the host's first work. Errors other than a [Lock.Conflict] are left for the stage
+// to report.
+func (l *Lock) Try(ctx context.Context, first *Part) {
+	if !l.Held() || !l.host.cache.primed {
+		l.acquire(ctx, first, 0)
+	}
+}
+
+// Await is like Try, but waits until the deadline.
+func (l *Lock) Await(ctx context.Context, first *Part, deadline time.Time) {
+	for ctx.Err() == nil {
+		left := max(time.Until(deadline), 0)
+		if l.conflict != nil {
+			l.host.events.Progress(first.Stage, l.host.Name, "waiting for the lock", "held by "+l.conflict.Holder)
+		}
+		if l.acquire(ctx, first, min(left, lockSlice)); l.conflict == nil || left <= lockSlice {
+			return
+		}
+	}
+}
+
+func (l *Lock) acquire(ctx context.Context, first *Part, wait time.Duration) {
+	h := l.host
+	l.conflict, h.conn.early = nil, nil
+	l.setWait(wait)
+	defer l.setWait(LockGrace)
+	err := h.conn.retry(ctx, func() error {
+		err := h.observe(ctx, first.work)
+		if err == nil && !l.Held() { // there was nothing to probe
+			_, err = h.run(ctx)
+		}
+		return err
+	})
+	switch {
+	case err == nil || ctx.Err() != nil:
+		return
+	case errors.As(err, &l.conflict):
+		l.conflict.Lost = false
+	case fault.Is[*fault.HostError](err):
+		h.conn.early = &earlyFailure{err: err, at: h.fleet.changes.Load(), reached: !h.Outcome.unreached}
+	}
+	l.Release()
+	h.Outcome.unreached, h.conn.losses = false, 0
+}
+
+// OnDemand reports whether the host has work only if other hosts change.
+func (h *Host) OnDemand() bool {
+	return !slices.ContainsFunc(h.items, func(it *item) bool { return !it.lazy })
+}
+
+// Differs reports whether any task that was probed on the host has work to do.
+func (h *Host) Differs() bool {
+	return slices.ContainsFunc(h.items, func(it *item) bool { return it.seen != nil && it.local() && !it.plan().settled() })
+}

@@ -1,0 +1,106 @@
+package converge
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Part is what one host does in one segment of a stage (see [recipes.Segment]): the
+// unit of work that is scheduled. Its methods record failures in the host's outcome.
+type Part struct {
+	Host  *Host
+	Stage string
+
+	work []*item
+
+	// Only in a rolling update:
+	before, after, gate []*item
+	marker              []*item // at most one handler, pending until the gate has passed
+	rank                sh.Script
+}
+
+// Add gives the host more work. All stages are added before the first one runs, so
+// that their probes share a round trip. The work of a standby is left out of that
+// trip, because another host will probably do it.
+func (h *Host) Add(stage string, of recipes.Part, standby bool) *Part {
+	add := func(work []recipes.Work, lazy bool) []*item {
+		items := make([]*item, len(work))
+		for i, w := range work {
+			items[i] = h.add(stage, w, lazy)
+		}
+		return items
+	}
+	p := &Part{
+		Host: h, Stage: stage,
+		before: add(of.Before, true), work: add(of.Work, standby), after: add(of.After, true),
+		gate: add(of.Gate, true), marker: add(of.Passed, standby),
+	}
+	if of.Rolling != nil {
+		p.rank = of.Rolling.Rank
+	}
+	return p
+}
+
+// Empty reports whether the host takes no part in the segment.
+func (p *Part) Empty() bool { return len(p.work)+len(p.marker) == 0 }
+
+// first returns the item that is blamed for errors of a whole part that is not empty.
+func (p *Part) first() *item {
+	if len(p.work) > 0 {
+		return p.work[0]
+	}
+	return p.marker[0]
+}
+
+// Delegates returns the hosts that the part delegates tasks to.
+func (p *Part) Delegates() (hosts []*Host) {
+	for _, it := range slices.Concat(p.before, p.work, p.after, p.gate) {
+		if it.remote != nil {
+			hosts = append(hosts, it.remote.host)
+		}
+	}
+	return hosts
+}
+
+// Run checks any part, or applies one that is not a rolling update.
+func (p *Part) Run(ctx context.Context) {
+	switch {
+	case p.Host.Outcome.absent != nil:
+		p.postpone()
+	case len(p.before)+len(p.after) == 0:
+		p.Host.do(ctx, p.work)
+		p.Host.do(ctx, p.marker)
+	default:
+		if u := p.Update(ctx); u != nil {
+			u.check(ctx)
+		}
+	}
+}
+
+// postpone reports the work of an absent host, which has no service to drain.
+func (p *Part) postpone() {
+	for _, it := range slices.Concat(p.work, p.marker) {
+		it.postpone(p.Host.Outcome.absent)
+	}
+}
+
+// Skip reports the work that was not done. The steps around a rolling update that
+// never started do not count as work.
+func (p *Part) Skip() { skip(p.work, p.marker) }
+
+var errNoResult = errors.New("its outcome is unknown, although nothing has failed")
+
+// Audit fails a healthy host if any of the work has no result, and reports whether it
+// did. It keeps a bug in the engine from passing for success.
+func (p *Part) Audit() (failed bool) {
+	i := slices.IndexFunc(p.work, func(it *item) bool { return !it.reported })
+	if i < 0 || p.Host.Failed() {
+		return false
+	}
+	p.Host.Outcome.err = p.work[i].fail(errNoResult)
+	return true
+}

@@ -1,0 +1,30 @@
+package converge
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/event"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// Work without a result has failed, whatever the reason.
+func TestWorkWithoutOutcomeHasFailed(t *testing.T) {
+	t.Parallel()
+	fleet := NewFleet(Config{Open: func(inventory.Host) Session { return nil }, Events: &event.Emitter{}, Forks: 1})
+	h := fleet.Host(inventory.Host{Name: "a"})
+	p := h.Add("s", recipes.Part{Work: []recipes.Work{{Task: thing{}}, {Task: thing{}}, {Task: thing{}}}}, false)
+	p.work[0].report(report.OK, nil)
+	if !p.Audit() {
+		t.Error("the audit passed")
+	}
+	p.Skip()
+	if err := errors.Join(h.Outcome.Errors()...); !errors.Is(err, errNoResult) {
+		t.Errorf("got error %v", err)
+	}
+	if got, want := h.Outcome.counts, (report.Counts{OK: 1, Failed: 1, Skipped: 1}); got != want {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}

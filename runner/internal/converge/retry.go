@@ -1,0 +1,115 @@
+package converge
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+)
+
+// failedTry is a failure of a task that may be retried, and is not reported yet.
+type failedTry struct {
+	plan    plan
+	started bool // the remedy has run
+	err     error
+}
+
+func (f *failedTry) Error() string { return f.err.Error() }
+
+// errNewShell asks [connection.retry] to continue with a new shell.
+var errNewShell = errors.New("the shell is gone")
+
+// retry connects and calls work until it succeeds or fails for good. Work must
+// continue where it left off. A panic is returned as a [*fault.PanicError].
+func (c *connection) retry(ctx context.Context, work func() error) (err error) {
+	defer fault.Recover(&err)
+	c.setWorking(true)
+	defer c.setWorking(false)
+	for err == nil {
+		if err = c.reach(ctx); err != nil || ctx.Err() != nil {
+			break
+		}
+		if err = work(); err == nil {
+			break
+		}
+		err = c.resume(ctx, err)
+	}
+	return err
+}
+
+// resume returns nil once the work may continue after err, or else the final error.
+func (c *connection) resume(ctx context.Context, err error) error {
+	h := c.host
+	h.session.Recover()
+	switch e := err.(type) {
+	case *failedTry:
+		return e.backOff(ctx)
+	case *fault.LockedError:
+		e.Lost = c.losses > 0
+	case *fault.HostError:
+		if ctx.Err() == nil && !session.Garbled(e) && (e.Lost || c.policy.Wait() > 0 && session.Exited(e)) {
+			return c.resumeAfterLoss(ctx, e)
+		}
+	}
+	switch {
+	case ctx.Err() != nil:
+	case err == errNewShell:
+		h.invalidate()
+		return nil
+	case err == session.ErrTimedOut: // a probe, whose observation now says so
+		return nil
+	}
+	return err
+}
+
+// resumeAfterLoss gives up if a remedy was running that has no tries left.
+func (c *connection) resumeAfterLoss(ctx context.Context, lost *fault.HostError) error {
+	h := c.host
+	if c.losses++; c.losses > maxLosses {
+		return lost
+	}
+	if it := h.applying.Load(); it != nil {
+		if it.failures+1 >= it.tries() {
+			return lost
+		}
+		try := failedTry{plan: *cmp.Or(it.started, &plan{item: it}), started: true, err: fmt.Errorf("%w: %w", errLost, lost.Err)}
+		if err := try.backOff(ctx); err != nil {
+			return err
+		}
+	}
+	h.events.Progress("", h.Name, "connecting", lost.Err.Error())
+	h.invalidate()
+	if c.losses > 1 && c.policy.Wait() > 0 { // a host that is shutting down may still accept logins
+		return h.fleet.cfg.Timing.Sleep(ctx, session.RedialPause)
+	}
+	return nil
+}
+
+// backOff waits for the next try, or fails the task if this was the last one.
+func (f *failedTry) backOff(ctx context.Context) error {
+	it := f.plan.item
+	it.failures, it.lastErr = it.failures+1, f.err
+	if f.started && it.started == nil {
+		it.started = &f.plan
+	}
+	if it.failures >= it.tries() || !retriable(f.err) || ctx.Err() != nil {
+		return f.plan.fail(f.err)
+	}
+	it.progress(fmt.Sprintf("failed, next try in %s: %v", it.backoff(), f.err))
+	if it.host.fleet.cfg.Timing.Sleep(ctx, it.backoff()) != nil {
+		return f.plan.fail(f.err)
+	}
+	it.host.applying.Store(nil)
+	it.rebooted = false
+	it.invalidate()
+	return nil
+}
+
+// retriable reports whether another try may succeed. Errors of Plan would recur.
+func retriable(err error) bool {
+	return fault.Is[*fault.ScriptError](err) || fault.Is[*fault.DriftError](err) || fault.Is[*fault.TimeoutError](err) ||
+		fault.Is[*fault.UploadError](err) && !fault.Is[*fault.ChangedFileError](err) || errors.Is(err, errLost)
+}

@@ -1,0 +1,216 @@
+package converge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// Update is one host's share of a rolling update (see [recipes.Rolling]).
+type Update struct {
+	Idle    bool // the host serves no clients yet, so it needs no draining
+	Resumed bool // an earlier run started the update and did not finish it
+	Changes bool // the work itself differs
+	Rank    int  // lower goes first
+
+	host  *Host
+	part  *Part
+	known []*item // the leading work that could be probed
+}
+
+// Update probes the part and ranks the host. It returns nil if the host has failed or
+// has nothing to do.
+func (p *Part) Update(ctx context.Context) *Update {
+	if p.Empty() {
+		return nil
+	}
+	u := &Update{host: p.Host, part: p}
+	u.host.attempt(ctx, p.first(), func() error {
+		if err := u.probe(ctx); err != nil || !u.due() {
+			return err
+		}
+		return u.askRank(ctx)
+	})
+	if !u.due() {
+		return nil
+	}
+	return u
+}
+
+func (u *Update) due() bool { return (u.Changes || u.Resumed) && !u.host.Failed() }
+
+// probe finds out what the host has to do, and reports the tasks if that is nothing.
+// A task that cannot be probed yet counts as a change.
+func (u *Update) probe(ctx context.Context) error {
+	p := u.part
+	u.known = leading(p.work, func(it *item) bool {
+		if it.deferred() {
+			return it.resolve(ask(ctx, u.host, []*item{it})[0]) == nil
+		}
+		return it.remote == nil || it.observeRemote(ctx) == nil
+	})
+	if err := u.host.observe(ctx, slices.Concat(u.known, p.marker)); err != nil {
+		return err
+	}
+	u.Changes, u.Resumed = len(u.known) < len(p.work) || differ(u.known), differ(p.marker)
+	if !u.due() {
+		for _, inSync := range planAll(p.work) {
+			inSync.report(report.OK)
+		}
+		reportAll(p.marker, report.OK, nil)
+	}
+	return nil
+}
+
+func (u *Update) askRank(ctx context.Context) error {
+	if u.part.rank == "" {
+		return nil
+	}
+	results, err := u.host.run(ctx, session.Script{Purpose: session.Rank, Body: u.part.rank, Timeout: u.host.fleet.cfg.TaskTimeout})
+	if err != nil {
+		return err
+	}
+	switch r, word := results[0], strings.TrimSpace(results[0].Stdout); {
+	case r.Err != nil && (u.Resumed || u.host.pending): // the outstanding work may be the fix
+	case r.Err != nil:
+		return u.part.first().fail(r.Err)
+	case word == "free":
+		u.Idle = true
+	default:
+		if u.Rank, err = strconv.Atoi(word); err != nil {
+			return u.part.first().fail(fmt.Errorf("rank printed %q: %w", word, errors.Unwrap(err)))
+		}
+	}
+	return nil
+}
+
+// Apply updates a host that is in service: Before, the work, After and Gate.
+func (u *Update) Apply(ctx context.Context) {
+	if !u.confirm(ctx) || u.Changes && !u.drain(ctx) {
+		return
+	}
+	u.host.do(ctx, u.part.work)
+	u.finish(ctx)
+}
+
+// confirm reports whether the update is still due after those of other hosts. A task
+// that cannot be planned fails here, before the host is drained for it.
+func (u *Update) confirm(ctx context.Context) bool {
+	u.host.attempt(ctx, u.part.first(), func() error {
+		if err := u.probe(ctx); err != nil || !u.Changes || len(u.part.before) == 0 {
+			return err
+		}
+		for _, it := range u.known {
+			if p := it.plan(); p.err != nil {
+				return &failedTry{plan: p, err: p.err}
+			} else if !p.inSync() {
+				break
+			}
+		}
+		return nil
+	})
+	return u.due() && ctx.Err() == nil
+}
+
+// drain runs Before, and reports whether that succeeded. If it did not, the service is
+// untouched, so the host is put back into service.
+func (u *Update) drain(ctx context.Context) bool {
+	h, p := u.host, u.part
+	if h.do(ctx, p.before); !h.Failed() {
+		return true
+	}
+	skip(p.before, p.work)
+	failure := h.Outcome.err
+	if ctx.Err() != nil || !fault.Is[*fault.TaskError](failure) { // the next run finishes it
+		return false
+	}
+	h.Outcome.err = nil
+	defer func() { h.Outcome.err = failure }()
+	h.attempt(ctx, p.first(), func() error { return h.observe(ctx, p.marker) })
+	if !h.Failed() && ctx.Err() == nil && differ(p.marker) {
+		u.finish(ctx)
+	}
+	return false
+}
+
+// finish runs After and Gate, and then clears the marker.
+func (u *Update) finish(ctx context.Context) {
+	h, p := u.host, u.part
+	if h.Failed() {
+		return
+	}
+	if h.do(ctx, slices.Concat(p.after, p.gate)); h.Failed() {
+		skip(p.after, p.gate)
+	}
+	h.do(ctx, p.marker)
+}
+
+// Undrain runs After if an earlier run has done the work. It is for a rolling update
+// that has stopped: other hosts have failed, so clients need this one. The gate stays
+// pending.
+func (u *Update) Undrain(ctx context.Context) {
+	if u.Resumed && !u.Changes {
+		u.host.do(ctx, u.part.after)
+	}
+}
+
+// StartIdle does the work of an idle host, without Before. Such a host needs no gate,
+// unless it is idle because an earlier update broke it.
+func (u *Update) StartIdle(ctx context.Context) {
+	if p := u.part; !u.Resumed && len(p.marker) > 0 {
+		marker, _ := p.marker[0].handler()
+		for _, it := range p.work {
+			it.notify = slices.DeleteFunc(slices.Clone(it.notify), func(hd *recipes.Handler) bool { return hd == marker.Handler })
+		}
+	}
+	u.host.do(ctx, u.part.work)
+}
+
+// FinishIdle completes the update once all idle hosts have done their work.
+func (u *Update) FinishIdle(ctx context.Context) {
+	if u.Resumed {
+		u.finish(ctx)
+	} else if !u.host.Failed() {
+		reportAll(u.part.marker, report.OK, nil)
+	}
+}
+
+var (
+	errAfterWork = errors.New("is seen to when the work above is done")
+	errIfServing = errors.New("counts if the host gives service by then")
+)
+
+// check reports what the update would do.
+func (u *Update) check(ctx context.Context) {
+	h, p := u.host, u.part
+	mayServe := u.Idle && h.pending && !u.Resumed // once the planned changes are applied
+	drains := u.Changes && !u.Idle
+	if drains {
+		h.do(ctx, p.before)
+	}
+	if u.Idle {
+		u.StartIdle(ctx)
+	} else {
+		h.do(ctx, p.work)
+	}
+	switch {
+	case h.Failed() || ctx.Err() != nil:
+		return
+	case mayServe:
+		reportAll(p.marker, report.Waiting, errIfServing)
+		return
+	case drains: // After undoes Before, which has not run
+		reportAll(p.after, report.Waiting, errAfterWork)
+	case u.Resumed:
+		h.do(ctx, p.after)
+	}
+	h.do(ctx, p.marker)
+}

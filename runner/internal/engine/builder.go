@@ -1,0 +1,162 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
+)
+
+// maxRounds is how often the answers of hosts may lead to new questions.
+const maxRounds = 8
+
+// TooEarlyError says that a play needs a fact of a host in order to create that host.
+// Nothing that depends on the fact was done.
+type TooEarlyError struct {
+	Need  recipes.Need
+	Stage string // that creates the host
+}
+
+func (e *TooEarlyError) Error() string {
+	return fmt.Sprintf("the fact %s is asked for before the stage %s has made that host: apply the recipe of that stage first, by itself", e.Need, e.Stage)
+}
+
+// builder builds a play again and again, with more facts each time.
+type builder struct {
+	run   *run
+	build func(recipes.Facts) (*recipes.Play, error)
+	facts recipes.Facts
+	done  []*recipes.Stage // that next has returned so far
+
+	awaited   map[string]string  // hosts that did not respond, and the stage that will create each
+	postponed map[[2]string]bool // facts that were reported as waiting, by host and name
+}
+
+func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *builder {
+	return &builder{run: r, build: build, facts: recipes.Facts{}, awaited: map[string]string{}, postponed: map[[2]string]bool{}}
+}
+
+// next returns the stages that can run with the facts that are available, and those
+// that need facts of hosts that have yet to be created.
+func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err error) {
+	play, err := b.play(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	for i, s := range b.done {
+		if i >= len(play.Stages) || play.Stages[i].Name != s.Name {
+			return nil, nil, fmt.Errorf("with all facts known, the play has no stage %s any more, which is done: run again", s.Name)
+		}
+	}
+	end := len(play.Stages)
+	for _, n := range play.Needs() {
+		if creator, ok := b.awaited[n.Host.Name]; ok {
+			if slices.ContainsFunc(play.Stages[min(n.Before, len(play.Stages)):], func(s *recipes.Stage) bool { return s.Name == creator }) {
+				return nil, nil, &TooEarlyError{n, creator}
+			}
+			end = min(end, n.Before)
+		}
+	}
+	b.run.events.Warn(play.Warnings...)
+	now, b.done = play.Stages[len(b.done):end], play.Stages[:end]
+	return now, play.Stages[end:], nil
+}
+
+// advance reports, once the stages from next have run, whether to call it again.
+func (b *builder) advance() bool {
+	defer clear(b.awaited)
+	return len(b.awaited) > 0
+}
+
+// play builds the play until it needs no more facts that can be gathered now.
+func (b *builder) play(ctx context.Context) (*recipes.Play, error) {
+	for round := 0; ; round++ {
+		play, err := b.build(b.facts)
+		if err != nil {
+			return nil, err
+		}
+		if err := b.run.follow([]*recipes.Play{play}, hostsOf(play.Stages)); err != nil {
+			return nil, err
+		}
+		for _, n := range play.Needs() {
+			if n.Refused != nil {
+				b.run.fleet.Host(n.Host).RejectFact(ctx, n)
+			}
+		}
+		needs := b.obtainable(play)
+		switch {
+		case len(needs) == 0:
+			return play, b.missing(play)
+		case round == maxRounds:
+			return nil, fmt.Errorf("after %d rounds: %w", maxRounds, &recipes.NeedsError{Needs: needs})
+		}
+		b.prepareHosts(ctx, play, needs)
+		if b.run.gather(ctx, b.obtainable(play), b.facts, nil); ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// obtainable returns the play's needs whose hosts can be asked now.
+func (b *builder) obtainable(play *recipes.Play) []recipes.Need {
+	return slices.DeleteFunc(b.run.selected(play.Needs()), func(n recipes.Need) bool {
+		h := b.run.fleet.Lookup(n.Host.Name)
+		_, awaited := b.awaited[n.Host.Name]
+		return awaited || h != nil && (h.Failed() || h.Outcome.Absent())
+	})
+}
+
+// prepareHosts treats hosts that are asked for facts as their first stage would, and
+// finds those that a stage has to create first.
+func (b *builder) prepareHosts(ctx context.Context, play *recipes.Play, needs []recipes.Need) {
+	policy, creator, changes := map[string]recipes.Unreachable{}, map[string]string{}, false
+	for i, s := range slices.Backward(play.Stages) {
+		changes = changes || !s.Survey
+		for _, h := range s.Hosts {
+			policy[h.Name] = s.Unreachable
+		}
+		for _, h := range s.Creates {
+			if i >= len(b.done) && !s.Survey {
+				creator[h.Name] = s.Name
+			}
+		}
+	}
+	var mu sync.Mutex
+	hosts, _ := b.run.byHost(needs)
+	b.run.fleet.Each(converge.Forks, hosts, func(h *converge.Host) {
+		h.Enter(policy[h.Name])
+		h.Lock.Prefer(changes)
+		if stage, ok := creator[h.Name]; ok && !h.Responds(ctx) {
+			mu.Lock()
+			defer mu.Unlock()
+			b.awaited[h.Name] = stage
+		}
+	})
+}
+
+// missing returns an error if the whole play depends on facts that cannot be had. If
+// only a host's own work does, that host already has an error, or is waiting.
+func (b *builder) missing(play *recipes.Play) error {
+	var needs []recipes.Need
+	for _, n := range play.Needs() {
+		h, key := b.run.fleet.Lookup(n.Host.Name), [2]string{n.Host.Name, n.Name}
+		switch _, awaited := b.awaited[n.Host.Name]; {
+		case awaited || b.postponed[key]:
+		case h != nil && h.Outcome.Absent():
+			b.postponed[key] = true
+			h.PostponeFact(n)
+		case !n.All:
+		case !b.run.fleet.Selected(n.Host.Name):
+			return fmt.Errorf("the play depends on the fact %s, which the limit leaves out", n)
+		default:
+			needs = append(needs, n)
+		}
+	}
+	if len(needs) == 0 {
+		return nil
+	}
+	return &recipes.NeedsError{Needs: needs}
+}

@@ -1,0 +1,85 @@
+// Package engine assembles one run: it connects the scheduler, the hosts and their
+// sessions, builds the play until its facts are known, and returns the outcome.
+package engine
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Engine holds the settings of runs. Dialer is required; runner.Options documents the
+// fields of the same name.
+type Engine struct {
+	Dialer   transport.Dialer
+	Reporter report.Reporter
+	Secrets  func() []sh.Secret // to mask, besides those of the play; may grow
+	Approve  func(planned report.Event) error
+	Limit    func(host string) bool
+
+	Check   bool
+	Forks   int
+	Tries   int
+	Serial  recipes.Batches
+	MaxFail recipes.Size
+
+	DialTimeout, LockWait, TaskTimeout, FactTimeout time.Duration
+
+	Audience fault.Audience
+	Timing   session.Timing
+
+	// Patient waits for callbacks that block, even after the run is canceled.
+	Patient bool
+}
+
+// Apply builds a play and runs it. If the play needs facts, Apply gathers them and
+// builds it again. A host that a stage has yet to create is asked after that stage.
+func (e Engine) Apply(ctx context.Context, build func(recipes.Facts) (*recipes.Play, error)) (report.Summary, error) {
+	r := e.start(ctx)
+	defer r.close()
+	b := newBuilder(r, build)
+	err := r.follow(nil, nil)
+	for more := true; more && err == nil; more = b.advance() {
+		var now, later []*recipes.Stage
+		if now, later, err = b.next(ctx); err == nil {
+			r.stages(ctx, now, later)
+		}
+	}
+	if err != nil && len(r.fleet.Hosts()) == 0 { // nothing was contacted, so there is no summary
+		return report.Summary{Check: e.Check}, cmp.Or(r.events.Mask.Err(), r.events.Mask.Error(err))
+	}
+	return r.finish(ctx, b.done, err)
+}
+
+// Run runs stages of plays that need no facts.
+func (e Engine) Run(ctx context.Context, stages []*recipes.Stage) (report.Summary, error) {
+	r := e.start(ctx)
+	defer r.close()
+	var plays []*recipes.Play
+	for _, s := range stages {
+		if p := s.Play(); p != nil && !slices.Contains(plays, p) {
+			plays = append(plays, p)
+		}
+	}
+	if err := r.follow(plays, hostsOf(stages)); err != nil {
+		return report.Summary{Check: e.Check}, err
+	}
+	var warnings []string
+	for _, p := range plays {
+		if needs := r.selected(p.Needs()); len(needs) > 0 {
+			return report.Summary{Check: e.Check}, &recipes.NeedsError{Needs: needs}
+		}
+		warnings = append(warnings, p.Warnings...)
+	}
+	r.events.Warn(warnings...)
+	r.stages(ctx, stages, nil)
+	return r.finish(ctx, stages, nil)
+}

@@ -1,0 +1,65 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
+)
+
+// Gather gathers facts without taking locks, and reports no summary. It calls each,
+// which may be nil, with every host's facts as they arrive.
+func (e Engine) Gather(ctx context.Context, needs []recipes.Need, each func(host string, facts recipes.Facts)) (recipes.Facts, error) {
+	r := e.start(ctx)
+	defer r.close()
+	var hosts []inventory.Host
+	for _, n := range needs {
+		hosts = append(hosts, n.Host)
+	}
+	facts := recipes.Facts{}
+	if err := r.follow(nil, hosts); err != nil {
+		return facts, err
+	}
+	r.gather(ctx, r.selected(needs), facts, each)
+	return facts, errors.Join(r.failures(ctx, nil), r.results.Err(), r.events.Err())
+}
+
+// gather adds the answers of the hosts to facts.
+func (r *run) gather(ctx context.Context, needs []recipes.Need, facts recipes.Facts, each func(string, recipes.Facts)) {
+	var mu sync.Mutex
+	hosts, of := r.byHost(needs)
+	r.fleet.Each(converge.Forks, hosts, func(h *converge.Host) {
+		gathered := h.Gather(ctx, of[h])
+		mu.Lock()
+		for name, output := range gathered[h.Name] {
+			facts.Add(h.Name, name, output)
+		}
+		mu.Unlock()
+		if each != nil {
+			r.results.Call(func() { each(h.Name, gathered) })
+		}
+	})
+}
+
+// byHost groups the needs, and adds their hosts to the run.
+func (r *run) byHost(needs []recipes.Need) (hosts []*converge.Host, of map[*converge.Host][]recipes.Need) {
+	of = map[*converge.Host][]recipes.Need{}
+	for _, n := range needs {
+		h := r.fleet.Host(n.Host)
+		if of[h] == nil {
+			hosts = append(hosts, h)
+			r.events.Mask.AddHost(n.Host)
+		}
+		of[h] = append(of[h], n)
+	}
+	return hosts, of
+}
+
+// selected returns the needs of hosts within the run's limit.
+func (r *run) selected(needs []recipes.Need) []recipes.Need {
+	return slices.DeleteFunc(slices.Clone(needs), func(n recipes.Need) bool { return !r.fleet.Selected(n.Host.Name) })
+}

@@ -1,0 +1,126 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/hashicorp/go-multierror"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/runner/internal/event"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/mask"
+	"github.com/hrun-dev/hrun/runner/internal/schedule"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// run is the parts of one run.
+type run struct {
+	engine    Engine
+	started   time.Time
+	events    *event.Emitter
+	sessions  *session.Manager
+	fleet     *converge.Fleet
+	scheduler *schedule.Scheduler
+	results   event.Callback // delivers the results of Exec and Gather
+}
+
+func (e Engine) start(ctx context.Context) *run {
+	r := &run{engine: e, started: time.Now(), events: &event.Emitter{Reporter: e.Reporter, Audience: e.Audience}}
+	if !e.Patient {
+		r.events.Callback.Canceled, r.results.Canceled = ctx.Done(), ctx.Done()
+	}
+	r.sessions = session.NewManager(session.Config{
+		Dialer: e.Dialer, Events: r.events, Timing: e.Timing, DialTimeout: cmp.Or(max(e.DialTimeout, 0), 10*time.Second),
+	})
+	r.fleet = converge.NewFleet(converge.Config{
+		Open:   func(h inventory.Host) converge.Session { return r.sessions.Session(h) },
+		Events: r.events, Timing: e.Timing, Check: e.Check, Forks: cmp.Or(max(e.Forks, 0), 64), Tries: e.Tries,
+		TaskTimeout: e.TaskTimeout, FactTimeout: e.FactTimeout, Limit: e.Limit, Approve: e.Approve,
+	})
+	r.scheduler = &schedule.Scheduler{Fleet: r.fleet, Serial: e.Serial, MaxFail: e.MaxFail, LockWait: e.LockWait}
+	return r
+}
+
+// follow masks the secrets of the plays and hosts, including those that they only
+// read later.
+func (r *run) follow(plays []*recipes.Play, hosts []inventory.Host) error {
+	var sources []mask.Source
+	if r.engine.Secrets != nil {
+		sources = append(sources, mask.List(r.engine.Secrets))
+	}
+	for _, p := range plays {
+		sources = append(sources, mask.Play(p)...)
+	}
+	for _, h := range hosts {
+		r.events.Mask.AddHost(h)
+	}
+	return r.events.Mask.Follow(append(sources, mask.Inventories(hosts))...)
+}
+
+func (r *run) stages(ctx context.Context, now, later []*recipes.Stage) {
+	r.events.Mask.AddStages(now)
+	r.scheduler.Run(ctx, now, later)
+}
+
+// finish reports the summary, and returns it with all errors. Err is what ended the run
+// early, if anything did.
+func (r *run) finish(ctx context.Context, stages []*recipes.Stage, err error) (report.Summary, error) {
+	if errors.Is(err, ctx.Err()) { // failures adds it
+		err = nil
+	}
+	if err == nil && ctx.Err() == nil {
+		r.fleet.WarnOfLeftovers()
+	}
+	summary := report.Summary{Check: r.engine.Check, Elapsed: time.Since(r.started), Hosts: r.fleet.Counts()}
+	r.events.Emit(report.Event{Kind: report.Done, Summary: &summary})
+	return summary, errors.Join(r.failures(ctx, stages), r.events.Mask.Error(err), r.events.Err())
+}
+
+// failures returns the context's error and those of the hosts: in the order of the
+// stages, and then of the hosts that were only queried.
+func (r *run) failures(ctx context.Context, stages []*recipes.Stage) error {
+	var hosts []*converge.Host
+	for _, in := range hostsOf(stages) {
+		hosts = append(hosts, r.fleet.Lookup(in.Name))
+	}
+	var all *multierror.Error
+	for _, h := range distinct(append(hosts, r.fleet.Hosts()...)) {
+		for _, err := range h.Outcome.Errors() {
+			if !errors.Is(err, ctx.Err()) {
+				all = multierror.Append(all, r.events.Mask.Error(err))
+			}
+		}
+	}
+	return errors.Join(fault.Canceled(ctx), all.ErrorOrNil())
+}
+
+func (r *run) close() {
+	r.fleet.Close()
+	r.sessions.Close()
+}
+
+func hostsOf(stages []*recipes.Stage) (all []inventory.Host) {
+	for _, s := range stages {
+		for _, h := range s.Hosts {
+			all = append(all, h.Host)
+		}
+	}
+	return all
+}
+
+// distinct removes repeated hosts, and nil.
+func distinct(hosts []*converge.Host) []*converge.Host {
+	seen := map[*converge.Host]bool{nil: true}
+	return slices.DeleteFunc(hosts, func(h *converge.Host) bool {
+		repeated := seen[h]
+		seen[h] = true
+		return repeated
+	})
+}

@@ -1,0 +1,57 @@
+// Package event delivers the events of a run to the program that started it: masked,
+// one at a time, and without letting that program's code crash or hang the run.
+package event
+
+import (
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/mask"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// Emitter sends events to a reporter. It is safe for concurrent use.
+type Emitter struct {
+	Reporter report.Reporter // nil discards the events
+	Audience fault.Audience  // of the hints
+	Mask     mask.Mask
+	Callback Callback // calls the reporter
+
+	warned sync.Map
+}
+
+// Emit adds the time, masks secrets and reports the event.
+func (em *Emitter) Emit(e report.Event) {
+	if em.Reporter == nil {
+		return
+	}
+	e.Time = time.Now()
+	if panicked, ok := errors.AsType[*fault.PanicError](e.Err); ok {
+		e.Stderr = panicked.Stack
+	}
+	em.Mask.Event(&e)
+	em.Callback.Call(func() { em.Reporter.Report(e) })
+}
+
+// Progress says what a host is doing. An empty activity means that it is idle.
+func (em *Emitter) Progress(stage, host, activity, line string) {
+	em.Emit(report.Event{Kind: report.Progress, Stage: stage, Host: host, Task: activity, Line: line})
+}
+
+// Warn reports each warning once per run: a play may be built several times, and
+// many hosts may find the same problem.
+func (em *Emitter) Warn(warnings ...string) {
+	for _, w := range warnings {
+		if _, sent := em.warned.LoadOrStore(w, true); !sent {
+			em.Emit(report.Event{Kind: report.Warning, Warning: w})
+		}
+	}
+}
+
+// Hint says what the audience can do about err; it may be empty.
+func (em *Emitter) Hint(err error) string { return fault.Hint(err, em.Audience) }
+
+// Err returns why events were dropped or could not be masked, or nil.
+func (em *Emitter) Err() error { return errors.Join(em.Mask.Err(), em.Callback.Err()) }

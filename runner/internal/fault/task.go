@@ -1,0 +1,123 @@
+package fault
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+)
+
+// TaskError says that a task failed on a host. Its cause may be a
+// [*ScriptError], a [*DriftError], a [*TimeoutError], a [*RebootError], a
+// [*PanicError], or the error that Plan returned.
+type TaskError struct {
+	Host, Stage, Task string
+	Err               error
+}
+
+func (e *TaskError) Error() string {
+	return fmt.Sprintf("%s: %s: %s: %v", e.Host, e.Stage, e.Task, e.Err)
+}
+
+// Unwrap returns the cause.
+func (e *TaskError) Unwrap() error { return e.Err }
+
+func (e *TaskError) masked(m Masker) error {
+	return &TaskError{Host: e.Host, Stage: m.Text(e.Stage), Task: m.Text(e.Task), Err: Masked(e.Err, m)}
+}
+
+func (e *TaskError) severity() severity {
+	if severityOf(e.Err) == refused {
+		return refused
+	}
+	return failed
+}
+
+// ScriptError says that a script exited with a non-zero status.
+type ScriptError struct {
+	What   string // "probe", "remedy", "preview" or "rank"
+	Status int    // exit status
+	Stdout string // of a remedy, the last 20 lines
+	Stderr string // complete
+}
+
+func (e *ScriptError) Error() string {
+	s := fmt.Sprintf("%s exited with status %d", e.What, e.Status)
+	if line := Reason(e.Stderr); line != "" {
+		s += ": " + line
+	}
+	return s
+}
+
+func (e *ScriptError) masked(m Masker) error {
+	return &ScriptError{What: e.What, Status: e.Status, Stdout: m.Text(e.Stdout), Stderr: m.Text(e.Stderr)}
+}
+
+// LoginUserHint is the hint for an error on a host where hrun does not run as
+// root. It is empty unless a script was denied permission.
+func LoginUserHint(err error, a Audience) string {
+	if e, ok := errors.AsType[*ScriptError](err); !ok || !strings.Contains(e.Stderr, "Permission denied") {
+		return ""
+	}
+	return "hrun runs as the login user: to run as root, set ansible_become: true or " + a.setting("use --become", "Connection.Become")
+}
+
+// Reason returns the line of a program's standard error that best explains its
+// failure: the first one that apt marks as an error, or else the last one.
+func Reason(stderr string) string {
+	lines := strings.Split(strings.TrimSpace(stderr), "\n")
+	for _, line := range lines {
+		if strings.HasPrefix(line, "E: ") {
+			return line
+		}
+	}
+	return lines[len(lines)-1]
+}
+
+// Tail returns the last 20 lines.
+func Tail(text string) string {
+	lines := strings.SplitAfter(text, "\n")
+	if lines[len(lines)-1] == "" {
+		lines = lines[:len(lines)-1]
+	}
+	return strings.Join(lines[max(0, len(lines)-20):], "")
+}
+
+// RefusedError says that a change was not approved. None of it was applied.
+type RefusedError struct{ Err error }
+
+func (e *RefusedError) Error() string { return "refused: " + e.Err.Error() }
+
+// Unwrap returns the cause.
+func (e *RefusedError) Unwrap() error { return e.Err }
+
+func (e *RefusedError) masked(m Masker) error { return &RefusedError{Masked(e.Err, m)} }
+func (e *RefusedError) severity() severity    { return refused }
+
+// ChangedFileError says that a local file changed after the task that uploads it
+// was planned. Nothing was done on the host.
+type ChangedFileError struct{ Path string }
+
+func (e *ChangedFileError) Error() string {
+	return fmt.Sprintf("%s has changed since the task was planned", e.Path)
+}
+
+// UploadError says that a file could not be stored on a host.
+type UploadError struct {
+	What string
+	Err  error
+}
+
+func (e *UploadError) Error() string { return fmt.Sprintf("upload of %s: %v", e.What, e.Err) }
+
+// Unwrap returns the cause.
+func (e *UploadError) Unwrap() error { return e.Err }
+
+// UnstableError says that a change could not be applied because its guard never
+// saw the output that it was planned from.
+type UnstableError struct{}
+
+func (*UnstableError) Error() string { return "the probe prints something else each time it is asked" }
+
+func (*UnstableError) hint(Audience) string {
+	return "a probe must print the same text for the same state; if this one does, check the user's process limit (ulimit -u)"
+}

@@ -1,0 +1,81 @@
+package fault
+
+import (
+	"context"
+	"fmt"
+	"time"
+)
+
+// TimeoutError says that a script ran too long. Unless Running is set, its process
+// group was killed on the host.
+type TimeoutError struct {
+	What  string // "probe", "remedy", "preview" or "rank", or "script" if it is not part of a task
+	Limit time.Duration
+	Line  string // its last line of output; empty if all output is reported elsewhere
+
+	Running bool // it could not be killed, and may still be running
+}
+
+func (e *TimeoutError) Error() string {
+	s := fmt.Sprintf("%s was ended after %s, which is its limit", e.What, e.Limit)
+	if e.Running {
+		s = fmt.Sprintf("%s has taken longer than %s, which is its limit; it could not be ended, and may still run", e.What, e.Limit)
+	}
+	if e.Line != "" {
+		s += "; the last that it printed: " + e.Line
+	}
+	return s
+}
+
+func (e *TimeoutError) hint(a Audience) string {
+	return fmt.Sprintf("find out what it is waiting for, or allow more time with %s (%s for facts) or the task's limits in the recipe",
+		a.setting("--task-timeout", "Options.TaskTimeout"), a.setting("--fact-timeout", "Options.FactTimeout"))
+}
+
+func (e *TimeoutError) masked(m Masker) error {
+	return &TimeoutError{What: e.What, Limit: e.Limit, Line: m.Text(e.Line), Running: e.Running}
+}
+
+func (e *TimeoutError) severity() severity { return failed }
+
+// Within returns a context for something that a host must answer within d. Its
+// cause says so in words, and matches [context.DeadlineExceeded].
+func Within(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+	return context.WithTimeoutCause(ctx, d, &slowError{d})
+}
+
+type slowError struct{ within time.Duration }
+
+func (e *slowError) Error() string          { return fmt.Sprintf("no answer within %s", e.within) }
+func (e *slowError) Is(target error) bool   { return target == context.DeadlineExceeded }
+func (e *slowError) hint(a Audience) string { return slowHint(a) }
+
+// SilentError says that a login succeeded, but the shell never responded.
+type SilentError struct{ Within time.Duration }
+
+func (e *SilentError) Error() string {
+	return fmt.Sprintf("the login was granted, but the shell has not answered within %s", e.Within)
+}
+
+func (e *SilentError) hint(a Audience) string { return slowHint(a) }
+
+func slowHint(a Audience) string {
+	return "check the host for high load, a hung disk, or something that blocks sudo or the login shell; " +
+		a.setting("--timeout", "Options.DialTimeout") + " allows more time"
+}
+
+// Canceled returns the context's error, which is nil while the context is live. If
+// the context has a cause of its own, the error wraps that too.
+func Canceled(ctx context.Context) error {
+	err := ctx.Err()
+	if cause := context.Cause(ctx); err != nil && cause != err {
+		return &canceledError{err, cause}
+	}
+	return err
+}
+
+type canceledError struct{ err, cause error }
+
+func (e *canceledError) Error() string        { return fmt.Sprintf("%v: %v", e.err, e.cause) }
+func (e *canceledError) Is(target error) bool { return target == e.err }
+func (e *canceledError) Unwrap() error        { return e.cause }

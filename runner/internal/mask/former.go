@@ -1,0 +1,162 @@
+package mask
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/aymanbagabas/go-udiff"
+
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// former stands in place of a secret that another one replaces.
+const former = "(another secret)"
+
+// Sides masks the two sides of a difference. The run does not know the secret that
+// another one replaces, and that may still be in use, so it is found by its place:
+// it stands in the old text where the wanted one has a secret.
+func (m *Mask) Sides(was, want string) (shownWas, shownWant string) {
+	shownWas, shownWant = m.Text(was), m.Text(want)
+	if shownWant != want && was != "" && was != "absent" { // a secret is wanted, and one may have been there
+		shownWas = withoutFormer(m.Text(m.replaced(was, want)), shownWant)
+	}
+	if was != "" && was != want {
+		shownWas = withoutRemoved(shownWas, shownWant)
+	}
+	if shownWas == shownWant && was != want { // only secrets differ
+		shownWas = strings.ReplaceAll(shownWas, sh.Masked, former)
+	}
+	return shownWas, shownWant
+}
+
+// replaced says which of the known secrets are not wanted any more.
+func (m *Mask) replaced(was, want string) string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	var gone []string
+	for secret := range m.known {
+		if secret = strings.TrimSpace(secret); len(secret) >= shortest && strings.Contains(was, secret) && !strings.Contains(want, secret) {
+			gone = append(gone, secret)
+		}
+	}
+	slices.SortFunc(gone, func(a, b string) int { return len(b) - len(a) }) // one may begin another
+	for _, secret := range gone {
+		was = strings.ReplaceAll(was, secret, former)
+	}
+	return was
+}
+
+// withoutFormer hides what the old text has in the place of the secrets of the
+// wanted one. Both are masked already. An old line that begins as a wanted line
+// does is hidden from the secret on. If a secret's line has no such counterpart,
+// the lines that it replaces are hidden as a whole.
+func withoutFormer(was, want string) string {
+	edits := udiff.Lines(was, want)
+	var wanted []string // lines with a secret
+	for _, e := range edits {
+		for line := range strings.Lines(e.New) {
+			if strings.Contains(line, sh.Masked) {
+				wanted = append(wanted, line)
+			}
+		}
+	}
+	met := map[string]bool{} // those with a counterpart
+	for _, e := range edits {
+		for line := range strings.Lines(was[e.Start:e.End]) {
+			met[counterpart(line, wanted)] = true
+		}
+	}
+	var out strings.Builder
+	at := 0
+	for _, e := range edits {
+		out.WriteString(was[at:e.Start])
+		at = e.End
+		hidden, stays := false, replacing(e.New, met)
+		for line := range strings.Lines(was[e.Start:e.End]) {
+			w := counterpart(line, wanted)
+			switch {
+			case w != "":
+				out.WriteString(hideLike(line, w))
+			case stays(line):
+				out.WriteString(line)
+			case !hidden: // once for all of them
+				out.WriteString(former + lineFeed(line))
+			}
+			hidden = w == "" && !stays(line)
+		}
+	}
+	return out.String() + was[at:]
+}
+
+// counterpart returns the first of the lines with a secret that begins, up to the
+// secret, as the line does, or nothing.
+func counterpart(line string, wanted []string) string {
+	for _, w := range wanted {
+		start, _, _ := strings.Cut(w, sh.Masked)
+		if strings.ContainsFunc(start, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }) && strings.HasPrefix(line, start) {
+			return w
+		}
+	}
+	return ""
+}
+
+// hideLike hides what a line has in the place of the secrets of its counterpart,
+// up to what both end with.
+func hideLike(line, wanted string) string {
+	parts := strings.Split(strings.TrimSuffix(wanted, "\n"), sh.Masked)
+	last := len(parts) - 1
+	text := strings.TrimSuffix(line, "\n")
+	rest := text[len(parts[0]):]
+	for _, part := range parts[1:last] { // secrets that both lines have
+		after, same := strings.CutPrefix(rest, sh.Masked+part)
+		if !same {
+			break
+		}
+		rest = after
+	}
+	if rest == "" || rest == parts[last] || strings.HasPrefix(rest, sh.Masked) || strings.HasPrefix(rest, former) {
+		return line // there was no secret, or it is hidden
+	}
+	shown := strings.TrimSuffix(text, rest) + former
+	if strings.HasSuffix(rest, parts[last]) {
+		shown += parts[last]
+	}
+	return shown + lineFeed(line)
+}
+
+// replacing tells which of the lines that a text replaces can be shown: all of
+// them if every line with a secret has a counterpart, and otherwise those that are
+// empty or set what another new line sets.
+func replacing(text string, met map[string]bool) (stays func(line string) bool) {
+	unmet, secret, other := false, map[string]bool{}, map[string]bool{}
+	for line := range strings.Lines(text) {
+		if strings.Contains(line, sh.Masked) {
+			unmet = unmet || !met[line]
+			secret[key(line)] = true
+		} else {
+			other[key(line)] = true
+		}
+	}
+	return func(line string) bool {
+		k := key(line)
+		return !unmet || k == "" || other[k] && !secret[k]
+	}
+}
+
+// key returns the word that a line of settings begins with, if it is a comment,
+// too.
+func key(line string) string {
+	line = strings.TrimSpace(strings.TrimLeft(line, " \t#;"))
+	if end := strings.IndexAny(line, " \t=:"); end > 0 {
+		return line[:end]
+	}
+	return line
+}
+
+func lineFeed(line string) string {
+	if strings.HasSuffix(line, "\n") {
+		return "\n"
+	}
+	return ""
+}

@@ -1,0 +1,80 @@
+package mask
+
+import (
+	"regexp"
+	"strings"
+	"sync"
+
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// What files call a password, and how they set one: password = x, "token": "x",
+// --password=x; requirepass x alone in a line; login me password x, as in .netrc;
+// and https://me:x@host.
+var (
+	settings = []*regexp.Regexp{
+		regexp.MustCompile(`(?i)([\w.-]*(?:password|passwd|passphrase|secret|token|credential|api_?key|auth_?key|private_?key)[\w.-]*|[\w.-]*pass)["']?[ \t]*[:=][ \t]*("[^"\n]*"|'[^'\n]*'|(?:[^\s,;}"']|[,;}"'][^\s,;}"'])+)`),
+		regexp.MustCompile(`(?im)^[ \t]*([\w.-]*(?:password|passwd|pass|secret|token))[ \t]+([^\s=:]\S*)[ \t]*$`),
+		regexp.MustCompile(`(?i)\blogin[ \t]+\S+[ \t]+(password)[ \t]+(\S+)`),
+		regexp.MustCompile(`(://[^\s:/@]*):([^\s/@]+)@`),
+	}
+
+	// notSecret are values that say how passwords are used or where they are, and
+	// notSecretKey names of settings that do. Neither is for passwords in a URL.
+	notSecret    = regexp.MustCompile(`(?i)^(.{0,3}|true|false|none|null|required|optional|[0-9]{1,6}[a-z]*|(/[\w.-]+){2,}/?|~/.*|\$\w+|\$[{(].*|%[{(].*|<.*>|\{(\{|%|\w+:).*|https?:.*)$`)
+	notSecretKey = regexp.MustCompile(`(?i)(file|path|dir|name|url|public_?key|encryption|policy|type)$`)
+)
+
+// withoutRemoved hides the passwords of the old text that are not in the wanted text
+// any more: the run does not know them, and they may still be in use elsewhere. Both
+// texts are masked already.
+func withoutRemoved(was, want string) string {
+	stays := map[string]bool{}
+	for line := range strings.Lines(want) {
+		stays[strings.TrimSpace(line)] = true
+	}
+	open := sync.OnceValue(func() map[string]bool { return setOpenly(want) }) // few texts have a password
+	var out strings.Builder
+	for line := range strings.Lines(was) {
+		if !stays[strings.TrimSpace(line)] {
+			for _, s := range settings {
+				line = hideValues(line, s, open)
+			}
+		}
+		out.WriteString(line)
+	}
+	return out.String()
+}
+
+// setOpenly returns what a text sets to passwords that are not masked.
+func setOpenly(text string) map[string]bool {
+	open := map[string]bool{}
+	for _, s := range settings {
+		for _, found := range s.FindAllStringSubmatch(text, -1) {
+			key, value := strings.ToLower(found[1]), strings.Trim(found[2], `"'`)
+			open[key] = open[key] || value != "" && !strings.Contains(value, sh.Masked)
+		}
+	}
+	return open
+}
+
+// hideValues hides the passwords that a line sets, but for those that are set
+// openly in the wanted text, too.
+func hideValues(line string, setting *regexp.Regexp, open func() map[string]bool) string {
+	var out strings.Builder
+	at := 0
+	for _, found := range setting.FindAllStringSubmatchIndex(line, -1) {
+		key, from, to := line[found[2]:found[3]], found[4], found[5]
+		if quote := line[from]; to-from > 1 && (quote == '"' || quote == '\'') && line[to-1] == quote {
+			from, to = from+1, to-1
+		}
+		value := line[from:to]
+		readable := open()[strings.ToLower(key)] || !strings.HasPrefix(key, "://") && (notSecret.MatchString(value) || notSecretKey.MatchString(key))
+		if readable || strings.Contains(value, sh.Masked) || strings.HasPrefix(line[from:], former) {
+			continue
+		}
+		out.WriteString(line[at:from] + former)
+		at = to
+	}
+	return out.String() + line[at:]
+}

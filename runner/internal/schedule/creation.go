@@ -1,0 +1,43 @@
+package schedule
+
+import (
+	"context"
+	"slices"
+
+	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+)
+
+// admitCreated updates the hosts that the stage creates (see [recipes.Stage.Creates]),
+// once it has run. Differed says whether it had anything to do.
+func (st *stage) admitCreated(ctx context.Context, differed bool) {
+	var created []*converge.Host
+	for _, in := range st.creates {
+		if h := st.fleet.Lookup(in.Name); h != nil && !h.Failed() && !h.Outcome.Absent() {
+			created = append(created, h)
+		}
+	}
+	switch {
+	case ctx.Err() != nil:
+	case slices.ContainsFunc(st.workers(), (*converge.Host).Failed):
+		for _, h := range created {
+			h.Outcome.HoldBack(&fault.UnmadeError{Host: h.Name, Stage: st.spec.Name, Failed: true})
+		}
+	case !differed: // they exist, so one that does not respond is simply unreachable
+	case st.fleet.Check():
+		st.fleet.Each(converge.Forks, created, func(h *converge.Host) {
+			if !h.Responds(ctx) && ctx.Err() == nil {
+				h.MarkAbsent(st.spec.Name)
+			}
+		})
+	default:
+		st.fleet.Each(converge.Forks, created, (*converge.Host).Disconnect)
+	}
+}
+
+func (st *stage) differences() (n int) {
+	for _, h := range st.hosts {
+		n += h.Outcome.Differences()
+	}
+	return n
+}

@@ -1,0 +1,161 @@
+package schedule
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+)
+
+// demand says which locks some stages need.
+type demand struct {
+	required map[*converge.Host]bool
+	first    map[*converge.Host]*converge.Part // the first work of hosts that are locked up front
+}
+
+// demandOf does not lock standbys and hosts that are yet to be created up front.
+func demandOf(stages []*stage) demand {
+	d := demand{required: map[*converge.Host]bool{}, first: map[*converge.Host]*converge.Part{}}
+	for _, st := range stages {
+		for _, h := range st.hosts {
+			for _, seg := range st.segments {
+				if part := seg.parts[h]; !st.spec.Survey && !part.Empty() {
+					d.add(part, st.spec.Once && h != st.workers()[0])
+				}
+			}
+		}
+	}
+	for _, st := range stages {
+		for _, in := range st.creates {
+			delete(d.first, st.fleet.Lookup(in.Name))
+		}
+	}
+	return d
+}
+
+func (d demand) add(part *converge.Part, standby bool) {
+	if d.required[part.Host] = true; standby {
+		return
+	}
+	if first := d.first[part.Host]; first == nil || first.Empty() {
+		d.first[part.Host] = part
+	}
+	for _, h := range part.Delegates() {
+		d.required[h] = true
+		d.first[h] = cmp.Or(d.first[h], &converge.Part{Host: h, Stage: part.Stage})
+	}
+}
+
+// lock takes the locks that the stages need before they change anything. Each host
+// tries its lock with its first probes, which costs nothing if all are free. Hosts
+// that are unreachable, or are yet to be created, are locked later.
+func (s *Scheduler) lock(ctx context.Context, stages []*stage) {
+	d := demandOf(stages)
+	s.Fleet.Barrier()
+	s.Fleet.Each(converge.Forks, s.Fleet.Hosts(), func(h *converge.Host) { h.Lock.Require(d.required[h]) })
+	if s.Fleet.Check() {
+		return
+	}
+	hosts := filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return d.first[h] != nil && !h.Failed() })
+	try := func(hosts []*converge.Host) (conflict bool) {
+		s.Fleet.Each(converge.Forks, hosts, func(h *converge.Host) { h.Lock.Try(ctx, d.first[h]) })
+		return slices.ContainsFunc(hosts, func(h *converge.Host) bool { return h.Lock.Conflict() != nil })
+	}
+	regular := filter(hosts, func(h *converge.Host) bool { return !h.OnDemand() })
+	onDemand := filter(hosts, (*converge.Host).OnDemand)
+	conflict := try(regular)
+	if len(onDemand) > 0 && (conflict || slices.ContainsFunc(regular, (*converge.Host).Differs)) {
+		conflict = try(onDemand) || conflict
+	}
+	if conflict && ctx.Err() == nil {
+		s.lockInOrder(ctx, hosts, d)
+	}
+	rejectAliases(ctx, hosts, d)
+}
+
+// lockInOrder releases all locks and takes them one by one, in an order that all runs
+// share, so that no two runs wait for each other. If it does not get one, the run stops.
+//
+// A run that has already changed something keeps its locks. It then only waits for
+// locks that come later in the order, and a missing one fails only its host.
+func (s *Scheduler) lockInOrder(ctx context.Context, hosts []*converge.Host, d demand) {
+	started := s.Fleet.Changed()
+	if !started {
+		s.releaseAll()
+	}
+	hosts = filter(hosts, func(h *converge.Host) bool { return !h.Failed() && !h.Lock.Unavailable() && !h.Lock.Held() })
+	slices.SortStableFunc(hosts, func(a, b *converge.Host) int { return cmp.Compare(a.Lock.ID(), b.Lock.ID()) })
+	deadline := time.Now().Add(max(s.LockWait, converge.LockGrace))
+	for _, h := range hosts {
+		until := deadline
+		if started && slices.ContainsFunc(s.locked(), func(o *converge.Host) bool { return o.Lock.ID() > h.Lock.ID() }) {
+			until = time.Now().Add(converge.LockGrace)
+		}
+		if h.Lock.Await(ctx, d.first[h], until); h.Lock.Conflict() == nil || ctx.Err() != nil {
+			continue
+		}
+		if h.Fail(ctx, d.first[h].Stage, h.Lock.Conflict()); !started {
+			s.stopped, s.lockedBy = true, h.Name
+			s.releaseAll()
+			return
+		}
+	}
+}
+
+func (s *Scheduler) locked() []*converge.Host {
+	return filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return h.Lock.Held() })
+}
+
+func (s *Scheduler) releaseAll() {
+	s.Fleet.Each(converge.All, s.locked(), func(h *converge.Host) { h.Lock.Release() })
+}
+
+// unlock releases the locks that the remaining stages do not need.
+func (s *Scheduler) unlock(stages []*stage, later []*recipes.Stage) {
+	if len(stages)+len(later) == 0 { // the run is about to disconnect
+		return
+	}
+	required := demandOf(stages).required
+	for _, spec := range later {
+		for _, rh := range spec.Hosts {
+			if h := s.Fleet.Lookup(rh.Name); h != nil && h.Lock.Required() {
+				required[h] = true
+			}
+		}
+	}
+	// A standby that takes over may also need more locks, for its delegates.
+	changed := filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return h.Lock.Required() != required[h] })
+	s.Fleet.Each(converge.Forks, changed, func(h *converge.Host) { h.Lock.Require(required[h]) })
+}
+
+// rejectAliases fails a host that is the same machine as another one and has a
+// different handler of the same name: the machine could not tell the two apart.
+func rejectAliases(ctx context.Context, hosts []*converge.Host, d demand) {
+	type key struct{ machine, handler string }
+	type declaration struct {
+		host    *converge.Host
+		handler *recipes.Handler
+	}
+	declared := map[key]declaration{}
+	for _, h := range filter(hosts, func(h *converge.Host) bool { return h.Lock.ID() != "" && !h.Failed() }) {
+		for _, hd := range h.Handlers() {
+			k := key{h.Lock.ID(), hd.Handler.Name}
+			if other, ok := declared[k]; ok && other.host != h && !reflect.DeepEqual(other.handler.Action, hd.Handler.Action) {
+				h.Fail(ctx, d.first[h].Stage, &fault.HostError{Host: h.Name, Err: fmt.Errorf(
+					"it is the same machine as %s, whose handler %q does something else: give one of the handlers another name, or one of the hosts its own hrun_state", other.host.Name, k.handler)})
+				break
+			}
+			declared[k] = declaration{h, hd.Handler}
+		}
+	}
+}
+
+func filter(hosts []*converge.Host, keep func(*converge.Host) bool) []*converge.Host {
+	return slices.DeleteFunc(slices.Clone(hosts), func(h *converge.Host) bool { return !keep(h) })
+}

@@ -1,0 +1,83 @@
+package schedule
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/hrun-dev/hrun/runner/internal/converge"
+)
+
+// roll applies a rolling update. Hosts that serve no clients go first and all at once,
+// because a new cluster needs all its nodes. The others follow in batches.
+func (st *stage) roll(ctx context.Context, seg segment, hosts []*converge.Host) {
+	updates, idle, serving := st.rank(ctx, seg, hosts)
+	if st.stopped() {
+		st.holdBack(ctx, seg, idle...)
+		idle = nil
+	}
+	st.each(converge.All, idle, func(h *converge.Host) { updates[h].StartIdle(ctx) })
+	st.each(1, idle, func(h *converge.Host) { updates[h].FinishIdle(ctx) })
+	for _, batch := range st.split(seg.batches, serving) {
+		if st.stopIfDegraded(seg, hosts); st.stopped() {
+			st.each(converge.Forks, batch, func(h *converge.Host) { updates[h].Undrain(ctx) })
+			st.holdBack(ctx, seg, batch...)
+		} else {
+			st.each(converge.Forks, batch, func(h *converge.Host) { updates[h].Apply(ctx) })
+		}
+	}
+	if len(idle)+len(serving) > 0 {
+		st.stopIfDegraded(seg, hosts)
+	}
+}
+
+// rank returns the hosts that have something to do, those in service in the order of
+// their updates.
+func (st *stage) rank(ctx context.Context, seg segment, hosts []*converge.Host) (updates map[*converge.Host]*converge.Update, idle, serving []*converge.Host) {
+	var mu sync.Mutex
+	updates = map[*converge.Host]*converge.Update{}
+	st.each(converge.Forks, hosts, func(h *converge.Host) {
+		u := seg.parts[h].Update(ctx)
+		mu.Lock()
+		defer mu.Unlock()
+		updates[h] = u
+	})
+	for _, h := range hosts {
+		switch u := updates[h]; {
+		case u == nil:
+		case u.Idle:
+			idle = append(idle, h)
+		default:
+			serving = append(serving, h)
+		}
+	}
+	slices.SortStableFunc(serving, func(a, b *converge.Host) int {
+		return cmp.Or(cmp.Compare(urgency(updates[b]), urgency(updates[a])), cmp.Compare(updates[a].Rank, updates[b].Rank))
+	})
+	return updates, idle, serving
+}
+
+// urgency outranks rank: an interrupted update may have left its host drained or
+// unhealthy, and one whose work is done is the quickest to finish.
+func urgency(u *converge.Update) int {
+	switch {
+	case u.Resumed && !u.Changes:
+		return 2
+	case u.Resumed:
+		return 1
+	}
+	return 0
+}
+
+// stopIfDegraded stops the run if more hosts have failed, in this stage or an earlier
+// one, than the rolling update tolerates.
+func (st *stage) stopIfDegraded(seg segment, hosts []*converge.Host) {
+	if !st.spec.Once {
+		hosts = st.hosts
+	}
+	broken := filter(hosts, func(h *converge.Host) bool { return h.Outcome.Broken() })
+	if seg.maxFail.ExceededBy(len(broken), len(hosts)) {
+		st.scheduler.stopped = true
+	}
+}

@@ -1,0 +1,62 @@
+// Package schedule decides which host does which part of its work when: stages,
+// batches, rolling updates, the order of locks, and when too many hosts have failed.
+// It knows nothing of tasks, scripts or connections.
+package schedule
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
+)
+
+// Scheduler runs the stages of one run. Fleet is required; runner.Options documents
+// the other fields.
+type Scheduler struct {
+	Fleet    *converge.Fleet
+	Serial   recipes.Batches
+	MaxFail  recipes.Size
+	LockWait time.Duration
+
+	stopped  bool     // no host starts any more work
+	stopping bool     // a read-only stage has failed: stop at the next stage that is not one
+	lockedBy string   // the host whose lock the run did not get, if that stopped it
+	counted  sync.Map // the hosts whose failure some stage has counted
+}
+
+// Run runs the stages in order. It may be called again for the later ones, whose hosts
+// keep their locks until then.
+func (s *Scheduler) Run(ctx context.Context, now, later []*recipes.Stage) {
+	stages := make([]*stage, len(now))
+	for i, spec := range now {
+		stages[i] = newStage(s, spec)
+	}
+	s.lock(ctx, stages)
+	for _, st := range stages {
+		st.countEarlierFailures()
+	}
+	for i, st := range stages {
+		s.runStage(ctx, st)
+		if len(st.creates) > 0 && !s.stopped {
+			s.lock(ctx, stages[i+1:])
+		}
+		s.unlock(stages[i+1:], later)
+	}
+}
+
+func (s *Scheduler) runStage(ctx context.Context, st *stage) {
+	if !st.spec.Survey {
+		s.stopped = s.stopped || s.stopping
+		for _, h := range s.Fleet.Hosts() {
+			h.Outcome.EnforceFindings()
+		}
+	}
+	s.Fleet.Barrier()
+	if st.run(ctx); st.spec.Survey {
+		s.stopping = s.stopping || st.stopped()
+	} else {
+		s.stopped = st.stopped()
+	}
+}

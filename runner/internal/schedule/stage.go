@@ -1,0 +1,103 @@
+package schedule
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
+)
+
+// stage is a recipe's stage during a run.
+type stage struct {
+	scheduler *Scheduler
+	fleet     *converge.Fleet
+	spec      *recipes.Stage
+
+	hosts    []*converge.Host // within the run's limit
+	segments []segment
+	batches  recipes.Batches
+	maxFail  recipes.Size // with the zero value, failures never stop the stage
+	creates  []inventory.Host
+
+	failures atomic.Int64
+}
+
+func (st *stage) run(ctx context.Context) {
+	before := st.differences()
+	hosts := st.workers()
+	// If the one host is unreachable, nothing was started, so the next one takes over.
+	for {
+		replaceable := st.spec.Once && len(hosts) > 0 && !hosts[0].Failed()
+		if st.runOn(ctx, hosts); !replaceable || !hosts[0].Outcome.Unreached() {
+			break
+		}
+		hosts = st.workers()
+	}
+	for _, h := range hosts {
+		for _, seg := range st.segments {
+			if h.Failed() || ctx.Err() != nil {
+				seg.parts[h].Skip()
+			}
+		}
+	}
+	st.admitCreated(ctx, st.differences() > before)
+}
+
+// workers returns the hosts that do the stage. If it runs once, that is the first
+// healthy host, or else the first host, which reports the work as skipped.
+func (st *stage) workers() []*converge.Host {
+	if !st.spec.Once || len(st.hosts) == 0 {
+		return st.hosts
+	}
+	i := max(slices.IndexFunc(st.hosts, func(h *converge.Host) bool { return !h.Failed() }), 0)
+	return st.hosts[i : i+1]
+}
+
+func (st *stage) runOn(ctx context.Context, hosts []*converge.Host) {
+	for _, h := range hosts {
+		h.Enter(st.spec.Unreachable)
+	}
+	for _, batch := range st.split(st.batches, hosts) {
+		for _, seg := range st.segments {
+			st.runSegment(ctx, seg, batch)
+		}
+	}
+	for _, h := range hosts {
+		for _, seg := range st.segments {
+			if ctx.Err() == nil && seg.parts[h].Audit() {
+				st.countFailure(h)
+			}
+		}
+	}
+}
+
+func (st *stage) runSegment(ctx context.Context, seg segment, hosts []*converge.Host) {
+	switch {
+	case st.spec.Survey && !st.scheduler.stopped: // one finding must not hide the others
+		st.each(converge.Forks, hosts, func(h *converge.Host) { seg.parts[h].Inspect(ctx) })
+	case st.stopped():
+		st.holdBack(ctx, seg, hosts...)
+	case seg.rolling && !st.fleet.Check():
+		st.roll(ctx, seg, hosts)
+	default:
+		st.each(converge.Forks, hosts, func(h *converge.Host) {
+			if st.stopped() {
+				st.holdBack(ctx, seg, h)
+			} else {
+				seg.parts[h].Run(ctx)
+			}
+		})
+	}
+}
+
+// split returns the hosts in batches. Percentages refer to all hosts of the stage.
+func (st *stage) split(sizes recipes.Batches, hosts []*converge.Host) (batches [][]*converge.Host) {
+	for len(hosts) > 0 {
+		n := min(sizes.Size(len(batches), len(st.hosts)), len(hosts))
+		batches, hosts = append(batches, hosts[:n]), hosts[n:]
+	}
+	return batches
+}

@@ -1,0 +1,167 @@
+package session
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Batch is what a shell runs in one round trip: the probes or the chain, then the
+// scripts. An empty batch only makes a new shell take its lock.
+type Batch struct {
+	Probes []Probe // in the order of their IDs
+
+	// Chain, if not empty, applies changes to the first tasks of Probes, whose IDs
+	// must be consecutive. See [wire.Batch.Chain] for its results.
+	Chain []Link
+
+	Scripts []Script
+
+	// These may be nil. They get the ID of a task, and must not call the session.
+	Applying func(id int)              // its remedy has started
+	Printed  func(id int, line string) // by its remedy; called from other goroutines
+	Slow     func(id int)              // its probe takes a while; called from other goroutines
+}
+
+// Probe asks for the state of a task.
+type Probe struct {
+	ID       int           // of the task on its host
+	Revision int           // changes if another task gets this ID; the shell caches probes
+	Task     tasks.Task    // neither delegated nor deferred
+	Timeout  time.Duration // for each script of the task; 0 means none
+
+	// How events identify the task.
+	Owner string
+	Name  fmt.Stringer
+}
+
+// Link applies a change if the task's probe still prints what it was planned from.
+// A link with an empty change only guards those after it. See [Session.Prepare].
+type Link struct {
+	ID     int
+	Seen   string
+	Change tasks.Change
+	Notify []*recipes.Handler // recorded as pending before the change starts
+
+	wire wire.Link
+}
+
+// Script is a script other than the probe or the remedy of a task.
+type Script struct {
+	Purpose Purpose
+	Body    sh.Script
+	Timeout time.Duration      // 0 means none
+	Notify  []*recipes.Handler // recorded as pending before Body runs
+}
+
+// Purpose says what a script is for.
+type Purpose int
+
+// The purposes of scripts.
+const (
+	Command Purpose = iota
+	Fact            // finds in $hrun_sent when it was sent
+	Query           // prints the input of a deferred task
+	Preview
+	Rank
+	Notification
+)
+
+// String returns what errors call such a script.
+func (p Purpose) String() string {
+	return [...]string{Command: "script", Fact: "probe", Query: "probe", Preview: "preview", Rank: "rank", Notification: "writing the debt"}[p]
+}
+
+// The kinds of result.
+const (
+	Probed  = wire.Probed
+	Applied = wire.Applied
+	Guarded = wire.Guarded // only if the guard of a link timed out
+	Stale   = wire.Stale   // ends a chain; ID is the first task that was not done
+	Ran     = wire.Ran     // ID is the index in [Batch.Scripts]
+)
+
+// Result is the outcome of one script.
+type Result struct {
+	Kind           wire.Kind
+	ID             int
+	Status         int // exit status
+	Stdout, Stderr string
+	Cut            bool // only the first 16 MiB of an output were kept
+	Took           time.Duration
+	Err            error // why the script failed: mostly a [*fault.ScriptError] or a [*fault.TimeoutError]
+}
+
+// TimedOut reports whether the script exceeded its timeout.
+func (r Result) TimedOut() bool { return fault.Is[*fault.TimeoutError](r.Err) }
+
+// encode returns the batch as a shell program. Defined holds the revision of each
+// probe that the shell has cached, and is updated.
+func (b *Batch) encode(defined map[int]int) *wire.Batch {
+	var out wire.Batch
+	for _, p := range b.Probes {
+		if revision, ok := defined[p.ID]; !ok || revision != p.Revision {
+			out.Define(p.ID, p.Task.Probe())
+		}
+	}
+	if len(b.Chain) > 0 {
+		links := make([]wire.Link, len(b.Chain))
+		for i, l := range b.Chain {
+			links[i] = l.wire
+		}
+		out.Chain(links, b.Probes[len(b.Probes)-1].ID+1)
+	} else {
+		for _, p := range b.Probes {
+			out.Probe(p.ID)
+		}
+	}
+	for _, p := range b.Probes { // last, because a task may panic
+		defined[p.ID] = p.Revision
+	}
+	sent := time.Now()
+	for i, s := range b.Scripts {
+		body := recipes.Owe(s.Notify, s.Body, "false")
+		if s.Purpose == Fact {
+			body = sh.Script(fmt.Sprintf("hrun_sent=%d.%09d\n", sent.Unix(), sent.Nanosecond())) + body
+		}
+		out.Run(i, body)
+	}
+	return &out
+}
+
+// describe returns what errors call a script of the batch, and its timeout.
+func (b *Batch) describe(k wire.Kind, id int) (what string, timeout time.Duration) {
+	if k == Ran {
+		return b.Scripts[id].Purpose.String(), b.Scripts[id].Timeout
+	}
+	i, _ := slices.BinarySearchFunc(b.Probes, id, func(p Probe, id int) int { return p.ID - id })
+	if k == Applied {
+		return "remedy", b.Probes[i].Timeout
+	}
+	return "probe", b.Probes[i].Timeout
+}
+
+var errCut = errors.New("the probe prints more than 16 MiB")
+
+func (b *Batch) result(w wire.Result) Result {
+	r := Result{Kind: w.Kind, ID: w.Task, Status: w.Status, Stdout: w.Stdout, Stderr: w.Stderr, Cut: w.Cut, Took: w.Took}
+	switch {
+	case r.Status != 0:
+		what, _ := b.describe(r.Kind, r.ID)
+		e := &fault.ScriptError{What: what, Status: r.Status, Stderr: r.Stderr}
+		if r.Kind == Applied {
+			e.Stdout = fault.Tail(r.Stdout)
+		}
+		r.Err = e
+	case r.Cut && r.Kind == Ran && (b.Scripts[r.ID].Purpose == Fact || b.Scripts[r.ID].Purpose == Query):
+		r.Err = errCut
+	}
+	return r
+}

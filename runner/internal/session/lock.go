@@ -1,0 +1,63 @@
+package session
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hrun-dev/hrun/runner/internal/wire"
+)
+
+// Lock says how a shell takes the host's lock. The zero value takes none.
+type Lock struct {
+	Take     bool
+	Optional bool          // if another run holds it, go on without it
+	Wait     time.Duration // 0 means half a second
+	Scope    string        // see [wire.Options]
+}
+
+type lockState struct {
+	want    Lock
+	id      string   // see [Status.LockID]
+	evict   string   // a dead run whose shells the next shell kills
+	evicted []string // each run is tried once
+}
+
+// SetLock says how shells take the lock from now on. It does not affect an open one.
+func (s *Session) SetLock(l Lock) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.lock.want = l
+}
+
+func (s *Session) shellOptions() wire.Options {
+	o, l := wire.Options{State: s.host.Connection.State}, &s.lock
+	if !l.want.Take {
+		return o
+	}
+	o.Owner, o.Run, o.Scope, o.LockWait = s.manager.owner, s.manager.id, l.want.Scope, l.want.Wait
+	if l.evict != "" {
+		o.Ends, l.evict = wire.Shells{Run: l.evict}, ""
+	} else if s.past.group > 0 { // the host may not have noticed that its connection broke
+		o.Ends = wire.Shells{Run: s.manager.id, Group: s.past.group}
+	}
+	return o
+}
+
+// canRetry reports whether a new shell can get past the lock, and prepares for it:
+// either the lock is optional, or its holder is a dead run of this control node.
+func (s *Session) canRetry(e *wire.LockedError) bool {
+	l := &s.lock
+	if l.want.Optional {
+		l.want = Lock{Scope: l.want.Scope}
+		return true
+	}
+	for _, run := range e.Runs {
+		if _, presence, _ := strings.Cut(run, " "); !slices.Contains(l.evicted, run) && isOver(presence) {
+			l.evict, l.evicted = run, append(l.evicted, run)
+			s.cfg.Events.Progress("", s.host.Name, "taking the lock over", "from a dead run: "+e.Holder)
+			return true
+		}
+	}
+	return false
+}

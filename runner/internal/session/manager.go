@@ -1,0 +1,99 @@
+// Package session manages the shell on one host: it connects, takes the host's lock,
+// sends batches of scripts and returns their results. It enforces timeouts, stops
+// scripts when the run is canceled, uploads files and waits for reboots. It does not
+// know what the results mean, or that there are stages and other hosts.
+package session
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"os"
+	"os/user"
+	"sync"
+	"time"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/event"
+	"github.com/hrun-dev/hrun/runner/transport"
+)
+
+// Config is what all sessions of a run have in common.
+type Config struct {
+	Dialer      transport.Dialer
+	Events      *event.Emitter
+	DialTimeout time.Duration // for the whole route to a host; required
+	Timing      Timing
+}
+
+// Timing shortens waits for tests and simulations. The zero value changes nothing.
+type Timing struct {
+	MaxPause    time.Duration // between two attempts of any kind
+	UploadStall time.Duration // how long an upload through a shell may make no progress
+	KillWait    time.Duration // how long to wait for a script that cannot be killed
+}
+
+// Sleep pauses for d, or returns the context's error.
+func (t Timing) Sleep(ctx context.Context, d time.Duration) error {
+	if t.MaxPause > 0 {
+		d = min(d, t.MaxPause)
+	}
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// Manager creates the sessions of one run, and identifies that run to others that
+// find its locks.
+type Manager struct {
+	cfg      Config
+	owner    string // for people
+	id       string // for other runs; it ends with the presence
+	presence presence
+	machines sync.Map // lock ID to *sync.Mutex
+}
+
+// NewManager returns a manager, which must be closed after its sessions.
+func NewManager(cfg Config) *Manager {
+	cfg.Dialer = guardedDialer{cfg.Dialer}
+	p := newPresence()
+	return &Manager{cfg: cfg, owner: owner(), id: rand.Text() + " " + p.String(), presence: p}
+}
+
+// Session returns a session that is not connected yet.
+func (m *Manager) Session(host inventory.Host) *Session {
+	return &Session{
+		manager: m, cfg: &m.cfg, host: host,
+		lock:    lockState{want: Lock{Scope: host.Connection.Scope}},
+		uploads: newUploader(host.Connection, m.cfg.Timing.UploadStall),
+	}
+}
+
+// Close lets other runs on the control node see that this one is over.
+func (m *Manager) Close() { m.presence.close() }
+
+// machine returns the mutex that is held while a batch runs on a machine. Hosts with
+// the same lock are the same machine, and share it.
+func (m *Manager) machine(lockID string) *sync.Mutex {
+	if lockID == "" {
+		return new(sync.Mutex)
+	}
+	mu, _ := m.machines.LoadOrStore(lockID, new(sync.Mutex))
+	return mu.(*sync.Mutex)
+}
+
+// owner describes this run to a person who finds a host locked.
+func owner() string {
+	name := "an unknown user"
+	if u, err := user.Current(); err == nil {
+		name = u.Username
+	}
+	where, err := os.Hostname()
+	if err != nil {
+		where = "an unnamed machine"
+	}
+	return fmt.Sprintf("%s on %s, process %d, since %s", name, where, os.Getpid(), time.Now().UTC().Format(time.RFC3339))
+}

@@ -1,0 +1,79 @@
+package session
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"strings"
+	"syscall"
+)
+
+// presence lets other runs on this machine see whether a run is over, be it
+// that it has ended without a word or that its process was killed: a pipe that
+// is open for as long as the run goes on. The kernel closes it, and no other pipe
+// has its number (pipe(7), proc_pid_fd(5)).
+type presence struct{ reader, writer *os.File }
+
+func newPresence() presence {
+	r, w, err := os.Pipe()
+	if err != nil {
+		return presence{} // then the run is never taken for one that is over
+	}
+	return presence{r, w}
+}
+
+func (p presence) close() {
+	if p.reader != nil {
+		_, _ = p.reader.Close(), p.writer.Close()
+	}
+}
+
+// String tells where the run can be looked for. It is empty if this system has no
+// /proc.
+func (p presence) String() string {
+	where := here()
+	if p.reader == nil || where == "" {
+		return ""
+	}
+	path := fmt.Sprintf("/proc/%d/fd/%d", os.Getpid(), p.reader.Fd())
+	pipe, err := os.Readlink(path)
+	if err != nil {
+		return ""
+	}
+	return fmt.Sprintf("%s %d %s %s", where, os.Getpid(), path, pipe)
+}
+
+// here names this machine since its last start, and the numbers of processes that
+// this process sees: a container has others.
+func here() string {
+	boot, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
+	if err != nil {
+		return ""
+	}
+	numbers, err := os.Readlink("/proc/self/ns/pid")
+	if err != nil {
+		return ""
+	}
+	return strings.TrimSpace(string(boot)) + " " + numbers
+}
+
+// isOver reports whether a run is certainly over, by what its presence said.
+func isOver(said string) bool {
+	f := strings.Fields(said)
+	var pid int
+	if len(f) != 5 || f[0]+" "+f[1] != here() {
+		return false
+	}
+	if _, err := fmt.Sscan(f[2], &pid); err != nil || pid <= 0 || !strings.HasPrefix(f[3], fmt.Sprintf("/proc/%d/fd/", pid)) {
+		return false
+	}
+	switch err := syscall.Kill(pid, 0); {
+	case errors.Is(err, syscall.ESRCH):
+		return true
+	case err != nil: // another user's
+		return false
+	}
+	pipe, err := os.Readlink(f[3])
+	return err == nil && pipe != f[4] || errors.Is(err, fs.ErrNotExist)
+}

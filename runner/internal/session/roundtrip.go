@@ -1,0 +1,79 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/runner/transport"
+)
+
+// ErrTimedOut says that the last result of a batch was a timeout. The shell was
+// killed, and the rest of the batch did not run.
+var ErrTimedOut = errors.New("a script timed out")
+
+// Do runs the batch and calls each with every result as it arrives; each must not
+// call the session. If the context is canceled, the running script is killed.
+//
+// The error is [ErrTimedOut], a [*fault.HostError], a [*fault.LockedError] or the
+// context's. After an error the shell is broken until [Session.Recover].
+func (s *Session) Do(ctx context.Context, b Batch, each func(Result)) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch {
+	case s.shell == nil:
+		return &fault.HostError{Host: s.host.Name, Lost: true, Err: errNoConnection}
+	case s.shell.broken != nil: // perhaps by another host's query, so its type must not leak
+		return &fault.HostError{Host: s.host.Name, Lost: true, Err: errors.New(s.shell.broken.Error())}
+	}
+	machine := s.manager.machine(s.lock.id)
+	machine.Lock()
+	defer machine.Unlock()
+	for ctx.Err() == nil {
+		err := s.shell.run(ctx, s.host.Name, &b, each)
+		s.lock.id = cmp.Or(s.shell.wire.Lock(), s.lock.id)
+		if err == nil {
+			if len(b.Chain) > 0 {
+				s.uploads.unused = nil // the chain has removed them
+			}
+			return nil
+		}
+		if locked, ok := errors.AsType[*wire.LockedError](err); !ok || !s.canRetry(locked) {
+			return s.classify(err)
+		}
+		s.closeShell() // none of the batch has run
+		if err := s.connect(ctx, 1); err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// classify turns the error of a shell into that of its host.
+func (s *Session) classify(err error) error {
+	var locked *wire.LockedError
+	switch {
+	case err == ErrTimedOut:
+		return err
+	case errors.As(err, &locked):
+		return fault.Locked(s.host.Name, locked.Holder, locked.Groups)
+	case fault.Is[*wire.NoLockError](err), fault.Is[*fault.SilentError](err): // nothing has run
+		return &fault.HostError{Host: s.host.Name, Err: err}
+	case Garbled(err):
+		_ = s.conn.Close() // the host may never stop sending
+	}
+	lost := s.shell.wire.Greeted() || s.past.responded && !fault.Is[*transport.BecomeError](err)
+	return &fault.HostError{Host: s.host.Name, Lost: lost, Err: err}
+}
+
+// Garbled reports whether a host sent something other than what it was asked for.
+// Its next response could not be trusted either.
+func Garbled(err error) bool { return fault.Is[*wire.DisorderError](err) }
+
+// Exited reports whether a shell ended for another reason than sudo, as it does on a
+// host that is shutting down or still booting.
+func Exited(err error) bool {
+	return fault.Is[*wire.EndedError](err) && !fault.Is[*transport.BecomeError](err)
+}

@@ -1,0 +1,111 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// uploadAbove is the length in bytes from which a remedy is uploaded, so that the
+// shell does not have to hold it as one word.
+const uploadAbove = 1 << 20
+
+// Prepare must be called for every link of a chain. It uploads what the link needs,
+// and reports how far that is. Uploads that no chain uses are removed later.
+func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line string)) error {
+	l.wire = wire.Link{Task: l.ID, Guard: wire.Guard(l.Seen)}
+	if l.Change.Empty() {
+		return nil
+	}
+	if u := l.Change.Upload(); u != nil {
+		progress("")
+		src, err := openSource(*u, func(sent, total int64) { progress("uploaded " + portion(sent, total)) })
+		if err != nil {
+			return fmt.Errorf("upload: %w", err)
+		}
+		defer func() { _ = src.file.Close() }()
+		if l.wire.Upload, err = s.upload(ctx, u.Path, src); err != nil {
+			return err
+		}
+	}
+	remedy := recipes.Owe(l.Notify, l.Change.Script(), l.wire.Unchanged())
+	if len(remedy) < uploadAbove {
+		l.wire.Remedy = remedy
+		return nil
+	}
+	var err error
+	l.wire.Staged, err = s.upload(ctx, "the remedy", strings.NewReader(string(wire.Staged(remedy))))
+	return err
+}
+
+func (s *Session) upload(ctx context.Context, what string, body io.Reader) (string, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.conn == nil {
+		return "", &fault.UploadError{What: what, Err: errNoConnection}
+	}
+	path, err := s.uploads.store(ctx, s.conn, body)
+	if err != nil {
+		return "", &fault.UploadError{What: what, Err: err}
+	}
+	return path, nil
+}
+
+// uploader stores files on one host, and keeps track of them until they are used.
+type uploader struct {
+	state  string        // the host's state directory
+	stall  time.Duration // see [Timing]
+	noSFTP bool          // use [uploader.pipe]
+	swept  bool          // files that killed runs had piped are removed
+	unused []string
+}
+
+func newUploader(c inventory.Connection, stall time.Duration) uploader {
+	// SFTP writes as the login user, whose files only root can take over safely.
+	otherUser := c.Become.Enabled && c.Become.User != "" && c.Become.User != "root"
+	return uploader{state: c.State, stall: stall, noSFTP: otherUser}
+}
+
+// store writes body to a new file that only the shell's user and root can read.
+func (u *uploader) store(ctx context.Context, conn transport.Conn, body io.Reader) (path string, err error) {
+	if !u.noSFTP {
+		path, err = conn.Upload(ctx, body)
+		u.noSFTP = errors.Is(err, transport.ErrNoSFTP)
+	}
+	if u.noSFTP {
+		path, err = u.pipe(ctx, conn, body)
+	}
+	if err == nil {
+		u.unused = append(u.unused, path)
+	}
+	return path, err
+}
+
+// discard removes the unused files.
+func (u *uploader) discard(conn transport.Conn) {
+	if len(u.unused) > 0 {
+		u.remove(conn, u.unused...)
+		u.unused = nil
+	}
+}
+
+// remove removes files if the connection still allows it.
+func (u *uploader) remove(conn transport.Conn, paths ...string) {
+	ctx, cancel := context.WithTimeout(context.Background(), grace)
+	defer cancel()
+	if raw, err := conn.Shell(ctx); err == nil {
+		var b wire.Batch
+		b.Run(0, sh.Cmd("rm", append([]string{"-f"}, paths...)...))
+		_, _ = once(ctx, raw, u.state, &b)
+	}
+}

@@ -1,0 +1,137 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/wire"
+)
+
+const (
+	// startFactor times the dial timeout is how long a new shell has to respond:
+	// sudo may have to query a directory service.
+	startFactor = 3
+
+	// slowProbe is how long a probe runs before it is reported as progress.
+	slowProbe = time.Second
+)
+
+// watchdog ends a batch if the shell never responds, a script exceeds its timeout,
+// or the run is canceled.
+type watchdog struct {
+	shell   *shell
+	batch   *Batch
+	done    chan struct{} // closed when the batch is over
+	stop    func()        // waits for all that the watchdog started; idempotent
+	workers sync.WaitGroup
+
+	mu       sync.Mutex
+	deadline *time.Timer // of the running script; nil if it has no timeout
+	slow     *time.Timer
+	line     string // the last one that it printed
+
+	// Read these after stop.
+	late   *Result // of the script that timed out
+	silent error
+}
+
+func newWatchdog(ctx context.Context, s *shell, host string, b *Batch) *watchdog {
+	w := &watchdog{shell: s, batch: b, done: make(chan struct{})}
+	w.stop = sync.OnceFunc(func() {
+		w.finished()
+		close(w.done)
+		w.workers.Wait()
+	})
+	w.workers.Go(func() { w.guard(ctx, host) })
+	return w
+}
+
+func (w *watchdog) guard(ctx context.Context, host string) {
+	within := startFactor * w.shell.cfg.DialTimeout
+	startup := time.After(within)
+	for {
+		select {
+		case <-w.done:
+			return
+		case <-startup:
+			if !w.shell.wire.Greeted() {
+				w.silent = &fault.SilentError{Within: within}
+				_ = w.shell.conn.Close()
+			}
+		case <-ctx.Done():
+			if !w.shell.kill(w.done) {
+				w.shell.cfg.Events.Warn(host + ": what runs there could not be ended: it may go on, and holds the lock meanwhile")
+			}
+			return
+		}
+	}
+}
+
+// started starts the clock for a script.
+func (w *watchdog) started(k wire.Kind, id int) {
+	w.arm(k, id)
+	if k == Applied && w.batch.Applying != nil {
+		w.batch.Applying(id)
+	}
+}
+
+func (w *watchdog) arm(k wire.Kind, id int) {
+	what, timeout := w.batch.describe(k, id)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.disarm()
+	if (k == Probed || k == Guarded) && w.batch.Slow != nil {
+		w.slow = time.AfterFunc(slowProbe, func() {
+			defer fault.Recover(new(error)) // progress is not worth a crash
+			w.batch.Slow(id)
+		})
+	}
+	if timeout <= 0 || w.late != nil {
+		return
+	}
+	var timer *time.Timer
+	timer = time.AfterFunc(timeout, func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if w.deadline != timer { // the script has just finished
+			return
+		}
+		err := &fault.TimeoutError{What: what, Limit: timeout, Line: w.line}
+		w.late = &Result{Kind: k, ID: id, Took: timeout, Err: err}
+		w.workers.Go(func() { err.Running = !w.shell.kill(w.done) })
+	})
+	w.deadline = timer
+}
+
+func (w *watchdog) disarm() {
+	if w.slow != nil {
+		w.slow.Stop()
+	}
+	if w.deadline != nil {
+		w.deadline.Stop()
+		w.deadline = nil
+	}
+}
+
+func (w *watchdog) printed(k wire.Kind, id int, line string) {
+	w.mu.Lock()
+	w.line = cmp.Or(strings.TrimSpace(line), w.line)
+	w.mu.Unlock()
+	if k == Applied && w.batch.Printed != nil {
+		defer fault.Recover(new(error)) // progress is not worth a crash
+		w.batch.Printed(id, line)
+	}
+}
+
+// finished stops the clock, and reports whether all scripts so far were in time.
+func (w *watchdog) finished() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.disarm()
+	w.line = "" // not in started: a script's first line may arrive before its start mark
+	return w.late == nil
+}

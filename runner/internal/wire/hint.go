@@ -1,0 +1,25 @@
+package wire
+
+// Hint says what a person can do about the error.
+func (e *NoLockError) Hint() string {
+	switch e.Missing {
+	case "":
+		return "check the state directory on the host, or choose another one with hrun_state"
+	case "flock":
+		return "install util-linux, which has flock"
+	}
+	return "install coreutils, which has " + e.Missing
+}
+
+// Hint says what a person can do about the error; it may be empty.
+func (e *EndedError) Hint() string {
+	if e.Unstarted() {
+		return "try ssh with a command, such as true: the login user may have no shell (nologin, SFTP only), or start-up files that end it"
+	}
+	return ""
+}
+
+// Hint says what a person can do about the error.
+func (e *DisorderError) Hint() string {
+	return "check the host: something there alters the shell's output, so its results cannot be trusted"
+}
