@@ -59,10 +59,10 @@ func TestMisuseEndsTheTest(t *testing.T) {
 		"host a takes no turns at anything": func(t testing.TB) {
 			recipestest.Imagine(t, alone(t, silent)).Ranks("a", "0")
 		},
-		"host a: mute is no tasks.Sampler: say by World.Prints what its probe prints": func(t testing.TB) {
+		"host a: mute is not a tasks.Sampler: use World.Prints to say what its probe prints": func(t testing.TB) {
 			recipestest.Imagine(t, alone(t, silent)).Check()
 		},
-		"host a: mute is no tasks.Sampler: say by World.Then what its probe prints once it is done": func(t testing.TB) {
+		"host a: mute is not a tasks.Sampler: use World.Then to say what its probe prints once it is applied": func(t testing.TB) {
 			world := recipestest.Imagine(t, alone(t, silent))
 			world.Prints("a", "mute", "wrong\n")
 			world.Apply()
@@ -134,7 +134,7 @@ func TestLateTask(t *testing.T) {
 	if got := world.Check(); !strings.Contains(got, "  b\n    joined, waiting: asking a: nothing is known") {
 		t.Error(got)
 	}
-	if got := world.Apply(); !strings.Contains(got, "  b\n    joined\n      content (absent):\n        @@ -0,0 +1 @@\n        +(secret)\n") {
+	if got := world.Apply(); !strings.Contains(got, "  b\n    joined\n      content: absent -> (secret)\n") {
 		t.Error(got)
 	}
 }

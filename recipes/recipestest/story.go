@@ -2,56 +2,65 @@ package recipestest
 
 import (
 	"cmp"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/aymanbagabas/go-udiff"
 
-	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/runner/simulation"
 )
 
-// story is what a run tells, in order.
+// story renders the events of a run as text.
 type story struct {
 	strings.Builder
-	stage, host string
-	told        string // the stage that the last line is about
-	secrets     []sh.Secret
+	stage, host string          // of the last line
+	heldBack    map[string]bool // hosts; each is mentioned once
 }
 
-// of tells which host, of which stage, the lines that follow are about.
-func (s *story) of(name string) {
-	if s.told != s.stage {
-		s.told, s.host = s.stage, ""
-		s.WriteString("stage " + s.stage + "\n")
+func (s *story) add(e report.Event) {
+	outcome := simulation.Outcome(e)
+	if e.Result == report.Skipped && outcome != "" && !s.heldBack[e.Host] {
+		s.heldBack[e.Host] = true
+		s.entry(e, outcome)
 	}
-	if s.host != name {
-		s.host = name
-		s.WriteString("  " + name + "\n")
+	if !differs(e) {
+		return
 	}
-}
-
-// tell tells of a task, of its outcome if that is not the usual one, and of
-// what changes.
-func (s *story) tell(h *host, w recipes.Work, outcome string, c tasks.Change) {
-	s.of(h.name)
-	line := w.Task.String()
+	if len(e.Steps) > 0 && strings.HasPrefix(e.Steps[0].Field, assumed) {
+		result := "settled: "
+		if e.Result == report.Planned {
+			result = "waiting: "
+		}
+		outcome, e.Steps = cmp.Or(outcome, result+e.Steps[0].Field[len(assumed):]), e.Steps[1:]
+	}
 	if outcome != "" {
-		line += ", " + outcome
+		e.Task += ", " + outcome
 	}
-	s.lines("    ", line)
-	for _, step := range c.Steps {
+	s.entry(e, e.Task)
+	for _, step := range e.Steps {
 		s.step(step)
 	}
+}
+
+// entry writes text under the headings of the event's stage and host.
+func (s *story) entry(e report.Event, text string) {
+	if s.stage != e.Stage {
+		s.stage, s.host = e.Stage, ""
+		s.WriteString("stage " + e.Stage + "\n")
+	}
+	if s.host != e.Host {
+		s.host = e.Host
+		s.WriteString("  " + e.Host + "\n")
+	}
+	s.lines("    ", text)
 }
 
 // absent is how tasks call what is not there at all.
 const absent = "absent"
 
-// step tells of one difference.
-func (s *story) step(step tasks.Step) {
+// step writes one difference.
+func (s *story) step(step report.Step) {
 	if !strings.Contains(step.Was+step.Want, "\n") {
 		s.lines("      ", step.Field+": "+shown(step.Was)+" -> "+shown(step.Want))
 		return
@@ -78,46 +87,9 @@ func shown(value string) string {
 	return value
 }
 
-// lines tells lines of text.
+// lines writes indented text.
 func (s *story) lines(indent, text string) {
 	for line := range strings.Lines(text) {
 		s.WriteString(strings.TrimRight(indent+line, " \n") + "\n")
 	}
-}
-
-// secretsOf returns all that the play knows to be secret.
-func secretsOf(play *recipes.Play) []sh.Secret {
-	secrets := slices.Clone(play.Concealed())
-	for _, password := range play.Inventory.Secrets() {
-		secrets = append(secrets, sh.NewSecret(string(password)))
-	}
-	for p := range placesOf(play) {
-		if known, ok := p.task.(tasks.Secretive); ok {
-			secrets = append(secrets, known.Secrets()...)
-		}
-		if debt, ok := p.task.(recipes.Debt); ok {
-			if known, ok := debt.Handler.Action.(tasks.Secretive); ok {
-				secrets = append(secrets, known.Secrets()...)
-			}
-		}
-	}
-	return secrets
-}
-
-// conceal replaces every line of the secrets. As in a run, what is shorter than
-// four bytes is shown.
-func conceal(text string, secrets []sh.Secret) string {
-	var values []string
-	for _, secret := range secrets {
-		for line := range strings.Lines(secret.Reveal()) {
-			if line = strings.TrimSpace(line); len(line) >= 4 {
-				values = append(values, line)
-			}
-		}
-	}
-	slices.SortFunc(values, func(a, b string) int { return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(a, b)) })
-	for _, value := range slices.Compact(values) {
-		text = strings.ReplaceAll(text, value, "(secret)")
-	}
-	return text
 }

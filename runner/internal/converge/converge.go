@@ -54,7 +54,7 @@ func (h *Host) converge(ctx context.Context, items []*item) error {
 // it is done, so it has nothing left to wait for.
 func admit(p *plan) error {
 	it := p.item
-	if assume := it.host.fleet.cfg.Assume; assume != nil && p.err != nil && !it.host.pending {
+	if assume := it.host.fleet.cfg.Assume; assume != nil && p.fixable() && !it.host.pending {
 		p.change, p.err = assume(it.stage, it.owner.Name, p.change, p.err)
 	}
 	switch {

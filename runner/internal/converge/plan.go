@@ -71,7 +71,10 @@ func (p plan) tentative() error {
 // settled reports whether the task is in sync and will stay so.
 func (p plan) settled() bool { return p.inSync() && p.tentative() == nil }
 
-// waiting reports, in check mode, whether a planned change may fix the plan's error.
-func (p plan) waiting() bool {
-	return p.item.host.pending && !fault.Is[*fault.PanicError](p.err) && !fault.Is[*tasks.FinalError](p.err)
+// fixable reports whether the plan has an error that another change could fix.
+func (p plan) fixable() bool {
+	return p.err != nil && !fault.Is[*fault.PanicError](p.err) && !fault.Is[*tasks.FinalError](p.err)
 }
+
+// waiting reports, in check mode, whether such a change is planned.
+func (p plan) waiting() bool { return p.fixable() && p.item.host.pending }

@@ -1,0 +1,86 @@
+package simulation
+
+import (
+	"context"
+	"io/fs"
+
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+)
+
+// memorySession answers batches as a shell would. It never breaks, and always gets its lock.
+type memorySession struct {
+	host  string
+	hosts Hosts
+}
+
+func (s *memorySession) Connect(context.Context, int) error {
+	if !s.hosts.Exists(s.host) {
+		return &fault.HostError{Host: s.host, Err: fs.ErrNotExist} // which is not waited for
+	}
+	return nil
+}
+
+func (s *memorySession) Do(_ context.Context, b session.Batch, each func(session.Result)) error {
+	probes := b.Probes
+	if len(b.Chain) > 0 {
+		done := s.chain(b, each)
+		each(session.Result{Kind: session.Stale, ID: probes[0].ID + done})
+		probes = probes[done:]
+	}
+	for _, p := range probes {
+		each(s.probe(p))
+	}
+	for i, script := range b.Scripts {
+		r := session.Result{Kind: session.Ran, ID: i}
+		switch script.Purpose {
+		case session.Query:
+			r.Stdout, r.Err = s.hosts.Query(s.host, script.Body)
+		case session.Rank:
+			r.Stdout = s.hosts.Rank(s.host, script.Body)
+		case session.Notification:
+			s.hosts.Notify(s.host, script.Notify)
+		}
+		each(r)
+	}
+	return nil
+}
+
+// chain applies the links, and returns the index of the first task to probe again.
+func (s *memorySession) chain(b session.Batch, each func(session.Result)) int {
+	for i, l := range b.Chain {
+		p := b.Probes[i]
+		if s.probe(p).Stdout != l.Seen {
+			return i
+		}
+		if l.Change.Empty() {
+			continue
+		}
+		err := s.hosts.Apply(s.task(p), l.Change, l.Notify)
+		if each(session.Result{Kind: session.Applied, ID: l.ID, Err: err}); err != nil {
+			return len(b.Probes)
+		}
+		after := s.probe(p)
+		if each(after); after.Stdout == l.Seen {
+			return len(b.Probes)
+		}
+	}
+	return len(b.Chain)
+}
+
+func (s *memorySession) probe(p session.Probe) session.Result {
+	output, err := s.hosts.Probe(s.task(p))
+	return session.Result{Kind: session.Probed, ID: p.ID, Stdout: output, Err: err}
+}
+
+func (s *memorySession) task(p session.Probe) Task {
+	return Task{Host: s.host, Owner: p.Owner, Name: p.Name.String(), Task: p.Task}
+}
+
+func (*memorySession) Prepare(context.Context, *session.Link, func(string)) error { return nil }
+func (*memorySession) AwaitReboot(context.Context, session.Reboot) (bool, error)  { return true, nil }
+func (*memorySession) Status() session.Status                                     { return session.Status{Locked: true} }
+func (*memorySession) SetLock(session.Lock)                                       {}
+func (*memorySession) Recover()                                                   {}
+func (*memorySession) Release()                                                   {}
+func (*memorySession) Close()                                                     {}

@@ -1,0 +1,78 @@
+// Package simulation runs plays on hosts that exist only in memory, with the same
+// scheduler and planner as a real run. To test a recipe, use package recipestest, which
+// is built on it.
+package simulation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/runner/internal/event"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/mask"
+	"github.com/hrun-dev/hrun/runner/internal/schedule"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Hosts is the state of all simulated hosts. Its methods are called in the goroutine
+// that called [Run].
+type Hosts interface {
+	// Exists reports whether the host accepts connections.
+	Exists(host string) bool
+
+	// Probe returns what the task's probe prints.
+	Probe(Task) (string, error)
+
+	// Apply makes the change, and records the handlers as pending.
+	Apply(t Task, c tasks.Change, notify []*recipes.Handler) error
+
+	// Notify records the handlers as pending, before a task is delegated.
+	Notify(host string, handlers []*recipes.Handler)
+
+	// Query returns what the source of a deferred task prints.
+	Query(host string, source sh.Script) (string, error)
+
+	// Rank returns what a [recipes.Rolling.Rank] prints.
+	Rank(host string, script sh.Script) string
+
+	// Assume gets what Plan returned for a task that would fail because of that error,
+	// and may replace it. On a real host, an earlier change might have fixed the cause.
+	Assume(stage, host string, probable tasks.Change, err error) (tasks.Change, error)
+}
+
+// Task is a task on a host.
+type Task struct {
+	Host  string     // on which it runs
+	Owner string     // whose work it is; differs from Host if it is delegated
+	Name  string     // in events
+	Task  tasks.Task // neither delegated nor deferred
+}
+
+// Run checks or applies a play that needs no facts. Hosts work one after another, nothing
+// waits, and previews print nothing. Failures of hosts are events; the error is a panic
+// in a task, in hosts or in the reporter.
+func Run(ctx context.Context, play *recipes.Play, hosts Hosts, check bool, reporter report.Reporter) error {
+	events := &event.Emitter{Reporter: reporter}
+	events.Mask.AddStages(play.Stages)
+	if err := events.Mask.Follow(mask.Play(play)...); err != nil {
+		return err
+	}
+	fleet := converge.NewFleet(converge.Config{
+		Open:   func(h inventory.Host) converge.Session { return &memorySession{host: h.Name, hosts: hosts} },
+		Events: events, Timing: session.Timing{MaxPause: 1}, Check: check, Forks: 1, Sequential: true, Assume: hosts.Assume,
+	})
+	(&schedule.Scheduler{Fleet: fleet}).Run(ctx, play.Stages, nil)
+	for _, h := range fleet.Hosts() {
+		if e, ok := errors.AsType[*fault.PanicError](errors.Join(h.Outcome.Errors()...)); ok {
+			return fmt.Errorf("%s: %w\n%s", h.Name, e, e.Stack)
+		}
+	}
+	return events.Err()
+}
