@@ -1,7 +1,6 @@
 package taskstest
 
 import (
-	"flag"
 	"os"
 	"path/filepath"
 	"testing"
@@ -10,8 +9,6 @@ import (
 
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
-
-var update = flag.Bool("update", false, "write what tests find into testdata, instead of comparing")
 
 // Golden checks the syntax of the script and compares it with
 // testdata/golden/NAME.sh. With the flag -update it writes that file.
@@ -31,7 +28,7 @@ func Text(t testing.TB, name, got string) {
 // golden writes the file if that is asked for, and otherwise compares.
 func golden(t testing.TB, file, got string) {
 	t.Helper()
-	if !*update {
+	if !updating() {
 		compare(t, file, got)
 		return
 	}
