@@ -14,8 +14,9 @@ import (
 // the state, and is handed back what the script printed. That is why check
 // mode cannot lie: check and apply make the same two calls.
 //
-// A Task is plain data: two tasks with equal fields are the same task. Its
-// methods must be safe for concurrent use.
+// A Task is plain data: two tasks with equal fields are the same task. It has no
+// function in a field, because no two functions are equal. Its methods must be safe
+// for concurrent use.
 type Task interface {
 	// String names the task in output, e.g. "file /etc/hosts". It must be
 	// unique among the tasks of one host.
