@@ -1,0 +1,20 @@
+package dnsmasq
+
+import (
+	"testing"
+
+	"github.com/hrun-dev/hrun/tasks/taskstest"
+)
+
+func TestText(t *testing.T) {
+	for name, c := range configurations() {
+		got, err := c.Text()
+		if err != nil {
+			t.Fatal(err)
+		}
+		taskstest.Text(t, name+".conf", got)
+	}
+	if got, err := (Server{Records: []Record{{}}}).Text(); err == nil {
+		t.Errorf("invalid fields were rendered as %s", got)
+	}
+}

@@ -1,0 +1,20 @@
+package keepalived
+
+import (
+	"testing"
+
+	"github.com/hrun-dev/hrun/tasks/taskstest"
+)
+
+func TestText(t *testing.T) {
+	for name, c := range configurations() {
+		got, err := c.Text("lb1")
+		if err != nil {
+			t.Fatal(err)
+		}
+		taskstest.Text(t, name+".conf", got)
+	}
+	if got, err := (Router{}).Text("a"); err == nil {
+		t.Errorf("invalid fields were rendered as %s", got)
+	}
+}
