@@ -31,7 +31,11 @@ func connect(h *Host) []error {
 		c.Address = c.tokens(h.Name).Replace(c.hostName)
 	}
 	r.splitAddress(c.Connection, h.Name)
-	r.findFiles(c, h.Name)
+	if h.keeper().confined {
+		r.confine(c, h.Name)
+	} else {
+		r.findFiles(c, h.Name)
+	}
 	r.password(&c.Password, loginPassword...)
 	r.password(&c.PrivateKey, privateKey...)
 	r.password(&c.Passphrase, passphrase...)

@@ -24,6 +24,14 @@ type keeper struct {
 	longest int     // bytes of a file that people write
 	secrets *learnt // of inventories made of this one, too
 
+	confined  bool                              // reads nothing on the control node; see [Parse]
+	runSecret func(name string) (string, error) // see [Run.Secret]
+
+	*cache
+}
+
+// cache holds the values that were read. All views of an inventory share it.
+type cache struct {
 	mu      sync.Mutex
 	answers map[string]*answer // by source
 
@@ -44,10 +52,11 @@ type answer struct {
 	value   string
 	err     error
 	lasting bool // after the end of a run
+	aborted bool // the context of the run that read it has ended
 }
 
 func newKeeper(from Sources) *keeper {
-	return &keeper{from: from, longest: input.Inventory, secrets: &learnt{isIn: map[Password]bool{}}, answers: map[string]*answer{}}
+	return &keeper{from: from, longest: input.Inventory, secrets: &learnt{isIn: map[Password]bool{}}, cache: &cache{answers: map[string]*answer{}}}
 }
 
 // keeper returns that of the host's inventory. A host that has none reads what
@@ -61,7 +70,7 @@ func (h Host) keeper() *keeper {
 
 // renewed returns the keeper of an inventory that is made of this one.
 func (k *keeper) renewed() *keeper {
-	made := &keeper{from: k.from, longest: k.longest, secrets: k.secrets}
+	made := &keeper{from: k.from, longest: k.longest, secrets: k.secrets, confined: k.confined, runSecret: k.runSecret, cache: &cache{}}
 	k.vaults.mu.Lock()
 	made.vaults.all, made.vaults.read = k.vaults.all, k.vaults.read && k.vaults.err == nil
 	k.vaults.mu.Unlock()
@@ -99,6 +108,9 @@ func (k *keeper) context() context.Context { return cmp.Or(k.from.Context, conte
 
 // readFile returns the text of a file that people write.
 func (k *keeper) readFile(path string) ([]byte, error) {
+	if k.confined {
+		return nil, errConfined
+	}
 	data, err := input.File(k.context(), path, k.longest)
 	return asUTF8(data), err
 }
@@ -115,12 +127,22 @@ func (k *keeper) once(key string, lasting bool, read func() (string, error)) (st
 	}
 	k.mu.Unlock()
 	if asked {
-		<-a.over
+		if !a.done() {
+			select {
+			case <-a.over:
+			case <-k.context().Done():
+				return "", context.Cause(k.context())
+			}
+		}
+		if a.aborted { // that is not this run's error
+			return k.once(key, lasting, read)
+		}
 		return a.value, a.err
 	}
 	a.err = errors.New("reading it has panicked")
 	defer func() {
 		if a.err != nil && !strings.HasPrefix(key, "prompt\x00") {
+			a.aborted = k.context().Err() != nil
 			k.mu.Lock()
 			delete(k.answers, key)
 			k.mu.Unlock()

@@ -125,9 +125,15 @@ func (d *draft) readFile(path, base string, named bool) error {
 	if err != nil {
 		return err
 	}
-	switch ext := filepath.Ext(path); {
-	case isScript(path, data):
+	if isScript(path, data) {
 		return d.readScript(path, at)
+	}
+	return d.readFormat(data, at, named)
+}
+
+// readFormat reads text in the format that its name or its content suggests.
+func (d *draft) readFormat(data []byte, at place, named bool) error {
+	switch ext := filepath.Ext(at.file); {
 	case ext == ".toml":
 		return at.faultf("TOML inventories are not supported; write YAML or INI")
 	case ext == ".yml" || ext == ".yaml" || ext == ".json" || ext != ".ini" && looksLikeYAML(data):

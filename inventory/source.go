@@ -37,6 +37,9 @@ func (k *keeper) open(n node) (node, error) {
 }
 
 func (k *keeper) fetch(n node) (string, error) {
+	if k.confined {
+		return "", errConfined
+	}
 	if n.kind == vault {
 		return k.vaulted(n.text)
 	}
@@ -77,6 +80,12 @@ func (k *keeper) fetch(n node) (string, error) {
 		value, err := k.fromFile(word)
 		k.know(value)
 		return value, err
+	case "secret":
+		if k.runSecret != nil { // not cached here: the next run may have another source
+			value, err := k.runSecret(word)
+			k.know(value)
+			return value, err
+		}
 	case "command":
 		read = func() (string, error) { return k.fromCommand(words, base) }
 	case "prompt":

@@ -20,3 +20,11 @@ func watching(ctx context.Context) Watch {
 	w, _ := ctx.Value(watchKey{}).(Watch)
 	return w
 }
+
+// WithWatchOf returns ctx with the watch of another context, if that has one.
+func WithWatchOf(ctx, other context.Context) context.Context {
+	if w, ok := other.Value(watchKey{}).(Watch); ok {
+		return WithWatch(ctx, w)
+	}
+	return ctx
+}

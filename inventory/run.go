@@ -1,0 +1,41 @@
+package inventory
+
+import (
+	"context"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/input"
+)
+
+// Run is what one run adds to an inventory that outlives it.
+type Run struct {
+	// Context replaces that of the inventory's [Sources]. Nil keeps it.
+	Context context.Context
+
+	// Secret reads {secret: NAME} if the inventory's Sources cannot. It may be nil.
+	Secret func(name string) (string, error)
+
+	// Kinds are the kinds of connection that the run supports besides SSH and Local.
+	Kinds []Kind
+}
+
+// For returns the inventory as one run sees it. The two share the values that have
+// been read from sources. The runner calls it.
+func (inv *Inventory) For(r Run) *Inventory {
+	k := *inv.secrets
+	if r.Context != nil {
+		k.from.Context = input.WithWatchOf(r.Context, k.context())
+	}
+	if r.Secret != nil && k.from.Secret == nil {
+		k.runSecret = r.Secret
+	}
+	view := inv.Map(func(h Host) Host {
+		h.secrets = &k
+		if kind := h.Connection.Kind; kind != SSH && kind != Local && slices.Contains(r.Kinds, kind) {
+			h.unfit = slices.DeleteFunc(slices.Clone(h.unfit), func(u unfit) bool { return u.variable == "ansible_connection" })
+		}
+		return h
+	})
+	view.secrets = &k
+	return view
+}

@@ -1,0 +1,59 @@
+package inventory
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+)
+
+var errConfined = errors.New("this inventory has no access to the control node")
+
+// Parse reads a YAML or INI inventory from memory. The name appears in errors, and
+// its extension selects the format as it does for [Load].
+//
+// The inventory has no access to the control node, so the text may come from a user
+// of your program. It is an error if it names a key file, a known_hosts file or an SSH
+// agent, forwards the agent, or has a local connection. Values from [Sources], @FILE and
+// [Inventory.ReadFile] fail when they are used. The text still decides which addresses
+// are dialled with your credentials, and what the parameters of recipes are.
+//
+// [Sources.Parse] reads text that you trust.
+func Parse(name string, text []byte) (*Inventory, error) {
+	d := newDraft()
+	d.secrets.confined = true
+	return d.parse(name, text)
+}
+
+// Parse reads a YAML or INI inventory from memory, with values from these sources.
+// Relative paths start at the working directory.
+func (s Sources) Parse(name string, text []byte) (*Inventory, error) {
+	d := newDraft()
+	d.secrets = newKeeper(s)
+	return d.parse(name, text)
+}
+
+func (d *draft) parse(name string, text []byte) (*Inventory, error) {
+	data, at, err := d.secrets.unseal(asUTF8(text), place{file: name})
+	if err == nil {
+		err = d.readFormat(data, at, true)
+	}
+	if err != nil {
+		d.fault(err)
+	}
+	return d.assemble("")
+}
+
+// confine refuses the parts of a connection that reach into the control node.
+func (r *variableReader) confine(c *sshConnection, host string) {
+	for _, f := range slices.Concat(c.keys, c.knownHosts, c.globalKnownHosts, []fileName{c.agent}) {
+		if f.text != "" {
+			r.check(f.from, errConfined)
+		}
+	}
+	if v, ok := r.lookup("ansible_connection"); ok && c.Kind == Local {
+		r.check(v, errConfined)
+	}
+	if c.ForwardAgent {
+		r.faults = append(r.faults, fmt.Errorf("host %s: ForwardAgent: %w", host, errConfined))
+	}
+}
