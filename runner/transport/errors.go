@@ -32,13 +32,16 @@ func (e *UnreachableError) Unwrap() error { return e.Err }
 // HostKeyError says that a host showed another key than the one on record.
 type HostKeyError struct {
 	Host string // name the key is on record for
-	File string // known_hosts file
+	File string // known_hosts file; empty if the program supplied the keys
 	Line int    // of the record; 0 if there is none and none may be added
 	Got  string // fingerprint that the host showed, SHA256:...
 	Want string // fingerprint on record; empty if none
 }
 
 func (e *HostKeyError) Error() string {
+	if e.File == "" && e.Want != "" {
+		return fmt.Sprintf("host key of %s is %s, expected %s", e.Host, e.Got, e.Want)
+	}
 	if e.Line == 0 {
 		return fmt.Sprintf("host key of %s (%s) is not in %s", e.Host, e.Got, e.File)
 	}

@@ -22,9 +22,13 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/recipes/secrets"
+	"github.com/hrun-dev/hrun/recipes/sshca"
 	"github.com/hrun-dev/hrun/recipes/vm"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/runner/transport/local"
+	"github.com/hrun-dev/hrun/runner/transport/sshx"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -122,7 +126,8 @@ func (c *Containers) Sh(host string, script sh.Script) string {
 // Runner returns a runner that reaches the containers and logs what it changes,
 // for runs of another kind, as in check mode.
 func (c *Containers) Runner() *runner.Runner {
-	return &runner.Runner{Dialer: newDialer(c.keys), Reporter: report.Func(func(e report.Event) {
+	dialer := transport.ByKind{inventory.SSH: &sshx.Dialer{Authority: sshca.Signers(c.keys)}, inventory.Local: local.Dialer{}}
+	return &runner.Runner{Dialer: dialer, Reporter: report.Func(func(e report.Event) {
 		switch {
 		case e.Err != nil:
 			c.t.Logf("%s: %s: %s: %v %s", e.Host, e.Task, e.Result, e.Err, e.Stderr)

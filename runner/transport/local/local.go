@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"sync"
 	"time"
 
@@ -23,10 +24,14 @@ type Dialer struct {
 // Dial returns a connection that needs no login. It fails, with a
 // [*transport.UnreachableError], only if the context has ended.
 func (d Dialer) Dial(ctx context.Context, h inventory.Host) (transport.Conn, error) {
+	return d.dial(ctx, h, nil)
+}
+
+func (d Dialer) dial(ctx context.Context, h inventory.Host, prefix []string) (transport.Conn, error) {
 	if err := context.Cause(ctx); err != nil {
 		return nil, &transport.UnreachableError{Host: h.Name, Hop: h.Name, Err: err}
 	}
-	return &conn{become: h.Connection.Become, uploads: transport.NewUploads(h), stall: d.stall, shells: map[*process]struct{}{}}, nil
+	return &conn{prefix: prefix, become: h.Connection.Become, uploads: transport.NewUploads(h), stall: d.stall, shells: map[*process]struct{}{}}, nil
 }
 
 // errClosed is what a closed connection answers.
@@ -34,6 +39,7 @@ var errClosed = errors.New("local: the connection is closed")
 
 // conn is a set of processes that end with it.
 type conn struct {
+	prefix []string // see [Prefix]
 	become inventory.Become
 
 	uploads transport.Uploads
@@ -51,7 +57,7 @@ func (c *conn) Shell(ctx context.Context) (*transport.Shell, error) {
 		if err := context.Cause(ctx); err != nil {
 			return nil, err
 		}
-		return c.start(words)
+		return c.start(slices.Concat(c.prefix, words))
 	})
 }
 
@@ -81,6 +87,9 @@ func (c *conn) Upload(ctx context.Context, body io.Reader) (string, error) {
 	c.mu.Unlock()
 	if closed {
 		return "", errClosed
+	}
+	if c.prefix != nil { // the shell may see another file system
+		return "", transport.ErrNoSFTP
 	}
 	return c.upload(ctx, body)
 }

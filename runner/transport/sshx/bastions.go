@@ -73,11 +73,20 @@ func (d *Dialer) enter(ctx context.Context, route []inventory.Host) *bastion {
 	return b
 }
 
-func (d *Dialer) dialBastion(ctx context.Context, b *bastion, route []inventory.Host) {
+// reachBastion connects to the last host of the route. A panic in one of the program's
+// functions becomes an error, because the program cannot recover in this goroutine.
+func (d *Dialer) reachBastion(ctx context.Context, route []inventory.Host) (c *client, err error) {
 	last := len(route) - 1
-	h := route[last]
-	h.Connection.Become = inventory.Become{} // nothing is run there
-	c, err := d.reach(ctx, route[:last], hop{host: h, bastion: true})
+	defer func() {
+		if recovered := recover(); recovered != nil {
+			err = &hopError{hop: route[last].Name, err: fmt.Errorf("panic: %v", recovered)}
+		}
+	}()
+	return d.reach(ctx, route[:last], hop{host: route[last], bastion: true})
+}
+
+func (d *Dialer) dialBastion(ctx context.Context, b *bastion, route []inventory.Host) {
+	c, err := d.reachBastion(ctx, route)
 
 	d.bastions.mu.Lock()
 	b.client, b.err, b.failed = c, err, time.Now()

@@ -14,7 +14,7 @@ import (
 // in them. The error is nil: whether a login succeeds, only the host knows.
 func (d *Dialer) Check(h inventory.Host) error {
 	route, err := d.route(h)
-	if err != nil || d.Warn == nil || h.Connection.Kind == inventory.Local {
+	if err != nil || d.Warn == nil || h.Connection.Kind != inventory.SSH {
 		return nil // Dial tells the error
 	}
 	for _, h := range append(route, h) {
@@ -33,7 +33,7 @@ type warnings struct {
 // be read is left to Dial: it may still be made.
 func (d *Dialer) warn(c inventory.Connection) {
 	var all []string
-	if files, err := knownHostsFiles(c); err == nil && c.HostKeys != inventory.Off {
+	if files, err := knownHostsFiles(c); err == nil && c.HostKeys != inventory.Off && d.HostKeys == nil {
 		all = d.known.warnings(files)
 	}
 	for _, file := range c.KeyFiles {

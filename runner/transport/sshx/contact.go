@@ -31,6 +31,8 @@ type contact struct {
 func (c *contact) check(ctx context.Context, key ssh.PublicKey) error {
 	keys := c.hostKeys
 	switch {
+	case keys.pinned != nil:
+		return keys.comparePinned(plainKey(key))
 	case keys.policy == inventory.Off:
 		return nil
 	case c.stranger != nil && same(c.stranger, plainKey(key)):

@@ -7,6 +7,7 @@ package sshx
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"time"
 
@@ -25,8 +26,10 @@ import (
 // Hosts behind a bastion share one connection to it. It is dialled when the
 // first host needs it, however many ask at once, and closed with the last.
 type Dialer struct {
-	// Inventory looks up a bastion by its inventory name. It may be called by
-	// several goroutines at once. Nil means that there are no bastions.
+	// Inventory looks up a bastion, as [inventory.Inventory.Bastion] does. A name that
+	// it does not know is dialled as [user@]host[:port] if it has a user, a port or a
+	// dot. It may be called by several goroutines at once. Nil means that there are
+	// no bastions.
 	Inventory func(name string) (inventory.Host, bool)
 
 	// DialNetwork opens the connection to the first hop. Nil means that of a
@@ -43,6 +46,16 @@ type Dialer struct {
 	// whenever a host that has one is dialled, by several goroutines at once.
 	// Nil means that there are no authorities.
 	Authority func(name string) (ssh.Signer, error)
+
+	// Signers returns the private keys for a host or a bastion. If it returns any, the
+	// agent's keys and the default key files are not offered. It may be nil, and is
+	// called by several goroutines at once.
+	Signers func(context.Context, inventory.Host) ([]ssh.Signer, error)
+
+	// HostKeys returns the keys that a host or a bastion may identify itself with. If it
+	// is set, it alone decides: no known_hosts file is read or written, and a host without
+	// keys is refused. It is called by several goroutines at once.
+	HostKeys func(context.Context, inventory.Host) ([]ssh.PublicKey, error)
 
 	// Operator is who logs in, as ann@control. sshd logs it with each certificate that
 	// Authority signs. Empty means the user and the host of this process.
@@ -79,6 +92,12 @@ type Dialer struct {
 // Every host behind a bastion that cannot be
 // reached gets the bastion's error.
 func (d *Dialer) Dial(ctx context.Context, h inventory.Host) (transport.Conn, error) {
+	if kind := h.Connection.Kind; kind != inventory.SSH && kind != "ssh" {
+		return nil, &transport.UnreachableError{
+			Host: h.Name, Hop: h.Name, Err: fmt.Errorf("a connection of kind %q is not an SSH connection", kind),
+			Hint: "runner.New and transport.ByKind choose a dialer for each host",
+		}
+	}
 	route, err := d.route(h)
 	if err != nil {
 		return nil, &transport.UnreachableError{Host: h.Name, Hop: h.Name, Err: err}

@@ -58,6 +58,8 @@ func unready(err error) string {
 	var authority *AuthorityError
 	var certificate *CertificateError
 	switch {
+	case errors.As(err, new(*knownHostsError)):
+		return knownHostsHint
 	case errors.As(err, &authority):
 		return authority.hint()
 	case errors.As(err, &certificate):
@@ -75,6 +77,10 @@ func (l *login) hint(err error) string {
 	var closed *ssh.OpenChannelError
 	var lookup *net.DNSError
 	switch {
+	case errors.As(err, new(*knownHostsError)):
+		return knownHostsHint
+	case errors.As(err, &hostKey) && hostKey.File == "":
+		return "if the host was recreated, update the key that HostKeys returns for it"
 	case errors.As(err, &hostKey) && hostKey.Line == 0:
 		return fmt.Sprintf("compare the fingerprint, then record the key: log in once with ssh, or accept new keys (UserKnownHostsFile %s)", hostKey.File)
 	case errors.As(err, &hostKey):

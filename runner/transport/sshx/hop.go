@@ -37,7 +37,7 @@ func (h hop) address() string {
 // connect dials the hop and logs in, again where its sshd has too much to do.
 // The error is a *hopError.
 func (d *Dialer) connect(ctx context.Context, h hop) (*client, error) {
-	login, err := d.login(h)
+	login, err := d.login(ctx, h)
 	if err != nil {
 		return nil, &hopError{hop: h.host.Name, err: err, hint: unready(err)}
 	}

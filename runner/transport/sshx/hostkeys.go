@@ -18,6 +18,7 @@ import (
 // address that a bastion finds behind that name means nothing here. The
 // verdicts are those of ssh(1).
 type hostKeys struct {
+	pinned     []record // from [Dialer.HostKeys]; if there are any, no policy or file counts
 	policy     inventory.HostKeys
 	trustNew   bool     // hosts that are new get passwords
 	files      []string // known_hosts files; new keys go to the first
@@ -58,7 +59,7 @@ func knownHostsFiles(c inventory.Connection) ([]string, error) {
 	if len(user) == 0 {
 		home, err := os.UserHomeDir()
 		if err != nil {
-			return nil, fmt.Errorf("known hosts: %w", err)
+			return nil, &knownHostsError{fmt.Errorf("known hosts: %w", err)}
 		}
 		user = []string{filepath.Join(home, ".ssh", "known_hosts"), filepath.Join(home, ".ssh", "known_hosts2")}
 	}

@@ -13,17 +13,24 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
+// knownHostsError says that there is no place for known_hosts, as in many containers.
+type knownHostsError struct{ error }
+
+func (e *knownHostsError) Unwrap() error { return e.error }
+
+const knownHostsHint = "set HOME to a writable directory, or name a file with -o UserKnownHostsFile in ansible_ssh_common_args; a Go program can set HostKeys instead"
+
 // record adds the key to the first file, unless someone else has meanwhile:
 // then it must be the same key. The lock keeps out goroutines and processes
 // alike, as each has the file open for itself.
 func (k *hostKeys) record(key ssh.PublicKey) (added bool, err error) {
 	file := k.files[0]
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
-		return false, fmt.Errorf("record the host key: %w", err)
+		return false, &knownHostsError{fmt.Errorf("record the host key: %w", err)}
 	}
 	f, err := os.OpenFile(file, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
-		return false, fmt.Errorf("record the host key: %w", err)
+		return false, &knownHostsError{fmt.Errorf("record the host key: %w", err)}
 	}
 	defer func() {
 		if closeErr := f.Close(); err == nil && closeErr != nil {

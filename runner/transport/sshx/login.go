@@ -35,7 +35,7 @@ type login struct {
 }
 
 // login reads the keys and the known hosts of a hop, and finds its authority.
-func (d *Dialer) login(h hop) (*login, error) {
+func (d *Dialer) login(ctx context.Context, h hop) (*login, error) {
 	c := h.host.Connection
 	l := &login{
 		user:        c.User,
@@ -52,24 +52,27 @@ func (d *Dialer) login(h hop) (*login, error) {
 	if l.user, err = loginName(c); err != nil {
 		return nil, err
 	}
-	if l.keys, err = d.readKeys(c); err != nil {
+	if l.keys, err = d.givenKeys(ctx, h.host); err != nil {
+		return nil, err
+	}
+	l.keysOnly = l.keysOnly || len(l.keys) > 0
+	if l.keys, err = d.readKeys(c, l.keys); err != nil {
 		return nil, err
 	}
 	if l.authority, err = d.authority(c.Authority); err != nil {
 		return nil, err
 	}
-	if l.hostKeys, err = newHostKeys(c, h.address(), l.now, &d.known); err != nil {
+	if l.hostKeys, err = d.hostKeys(ctx, h); err != nil {
 		return nil, err
 	}
 	l.algorithms, err = newAlgorithms(c.Algorithms, l.hostKeys.algorithms)
 	return l, err
 }
 
-// readKeys returns the private keys for a connection: those that it names, or
+// readKeys appends the private keys for a connection: those that it names, or
 // the default ones. Each key that is refused counts against MaxAuthTries, so
 // that those which everyone has must not stand beside a certificate.
-func (d *Dialer) readKeys(c inventory.Connection) ([]*key, error) {
-	var keys []*key
+func (d *Dialer) readKeys(c inventory.Connection, keys []*key) ([]*key, error) {
 	if c.PrivateKey != "" {
 		k, err := parseKey(string(c.PrivateKey), string(c.Passphrase))
 		if err != nil {

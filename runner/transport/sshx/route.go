@@ -38,13 +38,20 @@ func (d *Dialer) lookUp(names []string) ([]inventory.Host, error) {
 		var h inventory.Host
 		known := false
 		if d.Inventory != nil {
-			h, known = d.Inventory(name)
+			if h, known = d.Inventory(name); !known && strings.ContainsAny(name, "@:.") {
+				h, known = inventory.ParseBastion(name)
+			}
 		}
 		if !known {
 			return nil, fmt.Errorf("the bastion %q is not in the inventory", name)
 		}
 		if h.Connection.Kind == inventory.Local {
 			return nil, fmt.Errorf("the bastion %q has a local connection, so nothing can be reached through it", name)
+		}
+		h.Connection.Become = inventory.Become{} // nothing is run there
+		h, err := h.WithPasswords()
+		if err != nil {
+			return nil, fmt.Errorf("the bastion %q: %w", name, err)
 		}
 		hosts = append(hosts, h)
 	}

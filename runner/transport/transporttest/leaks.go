@@ -24,11 +24,13 @@ func leavesNothing(t *testing.T, s Subject) {
 			t.Fatalf("shell: %v", err)
 		}
 		_ = abandoned.Close()
-		file, err := c.Upload(ctx, strings.NewReader("body"))
-		if err != nil {
-			t.Fatalf("upload: %v", err)
+		if !s.NoUploads {
+			file, err := c.Upload(ctx, strings.NewReader("body"))
+			if err != nil {
+				t.Fatalf("upload: %v", err)
+			}
+			_ = s.RemoveFile(file)
 		}
-		_ = s.RemoveFile(file)
 		last, err := c.Shell(ctx)
 		if err != nil {
 			t.Fatalf("shell: %v", err)

@@ -30,6 +30,10 @@ type Subject struct {
 
 	// RemoveFile removes a file of Host.
 	RemoveFile func(path string) error
+
+	// NoUploads says that Upload always returns [transport.ErrNoSFTP]. ReadFile and
+	// RemoveFile are not needed then.
+	NoUploads bool
 }
 
 // Run tests the transport that make returns. It is called once a test, and
@@ -50,9 +54,9 @@ func Run(t *testing.T, make func(t *testing.T) Subject) {
 		{"answers before its input ends", answersEarly},
 		{"runs two shells at once", runsTwoShells},
 		{"serves many goroutines", servesMany},
-		{"uploads to a private file", uploads},
-		{"removes what a run has left that was killed", uploadsAfterAKill},
-		{"uploads nothing when the body fails", uploadFails},
+		{"uploads to a private file", orRefuses(uploads)},
+		{"removes what a run has left that was killed", orRefuses(uploadsAfterAKill)},
+		{"uploads nothing when the body fails", orRefuses(uploadFails)},
 		{"ends a shell that is closed", closesShell},
 		{"ends its shells when it is closed", closesShells},
 		{"opens no shell when it is closed", refusesWhenClosed},

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+
+	"github.com/hrun-dev/hrun/runner/transport"
 )
 
 // uploads stores 3 MiB twice: exact bytes, a private file, a fresh name.
@@ -76,4 +78,19 @@ func uploadFails(t *testing.T, s Subject) {
 		t.Errorf("got %q, %v, want no path and %q", file, err, broken)
 	}
 	run(t, c, "echo still here\n").expect(t, "still here\n", "")
+}
+
+// orRefuses replaces a test of uploads if the transport has none: it must then leave the
+// body unread, for the runner to send through a shell.
+func orRefuses(test func(*testing.T, Subject)) func(*testing.T, Subject) {
+	return func(t *testing.T, s Subject) {
+		if !s.NoUploads {
+			test(t, s)
+			return
+		}
+		body := strings.NewReader("body")
+		if _, err := dial(t, s).Upload(t.Context(), body); !errors.Is(err, transport.ErrNoSFTP) || body.Len() != len("body") {
+			t.Errorf("got %v with %d bytes left, want ErrNoSFTP and an unread body", err, body.Len())
+		}
+	}
 }

@@ -3,6 +3,7 @@ package transporttest
 import (
 	"io"
 	"testing"
+	"time"
 )
 
 // waitsEarly has nobody read the outputs before the shell has ended.
@@ -11,10 +12,15 @@ func waitsEarly(t *testing.T, s Subject) {
 	if _, err := io.WriteString(shell.Stdin, "echo out; echo err >&2; exit 3\n"); err != nil {
 		t.Fatalf("write: %v", err)
 	}
-	waited := make(chan error)
+	waited := make(chan error, 1)
 	go func() { waited <- shell.Wait() }()
-	if end := <-waited; end == nil {
-		t.Error("wait says nil before the outputs are read, want an error")
+	select {
+	case end := <-waited:
+		if end == nil {
+			t.Error("wait says nil before the outputs are read, want an error")
+		}
+	case <-time.After(patience):
+		t.Fatal("wait does not return before the outputs are read")
 	}
 	r := collect(t, shell)
 	if string(r.stdout) != "out\n" || string(r.stderr) != "err\n" {
