@@ -22,7 +22,7 @@ const (
 	percent
 )
 
-// Hosts is a number of hosts.
+// Hosts returns the size of a batch, or a limit of failures, as a number of hosts.
 func Hosts(n int) Size { return Size{n, hosts} }
 
 // Percent is a part of the hosts of a stage, from 0 to 100.

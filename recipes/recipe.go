@@ -3,6 +3,7 @@
 package recipes
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -52,6 +53,7 @@ type Play struct {
 	// stages of the recipe that do not say so themselves.
 	Unreachable Unreachable
 
+	ctx    context.Context
 	faults *multierror.Error
 	known  Facts
 	asked  asked
@@ -62,6 +64,15 @@ type Play struct {
 	// What is known on a host by its name alone, by host and name.
 	actions  map[[2]string]tasks.Action // of handlers
 	rollings map[[2]string]*Rolling
+}
+
+// Context returns the context of the run, for a recipe that waits for something on the
+// control node. It is never nil.
+func (p *Play) Context() context.Context {
+	if p.ctx == nil {
+		return context.Background()
+	}
+	return p.ctx
 }
 
 // Fault keeps an error of the recipe: the build fails with all that were found.
@@ -91,7 +102,12 @@ func Build(inv *inventory.Inventory, secrets Secrets, rs ...Recipe) (*Play, erro
 // has [Play.Needs] is to be built again when these are known, and not to be run:
 // the runner's Apply does both.
 func BuildKnowing(known Facts, inv *inventory.Inventory, secrets Secrets, rs ...Recipe) (*Play, error) {
-	p := &Play{Inventory: inv, Secrets: remembered(secrets), known: known}
+	return BuildContext(context.Background(), known, inv, secrets, rs...)
+}
+
+// BuildContext is [BuildKnowing] with the context that [Play.Context] returns.
+func BuildContext(ctx context.Context, known Facts, inv *inventory.Inventory, secrets Secrets, rs ...Recipe) (*Play, error) {
+	p := &Play{ctx: ctx, Inventory: inv, Secrets: remembered(secrets), known: known}
 	for _, r := range rs {
 		from := len(p.Stages)
 		p.Unreachable = Unreachable{}

@@ -53,7 +53,7 @@ type Stage struct {
 
 	// Confirm says, for a person, what a run with the stage destroys, such as
 	// "removes the machines busybox and hapx-node01 with their data". The
-	// command asks before anything is done; the runner by itself does not.
+	// command and runner.Client ask for consent before anything is done.
 	// Empty means that nothing that matters is lost.
 	Confirm string
 

@@ -1,10 +1,12 @@
 package secrets
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -30,6 +32,20 @@ func lock(dir string, forWriting bool) (unlock func(), err error) {
 		return nil, errors.Join(fmt.Errorf("locking %s: %w", dir, err), d.Close())
 	}
 	return func() { _ = d.Close() }, nil // which ends the lock
+}
+
+// awaitLock returns once the directory's lock is free, or with the cause of the context.
+// It polls, because nothing interrupts flock(2).
+func awaitLock(ctx context.Context, dir string, how int) error {
+	d, err := os.Open(dir)
+	if err != nil {
+		return context.Cause(ctx) // lock reports what is wrong with the directory
+	}
+	defer d.Close()
+	for ctx.Err() == nil && errors.Is(unix.Flock(int(d.Fd()), how|unix.LOCK_NB), unix.EWOULDBLOCK) {
+		time.Sleep(10 * time.Millisecond)
+	}
+	return context.Cause(ctx)
 }
 
 // writing makes the directory if need be, and runs f while no one else reads or

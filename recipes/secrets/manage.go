@@ -53,6 +53,6 @@ func (s *Store) Set(name string, value sh.Secret) error {
 	if err := s.writing(func() error { return s.write(name, value) }); err != nil {
 		return fmt.Errorf("keeping the secret %q: %w", name, err)
 	}
-	s.known = append(s.known, value)
+	s.remember(value)
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"github.com/hrun-dev/hrun/recipes"
@@ -74,7 +75,7 @@ func (s *Store) Secret(name string, size int) (sh.Secret, error) {
 	}
 	if s.dryRun {
 		s.made[name] = random(size)
-		s.known = append(s.known, s.made[name])
+		s.remember(s.made[name])
 		return s.made[name], nil
 	}
 	err = s.writing(func() error {
@@ -88,7 +89,7 @@ func (s *Store) Secret(name string, size int) (sh.Secret, error) {
 	if err != nil {
 		return sh.Secret{}, fmt.Errorf("keeping the secret %q: %w", name, err)
 	}
-	s.known = append(s.known, secret)
+	s.remember(secret)
 	return secret, nil
 }
 
@@ -109,9 +110,17 @@ func (s *Store) Get(name string) (secret sh.Secret, err error) {
 	}
 	defer unlock()
 	if secret, err = s.read(name); err == nil {
-		s.known = append(s.known, secret)
+		s.remember(secret)
 	}
 	return secret, err
+}
+
+// remember adds a secret to those that were handed out, once: a store may serve any
+// number of runs. The caller holds mu.
+func (s *Store) remember(secret sh.Secret) {
+	if !slices.ContainsFunc(s.known, func(k sh.Secret) bool { return k.Reveal() == secret.Reveal() }) {
+		s.known = append(s.known, secret)
+	}
 }
 
 // Known returns every secret that the store has handed out so far, and the
