@@ -11,7 +11,7 @@ type Event struct {
 	Time   time.Time
 	Stage  string
 	Host   string // inventory name
-	Task   string // empty for Host and Summary events
+	Task   string // empty for Host and Done events
 	Result Result // of a Task or Host event
 	Found  string // of a Task event: what was seen, in one line; may be empty
 	Steps  []Step // of a Task event whose task differs
@@ -26,7 +26,7 @@ type Event struct {
 
 	Warning string   // of a Warning event: a danger in what is described
 	HostKey *HostKey // of a NewHostKey event
-	Summary *Summary // of a Summary event
+	Summary *Summary // of a Done event
 }
 
 // Kind tells events apart.

@@ -1,10 +1,16 @@
 package ndjson
 
 import (
+	"bytes"
+	"encoding/json"
+	"io"
 	"os"
-	"reflect"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // Whatever can be printed is described, below the heading of its kind.
@@ -19,32 +25,26 @@ func TestEveryKeyIsDocumented(t *testing.T) {
 		kind, _, _ := strings.Cut(strings.TrimPrefix(part, "`"), "`")
 		sections[kind] = part
 	}
-	for kind, objects := range map[string][]any{
-		"":         {head{}},
-		"task":     {task{}, step{}},
-		"host":     {host{}},
-		"exec":     {exec{}},
-		"warning":  {warning{}},
-		"host_key": {hostKey{}},
-		"facts":    {facts{}},
-		"summary":  {summary{}, counts{}},
-	} {
-		for _, object := range objects {
-			for _, key := range keys(reflect.TypeOf(object)) {
-				if section := sections[kind]; !strings.Contains(section, "`"+key+"`") && !strings.Contains(section, `"`+key+`"`) {
-					t.Errorf("docs/json.md does not say below %q what %q is", kind, key)
-				}
+	var out bytes.Buffer
+	r := New(&out)
+	r.Exec(time.Time{}, report.Exec{Err: io.EOF, Hint: "x"})
+	r.Facts(time.Time{}, report.Facts{})
+	for _, kind := range []report.Kind{report.Task, report.Host, report.Progress, report.Warning, report.NewHostKey, report.Done} {
+		r.write(report.Event{
+			Kind: kind, Stage: "x", Task: "x", Found: "x", Digest: "x", Err: io.EOF, Hint: "x", Stdout: "x", Stderr: "x", Tries: 2, Line: "x",
+			Steps: []report.Step{{Want: "x\n", Expect: "x"}}, Summary: &report.Summary{Hosts: map[string]report.Counts{"": {}}},
+		})
+	}
+	for line := range strings.Lines(out.String()) {
+		var object head
+		if err := json.Unmarshal([]byte(line), &object); err != nil {
+			t.Fatal(err)
+		}
+		section := sections[""] + sections[object.Kind]
+		for _, key := range regexp.MustCompile(`"(\w+)":`).FindAllStringSubmatch(line, -1) {
+			if !strings.Contains(section, "`"+key[1]+"`") && !strings.Contains(section, `"`+key[1]+`"`) {
+				t.Errorf("docs/json.md does not say below %q what %q is", object.Kind, key[1])
 			}
 		}
 	}
-}
-
-// keys returns the JSON names of an object's own fields.
-func keys(of reflect.Type) (names []string) {
-	for i := range of.NumField() {
-		if name, _, _ := strings.Cut(of.Field(i).Tag.Get("json"), ","); name != "" {
-			names = append(names, name)
-		}
-	}
-	return names
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // Version is the version of the format, "v" in every object.
-const Version = 1
+const Version = report.JSONVersion
 
 // Reporter writes events as they come. It is safe for concurrent use.
 type Reporter struct {
@@ -33,16 +33,8 @@ func New(w io.Writer) *Reporter {
 // left out.
 func (r *Reporter) Report(e report.Event) {
 	switch e.Kind {
-	case report.Task:
-		r.write(newTask(e))
-	case report.Host:
-		r.write(newHost(e))
-	case report.Warning:
-		r.write(newWarning(e))
-	case report.NewHostKey:
-		r.write(newHostKey(e))
-	case report.Done:
-		r.write(newSummary(e))
+	case report.Task, report.Host, report.Warning, report.NewHostKey, report.Done:
+		r.write(e)
 	}
 }
 

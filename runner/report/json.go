@@ -1,0 +1,172 @@
+package report
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"time"
+)
+
+// JSONVersion is the version of the objects in docs/json.md.
+const JSONVersion = 1
+
+// MarshalJSON returns the object that docs/json.md describes for the event's kind.
+func (e Event) MarshalJSON() ([]byte, error) {
+	var b bytes.Buffer
+	encoder := json.NewEncoder(&b)
+	encoder.SetEscapeHTML(false) // the caller's encoder decides that
+	err := encoder.Encode(e.object())
+	return bytes.TrimSpace(b.Bytes()), err
+}
+
+func (e Event) object() any {
+	switch e.Kind {
+	case Host:
+		return newHost(e)
+	case Progress:
+		return progress{newHead(e), e.Stage, e.Host, e.Task, e.Line}
+	case Warning:
+		return newWarning(e)
+	case NewHostKey:
+		return newHostKey(e)
+	case Done:
+		return newSummary(e)
+	}
+	return newTask(e)
+}
+
+// head is how every object begins.
+type head struct {
+	V    int       `json:"v"`
+	Time time.Time `json:"time"`
+	Kind Kind      `json:"kind"`
+}
+
+func newHead(e Event) head { return head{JSONVersion, e.Time, e.Kind} }
+
+func text(err error) string {
+	if err == nil {
+		return ""
+	}
+	return err.Error()
+}
+
+// progress is what a host is doing now.
+type progress struct {
+	head
+	Stage string `json:"stage,omitempty"`
+	Host  string `json:"host"`
+	Task  string `json:"task,omitempty"`
+	Line  string `json:"line,omitempty"`
+}
+
+// task is one task or handler of one host that has ended.
+type task struct {
+	head
+	Stage  string `json:"stage"`
+	Host   string `json:"host"`
+	Task   string `json:"task"`
+	Result Result `json:"result"`
+	Found  string `json:"found,omitempty"`
+	Steps  []step `json:"steps,omitempty"`
+	Digest string `json:"digest,omitempty"` // in check mode, where the task differs
+	Error  string `json:"error,omitempty"`
+	Stdout string `json:"stdout,omitempty"`
+	Stderr string `json:"stderr,omitempty"`
+	Hint   string `json:"hint,omitempty"`
+	TookMS int64  `json:"took_ms"`
+	Tries  int    `json:"tries,omitempty"` // where it was tried more than once
+}
+
+// step is one difference. Diff is there if a side spans lines, Expect if the
+// task could foresee what the change does besides.
+type step struct {
+	Field  string `json:"field"`
+	Was    string `json:"was"`
+	Want   string `json:"want"`
+	Diff   string `json:"diff,omitempty"`
+	Expect string `json:"expect,omitempty"`
+}
+
+func newTask(e Event) task {
+	t := task{
+		head: newHead(e), Stage: e.Stage, Host: e.Host, Task: e.Task, Result: e.Result, Found: e.Found, Digest: e.Digest,
+		Error: text(e.Err), Stdout: e.Stdout, Stderr: e.Stderr, Hint: e.Hint, TookMS: e.Took.Milliseconds(),
+	}
+	if e.Tries > 1 {
+		t.Tries = e.Tries
+	}
+	for _, s := range e.Steps {
+		t.Steps = append(t.Steps, step{s.Field, s.Was, s.Want, s.Diff(), s.Expect})
+	}
+	return t
+}
+
+// host is a host that takes no further part in the run.
+type host struct {
+	head
+	Stage  string `json:"stage,omitempty"`
+	Host   string `json:"host"`
+	Result Result `json:"result"`
+	Error  string `json:"error"`
+	Stderr string `json:"stderr,omitempty"`
+	Hint   string `json:"hint,omitempty"`
+}
+
+func newHost(e Event) host {
+	return host{newHead(e), e.Stage, e.Host, e.Result, text(e.Err), e.Stderr, e.Hint}
+}
+
+// hostKey is the key of a host that was met for the first time.
+type hostKey struct {
+	head
+	Host        string `json:"host"`
+	Name        string `json:"name"`
+	Type        string `json:"type"`
+	Fingerprint string `json:"fingerprint"`
+	File        string `json:"file"`
+}
+
+func newHostKey(e Event) hostKey {
+	k := cmp.Or(e.HostKey, &HostKey{})
+	return hostKey{newHead(e), e.Host, k.Name, k.Type, k.Fingerprint, k.File}
+}
+
+// warning is a danger in what is described.
+type warning struct {
+	head
+	Warning string `json:"warning"`
+}
+
+func newWarning(e Event) warning { return warning{newHead(e), e.Warning} }
+
+// summary is the outcome of the run, and always the last object.
+type summary struct {
+	head
+	Check     bool              `json:"check"`
+	ElapsedMS int64             `json:"elapsed_ms"`
+	Hosts     map[string]counts `json:"hosts"`
+}
+
+type counts struct {
+	OK          int  `json:"ok"`
+	Planned     int  `json:"planned"`
+	Changed     int  `json:"changed"`
+	Waiting     int  `json:"waiting"`
+	Failed      int  `json:"failed"`
+	Skipped     int  `json:"skipped"`
+	Unreachable bool `json:"unreachable"`
+	Trips       int  `json:"trips"`
+}
+
+func newSummary(e Event) summary {
+	s := summary{head: newHead(e), Hosts: map[string]counts{}}
+	if e.Summary == nil {
+		return s
+	}
+	s.Check, s.ElapsedMS = e.Summary.Check, e.Summary.Elapsed.Milliseconds()
+	for name, c := range e.Summary.Hosts {
+		s.Hosts[name] = counts(c)
+	}
+	return s
+}

@@ -1,0 +1,55 @@
+package report
+
+import (
+	"context"
+	"log/slog"
+)
+
+// LogValue returns the fields of the event that are set, under their names in
+// docs/json.md. It leaves out the time, the steps and the output of scripts.
+func (e Event) LogValue() slog.Value {
+	var attrs []slog.Attr
+	add := func(key, value string) {
+		if value != "" {
+			attrs = append(attrs, slog.String(key, value))
+		}
+	}
+	add("kind", string(e.Kind))
+	add("stage", e.Stage)
+	add("host", e.Host)
+	add("task", e.Task)
+	add("result", string(e.Result))
+	add("found", e.Found)
+	add("error", text(e.Err))
+	add("hint", e.Hint)
+	add("line", e.Line)
+	add("warning", e.Warning)
+	switch {
+	case e.Kind == Task:
+		attrs = append(attrs, slog.Int64("took_ms", e.Took.Milliseconds()))
+	case e.HostKey != nil:
+		add("fingerprint", e.HostKey.Fingerprint)
+	case e.Summary != nil:
+		s := newSummary(e)
+		attrs = append(attrs, slog.Bool("check", s.Check), slog.Int64("elapsed_ms", s.ElapsedMS), slog.Any("hosts", s.Hosts))
+	}
+	return slog.GroupValue(attrs...)
+}
+
+// Log returns a reporter that logs every event: failures at level Error, warnings at
+// Warn, progress and tasks that are ok at Debug, and the rest at Info. It is safe for
+// concurrent use.
+func Log(l *slog.Logger) Reporter {
+	return Func(func(e Event) {
+		level := slog.LevelInfo
+		switch {
+		case e.Result == Failed, e.Kind == Host:
+			level = slog.LevelError
+		case e.Kind == Warning:
+			level = slog.LevelWarn
+		case e.Result == OK, e.Kind == Progress:
+			level = slog.LevelDebug
+		}
+		l.LogAttrs(context.Background(), level, "hrun", slog.Any("", e))
+	})
+}
