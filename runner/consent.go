@@ -1,0 +1,113 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/plan"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// ConsentError says that a play destroys data, and that the options neither allow that nor
+// name a function to ask.
+type ConsentError struct {
+	Losses []string // see [recipes.Stage.Confirm]
+}
+
+func (e *ConsentError) Error() string {
+	return "this run " + strings.Join(e.Losses, " and ") + "; to consent, set Options.AllowDestroy or Options.Confirm"
+}
+
+var errNeedsConsent = errors.New("the play needs consent")
+
+// losses returns the descriptions of the stages that need consent and have work.
+func (j *Job) losses(hasWork func(*recipes.Stage) bool) []string {
+	var all []string
+	for _, s := range j.play.Stages {
+		if s.Confirm != "" && !s.Survey && !j.request.options.AllowDestroy && hasWork(s) {
+			all = append(all, Mask(s.Confirm, j.Secrets()...))
+		}
+	}
+	return all
+}
+
+func (j *Job) hasHosts(s *recipes.Stage) bool {
+	return slices.ContainsFunc(s.Hosts, func(h *recipes.Host) bool { return j.Includes(h.Name) })
+}
+
+// applyHarmless applies the job, unless the play needs consent, which may only show once
+// facts are known. It then returns errNeedsConsent, and reports no summary.
+func (j *Job) applyHarmless(ctx context.Context, out report.Reporter) (Result, error) {
+	var halted atomic.Bool
+	build := func(ctx context.Context, known recipes.Facts) (*recipes.Play, error) {
+		play, err := j.build(ctx, known)
+		if err == nil && j.losses(j.hasHosts) != nil {
+			halted.Store(true)
+			return nil, errNeedsConsent
+		}
+		return play, err
+	}
+	return j.run(ctx, jobPass{build: build}, report.Func(func(e report.Event) {
+		if e.Kind != report.Done || !halted.Load() {
+			out.Report(e)
+		}
+	}))
+}
+
+// review checks all hosts, compares them with the plan if there is one, and gets consent to
+// what would be destroyed. It reports progress and failures, but leaves the rest to the run
+// that follows.
+func (j *Job) review(ctx context.Context, out report.Reporter, made *plan.Plan) (Result, error) {
+	if j.request.options.Confirm == nil { // refuse before any host is contacted
+		if err := j.confirm(ctx, j.losses(j.hasHosts)); err != nil {
+			return Result{}, err
+		}
+	}
+	var found plan.Recorder
+	var summary atomic.Pointer[report.Event]
+	result, err := j.run(ctx, jobPass{check: true, build: j.build}, report.Func(func(e report.Event) {
+		found.Report(e)
+		switch {
+		case e.Kind == report.Done:
+			summary.Store(&e)
+		case e.Kind == report.Warning:
+		case e.Kind != report.Task || e.Result == report.Failed:
+			out.Report(e)
+		}
+	}))
+	if err == nil && made != nil {
+		if differences := made.Compare(found.Tasks()); differences != nil {
+			err = newRunError(&plan.DriftError{Differences: differences})
+		}
+	}
+	if err != nil {
+		if e := summary.Load(); e != nil {
+			out.Report(*e)
+		}
+		return result, err
+	}
+	seen := found.Tasks()
+	if made != nil {
+		seen = append(seen, made.Tasks...)
+	}
+	return result, j.confirm(ctx, j.losses(func(s *recipes.Stage) bool {
+		return slices.ContainsFunc(seen, func(t plan.Task) bool {
+			return t.Result != report.OK && (t.Stage == s.Name || strings.Contains(t.Stage, sh.Masked)) // a masked name may be any
+		})
+	}))
+}
+
+func (j *Job) confirm(ctx context.Context, losses []string) error {
+	switch {
+	case losses == nil:
+		return nil
+	case j.request.options.Confirm == nil:
+		return j.request.abort(&ConsentError{Losses: losses})
+	}
+	return newRunError(j.request.options.Confirm(ctx, losses))
+}

@@ -1,0 +1,122 @@
+// Package access gives one run what it needs from the control node: its secrets, the keys
+// of SSH CAs, and the passwords of its logins.
+package access
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"sync"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/secrets"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+var errNoSource = errors.New("the inventory has no directory for a secret store, and Options.Secrets is not set")
+
+// Secrets is one run's view of a source. It reads each secret once, and lists all of them
+// for masking. It is safe for concurrent use.
+type Secrets struct {
+	source secrets.Source // may be nil
+	dryRun bool
+
+	asking  sync.Mutex // held while the source is asked, so that it is asked once
+	stored  map[string]sh.Secret
+	created map[string]sh.Secret // kept apart: the source may be a dry run itself
+
+	mu    sync.Mutex
+	known []sh.Secret
+}
+
+// NewSecrets returns a view that knows the given secrets from the start. In a dry run,
+// a missing secret gets a random value that is not stored.
+func NewSecrets(source secrets.Source, dryRun bool, known []sh.Secret) *Secrets {
+	s := &Secrets{source: source, dryRun: dryRun, stored: map[string]sh.Secret{}, created: map[string]sh.Secret{}}
+	s.learn(known...)
+	if store, ok := source.(*secrets.Store); ok {
+		s.learn(store.Known()...) // which includes its identity
+	}
+	return s
+}
+
+// Known returns the secrets to mask. The list only grows.
+func (s *Secrets) Known() []sh.Secret {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clip(s.known)
+}
+
+func (s *Secrets) learn(values ...sh.Secret) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.known = append(s.known, values...)
+}
+
+// once returns the cached secret of that name, or asks for it. Errors are not cached.
+func (s *Secrets) once(cache map[string]sh.Secret, name string, ask func() (sh.Secret, error)) (sh.Secret, error) {
+	s.asking.Lock()
+	defer s.asking.Unlock()
+	if secret, ok := cache[name]; ok {
+		return secret, nil
+	}
+	secret, err := ask()
+	if err == nil {
+		cache[name] = secret
+		s.learn(secret)
+	}
+	return secret, err
+}
+
+// Read returns a secret that exists.
+func (s *Secrets) Read(ctx context.Context, name string) (sh.Secret, error) {
+	if s.source == nil {
+		return sh.Secret{}, fmt.Errorf("secret %q: %w", name, errNoSource)
+	}
+	return s.once(s.stored, name, func() (sh.Secret, error) { return s.source.Read(ctx, name) })
+}
+
+// ReadAll learns every secret of a store, because a command may print a file that a recipe
+// has written. It skips those that need a passphrase or a hardware key.
+func (s *Secrets) ReadAll(ctx context.Context) {
+	store, ok := s.source.(*secrets.Store)
+	if !ok {
+		return
+	}
+	locked := store.Locked()
+	entries, _ := store.List()
+	for _, e := range entries {
+		if !e.Encrypted || !locked {
+			_, _ = s.Read(ctx, e.Name) // what cannot be read cannot be masked
+		}
+	}
+}
+
+// ForRecipes returns the secrets as a play gets them: missing ones are created.
+func (s *Secrets) ForRecipes(ctx context.Context) recipes.Secrets {
+	return secretFunc(func(name string, size int) (sh.Secret, error) {
+		if secret, err := s.Read(ctx, name); !errors.Is(err, fs.ErrNotExist) {
+			return secret, err
+		}
+		return s.once(s.created, name, func() (sh.Secret, error) { return s.create(ctx, name, size) })
+	})
+}
+
+func (s *Secrets) create(ctx context.Context, name string, size int) (sh.Secret, error) {
+	switch {
+	case size <= 0:
+		return sh.Secret{}, fmt.Errorf("secret %q does not exist, and cannot be created with %d bytes", name, size)
+	case !s.dryRun:
+		return s.source.Create(ctx, name, size)
+	}
+	value := make([]byte, size)
+	_, _ = rand.Read(value) // never fails
+	return sh.NewSecret(string(value)), nil
+}
+
+type secretFunc func(name string, size int) (sh.Secret, error)
+
+func (f secretFunc) Secret(name string, size int) (sh.Secret, error) { return f(name, size) }

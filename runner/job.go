@@ -1,0 +1,212 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/plan"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Job is a set of recipes that have been built for an inventory. It lets a program look at
+// the play before running it, and run it several times with the same secrets. A Job is not
+// safe for concurrent use.
+//
+// The methods that run it take reporters, which get the events besides Options.Reporter.
+type Job struct {
+	request *request
+	recipes []recipes.Recipe
+	preview bool
+	hosts   []string
+	oldCAs  []string // that were unencrypted before the job
+
+	play  *recipes.Play // as it was last built
+	facts recipes.Facts // that it was built with
+}
+
+// Prepare builds the recipes without contacting any host, and creates the secrets that
+// they ask for. A limit that matches no host is an [*inventory.NoMatchError], and a play
+// without hosts a [*NoHostError].
+func (c *Client) Prepare(ctx context.Context, rs ...recipes.Recipe) (*Job, error) {
+	return c.job(ctx, false, rs)
+}
+
+// Preview is like Prepare, but missing secrets get random values that are not stored. The
+// job can be checked, but not applied.
+func (c *Client) Preview(ctx context.Context, rs ...recipes.Recipe) (*Job, error) {
+	return c.job(ctx, true, rs)
+}
+
+func (c *Client) job(ctx context.Context, preview bool, rs []recipes.Recipe) (*Job, error) {
+	q, err := c.request(ctx, preview)
+	if err != nil {
+		return nil, err
+	}
+	q.options.TaskTimeout = cmp.Or(q.options.TaskTimeout, time.Hour)
+	j := &Job{request: q, recipes: rs, preview: preview, oldCAs: q.secrets.UnencryptedCAs(q.inv)}
+	defer j.warnOfNewCAs()
+	if _, err := j.build(ctx, nil); err != nil {
+		return nil, q.abort(err)
+	}
+	all := j.playHosts()
+	j.hosts = slices.DeleteFunc(slices.Clone(all), func(host string) bool { return !q.includes(host) })
+	if len(j.hosts) == 0 {
+		return nil, q.abort(&NoHostError{Limit: q.options.Limit, Hosts: all})
+	}
+	return j, nil
+}
+
+// Play returns the play as it was last built. Before the first run it knows no facts.
+func (j *Job) Play() *recipes.Play { return j.play }
+
+// Hosts returns the hosts that the job works on, as far as they are known without facts.
+func (j *Job) Hosts() []string { return slices.Clone(j.hosts) }
+
+// Includes reports whether Options.Limit lets the host through.
+func (j *Job) Includes(host string) bool { return j.request.includes(host) }
+
+// Secrets returns the secrets that the job has read so far. Pass them to [Mask] before
+// printing parts of the play.
+func (j *Job) Secrets() []sh.Secret { return slices.Concat(j.request.known(), j.play.HandedOut()) }
+
+// Check finds what Apply would change. A [plan.Recorder] among the reporters keeps that
+// for [Job.ApplyPlan].
+func (j *Job) Check(ctx context.Context, also ...report.Reporter) (Result, error) {
+	if err := j.request.prepareLogins(ctx, j.hosts); err != nil {
+		return Result{Check: true}, err
+	}
+	return j.run(ctx, jobPass{check: true, build: j.build}, j.request.reporter(also))
+}
+
+// Apply brings the hosts to the state that the recipes describe. A play that destroys
+// data needs consent: see Options.Confirm.
+func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error) {
+	if err := j.readyToApply(ctx); err != nil {
+		return Result{}, err
+	}
+	out := j.request.reporter(also)
+	if result, err := j.applyHarmless(ctx, out); !errors.Is(err, errNeedsConsent) {
+		return result, err
+	}
+	if result, err := j.review(ctx, out, nil); err != nil {
+		return result, err
+	}
+	return j.run(ctx, jobPass{build: j.build}, out)
+}
+
+// ApplyPlan makes the changes of a plan, of which it uses the tasks. It checks all hosts
+// first, and changes nothing if one differs from the plan: that is a [*plan.DriftError].
+func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Reporter) (Result, error) {
+	if err := j.readyToApply(ctx); err != nil {
+		return Result{}, err
+	}
+	out := j.request.reporter(also)
+	made.Tasks = j.maskNames(made.Tasks)
+	if result, err := j.review(ctx, out, &made); err != nil {
+		return result, err
+	}
+	return j.run(ctx, jobPass{build: j.frozen(), planned: made.Approver()}, out)
+}
+
+func (j *Job) readyToApply(ctx context.Context) error {
+	if j.preview {
+		return j.request.abort(errors.New("a preview cannot be applied, because its secrets are not stored: use Prepare"))
+	}
+	return j.request.prepareLogins(ctx, j.hosts)
+}
+
+// jobBuild builds a job's play with the facts that are known.
+type jobBuild func(context.Context, recipes.Facts) (*recipes.Play, error)
+
+// jobPass describes one run of a job.
+type jobPass struct {
+	check   bool
+	build   jobBuild
+	planned func(report.Event) error // refuses changes that a plan lacks; may be nil
+}
+
+// run hands the job to the engine.
+func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Result, error) {
+	var warnings inbox[string]
+	engine := j.request.engine(ctx, pass.check, j.approver(pass.planned), report.Func(func(e report.Event) {
+		if e.Kind == report.Warning {
+			warnings.add(e.Warning)
+		}
+		out.Report(e)
+	}))
+	summary, err := engine.Apply(ctx, func(known recipes.Facts) (*recipes.Play, error) { return pass.build(ctx, known) })
+	j.warnOfNewCAs()
+	return newResult(summary, slices.Concat(j.request.warnings, warnings.all()), err), newRunError(err)
+}
+
+func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Play, err error) {
+	defer func() {
+		if recovered := recover(); recovered != nil { // its value may hold a secret
+			e := NewPanicError(recovered)
+			e.Value, err = Mask(e.Value, j.request.known()...), e
+		}
+	}()
+	play, err = recipes.BuildContext(ctx, known, j.request.inventory(ctx), j.request.secrets.ForRecipes(ctx), j.recipes...)
+	if err == nil {
+		j.play, j.facts = play, known
+	}
+	return play, err
+}
+
+// playHosts returns the hosts of the play in the order of its stages, and then those that
+// it only asks for facts.
+func (j *Job) playHosts() []string {
+	var names []string
+	seen := map[string]bool{}
+	add := func(name string) {
+		if !seen[name] {
+			seen[name] = true
+			names = append(names, name)
+		}
+	}
+	for _, s := range j.play.Stages {
+		for _, h := range s.Hosts {
+			add(h.Name)
+		}
+	}
+	for _, n := range j.play.Needs() {
+		add(n.Host.Name)
+	}
+	return names
+}
+
+func (j *Job) warnOfNewCAs() {
+	for _, name := range j.request.secrets.UnencryptedCAs(j.request.inv) {
+		if !slices.Contains(j.oldCAs, name) {
+			j.request.warn(&UnencryptedCAError{Name: name})
+		}
+	}
+}
+
+// UnencryptedCAError is the warning that a job has created an SSH CA in a store without
+// recipients.
+type UnencryptedCAError struct{ Name string }
+
+func (e *UnencryptedCAError) Error() string {
+	return "the key of the new SSH CA " + e.Name + " is not encrypted: anyone who can read it can log in to every machine that trusts the CA"
+}
+
+// NoHostError says that a run would have no host to work on.
+type NoHostError struct {
+	Limit string   // Options.Limit
+	Hosts []string // that the run would work on without it
+}
+
+func (e *NoHostError) Error() string {
+	if len(e.Hosts) == 0 {
+		return "the recipe has no host to work on"
+	}
+	return fmt.Sprintf("the limit %q leaves none of these hosts: %s", e.Limit, strings.Join(e.Hosts, ", "))
+}

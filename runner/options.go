@@ -1,0 +1,80 @@
+package runner
+
+import (
+	"context"
+	"time"
+
+	"golang.org/x/crypto/ssh"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/secrets"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/runner/transport/pool"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Options configure a [Client]. The zero value behaves like the command without flags and
+// without a terminal. Functions may be called by several goroutines at once.
+type Options struct {
+	// Reporter receives the events of every run, with secrets masked. It must be safe for
+	// concurrent use if runs overlap. Nil discards the events.
+	Reporter report.Reporter
+
+	// Warn receives warnings about the control node, such as an expired certificate or an
+	// [*UnencryptedCAError]. Warnings of recipes are events. [Result] lists both kinds.
+	Warn func(warning error)
+
+	// Secrets holds the secrets of recipes, the keys of SSH CAs, and what the inventory
+	// names with {secret: NAME}. Nil means the store beside the inventory. An inventory
+	// that was not read from files has none.
+	Secrets secrets.Source
+
+	// Conceal lists further values to mask.
+	Conceal []sh.Secret
+
+	// Limit is a host pattern that restricts every run. Empty means all hosts.
+	Limit string
+
+	Forks   int             // hosts at a time; 0 means 64
+	Tries   int             // attempts at a task without [recipes.Limits]; 0 means one
+	Serial  recipes.Batches // for stages without batches or a rolling update; nil means all hosts at once
+	MaxFail recipes.Size    // for stages that do not set [recipes.Stage.MaxFail]
+
+	DialTimeout time.Duration // for connecting to a host, bastions included; 0 means 10 s
+	LockWait    time.Duration // for hosts that other runs have locked; at least 3 s
+	FactTimeout time.Duration // for one fact; 0 means 30 s
+	TaskTimeout time.Duration // for one script; 0 means an hour for tasks and no limit for Exec; negative means no limit
+
+	// AllowDestroy consents to stages that destroy data; see [recipes.Stage.Confirm].
+	AllowDestroy bool
+
+	// Confirm is asked for that consent otherwise, before anything is changed, if a check
+	// finds work in such stages. It gets their descriptions, and refuses by returning an
+	// error. If it is nil, applying such a play is a [*ConsentError].
+	Confirm func(ctx context.Context, losses []string) error
+
+	// Approve, if set, is asked before each change, with the event that check mode would
+	// report. An error fails the task with a [*RefusedError]. It may be asked several
+	// times about one change.
+	Approve func(planned report.Event) error
+
+	// Signers and HostKeys replace key files and known_hosts; see [sshx.Dialer].
+	Signers  func(context.Context, inventory.Host) ([]ssh.Signer, error)
+	HostKeys func(context.Context, inventory.Host) ([]ssh.PublicKey, error)
+
+	// Bastion looks up an entry of a connection's Via. Nil means
+	// [inventory.Inventory.Bastion].
+	Bastion func(hop string) (inventory.Host, bool)
+
+	// Actor is the name that sshd logs for logins with an SSH CA. Empty means the user and
+	// the host of this process.
+	Actor string
+
+	// Dialers adds kinds of connection, or replaces the built-in SSH and local ones.
+	Dialers transport.ByKind
+
+	// Pool keeps connections open between runs. Nil closes them when a run ends.
+	Pool *pool.Pool
+}

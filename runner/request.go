@@ -1,0 +1,142 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"golang.org/x/crypto/ssh"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes/secrets"
+	"github.com/hrun-dev/hrun/runner/internal/access"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/runner/transport/local"
+	"github.com/hrun-dev/hrun/runner/transport/sshx"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// request is the state of one [Job] or [Selection]: the client's options, resolved.
+type request struct {
+	inv      *inventory.Inventory
+	options  Options
+	secrets  *access.Secrets
+	limit    func(host string) bool // nil means all hosts
+	warnings []string               // about the control node
+}
+
+func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
+	source := c.options.Secrets
+	if source == nil && c.inv.Dir() != "" {
+		source = secrets.New(secrets.Beside(c.inv.Dir()), false)
+	}
+	q := &request{inv: c.inv, options: c.options, secrets: access.NewSecrets(source, dryRun, c.options.Conceal)}
+	if c.options.Limit == "" {
+		return q, nil
+	}
+	hosts, err := q.inventory(ctx).Match(c.options.Limit)
+	if err != nil {
+		return nil, q.abort(err)
+	}
+	matched := map[string]bool{}
+	for _, h := range hosts {
+		matched[h.Name] = true
+	}
+	q.limit = func(host string) bool { return matched[host] }
+	return q, nil
+}
+
+// engine returns the engine for one run.
+func (q *request) engine(ctx context.Context, check bool, approve func(report.Event) error, out report.Reporter) *Runner {
+	o := q.options
+	return &Runner{
+		Dialer: q.dialer(ctx), Reporter: out, Secrets: q.secrets.Known, Check: check, Approve: approve,
+		Limit: q.limit, Forks: o.Forks, Tries: o.Tries, Serial: o.Serial, MaxFail: o.MaxFail,
+		DialTimeout: o.DialTimeout, LockWait: o.LockWait, FactTimeout: o.FactTimeout, TaskTimeout: max(0, o.TaskTimeout),
+	}
+}
+
+// inventory returns the inventory with its sources bound to the context.
+func (q *request) inventory(ctx context.Context) *inventory.Inventory {
+	return q.inv.For(inventory.Run{
+		Context: ctx,
+		Kinds:   slices.Collect(maps.Keys(q.options.Dialers)),
+		Secret: func(name string) (string, error) {
+			secret, err := q.secrets.Read(ctx, name)
+			return secret.Reveal(), err
+		},
+	})
+}
+
+// dialer reaches each host in the way that the inventory names.
+func (q *request) dialer(ctx context.Context) transport.Dialer {
+	kinds := transport.ByKind{inventory.SSH: q.ssh(ctx), inventory.Local: local.Dialer{}}
+	maps.Copy(kinds, q.options.Dialers)
+	if q.options.Pool != nil {
+		return q.options.Pool.Dialer(kinds)
+	}
+	return kinds
+}
+
+func (q *request) ssh(ctx context.Context) *sshx.Dialer {
+	o := q.options
+	if o.Bastion == nil {
+		o.Bastion = q.inventory(ctx).Bastion
+	}
+	return &sshx.Dialer{
+		Inventory: o.Bastion, Signers: o.Signers, HostKeys: o.HostKeys, Operator: o.Actor,
+		Authority: func(name string) (ssh.Signer, error) { return q.secrets.CA(ctx, name) },
+		Warn:      func(warning string) { q.warn(errors.New(Mask(warning, q.known()...))) },
+	}
+}
+
+// prepareLogins reads what logins to the hosts need, without contacting any.
+func (q *request) prepareLogins(ctx context.Context, hosts []string) error {
+	if err := access.PrepareLogins(q.inventory(ctx), hosts, q.ssh(ctx)); err != nil {
+		return q.abort(err)
+	}
+	return nil
+}
+
+func (q *request) includes(host string) bool { return q.limit == nil || q.limit(host) }
+
+// reporter returns one reporter for that of the options and further ones.
+func (q *request) reporter(also []report.Reporter) report.Reporter {
+	all := append([]report.Reporter{q.options.Reporter}, also...)
+	return report.Tee(slices.DeleteFunc(all, func(r report.Reporter) bool { return r == nil })...)
+}
+
+// warn passes each warning on once.
+func (q *request) warn(warning error) {
+	if slices.Contains(q.warnings, warning.Error()) {
+		return
+	}
+	q.warnings = append(q.warnings, warning.Error())
+	if q.options.Warn != nil {
+		q.options.Warn(warning)
+	}
+}
+
+// known returns the secrets that the source and the inventory have handed out.
+func (q *request) known() []sh.Secret {
+	all := q.secrets.Known()
+	for _, password := range q.inv.Secrets() {
+		all = append(all, sh.NewSecret(string(password)))
+	}
+	return all
+}
+
+// abort does for an error outside the engine what the engine does for its own: it masks
+// the error, and lets the next run read the inventory's sources again.
+func (q *request) abort(err error) error {
+	inventory.EndRun(q.inv.Hosts()...)
+	errs, known := splitError(err), q.known()
+	for i, e := range errs {
+		if text := Mask(e.Error(), known...); text != e.Error() {
+			errs[i] = &rewordedError{text, e}
+		}
+	}
+	return newRunError(errs...)
+}

@@ -1,0 +1,170 @@
+package runner
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/go-multierror"
+
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// Result is the outcome of a run. Secrets in it are masked.
+type Result struct {
+	Check    bool // the counts are those of a check
+	Elapsed  time.Duration
+	Hosts    map[string]HostResult // by inventory name
+	Warnings []string
+}
+
+// HostResult is the outcome of a run on one host.
+type HostResult struct {
+	report.Counts
+
+	// Err is a [*RunError] with this host's failures. It is nil for an unreachable host
+	// that the recipe can do without, and for one that was only interrupted.
+	Err error
+}
+
+func newResult(s report.Summary, warnings []string, err error) Result {
+	failures := map[string][]error{}
+	for _, e := range splitError(err) {
+		host := failedHost(e)
+		failures[host] = append(failures[host], e)
+	}
+	r := Result{Check: s.Check, Elapsed: s.Elapsed, Hosts: map[string]HostResult{}, Warnings: warnings}
+	for name, counts := range s.Hosts {
+		r.Hosts[name] = HostResult{Counts: counts, Err: newRunError(failures[name]...)}
+	}
+	return r
+}
+
+// Changed returns the sorted names of the hosts that were changed.
+func (r Result) Changed() []string {
+	return r.names(func(h HostResult) bool { return h.Changed > 0 })
+}
+
+// Pending returns the sorted names of the hosts on which a check found work.
+func (r Result) Pending() []string {
+	return r.names(func(h HostResult) bool { return h.Planned+h.Waiting > 0 })
+}
+
+// Failed returns the sorted names of the hosts that have an error.
+func (r Result) Failed() []string {
+	return r.names(func(h HostResult) bool { return h.Err != nil })
+}
+
+func (r Result) names(match func(HostResult) bool) []string {
+	var names []string
+	for name, h := range r.Hosts {
+		if match(h) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// RunError lists what went wrong in a run. Its text is one line, and [errors.Is] and
+// [errors.As] look at every element. The errors of hosts are [*TaskError], [*HostError],
+// [*LockedError], [*StoppedError], [*UnmadeError] and [*FactError].
+type RunError struct{ Errors []error }
+
+// newRunError returns nil if all errors are. It drops repeated ones, as those of a
+// password that hosts share.
+func newRunError(errs ...error) error {
+	seen := map[string]bool{}
+	all := slices.DeleteFunc(splitError(errors.Join(errs...)), func(err error) bool {
+		repeated := seen[err.Error()]
+		seen[err.Error()] = true
+		return repeated
+	})
+	if len(all) == 0 {
+		return nil
+	}
+	return &RunError{Errors: all}
+}
+
+func (e *RunError) Error() string {
+	texts := make([]string, len(e.Errors))
+	for i, err := range e.Errors {
+		texts[i] = lineBreaks.ReplaceAllString(strings.TrimSpace(err.Error()), " ")
+	}
+	return strings.Join(texts, "; ")
+}
+
+var lineBreaks = regexp.MustCompile(`\s*[\r\n]\s*`)
+
+// Unwrap returns the elements.
+func (e *RunError) Unwrap() []error { return e.Errors }
+
+// MarshalText returns the text, so that the error survives encoding/json.
+func (e *RunError) MarshalText() ([]byte, error) { return []byte(e.Error()), nil }
+
+// splitError returns the single errors in a list of errors, however it is nested.
+func splitError(err error) []error {
+	var parts []error
+	switch e := err.(type) {
+	case nil:
+		return nil
+	case *RunError:
+		parts = e.Errors
+	case *multierror.Error:
+		parts = e.Errors
+	case interface{ Unwrap() []error }:
+		if joined := errors.Join(e.Unwrap()...); joined != nil && joined.Error() == err.Error() { // it has no text of its own
+			parts = e.Unwrap()
+		}
+	default:
+		if list, ok := errors.AsType[*multierror.Error](err); ok && failedHost(err) == "" {
+			if prefix, ok := strings.CutSuffix(err.Error(), list.Error()); ok { // such as "recipe hapx: "
+				for _, part := range list.Errors {
+					parts = append(parts, fmt.Errorf("%s%w", prefix, part))
+				}
+			}
+		}
+	}
+	if parts == nil {
+		return []error{err}
+	}
+	var all []error
+	for _, part := range parts {
+		all = append(all, splitError(part)...)
+	}
+	return all
+}
+
+// failedHost returns the host that a single error belongs to, or "". The outermost name
+// counts: a delegated task fails with the error of another host.
+func failedHost(err error) string {
+	for ; err != nil; err = errors.Unwrap(err) {
+		switch e := err.(type) {
+		case *TaskError:
+			return e.Host
+		case *HostError:
+			return e.Host
+		case *LockedError:
+			return e.Host
+		case *StoppedError:
+			return e.Host
+		case *UnmadeError:
+			return e.Host
+		case *FactError:
+			return e.Host
+		}
+	}
+	return ""
+}
+
+// rewordedError is an error with its secrets masked.
+type rewordedError struct {
+	text string
+	err  error
+}
+
+func (e *rewordedError) Error() string { return e.text }
+func (e *rewordedError) Unwrap() error { return e.err }
