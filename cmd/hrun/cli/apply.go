@@ -3,15 +3,12 @@ package cli
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/report/human"
 )
 
 // applyFlags are the flags of apply.
@@ -128,7 +125,7 @@ func (p *Program) applyRecipes(ctx context.Context, f *applyFlags, names []strin
 		return usagef("--unsigned is for a plan, and %s is none", names[0])
 	}
 	if len(names) == 1 {
-		if err := p.meantAsPlan(names[0], len(f.files) > 0); err != nil {
+		if err := p.meantAsPlan(names[0], len(f.files) > 0 || p.Inventory != nil); err != nil {
 			return err
 		}
 	}
@@ -138,79 +135,30 @@ func (p *Program) applyRecipes(ctx context.Context, f *applyFlags, names []strin
 	}
 	switch {
 	case f.listHosts:
-		return p.printHosts(w.hosts)
+		return p.printHosts(w.Hosts())
 	case f.listTasks:
-		return p.printTasks(w.play, w.limit)
+		return p.printTasks(w.Play(), w.Includes)
 	}
-	return p.run(ctx, f, w)
+	return w.run(ctx, f)
 }
 
 // listing tells whether no host is to be contacted.
 func (f *applyFlags) listing() bool { return f.listHosts || f.listTasks }
 
-func (p *Program) run(ctx context.Context, f *applyFlags, w *work, also ...report.Reporter) error {
-	if f.check || f.yes {
-		return p.carryOut(ctx, f, w, w.build, also...)
+// run checks or applies the job, and reports it.
+func (w *work) run(ctx context.Context, f *applyFlags, also ...report.Reporter) (err error) {
+	defer func() { err = errors.Join(err, w.out.close()) }()
+	var result runner.Result
+	switch {
+	case f.check:
+		result, err = w.Check(ctx, append(also, w.out)...)
+	case f.assertIdempotent:
+		result, err = applyAndCheck(ctx, w.Job, w.out)
+	default:
+		result, err = w.Apply(ctx, w.out)
 	}
-	err := p.carryOut(ctx, f, w, w.harmless)
-	if !errors.Is(err, errUnasked) {
-		return err
+	if hosts := result.Pending(); err == nil && hosts != nil && (f.exitCode || f.assertIdempotent) {
+		return &PendingError{Hosts: hosts, Second: f.assertIdempotent}
 	}
-	if err := p.consent(ctx, f, w); err != nil {
-		return err
-	}
-	return p.carryOut(ctx, f, w, w.build)
-}
-
-// carryOut runs what is built, and reports it.
-func (p *Program) carryOut(ctx context.Context, f *applyFlags, w *work, build builder, also ...report.Reporter) error {
-	out := f.reporter(ctx, p, human.Options{Diff: f.diff, Hosts: w.hosts, Tasks: expected(w.play, w.limit)})
-	defer out.Close()
-	unasked := false
-	r := f.runner(w, report.Func(func(e report.Event) {
-		if !unasked || e.Kind != report.Done { // of a run that is only about to begin
-			report.Tee(append(also, out)...).Report(e)
-		}
-	}))
-	watched := func(known recipes.Facts) (*recipes.Play, error) {
-		play, err := build(known)
-		unasked = errors.Is(err, errUnasked)
-		return play, err
-	}
-	var summary report.Summary
-	var err error
-	if f.assertIdempotent {
-		summary, err = runTwice(ctx, r, watched)
-	} else {
-		summary, err = r.Apply(ctx, watched)
-	}
-	if err == nil && (f.exitCode || f.assertIdempotent) {
-		err = pending(summary, f.assertIdempotent)
-	}
-	return errors.Join(err, unwritten(out))
-}
-
-// runner returns what carries the work out.
-func (f *applyFlags) runner(w *work, out report.Reporter) runner.Runner {
-	return runner.Runner{
-		Dialer: newDialer(w.find, w.authorities), Reporter: out, Secrets: w.known, Check: f.check, Forks: int(f.forks),
-		DialTimeout: f.dialTimeout(), LockWait: f.lockWait, Limit: w.limit,
-		Tries: 1 + int(f.retries), TaskTimeout: f.taskTimeout, FactTimeout: f.factTimeout,
-		Serial: f.serial.Batches, MaxFail: f.maxFail.Size,
-	}
-}
-
-// pending returns a [*PendingError] if the summary has anything left to do.
-func pending(s report.Summary, second bool) error {
-	var hosts []string
-	for name, c := range s.Hosts {
-		if c.Planned+c.Waiting > 0 {
-			hosts = append(hosts, name)
-		}
-	}
-	if hosts == nil {
-		return nil
-	}
-	slices.Sort(hosts)
-	return &PendingError{Hosts: hosts, Second: second}
+	return err
 }

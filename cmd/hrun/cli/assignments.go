@@ -27,7 +27,7 @@ func (w *work) assignments(p *Program, recipes, extra []string) (kept, withheld 
 			secret = append(secret, r.variable())
 		}
 	}
-	values := w.secretValues()
+	values := w.secretValues(p.known())
 	for _, assignment := range extra {
 		if path, ok := strings.CutPrefix(strings.TrimSpace(assignment), "@"); ok {
 			if path, err = filepath.Abs(path); err != nil {
@@ -67,12 +67,11 @@ func assigned(assignment string) ([]string, error) {
 
 // secretValues returns what of the work is secret, as it is and as JSON writes
 // it.
-func (w *work) secretValues() []string {
-	all := w.known()
+func (w *work) secretValues(all []sh.Secret) []string {
 	for _, h := range w.inv.Hosts() {
 		all = append(all, sh.NewSecret(string(h.Connection.Password)), sh.NewSecret(string(h.Connection.Become.Password)))
 	}
-	for _, s := range w.play.Stages {
+	for _, s := range w.Play().Stages {
 		for _, h := range s.Hosts {
 			for _, work := range h.Work {
 				if knows, ok := work.Task.(tasks.Secretive); ok {

@@ -1,12 +1,6 @@
 package cli
 
-import (
-	"net"
-	"strconv"
-	"strings"
-
-	"github.com/hrun-dev/hrun/inventory"
-)
+import "github.com/hrun-dev/hrun/inventory"
 
 // bastions finds a bastion by the name under which a host is reached through it.
 type bastions func(name string) (inventory.Host, bool)
@@ -22,7 +16,7 @@ func (f *connectionFlags) bastions(given *inventory.Inventory, password inventor
 		h, known := given.Host(name)
 		ok := known
 		if !known {
-			h, ok = writtenOut(name)
+			h, ok = inventory.ParseBastion(name)
 		}
 		if ready, err := h.WithPasswords(); err == nil { // an error was reported before anything was dialled
 			h = ready
@@ -42,26 +36,4 @@ func (f *connectionFlags) bastions(given *inventory.Inventory, password inventor
 		}
 		return h, ok
 	}
-}
-
-// writtenOut reads [user@]host[:port]; a host with colons stands in brackets.
-// All of it is the name: another user or port is another bastion.
-func writtenOut(hop string) (inventory.Host, bool) {
-	h := inventory.Host{Name: hop}
-	c := &h.Connection
-	at := strings.LastIndexByte(hop, '@')
-	if at >= 0 {
-		c.User = hop[:at]
-	}
-	c.Address = hop[at+1:]
-	if host, port, err := net.SplitHostPort(c.Address); err == nil {
-		n, err := strconv.ParseUint(port, 10, 16)
-		if err != nil || n == 0 {
-			return inventory.Host{}, false
-		}
-		c.Address, c.Port = host, int(n)
-	} else {
-		c.Address = strings.TrimSuffix(strings.TrimPrefix(c.Address, "["), "]")
-	}
-	return h, c.Address != "" && at != 0 && !strings.ContainsAny(c.Address, " \t,/'\"%[]")
 }

@@ -88,8 +88,7 @@ func (p *Program) printCertificate(ctx context.Context, f *certificateFlags, arg
 	if err != nil {
 		return err
 	}
-	known := p.authorities(f.files)
-	authority, err := known.get(name)
+	authority, err := p.authority(ctx, f.files, name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("the SSH authority %q: %w; the recipe that makes the machines makes it, or put there the key that the hosts trust: hrun secret set %s", name, err, name)
@@ -118,7 +117,7 @@ func (p *Program) printCertificate(ctx context.Context, f *certificateFlags, arg
 	if err != nil {
 		return err
 	}
-	if err := known.store.Record(issued(now, c)); err != nil { // a user who can only read the store has to log in, too
+	if err := p.store(f.files).Record(issued(now, c)); err != nil { // a user who can only read the store has to log in, too
 		p.warn("the certificate was not recorded: " + err.Error())
 	}
 	return p.handOut(name, authority, c, line)

@@ -12,6 +12,9 @@ import (
 	"os"
 	"runtime/debug"
 
+	"github.com/spf13/cobra"
+
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -19,13 +22,36 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Program is one call of the command, with all that it takes from outside.
+// Program is one call of the command. Streams and a Getenv that are nil are those of the
+// process.
 type Program struct {
 	Args           []string // without the program's name
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer
-	Getenv         func(string) string
 	Recipes        []Recipe
+
+	// Getenv returns the variables that the commands read themselves, such as NO_COLOR.
+	// Inventories, SSH and the secret store read the environment of the process.
+	Getenv func(string) string
+
+	// Name is what users type to get these commands, such as "corp" or "corp infra".
+	// Empty means "hrun".
+	Name string
+
+	// Inventory, if set, returns the inventory for commands that get no -i. It is only
+	// called by commands that need hosts.
+	Inventory func(context.Context) (*inventory.Inventory, error)
+
+	// Dir holds .hrun, with the secret store for that inventory. Empty means the working
+	// directory.
+	Dir string
+
+	// Secrets, if set, replaces the secret store.
+	Secrets secrets.Source
+
+	// Configure, if set, adjusts the options of a run after the flags have been applied,
+	// for example to add keys or dialers.
+	Configure func(*runner.Options)
 
 	identity string          // that decrypts secrets; empty: the default
 	person   *secrets.Person // who is asked for its passphrase
@@ -39,49 +65,70 @@ type Program struct {
 // Main carries out the command line of this process and returns its exit
 // status. The first SIGINT, SIGTERM or SIGHUP ends the run in order, a second
 // SIGINT or SIGTERM ends the process.
-func Main(recipes ...Recipe) int {
+func Main(recipes ...Recipe) int { return (&Program{Recipes: recipes}).Main() }
+
+// Main is the function [Main] for a program with further settings.
+func (p *Program) Main() int {
 	ctx, stop := withSignals(context.Background())
 	defer stop()
-	p := &Program{
-		Args: os.Args[1:], Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
-		Getenv: os.Getenv, Recipes: recipes,
-		identity: secrets.TakeIdentity(),
-	}
+	p.Args, p.identity = os.Args[1:], secrets.TakeIdentity()
 	return p.Run(ctx)
 }
 
 // Run carries out the command line and returns the exit status. What went
 // wrong is printed on Stderr, unless it is part of the report on Stdout.
 func (p *Program) Run(ctx context.Context) (status int) {
+	root := p.root()
+	root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: p.name()}
+	root.SetArgs(p.Args)
+	root.SetContext(ctx)
+	if exit, ok := p.within(root, root.Execute).(*ExitError); ok {
+		return exit.Status
+	}
+	return 0
+}
+
+// within runs a step of a command, prints its errors, and returns nil or an [*ExitError].
+func (p *Program) within(cmd *cobra.Command, step func() error) (err error) {
 	defer func() {
 		if recovered := recover(); recovered != nil {
 			e := runner.NewPanicError(recovered)
-			_, _ = fmt.Fprintf(p.Stderr, "hrun: a mistake in hrun or in a recipe: %s\n%s", p.masked(e.Error()), e.Stack)
-			status = exitStatus(e)
+			p.complain(e)
+			err = &ExitError{Status: exitStatus(e), Err: e}
 		}
 	}()
+	ctx := cmd.Context()
+	p.Stdin, p.Stdout, p.Stderr = cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr()
+	if p.Getenv == nil {
+		p.Getenv = os.Getenv
+	}
+	p.started, p.last = false, nil
 	p.person = &secrets.Person{
 		Ask:  func(question string) (string, error) { return p.askTerminal(ctx, question) },
 		Tell: func(message string) { _ = p.note("%s", message) },
 	}
-	root := p.root()
-	err := root.ExecuteContext(ctx)
+	err = step()
 	for _, say := range p.last {
 		say()
 	}
-	if err != nil && !p.started {
+	if err == nil {
+		return nil
+	}
+	if !p.started {
 		err = &UsageError{err}
 	}
-	err = withCause(ctx, err)
+	err = withCause(ctx, inFlags(err))
 	p.complain(err)
-	return exitStatus(err)
+	return &ExitError{Status: exitStatus(err), Err: err}
 }
 
 // complain prints every error that no reporter has printed yet. It may quote a host.
 func (p *Program) complain(err error) {
 	for _, e := range flatten(err) {
-		if !reported(e) {
-			_, _ = fmt.Fprintf(p.Stderr, "hrun: %s\n", human.Clean(report.Excerpt(p.masked(e.Error()))))
+		if panicked, ok := e.(*runner.PanicError); ok {
+			_, _ = fmt.Fprintf(p.Stderr, "%s: a mistake in hrun or in a recipe: %s\n%s", p.name(), p.masked(e.Error()), panicked.Stack)
+		} else if !reported(e) {
+			_, _ = fmt.Fprintf(p.Stderr, "%s: %s\n", p.name(), human.Clean(report.Excerpt(p.renamed(p.masked(e.Error())))))
 		}
 	}
 }

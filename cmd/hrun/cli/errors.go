@@ -1,8 +1,12 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/runner"
 )
 
 // UsageError says that the command line is wrong.
@@ -79,4 +83,18 @@ A recipe in a directory of its own becomes part of a program with the same comma
 
 	func main() { os.Exit(cli.Main(cli.Of("site", "what it is for", site.Recipe{}))) }
 `, e.Path, e.Path)
+}
+
+// FactError says that a host's answer for a fact cannot be parsed.
+type FactError = runner.FactError
+
+// distinct joins the errors, each text once: hosts share their variables.
+func distinct(faults []error) error {
+	var all []error
+	for _, fault := range faults {
+		if fault != nil && !slices.ContainsFunc(all, func(e error) bool { return e.Error() == fault.Error() }) {
+			all = append(all, fault)
+		}
+	}
+	return errors.Join(all...)
 }

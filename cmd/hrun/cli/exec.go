@@ -64,37 +64,20 @@ func (p *Program) execCommand(ctx context.Context, f *execFlags, pattern string,
 	if f.taskTimeout < 0 {
 		return usagef("--task-timeout %s is negative", f.taskTimeout)
 	}
-	inv, err := f.load(ctx, p)
+	inv, o, err := p.options(ctx, &f.inventoryFlags, &f.connectionFlags)
 	if err != nil {
 		return err
 	}
-	inv, find, err := f.override(ctx, p, inv)
+	o.TaskTimeout = f.taskTimeout
+	hosts, err := p.client(inv, o).Select(ctx, pattern)
 	if err != nil {
 		return err
 	}
-	hosts, err := inv.Match(pattern)
-	if err != nil {
-		return err
-	}
-	names := make([]string, len(hosts))
-	for i, h := range hosts {
-		names[i] = h.Name
-	}
-	signing := p.authorities(f.files)
-	if err := p.readyLogins(inv, names, find, signing); err != nil {
-		return err
-	}
-	p.maskStore(f.files)
-	p.tellLocal(pattern, hosts)
-	out := f.execReporter(p, names)
-	r := runner.Runner{
-		Dialer: newDialer(find, signing), Secrets: p.known, Forks: int(f.forks),
-		DialTimeout: f.dialTimeout(), TaskTimeout: f.taskTimeout,
-	}
+	p.tellLocal(inv, pattern, hosts.Hosts())
+	out := f.execReporter(p, hosts.Hosts())
 	var failed []string
 	var all []error
-	r.Reporter = hostKeysTo(out)
-	err = r.Exec(ctx, hosts, s, func(res runner.ExecResult) {
+	err = hosts.Exec(ctx, s, func(res runner.ExecResult) {
 		switch {
 		case ctx.Err() != nil && res.Err != nil: // ended by us
 		case is[*runner.TimeoutError](res.Err):
@@ -103,7 +86,7 @@ func (p *Program) execCommand(ctx context.Context, f *execFlags, pattern string,
 			})
 			all = append(all, res.Err)
 		case res.Err != nil:
-			out.Report(broken(res))
+			out.Report(p.broken(res))
 			all = append(all, res.Err)
 		default:
 			out.Exec(time.Now(), report.Exec{Host: res.Host, Status: res.Status, Stdout: res.Stdout, Stderr: res.Stderr, Took: res.Took})
@@ -111,7 +94,7 @@ func (p *Program) execCommand(ctx context.Context, f *execFlags, pattern string,
 				failed = append(failed, res.Host)
 			}
 		}
-	})
+	}, hostKeysTo(out))
 	out.Close()
 	if failed != nil {
 		slices.Sort(failed)
@@ -143,8 +126,8 @@ func (f *execFlags) execReporter(p *Program, hosts []string) execReporter {
 }
 
 // broken is the event of a host that no command could run on.
-func broken(res runner.ExecResult) report.Event {
-	e := report.Event{Kind: report.Host, Time: time.Now(), Host: res.Host, Result: report.Unreachable, Err: res.Err, Hint: runner.Hint(res.Err)}
+func (p *Program) broken(res runner.ExecResult) report.Event {
+	e := report.Event{Kind: report.Host, Time: time.Now(), Host: res.Host, Result: report.Unreachable, Err: res.Err, Hint: p.renamed(runner.Hint(res.Err))}
 	var he *runner.HostError
 	if errors.As(res.Err, &he) {
 		e.Err = he.Err

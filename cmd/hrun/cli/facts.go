@@ -10,9 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
-	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/report/human"
 	"github.com/hrun-dev/hrun/runner/report/ndjson"
@@ -120,46 +118,19 @@ func (p *Program) printFacts(ctx context.Context, f *factsFlags, args []string) 
 	if f.factTimeout <= 0 {
 		return usagef("--fact-timeout %s is not more than 0", f.factTimeout)
 	}
-	inv, err := f.load(ctx, p)
+	inv, o, err := p.options(ctx, &f.inventoryFlags, &f.connectionFlags)
 	if err != nil {
 		return err
 	}
-	inv, find, err := f.override(ctx, p, inv)
-	if err != nil {
-		return err
-	}
-	hosts, err := inv.Match(pattern)
+	o.FactTimeout = f.factTimeout
+	hosts, err := p.client(inv, o).Select(ctx, pattern)
 	if err != nil {
 		return isFact(pattern, err)
 	}
-	var needs []recipes.Need
-	var names []string
-	for _, h := range hosts {
-		names = append(names, h.Name)
-		for _, a := range asked {
-			needs = append(needs, recipes.Need{Host: h, Name: a.Name, Probe: a.Probe})
-		}
-	}
-	signing := p.authorities(f.files)
-	if err := p.readyLogins(inv, names, find, signing); err != nil {
-		return err
-	}
-	p.maskStore(f.files)
-	out := f.factsReporter(p, names)
-	r := runner.Runner{Dialer: newDialer(find, signing), Secrets: p.known, Reporter: out, Forks: int(f.forks), DialTimeout: f.dialTimeout(), FactTimeout: f.factTimeout}
-	var unclear []error
-	_, err = r.GatherEach(ctx, needs, func(host string, known recipes.Facts) {
-		said, err := toldBy(host, known, asked)
-		if err != nil {
-			unclear = append(unclear, err)
-		}
-		if said.Facts != nil {
-			p.maskFacts(said.Facts)
-			out.Facts(time.Now(), said)
-		}
-	})
-	out.Close()
-	return errors.Join(append(unclear, err, unwritten(out))...)
+	out := f.factsReporter(p, hosts.Hosts())
+	events := &display{out: out, open: func() reporter { return out }, rename: p.renamed}
+	err = hosts.Facts(ctx, asked, func(said report.Facts) { out.Facts(time.Now(), said) }, events)
+	return errors.Join(err, events.close())
 }
 
 // isFact explains a pattern that matches no host to who meant a fact.
@@ -176,37 +147,6 @@ func isFact(pattern string, err error) error {
 	}
 	return err
 }
-
-// toldBy returns what is known of the host. What cannot be understood is a
-// failure of the fact.
-func toldBy(host string, known recipes.Facts, asked []facts.Described) (report.Facts, error) {
-	said := report.Facts{Host: host}
-	var all []error
-	for _, a := range asked {
-		printed, ok := known.Fact(host, a.Name)
-		if !ok {
-			continue
-		}
-		value, err := a.JSON(printed)
-		if err != nil {
-			all = append(all, &FactError{host, err})
-			continue
-		}
-		said.Facts = append(said.Facts, report.Fact{Name: a.Name, Value: value})
-	}
-	return said, errors.Join(all...)
-}
-
-// FactError says that nobody understands what a host has said.
-type FactError struct {
-	Host string
-	Err  error
-}
-
-func (e *FactError) Error() string { return fmt.Sprintf("%s: %v", e.Host, e.Err) }
-
-// Unwrap returns the cause.
-func (e *FactError) Unwrap() error { return e.Err }
 
 // factsReporter reports facts, and the hosts that could not be asked.
 type factsReporter interface {

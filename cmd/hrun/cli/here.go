@@ -10,11 +10,11 @@ import (
 
 // tellLocal says if a command for other hosts also runs on the control node, because the
 // pattern matches that without naming it: all does, if a hypervisor is the control node.
-func (p *Program) tellLocal(pattern string, hosts []inventory.Host) {
+func (p *Program) tellLocal(inv *inventory.Inventory, pattern string, hosts []string) {
 	named := strings.FieldsFunc(pattern, func(r rune) bool { return strings.ContainsRune(",: ", r) })
 	var local []string
-	for _, h := range hosts {
-		if h.Connection.Kind == inventory.Local && !slices.Contains(named, h.Name) {
+	for _, name := range hosts {
+		if h, _ := inv.Host(name); h.Connection.Kind == inventory.Local && !slices.Contains(named, h.Name) {
 			local = append(local, h.Name)
 		}
 	}

@@ -8,46 +8,34 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// runTwice applies the play and, if that went well and changed something,
-// checks it. It reports one run: the tasks of the check only where something
-// is left to do, and one summary at the end, in which those are counted as
-// planned. Where nothing was changed, the run itself has shown that a second
-// one would change nothing.
-func runTwice(ctx context.Context, r runner.Runner, build builder) (report.Summary, error) {
-	out := r.Reporter
-	r.Reporter = report.Func(func(e report.Event) {
+// applyAndCheck applies the job, checks it if that changed something, and returns the
+// last result. It reports one run: of the check only the tasks with work left, which the
+// summary counts as planned.
+func applyAndCheck(ctx context.Context, job *runner.Job, out report.Reporter) (runner.Result, error) {
+	result, err := job.Apply(ctx, report.Func(func(e report.Event) {
 		if e.Kind != report.Done {
 			out.Report(e)
 		}
-	})
-	summary, err := r.Apply(ctx, build)
-	if err == nil && changed(summary) {
-		r.Check = true
-		r.Reporter = report.Func(func(e report.Event) {
+	}))
+	if len(result.Hosts) == 0 { // nothing was started
+		return result, err
+	}
+	summary := merge(result, runner.Result{})
+	if applied := result; err == nil && applied.Changed() != nil {
+		result, err = job.Check(ctx, report.Func(func(e report.Event) {
 			if e.Kind != report.Done && e.Kind != report.Warning && e.Result != report.OK {
 				out.Report(e)
 			}
-		})
-		var left report.Summary
-		left, err = r.Apply(ctx, build)
-		summary = merge(summary, left)
+		}))
+		summary = merge(applied, result)
 	}
 	out.Report(report.Event{Kind: report.Done, Time: time.Now(), Summary: &summary})
-	return summary, err
-}
-
-func changed(s report.Summary) bool {
-	for _, c := range s.Hosts {
-		if c.Changed > 0 {
-			return true
-		}
-	}
-	return false
+	return result, err
 }
 
 // merge adds what a check found after a run to the summary of the run.
-func merge(run, check report.Summary) report.Summary {
-	both := report.Summary{Elapsed: run.Elapsed + check.Elapsed, Hosts: map[string]report.Counts{}}
+func merge(run, check runner.Result) report.Summary {
+	both := report.Summary{Check: run.Check, Elapsed: run.Elapsed + check.Elapsed, Hosts: map[string]report.Counts{}}
 	for name, c := range run.Hosts {
 		left := check.Hosts[name]
 		c.Planned += left.Planned
@@ -55,7 +43,7 @@ func merge(run, check report.Summary) report.Summary {
 		c.Failed += left.Failed
 		c.Trips += left.Trips
 		c.Unreachable = c.Unreachable || left.Unreachable
-		both.Hosts[name] = c
+		both.Hosts[name] = c.Counts
 	}
 	return both
 }

@@ -33,35 +33,61 @@ func (f *inventoryFlags) add(cmd *cobra.Command) {
 // load reads the inventory, with the variables of the command line. What it
 // knows to be secret is masked from then on.
 func (f *inventoryFlags) load(ctx context.Context, p *Program) (*inventory.Inventory, error) {
-	if len(f.files) == 0 {
+	if len(f.files) == 0 && p.Inventory == nil {
 		return nil, usagef("which hosts? name an inventory with -i")
 	}
-	store := p.store(f.files, false)
+	source := p.source(f.files)
 	from := inventory.Sources{
 		Context:        input.WithWatch(ctx, f.watch),
 		Prompt:         func(question string) (string, error) { return p.askPerson(ctx, question) },
 		VaultPasswords: func() ([]inventory.Password, error) { return f.vault.passwords(ctx, p) },
 		Secret: func(name string) (string, error) {
-			secret, err := store.Get(name)
+			secret, err := source.Read(ctx, name)
 			return secret.Reveal(), err
 		},
 		Warn: p.warn,
 	}
-	inv, err := from.Load(f.files...)
+	inv, err := p.read(from, f.files)
 	if err != nil {
 		return nil, err
 	}
-	p.mask(confidential(inv.Secrets))
+	p.mask(secretsOf(inv))
 	if len(f.extra) == 0 {
 		return inv, nil
 	}
 	return inv.WithExtra(f.extra...)
 }
 
+// ownInventory reports whether the program's inventory is used: -i overrides it.
+func (p *Program) ownInventory(files []string) bool { return p.Inventory != nil && len(files) == 0 }
+
+func (p *Program) read(from inventory.Sources, files []string) (*inventory.Inventory, error) {
+	if !p.ownInventory(files) {
+		return from.Load(files...)
+	}
+	inv, err := p.Inventory(from.Context)
+	if err != nil {
+		return nil, err
+	}
+	return inv.For(inventory.Run{Context: from.Context, Secret: from.Secret}), nil
+}
+
+// source returns the secrets of runs, plans and certificates.
+func (p *Program) source(inventories []string) secrets.Source {
+	if p.Secrets != nil {
+		return p.Secrets
+	}
+	return p.store(inventories)
+}
+
 // store returns the store of secrets beside the first inventory that is a file
-// or a directory. What it hands out is masked.
-func (p *Program) store(inventories []string, dryRun bool) *secrets.Store {
-	s := secrets.New(secrets.Beside(directoryOf(inventories)), dryRun)
+// or a directory, or the one in Dir. What it hands out is masked.
+func (p *Program) store(inventories []string) *secrets.Store {
+	dir := directoryOf(inventories)
+	if p.ownInventory(inventories) {
+		dir = p.Dir
+	}
+	s := secrets.New(secrets.Beside(dir), false)
 	s.Identity, s.Person = cmp.Or(p.identity, s.Identity), p.person
 	p.mask(s.Known)
 	return s
@@ -85,21 +111,6 @@ func directoryOf(inventories []string) string {
 		return filepath.Dir(path)
 	}
 	return path
-}
-
-// maskStore has the secrets of the inventory's store masked, whoever prints them:
-// a command on a host may show a file that a recipe has written. Secrets that cannot be
-// decrypted here are not masked, and neither are those whose identity needs a passphrase
-// or a hardware key: hrun would have to ask for each of them.
-func (p *Program) maskStore(inventories []string) {
-	s := p.store(inventories, true)
-	locked := s.Locked()
-	entries, _ := s.List()
-	for _, e := range entries {
-		if !e.Encrypted || !locked {
-			_, _ = s.Get(e.Name)
-		}
-	}
 }
 
 // askPerson asks what an inventory wants to know, on the terminal only: the

@@ -22,8 +22,7 @@ func newJump(inv *inventory.Inventory, flag string) (jump, error) {
 	j := jump{via: strings.Split(flag, ",")}
 	for i := range j.via {
 		j.via[i] = strings.TrimSpace(j.via[i])
-		_, known := inv.Host(j.via[i])
-		if _, ok := writtenOut(j.via[i]); !known && !ok {
+		if _, ok := inv.Bastion(j.via[i]); !ok {
 			return jump{}, usagef("--jump: %q is neither a host of the inventory nor user@host:port", j.via[i])
 		}
 	}

@@ -7,35 +7,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// workedOn returns the names of the hosts that a run would work on, in the
-// order of the stages.
-func workedOn(play *recipes.Play, pattern string, limit func(string) bool) ([]string, error) {
-	var all, in []string
-	seen := map[string]bool{}
-	add := func(name string) {
-		if seen[name] {
-			return
-		}
-		seen[name] = true
-		all = append(all, name)
-		if limit == nil || limit(name) {
-			in = append(in, name)
-		}
-	}
-	for _, s := range play.Stages {
-		for _, h := range s.Hosts {
-			add(h.Name)
-		}
-	}
-	for _, n := range play.Needs() { // of hosts whose work is not known yet
-		add(n.Host.Name)
-	}
-	if in == nil {
-		return nil, &NoHostError{Limit: pattern, Hosts: all}
-	}
-	return in, nil
-}
-
 // expected returns how many tasks and handlers a run has to look at.
 func expected(play *recipes.Play, limit func(string) bool) int {
 	n := 0
@@ -51,7 +22,7 @@ func expected(play *recipes.Play, limit func(string) bool) int {
 func stageHosts(s *recipes.Stage, limit func(string) bool) []*recipes.Host {
 	var hosts []*recipes.Host
 	for _, h := range s.Hosts {
-		if limit != nil && !limit(h.Name) {
+		if !limit(h.Name) {
 			continue
 		}
 		hosts = append(hosts, h)

@@ -68,21 +68,22 @@ func (p *Program) planRecipes(ctx context.Context, f *applyFlags, names []string
 	}
 	made := plan.Plan{
 		Hrun: version(), Made: time.Now().UTC().Truncate(time.Second), Recipes: names,
-		Limit: limitOf(w), Hosts: hostNames(w),
-	}
-	if made.Inventory, err = absolute(f.files); err == nil {
-		made.Extra, made.Withheld, err = w.assignments(p, names, f.extra)
-	}
-	if err != nil {
-		return err
+		Limit: limitOf(w, f.limit), Hosts: hostNames(w),
 	}
 	var found plan.Recorder
-	err = p.run(ctx, f, w, &found)
+	err = w.run(ctx, f, &found)
 	if pending := (*PendingError)(nil); err != nil && !errors.As(err, &pending) || file == "" {
 		return err
 	}
+	var failed error
+	if made.Inventory, failed = absolute(f.files); failed == nil {
+		made.Extra, made.Withheld, failed = w.assignments(p, names, f.extra)
+	}
+	if failed != nil {
+		return failed
+	}
 	made.Tasks = found.Tasks()
-	key, unsigned := w.secrets.Secret(planKey, planKeySize)
+	key, unsigned := p.source(f.files).Create(ctx, planKey, planKeySize)
 	if unsigned != nil {
 		p.warn(fmt.Sprintf("the plan is not signed, and \"hrun apply\" may refuse it: %v", unsigned))
 	} else {
@@ -92,11 +93,11 @@ func (p *Program) planRecipes(ctx context.Context, f *applyFlags, names []string
 		return errors.Join(err, failed)
 	}
 	if !f.json() {
-		again := []string{"apply", file}
+		again := []string{file}
 		for _, inventory := range f.files {
 			again = append(again, "-i", inventory)
 		}
-		_, _ = fmt.Fprintf(p.Stdout, "\nkept in %s; to carry it out: %s\n", file, sh.Cmd("hrun", again...)) // the file is there
+		_, _ = fmt.Fprintf(p.Stdout, "\nkept in %s; to carry it out: %s %s\n", file, p.name(), sh.Cmd("apply", again...)) // the file is there
 	}
 	return err
 }
@@ -112,11 +113,11 @@ func hostNames(w *work) []string {
 
 // limitOf returns a pattern of the hosts that were let through: what a pattern
 // such as @FILE means may depend on where one is, and on files that change.
-func limitOf(w *work) string {
-	if w.limit == nil {
+func limitOf(w *work, pattern string) string {
+	if pattern == "" {
 		return ""
 	}
-	return strings.Join(slices.DeleteFunc(hostNames(w), func(name string) bool { return !w.limit(name) }), ",")
+	return strings.Join(slices.DeleteFunc(hostNames(w), func(name string) bool { return !w.Includes(name) }), ",")
 }
 
 // absolute returns inventories as they are named from any directory.

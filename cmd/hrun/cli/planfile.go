@@ -4,20 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/pflag"
 
-	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/plan"
-	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/report/human"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // planAmong returns the argument that is the file of a plan, or "".
@@ -69,7 +62,7 @@ var withPlan = []string{
 	"unsigned",
 }
 
-func (p *Program) applyPlan(ctx context.Context, f *applyFlags, file string, flags *pflag.FlagSet) error {
+func (p *Program) applyPlan(ctx context.Context, f *applyFlags, file string, flags *pflag.FlagSet) (err error) {
 	var wrong error
 	flags.Visit(func(flag *pflag.Flag) {
 		if !slices.Contains(withPlan, flag.Name) {
@@ -87,12 +80,12 @@ func (p *Program) applyPlan(ctx context.Context, f *applyFlags, file string, fla
 	if err := withheld(made, extra); err != nil {
 		return err
 	}
-	named := len(f.files) > 0
+	named := len(f.files) > 0 || p.Inventory != nil
 	if !named {
 		f.files = made.Inventory
 	}
 	if !f.unsigned {
-		if err := p.trust(f, made, signature, named, all); err != nil {
+		if err := p.trust(ctx, f, made, signature, named, all); err != nil {
 			return err
 		}
 	}
@@ -108,72 +101,8 @@ func (p *Program) applyPlan(ctx context.Context, f *applyFlags, file string, fla
 	if now := hostNames(w); !slices.Equal(made.Hosts, now) {
 		return &plan.DriftError{Hosts: fmt.Sprintf("hosts of the inventory then: %s; now: %s", strings.Join(made.Hosts, ", "), strings.Join(now, ", "))}
 	}
-	maskNames(made.Tasks, p.known())
-	if err := p.canConsent(f, w); err != nil {
-		return err
-	}
-	options := human.Options{Diff: f.diff, Hosts: w.hosts, Tasks: expected(w.play, w.limit)}
-	out := f.reporter(ctx, p, options)
-	err = f.compare(ctx, w, made, out)
-	out.Close()
-	if err = errors.Join(err, out.Err()); err != nil {
-		return err
-	}
-	if err := p.consentTo(ctx, f, w, made.Tasks); err != nil {
-		return err
-	}
-	out = f.reporter(ctx, p, options)
-	defer out.Close()
-	r := f.runner(w, out)
-	r.Approve = made.Approver()
-	_, err = r.Apply(ctx, w.again())
-	return errors.Join(err, unwritten(out))
-}
-
-// maskNames masks secrets in the names of a plan's tasks, by which they are found:
-// a plan of an earlier version may have some in clear.
-func maskNames(planned []plan.Task, secrets []sh.Secret) {
-	for i := range planned {
-		name := &planned[i].Task
-		if slices.ContainsFunc(secrets, func(s sh.Secret) bool { return !s.IsZero() && strings.Contains(*name, s.Reveal()) }) {
-			*name = runner.Mask(*name, secrets...)
-		}
-	}
-}
-
-// compare finds out whether all hosts are what they were when the plan was made.
-func (f *applyFlags) compare(ctx context.Context, w *work, made plan.Plan, out reporter) error {
-	return f.look(ctx, w, out, func(found []plan.Task) error {
-		if ds := made.Compare(found); ds != nil {
-			return &plan.DriftError{Differences: ds}
-		}
-		return nil
-	})
-}
-
-// look looks at all hosts, and judges what was found. Only where that fails is
-// anything reported but progress.
-func (f *applyFlags) look(ctx context.Context, w *work, out reporter, judge func([]plan.Task) error) error {
-	var found plan.Recorder
-	var end report.Event
-	r := f.runner(w, report.Tee(&found, report.Func(func(e report.Event) {
-		switch {
-		case e.Kind == report.Done:
-			end = e
-		case e.Kind == report.Warning: // is told when it is done
-		case e.Kind != report.Task || e.Result == report.Failed:
-			out.Report(e)
-		}
-	})))
-	r.Check = true
-	_, err := r.Apply(ctx, w.build)
-	if err == nil {
-		err = judge(found.Tasks())
-	}
-	if err != nil && end.Summary != nil {
-		end.Time = time.Now()
-		out.Report(end)
-	}
+	defer func() { err = errors.Join(err, w.out.close()) }()
+	_, err = w.ApplyPlan(ctx, made, w.out)
 	return err
 }
 
@@ -199,27 +128,4 @@ func withheld(made plan.Plan, extra []string) error {
 		}
 	}
 	return nil
-}
-
-// again returns what builds the play with the facts that were known when it was
-// built last. Only those that were not known then, because a host was to be made
-// first, are learned now.
-func (w *work) again() builder {
-	then, facts := w.play, recipes.Facts{}
-	for host, all := range w.facts {
-		facts[host] = maps.Clone(all)
-	}
-	return func(now recipes.Facts) (*recipes.Play, error) {
-		if len(then.Needs()) == 0 {
-			return then, nil
-		}
-		for host, all := range now {
-			for name, printed := range all {
-				if _, known := facts.Fact(host, name); !known {
-					facts.Add(host, name, printed)
-				}
-			}
-		}
-		return w.build(facts)
-	}
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -75,11 +76,11 @@ func (e *UntrustedError) Error() string {
 // the command line has the inventory, and repeated that it has all variables. Plans of
 // versions that did not sign are applied without running programs, until the store has
 // a key.
-func (p *Program) trust(f *applyFlags, made plan.Plan, signature plan.Signature, named, repeated bool) error {
+func (p *Program) trust(ctx context.Context, f *applyFlags, made plan.Plan, signature plan.Signature, named, repeated bool) error {
 	if !named && foreignKey(f.files, trustedUsers()) {
 		return &UntrustedError{fmt.Sprintf("the secret %q beside the inventory that the plan names belongs to another user: name the inventory with -i if it is yours", planKey)}
 	}
-	key, err := p.store(f.files, false).Get(planKey)
+	key, err := p.source(f.files).Read(ctx, planKey)
 	missing := errors.Is(err, fs.ErrNotExist)
 	if missing {
 		err = fmt.Errorf("the inventory has no secret %q", planKey)

@@ -18,10 +18,11 @@ type action func(ctx context.Context, args []string) error
 
 // root returns the command that holds all others.
 func (p *Program) root() *cobra.Command {
+	name := p.name()
 	root := &cobra.Command{
-		Use:   "hrun",
+		Use:   name[strings.LastIndexByte(name, ' ')+1:],
 		Short: "Bring machines to a described state over SSH",
-		Long: `hrun brings machines to a described state over SSH. They need nothing but sshd
+		Long: name + ` brings machines to a described state over SSH. They need nothing but sshd
 and a POSIX shell.
 
 ` + exitCodes,
@@ -31,7 +32,6 @@ and a POSIX shell.
 		SilenceErrors:         true,
 		SilenceUsage:          true,
 	}
-	root.SetArgs(p.Args)
 	root.SetIn(p.Stdin)
 	root.SetOut(p.Stdout)
 	root.SetErr(p.Stderr)
@@ -39,6 +39,7 @@ and a POSIX shell.
 	root.SetHelpCommand(help(root))
 	root.SetUsageTemplate(narrow(root.UsageTemplate()))
 	root.AddCommand(p.apply(), p.plan(), p.facts(), p.exec(), p.recipes(), p.secret(), p.certificate(), p.version())
+	walk(root, p.adaptHelp)
 	return root
 }
 
@@ -85,7 +86,7 @@ func (p *Program) version() *cobra.Command {
 		Short: "Print the version",
 		Args:  cobra.NoArgs,
 		RunE: p.do(func(context.Context, []string) error {
-			_, err := fmt.Fprintf(p.Stdout, "hrun %s (%s, %s/%s)\n", version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+			_, err := fmt.Fprintf(p.Stdout, "%s %s (%s, %s/%s)\n", p.name(), version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 			return err
 		}),
 	}

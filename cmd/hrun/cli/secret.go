@@ -78,13 +78,18 @@ would still trust the old one, and no other: give the new one another name.`,
 // store returns the store beside the inventory, which itself is not read: it
 // may need the secrets.
 func (f *secretFlags) store(p *Program) (*secrets.Store, error) {
-	if len(f.files) == 0 {
+	switch {
+	case p.Secrets != nil:
+		return nil, usagef("%s has its own source of secrets, which this command does not manage", p.name())
+	case p.ownInventory(f.files):
+		return p.store(nil), nil
+	case len(f.files) == 0:
 		return nil, usagef("beside which inventory? name it with -i")
 	}
 	if _, err := os.Stat(f.files[0]); err != nil {
 		return nil, fmt.Errorf("inventory: %w", err)
 	}
-	return p.store(f.files, false), nil
+	return p.store(f.files), nil
 }
 
 func (p *Program) listSecrets(_ context.Context, store *secrets.Store, _ []string) error {
@@ -146,7 +151,7 @@ func (p *Program) reencrypt(_ context.Context, store *secrets.Store, _ []string)
 
 // note tells a person something that is not the result.
 func (p *Program) note(format string, args ...any) error {
-	_, err := fmt.Fprintf(p.Stderr, "hrun: "+format+"\n", args...)
+	_, err := fmt.Fprintf(p.Stderr, "%s: %s\n", p.name(), p.renamed(fmt.Sprintf(format, args...)))
 	return err
 }
 
