@@ -10,13 +10,9 @@ import (
 	"os/signal"
 
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/hapx"
-	"github.com/hrun-dev/hrun/recipes/secrets"
-	"github.com/hrun-dev/hrun/recipes/sshca"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/transport/sshx"
 )
 
 func main() {
@@ -41,12 +37,7 @@ func run(ctx context.Context, path string) error {
 	if err := inv.Parameters("hapx", &recipe); err != nil {
 		return err
 	}
-	store := secrets.New(secrets.Beside(inv.Dir()), false)
-	build := func(known recipes.Facts) (*recipes.Play, error) {
-		return recipes.BuildKnowing(known, inv, store, recipe)
-	}
-	r := runner.Runner{
-		Dialer: &sshx.Dialer{Inventory: inv.Host, Authority: sshca.Signers(store)},
+	c := runner.New(inv, runner.Options{
 		Reporter: report.Func(func(e report.Event) {
 			switch {
 			case e.Kind == report.Warning:
@@ -55,10 +46,10 @@ func run(ctx context.Context, path string) error {
 				fmt.Println(e.Host, e.Task, e.Result)
 			}
 		}),
-	}
-	summary, err := r.Apply(ctx, build)
-	for host, counts := range summary.Hosts {
-		fmt.Printf("%s: %d changed\n", host, counts.Changed)
+	})
+	result, err := c.Apply(ctx, recipe)
+	for name, host := range result.Hosts {
+		fmt.Printf("%s: %d changed\n", name, host.Changed)
 	}
 	return err
 }

@@ -1,0 +1,90 @@
+package examples_test
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"regexp"
+	"testing"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/plan"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/runner/transport/local"
+	"github.com/hrun-dev/hrun/tasks/file"
+)
+
+// These functions are the code in docs/library.md.
+
+func deploy(ctx context.Context, inv *inventory.Inventory, site recipes.Recipe) error {
+	c := runner.New(inv, runner.Options{Reporter: report.Log(slog.Default())})
+	result, err := c.Apply(ctx, site)
+	for name, host := range result.Hosts {
+		fmt.Println(name, host.Changed, host.Err)
+	}
+	return err
+}
+
+func applyReviewed(ctx context.Context, job *runner.Job, review func(plan.Plan) error) error {
+	var found plan.Recorder
+	if _, err := job.Check(ctx, &found); err != nil {
+		return err
+	}
+	made := plan.Plan{Tasks: found.Tasks()}
+	if err := review(made); err != nil {
+		return err
+	}
+	_, err := job.ApplyPlan(ctx, made)
+	return err
+}
+
+func withDocker(inv *inventory.Inventory) *runner.Client {
+	docker := local.Prefix(func(h inventory.Host) []string { return []string{"docker", "exec", "-i", h.Name} })
+	return runner.New(inv, runner.Options{Dialers: transport.ByKind{"docker": docker}})
+}
+
+// note is a recipe that writes its text into the state directory of each host.
+type note string
+
+func (n note) Build(p *recipes.Play) error {
+	p.Stage("note", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(file.Content{Path: h.Connection.State + "/note", Body: string(n)})
+		return nil
+	}))
+	return nil
+}
+
+func TestLibraryManual(t *testing.T) {
+	for _, block := range regexp.MustCompile("(?s)```go\n(.*?)```").FindAllSubmatch(read(t, "../docs/library.md"), -1) {
+		if !bytes.Contains(read(t, "library_test.go"), block[1]) {
+			t.Errorf("this file lacks\n%s", block[1])
+		}
+	}
+	dir := t.TempDir()
+	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
+	if err := os.WriteFile(dir+"/docker", []byte("#!/bin/sh\n"+`[ "$1 $2 $3" = "exec -i web1" ] && shift 3 && exec "$@"`), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	hosts := func(kind inventory.Kind) *inventory.Inventory {
+		inv, err := inventory.New(inventory.Host{Name: "web1", Connection: inventory.Connection{Kind: kind, State: dir}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return inv
+	}
+	if err := deploy(t.Context(), hosts(inventory.Local), note("first")); err != nil || string(read(t, dir+"/note")) != "first" {
+		t.Fatalf("not deployed: %v", err)
+	}
+	job, err := withDocker(hosts("docker")).Prepare(t.Context(), note("second"))
+	if err == nil {
+		err = applyReviewed(t.Context(), job, func(plan.Plan) error { return nil })
+	}
+	if err != nil || string(read(t, dir+"/note")) != "second" {
+		t.Errorf("the plan was not applied: %v", err)
+	}
+}
