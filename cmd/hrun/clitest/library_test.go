@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/crypto/ssh"
@@ -175,5 +176,22 @@ func TestProgramWithAPool(t *testing.T) {
 	}
 	if logins.Load() != 2 {
 		t.Errorf("%d logins, want one to the bastion and one to the host", logins.Load())
+	}
+}
+
+func TestPoolServesTheRunAfterATimeout(t *testing.T) {
+	inv, err := inventory.Load(newSite(t).path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var connections pool.Pool
+	defer connections.Close()
+	hasty := runner.New(inv, runner.Options{Pool: &connections, TaskTimeout: 50 * time.Millisecond})
+	if _, err := hasty.Exec(t.Context(), "gate", "sleep 60"); !errors.As(err, new(*runner.TimeoutError)) {
+		t.Errorf("got %v", err)
+	}
+	results, err := runner.New(inv, runner.Options{Pool: &connections}).Exec(t.Context(), "gate", "echo again")
+	if err != nil || results["gate"].Stdout != "again\n" {
+		t.Errorf("got %v, %v", results, err)
 	}
 }
