@@ -74,6 +74,7 @@ func (s *scene) open(t *testing.T) transport.Conn {
 // nextRun ends the first run.
 func (s *scene) nextRun() {
 	_ = s.conn.Close()
+	synctest.Wait()
 	s.run = s.Dialer(s)
 }
 
