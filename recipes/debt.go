@@ -69,6 +69,13 @@ read -r owed_boot owed_at <"$debt" || owed_at=- # cut short by a crash
 case $? in 0) echo paid ;; 1) echo owed ;; *) exit 2 ;; esac`
 }
 
+// Question implements [tasks.Questioner]. It is answered if the handler is not pending.
+func (d Debt) Question() tasks.Question {
+	return tasks.Question{Probe: d.Probe(), Answer: `[ ! -e "$hrun_state"/owed/` + d.file() + ` ] || return
+for dir in "$hrun_state" "$hrun_state"/owed; do [ ! -d "$dir" ] || [ -x "$dir" ] || return; done
+echo none`}
+}
+
 // Sample is a host that owes nothing.
 func (Debt) Sample() (before, after string) { return Free, Free }
 

@@ -29,6 +29,9 @@ func (c crypto) text() file.Text { return file.Text{Path: c.Path, Create: true} 
 // Probe prints the file.
 func (c crypto) Probe() sh.Script { return c.text().Probe() }
 
+// Question implements [tasks.Questioner].
+func (c crypto) Question() tasks.Question { return c.text().Question() }
+
 // Plan changes the two settings in place and leaves the rest of the file as it
 // is.
 func (c crypto) Plan(got string) (tasks.Change, error) {

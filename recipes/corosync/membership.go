@@ -52,6 +52,9 @@ func (l lineage) text() file.Text { return file.Text{Path: l.Path, Create: true}
 // Probe prints the file.
 func (l lineage) Probe() sh.Script { return l.text().Probe() }
 
+// Question implements [tasks.Questioner].
+func (l lineage) Question() tasks.Question { return l.text().Question() }
+
 // Plan changes nothing. The error says what is wrong with the nodes. Another
 // cluster, such as that of one node which comes with Debian's package, is not
 // compared.

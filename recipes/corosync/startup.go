@@ -29,6 +29,9 @@ func (s startup) text() file.Text { return file.Text{Path: s.Path, Create: true,
 // Probe prints the file.
 func (s startup) Probe() sh.Script { return s.text().Probe() }
 
+// Question implements [tasks.Questioner].
+func (s startup) Question() tasks.Question { return s.text().Question() }
+
 // Plan writes the file if a restart is needed to make it true.
 func (s startup) Plan(got string) (tasks.Change, error) {
 	change, err := s.text().Plan(got, func(old string) (string, error) {

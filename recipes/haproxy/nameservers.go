@@ -62,7 +62,7 @@ func (a answering) Probe() sh.Script {
 	for _, s := range a.Servers {
 		args = append(args, s.Address.Addr().String(), fmt.Sprint(s.Address.Port()))
 	}
-	return `if command -v perl >/dev/null; then ` + sh.Cmd("perl", args...) + `; else echo unknown; fi`
+	return `if command -v perl >/dev/null; then exec ` + sh.Cmd("perl", args...) + `; else echo unknown; fi`
 }
 
 // ask puts a question for the address (type 1) of a name (RFC 1035, 4.1).

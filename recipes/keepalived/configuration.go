@@ -46,6 +46,9 @@ func (c configuration) Validate() error { return c.content().Validate() }
 // Probe is that of the content.
 func (c configuration) Probe() sh.Script { return c.content().Probe() }
 
+// Question implements [tasks.Questioner].
+func (c configuration) Question() tasks.Question { return c.content().Question() }
+
 // Secrets returns the password.
 func (c configuration) Secrets() []sh.Secret {
 	if c.Auth.IsZero() {

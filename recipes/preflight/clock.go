@@ -69,6 +69,9 @@ esac
 if [ "$hrun_ahead" -le ` + bound + ` ] && [ "$hrun_ahead" -ge -` + bound + ` ]; then echo right; else echo "$hrun_ahead"; fi`)
 }
 
+// Question implements [tasks.Questioner]: the probe needs no shell of its own.
+func (c Clock) Question() tasks.Question { return tasks.Question{Probe: c.Probe(), Answer: c.Probe()} }
+
 // Plan has nothing to do where the clock is right.
 func (c Clock) Plan(got string) (none tasks.Change, err error) {
 	if err := c.Validate(); err != nil {

@@ -105,6 +105,11 @@ $shown
 SHOWN`
 }
 
+// Question implements [tasks.Questioner]: the probe needs no shell of its own.
+func (i Interface) Question() tasks.Question {
+	return tasks.Question{Probe: i.Probe(), Answer: i.Probe()}
+}
+
 // Plan has nothing to do where the host has such an interface.
 func (i Interface) Plan(got string) (c tasks.Change, err error) {
 	if err := i.Validate(); err != nil {

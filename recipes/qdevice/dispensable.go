@@ -42,6 +42,11 @@ STATUS
 echo "$votes $quorum"`
 }
 
+// Question is answered if no quorum device is installed.
+func (d dispensable) Question() tasks.Question {
+	return tasks.Question{Probe: d.Probe(), Answer: "! command -v corosync-qdevice-tool >/dev/null && echo none"}
+}
+
 // Plan fails where the nodes have too few votes.
 func (dispensable) Plan(got string) (c tasks.Change, err error) {
 	if got == "none\n" {

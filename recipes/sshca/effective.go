@@ -20,7 +20,12 @@ func (e effective) String() string { return "sshd trusts " + e.Path }
 
 // Probe prints the setting as sshd would read it now, and "key" or "no key".
 func (e effective) Probe() sh.Script {
-	return `settings=$(sshd -T) && printf '%s\n' "$settings" | grep '^trustedusercakeys ' || exit
+	return `settings=$(sshd -T) || exit
+set -f; IFS='
+'
+setting=
+for line in $settings; do case $line in 'trustedusercakeys '*) setting=$line ;; esac; done
+[ -n "$setting" ] && printf '%s\n' "$setting" || exit
 if [ -f ` + sh.Word(e.Path) + ` ] && ` + sh.Cmd("ssh-keygen", "-l", "-f", e.Path) + ` >/dev/null; then echo key; else echo no key; fi`
 }
 

@@ -42,6 +42,9 @@ func (p Pin) file() file.Part {
 // Probe is that of the file.
 func (p Pin) Probe() sh.Script { return p.file().Probe() }
 
+// Question implements [tasks.Questioner].
+func (p Pin) Question() tasks.Question { return p.file().Question() }
+
 // Plan compares the file.
 func (p Pin) Plan(got string) (tasks.Change, error) { return p.file().Plan(got) }
 

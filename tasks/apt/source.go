@@ -61,6 +61,9 @@ func (s Source) file() file.Part {
 // Probe is that of the file.
 func (s Source) Probe() sh.Script { return s.file().Probe() }
 
+// Question implements [tasks.Questioner].
+func (s Source) Question() tasks.Question { return s.file().Question() }
+
 // Plan compares the file.
 func (s Source) Plan(got string) (tasks.Change, error) { return s.file().Plan(got) }
 

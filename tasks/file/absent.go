@@ -59,6 +59,11 @@ func (a Absent) Probe() sh.Script {
 	return look(a.Path, "", "", `l=$(ls -A "$p") && if [ -z "$l" ]; then echo empty; else echo full; fi`)
 }
 
+// Question implements [tasks.Questioner].
+func (a Absent) Question() tasks.Question {
+	return question(a.Probe(), "state", a.Path, "", "[ $kind != directory ]")
+}
+
 // Plan wants nothing there. A directory that is not empty is a [KindError]
 // without Recursive.
 func (a Absent) Plan(got string) (c tasks.Change, err error) {

@@ -62,6 +62,14 @@ func (a Attributes) Probe() sh.Script {
 	return look(a.Path, a.Owner, "", `{ { rc=$({ { find "$p" -xdev -exec stat -c '%u:%g %U:%G' {} +; echo $? >&3; } | sort | uniq -c >&4; } 3>&1); } 4>&1 && [ "$rc" = 0 ]; }`)
 }
 
+// Question implements [tasks.Questioner]. With Recursive there is none.
+func (a Attributes) Question() tasks.Question {
+	if a.Recursive {
+		return tasks.Question{}
+	}
+	return question(a.Probe(), "state", a.Path, a.Owner, "")
+}
+
 // Plan compares owner and mode.
 func (a Attributes) Plan(got string) (c tasks.Change, err error) {
 	if err := a.Validate(); err != nil {

@@ -87,6 +87,9 @@ func (b Block) String() string { return fmt.Sprintf("block %s in %s", b.Name, b.
 // 1 MiB.
 func (b Block) Probe() sh.Script { return b.text().Probe() }
 
+// Question implements [tasks.Questioner].
+func (b Block) Question() tasks.Question { return b.text().Question() }
+
 // Plan compares the whole text with what it would be.
 func (b Block) Plan(got string) (tasks.Change, error) {
 	if err := b.Validate(); err != nil {

@@ -51,6 +51,9 @@ func (f Content) String() string { return "file " + f.Path }
 // differs and has at most 64 KiB.
 func (f Content) Probe() sh.Script { return f.body().probe() }
 
+// Question implements [tasks.Questioner].
+func (f Content) Question() tasks.Question { return f.body().question() }
+
 // Plan compares content, owner and mode. The content of binary or large files
 // is shown as size and digest.
 func (f Content) Plan(got string) (tasks.Change, error) { return f.body().plan(got) }

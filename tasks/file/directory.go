@@ -41,6 +41,11 @@ func (d Directory) String() string { return "directory " + d.Path }
 // Probe prints type, mode and owner.
 func (d Directory) Probe() sh.Script { return lookThrough(d.Path, d.Owner, "") }
 
+// Question implements [tasks.Questioner].
+func (d Directory) Question() tasks.Question {
+	return question(d.Probe(), "state", d.Path, d.Owner, "[ $kind != link ]")
+}
+
 // Plan compares owner and mode.
 func (d Directory) Plan(got string) (c tasks.Change, err error) {
 	if err := d.Validate(); err != nil {

@@ -73,6 +73,9 @@ func (d Download) String() string { return "file " + d.Path }
 // Probe prints what that of [Content] prints. It does not ask the server.
 func (d Download) Probe() sh.Script { return d.body().probe() }
 
+// Question implements [tasks.Questioner].
+func (d Download) Question() tasks.Question { return d.body().question() }
+
 // Plan compares the digest, owner and mode.
 func (d Download) Plan(got string) (tasks.Change, error) { return d.body().plan(got) }
 

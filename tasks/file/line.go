@@ -75,6 +75,9 @@ func (l Line) String() string {
 // 1 MiB.
 func (l Line) Probe() sh.Script { return l.text().Probe() }
 
+// Question implements [tasks.Questioner].
+func (l Line) Question() tasks.Question { return l.text().Question() }
+
 // Plan compares the whole text with what it would be.
 func (l Line) Plan(got string) (tasks.Change, error) {
 	if err := l.Validate(); err != nil {

@@ -37,6 +37,9 @@ func (l Link) String() string { return "link " + l.Path }
 // Probe prints the type and the target.
 func (l Link) Probe() sh.Script { return look(l.Path, "", "", "") }
 
+// Question implements [tasks.Questioner].
+func (l Link) Question() tasks.Question { return question(l.Probe(), "state", l.Path, "", "") }
+
 // Plan compares the target.
 func (l Link) Plan(got string) (c tasks.Change, err error) {
 	if err := l.Validate(); err != nil {

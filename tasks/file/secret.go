@@ -54,6 +54,9 @@ func (f Secret) String() string { return "file " + f.Path }
 // Probe prints type, mode, owner, digest and size.
 func (f Secret) Probe() sh.Script { return f.body().probe() }
 
+// Question implements [tasks.Questioner].
+func (f Secret) Question() tasks.Question { return f.body().question() }
+
 // Plan compares content, owner and mode, and shows nothing of the content.
 func (f Secret) Plan(got string) (tasks.Change, error) {
 	if f.Body.IsZero() {

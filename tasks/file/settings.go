@@ -119,6 +119,9 @@ func (s Settings) String() string {
 // 1 MiB.
 func (s Settings) Probe() sh.Script { return s.text().Probe() }
 
+// Question implements [tasks.Questioner].
+func (s Settings) Question() tasks.Question { return s.text().Question() }
+
 // Plan compares the whole text with what it would be. It returns an error for
 // a setting that goes on in the next line.
 func (s Settings) Plan(got string) (tasks.Change, error) {

@@ -34,6 +34,9 @@ func (x Text) Probe() sh.Script {
 	return look(x.Path, "", `if [ "$size" -gt `+sh.Script(strconv.Itoa(editable))+` ]; then echo large; else echo text; cat "$p"; fi`, "")
 }
 
+// Question stands in for Probe, for tasks that implement [tasks.Questioner].
+func (x Text) Question() tasks.Question { return question(x.Probe(), "state", x.Path, "", "path_text") }
+
 // Prints returns what Probe prints where the file has this text, which has at
 // most 1 MiB. It is there for the samples of tasks that are made of a Text.
 func (x Text) Prints(text string) string { return present("file", 0o644, "") + "text\n" + text }

@@ -49,6 +49,9 @@ func (u Upload) String() string { return "file " + u.Path }
 // Probe prints what that of [Content] prints.
 func (u Upload) Probe() sh.Script { return u.body().probe() }
 
+// Question implements [tasks.Questioner].
+func (u Upload) Question() tasks.Question { return u.body().question() }
+
 // Plan compares content, owner and mode.
 func (u Upload) Plan(got string) (tasks.Change, error) { return u.body().plan(got) }
 

@@ -51,6 +51,15 @@ func (n Name) String() string { return "hostname " + n.Name }
 // Probe prints the live name, and then what the probe of the file prints.
 func (n Name) Probe() sh.Script { return sh.Lines("uname -n", sh.Group(n.file().Probe())) }
 
+// Question implements [tasks.Questioner].
+func (n Name) Question() tasks.Question {
+	q := n.file().Question()
+	if q.Answer != "" {
+		q.Probe, q.Answer = n.Probe(), sh.Lines("uname -n", q.Answer)
+	}
+	return q
+}
+
 // Plan compares the live name and the file.
 func (n Name) Plan(got string) (c tasks.Change, err error) {
 	if err := n.Validate(); err != nil {

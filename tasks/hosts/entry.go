@@ -85,6 +85,9 @@ func (e Entry) String() string {
 // Probe prints type, mode and owner, and the whole text.
 func (e Entry) Probe() sh.Script { return e.text().Probe() }
 
+// Question implements [tasks.Questioner].
+func (e Entry) Question() tasks.Question { return e.text().Question() }
+
 // Plan compares the whole text with what it would be.
 func (e Entry) Plan(got string) (tasks.Change, error) {
 	if err := e.Validate(); err != nil {

@@ -60,6 +60,9 @@ func (o Options) file() file.Part {
 // Probe prints what the probe of the file prints.
 func (o Options) Probe() sh.Script { return o.file().Probe() }
 
+// Question implements [tasks.Questioner].
+func (o Options) Question() tasks.Question { return o.file().Question() }
+
 // Plan compares the file. It makes the directory if that is missing.
 func (o Options) Plan(got string) (tasks.Change, error) {
 	if err := o.Validate(); err != nil {

@@ -56,6 +56,9 @@ func (a APK) line() file.Line {
 // Probe is that of the file.
 func (a APK) Probe() sh.Script { return a.line().Probe() }
 
+// Question implements [tasks.Questioner].
+func (a APK) Question() tasks.Question { return a.line().Question() }
+
 // Plan compares the file.
 func (a APK) Plan(got string) (tasks.Change, error) { return a.line().Plan(got) }
 

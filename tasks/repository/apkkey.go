@@ -40,6 +40,9 @@ func (k APKKey) file() file.Part {
 // Probe is that of the file.
 func (k APKKey) Probe() sh.Script { return k.file().Probe() }
 
+// Question implements [tasks.Questioner].
+func (k APKKey) Question() tasks.Question { return k.file().Question() }
+
 // Plan compares the file.
 func (k APKKey) Plan(got string) (tasks.Change, error) { return k.file().Plan(got) }
 

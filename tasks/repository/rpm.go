@@ -57,6 +57,9 @@ func (r RPM) file() file.Part {
 // Probe is that of the file.
 func (r RPM) Probe() sh.Script { return r.file().Probe() }
 
+// Question implements [tasks.Questioner].
+func (r RPM) Question() tasks.Question { return r.file().Question() }
+
 // Plan compares the file.
 func (r RPM) Plan(got string) (tasks.Change, error) { return r.file().Plan(got) }
 

@@ -94,6 +94,9 @@ func (r Rules) content() file.Content {
 // Probe prints what the probes of [file.Content] or [file.Absent] print.
 func (r Rules) Probe() sh.Script { return r.file().Probe() }
 
+// Question implements [tasks.Questioner].
+func (r Rules) Question() tasks.Question { return r.file().Question() }
+
 // Plan compares content, owner and mode.
 func (r Rules) Plan(got string) (tasks.Change, error) {
 	if err := r.Validate(); err != nil {

@@ -46,7 +46,8 @@ if [ -d "$d" ]; then
 	done
 	if [ -e "$d/cib.xml" ]; then
 		set --
-		for name in $(printf '%s\n' "$s" | sed -n 's/^Names=//p'); do
+		case $s in *Names=*) names=${s#*Names=} ;; *) names= ;; esac
+		for name in ${names%%[[:cntrl:]]*}; do
 			set -- "$@" -e "type=\"$name\"" -e "type=\"${name%.service}\""
 		done
 		` + sh.Accept(sh.Cmd("grep", types...)+` "$@" "$d/cib.xml"`, 0, 1) + `

@@ -13,18 +13,27 @@ import (
 // shall run it also prints what other units there are, if there is no such unit,
 // and what pacemaker has to do with it; of one that shall not, what may start it.
 func (u Unit) Probe() sh.Script {
-	show := sh.Script("systemctl show -p " + strings.Join(properties, ",") + " ")
-	if u.stays() {
-		show = sh.Script("systemctl show -p " + strings.Join(properties, ",") + ",TriggeredBy ")
+	return "s=$(" + show(u.stays()) + sh.Word(u.Name) + `) && [ -n "$s" ] ` + orElsewhere + "\n" + u.describe()
+}
+
+// show returns the start of the command that prints the properties of units.
+func show(triggeredBy bool) sh.Script {
+	list := sh.Script(strings.Join(properties, ","))
+	if triggeredBy {
+		list += ",TriggeredBy"
 	}
-	missing := u.owner(show)
+	return "systemctl show -p " + list + " "
+}
+
+// describe returns the rest of the probe, which finds the unit's properties in $s.
+func (u Unit) describe() sh.Script {
+	missing := u.owner(show(u.stays()))
 	if u.runs() {
 		// That is quick: systemctl list-unit-files also finds out which are enabled.
 		missing += `
 	case $s in *LoadState=not-found*) ls $dirs 2>/dev/null | grep '` + sh.Script(`\`+path.Ext(full(u.Name))) + `$' ;; esac`
 	}
-	s := "s=$(" + show + sh.Word(u.Name) + `) && [ -n "$s" ] ` + orElsewhere + `
-case $s in *LoadState=not-found*)
+	s := `case $s in *LoadState=not-found*)
 	` + missing + ` ;;
 esac
 printf '%s\n' "$s"`
@@ -57,7 +66,8 @@ func (u Unit) owner(show sh.Script) sh.Script {
 	return `dirs=$(systemctl show --value -p UnitPath)
 	set --
 	for dir in $dirs; do set -- "$@" "$dir"/*` + sh.Script(path.Ext(full(u.Name))) + `; done
-	owner=$(grep -lE ` + sh.Word(alias) + ` "$@" 2>/dev/null | grep -v '@\.' | head -n 1)
+	owner=$(grep -slE ` + sh.Word(alias) + ` "$@")
+	[ -z "$owner" ] || owner=$(printf '%s\n' "$owner" | grep -v '@\.' | head -n 1)
 	[ -z "$owner" ] || s=$(` + show + `"${owner##*/}") || exit`
 }
 

@@ -79,7 +79,8 @@ func Files(bodies map[string]string) func(testing.TB, string) {
 // same bytes each time, also if nothing can be written, and leaves the host
 // untouched, as do previews; Plan is a pure function and survives nonsense;
 // every step has a remedy; the remedies leave nothing to do; and no secret is
-// shown, or is an argument of a program.
+// shown, or is an argument of a program. If the task has a [tasks.Question], its
+// answer must be what the probe prints, before and after the remedies.
 func Conform(t *testing.T, cases ...Case) {
 	t.Helper()
 	for _, c := range cases {
@@ -150,6 +151,7 @@ func (c Case) conform(t testing.TB, h *Host) {
 	before := h.Snapshot()
 	got := h.Probe(task)
 	again(t, h, task, got)
+	sameAnswer(t, h, task, got)
 	change, err := planned(t, task, got)
 	noSecrets(t, task, got, change, err)
 	for _, s := range change.Steps {
@@ -179,7 +181,9 @@ func (c Case) conform(t testing.TB, h *Host) {
 	if err := h.apply(change).Err(); err != nil {
 		t.Fatalf("remedies: %v\n%s", err, change.Script())
 	}
-	left, err := h.Plan(task)
+	got = h.Probe(task)
+	sameAnswer(t, h, task, got)
+	left, err := task.Plan(got)
 	if err != nil {
 		t.Fatalf("Plan after the remedies: %v", err)
 	}

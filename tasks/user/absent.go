@@ -25,12 +25,12 @@ func (u User) validateAbsent() error {
 
 // probeAbsent prints "user" and an entry of passwd(5), "absent" or "foreign",
 // whether there are tools, and whether the user has processes.
-func (u User) probeAbsent() sh.Script {
+func (u User) probeAbsent(in input) sh.Script {
 	var home sh.Script
 	if u.RemoveHome {
 		home = link.CheckFound(`"${home%/*}"`)
 	}
-	return sh.Lines(sh.Group(lookUser(u.etc, u.Name)), tools, `if [ -n "$found" ]; then
+	return sh.Lines(sh.Group(lookUser(in, u.Name)), tools, `if [ -n "$found" ]; then
 `+home+lookBusy(u.etc)+`
 fi`)
 }

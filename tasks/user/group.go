@@ -48,21 +48,23 @@ func (g Group) String() string { return "group " + g.Name }
 // Probe prints "group NAME:GID", "absent" or "foreign", and whether there are
 // tools. Then it says which other group has the wanted number, or whose primary group
 // it is if it shall go.
-func (g Group) Probe() sh.Script {
-	look := sh.Lines(sh.Group(lookGroup(g.etc, g.Name)), lookTaken(g.etc, "group", g.Name, g.GID))
+func (g Group) Probe() sh.Script { return g.look(whole(g.etc)) }
+
+func (g Group) look(in input) sh.Script {
+	look := sh.Lines(sh.Group(lookGroup(in, g.Name)), lookTaken(in, "group", g.Name, g.GID))
 	if !g.Absent {
 		return look
 	}
 	return sh.Lines(look, sh.Group(`while IFS=: read -r name _ _ group _ || [ -n "$name" ]; do
 	if [ -n "$found" ] && [ "$group" = "${found#*:}" ]; then printf 'primary %s\n' "$name"; break; fi
-done <`+sh.Word(below(g.etc, "passwd"))+" || exit"))
+done `+in("passwd")))
 }
 
-func lookGroup(etc, name string) sh.Script {
+func lookGroup(in input, name string) sh.Script {
 	return `found=
 while IFS=: read -r name _ id _ || [ -n "$name" ]; do
 	if [ "$name" = ` + sh.Word(name) + ` ]; then found=$name:$id; break; fi
-done <` + sh.Word(below(etc, "group")) + ` || exit
+done ` + in("group") + `
 if [ -n "$found" ]; then
 	printf 'group %s\n' "$found"
 else

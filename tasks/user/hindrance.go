@@ -9,13 +9,13 @@ import (
 
 // lookTaken returns the script that prints "taken" and the name of another user or
 // group, of the file passwd or group, that has the id.
-func lookTaken(etc, file, name string, id int64) sh.Script {
+func lookTaken(in input, file, name string, id int64) sh.Script {
 	if id == 0 {
 		return ""
 	}
 	return sh.Group(`while IFS=: read -r name _ id _ || [ -n "$name" ]; do
 	if [ "$id" = ` + sh.Script(strconv.FormatInt(id, 10)) + ` ] && [ "$name" != ` + sh.Word(name) + ` ]; then printf 'taken %s\n' "$name"; break; fi
-done <` + sh.Word(below(etc, file)) + " || exit")
+done ` + in(file))
 }
 
 // lookBusy returns the script that prints "busy" if a process runs as the user whose

@@ -12,11 +12,11 @@ import (
 // lookUser returns the script that prints "user" and the entry of passwd(5)
 // without the password, "absent" or "foreign". It leaves the number of the
 // primary group in $gid and the home directory in $home.
-func lookUser(etc, name string) sh.Script {
+func lookUser(in input, name string) sh.Script {
 	return `found= gid= home=
 while IFS=: read -r name _ uid group comment dir shell || [ -n "$name" ]; do
 	if [ "$name" = ` + sh.Word(name) + ` ]; then found=$name:$uid:$group:$comment:$dir:$shell gid=$group home=$dir; break; fi
-done <` + sh.Word(below(etc, "passwd")) + ` || exit
+done ` + in("passwd") + `
 if [ -n "$found" ]; then
 	printf 'user %s\n' "$found"
 else
@@ -29,17 +29,19 @@ fi`
 // are tools. If that is wanted it prints what shadow(5) has, with a digest in
 // place of a password, and whether there is a home directory. Unless a password
 // is wanted it starts no command for a user who is there.
-func (u User) Probe() sh.Script {
+func (u User) Probe() sh.Script { return u.look(whole(u.etc)) }
+
+func (u User) look(in input) sh.Script {
 	if u.Absent {
-		return u.probeAbsent()
+		return u.probeAbsent(in)
 	}
 	return sh.Lines(
-		sh.Group(lookUser(u.etc, u.Name)),
-		sh.Group(u.lookGroups()),
+		sh.Group(lookUser(in, u.Name)),
+		sh.Group(u.lookGroups(in)),
 		tools,
 		u.lookShadow(),
 		u.lookHome(),
-		lookTaken(u.etc, "passwd", u.Name, u.UID),
+		lookTaken(in, "passwd", u.Name, u.UID),
 		u.lookProcesses(),
 	)
 }
@@ -60,7 +62,7 @@ func (u User) lookProcesses() sh.Script {
 	return sh.Script(`if [ -n "$found" ] && { `+strings.Join(other, " || ")+"; }; then\n") + lookBusy(u.etc) + "\nfi"
 }
 
-func (u User) lookGroups() sh.Script {
+func (u User) lookGroups(in input) sh.Script {
 	wanted := append([]string{u.Name, u.Group}, u.Groups.Names...)
 	number := sh.Script("")
 	if u.numbered() {
@@ -72,7 +74,7 @@ while IFS=: read -r name _ id users || [ -n "$name" ]; do
 	if [ "$id" = "$gid" ]; then primary=${primary:-$name}; fi
 	case ,$users, in *,` + sh.Word(u.Name) + `,*) member="$member $name" ;; esac
 	case ` + sh.Word(" "+strings.Join(wanted, " ")+" ") + ` in *" $name "*) known="$known $name" ;; esac
-done <` + sh.Word(below(u.etc, "group")) + ` || exit` + number + `
+done ` + in("group") + number + `
 printf 'primary %s\nmember%s\nknown%s\n' "$primary" "$member" "$known"`
 }
 

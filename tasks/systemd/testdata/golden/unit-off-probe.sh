@@ -9,7 +9,8 @@ case $s in *LoadState=not-found*)
 	dirs=$(systemctl show --value -p UnitPath)
 	set --
 	for dir in $dirs; do set -- "$@" "$dir"/*.service; done
-	owner=$(grep -lE '^Alias=(.*[[:space:]])?haproxy\.service([[:space:]]|$)' "$@" 2>/dev/null | grep -v '@\.' | head -n 1)
+	owner=$(grep -slE '^Alias=(.*[[:space:]])?haproxy\.service([[:space:]]|$)' "$@")
+	[ -z "$owner" ] || owner=$(printf '%s\n' "$owner" | grep -v '@\.' | head -n 1)
 	[ -z "$owner" ] || s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,TriggeredBy "${owner##*/}") || exit ;;
 esac
 printf '%s\n' "$s"

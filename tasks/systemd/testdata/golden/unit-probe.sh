@@ -9,7 +9,8 @@ case $s in *LoadState=not-found*)
 	dirs=$(systemctl show --value -p UnitPath)
 	set --
 	for dir in $dirs; do set -- "$@" "$dir"/*.service; done
-	owner=$(grep -lE '^Alias=(.*[[:space:]])?haproxy\.service([[:space:]]|$)' "$@" 2>/dev/null | grep -v '@\.' | head -n 1)
+	owner=$(grep -slE '^Alias=(.*[[:space:]])?haproxy\.service([[:space:]]|$)' "$@")
+	[ -z "$owner" ] || owner=$(printf '%s\n' "$owner" | grep -v '@\.' | head -n 1)
 	[ -z "$owner" ] || s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload "${owner##*/}") || exit
 	case $s in *LoadState=not-found*) ls $dirs 2>/dev/null | grep '\.service$' ;; esac ;;
 esac
@@ -35,7 +36,8 @@ if [ -d "$d" ]; then
 	done
 	if [ -e "$d/cib.xml" ]; then
 		set --
-		for name in $(printf '%s\n' "$s" | sed -n 's/^Names=//p'); do
+		case $s in *Names=*) names=${s#*Names=} ;; *) names= ;; esac
+		for name in ${names%%[[:cntrl:]]*}; do
 			set -- "$@" -e "type=\"$name\"" -e "type=\"${name%.service}\""
 		done
 		{ { grep -F -e 'type="haproxy"' -e 'type="haproxy.service"' "$@" "$d/cib.xml"

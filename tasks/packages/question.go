@@ -1,0 +1,56 @@
+package packages
+
+import (
+	"strings"
+
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Question implements [tasks.Questioner]: the packages of all sets are listed at
+// once. A set with Latest, or with a name that has an architecture, has none.
+func (s Set) Question() tasks.Question {
+	names := strings.Join(s.asked(), " ")
+	if s.Validate() != nil || names == "" || len(s.Latest) > 0 || strings.Contains(names, ":") {
+		return tasks.Question{}
+	}
+	return tasks.Question{Probe: s.Probe(), Query: query(s.Manager), Subject: names, Answer: sh.Cmd("packages_of", names)}
+}
+
+// query lists the packages of all subjects in $listed. An empty manager means the
+// host's.
+func query(m Manager) sh.Script {
+	script := owner()
+	if m != "" {
+		script = "manager=" + sh.Word(string(m))
+	}
+	script += `
+names=' '
+for name in $*; do
+	case $names in *" $name "*) ;; *) names="$names$name " ;; esac
+done
+set -- $names
+case $manager in
+`
+	for _, m := range owners {
+		script += sh.Script(m) + ") packages_list() " + sh.Group(managers[m].list()) + " ;;\n"
+	}
+	return script + `*) return 1 ;;
+esac
+listed=$(packages_list "$@") || return
+` + packagesOf
+}
+
+// packagesOf defines "packages_of NAMES", which prints the lines of $listed that
+// are about these packages. It fails for names that the manager may list
+// differently: dpkg ignores case, and to rpm a dot may start an architecture.
+const packagesOf sh.Script = `packages_of() {
+	case $manager:$1 in apt:*[A-Z]*|dnf:*.*|zypper:*.*) return 1 ;; esac
+	echo "$manager"
+	set -f; IFS='
+'
+	for line in $listed; do
+		case $line in *'|'*'|'*'|'*) name=$line ;; *) name=${line#automatic?} ;; esac
+		case " $1 " in *" ${name%%'|'*} "*) printf '%s\n' "$line" ;; esac
+	done
+}`
