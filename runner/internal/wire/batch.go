@@ -13,6 +13,7 @@ type Batch struct {
 	b       strings.Builder
 	steps   []func(*answers) error // each takes the answer to one part of the program
 	scripts map[string]script      // by the mark that they start with
+	probes  dictionary
 }
 
 // script names a script of a batch.
@@ -45,7 +46,8 @@ func (b *Batch) answers(s script) {
 
 // Define gives the probe of a task to the shell, which keeps it.
 func (b *Batch) Define(task int, probe sh.Script) {
-	fmt.Fprintf(&b.b, "_P%d=%s\n", task, sh.Quote(string(probe)))
+	word := b.probes.word(&b.b, probe)
+	fmt.Fprintf(&b.b, "_P%d=%s\n", task, word)
 }
 
 // Probe runs the probe of a task.

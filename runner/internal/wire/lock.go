@@ -44,7 +44,7 @@ type Shells struct {
 // descriptor above 2 only where the command names it, thus 9>&9.
 const lock = `_run=%[1]s _owner=%[2]s _scope=%[3]s _tab='	'
 _hold() {
-  _s=$(eval "flock -n $1 $1>&$1" 2>&1)
+  _s=$(eval "exec flock -n $1 $1>&$1" 2>&1)
   case $?$_s in
     0*) _line >"$2" || { _full; return 3; } ;;
     1) _joins "$2" "$3" || return 1 ;;
@@ -99,10 +99,10 @@ _lock() {
   for _s in flock sha256sum tee; do
     command -v $_s >/dev/null || { echo $_s >&2; return 2; }
   done
-  _lock=$hrun_state/lock _pgid=$(_self)
-  _pgid=${_pgid%%%% *}
+  _lock=$hrun_state/lock
   umask 077
-  mkdir -p "$hrun_state" && true 9<>"$_lock" && chmod 600 "$_lock" && exec 9<>"$_lock" || return 3
+  [ -d "$hrun_state" ] || mkdir -p "$hrun_state" || return 3
+  true 9<>"$_lock" && chmod 600 "$_lock" && exec 9<>"$_lock" || return 3
   if [ -n "$_scope" ]; then true 5<>"$_lock-$_scope" && exec 5<>"$_lock-$_scope" || return 3; fi
   umask 022
   stat -c %%d:%%i "$_lock" 2>/dev/null || echo -

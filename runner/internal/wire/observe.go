@@ -1,0 +1,185 @@
+package wire
+
+import (
+	"crypto/rand"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Probe is a task to observe.
+type Probe struct {
+	Task int // the number that its probe was given to [Batch.Define] with
+	Of   tasks.Task
+}
+
+const (
+	// minQuestions is the number of processes that asking takes. Fewer questions
+	// might cost more than their probes.
+	minQuestions = 4
+
+	// maxSubjects keeps the command lines of a query short.
+	maxSubjects = 256
+
+	// The questions of a batch get baseSeconds, and one more for every perSecond of them.
+	baseSeconds, perSecond = 3, 200
+)
+
+// asking defines the shell functions of [Batch.Observe].
+//
+//	_ask SECONDS TAG PROGRAM  run the questions, and print their output between two marks
+//	_q QUERY SUBJECT...       in the program: run a query
+//	_a TASK ANSWER POSITION   in the program: run an answer, then print "TAG TASK STATUS"
+//	_o TASK                   run the probe of the task unless it was answered
+//
+// The program may hang where no signal ends it, as on a dead mount. So it holds
+// neither our outputs nor the locks, and writes to a cat, which can always be
+// killed. The echo in its trap then fails, which keeps it from signalling a
+// process ID that may have been reused. The limit on the output is a quarter of
+// maxBody, since some shells count characters.
+const asking = `_q() { _s=$1; shift; unset IFS; set +f; eval "$_s"; }
+_a() { _q "$2" "$3"; printf '\n%s %s %s\n' "$_tag" "$1" $?; }
+_o() { eval "_s=\$_A$1"; [ "$_s" = "$_tag" ] || eval "_r 'probe $1' \"\$_P$1\""; }
+_ask() {
+  _m 'start questions'
+  _tag=$2
+  _out=$(
+    exec </dev/null 2>/dev/null 5>&- 9>&-
+    unset _N
+    sleep "$1" >/dev/null &
+    _timer=$!
+    ( trap 'echo && kill -9 $_timer' 0; eval "$3" ) | cat &
+    wait $_timer
+    if [ $? -gt 128 ]; then wait; else kill -9 $!; fi
+  )
+  [ ${#_out} -lt 4194304 ] || _out=
+  printf '%s\n' "$_out"
+  _m 'end questions 0'
+  set -f; _ifs=$IFS IFS='
+'
+  for _s in $_out; do
+    case $_s in "$_tag "*" 0") _s=${_s#* }; eval "_A${_s% 0}=\$_tag" ;; esac
+  done
+  set +f; IFS=$_ifs _out=
+}
+`
+
+// Observe has the same results as [Batch.Probe] for each task in turn, and like
+// it needs the probes defined. It starts fewer processes, because it first asks
+// the tasks' questions (see [tasks.Question]) and only runs the probes of tasks
+// that got no answer.
+//
+// [Session.Started] is not called while the questions run. The host abandons them
+// after a few seconds, so whatever hangs does so again in the probe of its task.
+func (b *Batch) Observe(probes []Probe) {
+	questions := questionsOf(probes)
+	if len(questions) < minQuestions {
+		for _, p := range probes {
+			b.Probe(p.Task)
+		}
+		return
+	}
+	tag := rand.Text()
+	b.b.WriteString(asking)
+	fmt.Fprintf(&b.b, "_ask %d %s %s\n", baseSeconds+len(questions)/perSecond, tag, sh.Quote(questionProgram(questions)))
+	scripts := make([]script, len(probes))
+	for i, p := range probes {
+		scripts[i] = script{Probed, p.Task}
+		b.runs(scripts[i])
+		fmt.Fprintf(&b.b, "_o %d\n", p.Task)
+	}
+	b.steps = append(b.steps, func(a *answers) error { return a.observed(tag, scripts) })
+}
+
+// question is the question of a task.
+type question struct {
+	task int
+	tasks.Question
+}
+
+func questionsOf(probes []Probe) []question {
+	var all []question
+	for _, p := range probes {
+		if q := tasks.QuestionOf(p.Of); q.Answer != "" {
+			all = append(all, question{p.Task, q})
+		}
+	}
+	return all
+}
+
+// questionProgram returns the program that runs each query, followed by the
+// answers that depend on it.
+func questionProgram(questions []question) string {
+	var queries []sh.Script
+	byQuery := map[sh.Script][]question{}
+	for _, q := range questions {
+		if byQuery[q.Query] == nil {
+			queries = append(queries, q.Query)
+		}
+		byQuery[q.Query] = append(byQuery[q.Query], q)
+	}
+	var program strings.Builder
+	for _, query := range queries {
+		for group := range slices.Chunk(byQuery[query], maxSubjects) {
+			var subjects, answers strings.Builder
+			position := map[string]int{}
+			for _, q := range group {
+				if position[q.Subject] == 0 {
+					position[q.Subject] = len(position) + 1
+					subjects.WriteString(" " + sh.Quote(q.Subject))
+				}
+				fmt.Fprintf(&answers, "_a %d %s %d\n", q.task, sh.Quote(string(q.Answer)), position[q.Subject])
+			}
+			fmt.Fprintf(&program, "if _q %s%s >/dev/null; then\n%sfi\n", sh.Quote(string(query)), &subjects, &answers)
+		}
+	}
+	return program.String()
+}
+
+// observed takes what [Batch.Observe] leads to.
+func (a *answers) observed(tag string, probes []script) error {
+	if err := a.expect("start questions"); err != nil {
+		return err
+	}
+	_, out, _, err := a.status("questions")
+	if err != nil {
+		return err
+	}
+	answered := parseAnswers(tag, string(out.body))
+	for _, s := range probes {
+		text, ok := answered[strconv.Itoa(s.task)]
+		if !ok {
+			if _, err := a.script(s); err != nil {
+				return err
+			}
+			continue
+		}
+		if a.Started != nil {
+			a.Started(s.kind, s.task)
+		}
+		answer := part{body: []byte(text)}
+		a.keep(&answer)
+		a.each(result(s, 0, answer, part{}, 0))
+	}
+	return nil
+}
+
+// parseAnswers returns the output of the answers that returned 0, by task.
+func parseAnswers(tag, out string) map[string]string {
+	answered := map[string]string{}
+	for {
+		text, rest, ok := strings.Cut(out, "\n"+tag+" ")
+		if !ok {
+			return answered
+		}
+		var end string
+		end, out, _ = strings.Cut(rest, "\n")
+		if task, ok := strings.CutSuffix(end, " 0"); ok {
+			answered[task] = text
+		}
+	}
+}
