@@ -18,7 +18,7 @@ import (
 func (h *host) observe(from, to int, others ...int) error {
 	now := h.changes.Load()
 	var b wire.Batch
-	ask := false
+	var probes []wire.Probe
 	for i := range h.work {
 		w := &h.work[i]
 		inSpan := from <= i && i < to || slices.Contains(others, i)
@@ -33,14 +33,14 @@ func (h *host) observe(from, to int, others ...int) error {
 			continue
 		}
 		h.define(&b, i)
-		b.Probe(i)
-		ask = true
+		probes = append(probes, wire.Probe{Task: i, Of: w.Task})
 	}
 	first := !h.observed
 	h.observed = true
-	if !ask {
+	if len(probes) == 0 {
 		return nil
 	}
+	b.Observe(probes)
 	if first {
 		b.Run(len(h.work), recipes.Pending)
 		if h.Check {
