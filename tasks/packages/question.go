@@ -47,10 +47,13 @@ listed=$(packages_list "$@") || return
 const packagesOf sh.Script = `packages_of() {
 	case $manager:$1 in apt:*[A-Z]*|dnf:*.*|zypper:*.*) return 1 ;; esac
 	echo "$manager"
+	set -- $1
 	set -f; IFS='
 '
 	for line in $listed; do
-		case $line in *'|'*'|'*'|'*) name=$line ;; *) name=${line#automatic?} ;; esac
-		case " $1 " in *" ${name%%'|'*} "*) printf '%s\n' "$line" ;; esac
+		case $line in *'|'*'|'*'|'*) entry=$line ;; *) entry=${line#automatic?} ;; esac
+		for name; do
+			case $entry in "$name|"*) printf '%s\n' "$line" ;; esac
+		done
 	done
 }`

@@ -40,7 +40,8 @@ const (
 // neither our outputs nor the locks, and writes to a cat, which can always be
 // killed. The echo in its trap then fails, which keeps it from signalling a
 // process ID that may have been reused. The limit on the output is a quarter of
-// maxBody, since some shells count characters.
+// maxBody, since some shells count characters; a printf that is not built in has
+// a lower one.
 const asking = `_q() { _s=$1; shift; unset IFS; set +f; eval "$_s"; }
 _a() { _q "$2" "$3"; printf '\n%s %s %s\n' "$_tag" "$1" $?; }
 _o() { eval "_s=\$_A$1"; [ "$_s" = "$_tag" ] || eval "_r 'probe $1' \"\$_P$1\""; }
@@ -56,8 +57,7 @@ _ask() {
     wait $_timer
     if [ $? -gt 128 ]; then wait; else kill -9 $!; fi
   )
-  [ ${#_out} -lt 4194304 ] || _out=
-  printf '%s\n' "$_out"
+  [ ${#_out} -lt 4194304 ] && printf '%s\n' "$_out" || _out=
   _m 'end questions 0'
   set -f; _ifs=$IFS IFS='
 '
