@@ -118,9 +118,11 @@ func (b *Batch) encode(defined map[int]int) *wire.Batch {
 		}
 		out.Chain(links, b.Probes[len(b.Probes)-1].ID+1)
 	} else {
-		for _, p := range b.Probes {
-			out.Probe(p.ID)
+		probes := make([]wire.Probe, len(b.Probes))
+		for i, p := range b.Probes {
+			probes[i] = wire.Probe{Task: p.ID, Of: p.Task}
 		}
+		out.Observe(probes)
 	}
 	for _, p := range b.Probes { // last, because a task may panic
 		defined[p.ID] = p.Revision
