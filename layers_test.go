@@ -1,7 +1,11 @@
 package main_test
 
 import (
+	"os"
 	"os/exec"
+	"path"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -24,8 +28,9 @@ var layers = []struct{ pkg, never, why string }{
 	{"runner/transport/...", module + "recipes", "a transport opens shells and knows nothing of the work"},
 	{"runner/transport/...", module + "tasks", "a transport opens shells and knows nothing of the work"},
 	{"runner/report/...", module + "runner/transport", "a reporter only sees events"},
-	{"runner", module + "runner/transport/sshx", "the runner works over any transport"},
-	{"runner", module + "runner/transport/local", "the runner works over any transport"},
+	{"runner/internal/engine", module + "runner/transport/sshx", "the engine works over any transport"},
+	{"runner/internal/engine", module + "runner/transport/local", "the engine works over any transport"},
+	{"runner/simulation", module + "runner/transport/sshx", "simulated hosts are in memory"},
 	{"runner", module + "runner/report/human", "the runner reports to any reporter"},
 	{"runner", "github.com/charmbracelet/lipgloss", "the runner does not know what its events look like"},
 	{"runner", "github.com/spf13/cobra", "only the command line parses flags"},
@@ -39,7 +44,7 @@ func TestLayers(t *testing.T) {
 		}
 		for line := range strings.Lines(string(out)) {
 			pkg, deps, _ := strings.Cut(strings.TrimSpace(line), " ")
-			if strings.HasSuffix(pkg, "test") && !strings.HasSuffix(pkg, "/recipestest") {
+			if strings.HasSuffix(pkg, "test") {
 				continue // what tests are written with may do what tests do
 			}
 			for _, dep := range strings.Fields(deps) {
@@ -47,6 +52,118 @@ func TestLayers(t *testing.T) {
 					t.Errorf("%s depends on %s: %s", pkg, dep, l.why)
 				}
 			}
+		}
+	}
+}
+
+// ignorant says what a package may not import itself, although those below it do.
+var ignorant = []struct{ pkg, never, why string }{
+	{"runner", "runner/internal/schedule", "the public API knows nothing of stages"},
+	{"runner", "runner/internal/converge", "the public API knows nothing of stages"},
+	{"runner/internal/schedule", "tasks", "the scheduler hands out parts of work without looking into them"},
+	{"runner/internal/schedule", "runner/internal/session", "the scheduler knows nothing of scripts or connections"},
+	{"runner/internal/schedule", "runner/transport", "the scheduler knows nothing of scripts or connections"},
+	{"runner/internal/schedule", "runner/internal/wire", "every script goes through a session"},
+	{"runner/internal/converge", "runner/internal/wire", "every script goes through a session, which may be simulated"},
+	{"runner/internal/engine", "runner/internal/wire", "every script goes through a session"},
+	{"cmd/hrun/cli", "runner/transport/local", "the command connects through runner.Client, like any program"},
+}
+
+// imports returns the module's own imports of each package, without the module's path.
+func imports(t *testing.T) map[string][]string {
+	t.Helper()
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-f", "{{.ImportPath}}{{range .Imports}} {{.}}{{end}}", "./...").Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+	all := map[string][]string{}
+	for line := range strings.Lines(string(out)) {
+		var own []string
+		for _, path := range strings.Fields(line) {
+			if name, ok := strings.CutPrefix(path, module); ok {
+				own = append(own, name)
+			}
+		}
+		if len(own) > 0 {
+			all[own[0]] = own[1:]
+		}
+	}
+	return all
+}
+
+func TestPackagesMindTheirOwnBusiness(t *testing.T) {
+	all := imports(t)
+	for _, rule := range ignorant {
+		if all[rule.pkg] == nil || all[rule.never] == nil {
+			t.Errorf("%s or %s does not exist", rule.pkg, rule.never)
+		}
+		if slices.Contains(all[rule.pkg], rule.never) {
+			t.Errorf("%s imports %s: %s", rule.pkg, rule.never, rule.why)
+		}
+	}
+}
+
+// In the drawing of docs/design.md, a package imports only from its own row and those
+// below. A row includes the subpackages that have no row of their own.
+func TestDrawingOfThePackages(t *testing.T) {
+	design, err := os.ReadFile("docs/design.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	all, rows := imports(t), map[string]int{}
+	for i, m := range regexp.MustCompile(`(?m)^[│▼] +(\S+)`).FindAllStringSubmatch(string(design), -1) {
+		if _, err := os.Stat(m[1]); err != nil {
+			t.Error(err)
+		}
+		rows[m[1]] = i + 1
+	}
+	row := func(pkg string) int {
+		for rows[pkg] == 0 && pkg != "." && path.Dir(pkg) != "runner" {
+			pkg = path.Dir(pkg)
+		}
+		return rows[pkg]
+	}
+	for pkg, imported := range all {
+		if strings.Contains(pkg+"/", "test/") || strings.HasPrefix(pkg, "examples") {
+			continue
+		}
+		if row(pkg) == 0 {
+			t.Errorf("%s is not in the drawing", pkg)
+		}
+		for _, dep := range imported {
+			if row(dep) < row(pkg) {
+				t.Errorf("%s imports %s, which is drawn above it", pkg, dep)
+			}
+		}
+	}
+}
+
+// A reader must be able to see what a type of the engine can touch: it has at most 30
+// methods, and embeds no other type of the engine.
+func TestEngineTypesAreSmall(t *testing.T) {
+	methods := map[string]int{}
+	method := regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)[^)]*\) `)
+	structure := regexp.MustCompile(`(?ms)^type (\w+) struct \{$(.*?)^\}`)
+	embedded := regexp.MustCompile(`(?m)^\t\*?((?:(?:schedule|converge|session|wire|event|mask)\.)?\w+)\s*(//.*)?$`)
+	for file, code := range goFiles(t) {
+		if strings.HasSuffix(file, "_test.go") || path.Dir(file) != "runner" && !strings.HasPrefix(file, "runner/internal/") {
+			continue
+		}
+		for _, m := range method.FindAllStringSubmatch(code, -1) {
+			methods[path.Dir(file)+"."+m[1]]++
+		}
+		for _, s := range structure.FindAllStringSubmatch(code, -1) {
+			for _, field := range embedded.FindAllStringSubmatch(s[2], -1) {
+				t.Errorf("%s: %s embeds %s", file, s[1], field[1])
+			}
+		}
+	}
+	if methods["runner/internal/converge.Host"] == 0 {
+		t.Error("no methods were found")
+	}
+	for name, n := range methods {
+		if n > 30 {
+			t.Errorf("%s has %d methods", name, n)
 		}
 	}
 }

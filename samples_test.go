@@ -14,7 +14,7 @@ import (
 var noSamples = map[string]string{
 	"recipes.Late":      "there is no task yet",
 	"recipes.Delegated": "it says what its task says, if that can",
-	"runner.named":      "no recipe can have it",
+	"converge.resolved": "no recipe can have it",
 }
 
 // Recipes are tested on hosts of the imagination, which print what the tasks

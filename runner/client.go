@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -93,6 +94,9 @@ func (c *Client) Facts(ctx context.Context, pattern string, asked ...facts.Descr
 	}
 	return values, err
 }
+
+// Hint says what a person can do about an error of a run; it may be empty.
+func (c *Client) Hint(err error) string { return fault.Hint(err, c.options.audience()) }
 
 // inbox collects what a callback receives. It locks because a cancelled run need not wait
 // for its callbacks.

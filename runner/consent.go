@@ -87,7 +87,7 @@ func (j *Job) review(ctx context.Context, out report.Reporter, made *plan.Plan) 
 	}
 	if err != nil {
 		if e := summary.Load(); e != nil {
-			out.Report(*e)
+			err = newRunError(err, j.request.engine(ctx, true, nil, out).Resend(ctx, *e))
 		}
 		return result, err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/secrets"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/pool"
@@ -19,7 +20,8 @@ import (
 // without a terminal. Functions may be called by several goroutines at once.
 type Options struct {
 	// Reporter receives the events of every run, with secrets masked. It must be safe for
-	// concurrent use if runs overlap. Nil discards the events.
+	// concurrent use if runs overlap. Nil discards the events. The run waits for each call,
+	// but once its context is canceled, for at most a second.
 	Reporter report.Reporter
 
 	// Warn receives warnings about the control node, such as an expired certificate or an
@@ -77,4 +79,15 @@ type Options struct {
 
 	// Pool keeps connections open between runs. Nil closes them when a run ends.
 	Pool *pool.Pool
+
+	// CommandLine is for programs that have the flags of the hrun command. Hints then name
+	// flags instead of options, and a canceled run waits for a reporter that blocks.
+	CommandLine bool
+}
+
+func (o Options) audience() fault.Audience {
+	if o.CommandLine {
+		return fault.Command
+	}
+	return fault.Program
 }

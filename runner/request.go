@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner/internal/access"
+	"github.com/hrun-dev/hrun/runner/internal/engine"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
@@ -49,12 +50,13 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 }
 
 // engine returns the engine for one run.
-func (q *request) engine(ctx context.Context, check bool, approve func(report.Event) error, out report.Reporter) *Runner {
+func (q *request) engine(ctx context.Context, check bool, approve func(report.Event) error, out report.Reporter) engine.Engine {
 	o := q.options
-	return &Runner{
+	return engine.Engine{
 		Dialer: q.dialer(ctx), Reporter: out, Secrets: q.secrets.Known, Check: check, Approve: approve,
 		Limit: q.limit, Forks: o.Forks, Tries: o.Tries, Serial: o.Serial, MaxFail: o.MaxFail,
 		DialTimeout: o.DialTimeout, LockWait: o.LockWait, FactTimeout: o.FactTimeout, TaskTimeout: max(0, o.TaskTimeout),
+		Audience: o.audience(), Patient: o.CommandLine,
 	}
 }
 

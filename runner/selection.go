@@ -82,7 +82,7 @@ func (s *Selection) Facts(ctx context.Context, asked []facts.Described, each fun
 	}
 	var invalid inbox[error]
 	engine := s.request.engine(ctx, true, nil, s.request.reporter(also))
-	_, err := engine.GatherEach(ctx, needs, func(host string, known recipes.Facts) {
+	_, err := engine.Gather(ctx, needs, func(host string, known recipes.Facts) {
 		said := report.Facts{Host: host}
 		for _, f := range asked {
 			printed, ok := known.Fact(host, f.Name)

@@ -3,9 +3,9 @@ package kernel
 import (
 	"path"
 
-	"github.com/hrun-dev/hrun/internal/writable"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/internal/writable"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

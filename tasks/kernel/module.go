@@ -4,9 +4,9 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/hrun-dev/hrun/internal/writable"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/internal/writable"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

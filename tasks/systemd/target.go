@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/writable"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/internal/writable"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -7,10 +7,10 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/writable"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/internal/stage"
+	"github.com/hrun-dev/hrun/tasks/internal/writable"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -45,15 +45,10 @@ func exitStatus(err error) int {
 		return 128 + int(interrupted.Signal) // as shells have it
 	case is[*UsageError](err):
 		return 64
-	case onlyRefused(err):
-		return 3
-	case is[*runner.TaskError](err), is[*runner.LockedError](err), is[*CommandError](err), is[*FactError](err),
-		is[*runner.TimeoutError](err), slices.ContainsFunc(flatten(err), lostInTask):
+	case is[*CommandError](err), is[*FactError](err):
 		return 2
-	case is[*runner.HostError](err):
-		return 4
-	case is[*runner.StoppedError](err), is[*runner.UnmadeError](err): // never alone: who failed before it has an error of its own
-		return 2
+	case runner.ExitCode(err) != 1:
+		return runner.ExitCode(err)
 	case is[*PendingError](err), is[*plan.DriftError](err), is[*UntrustedError](err):
 		return 3
 	case is[*inventory.NoMatchError](err), is[*UnknownRecipeError](err), is[*PathRecipeError](err), is[*NoHostError](err):
@@ -63,28 +58,6 @@ func exitStatus(err error) int {
 	default:
 		return 1
 	}
-}
-
-// onlyRefused tells whether tasks failed for no other reason than that they are
-// not what was planned.
-func onlyRefused(err error) bool {
-	refused := false
-	for _, e := range flatten(err) {
-		switch {
-		case is[*runner.RefusedError](e):
-			refused = true
-		case is[*runner.TaskError](e), is[*runner.LockedError](e), is[*CommandError](e), lostInTask(e):
-			return false
-		}
-	}
-	return refused
-}
-
-// lostInTask tells whether a host was lost in the midst of a task, which has
-// failed by that.
-func lostInTask(err error) bool {
-	var lost *runner.HostError
-	return errors.As(err, &lost) && lost.Task != ""
 }
 
 func is[E error](err error) bool {

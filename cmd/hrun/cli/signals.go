@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 )
 
@@ -62,7 +63,8 @@ func withSignals(parent context.Context) (ctx context.Context, stop func()) {
 // that went wrong. If nothing did, it has interrupted nothing: it was meant for
 // the editor, or came when all was done.
 func withCause(ctx context.Context, err error) error {
-	if s, ok := context.Cause(ctx).(*SignalError); ok && err != nil && !is[*SignalError](err) {
+	named := slices.ContainsFunc(flatten(err), func(e error) bool { return is[*SignalError](e) && !reported(e) })
+	if s, ok := context.Cause(ctx).(*SignalError); ok && err != nil && !named {
 		return &interrupted{s, err}
 	}
 	return err

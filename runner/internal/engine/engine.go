@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -82,4 +83,19 @@ func (e Engine) Run(ctx context.Context, stages []*recipes.Stage) (report.Summar
 	r.events.Warn(warnings...)
 	r.stages(ctx, stages, nil)
 	return r.finish(ctx, stages, nil)
+}
+
+// Resend reports an event of an earlier run, with a run's protection from the reporter.
+func (e Engine) Resend(ctx context.Context, earlier report.Event) error {
+	c := event.Callback{Canceled: e.impatience(ctx)}
+	c.Call(func() { e.Reporter.Report(earlier) })
+	return c.Err()
+}
+
+// impatience returns the channel for [event.Callback.Canceled].
+func (e Engine) impatience(ctx context.Context) <-chan struct{} {
+	if e.Patient {
+		return nil
+	}
+	return ctx.Done()
 }

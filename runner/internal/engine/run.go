@@ -33,9 +33,7 @@ type run struct {
 
 func (e Engine) start(ctx context.Context) *run {
 	r := &run{engine: e, started: time.Now(), events: &event.Emitter{Reporter: e.Reporter, Audience: e.Audience}}
-	if !e.Patient {
-		r.events.Callback.Canceled, r.results.Canceled = ctx.Done(), ctx.Done()
-	}
+	r.events.Callback.Canceled, r.results.Canceled = e.impatience(ctx), e.impatience(ctx)
 	r.sessions = session.NewManager(session.Config{
 		Dialer: e.Dialer, Events: r.events, Timing: e.Timing, DialTimeout: cmp.Or(max(e.DialTimeout, 0), 10*time.Second),
 	})

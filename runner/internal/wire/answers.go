@@ -14,10 +14,10 @@ const maxBatch = 256 << 20
 // and they must be those that the batch leads to, one after another: whatever
 // reads the results may rely on their kinds, numbers and order.
 type answers struct {
-	*Session
-	each  func(Result)
-	room  int   // bytes that may still be kept
-	ahead *part // of standard output: read, and not yet taken
+	session *Session
+	each    func(Result)
+	room    int   // bytes that may still be kept
+	ahead   *part // of standard output: read, and not yet taken
 }
 
 // to reads everything up to the end of the batch.
@@ -33,9 +33,9 @@ func (a *answers) to(b *Batch) error {
 // peek returns the next mark, which may have come on standard output only.
 func (a *answers) peek() (string, error) {
 	if a.ahead == nil {
-		p, ok := <-a.out
+		p, ok := <-a.session.out
 		if !ok || p.last {
-			return "", a.ended(p.body, nil)
+			return "", a.session.ended(p.body, nil)
 		}
 		a.ahead = &p
 	}
@@ -48,10 +48,10 @@ func (a *answers) take() (out, errs part, err error) {
 		return part{}, part{}, err
 	}
 	out = *a.ahead
-	errs, ok := <-a.err
+	errs, ok := <-a.session.err
 	switch {
 	case !ok || errs.last:
-		return part{}, part{}, a.ended(out.body, errs.body)
+		return part{}, part{}, a.session.ended(out.body, errs.body)
 	case errs.mark != out.mark:
 		return part{}, part{}, &DisorderError{errs.mark}
 	}
@@ -96,8 +96,8 @@ func (a *answers) status(name string) (status int, out, errs part, err error) {
 func (a *answers) start(s script) error {
 	if ok, err := a.next(s.start()); err != nil {
 		return err
-	} else if ok && a.Started != nil {
-		a.Started(s.kind, s.task)
+	} else if ok && a.session.Started != nil {
+		a.session.Started(s.kind, s.task)
 	}
 	return a.expect(s.start())
 }
@@ -140,7 +140,7 @@ func (a *answers) opening(locks bool) error {
 	if _, _, err := a.take(); err != nil {
 		return err
 	}
-	a.hello(f[1:])
+	a.session.hello(f[1:])
 	if !locks {
 		return nil
 	}
@@ -151,7 +151,7 @@ func (a *answers) opening(locks bool) error {
 	if err != nil {
 		return err
 	}
-	return a.locked(status, strings.TrimSpace(string(out.body)), string(errs.body))
+	return a.session.locked(status, strings.TrimSpace(string(out.body)), string(errs.body))
 }
 
 // chain takes what [Batch.Chain] leads to.

@@ -158,8 +158,8 @@ func (a *answers) observed(tag string, probes []script) error {
 			}
 			continue
 		}
-		if a.Started != nil {
-			a.Started(s.kind, s.task)
+		if a.session.Started != nil {
+			a.session.Started(s.kind, s.task)
 		}
 		answer := part{body: []byte(text)}
 		a.keep(&answer)

@@ -96,7 +96,7 @@ func (s *Session) Do(b *Batch, each func(Result)) error {
 		_, err := io.WriteString(s.shell.Stdin, program)
 		wrote <- err
 	}()
-	a := answers{Session: s, each: each, room: maxBatch}
+	a := answers{session: s, each: each, room: maxBatch}
 	if s.Trips == 1 {
 		if err := a.opening(s.options.Owner != ""); err != nil {
 			return err

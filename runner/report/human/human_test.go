@@ -80,7 +80,7 @@ func surveyed() []report.Event {
 		with(task("health", "hapx-node02", "file /etc/haproxy/haproxy.cfg", report.Failed), func(e *report.Event) {
 			e.Steps = config
 			e.Err = errors.New("content is not as described, and 1 more")
-			e.Hint = "nothing was changed; hrun apply of the recipe that describes it puts it right"
+			e.Hint = "nothing was changed; to fix it, apply the recipe that manages it"
 		}),
 		with(task("health", "hapx-node02", "the outage is short", report.Failed), func(e *report.Event) {
 			e.Found, e.Err = "2612 ms without an answer, 49 of 583 requests lost", errors.New("more than 2 s")

@@ -25,7 +25,7 @@ func (w *world) unvouched(t *testing.T, err error, key ssh.PublicKey) {
 	if !errors.As(err, &stranger) || stranger.Type != key.Type() || stranger.Got != ssh.FingerprintSHA256(key) || stranger.File != w.knownHosts {
 		t.Errorf("got %v (%+v)", err, stranger)
 	}
-	if !strings.Contains(u.Hint, "HOST >>"+w.knownHosts) || !strings.Contains(u.Hint, "--host-key-checking accept-new") {
+	if !strings.Contains(u.Hint, "HOST >>"+w.knownHosts) || !strings.Contains(u.Hint, "StrictHostKeyChecking=accept-new") {
 		t.Errorf("the hint is %q", u.Hint)
 	}
 	if text, _ := os.ReadFile(w.knownHosts); len(text) > 0 {

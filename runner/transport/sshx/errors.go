@@ -90,7 +90,7 @@ func (l *login) hint(err error) string {
 		if l.hostKeys.port != "22" {
 			port = "-p " + l.hostKeys.port + " "
 		}
-		return fmt.Sprintf("if ssh-keygen -l shows the same key on the host itself, record it: ssh-keyscan %sHOST >>%s; --host-key-checking accept-new trusts every new host", port, stranger.File)
+		return fmt.Sprintf("if ssh-keygen -l shows the same key on the host itself, record it: ssh-keyscan %sHOST >>%s; to trust every new host, set host key checking to accept-new (ansible_ssh_common_args: -o StrictHostKeyChecking=accept-new)", port, stranger.File)
 	case errors.As(err, &weak):
 		return "update the sshd of the host, or allow them for it: ansible_ssh_common_args: -o HostKeyAlgorithms=+ssh-rsa"
 	case errors.As(err, &unusable), refused(err):

@@ -3,8 +3,8 @@ package writable_test
 import (
 	"testing"
 
-	"github.com/hrun-dev/hrun/internal/writable"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/internal/writable"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
