@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/sshconnection"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -20,18 +21,8 @@ func (e *ConnectedError) Error() string {
 	return fmt.Sprintf("%s carries the connection of this run, from %s: it would cut itself off", e.What, e.Peer)
 }
 
-// findConnection sets $1 to the peer's address and $3 to this host's own, as
-// sshd(8) puts them into SSH_CONNECTION; there are none if the run did not come
-// by SSH. sudo(8) takes the variable away, so that it has to be looked for in
-// what the processes above were started with.
-const findConnection sh.Script = `c=${SSH_CONNECTION-} q=$$
-while [ -z "$c" ] && [ "$q" -gt 1 ]; do
-	c=$(tr '\000' '\n' <"/proc/$q/environ" | sed -n 's/^SSH_CONNECTION=//p') &&
-	q=$(sed -n 's/^PPid:[[:blank:]]*//p' "/proc/$q/status") || exit
-done
-set -f
-set -- $c
-`
+// findConnection sets $1 to the peer's address and $3 to this host's own.
+const findConnection sh.Script = sshconnection.Find
 
 // findBack sets $b to the route back to the peer, in the words of ip-route(8), if the
 // peer has an address of the family, which is an option of ip(8). The kernel has many
