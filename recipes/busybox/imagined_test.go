@@ -163,3 +163,12 @@ func TestBastionWithNewKeys(t *testing.T) {
 		}
 	}
 }
+
+// A group that also has hosts elsewhere, such as ops, must not be in the certificate.
+func TestKeyOfTheBastionIsForItsGroups(t *testing.T) {
+	text := strings.Replace(documents, "ansible_user: debian,", "ansible_user: debian, sshca_groups: [test, ops],", 1)
+	got := recipestest.Imagine(t, recipestest.Build(t, recipestest.Inventory(t, text), busybox.Recipe{})).Check()
+	if want := `+users ["admin" "group:ops+test:debian"]`; !strings.Contains(got, want) {
+		t.Errorf("want %s:\n%s", want, got)
+	}
+}

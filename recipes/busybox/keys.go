@@ -49,7 +49,10 @@ func (p Parameters) login(play *recipes.Play, h *recipes.Host, made vm.Recipe) e
 	if err != nil {
 		return err
 	}
-	users := usersOf(hosts, user)
+	users, err := principals(append(hosts, h.Host))
+	if err != nil {
+		return err
+	}
 	if !p.NoKey {
 		play.Warn("%s has a key with which an intruder can log in as %s to every machine that trusts the SSH CA %s; busybox: {no_key: true} removes it", h.Name, strings.Join(users, ", "), name)
 	}
@@ -110,14 +113,20 @@ func behind(play *recipes.Play, h *recipes.Host) ([]inventory.Host, error) {
 	return all, nil
 }
 
-// usersOf returns who logs in to the hosts, and this user, each once.
-func usersOf(hosts []inventory.Host, user string) []string {
-	users := []string{user}
+// principals returns what a certificate needs to log in to the hosts, each once.
+func principals(hosts []inventory.Host) ([]string, error) {
+	var all []string
 	for _, h := range hosts {
-		users = append(users, h.Connection.User)
+		access, err := sshca.AccessOf(h)
+		if err != nil {
+			return nil, err
+		}
+		if user := h.Connection.User; user != "" {
+			all = append(all, access.Principal(user))
+		}
 	}
-	slices.Sort(users)
-	return slices.DeleteFunc(slices.Compact(users), func(user string) bool { return user == "" })
+	slices.Sort(all)
+	return slices.Compact(all), nil
 }
 
 // knownHosts returns the tasks that have ssh recognise the machines that the

@@ -4,6 +4,7 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"strings"
 
 	"golang.org/x/crypto/ssh"
 
@@ -15,9 +16,10 @@ import (
 type Authority struct{ signer ssh.Signer }
 
 // NewAuthority returns the authority of a secret. 32 bytes are the seed of an
-// Ed25519 key (RFC 8032, 5.1.5), which is what a store of secrets makes; all
-// else is the text of a private key as ssh-keygen(1) writes it, without a
-// passphrase. No error quotes the secret.
+// Ed25519 key (RFC 8032, 5.1.5), which is what a store of secrets makes.
+// "ssh-agent PUBLIC-KEY" stands for that key in the agent at $SSH_AUTH_SOCK, which
+// is asked for each signature. Anything else must be a private key as
+// ssh-keygen(1) writes it, without a passphrase. No error quotes the secret.
 func NewAuthority(secret sh.Secret) (Authority, error) {
 	signer, err := signer(secret)
 	return Authority{signer}, err
@@ -30,18 +32,26 @@ func signer(secret sh.Secret) (ssh.Signer, error) {
 	case ed25519.SeedSize:
 		return ssh.NewSignerFromKey(ed25519.NewKeyFromSeed([]byte(secret.Reveal())))
 	}
-	signer, err := ssh.ParsePrivateKey([]byte(secret.Reveal()))
+	signer, err := parseSigner(secret.Reveal())
 	var locked *ssh.PassphraseMissingError
 	switch {
 	case errors.As(err, &locked):
-		return nil, errors.New("the key is protected by a passphrase; take it off a copy with: ssh-keygen -p -N '' -f COPY")
+		return nil, errors.New("the key is protected by a passphrase; load it into ssh-agent (docs/secrets.md), or take the passphrase off a copy with: ssh-keygen -p -N '' -f COPY")
 	case err != nil: // it is not shown: it may quote the secret
-		return nil, fmt.Errorf("the key's %d bytes are neither a seed of %d nor a private key as ssh-keygen writes it", secret.Len(), ed25519.SeedSize)
+		return nil, fmt.Errorf("the key's %d bytes are neither a seed of %d nor a private key as ssh-keygen writes it, nor \"ssh-agent PUBLIC-KEY\"", secret.Len(), ed25519.SeedSize)
 	}
 	if _, err := parseKey(string(ssh.MarshalAuthorizedKey(signer.PublicKey()))); err != nil {
 		return nil, err
 	}
 	return signer, nil
+}
+
+func parseSigner(text string) (ssh.Signer, error) {
+	if public, ok := strings.CutPrefix(text, "ssh-agent "); ok {
+		key, _, err := publicKey(public)
+		return agentSigner{key}, err
+	}
+	return ssh.ParsePrivateKey([]byte(text))
 }
 
 // PublicKey returns the line that whoever trusts the authority needs: one of

@@ -39,6 +39,7 @@ func TestSecretsThatAreNoKeys(t *testing.T) {
 		{sh.NewSecret(strings.Replace(whole.Reveal(), "b3Bl", "hunt", 1)), "bytes are neither"},
 		{sh.NewSecret("-----BEGIN hunter2 PRIVATE KEY-----\nAAAA\n-----END hunter2 PRIVATE KEY-----\n"), "bytes are neither"},
 		{sh.NewSecret(newAuthority(t, seed).PublicKey()), "bytes are neither"},
+		{sh.NewSecret("ssh-agent hunter2"), "ssh-agent PUBLIC-KEY"},
 		{lockedKey(t), "protected by a passphrase"},
 	} {
 		_, err := sshca.NewAuthority(c.secret)

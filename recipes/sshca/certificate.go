@@ -19,7 +19,7 @@ import (
 type Certificate struct {
 	Key      string   // the user's public key: a line of authorized_keys without options
 	Identity string   // who that is; sshd writes it into its log
-	Users    []string // names to log in as; at least one and at most 256, because for sshd none would mean all
+	Users    []string // names to log in as, or results of [Access.Principal]; at least one and at most 256, because for sshd none would mean all
 	Serial   uint64   // by which sshd's log tells it from others; 0 for none
 
 	// Sources are the networks that it can be used from, as sshd sees the client;
@@ -37,7 +37,8 @@ const maxUsers = 256
 // Certify signs a certificate. It returns the line that belongs into
 // KEY-cert.pub, ending in a line feed, with the comment of the key. Equal
 // certificates of one authority are equal bytes, which is why the nonce is
-// derived from them: it is no secret, and differs where anything does.
+// derived from them: it is no secret, and differs where anything does. The
+// exception is an ECDSA or FIDO key in an agent, whose signatures always differ.
 func (a Authority) Certify(c Certificate) (string, error) {
 	key, comment, err := c.check()
 	if err != nil {
@@ -79,7 +80,7 @@ func joined(networks []netip.Prefix) string {
 }
 
 // sign adds the signature over all that comes before it. Without a source of
-// randomness every kind of key signs deterministically.
+// randomness every key in memory signs deterministically.
 func (a Authority) sign(cert *ssh.Certificate) error {
 	unsigned := cert.Marshal() // ends in an empty signature, which is its length of four bytes
 	text := unsigned[:len(unsigned)-4]

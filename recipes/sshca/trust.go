@@ -17,7 +17,8 @@ import (
 )
 
 // Trust makes sshd accept user certificates that the authority has signed; see
-// TrustedUserCAKeys in sshd_config(5). Other ways in stay as they are.
+// TrustedUserCAKeys in sshd_config(5). Other ways in stay as they are. If the
+// host has the variable [Groups], only certificates for those count; see [Access].
 //
 // sshd takes the first value that it finds for a setting: if another one names
 // another file, the last task fails and says so, and nothing is cut off.
@@ -60,6 +61,10 @@ func (t Trust) On(h *recipes.Host) error {
 	if err != nil {
 		return fmt.Errorf("sshca: %w", err)
 	}
+	access, err := AccessOf(h.Host)
+	if err != nil {
+		return fmt.Errorf("sshca: %w", err)
+	}
 	reload := h.Handler(Reload, systemd.Reload("ssh"))
 	h.DoThen(file.Content{Path: t.Path, Body: key, Mode: 0o644, Owner: "root:root", Verify: sh.Cmd("ssh-keygen", "-l", "-f")}, reload)
 	h.Do(file.Directory{Path: dropIns, Mode: 0o755, Owner: "root:root"})
@@ -72,6 +77,12 @@ func (t Trust) On(h *recipes.Host) error {
 			file.Content{Path: revokedFile, Body: revoked, Mode: 0o644, Owner: "root:root", Verify: sh.Cmd("ssh-keygen", "-l", "-f")},
 		)
 		settings, pending = settings+"RevokedKeys "+revokedFile+"\n", append(pending, revokedFile)
+	}
+	if len(access.Groups) > 0 {
+		// The files come before the setting, and stay when it goes: an sshd that
+		// looks for them in vain refuses all certificates.
+		h.Do(principalsUsable(), access.files())
+		settings += "AuthorizedPrincipalsFile " + principalsDir + "/%u\n"
 	}
 	h.DoThen(file.Content{Path: dropIn, Mode: 0o644, Owner: "root:root", Verify: verify.SSHD(pending...), Body: settings}, reload)
 	h.DoThen(file.Line{

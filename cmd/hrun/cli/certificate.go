@@ -21,6 +21,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/principal"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/sshca"
 )
@@ -32,6 +33,7 @@ type certificateFlags struct {
 	authority      string
 	printAuthority bool
 	users          []string
+	groups         []string
 	valid          time.Duration
 	long           bool
 }
@@ -54,6 +56,9 @@ It is valid for at most 24 hours, unless --long is given. sshd logs who it is fo
 who asked for it, and its serial number. The file .hrun/issued beside the
 inventory has a line for each certificate, with the same number.
 
+Hosts with the variable sshca_groups accept only certificates for one of those
+groups (--group). Other hosts accept only certificates without a group.
+
 The authority is a secret that is kept beside the inventory; see "hrun secret".
 No host is contacted.`,
 		Example: `  hrun certificate -i hosts.yaml >~/.ssh/id_ed25519-cert.pub
@@ -64,6 +69,7 @@ No host is contacted.`,
 	f.inventoryFlags.add(cmd)
 	fs := cmd.Flags()
 	fs.StringArrayVarP(&f.users, "user", "u", nil, "let it in as this `user` (repeatable; default: those that the inventory logs in as)")
+	fs.StringArrayVar(&f.groups, "group", nil, "let it in only to hosts with this `name` in sshca_groups (repeatable)")
 	fs.DurationVar(&f.valid, "valid", 8*time.Hour, "how long it is valid, such as 30m or 8h")
 	fs.BoolVar(&f.long, "long", false, "allow --valid to be more than 24h")
 	fs.BoolVar(&f.printAuthority, "print-authority", false, "print the public key of the authority instead, for TrustedUserCAKeys of an sshd")
@@ -103,11 +109,9 @@ func (p *Program) printCertificate(ctx context.Context, f *certificateFlags, arg
 	if err != nil {
 		return err
 	}
-	users := f.users
-	if len(users) == 0 {
-		if users, err = loginNames(inv, name); err != nil {
-			return err
-		}
+	users, err := f.principals(inv, name)
+	if err != nil {
+		return err
 	}
 	now := time.Now()
 	c := sshca.Certificate{
@@ -180,19 +184,58 @@ func (f *certificateFlags) named(inv *inventory.Inventory) (string, error) {
 	return cmp.Or(f.authority, signing[0]), nil
 }
 
-// loginNames returns the users that the hosts of an authority are logged in to
-// as, each once.
-func loginNames(inv *inventory.Inventory, authority string) ([]string, error) {
-	var all []string
-	var faults []error
+// principals returns what a certificate of the SSH CA needs to log in to the hosts
+// of the chosen groups, or to the hosts without groups if none is chosen.
+func (f *certificateFlags) principals(inv *inventory.Inventory, ca string) ([]string, error) {
+	var all, known []string
 	for _, h := range inv.Hosts() {
-		if c := h.Connection; c.Authority == authority || slices.Contains(c.Trusted, authority) {
-			all = append(all, cmp.Or(h.Connection.User, currentUser()))
-			faults = append(faults, h.Supported()) // or the user may be a template
+		if c := h.Connection; c.Authority != ca && !slices.Contains(c.Trusted, ca) {
+			continue
+		}
+		users := f.users
+		if len(users) == 0 {
+			if err := h.Supported(); err != nil { // the user may be a template
+				return nil, err
+			}
+			users = []string{cmp.Or(h.Connection.User, currentUser())}
+		}
+		access, err := sshca.AccessOf(h)
+		if err != nil {
+			return nil, err
+		}
+		all, known = append(all, f.accepted(access, users)...), append(known, access.Groups...)
+	}
+	for _, group := range f.groups {
+		if !slices.Contains(known, group) {
+			return nil, usagef("--group: no host of the SSH CA %q has %q in %s", ca, group, sshca.Groups)
 		}
 	}
 	slices.Sort(all)
-	return slices.Compact(all), distinct(faults)
+	slices.Sort(known)
+	switch {
+	case len(all) > 0:
+		return slices.Compact(all), nil
+	case len(f.groups) > 0:
+		return nil, usagef("--user: no host of %s has %s in %s", strings.Join(f.groups, ", "), strings.Join(f.users, ", "), sshca.Users)
+	}
+	return nil, usagef("all hosts have %s: choose from %s with --group", sshca.Groups, strings.Join(slices.Compact(known), ", "))
+}
+
+// accepted returns the principals for the users and the chosen groups that one
+// host accepts.
+func (f *certificateFlags) accepted(by sshca.Access, users []string) []string {
+	if len(f.groups) == 0 && len(by.Groups) == 0 {
+		return users
+	}
+	var all []string
+	for _, group := range f.groups {
+		for _, user := range users {
+			if slices.Contains(by.Groups, group) && slices.Contains(by.Users, user) {
+				all = append(all, principal.Group(group, user))
+			}
+		}
+	}
+	return all
 }
 
 // currentUser is the name of who runs this, "" if it is not known.

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/crypto/ssh"
+
+	"github.com/hrun-dev/hrun/internal/principal"
 )
 
 // tolerance is for how long before and after now the certificate of a login
@@ -82,7 +84,7 @@ func (a *authority) issue(l *login, now time.Time) (ssh.Signer, error) {
 		CertType:        ssh.UserCert,
 		Serial:          binary.BigEndian.Uint64(serial[:]),
 		KeyId:           "hrun of " + l.operator,
-		ValidPrincipals: []string{l.user},
+		ValidPrincipals: []string{l.user, principal.Hrun(l.user)},
 		ValidAfter:      uint64(now.Add(-tolerance).Unix()),
 		ValidBefore:     uint64(now.Add(tolerance).Unix()),
 		Permissions:     ssh.Permissions{Extensions: extensions},

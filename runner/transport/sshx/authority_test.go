@@ -189,7 +189,7 @@ func TestCertificatesAreNew(t *testing.T) {
 		if at := noon.Add(time.Duration(i) * time.Hour); !from.Equal(at.Add(-10*time.Minute)) || !until.Equal(at.Add(10*time.Minute)) {
 			t.Errorf("certificate %d counts from %v until %v", i, from, until)
 		}
-		if fmt.Sprint(c.ValidPrincipals, c.Extensions) != "[tester] map[permit-pty:]" || c.CertType != ssh.UserCert {
+		if fmt.Sprint(c.ValidPrincipals, c.Extensions) != "[tester hrun:tester] map[permit-pty:]" || c.CertType != ssh.UserCert {
 			t.Errorf("certificate %d is for %v and permits %v", i, c.ValidPrincipals, c.Extensions)
 		}
 		if want := []string{"hrun of ann@control", "hrun of " + me.Username + "@" + here}[i]; c.KeyId != want {
