@@ -1,6 +1,9 @@
 package haproxy
 
-import "github.com/hrun-dev/hrun/tasks/sh"
+import (
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
 
 // Stats is the page with statistics.
 type Stats struct {
@@ -22,3 +25,10 @@ const DefaultPassword = "admin"
 // WellKnown reports whether everybody knows the password. It is no secret then:
 // were it one, every word that holds it would be masked, such as admin.sock.
 func (s Stats) WellKnown() bool { return s.Password.Reveal() == DefaultPassword }
+
+// Warn adds a warning to the play if the stats page has the default password.
+func (p Proxy) Warn(play *recipes.Play) {
+	if p = p.WithDefaults(); !p.NoStats && p.Stats.WellKnown() {
+		play.Warn("the stats page at %s has the well-known password, over plain HTTP; proxy: {stats: {password: ...}} sets another, proxy: {no_stats: true} removes the page", p.Stats.Bind)
+	}
+}

@@ -14,7 +14,7 @@ import (
 // preflight adds the stages that only look. An arbiter must have the right clock
 // too, or it takes no certificate.
 func (r Recipe) preflight(p *recipes.Play, nodes, removed []inventory.Host, member corosync.Member) {
-	preflight.First(p, nodes, r.fit(slices.Concat(nodes, removed)), corosync.Membership{Member: member, Removed: r.Removed}, r.Proxy.Preflight())
+	preflight.First(p, nodes, r.fit(slices.Concat(nodes, removed)), corosync.Membership{Member: member, Removed: r.Removed}, r.Proxy.Preflight(), r.firewall(nodes).Preflight())
 	if host, known := p.Inventory.Host(r.Arbiter); known && r.Clock >= 0 {
 		s := preflight.First(p, []inventory.Host{host}, recipes.RoleFunc(func(h *recipes.Host) error {
 			h.Do(preflight.Clock{Within: r.Clock})

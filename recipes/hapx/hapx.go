@@ -3,6 +3,7 @@
 package hapx
 
 import (
+	"fmt"
 	"net/netip"
 	"slices"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
+	"github.com/hrun-dev/hrun/recipes/firewall"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/failover"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
@@ -68,6 +70,8 @@ type Recipe struct {
 	// Where it was another host before, corosync-qnetd is left running there.
 	Arbiter string
 	Device  qdevice.Settings // how the arbiter is asked
+
+	Firewall firewall.Parameters // who can reach the nodes; default: no firewall
 
 	Verify   Verify              // what the recipe hapx/verify expects
 	Failover failover.Parameters // what the recipe hapx/failover may do
@@ -130,7 +134,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err := r.arbiter(p, nodes, &member); err != nil {
 		return err
 	}
-	p.Stage("nodes", nodes, r.node(nodes), trust(trusted), r.apart(member), r.undevised(), member, r.proxy(), pacemaker.Manager{Rolling: rolling}, pacemaker.Fencers(r.Pacemaker.Fencing))
+	p.Stage("nodes", nodes, r.firewall(nodes), r.node(nodes), trust(trusted), r.apart(member), r.undevised(), member, r.proxy(), pacemaker.Manager{Rolling: rolling}, pacemaker.Fencers(r.Pacemaker.Fencing))
 	p.StageOnce("resources", nodes, pacemaker.Resources{Nodes: names, Forgotten: r.Removed, Configuration: service})
 	return r.device(p, nodes, member)
 }
@@ -176,6 +180,11 @@ func (r Recipe) IDs(inv *inventory.Inventory) map[string]int {
 		}
 	}
 	return ids
+}
+
+// firewall opens no port for the arbiter, because the nodes connect to it.
+func (r Recipe) firewall(nodes []inventory.Host) firewall.Node {
+	return firewall.Node{Parameters: r.Firewall, Nodes: nodes, Proxy: r.Proxy, Peers: fmt.Sprintf("udp dport %d", r.Corosync.Port)}
 }
 
 func (r Recipe) proxy() haproxy.Proxy {

@@ -53,6 +53,9 @@ func TestExampleInventories(t *testing.T) {
 		}
 		play := recipestest.Build(t, inv, r)
 		world := recipestest.Imagine(t, play)
+		if safe := r.Proxy.NoStats && strings.Contains(world.Check(), "ip saddr 192.0.2.0/24 udp dport 5405 accept"); safe != (warnings == 0) {
+			t.Errorf("%s: has a firewall and no stats page: %t", example, safe)
+		}
 		world.Apply()
 		if left := world.Check(); left != "" || len(play.Warnings) != warnings {
 			t.Errorf("%s: warns of %q, and a second run would do:\n%s", example, play.Warnings, left)
@@ -116,5 +119,15 @@ func BenchmarkImaginedCluster(b *testing.B) {
 	inv := recipestest.Inventory(b, twoNodes)
 	for b.Loop() {
 		recipestest.Imagine(b, recipestest.Build(b, inv, hapx.Recipe{})).Check()
+	}
+}
+
+func TestFirewallThatWouldLockOutChangesNothing(t *testing.T) {
+	var r hapx.Recipe
+	r.Firewall.Enabled = new(true)
+	world := recipestest.Imagine(t, recipestest.Build(t, recipestest.Inventory(t, twoNodes), r))
+	world.Prints("hapx-node02", "the firewall lets hrun in", "198.51.100.7 22\n")
+	if got := world.Apply(); !strings.Contains(got, "would lock hrun out") || strings.Contains(got, "changed") {
+		t.Errorf("want a refusal before any change:\n%s", got)
 	}
 }

@@ -21,8 +21,5 @@ func (r Recipe) warn(p *recipes.Play, names []string) {
 	if unfenced := r.Pacemaker.Unfenced(); len(unfenced) > 0 {
 		p.Warn("no device fences %s: if it dies, %v does not move to another node; give it one among fencing, or stonith where there is one of your own", strings.Join(unfenced, ", "), vip)
 	}
-	stats := r.Proxy.Stats
-	if !r.Proxy.NoStats && stats.User == "admin" && stats.WellKnown() {
-		p.Warn("anybody may look at the page of haproxy's statistics: its password is the well-known one; proxy: {stats: {password: ...}} gives another")
-	}
+	r.Proxy.Warn(p)
 }

@@ -13,7 +13,7 @@ import (
 
 // What is dangerous is said, and nothing else.
 func TestWarnings(t *testing.T) {
-	const split, both, open = "leaves both holding 192.168.4.20", "two may hold 192.168.4.20", "the well-known one"
+	const split, both, open = "leaves both holding 192.168.4.20", "two may hold 192.168.4.20", "the well-known password"
 	no := false
 	three := append(pair(), node("hapx-node03", "192.168.4.23/27"))
 	closed := haproxy.Proxy{Stats: haproxy.Stats{Password: sh.NewSecret("hunter22")}}
@@ -26,7 +26,7 @@ func TestWarnings(t *testing.T) {
 	}{
 		"the classic setup":         {hapx.Recipe{}, false, []string{split, open}},
 		"two that would stop":       {hapx.Recipe{Proxy: closed, Pacemaker: policy("stop")}, false, []string{split}},
-		"another user":              {hapx.Recipe{Proxy: haproxy.Proxy{Stats: haproxy.Stats{User: "admins"}}, Corosync: majority}, false, nil},
+		"another user":              {hapx.Recipe{Proxy: haproxy.Proxy{Stats: haproxy.Stats{User: "admins"}}, Corosync: majority}, false, []string{open}},
 		"two of which one is shot":  {hapx.Recipe{Proxy: closed, Pacemaker: pacemaker.Service{Fencing: []pacemaker.Fencing{{ID: "p", Agent: "fence_virsh", Nodes: []string{"hapx-node01"}}}}}, false, []string{"no device fences hapx-node02: "}},
 		"no page":                   {hapx.Recipe{Proxy: haproxy.Proxy{NoStats: true}, Corosync: majority}, false, nil},
 		"two of which one shoots":   {hapx.Recipe{Proxy: closed, Pacemaker: pacemaker.Service{Stonith: true}}, false, nil},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/firewall"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/failover"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
@@ -84,6 +85,12 @@ type Recipe struct {
 	Kubeadm  Kubeadm  // the file for kubeadm
 	Packages []string // further packages of the nodes, none for an empty list; default curl
 
+	Firewall firewall.Parameters // who can reach the nodes; default: no firewall
+
+	// TrustCA makes the sshd of each node follow its variables hrun_ssh_ca,
+	// sshca_revoked and sshca_groups. By default sshd stays as it is.
+	TrustCA bool `yaml:"trust_ca"`
+
 	Verify   Verify              // what the recipe vrrp/verify expects
 	Failover failover.Parameters // what the recipe vrrp/failover may do
 }
@@ -110,8 +117,9 @@ func (r Recipe) Build(p *recipes.Play) error {
 		return err
 	}
 	r.warn(p, nodes)
-	preflight.First(p, nodes, of(routers, func(n keepalived.Named) recipes.Role { return r.fit(n, nodes) }), r.Proxy.Preflight())
-	p.Stage("nodes", nodes, r.gateway(), r.node(nodes), r.Proxy,
+	filter := firewall.Node{Parameters: r.Firewall, Nodes: nodes, Proxy: r.Proxy, Peers: "meta l4proto 112"} // VRRP
+	preflight.First(p, nodes, of(routers, func(n keepalived.Named) recipes.Role { return r.fit(n, nodes) }), r.Proxy.Preflight(), filter.Preflight())
+	p.Stage("nodes", nodes, filter, r.gateway(), r.node(nodes), r.trust(p), r.Proxy,
 		of(routers, func(n keepalived.Named) recipes.Role { return n.Router }),
 		r.health(), r.kubeadmOf("vrrp"))
 	if r.Kubeadm.Group != "vrrp" && r.Kubeadm.Path != none {

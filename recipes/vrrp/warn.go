@@ -7,7 +7,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// warn says what VRRP cannot do, whatever is described.
+// warn says what VRRP cannot do, whatever is described, and warns of an open
+// stats page.
 func (r Recipe) warn(p *recipes.Play, nodes []inventory.Host) {
 	names := make([]string, len(nodes))
 	for i, n := range nodes {
@@ -19,4 +20,5 @@ func (r Recipe) warn(p *recipes.Play, nodes []inventory.Host) {
 	}
 	p.Warn("%s: while they do not hear each other, each of them holds %v, because VRRP has no quorum%s. Where that must not happen, see the recipe hapx with an arbiter",
 		strings.Join(names, ", "), r.VIP.Addr(), with)
+	r.Proxy.Warn(p)
 }
