@@ -28,6 +28,12 @@ all:
       vip: 192.0.2.10/24
       nic: eno1
       failover: {crash: 15s} # how long hapx/failover lets clients wait; the arbiter's vote takes some seconds
+      # Only the nodes' own network and these can connect. hrun refuses a firewall
+      # that would lock it out. Other services on the nodes need accept: [...].
+      firewall:
+        enabled: true
+        admins: [] # networks that reach SSH, such as 198.51.100.0/24
+        clients: [] # networks that reach the proxy
       proxy:
         no_resolvers: true # the servers are given by their addresses
         servers:

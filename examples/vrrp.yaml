@@ -66,6 +66,8 @@ all:
       nic: eno1
       port: 6443 # another one where the nodes are the control plane themselves
       domain: k8s.local
+      trust_ca: true # sshd follows hrun_ssh_ca, sshca_revoked and sshca_groups
+      # firewall: {enabled: true} # only the nodes' own network can connect
       proxy:
         servers:
           - {name: pc1, address: "192.168.1.1:6443"}
