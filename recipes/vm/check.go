@@ -20,6 +20,8 @@ var (
 	// and without the - that would remove it.
 	packageName = regexp.MustCompile(`^[a-z0-9][A-Za-z0-9.+:=/~-]*[A-Za-z0-9.+]$`)
 	release     = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]*$`)
+	// See crypt(5).
+	passwordHash = regexp.MustCompile(`^(\$[A-Za-z0-9./=,+-]+){3,}$`)
 )
 
 // check returns everything that is wrong with the parameters themselves.
@@ -46,6 +48,9 @@ func (p Parameters) check() error {
 		if path.Clean(dir) != dir || !directory.MatchString(dir) {
 			fault("%s: %q is not the absolute path of a directory, of letters, digits and ._-", name, dir)
 		}
+	}
+	if p.SudoPassword != nil && !passwordHash.MatchString(p.SudoPassword.Reveal()) {
+		fault(`sudo_password: want the hash that "openssl passwd -6" prints, without a newline`)
 	}
 	if p.Boot < 0 {
 		fault("boot: %s is less than nothing", p.Boot)

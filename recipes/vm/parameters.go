@@ -5,6 +5,8 @@ package vm
 import (
 	"cmp"
 	"time"
+
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Parameters describe a lab. The zero value of a field is its default.
@@ -38,6 +40,12 @@ type Parameters struct {
 	// hrun_ssh_ca. Empty: nobody's key may log in anywhere, so that every
 	// machine needs an hrun_ssh_ca.
 	Key string
+
+	// SudoPassword is the password that sudo asks the login user for, as the hash
+	// that "openssl passwd -6" prints. By default sudo asks for none, and every run
+	// warns of that. Existing machines need Remake to get it. It does not apply to
+	// machines with UserData.
+	SudoPassword *sh.Secret
 
 	Packages []string      // that the machines can install without leading out, with all they need; default: those of the clusters in recipes
 	State    string        // directory of all labs on the hypervisor; default /var/lib/hrun/lab

@@ -83,6 +83,7 @@ func (p Parameters) make(play *recipes.Play, machines []inventory.Host, particul
 	if err != nil {
 		return nil, err
 	}
+	p.warnOfSudo(play, machines, particular)
 	made := play.Stage("machines", []inventory.Host{host}, role(l, provider, name))
 	made.Creates = machines
 	p.record(play, machines, keys)

@@ -48,7 +48,7 @@ func (s seeder) config(host inventory.Host, is Machine) cloudinit.Config {
 	c := cloudinit.Config{
 		Hostname: host.Name, FQDN: host.Name + "." + s.Domain, EtcHosts: cloudinit.HostsUnmanaged,
 		Timezone: s.Timezone, Locale: "C.UTF-8", // needs nothing generated
-		Users:        []cloudinit.User{cloudinit.Administrator(host.Connection.User, s.access.authorized(host, s.machines)...)},
+		Users:        []cloudinit.User{s.administrator(host)},
 		SSHPasswords: cloudinit.Off,
 		WriteFiles:   append([]cloudinit.File{cloudinit.HostsFile(s.names()...)}, s.trust(host)...),
 		Packages:     is.Packages,
