@@ -1,0 +1,92 @@
+package main
+
+import (
+	"debug/buildinfo"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"testing"
+)
+
+func shell(t *testing.T, script string) string {
+	t.Helper()
+	out, err := exec.Command("sh", "-ec", script).CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", script, err, out)
+	}
+	return string(out)
+}
+
+// repository changes to a new repository with a tiny program and a throwaway key.
+func repository(t *testing.T) release {
+	t.Helper()
+	t.Chdir(t.TempDir())
+	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
+	t.Setenv("SSH_AUTH_SOCK", "")
+	shell(t, `mkdir -p bin cmd/hrun
+ssh-keygen -q -t ed25519 -N '' -f bin/key
+echo /bin/ >.gitignore
+printf 'module example.com/hrun\ngo 1.26\n' >go.mod
+echo 'package main; func main() {}' >cmd/hrun/main.go
+git init -q; git config user.name Ann; git config user.email ann@example.com
+git add .; git commit -qm Start`)
+	return release{version: "v1.0.0", key: "bin/key", platforms: []string{runtime.GOOS + "-" + runtime.GOARCH}}
+}
+
+func TestReleaseVerifiesAsDocumented(t *testing.T) {
+	manual, err := os.ReadFile("../../../docs/releases.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	blocks := regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(string(manual), -1)
+	if len(blocks) != 2 {
+		t.Fatalf("the manual has %d scripts, want one for the files and one for the tag", len(blocks))
+	}
+	verifyFiles, verifyTag := blocks[0][1], blocks[1][1]
+	r := repository(t)
+	if err := r.create(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(r.dir())
+	if info, err := buildinfo.ReadFile("hrun-v1.0.0-" + r.platforms[0]); err != nil || info.Main.Version != r.version {
+		t.Errorf("the binary is not of version %s: %v, %v", r.version, info, err)
+	}
+	shell(t, "cp ../key.pub maintainer.pub\n"+verifyFiles)
+	shell(t, verifyTag)
+	for _, c := range []struct{ change, verify string }{
+		{"echo x | tee -a hrun-*", verifyFiles},
+		{"sha256sum hrun-* >SHA256SUMS", verifyFiles},
+		{`ssh-keygen -q -t ed25519 -N '' -f other; echo "hrun $(cat other.pub)" >allowed_signers`, verifyTag},
+	} {
+		shell(t, c.change)
+		if exec.Command("sh", "-c", c.verify).Run() == nil {
+			t.Errorf("the release still verifies after: %s", c.change)
+		}
+	}
+}
+
+func TestFailedReleaseLeavesNothing(t *testing.T) {
+	for name, c := range map[string]struct{ prepare, version, want string }{
+		"bad version":  {"", "1.0", "is not a version"},
+		"dirty tree":   {"touch new.go", "v1.0.0", "uncommitted changes"},
+		"existing tag": {"git tag v1.0.0", "v1.0.0", "tag"},
+		"missing key":  {"rm bin/key*", "v1.0.0", "tag"},
+		"broken code":  {"echo } >>cmd/hrun/main.go; git commit -qam Break", "v1.0.0", "go build"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := repository(t)
+			r.version = c.version
+			before := shell(t, c.prepare+"\ngit show-ref")
+			if err := r.create(t.Context()); err == nil || !strings.Contains(err.Error(), c.want) {
+				t.Errorf("error is %v, want %q", err, c.want)
+			}
+			files, _ := filepath.Glob(r.dir())
+			if after := shell(t, "git show-ref"); after != before || len(files) > 0 {
+				t.Errorf("left the files %v and the refs\n%s", files, after)
+			}
+		})
+	}
+}
