@@ -28,6 +28,11 @@ func Build() error {
 	return sh.RunWithV(map[string]string{"CGO_ENABLED": "0"}, "go", "build", "-trimpath", fmt.Sprintf("-buildvcs=%t", trusted), "-o", binary, "./cmd/hrun")
 }
 
+// Release tags this commit and builds bin/VERSION, both signed with an SSH key.
+func Release(version, keyfile string) error {
+	return sh.RunV("go", "run", "./cmd/internal/release", version, keyfile)
+}
+
 // Lint checks format, vet and staticcheck.
 func Lint() error {
 	unformatted, err := sh.Output("gofmt", "-l", ".")
