@@ -159,6 +159,45 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 		"Hosts that trust an SSH CA refuse the keys in `sshca_revoked`, with a certificate and without, once `busybox` or `hapx` has run there.": {
 			"recipes/sshca.TestSSHDTrustsTheAuthority", "recipes/sshca.TestRevokedKeys",
 		},
+		"A host with `sshca_groups` refuses certificates for other groups and for none, once `busybox` or `hapx` has run there.": {
+			"recipes/sshca.TestGroupsLimitCertificates", "cmd/hrun/clitest/testdata/certificate.txtar",
+		},
+		"The key of the SSH CA can stay in an ssh-agent, with only its public key in `.hrun/secrets`.": {
+			"recipes/sshca.TestKeyInAnAgent", "cmd/hrun/clitest/testdata/caagent.txtar",
+		},
+		"With `firewall: {enabled: true}`, the nodes of `hapx` and `vrrp` accept connections only from their own networks and those that you name.": {
+			"recipes/firewall.TestFirewallFiltersPackets", "recipes/hapx.TestExampleInventories", "recipes/vrrp.TestSecurityParameters",
+		},
+		"The SSH ports that `vm` forwards to its machines listen only on the hypervisor's loopback interface.": {
+			"recipes/vm/hypervisor.TestForwardListensOnLoopbackOnly", "recipes/vm/virtualbox.TestUp",
+		},
+		"On a hypervisor, only root can reach the set-uid programs in the images that `vm` builds.": {
+			"recipes/vm/image.TestOtherUsersCannotReachImages",
+		},
+		"The tag and the checksums of a release are signed; [releases.md](docs/releases.md) says how to verify them.": {
+			"cmd/internal/release.TestReleaseVerifiesAsDocumented",
+		},
+		"Every run of `busybox` warns of the bastion's key, and `busybox: {no_key: true}` removes it.": {
+			"recipes/busybox.TestKeyOfTheBastion", "recipes/sshca.TestNoLogin",
+		},
+		"Every run of `hapx` and `vrrp` warns of a stats page with the default password, and `proxy: {no_stats: true}` removes the page.": {
+			"recipes/hapx.TestWarnings", "recipes/vrrp.TestSecurityParameters",
+		},
+		"Every run of `vm` warns of a login user that it gives sudo without a password, and `vm: {sudo_password: HASH}` sets one.": {
+			"recipes/vm.TestSudoPassword",
+		},
+		"A run that creates an SSH CA warns if its key is not encrypted.": {
+			"cmd/hrun/clitest/testdata/secret.txtar",
+		},
+		"`--host-key-checking strict` refuses new hosts.": {
+			"runner/transport/sshx.TestComplaint8NewHostKeysAreTakenWithoutAsking",
+		},
+		"After `hrun secret recipients add`, the secrets are encrypted.": {
+			"recipes/secrets.TestPlainSecretsAreEncryptedWhenRecipientsAreSet",
+		},
+		"An identity in `HRUN_AGE_IDENTITY` is masked, and no program that hrun starts inherits it.": {
+			"cmd/hrun/clitest/testdata/identity.txtar",
+		},
 	}
 	text, err := os.ReadFile("SECURITY.md")
 	if err != nil {
