@@ -2,7 +2,8 @@ package nspawn
 
 import (
 	"fmt"
-	"strings"
+
+	"github.com/hrun-dev/hrun/recipes/vm/internal/provider"
 )
 
 // CannotError says that a machine cannot run containers, and what would help.
@@ -12,11 +13,7 @@ type CannotError struct {
 }
 
 func (e *CannotError) Error() string {
-	s := "missing: " + strings.Join(e.Missing, ", ")
-	if len(e.Packages) > 0 {
-		s += "; say: apt-get install " + strings.Join(e.Packages, " ")
-	}
-	return s + "; or use machines of your own: set provider: existing in vm: and point ansible_host at them"
+	return provider.Missing(e.Missing, e.Packages) + "; or use machines of your own: set provider: existing in vm: and point ansible_host at them"
 }
 
 // ChangedError says that a machine exists and is described differently now.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
+	"github.com/hrun-dev/hrun/recipes/vm/internal/provider"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -66,25 +67,11 @@ func (r Root) Plan(got string) (c tasks.Change, err error) {
 	}
 	want := r.description()
 	if was != "" && was != want && state == "booted" && !r.Remake {
-		had, has := differing(was, want)
+		had, has := provider.Differing(was, want, "\n")
 		return c, &ChangedError{Machine: r.Machine, Was: had, Want: has}
 	}
 	c.Differ("description", was, want, r.make())
 	return c, nil
-}
-
-// differing returns the lines that only one of two texts has.
-func differing(a, b string) (onlyA, onlyB string) {
-	only := func(a, b string) string {
-		var lines []string
-		for line := range strings.Lines(a) {
-			if !strings.Contains("\n"+b, "\n"+line) {
-				lines = append(lines, strings.TrimSpace(line))
-			}
-		}
-		return strings.Join(lines, "\n")
-	}
-	return only(a, b), only(b, a)
 }
 
 // make ends the machine if it runs, and begins anew. It writes below the

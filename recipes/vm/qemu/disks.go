@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
+	"github.com/hrun-dev/hrun/recipes/vm/internal/provider"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -99,11 +100,11 @@ func (d Disks) Plan(got string) (c tasks.Change, err error) {
 	want := d.description()
 	free := f.state == "new" || f.description == "" || d.Remake
 	if f.description != want && !free {
-		was, is := differing(f.description, want)
+		was, is := provider.Differing(f.description, want, ", ")
 		return c, &ChangedError{Machine: d.Machine, Was: was, Want: is}
 	}
 	remade := f.description != want
-	if was, is := differing(f.hardware, d.Hardware); !remade && f.state == "running" && was != is && !d.Restart {
+	if was, is := provider.Differing(f.hardware, d.Hardware, ", "); !remade && f.state == "running" && was != is && !d.Restart {
 		return c, &RunningError{Machine: d.Machine, Was: was, Want: is}
 	}
 	if remade {
@@ -146,18 +147,4 @@ mkdir -p "$dir" && chmod 700 "$dir" && rm -f "$dir/description" "$dir/hardware" 
 format=$(`+formatOf+`) && qemu-img create -q -f qcow2 -F "$format" -b "$disk" "$dir/system" >&2 &&
 printf %s "$description" >"$dir/description.new" && mv "$dir/description.new" "$dir/description"`,
 		"lab", d.Lab, "machine", d.Machine, "dir", d.Dir, "disk", d.Origin.disk(), "description", d.description())
-}
-
-// differing returns the lines that only one of two texts has.
-func differing(a, b string) (onlyA, onlyB string) {
-	only := func(a, b string) string {
-		var lines []string
-		for line := range strings.Lines(a) {
-			if !strings.Contains("\n"+b, "\n"+line) {
-				lines = append(lines, strings.TrimSpace(line))
-			}
-		}
-		return strings.Join(lines, ", ")
-	}
-	return only(a, b), only(b, a)
 }

@@ -2,7 +2,8 @@ package qemu
 
 import (
 	"fmt"
-	"strings"
+
+	"github.com/hrun-dev/hrun/recipes/vm/internal/provider"
 )
 
 // CannotError says that a machine cannot run virtual ones, or not from these
@@ -13,11 +14,7 @@ type CannotError struct {
 }
 
 func (e *CannotError) Error() string {
-	s := "missing: " + strings.Join(e.Missing, ", ")
-	if len(e.Packages) > 0 {
-		s += "; say: apt-get install " + strings.Join(e.Packages, " ")
-	}
-	return s
+	return provider.Missing(e.Missing, e.Packages)
 }
 
 // ChangedError says that a machine exists and is to be made from something else

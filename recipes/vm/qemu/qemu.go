@@ -19,6 +19,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
 	"github.com/hrun-dev/hrun/recipes/vm/image"
+	"github.com/hrun-dev/hrun/recipes/vm/internal/provider"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -109,7 +110,7 @@ func (Provider) Ready(l lab.Lab, m lab.Machine) []tasks.Task {
 
 // Remove ends every process of the lab, and removes its namespaces and files.
 func (Provider) Remove(l lab.Lab, purge bool) []tasks.Task {
-	remove := []tasks.Task{hypervisor.Stopped{Lab: l.Name}, hypervisor.Unplugged{Lab: l.Name}, hypervisor.Cleared{Lab: l.Name, Dir: l.Dir()}}
+	remove := provider.Removal(l)
 	if i := originOf(l, lab.Machine{}); purge && i.Base == "" {
 		remove = append(remove, image.Purged{Lab: l.Name, State: l.State, Name: i.Release.Suite, Image: i.Dir()})
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
+	"github.com/hrun-dev/hrun/recipes/vm/internal/provider"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -55,7 +56,7 @@ func (r Running) Plan(got string) (c tasks.Change, err error) {
 		c.Differ("power", "off", how, r.start())
 		return c, nil
 	}
-	was, want := differing(parts[2], r.Hardware)
+	was, want := provider.Differing(parts[2], r.Hardware, ", ")
 	c.Differ("hardware", was, want, shutDown(r)+" && "+r.start())
 	return c, nil
 }
