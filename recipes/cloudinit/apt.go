@@ -4,6 +4,8 @@ import "fmt"
 
 // APT is where Debian's and Ubuntu's packages come from. The zero value leaves
 // it as the image has it, or as cloud-init makes it.
+//
+// Deprecated: Set apt in [Files.UserData].
 type APT struct {
 	SourcesList string // of /etc/apt/sources.list; has $RELEASE for the code name, and $MIRROR
 	Preserve    Switch // /etc/apt/sources.list stays as it is; unset: it is written
@@ -13,6 +15,8 @@ type APT struct {
 }
 
 // APTSource is a file of /etc/apt/sources.list.d.
+//
+// Deprecated: Set apt in [Files.UserData].
 type APTSource struct {
 	Name      string // of the file, with .list
 	Source    string // line of sources.list(5), or ppa:NAME

@@ -15,33 +15,58 @@ import (
 // long been answering.
 // https://cloudinit.readthedocs.io/en/22.4.2/topics/modules.html
 type Config struct {
-	Hostname  string // without a domain
-	FQDN      string // with it; wins over Hostname on some systems, so set both
-	EtcHosts  EtcHosts
-	Timezone  string // e.g. Europe/Berlin
-	Locale    string // e.g. en_US.UTF-8; fails where no package "locales" is there, unless it is C.UTF-8
-	Users     []User // nobody means the image's own default user
-	Groups    []Group
+	Hostname string // without a domain
+	FQDN     string // with it; wins over Hostname on some systems, so set both
+	EtcHosts EtcHosts
+	Timezone string // e.g. Europe/Berlin
+	Locale   string // e.g. en_US.UTF-8; fails where no package "locales" is there, unless it is C.UTF-8
+	Users    []User // nobody means the image's own default user
+
+	// Deprecated: Set groups in [Files.UserData].
+	Groups []Group
+
+	// Deprecated: Set disable_root in [Files.UserData].
 	AllowRoot Switch // root may log in with keys; unset: not
 
-	SSHPasswords   Switch    // sshd takes passwords; unset: as the image has it
-	AuthorizedKeys []string  // of the first user
-	KeepHostKeys   Switch    // the host keys that the image has stay; unset: they are removed
-	HostKeyTypes   []string  // what is generated, e.g. "ed25519"; none: rsa, ecdsa and ed25519
-	HostKeys       []HostKey // instead of any that are generated
+	SSHPasswords Switch // sshd takes passwords; unset: as the image has it
+
+	// Deprecated: Set ssh_authorized_keys in [Files.UserData].
+	AuthorizedKeys []string // of the first user
+
+	// Deprecated: Set ssh_deletekeys in [Files.UserData].
+	KeepHostKeys Switch // the host keys that the image has stay; unset: they are removed
+
+	// Deprecated: Set ssh_genkeytypes in [Files.UserData].
+	HostKeyTypes []string // what is generated, e.g. "ed25519"; none: rsa, ecdsa and ed25519
+
+	HostKeys []HostKey // instead of any that are generated
 
 	WriteFiles []File
-	Boot       []Command // early, at every boot
 
-	APT            APT
-	PackageUpdate  Switch // the lists of packages are fetched; unset: only if there are Packages
+	// Deprecated: Set bootcmd in [Files.UserData].
+	Boot []Command // early, at every boot
+
+	// Deprecated: Set apt in [Files.UserData].
+	APT APT
+
+	// Deprecated: Set package_update in [Files.UserData].
+	PackageUpdate Switch // the lists of packages are fetched; unset: only if there are Packages
+
+	// Deprecated: Set package_upgrade in [Files.UserData].
 	PackageUpgrade Switch
-	RebootForThem  Switch   // reboot where an upgrade wants it; unset: not
-	Packages       []string // a name, or name=version
 
-	Run          []Command // once, as root, when all else is done
-	FinalMessage string    // on the console; may have $uptime and the like
-	PowerState   PowerState
+	// Deprecated: Set package_reboot_if_required in [Files.UserData].
+	RebootForThem Switch // reboot where an upgrade wants it; unset: not
+
+	Packages []string // a name, or name=version
+
+	// Deprecated: Set runcmd in [Files.UserData].
+	Run []Command // once, as root, when all else is done
+
+	// Deprecated: Set final_message in [Files.UserData].
+	FinalMessage string // on the console; may have $uptime and the like
+
+	PowerState PowerState
 }
 
 // EtcHosts says what becomes of /etc/hosts. Empty leaves it alone, unless the

@@ -36,6 +36,8 @@ func Administrator(name string, keys ...string) User {
 }
 
 // Group is a group that is made.
+//
+// Deprecated: Set groups in [Files.UserData].
 type Group struct {
 	Name    string
 	Members []string // users that are there by then

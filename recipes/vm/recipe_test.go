@@ -1,5 +1,7 @@
 package vm_test
 
+//lint:file-ignore SA1019 These tests inspect the tasks of a provider.
+
 import (
 	"errors"
 	"fmt"

@@ -15,6 +15,8 @@ import (
 
 // Image is a root file system that machines begin with. It is never changed:
 // another description is another image.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Image struct {
 	Cache   string // directory for all images
 	Release image.Release

@@ -25,6 +25,8 @@ var programs = []struct{ name, pkg string }{
 
 // Preflight finds out whether this machine can run these containers. It changes
 // nothing: what is missing is an error that names all of it.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Preflight struct {
 	State string // directory that the machines' roots will be in
 	Image Image

@@ -13,6 +13,8 @@ import (
 // Ready waits for a machine: its systemd has nothing more to start, cloud-init
 // is done, and sshd listens. Of one that may boot once more at the end of that
 // it waits for sshd alone, because it could be down again when it is looked at.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Ready struct {
 	Lab, Machine string
 	Log          string // of the console, for who wants to know why it is not

@@ -15,6 +15,8 @@ import (
 
 // Root is what a machine has of its own: what it changes in the image, with
 // the seed put there before its first boot.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Root struct {
 	Lab, Machine string
 	Dir          string // of the machine

@@ -11,6 +11,8 @@ import (
 )
 
 // Running is a machine switched on. Whether it has booted is for [Ready].
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Running struct {
 	Lab, Machine string
 	Dir          string // of the machine

@@ -17,6 +17,8 @@ import (
 // image, and further ones. It is the place, too, where a change is
 // refused that a machine which holds data or is on cannot take, before there is
 // anything done to it.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Disks struct {
 	Lab, Machine string
 	Dir          string // of the machine

@@ -12,6 +12,8 @@ import (
 // Image is a disk that is built: one file system of 8 GiB, of which the file
 // takes up what is in use. Its kernel, the initial RAM disk for it and its list
 // of packages are beside it.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Image struct{ Origin }
 
 func (i Image) String() string { return "disk image of " + i.Release.Suite }

@@ -12,6 +12,8 @@ import (
 
 // Origin is what the disk of a machine begins as. It is never changed: another
 // description is another one.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Origin struct {
 	Cache   string // directory for all images
 	Release image.Release

@@ -13,6 +13,8 @@ import (
 // PackagesDisk is the repository of an image, as a disk that machines have at
 // /srv/repo. A machine that is on has the one from when it was switched on:
 // what is added is there for it once it is switched off and on.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type PackagesDisk struct {
 	Name     string // of the image, for people
 	Image    string // directory of the image and of what belongs to it

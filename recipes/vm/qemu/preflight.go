@@ -25,6 +25,8 @@ var builders = map[string]string{
 
 // Preflight finds out whether this machine can run these virtual ones. It
 // changes nothing: what is missing is an error that names all of it.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Preflight struct {
 	Built []Origin // images to be built
 	Bases []string // paths of images that are given

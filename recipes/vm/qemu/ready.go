@@ -15,6 +15,8 @@ import (
 // its console asks for a login, or, of a given image, which may have no console,
 // it has sent something to a network. Whether it has configured itself can be
 // asked when one is logged in.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Ready struct {
 	Lab, Machine string
 	Dir          string // of the machine

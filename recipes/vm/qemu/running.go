@@ -14,6 +14,8 @@ import (
 // Running is a machine switched on. Whether it has booted is for [Ready]. It is
 // one process of QEMU, which stays when the machine reboots, and ends when it is
 // shut down from within.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Running struct {
 	Lab, Machine string
 	Dir          string // of the machine

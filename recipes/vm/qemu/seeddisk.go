@@ -16,6 +16,8 @@ import (
 // SeedDisk is the seed of a machine as a disk, for nobody but root to read. The
 // name of its file tells seeds apart; [Disks] removes the one of a machine that
 // is made anew.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type SeedDisk struct {
 	Machine string
 	Dir     string // of the machine

@@ -14,6 +14,8 @@ import (
 // image is booted once, without any change to it, and the result kept beside it
 // for this kernel and processor. Where there is no such device, or the boot does
 // not come far enough in time, machines are emulated.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Trial struct {
 	Origin
 	Device string // of KVM; empty means /dev/kvm

@@ -14,6 +14,8 @@ import (
 var slots = [...]string{"enp0s3", "enp0s8", "enp0s9", "enp0s10", "enp0s16", "enp0s17", "enp0s18", "enp0s19"}
 
 // Adapter is a network adapter of a machine, with the cable connected.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Adapter struct {
 	Number    int    // 1 to 8
 	Kind      string // "nat", "intnet" or "hostonly"; anything else is only what was found

@@ -13,6 +13,8 @@ import (
 
 // Clone is a machine registered with VirtualBox, a full clone of another one,
 // with its mark. What it has besides is for [Machine].
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Clone struct {
 	Lab, Machine string
 	Base         string // machine that it is a clone of

@@ -22,6 +22,8 @@ func (Provider) Start(l lab.Lab, m lab.Machine) sh.Script { return machine(l, m)
 
 // Crashed is a machine whose plug has been pulled: it is off, and nothing in it
 // had a chance to shut down.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Crashed struct{ Lab, Machine string }
 
 func (c Crashed) String() string { return "machine " + c.Machine + " crashed" }

@@ -14,6 +14,8 @@ import (
 
 // HostOnly is a host-only interface of the hypervisor. It is made if it is not
 // there, and only what hrun has made is given another address.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type HostOnly struct {
 	Lab       string
 	State     string       // directory of all labs, where it is noted who made the interface and who uses it

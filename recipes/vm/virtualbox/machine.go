@@ -18,6 +18,8 @@ import (
 //
 // What it has besides, such as disks that are not described, is left alone.
 // Most of it can be changed only while the machine is off.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Machine struct {
 	Lab, Name string
 	CPUs      int

@@ -14,6 +14,8 @@ import (
 
 // Preflight finds out whether the machines can be made, before anything is. It
 // changes nothing: what stands against it is an error.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Preflight struct {
 	Lab      string
 	State    string   // directory of all labs

@@ -16,6 +16,8 @@ import (
 // Ready waits for a machine that boots: until its guest additions tell an
 // address or, where it has none of them, until an SSH server answers at the
 // port that leads to it. What it configures after that is for others to see.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Ready struct {
 	Lab, Machine string
 	Address      string // that it must have; empty: any

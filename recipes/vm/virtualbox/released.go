@@ -12,6 +12,8 @@ import (
 
 // Released is a lab that uses no host-only interface: those that hrun made are
 // removed, unless another lab uses them, or any machine is connected to them.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Released struct {
 	Lab   string
 	State string // directory of all labs

@@ -12,6 +12,8 @@ import (
 // Removed is a lab without machines, whatever the inventory has: VirtualBox
 // knows none whose UUID says that it is of the lab, and there are no files of
 // one.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Removed struct {
 	Lab string
 	Dir string // of the lab
