@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -111,7 +112,8 @@ func Bench() error {
 
 // Cluster is the example: a bastion and two nodes, described by
 // examples/hapx.yaml. HRUN_PROVIDER says what they are: "nspawn", "qemu" or
-// "virtualbox"; without it VirtualBox where it is installed, else containers.
+// "virtualbox" (experimental). Without it a new lab is made of containers, and an
+// existing one keeps its provider.
 type Cluster mg.Namespace
 
 // all brings the example about, from nothing to a cluster that answers.
@@ -123,7 +125,7 @@ func (Cluster) Up() error {
 	mg.Deps(Build)
 	if !onVirtualBox() {
 		distribution, suite := release()
-		if err := install("machines", cmp.Or(os.Getenv("HRUN_PROVIDER"), "nspawn"), distribution, suite); err != nil {
+		if err := install("machines", provider(), distribution, suite); err != nil {
 			return err
 		}
 	}
@@ -163,18 +165,31 @@ func release() (distribution, suite string) {
 	return "debian", "bookworm"
 }
 
-// onVirtualBox says whether the machines are those of VirtualBox.
-func onVirtualBox() bool {
-	name := os.Getenv("HRUN_PROVIDER")
-	_, err := exec.LookPath("VBoxManage")
-	return name == "virtualbox" || name == "" && err == nil
+// provider returns what the machines are: what HRUN_PROVIDER asks for, else what the
+// example's lab has been made by, else containers.
+func provider() string {
+	return cmp.Or(os.Getenv("HRUN_PROVIDER"), madeBy(ownLabs()), madeBy(rootsLabs), "nspawn")
 }
+
+// madeBy returns the provider of the example's lab in a directory of labs, or "" if the
+// lab is not there.
+func madeBy(labs string) string {
+	inventory, _ := os.ReadFile("examples/hapx.yaml") // hrun reports it if that fails
+	lab := regexp.MustCompile(`(?m)^ +lab: *["']?(\w+)`).FindSubmatch(inventory)
+	if lab == nil {
+		return ""
+	}
+	name, _ := os.ReadFile(filepath.Join(labs, string(lab[1]), "provider"))
+	return strings.TrimSpace(string(name))
+}
+
+func onVirtualBox() bool { return provider() == "virtualbox" }
 
 // example is the arguments that choose the inventory, and what the machines
 // are.
 func example() []string {
 	args, name := inventories(onVirtualBox()), os.Getenv("HRUN_PROVIDER")
-	if name != "" {
+	if name != "" && !onVirtualBox() {
 		args = append(args, "-e", "vm.provider="+name)
 	}
 	if distribution, suite := release(); distribution != "debian" {
@@ -186,7 +201,7 @@ func example() []string {
 // patience is the arguments for machines whose processor may be emulated, on
 // which a login takes seconds.
 func patience() []string {
-	if os.Getenv("HRUN_PROVIDER") == "qemu" {
+	if provider() == "qemu" {
 		return []string{"-T", "60"}
 	}
 	return nil
@@ -197,7 +212,7 @@ func patience() []string {
 func inventories(virtualBox bool) []string {
 	args := []string{"-i", "examples/hapx.yaml"}
 	if virtualBox {
-		return append(args, "-i", "examples/virtualbox.yaml", "-e", "vm.state="+ownLabs())
+		return append(args, "-i", "examples/virtualbox.yaml", "-e", "vm.provider=virtualbox", "-e", "vm.state="+ownLabs())
 	}
 	if os.Geteuid() != 0 && exec.Command("sudo", "-k", "-n", "true").Run() != nil {
 		args = append(args, "-K") // sudo asks for a password, and hrun for it
@@ -216,7 +231,7 @@ Machines that are containers or made by qemu need root on this machine, which yo
 
     run this as root
     let sudo ask:              bin/hrun apply recipes/vm recipes/busybox recipes/hapx -i examples/hapx.yaml -K
-    use VirtualBox:            HRUN_PROVIDER=virtualbox go tool mage cluster:up
+    use VirtualBox:            HRUN_PROVIDER=virtualbox go tool mage cluster:up   (experimental)
     use machines of your own:  set provider: existing under vm: in examples/hapx.yaml, point ansible_host at
                                them, name your key, and apply recipes/vm and recipes/hapx
 `
@@ -277,7 +292,7 @@ func (Cluster) Down() error {
 	return err
 }
 
-// down is told of no provider: what has made the machines removes them.
+// down ignores HRUN_PROVIDER: what has made the machines removes them.
 func down(virtualBox bool) error {
 	recipes := []string{"apply", "recipes/busybox/down", "recipes/vm/down", "--lock-wait", "5m", "--yes"}
 	return hrun(append(recipes, inventories(virtualBox)...)...)

@@ -40,7 +40,7 @@ func (d Down) Build(p *recipes.Play) error {
 	if err != nil && !errors.As(err, &empty) {
 		return err
 	}
-	name, known := parameters.chosen(p, hypervisor)
+	name, known := parameters.owner(p, hypervisor)
 	if !known {
 		return nil
 	}

@@ -188,7 +188,7 @@ func TestExisting(t *testing.T) {
 func TestFarHypervisor(t *testing.T) {
 	text := strings.Replace(fmt.Sprintf(machines, "", ""), "{localhost: {ansible_connection: local}}", "{far: {ansible_host: far.example}}", 1)
 	known := recipes.Facts{}
-	known.Add("far", "provider of machines", "nspawn\n")
+	known.Add("far", "provider of lab lab", "nspawn\n")
 	if _, err := recipes.BuildKnowing(known, load(t, text), recipestest.Secrets(), vm.Recipe{}); err == nil || !strings.Contains(err.Error(), "machine busybox: 127.0.0.1 is this machine's, and the way in is at that of far; set hrun_via: far") {
 		t.Errorf("a bastion that cannot be reached: %v", err)
 	}

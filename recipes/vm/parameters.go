@@ -12,9 +12,9 @@ type Parameters struct {
 	Lab string // name, lower-case letters and digits; tells labs on one hypervisor apart; default "lab"
 
 	// Provider is what makes the machines: "nspawn" (containers of
-	// systemd-nspawn), "qemu", "virtualbox", or "existing" for machines that
-	// are simply there. Default: virtualbox where the hypervisor has
-	// VBoxManage, and otherwise nspawn.
+	// systemd-nspawn), "qemu", "virtualbox" (experimental), or "existing" for
+	// machines that are simply there. Default: the provider that made the lab,
+	// or nspawn for a new one.
 	Provider string
 
 	Distribution string // of the image that is built; default "debian"

@@ -1,6 +1,7 @@
 package vm
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -32,15 +33,6 @@ func providers() map[string]lab.Provider {
 // names returns the names of the providers in words.
 func names() string { return strings.Join(slices.Sorted(maps.Keys(providers())), ", ") }
 
-// usual is the provider that a hypervisor is fit for.
-func usual() facts.Fact[string] {
-	return facts.Fact[string]{
-		Name:  "provider of machines",
-		Probe: `if command -v VBoxManage >/dev/null; then echo ` + isVirtualBox + `; else echo ` + isNspawn + `; fi`,
-		Parse: func(printed string) (string, error) { return strings.TrimSpace(printed), nil },
-	}
-}
-
 // made is the provider that the machines of a lab have been made by; empty if
 // there are none.
 func (p Parameters) made() facts.Fact[string] {
@@ -51,21 +43,19 @@ func (p Parameters) made() facts.Fact[string] {
 	}
 }
 
-// choose returns the name of the provider that is to make the machines, unless
-// that is not known yet.
-func (p Parameters) choose(play *recipes.Play, on inventory.Host) (name string, known bool) {
+// maker returns the name of the provider that makes the machines: the one that is
+// asked for, else that of the existing lab, else nspawn. Known is false until the
+// hypervisor has been asked.
+func (p Parameters) maker(play *recipes.Play, on inventory.Host) (name string, known bool) {
 	if p.Provider != "" {
 		return p.Provider, true
 	}
-	return usual().On(play, on)
+	return p.owner(play, on)
 }
 
-// chosen returns the name of the provider that is to remove the machines: the
-// one that has made them.
-func (p Parameters) chosen(play *recipes.Play, on inventory.Host) (name string, known bool) {
+// owner is like maker, but prefers the provider of the existing lab, since no other
+// can remove it.
+func (p Parameters) owner(play *recipes.Play, on inventory.Host) (name string, known bool) {
 	name, known = p.made().On(play, on)
-	if known && name == "" {
-		return p.choose(play, on)
-	}
-	return name, known
+	return cmp.Or(name, p.Provider, isNspawn), known
 }

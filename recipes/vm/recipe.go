@@ -57,7 +57,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 
 // make adds the stages that are for machines which are made, and returns what
 // these configure themselves as. It does nothing, and returns nil, as long as
-// the hypervisor has not been asked what it is fit for.
+// the hypervisor has not been asked for an existing lab.
 func (p Parameters) make(play *recipes.Play, machines []inventory.Host, particular map[string]Machine) (instances map[string]string, err error) {
 	host, err := hypervisorOf(play.Inventory)
 	if err != nil {
@@ -66,13 +66,16 @@ func (p Parameters) make(play *recipes.Play, machines []inventory.Host, particul
 	if err := p.checkMachines(machines, particular, host); err != nil {
 		return nil, err
 	}
-	name, known := p.choose(play, host)
+	name, known := p.maker(play, host)
 	if !known {
 		return nil, nil
 	}
 	provider, ok := providers()[name]
 	if !ok {
 		return nil, fmt.Errorf("vm: there is no provider %q, only %s", name, names())
+	}
+	if name == isVirtualBox {
+		play.Warn("the virtualbox provider is experimental: it has not been tested with a real VirtualBox")
 	}
 	keys, err := p.access(play, machines, particular)
 	if err != nil {

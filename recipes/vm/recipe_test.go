@@ -62,7 +62,6 @@ func buildKnowing(inv *inventory.Inventory, r recipes.Recipe, made string) ([]st
 	for _, name := range []string{"lab", "x"} {
 		known.Add("localhost", "provider of lab "+name, made)
 	}
-	known.Add("localhost", "provider of machines", "nspawn\n")
 	play, err := recipes.BuildKnowing(known, inv, recipestest.Secrets(), r)
 	if err != nil {
 		return nil, nil, err

@@ -33,7 +33,7 @@ func TestNetworkOfVirtualMachines(t *testing.T) {
 		t.Fatal(err)
 	}
 	known := recipes.Facts{}
-	known.Add("localhost", "provider of machines", "virtualbox\n") // asked, because nothing is said
+	known.Add("localhost", "provider of lab lab", "virtualbox\n") // asked, because nothing is said
 	play := recipestest.BuildKnowing(t, known, inv, recipe)
 	var got cloudinit.Seed
 	for _, w := range play.Stages[0].Hosts[0].Work {

@@ -1,7 +1,6 @@
 package virtualbox_test
 
 import (
-	"context"
 	"os"
 	"path/filepath"
 	"testing"
@@ -18,9 +17,11 @@ import (
 )
 
 // The machines of the example, as the recipe describes them. No machine boots
-// here, so that only the first stage can be done.
+// here, so that only the first stage can be done. Once the lab exists, it is updated
+// and removed without naming the provider.
 func TestExampleInventory(t *testing.T) {
 	b := newBench(t)
+	withoutPauses(t)
 	b.Change(t, func(w *vboxtest.World) {
 		for name, address := range map[string]string{"busybox": "10.0.3.15", "hapx-node01": "192.168.4.21", "hapx-node02": "192.168.4.22"} {
 			w.Guests[name] = vboxtest.Guest{Addresses: []string{address}}
@@ -34,23 +35,30 @@ func TestExampleInventory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	play, err := recipes.Build(inv, recipestest.Secrets(), vm.Recipe{Parameters: vm.Parameters{
-		Lab: "hapx", Provider: "virtualbox", State: filepath.Join(b.dir, "labs"), Machine: vm.Machine{Memory: 512},
-	}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for run := range 2 {
+	apply := func(recipe recipes.Recipe) (changed int) {
+		t.Helper()
 		var o outcome
 		r := runner.Runner{Dialer: local.Dialer{}, Reporter: report.Func(func(e report.Event) { o.events = append(o.events, e) })}
-		summary, err := r.Run(context.WithoutCancel(t.Context()), play.Stages[:1])
+		summary, err := r.Apply(t.Context(), func(known recipes.Facts) (*recipes.Play, error) {
+			play, err := recipes.BuildKnowing(known, inv, recipestest.Secrets(), recipe)
+			if err == nil && len(play.Stages) > 0 {
+				play.Stages = play.Stages[:1]
+			}
+			return play, err
+		})
 		if err != nil {
 			t.Fatalf("%v\n%s", err, o.said())
 		}
-		if changed := summary.Hosts["localhost"].Changed; (changed == 0) != (run == 1) {
-			t.Errorf("run %d changed %d:\n%s", run, changed, o.said())
-		}
+		return summary.Hosts["localhost"].Changed
 	}
+	p := vm.Parameters{Lab: "hapx", Provider: "virtualbox", State: filepath.Join(b.dir, "labs"), Machine: vm.Machine{Memory: 256}}
+	apply(vm.Recipe{Parameters: p})
+	p.Provider = ""
+	if changed := apply(vm.Recipe{Parameters: p}); changed != 0 {
+		t.Errorf("a second run changed %d tasks", changed)
+	}
+	p.Machine.Memory, p.Restart = 512, true
+	apply(vm.Recipe{Parameters: p})
 	w := b.World(t)
 	for _, name := range []string{"busybox", "hapx-node01", "hapx-node02"} {
 		m := w.Machine(virtualbox.UUID("hapx", name))
@@ -60,5 +68,9 @@ func TestExampleInventory(t *testing.T) {
 	}
 	if a := w.Machine("busybox").Adapters[1]; a.Kind != "nat" || len(a.Forwards) != 1 {
 		t.Errorf("the bastion has %+v", a)
+	}
+	apply(vm.Down{Parameters: p})
+	if m := b.World(t).Machine("busybox"); m != nil {
+		t.Errorf("not removed: %+v", m)
 	}
 }

@@ -1,6 +1,9 @@
 // Package virtualbox makes the machines of a lab with VirtualBox, 6.1 or newer,
 // as the user who will own them: nothing of it needs root.
 //
+// The provider is experimental: it is tested against a stand-in for VBoxManage,
+// not against VirtualBox.
+//
 // A machine is a full clone of another one, which must be there and be off: the
 // image that its description names as base. It is cloned with its settings and
 // disks into the directory that the lab keeps of it, which therefore needs
@@ -24,9 +27,6 @@
 // of one such name share its adapter, and are one internal network of
 // VirtualBox, called by the names of the lab and of that adapter. What kind of
 // card an adapter is stays as in the base.
-//
-// This has been tried against a stand-in for VBoxManage that was made after its
-// manual and its sources, 6.1.36 and 7.0.10, never with VirtualBox itself.
 package virtualbox
 
 import (
