@@ -47,15 +47,15 @@ func perform(dir, calls string, args []string) (status int, err error) {
 	case KilledBefore:
 		fault.kill()
 	case Fails:
-		return (&refusal{text: "The object is not ready", code: "E_ACCESSDENIED", in: "VirtualBoxWrap"}).print(os.Stderr), nil
+		return exitStatus(errDenied), nil
 	}
 	w, err := load(dir)
 	if err != nil {
 		return 0, err
 	}
 	before, _ := json.Marshal(w)
-	c := &call{World: w, number: number}
-	failed := c.do(args)
+	c := &call{World: w, args: args, number: number}
+	failed := c.do()
 	if after, _ := json.Marshal(w); string(after) != string(before) {
 		if err := w.save(dir); err != nil {
 			return 0, err
@@ -68,7 +68,7 @@ func perform(dir, calls string, args []string) (status int, err error) {
 	if kind == KilledAfter {
 		fault.kill()
 	}
-	return failed.print(os.Stderr), nil
+	return exitStatus(failed), nil
 }
 
 // alone waits for other calls. Looking must also work where nothing can be

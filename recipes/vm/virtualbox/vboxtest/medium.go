@@ -1,93 +1,104 @@
 package vboxtest
 
 import (
-	"crypto/sha256"
+	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
+	"maps"
 	"os"
-	"path/filepath"
-	"strconv"
-	"strings"
+	"slices"
 )
 
-// A disk is a file that says how large it is, in MiB.
-const header = "<<< a disk of so many MiB: "
+// diskFormat is the whole content of a disk's file.
+const diskFormat = "<<< a disk of so many MiB: %d\n"
 
-// newUUID returns a random UUID, as far as tests can tell.
-func newUUID(of string) string {
-	sum := sha256.Sum256([]byte(of))
-	return fmt.Sprintf("%x-%x-4%x-8%x-%x", sum[:4], sum[4:6], sum[6:8], sum[8:10], sum[10:16])[:36]
-}
-
-func mediumUUID(path string) string {
-	sum := sha256.Sum256([]byte(path))
-	return fmt.Sprintf("%x-%x-%x-%x-%x", sum[:4], sum[4:6], sum[6:8], sum[8:10], sum[10:16])
-}
-
-// openDisk returns the size of a disk.
-func openDisk(path string) (int, *refusal) {
-	if !filepath.IsAbs(path) {
-		path, _ = filepath.Abs(path)
-	}
-	content, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return 0, refuse("MediumWrap", "VBOX_E_FILE_ERROR", "Could not find file for the medium '%s' (VERR_FILE_NOT_FOUND)", path)
-	}
-	size, convErr := strconv.Atoi(strings.TrimPrefix(strings.TrimSpace(string(content)), header))
-	if err != nil || convErr != nil {
-		return 0, refuse("MediumWrap", "VBOX_E_IPRT_ERROR", "Could not get the storage format of the medium '%s' (VERR_NOT_SUPPORTED)", path)
-	}
-	return size, nil
-}
-
-// makeDisk makes a disk where there is no file.
-func makeDisk(path string, size int) *refusal {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	switch {
-	case errors.Is(err, fs.ErrExist):
-		return refuse("MediumWrap", "VBOX_E_FILE_ERROR", "Failed to create medium\nVBoxManage: error: Could not create the medium storage unit '%s'.\nVBoxManage: error: VDI: cannot create image '%s' (VERR_ALREADY_EXISTS)", path, path)
-	case err != nil:
-		return refuse("MediumWrap", "VBOX_E_FILE_ERROR", "Failed to create medium\nVBoxManage: error: Could not create the medium storage unit '%s'.\nVBoxManage: error: VDI: cannot create image '%s' (VERR_PATH_NOT_FOUND)", path, path)
-	}
-	_, _ = fmt.Fprintf(f, "%s%d\n", header, size)
-	_ = f.Close()
-	return nil
-}
-
-// MakeDisk makes a disk of so many MiB, as a test finds it on the hypervisor.
+// MakeDisk makes a disk of size MiB. It fails if the file exists.
 func MakeDisk(path string, size int) error {
-	if r := makeDisk(path, size); r != nil {
-		return errors.New(r.text)
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(f, diskFormat, size)
+	return errors.Join(err, f.Close())
+}
+
+func diskSize(path string) (size int, err error) {
+	content, err := os.ReadFile(path)
+	if err == nil {
+		_, err = fmt.Sscanf(string(content), diskFormat, &size)
+	}
+	return size, err
+}
+
+func (c *call) showDisk(path string) error {
+	size, err := diskSize(path)
+	if err == nil {
+		c.print("Capacity:       %d MBytes\nSize on disk:   2 MBytes\n", size)
+	}
+	return err
+}
+
+// user returns a machine that a medium is attached to, or nil.
+func (w *World) user(path string) *Machine {
+	for _, m := range w.Machines {
+		for _, t := range m.Controllers {
+			if !m.Inaccessible && slices.Contains(slices.Collect(maps.Values(t.Slots)), path) {
+				return m
+			}
+		}
 	}
 	return nil
 }
 
-func (c *call) createMedium(args []string) *refusal {
-	values, rest, r := all(args, 1,
-		option{name: "--filename", kind: text}, option{name: "--diffparent", kind: text}, option{name: "--size", kind: number},
-		option{name: "--sizebyte", kind: number}, option{name: "--format", kind: text}, option{name: "--static"},
-		option{name: "--variant", kind: text}, option{name: "--property", kind: text})
-	if r != nil {
-		return r
+// unused fails unless a medium exists and is not attached.
+func (w *World) unused(path string) error {
+	if w.user(path) != nil {
+		return errInUse
 	}
-	if len(rest) == 1 && rest[0] != "disk" {
-		return wrong("Invalid parameter '%s'", rest[0])
+	_, err := os.Stat(path)
+	return err
+}
+
+func (w *World) resize(path string, want int) error {
+	if m := w.user(path); m != nil && !m.Off() {
+		return errLocked
 	}
-	file, size := values["--filename"], values["--size"]
-	megabytes, _ := strconv.Atoi(size)
-	if file == "" || megabytes == 0 {
-		return wrong("Parameters --filename and --size are required")
+	if size, err := diskSize(path); err != nil || want < size {
+		return cmp.Or(err, errInvalid)
 	}
-	if format := values["--format"]; format != "" && !strings.EqualFold(format, "VDI") {
-		return refuse("VirtualBoxWrap", "E_INVALIDARG", "The medium storage format '%s' is not known here", format)
+	return os.WriteFile(path, fmt.Appendf(nil, diskFormat, want), 0o600)
+}
+
+func (w *World) deleteDisk(path string) error {
+	_, err := diskSize(path)
+	if err := cmp.Or(err, w.unused(path)); err != nil {
+		return err
 	}
-	if variant := values["--variant"]; variant != "" && !strings.EqualFold(variant, "Standard") && !strings.EqualFold(variant, "Fixed") {
-		return wrong("Invalid medium variant '%s'", variant)
+	return os.Remove(path)
+}
+
+// attach puts a medium into a slot. In a running machine, only a DVD can be changed.
+func (w *World) attach(m *Machine, controller string, port int, class, path string) error {
+	i := slices.IndexFunc(m.Controllers, func(t *Controller) bool { return t.Name == controller })
+	if _, err := os.Stat(path); err != nil || i < 0 {
+		return cmp.Or(err, errInvalid)
 	}
-	if r := makeDisk(file, megabytes); r != nil {
-		return r
+	t, slot := m.Controllers[i], fmt.Sprintf("%d-0", port)
+	ports, _ := t.capacity()
+	switch _, drive := t.Slots[slot]; {
+	case port >= ports, !m.Off() && (class != "dvddrive" || !drive):
+		return errInvalid
+	case class == "hdd" && w.user(path) != nil:
+		return errInUse
 	}
-	c.print("Medium created. UUID: %s\n", mediumUUID(file))
+	t.Ports, t.Slots = max(t.Ports, port+1), with(t.Slots, slot, path)
 	return nil
+}
+
+// capacity returns how many ports the controller can have, and how many devices each takes.
+func (t *Controller) capacity() (ports, devices int) {
+	if t.Type == "IntelAhci" {
+		return 30, 1
+	}
+	return 2, 2
 }

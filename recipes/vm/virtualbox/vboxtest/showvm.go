@@ -5,27 +5,11 @@ import (
 	"strings"
 )
 
-// showVM prints the machine in the form for programs, which is the only one
-// that it knows.
-func (c *call) showVM(args []string) *refusal {
-	values, rest, r := all(args, 1, option{name: "--details"}, option{name: "--machinereadable"}, option{name: "--log", kind: number})
-	if r != nil {
-		return r
-	}
-	if len(rest) == 0 {
-		return wrong("VM name or UUID required")
-	}
-	m, r := c.registered(rest[0])
-	if r != nil {
-		return r
-	}
+// showVM prints what the provider reads, among lines that it has to ignore.
+func (c *call) showVM(m *Machine) {
 	if m.Inaccessible {
 		c.print("name=\"<inaccessible>\"\nUUID=\"%s\"\n", m.UUID)
-		return nil
-	}
-	if _, readable := values["--machinereadable"]; !readable {
-		c.describe(m)
-		return nil
+		return
 	}
 	c.print("name=\"%s\"\ngroups=\"/\"\nostype=\"Debian (64-bit)\"\nUUID=\"%s\"\n", m.Name, m.UUID)
 	c.print("CfgFile=\"%s\"\nSnapFldr=\"%s/Snapshots\"\nhardwareuuid=\"%s\"\n", m.settings(), m.Folder, m.UUID)
@@ -35,21 +19,18 @@ func (c *call) showVM(args []string) *refusal {
 	c.showStorage(m)
 	c.showAdapters(m)
 	c.showSerial(m)
-	if m.State == "running" {
-		c.print("SessionName=\"headless\"\nVideoMode=\"720,400,0\"@0,0 1\n")
-	}
-	c.print("vrde=\"off\"\nusb=\"off\"\n")
-	return nil
 }
 
 func (c *call) showStorage(m *Machine) {
 	for i, t := range m.Controllers {
+		ports, _ := t.capacity()
 		c.print("storagecontrollername%d=\"%s\"\nstoragecontrollertype%d=\"%s\"\nstoragecontrollerinstance%d=\"0\"\n", i, t.Name, i, t.Type, i)
-		c.print("storagecontrollermaxportcount%d=\"%d\"\nstoragecontrollerportcount%d=\"%d\"\nstoragecontrollerbootable%d=\"on\"\n", i, t.most(), i, t.Ports, i)
+		c.print("storagecontrollermaxportcount%d=\"%d\"\nstoragecontrollerportcount%d=\"%d\"\nstoragecontrollerbootable%d=\"on\"\n", i, ports, i, t.Ports, i)
 	}
 	for _, t := range m.Controllers {
+		_, devices := t.capacity()
 		for port := range t.Ports {
-			for device := range t.devices() {
+			for device := range devices {
 				c.showSlot(t, port, device)
 			}
 		}
@@ -68,7 +49,7 @@ func (c *call) showSlot(t *Controller, port, device int) {
 	case medium == "":
 		c.print("\"%s-%d-%d\"=\"emptydrive\"\n\"%s-IsEjected%s\"=\"off\"\n", t.Name, port, device, t.Name, slot)
 	default:
-		c.print("\"%s-%d-%d\"=\"%s\"\n\"%s-ImageUUID-%d-%d\"=\"%s\"\n", t.Name, port, device, medium, t.Name, port, device, mediumUUID(medium))
+		c.print("\"%s-%d-%d\"=\"%s\"\n\"%s-ImageUUID-%d-%d\"=\"%s\"\n", t.Name, port, device, medium, t.Name, port, device, "9f1c2d3e-0a4b-4c5d-8e6f-7a8b9c0d1e2f")
 		if strings.HasSuffix(medium, ".iso") {
 			c.print("\"%s-tempeject%s\"=\"off\"\n\"%s-IsEjected%s\"=\"off\"\n", t.Name, slot, t.Name, slot)
 		}
