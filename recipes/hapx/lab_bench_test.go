@@ -99,7 +99,7 @@ type link struct{ address, inventory, sshConfig, known, key string }
 
 func newLink(b *testing.B, roundTrip time.Duration) link {
 	b.Helper()
-	l := link{address: "127.0.0.1:22722"}
+	l := link{address: "127.0.0.1:" + cluster.Port}
 	if roundTrip > 0 {
 		l.address = delayed(b, l.address, roundTrip/2)
 	}
@@ -110,8 +110,8 @@ func newLink(b *testing.B, roundTrip time.Duration) link {
 	// Beside the example's own files, because relative paths start there.
 	dir := filepath.Dir(cluster.Inventory)
 	l.inventory, l.known, l.sshConfig = filepath.Join(dir, "link.yaml"), filepath.Join(dir, ".hrun/known_hosts_link"), filepath.Join(cluster.dir, "ssh_config_link")
-	rewrite(b, cluster.Inventory, l.inventory, "22722", port, ".hrun/known_hosts", ".hrun/known_hosts_link")
-	rewrite(b, filepath.Join(dir, ".hrun/known_hosts"), l.known, "22722", port)
+	rewrite(b, cluster.Inventory, l.inventory, cluster.Port, port, ".hrun/known_hosts", ".hrun/known_hosts_link")
+	rewrite(b, filepath.Join(dir, ".hrun/known_hosts"), l.known, cluster.Port, port)
 	if l.key, err = labtest.Login(dir, "debian"); err != nil {
 		b.Fatal(err)
 	}

@@ -12,7 +12,7 @@ import (
 // BenchmarkLabUp measures the way from nothing to an address that answers, with
 // image and packages in the cache, and what of it is hrun's own work.
 func BenchmarkLabUp(b *testing.B) {
-	l := labtest.Describe(b, "../../examples/hapx.yaml", "bench", "22724")
+	l := labtest.Prepare(b, "../../examples/hapx.yaml")
 	var took, own time.Duration
 	for range b.N {
 		l.Apply(b, "vm/down", "--yes")

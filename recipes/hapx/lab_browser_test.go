@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
 )
 
 // Of the API servers in the lab's network there is none: they are down, as in
@@ -30,7 +32,7 @@ func TestLabStatsPageInABrowser(t *testing.T) {
 	defer cluster.converge(t)
 	answers(t, cluster.Lab)
 	active, passive := cluster.active(t)
-	b := newBrowser(t, "hrun-test-busybox")
+	b := newBrowser(t, hypervisor.Namespace(cluster.Name, "busybox"))
 
 	for _, password := range []string{"", "wrong"} {
 		b.signIn("admin", password)

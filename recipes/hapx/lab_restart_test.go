@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
@@ -85,18 +84,7 @@ func TestLabKilledBetweenWriteAndRestartStillRestarts(t *testing.T) {
 	if err := run.Start(); err != nil {
 		t.Fatal(err)
 	}
-	written := "! grep -q wait_for_all /etc/corosync/corosync.conf && ls /var/lib/hrun/owed"
-	deadline := time.Now().Add(time.Minute)
-	for {
-		out, err := cluster.Try(t, passive, written+" && pgrep -f 'sleep 600'")
-		if err == nil && strings.Contains(out, "corosync") {
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("the restart was never reached: %s", out)
-		}
-		time.Sleep(200 * time.Millisecond)
-	}
+	cluster.Eventually(t, passive, "! grep -q wait_for_all /etc/corosync/corosync.conf && ls /var/lib/hrun/owed | grep corosync && pgrep -f 'sleep 600'")
 	if err := run.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
@@ -147,24 +135,8 @@ func TestLabNewKeyRestartsAllNodesAtOnce(t *testing.T) {
 	if len(first) != 2 {
 		t.Errorf("corosync was not restarted on both nodes: %v", starts)
 	}
-	waitFor(t, "hapx-node01", "crm_mon -1 | grep -q 'Online: . hapx-node01 hapx-node02 .' && crm_resource --resource haproxy-resource --locate | grep -q 'running on'")
+	cluster.Eventually(t, "hapx-node01", "crm_mon -1 | grep -q 'Online: . hapx-node01 hapx-node02 .' && crm_resource --resource haproxy-resource --locate | grep -q 'running on'")
 	if out, code := cluster.apply(t, "-C", "--exit-code"); code != 0 {
 		t.Errorf("afterwards check exits %d:\n%s", code, out)
-	}
-}
-
-// waitFor waits until a script succeeds on a node.
-func waitFor(t *testing.T, node, script string) {
-	t.Helper()
-	deadline := time.Now().Add(90 * time.Second)
-	for {
-		out, err := cluster.Try(t, node, script)
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s: never: %s\n%s", node, script, out)
-		}
-		time.Sleep(time.Second)
 	}
 }

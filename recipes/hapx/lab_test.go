@@ -23,9 +23,9 @@ type lab struct {
 var cluster lab
 
 func TestMain(m *testing.M) {
-	dir, err := os.MkdirTemp("", "hrun-lab-")
+	slot, err := labtest.Reserve()
 	if err == nil {
-		cluster, err = checkout(dir)
+		cluster, err = checkout(slot)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "the lab cannot be made:", err)
@@ -36,8 +36,6 @@ func TestMain(m *testing.M) {
 		fmt.Fprintln(os.Stderr, "cluster:down failed:", err)
 	} else if err := cluster.mage("cluster:up"); err != nil {
 		fmt.Fprintln(os.Stderr, "cluster:up failed:", err)
-	} else if err := cluster.mage("build"); err != nil {
-		fmt.Fprintln(os.Stderr, "build failed:", err)
 	} else {
 		code = m.Run()
 	}
@@ -46,17 +44,22 @@ func TestMain(m *testing.M) {
 			fmt.Fprintln(os.Stderr, "cluster:down failed:", err)
 			code = 1
 		}
-		_ = os.RemoveAll(dir)
+		_ = os.RemoveAll(cluster.dir)
 	} else {
-		fmt.Fprintln(os.Stderr, "the lab is left in", dir)
+		fmt.Fprintln(os.Stderr, "the lab is left in", cluster.dir)
 	}
+	slot.Release()
 	os.Exit(code)
 }
 
 // checkout copies what git knows of this module, as a clone would have it, and
 // gives the lab of the example a name and a port of its own, so that it does
 // not meet the lab of whoever runs the tests.
-func checkout(dir string) (lab, error) {
+func checkout(slot *labtest.Slot) (lab, error) {
+	dir, err := os.MkdirTemp("", "hrun-lab-")
+	if err != nil {
+		return lab{}, err
+	}
 	top, err := filepath.Abs("../..")
 	if err != nil {
 		return lab{}, err
@@ -70,9 +73,8 @@ func checkout(dir string) (lab, error) {
 	if err != nil {
 		return lab{}, err
 	}
-	const port = "22722"
-	ours := strings.NewReplacer("lab: hapx", "lab: test", "22022", port).Replace(string(text))
-	return lab{labtest.Existing("test", inventory, port, filepath.Join(dir, "bin/hrun")), dir}, os.WriteFile(inventory, []byte(ours), 0o644)
+	ours := strings.NewReplacer("lab: hapx", "lab: "+slot.Name, "22022", slot.Port).Replace(string(text))
+	return lab{labtest.Existing(slot.Name, inventory, slot.Port, filepath.Join(dir, "bin/hrun")), dir}, os.WriteFile(inventory, []byte(ours), 0o644)
 }
 
 func (l lab) mage(target string) error {

@@ -53,10 +53,10 @@ func (f faulty) Build(p *recipes.Play) error {
 
 // What cannot succeed is told in words that name the cause, and leaves things
 // as they were.
-func TestLabFaultsAreTold(t *testing.T) {
+func (l lab) faultsAreReported(t *testing.T) {
 	host := nodes[0]
-	on(t, host, "mkdir -p /srv/small && mount -t tmpfs -o size=64k tmpfs /srv/small && echo old >/srv/small/file")
-	defer on(t, host, "umount /srv/small && rmdir /srv/small")
+	l.On(t, host, "mkdir -p /srv/small && mount -t tmpfs -o size=64k tmpfs /srv/small && echo old >/srv/small/file")
+	defer l.On(t, host, "umount /srv/small && rmdir /srv/small")
 	const untouched = "ls -A /srv/small; cat /srv/small/file; dpkg -s tree 2>/dev/null | grep ^Status: || true"
 	for _, c := range []struct {
 		fault, prepare, restore string
@@ -72,10 +72,11 @@ func TestLabFaultsAreTold(t *testing.T) {
 		{"lock", holdLock, "kill $(cat /run/trial.pid)", 2, []string{"gave up after 2 s of waiting for process", "which holds /var/lib/dpkg/lock-frontend"}},
 	} {
 		t.Run(c.fault, func(t *testing.T) {
-			on(t, host, c.prepare)
-			defer on(t, host, c.restore)
-			before := on(t, host, untouched)
-			out, code := hrun(t, "apply", "faulty", "-i", beside("lab.yaml"), "-e", `{"faulty": {"fault": "`+c.fault+`"}}`)
+			l.On(t, host, c.prepare)
+			defer l.On(t, host, c.restore)
+			before := l.On(t, host, untouched)
+			out, errs, code := l.Run(t, "apply", "faulty", "-e", `{"faulty": {"fault": "`+c.fault+`"}}`)
+			out += errs
 			t.Logf("exit %d\n%s", code, out)
 			if code != c.code {
 				t.Errorf("exit %d, want %d", code, c.code)
@@ -85,7 +86,7 @@ func TestLabFaultsAreTold(t *testing.T) {
 					t.Errorf("it does not say %q", want)
 				}
 			}
-			if after := on(t, host, untouched); after != before {
+			if after := l.On(t, host, untouched); after != before {
 				t.Errorf("%q became %q", before, after)
 			}
 		})

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
 // tree lists every file of a node that a task could change, with a digest of
@@ -28,39 +30,39 @@ var (
 )
 
 // A task of nearly every kind, on a real node behind the bastion.
-func TestLabEveryTask(t *testing.T) {
+func (l lab) everyTask(t *testing.T) {
 	host := nodes[1]
-	there, gone := everything{}.parameters(t), `{"everything": {"gone": true}}`
-	before := on(t, host, tree)
+	there, gone := l.parameters(t), `{"everything": {"gone": true}}`
+	before := l.On(t, host, tree)
 	if len(before) < 100000 {
 		t.Fatalf("the list of files is too short: %s", before)
 	}
-	foreseen := carryOut(t, there, "--check")
+	foreseen := l.carryOut(t, there, "--check")
 	if len(foreseen) < 50 {
 		t.Errorf("check foresees only %q", foreseen)
 	}
-	if after := on(t, host, tree); after != before {
-		t.Errorf("check changed the node:\n%s", difference(before, after))
+	if after := l.On(t, host, tree); after != before {
+		t.Errorf("check changed the node:\n%s", labtest.Difference(before, after))
 	}
-	done := carryOut(t, there)
+	done := l.carryOut(t, there)
 	for _, task := range done {
 		if !slices.Contains(foreseen, task) {
 			t.Errorf("apply changed %q, which check did not foresee", task)
 		}
 	}
-	if again := carryOut(t, there); len(again) > 0 {
+	if again := l.carryOut(t, there); len(again) > 0 {
 		t.Errorf("the second run changed %q", again)
 	}
-	if body := on(t, host, `stat -c '%s' /srv/trial/upload; cat /srv/trial/download /srv/trial/hello/hello; runuser -u trial -- sudo -n true; readlink /etc/localtime`); body != "5242880\nhellohello\n/usr/share/zoneinfo/Europe/Berlin\n" {
+	if body := l.On(t, host, `stat -c '%s' /srv/trial/upload; cat /srv/trial/download /srv/trial/hello/hello; runuser -u trial -- sudo -n true; readlink /etc/localtime`); body != "5242880\nhellohello\n/usr/share/zoneinfo/Europe/Berlin\n" {
 		t.Errorf("the node has %q", body)
 	}
-	carryOut(t, gone)
-	if again := carryOut(t, gone); len(again) > 0 {
+	l.carryOut(t, gone)
+	if again := l.carryOut(t, gone); len(again) > 0 {
 		t.Errorf("the second removal changed %q", again)
 	}
 	// What packages need stays installed, and so do locales, and where hrun
 	// keeps its lock and its debts.
-	for line := range strings.Lines(difference(before, on(t, host, tree))) {
+	for line := range strings.Lines(labtest.Difference(before, l.On(t, host, tree))) {
 		if strings.HasPrefix(line, "+ ") && ours.MatchString(line) && !state.MatchString(line) {
 			t.Errorf("left on the node: %s", line)
 		}
@@ -68,7 +70,7 @@ func TestLabEveryTask(t *testing.T) {
 }
 
 // parameters makes the local files, and returns the parameters that name them.
-func (e everything) parameters(t *testing.T) string {
+func (l lab) parameters(t *testing.T) string {
 	t.Helper()
 	var packed bytes.Buffer
 	w := tar.NewWriter(&packed)
@@ -78,21 +80,18 @@ func (e everything) parameters(t *testing.T) string {
 		t.Fatal(err)
 	}
 	for name, body := range map[string][]byte{"hello.tar": packed.Bytes(), "large": bytes.Repeat([]byte("0123456789abcde\n"), 5<<16)} {
-		if err := os.WriteFile(beside(name), body, 0o600); err != nil {
+		if err := os.WriteFile(l.Beside(name), body, 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	return fmt.Sprintf(`{"everything": {"data": %q, "archive": %q}}`, beside("large"), beside("hello.tar"))
+	return fmt.Sprintf(`{"everything": {"data": %q, "archive": %q}}`, l.Beside("large"), l.Beside("hello.tar"))
 }
 
 // carryOut runs the recipe, and returns the tasks that were changed or would
 // be. A run that finds nothing to do takes one trip.
-func carryOut(t *testing.T, parameters string, args ...string) (changed []string) {
+func (l lab) carryOut(t *testing.T, parameters string, args ...string) (changed []string) {
 	t.Helper()
-	ctx := t.Context()
-	args = append([]string{"apply", "everything", "-i", beside("lab.yaml"), "-e", parameters, "-o", "json"}, args...)
-	out, err := call(ctx, args...).Output()
-	es := events(out)
+	es, code := l.Events(t, append([]string{"everything", "-e", parameters}, args...)...)
 	for _, e := range es {
 		switch e.Result {
 		case "planned", "waiting", "changed":
@@ -101,8 +100,8 @@ func carryOut(t *testing.T, parameters string, args ...string) (changed []string
 			t.Errorf("%s: %s: %s\n%s%s", e.Task, e.Result, e.Error, e.Stderr, e.Hint)
 		}
 	}
-	if err != nil {
-		t.Fatal(err)
+	if code != 0 {
+		t.Fatalf("exit %d", code)
 	}
 	for host, c := range es[len(es)-1].Hosts {
 		t.Logf("%s: %d ok, %d planned, %d waiting, %d changed, %d trips", host, c.OK, c.Planned, c.Waiting, c.Changed, c.Trips)
@@ -111,24 +110,4 @@ func carryOut(t *testing.T, parameters string, args ...string) (changed []string
 		}
 	}
 	return changed
-}
-
-// difference lists the lines that only one of two texts has.
-func difference(a, b string) string {
-	as, bs := slices.Collect(strings.Lines(a)), slices.Collect(strings.Lines(b))
-	var out strings.Builder
-	only := func(mark string, these, those []string) {
-		has := map[string]bool{}
-		for _, line := range those {
-			has[line] = true
-		}
-		for _, line := range these {
-			if !has[line] {
-				out.WriteString(mark + line)
-			}
-		}
-	}
-	only("- ", as, bs)
-	only("+ ", bs, as)
-	return out.String()
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	inventories "github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/recipes/sshca"
@@ -48,11 +48,12 @@ func (f figures) Build(p *recipes.Play) error {
 // BenchmarkLabFiles measures whole runs, from the first handshake on.
 func BenchmarkLabFiles(b *testing.B) {
 	const many = 1000
-	figures{many, "in sync\n"}.apply(b, 0)
+	l := start(b)
+	figures{many, "in sync\n"}.apply(b, l, 0)
 	for _, roundTrip := range []time.Duration{0, 50 * time.Millisecond, 100 * time.Millisecond} {
 		b.Run(fmt.Sprintf("roundtrip=%s/in-sync", roundTrip), func(b *testing.B) {
-			few, _ := median(b, roundTrip, func(int) figures { return figures{1, "in sync\n"} })
-			all, counts := median(b, roundTrip, func(int) figures { return figures{many, "in sync\n"} })
+			few, _ := median(b, l, roundTrip, func(int) figures { return figures{1, "in sync\n"} })
+			all, counts := median(b, l, roundTrip, func(int) figures { return figures{many, "in sync\n"} })
 			each := (all - few) / (many - 1)
 			b.ReportMetric(milliseconds(few), "ms-1-file")
 			b.ReportMetric(milliseconds(all), "ms-1000-files")
@@ -63,27 +64,27 @@ func BenchmarkLabFiles(b *testing.B) {
 			}
 		})
 		b.Run(fmt.Sprintf("roundtrip=%s/changed", roundTrip), func(b *testing.B) {
-			took, counts := median(b, roundTrip, func(run int) figures { return figures{100, fmt.Sprintln(roundTrip, run)} })
+			took, counts := median(b, l, roundTrip, func(run int) figures { return figures{100, fmt.Sprintln(roundTrip, run)} })
 			b.ReportMetric(milliseconds(took), "ms-100-files")
 			b.ReportMetric(float64(counts.Trips), "trips")
 			if counts.Changed != 100 || counts.Trips > tripsOfChange {
 				b.Errorf("%d changed, %d trips", counts.Changed, counts.Trips)
 			}
 		})
-		figures{many, "in sync\n"}.apply(b, 0)
+		figures{many, "in sync\n"}.apply(b, l, 0)
 	}
 }
 
 // median applies descriptions several times, and returns the time of the one
 // in the middle and what the last one has counted.
-func median(b *testing.B, roundTrip time.Duration, described func(run int) figures) (time.Duration, report.Counts) {
+func median(b *testing.B, l lab, roundTrip time.Duration, described func(run int) figures) (time.Duration, report.Counts) {
 	b.Helper()
 	const runs = 7
 	var took []time.Duration
 	var counts report.Counts
 	for run := range runs {
 		began := time.Now()
-		counts = described(run).apply(b, roundTrip)
+		counts = described(run).apply(b, l, roundTrip)
 		took = append(took, time.Since(began))
 	}
 	slices.Sort(took)
@@ -95,9 +96,9 @@ func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 
 
 // apply runs the recipe over a link to the bastion that takes so long to it and
 // back.
-func (f figures) apply(b *testing.B, roundTrip time.Duration) report.Counts {
+func (f figures) apply(b *testing.B, l lab, roundTrip time.Duration) report.Counts {
 	b.Helper()
-	inv, err := inventories.Load(beside("lab.yaml"))
+	inv, err := inventory.Load(l.Inventory)
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -105,7 +106,7 @@ func (f figures) apply(b *testing.B, roundTrip time.Duration) report.Counts {
 	if err != nil {
 		b.Fatal(err)
 	}
-	ca := sshca.Signers(secrets.New(beside(".hrun/secrets"), false))
+	ca := sshca.Signers(secrets.New(l.Beside(".hrun/secrets"), false))
 	r := runner.Runner{Dialer: &sshx.Dialer{Inventory: inv.Host, Authority: ca, DialNetwork: slowly(roundTrip / 2)}}
 	summary, err := r.Run(b.Context(), play.Stages)
 	if err != nil {

@@ -4,6 +4,7 @@ package trials_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -14,40 +15,42 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
 // Whenever a run is killed, one more run brings everything to the described
 // state, every service has been restarted exactly once, with the last
 // configuration, and nothing is left of the first run.
-func TestLabKilledAtAnyMoment(t *testing.T) {
-	var whole time.Duration // what a run takes
+func (l lab) killedAtAnyMoment(t *testing.T) {
+	l.On(t, "busybox", "true") // before the nodes are inspected concurrently: they share this connection
+	var whole time.Duration    // what a run takes
 	for version := 1; version <= 4; version++ {
-		described := describe(t, version)
+		described := l.describe(t, version)
 		began := time.Now()
-		if out, code := apply(t); code != 0 {
+		if out, code := l.apply(t); code != 0 {
 			t.Fatalf("version %d: exit %d\n%s", version, code, out)
 		}
 		if version > 1 { // the first one installs
 			whole = max(whole, time.Since(began))
 		}
-		everywhere(t, func(host string) error { return looksAs(t, host, described) })
+		everywhere(t, func(host string) error { return l.looksAs(t, host, described) })
 	}
 	t.Logf("a run takes %s", whole)
 	random := soak.Random(t)
 	moments := map[string]int{}
 	for i := range soak.Cases(5, 100) {
-		described := describe(t, 5+i)
+		described := l.describe(t, 5+i)
 		moment, began := time.Duration(random.Float64()*float64(whole)), time.Now()
-		reached := killed(t, moment)
+		reached := l.killed(t, moment)
 		moments[reached]++
 		if reached == all {
 			whole = time.Since(began) // it is faster by now
 		}
-		if out, code := apply(t, "--lock-wait", "30s"); code != 0 {
+		if out, code := l.apply(t, "--lock-wait", "30s"); code != 0 {
 			t.Fatalf("kill %d after %s, %s: the next run: exit %d\n%s", i, moment, reached, code, out)
 		}
 		everywhere(t, func(host string) error {
-			if err := looksAs(t, host, described); err != nil {
+			if err := l.looksAs(t, host, described); err != nil {
 				return fmt.Errorf("kill %d after %s, %s: %w", i, moment, reached, err)
 			}
 			return nil
@@ -63,35 +66,36 @@ func TestLabKilledAtAnyMoment(t *testing.T) {
 const all = "all"
 
 // describe writes another description of the services, and returns it.
-func describe(t *testing.T, version int) service {
+func (l lab) describe(t *testing.T, version int) service {
 	t.Helper()
-	s := service{Version: version, Data: beside("data")}
+	s := service{Version: version, Data: l.Beside("data")}
 	line := fmt.Sprintf("data of version %d\n", version)
 	if err := os.WriteFile(s.Data, bytes.Repeat([]byte(line), 2<<20/len(line)), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	parameters := fmt.Sprintf("{service: {version: %d, data: %s}}", version, s.Data)
-	if err := os.WriteFile(beside("service.yaml"), []byte(parameters), 0o600); err != nil {
+	if err := os.WriteFile(l.Beside("service.yaml"), []byte(parameters), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	return s
 }
 
-func applied(args ...string) []string {
-	return append([]string{"apply", "service", "-i", beside("lab.yaml"), "-e", "@" + beside("service.yaml")}, args...)
+func (l lab) applied(args ...string) []string {
+	return append([]string{"apply", "service", "-e", "@" + l.Beside("service.yaml")}, args...)
 }
 
-func apply(t *testing.T, args ...string) (string, int) {
+func (l lab) apply(t *testing.T, args ...string) (string, int) {
 	t.Helper()
-	return hrun(t, applied(args...)...)
+	out, errs, code := l.Run(t, l.applied(args...)...)
+	return out + errs, code
 }
 
 // killed begins a run, kills it after some time, and returns the kind of task
 // that it has told of last.
-func killed(t *testing.T, moment time.Duration) string {
+func (l lab) killed(t *testing.T, moment time.Duration) string {
 	t.Helper()
 	var out bytes.Buffer
-	run := call(t.Context(), applied("-o", "json")...)
+	run := l.Command(t.Context(), l.applied("-o", "json")...)
 	run.Stdout = &out
 	if err := run.Start(); err != nil {
 		t.Fatal(err)
@@ -105,11 +109,10 @@ func killed(t *testing.T, moment time.Duration) string {
 	if exit := (*exec.ExitError)(nil); !errors.As(err, &exit) || exit.ExitCode() != -1 {
 		t.Fatalf("the run was to be killed: %v\n%s", err, &out)
 	}
-	es := events(out.Bytes())
-	if len(es) == 0 {
-		return "nothing"
+	last := labtest.Event{Task: "nothing"}
+	for events := json.NewDecoder(&out); events.Decode(&last) == nil; { // the last line may be cut short
 	}
-	kind, _, _ := strings.Cut(es[len(es)-1].Task, " ")
+	kind, _, _ := strings.Cut(last.Task, " ")
 	return kind
 }
 

@@ -28,7 +28,7 @@ echo "== end"
 `
 
 // looksAs compares a node with what is described.
-func looksAs(t *testing.T, host string, s service) error {
+func (l lab) looksAs(t *testing.T, host string, s service) error {
 	listings, err := s.listings()
 	if err != nil {
 		return err
@@ -47,9 +47,9 @@ func looksAs(t *testing.T, host string, s service) error {
 		tree = "none"
 	}
 	want += fmt.Sprintf("== user\nWorker %d\n== package\n%s\n== left\n== end\n", s.Version, tree)
-	got, err := try(t, host, look)
+	got, err := l.Try(t, host, look)
 	if err != nil {
-		return err
+		return fmt.Errorf("%w: %s", err, got)
 	}
 	if got != want {
 		return fmt.Errorf("it is not as described, not restarted exactly once, or something is left:\n%s", differing(want, got))

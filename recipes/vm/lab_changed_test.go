@@ -11,13 +11,14 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes/vm"
+	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
 	"github.com/hrun-dev/hrun/recipes/vm/nspawn"
 )
 
 // A machine that may hold data is made anew only if that is allowed; it has
 // the host key that it had before.
 func TestLabChanged(t *testing.T) {
-	b := newBench(t, "vmchanged", 22836)
+	b := newBench(t)
 	b.up(t)
 	before := b.must(t, "cat /etc/ssh/ssh_host_ed25519_key.pub; echo kept >data")
 	b.params.Timezone = "Europe/Berlin"
@@ -38,7 +39,7 @@ func TestLabChanged(t *testing.T) {
 
 // Two labs with the same addresses do not meet, and go separately.
 func TestLabNeighbours(t *testing.T) {
-	one, two := newBench(t, "vmone", 22837), newBench(t, "vmtwo", 22838)
+	one, two := newBench(t), newBench(t)
 	one.up(t)
 	two.up(t)
 	one.must(t, "echo one >which")
@@ -54,17 +55,17 @@ func TestLabNeighbours(t *testing.T) {
 
 // What a run leaves that was killed while it made things is made whole.
 func TestLabHalfMade(t *testing.T) {
-	b := newBench(t, "vmhalf", 22839)
+	b := newBench(t)
 	for _, name := range []string{"net", node} {
 		// ip-netns(8) makes the file first, and then mounts the namespace on it.
-		if out, err := exec.Command("ip", "netns", "add", "hrun-vmhalf-"+name).CombinedOutput(); err != nil {
+		if out, err := exec.Command("ip", "netns", "add", hypervisor.Namespace(b.Name, name)).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
-		if out, err := exec.Command("umount", "/run/netns/hrun-vmhalf-"+name).CombinedOutput(); err != nil {
+		if out, err := exec.Command("umount", "/run/netns/"+hypervisor.Namespace(b.Name, name)).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
 	}
-	upper := filepath.Join(b.params.State, "vmhalf/machines", node, "upper/etc")
+	upper := filepath.Join(b.params.State, b.Name, "machines", node, "upper/etc")
 	if err := os.MkdirAll(upper, 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -77,15 +78,16 @@ func TestLabHalfMade(t *testing.T) {
 
 // A lab of which only half was made goes as well.
 func TestLabHalfGone(t *testing.T) {
-	b := newBench(t, "vmgone", 22840)
-	if out, err := exec.Command("ip", "netns", "add", "hrun-vmgone-net").CombinedOutput(); err != nil {
+	b := newBench(t)
+	namespace := hypervisor.Namespace(b.Name, "net")
+	if out, err := exec.Command("ip", "netns", "add", namespace).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	if out, err := exec.Command("umount", "/run/netns/hrun-vmgone-net").CombinedOutput(); err != nil {
+	if out, err := exec.Command("umount", "/run/netns/"+namespace).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	b.down(t)
-	if _, err := os.Lstat("/run/netns/hrun-vmgone-net"); !os.IsNotExist(err) {
+	if _, err := os.Lstat("/run/netns/" + namespace); !os.IsNotExist(err) {
 		t.Errorf("the file of the namespace is left: %v", err)
 	}
 }

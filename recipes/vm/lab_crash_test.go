@@ -3,7 +3,6 @@
 package vm_test
 
 import (
-	"fmt"
 	"os/exec"
 	"strings"
 	"testing"
@@ -11,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/vm"
+	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
 )
 
 // powered is a recipe that crashes the machine or starts it again, as others do
@@ -49,18 +49,7 @@ func (p powered) Build(play *recipes.Play) error {
 // A machine that crashes is off the network in the same moment; it is started
 // again by a script or by tasks, and has lost nothing that was on its disk.
 func TestLabCrash(t *testing.T) {
-	b := &bench{dir: t.TempDir()}
-	b.load(t, "vmcrash", fmt.Sprintf(`all:
-  children:
-    hypervisors: {hosts: {localhost: {ansible_connection: local, hrun_state: %[1]s/owed}}}
-    machines:
-      hosts: {%[2]s: {ansible_host: 127.0.0.1, ansible_port: 22842, hrun_address: 192.168.4.1/27}}
-      vars:
-        ansible_user: debian
-        hrun_ssh_ca: ssh-ca
-        ansible_ssh_common_args: -o UserKnownHostsFile=.hrun/known_hosts
-        vm: {lab: vmcrash, provider: nspawn, state: %[1]s/labs}
-`, b.dir, node))
+	b := newBench(t)
 	var script string
 	if _, err := b.run(t, powered{script: &script}); err == nil || !strings.Contains(err.Error(), node+" is not a machine that was made by hrun") {
 		t.Errorf("before there is a machine: %v", err)
@@ -72,7 +61,7 @@ func TestLabCrash(t *testing.T) {
 		if c, err := b.run(t, powered{script: &script}); err != nil || c.Changed != 1 {
 			t.Fatalf("the crash: %v, %d changed", err, c.Changed)
 		}
-		links, err := exec.CommandContext(t.Context(), "ip", "-n", "hrun-vmcrash-"+node, "-br", "link").CombinedOutput()
+		links, err := exec.CommandContext(t.Context(), "ip", "-n", hypervisor.Namespace(b.Name, node), "-br", "link").CombinedOutput()
 		if err != nil || strings.Contains(string(links), "enp0s3.41") {
 			t.Errorf("its network is still there: %v\n%s", err, links)
 		}
@@ -87,10 +76,10 @@ func TestLabCrash(t *testing.T) {
 			for range 2 { // the second finds it on
 				start(t, script)
 			}
-			b.eventually(t, func() bool { _, err := b.ssh(t, "true"); return err == nil })
-			cut(t)
+			b.awaitLogin(t, "true")
+			b.unplug(t)
 			start(t, script) // what was left of it by a crash that was interrupted
-			b.eventually(t, func() bool { _, err := b.ssh(t, "true"); return err == nil })
+			b.awaitLogin(t, "true")
 			started = 1 // it may not be ready yet
 		}
 		if c, err := b.run(t, powered{on: true, script: &script}); err != nil || c.Changed > started {
@@ -113,11 +102,11 @@ func start(t *testing.T, script string) {
 	}
 }
 
-// cut removes the interfaces by which the machine is reached, and nothing else of it.
-func cut(t *testing.T) {
+// unplug removes the interfaces by which the machine is reached, and nothing else of it.
+func (b *bench) unplug(t *testing.T) {
 	t.Helper()
-	const links = "for link in $(ip -n hrun-vmcrash-net -o link show type veth | sed 's/^[0-9]*: *\\(p[0-9a-f]*\\)@.*/\\1/p; d'); do ip -n hrun-vmcrash-net link del $link || exit; done"
-	if out, err := exec.CommandContext(t.Context(), "sh", "-c", links).CombinedOutput(); err != nil {
+	const links = "for link in $(ip -n $0 -o link show type veth | sed 's/^[0-9]*: *\\(p[0-9a-f]*\\)@.*/\\1/p; d'); do ip -n $0 link del $link || exit; done"
+	if out, err := exec.CommandContext(t.Context(), "sh", "-c", links, hypervisor.Namespace(b.Name, "net")).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 }

@@ -4,7 +4,6 @@ package vm_test
 
 import (
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -12,7 +11,7 @@ import (
 // give writes a user-data beside the inventory, for the machine.
 func (b *bench) give(t *testing.T, userData string) {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(b.dir, "user-data"), []byte(userData), 0o600); err != nil {
+	if err := os.WriteFile(b.Beside("user-data"), []byte(userData), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	b.params.Machine.UserData = "user-data"
@@ -22,7 +21,7 @@ func (b *bench) give(t *testing.T, userData string) {
 // its host key and lets in who has a certificate all the same; and a reboot
 // that it asks for is over when the run is.
 func TestLabGivenUserData(t *testing.T) {
-	b := newBench(t, "vmgiven", 22845)
+	b := newBench(t)
 	b.give(t, `#cloud-config
 users:
 - name: debian
@@ -51,7 +50,7 @@ power_state: {mode: reboot}
 
 // What cloud-init would refuse is refused before there is a machine.
 func TestLabRefusedUserData(t *testing.T) {
-	b := newBench(t, "vmjudged", 22846)
+	b := newBench(t)
 	b.give(t, "#cloud-config\nusers: 7\nhostname: [a]\n")
 	_, err := b.check(t)
 	for _, want := range []string{node, "users", "hostname"} {
@@ -67,7 +66,7 @@ func TestLabRefusedUserData(t *testing.T) {
 // A machine that does not come up is not waited for in vain, and the last that
 // it has said is shown.
 func TestLabNeverBoots(t *testing.T) {
-	b := newBench(t, "vmnever", 22847)
+	b := newBench(t)
 	b.give(t, "#cloud-config\nbootcmd:\n- echo this machine gives up >/dev/console\n- systemctl poweroff --force\n- sleep 60\n")
 	_, err := b.run(t, b.recipe())
 	if err == nil || !strings.Contains(err.Error(), node+" does not come up") || !strings.Contains(b.said, "this machine gives up") {

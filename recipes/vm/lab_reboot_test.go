@@ -42,7 +42,7 @@ func (b *bench) apply(t *testing.T, role recipes.RoleFunc) string {
 
 // A machine is booted anew by a task and by a handler, and the run goes on.
 func TestLabRebootByTheRunner(t *testing.T) {
-	b := newBench(t, "vmboots", 22841)
+	b := newBench(t)
 	b.up(t)
 	boot := func() string { return b.must(t, "cat /proc/sys/kernel/random/boot_id") }
 	first := boot()

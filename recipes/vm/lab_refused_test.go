@@ -4,7 +4,6 @@ package vm_test
 
 import (
 	"os"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -14,8 +13,8 @@ import (
 
 // What cannot be is refused before anything is made, with the reason.
 func TestLabRefused(t *testing.T) {
-	b := newBench(t, "vmrefused", 22842)
-	small := filepath.Join(b.dir, "small")
+	b := newBench(t)
+	small := b.Beside("small")
 	if err := os.Mkdir(small, 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -44,12 +43,12 @@ func TestLabRefused(t *testing.T) {
 			if _, err := refused.run(t, vm.Recipe{Parameters: refused.params}); err == nil || !strings.Contains(err.Error(), c.want) {
 				t.Errorf("error %v, want %q", err, c.want)
 			}
-			for _, dir := range []string{small, filepath.Join(b.dir, "labs")} {
+			for _, dir := range []string{small, b.Beside("labs")} {
 				if made, err := os.ReadDir(dir); err != nil && !os.IsNotExist(err) || len(made) > 0 {
 					t.Errorf("%s has %v, %v", dir, made, err)
 				}
 			}
-			if _, err := os.Stat(filepath.Join(b.dir, ".hrun/known_hosts")); !os.IsNotExist(err) {
+			if _, err := os.Stat(b.Beside(".hrun/known_hosts")); !os.IsNotExist(err) {
 				t.Errorf("host keys are on record: %v", err)
 			}
 		})

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes/sshca"
+	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -20,19 +21,22 @@ import (
 const far = `all:
   hosts: {desk: {ansible_connection: local, hrun_state: %[1]s/desk}}
   children:
-    hypervisors: {hosts: {far: {ansible_host: 127.0.0.1, ansible_port: %[2]d, ansible_user: root, hrun_state: %[1]s/owed, ansible_ssh_private_key_file: %[1]s/operator}}}
+    hypervisors: {hosts: {far: {ansible_host: 127.0.0.1, ansible_port: %[2]s, ansible_user: root, hrun_state: %[1]s/owed, ansible_ssh_private_key_file: %[1]s/operator}}}
     machines:
-      hosts: {%[3]s: {hrun_via: far, ansible_host: 127.0.0.1, ansible_port: 22844, hrun_address: 192.168.4.1/27, ansible_user: debian, hrun_ssh_ca: ssh-ca}}
+      hosts: {%[3]s: {hrun_via: far, ansible_host: 127.0.0.1, ansible_port: %[4]s, hrun_address: 192.168.4.1/27, ansible_user: debian, hrun_ssh_ca: ssh-ca}}
   vars:
     ansible_ssh_common_args: -o UserKnownHostsFile=.hrun/known_hosts
 `
 
 // Machines are made on another host, and reached through it.
 func TestLabRemoteHypervisor(t *testing.T) {
-	const port = 22843
-	b := &bench{dir: t.TempDir()}
-	startServer(t, b.dir, port)
-	b.load(t, "vmremote", fmt.Sprintf(far, b.dir, port, node))
+	b := newBench(t)
+	port := labtest.Prepare(t, "testdata/lab.yaml").Port // of a lab that is never made
+	startServer(t, b.Dir, port)
+	if err := os.WriteFile(b.Beside("far.yaml"), fmt.Appendf(nil, far, b.Dir, port, node, b.Port), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	b.load(t, b.Beside("far.yaml"))
 	if c := b.up(t); c.Changed == 0 {
 		t.Error("the hypervisor has done nothing")
 	}
@@ -47,7 +51,7 @@ func TestLabRemoteHypervisor(t *testing.T) {
 
 // startServer runs an sshd on 127.0.0.1 with keys of its own, as the far
 // hypervisor, until the test ends.
-func startServer(t *testing.T, dir string, port int) {
+func startServer(t *testing.T, dir, port string) {
 	t.Helper()
 	write := func(name, content string) string {
 		path := filepath.Join(dir, name)
@@ -68,8 +72,8 @@ func startServer(t *testing.T, dir string, port int) {
 	}
 	host, operator := pair("host"), pair("operator")
 	write("operator", operator.Private.Reveal())
-	write(".hrun/known_hosts", fmt.Sprintf("[127.0.0.1]:%d,[far]:%[1]d %s", port, host.Public))
-	config := write("sshd_config", fmt.Sprintf("ListenAddress 127.0.0.1:%d\nHostKey %s\nAuthorizedKeysFile %s\nPidFile none\nStrictModes no\nUsePAM no\nPermitRootLogin yes\nPasswordAuthentication no\n",
+	write(".hrun/known_hosts", fmt.Sprintf("[127.0.0.1]:%s,[far]:%[1]s %s", port, host.Public))
+	config := write("sshd_config", fmt.Sprintf("ListenAddress 127.0.0.1:%s\nHostKey %s\nAuthorizedKeysFile %s\nPidFile none\nStrictModes no\nUsePAM no\nPermitRootLogin yes\nPasswordAuthentication no\n",
 		port, write("host_key", host.Private.Reveal()), write("authorized_keys", operator.Public)))
 	// The directory that a session of sshd is confined to at first.
 	if err := os.MkdirAll("/run/sshd", 0o755); err != nil {
@@ -90,7 +94,7 @@ func startServer(t *testing.T, dir string, port int) {
 		_ = log.Close()
 	})
 	for end := time.Now().Add(10 * time.Second); ; time.Sleep(50 * time.Millisecond) {
-		conn, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+		conn, err := net.Dial("tcp", "127.0.0.1:"+port)
 		if err == nil {
 			_ = conn.Close()
 			return

@@ -4,10 +4,6 @@ package vm_test
 
 import (
 	"context"
-	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -25,10 +21,10 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport/sshx"
 )
 
-// bench is a lab of one machine, with state and keys in a directory of the
-// test. The cache is the default one, so that the image is made once.
+// bench is a lab whose recipes run in the process of the test, which can then inspect
+// their errors and add recipes of its own.
 type bench struct {
-	dir       string
+	*labtest.Lab
 	inventory *inventory.Inventory
 	store     *secrets.Store
 	params    vm.Parameters
@@ -52,46 +48,27 @@ func (b *bench) dialer() dialer {
 	return dialer{&sshx.Dialer{Inventory: b.inventory.Host, Authority: sshca.Signers(b.store)}}
 }
 
-const node = "t1-node"
+const node = "busybox"
 
-// newBench describes a lab of one machine, which is removed when the test ends.
-func newBench(t *testing.T, name string, port int) *bench {
+// newBench describes a lab of one machine, with its state in a directory of the test.
+// The cache is the default one, so that the image is made once.
+func newBench(t *testing.T, edits ...string) *bench {
 	t.Helper()
-	return newBenchOf(t, name, fmt.Sprintf("%s: {ansible_host: 127.0.0.1, ansible_port: %d, hrun_address: 192.168.4.1/27}", node, port))
-}
-
-// newBenchOf describes a lab of any machines, written as in an inventory.
-func newBenchOf(t *testing.T, name, hosts string) *bench {
-	t.Helper()
-	b := &bench{dir: t.TempDir()}
-	text := fmt.Sprintf(`all:
-  children:
-    hypervisors: {hosts: {localhost: {ansible_connection: local, hrun_state: %s/owed}}}
-    machines:
-      hosts: {%s}
-      vars:
-        ansible_user: debian
-        hrun_ssh_ca: ssh-ca
-        ansible_ssh_common_args: -o UserKnownHostsFile=.hrun/known_hosts
-`, b.dir, hosts)
-	b.load(t, name, text)
+	b := &bench{Lab: labtest.Prepare(t, "testdata/lab.yaml", edits...)}
+	b.Edit(t, "provider: nspawn", "provider: nspawn, state: "+b.Beside("labs"))
+	b.store = secrets.New(b.Beside(".hrun/secrets"), false)
+	b.params = vm.Parameters{Lab: b.Name, Provider: "nspawn", State: b.Beside("labs")}
+	b.load(t, b.Inventory)
 	return b
 }
 
-// load reads the inventory of the lab, which is removed when the test ends.
-func (b *bench) load(t *testing.T, name, text string) {
+// load reads the inventory that recipes run on.
+func (b *bench) load(t *testing.T, file string) {
 	t.Helper()
-	file := filepath.Join(b.dir, "lab.yaml")
-	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+	var err error
+	if b.inventory, err = inventory.Load(file); err != nil {
 		t.Fatal(err)
 	}
-	inv, err := inventory.Load(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	b.store = secrets.New(filepath.Join(b.dir, ".hrun/secrets"), false)
-	b.inventory, b.params = inv, vm.Parameters{Lab: name, Provider: "nspawn", State: filepath.Join(b.dir, "labs")}
-	t.Cleanup(func() { b.down(t) })
 }
 
 // run carries a recipe out and returns how many tasks were changed, and the
@@ -119,8 +96,7 @@ func (b *bench) runner(t *testing.T, r recipes.Recipe, check bool) (report.Count
 			t.Logf("%6.2fs %s: %s %v %s", time.Since(started).Seconds(), e.Task, e.Result, e.Err, e.Stderr)
 		}
 	})}
-	// The context of the test has ended when the lab is removed.
-	summary, err := run.Apply(context.WithoutCancel(t.Context()), func(known recipes.Facts) (*recipes.Play, error) {
+	summary, err := run.Apply(t.Context(), func(known recipes.Facts) (*recipes.Play, error) {
 		return recipes.BuildKnowing(known, b.inventory, b.store, r)
 	})
 	hypervisors, groupErr := b.inventory.Group("hypervisors")
@@ -150,28 +126,20 @@ func (b *bench) down(t *testing.T) {
 	}
 }
 
-// eventually waits for half a minute at most.
-func (b *bench) eventually(t *testing.T, holds func() bool) {
+// awaitLogin waits until a command succeeds on the machine.
+func (b *bench) awaitLogin(t *testing.T, command string) {
 	t.Helper()
-	for end := time.Now().Add(30 * time.Second); !holds(); time.Sleep(200 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("it does not happen")
-		}
-	}
+	labtest.Await(t, time.Minute, command, func() (string, bool) {
+		out, err := b.ssh(t, command)
+		return out, err == nil
+	})
 }
 
 // ssh runs a command on the machine by OpenSSH, with a certificate.
 func (b *bench) ssh(t *testing.T, command string) (string, error) {
 	t.Helper()
-	host, _ := b.inventory.Host(node)
-	key, err := labtest.Login(b.dir, "debian")
-	if err != nil {
-		t.Fatal(err)
-	}
-	out, err := exec.CommandContext(t.Context(), "ssh", "-F", "none", "-p", fmt.Sprint(host.Connection.Port), "-i", key,
-		"-o", "IdentitiesOnly=yes", "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=yes",
-		"-o", "UserKnownHostsFile="+filepath.Join(b.dir, ".hrun/known_hosts"), "debian@127.0.0.1", command).CombinedOutput()
-	return strings.TrimSpace(string(out)), err
+	out, err := b.AsUser(t, node, command)
+	return strings.TrimSpace(out), err
 }
 
 // must is ssh for what cannot fail.

@@ -13,15 +13,17 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/recipes/vm"
+	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
 // A machine is as described; packages can be installed although nothing leads out of it;
 // and the way in is the same after a reboot.
 func TestLabUp(t *testing.T) {
-	b := newBench(t, "vmup", 22831)
+	b := newBench(t)
 	b.params.Networks = []vm.Network{{Name: "ring1", NIC: "enp0s8", Addresses: map[string]netip.Prefix{node: netip.MustParsePrefix("10.0.0.1/24")}}}
 	b.up(t)
 	for command, want := range map[string]string{
@@ -53,10 +55,7 @@ func TestLabUp(t *testing.T) {
 	if out, err := b.ssh(t, "sudo systemctl reboot"); err != nil {
 		t.Logf("the connection ends with the machine: %v: %s", err, out)
 	}
-	b.eventually(t, func() bool {
-		out, err := b.ssh(t, "cat /proc/sys/kernel/random/boot_id")
-		return err == nil && out != before
-	})
+	b.awaitLogin(t, "grep -v "+before+" /proc/sys/kernel/random/boot_id")
 	b.up(t)
 	if got := b.must(t, "cat data; ip -br -4 addr show enp0s3.41"); !strings.Contains(got, "kept") || !strings.Contains(got, "192.168.4.1/27") {
 		t.Errorf("after the reboot: %s", got)
@@ -65,10 +64,10 @@ func TestLabUp(t *testing.T) {
 
 // Whatever of a machine is killed, the next run brings it back with its data.
 func TestLabKilled(t *testing.T) {
-	b := newBench(t, "vmkilled", 22834)
+	b := newBench(t)
 	b.up(t)
 	b.must(t, "echo kept >data; sudo ip addr add 192.168.4.30/27 dev enp0s3.41; sync")
-	machine, forward := "machine/"+node, "forward/22834-"+node
+	machine, forward := "machine/"+node, "forward/"+b.Port+"-"+node
 	cases := []struct{ name, killed, ends string }{
 		{"nspawn", machine + "/supervisor", machine},
 		{"init", machine + "/payload/init.scope", machine},
@@ -79,7 +78,10 @@ func TestLabKilled(t *testing.T) {
 	for _, c := range cases[:soak.Cases(2, len(cases))] {
 		t.Run(c.name, func(t *testing.T) {
 			b.kill(t, c.killed)
-			b.eventually(t, func() bool { return len(b.processes(t, c.ends)) == 0 })
+			labtest.Await(t, time.Minute, c.ends+" has ended", func() (string, bool) {
+				left := b.processes(t, c.ends)
+				return fmt.Sprint(left), len(left) == 0
+			})
 			if c, err := b.check(t); err != nil || c.Planned == 0 {
 				t.Errorf("check plans %d changes, error %v", c.Planned, err)
 			}
@@ -137,32 +139,32 @@ func (b *bench) processes(t *testing.T, group string) (pids []int) {
 
 // Down leaves nothing, whatever was there: also not of a lab that is broken.
 func TestLabDown(t *testing.T) {
-	b := newBench(t, "vmdown", 22835)
+	b := newBench(t)
 	b.up(t)
 	b.kill(t, "machine/"+node) // the keeper; the container goes on
 	b.down(t)
 	left := func(format string, args ...any) string {
-		out, err := exec.Command("sh", "-c", fmt.Sprintf(format, args...)).CombinedOutput()
+		out, err := exec.Command("sh", "-c", "lab="+b.Name+"; "+fmt.Sprintf(format, args...)).CombinedOutput()
 		if err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
 		return string(out)
 	}
 	for what, got := range map[string]string{
-		"groups":     left("for g in /sys/fs/cgroup/hrun/vmdown* /sys/fs/cgroup/*/hrun/vmdown*; do [ ! -e \"$g\" ] || echo \"$g\"; done"),
-		"namespaces": left("ip netns list | grep hrun-vmdown- | cat"),
-		"mounts":     left("grep -F %s /proc/self/mountinfo | cat", b.dir),
+		"groups":     left("for g in /sys/fs/cgroup/hrun/$lab* /sys/fs/cgroup/*/hrun/$lab*; do [ ! -e \"$g\" ] || echo \"$g\"; done"),
+		"namespaces": left("ip netns list | grep hrun-$lab- | cat"),
+		"mounts":     left("grep -F %s /proc/self/mountinfo | cat", b.Dir),
 		"files":      left("find %s -mindepth 1", b.params.State),
-		"processes":  left("cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' ' ' | grep -o '[h]run-vmdown-[a-z0-9]*' | cat"),
+		"processes":  left("cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' ' ' | grep -o \"hrun-$lab-[a-z0-9]\\+\" | cat"),
 	} {
 		if got != "" {
 			t.Errorf("%s are left: %s", what, got)
 		}
 	}
-	if _, err := os.Stat(filepath.Join(b.dir, ".hrun/known_hosts")); !os.IsNotExist(err) {
+	if _, err := os.Stat(b.Beside(".hrun/known_hosts")); !os.IsNotExist(err) {
 		t.Errorf("host keys are still known: %v", err)
 	}
-	if _, err := os.Stat(filepath.Join(b.dir, ".hrun/secrets/ssh-ca")); err != nil {
+	if _, err := os.Stat(b.Beside(".hrun/secrets/ssh-ca")); err != nil {
 		t.Errorf("the secrets went too: %v", err)
 	}
 	if c, err := b.run(t, vm.Down{Parameters: b.params}); err != nil || c.Changed != 0 {

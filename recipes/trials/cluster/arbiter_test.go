@@ -50,8 +50,8 @@ func (c *cluster) cut(t *testing.T) {
 		c.On(t, other(holder), "corosync-quorumtool -s | grep '^Quorate: *No'")
 		c.expectFindings(t, other(holder)+": quorum device: vote of the arbiter", "the cluster is split")
 		c.Mend(t, first, second)
-		c.eventually(t, other(holder), "corosync-quorumtool -s | grep '^Quorate: *Yes'")
-		c.eventually(t, first, "crm_mon -1 | grep 'Online: . "+first+" "+second+" .'")
+		c.Eventually(t, other(holder), "corosync-quorumtool -s | grep '^Quorate: *Yes'")
+		c.Eventually(t, first, "crm_mon -1 | grep 'Online: . "+first+" "+second+" .'")
 		w.stayed(t)
 		c.move(t)
 	}
@@ -76,7 +76,7 @@ func (c *cluster) arbiterDown(t *testing.T) {
 	c.expectFindings(t, "busybox: arbiter: nodes at the arbiter: corosync-qnetd does not answer", "busybox: arbiter: unit corosync-qnetd", first+": quorum device: vote of the arbiter: the arbiter at 192.168.4.30:5403 does not vote")
 	c.On(t, arbiter, "systemctl start corosync-qnetd")
 	for _, m := range []string{first, second} {
-		c.eventually(t, m, "corosync-quorumtool -s | grep 'A,V,.*(local)'")
+		c.Eventually(t, m, "corosync-quorumtool -s | grep 'A,V,.*(local)'")
 	}
 	w.stayed(t)
 	c.expectHealthy(t)

@@ -43,7 +43,7 @@ type part struct {
 // one of them can be stopped, and the others are sshd. An address that no name
 // server confirms is used for two seconds.
 func TestLabCluster(t *testing.T) {
-	c := &cluster{Lab: labtest.Describe(t, "../../../examples/hapx.yaml", "cluster", "22741",
+	c := &cluster{Lab: labtest.Prepare(t, "../../../examples/hapx.yaml",
 		"      cluster: haproxy-cluster\n", "      cluster: haproxy-cluster\n"+arbiterLine,
 		"kube-mast02:6443", "kube-mast02:22", "kube-mast03:6443", "kube-mast03:22", "{backends: none}", "{backends: all}",
 		"{user: admin, password: admin}", "{user: admin, password: admin}\n        resolver: {hold_valid: 1s, hold_failed: 2s}",

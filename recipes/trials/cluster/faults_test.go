@@ -131,7 +131,7 @@ func (c *cluster) expectFaults(t *testing.T, faults []fault) {
 // warning or in what it says of what is healthy.
 func (c *cluster) expectFindings(t *testing.T, wants ...string) {
 	t.Helper()
-	waitFor(t, 90*time.Second, "all of it is found", func() (string, bool) {
+	labtest.Await(t, 90*time.Second, "all of it is found", func() (string, bool) {
 		events, code := c.Events(t, "hapx/verify", "--timeout", "3")
 		said := labtest.Failures(events)
 		missing := slices.DeleteFunc(slices.Clone(wants), func(want string) bool { return strings.Contains(said, c.named(want)) })

@@ -4,7 +4,6 @@ package cluster_test
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
@@ -33,7 +32,7 @@ func (c *cluster) foreseen(t *testing.T) (tasks []string) {
 	}
 	for _, m := range machines {
 		if after := c.On(t, m, tree); after != before[m] {
-			t.Errorf("%s: check changed it:\n%s", m, difference(before[m], after))
+			t.Errorf("%s: check changed it:\n%s", m, labtest.Difference(before[m], after))
 		}
 	}
 	for _, e := range es {
@@ -64,28 +63,4 @@ func expectForeseen(t *testing.T, foreseen, changed, ok []string) {
 			t.Errorf("check foresaw %q, which apply did not come to", task)
 		}
 	}
-}
-
-// difference lists the lines that only one of two texts has.
-func difference(a, b string) string {
-	in := func(s string) map[string]bool {
-		m := map[string]bool{}
-		for line := range strings.Lines(s) {
-			m[line] = true
-		}
-		return m
-	}
-	var out strings.Builder
-	as, bs := in(a), in(b)
-	for line := range strings.Lines(a) {
-		if !bs[line] {
-			out.WriteString("- " + line)
-		}
-	}
-	for line := range strings.Lines(b) {
-		if !as[line] {
-			out.WriteString("+ " + line)
-		}
-	}
-	return out.String()
 }

@@ -70,29 +70,12 @@ func (c *cluster) expectRecovered(t *testing.T) {
 		out, _ := exec.CommandContext(t.Context(), "sh", "-c", "ls -d /run/hrun/hapx-*; ps -eo args | grep '[s]h /run/hrun/hapx-crash'").Output()
 		return all + string(out)
 	}
-	waitFor(t, 30*time.Second, "nothing is left", func() (string, bool) { left := traces(); return left, left == "" })
-	waitFor(t, 90*time.Second, "the cluster is healthy", func() (string, bool) {
+	labtest.Await(t, 30*time.Second, "nothing is left", func() (string, bool) { left := traces(); return left, left == "" })
+	labtest.Await(t, 90*time.Second, "the cluster is healthy", func() (string, bool) {
 		out, errs, code := c.Run(t, "apply", "hapx/verify")
 		return out + errs, code == 0
 	})
 	if out := c.On(t, "hapx-node01", "crm_mon -1 --output-as=xml | grep 'standby=\"true\"' || true"); strings.TrimSpace(out) != "" {
 		t.Errorf("in standby:\n%s", out)
-	}
-}
-
-// waitFor waits until something holds.
-func waitFor(t *testing.T, within time.Duration, what string, holds func() (seen string, done bool)) {
-	t.Helper()
-	began := time.Now()
-	for {
-		seen, done := holds()
-		if done {
-			t.Logf("%s after %v", what, time.Since(began).Round(100*time.Millisecond))
-			return
-		}
-		if time.Since(began) > within {
-			t.Fatalf("not so after %v: %s\n%s", within, what, seen)
-		}
-		time.Sleep(time.Second)
 	}
 }

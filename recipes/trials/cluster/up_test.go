@@ -74,15 +74,15 @@ func (c *cluster) removed(t *testing.T) {
 // expectNoTraces expects this machine to have nothing of the lab.
 func (c *cluster) expectNoTraces(t *testing.T) {
 	t.Helper()
-	waitFor(t, 10*time.Second, "nothing of the lab is there", func() (string, bool) { // what was killed is reaped by its parent process
-		look := exec.CommandContext(t.Context(), "sh", "-c", `grep -h hrun-cluster- /proc/[0-9]*/mountinfo 2>/dev/null | sort -u
-grep -hE 'hrun/cluster(/|$)' /proc/[0-9]*/cgroup 2>/dev/null
-find /sys/fs/cgroup -maxdepth 3 -path '*/hrun/cluster'
-find /var/lib/hrun/lab/cluster /run/netns/hrun-cluster-* /run/systemd/nspawn/propagate/hrun-cluster-* 2>/dev/null
-grep -H 'key cluster/' .hrun/known_hosts 2>/dev/null
+	labtest.Await(t, 10*time.Second, "nothing of the lab is there", func() (string, bool) { // what was killed is reaped by its parent process
+		look := exec.CommandContext(t.Context(), "sh", "-c", `grep -h hrun-$lab- /proc/[0-9]*/mountinfo 2>/dev/null | sort -u
+grep -hE "hrun/$lab(/|$)" /proc/[0-9]*/cgroup 2>/dev/null
+find /sys/fs/cgroup -maxdepth 3 -path "*/hrun/$lab"
+find /var/lib/hrun/lab/$lab /run/netns/hrun-$lab-* /run/systemd/nspawn/propagate/hrun-$lab-* 2>/dev/null
+grep -H "key $lab/" .hrun/known_hosts 2>/dev/null
 find . -type f ! -path ./lab.yaml ! -path './.hrun/secrets/*' ! -path ./.hrun/.gitignore ! -path './state/*' ! -name 'test-login*' ! -name ssh_config
 exit 0`)
-		look.Dir = c.Dir
+		look.Dir, look.Env = c.Dir, append(look.Environ(), "lab="+c.Name)
 		left, err := look.CombinedOutput()
 		return string(left), err == nil && len(left) == 0
 	})

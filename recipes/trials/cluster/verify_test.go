@@ -3,30 +3,26 @@
 package cluster_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
 // await verifies until the exit code is the wanted one and all of the texts are
 // said, and returns what is.
-func (c *cluster) await(t *testing.T, code int, texts ...string) string {
+func (c *cluster) await(t *testing.T, code int, texts ...string) (said string) {
 	t.Helper()
-	for began := time.Now(); ; {
+	labtest.Await(t, 90*time.Second, fmt.Sprintf("verify exits with %d", code), func() (string, bool) {
 		out, errs, got := c.Run(t, "apply", "hapx/verify", "--timeout", "3")
-		var missing []string
-		for _, text := range texts {
-			if text = c.named(text); !strings.Contains(out+errs, text) {
-				missing = append(missing, text)
-			}
-		}
-		if got == code && missing == nil {
-			return out + errs
-		}
-		if time.Since(began) > 90*time.Second {
-			t.Fatalf("verify exits with %d, want %d, and does not say %q:\n%s%s", got, code, missing, out, errs)
-		}
-	}
+		said = out + errs
+		missing := slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return strings.Contains(said, c.named(text)) })
+		return fmt.Sprintf("exit %d, and it does not say %q:\n%s", got, missing, said), got == code && len(missing) == 0
+	})
+	return said
 }
 
 // elect asks which node holds the resources.

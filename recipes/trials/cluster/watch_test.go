@@ -84,15 +84,6 @@ func (w *watching) stayed(t *testing.T) {
 	}
 }
 
-// eventually waits until a script succeeds on a machine.
-func (c *cluster) eventually(t *testing.T, machine, script string) {
-	t.Helper()
-	waitFor(t, 90*time.Second, machine+": "+script, func() (string, bool) {
-		said, err := c.Try(t, machine, script)
-		return said, err == nil
-	})
-}
-
 // other returns the node that is not the given one.
 func other(node string) string {
 	if node == first {

@@ -31,7 +31,7 @@ func (l trial) cutOff(t *testing.T, nodes []string) {
 			t.Errorf("%s is cut off and still has the address: %s", active, out)
 		}
 		l.Mend(t, nodes...)
-		l.eventually(t, active, "crm_mon -1 | grep -q 'Online: .*"+nodes[0]+" "+nodes[1]+" "+nodes[2]+"'", nil)
+		l.Eventually(t, active, "crm_mon -1 | grep -q 'Online: .*"+nodes[0]+" "+nodes[1]+" "+nodes[2]+"'")
 	})
 	w.bound(t, "cut off", time.Minute)
 }

@@ -50,7 +50,7 @@ func (l trial) fences(t *testing.T, all, nodes []string) {
 	}
 	l.watch(t, left, func() {
 		l.crash(t, active)
-		l.eventually(t, "busybox", "tail -n 1 /run/ask.log | grep -qv ' 200$'", nil)
+		l.Eventually(t, "busybox", "tail -n 1 /run/ask.log | grep -qv ' 200$'")
 	}).bound(t, "fenced", time.Minute)
 	noted := ""
 	for _, n := range left {
@@ -78,7 +78,7 @@ func (l trial) returns(t *testing.T, gone string, left []string) {
 	t.Helper()
 	l.watch(t, left, func() {
 		l.Apply(t, "vm")
-		l.eventually(t, gone, "crm_mon -1 | grep -q 'No active resources'", nil)
+		l.Eventually(t, gone, "crm_mon -1 | grep -q 'No active resources'")
 		time.Sleep(10 * time.Second)
 		if out := l.On(t, gone, "corosync-quorumtool -s; ip -o -4 addr show"); !strings.Contains(out, "Activity blocked") || strings.Contains(out, " 192.168.4.20/") {
 			t.Errorf("%s is back, and not alone:\n%s", gone, out)

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
@@ -96,24 +95,8 @@ func (l trial) crash(t *testing.T, machine string) {
 // active returns the node that runs the proxy, as another one says.
 func (l trial) active(t *testing.T, ask string) string {
 	t.Helper()
-	var where string
-	l.eventually(t, ask, "crm_resource --resource haproxy-resource --locate | grep 'running on'", &where)
+	where := l.Eventually(t, ask, "crm_resource --resource haproxy-resource --locate | grep 'running on'")
 	return strings.Fields(where[strings.Index(where, "running on:"):])[2]
-}
-
-// eventually waits until a script succeeds on a machine.
-func (l trial) eventually(t *testing.T, machine, script string, out *string) {
-	t.Helper()
-	said, err := l.Try(t, machine, script)
-	for end := time.Now().Add(3 * time.Minute); err != nil; said, err = l.Try(t, machine, script) {
-		if time.Now().After(end) {
-			t.Fatalf("%s: %s: %v: %s", machine, script, err, said)
-		}
-		time.Sleep(500 * time.Millisecond)
-	}
-	if out != nil {
-		*out = said
-	}
 }
 
 // settled checks that nothing is left to do, by check and by a second run.

@@ -17,7 +17,7 @@ const undisturbed = 5 * time.Second
 // The nodes come and go: from two to three, to five, to three, to two. Each part
 // goes on from what the one before has left.
 func TestSoakNodes(t *testing.T) {
-	l := trial{labtest.New(t, "../../../examples/hapx.yaml", "nodes", "22745",
+	l := trial{labtest.Start(t, "../../../examples/hapx.yaml",
 		"        hapx-node01:\n          hrun_address: 192.168.4.21/27\n        hapx-node02:\n          hrun_address: 192.168.4.22/27\n      vars:\n        hrun_via: busybox\n\n",
 		groups(name(1), name(2))[len("    hapx:\n      hosts:\n"):],
 		"        bastions:\n        hapx:\n", "        bastions:\n        hapx:\n        spares:\n")}

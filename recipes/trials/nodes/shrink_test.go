@@ -20,7 +20,7 @@ func (l trial) shrinks(t *testing.T, nodes []string) []string {
 	}
 	left := slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return n == active || n == dead })
 	l.crash(t, dead)
-	l.eventually(t, active, "! crm_mon -1 | grep Online: | grep -q "+dead, nil)
+	l.Eventually(t, active, "! crm_mon -1 | grep Online: | grep -q "+dead)
 	l.nodes(t, nodes, "removed: ["+active+", "+dead+"]")
 	l.watch(t, left, func() {
 		l.killed(t, "unit pacemaker")

@@ -43,9 +43,9 @@ func (l trial) watch(t *testing.T, nodes []string, do func()) watched {
 		l.On(t, n, background(holding))
 	}
 	l.On(t, "busybox", background(asking))
-	l.eventually(t, "busybox", "grep -q ' 200$' /run/ask.log", nil)
+	l.Eventually(t, "busybox", "grep -q ' 200$' /run/ask.log")
 	do()
-	l.eventually(t, "busybox", "tail -n 1 /run/ask.log | grep -q ' 200$'", nil)
+	l.Eventually(t, "busybox", "tail -n 1 /run/ask.log | grep -q ' 200$'")
 	time.Sleep(time.Second)
 	w := watched{held: map[string][]int64{}}
 	var last int64

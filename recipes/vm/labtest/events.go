@@ -42,6 +42,17 @@ func (l *Lab) Events(t testing.TB, args ...string) ([]Event, int) {
 	return all, code
 }
 
+// Summary applies recipes with further arguments, which must succeed, and returns the
+// outcome by host.
+func (l *Lab) Summary(t testing.TB, args ...string) map[string]Counts {
+	t.Helper()
+	events, code := l.Events(t, args...)
+	if code != 0 {
+		t.Fatalf("apply %s: exit %d\n%s", strings.Join(args, " "), code, Failures(events))
+	}
+	return events[len(events)-1].Hosts
+}
+
 // Total adds up the outcomes of all hosts, and the most trips of any of them.
 func Total(events []Event) (sum Counts) {
 	for _, c := range events[len(events)-1].Hosts {

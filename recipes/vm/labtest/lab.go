@@ -26,6 +26,26 @@ type Lab struct {
 	command string
 }
 
+// Prepare is like [Describe], with the name and the port of a [Slot]. In the example, the
+// lab is called hapx or vrrp, and port 22022 or 22023 leads to the machine busybox.
+func Prepare(t testing.TB, example string, edits ...string) *Lab {
+	t.Helper()
+	slot, err := Reserve()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(slot.Release)
+	return Describe(t, example, slot.Name, slot.Port, edits...)
+}
+
+// Start is like [Prepare], and makes the machines.
+func Start(t testing.TB, example string, edits ...string) *Lab {
+	t.Helper()
+	l := Prepare(t, example, edits...)
+	l.Apply(t, "vm")
+	return l
+}
+
 // New makes the machines of an example, as Describe has it.
 func New(t testing.TB, example, name, port string, edits ...string) *Lab {
 	t.Helper()
@@ -37,7 +57,7 @@ func New(t testing.TB, example, name, port string, edits ...string) *Lab {
 // Describe writes the inventory, which is that of the example with further edits
 // made in it, each an old and a new text. The machines that a test makes of it are
 // removed when it ends, and before if a test that was killed has left
-// any. They stay where the variable HRUN_KEEP_LAB is set.
+// any. They stay where the variable HRUN_KEEP_LAB is set, until the next test uses the name.
 func Describe(t testing.TB, example, name, port string, edits ...string) *Lab {
 	t.Helper()
 	text, err := os.ReadFile(example)

@@ -1,5 +1,5 @@
-// Package labtest is for tests that look at the machines of a lab by other
-// means than hrun.
+// Package labtest is the harness of tests against real machines: it makes a lab, runs
+// the hrun command on it, and inspects the machines by other means than hrun.
 package labtest
 
 import (

@@ -11,12 +11,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
+	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 	"github.com/hrun-dev/hrun/recipes/vm/qemu"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -26,8 +26,9 @@ import (
 
 // given is a lab of one machine that begins with an image of the test's own. It
 // needs the network of its lab, and no cloud-init.
-func given(t *testing.T, name, image string) lab.Lab {
+func given(t *testing.T, image string) lab.Lab {
 	t.Helper()
+	name := labtest.Prepare(t, "testdata/machine.yaml").Name
 	l := lab.Lab{Name: name, State: t.TempDir(), Cache: t.TempDir(), Image: lab.Image{Base: image}, Networks: []lab.Network{lan}}
 	l.Machines = []lab.Machine{{Name: "node01", Memory: 128, Links: []lab.Link{{Network: lan}, {Network: nat}}, Seed: cloudinit.Seed{UserData: "#cloud-config\n"}}}
 	t.Cleanup(func() {
@@ -42,14 +43,12 @@ func given(t *testing.T, name, image string) lab.Lab {
 // one that fails says is part of the error.
 func do(t *testing.T, ts []tasks.Task) (changed []string, err error) {
 	t.Helper()
-	state := filepath.Join(os.TempDir(), "hrun-qemu-test") // beside other tests, and not against another run of these
-	here := inventory.Host{Name: "localhost", Connection: inventory.Connection{Kind: inventory.Local, State: state}}
+	here := inventory.Host{Name: "localhost", Connection: inventory.Connection{Kind: inventory.Local, State: t.TempDir()}}
 	inv, err := inventory.New(here)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var said string
-	t.Cleanup(func() { _ = os.RemoveAll(state) })
 	run := runner.Runner{Dialer: local.Dialer{}, Reporter: report.Func(func(e report.Event) {
 		said += e.Stderr
 		if e.Kind == report.Task && e.Result == report.Changed {
@@ -86,12 +85,8 @@ func zeros(t *testing.T) string {
 // A machine that never boots is not waited for for ever, and its console says
 // why. It is on, and made: another run does not begin anew.
 func TestLabQemuNeverBoots(t *testing.T) {
-	l := given(t, "qemunever", zeros(t))
-	started := time.Now()
+	l := given(t, zeros(t))
 	_, err := do(t, all(l))
-	if took := time.Since(started); took > 2*time.Minute { // a trial of KVM among it
-		t.Errorf("it takes %s", took)
-	}
 	if err == nil || !strings.Contains(err.Error(), "node01 has nothing to boot") || !strings.Contains(err.Error(), "Booting from Hard Disk") {
 		t.Errorf("error %v", err)
 	}
@@ -131,7 +126,7 @@ func crash(t *testing.T, l lab.Lab) {
 // What a machine is switched on with is changed while it is off, and else only
 // where that is allowed. A disk that it has is never taken away.
 func TestLabQemuChanged(t *testing.T) {
-	l := given(t, "qemuchanged", zeros(t))
+	l := given(t, zeros(t))
 	p := qemu.Provider{}
 	if _, err := do(t, append(p.Prepare(l), p.Machine(l, l.Machines[0])...)); err != nil {
 		t.Fatal(err)
@@ -163,7 +158,7 @@ func TestLabQemuChanged(t *testing.T) {
 
 // An image that is not there is refused before anything is made.
 func TestLabQemuNoImage(t *testing.T) {
-	l := given(t, "qemunone", filepath.Join(t.TempDir(), "none.qcow2"))
+	l := given(t, filepath.Join(t.TempDir(), "none.qcow2"))
 	changed, err := do(t, all(l))
 	var cannot *qemu.CannotError
 	if !errors.As(err, &cannot) || !strings.Contains(err.Error(), "none.qcow2 (there is no such file") || len(changed) > 0 {

@@ -3,12 +3,9 @@
 package qemu_test
 
 import (
-	"context"
 	"fmt"
-	"os/exec"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
@@ -17,11 +14,7 @@ import (
 // with a certificate. The whole cluster on such machines is for soak tests,
 // because their processors may be emulated.
 func TestLabQemuMachine(t *testing.T) {
-	l := labtest.New(t, "testdata/machine.yaml", "qemu", "22733")
-	key, err := labtest.Login(l.Dir, "debian")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := labtest.Start(t, "testdata/machine.yaml")
 	questions := []struct{ script, want string }{
 		{"hostname -f", "busybox.kube.demo"},
 		{"sudo cloud-init status", "status: done"},
@@ -36,12 +29,7 @@ func TestLabQemuMachine(t *testing.T) {
 		fmt.Fprintf(&script, "echo \"%d: $(%s)\"\n", i, q.script)
 		fmt.Fprintf(&want, "%d: %s\n", i, q.want)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
-	defer cancel()
-	ssh := exec.CommandContext(ctx, "ssh", "-F", "none", "-p", l.Port, "-i", key, "-o", "IdentitiesOnly=yes", "-o", "BatchMode=yes", "-o", "LogLevel=ERROR",
-		"-o", "StrictHostKeyChecking=yes", "-o", "UserKnownHostsFile="+l.Beside(".hrun/known_hosts"), "debian@127.0.0.1", "sh", "-s")
-	ssh.Stdin = strings.NewReader(script.String())
-	if out, err := ssh.CombinedOutput(); err != nil || string(out) != want.String() {
+	if out, err := l.AsUser(t, "busybox", script.String()); err != nil || out != want.String() {
 		t.Errorf("error %v; the machine says\n%swant\n%s", err, out, &want)
 	}
 	if events, code := l.Events(t, "vm"); code != 0 || labtest.Total(events).Changed != 0 {

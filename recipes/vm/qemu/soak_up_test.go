@@ -8,49 +8,33 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
-)
 
-// example is the whole example.
-var example = []string{"recipes/vm", "recipes/busybox", "recipes/hapx"}
+	"github.com/hrun-dev/hrun/recipes/vm/labtest"
+)
 
 // The whole way on virtual machines: an image is built, three machines
 // configure themselves, the bastion and the cluster are set up with nothing but
 // certificates, its address answers, and all of it is removed.
 func TestSoakClusterOnQemu(t *testing.T) {
 	c := newCluster(t)
-	apply := func(more ...string) []string { return append(append([]string{"apply"}, example...), more...) }
+	example := func(more ...string) []string { return append(patiently("vm", "busybox", "hapx"), more...) }
 
-	es, code := c.events(t, apply("--check")...)
-	if _, err := os.Stat(c.state); code != 0 || !os.IsNotExist(err) {
-		t.Errorf("check from nothing: exit %d, machines %v", code, err)
-	}
-	if s := es[len(es)-1].Hosts; s["localhost"].Planned == 0 || s["hapx-node01"].Waiting == 0 || s["hapx-node01"].Failed != 0 {
+	if s := c.Summary(t, example("--check")...); s["localhost"].Planned == 0 || s["hapx-node01"].Waiting == 0 {
 		t.Errorf("check from nothing says %+v", s)
 	}
-
-	c.kill(t, "machines/busybox/description")
-	if _, code = c.events(t, apply()...); code != 0 {
-		t.Fatalf("up: exit %d", code)
+	if _, err := os.Stat(c.state()); !os.IsNotExist(err) {
+		t.Errorf("check has made machines: %v", err)
 	}
+
+	c.Interrupt(t, func(e labtest.Event) bool { return e.Task == "disks of machine busybox" && e.Result == "changed" }, labtest.Kill(0), example()...)
+	c.Apply(t, example()...)
 	c.isUp(t)
-
-	es, code = c.events(t, apply("--assert-idempotent")...)
-	for _, e := range es {
-		if e.Kind == "task" && e.Result != "ok" {
-			t.Errorf("a second run: %s: %s is %s", e.Host, e.Task, e.Result)
-		}
-	}
-	if code != 0 {
-		t.Errorf("a second run: exit %d", code)
-	}
-
+	c.Apply(t, example("--assert-idempotent")...)
 	c.memory(t)
 
-	if out, code := c.run(t, "apply", "recipes/vm/down", "--yes"); code != 0 {
-		t.Fatalf("down: exit %d: %s", code, out)
-	}
+	c.Apply(t, "vm/down", "--yes")
 	// A control group that is gone had no process left in it.
-	left := fmt.Sprintf("ls -d /run/netns/hrun-qemu-* /sys/fs/cgroup/hrun/qemu /sys/fs/cgroup/*/hrun/qemu %s/* 2>/dev/null", c.state)
+	left := fmt.Sprintf("ls -d /run/netns/hrun-%[1]s-* /sys/fs/cgroup/hrun/%[1]s /sys/fs/cgroup/*/hrun/%[1]s %s 2>/dev/null", c.Name, c.state())
 	if out, _ := exec.Command("sh", "-c", left).Output(); len(out) > 0 {
 		t.Errorf("these are left:\n%s", out)
 	}
@@ -85,15 +69,14 @@ func (c cluster) isUp(t *testing.T) {
 // be switched off and on.
 func (c cluster) memory(t *testing.T) {
 	t.Helper()
-	c.describe(t, "          vm_machine: {memory: 1280}\n")
-	out, code := c.run(t, "apply", "recipes/vm")
+	c.Edit(t, "        busybox:\n", "        busybox:\n          vm_machine: {memory: 1280}\n")
+	out, errs, code := c.Run(t, patiently("apply", "vm")...)
+	out += errs
 	if code != 2 || !strings.Contains(out, "busybox is on, with memory 1024 MiB, and is now described with memory 1280 MiB") {
 		t.Errorf("exit %d: %s", code, out)
 	}
 	before := c.ssh(t, "busybox", "cat /proc/sys/kernel/random/boot_id && touch /root/kept")
-	if out, code = c.run(t, "apply", "recipes/vm", "-e", "vm.restart=true"); code != 0 {
-		t.Fatalf("exit %d: %s", code, out)
-	}
+	c.Apply(t, patiently("vm", "-e", "vm.restart=true")...)
 	if after := c.ssh(t, "busybox", "ls /root/kept && cat /proc/sys/kernel/random/boot_id && awk '/MemTotal/ && $2 > 1024 * 1100 { print \"more\" }' /proc/meminfo"); after == before || !strings.HasPrefix(after, "/root/kept\n") || !strings.HasSuffix(after, "\nmore") {
 		t.Errorf("after it was switched off and on: %q, before: %q", after, before)
 	}
