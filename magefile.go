@@ -22,11 +22,17 @@ import (
 // binary is what Build makes, and what the cluster's targets run.
 const binary = "bin/hrun"
 
+// settings returns the environment of the go command. It is the same for all targets, so
+// that no package is compiled twice.
+func settings() map[string]string {
+	return map[string]string{"CGO_ENABLED": "0", "GOFLAGS": os.Getenv("GOFLAGS") + " -trimpath"}
+}
+
 // Build makes the static binary bin/hrun.
 func Build() error {
 	// Go records the version, and fails where git does not trust who owns the files.
 	trusted := exec.Command("git", "status", "--porcelain").Run() == nil
-	return sh.RunWithV(map[string]string{"CGO_ENABLED": "0"}, "go", "build", "-trimpath", fmt.Sprintf("-buildvcs=%t", trusted), "-o", binary, "./cmd/hrun")
+	return sh.RunWithV(settings(), "go", "build", fmt.Sprintf("-buildvcs=%t", trusted), "-o", binary, "./cmd/hrun")
 }
 
 // Lint checks format, vet and staticcheck.
@@ -38,12 +44,10 @@ func Lint() error {
 	if unformatted != "" {
 		return fmt.Errorf("not formatted by gofmt:\n%s", unformatted)
 	}
-	// The settings are those of Build and Test, so that they find what is compiled here.
-	settings := map[string]string{"CGO_ENABLED": "0", "GOFLAGS": os.Getenv("GOFLAGS") + " -trimpath"}
-	if err := sh.RunWithV(settings, "go", "vet", "-tags", "lab,soak,mage", "./..."); err != nil {
+	if err := sh.RunWithV(settings(), "go", "vet", "-tags", "lab,soak,mage", "./..."); err != nil {
 		return err
 	}
-	return sh.RunWithV(settings, "go", "tool", "staticcheck", "-tags", "lab,soak", "./...")
+	return sh.RunWithV(settings(), "go", "tool", "staticcheck", "-tags", "lab,soak", "./...")
 }
 
 // Test runs all tests: those of the packages, then the recipes against a real
@@ -53,7 +57,7 @@ func Lint() error {
 func Test() error { return runTests() }
 
 // Soak runs all tests as Test does, but tries all cases where Test tries some,
-// and brings the whole cluster up on virtual machines, too. It takes hours.
+// and boots virtual machines and larger clusters, too. It takes hours.
 func Soak() error { return runTests("-soak") }
 
 // Bare tries the commands that the README begins with on systems that have nothing
@@ -76,7 +80,7 @@ func runTests(args ...string) error {
 	if err != nil {
 		return err
 	}
-	command := slices.Concat([]string{"env", "HRUN_TEST_BINARY=" + path, "go", "run", "./cmd/internal/testrun"}, args)
+	command := slices.Concat([]string{"env", "HRUN_TEST_BINARY=" + path, "CGO_ENABLED=0", "go", "run", "-trimpath", "./cmd/internal/testrun"}, args)
 	if os.Geteuid() != 0 {
 		fmt.Println("Running the tests by sudo: they make containers and networks.")
 		if command, err = asRoot(command); err != nil {
@@ -152,7 +156,7 @@ Remove it all:                              go tool mage cluster:down
 
 // install installs the packages that this machine lacks for a purpose.
 func install(purpose ...string) error {
-	return sh.RunV("go", append([]string{"run", "./cmd/internal/install"}, purpose...)...)
+	return sh.RunWithV(settings(), "go", append([]string{"run", "./cmd/internal/install"}, purpose...)...)
 }
 
 // release returns what the machines of the example run: Debian 12, or, on

@@ -5,6 +5,7 @@ package soak
 import (
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strconv"
 	"testing"
 )
@@ -32,4 +33,13 @@ func Cases(some, all int) int {
 		return all
 	}
 	return some
+}
+
+// Sample returns n of the cases, or all of them in a soak test, in an order that
+// [Random] chooses.
+func Sample[T any](t testing.TB, n int, cases ...T) []T {
+	t.Helper()
+	cases = slices.Clone(cases)
+	Random(t).Shuffle(len(cases), func(i, j int) { cases[i], cases[j] = cases[j], cases[i] })
+	return cases[:Cases(n, len(cases))]
 }

@@ -93,8 +93,7 @@ func TestLabUpgrade(t *testing.T) {
 		name string
 		test func(*testing.T)
 	}{{"at once", upgradeAtOnce}, {"killed at any moment", upgradeKilled}, {"broken package", upgradeBroken}}
-	soak.Random(t).Shuffle(len(tests), func(i, j int) { tests[i], tests[j] = tests[j], tests[i] })
-	for _, c := range tests[:soak.Cases(1, len(tests))] {
+	for _, c := range soak.Sample(t, 1, tests...) {
 		t.Run(c.name, c.test)
 	}
 }

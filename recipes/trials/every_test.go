@@ -16,11 +16,13 @@ import (
 )
 
 // tree lists every file of a node that a task could change, with a digest of
-// its content. Logs, and what daemons write by themselves, are left out.
+// its content or, in the large /usr, the time of its last change.
+// Logs, and what daemons write by themselves, are left out.
 const tree = `cd / && for print in "-printf %p\040%y:%m:%u:%g:%l\n" "-type f -exec sha256sum {} +"; do
-  find boot etc home opt root srv usr var/cache/apt var/cache/debconf var/lib/dpkg var/lib/hrun var/spool -xdev \
+  find boot etc home opt root srv var/cache/apt var/cache/debconf var/lib/dpkg var/lib/hrun var/spool -xdev \
     -path srv/repo -prune -o -path var/lib/dpkg/lock\* -prune -o $print
 done | sed -E 's/^([0-9a-f]{64})  (.*)/\2 \1/' | LC_ALL=C sort
+find usr -xdev -type d -printf '%p %m:%u:%g\n' -o -printf '%p %y:%m:%u:%g:%l %s %C@\n' | LC_ALL=C sort
 hostname; ip -o address show scope global; ip route; nft list ruleset 2>/dev/null; findmnt -rno TARGET /srv/trial-mount; systemctl list-unit-files --no-legend --plain | sort`
 
 // ours is what the recipe has made, by its name, and state what hrun keeps.

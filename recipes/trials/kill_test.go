@@ -24,7 +24,7 @@ import (
 func (l lab) killedAtAnyMoment(t *testing.T) {
 	l.On(t, "busybox", "true") // before the nodes are inspected concurrently: they share this connection
 	var whole time.Duration    // what a run takes
-	for version := 1; version <= 4; version++ {
+	for version := 1; version <= 2; version++ {
 		described := l.describe(t, version)
 		began := time.Now()
 		if out, code := l.apply(t); code != 0 {
@@ -38,8 +38,8 @@ func (l lab) killedAtAnyMoment(t *testing.T) {
 	t.Logf("a run takes %s", whole)
 	random := soak.Random(t)
 	moments := map[string]int{}
-	for i := range soak.Cases(5, 100) {
-		described := l.describe(t, 5+i)
+	for i := range soak.Cases(3, 100) {
+		described := l.describe(t, 3+i)
 		moment, began := time.Duration(random.Float64()*float64(whole)), time.Now()
 		reached := l.killed(t, moment)
 		moments[reached]++

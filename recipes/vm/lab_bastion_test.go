@@ -10,9 +10,7 @@ import (
 
 // The machines let in who has a certificate, and nobody else: no key is
 // authorized on any of them.
-func TestLabBastion(t *testing.T) {
-	b := newBench(t, "        busybox:", "        node01: {hrun_via: busybox, hrun_address: 192.168.4.21/27}\n        busybox:")
-	b.up(t)
+func (b *bench) certificatesOnly(t *testing.T) {
 	if c := b.up(t); c.Changed != 0 {
 		t.Errorf("a second run changes %d tasks", c.Changed)
 	}

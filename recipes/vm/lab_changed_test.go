@@ -17,9 +17,7 @@ import (
 
 // A machine that may hold data is made anew only if that is allowed; it has
 // the host key that it had before.
-func TestLabChanged(t *testing.T) {
-	b := newBench(t)
-	b.up(t)
+func (b *bench) changed(t *testing.T) {
 	before := b.must(t, "cat /etc/ssh/ssh_host_ed25519_key.pub; echo kept >data")
 	b.params.Timezone = "Europe/Berlin"
 	_, err := b.run(t, vm.Recipe{Parameters: b.params})
@@ -38,24 +36,23 @@ func TestLabChanged(t *testing.T) {
 }
 
 // Two labs with the same addresses do not meet, and go separately.
-func TestLabNeighbours(t *testing.T) {
-	one, two := newBench(t), newBench(t)
-	one.up(t)
-	two.up(t)
-	one.must(t, "echo one >which")
-	two.must(t, "echo two >which")
-	one.down(t)
-	if got := two.must(t, "cat which; ip -br -4 addr show enp0s3.41"); !strings.HasPrefix(got, "two\n") || !strings.Contains(got, "192.168.4.1/27") {
-		t.Errorf("the neighbour has %q", got)
+func (b *bench) neighbour(t *testing.T) {
+	other := newBench(t, "        busybox:", "        node01: {hrun_via: busybox, hrun_address: 192.168.4.21/27}\n        busybox:")
+	other.up(t)
+	b.must(t, "echo first >which")
+	other.must(t, "echo other >which")
+	t.Run("certificates only", other.certificatesOnly)
+	other.down(t)
+	if got := b.must(t, "cat which; ip -br -4 addr show enp0s3.41"); !strings.HasPrefix(got, "first\n") || !strings.Contains(got, "192.168.4.1/27") {
+		t.Errorf("the lab that stays has %q", got)
 	}
-	if out, err := one.ssh(t, "true"); err == nil {
+	if out, _ := other.ssh(t, "true"); !strings.Contains(out, "Connection refused") {
 		t.Errorf("the lab that was removed still answers: %s", out)
 	}
 }
 
 // What a run leaves that was killed while it made things is made whole.
-func TestLabHalfMade(t *testing.T) {
-	b := newBench(t)
+func (b *bench) halfMade(t *testing.T) {
 	for _, name := range []string{"net", node} {
 		// ip-netns(8) makes the file first, and then mounts the namespace on it.
 		if out, err := exec.Command("ip", "netns", "add", hypervisor.Namespace(b.Name, name)).CombinedOutput(); err != nil {

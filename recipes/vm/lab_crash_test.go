@@ -46,15 +46,16 @@ func (p powered) Build(play *recipes.Play) error {
 	return err
 }
 
+func (b *bench) notMade(t *testing.T) {
+	if _, err := b.run(t, powered{script: new(string)}); err == nil || !strings.Contains(err.Error(), node+" is not a machine that was made by hrun") {
+		t.Errorf("crashing a machine that does not exist: %v", err)
+	}
+}
+
 // A machine that crashes is off the network in the same moment; it is started
 // again by a script or by tasks, and has lost nothing that was on its disk.
-func TestLabCrash(t *testing.T) {
-	b := newBench(t)
+func (b *bench) crashed(t *testing.T) {
 	var script string
-	if _, err := b.run(t, powered{script: &script}); err == nil || !strings.Contains(err.Error(), node+" is not a machine that was made by hrun") {
-		t.Errorf("before there is a machine: %v", err)
-	}
-	b.up(t)
 	b.must(t, "echo kept >data; sudo ip addr add 192.168.4.30/27 dev enp0s3.41; sync")
 	for _, by := range []string{"script", "tasks"} {
 		boot := b.must(t, "cat /proc/sys/kernel/random/boot_id; cat data")

@@ -41,11 +41,10 @@ func (b *bench) apply(t *testing.T, role recipes.RoleFunc) string {
 }
 
 // A machine is booted anew by a task and by a handler, and the run goes on.
-func TestLabRebootByTheRunner(t *testing.T) {
-	b := newBench(t)
-	b.up(t)
+func (b *bench) rebooted(t *testing.T) {
 	boot := func() string { return b.must(t, "cat /proc/sys/kernel/random/boot_id") }
 	first := boot()
+	b.must(t, "echo kept >data")
 	needed := file.Content{Path: "/run/reboot-required", Body: "*** System restart required ***\n"} // gone after a boot
 	got := b.apply(t, func(h *recipes.Host) error {
 		h.Do(needed, reboot.Host{Within: 3 * time.Minute}, file.Content{Path: "/root/after", Body: "x"})
@@ -73,5 +72,9 @@ func TestLabRebootByTheRunner(t *testing.T) {
 	}
 	if got := b.apply(t, role); strings.Contains(got, "changed") || boot() != third {
 		t.Errorf("the next run: %s", got)
+	}
+	b.up(t)
+	if got := b.must(t, "cat data; ip -br -4 addr show enp0s3.41"); !strings.Contains(got, "kept") || !strings.Contains(got, "192.168.4.1/27") {
+		t.Errorf("after the reboots: %s", got)
 	}
 }

@@ -44,8 +44,8 @@ func TestLabRemoteHypervisor(t *testing.T) {
 		t.Errorf("a second run changes %d tasks in %d trips", c.Changed, c.Trips)
 	}
 	b.down(t)
-	if c := b.up(t); c.Changed == 0 {
-		t.Error("nothing was removed")
+	if _, err := os.Stat(filepath.Join(b.params.State, b.Name)); !os.IsNotExist(err) {
+		t.Errorf("the lab was not removed: %v", err)
 	}
 }
 

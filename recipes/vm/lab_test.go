@@ -57,8 +57,10 @@ func newBench(t *testing.T, edits ...string) *bench {
 	b := &bench{Lab: labtest.Prepare(t, "testdata/lab.yaml", edits...)}
 	b.Edit(t, "provider: nspawn", "provider: nspawn, state: "+b.Beside("labs"))
 	b.store = secrets.New(b.Beside(".hrun/secrets"), false)
-	b.params = vm.Parameters{Lab: b.Name, Provider: "nspawn", State: b.Beside("labs")}
 	b.load(t, b.Inventory)
+	if err := b.inventory.Parameters("vm", &b.params); err != nil {
+		t.Fatal(err)
+	}
 	return b
 }
 

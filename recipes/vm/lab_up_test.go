@@ -5,7 +5,6 @@ package vm_test
 import (
 	"errors"
 	"fmt"
-	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,12 +19,37 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
-// A machine is as described; packages can be installed although nothing leads out of it;
-// and the way in is the same after a reboot.
-func TestLabUp(t *testing.T) {
+// The image and its packages are made even if no machine is to be started.
+func TestLabImage(t *testing.T) {
 	b := newBench(t)
-	b.params.Networks = []vm.Network{{Name: "ring1", NIC: "enp0s8", Addresses: map[string]netip.Prefix{node: netip.MustParsePrefix("10.0.0.1/24")}}}
+	b.params.Machine.Start = new(false)
 	b.up(t)
+	if c := b.up(t); c.Changed != 0 {
+		t.Errorf("a second run changes %d tasks", c.Changed)
+	}
+	if out, err := b.ssh(t, "true"); err == nil {
+		t.Errorf("the machine was started: %s", out)
+	}
+}
+
+// One machine goes through all parts, in this order, because booting is expensive.
+func TestLabMachine(t *testing.T) {
+	b := newBench(t, "provider: nspawn", "provider: nspawn, networks: [{name: ring1, nic: enp0s8, addresses: {busybox: 10.0.0.1/24}}]")
+	for _, part := range []struct {
+		name string
+		test func(*testing.T)
+	}{
+		{"not made", b.notMade}, {"half made", b.halfMade}, {"as described", b.asDescribed}, {"rebooted", b.rebooted},
+		{"killed", b.killed}, {"crashed", b.crashed}, {"changed", b.changed}, {"neighbour", b.neighbour}, {"removed", b.removed},
+	} {
+		if !t.Run(part.name, part.test) {
+			break // the next one builds on it
+		}
+	}
+}
+
+// A machine is as described, and can install packages although nothing leads out of it.
+func (b *bench) asDescribed(t *testing.T) {
 	for command, want := range map[string]string{
 		"hostname -f":                      node + ".kube.demo",
 		"getent hosts " + node:             "192.168.4.1     " + node + ".kube.demo " + node,
@@ -50,22 +74,10 @@ func TestLabUp(t *testing.T) {
 	if got := b.must(t, "systemctl is-active haproxy"); got != "active" {
 		t.Errorf("haproxy is %s", got)
 	}
-
-	before := b.must(t, "cat /proc/sys/kernel/random/boot_id; echo kept >data")
-	if out, err := b.ssh(t, "sudo systemctl reboot"); err != nil {
-		t.Logf("the connection ends with the machine: %v: %s", err, out)
-	}
-	b.awaitLogin(t, "grep -v "+before+" /proc/sys/kernel/random/boot_id")
-	b.up(t)
-	if got := b.must(t, "cat data; ip -br -4 addr show enp0s3.41"); !strings.Contains(got, "kept") || !strings.Contains(got, "192.168.4.1/27") {
-		t.Errorf("after the reboot: %s", got)
-	}
 }
 
 // Whatever of a machine is killed, the next run brings it back with its data.
-func TestLabKilled(t *testing.T) {
-	b := newBench(t)
-	b.up(t)
+func (b *bench) killed(t *testing.T) {
 	b.must(t, "echo kept >data; sudo ip addr add 192.168.4.30/27 dev enp0s3.41; sync")
 	machine, forward := "machine/"+node, "forward/"+b.Port+"-"+node
 	cases := []struct{ name, killed, ends string }{
@@ -74,8 +86,7 @@ func TestLabKilled(t *testing.T) {
 		{"keeper", machine, machine},
 		{"forward", forward, forward},
 	}
-	soak.Random(t).Shuffle(len(cases), func(i, j int) { cases[i], cases[j] = cases[j], cases[i] })
-	for _, c := range cases[:soak.Cases(2, len(cases))] {
+	for _, c := range soak.Sample(t, 2, cases...) {
 		t.Run(c.name, func(t *testing.T) {
 			b.kill(t, c.killed)
 			labtest.Await(t, time.Minute, c.ends+" has ended", func() (string, bool) {
@@ -138,9 +149,7 @@ func (b *bench) processes(t *testing.T, group string) (pids []int) {
 }
 
 // Down leaves nothing, whatever was there: also not of a lab that is broken.
-func TestLabDown(t *testing.T) {
-	b := newBench(t)
-	b.up(t)
+func (b *bench) removed(t *testing.T) {
 	b.kill(t, "machine/"+node) // the keeper; the container goes on
 	b.down(t)
 	left := func(format string, args ...any) string {

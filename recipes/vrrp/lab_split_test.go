@@ -7,13 +7,16 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/internal/soak"
 )
 
 // split cuts the link between the nodes, which both hold the VIP then, as the
 // documents say: also if both reach a gateway. It cuts one node off from
 // everything, which gives the VIP up only for the gateway's sake.
 func split(t *testing.T, l pairOf) {
-	for _, gateway := range []struct{ set, isolated string }{{"", "lb1lb2"}, {"192.168.1.30", "lb2"}} {
+	gateways := []struct{ set, isolated string }{{"", "lb1lb2"}, {"192.168.1.30", "lb2"}}
+	for _, gateway := range soak.Sample(t, 1, gateways...) {
 		if gateway.set != "" {
 			l.Apply(t, "vrrp", "-e", "vrrp.gateway="+gateway.set)
 			l.moves(t, "with a gateway", "lb1")
@@ -28,8 +31,9 @@ func split(t *testing.T, l pairOf) {
 		l.alone(t, "cut off", gateway.isolated)
 		l.Mend(t, "lb1", "lb2", "busybox")
 		l.held(t, "back again", "lb1")
+		l.Apply(t, "vrrp")
+		l.held(t, "as described", "lb1")
 	}
-	l.Apply(t, "vrrp")
 }
 
 // alone waits until exactly these nodes hold the VIP, which is seen from the

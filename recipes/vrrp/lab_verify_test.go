@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/internal/soak"
 )
 
 // stranger is another router with the same id, which is heard and never won
@@ -23,7 +25,8 @@ while () {
 // fault is something wrong with one of the machines.
 type fault struct{ on, inject, cure, want string }
 
-// faults are injected in groups; holds is who has the address meanwhile.
+// faults are injected in groups; holds is who has the address meanwhile. Every run tries
+// the first group, and some of the others.
 var faults = []struct {
 	name, holds string
 	faults      []fault
@@ -64,7 +67,7 @@ const conf = "/etc/keepalived/keepalived.conf"
 // named, and none on a healthy pair.
 func verified(t *testing.T, l pairOf) {
 	l.well(t, "at first")
-	for _, at := range faults {
+	for _, at := range slices.Concat(faults[:1], soak.Sample(t, 2, faults[1:]...)) {
 		for _, f := range at.faults {
 			l.On(t, f.on, f.inject)
 		}

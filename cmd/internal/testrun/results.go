@@ -41,9 +41,12 @@ func newResults(out io.Writer) *results {
 // goTest runs "go test" and adds what it reports. What is tested begins a line that
 // says how long it took.
 func (r *results) goTest(what string, args ...string) error {
-	cmd := exec.Command("go", append([]string{"test", "-json", "-trimpath"}, args...)...)
-	if !slices.Contains(args, "-race") { // which needs cgo
-		cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0") // as for the binary, so that no package is compiled twice
+	cmd := exec.Command("go", append([]string{"test", "-json"}, args...)...)
+	// The settings are those of the binary, so that no package is compiled twice. Tests
+	// that build programs inherit them.
+	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0", "GOFLAGS="+os.Getenv("GOFLAGS")+" -trimpath")
+	if slices.Contains(args, "-race") {
+		cmd.Env = append(cmd.Env, "CGO_ENABLED=1")
 	}
 	cmd.Stderr = os.Stderr
 	out, err := cmd.StdoutPipe()

@@ -188,7 +188,10 @@ func (s *source) labs(withSoak bool) []string {
 // arguments returns the packages as "go test" takes them. It begins with the first: those
 // that take longest are not left for the end, when nothing else runs beside them.
 func arguments(packages []string) []string {
-	longest := []string{"runner", "recipes/vm/virtualbox", "recipes/trials/cluster", "recipes/hapx", "recipes/vrrp", "recipes/vm/qemu", "recipes/vm"}
+	longest := []string{
+		"runner", "tasks/packages", "tasks/guard", "tasks/outage",
+		"recipes/trials/cluster", "recipes/hapx", "recipes/vrrp", "recipes/vm", "recipes/trials",
+	}
 	place := func(pkg string) int {
 		if i := slices.Index(longest, pkg); i >= 0 {
 			return i

@@ -50,14 +50,14 @@ func TestLabCluster(t *testing.T) {
 		"\n    vm:\n", "\n    busybox: {names: {kube-mast01: 192.168.4.30, kube-mast02: 192.168.4.30, kube-mast03: 192.168.4.30}}\n    vm:\n")}
 	parts := slices.Concat(
 		[]part{{"brought up", c.broughtUp}, {"link cut", c.cut}, {"arbiter away", c.arbiterDown}},
-		sample(t, 1, part{"certificates renewed", c.renewed}, part{"another CA", c.replaced}, part{"wrong certificate", c.wrongCertificate}),
+		soak.Sample(t, 1, part{"certificates renewed", c.renewed}, part{"another CA", c.replaced}, part{"wrong certificate", c.wrongCertificate}),
 		[]part{{"without the arbiter", c.switchedOff}, {"names", c.names}, {"healthy", c.healthy}},
-		sample(t, 3, c.faults()...),
-		sample(t, 3,
+		soak.Sample(t, 2, c.faults()...),
+		soak.Sample(t, 2,
 			part{"no quorum", c.noQuorum}, part{"unreachable", c.unreachable}, part{"split", c.split},
 			part{"failover checked", c.check}, part{"failover too slow", c.tooSlow}, part{"node in standby", c.standby}),
-		sample(t, 1, c.interrupted()...),
-		sample(t, 1, part{"failover", c.failsOver}, part{"failover with an arbiter", c.failsOverWithArbiter}),
+		soak.Sample(t, 1, c.interrupted()...),
+		soak.Sample(t, 1, part{"failover", c.failsOver}, part{"failover with an arbiter", c.failsOverWithArbiter}),
 		[]part{{"converged", c.expectConverged}, {"removed", c.removed}},
 	)
 	for i, p := range parts {
@@ -71,11 +71,4 @@ func TestLabCluster(t *testing.T) {
 			return
 		}
 	}
-}
-
-// sample returns n of the parts, chosen at random, or all of them in a soak test.
-func sample(t *testing.T, n int, parts ...part) []part {
-	random := soak.Random(t)
-	random.Shuffle(len(parts), func(i, j int) { parts[i], parts[j] = parts[j], parts[i] })
-	return parts[:soak.Cases(n, len(parts))]
 }

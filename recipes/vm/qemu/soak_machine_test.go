@@ -1,4 +1,4 @@
-//go:build lab
+//go:build soak
 
 package qemu_test
 
@@ -11,9 +11,9 @@ import (
 )
 
 // A virtual machine boots, configures itself by its seed, and is logged in to
-// with a certificate. The whole cluster on such machines is for soak tests,
-// because their processors may be emulated.
-func TestLabQemuMachine(t *testing.T) {
+// with a certificate. This is a soak test because building the disk image and an
+// emulated boot take four minutes.
+func TestSoakQemuMachine(t *testing.T) {
 	l := labtest.Start(t, "testdata/machine.yaml")
 	questions := []struct{ script, want string }{
 		{"hostname -f", "busybox.kube.demo"},
