@@ -1,30 +1,81 @@
 package haproxy
 
 import (
+	"io/fs"
 	"regexp"
 	"strconv"
 	"time"
 
 	"github.com/hrun-dev/hrun/files"
 	"github.com/hrun-dev/hrun/recipes/internal/mask"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/file/verify"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 const configPath = "/etc/haproxy/haproxy.cfg"
 
+// configuration is the task of the file. It differs from file.Content in that
+// it holds a password, and so must not be printed as it is.
+type configuration struct {
+	Path     string
+	Owner    string
+	Body     sh.Secret
+	Password sh.Secret // zero if everyone knows it anyway
+	Backup   bool
+}
+
+var (
+	_ tasks.Task      = configuration{}
+	_ tasks.Secretive = configuration{}
+)
+
+func (p Proxy) configuration(body string) configuration {
+	c := configuration{Path: configPath, Owner: "root:root", Body: sh.NewSecret(body), Backup: p.Backup}
+	if !p.Stats.WellKnown() && !p.NoStats {
+		c.Password = p.Stats.Password
+	}
+	return c
+}
+
+func (c configuration) content() file.Content {
+	mode := fs.FileMode(0o644)
+	if !c.Password.IsZero() {
+		mode = 0o600 // the master process reads it as root
+	}
+	return file.Content{Path: c.Path, Body: c.Body.Reveal(), Mode: mode, Owner: c.Owner, Verify: verify.HAProxy(), Backup: c.Backup}
+}
+
+func (c configuration) String() string { return c.content().String() }
+
+// Validate is that of the content.
+func (c configuration) Validate() error { return c.content().Validate() }
+
+// Probe is that of the content.
+func (c configuration) Probe() sh.Script { return c.content().Probe() }
+
+// Question implements [tasks.Questioner].
+func (c configuration) Question() tasks.Question { return c.content().Question() }
+
+// Secrets returns the password of the page with statistics.
+func (c configuration) Secrets() []sh.Secret {
+	if c.Password.IsZero() {
+		return nil
+	}
+	return []sh.Secret{c.Password}
+}
+
+// Sample is that of the content.
+func (c configuration) Sample() (before, after string) { return c.content().Sample() }
+
 var credential = regexp.MustCompile(`(?m)(stats[ \t]+auth[ \t]+['"]?[^:\n]*:)[^'"\n]*`)
 
-// configuration returns the task that writes the file.
-func (p Proxy) configuration(body string) mask.File {
-	f := mask.File{
-		Path: configPath, Owner: "root:root", Mode: 0o644, Verify: verify.HAProxy(), Backup: p.Backup,
-		Body: sh.NewSecret(body), Credential: credential,
-	}
-	if !p.Stats.WellKnown() && !p.NoStats {
-		f.Password, f.Mode = p.Stats.Password, 0o600 // the master process reads it as root
-	}
-	return f
+// Plan is that of the content, shown without any password: the old one may
+// still be in use elsewhere.
+func (c configuration) Plan(got string) (tasks.Change, error) {
+	change, err := c.content().Plan(got)
+	return mask.Content(change, credential), err
 }
 
 // values is what the template asks for.

@@ -6,14 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/recipes/internal/mask"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
 // at returns the task of the role's file, below root.
-func at(root string, p Proxy) (mask.File, error) {
+func at(root string, p Proxy) (configuration, error) {
 	p = p.WithDefaults()
 	body, err := p.render()
 	c := p.configuration(body)
@@ -30,7 +29,7 @@ func TestConfigurationConforms(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := os.WriteFile(c.Path, []byte(c.Body.Reveal()), c.Mode); err != nil {
+			if err := os.WriteFile(c.Path, []byte(c.Body.Reveal()), c.content().Mode); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -80,11 +79,11 @@ func TestPasswordIsNeverShown(t *testing.T) {
 	if got := next.Secrets(); len(got) != 1 || got[0].Reveal() != "correct-horse" {
 		t.Errorf("secrets are %d", len(got))
 	}
-	if next.Mode != 0o600 {
-		t.Errorf("mode is %o, want 600", next.Mode)
+	if next.content().Mode != 0o600 {
+		t.Errorf("mode is %o, want 600", next.content().Mode)
 	}
-	if c := (Proxy{}).WithDefaults().configuration(""); len(c.Secrets()) != 0 || c.Mode != 0o644 {
-		t.Errorf("the default password is taken for a secret: mode %o", c.Mode)
+	if c := (Proxy{}).WithDefaults().configuration(""); len(c.Secrets()) != 0 || c.content().Mode != 0o644 {
+		t.Errorf("the default password is taken for a secret: mode %o", c.content().Mode)
 	}
 }
 

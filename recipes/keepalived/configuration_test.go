@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hrun-dev/hrun/recipes/internal/mask"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -50,7 +49,7 @@ func TestConfigurationGolden(t *testing.T) {
 }
 
 // at returns the task of the role's file, below root.
-func at(root, password string) (mask.File, error) {
+func at(root, password string) (configuration, error) {
 	r := configurations()["master"].WithDefaults()
 	r.Auth = sh.NewSecret(password)
 	body, err := r.render("lb1")
@@ -66,7 +65,7 @@ func TestConfigurationConforms(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := os.WriteFile(c.Path, []byte(c.Body.Reveal()), c.Mode); err != nil {
+			if err := os.WriteFile(c.Path, []byte(c.Body.Reveal()), c.content().Mode); err != nil {
 				t.Fatal(err)
 			}
 		}
