@@ -108,7 +108,7 @@ func (f figures) apply(b *testing.B, l lab, roundTrip time.Duration) report.Coun
 	}
 	ca := sshca.Signers(secrets.New(l.Beside(".hrun/secrets"), false))
 	r := runner.Runner{Dialer: &sshx.Dialer{Inventory: inv.Host, Authority: ca, DialNetwork: slowly(roundTrip / 2)}}
-	summary, err := r.Run(b.Context(), play.Stages)
+	summary, err := r.Apply(b.Context(), func(recipes.Facts) (*recipes.Play, error) { return &recipes.Play{Stages: play.Stages}, nil })
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -34,7 +34,7 @@ func (b *bench) apply(t *testing.T, role recipes.RoleFunc) string {
 			t.Logf("%6.2fs %s: %s", time.Since(started).Seconds(), e.Task, e.Line)
 		}
 	})}
-	if _, err := r.Run(t.Context(), []*recipes.Stage{stage}); err != nil {
+	if _, err := r.Apply(t.Context(), func(recipes.Facts) (*recipes.Play, error) { return &recipes.Play{Stages: []*recipes.Stage{stage}}, nil }); err != nil {
 		t.Error(err)
 	}
 	return strings.Join(results, ", ")

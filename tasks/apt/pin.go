@@ -43,7 +43,7 @@ func (p Pin) file() file.Part {
 func (p Pin) Probe() sh.Script { return p.file().Probe() }
 
 // Question implements [tasks.Questioner].
-func (p Pin) Question() tasks.Question { return p.file().Question() }
+func (p Pin) Question() tasks.Question { return tasks.QuestionOf(p.file()) }
 
 // Plan compares the file.
 func (p Pin) Plan(got string) (tasks.Change, error) { return p.file().Plan(got) }

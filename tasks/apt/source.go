@@ -62,7 +62,7 @@ func (s Source) file() file.Part {
 func (s Source) Probe() sh.Script { return s.file().Probe() }
 
 // Question implements [tasks.Questioner].
-func (s Source) Question() tasks.Question { return s.file().Question() }
+func (s Source) Question() tasks.Question { return tasks.QuestionOf(s.file()) }
 
 // Plan compares the file.
 func (s Source) Plan(got string) (tasks.Change, error) { return s.file().Plan(got) }

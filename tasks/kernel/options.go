@@ -61,7 +61,7 @@ func (o Options) file() file.Part {
 func (o Options) Probe() sh.Script { return o.file().Probe() }
 
 // Question implements [tasks.Questioner].
-func (o Options) Question() tasks.Question { return o.file().Question() }
+func (o Options) Question() tasks.Question { return tasks.QuestionOf(o.file()) }
 
 // Plan compares the file. It makes the directory if that is missing.
 func (o Options) Plan(got string) (tasks.Change, error) {

@@ -41,7 +41,7 @@ func (k APKKey) file() file.Part {
 func (k APKKey) Probe() sh.Script { return k.file().Probe() }
 
 // Question implements [tasks.Questioner].
-func (k APKKey) Question() tasks.Question { return k.file().Question() }
+func (k APKKey) Question() tasks.Question { return tasks.QuestionOf(k.file()) }
 
 // Plan compares the file.
 func (k APKKey) Plan(got string) (tasks.Change, error) { return k.file().Plan(got) }

@@ -58,7 +58,7 @@ func (r RPM) file() file.Part {
 func (r RPM) Probe() sh.Script { return r.file().Probe() }
 
 // Question implements [tasks.Questioner].
-func (r RPM) Question() tasks.Question { return r.file().Question() }
+func (r RPM) Question() tasks.Question { return tasks.QuestionOf(r.file()) }
 
 // Plan compares the file.
 func (r RPM) Plan(got string) (tasks.Change, error) { return r.file().Plan(got) }

@@ -95,7 +95,7 @@ func (r Rules) content() file.Content {
 func (r Rules) Probe() sh.Script { return r.file().Probe() }
 
 // Question implements [tasks.Questioner].
-func (r Rules) Question() tasks.Question { return r.file().Question() }
+func (r Rules) Question() tasks.Question { return tasks.QuestionOf(r.file()) }
 
 // Plan compares content, owner and mode.
 func (r Rules) Plan(got string) (tasks.Change, error) {

@@ -1,9 +1,7 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/runner"
@@ -87,14 +85,3 @@ A recipe in a directory of its own becomes part of a program with the same comma
 
 // FactError says that a host's answer for a fact cannot be parsed.
 type FactError = runner.FactError
-
-// distinct joins the errors, each text once: hosts share their variables.
-func distinct(faults []error) error {
-	var all []error
-	for _, fault := range faults {
-		if fault != nil && !slices.ContainsFunc(all, func(e error) bool { return e.Error() == fault.Error() }) {
-			all = append(all, fault)
-		}
-	}
-	return errors.Join(all...)
-}

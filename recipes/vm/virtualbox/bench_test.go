@@ -173,7 +173,7 @@ func (b *bench) run(check bool, work []tasks.Task) (o outcome) {
 		b.t.Fatal(err)
 	}
 	r := runner.Runner{Dialer: local.Dialer{}, Check: check, Reporter: report.Func(func(e report.Event) { o.events = append(o.events, e) })}
-	summary, err := r.Run(context.WithoutCancel(b.t.Context()), play.Stages)
+	summary, err := r.Apply(context.WithoutCancel(b.t.Context()), func(recipes.Facts) (*recipes.Play, error) { return play, nil })
 	o.Counts, o.err = summary.Hosts["here"], err
 	return o
 }

@@ -109,7 +109,7 @@ func TestRunGoesOnAfterTheLinkWasLost(t *testing.T) {
 				}
 			})}
 			began := time.Now()
-			if _, err := r.Run(t.Context(), []*recipes.Stage{st}); err != nil || told.Result != report.Changed || told.Tries != 2 {
+			if _, err := r.Apply(t.Context(), func(recipes.Facts) (*recipes.Play, error) { return &recipes.Play{Stages: []*recipes.Stage{st}}, nil }); err != nil || told.Result != report.Changed || told.Tries != 2 {
 				t.Errorf("%v: %+v", err, told)
 			}
 			if took := time.Since(began); took > 30*time.Second {
