@@ -63,7 +63,7 @@ func TestTaskIsMadeOfWhatSeveralHostsSay(t *testing.T) {
 		rec = &record{}
 		r := &runner.Runner{Dialer: holes{"b": true}, Reporter: rec, Limit: func(host string) bool { return host != "c" }}
 		_, err = r.Run(t.Context(), []*recipes.Stage{st})
-		want = "a: no\nb: asking b: no route\nc: asking c: the limit leaves it out (unasked)\n"
+		want = "a: no\nb: asking b: no route\nc: asking c: it is outside the limit (unasked)\n"
 		if err == nil || rec.results() != "one holder=failed" || said != want {
 			t.Errorf("survey %v: %v %s: %s", survey, err, rec.results(), said)
 		}
@@ -128,7 +128,7 @@ func TestWhatSeveralHostsSayIsNotTrustedInCheck(t *testing.T) {
 			return nil
 		})).Survey = true
 		rec, _, err := l.run(true, p.Stages...)
-		why := "made of what " + l.host[i].Name + " says, where changes are pending"
+		why := "output from " + l.host[i].Name + ", which has pending changes"
 		if e := rec.find("one holder"); err != nil || e.Result != "waiting" || !strings.Contains(e.Err.Error(), why) {
 			t.Errorf("%v %+v", err, e)
 		}

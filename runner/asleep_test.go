@@ -48,7 +48,7 @@ func TestFactsOfMachinesAreAskedOnceTheyAreMade(t *testing.T) {
 	if err != nil || m.tree() != before || sum.Hosts["a"].Waiting != 2 || sum.Hosts["maker"].Planned != 2 {
 		t.Errorf("%v %+v", err, sum.Hosts)
 	}
-	if e := rec.find("fact colour"); e.Result != report.Waiting || e.Err == nil || !strings.HasSuffix(e.Err.Error(), "the stage machines would make it") {
+	if e := rec.find("fact colour"); e.Result != report.Waiting || e.Err == nil || !strings.HasSuffix(e.Err.Error(), "stage machines will create it") {
 		t.Errorf("%+v", e)
 	}
 	for want := 6; want >= 0; want -= 6 {

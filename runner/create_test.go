@@ -93,7 +93,7 @@ func TestMachinesThatAreNotMadeYetAreWaitedFor(t *testing.T) {
 	}
 	e := rec.find("handler restart")
 	var unmade *runner.UnmadeError
-	if !errors.As(e.Err, &unmade) || unmade.Failed || !strings.HasSuffix(e.Err.Error(), " is not made yet: the stage machines would make it") {
+	if !errors.As(e.Err, &unmade) || unmade.Failed || !strings.HasSuffix(e.Err.Error(), " does not exist yet: stage machines will create it") {
 		t.Errorf("%+v", e)
 	}
 	for _, want := range []int{6, 0} {
@@ -166,7 +166,7 @@ func TestMachinesThatCouldNotBeMadeAreSkipped(t *testing.T) {
 	if a := sum.Hosts["a"]; a.Skipped != 2 || a.Unreachable || a.Failed > 0 {
 		t.Errorf("%+v", a)
 	}
-	if e := rec.find("cell x"); e.Err == nil || e.Err.Error() != e.Host+" was not made: the stage machines has failed" {
+	if e := rec.find("cell x"); e.Err == nil || e.Err.Error() != e.Host+" was not created: stage machines failed" {
 		t.Errorf("%+v", e)
 	}
 }

@@ -215,7 +215,7 @@ func TestPlayThatDependsOnALostHostDoesNothing(t *testing.T) {
 	}
 	d := &counting{Dialer: local.Dialer{}}
 	_, err = (&runner.Runner{Dialer: d, Limit: func(host string) bool { return host == "b" }}).Apply(t.Context(), build)
-	if err == nil || !strings.Contains(err.Error(), "colour of a, which the limit leaves out") || d.dials.Load() != 0 {
+	if err == nil || !strings.Contains(err.Error(), "colour of a, but that host is outside the limit") || d.dials.Load() != 0 {
 		t.Errorf("%v, %d dials", err, d.dials.Load())
 	}
 }

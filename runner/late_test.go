@@ -138,7 +138,7 @@ func TestComplaint2ValueThatMayChangeIsNotTrustedInCheck(t *testing.T) {
 	}
 	rec, _, err := l.apply(true, more)
 	e := rec.find("join with the token of a")
-	if err != nil || e.Result != "waiting" || !strings.Contains(e.Err.Error(), "made of what a says, where changes are pending") {
+	if err != nil || e.Result != "waiting" || !strings.Contains(e.Err.Error(), "output from a, which has pending changes") {
 		t.Errorf("%v %+v", err, e)
 	}
 }
@@ -170,11 +170,11 @@ func TestValueOfALostHost(t *testing.T) {
 	rec := &record{}
 	_, err := (&runner.Runner{Dialer: holes{"a": true}, Reporter: rec}).Apply(t.Context(), l.builder(l.joining))
 	e := rec.find("join with the token of a")
-	if err == nil || e.Result != "failed" || e.Err.Error() != "asking a: it has failed before" {
+	if err == nil || e.Result != "failed" || e.Err.Error() != "asking a: it failed earlier" {
 		t.Errorf("%v %+v", err, e)
 	}
 	limited := &runner.Runner{Dialer: local.Dialer{}, Limit: func(host string) bool { return host == "b" }}
-	if _, err := limited.Apply(t.Context(), l.builder(l.joining)); err == nil || !strings.Contains(err.Error(), "asking a: the limit leaves it out") {
+	if _, err := limited.Apply(t.Context(), l.builder(l.joining)); err == nil || !strings.Contains(err.Error(), "asking a: it is outside the limit") {
 		t.Error(err)
 	}
 }
@@ -206,9 +206,9 @@ func TestLateTaskIsATaskOfItsHost(t *testing.T) {
 	l := newLab(t, "a", "b")
 	l.write("a", "token", "hunter22\n")
 	for want, task := range map[string]tasks.Task{
-		"no task was made":                  nil,
-		"no task of this host":              recipes.Delegated{Host: l.host[1], Task: cell{Path: l.path("b", "x"), Want: "1"}},
-		"what was made is no task of this ": recipes.Late{Name: "later"},
+		"Make returned no task":            nil,
+		"must not return a delegated task": recipes.Delegated{Host: l.host[1], Task: cell{Path: l.path("b", "x"), Want: "1"}},
+		"a deferred task":                  recipes.Late{Name: "later"},
 	} {
 		_, _, err := l.apply(false, func(p *recipes.Play) error {
 			p.Stage("s", p.Inventory.Hosts()[:1], recipes.RoleFunc(func(h *recipes.Host) error {

@@ -39,7 +39,7 @@ func TestObservationsAreStaleAfterALoss(t *testing.T) {
 	if !errors.As(err, &he) || !he.Lost || he.Task != "cell x" || l.read("b", "shared") != "right\n" {
 		t.Errorf("%v, shared %q: %s", err, l.read("b", "shared"), rec.results())
 	}
-	if e := rec.find("cell x"); e.Result != "failed" || !strings.Contains(e.Err.Error(), "how far it came is unknown") || !sum.Hosts["a"].Unreachable {
+	if e := rec.find("cell x"); e.Result != "failed" || !strings.Contains(e.Err.Error(), "the change may be incomplete") || !sum.Hosts["a"].Unreachable {
 		t.Errorf("%+v", e)
 	}
 }

@@ -63,7 +63,7 @@ func TestComplaint18OnceIsOncePerRun(t *testing.T) {
 	}
 }
 
-// Whoever has begun is not taken over from: how far it came is unknown.
+// Whoever has begun is not taken over from: the change may be incomplete.
 func TestComplaint18NobodyTakesOverWhatWasBegun(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")

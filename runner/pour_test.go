@@ -96,7 +96,7 @@ func TestUploadThroughAShellThatStandsStill(t *testing.T) {
 	_, err := r.Run(t.Context(), []*recipes.Stage{l.stage("s", func(h *recipes.Host) {
 		h.Do(parcel{Path: l.path("a", "p"), From: l.local(strings.Repeat("x", 1<<20))})
 	})})
-	if rec.results() != "parcel p=failed" || err == nil || !strings.Contains(err.Error(), "taken nothing of it for "+limit.String()) {
+	if rec.results() != "parcel p=failed" || err == nil || !strings.Contains(err.Error(), "accepted no data for "+limit.String()) {
 		t.Errorf("%v: %s", err, rec.results())
 	}
 	if n := d.waited.Load(); n != 1 { // what was sent may be on its way over a slow link

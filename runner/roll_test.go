@@ -108,7 +108,7 @@ func TestNobodyServingGoesAfterAFailure(t *testing.T) {
 			if p, a := sum.Hosts["passive"], sum.Hosts["active"]; p.Failed != 1 || a.Failed != 0 || a.Skipped != 1 {
 				t.Errorf("passive %+v, active %+v: %s", p, a, rec.results())
 			}
-			if !strings.Contains(err.Error(), "active: s: not done, because another host has failed") {
+			if !strings.Contains(err.Error(), "active: s: skipped because another host failed") {
 				t.Error(err)
 			}
 		})

@@ -29,7 +29,7 @@ func TestShellThatNeverAnswersIsGivenUp(t *testing.T) {
 		h.Do(cell{Path: l.path("a", "x"), Want: "1"})
 	})})
 	var he *runner.HostError
-	if !errors.As(err, &he) || he.Lost || !strings.Contains(err.Error(), "has not answered within 300ms") {
+	if !errors.As(err, &he) || he.Lost || !strings.Contains(err.Error(), "did not respond within 300ms") {
 		t.Error(err)
 	}
 	if a := sum.Hosts["a"]; !a.Unreachable || a.Skipped != 1 || runner.Hint(err) == "" {

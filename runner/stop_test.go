@@ -67,7 +67,7 @@ func TestStageStopsOnceMoreThanMaxFailHostsHaveFailed(t *testing.T) {
 					t.Errorf("%s: not all is accounted for: %+v", name, counts)
 				}
 			}
-			if !c.later && !strings.Contains(err.Error(), "not done, because another host has failed") {
+			if !c.later && !strings.Contains(err.Error(), "skipped because another host failed") {
 				t.Error(err)
 			}
 		})

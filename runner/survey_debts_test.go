@@ -55,7 +55,7 @@ func TestSurveyFindsATurnThatWasCutShort(t *testing.T) {
 		st := stage("1")
 		st.Survey = true
 		rec, _, err := f.run(false, st)
-		if !strings.Contains(rec.on("a"), "turn at farm=failed") || err == nil || !strings.Contains(err.Error(), "begun this turn and not ended it") {
+		if !strings.Contains(rec.on("a"), "turn at farm=failed") || err == nil || !strings.Contains(err.Error(), "started this rolling update and did not finish it") {
 			t.Errorf("%v: %s", err, rec.on("a"))
 		}
 		if strings.Contains(rec.results(), "drain") || strings.Contains(rec.on("b"), "turn at farm=failed") || f.tree() != before || f.read("a", "log") != log {

@@ -47,7 +47,7 @@ func TestScriptThatCannotBeEnded(t *testing.T) {
 	var got runner.ExecResult
 	err := r.Exec(t.Context(), l.host, "sleep 600", func(r runner.ExecResult) { got = r })
 	var late *runner.TimeoutError
-	if err != nil || !errors.As(got.Err, &late) || !late.Running || !strings.Contains(late.Error(), "may still run") {
+	if err != nil || !errors.As(got.Err, &late) || !late.Running || !strings.Contains(late.Error(), "may still be running") {
 		t.Errorf("%v: %+v", err, got)
 	}
 }
@@ -75,7 +75,7 @@ func TestInterruptedStepThatCannotBeEnded(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	for _, e := range rec.events {
-		if e.Kind == report.Warning && strings.Contains(e.Warning, "a: what runs there could not be ended") {
+		if e.Kind == report.Warning && strings.Contains(e.Warning, "a: a script could not be killed") {
 			return
 		}
 	}

@@ -39,13 +39,13 @@ const (
 
 func TestHostsThatAStageMakes(t *testing.T) {
 	world := recipestest.Imagine(t, lab(t, "a"))
-	const waiting = "stage work\n  a\n    directory /srv, waiting: a is not made yet: the stage machines would make it\n"
+	const waiting = "stage work\n  a\n    directory /srv, waiting: a does not exist yet: stage machines will create it\n"
 	if got := world.Check(); got != making+waiting {
 		t.Error(got)
 	}
 	world.Fail("maker", "directory /machines/a")
-	const skipped = "stage work\n  a\n    skipped: it was not made: the stage machines has failed\n"
-	if got := world.Apply(); got != "stage machines\n  maker\n    directory /machines/a, failed: the remedy failed\n      directory: absent -> present, mode 755\n"+skipped {
+	const skipped = "stage work\n  a\n    skipped: it was not created: stage machines failed\n"
+	if got := world.Apply(); got != "stage machines\n  maker\n    directory /machines/a, failed: the apply script failed\n      directory: absent -> present, mode 755\n"+skipped {
 		t.Error(got)
 	}
 	if got := world.Apply(); got != making+working {
@@ -65,7 +65,7 @@ func TestHostsThatWereMadeBefore(t *testing.T) {
       directory: absent -> present, mode 755
 stage work
   b
-    directory /srv, waiting: b is not made yet: the stage machines would make it
+    directory /srv, waiting: b does not exist yet: stage machines will create it
 `
 	if got := world.Check(); got != want {
 		t.Error(got)

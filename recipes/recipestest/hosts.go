@@ -71,7 +71,7 @@ func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handl
 			h.Notify(t.Host, notify)
 			h.memory.set(where, *f.left)
 		}
-		return errors.New("the remedy failed")
+		return errors.New("the apply script failed")
 	}
 	h.Notify(t.Host, notify)
 	if sampler, ok := t.Task.(tasks.Sampler); ok {
@@ -109,7 +109,7 @@ func (h *hosts) Query(host string, source sh.Script) (string, error) {
 	if output, known := h.memory.prints[at{host, source}]; known {
 		return output, nil
 	}
-	return "", errors.New("nothing is known of what it says (see World.Prints)")
+	return "", errors.New("its output is unknown (see World.Prints)")
 }
 
 func (h *hosts) Rank(host string, script sh.Script) string {

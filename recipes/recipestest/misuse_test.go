@@ -56,7 +56,7 @@ func TestMisuseEndsTheTest(t *testing.T) {
 			play := alone(t, func(h *recipes.Host) { h.Do(file.Content{Path: "/etc/a"}) })
 			recipestest.Imagine(t, play).Prints("a", "file /etc/b", "")
 		},
-		"host a takes no turns at anything": func(t testing.TB) {
+		"host a is not part of a rolling update": func(t testing.TB) {
 			recipestest.Imagine(t, alone(t, silent)).Ranks("a", "0")
 		},
 		"host a: mute is not a tasks.Sampler: use World.Prints to say what its probe prints": func(t testing.TB) {
@@ -131,7 +131,7 @@ func TestLateTask(t *testing.T) {
 	}))
 	world := recipestest.Imagine(t, play)
 	world.Then("a", "directory /token", func() { world.Prints("b", "joined", "t0ken\n") })
-	if got := world.Check(); !strings.Contains(got, "  b\n    joined, waiting: asking a: nothing is known") {
+	if got := world.Check(); !strings.Contains(got, "  b\n    joined, waiting: asking a: its output is unknown") {
 		t.Error(got)
 	}
 	if got := world.Apply(); !strings.Contains(got, "  b\n    joined\n      content: absent -> (secret)\n") {

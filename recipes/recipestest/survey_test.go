@@ -28,7 +28,7 @@ func surveyed(t testing.TB, maxFail recipes.Size) *recipes.Play {
 
 func TestSurveys(t *testing.T) {
 	_, there := file.Content{Path: "/before", Body: "x\n"}.Sample()
-	const found = "stage before\n  a\n    file /before, failed: it is not as described\n      content (absent):\n        @@ -0,0 +1 @@\n        +x\n"
+	const found = "stage before\n  a\n    file /before, failed: it differs from the recipe\n      content (absent):\n        @@ -0,0 +1 @@\n        +x\n"
 	for maxFail, want := range map[recipes.Size]string{
 		{}:               "stage work\n  b\n    file /work\n      content (absent):\n        @@ -0,0 +1 @@\n        +x\n",
 		recipes.Hosts(0): "stage work\n  b\n    stopped: too many hosts have failed\n",
@@ -39,7 +39,7 @@ func TestSurveys(t *testing.T) {
 			t.Errorf("%s", got)
 		}
 		world.Prints("a", "file /before", there)
-		want := "stage after\n  a\n    file /work, waiting: it is not as described\n"
+		want := "stage after\n  a\n    file /work, waiting: it differs from the recipe\n"
 		if got := world.Check(); !strings.Contains(got, want) || strings.Contains(got, "stage before") {
 			t.Error(got)
 		}
@@ -62,7 +62,7 @@ func TestAnswersOfSeveralHosts(t *testing.T) {
 	}))
 	world := recipestest.Imagine(t, play)
 	const failed = "stage s\n  a\n    one leader, failed: "
-	if got := world.Check(); got != failed+"asking a: nothing is known of what it says (see World.Prints)\n" {
+	if got := world.Check(); got != failed+"asking a: its output is unknown (see World.Prints)\n" {
 		t.Error(got)
 	}
 	world.Prints("a", "one leader", "me\n")
@@ -76,7 +76,7 @@ func TestAnswersOfSeveralHosts(t *testing.T) {
 	why := fatal(t, func(t testing.TB) {
 		recipestest.Imagine(t, play).Answers("a", "one leader", "c", "me\n")
 	})
-	if why != "host a: one leader does not ask c anything" {
+	if why != "host a: one leader does not query c" {
 		t.Error(why)
 	}
 }

@@ -105,7 +105,7 @@ func (w *World) Answers(host, task, asked, text string) {
 		}
 	}
 	if !found {
-		w.t.Fatalf("host %s: %s does not ask %s anything", host, task, asked)
+		w.t.Fatalf("host %s: %s does not query %s", host, task, asked)
 	}
 }
 
@@ -149,7 +149,7 @@ func (w *World) Ranks(host, word string) {
 		}
 	}
 	if !found {
-		w.t.Fatalf("host %s takes no turns at anything", host)
+		w.t.Fatalf("host %s is not part of a rolling update", host)
 	}
 }
 

@@ -100,7 +100,7 @@ func TestNothingCanBeTheCure(t *testing.T) {
 func TestDrift(t *testing.T) {
 	world := recipestest.Imagine(t, alone(t, func(h *recipes.Host) { h.Do(file.Directory{Path: "/a"}, file.Directory{Path: "/b"}) }))
 	world.Then("a", "directory /a", func() { world.Prints("a", "directory /a", "absent\n") })
-	if got := world.Apply(); !strings.Contains(got, "directory /a, failed: after its remedy, directory is still not as wanted\n") || strings.Contains(got, "/b") {
+	if got := world.Apply(); !strings.Contains(got, "directory /a, failed: after applying it, directory still differs\n") || strings.Contains(got, "/b") {
 		t.Error(got)
 	}
 }

@@ -17,13 +17,13 @@ func Outcome(e report.Event) string {
 		return "stopped: too many hosts have failed"
 	case *fault.UnmadeError:
 		if err.Failed {
-			why = "it was not made: the stage " + err.Stage + " has failed"
+			why = "it was not created: stage " + err.Stage + " failed"
 		}
 	case *fault.DriftError:
-		why = "after its remedy, " + err.Left.Steps[0].Field + " is still not as wanted"
+		why = "after applying it, " + err.Left.Steps[0].Field + " still differs"
 	case *fault.DifferentError:
-		if why = "it is not as described"; err.Owed {
-			why = "it is owed"
+		if why = "it differs from the recipe"; err.Owed {
+			why = "it is pending"
 		}
 	}
 	return string(e.Result) + ": " + why

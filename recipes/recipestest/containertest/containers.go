@@ -53,7 +53,7 @@ type Containers struct {
 func Start(t testing.TB, hosts string, p vm.Parameters) *Containers {
 	t.Helper()
 	if os.Geteuid() != 0 {
-		t.Fatal("containers can only be made by root: run the test as root, or imagine the hosts (see recipestest.Imagine)")
+		t.Fatal("containers need root: run the test as root, or use simulated hosts (see recipestest.Imagine)")
 	}
 	var id [5]byte
 	_, _ = rand.Read(id[:]) // never fails

@@ -48,7 +48,7 @@ func remedyError(change tasks.Change, r session.Result) error {
 	return r.Err
 }
 
-// verify plans a task from the probe after its remedy: nothing may be left to do.
+// verify plans a task from the probe after applying it: nothing may be left to do.
 func (c *chain) verify(i int, r session.Result) {
 	if r.TimedOut() {
 		c.fail(i, r.Err)
@@ -58,7 +58,7 @@ func (c *chain) verify(i int, r session.Result) {
 	p.item.record(r, c.host.fleet.changes.Load())
 	switch left := p.item.plan(); {
 	case left.err != nil:
-		c.fail(i, fmt.Errorf("after its remedy: %w", left.err))
+		c.fail(i, fmt.Errorf("after applying it: %w", left.err))
 	case !left.change.Empty():
 		c.fail(i, &fault.DriftError{Left: left.change, Stdout: fault.Tail(c.remedy.Stdout), Stderr: fault.Tail(c.remedy.Stderr)})
 	default:

@@ -12,8 +12,8 @@ import (
 )
 
 var (
-	errNoTask   = errors.New("no task was made")
-	errNotLocal = errors.New("what was made is no task of this host, but delegated, late or a debt")
+	errNoTask   = errors.New("Make returned no task")
+	errNotLocal = errors.New("Make must not return a delegated task, a deferred task or a handler")
 )
 
 // resolveAll builds the tasks of consecutive deferred items. Unless it returns an
@@ -94,7 +94,7 @@ func (r resolved) Probe() sh.Script { return r.Task.Probe() }
 func (r resolved) Plan(got string) (tasks.Change, error) {
 	c, err := r.Task.Plan(got)
 	if err == nil && c.Empty() && c.Tentative == "" && r.changing != "" {
-		c.Tentative = "it is made of what " + r.changing + " says, where changes are pending"
+		c.Tentative = "it depends on output from " + r.changing + ", which has pending changes"
 	}
 	return c, err
 }

@@ -48,7 +48,7 @@ func (it *item) serve(ctx context.Context, work func(context.Context, []*item) e
 	case h.Outcome.absent != nil:
 		return h.Outcome.absent
 	case h.Failed():
-		return fmt.Errorf("not used any more: %v", fault.WithoutHost(h.Outcome.err))
+		return fmt.Errorf("it failed earlier: %v", fault.WithoutHost(h.Outcome.err))
 	}
 	h.cache.since = h.fleet.changes.Load()
 	err := h.conn.retry(ctx, func() error { return work(ctx, []*item{it}) })

@@ -9,8 +9,8 @@ import (
 )
 
 var (
-	errInterrupted = errors.New("interrupted; how far it came is unknown")
-	errLost        = errors.New("the connection broke; how far it came is unknown")
+	errInterrupted = errors.New("interrupted; the change may be incomplete")
+	errLost        = errors.New("the connection broke; the change may be incomplete")
 )
 
 // Fail ends the host's work, and reports the error unless a task already has.
@@ -45,12 +45,12 @@ func (h *Host) failHost(stage, task string, err error) {
 	}
 	o.counts.Unreachable = true
 	if o.unreached && h.conn.policy.Skips() {
-		o.excused, e.Hint = true, "the recipe does without this host; it is not counted as failed"
+		o.excused, e.Hint = true, "the recipe allows this host to be down; it is not counted as failed"
 	}
 	h.events.Emit(e)
 }
 
-// failUnfinished reports the task whose remedy was running, and those that were
+// failUnfinished reports the task whose apply script was running, and those that were
 // waiting for another try. It returns the name of the last one.
 func (h *Host) failUnfinished(why error) (task string) {
 	if it := h.applying.Swap(nil); it != nil && !it.reported {

@@ -67,7 +67,7 @@ type Config struct {
 type Fleet struct {
 	cfg     Config
 	hosts   map[string]*Host
-	changes atomic.Int64 // counts remedies on all hosts; the clock that dates observations
+	changes atomic.Int64 // counts apply scripts on all hosts; the clock that dates observations
 	planned atomic.Bool  // check mode: some host would change
 }
 

@@ -27,7 +27,7 @@ type Host struct {
 
 	items    []*item // of all stages, indexed by ID
 	cache    cache
-	applying atomic.Pointer[item] // whose remedy is running
+	applying atomic.Pointer[item] // whose apply script is running
 	leftover leftover
 
 	// In check mode:

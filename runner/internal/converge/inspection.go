@@ -67,7 +67,7 @@ func (in inspection) run(ctx context.Context) error {
 		if len(again) == 0 {
 			return nil
 		}
-		h.events.Progress(in.part.Stage, h.Name, "probing", fmt.Sprintf("not as it should be, next try in %s", pause))
+		h.events.Progress(in.part.Stage, h.Name, "probing", fmt.Sprintf("check failed, next try in %s", pause))
 		if err := h.fleet.cfg.Timing.Sleep(ctx, pause); err != nil {
 			return err
 		}

@@ -92,7 +92,7 @@ func (p *Part) postpone() {
 // never started do not count as work.
 func (p *Part) Skip() { skip(p.work, p.marker) }
 
-var errNoResult = errors.New("its outcome is unknown, although nothing has failed")
+var errNoResult = errors.New("the task has no result; this is a bug in hrun")
 
 // Audit fails a healthy host if any of the work has no result, and reports whether it
 // did. It keeps a bug in the engine from passing for success.

@@ -15,7 +15,7 @@ type plan struct {
 	item     *item
 	change   tasks.Change
 	err      error         // the state could not be read or planned from
-	took     time.Duration // of the remedy, once it has run
+	took     time.Duration // of the apply script, once it has run
 	previews []string      // check mode: by step
 }
 
@@ -38,7 +38,7 @@ func (it *item) planFrom(output string) (p plan) {
 	defer fault.Recover(&p.err)
 	if p.change, p.err = it.task.Plan(output); p.err == nil {
 		if err := p.change.Validate(); err != nil {
-			p.err = fmt.Errorf("the task is wrong: %w", err)
+			p.err = fmt.Errorf("the task returned an invalid plan: %w", err)
 		}
 	}
 	return p

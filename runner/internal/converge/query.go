@@ -13,8 +13,8 @@ import (
 )
 
 var (
-	errNotSelected  = errors.New("the limit leaves it out")
-	errFailedBefore = errors.New("it has failed before")
+	errNotSelected  = errors.New("it is outside the limit")
+	errFailedBefore = errors.New("it failed earlier")
 )
 
 // query is what deferred tasks need from one host.

@@ -13,7 +13,7 @@ import (
 // failedTry is a failure of a task that may be retried, and is not reported yet.
 type failedTry struct {
 	plan    plan
-	started bool // the remedy has run
+	started bool // the apply script has run
 	err     error
 }
 
@@ -65,7 +65,7 @@ func (c *connection) resume(ctx context.Context, err error) error {
 	return err
 }
 
-// resumeAfterLoss gives up if a remedy was running that has no tries left.
+// resumeAfterLoss gives up if an apply script was running that has no tries left.
 func (c *connection) resumeAfterLoss(ctx context.Context, lost *fault.HostError) error {
 	h := c.host
 	if c.losses++; c.losses > maxLosses {

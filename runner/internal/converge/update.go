@@ -184,8 +184,8 @@ func (u *Update) FinishIdle(ctx context.Context) {
 }
 
 var (
-	errAfterWork = errors.New("is seen to when the work above is done")
-	errIfServing = errors.New("counts if the host gives service by then")
+	errAfterWork = errors.New("runs after the tasks above")
+	errIfServing = errors.New("needed only if the host is in service by then")
 )
 
 // check reports what the update would do.

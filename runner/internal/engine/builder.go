@@ -21,7 +21,7 @@ type TooEarlyError struct {
 }
 
 func (e *TooEarlyError) Error() string {
-	return fmt.Sprintf("the fact %s is asked for before the stage %s has made that host: apply the recipe of that stage first, by itself", e.Need, e.Stage)
+	return fmt.Sprintf("the fact %s is needed before stage %s creates that host: apply that stage's recipe on its own first", e.Need, e.Stage)
 }
 
 // builder builds a play again and again, with more facts each time.
@@ -48,7 +48,7 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	}
 	for i, s := range b.done {
 		if i >= len(play.Stages) || play.Stages[i].Name != s.Name {
-			return nil, nil, fmt.Errorf("with all facts known, the play has no stage %s any more, which is done: run again", s.Name)
+			return nil, nil, fmt.Errorf("stage %s has run, but is no longer part of the play now that all facts are known: run again", s.Name)
 		}
 	}
 	end := len(play.Stages)
@@ -150,7 +150,7 @@ func (b *builder) missing(play *recipes.Play) error {
 			h.PostponeFact(n)
 		case !n.All:
 		case !b.run.fleet.Selected(n.Host.Name):
-			return fmt.Errorf("the play depends on the fact %s, which the limit leaves out", n)
+			return fmt.Errorf("the play depends on the fact %s, but that host is outside the limit", n)
 		default:
 			needs = append(needs, n)
 		}

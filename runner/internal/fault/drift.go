@@ -8,11 +8,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// DriftError says that a remedy succeeded and its task still differs: the remedy
+// DriftError says that an apply script succeeded and its task still differs: the apply script
 // does not do what the plan says, or something undoes it.
 type DriftError struct {
 	Left           tasks.Change // in the error of a run, it has no scripts
-	Stdout, Stderr string       // the last 20 lines that the remedy printed on each
+	Stdout, Stderr string       // the last 20 lines that the apply script printed on each
 }
 
 func (e *DriftError) Error() string {
@@ -52,12 +52,12 @@ const longestValue = 60
 func (e *DifferentError) Error() string {
 	switch {
 	case e.rolling:
-		return "an earlier run has begun this turn and not ended it"
+		return "an earlier run started this rolling update and did not finish it"
 	case e.Owed:
-		return "owed: an earlier run has made the change and not come to this"
+		return "pending since an interrupted run"
 	}
 	s := e.Change.Steps[0]
-	text := s.Field + " is not as described"
+	text := s.Field + " differs from the recipe"
 	if max(len(s.Was), len(s.Want)) <= longestValue && !strings.Contains(s.Was+s.Want, "\n") {
 		text = fmt.Sprintf("%s is %q, want %q", s.Field, s.Was, s.Want)
 	}

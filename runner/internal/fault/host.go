@@ -115,9 +115,9 @@ type StoppedError struct {
 
 func (e *StoppedError) Error() string {
 	if e.Locked != "" {
-		return fmt.Sprintf("%s: %s: not done, because another run holds the lock of %s", e.Host, e.Stage, e.Locked)
+		return fmt.Sprintf("%s: %s: skipped because another run holds the lock of %s", e.Host, e.Stage, e.Locked)
 	}
-	return fmt.Sprintf("%s: %s: not done, because another host has failed", e.Host, e.Stage)
+	return fmt.Sprintf("%s: %s: skipped because another host failed", e.Host, e.Stage)
 }
 
 func (e *StoppedError) hint(Audience) string {
@@ -145,9 +145,9 @@ type UnmadeError struct {
 
 func (e *UnmadeError) Error() string {
 	if e.Failed {
-		return e.Host + " was not made: the stage " + e.Stage + " has failed"
+		return e.Host + " was not created: stage " + e.Stage + " failed"
 	}
-	return e.Host + " is not made yet: the stage " + e.Stage + " would make it"
+	return e.Host + " does not exist yet: stage " + e.Stage + " will create it"
 }
 
 func (e *UnmadeError) hint(Audience) string {

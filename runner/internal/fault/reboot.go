@@ -24,9 +24,16 @@ type RebootError struct {
 }
 
 func (e *RebootError) Error() string {
-	s := fmt.Sprintf("the reboot was waited for %s: %s", e.Within, e.Outcome)
-	if e.Outcome == OtherHost {
-		s = "the host has rebooted, and " + string(e.Outcome)
+	var s string
+	switch e.Outcome {
+	case NeverDown:
+		s = fmt.Sprintf("the host did not shut down within %s", e.Within)
+	case SameBoot:
+		s = "the host came back without rebooting: its boot ID is unchanged"
+	case OtherHost:
+		s = "the host came back from the reboot with a different host key"
+	default:
+		s = fmt.Sprintf("the host went down and did not come back within %s", e.Within)
 	}
 	if e.Err != nil {
 		s += fmt.Sprintf(": %v", e.Err)

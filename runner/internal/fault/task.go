@@ -36,12 +36,12 @@ func (e *TaskError) severity() severity {
 type ScriptError struct {
 	What   string // "probe", "remedy", "preview" or "rank"
 	Status int    // exit status
-	Stdout string // of a remedy, the last 20 lines
+	Stdout string // of an apply script, the last 20 lines
 	Stderr string // complete
 }
 
 func (e *ScriptError) Error() string {
-	s := fmt.Sprintf("%s exited with status %d", e.What, e.Status)
+	s := fmt.Sprintf("%s exited with status %d", scriptName(e.What), e.Status)
 	if line := Reason(e.Stderr); line != "" {
 		s += ": " + line
 	}
@@ -50,6 +50,14 @@ func (e *ScriptError) Error() string {
 
 func (e *ScriptError) masked(m Masker) error {
 	return &ScriptError{What: e.What, Status: e.Status, Stdout: m.Text(e.Stdout), Stderr: m.Text(e.Stderr)}
+}
+
+// scriptName returns what messages call a script. Programs compare the field What.
+func scriptName(what string) string {
+	if what == "remedy" {
+		return "apply script"
+	}
+	return what
 }
 
 // LoginUserHint is the hint for an error on a host where hrun does not run as
@@ -116,7 +124,7 @@ func (e *UploadError) Unwrap() error { return e.Err }
 // saw the output that it was planned from.
 type UnstableError struct{}
 
-func (*UnstableError) Error() string { return "the probe prints something else each time it is asked" }
+func (*UnstableError) Error() string { return "the probe's output keeps changing" }
 
 func (*UnstableError) hint(Audience) string {
 	return "a probe must print the same text for the same state; if this one does, check the user's process limit (ulimit -u)"

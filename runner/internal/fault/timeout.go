@@ -17,12 +17,12 @@ type TimeoutError struct {
 }
 
 func (e *TimeoutError) Error() string {
-	s := fmt.Sprintf("%s was ended after %s, which is its limit", e.What, e.Limit)
+	s := fmt.Sprintf("%s timed out after %s", scriptName(e.What), e.Limit)
 	if e.Running {
-		s = fmt.Sprintf("%s has taken longer than %s, which is its limit; it could not be ended, and may still run", e.What, e.Limit)
+		s = fmt.Sprintf("%s timed out after %s, could not be killed, and may still be running", scriptName(e.What), e.Limit)
 	}
 	if e.Line != "" {
-		s += "; the last that it printed: " + e.Line
+		s += "; last output: " + e.Line
 	}
 	return s
 }
@@ -54,7 +54,7 @@ func (e *slowError) hint(a Audience) string { return slowHint(a) }
 type SilentError struct{ Within time.Duration }
 
 func (e *SilentError) Error() string {
-	return fmt.Sprintf("the login was granted, but the shell has not answered within %s", e.Within)
+	return fmt.Sprintf("the login succeeded, but the shell did not respond within %s", e.Within)
 }
 
 func (e *SilentError) hint(a Audience) string { return slowHint(a) }

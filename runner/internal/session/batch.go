@@ -25,8 +25,8 @@ type Batch struct {
 	Scripts []Script
 
 	// These may be nil. They get the ID of a task, and must not call the session.
-	Applying func(id int)              // its remedy has started
-	Printed  func(id int, line string) // by its remedy; called from other goroutines
+	Applying func(id int)              // its apply script has started
+	Printed  func(id int, line string) // by its apply script; called from other goroutines
 	Slow     func(id int)              // its probe takes a while; called from other goroutines
 }
 
@@ -53,7 +53,7 @@ type Link struct {
 	wire wire.Link
 }
 
-// Script is a script other than the probe or the remedy of a task.
+// Script is a script other than the probe or the apply script of a task.
 type Script struct {
 	Purpose Purpose
 	Body    sh.Script
@@ -76,7 +76,7 @@ const (
 
 // String returns what errors call such a script.
 func (p Purpose) String() string {
-	return [...]string{Command: "script", Fact: "probe", Query: "probe", Preview: "preview", Rank: "rank", Notification: "writing the debt"}[p]
+	return [...]string{Command: "script", Fact: "probe", Query: "probe", Preview: "preview", Rank: "rank", Notification: "recording the pending handlers"}[p]
 }
 
 // The kinds of result.

@@ -55,7 +55,7 @@ func (s *Session) canRetry(e *wire.LockedError) bool {
 	for _, run := range e.Runs {
 		if _, presence, _ := strings.Cut(run, " "); !slices.Contains(l.evicted, run) && isOver(presence) {
 			l.evict, l.evicted = run, append(l.evicted, run)
-			s.cfg.Events.Progress("", s.host.Name, "taking the lock over", "from a dead run: "+e.Holder)
+			s.cfg.Events.Progress("", s.host.Name, "taking over the lock", "from a dead run: "+e.Holder)
 			return true
 		}
 	}

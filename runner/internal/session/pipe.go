@@ -35,7 +35,7 @@ exit 1
 // maxStderr is how much of standard error is kept, in bytes.
 const maxStderr = 64 << 10
 
-var errUntaken = errors.New("the shell ended before it could take the file")
+var errUntaken = errors.New("the shell exited before it received the file")
 
 // pipe uploads without SFTP: a second shell copies its input to a file in the state
 // directory. The first upload also removes files that killed runs have left there.
@@ -77,7 +77,7 @@ func (u *uploader) pipe(ctx context.Context, conn transport.Conn, body io.Reader
 		path, err = marked(out, mark)
 	}
 	if err == nil && !strings.HasSuffix(path, "/"+name) { // never remove what is not ours
-		path, err = "", fmt.Errorf("the host names another file than %s", name)
+		path, err = "", fmt.Errorf("the host reported a file other than %s", name)
 	}
 	if err == nil {
 		_, err = io.Copy(progressWriter{shell.Stdin, moved}, body)

@@ -56,7 +56,7 @@ func rebootStatus(e *fault.RebootError) string {
 	case e.Outcome == fault.NeverDown:
 		return "it is still up"
 	case e.Err == nil:
-		return string(e.Outcome)
+		return e.Error()
 	}
 	return e.Err.Error()
 }

@@ -65,7 +65,7 @@ func (s *Session) Status() Status {
 // rebooting. A shorter one could trip the rate limit of its sshd.
 const RedialPause = 2 * time.Second
 
-var errNoConnection = errors.New("the connection broke, and there is no new one")
+var errNoConnection = errors.New("the connection broke, and reconnecting failed")
 
 // Connect opens a shell unless there is one, and sends nothing yet. A host that was
 // lost is dialed up to attempts times. The error is a [*fault.HostError].

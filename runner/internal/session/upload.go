@@ -16,7 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// uploadAbove is the length in bytes from which a remedy is uploaded, so that the
+// uploadAbove is the length in bytes from which an apply script is uploaded, so that the
 // shell does not have to hold it as one word.
 const uploadAbove = 1 << 20
 
@@ -44,7 +44,7 @@ func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line strin
 		return nil
 	}
 	var err error
-	l.wire.Staged, err = s.upload(ctx, "the remedy", strings.NewReader(string(wire.Staged(remedy))))
+	l.wire.Staged, err = s.upload(ctx, "the apply script", strings.NewReader(string(wire.Staged(remedy))))
 	return err
 }
 

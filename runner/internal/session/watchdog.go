@@ -64,7 +64,7 @@ func (w *watchdog) guard(ctx context.Context, host string) {
 			}
 		case <-ctx.Done():
 			if !w.shell.kill(w.done) {
-				w.shell.cfg.Events.Warn(host + ": what runs there could not be ended: it may go on, and holds the lock meanwhile")
+				w.shell.cfg.Events.Warn(host + ": a script could not be killed: it may still be running, and holding the lock")
 			}
 			return
 		}

@@ -16,12 +16,12 @@ const Limit = time.Minute
 type Error struct{ Limit time.Duration }
 
 func (e *Error) Error() string {
-	return fmt.Sprintf("the host has taken nothing of it for %s, which is the limit", e.Limit)
+	return fmt.Sprintf("the host accepted no data for %s, which is the limit", e.Limit)
 }
 
 // Hint says what to look for.
 func (e *Error) Hint() string {
-	return "look at the host: a disk or a network file system that hangs, or its load; then run again"
+	return "check the host for high load, or a hung disk or network file system; then run again"
 }
 
 // Watch returns a context that ends with an [*Error] as its cause once moved

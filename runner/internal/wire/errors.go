@@ -46,7 +46,7 @@ func (e *EndedError) Unstarted() bool {
 }
 
 func (e *EndedError) Error() string {
-	s, said := "the shell ended in the middle of the work", e.Stderr
+	s, said := "the shell exited unexpectedly", e.Stderr
 	switch {
 	case e.Unstarted():
 		s, said = "the login shell ended without starting sh", e.Stdout+"\n"+e.Stderr
@@ -67,5 +67,5 @@ func (e *EndedError) Unwrap() error { return e.Err }
 type DisorderError struct{ Mark string } // the first that was not due
 
 func (e *DisorderError) Error() string {
-	return fmt.Sprintf("its answers are out of order: %.40q was not due", e.Mark)
+	return fmt.Sprintf("its responses are out of order: unexpected %.40q", e.Mark)
 }

@@ -28,7 +28,7 @@ func TestUploadThatStandsStill(t *testing.T) {
 		_ = end.Close()
 	}()
 	path, err := c.Upload(t.Context(), body)
-	if path != "" || err == nil || !strings.Contains(err.Error(), "taken nothing of it for "+limit.String()) {
+	if path != "" || err == nil || !strings.Contains(err.Error(), "accepted no data for "+limit.String()) {
 		t.Errorf("got %q, %v", path, err)
 	}
 	if left, err := filepath.Glob(filepath.Join(dir, "*")); err != nil || left != nil {

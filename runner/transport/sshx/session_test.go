@@ -101,7 +101,7 @@ func TestUploadThatStandsStill(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = conn.Upload(t.Context(), strings.NewReader("body"))
-	if err == nil || errors.Is(err, transport.ErrNoSFTP) || !strings.Contains(err.Error(), "taken nothing of it for "+limit.String()) {
+	if err == nil || errors.Is(err, transport.ErrNoSFTP) || !strings.Contains(err.Error(), "accepted no data for "+limit.String()) {
 		t.Errorf("got %v", err)
 	}
 	s, err := conn.Shell(t.Context())
