@@ -122,7 +122,7 @@ func TestUploadThatFailsFailsItsTaskAlone(t *testing.T) {
 		h.Do(cell{Path: l.path("a", "first"), Want: "x"}, cell{Path: l.path("a", "big"), Want: strings.Repeat("x", 2<<20)})
 	})
 	_, err := (&runner.Runner{Dialer: full{}, Reporter: rec}).Run(t.Context(), []*recipes.Stage{st})
-	if got := rec.results(); err == nil || got != "cell first=changed cell big=failed" || !strings.Contains(err.Error(), "cell big: upload of the remedy: no space left") {
+	if got := rec.results(); err == nil || got != "cell first=changed cell big=failed" || !strings.Contains(err.Error(), "cell big: upload of the apply script: no space left") {
 		t.Errorf("%v: %s", err, got)
 	}
 }
