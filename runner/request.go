@@ -74,10 +74,11 @@ func (q *request) inventory(ctx context.Context) *inventory.Inventory {
 
 // dialer reaches each host in the way that the inventory names.
 func (q *request) dialer(ctx context.Context) transport.Dialer {
-	kinds := transport.ByKind{inventory.SSH: q.ssh(ctx), inventory.Local: local.Dialer{}}
+	overSSH := q.ssh(ctx)
+	kinds := transport.ByKind{inventory.SSH: overSSH, inventory.Local: local.Dialer{}}
 	maps.Copy(kinds, q.options.Dialers)
 	if q.options.Pool != nil {
-		return q.options.Pool.Dialer(kinds)
+		return q.options.Pool.Dialer(kinds, overSSH.Inventory)
 	}
 	return kinds
 }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"slices"
 	"sync"
 	"time"
 
@@ -15,8 +16,9 @@ import (
 )
 
 // Pool holds at most one idle connection for each host. A connection serves one run at a
-// time, and only while the host's [inventory.Connection] is unchanged. Runs that share a
-// pool share their logins, whatever keys their dialers have.
+// time, and only while the [inventory.Connection] of the host and of its bastions is
+// unchanged; for kinds other than SSH, the host's variables must be unchanged too. Runs
+// that share a pool share their logins, whatever keys their dialers have.
 //
 // The zero value is ready to use. A Pool is safe for concurrent use.
 type Pool struct {
@@ -34,14 +36,16 @@ type Pool struct {
 type login struct {
 	conn    transport.Conn
 	host    inventory.Host
+	target  target
 	expires time.Time
 	timer   *time.Timer // closes it while it is idle
 }
 
 // Dialer returns a dialer for one run, which uses next if the pool has no working
 // connection. A run that dials a host again, as after a reboot, gets a new connection.
-func (p *Pool) Dialer(next transport.Dialer) transport.Dialer {
-	return &dialer{pool: p, next: next}
+// Bastion must resolve the entries of Via as next does; it may be nil if there are none.
+func (p *Pool) Dialer(next transport.Dialer, bastion func(hop string) (inventory.Host, bool)) transport.Dialer {
+	return &dialer{pool: p, next: next, bastion: bastion}
 }
 
 // Close closes the idle connections. Those in use are closed when their runs end.
@@ -93,14 +97,16 @@ func (p *Pool) keep(l *login) bool {
 type dialer struct {
 	pool    *Pool
 	next    transport.Dialer
+	bastion func(hop string) (inventory.Host, bool)
 	dialled sync.Map // host names
 }
 
 func (d *dialer) Dial(ctx context.Context, h inventory.Host) (transport.Conn, error) {
 	_, again := d.dialled.LoadOrStore(h.Name, true)
+	to := d.target(h)
 	if idle := d.pool.take(h.Name); idle != nil {
 		l := &lease{pool: d.pool, login: idle}
-		if !again && reflect.DeepEqual(idle.host.Connection, h.Connection) && l.works(ctx) {
+		if !again && reflect.DeepEqual(idle.target, to) && l.works(ctx) {
 			return l, nil
 		}
 		_ = idle.conn.Close()
@@ -110,5 +116,28 @@ func (d *dialer) Dial(ctx context.Context, h inventory.Host) (transport.Conn, er
 		return nil, err
 	}
 	expires := time.Now().Add(cmp.Or(d.pool.MaxAge, 10*time.Minute))
-	return &lease{pool: d.pool, login: &login{conn: conn, host: h, expires: expires}}, nil
+	return &lease{pool: d.pool, login: &login{conn: conn, host: h, target: to, expires: expires}}, nil
+}
+
+// target is what decides which machine a connection leads to. The same name and address
+// behind another bastion is another machine.
+type target struct {
+	connection inventory.Connection
+	bastions   map[string]inventory.Connection
+	vars       inventory.Vars // from which a program's own dialer may take the address
+}
+
+func (d *dialer) target(h inventory.Host) target {
+	t := target{connection: h.Connection, bastions: map[string]inventory.Connection{}}
+	if h.Connection.Kind != inventory.SSH {
+		t.vars = h.Vars
+	}
+	for hops := slices.Clone(h.Connection.Via); len(hops) > 0 && d.bastion != nil; hops = hops[1:] {
+		if _, seen := t.bastions[hops[0]]; !seen {
+			b, _ := d.bastion(hops[0])
+			t.bastions[hops[0]] = b.Connection
+			hops = append(hops, b.Connection.Via...)
+		}
+	}
+	return t
 }

@@ -75,7 +75,7 @@ func (s *scene) open(t *testing.T) transport.Conn {
 func (s *scene) nextRun() {
 	_ = s.conn.Close()
 	synctest.Wait()
-	s.run = s.Dialer(s)
+	s.run = s.Dialer(s, nil)
 }
 
 func TestReuse(t *testing.T) {
@@ -85,7 +85,7 @@ func TestReuse(t *testing.T) {
 	}{
 		"the next run":       {func(s *scene) { s.nextRun(); time.Sleep(9 * time.Minute) }, 1},
 		"the same run":       {func(s *scene) { _ = s.conn.Close() }, 2},
-		"an overlapping run": {func(s *scene) { s.run = s.Dialer(s) }, 2},
+		"an overlapping run": {func(s *scene) { s.run = s.Dialer(s, nil) }, 2},
 		"another password":   {func(s *scene) { s.nextRun(); s.host.Connection.Password = "new" }, 2},
 		"broken while idle":  {func(s *scene) { s.nextRun(); s.links[0].broken = true }, 2},
 		"hanging while idle": {func(s *scene) { s.nextRun(); s.links[0].hangs = true }, 2},
@@ -97,7 +97,7 @@ func TestReuse(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := &scene{}
-				s.run = s.Dialer(s)
+				s.run = s.Dialer(s, nil)
 				s.conn = s.open(t)
 				c.between(s)
 				if err := errors.Join(s.open(t).Close(), s.conn.Close(), s.Close()); err != nil || len(s.links) != c.logins {
@@ -117,7 +117,7 @@ func TestReuse(t *testing.T) {
 type runs struct{ pool.Pool }
 
 func (r *runs) Dial(ctx context.Context, h inventory.Host) (transport.Conn, error) {
-	return r.Dialer(local.Dialer{}).Dial(ctx, h)
+	return r.Dialer(local.Dialer{}, nil).Dial(ctx, h)
 }
 
 func TestConformance(t *testing.T) {
