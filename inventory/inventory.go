@@ -19,12 +19,15 @@ type Inventory struct {
 // are applied to them as those of a file are: ansible_user in Vars wins over
 // Connection.User. Faults are names that are empty or twice there, and whatever
 // [Load] refuses; they come as a [*multierror.Error].
+//
+// If any host comes from [Parse], the whole inventory has no access to the control node.
 func New(hosts ...Host) (*Inventory, error) {
-	declared := slices.Clone(hosts)
+	declared, secrets := slices.Clone(hosts), newKeeper(Sources{})
+	secrets.confined = slices.ContainsFunc(hosts, func(h Host) bool { return h.secrets != nil && h.secrets.confined })
 	for i := range declared {
 		declared[i].Vars = declared[i].Vars.named()
 	}
-	return assemble("", newGroupTree(hosts), declared, nil, newKeeper(Sources{}))
+	return assemble("", newGroupTree(hosts), declared, nil, secrets)
 }
 
 // Hosts returns all hosts, in the order of the files.

@@ -60,3 +60,16 @@ func TestParsedTextCannotReachTheControlNode(t *testing.T) {
 		}
 	}
 }
+
+func TestParsedHostsStayConfinedInANewInventory(t *testing.T) {
+	inv, err := Parse("request", []byte("all: {hosts: {a: {ansible_password: {command: [echo, ran]}}}}"))
+	if err == nil {
+		inv, err = New(append(inv.Hosts(), Host{Name: "own"})...)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := inv.Hosts()[0].WithPasswords(); !errors.Is(err, errConfined) {
+		t.Errorf("got %v", err)
+	}
+}
