@@ -346,3 +346,24 @@ func TestClientUploadsBehindAPrefix(t *testing.T) {
 		t.Errorf("%d bytes inside and %d outside, %v", len(got), len(clientOut(inv)), err)
 	}
 }
+
+func TestClientMasksCredentialsThatAreSetInCode(t *testing.T) {
+	t.Parallel()
+	inv, err := inventory.New(inventory.Host{Name: "a", Connection: inventory.Connection{Kind: inventory.Local, Password: "correct-horse", State: t.TempDir()}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := runner.New(inv, runner.Options{})
+	values, err := c.Facts(t.Context(), "a", facts.Described{Name: "f", Probe: "printf correct-horse", JSON: func(s string) ([]byte, error) { return json.Marshal(s) }})
+	if got := string(values["a"]["f"]); err != nil || got != `"`+sh.Masked+`"` {
+		t.Errorf("fact: %s, %v", got, err)
+	}
+	for _, r := range []clientRecipe{
+		func(*recipes.Play) error { return errors.New("correct-horse") },
+		func(*recipes.Play) error { panic("correct-horse") },
+	} {
+		if _, err := c.Check(t.Context(), r); !strings.HasSuffix(fmt.Sprint(err), sh.Masked) {
+			t.Errorf("recipe: %v", err)
+		}
+	}
+}

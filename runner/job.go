@@ -150,7 +150,7 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 	defer func() {
 		if recovered := recover(); recovered != nil { // its value may hold a secret
 			e := NewPanicError(recovered)
-			e.Value, err = Mask(e.Value, j.request.known()...), e
+			e.Value, err = j.request.mask.Text(e.Value), e
 		}
 	}()
 	play, err = recipes.BuildContext(ctx, known, j.request.inventory(ctx), j.request.secrets.ForRecipes(ctx), j.recipes...)

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner/internal/access"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
+	"github.com/hrun-dev/hrun/runner/internal/mask"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
@@ -24,6 +25,7 @@ type request struct {
 	inv      *inventory.Inventory
 	options  Options
 	secrets  *access.Secrets
+	mask     mask.Mask              // for text that does not pass through the engine
 	limit    func(host string) bool // nil means all hosts
 	warnings []string               // about the control node
 }
@@ -34,6 +36,12 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 		source = secrets.New(secrets.Beside(c.inv.Dir()), false)
 	}
 	q := &request{inv: c.inv, options: c.options, secrets: access.NewSecrets(source, dryRun, c.options.Conceal)}
+	for _, h := range c.inv.Hosts() {
+		q.mask.AddHost(h)
+	}
+	if err := q.mask.Follow(mask.List(q.known)); err != nil {
+		return nil, newRunError(err)
+	}
 	if c.options.Limit == "" {
 		return q, nil
 	}
@@ -91,7 +99,7 @@ func (q *request) ssh(ctx context.Context) *sshx.Dialer {
 	return &sshx.Dialer{
 		Inventory: o.Bastion, Signers: o.Signers, HostKeys: o.HostKeys, Operator: o.Actor,
 		Authority: func(name string) (ssh.Signer, error) { return q.secrets.CA(ctx, name) },
-		Warn:      func(warning string) { q.warn(errors.New(Mask(warning, q.known()...))) },
+		Warn:      func(warning string) { q.warn(errors.New(q.mask.Text(warning))) },
 	}
 }
 
@@ -135,9 +143,9 @@ func (q *request) known() []sh.Secret {
 // the error, and lets the next run read the inventory's sources again.
 func (q *request) abort(err error) error {
 	inventory.EndRun(q.inv.Hosts()...)
-	errs, known := splitError(err), q.known()
+	errs := splitError(err)
 	for i, e := range errs {
-		if text := Mask(e.Error(), known...); text != e.Error() {
+		if text := q.mask.Text(e.Error()); text != e.Error() {
 			errs[i] = &rewordedError{text, e}
 		}
 	}

@@ -90,7 +90,7 @@ func (s *Selection) Facts(ctx context.Context, asked []facts.Described, each fun
 				continue
 			}
 			if value, err := f.JSON(printed); err != nil {
-				invalid.add(&FactError{Host: host, Err: &rewordedError{Mask(err.Error(), s.request.known()...), err}})
+				invalid.add(&FactError{Host: host, Err: &rewordedError{s.request.mask.Text(err.Error()), err}})
 			} else {
 				said.Facts = append(said.Facts, report.Fact{Name: f.Name, Value: value})
 			}
@@ -107,16 +107,16 @@ var stringInJSON = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
 // maskFacts masks secrets in strings only, so that the values remain JSON.
 func (s *Selection) maskFacts(said []report.Fact) {
-	known := s.request.known()
+	masked := s.request.mask.Text
 	var all strings.Builder
 	for _, f := range said {
 		all.Write(f.Value)
 	}
-	if text := all.String(); Mask(text, known...) == text { // the usual case, and much faster
+	if text := all.String(); masked(text) == text { // the usual case, and much faster
 		return
 	}
 	for i, f := range said {
-		said[i].Value = stringInJSON.ReplaceAllFunc(f.Value, func(text []byte) []byte { return []byte(Mask(string(text), known...)) })
+		said[i].Value = stringInJSON.ReplaceAllFunc(f.Value, func(text []byte) []byte { return []byte(masked(string(text))) })
 	}
 }
 
