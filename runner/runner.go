@@ -48,7 +48,7 @@ func (r *Runner) engine() engine.Engine {
 		Dialer: r.Dialer, Reporter: r.Reporter, Secrets: r.Secrets, Approve: r.Approve, Limit: r.Limit,
 		Check: r.Check, Forks: r.Forks, Tries: r.Tries, Serial: r.Serial, MaxFail: r.MaxFail,
 		DialTimeout: r.DialTimeout, LockWait: r.LockWait, TaskTimeout: r.TaskTimeout, FactTimeout: r.FactTimeout,
-		Audience: fault.Command, Timing: r.timing,
+		Audience: fault.Command, Timing: r.timing, Patient: true,
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -68,7 +69,11 @@ func (s *Selection) hosts(ctx context.Context) []inventory.Host {
 // error is that of the context, or a panic in a callback.
 func (s *Selection) Exec(ctx context.Context, command sh.Script, each func(ExecResult), also ...report.Reporter) error {
 	engine := s.request.engine(ctx, false, nil, s.request.reporter(also))
-	return newRunError(engine.Exec(ctx, s.hosts(ctx), command, each))
+	err := engine.Exec(ctx, s.hosts(ctx), command, each)
+	if err != nil && err == ctx.Err() {
+		err = fault.Canceled(ctx)
+	}
+	return newRunError(err)
 }
 
 // Facts asks every host for the facts, in one round trip. The error covers the hosts and

@@ -41,7 +41,7 @@ func (e Engine) Exec(ctx context.Context, on []inventory.Host, command sh.Script
 	if err := errors.Join(r.results.Err(), r.events.Err()); err != nil {
 		return errors.Join(fault.Canceled(ctx), err)
 	}
-	return fault.Canceled(ctx) // not wrapped, for callers that compare it
+	return ctx.Err() // not wrapped, for callers that compare it
 }
 
 func execOn(ctx context.Context, h *converge.Host, command sh.Script) ExecResult {
