@@ -45,3 +45,15 @@ func TestExecReturnsTheCauseOfTheContext(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+// An errgroup cancels its context with the error of another run.
+func TestCauseOfTheContextFailsNoHost(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancelCause(t.Context())
+	cancel(&runner.TaskError{Host: "a", Err: errors.New("in another cluster")})
+	c := runner.New(clientHosts(t, "a"), runner.Options{})
+	result, err := c.Apply(ctx, clientRecipe(func(p *recipes.Play) error { clientFiles(p, "x"); return nil }))
+	if code := runner.ExitCode(err); result.Failed() != nil || code != 1 {
+		t.Errorf("failed hosts %v, exit code %d: %v", result.Failed(), code, err)
+	}
+}

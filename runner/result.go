@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/go-multierror"
 
+	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -111,6 +112,7 @@ func splitError(err error) []error {
 	switch e := err.(type) {
 	case nil:
 		return nil
+	case *fault.CanceledError:
 	case *RunError:
 		parts = e.Errors
 	case *multierror.Error:
@@ -143,6 +145,8 @@ func splitError(err error) []error {
 func failedHost(err error) string {
 	for ; err != nil; err = errors.Unwrap(err) {
 		switch e := err.(type) {
+		case *fault.CanceledError:
+			return ""
 		case *TaskError:
 			return e.Host
 		case *HostError:

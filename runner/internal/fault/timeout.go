@@ -69,13 +69,20 @@ func slowHint(a Audience) string {
 func Canceled(ctx context.Context) error {
 	err := ctx.Err()
 	if cause := context.Cause(ctx); err != nil && cause != err {
-		return &canceledError{err, cause}
+		return &CanceledError{err, cause}
 	}
 	return err
 }
 
-type canceledError struct{ err, cause error }
+// CanceledError is the error of a context with a cause. The cause may be the error of
+// another run, so it says nothing about the hosts of this one.
+type CanceledError struct{ err, cause error }
 
-func (e *canceledError) Error() string        { return fmt.Sprintf("%v: %v", e.err, e.cause) }
-func (e *canceledError) Is(target error) bool { return target == e.err }
-func (e *canceledError) Unwrap() error        { return e.cause }
+func (e *CanceledError) Error() string      { return fmt.Sprintf("%v: %v", e.err, e.cause) }
+func (e *CanceledError) severity() severity { return unrelated }
+
+// Is reports whether target is the context's error.
+func (e *CanceledError) Is(target error) bool { return target == e.err }
+
+// Unwrap returns the cause.
+func (e *CanceledError) Unwrap() error { return e.cause }
