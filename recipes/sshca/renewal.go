@@ -34,14 +34,14 @@ var (
 // out soon after mean the same bytes.
 func newRenewal(f file.Content, l Login) (renewal, error) {
 	unit := l.Valid / 24
-	now := l.Now.UTC()
-	issued := now.Truncate(unit)
+	issued := l.Now.UTC().Truncate(unit)
 	var err error
 	f.Body, err = l.Authority.Certify(Certificate{
 		Key: l.Key.Public, Identity: l.Identity, Users: l.Users, Sources: l.Sources,
 		From: issued.Add(-unit), Until: issued.Add(l.Valid),
 	})
-	return renewal{Content: f, Now: now, Least: now.Add(l.Valid / 3)}, err
+	next := l.Now.UTC().Add(unit - 1).Truncate(unit) // rounded up, so that no renewal is late
+	return renewal{Content: f, Now: issued, Least: next.Add(l.Valid / 3)}, err
 }
 
 func (r renewal) String() string { return "certificate " + r.Path }
