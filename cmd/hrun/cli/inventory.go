@@ -82,12 +82,14 @@ func (p *Program) source(inventories []string) secrets.Source {
 
 // store returns the store of secrets beside the first inventory that is a file
 // or a directory, or the one in Dir. What it hands out is masked.
-func (p *Program) store(inventories []string) *secrets.Store {
+func (p *Program) store(inventories []string) *secrets.Store { return p.openStore(inventories, false) }
+
+func (p *Program) openStore(inventories []string, dryRun bool) *secrets.Store {
 	dir := directoryOf(inventories)
 	if p.ownInventory(inventories) {
 		dir = p.Dir
 	}
-	s := secrets.New(secrets.Beside(dir), false)
+	s := secrets.New(secrets.Beside(dir), dryRun)
 	s.Identity, s.Person = cmp.Or(p.identity, s.Identity), p.person
 	p.mask(s.Known)
 	return s

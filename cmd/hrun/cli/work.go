@@ -39,10 +39,11 @@ func (p *Program) prepare(ctx context.Context, f *applyFlags, names []string, pr
 	o.Limit, o.Tries, o.Serial, o.MaxFail = f.limit, 1+int(f.retries), f.serial.Batches, f.maxFail.Size
 	o.LockWait, o.FactTimeout, o.TaskTimeout = f.lockWait, f.factTimeout, cmp.Or(f.taskTimeout, -1)
 	o.AllowDestroy, o.Confirm = f.yes, p.confirm(w.out)
+	all := p.withStore(w.recipes, f.files, preview)
 	if c := p.client(inv, o); preview {
-		w.Job, err = c.Preview(ctx, w.recipes...)
+		w.Job, err = c.Preview(ctx, all...)
 	} else {
-		w.Job, err = c.Prepare(ctx, w.recipes...)
+		w.Job, err = c.Prepare(ctx, all...)
 	}
 	if err != nil {
 		return nil, err
