@@ -130,7 +130,7 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 		"A new host gets no password, neither for the login nor for sudo, unless you set host key checking to `accept-new` or `off`.": {
 			"runner/transport/sshx.TestFirstContactWithOpenSSH", "runner/transport/sshx.TestFirstContactGetsNoSudoPassword",
 		},
-		"The host keys of machines that hrun creates are recorded before the first login.": {"recipes/vm.TestRecipeKnownHosts"},
+		"The host keys of machines that hrun creates are recorded before the first login.": {"recipes/vm.TestRecipeKnownHosts", "recipes/vm.TestHostKeysAreRecordedBeforeTheFirstLogin"},
 
 		"Secrets are not in the arguments of programs, which `ps` shows to every user, if `sh` has a `printf` of its own, as dash, bash and BusyBox do.": {
 			"tasks/taskstest.TestConformFindsFaults",

@@ -11,9 +11,13 @@ import (
 // record adds the stage in which the operator gets to know the machines' host
 // keys, before anything connects to them.
 func (p Parameters) record(play *recipes.Play, machines []inventory.Host, a access) {
-	p.onFiles(play, machines, func(known *KnownHosts, m inventory.Host) {
+	stage := p.onFiles(play, machines, func(known *KnownHosts, m inventory.Host) {
 		known.Hosts = append(known.Hosts, KnownHost{Names: knownAs(m), Key: a.hostKeys[m.Name].Public})
 	})
+	if stage != nil {
+		// The runner connects to a machine as soon as no later stage creates it.
+		stage.Creates = machines
+	}
 }
 
 // forget adds the stage in which the operator forgets them.
@@ -22,7 +26,8 @@ func (p Parameters) forget(play *recipes.Play, machines []inventory.Host) {
 }
 
 // onFiles adds a stage with a task for each known_hosts file of the machines.
-func (p Parameters) onFiles(play *recipes.Play, machines []inventory.Host, add func(*KnownHosts, inventory.Host)) {
+// It returns nil if they have none.
+func (p Parameters) onFiles(play *recipes.Play, machines []inventory.Host, add func(*KnownHosts, inventory.Host)) *recipes.Stage {
 	var files []*KnownHosts
 	for _, m := range machines {
 		if len(m.Connection.KnownHosts) == 0 {
@@ -36,9 +41,9 @@ func (p Parameters) onFiles(play *recipes.Play, machines []inventory.Host, add f
 		add(files[at], m)
 	}
 	if len(files) == 0 {
-		return
+		return nil
 	}
-	play.Stage("known hosts", []inventory.Host{recipes.Operator(play.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
+	return play.Stage("known hosts", []inventory.Host{recipes.Operator(play.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
 		for _, k := range files {
 			h.Do(*k)
 		}
