@@ -2,6 +2,7 @@ package sshca
 
 import (
 	"bufio"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -53,6 +54,7 @@ func TestKeyInAnAgent(t *testing.T) {
 			t.Errorf("%s: hrun's login: %v", kind, err)
 		}
 		bastion := login(t, h.Root, func(l *Login) { l.Authority, l.Now = ca, time.Now() })
+		bastion.Sources = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
 		h.Apply(work(t, bastion)["id_ed25519-cert.pub"])
 		line, err := os.ReadFile(filepath.Join(h.Root, "id_ed25519-cert.pub"))
 		if err != nil {

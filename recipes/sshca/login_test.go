@@ -241,3 +241,17 @@ func TestLoginFaults(t *testing.T) {
 		}
 	}
 }
+
+func TestCertificateWithSourcesStays(t *testing.T) {
+	h := taskstest.NewHost(t, "dash", nil)
+	l := login(t, h.Root, func(l *Login) { l.Sources = []netip.Prefix{netip.MustParsePrefix("192.0.2.1/32")} })
+	task := work(t, l)["id_ed25519-cert.pub"]
+	if c, err := parseCertificate(task.(renewal).Body); err != nil || c.Serial == 0 {
+		t.Errorf("the certificate has no serial number: %v", err)
+	}
+	h.Apply(task)
+	l.Now = l.Now.Add(l.Valid / 2)
+	if c, err := h.Plan(work(t, l)["id_ed25519-cert.pub"]); err != nil || !c.Empty() {
+		t.Errorf("halfway through its validity, a run plans %d steps: %v", len(c.Steps), err)
+	}
+}

@@ -39,7 +39,7 @@ func newRenewal(f file.Content, l Login) (renewal, error) {
 	var err error
 	f.Body, err = l.Authority.Certify(Certificate{
 		Key: l.Key.Public, Identity: l.Identity, Users: l.Users, Sources: l.Sources,
-		From: issued.Add(-unit), Until: issued.Add(l.Valid),
+		From: issued.Add(-unit), Until: issued.Add(l.Valid), Serial: uint64(issued.Unix()),
 	})
 	return renewal{Content: f, Now: now, Least: now.Add(l.Valid / 3)}, err
 }
@@ -76,7 +76,7 @@ func (r renewal) Plan(got string) (tasks.Change, error) {
 
 // does reports whether the one certificate does for the other.
 func (r renewal) does(was, want *ssh.Certificate) bool {
-	checker := ssh.CertChecker{Clock: func() time.Time { return r.Now }}
+	checker := ssh.CertChecker{Clock: func() time.Time { return r.Now }, SupportedCriticalOptions: []string{sourceAddress}}
 	return slices.Equal(was.ValidPrincipals, want.ValidPrincipals) &&
 		checker.CheckCert(want.ValidPrincipals[0], was) == nil && // its signature, and that it counts now
 		was.CertType == want.CertType && was.KeyId == want.KeyId &&
