@@ -70,6 +70,8 @@ all:
       domain: kube.demo
       nic: enp0s3.41 # what the machines call their interface: VLAN 41 of enp0s3
       machine: {cpus: 1, memory: 1024} # MiB; what all are like, vm_machine of a host says more of one
+      # What the machines can install: the default, and nftables for the firewall.
+      packages: [corosync, corosync-qdevice, corosync-qnetd, crmsh, curl, dnsmasq, haproxy, keepalived, nftables, pacemaker]
 
     # The parameters of the recipe hapx. What is not named has its default,
     # which is that of the classic setup; "hrun recipes hapx" lists all of them.
@@ -80,6 +82,7 @@ all:
       # Without an arbiter both nodes hold the address while the link between
       # them is cut, as in the classic setup. With one they cannot:
       # arbiter: busybox
+      # firewall: {enabled: true} # only the nodes' own network can connect
       proxy:
         servers:
           - {name: kube-mast01, address: "kube-mast01:6443"}

@@ -56,7 +56,7 @@ all:
       lab: vrrp # a second lab needs another name, and another port above
       domain: k8s.local
       nic: eno1 # what the machines call their interface
-      packages: [curl, haproxy, keepalived, procps]
+      packages: [curl, haproxy, keepalived, nftables, procps]
 
     # The parameters of the recipe vrrp. What is not named has its default, which
     # is that of the classic setup; "hrun recipes vrrp" lists all of them. The
