@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -21,11 +22,17 @@ import (
 // binary is what Build makes, and what the cluster's targets run.
 const binary = "bin/hrun"
 
+// settings returns the environment of the go command. It is the same for all targets, so
+// that no package is compiled twice.
+func settings() map[string]string {
+	return map[string]string{"CGO_ENABLED": "0", "GOFLAGS": os.Getenv("GOFLAGS") + " -trimpath"}
+}
+
 // Build makes the static binary bin/hrun.
 func Build() error {
 	// Go records the version, and fails where git does not trust who owns the files.
 	trusted := exec.Command("git", "status", "--porcelain").Run() == nil
-	return sh.RunWithV(map[string]string{"CGO_ENABLED": "0"}, "go", "build", "-trimpath", fmt.Sprintf("-buildvcs=%t", trusted), "-o", binary, "./cmd/hrun")
+	return sh.RunWithV(settings(), "go", "build", fmt.Sprintf("-buildvcs=%t", trusted), "-o", binary, "./cmd/hrun")
 }
 
 // Release tags this commit and builds bin/VERSION, both signed with an SSH key.
@@ -42,12 +49,10 @@ func Lint() error {
 	if unformatted != "" {
 		return fmt.Errorf("not formatted by gofmt:\n%s", unformatted)
 	}
-	// The settings are those of Build and Test, so that they find what is compiled here.
-	settings := map[string]string{"CGO_ENABLED": "0", "GOFLAGS": os.Getenv("GOFLAGS") + " -trimpath"}
-	if err := sh.RunWithV(settings, "go", "vet", "-tags", "lab,soak,mage", "./..."); err != nil {
+	if err := sh.RunWithV(settings(), "go", "vet", "-tags", "lab,soak,mage", "./..."); err != nil {
 		return err
 	}
-	return sh.RunWithV(settings, "go", "tool", "staticcheck", "-tags", "lab,soak", "./...")
+	return sh.RunWithV(settings(), "go", "tool", "staticcheck", "-tags", "lab,soak", "./...")
 }
 
 // Test runs all tests: those of the packages, then the recipes against a real
@@ -57,7 +62,7 @@ func Lint() error {
 func Test() error { return runTests() }
 
 // Soak runs all tests as Test does, but tries all cases where Test tries some,
-// and brings the whole cluster up on virtual machines, too. It takes hours.
+// and boots virtual machines and larger clusters, too. It takes hours.
 func Soak() error { return runTests("-soak") }
 
 // Bare tries the commands that the README begins with on systems that have nothing
@@ -80,7 +85,7 @@ func runTests(args ...string) error {
 	if err != nil {
 		return err
 	}
-	command := slices.Concat([]string{"env", "HRUN_TEST_BINARY=" + path, "go", "run", "./cmd/internal/testrun"}, args)
+	command := slices.Concat([]string{"env", "HRUN_TEST_BINARY=" + path, "CGO_ENABLED=0", "go", "run", "-trimpath", "./cmd/internal/testrun"}, args)
 	if os.Geteuid() != 0 {
 		fmt.Println("Running the tests by sudo: they make containers and networks.")
 		if command, err = asRoot(command); err != nil {
@@ -116,7 +121,8 @@ func Bench() error {
 
 // Cluster is the example: a bastion and two nodes, described by
 // examples/hapx.yaml. HRUN_PROVIDER says what they are: "nspawn", "qemu" or
-// "virtualbox"; without it VirtualBox where it is installed, else containers.
+// "virtualbox" (experimental). Without it a new lab is made of containers, and an
+// existing one keeps its provider.
 type Cluster mg.Namespace
 
 // all brings the example about, from nothing to a cluster that answers.
@@ -128,7 +134,7 @@ func (Cluster) Up() error {
 	mg.Deps(Build)
 	if !onVirtualBox() {
 		distribution, suite := release()
-		if err := install("machines", cmp.Or(os.Getenv("HRUN_PROVIDER"), "nspawn"), distribution, suite); err != nil {
+		if err := install("machines", provider(), distribution, suite); err != nil {
 			return err
 		}
 	}
@@ -155,7 +161,7 @@ Remove it all:                              go tool mage cluster:down
 
 // install installs the packages that this machine lacks for a purpose.
 func install(purpose ...string) error {
-	return sh.RunV("go", append([]string{"run", "./cmd/internal/install"}, purpose...)...)
+	return sh.RunWithV(settings(), "go", append([]string{"run", "./cmd/internal/install"}, purpose...)...)
 }
 
 // release returns what the machines of the example run: Debian 12, or, on
@@ -168,18 +174,31 @@ func release() (distribution, suite string) {
 	return "debian", "bookworm"
 }
 
-// onVirtualBox says whether the machines are those of VirtualBox.
-func onVirtualBox() bool {
-	name := os.Getenv("HRUN_PROVIDER")
-	_, err := exec.LookPath("VBoxManage")
-	return name == "virtualbox" || name == "" && err == nil
+// provider returns what the machines are: what HRUN_PROVIDER asks for, else what the
+// example's lab has been made by, else containers.
+func provider() string {
+	return cmp.Or(os.Getenv("HRUN_PROVIDER"), madeBy(ownLabs()), madeBy(rootsLabs), "nspawn")
 }
+
+// madeBy returns the provider of the example's lab in a directory of labs, or "" if the
+// lab is not there.
+func madeBy(labs string) string {
+	inventory, _ := os.ReadFile("examples/hapx.yaml") // hrun reports it if that fails
+	lab := regexp.MustCompile(`(?m)^ +lab: *["']?(\w+)`).FindSubmatch(inventory)
+	if lab == nil {
+		return ""
+	}
+	name, _ := os.ReadFile(filepath.Join(labs, string(lab[1]), "provider"))
+	return strings.TrimSpace(string(name))
+}
+
+func onVirtualBox() bool { return provider() == "virtualbox" }
 
 // example is the arguments that choose the inventory, and what the machines
 // are.
 func example() []string {
 	args, name := inventories(onVirtualBox()), os.Getenv("HRUN_PROVIDER")
-	if name != "" {
+	if name != "" && !onVirtualBox() {
 		args = append(args, "-e", "vm.provider="+name)
 	}
 	if distribution, suite := release(); distribution != "debian" {
@@ -191,7 +210,7 @@ func example() []string {
 // patience is the arguments for machines whose processor may be emulated, on
 // which a login takes seconds.
 func patience() []string {
-	if os.Getenv("HRUN_PROVIDER") == "qemu" {
+	if provider() == "qemu" {
 		return []string{"-T", "60"}
 	}
 	return nil
@@ -202,7 +221,7 @@ func patience() []string {
 func inventories(virtualBox bool) []string {
 	args := []string{"-i", "examples/hapx.yaml"}
 	if virtualBox {
-		return append(args, "-i", "examples/virtualbox.yaml", "-e", "vm.state="+ownLabs())
+		return append(args, "-i", "examples/virtualbox.yaml", "-e", "vm.provider=virtualbox", "-e", "vm.state="+ownLabs())
 	}
 	if os.Geteuid() != 0 && exec.Command("sudo", "-k", "-n", "true").Run() != nil {
 		args = append(args, "-K") // sudo asks for a password, and hrun for it
@@ -221,7 +240,7 @@ Machines that are containers or made by qemu need root on this machine, which yo
 
     run this as root
     let sudo ask:              bin/hrun apply recipes/vm recipes/busybox recipes/hapx -i examples/hapx.yaml -K
-    use VirtualBox:            HRUN_PROVIDER=virtualbox go tool mage cluster:up
+    use VirtualBox:            HRUN_PROVIDER=virtualbox go tool mage cluster:up   (experimental)
     use machines of your own:  set provider: existing under vm: in examples/hapx.yaml, point ansible_host at
                                them, name your key, and apply recipes/vm and recipes/hapx
 `
@@ -282,7 +301,7 @@ func (Cluster) Down() error {
 	return err
 }
 
-// down is told of no provider: what has made the machines removes them.
+// down ignores HRUN_PROVIDER: what has made the machines removes them.
 func down(virtualBox bool) error {
 	recipes := []string{"apply", "recipes/busybox/down", "recipes/vm/down", "--lock-wait", "5m", "--yes"}
 	return hrun(append(recipes, inventories(virtualBox)...)...)

@@ -1,5 +1,7 @@
 package vm_test
 
+//lint:file-ignore SA1019 These tests inspect the tasks of a provider.
+
 import (
 	"errors"
 	"fmt"
@@ -60,7 +62,6 @@ func buildKnowing(inv *inventory.Inventory, r recipes.Recipe, made string) ([]st
 	for _, name := range []string{"lab", "x"} {
 		known.Add("localhost", "provider of lab "+name, made)
 	}
-	known.Add("localhost", "provider of machines", "nspawn\n")
 	play, err := recipes.BuildKnowing(known, inv, recipestest.Secrets(), r)
 	if err != nil {
 		return nil, nil, err

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
+	"github.com/hrun-dev/hrun/recipes/vm/internal/provider"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -13,6 +14,8 @@ import (
 // Running is a machine switched on. Whether it has booted is for [Ready]. It is
 // one process of QEMU, which stays when the machine reboots, and ends when it is
 // shut down from within.
+//
+// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
 type Running struct {
 	Lab, Machine string
 	Dir          string // of the machine
@@ -55,7 +58,7 @@ func (r Running) Plan(got string) (c tasks.Change, err error) {
 		c.Differ("power", "off", how, r.start())
 		return c, nil
 	}
-	was, want := differing(parts[2], r.Hardware)
+	was, want := provider.Differing(parts[2], r.Hardware, ", ")
 	c.Differ("hardware", was, want, shutDown(r)+" && "+r.start())
 	return c, nil
 }
