@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/vm"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/transport"
@@ -48,7 +49,7 @@ func TestHostKeysAreRecordedBeforeTheFirstLogin(t *testing.T) {
 	known.File = filepath.Join(dir, "known_hosts")
 	record.Task = known
 	d := &dialCounter{file: known.File}
-	_, err = (&runner.Runner{Dialer: d}).Run(t.Context(), play.Stages)
+	_, err = (&runner.Runner{Dialer: d}).Apply(t.Context(), func(recipes.Facts) (*recipes.Play, error) { return play, nil })
 	if d.before.Load() != 0 || d.after.Load() == 0 {
 		t.Errorf("%d logins before the keys were recorded, %d after: %v", d.before.Load(), d.after.Load(), err)
 	}
