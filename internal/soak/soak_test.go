@@ -1,6 +1,9 @@
 package soak
 
-import "testing"
+import (
+	"slices"
+	"testing"
+)
 
 func TestRandomIsRepeatedByItsSeed(t *testing.T) {
 	t.Setenv("HRUN_SEED", "")
@@ -18,6 +21,16 @@ func TestCasesOfASoakTestAreAll(t *testing.T) {
 		t.Setenv("HRUN_SOAK", soak)
 		if got := Cases(3, 100); got != want {
 			t.Errorf("HRUN_SOAK=%s: %d cases, want %d", soak, got, want)
+		}
+	}
+}
+
+func TestSample(t *testing.T) {
+	for soak, want := range map[string]int{"": 2, "1": 4} {
+		t.Setenv("HRUN_SOAK", soak)
+		got := Sample(t, 2, "a", "b", "c", "d")
+		if slices.Sort(got); len(slices.Compact(got)) != want {
+			t.Errorf("HRUN_SOAK=%s: %q, want %d different cases", soak, got, want)
 		}
 	}
 }

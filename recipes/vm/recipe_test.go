@@ -59,7 +59,7 @@ func build(inv *inventory.Inventory, r recipes.Recipe) ([]string, *recipes.Play,
 // the lab.
 func buildKnowing(inv *inventory.Inventory, r recipes.Recipe, made string) ([]string, *recipes.Play, error) {
 	known := recipes.Facts{}
-	for _, name := range []string{"lab", "x"} {
+	for _, name := range []string{"lab", "x", "hapx"} {
 		known.Add("localhost", "provider of lab "+name, made)
 	}
 	play, err := recipes.BuildKnowing(known, inv, recipestest.Secrets(), r)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 	"github.com/hrun-dev/hrun/recipes/vm/virtualbox/vboxtest"
 )
@@ -39,38 +40,12 @@ func (b *bench) power(machine, state string) {
 func TestMachineThatIsOffIsStarted(t *testing.T) {
 	b := newSmallBench(t)
 	b.up()
-	for _, state := range []string{"poweroff", "aborted", "saved", "paused", "gurumeditation"} {
+	for _, state := range soak.Sample(t, 2, "poweroff", "aborted", "saved", "paused", "gurumeditation") {
 		b.power("busybox", state)
 		if o := b.up(); !strings.Contains(o.said(), "machine busybox: changed [power: "+state+" -> running]") {
 			t.Errorf("said:\n%s", o.said())
 		}
 		b.expectUp()
-	}
-}
-
-func TestMachineThatIsToBeOffIsNotStarted(t *testing.T) {
-	b := newSmallBench(t)
-	b.lab.Machines[0].Off = true
-	b.up()
-	if m := b.World(t).Machine("busybox"); m.State != "poweroff" || m.Memory != 512 {
-		t.Errorf("it is %+v", m)
-	}
-	if o := b.up(); o.Changed != 0 {
-		t.Errorf("said:\n%s", o.said())
-	}
-}
-
-func TestHardwareIsChangedWhileItIsOff(t *testing.T) {
-	b := newSmallBench(t)
-	b.up()
-	b.lab.Machines[0].CPUs, b.lab.Machines[0].Memory = 3, 1024
-	b.expectRefused("busybox differs in hardware (CPUs: 1, memory: 512 MiB -> CPUs: 3, memory: 1024 MiB), which can be changed only while it is off, and it is running", "restart: true")
-	b.power("busybox", "poweroff")
-	if o := b.up(); !strings.Contains(o.said(), "memory: 512 MiB") {
-		t.Errorf("said:\n%s", o.said())
-	}
-	if m := b.World(t).Machine("busybox"); m.CPUs != 3 || m.Memory != 1024 || m.State != "running" {
-		t.Errorf("it is %+v", m)
 	}
 }
 

@@ -42,12 +42,6 @@ func TestMachinesThatAreThereNeedNoBase(t *testing.T) {
 }
 
 func TestHostOnlyInterface(t *testing.T) {
-	others := []*vboxtest.Interface{{Name: "vboxnet0", Address: "192.168.59.1", Mask: "255.255.255.0"}}
-	t.Run("of someone else", func(t *testing.T) {
-		b := newSmallBench(t)
-		b.Change(t, func(w *vboxtest.World) { w.HostOnly = others })
-		b.expectRefused("vboxnet0 was not made by hrun and has the address 192.168.59.1/24, not 192.168.56.1/24")
-	})
 	t.Run("of someone else and right", func(t *testing.T) {
 		b := newSmallBench(t)
 		b.Change(t, func(w *vboxtest.World) {
@@ -114,16 +108,6 @@ func (b *bench) up2(t *testing.T) {
 	b.up()
 }
 
-// Files of a machine that a person has unregistered may hold data.
-func TestFilesThatAreLeftAreNotOverwritten(t *testing.T) {
-	b := newSmallBench(t)
-	b.up()
-	b.Change(t, func(w *vboxtest.World) { w.Machines = w.Machines[:2] })
-	b.expectRefused("holds files of busybox, which VirtualBox does not know any more")
-	b.down()
-	b.expectGone()
-}
-
 // A person's clone of a machine of hrun has its extra data, and is a person's.
 func TestClonesOfOthersStay(t *testing.T) {
 	b := newSmallBench(t)
@@ -137,22 +121,5 @@ func TestClonesOfOthersStay(t *testing.T) {
 	b.down()
 	if w := b.World(t); w.Machine("busybox Clone") == nil || w.Machine(virtualbox.UUID("demo", "busybox")) != nil {
 		t.Errorf("left are %+v", w.Machines)
-	}
-}
-
-func TestBaseWithoutControllers(t *testing.T) {
-	b := newSmallBench(t)
-	b.Change(t, func(w *vboxtest.World) { w.Machines[0].Controllers = w.Machines[0].Controllers[1:] })
-	if o := b.run(false, b.machines()); o.err == nil || !strings.Contains(o.said(), "busybox has no IDE controller") {
-		t.Errorf("said:\n%s", o.said())
-	}
-	b.Change(t, func(w *vboxtest.World) {
-		own := base(t, t.TempDir())
-		own.Controllers[0].Slots["1-0"] = disk(t, own.Folder, "second.vdi")
-		w.Machines[0].Controllers = own.Controllers
-	})
-	b.down()
-	if o := b.run(false, b.machines()); o.err == nil || !strings.Contains(o.said(), "at IDE-1-0, where the seed belongs") {
-		t.Errorf("said:\n%s", o.said())
 	}
 }

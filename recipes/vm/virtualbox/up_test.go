@@ -8,12 +8,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/recipes/vm/virtualbox"
 	"github.com/hrun-dev/hrun/recipes/vm/virtualbox/vboxtest"
 )
 
 func TestUp(t *testing.T) {
-	for _, version := range []string{"6.1.36r152435", "7.0.10r158379"} {
+	for _, version := range soak.Sample(t, 1, "6.1.36r152435", "7.0.10r158379") {
 		t.Run(version, func(t *testing.T) {
 			b := newBench(t)
 			b.Change(t, func(w *vboxtest.World) { w.Version = version })
