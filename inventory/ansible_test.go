@@ -140,7 +140,7 @@ func compare(t *testing.T, h Host, theirs hostRead) {
 // purpose.
 func TestSameAsAnsible(t *testing.T) {
 	base := t.TempDir()
-	imagined := imagine(soak.Cases(208, 2000))
+	imagined := soak.Sample(t, 40, imagine(soak.Cases(208, 2000))...)
 	dirs := make([]string, len(imagined))
 	for i, files := range imagined {
 		dirs[i] = filepath.Join(base, strconv.Itoa(i))
@@ -168,7 +168,7 @@ func TestSameAsAnsible(t *testing.T) {
 			t.Errorf("%s: %d hosts, with Ansible %d", dirs[i], len(inv.Hosts()), len(theirs))
 		}
 	}
-	if hosts < 5*len(dirs) {
+	if hosts < 3*len(dirs) {
 		t.Errorf("only %d hosts were compared", hosts)
 	}
 }

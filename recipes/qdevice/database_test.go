@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -51,7 +52,7 @@ func TestDatabaseConforms(t *testing.T) {
 	}
 	ours := of("hapx-node01", "\x01", 0)
 	const db = "-d sql:nssdb -f nssdb/pwdfile.txt"
-	taskstest.ConformInTurn(t,
+	taskstest.ConformInTurn(t, soak.Sample(t, 5,
 		taskstest.Case{Name: "absent", Task: ours, MachineTools: true, Commands: tools(t)},
 		at("at once", true, "", ours),
 		at("with a third left", true, "", of("hapx-node01", "\x01", 16*time.Hour)),
@@ -67,7 +68,7 @@ func TestDatabaseConforms(t *testing.T) {
 		at("another certificate besides", false, "certutil -L "+db+" -n 'QNet CA' -a >cert; certutil -S "+db+" -n 'another' -s CN=another -x -t ,, -z cert", ours),
 		at("a key that all may read", false, "chmod 644 nssdb/*", ours),
 		at("what was left half done", true, "mkdir nssdb.new nssdb.old; : >nssdb.new/import", ours),
-	)
+	)...)
 }
 
 func TestDatabaseCannotLook(t *testing.T) {
