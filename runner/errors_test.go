@@ -1,33 +1,72 @@
-package runner
+package runner_test
 
 import (
-	"context"
 	"errors"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/transport"
 )
 
-// apt says in its first lines why it has failed, and much after that.
-func TestReasonOfAFailure(t *testing.T) {
+func TestHintsNameWhatTheReaderCanSet(t *testing.T) {
 	t.Parallel()
-	for stderr, want := range map[string]string{
-		"first\nlast\n": "last",
-		"W: old lists\nE: Unable to locate package x\nGet:1 lists\n": "E: Unable to locate package x",
-		"": "",
+	client := runner.New(clientHosts(t, "a"), runner.Options{})
+	for _, c := range []struct {
+		err          error
+		flag, option string
+	}{
+		{&runner.LockedError{}, "--lock-wait", "Options.LockWait"},
+		{&runner.TaskError{Err: &runner.TimeoutError{}}, "--task-timeout", "Options.TaskTimeout"},
+		{&runner.HostError{Err: &transport.BecomeError{Reason: transport.PasswordNeeded}}, "-K", "Become.Password"},
 	} {
-		if got := reason(stderr); got != want {
-			t.Errorf("%q: got %q, want %q", stderr, got, want)
+		if hint := runner.Hint(c.err); !strings.Contains(hint, c.flag) || strings.Contains(hint, c.option) {
+			t.Errorf("%T: the command's hint is %q", c.err, hint)
+		}
+		if hint := client.Hint(c.err); !strings.Contains(hint, c.option) || strings.Contains(hint, c.flag) {
+			t.Errorf("%T: the program's hint is %q", c.err, hint)
 		}
 	}
 }
 
-// A host that does not answer in time is told in people's words.
-func TestDeadlineInWords(t *testing.T) {
+func TestEventsOfAClientHintAtOptions(t *testing.T) {
 	t.Parallel()
-	ctx, cancel := within(t.Context(), time.Millisecond)
-	defer cancel()
-	<-ctx.Done()
-	if err := context.Cause(ctx); err.Error() != "no answer within 1ms" || !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("got %v", err)
+	rec := &record{}
+	c := runner.New(clientHosts(t, "a"), runner.Options{Reporter: rec})
+	_, _ = c.Apply(t.Context(), clientRecipe(func(p *recipes.Play) error {
+		p.Stage("s", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+			h.DoWithin(recipes.Limits{Timeout: 50 * time.Millisecond}, cell{Path: h.Connection.State + "/x", Want: "y", Do: "sleep 600"})
+			return nil
+		}))
+		return nil
+	}))
+	if hint := rec.find("cell x").Hint; !strings.Contains(hint, "Options.TaskTimeout") {
+		t.Errorf("got hint %q", hint)
+	}
+}
+
+func TestExitCode(t *testing.T) {
+	t.Parallel()
+	other := errors.New("other")
+	failed, refused := &runner.TaskError{Err: other}, &runner.TaskError{Err: &runner.RefusedError{Err: other}}
+	unreachable, stopped := &runner.HostError{Err: other}, &runner.StoppedError{}
+	for _, c := range []struct {
+		errs []error
+		want int
+	}{
+		{nil, 0},
+		{[]error{other}, 1},
+		{[]error{stopped}, 2},
+		{[]error{stopped, unreachable, other}, 4},
+		{[]error{stopped, unreachable, refused}, 3},
+		{[]error{unreachable, refused, failed}, 2},
+		{[]error{refused, &runner.HostError{Task: "t", Err: other}}, 2},
+		{[]error{unreachable, &runner.LockedError{}}, 2},
+	} {
+		if got := runner.ExitCode(errors.Join(c.errs...)); got != c.want {
+			t.Errorf("%v: got %d, want %d", c.errs, got, c.want)
+		}
 	}
 }

@@ -3,6 +3,8 @@ package cli
 import (
 	"fmt"
 	"strings"
+
+	"github.com/hrun-dev/hrun/runner"
 )
 
 // UsageError says that the command line is wrong.
@@ -80,3 +82,6 @@ A recipe in a directory of its own becomes part of a program with the same comma
 	func main() { os.Exit(cli.Main(cli.Of("site", "what it is for", site.Recipe{}))) }
 `, e.Path, e.Path)
 }
+
+// FactError says that a host's answer for a fact cannot be parsed.
+type FactError = runner.FactError

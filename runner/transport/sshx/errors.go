@@ -58,6 +58,8 @@ func unready(err error) string {
 	var authority *AuthorityError
 	var certificate *CertificateError
 	switch {
+	case errors.As(err, new(*knownHostsError)):
+		return knownHostsHint
 	case errors.As(err, &authority):
 		return authority.hint()
 	case errors.As(err, &certificate):
@@ -75,6 +77,10 @@ func (l *login) hint(err error) string {
 	var closed *ssh.OpenChannelError
 	var lookup *net.DNSError
 	switch {
+	case errors.As(err, new(*knownHostsError)):
+		return knownHostsHint
+	case errors.As(err, &hostKey) && hostKey.File == "":
+		return "if the host was recreated, update the key that HostKeys returns for it"
 	case errors.As(err, &hostKey) && hostKey.Line == 0:
 		return fmt.Sprintf("compare the fingerprint, then record the key: log in once with ssh, or accept new keys (UserKnownHostsFile %s)", hostKey.File)
 	case errors.As(err, &hostKey):
@@ -84,7 +90,7 @@ func (l *login) hint(err error) string {
 		if l.hostKeys.port != "22" {
 			port = "-p " + l.hostKeys.port + " "
 		}
-		return fmt.Sprintf("if ssh-keygen -l shows the same key on the host itself, record it: ssh-keyscan %sHOST >>%s; --host-key-checking accept-new trusts every new host", port, stranger.File)
+		return fmt.Sprintf("if ssh-keygen -l shows the same key on the host itself, record it: ssh-keyscan %sHOST >>%s; to trust every new host, set host key checking to accept-new (ansible_ssh_common_args: -o StrictHostKeyChecking=accept-new)", port, stranger.File)
 	case errors.As(err, &weak):
 		return "update the sshd of the host, or allow them for it: ansible_ssh_common_args: -o HostKeyAlgorithms=+ssh-rsa"
 	case errors.As(err, &unusable), refused(err):
