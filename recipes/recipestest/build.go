@@ -26,16 +26,15 @@ func Inventory(t testing.TB, text string) *inventory.Inventory {
 	return inv
 }
 
-// Build builds the recipes, which must not have any faults. Secrets that they
-// ask for are made up, and the same every time.
+// Build builds the recipes, and fails the test on any error. Their secrets come from
+// [Secrets].
 func Build(t testing.TB, inv *inventory.Inventory, rs ...recipes.Recipe) *recipes.Play {
 	t.Helper()
 	return BuildKnowing(t, nil, inv, rs...)
 }
 
-// BuildKnowing is as [Build], for recipes that ask for facts: known holds what
-// the probes of the facts print, by host and name. A fact that is not known
-// fails the test.
+// BuildKnowing is like [Build] for recipes that need facts. Known holds the output
+// of each fact's probe, by host and name. A missing fact fails the test.
 func BuildKnowing(t testing.TB, known recipes.Facts, inv *inventory.Inventory, rs ...recipes.Recipe) *recipes.Play {
 	t.Helper()
 	play, err := recipes.BuildKnowing(known, inv, Secrets(), rs...)
@@ -48,8 +47,8 @@ func BuildKnowing(t testing.TB, known recipes.Facts, inv *inventory.Inventory, r
 	return play
 }
 
-// Secrets returns a keeper that makes secrets up of their names: they are the same
-// every time, and are none.
+// Secrets returns a source that derives each secret from its name, so that tests are
+// reproducible. The values are not secret.
 func Secrets() recipes.Secrets { return madeUp{} }
 
 type madeUp struct{}

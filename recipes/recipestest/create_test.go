@@ -38,7 +38,7 @@ const (
 )
 
 func TestHostsThatAStageMakes(t *testing.T) {
-	world := recipestest.Imagine(t, lab(t, "a"))
+	world := recipestest.Simulate(t, lab(t, "a"))
 	const waiting = "stage work\n  a\n    directory /srv, waiting: a does not exist yet: stage machines will create it\n"
 	if got := world.Check(); got != making+waiting {
 		t.Error(got)
@@ -58,7 +58,7 @@ func TestHostsThatAStageMakes(t *testing.T) {
 
 // Of hosts that an earlier play has made it is known what they are like.
 func TestHostsThatWereMadeBefore(t *testing.T) {
-	world := recipestest.ImagineAfter(t, lab(t, "a"), lab(t, "a", "b"))
+	world := recipestest.SimulateAfter(t, lab(t, "a"), lab(t, "a", "b"))
 	const want = `stage machines
   maker
     directory /machines/b

@@ -1,22 +1,18 @@
-// Package recipestest is what roles and recipes are tested with, in memory and
-// within milliseconds. It offers three looks at a recipe, each in a line or two:
+// Package recipestest tests roles and recipes in memory, within milliseconds.
 //
-//   - [Host] and [Outline] tell which tasks a role gives a host, and which
-//     handlers these notify.
-//   - [Imagine] makes up new hosts on which [World.Check] tells what would be
-//     done, and [World.Apply] does it: stage by stage, handlers in their order,
-//     hosts in their turns. A second Apply should do nothing; one after a remedy
-//     that was told to fail should finish what the first has left.
-//   - [ImagineAfter] makes up hosts that an earlier version of the recipe has
-//     brought up, to see what a change of it means to hosts that are in use.
+// [Host] and [Outline] list the tasks that a role gives a host, and the handlers
+// that they notify.
 //
-// What is done is told as text, for [Golden] to compare with a file that is
-// reviewed like any source: a template that has changed shows in it, and so does
-// a restart that nobody has thought of.
+// [Simulate] creates simulated hosts. [World.Check] and [World.Apply] run a play on
+// them with the real scheduler. A second Apply should do nothing, and an Apply after
+// an injected failure should finish the job. [SimulateAfter] starts from hosts that
+// an earlier version of the recipe has configured.
 //
-// What the hosts print is made up by the tasks themselves (see
-// [github.com/hrun-dev/hrun/tasks.Sampler]), so that no script is run: whether
-// probes and remedies do what they should is for the tests of tasks
-// ([github.com/hrun-dev/hrun/tasks/taskstest]) and for real hosts
-// ([github.com/hrun-dev/hrun/recipes/recipestest/containertest]) to tell.
+// Runs are rendered as text, which [Golden] compares with a file under version
+// control. A changed template or an unexpected restart then shows up in code review.
+//
+// No script runs: each task supplies its probe's output (see
+// [github.com/hrun-dev/hrun/tasks.Sampler]). To test scripts, use
+// [github.com/hrun-dev/hrun/tasks/taskstest] or
+// [github.com/hrun-dev/hrun/recipes/recipestest/containertest].
 package recipestest

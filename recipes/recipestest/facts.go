@@ -5,9 +5,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// HostKnowing is as [Host], for roles that ask for facts: known holds what the
-// probes of the facts print there, by name. What the roles ask for besides is a
-// [*recipes.NeedsError].
+// HostKnowing is like [Host] for roles that need facts. Known holds the output of
+// each fact's probe, by name. A missing fact is a [*recipes.NeedsError].
 func HostKnowing(name string, known map[string]string, roles ...recipes.Role) (*recipes.Host, error) {
 	inv, err := inventory.New(inventory.Host{Name: name})
 	if err != nil {

@@ -7,8 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// Host returns the work of the host of that name when it plays the roles, or
-// their faults.
+// Host returns the work that the roles give a host of that name, or their errors.
 func Host(name string, roles ...recipes.Role) (*recipes.Host, error) {
 	inv, err := inventory.New(inventory.Host{Name: name})
 	if err != nil {

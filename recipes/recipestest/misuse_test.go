@@ -54,16 +54,16 @@ func TestMisuseEndsTheTest(t *testing.T) {
 	for want, f := range map[string]func(t testing.TB){
 		"host a has no task \"file /etc/b\", only:\nfile /etc/a": func(t testing.TB) {
 			play := alone(t, func(h *recipes.Host) { h.Do(file.Content{Path: "/etc/a"}) })
-			recipestest.Imagine(t, play).Prints("a", "file /etc/b", "")
+			recipestest.Simulate(t, play).Prints("a", "file /etc/b", "")
 		},
 		"host a is not part of a rolling update": func(t testing.TB) {
-			recipestest.Imagine(t, alone(t, silent)).Ranks("a", "0")
+			recipestest.Simulate(t, alone(t, silent)).Ranks("a", "0")
 		},
 		"host a: mute is not a tasks.Sampler: use World.Prints to say what its probe prints": func(t testing.TB) {
-			recipestest.Imagine(t, alone(t, silent)).Check()
+			recipestest.Simulate(t, alone(t, silent)).Check()
 		},
 		"host a: mute is not a tasks.Sampler: use World.Then to say what its probe prints once it is applied": func(t testing.TB) {
-			world := recipestest.Imagine(t, alone(t, silent))
+			world := recipestest.Simulate(t, alone(t, silent))
 			world.Prints("a", "mute", "wrong\n")
 			world.Apply()
 		},
@@ -83,7 +83,7 @@ func TestMisuseEndsTheTest(t *testing.T) {
 
 // What is said of a task without a sample is enough.
 func TestTaskWithoutSample(t *testing.T) {
-	world := recipestest.Imagine(t, alone(t, func(h *recipes.Host) { h.Do(mute{}) }))
+	world := recipestest.Simulate(t, alone(t, func(h *recipes.Host) { h.Do(mute{}) }))
 	world.Prints("a", "mute", "wrong\n")
 	world.Then("a", "mute", func() { world.Prints("a", "mute", "right\n") })
 	if got := world.Apply(); got != "stage s\n  a\n    mute\n      word: wrong -> right\n" {
@@ -107,7 +107,7 @@ func TestKnownFacts(t *testing.T) {
 		}))
 		return nil
 	}))
-	if got := recipestest.Imagine(t, play).Check(); !strings.Contains(got, "absent -> 6.1\n") {
+	if got := recipestest.Simulate(t, play).Check(); !strings.Contains(got, "absent -> 6.1\n") {
 		t.Error(got)
 	}
 }
@@ -129,7 +129,7 @@ func TestLateTask(t *testing.T) {
 		}))
 		return nil
 	}))
-	world := recipestest.Imagine(t, play)
+	world := recipestest.Simulate(t, play)
 	world.Then("a", "directory /token", func() { world.Prints("b", "joined", "t0ken\n") })
 	if got := world.Check(); !strings.Contains(got, "  b\n    joined, waiting: asking a: its output is unknown") {
 		t.Error(got)

@@ -14,7 +14,7 @@ import (
 func TestDrainedHostIsUndrainedAlthoughAnotherFails(t *testing.T) {
 	base, drain, undrain := file.Directory{Path: "/base"}, file.Directory{Path: "/drained"}, file.Directory{Path: "/serving"}
 	rolling := &recipes.Rolling{Name: "web", Before: []tasks.Task{drain}, After: []tasks.Task{undrain}}
-	world := recipestest.Imagine(t, recipestest.Build(t, recipestest.Inventory(t, "all: {hosts: {a: {}, b: {}}}"), recipe(func(p *recipes.Play) error {
+	world := recipestest.Simulate(t, recipestest.Build(t, recipestest.Inventory(t, "all: {hosts: {a: {}, b: {}}}"), recipe(func(p *recipes.Play) error {
 		p.Stage("base", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error { h.Do(base); return nil }))
 		p.Stage("update", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
 			h.TakeTurns(rolling)
@@ -42,7 +42,7 @@ func TestDrainedHostIsUndrainedAlthoughAnotherFails(t *testing.T) {
 // A task needs no sample if an earlier task says what it prints, although the runner
 // probes it ahead of time.
 func TestOutputThatAnEarlierTaskSets(t *testing.T) {
-	world := recipestest.Imagine(t, alone(t, func(h *recipes.Host) { h.Do(file.Directory{Path: "/a"}, mute{}) }))
+	world := recipestest.Simulate(t, alone(t, func(h *recipes.Host) { h.Do(file.Directory{Path: "/a"}, mute{}) }))
 	world.Then("a", "directory /a", func() { world.Prints("a", "mute", "right\n") })
 	if got := world.Apply(); strings.Contains(got, "mute") || !strings.Contains(got, "directory /a\n") {
 		t.Error(got)
@@ -51,7 +51,7 @@ func TestOutputThatAnEarlierTaskSets(t *testing.T) {
 
 func TestPanicFailsTheTest(t *testing.T) {
 	why := fatal(t, func(t testing.TB) {
-		world := recipestest.Imagine(t, alone(t, func(h *recipes.Host) { h.Do(file.Directory{Path: "/a"}) }))
+		world := recipestest.Simulate(t, alone(t, func(h *recipes.Host) { h.Do(file.Directory{Path: "/a"}) }))
 		world.Then("a", "directory /a", func() { panic("boom") })
 		world.Apply()
 	})

@@ -33,7 +33,7 @@ func TestSurveys(t *testing.T) {
 		{}:               "stage work\n  b\n    file /work\n      content (absent):\n        @@ -0,0 +1 @@\n        +x\n",
 		recipes.Hosts(0): "stage work\n  b\n    stopped: too many hosts have failed\n",
 	} {
-		world := recipestest.Imagine(t, surveyed(t, maxFail))
+		world := recipestest.Simulate(t, surveyed(t, maxFail))
 		world.Prints("b", "file /before", there)
 		if got := world.Apply(); got != found+want {
 			t.Errorf("%s", got)
@@ -60,7 +60,7 @@ func TestAnswersOfSeveralHosts(t *testing.T) {
 		})).Survey = true
 		return nil
 	}))
-	world := recipestest.Imagine(t, play)
+	world := recipestest.Simulate(t, play)
 	const failed = "stage s\n  a\n    one leader, failed: "
 	if got := world.Check(); got != failed+"asking a: its output is unknown (see World.Prints)\n" {
 		t.Error(got)
@@ -74,7 +74,7 @@ func TestAnswersOfSeveralHosts(t *testing.T) {
 		t.Error(got)
 	}
 	why := fatal(t, func(t testing.TB) {
-		recipestest.Imagine(t, play).Answers("a", "one leader", "c", "me\n")
+		recipestest.Simulate(t, play).Answers("a", "one leader", "c", "me\n")
 	})
 	if why != "host a: one leader does not query c" {
 		t.Error(why)

@@ -9,20 +9,15 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// World is the hosts of a play as one imagines them: what every probe prints
-// there. At first they are new, and print what [tasks.Sampler] says of a host
-// that has nothing of a task yet. Once a task is done they print what it says
-// of one that is as wanted.
+// World is the simulated hosts of a play, represented by what each probe prints. A
+// probe prints the task's "before" sample (see [tasks.Sampler]) until the task is
+// applied, and its "after" sample from then on.
 //
-// Tasks with the same probe look at the same thing: what one of them has done
-// is what the other sees. Otherwise a task changes only what its own probe
-// prints; [World.Then] says what else it brings about. No script runs, so
-// whether probes and remedies do what they should is not tested here.
+// Tasks with the same probe see each other's changes. Otherwise a task only affects
+// its own probe; use [World.Then] for side effects. A host that a stage creates
+// exists once that stage has been applied.
 //
-// Hosts that a stage of the play creates are there once an Apply has done that
-// stage.
-//
-// A name that no task of the host has fails the test. A World is not safe for
+// Naming a task that the host does not have fails the test. A World is not safe for
 // concurrent use.
 type World struct {
 	t    testing.TB
@@ -39,8 +34,8 @@ type World struct {
 // failing is a remedy that fails; what its probe prints then, if that is known.
 type failing struct{ left *string }
 
-// Imagine returns new hosts for the play.
-func Imagine(t testing.TB, play *recipes.Play) *World {
+// Simulate returns simulated hosts to which nothing has been applied yet.
+func Simulate(t testing.TB, play *recipes.Play) *World {
 	t.Helper()
 	w := &World{
 		t: t, play: play, work: map[[2]string][]place{}, memory: newMemory(),
@@ -56,12 +51,12 @@ func Imagine(t testing.TB, play *recipes.Play) *World {
 	return w
 }
 
-// ImagineAfter returns hosts for the play that an earlier one has brought up:
-// what is left to do is what a change of a recipe, or of its parameters, means
-// to them. Tasks of the two plays are the same if they have the same name.
-func ImagineAfter(t testing.TB, earlier, play *recipes.Play) *World {
+// SimulateAfter returns simulated hosts to which an earlier play has been applied,
+// to show the effect of changing a recipe or its parameters. Tasks of the two plays
+// are matched by name.
+func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	t.Helper()
-	w := Imagine(t, play)
+	w := Simulate(t, play)
 	for _, s := range earlier.Stages {
 		for _, h := range s.Creates {
 			w.made[h.Name] = true
@@ -81,11 +76,10 @@ func ImagineAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	return w
 }
 
-// Prints lets the probe of the task print the text on the host from now on,
-// until the task is done. For a handler, "handler NAME", it is one of
-// [recipes.Owed], [recipes.Free] and [recipes.PaidSince]; for a [recipes.Late],
-// which is named with the host that it is a task of, it is what its source
-// prints on every host that is asked (see [World.Answers]).
+// Prints sets what the task's probe prints on the host, until the task is applied.
+// For "handler NAME", the text is [recipes.Owed], [recipes.Free] or
+// [recipes.PaidSince]. For a deferred task of the host, it is what the source prints
+// on all queried hosts (see [World.Answers]).
 func (w *World) Prints(host, task, text string) {
 	w.t.Helper()
 	for _, p := range w.find(host, task) {
@@ -93,8 +87,8 @@ func (w *World) Prints(host, task, text string) {
 	}
 }
 
-// Answers lets the source of the [recipes.Late] of the host print the text from
-// now on, on one of the hosts that are asked.
+// Answers sets what the source of the host's deferred task prints on one queried
+// host.
 func (w *World) Answers(host, task, asked, text string) {
 	w.t.Helper()
 	found := false
@@ -109,8 +103,8 @@ func (w *World) Answers(host, task, asked, text string) {
 	}
 }
 
-// Then has f called whenever a change of the task has been done on the host: it
-// says by [World.Prints] what else that has brought about.
+// Then calls f whenever the task is applied on the host. F can simulate side effects
+// with [World.Prints].
 func (w *World) Then(host, task string, f func()) {
 	w.t.Helper()
 	w.find(host, task)
@@ -118,25 +112,23 @@ func (w *World) Then(host, task string, f func()) {
 	w.then[key] = append(w.then[key], f)
 }
 
-// Fail lets the remedy of the task fail in the next [World.Apply], without
-// having changed anything.
+// Fail makes the task fail in the next [World.Apply], without changing anything.
 func (w *World) Fail(host, task string) {
 	w.t.Helper()
 	w.find(host, task)
 	w.fails[[2]string{host, task}] = failing{}
 }
 
-// FailHalfway lets the remedy of the task fail in the next [World.Apply], when
-// it has come so far that the probe prints the text.
+// FailHalfway makes the task fail in the next [World.Apply], after a partial change
+// that makes its probe print the text.
 func (w *World) FailHalfway(host, task, text string) {
 	w.t.Helper()
 	w.find(host, task)
 	w.fails[[2]string{host, task}] = failing{&text}
 }
 
-// Ranks lets every [recipes.Rolling.Rank] print the word on the host from now
-// on. Without that it is "free" on a host that no Apply has been through, and
-// then "0".
+// Ranks sets what every [recipes.Rolling.Rank] prints on the host. The default is
+// "free" before the host's first successful Apply, and "0" afterwards.
 func (w *World) Ranks(host, word string) {
 	w.t.Helper()
 	found := false
@@ -153,23 +145,22 @@ func (w *World) Ranks(host, word string) {
 	}
 }
 
-// Owed returns the names of the handlers that the host owes, in the order in
-// which it declares them.
-func (w *World) Owed(host string) []string {
-	var owed []string
+// Pending returns the names of the host's pending handlers, in declared order.
+func (w *World) Pending(host string) []string {
+	var pending []string
 	seen := map[string]bool{}
 	for _, s := range w.play.Stages {
 		for _, h := range s.Hosts {
 			for _, hd := range h.Handlers {
 				debt := recipes.Debt{Handler: hd}
 				if h.Name == host && !seen[hd.Name] && w.prints[at{host, debt.Probe()}] == recipes.Owed {
-					owed = append(owed, hd.Name)
+					pending = append(pending, hd.Name)
 				}
 				seen[hd.Name] = seen[hd.Name] || h.Name == host
 			}
 		}
 	}
-	return owed
+	return pending
 }
 
 // find returns the tasks of that name.

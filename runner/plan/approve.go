@@ -8,18 +8,16 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// Approver returns a function that lets a change happen that is a planned one,
-// or that was said to be unknown. Anything else is a [*DriftError].
+// Approver returns a function that approves the planned changes, and those of tasks
+// that were waiting. Any other change is a [*DriftError].
 //
-// Two tasks may change one file: the second then finds, and writes, what the
-// first has added, which the plan could not show. So a change of which only the
-// surroundings are others is a planned one: in each step the lines that go and
-// the lines that come must be those of the plan.
+// If two tasks edit one file, the second one sees the first one's lines, which the
+// plan could not show. So diffs are compared by their added and removed lines,
+// without context.
 //
-// A task that the plan does not have is none that could be foreseen, such as
-// the gate of a turn, and may happen: so only a play in which [Plan.Compare] has
-// found no difference may be run with it. The function is safe for concurrent
-// use.
+// Tasks that the plan lacks, such as the gate of a rolling update, are approved. Use
+// the function only after [Plan.Compare] has found no difference. It is safe for
+// concurrent use.
 func (p Plan) Approver() func(planned report.Event) error {
 	all := indexed(p.Tasks)
 	return func(planned report.Event) error {

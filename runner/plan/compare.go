@@ -10,19 +10,19 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Difference is a task of which something else is found now than was planned.
+// Difference is a task whose result no longer matches the plan.
 type Difference struct {
 	Then, Now *Task // nil where there is no such task
 }
 
-// DriftError says that the hosts, or what is wanted of them, are not what they
-// were when the plan was made.
+// DriftError says that the hosts or their desired state have changed since the plan
+// was made.
 type DriftError struct {
 	Differences []Difference
 	Hosts       string // how the inventory has other hosts; empty if it has the same
 
-	// Underway says that the change of one host was refused when its turn
-	// came. Otherwise nothing was changed on any host.
+	// Underway says that a change was refused during the run. Otherwise no host was
+	// changed.
 	Underway bool
 }
 
@@ -32,9 +32,9 @@ func (e *DriftError) Error() string {
 		return fmt.Sprintf("not as planned; then: %s; now: %s", d.Then.text(), d.Now.text())
 	}
 	var b strings.Builder
-	b.WriteString("this is not what was planned, and nothing was changed; plan again")
+	b.WriteString("the plan is out of date, and nothing was changed; plan again")
 	if e.done() {
-		b.WriteString(" for what is left, if anything is: all that differs is as described by now")
+		b.WriteString(" for any remaining work: the tasks that differ have been applied since")
 	}
 	if e.Hosts != "" {
 		b.WriteString("\n  " + e.Hosts)
@@ -135,9 +135,8 @@ func indexed(tasks []Task) index {
 	return x
 }
 
-// Compare returns what is found of the tasks now, and was not when the plan was
-// made, in the order of the plan; tasks that it does not have come last. Why a
-// task waits does not count.
+// Compare returns the tasks that no longer match the plan, in the plan's order,
+// followed by new tasks. It ignores the reason why a task is waiting.
 func (p Plan) Compare(now []Task) []Difference {
 	var ds []Difference
 	left := indexed(now)

@@ -39,7 +39,7 @@ func TestDriftThatIsTheWorkOfThePlan(t *testing.T) {
 		"new":                 {append(with(1, done), Task{Host: "b", Stage: "s", Task: "x", Result: report.OK}), false},
 	} {
 		err := &DriftError{Differences: (Plan{Tasks: some}).Compare(c.now)}
-		if got := strings.Contains(err.Error(), "all that differs is as described by now"); got != c.want {
+		if got := strings.Contains(err.Error(), "have been applied since"); got != c.want {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

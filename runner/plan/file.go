@@ -34,8 +34,8 @@ type file struct {
 	MAC     string `json:"mac,omitempty"` // see [Signature]
 }
 
-// Is tells whether a file is meant to be a plan: a regular file that begins as
-// one does. What is in it may still be wrong.
+// Is reports whether the path is a regular file that starts like a plan. It does not
+// validate the content.
 func Is(path string) bool {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() {
@@ -53,14 +53,14 @@ func Is(path string) bool {
 }
 
 // Read reads a plan without checking its signature. Unknown fields are errors.
-// Digests of another version are left out: of such a plan only what it shows is
+// Digests of another version are dropped, so only the diffs of such a plan are
 // compared.
 func Read(path string) (Plan, error) {
 	p, _, err := ReadSigned(path)
 	return p, err
 }
 
-// ReadSigned is as [Read], with the signature that the plan has.
+// ReadSigned is like [Read], and also returns the plan's signature.
 func ReadSigned(path string) (Plan, Signature, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -90,12 +90,10 @@ func ReadSigned(path string) (Plan, Signature, error) {
 	return p.Plan, signatureOf(text, p.MAC), nil
 }
 
-// Write writes the plan to a file with mode 0600, in one piece: a file that is
-// there already is replaced. It has no signature.
+// Write atomically writes the plan, unsigned, to a file with mode 0600.
 func (p Plan) Write(path string) error { return p.WriteSigned(path, sh.Secret{}) }
 
-// WriteSigned is as [Plan.Write], with a signature made with the key. Without a key
-// there is none.
+// WriteSigned is like [Plan.Write], and signs the plan unless the key is empty.
 func (p Plan) WriteSigned(path string, key sh.Secret) (err error) {
 	p.Format = Format
 	text, err := json.MarshalIndent(file{Plan: p, Digests: digests}, "", "  ")

@@ -1,10 +1,9 @@
-// Package plan keeps what a check has found, so that later exactly that can be
-// carried out, and nothing else.
+// Package plan saves the result of a check, so that exactly those changes can be
+// applied later.
 //
-// A plan holds no secret, and nothing that a secret could be guessed from: it
-// is made of the events of a run, in which secrets are masked, and of digests
-// that leave them out (see [report.Event]). So a plan cannot tell one secret
-// from another: that a secret has changed since is not noticed.
+// A plan holds no secrets, and nothing to guess them from: it consists of masked
+// events and of digests that leave secrets out (see [report.Event]). As a
+// consequence, a plan does not notice that a secret has changed.
 package plan
 
 import (
@@ -17,7 +16,7 @@ import (
 // earlier ones, too: plans of format 1 have no signature.
 const Format = 2
 
-// Plan is what a check has found, and all that the play is built again from.
+// Plan is the result of a check, with the inputs needed to build the play again.
 type Plan struct {
 	Format    int       `json:"hrun_plan"`
 	Hrun      string    `json:"hrun"` // the version that made it
@@ -35,7 +34,7 @@ type Plan struct {
 	Files map[string]string `json:"files,omitempty"`
 }
 
-// Task is what a check has found out about one task of one host.
+// Task is the result of checking one task on one host.
 type Task struct {
 	Host   string        `json:"host"`
 	Stage  string        `json:"stage"`

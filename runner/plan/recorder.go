@@ -7,8 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// Recorder keeps what a run in check mode tells of tasks. It is a
-// [report.Reporter].
+// Recorder is a [report.Reporter] that records the task events of a check.
 type Recorder struct{ tasks []Task }
 
 var _ report.Reporter = (*Recorder)(nil)
@@ -20,7 +19,8 @@ func (r *Recorder) Report(e report.Event) {
 	}
 }
 
-// Tasks returns what was told, by host. What one host did stays in its order.
+// Tasks returns the recorded tasks, sorted by host and otherwise in their original
+// order.
 func (r *Recorder) Tasks() []Task {
 	sorted := slices.Clone(r.tasks)
 	slices.SortStableFunc(sorted, func(a, b Task) int { return cmp.Compare(a.Host, b.Host) })

@@ -20,7 +20,7 @@ type Signature struct {
 // IsZero reports whether the plan has no signature.
 func (s Signature) IsZero() bool { return s.mac == "" }
 
-// By reports whether the plan was signed with the key, and is as it was then.
+// By reports whether the plan was signed with the key and has not been altered.
 func (s Signature) By(key sh.Secret) bool {
 	return !s.IsZero() && !key.IsZero() && hmac.Equal([]byte(s.mac), []byte(mac(key, "plan", string(s.body))))
 }

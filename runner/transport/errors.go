@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// ErrNoSFTP says that a host takes no uploads, because its SSH server has no
-// SFTP. The body was not read, and the connection stands.
+// ErrNoSFTP says that a host's SSH server does not offer SFTP. The body was not
+// read, and the connection is still usable.
 var ErrNoSFTP = errors.New("the host offers no SFTP")
 
 // UnreachableError says that a host could not be reached or logged in to.
@@ -29,7 +29,7 @@ func (e *UnreachableError) Error() string {
 // Unwrap returns the cause.
 func (e *UnreachableError) Unwrap() error { return e.Err }
 
-// HostKeyError says that a host showed another key than the one on record.
+// HostKeyError says that a host presented a key other than the recorded one.
 type HostKeyError struct {
 	Host string // name the key is on record for
 	File string // known_hosts file; empty if the program supplied the keys
@@ -45,7 +45,7 @@ func (e *HostKeyError) Error() string {
 	if e.Line == 0 {
 		return fmt.Sprintf("host key of %s (%s) is not in %s", e.Host, e.Got, e.File)
 	}
-	return fmt.Sprintf("host key of %s changed: it shows %s, %s:%d has %s", e.Host, e.Got, e.File, e.Line, e.Want)
+	return fmt.Sprintf("host key of %s changed: it presents %s, %s:%d has %s", e.Host, e.Got, e.File, e.Line, e.Want)
 }
 
 // UnknownHostError says that a host got no password, because it is not known yet and
@@ -68,7 +68,7 @@ type BecomeError struct {
 	Stderr string // what sudo printed
 }
 
-// BecomeReason tells the ways apart in which sudo refuses.
+// BecomeReason says why sudo failed.
 type BecomeReason string
 
 // The reasons.

@@ -17,7 +17,7 @@ func TestErrorsReadWell(t *testing.T) {
 		{&transport.UnreachableError{Host: "node", Hop: "bastion", Err: cause}, "via bastion: connection refused"},
 		{
 			&transport.HostKeyError{Host: "node", File: "/known_hosts", Line: 7, Got: "SHA256:new", Want: "SHA256:old"},
-			"host key of node changed: it shows SHA256:new, /known_hosts:7 has SHA256:old",
+			"host key of node changed: it presents SHA256:new, /known_hosts:7 has SHA256:old",
 		},
 		{
 			&transport.HostKeyError{Host: "node", File: "/known_hosts", Got: "SHA256:new"},

@@ -2,8 +2,7 @@ package transport
 
 import "context"
 
-// NewHostKey is a host key that was recorded because nothing was known of the
-// host.
+// NewHostKey is a host key that was recorded on first contact.
 type NewHostKey struct {
 	Host        string // inventory name, also of a bastion
 	Name        string // that it is on record for, such as [192.0.2.1]:2222
@@ -14,9 +13,8 @@ type NewHostKey struct {
 
 type newHostKeys struct{}
 
-// WithNewHostKeys returns a context for a [Dialer], and for the first shell of
-// a [Conn], with which f is told of each host key that they record. Several
-// goroutines may call f at once.
+// WithNewHostKeys returns a context that makes a [Dialer], and the first shell of a
+// [Conn], call f with each host key that they record. F may be called concurrently.
 func WithNewHostKeys(ctx context.Context, f func(NewHostKey)) context.Context {
 	return context.WithValue(ctx, newHostKeys{}, f)
 }

@@ -13,8 +13,8 @@ import (
 // Dialer connects to hosts. It must be safe for concurrent use, and may share
 // one connection to a bastion among all hosts behind it.
 type Dialer interface {
-	// Dial connects and logs in. The context bounds the whole way: dialling,
-	// every handshake and every tunnel. The error is an [*UnreachableError].
+	// Dial connects and logs in. The context covers dialing, all handshakes and all
+	// tunnels. The error is an [*UnreachableError].
 	Dial(ctx context.Context, h inventory.Host) (Conn, error)
 }
 
@@ -26,11 +26,10 @@ type Conn interface {
 	// Stdout, and Wait then says why. The context bounds the start only.
 	Shell(ctx context.Context) (*Shell, error)
 
-	// Upload stores body in a new file that only the login user can read and
-	// returns its absolute path. Whoever uses the file removes it. Whoever
-	// calls holds the host's lock: what earlier connections have left may be
-	// removed, see [Uploads]. The error is an [ErrNoSFTP] where there is no
-	// way to do it but through a shell.
+	// Upload stores body in a new file that only the login user can read, and returns
+	// its absolute path. The caller must remove the file, and must hold the host's lock,
+	// because Upload may remove files left by earlier connections (see [Uploads]). It
+	// returns [ErrNoSFTP] if files can only be sent through a shell.
 	Upload(ctx context.Context, body io.Reader) (path string, err error)
 
 	// Close ends the connection and every shell on it. A shared bastion stays
@@ -38,20 +37,18 @@ type Conn interface {
 	Close() error
 }
 
-// Shell is one POSIX shell. Reading both outputs to the end is the caller's
-// duty; a shell whose output nobody reads stalls.
+// Shell is one POSIX shell. The caller must read both outputs to the end, or the
+// shell stalls.
 type Shell struct {
 	Stdin          io.WriteCloser
 	Stdout, Stderr io.Reader
 
-	// Wait returns when the shell has ended: nil for exit status 0, an
-	// [*ExitError] for another, a [*BecomeError] where the other user could
-	// not be become, anything else if the connection broke. A program that
-	// the shell started may hold the outputs open for longer.
+	// Wait returns when the shell has exited: nil for status 0, an [*ExitError] for any
+	// other status, a [*BecomeError] if sudo failed, or another error if the connection
+	// broke. A program that the shell started may keep the outputs open for longer.
 	//
-	// It takes nothing away from who reads the outputs, and may be called any
-	// number of times, concurrently too. But whether it is a BecomeError is
-	// only certain when it was called after both outputs had ended.
+	// Wait consumes no output, and may be called repeatedly and concurrently. It
+	// reliably returns a BecomeError only if it is called after both outputs have ended.
 	Wait func() error
 
 	// Close abandons the shell. Programs that it started may go on.

@@ -10,12 +10,12 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// Uploads names the files that one connection uploads to a host, so that those
-// that an earlier one has left, because its run was killed, can be told.
+// Uploads names the files that one connection uploads, so that files left by a
+// killed run can be recognized.
 //
-// Whoever uploads holds the host's lock. All that decides which lock that is,
-// and under which name the host is known, is in the names as a digest. So no
-// file that is told to be left can be that of a run that is under way.
+// An uploader holds the host's lock, and the names contain a digest of everything
+// that identifies that lock and the host. So a leftover never belongs to a run in
+// progress.
 type Uploads struct{ all, own string }
 
 // NewUploads returns the names for a new connection to a host.
@@ -34,8 +34,7 @@ func NewUploads(h inventory.Host) Uploads {
 // New returns a name that no other file has.
 func (u Uploads) New() string { return u.own + "-" + rand.Text() }
 
-// Left reports whether a name is that of a file that an earlier connection has
-// uploaded, or of something that begins with such a name.
+// Left reports whether the name starts with that of an earlier connection's upload.
 func (u Uploads) Left(name string) bool {
 	return strings.HasPrefix(name, u.all) && !strings.HasPrefix(name, u.own)
 }

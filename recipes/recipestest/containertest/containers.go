@@ -1,13 +1,11 @@
-// Package containertest lends tests of recipes real hosts: containers of Debian
-// 12 with systemd and sshd, which are made for one test and removed after it.
-// [github.com/hrun-dev/hrun/recipes/recipestest] needs none, and is a thousand
-// times as fast; what only a real host can say is whether scripts do what they
-// should.
+// Package containertest provides real hosts for tests of recipes: Debian 12
+// containers with systemd and sshd, created for one test and removed afterwards. Use
+// it to test that scripts work; for everything else,
+// [github.com/hrun-dev/hrun/recipes/recipestest] is much faster.
 //
-// It needs root, systemd-nspawn and a few more of Debian's packages; a test on a
-// machine that lacks any of this fails, and says what to install. The image is
-// made once, which takes a minute or two, and kept in /var/cache/hrun; after
-// that a container is there within seconds.
+// It needs root, systemd-nspawn and a few more Debian packages. If any is missing,
+// the test fails and says what to install. Building the image takes a minute or two;
+// it is cached in /var/cache/hrun, and containers then start within seconds.
 package containertest
 
 import (
@@ -34,26 +32,24 @@ import (
 
 // Containers are the hosts of an inventory.
 type Containers struct {
-	// Inventory is the test's, with a way to each of the hosts.
+	// Inventory is the test's inventory, with connection settings for each host.
 	Inventory *inventory.Inventory
 
 	t    testing.TB
 	keys *secrets.Store // that the containers are entered with
 }
 
-// Start makes a container for every host of the inventory, which is YAML or INI
-// and says nothing of how hosts are reached. They are called as there, and log
-// in a user who may do all by sudo. A host has the address in hrun_address, or
-// one in 192.168.99.0/24; nothing leads out of the network of the containers.
+// Start creates a container for every host of the inventory, which is YAML or INI
+// text without connection settings. The login user has full sudo rights. A host gets
+// its hrun_address, or an address in 192.168.99.0/24; the network is isolated.
 //
-// Lab, Provider and State of the parameters are Start's own; the zero value is good for
-// most tests. Packages are what can be installed besides what the containers
-// have; they are fetched once. Whatever becomes of the test, the containers are
-// removed at its end, unless its process is killed.
+// The zero parameters suit most tests, and Start overrides Lab, Provider and State.
+// Packages lists what the containers may install; it is downloaded once. The
+// containers are removed when the test ends, unless its process is killed.
 func Start(t testing.TB, hosts string, p vm.Parameters) *Containers {
 	t.Helper()
 	if os.Geteuid() != 0 {
-		t.Fatal("containers need root: run the test as root, or use simulated hosts (see recipestest.Imagine)")
+		t.Fatal("containers need root: run the test as root, or use simulated hosts (see recipestest.Simulate)")
 	}
 	var id [5]byte
 	_, _ = rand.Read(id[:]) // never fails
@@ -86,9 +82,9 @@ func Start(t testing.TB, hosts string, p vm.Parameters) *Containers {
 	return c
 }
 
-// Apply carries the recipes out and returns how many tasks have changed
-// something, on all hosts together. Secrets are those of [recipestest.Secrets].
-// A run that fails ends the test, which also logs what was changed.
+// Apply applies the recipes, logs the changes, and returns the number of changed
+// tasks on all hosts. Secrets come from [recipestest.Secrets]. A failed run fails
+// the test.
 func (c *Containers) Apply(rs ...recipes.Recipe) (changed int) {
 	c.t.Helper()
 	summary, err := c.Try(rs...)
@@ -107,8 +103,8 @@ func (c *Containers) Try(rs ...recipes.Recipe) (report.Summary, error) {
 	return c.carryOut(c.Inventory, recipestest.Secrets(), rs...)
 }
 
-// Sh runs a script as root on the host, and returns what it prints. One that
-// fails ends the test.
+// Sh runs a script as root on the host and returns its output. A failed script fails
+// the test.
 func (c *Containers) Sh(host string, script sh.Script) string {
 	c.t.Helper()
 	h, ok := c.Inventory.Host(host)
@@ -123,8 +119,8 @@ func (c *Containers) Sh(host string, script sh.Script) string {
 	return result.Stdout
 }
 
-// Runner returns a runner that reaches the containers and logs what it changes,
-// for runs of another kind, as in check mode.
+// Runner returns a runner that connects to the containers and logs its changes. Use
+// it for other kinds of run, such as check mode.
 func (c *Containers) Runner() *runner.Runner {
 	dialer := transport.ByKind{inventory.SSH: &sshx.Dialer{Authority: sshca.Signers(c.keys)}, inventory.Local: local.Dialer{}}
 	return &runner.Runner{Dialer: dialer, Reporter: report.Func(func(e report.Event) {

@@ -1,9 +1,7 @@
-// Package faketransport is a transport without a network: hosts are Go
-// functions, and may be unreachable, slow or break in the middle. It is for
-// tests of what uses a transport.
+// Package faketransport is an in-memory transport for tests. Its hosts are Go
+// functions, and can be unreachable, slow, or drop their connections.
 //
-// All waiting is done by package time and package sync, so that it works with
-// the false clock of package testing/synctest.
+// It only blocks in packages time and sync, so it works with testing/synctest.
 package faketransport
 
 import (

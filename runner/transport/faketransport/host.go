@@ -13,10 +13,9 @@ import (
 // Host is one host in memory. Set its fields before the first Dial. The zero
 // value has shells that read their program to the end and exit with 0.
 type Host struct {
-	// Run is the shell: it reads a program, writes what the program prints,
-	// and returns its exit status. When the shell is closed or the connection
-	// breaks, reads and writes fail; Run must return then. It is called by
-	// several goroutines at once, one a shell.
+	// Run is the shell: it reads a program, writes the output and returns the exit
+	// status. When the shell is closed or the connection breaks, reads and writes fail,
+	// and Run must return. It is called in one goroutine per shell.
 	Run func(program io.Reader, stdout, stderr io.Writer) (status int)
 
 	// Unreachable, if not nil, is why every Dial fails.
@@ -25,9 +24,8 @@ type Host struct {
 	// DialDelay is how long a Dial takes.
 	DialDelay time.Duration
 
-	// RoundTrip is how long the link takes to the host and back. Opening a
-	// shell takes one; what is written arrives half of one later, however
-	// much of it there is.
+	// RoundTrip is the round-trip time to the host. Opening a shell takes one round
+	// trip, and data of any size arrives after half of one.
 	RoundTrip time.Duration
 
 	// BreakAfter is how many bytes of output a connection carries, over all
@@ -38,8 +36,7 @@ type Host struct {
 	// that every one does.
 	Breaks int
 
-	// Become, if not nil, is how every shell ends that is to be another
-	// user's.
+	// Become, if not nil, is the error of every shell that runs as another user.
 	Become *transport.BecomeError
 
 	mu    sync.Mutex
@@ -47,7 +44,7 @@ type Host struct {
 	files map[string][]byte
 }
 
-// Dials is how often the host has been dialled, in vain or not.
+// Dials returns the number of connection attempts, including failed ones.
 func (h *Host) Dials() int {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -1,5 +1,5 @@
-// Package local opens shells on this machine, so that a host of kind "local"
-// is worked on like any other, without SSH.
+// Package local opens shells on the control node, so that a host of kind "local" is
+// managed like any other, without SSH.
 package local
 
 import (
@@ -15,8 +15,8 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport/internal/become"
 )
 
-// Dialer opens shells on this machine, whichever host is asked for. The zero
-// value is ready to use.
+// Dialer opens shells on the control node, whatever the host. The zero value is
+// ready to use.
 type Dialer struct {
 	stall time.Duration // how long an upload may stand still; 0 means the default
 }

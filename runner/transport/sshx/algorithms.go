@@ -45,7 +45,7 @@ func newAlgorithms(given inventory.Algorithms, hostKeys []string) (algorithms, e
 		}
 		*list.into = choose(list.given, *list.into, list.all)
 		if len(*list.into) == 0 {
-			return a, fmt.Errorf("hrun has none of the algorithms that the ssh option %s=%s leaves; there are %s", list.option, list.given, strings.Join(list.all, ", "))
+			return a, fmt.Errorf("the ssh option %s=%s allows none of the algorithms that hrun supports: %s", list.option, list.given, strings.Join(list.all, ", "))
 		}
 	}
 	if given.PublicKeys != "" {
@@ -177,7 +177,7 @@ func supported() (certificates, plain []string) {
 type weakHostError struct{ err error }
 
 func (e *weakHostError) Error() string {
-	return "the host can only prove itself with ssh-rsa signatures, which use SHA-1 and can be forged"
+	return "the host only supports ssh-rsa signatures, which use SHA-1 and can be forged"
 }
 
 func (e *weakHostError) Unwrap() error { return e.err }

@@ -94,7 +94,7 @@ func (e *unusableError) hint() string {
 		}
 	}
 	if exposed != nil {
-		cures = append(cures, "take it from the others: chmod 600 "+strings.Join(exposed, " "))
+		cures = append(cures, "make it private: chmod 600 "+strings.Join(exposed, " "))
 	}
 	if locked != nil {
 		cures = append(cures, "load it into the agent: ssh-add "+strings.Join(locked, " "))

@@ -20,15 +20,15 @@ import (
 // counts, because clocks differ. It need not outlast the handshake.
 const tolerance = 10 * time.Minute
 
-// AuthorityError says that there is no key to sign the certificate of a login
-// with.
+// AuthorityError says that the key of the SSH CA is not available to sign a login
+// certificate.
 type AuthorityError struct {
 	Name string // of the authority, see [inventory.Connection]
 	Err  error
 }
 
 func (e *AuthorityError) Error() string {
-	return fmt.Sprintf("the SSH authority %q: %v", e.Name, e.Err)
+	return fmt.Sprintf("the SSH CA %q: %v", e.Name, e.Err)
 }
 
 // Unwrap returns the cause, which is [fs.ErrNotExist] if there is none yet.
@@ -38,7 +38,7 @@ func (e *AuthorityError) hint() string {
 	if !errors.Is(e.Err, fs.ErrNotExist) {
 		return ""
 	}
-	return fmt.Sprintf("the recipe that makes the machines makes it (hrun apply recipes/vm), or put there the key that the host trusts: hrun secret set %s", e.Name)
+	return fmt.Sprintf("create it together with the machines (hrun apply recipes/vm), or store the key that the host trusts: hrun secret set %s", e.Name)
 }
 
 // authority is what signs certificates for one hop.
@@ -53,7 +53,7 @@ func (d *Dialer) authority(name string) (*authority, error) {
 		return nil, nil
 	}
 	if d.Authority == nil {
-		return nil, &AuthorityError{name, errors.New("nothing here knows of any authority")}
+		return nil, &AuthorityError{name, errors.New("Dialer.Authority is not set")}
 	}
 	signer, err := d.Authority(name)
 	if err != nil {
@@ -109,6 +109,6 @@ func operator() string {
 
 // hint says what to look for where the certificate was shown and refused.
 func (a *authority) hint(user string, now time.Time) string {
-	return fmt.Sprintf("the host refused a certificate of the authority %q (%s) for user %s: does its sshd trust it (TrustedUserCAKeys), and is its clock right? Here it is %s; the certificate counts %d minutes before and after",
+	return fmt.Sprintf("the host refused a certificate of the SSH CA %q (%s) for user %s: does its sshd trust it (TrustedUserCAKeys), and is its clock right? The control node's time is %s, and the certificate is valid within %d minutes of that",
 		a.name, ssh.FingerprintSHA256(a.signer.PublicKey()), user, now.UTC().Format(moment), tolerance/time.Minute)
 }

@@ -226,7 +226,7 @@ func TestAuthorityIsRefused(t *testing.T) {
 			w, h := certified(t, newSigner(t), c.config)
 			c.spoil(w, &h)
 			err := w.fails(t, h)
-			for _, want := range []string{`a certificate of the authority "ssh-ca" (SHA256:`, "for user " + h.Connection.User, "TrustedUserCAKeys", "is its clock right", "10 minutes before and after"} {
+			for _, want := range []string{`a certificate of the SSH CA "ssh-ca" (SHA256:`, "for user " + h.Connection.User, "TrustedUserCAKeys", "is its clock right", "within 10 minutes"} {
 				if !strings.Contains(err.Hint, want) {
 					t.Errorf("no %q in the hint of %v: %s", want, err, err.Hint)
 				}
@@ -263,9 +263,9 @@ func TestNoAuthority(t *testing.T) {
 		want      string
 		hint      string
 	}{
-		"not yet":  {func(string) (ssh.Signer, error) { return nil, fmt.Errorf("open x: %w", fs.ErrNotExist) }, `the SSH authority "ssh-ca": open x: file does not exist`, "hrun secret set ssh-ca"},
-		"damaged":  {func(string) (ssh.Signer, error) { return nil, errors.New("it is no key") }, `the SSH authority "ssh-ca": it is no key`, ""},
-		"nobody's": {nil, `the SSH authority "ssh-ca": nothing here knows of any authority`, ""},
+		"not yet":  {func(string) (ssh.Signer, error) { return nil, fmt.Errorf("open x: %w", fs.ErrNotExist) }, `the SSH CA "ssh-ca": open x: file does not exist`, "hrun secret set ssh-ca"},
+		"damaged":  {func(string) (ssh.Signer, error) { return nil, errors.New("it is no key") }, `the SSH CA "ssh-ca": it is no key`, ""},
+		"nobody's": {nil, `the SSH CA "ssh-ca": Dialer.Authority is not set`, ""},
 	} {
 		w, _ := certified(t, newSigner(t))
 		w.dialer.Authority = c.authority

@@ -166,8 +166,8 @@ func TestImpossibleRoutes(t *testing.T) {
 	here.Connection.Kind = inventory.Local
 	w.hosts["here"] = here
 	for name, tt := range map[string]struct{ via, want string }{
-		"circle":  {"a", "in a circle: x via a via b via c via a"},
-		"itself":  {"x", "in a circle: x via x"},
+		"circle":  {"a", "form a loop: x via a via b via c via a"},
+		"itself":  {"x", "form a loop: x via x"},
 		"unknown": {"nobody", `the bastion "nobody" is not in the inventory`},
 		"local":   {"here", `the bastion "here" has a local connection`},
 	} {

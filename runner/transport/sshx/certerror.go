@@ -10,7 +10,7 @@ import (
 // moment is how times are told.
 const moment = "2006-01-02 15:04:05 MST"
 
-// CertificateError says that the certificate in a file does not count now.
+// CertificateError says that a certificate file has expired or is not valid yet.
 type CertificateError struct {
 	File        string
 	From, Until time.Time // zero where it has no such bound
@@ -19,16 +19,16 @@ type CertificateError struct {
 
 func (e *CertificateError) Error() string {
 	if e.Early {
-		return fmt.Sprintf("the certificate %s counts only from %s on", e.File, e.From.Format(moment))
+		return fmt.Sprintf("the certificate %s is not valid before %s", e.File, e.From.Format(moment))
 	}
-	return fmt.Sprintf("the certificate %s has expired on %s", e.File, e.Until.Format(moment))
+	return fmt.Sprintf("the certificate %s expired on %s", e.File, e.Until.Format(moment))
 }
 
 func (e *CertificateError) hint() string {
 	if e.Early {
-		return "is the clock of this machine right? Otherwise have another certificate signed"
+		return "check the control node's clock, or get a new certificate"
 	}
-	return "have it signed again"
+	return "get a new certificate"
 }
 
 // lapsed returns why the key's certificate does not count, or nil.

@@ -15,9 +15,9 @@ import (
 // If the host refuses the key, the certificate is named.
 func TestLapsedCertificate(t *testing.T) {
 	for validity, want := range map[string]string{
-		"20260101000000Z:20260301120000Z": "-cert.pub has expired on 2026-03-01 12:00:00 UTC",
-		"20990101000000Z:20990301120000Z": "-cert.pub counts only from 2099-01-01 00:00:00 UTC on",
-		"20990101000000Z:forever":         "-cert.pub counts only from 2099-01-01 00:00:00 UTC on",
+		"20260101000000Z:20260301120000Z": "-cert.pub expired on 2026-03-01 12:00:00 UTC",
+		"20990101000000Z:20990301120000Z": "-cert.pub is not valid before 2099-01-01 00:00:00 UTC",
+		"20990101000000Z:forever":         "-cert.pub is not valid before 2099-01-01 00:00:00 UTC",
 	} {
 		w := newWorld(t)
 		authority, _ := newKeyFile(t)
@@ -56,8 +56,8 @@ func TestLapsedCertificateBesideOthers(t *testing.T) {
 	}
 	h.Connection.Password = "wrong"
 	err := w.fails(t, h)
-	if !strings.Contains(err.Error(), "-cert.pub has expired on 2026-03-01 12:00:00 UTC") || !strings.Contains(err.Error(), "unable to authenticate") ||
-		!strings.Contains(err.Hint, "have it signed again") {
+	if !strings.Contains(err.Error(), "-cert.pub expired on 2026-03-01 12:00:00 UTC") || !strings.Contains(err.Error(), "unable to authenticate") ||
+		!strings.Contains(err.Hint, "get a new certificate") {
 		t.Errorf("got %v (hint: %s)", err, err.Hint)
 	}
 }

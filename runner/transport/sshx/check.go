@@ -9,9 +9,9 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// Check looks, without connecting anywhere, at the files with which h and the
-// bastions on the way to it are logged in to, and calls Warn with what is wrong
-// in them. The error is nil: whether a login succeeds, only the host knows.
+// Check inspects the files used to log in to h and its bastions, and passes any
+// problems to Warn. It does not connect, and always returns nil: only the host can
+// tell whether a login succeeds.
 func (d *Dialer) Check(h inventory.Host) error {
 	route, err := d.route(h)
 	if err != nil || d.Warn == nil || h.Connection.Kind != inventory.SSH {

@@ -38,7 +38,7 @@ func (c *contact) check(ctx context.Context, key ssh.PublicKey) error {
 	case c.stranger != nil && same(c.stranger, plainKey(key)):
 		return nil
 	case c.stranger != nil:
-		return errors.New("the host shows another key than before")
+		return errors.New("the host key has changed since the last connection")
 	}
 	err := keys.compare(key)
 	key = plainKey(key)

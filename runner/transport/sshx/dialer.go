@@ -18,13 +18,13 @@ import (
 )
 
 // Dialer connects to hosts over SSH. The zero value connects to hosts without
-// bastions. It must not be copied after its first use.
+// bastions. It must not be copied after first use.
 //
-// A host that it meets for the first time gets no password, unless the connection
-// has TrustNew: neither at once nor later from the same Dialer.
+// A Dialer never sends a password to a host that was unknown when it first
+// connected, unless the connection has TrustNew.
 //
-// Hosts behind a bastion share one connection to it. It is dialled when the
-// first host needs it, however many ask at once, and closed with the last.
+// Hosts behind a bastion share one connection to it, which is opened for the first
+// host and closed with the last.
 type Dialer struct {
 	// Inventory looks up a bastion, as [inventory.Inventory.Bastion] does. A name that
 	// it does not know is dialled as [user@]host[:port] if it has a user, a port or a
@@ -40,11 +40,9 @@ type Dialer struct {
 	// $SSH_AUTH_SOCK; if that is empty too there is no agent.
 	AgentSocket string
 
-	// Authority returns the key of the authority that a Connection names, which
-	// signs a certificate for every login to the host: of a key that is made
-	// for that login, for that user, and for a few minutes. It is called
-	// whenever a host that has one is dialled, by several goroutines at once.
-	// Nil means that there are no authorities.
+	// Authority returns the key of the SSH CA that a Connection names. For every login,
+	// that key signs a short-lived certificate for a new key and one user. Authority may
+	// be called concurrently. Nil means that there are no SSH CAs.
 	Authority func(name string) (ssh.Signer, error)
 
 	// Signers returns the private keys for a host or a bastion. If it returns any, the
@@ -57,22 +55,19 @@ type Dialer struct {
 	// keys is refused. It is called by several goroutines at once.
 	HostKeys func(context.Context, inventory.Host) ([]ssh.PublicKey, error)
 
-	// Operator is who logs in, as ann@control. sshd logs it with each certificate that
-	// Authority signs. Empty means the user and the host of this process.
+	// Operator names the person who logs in, such as ann@control. sshd logs it with each
+	// certificate. Empty means the user and the host of this process.
 	Operator string
 
-	// Now is the clock by which certificates are made and judged. Nil means
-	// [time.Now].
+	// Now is the clock for issuing and validating certificates. Nil means [time.Now].
 	Now func() time.Time
 
-	// KeepAlive is how often a connection is asked whether it still stands.
-	// One over which nothing comes for three times as long is given up. Zero
-	// means 15 seconds.
+	// KeepAlive is the interval of keepalive requests. A connection that is silent for
+	// three intervals is closed. Zero means 15 seconds.
 	KeepAlive time.Duration
 
-	// Warn is called by Check with what is wrong on the control node although
-	// the host can be reached, such as a line of known_hosts that revokes a key
-	// and cannot be read. A warning comes once. Nil means that nobody listens.
+	// Warn receives, once each, the problems that Check finds on the control node, such
+	// as an unreadable @revoked line in known_hosts. It may be nil.
 	Warn func(warning string)
 
 	stall      time.Duration // of uploads; see [client]

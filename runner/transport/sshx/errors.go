@@ -84,7 +84,7 @@ func (l *login) hint(err error) string {
 	case errors.As(err, &hostKey) && hostKey.Line == 0:
 		return fmt.Sprintf("compare the fingerprint, then record the key: log in once with ssh, or accept new keys (UserKnownHostsFile %s)", hostKey.File)
 	case errors.As(err, &hostKey):
-		return fmt.Sprintf("if the host was made anew, forget its old key: ssh-keygen -R '%s' -f '%s'", hostKey.Host, hostKey.File)
+		return fmt.Sprintf("if the host was recreated, remove its old key: ssh-keygen -R '%s' -f '%s'", hostKey.Host, hostKey.File)
 	case errors.As(err, &stranger):
 		port := ""
 		if l.hostKeys.port != "22" {
@@ -98,15 +98,15 @@ func (l *login) hint(err error) string {
 	case errors.As(err, &closed) && closed.Reason == ssh.Prohibited:
 		return "the sshd of the bastion must allow it: AllowTcpForwarding and PermitOpen in sshd_config(5)"
 	case errors.As(err, &closed):
-		return "the name is looked up, and the connection made, by the bastion: try it from there"
+		return "the bastion resolves the name and makes the connection: test both from there"
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return "nothing listens there: is sshd running, and is the port right?"
+		return "nothing is listening: is sshd running, and is the port right?"
 	case errors.As(err, &lookup):
-		return "the name is unknown here: give the host an address, or a bastion that knows it"
+		return "the name does not resolve on the control node: set ansible_host to an address, or use a bastion that can resolve it"
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded):
 		return "no answer in time: is the host up, and does a firewall drop the connection?"
 	case dropped(err):
-		return "the other side hung up before it logged anyone in: its own log says why"
+		return "the server closed the connection before the login: check its sshd log"
 	}
 	return ""
 }

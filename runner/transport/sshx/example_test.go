@@ -26,5 +26,5 @@ func ExampleDialer() {
 	_, err := dialer.Dial(ctx, hosts["node"])
 	var unreachable *transport.UnreachableError
 	fmt.Println(errors.As(err, &unreachable), err)
-	// Output: true the way leads in a circle: node via bastion via node
+	// Output: true the bastions form a loop: node via bastion via node
 }

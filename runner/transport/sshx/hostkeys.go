@@ -38,7 +38,7 @@ func newHostKeys(c inventory.Connection, address string, now func() time.Time, c
 		return k, nil
 	case inventory.Strict, inventory.AcceptNew:
 	default:
-		return nil, fmt.Errorf("there is no policy %q for host keys", k.policy)
+		return nil, fmt.Errorf("unknown host key policy %q", k.policy)
 	}
 	var err error
 	if k.files, err = knownHostsFiles(c); err != nil {
@@ -143,7 +143,7 @@ func (k *hostKeys) judge(known []record, key ssh.PublicKey) error {
 // vouches returns why the certificate does not count for the host, or nil.
 func (k *hostKeys) vouches(certificate *ssh.Certificate) error {
 	if certificate.CertType != ssh.HostCert {
-		return errors.New("the host shows the certificate of a user")
+		return errors.New("the host presented a user certificate")
 	}
 	checker := ssh.CertChecker{Clock: k.now}
 	return checker.CheckCert(k.host, certificate)

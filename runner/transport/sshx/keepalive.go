@@ -74,7 +74,7 @@ func (c *client) ask(answered chan<- struct{}) {
 // lost is why a program has not said how it ended.
 func (c *client) lost() error {
 	if c.silent.Load() {
-		return fmt.Errorf("nothing has come from the host for %s, so the connection was given up", missedAnswers*c.interval)
+		return fmt.Errorf("no response from the host for %s; closed the connection", missedAnswers*c.interval)
 	}
 	return errLost
 }

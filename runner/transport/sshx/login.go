@@ -110,7 +110,7 @@ func loginName(c inventory.Connection) (string, error) {
 	}
 	u, err := user.Current()
 	if err != nil {
-		return "", fmt.Errorf("which user to log in as: %w", err)
+		return "", fmt.Errorf("determining the login user: %w", err)
 	}
 	return u.Username, nil
 }

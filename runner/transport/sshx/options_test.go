@@ -23,7 +23,7 @@ func TestExposedKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	err := w.fails(t, h)
-	if !strings.Contains(err.Error(), "others can read the private key "+w.keyFile+" (mode 0644)") || err.Hint != "take it from the others: chmod 600 "+w.keyFile {
+	if !strings.Contains(err.Error(), "others can read the private key "+w.keyFile+" (mode 0644)") || err.Hint != "make it private: chmod 600 "+w.keyFile {
 		t.Errorf("got %v (hint: %s)", err, err.Hint)
 	}
 	out, sshErr := exec.Command("ssh-keygen", "-y", "-f", w.keyFile).CombinedOutput()
@@ -140,7 +140,7 @@ func TestAlgorithms(t *testing.T) {
 	h.Connection.Algorithms.PublicKeys = "-ssh-ed25519"
 	w.fails(t, h)
 	h.Connection.Algorithms = inventory.Algorithms{Ciphers: "blowfish-cbc"}
-	if err := w.fails(t, h); !strings.Contains(err.Error(), "none of the algorithms that the ssh option Ciphers=blowfish-cbc leaves") {
+	if err := w.fails(t, h); !strings.Contains(err.Error(), "Ciphers=blowfish-cbc allows none of the algorithms that hrun supports: aes") {
 		t.Errorf("got %v", err)
 	}
 }

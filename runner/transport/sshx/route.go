@@ -19,7 +19,7 @@ func (d *Dialer) route(h inventory.Host) ([]inventory.Host, error) {
 		}
 		for _, b := range slices.Backward(bastions) {
 			if slices.Contains(seen, b.Name) {
-				return nil, fmt.Errorf("the way leads in a circle: %s", circle(seen, b.Name))
+				return nil, fmt.Errorf("the bastions form a loop: %s", circle(seen, b.Name))
 			}
 			seen = append(seen, b.Name)
 		}

@@ -50,9 +50,9 @@ type sessionError struct {
 
 func (e *sessionError) Error() string {
 	if e.another == nil {
-		return fmt.Sprintf("the host's sshd grants no session: %v", e.refused)
+		return fmt.Sprintf("the host's sshd refused a session: %v", e.refused)
 	}
-	return fmt.Sprintf("the host's sshd grants no second session on a connection, and there is no second connection: %v", e.another)
+	return fmt.Sprintf("the host's sshd refused a second session, and a second connection failed: %v", e.another)
 }
 
 func (e *sessionError) Unwrap() []error { return []error{e.refused, e.another} }

@@ -48,7 +48,7 @@ func (c *client) files(on subsystem) (*sftp.Client, error) {
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 			err = ending(on.exit.wait(c.host.Name), err)
 		} else if err != nil {
-			err = fmt.Errorf("%w that can be understood; a start-up file of the login shell may print something: %w", transport.ErrNoSFTP, err)
+			err = fmt.Errorf("%w that works; check whether a start-up file of the login shell prints something: %w", transport.ErrNoSFTP, err)
 		}
 	}
 	if err != nil {
@@ -62,7 +62,7 @@ func (c *client) files(on subsystem) (*sftp.Client, error) {
 func ending(end, err error) error {
 	var status *transport.ExitError
 	if end == nil || errors.As(end, &status) {
-		return fmt.Errorf("%w: what is configured for it has ended: %w", transport.ErrNoSFTP, err)
+		return fmt.Errorf("%w: the configured SFTP server exited: %w", transport.ErrNoSFTP, err)
 	}
 	return end
 }

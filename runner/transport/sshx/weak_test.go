@@ -17,7 +17,7 @@ func TestHostThatSignsOnlyWithSHA1(t *testing.T) {
 	d := newSSHD(t, hostKey, "HostKeyAlgorithms ssh-rsa", "AuthorizedKeysFile "+authorizedKeys(t, w.key))
 	h := w.loopback("node", d.listen(t))
 	h.Connection.User = d.user
-	if err := w.fails(t, h); !strings.Contains(err.Error(), "only prove itself with ssh-rsa signatures, which use SHA-1") || !strings.Contains(err.Hint, "HostKeyAlgorithms=+ssh-rsa") {
+	if err := w.fails(t, h); !strings.Contains(err.Error(), "only supports ssh-rsa signatures, which use SHA-1") || !strings.Contains(err.Hint, "HostKeyAlgorithms=+ssh-rsa") {
 		t.Errorf("got %v (hint: %s)", err, err.Hint)
 	}
 	options := []string{"-F", "none", "-i", w.keyFile, "-p", strconv.Itoa(h.Connection.Port), "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=accept-new", "-o", "UserKnownHostsFile=" + w.knownHosts}

@@ -1,5 +1,4 @@
-// Package transporttest is the suite that every transport must pass, so that
-// the runner may rely on what package transport promises, whichever it has.
+// Package transporttest is the conformance suite that every transport must pass.
 package transporttest
 
 import (
@@ -36,8 +35,8 @@ type Subject struct {
 	NoUploads bool
 }
 
-// Run tests the transport that make returns. It is called once a test, and
-// should release with t.Cleanup what it makes.
+// Run tests the transport that make returns. Make is called once per test, and
+// should release its resources with t.Cleanup.
 func Run(t *testing.T, make func(t *testing.T) Subject) {
 	tests := []struct {
 		name string

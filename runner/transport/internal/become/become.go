@@ -114,10 +114,10 @@ func (s *sudo) question() string {
 // would be taken for more than a line by sudo.
 func (s *sudo) check() error {
 	if strings.ContainsAny(s.user, "'!\\\n\x00") {
-		return fmt.Errorf("become: user name %q holds a character that no user name has", s.user)
+		return fmt.Errorf("become: user name %q contains an invalid character", s.user)
 	}
 	if strings.ContainsAny(s.password, "\n\x00") {
-		return fmt.Errorf("become: the password for sudo holds a line break or a NUL")
+		return fmt.Errorf("become: the password for sudo contains a line break or a NUL")
 	}
 	return nil
 }
