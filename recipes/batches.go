@@ -88,11 +88,11 @@ func (b Batches) Validate() error {
 	for _, s := range b {
 		switch {
 		case !s.Said():
-			return errors.New("the zero Size is no size of a batch")
+			return errors.New("a batch size is not set; use recipes.Hosts or recipes.Percent")
 		case s.number < 1:
-			return fmt.Errorf("a batch of %s hosts never ends the stage", s)
+			return fmt.Errorf("invalid batch size %s: must be at least 1", s)
 		case s.unit == percent && s.number > 100:
-			return fmt.Errorf("a batch of %s is more than all hosts", s)
+			return fmt.Errorf("invalid batch size %s: must be at most 100 percent", s)
 		}
 	}
 	return nil
@@ -101,7 +101,7 @@ func (b Batches) Validate() error {
 // checkMaxFail reports a size that cannot be a number of failures.
 func checkMaxFail(s Size) error {
 	if s.number < 0 || s.unit == percent && s.number > 100 {
-		return fmt.Errorf("MaxFail %s: a number of hosts or a percentage up to 100", s)
+		return fmt.Errorf("MaxFail %s: must be a number of hosts, or a percentage between 0 and 100", s)
 	}
 	return nil
 }

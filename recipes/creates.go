@@ -7,7 +7,7 @@ func (s *Stage) checkCreates() error {
 	for _, made := range s.Creates {
 		for _, h := range s.Hosts {
 			if h.Name == made.Name {
-				return fmt.Errorf("it creates %s, which works in it", h.Name)
+				return fmt.Errorf("the stage creates %s, so it cannot also run on that host", h.Name)
 			}
 		}
 	}

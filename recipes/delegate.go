@@ -53,11 +53,11 @@ func (d Delegated) Secrets() []sh.Secret {
 func (d Delegated) Validate() error {
 	switch t := d.Task.(type) {
 	case nil:
-		return errors.New("there is no task")
+		return errors.New("no task to delegate")
 	case Delegated:
-		return errors.New("it is delegated already")
+		return errors.New("the task is already delegated")
 	case Late:
-		return errors.New("a late task cannot be delegated")
+		return errors.New("a deferred task cannot be delegated")
 	case validator:
 		return t.Validate()
 	}
@@ -92,7 +92,7 @@ func (s *Stage) checkDelegated() error {
 	for _, h := range s.Hosts {
 		for _, d := range h.delegated() {
 			if works[d.Host.Name] {
-				return fmt.Errorf("host %s: %s: %s is at work in this stage itself", h.Name, d, d.Host.Name)
+				return fmt.Errorf("host %s: %s: cannot delegate to %s, which has its own tasks in this stage", h.Name, d, d.Host.Name)
 			}
 		}
 	}

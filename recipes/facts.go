@@ -69,7 +69,7 @@ func (e *NeedsError) Error() string {
 	}
 	text := "facts are not known: " + strings.Join(names, ", ")
 	if e.unasked {
-		text += "; Apply of the runner asks the hosts for them, and builds the play again"
+		text += "; use the runner's Apply, which gathers them and builds the play again"
 	}
 	return text
 }

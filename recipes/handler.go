@@ -49,17 +49,17 @@ const longest = 200
 func (h *Host) checkHandlers() {
 	for _, hd := range h.Handlers {
 		if hd.Name == "" || len(fileName(hd)) > longest {
-			h.fault(fmt.Errorf("handler %q: a name has 1 to about %d letters", hd.Name, longest))
+			h.fault(fmt.Errorf("handler %q: the name must be 1 to about %d characters long", hd.Name, longest))
 		}
 		if strings.HasPrefix(hd.Name, gateOf) {
-			h.fault(fmt.Errorf("handler %q: such names are those of gates", hd.Name))
+			h.fault(fmt.Errorf("handler %q: names that start with \"gate of\" are reserved for rolling updates", hd.Name))
 		}
 	}
 	h.checkRollings()
 	for _, w := range h.Work {
 		for _, hd := range w.Notify {
 			if !slices.Contains(h.Handlers, hd) {
-				h.fault(errors.New(w.Task.String() + " notifies a handler that is not this host's"))
+				h.fault(errors.New(w.Task.String() + " notifies a handler that is not declared on this host"))
 			}
 		}
 	}

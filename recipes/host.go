@@ -74,7 +74,7 @@ func (h *Host) add(added Work) {
 			return
 		}
 		if w.Limits != added.Limits {
-			h.fault(fmt.Errorf("%s is given two different limits", t))
+			h.fault(fmt.Errorf("%s is added twice with different limits", t))
 			return
 		}
 		for _, n := range added.Notify {

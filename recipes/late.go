@@ -63,12 +63,12 @@ var _ tasks.Task = Late{}
 // Validate reports what is missing.
 func (l Late) Validate() error {
 	if l.Name == "" || len(l.From) == 0 || l.Source == "" || l.Make == nil {
-		return errors.New("a late task needs a name, a host, a source and a function")
+		return errors.New("a deferred task needs Name, From, Source and Make")
 	}
 	seen := map[string]bool{}
 	for _, h := range l.From {
 		if h.Name == "" || seen[h.Name] {
-			return fmt.Errorf("a late task asks the host %q: each needs a name, and is asked once", h.Name)
+			return fmt.Errorf("a deferred task has an unnamed or duplicate host %q in From", h.Name)
 		}
 		seen[h.Name] = true
 	}
@@ -80,7 +80,7 @@ func (l Late) String() string { return l.Name }
 // Probe fails: there is nothing to look for before the task is made.
 func (l Late) Probe() sh.Script { return "echo 'the task is not made yet' >&2; exit 1" }
 
-var errNotMade = errors.New("the task is not made yet")
+var errNotMade = errors.New("the deferred task has not been built yet")
 
 // Plan is an error, for the same reason.
 func (l Late) Plan(string) (tasks.Change, error) { return tasks.Change{}, errNotMade }

@@ -28,7 +28,7 @@ type Limits struct {
 
 func (l Limits) validate() error {
 	if l.Timeout < 0 || l.Tries < 0 || l.Pause < 0 {
-		return fmt.Errorf("limits %+v: none can be negative", l)
+		return fmt.Errorf("limits %+v: values must not be negative", l)
 	}
 	return nil
 }

@@ -63,7 +63,7 @@ type Rolling struct {
 // described takes none, and costs no trip more than it would otherwise.
 func (h *Host) TakeTurns(r *Rolling) {
 	if h.Rolling != nil && !reflect.DeepEqual(h.Rolling, r) {
-		h.fault(fmt.Errorf("it is to take turns by two different Rollings, %q and %q", h.Rolling.Name, r.Name))
+		h.fault(fmt.Errorf("the host is in two different rolling updates, %q and %q", h.Rolling.Name, r.Name))
 	}
 	h.Rolling = r
 }
@@ -77,7 +77,7 @@ func (r *Rolling) enclosing() []tasks.Task { return slices.Concat(r.Before, r.Af
 // validate reports what makes no sense by itself.
 func (r *Rolling) validate() error {
 	if r.Name == "" || len(fileName(gate(r))) > longest {
-		return fmt.Errorf("the name of its Rolling has 1 to about %d letters", longest)
+		return fmt.Errorf("Rolling.Name must be 1 to about %d characters long", longest)
 	}
 	errs := []error{r.Serial.Validate(), checkMaxFail(r.MaxFail)}
 	for _, t := range r.enclosing() {
@@ -86,7 +86,7 @@ func (r *Rolling) validate() error {
 		}
 	}
 	if err := errors.Join(errs...); err != nil {
-		return fmt.Errorf("rolling %q: %w", r.Name, err)
+		return fmt.Errorf("rolling update %q: %w", r.Name, err)
 	}
 	return nil
 }
@@ -116,11 +116,11 @@ func (h *Host) checkRollings() {
 			continue
 		}
 		if known[r.Name] != nil && !reflect.DeepEqual(known[r.Name], r) {
-			h.fault(fmt.Errorf("%s: two different Rollings are called %q", of, r.Name))
+			h.fault(fmt.Errorf("%s: two different rolling updates are called %q", of, r.Name))
 		}
 		known[r.Name] = r
 		if h.Rolling != nil && r != h.Rolling {
-			h.fault(fmt.Errorf("%s: the host takes turns at the whole stage already", of))
+			h.fault(fmt.Errorf("%s: cannot set Rolling, because the whole stage is already a rolling update", of))
 		}
 	}
 }
@@ -134,12 +134,12 @@ func (s *Stage) Rolls() bool {
 // checkRolling finds contradictions between the stage and its hosts.
 func (s *Stage) checkRolling() error {
 	if len(s.Serial) > 0 && s.Rolls() {
-		return errors.New("it is serial and has work that rolls: choose one")
+		return errors.New("a stage cannot have both Serial and a rolling update; use Rolling.Serial")
 	}
 	for _, h := range s.Hosts {
 		first := s.Hosts[0].Rolling
 		if (h.Rolling == nil) != (first == nil) || first != nil && h.Rolling.Name != first.Name {
-			return fmt.Errorf("%s and %s do not take turns by one and the same Rolling", s.Hosts[0].Name, h.Name)
+			return fmt.Errorf("%s and %s must be in the same rolling update", s.Hosts[0].Name, h.Name)
 		}
 	}
 	return errors.Join(s.Serial.Validate(), checkMaxFail(s.MaxFail))

@@ -72,7 +72,7 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 		h := newHost(in)
 		h.play = p
 		if seen[in.Name] {
-			h.fault(errors.New("it is named twice in one stage"))
+			h.fault(errors.New("the host is listed twice in the stage"))
 		}
 		seen[in.Name] = true
 		for _, r := range roles {
@@ -109,7 +109,7 @@ func (p *Play) know(h *Host) {
 	for _, r := range h.rollings() {
 		key := [2]string{h.Name, r.Name}
 		if known, ok := p.rollings[key]; ok && !reflect.DeepEqual(known, r) {
-			h.fault(fmt.Errorf("another stage has a different Rolling called %q", r.Name))
+			h.fault(fmt.Errorf("another stage has a different rolling update called %q", r.Name))
 		}
 		p.rollings[key] = r
 	}

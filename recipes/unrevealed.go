@@ -22,7 +22,7 @@ type UnrevealedError struct {
 }
 
 func (e *UnrevealedError) Error() string {
-	text := e.Where + " has " + sh.Masked + ", which is what a secret prints: Reveal() gives its value, and file.Upload deploys a document that really has the word"
+	text := e.Where + " has " + sh.Masked + ", the placeholder that a secret prints: call Reveal() to get its value, or use file.Upload if the text really contains that word"
 	if e.Task != "" {
 		text = e.Task + ": " + text
 	}

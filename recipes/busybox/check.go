@@ -27,7 +27,7 @@ func (p Parameters) check(inv *inventory.Inventory, bastions []inventory.Host) e
 		fault("home: %q is not the absolute path of a directory", p.Home)
 	}
 	if p.Valid < time.Hour {
-		fault("valid: a certificate for %v would have to be renewed all the time, want 1h at least", p.Valid)
+		fault("valid: %v is too short; the certificate must be valid for at least 1h", p.Valid)
 	}
 	hosts, names := map[netip.Addr]string{}, map[string]bool{}
 	for _, h := range inv.Hosts() {
@@ -35,21 +35,21 @@ func (p Parameters) check(inv *inventory.Inventory, bastions []inventory.Host) e
 			continue
 		}
 		if other, taken := hosts[h.Address.Addr()]; taken {
-			fault("the address %s is that of %s and of %s", h.Address.Addr(), other, h.Name)
+			fault("the address %s is used by both %s and %s", h.Address.Addr(), other, h.Name)
 		}
 		hosts[h.Address.Addr()], names[h.Name] = h.Name, true
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Names)) {
 		if short := strings.TrimSuffix(name, "."+p.Domain); names[name] || names[short] {
-			fault("names: %s is a host, whose address is its hrun_address", name)
+			fault("names: %s is an inventory host; set its hrun_address instead", name)
 		}
 	}
 	for _, b := range bastions {
 		if !b.Address.IsValid() {
-			fault("bastion %s has no hrun_address, at which it answers", b.Name)
+			fault("bastion %s has no hrun_address; set it to the address to listen on", b.Name)
 		}
 		if b.Connection.Authority != "" && b.Connection.User == "" {
-			fault("nobody is named who logs in to bastion %s; set ansible_user", b.Name)
+			fault("bastion %s has no login user; set ansible_user", b.Name)
 		}
 	}
 	for _, l := range p.DHCP.Leases {
@@ -58,7 +58,7 @@ func (p Parameters) check(inv *inventory.Inventory, bastions []inventory.Host) e
 		}
 	}
 	if len(bastions) > 1 && p.DHCP.given() {
-		fault("dhcp: the group bastions has %d hosts, and only one can give out the addresses", len(bastions))
+		fault("dhcp: the group bastions has %d hosts, but only one can be the DHCP server", len(bastions))
 	}
 	return multierror.Append(faults, p.checkRoutes()).ErrorOrNil()
 }
@@ -74,11 +74,11 @@ func (p Parameters) checkRoutes() error {
 		case !r.To.IsValid() || !r.Via.IsValid():
 			fault("entry %d needs both to and via, a network and its gateway", i+1)
 		case r.To.Bits() == 0:
-			fault("%s would lead everything into the lab", r.To)
+			fault("%s would route all traffic into the lab", r.To)
 		}
 		for _, other := range p.Routes[:i] {
 			if r.To == other.To {
-				fault("two lead to %s", r.To)
+				fault("duplicate route to %s", r.To)
 			}
 		}
 	}

@@ -54,7 +54,7 @@ func (p Parameters) login(play *recipes.Play, h *recipes.Host, made vm.Recipe) e
 		return err
 	}
 	if !p.NoKey {
-		play.Warn("%s has a key with which an intruder can log in as %s to every machine that trusts the SSH CA %s; busybox: {no_key: true} removes it", h.Name, strings.Join(users, ", "), name)
+		play.Warn("%s has a key that lets an intruder log in as %s to every machine that trusts the SSH CA %s; to remove it, set no_key: true under all: vars: busybox:", h.Name, strings.Join(users, ", "), name)
 	}
 	return sshca.Login{
 		Directory: path.Join(p.home(user), ".ssh"), Owner: user + ":" + user,

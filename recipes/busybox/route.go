@@ -89,7 +89,7 @@ func (w way) Plan(got string) (tasks.Change, error) {
 		return change, err
 	}
 	if was := change.Steps[0].Was; was != "absent" {
-		return tasks.Change{}, fmt.Errorf("there is another route to %s, %s, which was not made here: take it away if it is of no use, ip route del %s", w.To, was, w.To)
+		return tasks.Change{}, fmt.Errorf("there is another route to %s, %s, which hrun did not add; if it is not needed, run: ip route del %s", w.To, was, w.To)
 	}
 	switch gateway {
 	case "gateway connected":

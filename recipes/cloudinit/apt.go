@@ -51,7 +51,7 @@ func (a APT) validate() error {
 	named := make(map[string]bool)
 	for _, s := range a.Sources {
 		if s.Name == "" || s.Source == "" && s.Key == "" && s.KeyID == "" {
-			return fmt.Errorf("the apt source %q says nothing", s.Name)
+			return fmt.Errorf("the apt source %q is empty", s.Name)
 		}
 		if named[s.Name] {
 			return fmt.Errorf("there are two apt sources %q", s.Name)

@@ -42,7 +42,7 @@ func (t Text) check(text string, check func(string) (int, error)) error {
 	for n, line := range strings.Split(text, "\n") {
 		for _, p := range []string{hostnamePlaceholder, uuidPlaceholder, keyPlaceholder} {
 			if strings.Contains(line, p) {
-				return &GivenError{t.Name, n + 1, fmt.Errorf("the placeholder %s is not one of this file", p)}
+				return &GivenError{t.Name, n + 1, fmt.Errorf("the placeholder %s is not supported in this file", p)}
 			}
 		}
 	}
@@ -57,7 +57,7 @@ func checkUserData(text string) (int, error) {
 		return 0, nil // nothing is asked for
 	}
 	if !forms.MatchString(text + "\n") {
-		return 1, errors.New(`it begins with nothing that cloud-init knows, such as "#cloud-config" or "#!"`)
+		return 1, errors.New(`the first line must be a cloud-init header, such as "#cloud-config" or "#!"`)
 	}
 	if isConfig(text) {
 		return checkMapping(text)

@@ -33,7 +33,7 @@ func (c Command) validate() error {
 	case c.none():
 		return errors.New("a command is empty")
 	case c.Line != "" && len(c.Args) > 0:
-		return errors.New("a command has a line and arguments")
+		return errors.New("a command has both a line and arguments; set only one")
 	}
 	return nil
 }

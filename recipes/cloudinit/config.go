@@ -102,7 +102,7 @@ func (c Config) Validate() error {
 	switch c.EtcHosts {
 	case "", HostsManaged, HostsLocal, HostsUnmanaged:
 	default:
-		faults = append(faults, fmt.Errorf("/etc/hosts cannot be treated as %q", string(c.EtcHosts)))
+		faults = append(faults, fmt.Errorf("invalid mode %q for /etc/hosts", string(c.EtcHosts)))
 	}
 	for _, u := range c.Users {
 		faults = append(faults, u.validate())

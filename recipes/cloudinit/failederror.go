@@ -18,7 +18,7 @@ func (e *FailedError) Error() string {
 	if len(e.Errors) == 0 {
 		return "cloud-init: " + e.Why
 	}
-	return "cloud-init has failed: " + strings.Join(e.Errors, "; ") + " (/var/log/cloud-init-output.log and cloud-init.log on the machine say more)"
+	return "cloud-init failed: " + strings.Join(e.Errors, "; ") + " (see /var/log/cloud-init-output.log and cloud-init.log on the machine)"
 }
 
 // moduleError is how cloud-init tells which module has failed: as Python
@@ -34,7 +34,7 @@ func (f Finished) judge(instance, result string) error {
 		} `json:"v1"`
 	}
 	if err := json.Unmarshal([]byte(result), &r); err != nil || r.V1 == nil {
-		return fmt.Errorf("/run/cloud-init/result.json has %q", result)
+		return fmt.Errorf("unexpected content in /run/cloud-init/result.json: %q", result)
 	}
 	if len(r.V1.Errors) > 0 {
 		e := &FailedError{}
@@ -47,7 +47,7 @@ func (f Finished) judge(instance, result string) error {
 		return e
 	}
 	if f.Instance != "" && instance != f.Instance {
-		return &FailedError{Why: fmt.Sprintf("the machine has configured itself as %s (%s), and should be %s", instance, r.V1.Datasource, f.Instance)}
+		return &FailedError{Why: fmt.Sprintf("the machine was configured as instance %s (%s), expected %s", instance, r.V1.Datasource, f.Instance)}
 	}
 	return nil
 }

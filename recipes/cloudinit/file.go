@@ -52,7 +52,7 @@ func (f File) validate() error {
 		return fmt.Errorf("file %s: the mode %q is not octal", f.Path, f.Mode)
 	}
 	if f.Content != "" && !f.Secret.IsZero() {
-		return fmt.Errorf("file %s has a content and a secret one", f.Path)
+		return fmt.Errorf("file %s has both Content and Secret; set only one", f.Path)
 	}
 	return nil
 }

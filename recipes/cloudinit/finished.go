@@ -125,7 +125,7 @@ func (f Finished) Plan(got string) (c tasks.Change, err error) {
 	switch state {
 	case "none":
 		if f.Instance != "" {
-			return c, &FailedError{Why: "it has not run: the machine has found no seed, and should be " + f.Instance}
+			return c, &FailedError{Why: "it did not run, because the machine found no seed for instance " + f.Instance}
 		}
 		return c, nil
 	case "first boot", "going down":

@@ -37,7 +37,7 @@ const (
 )
 
 // errNoKey says that a given user-data wants a key, and there is none.
-var errNoKey = errors.New("it has the placeholder " + keyPlaceholder + ", and no public key is given to put there")
+var errNoKey = errors.New("the file has the placeholder " + keyPlaceholder + ", but no public key is set to replace it")
 
 // filled returns the seed with the given files' placeholders replaced, and
 // judges them.

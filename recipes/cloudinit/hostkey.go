@@ -29,10 +29,10 @@ func (k HostKey) validate() error {
 	switch k.Type {
 	case "rsa", "ecdsa", "ed25519":
 	default:
-		return fmt.Errorf("a host key cannot be of the type %q", k.Type)
+		return fmt.Errorf("unsupported host key type %q", k.Type)
 	}
 	if k.Private.IsZero() || k.Public == "" {
-		return fmt.Errorf("the %s host key has not both of its halves", k.Type)
+		return fmt.Errorf("the %s host key needs both Private and Public", k.Type)
 	}
 	return nil
 }

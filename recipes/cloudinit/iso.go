@@ -18,7 +18,7 @@ const Label = "cidata"
 func (s Seed) ISO() ([]byte, error) {
 	image, err := s.iso()
 	if err != nil {
-		return nil, fmt.Errorf("image of the seed: %w", err)
+		return nil, fmt.Errorf("building the seed image: %w", err)
 	}
 	return image, nil
 }

@@ -20,7 +20,7 @@ var (
 )
 
 // errOnlyWritten is returned by what writing an image needs nothing of.
-var errOnlyWritten = errors.New("the image is only written")
+var errOnlyWritten = errors.New("the image is write-only")
 
 // WriteAt leaves what is zero as it is, as an image is all zero to begin with.
 // The library needs that: after a file that fills its last sector it writes

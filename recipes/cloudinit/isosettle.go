@@ -32,7 +32,7 @@ func settle(image []byte, contents map[string]string) ([]byte, error) {
 		switch descriptor[0] {
 		case 255:
 			if s.copied != len(contents) {
-				return nil, fmt.Errorf("%d of %d files have a place in the image", s.copied, len(contents))
+				return nil, fmt.Errorf("only %d of %d files were found in the image", s.copied, len(contents))
 			}
 			return s.image, nil
 		case 1, 2:
@@ -95,7 +95,7 @@ func (s *settler) directory(root []byte, joliet bool) error {
 			continue
 		}
 		if length < 34 || at+length > len(records) {
-			return fmt.Errorf("a directory record of %d bytes", length)
+			return fmt.Errorf("invalid directory record of %d bytes", length)
 		}
 		if err := s.record(records[at:at+length], joliet); err != nil {
 			return err
@@ -110,7 +110,7 @@ func (s *settler) record(record []byte, joliet bool) error {
 	copy(record[18:], shortDate)
 	end := 33 + int(record[32])
 	if end > len(record) {
-		return fmt.Errorf("a directory record with a name of %d bytes", record[32])
+		return fmt.Errorf("invalid directory record with a name of %d bytes", record[32])
 	}
 	if !joliet {
 		return s.attributes(record[end+end%2:])
@@ -125,7 +125,7 @@ func (s *settler) record(record []byte, joliet bool) error {
 		return err
 	}
 	if !known || len(content) != len(extent) {
-		return fmt.Errorf("the image has a file %q of %d bytes", name, len(extent))
+		return fmt.Errorf("the image has an unexpected file %q of %d bytes", name, len(extent))
 	}
 	copy(extent, content)
 	s.copied++

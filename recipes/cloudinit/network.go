@@ -60,7 +60,7 @@ func (n Network) Text() (string, error) {
 // Validate refuses interfaces that cannot be, or that are named twice.
 func (n Network) Validate() error {
 	if n.Version < 0 || n.Version > 2 {
-		return fmt.Errorf("there is no version %d of network-config", n.Version)
+		return fmt.Errorf("unsupported network-config version %d; use 1 or 2", n.Version)
 	}
 	var faults []error
 	names, macs := map[string]bool{}, map[string]bool{}
@@ -73,7 +73,7 @@ func (n Network) Validate() error {
 			faults = append(faults, fmt.Errorf("interface %s: its name or its MAC is used twice", i.Name))
 		}
 		if i.Link != "" && !slices.ContainsFunc(n.Interfaces, func(l Interface) bool { return l.Name == i.Link && l.VLAN == 0 }) {
-			faults = append(faults, fmt.Errorf("interface %s: the machine has no interface %s to carry it", i.Name, i.Link))
+			faults = append(faults, fmt.Errorf("interface %s: its parent interface %s is not defined", i.Name, i.Link))
 		}
 		names[i.Name], macs[mac] = true, mac != ""
 	}
@@ -82,16 +82,16 @@ func (n Network) Validate() error {
 
 func (i Interface) validate() error {
 	if i.Name == "" || len(i.Name) > 15 {
-		return errors.New("a name has 1 to 15 bytes")
+		return errors.New("the name must be 1 to 15 bytes long")
 	}
 	if _, err := net.ParseMAC(i.MAC); i.MAC != "" && err != nil {
 		return err
 	}
 	if (i.VLAN != 0) != (i.Link != "") || i.VLAN < 0 || i.VLAN > 4094 {
-		return fmt.Errorf("VLAN %d of %q: a VLAN has a number of 1 to 4094 and an interface that carries it", i.VLAN, i.Link)
+		return fmt.Errorf("VLAN %d of %q: a VLAN needs an ID from 1 to 4094 and a parent interface", i.VLAN, i.Link)
 	}
 	if i.VLAN != 0 && i.MAC != "" {
-		return errors.New("a VLAN has no MAC of its own")
+		return errors.New("a VLAN cannot have its own MAC address")
 	}
 	for _, a := range i.Addresses {
 		if !a.IsValid() {
@@ -100,7 +100,7 @@ func (i Interface) validate() error {
 	}
 	for _, r := range i.Routes {
 		if !r.To.IsValid() || !r.Via.IsValid() {
-			return errors.New("a route has not both of its ends")
+			return errors.New("a route needs both To and Via")
 		}
 	}
 	for _, s := range i.Nameservers {

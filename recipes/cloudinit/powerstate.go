@@ -38,7 +38,7 @@ func (p PowerState) validate() error {
 		return nil
 	case "reboot", "poweroff", "halt":
 	default:
-		return fmt.Errorf("power state: %q is none of reboot, poweroff, halt", p.Mode)
+		return fmt.Errorf("power state: invalid mode %q; use reboot, poweroff or halt", p.Mode)
 	}
 	if p.Delay < 0 || p.Delay%time.Minute != 0 {
 		return fmt.Errorf("power state: the delay %s is not in whole minutes", p.Delay)

@@ -49,10 +49,10 @@ var (
 // Validate refuses a Root that is no absolute path, and a Name of several lines.
 func (s Schema) Validate() error {
 	if s.Root != "" && (!path.IsAbs(s.Root) || path.Clean(s.Root) != s.Root) {
-		return fmt.Errorf("root %q is no absolute path", s.Root)
+		return fmt.Errorf("root %q is not a clean absolute path", s.Root)
 	}
 	if strings.ContainsAny(s.Name, "\r\n\x00") {
-		return fmt.Errorf("name %q is no name", s.Name)
+		return fmt.Errorf("name %q must be a single line of text", s.Name)
 	}
 	return nil
 }
@@ -125,7 +125,7 @@ type verdict struct {
 // to do otherwise.
 func (s Schema) Plan(got string) (c tasks.Change, err error) {
 	if got == "none\n" {
-		c.Tentative = "there is no cloud-init in " + path.Join("/", s.Root) + " that could judge the cloud-configs"
+		c.Tentative = "there is no cloud-init in " + path.Join("/", s.Root) + " to validate the cloud-configs"
 		return c, nil
 	}
 	files := s.files()

@@ -53,7 +53,7 @@ set -e
 			faults = append(faults, err)
 		}
 		if f.Append || f.Defer {
-			faults = append(faults, fmt.Errorf("file %s can neither be appended to nor deferred here", f.Path))
+			faults = append(faults, fmt.Errorf("file %s: vendor files do not support Append or Defer", f.Path))
 		}
 		script += f.script() + "\n"
 	}

@@ -40,7 +40,7 @@ func (t text) yaml() (*yaml.Node, error) {
 	n := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: s}
 	switch {
 	case !utf8.ValidString(s):
-		return nil, errors.New("some of it is not text")
+		return nil, errors.New("a value is not valid UTF-8")
 	case literal(s):
 		n.Style = yaml.LiteralStyle
 	case !plain.MatchString(s) || words.MatchString(s):

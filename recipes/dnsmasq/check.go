@@ -30,7 +30,7 @@ func (f *faults) add(format string, args ...any) {
 // take reports what somebody else has already.
 func (f *faults) take(what, who string) {
 	if other, taken := f.taken[what]; taken && other != who {
-		f.add("%s is given to %s and to %s", what, other, who)
+		f.add("%s is assigned to both %s and %s", what, other, who)
 	}
 	f.taken[what] = who
 }
@@ -41,16 +41,16 @@ func (f *faults) take(what, who string) {
 func (s Server) check() error {
 	f := &faults{taken: map[string]string{}}
 	if len(s.Interfaces) == 0 {
-		f.add("no interface is named to listen on")
+		f.add("no interface to listen on; set Interfaces")
 	}
 	for i, name := range s.Interfaces {
 		if !interfaceName.MatchString(name) || name == "lo" {
-			f.add("%q is not the name of an interface in a network", name)
+			f.add("%q is not a valid interface to listen on", name)
 		}
 		f.take("interface "+name, fmt.Sprintf("entry %d", i+1))
 	}
 	if s.Domain != "" && !isName(s.Domain) {
-		f.add("%q is not the name of a domain", s.Domain)
+		f.add("%q is not a valid domain name", s.Domain)
 	}
 	for _, a := range s.Upstream {
 		if !usable(a) {
@@ -64,12 +64,12 @@ func (s Server) check() error {
 		r.check(f)
 		for _, other := range s.Ranges[:i] {
 			if r.Network.IsValid() && r.Network.Overlaps(other.Network) {
-				f.add("the ranges of %s and %s are in one network", other.Network, r.Network)
+				f.add("the networks %s and %s of two ranges overlap", other.Network, r.Network)
 			}
 		}
 		for _, record := range s.Records {
 			if r.gives(record.Address) {
-				f.add("the range from %s to %s gives away %s, the address of %s", r.From, r.To, record.Address, strings.Join(record.Names, ", "))
+				f.add("the range from %s to %s includes %s, the address of %s", r.From, r.To, record.Address, strings.Join(record.Names, ", "))
 			}
 		}
 	}
@@ -81,7 +81,7 @@ func (s Server) check() error {
 
 func (s Server) checkRecord(f *faults, r Record) {
 	if !usable(r.Address) {
-		f.add("%s is not an address for %s", r.Address, strings.Join(r.Names, ", "))
+		f.add("%s is not a valid address for %s", r.Address, strings.Join(r.Names, ", "))
 	}
 	if len(r.Names) == 0 {
 		f.add("the address %s has no names", r.Address)
@@ -90,7 +90,7 @@ func (s Server) checkRecord(f *faults, r Record) {
 	f.take("the address "+r.Address.String(), s.full(r.Names)[0])
 	for i, n := range r.Names {
 		if !isName(n) {
-			f.add("%q is not the name of a machine", n)
+			f.add("%q is not a valid host name", n)
 		}
 		// A machine may have an address of either family.
 		f.take(fmt.Sprintf("the name %s, IPv%d", s.full(r.Names[i : i+1])[0], version(r.Address)), r.Address.String())
@@ -102,7 +102,7 @@ func (s Server) checkLease(f *faults, l Lease) {
 	if who == "" {
 		who = l.MAC
 	} else if !label.MatchString(l.Name) {
-		f.add("%q is not one label, which the name of a lease is", l.Name)
+		f.add("the lease name %q must be a single DNS label", l.Name)
 	}
 	if !digits.MatchString(l.MAC) {
 		f.add("%q is not a MAC address, such as 08:00:27:00:41:15", l.MAC)
@@ -118,32 +118,32 @@ func (s Server) checkLease(f *faults, l Lease) {
 		within = within || r.holds(l.Address)
 	}
 	if !within {
-		f.add("the address %s of %s is not one of a machine in the network of a range", l.Address, who)
+		f.add("the address %s of %s is not a host address in the network of any range", l.Address, who)
 	}
 }
 
 func (r Range) check(f *faults) {
 	if !r.Network.IsValid() || !r.Network.Addr().Is4() || r.Network != r.Network.Masked() || r.Network.Bits() > 30 {
-		f.add("range: %s is not an IPv4 network of machines", r.Network)
+		f.add("range: %s is not an IPv4 network of size /30 or larger", r.Network)
 		return
 	}
 	if r.From.IsValid() != r.To.IsValid() {
-		f.add("the range in %s has one end only", r.Network)
+		f.add("the range in %s needs both from and to, or neither", r.Network)
 	} else if r.From.IsValid() && (!r.holds(r.From) || !r.holds(r.To) || r.To.Less(r.From)) {
-		f.add("from %s to %s is not a range of machines in %s", r.From, r.To, r.Network)
+		f.add("from %s to %s is not a range of host addresses in %s", r.From, r.To, r.Network)
 	}
 	if r.Lease != 0 && (r.Lease < 2*time.Minute || r.Lease%time.Second != 0 || r.Lease/time.Second >= 1<<32-1) {
-		f.add("a lease of %s: dnsmasq knows whole seconds, from 2m", r.Lease)
+		f.add("invalid lease time %s: must be whole seconds, from 2m to 4294967294s", r.Lease)
 	}
 	if r.Router.IsValid() && (!r.holds(r.Router) || r.gives(r.Router)) {
-		f.add("the router %s is not in %s, or the range gives it away", r.Router, r.Network)
+		f.add("the router %s must be in %s, and outside the DHCP range", r.Router, r.Network)
 	}
 	for _, a := range r.NameServers {
 		if !usable(a) || !a.Is4() {
 			f.add("%s is not the address of an IPv4 name server", a)
 		}
 		if r.gives(a) {
-			f.add("the range from %s to %s gives away %s, the address of a name server", r.From, r.To, a)
+			f.add("the range from %s to %s includes %s, the address of a name server", r.From, r.To, a)
 		}
 	}
 }

@@ -47,14 +47,14 @@ func seconds(s string) (time.Time, error) {
 	whole, fraction, ok := strings.Cut(s, ".")
 	sec, err := strconv.ParseInt(whole, 10, 64)
 	if err != nil {
-		return time.Time{}, fmt.Errorf("%q is no time: %w", s, err)
+		return time.Time{}, fmt.Errorf("%q is not a timestamp: %w", s, err)
 	}
 	if !ok {
 		return time.Unix(sec, 0), nil
 	}
 	nsec, err := strconv.ParseInt(fraction, 10, 64)
 	if err != nil || len(fraction) != 9 {
-		return time.Time{}, fmt.Errorf("%q is no time", s)
+		return time.Time{}, fmt.Errorf("%q is not a timestamp", s)
 	}
 	return time.Unix(sec, nsec), nil
 }

@@ -26,7 +26,7 @@ func parseCPUs(printed string) (n int, err error) {
 		from, err1 := strconv.Atoi(first)
 		to, err2 := strconv.Atoi(last)
 		if err1 != nil || err2 != nil || to < from {
-			return 0, fmt.Errorf("%q is no list of processors", list)
+			return 0, fmt.Errorf("%q is not a list of CPUs", list)
 		}
 		n += to - from + 1
 	}

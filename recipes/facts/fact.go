@@ -79,7 +79,7 @@ func (f Fact[T]) On(p *recipes.Play, host inventory.Host) (value T, known bool) 
 var ErrMissing = errors.New("the value is missing")
 
 // errSecret stands for an error that may quote a secret.
-var errSecret = errors.New("what the probe printed is refused, and not shown because it is secret")
+var errSecret = errors.New("the probe's output is invalid (not shown because it is secret)")
 
 // parse returns the value, and what of it is secret, also of what it refuses.
 func (f Fact[T]) parse(printed string) (value T, secrets []sh.Secret, err error) {

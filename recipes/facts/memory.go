@@ -31,7 +31,7 @@ func parseMemory(printed string) (s Sizes, err error) {
 		delete(fields, name)
 		number, ok := strings.CutSuffix(strings.TrimSpace(rest), " kB")
 		if *size, err = strconv.ParseInt(number, 10, 64); err != nil || !ok {
-			return Sizes{}, fmt.Errorf("/proc/meminfo has the line %q", strings.TrimSpace(line))
+			return Sizes{}, fmt.Errorf("unexpected line in /proc/meminfo: %q", strings.TrimSpace(line))
 		}
 		*size *= 1024
 	}

@@ -31,7 +31,7 @@ func Use[T any](h *recipes.Host, fact Fact[T], from inventory.Host, name string,
 			}
 			made.Task, err = task(value)
 			if err != nil {
-				err = fmt.Errorf("of the fact %s: %w", fact.Name, err)
+				err = fmt.Errorf("using fact %s: %w", fact.Name, err)
 			}
 			return made, err
 		},

@@ -44,7 +44,7 @@ func (s *Store) read(name string) (sh.Secret, error) {
 	case err != nil:
 		return sh.Secret{}, err
 	case twin.Reveal() != secret.Reveal():
-		return sh.Secret{}, fmt.Errorf("secret %q is there twice, as %s and as %s, and not the same: remove the wrong one", name, plain, sealed)
+		return sh.Secret{}, fmt.Errorf("secret %q has different values in %s and %s: remove the wrong one", name, plain, sealed)
 	}
 	return secret, nil
 }
@@ -53,7 +53,7 @@ func (s *Store) read(name string) (sh.Secret, error) {
 type missingError struct{ name, dir string }
 
 func (e *missingError) Error() string {
-	return fmt.Sprintf("there is no secret %q in %s; \"hrun secret set\" keeps one there", e.name, e.dir)
+	return fmt.Sprintf("there is no secret %q in %s; add it with \"hrun secret set\"", e.name, e.dir)
 }
 
 // Is reports whether the target is what it stands for.
@@ -89,7 +89,7 @@ func readBounded(path string, most int64) ([]byte, error) {
 
 func checkSize(size int) error {
 	if size == 0 || size > longest {
-		return fmt.Errorf("it has %d bytes: 1 to %d are allowed", size, longest)
+		return fmt.Errorf("the value has %d bytes; it must have 1 to %d", size, longest)
 	}
 	return nil
 }

@@ -55,7 +55,7 @@ func isIdentity(text string) bool {
 // identityName says which identity is used, and is never the identity itself.
 func (s *Store) identityName() string {
 	if isIdentity(s.Identity) {
-		return "the one in " + IdentityVariable
+		return "the identity in " + IdentityVariable
 	}
 	return s.Identity
 }
@@ -84,11 +84,11 @@ func (s *Store) identityText() ([]byte, error) {
 
 func readIdentity(path string) ([]byte, error) {
 	if path == "" {
-		return nil, fmt.Errorf("%w: set %s to a file with one", ErrNoIdentity, IdentityVariable)
+		return nil, fmt.Errorf("%w: set %s to the path of an identity file", ErrNoIdentity, IdentityVariable)
 	}
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) { // not wrapped: it is not the secret that is missing
-		return nil, fmt.Errorf("%w: %v; set %s, or make one with: hrun secret keygen", ErrNoIdentity, err, IdentityVariable)
+		return nil, fmt.Errorf("%w: %v; set %s, or create one with: hrun secret keygen", ErrNoIdentity, err, IdentityVariable)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNoIdentity, err)

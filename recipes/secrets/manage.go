@@ -51,7 +51,7 @@ func (s *Store) Set(name string, value sh.Secret) error {
 		return err
 	}
 	if err := s.writing(func() error { return s.write(name, value) }); err != nil {
-		return fmt.Errorf("keeping the secret %q: %w", name, err)
+		return fmt.Errorf("storing the secret %q: %w", name, err)
 	}
 	s.remember(value)
 	return nil

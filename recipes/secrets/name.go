@@ -14,7 +14,7 @@ const encrypted = ".age"
 // the store itself.
 func checkName(name string) error {
 	if name == "" || name[0] == '.' || strings.HasSuffix(name, encrypted) {
-		return fmt.Errorf("%q cannot name a secret: a name does not begin with a dot or end in %s", name, encrypted)
+		return fmt.Errorf("invalid secret name %q: it must not be empty, start with a dot or end in %s", name, encrypted)
 	}
 	return nil
 }

@@ -96,7 +96,7 @@ func (p *Person) parse(name string, text []byte) ([]age.Identity, error) {
 		switch {
 		case line == "" || line[0] == '#':
 		case strings.HasPrefix(line, pluginPrefix) && p == nil:
-			return nil, fmt.Errorf("%w: %s needs a plugin of age, which is not called here", ErrNoIdentity, name)
+			return nil, fmt.Errorf("%w: %s needs an age plugin, but plugins are disabled in non-interactive use", ErrNoIdentity, name)
 		case strings.HasPrefix(line, pluginPrefix):
 			identity, err := plugin.NewIdentity(line, p.ui())
 			if err != nil {
@@ -154,7 +154,7 @@ func (p *Person) decrypt(name string, text []byte) ([]age.Identity, error) {
 }
 
 func wrongPassphrase(name string) error {
-	return fmt.Errorf("%w: that is not the passphrase of %s", ErrNoIdentity, name)
+	return fmt.Errorf("%w: wrong passphrase for %s", ErrNoIdentity, name)
 }
 
 // ssh reads an OpenSSH private key.
@@ -181,12 +181,12 @@ func (p *Person) ssh(name string, pem []byte) (age.Identity, error) {
 	case *rsa.PrivateKey:
 		return agessh.NewRSAIdentity(key)
 	}
-	return nil, fmt.Errorf("%w: %s is of a kind that cannot decrypt; there are Ed25519 and RSA", ErrNoIdentity, name)
+	return nil, fmt.Errorf("%w: %s has a key type that cannot decrypt; use Ed25519 or RSA", ErrNoIdentity, name)
 }
 
 func (p *Person) passphrase(name string) (string, error) {
 	if p == nil || p.Ask == nil {
-		return "", fmt.Errorf("%w: %s is protected with a passphrase, which is not asked for here", ErrNoIdentity, name)
+		return "", fmt.Errorf("%w: %s is protected with a passphrase, and there is no way to prompt for it", ErrNoIdentity, name)
 	}
 	passphrase, err := p.Ask("passphrase of " + name)
 	if err != nil {
@@ -218,6 +218,6 @@ func (p *Person) ui() *plugin.ClientUI {
 			}
 			return answer == "1", err
 		},
-		WaitTimer: func(name string) { p.Tell(of(name, "waiting for it")) },
+		WaitTimer: func(name string) { p.Tell(of(name, "waiting for the plugin")) },
 	}
 }

@@ -64,7 +64,7 @@ func (s *Store) parseRecipients(written []string) ([]age.Recipient, error) {
 	all := make([]age.Recipient, len(written))
 	for i, w := range written {
 		if strings.HasPrefix(w, identityPrefix) || strings.HasPrefix(w, pluginPrefix) {
-			return nil, errors.New("a secret key stands where a recipient should; that key is no longer secret")
+			return nil, errors.New("a secret key was given as a recipient; treat that key as compromised")
 		}
 		var err error
 		switch {
@@ -76,7 +76,7 @@ func (s *Store) parseRecipients(written []string) ([]age.Recipient, error) {
 			all[i], err = plugin.NewRecipient(w, s.Person.ui())
 		default:
 			if all[i], err = age.ParseX25519Recipient(w); err != nil {
-				return nil, fmt.Errorf("recipient %q is neither one of age (age1…) nor an OpenSSH public key (ssh-ed25519 …, ssh-rsa …)", w)
+				return nil, fmt.Errorf("recipient %q is neither an age recipient (age1…) nor an OpenSSH public key (ssh-ed25519 …, ssh-rsa …)", w)
 			}
 		}
 		if err != nil {

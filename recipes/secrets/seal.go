@@ -15,7 +15,7 @@ import (
 // these, and says what to do about them.
 var (
 	ErrNoIdentity    = errors.New("there is no identity to decrypt it with")
-	ErrWrongIdentity = errors.New("it is not encrypted for the identity at hand")
+	ErrWrongIdentity = errors.New("it is not encrypted for your identity")
 	ErrDamaged       = errors.New("the file is damaged, or is not encrypted with age")
 	ErrNoRecipient   = errors.New("there is no recipient to encrypt for")
 )
@@ -42,7 +42,7 @@ func (s *Store) decrypt(body []byte) (sh.Secret, error) {
 	var wrong *age.NoIdentityMatchError
 	switch {
 	case errors.As(err, &wrong):
-		return sh.Secret{}, fmt.Errorf("%w (%s): someone who can read it must add yours: hrun secret recipients add RECIPIENT", ErrWrongIdentity, s.identityName())
+		return sh.Secret{}, fmt.Errorf("%w (%s): ask someone who can decrypt it to run: hrun secret recipients add RECIPIENT", ErrWrongIdentity, s.identityName())
 	case err != nil:
 		return sh.Secret{}, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}

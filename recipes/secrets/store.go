@@ -66,7 +66,7 @@ func (s *Store) Secret(name string, size int) (sh.Secret, error) {
 		return secret, err
 	}
 	if size <= 0 {
-		return sh.Secret{}, fmt.Errorf("secret %s: %d bytes are no secret", filepath.Join(s.dir, fileName(name)), size)
+		return sh.Secret{}, fmt.Errorf("secret %s: invalid size of %d bytes", filepath.Join(s.dir, fileName(name)), size)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -87,7 +87,7 @@ func (s *Store) Secret(name string, size int) (sh.Secret, error) {
 		return s.write(name, secret)
 	})
 	if err != nil {
-		return sh.Secret{}, fmt.Errorf("keeping the secret %q: %w", name, err)
+		return sh.Secret{}, fmt.Errorf("storing the secret %q: %w", name, err)
 	}
 	s.remember(secret)
 	return secret, nil
@@ -150,10 +150,10 @@ type ModeError struct {
 
 func (e *ModeError) Error() string {
 	if e.Mode.IsDir() {
-		return fmt.Sprintf("the directory %s has mode %04o: other users can replace the secrets in it; say: chmod go-w %s",
+		return fmt.Sprintf("the directory %s has mode %04o: other users can replace the secrets in it; run: chmod go-w %s",
 			e.Path, e.Mode.Perm(), sh.Quote(e.Path))
 	}
-	return fmt.Sprintf("secret %s has mode %04o: other users can get at it; make a new one, or say: chmod 600 %s",
+	return fmt.Sprintf("secret %s has mode %04o: other users can access it; replace it, or run: chmod 600 %s",
 		e.Path, e.Mode.Perm(), sh.Quote(e.Path))
 }
 

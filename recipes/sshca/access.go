@@ -51,12 +51,12 @@ func AccessOf(h inventory.Host) (Access, error) {
 	a.Groups, a.Users = set(a.Groups), set(append(a.Users, h.Connection.User))
 	for _, group := range a.Groups {
 		if !groupName.MatchString(group) {
-			return Access{}, fmt.Errorf("host %s: %s: %q is not a name of letters, digits and ._-", h.Name, Groups, group)
+			return Access{}, fmt.Errorf("host %s: %s: invalid name %q; use letters, digits and ._-", h.Name, Groups, group)
 		}
 	}
 	for _, user := range a.Users {
 		if !userName.MatchString(user) {
-			return Access{}, fmt.Errorf("host %s: %q is not a user name of letters, digits and ._@-", h.Name, user)
+			return Access{}, fmt.Errorf("host %s: invalid user name %q; use letters, digits and ._@-", h.Name, user)
 		}
 	}
 	return a, nil

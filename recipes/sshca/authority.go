@@ -36,9 +36,9 @@ func signer(secret sh.Secret) (ssh.Signer, error) {
 	var locked *ssh.PassphraseMissingError
 	switch {
 	case errors.As(err, &locked):
-		return nil, errors.New("the key is protected by a passphrase; load it into ssh-agent (docs/secrets.md), or take the passphrase off a copy with: ssh-keygen -p -N '' -f COPY")
+		return nil, errors.New("the key is protected by a passphrase; load it into ssh-agent (docs/secrets.md), or remove the passphrase from a copy with: ssh-keygen -p -N '' -f COPY")
 	case err != nil: // it is not shown: it may quote the secret
-		return nil, fmt.Errorf("the key's %d bytes are neither a seed of %d nor a private key as ssh-keygen writes it, nor \"ssh-agent PUBLIC-KEY\"", secret.Len(), ed25519.SeedSize)
+		return nil, fmt.Errorf("the key (%d bytes) is not a %d-byte seed, an OpenSSH private key or \"ssh-agent PUBLIC-KEY\"", secret.Len(), ed25519.SeedSize)
 	}
 	if _, err := parseKey(string(ssh.MarshalAuthorizedKey(signer.PublicKey()))); err != nil {
 		return nil, err

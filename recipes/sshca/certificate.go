@@ -103,17 +103,17 @@ func (c Certificate) check() (key ssh.PublicKey, comment string, err error) {
 	case !plain(c.Identity):
 		return nil, "", errors.New("the identity is empty or has control characters")
 	case len(c.Users) == 0:
-		return nil, "", errors.New("no user is named: sshd would let it in as anyone")
+		return nil, "", errors.New("no user is given: sshd would accept the certificate for any user")
 	case len(c.Users) > maxUsers:
-		return nil, "", fmt.Errorf("%d users are named, sshd accepts at most %d", len(c.Users), maxUsers)
+		return nil, "", fmt.Errorf("%d users are given, but sshd accepts at most %d", len(c.Users), maxUsers)
 	case slices.ContainsFunc(c.Users, func(u string) bool { return !plain(u) || strings.Contains(u, ",") }):
-		return nil, "", fmt.Errorf("one of the users %q is no name", c.Users)
+		return nil, "", fmt.Errorf("one of the user names %q is invalid", c.Users)
 	case slices.ContainsFunc(c.Sources, func(n netip.Prefix) bool { return !n.IsValid() || n != n.Masked() }):
 		return nil, "", fmt.Errorf("one of the sources %s is not a network", joined(c.Sources)) // sshd would refuse every login
 	case c.From.IsZero() || c.Until.IsZero() || first < 0:
-		return nil, "", errors.New("it needs a time from which and one until which it counts, after 1970")
+		return nil, "", errors.New("From and Until must both be set to times after 1970")
 	case first >= last:
-		return nil, "", fmt.Errorf("it would count from %s until %s, which is no time at all", stamp(c.From), stamp(c.Until))
+		return nil, "", fmt.Errorf("the validity period from %s until %s is empty", stamp(c.From), stamp(c.Until))
 	}
 	return key, comment, nil
 }
@@ -134,15 +134,15 @@ func publicKey(text string) (key ssh.PublicKey, comment string, err error) {
 	case line == "":
 		return nil, "", errors.New("no public key is given")
 	case strings.Contains(line, "PRIVATE KEY"):
-		return nil, "", errors.New("that is a private key, want the public one")
+		return nil, "", errors.New("got a private key, want the public key")
 	case strings.ContainsAny(line, "\r\n"):
 		return nil, "", errors.New("the public key is more than one line")
 	case err != nil:
-		return nil, "", errors.New("the public key is damaged, or none: want its type, base64 and perhaps a comment")
+		return nil, "", errors.New("the public key is damaged or invalid: want TYPE BASE64 [COMMENT]")
 	case len(options) > 0:
-		return nil, "", errors.New("the public key has options before it")
+		return nil, "", errors.New("the public key must not have options")
 	case certificate:
-		return nil, "", errors.New("the public key is a certificate itself")
+		return nil, "", errors.New("got a certificate, want a plain public key")
 	}
 	return key, comment, nil
 }

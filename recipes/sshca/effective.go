@@ -41,7 +41,7 @@ func (e effective) Plan(got string) (tasks.Change, error) {
 	case setting == "none":
 		err = fmt.Errorf("sshd has no TrustedUserCAKeys, want %s", e.Path)
 	case setting != e.Path:
-		err = fmt.Errorf("TrustedUserCAKeys is %s, want %s: sshd takes the first value that it finds, look for it in %s and %s", setting, e.Path, dropIns, config)
+		err = fmt.Errorf("TrustedUserCAKeys is %s, want %s: sshd uses the first value that it finds; check %s and %s", setting, e.Path, dropIns, config)
 	case lines[1] != "key":
 		err = fmt.Errorf("there is no public key in %s", e.Path)
 	}

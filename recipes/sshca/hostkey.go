@@ -27,7 +27,7 @@ func Renewed(machine string, keys int) string {
 // same, unless it is [Renewed].
 func HostKey(secrets recipes.Secrets, lab, machine string) (KeyPair, error) {
 	if secrets == nil {
-		return KeyPair{}, errors.New("host keys of machines are made of a secret, and there is no place to keep one")
+		return KeyPair{}, errors.New("host keys are derived from a secret, but there is no secret store")
 	}
 	secret, err := secrets.Secret(MachineKeys, 32)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 // made of the secret of that name, which is made if there is none yet.
 func Kept(secrets recipes.Secrets, name string) (Authority, error) {
 	if secrets == nil {
-		return Authority{}, fmt.Errorf("the SSH authority %q: %w", name, errNowhere)
+		return Authority{}, fmt.Errorf("the SSH CA %q: %w", name, errNowhere)
 	}
 	secret, err := secrets.Secret(name, 32)
 	if err != nil {
@@ -22,7 +22,7 @@ func Kept(secrets recipes.Secrets, name string) (Authority, error) {
 	}
 	authority, err := NewAuthority(secret)
 	if err != nil {
-		return Authority{}, fmt.Errorf("the SSH authority %q: %w", name, err)
+		return Authority{}, fmt.Errorf("the SSH CA %q: %w", name, err)
 	}
 	return authority, nil
 }
@@ -57,4 +57,4 @@ func Trusted(secrets recipes.Secrets, c inventory.Connection) (string, error) {
 	return lines, nil
 }
 
-var errNowhere = errors.New("there is no place to keep its key")
+var errNowhere = errors.New("there is no secret store for its key")

@@ -31,7 +31,7 @@ func parseKeys(text string) (string, error) {
 		keys.WriteString(key)
 	}
 	if keys.Len() == 0 {
-		return "", errors.New("no authority is given")
+		return "", errors.New("no SSH CA is given")
 	}
 	return keys.String(), nil
 }
@@ -47,16 +47,16 @@ func parseKey(text string) (string, error) {
 	encoded, _, _ := strings.Cut(strings.TrimLeft(rest, " "), " ")
 	switch {
 	case strings.Contains(kind, "-cert-"):
-		return "", errors.New("the authority is a certificate, want the key that signs certificates")
+		return "", errors.New("the SSH CA is a certificate, want the key that signs certificates")
 	case !slices.Contains(keyTypes, kind):
-		return "", fmt.Errorf("the authority begins with %q, want a public key of one of the types %s, without options", kind, strings.Join(keyTypes, ", "))
+		return "", fmt.Errorf("the SSH CA key starts with %q, want a public key of one of the types %s, without options", kind, strings.Join(keyTypes, ", "))
 	}
 	blob, err := base64.StdEncoding.DecodeString(encoded)
 	if err != nil {
-		return "", fmt.Errorf("the authority's key is cut or damaged: %w", err)
+		return "", fmt.Errorf("the SSH CA key is truncated or damaged: %w", err)
 	}
 	if n := len(kind); len(blob) < 4+n+4 || int(binary.BigEndian.Uint32(blob)) != n || string(blob[4:4+n]) != kind {
-		return "", fmt.Errorf("the authority says that it is of type %s, its key says otherwise", kind)
+		return "", fmt.Errorf("the SSH CA key does not match its declared type %s", kind)
 	}
 	return line + "\n", nil
 }

@@ -32,7 +32,7 @@ type KeyPair struct {
 func DeriveKey(secret sh.Secret, purpose string) (KeyPair, error) {
 	switch {
 	case secret.Len() < 16:
-		return KeyPair{}, fmt.Errorf("the key for %q: a secret of %d bytes is too short, want 16 at least", purpose, secret.Len())
+		return KeyPair{}, fmt.Errorf("the key for %q: a secret of %d bytes is too short, want at least 16", purpose, secret.Len())
 	case !plain(purpose):
 		return KeyPair{}, errors.New("the purpose of a key is empty or has control characters")
 	}

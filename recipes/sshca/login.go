@@ -52,9 +52,9 @@ func (l Login) On(h *recipes.Host) error {
 	}
 	switch {
 	case l.Authority.signer == nil:
-		return fmt.Errorf("sshca: no authority is given that could sign the certificate of %s", l.Identity)
+		return fmt.Errorf("sshca: no SSH CA to sign the certificate of %s; set Login.Authority", l.Identity)
 	case l.Valid < time.Minute:
-		return fmt.Errorf("sshca: a certificate for %v is of no use, want a minute at least", l.Valid)
+		return fmt.Errorf("sshca: a validity of %v is too short, want at least a minute", l.Valid)
 	}
 	certificate, err := newRenewal(file.Content{Path: key + "-cert.pub", Mode: 0o644, Owner: l.Owner}, l)
 	if err != nil {

@@ -33,7 +33,7 @@ func (t Trust) revoked(h *recipes.Host, trusted string) (string, error) {
 			return "", fmt.Errorf("%s: %w", Revoked, err)
 		}
 		if strings.Contains(trusted, strings.Fields(line)[1]) {
-			return "", errors.New(Revoked + ": that is the key of an SSH CA that the host trusts, and every certificate would be refused. To end the trust, remove the CA from hrun_ssh_ca")
+			return "", errors.New(Revoked + ": cannot revoke the key of an SSH CA that the host trusts: every certificate would be refused. To stop trusting it, remove the CA from hrun_ssh_ca")
 		}
 		lines.WriteString(line + "\n")
 	}
@@ -64,7 +64,7 @@ func (s sole) Plan(got string) (tasks.Change, error) {
 	case !ok:
 		return tasks.Change{}, fmt.Errorf("probe printed %q, want sshd's revokedkeys", got)
 	case file != "none" && file != s.Path:
-		return tasks.Change{}, fmt.Errorf("RevokedKeys is %s, and sshd takes one file: put its keys into %s, and remove the setting from %s or %s", file, Revoked, dropIns, config)
+		return tasks.Change{}, fmt.Errorf("RevokedKeys is %s, but sshd reads only one file: put its keys into %s, and remove the setting from %s or %s", file, Revoked, dropIns, config)
 	}
 	return tasks.Change{}, nil
 }

@@ -70,7 +70,7 @@ func publicKey(given string, inv *inventory.Inventory) (string, error) {
 	}
 	_, _, options, rest, err := ssh.ParseAuthorizedKey([]byte(key))
 	if err != nil || len(options) > 0 || strings.TrimSpace(string(rest)) != "" {
-		return "", fmt.Errorf("vm: %s: it is not one public key, as ssh-ed25519 AAAA… somebody", from)
+		return "", fmt.Errorf("vm: %s: expected exactly one public key, such as ssh-ed25519 AAAA… user@host", from)
 	}
 	return strings.TrimSpace(key), nil
 }

@@ -31,33 +31,33 @@ func (p Parameters) check() error {
 		faults = multierror.Append(faults, fmt.Errorf("vm: "+format, args...))
 	}
 	if !labName.MatchString(p.Lab) {
-		fault("lab: %q is not 1 to 20 lower-case letters and digits", p.Lab)
+		fault("lab: %q must be 1 to 20 lower-case letters and digits", p.Lab)
 	}
 	if _, ok := providers()[p.Provider]; p.Provider != "" && !ok {
-		fault("provider: there is no %q, only %s", p.Provider, names())
+		fault("provider: unknown provider %q; use one of %s", p.Provider, names())
 	}
 	for name, word := range map[string]string{"distribution": p.Distribution, "suite": p.Suite} {
 		if !release.MatchString(word) {
-			fault("%s: %q is not lower-case letters, digits, dots and dashes", name, word)
+			fault("%s: %q must consist of lower-case letters, digits, dots and dashes", name, word)
 		}
 	}
 	if !domainName.MatchString(p.Domain) {
-		fault("domain: %q is not letters, digits and dashes, with dots between", p.Domain)
+		fault("domain: %q is not a valid domain name; use letters, digits and dashes, separated by dots", p.Domain)
 	}
 	for name, dir := range map[string]string{"state": p.State, "cache": p.Cache} {
 		if path.Clean(dir) != dir || !directory.MatchString(dir) {
-			fault("%s: %q is not the absolute path of a directory, of letters, digits and ._-", name, dir)
+			fault("%s: %q must be an absolute path that consists of letters, digits and ._-", name, dir)
 		}
 	}
 	if p.SudoPassword != nil && !passwordHash.MatchString(p.SudoPassword.Reveal()) {
 		fault(`sudo_password: want the hash that "openssl passwd -6" prints, without a newline`)
 	}
 	if p.Boot < 0 {
-		fault("boot: %s is less than nothing", p.Boot)
+		fault("boot: %s must not be negative", p.Boot)
 	}
 	for _, name := range p.Packages {
 		if !packageName.MatchString(name) {
-			fault("packages: %q is not the name of a package", name)
+			fault("packages: %q is not a valid package name", name)
 		}
 	}
 	p.checkNetworks(fault)
@@ -69,21 +69,21 @@ func (p Parameters) checkNetworks(fault func(format string, args ...any)) {
 	names, nics := map[string]bool{"nat": true}, map[string]string{}
 	for _, n := range p.networks(nil) {
 		if !networkName.MatchString(n.Name) || names[n.Name] {
-			fault("networks: the name %q is taken, or is not 1 to 12 lower-case letters and digits", n.Name)
+			fault("networks: the name %q must be unique, not lan or nat, and 1 to 12 lower-case letters and digits", n.Name)
 		}
 		names[n.Name] = true
 		if other, taken := nics[n.NIC]; taken {
-			fault("nic: %q of the network %s is that of the network %s", n.NIC, n.Name, other)
+			fault("nic: %q of network %s is already used by network %s", n.NIC, n.Name, other)
 		} else if !interfaceName.MatchString(n.NIC) || slices.Contains([]string{".", "..", "lo"}, n.NIC) {
-			fault("nic: %q is not the name of an interface that can be made", n.NIC)
+			fault("nic: %q is not a valid name for a new interface", n.NIC)
 		}
 		nics[n.NIC] = n.Name
 		kind, known := kinds[n.Kind]
 		if !known {
-			fault("networks: %s: there is no kind %q, only internal, hostonly and nat", n.Name, n.Kind)
+			fault("networks: %s: unknown kind %q; use internal, hostonly or nat", n.Name, n.Kind)
 		}
 		if kind != kinds["hostonly"] && (n.Adapter != "" || n.Host.IsValid()) {
-			fault("networks: %s: adapter and host are for the kind hostonly", n.Name)
+			fault("networks: %s: adapter and host require kind: hostonly", n.Name)
 		}
 	}
 }

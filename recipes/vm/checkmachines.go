@@ -53,7 +53,7 @@ func (c *machineCheck) fault(m, format string, args ...any) {
 // take notes who has something that only one can have.
 func (c *machineCheck) take(m, what, value string) {
 	if other, taken := c.taken[what+value]; taken {
-		c.fault(m, "its %s %s is that of %s", what, value, other)
+		c.fault(m, "its %s %s is already used by %s", what, value, other)
 		return
 	}
 	c.taken[what+value] = m
@@ -63,30 +63,30 @@ func (c *machineCheck) take(m, what, value string) {
 func (c *machineCheck) members(n Network) {
 	for _, name := range slices.Concat(slices.Sorted(maps.Keys(n.Addresses)), n.DHCP) {
 		if !slices.ContainsFunc(c.machines, func(m inventory.Host) bool { return m.Name == name }) {
-			c.fault(name, "the network %s has it, and the group machines has not", n.Name)
+			c.fault(name, "it is in network %s, but not in the group machines", n.Name)
 		}
 	}
 }
 
 func (c *machineCheck) name(m inventory.Host) {
 	if !hostName.MatchString(m.Name) || m.Name == "net" {
-		c.fault(m.Name, "a machine cannot have this name; it takes at most 40 lower-case letters, digits and dashes")
+		c.fault(m.Name, "invalid name; use at most 40 lower-case letters, digits and dashes (\"net\" is reserved)")
 	}
 	if m.Name == c.hypervisor.Name {
-		c.fault(m.Name, "it is the hypervisor")
+		c.fault(m.Name, "it is the hypervisor; remove it from the group machines")
 	}
 }
 
 // login checks that somebody will be able to log in, and trust what answers.
 func (c *machineCheck) login(m inventory.Host) {
 	if m.Connection.User == "" {
-		c.fault(m.Name, "nobody is named who may log in; set ansible_user")
+		c.fault(m.Name, "it has no login user; set ansible_user")
 	}
 	if m.Connection.Authority == "" && c.Key == "" {
-		c.fault(m.Name, "no key will be let in; set hrun_ssh_ca, as ssh-ca, or the parameter key of vm")
+		c.fault(m.Name, "no key could log in; set hrun_ssh_ca: ssh-ca on the host, or key: under all: vars: vm:")
 	}
 	if len(m.Connection.KnownHosts) == 0 || !path.IsAbs(m.Connection.KnownHosts[0]) {
-		c.fault(m.Name, "no file is named for its host key; set ansible_ssh_common_args: -o UserKnownHostsFile=.hrun/known_hosts")
+		c.fault(m.Name, "it has no known_hosts file for its host key; set ansible_ssh_common_args: -o UserKnownHostsFile=.hrun/known_hosts")
 	}
 }
 
@@ -100,11 +100,11 @@ func (c *machineCheck) way(m inventory.Host) {
 	via := m.Connection.Via
 	switch {
 	case len(via) > 0 && via[len(via)-1] != c.hypervisor.Name:
-		c.fault(m.Name, "behind %[2]s, %[3]s is %[2]s itself; leave ansible_host out", via[len(via)-1], address)
+		c.fault(m.Name, "via %[2]s, the address %[3]s reaches %[2]s itself; remove ansible_host", via[len(via)-1], address)
 	case len(via) == 0 && c.hypervisor.Connection.Kind != inventory.Local:
-		c.fault(m.Name, "%s is this machine's, and the way in is at that of %s; set hrun_via: %s", address, c.hypervisor.Name, c.hypervisor.Name)
+		c.fault(m.Name, "%s is the control node, but the port is forwarded on %s; set hrun_via: %s", address, c.hypervisor.Name, c.hypervisor.Name)
 	case port == 0:
-		c.fault(m.Name, "no port of %s is named that is to lead to it; set ansible_port", address)
+		c.fault(m.Name, "it has no forwarded port on %s; set ansible_port", address)
 	default:
 		c.take(m.Name, "port", fmt.Sprintf("%d of 127.0.0.1", port))
 	}
@@ -112,7 +112,7 @@ func (c *machineCheck) way(m inventory.Host) {
 
 func (c *machineCheck) links(m inventory.Host) {
 	if !m.Address.IsValid() {
-		c.fault(m.Name, "it has no address; set hrun_address, as 192.168.4.21/27")
+		c.fault(m.Name, "it has no address; set hrun_address, such as 192.168.4.21/27")
 	}
 	is, known := c.particular[m.Name], map[string]bool{"nat": true}
 	for _, n := range c.networks(c.machines) {
@@ -120,7 +120,7 @@ func (c *machineCheck) links(m inventory.Host) {
 		if address, in := n.has(m.Name); in && address.IsValid() {
 			c.take(m.Name, "address", address.Addr().String())
 			if !address.IsSingleIP() && address.Bits() != address.Addr().BitLen()-1 && address == address.Masked() {
-				c.fault(m.Name, "its address %s is that of the network %s itself", address, n.Name)
+				c.fault(m.Name, "its address %s is the network address of %s", address, n.Name)
 			}
 		}
 	}
@@ -130,9 +130,9 @@ func (c *machineCheck) links(m inventory.Host) {
 		case !known[network]:
 			c.fault(m.Name, "macs: there is no network %s", network)
 		case err != nil || len(parsed) != 6 || strings.Contains(mac, "."):
-			c.fault(m.Name, "macs: %s is not a hardware address, as 08:00:27:12:34:56", mac)
+			c.fault(m.Name, "macs: %s is not a hardware address, such as 08:00:27:12:34:56", mac)
 		case parsed[0]&1 != 0:
-			c.fault(m.Name, "macs: %s is that of a group of machines", mac)
+			c.fault(m.Name, "macs: %s is a multicast address", mac)
 		default:
 			c.take(m.Name, "hardware address", parsed.String())
 		}
@@ -148,21 +148,21 @@ func (c *machineCheck) resources(m inventory.Host) {
 		c.fault(m.Name, "memory: %d MiB is too little; Debian boots with 256", is.Memory)
 	}
 	if is.Keys < 0 {
-		c.fault(m.Name, "keys: %d is less than 1, which is the first ones", is.Keys)
+		c.fault(m.Name, "keys: %d is invalid; key generations start at 1", is.Keys)
 	}
 	for _, name := range is.Packages {
 		if !packageName.MatchString(name) {
-			c.fault(m.Name, "packages: %q is not the name of a package", name)
+			c.fault(m.Name, "packages: %q is not a valid package name", name)
 		}
 	}
 	names := map[string]bool{}
 	for _, d := range is.Disks {
 		if !networkName.MatchString(d.Name) || names[d.Name] {
-			c.fault(m.Name, "disks: the name %q is taken, or is not 1 to 12 lower-case letters and digits", d.Name)
+			c.fault(m.Name, "disks: the name %q must be unique, and 1 to 12 lower-case letters and digits", d.Name)
 		}
 		names[d.Name] = true
 		if d.Size < 1 {
-			c.fault(m.Name, "disks: %s has a size of %d MiB", d.Name, d.Size)
+			c.fault(m.Name, "disks: %s has a size of %d MiB; it needs at least 1", d.Name, d.Size)
 		}
 	}
 }

@@ -46,7 +46,7 @@ func (d Down) Build(p *recipes.Play) error {
 	}
 	provider, ok := providers()[name]
 	if !ok {
-		return fmt.Errorf("vm: lab %s has been made by %q, and there is only %s", parameters.Lab, name, names())
+		return fmt.Errorf("vm: lab %s was created by the unknown provider %q; known providers: %s", parameters.Lab, name, names())
 	}
 	gone := p.Stage("no machines", []inventory.Host{hypervisor}, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(provider.Remove(parameters.empty(), parameters.Purge)...)
@@ -67,5 +67,5 @@ func (p Parameters) loss(machines []inventory.Host) string {
 	for i, m := range machines {
 		called[i] = m.Name
 	}
-	return fmt.Sprintf("%s: %s, and any other that it has", loss, strings.Join(called, ", "))
+	return fmt.Sprintf("%s: %s, and any others in the lab", loss, strings.Join(called, ", "))
 }

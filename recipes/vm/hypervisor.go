@@ -26,7 +26,7 @@ type Hypervisor struct {
 type NotMadeError struct{ Machine string }
 
 func (e *NotMadeError) Error() string {
-	return fmt.Sprintf("vm: %s is not a machine that was made by hrun, which could crash it and start it again", e.Machine)
+	return fmt.Sprintf("vm: cannot crash and restart %s: hrun did not create this machine", e.Machine)
 }
 
 // Of returns the hypervisor of the play's inventory: of the lab that the

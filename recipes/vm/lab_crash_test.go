@@ -47,7 +47,7 @@ func (p powered) Build(play *recipes.Play) error {
 }
 
 func (b *bench) notMade(t *testing.T) {
-	if _, err := b.run(t, powered{script: new(string)}); err == nil || !strings.Contains(err.Error(), node+" is not a machine that was made by hrun") {
+	if _, err := b.run(t, powered{script: new(string)}); err == nil || !strings.Contains(err.Error(), node+": hrun did not create this machine") {
 		t.Errorf("crashing a machine that does not exist: %v", err)
 	}
 }

@@ -30,10 +30,10 @@ func TestLabRefused(t *testing.T) {
 		change func(*vm.Parameters)
 		want   string
 	}{
-		"no room":           {func(p *vm.Parameters) { p.State = small + "/labs" }, "room on " + small + ": 200 MiB are needed, 150 MiB are free"},
-		"no room for image": {func(p *vm.Parameters) { p.Cache = small + "/cache" }, "room on " + small + ": 900 MiB are needed, 150 MiB are free"},
+		"no room":           {func(p *vm.Parameters) { p.State = small + "/labs" }, "disk space on " + small + ": 200 MiB are needed, 150 MiB are free"},
+		"no room for image": {func(p *vm.Parameters) { p.Cache = small + "/cache" }, "disk space on " + small + ": 900 MiB are needed, 150 MiB are free"},
 		"no such release":   {func(p *vm.Parameters) { p.Suite = "bullfrog" }, "debian bullfrog Release' does not have a Release file"},
-		"no source":         {func(p *vm.Parameters) { p.Distribution, p.Suite = "ubuntu", "noble" }, "a source of ubuntu noble"},
+		"no source":         {func(p *vm.Parameters) { p.Distribution, p.Suite = "ubuntu", "noble" }, "a package source for ubuntu noble"},
 		"disks":             {func(p *vm.Parameters) { p.Machine.Disks = []vm.Disk{{Name: "data", Size: 100}} }, "a container cannot have disks"},
 	} {
 		t.Run(name, func(t *testing.T) {

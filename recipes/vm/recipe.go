@@ -72,7 +72,7 @@ func (p Parameters) make(play *recipes.Play, machines []inventory.Host, particul
 	}
 	provider, ok := providers()[name]
 	if !ok {
-		return nil, fmt.Errorf("vm: there is no provider %q, only %s", name, names())
+		return nil, fmt.Errorf("vm: unknown provider %q; use one of %s", name, names())
 	}
 	if name == isVirtualBox {
 		play.Warn("the virtualbox provider is experimental: it has not been tested with a real VirtualBox")
@@ -128,7 +128,7 @@ func hypervisorOf(inv *inventory.Inventory) (inventory.Host, error) {
 	var empty *inventory.EmptyGroupError
 	switch {
 	case errors.As(err, &empty):
-		return inventory.Host{}, fmt.Errorf("vm: %w; name the host that makes the machines, or set provider: existing for machines that are there", err)
+		return inventory.Host{}, fmt.Errorf("vm: %w; add the host that creates the machines, or if they already exist, set provider: existing under all: vars: vm:", err)
 	case err != nil:
 		return inventory.Host{}, err
 	case len(hosts) != 1:

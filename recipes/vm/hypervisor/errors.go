@@ -9,5 +9,5 @@ type TakenError struct {
 }
 
 func (e *TakenError) Error() string {
-	return fmt.Sprintf("port %d of 127.0.0.1, which is to lead to %s, is taken by another program; set another ansible_port", e.Port, e.Machine)
+	return fmt.Sprintf("cannot forward port %d of 127.0.0.1 to %s: it is in use by another program; set another ansible_port", e.Port, e.Machine)
 }

@@ -15,7 +15,7 @@ type OthersError struct {
 }
 
 func (e *OthersError) Error() string {
-	return fmt.Sprintf("%s is not the directory of a lab: it has %s in it; see state: and lab: in vm:", e.Dir, strings.Join(e.Names, ", "))
+	return fmt.Sprintf("%s is not a lab directory: it contains %s; check state: and lab: under all: vars: vm:", e.Dir, strings.Join(e.Names, ", "))
 }
 
 // others is a part of a probe: it prints a line for each thing in the directory

@@ -58,5 +58,5 @@ func Short(line string) string {
 	if len(words) != 4 || words[0] != "room" {
 		return ""
 	}
-	return fmt.Sprintf("room on %s: %s MiB are needed, %s MiB are free", words[3], words[1], words[2])
+	return fmt.Sprintf("disk space on %s: %s MiB are needed, %s MiB are free", words[3], words[1], words[2])
 }

@@ -48,7 +48,7 @@ func archives() map[string]Archive {
 // Check refuses distributions that are not known.
 func (r Release) Check() error {
 	if _, known := archives()[r.Distribution]; !known {
-		return fmt.Errorf("images of %s cannot be built here, only of %s", r.Distribution, strings.Join(slices.Sorted(maps.Keys(archives())), " and "))
+		return fmt.Errorf("cannot build images of %s; supported distributions: %s", r.Distribution, strings.Join(slices.Sorted(maps.Keys(archives())), " and "))
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ type CannotError struct {
 }
 
 func (e *CannotError) Error() string {
-	return provider.Missing(e.Missing, e.Packages) + "; or use machines of your own: set provider: existing in vm: and point ansible_host at them"
+	return provider.Missing(e.Missing, e.Packages) + "; or use your own machines: set provider: existing under all: vars: vm: and point ansible_host at them"
 }
 
 // ChangedError says that a machine exists and is described differently now.
@@ -23,6 +23,6 @@ type ChangedError struct {
 }
 
 func (e *ChangedError) Error() string {
-	return fmt.Sprintf("%s was made as %q and is now described as %q; making it anew would lose its data: "+
-		"run recipes/vm/down first, or allow it with remake: true in vm:", e.Machine, e.Was, e.Want)
+	return fmt.Sprintf("%s was created as %q but is now configured as %q; recreating it would lose its data: "+
+		"run recipes/vm/down first, or set remake: true under all: vars: vm:", e.Machine, e.Was, e.Want)
 }

@@ -36,12 +36,12 @@ func (Provider) Check(l lab.Lab) error {
 			faults = multierror.Append(faults, fmt.Errorf("machine %s: a container cannot have disks", m.Name))
 		}
 		if base := l.ImageOf(m).Base; base != "" {
-			faults = multierror.Append(faults, fmt.Errorf("machine %s: a container begins with an image that is built here, not with %s", m.Name, base))
+			faults = multierror.Append(faults, fmt.Errorf("machine %s: a container can only use an image that hrun builds, not %s", m.Name, base))
 		}
 	}
 	for _, n := range l.Networks {
 		if n.Kind != lab.Internal {
-			faults = multierror.Append(faults, fmt.Errorf("network %s: containers have internal networks only", n.Name))
+			faults = multierror.Append(faults, fmt.Errorf("network %s: containers support only internal networks", n.Name))
 		}
 	}
 	return faults.ErrorOrNil()

@@ -95,23 +95,23 @@ func (p Preflight) Plan(got string) (tasks.Change, error) {
 		what, name, _ := strings.Cut(strings.TrimSpace(line), " ")
 		switch what {
 		case "root":
-			missing = append(missing, "it must be done as root (set ansible_become: true)")
+			missing = append(missing, "root privileges (set ansible_become: true)")
 		case "program":
 			missing = append(missing, name)
 			packages = append(packages, packageOf(name))
 		case "keyring":
-			missing = append(missing, "the keys of the archive of "+p.Image.Release.Distribution)
+			missing = append(missing, "the archive keyring of "+p.Image.Release.Distribution)
 			packages = append(packages, p.Image.Release.Archive().KeyringPackage)
 		case "namespaces":
-			missing = append(missing, "leave to make namespaces (in a container it needs to be a privileged one)")
+			missing = append(missing, "permission to create namespaces (a container must be privileged)")
 		case "overlay":
 			missing = append(missing, "the kernel's overlay file system")
 		case "cgroups":
-			missing = append(missing, "control groups that can be written to, below /sys/fs/cgroup")
+			missing = append(missing, "writable control groups under /sys/fs/cgroup")
 		case "layered":
-			missing = append(missing, p.State+" on a file system that is no overlay itself (set state: in vm:)")
+			missing = append(missing, p.State+" on a file system other than overlayfs (set state: under all: vars: vm:)")
 		case "source":
-			missing = append(missing, "a source of "+p.Image.Release.Distribution+" "+name+" in /etc/apt (name a mirror there and run apt-get update), or another suite: in vm:")
+			missing = append(missing, "a package source for "+p.Image.Release.Distribution+" "+name+" in /etc/apt (add a mirror there and run apt-get update), or another suite: under all: vars: vm:")
 		case "room":
 			missing = append(missing, hypervisor.Short(line))
 		default:

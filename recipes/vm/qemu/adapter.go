@@ -50,20 +50,20 @@ func adapters(l lab.Lab, m lab.Machine) ([]adapter, error) {
 		slot, found := strings.CutPrefix(a.nic, "enp0s")
 		var err error
 		if a.slot, err = strconv.Atoi(slot); !found || err != nil || a.slot < firstSlot || a.slot > lastSlot || strconv.Itoa(a.slot) != slot {
-			return nil, fmt.Errorf("nic %s: the interfaces of virtual machines are enp0s%d to enp0s%d, and VLANs of them", k.Network.NIC, firstSlot, lastSlot)
+			return nil, fmt.Errorf("nic %s: a virtual machine's interface must be one of enp0s%d to enp0s%d, or a VLAN on one", k.Network.NIC, firstSlot, lastSlot)
 		}
 		i := slices.IndexFunc(all, func(other adapter) bool { return other.nic == a.nic })
 		if i < 0 {
 			nat := slices.IndexFunc(all, func(other adapter) bool { return other.nat && a.nat })
 			if nat >= 0 { // QEMU would give both the same addresses, and the port that leads in
-				return nil, fmt.Errorf("%s and %s both lead to a network of the kind nat, of which one is for ansible_port if that is set; there can be one", all[nat].nic, a.nic)
+				return nil, fmt.Errorf("%s and %s are both on a NAT network, but only one may be (a forwarded ansible_port uses one)", all[nat].nic, a.nic)
 			}
 			all = append(all, a)
 			continue
 		}
 		switch other := &all[i]; {
 		case other.nat || a.nat:
-			return nil, fmt.Errorf("%s cannot lead to a network of the kind nat and to another one", a.nic)
+			return nil, fmt.Errorf("%s cannot be on both a NAT network and another network", a.nic)
 		case a.mac != "" && other.mac != "" && a.mac != other.mac:
 			return nil, fmt.Errorf("%s cannot have both the hardware addresses %s and %s", a.nic, other.mac, a.mac)
 		case other.mac == "":

@@ -25,8 +25,8 @@ type ChangedError struct {
 }
 
 func (e *ChangedError) Error() string {
-	return fmt.Sprintf("%s was made from %s and is now described as %s; making it anew would lose its data: "+
-		"run recipes/vm/down first, or allow it with remake: true in vm:", e.Machine, e.Was, e.Want)
+	return fmt.Sprintf("%s was created from %s but is now configured as %s; recreating it would lose its data: "+
+		"run recipes/vm/down first, or set remake: true under all: vars: vm:", e.Machine, e.Was, e.Want)
 }
 
 // RunningError says that a machine is on and has other hardware than is wanted.
@@ -36,8 +36,8 @@ type RunningError struct {
 }
 
 func (e *RunningError) Error() string {
-	return fmt.Sprintf("%s is on, with %s, and is now described with %s: switch it off, and the next run changes it, "+
-		"or allow hrun to switch it off and on with restart: true in vm:", e.Machine, orNothing(e.Was), orNothing(e.Want))
+	return fmt.Sprintf("%s is running with %s but is now configured with %s: shut it down and run again, "+
+		"or let hrun restart it: set restart: true under all: vars: vm:", e.Machine, orNothing(e.Was), orNothing(e.Want))
 }
 
 func orNothing(hardware string) string {
@@ -55,6 +55,6 @@ type DiskError struct {
 }
 
 func (e *DiskError) Error() string {
-	return fmt.Sprintf("%s has a disk %s MiB that is described no more, or with another size; it may hold data: "+
-		"describe it as it is, or allow its loss with remake: true in vm:", e.Machine, e.Disk)
+	return fmt.Sprintf("%s has a disk %s MiB that was removed or resized in the inventory, and may hold data: "+
+		"restore its entry, or to discard the data, set remake: true under all: vars: vm:", e.Machine, e.Disk)
 }

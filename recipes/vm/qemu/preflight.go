@@ -144,25 +144,25 @@ func (p Preflight) Plan(got string) (tasks.Change, error) {
 func (p Preflight) missing(what, name string) (words, pkg string) {
 	switch what {
 	case "root":
-		return "it must be done as root (set ansible_become: true)", ""
+		return "root privileges (set ansible_become: true)", ""
 	case "program":
 		return name, programs[name] + builders[name]
 	case "processor":
-		return "a processor of the kind x86_64 (this is " + name + ")", ""
+		return "an x86_64 processor (this is " + name + ")", ""
 	case "tun":
 		return "the device /dev/net/tun (modprobe tun)", ""
 	case "namespaces":
-		return "leave to make network namespaces (in a container it needs to be a privileged one)", ""
+		return "permission to create network namespaces (a container must be privileged)", ""
 	case "cgroups":
-		return "control groups that can be written to, below /sys/fs/cgroup", ""
+		return "writable control groups under /sys/fs/cgroup", ""
 	case "absent":
 		return "the disk image " + name + " (there is no such file on the hypervisor; see image: in vm_machine:)", ""
 	case "unreadable":
 		return "a disk image in " + name + " that QEMU can read", ""
 	case "keyring":
-		return "the keys of the archive of " + name, image.Release{Distribution: name}.Archive().KeyringPackage
+		return "the archive keyring of " + name, image.Release{Distribution: name}.Archive().KeyringPackage
 	case "source":
-		return "a source of " + name + " in /etc/apt (name a mirror there and run apt-get update)", ""
+		return "a package source for " + name + " in /etc/apt (add a mirror there and run apt-get update)", ""
 	}
 	return "", ""
 }

@@ -35,7 +35,7 @@ func (Provider) Check(l lab.Lab) error {
 	var faults *multierror.Error
 	for _, n := range l.Networks {
 		if n.Kind == lab.HostOnly {
-			faults = multierror.Append(faults, fmt.Errorf("network %s: qemu has no hostonly networks; the hypervisor reaches machines by their ports of 127.0.0.1", n.Name))
+			faults = multierror.Append(faults, fmt.Errorf("network %s: qemu has no hostonly networks; the hypervisor reaches machines through forwarded ports on 127.0.0.1", n.Name))
 		}
 	}
 	for _, m := range l.Machines {
@@ -48,7 +48,7 @@ func (Provider) Check(l lab.Lab) error {
 			_, err = adapters(l, m)
 		}
 		if err == nil && len(m.Disks) > mostDisks {
-			err = fmt.Errorf("there is room for %d disks besides the first one, not for %d", mostDisks, len(m.Disks))
+			err = fmt.Errorf("at most %d additional disks are supported, got %d", mostDisks, len(m.Disks))
 		}
 		if err != nil {
 			faults = multierror.Append(faults, fmt.Errorf("machine %s: %w", m.Name, err))

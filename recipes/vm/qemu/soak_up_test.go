@@ -72,7 +72,7 @@ func (c cluster) memory(t *testing.T) {
 	c.Edit(t, "        busybox:\n", "        busybox:\n          vm_machine: {memory: 1280}\n")
 	out, errs, code := c.Run(t, patiently("apply", "vm")...)
 	out += errs
-	if code != 2 || !strings.Contains(out, "busybox is on, with memory 1024 MiB, and is now described with memory 1280 MiB") {
+	if code != 2 || !strings.Contains(out, "busybox is running with memory 1024 MiB but is now configured with memory 1280 MiB") {
 		t.Errorf("exit %d: %s", code, out)
 	}
 	before := c.ssh(t, "busybox", "cat /proc/sys/kernel/random/boot_id && touch /root/kept")

@@ -51,7 +51,7 @@ func adapters(l lab.Lab, m lab.Machine) (list []Adapter, err error) {
 			return nil, fmt.Errorf("network %s: %w", n.Name, err)
 		}
 		if had, shared := seen[parent]; shared && had.String() != a.String() {
-			return nil, fmt.Errorf("network %s: its adapter %s is used for something else, too: %s, and %s", n.Name, parent, had, a)
+			return nil, fmt.Errorf("network %s: its adapter %s has conflicting settings: %s, and %s", n.Name, parent, had, a)
 		}
 		seen[parent] = a
 	}
@@ -69,7 +69,7 @@ func adapters(l lab.Lab, m lab.Machine) (list []Adapter, err error) {
 		list = append(list, a)
 	}
 	if !forwarded {
-		return nil, fmt.Errorf("port %d cannot lead to it, because none of its networks is of the kind NAT", m.Forward)
+		return nil, fmt.Errorf("cannot forward port %d: the machine has no NAT network", m.Forward)
 	}
 	return list, nil
 }
@@ -78,7 +78,7 @@ func adapter(l lab.Lab, m lab.Machine, link lab.Link, parent string) (Adapter, e
 	n := link.Network
 	number := slices.Index(slots[:], parent) + 1
 	if number == 0 {
-		return Adapter{}, fmt.Errorf("there is no adapter for the interface %s: VirtualBox has %s, and VLANs of them", n.NIC, strings.Join(slots[:], ", "))
+		return Adapter{}, fmt.Errorf("there is no adapter for the interface %s: use one of %s, or a VLAN on one", n.NIC, strings.Join(slots[:], ", "))
 	}
 	mac, err := hardwareAddress(l, m, link, number)
 	a := Adapter{MAC: mac}
@@ -101,7 +101,7 @@ func hardwareAddress(l lab.Lab, m lab.Machine, link lab.Link, number int) (strin
 	}
 	mac := strings.ToUpper(strings.NewReplacer(":", "", "-", "").Replace(link.MAC))
 	if !unicast.MatchString(mac) {
-		return "", fmt.Errorf("%q is not the address of a single adapter, such as 08:00:27:12:34:56", link.MAC)
+		return "", fmt.Errorf("%q is not a unicast MAC address, such as 08:00:27:12:34:56", link.MAC)
 	}
 	return mac, nil
 }

@@ -34,7 +34,7 @@ func (Provider) Check(l lab.Lab) error {
 		faults = multierror.Append(faults, fmt.Errorf("virtualbox: "+format, args...))
 	}
 	if !directory.MatchString(l.State) {
-		fault("state: %q is not the absolute path of a directory, of letters, digits, spaces and ._+@-", l.State)
+		fault("state: %q must be an absolute path that consists of letters, digits, spaces and ._+@-", l.State)
 	}
 	hosts := map[string]netip.Prefix{}
 	for _, n := range l.Networks {
@@ -42,13 +42,13 @@ func (Provider) Check(l lab.Lab) error {
 			continue
 		}
 		if !interfaceName.MatchString(n.Adapter) {
-			fault("network %s: its adapter is %q, and must be the name of a host-only interface, as vboxnet0", n.Name, n.Adapter)
+			fault("network %s: adapter %q must be the name of a host-only interface, such as vboxnet0", n.Name, n.Adapter)
 		}
 		if n.Host.IsValid() && !n.Host.Addr().Is4() {
-			fault("network %s: the hypervisor's address in it is %s, and must be one of IPv4", n.Name, n.Host)
+			fault("network %s: the hypervisor's address %s must be IPv4", n.Name, n.Host)
 		}
 		if had, again := hosts[n.Adapter]; again && n.Host.IsValid() && had.IsValid() && had != n.Host {
-			fault("network %s: the hypervisor's address on %s is %s, and %s in another network", n.Name, n.Adapter, n.Host, had)
+			fault("network %s: the hypervisor's address on %s is %s, but %s in another network", n.Name, n.Adapter, n.Host, had)
 		}
 		hosts[n.Adapter] = n.Host
 	}
@@ -67,9 +67,9 @@ func checkMachine(l lab.Lab, m lab.Machine, owners map[string]string) (faults []
 	fault := func(format string, args ...any) { faults = append(faults, fmt.Errorf(format, args...)) }
 	switch base := l.ImageOf(m).Base; {
 	case base == "":
-		fault("there is nothing to clone; name a machine of VirtualBox as its base image")
+		fault("there is nothing to clone; set image: under vm_machine: to the name of a VirtualBox machine")
 	case !machineName.MatchString(base):
-		fault("the base image %q cannot be the name of a machine", base)
+		fault("the base image %q is not a valid machine name", base)
 	case base == m.Name:
 		fault("it cannot be a clone of itself")
 	}
@@ -86,7 +86,7 @@ func checkMachine(l lab.Lab, m lab.Machine, owners map[string]string) (faults []
 	}
 	for _, a := range list {
 		if owner, taken := owners[a.MAC]; taken {
-			fault("the MAC %s of %s is that of %s", a.MAC, slots[a.Number-1], owner)
+			fault("the MAC %s of %s is already used by %s", a.MAC, slots[a.Number-1], owner)
 		}
 		owners[a.MAC] = strings.TrimSpace(m.Name + " " + slots[a.Number-1])
 	}
@@ -99,12 +99,12 @@ func checkMachine(l lab.Lab, m lab.Machine, owners map[string]string) (faults []
 func checkDisks(disks []lab.Disk) (faults []error) {
 	fault := func(format string, args ...any) { faults = append(faults, fmt.Errorf(format, args...)) }
 	if len(disks) > mostDisks {
-		fault("it cannot have %d further disks, only %d", len(disks), mostDisks)
+		fault("it cannot have %d additional disks, only %d", len(disks), mostDisks)
 	}
 	seen := map[string]bool{}
 	for _, d := range disks {
 		if !diskName.MatchString(d.Name) || seen[d.Name] {
-			fault("the name of disk %q is taken, or is not 1 to 20 lower-case letters and digits", d.Name)
+			fault("the name of disk %q must be unique, and 1 to 20 lower-case letters and digits", d.Name)
 		}
 		if d.Size < 1 || d.Size > 1<<31 {
 			fault("disk %s cannot have %d MiB", d.Name, d.Size)

@@ -19,7 +19,7 @@ type TakenError struct {
 }
 
 func (e *TakenError) Error() string {
-	return fmt.Sprintf("there is a machine %s in VirtualBox, {%s}, that was not made by hrun for this lab; rename it, or the host in the inventory", e.Machine, e.UUID)
+	return fmt.Sprintf("VirtualBox already has a machine %s, {%s}, that hrun did not create for this lab; rename it, or the host in the inventory", e.Machine, e.UUID)
 }
 
 // LeftError says that there are files of a machine that VirtualBox does not
@@ -27,7 +27,7 @@ func (e *TakenError) Error() string {
 type LeftError struct{ Machine, Dir string }
 
 func (e *LeftError) Error() string {
-	return fmt.Sprintf("%s holds files of %s, which VirtualBox does not know any more: say VBoxManage registervm %s/%s.vbox, or run recipes/vm/down, or allow their loss with remake: true in vm:", e.Dir, e.Machine, e.Dir, e.Machine)
+	return fmt.Sprintf("%s holds files of %s, which is no longer registered in VirtualBox: run VBoxManage registervm %s/%s.vbox; or to discard them, run recipes/vm/down or set remake: true under all: vars: vm:", e.Dir, e.Machine, e.Dir, e.Machine)
 }
 
 // ChangedError says that a machine exists and is described differently now, in
@@ -38,7 +38,7 @@ type ChangedError struct {
 }
 
 func (e *ChangedError) Error() string {
-	return fmt.Sprintf("%s was made as %q and is now described as %q; making it anew would lose its data: run recipes/vm/down first, or allow it with remake: true in vm:", e.Machine, e.Was, e.Want)
+	return fmt.Sprintf("%s was created as %q but is now configured as %q; recreating it would lose its data: run recipes/vm/down first, or set remake: true under all: vars: vm:", e.Machine, e.Was, e.Want)
 }
 
 // OnError says that a machine differs in what can be changed only while it is
@@ -50,11 +50,11 @@ type OnError struct {
 }
 
 func (e *OnError) Error() string {
-	what := fmt.Sprintf("%s differs in %s, which can be changed only while it is off, and it is %s: ", e.Machine, strings.Join(e.Differs, ", "), e.State)
+	what := fmt.Sprintf("%s differs in %s, which can be changed only while it is off, but it is %s: ", e.Machine, strings.Join(e.Differs, ", "), e.State)
 	if strings.HasSuffix(e.State, "saved") {
-		return what + "start it, or give up what is saved with VBoxManage discardstate " + e.Machine
+		return what + "start it, or discard its saved state with VBoxManage discardstate " + e.Machine
 	}
-	return what + "shut it down first, or allow that it is switched off and on with restart: true in vm:"
+	return what + "shut it down first, or let hrun restart it: set restart: true under all: vars: vm:"
 }
 
 // ControllerError says that a machine has no controller for what is to be
@@ -70,7 +70,7 @@ func (e *ControllerError) Error() string {
 	if e.Slot == "" {
 		return fmt.Sprintf("%s has no %s controller; its base must have one: VBoxManage storagectl BASE --name %s --add %s", e.Machine, e.Want, e.Want, strings.ToLower(e.Want))
 	}
-	return fmt.Sprintf("%s has %s at %s, where the seed belongs; free that place in its base", e.Machine, e.Has, e.Slot)
+	return fmt.Sprintf("%s has %s at %s, which the seed needs; free that slot in the base machine", e.Machine, e.Has, e.Slot)
 }
 
 // ChipsetError says that the adapters of a machine are in other PCI slots than
@@ -78,7 +78,7 @@ func (e *ControllerError) Error() string {
 type ChipsetError struct{ Machine, Has string }
 
 func (e *ChipsetError) Error() string {
-	return fmt.Sprintf("%s has the chipset %s, with which its interfaces have other names than enp0s3 and so on: say VBoxManage modifyvm BASE --chipset piix3 for its base, and make the machine anew", e.Machine, e.Has)
+	return fmt.Sprintf("%s has the chipset %s, so its interfaces are not named enp0s3 and so on: run VBoxManage modifyvm BASE --chipset piix3 on the base machine, and recreate this one", e.Machine, e.Has)
 }
 
 // ShrinkError says that a disk is larger than it is described.
@@ -88,7 +88,7 @@ type ShrinkError struct {
 }
 
 func (e *ShrinkError) Error() string {
-	return fmt.Sprintf("disk %s of %s has %d MiB and is described with %d; a disk is never made smaller", e.Disk, e.Machine, e.Has, e.Want)
+	return fmt.Sprintf("disk %s of %s has %d MiB but is configured with %d; hrun never shrinks a disk", e.Disk, e.Machine, e.Has, e.Want)
 }
 
 // InterfaceError says that a host-only interface cannot be what a network
@@ -101,7 +101,7 @@ type InterfaceError struct {
 
 func (e *InterfaceError) Error() string {
 	if e.Next != "" {
-		return fmt.Sprintf("there is no host-only interface %s, and VirtualBox would call the next one %s: set adapter: %s, or make it yourself with VBoxManage hostonlyif create", e.Interface, e.Next, e.Next)
+		return fmt.Sprintf("there is no host-only interface %s, and VirtualBox would call the next one %s: set adapter: %s, or create it with VBoxManage hostonlyif create", e.Interface, e.Next, e.Next)
 	}
-	return fmt.Sprintf("the host-only interface %s was not made by hrun and has the address %s, not %s: set host: to its address, use another adapter, or change it with VBoxManage hostonlyif ipconfig", e.Interface, e.Has, e.Want)
+	return fmt.Sprintf("the host-only interface %s was not created by hrun and has the address %s, not %s: set host: to its address, use another adapter, or change it with VBoxManage hostonlyif ipconfig", e.Interface, e.Has, e.Want)
 }

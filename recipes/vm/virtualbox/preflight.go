@@ -101,9 +101,9 @@ func (p Preflight) Plan(got string) (c tasks.Change, err error) {
 		first, second, _ := strings.Cut(rest, " ")
 		switch what {
 		case "program":
-			missing("there is no VBoxManage: install VirtualBox, or set another provider: in vm:")
+			missing("there is no VBoxManage: install VirtualBox, or set another provider: under all: vars: vm:")
 		case "module":
-			missing("VirtualBox has no kernel module here and cannot start machines: say sudo /sbin/vboxconfig")
+			missing("VirtualBox has no kernel module here and cannot start machines: run sudo /sbin/vboxconfig")
 		case "version":
 			if !supported(rest) {
 				missing("VirtualBox %s is too old: 6.1 or newer is needed", rest)
@@ -113,13 +113,13 @@ func (p Preflight) Plan(got string) (c tasks.Change, err error) {
 				return c, &TakenError{Machine: first, UUID: second}
 			}
 		case "unreadable":
-			missing("VirtualBox cannot read the files of %s, which hrun has made: see that the disk is there that they are on, or run recipes/vm/down", rest)
+			missing("VirtualBox cannot read the files of %s, which hrun created: check that their disk is mounted, or run recipes/vm/down", rest)
 		case "base":
 			p.base(first, second, missing)
 		case "directory":
-			missing("%s cannot be written to: set state: in vm: to a directory of the user who is to own the machines", rest)
+			missing("%s is not writable: set state: under all: vars: vm: to a directory of the user who will own the machines", rest)
 		case "room":
-			missing("the machines need %s MiB in %s, and there are %s: free some, or set state: in vm:", first, p.State, second)
+			missing("the machines need %s MiB in %s, but only %s are free: free some space, or set state: under all: vars: vm:", first, p.State, second)
 		default:
 			return c, fmt.Errorf("the probe printed %q", line)
 		}
@@ -134,7 +134,7 @@ func (p Preflight) base(state, name string, missing func(string, ...any)) {
 	switch state {
 	case "poweroff", "aborted":
 	case "absent":
-		missing("there is no machine %s in VirtualBox to be cloned: make or import it, or name another base image", name)
+		missing("there is no machine %s in VirtualBox to clone: create or import it, or set another image: under vm_machine:", name)
 	default:
 		missing("the base machine %s is %s: shut it down, so that its disks can be copied", name, state)
 	}
