@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Size is a number of hosts: some, or a part of those of a stage. The zero
-// Size says nothing.
+// Size is a number of hosts, or a percentage of the hosts in a stage. The zero
+// Size means "not set".
 type Size struct {
 	number int
 	unit   unit
@@ -22,13 +22,13 @@ const (
 	percent
 )
 
-// Hosts returns the size of a batch, or a limit of failures, as a number of hosts.
+// Hosts returns a batch size or a failure limit of n hosts.
 func Hosts(n int) Size { return Size{n, hosts} }
 
-// Percent is a part of the hosts of a stage, from 0 to 100.
+// Percent returns a Size of p percent of the hosts in a stage, from 0 to 100.
 func Percent(p int) Size { return Size{p, percent} }
 
-// Said reports whether the size is another than the zero one.
+// Said reports whether the size is set, that is, not the zero Size.
 func (s Size) Said() bool { return s.unit != unsaid }
 
 // String returns "3" or "25 %", and "" for the zero Size.
@@ -42,7 +42,7 @@ func (s Size) String() string {
 	return ""
 }
 
-// ExceededBy reports whether n of so many hosts are more than the size.
+// ExceededBy reports whether n hosts, out of the given total, exceed the size.
 func (s Size) ExceededBy(n, of int) bool {
 	if s.unit == percent {
 		return n*100 > s.number*of
@@ -50,14 +50,15 @@ func (s Size) ExceededBy(n, of int) bool {
 	return n > s.number
 }
 
-// Batches says how many hosts work at once: the first size is that of the
-// first batch, and so on; the last one repeats. A percentage is of all hosts
-// of the stage that the run works on, rounded down, and at least one host. So
-// Batches{Hosts(1), Percent(25)} is one host first, then a quarter at a time.
+// Batches lists how many hosts run at a time, one size per batch; the last size
+// repeats. A percentage refers to the stage's hosts that take part in the run,
+// and is rounded down to at least one host. For example, Batches{Hosts(1),
+// Percent(25)} runs one host first, then a quarter at a time.
 type Batches []Size
 
-// Size returns how many hosts the batch of that number has at most, counted
-// from 0, in a stage of so many hosts. Without any sizes that is all hosts.
+// Size returns the maximum number of hosts in a batch, counted from 0, given
+// the total number of hosts in the stage. If b is empty, one batch holds all
+// hosts.
 func (b Batches) Size(batch, of int) int {
 	if len(b) == 0 {
 		return max(of, 1)
@@ -69,8 +70,8 @@ func (b Batches) Size(batch, of int) int {
 	return max(s.number, 1)
 }
 
-// String returns "1 at a time" or "1, then 25 %, then 10 at a time"; without
-// any sizes it returns "all at once".
+// String returns "1 at a time", "1, then 25 %, then 10 at a time" or, if b is
+// empty, "all at once".
 func (b Batches) String() string {
 	if len(b) == 0 {
 		return "all at once"
@@ -82,8 +83,8 @@ func (b Batches) String() string {
 	return strings.Join(sizes, ", then ") + " at a time"
 }
 
-// Validate reports a size that is no number from 1 on and no percentage from 1
-// to 100.
+// Validate returns an error unless every size is a positive number of hosts or
+// a percentage from 1 to 100.
 func (b Batches) Validate() error {
 	for _, s := range b {
 		switch {
@@ -98,7 +99,7 @@ func (b Batches) Validate() error {
 	return nil
 }
 
-// checkMaxFail reports a size that cannot be a number of failures.
+// checkMaxFail returns an error if s is not a valid failure limit.
 func checkMaxFail(s Size) error {
 	if s.number < 0 || s.unit == percent && s.number > 100 {
 		return fmt.Errorf("MaxFail %s: must be a number of hosts, or a percentage between 0 and 100", s)

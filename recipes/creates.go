@@ -2,7 +2,7 @@ package recipes
 
 import "fmt"
 
-// checkCreates finds hosts that a stage is to make and needs itself.
+// checkCreates returns an error if the stage runs on a host that it creates.
 func (s *Stage) checkCreates() error {
 	for _, made := range s.Creates {
 		for _, h := range s.Hosts {

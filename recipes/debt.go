@@ -9,33 +9,34 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Debt is a handler seen as a task: the host is as wanted when it owes
-// nothing. A change that notifies writes the debt first (see [Owe]) and the
-// handler's action is followed by its removal, so a run that dies anywhere in
-// between leaves the debt on the host, and the next run pays it.
+// Debt is the task that runs a pending handler. It is in sync if the handler is
+// not pending. A change marks its handlers as pending before it starts (see
+// [Owe]), and the marker is removed only after the handler's action. So if a
+// run is interrupted in between, the next run executes the handler.
 //
-// Debts are files in the directory owed of the host's state directory, which
-// the runner names in $hrun_state. Each holds the boot id and the time since
-// boot at which the change was done, or "-" while it is under way.
+// The markers are files in $hrun_state/owed, under the host's state directory.
+// Each holds the boot ID and the uptime at which the change finished, or "-"
+// while the change is in progress.
 type Debt struct {
 	Handler *Handler
-	Flush   int // which flush of the host pays it, counted from 1; 0 is the end of the stage
+	Flush   int // the flush that runs the handler, counted from 1; 0 is the end of the stage
 }
 
 var _ tasks.Task = Debt{}
 
-// Owed is what the probe of a debt prints once its handler was notified, and
-// Free what it prints when nothing is owed.
+// Owed and Free are the probe output of a [Debt] whose handler is pending and
+// not pending, respectively.
 const (
 	Owed = "owed\n"
 	Free = "none\n"
 )
 
-// PaidSince is what it prints if what the handler is for has happened by itself.
+// PaidSince is the probe output of a [Debt] whose handler is no longer needed,
+// for example because the service has restarted since the change.
 const PaidSince = "paid\n"
 
-// String returns "handler NAME", and says if it is not the one at the end. The
-// debt of a turn that is not over is no handler to people: it is "turn at NAME".
+// String returns "handler NAME", with a suffix if the handler is flushed early.
+// For the marker of an unfinished rolling update it returns "turn at NAME".
 func (d Debt) String() string {
 	if d.IsTurn() {
 		return "turn at " + strings.TrimPrefix(d.Handler.Name, gateOf)
@@ -49,8 +50,7 @@ func (d Debt) String() string {
 	return fmt.Sprintf("handler %s (flushed early, %d)", d.Handler.Name, d.Flush)
 }
 
-// Probe prints "none", "owed", or "paid": the debt is there, but what it was
-// for has happened by itself since.
+// Probe prints [Free], [Owed] or [PaidSince].
 func (d Debt) Probe() sh.Script {
 	paid := d.Handler.Action.Paid()
 	if paid == "" {
@@ -76,10 +76,11 @@ for dir in "$hrun_state" "$hrun_state"/owed; do [ ! -d "$dir" ] || [ -x "$dir" ]
 echo none`}
 }
 
-// Sample is a host that owes nothing.
+// Sample simulates a host on which the handler is not pending.
 func (Debt) Sample() (before, after string) { return Free, Free }
 
-// Plan pays a debt, or only forgets it where it is paid already.
+// Plan runs a pending handler and removes its marker. If the handler is no
+// longer needed, it only removes the marker.
 func (d Debt) Plan(got string) (c tasks.Change, err error) {
 	forget := sh.Script(`rm -f "$hrun_state"/owed/` + d.file())
 	switch got {
@@ -101,34 +102,35 @@ func (d Debt) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// IsTurn reports whether the debt is the end of a turn, see [Rolling].
+// IsTurn reports whether d ends a host's rolling update instead of running a
+// handler; see [Rolling].
 func (d Debt) IsTurn() bool {
 	_, is := d.Handler.Action.(passed)
 	return is
 }
 
-// now prints the hundredths of a second since the boot: the start time of the
-// subshell that it runs in (proc_pid_stat(5), field 22). Unlike /proc/uptime
-// that is the same clock inside and outside of a container.
+// now prints the uptime in hundredths of a second, as the start time of its own
+// subshell (proc_pid_stat(5), field 22). Unlike /proc/uptime, that clock is the
+// same inside and outside a container.
 const now = `read -r hrun_stat </proc/self/stat && set -- ${hrun_stat##*") "} && echo "${20}"`
 
-// file is the name of the debt's file, as a shell word.
+// file returns the name of the marker file as a shell word.
 func (d Debt) file() sh.Script { return sh.Word(fileName(d.Handler)) }
 
-// fileName gives every name a file of its own. What is written before it is
-// complete has a name without the prefix.
+// fileName maps each handler name to a distinct file name. The prefix sets
+// markers apart from temporary files.
 func fileName(h *Handler) string { return "to-" + url.QueryEscape(h.Name) }
 
-// Pending is a script that prints which handlers are pending on a host: a line that
-// identifies their directory, its path, and the names of the files. It prints nothing
-// if no handler ever was.
+// Pending is a script that lists the pending handlers of a host. It prints an
+// identifier of the marker directory, its path, and the file names, one per
+// line. It prints nothing if no handler has ever been pending.
 const Pending sh.Script = `cd "$hrun_state"/owed 2>/dev/null || exit 0
 stat -c %d:%i . 2>/dev/null || pwd
 pwd
 for hrun_debt in to-*; do if [ -e "$hrun_debt" ]; then echo "$hrun_debt"; fi; done`
 
-// PendingHandler returns what reports call the handler that has the file, or "" if
-// no handler has such a name.
+// PendingHandler returns the display name of the handler that a marker file
+// belongs to, or "" if the file name is invalid.
 func PendingHandler(file string) string {
 	name, err := url.QueryUnescape(strings.TrimPrefix(file, "to-"))
 	if err != nil {
@@ -141,16 +143,15 @@ func PendingHandler(file string) string {
 	return Debt{Handler: hd}.String()
 }
 
-// File is the name of the debt's file in the directory of [Pending].
+// File returns the name of the marker file, as [Pending] prints it.
 func (d Debt) File() string { return fileName(d.Handler) }
 
-// Owe returns the change's script, enclosed by what records the debts. They
-// are written, and synced, before the change, without a time, and get their
-// time after it: whatever starts in between counts as started before.
+// Owe wraps the script of a change so that it marks the handlers as pending.
+// The markers are written and synced before the change, and timestamped after
+// it, so a service that starts during the change still needs its restart.
 //
-// A change that fails may have changed something all the same, so what it owes
-// stays owed. Only if unchanged, a script, then succeeds, the debts that are
-// new are taken back.
+// A failed change may have had a partial effect, so its handlers stay pending.
+// The new markers are removed only if the script unchanged then succeeds.
 func Owe(notify []*Handler, change, unchanged sh.Script) sh.Script {
 	if len(notify) == 0 || change == "" {
 		return change

@@ -9,25 +9,25 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Delegated is a task that is done on another host than the one whose work it
-// is part of, such as to take this host out of a load balancer. It is planned and
-// done there, by what is the case then, when the work of this host has come to
-// it, and counts as work of this host: if it fails, this host has failed.
+// Delegated is a task that runs on another host on behalf of its owner, for
+// example to take the owner out of a load balancer. It is probed, planned and
+// applied on the other host when the owner reaches it. If it fails, the owner
+// fails.
 //
-// The other host must not be at work itself in the same stage. If several
-// hosts delegate to it, one task is done there at a time. It is locked for the
-// rest of the run, like any host that the run changes, and need not be among
-// those that the run is limited to.
+// The other host must not have its own tasks in the same stage. If several
+// hosts delegate to it, their tasks run one at a time. Like any host that the
+// run changes, it stays locked for the rest of the run. It does not have to be
+// within the run's host limit.
 type Delegated struct {
-	Host inventory.Host // which does it
+	Host inventory.Host // runs the task
 	Task tasks.Task
 }
 
 var _ tasks.Task = Delegated{}
 
-// DoOn appends a task to the work of this host that is done on another one;
-// see [Delegated]. Its change notifies handlers of this host: the debts are
-// written here before anything is done there.
+// DoOn appends a task that runs on another host; see [Delegated]. A change
+// notifies handlers of h, which are marked as pending before the task is
+// applied.
 func (h *Host) DoOn(other inventory.Host, t tasks.Task, notify ...*Handler) {
 	h.DoThen(Delegated{other, t}, notify...)
 }
@@ -35,13 +35,13 @@ func (h *Host) DoOn(other inventory.Host, t tasks.Task, notify ...*Handler) {
 // String names the other host: "-> lb01: server web01 drained".
 func (d Delegated) String() string { return "-> " + d.Host.Name + ": " + d.Task.String() }
 
-// Probe is that of the task.
+// Probe returns the probe of the wrapped task.
 func (d Delegated) Probe() sh.Script { return d.Task.Probe() }
 
-// Plan is that of the task.
+// Plan returns the plan of the wrapped task.
 func (d Delegated) Plan(got string) (tasks.Change, error) { return d.Task.Plan(got) }
 
-// Secrets returns those of the task.
+// Secrets returns the secrets of the wrapped task.
 func (d Delegated) Secrets() []sh.Secret {
 	if s, ok := d.Task.(tasks.Secretive); ok {
 		return s.Secrets()
@@ -49,7 +49,8 @@ func (d Delegated) Secrets() []sh.Secret {
 	return nil
 }
 
-// Validate reports what cannot be delegated.
+// Validate returns an error if the task is nil, invalid, deferred or already
+// delegated.
 func (d Delegated) Validate() error {
 	switch t := d.Task.(type) {
 	case nil:
@@ -64,7 +65,8 @@ func (d Delegated) Validate() error {
 	return nil
 }
 
-// delegated returns what the host delegates, in turns too.
+// delegated returns the host's delegated tasks, including those in rolling
+// updates.
 func (h *Host) delegated() []Delegated {
 	var ds []Delegated
 	add := func(t tasks.Task) {
@@ -83,7 +85,8 @@ func (h *Host) delegated() []Delegated {
 	return ds
 }
 
-// checkDelegated finds hosts that others delegate to while they work.
+// checkDelegated returns an error if a task is delegated to a host of the
+// stage.
 func (s *Stage) checkDelegated() error {
 	works := map[string]bool{}
 	for _, h := range s.Hosts {

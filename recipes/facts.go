@@ -8,17 +8,17 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Facts is what is known about hosts: by inventory name and name of the fact,
-// what the fact's probe printed there. The nil Facts knows nothing.
+// Facts holds the probe output of gathered facts, by inventory name and then by
+// fact name. A nil Facts is empty.
 type Facts map[string]map[string]string
 
-// Fact returns what the probe of a fact printed on a host, if that is known.
+// Fact returns the output of a fact's probe on a host, and whether it is known.
 func (f Facts) Fact(host, name string) (printed string, known bool) {
 	printed, known = f[host][name]
 	return printed, known
 }
 
-// Add makes a fact known. Facts must not be nil.
+// Add records a fact. The map must not be nil.
 func (f Facts) Add(host, name, printed string) {
 	if f[host] == nil {
 		f[host] = map[string]string{}
@@ -26,37 +26,34 @@ func (f Facts) Add(host, name, printed string) {
 	f[host][name] = printed
 }
 
-// Need is a fact that a build asked for and that was not known.
+// Need is a fact that a build requested but that was not available.
 type Need struct {
 	Host inventory.Host
 	Name string
 
-	// Probe is read-only and prints the fact. It finds in $hrun_sent the time
-	// at which the question was sent by the operator's clock, in seconds since
-	// 1970 with nine decimals.
+	// Probe is a read-only script that prints the fact. $hrun_sent holds the time
+	// at which the control node sent it, in Unix seconds with nine decimals.
 	Probe sh.Script
 
-	// All says that the play as a whole was built without the fact, and not
-	// only the work of that host.
+	// All is true if the whole play depends on the fact, not only this host's
+	// tasks.
 	All bool
 
-	// Before is how many stages of the play come before what depends on the
-	// fact: they are the same whatever it is.
+	// Before is the number of leading stages that do not depend on the fact.
 	Before int
 
-	// Refused is why the host's answer is of no use, or nil if the host was not
-	// asked yet.
+	// Refused is the reason why the host's output was rejected, or nil if the host
+	// has not been queried yet.
 	Refused error
 }
 
 func (n Need) String() string { return n.Name + " of " + n.Host.Name }
 
-// NeedsError says that a play is not complete, because facts are asked for that
-// are not known.
+// NeedsError reports that a play is incomplete because it needs unknown facts.
 type NeedsError struct {
 	Needs []Need
 
-	unasked bool // no host was asked for them
+	unasked bool // no host was queried
 }
 
 func (e *NeedsError) Error() string {
@@ -74,15 +71,15 @@ func (e *NeedsError) Error() string {
 	return text
 }
 
-// asked keeps what a build has asked for.
+// asked records the facts that a build has requested.
 type asked struct {
 	probes  map[[2]string]sh.Script // by host and name
 	needs   []Need
 	secrets []sh.Secret
 }
 
-// fact looks a fact up, and keeps it as a need if it is not known. The error
-// says that two facts of one name are meant, or is an [UnrevealedError].
+// fact looks up a fact, and records a need if it is unknown. It returns an
+// error if two different facts have the same name, or an [UnrevealedError].
 func (p *Play) fact(n Need) (printed string, known bool, err error) {
 	key := [2]string{n.Host.Name, n.Name}
 	if p.asked.probes == nil {
@@ -102,7 +99,7 @@ func (p *Play) fact(n Need) (printed string, known bool, err error) {
 	return printed, known, err
 }
 
-// need keeps a need, once for each fact of a host.
+// need records a need, once per host and fact.
 func (p *Play) need(n Need) {
 	for i, other := range p.asked.needs {
 		if other.Host.Name == n.Host.Name && other.Name == n.Name {
@@ -114,13 +111,13 @@ func (p *Play) need(n Need) {
 	p.asked.needs = append(p.asked.needs, n)
 }
 
-// Fact returns what the probe printed on the host, or false if that is not
-// known yet: the role should then return, because it is asked again once it
-// is. Two facts of one name on one host must have the same probe. Package
-// recipes/facts has facts with types.
+// Fact returns the output of the probe on the host, or false if the fact has
+// not been gathered yet. In that case the role should return; it is called
+// again once the fact is known. Facts with the same name on one host must have
+// the same probe. Package recipes/facts provides typed facts.
 //
-// A fact is from the beginning of a run. What changes in the course of it is
-// to be asked for later: see [Late].
+// A fact describes the host at the start of the run. For a value that changes
+// during the run, use a [Deferred] task.
 func (h *Host) Fact(name string, probe sh.Script) (printed string, known bool) {
 	if h.play == nil {
 		return "", false
@@ -132,8 +129,8 @@ func (h *Host) Fact(name string, probe sh.Script) (printed string, known bool) {
 	return printed, known
 }
 
-// Fact is as [Host.Fact], for what a whole recipe depends on. If the host
-// cannot be reached, no host does any work.
+// Fact is like [Host.Fact], for a fact that the whole recipe depends on. If the
+// host is unreachable, no tasks run on any host.
 func (p *Play) Fact(host inventory.Host, name string, probe sh.Script) (printed string, known bool) {
 	printed, known, err := p.fact(Need{Host: host, Name: name, Probe: probe, All: true})
 	if err != nil {
@@ -142,8 +139,8 @@ func (p *Play) Fact(host inventory.Host, name string, probe sh.Script) (printed 
 	return printed, known
 }
 
-// RefuseFact says that what the host has printed for a fact cannot be used. The
-// host fails as if it could not say the fact, and others do their work.
+// RefuseFact rejects the host's output for a fact. The host fails as if the
+// probe had failed; other hosts continue.
 func (h *Host) RefuseFact(name string, why error) {
 	if h.play == nil {
 		h.fault(why)
@@ -152,22 +149,21 @@ func (h *Host) RefuseFact(name string, why error) {
 	h.play.need(Need{Host: h.Host, Name: name, Refused: why})
 }
 
-// RefuseFact is as [Host.RefuseFact], for what a whole recipe depends on: no host
-// does any work.
+// RefuseFact is like [Host.RefuseFact], for a fact that the whole recipe
+// depends on: no tasks run on any host.
 func (p *Play) RefuseFact(host inventory.Host, name string, why error) {
 	p.need(Need{Host: host, Name: name, All: true, Refused: why})
 }
 
-// Needs returns the facts that the build has asked for and that were not
-// known, or of no use, in the order of the questions. As long as there are any,
-// the play may not be complete.
+// Needs returns the unknown and rejected facts in the order in which the build
+// requested them. If there are any, the play may be incomplete.
 func (p *Play) Needs() []Need { return p.asked.needs }
 
-// Conceal has the values masked in all that a run of the play prints: they came
-// from a host, and are secret.
+// Conceal masks the values in all output of the run. Use it for secrets that
+// were read from a host.
 func (p *Play) Conceal(values ...sh.Secret) { p.asked.secrets = append(p.asked.secrets, values...) }
 
-// Conceal is as [Play.Conceal].
+// Conceal calls [Play.Conceal] on the host's play.
 func (h *Host) Conceal(values ...sh.Secret) {
 	if h.play != nil {
 		h.play.Conceal(values...)

@@ -2,14 +2,14 @@ package recipes
 
 import "slices"
 
-// Flush pays, at this point of the host's work, every handler declared so far
-// that is owed and does not roll: what follows can rely on a restart that what
-// precedes asked for. A handler that is notified again later is owed again,
-// and paid at the next flush or at the end of the stage. In output the early
-// payment is a line of its own, "handler NAME (flushed early)".
+// Flush runs pending handlers at this point in the host's tasks, so that later
+// tasks can rely on, say, a restart. It covers the handlers declared so far,
+// except those in a rolling update. A handler that is notified again runs
+// again, at the next flush or at the end of the stage. An early run is reported
+// separately, as "handler NAME (flushed early)".
 //
-// A handler whose action fails keeps what follows from being done, as any
-// task that fails.
+// If a handler fails, the remaining tasks are skipped, as after any failed
+// task.
 func (h *Host) Flush() {
 	h.flushes++
 	for _, hd := range h.Handlers {
@@ -17,8 +17,8 @@ func (h *Host) Flush() {
 	}
 }
 
-// dropRolling takes the handlers that roll out of the flushes. Whether they do
-// is known only when all roles have had their say.
+// dropRolling removes the handlers of rolling updates from the flushes. It must
+// run after all roles, because any of them may set Handler.Rolling.
 func (h *Host) dropRolling() {
 	h.Work = slices.DeleteFunc(h.Work, func(w Work) bool {
 		debt, ok := w.Task.(Debt)

@@ -10,9 +10,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Decode is that of the host in the inventory. Secrets that it sets are masked in
-// all that a run of the play prints, also where the role puts them into a text. As in
-// inventory.Host, a copy has it, too.
+// Decode is like [inventory.Host.Decode], and also masks the decoded secrets in
+// all output of the run, even if the role embeds them in other text. It has a
+// value receiver, like the method that it shadows.
 func (h Host) Decode(variable string, into any) error {
 	err := h.Host.Decode(variable, into)
 	if h.play != nil {
@@ -21,9 +21,9 @@ func (h Host) Decode(variable string, into any) error {
 	return err
 }
 
-// give keeps the secrets of what a recipe is given. One that is also a plain parameter,
-// such as the password "admin" of the user "admin", hides nothing: it would only be
-// missing in what people read.
+// give records the secrets in a recipe's parameters. It skips a secret that
+// equals a plain parameter, such as the password "admin" of the user "admin":
+// masking it would hide nothing and make the output harder to read.
 func (p *Play) give(parameters any) {
 	if holdsSecret(parameters, true) {
 		p.secretive.Store(true)
@@ -38,8 +38,9 @@ func (p *Play) give(parameters any) {
 	}
 }
 
-// secretsIn hands on every secret in the exported fields of a value that is not
-// empty, and every other text. It follows each pointer once: a value may hold itself.
+// secretsIn walks the exported fields of v, calling found for each non-empty
+// secret and plain for each string. It follows each pointer once, since v may
+// be cyclic.
 func secretsIn(v reflect.Value, followed map[uintptr]bool, found func(sh.Secret), plain func(string)) {
 	switch v.Kind() {
 	case reflect.Interface:
@@ -74,8 +75,8 @@ func secretsIn(v reflect.Value, followed map[uintptr]bool, found func(sh.Secret)
 	}
 }
 
-// maskFaults returns the faults of the play without the secrets that it was
-// given: what is wrong with a text may be quoted.
+// maskFaults returns the play's errors with its secrets masked, because an
+// error may quote its input.
 func (p *Play) maskFaults() error {
 	var values []string
 	for _, secret := range p.HandedOut() {
@@ -86,8 +87,8 @@ func (p *Play) maskFaults() error {
 			}
 		}
 	}
-	slices.SortFunc(values, func(a, b string) int { return cmp.Compare(len(b), len(a)) }) // one may begin another
-	pairs := []string{sh.Masked, sh.Masked}                                               // what is masked stays so, even if a secret is "secret"
+	slices.SortFunc(values, func(a, b string) int { return cmp.Compare(len(b), len(a)) }) // longest first: one may be a prefix of another
+	pairs := []string{sh.Masked, sh.Masked}                                               // keep existing placeholders intact, even if a secret is "secret"
 	for _, value := range values {
 		pairs = append(pairs, value, sh.Masked)
 	}
@@ -100,7 +101,7 @@ func (p *Play) maskFaults() error {
 	return p.faults
 }
 
-// shortest is the length in bytes from which on a secret is masked, as in a run.
+// shortest is the minimum length in bytes of a masked secret, as in the runner.
 const shortest = 4
 
 type maskedError struct {

@@ -7,14 +7,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// teller is a source of secrets that keeps a list of those it has handed out.
+// teller is a secret source that tracks the secrets it has returned.
 type teller interface{ Known() []sh.Secret }
 
-// HandedOut returns the secrets that recipes have been given so far, for the
-// runner to mask: those in their parameters, in variables that roles have
-// decoded with [Host.Decode], and those read from the play's Secrets.
-// [BuildKnowing] wraps a source that has no method Known() []sh.Secret, in order
-// to keep a list of the last.
+// HandedOut returns the secrets that recipes have received so far, so that the
+// runner can mask them: those in parameters, in variables decoded with
+// [Host.Decode], and those read from the play's Secrets. To track the latter,
+// [BuildKnowing] wraps a source that has no method Known() []sh.Secret.
 func (p *Play) HandedOut() []sh.Secret {
 	given := p.given.Known()
 	if t, ok := p.Secrets.(teller); ok {
@@ -31,7 +30,7 @@ func remembered(source Secrets) Secrets {
 	return &memory{Secrets: source}
 }
 
-// memory is a source of secrets with a list of those that it has handed out.
+// memory wraps a secret source and records the secrets that it returns.
 type memory struct {
 	Secrets
 	handed
@@ -45,7 +44,7 @@ func (m *memory) Secret(name string, size int) (sh.Secret, error) {
 	return secret, err
 }
 
-// handed is a list of secrets, which grows while others read it.
+// handed is a list of secrets that is safe for concurrent use.
 type handed struct {
 	mu    sync.Mutex
 	known []sh.Secret
@@ -57,7 +56,7 @@ func (h *handed) keep(secret sh.Secret) {
 	h.known = append(h.known, secret)
 }
 
-// Known returns those so far.
+// Known returns a copy of the list.
 func (h *handed) Known() []sh.Secret {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -10,21 +10,23 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// Handler is work that a change owes, such as a restart: done at most once per
-// host and stage, in declared order, and never forgotten, because the debt is
-// kept on the host until it is paid (see [Debt]).
+// Handler is an action that a change requires, such as a restart. Handlers run
+// at most once per host and stage (but see [Host.Flush]), in the order of
+// declaration. A pending handler is recorded on the host until it has run, so
+// it survives an interrupted run; see [Debt].
 type Handler struct {
-	Name   string // unique on the host; the same name in a later run is the same debt
+	Name   string // unique on the host; identifies a pending handler across runs
 	Action tasks.Action
 
-	// Rolling, if set, makes hosts run this handler in turn instead of all at
-	// once. Handlers that follow each other and share a Rolling of one name
-	// are run together: all of them on one host, then on the next.
+	// Rolling, if set, runs the handler as a rolling update instead of on all hosts
+	// at once. Consecutive handlers with the same Rolling name form a group: all of
+	// them run on one host before the next host starts.
 	Rolling *Rolling
 }
 
-// Handler declares a handler, or returns the one of that name if it does the
-// same. Handlers run at the end of the stage, in the order of declaration.
+// Handler declares a handler, or returns the existing one with that name, which
+// must have the same action. Handlers run at the end of the stage, in the order
+// of declaration.
 func (h *Host) Handler(name string, do tasks.Action) *Handler {
 	for _, hd := range h.Handlers {
 		if hd.Name != name {
@@ -40,12 +42,11 @@ func (h *Host) Handler(name string, do tasks.Action) *Handler {
 	return hd
 }
 
-// longest is the length in bytes of the longest name that a handler can have:
-// its file, and what is put around its name, must fit into a directory entry.
+// longest is the maximum length in bytes of a handler's file name, which must
+// fit into a directory entry.
 const longest = 200
 
-// checkHandlers finds the mistakes that can only be seen once all roles have
-// had their say.
+// checkHandlers finds the errors that show only after all roles have run.
 func (h *Host) checkHandlers() {
 	for _, hd := range h.Handlers {
 		if hd.Name == "" || len(fileName(hd)) > longest {

@@ -11,10 +11,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// forgive drops the faults that are an [UnrevealedError] if there is no secret
-// that could have been printed: then the recipe has the word in its text. It warns
-// if the word stands where a password would, because a recipe may have a secret that
-// the play does not know.
+// forgive drops each [UnrevealedError] if the play has no secret, since the
+// placeholder is then ordinary text. It still warns if the placeholder appears
+// as a setting's value, because a recipe may hold a secret that the play cannot
+// see.
 func (p *Play) forgive() {
 	printed := func(err error) bool { return errors.As(err, new(*UnrevealedError)) }
 	if p.faults == nil || !slices.ContainsFunc(p.faults.Errors, printed) || p.hasSecret() {
@@ -29,9 +29,9 @@ func (p *Play) forgive() {
 	p.faults.Errors = slices.DeleteFunc(p.faults.Errors, printed)
 }
 
-// hasSecret reports whether there is anything in the play that prints itself as
-// "(secret)": a parameter, even an empty one, what roles have read, what tasks
-// hold, and what the inventory masks.
+// hasSecret reports whether anything in the play prints as "(secret)": a
+// parameter (even an empty one), a secret that a role has read or a task holds,
+// or a value that the inventory masks.
 func (p *Play) hasSecret() bool {
 	return p.secretive.Load() || len(p.HandedOut()) > 0 || len(p.Concealed()) > 0 ||
 		slices.ContainsFunc(p.Stages, (*Stage).hasSecret) ||
@@ -59,8 +59,8 @@ func (s *Stage) hasSecret() bool {
 	return false
 }
 
-// holdsSecret reports whether a value has a secret anywhere in it. Empty ones count
-// only if empty is set.
+// holdsSecret reports whether a value contains a secret at any depth. Empty
+// secrets count only if empty is true.
 func holdsSecret(value any, empty bool) bool {
 	full := func(s sh.Secret) bool { return !s.IsZero() }
 	if s, ok := value.(tasks.Secretive); ok && slices.ContainsFunc(s.Secrets(), full) {

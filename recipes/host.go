@@ -9,47 +9,47 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// Host is the ordered work of one host in one stage.
+// Host holds the ordered tasks and the handlers of one host in one stage.
 type Host struct {
 	inventory.Host
 	Work     []Work
 	Handlers []*Handler // in the order of declaration
-	Rolling  *Rolling   // see [Host.TakeTurns]
+	Rolling  *Rolling   // see [Host.RollingUpdate]
 
-	play   *Play // nil for a host that no play has
+	play   *Play // nil if the host is not part of a play
 	faults []error
 
 	flushes int
 }
 
-// Work is a task, the handlers that a change of it notifies, and its limits.
+// Work is a task with its limits and the handlers to notify if it changes the
+// host.
 type Work struct {
 	Task   tasks.Task
 	Notify []*Handler
 	Limits Limits
 }
 
-// validator is a task that can tell, without a host, that it makes no sense.
+// validator is a task that can check its fields without a host.
 type validator interface{ Validate() error }
 
 func newHost(in inventory.Host) *Host { return &Host{Host: in} }
 
 func (h *Host) fault(err error) { h.faults = append(h.faults, err) }
 
-// Fault keeps an error of the recipe, as [Play.Fault] does; the host's name is
-// added.
+// Fault is like [Play.Fault], and adds the host's name to the error.
 func (h *Host) Fault(err error) { h.fault(err) }
 
-// Do appends tasks, to be done in order.
+// Do appends tasks, which run in order.
 func (h *Host) Do(ts ...tasks.Task) {
 	for _, t := range ts {
 		h.DoThen(t)
 	}
 }
 
-// DoThen appends a task whose change notifies the handlers. A task that the
-// host already has is not added again, so that two roles may ask for the same
-// thing; another task of the same name is a fault of the recipe.
+// DoThen appends a task that notifies the handlers if it changes the host. An
+// identical task is added only once, so two roles can require the same thing. A
+// different task with the same name fails the build.
 func (h *Host) DoThen(t tasks.Task, notify ...*Handler) {
 	h.add(Work{Task: t, Notify: notify})
 }
@@ -57,7 +57,7 @@ func (h *Host) DoThen(t tasks.Task, notify ...*Handler) {
 func (h *Host) add(added Work) {
 	t := added.Task
 	if err := revealed(t); err != nil {
-		h.fault(err) // forgiven if the play turns out to have no secret
+		h.fault(err) // dropped later if the play has no secret
 	}
 	if v, ok := t.(validator); ok {
 		if err := v.Validate(); err != nil {

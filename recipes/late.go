@@ -9,50 +9,53 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Late is a task that is made in the course of a run, of what hosts say then:
-// usually another host, which has made something that this one needs, such as
-// a token to join it; or several that are judged together, as by which of them
-// holds an address. The question is put when the work of the host has come
-// to the task, so all earlier stages are done on all hosts. What is made in the
-// same stage on another host may or may not be there.
+// Deferred is a task that is built during the run from the output of hosts. It
+// is the same type as [Late], which documents the fields.
+type Deferred = Late
+
+// Late, also called [Deferred], is a task that is built during the run from the
+// output of one or more hosts. Use it to fetch a value that another host has
+// created, such as a join token, or to compare hosts, such as to find the one
+// with the VIP. The hosts are queried when the task is reached, so all earlier
+// stages have finished on all hosts. Changes to other hosts in the same stage
+// may or may not be visible.
 //
-// What is made must be a task of this host: neither [Delegated] nor another Late.
-// It is observed, planned and done as any other, under the
-// name of the Late. Where it cannot be made, the host fails; in check mode it
-// waits if any change is pending that may be the cure. So it does where it is in
-// sync, but a host that was asked has changes pending, and where one that is
-// asked is yet to be made (see [Stage.Creates]).
+// The resulting task must be neither [Delegated] nor deferred. It is probed,
+// planned and applied like any other, under the deferred task's name. If it
+// cannot be built, the host fails. Check mode reports it as waiting instead if
+// a planned change might fix the error. It also does so if the task is in sync
+// but a queried host has planned changes, or if a queried host does not exist
+// yet (see [Stage.Creates]).
 //
-// Package recipes/facts has a typed form for one host, facts.Use.
+// For a typed value from a single host, see Use in package recipes/facts.
 type Late struct {
 	Name   string           // unique among the tasks of the host
-	From   []inventory.Host // which are asked, at once; they need not do any work in the play
-	Source sh.Script        // read-only; prints what the task is made of
+	From   []inventory.Host // hosts to query, in parallel; they need not have tasks in the play
+	Source sh.Script        // read-only script that prints the input for Make
 
-	// Make is pure, and is handed one answer of each host, in the order of From.
-	// What it returns must be the same whenever it is handed the same answers.
+	// Make builds the task from one answer per host, in the order of From. It must
+	// be pure: the same answers must give the same result.
 	Make func([]Answer) (Made, error)
 }
 
-// Answer is what a host has said.
+// Answer is one host's output for a [Deferred] task.
 type Answer struct {
-	Host    string // its inventory name
-	Printed string // by the source, on standard output
+	Host    string // inventory name
+	Printed string // standard output of Source
 
-	// Err says, with the name of the host, why there is no answer: the host
-	// cannot be reached, has failed before, is not among those that the run is
-	// limited to, or the source has failed there. That does not make the task
-	// fail by itself: where it should, Make returns it.
+	// Err names the host and explains why there is no output: the host is
+	// unreachable, failed earlier or is outside the run's host limit, or Source
+	// failed on it. The task fails only if Make returns an error.
 	Err error
 
-	// Unasked says that the host was not even asked, because it has failed
-	// before, which is told of it there, or because the run is limited to others.
-	// Any other error is told by nobody else.
+	// Unasked is true if the host was not queried, because it is outside the run's
+	// host limit or has a failure that was already reported. Any other Err goes
+	// unreported unless Make reports it.
 	Unasked bool
 }
 
-// Made is a task, and what of the text that it was made of is secret. The
-// secrets count also where there is an error, and no task.
+// Made is the result of building a [Deferred] task: the task, and the secrets
+// in the answers. The secrets are masked even if Make returns an error.
 type Made struct {
 	Task    tasks.Task
 	Secrets []sh.Secret
@@ -60,7 +63,8 @@ type Made struct {
 
 var _ tasks.Task = Late{}
 
-// Validate reports what is missing.
+// Validate returns an error if a field is unset, or if From has an unnamed or
+// duplicate host.
 func (l Late) Validate() error {
 	if l.Name == "" || len(l.From) == 0 || l.Source == "" || l.Make == nil {
 		return errors.New("a deferred task needs Name, From, Source and Make")
@@ -77,10 +81,10 @@ func (l Late) Validate() error {
 
 func (l Late) String() string { return l.Name }
 
-// Probe fails: there is nothing to look for before the task is made.
+// Probe returns a script that fails, because the task has not been built yet.
 func (l Late) Probe() sh.Script { return "echo 'the task is not made yet' >&2; exit 1" }
 
 var errNotMade = errors.New("the deferred task has not been built yet")
 
-// Plan is an error, for the same reason.
+// Plan returns an error, because the task has not been built yet.
 func (l Late) Plan(string) (tasks.Change, error) { return tasks.Change{}, errNotMade }

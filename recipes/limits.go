@@ -7,22 +7,21 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// Limits bound how long and how often a task is tried. The zero value of every
-// field is the default of the run.
+// Limits sets the timeout and the retries of a task. A zero field uses the
+// run's default.
 type Limits struct {
-	// Timeout bounds one run of one script of the task, be it a probe or a
-	// remedy. What runs longer is ended on the host, with all that it started
-	// and that has not left its process group, and the try has failed.
+	// Timeout limits each execution of the task's probe or apply script. On
+	// timeout, hrun kills the script's process group on the host, and the attempt
+	// fails.
 	Timeout time.Duration
 
-	// Tries is how often at most the task is tried. A try has failed if the
-	// probe could not look, the remedy failed, took too long or was cut off
-	// by a lost connection, or if the state is still another after it. Before
-	// every further try the host is asked, and the change planned, anew.
+	// Tries is the maximum number of attempts. An attempt fails if the probe fails,
+	// if the apply script fails, times out or loses its connection, or if the state
+	// still differs afterwards. Each retry probes and plans again.
 	Tries int
 
-	// Pause is the time before the second try; 0 means 1 s. It doubles from
-	// try to try, up to a minute.
+	// Pause is the delay before the second attempt; 0 means 1 s. It doubles with
+	// each attempt, up to a minute.
 	Pause time.Duration
 }
 
@@ -33,8 +32,8 @@ func (l Limits) validate() error {
 	return nil
 }
 
-// DoWithin is DoThen with limits of the task's own. Where two roles ask for the
-// same task, they must give it the same limits.
+// DoWithin is like [Host.DoThen], with limits for this task. If two roles add
+// the same task, they must use the same limits.
 func (h *Host) DoWithin(l Limits, t tasks.Task, notify ...*Handler) {
 	if err := l.validate(); err != nil {
 		h.fault(fmt.Errorf("%s: %w", t, err))

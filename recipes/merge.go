@@ -6,10 +6,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// merge makes one task of neighbours that can be one (see [tasks.Merger]), so
-// that the packages of several roles become one transaction. They must notify
-// the same handlers and have the same limits; the order of what they want, and
-// of everything else, stays.
+// merge combines adjacent tasks (see [tasks.Merger]), so that, for example, the
+// packages of several roles are installed in one transaction. The tasks must
+// notify the same handlers and have the same limits. Order is preserved.
 func (h *Host) merge() {
 	for i := 0; i+1 < len(h.Work); {
 		if one, ok := h.merged(h.Work[i], h.Work[i+1]); ok {
@@ -21,8 +20,8 @@ func (h *Host) merge() {
 	}
 }
 
-// merged returns the one task, if they can be one. Its name must not be that
-// of a third one.
+// merged returns the combination of a and b, unless they cannot be merged or
+// its name would collide with a third task.
 func (h *Host) merged(a, b Work) (tasks.Task, bool) {
 	m, ok := a.Task.(tasks.Merger)
 	if !ok || a.Limits != b.Limits || !sameHandlers(a.Notify, b.Notify) {

@@ -8,14 +8,14 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// Operator returns the machine that hrun itself runs on, for what people have
-// there of the hosts: their keys, and the way to them. It is the first host of
-// the inventory with ansible_connection: local, and is worked on as that host
-// says. Where there is none, it is one called "localhost", or "operator" if
-// another host is called that, and is worked on as the user who runs hrun.
+// ControlNode returns the machine that runs hrun, for local tasks such as
+// recording host keys or adding routes. It is the first inventory host with
+// ansible_connection: local, with that host's settings. If there is none, it is
+// a host named "localhost" (or "operator", if that name is taken) whose tasks
+// run as the current user.
 //
-// The host is [Scoped]: runs for other hosts go on there at the same time.
-func Operator(inv *inventory.Inventory) inventory.Host {
+// The host is [Scoped], so runs for other hosts can use it at the same time.
+func ControlNode(inv *inventory.Inventory) inventory.Host {
 	for _, h := range inv.Hosts() {
 		if h.Connection.Kind == inventory.Local {
 			return Scoped(inv, h)
@@ -28,14 +28,17 @@ func Operator(inv *inventory.Inventory) inventory.Host {
 	return Scoped(inv, operator)
 }
 
-// Scoped returns the host for work that is done on it for the hosts of the
-// inventory, and does not concern the machine itself. Such work keeps out runs
-// for the same hosts, and runs that manage the machine, but not runs for others.
+// Operator is another name for [ControlNode].
+func Operator(inv *inventory.Inventory) inventory.Host { return ControlNode(inv) }
+
+// Scoped returns h with a narrower lock, for tasks that run on h on behalf of
+// the inventory's hosts and do not manage h itself. The lock excludes runs for
+// the same hosts and runs that manage h, but not runs for other hosts.
 func Scoped(inv *inventory.Inventory, h inventory.Host) inventory.Host {
 	sum := sha256.New()
 	for _, other := range inv.Hosts() {
 		if other.Connection.Kind != inventory.Local {
-			_, _ = fmt.Fprintf(sum, "%q %q %d\n", other.Name, other.Connection.Address, other.Connection.Port) // a hash takes everything
+			_, _ = fmt.Fprintf(sum, "%q %q %d\n", other.Name, other.Connection.Address, other.Connection.Port) // writing to a hash never fails
 		}
 	}
 	h.Connection.Scope = hex.EncodeToString(sum.Sum(nil)[:8])

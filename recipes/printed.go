@@ -7,24 +7,24 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// printed finds the word "(secret)" unless it is the argument of a call, as in
-// "sign(secret)". An option such as "-p" and an escape such as "\n" are not
-// names of functions, nor is what ends with an underscore, such as the "sk_live_"
-// of a key.
+// printed matches "(secret)" unless it is the argument of a call, as in
+// "sign(secret)". An option such as "-p", an escape such as "\n" and a prefix
+// that ends in an underscore, such as "sk_live_", do not count as function
+// names.
 var printed = regexp.MustCompile(`(^|\W|(^|\W)-\w|\\\w|\w_)\(secret\)`)
 
-// asValue finds the word where settings have a value: password=(secret).
+// asValue matches the placeholder as the value of a setting: password=(secret).
 var asValue = regexp.MustCompile(`(?m)[=:][ \t]*["']?\(secret\)["']?[ \t]*($|[,;@}&])`)
 
-// unrevealed reports whether a text has what a secret prints, as it is, quoted,
-// or encoded for a URL or in base64.
+// unrevealed reports whether text contains a secret's placeholder: plain,
+// quoted, URL-encoded or in base64.
 func unrevealed(text string) bool {
 	if strings.Contains(text, sh.Masked) && printed.MatchString(text) {
 		return true
 	}
 	for _, form := range []string{
 		"%28secret%29",
-		"KHNlY3JldC", "hzZWNyZXQp", "oc2VjcmV0K", // in base64 it may begin at any of three places
+		"KHNlY3JldC", "hzZWNyZXQp", "oc2VjcmV0K", // base64, at each of the three alignments
 	} {
 		if strings.Contains(text, form) {
 			return true

@@ -1,5 +1,9 @@
-// Package recipes turns intentions into ordered work. A recipe is ordinary Go
-// that runs before any connection is made; it does no I/O on hosts.
+// Package recipes is hrun's DSL. A [Recipe] adds stages to a [Play], each
+// [Stage] assigns roles to hosts, and each [Role] adds tasks and handlers to a
+// [Host].
+//
+// A recipe is ordinary Go code. It first runs before hrun connects to any host,
+// and never does I/O on hosts itself.
 package recipes
 
 import (
@@ -16,52 +20,52 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// A Recipe says which hosts play which roles, in which stages. Its exported
-// fields are its parameters; the zero value of a field is its default.
+// A Recipe assigns roles to hosts, in stages. Its exported fields are its
+// parameters; a zero field selects the default.
 type Recipe interface {
 	Build(*Play) error
 }
 
-// A Role is the work of one host for one purpose: it appends tasks and
-// handlers to it.
+// A Role configures a host for one purpose by appending tasks and handlers to
+// it.
 type Role interface {
 	On(*Host) error
 }
 
-// RoleFunc is a function used as a Role.
+// RoleFunc adapts a function to the [Role] interface.
 type RoleFunc func(*Host) error
 
 // On calls f.
 func (f RoleFunc) On(h *Host) error { return f(h) }
 
-// Secrets keeps values that are made once and used by every later run.
+// Secrets stores values that are generated once and reused by later runs.
 type Secrets interface {
-	// Secret returns the secret of that name; if there is none yet it makes
-	// one of size random bytes and keeps it.
+	// Secret returns the named secret. If it does not exist, Secret generates and
+	// stores size random bytes.
 	Secret(name string, size int) (sh.Secret, error)
 }
 
-// Play is the whole work, stage by stage.
+// Play is the result of building recipes for an inventory: a list of stages.
 type Play struct {
 	Inventory *inventory.Inventory
-	Secrets   Secrets // nil means that recipes must be given their secrets; see [Play.HandedOut]
+	Secrets   Secrets // if nil, recipes need their secrets as parameters; see [Play.HandedOut]
 
 	Stages   []*Stage
 	Warnings []string // see [Play.Warn]
 
-	// Unreachable is what becomes of hosts that cannot be reached, in those
-	// stages of the recipe that do not say so themselves.
+	// Unreachable is the policy for unreachable hosts in the current recipe. A
+	// stage can override it.
 	Unreachable Unreachable
 
 	ctx    context.Context
 	faults *multierror.Error
 	known  Facts
 	asked  asked
-	given  handed // in parameters and variables
+	given  handed // secrets in parameters and variables
 
-	secretive atomic.Bool // a parameter or a variable that was decoded is a secret, maybe an empty one
+	secretive atomic.Bool // a parameter or decoded variable holds a secret, possibly empty
 
-	// What is known on a host by its name alone, by host and name.
+	// A host identifies these by name alone. The keys are host and name.
 	actions  map[[2]string]tasks.Action // of handlers
 	rollings map[[2]string]*Rolling
 }
@@ -75,18 +79,19 @@ func (p *Play) Context() context.Context {
 	return p.ctx
 }
 
-// Fault keeps an error of the recipe: the build fails with all that were found.
+// Fault records an error in the recipe. The build continues, and then fails
+// with all recorded errors.
 func (p *Play) Fault(err error) { p.faults = multierror.Append(p.faults, err) }
 
-// nameOf returns the name of a recipe's package, which is what people call it,
-// and the type too where a package has several.
+// nameOf returns a recipe's package name, followed by its type name unless that
+// is Recipe.
 func nameOf(r Recipe) string {
 	return strings.TrimSuffix(strings.TrimPrefix(fmt.Sprintf("%T", r), "*"), ".Recipe")
 }
 
-// Build runs the recipes one after another and returns the play, or every
-// fault that was found, as a [*multierror.Error]. Recipes that ask for facts are
-// a [*NeedsError] here: see [BuildKnowing].
+// Build runs the recipes in order and returns the play, or all errors as a
+// [*multierror.Error]. If a recipe needs facts, Build returns a [*NeedsError];
+// see [BuildKnowing].
 func Build(inv *inventory.Inventory, secrets Secrets, rs ...Recipe) (*Play, error) {
 	p, err := BuildKnowing(nil, inv, secrets, rs...)
 	if err != nil {
@@ -98,9 +103,9 @@ func Build(inv *inventory.Inventory, secrets Secrets, rs ...Recipe) (*Play, erro
 	return p, nil
 }
 
-// BuildKnowing is as [Build], with what is known about the hosts. A play that
-// has [Play.Needs] is to be built again when these are known, and not to be run:
-// the runner's Apply does both.
+// BuildKnowing is like [Build], with facts that were already gathered. If the
+// play has [Play.Needs], do not run it: gather them and build it again, as the
+// runner's Apply does.
 func BuildKnowing(known Facts, inv *inventory.Inventory, secrets Secrets, rs ...Recipe) (*Play, error) {
 	return BuildContext(context.Background(), known, inv, secrets, rs...)
 }
@@ -126,8 +131,8 @@ func BuildContext(ctx context.Context, known Facts, inv *inventory.Inventory, se
 	return p, nil
 }
 
-// finish settles what a stage leaves to its recipe, and finds what can be
-// wrong with it only now that its fields are set.
+// finish applies the recipe's defaults to a stage, and validates the fields
+// that the recipe set after adding it.
 func (p *Play) finish(s *Stage) {
 	if !s.Unreachable.Said() {
 		s.Unreachable = p.Unreachable

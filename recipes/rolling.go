@@ -11,70 +11,73 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Rolling says how the hosts of a stage take turns: at handlers (see
-// [Handler]), or at all they do in the stage (see [Host.TakeTurns]). A turn is
+// Rolling configures a rolling update, either of handlers (see [Handler]) or of
+// a whole stage (see [Host.RollingUpdate]). Each host goes through
 //
 //	Before, the work, After, Gate
 //
-// and only a host that has something to do takes one. A turn that was cut
-// short anywhere, by whatever, is owed on the host (see [Debt]): the next run
-// finishes it, with After and Gate, before any other host begins one.
+// unless it has nothing to change. An unfinished update is recorded on the host
+// (see [Debt]). If a run is interrupted, the next run finishes that host,
+// including After and Gate, before it starts another.
 type Rolling struct {
-	Name   string  // hosts that share it take turns with each other; required, and one Rolling a name on a host
-	Serial Batches // hosts at a time; nil means one; the first host's counts
+	Name   string  // required, and unique on a host; hosts with the same name are in the same update
+	Serial Batches // hosts at a time; nil means one; the first host's value applies
 
-	// MaxFail is how many hosts may have failed, in this stage or before, with
-	// the others still taking their turns; more stop the rolling, and what
-	// comes after it (see [Stage.MaxFail]). The zero Size means none. The
-	// first host's counts.
+	// MaxFail is the number of failed hosts to tolerate, counting earlier stages
+	// too. More failures stop the rolling update and everything after it (see
+	// [Stage.MaxFail]). The zero Size tolerates none. The first host's value
+	// applies.
 	MaxFail Size
 
-	// Rank is a read-only script that prints a whole number, or "free". Hosts
-	// go in ascending order, so the passive node of a pair should print less
-	// than the active one. A host that is "free" gives no service yet: all
-	// such hosts go first, at once, with nothing before or after their work.
-	// Empty means the order of the stage.
+	// Rank is a read-only script that prints an integer or "free". Hosts are
+	// updated in ascending order, so a passive node should print a lower number
+	// than the active one. "free" means that the host serves no clients yet: all
+	// such hosts go first, at once, and run only the work itself. If Rank is empty,
+	// hosts go in the order of the stage.
 	Rank sh.Script
 
-	// Before is done on a host first, such as draining it. If it fails, the
-	// service was not touched: the work is not done and the rolling stops,
-	// but what Before began is ended by After and Gate, at once or, if the
-	// host is lost, by the next run.
+	// Before runs first on each host, for example to drain it. If it fails, the
+	// work is skipped, so the service is untouched, and the rolling update stops.
+	// After and Gate still run to undo it: immediately or, if the host is lost, in
+	// the next run.
 	Before []tasks.Task
 
-	// After undoes Before once the work is done. Where the work has failed, it
-	// is not done: a host that is not well is not given back to its clients.
+	// After undoes Before once the work has succeeded. If the work fails, After is
+	// skipped, so that an unhealthy host is not returned to service.
 	After []tasks.Task
 
-	// Gate is done on a host after everything else and before the next host
-	// starts: usually waits for the host to be healthy again. A gate that
-	// fails stops the rolling, and the hosts that had no turn keep their debt;
-	// a later run starts with the turns that were not ended. If that run is
-	// stopped by the failure of another host, After is done all the same on
-	// hosts whose work was done. What is owed when its Rolling leaves the
-	// recipe stays on the host, unused.
+	// Gate runs last on each host, before the next one starts; it usually waits
+	// until the host is healthy. If it fails, the rolling update stops, and the
+	// handlers of the remaining hosts stay pending. The next run starts with the
+	// unfinished hosts. Even if another host's failure stops that run, After runs
+	// on the hosts whose work is complete. If the Rolling is removed from the
+	// recipe, its markers stay on the hosts, unused.
 	Gate []tasks.Task
 }
 
-// TakeTurns lets the hosts of the stage take turns at all they do in it, tasks
-// and handlers. Every host of the stage must do so, with a Rolling of the same
-// name, and its handlers must not roll by themselves. Whether a host has
-// anything to do is seen before the first turn of the stage: one that is as
-// described takes none, and costs no trip more than it would otherwise.
-func (h *Host) TakeTurns(r *Rolling) {
+// RollingUpdate runs all tasks and handlers of the stage as a rolling update.
+// Every host in the stage must call it with a Rolling of the same name, and
+// handlers must not have a Rolling of their own. All hosts are probed before
+// the update starts; a host that is already in the desired state is skipped,
+// and needs no extra round trip.
+func (h *Host) RollingUpdate(r *Rolling) {
 	if h.Rolling != nil && !reflect.DeepEqual(h.Rolling, r) {
 		h.fault(fmt.Errorf("the host is in two different rolling updates, %q and %q", h.Rolling.Name, r.Name))
 	}
 	h.Rolling = r
 }
 
-// ends reports whether a turn is over only with more than the work itself.
+// TakeTurns is another name for [Host.RollingUpdate].
+func (h *Host) TakeTurns(r *Rolling) { h.RollingUpdate(r) }
+
+// ends reports whether the update has tasks around the work, and so needs a
+// marker.
 func (r *Rolling) ends() bool { return len(r.Before)+len(r.After)+len(r.Gate) > 0 }
 
-// enclosing returns all that a turn does besides the work.
+// enclosing returns the tasks that run around the work.
 func (r *Rolling) enclosing() []tasks.Task { return slices.Concat(r.Before, r.After, r.Gate) }
 
-// validate reports what makes no sense by itself.
+// validate checks the fields of r.
 func (r *Rolling) validate() error {
 	if r.Name == "" || len(fileName(gate(r))) > longest {
 		return fmt.Errorf("Rolling.Name must be 1 to about %d characters long", longest)
@@ -91,8 +94,7 @@ func (r *Rolling) validate() error {
 	return nil
 }
 
-// rollings returns every Rolling of the host once, with the name of what it is
-// for.
+// rollings returns the host's rolling updates, keyed by what they apply to.
 func (h *Host) rollings() map[string]*Rolling {
 	all := map[string]*Rolling{}
 	if h.Rolling != nil {
@@ -106,7 +108,7 @@ func (h *Host) rollings() map[string]*Rolling {
 	return all
 }
 
-// checkRollings finds what the Rollings of a host have wrong.
+// checkRollings validates the host's rolling updates.
 func (h *Host) checkRollings() {
 	known := map[string]*Rolling{}
 	for _, of := range slices.Sorted(maps.Keys(h.rollings())) {
@@ -125,8 +127,7 @@ func (h *Host) checkRollings() {
 	}
 }
 
-// Rolls reports whether any host of the stage takes turns at anything by a
-// [Rolling].
+// Rolls reports whether any host in the stage takes part in a rolling update.
 func (s *Stage) Rolls() bool {
 	return slices.ContainsFunc(s.Hosts, func(h *Host) bool { return len(h.rollings()) > 0 })
 }

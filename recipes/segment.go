@@ -10,25 +10,25 @@ import (
 // Segment is a part of a stage that every host finishes before any host
 // starts the next part. A stage without rolling handlers is one segment.
 type Segment struct {
-	Name string           // of the Rolling; empty means that all hosts work at once
+	Name string           // name of the Rolling; empty if all hosts run at once
 	Of   map[string]*Part // by host
 }
 
-// Part is what one host does in a segment.
+// Part is one host's work in a segment.
 type Part struct {
 	Work []Work
 
-	// Of a rolling segment only, see [Rolling]. Hosts that give no service do
-	// nothing but Work.
+	// These fields are set only in a rolling segment; see [Rolling]. Hosts that
+	// serve no clients yet run only Work.
 	Rolling             *Rolling
 	Before, After, Gate []Work
-	Passed              []Work // comes last: one debt, if the turn does more than Work; as long as it is owed, the turn has not ended
+	Passed              []Work // runs last, and clears the marker of the unfinished update; empty if there is only Work
 }
 
-// Segments returns the work of the stage in the order in which it is done:
-// the tasks of every host and the handlers that do not roll, then each
-// rolling group of handlers with what is declared between them. A stage in
-// which hosts take turns as a whole is one rolling segment.
+// Segments splits the stage into segments, in execution order: first each
+// host's tasks and ordinary handlers, then each group of rolling handlers and
+// the handlers declared between the groups. If the whole stage is a rolling
+// update, it is a single segment.
 func (s *Stage) Segments() []Segment {
 	segments := []Segment{{Of: map[string]*Part{}}}
 	for _, h := range s.Hosts {
@@ -58,8 +58,8 @@ func (s *Stage) Segments() []Segment {
 	return segments
 }
 
-// place returns the index of the first segment, not before from, of that
-// name; it adds one where there is none.
+// place returns the index of the first segment with that name, starting at
+// from. It appends a segment if there is none.
 func place(segments []Segment, from int, name string) ([]Segment, int) {
 	for i := from; i < len(segments); i++ {
 		if segments[i].Name == name {
@@ -69,7 +69,7 @@ func place(segments []Segment, from int, name string) ([]Segment, int) {
 	return append(segments, Segment{Name: name, Of: map[string]*Part{}}), len(segments)
 }
 
-// add gives the host a handler to pay in this segment.
+// add appends a handler to the host's part of the segment.
 func (s Segment) add(host string, hd *Handler) {
 	part := s.Of[host]
 	if part == nil {
@@ -82,7 +82,7 @@ func (s Segment) add(host string, hd *Handler) {
 	part.Work = append(part.Work, Work{Task: Debt{Handler: hd}})
 }
 
-// enclose makes the part one that is done in turn.
+// enclose makes p part of a rolling update.
 func (p *Part) enclose(r *Rolling) {
 	p.Rolling = r
 	p.Before, p.After, p.Gate = works(r.Before), works(r.After), works(r.Gate)
@@ -91,8 +91,8 @@ func (p *Part) enclose(r *Rolling) {
 	}
 }
 
-// owe lets whatever changes the host in its turn owe the end of the turn, so
-// that a crash cannot skip it.
+// owe makes every change mark the host's update as unfinished, so that a crash
+// cannot skip After and Gate.
 func (p *Part) owe() {
 	for _, passed := range p.Passed {
 		end := passed.Task.(Debt).Handler
@@ -112,12 +112,12 @@ func works(ts []tasks.Task) []Work {
 	return ws
 }
 
-// gateOf begins the names of the debts of turns.
+// gateOf is the name prefix of rolling update markers.
 const gateOf = "gate of "
 
 func gate(r *Rolling) *Handler { return &Handler{Name: gateOf + r.Name, Action: passed{}} }
 
-// passed is the action that ends a turn: to have come as far as that.
+// passed is the no-op action that ends a host's rolling update.
 type passed struct{}
 
 var _ tasks.Action = passed{}

@@ -11,60 +11,58 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// Stage is work that many hosts do at once. No host starts a stage before
-// every host has finished the one before.
+// Stage is work that runs on many hosts in parallel. No host starts a stage
+// until all hosts have finished the previous one.
 type Stage struct {
 	Name   string
 	Hosts  []*Host
 	Serial Batches // hosts at a time; nil means all at once
-	Once   bool    // only the first host that is still well does the work, once per run
+	Once   bool    // run only on the first host that has not failed
 
-	// MaxFail is how many hosts may fail in this stage before it is stopped:
-	// once more have, no further host begins, those at work finish what they
-	// do, and no later stage begins on any host, because it would build on
-	// what is half done. Hosts(0) stops at the first failure. The zero Size
-	// means Hosts(0) where the stage is serial, and otherwise never: the hosts
-	// that are well then go on. A percentage is of the hosts of the stage that
-	// the run works on, and must be exceeded.
+	// MaxFail is the number of hosts that may fail in this stage. Once it is
+	// exceeded, running hosts finish, no other host starts, and no later stage
+	// runs, since it would build on incomplete work. Hosts(0) stops at the first
+	// failure. The zero Size means Hosts(0) if Serial is set; otherwise there is no
+	// limit, and healthy hosts continue. A percentage refers to the stage's hosts
+	// that take part in the run.
 	MaxFail Size
 
-	// Survey makes it a stage that only looks, and changes nothing. Every task is
-	// judged for itself, whatever has become of the others: one that differs has
-	// failed, as has one that cannot be judged. So has a handler that is owed,
-	// and a turn at a [Rolling] that was begun and has not ended. All hosts are
-	// looked at at once: Serial, turns, Confirm and Creates mean nothing here.
+	// Survey makes the stage read-only; [Play.StageReadOnly] sets it. Each task is
+	// evaluated regardless of the others, and fails if it differs or cannot be
+	// evaluated. A pending handler or an unfinished rolling update also fails. All
+	// hosts are probed at once: Serial, rolling updates, Confirm and Creates have
+	// no effect.
 	//
-	// What fails in a survey keeps no host from later surveys. Before the first
-	// stage that is none it counts like any failure, and so does MaxFail: with
-	// Hosts(0), nothing is begun unless all is as described. A play of surveys
-	// alone takes no lock on any host.
+	// A host that fails here still takes part in later read-only stages. Its
+	// failure, and MaxFail, take effect before the next stage that can make
+	// changes: with Hosts(0), that stage starts only if every task was in sync. A
+	// play with only read-only stages locks no host.
 	Survey bool
 
-	Unreachable Unreachable // what becomes of hosts that cannot be reached in this stage; zero: as the recipe says
+	Unreachable Unreachable // policy for unreachable hosts; the zero value uses the recipe's
 
-	// Creates are the hosts that may not exist before the stage is done, such
-	// as the machines that a hypervisor, which works in it, is to make. What
-	// it has to do for one of them may start it again: each is reached anew
-	// then. Where it fails on a host of its own, later stages skip them all.
+	// Creates lists the hosts that may not exist until the stage has finished, such
+	// as the machines that it creates on a hypervisor. A change in the stage may
+	// restart them, so hrun reconnects to them afterwards. If the stage fails on
+	// one of its own hosts, later stages skip all of them.
 	//
-	// A check calls none of them unreachable as long as the stage has anything
-	// to do: what later stages would do there is waiting.
+	// While the stage has planned changes, check mode reports their later tasks as
+	// waiting instead of reporting the hosts as unreachable.
 	Creates []inventory.Host
 
-	// Confirm says, for a person, what a run with the stage destroys, such as
-	// "removes the machines busybox and hapx-node01 with their data". The
-	// command and runner.Client ask for consent before anything is done.
-	// Empty means that nothing that matters is lost.
+	// Confirm tells the user what the stage destroys, such as "removes the machines
+	// busybox and hapx-node01 with their data". The command and runner.Client ask
+	// for confirmation before they change anything. Leave it empty if the stage is
+	// not destructive.
 	Confirm string
 
 	play *Play
 }
 
-// Play returns the play that the stage was added to, or nil if it was made
-// without one.
+// Play returns the play that the stage belongs to, or nil if there is none.
 func (s *Stage) Play() *Play { return s.play }
 
-// Stage adds a stage in which every host plays the roles, in order.
+// Stage adds a stage that applies the roles, in order, to every host.
 func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage {
 	s := &Stage{Name: name, play: p}
 	seen := map[string]bool{}
@@ -93,8 +91,8 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 	return s
 }
 
-// know keeps the handlers of all stages: the debt on the host is known by the
-// name alone, so one name must mean one action there.
+// know records handlers and rolling updates across stages. A host identifies
+// them by name alone, so a name must mean the same in every stage.
 func (p *Play) know(h *Host) {
 	if p.actions == nil {
 		p.actions, p.rollings = map[[2]string]tasks.Action{}, map[[2]string]*Rolling{}
@@ -115,10 +113,18 @@ func (p *Play) know(h *Host) {
 	}
 }
 
-// StageOnce adds a stage whose work is done by one host, the first of hosts
-// that has not failed before: for work on something that the hosts share.
+// StageOnce adds a stage that runs only on the first of hosts that has not
+// failed. Use it for state that the hosts share.
 func (p *Play) StageOnce(name string, hosts []inventory.Host, roles ...Role) *Stage {
 	s := p.Stage(name, hosts, roles...)
 	s.Once = true
+	return s
+}
+
+// StageReadOnly adds a stage that never changes a host, not even in apply: a
+// task that differs fails instead. See [Stage.Survey] for details.
+func (p *Play) StageReadOnly(name string, hosts []inventory.Host, roles ...Role) *Stage {
+	s := p.Stage(name, hosts, roles...)
+	s.Survey = true
 	return s
 }

@@ -2,10 +2,10 @@ package recipes
 
 import "time"
 
-// Unreachable says what becomes of a host that cannot be reached: no
-// connection to it stands within the time for that, or the login is refused.
-// What fails later is not judged by it, but for [AwaitUnreachable]. The zero value says nothing: a stage
-// then does as its recipe does, and a recipe as [FailUnreachable].
+// Unreachable is the policy for a host that cannot be connected to in time, or
+// that refuses the login. Except for [AwaitUnreachable], it does not apply to
+// later failures. The zero value means "not set": a stage inherits its recipe's
+// policy, and a recipe defaults to [FailUnreachable].
 type Unreachable struct {
 	kind unreachable
 	wait time.Duration
@@ -20,35 +20,35 @@ const (
 	passes
 )
 
-// FailUnreachable counts a host that cannot be reached as failed.
+// FailUnreachable treats an unreachable host as failed.
 func FailUnreachable() Unreachable { return Unreachable{kind: fails} }
 
-// SkipUnreachable does the work without the host. It is reported as
-// unreachable, but not as a failure: neither [Stage.MaxFail] nor the exit
-// status of the run counts it, hosts that take turns go on without it, and it
-// takes no part in later stages either. It is for hosts that may well be off.
+// SkipUnreachable continues without the host, also in rolling updates and later
+// stages. The host is reported as unreachable, but counts toward neither
+// [Stage.MaxFail] nor the exit status. Use it for hosts that may be powered
+// off.
 func SkipUnreachable() Unreachable { return Unreachable{kind: skips} }
 
-// PassUnreachable counts the host as failed, but not for [Stage.MaxFail]: the
-// others go on as if it had failed in a later stage. It is for stages in which a
-// host is only looked at, where what was not seen says nothing against the rest.
+// PassUnreachable treats the host as failed, but does not count it toward
+// [Stage.MaxFail]: other hosts continue as if it had failed in a later stage.
+// Use it for read-only stages, in which one unreachable host is no reason to
+// stop the rest.
 func PassUnreachable() Unreachable { return Unreachable{kind: passes} }
 
-// AwaitUnreachable tries again, after pauses that grow to half a minute, until
-// d has passed since the first attempt; then the host has failed. An attempt
-// that has begun is given its time. So is a host awaited, each time for d, that
-// was reached and is lost, as by a reboot, unless something was under way on it
-// that may not be done again.
+// AwaitUnreachable retries, with a backoff of up to 30 seconds, until d has
+// passed since the first attempt; then the host fails. An attempt in progress
+// may finish. Each time an established connection is lost, as in a reboot, hrun
+// again waits up to d, unless a change was running that must not be retried.
 func AwaitUnreachable(d time.Duration) Unreachable { return Unreachable{kind: fails, wait: d} }
 
-// Said reports whether u is another than the zero value.
+// Said reports whether the policy is set, that is, not the zero value.
 func (u Unreachable) Said() bool { return u.kind != unsettled }
 
-// Skips reports whether the work is done without the host.
+// Skips reports whether the policy is [SkipUnreachable].
 func (u Unreachable) Skips() bool { return u.kind == skips }
 
-// Passes reports whether the host's failure stops no stage.
+// Passes reports whether the policy is [PassUnreachable].
 func (u Unreachable) Passes() bool { return u.kind == passes }
 
-// Wait returns for how long a host is tried to be reached again; 0 is once.
+// Wait returns how long to retry connecting; 0 means a single attempt.
 func (u Unreachable) Wait() time.Duration { return u.wait }

@@ -11,14 +11,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// UnrevealedError says that what a task or a handler brings to the host has the
-// word "(secret)", which is what a secret prints. In a play that has no secret
-// the word is text like any other.
+// UnrevealedError reports that a task or handler would send "(secret)", the
+// placeholder that a secret prints, to the host. In a play without secrets, the
+// placeholder is ordinary text.
 type UnrevealedError struct {
-	Task  string // its name; empty for a handler
+	Task  string // task name; empty for a handler
 	Where string // the field, such as "Body"; "its script" if the task itself prints the secret
 
-	value bool // the word is the value of a setting, as in password=(secret)
+	value bool // the placeholder is the value of a setting, as in password=(secret)
 }
 
 func (e *UnrevealedError) Error() string {
@@ -29,8 +29,8 @@ func (e *UnrevealedError) Error() string {
 	return text
 }
 
-// checkRevealed keeps a fault for each handler that a secret was printed into,
-// and for what encloses turns. Tasks are checked when they are added.
+// checkRevealed records an error for each placeholder in a handler, or in
+// Before, After or Gate. Other tasks are checked when they are added.
 func (p *Play) checkRevealed(s *Stage) {
 	for _, h := range s.Hosts {
 		check := func(what string, err error) {
@@ -49,8 +49,8 @@ func (p *Play) checkRevealed(s *Stage) {
 	}
 }
 
-// revealed returns the late task with a Make that refuses, too, a task that a
-// secret was printed into. The play may be nil.
+// revealed wraps Make so that it rejects a task that contains a secret's
+// placeholder. The play may be nil.
 func (l Late) revealed(p *Play) Late {
 	construct := l.Make
 	l.Make = func(said []Answer) (Made, error) {
@@ -66,9 +66,8 @@ func (l Late) revealed(p *Play) Late {
 	return l
 }
 
-// revealed returns an [UnrevealedError] if a secret was printed into a task or an
-// action. The work's own scripts are looked at, too, if it has a secret that it
-// could print there.
+// revealed returns an [UnrevealedError] if a task or action contains a secret's
+// placeholder. If it holds a secret, its generated scripts are searched too.
 func revealed(work any) error {
 	s := search{seen: map[uintptr]bool{}, textToo: true}
 	s.in(reflect.ValueOf(work), "its data")
@@ -85,8 +84,8 @@ func revealed(work any) error {
 	return e
 }
 
-// scripts returns what can be known of a task's or an action's scripts without a
-// host. What is not valid has none.
+// scripts returns the scripts of a task or action that can be generated without
+// a host, or nil if it is invalid.
 func scripts(work any) []sh.Script {
 	if v, ok := work.(validator); ok && v.Validate() != nil {
 		return nil
@@ -101,7 +100,7 @@ func scripts(work any) []sh.Script {
 	all := []sh.Script{t.Probe()}
 	if sampler, ok := t.(tasks.Sampler); ok {
 		before, _ := sampler.Sample()
-		change, _ := t.Plan(before) // a change that comes with an error is a probable one
+		change, _ := t.Plan(before) // a change returned with an error is still a likely one
 		for _, step := range change.Steps {
 			all = append(all, step.Do, step.Preview)
 		}
@@ -109,15 +108,15 @@ func scripts(work any) []sh.Script {
 	return all
 }
 
-// search looks for printed secrets in the data of a task.
+// search looks for secrets and their placeholders in the fields of a task.
 type search struct {
-	seen map[uintptr]bool // pointers that were followed: a value may hold itself
+	seen map[uintptr]bool // visited pointers, since a value may be cyclic
 
-	found   string // the field that has one
-	value   bool   // there it is the value of a setting
-	secrets bool   // there is a secret, maybe an empty one, that the task may print itself
-	set     bool   // there is one that is not empty
-	textToo bool   // else only secrets are looked for
+	found   string // the field that contains a placeholder
+	value   bool   // the placeholder is the value of a setting
+	secrets bool   // the task holds a secret, possibly empty, that it might print
+	set     bool   // the task holds a non-empty secret
+	textToo bool   // look for placeholders as well as secrets
 }
 
 func (s *search) in(v reflect.Value, field string) {
@@ -125,11 +124,11 @@ func (s *search) in(v reflect.Value, field string) {
 		return
 	}
 	switch v.Type() {
-	case reflect.TypeFor[file.Source](), reflect.TypeFor[file.Entry](): // local files, which may have the word
+	case reflect.TypeFor[file.Source](), reflect.TypeFor[file.Entry](): // local files may contain the placeholder
 		return
-	case reflect.TypeFor[inventory.Host](): // where the work is done
+	case reflect.TypeFor[inventory.Host](): // the task's target, not its data
 		return
-	case reflect.TypeFor[tasks.Step](): // of which people see the rest
+	case reflect.TypeFor[tasks.Step](): // the other fields are only displayed
 		s.in(v.FieldByName("Do"), "Do")
 		s.in(v.FieldByName("Preview"), "Preview")
 		return
@@ -180,7 +179,7 @@ func (s *search) text(text, field string) {
 		return
 	}
 	switch field {
-	case "Name", "Title": // what people call the task may say that there is a secret
+	case "Name", "Title": // a display name may contain the placeholder
 		s.secrets = true
 	case "Match": // a regular expression, in which this is a group
 	default:
@@ -188,8 +187,8 @@ func (s *search) text(text, field string) {
 	}
 }
 
-// shared reports whether a struct has a lock: others may be changing it, such as
-// a client that tasks share, so it is not a text of the task.
+// shared reports whether a struct contains a lock. Such a value, for example a
+// shared client, may change concurrently and is not part of the task's data.
 func shared(t reflect.Type) bool {
 	if t.Kind() != reflect.Struct {
 		return false

@@ -5,13 +5,12 @@ import (
 	"slices"
 )
 
-// Warn keeps a warning: a danger in what is described, such as nodes that may
-// both hold one address. It is for a person to judge, and keeps nothing from
-// being done: a check and a run show it before the first stage and again at the
-// end, and their exit codes are what they would be without it. One that is
-// there already is not added again. Secrets in it are masked as everywhere.
+// Warn records a warning about a risk in the configuration, such as
+// split-brain. Check and apply print it before the first stage and again at the
+// end. It does not stop the run or affect the exit code. Duplicates are
+// dropped, and secrets are masked.
 //
-// A warning that hangs on a fact is given when the fact is known.
+// A warning that depends on a fact appears once the fact is known.
 func (p *Play) Warn(format string, args ...any) {
 	if w := fmt.Sprintf(format, args...); !slices.Contains(p.Warnings, w) {
 		p.Warnings = append(p.Warnings, w)

@@ -15,11 +15,10 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// plainPath is what needs no quotes anywhere.
+// plainPath matches paths that never need quoting.
 var plainPath = regexp.MustCompile(`^(/[A-Za-z0-9._-]+)+$`)
 
-// check reports everything that is wrong with the parameters that the roles
-// cannot see themselves.
+// check returns all parameter errors that the roles cannot detect themselves.
 func (p Parameters) check(inv *inventory.Inventory, bastions []inventory.Host) error {
 	var faults *multierror.Error
 	fault := func(format string, args ...any) { faults = multierror.Append(faults, fmt.Errorf(format, args...)) }
@@ -63,7 +62,7 @@ func (p Parameters) check(inv *inventory.Inventory, bastions []inventory.Host) e
 	return multierror.Append(faults, p.checkRoutes()).ErrorOrNil()
 }
 
-// checkRoutes reports what can be no way into a lab.
+// checkRoutes rejects incomplete, default and duplicate routes.
 func (p Parameters) checkRoutes() error {
 	var faults *multierror.Error
 	for i, r := range p.Routes {

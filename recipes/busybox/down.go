@@ -2,20 +2,19 @@ package busybox
 
 import "github.com/hrun-dev/hrun/recipes"
 
-// Down takes away what [Recipe] has made on the operator's own machine, which
-// is the Routes: those that are exactly as they are described. Bastions stay as
-// they are; the recipe vm/down removes them whole.
+// Down removes the routes that [Recipe] added on the control node, if they
+// match Routes exactly. It does not change the bastions; the recipe vm/down
+// destroys them.
 type Down struct{ Parameters }
 
-// WithDefaults returns the recipe with every parameter that is not set at its
-// default.
+// WithDefaults returns the recipe with defaults for all unset parameters.
 func (d Down) WithDefaults() Down {
 	d.Parameters = d.withDefaults()
 	return d
 }
 
-// Build adds a stage on the operator's machine, with nothing to do there if no
-// Routes are described.
+// Build adds a stage on the control node, which is empty if there are no
+// Routes.
 func (d Down) Build(p *recipes.Play) error {
 	if err := d.checkRoutes(); err != nil {
 		return err

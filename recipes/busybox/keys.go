@@ -15,8 +15,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/openssh"
 )
 
-// login has the bastion trust the authorities that its inventory names, and
-// gives its user a key with a certificate of the one that counts.
+// login makes the bastion trust its SSH CAs, and gives its user a key with a
+// certificate from the current one.
 func (p Parameters) login(play *recipes.Play, h *recipes.Host, made vm.Recipe) error {
 	name, user := h.Connection.Authority, h.Connection.User
 	if name == "" {
@@ -97,8 +97,8 @@ func (p Parameters) home(user string) string {
 	return "/home/" + user
 }
 
-// behind returns the hosts that are reached by the bastion, and trust the same
-// authority.
+// behind returns the hosts that are reached through the bastion and use its SSH
+// CA.
 func behind(play *recipes.Play, h *recipes.Host) ([]inventory.Host, error) {
 	var all []inventory.Host
 	for _, other := range play.Inventory.Hosts() {
@@ -113,7 +113,7 @@ func behind(play *recipes.Play, h *recipes.Host) ([]inventory.Host, error) {
 	return all, nil
 }
 
-// principals returns what a certificate needs to log in to the hosts, each once.
+// principals returns the distinct principals needed to log in to the hosts.
 func principals(hosts []inventory.Host) ([]string, error) {
 	var all []string
 	for _, h := range hosts {
@@ -129,8 +129,8 @@ func principals(hosts []inventory.Host) ([]string, error) {
 	return slices.Compact(all), nil
 }
 
-// knownHosts returns the tasks that have ssh recognise the machines that the
-// recipe vm makes. Of those that it takes as they are it does not know the keys.
+// knownHosts returns the tasks that record the host keys of the machines that
+// the vm recipe creates. The keys of pre-existing machines are unknown.
 func (p Parameters) knownHosts(play *recipes.Play, made vm.Recipe, records []dnsmasq.Record) ([]tasks.Task, error) {
 	var all []tasks.Task
 	for _, h := range play.Inventory.Hosts() {

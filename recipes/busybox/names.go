@@ -10,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes/dnsmasq"
 )
 
-// records returns the names of all addresses: the hosts in the order of the
-// inventory, each with its further names, and then those that are no host's.
+// records returns the DNS records: first the hosts in inventory order, each
+// with its aliases, and then the remaining Names.
 func (p Parameters) records(inv *inventory.Inventory) []dnsmasq.Record {
 	var all []dnsmasq.Record
 	for _, h := range inv.Hosts() {
@@ -40,8 +40,8 @@ func addressOf(records []dnsmasq.Record, name string) netip.Addr {
 	return netip.Addr{}
 }
 
-// full adds to names without a dot those with the domain, which come before
-// them: the first name of a line of hosts(5) is the one that counts as official.
+// full inserts the fully qualified name before each name without a dot, because
+// the first name in a hosts(5) line is the canonical one.
 func (p Parameters) full(names []string) []string {
 	var all []string
 	for _, n := range names {

@@ -1,6 +1,6 @@
-// Package busybox is the bastion of a lab: the machine that people log in to,
-// and go on from to all others by name. It answers for their names in the
-// network, and can give addresses to them.
+// Package busybox sets up a lab's bastion: the machine that users log in to,
+// and from which they reach the others by name. It serves DNS and, optionally,
+// DHCP.
 package busybox
 
 import (
@@ -17,79 +17,75 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sysctl"
 )
 
-// Parameters describe the bastion. The zero value of a field is its default.
+// Parameters configures the bastion. A zero field selects the default.
 type Parameters struct {
-	Domain string // of the machines' names; default: that of the recipe vm
-	NIC    string // what the bastion calls its interface in the network of its hrun_address; default: as the recipe vm says
+	Domain string // DNS domain of the machines; default: vm.domain
+	NIC    string // the bastion's interface for its hrun_address; default: vm.nic
 
-	// Names are further names and whose they are, such as kube-mast01. Every
-	// host with a hrun_address has its own.
+	// Names maps additional DNS names, such as kube-mast01, to addresses. Every
+	// host with an hrun_address gets a record automatically. Default: none.
 	Names map[string]netip.Addr
 
-	// Upstream are the name servers that the bastion asks for all other names.
-	// Without any it refuses to answer for these.
+	// Upstream lists the name servers to forward all other queries to. By default
+	// there are none, and the bastion refuses such queries.
 	Upstream []netip.Addr
 
-	DHCP DHCP
+	DHCP DHCP // DHCP server settings; default: disabled
 
-	Forward  bool     // the bastion passes packets on from one network to another
-	Packages []string // what people need there, none for an empty list; default curl
-	Home     string   // of the user who logs in, where the key is put; default /home/USER, and /root
+	Forward  bool     // enable IPv4 forwarding on the bastion; default false
+	Packages []string // packages to install on the bastion; an empty list means none; default curl
+	Home     string   // home directory of the login user, for the key; default /home/USER, or /root for root
 
-	// NoKey leaves the bastion without a key for the hosts behind it, and removes
-	// the one that an earlier run has created. By default it has one if its
-	// inventory names an SSH CA; an intruder on the bastion can use it, too.
+	// NoKey leaves the bastion without a key for the hosts behind it, and removes a
+	// key from an earlier run. By default the bastion gets a key if it has an
+	// hrun_ssh_ca; an intruder on the bastion can use that key too.
 	NoKey bool
 
-	// Valid is how long a new certificate of that key is valid; default 7 days. A
-	// run renews it once less than a third is left.
+	// Valid is the validity period of the bastion's certificate; default 7 days, at
+	// least 1h. A run renews it once less than a third is left.
 	Valid time.Duration
 
-	// Sources are the networks that the key can be used from, as the hosts behind
-	// the bastion see it. Default: its own addresses, if all of these hosts are in
-	// a network that it has an address in; otherwise anywhere.
+	// Sources lists the networks that the bastion's key can be used from, as seen
+	// by the hosts behind it. Default: the bastion's addresses if it shares a
+	// network with each of those hosts, and otherwise any.
 	Sources []netip.Prefix
 
-	// Lab is the name of the lab whose machines the bastion is to recognise by
-	// their host keys; default: that of the recipe vm.
+	// Lab names the lab whose host keys the bastion trusts; default: vm.lab.
 	Lab string
 
-	// Routes are the ways into the lab from the operator's own machine, which
-	// runs Linux. [Down] takes them away. None are needed where the bastion is
-	// reached by a port of that machine.
+	// Routes lists routes into the lab to add on the control node, which must run
+	// Linux. [Down] removes them. They are not needed if the bastion is reached
+	// through a forwarded port. Default: none.
 	Routes []Route
 }
 
-// DHCP is how machines get addresses in the network of the bastion. The zero
-// value means that they do not.
+// DHCP configures the bastion's DHCP server. The zero value disables it.
 type DHCP struct {
-	From, To netip.Addr    // the first and the last that anyone is given; neither means that only those are given out that are kept
-	Lease    time.Duration // how long one is given; default 12h, at least 2m
-	Router   netip.Addr    // the way out that machines are told of; default: none
+	From, To netip.Addr    // first and last address of the dynamic range; default: static leases only
+	Lease    time.Duration // lease time; default 12h, at least 2m
+	Router   netip.Addr    // default gateway to announce to clients; default: none
 
-	Leases []Lease
+	Leases []Lease // static leases; default: none
 
-	Authoritative bool // there is no other DHCP server in the network
+	Authoritative bool // act as the only DHCP server in the network; default false
 }
 
-// Lease is an address that is kept for a machine.
+// Lease is a static DHCP lease.
 type Lease struct {
-	MAC     string     // e.g. 08:00:27:00:41:15
-	Name    string     // one label
-	Address netip.Addr // default: that of the host or of the further name that is called so
+	MAC     string     // the client's MAC address, e.g. 08:00:27:00:41:15; required
+	Name    string     // host name, a single DNS label; default: the name that the client sends
+	Address netip.Addr // address to assign; default: the address of Name in the inventory or in Names
 }
 
-// Recipe sets up the hosts of the group "bastions". Each needs a hrun_address.
+// Recipe sets up the hosts in the group "bastions". Each needs an hrun_address.
 //
-// Where the inventory says that hosts trust an SSH authority, the bastion trusts
-// it as well, and whoever has logged in there can log in to the others: the user
-// has a key with a certificate of that authority, which a run renews in time. Every
-// run warns of that key.
-// The machines of a lab are recognised by their host keys at the first time.
+// If the inventory names an SSH CA, the bastion trusts it, and its user gets a
+// key and a certificate to log in to the other hosts. Runs renew the
+// certificate before it expires, and every run warns about the key. The host
+// keys of the lab's machines are recorded before the first login.
 type Recipe struct{ Parameters }
 
-// WithDefaults returns the recipe with every parameter that is not set at its
-// default.
+// WithDefaults returns the recipe with defaults for all unset parameters.
 func (r Recipe) WithDefaults() Recipe {
 	r.Parameters = r.withDefaults()
 	return r
@@ -103,15 +99,14 @@ func (p Parameters) withDefaults() Parameters {
 	return p
 }
 
-// madeBy returns how the recipe vm makes the machines of the inventory, by which
-// the bastion goes.
+// madeBy returns the vm recipe as the inventory configures it.
 func madeBy(inv *inventory.Inventory) (vm.Recipe, error) {
 	made := vm.Recipe{}
 	err := inv.Parameters("vm", &made)
 	return made.WithDefaults(), err
 }
 
-// within gives what is not set as the lab has it.
+// within fills in unset parameters from the vm recipe.
 func (p Parameters) within(made vm.Recipe) Parameters {
 	p.Domain = cmp.Or(p.Domain, made.Domain)
 	p.NIC = cmp.Or(p.NIC, made.NIC)
@@ -119,8 +114,8 @@ func (p Parameters) within(made vm.Recipe) Parameters {
 	return p
 }
 
-// Build adds a stage on the operator's machine, if there are Routes, and one on
-// the bastions.
+// Build adds a stage on the control node if there are Routes, and one on the
+// bastions.
 func (r Recipe) Build(p *recipes.Play) error {
 	made, err := madeBy(p.Inventory)
 	if err != nil {
@@ -161,7 +156,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	return nil
 }
 
-// server returns what answers for names on a bastion.
+// server returns the DNS and DHCP role of a bastion.
 func (p Parameters) server(bastion inventory.Host, records []dnsmasq.Record) dnsmasq.Server {
 	s := dnsmasq.Server{
 		Interfaces: []string{p.NIC}, Domain: p.Domain, Records: records, Upstream: p.Upstream,

@@ -12,19 +12,18 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Route is a way into the lab: the network is reached by the gateway, as by
-// "ip route add 192.168.4.0/27 via 192.168.4.57 dev vboxnet0". It is there until
-// the machine boots.
+// Route is a route into the lab, as in "ip route add 192.168.4.0/27 via
+// 192.168.4.57 dev vboxnet0". It does not survive a reboot.
 type Route struct {
-	To  netip.Prefix
-	Via netip.Addr
-	Dev string // default: the interface in whose network the gateway is
+	To  netip.Prefix // destination network; required
+	Via netip.Addr   // gateway; required
+	Dev string       // outgoing interface; default: the one in the gateway's network
 }
 
-// routes has the routes be there, or not, on the operator's machine.
+// routes adds the stage that adds or removes the routes on the control node.
 func (p Parameters) routes(play *recipes.Play, absent bool) {
 	name := map[bool]string{false: "routes", true: "no routes"}[absent]
-	play.Stage(name, []inventory.Host{recipes.Operator(play.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
+	play.Stage(name, []inventory.Host{recipes.ControlNode(play.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
 		for _, r := range p.Routes {
 			h.Do(way{network.Route{To: r.To, Via: r.Via, Device: r.Dev, Absent: absent}})
 		}
@@ -32,10 +31,9 @@ func (p Parameters) routes(play *recipes.Play, absent bool) {
 	}))
 }
 
-// way is a route of the operator's own machine. It differs from network.Route
-// in that it leaves another route to the same network as it is and fails, as
-// that is nobody's but the operator's, and in that it becomes root by sudo(8),
-// where the machine is worked on as an ordinary user: only routes need that.
+// way is a route on the control node. Unlike network.Route, it fails rather
+// than replace another route to the same network, which belongs to the user. It
+// also calls sudo(8) if needed, since no other task there requires root.
 type way struct{ network.Route }
 
 var (
@@ -43,7 +41,7 @@ var (
 	_ tasks.Sampler = way{}
 )
 
-// String names also where the route leads, as two could lead to one network.
+// String includes the gateway, since two routes can have the same destination.
 func (w way) String() string {
 	if w.Absent {
 		return w.Route.String()
@@ -51,9 +49,9 @@ func (w way) String() string {
 	return w.Route.String() + " via " + w.Via.String()
 }
 
-// Probe prints whether the kernel would take the gateway: "gateway connected",
-// "gateway elsewhere", or "gateway none" if there is no such interface; and then
-// what that of the route prints.
+// Probe prints whether the kernel would accept the gateway: "gateway
+// connected", "gateway elsewhere", or "gateway none" if the interface is
+// missing. The route's own probe output follows.
 func (w way) Probe() sh.Script {
 	if w.Absent {
 		return w.Route.Probe()
@@ -77,8 +75,8 @@ fi
 ` + w.Route.Probe()
 }
 
-// Plan is that of the route. What the kernel would refuse, and what is there in
-// its place, is an error.
+// Plan returns the route's plan, or an error for an unusable gateway or a
+// conflicting route.
 func (w way) Plan(got string) (tasks.Change, error) {
 	if w.Absent {
 		return asRoot(w.Route.Plan(got))
@@ -113,7 +111,7 @@ func asRoot(change tasks.Change, err error) (tasks.Change, error) {
 	return change, err
 }
 
-// Sample is that of the route, where the kernel takes the gateway.
+// Sample simulates the route with a usable gateway.
 func (w way) Sample() (before, after string) {
 	before, after = w.Route.Sample()
 	if w.Absent {

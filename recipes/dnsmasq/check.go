@@ -12,22 +12,22 @@ import (
 
 var (
 	interfaceName = regexp.MustCompile(`^[A-Za-z0-9_.-]{1,15}$`)
-	// RFC 1123, 2.1, and the underscore that is met in practice.
+	// RFC 1123, 2.1, plus the underscore, which is common in practice.
 	label  = regexp.MustCompile(`^[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?$`)
 	digits = regexp.MustCompile(`^([0-9A-Fa-f]{2}:){5}[0-9A-Fa-f]{2}$`)
 )
 
-// faults collects what is wrong, and remembers who has what.
+// faults collects errors, and tracks values that must be unique.
 type faults struct {
 	found *multierror.Error
-	taken map[string]string // by what is taken, who has it
+	taken map[string]string // owner by value
 }
 
 func (f *faults) add(format string, args ...any) {
 	f.found = multierror.Append(f.found, fmt.Errorf("dnsmasq: "+format, args...))
 }
 
-// take reports what somebody else has already.
+// take assigns a value to an owner, and reports an error if it has another.
 func (f *faults) take(what, who string) {
 	if other, taken := f.taken[what]; taken && other != who {
 		f.add("%s is assigned to both %s and %s", what, other, who)
@@ -35,9 +35,8 @@ func (f *faults) take(what, who string) {
 	f.taken[what] = who
 }
 
-// check reports everything that is wrong with the server itself: what would
-// change the meaning of the file, and what dnsmasq takes without a word and
-// does not do.
+// check returns all invalid settings: those that would change the meaning of
+// the file, and those that dnsmasq would silently ignore.
 func (s Server) check() error {
 	f := &faults{taken: map[string]string{}}
 	if len(s.Interfaces) == 0 {
@@ -148,7 +147,7 @@ func (r Range) check(f *faults) {
 	}
 }
 
-// holds reports whether a machine in the network can have the address.
+// holds reports whether a is a host address in the network.
 func (r Range) holds(a netip.Addr) bool {
 	if !r.Network.Contains(a) || a == r.Network.Addr() {
 		return false
@@ -157,7 +156,7 @@ func (r Range) holds(a netip.Addr) bool {
 	return r.Network.Contains(a.Next())
 }
 
-// gives reports whether a machine that nobody knows may get the address.
+// gives reports whether a is in the dynamic range.
 func (r Range) gives(a netip.Addr) bool {
 	return r.From.IsValid() && a.Is4() && !a.Less(r.From) && !r.To.Less(a)
 }

@@ -9,12 +9,12 @@ import (
 	"time"
 )
 
-// configuration returns the file, in the notation of dnsmasq(8).
+// configuration returns the dnsmasq(8) configuration file.
 //
-// bind-dynamic has dnsmasq bind the addresses of its interfaces and no others,
-// as bind-interfaces does, but also those that come later: at boot it starts
-// before all of them are there. Its default would be to bind all addresses of
-// the host, and to drop what comes in by the wrong interface.
+// Like bind-interfaces, bind-dynamic binds only the addresses of the listed
+// interfaces, but it also picks up those that appear later, as happens at boot.
+// By default dnsmasq would bind all addresses, and drop packets from other
+// interfaces.
 func (s Server) configuration() string {
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
@@ -58,8 +58,7 @@ func (s Server) configuration() string {
 	return b.String()
 }
 
-// full adds to names without a dot those with the domain, which come before
-// them.
+// full inserts the fully qualified name before each name without a dot.
 func (s Server) full(names []string) []string {
 	var all []string
 	for _, n := range names {
@@ -71,8 +70,8 @@ func (s Server) full(names []string) []string {
 	return all
 }
 
-// lines writes a range. Without an option for the router, even an empty one,
-// dnsmasq would name itself.
+// lines writes a range. The router option is needed even if it is empty, or
+// dnsmasq would announce itself.
 func (r Range) lines(line func(string, ...any), tag string) {
 	mask := net.IP(net.CIDRMask(r.Network.Bits(), 32))
 	lease := int(cmp.Or(r.Lease, 12*time.Hour) / time.Second)

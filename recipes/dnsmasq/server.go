@@ -1,5 +1,4 @@
-// Package dnsmasq is the role of a host that answers for names in a network and
-// gives its machines their addresses, by dnsmasq(8): DNS and DHCP.
+// Package dnsmasq provides a role that serves DNS and DHCP with dnsmasq(8).
 package dnsmasq
 
 import (
@@ -13,57 +12,56 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// Server answers for names and, if it has Ranges, gives addresses to machines.
-// It is nobody's name server by that alone: the host's own resolv.conf(5) stays
-// as it is, and other interfaces than those that are named hear nothing of it.
-// Another program may have port 53 there.
+// Server serves DNS and, if it has Ranges, DHCP. It does not change the host's
+// resolv.conf(5). It listens only on Interfaces, so another program can use
+// port 53 elsewhere.
 //
-// A configuration that dnsmasq refuses fails the task, and leaves the old file
-// and the running server as they were.
+// If dnsmasq rejects the configuration, the task fails, and the old file and
+// the running server are unchanged.
 type Server struct {
-	Interfaces []string // that it listens on, e.g. enp0s3.41; they need not be there yet
-	Domain     string   // of names without a dot, e.g. kube.demo; empty: they have none
+	Interfaces []string // interfaces to listen on, e.g. enp0s3.41; they need not exist yet
+	Domain     string   // domain for names without a dot, e.g. kube.demo; empty means none
 
 	Records []Record
-	Hosts   bool // the host's own /etc/hosts is answered from, too
+	Hosts   bool // also serve the entries of the host's /etc/hosts
 
-	// Upstream are the name servers that are asked for other names. Without any,
-	// such questions are refused. They are never asked for names of the Domain,
-	// nor for names without a dot, nor for whose a private address is.
+	// Upstream lists the name servers to forward other queries to. If it is empty,
+	// such queries are refused. Names in Domain, names without a dot and reverse
+	// lookups of private addresses are never forwarded.
 	Upstream []netip.Addr
 
-	Ranges []Range // each in a network of an interface; without any there is no DHCP
-	Leases []Lease // addresses that are kept for machines
+	Ranges []Range // each must be in the network of an interface; empty disables DHCP
+	Leases []Lease // static leases
 
-	// Authoritative says that no other DHCP server is in these networks: a
-	// machine that asks for an address of elsewhere is told at once to take one
-	// of here.
+	// Authoritative declares this the only DHCP server in its networks: a client
+	// that requests an address from another network is refused at once, and asks
+	// for a new one.
 	Authoritative bool
 }
 
-// Record is names of an address. A name without a dot is known with and without
-// the Domain.
+// Record maps names to an address. A name without a dot resolves both with and
+// without the Domain.
 type Record struct {
 	Address netip.Addr
-	Names   []string // the first is the answer to who has the address
+	Names   []string // reverse lookups return the first
 }
 
-// Range is addresses of one IPv4 network that machines are given for a while.
+// Range is the DHCP address pool of one IPv4 network.
 type Range struct {
 	Network  netip.Prefix // e.g. 192.168.4.0/27
-	From, To netip.Addr   // the first and the last of them; neither means that only who is in Leases gets one
+	From, To netip.Addr   // first and last address; if both are zero, only static leases are served
 
-	Lease  time.Duration // how long one is given, in whole seconds, from 2m, dnsmasq's least, to 4294967294 seconds; 0 means 12h
-	Router netip.Addr    // the way out that machines are told of; the zero Addr means that they are told of none
+	Lease  time.Duration // lease time in whole seconds, from 2m (dnsmasq's minimum) to 4294967294s; 0 means 12h
+	Router netip.Addr    // default gateway to announce; the zero Addr means none
 
-	NameServers []netip.Addr // that machines are told of; none means this one
+	NameServers []netip.Addr // name servers to announce; empty means this server
 }
 
-// Lease is the address of one machine.
+// Lease is a static DHCP lease.
 type Lease struct {
 	MAC     string     // e.g. 08:00:27:00:41:15
-	Address netip.Addr // in the network of a range, be it among those that the range gives
-	Name    string     // one label, which DNS knows once the machine has the address; empty: what it calls itself
+	Address netip.Addr // in the network of a range, inside or outside its pool
+	Name    string     // a single DNS label that resolves once the lease is active; empty uses the client's name
 }
 
 // Restart is the name of the handler that makes dnsmasq read its configuration.
@@ -75,16 +73,16 @@ const (
 	overrides = "/etc/systemd/system/dnsmasq.service.d"
 )
 
-// override takes away what the unit of Debian does beside dnsmasq itself: where
-// there is a resolvconf(8), it would make this server the host's own name server.
+// override disables the hooks of Debian's unit, which would make this server
+// the host's own resolver if resolvconf(8) is installed.
 const override = `# Written by hrun; changes are lost.
 [Service]
 ExecStartPost=
 ExecStop=
 `
 
-// On writes the configuration before the package is installed, because the
-// package starts what it finds: without one a server on all interfaces.
+// On writes the configuration before it installs the package, which would
+// otherwise start a server on all interfaces.
 func (s Server) On(h *recipes.Host) error {
 	if err := s.check(); err != nil {
 		return err

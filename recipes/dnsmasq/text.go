@@ -1,7 +1,7 @@
 package dnsmasq
 
-// Text returns the configuration of dnsmasq as the role writes it, or what is wrong
-// with the fields.
+// Text returns the configuration file that the role writes, or an error if a
+// field is invalid.
 func (s Server) Text() (string, error) {
 	if err := s.check(); err != nil {
 		return "", err

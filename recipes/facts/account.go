@@ -7,19 +7,18 @@ import (
 	"strings"
 )
 
-// User is whose rights hrun has on a host: after sudo, where the host has
-// become.
+// User is the account that hrun uses on a host, after sudo if become is set.
 type User struct {
 	Name   string   `json:"name"`
 	UID    int      `json:"uid"`
-	Root   bool     `json:"root"`   // may do everything, but for what a container keeps from it
-	Groups []string `json:"groups"` // by name, the user's own first
+	Root   bool     `json:"root"`   // the UID is 0; a container may still restrict it
+	Groups []string `json:"groups"` // group names, primary group first
 }
 
-// In tells whether the user is in the group.
+// In reports whether the user is a member of the group.
 func (u User) In(group string) bool { return slices.Contains(u.Groups, group) }
 
-// Account is the user that tasks are done as.
+// Account is the user that tasks run as.
 func Account() Fact[User] {
 	return Fact[User]{Name: "account", Probe: "id -u && id -un && id -Gn", Parse: parseAccount}
 }

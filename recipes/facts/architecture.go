@@ -1,13 +1,12 @@
 package facts
 
-// Machine is the kind of processor that a host's kernel runs on.
+// Machine is the CPU architecture of a host's kernel.
 type Machine struct {
 	Kernel string `json:"kernel"` // as uname -m prints it, such as "x86_64" or "aarch64"
-	Debian string `json:"debian"` // as Debian names the same, such as "amd64"; the kernel's name where Debian has none
+	Debian string `json:"debian"` // Debian's name, such as "amd64"; same as Kernel if Debian has none
 }
 
-// debian has Debian's names of what kernels call a processor, where they differ
-// (dpkg's cputable).
+// debian maps a kernel's architecture name to Debian's (dpkg's cputable).
 func debian(kernel string) string {
 	switch kernel {
 	case "x86_64":
@@ -26,8 +25,8 @@ func debian(kernel string) string {
 	return kernel
 }
 
-// Architecture is the kind of the host's processor. A system may be built for
-// another one that the kernel runs too, as 32-bit systems on 64-bit kernels.
+// Architecture is the kernel's CPU architecture. The installed system may use
+// another one, such as a 32-bit system on a 64-bit kernel.
 func Architecture() Fact[Machine] {
 	return Fact[Machine]{Name: "architecture", Probe: "uname -m", Parse: func(printed string) (Machine, error) {
 		kernel, err := word(printed)

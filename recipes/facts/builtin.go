@@ -6,12 +6,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Described is a fact without its type, for programs that show facts.
+// Described is an untyped fact, for programs that display facts.
 type Described struct {
 	Name  string
 	Probe sh.Script
 
-	// JSON returns the value of what the probe printed, in JSON.
+	// JSON parses the probe's output and returns the value as JSON.
 	JSON func(printed string) ([]byte, error)
 }
 
@@ -27,11 +27,11 @@ func (f Fact[T]) Described() Described {
 	}}
 }
 
-// BuiltIn returns the facts of this package that every Linux host can say, in
-// the order in which they are shown.
+// BuiltIn returns the facts that are available on every Linux host, in display
+// order.
 func BuiltIn() []Described {
 	return []Described{
-		offsetSeconds().Described(), // first: what is asked before it adds to its error
+		offsetSeconds().Described(), // first, because earlier probes would add to its error
 		OS().Described(),
 		Kernel().Described(),
 		Architecture().Described(),
@@ -49,5 +49,5 @@ func BuiltIn() []Described {
 	}
 }
 
-// Special returns those that not every host can say.
+// Special returns the facts that are available only on some hosts.
 func Special() []Described { return []Described{Units().Described()} }

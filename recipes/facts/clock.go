@@ -7,20 +7,20 @@ import (
 	"time"
 )
 
-// ClockOffset is how far a host's clock is ahead of the operator's; negative if
-// it is behind. It is measured once, one way: the time that the question takes
-// to the host is counted as if its clock were ahead, so the true offset is up to
-// that much less. That is about half a round trip where the connection stands
-// already, and up to as long as it takes to start the shell, to become another
-// user and to wait for the lock where not; facts that are asked before it add
-// what they take. Hosts whose date(1) has no fractions, as that of busybox, add
-// up to a second the other way. It tells clocks that are wrong, and does not
-// stand in for NTP.
+// ClockOffset is how far a host's clock is ahead of the control node's; it is
+// negative if the host is behind. It detects wrong clocks, and does not replace
+// NTP.
+//
+// It is measured once, one way, so latency inflates it: by about half a round
+// trip on an open connection, and otherwise by up to the time needed to start
+// the shell, switch users and take the lock. Facts gathered before it add their
+// duration. If date(1) prints no fractions, as in BusyBox, the result can be up
+// to a second too low.
 func ClockOffset() Fact[time.Duration] {
 	return Fact[time.Duration]{Name: "clock_offset", Probe: `echo "$hrun_sent $(date +%s.%N)"`, Parse: parseClock}
 }
 
-// offsetSeconds is the same in seconds, as programs are shown it.
+// offsetSeconds is [ClockOffset] in seconds, for JSON output.
 func offsetSeconds() Fact[float64] {
 	offset := ClockOffset()
 	return Fact[float64]{Name: offset.Name, Probe: offset.Probe, Parse: func(printed string) (float64, error) {
@@ -42,7 +42,7 @@ func parseClock(printed string) (time.Duration, error) {
 	return there.Sub(sent).Round(time.Millisecond), err
 }
 
-// seconds reads the seconds since 1970, with nine decimals or none.
+// seconds parses a Unix time with nine decimals or none.
 func seconds(s string) (time.Time, error) {
 	whole, fraction, ok := strings.Cut(s, ".")
 	sec, err := strconv.ParseInt(whole, 10, 64)

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// CPUs is how many processors are online; each thread of a core is one. A
-// container may be allowed to use fewer.
+// CPUs is the number of online logical CPUs. A container may be limited to
+// fewer.
 func CPUs() Fact[int] {
 	return Fact[int]{Name: "cpus", Probe: "cat /sys/devices/system/cpu/online", Parse: parseCPUs}
 }

@@ -7,16 +7,16 @@ import (
 	"strings"
 )
 
-// Disk is a device that blocks are stored on, real or of a virtual machine.
+// Disk is a physical or virtual block device.
 type Disk struct {
 	Name       string       `json:"name"` // such as "sda": its device is /dev/sda
 	Bytes      int64        `json:"bytes"`
-	Rotational bool         `json:"rotational"`        // as the device says, which is often wrong of virtual ones
-	Mounted    []Filesystem `json:"mounted,omitempty"` // from it and from its partitions; not by way of LVM or RAID
+	Rotational bool         `json:"rotational"`        // as reported by the device; often wrong for virtual disks
+	Mounted    []Filesystem `json:"mounted,omitempty"` // mounts of the disk and its partitions, except through LVM or RAID
 }
 
-// Disks are the disks of a host, by name. What is made of other devices or of
-// files is left out: loop devices, RAM disks, device mapper and md.
+// Disks lists a host's disks, sorted by name. It omits loop devices, RAM disks,
+// device mapper and md devices.
 func Disks() Fact[[]Disk] {
 	return Fact[[]Disk]{Name: "disks", Parse: parseDisks, Probe: `for disk in /sys/block/*; do
   [ -e "$disk"/device ] || continue
@@ -29,7 +29,8 @@ done
 ` + mounts}
 }
 
-// sector is the unit of /sys/block/*/size, whatever the disk's own.
+// sector is the unit of /sys/block/*/size, regardless of the disk's sector
+// size.
 const sector = 512
 
 func parseDisks(printed string) ([]Disk, error) {

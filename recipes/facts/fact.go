@@ -1,18 +1,19 @@
-// Package facts has what recipes ask hosts before they decide what to do:
-// typed facts, each a probe and a function that understands what it prints.
+// Package facts provides typed facts: information that recipes gather from
+// hosts before deciding what to do. A fact is a probe and a parser for its
+// output.
 //
-// A role asks, and returns if nobody knows yet; the play is built again when
-// the host has answered:
+// A role requests a fact, and returns if it is not known yet. hrun then gathers
+// it and builds the play again:
 //
 //	os, known := facts.OS().Of(h)
 //	if !known {
 //		return nil
 //	}
 //
-// A fact is from the beginning of the run and stays what it is until its end.
-// What the run itself brings about is a value, see [Use].
+// A fact describes the start of the run and does not change during it. For
+// values that the run itself produces, see [Use].
 //
-// A fact of one's own is a [Fact] of any type.
+// To define your own fact, create a [Fact] of any type.
 package facts
 
 import (
@@ -25,25 +26,24 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Fact is something that a host can be asked.
+// Fact is a value of type T that can be gathered from a host.
 type Fact[T any] struct {
 	Name string // unique among the facts of a host, such as "os"
 
-	// Probe prints the fact. It is read-only, and exits non-zero if it cannot
-	// look; that fails the host.
+	// Probe is a read-only script that prints the fact. It must exit non-zero if it
+	// cannot read the state, which fails the host.
 	Probe sh.Script
 
-	// Parse is pure. An error fails the host that has printed that, or, of a fact
-	// given to [Use], the task that is made of it; see [ErrMissing].
+	// Parse converts the probe's output, and must be pure. An error fails the host
+	// or, with [Use], the deferred task; see [ErrMissing].
 	//
-	// A value that is a [sh.Secret], or is [tasks.Secretive], is masked in all
-	// that the run prints from then on. So is everything that the probe of a
-	// Fact[sh.Secret] prints.
+	// A value that is a [sh.Secret] or [tasks.Secretive] is masked in all later
+	// output of the run, as is the entire probe output of a Fact[sh.Secret].
 	Parse func(printed string) (T, error)
 }
 
-// Of returns the fact of a host. As long as it is not known, it returns false,
-// and has it asked. What Parse refuses is not known either, and fails the host.
+// Of returns the fact for a host. If it is not known yet, Of requests it and
+// returns false. If Parse fails, Of returns false and the host fails.
 func (f Fact[T]) Of(h *recipes.Host) (value T, known bool) {
 	printed, known := h.Fact(f.Name, f.Probe)
 	if !known {
@@ -58,8 +58,8 @@ func (f Fact[T]) Of(h *recipes.Host) (value T, known bool) {
 	return value, true
 }
 
-// On is as Of, for a recipe that decides by the fact which hosts do what. See
-// [recipes.Play.Fact] for what follows if the host does not answer.
+// On is like Of, for a fact that the whole recipe depends on. See
+// [recipes.Play.Fact] for what happens if the host is unreachable.
 func (f Fact[T]) On(p *recipes.Play, host inventory.Host) (value T, known bool) {
 	printed, known := p.Fact(host, f.Name, f.Probe)
 	if !known {
@@ -74,14 +74,15 @@ func (f Fact[T]) On(p *recipes.Play, host inventory.Host) (value T, known bool) 
 	return value, true
 }
 
-// ErrMissing is what Parse returns of a value that is not there yet, but will be
-// once something else has been done.
+// ErrMissing is returned by Parse for a value that does not exist yet, but will
+// after another change.
 var ErrMissing = errors.New("the value is missing")
 
-// errSecret stands for an error that may quote a secret.
+// errSecret replaces an error that may quote a secret.
 var errSecret = errors.New("the probe's output is invalid (not shown because it is secret)")
 
-// parse returns the value, and what of it is secret, also of what it refuses.
+// parse returns the value and its secrets. It returns the secrets even on
+// error.
 func (f Fact[T]) parse(printed string) (value T, secrets []sh.Secret, err error) {
 	value, err = f.Parse(printed)
 	switch v := any(value).(type) {
@@ -96,5 +97,5 @@ func (f Fact[T]) parse(printed string) (value T, secrets []sh.Secret, err error)
 	return value, secrets, err
 }
 
-// named adds the name of the fact to what is wrong with it.
+// named adds the fact's name to an error.
 func (f Fact[T]) named(err error) error { return fmt.Errorf("fact %s: %w", f.Name, err) }

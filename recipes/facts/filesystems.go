@@ -7,24 +7,24 @@ import (
 	"strings"
 )
 
-// Filesystem is one that is mounted from a device.
+// Filesystem is a file system that is mounted from a device.
 type Filesystem struct {
 	Device string `json:"device"` // such as "/dev/sda1"
-	Path   string `json:"path"`   // where it is mounted; a device may be in several places
+	Path   string `json:"path"`   // mount point; a device may have several
 	Type   string `json:"type"`   // such as "ext4"
-	Bytes  int64  `json:"bytes"`  // that it can hold
-	Free   int64  `json:"free"`   // bytes that users other than root can still have
+	Bytes  int64  `json:"bytes"`  // capacity
+	Free   int64  `json:"free"`   // bytes available to users other than root
 }
 
-// Filesystems are what is mounted from devices of the host, in the order of
-// mounting. What has no device, such as a tmpfs or a share of the network, is
-// left out, and so is what a later mount from a device at the same place hides.
+// Filesystems lists the file systems mounted from devices, in mount order. It
+// omits those without a device, such as tmpfs and network shares, and those
+// hidden by a later device mount at the same path.
 func Filesystems() Fact[[]Filesystem] {
 	return Fact[[]Filesystem]{Name: "filesystems", Probe: mounts, Parse: parseFilesystems}
 }
 
-// mounts prints "mount DEVICE PATH TYPE" as in proc_pid_mounts(5), where spaces
-// are octal, and what df says about it below.
+// mounts prints "mount DEVICE PATH TYPE" for each mount, with the octal escapes
+// of proc_pid_mounts(5), followed by the output of df.
 const mounts = `while read -r device path type rest; do
   case $device in /dev/*) ;; *) continue ;; esac
   echo "mount $device $path $type"
@@ -57,8 +57,7 @@ func parseFilesystems(printed string) ([]Filesystem, error) {
 	return all, nil
 }
 
-// unescaped resolves the octal numbers in which the kernel writes spaces,
-// newlines and backslashes.
+// unescaped decodes the kernel's octal escapes for whitespace and backslashes.
 func unescaped(s string) string {
 	return strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`, `\043`, "#").Replace(s)
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// The init systems that [Init] tells apart.
+// The init systems that [Init] detects.
 const (
 	Systemd      = "systemd"
 	OpenRC       = "openrc"
@@ -14,9 +14,9 @@ const (
 	OtherProcess = "other" // something else is process 1, as in most containers
 )
 
-// Init is what starts services on a host: systemd if it was booted with it
-// (sd_booted(3)), OpenRC if that has made its directory, or the kind of
-// /sbin/init if that is process 1.
+// Init is the host's init system: systemd if the host booted with it
+// (sd_booted(3)), OpenRC if /run/openrc exists, or the flavor of /sbin/init if
+// that is process 1.
 func Init() Fact[string] {
 	return Fact[string]{Name: "init", Parse: oneOf(Systemd, OpenRC, SysVinit, BusyBoxInit, OtherProcess), Probe: `if [ -d /run/systemd/system ]; then echo systemd
 elif [ -d /run/openrc ]; then echo openrc

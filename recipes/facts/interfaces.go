@@ -11,20 +11,20 @@ import (
 // Interface is a network interface.
 type Interface struct {
 	Name      string         `json:"name"`
-	MAC       string         `json:"mac,omitempty"` // lower case, with colons; empty where there is none, as of tunnels
-	Up        bool           `json:"up"`            // was set up; whether a cable is plugged in is Carrier
+	MAC       string         `json:"mac,omitempty"` // lower case, with colons; empty if there is none, as for tunnels
+	Up        bool           `json:"up"`            // administratively up; see Carrier for the link state
 	Carrier   bool           `json:"carrier"`
-	Addresses []netip.Prefix `json:"addresses,omitempty"` // its own, each with the length of its network
+	Addresses []netip.Prefix `json:"addresses,omitempty"` // assigned addresses, with prefix lengths
 }
 
-// Interfaces are the network interfaces of a host, in the kernel's order. It
-// needs ip, of iproute2 or of busybox.
+// Interfaces lists a host's network interfaces, in the kernel's order. It needs
+// ip from iproute2 or BusyBox.
 func Interfaces() Fact[[]Interface] {
 	return Fact[[]Interface]{Name: "interfaces", Probe: ip("ip -o link && ip -o addr"), Parse: parseInterfaces}
 }
 
-// Addresses returns the addresses of the interfaces that are up, without those
-// of the loopback network and the ones that count on one link only.
+// Addresses returns the addresses of the interfaces that are up, except
+// loopback and link-local addresses.
 func Addresses(all []Interface) []netip.Prefix {
 	var found []netip.Prefix
 	for _, i := range all {
@@ -59,7 +59,7 @@ func parseInterfaces(printed string) ([]Interface, error) {
 			continue
 		}
 		if f[2] != "inet" && f[2] != "inet6" {
-			continue // of another family
+			continue // another address family
 		}
 		address, err := prefix(f[3], f[4:])
 		if err != nil {
@@ -70,7 +70,7 @@ func parseInterfaces(printed string) ([]Interface, error) {
 	return all, nil
 }
 
-// link reads flags, and the address of the link.
+// link parses the flags and the MAC address.
 func (i *Interface) link(f []string) {
 	flags := strings.Split(strings.Trim(f[0], "<>"), ",")
 	i.Up, i.Carrier = slices.Contains(flags, "UP"), slices.Contains(flags, "LOWER_UP")
@@ -83,8 +83,8 @@ func (i *Interface) link(f []string) {
 	}
 }
 
-// prefix reads an address with its length. Of a link between two points the
-// length is that of the other end, and the own network is the address alone.
+// prefix parses an address with its prefix length. On a point-to-point link the
+// length belongs to the peer, so the result is a single address.
 func prefix(word string, rest []string) (netip.Prefix, error) {
 	if len(rest) > 0 && rest[0] == "peer" {
 		address, err := netip.ParseAddr(word)

@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// Sizes are those of the main memory and of the swap space, in bytes. In a
-// container they are often those of its host.
+// Sizes holds the amounts of memory and swap, in bytes. A container often
+// reports the values of its host.
 type Sizes struct {
 	Memory    int64 `json:"memory"`
-	Available int64 `json:"available"` // what new programs can have without swapping, as estimated by the kernel
+	Available int64 `json:"available"` // the kernel's estimate of what can be allocated without swapping
 	Swap      int64 `json:"swap"`
 	SwapFree  int64 `json:"swap_free"`
 }

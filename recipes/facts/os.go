@@ -5,16 +5,16 @@ import (
 	"strings"
 )
 
-// Release is which operating system a host runs, as os-release(5) has it.
+// Release identifies a host's operating system; see os-release(5).
 type Release struct {
-	ID       string   `json:"id"`                 // lower case, such as "debian" or "alpine"; "linux" if the file does not say
+	ID       string   `json:"id"`                 // lower case, such as "debian" or "alpine"; "linux" if not set
 	Version  string   `json:"version,omitempty"`  // VERSION_ID, such as "12"; empty for rolling releases
-	Codename string   `json:"codename,omitempty"` // such as "bookworm"; empty where releases have none
-	Like     []string `json:"like,omitempty"`     // ID_LIKE: what the system is closely related to, nearest first
-	Name     string   `json:"name"`               // PRETTY_NAME, for people
+	Codename string   `json:"codename,omitempty"` // such as "bookworm"; may be empty
+	Like     []string `json:"like,omitempty"`     // ID_LIKE: related systems, closest first
+	Name     string   `json:"name"`               // PRETTY_NAME, for display
 }
 
-// Is tells whether the system is, or is said to be like, one of these.
+// Is reports whether ID or an entry of Like is one of ids.
 func (r Release) Is(ids ...string) bool {
 	return slices.ContainsFunc(ids, func(id string) bool { return r.ID == id || slices.Contains(r.Like, id) })
 }
@@ -53,7 +53,7 @@ func parseRelease(printed string) (Release, error) {
 	return r, nil
 }
 
-// unquoted takes off the quotes that a shell would, of a value in one piece.
+// unquoted removes shell quotes that enclose the whole value.
 func unquoted(v string) string {
 	if len(v) < 2 || v[0] != v[len(v)-1] || v[0] != '"' && v[0] != '\'' {
 		return v

@@ -11,16 +11,15 @@ import (
 
 // Route is a default route.
 type Route struct {
-	Gateway   netip.Addr `json:"gateway"` // invalid if the link leads there without one
+	Gateway   netip.Addr `json:"gateway"` // invalid if the route has no gateway
 	Interface string     `json:"interface"`
-	Source    netip.Addr `json:"source"` // preferred address of the host; invalid if the route does not say
+	Source    netip.Addr `json:"source"` // preferred source address; invalid if not set
 	Metric    int        `json:"metric"` // lower wins
 	IPv6      bool       `json:"ipv6"`
 }
 
-// DefaultRoutes are the routes of the main table by which a host reaches
-// everything that it has no other route for: those of IPv4 first, the one that
-// wins before the others. It needs ip, of iproute2 or of busybox.
+// DefaultRoutes lists the default routes in the main table: IPv4 first, and
+// then by metric. It needs ip from iproute2 or BusyBox.
 func DefaultRoutes() Fact[[]Route] {
 	return Fact[[]Route]{Name: "default_routes", Probe: ip("ip -4 route && echo 6 && ip -6 route"), Parse: parseRoutes}
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Unit is what systemd says about a unit.
+// Unit is the state of a systemd unit.
 type Unit struct {
 	Load    string `json:"load,omitempty"`    // such as "loaded", "masked" or "not-found"; empty if it is only a file
 	Active  string `json:"active,omitempty"`  // such as "active", "inactive" or "failed"
@@ -13,8 +13,8 @@ type Unit struct {
 	Enabled string `json:"enabled,omitempty"` // such as "enabled", "disabled" or "static"; empty if it has no file
 }
 
-// Units are the units of a host by their full names, such as "ssh.service".
-// It fails on a host that was not booted with systemd.
+// Units maps full unit names, such as "ssh.service", to their state. It fails
+// on a host that was not booted with systemd.
 func Units() Fact[map[string]Unit] {
 	return Fact[map[string]Unit]{Name: "units", Parse: parseUnits, Probe: `systemctl list-units --all --plain --full --no-legend --no-pager &&
 echo -- &&

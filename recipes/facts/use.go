@@ -8,15 +8,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// Use gives the host a task that is made of a value of another host (or of its
-// own) in the course of the run: after all earlier stages are done on all hosts.
-// What Parse or the function refuses fails the task; where Parse says
-// [ErrMissing], or refuses, and changes are pending in check mode, the task
-// waits. A change of the task notifies the handlers.
+// Use adds a deferred task to h that is built from a value on the host from,
+// which may be h itself. The value is read during the run, after all earlier
+// stages have finished on all hosts. An error from Parse or task fails the
+// task. In check mode, a Parse error such as [ErrMissing] leaves the task
+// waiting if changes are planned. If the task changes the host, it notifies the
+// handlers.
 //
-// The task is reported as name, whatever it calls itself.
+// The task is reported as name, not under its own name.
 func Use[T any](h *recipes.Host, fact Fact[T], from inventory.Host, name string, task func(T) (tasks.Task, error), notify ...*recipes.Handler) {
-	h.DoThen(recipes.Late{
+	h.DoThen(recipes.Deferred{
 		Name:   name,
 		From:   []inventory.Host{from},
 		Source: fact.Probe,

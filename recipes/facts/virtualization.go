@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// Virtualization is what a host runs in, as systemd-detect-virt(1) names it,
-// such as "kvm", "oracle", "lxc" or "docker"; "none" on real hardware. Without
-// systemd it is found by what the firmware calls itself and by the traces of
-// containers, and is "vm" if no more than that is known.
+// Virtualization is the hypervisor or container runtime, as
+// systemd-detect-virt(1) names it, such as "kvm", "oracle", "lxc" or "docker";
+// it is "none" on bare metal. Without systemd, it is detected from firmware
+// strings and container marker files, and is "vm" for an unknown hypervisor.
 func Virtualization() Fact[string] {
 	return Fact[string]{Name: "virtualization", Parse: parseVirtualization, Probe: `if command -v systemd-detect-virt >/dev/null; then
   virt=$(systemd-detect-virt)
@@ -27,7 +27,7 @@ if grep -q '^flags.* hypervisor' /proc/cpuinfo; then echo "is vm"; else
 fi`}
 }
 
-// firmware tells by what its firmware says what a virtual machine runs in.
+// firmware maps firmware strings to hypervisors.
 var firmware = []struct{ says, is string }{
 	{"KVM", "kvm"}, {"QEMU", "kvm"}, {"VirtualBox", "oracle"}, {"innotek", "oracle"}, {"VMware", "vmware"}, {"VMW", "vmware"},
 	{"Microsoft Corporation Virtual", "microsoft"}, {"Virtual Machine", "microsoft"}, {"Xen", "xen"}, {"Bochs", "bochs"},

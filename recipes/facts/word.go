@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// word parses what is one line that is not empty.
+// word parses a single non-empty line.
 func word(printed string) (string, error) {
 	line, ok := strings.CutSuffix(printed, "\n")
 	if !ok || line == "" || strings.Contains(line, "\n") {

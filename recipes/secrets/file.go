@@ -14,12 +14,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// longest is the most that a secret may hold. It is far above any key, and
-// keeps a wrong file from being read into memory.
+// longest is the maximum size of a secret. It is far larger than any key, and
+// prevents reading a huge file into memory by mistake.
 const longest = 1 << 20
 
-// read returns the secret from whichever file holds it. There are two if
-// encrypting it was interrupted, with the same in both. The directory is locked.
+// read returns the secret from its plain or encrypted file. Both exist, with
+// the same value, if encryption was interrupted. The caller holds the directory
+// lock.
 func (s *Store) read(name string) (sh.Secret, error) {
 	plain, sealed := s.paths(name)
 	value, err := readBounded(sealed, 2*longest)
@@ -49,14 +50,14 @@ func (s *Store) read(name string) (sh.Secret, error) {
 	return secret, nil
 }
 
-// missingError says that there is no such secret. It is an [fs.ErrNotExist].
+// missingError reports that a secret does not exist.
 type missingError struct{ name, dir string }
 
 func (e *missingError) Error() string {
 	return fmt.Sprintf("there is no secret %q in %s; add it with \"hrun secret set\"", e.name, e.dir)
 }
 
-// Is reports whether the target is what it stands for.
+// Is reports whether target is [fs.ErrNotExist].
 func (e *missingError) Is(target error) bool { return target == fs.ErrNotExist }
 
 func readPlain(path string) (sh.Secret, error) {
@@ -94,9 +95,8 @@ func checkSize(size int) error {
 	return nil
 }
 
-// write keeps the secret, encrypted if there are recipients. Wherever it is
-// interrupted, the old one is there or the new one. The directory is locked for
-// writing.
+// write stores the secret atomically, encrypted if there are recipients. The
+// caller holds the directory's write lock.
 func (s *Store) write(name string, secret sh.Secret) error {
 	if err := checkSize(secret.Len()); err != nil {
 		return err
@@ -112,8 +112,8 @@ func (s *Store) write(name string, secret sh.Secret) error {
 	if err != nil {
 		return err
 	}
-	// A plain file goes when an encrypted one holds the same. So its value is
-	// encrypted first: two that differ would be one too many.
+	// Encrypt the old value and remove its plain file first, so that an
+	// interruption never leaves two files with different values.
 	old, err := readBounded(plain, longest)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -139,11 +139,11 @@ func seal(path string, secret sh.Secret, to []age.Recipient) error {
 	return replace(path, body)
 }
 
-// unfinished is how the names of files begin that are being written.
+// unfinished is the name prefix of temporary files.
 const unfinished = ".hrun-new-"
 
-// sweep removes what was being written when a process was killed, which may be
-// a secret that is not encrypted. No one else writes there.
+// sweep removes the temporary files of a killed process, which may hold an
+// unencrypted secret. The caller holds the write lock.
 func sweep(dir string) error {
 	files, err := os.ReadDir(dir)
 	for _, file := range files {
@@ -154,7 +154,7 @@ func sweep(dir string) error {
 	return err
 }
 
-// replace writes the file in one piece: a crash leaves the old one or the new.
+// replace writes the file atomically.
 func replace(path string, value []byte) (err error) {
 	dir := filepath.Dir(path)
 	f, err := os.CreateTemp(dir, unfinished+"*") // mode 0600, and only if it did not exist

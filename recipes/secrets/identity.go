@@ -15,15 +15,15 @@ import (
 // IdentityVariable names the environment variable for [DefaultIdentity].
 const IdentityVariable = "HRUN_AGE_IDENTITY"
 
-// How age identities begin: one that age-keygen(1) has written, and one of a plugin.
+// Prefixes of age identities: from age-keygen(1), and from a plugin.
 const (
 	identityPrefix = "AGE-SECRET-KEY-"
 	pluginPrefix   = "AGE-PLUGIN-"
 )
 
-// DefaultIdentity returns what HRUN_AGE_IDENTITY says, or else the file
-// hrun/age.key in the user's directory for configuration, which need not exist.
-// It is empty if there is no such directory.
+// DefaultIdentity returns the value of HRUN_AGE_IDENTITY, or else the path of
+// hrun/age.key in the user's configuration directory. The file need not exist.
+// It returns "" if there is no such directory.
 func DefaultIdentity() string {
 	if given := os.Getenv(IdentityVariable); given != "" {
 		return given
@@ -35,9 +35,9 @@ func DefaultIdentity() string {
 	return filepath.Join(config, "hrun", "age.key")
 }
 
-// TakeIdentity returns the [DefaultIdentity]. If HRUN_AGE_IDENTITY holds an
-// identity itself, it is removed from the environment: every program that this one
-// starts would inherit the key to all secrets. The path of a file stays.
+// TakeIdentity returns the [DefaultIdentity]. If HRUN_AGE_IDENTITY holds the
+// key itself rather than a path, it unsets the variable, so that child
+// processes do not inherit the key to all secrets.
 func TakeIdentity() string {
 	identity := DefaultIdentity()
 	if isIdentity(identity) {
@@ -46,13 +46,12 @@ func TakeIdentity() string {
 	return identity
 }
 
-// isIdentity reports whether the text is an identity itself, or the content of a
-// file with one, and not the path of such a file.
+// isIdentity reports whether text is key material rather than a path.
 func isIdentity(text string) bool {
 	return strings.Contains(text, identityPrefix) || strings.Contains(text, pluginPrefix) || strings.Contains(text, "-----BEGIN ")
 }
 
-// identityName says which identity is used, and is never the identity itself.
+// identityName describes the identity for messages, without revealing it.
 func (s *Store) identityName() string {
 	if isIdentity(s.Identity) {
 		return "the identity in " + IdentityVariable
@@ -68,8 +67,8 @@ func (s *Store) identities() ([]age.Identity, error) {
 	return s.Person.unlock(s.identityName(), text)
 }
 
-// Locked reports whether a person is needed to decrypt a secret: to type a
-// passphrase, or for a plugin.
+// Locked reports whether decrypting needs user interaction, for a passphrase or
+// a plugin.
 func (s *Store) Locked() bool {
 	text, err := s.identityText()
 	return err == nil && s.Person.locked(text)
@@ -100,8 +99,8 @@ func readIdentity(path string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(f, longest))
 }
 
-// Keygen makes a new identity in the file, which must not exist, and returns
-// its recipient.
+// Keygen writes a new identity to path, which must not exist, and returns its
+// recipient.
 func Keygen(path string) (recipient string, err error) {
 	if path == "" || isIdentity(path) {
 		return "", fmt.Errorf("%s does not name a file", IdentityVariable)

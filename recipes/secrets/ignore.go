@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 )
 
-// ignored is the .gitignore of the directory above that of the secrets. All names are
-// anchored: a secret may be called "recipients".
+// ignored is the .gitignore for the store's parent directory. All patterns are
+// anchored, because a secret may be called "recipients".
 const ignored = `# Written by hrun: git tracks only what is encrypted or public.
 *
 !/secrets/

@@ -11,8 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// lock keeps other processes from writing into the directory, or, if it is
-// taken for writing, from reading in it as well.
+// lock takes a shared lock on the directory, or an exclusive one for writing.
 func lock(dir string, forWriting bool) (unlock func(), err error) {
 	d, err := os.Open(dir)
 	if err != nil {
@@ -31,7 +30,7 @@ func lock(dir string, forWriting bool) (unlock func(), err error) {
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("locking %s: %w", dir, err), d.Close())
 	}
-	return func() { _ = d.Close() }, nil // which ends the lock
+	return func() { _ = d.Close() }, nil // closing releases the lock
 }
 
 // awaitLock returns once the directory's lock is free, or with the cause of the context.
@@ -48,8 +47,7 @@ func awaitLock(ctx context.Context, dir string, how int) error {
 	return context.Cause(ctx)
 }
 
-// writing makes the directory if need be, and runs f while no one else reads or
-// writes there.
+// writing creates the directory if needed, and runs f under its exclusive lock.
 func (s *Store) writing(f func() error) error {
 	if err := makeDir(s.dir); err != nil {
 		return err

@@ -18,8 +18,8 @@ type Entry struct {
 	Encrypted bool
 }
 
-// List returns the secrets by name. None of them is read. One of which
-// encrypting was interrupted is there twice, first as not encrypted.
+// List returns the secrets sorted by name, without reading them. A secret whose
+// encryption was interrupted is listed twice, first as unencrypted.
 func (s *Store) List() ([]Entry, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -43,7 +43,7 @@ func (s *Store) list() ([]Entry, error) {
 	return all, err
 }
 
-// Set keeps the value under that name, in place of what is there.
+// Set stores the value under name, replacing any existing value.
 func (s *Store) Set(name string, value sh.Secret) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// encrypted is how the file of an encrypted secret ends.
+// encrypted is the file extension of encrypted secrets.
 const encrypted = ".age"
 
-// checkName refuses what could not be told from another secret or a file of
-// the store itself.
+// checkName rejects names that could collide with another secret or with the
+// store's own files.
 func checkName(name string) error {
 	if name == "" || name[0] == '.' || strings.HasSuffix(name, encrypted) {
 		return fmt.Errorf("invalid secret name %q: it must not be empty, start with a dot or end in %s", name, encrypted)
@@ -19,8 +19,8 @@ func checkName(name string) error {
 	return nil
 }
 
-// fileName returns the file of a secret that is not encrypted. Any name is one
-// file of the directory.
+// fileName returns the file name of an unencrypted secret, escaped so that it
+// is a single path element.
 func fileName(name string) string { return url.PathEscape(name) }
 
 // paths returns the two files that may hold a secret.
@@ -29,5 +29,5 @@ func (s *Store) paths(name string) (plain, sealed string) {
 	return plain, plain + encrypted
 }
 
-// recipientsFile says for whom the secrets are encrypted.
+// recipientsFile returns the path of the list of recipients.
 func (s *Store) recipientsFile() string { return filepath.Join(filepath.Dir(s.dir), "recipients") }

@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// makeDir makes a directory, and those above it that are missing.
+// makeDir creates a directory and any missing parents.
 func makeDir(dir string) error {
 	err := os.Mkdir(dir, 0o700)
 	switch {
@@ -29,9 +29,9 @@ func makeDir(dir string) error {
 	return errors.Join(handOver(d), d.Close())
 }
 
-// handOver gives what root has made to the owner of the directory that it is
-// in: whoever runs hrun by sudo in a checkout of their own can go on without.
-// It takes the open file, in whose place that owner could put another.
+// handOver gives a file that root created to the owner of its directory, so
+// that a user who ran hrun with sudo can later run it without. It takes an open
+// file because that owner could swap the path.
 func handOver(made *os.File) error {
 	if os.Geteuid() != 0 {
 		return nil

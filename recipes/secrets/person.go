@@ -19,30 +19,30 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// Person asks for the passphrase of an identity, and speaks for plugins of age, such as
-// those for hardware keys. Stores that share one ask for each passphrase once. It is safe
-// for concurrent use.
+// Person prompts the user for the passphrase of an identity, and on behalf of
+// age plugins, such as those for hardware keys. Stores that share a Person ask
+// for each passphrase once. It is safe for concurrent use.
 type Person struct {
 	// Ask returns the answer to a question, such as "passphrase of FILE", typed
 	// without echo.
 	Ask func(question string) (string, error)
 
-	// Tell shows what a plugin has to say, such as that a key is to be touched.
+	// Tell shows a message from a plugin, such as a request to touch a key.
 	Tell func(message string)
 
 	mu   sync.Mutex
 	read map[[sha256.Size]byte]unlocked // by the text
 }
 
-// unlocked is what a text with identities holds. An error is kept, too, or each secret
-// would cause the same question again.
+// unlocked caches parsed identities. It caches errors too, or every secret
+// would prompt again.
 type unlocked struct {
 	all []age.Identity
 	err error
 }
 
-// unlock returns the identities in a text. Errors mention the name of its file. A nil
-// Person cannot be asked.
+// unlock returns the identities in text; name is used in errors. A nil Person
+// never prompts.
 func (p *Person) unlock(name string, text []byte) ([]age.Identity, error) {
 	if p == nil {
 		return p.parse(name, text)
@@ -61,7 +61,7 @@ func (p *Person) unlock(name string, text []byte) ([]age.Identity, error) {
 	return known.all, known.err
 }
 
-// locked reports whether decrypting with the identities in a text takes a person.
+// locked reports whether the identities in text need user interaction.
 func (p *Person) locked(text []byte) bool {
 	if p != nil {
 		p.mu.Lock()
@@ -195,7 +195,8 @@ func (p *Person) passphrase(name string) (string, error) {
 	return passphrase, nil
 }
 
-// ui returns what plugins talk to. Without Ask and Tell, their questions fail.
+// ui returns the user interface for plugins. Without Ask and Tell, prompts
+// fail.
 func (p *Person) ui() *plugin.ClientUI {
 	if p == nil || p.Ask == nil || p.Tell == nil {
 		return &plugin.ClientUI{}

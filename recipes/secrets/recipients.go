@@ -14,9 +14,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Recipients returns for whom secrets are encrypted, as they are written: age
-// recipients and public keys of OpenSSH. There are none if the store does not
-// encrypt.
+// Recipients returns the age recipients and OpenSSH public keys that secrets
+// are encrypted for, as written in the file. It returns none if encryption is
+// off.
 func (s *Store) Recipients() ([]string, error) {
 	text, err := readBounded(s.recipientsFile(), longest)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -26,7 +26,7 @@ func (s *Store) Recipients() ([]string, error) {
 	return all, err
 }
 
-// parted tells the recipients in the file from the comments.
+// parted splits the recipients file into recipients and comments.
 func parted(text string) (recipients, comments []string) {
 	for line := range strings.Lines(text) {
 		switch line = strings.TrimSpace(line); {
@@ -40,8 +40,8 @@ func parted(text string) (recipients, comments []string) {
 	return recipients, comments
 }
 
-// recipients is an error that wraps [fs.ErrNotExist] if the store does not
-// encrypt.
+// recipients parses the recipients file. The error wraps [fs.ErrNotExist] if
+// encryption is off.
 func (s *Store) recipients() ([]age.Recipient, error) {
 	written, err := s.Recipients()
 	if err != nil {
@@ -86,17 +86,17 @@ func (s *Store) parseRecipients(written []string) ([]age.Recipient, error) {
 	return all, nil
 }
 
-// SetRecipients encrypts every secret for these recipients, also those that
-// were not encrypted before, and every secret that is made from now on. All
-// secrets must be readable, or nothing is changed. If it is interrupted, the
-// new recipients hold, and [Store.Reencrypt] completes it. Whom it leaves out
-// can still read older copies of the files: their values must be rotated.
+// SetRecipients encrypts all existing and future secrets for these recipients,
+// including unencrypted ones. If any secret is unreadable, it changes nothing.
+// If it is interrupted, the new recipients stay in effect, and
+// [Store.Reencrypt] finishes the job. Removed recipients can still read old
+// copies of the files, so rotate the secrets.
 func (s *Store) SetRecipients(recipients []string) error {
 	return s.changeRecipients(func([]string) ([]string, error) { return recipients, nil })
 }
 
-// AddRecipients is as [Store.SetRecipients] with these as well. The first ones
-// turn encryption on.
+// AddRecipients adds recipients and re-encrypts like [Store.SetRecipients].
+// Adding the first recipient turns encryption on.
 func (s *Store) AddRecipients(recipients ...string) error {
 	return s.changeRecipients(func(now []string) ([]string, error) {
 		for _, r := range recipients {
@@ -108,8 +108,9 @@ func (s *Store) AddRecipients(recipients ...string) error {
 	})
 }
 
-// RemoveRecipients is as [Store.SetRecipients] without these. The last one
-// stays: it returns [ErrNoRecipient].
+// RemoveRecipients removes recipients and re-encrypts like
+// [Store.SetRecipients]. It returns [ErrNoRecipient] rather than remove the
+// last one.
 func (s *Store) RemoveRecipients(recipients ...string) error {
 	return s.changeRecipients(func(now []string) ([]string, error) {
 		for _, r := range recipients {
@@ -143,7 +144,7 @@ func (s *Store) changeRecipients(change func(now []string) ([]string, error)) er
 		if err != nil {
 			return err
 		}
-		if _, err := encrypt(sh.NewSecret("x"), to); err != nil { // some kinds do not go together
+		if _, err := encrypt(sh.NewSecret("x"), to); err != nil { // some recipient types cannot be mixed
 			return err
 		}
 		return s.reencrypt(func() error {
@@ -152,8 +153,8 @@ func (s *Store) changeRecipients(change func(now []string) ([]string, error)) er
 	})
 }
 
-// Reencrypt encrypts every secret anew for the recipients as they are: after
-// their file was edited by hand.
+// Reencrypt encrypts every secret again for the current recipients. Call it
+// after editing the recipients file by hand.
 func (s *Store) Reencrypt() error {
 	if _, err := s.recipients(); errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%w: %w", ErrNoRecipient, err)
@@ -165,8 +166,8 @@ func (s *Store) Reencrypt() error {
 	return s.writing(func() error { return s.reencrypt(func() error { return nil }) })
 }
 
-// reencrypt reads all secrets, prepares, and writes all. The directory is
-// locked for writing.
+// reencrypt reads all secrets, calls prepare, and writes them back. The caller
+// holds the write lock.
 func (s *Store) reencrypt(prepare func() error) error {
 	entries, err := s.list()
 	if err != nil {

@@ -10,9 +10,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Record appends a line to the file "issued" beside the directory: what was
-// signed with a key of the store, and when. The line must not hold a secret. Only the
-// file's owner can read it.
+// Record appends a line to the file "issued" next to the store's directory, a
+// log of what was signed with the store's keys, and when. The line must not
+// contain a secret. Only the file's owner can read it.
 func (s *Store) Record(line string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -23,8 +23,8 @@ func (s *Store) Record(line string) error {
 	return nil
 }
 
-// add appends to a file, which it creates if there is none. It follows no link: root may
-// run this in a directory of an ordinary user.
+// add appends to a file, creating it if needed. It does not follow symlinks,
+// because root may run it in an ordinary user's directory.
 func add(path, text string) error {
 	const how = os.O_WRONLY | os.O_APPEND | unix.O_NOFOLLOW
 	f, err := os.OpenFile(path, how|os.O_CREATE|os.O_EXCL, 0o600)

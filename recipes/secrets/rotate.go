@@ -9,16 +9,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Rotate puts a new random value of the same size in place of a secret that
-// exists: letters and digits for one that can be typed, and bytes for any
-// other. What uses it must be brought up to date by a run.
+// Rotate replaces an existing secret with a random value of the same size:
+// letters and digits if the old value was printable ASCII without spaces, and
+// arbitrary bytes otherwise. Hosts get the new value in the next run.
 func (s *Store) Rotate(name string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err := checkName(name); err != nil {
 		return err
 	}
-	if _, err := os.Stat(s.dir); errors.Is(err, fs.ErrNotExist) { // it is not made for nothing
+	if _, err := os.Stat(s.dir); errors.Is(err, fs.ErrNotExist) { // do not create the directory only to fail
 		return &missingError{name, s.dir}
 	}
 	return s.writing(func() error {
@@ -30,7 +30,7 @@ func (s *Store) Rotate(name string) error {
 	})
 }
 
-// like returns a random value of the size and the kind of another one.
+// like returns a random value of the same size and kind as old.
 func like(old sh.Secret) sh.Secret {
 	for _, c := range []byte(old.Reveal()) {
 		if c <= ' ' || c > '~' {
@@ -48,7 +48,7 @@ func typable(size int) sh.Secret {
 	for len(value) < size {
 		var one [1]byte
 		_, _ = rand.Read(one[:])                           // never fails
-		if int(one[0]) < 256/len(alphabet)*len(alphabet) { // so that each is as likely
+		if int(one[0]) < 256/len(alphabet)*len(alphabet) { // avoid modulo bias
 			value = append(value, alphabet[int(one[0])%len(alphabet)])
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Why an encrypted secret cannot be read or written. What is returned wraps
-// these, and says what to do about them.
+// Errors from reading or writing an encrypted secret. The store wraps them with
+// advice, so use [errors.Is].
 var (
 	ErrNoIdentity    = errors.New("there is no identity to decrypt it with")
 	ErrWrongIdentity = errors.New("it is not encrypted for your identity")

@@ -1,6 +1,6 @@
-// Package secrets keeps the secrets that recipes ask for as files beside the
-// inventory, so that every later run uses the same ones. They are encrypted
-// with age (https://age-encryption.org/v1) once recipients are set up.
+// Package secrets stores the secrets of recipes as files next to the inventory,
+// so that every run uses the same values. Once recipients are configured, the
+// files are encrypted with age (https://age-encryption.org/v1).
 package secrets
 
 import (
@@ -17,49 +17,46 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Store keeps each secret in a file of its own in one directory: NAME.age
-// where there are recipients, and otherwise NAME, which holds the bytes as they
-// are, so that a key from elsewhere may be put there. The recipients are in the
-// file "recipients" beside the directory.
+// Store keeps one file per secret in a directory: NAME.age if there are
+// recipients, and otherwise NAME with the raw bytes, so an existing key can be
+// copied in. The file "recipients" next to the directory lists the recipients.
 //
-// The directory is made when the first secret is; its mode is then 0700, and
-// that of the files 0600. [Beside] an inventory, a .gitignore keeps those out of
-// git that are not encrypted. A Store is safe for concurrent use, and several
-// processes may use one directory, which is locked with flock(2) meanwhile: the
-// first to make a secret wins.
+// The directory is created with the first secret, with mode 0700; files have
+// mode 0600. [Beside] an inventory, a .gitignore keeps unencrypted secrets out
+// of git. A Store is safe for concurrent use. Processes can share a directory,
+// which is locked with flock(2); the first to create a secret wins.
 type Store struct {
-	// Identity is what decrypts the secrets: the path of a file with age
-	// identities or an OpenSSH private key, or such an identity itself. It is read
-	// when the first encrypted secret is.
+	// Identity decrypts the secrets. It is the path of a file with age identities
+	// or an OpenSSH private key, or the key itself. It is not read until an
+	// encrypted secret is needed.
 	Identity string
 
-	// Person is asked if the identity is protected by a passphrase, and by plugins
-	// of age. Without one, neither can be used.
+	// Person prompts for passphrases and on behalf of age plugins. If it is nil,
+	// identities that need either cannot be used.
 	Person *Person
 
 	dir    string
 	dryRun bool
 
 	mu    sync.Mutex
-	made  map[string]sh.Secret // of a dry run
+	made  map[string]sh.Secret // generated in a dry run
 	known []sh.Secret
 }
 
 var _ recipes.Secrets = (*Store)(nil)
 
-// New returns the store of that directory, with the [DefaultIdentity]. In a dry
-// run a secret that does not exist is made up for as long as the Store lives,
-// and not saved.
+// New returns the store in dir, with the [DefaultIdentity]. In a dry run,
+// missing secrets are generated in memory and not saved.
 func New(dir string, dryRun bool) *Store {
 	return &Store{Identity: DefaultIdentity(), dir: dir, dryRun: dryRun, made: map[string]sh.Secret{}}
 }
 
-// Beside returns the directory that belongs to an inventory in dir.
+// Beside returns the secrets directory for an inventory in dir.
 func Beside(dir string) string { return filepath.Join(dir, ".hrun", "secrets") }
 
-// Secret returns the secret of that name, and makes it of size random bytes if
-// there is none yet. One that exists is returned whatever its size. The error
-// names the file; it may be a [*ModeError].
+// Secret returns the named secret, generating size random bytes if it does not
+// exist. An existing secret is returned regardless of its size. The error names
+// the file, and may be a [*ModeError].
 func (s *Store) Secret(name string, size int) (sh.Secret, error) {
 	secret, err := s.Get(name)
 	if !errors.Is(err, fs.ErrNotExist) {
@@ -79,7 +76,7 @@ func (s *Store) Secret(name string, size int) (sh.Secret, error) {
 		return s.made[name], nil
 	}
 	err = s.writing(func() error {
-		secret, err = s.read(name) // which may be what another process made meanwhile
+		secret, err = s.read(name) // another process may have created it by now
 		if !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -115,16 +112,16 @@ func (s *Store) Get(name string) (secret sh.Secret, err error) {
 	return secret, err
 }
 
-// remember adds a secret to those that were handed out, once: a store may serve any
-// number of runs. The caller holds mu.
+// remember records a returned secret, without duplicates, since a store may
+// serve many runs. The caller holds mu.
 func (s *Store) remember(secret sh.Secret) {
 	if !slices.ContainsFunc(s.known, func(k sh.Secret) bool { return k.Reveal() == secret.Reveal() }) {
 		s.known = append(s.known, secret)
 	}
 }
 
-// Known returns every secret that the store has handed out so far, and the
-// Identity if it is one itself.
+// Known returns every secret that the store has returned so far, plus Identity
+// if it is a key rather than a path.
 func (s *Store) Known() []sh.Secret {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -141,8 +138,8 @@ func random(size int) sh.Secret {
 	return sh.NewSecret(string(value))
 }
 
-// ModeError says that other users may read or replace a secret, or the key to
-// the secrets.
+// ModeError reports that other users can read or replace a secret or an
+// identity.
 type ModeError struct {
 	Path string
 	Mode fs.FileMode
@@ -157,8 +154,8 @@ func (e *ModeError) Error() string {
 		e.Path, e.Mode.Perm(), sh.Quote(e.Path))
 }
 
-// guarded returns a [*ModeError] if anybody may replace the files in the directory.
-// That its group may is common: that is often of one user.
+// guarded returns a [*ModeError] if any user can replace files in the
+// directory. Group write access is allowed, because per-user groups are common.
 func guarded(dir string) error {
 	info, err := os.Stat(dir)
 	if err != nil {
@@ -170,7 +167,7 @@ func guarded(dir string) error {
 	return nil
 }
 
-// private returns a [*ModeError] unless only its owner can get at the file.
+// private returns a [*ModeError] unless only the owner can access the file.
 func private(f *os.File) error {
 	info, err := f.Stat()
 	if err != nil {

@@ -29,7 +29,7 @@ const principalsDir = "/etc/ssh/hrun_principals"
 // value accepts every certificate that names the user.
 type Access struct {
 	Groups []string // a certificate must be for one of these; sorted
-	Users  []string // that certificates can log in as, if there are Groups; sorted
+	Users  []string // users that certificates can log in as, if Groups is set; sorted
 }
 
 var (

@@ -11,19 +11,25 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Authority is the key that signs the certificates of users. The zero value is
-// none: get one from [NewAuthority].
+// CA is an SSH certificate authority. It is the same type as [Authority].
+type CA = Authority
+
+// Authority, also called [CA], is an SSH CA: the key that signs user
+// certificates. The zero value is not usable; call [NewCA].
 type Authority struct{ signer ssh.Signer }
 
-// NewAuthority returns the authority of a secret. 32 bytes are the seed of an
-// Ed25519 key (RFC 8032, 5.1.5), which is what a store of secrets makes.
-// "ssh-agent PUBLIC-KEY" stands for that key in the agent at $SSH_AUTH_SOCK, which
-// is asked for each signature. Anything else must be a private key as
-// ssh-keygen(1) writes it, without a passphrase. No error quotes the secret.
-func NewAuthority(secret sh.Secret) (Authority, error) {
+// NewCA returns the SSH CA whose key is in secret. A 32-byte secret, which is
+// what a secret store generates, is an Ed25519 seed (RFC 8032, 5.1.5).
+// "ssh-agent PUBLIC-KEY" refers to that key in the agent at $SSH_AUTH_SOCK,
+// which then makes each signature. Anything else must be a private key from
+// ssh-keygen(1), without a passphrase. Errors never quote the secret.
+func NewCA(secret sh.Secret) (CA, error) {
 	signer, err := signer(secret)
 	return Authority{signer}, err
 }
+
+// NewAuthority is another name for [NewCA].
+func NewAuthority(secret sh.Secret) (Authority, error) { return NewCA(secret) }
 
 func signer(secret sh.Secret) (ssh.Signer, error) {
 	switch secret.Len() {
@@ -54,10 +60,9 @@ func parseSigner(text string) (ssh.Signer, error) {
 	return ssh.ParsePrivateKey([]byte(text))
 }
 
-// PublicKey returns the line that whoever trusts the authority needs: one of
-// authorized_keys (sshd(8)) without options and comment, ending in a line feed.
-// It is what [Trust].CA takes.
+// PublicKey returns the CA's public key for [Trust].CA: an authorized_keys line
+// (sshd(8)) without options or comment, ending in a newline.
 func (a Authority) PublicKey() string { return string(ssh.MarshalAuthorizedKey(a.signer.PublicKey())) }
 
-// Signer returns the key itself, for whoever signs certificates on his own.
+// Signer returns the CA's key, for callers that sign certificates themselves.
 func (a Authority) Signer() ssh.Signer { return a.signer }

@@ -13,32 +13,32 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// Certificate lets the holder of a key log in as some users for some time. It
-// permits a terminal and forwarded ports, and neither X11 nor the agent to be
-// forwarded (PROTOCOL.certkeys of OpenSSH).
+// Certificate lets the holder of a key log in as certain users for a limited
+// time. It permits a terminal and port forwarding, but not X11 or agent
+// forwarding (see OpenSSH's PROTOCOL.certkeys).
 type Certificate struct {
 	Key      string   // the user's public key: a line of authorized_keys without options
-	Identity string   // who that is; sshd writes it into its log
-	Users    []string // names to log in as, or results of [Access.Principal]; at least one and at most 256, because for sshd none would mean all
-	Serial   uint64   // by which sshd's log tells it from others; 0 for none
+	Identity string   // name of the holder, which sshd logs
+	Users    []string // user names, or results of [Access.Principal]; 1 to 256, because to sshd an empty list means any user
+	Serial   uint64   // serial number, which sshd logs; 0 for none
 
-	// Sources are the networks that it can be used from, as sshd sees the client;
-	// none means anywhere. That of a single address is 192.168.4.30/32.
+	// Sources lists the client networks that may use the certificate, as sshd sees
+	// them; empty means any. Write a single address as 192.168.4.30/32.
 	Sources []netip.Prefix
 
-	// From and Until bound the time in which it counts, to the second. Both
-	// must be given, as clocks are not always right From a while ago.
+	// From and Until are the validity period, to the second. Both are required. Set
+	// From slightly in the past to allow for clock skew.
 	From, Until time.Time
 }
 
-// maxUsers is how many sshd accepts: SSHKEY_CERT_MAX_PRINCIPALS of OpenSSH.
+// maxUsers is sshd's limit, SSHKEY_CERT_MAX_PRINCIPALS.
 const maxUsers = 256
 
-// Certify signs a certificate. It returns the line that belongs into
-// KEY-cert.pub, ending in a line feed, with the comment of the key. Equal
-// certificates of one authority are equal bytes, which is why the nonce is
-// derived from them: it is no secret, and differs where anything does. The
-// exception is an ECDSA or FIDO key in an agent, whose signatures always differ.
+// Certify signs a certificate and returns the content of KEY-cert.pub, with the
+// key's comment and a final newline. The result is deterministic, because the
+// nonce, which is not secret, is derived from the certificate's content. The
+// exception is an ECDSA or FIDO key in an agent, whose signatures always
+// differ.
 func (a Authority) Certify(c Certificate) (string, error) {
 	key, comment, err := c.check()
 	if err != nil {
@@ -67,8 +67,8 @@ func (a Authority) Certify(c Certificate) (string, error) {
 	return strings.TrimSuffix(line+" "+comment, " ") + "\n", nil
 }
 
-// sourceAddress is the option of a certificate that names networks, as
-// ssh-keygen(1) has it.
+// sourceAddress is the certificate option that restricts client addresses; see
+// ssh-keygen(1).
 const sourceAddress = "source-address"
 
 func joined(networks []netip.Prefix) string {
@@ -79,10 +79,10 @@ func joined(networks []netip.Prefix) string {
 	return strings.Join(all, ",")
 }
 
-// sign adds the signature over all that comes before it. Without a source of
-// randomness every key in memory signs deterministically.
+// sign signs the certificate. Without a source of randomness, all in-memory
+// keys sign deterministically.
 func (a Authority) sign(cert *ssh.Certificate) error {
-	unsigned := cert.Marshal() // ends in an empty signature, which is its length of four bytes
+	unsigned := cert.Marshal() // ends with the four-byte length of the empty signature
 	text := unsigned[:len(unsigned)-4]
 	var err error
 	if rsa, ok := a.signer.(ssh.AlgorithmSigner); ok && a.signer.PublicKey().Type() == ssh.KeyAlgoRSA {
@@ -93,7 +93,7 @@ func (a Authority) sign(cert *ssh.Certificate) error {
 	return err
 }
 
-// check returns the key and its comment.
+// check validates c, and returns the key and its comment.
 func (c Certificate) check() (key ssh.PublicKey, comment string, err error) {
 	key, comment, err = publicKey(c.Key)
 	first, last := c.From.Unix(), c.Until.Unix()
@@ -120,7 +120,7 @@ func (c Certificate) check() (key ssh.PublicKey, comment string, err error) {
 
 func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// plain reports whether a name can stand in a log.
+// plain reports whether a name is non-empty and safe to log.
 func plain(name string) bool {
 	return name != "" && !strings.ContainsFunc(name, unicode.IsControl)
 }

@@ -8,10 +8,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// effective wants sshd to make of all its files what the drop-in says, and the
-// file that it names to hold a key: sshd itself does not mind if there is none,
-// and then lets in nobody. There is no remedy: which of two settings is wrong is
-// for a person to say.
+// effective checks that the drop-in's setting is in effect and that its file
+// holds a key. sshd starts without one, but then accepts no certificate. The
+// task has no apply script: an administrator must resolve conflicting settings.
 type effective struct{ Path string }
 
 var _ tasks.Task = effective{}
@@ -29,8 +28,7 @@ for line in $settings; do case $line in 'trustedusercakeys '*) setting=$line ;; 
 if [ -f ` + sh.Word(e.Path) + ` ] && ` + sh.Cmd("ssh-keygen", "-l", "-f", e.Path) + ` >/dev/null; then echo key; else echo no key; fi`
 }
 
-// Plan has no steps. It fails where another setting comes first, and, until
-// the drop-in is there, where there is none.
+// Plan has no steps. It fails if the setting is missing or overridden.
 func (e effective) Plan(got string) (tasks.Change, error) {
 	lines := strings.Split(got, "\n")
 	setting, ok := strings.CutPrefix(lines[0], "trustedusercakeys ")
@@ -48,8 +46,7 @@ func (e effective) Plan(got string) (tasks.Change, error) {
 	return tasks.Change{}, err
 }
 
-// Sample is an sshd that has never heard of certificates, and one that knows the
-// file.
+// Sample simulates an sshd before and after it trusts the CA.
 func (e effective) Sample() (before, after string) {
 	return "trustedusercakeys none\nno key\n", "trustedusercakeys " + e.Path + "\nkey\n"
 }

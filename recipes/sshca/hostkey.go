@@ -7,13 +7,13 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// MachineKeys is the name of the secret that the host keys of machines that
-// hrun makes are derived from.
+// MachineKeys names the secret from which hrun derives the host keys of the
+// machines that it creates.
 const MachineKeys = "machine-keys"
 
-// Renewed returns the name by which a machine's keys are derived once they have
-// been replaced: keys is which ones it has by now. Those of 0 and 1 are the
-// first, which go by its own name.
+// Renewed returns the name from which the given generation of a machine's keys
+// is derived. Both 0 and 1 mean the first generation, which uses the machine's
+// name.
 func Renewed(machine string, keys int) string {
 	if keys <= 1 {
 		return machine
@@ -21,10 +21,9 @@ func Renewed(machine string, keys int) string {
 	return fmt.Sprintf("%s %d", machine, keys)
 }
 
-// HostKey returns the host key of a machine of a lab. Whoever makes the machine
-// gives it this key, and whoever is to know it is told of the public half: so
-// both do before there is a machine, and a machine that is made anew has the
-// same, unless it is [Renewed].
+// HostKey derives the host key of a lab machine, so that it is known before the
+// machine exists. A recreated machine gets the same key, unless its name is
+// [Renewed].
 func HostKey(secrets recipes.Secrets, lab, machine string) (KeyPair, error) {
 	if secrets == nil {
 		return KeyPair{}, errors.New("host keys are derived from a secret, but there is no secret store")

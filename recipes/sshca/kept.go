@@ -10,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// Kept returns the authority that a Connection of the inventory names: it is
-// made of the secret of that name, which is made if there is none yet.
+// Kept returns the SSH CA in the named secret (hrun_ssh_ca in the inventory),
+// creating the secret if it does not exist.
 func Kept(secrets recipes.Secrets, name string) (Authority, error) {
 	if secrets == nil {
 		return Authority{}, fmt.Errorf("the SSH CA %q: %w", name, errNowhere)
@@ -27,8 +27,8 @@ func Kept(secrets recipes.Secrets, name string) (Authority, error) {
 	return authority, nil
 }
 
-// Signers returns the keys of authorities by their names, for a dialer that logs
-// in with certificates. One that there is no secret of yet is made.
+// Signers returns a function that looks up CA keys by name, for a dialer that
+// logs in with certificates. It creates missing keys.
 func Signers(secrets recipes.Secrets) func(name string) (ssh.Signer, error) {
 	return func(name string) (ssh.Signer, error) {
 		authority, err := Kept(secrets, name)
@@ -39,9 +39,9 @@ func Signers(secrets recipes.Secrets) func(name string) (ssh.Signer, error) {
 	}
 }
 
-// Trusted returns what a host is to trust: the public keys of its authority and
-// of those that come before or after it, a line each, as [Trust].CA takes them.
-// It is empty if the host has none.
+// Trusted returns the public keys that a host should trust, one per line, for
+// [Trust].CA: its current SSH CA, and any previous or next ones. It returns ""
+// if the host has no CA.
 func Trusted(secrets recipes.Secrets, c inventory.Connection) (string, error) {
 	if c.Authority == "" {
 		return "", nil

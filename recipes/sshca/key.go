@@ -16,8 +16,8 @@ var keyTypes = []string{
 	"sk-ssh-ed25519@openssh.com", "sk-ecdsa-sha2-nistp256@openssh.com", "ssh-rsa",
 }
 
-// parseKeys returns the lines of public keys, one at least, without what
-// TrustedUserCAKeys lets stand between them: empty lines and comments.
+// parseKeys returns the public keys in text, without blank lines and comments.
+// There must be at least one.
 func parseKeys(text string) (string, error) {
 	var keys strings.Builder
 	for line := range strings.Lines(strings.ReplaceAll(text, "\r", "\n")) {
@@ -36,11 +36,10 @@ func parseKeys(text string) (string, error) {
 	return keys.String(), nil
 }
 
-// parseKey returns the line of an authority's public key, ending in a line
-// feed. It is the format of authorized_keys (sshd(8)) without options: type,
-// base64 and perhaps a comment. The type is also the first field of what is
-// encoded (RFC 4253, 6.6). Whether the rest is a key is for ssh-keygen to say,
-// on the host.
+// parseKey validates a CA's public key and returns it with a final newline. The
+// format is that of authorized_keys (sshd(8)) without options: TYPE BASE64
+// [COMMENT]. The type must match the first encoded field (RFC 4253, 6.6);
+// ssh-keygen validates the rest on the host.
 func parseKey(text string) (string, error) {
 	line := strings.TrimSpace(text)
 	kind, rest, _ := strings.Cut(line, " ")

@@ -15,20 +15,20 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// KeyPair is an Ed25519 key as files of OpenSSH hold it.
+// KeyPair is an Ed25519 key pair in OpenSSH's file formats.
 type KeyPair struct {
 	Private sh.Secret // openssh-key-v1 in PEM, without passphrase
 	Public  string    // type, base64 and comment, ending in a line feed
 }
 
-// DeriveKey returns the key that a secret has for a purpose, which is also its
-// comment: the seed is HKDF-SHA256 (RFC 5869) of the secret without salt, the
-// purpose being the info. Equal arguments give equal bytes, and of two keys
-// neither tells anything about the other or the secret. So one secret that is
-// kept does for any number of keys, which need not be.
+// DeriveKey derives a key from a secret and a purpose, which also becomes the
+// key's comment. The seed is HKDF-SHA256 (RFC 5869) of the secret, with no salt
+// and the purpose as info. The result is deterministic, and reveals nothing
+// about the secret or other derived keys, so only the secret needs to be
+// stored.
 //
-// The secret must be random, and not short: at least 16 bytes. The purpose must
-// be of printable characters.
+// The secret must be at least 16 random bytes, and the purpose must be
+// printable.
 func DeriveKey(secret sh.Secret, purpose string) (KeyPair, error) {
 	switch {
 	case secret.Len() < 16:
@@ -47,7 +47,7 @@ func DeriveKey(secret sh.Secret, purpose string) (KeyPair, error) {
 	}, nil
 }
 
-// wirePublic is the key as SSH sends it (RFC 8709, 4).
+// wirePublic encodes the public key in SSH wire format (RFC 8709, 4).
 func wirePublic(key ed25519.PrivateKey) []byte {
 	return ssh.Marshal(struct {
 		Type string
@@ -55,9 +55,9 @@ func wirePublic(key ed25519.PrivateKey) []byte {
 	}{ssh.KeyAlgoED25519, key.Public().(ed25519.PublicKey)})
 }
 
-// wirePrivate is the key as OpenSSH keeps it (PROTOCOL.key). Its check number
-// tells a wrong passphrase, which there is none of; ssh.MarshalPrivateKey takes
-// a random one, so that no two files would be alike.
+// wirePrivate encodes the private key in OpenSSH's format (PROTOCOL.key).
+// Unlike ssh.MarshalPrivateKey it is deterministic: the check number only
+// detects a wrong passphrase, so it need not be random here.
 func wirePrivate(key ed25519.PrivateKey, comment string) []byte {
 	public := wirePublic(key)
 	check := binary.BigEndian.Uint32(public[len(public)-4:])

@@ -11,30 +11,30 @@ import (
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
-// Login gives a user of a host, such as a bastion, a key with a certificate of
-// the authority, where ssh(1) looks for them: id_ed25519, id_ed25519.pub and
-// id_ed25519-cert.pub in his directory .ssh, which it makes.
+// Login gives a user on a host, such as a bastion, a key and a certificate
+// signed by the SSH CA. It creates the .ssh directory with the files that
+// ssh(1) looks for: id_ed25519, id_ed25519.pub and id_ed25519-cert.pub.
 //
-// The certificate stays as it is until less than a third of Valid is left of
-// it, or it is of another key, authority, identity or users. So it takes a run
-// now and then, at least every half of Valid, to keep it in force.
+// The certificate is renewed when less than a third of Valid remains, or if the
+// key, CA, identity or users change. To keep it valid, leave less than a third
+// of Valid between runs.
 type Login struct {
-	Directory string // absolute, e.g. /home/debian/.ssh; what it lies in must be there
-	Owner     string // user:group of the directory and all in it
+	Directory string // absolute path, e.g. /home/debian/.ssh; its parent must exist
+	Owner     string // user:group of the directory and its files
 
 	Key       KeyPair // see [DeriveKey]
 	Authority Authority
-	Identity  string   // what sshd logs of who logs in; default: the host's name
+	Identity  string   // name that sshd logs for each login; default: the host's name
 	Users     []string // names to log in as on other hosts, at least one
 
-	Valid time.Duration // of a new certificate; at least a minute; default 90 days
+	Valid time.Duration // validity of a new certificate; at least a minute; default 90 days
 	Now   time.Time     // default: when the play is built
 
-	Sources []netip.Prefix // that the certificate can be used from, see [Certificate]; default: anywhere
+	Sources []netip.Prefix // networks that may use the certificate, see [Certificate]; default: any
 
-	// Absent removes the key and its certificate. Everything else in Directory
-	// stays, also a key of the user's own in the same place. Only Directory and Key
-	// matter then.
+	// Absent removes the key and its certificate. Everything else in Directory is
+	// kept, including a different key with the same file name. Only Directory and
+	// Key are used.
 	Absent bool
 }
 

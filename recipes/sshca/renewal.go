@@ -14,14 +14,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// renewal wants a certificate in a file: the one in its body, or another one
-// that is as good and lasts for a while yet. What the clock says is a part of
-// the task, so that Plan is a pure function, and the host's clock is not asked.
+// renewal keeps a certificate in a file: the one in its body, or an equivalent
+// one that is not about to expire. The time is a field, so that Plan is pure
+// and does not depend on the host's clock.
 type renewal struct {
-	file.Content // whose body is the certificate that would be written
+	file.Content // its body is the replacement certificate
 
 	Now   time.Time
-	Least time.Time // until when a certificate must count, to stay
+	Least time.Time // a certificate that expires earlier is replaced
 }
 
 var (
@@ -29,9 +29,9 @@ var (
 	_ tasks.Sampler = renewal{}
 )
 
-// newRenewal signs what is written if it has to be. It is dated to the 24th
-// part of its time, so that a plan that is saved and the run that carries it
-// out soon after mean the same bytes.
+// newRenewal signs the replacement certificate. Its dates are rounded to 1/24
+// of the validity, so that a saved plan still matches if it is applied soon
+// after.
 func newRenewal(f file.Content, l Login) (renewal, error) {
 	unit := l.Valid / 24
 	issued := l.Now.UTC().Truncate(unit)
@@ -46,12 +46,11 @@ func newRenewal(f file.Content, l Login) (renewal, error) {
 
 func (r renewal) String() string { return "certificate " + r.Path }
 
-// Probe prints what that of a file does: owner, mode, and the old text where
-// it is not the one that would be written.
+// Probe prints the file's owner and mode, and its content if that differs.
 func (r renewal) Probe() sh.Script { return r.Content.Probe() }
 
-// Plan leaves the text alone if it is a certificate that will do, and tells the
-// two apart by what they say.
+// Plan keeps an acceptable certificate. Otherwise it shows the difference in
+// decoded form.
 func (r renewal) Plan(got string) (tasks.Change, error) {
 	c, err := r.Content.Plan(got)
 	i := slices.IndexFunc(c.Steps, func(s tasks.Step) bool { return s.Field == "content" })
@@ -74,11 +73,11 @@ func (r renewal) Plan(got string) (tasks.Change, error) {
 	return c, err
 }
 
-// does reports whether the one certificate does for the other.
+// does reports whether was is an acceptable substitute for want.
 func (r renewal) does(was, want *ssh.Certificate) bool {
 	checker := ssh.CertChecker{Clock: func() time.Time { return r.Now }, SupportedCriticalOptions: []string{sourceAddress}}
 	return slices.Equal(was.ValidPrincipals, want.ValidPrincipals) &&
-		checker.CheckCert(want.ValidPrincipals[0], was) == nil && // its signature, and that it counts now
+		checker.CheckCert(want.ValidPrincipals[0], was) == nil && // checks the signature and the validity period
 		was.CertType == want.CertType && was.KeyId == want.KeyId &&
 		bytes.Equal(was.Key.Marshal(), want.Key.Marshal()) &&
 		bytes.Equal(was.SignatureKey.Marshal(), want.SignatureKey.Marshal()) &&
@@ -86,7 +85,7 @@ func (r renewal) does(was, want *ssh.Certificate) bool {
 		was.ValidBefore >= uint64(r.Least.Unix()) && was.ValidBefore <= want.ValidBefore
 }
 
-// Sample is of a file that is absent first.
+// Sample simulates a file that does not exist at first.
 func (r renewal) Sample() (before, after string) { return r.Content.Sample() }
 
 func parseCertificate(line string) (*ssh.Certificate, error) {
@@ -101,7 +100,7 @@ func parseCertificate(line string) (*ssh.Certificate, error) {
 	return cert, nil
 }
 
-// describe says what matters of a certificate.
+// describe formats a certificate for a diff.
 func describe(c *ssh.Certificate) string {
 	sources := ""
 	if at := c.CriticalOptions[sourceAddress]; at != "" {
@@ -112,7 +111,7 @@ func describe(c *ssh.Certificate) string {
 		moment(c.ValidAfter), moment(c.ValidBefore), sources, ssh.FingerprintSHA256(c.SignatureKey))
 }
 
-// moment writes a time of a certificate, which may be beyond all calendars.
+// moment formats a certificate's timestamp, which may be infinite.
 func moment(seconds uint64) string {
 	if seconds > 1<<40 {
 		return "for ever"

@@ -10,14 +10,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Revoked is the variable of a host that lists public keys which it is to
-// refuse, as [Trust].Revoked does.
+// Revoked is the host variable that lists revoked public keys, like
+// [Trust].Revoked.
 const Revoked = "sshca_revoked"
 
-// revokedFile is the file for them on the host.
+// revokedFile holds the revoked keys on the host.
 const revokedFile = "/etc/ssh/revoked_keys"
 
-// revoked returns the lines of all keys that the host is to refuse.
+// revoked returns the host's revoked keys, one per line.
 func (t Trust) revoked(h *recipes.Host, trusted string) (string, error) {
 	var named []string
 	if err := h.Decode(Revoked, &named); err != nil {
@@ -40,9 +40,9 @@ func (t Trust) revoked(h *recipes.Host, trusted string) (string, error) {
 	return lines.String(), nil
 }
 
-// sole wants sshd to read no other file of revoked keys. It reads only one, so the keys
-// in the other would be accepted again. There is no remedy: an administrator has to
-// decide about those keys.
+// sole checks that sshd has no other file of revoked keys. It reads only one,
+// so the keys in the other would be accepted again. The task has no apply
+// script: an administrator has to decide about those keys.
 type sole struct{ Path string }
 
 var (
@@ -69,7 +69,7 @@ func (s sole) Plan(got string) (tasks.Change, error) {
 	return tasks.Change{}, nil
 }
 
-// Sample is an sshd that refuses no key yet, and one that knows the file.
+// Sample simulates an sshd before and after RevokedKeys is set.
 func (s sole) Sample() (before, after string) {
 	return "revokedkeys none\n", "revokedkeys " + s.Path + "\n"
 }

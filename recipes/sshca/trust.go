@@ -1,6 +1,6 @@
-// Package sshca is an SSH authority of one's own: the key that signs
-// certificates of users, keys that are derived from a secret, and the role of a
-// host that lets in whoever holds a certificate of one authority.
+// Package sshca provides an SSH certificate authority. [CA] signs user
+// certificates, [DeriveKey] derives keys from a secret, and the role [Trust]
+// makes a host accept a CA's certificates.
 package sshca
 
 import (
@@ -16,24 +16,25 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// Trust makes sshd accept user certificates that the authority has signed; see
-// TrustedUserCAKeys in sshd_config(5). Other ways in stay as they are. If the
-// host has the variable [Groups], only certificates for those count; see [Access].
+// Trust makes sshd accept user certificates signed by an SSH CA; see
+// TrustedUserCAKeys in sshd_config(5). Other login methods are unaffected. If
+// the host has the variable [Groups], it accepts only certificates for those
+// groups; see [Access].
 //
-// sshd takes the first value that it finds for a setting: if another one names
-// another file, the last task fails and says so, and nothing is cut off.
+// sshd uses the first value that it finds for a setting. If an earlier setting
+// names another file, the last task fails and reports it; no one is locked out.
 type Trust struct {
-	CA   string // the authority's public key, one line as in authorized_keys, without options; several lines are several authorities
-	Path string // file on the host that holds it; default "/etc/ssh/ca.pub"
+	CA   string // public keys of the SSH CAs, one per line, in authorized_keys format without options; required
+	Path string // file on the host for those keys; default "/etc/ssh/ca.pub"
 
-	// Revoked are public keys, one a line as in authorized_keys without options, that sshd
-	// refuses whatever speaks for them: a line there, or a certificate. Those in
-	// the host's variable [Revoked] are refused as well.
+	// Revoked lists public keys that sshd refuses even if they are authorized or
+	// certified, one per line, in authorized_keys format without options. Keys in
+	// the host variable [Revoked] are refused too. Default: none.
 	Revoked string
 }
 
-// Reload is the name of the handler that makes sshd read its configuration.
-// Connections that stand are not touched by it.
+// Reload is the name of the handler that reloads sshd. Open connections are not
+// affected.
 const Reload = "reload ssh"
 
 const (
@@ -44,10 +45,9 @@ const (
 
 var plainPath = regexp.MustCompile(`^/[A-Za-z0-9_./-]+$`)
 
-// On puts the setting into a file of its own, which Debian's sshd_config
-// includes at its top; where it does not, the line is added there. At the end
-// of sshd_config, where it is often appended, it would belong to the last
-// Match block.
+// On writes the setting to a drop-in file, and adds an Include at the top of
+// sshd_config if it lacks one. Appending the setting to sshd_config instead
+// would put it in the last Match block.
 func (t Trust) On(h *recipes.Host) error {
 	t.Path = cmp.Or(t.Path, "/etc/ssh/ca.pub")
 	if !plainPath.MatchString(t.Path) || path.Clean(t.Path) != t.Path {
@@ -79,8 +79,8 @@ func (t Trust) On(h *recipes.Host) error {
 		settings, pending = settings+"RevokedKeys "+revokedFile+"\n", append(pending, revokedFile)
 	}
 	if len(access.Groups) > 0 {
-		// The files come before the setting, and stay when it goes: an sshd that
-		// looks for them in vain refuses all certificates.
+		// Write the files before the setting, and keep them when it is removed: if they
+		// are missing, sshd refuses all certificates.
 		h.Do(principalsUsable(), access.files())
 		settings += "AuthorizedPrincipalsFile " + principalsDir + "/%u\n"
 	}

@@ -9,11 +9,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// withdrawn wants the files of a [Login] to be absent. Another key in their place is the
-// user's own, and stays with its certificate.
+// withdrawn removes the files of a [Login]. A different key at that path
+// belongs to the user, and is kept with its certificate.
 type withdrawn struct {
 	Path   string // of the private key
-	Digest string // SHA-256 of its file, in hexadecimal; of random bytes, it tells nothing about them
+	Digest string // SHA-256 of the file, in hexadecimal; safe to show, since the key is random
 }
 
 var (
@@ -32,7 +32,7 @@ func (w withdrawn) Probe() sh.Script {
 	return "if [ -f " + sh.Word(w.Path) + " ]; then sha256sum <" + sh.Word(w.Path) + "; else echo absent; fi"
 }
 
-// Plan removes the private key last, by which the others are found.
+// Plan removes the private key last, because the probe looks only at that file.
 func (w withdrawn) Plan(got string) (c tasks.Change, err error) {
 	is, _, _ := strings.Cut(strings.TrimSpace(got), " ")
 	switch {
@@ -44,5 +44,5 @@ func (w withdrawn) Plan(got string) (c tasks.Change, err error) {
 	return c, err
 }
 
-// Sample is of a key that is there first.
+// Sample simulates a key that exists at first.
 func (w withdrawn) Sample() (before, after string) { return w.Digest + "  -\n", "absent\n" }

@@ -14,15 +14,15 @@ import (
 	"github.com/hrun-dev/hrun/recipes/sshca"
 )
 
-// access is the keys of a lab. All of them come from the store of secrets, so
-// that they are known before there is any machine.
+// access holds the keys of a lab. They come from the secret store, so they are
+// known before any machine exists.
 type access struct {
 	hostKeys    map[string]sshca.KeyPair // by machine
-	authorities map[string]string        // public keys, by the names of secrets
-	key         string                   // of a person, as in authorized_keys; empty means none
+	authorities map[string]string        // public keys, by secret name
+	key         string                   // the user's key, as in authorized_keys; empty means none
 }
 
-// access makes the keys, or finds them where they have been made before.
+// access loads the keys, creating them if needed.
 func (p Parameters) access(play *recipes.Play, machines []inventory.Host, particular map[string]Machine) (access, error) {
 	a := access{hostKeys: map[string]sshca.KeyPair{}, authorities: map[string]string{}}
 	var err error
@@ -44,8 +44,7 @@ func (p Parameters) access(play *recipes.Play, machines []inventory.Host, partic
 	return a, err
 }
 
-// publicKey returns the key of a person: as it is given, or what the file
-// holds that is named.
+// publicKey returns the user's public key, given either inline or as a path.
 func publicKey(given string, inv *inventory.Inventory) (string, error) {
 	if given == "" {
 		return "", nil
@@ -75,7 +74,7 @@ func publicKey(given string, inv *inventory.Inventory) (string, error) {
 	return strings.TrimSpace(key), nil
 }
 
-// authorized returns the keys that may log in to a machine as they are.
+// authorized returns a machine's authorized_keys.
 func (a access) authorized(host inventory.Host, machines []inventory.Host) []string {
 	if a.key == "" || host.Connection.Authority != "" && !direct(host, machines) {
 		return nil
@@ -83,7 +82,8 @@ func (a access) authorized(host inventory.Host, machines []inventory.Host) []str
 	return []string{a.key}
 }
 
-// direct reports whether a machine is reached without another one.
+// direct reports whether a machine is reached without going through another
+// machine.
 func direct(host inventory.Host, machines []inventory.Host) bool {
 	return !slices.ContainsFunc(machines, func(m inventory.Host) bool { return slices.Contains(host.Connection.Via, m.Name) })
 }

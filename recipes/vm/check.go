@@ -16,15 +16,15 @@ var (
 	domainName  = regexp.MustCompile(`^[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)*$`)
 	// The kernel allows more, but not a slash or more than 15 bytes.
 	interfaceName = regexp.MustCompile(`^[A-Za-z0-9_.-]{1,15}$`)
-	// As apt-get(8) takes it, with a version or an architecture, but no pattern,
-	// and without the - that would remove it.
+	// apt-get(8) syntax, with an optional version or architecture. Patterns and the
+	// "-" suffix, which removes a package, are not allowed.
 	packageName = regexp.MustCompile(`^[a-z0-9][A-Za-z0-9.+:=/~-]*[A-Za-z0-9.+]$`)
 	release     = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]*$`)
 	// See crypt(5).
 	passwordHash = regexp.MustCompile(`^(\$[A-Za-z0-9./=,+-]+){3,}$`)
 )
 
-// check returns everything that is wrong with the parameters themselves.
+// check returns all errors in the parameters.
 func (p Parameters) check() error {
 	var faults *multierror.Error
 	fault := func(format string, args ...any) {
@@ -64,7 +64,7 @@ func (p Parameters) check() error {
 	return faults.ErrorOrNil()
 }
 
-// checkNetworks finds what is wrong with the networks, whoever is in them.
+// checkNetworks validates the networks, but not their members.
 func (p Parameters) checkNetworks(fault func(format string, args ...any)) {
 	names, nics := map[string]bool{"nat": true}, map[string]string{}
 	for _, n := range p.networks(nil) {

@@ -17,17 +17,17 @@ import (
 
 var hostName = regexp.MustCompile(`^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$`)
 
-// machineCheck finds what stands against making machines.
+// machineCheck collects errors in the settings of machines.
 type machineCheck struct {
 	Parameters
 	hypervisor inventory.Host
 	machines   []inventory.Host
 	particular map[string]Machine
 	faults     *multierror.Error
-	taken      map[string]string // who has an address, a MAC or a port
+	taken      map[string]string // owner of each address, MAC and port
 }
 
-// checkMachines returns everything that stands against making these machines.
+// checkMachines returns all errors that prevent creating the machines.
 func (p Parameters) checkMachines(machines []inventory.Host, particular map[string]Machine, hypervisor inventory.Host) error {
 	c := machineCheck{Parameters: p, hypervisor: hypervisor, machines: machines, particular: particular, taken: map[string]string{}}
 	for _, m := range machines {
@@ -50,7 +50,7 @@ func (c *machineCheck) fault(m, format string, args ...any) {
 	c.faults = multierror.Append(c.faults, fmt.Errorf("vm: machine %s: "+format, append([]any{m}, args...)...))
 }
 
-// take notes who has something that only one can have.
+// take assigns a unique value to a machine, and reports duplicates.
 func (c *machineCheck) take(m, what, value string) {
 	if other, taken := c.taken[what+value]; taken {
 		c.fault(m, "its %s %s is already used by %s", what, value, other)
@@ -59,7 +59,7 @@ func (c *machineCheck) take(m, what, value string) {
 	c.taken[what+value] = m
 }
 
-// members checks that who is in a network is one of the machines.
+// members checks that every member of a network is one of the machines.
 func (c *machineCheck) members(n Network) {
 	for _, name := range slices.Concat(slices.Sorted(maps.Keys(n.Addresses)), n.DHCP) {
 		if !slices.ContainsFunc(c.machines, func(m inventory.Host) bool { return m.Name == name }) {
@@ -77,7 +77,7 @@ func (c *machineCheck) name(m inventory.Host) {
 	}
 }
 
-// login checks that somebody will be able to log in, and trust what answers.
+// login checks that hrun will be able to log in and verify the host key.
 func (c *machineCheck) login(m inventory.Host) {
 	if m.Connection.User == "" {
 		c.fault(m.Name, "it has no login user; set ansible_user")

@@ -9,8 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 )
 
-// describe returns the lab with these machines, for a provider. VirtualBox can
-// only clone: as in the documents, a machine that is called debian-base-image.
+// describe returns the lab's description for a provider. VirtualBox can only
+// clone, by default from a machine with a name such as debian-base-image.
 func (p Parameters) describe(machines []inventory.Host, particular map[string]Machine, hypervisor string, s seeder, name string) (lab.Lab, error) {
 	l, provider := p.empty(), providers()[name]
 	if name == isVirtualBox {
@@ -41,8 +41,8 @@ func (p Parameters) describe(machines []inventory.Host, particular map[string]Ma
 	return l, provider.Check(l)
 }
 
-// packages returns all that some machine may install, sorted: what counts for
-// the lab, and what one installs at its first boot.
+// packages returns the lab's packages and every machine's first-boot packages,
+// sorted.
 func (p Parameters) packages(machines []inventory.Host, particular map[string]Machine) []string {
 	all := slices.Clone(p.Packages)
 	for _, host := range machines {
@@ -71,8 +71,8 @@ func links(host inventory.Host, networks []Network, is Machine) []lab.Link {
 	return all
 }
 
-// forward returns the port of the hypervisor's 127.0.0.1 that the inventory
-// reaches the machine at, or 0 if it reaches it otherwise.
+// forward returns the machine's forwarded port on the hypervisor's 127.0.0.1,
+// or 0 if the inventory reaches it another way.
 func forward(host inventory.Host, hypervisor string) int {
 	address, err := netip.ParseAddr(host.Connection.Address)
 	if err != nil || !address.IsLoopback() {
@@ -84,8 +84,8 @@ func forward(host inventory.Host, hypervisor string) int {
 	return host.Connection.Port
 }
 
-// dialled returns the address that the inventory dials a machine at, unless
-// that is a name or leads through the hypervisor.
+// dialled returns the machine's connection address, or "" if that is a name or
+// a loopback address.
 func dialled(host inventory.Host) string {
 	address, err := netip.ParseAddr(host.Connection.Address)
 	if err != nil || address.IsLoopback() {

@@ -9,20 +9,19 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// Down removes what [Recipe] made, by the provider that made it: processes,
-// networks and the machines with their data, also of machines that the
-// inventory no longer has, and their host keys at the operator's. The secrets
-// stay, and so do image and packages unless Purge is set.
+// Down destroys what [Recipe] created, using the same provider: processes,
+// networks, the machines with their data (even those no longer in the
+// inventory), and their host keys on the control node. It keeps the secrets
+// and, unless Purge is set, the image and packages.
 type Down struct{ Parameters }
 
-// WithDefaults returns the recipe with every parameter that is not set at its
-// default.
+// WithDefaults returns the recipe with defaults for all unset parameters.
 func (d Down) WithDefaults() Down {
 	d.Parameters = d.withDefaults()
 	return d
 }
 
-// Build adds two stages: on the hypervisor, and on the operator's machine.
+// Build adds two stages: one on the hypervisor, and one on the control node.
 func (d Down) Build(p *recipes.Play) error {
 	parameters := d.withDefaults()
 	if err := parameters.check(); err != nil {
@@ -57,7 +56,7 @@ func (d Down) Build(p *recipes.Play) error {
 	return nil
 }
 
-// loss says what is removed, which may be more than the inventory knows of.
+// loss describes what is destroyed, which may be more than the inventory lists.
 func (p Parameters) loss(machines []inventory.Host) string {
 	loss := fmt.Sprintf("removes all machines of lab %s with their data", p.Lab)
 	if len(machines) == 0 {

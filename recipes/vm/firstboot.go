@@ -6,9 +6,9 @@ import (
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 )
 
-// firstBoot adds the stage in which the machines are waited for, from where
-// the inventory reaches them: until each has configured itself as the instance
-// that it is, if that is known, and has booted once more if it wants to.
+// firstBoot adds the stage that connects to each machine and waits until
+// cloud-init has finished, including any reboot. It checks the instance ID, if
+// known.
 func (p Parameters) firstBoot(play *recipes.Play, machines []inventory.Host, particular map[string]Machine, instances map[string]string) {
 	var on []inventory.Host
 	for _, m := range machines {

@@ -11,28 +11,28 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Hypervisor is where the machines of an inventory were made, for recipes that
-// try what becomes of a cluster when one of its machines crashes. The zero
-// value is for machines that are simply there, of which it can crash none.
+// Hypervisor crashes and restarts an inventory's machines, for recipes that
+// test failover. The zero value stands for pre-existing machines, which it
+// cannot crash.
 type Hypervisor struct {
-	Host inventory.Host // that the tasks and scripts are for
+	Host inventory.Host // runs the returned tasks and scripts
 
 	lab      lab.Lab
 	provider lab.Provider // nil if there is no lab
 }
 
-// NotMadeError says that a machine is not one that hrun has made, or not one
-// that it can crash and start again.
+// NotMadeError reports that hrun did not create a machine, or cannot crash and
+// restart it.
 type NotMadeError struct{ Machine string }
 
 func (e *NotMadeError) Error() string {
 	return fmt.Sprintf("vm: cannot crash and restart %s: hrun did not create this machine", e.Machine)
 }
 
-// Of returns the hypervisor of the play's inventory: of the lab that the
-// inventory's own parameters of vm describe. Only what the hypervisor says it
-// has made as that lab is ever touched. As long as it has not been asked, known
-// is false; the recipe should then return, because it is built again.
+// Of returns the hypervisor of the lab that the inventory's vm parameters
+// describe. It only touches machines that the hypervisor reports as part of
+// that lab. Until the hypervisor has been queried, known is false; the recipe
+// should then return, and is built again later.
 func Of(play *recipes.Play) (h Hypervisor, known bool, err error) {
 	r := Recipe{}.WithDefaults()
 	if err := play.Inventory.Parameters("vm", &r); err != nil {
@@ -52,8 +52,7 @@ func Of(play *recipes.Play) (h Hypervisor, known bool, err error) {
 	return p.hypervisor(play, machines)
 }
 
-// none reports whether an error says that there is no such group, or nobody in
-// it.
+// none reports whether err means that a group is missing or empty.
 func none(err error) bool {
 	var empty *inventory.EmptyGroupError
 	return errors.As(err, &empty)
@@ -95,7 +94,7 @@ func (p Parameters) hypervisor(play *recipes.Play, machines []inventory.Host) (h
 	return Hypervisor{Host: host, lab: l, provider: provider}, true, nil
 }
 
-// crasher returns what crashes the machine, and its description.
+// crasher returns the machine's provider and description, if it can be crashed.
 func (h Hypervisor) crasher(machine string) (lab.Crasher, lab.Machine, error) {
 	crasher, can := h.provider.(lab.Crasher)
 	for _, m := range h.lab.Machines {
@@ -106,15 +105,14 @@ func (h Hypervisor) crasher(machine string) (lab.Crasher, lab.Machine, error) {
 	return nil, lab.Machine{}, &NotMadeError{machine}
 }
 
-// CanCrash reports whether the machine is one that can be crashed and started
-// again.
+// CanCrash reports whether the machine can be crashed and restarted.
 func (h Hypervisor) CanCrash(machine string) bool {
 	_, _, err := h.crasher(machine)
 	return err == nil
 }
 
-// Crash returns the task, of the hypervisor, that ends the machine as a power
-// failure would. The error is a [*NotMadeError].
+// Crash returns a hypervisor task that stops the machine as a power failure
+// would. The error is a [*NotMadeError].
 func (h Hypervisor) Crash(machine string) (tasks.Task, error) {
 	crasher, m, err := h.crasher(machine)
 	if err != nil {
@@ -123,12 +121,12 @@ func (h Hypervisor) Crash(machine string) (tasks.Task, error) {
 	return crasher.Crash(h.lab, m), nil
 }
 
-// Start returns the tasks, of the hypervisor, that start the machine if it is
-// off, and wait until it has booted and the port leads to it. They are those
-// of [Recipe], so that they also find a machine that is not what the inventory
-// describes: as a survey before a crash, they say whether it could be started
-// again. The stage that does them creates the machine, see
-// [recipes.Stage]. The error is a [*NotMadeError].
+// Start returns the hypervisor tasks that start the machine if it is off, and
+// wait until it has booted and its port is forwarded. They are the tasks of
+// [Recipe], so they also detect drift from the inventory: in a read-only stage
+// before a crash, they show whether the machine could be restarted. A stage
+// that applies them should list the machine in [recipes.Stage.Creates]. The
+// error is a [*NotMadeError].
 func (h Hypervisor) Start(machine string) ([]tasks.Task, error) {
 	_, m, err := h.crasher(machine)
 	if err != nil {
@@ -137,9 +135,9 @@ func (h Hypervisor) Start(machine string) ([]tasks.Task, error) {
 	return append(h.provider.Machine(h.lab, m), h.provider.Ready(h.lab, m)...), nil
 }
 
-// StartScript returns the script, for the hypervisor, that starts the machine
-// if it is off, without waiting for it: for what must happen even where the
-// run has ended by then. The error is a [*NotMadeError].
+// StartScript returns a hypervisor script that starts the machine if it is off,
+// without waiting. Use it for recovery that must happen even if the run has
+// ended. The error is a [*NotMadeError].
 func (h Hypervisor) StartScript(machine string) (sh.Script, error) {
 	crasher, m, err := h.crasher(machine)
 	if err != nil {

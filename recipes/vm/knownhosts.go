@@ -11,19 +11,19 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// KnownHosts is the host keys of a lab's machines in a known_hosts file: each
-// under its names, and no other key under these. Other lines stay, also those
-// of machines of the lab that are not named, unless none is.
+// KnownHosts is a task that records the host keys of a lab's machines in a
+// known_hosts file, replacing any other keys for their names. It keeps all
+// other lines, including those of unlisted lab machines, unless Hosts is empty.
 type KnownHosts struct {
 	File  string
 	Lab   string
-	Hosts []KnownHost // none: the file has no line of the lab
+	Hosts []KnownHost // if empty, all of the lab's lines are removed
 }
 
 // KnownHost is a machine's host key.
 type KnownHost struct {
 	Names []string // as in known_hosts
-	Key   string   // type, base64, and a comment "host key LAB/MACHINE" as [sshca.HostKey] gives it, by which the line is told from others
+	Key   string   // type, base64, and the comment "host key LAB/MACHINE" from [sshca.HostKey], which identifies the lab's lines
 }
 
 func (k KnownHosts) String() string { return "host keys in " + k.File }
@@ -80,17 +80,16 @@ func isHashed(pattern, name string) bool {
 	return base64.StdEncoding.EncodeToString(mac.Sum(nil)) == parts[3]
 }
 
-// isOfLab reports whether a line is one that this task has written: the
-// comment is what stands after names, type and key.
+// isOfLab reports whether this task wrote the line, judging by the key's
+// comment.
 func (k KnownHosts) isOfLab(line string) bool {
 	words := strings.SplitN(line, " ", 4)
 	return len(words) == 4 && strings.HasPrefix(words[3], "host key "+k.Lab+"/")
 }
 
-// write replaces the file, or removes it where nothing is left to be in it. A
-// link to it stays.
-// What is made belongs to the owner of the directory that it is made in, since
-// the work may be done as root for them.
+// write replaces the file, or removes it if body is empty. Symlinks are
+// preserved. New files belong to the owner of their directory, since hrun may
+// run as root on that user's behalf.
 func (k KnownHosts) write(body string) sh.Script {
 	if body == "" {
 		return "if [ -L " + sh.Word(k.File) + " ]; then : >" + sh.Word(k.File) + "; else " + sh.Cmd("rm", "-f", "--", k.File) + "; fi"

@@ -7,9 +7,9 @@ import (
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 )
 
-// logins returns the settings of sshd that a new machine gets: X11 is not forwarded,
-// and root cannot log in if the inventory logs in to no host as root. Any host counts
-// but the hypervisor, because a machine may have a second name.
+// logins returns the sshd settings of a new machine: no X11 forwarding, and no
+// root login unless the inventory logs in to some host as root. Every host but
+// the hypervisor counts, because a machine may have a second inventory name.
 func (s seeder) logins() []cloudinit.File {
 	settings := "# Written by hrun when the machine was created.\nX11Forwarding no\n"
 	if !slices.ContainsFunc(s.from.Hosts(), func(h inventory.Host) bool {

@@ -7,40 +7,40 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 )
 
-// variable is what the inventory says of one machine.
+// variable is the inventory variable with per-machine settings.
 const variable = "vm_machine"
 
-// Machine is what a machine is like.
+// Machine holds the settings of a machine.
 type Machine struct {
-	CPUs   int    `yaml:"cpus"` // default 1; containers have those of the hypervisor
-	Memory int    // MiB; default 1024; containers have that of the hypervisor
-	Disks  []Disk // further ones, empty at first; not for containers
-	Start  *bool  // switch it on; default yes
-	Image  string // what it begins with: for qemu the path of a disk image on the hypervisor, for virtualbox the name of a machine; default: one that is built, for virtualbox debian-base-image, after the distribution
+	CPUs   int    `yaml:"cpus"` // number of CPUs; default 1; containers share the hypervisor's
+	Memory int    // memory in MiB; default 1024; containers share the hypervisor's
+	Disks  []Disk // additional disks, initially empty; not for containers; default: none
+	Start  *bool  // start the machine; default true
+	Image  string // base image: for qemu the path of a disk image on the hypervisor, for virtualbox a machine name; default: built by hrun, or DISTRIBUTION-base-image for virtualbox
 
-	// MACs are hardware addresses by the names of networks, as
-	// 08:00:27:12:34:56; default: derived from the names.
+	// MACs maps network names to MAC addresses, such as 08:00:27:12:34:56; default:
+	// derived from the names.
 	MACs map[string]string `yaml:"macs"`
 
-	UserData      string   // path of a cloud-config to be used in place of the one that is written, from the inventory's directory
-	MetaData      string   // the same for meta-data
-	NetworkConfig string   // the same for network-config
-	Packages      []string // that it installs at its first boot
-	Reboot        bool     // it boots once more when it has configured itself
+	UserData      string   // path of a cloud-config, relative to the inventory's directory; default: generated
+	MetaData      string   // path of a meta-data file, relative to the inventory's directory; default: generated
+	NetworkConfig string   // path of a network-config file, relative to the inventory's directory; default: generated
+	Packages      []string // packages to install at first boot; default: none
+	Reboot        bool     // reboot once after cloud-init has finished; default false
 
-	// Keys is the generation of the machine's keys: its host key and, on a bastion,
-	// that of its user. Default 1. After a break-in, the next number gives it new
-	// keys, for which the machine has to be created anew.
+	// Keys is the generation of the machine's host key and, on a bastion, of its
+	// user's key; default 1. Increment it after a compromise to get new keys, which
+	// requires recreating the machine.
 	Keys int
 }
 
-// Disk is a further disk of a machine.
+// Disk is an additional disk of a machine.
 type Disk struct {
-	Name string // lower-case letters and digits
-	Size int    // MiB
+	Name string // disk name, 1 to 12 lower-case letters and digits; required
+	Size int    // size in MiB; required
 }
 
-// starts reports whether the machine is switched on.
+// starts reports whether the machine should be started.
 func (m Machine) starts() bool { return m.Start == nil || *m.Start }
 
 // disks returns the disks as the provider takes them.
@@ -52,7 +52,7 @@ func (m Machine) disks() []lab.Disk {
 	return disks
 }
 
-// particulars returns what each machine is like, by name.
+// particulars returns the settings of each machine, by name.
 func (p Parameters) particulars(machines []inventory.Host) (map[string]Machine, error) {
 	var faults *multierror.Error
 	all := map[string]Machine{}
@@ -66,8 +66,8 @@ func (p Parameters) particulars(machines []inventory.Host) (map[string]Machine, 
 	return all, faults.ErrorOrNil()
 }
 
-// Particular returns what the inventory says of one machine: what all are like,
-// and what its variable vm_machine says otherwise.
+// Particular returns the settings of one machine: p.Machine, overridden by the
+// host's vm_machine variable.
 func (p Parameters) Particular(host inventory.Host) (Machine, error) {
 	m := p.Machine
 	err := host.Decode(variable, &m)

@@ -10,22 +10,22 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 )
 
-// Network is a further network of the machines.
+// Network is an additional network of the lab.
 type Network struct {
-	Name      string                  // lower-case letters and digits, at most 12
-	NIC       string                  // what the machines call their interface in it
-	Addresses map[string]netip.Prefix // by inventory name; who is not named is not in it, unless by DHCP
-	DHCP      []string                `yaml:"dhcp"` // who is in it with an address that is asked for
+	Name      string                  // network name, 1 to 12 lower-case letters and digits; required
+	NIC       string                  // name of the machines' interface in this network; required
+	Addresses map[string]netip.Prefix // static addresses by inventory name; only machines listed here or in DHCP are attached; default: none
+	DHCP      []string                `yaml:"dhcp"` // machines that get their address by DHCP; default: none
 
 	Kind    string       // "internal" (default), "hostonly" or "nat"
-	Adapter string       // of a hostonly network: the hypervisor's interface, e.g. vboxnet0
-	Host    netip.Prefix // of a hostonly network: the hypervisor's address in it
+	Adapter string       // the hypervisor's interface, e.g. vboxnet0; required for hostonly networks, invalid otherwise
+	Host    netip.Prefix // the hypervisor's address in a hostonly network; default: the interface's current address
 }
 
-// kinds are the words for the kinds of networks.
+// kinds maps the values of Network.Kind to the provider's constants.
 var kinds = map[string]lab.Kind{"": lab.Internal, "internal": lab.Internal, "hostonly": lab.HostOnly, "nat": lab.NAT}
 
-// networks returns all networks; the first is that of the hosts' addresses.
+// networks returns all networks, starting with the one for hrun_address.
 func (p Parameters) networks(machines []inventory.Host) []Network {
 	first := Network{Name: "lan", NIC: p.NIC, Addresses: map[string]netip.Prefix{}}
 	for _, m := range machines {
@@ -34,8 +34,8 @@ func (p Parameters) networks(machines []inventory.Host) []Network {
 	return append([]Network{first}, p.Networks...)
 }
 
-// has reports whether a machine is in the network, and with which address; the
-// zero one is by DHCP.
+// has returns a machine's address, and whether it is in the network. A zero
+// address means DHCP.
 func (n Network) has(machine string) (netip.Prefix, bool) {
 	address, named := n.Addresses[machine]
 	return address, named || slices.Contains(n.DHCP, machine)
@@ -46,9 +46,9 @@ func (n Network) described() lab.Network {
 	return lab.Network{Name: n.Name, NIC: n.NIC, Kind: kinds[n.Kind], Adapter: n.Adapter, Host: n.Host}
 }
 
-// wayIn returns the network through which machines with a kernel of their own
-// are forwarded to: its interface is the first that is left of those that
-// VirtualBox and QEMU have, the first being the one of hrun_address.
+// wayIn returns the NAT network for forwarding a port to a virtual machine. It
+// uses the first free interface of VirtualBox and QEMU after the one for
+// hrun_address.
 func wayIn(networks []Network) lab.Network {
 	taken := map[string]bool{}
 	for _, n := range networks {

@@ -1,5 +1,5 @@
-// Package vm makes machines for an inventory, and removes them: a lab in which
-// other recipes can be tried on real nodes.
+// Package vm creates and destroys the machines of an inventory: a lab for
+// testing other recipes on real nodes.
 package vm
 
 import (
@@ -9,52 +9,52 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Parameters describe a lab. The zero value of a field is its default.
+// Parameters configures a lab. A zero field selects the default.
 type Parameters struct {
-	Lab string // name, lower-case letters and digits; tells labs on one hypervisor apart; default "lab"
+	Lab string // name of the lab, unique on the hypervisor, in lower-case letters and digits; default "lab"
 
-	// Provider is what makes the machines: "nspawn" (containers of
-	// systemd-nspawn), "qemu", "virtualbox" (experimental), or "existing" for
-	// machines that are simply there. Default: the provider that made the lab,
-	// or nspawn for a new one.
+	// Provider selects how machines are created: "nspawn" (systemd-nspawn
+	// containers), "qemu", "virtualbox" (experimental), or "existing" for machines
+	// that already exist. Default: the provider that created the lab, or nspawn for
+	// a new one.
 	Provider string
 
-	Distribution string // of the image that is built; default "debian"
-	Suite        string // its release; default "bookworm"
-	Domain       string // of the machines' names; default "kube.demo"
-	Timezone     string // default "UTC"
+	Distribution string // distribution of the image to build; default "debian"
+	Suite        string // release of the distribution; default "bookworm"
+	Domain       string // DNS domain of the machines; default "kube.demo"
+	Timezone     string // time zone of the machines; default "UTC"
 
-	// NIC is what the machines call their interface in the network of their
-	// hrun_address; default "enp0s3.41". In virtual machines that is VLAN 41
-	// of enp0s3, in containers an interface of that name.
+	// NIC is the interface that gets each machine's hrun_address; default
+	// "enp0s3.41". In a virtual machine that is VLAN 41 on enp0s3; in a container
+	// it is a plain interface with that name.
 	NIC      string
-	Networks []Network // further ones
+	Networks []Network // additional networks; default: none
 
-	// Machine is what all machines are like. The variable vm_machine of a host
-	// or a group has the same fields, and counts for what it names.
+	// Machine holds the settings for all machines. The host or group variable
+	// vm_machine overrides individual fields.
 	Machine Machine
 
-	// Key is a public key, as in authorized_keys, or the path of a file with
-	// one, that begins with "/", "~/" or at the inventory's directory. It may
-	// log in to the machines that are reached directly, and to those without
-	// hrun_ssh_ca. Empty: nobody's key may log in anywhere, so that every
-	// machine needs an hrun_ssh_ca.
+	// Key is a public key in authorized_keys format, or the path of a file with
+	// one: absolute, starting with "~/", or relative to the inventory's directory.
+	// It is authorized on machines that are reached directly or have no
+	// hrun_ssh_ca. By default no key is authorized, so every machine needs
+	// hrun_ssh_ca.
 	Key string
 
-	// SudoPassword is the password that sudo asks the login user for, as the hash
-	// that "openssl passwd -6" prints. By default sudo asks for none, and every run
-	// warns of that. Existing machines need Remake to get it. It does not apply to
+	// SudoPassword is the login user's sudo password, as the hash that "openssl
+	// passwd -6" prints. By default sudo needs no password, and every run warns
+	// about it. Existing machines need Remake to get it. It does not apply to
 	// machines with UserData.
 	SudoPassword *sh.Secret
 
-	Packages []string      // that the machines can install without leading out, with all they need; default: those of the clusters in recipes
+	Packages []string      // packages, with their dependencies, that the machines can install offline; default: those that the built-in cluster recipes need
 	State    string        // directory of all labs on the hypervisor; default /var/lib/hrun/lab
-	Cache    string        // directory of images and packages there; default /var/cache/hrun
-	Boot     time.Duration // how long a machine may take from when it is on until it can be logged in to; default 5m
+	Cache    string        // directory for images and packages on the hypervisor; default /var/cache/hrun
+	Boot     time.Duration // how long to wait for a started machine to accept logins; default 5m
 
-	Remake  bool // make a machine anew, with the loss of its data, if what it begins with is described differently now
-	Restart bool // switch a running machine off and on to change its CPUs, memory or interfaces
-	Purge   bool // for [Down]: remove image and packages too
+	Remake  bool // recreate a machine, losing its data, if its image or first-boot settings have changed; default false
+	Restart bool // restart a running machine to change its CPUs, memory or interfaces; default false
+	Purge   bool // make vm/down remove the image and packages too; default false
 }
 
 func (p Parameters) withDefaults() Parameters {

@@ -25,16 +25,16 @@ const (
 	isExisting   = "existing"
 )
 
-// providers returns what can make machines, by name.
+// providers returns the providers by name.
 func providers() map[string]lab.Provider {
 	return map[string]lab.Provider{isNspawn: nspawn.Provider{}, isQEMU: qemu.Provider{}, isVirtualBox: virtualbox.Provider{}, isExisting: existing.Provider{}}
 }
 
-// names returns the names of the providers in words.
+// names lists the providers for messages.
 func names() string { return strings.Join(slices.Sorted(maps.Keys(providers())), ", ") }
 
-// made is the provider that the machines of a lab have been made by; empty if
-// there are none.
+// made is the name of the provider that created the lab; empty if there is no
+// lab.
 func (p Parameters) made() facts.Fact[string] {
 	return facts.Fact[string]{
 		Name:  "provider of lab " + p.Lab,
@@ -43,9 +43,9 @@ func (p Parameters) made() facts.Fact[string] {
 	}
 }
 
-// maker returns the name of the provider that makes the machines: the one that is
-// asked for, else that of the existing lab, else nspawn. Known is false until the
-// hypervisor has been asked.
+// maker returns the provider to create machines with: the configured one, else
+// that of the existing lab, else nspawn. known is false until the hypervisor
+// has been queried.
 func (p Parameters) maker(play *recipes.Play, on inventory.Host) (name string, known bool) {
 	if p.Provider != "" {
 		return p.Provider, true

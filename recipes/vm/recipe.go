@@ -12,26 +12,25 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 )
 
-// Recipe makes the machines of the group "machines" on the hypervisor, which
-// is the one host of the group "hypervisors", and waits until all of them have
-// configured themselves. A machine that was switched off is switched on; one
-// that is described differently now is an error, because it may hold data.
+// Recipe creates the hosts of the group "machines" on the single host of the
+// group "hypervisors", and waits until cloud-init has finished on them. It
+// starts stopped machines. If a machine's settings have changed, it fails
+// rather than lose data. Machines that were removed from the inventory are
+// kept.
 //
-// All keys come from the store of secrets: the host key of each machine, which
-// is on record at the operator's before anything connects to it, and the
-// authority whose certificates it trusts, which is the secret that hrun_ssh_ca
-// names. Machines that the inventory no longer has stay.
+// All keys come from the secret store: each machine's host key, which is
+// recorded on the control node before the first connection, and the SSH CA that
+// it trusts, which is the secret named by hrun_ssh_ca.
 type Recipe struct{ Parameters }
 
-// WithDefaults returns the recipe with every parameter that is not set at its
-// default.
+// WithDefaults returns the recipe with defaults for all unset parameters.
 func (r Recipe) WithDefaults() Recipe {
 	r.Parameters = r.withDefaults()
 	return r
 }
 
-// Build adds three stages: the machines, on the hypervisor; their host keys,
-// on the operator's machine; and their first boot.
+// Build adds three stages, which create the machines on the hypervisor, record
+// their host keys on the control node, and wait for their first boot.
 func (r Recipe) Build(p *recipes.Play) error {
 	parameters := r.withDefaults()
 	if err := parameters.check(); err != nil {
@@ -55,9 +54,9 @@ func (r Recipe) Build(p *recipes.Play) error {
 	return nil
 }
 
-// make adds the stages that are for machines which are made, and returns what
-// these configure themselves as. It does nothing, and returns nil, as long as
-// the hypervisor has not been asked for an existing lab.
+// make adds the stages that create the machines, and returns their instance
+// IDs. Until the hypervisor has been queried for an existing lab, it does
+// nothing and returns nil.
 func (p Parameters) make(play *recipes.Play, machines []inventory.Host, particular map[string]Machine) (instances map[string]string, err error) {
 	host, err := hypervisorOf(play.Inventory)
 	if err != nil {
@@ -97,16 +96,16 @@ func (p Parameters) make(play *recipes.Play, machines []inventory.Host, particul
 	return instances, nil
 }
 
-// role orders the work: all machines boot at once, before the first is waited
-// for.
+// role starts all machines before it waits for any, so that they boot in
+// parallel.
 func role(l lab.Lab, provider lab.Provider, name string) recipes.RoleFunc {
 	return func(h *recipes.Host) error {
 		prepare, claim := provider.Prepare(l), hypervisor.Claim{Lab: l.Name, Dir: l.Dir(), Provider: name}
 		h.Do(prepare[0], hypervisor.Unclaimed{Claim: claim})
 		if given := l.Given(); len(given) > 0 && provider.OwnKernel() {
-			h.Do(cloudinit.Schema{Seeds: given}) // by the hypervisor's own cloud-init: that of the image is on a disk
+			h.Do(cloudinit.Schema{Seeds: given}) // uses the hypervisor's cloud-init, since the image's is inside a disk file
 		}
-		network := max(1, len(prepare)-1) // what [Down] must find, if nothing else is made
+		network := max(1, len(prepare)-1) // claim the lab before creating anything that [Down] must find
 		h.Do(prepare[1:network]...)
 		h.Do(claim)
 		h.Do(prepare[network:]...)
@@ -122,7 +121,7 @@ func role(l lab.Lab, provider lab.Provider, name string) recipes.RoleFunc {
 	}
 }
 
-// hypervisorOf returns the host that the machines are made on.
+// hypervisorOf returns the host that runs the machines.
 func hypervisorOf(inv *inventory.Inventory) (inventory.Host, error) {
 	hosts, err := inv.Group("hypervisors")
 	var empty *inventory.EmptyGroupError

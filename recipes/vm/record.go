@@ -8,8 +8,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// record adds the stage in which the operator gets to know the machines' host
-// keys, before anything connects to them.
+// record adds the stage that records the host keys on the control node, before
+// the first connection.
 func (p Parameters) record(play *recipes.Play, machines []inventory.Host, a access) {
 	stage := p.onFiles(play, machines, func(known *KnownHosts, m inventory.Host) {
 		known.Hosts = append(known.Hosts, KnownHost{Names: knownAs(m), Key: a.hostKeys[m.Name].Public})
@@ -20,7 +20,7 @@ func (p Parameters) record(play *recipes.Play, machines []inventory.Host, a acce
 	}
 }
 
-// forget adds the stage in which the operator forgets them.
+// forget adds the stage that removes the host keys from the control node.
 func (p Parameters) forget(play *recipes.Play, machines []inventory.Host) {
 	p.onFiles(play, machines, func(*KnownHosts, inventory.Host) {})
 }
@@ -43,7 +43,7 @@ func (p Parameters) onFiles(play *recipes.Play, machines []inventory.Host, add f
 	if len(files) == 0 {
 		return nil
 	}
-	return play.Stage("known hosts", []inventory.Host{recipes.Operator(play.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
+	return play.Stage("known hosts", []inventory.Host{recipes.ControlNode(play.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
 		for _, k := range files {
 			h.Do(*k)
 		}
@@ -51,9 +51,9 @@ func (p Parameters) onFiles(play *recipes.Play, machines []inventory.Host, add f
 	}))
 }
 
-// knownAs returns the names in known_hosts that a host key is looked up by:
-// the host's name, and where it is dialled, with the port if that is not 22
-// (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT").
+// knownAs returns a host's names in known_hosts: its inventory name and its
+// address, with the port unless that is 22 (sshd(8), "SSH_KNOWN_HOSTS FILE
+// FORMAT").
 func knownAs(host inventory.Host) []string {
 	names := []string{host.Name}
 	for _, name := range []string{host.Name, host.Connection.Address} {

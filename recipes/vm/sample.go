@@ -8,7 +8,7 @@ import (
 
 var _ tasks.Sampler = KnownHosts{}
 
-// Sample is no file, and one with the key of each machine.
+// Sample simulates a missing file, and then one with every machine's key.
 func (k KnownHosts) Sample() (before, after string) {
 	for _, h := range k.Hosts {
 		after += strings.Join(h.Names, ",") + " " + strings.TrimSpace(h.Key) + "\n"

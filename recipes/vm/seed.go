@@ -17,12 +17,12 @@ type seeder struct {
 	Parameters
 	machines []inventory.Host
 	access   access
-	from     *inventory.Inventory // where given files are looked for
-	vlans    bool                 // the machines make them themselves
+	from     *inventory.Inventory // resolves the paths of the user's files
+	vlans    bool                 // the machines create their own VLAN interfaces
 }
 
-// seed returns what a machine configures itself from: what it is told here,
-// or the files that are given. Its host key is always told here.
+// seed returns a machine's cloud-init seed, generated or from the user's files.
+// It always includes the host key.
 func (s seeder) seed(host inventory.Host, is Machine, links []lab.Link) (cloudinit.Seed, error) {
 	given, err := s.given(is)
 	if err != nil {
@@ -43,7 +43,7 @@ func (s seeder) seed(host inventory.Host, is Machine, links []lab.Link) (cloudin
 	return instance.Seed()
 }
 
-// config is what the machine is told unless a user-data is given.
+// config returns the default user-data.
 func (s seeder) config(host inventory.Host, is Machine) cloudinit.Config {
 	c := cloudinit.Config{
 		Hostname: host.Name, FQDN: host.Name + "." + s.Domain, EtcHosts: cloudinit.HostsUnmanaged,
@@ -59,7 +59,7 @@ func (s seeder) config(host inventory.Host, is Machine) cloudinit.Config {
 	return c
 }
 
-// trust is the files that let in who has a certificate.
+// trust returns the files that make sshd trust the SSH CA.
 func (s seeder) trust(host inventory.Host) []cloudinit.File {
 	if ca := s.access.authorities[host.Connection.Authority]; ca != "" {
 		return cloudinit.TrustedUserCA(ca)
@@ -67,8 +67,8 @@ func (s seeder) trust(host inventory.Host) []cloudinit.File {
 	return nil
 }
 
-// interfaces returns those of a machine. The interface that carries VLANs, in
-// a machine that makes them itself, is told of before the first of them.
+// interfaces returns a machine's interfaces. If the machine creates its own
+// VLANs, each parent interface precedes them.
 func (s seeder) interfaces(links []lab.Link) []cloudinit.Interface {
 	var all []cloudinit.Interface
 	carriers := map[string]bool{}
@@ -89,16 +89,16 @@ func (s seeder) interfaces(links []lab.Link) []cloudinit.Interface {
 	return all
 }
 
-// vlan returns the interface that carries a VLAN, and its number, which is 0 if
-// it says none, for [cloudinit.Network] to refuse.
+// vlan splits an interface name into parent and VLAN ID. An invalid ID becomes
+// 0, which [cloudinit.Network] rejects.
 func vlan(nic string) (carrier string, number int, isVLAN bool) {
 	carrier, after, isVLAN := strings.Cut(nic, ".")
 	number, _ = strconv.Atoi(after)
 	return carrier, number, isVLAN
 }
 
-// names returns what the machines call each other: by their own names in the
-// first network, with that of the network after it in others.
+// names returns the /etc/hosts entries: MACHINE in the first network, and
+// MACHINE-NETWORK in the others.
 func (s seeder) names() []cloudinit.Name {
 	var names []cloudinit.Name
 	for i, n := range s.networks(s.machines) {
@@ -117,7 +117,7 @@ func (s seeder) names() []cloudinit.Name {
 	return names
 }
 
-// given reads the files that take the place of what the machine is told here.
+// given reads the user's files, which replace the generated ones.
 func (s seeder) given(is Machine) (cloudinit.Files, error) {
 	var faults []error
 	read := func(file string) cloudinit.Text {
