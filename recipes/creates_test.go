@@ -14,7 +14,7 @@ func TestStageCannotMakeAHostThatWorksInIt(t *testing.T) {
 		p.Stage("machines", hosts).Creates = hosts[1:]
 		return nil
 	}))
-	if err == nil || !strings.Contains(err.Error(), "stage machines: it creates machine, which works in it") {
+	if err == nil || !strings.Contains(err.Error(), "stage machines: the stage creates machine, so it cannot also run on that host") {
 		t.Error(err)
 	}
 }

@@ -17,24 +17,24 @@ func TestWhatCannotBeDelegated(t *testing.T) {
 		hosts []inventory.Host
 		on    func(*recipes.Host)
 	}{
-		"stage s: host web: -> lb: note out: lb is at work in this stage itself": {
+		"stage s: host web: -> lb: note out: cannot delegate to lb, which has its own tasks in this stage": {
 			[]inventory.Host{web, lb}, func(h *recipes.Host) {
 				if h.Name == "web" {
 					h.DoOn(lb, out.Task)
 				}
 			},
 		},
-		"lb is at work in this stage itself": {
+		"lb, which has its own tasks in this stage": {
 			[]inventory.Host{web, lb}, func(h *recipes.Host) {
 				h.TakeTurns(&recipes.Rolling{Name: "all", Gate: []tasks.Task{out}})
 			},
 		},
-		"it is delegated already": {[]inventory.Host{web}, func(h *recipes.Host) { h.DoOn(inventory.Host{Name: "other"}, out) }},
-		"there is no task": {[]inventory.Host{web}, func(h *recipes.Host) {
+		"the task is already delegated": {[]inventory.Host{web}, func(h *recipes.Host) { h.DoOn(inventory.Host{Name: "other"}, out) }},
+		"no task to delegate": {[]inventory.Host{web}, func(h *recipes.Host) {
 			h.Handler("x", bell{}).Rolling = &recipes.Rolling{Name: "r", After: []tasks.Task{recipes.Delegated{Host: lb}}}
 		}},
-		"a late task cannot be delegated": {[]inventory.Host{web}, func(h *recipes.Host) { h.DoOn(lb, recipes.Late{Name: "late"}) }},
-		"the text is bad":                 {[]inventory.Host{web}, func(h *recipes.Host) { h.DoOn(lb, note{Name: "x", Bad: true}) }},
+		"a deferred task cannot be delegated": {[]inventory.Host{web}, func(h *recipes.Host) { h.DoOn(lb, recipes.Late{Name: "late"}) }},
+		"the text is bad":                     {[]inventory.Host{web}, func(h *recipes.Host) { h.DoOn(lb, note{Name: "x", Bad: true}) }},
 	} {
 		_, err := recipes.Build(nil, nil, recipeFunc(func(p *recipes.Play) error {
 			p.Stage("s", c.hosts, recipes.RoleFunc(func(h *recipes.Host) error { c.on(h); return nil }))

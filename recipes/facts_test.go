@@ -24,7 +24,7 @@ func TestBuildRefusesWhatAsksForFacts(t *testing.T) {
 	})
 	_, err = recipes.Build(inv, nil, ask)
 	var ne *recipes.NeedsError
-	if !errors.As(err, &ne) || len(ne.Needs) != 1 || !strings.HasPrefix(err.Error(), "facts are not known: os of a; Apply of the runner") {
+	if !errors.As(err, &ne) || len(ne.Needs) != 1 || !strings.HasPrefix(err.Error(), "facts are not known: os of a; use the runner's Apply, which gathers") {
 		t.Error(err)
 	}
 	known := recipes.Facts{}

@@ -77,7 +77,7 @@ func TestWordIsTextInPlayWithoutSecrets(t *testing.T) {
 	play, err = build(variables, written{More: func(h *recipes.Host) { // the play cannot know this one
 		h.Do(file.Content{Path: "/conf", Body: "password=" + secret.String() + "\n"})
 	}})
-	if err != nil || len(play.Warnings) != 1 || !strings.HasPrefix(play.Warnings[0], "file /conf: Body has (secret), which is what a secret prints") {
+	if err != nil || len(play.Warnings) != 1 || !strings.HasPrefix(play.Warnings[0], "file /conf: Body has (secret), the placeholder that a secret prints") {
 		t.Errorf("a secret of the recipe's own: %v, %v", play, err)
 	}
 	for name, c := range map[string]struct {

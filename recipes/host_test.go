@@ -73,13 +73,13 @@ func TestContradictionsAreFaultsOfTheRecipe(t *testing.T) {
 			h.Handler("ring", bell{"ding"})
 			h.Handler("ring", bell{"dong"})
 		},
-		`stage s: host a: handler "ring": the name of its Rolling has 1 to about 200 letters`: func(h *recipes.Host) { h.Handler("ring", bell{"ding"}).Rolling = &recipes.Rolling{} },
-		`stage s: host a: handler "two": two different Rollings are called "turns"`: func(h *recipes.Host) {
+		`stage s: host a: handler "ring": Rolling.Name must be 1 to about 200 characters long`: func(h *recipes.Host) { h.Handler("ring", bell{"ding"}).Rolling = &recipes.Rolling{} },
+		`stage s: host a: handler "two": two different rolling updates are called "turns"`: func(h *recipes.Host) {
 			h.Handler("one", bell{"ding"}).Rolling = &recipes.Rolling{Name: "turns"}
 			h.Handler("two", bell{"ding"}).Rolling = &recipes.Rolling{Name: "turns", Serial: recipes.Batches{recipes.Hosts(2)}}
 		},
-		`stage s: host a: handler "": a name has 1 to about 200 letters`: func(h *recipes.Host) { h.Handler("", bell{"ding"}) },
-		`stage s: host a: note x notifies a handler that is not this host's`: func(h *recipes.Host) {
+		`stage s: host a: handler "": the name must be 1 to about 200 characters long`: func(h *recipes.Host) { h.Handler("", bell{"ding"}) },
+		`stage s: host a: note x notifies a handler that is not declared on this host`: func(h *recipes.Host) {
 			h.DoThen(note{Name: "x"}, &recipes.Handler{Name: "stray", Action: bell{"ding"}})
 		},
 		"stage s: host a: note x: the text is bad": func(h *recipes.Host) { h.Do(note{Name: "x", Bad: true}) },
@@ -97,7 +97,7 @@ func TestOneNameIsOneActionInAllStages(t *testing.T) {
 	}
 	for want, do := range map[string]recipeFunc{
 		`stage dong: host a: another stage has a different handler called "ring"`: func(p *recipes.Play) error { stage(p, "ding", a); stage(p, "dong", a); return nil },
-		`stage two: host a: another stage has a different Rolling called "turns"`: func(p *recipes.Play) error {
+		`stage two: host a: another stage has a different rolling update called "turns"`: func(p *recipes.Play) error {
 			for i, name := range []string{"one", "two"} {
 				p.Stage(name, []inventory.Host{a}, recipes.RoleFunc(func(h *recipes.Host) error {
 					h.Handler(name, bell{name}).Rolling = &recipes.Rolling{Name: "turns", Serial: recipes.Batches{recipes.Hosts(i + 1)}}
@@ -106,7 +106,7 @@ func TestOneNameIsOneActionInAllStages(t *testing.T) {
 			}
 			return nil
 		},
-		"stage ding: host a: it is named twice in one stage": func(p *recipes.Play) error { stage(p, "ding", a, a); return nil },
+		"stage ding: host a: the host is listed twice in the stage": func(p *recipes.Play) error { stage(p, "ding", a, a); return nil },
 	} {
 		if _, err := recipes.Build(nil, nil, do); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error %v, want %q", err, want)
@@ -122,7 +122,7 @@ func TestStagesEitherRollOrAreSerial(t *testing.T) {
 		})).Serial = recipes.Batches{recipes.Hosts(1)}
 		return nil
 	}))
-	if err == nil || !strings.Contains(err.Error(), "stage s: it is serial and has work that rolls") {
+	if err == nil || !strings.Contains(err.Error(), "stage s: a stage cannot have both Serial and a rolling update; use Rolling.Serial") {
 		t.Error(err)
 	}
 }

@@ -16,8 +16,8 @@ func TestLimits(t *testing.T) {
 		role func(h *recipes.Host)
 	}{
 		{"", func(h *recipes.Host) { h.DoWithin(five, x); h.DoWithin(five, x, h.Handler("ring", bell{})) }},
-		{"note x is given two different limits", func(h *recipes.Host) { h.DoWithin(five, x); h.Do(x) }},
-		{"none can be negative", func(h *recipes.Host) { h.DoWithin(recipes.Limits{Timeout: -time.Second}, x) }},
+		{"note x is added twice with different limits", func(h *recipes.Host) { h.DoWithin(five, x); h.Do(x) }},
+		{"values must not be negative", func(h *recipes.Host) { h.DoWithin(recipes.Limits{Timeout: -time.Second}, x) }},
 	} {
 		p, err := recipes.Build(&inventory.Inventory{}, nil, recipeFunc(func(p *recipes.Play) error {
 			p.Stage("s", []inventory.Host{{Name: "a"}}, recipes.RoleFunc(func(h *recipes.Host) error { c.role(h); return nil }))

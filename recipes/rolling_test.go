@@ -26,32 +26,32 @@ func TestTurnsThatMakeNoSense(t *testing.T) {
 		on   func(*recipes.Host)
 		then func(*recipes.Stage)
 	}{
-		"stage s: a and b do not take turns by one and the same Rolling": {on: func(h *recipes.Host) {
+		"stage s: a and b must be in the same rolling update": {on: func(h *recipes.Host) {
 			if h.Name == "a" {
 				h.TakeTurns(turns("x"))
 			}
 		}},
-		"a and b do not take turns": {on: func(h *recipes.Host) { h.TakeTurns(turns(h.Name)) }},
-		`host a: handler "ring": the host takes turns at the whole stage already`: {on: func(h *recipes.Host) {
+		"a and b must be in the same rolling update": {on: func(h *recipes.Host) { h.TakeTurns(turns(h.Name)) }},
+		`host a: handler "ring": cannot set Rolling, because the whole stage is already`: {on: func(h *recipes.Host) {
 			h.TakeTurns(turns("x"))
 			h.Handler("ring", bell{}).Rolling = turns("y")
 		}},
-		`host a: it is to take turns by two different Rollings, "x" and "y"`: {on: func(h *recipes.Host) {
+		`host a: the host is in two different rolling updates, "x" and "y"`: {on: func(h *recipes.Host) {
 			h.TakeTurns(turns("x"))
 			h.TakeTurns(turns("x"))
 			h.TakeTurns(turns("y"))
 		}},
-		"it is serial and has work that rolls": {
+		"a stage cannot have both Serial and a rolling update; use Rolling.Serial": {
 			on:   func(h *recipes.Host) { h.TakeTurns(turns("x")) },
 			then: func(s *recipes.Stage) { s.Serial = recipes.Batches{recipes.Hosts(1)} },
 		},
-		"stage s: a batch of 0 hosts": {then: func(s *recipes.Stage) { s.Serial = recipes.Batches{recipes.Hosts(0)} }},
-		"stage s: MaxFail 101 %":      {then: func(s *recipes.Stage) { s.MaxFail = recipes.Percent(101) }},
-		`rolling "x": a batch of 0 %`: {on: func(h *recipes.Host) {
+		"stage s: invalid batch size 0: must be at least 1": {then: func(s *recipes.Stage) { s.Serial = recipes.Batches{recipes.Hosts(0)} }},
+		"stage s: MaxFail 101 %":                            {then: func(s *recipes.Stage) { s.MaxFail = recipes.Percent(101) }},
+		`rolling update "x": invalid batch size 0 %`: {on: func(h *recipes.Host) {
 			h.TakeTurns(&recipes.Rolling{Name: "x", Serial: recipes.Batches{recipes.Percent(0)}})
 		}},
-		`rolling "x": MaxFail -1`: {on: func(h *recipes.Host) { h.TakeTurns(&recipes.Rolling{Name: "x", MaxFail: recipes.Hosts(-1)}) }},
-		`rolling "x": note n: the text`: {on: func(h *recipes.Host) {
+		`rolling update "x": MaxFail -1`: {on: func(h *recipes.Host) { h.TakeTurns(&recipes.Rolling{Name: "x", MaxFail: recipes.Hosts(-1)}) }},
+		`rolling update "x": note n: the text`: {on: func(h *recipes.Host) {
 			h.TakeTurns(&recipes.Rolling{Name: "x", After: []tasks.Task{note{Name: "n", Bad: true}}})
 		}},
 	} {

@@ -181,7 +181,7 @@ func TestSecretPrintedIntoTaskIsRefused(t *testing.T) {
 			t.Errorf("%s: error is %v, want one about %s", what, err, c.where)
 			continue
 		}
-		if want := "stage app: host web1: " + task.String() + ": " + c.where + " has (secret), which is what a secret prints: Reveal() gives its value"; !strings.Contains(err.Error(), want) {
+		if want := "stage app: host web1: " + task.String() + ": " + c.where + " has (secret), the placeholder that a secret prints: call Reveal() to get its value"; !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: error is %v, want %s", what, err, want)
 		}
 	}
@@ -196,7 +196,7 @@ func TestSecretPrintedElsewhereIsRefused(t *testing.T) {
 		},
 		"fact token: its probe": func(h *recipes.Host, s sh.Secret) { h.Fact("token", sh.Cmd("login", s.String())) },
 	} {
-		if _, err := buildCredentialed(t, work); err == nil || !strings.Contains(err.Error(), "host web1: "+name+" has (secret), which is what a secret prints") {
+		if _, err := buildCredentialed(t, work); err == nil || !strings.Contains(err.Error(), "host web1: "+name+" has (secret), the placeholder that a secret prints") {
 			t.Errorf("%s: error is %v", name, err)
 		}
 	}

@@ -161,9 +161,9 @@ func TestMistakesOfLateTasks(t *testing.T) {
 		t.Error(err)
 	}
 	for want, late := range map[string]recipes.Late{
-		"needs Name, From":                {Name: "late", Source: "true", Make: unmade},
-		`unnamed or duplicate host ""`:    {Name: "late", From: []inventory.Host{{}}, Source: "true", Make: unmade},
-		`asks the host "a": each needs a`: {Name: "late", From: []inventory.Host{l.host[0], l.host[0]}, Source: "true", Make: unmade},
+		"needs Name, From":              {Name: "late", Source: "true", Make: unmade},
+		`unnamed or duplicate host ""`:  {Name: "late", From: []inventory.Host{{}}, Source: "true", Make: unmade},
+		`unnamed or duplicate host "a"`: {Name: "late", From: []inventory.Host{l.host[0], l.host[0]}, Source: "true", Make: unmade},
 	} {
 		if err := late.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %s", err, want)

@@ -135,7 +135,7 @@ func TestKeyOfTheBastion(t *testing.T) {
 		if got := recipestest.Imagine(t, play).Check(); !strings.Contains(got, c.want) || c.want == "" && strings.Contains(got, "only at") {
 			t.Errorf("%s: not %q:\n%s", name, c.want, got)
 		}
-		if len(play.Warnings) != 1 || !strings.Contains(play.Warnings[0], "busybox has a key with which an intruder can log in as admin, debian to every machine") {
+		if len(play.Warnings) != 1 || !strings.Contains(play.Warnings[0], "busybox has a key that lets an intruder log in as admin, debian to every machine") {
 			t.Errorf("%s: it warns of %q", name, play.Warnings)
 		}
 	}

@@ -95,8 +95,8 @@ func TestFormsOfUserData(t *testing.T) {
 
 func TestGivenFilesAreRefused(t *testing.T) {
 	for want, i := range map[string]cloudinit.Instance{
-		"user-data:1: it begins with nothing":       given("hostname: a\n", "", ""),
-		"user-data:1: it begins with nothing that ": given("#cloud-configuration\na: b\n", "", ""),
+		"user-data:1: the first line must be a cloud-init header": given("hostname: a\n", "", ""),
+		"user-data:1: the first line must be a cloud-init header": given("#cloud-configuration\na: b\n", "", ""),
 		"user-data:3: ": given("#cloud-config\na: b\nc: [d\n", "", ""),
 		"user-data:2: ": given("#cloud-config\n- a\n", "", ""),
 		"user-data:4: ": given("#cloud-config # of the bastion\na: b\nc: 1\nd: [e\n", "", ""),
@@ -116,7 +116,7 @@ func TestGivenFilesAreRefused(t *testing.T) {
 	}
 	i := given("#cloud-config\na: '#SSH-PUB-KEY#'\n", "", "")
 	i.Key = " \n"
-	if _, err := i.Seed(); err == nil || !strings.Contains(err.Error(), "user-data: it has the placeholder #SSH-PUB-KEY#, and no public key is given") {
+	if _, err := i.Seed(); err == nil || !strings.Contains(err.Error(), "user-data: the file has the placeholder #SSH-PUB-KEY#, but no public key is set") {
 		t.Errorf("%v", err)
 	}
 }

@@ -81,10 +81,10 @@ func TestSettingsDoNotChangeTheInstance(t *testing.T) {
 
 func TestInstanceIsRefused(t *testing.T) {
 	for want, i := range map[string]cloudinit.Instance{
-		"the machine has no name":                        {},
-		"user-data: power state: \"sleep\"":              {Name: "a", UserData: cloudinit.Config{PowerState: cloudinit.PowerState{Mode: "sleep"}}},
-		"cloud-init of a: network-config: there is no":   {Name: "a", Network: cloudinit.Network{Version: 9}},
-		"vendor-data: a host key cannot be of the type ": {Name: "a", VendorData: cloudinit.Config{HostKeys: []cloudinit.HostKey{{}}}},
+		"the machine has no name":                                     {},
+		"user-data: power state: invalid mode \"sleep\"":              {Name: "a", UserData: cloudinit.Config{PowerState: cloudinit.PowerState{Mode: "sleep"}}},
+		"cloud-init of a: network-config: unsupported network-config": {Name: "a", Network: cloudinit.Network{Version: 9}},
+		"vendor-data: unsupported host key type ":                     {Name: "a", VendorData: cloudinit.Config{HostKeys: []cloudinit.HostKey{{}}}},
 	} {
 		if _, err := i.Seed(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error is %v, want one with %q", err, want)

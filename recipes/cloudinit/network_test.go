@@ -45,18 +45,18 @@ func TestNetworkIsRefused(t *testing.T) {
 		return cloudinit.Network{Interfaces: []cloudinit.Interface{{Name: "eth0", MAC: "52:54:00:12:34:56"}, i}}
 	}
 	for want, n := range map[string]cloudinit.Network{
-		"no version 3":                      {Version: 3},
-		"a name has 1 to 15 bytes":          one(cloudinit.Interface{}),
-		"used twice":                        one(cloudinit.Interface{Name: "eth0"}),
-		"its name or its MAC is used twice": one(cloudinit.Interface{Name: "eth1", MAC: "52:54:00:12:34:56"}),
-		"invalid MAC address":               one(cloudinit.Interface{Name: "eth1", MAC: "52:54"}),
-		"no interface eth7 to carry it":     one(cloudinit.Interface{Name: "eth7.1", Link: "eth7", VLAN: 1}),
-		`VLAN 4095 of "eth0"`:               one(cloudinit.Interface{Name: "eth0.1", Link: "eth0", VLAN: 4095}),
-		`VLAN 7 of ""`:                      one(cloudinit.Interface{Name: "eth0.1", VLAN: 7}),
-		"a VLAN has no MAC":                 one(cloudinit.Interface{Name: "eth0.1", Link: "eth0", VLAN: 7, MAC: "52:54:00:12:34:57"}),
-		"an address is empty":               one(cloudinit.Interface{Name: "eth1", Addresses: make([]netip.Prefix, 1)}),
-		"a route has not both of its ends":  one(cloudinit.Interface{Name: "eth1", Routes: make([]cloudinit.Route, 1)}),
-		"a nameserver is empty":             one(cloudinit.Interface{Name: "eth1", Nameservers: make([]netip.Addr, 1)}),
+		"unsupported network-config version 3":     {Version: 3},
+		"the name must be 1 to 15 bytes":           one(cloudinit.Interface{}),
+		"used twice":                               one(cloudinit.Interface{Name: "eth0"}),
+		"its name or its MAC is used twice":        one(cloudinit.Interface{Name: "eth1", MAC: "52:54:00:12:34:56"}),
+		"invalid MAC address":                      one(cloudinit.Interface{Name: "eth1", MAC: "52:54"}),
+		"its parent interface eth7 is not defined": one(cloudinit.Interface{Name: "eth7.1", Link: "eth7", VLAN: 1}),
+		`VLAN 4095 of "eth0"`:                      one(cloudinit.Interface{Name: "eth0.1", Link: "eth0", VLAN: 4095}),
+		`VLAN 7 of ""`:                             one(cloudinit.Interface{Name: "eth0.1", VLAN: 7}),
+		"a VLAN cannot have its own MAC":           one(cloudinit.Interface{Name: "eth0.1", Link: "eth0", VLAN: 7, MAC: "52:54:00:12:34:57"}),
+		"an address is empty":                      one(cloudinit.Interface{Name: "eth1", Addresses: make([]netip.Prefix, 1)}),
+		"a route needs both To and Via":            one(cloudinit.Interface{Name: "eth1", Routes: make([]cloudinit.Route, 1)}),
+		"a nameserver is empty":                    one(cloudinit.Interface{Name: "eth1", Nameservers: make([]netip.Addr, 1)}),
 	} {
 		if _, err := n.Text(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error is %v, want one with %q", err, want)

@@ -158,7 +158,7 @@ func TestAuthorityOfTheConnection(t *testing.T) {
 	if _, err := recipes.Build(inv, broken{}, hapx.Recipe{AuthKey: sh.NewSecret(strings.Repeat("g", 128))}); !errors.Is(err, errBroken) {
 		t.Errorf("a place that cannot be read: %v", err)
 	}
-	if _, err := recipes.Build(inv, nil, hapx.Recipe{AuthKey: sh.NewSecret(strings.Repeat("g", 128))}); err == nil || !strings.Contains(err.Error(), "no place to keep") {
+	if _, err := recipes.Build(inv, nil, hapx.Recipe{AuthKey: sh.NewSecret(strings.Repeat("g", 128))}); err == nil || !strings.Contains(err.Error(), "no secret store") {
 		t.Errorf("no place to keep one: %v", err)
 	}
 }

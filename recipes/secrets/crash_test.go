@@ -67,7 +67,7 @@ func TestInterruption(t *testing.T) {
 // Two values of one secret are for a person to choose from, or to replace.
 func TestTwoValues(t *testing.T) {
 	_, store := interrupted(t, "another")
-	if _, err := store.Get("key"); err == nil || !strings.Contains(err.Error(), "not the same") {
+	if _, err := store.Get("key"); err == nil || !strings.Contains(err.Error(), "has different values") {
 		t.Errorf("got %v", err)
 	}
 	if err := store.Reencrypt(); err == nil {

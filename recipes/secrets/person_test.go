@@ -124,11 +124,11 @@ func TestIdentitiesWithAPassphrase(t *testing.T) {
 			t.Errorf("%s: asked %q", name, questions)
 		}
 		store := open(dir, file)
-		if _, err := store.Get("one"); !errors.Is(err, secrets.ErrNoIdentity) || !strings.Contains(err.Error(), "passphrase, which is not asked for here") {
+		if _, err := store.Get("one"); !errors.Is(err, secrets.ErrNoIdentity) || !strings.Contains(err.Error(), "passphrase, and there is no way to prompt for it") {
 			t.Errorf("%s: without a person: %v", name, err)
 		}
 		store.Person = asked("hunter23", &questions)
-		if _, err := store.Get("one"); !errors.Is(err, secrets.ErrNoIdentity) || !strings.Contains(err.Error(), "that is not the passphrase of "+file) {
+		if _, err := store.Get("one"); !errors.Is(err, secrets.ErrNoIdentity) || !strings.Contains(err.Error(), "wrong passphrase for "+file) {
 			t.Errorf("%s: another passphrase: %v", name, err)
 		}
 	}

@@ -102,7 +102,7 @@ func TestRefusals(t *testing.T) {
 	if !errors.As(err, &mode) || !strings.Contains(err.Error(), "chmod 600 "+filepath.Join(dir, "open")) {
 		t.Errorf("open file: got %v", err)
 	}
-	for name, part := range map[string]string{"empty": "has 0 bytes", "": "cannot name", "..": "cannot name", "new": "0 bytes are no secret"} {
+	for name, part := range map[string]string{"empty": "has 0 bytes", "": "invalid secret name", "..": "invalid secret name", "new": "invalid size of 0 bytes"} {
 		if _, err := store.Secret(name, 0); err == nil || !strings.Contains(err.Error(), part) {
 			t.Errorf("%q: got %v, want %q", name, err, part)
 		}

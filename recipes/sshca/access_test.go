@@ -105,8 +105,8 @@ func TestAccessErrors(t *testing.T) {
 	for vars, want := range map[string]string{
 		"sshca_groups: [a], ansible_user: ann":                                       "needs hrun_ssh_ca",
 		"sshca_groups: [a], hrun_ssh_ca: ca":                                         "and ansible_user",
-		"sshca_groups: [a+b], hrun_ssh_ca: ca, ansible_user: ann":                    `"a+b" is not a name`,
-		"sshca_groups: [a], hrun_ssh_ca: ca, ansible_user: ann, sshca_users: [../x]": `"../x" is not a user name`,
+		"sshca_groups: [a+b], hrun_ssh_ca: ca, ansible_user: ann":                    `invalid name "a+b"`,
+		"sshca_groups: [a], hrun_ssh_ca: ca, ansible_user: ann, sshca_users: [../x]": `invalid user name "../x"`,
 	} {
 		h, _ := recipestest.Inventory(t, "all: {hosts: {node: {"+vars+"}}}").Host("node")
 		if _, err := AccessOf(h); err == nil || !strings.Contains(err.Error(), want) {

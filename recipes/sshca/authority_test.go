@@ -33,12 +33,12 @@ func TestSecretsThatAreNoKeys(t *testing.T) {
 		want   string
 	}{
 		{sh.Secret{}, "the key is empty"},
-		{sh.NewSecret("hunter2\n"), "the key's 8 bytes are neither"},
-		{sh.NewSecret(strings.Repeat("hunter2", 5)), "the key's 35 bytes are neither"},
-		{sh.NewSecret(whole.Reveal()[:whole.Len()/2]), "bytes are neither"},
-		{sh.NewSecret(strings.Replace(whole.Reveal(), "b3Bl", "hunt", 1)), "bytes are neither"},
-		{sh.NewSecret("-----BEGIN hunter2 PRIVATE KEY-----\nAAAA\n-----END hunter2 PRIVATE KEY-----\n"), "bytes are neither"},
-		{sh.NewSecret(newAuthority(t, seed).PublicKey()), "bytes are neither"},
+		{sh.NewSecret("hunter2\n"), "the key (8 bytes) is not"},
+		{sh.NewSecret(strings.Repeat("hunter2", 5)), "the key (35 bytes) is not"},
+		{sh.NewSecret(whole.Reveal()[:whole.Len()/2]), "is not a 32-byte seed"},
+		{sh.NewSecret(strings.Replace(whole.Reveal(), "b3Bl", "hunt", 1)), "is not a 32-byte seed"},
+		{sh.NewSecret("-----BEGIN hunter2 PRIVATE KEY-----\nAAAA\n-----END hunter2 PRIVATE KEY-----\n"), "is not a 32-byte seed"},
+		{sh.NewSecret(newAuthority(t, seed).PublicKey()), "is not a 32-byte seed"},
 		{sh.NewSecret("ssh-agent hunter2"), "ssh-agent PUBLIC-KEY"},
 		{lockedKey(t), "protected by a passphrase"},
 	} {

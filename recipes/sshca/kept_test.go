@@ -42,10 +42,10 @@ func TestKept(t *testing.T) {
 	if _, err := sshca.Kept(one{err: broken}, "ssh-ca"); !errors.Is(err, broken) {
 		t.Errorf("a secret that cannot be read: %v", err)
 	}
-	if _, err := sshca.Kept(one{secret: "none"}, "ssh-ca"); err == nil || !strings.HasPrefix(err.Error(), `the SSH authority "ssh-ca": the key's 4 bytes`) {
+	if _, err := sshca.Kept(one{secret: "none"}, "ssh-ca"); err == nil || !strings.HasPrefix(err.Error(), `the SSH CA "ssh-ca": the key (4 bytes) is not`) {
 		t.Errorf("a secret that is no key: %v", err)
 	}
-	if _, err := sshca.Kept(nil, "ssh-ca"); err == nil || !strings.Contains(err.Error(), "no place to keep") {
+	if _, err := sshca.Kept(nil, "ssh-ca"); err == nil || !strings.Contains(err.Error(), "no secret store for") {
 		t.Errorf("no keeper: %v", err)
 	}
 }

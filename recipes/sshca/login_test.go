@@ -229,9 +229,9 @@ func fingerprint(t *testing.T, file string) string {
 
 func TestLoginFaults(t *testing.T) {
 	for want, change := range map[string]func(*Login){
-		"no authority is given":  func(l *Login) { l.Authority = Authority{} },
-		"want a minute at least": func(l *Login) { l.Valid = time.Second },
-		"no user is named":       func(l *Login) { l.Users = nil },
+		"no SSH CA to":           func(l *Login) { l.Authority = Authority{} },
+		"want at least a minute": func(l *Login) { l.Valid = time.Second },
+		"no user is given":       func(l *Login) { l.Users = nil },
 		"the secret is empty":    func(l *Login) { l.Key.Private = sh.Secret{} },
 		"no public key is given": func(l *Login) { l.Key.Public = "" },
 		"not absolute":           func(l *Login) { l.Directory = "home" },

@@ -136,7 +136,7 @@ func TestAnotherAuthorityIsNamed(t *testing.T) {
 // Another list of revoked keys is not put out of force.
 func TestAnotherListIsNamed(t *testing.T) {
 	h, _ := newSSHD(t, "RevokedKeys /etc/ssh/theirs\n")
-	if _, err := h.Plan(sole{revokedFile}); err == nil || !strings.Contains(err.Error(), "RevokedKeys is /etc/ssh/theirs, and sshd takes one file") {
+	if _, err := h.Plan(sole{revokedFile}); err == nil || !strings.Contains(err.Error(), "RevokedKeys is /etc/ssh/theirs, but sshd reads only one file") {
 		t.Errorf("error is %v", err)
 	}
 }

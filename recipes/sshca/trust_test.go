@@ -93,19 +93,19 @@ sshd trusts /etc/ssh/ca.pub
 func TestFaults(t *testing.T) {
 	key, certificate := authority(t)
 	for want, trust := range map[string]Trust{
-		"no authority is given":              {},
-		`begins with "-----BEGIN"`:           {CA: "-----BEGIN OPENSSH PRIVATE KEY-----"},
-		"is cut or damaged":                  {CA: key[:len(key)-3]},
-		"its key says otherwise":             {CA: strings.Replace(key, "ssh-ed25519", "ssh-rsa", 1)},
-		`begins with "restrict"`:             {CA: "restrict " + key},
-		"illegal base64 data":                {CA: key + "\n" + key[:len(key)-3]},
-		"sshca: no authority is":             {CA: "# none\n\n"},
-		"is a certificate":                   {CA: certificate},
-		"every certificate would be refused": {CA: key, Revoked: key},
-		"sshca_revoked: the publi":           {CA: key, Revoked: certificate},
-		`path "ca.pub" is not`:               {CA: key, Path: "ca.pub"},
-		`path "/etc/a b" is not`:             {CA: key, Path: "/etc/a b"},
-		`path "/etc/../x" is not`:            {CA: key, Path: "/etc/../x"},
+		"no SSH CA is given":                  {},
+		`SSH CA key starts with "-----BEGIN"`: {CA: "-----BEGIN OPENSSH PRIVATE KEY-----"},
+		"is truncated or damaged":             {CA: key[:len(key)-3]},
+		"does not match its declared type":    {CA: strings.Replace(key, "ssh-ed25519", "ssh-rsa", 1)},
+		`SSH CA key starts with "restrict"`:   {CA: "restrict " + key},
+		"illegal base64 data":                 {CA: key + "\n" + key[:len(key)-3]},
+		"sshca: no SSH CA is":                 {CA: "# none\n\n"},
+		"is a certificate":                    {CA: certificate},
+		"every certificate would be refused":  {CA: key, Revoked: key},
+		"sshca_revoked: the publi":            {CA: key, Revoked: certificate},
+		`path "ca.pub" is not`:                {CA: key, Path: "ca.pub"},
+		`path "/etc/a b" is not`:              {CA: key, Path: "/etc/a b"},
+		`path "/etc/../x" is not`:             {CA: key, Path: "/etc/../x"},
 	} {
 		if _, err := build(trust); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v, want %q", trust, err, want)

@@ -110,7 +110,7 @@ func TestKey(t *testing.T) {
 			}
 		}
 	}
-	for given, want := range map[string]string{"/nowhere/id.pub": "/nowhere/id.pub: no such file", "ssh-rsa nonsense": "it is not one public key"} {
+	for given, want := range map[string]string{"/nowhere/id.pub": "/nowhere/id.pub: no such file", "ssh-rsa nonsense": "expected exactly one public key"} {
 		_, _, err := build(load(t, text), vm.Recipe{Parameters: vm.Parameters{Provider: "nspawn", Key: given}})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", given, err, want)
@@ -146,16 +146,16 @@ func TestMachineFaults(t *testing.T) {
 		"vm_machine: {cpu: 2}":                                     `unknown parameter "cpu" (did you mean "cpus"?)`,
 		"vm_machine: {cpus: 65}":                                   "cpus: 65 is not between 1 and 64",
 		"vm_machine: {memory: 64}":                                 "memory: 64 MiB is too little",
-		"vm_machine: {keys: -1}":                                   "keys: -1 is less than 1",
+		"vm_machine: {keys: -1}":                                   "keys: -1 is invalid; key generations start at 1",
 		"vm_machine: {disks: [{name: a}]}":                         "disks: a has a size of 0 MiB",
-		"vm_machine: {disks: [{name: a, size: 1}, {name: a}]}":     `disks: the name "a" is taken`,
-		"vm_machine: {packages: ['--purge']}":                      `packages: "--purge" is not the name of a package`,
-		"vm_machine: {image: golden}":                              "a container begins with an image that is built here, not with golden",
+		"vm_machine: {disks: [{name: a, size: 1}, {name: a}]}":     `disks: the name "a" must be unique`,
+		"vm_machine: {packages: ['--purge']}":                      `packages: "--purge" is not a valid package name`,
+		"vm_machine: {image: golden}":                              "a container can only use an image that hrun builds, not golden",
 		"vm_machine: {macs: {wan: '52:54:00:00:00:01'}}":           "macs: there is no network wan",
 		"vm_machine: {macs: {lan: '52-54'}}":                       "macs: 52-54 is not a hardware address",
-		"vm_machine: {macs: {lan: '53:54:00:00:00:01'}}":           "is that of a group of machines",
+		"vm_machine: {macs: {lan: '53:54:00:00:00:01'}}":           "is a multicast address",
 		"vm_machine: {user_data: nowhere.yaml}":                    "nowhere.yaml: no such file",
-		"hrun_via: busybox, ansible_host: 127.0.0.1":               "behind busybox, 127.0.0.1 is busybox itself",
+		"hrun_via: busybox, ansible_host: 127.0.0.1":               "via busybox, the address 127.0.0.1 reaches busybox itself",
 		"vm_machine: {macs: {lan: '52:54:00:00:00:01', nat: '0'}}": "macs: 0 is not a hardware address",
 	} {
 		_, _, err := build(load(t, fmt.Sprintf(machines, ", "+strings.TrimPrefix(host, "hrun_via: busybox, "), "")), vm.Recipe{Parameters: vm.Parameters{Provider: "nspawn"}})
@@ -164,7 +164,7 @@ func TestMachineFaults(t *testing.T) {
 		}
 	}
 	same := strings.Replace(fmt.Sprintf(machines, "", ""), "      vars:\n", "      vars:\n        vm_machine: {macs: {lan: '52:54:00:AA:00:01'}}\n", 1)
-	if _, _, err := build(load(t, same), vm.Recipe{Parameters: vm.Parameters{Provider: "nspawn"}}); err == nil || !strings.Contains(err.Error(), "machine node01: its hardware address 52:54:00:aa:00:01 is that of busybox") {
+	if _, _, err := build(load(t, same), vm.Recipe{Parameters: vm.Parameters{Provider: "nspawn"}}); err == nil || !strings.Contains(err.Error(), "machine node01: its hardware address 52:54:00:aa:00:01 is already used by busybox") {
 		t.Errorf("one hardware address for all: %v", err)
 	}
 }
@@ -189,7 +189,7 @@ func TestFarHypervisor(t *testing.T) {
 	text := strings.Replace(fmt.Sprintf(machines, "", ""), "{localhost: {ansible_connection: local}}", "{far: {ansible_host: far.example}}", 1)
 	known := recipes.Facts{}
 	known.Add("far", "provider of lab lab", "nspawn\n")
-	if _, err := recipes.BuildKnowing(known, load(t, text), recipestest.Secrets(), vm.Recipe{}); err == nil || !strings.Contains(err.Error(), "machine busybox: 127.0.0.1 is this machine's, and the way in is at that of far; set hrun_via: far") {
+	if _, err := recipes.BuildKnowing(known, load(t, text), recipestest.Secrets(), vm.Recipe{}); err == nil || !strings.Contains(err.Error(), "machine busybox: 127.0.0.1 is the control node, but the port is forwarded on far; set hrun_via: far") {
 		t.Errorf("a bastion that cannot be reached: %v", err)
 	}
 	through := strings.Replace(text, "ansible_port: 22022,", "ansible_port: 22022, hrun_via: far,", 1)

@@ -171,10 +171,10 @@ func TestDown(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
-	if got := play.Stages[0].Confirm; got != "removes all machines of lab x with their data: busybox, node01, and any other that it has" {
+	if got := play.Stages[0].Confirm; got != "removes all machines of lab x with their data: busybox, node01, and any others in the lab" {
 		t.Errorf("what is destroyed: %q", got)
 	}
-	if _, _, err := buildKnowing(inv, vm.Down{Parameters: parameters}, "xen\n"); err == nil || !strings.Contains(err.Error(), `made by "xen"`) {
+	if _, _, err := buildKnowing(inv, vm.Down{Parameters: parameters}, "xen\n"); err == nil || !strings.Contains(err.Error(), `was created by the unknown provider "xen"`) {
 		t.Errorf("a lab of a provider that is not known: %v", err)
 	}
 	none := load(t, strings.ReplaceAll(fmt.Sprintf(machines, "", ""), "    machines:", "    others:"))
@@ -196,33 +196,33 @@ func TestFaults(t *testing.T) {
 		parameters vm.Parameters
 		want       string
 	}{
-		"lab":        {parameters: vm.Parameters{Lab: "a-b"}, want: `lab: "a-b" is not 1 to 20`},
-		"provider":   {parameters: vm.Parameters{Provider: "xen"}, want: `there is no "xen"`},
-		"boot":       {parameters: vm.Parameters{Boot: -1}, want: "boot: -1ns is less than nothing"},
+		"lab":        {parameters: vm.Parameters{Lab: "a-b"}, want: `lab: "a-b" must be 1 to 20`},
+		"provider":   {parameters: vm.Parameters{Provider: "xen"}, want: `unknown provider "xen"`},
+		"boot":       {parameters: vm.Parameters{Boot: -1}, want: "boot: -1ns must not be negative"},
 		"state":      {parameters: vm.Parameters{State: "/a:b"}, want: `state: "/a:b"`},
 		"cache":      {parameters: vm.Parameters{Cache: "/"}, want: `cache: "/"`},
-		"packages":   {parameters: vm.Parameters{Packages: []string{"haproxy", "*"}}, want: `packages: "*" is not the name of a package`},
-		"removal":    {parameters: vm.Parameters{Packages: []string{"haproxy-"}}, want: `packages: "haproxy-" is not the name of a package`},
+		"packages":   {parameters: vm.Parameters{Packages: []string{"haproxy", "*"}}, want: `packages: "*" is not a valid package name`},
+		"removal":    {parameters: vm.Parameters{Packages: []string{"haproxy-"}}, want: `packages: "haproxy-" is not a valid package name`},
 		"nic":        {parameters: vm.Parameters{NIC: "an-interface-too-long"}, want: `nic: "an-interface-too-long" is not`},
-		"network":    {parameters: vm.Parameters{Networks: []vm.Network{{Name: "lan", NIC: "a"}}}, want: `"lan" is taken`},
+		"network":    {parameters: vm.Parameters{Networks: []vm.Network{{Name: "lan", NIC: "a"}}}, want: `"lan" must be unique`},
 		"loopback":   {parameters: vm.Parameters{NIC: "lo"}, want: `nic: "lo" is not`},
 		"dots":       {parameters: vm.Parameters{Networks: []vm.Network{{Name: "b", NIC: ".."}}}, want: `nic: ".." is not`},
-		"same nic":   {parameters: vm.Parameters{NIC: "a", Networks: []vm.Network{{Name: "b", NIC: "a"}}}, want: `nic: "a" of the network b is that of the network lan`},
-		"member":     {parameters: vm.Parameters{Networks: []vm.Network{{Name: "b", NIC: "b", DHCP: []string{"nod01"}}}}, want: "machine nod01: the network b has it"},
-		"kind":       {parameters: vm.Parameters{Networks: []vm.Network{{Name: "b", NIC: "b", Kind: "bridged"}}}, want: `networks: b: there is no kind "bridged"`},
-		"adapter":    {parameters: vm.Parameters{Networks: []vm.Network{{Name: "b", NIC: "b", Adapter: "vboxnet0"}}}, want: "networks: b: adapter and host are for the kind hostonly"},
-		"hostonly":   {parameters: vm.Parameters{Networks: []vm.Network{{Name: "b", NIC: "b", Kind: "hostonly"}}}, want: "network b: containers have internal networks only"},
+		"same nic":   {parameters: vm.Parameters{NIC: "a", Networks: []vm.Network{{Name: "b", NIC: "a"}}}, want: `nic: "a" of network b is already used by network lan`},
+		"member":     {parameters: vm.Parameters{Networks: []vm.Network{{Name: "b", NIC: "b", DHCP: []string{"nod01"}}}}, want: "machine nod01: it is in network b"},
+		"kind":       {parameters: vm.Parameters{Networks: []vm.Network{{Name: "b", NIC: "b", Kind: "bridged"}}}, want: `networks: b: unknown kind "bridged"`},
+		"adapter":    {parameters: vm.Parameters{Networks: []vm.Network{{Name: "b", NIC: "b", Adapter: "vboxnet0"}}}, want: "networks: b: adapter and host require kind: hostonly"},
+		"hostonly":   {parameters: vm.Parameters{Networks: []vm.Network{{Name: "b", NIC: "b", Kind: "hostonly"}}}, want: "network b: containers support only internal networks"},
 		"domain":     {parameters: vm.Parameters{Domain: "kube demo"}, want: `domain: "kube demo" is not`},
 		"line":       {parameters: vm.Parameters{Domain: "kube.demo\n1.2.3.4 a"}, want: `domain: "kube.demo\n1.2.3.4 a" is not`},
-		"of network": {host: ", hrun_address: 192.168.4.0/27", want: "machine node01: its address 192.168.4.0/27 is that of the network lan itself"},
-		"address":    {host: ", hrun_address: 192.168.4.30/27", want: "its address 192.168.4.30 is that of busybox"},
-		"port":       {text: "      children: {more: {hosts: {node02: {ansible_host: 127.0.0.1, ansible_port: 22022, hrun_address: 192.168.4.2/27}}}}\n", want: "machine node02: its port 22022 of 127.0.0.1 is that of busybox"},
-		"no port":    {text: "      children: {more: {hosts: {node02: {ansible_host: 127.0.0.1, hrun_address: 192.168.4.2/27}}}}\n", want: "machine node02: no port of 127.0.0.1 is named"},
-		"itself":     {host: ", ansible_host: 127.0.0.1, ansible_port: 22023", want: "machine node01: behind busybox, 127.0.0.1 is busybox itself"},
-		"key":        {host: ", hrun_ssh_ca: ''", want: "machine node01: no key will be let in; set hrun_ssh_ca"},
+		"of network": {host: ", hrun_address: 192.168.4.0/27", want: "machine node01: its address 192.168.4.0/27 is the network address of lan"},
+		"address":    {host: ", hrun_address: 192.168.4.30/27", want: "its address 192.168.4.30 is already used by busybox"},
+		"port":       {text: "      children: {more: {hosts: {node02: {ansible_host: 127.0.0.1, ansible_port: 22022, hrun_address: 192.168.4.2/27}}}}\n", want: "machine node02: its port 22022 of 127.0.0.1 is already used by busybox"},
+		"no port":    {text: "      children: {more: {hosts: {node02: {ansible_host: 127.0.0.1, hrun_address: 192.168.4.2/27}}}}\n", want: "machine node02: it has no forwarded port on 127.0.0.1"},
+		"itself":     {host: ", ansible_host: 127.0.0.1, ansible_port: 22023", want: "machine node01: via busybox, the address 127.0.0.1 reaches busybox itself"},
+		"key":        {host: ", hrun_ssh_ca: ''", want: "machine node01: no key could log in; set hrun_ssh_ca"},
 		"user":       {host: ", ansible_user: ''", want: "set ansible_user"},
 		"known":      {host: ", ansible_ssh_common_args: ''", want: "UserKnownHostsFile"},
-		"name":       {text: "      children: {more: {hosts: {net: {hrun_address: 192.168.4.1/27}}}}\n", want: "machine net: a machine cannot have this name"},
+		"name":       {text: "      children: {more: {hosts: {net: {hrun_address: 192.168.4.1/27}}}}\n", want: "machine net: invalid name"},
 		"no address": {text: "      children: {more: {hosts: {node02: {}}}}\n", want: "machine node02: it has no address"},
 	} {
 		t.Run(name, func(t *testing.T) {

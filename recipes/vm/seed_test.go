@@ -83,7 +83,7 @@ func TestVLANsThatCannotBe(t *testing.T) {
 	inv := load(t, fmt.Sprintf(machines, "", ""))
 	for _, nic := range []string{"enp0s3.0", "enp0s3.4095", "enp0s3.-1", "enp0s3.lan", "enp0s3.41.1"} {
 		_, _, err := build(inv, vm.Recipe{Parameters: vm.Parameters{Provider: "qemu", NIC: nic}})
-		if err == nil || !strings.Contains(err.Error(), "a VLAN has a number of 1 to 4094") {
+		if err == nil || !strings.Contains(err.Error(), "a VLAN needs an ID from 1 to 4094") {
 			t.Errorf("%s: %v", nic, err)
 		}
 	}

@@ -41,7 +41,7 @@ func TestRoom(t *testing.T) {
 			t.Errorf("%s: what cannot be looked at is taken for enough: %q", shell, r.Stdout)
 		}
 	}
-	if got := hypervisor.Short("room 501 500 /mnt/it's  full\n"); got != "room on /mnt/it's  full: 501 MiB are needed, 500 MiB are free" {
+	if got := hypervisor.Short("room 501 500 /mnt/it's  full\n"); got != "disk space on /mnt/it's  full: 501 MiB are needed, 500 MiB are free" {
 		t.Errorf("in words: %s", got)
 	}
 	if got := hypervisor.Short("program ip\n"); got != "" {

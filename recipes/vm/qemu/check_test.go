@@ -12,18 +12,18 @@ import (
 func TestCheck(t *testing.T) {
 	for want, change := range map[string]func(l *lab.Lab){
 		"": func(*lab.Lab) {},
-		"network lan: qemu has no hostonly networks":           func(l *lab.Lab) { l.Networks[0].Kind = lab.HostOnly },
-		"images of arch cannot be built here":                  func(l *lab.Lab) { l.Image.Distribution = "arch" },
-		`image "base.qcow2" is not the absolute path`:          func(l *lab.Lab) { l.Machines[1].Image.Base = "base.qcow2" },
-		"nic eth0: the interfaces of virtual machines are":     func(l *lab.Lab) { l.Machines[0].Links[0].Network.NIC = "eth0" },
-		"nic enp0s1: the interfaces of virtual machines are":   func(l *lab.Lab) { l.Machines[0].Links[0].Network.NIC = "enp0s1" },
-		"nic enp0s03.1: the interfaces":                        func(l *lab.Lab) { l.Machines[0].Links[0].Network.NIC = "enp0s03.1" },
-		"enp0s3 cannot lead to a network of the kind nat and":  func(l *lab.Lab) { l.Machines[0].Links[2].Network.NIC = "enp0s3" },
-		"enp0s3 cannot have both the hardware addresses 52:54": func(l *lab.Lab) { l.Machines[0].Links[0].MAC = "52-54-00-00-00-02" },
-		"enp0s9 and enp0s10 both lead to a network of the kind nat": func(l *lab.Lab) {
+		"network lan: qemu has no hostonly networks":               func(l *lab.Lab) { l.Networks[0].Kind = lab.HostOnly },
+		"cannot build images of arch":                              func(l *lab.Lab) { l.Image.Distribution = "arch" },
+		`image "base.qcow2" is not the absolute path`:              func(l *lab.Lab) { l.Machines[1].Image.Base = "base.qcow2" },
+		"nic eth0: a virtual machine's interface must be one of":   func(l *lab.Lab) { l.Machines[0].Links[0].Network.NIC = "eth0" },
+		"nic enp0s1: a virtual machine's interface must be one of": func(l *lab.Lab) { l.Machines[0].Links[0].Network.NIC = "enp0s1" },
+		"nic enp0s03.1: a virtual machine's interface must be one": func(l *lab.Lab) { l.Machines[0].Links[0].Network.NIC = "enp0s03.1" },
+		"enp0s3 cannot be on both a NAT network and":               func(l *lab.Lab) { l.Machines[0].Links[2].Network.NIC = "enp0s3" },
+		"enp0s3 cannot have both the hardware addresses 52:54":     func(l *lab.Lab) { l.Machines[0].Links[0].MAC = "52-54-00-00-00-02" },
+		"enp0s9 and enp0s10 are both on a NAT network": func(l *lab.Lab) {
 			l.Machines[0].Links = []lab.Link{{Network: lab.Network{Name: "wan", NIC: "enp0s9", Kind: lab.NAT}}, {Network: lab.Network{Name: "nat", NIC: "enp0s10", Kind: lab.NAT}}}
 		},
-		"room for 8 disks besides the first one, not for 9": func(l *lab.Lab) { l.Machines[0].Disks = make([]lab.Disk, 9) },
+		"at most 8 additional disks are supported, got 9": func(l *lab.Lab) { l.Machines[0].Disks = make([]lab.Disk, 9) },
 	} {
 		l := demo()
 		change(&l)

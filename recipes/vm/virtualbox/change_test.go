@@ -109,7 +109,7 @@ func TestDisksGrowAndNeverShrink(t *testing.T) {
 	b.up()
 	data := &b.lab.Machines[0].Disks[0]
 	data.Size = 1024
-	b.expectRefused("disk data of busybox has 2048 MiB and is described with 1024; a disk is never made smaller")
+	b.expectRefused("disk data of busybox has 2048 MiB but is configured with 1024; hrun never shrinks a disk")
 	data.Size = 4096
 	b.expectRefused("disk data (2048 MiB -> 4096 MiB)", "only while it is off")
 	b.power("busybox", "poweroff")
@@ -130,7 +130,7 @@ func TestSeedAndBaseAreChangedOnlyByMakingTheMachineAnew(t *testing.T) {
 	b := newSmallBench(t)
 	b.up()
 	b.lab.Machines[0].Seed.UserData += "# more\n"
-	b.expectRefused("making it anew would lose its data", "remake: true")
+	b.expectRefused("recreating it would lose its data", "remake: true")
 	data := b.World(t).Machine("busybox").Controllers[1].Slots["1-0"]
 	if err := os.Chmod(data, 0o640); err != nil { // to know it again by
 		t.Fatal(err)

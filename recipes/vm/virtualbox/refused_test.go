@@ -15,8 +15,8 @@ func TestWhatCannotBeMadeIsRefusedFirst(t *testing.T) {
 		says  string
 	}{
 		"name is taken": {func(w *vboxtest.World) { w.Machine("my-own").Name = "hapx-node02" },
-			"there is a machine hapx-node02 in VirtualBox, {0d4d7b1c-8a62-4f2b-b7a5-6a1c6f3e9d10}, that was not made by hrun"},
-		"no base":          {func(w *vboxtest.World) { w.Machine("debian-base-image").Name = "other" }, "there is no machine debian-base-image in VirtualBox to be cloned"},
+			"VirtualBox already has a machine hapx-node02, {0d4d7b1c-8a62-4f2b-b7a5-6a1c6f3e9d10}, that hrun did not create"},
+		"no base":          {func(w *vboxtest.World) { w.Machine("debian-base-image").Name = "other" }, "there is no machine debian-base-image in VirtualBox to clone"},
 		"base is on":       {func(w *vboxtest.World) { w.Machine("debian-base-image").State = "running" }, "the base machine debian-base-image is running: shut it down"},
 		"old version":      {func(w *vboxtest.World) { w.Version = "5.2.44r139111" }, "VirtualBox 5.2.44r139111 is too old"},
 		"no kernel module": {func(w *vboxtest.World) { w.Missing = true }, "sudo /sbin/vboxconfig"},
