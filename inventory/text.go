@@ -15,7 +15,9 @@ var errConfined = errors.New("this inventory has no access to the control node")
 // of your program. It is an error if it names a key file, a known_hosts file or an SSH
 // agent, forwards the agent, or has a local connection. Values from [Sources], @FILE and
 // [Inventory.ReadFile] fail when they are used. The text still decides which addresses
-// are dialled with your credentials, and what the parameters of recipes are.
+// are dialled with your credentials, and what the parameters of recipes are. Recipes that
+// work on the control node, such as vm, busybox and hapx/verify, still do so, and must
+// not be run with untrusted parameters.
 //
 // [Sources.Parse] reads text that you trust.
 func Parse(name string, text []byte) (*Inventory, error) {

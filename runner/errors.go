@@ -17,6 +17,8 @@ type (
 	StoppedError = fault.StoppedError
 	// UnmadeError says that Host does not exist, because Stage has not created it.
 	UnmadeError = fault.UnmadeError
+	// FactError says that the answer of Host for a fact cannot be parsed.
+	FactError = fault.FactError
 )
 
 // The causes of a [TaskError], besides what a task's Plan returns.

@@ -59,6 +59,7 @@ func TestExitCode(t *testing.T) {
 		{nil, 0},
 		{[]error{other}, 1},
 		{[]error{stopped}, 2},
+		{[]error{unreachable, &runner.FactError{Err: other}}, 2},
 		{[]error{stopped, unreachable, other}, 4},
 		{[]error{stopped, unreachable, refused}, 3},
 		{[]error{unreachable, refused, failed}, 2},

@@ -129,3 +129,13 @@ func TestPanicOfWhatTellsTheSecrets(t *testing.T) {
 		t.Errorf("%v, %+v, %s", err, sum, shown.String())
 	}
 }
+
+func TestPanicOfAReporterIsMasked(t *testing.T) {
+	t.Parallel()
+	c := runner.New(clientHosts(t, "a"), runner.Options{
+		Conceal: []sh.Secret{sh.NewSecret("hunter22")}, Reporter: report.Func(func(report.Event) { panic("token hunter22") }),
+	})
+	if _, err := c.Exec(t.Context(), "a", "true"); err == nil || !strings.Contains(err.Error(), "panic: token (secret)") {
+		t.Errorf("got %v", err)
+	}
+}

@@ -2,7 +2,6 @@ package runner
 
 import (
 	"context"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -124,14 +123,3 @@ func (s *Selection) maskFacts(said []report.Fact) {
 		said[i].Value = stringInJSON.ReplaceAllFunc(f.Value, func(text []byte) []byte { return []byte(masked(string(text))) })
 	}
 }
-
-// FactError says that a host's answer for a fact cannot be parsed.
-type FactError struct {
-	Host string
-	Err  error
-}
-
-func (e *FactError) Error() string { return fmt.Sprintf("%s: %v", e.Host, e.Err) }
-
-// Unwrap returns the cause.
-func (e *FactError) Unwrap() error { return e.Err }

@@ -14,6 +14,9 @@ type ByKind map[inventory.Kind]Dialer
 // Dial connects to h. A host of a kind without a dialer is unreachable.
 func (k ByKind) Dial(ctx context.Context, h inventory.Host) (Conn, error) {
 	d := k[h.Connection.Kind]
+	if d == nil && h.Connection.Kind == "ssh" { // inventory.SSH is the empty kind
+		d = k[inventory.SSH]
+	}
 	if d == nil {
 		return nil, &UnreachableError{Host: h.Name, Hop: h.Name, Err: fmt.Errorf("there is no dialer for connections of kind %q", cmp.Or(h.Connection.Kind, "ssh"))}
 	}

@@ -45,7 +45,7 @@ func exitStatus(err error) int {
 		return 128 + int(interrupted.Signal) // as shells have it
 	case is[*UsageError](err):
 		return 64
-	case is[*CommandError](err), is[*FactError](err):
+	case is[*CommandError](err):
 		return 2
 	case runner.ExitCode(err) != 1:
 		return runner.ExitCode(err)

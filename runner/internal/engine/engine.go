@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -87,9 +86,13 @@ func (e Engine) Run(ctx context.Context, stages []*recipes.Stage) (report.Summar
 
 // Resend reports an event of an earlier run, with a run's protection from the reporter.
 func (e Engine) Resend(ctx context.Context, earlier report.Event) error {
-	c := event.Callback{Canceled: e.impatience(ctx)}
-	c.Call(func() { e.Reporter.Report(earlier) })
-	return c.Err()
+	r := e.start(ctx)
+	defer r.close()
+	if err := r.follow(nil, nil); err != nil {
+		return err
+	}
+	r.events.Emit(earlier)
+	return r.events.Err()
 }
 
 // impatience returns the channel for [event.Callback.Canceled].

@@ -38,7 +38,7 @@ func (e Engine) Exec(ctx context.Context, on []inventory.Host, command sh.Script
 		res.Stdout, res.Stderr, res.Err = m.Text(res.Stdout), m.Text(res.Stderr), m.Error(res.Err)
 		r.results.Call(func() { each(res) })
 	})
-	if err := errors.Join(r.results.Err(), r.events.Err()); err != nil {
+	if err := errors.Join(r.results.Err(&r.events.Mask), r.events.Err()); err != nil {
 		return errors.Join(fault.Canceled(ctx), err)
 	}
 	return ctx.Err() // not wrapped, for callers that compare it

@@ -25,7 +25,7 @@ func (e Engine) Gather(ctx context.Context, needs []recipes.Need, each func(host
 		return facts, err
 	}
 	r.gather(ctx, r.selected(needs), facts, each)
-	return facts, errors.Join(r.failures(ctx, nil), r.results.Err(), r.events.Err())
+	return facts, errors.Join(r.failures(ctx, nil), r.results.Err(&r.events.Mask), r.events.Err())
 }
 
 // gather adds the answers of the hosts to facts.

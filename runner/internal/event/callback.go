@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/mask"
 )
 
 // patience is how long a call may take once the run is canceled.
@@ -60,12 +61,12 @@ func (c *Callback) await(f func()) error {
 	}
 }
 
-// Err returns why calls were dropped, or nil.
-func (c *Callback) Err() error {
+// Err returns why calls were dropped, without secrets, or nil.
+func (c *Callback) Err(m *mask.Mask) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.err == nil {
 		return nil
 	}
-	return fmt.Errorf("the reporter of this run: %w", c.err)
+	return fmt.Errorf("the reporter of this run: %w", m.Error(c.err))
 }

@@ -54,4 +54,4 @@ func (em *Emitter) Warn(warnings ...string) {
 func (em *Emitter) Hint(err error) string { return fault.Hint(err, em.Audience) }
 
 // Err returns why events were dropped or could not be masked, or nil.
-func (em *Emitter) Err() error { return errors.Join(em.Mask.Err(), em.Callback.Err()) }
+func (em *Emitter) Err() error { return errors.Join(em.Mask.Err(), em.Callback.Err(&em.Mask)) }

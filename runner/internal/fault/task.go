@@ -129,3 +129,16 @@ func (*UnstableError) Error() string { return "the probe's output keeps changing
 func (*UnstableError) hint(Audience) string {
 	return "a probe must print the same text for the same state; if this one does, check the user's process limit (ulimit -u)"
 }
+
+// FactError says that a host's answer for a fact cannot be parsed.
+type FactError struct {
+	Host string
+	Err  error
+}
+
+func (e *FactError) Error() string { return fmt.Sprintf("%s: %v", e.Host, e.Err) }
+
+// Unwrap returns the cause.
+func (e *FactError) Unwrap() error { return e.Err }
+
+func (e *FactError) severity() severity { return failed }
