@@ -10,6 +10,8 @@ import (
 // apply sends as many of the plans as it can in one chain, and returns how many are
 // done. The others have been probed again.
 func apply(ctx context.Context, h *Host, plans []plan) (done int, err error) {
+	h.events.Progress(plans[0].item.stage, h.Name, "probing", "")
+	defer idle(h, plans)
 	links, err := link(ctx, h, plans)
 	if err != nil {
 		return 0, err
@@ -32,6 +34,17 @@ func apply(ctx context.Context, h *Host, plans []plan) (done int, err error) {
 	}
 	c.reportUpTo(c.done)
 	return c.done, nil
+}
+
+// idle reports that the host, and any host that delegated one of the plans to it, has
+// stopped working.
+func idle(h *Host, plans []plan) {
+	h.events.Progress("", h.Name, "", "")
+	for _, p := range plans {
+		if owner := p.item.owner.Name; owner != h.Name {
+			h.events.Progress("", owner, "", "")
+		}
+	}
 }
 
 // link turns the leading plans into a chain. It ends after a reboot, and before

@@ -22,6 +22,7 @@ func (h *Host) Gather(ctx context.Context, needs []recipes.Need) recipes.Facts {
 		return facts
 	}
 	h.events.Progress(factStage, h.Name, "gathering facts", "")
+	defer h.events.Progress("", h.Name, "", "")
 	var failed error
 	err := h.conn.retry(ctx, func() error {
 		results, err := h.run(ctx, factScripts(h.fleet.cfg, needs)...)

@@ -46,6 +46,7 @@ func ask(ctx context.Context, h *Host, items []*item) [][]recipes.Answer {
 		}
 	}
 	h.events.Progress(items[0].stage, h.Name, "asking "+strings.Join(names, ", "), "")
+	defer h.events.Progress("", h.Name, "", "")
 	h.fleet.parallel(Forks, len(names), func(i int) {
 		q := queries[names[i]]
 		err := q.send(ctx, h)

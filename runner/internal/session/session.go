@@ -84,6 +84,7 @@ func (s *Session) Connect(ctx context.Context, attempts int) error {
 
 func (s *Session) connect(ctx context.Context, attempts int) error {
 	s.cfg.Events.Progress("", s.host.Name, "connecting", "")
+	defer s.cfg.Events.Progress("", s.host.Name, "", "")
 	raw, err := s.open(ctx)
 	for n := 1; err != nil && s.past.responded && n < attempts && s.cfg.Timing.Sleep(ctx, RedialPause) == nil; n++ {
 		raw, err = s.open(ctx)
