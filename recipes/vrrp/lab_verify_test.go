@@ -75,7 +75,7 @@ func verified(t *testing.T, l pairOf) {
 		out, errs, code := l.Run(t, "apply", "vrrp/verify")
 		out += errs
 		for _, f := range at.faults {
-			if code != 2 || !strings.Contains(out, f.want) || strings.Contains(out, "changed=1") {
+			if code != 2 || !strings.Contains(out, f.want) || strings.Contains(out, "\n  changed  ") {
 				t.Errorf("%s: exit %d, want 2, no change, and %q:\n%s", at.name, code, f.want, out)
 			}
 		}

@@ -6,12 +6,11 @@ import (
 	"github.com/aymanbagabas/go-udiff"
 )
 
-// absent is how tasks call what is not there at all.
+// absent is the value that tasks use for something that does not exist.
 const absent = "absent"
 
-// Diff returns the difference as a unified diff with three lines of context,
-// or "" if both sides are at most one unfinished line each: those read better
-// side by side. What is absent has no lines.
+// Diff returns a unified diff with three lines of context, or "" if neither side contains
+// a newline. A Was of "absent" counts as empty.
 func (s Step) Diff() string {
 	if !strings.Contains(s.Was, "\n") && !strings.Contains(s.Want, "\n") {
 		return ""

@@ -1,35 +1,34 @@
-// Package report says what a run does, while it does it. Every reporter is
-// handed the same events, so that the human and the machine form of a run
-// cannot disagree.
+// Package report defines the events of a run. All reporters receive the same events, so
+// human and machine output cannot disagree.
 package report
 
 import "time"
 
-// Event is one thing that happened.
+// Event is something that happened during a run. Kind determines which fields are set.
 type Event struct {
 	Kind   Kind
 	Time   time.Time
 	Stage  string
 	Host   string // inventory name
-	Task   string // empty for Host and Done events
-	Result Result // of a Task or Host event
-	Found  string // of a Task event: what was seen, in one line; may be empty
-	Steps  []Step // of a Task event whose task differs
-	Digest string // of a Task event in check mode whose task differs: tells what would be done, secrets left out; 64 hexadecimal digits
-	Err    error  // of a Failed or Waiting task, of an Unreachable or Lost host
-	Hint   string // what a person can do about Err; may be empty
-	Stdout string // the last 20 lines that the failed command printed on standard output, verbatim but for secrets
+	Task   string // empty for Host and Done events; in Progress events also an activity such as "probing", or empty for an idle host
+	Result Result // Task and Host events only
+	Found  string // Task events: what the probe found, in one line; may be empty
+	Steps  []Step // Task events: the differences, if any
+	Digest string // Task events in check mode: identifies the planned change, excluding secrets; 64 hex digits
+	Err    error  // why a task is Failed or Waiting, or a host Unreachable or Lost
+	Hint   string // what to do about Err; may be empty
+	Stdout string // the last 20 lines that the failed command printed on standard output, with secrets masked
 	Stderr string // what it printed on standard error
 	Took   time.Duration
-	Tries  int    // of a Task event: how often the task was tried; 0 is the same as 1
-	Line   string // of a Progress event: the last line the running step printed; empty when it starts. Task is then also "connecting" or "probing", or empty once nothing runs
+	Tries  int    // Task events: the number of attempts; 0 means 1
+	Line   string // Progress events: the latest line of output; empty at the start
 
-	Warning string   // of a Warning event: a danger in what is described
-	HostKey *HostKey // of a NewHostKey event
-	Summary *Summary // of a Done event
+	Warning string   // Warning events: a risk in the configuration
+	HostKey *HostKey // NewHostKey events only
+	Summary *Summary // Done events only
 }
 
-// Kind tells events apart.
+// Kind is the type of an event.
 type Kind string
 
 // The kinds of event. Progress is for live displays only.
@@ -37,40 +36,40 @@ const (
 	Task     Kind = "task"
 	Host     Kind = "host"
 	Progress Kind = "progress"
-	Warning  Kind = "warning" // as soon as it is known, mostly before the first stage; each is sent once
+	Warning  Kind = "warning" // sent once, as soon as it is known; usually before the first stage
 	Done     Kind = "summary" // the last event of a run, always sent
 
-	NewHostKey Kind = "host_key" // a host, or a bastion, was met for the first time, and its key was recorded
+	NewHostKey Kind = "host_key" // the key of a host or bastion was recorded on first contact
 )
 
-// HostKey is the key that a host has proved itself with.
+// HostKey is the SSH key that a host presented.
 type HostKey struct {
-	Name        string // that it is on record for, such as [192.0.2.1]:2222
+	Name        string // the name in known_hosts, such as [192.0.2.1]:2222
 	Type        string // such as ssh-ed25519
 	Fingerprint string // SHA256:...
 	File        string // known_hosts file
 }
 
-// Result says how a task or a host ended.
+// Result is the outcome of a task or a host.
 type Result string
 
 // The results of a task, and of a host.
 const (
-	OK      Result = "ok"      // was as wanted
+	OK      Result = "ok"      // already in the desired state
 	Planned Result = "planned" // check mode: would change
-	Changed Result = "changed" // was changed, and probed again
-	Waiting Result = "waiting" // check mode: cannot be judged before an earlier planned change is made
+	Changed Result = "changed" // changed, and verified by a second probe
+	Waiting Result = "waiting" // check mode: cannot be evaluated until an earlier planned change is made
 	Failed  Result = "failed"
-	Skipped Result = "skipped" // not done, because an earlier task or stage of the host failed
+	Skipped Result = "skipped" // not run, because an earlier task or stage of the host failed
 
 	Unreachable Result = "unreachable" // host: could not be reached or logged in to
 	Lost        Result = "lost"        // host: the connection broke during the run
 )
 
-// Step is one difference as shown.
+// Step is one difference between the current and the desired state, with secrets masked.
 type Step struct {
 	Field, Was, Want string
-	Expect           string // check mode: what the change is expected to do besides
+	Expect           string // check mode: expected side effects, one per line
 }
 
 // Summary is the outcome of a run.
@@ -84,19 +83,19 @@ type Summary struct {
 type Counts struct {
 	OK, Planned, Changed, Waiting, Failed, Skipped int
 	Unreachable                                    bool
-	Trips                                          int // batches of programs sent to the host
+	Trips                                          int // round trips to the host
 }
 
 // Reporter receives the events of a run, one at a time and in order.
 type Reporter interface{ Report(Event) }
 
-// Func is a function used as a Reporter.
+// Func adapts a function to [Reporter].
 type Func func(Event)
 
 // Report calls f.
 func (f Func) Report(e Event) { f(e) }
 
-// Tee hands every event to each of the reporters in turn.
+// Tee returns a reporter that passes each event to all of rs, in order.
 func Tee(rs ...Reporter) Reporter {
 	return Func(func(e Event) {
 		for _, r := range rs {

@@ -6,11 +6,11 @@ import (
 	"unicode/utf8"
 )
 
-// longest is how many characters of a line of a message are shown.
+// longest is the maximum length of a line in a message, in characters.
 const longest = 1000
 
-// Excerpt shortens the lines of a message that are longer than 1,000 characters:
-// such a line quotes what a program has printed, which may be any amount.
+// Excerpt truncates lines longer than 1,000 characters. A message may quote a program's
+// output, which can be of any size.
 func Excerpt(message string) string {
 	if len(message) <= longest {
 		return message

@@ -2,14 +2,14 @@ package report
 
 import "encoding/json"
 
-// Facts is what one host has said about itself.
+// Facts holds the facts gathered from one host.
 type Facts struct {
 	Host  string
-	Facts []Fact // in the order in which they are shown
+	Facts []Fact // in display order
 }
 
-// Fact is one of them.
+// Fact is a named property of a host.
 type Fact struct {
 	Name  string
-	Value json.RawMessage // in JSON
+	Value json.RawMessage
 }

@@ -35,7 +35,7 @@ func (e Event) object() any {
 	return newTask(e)
 }
 
-// head is how every object begins.
+// head holds the fields common to all objects.
 type head struct {
 	V    int       `json:"v"`
 	Time time.Time `json:"time"`
@@ -60,7 +60,7 @@ type progress struct {
 	Line  string `json:"line,omitempty"`
 }
 
-// task is one task or handler of one host that has ended.
+// task is the result of a task or handler on one host.
 type task struct {
 	head
 	Stage  string `json:"stage"`
@@ -69,17 +69,17 @@ type task struct {
 	Result Result `json:"result"`
 	Found  string `json:"found,omitempty"`
 	Steps  []step `json:"steps,omitempty"`
-	Digest string `json:"digest,omitempty"` // in check mode, where the task differs
+	Digest string `json:"digest,omitempty"` // in check mode, if the task differs
 	Error  string `json:"error,omitempty"`
 	Stdout string `json:"stdout,omitempty"`
 	Stderr string `json:"stderr,omitempty"`
 	Hint   string `json:"hint,omitempty"`
 	TookMS int64  `json:"took_ms"`
-	Tries  int    `json:"tries,omitempty"` // where it was tried more than once
+	Tries  int    `json:"tries,omitempty"` // if it was tried more than once
 }
 
-// step is one difference. Diff is there if a side spans lines, Expect if the
-// task could foresee what the change does besides.
+// step is one difference. Diff is set for multi-line values, and Expect if the task
+// predicts side effects.
 type step struct {
 	Field  string `json:"field"`
 	Was    string `json:"was"`
@@ -102,7 +102,7 @@ func newTask(e Event) task {
 	return t
 }
 
-// host is a host that takes no further part in the run.
+// host is a host that has dropped out of the run.
 type host struct {
 	head
 	Stage  string `json:"stage,omitempty"`
@@ -117,7 +117,7 @@ func newHost(e Event) host {
 	return host{newHead(e), e.Stage, e.Host, e.Result, text(e.Err), e.Stderr, e.Hint}
 }
 
-// hostKey is the key of a host that was met for the first time.
+// hostKey is a key recorded on first contact.
 type hostKey struct {
 	head
 	Host        string `json:"host"`
@@ -132,7 +132,7 @@ func newHostKey(e Event) hostKey {
 	return hostKey{newHead(e), e.Host, k.Name, k.Type, k.Fingerprint, k.File}
 }
 
-// warning is a danger in what is described.
+// warning is a risk in the configuration.
 type warning struct {
 	head
 	Warning string `json:"warning"`

@@ -13,7 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/report/ndjson"
 )
 
-// outputFlags say how a run is reported.
+// outputFlags control how a run is reported.
 type outputFlags struct {
 	format  format
 	verbose int
@@ -22,27 +22,27 @@ type outputFlags struct {
 
 func (f *outputFlags) add(cmd *cobra.Command) { f.addAs(cmd, "o") }
 
-// addAs is add with another letter for --output, or none.
+// addAs is like add, with a different shorthand for --output, or none.
 func (f *outputFlags) addAs(cmd *cobra.Command, letter string) {
 	f.format = "human"
 	fs := cmd.Flags()
-	fs.VarP(&f.format, "output", letter, "`format` of the report: human or json (an object a line)")
-	fs.CountVarP(&f.verbose, "verbose", "v", "also show tasks that are ok, durations and round trips")
+	fs.VarP(&f.format, "output", letter, "output `format`: human, or json (one object per line)")
+	fs.CountVarP(&f.verbose, "verbose", "v", "show every task of every host, with durations and round trips")
 	_ = cmd.RegisterFlagCompletionFunc("output", words("human", "json"))
-	fs.BoolVar(&f.noColor, "no-color", false, "no colours (also: NO_COLOR); a terminal still shows what is under way")
+	fs.BoolVar(&f.noColor, "no-color", false, "disable colors (or set NO_COLOR); a terminal still shows live progress")
 }
 
 func (f *outputFlags) json() bool { return f.format == "json" }
 
-// reporter is what apply needs of a way to report.
+// reporter is an output format.
 type reporter interface {
 	report.Reporter
 	Close()
-	Err() error // that the report could not be written
+	Err() error // the first write error
 }
 
-// ReportError says that the report of what was done could not be written: its disk
-// is full, or its reader has gone away.
+// ReportError means that the output could not be written, for example because the disk
+// is full or the pipe was closed.
 type ReportError struct{ Err error }
 
 func (e *ReportError) Error() string {
@@ -60,27 +60,28 @@ func unwritten(out interface{ Err() error }) error {
 	return nil
 }
 
-// reporter returns the reporter that the flags ask for. While it works, the
-// end of the context is told to the person who waits.
+// reporter returns the reporter that the flags select. The human one tells the user
+// when ctx is canceled.
 func (f *outputFlags) reporter(ctx context.Context, p *Program, o human.Options) reporter {
 	if f.json() {
 		return jsonReporter{ndjson.New(p.Stdout)}
 	}
 	r := human.New(p.Stdout, f.human(p, o))
 	stop := context.AfterFunc(ctx, func() {
-		r.Note("ending what runs on the hosts; once more to leave at once")
+		r.Interrupt()
+		r.Note("stopping the running tasks; press Ctrl-C again to exit immediately")
 	})
 	return humanReporter{r, stop}
 }
 
-// human completes the options with what the flags and the terminal say.
+// human fills in the options that depend on the flags and the terminal.
 func (f *outputFlags) human(p *Program, o human.Options) human.Options {
 	o.Verbose = f.verbose > 0
 	file, ok := p.Stdout.(*os.File)
 	if !ok || p.Getenv("TERM") == "dumb" || !term.IsTerminal(int(file.Fd())) {
 		return o
 	}
-	o.Color = !f.noColor && p.Getenv("NO_COLOR") == "" // https://no-color.org: colours, and nothing else
+	o.Color = !f.noColor && p.Getenv("NO_COLOR") == "" // https://no-color.org: it only affects colors
 	o.Size = func() (columns, lines int) {
 		columns, lines, err := term.GetSize(int(file.Fd()))
 		if err != nil {
@@ -89,6 +90,16 @@ func (f *outputFlags) human(p *Program, o human.Options) human.Options {
 		return columns, lines
 	}
 	return o
+}
+
+// printError prints a message on standard error, fitted to its terminal. The message
+// may quote a host.
+func (p *Program) printError(message string) {
+	columns := 0
+	if file, ok := p.Stderr.(*os.File); ok {
+		columns, _, _ = term.GetSize(int(file.Fd())) // 0 unless it is a terminal
+	}
+	_, _ = fmt.Fprintln(p.Stderr, human.Wrap(message, columns))
 }
 
 type jsonReporter struct{ *ndjson.Reporter }

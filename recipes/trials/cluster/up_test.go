@@ -59,7 +59,7 @@ func (c *cluster) broughtUp(t *testing.T) {
 func (c *cluster) foreseesMachines(t *testing.T) {
 	t.Helper()
 	out, errs, code := c.Run(t, append([]string{"apply"}, all("--check", "--exit-code")...)...)
-	if code != 3 || !strings.Contains(out, "does not exist yet: stage machines will create it") || !strings.Contains(out, "unreachable=0") || strings.Contains(out, "unreachable=1") {
+	if code != 3 || !strings.Contains(out, "does not exist yet: stage machines will create it") || !strings.Contains(out, "  waiting=") || strings.Contains(out, "unreachable=1") {
 		t.Errorf("check from nothing: exit %d\n%s%s", code, out, errs)
 	}
 	c.expectNoTraces(t)

@@ -6,10 +6,9 @@ import (
 	"unicode/utf8"
 )
 
-// Clean makes output of a host harmless for the terminal: control characters,
-// the C1 controls and the characters that turn the direction of writing are
-// shown as escapes, as are bytes that are no UTF-8. Tabs and line ends stay; a
-// carriage return before a line end is dropped.
+// Clean makes a host's output safe for a terminal. It escapes control characters,
+// bidirectional overrides and invalid UTF-8, keeps tabs and newlines, and turns CRLF
+// into LF.
 func Clean(s string) string {
 	s = strings.ReplaceAll(s, "\r\n", "\n")
 	var b strings.Builder
@@ -37,7 +36,7 @@ func cleanLine(s string) string {
 	return strings.NewReplacer("\n", `\n`, "\t", " ").Replace(Clean(s))
 }
 
-// lines splits cleaned output into lines, without empty ones at the end.
+// lines cleans text and splits it into lines, dropping trailing empty ones.
 func lines(s string) []string {
 	s = strings.TrimRight(Clean(s), "\n")
 	if s == "" {

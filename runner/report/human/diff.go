@@ -8,53 +8,57 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// diff adds one difference in full: a unified diff of what spans lines, and
-// "field: was -> want" of anything else. Both sides are equal if the task has
-// masked a secret in them.
-func (r *Reporter) diff(b *strings.Builder, s report.Step) {
-	if s.Was == s.Want {
-		b.WriteString(indent + cleanLine(s.Field) + ": only a secret differs\n")
-		return
+// diff returns a difference in full, unless the task's line already has all of it: a
+// unified diff for multi-line values, and "field: was -> want" for others.
+func (r *Reporter) diff(e report.Event, s report.Step) string {
+	if marker, _ := s.Marker(); marker != "" {
+		return ""
+	}
+	field := cleanLine(s.Field) + ": "
+	if s.Was == s.Want { // the task has masked a secret
+		return r.quoted(indent, r.styles.plain, field+"only a secret differs")
 	}
 	diff := s.Diff()
 	if diff == "" {
-		b.WriteString(indent + cleanLine(s.Field) + ": " +
-			r.styles.removed.Render(value(s.Was)) + " -> " + r.styles.added.Render(value(s.Want)) + "\n")
-		return
-	}
-	for i, line := range lines(diff) {
-		b.WriteString(indent)
-		if i < 2 { // the two lines that name the sides
-			b.WriteString(r.styles.strong.Render(line))
-		} else {
-			b.WriteString(r.diffLine(line))
+		if _, complete := describe(e, s); complete && e.Result != report.Failed {
+			return ""
 		}
-		b.WriteByte('\n')
+		return r.quoted(indent, r.styles.plain, field+value(s.Was)+" -> "+value(s.Want))
 	}
+	if host := r.shownFor(e, diff); host != "" {
+		return r.remark(field + "same diff as for " + host)
+	}
+	var b strings.Builder
+	for i, line := range lines(diff) {
+		b.WriteString(r.quoted(indent, r.diffStyle(i, line), line))
+	}
+	return b.String()
 }
 
-func (r *Reporter) diffLine(line string) string {
-	var style lipgloss.Style
+// diffHeader is the number of lines that name the two sides of a diff.
+const diffHeader = 2
+
+func (r *Reporter) diffStyle(i int, line string) lipgloss.Style {
 	switch {
+	case i < diffHeader:
+		return r.styles.strong
 	case strings.HasPrefix(line, "+"):
-		style = r.styles.added
+		return r.styles.added
 	case strings.HasPrefix(line, "-"):
-		style = r.styles.removed
+		return r.styles.removed
 	case strings.HasPrefix(line, "@@"):
-		style = r.styles.hunk
+		return r.styles.hunk
 	case strings.HasPrefix(line, `\`):
-		style = r.styles.quiet
-	default:
-		return line
+		return r.styles.quiet
 	}
-	return style.Render(line)
+	return r.styles.plain
 }
 
 // count returns how many lines a unified diff adds and removes.
 func count(diff string) (added, removed int) {
 	for i, line := range strings.Split(diff, "\n") {
 		switch {
-		case i < 2: // the two lines that name the sides
+		case i < diffHeader:
 		case strings.HasPrefix(line, "+"):
 			added++
 		case strings.HasPrefix(line, "-"):

@@ -8,10 +8,8 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// Exec shows what a command did on a host: its exit status, or why it was
-// ended, and below that what it printed, the standard error after the standard
-// output. The bar in front of it keeps a host from printing what looks like a line
-// of hrun about another host.
+// Exec prints a command's exit status, or why it was stopped, and then its standard
+// output and standard error. A bar before each line sets the host's text apart from hrun's.
 func (r *Reporter) Exec(_ time.Time, e report.Exec) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -21,14 +19,13 @@ func (r *Reporter) Exec(_ time.Time, e report.Exec) {
 	} else {
 		b.WriteString(r.status(e))
 	}
-	bar := r.styles.quiet.Render("|") + " "
 	for _, line := range lines(e.Stdout) {
-		b.WriteString("  " + bar + line + "\n")
+		b.WriteString(r.quoted("  ", r.styles.plain, line))
 	}
 	for _, line := range lines(e.Stderr) {
-		b.WriteString("  " + bar + r.styles.removed.Render(line) + "\n")
+		b.WriteString(r.quoted("  ", r.styles.removed, line))
 	}
-	r.print(b.String(), time.Now())
+	r.print(b.String())
 }
 
 func (r *Reporter) status(e report.Exec) string {
@@ -41,12 +38,4 @@ func (r *Reporter) status(e report.Exec) string {
 		s += "  " + r.styles.quiet.Render("("+e.Took.Round(time.Millisecond).String()+")")
 	}
 	return s + "\n"
-}
-
-// Note shows a remark about the run itself.
-func (r *Reporter) Note(text string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.begun = true
-	r.print(r.styles.wait.Render(cleanLine(text))+"\n", time.Now())
 }

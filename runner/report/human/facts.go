@@ -7,25 +7,24 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// Facts shows what a host has said about itself: a line for each fact, and one
-// for each item of a list.
+// Facts prints a host's facts, with a line for each fact or list item. A bar before
+// each value sets the host's text apart from hrun's.
 func (r *Reporter) Facts(_ time.Time, f report.Facts) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var b strings.Builder
 	b.WriteString(r.styles.strong.Render(cleanLine(f.Host)) + "\n")
-	width := 0
+	column := 0
 	for _, fact := range f.Facts {
-		width = max(width, len(fact.Name))
+		column = max(column, width(fact.Name))
 	}
+	margin := func(name, bar string) string { return "  " + r.styles.quiet.Render(pad(name, column)+" "+bar) + " " }
 	for _, fact := range f.Facts {
-		name := fact.Name
+		name := cleanLine(fact.Name)
 		for _, item := range itemsOf(fact.Value) {
-			for _, line := range r.fit(width+4, cleanLine(item)) {
-				b.WriteString("  " + r.styles.quiet.Render(pad(name, width)) + "  " + line + "\n")
-				name = ""
-			}
+			b.WriteString(r.paragraph(margin(name, "|"), margin("", ":"), r.styles.plain, cleanLine(item)))
+			name = ""
 		}
 	}
-	r.print(b.String(), time.Now())
+	r.print(b.String())
 }

@@ -17,9 +17,9 @@ func TestFactsOnNarrowTerminal(t *testing.T) {
 		{Name: "cpus", Value: []byte(`2`)},
 	}})
 	want := `node01
-  os    id=debian version=12
-        codename=bookworm
-  cpus  2
+  os   | id=debian version=12
+       : codename=bookworm
+  cpus | 2
 `
 	if got := b.String(); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
@@ -38,13 +38,13 @@ func TestFacts(t *testing.T) {
 		{Name: "units", Value: []byte(`{"b.service":{"active":"failed"},"a.service":{"active":"\u001b[2J"}}`)},
 	}})
 	want := `node01
-  os      id=debian like=- name="Debian 12"
-  cpus    12345678901234567
-  disks   name=sda mounted=(path=/),(path=/srv)
-          name=sdb rotational=yes
-  routes  -
-  units   b.service  active=failed
-          a.service  active=\x1b[2J
+  os     | id=debian like=- name="Debian 12"
+  cpus   | 12345678901234567
+  disks  | name=sda mounted=(path=/),(path=/srv)
+         | name=sdb rotational=yes
+  routes | -
+  units  | b.service  active=failed
+         | a.service  active=\x1b[2J
 `
 	if got := b.String(); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)

@@ -7,100 +7,78 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// failure returns the lines of a task that failed: where and why, what the
-// command itself said, what differs, and what a person can do about it.
+// failure returns the lines of a failed task or host: the cause, what the task found,
+// the script's output, a hint and the diffs.
 func (r *Reporter) failure(e report.Event) string {
-	var b strings.Builder
-	label := pad(string(e.Result), 7)
-	b.WriteString("  " + r.styles.of(e.Result).Render(label) + "  ")
-	b.WriteString(r.headline(len("  "+label+"  "), cleanLine(cause(e))) + "\n")
-	r.evidence(&b, e)
-	r.details(&b, e.Steps)
-	return b.String()
-}
-
-// headline returns words in bold, broken between words where the terminal is too
-// narrow for them behind a head of that width.
-func (r *Reporter) headline(head int, words string) string {
-	all := r.fit(head, words)
-	for i, line := range all {
-		all[i] = r.styles.strong.Render(line)
-	}
-	return strings.Join(all, "\n"+indent)
-}
-
-// host returns the lines of a host that takes no further part in the run.
-func (r *Reporter) host(e report.Event) string {
-	if e.Err == nil {
-		return ""
-	}
-	return r.failure(e)
-}
-
-// evidence adds what was seen, the command's own words, verbatim, and the hint
-// unless that is the one which the stage has had last.
-func (r *Reporter) evidence(b *strings.Builder, e report.Event) {
+	text := r.paragraph(r.label(e.Result), hanging, r.styles.strong, cleanLine(cause(e)))
 	if e.Found != "" {
-		for _, line := range r.fit(len(indent), "found: "+cleanLine(e.Found)) {
-			b.WriteString(indent + line + "\n")
+		text += r.labeled("found: ", r.styles.plain, e.Found)
+	}
+	return text + r.output(e) + r.newHint(e) + r.details(e)
+}
+
+// tail is how many lines of each stream a failure shows, unless the output is verbose.
+const tail = 20
+
+func (r *Reporter) output(e report.Event) string {
+	stdout, stderr := lines(e.Stdout), lines(e.Stderr)
+	if len(stdout)+len(stderr) > 1 && !r.options.Verbose {
+		if host := r.shownFor(e, e.Stdout, e.Stderr); host != "" {
+			return r.remark("same output as for " + host)
 		}
 	}
-	for _, output := range []string{e.Stdout, e.Stderr} {
-		all := lines(output)
-		if more := len(all) - shown; more > 0 && !r.options.Verbose {
-			b.WriteString(indent + r.styles.quiet.Render(fmt.Sprintf("(%d more lines before these: -v shows them)", more)) + "\n")
+	var b strings.Builder
+	for _, all := range [][]string{stdout, stderr} {
+		if more := len(all) - tail; more > 0 && !r.options.Verbose {
+			b.WriteString(r.remark(plural(more, "earlier line") + " hidden; -v shows all"))
 			all = all[more:]
 		}
 		for _, line := range all {
-			b.WriteString(r.quoted(indent, line))
+			b.WriteString(r.quoted(indent, r.styles.plain, line))
 		}
 	}
-	if e.Hint == r.hint && e.Stage == r.hintStage {
-		return // it stands above
+	return b.String()
+}
+
+// newHint returns the event's hint, unless it repeats the last one in this stage.
+func (r *Reporter) newHint(e report.Event) string {
+	if e.Hint == "" || e.Hint == r.hint && e.Stage == r.hintStage {
+		return ""
 	}
-	if e.Hint != "" {
-		r.hint, r.hintStage = e.Hint, e.Stage
-	}
+	r.hint, r.hintStage = e.Hint, e.Stage
+	var b strings.Builder
 	label := "hint: "
 	for _, line := range lines(e.Hint) {
-		for _, piece := range r.fit(len(indent+label), line) {
-			b.WriteString(indent + r.styles.wait.Render(label+piece) + "\n")
-			label = "      "
-		}
+		b.WriteString(r.labeled(label, r.styles.wait, line))
+		label = pad("", len(label))
 	}
+	return b.String()
 }
 
-// shown is how many lines of the output of what has failed are shown at most.
-const shown = 20
-
-// quoted returns a line that a host has printed. The bar in front of it tells it
-// from what hrun says.
-func (r *Reporter) quoted(indent, line string) string {
-	bar := indent + r.styles.quiet.Render("|") + " "
-	return bar + strings.Join(r.fit(len(indent)+2, line), "\n"+bar) + "\n"
-}
-
-// cause reads "host: stage: task: cause", without what the error says itself.
+// cause returns "host: stage: task: cause", without repeating what the error says.
 func cause(e report.Event) string {
-	var path string
-	stage := e.Stage
 	if e.Result == report.Unreachable {
-		stage = "" // it was just the first that came
+		e.Stage = "" // it only happened to be the first
 	}
-	for _, part := range []string{e.Host, stage, e.Task} {
-		if part != "" {
-			path += part + ": "
-		}
-	}
+	title := path(e.Host, e.Stage, e.Title())
 	if e.Err == nil {
-		return strings.TrimSuffix(path, ": ")
+		return strings.TrimSuffix(title, ": ")
 	}
-	text := e.Err.Error()
+	text, found := strings.CutPrefix(e.Err.Error(), path(e.Host, e.Stage, e.Task))
+	if !found {
+		text = strings.TrimPrefix(text, e.Host+": ")
+	}
 	if e.Tries > 1 {
 		text += fmt.Sprintf(" (tried %d times)", e.Tries)
 	}
-	if strings.HasPrefix(text, path) {
-		return text
+	return title + text
+}
+
+func path(parts ...string) (s string) {
+	for _, part := range parts {
+		if part != "" {
+			s += part + ": "
+		}
 	}
-	return path + strings.TrimPrefix(text, e.Host+": ")
+	return s
 }

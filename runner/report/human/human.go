@@ -1,159 +1,208 @@
-// Package human reports a run to a person: one line for each task that
-// changed, would change, waits or failed, and a recap at the end. Tasks of a
-// host that wait for one and the same reason are one line. On a terminal it also shows, below that, what every host is doing right now.
+// Package human prints a run for people: a line for each task that changed, would
+// change, is waiting or failed, and then a recap. Hosts with the same result share a
+// line. On a terminal, lines fit its width, and a live area shows what each host is
+// doing. The layout may change between releases; programs should read JSON instead.
 package human
 
 import (
 	"io"
-	"strings"
 	"sync"
 	"time"
-
-	"github.com/charmbracelet/x/ansi"
 
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// Options say how much is shown, and how. The zero value suits a file: no
-// colours, no live area.
+// Options control what is shown. The zero value suits a file: no colors and no
+// live area.
 type Options struct {
-	Verbose bool     // also show tasks that are ok or skipped, durations and trips
-	Diff    bool     // show every difference in full
-	Color   bool     // use the terminal's colours
-	Hosts   []string // that the run is about, to align their names; may be empty
-	Tasks   int      // that are to be expected of all hosts, for the progress bar; 0 shows none
+	Verbose bool // show ok and skipped tasks, durations and round trips, with a line per host
+	Diff    bool // show every difference in full
+	Color   bool // use the terminal's colors
+	Tasks   int  // expected number of tasks on all hosts; 0 hides the progress bar
 
-	// Size returns the columns and lines of the terminal that the reporter
-	// writes to. It is asked before every frame of the live area; nil means
-	// that this is no terminal, and there is no live area.
+	// Hosts are the hosts of the run. If they are given, names are aligned, a result
+	// waits a few seconds for other hosts to share its line, and a log that has been
+	// silent for 30 seconds shows what is still running.
+	Hosts []string
+
+	// Size returns the current size of the terminal. Nil means that the writer is
+	// not a terminal: there is no live area, and long lines are not broken.
 	Size func() (columns, lines int)
 
-	Whole bool // results come whole, there is nothing to follow: no live area
+	Whole bool // results arrive complete, so there is no progress to show
 }
 
-// Reporter writes a run for a person. It is safe for concurrent use.
+// Reporter prints a run for people. It is safe for concurrent use.
 type Reporter struct {
 	options Options
 	styles  styles
-	width   int // of the column of host names
+	width   int // of the host column
+	stop    func()
 
-	mu     sync.Mutex
-	screen screen
-	live   live
-	stage  string // whose heading was printed last
-	begun  bool   // something was printed
-	stop   chan struct{}
-	ended  bool
+	mu      sync.Mutex
+	screen  screen
+	live    live
+	stage   string    // of the last heading
+	printed time.Time // when the log last grew
+	begun   bool      // something was printed
+	urgent  bool      // the process may exit at any moment, so nothing is held back
+	ended   bool
 
-	waiting []waiting // not shown yet
+	// Not printed yet.
+	waiting []waiting
+	folder  folder
+	met     []report.Event // new host keys
 
-	warnings []string       // shown, and to be shown again at the end
-	met      []report.Event // host keys that are not shown yet
-
-	hint, hintStage string // the last one that was shown
+	// Already printed.
+	warnings        []string
+	blocks          map[digest]string // diffs and script output, with the first host of each
+	hint, hintStage string            // the last hint
 }
 
-// refresh is how often the live area is drawn anew: often enough for its
-// clocks, seldom enough for a slow line.
-const refresh = 200 * time.Millisecond
+const (
+	refresh   = 200 * time.Millisecond // between frames of the live area
+	heartbeat = 30 * time.Second       // the longest silence in a log
+)
 
 // New returns a reporter that writes to w. Close it when the run is over.
 func New(w io.Writer, o Options) *Reporter {
-	r := &Reporter{options: o, styles: newStyles(w, o.Color), screen: screen{w: w}, stop: make(chan struct{})}
-	for _, name := range o.Hosts {
-		r.width = max(r.width, ansi.StringWidth(name))
+	stopped := make(chan struct{})
+	r := &Reporter{
+		options: o, styles: newStyles(w, o.Color), width: hostColumn(o), screen: screen{w: w},
+		stop: sync.OnceFunc(func() { close(stopped) }), printed: time.Now(), blocks: map[digest]string{},
 	}
 	r.live = newLive(r.styles, r.width, o.Tasks)
-	if o.Size != nil && !o.Whole {
+	if !o.Whole && (o.Size != nil || len(o.Hosts) > 0) {
 		r.live.started = time.Now()
-		go r.tick()
+		go r.tick(stopped)
 	}
 	return r
 }
 
-// Report shows the event.
+// Report prints the event. Failures and warnings appear at once.
 func (r *Reporter) Report(e report.Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.meet(e) {
 		return
 	}
+	text := ""
+	if e.Kind == report.Done || e.Kind == report.Task && e.Stage != r.live.reported {
+		text = r.flush()
+	}
 	r.live.note(e)
-	text := r.release(e)
-	r.begun = r.begun || text != ""
+	text += r.release(e)
 	switch {
 	case r.hold(e):
+	case e.Kind == report.Task && e.Result == report.Failed:
+		text += r.rows(r.folder.takeHost(e.Host)) + r.heading(e.Stage) + r.failure(e)
 	case e.Kind == report.Task:
 		text += r.task(e)
-	case e.Kind == report.Host:
-		text += r.host(e)
+	case e.Kind == report.Host && e.Err != nil:
+		text += r.rows(r.folder.takeHost(e.Host)) + r.failure(e)
 	case e.Kind == report.Warning:
 		text += r.warn(e.Warning)
 	case e.Kind == report.Done:
-		r.ended = true
+		r.ended, r.begun = true, r.begun || text != ""
+		r.stop()
 		text += r.recap(e.Summary) + r.warnAgain()
 	}
 	if text != "" {
-		r.begun = true
-		r.print(text, time.Now())
+		r.print(text)
 	}
 }
 
-// Close removes the live area. What was printed stays.
+// Note prints a remark about the run itself, after all results so far.
+func (r *Reporter) Note(text string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.print(r.flush() + r.paragraph("", "  ", r.styles.wait, cleanLine(text)))
+}
+
+// Interrupt prints the results that are waiting to share a line, and makes later ones
+// appear at once. Call it when the process may exit before Close.
+func (r *Reporter) Interrupt() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.urgent = true
+	r.print(r.flush())
+}
+
+// Close prints any remaining results and removes the live area.
 func (r *Reporter) Close() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.ended {
-		r.ended = true
-		r.print(r.releaseAll(), time.Now())
-	}
-	select {
-	case <-r.stop:
-	default:
-		close(r.stop)
-	}
+	r.ended = true
+	r.stop()
+	r.print(r.flush())
 }
 
-// Err returns the first error of the writer.
+// Err returns the first write error.
 func (r *Reporter) Err() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.screen.err
 }
 
-func (r *Reporter) tick() {
+// flush returns all lines that were held back.
+func (r *Reporter) flush() string {
+	return r.releaseAll() + r.rows(r.folder.takeAll())
+}
+
+// print adds text to the log and redraws the live area.
+func (r *Reporter) print(text string) {
+	if text = r.introduce() + text; text != "" {
+		r.begun, r.printed = true, time.Now()
+	}
+	r.screen.print(text, r.frame())
+}
+
+func (r *Reporter) tick(stopped <-chan struct{}) {
 	t := time.NewTicker(refresh)
 	defer t.Stop()
 	for {
 		select {
-		case <-r.stop:
+		case <-stopped:
 			return
-		case now := <-t.C:
-			r.mu.Lock()
-			r.print("", now)
-			r.mu.Unlock()
+		case <-t.C:
+			r.update()
 		}
 	}
 }
 
-func (r *Reporter) frame(now time.Time) []string {
+// update prints what has become due without an event.
+func (r *Reporter) update() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.ended {
+		return
+	}
+	now := time.Now()
+	text := r.releaseDue(now) + r.rows(r.folder.takeDue(now))
+	if text == "" && r.columns() == 0 && now.Sub(r.printed) >= heartbeat && len(r.live.running) > 0 {
+		text = r.flush() + r.heading(r.live.stage) + r.live.stillRunning(now)
+	}
+	r.print(text)
+}
+
+func (r *Reporter) frame() []string {
 	if r.options.Size == nil || r.options.Whole || r.ended {
 		return nil
 	}
 	columns, rows := r.options.Size()
 	r.screen.columns = columns
-	return r.live.frame(now, columns, rows)
+	frame := r.live.frame(time.Now(), columns, rows)
+	if frame == nil {
+		return nil
+	}
+	return append(clip(r.preview(rows-len(frame)-2), columns), frame...)
 }
 
-// heading returns the heading of the stage unless it is the current one.
+// heading returns the heading of the stage, unless it is the current one.
 func (r *Reporter) heading(stage string) string {
 	if stage == "" || stage == r.stage {
 		return ""
 	}
 	r.stage = stage
-	return r.styles.strong.Render(cleanLine(stage)) + "\n"
-}
-
-func pad(s string, width int) string {
-	return s + strings.Repeat(" ", max(0, width-ansi.StringWidth(s)))
+	return r.paragraph("", "", r.styles.strong, cleanLine(stage))
 }

@@ -140,7 +140,7 @@ func golden(t *testing.T, file, got string) {
 
 // The end of long output is what says why something has failed.
 func TestLongOutputOfAFailure(t *testing.T) {
-	for verbose, want := range map[bool]string{false: "(10 more lines before these: -v shows them)\n           | line 11\n", true: "           | line 1\n"} {
+	for verbose, want := range map[bool]string{false: "(10 earlier lines hidden; -v shows all)\n           | line 11\n", true: "           | line 1\n"} {
 		var out strings.Builder
 		r := human.New(&out, human.Options{Verbose: verbose})
 		r.Report(with(task("s", "a", "t", report.Failed), func(e *report.Event) {
@@ -163,7 +163,7 @@ func TestEqualSidesSayThatSecretDiffers(t *testing.T) {
 			Kind: report.Task, Stage: "app", Host: "web1", Task: "file /x", Result: report.Changed,
 			Steps: []report.Step{{Field: "content", Was: text, Want: text}},
 		})
-		if got := out.String(); !strings.Contains(got, "\n           content: only a secret differs\n") || strings.Contains(got, "(secret)") {
+		if got := out.String(); !strings.Contains(got, "\n           | content: only a secret differs\n") || strings.Contains(got, "(secret)") {
 			t.Errorf("printed\n%s", got)
 		}
 	}

@@ -1,7 +1,9 @@
 package human
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -13,18 +15,20 @@ import (
 
 // live is what the hosts are doing right now.
 type live struct {
-	styles  styles
-	width   int // of the column of host names
-	tasks   int // to expect; 0 if unknown
-	done    int
-	stage   string
-	started time.Time
-	running map[string]activity // by host
+	styles   styles
+	width    int // of the host column
+	tasks    int // expected; 0 if unknown
+	done     int
+	stage    string
+	reported string // the stage of the last result
+	started  time.Time
+	running  map[string]activity // by host
 }
 
 type activity struct {
+	stage string
 	task  string
-	line  string // the last one that it printed
+	line  string // its latest output
 	since time.Time
 }
 
@@ -32,7 +36,7 @@ func newLive(s styles, width, tasks int) live {
 	return live{styles: s, width: width, tasks: tasks, running: map[string]activity{}}
 }
 
-// note keeps what the event says about the present.
+// note updates the state from an event.
 func (l *live) note(e report.Event) {
 	if l.started.IsZero() {
 		l.started = e.Time
@@ -47,8 +51,8 @@ func (l *live) note(e report.Event) {
 			return
 		}
 		a, known := l.running[e.Host]
-		if !known || a.task != e.Task { // the first line may come before the start, on another stream
-			a = activity{task: e.Task, since: e.Time}
+		if !known || a.task != e.Title() { // the first line may come before the start, on another stream
+			a = activity{stage: e.Stage, task: e.Title(), since: e.Time}
 		}
 		if e.Line != "" {
 			a.line = strings.TrimRight(e.Line, "\r\n")
@@ -56,60 +60,106 @@ func (l *live) note(e report.Event) {
 		l.running[e.Host] = a
 	case report.Task:
 		l.done++
-		delete(l.running, e.Host) // a host does one thing at a time
+		l.finish(e)
 	case report.Host:
 		delete(l.running, e.Host)
 	}
 }
 
-// frame draws the live area: a line a host, and the progress of the run. It
-// fits a terminal of that size, whatever the number of hosts.
-func (l *live) frame(now time.Time, columns, rows int) []string {
+// finish updates the activities after a task's result.
+func (l *live) finish(e report.Event) {
+	if e.Stage != l.reported && l.reported != "" { // a stage is a barrier
+		maps.DeleteFunc(l.running, func(_ string, a activity) bool { return a.stage == l.reported })
+	}
+	l.reported = e.Stage
+	switch {
+	case e.Result != report.OK && e.Result != report.Changed:
+		delete(l.running, e.Host)
+	case l.running[e.Host].task == e.Title(): // otherwise the next task has already started
+		l.running[e.Host] = activity{stage: e.Stage, task: "probing", since: e.Time}
+	}
+}
+
+// work is an activity and the hosts that are busy with it.
+type work struct {
+	activity // of the host that started first
+	hosts    []string
+}
+
+// busy returns at most limit activities, oldest first, and the number of hosts left
+// out. If there is no room for a line each, hosts with the same task share one.
+func (l *live) busy(limit int) (all []work, more int) {
+	began := func(host string) time.Time { return l.running[host].since.Truncate(time.Second) }
+	hosts := slices.SortedFunc(maps.Keys(l.running), func(a, b string) int {
+		return cmp.Or(began(a).Compare(began(b)), cmp.Compare(a, b))
+	})
+	for _, host := range hosts {
+		a := l.running[host]
+		switch i := slices.IndexFunc(all, func(w work) bool { return w.task == a.task }); {
+		case i >= 0 && len(hosts) > limit:
+			all[i].hosts = append(all[i].hosts, host)
+		case len(all) < limit:
+			all = append(all, work{a, []string{host}})
+		default:
+			more++
+		}
+	}
+	return all, more
+}
+
+// frame returns the busy hosts and the progress bar, in about half of the terminal.
+func (l *live) frame(now time.Time, columns, rows int) (out []string) {
 	if l.started.IsZero() || columns < 10 || rows < 3 {
 		return nil
 	}
-	hosts := make([]string, 0, len(l.running))
-	for h := range l.running {
-		hosts = append(hosts, h)
-	}
-	begun := func(host string) time.Time { return l.running[host].since.Truncate(time.Second) }
-	slices.SortFunc(hosts, func(a, b string) int { // longest at it first: that is what one waits for
-		if c := begun(a).Compare(begun(b)); c != 0 {
-			return c
+	all, more := l.busy(rows/2 - 1)
+	for _, w := range all {
+		line := "  " + l.styles.wait.Render(pad(clock(now.Sub(w.since)), 7)) + "  " + l.subject(w)
+		if w.line != "" {
+			line += "  " + l.styles.quiet.Render("| "+cleanLine(w.line))
 		}
-		return strings.Compare(a, b)
-	})
-	room := max(1, rows/2) - 1 // leave the upper half to what has happened
-	var out []string
-	for i, h := range hosts {
-		if i == room && len(hosts) > room {
-			out = append(out, fmt.Sprintf("  and %d more", len(hosts)-i))
-			break
-		}
-		out = append(out, l.activity(h, now))
+		out = append(out, line)
 	}
-	out = append(out, l.progress(now, columns))
-	for i := range out {
-		out[i] = ansi.Truncate(out[i], columns-1, "…") // the last column would wrap on some terminals
+	if more > 0 {
+		out = append(out, indent+"and "+plural(more, "more host"))
 	}
-	return out
+	return clip(append(out, l.progress(now, columns)), columns)
 }
 
-func (l *live) activity(host string, now time.Time) string {
-	a := l.running[host]
-	parts := []string{l.styles.wait.Render(clock(now.Sub(a.since))), pad(host, l.width)}
-	if a.task != "" {
-		parts = append(parts, cleanLine(a.task))
+// stillRunning returns the busy hosts as lines for a log.
+func (l *live) stillRunning(now time.Time) string {
+	var b strings.Builder
+	all, more := l.busy(5)
+	for _, w := range all {
+		fmt.Fprintf(&b, "  running  %s  for %s\n", l.subject(w), now.Sub(w.since).Round(time.Second))
 	}
-	if a.line != "" {
-		parts = append(parts, l.styles.quiet.Render(cleanLine(a.line)))
+	if more > 0 {
+		b.WriteString(indent + "and " + plural(more, "more host") + "\n")
 	}
-	return "  " + strings.Join(parts, "  ")
+	return b.String()
 }
 
-// progress is the bar: the clock of the run, how far it is, and the stage.
+func (l *live) subject(w work) string {
+	hosts, list := hostLabel(w.hosts)
+	if list != "" { // name the slowest
+		hosts = fmt.Sprintf("%s +%d", cleanLine(w.hosts[0]), len(w.hosts)-1)
+	}
+	return pad(hosts, l.width) + "  " + cleanLine(w.task)
+}
+
+// clip truncates lines before the last column, in which some terminals wrap.
+func clip(lines []string, columns int) []string {
+	for i := range lines {
+		for n := columns - 1; n > 0 && width(ansi.Strip(lines[i])) >= columns; n-- {
+			lines[i] = ansi.Truncate(lines[i], n, "…")
+		}
+	}
+	return lines
+}
+
+// progress returns the elapsed time, the progress bar and the stage.
 func (l *live) progress(now time.Time, columns int) string {
-	s := "  " + clock(now.Sub(l.started))
+	s := "  " + pad(clock(now.Sub(l.started)), 7)
 	if l.tasks > 0 {
 		cells := min(24, columns/3)
 		done := min(l.done, l.tasks)
@@ -123,8 +173,8 @@ func (l *live) progress(now time.Time, columns int) string {
 	return s
 }
 
-// clock prints a duration as minutes and seconds, aligned up to 99 minutes.
+// clock formats a duration as minutes and seconds.
 func clock(d time.Duration) string {
 	seconds := int(max(0, d).Seconds())
-	return fmt.Sprintf("%2d:%02d", seconds/60, seconds%60)
+	return fmt.Sprintf("%d:%02d", seconds/60, seconds%60)
 }

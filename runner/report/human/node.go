@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// node is a JSON value whose names stay in their order.
+// node is a JSON value that keeps the order of its keys.
 type node struct {
-	text  string // of what is neither a list nor a mapping
+	text  string // of a scalar
 	kind  json.Delim
 	names []string // of a mapping
 	items []node
@@ -81,12 +81,12 @@ func decoded(d *json.Decoder) (node, error) {
 		v.items = append(v.items, item)
 	}
 	if v.kind != 0 {
-		_, err = d.Token() // its end
+		_, err = d.Token() // the closing delimiter
 	}
 	return v, err
 }
 
-// plain writes a value in one line; mappings as name=value.
+// plain formats the value on one line, with mappings as name=value.
 func (v node) plain() string {
 	parts := make([]string, len(v.items))
 	for i, item := range v.items {

@@ -1,8 +1,8 @@
 package human
 
 import (
+	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -13,43 +13,30 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// recap returns the last lines of a run: one a host, in columns.
+// recap returns the totals of a run.
 func (r *Reporter) recap(s *report.Summary) string {
 	if s == nil || len(s.Hosts) == 0 {
 		return ""
 	}
-	names := slices.Sorted(maps.Keys(s.Hosts))
-	planned := s.Check
-	width := r.width
-	for _, name := range names {
-		c := s.Hosts[name]
-		width = max(width, ansi.StringWidth(name))
-		planned = planned || c.Planned+c.Waiting > 0
+	totals := r.totals(s)
+	column := 0
+	for _, t := range totals {
+		column = max(column, min(width(t.hosts), widestHosts))
 	}
-	rows := make([][]cell, len(names))
-	var widths []int // of the columns
-	for i, name := range names {
-		rows[i] = r.cells(s.Hosts[name], planned)
-		for j, c := range rows[i] {
-			if j == len(widths) {
-				widths = append(widths, 0)
-			}
-			widths[j] = max(widths[j], len(c.text()))
-		}
-	}
-
 	var b strings.Builder
 	if r.begun {
 		b.WriteByte('\n')
 	}
-	for i, name := range names {
-		b.WriteString(r.verdict(s.Hosts[name]).Render(cleanLine(name)))
-		gap := width - ansi.StringWidth(name)
-		for j, c := range rows[i] {
-			b.WriteString(strings.Repeat(" ", max(gap, 0)+2) + r.paint(c))
-			gap = widths[j] - len(c.text())
+	for _, t := range totals {
+		line := strings.TrimSuffix(r.paragraph("", "", r.verdict(t.counts), t.hosts), "\n") + pad("", column-width(t.hosts))
+		for _, cell := range r.cells(t.counts, s.Check) {
+			if 2+ansi.StringWidth(cell) > room(r.columns(), line) {
+				b.WriteString(line + "\n")
+				line = "  "
+			}
+			line += "  " + cell
 		}
-		b.WriteByte('\n')
+		b.WriteString(line + "\n")
 	}
 	if r.options.Verbose {
 		b.WriteString(r.styles.quiet.Render("elapsed "+s.Elapsed.Round(time.Millisecond).String()) + "\n")
@@ -57,49 +44,73 @@ func (r *Reporter) recap(s *report.Summary) string {
 	return b.String()
 }
 
-// cell is one number of the recap.
-type cell struct {
-	word  string
-	count int
-	style lipgloss.Style // unless it is zero
+// total is a line of the recap: a host, or a range of hosts that each have the counts.
+type total struct {
+	hosts  string
+	counts report.Counts
 }
 
-func (c cell) text() string { return fmt.Sprintf("%s=%d", c.word, c.count) }
-
-func (r *Reporter) paint(c cell) string {
-	if c.count == 0 {
-		return r.styles.quiet.Render(c.text())
+// totals puts hosts with a failure last, where they stay on the screen.
+func (r *Reporter) totals(s *report.Summary) (all []total) {
+	same := map[report.Counts][]string{}
+	for host, c := range s.Hosts {
+		if r.options.Verbose {
+			all = append(all, total{cleanLine(host), c})
+			continue
+		}
+		c.Trips = 0
+		same[c] = append(same[c], host)
 	}
-	return c.style.Render(c.text())
+	for c, hosts := range same {
+		for _, name := range ranges(hosts) {
+			all = append(all, total{name, c})
+		}
+	}
+	slices.SortFunc(all, func(a, b total) int {
+		return cmp.Or(number(failed(a.counts))-number(failed(b.counts)), cmp.Compare(a.hosts, b.hosts))
+	})
+	return all
 }
 
-// cells returns the numbers of one host.
-func (r *Reporter) cells(c report.Counts, planned bool) []cell {
-	s := r.styles
-	cells := []cell{
-		{"ok", c.OK, s.good}, {"changed", c.Changed, s.change},
-		{"unreachable", number(c.Unreachable), s.bad}, {"failed", c.Failed, s.bad}, {"skipped", c.Skipped, s.wait},
+// cells returns the counts that are not zero. A host with nothing to do says so with
+// changed=0, or planned=0 in check mode.
+func (r *Reporter) cells(c report.Counts, check bool) (cells []string) {
+	add := func(result report.Result, n int, always bool) {
+		if n > 0 {
+			cells = append(cells, r.styles.of(result).Render(fmt.Sprintf("%s=%d", result, n)))
+		} else if always {
+			cells = append(cells, r.styles.quiet.Render(string(result)+"=0"))
+		}
 	}
-	if planned {
-		cells = append(cells, cell{"planned", c.Planned, s.change}, cell{"waiting", c.Waiting, s.wait})
-	}
+	inSync := c == report.Counts{OK: c.OK, Trips: c.Trips}
+	add(report.OK, c.OK, false)
+	add(report.Changed, c.Changed, inSync && !check)
+	add(report.Planned, c.Planned, inSync && check)
+	add(report.Waiting, c.Waiting, false)
+	add(report.Unreachable, number(c.Unreachable), false)
+	add(report.Failed, c.Failed, false)
+	add(report.Skipped, c.Skipped, false)
 	if r.options.Verbose {
-		cells = append(cells, cell{"trips", c.Trips, s.quiet})
+		cells = append(cells, r.styles.quiet.Render(fmt.Sprintf("trips=%d", c.Trips)))
 	}
 	return cells
 }
 
-// verdict is the style of a host's name: the worst that happened to it.
+// verdict returns the style of a host's worst result.
 func (r *Reporter) verdict(c report.Counts) lipgloss.Style {
 	switch {
-	case c.Failed > 0 || c.Unreachable:
+	case failed(c):
 		return r.styles.bad
 	case c.Changed+c.Planned+c.Waiting > 0:
 		return r.styles.change
+	case c.Skipped > 0:
+		return r.styles.plain
 	default:
 		return r.styles.good
 	}
 }
+
+func failed(c report.Counts) bool { return c.Failed > 0 || c.Unreachable }
 
 func number(b bool) int {
 	if b {

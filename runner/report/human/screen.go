@@ -8,23 +8,22 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// screen prints text that stays, above lines that are redrawn.
+// screen prints a permanent log above a live area that is redrawn.
 type screen struct {
 	w       io.Writer
 	columns int      // of the terminal; 0 if unknown
-	drawn   []string // the lines below the text, as they are on the terminal
-	err     error    // the first of the writer
+	drawn   []string // the live area as last drawn
+	err     error    // the first write error
 }
 
-// print adds text above the live lines and replaces those by frame. It is one
-// write, so that nothing flickers, and none if nothing differs. A writer that
-// fails is kept for later: it is no reason to stop a run.
+// print appends text to the log and replaces the live area with frame, in a single
+// write to avoid flicker. A write error is only recorded, because it must not stop the run.
 func (s *screen) print(text string, frame []string) {
 	if text == "" && slices.Equal(frame, s.drawn) {
 		return
 	}
 	var b strings.Builder
-	if n := s.rows(); n > 0 { // line by line: what is erased from the first line of the screen on goes to the history of tmux
+	if n := s.rows(); n > 0 { // line by line, because tmux copies a screen erased from the top into its history
 		b.WriteString("\r" + strings.Repeat("\x1b[1A\x1b[2K", n))
 	}
 	b.WriteString(text)
@@ -38,9 +37,8 @@ func (s *screen) print(text string, frame []string) {
 	}
 }
 
-// rows returns how many rows of the terminal the drawn lines take. Each was
-// drawn into one, but on a terminal that has become narrower since, most break
-// lines anew.
+// rows returns the height of the live area. Most terminals rewrap its lines when the
+// window gets narrower.
 func (s *screen) rows() (n int) {
 	for _, line := range s.drawn {
 		n++

@@ -9,11 +9,10 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// styles are the few colours in use. They are the terminal's own sixteen, so
-// that they suit its theme, dark or light.
+// styles use only the terminal's own 16 colors, so they suit light and dark themes.
 type styles struct {
 	good, change, wait, bad, quiet, strong lipgloss.Style
-	added, removed, hunk                   lipgloss.Style
+	plain, added, removed, hunk            lipgloss.Style
 }
 
 func newStyles(w io.Writer, color bool) styles {
@@ -26,7 +25,7 @@ func newStyles(w io.Writer, color bool) styles {
 	paint := func(color string) lipgloss.Style { return plain.Foreground(lipgloss.Color(color)) }
 	return styles{
 		good: paint("2"), change: paint("3"), wait: paint("6"), bad: paint("1").Bold(true),
-		quiet: plain.Faint(true), strong: plain.Bold(true),
+		plain: plain, quiet: plain.Faint(true), strong: plain.Bold(true),
 		added: paint("2"), removed: paint("1"), hunk: paint("6"),
 	}
 }

@@ -1,7 +1,6 @@
 package human
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
@@ -10,107 +9,108 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// indent is where the details of a task begin.
-const indent = "           "
-
-// task returns the lines of a task that has ended; none for one that is not
-// worth a look.
+// task takes a result other than a failure, and returns the lines that are now due.
 func (r *Reporter) task(e report.Event) string {
-	switch e.Result {
-	case report.OK, report.Skipped:
-		if !r.options.Verbose && !worth(e) {
-			return ""
-		}
-	case report.Failed:
-		return r.heading(e.Stage) + r.failure(e)
+	if routine(e) && !r.options.Verbose {
+		return ""
 	}
+	summary := r.summary(e)
+	visible := []string{e.Stage, e.Task, string(e.Result), summary}
+	for _, s := range e.Steps {
+		if visible = append(visible, s.Expect); r.options.Diff {
+			visible = append(visible, s.Field, s.Was, s.Want)
+		}
+	}
+	shared := r.folder.add(row{key: digestOf(visible...), event: e, summary: summary}, time.Now())
+	// Folding a rolling update would suggest that its hosts were drained together.
+	rolled := e.Result == report.Changed && strings.HasPrefix(e.Title(), "rolling update ")
+	if rolled || len(shared.hosts) >= len(r.options.Hosts) || r.options.Verbose || r.options.Whole || r.urgent || r.ended {
+		return r.rows(r.folder.takeHost(e.Host))
+	}
+	return ""
+}
+
+// routine reports whether a result is only counted, unless the output is verbose.
+func routine(e report.Event) bool {
+	return e.Result == report.Skipped || e.Result == report.OK && e.Found == ""
+}
+
+func (r *Reporter) rows(rows []*row) string {
 	var b strings.Builder
-	b.WriteString(r.heading(e.Stage))
-	head := "  " + r.styles.of(e.Result).Render(pad(string(e.Result), 7)) + "  " + pad(cleanLine(e.Host), r.width) + "  " + cleanLine(e.Task)
-	b.WriteString(head)
-	b.WriteString(r.behind(ansi.StringWidth(head), r.what(e)))
-	b.WriteByte('\n')
-	r.details(&b, e.Steps)
+	for _, row := range rows {
+		e := row.event
+		hosts, list := hostLabel(row.hosts)
+		b.WriteString(r.heading(e.Stage))
+		if line := r.oneLine(row, hosts); width(ansi.Strip(line)) <= room(r.columns(), "") {
+			b.WriteString(line + "\n")
+		} else {
+			b.WriteString(r.paragraph(r.label(e.Result), hanging, r.styles.plain, r.subject(e, hosts)))
+			if row.summary != "" {
+				b.WriteString(r.paragraph(hanging, hanging, r.styles.quiet, row.summary))
+			}
+		}
+		if list != "" {
+			b.WriteString(r.labeled("hosts: ", r.styles.plain, list))
+		}
+		b.WriteString(r.details(e))
+	}
 	return b.String()
 }
 
-// worth reports whether a task that is ok is worth a line.
-func worth(e report.Event) bool {
-	return e.Kind == report.Task && e.Result == report.OK && e.Found != ""
+// preview returns at most n lines with the newest results that are held back, so
+// that a terminal shows them at once.
+func (r *Reporter) preview(n int) (all []string) {
+	rows := r.folder.rows
+	if len(rows) == 0 || n < 2 {
+		return nil
+	}
+	if stage := rows[0].event.Stage; stage != r.stage {
+		all = append(all, r.styles.strong.Render(cleanLine(stage)))
+	}
+	for _, row := range rows[max(0, len(rows)-n+len(all)):] {
+		hosts, _ := hostLabel(row.hosts)
+		all = append(all, r.oneLine(row, hosts))
+	}
+	return all
 }
 
-// what says in a few words what is different about the task.
-func (r *Reporter) what(e report.Event) string {
-	var words []string
+func (r *Reporter) oneLine(row *row, hosts string) string {
+	line := r.label(row.event.Result) + r.subject(row.event, hosts)
+	if row.summary != "" {
+		line += "  " + r.styles.quiet.Render(row.summary)
+	}
+	return line
+}
+
+func (r *Reporter) label(result report.Result) string {
+	return "  " + r.styles.of(result).Render(pad(string(result), 7)) + "  "
+}
+
+func (r *Reporter) subject(e report.Event, hosts string) string {
+	return pad(hosts, r.width) + "  " + cleanLine(e.Title())
+}
+
+// details returns the diffs and expected side effects of a task.
+func (r *Reporter) details(e report.Event) string {
+	var b strings.Builder
 	for _, s := range e.Steps {
-		words = append(words, r.brief(s))
-	}
-	if e.Found != "" {
-		words = append(words, cleanLine(e.Found))
-	}
-	if e.Err != nil {
-		words = append(words, cleanLine(e.Err.Error()))
-	}
-	what := strings.Join(words, ", ")
-	if e.Tries > 1 {
-		what = strings.TrimSpace(what + " (" + ordinal(e.Tries) + " try)")
-	}
-	if took := e.Took.Round(time.Millisecond); r.options.Verbose && took > 0 {
-		what = strings.TrimSpace(what + fmt.Sprintf(" (%s)", took))
-	}
-	return what
-}
-
-// ordinal is how one counts in English.
-func ordinal(n int) string {
-	ending := "th"
-	if n%100 < 11 || n%100 > 13 {
-		switch n % 10 {
-		case 1:
-			ending = "st"
-		case 2:
-			ending = "nd"
-		case 3:
-			ending = "rd"
-		}
-	}
-	return fmt.Sprintf("%d%s", n, ending)
-}
-
-// longest is the length up to which a value is shown in the line of its task.
-const longest = 32
-
-// brief names what differs, and how if that is short and not shown below.
-func (r *Reporter) brief(s report.Step) string {
-	field := cleanLine(s.Field)
-	if r.options.Diff {
-		return field
-	}
-	if diff := s.Diff(); diff != "" {
-		added, removed := count(diff)
-		return fmt.Sprintf("%s +%d -%d", field, added, removed)
-	}
-	if len(s.Was) > longest || len(s.Want) > longest || s.Was == s.Want {
-		return field
-	}
-	return field + ": " + value(s.Was) + " -> " + value(s.Want)
-}
-
-// details adds what belongs below the line of a task.
-func (r *Reporter) details(b *strings.Builder, steps []report.Step) {
-	for _, s := range steps {
 		if r.options.Diff {
-			r.diff(b, s)
+			b.WriteString(r.diff(e, s))
 		}
 		for _, line := range lines(s.Expect) {
-			b.WriteString(indent + r.styles.wait.Render("expect: "+line) + "\n")
+			b.WriteString(r.labeled("expect: ", r.styles.wait, line))
 		}
 	}
+	return b.String()
 }
 
-func value(s string) string {
-	if s == "" {
-		return "(empty)"
+// shownFor returns the host for which the same text was already printed under this
+// task. If there is none, it records the event's host and returns "".
+func (r *Reporter) shownFor(e report.Event, texts ...string) string {
+	key := digestOf(append(texts, e.Stage, e.Task)...)
+	if host, ok := r.blocks[key]; ok && host != e.Host {
+		return host
 	}
-	return cleanLine(s)
+	r.blocks[key] = e.Host
+	return ""
 }

@@ -49,7 +49,7 @@ func TestTasksThatWaitForOneReasonAreOneLine(t *testing.T) {
 more
   waiting  b  2 tasks  b is not made yet: the stage machines would make it
 
-b  ok=0  changed=0  unreachable=0  failed=0  skipped=0  planned=0  waiting=6
+b  waiting=6
 `
 	if got := show(human.Options{}); got != want {
 		t.Error(got)

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// warn returns the lines of a warning that was not shown yet. A run may be
-// several runs of the runner.
+// warn returns the lines of a warning, unless it was already printed: one reporter may
+// see several runs.
 func (r *Reporter) warn(warning string) string {
 	if slices.Contains(r.warnings, warning) {
 		return ""
@@ -15,8 +15,7 @@ func (r *Reporter) warn(warning string) string {
 	return r.warning(warning)
 }
 
-// warnAgain returns all warnings once more, below the recap: by then the first
-// time is long gone.
+// warnAgain repeats all warnings below the recap, since they have scrolled away by then.
 func (r *Reporter) warnAgain() string {
 	var b strings.Builder
 	for _, w := range r.warnings {
@@ -30,14 +29,5 @@ func (r *Reporter) warnAgain() string {
 
 func (r *Reporter) warning(warning string) string {
 	const label = "warning: "
-	var b strings.Builder
-	for i, line := range r.fit(len(label), cleanLine(warning)) {
-		if i == 0 {
-			b.WriteString(r.styles.change.Render(label))
-		} else {
-			b.WriteString(strings.Repeat(" ", len(label)))
-		}
-		b.WriteString(r.styles.strong.Render(line) + "\n")
-	}
-	return b.String()
+	return r.paragraph(r.styles.change.Render(label), pad("", len(label)), r.styles.strong, cleanLine(warning))
 }

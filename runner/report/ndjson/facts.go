@@ -7,14 +7,14 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// facts is what one host has said about itself.
+// facts holds the facts gathered from one host.
 type facts struct {
 	head
 	Host  string                     `json:"host"`
 	Facts map[string]json.RawMessage `json:"facts"`
 }
 
-// Facts writes what a host has said, by name of the fact.
+// Facts writes a host's facts, keyed by name.
 func (r *Reporter) Facts(at time.Time, f report.Facts) {
 	all := map[string]json.RawMessage{}
 	for _, fact := range f.Facts {

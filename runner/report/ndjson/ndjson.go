@@ -1,6 +1,5 @@
-// Package ndjson reports a run to a program: one JSON object a line. The
-// objects are described in docs/json.md; a field is never renamed or given
-// another meaning within one version, but new ones may be added.
+// Package ndjson reports a run as one JSON object per line, as described in
+// docs/json.md. Within a version, fields may be added, but never renamed or redefined.
 package ndjson
 
 import (
@@ -22,7 +21,7 @@ type Reporter struct {
 	err     error
 }
 
-// New returns a reporter that writes to w and nothing else does.
+// New returns a reporter that writes to w. Nothing else may write to w.
 func New(w io.Writer) *Reporter {
 	e := json.NewEncoder(w)
 	e.SetEscapeHTML(false) // diffs of configuration are full of < and &
@@ -38,7 +37,7 @@ func (r *Reporter) Report(e report.Event) {
 	}
 }
 
-// Err returns the first error of the writer. After it nothing more is written.
+// Err returns the first write error, after which nothing more is written.
 func (r *Reporter) Err() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -53,7 +52,7 @@ func (r *Reporter) write(object any) {
 	}
 }
 
-// head is how every object begins.
+// head holds the fields common to all objects.
 type head struct {
 	V    int       `json:"v"`
 	Time time.Time `json:"time"` // RFC 3339 with nanoseconds

@@ -1,0 +1,114 @@
+package human
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// A row is printed once no host has joined it for linger, or after maxHold.
+const (
+	linger  = 2 * time.Second
+	maxHold = 10 * time.Second
+)
+
+// digest identifies text without keeping it in memory.
+type digest [sha256.Size]byte
+
+func digestOf(texts ...string) digest {
+	h := sha256.New()
+	for _, text := range texts {
+		_, _ = fmt.Fprintf(h, "%d:%s", len(text), text)
+	}
+	return digest(h.Sum(nil))
+}
+
+// row is a result that one or more hosts share.
+type row struct {
+	key     digest
+	event   report.Event // of the first host
+	summary string
+
+	hosts          []string
+	after          []*row // the previous rows of those hosts
+	opened, joined time.Time
+	taken          bool
+}
+
+// follows reports whether r is other, or must be printed after it.
+func (r *row) follows(other *row, seen map[*row]bool) bool {
+	if r == nil || r.taken || seen[r] {
+		return false
+	}
+	seen[r] = true
+	return r == other || slices.ContainsFunc(r.after, func(p *row) bool { return p.follows(other, seen) })
+}
+
+// folder merges equal results into rows, keeping each host's results in order.
+type folder struct {
+	rows  []*row // oldest first
+	byKey map[digest]*row
+	last  map[string]*row // by host
+}
+
+// add holds one host's result, and returns the row that now includes it.
+func (f *folder) add(result row, now time.Time) *row {
+	if f.byKey == nil {
+		f.byKey, f.last = map[digest]*row{}, map[string]*row{}
+	}
+	host := result.event.Host
+	r, previous := f.byKey[result.key], f.last[host]
+	if r == nil || !slices.Contains(r.after, previous) && previous.follows(r, map[*row]bool{}) {
+		r = &result
+		r.opened = now
+		f.rows, f.byKey[r.key] = append(f.rows, r), r
+	}
+	if previous != nil && !slices.Contains(r.after, previous) {
+		r.after = append(r.after, previous)
+	}
+	r.hosts, r.joined, f.last[host] = append(r.hosts, host), now, r
+	return r
+}
+
+// take removes the wanted rows and those that must precede them, and returns them in
+// printing order.
+func (f *folder) take(wanted func(*row) bool) (taken []*row) {
+	var visit func(*row)
+	visit = func(r *row) {
+		if r.taken {
+			return
+		}
+		for _, previous := range r.after {
+			visit(previous)
+		}
+		r.taken, r.after = true, nil
+		delete(f.byKey, r.key)
+		taken = append(taken, r)
+	}
+	for _, r := range f.rows {
+		if wanted(r) {
+			visit(r)
+		}
+	}
+	f.rows = slices.DeleteFunc(f.rows, func(r *row) bool { return r.taken })
+	return taken
+}
+
+func (f *folder) takeAll() []*row { return f.take(func(*row) bool { return true }) }
+
+func (f *folder) takeHost(host string) []*row {
+	last := f.last[host]
+	return f.take(func(r *row) bool { return r == last })
+}
+
+// takeDue lets a row wait, up to maxHold, while hosts still join the rows before it:
+// printing it would split those.
+func (f *folder) takeDue(now time.Time) []*row {
+	return f.take(func(r *row) bool {
+		return now.Sub(r.opened) >= maxHold ||
+			now.Sub(r.joined) >= linger && !slices.ContainsFunc(r.after, func(p *row) bool { return !p.taken })
+	})
+}

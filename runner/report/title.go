@@ -1,0 +1,35 @@
+package report
+
+import "strings"
+
+// Title returns the name of the event's task as it is shown to people, such as
+// "pending handler: restart corosync" or "rolling update proxy". Its wording may
+// change; programs should use Task, which saved plans depend on.
+func (e Event) Title() string {
+	if name, ok := strings.CutPrefix(e.Task, "turn at "); ok {
+		return "rolling update " + name
+	}
+	if name, ok := strings.CutPrefix(e.Task, "handler "); ok && e.Result == Planned {
+		return "pending handler: " + name
+	}
+	title := strings.Replace(e.Task, " during the turn of ", " during the update of ", 1)
+	if start, ok := strings.CutSuffix(title, " after the turn"); ok {
+		return start + " after the update"
+	}
+	return title
+}
+
+// Marker describes a step that only clears hrun's own record of a pending handler or
+// an unfinished rolling update: once as planned, and once as done. Both are empty
+// for any other step.
+func (s Step) Marker() (planned, done string) {
+	switch (Step{Field: s.Field, Was: s.Was, Want: s.Want}) {
+	case Step{Field: "debt", Was: "owed", Want: "none"}:
+		return "would run", "ran"
+	case Step{Field: "debt", Was: "paid since by itself", Want: "none"}:
+		return "no longer needed", "no longer needed"
+	case Step{Field: "state", Was: "begun", Want: "ended"}:
+		return "would finish", "finished"
+	}
+	return "", ""
+}
