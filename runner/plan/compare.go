@@ -44,7 +44,7 @@ func (e *DriftError) Error() string {
 		if of == nil {
 			of = d.Now
 		}
-		fmt.Fprintf(&b, "\n  %s: %s: %s\n    planned then: %s\n    planned now:  %s", of.Host, of.Stage, of.Task, d.Then.text(), d.Now.text())
+		fmt.Fprintf(&b, "\n  %s: %s: %s\n    planned then: %s\n    planned now:  %s", of.Host, of.Stage, report.Event{Task: of.Task}.Title(), d.Then.text(), d.Now.text())
 	}
 	return b.String()
 }
@@ -82,6 +82,9 @@ func (t *Task) text() string {
 
 // text says what differs: of values of several lines, which lines go and come.
 func (s Step) text() string {
+	if planned, _ := (report.Step{Field: s.Field, Was: s.Was, Want: s.Want}).Marker(); planned != "" {
+		return planned
+	}
 	if strings.Count(s.Was, "\n")+strings.Count(s.Want, "\n") <= 2 {
 		return fmt.Sprintf("%s %s -> %s", s.Field, brief(s.Was), brief(s.Want))
 	}

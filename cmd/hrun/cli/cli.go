@@ -18,7 +18,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/report/human"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -128,7 +127,7 @@ func (p *Program) complain(err error) {
 		if panicked, ok := e.(*runner.PanicError); ok {
 			_, _ = fmt.Fprintf(p.Stderr, "%s: a mistake in hrun or in a recipe: %s\n%s", p.name(), p.masked(e.Error()), panicked.Stack)
 		} else if !reported(e) {
-			_, _ = fmt.Fprintf(p.Stderr, "%s: %s\n", p.name(), human.Clean(report.Excerpt(p.renamed(p.masked(e.Error())))))
+			p.printError(p.name() + ": " + report.Excerpt(p.renamed(p.masked(e.Error()))))
 		}
 	}
 }

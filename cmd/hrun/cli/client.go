@@ -51,7 +51,7 @@ func (p *Program) warner(inventories []string) func(error) {
 }
 
 func (p *Program) warn(warning string) {
-	_, _ = fmt.Fprintln(p.Stderr, "warning:", p.renamed(p.masked(warning)))
+	p.printError("warning: " + p.renamed(p.masked(warning)))
 }
 
 // inFlags rewords the client's errors that name its options.

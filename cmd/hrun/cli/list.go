@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // expected returns how many tasks and handlers a run has to look at.
@@ -74,9 +75,9 @@ func (p *Program) printTasks(play *recipes.Play, limit func(string) bool) error 
 func turns(s *recipes.Stage) string {
 	switch {
 	case s.Survey && s.Once:
-		return " (only looks, on one host)"
+		return " (read-only, on one host)"
 	case s.Survey:
-		return " (only looks)"
+		return " (read-only)"
 	case s.Once:
 		return " (on one host)"
 	case len(s.Serial) > 0:
@@ -84,7 +85,7 @@ func turns(s *recipes.Stage) string {
 	}
 	for _, h := range s.Hosts {
 		if h.Rolling != nil {
-			return fmt.Sprintf(" (in turn, %s)", atATime(h.Rolling))
+			return fmt.Sprintf(" (rolling update, %s)", atATime(h.Rolling))
 		}
 	}
 	return ""
@@ -101,7 +102,7 @@ func atATime(r *recipes.Rolling) recipes.Batches {
 func workOf(h *recipes.Host) string {
 	var b strings.Builder
 	for _, w := range h.Work {
-		fmt.Fprintf(&b, "    %s", w.Task)
+		fmt.Fprintf(&b, "    %s", report.Event{Task: w.Task.String()}.Title())
 		for i, n := range w.Notify {
 			separator := ", "
 			if i == 0 {
@@ -114,7 +115,7 @@ func workOf(h *recipes.Host) string {
 	for _, n := range h.Handlers {
 		fmt.Fprintf(&b, "    %s", recipes.Debt{Handler: n})
 		if n.Rolling != nil {
-			fmt.Fprintf(&b, " (%s)", atATime(n.Rolling))
+			fmt.Fprintf(&b, " (rolling update, %s)", atATime(n.Rolling))
 		}
 		b.WriteByte('\n')
 	}
