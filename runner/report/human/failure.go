@@ -14,7 +14,11 @@ func (r *Reporter) failure(e report.Event) string {
 	if e.Found != "" {
 		text += r.labeled("found: ", r.styles.plain, e.Found)
 	}
-	return text + r.output(e) + r.newHint(e) + r.details(e)
+	text += r.output(e) + r.newHint(e)
+	if details := r.details(e); details != "" { // the label separates it from the output
+		text += indent + "diff:\n" + details
+	}
+	return text
 }
 
 // tail is how many lines of each stream a failure shows, unless the output is verbose.

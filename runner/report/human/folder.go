@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// A row is printed once no host has joined it for linger, or after maxHold.
+// A row is due once no host has joined it for linger, or after maxHold.
 const (
 	linger  = 2 * time.Second
 	maxHold = 10 * time.Second
@@ -73,31 +73,42 @@ func (f *folder) add(result row, now time.Time) *row {
 	return r
 }
 
-// take removes the wanted rows and those that must precede them, and returns them in
-// printing order.
-func (f *folder) take(wanted func(*row) bool) (taken []*row) {
+// ordered returns the wanted rows and those that must precede them, in printing order.
+func (f *folder) ordered(wanted func(*row) bool) (rows []*row) {
+	seen := map[*row]bool{}
 	var visit func(*row)
 	visit = func(r *row) {
-		if r.taken {
+		if r.taken || seen[r] {
 			return
 		}
+		seen[r] = true
 		for _, previous := range r.after {
 			visit(previous)
 		}
-		r.taken, r.after = true, nil
-		delete(f.byKey, r.key)
-		taken = append(taken, r)
+		rows = append(rows, r)
 	}
 	for _, r := range f.rows {
 		if wanted(r) {
 			visit(r)
 		}
 	}
+	return rows
+}
+
+func everyRow(*row) bool { return true }
+
+// take is like ordered, but removes the rows.
+func (f *folder) take(wanted func(*row) bool) []*row {
+	taken := f.ordered(wanted)
+	for _, r := range taken {
+		r.taken, r.after = true, nil
+		delete(f.byKey, r.key)
+	}
 	f.rows = slices.DeleteFunc(f.rows, func(r *row) bool { return r.taken })
 	return taken
 }
 
-func (f *folder) takeAll() []*row { return f.take(func(*row) bool { return true }) }
+func (f *folder) takeAll() []*row { return f.take(everyRow) }
 
 func (f *folder) takeHost(host string) []*row {
 	last := f.last[host]

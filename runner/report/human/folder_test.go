@@ -127,7 +127,15 @@ func TestTerminalShowsHeldResults(t *testing.T) {
 		r.Report(changed("w1", "a"))
 		time.Sleep(refresh)
 		synctest.Wait()
+		r.mu.Lock()
 		check(t, w, "  changed  w1      a\n  0:00   \n")
+		r.mu.Unlock()
+		time.Sleep(2 * maxHold)
+		r.Report(changed("w2", "a"))
+		r.Close()
+		if got := strings.Join(w, ""); !strings.Contains(got, "  changed  w[1-2]  a\n") {
+			t.Errorf("the slow host has a line of its own: %q", got)
+		}
 	})
 }
 

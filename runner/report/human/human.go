@@ -21,7 +21,7 @@ type Options struct {
 	Tasks   int  // expected number of tasks on all hosts; 0 hides the progress bar
 
 	// Hosts are the hosts of the run. If they are given, names are aligned, a result
-	// waits a few seconds for other hosts to share its line, and a log that has been
+	// waits for other hosts to share its line, and a log that has been
 	// silent for 30 seconds shows what is still running.
 	Hosts []string
 
@@ -178,7 +178,10 @@ func (r *Reporter) update() {
 		return
 	}
 	now := time.Now()
-	text := r.releaseDue(now) + r.rows(r.folder.takeDue(now))
+	text := r.releaseDue(now)
+	if !r.previewsAll() {
+		text += r.rows(r.folder.takeDue(now))
+	}
 	if text == "" && r.columns() == 0 && now.Sub(r.printed) >= heartbeat && len(r.live.running) > 0 {
 		text = r.flush() + r.heading(r.live.stage) + r.live.stillRunning(now)
 	}

@@ -40,7 +40,7 @@ func describe(e report.Event, s report.Step) (text string, complete bool) {
 		return tense(e, planned, done), true
 	}
 	if text := packages(e, s); text != "" {
-		return text, false
+		return text, strings.ReplaceAll(s.Was, " not-installed", " installed") == s.Want
 	}
 	object := " " + s.Field
 	if s.Field == "content" || s.Field == "path" || strings.HasPrefix(e.Task, s.Field+" ") {

@@ -60,7 +60,7 @@ func (r *Reporter) rows(rows []*row) string {
 // preview returns at most n lines with the newest results that are held back, so
 // that a terminal shows them at once.
 func (r *Reporter) preview(n int) (all []string) {
-	rows := r.folder.rows
+	rows := r.folder.ordered(everyRow)
 	if len(rows) == 0 || n < 2 {
 		return nil
 	}
@@ -72,6 +72,16 @@ func (r *Reporter) preview(n int) (all []string) {
 		all = append(all, r.oneLine(row, hosts))
 	}
 	return all
+}
+
+// previewsAll reports whether the live area has room for every held result. They can
+// then wait for slower hosts until the stage ends.
+func (r *Reporter) previewsAll() bool {
+	if r.columns() == 0 || r.options.Diff {
+		return false
+	}
+	_, lines := r.options.Size()
+	return len(r.folder.rows) <= lines/2-4 // the rest is for busy hosts, the heading and the bar
 }
 
 func (r *Reporter) oneLine(row *row, hosts string) string {
