@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // tree lists every file of a node that a task could change, with a digest of
@@ -55,8 +56,10 @@ func (l lab) everyTask(t *testing.T) {
 	if again := l.carryOut(t, there); len(again) > 0 {
 		t.Errorf("the second run changed %q", again)
 	}
-	if body := l.On(t, host, `stat -c '%s' /srv/trial/upload; cat /srv/trial/download /srv/trial/hello/hello; runuser -u trial -- sudo -n true; readlink /etc/localtime`); body != "5242880\nhellohello\n/usr/share/zoneinfo/Europe/Berlin\n" {
-		t.Errorf("the node has %q", body)
+	const made = `stat -c '%s' /srv/trial/upload; cat /srv/trial/download /srv/trial/hello/hello; runuser -u trial -- sudo -n true; readlink /etc/localtime`
+	// Standard error is dropped: sudo warns that it cannot resolve the new host name.
+	if body, err := l.AsUser(t, host, "sudo sh -ec "+sh.Quote(made)+" 2>/dev/null"); err != nil || body != "5242880\nhellohello\n/usr/share/zoneinfo/Europe/Berlin\n" {
+		t.Errorf("the node has %q, error %v", body, err)
 	}
 	l.carryOut(t, gone)
 	if again := l.carryOut(t, gone); len(again) > 0 {
