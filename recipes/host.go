@@ -65,8 +65,9 @@ func (h *Host) add(added Work) {
 			return
 		}
 	}
+	name := t.String()
 	for i, w := range h.Work {
-		if w.Task.String() != t.String() {
+		if w.Task.String() != name {
 			continue
 		}
 		if !reflect.DeepEqual(w.Task, t) {
