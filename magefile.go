@@ -40,6 +40,11 @@ func Release(version, keyfile string) error {
 	return sh.RunV("go", "run", "./cmd/internal/release", version, keyfile)
 }
 
+// Docs regenerates docs/reference from the code.
+func Docs() error {
+	return sh.RunWithV(settings(), "go", "test", "./cmd/hrun", "-run", "^TestReferenceIsCurrent$", "-write-reference")
+}
+
 // Lint checks format, vet and staticcheck.
 func Lint() error {
 	unformatted, err := sh.Output("gofmt", "-l", ".")

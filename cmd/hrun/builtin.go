@@ -1,6 +1,8 @@
 package main
 
 import (
+	"strings"
+
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
 	"github.com/hrun-dev/hrun/recipes/busybox"
 	"github.com/hrun-dev/hrun/recipes/hapx"
@@ -16,17 +18,22 @@ import (
 // builtin returns the recipes that the command knows by name, in the order in
 // which they are listed.
 func builtin() []cli.Recipe {
-	return []cli.Recipe{
-		cli.Of("hapx", "haproxy on two nodes or more, and one address that follows it", hapx.Recipe{}.WithDefaults()),
-		cli.Of("hapx/verify", "is the cluster of hapx well? looks, changes nothing, and names what is wrong", verify.Recipe{}.WithDefaults()),
-		cli.Of("hapx/failover", "hapx moved to another node, in good order and by a crash: how long nobody answers", hapxfailover.Recipe{}.WithDefaults()),
-		cli.Of("hapx/upgrade", "the packages of the cluster of hapx new, one node after the other, while the others give the service", upgrade.Recipe{}.WithDefaults()),
-		cli.Of("busybox", "the bastion of a lab: names, keys and addresses for the machines behind it", busybox.Recipe{}.WithDefaults()),
-		cli.Of("busybox/down", "no way into the lab from this machine: takes away the routes that busybox made", busybox.Down{}.WithDefaults()),
-		cli.Of("vm", "the machines of the inventory: containers, or made by qemu or VirtualBox", vm.Recipe{}.WithDefaults()),
-		cli.Of("vm/down", "no machines: removes what vm made, with all data", vm.Down{}.WithDefaults()),
-		cli.Of("vrrp", "haproxy on two nodes or more, and an address that VRRP moves between them", vrrp.Recipe{}.WithDefaults()),
-		cli.Of("vrrp/verify", "are the nodes of vrrp well? looks, changes nothing, and names what is wrong", vrrpverify.Recipe{}.WithDefaults()),
-		cli.Of("vrrp/failover", "vrrp's address moved to another node, in good order and by a crash: how long nobody answers", vrrpfailover.Recipe{}.WithDefaults()),
+	all := []cli.Recipe{
+		cli.Of("hapx", "HAProxy on two or more nodes, with a VIP managed by Pacemaker", hapx.Recipe{}.WithDefaults()),
+		cli.Of("hapx/verify", "check the health of a hapx cluster (read-only)", verify.Recipe{}.WithDefaults()),
+		cli.Of("hapx/failover", "test failover of a hapx cluster and measure the downtime", hapxfailover.Recipe{}.WithDefaults()),
+		cli.Of("hapx/upgrade", "rolling package upgrade of a hapx cluster", upgrade.Recipe{}.WithDefaults()),
+		cli.Of("busybox", "a lab bastion with DNS, DHCP and SSH access to the machines", busybox.Recipe{}.WithDefaults()),
+		cli.Of("busybox/down", "remove the routes that busybox added to the control node", busybox.Down{}.WithDefaults()),
+		cli.Of("vm", "create machines with systemd-nspawn, QEMU or VirtualBox", vm.Recipe{}.WithDefaults()),
+		cli.Of("vm/down", "destroy the machines created by vm, including their data", vm.Down{}.WithDefaults()),
+		cli.Of("vrrp", "HAProxy on two or more nodes, with a VIP managed by keepalived", vrrp.Recipe{}.WithDefaults()),
+		cli.Of("vrrp/verify", "check the health of a vrrp cluster (read-only)", vrrpverify.Recipe{}.WithDefaults()),
+		cli.Of("vrrp/failover", "test failover of a vrrp cluster and measure the downtime", vrrpfailover.Recipe{}.WithDefaults()),
 	}
+	for i, r := range all {
+		parent, _, _ := strings.Cut(r.Name, "/")
+		all[i].DefaultTexts = defaultTexts(parent)
+	}
+	return all
 }

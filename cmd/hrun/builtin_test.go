@@ -11,51 +11,44 @@ import (
 )
 
 // printed returns what "hrun recipes NAME" prints.
-func printed(t *testing.T, name string) string {
+func printed(t *testing.T, name string, extra ...cli.Recipe) string {
 	t.Helper()
 	var out, said strings.Builder
-	p := cli.Program{Args: []string{"recipes", name}, Stdin: strings.NewReader(""), Stdout: &out, Stderr: &said, Getenv: os.Getenv, Recipes: builtin()}
+	p := cli.Program{Args: []string{"recipes", name}, Stdin: strings.NewReader(""), Stdout: &out, Stderr: &said, Getenv: os.Getenv, Recipes: append(builtin(), extra...)}
 	if status := p.Run(t.Context()); status != 0 {
 		t.Fatalf("recipes %s: exit %d, %s", name, status, said.String())
 	}
 	return out.String()
 }
 
-// Where it says that parameters are explained, there is a type, and a comment
-// on it.
-func TestParametersAreExplained(t *testing.T) {
-	line := regexp.MustCompile(`(?m)^  go doc github\.com/hrun-dev/hrun/(\S+)\.(\w+)$`)
+func TestRecipesPointToTheirDescriptions(t *testing.T) {
 	for _, r := range builtin() {
-		places := line.FindAllStringSubmatch(printed(t, r.Name), -1)
-		if len(places) == 0 {
-			t.Errorf("%s: nothing says what its parameters are for", r.Name)
+		page := regexp.MustCompile(`docs/reference/\w+\.md`).FindString(printed(t, r.Name))
+		if _, err := os.ReadFile(filepath.Join("..", "..", page)); err != nil {
+			t.Errorf("%s: %v", r.Name, err)
 		}
-		for _, place := range places {
-			files, err := filepath.Glob(filepath.Join("..", "..", place[1], "*.go"))
-			if err != nil {
-				t.Fatal(err)
-			}
-			all := ""
-			for _, file := range files {
-				text, err := os.ReadFile(file)
-				if err != nil {
-					t.Fatal(err)
-				}
-				all += string(text)
-			}
-			if !regexp.MustCompile(`(?m)^// .*\ntype ` + place[2] + ` struct \{$`).MatchString(all) {
-				t.Errorf("%s: %s has no type %s with a comment", r.Name, place[1], place[2])
-			}
+	}
+	// A recipe without a page lists its Go types instead, including the nested ones.
+	custom := builtin()[0]
+	custom.Name = "custom"
+	out := printed(t, custom.Name, custom)
+	for _, name := range []string{"hapx.Recipe", "haproxy.Proxy", "haproxy.Server"} {
+		if strings.Count(out, "go doc github.com/hrun-dev/hrun/recipes/"+name+"\n") != 1 {
+			t.Errorf("want %s once:\n%s", name, out)
 		}
 	}
 }
 
-// Those of a nested mapping are explained with its type.
-func TestNestedParametersAreExplained(t *testing.T) {
-	out := printed(t, "vrrp")
-	for _, place := range []string{"vrrp.Recipe", "keepalived.Router", "keepalived.Script", "haproxy.Proxy", "haproxy.Server", "haproxy.Stats", "vrrp.Health", "vrrp.Kubeadm"} {
-		if strings.Count(out, "/recipes/"+place+"\n") != 1 {
-			t.Errorf("%s is not there once:\n%s", place, out)
+func TestDerivedDefaultsAreShown(t *testing.T) {
+	for _, r := range builtin() {
+		out := printed(t, r.Name)
+		for name, text := range r.DefaultTexts {
+			if !regexp.MustCompile(`(?m)^  ` + regexp.QuoteMeta(name) + ` .*  ` + regexp.QuoteMeta(text) + `$`).MatchString(out) {
+				t.Errorf("%s: no parameter %s with the default %q", r.Name, name, text)
+			}
 		}
+	}
+	if row := regexp.MustCompile(`(?m)^.*\.(grace|quorum_policy|two_node) .* -$`).FindString(printed(t, "hapx/verify")); row != "" {
+		t.Errorf("no default: %s", row)
 	}
 }

@@ -15,6 +15,10 @@ type Recipe struct {
 
 	// New returns the recipe with its parameters from the inventory.
 	New func(*inventory.Inventory) (recipes.Recipe, error)
+
+	// DefaultTexts describes defaults that Defaults cannot hold, such as "one per CPU",
+	// by parameter name. It only affects the output of "hrun recipes", and may be nil.
+	DefaultTexts map[string]string
 }
 
 // Of returns a recipe under a name. Its parameters are decoded from the

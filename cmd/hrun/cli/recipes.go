@@ -1,13 +1,17 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"go/token"
 	"slices"
 	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/parameter"
 )
 
 func (p *Program) recipes() *cobra.Command {
@@ -40,27 +44,32 @@ func (p *Program) printRecipes() error {
 func (p *Program) printParameters(r Recipe) error {
 	w := tabwriter.NewWriter(p.Stdout, 0, 0, 2, ' ', 0)
 	_, _ = fmt.Fprintf(w, "%s: %s\n", r.Name, r.Doc)
-	all := parametersOf(r.Defaults)
+	all := parameter.List(r.Defaults)
 	if len(all) == 0 {
 		_, _ = fmt.Fprintf(w, "\nIt has no parameters.\n")
 		return w.Flush()
 	}
-	_, _ = fmt.Fprintf(w, "\nParameters, under %[1]q in the inventory, or one by one with -e %[1]s.NAME=VALUE:\n", r.variable())
+	_, _ = fmt.Fprintf(w, "\nSet parameters under \"all: vars: %[1]s:\" in the inventory,\nor with -e %[1]s.NAME=VALUE:\n", r.variable())
 	_, _ = fmt.Fprintf(w, "  NAME\tTYPE\tDEFAULT\n")
 	for _, a := range all {
-		_, _ = fmt.Fprintf(w, "  %s\t%s\t%s\n", a.name, a.kind, a.value)
+		_, _ = fmt.Fprintf(w, "  %s\t%s\t%s\n", a.Name, a.Type, cmp.Or(r.DefaultTexts[a.Name], a.Default, "-"))
 	}
-	if places := declarations(all); len(places) > 0 {
-		_, _ = fmt.Fprintf(w, "\nWhat they are for, where the sources are:\n  go doc %s\n", strings.Join(places, "\n  go doc "))
+	switch places := declarations(all); {
+	case len(places) == 0:
+	case strings.HasPrefix(places[0], "github.com/hrun-dev/hrun/recipes/"+r.variable()+"."):
+		_, _ = fmt.Fprintf(w, "\nFor descriptions, see docs/reference/%s.md in hrun's repository.\n", r.variable())
+	default:
+		_, _ = fmt.Fprintf(w, "\nFor descriptions (requires the source code), run:\n  go doc %s\n", strings.Join(places, "\n  go doc "))
 	}
 	return w.Flush()
 }
 
-// declarations returns the types that declare the parameters, each once.
-func declarations(all []parameter) (places []string) {
+// declarations returns the types that declare the parameters, if "go doc" can show them.
+func declarations(all []parameter.Parameter) (places []string) {
 	for _, a := range all {
-		if a.declared != "" && !slices.Contains(places, a.declared) {
-			places = append(places, a.declared)
+		name := a.Struct.PkgPath() + "." + a.Struct.Name()
+		if token.IsExported(a.Struct.Name()) && a.Struct.PkgPath() != "main" && !slices.Contains(places, name) {
+			places = append(places, name)
 		}
 	}
 	return places

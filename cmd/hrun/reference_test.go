@@ -1,0 +1,118 @@
+package main
+
+import (
+	"flag"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/cli"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/parameter"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/reference"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes/facts"
+)
+
+var writeReference = flag.Bool("write-reference", false, "regenerate docs/reference")
+
+func generateReference(t *testing.T) reference.Reference {
+	t.Helper()
+	r, err := reference.Generate("../..", builtin())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func TestReferenceIsCurrent(t *testing.T) {
+	for name, want := range generateReference(t).Pages {
+		path := filepath.Join("../../docs/reference", name)
+		if *writeReference {
+			if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got, err := os.ReadFile(path); err != nil || string(got) != want {
+			t.Errorf("docs/reference/%s is out of date; run: go tool mage docs", name)
+		}
+	}
+}
+
+func TestReferenceDescribesEverything(t *testing.T) {
+	r := generateReference(t)
+	for _, name := range slices.Sorted(slices.Values(r.Undescribed)) {
+		t.Errorf("no description: %s", name)
+	}
+	for _, recipe := range builtin() {
+		parent, _, _ := strings.Cut(recipe.Name, "/")
+		for _, p := range parameter.List(recipe.Defaults) {
+			if !strings.Contains(r.Pages[parent+".md"], "| `"+p.Name+"` |") {
+				t.Errorf("%s.md lacks parameter %s of %s", parent, p.Name, recipe.Name)
+			}
+		}
+	}
+	for _, f := range append(facts.BuiltIn(), facts.Special()...) {
+		if !strings.Contains(r.Pages["json.md"], "`"+f.Name+"`") {
+			t.Errorf("json.md lacks the fact %s", f.Name)
+		}
+	}
+}
+
+// Variables are recognized by their prefix, or by the call that reads them.
+func TestReferenceListsEveryVariable(t *testing.T) {
+	page, module, found := generateReference(t).Pages["variables.md"], os.DirFS("../.."), 0
+	variable := regexp.MustCompile(`"((?:ansible|hrun|hapx|vrrp|vm|busybox|sshca|HRUN|ANSIBLE)_\w*[a-zA-Z])"|(?:Getenv\(|LookupEnv\(|\.Decode\(|Vars\[)"(\w+)"`)
+	visit := func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || strings.Contains(path, "test/") {
+			return err
+		}
+		text, err := fs.ReadFile(module, path)
+		for _, m := range variable.FindAllStringSubmatch(string(text), -1) {
+			found++
+			if name := m[1] + m[2]; name != "hrun_plan" && !strings.Contains(page, "`"+name+"`") { // a key in plan files
+				t.Errorf("%s reads %s; describe it in variables.md.tmpl", path, name)
+			}
+		}
+		return err
+	}
+	for _, dir := range []string{"cmd/hrun", "inventory", "recipes", "runner"} {
+		if err := fs.WalkDir(module, dir, visit); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if found == 0 {
+		t.Error("found no variables")
+	}
+}
+
+func TestReferenceExamplesWork(t *testing.T) {
+	pages := generateReference(t).Pages
+	t.Chdir("../..")
+	for name, page := range pages {
+		m := regexp.MustCompile("^# .*\n\n```console\n\\$ go run ./cmd/hrun (.*)\n").FindStringSubmatch(page)
+		if m == nil {
+			t.Fatalf("%s does not start with a command", name)
+		}
+		var out strings.Builder
+		p := cli.Program{Args: strings.Fields(m[1]), Stdout: &out, Stderr: &out, Recipes: builtin()}
+		if status := p.Run(t.Context()); status != 0 || out.Len() == 0 {
+			t.Errorf("%s: %s: exit %d\n%s", name, m[1], status, &out)
+		}
+	}
+	for _, r := range builtin() {
+		parent, _, _ := strings.Cut(r.Name, "/")
+		_, snippet, _ := strings.Cut(pages[parent+".md"], "```yaml\n")
+		snippet, _, _ = strings.Cut(snippet, "```")
+		inv, err := inventory.Parse("hosts.yaml", []byte(snippet+"  hosts: {node1: }\n"))
+		if err == nil {
+			_, err = r.New(inv)
+		}
+		if err != nil {
+			t.Errorf("%s: %v", r.Name, err)
+		}
+	}
+}
