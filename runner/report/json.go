@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// JSONVersion is the version of the objects in docs/json.md.
+// JSONVersion is the version of the objects in docs/reference/json.md.
 const JSONVersion = 1
 
-// MarshalJSON returns the object that docs/json.md describes for the event's kind.
+// MarshalJSON returns the object that docs/reference/json.md describes for the event's kind.
 func (e Event) MarshalJSON() ([]byte, error) {
 	var b bytes.Buffer
 	encoder := json.NewEncoder(&b)

@@ -6,7 +6,7 @@ import (
 )
 
 // LogValue returns the fields of the event that are set, under their names in
-// docs/json.md. It leaves out the time, the steps and the output of scripts.
+// docs/reference/json.md. It leaves out the time, the steps and the output of scripts.
 func (e Event) LogValue() slog.Value {
 	var attrs []slog.Attr
 	add := func(key, value string) {

@@ -15,7 +15,7 @@ import (
 
 // Whatever can be printed is described, below the heading of its kind.
 func TestEveryKeyIsDocumented(t *testing.T) {
-	text, err := os.ReadFile("../../../docs/json.md")
+	text, err := os.ReadFile("../../../docs/reference/json.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func TestEveryKeyIsDocumented(t *testing.T) {
 		section := sections[""] + sections[object.Kind]
 		for _, key := range regexp.MustCompile(`"(\w+)":`).FindAllStringSubmatch(line, -1) {
 			if !strings.Contains(section, "`"+key[1]+"`") && !strings.Contains(section, `"`+key[1]+`"`) {
-				t.Errorf("docs/json.md does not say below %q what %q is", object.Kind, key[1])
+				t.Errorf("docs/reference/json.md does not say below %q what %q is", object.Kind, key[1])
 			}
 		}
 	}

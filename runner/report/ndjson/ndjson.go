@@ -1,5 +1,5 @@
 // Package ndjson reports a run to a program: one JSON object a line. The
-// objects are described in docs/json.md; a field is never renamed or given
+// objects are described in docs/reference/json.md; a field is never renamed or given
 // another meaning within one version, but new ones may be added.
 package ndjson
 
