@@ -81,6 +81,9 @@ func (p *Play) Fault(err error) { p.faults = multierror.Append(p.faults, err) }
 // nameOf returns the name of a recipe's package, which is what people call it,
 // and the type too where a package has several.
 func nameOf(r Recipe) string {
+	if named, ok := r.(Named); ok {
+		return named.Name
+	}
 	return strings.TrimSuffix(strings.TrimPrefix(fmt.Sprintf("%T", r), "*"), ".Recipe")
 }
 
