@@ -2,19 +2,18 @@ package inventory
 
 import "go.yaml.in/yaml/v4"
 
-// maxAliased is how many values aliases may add to a file: a few lines of
-// aliases to aliases stand for more than any machine can hold.
+// maxAliased limits the values that aliases may add to a file, because nested aliases
+// expand exponentially.
 const maxAliased = 1_000_000
 
-// checkAliases refuses a tree that aliases would make endless or too large,
-// before any memory is used for it.
+// checkAliases rejects recursive or oversized aliases before they are expanded.
 func checkAliases(root *yaml.Node, at place) error {
 	c := aliasCounter{sizes: map[*yaml.Node]int{}}
 	added := c.count(root) - c.own
 	switch {
 	case c.endless != nil:
 		at.line = c.endless.Line
-		return at.faultf("&%s holds itself", c.endless.Value)
+		return at.faultf("&%s contains itself", c.endless.Value)
 	case added > maxAliased:
 		at.line = c.largest.Line
 		return at.faultf("aliases add %d values to this file; %d is the limit", added, maxAliased)
@@ -23,15 +22,15 @@ func checkAliases(root *yaml.Node, at place) error {
 }
 
 type aliasCounter struct {
-	sizes   map[*yaml.Node]int // values that an anchor stands for; 0 while they are counted
-	own     int                // values that the file holds itself
-	largest *yaml.Node         // the alias that stands for the most
-	endless *yaml.Node         // an alias within what it stands for
+	sizes   map[*yaml.Node]int // expanded size of each anchor; 0 while it is being counted
+	own     int                // values written in the file
+	largest *yaml.Node         // the alias with the largest expansion
+	endless *yaml.Node         // a recursive alias
 }
 
-// count returns how many values a tree has with all that its aliases stand for.
+// count returns the number of values in a tree with its aliases expanded.
 func (c *aliasCounter) count(n *yaml.Node) int {
-	const plenty = 1 << 40 // more would overflow in the end
+	const plenty = 1 << 40 // cap to prevent overflow
 	if n.Kind == yaml.AliasNode {
 		size := c.sizes[n.Alias]
 		if size == 0 {

@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/go-multierror"
 )
 
-// assemble makes an inventory of what was read.
+// assemble builds the inventory from the draft.
 func (d *draft) assemble(dir string) (*Inventory, error) {
 	declared := d.declared()
 	d.refuseSettings(declared)
@@ -20,13 +20,13 @@ func (d *draft) assemble(dir string) (*Inventory, error) {
 	return inv, err
 }
 
-// assemble applies the variables of the declared hosts and returns the
-// inventory, or every fault that was found, those from before first.
+// assemble applies the hosts' variables and returns the inventory, or the given errors
+// followed by any new ones.
 func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Error, secrets *keeper) (*Inventory, error) {
 	inv := &Inventory{dir: dir, tree: tree, declared: declared, hosts: slices.Clone(declared), byName: map[string]int{}, secrets: secrets}
 	for i, h := range declared {
 		if _, twice := inv.byName[h.Name]; h.Name == "" || twice {
-			faults = multierror.Append(faults, fmt.Errorf("host name %q is empty or there twice", h.Name))
+			faults = multierror.Append(faults, fmt.Errorf("host name %q is empty or a duplicate", h.Name))
 		}
 		inv.byName[h.Name] = i
 	}
@@ -38,7 +38,7 @@ func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Er
 			secrets.knowSealed(name, v.node)
 		}
 		if port := h.Connection.Port; port < 0 || port > 65535 {
-			faults = multierror.Append(faults, fmt.Errorf("host %s: port %d is not from 1 to 65535", h.Name, port))
+			faults = multierror.Append(faults, fmt.Errorf("host %s: port %d is not between 1 and 65535", h.Name, port))
 		}
 		faults = multierror.Append(faults, connect(h)...)
 	}
@@ -55,8 +55,8 @@ func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Er
 // one on every line.
 const maxFaults = 30
 
-// tidy drops the faults that were found twice, because one line of a group is
-// read for each of its hosts, and lays them out one a line.
+// tidy formats errors one per line. It removes duplicates, which arise because a group
+// variable is checked once per host.
 func tidy(faults *multierror.Error) error {
 	if faults.ErrorOrNil() == nil {
 		return nil
@@ -70,7 +70,7 @@ func tidy(faults *multierror.Error) error {
 		}
 	}
 	if more := len(once.Errors) - maxFaults; more > 1 {
-		once.Errors = append(once.Errors[:maxFaults:maxFaults], fmt.Errorf("there are %d more; is each of these files an inventory?", more))
+		once.Errors = append(once.Errors[:maxFaults:maxFaults], fmt.Errorf("%d more errors; check that each of these files is an inventory", more))
 	}
 	return once
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Bastion returns the host that an entry of [Connection.Via] stands for: a host of the
-// inventory, or else what [ParseBastion] makes of it.
+// Bastion resolves an entry of [Connection.Via] to an inventory host, falling back to
+// [ParseBastion].
 func (inv *Inventory) Bastion(hop string) (Host, bool) {
 	if h, ok := inv.Host(hop); ok {
 		return h, true
@@ -15,9 +15,9 @@ func (inv *Inventory) Bastion(hop string) (Host, bool) {
 	return ParseBastion(hop)
 }
 
-// ParseBastion reads [user@]host[:port]; a host with colons stands in brackets.
-// All of it is the name: another user or port is another bastion. It reports whether
-// the text has that form.
+// ParseBastion parses [user@]host[:port], with IPv6 addresses in brackets, and reports
+// whether it is valid. The whole string becomes the name, so a different user or port is
+// a different bastion.
 func ParseBastion(hop string) (Host, bool) {
 	h := Host{Name: hop}
 	c := &h.Connection

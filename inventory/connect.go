@@ -10,15 +10,13 @@ import (
 	"strings"
 )
 
-// connect fills in how a host is reached from its variables and returns what
-// is wrong with them. What is merely not supported is kept for when the host is
-// connected to.
+// connect sets a host's connection from its variables and returns any errors.
+// Unsupported settings are only reported when the host is used.
 func connect(h *Host) []error {
 	r := &variableReader{vars: h.Vars, secrets: h.secrets}
 	c := &sshConnection{Connection: &h.Connection}
-	// Of an option that is given twice, ssh takes the first one. On Ansible's
-	// command line the variables stand between these arguments, so what is last
-	// there comes first here.
+	// ssh uses the first value of a repeated option, so apply these in the reverse order of
+	// Ansible's ssh command line.
 	r.sshArguments(c, "ansible_ssh_common_args", "ansible_ssh_extra_args")
 	r.kind(&c.Kind)
 	r.text(&c.Address, hostAddress...)
@@ -27,7 +25,7 @@ func connect(h *Host) []error {
 	r.keyFile(c, "ansible_private_key_file", "ansible_ssh_private_key_file")
 	r.hostKeyChecking(&c.HostKeys, "ansible_host_key_checking", "ansible_ssh_host_key_checking")
 	r.sshArguments(c, "ansible_ssh_args")
-	if c.hostName != "" { // which counts more than the name that ssh is called with
+	if c.hostName != "" { // HostName overrides ssh's destination
 		c.Address = c.tokens(h.Name).Replace(c.hostName)
 	}
 	r.splitAddress(c.Connection, h.Name)
@@ -53,7 +51,7 @@ func connect(h *Host) []error {
 	return r.faults
 }
 
-// decodeWords decodes a list, also one with commas as ProxyJump has it.
+// decodeWords decodes a list or a comma-separated string.
 func decodeWords(n node, into *[]string) error {
 	if n.kind != text || strings.HasPrefix(n.text, "[") {
 		return decodeNode(n, into)
@@ -75,8 +73,7 @@ type variableReader struct {
 	unfit   []unfit
 }
 
-// paramiko has the names that count for ansible_connection=paramiko besides those
-// of ssh.
+// paramiko lists the extra aliases that apply with ansible_connection=paramiko.
 var paramiko = map[string][]string{
 	"ansible_host":              {"ansible_paramiko_host"},
 	"ansible_port":              {"ansible_paramiko_port"},
@@ -86,7 +83,7 @@ var paramiko = map[string][]string{
 	"ansible_host_key_checking": {"ansible_paramiko_host_key_checking"},
 }
 
-// find returns what lookup does, decrypted.
+// find is like lookup, but decrypts the value.
 func (r *variableReader) find(names ...string) (Value, bool) {
 	v, ok := r.lookup(names...)
 	if v.node.kind == vault {
@@ -100,9 +97,9 @@ func (r *variableReader) find(names ...string) (Value, bool) {
 	return v, ok
 }
 
-// lookup returns the last of the variables that is set. These are the names of
-// one variable, the present one first: Ansible lets an older name win. But what
-// the command line says wins over what the inventory says.
+// lookup takes a variable's name followed by its aliases, and returns the last one that
+// is set, because Ansible prefers older aliases. Values from -e always override the
+// inventory.
 func (r *variableReader) lookup(names ...string) (found Value, ok bool) {
 	if len(names) > 0 && strings.HasPrefix(strings.TrimPrefix(r.vars["ansible_connection"].node.text, "ansible.builtin."), "paramiko") {
 		names = slices.Concat(names, paramiko[names[0]])
@@ -130,9 +127,8 @@ func (r *variableReader) text(into *string, names ...string) {
 	r.check(v, err)
 }
 
-// splitAddress takes the user from an address such as me@192.0.2.1, as ssh does:
-// it counts if nothing else names one. So does the user in the name of a host that
-// has no address.
+// splitAddress extracts the user from an address such as me@192.0.2.1, or from the
+// host's name if it has no address. As in ssh, an explicit user takes precedence.
 func (r *variableReader) splitAddress(c *Connection, name string) {
 	v, ok := r.lookup(hostAddress...)
 	if !ok {
@@ -179,13 +175,13 @@ func (r *variableReader) port(into *int, names ...string) {
 	}
 	err := decodeNode(v.node, into)
 	if err == nil && (*into < 1 || *into > 65535) {
-		err = fmt.Errorf("%d is not from 1 to 65535", *into)
+		err = fmt.Errorf("%d is not between 1 and 65535", *into)
 	}
 	r.check(v, err)
 }
 
-// authorities reads names of secrets, of which the first one signs. None is for
-// a host of a group that has some.
+// authorities reads the secret names of the SSH CAs; the first one signs. An empty list
+// overrides a group's CAs.
 func (r *variableReader) authorities(c *Connection, name string) {
 	v, ok := r.find(name)
 	if !ok {
@@ -197,9 +193,9 @@ func (r *variableReader) authorities(c *Connection, name string) {
 		switch {
 		case err != nil:
 		case !plainWord.MatchString(word):
-			err = fmt.Errorf("%q is not the name of a secret, want a word such as ssh-ca", word)
+			err = fmt.Errorf("%q is not a valid secret name; use a word such as ssh-ca", word)
 		case slices.Contains(all[:i], word):
-			err = fmt.Errorf("%q is named twice", word)
+			err = fmt.Errorf("%q is listed twice", word)
 		}
 	}
 	if r.check(v, err); err == nil && len(all) > 0 {
@@ -224,7 +220,7 @@ func (r *variableReader) kind(into *Kind) {
 			*into = Local
 		default:
 			*into = Kind(name)
-			err = unsupported{fmt.Errorf("connection %q is not supported; there are ssh and local", name)}
+			err = unsupported{fmt.Errorf("connection %q is not supported; use ssh or local", name)}
 		}
 	}
 	r.check(v, err)
@@ -244,12 +240,11 @@ func (r *variableReader) become(into *Become) {
 	method := "sudo"
 	r.text(&method, "ansible_become_method")
 	if v, ok := r.find("ansible_become_method"); ok && strings.TrimPrefix(method, "ansible.builtin.") != "sudo" {
-		r.check(v, unsupported{fmt.Errorf("method %q is not supported; there is sudo", method)})
+		r.check(v, unsupported{fmt.Errorf("method %q is not supported; use sudo", method)})
 	}
 }
 
-// misspelt refuses variables that look like ours and are not. Those of Ansible
-// that mean nothing here are let through.
+// misspelt rejects unknown hrun_ variables. Unknown Ansible variables are allowed.
 func (r *variableReader) misspelt() {
 	known := []string{"hrun_via", "hrun_address", "hrun_ssh_ca", "hrun_state"}
 	for _, name := range r.vars.Names() {

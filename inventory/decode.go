@@ -10,13 +10,12 @@ import (
 	"time"
 )
 
-// decoder fills Go values from nodes, strictly, and collects what does not
-// fit. The YAML library decodes only its own trees, knows no snake_case and
-// stops at the first fault; values from INI files and the command line must
-// come out the same.
+// decoder strictly decodes nodes into Go values and collects all errors. The YAML
+// library cannot do this: it has no snake_case, stops at the first error, and does not
+// handle values from INI files or the command line.
 type decoder struct {
 	variable string  // for the messages
-	secrets  *keeper // nil: what is elsewhere is not read
+	secrets  *keeper // nil disables value sources
 	faults   []error
 }
 
@@ -35,7 +34,7 @@ func (d *decoder) fault(at place, name, nearest string, cause error) {
 	d.faults = append(d.faults, &ParameterError{File: at.file, Line: at.line, Variable: d.variable, Name: name, Nearest: nearest, Cause: cause})
 }
 
-// decode fills into, which can be set. Nothing (null) leaves it as it is.
+// decode fills into, which must be settable. Null leaves it unchanged.
 func (d *decoder) decode(n node, into reflect.Value, name string) {
 	if n.kind == null {
 		return
@@ -90,13 +89,13 @@ func (d *decoder) decode(n node, into reflect.Value, name string) {
 	}
 }
 
-var errSecretValue = errors.New("the value does not fit (it is not shown)")
+var errSecretValue = errors.New("invalid value (not shown because it may be secret)")
 
 func (d *decoder) decodeStruct(n node, into reflect.Value, name string) {
 	if n.kind != mapping {
-		err := fmt.Errorf("it must be a mapping, not %s", n.kind)
+		err := fmt.Errorf("must be a mapping, not %s", n.kind)
 		if n.place.file == extraSource && n.kind == text && name == "" {
-			err = fmt.Errorf("%w: what stands behind = is text; a mapping is given as -e '{%q: {…}}'", err, d.variable)
+			err = fmt.Errorf("%w: KEY=VALUE always sets a string; pass a mapping as -e '{%q: {…}}'", err, d.variable)
 		}
 		d.fault(n.place, name, "", err)
 		return
@@ -115,7 +114,7 @@ func (d *decoder) decodeStruct(n node, into reflect.Value, name string) {
 
 func (d *decoder) decodeMap(n node, into reflect.Value, name string) {
 	if n.kind != mapping {
-		d.fault(n.place, name, "", fmt.Errorf("it must be a mapping, not %s", n.kind))
+		d.fault(n.place, name, "", fmt.Errorf("must be a mapping, not %s", n.kind))
 		return
 	}
 	filled := reflect.MakeMapWithSize(into.Type(), len(n.pairs))
@@ -130,7 +129,7 @@ func (d *decoder) decodeMap(n node, into reflect.Value, name string) {
 
 func (d *decoder) decodeSlice(n node, into reflect.Value, name string) {
 	if n.kind != list {
-		d.fault(n.place, name, "", fmt.Errorf("it must be a list, not %s", n.kind))
+		d.fault(n.place, name, "", fmt.Errorf("must be a list, not %s", n.kind))
 		return
 	}
 	filled := reflect.MakeSlice(into.Type(), len(n.items), len(n.items))
@@ -140,7 +139,7 @@ func (d *decoder) decodeSlice(n node, into reflect.Value, name string) {
 	into.Set(filled)
 }
 
-// decodeScalar decodes a single value, from the text as it is written.
+// decodeScalar decodes a scalar from its original text.
 func decodeScalar(n node, into reflect.Value) error {
 	s, err := n.scalar()
 	if err != nil {
@@ -154,7 +153,7 @@ func decodeScalar(n node, into reflect.Value) error {
 		return nil
 	case *time.Duration:
 		if *target, err = time.ParseDuration(s); err != nil {
-			return fmt.Errorf("%q is not a duration, as 20s or 1m30s", s)
+			return fmt.Errorf("%q is not a duration, such as 20s or 1m30s", s)
 		}
 		return nil
 	}
@@ -177,13 +176,13 @@ func decodeScalar(n node, into reflect.Value) error {
 	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
 		i, err := strconv.ParseInt(digits, base, into.Type().Bits())
 		if err != nil {
-			return numberFault(s, "a whole number", err)
+			return numberFault(s, "an integer", err)
 		}
 		into.SetInt(i)
 	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
 		u, err := strconv.ParseUint(digits, base, into.Type().Bits())
 		if err != nil {
-			return numberFault(s, "a whole number from 0", err)
+			return numberFault(s, "a non-negative integer", err)
 		}
 		into.SetUint(u)
 	case reflect.Float32, reflect.Float64:

@@ -23,9 +23,9 @@ type draft struct {
 	secrets   *keeper
 	script    input.Program    // how inventory scripts are run
 	listed    map[string]bool  // the hosts in the groups of the script that is being read
-	scripted  bool             // a script is being read, which takes names of hosts from wherever it asks
-	literal   map[string]bool  // names of the script that are meant as they are, whatever looks like a range or a port in them
-	settings  map[string]error // hosts with an equals sign in their name, and what is wrong if they have no address
+	scripted  bool             // a script's output is being read; its names may come from any external system
+	literal   map[string]bool  // script host names that are not parsed for ranges or ports
+	settings  map[string]error // hosts with "=" in their name, and the error to report if they have no address
 	exposed   []string         // files that other users can change
 }
 
@@ -35,7 +35,7 @@ type draftHost struct {
 
 type draftGroup struct {
 	hosts, children, parents []string
-	holds                    map[string]bool // what is in hosts
+	holds                    map[string]bool // hosts, as a set
 	inline, files            layer
 	priority                 int // 1 unless ansible_group_priority says otherwise, as with Ansible
 }
@@ -60,7 +60,7 @@ func (d *draft) warn(at place, format string, args ...any) {
 	}
 }
 
-// group returns the group of that name, and makes it if there is none.
+// group returns the named group, creating it if needed.
 func (d *draft) group(name string) *draftGroup {
 	g, ok := d.groups[name]
 	if !ok {
@@ -71,7 +71,7 @@ func (d *draft) group(name string) *draftGroup {
 	return g
 }
 
-// expand returns the hosts that a pattern stands for, and the port in it.
+// expand returns the host names and port of a pattern.
 func (d *draft) expand(pattern string) (names []string, port int, err error) {
 	if d.literal[pattern] {
 		return []string{pattern}, 0, nil
@@ -79,7 +79,7 @@ func (d *draft) expand(pattern string) (names []string, port int, err error) {
 	return expandHosts(pattern)
 }
 
-// addHosts adds what a pattern stands for to a group and returns the names.
+// addHosts expands a pattern, adds the hosts to a group and returns their names.
 func (d *draft) addHosts(group, pattern string, at place) []string {
 	names, port, err := d.expand(pattern)
 	if err != nil && d.scripted && pattern != "" && !strings.ContainsFunc(pattern, unicode.IsControl) {
@@ -110,8 +110,8 @@ func (d *draft) addHosts(group, pattern string, at place) []string {
 	return names
 }
 
-// setHost sets a variable of a host. A later file replaces what an earlier one
-// says; one file must not contradict itself.
+// setHost sets a host variable. A later file overrides an earlier one, but conflicting
+// values within a file are an error.
 func (d *draft) setHost(host, variable string, value node) {
 	vars := d.hosts[host].inline
 	if old, ok := vars[variable]; ok && old.place.file == value.place.file && !old.same(value) {
@@ -138,7 +138,7 @@ func (d *draft) addChild(parent, child string, at place) {
 		return
 	}
 	if child == ungrouped && parent != ungrouped {
-		d.warn(at, "the group %q is ignored as a child of %q: its hosts are those that no group holds", child, parent)
+		d.warn(at, "ignoring group %q as a child of %q: it only contains hosts without a group", child, parent)
 		return
 	}
 	if child == all || parent == ungrouped {
@@ -150,7 +150,7 @@ func (d *draft) addChild(parent, child string, at place) {
 		return
 	}
 	if parent == child || slices.Contains(d.ancestors(parent), child) {
-		d.fault(at.faultf("group %q cannot be a child of %q, which it holds", child, parent))
+		d.fault(at.faultf("group %q cannot be a child of %q, which it contains", child, parent))
 		return
 	}
 	p.children = append(p.children, child)

@@ -6,8 +6,8 @@ import (
 	"unicode/utf16"
 )
 
-// asUTF8 returns a text as UTF-8 with line feeds, however it was saved: with a
-// byte-order mark, in UTF-16, or with lines that end in carriage returns alone.
+// asUTF8 normalizes text to UTF-8 with line feeds. It handles byte-order marks, UTF-16
+// and bare carriage returns.
 func asUTF8(data []byte) []byte {
 	if order := byteOrder(data); order != nil {
 		units := make([]uint16, len(data)/2)
@@ -23,8 +23,8 @@ func asUTF8(data []byte) []byte {
 	return data
 }
 
-// byteOrder returns that of UTF-16, and nil for other text. Without a mark it is
-// told by the first two characters, which are ASCII in all that is read here.
+// byteOrder returns the byte order of UTF-16 text, or nil for other text. Without a BOM,
+// it assumes that the first two characters are ASCII.
 func byteOrder(data []byte) binary.ByteOrder {
 	if len(data) < 4 || len(data)%2 != 0 {
 		return nil

@@ -7,13 +7,13 @@ import (
 
 var (
 	errVault    = error(unsupported{errors.New("it is encrypted with ansible-vault")})
-	errTemplate = error(unsupported{errors.New("it holds a template {{ … }}, and templates are not evaluated; write the value, or tag it !unsafe if the braces are meant")})
+	errTemplate = error(unsupported{errors.New("it contains a template {{ … }}, and templates are not evaluated; use a literal value, or tag it !unsafe to keep the braces")})
 )
 
-// NoMatchError says that a pattern matches no host.
+// NoMatchError reports that a pattern matches no host.
 type NoMatchError struct {
 	Pattern string
-	Nearest string // the host or group of the nearest name; empty if none is near
+	Nearest string // the most similar host or group name, if any
 
 	// Of is how many hosts the subscript had to choose from; 0 if the pattern
 	// matches nothing without its subscript.
@@ -22,16 +22,16 @@ type NoMatchError struct {
 
 func (e *NoMatchError) Error() string {
 	if e.Of > 0 {
-		return fmt.Sprintf("pattern %q matches no host: of %d hosts the subscript chooses none", e.Pattern, e.Of)
+		return fmt.Sprintf("pattern %q matches no host: the subscript selects none of the %d hosts", e.Pattern, e.Of)
 	}
 	return fmt.Sprintf("pattern %q matches no host%s", e.Pattern, suggestion(e.Nearest))
 }
 
-// EmptyGroupError says that a group does not exist or holds no host.
+// EmptyGroupError reports a missing or empty group.
 type EmptyGroupError struct {
 	Group   string
 	Exists  bool   // the group exists, but holds no host
-	Nearest string // the group of the nearest name; empty if none is near
+	Nearest string // the most similar group name, if any
 }
 
 func (e *EmptyGroupError) Error() string {
@@ -41,15 +41,15 @@ func (e *EmptyGroupError) Error() string {
 	return fmt.Sprintf("there is no group %q%s", e.Group, suggestion(e.Nearest))
 }
 
-// ParameterError says what is wrong with a parameter of a recipe, or with a
-// part of a variable.
+// ParameterError reports an unknown or invalid recipe parameter, or part of another
+// variable.
 type ParameterError struct {
 	File     string // "" if the variable was set by a program
-	Line     int    // from 1; 0 if it has none, as on the command line
+	Line     int    // 1-based; 0 if there is none, as with -e
 	Variable string // the recipe's name
-	Name     string // the parameter within it, as "servers[0].port"; empty if the whole is meant
-	Nearest  string // for an unknown parameter: the one of the nearest name
-	Cause    error  // why the value does not fit; nil if the parameter is unknown
+	Name     string // path such as "servers[0].port"; empty for the whole variable
+	Nearest  string // the most similar name, for an unknown parameter
+	Cause    error  // why the value is invalid; nil if the parameter is unknown
 }
 
 func (e *ParameterError) Error() string {

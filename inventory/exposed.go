@@ -17,7 +17,7 @@ func (d *draft) readText(path string) ([]byte, error) {
 	return data, err
 }
 
-// warnOfExposed warns of the files that other users can change, once for all of them.
+// warnOfExposed prints one warning for all files that other users can modify.
 func (d *draft) warnOfExposed() {
 	if len(d.exposed) == 0 {
 		return
@@ -44,14 +44,14 @@ func exposure(path string) string {
 	case !known:
 		return ""
 	case !trusted(file.Uid):
-		return fmt.Sprintf("it belongs to %s, who can have hrun run commands as you by changing it; chown prevents that", nameOf(file.Uid))
+		return fmt.Sprintf("it belongs to %s, who can edit it to run commands as you; fix this with chown", nameOf(file.Uid))
 	case mode&0o002 != 0, mode&0o020 != 0 && !private(file.Uid, file.Gid):
-		return fmt.Sprintf("other users can have hrun run commands as you by changing it (mode %04o); chmod go-w prevents that", mode)
+		return fmt.Sprintf("other users can edit it to run commands as you (mode %04o); fix this with chmod go-w", mode)
 	}
 	return ""
 }
 
-// trusted reports whether the user may decide what hrun does here.
+// trusted reports whether files owned by the user are trusted.
 func trusted(uid uint32) bool {
 	if uid == 0 || int(uid) == os.Geteuid() || os.Geteuid() == 0 && os.Getenv("SUDO_UID") == strconv.Itoa(int(uid)) {
 		return true
@@ -64,8 +64,8 @@ func trusted(uid uint32) bool {
 	return known && directory.Uid == uid
 }
 
-// private reports whether the group is the user's own, which has the same number or at
-// least the same name. Where users have such groups, files are usually writable for them.
+// private reports whether the group is the user's private group, with the same ID or
+// name. Systems with such groups usually make files group-writable.
 func private(uid, gid uint32) bool {
 	if uid == gid {
 		return true

@@ -8,18 +8,16 @@ import (
 	"github.com/hashicorp/go-multierror"
 )
 
-// extraSource is where a variable of the command line comes from.
+// extraSource is the source of command-line variables.
 const extraSource = "-e"
 
-// WithExtra returns the inventory with variables that win over all others, on
-// every host. An assignment is KEY=VALUE (several with spaces between, values
-// quoted as in a shell; they are strings), a mapping in JSON or YAML, or @FILE
-// with such a mapping. A later one wins over an earlier one. Relative paths in
-// values start at the working directory, or at that of FILE.
+// WithExtra returns a copy of the inventory with variables that override all others on
+// every host. An assignment is space-separated KEY=VALUE pairs (strings, with shell
+// quoting), a JSON or YAML mapping, or @FILE containing a mapping. Later assignments
+// win. Paths in values are relative to the working directory, or to FILE's directory.
 //
-// A KEY with dots, as vm.machine.cpus, sets one value inside of a mapping, and
-// leaves the rest as it is: in each host that has the variable, or, where no host
-// has it, in a new one of all hosts.
+// A dotted KEY, such as vm.machine.cpus, sets one entry of a mapping on each host that
+// has the variable. If no host has it, it is created on all hosts.
 func (inv *Inventory) WithExtra(assignments ...string) (*Inventory, error) {
 	said := extra{whole: layer{}}
 	var faults *multierror.Error
@@ -37,7 +35,7 @@ func (inv *Inventory) WithExtra(assignments ...string) (*Inventory, error) {
 	}
 	after, err := assemble(inv.dir, inv.tree, hosts, nil, inv.secrets.renewed())
 	if err == nil {
-		after.warnOfSlips(func(at place) bool { return at.extra }) // of the others it was warned before
+		after.warnOfSlips(func(at place) bool { return at.extra }) // Load already warned about the others
 	}
 	return after, err
 }
@@ -59,7 +57,7 @@ func (x *extra) assign(assignment string, secrets *keeper) error {
 	}
 	root, err := parseYAML(data, at)
 	if err == nil && root.kind != mapping {
-		err = root.place.faultf("extra variables are a mapping of names to values, not %s", root.kind)
+		err = root.place.faultf("extra variables must be a mapping of names to values, not %s", root.kind)
 	}
 	if err != nil {
 		return err
@@ -77,7 +75,7 @@ func (x *extra) assign(assignment string, secrets *keeper) error {
 	return nil
 }
 
-// setKey sets a variable, or a part of one where the key has dots.
+// setKey sets a variable, or part of one if the key is dotted.
 func (x *extra) setKey(key string, value node) error {
 	p, dotted, err := partOf(key, value)
 	switch {
@@ -106,11 +104,11 @@ func (x *extra) assignWords(assignment string) error {
 		key, value, ok := strings.Cut(word, "=")
 		if !ok || key == "" {
 			// The word is not shown: it may be part of a password with a space.
-			return at.faultf("an extra variable is KEY=VALUE, a mapping or @FILE; a value that holds spaces is quoted")
+			return at.faultf("expected KEY=VALUE, a mapping or @FILE; a value with spaces needs quotes inside the shell's quotes: -e 'KEY=\"two words\"'")
 		}
 		said := node{place: at, kind: text, text: value}
 		if !strings.Contains(key, ".") && !isVariableName(key) {
-			return at.faultf("%q is not the name of a variable", key)
+			return at.faultf("%q is not a valid variable name", key)
 		}
 		if err := x.setKey(key, said); err != nil {
 			return err
@@ -119,8 +117,7 @@ func (x *extra) assignWords(assignment string) error {
 	return nil
 }
 
-// isVariableName reports whether Ansible would take a name as that of a
-// variable, and so whether anything could ever ask for it.
+// isVariableName reports whether Ansible accepts the name for a variable.
 func isVariableName(name string) bool {
 	for i, c := range name {
 		letter := 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || c == '_'
@@ -131,7 +128,7 @@ func isVariableName(name string) bool {
 	return true
 }
 
-// at returns the node as if all of it stood at one place.
+// at returns a copy of the node with all positions set to p.
 func (n node) at(p place) node {
 	n.place = p
 	n.items, n.pairs = slices.Clone(n.items), slices.Clone(n.pairs)

@@ -7,11 +7,10 @@ import (
 	"unicode"
 )
 
-// ParameterName returns the name under which an inventory sets a field of a
-// recipe, and whether it can: its yaml tag or else its own name in snake_case
-// (VIP is vip, AuthKey is auth_key). Unexported fields and those tagged "-"
-// cannot be set; the fields of an embedded struct without a tag belong to the
-// struct that embeds it, and it has no name itself.
+// ParameterName returns the inventory name of a recipe field, and whether it can be set.
+// The name is the yaml tag, or the field name in snake_case (VIP is vip, AuthKey is
+// auth_key). Unexported fields and those tagged "-" cannot be set. An untagged embedded
+// struct has no name; its fields are promoted.
 func ParameterName(f reflect.StructField) (name string, ok bool) {
 	tag, _, _ := strings.Cut(f.Tag.Get("yaml"), ",")
 	switch {
@@ -39,8 +38,7 @@ func fieldsOf(v reflect.Value, known map[string]reflect.Value) []string {
 	return names
 }
 
-// snakeCase puts an underscore before each word of a Go name. Letters in a row
-// that are all upper case are one word, with the s of a plural.
+// snakeCase converts a Go name. An acronym, including a plural s, is one word.
 func snakeCase(s string) string {
 	var out strings.Builder
 	letters := []rune(s)

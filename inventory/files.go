@@ -11,10 +11,10 @@ import (
 	"strings"
 )
 
-// fileName names a file as ssh_config(5) does: with tokens such as %h, and
-// variables of the environment.
+// fileName is a path in ssh_config(5) syntax, with tokens such as %h and environment
+// variables.
 type fileName struct {
-	from Value // where it stands
+	from Value // the variable that contains it
 	text string
 }
 
@@ -34,7 +34,7 @@ func fileNames(from Value, text string) []fileName {
 	return all
 }
 
-// unquote takes off the quotes in which ssh_config allows a name.
+// unquote removes ssh_config quotes.
 func unquote(s string) string {
 	if len(s) > 1 && s[0] == '"' && s[len(s)-1] == '"' {
 		return s[1 : len(s)-1]
@@ -42,7 +42,7 @@ func unquote(s string) string {
 	return s
 }
 
-// findFiles finds the files of the connection to the host of that name.
+// findFiles resolves the file paths of a host's connection.
 func (r *variableReader) findFiles(c *sshConnection, name string) {
 	tokens := c.tokens(name)
 	find := func(names []fileName) [][]string {
@@ -62,7 +62,7 @@ func (r *variableReader) findFiles(c *sshConnection, name string) {
 		}
 		c.KeyFiles = append(c.KeyFiles, file)
 	}
-	if c.knownHosts != nil { // else it is what a program has set
+	if c.knownHosts != nil { // otherwise keep the program's value
 		c.KnownHosts = slices.Concat(find(c.knownHosts)...)
 	}
 	if c.globalKnownHosts != nil {
@@ -77,9 +77,8 @@ func (r *variableReader) findFiles(c *sshConnection, name string) {
 	}
 }
 
-// places returns the path of the file. A relative name starts at the directory
-// of the inventory; if there is also such a file in the working directory, where
-// ssh and Ansible look, its path comes second.
+// places resolves the name against the inventory's directory. If the file also exists in
+// the working directory, where ssh and Ansible look, that path comes second.
 func (f fileName) places(tokens *strings.Replacer) ([]string, error) {
 	text, err := expandEnvironment(tokens.Replace(f.text))
 	if err != nil {
@@ -103,7 +102,7 @@ func exists(file string) bool {
 	return err == nil
 }
 
-// tokens returns what replaces the tokens of ssh_config(5) in names of files.
+// tokens returns a replacer for the tokens of ssh_config(5).
 func (c *sshConnection) tokens(name string) *strings.Replacer {
 	pairs := []string{"%%", "%", "%n", name}
 	address := name
@@ -151,8 +150,7 @@ func expandEnvironment(s string) (string, error) {
 	return s, missing
 }
 
-// resolve returns the path of a file that is named here: "~" is the home
-// directory, and a relative path starts at the directory of the inventory.
+// resolve expands "~" and resolves a relative path against the inventory's directory.
 func (p place) resolve(file string) (string, error) {
 	if file == "~" || strings.HasPrefix(file, "~/") {
 		home, err := os.UserHomeDir()
@@ -167,5 +165,5 @@ func (p place) resolve(file string) (string, error) {
 	if filepath.IsAbs(file) || p.base == "" {
 		return file, nil
 	}
-	return filepath.Abs(filepath.Join(p.base, file)) // a shell on this machine starts elsewhere
+	return filepath.Abs(filepath.Join(p.base, file)) // local shells have a different working directory
 }

@@ -8,9 +8,8 @@ import (
 	"strings"
 )
 
-// matcherOf returns what tells the names that a glob or ~REGEX matches, nil for a
-// plain name. A glob must match the whole name, a regular expression its
-// beginning.
+// matcherOf returns a predicate for a glob or ~REGEX, or nil for a plain name. A glob
+// must match the whole name, and a regular expression a prefix.
 func matcherOf(name string) (func(string) bool, error) {
 	if written, ok := strings.CutPrefix(name, "~"); ok {
 		return expression(written)
@@ -40,8 +39,8 @@ func matcherOf(name string) (func(string) bool, error) {
 	return glob.MatchString, nil
 }
 
-// expression returns what tells the names that begin with a match. Go's regular
-// expressions have no (?!…), which people put in front to leave hosts out.
+// expression returns a predicate for a regular expression anchored at the start. It
+// emulates a leading (?!…), which is commonly used to exclude hosts but which Go lacks.
 func expression(written string) (func(string) bool, error) {
 	matches, err := regexp.Compile(`^(?:` + written + `)`)
 	if err == nil {
@@ -54,21 +53,21 @@ func expression(written string) (func(string) bool, error) {
 			}
 			without, inside := regexp.Compile(`^(?:` + rest[:end] + `)`)
 			if inside != nil {
-				continue // this bracket belongs to what is left out
+				continue // this parenthesis is inside the lookahead
 			}
 			more, err := expression(rest[end+1:])
 			return func(name string) bool { return !without.MatchString(name) && more(name) }, err
 		}
 	}
 	if perl := (*syntax.Error)(nil); errors.As(err, &perl) && perl.Code == syntax.ErrInvalidPerlOp {
-		return nil, fmt.Errorf("%w; to leave hosts out, add a part such as !~REGEX", err)
+		return nil, fmt.Errorf("%w; to exclude hosts, add a part such as !~REGEX", err)
 	}
 	return nil, err
 }
 
-// alternates reports whether a regular expression has a | that is in no brackets.
+// alternates reports whether a regular expression has a top-level |.
 func alternates(written string) bool {
-	depth := 1 // of the one that it begins in
+	depth := 1 // the text starts inside a group
 	for i := 0; i < len(written); i++ {
 		switch written[i] {
 		case '\\':

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// nodeOf returns what a YAML file would hold for a Go value. No YAML is written
-// on the way, so text is kept to the byte.
+// nodeOf converts a Go value to a node. It bypasses YAML, so strings are preserved
+// exactly.
 func nodeOf(v reflect.Value, depth int) (node, error) {
 	if depth > maxDepth {
 		return node{}, errDepth
@@ -58,10 +58,10 @@ func nodeOf(v reflect.Value, depth int) (node, error) {
 		err := structPairs(v, depth, &all)
 		return node{kind: mapping, pairs: all.all}, err
 	}
-	return node{}, fmt.Errorf("a %s has no form in an inventory", v.Type())
+	return node{}, fmt.Errorf("a %s cannot be represented in an inventory", v.Type())
 }
 
-// marshalled returns the node of a value that says itself how it is written.
+// marshalled converts a value that has its own marshaler.
 func marshalled(v any, depth int) (n node, ok bool, err error) {
 	switch v := v.(type) {
 	case time.Duration:
@@ -87,7 +87,7 @@ func marshalled(v any, depth int) (n node, ok bool, err error) {
 	return node{}, false, nil
 }
 
-// floatText writes a number so that it is read as one with a fraction again.
+// floatText formats a number so that it parses as a float again.
 func floatText(f float64, bits int) string {
 	switch {
 	case math.IsNaN(f):
@@ -112,7 +112,7 @@ func mapNode(v reflect.Value, depth int) (node, error) {
 			return node{}, err
 		}
 		if !all.add(entry{key: fmt.Sprint(key.Interface()), value: value}) {
-			return node{}, fmt.Errorf("two keys of a %s are written %v", v.Type(), key)
+			return node{}, fmt.Errorf("two keys of a %s both encode as %v", v.Type(), key)
 		}
 	}
 	slices.SortFunc(all.all, func(a, b entry) int { return strings.Compare(a.key, b.key) })

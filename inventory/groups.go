@@ -13,7 +13,7 @@ func (d *draft) readGroups(data []byte, at place) {
 	switch {
 	case root.kind == null:
 	case root.kind != mapping:
-		d.fault(root.place.faultf("an inventory is a mapping of groups, not %s", root.kind))
+		d.fault(root.place.faultf("an inventory must be a mapping of groups, not %s", root.kind))
 	default:
 		if plugin, ok := root.get("plugin"); ok {
 			d.fault(plugin.place.faultf("this configures the inventory plugin %q; plugins are not supported", plugin.text))
@@ -52,14 +52,26 @@ func (d *draft) readGroup(group entry) {
 				}
 			}
 		default:
-			if d.scripted && nearest(section.key, sections) == "" { // its user cannot always change what it prints
+			if d.scripted && nearest(section.key, sections) == "" { // users cannot always fix a script's output
 				d.warn(section.place, "group %q: %q is ignored; a group has hosts, vars and children", group.key, section.key)
 				continue
 			}
-			d.fault(section.place.faultf("group %q: unknown key %q%s; a group has hosts, vars and children", group.key, section.key,
-				suggestion(nearest(section.key, sections))))
+			d.fault(section.place.faultf("group %q: unknown key %q%s", group.key, section.key, sectionHint(group.key, section.key)))
 		}
 	}
+}
+
+// sectionHint explains an unknown key of a group. Unless it is a typo, it is usually a
+// misplaced variable: a recipe's parameters have the same name as its group.
+func sectionHint(group, key string) string {
+	const valid = "; a group has hosts, vars and children"
+	switch near := nearest(key, sections); {
+	case near != "":
+		return suggestion(near) + valid
+	case group == all:
+		return valid + `. Put variables and recipe parameters under "all: vars: ` + key + `:"`
+	}
+	return valid + `. Put variables under "vars:", or, if ` + group + ` is a recipe, its parameters under "all: vars: ` + group + `:"`
 }
 
 func (d *draft) readHost(group string, host entry) {
@@ -77,16 +89,16 @@ func (d *draft) readHost(group string, host entry) {
 	}
 }
 
-// pairsOf returns the pairs of a mapping. Nothing is an empty mapping.
+// pairsOf returns the pairs of a mapping. Null counts as empty.
 func (d *draft) pairsOf(e entry) []entry {
 	if e.value.kind != null && e.value.kind != mapping {
-		d.fault(e.value.place.faultf("%s: it must be a mapping, not %s", e.key, e.value.kind))
+		d.fault(e.value.place.faultf("%s: must be a mapping, not %s", e.key, e.value.kind))
 	}
 	return e.value.pairs
 }
 
-// alone makes a mapping of a single name: hosts: web1 is short for one host. Two
-// names are left as they are, and refused.
+// alone converts the shorthand "hosts: web1" to a mapping. Several names are left
+// unchanged, and rejected later.
 func alone(e entry) entry {
 	if e.value.kind == text && !strings.Contains(e.value.text, " ") {
 		at := e.value.place

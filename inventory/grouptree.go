@@ -2,13 +2,13 @@ package inventory
 
 import "slices"
 
-// ungrouped is the group of the hosts that no other group holds.
+// ungrouped is the group of hosts that are in no other group.
 const ungrouped = "ungrouped"
 
 // groupTree is the groups of an inventory, without "all" and ungrouped.
 type groupTree struct {
 	names    []string            // in the order of the files
-	hosts    map[string][]string // that a group holds itself, in the order of the files
+	hosts    map[string][]string // direct members, in file order
 	children map[string][]string
 }
 
@@ -44,7 +44,7 @@ func (t groupTree) members(group string) []string {
 	return unique(found)
 }
 
-// unique returns the names, each where it first stands.
+// unique removes duplicates, keeping the first occurrence.
 func unique(names []string) []string {
 	var once []string
 	seen := map[string]bool{}

@@ -1,30 +1,27 @@
-// Package inventory says which hosts exist, in which groups, how each is
-// reached, and what is known about them. It reads the INI and YAML inventories
-// of Ansible, with group_vars and host_vars.
+// Package inventory describes hosts: their groups, connections and variables. It reads
+// Ansible's INI and YAML inventories, including group_vars and host_vars.
 //
-// It differs from Ansible on purpose in these points:
-//   - A group's variables count by the closeness of the group alone, never by
-//     where they are kept: group_vars/all does not win over [web:vars].
-//   - Under [group:vars], values are strings, as Ansible documents it; only a
-//     pair of quotes around the whole value is taken off, and a comment behind
-//     a number or another literal of Python.
-//   - What Ansible skips with a warning (an unknown key of a group, one host
-//     defined twice in a file with different values) is an error.
-//   - Dates and times of day in YAML stay text.
-//   - Templates are not evaluated: a variable that is used and holds
-//     {{ … }} is an error, unless it is tagged !unsafe.
+// It deliberately differs from Ansible in these ways:
+//   - The precedence of a group variable depends only on the group, not on the
+//     file: group_vars/all does not override [web:vars].
+//   - Values under [group:vars] are strings, as Ansible documents. Only enclosing
+//     quotes and a comment after a Python literal are removed.
+//   - Problems that Ansible only warns about are errors, such as an unknown group
+//     key, or conflicting definitions of a host in one file.
+//   - YAML dates and times remain strings.
+//   - Templates are not evaluated. Using a variable that contains {{ … }} is an
+//     error, unless it is tagged !unsafe.
 //   - There is no implicit localhost.
 //
-// [Sources.Warn] is told where the first point changes a value.
+// [Sources.Warn] is called if the first difference affects a value.
 package inventory
 
 import "net/netip"
 
-// Host is one machine: its name, its groups, how it is reached, and what the
-// inventory says about it.
+// Host is a machine with its groups, connection settings and variables.
 type Host struct {
 	Name   string   // unique; what patterns match and known_hosts is keyed by
-	Groups []string // every group that holds it, directly or through a child, in ASCII order; "all" and "ungrouped" are not listed
+	Groups []string // direct and inherited groups, sorted, without "all" and "ungrouped"
 
 	Connection Connection
 
@@ -35,5 +32,5 @@ type Host struct {
 	Vars Vars // every variable, after merging
 
 	secrets *keeper // nil if it belongs to no inventory
-	unfit   []unfit // why it cannot be connected to; see [Host.WithPasswords]
+	unfit   []unfit // unsupported connection settings; see [Host.WithPasswords]
 }

@@ -8,7 +8,7 @@ import (
 	"unicode"
 )
 
-// maxRange bounds how many hosts one pattern may stand for.
+// maxRange limits the number of hosts that one pattern expands to.
 const maxRange = 65536
 
 // expandHosts reads a host of an inventory, such as node[01:03].example:2222,
@@ -53,8 +53,8 @@ func splitPort(s string) (name string, port int, err error) {
 	return unwrap(s[:colon]), port, nil
 }
 
-// unwrap takes off the brackets around a whole name: those of [::1], [web] and
-// [web[1:3]], but not those of [1:3], which is a range.
+// unwrap removes brackets around a whole name, as in [::1], [web] and [web[1:3]], but
+// not those of a range such as [1:3].
 func unwrap(name string) string {
 	inner, opened := strings.CutPrefix(name, "[")
 	inner, closed := strings.CutSuffix(inner, "]")
@@ -95,7 +95,7 @@ func expandRanges(name string) ([]string, error) {
 		return nil, err
 	}
 	if len(middle)*len(tails) > maxRange {
-		return nil, fmt.Errorf("it stands for more than %d hosts", maxRange)
+		return nil, fmt.Errorf("it expands to more than %d hosts", maxRange)
 	}
 	var all []string
 	for _, m := range middle {
@@ -115,7 +115,7 @@ func expandRange(s string) ([]string, error) {
 	if len(parts) == 3 {
 		var err error
 		if step, err = strconv.Atoi(parts[2]); err != nil || step < 1 {
-			return nil, fmt.Errorf("range [%s]: the step is not a number above 0", s)
+			return nil, fmt.Errorf("range [%s]: the step must be a positive number", s)
 		}
 	}
 	first, last := parts[0], parts[1]
@@ -130,7 +130,7 @@ func expandRange(s string) ([]string, error) {
 		return nil, fmt.Errorf("range [%s] ends before it begins", s)
 	}
 	if (to-from)/step >= maxRange {
-		return nil, fmt.Errorf("range [%s] stands for more than %d hosts", s, maxRange)
+		return nil, fmt.Errorf("range [%s] expands to more than %d hosts", s, maxRange)
 	}
 	var all []string
 	for i := from; i <= to; i += step {
@@ -139,11 +139,10 @@ func expandRange(s string) ([]string, error) {
 	return all, nil
 }
 
-// letters is what a range of letters runs over, in Ansible's order.
+// letters is the alphabet of letter ranges, in Ansible's order.
 const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
-// rangeEnds returns the ends as numbers, and what shows a number as it stands
-// in a name.
+// rangeEnds returns the bounds as numbers, and a function that formats each element.
 func rangeEnds(first, last string) (from, to int, show func(int) string, err error) {
 	if len(first) == 1 && len(last) == 1 && strings.Contains(letters, first) && strings.Contains(letters, last) {
 		return strings.Index(letters, first), strings.Index(letters, last), func(i int) string { return letters[i : i+1] }, nil
@@ -151,12 +150,12 @@ func rangeEnds(first, last string) (from, to int, show func(int) string, err err
 	a, errFirst := strconv.ParseUint(first, 10, 31)
 	b, errLast := strconv.ParseUint(last, 10, 31)
 	if errFirst != nil || errLast != nil {
-		return 0, 0, nil, fmt.Errorf("the ends are neither two numbers nor two letters")
+		return 0, 0, nil, fmt.Errorf("the bounds must be two numbers or two letters")
 	}
 	width := 0
 	if len(first) > 1 && first[0] == '0' {
 		if len(first) != len(last) {
-			return 0, 0, nil, fmt.Errorf("with leading zeros both ends must be of one length")
+			return 0, 0, nil, fmt.Errorf("bounds with leading zeros must have the same length")
 		}
 		width = len(first)
 	}

@@ -16,8 +16,7 @@ type iniSection struct {
 	kind  string // "hosts", "vars" or "children"
 }
 
-// iniReference is a line that speaks of a group which must be defined by the
-// end of the file, though maybe further down.
+// iniReference refers to a group that must be defined by the end of the file.
 type iniReference struct {
 	place   place
 	group   string
@@ -70,7 +69,7 @@ func (d *draft) readINI(data []byte, at place) {
 	d.resolve(references)
 }
 
-// lineEnds are those of Windows and of old Macs, which a file may have here and there.
+// lineEnds handles Windows and classic Mac line endings, which may be mixed.
 var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 
 func iniLines(data []byte) []string { return strings.Split(lineEnds.Replace(string(data)), "\n") }
@@ -104,16 +103,16 @@ func (s iniSection) check() error {
 		return fmt.Errorf("section [%s:%s] has an unknown kind%s", s.group, s.kind, suggestion(nearest(s.kind, sections)))
 	}
 	if strings.ContainsAny(s.group, " \t") { // a YAML file may have such groups, as with Ansible
-		return fmt.Errorf("%q is not the name of a group", s.group)
+		return fmt.Errorf("%q is not a valid group name", s.group)
 	}
 	return checkGroupName(s.group)
 }
 
-// checkGroupName refuses what is not a name. Scripts take names from tags and
-// systems, which may have spaces, colons and brackets.
+// checkGroupName rejects invalid names. It allows spaces, colons and brackets, because
+// scripts derive group names from tags.
 func checkGroupName(name string) error {
 	if name == "" || strings.ContainsFunc(name, unicode.IsControl) {
-		return fmt.Errorf("%q is not the name of a group", name)
+		return fmt.Errorf("%q is not a valid group name", name)
 	}
 	return nil
 }
@@ -141,7 +140,7 @@ func (d *draft) readHostLine(group, line string, at place) {
 		key, value, ok := strings.Cut(field, "=")
 		if !ok || key == "" {
 			// The word is not shown: it may be part of a password with a space.
-			d.fault(at.faultf("a variable of a host has the form key=value; a value that holds spaces is quoted"))
+			d.fault(at.faultf("host variables must have the form key=value; quote values that contain spaces"))
 			continue
 		}
 		parsed, err := parseLiteral(value, at)
@@ -155,13 +154,13 @@ func (d *draft) readHostLine(group, line string, at place) {
 	}
 }
 
-// settingFault is about a line that seems to set a variable where a host should
-// stand, as http_port=80 under [web].
+// settingFault returns the error for a variable in a host section, such as http_port=80
+// under [web].
 func (p place) settingFault(group, key string) error {
 	if group == ungrouped {
 		group = all
 	}
-	return p.faultf("a host cannot be called %s=…; is a line [%s:vars] missing above it?", key, group)
+	return p.faultf("%s=… is not a valid host name; is a [%s:vars] header missing above it?", key, group)
 }
 
 // refuseSettings reports the hosts with an equals sign in their name that have no
@@ -173,7 +172,7 @@ func (d *draft) refuseSettings(hosts []Host) {
 	for _, h := range hosts {
 		if fault := d.settings[h.Name]; fault != nil {
 			h.secrets = d.secrets
-			connect(&h) // its faults are found again when all hosts are connected
+			connect(&h) // errors are reported later, by assemble
 			if h.Connection.Kind == SSH && h.Connection.Address == "" {
 				d.fault(fault)
 			}
@@ -206,20 +205,18 @@ func configures(data []byte) bool {
 
 var setting = regexp.MustCompile(`^[\w.-]+\s*(=|:\s)`)
 
-// isOurs reports whether a variable is one of those that say how a host is
-// reached.
+// isOurs reports whether a variable has the prefix of a connection variable.
 func isOurs(name string) bool {
 	return strings.HasPrefix(name, "ansible_") || strings.HasPrefix(name, "hrun_")
 }
 
-// parseVarsLine reads key = value. The value is a string, whatever it looks
-// like. Quotes around the whole of it do not belong to it, nor does a comment
-// behind what Python would read without it; in other text, # is a character.
+// parseVarsLine parses key = value. The value is always a string. Enclosing quotes and a
+// comment after a Python literal are removed; elsewhere, # is an ordinary character.
 func parseVarsLine(line string, at place) (string, node, error) {
 	key, value, ok := strings.Cut(line, "=")
 	key, value = strings.TrimSpace(key), strings.TrimSpace(value)
 	if !ok || key == "" {
-		return "", node{}, errors.New("a variable of a group has the form key=value")
+		return "", node{}, errors.New("group variables must have the form key=value")
 	}
 	r := literalReader{rest: value, at: at}
 	if read, ok := r.all(); ok {
@@ -231,9 +228,9 @@ func parseVarsLine(line string, at place) (string, node, error) {
 	return key, node{place: at, kind: text, text: value}, nil
 }
 
-// resolve carries out the references to groups that exist and reports the rest.
+// resolve resolves group references and reports undefined groups.
 func (d *draft) resolve(references []iniReference) {
-	suggest := 10 // each takes a look at all groups
+	suggest := 10 // each suggestion scans all groups
 	for _, r := range references {
 		if _, ok := d.groups[r.group]; ok {
 			r.resolve()

@@ -4,8 +4,8 @@ import (
 	"slices"
 )
 
-// Inventory is an immutable set of hosts. Its methods may be called from
-// several goroutines at once. What they return is shared: change none of it.
+// Inventory is an immutable set of hosts, safe for concurrent use. Callers must not
+// modify the values that its methods return.
 type Inventory struct {
 	dir      string
 	tree     groupTree
@@ -15,10 +15,9 @@ type Inventory struct {
 	secrets  *keeper
 }
 
-// New returns an inventory of the given hosts, in that order. Their variables
-// are applied to them as those of a file are: ansible_user in Vars wins over
-// Connection.User. Faults are names that are empty or twice there, and whatever
-// [Load] refuses; they come as a [*multierror.Error].
+// New returns an inventory of the given hosts, in order. Variables apply as they do in a
+// file: ansible_user in Vars overrides Connection.User. It returns a [*multierror.Error]
+// for empty or duplicate names and anything that [Load] rejects.
 func New(hosts ...Host) (*Inventory, error) {
 	declared := slices.Clone(hosts)
 	for i := range declared {
@@ -27,10 +26,10 @@ func New(hosts ...Host) (*Inventory, error) {
 	return assemble("", newGroupTree(hosts), declared, nil, newKeeper(Sources{}))
 }
 
-// Hosts returns all hosts, in the order of the files.
+// Hosts returns all hosts in file order.
 func (inv *Inventory) Hosts() []Host { return slices.Clone(inv.hosts) }
 
-// Host returns the host of that name, and whether there is one.
+// Host returns the named host and whether it exists.
 func (inv *Inventory) Host(name string) (Host, bool) {
 	i, ok := inv.byName[name]
 	if !ok {
@@ -39,9 +38,9 @@ func (inv *Inventory) Host(name string) (Host, bool) {
 	return inv.hosts[i], true
 }
 
-// Group returns the hosts of a group: its own in the order of the files, then
-// those of its children. "all" is every host, "ungrouped" those in no group.
-// A group that does not exist or has no host is an [*EmptyGroupError].
+// Group returns a group's direct members in file order, followed by those of its
+// children. "all" has every host, and "ungrouped" those without a group. It returns an
+// [*EmptyGroupError] if the group is missing or empty.
 func (inv *Inventory) Group(name string) ([]Host, error) {
 	hosts, exists := inv.group(name)
 	if len(hosts) > 0 {
@@ -54,13 +53,11 @@ func (inv *Inventory) Group(name string) ([]Host, error) {
 	return nil, e
 }
 
-// Groups returns the names of the groups, in the order of the files, without
-// "all" and "ungrouped".
+// Groups returns the group names in file order, without "all" and "ungrouped".
 func (inv *Inventory) Groups() []string { return slices.Clone(inv.tree.names) }
 
-// Members returns the names of the hosts that a group holds itself and not
-// through a child, in the order of the files. For "all" there are none, because
-// even a host without a group is held by "ungrouped".
+// Members returns the names of a group's direct members in file order. "all" has none,
+// because hosts without a group belong to "ungrouped".
 func (inv *Inventory) Members(group string) []string {
 	if group != ungrouped {
 		return slices.Clone(inv.tree.hosts[group])
@@ -69,9 +66,8 @@ func (inv *Inventory) Members(group string) []string {
 	return namesOf(hosts)
 }
 
-// Children returns the names of the groups that a group holds directly, in the
-// order of the files. Those of "all" are the groups that no other group holds,
-// without "ungrouped".
+// Children returns the names of a group's direct children in file order. The children of
+// "all" are the top-level groups, without "ungrouped".
 func (inv *Inventory) Children(group string) []string {
 	if group != all {
 		return slices.Clone(inv.tree.children[group])

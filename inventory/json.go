@@ -14,8 +14,7 @@ func isJSON(data []byte) bool {
 	return len(start) > 0 && (start[0] == '{' || start[0] == '[') && utf8.Valid(start) && json.Valid(start)
 }
 
-// parseJSON reads what isJSON has found to be JSON. If the place is a line, so is
-// that of each value.
+// parseJSON parses data accepted by isJSON. It tracks line numbers if the place has one.
 func parseJSON(data []byte, at place) (node, error) {
 	r := jsonReader{data: data, tokens: json.NewDecoder(bytes.NewReader(data)), at: at}
 	r.tokens.UseNumber()
@@ -28,7 +27,7 @@ type jsonReader struct {
 	tokens  *json.Decoder
 	at      place // of the last token
 	counted int   // bytes whose lines are counted
-	keys    int   // of the last object: the next one is often alike
+	keys    int   // size of the last object, as a capacity hint
 }
 
 func (r *jsonReader) next() (json.Token, error) {
@@ -96,7 +95,7 @@ func (r *jsonReader) readObject(n node, depth int) (node, error) {
 			e.value.place = e.place
 		}
 		if !all.add(e) {
-			return node{}, e.place.faultf("key %q stands here twice", e.key)
+			return node{}, e.place.faultf("duplicate key %q", e.key)
 		}
 	}
 	n.kind, n.pairs, r.keys = mapping, all.all, len(all.all)

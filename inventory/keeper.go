@@ -12,17 +12,16 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 )
 
-// keeper reads values from where an inventory names them, and knows all secrets
-// that were read. It may be used from several goroutines.
+// keeper reads value sources and tracks the secrets that it has read. It is safe for
+// concurrent use.
 //
-// The environment and files are read whenever a value is needed, as it may have
-// been rotated. The output of a command and secrets of a store are kept until the
-// end of a run, and what a person has typed, has come through a pipe or was encrypted
-// by ansible-vault for good.
+// Environment variables and files are read on every use, since they may be rotated.
+// Command output and stored secrets are cached for one run. Prompted, piped and
+// ansible-vault values are cached permanently.
 type keeper struct {
 	from    Sources
-	longest int     // bytes of a file that people write
-	secrets *learnt // of inventories made of this one, too
+	longest int     // size limit for inventory files, in bytes
+	secrets *learnt // shared with derived inventories
 
 	confined  bool                              // reads nothing on the control node; see [Parse]
 	runSecret func(name string) (string, error) // see [Run.Secret]
@@ -38,7 +37,7 @@ type cache struct {
 	vaults passwords // of ansible-vault
 }
 
-// passwords are those that a function returns once they are needed.
+// passwords holds lazily loaded passwords.
 type passwords struct {
 	mu   sync.Mutex
 	read bool
@@ -46,12 +45,12 @@ type passwords struct {
 	err  error
 }
 
-// answer is what comes of reading a value.
+// answer is the result of reading a value.
 type answer struct {
 	over    chan struct{} // closed once the rest is set
 	value   string
 	err     error
-	lasting bool // after the end of a run
+	lasting bool // outlives the run
 	aborted bool // the context of the run that read it has ended
 }
 
@@ -59,8 +58,8 @@ func newKeeper(from Sources) *keeper {
 	return &keeper{from: from, longest: input.Inventory, secrets: &learnt{isIn: map[Password]bool{}}, cache: &cache{answers: map[string]*answer{}}}
 }
 
-// keeper returns that of the host's inventory. A host that has none reads what
-// the zero [Sources] do.
+// keeper returns the inventory's keeper, or one with the zero [Sources] for a standalone
+// host.
 func (h Host) keeper() *keeper {
 	if h.secrets == nil {
 		return newKeeper(Sources{})
@@ -68,7 +67,7 @@ func (h Host) keeper() *keeper {
 	return h.secrets
 }
 
-// renewed returns the keeper of an inventory that is made of this one.
+// renewed returns a keeper for a derived inventory.
 func (k *keeper) renewed() *keeper {
 	made := &keeper{from: k.from, longest: k.longest, secrets: k.secrets, confined: k.confined, runSecret: k.runSecret, cache: &cache{}}
 	k.vaults.mu.Lock()
@@ -81,7 +80,7 @@ func (k *keeper) renewed() *keeper {
 	return made
 }
 
-// expire forgets what is not kept for longer than a run.
+// expire drops the values that are cached for one run.
 func (k *keeper) expire() {
 	k.mu.Lock()
 	maps.DeleteFunc(k.answers, func(_ string, a *answer) bool { return a.done() && a.passing() })
@@ -100,13 +99,13 @@ func (a *answer) done() bool {
 	}
 }
 
-// passing reports whether an answer that is there is kept for one run only.
+// passing reports whether a completed answer expires with the run.
 func (a *answer) passing() bool { return !a.lasting || a.err != nil }
 
-// context is that of the run, which ends all waiting.
+// context returns the run's context.
 func (k *keeper) context() context.Context { return cmp.Or(k.from.Context, context.Background()) }
 
-// readFile returns the text of a file that people write.
+// readFile reads an inventory or variables file.
 func (k *keeper) readFile(path string) ([]byte, error) {
 	if k.confined {
 		return nil, errConfined
@@ -115,9 +114,9 @@ func (k *keeper) readFile(path string) ([]byte, error) {
 	return asUTF8(data), err
 }
 
-// once returns what read returns for that key the first time. Nobody else waits for
-// that but who needs the same value. An error is not kept, unless a person gave no
-// answer, who would be asked again for each host.
+// once caches the result of read by key. Only callers with the same key wait for it.
+// Errors are not cached, except for a failed prompt, which would otherwise repeat for
+// each host.
 func (k *keeper) once(key string, lasting bool, read func() (string, error)) (string, error) {
 	k.mu.Lock()
 	a, asked := k.answers[key]
@@ -139,7 +138,7 @@ func (k *keeper) once(key string, lasting bool, read func() (string, error)) (st
 		}
 		return a.value, a.err
 	}
-	a.err = errors.New("reading it has panicked")
+	a.err = errors.New("panic while reading the value")
 	defer func() {
 		if a.err != nil && !strings.HasPrefix(key, "prompt\x00") {
 			a.aborted = k.context().Err() != nil
@@ -154,7 +153,7 @@ func (k *keeper) once(key string, lasting bool, read func() (string, error)) (st
 	return a.value, a.err
 }
 
-// vaultPasswords returns those of ansible-vault.
+// vaultPasswords returns the ansible-vault passwords.
 func (k *keeper) vaultPasswords() ([]Password, error) {
 	k.vaults.mu.Lock()
 	defer k.vaults.mu.Unlock()
@@ -168,8 +167,8 @@ func (k *keeper) vaultPasswords() ([]Password, error) {
 	return k.vaults.all, k.vaults.err
 }
 
-// decrypt decrypts what ansible-vault has encrypted. What is in a whole file is
-// learnt value by value.
+// decrypt decrypts ansible-vault data. The values in a whole file are registered as
+// secrets separately.
 func (k *keeper) decrypt(text string) (string, error) {
 	passwords, err := k.vaultPasswords()
 	if err != nil {
@@ -183,7 +182,7 @@ func (k *keeper) vaulted(text string) (string, error) {
 	return k.once("vault\x00"+text, true, func() (string, error) { return k.decrypt(text) })
 }
 
-// know keeps a secret.
+// know registers a secret for masking.
 func (k *keeper) know(secret string) { k.secrets.add(Password(secret)) }
 
 func (k *keeper) all() []Password { return k.secrets.all() }

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// parseBool reads a value where a boolean is wanted, in all spellings that
-// Ansible takes there (its module_utils/parsing/convert_bool.py).
+// parseBool accepts the same spellings as Ansible
+// (module_utils/parsing/convert_bool.py).
 func parseBool(s string) (value, ok bool) {
 	switch strings.ToLower(strings.TrimSpace(s)) {
 	case "true", "yes", "on", "t", "y", "1":
@@ -18,9 +18,9 @@ func parseBool(s string) (value, ok bool) {
 	return false, false
 }
 
-// parseLiteral reads s as a Python literal: None, True, False, numbers,
-// strings, and lists, tuples, sets and dicts of them. Anything else is the text
-// itself, as Ansible's INI files have it (Python's ast.literal_eval).
+// parseLiteral parses a Python literal (None, booleans, numbers, strings, lists, tuples,
+// sets and dicts), as Ansible does in INI files with ast.literal_eval. Anything else is
+// a string.
 func parseLiteral(s string, at place) (node, error) {
 	r := literalReader{rest: s, at: at}
 	n, ok := r.all()

@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// strings reads one string or several side by side, which are one.
+// strings parses and concatenates adjacent string literals.
 func (r *literalReader) strings() (node, bool) {
 	all := node{place: r.at, kind: text}
 	found := false
@@ -59,8 +59,8 @@ func (r *literalReader) string() (string, bool) {
 	return out.String(), true
 }
 
-// unescape reads the escape that s begins with. An unknown one stays as it is,
-// as in Python; a malformed one is "\xff".
+// unescape parses the escape at the start of s. As in Python, an unknown escape is kept;
+// a malformed one yields "\xff".
 func unescape(s string) (escaped, rest string) {
 	if i := strings.IndexByte("\n\\'\"abfnrtv", s[1]); i >= 0 {
 		return []string{"", `\`, "'", `"`, "\a", "\b", "\f", "\n", "\r", "\t", "\v"}[i], s[2:]

@@ -12,21 +12,20 @@ import (
 	"strings"
 )
 
-// Load reads inventories: files, directories of files, and lists of hosts such
-// as "host1,host2,". A file is YAML if it is called .yml, .yaml or .json, or if
-// it has no such ending and looks like it, and INI otherwise; a program that is
-// executable is run with --list, and what it prints is read. Beside each
-// inventory, group_vars and host_vars are read. A later inventory wins over an
-// earlier one.
+// Load reads inventory files, directories, and host lists such as "host1,host2,". A file
+// is parsed as YAML if its extension is .yml, .yaml or .json or its content looks like
+// YAML, and as INI otherwise. An executable is run with --list. Load also reads
+// group_vars and host_vars next to each inventory. Later inventories override earlier
+// ones.
 //
-// The error is a [*multierror.Error] of every fault that was found; each
-// begins with file and line. Inventory plugins and TOML are refused. What
-// ansible-vault has encrypted needs [Sources.Load]: a whole file that is, is an
-// error without, and a single value only where it is used.
+// All errors are returned in a [*multierror.Error], each with its file and line.
+// Inventory plugins and TOML are not supported. For ansible-vault, use [Sources.Load];
+// otherwise an encrypted file fails to load, and an encrypted value fails when it is
+// used.
 func Load(paths ...string) (*Inventory, error) { return Sources{}.Load(paths...) }
 
 func (d *draft) load(paths []string) (*Inventory, error) {
-	var bases []string // of the last inventory last: its variables win
+	var bases []string // in order of increasing precedence
 	dir := ""
 	for _, path := range paths {
 		base, err := d.readSource(path)
@@ -44,7 +43,7 @@ func (d *draft) load(paths []string) (*Inventory, error) {
 	}
 	d.warnOfVarsDirs(bases)
 	d.warnOfExposed()
-	if ctx := d.secrets.context(); ctx.Err() != nil { // what is missing now is no fault of the files
+	if ctx := d.secrets.context(); ctx.Err() != nil { // other errors may be due to the cancellation
 		return nil, context.Cause(ctx)
 	}
 	return d.assemble(dir)
@@ -58,7 +57,7 @@ func (d *draft) readSource(path string) (base string, err error) {
 			d.readNames(path)
 			return "", nil
 		}
-		return "", fmt.Errorf("inventory: %w (a list of hosts has a comma: %q)", err, path+",")
+		return "", fmt.Errorf("inventory: %w (a host list needs a comma: %q)", err, path+",")
 	}
 	if info.IsDir() {
 		return path, d.readDir(path, path)
@@ -72,15 +71,14 @@ func (d *draft) readNames(literal string) {
 		at := place{file: literal}
 		switch name = strings.TrimSpace(name); {
 		case strings.Contains(name, " "):
-			d.fault(at.faultf("%q is not a host name; commas stand between names", name))
+			d.fault(at.faultf("%q is not a host name; separate names with commas", name))
 		case name != "":
 			d.addHosts(ungrouped, name, at)
 		}
 	}
 }
 
-// readDir reads the files of a directory in ASCII order, and those of the
-// directories in it.
+// readDir reads a directory recursively, in ASCII order.
 func (d *draft) readDir(dir, base string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -107,7 +105,7 @@ func (d *draft) readDir(dir, base string) error {
 	return nil
 }
 
-// isIgnored reports whether Ansible passes over an entry of a directory.
+// isIgnored reports whether Ansible skips a directory entry.
 func isIgnored(e fs.DirEntry) bool {
 	name := e.Name()
 	ignored := []string{".pyc", ".pyo", ".swp", ".bak", ".rpm", ".md", ".txt", ".rst", ".orig", ".cfg", ".retry"}
@@ -135,23 +133,23 @@ func (d *draft) readFile(path, base string, named bool) error {
 func (d *draft) readFormat(data []byte, at place, named bool) error {
 	switch ext := filepath.Ext(at.file); {
 	case ext == ".toml":
-		return at.faultf("TOML inventories are not supported; write YAML or INI")
+		return at.faultf("TOML inventories are not supported; use YAML or INI")
 	case ext == ".yml" || ext == ".yaml" || ext == ".json" || ext != ".ini" && looksLikeYAML(data):
 		d.readGroups(data, at)
 	case ext == ".ini" && !named && configures(data):
-		d.warn(at, "it is not read: it has settings of a program, and no hosts")
+		d.warn(at, "skipped: the file has settings but no hosts")
 	default:
 		d.readINI(data, at)
 	}
 	return nil
 }
 
-// groupWithBlanks is a group of a YAML file whose name has blanks. In an INI file,
-// colons also stand in comments, and in the values of variables.
+// groupWithBlanks matches a YAML group name with spaces. In INI files, colons also
+// appear in comments and values.
 var groupWithBlanks = regexp.MustCompile(`^[^\[#=]+:\s*($|[{&!*#])`)
 
-// looksLikeYAML judges by the first line that says something: a host line of an
-// INI file has no colon behind its first word.
+// looksLikeYAML checks the first significant line: an INI host line has no colon after
+// its first word.
 func looksLikeYAML(data []byte) bool {
 	for line := range strings.Lines(string(data)) {
 		line = strings.TrimSpace(line)

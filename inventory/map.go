@@ -2,10 +2,9 @@ package inventory
 
 import "slices"
 
-// Map returns an inventory whose hosts are what f makes of them, so that a
-// program can say how they are reached. f must keep names, groups and
-// variables; what it returns is not checked. A later [Inventory.WithExtra]
-// starts from the hosts as they were.
+// Map returns a copy of the inventory with f applied to each host, typically to change
+// its connection. f must preserve names, groups and variables; this is not checked. A
+// later [Inventory.WithExtra] starts from the original hosts.
 func (inv *Inventory) Map(f func(Host) Host) *Inventory {
 	mapped := *inv
 	mapped.hosts = slices.Clone(inv.hosts)

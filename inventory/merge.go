@@ -45,7 +45,7 @@ func (d *draft) declared() []Host {
 	return hosts
 }
 
-// addTo sets the variables, in place of others of their names.
+// addTo sets the variables, replacing existing ones.
 func (l layer) addTo(vars Vars) {
 	for name, n := range l {
 		if name != "ansible_group_priority" {
@@ -66,7 +66,7 @@ func (d *draft) weakestFirst(groups []string, depths map[string]int) []string {
 	return append([]string{all}, ordered...)
 }
 
-// depths returns for each group the length of the longest way to it from "all".
+// depths returns the length of the longest path from "all" to each group.
 func (d *draft) depths() map[string]int {
 	depths := map[string]int{all: 0}
 	var depth func(string) int

@@ -1,7 +1,7 @@
 package inventory
 
-// nearest returns the candidate with the smallest edit distance to name, the
-// first of several, or "" if all are too far away to be meant.
+// nearest returns the first candidate with the smallest edit distance to name, or "" if
+// none is close.
 func nearest(name string, candidates []string) string {
 	best, bound := "", min(len(name)-1, max(1, len(name)/3))
 	for _, c := range candidates {
@@ -12,8 +12,8 @@ func nearest(name string, candidates []string) string {
 	return best
 }
 
-// distance returns how many bytes must be put in, taken out, replaced or
-// swapped with their neighbour to turn a into b (optimal string alignment).
+// distance returns the edit distance in bytes, counting adjacent swaps as one (optimal
+// string alignment).
 func distance(a, b string) int {
 	before, last := make([]int, len(b)+1), make([]int, len(b)+1)
 	for j := range last {

@@ -6,14 +6,14 @@ import (
 	"strings"
 )
 
-// place is where something is written.
+// place is a source position.
 type place struct {
 	file string // "" if it was set by a program
-	line int    // from 1; 0 if the file as a whole is meant
+	line int    // 1-based; 0 for the whole file
 	base string // relative paths in values start here; "" is the working directory
 
 	sealed bool // the file is encrypted as a whole
-	extra  bool // the command line says it, or a file that it names
+	extra  bool // from -e or -e @FILE
 }
 
 func (p place) String() string {
@@ -50,12 +50,12 @@ func (k kind) String() string {
 	return [...]string{"nothing", "true or false", "a number", "text", "text", "an encrypted value", "a list", "a mapping"}[k]
 }
 
-// node is a value as it is written, in whatever format: a scalar keeps its
-// text, so that 1.10 or 0644 is not changed by being read as a number first.
+// node is a parsed value from any format. Scalars keep their original text, so that 1.10
+// and 0644 are preserved.
 type node struct {
 	place  place
 	kind   kind
-	secret bool    // it was read from elsewhere
+	secret bool    // read from a value source
 	text   string  // of a scalar
 	items  []node  // of a list
 	pairs  []entry // of a mapping, in the order of the file
@@ -68,8 +68,8 @@ type entry struct {
 	value node
 }
 
-// same reports whether two nodes say the same, wherever they stand. A number
-// is the same as its text, because INI files do not tell the two apart.
+// same reports whether two nodes are equal, ignoring positions. A number equals its
+// text, because INI files do not distinguish them.
 func (n node) same(o node) bool {
 	if n.kind >= list || o.kind >= list || n.kind == null || o.kind == null {
 		if n.kind != o.kind {
@@ -102,7 +102,7 @@ func (n node) get(key string) (node, bool) {
 	return node{}, false
 }
 
-// scalar returns the text of a scalar that may be used as it is.
+// scalar returns the text of a scalar that needs no decryption or templating.
 func (n node) scalar() (string, error) {
 	switch n.kind {
 	case list, mapping:
@@ -117,8 +117,7 @@ func (n node) scalar() (string, error) {
 	return n.text, nil
 }
 
-// digits returns the text without the underscores that a number may have
-// between its digits, anywhere and any number of them.
+// digits returns the text without a number's digit separators.
 func (n node) digits() string {
 	if n.kind != number {
 		return n.text
@@ -126,14 +125,14 @@ func (n node) digits() string {
 	return strings.ReplaceAll(n.text, "_", "")
 }
 
-// nearSource explains how a mapping names a value, to who has tried.
+// nearSource returns a hint if a mapping looks like an attempted value source.
 func (n node) nearSource() string {
 	if n.isSource() {
-		return "; only passwords, and what a recipe asks for, may be read from elsewhere"
+		return "; only passwords and recipe parameters can be read from a value source"
 	}
 	for _, e := range n.pairs {
 		if slices.Contains(sourceKinds, e.key) {
-			return "; where a value is read is one of {env: NAME}, {file: PATH}, {command: [PROGRAM, ARGUMENT]}, {prompt: TEXT} and {secret: NAME} alone"
+			return "; a value source must be exactly one of {env: NAME}, {file: PATH}, {command: [PROGRAM, ARGUMENT]}, {prompt: TEXT} or {secret: NAME}"
 		}
 	}
 	return ""

@@ -8,7 +8,7 @@ type pairs struct {
 	index map[string]int // of the keys in all, once there are many
 }
 
-// few is how many keys are found as fast one by one as through a map.
+// few is the size up to which a linear search is as fast as a map.
 const few = 16
 
 // find returns the index of a key, or -1.
@@ -45,14 +45,14 @@ func (p *pairs) add(e entry) bool {
 	return true
 }
 
-// set adds a pair, in the place of one that has its key.
+// set adds or replaces a pair.
 func (p *pairs) set(e entry) {
 	if !p.add(e) {
 		p.all[p.find(e.key)] = e
 	}
 }
 
-// merge sets what << brings in: a mapping, or a list of which the first wins.
+// merge applies a << key: a mapping, or a list of mappings in which the first wins.
 func (p *pairs) merge(value node) error {
 	switch value.kind {
 	case mapping:

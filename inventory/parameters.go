@@ -7,17 +7,16 @@ import (
 	"github.com/hashicorp/go-multierror"
 )
 
-// Decode sets what into points to from one of the host's variables, strictly.
-// A variable that is not there leaves it unchanged.
+// Decode strictly decodes a host variable into the value that into points to. If the
+// variable is not set, the value is unchanged.
 //
-// Fields of structs have the names that [ParameterName] gives. Single values
-// go into strings, booleans, numbers, [time.Duration] ("20s") and every
-// [encoding.TextUnmarshaler], whether the inventory has them as text or not;
-// lists go into slices, mappings into structs and maps. What stands in into
-// before is kept where the variable says nothing.
+// Struct fields are named by [ParameterName]. Scalars, quoted or not, decode into
+// strings, booleans, numbers, [time.Duration] ("20s") and any
+// [encoding.TextUnmarshaler]. Lists decode into slices, and mappings into structs and
+// maps. Fields that the variable omits keep their values.
 //
-// The error is a [*multierror.Error] of [*ParameterError]; into is then filled
-// in part.
+// The error is a [*multierror.Error] of [*ParameterError]; into may then be partly
+// filled.
 func (h Host) Decode(variable string, into any) error {
 	v, ok := h.Vars[variable]
 	if !ok {
@@ -25,18 +24,17 @@ func (h Host) Decode(variable string, into any) error {
 	}
 	target := reflect.ValueOf(into)
 	if target.Kind() != reflect.Pointer || target.IsNil() {
-		return fmt.Errorf("variable %q: a %T cannot be decoded into; it must be a pointer", variable, into)
+		return fmt.Errorf("variable %q: cannot decode into a %T; it must be a pointer", variable, into)
 	}
 	d := decoder{variable: variable, secrets: h.keeper()}
 	d.decode(v.node, target.Elem(), "")
 	return tidy(multierror.Append(nil, d.faults...))
 }
 
-// Parameters sets what into points to from the variable of the recipe's name,
-// as [Host.Decode] does. The variable is taken as the hosts of the group of
-// that name see it; where there is no such group, as all hosts do that have
-// it. Hosts that see different values are an error that names two of them and
-// where they have the values from.
+// Parameters decodes the variable named after the recipe, like [Host.Decode]. It uses
+// the hosts of the group with that name or, if there is no such group, all hosts that
+// have the variable. If their values differ, the error names two of the hosts and the
+// sources of their values.
 func (inv *Inventory) Parameters(recipe string, into any) error {
 	hosts, grouped := inv.group(recipe)
 	if !grouped {
@@ -54,7 +52,7 @@ func (inv *Inventory) Parameters(recipe string, into any) error {
 		a, inFirst := first.Vars[recipe]
 		b, inOther := h.Vars[recipe]
 		if inFirst != inOther || !a.node.same(b.node) {
-			return fmt.Errorf("%s: hosts disagree about the parameters: %s has %s, %s has %s", recipe,
+			return fmt.Errorf("%s: hosts have different parameters: %s has %s, %s has %s; set them once, under \"all: vars: %[1]s:\"", recipe,
 				first.Name, origin(a, inFirst), h.Name, origin(b, inOther))
 		}
 	}
@@ -66,7 +64,7 @@ func origin(v Value, exists bool) string {
 	case !exists:
 		return "none"
 	case v.Source == "":
-		return "those of the program"
+		return "values from the program"
 	}
-	return "those of " + v.Source
+	return "values from " + v.Source
 }

@@ -7,22 +7,21 @@ import (
 	"strings"
 )
 
-// part is a value of the command line that stands for a part of a variable:
-// "vm.provider" is the key provider of the mapping vm.
+// part is a dotted assignment from -e: "vm.provider" sets the key provider of the
+// mapping vm.
 type part struct {
 	name  string   // of the variable
 	path  []string // the keys, from the outermost; at least one
 	value node
 }
 
-// extra is what the command line says: whole variables, and what is set in
-// those that others have given.
+// extra holds the -e assignments: whole variables, and parts of existing ones.
 type extra struct {
 	whole layer
 	parts []part
 }
 
-// set sets a variable as a whole: nothing that was said of it before is left.
+// set replaces a whole variable, discarding earlier assignments to it.
 func (x *extra) set(name string, value node) {
 	x.whole[name] = value
 	x.parts = slices.DeleteFunc(x.parts, func(p part) bool { return p.name == name })
@@ -42,19 +41,20 @@ func (x *extra) setPart(p part) error {
 	return err
 }
 
-// partOf returns what "vm.provider=qemu" says; false if the key has no dot.
+// partOf parses an assignment such as "vm.provider=qemu". It returns false if the key
+// has no dot.
 func partOf(key string, value node) (part, bool, error) {
 	words := strings.Split(key, ".")
 	if len(words) == 1 {
 		return part{}, false, nil
 	}
 	if !isVariableName(words[0]) || slices.Contains(words, "") {
-		return part{}, true, value.place.faultf("%q is not a variable and keys of mappings in it, with dots between", key)
+		return part{}, true, value.place.faultf("%q is not a valid dotted key, such as vm.machine.cpus", key)
 	}
 	return part{words[0], words[1:], value}, true, nil
 }
 
-// in returns the variable with the part set, and the rest as it is.
+// in returns a copy of the variable with the part set.
 func (p part) in(variable node) (node, error) {
 	changed, broken := variable.with(p.path, p.value)
 	if broken.kind == null {
@@ -68,15 +68,15 @@ func (p part) in(variable node) (node, error) {
 	return node{}, p.value.place.faultf("%s.%s: %s is %s, not a mapping%s", p.name, strings.Join(p.path, "."), through, broken.kind, from)
 }
 
-// obstacle is what a path leads to that is no mapping.
+// obstacle is a value along a path that is not a mapping.
 type obstacle struct {
 	kind  kind // null if there is none
 	place place
 	depth int // keys before it
 }
 
-// with returns the mapping with another value at the end of the path. Mappings on
-// the way to it that are not there are made.
+// with returns a copy of the mapping with the value at path, creating intermediate
+// mappings as needed.
 func (n node) with(path []string, value node) (node, obstacle) {
 	if len(path) == 0 {
 		return value, obstacle{}
@@ -98,8 +98,8 @@ func (n node) with(path []string, value node) (node, obstacle) {
 	return n, obstacle{}
 }
 
-// apply gives the hosts the variables. Parts are set in those hosts that have the
-// variable; if none has it, they are all there is of it, on every host.
+// apply sets the variables on the hosts. A part is set on the hosts that have its
+// variable, or on all hosts if none does.
 func (x *extra) apply(hosts []Host) error {
 	for i := range hosts {
 		vars := maps.Clone(hosts[i].Vars)

@@ -11,10 +11,10 @@ var (
 	becomePassword = []string{"ansible_become_password", "ansible_become_pass", "ansible_sudo_pass"}
 )
 
-// password takes a password that stands in the inventory. One that is elsewhere
-// is left to [Host.WithPasswords]: nobody is asked for what no run needs.
+// password reads an inline password. Value sources are left to [Host.WithPasswords], so
+// that the user is only prompted for passwords that a run needs.
 func (r *variableReader) password(into *Password, names ...string) {
-	for _, name := range names { // also one that does not count, because another name wins
+	for _, name := range names { // including overridden aliases
 		if text, err := r.vars[name].node.scalar(); err == nil {
 			r.secrets.know(text)
 		}
@@ -27,7 +27,7 @@ func (r *variableReader) password(into *Password, names ...string) {
 	r.secrets.know(string(*into))
 }
 
-// fetch reads a password that is elsewhere, unless there is one.
+// fetch reads a password from its source, unless it is already set.
 func (r *variableReader) fetch(into *Password, names ...string) {
 	v, ok := r.lookup(names...)
 	if *into != "" || !ok || !v.node.isSource() {

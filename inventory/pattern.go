@@ -5,17 +5,16 @@ import (
 	"slices"
 )
 
-// Match returns the hosts that a pattern matches by their names in the
-// inventory, never by their addresses. Parts are separated by commas, colons or
-// spaces; only commas separate names that have colons or spaces themselves. A
-// part is all or *, a host, a group, a glob over both (*, ?, [a-z]), ~REGEX over
-// both, each with [0], [-1], [0:2] (the end is included) or [1:] to choose from
-// what it matches, or @FILE, a file with one part per line. Hosts of the plain parts come
-// first; then &PART keeps what is in both; then !PART takes away. A pattern of
-// only such parts starts from all.
+// Match returns the hosts whose inventory names (never addresses) match a pattern. Parts
+// are separated by commas, colons or spaces; use commas if names contain the other two.
+// A part is all or *, a host, a group, a glob (*, ?, [a-z]), ~REGEX, or @FILE with one
+// part per line. Globs and regular expressions match both hosts and groups. A subscript
+// such as [0], [-1], [0:2] (inclusive) or [1:] selects from a part's matches. Plain
+// parts are combined first, then &PART intersects, then !PART excludes. A pattern
+// without plain parts starts from all.
 //
-// It is a [*NoMatchError] if nothing is left, and also if a part without
-// wildcards names nothing, because a misspelt !PART would exclude nobody.
+// It returns a [*NoMatchError] if no host is left, or if a part without wildcards
+// matches nothing, because a misspelled !PART would silently exclude no host.
 func (inv *Inventory) Match(pattern string) ([]Host, error) {
 	parts, err := inv.splitPattern(pattern)
 	if err != nil {
@@ -98,8 +97,8 @@ func (m *matcher) matchPart(part string) ([]string, error) {
 	return chosen, nil
 }
 
-// named returns the hosts of the groups, and the hosts, that a name, a glob or
-// a regular expression matches. A group goes before a host of its name.
+// named returns the hosts that a name, glob or regular expression matches, directly or
+// through a group. A group takes precedence over a host with the same name.
 func (m *matcher) named(name string) ([]string, error) {
 	if name == "*" {
 		name = all

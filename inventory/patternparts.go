@@ -8,9 +8,8 @@ import (
 	"strings"
 )
 
-// splitPattern splits a pattern at commas, and its parts at colons and spaces.
-// Inside of brackets these do not count, nor do they in a regular expression, in
-// an IPv6 address, or in the name of a group or a host.
+// splitPattern splits a pattern at commas, then at colons and spaces, except inside
+// brackets, regular expressions, IPv6 addresses and known names.
 func (inv *Inventory) splitPattern(pattern string) ([]string, error) {
 	if inv.has(pattern) {
 		return []string{pattern}, nil
@@ -51,8 +50,7 @@ func (inv *Inventory) has(name string) bool {
 
 var wildcard = regexp.MustCompile(`\[[^]]*\]|[*?]`)
 
-// isAddressGlob reports whether s is an IPv6 address, or becomes one with
-// something in place of its wildcards.
+// isAddressGlob reports whether s is an IPv6 address, possibly with wildcards.
 func isAddressGlob(s string) bool {
 	for _, something := range []string{"", "0"} {
 		if _, err := netip.ParseAddr(wildcard.ReplaceAllString(s, something)); err == nil {
@@ -62,8 +60,8 @@ func isAddressGlob(s string) bool {
 	return false
 }
 
-// splitExpression splits a regular expression from what is taken away from its hosts
-// or kept of them: ~web.*:!web1. Other colons belong to it.
+// splitExpression splits exclusions and intersections off a regular expression, as in
+// ~web.*:!web1. Other colons are part of the expression.
 func splitExpression(s string) (expression, rest string) {
 	for _, part := range splitOutside(s, ":") {
 		if part != "" && strings.IndexByte("!&", part[0]) >= 0 && expression != "" {
@@ -92,7 +90,7 @@ func splitOutside(s, separators string) []string {
 	return append(parts, s[start:])
 }
 
-// readPatternFiles puts the lines of @FILE in its place.
+// readPatternFiles replaces each @FILE with the file's lines.
 func (inv *Inventory) readPatternFiles(parts []string) ([]string, error) {
 	var all []string
 	for _, part := range parts {

@@ -2,12 +2,11 @@ package inventory
 
 import "slices"
 
-// precedence finds the variables whose value would be another one with Ansible:
-// there, the files in group_vars win over what the inventory itself says of any
-// group, also of a nearer one.
+// precedence finds variables that Ansible would resolve differently: it lets group_vars
+// override inline variables, even those of a closer group.
 type precedence struct {
 	draft    *draft
-	disputed []string // the variables that inventories and files both give to groups
+	disputed []string // group variables that are set both inline and in group_vars
 	told     map[conflict]bool
 }
 
@@ -39,8 +38,8 @@ func (d *draft) newPrecedence() *precedence {
 	return p
 }
 
-// warn warns of what a host has of its groups, which are given weakest first.
-// Each pair of lines is named once, however many hosts have it.
+// warn reports conflicts among a host's groups, given in order of increasing precedence.
+// Each pair of lines is reported once.
 func (p *precedence) warn(h *draftHost, groups []string) {
 	for _, name := range p.disputed {
 		_, inline := h.inline[name]
@@ -64,6 +63,6 @@ func (p *precedence) warn(h *draftHost, groups []string) {
 			continue
 		}
 		p.told[between] = true
-		p.draft.warn(ours.place, "%s of the group %s wins over %s, because the group is nearer to the host; with Ansible, files in group_vars win", name, of, theirs.place)
+		p.draft.warn(ours.place, "%s of group %s overrides %s, because that group is closer to the host; Ansible would use the value from group_vars", name, of, theirs.place)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// parseHops reads what ssh -J takes: [user@]host[:port] or an ssh:// address,
-// several with commas between; none means direct.
+// parseHops parses the argument of ssh -J: a comma-separated list of [user@]host[:port]
+// or ssh:// URLs, or "none".
 func parseHops(value string) ([]string, error) {
 	if strings.EqualFold(value, "none") {
 		return nil, nil
@@ -23,15 +23,14 @@ func parseHops(value string) ([]string, error) {
 	return hops, nil
 }
 
-// applyProxyCommand understands the command that was ProxyJump before there
-// was ProxyJump: ssh -W %h:%p HOST. How that command would check the bastion's
-// host key does not count, because it could only weaken what is done anyway.
+// applyProxyCommand supports "ssh -W %h:%p HOST", the predecessor of ProxyJump. It
+// ignores that command's host key options, which could only weaken the checks.
 func (c *sshConnection) applyProxyCommand(v Value, command string) error {
 	if strings.EqualFold(command, "none") {
 		c.Via = nil
 		return nil
 	}
-	refused := unsupported{fmt.Errorf("of proxy commands only ssh -W %%h:%%p HOST is understood")}
+	refused := unsupported{fmt.Errorf("the only supported ProxyCommand is ssh -W %%h:%%p HOST")}
 	args, err := words(command, false)
 	if err != nil {
 		return fmt.Errorf("%w: %w", refused, err)
@@ -63,7 +62,7 @@ func (c *sshConnection) applyProxyCommand(v Value, command string) error {
 		return refused
 	}
 	if len(bastion.keys) > 0 {
-		return fmt.Errorf("%w: to give the bastion a key of its own, make it a host of the inventory and name it in hrun_via", refused)
+		return fmt.Errorf("%w: to give the bastion its own key, add it to the inventory and list it in hrun_via", refused)
 	}
 	hops, err := parseHops(bastion.destination(destination))
 	if err != nil {

@@ -6,10 +6,9 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 )
 
-// ReadFile returns what a file on this machine holds that a parameter of a
-// recipe names, up to 16 MiB. It waits for a FIFO until the run ends. Parameters
-// name files from [Inventory.Dir]; a relative path here starts at the working
-// directory.
+// ReadFile reads a control node file for a recipe parameter, up to 16 MiB. It waits for
+// a FIFO until the run ends. A relative path is resolved against the working directory,
+// so join paths from parameters with [Inventory.Dir] first.
 func (inv *Inventory) ReadFile(path string) ([]byte, error) {
 	if inv.secrets.confined {
 		return nil, fmt.Errorf("%s: %w", path, errConfined)

@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 )
 
-// Run is what one run adds to an inventory that outlives it.
+// Run holds the per-run settings of a long-lived inventory.
 type Run struct {
 	// Context replaces that of the inventory's [Sources]. Nil keeps it.
 	Context context.Context

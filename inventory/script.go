@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// isScript reports whether a file is a program that answers --list. An
-// executable file that is none, as on a file system without modes, is text.
+// isScript reports whether a file is an inventory script. The executable bit is not
+// enough, because some file systems set it on every file.
 func isScript(path string, data []byte) bool {
 	info, err := os.Stat(path)
 	program := bytes.HasPrefix(data, []byte("#!")) || bytes.HasPrefix(data, []byte("\x7fELF"))
@@ -57,7 +57,7 @@ func (d *draft) readScript(path string, at place) error {
 	for _, name := range hostsOf(groups) {
 		vars, err := d.runScript(path, at, "--host", name)
 		if err != nil && known {
-			continue // it says that it tells all variables at once, and has none
+			continue // _meta.hostvars exists, but has nothing for this host
 		}
 		if err != nil {
 			return err
@@ -67,9 +67,8 @@ func (d *draft) readScript(path string, at place) error {
 	return nil
 }
 
-// scriptGroup returns a group of a script as a YAML file has it. Scripts print a
-// list of hosts; or hosts and children as lists, and vars as a mapping; or the
-// variables of a single host, by its name.
+// scriptGroup converts a script's group to the YAML layout. Scripts print a host list; a
+// mapping with hosts, children and vars; or a single host's variables.
 func scriptGroup(group entry) entry {
 	at := group.place
 	switch {
@@ -88,15 +87,15 @@ func scriptGroup(group entry) entry {
 	return group
 }
 
-// isHost reports whether a mapping has variables where a group would have its
-// sections. Keys that look like misspelt sections are left to be complained of.
+// isHost reports whether a mapping contains variables rather than group sections. Keys
+// that look like misspelled sections are reported later.
 func isHost(value node) bool {
 	return len(value.pairs) > 0 && !slices.ContainsFunc(value.pairs, func(e entry) bool {
 		return slices.Contains(sections, e.key) || nearest(e.key, sections) != ""
 	})
 }
 
-// keys makes a mapping of the names in a list.
+// keys converts a list of names to a mapping.
 func keys(names node) node {
 	made := node{place: names.place, kind: mapping}
 	for _, name := range names.items {
@@ -141,7 +140,7 @@ func (d *draft) runScript(path string, at place, args ...string) (node, error) {
 		err = fmt.Errorf("it is %s", root.kind)
 	}
 	if err != nil {
-		return node{}, at.faultf("what it prints for %s is not a mapping: %w", run, err)
+		return node{}, at.faultf("its output for %s is not a mapping: %w", run, err)
 	}
 	return root.at(at), nil
 }

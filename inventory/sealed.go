@@ -2,8 +2,7 @@ package inventory
 
 import "strings"
 
-// unseal returns the text of a file, decrypted if ansible-vault has encrypted
-// it, and a place that says so of everything in it.
+// unseal decrypts a file if it is an ansible-vault file, and marks its place as sealed.
 func (k *keeper) unseal(data []byte, at place) ([]byte, place, error) {
 	if !strings.HasPrefix(string(data), vaultHeader) {
 		return data, at, nil
@@ -16,8 +15,8 @@ func (k *keeper) unseal(data []byte, at place) ([]byte, place, error) {
 	return asUTF8([]byte(text)), at, nil
 }
 
-// knowSealed keeps the values of an encrypted file that may be secret. How a
-// host is reached is none, or half of what a run prints would be.
+// knowSealed registers the values of an encrypted file for masking. It skips connection
+// settings, which appear throughout the output.
 func (k *keeper) knowSealed(name string, n node) {
 	if !n.place.sealed || isOurs(name) && !isSecret(name) {
 		return

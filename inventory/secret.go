@@ -5,9 +5,8 @@ import "strings"
 // masked is what a secret prints as.
 const masked = "(secret)"
 
-// isSecret reports whether a variable of that name is taken to hold a secret.
-// It would rather hide too much than too little; files that hold secrets are
-// not secrets.
+// isSecret reports whether a variable's name suggests a secret. It errs on the side of
+// masking, but excludes names of files.
 func isSecret(name string) bool {
 	name = strings.ToLower(name)
 	for _, end := range []string{"_file", "_path", "_dir", "public_key"} {

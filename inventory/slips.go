@@ -7,26 +7,25 @@ import (
 	"strings"
 )
 
-// connectionVariables are those of Ansible that hrun knows.
+// connectionVariables are the Ansible variables that hrun recognizes.
 var connectionVariables = slices.Concat(hostAddress, loginPassword, privateKey, passphrase, becomePassword, []string{
 	"ansible_connection", "ansible_port", "ansible_ssh_port", "ansible_user", "ansible_ssh_user", "ansible_private_key_file", "ansible_ssh_private_key_file",
 	"ansible_host_key_checking", "ansible_ssh_host_key_checking", "ansible_ssh_args", "ansible_ssh_common_args", "ansible_ssh_extra_args", "ansible_ssh_executable",
 	"ansible_become", "ansible_become_user", "ansible_become_method", "ansible_become_exe", "ansible_sudo", "ansible_sudo_user", "ansible_sudo_exe", "ansible_group_priority",
 })
 
-// otherPlugins begin the names of variables that Ansible has for other programs
-// than ssh and sudo, and that are near to one of ours.
+// otherPlugins are prefixes of valid Ansible variables that resemble ours.
 var otherPlugins = []string{"scp", "su", "ksu", "sesu", "dzdo"}
 
-// otherWords are what people write behind ansible_ who do not remember the name.
+// otherWords maps common wrong guesses after "ansible_" to the right names.
 var otherWords = map[string]string{
 	"pass": "ansible_password", "username": "ansible_user", "ssh_username": "ansible_user", "remote_user": "ansible_user",
 	"key_file": "ansible_private_key_file", "ssh_key": "ansible_private_key_file", "ssh_key_file": "ansible_private_key_file",
 }
 
-// slip returns the connection variable that a name is most likely a slip for, or
-// "". Two characters may be wrong: Ansible and its collections have many variables
-// whose names differ in more, such as ansible_shell_executable.
+// slip returns the connection variable that name is probably a typo for, or "". It
+// allows at most two edits, because many valid Ansible variables, such as
+// ansible_shell_executable, are only slightly further away.
 func slip(name string) string {
 	lower := strings.ToLower(name)
 	if slices.Contains(connectionVariables, lower) {
@@ -58,10 +57,10 @@ func slip(name string) string {
 	return best
 }
 
-// programs are what is used whatever the variable says that names another one.
+// programs maps ignored variables to the only program that is supported.
 var programs = map[string]string{"ansible_ssh_executable": "ssh", "ansible_become_exe": "sudo", "ansible_sudo_exe": "sudo"}
 
-// doubt says why a variable probably has another effect than is meant, or "".
+// doubt returns a warning if a variable is unlikely to have its intended effect, or "".
 func doubt(name string, n node) string {
 	if used := programs[name]; used != "" {
 		if words := strings.Fields(n.text); len(words) > 0 && path.Base(words[0]) != used {
@@ -75,9 +74,8 @@ func doubt(name string, n node) string {
 	return ""
 }
 
-// warnOfSlips warns of variables that look like misspelt connection variables, or
-// have no effect, each name once. They may lead elsewhere or to another user than
-// is meant.
+// warnOfSlips warns once about each misspelled or ignored connection variable, since it
+// could lead to the wrong host or user.
 func (inv *Inventory) warnOfSlips(about func(place) bool) {
 	warn := inv.secrets.from.Warn
 	if warn == nil {
@@ -89,7 +87,7 @@ func (inv *Inventory) warnOfSlips(about func(place) bool) {
 			if seen[name] || v.node.kind >= list && !v.node.isSource() || !about(v.node.place) {
 				continue
 			}
-			seen[name] = programs[name] == "" // of these, the value counts
+			seen[name] = programs[name] == "" // for these, check every value
 			if why := doubt(name, v.node); why != "" && doubts[name] == "" {
 				doubts[name] = v.node.place.faultf("%s", why).Error()
 			}

@@ -11,17 +11,16 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 )
 
-// sourceKinds are the keys of a mapping that names where a value is read. The
-// last is how ansible-inventory prints a !vault value.
+// sourceKinds are the keys that mark a value source. The last is how ansible-inventory
+// prints a !vault value.
 var sourceKinds = []string{"env", "file", "command", "prompt", "secret", "__ansible_vault"}
 
-// isSource reports whether the node names a value instead of holding it.
+// isSource reports whether the node is a value source.
 func (n node) isSource() bool {
 	return n.kind == vault || n.kind == mapping && len(n.pairs) == 1 && slices.Contains(sourceKinds, n.pairs[0].key)
 }
 
-// open returns the node with the value in place of what names it. Others are
-// returned as they are.
+// open resolves a value source. Other nodes are returned unchanged.
 func (k *keeper) open(n node) (node, error) {
 	if !n.isSource() {
 		return n, nil
@@ -49,7 +48,7 @@ func (k *keeper) fetch(n node) (string, error) {
 	var err error
 	if kind == "command" {
 		if err = decodeNode(given, &words); err == nil && len(words) == 0 {
-			err = errors.New("it is a list of the program and its arguments")
+			err = errors.New("expected a list of the program and its arguments")
 		}
 	} else if word, err = given.scalar(); err == nil && word == "" {
 		err = errors.New("its name is missing")
@@ -97,7 +96,7 @@ func (k *keeper) fetch(n node) (string, error) {
 func fromEnvironment(name string) (string, error) {
 	value, ok := os.LookupEnv(name)
 	if !ok {
-		return "", fmt.Errorf("the environment has no variable %s", name)
+		return "", fmt.Errorf("environment variable %s is not set", name)
 	}
 	return value, nil
 }
@@ -115,14 +114,14 @@ func (k *keeper) fromFile(path string) (string, error) {
 
 func (k *keeper) fromPerson(question string) (string, error) {
 	if k.from.Prompt == nil {
-		return "", fmt.Errorf("%q cannot be asked: there is no terminal", question)
+		return "", fmt.Errorf("cannot prompt for %q without a terminal", question)
 	}
 	return k.from.Prompt(question)
 }
 
 func (k *keeper) fromStore(name string) (string, error) {
 	if k.from.Secret == nil {
-		return "", fmt.Errorf("%q cannot be read: there is no store of secrets", name)
+		return "", fmt.Errorf("cannot read %q without a secret store", name)
 	}
 	return k.from.Secret(name)
 }

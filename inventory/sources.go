@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// Sources says how values are read that an inventory names and does not hold:
+// Sources configures how to read values that an inventory references but does not
+// contain:
 //
 //	ansible_become_password: {env: SUDO_PASSWORD}
 //	ansible_become_password: {file: ~/sudo-password}
@@ -16,36 +17,33 @@ import (
 //	  $ANSIBLE_VAULT;1.1;AES256
 //	  …
 //
-// Such a mapping may stand wherever a recipe wants a single value, and for the
-// passwords of a connection. It is read when it is decoded, or when
-// [Host.WithPasswords] is asked for it, so that a secret may be rotated while a
-// program runs. However many hosts share it, a command or a secret is read once in
-// each run, and a person is asked once. An empty value is an error. What is read
-// so is masked wherever a run shows something (see [Inventory.Secrets]).
+// A source is allowed for any scalar recipe parameter and for connection passwords. It
+// is read when it is decoded, or by [Host.WithPasswords], so secrets can be rotated
+// while a program runs. Commands and secrets are read once per run, and prompts are
+// shown once, however many hosts share them. An empty value is an error. All values are
+// masked in output; see [Inventory.Secrets].
 //
-// A relative path starts at the directory of the inventory, and so does the
-// command, which has a minute and no standard input. Of what a command prints,
-// one newline at the end is left off; of a file only if it has no other line.
+// Paths are relative to the inventory's directory. Commands run there, without stdin and
+// with a one-minute timeout. One trailing newline is removed from command output and
+// from single-line files.
 //
 // The zero value reads the environment, files and commands.
 type Sources struct {
-	// Context ends commands that are running when it does, whose error is then
-	// its cause. It may be nil.
+	// Context cancels running commands, which then fail with its cause. It may be nil.
 	Context context.Context
 
-	// Prompt asks a person, without echo. It may be nil.
+	// Prompt reads a value from the user, without echo. It may be nil.
 	Prompt func(question string) (string, error)
 
-	// Secret returns a secret that is kept elsewhere. It may be nil.
+	// Secret resolves {secret: NAME}. It may be nil.
 	Secret func(name string) (string, error)
 
-	// Warn is told what an inventory says that is probably not meant, or means
-	// something else than with Ansible. Each text begins with file and line. It
-	// may be nil.
+	// Warn receives warnings about likely mistakes and differences from Ansible. Each starts
+	// with a file and line. It may be nil.
 	Warn func(warning string)
 
-	// VaultPasswords returns the passwords of ansible-vault. It is called once,
-	// when the first of them is needed, and may be nil.
+	// VaultPasswords returns the ansible-vault passwords. It is called once, on first use,
+	// and may be nil.
 	VaultPasswords func() ([]Password, error)
 }
 
@@ -57,15 +55,14 @@ func (s Sources) Load(paths ...string) (*Inventory, error) {
 	return d.load(paths)
 }
 
-// Secrets returns every value that was read so far from elsewhere or was
-// encrypted, and the passwords of all connections that the inventory holds:
-// what must not be shown. Files that ansible-vault has encrypted count as a
-// whole, but for true and false, and connection variables that are no passwords.
-// It grows as values are read, also by inventories made of this one.
+// Secrets returns the values to mask: connection passwords, and everything decrypted or
+// read from a source so far. That includes all values in ansible-vault files, except
+// booleans and connection variables other than passwords. The list grows as this
+// inventory, or one derived from it, reads values.
 func (inv *Inventory) Secrets() []Password { return inv.secrets.all() }
 
-// SecretsOf returns a function that tells what the inventories of these hosts
-// know to be secret by then, as [Inventory.Secrets] does.
+// SecretsOf returns a function that lists the current [Inventory.Secrets] of the hosts'
+// inventories.
 func SecretsOf(hosts ...Host) func() []Password {
 	keepers := keepersOf(hosts)
 	return func() []Password {
@@ -77,8 +74,8 @@ func SecretsOf(hosts ...Host) func() []Password {
 	}
 }
 
-// EndRun has the inventories of these hosts read values of commands and secrets
-// anew, which are kept for one run. The runner calls it.
+// EndRun clears the command output and secrets that the hosts' inventories cache for one
+// run. The runner calls it.
 func EndRun(hosts ...Host) {
 	for _, k := range keepersOf(hosts) {
 		k.expire()
@@ -94,13 +91,11 @@ func keepersOf(hosts []Host) (keepers []*keeper) {
 	return keepers
 }
 
-// WithPasswords returns the host with the passwords of its connection read from
-// where the inventory says, if it does and the connection needs them. One that
-// is set is left alone.
+// WithPasswords returns the host with the passwords that its connection needs read from
+// their sources. Passwords that are already set are kept.
 //
-// It is an error if the inventory wants a connection that hrun does not support,
-// or holds a template in one of its variables. Each line begins with a file and a
-// line of it.
+// It returns an error if a connection variable is unsupported or contains a template.
+// Each line of the error starts with a file and line number.
 func (h Host) WithPasswords() (Host, error) {
 	r := &variableReader{vars: h.Vars, secrets: h.keeper(), faults: h.obstacles()}
 	if h.Connection.Kind == SSH {

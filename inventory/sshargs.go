@@ -6,9 +6,8 @@ import (
 	"strings"
 )
 
-// sshArguments applies variables that hold arguments of ssh (ssh(1),
-// ssh_config(5)). Of an option that is given twice the first one counts, as
-// for ssh.
+// sshArguments applies variables that contain ssh(1) arguments. As in ssh, the first
+// value of a repeated option wins.
 func (r *variableReader) sshArguments(c *sshConnection, variables ...string) {
 	for _, variable := range slices.Backward(variables) {
 		v, ok := r.find(variable)
@@ -35,8 +34,7 @@ func (r *variableReader) sshArguments(c *sshConnection, variables ...string) {
 	}
 }
 
-// The options of ssh that are a single letter. Those without a value change
-// neither where nor as whom one logs in, but for -A and -a.
+// Single-letter ssh options. Of those without a value, only -A and -a matter here.
 const (
 	flagsWithoutValue = "46ACGKMNTXYafgknqtvxy"
 	flagsWithValue    = "BDEFIJLOPRSWbceilmopw"
@@ -99,8 +97,7 @@ func longSSHOption(letter, value string) (option, of string) {
 	return option, value
 }
 
-// splitSSHOption splits Name=value and "Name value". Quotes around the value go
-// away.
+// splitSSHOption splits Name=value or "Name value", and unquotes the value.
 func splitSSHOption(s string) (option, value string) {
 	s = strings.TrimSpace(s)
 	end := strings.IndexAny(s, "= \t")

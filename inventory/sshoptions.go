@@ -8,18 +8,17 @@ import (
 	"strings"
 )
 
-// sshConnection is a connection as variables and options of ssh describe it.
-// Its files are found last, because their names may contain the host and the
-// user.
+// sshConnection is a connection being built from variables and ssh options. Paths are
+// resolved last, because they may contain the host and user.
 type sshConnection struct {
 	*Connection
 	hostName                           string // of the option HostName
 	keys, knownHosts, globalKnownHosts []fileName
-	agent                              fileName // or a word that ssh_config(5) knows
+	agent                              fileName // a path or an ssh_config(5) keyword
 }
 
-// apply applies an option of ssh_config(5), which v holds. What hrun would
-// ignore to someone's surprise is an error.
+// apply applies an ssh_config(5) option from v. Options that cannot safely be ignored
+// are errors.
 func (c *sshConnection) apply(v Value, option, value string) (err error) {
 	switch option {
 	case "proxyjump":
@@ -63,19 +62,18 @@ func (c *sshConnection) apply(v Value, option, value string) (err error) {
 		c.hostName = value
 	case "-F":
 		if !strings.EqualFold(value, "none") && value != "/dev/null" {
-			err = unsupported{errors.New("ssh option -F is not supported here: ssh's configuration is not read; write what it says of the host as ansible_* variables and hrun_via")}
+			err = unsupported{errors.New("ssh option -F is not supported, because hrun does not read ssh_config; use ansible_* variables and hrun_via instead")}
 		}
 	case "destination":
-		err = fmt.Errorf("%q is not an option of ssh", value)
+		err = fmt.Errorf("%q is not an ssh option", value)
 	default:
 		err = ignoreSSHOption(option, value)
 	}
 	return err
 }
 
-// ignoreSSHOption lets options through that change neither where one logs in,
-// nor as whom, nor whom one trusts: those that tune the ssh command, and those
-// that switch off what hrun does not do anyway.
+// ignoreSSHOption accepts options that affect neither the destination, the user nor
+// trust: they tune the ssh client, or disable features that hrun lacks.
 func ignoreSSHOption(option, value string) error {
 	harmless := []string{
 		"addkeystoagent", "addressfamily", "batchmode", "challengeresponseauthentication", "channeltimeout", "checkhostip", "clearallforwardings", "compression", "compressionlevel",
@@ -97,9 +95,9 @@ func ignoreSSHOption(option, value string) error {
 	case len(option) == 2 && strings.Contains(flagsWithoutValue, option[1:]):
 		return nil
 	case option[0] == '-':
-		return unsupported{fmt.Errorf("ssh option %s is not supported here", option)}
+		return unsupported{fmt.Errorf("ssh option %s is not supported", option)}
 	}
-	return unsupported{fmt.Errorf("ssh option %q is not supported here", option)}
+	return unsupported{fmt.Errorf("ssh option %q is not supported", option)}
 }
 
 func parseSwitch(option, value string) (bool, error) {
@@ -109,7 +107,7 @@ func parseSwitch(option, value string) (bool, error) {
 	case "no", "false":
 		return false, nil
 	}
-	return false, fmt.Errorf("ssh option %q is yes or no here, not %q", option, value)
+	return false, fmt.Errorf("ssh option %q must be yes or no, not %q", option, value)
 }
 
 func parsePort(s string) (int, error) {
@@ -122,7 +120,7 @@ func parsePort(s string) (int, error) {
 
 func parseHostKeys(s string) (HostKeys, error) {
 	switch strings.ToLower(s) {
-	case "yes", "true", "ask": // no one is there to be asked
+	case "yes", "true", "ask": // hrun never prompts for host keys
 		return Strict, nil
 	case "accept-new":
 		return AcceptNew, nil

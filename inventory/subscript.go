@@ -6,10 +6,10 @@ import (
 	"strconv"
 )
 
-// subscript is what Ansible takes for one; other brackets belong to a glob.
+// subscript matches Ansible's subscripts; other brackets belong to a glob.
 const subscript = `^(.+)\[(?:(-?[0-9]+)|([0-9]+)[:-]([0-9]*))\]$`
 
-// splitSubscript splits the subscript off a part and returns what applies it.
+// splitSubscript removes a part's subscript and returns a function that applies it.
 func splitSubscript(part string) (name string, choose func([]string) []string, err error) {
 	groups := regexp.MustCompile(subscript).FindStringSubmatch(part)
 	if groups == nil || part[0] == '~' {

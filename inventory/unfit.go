@@ -8,28 +8,27 @@ import (
 	"github.com/hashicorp/go-multierror"
 )
 
-// unsupported is an error about what works with Ansible and not here. It is one
-// of the hosts that have it, and not of the inventory: the others can be worked
-// on.
+// unsupported marks an Ansible feature that hrun lacks. It only fails the hosts that use
+// it, not the whole inventory.
 type unsupported struct{ error }
 
 func (e unsupported) Unwrap() error { return e.error }
 
-// unfit is why a host cannot be connected to as the inventory says.
+// unfit is a setting that prevents connecting to a host.
 type unfit struct {
-	variable string // that says it
+	variable string // the variable at fault
 	err      error
 }
 
-// Supported returns an error if the inventory wants a connection that hrun does not
-// support, or holds a template in one of its variables. The fields of the connection do
-// not count then. It reads no passwords, as [Host.WithPasswords] does.
+// Supported returns an error if a connection variable is unsupported or contains a
+// template; the Connection fields are then unreliable. Unlike [Host.WithPasswords], it
+// reads no passwords.
 func (h Host) Supported() error {
 	return tidy(multierror.Append(nil, h.obstacles()...))
 }
 
-// obstacles returns why the host cannot be connected to. What is about sudo or
-// SSH does not matter if the connection does not use it.
+// obstacles returns the errors that prevent connecting. It ignores sudo and SSH settings
+// that the connection does not use.
 func (h Host) obstacles() []error {
 	var all []error
 	for _, u := range h.unfit {
@@ -41,7 +40,7 @@ func (h Host) obstacles() []error {
 	return all
 }
 
-// check keeps what is wrong with a variable.
+// check records an error in a variable.
 func (r *variableReader) check(v Value, err error) {
 	if err == nil {
 		return

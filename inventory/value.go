@@ -13,8 +13,8 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// Value is one variable, with the place it came from. Its printed forms show
-// "(secret)" in place of whatever is named like a password, or is encrypted.
+// Value is a variable's value and its source. Encrypted values and those with
+// password-like names print as "(secret)".
 type Value struct {
 	Source string // file:line; "-e" for an extra variable; "" if it was set by a program
 
@@ -22,8 +22,7 @@ type Value struct {
 	node node
 }
 
-// NewValue returns the value that a YAML file would hold for v, so that a
-// program can set variables.
+// NewValue converts a Go value, so that a program can set variables.
 func NewValue(v any) (Value, error) {
 	n, err := nodeOf(reflect.ValueOf(v), 0)
 	if err != nil {
@@ -46,8 +45,8 @@ func (v Value) YAML() string {
 	return strings.TrimSuffix(string(out), "\n")
 }
 
-// yamlNode returns what plain has made as a tree to be written, with numbers as
-// they were written and the keys of a mapping in ASCII order.
+// yamlNode converts the result of plain to a YAML tree, with numbers unchanged and keys
+// sorted.
 func yamlNode(plain any) *yaml.Node {
 	n := &yaml.Node{}
 	switch plain := plain.(type) {
@@ -76,13 +75,13 @@ func yamlNode(plain any) *yaml.Node {
 	return n
 }
 
-// String returns what YAML does.
+// String is the same as YAML.
 func (v Value) String() string { return v.YAML() }
 
-// GoString returns what YAML does.
+// GoString is the same as YAML.
 func (v Value) GoString() string { return v.YAML() }
 
-// MarshalJSON returns the value as JSON, the keys of a mapping in ASCII order.
+// MarshalJSON returns the value as JSON, with sorted keys.
 func (v Value) MarshalJSON() ([]byte, error) { return json.Marshal(v.node.plain(v.name, true)) }
 
 // plain returns the node as nil, bool, json.Number, string, []any or
@@ -124,8 +123,8 @@ func (n node) plain(name string, mask bool) any {
 	return n.text
 }
 
-// secretIn returns the name that says whether a key is secret: what is inside
-// of a secret is secret too.
+// secretIn returns the name that decides whether a key is masked. Everything nested in a
+// secret is secret.
 func secretIn(outer, key string) string {
 	if isSecret(outer) {
 		return outer

@@ -5,11 +5,10 @@ import (
 	"slices"
 )
 
-// Vars is the variables of a host, by name.
+// Vars holds a host's variables by name.
 type Vars map[string]Value
 
-// named returns a copy in which each value knows its name, so that it can tell
-// whether it is a secret.
+// named returns a copy in which each value carries its name, for masking.
 func (v Vars) named() Vars {
 	named := make(Vars, len(v))
 	for name, value := range v {

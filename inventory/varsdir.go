@@ -11,8 +11,8 @@ import (
 	"syscall"
 )
 
-// readVarsDirs reads group_vars and host_vars beside an inventory. What is
-// kept there for groups and hosts that do not exist is not read.
+// readVarsDirs reads group_vars and host_vars next to an inventory, skipping unknown
+// groups and hosts.
 func (d *draft) readVarsDirs(base string) {
 	for _, name := range d.order {
 		d.readVarsOf(filepath.Join(base, "group_vars"), name, base, d.groups[name].files)
@@ -22,12 +22,11 @@ func (d *draft) readVarsDirs(base string) {
 	}
 }
 
-// warnOfVarsDirs warns of variables in the working directory that are not read,
-// because they are not beside an inventory. There people have their playbooks, and
-// Ansible reads them, too: they may say who logs in.
+// warnOfVarsDirs warns about ignored group_vars and host_vars in the working directory.
+// Ansible reads them next to a playbook, and they may set the login user.
 func (d *draft) warnOfVarsDirs(bases []string) {
 	if len(bases) == 0 {
-		return // nothing lies beside hosts that the command line names
+		return // a host list has no directory
 	}
 	d.warnOfVarsDir("group_vars", bases, func(name string) bool { return d.groups[name] != nil })
 	d.warnOfVarsDir("host_vars", bases, func(name string) bool { return d.hosts[name] != nil })
@@ -41,11 +40,11 @@ func (d *draft) warnOfVarsDir(dir string, bases []string, known func(name string
 	}) {
 		return
 	}
-	entries, _ := os.ReadDir(dir) // what cannot be read is not missed
+	entries, _ := os.ReadDir(dir) // no warning if it is unreadable
 	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
 		return known(e.Name()) || known(strings.TrimSuffix(e.Name(), filepath.Ext(e.Name())))
 	}) {
-		d.warn(place{file: dir}, "it is not read, because it is not beside the inventory; with Ansible, what it says wins")
+		d.warn(place{file: dir}, "ignored, because it is not next to the inventory; Ansible would read it and give it precedence")
 	}
 }
 
@@ -111,7 +110,7 @@ func (d *draft) readVarsFile(path, base string, into layer) {
 	}
 	root, err := parseYAML(data, at)
 	if err == nil && root.kind != mapping && root.kind != null {
-		err = root.place.faultf("variables are a mapping of names to values, not %s", root.kind)
+		err = root.place.faultf("variables must be a mapping of names to values, not %s", root.kind)
 	}
 	if err != nil {
 		d.fault(err)

@@ -13,24 +13,22 @@ import (
 	"strings"
 )
 
-// vaultHeader is how everything begins that ansible-vault has encrypted.
+// vaultHeader is the prefix of ansible-vault data.
 const vaultHeader = "$ANSIBLE_VAULT;"
 
 var (
-	errNoVaultPassword    = errors.New("it is encrypted with ansible-vault, and no vault password is given (--vault-password-file, ANSIBLE_VAULT_PASSWORD_FILE or --ask-vault-pass)")
-	errWrongVaultPassword = errors.New("it is encrypted with ansible-vault, and not with the vault password that is given")
-	errVaultDamaged       = errors.New("it is encrypted with ansible-vault, and damaged")
+	errNoVaultPassword    = errors.New("it is encrypted with ansible-vault, and no vault password was given (--vault-password-file, ANSIBLE_VAULT_PASSWORD_FILE or --ask-vault-pass)")
+	errWrongVaultPassword = errors.New("it is encrypted with ansible-vault, and the vault password is incorrect")
+	errVaultDamaged       = errors.New("the ansible-vault data is corrupt")
 )
 
-// decryptVault decrypts what ansible-vault has encrypted, with whichever of the
-// passwords fits: the id in a header of version 1.2 is only a hint. The format
-// is described in Ansible's documentation under "Format of files encrypted with
-// Ansible Vault".
+// decryptVault tries each password, because the vault ID in a 1.2 header is only a hint.
+// See "Format of files encrypted with Ansible Vault" in Ansible's documentation.
 func decryptVault(text string, passwords []Password) (string, error) {
 	header, body, _ := strings.Cut(strings.TrimSpace(text), "\n")
 	fields := strings.Split(strings.TrimSpace(header), ";")
 	if len(fields) < 3 || fields[1] != "1.1" && fields[1] != "1.2" || fields[2] != "AES256" {
-		return "", fmt.Errorf("it is encrypted with ansible-vault in a format that cannot be read here: there are 1.1 and 1.2 with AES256")
+		return "", fmt.Errorf("unsupported ansible-vault format; only 1.1 and 1.2 with AES256 are supported")
 	}
 	outer, err := hex.DecodeString(strings.Join(strings.Fields(body), ""))
 	if err != nil {

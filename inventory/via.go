@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// resolveVia checks the bastions of every host and completes the lists: the
-// way to the first bastion comes before it. A host that stands in its own list,
-// because the list is set for a whole group, is reached through those before it.
+// resolveVia validates each host's bastions and prepends the route to the first one. A
+// host that appears in its own list, which a group variable can cause, uses only the
+// entries before it.
 func (inv *Inventory) resolveVia() []error {
 	var faults []error
 	given := make([][]string, len(inv.hosts))
@@ -37,7 +37,7 @@ func (inv *Inventory) resolveVia() []error {
 				break
 			}
 			if slices.Contains(given[first], h.Name) || slices.ContainsFunc(given[first], func(hop string) bool { return slices.Contains(via, hop) }) {
-				faults = append(faults, h.viaPlace().faultf("host %s: its bastions go round in a circle: %s", h.Name, strings.Join(append(slices.Clone(given[first]), via...), ", ")))
+				faults = append(faults, h.viaPlace().faultf("host %s: its bastions form a cycle: %s", h.Name, strings.Join(append(slices.Clone(given[first]), via...), ", ")))
 				break
 			}
 			via = append(slices.Clone(given[first]), via...)
@@ -51,14 +51,14 @@ func (inv *Inventory) resolveVia() []error {
 	return faults
 }
 
-// unfitBastions returns why the bastions on the way cannot be connected to.
+// unfitBastions returns the errors that prevent connecting to the bastions.
 func (inv *Inventory) unfitBastions(via []string) []unfit {
 	var all []unfit
 	for _, hop := range via {
 		bastion, _ := inv.Host(hop)
 		bastion.Connection.Become.Enabled = false // nothing is run there
 		for _, err := range bastion.obstacles() {
-			all = append(all, unfit{"hrun_via", fmt.Errorf("%w (this is about the bastion %s)", err, hop)})
+			all = append(all, unfit{"hrun_via", fmt.Errorf("%w (on bastion %s)", err, hop)})
 		}
 	}
 	return all
@@ -71,7 +71,7 @@ func (inv *Inventory) checkHops(h Host, via []string) error {
 		i, known := inv.byName[hop]
 		switch {
 		case seen[hop]:
-			return h.viaPlace().faultf("host %s: its bastions go round in a circle: %q stands on the way twice", h.Name, hop)
+			return h.viaPlace().faultf("host %s: its bastions form a cycle: %q appears twice", h.Name, hop)
 		case !known && named:
 			return h.viaPlace().faultf("host %s: hrun_via: there is no host %q%s", h.Name, hop, suggestion(nearest(hop, inv.names())))
 		case known && inv.hosts[i].Connection.Kind != SSH:

@@ -7,12 +7,11 @@ import (
 
 var (
 	errQuote  = errors.New("a quote is not closed")
-	errEscape = errors.New("a backslash at the end escapes nothing")
+	errEscape = errors.New("trailing backslash")
 )
 
-// words splits s as a POSIX shell splits words: quotes group and go away, a
-// backslash escapes. If comments is set, a # outside of quotes begins one, even
-// inside of a word (Python's shlex.split, which Ansible uses).
+// words splits s with POSIX shell quoting. If comments is set, an unquoted # starts a
+// comment, even inside a word, as in Python's shlex.split, which Ansible uses.
 func words(s string, comments bool) ([]string, error) {
 	var all []string
 	var word strings.Builder

@@ -19,9 +19,9 @@ import (
 // maxDepth is how deep lists and mappings may be nested.
 const maxDepth = 200
 
-var errDepth = fmt.Errorf("lists and mappings are nested deeper than %d levels, which is the limit", maxDepth)
+var errDepth = fmt.Errorf("lists and mappings are nested deeper than the limit of %d levels", maxDepth)
 
-// parseYAML reads one YAML (or JSON) document. Nothing at all is null.
+// parseYAML parses one YAML or JSON document. Empty input is null.
 func parseYAML(data []byte, at place) (node, error) {
 	at.line = 1
 	if isJSON(data) {
@@ -44,7 +44,7 @@ func parseYAML(data []byte, at place) (node, error) {
 			return node{}, err
 		case next.kind == null:
 		case result.kind != null:
-			return node{}, next.place.faultf("a second document; one is allowed")
+			return node{}, next.place.faultf("only one YAML document is allowed")
 		default:
 			result = next
 		}
@@ -88,21 +88,20 @@ func checkDepth(depth int, _ *yaml.DepthContext) error {
 	return nil
 }
 
-// yamlFault returns what the library has found, with its place. What is
-// encrypted is not quoted.
+// yamlFault adds a position to a parser error. It never quotes decrypted content.
 func yamlFault(err error, data []byte, at place) error {
 	var message string
 	at.line, message = yamlfault.Explain(err, data)
 	if name, alias := yamlfault.Anchor(err); alias && (at.sealed || isSecretAlias(data, at.line, name)) { // the rest of a secret that begins with a star
-		message = "the anchor that is named there does not exist; a text that begins with * needs quotes"
+		message = "undefined anchor; text that begins with * needs quotes"
 	} else if at.sealed {
-		message = "what is encrypted there is not YAML"
+		message = "the decrypted content is not YAML"
 	}
 	return at.faultf("%s", message)
 }
 
-// isSecretAlias reports whether an alias may be a password that lacks its quotes. Only
-// behind a key that does not name a secret it is not.
+// isSecretAlias reports whether an alias could be an unquoted password. That is assumed
+// unless it follows a key whose name is not secret.
 func isSecretAlias(data []byte, line int, alias string) bool {
 	lines := strings.Split(string(data), "\n")
 	if line < 1 || line > len(lines) {
@@ -115,7 +114,7 @@ func isSecretAlias(data []byte, line int, alias string) bool {
 
 var aliasedKey = regexp.MustCompile(`([^\s{,"']+)["']?\s*:\s*\[?\s*$`)
 
-// template explains a key that is none: {{ x }} without quotes is a mapping in a
+// template returns a hint for an unquoted {{ x }}, which YAML parses as a nested
 // mapping.
 func template(key *yaml.Node) string {
 	if key.Kind == yaml.MappingNode && key.Style&yaml.FlowStyle != 0 {
@@ -175,12 +174,12 @@ func (r *yamlReader) read(n *yaml.Node, depth int) (node, error) {
 	return result, nil
 }
 
-// checkTag refuses tags that are not known: !env DB_PASSWORD does not mean that text.
+// checkTag rejects unknown tags, so that !env DB_PASSWORD is not taken literally.
 func checkTag(n *yaml.Node) error {
 	if n.Style&yaml.TaggedStyle == 0 || slices.Contains(tags, n.Tag) {
 		return nil
 	}
-	return fmt.Errorf("the tag %s has no meaning here; there are !vault and !unsafe", n.Tag)
+	return fmt.Errorf("unknown tag %s; the supported tags are !vault and !unsafe", n.Tag)
 }
 
 var tags = []string{
@@ -193,12 +192,12 @@ var tags = []string{
 func fromBase64(s string) (string, error) {
 	data, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(s), ""))
 	if err != nil {
-		return "", errors.New("what is tagged !!binary is not base64")
+		return "", errors.New("the !!binary value is not base64")
 	}
 	return string(data), nil
 }
 
-// text returns what was written, in the file's own characters.
+// text returns the original text, undoing shield.
 func (r *yamlReader) text(s string) (string, error) {
 	if r.shielded {
 		return unshield(s)
@@ -206,15 +205,15 @@ func (r *yamlReader) text(s string) (string, error) {
 	return s, nil
 }
 
-// quoted is how text is written that is not taken for anything else.
+// quoted covers the scalar styles that are always strings.
 const quoted = yaml.DoubleQuotedStyle | yaml.SingleQuotedStyle | yaml.LiteralStyle | yaml.FoldedStyle
 
-// kindOf returns what a scalar is. Unquoted text is read by YAML 1.1, which is
-// what Ansible's files are written in. Dates and times of day stay text.
+// kindOf returns a scalar's kind. Like Ansible, it follows YAML 1.1 for unquoted text.
+// Dates and times remain strings.
 func kindOf(n *yaml.Node) kind {
 	tag := n.Tag
 	if n.Style&yaml.TaggedStyle == 0 {
-		tag = "" // it is what the library takes the value for
+		tag = "" // inferred by the library, not explicit
 	}
 	switch {
 	case tag == "!!int", tag == "!!float":
@@ -270,7 +269,7 @@ func (r *yamlReader) readMapping(n *yaml.Node, at place, depth int) (node, error
 		keyAt := at
 		keyAt.line = n.Content[i].Line
 		if value.kind == null || value.kind >= list {
-			value.place = keyAt // not where its first item stands
+			value.place = keyAt // not the position of its first item
 		}
 		if n.Content[i].Tag == "!!merge" && n.Content[i].Style&quoted == 0 {
 			if err := merged.merge(value); err != nil {
@@ -289,7 +288,7 @@ func (r *yamlReader) readMapping(n *yaml.Node, at place, depth int) (node, error
 			return node{}, keyAt.faultf("a key must be a single value, not %s%s", key.kind, template(n.Content[i]))
 		}
 		if !own.add(entry{keyAt, key.text, value}) {
-			return node{}, keyAt.faultf("key %q stands here twice", key.text)
+			return node{}, keyAt.faultf("duplicate key %q", key.text)
 		}
 	}
 	for _, e := range merged.all {

@@ -12,11 +12,11 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// maxRepairs bounds how often a file is read again.
+// maxRepairs limits how often a file is reparsed.
 const maxRepairs = 100
 
-// repair returns a file in which the library can read what it has refused,
-// though Ansible reads it; false if there is no such thing.
+// repair rewrites input that Ansible accepts but the library rejects. It returns false
+// if no repair applies.
 func repair(data []byte, refusal error) ([]byte, bool) {
 	var at *yaml.LoadError
 	if !errors.As(refusal, &at) {
@@ -27,7 +27,7 @@ func repair(data []byte, refusal error) ([]byte, bool) {
 		return nil, false
 	}
 	switch at.Message {
-	case "found incompatible YAML document": // version 1.2, of which it reads the rest
+	case "found incompatible YAML document": // a 1.2 directive; the rest is readable
 		if version := otherVersion.FindSubmatchIndex(data); version != nil {
 			return replace(data, version[2], version[3], "1"), true
 		}
@@ -35,7 +35,7 @@ func repair(data []byte, refusal error) ([]byte, bool) {
 		if data[i] == '#' {
 			return replace(data, i, i, " "), true
 		}
-	case "found invalid Unicode character escape code": // of two escapes that are one emoji, as JSON has them
+	case "found invalid Unicode character escape code": // a JSON-style surrogate pair
 		if pair := surrogates.FindSubmatch(data[i:]); pair != nil {
 			high, _ := strconv.ParseUint(string(pair[1]), 16, 16)
 			low, _ := strconv.ParseUint(string(pair[2]), 16, 16)
@@ -50,8 +50,7 @@ var (
 	surrogates   = regexp.MustCompile(`^([dD][89abAB][0-9a-fA-F]{2})\\u([dD][c-fC-F][0-9a-fA-F]{2})`)
 )
 
-// offset returns the index of a mark, whose column counts characters; -1 if it
-// is none of a character.
+// offset converts a mark, whose column counts characters, to a byte index, or -1.
 func offset(data []byte, mark yaml.Mark) int {
 	at := 0
 	for range mark.Line - 1 {

@@ -7,18 +7,17 @@ import (
 	"unicode/utf8"
 )
 
-// aside is where characters stand that the YAML library refuses, or takes for
-// the end of a line, while it reads: in a private area that no file uses. So
-// text arrives as it was written.
+// aside is the start of a private-use range. Characters that the YAML library rejects or
+// treats as line breaks are mapped there during parsing, to preserve them.
 const aside = 0x100000
 
-// legacy is what a byte becomes that is not UTF-8: aside and a surrogate, which
-// no character is.
+// legacy represents an invalid UTF-8 byte. It is aside plus a surrogate, so it cannot
+// collide with a character.
 const legacy = 0xDC00
 
-var errEncoding = errors.New("this is not UTF-8; save the file in that encoding")
+var errEncoding = errors.New("invalid encoding; save the file as UTF-8")
 
-// isForeign reports whether YAML has no place for a character within a line.
+// isForeign reports whether YAML disallows a character within a line.
 func isForeign(c rune) bool {
 	switch c {
 	case '\t', '\n', '\r':
@@ -29,8 +28,7 @@ func isForeign(c rune) bool {
 	return c < ' '
 }
 
-// shield puts aside what YAML has no place for, and reports whether there is
-// any.
+// shield remaps disallowed characters, and reports whether there were any.
 func shield(data []byte) ([]byte, bool) {
 	if utf8.Valid(data) && !bytes.ContainsFunc(data, isForeign) {
 		return data, false
@@ -50,8 +48,7 @@ func shield(data []byte) ([]byte, bool) {
 	return shielded, true
 }
 
-// unshield returns the text as it was written. Text in another encoding than
-// UTF-8 is an error: nobody could say what it means.
+// unshield reverses shield. Invalid UTF-8 is an error, because the encoding is unknown.
 func unshield(s string) (string, error) {
 	var err error
 	return strings.Map(func(c rune) rune {

@@ -15,8 +15,7 @@ import (
 	vrrpverify "github.com/hrun-dev/hrun/recipes/vrrp/verify"
 )
 
-// builtin returns the recipes that the command knows by name, in the order in
-// which they are listed.
+// builtin returns the built-in recipes in display order.
 func builtin() []cli.Recipe {
 	all := []cli.Recipe{
 		cli.Of("hapx", "HAProxy on two or more nodes, with a VIP managed by Pacemaker", hapx.Recipe{}.WithDefaults()),

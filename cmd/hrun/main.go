@@ -1,4 +1,4 @@
-// Command hrun brings machines to a described state over SSH.
+// Command hrun configures machines over SSH.
 package main
 
 import (

@@ -1,6 +1,5 @@
-// Package input reads what people and programs hand to hrun: files, FIFOs,
-// devices, standard input, and what programs print. Nothing is read without a
-// limit, and nothing is waited for once the run has ended.
+// Package input reads files, FIFOs, devices, stdin and program output. Every read has a
+// size limit and can be canceled.
 package input
 
 import (
@@ -13,24 +12,24 @@ import (
 	"os"
 )
 
-// The most bytes that are read of one file or program.
+// Size limits per file or program, in bytes.
 const (
 	Inventory = 256 << 20 // inventories, variables and lists of hosts
-	UserData  = 16 << 20  // what a machine configures itself from
+	UserData  = 16 << 20  // cloud-init data
 	Secret    = 1 << 20   // passwords, keys and other secrets
 )
 
-// TooLongError says that there is more than may be read.
+// TooLongError reports input that exceeds its limit.
 type TooLongError struct {
 	Name  string // of the file or program
 	Limit int    // in bytes
 }
 
 func (e *TooLongError) Error() string {
-	return fmt.Sprintf("%s has more than %s, which is the limit", e.Name, size(e.Limit))
+	return fmt.Sprintf("%s exceeds the limit of %s", e.Name, size(e.Limit))
 }
 
-// size writes a number of bytes as people say it.
+// size formats a byte count.
 func size(bytes int) string {
 	if bytes >= 1<<20 && bytes%(1<<20) == 0 {
 		return fmt.Sprintf("%d MiB", bytes>>20)
@@ -38,8 +37,8 @@ func size(bytes int) string {
 	return fmt.Sprintf("%d bytes", bytes)
 }
 
-// File returns what a file holds. It waits for a FIFO until the context ends,
-// whose cause is then the error.
+// File returns a file's contents. If the context ends while it waits for a FIFO, it
+// returns the context's cause.
 func File(ctx context.Context, path string, limit int) ([]byte, error) {
 	data, err := waitFor(ctx, func() ([]byte, error) {
 		f, err := os.Open(path)
@@ -59,12 +58,12 @@ func File(ctx context.Context, path string, limit int) ([]byte, error) {
 	return data, err
 }
 
-// All returns what is left in a reader of that name, as [File] does.
+// All is like [File] for a reader. The name appears in errors.
 func All(ctx context.Context, r io.Reader, name string, limit int) ([]byte, error) {
 	return waitFor(ctx, func() ([]byte, error) { return read(r, name, limit, 0) })
 }
 
-// Line returns the next line without its end, and [io.EOF] if there is none.
+// Line returns the next line without its terminator, or [io.EOF].
 func Line(ctx context.Context, r *bufio.Reader, name string, limit int) ([]byte, error) {
 	return waitFor(ctx, func() ([]byte, error) {
 		var line []byte
@@ -84,10 +83,10 @@ func Line(ctx context.Context, r *bufio.Reader, name string, limit int) ([]byte,
 	})
 }
 
-// read reads all, of which there are probably so many bytes.
+// read reads r to the end; expected is a size hint.
 func read(r io.Reader, name string, limit, expected int) ([]byte, error) {
 	var data bytes.Buffer
-	data.Grow(expected + bytes.MinRead) // more is made only if that is left at the end
+	data.Grow(expected + bytes.MinRead) // ReadFrom reallocates unless MinRead bytes are free
 	_, err := data.ReadFrom(io.LimitReader(r, int64(limit)+1))
 	if err == nil && data.Len() > limit {
 		return nil, &TooLongError{name, limit}
@@ -95,8 +94,8 @@ func read(r io.Reader, name string, limit, expected int) ([]byte, error) {
 	return data.Bytes(), err
 }
 
-// waitFor returns what read does, or the cause of the context's end. No system
-// ends a read that waits, so that one is left behind.
+// waitFor returns the result of read, or the context's cause. A blocked read cannot be
+// interrupted, so it is abandoned.
 func waitFor(ctx context.Context, read func() ([]byte, error)) ([]byte, error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)

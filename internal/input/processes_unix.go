@@ -11,15 +11,15 @@ import (
 	"syscall"
 )
 
-// processes is a program that runs, with all that it starts.
+// processes is a running program and its descendants.
 type processes struct {
 	leader  *os.Process
 	group   bool  // they are the leader's process group
-	started []int // by the leader, if they are not
+	started []int // descendants, if there is no process group
 }
 
-// start starts a program. Without a terminal it leads a process group. On one it
-// stays in that of hrun: another group could not ask there for a passphrase.
+// start starts a program in a new process group. On a terminal it keeps hrun's group,
+// because a background group cannot prompt for a passphrase.
 func start(cmd *exec.Cmd) (*processes, error) {
 	terminal, err := os.Open("/dev/tty")
 	if err == nil {
@@ -33,18 +33,18 @@ func start(cmd *exec.Cmd) (*processes, error) {
 	return p, err
 }
 
-// terminate asks them to end.
+// terminate sends SIGTERM.
 func (p *processes) terminate() {
 	if !p.group {
-		p.started = descendants(p.leader.Pid) // while they can be told from others
+		p.started = descendants(p.leader.Pid) // before they are reparented
 	}
 	p.signal(syscall.SIGTERM)
 }
 
-// kill ends those that are left.
+// kill sends SIGKILL.
 func (p *processes) kill() { p.signal(syscall.SIGKILL) }
 
-func (p *processes) signal(s syscall.Signal) { // that one has ended is no fault
+func (p *processes) signal(s syscall.Signal) { // processes may have exited already
 	if p.group {
 		_ = syscall.Kill(-p.leader.Pid, s)
 		return
@@ -55,8 +55,7 @@ func (p *processes) signal(s syscall.Signal) { // that one has ended is no fault
 	}
 }
 
-// descendants returns what a process has started, and what that has started. On
-// systems without /proc it is nothing.
+// descendants returns the PIDs of all descendants, or nil on systems without /proc.
 func descendants(of int) []int {
 	started := map[int][]int{} // by their parents
 	stats, _ := filepath.Glob("/proc/[0-9]*/stat")
@@ -79,7 +78,7 @@ func descendants(of int) []int {
 	return all
 }
 
-// interrupted reports whether a program was ended by what a terminal sends.
+// interrupted reports whether SIGINT killed the program.
 func interrupted(cmd *exec.Cmd) bool {
 	status, ok := cmd.ProcessState.Sys().(syscall.WaitStatus)
 	return ok && status.Signaled() && status.Signal() == syscall.SIGINT

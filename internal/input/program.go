@@ -11,24 +11,23 @@ import (
 	"time"
 )
 
-// Program is a program on the control node whose output is wanted.
+// Program is a command to run on the control node.
 type Program struct {
 	Args  []string      // the program and its arguments
-	Dir   string        // where it starts; empty: here
-	Limit int           // bytes that it may print on each output
-	Time  time.Duration // that it may take; 0: any
+	Dir   string        // working directory; empty means the current one
+	Limit int           // maximum bytes per output stream
+	Time  time.Duration // timeout; 0 means none
 }
 
-// Patience is how long a program may take that prints a secret or an inventory.
+// Patience is the timeout for programs that print a secret or an inventory.
 const Patience = time.Minute
 
-// grace is how long a program has to end once it is told to.
+// grace is how long a program has to exit after a signal.
 const grace = time.Second
 
-// Output runs the program and returns what it prints. It has no standard input,
-// but may ask on the terminal. When the context ends, so does the program with
-// all that it has started, and the error is the context's cause. If it fails, the
-// error has what it says on its standard error.
+// Output runs the program and returns its stdout. The program has no stdin, but may
+// prompt on the terminal. If the context ends, Output kills it and its descendants and
+// returns the context's cause. If it fails, the error includes its stderr.
 func (p Program) Output(ctx context.Context) ([]byte, error) {
 	if allowed := watching(ctx).Program; allowed != nil {
 		if err := allowed(p.Args); err != nil {
@@ -38,7 +37,7 @@ func (p Program) Output(ctx context.Context) ([]byte, error) {
 	run, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	if p.Time > 0 {
-		timer := time.AfterFunc(p.Time, func() { end(fmt.Errorf("it was ended after %s, which is the limit", p.Time)) })
+		timer := time.AfterFunc(p.Time, func() { end(fmt.Errorf("timed out after %s", p.Time)) })
 		defer timer.Stop()
 	}
 	tooLong := func() { end(&TooLongError{"its output", p.Limit}) }
@@ -56,7 +55,7 @@ func (p Program) Output(ctx context.Context) ([]byte, error) {
 	go func() { ended <- cmd.Wait(); close(ended) }()
 	select {
 	case err := <-ended:
-		if run.Err() != nil { // it printed too much, and has noticed
+		if run.Err() != nil { // it exited after exceeding the output limit
 			return nil, context.Cause(run)
 		}
 		if err != nil {
@@ -69,8 +68,8 @@ func (p Program) Output(ctx context.Context) ([]byte, error) {
 	}
 }
 
-// stop ends the program with what it has started. What has got away and still
-// holds the output is not waited for.
+// stop kills the program and its descendants. It does not wait for detached processes
+// that keep the output open.
 func stop(started *processes, ended <-chan error) {
 	started.terminate()
 	select {
@@ -84,7 +83,7 @@ func stop(started *processes, ended <-chan error) {
 	}
 }
 
-// failed returns why the program has failed.
+// failed returns the error for a failed program.
 func failed(ctx context.Context, cmd *exec.Cmd, err error, said string) error {
 	if interrupted(cmd) {
 		// The terminal has sent the signal to both: the context is about to end.
@@ -105,11 +104,11 @@ type output struct {
 	limit int
 	over  func()
 
-	mu   sync.Mutex // what a program has left behind may still write
+	mu   sync.Mutex // orphaned processes may still write
 	text bytes.Buffer
 }
 
-var errOver = errors.New("there is too much")
+var errOver = errors.New("output limit exceeded")
 
 func (o *output) Write(p []byte) (int, error) {
 	o.mu.Lock()

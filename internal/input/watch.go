@@ -2,16 +2,16 @@ package input
 
 import "context"
 
-// Watch is told what is read and run with a context. Either function may be nil,
-// and both may be called by several goroutines.
+// Watch observes the files read and programs run under a context. Either function may be
+// nil, and both may be called concurrently.
 type Watch struct {
 	File    func(path string, data []byte) // after an inventory, or a file of its variables, was read
-	Program func(args []string) error      // before a program is run, which an error prevents
+	Program func(args []string) error      // before a program runs; an error prevents it
 }
 
 type watchKey struct{}
 
-// WithWatch returns a context with which the watch is told.
+// WithWatch returns a context that carries the watch.
 func WithWatch(ctx context.Context, w Watch) context.Context {
 	return context.WithValue(ctx, watchKey{}, w)
 }

@@ -1,5 +1,4 @@
-// Package yamlfault says in plain words what is wrong with a YAML file, and in
-// which line.
+// Package yamlfault turns YAML parser errors into readable messages with line numbers.
 package yamlfault
 
 import (
@@ -10,9 +9,8 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// Explain returns the line of what the YAML library has found, from 1, and what
-// it means; line 0 if the error is not about a line. The message quotes nothing
-// of the file but the name of an anchor; [Anchor] tells that one.
+// Explain returns the 1-based line of a YAML error, or 0 if it has none, and a message.
+// The message quotes nothing from the file except an anchor's name; see [Anchor].
 func Explain(err error, file []byte) (line int, message string) {
 	var found *yaml.LoadError
 	if !errors.As(err, &found) {
@@ -21,7 +19,7 @@ func Explain(err error, file []byte) (line int, message string) {
 	lines := bytes.Split(bytes.TrimSuffix(file, []byte("\n")), []byte("\n"))
 	line = min(max(1, found.Mark.Line), len(lines))
 	if name, missing := Anchor(err); missing {
-		return line, "there is no anchor &" + name
+		return line, "undefined anchor &" + name
 	}
 	if bytes.Contains(lines[line-1], []byte(": {{")) {
 		return line, "a value that begins with {{ needs quotes"
@@ -37,8 +35,7 @@ func Explain(err error, file []byte) (line int, message string) {
 	return line, found.Message
 }
 
-// Anchor returns the name in an alias without an anchor, and whether that is the
-// fault.
+// Anchor reports whether err is about an undefined anchor, and returns its name.
 func Anchor(err error) (name string, missing bool) {
 	var found *yaml.LoadError
 	if !errors.As(err, &found) {
@@ -48,28 +45,28 @@ func Anchor(err error) (name string, missing bool) {
 	return strings.TrimSuffix(name, "' referenced"), missing
 }
 
-const indented = "(is this line, or one above it, indented otherwise than its neighbours?"
+const indented = "(check the indentation of this line and those above it"
 
-// mistakes says what the library's words mean for who has written the file.
+// mistakes maps the library's messages to ours.
 var mistakes = []struct {
 	found, within string // in the library's message
 	atStart       bool   // the mistake is where the construct begins, not where the library gave up
 	means         string
 }{
-	{"mapping values are not allowed", "", false, "a key cannot stand here " + indented + ` does the key above it lack its colon? a value that holds ": " needs quotes)`},
-	{"did not find expected key", "", false, "a key is missing here " + indented + " nothing can follow a closing quote or bracket)"},
-	{"expected '-' indicator", "", false, `an item of a list, which begins with "- ", is missing here ` + indented + ")"},
-	{"could not find expected ':'", "", true, "the key lacks its colon"},
-	{"block sequence entries are not allowed", "", false, `a list begins on a line of its own, not behind "key: "`},
-	{"unexpected end of stream", "quoted scalar", true, "the quote that is opened here is not closed"},
-	{"document indicator", "quoted scalar", true, "the quote that is opened here is not closed"},
+	{"mapping values are not allowed", "", false, "a key is not allowed here " + indented + `; the previous key may be missing its colon; a value that contains ": " needs quotes)`},
+	{"did not find expected key", "", false, "a key is missing here " + indented + "; nothing can follow a closing quote or bracket)"},
+	{"expected '-' indicator", "", false, `expected a list item that starts with "- " ` + indented + ")"},
+	{"could not find expected ':'", "", true, "missing colon after the key"},
+	{"block sequence entries are not allowed", "", false, `a list must start on its own line, not after "key: "`},
+	{"unexpected end of stream", "quoted scalar", true, "the quote that opens here is not closed"},
+	{"document indicator", "quoted scalar", true, "the quote that opens here is not closed"},
 	{"expected ',' or '}'", "", false, "a comma or } is missing here"},
 	{"expected ',' or ']'", "", false, "a comma or ] is missing here"},
-	{"tab character", "", false, "a tab stands here (YAML is indented by spaces, never by tabs)"},
-	{"cannot start any token", "", false, "a value cannot begin so (YAML is indented by spaces, never by tabs; text that begins with @, ` or % needs quotes)"},
+	{"tab character", "", false, "unexpected tab (indent YAML with spaces)"},
+	{"cannot start any token", "", false, "invalid start of a value (indent YAML with spaces, not tabs; text that begins with @, ` or % needs quotes)"},
 	{"alphabetic or numeric character", "alias", false, "text that begins with * needs quotes"},
 	{"alphabetic or numeric character", "anchor", false, "text that begins with & needs quotes"},
-	{"unknown escape character", "", false, `no such escape exists (in double quotes, a backslash is written \\; in single quotes, as it is)`},
+	{"unknown escape character", "", false, `unknown escape sequence (write a backslash as \\ in double quotes, or use single quotes)`},
 	{"into map", "", false, "a mapping of keys to values is expected here"},
-	{"comment or line break", "block scalar", false, "text that begins with | or > needs quotes, or begins on the next line"},
+	{"comment or line break", "block scalar", false, "text that begins with | or > needs quotes, or must start on the next line"},
 }

@@ -37,31 +37,31 @@ func (p *Program) apply() *cobra.Command {
 	var f applyFlags
 	cmd := &cobra.Command{
 		Use:   "apply RECIPE... -i INVENTORY | apply PLANFILE",
-		Short: "Bring hosts to the described state",
-		Long: `apply brings the hosts of an inventory to the state that recipes describe. "hrun
-recipes" lists them.
+		Short: "Apply recipes or a saved plan to hosts",
+		Long: `Bring the hosts of an inventory to the state that the recipes describe. Run
+"hrun recipes" to list the recipes.
 
-With --check nothing is changed: it prints what would be. With
---assert-idempotent, a run that changed something is followed by a check, which
-must find nothing left to change; the recap counts what it finds as planned.
+--check prints what would change, and changes nothing. --assert-idempotent
+follows a run that made changes with a check, which must find nothing to do;
+the recap counts anything that it finds as planned.
 
-Where a recipe destroys what cannot be had again, such as machines with their
-data, it is asked on the terminal before anything is done. Without a terminal, the
-run is refused unless there is --yes.
+If a recipe would destroy data, hrun asks for confirmation before it starts.
+Without a terminal, you must pass --yes.
 
-A single argument that is the path of a file written by "hrun plan -o" is that
-plan, carried out with the inventory and the parameters that it was made with.
-All hosts are looked at first: where anything is not as it was then, nothing is
-changed anywhere. A change that turns out otherwise when its turn comes is
-refused. Tasks that were waiting were said to be unknown, and may do what comes
-out. A plan is signed with the secret "plan-key" of its inventory, and refused if it
-was altered. Name the inventory with -i if it has moved, or if there is no such
-secret; in the second case repeat each -e, too.
+Given a file from "hrun plan -o", apply runs that plan with its original
+inventory and parameters. It checks all hosts first, and changes nothing if
+any has drifted. Each change is compared with the plan again just before it
+is applied. Tasks that were waiting could not be planned, and may make any
+change that they need.
+
+Plans are signed with the inventory's secret "plan-key", and rejected if
+they were altered. Pass -i if the inventory has moved. If the secret does
+not exist, pass -i and repeat each -e.
 
 ` + exitCodes,
 		Example: `  hrun apply recipes/hapx -i hosts.yaml --check --diff
   hrun apply recipes/hapx -i hosts.yaml --limit 'hapx:!hapx-node02'`,
-		Args:              atLeastOne("which recipe? \"hrun recipes\" lists them"),
+		Args:              atLeastOne("missing recipe name; \"hrun recipes\" lists them"),
 		ValidArgsFunction: p.completeRecipes,
 	}
 	cmd.RunE = p.do(func(ctx context.Context, args []string) error {
@@ -76,41 +76,42 @@ secret; in the second case repeat each -e, too.
 	})
 	f.inventoryFlags.add(cmd)
 	fs := cmd.Flags()
-	fs.StringVarP(&f.limit, "limit", "l", "", "only the hosts that match this `pattern`")
-	fs.BoolVarP(&f.check, "check", "C", false, "change nothing, print what would change")
-	fs.BoolVarP(&f.diff, "diff", "D", false, "print every difference in full")
+	fs.StringVarP(&f.limit, "limit", "l", "", "only run on hosts that match this `pattern`")
+	fs.BoolVarP(&f.check, "check", "C", false, "print what would change, without changing anything")
+	fs.BoolVarP(&f.diff, "diff", "D", false, "show full diffs")
 	fs.BoolVar(&f.exitCode, "exit-code", false, "with --check, exit 3 if changes are pending")
 	fs.BoolVar(&f.assertIdempotent, "assert-idempotent", false, "exit 3 if a second run would change something")
-	fs.BoolVar(&f.listHosts, "list-hosts", false, "print the hosts that a run would work on, contact none")
-	fs.BoolVar(&f.listTasks, "list-tasks", false, "print stages, hosts, tasks and handlers, contact no host")
-	fs.BoolVarP(&f.yes, "yes", "y", false, "agree to what the recipes destroy, which is asked otherwise")
-	fs.BoolVar(&f.unsigned, "unsigned", false, "apply a plan without checking its signature: it can run programs on this machine")
-	fs.DurationVar(&f.lockWait, "lock-wait", 0, "how long to wait for another run on a host, such as 30s or 5m (default not at all)")
-	fs.Var(&f.serial, "serial", "take so many hosts at a time (`N|N%[,...]`) through each stage; the last number repeats, as in 1,25%. A stage that says itself how many, or in which hosts take turns, does as the recipe says")
-	fs.Var(&f.maxFail, "max-fail-percentage", "end the run once more than `N` percent of the hosts of a stage have failed or were unreachable; 0 stops at the first (default: 0 with --serial, otherwise never). A stage that says itself how many does as the recipe says")
-	fs.Var(&f.retries, "retries", "try a task that fails up to this `number` of times more, unless the recipe says how often; the first time after a second")
-	fs.DurationVar(&f.taskTimeout, "task-timeout", time.Hour, "end a script that takes longer on a host, unless the recipe gives the task a limit; 0 waits for ever")
+	fs.BoolVar(&f.listHosts, "list-hosts", false, "list the hosts of the run, without connecting")
+	fs.BoolVar(&f.listTasks, "list-tasks", false, "list stages, hosts, tasks and handlers, without connecting")
+	fs.BoolVarP(&f.yes, "yes", "y", false, "do not ask for confirmation before destructive changes")
+	fs.BoolVar(&f.unsigned, "unsigned", false, "skip the plan's signature check; an untrusted plan can run programs on this machine")
+	fs.DurationVar(&f.lockWait, "lock-wait", 0, "how long to wait for a host that another run has locked, such as 30s or 5m (default: do not wait)")
+	fs.Var(&f.serial, "serial", "number or percentage of hosts to run at a time in each stage (`N|N%[,...]`), such as 1,25%; the last value repeats. Ignored by stages with their own batches or a rolling update")
+	fs.Var(&f.maxFail, "max-fail-percentage", "stop once more than `N` percent of a stage's hosts have failed or are unreachable; 0 stops at the first failure. Recipes can override it (default: 0 with --serial, otherwise no limit)")
+	fs.Var(&f.retries, "retries", "try a task that fails up to this `number` of times to retry a failed task, starting after one second. Recipes
+can override it` of times more, unless the recipe says how often; the first time after a second")
+	fs.DurationVar(&f.taskTimeout, "task-timeout", time.Hour, "time limit for each script on a host; 0 means no limit. Recipes can override it")
 	addFactTimeout(cmd, &f.factTimeout)
 	f.connectionFlags.add(cmd)
 	f.outputFlags.add(cmd)
 	return cmd
 }
 
-// contradiction reports flags that make no sense together.
+// contradiction returns an error for conflicting or out-of-range flags.
 func (f *applyFlags) contradiction() error {
 	switch {
 	case f.check && f.assertIdempotent:
-		return usagef("--assert-idempotent changes hosts and --check does not; to test for pending changes there is --exit-code")
+		return usagef("--assert-idempotent cannot be combined with --check; use --exit-code to test for pending changes")
 	case f.listHosts && f.listTasks:
 		return usagef("choose one of --list-hosts and --list-tasks")
 	case f.exitCode && !f.check:
-		return usagef("--exit-code goes with --check; to test a run that changes hosts there is --assert-idempotent")
+		return usagef("--exit-code requires --check; use --assert-idempotent to test a run that makes changes")
 	case f.json() && (f.listHosts || f.listTasks):
-		return usagef("--list-hosts and --list-tasks print text; leave out --output json")
+		return usagef("--list-hosts and --list-tasks print text; remove --output json")
 	case f.taskTimeout < 0:
 		return usagef("--task-timeout %s is negative", f.taskTimeout)
 	case f.factTimeout <= 0:
-		return usagef("--fact-timeout %s is not more than 0", f.factTimeout)
+		return usagef("--fact-timeout %s must be positive", f.factTimeout)
 	case f.lockWait < 0:
 		return usagef("--lock-wait %s is negative", f.lockWait)
 	}
@@ -122,7 +123,7 @@ func (p *Program) applyRecipes(ctx context.Context, f *applyFlags, names []strin
 		return err
 	}
 	if f.unsigned {
-		return usagef("--unsigned is for a plan, and %s is none", names[0])
+		return usagef("--unsigned requires a plan file, and %s is not one", names[0])
 	}
 	if len(names) == 1 {
 		if err := p.meantAsPlan(names[0], len(f.files) > 0 || p.Inventory != nil); err != nil {
@@ -142,7 +143,7 @@ func (p *Program) applyRecipes(ctx context.Context, f *applyFlags, names []strin
 	return w.run(ctx, f)
 }
 
-// listing tells whether no host is to be contacted.
+// listing reports whether the command only lists, without contacting hosts.
 func (f *applyFlags) listing() bool { return f.listHosts || f.listTasks }
 
 // run checks or applies the job, and reports it.

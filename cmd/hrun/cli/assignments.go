@@ -13,9 +13,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// assignments tells the assignments of variables that a file may keep from
-// those that hold secrets, of which it keeps the names of the variables. Files
-// are kept by their path.
+// assignments splits the -e arguments into those that a plan may store and those with
+// secrets, for which it returns only the variable names. @FILE is stored by path.
 func (w *work) assignments(p *Program, recipes, extra []string) (kept, withheld []string, err error) {
 	var secret []string // variables of recipes that have secrets
 	for i, written := range recipes {
@@ -41,7 +40,7 @@ func (w *work) assignments(p *Program, recipes, extra []string) (kept, withheld 
 			return nil, nil, err
 		}
 		holds := func(value string) bool { return value != "" && strings.Contains(assignment, value) }
-		again := func(name string) bool { return slices.Contains(secret, name) || slices.Contains(withheld, name) } // a later one wins, and must stay the later
+		again := func(name string) bool { return slices.Contains(secret, name) || slices.Contains(withheld, name) } // withhold later assignments too, to preserve their order
 		if slices.ContainsFunc(names, again) || slices.ContainsFunc(values, holds) {
 			withheld = append(withheld, names...)
 			continue
@@ -65,8 +64,7 @@ func assigned(assignment string) ([]string, error) {
 	return slices.Sorted(maps.Keys(host.Vars)), nil
 }
 
-// secretValues returns what of the work is secret, as it is and as JSON writes
-// it.
+// secretValues returns the job's secrets, both raw and JSON-escaped.
 func (w *work) secretValues(all []sh.Secret) []string {
 	for _, h := range w.inv.Hosts() {
 		all = append(all, sh.NewSecret(string(h.Connection.Password)), sh.NewSecret(string(h.Connection.Become.Password)))
@@ -83,7 +81,7 @@ func (w *work) secretValues(all []sh.Secret) []string {
 	var values []string
 	for _, s := range all {
 		value := s.Reveal()
-		quoted, _ := json.Marshal(value) // a string always can be
+		quoted, _ := json.Marshal(value) // cannot fail for a string
 		values = append(values, value, string(quoted[1:len(quoted)-1]))
 	}
 	return values

@@ -2,15 +2,13 @@ package cli
 
 import "github.com/hrun-dev/hrun/inventory"
 
-// bastions finds a bastion by the name under which a host is reached through it.
+// bastions looks up a bastion by its entry in Connection.Via.
 type bastions func(name string) (inventory.Host, bool)
 
-// bastions returns the function that finds a bastion: a host of the inventory
-// as it stands there, or [user@]host[:port] as ssh -J takes it. The flags are
-// about the hosts that are worked on; for a bastion they only fill in what is
-// not said otherwise. So it keeps its own user where -u names another one. Only
-// --host-key-checking strict holds for all: who asks for it would not expect a
-// way around it.
+// bastions returns a lookup for inventory hosts and [user@]host[:port]. Connection flags
+// apply to the target hosts, and only fill in a bastion's missing settings, so -u does
+// not override its user. The exception is --host-key-checking strict, which users expect
+// to cover every connection.
 func (f *connectionFlags) bastions(given *inventory.Inventory, password inventory.Password) bastions {
 	return func(name string) (inventory.Host, bool) {
 		h, known := given.Host(name)

@@ -36,7 +36,7 @@ func parseSize(word string) (recipes.Size, error) {
 	number, isPercent := strings.CutSuffix(word, "%")
 	n, err := strconv.Atoi(number)
 	if err != nil {
-		return recipes.Size{}, fmt.Errorf("%q is no number of hosts and no percentage", word)
+		return recipes.Size{}, fmt.Errorf("%q is not a number of hosts or a percentage", word)
 	}
 	if isPercent {
 		return recipes.Percent(n), nil
@@ -50,7 +50,7 @@ type failures struct{ recipes.Size }
 func (f *failures) Set(text string) error {
 	n, err := strconv.Atoi(strings.TrimSuffix(text, "%"))
 	if err != nil || n < 0 || n > 100 {
-		return fmt.Errorf("%q is no percentage from 0 to 100", text)
+		return fmt.Errorf("%q is not a percentage between 0 and 100", text)
 	}
 	f.Size = recipes.Percent(n)
 	return nil

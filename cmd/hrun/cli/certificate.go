@@ -38,29 +38,29 @@ type certificateFlags struct {
 	long           bool
 }
 
-// longest is how long a certificate may be valid without --long: it lets its holder in
-// to every machine that trusts the SSH CA, and has to be revoked on each.
+// longest is the maximum validity without --long. A certificate grants access to every
+// host that trusts the CA, and must be revoked on each.
 const longest = 24 * time.Hour
 
 func (p *Program) certificate() *cobra.Command {
 	var f certificateFlags
 	cmd := &cobra.Command{
 		Use:   "certificate [PUBLIC-KEY-FILE] -i INVENTORY",
-		Short: "Print a certificate for a key of one's own, for plain ssh",
-		Long: `certificate signs a public key (default ~/.ssh/id_ed25519.pub) with the SSH
-authority of an inventory's hosts, which their variable hrun_ssh_ca names, and
-prints the certificate. ssh finds it beside the key, as KEY-cert.pub. For its own
-logins hrun needs none: it makes one for each.
+		Short: "Issue an SSH certificate for your own key",
+		Long: `Sign a public key (default ~/.ssh/id_ed25519.pub) with the SSH CA named by
+the inventory variable hrun_ssh_ca, and print the certificate. Save it next
+to the key as KEY-cert.pub, where ssh looks for it. You only need this for
+plain ssh: hrun signs its own certificate for each login.
 
-It is valid for at most 24 hours, unless --long is given. sshd logs who it is for,
-who asked for it, and its serial number. The file .hrun/issued beside the
-inventory has a line for each certificate, with the same number.
+A certificate is valid for at most 24 hours, unless you pass --long. sshd
+logs its holder, its issuer and its serial number. hrun records each
+certificate, with that number, in .hrun/issued next to the inventory.
 
-Hosts with the variable sshca_groups accept only certificates for one of those
-groups (--group). Other hosts accept only certificates without a group.
+Hosts with the variable sshca_groups accept only certificates for one of
+those groups (--group). Other hosts accept only certificates without a
+group.
 
-The authority is a secret that is kept beside the inventory; see "hrun secret".
-No host is contacted.`,
+The CA key is in the secret store; see "hrun secret". No host is contacted.`,
 		Example: `  hrun certificate -i hosts.yaml >~/.ssh/id_ed25519-cert.pub
   hrun certificate ann.pub -i hosts.yaml -u debian --valid 1h >ann-cert.pub`,
 		Args: cobra.MaximumNArgs(1),
@@ -68,23 +68,23 @@ No host is contacted.`,
 	}
 	f.inventoryFlags.add(cmd)
 	fs := cmd.Flags()
-	fs.StringArrayVarP(&f.users, "user", "u", nil, "let it in as this `user` (repeatable; default: those that the inventory logs in as)")
-	fs.StringArrayVar(&f.groups, "group", nil, "let it in only to hosts with this `name` in sshca_groups (repeatable)")
-	fs.DurationVar(&f.valid, "valid", 8*time.Hour, "how long it is valid, such as 30m or 8h")
+	fs.StringArrayVarP(&f.users, "user", "u", nil, "allow logins as this `user` (repeatable; default: the inventory's login users)")
+	fs.StringArrayVar(&f.groups, "group", nil, "only allow logins to hosts with this `name` in sshca_groups (repeatable)")
+	fs.DurationVar(&f.valid, "valid", 8*time.Hour, "validity period, such as 30m or 8h")
 	fs.BoolVar(&f.long, "long", false, "allow --valid to be more than 24h")
-	fs.BoolVar(&f.printAuthority, "print-authority", false, "print the public key of the authority instead, for TrustedUserCAKeys of an sshd")
-	fs.StringVar(&f.authority, "authority", "", "sign with the authority of this `name`, where hosts have several")
+	fs.BoolVar(&f.printAuthority, "print-authority", false, "print the CA's public key instead, for sshd's TrustedUserCAKeys")
+	fs.StringVar(&f.authority, "authority", "", "sign with the authority of this `name` of the SSH CA to sign with, if the inventory has several`, where hosts have several")
 	return cmd
 }
 
 func (p *Program) printCertificate(ctx context.Context, f *certificateFlags, args []string) error {
 	switch {
 	case f.valid < time.Second:
-		return usagef("--valid %s is no time to log in", f.valid)
+		return usagef("--valid %s must be at least 1s", f.valid)
 	case f.valid > longest && !f.long:
-		return usagef("--valid %s is more than 24h: a thief of the key could log in for that long. To allow it, add --long", f.valid)
+		return usagef("--valid %s is more than 24h: a stolen key would work for that long. To allow it, add --long", f.valid)
 	case f.printAuthority && len(args) > 0:
-		return usagef("--print-authority signs nothing: leave out %s", args[0])
+		return usagef("--print-authority does not take a key; remove %s", args[0])
 	}
 	inv, err := f.load(ctx, p)
 	if err != nil {
@@ -97,9 +97,9 @@ func (p *Program) printCertificate(ctx context.Context, f *certificateFlags, arg
 	authority, err := p.authority(ctx, f.files, name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return fmt.Errorf("the SSH authority %q: %w; the recipe that makes the machines makes it, or put there the key that the hosts trust: hrun secret set %s", name, err, name)
+		return fmt.Errorf("SSH CA %q: %w; apply the recipe that creates the machines, or import the CA key that the hosts trust: hrun secret set %s", name, err, name)
 	case err != nil:
-		return fmt.Errorf("the SSH authority %q: %w", name, err)
+		return fmt.Errorf("SSH CA %q: %w", name, err)
 	case f.printAuthority:
 		_, err := io.WriteString(p.Stdout, authority.PublicKey())
 		return err
@@ -115,7 +115,7 @@ func (p *Program) printCertificate(ctx context.Context, f *certificateFlags, arg
 	now := time.Now()
 	c := sshca.Certificate{
 		Key: key, Identity: p.keyID(key), Users: users, Serial: serial(),
-		From: now.Add(-10 * time.Minute), Until: now.Add(f.valid), // clocks differ
+		From: now.Add(-10 * time.Minute), Until: now.Add(f.valid), // allow for clock skew
 	}
 	line, err := authority.Certify(c)
 	if err != nil {
@@ -148,19 +148,19 @@ func issued(now time.Time, c sshca.Certificate) string {
 	}, "\t")
 }
 
-// handOut prints the certificate, and who it lets in where.
+// handOut prints the certificate and the access that it grants.
 func (p *Program) handOut(name string, authority sshca.Authority, c sshca.Certificate, line string) error {
 	if _, err := io.WriteString(p.Stdout, line); err != nil {
 		return err
 	}
 	return errors.Join(
-		p.note("it lets in as %s until %s, where the authority %q is trusted (%s)", strings.Join(c.Users, ", "),
+		p.note("valid for %s until %s on hosts that trust CA %q (%s)", strings.Join(c.Users, ", "),
 			c.Until.Format("2006-01-02 15:04:05 MST"), name, ssh.FingerprintSHA256(authority.Signer().PublicKey())),
-		p.note("ssh takes it from beside the key: of ~/.ssh/id_ed25519 it is ~/.ssh/id_ed25519-cert.pub"),
+		p.note("save it next to the key: for ~/.ssh/id_ed25519, as ~/.ssh/id_ed25519-cert.pub"),
 	)
 }
 
-// named returns the authority that is meant.
+// named returns the name of the SSH CA to use.
 func (f *certificateFlags) named(inv *inventory.Inventory) (string, error) {
 	var signing, all []string
 	for _, h := range inv.Hosts() {
@@ -174,11 +174,11 @@ func (f *certificateFlags) named(inv *inventory.Inventory) (string, error) {
 	signing, all = slices.Compact(signing), slices.Compact(all)
 	switch {
 	case len(all) == 0:
-		return "", errors.New("no host of the inventory has an SSH authority: name the secret that holds its key with hrun_ssh_ca")
+		return "", errors.New("no host in the inventory has an SSH CA; set hrun_ssh_ca to the name of the secret with the CA key")
 	case f.authority != "" && !slices.Contains(all, f.authority):
-		return "", usagef("--authority: no host has %q; there is %s", f.authority, strings.Join(all, ", "))
+		return "", usagef("--authority: no host has %q; choose from %s", f.authority, strings.Join(all, ", "))
 	case f.authority == "" && len(signing) > 1:
-		return "", usagef("the hosts have several authorities (%s): choose one with --authority", strings.Join(signing, ", "))
+		return "", usagef("the hosts have several SSH CAs (%s): choose one with --authority", strings.Join(signing, ", "))
 	}
 	return cmp.Or(f.authority, signing[0]), nil
 }
@@ -237,7 +237,7 @@ func (f *certificateFlags) accepted(by sshca.Access, users []string) []string {
 	return all
 }
 
-// currentUser is the name of who runs this, "" if it is not known.
+// currentUser returns the current user's name, or "" if it is unknown.
 func currentUser() string {
 	u, err := user.Current()
 	if err != nil {
@@ -246,7 +246,7 @@ func currentUser() string {
 	return u.Username
 }
 
-// readPublicKey reads the file that is named, or the default one.
+// readPublicKey reads the given key file, or the default one.
 func readPublicKey(ctx context.Context, args []string) (string, error) {
 	var path string
 	if len(args) > 0 {
@@ -254,29 +254,28 @@ func readPublicKey(ctx context.Context, args []string) (string, error) {
 	} else {
 		home, err := os.UserHomeDir()
 		if err != nil {
-			return "", fmt.Errorf("which public key? %w", err)
+			return "", fmt.Errorf("finding the default public key: %w", err)
 		}
 		path = filepath.Join(home, ".ssh", "id_ed25519.pub")
 	}
 	text, err := input.File(ctx, path, input.Secret)
 	if errors.Is(err, fs.ErrNotExist) && len(args) == 0 {
-		return "", fmt.Errorf("%w; name the file of a public key, or make one with: ssh-keygen -t ed25519", err)
+		return "", fmt.Errorf("%w; pass a public key file, or create one with: ssh-keygen -t ed25519", err)
 	}
 	return string(text), err
 }
 
-// keyID is what sshd logs of a certificate: who it is for, which is the
-// comment of the key, and who has asked for it.
+// keyID returns the identity that sshd logs: the key's comment and the issuer.
 func (p *Program) keyID(key string) string {
 	asked := p.asking()
 	_, comment, _, _, err := ssh.ParseAuthorizedKey([]byte(key))
-	if err != nil || comment == "" || comment == asked { // nothing is quoted of what may be another file: it could be a private key
+	if err != nil || comment == "" || comment == asked { // never quote an unparsable file: it could be a private key
 		return asked
 	}
 	return comment + " by " + asked
 }
 
-// asking is who runs this, as USER@HOST. Behind sudo(8) that is the person.
+// asking returns the invoking user as USER@HOST, looking through sudo(8).
 func (p *Program) asking() string {
 	who := cmp.Or(currentUser(), "unknown")
 	if person := p.Getenv("SUDO_USER"); person != "" && os.Geteuid() == 0 {

@@ -1,5 +1,5 @@
-// Package cli is the command line of hrun. It is a package of its own, so that
-// a program with recipes of its own offers the same commands:
+// Package cli implements hrun's command line. Use it to build a program with your own
+// recipes and the same commands:
 //
 //	func main() { os.Exit(cli.Main(cli.Of("site", "all of our site", site.Recipe{}))) }
 package cli
@@ -22,8 +22,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Program is one call of the command. Streams and a Getenv that are nil are those of the
-// process.
+// Program is one invocation of the command. Nil streams and a nil Getenv default to
+// those of the process.
 type Program struct {
 	Args           []string // without the program's name
 	Stdin          io.Reader
@@ -53,21 +53,21 @@ type Program struct {
 	// for example to add keys or dialers.
 	Configure func(*runner.Options)
 
-	identity string          // that decrypts secrets; empty: the default
-	person   *secrets.Person // who is asked for its passphrase
+	identity string          // age identity; empty means the default
+	person   *secrets.Person // prompts for the identity's passphrase
 
-	started bool                 // the command line was understood
-	lines   *bufio.Reader        // of Stdin, for answers from a pipe
-	secrets []func() []sh.Secret // what must not be printed
-	last    []func()             // what is printed when the command ends
+	started bool                 // the command line was parsed
+	lines   *bufio.Reader        // wraps Stdin, for piped answers
+	secrets []func() []sh.Secret // values to mask
+	last    []func()             // print messages when the command ends
 }
 
-// Main carries out the command line of this process and returns its exit
-// status. The first SIGINT, SIGTERM or SIGHUP ends the run in order, a second
-// SIGINT or SIGTERM ends the process.
+// Main runs the process's command line and returns the exit status. The first SIGINT,
+// SIGTERM or SIGHUP stops the run gracefully; a second SIGINT or SIGTERM kills the
+// process.
 func Main(recipes ...Recipe) int { return (&Program{Recipes: recipes}).Main() }
 
-// Main is the function [Main] for a program with further settings.
+// Main is like the function [Main], but uses the program's settings.
 func (p *Program) Main() int {
 	ctx, stop := withSignals(context.Background())
 	defer stop()
@@ -75,8 +75,8 @@ func (p *Program) Main() int {
 	return p.Run(ctx)
 }
 
-// Run carries out the command line and returns the exit status. What went
-// wrong is printed on Stderr, unless it is part of the report on Stdout.
+// Run executes the command line and returns the exit status. Errors go to Stderr, unless
+// they are part of the report on Stdout.
 func (p *Program) Run(ctx context.Context) (status int) {
 	root := p.root()
 	root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: p.name()}
@@ -126,7 +126,7 @@ func (p *Program) within(cmd *cobra.Command, step func() error) (err error) {
 func (p *Program) complain(err error) {
 	for _, e := range flatten(err) {
 		if panicked, ok := e.(*runner.PanicError); ok {
-			_, _ = fmt.Fprintf(p.Stderr, "%s: a mistake in hrun or in a recipe: %s\n%s", p.name(), p.masked(e.Error()), panicked.Stack)
+			_, _ = fmt.Fprintf(p.Stderr, "%s: internal error, a bug in hrun or in a recipe: %s\n%s", p.name(), p.masked(e.Error()), panicked.Stack)
 		} else if !reported(e) {
 			_, _ = fmt.Fprintf(p.Stderr, "%s: %s\n", p.name(), human.Clean(report.Excerpt(p.renamed(p.masked(e.Error())))))
 		}

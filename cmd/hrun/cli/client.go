@@ -32,8 +32,8 @@ func (p *Program) client(inv *inventory.Inventory, o runner.Options) *runner.Cli
 	return runner.New(inv, o)
 }
 
-// warner prints the client's warnings. That about a new SSH CA comes last, so that it does
-// not scroll away.
+// warner prints the client's warnings. The one about a new SSH CA comes last, so that it
+// does not scroll away.
 func (p *Program) warner(inventories []string) func(error) {
 	return func(warning error) {
 		if !is[*runner.UnencryptedCAError](warning) {

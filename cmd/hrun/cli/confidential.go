@@ -6,8 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// mask has what a function returns masked from now on, in all that is printed
-// but for the result of "secret get".
+// mask registers secrets to mask in all later output, except that of "secret get".
 func (p *Program) mask(secrets func() []sh.Secret) { p.secrets = append(p.secrets, secrets) }
 
 // known returns every secret that is known so far.
@@ -22,7 +21,7 @@ func (p *Program) known() []sh.Secret {
 // masked returns the text without any secret that is known so far.
 func (p *Program) masked(text string) string { return runner.Mask(text, p.known()...) }
 
-// secretsOf returns a function that lists what the inventory knows to be secret.
+// secretsOf returns a function that lists the inventory's secrets.
 func secretsOf(inv *inventory.Inventory) func() []sh.Secret {
 	return func() (all []sh.Secret) {
 		for _, password := range inv.Secrets() {

@@ -10,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// connectionFlags say how hosts are reached. What is given wins over the
-// inventory; what is not leaves it as it is.
+// connectionFlags configure how hosts are reached. Flags that are set override the
+// inventory.
 type connectionFlags struct {
 	user               string
 	become             bool
@@ -30,17 +30,17 @@ func (f *connectionFlags) add(cmd *cobra.Command) {
 	f.timeout = 10
 	fs := cmd.Flags()
 	fs.StringVarP(&f.user, "user", "u", "", "log in as this `user`")
-	fs.BoolVarP(&f.become, "become", "b", false, "work as another user (root), through sudo")
-	fs.StringVar(&f.becomeUser, "become-user", "", "with --become, work as this `user`")
-	fs.BoolVarP(&f.askBecomePass, "ask-become-pass", "K", false, "ask for the sudo password once (empty: that of -k)")
+	fs.BoolVarP(&f.become, "become", "b", false, "run with sudo, as root by default")
+	fs.StringVar(&f.becomeUser, "become-user", "", "with --become, run as this `user`")
+	fs.BoolVarP(&f.askBecomePass, "ask-become-pass", "K", false, "prompt for the sudo password; an empty answer reuses the -k password")
 	fs.StringVar(&f.becomePasswordFile, "become-password-file", "", "read the sudo password from the first line of this `file`")
-	fs.BoolVarP(&f.askPass, "ask-pass", "k", false, "ask for the login password once")
+	fs.BoolVarP(&f.askPass, "ask-pass", "k", false, "prompt for the login password")
 	fs.StringVar(&f.privateKey, "private-key", "", "log in with the private key in this `file`")
-	fs.StringVarP(&f.jump, "jump", "J", "", "go through this bastion: a `host` of the inventory or user@host:port; several with commas, outermost first")
-	fs.Var(&f.hostKeys, "host-key-checking", "what to do with a host key that is not known: strict refuses it, accept-new records it; off looks at no host key at all (default accept-new, but the host gets no password)")
+	fs.StringVarP(&f.jump, "jump", "J", "", "connect through this bastion: an inventory `host` or user@host:port; separate several with commas, outermost first")
+	fs.Var(&f.hostKeys, "host-key-checking", "how to treat unknown host keys: strict rejects them, accept-new records them, off disables all host key checks (default: accept-new, but new hosts are not sent passwords)")
 	_ = cmd.RegisterFlagCompletionFunc("host-key-checking", words("strict", "accept-new", "off"))
-	fs.VarP(&f.timeout, "timeout", "T", "`seconds` to connect and log in, bastions included")
-	fs.VarP(&f.forks, "forks", "f", "work on at most this `number` of hosts at a time (default 64)")
+	fs.VarP(&f.timeout, "timeout", "T", "timeout in `seconds` for connecting and logging in, including bastions")
+	fs.VarP(&f.forks, "forks", "f", "maximum `number` of hosts to work on in parallel (default 64)")
 }
 
 // override returns the inventory with the flags applied to its hosts, and the
@@ -50,7 +50,7 @@ func (f *connectionFlags) override(ctx context.Context, p *Program, inv *invento
 		return nil, nil, usagef("choose one of --ask-become-pass and --become-password-file")
 	}
 	if f.becomeUser != "" && !f.become && !anyBecome(inv) {
-		return nil, nil, usagef("--become-user has no effect: neither --become nor the inventory asks to become anyone")
+		return nil, nil, usagef("--become-user has no effect without --become or ansible_become")
 	}
 	if f.privateKey != "" {
 		if _, err := os.Stat(f.privateKey); err != nil {

@@ -9,9 +9,8 @@ import (
 	"strings"
 )
 
-// errDeclined says that a person did not want what would have been destroyed to
-// be so.
-var errDeclined = errors.New("nothing was changed, because you did not agree")
+// errDeclined reports that the user declined a destructive run.
+var errDeclined = errors.New("aborted; nothing was changed")
 
 // confirm returns the function that asks for consent, or nil without a terminal.
 func (p *Program) confirm(out *display) func(context.Context, []string) error {
@@ -22,19 +21,19 @@ func (p *Program) confirm(out *display) func(context.Context, []string) error {
 		if err := out.close(); err != nil {
 			return err
 		}
-		if yes, err := p.askYes(ctx, "This run "+strings.Join(losses, ".\nThis run ")+".\nGo on? [y/N] "); err != nil || yes {
+		if yes, err := p.askYes(ctx, "This run "+strings.Join(losses, ".\nThis run ")+".\nContinue? [y/N] "); err != nil || yes {
 			return err
 		}
 		return errDeclined
 	}
 }
 
-// askYes asks on the terminal. If the context ends, the read is left behind.
+// askYes prompts for yes or no. If the context ends, the read is abandoned.
 func (p *Program) askYes(ctx context.Context, question string) (yes bool, err error) {
 	_, _ = fmt.Fprint(p.Stderr, question)
 	answers := make(chan string, 1)
 	go func() {
-		line, _ := bufio.NewReader(p.Stdin.(*os.File)).ReadString('\n') // what cannot be read is no yes
+		line, _ := bufio.NewReader(p.Stdin.(*os.File)).ReadString('\n') // a read error counts as no
 		answers <- strings.ToLower(strings.TrimSpace(line))
 	}()
 	select {

@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/runner"
 )
 
-// UsageError says that the command line is wrong.
+// UsageError reports an invalid command line.
 type UsageError struct{ Err error }
 
 func (e *UsageError) Error() string { return e.Err.Error() }
@@ -17,7 +17,7 @@ func (e *UsageError) Unwrap() error { return e.Err }
 
 func usagef(format string, args ...any) error { return &UsageError{fmt.Errorf(format, args...)} }
 
-// PendingError says that hosts are not yet as described.
+// PendingError reports hosts that are not in the desired state.
 type PendingError struct {
 	Hosts  []string
 	Second bool // found by the second pass of --assert-idempotent
@@ -30,16 +30,16 @@ func (e *PendingError) Error() string {
 	return "changes are pending on " + strings.Join(e.Hosts, ", ")
 }
 
-// CommandError says on which hosts a command did not exit with status 0.
+// CommandError reports the hosts on which a command exited non-zero.
 type CommandError struct{ Hosts []string }
 
 func (e *CommandError) Error() string {
 	return "the command failed on " + strings.Join(e.Hosts, ", ")
 }
 
-// NoHostError says that a run would have no host to work on.
+// NoHostError reports that a run has no hosts.
 type NoHostError struct {
-	Limit string // the pattern that leaves no host; empty if the recipes have none
+	Limit string // the pattern that excludes all hosts; empty if the recipes have none
 	Hosts []string
 }
 
@@ -47,27 +47,28 @@ func (e *NoHostError) Error() string {
 	if e.Limit == "" {
 		return "the recipe has no host to work on"
 	}
-	return fmt.Sprintf("--limit %q leaves none of the hosts that the recipe works on: %s", e.Limit, strings.Join(e.Hosts, ", "))
+	return fmt.Sprintf("--limit %q matches none of the recipe's hosts: %s", e.Limit, strings.Join(e.Hosts, ", "))
 }
 
-// UnknownRecipeError says that no recipe has that name.
+// UnknownRecipeError reports an unknown recipe name, and the closest match if there is
+// one.
 type UnknownRecipeError struct {
 	Name, Nearest string
 }
 
 func (e *UnknownRecipeError) Error() string {
 	if e.Nearest != "" {
-		return fmt.Sprintf("there is no recipe %q (did you mean %q?)", e.Name, e.Nearest)
+		return fmt.Sprintf("unknown recipe %q (did you mean %q?)", e.Name, e.Nearest)
 	}
-	return fmt.Sprintf("there is no recipe %q; \"hrun recipes\" lists them", e.Name)
+	return fmt.Sprintf("unknown recipe %q; \"hrun recipes\" lists them", e.Name)
 }
 
-// PathRecipeError says that a recipe was named by its directory.
+// PathRecipeError reports that a path was given instead of a recipe name.
 type PathRecipeError struct{ Path string }
 
 func (e *PathRecipeError) Error() string {
-	return fmt.Sprintf(`recipe %q: this program knows only the recipes that it was built with ("hrun recipes" lists them).
-A recipe in a directory of its own becomes part of a program with the same commands like this:
+	return fmt.Sprintf(`recipe %q: this program can only run recipes that are compiled into it ("hrun recipes" lists them).
+To run your own recipe, build a program that has the same commands:
 
 	package main
 
@@ -79,9 +80,9 @@ A recipe in a directory of its own becomes part of a program with the same comma
 		site "PACKAGE IN %s"
 	)
 
-	func main() { os.Exit(cli.Main(cli.Of("site", "what it is for", site.Recipe{}))) }
+	func main() { os.Exit(cli.Main(cli.Of("site", "configure our servers", site.Recipe{}))) }
 `, e.Path, e.Path)
 }
 
-// FactError says that a host's answer for a fact cannot be parsed.
+// FactError reports that a fact's output cannot be parsed.
 type FactError = runner.FactError

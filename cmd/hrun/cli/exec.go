@@ -29,9 +29,9 @@ func (p *Program) exec() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "exec PATTERN -i INVENTORY -- COMMAND...",
 		Short: "Run a command on hosts",
-		Long: `exec runs a command on all hosts that match a pattern, at once. Several words
-are a command and its arguments, each taken literally; a single word is a shell
-script.
+		Long: `Run a command in parallel on all hosts that match a pattern. A single
+argument after -- is a shell script. Several arguments are a command and its
+arguments, and are passed literally.
 
 ` + exitCodes,
 		Example: `  hrun exec hapx -i hosts.yaml -- systemctl is-active haproxy
@@ -41,18 +41,18 @@ script.
 	}
 	cmd.RunE = p.do(func(ctx context.Context, args []string) error {
 		if cmd.ArgsLenAtDash() != 1 || len(args) < 2 {
-			return usagef("write: hrun exec PATTERN -i INVENTORY -- COMMAND...")
+			return usagef("usage: hrun exec PATTERN -i INVENTORY -- COMMAND...")
 		}
 		return p.execCommand(ctx, &f, args[0], script(args[1:]))
 	})
 	f.inventoryFlags.add(cmd)
-	cmd.Flags().DurationVar(&f.taskTimeout, "task-timeout", 0, "end the command where it takes longer, such as 30s or 5m (default never)")
+	cmd.Flags().DurationVar(&f.taskTimeout, "task-timeout", 0, "time limit for the command, such as 30s or 5m (default: no limit)")
 	f.connectionFlags.add(cmd)
 	f.outputFlags.add(cmd)
 	return cmd
 }
 
-// script returns what the words after "--" mean.
+// script converts the arguments after "--" to a script.
 func script(words []string) sh.Script {
 	if len(words) == 1 {
 		return sh.Script(words[0])
@@ -79,7 +79,7 @@ func (p *Program) execCommand(ctx context.Context, f *execFlags, pattern string,
 	var all []error
 	err = hosts.Exec(ctx, s, func(res runner.ExecResult) {
 		switch {
-		case ctx.Err() != nil && res.Err != nil: // ended by us
+		case ctx.Err() != nil && res.Err != nil: // canceled
 		case is[*runner.TimeoutError](res.Err):
 			out.Exec(time.Now(), report.Exec{
 				Host: res.Host, Status: -1, Stdout: res.Stdout, Stderr: res.Stderr, Took: res.Took, Err: res.Err, Hint: runner.Hint(res.Err),
@@ -103,7 +103,7 @@ func (p *Program) execCommand(ctx context.Context, f *execFlags, pattern string,
 	return errors.Join(append(all, err, unwritten(out))...)
 }
 
-// hostKeysTo hands on only host keys that are new: the hosts report themselves.
+// hostKeysTo forwards only events about new host keys; the caller reports the rest.
 func hostKeysTo(out report.Reporter) report.Reporter {
 	return report.Func(func(e report.Event) {
 		if e.Kind == report.NewHostKey {
@@ -112,7 +112,7 @@ func hostKeysTo(out report.Reporter) report.Reporter {
 	})
 }
 
-// execReporter reports commands and the hosts where none could run.
+// execReporter reports command results and unreachable hosts.
 type execReporter interface {
 	reporter
 	Exec(time.Time, report.Exec)
@@ -125,7 +125,7 @@ func (f *execFlags) execReporter(p *Program, hosts []string) execReporter {
 	return human.New(p.Stdout, f.human(p, human.Options{Hosts: hosts, Whole: true}))
 }
 
-// broken is the event of a host that no command could run on.
+// broken returns the event for an unreachable or lost host.
 func (p *Program) broken(res runner.ExecResult) report.Event {
 	e := report.Event{Kind: report.Host, Time: time.Now(), Host: res.Host, Result: report.Unreachable, Err: res.Err, Hint: p.renamed(runner.Hint(res.Err))}
 	var he *runner.HostError

@@ -14,35 +14,33 @@ import (
 	"github.com/hrun-dev/hrun/runner/plan"
 )
 
-// exitCodes is the table as --help prints it. exitStatus is what it means.
+// exitCodes documents exitStatus, for --help and the reference.
 const exitCodes = `Exit codes:
-    0  every host is as described, or was brought there; in check mode: the check itself worked
-    1  the inventory, the recipe or its parameters are wrong, or you did not agree to
-       what the recipe destroys; nothing was changed
-    2  a task or a command failed on some host, or another run holds its lock
-    3  changes are pending (--check --exit-code), or a second run would change something
-       (--assert-idempotent), or a host is not as it was when the plan was made, or the
-       plan may have been altered
-    4  some host could not be reached, and no task failed; hosts that a recipe can do
-       without do not count
-    5  a host pattern or a recipe name matches nothing
-   64  the command line is wrong
-   74  everything else went well, but the report could not be written: a full disk, or
-       a reader that has gone away
-  129  interrupted by SIGHUP  }
-  130  interrupted by SIGINT  } after the running step was ended on every host, the lock
-  143  interrupted by SIGTERM } released and the recap printed`
+    0  success: every host is in the desired state, or the check completed
+    1  invalid inventory, recipe or parameters, or you declined a destructive
+       run; nothing was changed
+    2  a task or command failed on a host, or another run holds its lock
+    3  changes are pending (--check --exit-code), a second run would make
+       changes (--assert-idempotent), or a saved plan is stale or untrusted
+    4  a required host was unreachable, and no task failed
+    5  a host pattern or recipe name matches nothing
+   64  invalid command line
+   74  the run succeeded, but its output could not be written (full disk or
+       closed pipe)
+  129  interrupted by SIGHUP
+  130  interrupted by SIGINT
+  143  interrupted by SIGTERM; on all three signals, hrun first stops the
+       running tasks, releases the locks and prints the recap`
 
-// exitStatus returns the exit status for an error, however many errors of
-// however many hosts it holds. Where several would do, the first case counts.
-// What the table does not foresee is 1.
+// exitStatus maps an error, which may wrap those of many hosts, to an exit status. The
+// first matching case wins.
 func exitStatus(err error) int {
 	var interrupted *SignalError
 	switch {
 	case err == nil:
 		return 0
 	case errors.As(err, &interrupted):
-		return 128 + int(interrupted.Signal) // as shells have it
+		return 128 + int(interrupted.Signal) // shell convention
 	case is[*UsageError](err):
 		return 64
 	case is[*CommandError](err), is[*FactError](err):
@@ -54,7 +52,7 @@ func exitStatus(err error) int {
 	case is[*inventory.NoMatchError](err), is[*UnknownRecipeError](err), is[*PathRecipeError](err), is[*NoHostError](err):
 		return 5
 	case !slices.ContainsFunc(flatten(err), func(e error) bool { return !is[*ReportError](e) }):
-		return 74 // as sysexits.h has it
+		return 74 // EX_IOERR in sysexits.h
 	default:
 		return 1
 	}
@@ -65,14 +63,14 @@ func is[E error](err error) bool {
 	return errors.As(err, &target)
 }
 
-// reported says whether a reporter has already told people about the error.
+// reported reports whether a reporter has already printed the error.
 func reported(err error) bool {
 	return is[*runner.TaskError](err) || is[*runner.HostError](err) || is[*runner.LockedError](err) ||
 		is[*runner.TimeoutError](err) ||
 		errors.Is(err, context.Canceled)
 }
 
-// flatten returns the single errors that err holds, so that each gets a line.
+// flatten returns the individual errors in err, so that each gets a line.
 func flatten(err error) []error {
 	var many []error
 	var inner *multierror.Error
@@ -84,7 +82,7 @@ func flatten(err error) []error {
 	case interface{ Unwrap() []error }:
 		many = e.Unwrap()
 	default:
-		if errors.As(err, &inner) { // as "recipe hapx: " and several faults
+		if errors.As(err, &inner) { // a prefix such as "recipe hapx: " before several errors
 			if prefix, ok := strings.CutSuffix(err.Error(), inner.Error()); ok {
 				for _, e := range inner.Errors {
 					many = append(many, fmt.Errorf("%s%w", prefix, e))

@@ -28,11 +28,10 @@ func (p *Program) facts() *cobra.Command {
 	var f factsFlags
 	cmd := &cobra.Command{
 		Use:   "facts [PATTERN] -i INVENTORY [FACT...]",
-		Short: "Print what hosts say about themselves",
-		Long: `facts asks the hosts that match a pattern (default all) for facts, in one round
-trip, and changes nothing. Without names it asks for all but units, which only
-hosts with systemd can say. A fact that a host cannot say fails on it, and the
-others are printed.
+		Short: "Gather and print facts about hosts",
+		Long: `Gather facts from the hosts that match a pattern (default all), in one
+read-only round trip. By default this gathers every fact except units, which
+requires systemd. If a fact fails on a host, the others are still printed.
 
 Facts: ` + factNames() + `
 
@@ -55,9 +54,9 @@ Facts: ` + factNames() + `
 	return cmd
 }
 
-// addFactTimeout adds the flag of the commands that ask hosts for facts.
+// addFactTimeout adds --fact-timeout to a command that gathers facts.
 func addFactTimeout(cmd *cobra.Command, d *time.Duration) {
-	cmd.Flags().DurationVar(d, "fact-timeout", 30*time.Second, "give up a fact that a host needs longer to say")
+	cmd.Flags().DurationVar(d, "fact-timeout", 30*time.Second, "time limit for gathering each fact")
 }
 
 func allFacts() []facts.Described { return append(facts.BuiltIn(), facts.Special()...) }
@@ -70,7 +69,7 @@ func namesOf(all []facts.Described) []string {
 	return names
 }
 
-// factNames is the list of names, in lines for people.
+// factNames returns the fact names, wrapped for the help text.
 func factNames() string {
 	text, column := "", len("Facts: ")
 	for i, name := range namesOf(allFacts()) {
@@ -86,7 +85,7 @@ func factNames() string {
 	return text
 }
 
-// factsNamed returns the facts of these names, or those that all hosts have.
+// factsNamed returns the named facts, or by default those that all hosts support.
 func factsNamed(names []string) ([]facts.Described, error) {
 	if len(names) == 0 {
 		return facts.BuiltIn(), nil
@@ -97,9 +96,9 @@ func factsNamed(names []string) ([]facts.Described, error) {
 		i := slices.IndexFunc(all, func(f facts.Described) bool { return f.Name == name })
 		if i < 0 {
 			if near := inventory.Nearest(name, namesOf(all)); near != "" {
-				return nil, usagef("there is no fact %q (did you mean %q?)", name, near)
+				return nil, usagef("unknown fact %q (did you mean %q?)", name, near)
 			}
-			return nil, usagef("there is no fact %q; \"hrun facts --help\" lists them", name)
+			return nil, usagef("unknown fact %q; \"hrun facts --help\" lists them", name)
 		}
 		found = append(found, all[i])
 	}
@@ -116,7 +115,7 @@ func (p *Program) printFacts(ctx context.Context, f *factsFlags, args []string) 
 		return err
 	}
 	if f.factTimeout <= 0 {
-		return usagef("--fact-timeout %s is not more than 0", f.factTimeout)
+		return usagef("--fact-timeout %s must be positive", f.factTimeout)
 	}
 	inv, o, err := p.options(ctx, &f.inventoryFlags, &f.connectionFlags)
 	if err != nil {
@@ -133,7 +132,7 @@ func (p *Program) printFacts(ctx context.Context, f *factsFlags, args []string) 
 	return errors.Join(err, events.close())
 }
 
-// isFact explains a pattern that matches no host to who meant a fact.
+// isFact adds a hint if an unmatched host pattern looks like a fact name.
 func isFact(pattern string, err error) error {
 	if !is[*inventory.NoMatchError](err) {
 		return err
@@ -143,12 +142,12 @@ func isFact(pattern string, err error) error {
 		near = pattern
 	}
 	if near != "" {
-		return fmt.Errorf("%w; the hosts come before the facts (did you mean \"hrun facts all %s\"?)", err, near)
+		return fmt.Errorf("%w; the first argument is a host pattern (did you mean \"hrun facts all %s\"?)", err, near)
 	}
 	return err
 }
 
-// factsReporter reports facts, and the hosts that could not be asked.
+// factsReporter reports facts and unreachable hosts.
 type factsReporter interface {
 	reporter
 	Facts(time.Time, report.Facts)

@@ -9,12 +9,11 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// help returns the command that explains others. Cobra's own takes the name of
-// a command that does not exist for no error.
+// help returns the help command. Unlike cobra's, it fails for an unknown command.
 func help(root *cobra.Command) *cobra.Command {
 	return &cobra.Command{
 		Use:   "help [COMMAND]",
-		Short: "Explain a command",
+		Short: "Show help for a command",
 		RunE: func(_ *cobra.Command, args []string) error {
 			cmd, rest, err := root.Find(args)
 			if err == nil && cmd == root {
@@ -34,21 +33,20 @@ func help(root *cobra.Command) *cobra.Command {
 	}
 }
 
-// narrow returns a template for usage whose flags fit a terminal of 80 columns:
-// what is longer goes on below its own column.
+// narrow makes a usage template wrap flags at 80 columns.
 func narrow(template string) string {
 	return strings.ReplaceAll(template, "FlagUsages ", "FlagUsagesWrapped 80 ")
 }
 
-// knownCommand refuses the name of a command that does not exist.
+// knownCommand rejects an unknown subcommand.
 func knownCommand(root *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
 	if near := inventory.Nearest(args[0], commandNames(root)); near != "" {
-		return fmt.Errorf("there is no command %q (did you mean %q?)", args[0], near)
+		return fmt.Errorf("unknown command %q (did you mean %q?)", args[0], near)
 	}
-	return fmt.Errorf("there is no command %q; \"%s --help\" lists them", args[0], root.CommandPath())
+	return fmt.Errorf("unknown command %q; \"%s --help\" lists them", args[0], root.CommandPath())
 }
 
 func commandNames(root *cobra.Command) []string {

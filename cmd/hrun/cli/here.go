@@ -8,8 +8,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// tellLocal says if a command for other hosts also runs on the control node, because the
-// pattern matches that without naming it: all does, if a hypervisor is the control node.
+// tellLocal prints a note if the pattern matches the control node without naming it, as
+// "all" does when the control node is a hypervisor.
 func (p *Program) tellLocal(inv *inventory.Inventory, pattern string, hosts []string) {
 	named := strings.FieldsFunc(pattern, func(r rune) bool { return strings.ContainsRune(",: ", r) })
 	var local []string
@@ -19,6 +19,6 @@ func (p *Program) tellLocal(inv *inventory.Inventory, pattern string, hosts []st
 		}
 	}
 	if len(local) > 0 && len(local) < len(hosts) {
-		_ = p.note("the command also runs on this machine (%s); %s leaves it out", strings.Join(local, ", "), sh.Quote(pattern+",!"+strings.Join(local, ",!")))
+		_ = p.note("the command also runs on this machine (%s); %s excludes it", strings.Join(local, ", "), sh.Quote(pattern+",!"+strings.Join(local, ",!")))
 	}
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// applyAndCheck applies the job, checks it if that changed something, and returns the
-// last result. It reports one run: of the check only the tasks with work left, which the
-// summary counts as planned.
+// applyAndCheck applies the job, checks it if anything changed, and returns the last
+// result. Both passes are reported as one run, in which tasks with work left count as
+// planned.
 func applyAndCheck(ctx context.Context, job *runner.Job, out report.Reporter) (runner.Result, error) {
 	result, err := job.Apply(ctx, report.Func(func(e report.Event) {
 		if e.Kind != report.Done {

@@ -15,26 +15,25 @@ import (
 	"github.com/hrun-dev/hrun/recipes/secrets"
 )
 
-// inventoryFlags say which hosts exist.
+// inventoryFlags select the inventory and extra variables.
 type inventoryFlags struct {
 	files, extra []string
 	vault        vaultFlags
 
-	watch input.Watch // of what the inventory reads and runs
+	watch input.Watch // observes the files and programs that the inventory uses
 }
 
 func (f *inventoryFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.StringArrayVarP(&f.files, "inventory", "i", nil, "inventory `file` or directory, or host1,host2, (repeatable)")
-	fs.StringArrayVarP(&f.extra, "extra-vars", "e", nil, "set a variable for all hosts: `KEY=VALUE`, @FILE or JSON (repeatable; wins over all). A key with dots, as vm.provider, sets that part of a mapping and leaves the rest")
+	fs.StringArrayVarP(&f.extra, "extra-vars", "e", nil, "set variables on all hosts: `KEY=VALUE`, @FILE or JSON (repeatable; overrides the inventory). A dotted key, such as vm.provider, sets one entry of a mapping")
 	f.vault.add(cmd)
 }
 
-// load reads the inventory, with the variables of the command line. What it
-// knows to be secret is masked from then on.
+// load reads the inventory, applies -e, and registers its secrets for masking.
 func (f *inventoryFlags) load(ctx context.Context, p *Program) (*inventory.Inventory, error) {
 	if len(f.files) == 0 && p.Inventory == nil {
-		return nil, usagef("which hosts? name an inventory with -i")
+		return nil, usagef("missing inventory; specify one with -i")
 	}
 	source := p.source(f.files)
 	from := inventory.Sources{
@@ -80,8 +79,8 @@ func (p *Program) source(inventories []string) secrets.Source {
 	return p.store(inventories)
 }
 
-// store returns the store of secrets beside the first inventory that is a file
-// or a directory, or the one in Dir. What it hands out is masked.
+// store returns the secret store next to the first inventory on disk, or the one in Dir.
+// Secrets read from it are masked.
 func (p *Program) store(inventories []string) *secrets.Store {
 	dir := directoryOf(inventories)
 	if p.ownInventory(inventories) {
@@ -103,8 +102,7 @@ func onDisk(inventories []string) string {
 	return ""
 }
 
-// directoryOf returns the directory that the store of secrets is in: that of the first
-// inventory [onDisk], or "".
+// directoryOf returns the directory of the first inventory [onDisk], or "".
 func directoryOf(inventories []string) string {
 	path := onDisk(inventories)
 	if info, err := os.Stat(path); err == nil && !info.IsDir() {
@@ -113,8 +111,8 @@ func directoryOf(inventories []string) string {
 	return path
 }
 
-// askPerson asks what an inventory wants to know, on the terminal only: the
-// standard input has no order that an inventory could count on.
+// askPerson handles an inventory's prompt. It requires a terminal, because prompts come
+// in no fixed order that piped input could rely on.
 func (p *Program) askPerson(ctx context.Context, question string) (string, error) {
 	if !p.onTerminal() {
 		return "", errors.New("hrun cannot ask without a terminal: " + question)
@@ -123,8 +121,8 @@ func (p *Program) askPerson(ctx context.Context, question string) (string, error
 	return string(answer), err
 }
 
-// askTerminal asks for the passphrase of an identity, as age(1) does: on the terminal
-// even if the standard input is something else.
+// askTerminal prompts for an identity's passphrase. Like age(1), it uses the terminal
+// even if stdin is redirected.
 func (p *Program) askTerminal(ctx context.Context, question string) (string, error) {
 	if p.onTerminal() {
 		return p.askPerson(ctx, question)

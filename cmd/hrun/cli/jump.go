@@ -7,14 +7,14 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// jump is the way that --jump names, and the hosts that stand on it: those
-// keep the way that the inventory gives them.
+// jump is the route given by --jump. Hosts on that route keep their own routes from the
+// inventory.
 type jump struct {
 	via   []string
 	onWay []string
 }
 
-// newJump completes the way: what the first bastion needs precedes it.
+// newJump parses the flag and prepends the route to the first bastion.
 func newJump(inv *inventory.Inventory, flag string) (jump, error) {
 	if flag == "" {
 		return jump{}, nil
@@ -23,7 +23,7 @@ func newJump(inv *inventory.Inventory, flag string) (jump, error) {
 	for i := range j.via {
 		j.via[i] = strings.TrimSpace(j.via[i])
 		if _, ok := inv.Bastion(j.via[i]); !ok {
-			return jump{}, usagef("--jump: %q is neither a host of the inventory nor user@host:port", j.via[i])
+			return jump{}, usagef("--jump: %q is not an inventory host or user@host:port", j.via[i])
 		}
 	}
 	if first, known := inv.Host(j.via[0]); known {

@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// expected returns how many tasks and handlers a run has to look at.
+// expected returns the number of tasks and handlers in a run.
 func expected(play *recipes.Play, limit func(string) bool) int {
 	n := 0
 	for _, s := range play.Stages {
@@ -38,7 +38,7 @@ func (p *Program) printHosts(hosts []string) error {
 	return err
 }
 
-// printTasks prints every stage. Hosts that do the same share one list.
+// printTasks prints every stage. Hosts with identical work share one list.
 func (p *Program) printTasks(play *recipes.Play, limit func(string) bool) error {
 	var b strings.Builder
 	for _, s := range play.Stages {
@@ -64,19 +64,19 @@ func (p *Program) printTasks(play *recipes.Play, limit func(string) bool) error 
 		fmt.Fprintf(&b, "# warning: %s\n", w)
 	}
 	for _, n := range play.Needs() {
-		fmt.Fprintf(&b, "# not all is known before a run has asked for the fact %s\n", n)
+		fmt.Fprintf(&b, "# incomplete until a run gathers the fact %s\n", n)
 	}
 	_, err := fmt.Fprint(p.Stdout, p.masked(b.String()))
 	return err
 }
 
-// turns says in which way not all hosts of a stage work at once.
+// turns returns a suffix that describes how a stage is scheduled.
 func turns(s *recipes.Stage) string {
 	switch {
 	case s.Survey && s.Once:
-		return " (only looks, on one host)"
+		return " (read-only, on one host)"
 	case s.Survey:
-		return " (only looks)"
+		return " (read-only)"
 	case s.Once:
 		return " (on one host)"
 	case len(s.Serial) > 0:
@@ -84,7 +84,7 @@ func turns(s *recipes.Stage) string {
 	}
 	for _, h := range s.Hosts {
 		if h.Rolling != nil {
-			return fmt.Sprintf(" (in turn, %s)", atATime(h.Rolling))
+			return fmt.Sprintf(" (rolling update, %s)", atATime(h.Rolling))
 		}
 	}
 	return ""
@@ -97,7 +97,7 @@ func atATime(r *recipes.Rolling) recipes.Batches {
 	return r.Serial
 }
 
-// workOf returns the tasks and handlers of a host, a line each.
+// workOf returns a host's tasks and handlers, one per line.
 func workOf(h *recipes.Host) string {
 	var b strings.Builder
 	for _, w := range h.Work {

@@ -15,10 +15,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// passwords are those of the command line, for all hosts; empty if not asked for.
+// passwords come from the command line and apply to all hosts. Either may be empty.
 type passwords struct{ login, become inventory.Password }
 
-// passwords asks for the passwords, or reads them, as the flags say.
+// passwords prompts for or reads the passwords that the flags request.
 func (f *connectionFlags) passwords(ctx context.Context, p *Program) (got passwords, err error) {
 	if f.askPass {
 		if got.login, err = p.ask(ctx, "login password: "); err != nil {
@@ -68,19 +68,19 @@ func (p *Program) ask(ctx context.Context, question string) (inventory.Password,
 	}
 	line, err := input.Line(ctx, p.lines, "the standard input", input.Secret)
 	if err != nil {
-		return "", fmt.Errorf("reading the %s from the standard input: %w", strings.TrimSuffix(question, ": "), err)
+		return "", fmt.Errorf("reading the %s from standard input: %w", strings.TrimSuffix(question, ": "), err)
 	}
 	return inventory.Password(line), nil
 }
 
-// onTerminal reports whether a person can be asked.
+// onTerminal reports whether stdin is a terminal.
 func (p *Program) onTerminal() bool {
 	f, ok := p.Stdin.(*os.File)
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
-// hidden asks on the terminal, without echo. If the context ends, the
-// terminal gets its echo back and the read is left behind.
+// hidden prompts without echo. If the context ends, it restores the terminal and
+// abandons the read.
 func (p *Program) hidden(ctx context.Context, fd int, question string) (inventory.Password, error) {
 	before, err := term.GetState(fd)
 	if err != nil {

@@ -21,29 +21,30 @@ func (p *Program) plan() *cobra.Command {
 	var out string
 	cmd := &cobra.Command{
 		Use:   "plan RECIPE... -i INVENTORY [-o PLANFILE]",
-		Short: "Print what apply would change, and keep it in a file",
-		Long: `plan changes nothing: it prints what apply would change, as "hrun apply --check
---diff" does.
+		Short: "Preview changes, and optionally save them as a plan",
+		Long: `Print what apply would change, like "hrun apply --check --diff". No host is
+changed.
 
-With -o, it writes that to a file which "hrun apply PLANFILE" carries out:
-exactly that, or nothing; only what was waiting, and so unknown, may then do
-what comes out. The file holds no secret, nor anything that one could be guessed
-from; so that a secret has changed since is not noticed. It is written only if
-the plan is complete: every host was reached, and no task failed. Secrets that
-the recipes need and that do not exist are then made, because the plan can only
-be carried out with the same. So is the secret "plan-key", with which the file is
-signed.
+With -o, save the plan to a file. "hrun apply PLANFILE" makes exactly those
+changes, or none. The exception is waiting tasks, which cannot be planned
+and may make any change that they need. The file is only written if every
+host was reached and no task failed.
+
+The file contains no secrets and nothing from which to guess one, so apply
+cannot tell whether a secret has changed. Saving a plan creates any missing
+secrets that the recipes need, so that apply uses the same values. It also
+creates the secret "plan-key", which signs the file.
 
 ` + exitCodes,
 		Example: `  hrun plan recipes/hapx -i hosts.yaml -o monday.plan
   hrun apply monday.plan`,
-		Args:              atLeastOne("which recipe? \"hrun recipes\" lists them"),
+		Args:              atLeastOne("missing recipe name; \"hrun recipes\" lists them"),
 		ValidArgsFunction: p.completeRecipes,
 		RunE:              p.do(func(ctx context.Context, args []string) error { return p.planRecipes(ctx, &f, args, out) }),
 	}
 	f.inventoryFlags.add(cmd)
 	fs := cmd.Flags()
-	fs.StringVarP(&f.limit, "limit", "l", "", "only the hosts that match this `pattern`")
+	fs.StringVarP(&f.limit, "limit", "l", "", "only run on hosts that match this `pattern`")
 	fs.StringVarP(&out, "out", "o", "", "write the plan to this `file`")
 	fs.BoolVar(&f.exitCode, "exit-code", false, "exit 3 if changes are pending")
 	f.connectionFlags.add(cmd)
@@ -53,10 +54,10 @@ signed.
 
 func (p *Program) planRecipes(ctx context.Context, f *applyFlags, names []string, file string) error {
 	if _, err := oneOf(file, "json", "human"); err == nil {
-		return usagef("-o names the file of the plan; write --output %s, or -o ./%s", file, file)
+		return usagef("-o sets the plan file; use --output %s, or -o ./%s", file, file)
 	}
-	if info, err := os.Stat(filepath.Dir(file)); file != "" && (err != nil || !info.IsDir()) { // before secrets are made
-		return usagef("-o %s: there is no directory %s", file, filepath.Dir(file))
+	if info, err := os.Stat(filepath.Dir(file)); file != "" && (err != nil || !info.IsDir()) { // before secrets are created
+		return usagef("-o %s: directory %s does not exist", file, filepath.Dir(file))
 	}
 	var read readFiles
 	if file != "" {
@@ -97,7 +98,7 @@ func (p *Program) planRecipes(ctx context.Context, f *applyFlags, names []string
 		for _, inventory := range f.files {
 			again = append(again, "-i", inventory)
 		}
-		_, _ = fmt.Fprintf(p.Stdout, "\nkept in %s; to carry it out: %s %s\n", file, p.name(), sh.Cmd("apply", again...)) // the file is there
+		_, _ = fmt.Fprintf(p.Stdout, "\nsaved to %s; to apply it: %s %s\n", file, p.name(), sh.Cmd("apply", again...)) // the plan is saved either way
 	}
 	return err
 }
@@ -111,8 +112,8 @@ func hostNames(w *work) []string {
 	return names
 }
 
-// limitOf returns a pattern of the hosts that were let through: what a pattern
-// such as @FILE means may depend on where one is, and on files that change.
+// limitOf expands --limit to host names, because a pattern such as @FILE depends on the
+// working directory and on files that can change.
 func limitOf(w *work, pattern string) string {
 	if pattern == "" {
 		return ""
@@ -120,7 +121,7 @@ func limitOf(w *work, pattern string) string {
 	return strings.Join(slices.DeleteFunc(hostNames(w), func(name string) bool { return !w.Includes(name) }), ",")
 }
 
-// absolute returns inventories as they are named from any directory.
+// absolute makes inventory paths absolute, and leaves host lists unchanged.
 func absolute(files []string) ([]string, error) {
 	var all []string
 	for _, file := range files {

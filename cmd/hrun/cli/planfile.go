@@ -13,21 +13,21 @@ import (
 	"github.com/hrun-dev/hrun/runner/plan"
 )
 
-// planAmong returns the argument that is the file of a plan, or "".
+// planAmong returns the argument that is a plan file, or "".
 func planAmong(args []string) (string, error) {
 	i := slices.IndexFunc(args, plan.Is)
 	switch {
 	case i < 0:
 		return "", nil
 	case len(args) > 1:
-		return "", usagef("%s is a plan: it is applied alone", args[i])
+		return "", usagef("%s is a plan, and must be the only argument", args[i])
 	}
 	return args[i], nil
 }
 
-// meantAsPlan returns an error for a name that is neither a recipe nor a plan. It comes
-// before the question for an inventory, which a plan does not need. With one, the name is
-// taken for that of a recipe, unless it is a file that cannot be read.
+// meantAsPlan returns an error for a name that is neither a recipe nor a plan, so that a
+// mistyped plan is not reported as a missing inventory. With an inventory, the name is
+// treated as a recipe unless it is an unreadable file.
 func (p *Program) meantAsPlan(name string, inventory bool) error {
 	_, unknown := p.recipe(name)
 	if unknown == nil {
@@ -46,19 +46,20 @@ func (p *Program) meantAsPlan(name string, inventory bool) error {
 	case inventory:
 		return nil
 	case isFile:
-		return usagef("%s is not a plan that \"hrun plan\" has written", name)
+		return usagef("%s is not a plan file from \"hrun plan\"", name)
 	}
-	return usagef("%v; a plan of that name does not exist either", unknown)
+	return usagef("%v; there is no plan file with that name either", unknown)
 }
 
-// withPlan are the flags that say how a plan is carried out, and not what.
+// withPlan lists the flags allowed with a plan: they affect how it runs, not what it
+// does.
 var withPlan = []string{
 	"user", "become", "become-user", "ask-become-pass", "become-password-file", "ask-pass", "private-key", "jump",
 	"ask-vault-pass", "vault-password-file", "host-key-checking", "timeout", "forks", "retries",
 	"yes", "lock-wait", "serial", "max-fail-percentage", "task-timeout", "fact-timeout",
 	"output", "verbose", "no-color", "diff",
-	"extra-vars", // what the plan withholds, or has as well
-	"inventory",  // where it is now
+	"extra-vars", // those that the plan withholds or already has
+	"inventory",  // it may have moved
 	"unsigned",
 }
 
@@ -66,7 +67,7 @@ func (p *Program) applyPlan(ctx context.Context, f *applyFlags, file string, fla
 	var wrong error
 	flags.Visit(func(flag *pflag.Flag) {
 		if !slices.Contains(withPlan, flag.Name) {
-			wrong = usagef("--%s has no effect on a plan, which says itself what is done where", flag.Name)
+			wrong = usagef("--%s cannot be used with a saved plan", flag.Name)
 		}
 	})
 	if err := errors.Join(wrong, f.contradiction()); err != nil {
@@ -99,15 +100,14 @@ func (p *Program) applyPlan(ctx context.Context, f *applyFlags, file string, fla
 		return &UntrustedError{"the plan is not signed, and sets ansible_connection: name the inventory with -i, and repeat each -e of the plan"}
 	}
 	if now := hostNames(w); !slices.Equal(made.Hosts, now) {
-		return &plan.DriftError{Hosts: fmt.Sprintf("hosts of the inventory then: %s; now: %s", strings.Join(made.Hosts, ", "), strings.Join(now, ", "))}
+		return &plan.DriftError{Hosts: fmt.Sprintf("the inventory's hosts were: %s; now: %s", strings.Join(made.Hosts, ", "), strings.Join(now, ", "))}
 	}
 	defer func() { err = errors.Join(err, w.out.close()) }()
 	_, err = w.ApplyPlan(ctx, made, w.out)
 	return err
 }
 
-// withheld reports assignments that the plan has already, and those that it
-// lacks because they hold secrets.
+// withheld checks that -e sets exactly the variables that the plan omitted as secret.
 func withheld(made plan.Plan, extra []string) error {
 	var given []string
 	for _, assignment := range extra {
@@ -119,12 +119,12 @@ func withheld(made plan.Plan, extra []string) error {
 	}
 	for _, name := range given {
 		if !slices.Contains(made.Withheld, name) {
-			return usagef("-e %s: the plan says itself what the variables are", name)
+			return usagef("-e %s: the variables of a saved plan cannot be changed", name)
 		}
 	}
 	for _, name := range made.Withheld {
 		if !slices.Contains(given, name) {
-			return usagef("the plan was made with -e %s, which it does not keep because it holds a secret: give it again", name)
+			return usagef("the plan was created with -e %s, which was not saved because it contains a secret; pass it again", name)
 		}
 	}
 	return nil

@@ -22,7 +22,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// planKey names the secret beside the inventory that plans are signed with.
+// planKey is the name of the secret that signs plans.
 const (
 	planKey     = "plan-key"
 	planKeySize = 32 // bytes
@@ -54,7 +54,7 @@ func (r *readFiles) digests(key sh.Secret) map[string]string {
 	return all
 }
 
-// whole returns the path from any directory.
+// whole returns the absolute path if possible.
 func whole(path string) string {
 	if absolute, err := filepath.Abs(path); err == nil {
 		return absolute
@@ -62,12 +62,12 @@ func whole(path string) string {
 	return path
 }
 
-// UntrustedError says that a plan is not applied because another user may have
-// written it, or a part of it.
+// UntrustedError reports that a plan was rejected because another user may have written
+// or altered it.
 type UntrustedError struct{ Why string }
 
 func (e *UntrustedError) Error() string {
-	return e.Why + "; nothing was changed. If you know what is in the plan, --unsigned applies it"
+	return e.Why + "; nothing was changed. If you trust the plan, --unsigned applies it"
 }
 
 // trust returns an error if another user may have written the plan. An inventory and
@@ -78,7 +78,7 @@ func (e *UntrustedError) Error() string {
 // a key.
 func (p *Program) trust(ctx context.Context, f *applyFlags, made plan.Plan, signature plan.Signature, named, repeated bool) error {
 	if !named && foreignKey(f.files, trustedUsers()) {
-		return &UntrustedError{fmt.Sprintf("the secret %q beside the inventory that the plan names belongs to another user: name the inventory with -i if it is yours", planKey)}
+		return &UntrustedError{fmt.Sprintf("the secret %q of the plan's inventory belongs to another user: name the inventory with -i if it is yours", planKey)}
 	}
 	key, err := p.source(f.files).Read(ctx, planKey)
 	missing := errors.Is(err, fs.ErrNotExist)
@@ -87,18 +87,18 @@ func (p *Program) trust(ctx context.Context, f *applyFlags, made plan.Plan, sign
 	}
 	switch {
 	case err != nil && named && repeated:
-		p.warn(fmt.Sprintf("whether the plan was altered cannot be checked: %v", err))
+		p.warn(fmt.Sprintf("cannot verify the plan's signature: %v", err))
 	case missing && signature.IsZero() && !named && foreign(f.files, trustedUsers()):
 		return &UntrustedError{"the plan is not signed, and its inventory belongs to another user: name the inventory with -i if you trust it"}
 	case missing && signature.IsZero():
-		p.warn("the plan is not signed: an earlier version of hrun may have created it, or an attacker altered it; programs that only the plan names are not run")
+		p.warn("the plan is not signed: it comes from an earlier version of hrun, or was tampered with; programs that only the plan refers to will not run")
 		f.watch.Program = func([]string) error { return errUnsigned }
 	case err != nil:
-		return &UntrustedError{fmt.Sprintf("whether the plan was altered cannot be checked: %v; name the inventory with -i, and repeat each -e of the plan", err)}
+		return &UntrustedError{fmt.Sprintf("cannot verify the plan's signature: %v; name the inventory with -i, and repeat each -e of the plan", err)}
 	case signature.IsZero():
 		return &UntrustedError{fmt.Sprintf("the plan is not signed, although its inventory has the secret %q", planKey)}
 	case !signature.By(key):
-		return &UntrustedError{fmt.Sprintf("the plan was altered, or signed with another key than the secret %q of this inventory", planKey)}
+		return &UntrustedError{fmt.Sprintf("the plan was altered, or signed with a key other than the secret %q of this inventory", planKey)}
 	case !named:
 		f.watch = unchanged(made, key)
 	}
@@ -106,35 +106,35 @@ func (p *Program) trust(ctx context.Context, f *applyFlags, made plan.Plan, sign
 }
 
 // errUnsigned keeps a plan that is not signed from running programs on this machine.
-var errUnsigned = &UntrustedError{"only the plan asks for it, and is not signed: name the inventory with -i, and repeat each -e of the plan"}
+var errUnsigned = &UntrustedError{"an unsigned plan may not run programs: name the inventory with -i, and repeat each -e of the plan"}
 
-// reroutes reports whether a variable of -e says how a host is connected to. That can
-// be this machine itself.
+// reroutes reports whether -e sets a host's connection type, which could redirect its
+// tasks to the control node.
 func reroutes(hosts []inventory.Host) bool {
 	return slices.ContainsFunc(hosts, func(h inventory.Host) bool { return h.Vars["ansible_connection"].Source == "-e" })
 }
 
-// unchanged lets the inventory of a plan run programs only if all files that were read
-// are what they were when the plan was made.
+// unchanged lets a plan's inventory run programs only if none of its files has changed
+// since the plan was created.
 func unchanged(made plan.Plan, key sh.Secret) input.Watch {
 	var read readFiles
 	return input.Watch{File: read.add, Program: func([]string) error {
 		for path, digest := range read.digests(key) {
 			if made.Files[path] != digest {
-				return &plan.DriftError{Hosts: printable(path) + " was changed since the plan was made, and may not run programs; -i allows it"}
+				return &plan.DriftError{Hosts: printable(path) + " has changed since the plan was created, and may not run programs; pass -i to allow it"}
 			}
 		}
 		return nil
 	}}
 }
 
-// repeated returns the assignments of the command line that the plan does not have, and
-// whether the others are all that the plan has.
+// repeated returns the -e arguments that are not in the plan, and whether all of the
+// plan's were given.
 func repeated(given, plans []string) (others []string, all bool) {
 	left := slices.Clone(plans)
 	for _, assignment := range given {
 		if path, ok := strings.CutPrefix(strings.TrimSpace(assignment), "@"); ok {
-			assignment = "@" + whole(path) // as a plan has it
+			assignment = "@" + whole(path) // plans store absolute paths
 		}
 		if !slices.Contains(plans, assignment) {
 			others = append(others, assignment)
@@ -182,7 +182,7 @@ func owner(path string) int {
 	return -1
 }
 
-// tellPlan says what a plan is about, before anything that it names is read.
+// tellPlan prints a plan's header, before any file that it refers to is read.
 func (p *Program) tellPlan(f *applyFlags, made plan.Plan) {
 	out := p.Stdout
 	if f.json() {
@@ -203,7 +203,7 @@ func (p *Program) tellPlan(f *applyFlags, made plan.Plan) {
 	_, _ = fmt.Fprintln(out)
 }
 
-// printable returns a text that cannot steer a terminal.
+// printable quotes text that contains control characters.
 func printable(text string) string {
 	if strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) {
 		return strconv.Quote(text)

@@ -10,7 +10,7 @@ import (
 // Recipe is a recipe that can be named on the command line.
 type Recipe struct {
 	Name     string         // "hapx", or "hapx/verify" for one that shares the parameters of hapx
-	Doc      string         // one line
+	Doc      string         // one-line description
 	Defaults recipes.Recipe // with every parameter at its default
 
 	// New returns the recipe with its parameters from the inventory.
@@ -21,8 +21,8 @@ type Recipe struct {
 	DefaultTexts map[string]string
 }
 
-// Of returns a recipe under a name. Its parameters are decoded from the
-// inventory variable of its name; what that leaves out is as in defaults.
+// Of registers a recipe under a name. Its parameters are decoded from the inventory
+// variable of that name, on top of defaults.
 func Of[R recipes.Recipe](name, doc string, defaults R) Recipe {
 	r := Recipe{Name: name, Doc: doc, Defaults: defaults}
 	r.New = func(inv *inventory.Inventory) (recipes.Recipe, error) {
@@ -39,7 +39,7 @@ func (r Recipe) variable() string {
 	return name
 }
 
-// recipe finds a recipe as people write it: with or without "recipes/".
+// recipe looks up a recipe by name, with or without the "recipes/" prefix.
 func (p *Program) recipe(written string) (Recipe, error) {
 	for _, prefix := range []string{"./", "../", "/"} {
 		if strings.HasPrefix(written, prefix) {
@@ -57,10 +57,10 @@ func (p *Program) recipe(written string) (Recipe, error) {
 	return Recipe{}, &UnknownRecipeError{written, inventory.Nearest(name, names)}
 }
 
-// ready finds the recipes and gives them their parameters.
+// ready looks up the recipes and decodes their parameters.
 func (p *Program) ready(inv *inventory.Inventory, names []string) ([]recipes.Recipe, error) {
 	found := make([]Recipe, 0, len(names))
-	for _, name := range names { // a wrong name outweighs a wrong parameter
+	for _, name := range names { // report unknown names before invalid parameters
 		r, err := p.recipe(name)
 		if err != nil {
 			return nil, err
@@ -73,7 +73,7 @@ func (p *Program) ready(inv *inventory.Inventory, names []string) ([]recipes.Rec
 		if err != nil {
 			return nil, err
 		}
-		ready = append(ready, r)
+		ready = append(ready, recipes.Named{Name: f.Name, Recipe: r})
 	}
 	return ready, nil
 }

@@ -17,7 +17,7 @@ import (
 func (p *Program) recipes() *cobra.Command {
 	return &cobra.Command{
 		Use:               "recipes [NAME]",
-		Short:             "List the recipes, or the parameters of one",
+		Short:             "List recipes, or show a recipe's parameters",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: p.completeRecipes,
 		RunE: p.do(func(_ context.Context, args []string) error {

@@ -13,17 +13,17 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// action is what a command does once its command line is understood.
+// action is the body of a command.
 type action func(ctx context.Context, args []string) error
 
-// root returns the command that holds all others.
+// root returns the root command.
 func (p *Program) root() *cobra.Command {
 	name := p.name()
 	root := &cobra.Command{
 		Use:   name[strings.LastIndexByte(name, ' ')+1:],
-		Short: "Bring machines to a described state over SSH",
-		Long: name + ` brings machines to a described state over SSH. They need nothing but sshd
-and a POSIX shell.
+		Short: "Configure machines over SSH",
+		Long: name + ` configures machines over SSH. They need no agent, only sshd and a
+POSIX shell.
 
 ` + exitCodes,
 		Args:                  knownCommand,
@@ -43,8 +43,7 @@ and a POSIX shell.
 	return root
 }
 
-// do makes an action the work of a command. Errors before it are errors of
-// the command line.
+// do adapts an action to cobra. Any error before the action starts is a usage error.
 func (p *Program) do(a action) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		p.started = true
@@ -52,11 +51,11 @@ func (p *Program) do(a action) func(*cobra.Command, []string) error {
 	}
 }
 
-// atLeastOne asks for the first argument where there is none.
-func atLeastOne(question string) cobra.PositionalArgs {
+// atLeastOne fails with the given message if there are no arguments.
+func atLeastOne(message string) cobra.PositionalArgs {
 	return func(_ *cobra.Command, args []string) error {
 		if len(args) == 0 {
-			return errors.New(question)
+			return errors.New(message)
 		}
 		return nil
 	}
@@ -65,7 +64,7 @@ func atLeastOne(question string) cobra.PositionalArgs {
 // suggestFlag adds the nearest flag to the error about an unknown one.
 func suggestFlag(cmd *cobra.Command, err error) error {
 	if named := knownCommand(cmd, cmd.Flags().Args()); cmd == cmd.Root() && named != nil {
-		return named // its flags are unknown because it is
+		return named // the unknown command is the real cause
 	}
 	var unknown *pflag.NotExistError
 	if !errors.As(err, &unknown) {

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -11,39 +10,37 @@ import (
 	"github.com/hrun-dev/hrun/recipes/secrets"
 )
 
-// secretFlags say where the secrets are.
+// secretFlags locate the secret store.
 type secretFlags struct{ files []string }
 
 func (p *Program) secret() *cobra.Command {
 	var f secretFlags
 	root := &cobra.Command{
 		Use:   "secret COMMAND -i INVENTORY",
-		Short: "Look after the secrets that are kept beside an inventory",
-		Long: `secret looks after the secrets that recipes ask for, and that inventories name
-with {secret: NAME}. They are files beside the inventory, in .hrun/secrets. To
-have them encrypted with age, so that they can be kept in a repository:
+		Short: "Manage the secrets of an inventory",
+		Long: `Manage the secrets that recipes use and that inventories reference with
+{secret: NAME}. They are stored in .hrun/secrets, next to the inventory. To
+encrypt new and existing secrets with age, so that you can commit them:
 
-  hrun secret keygen                                 once for each person
-  hrun secret recipients add age1... -i hosts.yaml   the line that it has printed
+  hrun secret keygen                                 # once per person
+  hrun secret recipients add age1... -i hosts.yaml   # the key that it printed
 
-This counts from now on, and for what is there already.
+Secrets are decrypted with the identity in ~/.config/hrun/age.key. To use
+another, set HRUN_AGE_IDENTITY to an identity file, an OpenSSH private key
+file, or the identity itself (AGE-SECRET-KEY-...). hrun prompts for a
+passphrase if it needs one.
 
-The identity that decrypts them is the file ~/.config/hrun/age.key, or what
-HRUN_AGE_IDENTITY names: such a file, an OpenSSH private key, or the identity
-itself (AGE-SECRET-KEY-...). A passphrase is asked for.
-
-Two things can be renewed: "rotate" gives a secret another value, which the next
-run brings to the hosts; "reencrypt" and "recipients" change who can read the
-files, and no value. The key of an SSH authority is not for "rotate", since hosts
-would still trust the old one, and no other: give the new one another name.`,
+"rotate" changes a secret's value, which the next run deploys. "reencrypt"
+and "recipients" only change who can read the files. Do not rotate an SSH CA
+key, because hosts would trust only the old one; add a CA with a new name.`,
 		Example: `  hrun secret list -i hosts.yaml
-  hrun secret set smtp-password -i hosts.yaml   asks, or reads standard input
+  hrun secret set smtp-password -i hosts.yaml   # prompts, or reads stdin
   hrun secret get smtp-password -i hosts.yaml
   hrun secret rotate smtp-password -i hosts.yaml`,
 		Args: func(cmd *cobra.Command, args []string) error { return knownCommand(cmd, args) },
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	root.PersistentFlags().StringArrayVarP(&f.files, "inventory", "i", nil, "inventory `file` or directory that the secrets are beside (of several, the first)")
+	root.PersistentFlags().StringArrayVarP(&f.files, "inventory", "i", nil, "inventory `file` or directory whose secrets to manage (if repeated, the first)")
 	add := func(use, short string, args cobra.PositionalArgs, do func(context.Context, *secrets.Store, []string) error) *cobra.Command {
 		cmd := &cobra.Command{Use: use, Short: short, Args: args, ValidArgsFunction: cobra.NoFileCompletions}
 		cmd.RunE = p.do(func(ctx context.Context, args []string) error {
@@ -55,28 +52,28 @@ would still trust the old one, and no other: give the new one another name.`,
 		})
 		return cmd
 	}
-	name := atLeastOne("which secret? \"hrun secret list\" lists them")
+	name := atLeastOne("missing secret name; \"hrun secret list\" lists them")
 	one := cobra.MatchAll(name, cobra.MaximumNArgs(1))
-	recipients := add("recipients", "Print for whom the secrets are encrypted", cobra.NoArgs, p.printRecipients)
+	recipients := add("recipients", "List or change who can decrypt the secrets", cobra.NoArgs, p.printRecipients)
 	recipients.AddCommand(
-		add("add RECIPIENT...", "Encrypt all secrets for these as well: age1... or an OpenSSH public key, quoted", atLeastOne("which recipient?"), p.addRecipients),
-		add("remove RECIPIENT...", "Encrypt all secrets without these, who can still read older copies: rotate the values", atLeastOne("which recipient?"), p.removeRecipients),
+		add("add RECIPIENT...", "Add recipients: age1... or a quoted OpenSSH public key", atLeastOne("missing recipient"), p.addRecipients),
+		add("remove RECIPIENT...", "Remove recipients; old copies stay readable, so rotate afterwards", atLeastOne("missing recipient"), p.removeRecipients),
 	)
 	root.AddCommand(
-		add("list", "Print the names of the secrets", cobra.NoArgs, p.listSecrets),
-		add("get NAME", "Print a secret to the standard output, as it is", one, p.getSecret),
-		add("set NAME", "Keep a secret: from the terminal without echo, or the standard input as it is", one, p.setSecret),
+		add("list", "List the names of the secrets", cobra.NoArgs, p.listSecrets),
+		add("get NAME", "Print a secret's exact value", one, p.getSecret),
+		add("set NAME", "Store a secret from a hidden prompt, or verbatim from stdin", one, p.setSecret),
 		add("edit NAME", "Edit a secret with $VISUAL or $EDITOR", one, p.editSecret),
-		add("rotate NAME...", "Put new random values of the same size in place of secrets", name, p.rotateSecrets),
+		add("rotate NAME...", "Replace secrets with random values of the same size", name, p.rotateSecrets),
 		recipients,
-		add("reencrypt", "Encrypt all secrets anew for the recipients, after their file was edited", cobra.NoArgs, p.reencrypt),
+		add("reencrypt", "Re-encrypt all secrets after editing the recipients file", cobra.NoArgs, p.reencrypt),
 		p.keygen(),
 	)
 	return root
 }
 
-// store returns the store beside the inventory, which itself is not read: it
-// may need the secrets.
+// store returns the inventory's secret store. It does not load the inventory, which may
+// depend on those secrets.
 func (f *secretFlags) store(p *Program) (*secrets.Store, error) {
 	switch {
 	case p.Secrets != nil:
@@ -84,7 +81,7 @@ func (f *secretFlags) store(p *Program) (*secrets.Store, error) {
 	case p.ownInventory(f.files):
 		return p.store(nil), nil
 	case len(f.files) == 0:
-		return nil, usagef("beside which inventory? name it with -i")
+		return nil, usagef("missing inventory; specify one with -i")
 	}
 	if _, err := os.Stat(f.files[0]); err != nil {
 		return nil, fmt.Errorf("inventory: %w", err)
@@ -114,7 +111,7 @@ func (p *Program) rotateSecrets(_ context.Context, store *secrets.Store, names [
 		if err := store.Rotate(name); err != nil {
 			return err
 		}
-		if err := p.note("secret %q has a new value; the next run brings it to the hosts", name); err != nil {
+		if err := p.note("secret %q has a new value; the next run deploys it", name); err != nil {
 			return err
 		}
 	}
@@ -149,27 +146,8 @@ func (p *Program) reencrypt(_ context.Context, store *secrets.Store, _ []string)
 	return store.Reencrypt()
 }
 
-// note tells a person something that is not the result.
+// note prints a message to stderr.
 func (p *Program) note(format string, args ...any) error {
 	_, err := fmt.Fprintf(p.Stderr, "%s: %s\n", p.name(), p.renamed(fmt.Sprintf(format, args...)))
 	return err
-}
-
-func (p *Program) keygen() *cobra.Command {
-	return &cobra.Command{
-		Use:   "keygen",
-		Short: "Make an age identity of one's own where hrun looks for it, and print its recipient",
-		Args:  cobra.NoArgs,
-		RunE: p.do(func(context.Context, []string) error {
-			path := cmp.Or(p.identity, secrets.DefaultIdentity())
-			recipient, err := secrets.Keygen(path)
-			if err != nil {
-				return fmt.Errorf("making an identity: %w", err)
-			}
-			if _, err := fmt.Fprintln(p.Stdout, recipient); err != nil {
-				return err
-			}
-			return p.note("the identity is in %s: keep a copy, without it nothing can be decrypted", path)
-		}),
-	}
 }

@@ -10,15 +10,19 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"syscall"
 
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// editSecret lets an editor change a secret, or write a new one.
+// editSecret opens a new or existing secret in an editor.
 func (p *Program) editSecret(_ context.Context, store *secrets.Store, names []string) (err error) {
-	name := names[0]
+	name, editor := names[0], cmp.Or(p.Getenv("VISUAL"), p.Getenv("EDITOR"), "vi")
+	if !p.onTerminal() && needsTerminal(editor) {
+		return fmt.Errorf("editor %q needs a terminal; to read the value from standard input, use: hrun secret set %s", editor, sh.Quote(name))
+	}
 	before, err := store.Get(name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -32,7 +36,7 @@ func (p *Program) editSecret(_ context.Context, store *secrets.Store, names []st
 	if err := os.WriteFile(file, []byte(before.Reveal()), 0o600); err != nil {
 		return err
 	}
-	if err := p.edit(file); err != nil {
+	if err := p.edit(editor, file); err != nil {
 		return fmt.Errorf("%w; nothing was changed", err)
 	}
 	after, err := os.ReadFile(file)
@@ -40,7 +44,7 @@ func (p *Program) editSecret(_ context.Context, store *secrets.Store, names []st
 		return err
 	}
 	if string(after) == before.Reveal() {
-		return p.note("secret %q is as it was", name)
+		return p.note("secret %q is unchanged", name)
 	}
 	if err := store.Set(name, sh.NewSecret(string(after))); err != nil {
 		return err
@@ -48,8 +52,13 @@ func (p *Program) editSecret(_ context.Context, store *secrets.Store, names []st
 	return p.note("secret %q has a new value", name)
 }
 
-// memory returns a directory whose files are in memory and not on a disk, or
-// "" for that of temporary files if there is none.
+// needsTerminal reports whether the command is a well-known terminal editor. Any other
+// command, or one with arguments, may be graphical or scripted.
+func needsTerminal(editor string) bool {
+	return slices.Contains([]string{"vi", "vim", "nvim", "nano", "pico", "micro", "hx", "joe", "mcedit", "editor"}, filepath.Base(editor))
+}
+
+// memory returns a writable memory-backed directory, or "" if there is none.
 func (p *Program) memory() string {
 	const tmpfs, ramfs = 0x01021994, 0x858458f6 // statfs(2)
 	for _, dir := range []string{p.Getenv("XDG_RUNTIME_DIR"), "/dev/shm"} {
@@ -63,15 +72,14 @@ func (p *Program) memory() string {
 	return ""
 }
 
-// edit runs the editor. A signal is passed on to it and does not end this
-// process, which has the file to remove.
-func (p *Program) edit(file string) error {
-	editor := cmp.Or(p.Getenv("VISUAL"), p.Getenv("EDITOR"), "vi")
+// edit runs the editor. It forwards signals instead of exiting, so that the file is
+// always removed.
+func (p *Program) edit(editor, file string) error {
 	signals := make(chan os.Signal, 8)
 	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT)
 	defer signal.Stop(signals)
-	// The editor may have arguments of its own. The shell gets the terminal's
-	// signals too, must outlive it to tell how it ended, and hands no trap down.
+	// The editor command may include arguments. The trap keeps the shell alive to report the
+	// exit status, and is not inherited.
 	cmd := exec.Command("sh", "-c", "trap : INT QUIT; "+editor+` "$@"`, editor, file)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = p.Stdin, p.Stdout, p.Stderr
 	if err := cmd.Start(); err != nil {

@@ -28,13 +28,13 @@ func (p *Program) setSecret(ctx context.Context, store *secrets.Store, names []s
 	return store.Set(names[0], sh.NewSecret(value))
 }
 
-// newValue asks for a value twice on a terminal, or takes all of the standard
-// input as it is: a key may end in a newline that belongs to it.
+// newValue prompts twice on a terminal. Otherwise it reads stdin verbatim, because a
+// key's trailing newline may matter.
 func (p *Program) newValue(ctx context.Context, name string) (string, error) {
 	if !p.onTerminal() {
 		value, err := input.All(ctx, p.Stdin, "it", input.Secret)
 		if err != nil {
-			return "", fmt.Errorf("reading the secret from the standard input: %w", err)
+			return "", fmt.Errorf("reading the secret from standard input: %w", err)
 		}
 		return string(value), nil
 	}
@@ -42,12 +42,12 @@ func (p *Program) newValue(ctx context.Context, name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	second, err := p.ask(ctx, "once more: ")
+	second, err := p.ask(ctx, "confirm: ")
 	if err != nil {
 		return "", err
 	}
 	if first != second {
-		return "", errors.New("the two differ; nothing was changed")
+		return "", errors.New("the values do not match; nothing was changed")
 	}
 	return string(first), nil
 }

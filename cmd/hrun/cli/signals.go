@@ -9,7 +9,7 @@ import (
 	"syscall"
 )
 
-// SignalError says that the run was interrupted.
+// SignalError reports that a signal interrupted the run.
 type SignalError struct{ Signal syscall.Signal }
 
 func (e *SignalError) Error() string {
@@ -25,14 +25,12 @@ func (e *SignalError) Error() string {
 	return fmt.Sprintf("interrupted by %s", name)
 }
 
-// withSignals returns a context that ends with a [*SignalError] as its cause
-// at the first SIGINT, SIGTERM or SIGHUP. From then on SIGINT and SIGTERM do what
-// they do by default. SIGHUP does not: when a terminal is closed, its shell sends
-// one, and the kernel another.
+// withSignals returns a context that the first SIGINT, SIGTERM or SIGHUP cancels with a
+// [*SignalError]. SIGINT and SIGTERM then regain their default behavior. SIGHUP does
+// not, because closing a terminal sends it twice.
 //
-// A SIGHUP that is ignored from the start, as under nohup(1), stays ignored. A
-// reader that closes the standard output does not end the process: work on hosts
-// should not break off because nobody looks on.
+// If SIGHUP is already ignored, as under nohup(1), it stays ignored. SIGPIPE is dropped,
+// so that a closed stdout does not abort work on hosts.
 func withSignals(parent context.Context) (ctx context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(parent)
 	ending := []os.Signal{syscall.SIGINT, syscall.SIGTERM}
@@ -59,9 +57,9 @@ func withSignals(parent context.Context) (ctx context.Context, stop func()) {
 	}
 }
 
-// withCause adds the signal that ended the context, which outweighs all else
-// that went wrong. If nothing did, it has interrupted nothing: it was meant for
-// the editor, or came when all was done.
+// withCause adds the signal that canceled the context, which takes precedence over other
+// errors. A nil error stays nil: the signal was for the editor, or came too late to
+// interrupt anything.
 func withCause(ctx context.Context, err error) error {
 	named := slices.ContainsFunc(flatten(err), func(e error) bool { return is[*SignalError](e) && !reported(e) })
 	if s, ok := context.Cause(ctx).(*SignalError); ok && err != nil && !named {
@@ -70,7 +68,7 @@ func withCause(ctx context.Context, err error) error {
 	return err
 }
 
-// interrupted is a signal and what else went wrong until then.
+// interrupted combines a signal with the errors that preceded it.
 type interrupted struct {
 	signal *SignalError
 	rest   error

@@ -11,8 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// The flags below check their values themselves, so that a wrong one is an
-// error of the command line.
+// These flag types validate their values, so that invalid ones are usage errors.
 
 // words completes a flag that takes one of these words.
 func words(these ...cobra.Completion) cobra.CompletionFunc {
@@ -38,7 +37,7 @@ func (h *hostKeys) Set(s string) error {
 	return err
 }
 
-// policy returns what was asked for, and whether new hosts get passwords.
+// policy returns the chosen policy, and whether new hosts may be sent passwords.
 func (h *hostKeys) policy() (policy inventory.HostKeys, trustNew bool) {
 	switch *h {
 	case "strict":
@@ -103,11 +102,11 @@ func (n *retries) Set(s string) error {
 	return err
 }
 
-// positive parses a whole number from 1 to a million.
+// positive parses an integer between 1 and a million.
 func positive(s string) (int, error) {
 	v, err := strconv.Atoi(s)
 	if err != nil || v < 1 || v > 1_000_000 {
-		return 0, fmt.Errorf("%q is not a whole number from 1 to 1000000", s)
+		return 0, fmt.Errorf("%q is not an integer between 1 and 1000000", s)
 	}
 	return v, nil
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// vaultFlags say how what ansible-vault has encrypted is decrypted.
+// vaultFlags supply ansible-vault passwords.
 type vaultFlags struct {
 	files []string
 	ask   bool
@@ -21,8 +21,8 @@ type vaultFlags struct {
 
 func (f *vaultFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	fs.StringArrayVar(&f.files, "vault-password-file", nil, "`file` with a password of ansible-vault, or a program that prints one (repeatable; also ANSIBLE_VAULT_PASSWORD_FILE)")
-	fs.BoolVar(&f.ask, "ask-vault-pass", false, "ask for the password of ansible-vault, if something is encrypted")
+	fs.StringArrayVar(&f.files, "vault-password-file", nil, "ansible-vault password `file`, or a program that prints the password (repeatable; default $ANSIBLE_VAULT_PASSWORD_FILE)")
+	fs.BoolVar(&f.ask, "ask-vault-pass", false, "prompt for the ansible-vault password if it is needed")
 }
 
 // passwords returns the passwords that the flags name.
@@ -49,8 +49,8 @@ func (f *vaultFlags) passwords(ctx context.Context, p *Program) ([]inventory.Pas
 	return all, nil
 }
 
-// vaultPassword reads a file or runs it, as ansible-vault does: one that may
-// be executed prints the password. Space around it does not belong to it.
+// vaultPassword reads a password file or, like ansible-vault, runs it if it is
+// executable. Surrounding whitespace is trimmed.
 func vaultPassword(ctx context.Context, file string) (inventory.Password, error) {
 	if rest, ok := strings.CutPrefix(file, "~/"); ok {
 		home, err := os.UserHomeDir()
@@ -70,7 +70,7 @@ func vaultPassword(ctx context.Context, file string) (inventory.Password, error)
 		}
 		program := input.Program{Args: []string{file}, Limit: input.Secret, Time: input.Patience}
 		if text, err = program.Output(ctx); err != nil {
-			return "", fmt.Errorf("%s is executable and was run: %w", file, err)
+			return "", fmt.Errorf("running the executable %s: %w", file, err)
 		}
 	} else if text, err = input.File(ctx, file, input.Secret); err != nil {
 		return "", err

@@ -10,7 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/report/human"
 )
 
-// work is a job, and what the command has made it from.
+// work is a job with its inputs and its display.
 type work struct {
 	*runner.Job
 	inv     *inventory.Inventory
