@@ -39,7 +39,7 @@ func TestObservationsAreStaleAfterALoss(t *testing.T) {
 	if !errors.As(err, &he) || !he.Lost || he.Task != "cell x" || l.read("b", "shared") != "right\n" {
 		t.Errorf("%v, shared %q: %s", err, l.read("b", "shared"), rec.results())
 	}
-	if e := rec.find("cell x"); e.Result != "failed" || !strings.Contains(e.Err.Error(), "how far it came is unknown") || !sum.Hosts["a"].Unreachable {
+	if e := rec.find("cell x"); e.Result != "failed" || !strings.Contains(e.Err.Error(), "the change may be incomplete") || !sum.Hosts["a"].Unreachable {
 		t.Errorf("%+v", e)
 	}
 }
@@ -122,7 +122,7 @@ func TestUploadThatFailsFailsItsTaskAlone(t *testing.T) {
 		h.Do(cell{Path: l.path("a", "first"), Want: "x"}, cell{Path: l.path("a", "big"), Want: strings.Repeat("x", 2<<20)})
 	})
 	_, err := (&runner.Runner{Dialer: full{}, Reporter: rec}).Run(t.Context(), []*recipes.Stage{st})
-	if got := rec.results(); err == nil || got != "cell first=changed cell big=failed" || !strings.Contains(err.Error(), "cell big: upload of the remedy: no space left") {
+	if got := rec.results(); err == nil || got != "cell first=changed cell big=failed" || !strings.Contains(err.Error(), "cell big: upload of the apply script: no space left") {
 		t.Errorf("%v: %s", err, got)
 	}
 }
