@@ -81,9 +81,6 @@ func (p *Play) Fault(err error) { p.faults = multierror.Append(p.faults, err) }
 // nameOf returns the name of a recipe's package, which is what people call it,
 // and the type too where a package has several.
 func nameOf(r Recipe) string {
-	if named, ok := r.(Named); ok {
-		return named.Name
-	}
 	return strings.TrimSuffix(strings.TrimPrefix(fmt.Sprintf("%T", r), "*"), ".Recipe")
 }
 
@@ -114,9 +111,10 @@ func BuildContext(ctx context.Context, known Facts, inv *inventory.Inventory, se
 	for _, r := range rs {
 		from := len(p.Stages)
 		p.Unreachable = Unreachable{}
+		name, r := unwrap(r)
 		p.give(r)
 		if err := r.Build(p); err != nil {
-			p.faults = multierror.Append(p.faults, fmt.Errorf("recipe %s: %w", nameOf(r), err))
+			p.faults = multierror.Append(p.faults, fmt.Errorf("recipe %s: %w", name, err))
 		}
 		for _, s := range p.Stages[from:] {
 			p.finish(s)
