@@ -1,7 +1,6 @@
 //go:build mage
 
-// The build of hrun, and the cluster of its example. "go tool mage -l" lists
-// what can be done.
+// Build compiles the static binary bin/hrun.
 package main
 
 import (
@@ -19,7 +18,7 @@ import (
 	"github.com/magefile/mage/sh"
 )
 
-// binary is what Build makes, and what the cluster's targets run.
+// binary is the output of Build, which the cluster targets run.
 const binary = "bin/hrun"
 
 // settings returns the environment of the go command. It is the same for all targets, so
@@ -30,7 +29,7 @@ func settings() map[string]string {
 
 // Build makes the static binary bin/hrun.
 func Build() error {
-	// Go records the version, and fails where git does not trust who owns the files.
+	// Version stamping fails if git does not trust the checkout's owner.
 	trusted := exec.Command("git", "status", "--porcelain").Run() == nil
 	return sh.RunWithV(settings(), "go", "build", fmt.Sprintf("-buildvcs=%t", trusted), "-o", binary, "./cmd/hrun")
 }
@@ -45,7 +44,7 @@ func Docs() error {
 	return sh.RunWithV(settings(), "go", "test", "./cmd/hrun", "-run", "^TestReferenceIsCurrent$", "-write-reference")
 }
 
-// Lint checks format, vet and staticcheck.
+// Lint runs gofmt, vet and staticcheck.
 func Lint() error {
 	unformatted, err := sh.Output("gofmt", "-l", ".")
 	if err != nil {
@@ -60,19 +59,17 @@ func Lint() error {
 	return sh.RunWithV(settings(), "go", "tool", "staticcheck", "-tags", "lab,soak", "./...")
 }
 
-// Test runs all tests: those of the packages, then the recipes against a real
-// cluster in containers on this machine, which needs root or sudo. It ends with the
-// time of each package and the slowest tests. Packages that this machine lacks for
-// that are installed.
+// Test runs the package tests and the lab tests. The latter use a cluster of local
+// containers, and need root or sudo. It installs missing system packages, and prints the
+// time of each package and the slowest tests.
 func Test() error { return runTests() }
 
-// Soak runs all tests as Test does, but tries all cases where Test tries some,
-// and boots virtual machines and larger clusters, too. It takes hours.
+// Soak runs the exhaustive version of Test, which takes hours. It tries all cases
+// instead of a sample, and also boots virtual machines and larger clusters.
 func Soak() error { return runTests("-soak") }
 
-// Bare tries the commands that the README begins with on systems that have nothing
-// but Go and git: containers of Debian 12 and 13, as root and as a user with sudo. It
-// needs root, and takes hours.
+// Bare tests the README's quick start on systems with only Go and git. It uses Debian 12
+// and 13 containers, as root and as a sudo user. It needs root and takes hours.
 func Bare() error {
 	if err := install("machines", "nspawn", "debian", "bookworm"); err != nil {
 		return err
@@ -80,7 +77,7 @@ func Bare() error {
 	return sh.RunV("go", "run", "./cmd/internal/bare", "cluster:up", "cluster:verify", "cluster:down", "test")
 }
 
-// runTests hands the binary on, so that no lab has to build its own.
+// runTests passes the binary to the tests, so that no lab has to build its own.
 func runTests(args ...string) error {
 	if err := install("tests"); err != nil {
 		return err
@@ -92,7 +89,7 @@ func runTests(args ...string) error {
 	}
 	command := slices.Concat([]string{"env", "HRUN_TEST_BINARY=" + path, "CGO_ENABLED=0", "go", "run", "-trimpath", "./cmd/internal/testrun"}, args)
 	if os.Geteuid() != 0 {
-		fmt.Println("Running the tests by sudo: they make containers and networks.")
+		fmt.Println("Running the tests with sudo, because they create containers and networks.")
 		if command, err = asRoot(command); err != nil {
 			return err
 		}
@@ -100,8 +97,8 @@ func runTests(args ...string) error {
 	return sh.RunV(command[0], command[1:]...)
 }
 
-// asRoot returns a command that runs another one by sudo: with this user's PATH and
-// settings of Go, but root's caches.
+// asRoot wraps a command in sudo, with this user's PATH and Go settings but root's
+// caches.
 func asRoot(command []string) ([]string, error) {
 	root := []string{
 		"sudo", "env", "PATH=" + os.Getenv("PATH"),
@@ -117,24 +114,22 @@ func asRoot(command []string) ([]string, error) {
 	return append(root, command...), nil
 }
 
-// Bench measures a run with nothing to do against the ssh command, on a real
-// cluster in containers on this machine, without delay and with 50 ms, and what
-// files cost in time and round trips. It fails for too many round trips, not for time.
+// Bench measures no-op runs and file transfers on local containers. It compares runs
+// with plain ssh, at 0 and 50 ms latency. It fails on excess round trips, never on time.
 func Bench() error {
 	return sh.RunV("go", "test", "-tags", "lab", "-run", "^$", "-bench", "^BenchmarkLab", "-benchtime", "1x", "-timeout", "40m", "-p", "1", "./recipes/hapx", "./recipes/trials")
 }
 
-// Cluster is the example: a bastion and two nodes, described by
-// examples/hapx.yaml. HRUN_PROVIDER says what they are: "nspawn", "qemu" or
-// "virtualbox" (experimental). Without it a new lab is made of containers, and an
-// existing one keeps its provider.
+// Cluster manages the example in examples/hapx.yaml: a bastion and two nodes.
+// HRUN_PROVIDER selects "nspawn", "qemu" or "virtualbox" (experimental). By default a
+// new lab uses containers, and an existing one keeps its provider.
 type Cluster mg.Namespace
 
-// all brings the example about, from nothing to a cluster that answers.
+// all lists the recipes that build the example from scratch.
 var all = []string{"recipes/vm", "recipes/busybox", "recipes/hapx"}
 
-// Up makes the machines, and brings the bastion and the cluster on them to the
-// described state. Packages that this machine lacks for that are installed.
+// Up creates the machines and configures the bastion and the cluster. It installs
+// missing system packages first.
 func (Cluster) Up() error {
 	mg.Deps(Build)
 	if !onVirtualBox() {
@@ -150,16 +145,16 @@ func (Cluster) Up() error {
 		return err
 	}
 	fmt.Print(`
-The cluster is up. The stats page of its proxy, from the bastion:
+The cluster is up. To fetch the HAProxy stats page from the bastion:
 
     bin/hrun exec busybox -i examples/hapx.yaml -- curl -s -u admin:admin http://192.168.4.20:32700/
 
-Ask whether all of it is well:              go tool mage cluster:verify
-Move the service and time the outage:       go tool mage cluster:failover
-Who holds the address:                      go tool mage cluster:status
-Change a file by hand, see the difference:  go tool mage cluster:check
-Put it right:                               bin/hrun apply recipes/hapx -i examples/hapx.yaml
-Remove it all:                              go tool mage cluster:down
+Check its health:      go tool mage cluster:verify
+Test failover:         go tool mage cluster:failover
+Find the active node:  go tool mage cluster:status
+Detect drift:          go tool mage cluster:check
+Repair drift:          bin/hrun apply recipes/hapx -i examples/hapx.yaml
+Destroy the lab:       go tool mage cluster:down
 `)
 	return nil
 }
@@ -169,8 +164,8 @@ func install(purpose ...string) error {
 	return sh.RunWithV(settings(), "go", append([]string{"run", "./cmd/internal/install"}, purpose...)...)
 }
 
-// release returns what the machines of the example run: Debian 12, or, on
-// Ubuntu, whose mirrors have no Debian, the release of this machine.
+// release returns the example's OS: Debian 12 or, on Ubuntu, whose mirrors lack Debian,
+// this machine's release.
 func release() (distribution, suite string) {
 	out, _ := sh.Output("sh", "-c", `. /etc/os-release && echo "$ID $VERSION_CODENAME"`)
 	if id, codename, _ := strings.Cut(out, " "); id == "ubuntu" {
@@ -179,8 +174,7 @@ func release() (distribution, suite string) {
 	return "debian", "bookworm"
 }
 
-// provider returns what the machines are: what HRUN_PROVIDER asks for, else what the
-// example's lab has been made by, else containers.
+// provider returns HRUN_PROVIDER, the existing lab's provider, or nspawn, in that order.
 func provider() string {
 	return cmp.Or(os.Getenv("HRUN_PROVIDER"), madeBy(ownLabs()), madeBy(rootsLabs), "nspawn")
 }
@@ -199,8 +193,7 @@ func madeBy(labs string) string {
 
 func onVirtualBox() bool { return provider() == "virtualbox" }
 
-// example is the arguments that choose the inventory, and what the machines
-// are.
+// example returns the arguments that select the inventory and the provider.
 func example() []string {
 	args, name := inventories(onVirtualBox()), os.Getenv("HRUN_PROVIDER")
 	if name != "" && !onVirtualBox() {
@@ -212,8 +205,7 @@ func example() []string {
 	return append(args, patience()...)
 }
 
-// patience is the arguments for machines whose processor may be emulated, on
-// which a login takes seconds.
+// patience raises the timeout for QEMU, where a login on an emulated CPU takes seconds.
 func patience() []string {
 	if provider() == "qemu" {
 		return []string{"-T", "60"}
@@ -221,43 +213,41 @@ func patience() []string {
 	return nil
 }
 
-// inventories is the arguments that choose the inventory. VirtualBox belongs to
-// whoever runs it, and all else to root.
+// inventories returns the inventory arguments. VirtualBox runs as the current user; the
+// other providers need root.
 func inventories(virtualBox bool) []string {
 	args := []string{"-i", "examples/hapx.yaml"}
 	if virtualBox {
 		return append(args, "-i", "examples/virtualbox.yaml", "-e", "vm.provider=virtualbox", "-e", "vm.state="+ownLabs())
 	}
 	if os.Geteuid() != 0 && exec.Command("sudo", "-k", "-n", "true").Run() != nil {
-		args = append(args, "-K") // sudo asks for a password, and hrun for it
+		args = append(args, "-K") // sudo needs a password
 	}
 	return args
 }
 
-// ownLabs is the directory of the machines of VirtualBox, and rootsLabs that of
-// all others.
+// ownLabs returns the directory of VirtualBox labs. All others are in rootsLabs.
 func ownLabs() string { return filepath.Join(os.Getenv("HOME"), ".local/share/hrun/lab") }
 
 const rootsLabs = "/var/lib/hrun/lab"
 
 const withoutRoot = `
-Machines that are containers or made by qemu need root on this machine, which you are not. One of these will do:
+Containers and QEMU machines require root. You can:
 
     run this as root
-    let sudo ask:              bin/hrun apply recipes/vm recipes/busybox recipes/hapx -i examples/hapx.yaml -K
-    use VirtualBox:            HRUN_PROVIDER=virtualbox go tool mage cluster:up   (experimental)
-    use machines of your own:  set provider: existing under vm: in examples/hapx.yaml, point ansible_host at
-                               them, name your key, and apply recipes/vm and recipes/hapx
+    enter a sudo password:  bin/hrun apply recipes/vm recipes/busybox recipes/hapx -i examples/hapx.yaml -K
+    use VirtualBox:         HRUN_PROVIDER=virtualbox go tool mage cluster:up   (experimental)
+    use your own machines:  start from examples/three.yaml or examples/arbiter.yaml
 `
 
-// Check says what is not as described, and changes nothing. What depends on
-// machines that are not there yet waits for them.
+// Check shows pending changes without applying them. Tasks for machines that do not
+// exist yet are reported as waiting.
 func (Cluster) Check() error {
 	mg.Deps(Build)
 	return hrun(slices.Concat([]string{"apply"}, all, example(), []string{"--check", "--diff", "--exit-code"})...)
 }
 
-// Status shows the cluster as its nodes see it, and whether the proxy answers.
+// Status shows the cluster's state and whether the stats page responds.
 func (Cluster) Status() error {
 	mg.Deps(Build)
 	on := func(hosts, command string) error {
@@ -271,16 +261,13 @@ func (Cluster) Status() error {
 	return page
 }
 
-// Verify asks everybody concerned whether the cluster is well, and changes
-// nothing.
+// Verify checks the cluster's health (read-only).
 func (Cluster) Verify() error { return apply("recipes/hapx/verify") }
 
-// Failover moves the service to the other node and back, gently and then by
-// crashing a machine, and measures how long nobody answers.
+// Failover tests a graceful failover and a node crash, and measures the downtime.
 func (Cluster) Failover() error { return apply("recipes/hapx/failover") }
 
-// Upgrade brings the packages of the cluster to their newest versions, one node
-// after the other.
+// Upgrade performs a rolling upgrade of the cluster's packages.
 func (Cluster) Upgrade() error { return apply("recipes/hapx/upgrade") }
 
 // apply applies one recipe to the example.
@@ -289,9 +276,8 @@ func apply(recipe string) error {
 	return hrun(append([]string{"apply", recipe}, example()...)...)
 }
 
-// Down removes the machines and all that was made for them on this machine,
-// whatever they are made of. What is left is the secrets in examples/.hrun,
-// and images and packages in /var/cache/hrun, for the next time.
+// Down destroys the lab. It keeps the secrets in examples/.hrun, and the images and
+// packages in /var/cache/hrun.
 func (Cluster) Down() error {
 	mg.Deps(Build)
 	_, noOwn := os.Stat(ownLabs())
@@ -300,13 +286,13 @@ func (Cluster) Down() error {
 	if noRoots == nil || noOwn != nil {
 		err = down(false)
 	}
-	if noOwn == nil { // whose user may not be root
+	if noOwn == nil { // VirtualBox labs belong to the user
 		err = cmp.Or(down(true), err)
 	}
 	return err
 }
 
-// down ignores HRUN_PROVIDER: what has made the machines removes them.
+// down ignores HRUN_PROVIDER: the provider that created the machines removes them.
 func down(virtualBox bool) error {
 	recipes := []string{"apply", "recipes/busybox/down", "recipes/vm/down", "--lock-wait", "5m", "--yes"}
 	return hrun(append(recipes, inventories(virtualBox)...)...)

@@ -39,7 +39,7 @@ func TestAnInterruptedCommandIsAnInterruptedRun(t *testing.T) {
 
 func TestACommandWithoutEndIsCutOff(t *testing.T) {
 	for _, script := range []string{"while :; do echo 0123456789abcdef; done", "yes >&2"} {
-		if err := running(t.Context(), script); err == nil || !strings.Contains(err.Error(), "sh: its output has more than 1 MiB, which is the limit") {
+		if err := running(t.Context(), script); err == nil || !strings.Contains(err.Error(), "sh: its output exceeds the limit of 1 MiB") {
 			t.Errorf("%s: %v", script, err)
 		}
 	}

@@ -153,9 +153,9 @@ func TestAuthority(t *testing.T) {
 		}
 	}
 	for wrong, want := range map[string]string{
-		`hrun_ssh_ca=../ca`:     `/inv/hosts:1: hrun_ssh_ca: "../ca" is not the name of a secret, want a word such as ssh-ca`,
-		`hrun_ssh_ca="a b"`:     `/inv/hosts:1: hrun_ssh_ca: "a b" is not the name of a secret, want a word such as ssh-ca`,
-		`hrun_ssh_ca=a,b,a`:     `/inv/hosts:1: hrun_ssh_ca: "a" is named twice`,
+		`hrun_ssh_ca=../ca`:     `/inv/hosts:1: hrun_ssh_ca: "../ca" is not a valid secret name; use a word such as ssh-ca`,
+		`hrun_ssh_ca="a b"`:     `/inv/hosts:1: hrun_ssh_ca: "a b" is not a valid secret name; use a word such as ssh-ca`,
+		`hrun_ssh_ca=a,b,a`:     `/inv/hosts:1: hrun_ssh_ca: "a" is listed twice`,
 		`hrun_ssh_ca="[['a']]"`: `/inv/hosts:1: hrun_ssh_ca: it is a list, not a single value`,
 		`hrun_ssh_cs=ssh-ca`:    `/inv/hosts:1: unknown variable "hrun_ssh_cs" (did you mean "hrun_ssh_ca"?)`,
 	} {

@@ -121,21 +121,21 @@ func TestDecodeFaults(t *testing.T) {
 	want := `hosts.yml:5: p: unknown parameter "vipp" (did you mean "vip"?)
 hosts.yml:6: p: unknown parameter "zzzzzzzz"
 hosts.yml:7: p: parameter "http_port": 99999999999999999999 is out of range
-hosts.yml:8: p: parameter "server_ids": it must be a list, not a number
-hosts.yml:9: p: parameter "timeout": "20" is not a duration, as 20s or 1m30s
+hosts.yml:8: p: parameter "server_ids": must be a list, not a number
+hosts.yml:9: p: parameter "timeout": "20" is not a duration, such as 20s or 1m30s
 hosts.yml:11: p: unknown parameter "servers[0].prot" (did you mean "port"?)
 hosts.yml:12: p: parameter "servers[1].port": 65536 is out of range
-hosts.yml:13: p: parameter "servers[2].port": "-1" is not a whole number from 0
+hosts.yml:13: p: parameter "servers[2].port": "-1" is not a non-negative integer
 hosts.yml:14: p: parameter "servers[3].weight": "heavy" is not a number
-hosts.yml:15: p: parameter "servers[4]": it must be a mapping, not text
-hosts.yml:16: p: parameter "labels": it must be a mapping, not a list
-hosts.yml:17: p: parameter "by_address.10.0.0": "10.0.0" is not an address, as 192.168.4.11
+hosts.yml:15: p: parameter "servers[4]": must be a mapping, not text
+hosts.yml:16: p: parameter "labels": must be a mapping, not a list
+hosts.yml:17: p: parameter "by_address.10.0.0": "10.0.0" is not an address, such as 192.168.4.11
 hosts.yml:18: p: parameter "auth_key": it is a mapping, not a single value
-hosts.yml:19: p: parameter "maybe.name": it holds a template {{ … }}, and templates are not evaluated; write the value, or tag it !unsafe if the braces are meant
+hosts.yml:19: p: parameter "maybe.name": it contains a template {{ … }}, and templates are not evaluated; use a literal value, or tag it !unsafe to keep the braces
 hosts.yml:19: p: parameter "maybe.backup": "perhaps" is neither true nor false
 hosts.yml:20: p: parameter "channel": a chan int cannot be set from an inventory
 hosts.yml:21: p: unknown parameter "ignored"
-hosts.yml:22: p: parameter "vip": "192.168.4.20" is not an address with the length of its network's prefix, as 192.168.4.11/24`
+hosts.yml:22: p: parameter "vip": "192.168.4.20" is not an address in CIDR notation, such as 192.168.4.11/24`
 	if err == nil {
 		t.Fatal("no error")
 	}
@@ -147,7 +147,7 @@ hosts.yml:22: p: parameter "vip": "192.168.4.20" is not an address with the leng
 func TestDecodeSecretIsNotShown(t *testing.T) {
 	var into struct{ Password int }
 	err := decodeText(t, " {password: geheim}", &into)
-	if err == nil || err.Error() != `hosts.yml:4: p: parameter "password": the value does not fit (it is not shown)` {
+	if err == nil || err.Error() != `hosts.yml:4: p: parameter "password": invalid value (not shown because it may be secret)` {
 		t.Error(err)
 	}
 }

@@ -64,7 +64,7 @@ func TestExtraMappingAsText(t *testing.T) {
 		t.Fatal(err)
 	}
 	var site struct{ Port int }
-	want := `-e: site: it must be a mapping, not text: what stands behind = is text; a mapping is given as -e '{"site": {…}}'`
+	want := `-e: site: must be a mapping, not text: KEY=VALUE always sets a string; pass a mapping as -e '{"site": {…}}'`
 	if err := inv.Parameters("site", &site); err == nil || err.Error() != want {
 		t.Errorf("%v\nwant %s", err, want)
 	}
@@ -73,21 +73,21 @@ func TestExtraMappingAsText(t *testing.T) {
 func TestWithExtraFaults(t *testing.T) {
 	inv := loadText(t, "a")
 	for assignment, want := range map[string]string{
-		"novalue":              "-e: an extra variable is KEY=VALUE, a mapping or @FILE; a value that holds spaces is quoted",
-		"x=1 geheim":           "-e: an extra variable is KEY=VALUE, a mapping or @FILE; a value that holds spaces is quoted",
+		"novalue":              "-e: expected KEY=VALUE, a mapping or @FILE; a value with spaces needs quotes inside the shell's quotes: -e 'KEY=\"two words\"'",
+		"x=1 geheim":           "-e: expected KEY=VALUE, a mapping or @FILE; a value with spaces needs quotes inside the shell's quotes: -e 'KEY=\"two words\"'",
 		"x='1":                 "-e: a quote is not closed",
 		"@no/such":             "-e: open no/such: no such file or directory",
 		"{a: 1":                "-e:1: a comma or } is missing here",
-		"ansible_port=x":       `-e: ansible_port: "x" is not a whole number`,
+		"ansible_port=x":       `-e: ansible_port: "x" is not an integer`,
 		"hrun_via=b":           `-e: host a: hrun_via: there is no host "b"`,
 		"hrun_vai=a":           `-e: unknown variable "hrun_vai" (did you mean "hrun_via"?)`,
 		"{hrun_adress: {}}":    `-e: unknown variable "hrun_adress" (did you mean "hrun_address"?)`,
 		"{hrun_address: [{}]}": "-e: hrun_address: it is a list, not a single value",
-		"hapx..vip=1":          `-e: "hapx..vip" is not a variable and keys of mappings in it, with dots between`,
-		"1.vip=1":              `-e: "1.vip" is not a variable and keys of mappings in it, with dots between`,
-		"x.=1":                 `-e: "x." is not a variable and keys of mappings in it, with dots between`,
-		"two-words=1":          `-e: "two-words" is not the name of a variable`,
-		"=1":                   "-e: an extra variable is KEY=VALUE, a mapping or @FILE; a value that holds spaces is quoted",
+		"hapx..vip=1":          `-e: "hapx..vip" is not a valid dotted key, such as vm.machine.cpus`,
+		"1.vip=1":              `-e: "1.vip" is not a valid dotted key, such as vm.machine.cpus`,
+		"x.=1":                 `-e: "x." is not a valid dotted key, such as vm.machine.cpus`,
+		"two-words=1":          `-e: "two-words" is not a valid variable name`,
+		"=1":                   "-e: expected KEY=VALUE, a mapping or @FILE; a value with spaces needs quotes inside the shell's quotes: -e 'KEY=\"two words\"'",
 	} {
 		if _, err := inv.WithExtra(assignment); err == nil || err.Error() != want {
 			t.Errorf("%s: %v\nwant %s", assignment, err, want)

@@ -55,12 +55,12 @@ func TestNewKeepsConnections(t *testing.T) {
 
 func TestNewFaults(t *testing.T) {
 	for want, hosts := range map[string][]Host{
-		`host name "" is empty or there twice`:                                        {{}},
-		`host name "a" is empty or there twice`:                                       {{Name: "a"}, {Name: "a"}},
-		"host a: port -1 is not from 1 to 65535":                                      {{Name: "a", Connection: Connection{Port: -1}}},
-		"host a: port 65536 is not from 1 to 65535":                                   {{Name: "a", Connection: Connection{Port: 65536}}},
+		`host name "" is empty or a duplicate`:                                        {{}},
+		`host name "a" is empty or a duplicate`:                                       {{Name: "a"}, {Name: "a"}},
+		"host a: port -1 is not between 1 and 65535":                                      {{Name: "a", Connection: Connection{Port: -1}}},
+		"host a: port 65536 is not between 1 and 65535":                                   {{Name: "a", Connection: Connection{Port: 65536}}},
 		`host a: bastion "x:0": host "x:0": port "0" is not a number from 1 to 65535`: {{Name: "a", Connection: Connection{Via: []string{"x:0"}}}},
-		"host a: its bastions go round in a circle: a, b\nhost b: its bastions go round in a circle: b, a": {
+		"host a: its bastions form a cycle: a, b\nhost b: its bastions form a cycle: b, a": {
 			{Name: "a", Connection: Connection{Via: []string{"b"}}}, {Name: "b", Connection: Connection{Via: []string{"a"}}},
 		},
 	} {
@@ -115,8 +115,8 @@ func TestNamesWithSpaces(t *testing.T) {
 	}
 	write(t, "two.yml", "web:\n  hosts: web1 web2\n")
 	for source, want := range map[string]string{
-		"two.yml":    "two.yml:2: hosts: it must be a mapping, not text",
-		"web1 web2,": `web1 web2,: "web1 web2" is not a host name; commas stand between names`,
+		"two.yml":    "two.yml:2: hosts: must be a mapping, not text",
+		"web1 web2,": `web1 web2,: "web1 web2" is not a host name; separate names with commas`,
 	} {
 		if _, err := Load(source); err == nil || err.Error() != want {
 			t.Errorf("%s: %v\nwant %s", source, err, want)

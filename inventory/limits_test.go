@@ -23,11 +23,11 @@ func TestEndlessFiles(t *testing.T) {
 	_, extra := inv.WithExtra("@/dev/zero")
 	_, limit := inv.Match("@/dev/zero")
 	for _, err := range []error{load, extra, limit} {
-		if err == nil || !strings.Contains(err.Error(), "/dev/zero has more than 1 MiB, which is the limit") {
+		if err == nil || !strings.Contains(err.Error(), "/dev/zero exceeds the limit of 1 MiB") {
 			t.Errorf("got %v", err)
 		}
 	}
-	if _, err := inv.ReadFile("/dev/zero"); err == nil || err.Error() != "/dev/zero has more than 16 MiB, which is the limit" {
+	if _, err := inv.ReadFile("/dev/zero"); err == nil || err.Error() != "/dev/zero exceeds the limit of 16 MiB" {
 		t.Errorf("a file of a recipe: %v", err)
 	}
 }
@@ -39,8 +39,8 @@ func TestEndlessScripts(t *testing.T) {
 		limit        int
 		time         time.Duration
 	}{
-		"hangs":  {"#!/bin/sh\nsleep 500\n", "hangs: running it with --list: it was ended after 10ms, which is the limit", 1000, 10 * time.Millisecond},
-		"prints": {"#!/bin/sh\nwhile :; do echo x; done\n", "prints: running it with --list: its output has more than 1000 bytes, which is the limit", 1000, time.Minute},
+		"hangs":  {"#!/bin/sh\nsleep 500\n", "hangs: running it with --list: timed out after 10ms", 1000, 10 * time.Millisecond},
+		"prints": {"#!/bin/sh\nwhile :; do echo x; done\n", "prints: running it with --list: its output exceeds the limit of 1000 bytes", 1000, time.Minute},
 	} {
 		path := filepath.Join(dir, name)
 		write(t, path, c.script)
@@ -61,7 +61,7 @@ func TestFaultsWithoutEnd(t *testing.T) {
 	write(t, log, strings.Repeat("Dec 21 started\n", 1000))
 	_, err := Load(log)
 	lines := strings.Split(err.Error(), "\n")
-	if len(lines) != 31 || lines[30] != "there are 970 more; is each of these files an inventory?" {
+	if len(lines) != 31 || lines[30] != "970 more errors; check that each of these files is an inventory" {
 		t.Errorf("%d lines, and the last is %q", len(lines), lines[len(lines)-1])
 	}
 }

@@ -22,10 +22,10 @@ func TestParameters(t *testing.T) {
 
 func TestParametersDisagree(t *testing.T) {
 	for hosts, want := range map[string]string{
-		"[r]\na r=1\nb r=2":       "r: hosts disagree about the parameters: a has those of hosts:2, b has those of hosts:3",
-		"[r]\na\nb r=2":           "r: hosts disagree about the parameters: a has none, b has those of hosts:3",
-		"[r]\na r=1\nb":           "r: hosts disagree about the parameters: a has those of hosts:2, b has none",
-		"a\nb r='[1]'\nc r='[2]'": "r: hosts disagree about the parameters: b has those of hosts:2, c has those of hosts:3",
+		"[r]\na r=1\nb r=2":       "r: hosts have different parameters: a has values from hosts:2, b has values from hosts:3; set them once, under \"all: vars: r:\"",
+		"[r]\na\nb r=2":           "r: hosts have different parameters: a has none, b has values from hosts:3; set them once, under \"all: vars: r:\"",
+		"[r]\na r=1\nb":           "r: hosts have different parameters: a has values from hosts:2, b has none; set them once, under \"all: vars: r:\"",
+		"a\nb r='[1]'\nc r='[2]'": "r: hosts have different parameters: b has values from hosts:2, c has values from hosts:3; set them once, under \"all: vars: r:\"",
 	} {
 		if err := loadText(t, hosts).Parameters("r", new(int)); err == nil || err.Error() != want {
 			t.Errorf("%v\nwant %s", err, want)

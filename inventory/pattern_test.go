@@ -76,9 +76,9 @@ func TestMatchNothing(t *testing.T) {
 		"web:!all":        `pattern "web:!all" matches no host`,
 		"x*":              `pattern "x*" matches no host`,
 		"~b":              `pattern "~b" matches no host`,
-		"db[4]":           `pattern "db[4]" matches no host: of 4 hosts the subscript chooses none`,
-		"db[-5]":          `pattern "db[-5]" matches no host: of 4 hosts the subscript chooses none`,
-		"db[2:1]":         `pattern "db[2:1]" matches no host: of 4 hosts the subscript chooses none`,
+		"db[4]":           `pattern "db[4]" matches no host: the subscript selects none of the 4 hosts`,
+		"db[-5]":          `pattern "db[-5]" matches no host: the subscript selects none of the 4 hosts`,
+		"db[2:1]":         `pattern "db[2:1]" matches no host: the subscript selects none of the 4 hosts`,
 	} {
 		hosts, err := inv.Match(pattern)
 		var none *NoMatchError

@@ -9,9 +9,9 @@ import (
 func TestSettingsAmongHosts(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for text, want := range map[string]string{
-		"[web]\nh\nhttp_port=80\n":                           "hosts:3: a host cannot be called http_port=…; is a line [web:vars] missing above it?",
-		"h\nhttp_port = 80\n":                                "hosts:2: a host cannot be called http_port=…; is a line [all:vars] missing above it?",
-		"[web]\nx=1\n[db]\nx=1\n":                            "hosts:2: a host cannot be called x=…; is a line [web:vars] missing above it?\nhosts:4: a host cannot be called x=…; is a line [db:vars] missing above it?",
+		"[web]\nh\nhttp_port=80\n":                           "hosts:3: http_port=… is not a valid host name; is a [web:vars] header missing above it?",
+		"h\nhttp_port = 80\n":                                "hosts:2: http_port=… is not a valid host name; is a [all:vars] header missing above it?",
+		"[web]\nx=1\n[db]\nx=1\n":                            "hosts:2: x=… is not a valid host name; is a [web:vars] header missing above it?\nhosts:4: x=… is not a valid host name; is a [db:vars] header missing above it?",
 		"h\ncn=web1 ansible_host=w1\n":                       "",
 		"cn=web1 ansible_ssh_common_args='-o HostName=w1'\n": "",
 	} {
@@ -32,7 +32,7 @@ func TestConfigurationInADirectory(t *testing.T) {
 	write(t, "hosts/web", "[web]\nh1\n")
 	write(t, "hosts/more.ini", "[db]\nh2\n")
 	write(t, "hosts/script.ini", "# of script.py\n[cache]\npath=/srv/cache\nmax_age = 300\nregions: all\n")
-	want := []string{"hosts/script.ini: it is not read: it has settings of a program, and no hosts"}
+	want := []string{"hosts/script.ini: skipped: the file has settings but no hosts"}
 	if got := warnings(t); !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}

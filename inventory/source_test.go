@@ -98,12 +98,12 @@ func TestSourceFaults(t *testing.T) {
     y: {environment: X}
 `)
 	for name, want := range map[string]string{
-		"p": ":7: p: env: the environment has no variable HRUN_TEST_NOWHERE",
+		"p": ":7: p: env: environment variable HRUN_TEST_NOWHERE is not set",
 		"q": "q: env: it is empty",
 		"r": "nowhere: no such file or directory",
 		"s": "s: command: sh: exit status 3\nthe vault is locked",
-		"t": "command: it must be a list, not text",
-		"u": "it is a list of the program and its arguments",
+		"t": "command: must be a list, not text",
+		"u": "expected a list of the program and its arguments",
 		"v": "one of {env: NAME}",
 		"w": "secret: it is a list, not a single value",
 		"x": "its name is missing",
@@ -119,7 +119,7 @@ func TestSourceFaults(t *testing.T) {
 	if err := inv.Hosts()[0].Decode("n", &number); !errors.Is(err, errSecretValue) {
 		t.Errorf("a secret that is no number: %v", err)
 	}
-	for text, want := range map[string]string{"{prompt: Q}": "there is no terminal", "{secret: S}": "there is no store"} {
+	for text, want := range map[string]string{"{prompt: Q}": "without a terminal", "{secret: S}": "there is no store"} {
 		n, err := parseYAML([]byte(text), place{})
 		if err != nil {
 			t.Fatal(err)

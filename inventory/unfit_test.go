@@ -10,21 +10,21 @@ import (
 // connection has a use for it.
 func TestUnfitHosts(t *testing.T) {
 	for vars, want := range map[string]string{
-		`ansible_connection=winrm`:                                          `ansible_connection: connection "winrm" is not supported; there are ssh and local`,
-		`ansible_connection=community.docker.docker`:                        `ansible_connection: connection "community.docker.docker" is not supported; there are ssh and local`,
+		`ansible_connection=winrm`:                                          `ansible_connection: connection "winrm" is not supported; use ssh or local`,
+		`ansible_connection=community.docker.docker`:                        `ansible_connection: connection "community.docker.docker" is not supported; use ssh or local`,
 		`ansible_user='{{ user }}'`:                                         `ansible_user: ` + errTemplate.Error(),
 		`ansible_port='{{ port }}'`:                                         `ansible_port: ` + errTemplate.Error(),
 		`ansible_host=192.0.2.1:2222`:                                       `ansible_host: "192.0.2.1:2222" has a port, which belongs in ansible_port`,
 		`ansible_private_key_file=~root/k`:                                  `ansible_private_key_file: ~root/k: only ~/ is expanded, not the home of another user`,
 		`ansible_private_key_file=${NO_KEY}`:                                `ansible_private_key_file: ${NO_KEY} is not set in the environment`,
-		`ansible_ssh_common_args='-F config'`:                               `ansible_ssh_common_args: ssh option -F is not supported here: ssh's configuration is not read; write what it says of the host as ansible_* variables and hrun_via`,
-		`ansible_ssh_extra_args='-w 1'`:                                     `ansible_ssh_extra_args: ssh option "tunneldevice" is not supported here`,
+		`ansible_ssh_common_args='-F config'`:                               `ansible_ssh_common_args: ssh option -F is not supported, because hrun does not read ssh_config; use ansible_* variables and hrun_via instead`,
+		`ansible_ssh_extra_args='-w 1'`:                                     `ansible_ssh_extra_args: ssh option "tunneldevice" is not supported`,
 		`ansible_ssh_extra_args='-Z'`:                                       `ansible_ssh_extra_args: ssh option -Z is not supported`,
-		`ansible_ssh_extra_args='-o KnownHostsCommand=x'`:                   `ansible_ssh_extra_args: ssh option "knownhostscommand" is not supported here`,
+		`ansible_ssh_extra_args='-o KnownHostsCommand=x'`:                   `ansible_ssh_extra_args: ssh option "knownhostscommand" is not supported`,
 		`ansible_ssh_extra_args='-o ProxyCommand="nc %h %p"'`:               `ansible_ssh_extra_args: of proxy commands only ssh -W %h:%p HOST is understood`,
-		`ansible_ssh_extra_args='-o ProxyCommand="ssh jump nc"'`:            `ansible_ssh_extra_args: of proxy commands only ssh -W %h:%p HOST is understood: "nc" is not an option of ssh`,
-		`ansible_ssh_args='-o ProxyCommand="ssh -ik -W%h:%p b"'`:            `ansible_ssh_args: of proxy commands only ssh -W %h:%p HOST is understood: to give the bastion a key of its own, make it a host of the inventory and name it in hrun_via`,
-		`ansible_become=true ansible_become_method=su`:                      `ansible_become_method: method "su" is not supported; there is sudo`,
+		`ansible_ssh_extra_args='-o ProxyCommand="ssh jump nc"'`:            `ansible_ssh_extra_args: of proxy commands only ssh -W %h:%p HOST is understood: "nc" is not an ssh option`,
+		`ansible_ssh_args='-o ProxyCommand="ssh -ik -W%h:%p b"'`:            `ansible_ssh_args: of proxy commands only ssh -W %h:%p HOST is understood: to give the bastion its own key, add it to the inventory and list it in hrun_via`,
+		`ansible_become=true ansible_become_method=su`:                      `ansible_become_method: method "su" is not supported; use sudo`,
 		`ansible_become=true ansible_sudo_pass='{{ p }}'`:                   `ansible_sudo_pass: ` + errTemplate.Error(),
 		`ansible_become=true ansible_become_password="{'file': '~bob/pw'}"`: `ansible_become_password: file: ~bob/pw: only ~/ is expanded, not the home of another user`,
 		`ansible_become='{{ b }}' ansible_connection=local`:                 `ansible_become: ` + errTemplate.Error(),
@@ -79,7 +79,7 @@ func TestUnfitBastion(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := "/inv/hosts:1: ansible_host: " + errTemplate.Error() + " (this is about the bastion bad)"
+	want := "/inv/hosts:1: ansible_host: " + errTemplate.Error() + " (on bastion bad)"
 	behind, _ := inv.Host("behind")
 	if _, err := behind.WithPasswords(); err == nil || err.Error() != want {
 		t.Errorf("%v\nwant %s", err, want)

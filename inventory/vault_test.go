@@ -89,7 +89,7 @@ func TestVaultFaults(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"$ANSIBLE_VAULT;1.0;AES\n61":          "there are 1.1 and 1.2",
+		"$ANSIBLE_VAULT;1.0;AES\n61":          "only 1.1 and 1.2",
 		"$ANSIBLE_VAULT;1.1;AES256\nnot hex":  "damaged",
 		"$ANSIBLE_VAULT;1.1;AES256\n6161":     "damaged",
 		"$ANSIBLE_VAULT;1.1;AES256":           "damaged",

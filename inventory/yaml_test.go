@@ -53,27 +53,27 @@ func TestParseYAML(t *testing.T) {
 }
 
 func TestParseYAMLFaults(t *testing.T) {
-	const indented = "(is this line, or one above it, indented otherwise than its neighbours?"
+	const indented = "(check the indentation of this line and those above it"
 	for written, want := range map[string]string{
-		"a:\n  b:\n    c:\nd:\n    e:\n  f: 1": "f:6: a key is missing here " + indented + " nothing can follow a closing quote or bracket)",
-		"a:\n\tb: 1":                           "f:2: a value cannot begin so (YAML is indented by spaces, never by tabs; text that begins with @, ` or % needs quotes)",
-		"a: 1\n\tb: 2":                         "f:2: a tab stands here (YAML is indented by spaces, never by tabs)",
-		"a: 1\n b: 2":                          "f:2: a key cannot stand here " + indented + ` does the key above it lack its colon? a value that holds ": " needs quotes)`,
-		"a: 1\nb\nc: 2":                        "f:2: the key lacks its colon",
-		"a: 1\nb: 'it\nc: 1\n":                 "f:2: the quote that is opened here is not closed",
+		"a:\n  b:\n    c:\nd:\n    e:\n  f: 1": "f:6: a key is missing here " + indented + "; nothing can follow a closing quote or bracket)",
+		"a:\n\tb: 1":                           "f:2: invalid start of a value (indent YAML with spaces, not tabs; text that begins with @, ` or % needs quotes)",
+		"a: 1\n\tb: 2":                         "f:2: unexpected tab (indent YAML with spaces)",
+		"a: 1\n b: 2":                          "f:2: a key is not allowed here " + indented + ` does the key above it lack its colon? a value that contains ": " needs quotes)`,
+		"a: 1\nb\nc: 2":                        "f:2: missing colon after the key",
+		"a: 1\nb: 'it\nc: 1\n":                 "f:2: the quote that opens here is not closed",
 		"a: {{ b }}":                           "f:1: a key must be a single value, not a mapping (a value that begins with {{ needs quotes)",
 		"a: {{ b }}/c":                         "f:1: a value that begins with {{ needs quotes",
 		"a: {b: 1\nc: 2":                       "f:2: a comma or } is missing here",
 		"a: *":                                 "f:1: text that begins with * needs quotes",
-		"a: x\nb: caf\xe9":                     "f:2: this is not UTF-8; save the file in that encoding",
-		"a: 1\n---\nb: 2":                      "f:3: a second document; one is allowed",
-		"a: *x":                                "f:1: there is no anchor &x",
-		"a: &x [*x]":                           "f:1: &x holds itself",
-		"a: 1\nb: 2\na: 3":                     `f:3: key "a" stands here twice`,
-		"{\"a\": 1,\n \"b\": {\"c\": 1,\n\"c\": 1}}": `f:3: key "c" stands here twice`,
-		"a: 1\nb: !env DB_PASSWORD":                  "f:2: the tag !env has no meaning here; there are !vault and !unsafe",
-		"a: !!binary x":                              "f:1: what is tagged !!binary is not base64",
-		"a: 1\ndb_password: *hunter2":                "f:2: the anchor that is named there does not exist; a text that begins with * needs quotes",
+		"a: x\nb: caf\xe9":                     "f:2: invalid encoding; save the file as UTF-8",
+		"a: 1\n---\nb: 2":                      "f:3: only one YAML document is allowed",
+		"a: *x":                                "f:1: undefined anchor &x",
+		"a: &x [*x]":                           "f:1: &x contains itself",
+		"a: 1\nb: 2\na: 3":                     `f:3: duplicate key "a"`,
+		"{\"a\": 1,\n \"b\": {\"c\": 1,\n\"c\": 1}}": `f:3: duplicate key "c"`,
+		"a: 1\nb: !env DB_PASSWORD":                  "f:2: unknown tag !env; the supported tags are !vault and !unsafe",
+		"a: !!binary x":                              "f:1: the !!binary value is not base64",
+		"a: 1\ndb_password: *hunter2":                "f:2: undefined anchor; text that begins with * needs quotes",
 		"\na: {<<: 1}":                               "f:2: << needs a mapping, not a number",
 		"\n\na: {<<: [[1]]}":                         "f:3: << needs a mapping, not a number",
 	} {

@@ -26,10 +26,10 @@ func TestFile(t *testing.T) {
 	if got, err := input.File(t.Context(), file, 5); string(got) != "12345" || err != nil {
 		t.Errorf("got %q, %v", got, err)
 	}
-	if _, err := input.File(t.Context(), file, 4); err == nil || err.Error() != file+" has more than 4 bytes, which is the limit" {
+	if _, err := input.File(t.Context(), file, 4); err == nil || err.Error() != file+" exceeds the limit of 4 bytes" {
 		t.Errorf("got %v", err)
 	}
-	if _, err := input.File(t.Context(), "/dev/zero", input.Secret); err == nil || err.Error() != "/dev/zero has more than 1 MiB, which is the limit" {
+	if _, err := input.File(t.Context(), "/dev/zero", input.Secret); err == nil || err.Error() != "/dev/zero exceeds the limit of 1 MiB" {
 		t.Errorf("got %v", err)
 	}
 }
@@ -81,8 +81,8 @@ func TestProgram(t *testing.T) {
 	}
 	for script, want := range map[string]string{
 		"echo no >&2; exit 3":                                            "exit status 3\nno",
-		"while :; do echo 0123456789abcdef; done":                        "its output has more than 1000 bytes, which is the limit",
-		"trap '' PIPE TERM; while :; do echo 0123456789abcdef >&2; done": "its output has more than 1000 bytes, which is the limit",
+		"while :; do echo 0123456789abcdef; done":                        "its output exceeds the limit of 1000 bytes",
+		"trap '' PIPE TERM; while :; do echo 0123456789abcdef >&2; done": "its output exceeds the limit of 1000 bytes",
 	} {
 		if _, err := sh(script).Output(t.Context()); err == nil || err.Error() != want {
 			t.Errorf("%s: %v", script, err)
@@ -90,7 +90,7 @@ func TestProgram(t *testing.T) {
 	}
 	slow := sh("sleep 50")
 	slow.Time = 10 * time.Millisecond
-	if _, err := slow.Output(t.Context()); err == nil || err.Error() != "it was ended after 10ms, which is the limit" {
+	if _, err := slow.Output(t.Context()); err == nil || err.Error() != "timed out after 10ms" {
 		t.Errorf("got %v", err)
 	}
 }

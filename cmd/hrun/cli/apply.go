@@ -88,8 +88,7 @@ not exist, pass -i and repeat each -e.
 	fs.DurationVar(&f.lockWait, "lock-wait", 0, "how long to wait for a host that another run has locked, such as 30s or 5m (default: do not wait)")
 	fs.Var(&f.serial, "serial", "number or percentage of hosts to run at a time in each stage (`N|N%[,...]`), such as 1,25%; the last value repeats. Ignored by stages with their own batches or a rolling update")
 	fs.Var(&f.maxFail, "max-fail-percentage", "stop once more than `N` percent of a stage's hosts have failed or are unreachable; 0 stops at the first failure. Recipes can override it (default: 0 with --serial, otherwise no limit)")
-	fs.Var(&f.retries, "retries", "try a task that fails up to this `number` of times to retry a failed task, starting after one second. Recipes
-can override it` of times more, unless the recipe says how often; the first time after a second")
+	fs.Var(&f.retries, "retries", "`number` of times to retry a failed task, starting after one second. Recipes can override it")
 	fs.DurationVar(&f.taskTimeout, "task-timeout", time.Hour, "time limit for each script on a host; 0 means no limit. Recipes can override it")
 	addFactTimeout(cmd, &f.factTimeout)
 	f.connectionFlags.add(cmd)

@@ -73,7 +73,7 @@ The CA key is in the secret store; see "hrun secret". No host is contacted.`,
 	fs.DurationVar(&f.valid, "valid", 8*time.Hour, "validity period, such as 30m or 8h")
 	fs.BoolVar(&f.long, "long", false, "allow --valid to be more than 24h")
 	fs.BoolVar(&f.printAuthority, "print-authority", false, "print the CA's public key instead, for sshd's TrustedUserCAKeys")
-	fs.StringVar(&f.authority, "authority", "", "sign with the authority of this `name` of the SSH CA to sign with, if the inventory has several`, where hosts have several")
+	fs.StringVar(&f.authority, "authority", "", "`name` of the SSH CA to sign with, if the inventory has several")
 	return cmd
 }
 

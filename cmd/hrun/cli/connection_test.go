@@ -73,7 +73,7 @@ func TestPasswords(t *testing.T) {
 		{name: "empty sudo password", flags: connectionFlags{askPass: true, askBecomePass: true}, stdin: "one\n\n", want: passwords{"one", "one"}},
 		{name: "spaces belong to it", flags: connectionFlags{askBecomePass: true}, stdin: " a b ", want: passwords{"", " a b "}},
 		{name: "file", flags: connectionFlags{becomePasswordFile: file}, want: passwords{"", "from file"}},
-		{name: "no input", flags: connectionFlags{askBecomePass: true}, err: "reading the sudo password from the standard input: EOF"},
+		{name: "no input", flags: connectionFlags{askBecomePass: true}, err: "reading the sudo password from standard input: EOF"},
 		{name: "no file", flags: connectionFlags{becomePasswordFile: file + "x"}, err: "no such file"},
 		{name: "empty file", flags: connectionFlags{becomePasswordFile: os.DevNull}, err: "is empty"},
 	} {
