@@ -67,5 +67,5 @@ func ExampleHost_Decode() {
 	fmt.Println(h.Decode("timeout", &number))
 	// Output:
 	// <nil> 90
-	// timeout: "1m30s" is not a whole number
+	// timeout: "1m30s" is not an integer
 }

@@ -119,7 +119,7 @@ func TestSourceFaults(t *testing.T) {
 	if err := inv.Hosts()[0].Decode("n", &number); !errors.Is(err, errSecretValue) {
 		t.Errorf("a secret that is no number: %v", err)
 	}
-	for text, want := range map[string]string{"{prompt: Q}": "without a terminal", "{secret: S}": "there is no store"} {
+	for text, want := range map[string]string{"{prompt: Q}": "without a terminal", "{secret: S}": "without a secret store"} {
 		n, err := parseYAML([]byte(text), place{})
 		if err != nil {
 			t.Fatal(err)

@@ -58,7 +58,7 @@ func TestParseYAMLFaults(t *testing.T) {
 		"a:\n  b:\n    c:\nd:\n    e:\n  f: 1": "f:6: a key is missing here " + indented + "; nothing can follow a closing quote or bracket)",
 		"a:\n\tb: 1":                           "f:2: invalid start of a value (indent YAML with spaces, not tabs; text that begins with @, ` or % needs quotes)",
 		"a: 1\n\tb: 2":                         "f:2: unexpected tab (indent YAML with spaces)",
-		"a: 1\n b: 2":                          "f:2: a key is not allowed here " + indented + ` does the key above it lack its colon? a value that contains ": " needs quotes)`,
+		"a: 1\n b: 2":                          "f:2: a key is not allowed here " + indented + `; the previous key may be missing its colon; a value that contains ": " needs quotes)`,
 		"a: 1\nb\nc: 2":                        "f:2: missing colon after the key",
 		"a: 1\nb: 'it\nc: 1\n":                 "f:2: the quote that opens here is not closed",
 		"a: {{ b }}":                           "f:1: a key must be a single value, not a mapping (a value that begins with {{ needs quotes)",

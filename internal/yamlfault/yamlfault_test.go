@@ -35,7 +35,7 @@ func TestExplain(t *testing.T) {
 		{"a: *", 1, "begins with *"},
 		{"a: &", 1, "begins with &"},
 		{"a: *x", 1, "undefined anchor &x"},
-		{`a: "\d"`, 1, `written \\`},
+		{`a: "\d"`, 1, `backslash as \\`},
 		{"a: |x\n b", 1, "begins with |"},
 		{"# c\n- a\n", 2, "a mapping of keys to values"},
 		{"a: {{ b }}/c", 1, "begins with {{"},
