@@ -150,7 +150,7 @@ func TestPasswordsOfConnections(t *testing.T) {
 		t.Errorf("asked %v", times)
 	}
 	inv, _ = asked(t, "\n    ansible_password: {env: HRUN_TEST_NOWHERE}\n")
-	if _, err := inv.Hosts()[0].WithPasswords(); err == nil || !strings.Contains(err.Error(), "hosts.yml:7: ansible_password: env: the environment") {
+	if _, err := inv.Hosts()[0].WithPasswords(); err == nil || !strings.Contains(err.Error(), "hosts.yml:7: ansible_password: env: environment variable") {
 		t.Errorf("got %v", err)
 	}
 	inv, _ = asked(t, "\n    ansible_password: in the file\n")

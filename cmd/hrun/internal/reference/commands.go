@@ -51,6 +51,9 @@ func subcommands(parent *cobra.Command, prefix string) (rows string) {
 func flags(cmd *cobra.Command) (rows []string) {
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		value, usage := pflag.UnquoteUsage(f)
+		if f.NoOptDefVal != "" { // a switch or a counter
+			value = ""
+		}
 		name := code(strings.TrimSpace("--" + f.Name + " " + value))
 		if f.Shorthand != "" {
 			name += ", " + code("-"+f.Shorthand)
