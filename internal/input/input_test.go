@@ -67,7 +67,7 @@ func TestLine(t *testing.T) {
 		t.Errorf("at the end: %v", err)
 	}
 	endless := bufio.NewReader(strings.NewReader(strings.Repeat("x", 10_000)))
-	if _, err := input.Line(t.Context(), endless, "standard input", 41); err == nil || !strings.Contains(err.Error(), "more than 41 bytes") {
+	if _, err := input.Line(t.Context(), endless, "standard input", 41); err == nil || !strings.Contains(err.Error(), "limit of 41 bytes") {
 		t.Errorf("got %v", err)
 	}
 }

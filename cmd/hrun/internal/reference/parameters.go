@@ -36,11 +36,11 @@ func (g *generator) parameters(name string) (string, error) {
 	}
 	top, nested, section := heading("Parameters", name), "", ""
 	for _, p := range parameter.List(g.recipes[i].Defaults) {
-		description, err := g.describe(name, p)
+		text, err := g.describe(name, p)
 		if err != nil {
 			return "", err
 		}
-		line := row(code(p.Name), p.Type, cmp.Or(escape(g.recipes[i].DefaultTexts[p.Name]), code(p.Default)), description)
+		line := row(code(p.Name), p.Type, cmp.Or(escape(g.recipes[i].DefaultTexts[p.Name]), code(p.Default)), text)
 		end := strings.IndexAny(p.Name, ".[")
 		if end < 0 {
 			top += line
@@ -56,9 +56,10 @@ func (g *generator) parameters(name string) (string, error) {
 }
 
 var (
-	onlyDefault = regexp.MustCompile(`(?i)^(defaults?\b[^;]*)?$`)
-	goName      = regexp.MustCompile(`(^|\. )?\[?\b[A-Z]\w*(\.[A-Z]\w*)*\]?`)
-	camelCase   = regexp.MustCompile(`[a-z]\.?[A-Z]`)
+	onlyDefault  = regexp.MustCompile(`(?i)^(defaults?\b[^;]*)?$`)
+	plainDefault = regexp.MustCompile(`[;,.] (?i:default:?|the default is|defaults to) ("[^"]*"\.?|\S+)$`)
+	goName       = regexp.MustCompile(`(^|\. )?\[?\b([a-z]+\.)?[A-Z]\w*(\.[A-Z]\w*)*\]?`)
+	camelCase    = regexp.MustCompile(`[a-z]\.?[A-Z]`)
 )
 
 // describe returns a parameter's doc comment in inventory terms.
@@ -68,13 +69,17 @@ func (g *generator) describe(recipe string, p parameter.Parameter) (string, erro
 	if onlyDefault.MatchString(text) {
 		g.undescribed = append(g.undescribed, fmt.Sprintf("%s.%s (%s.%s)", recipe, p.Name, declared, p.Field.Name))
 	}
-	if p.Default != "" { // it has a column of its own
-		text = regexp.MustCompile(`[;,.] (?i:default:?|the default is|defaults to) "?`+regexp.QuoteMeta(p.Default)+`"?\.?$`).ReplaceAllString(text, "")
+	return description(text, p), err
+}
+
+// description adapts a doc comment to a table row.
+func description(comment string, p parameter.Parameter) string {
+	if p.Default != "" { // it has its own column, and the recipe may override the type's
+		comment = plainDefault.ReplaceAllString(comment, "")
 	}
-	if subject := regexp.MustCompile(`^` + p.Field.Name + ` (is|are) `); subject.MatchString(text) {
-		text = subject.ReplaceAllString(text, "")
-	}
-	return inventoryNames(escape(text), p), err
+	comment = regexp.MustCompile(`^`+p.Field.Name+` (is|are) `).ReplaceAllString(comment, "")
+	comment = strings.NewReplacer(". nil ", ". Omitting it ", ". Nil ", ". Omitting it ", "; nil ", "; omitting it ").Replace(comment)
+	return inventoryNames(escape(comment), p)
 }
 
 // inventoryNames replaces the Go names of a field and its siblings with parameter names.
