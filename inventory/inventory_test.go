@@ -57,8 +57,8 @@ func TestNewFaults(t *testing.T) {
 	for want, hosts := range map[string][]Host{
 		`host name "" is empty or a duplicate`:                                        {{}},
 		`host name "a" is empty or a duplicate`:                                       {{Name: "a"}, {Name: "a"}},
-		"host a: port -1 is not between 1 and 65535":                                      {{Name: "a", Connection: Connection{Port: -1}}},
-		"host a: port 65536 is not between 1 and 65535":                                   {{Name: "a", Connection: Connection{Port: 65536}}},
+		"host a: port -1 is not between 1 and 65535":                                  {{Name: "a", Connection: Connection{Port: -1}}},
+		"host a: port 65536 is not between 1 and 65535":                               {{Name: "a", Connection: Connection{Port: 65536}}},
 		`host a: bastion "x:0": host "x:0": port "0" is not a number from 1 to 65535`: {{Name: "a", Connection: Connection{Via: []string{"x:0"}}}},
 		"host a: its bastions form a cycle: a, b\nhost b: its bastions form a cycle: b, a": {
 			{Name: "a", Connection: Connection{Via: []string{"b"}}}, {Name: "b", Connection: Connection{Via: []string{"a"}}},

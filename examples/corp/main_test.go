@@ -28,7 +28,7 @@ func TestCorp(t *testing.T) {
 	}{
 		{"infra apply --help --assets missing", 0, "corp infra apply RECIPE... | apply PLANFILE"},
 		{"--assets missing infra apply banner", 1, "corp infra: open missing: "},
-		{"infra apply", 64, `corp infra: which recipe? "corp infra recipes" lists them`},
+		{"infra apply", 64, `corp infra: missing recipe name; "corp infra recipes" lists them`},
 		{"infra aply", 64, `did you mean "apply"?`},
 		{"infra apply banner --chek", 64, "did you mean --check?"},
 		{"infra apply banner -e @vars.yaml --limit wbe", 5, "matches no host"},

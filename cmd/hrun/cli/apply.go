@@ -45,7 +45,7 @@ func (p *Program) apply() *cobra.Command {
 follows a run that made changes with a check, which must find nothing to do;
 the recap counts anything that it finds as planned.
 
-If a recipe would destroy data, hrun asks for confirmation before it starts.
+If a recipe would destroy data, apply asks for confirmation before it starts.
 Without a terminal, you must pass --yes.
 
 Given a file from "hrun plan -o", apply runs that plan with its original

@@ -29,7 +29,7 @@ const exitCodes = `Exit codes:
        closed pipe)
   129  interrupted by SIGHUP
   130  interrupted by SIGINT
-  143  interrupted by SIGTERM; on all three signals, hrun first stops the
+  143  interrupted by SIGTERM; on all three signals, the run first stops the
        running tasks, releases the locks and prints the recap`
 
 // exitStatus maps an error, which may wrap those of many hosts, to an exit status. The
