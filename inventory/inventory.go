@@ -18,12 +18,15 @@ type Inventory struct {
 // New returns an inventory of the given hosts, in order. Variables apply as they do in a
 // file: ansible_user in Vars overrides Connection.User. It returns a [*multierror.Error]
 // for empty or duplicate names and anything that [Load] rejects.
+//
+// If any host comes from [Parse], the whole inventory has no access to the control node.
 func New(hosts ...Host) (*Inventory, error) {
-	declared := slices.Clone(hosts)
+	declared, secrets := slices.Clone(hosts), newKeeper(Sources{})
+	secrets.confined = slices.ContainsFunc(hosts, func(h Host) bool { return h.secrets != nil && h.secrets.confined })
 	for i := range declared {
 		declared[i].Vars = declared[i].Vars.named()
 	}
-	return assemble("", newGroupTree(hosts), declared, nil, newKeeper(Sources{}))
+	return assemble("", newGroupTree(hosts), declared, nil, secrets)
 }
 
 // Hosts returns all hosts in file order.

@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -68,7 +69,11 @@ func (s *Selection) hosts(ctx context.Context) []inventory.Host {
 // error is that of the context, or a panic in a callback.
 func (s *Selection) Exec(ctx context.Context, command sh.Script, each func(ExecResult), also ...report.Reporter) error {
 	engine := s.request.engine(ctx, false, nil, s.request.reporter(also))
-	return newRunError(engine.Exec(ctx, s.hosts(ctx), command, each))
+	err := engine.Exec(ctx, s.hosts(ctx), command, each)
+	if err != nil && err == ctx.Err() {
+		err = fault.Canceled(ctx)
+	}
+	return newRunError(err)
 }
 
 // Facts asks every host for the facts, in one round trip. The error covers the hosts and
@@ -90,7 +95,7 @@ func (s *Selection) Facts(ctx context.Context, asked []facts.Described, each fun
 				continue
 			}
 			if value, err := f.JSON(printed); err != nil {
-				invalid.add(&FactError{Host: host, Err: &rewordedError{Mask(err.Error(), s.request.known()...), err}})
+				invalid.add(&FactError{Host: host, Err: &rewordedError{s.request.mask.Text(err.Error()), err}})
 			} else {
 				said.Facts = append(said.Facts, report.Fact{Name: f.Name, Value: value})
 			}
@@ -107,16 +112,16 @@ var stringInJSON = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
 // maskFacts masks secrets in strings only, so that the values remain JSON.
 func (s *Selection) maskFacts(said []report.Fact) {
-	known := s.request.known()
+	masked := s.request.mask.Text
 	var all strings.Builder
 	for _, f := range said {
 		all.Write(f.Value)
 	}
-	if text := all.String(); Mask(text, known...) == text { // the usual case, and much faster
+	if text := all.String(); masked(text) == text { // the usual case, and much faster
 		return
 	}
 	for i, f := range said {
-		said[i].Value = stringInJSON.ReplaceAllFunc(f.Value, func(text []byte) []byte { return []byte(Mask(string(text), known...)) })
+		said[i].Value = stringInJSON.ReplaceAllFunc(f.Value, func(text []byte) []byte { return []byte(masked(string(text))) })
 	}
 }
 

@@ -81,12 +81,14 @@ func (p *Program) source(inventories []string) secrets.Source {
 
 // store returns the secret store next to the first inventory on disk, or the one in Dir.
 // Secrets read from it are masked.
-func (p *Program) store(inventories []string) *secrets.Store {
+func (p *Program) store(inventories []string) *secrets.Store { return p.openStore(inventories, false) }
+
+func (p *Program) openStore(inventories []string, dryRun bool) *secrets.Store {
 	dir := directoryOf(inventories)
 	if p.ownInventory(inventories) {
 		dir = p.Dir
 	}
-	s := secrets.New(secrets.Beside(dir), false)
+	s := secrets.New(secrets.Beside(dir), dryRun)
 	s.Identity, s.Person = cmp.Or(p.identity, s.Identity), p.person
 	p.mask(s.Known)
 	return s
