@@ -1,5 +1,5 @@
 // Package ndjson reports a run as one JSON object per line, as described in
-// docs/json.md. Within a version, fields may be added, but never renamed or redefined.
+// docs/reference/json.md. Within a version, fields may be added, but never renamed or redefined.
 package ndjson
 
 import (
