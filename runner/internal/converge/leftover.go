@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // leftover lists the handlers that were pending when a host was first probed.
@@ -55,7 +56,7 @@ func (f *Fleet) WarnOfLeftovers() {
 	for _, path := range slices.Sorted(maps.Keys(hosts)) {
 		if handler := recipes.PendingHandler(path[strings.LastIndexByte(path, '/')+1:]); handler != "" {
 			f.cfg.Events.Warn(fmt.Sprintf("%s: %s is pending from an earlier run, but is not part of this one: apply the recipe that it belongs to; if it was renamed or removed, do its work by hand and remove %s",
-				strings.Join(hosts[path], ", "), handler, path))
+				strings.Join(hosts[path], ", "), report.Event{Task: handler}.Title(), path))
 		}
 	}
 }
