@@ -13,7 +13,7 @@ import (
 // is the same type as [Late], which documents the fields.
 type Deferred = Late
 
-// Late, also called [Deferred], is a task that is built during the run from the
+// Late (also called [Deferred]) is a task that is built during the run from the
 // output of one or more hosts. Use it to fetch a value that another host has
 // created, such as a join token, or to compare hosts, such as to find the one
 // with the VIP. The hosts are queried when the task is reached, so all earlier

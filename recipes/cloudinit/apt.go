@@ -2,13 +2,13 @@ package cloudinit
 
 import "fmt"
 
-// APT is where Debian's and Ubuntu's packages come from. The zero value leaves
-// it as the image has it, or as cloud-init makes it.
+// APT configures the package sources of Debian and Ubuntu. The zero value keeps
+// the defaults of the image and cloud-init.
 //
 // Deprecated: Set apt in [Files.UserData].
 type APT struct {
-	SourcesList string // of /etc/apt/sources.list; has $RELEASE for the code name, and $MIRROR
-	Preserve    Switch // /etc/apt/sources.list stays as it is; unset: it is written
+	SourcesList string // template for /etc/apt/sources.list; may use $RELEASE and $MIRROR
+	Preserve    Switch // keep /etc/apt/sources.list; by default it is rewritten
 	Conf        string // of apt.conf(5)
 	Proxy       string // URL
 	Sources     []APTSource

@@ -11,15 +11,15 @@ import (
 	"github.com/hrun-dev/hrun/internal/yamlfault"
 )
 
-// forms is what user-data begins with, in any case: cloud-init's
-// handlers.INCLUSION_TYPES_MAP, and the headers of a MIME message.
+// forms matches the valid headers of user-data, ignoring case: cloud-init's
+// handlers.INCLUSION_TYPES_MAP, and MIME headers.
 // https://cloudinit.readthedocs.io/en/22.4.2/topics/format.html
 var forms = regexp.MustCompile(`^(?i:#cloud-config(-archive|-jsonp)?(\s[^\n]*)?\n|#!|#include(-once)?\s*\n|#cloud-boothook|#part-handler|## template: *jinja|(content-type|mime-version): )`)
 
-// GivenError says what is wrong with a given file.
+// GivenError is an error in a user-supplied file.
 type GivenError struct {
 	File string
-	Line int // 0 if it is about the whole
+	Line int // 0 if the error concerns the whole file
 	Err  error
 }
 
@@ -33,8 +33,8 @@ func (e *GivenError) Error() string {
 // Unwrap returns the cause.
 func (e *GivenError) Unwrap() error { return e.Err }
 
-// check judges what became of a given file. The lines are still where they
-// were: nothing that is put in has several.
+// check validates a user-supplied file after its placeholders were replaced.
+// Line numbers still match, since no replacement spans lines.
 func (t Text) check(text string, check func(string) (int, error)) error {
 	if !t.given() {
 		return nil
@@ -65,15 +65,15 @@ func checkUserData(text string) (int, error) {
 	return 0, nil
 }
 
-// isConfig tells a cloud-config from the other forms. Cloud-init does not mind
-// what stands behind the word.
+// isConfig reports whether text is a cloud-config. Cloud-init ignores the rest
+// of the header line.
 func isConfig(text string) bool {
 	first, _, _ := strings.Cut(text, "\n")
 	words := strings.Fields(first)
 	return len(words) > 0 && strings.EqualFold(words[0], "#cloud-config")
 }
 
-// checkMapping parses YAML, and refuses what is no mapping.
+// checkMapping returns an error unless text is a YAML mapping.
 func checkMapping(text string) (line int, err error) {
 	var keys map[string]any
 	if err := yaml.Unmarshal([]byte(text), &keys); err != nil {

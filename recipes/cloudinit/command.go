@@ -2,14 +2,14 @@ package cloudinit
 
 import "errors"
 
-// Command is run by a machine: either a line of shell, or a program with its
-// arguments, which no shell looks at. The zero Command is none.
+// Command is either a shell command line, or a program with arguments that runs
+// without a shell. The zero value means no command.
 type Command struct {
 	Line string
-	Args []string // of which the first is the program
+	Args []string // the program and its arguments
 }
 
-// Shell returns the command that sh runs from its text.
+// Shell returns a command that runs line with sh.
 func Shell(line string) Command { return Command{Line: line} }
 
 // Exec returns the command that runs a program with arguments.

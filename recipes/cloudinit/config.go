@@ -5,30 +5,29 @@ import (
 	"fmt"
 )
 
-// Config is a cloud-config: what a machine is told to make of itself at its
-// first boot. Every field may be left at its zero value, which leaves the
-// matter to cloud-init, and to /etc/cloud/cloud.cfg of the image.
+// Config is a cloud-config, which configures a machine at its first boot. A
+// zero field uses the default of cloud-init or of the image's
+// /etc/cloud/cloud.cfg.
 //
-// The stages of a boot do their part of it in this order: Boot, WriteFiles,
-// names, Users and the host keys before the network's services start; then
-// Locale, APT, Timezone; and last Packages, Run and PowerState, when sshd has
-// long been answering.
+// Cloud-init applies Boot, WriteFiles, the host names, Users and the host keys
+// before network services start; then Locale, APT and Timezone; and finally
+// Packages, Run and PowerState, well after sshd has started.
 // https://cloudinit.readthedocs.io/en/22.4.2/topics/modules.html
 type Config struct {
 	Hostname string // without a domain
-	FQDN     string // with it; wins over Hostname on some systems, so set both
+	FQDN     string // overrides Hostname on some systems, so set both
 	EtcHosts EtcHosts
 	Timezone string // e.g. Europe/Berlin
-	Locale   string // e.g. en_US.UTF-8; fails where no package "locales" is there, unless it is C.UTF-8
-	Users    []User // nobody means the image's own default user
+	Locale   string // e.g. en_US.UTF-8; any but C.UTF-8 needs the package "locales"
+	Users    []User // empty means the image's default user
 
 	// Deprecated: Set groups in [Files.UserData].
 	Groups []Group
 
 	// Deprecated: Set disable_root in [Files.UserData].
-	AllowRoot Switch // root may log in with keys; unset: not
+	AllowRoot Switch // root may log in with keys; off by default
 
-	SSHPasswords Switch // sshd takes passwords; unset: as the image has it
+	SSHPasswords Switch // sshd accepts passwords; default: the image's setting
 
 	// Deprecated: Set ssh_authorized_keys in [Files.UserData].
 	AuthorizedKeys []string // of the first user
@@ -56,7 +55,7 @@ type Config struct {
 	PackageUpgrade Switch
 
 	// Deprecated: Set package_reboot_if_required in [Files.UserData].
-	RebootForThem Switch // reboot where an upgrade wants it; unset: not
+	RebootForThem Switch // reboot if an upgrade requires it; off by default
 
 	Packages []string // a name, or name=version
 
@@ -69,19 +68,19 @@ type Config struct {
 	PowerState PowerState
 }
 
-// EtcHosts says what becomes of /etc/hosts. Empty leaves it alone, unless the
-// image says otherwise.
+// EtcHosts selects how cloud-init manages /etc/hosts. If it is empty, the file
+// is left alone unless the image configures otherwise.
 type EtcHosts string
 
 // The ways to treat /etc/hosts.
 const (
-	HostsManaged   EtcHosts = "true"      // written anew at every boot; calls the machine itself 127.0.1.1, where no cluster listens
+	HostsManaged   EtcHosts = "true"      // rewritten at every boot; maps the host name to 127.0.1.1, which cluster services do not listen on
 	HostsLocal     EtcHosts = "localhost" // has a line for the machine itself, 127.0.1.1
-	HostsUnmanaged EtcHosts = "false"     // stays as it is
+	HostsUnmanaged EtcHosts = "false"     // left unchanged
 )
 
-// Text returns the cloud-config as YAML, with its first line. Equal configs
-// have equal texts.
+// Text returns the cloud-config as YAML, including its header. The output is
+// deterministic.
 func (c Config) Text() (string, error) {
 	if err := c.Validate(); err != nil {
 		return "", err
@@ -96,7 +95,7 @@ const header = "#cloud-config\n"
 // Empty reports whether nothing is configured.
 func (c Config) Empty() bool { return len(c.mapping()) == 0 }
 
-// Validate refuses what cloud-init would not do, or do otherwise than meant.
+// Validate rejects settings that cloud-init would ignore or misinterpret.
 func (c Config) Validate() error {
 	var faults []error
 	switch c.EtcHosts {

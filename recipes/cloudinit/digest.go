@@ -7,11 +7,11 @@ import (
 	"fmt"
 )
 
-// Digest returns 16 hexadecimal digits that are others for every other seed, but for
-// one that is SameAs this one: what a description of a machine shows in its place.
+// Digest returns 16 hexadecimal digits that identify the seed without revealing
+// it, or SameAs if that is set.
 func (s Seed) Digest() string { return cmp.Or(s.SameAs, digest(s.Files()...)) }
 
-// digest tells files apart, by their names and contents.
+// digest hashes the names and contents of the files.
 func digest(files ...SeedFile) string {
 	sum := sha256.New()
 	for _, f := range files {

@@ -1,10 +1,10 @@
-// Package cloudinit says what a new machine makes of itself at its first boot,
-// in the form that cloud-init's NoCloud data source reads: user-data,
-// meta-data, network-config and vendor-data, typed or as given files.
+// Package cloudinit builds the first-boot configuration of a machine for
+// cloud-init's NoCloud data source: user-data, meta-data, network-config and
+// vendor-data, from Go values or from user-supplied files.
 //
-// An [Instance] is a machine as it is described; its [Seed] is the files, or
-// the image of a disk that has them. [Schema] has cloud-init judge a seed
-// before there is a machine, and [Finished] waits for a machine to be done.
+// An [Instance] describes a machine; its [Seed] holds the files, and can be
+// written as a disk image. [Schema] validates a seed with cloud-init before the
+// machine exists, and [Finished] waits until a machine is configured.
 //
-// What is said here of cloud-init is from version 22.4.2, that of Debian 12.
+// This documentation describes cloud-init 22.4.2, the version in Debian 12.
 package cloudinit

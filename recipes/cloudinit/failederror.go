@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// FailedError says that cloud-init has failed on a machine, or was not what the
-// machine was made with.
+// FailedError reports that cloud-init failed on a machine, or did not use the
+// expected seed.
 type FailedError struct {
-	Why    string   // empty where there are Errors
-	Errors []string // of the modules, each beginning with the module's name if cloud-init tells it
+	Why    string   // empty if Errors is set
+	Errors []string // module errors, each prefixed with the module's name if known
 }
 
 func (e *FailedError) Error() string {
@@ -21,11 +21,10 @@ func (e *FailedError) Error() string {
 	return "cloud-init failed: " + strings.Join(e.Errors, "; ") + " (see /var/log/cloud-init-output.log and cloud-init.log on the machine)"
 }
 
-// moduleError is how cloud-init tells which module has failed: as Python
-// prints a pair.
+// moduleError matches cloud-init's report of a failed module, a Python tuple.
 var moduleError = regexp.MustCompile(`(?s)^\('([^']+)', (.*)\)$`)
 
-// judge judges how cloud-init has come to its end.
+// judge checks cloud-init's result.
 func (f Finished) judge(instance, result string) error {
 	var r struct {
 		V1 *struct {

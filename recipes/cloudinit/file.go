@@ -11,16 +11,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// File is a file that is written before any service starts, once for an
-// instance. Directories on the way to it are made.
+// File is written once per instance, before any service starts. Missing parent
+// directories are created.
 type File struct {
 	Path    string    // absolute
-	Content string    // any bytes: what is no text goes as base64
+	Content string    // binary content is encoded as base64
 	Secret  sh.Secret // instead of Content
 	Mode    string    // octal, e.g. 0600; empty means 0644
 	Owner   string    // user:group; empty means root:root. Others exist only if Defer is set, or the image has them
-	Append  bool      // to what the file has
-	Defer   bool      // it is written last but for Packages and Run, when users are there
+	Append  bool      // append to the existing file
+	Defer   bool      // write it after users are created, just before Packages and Run
 }
 
 // entry returns an entry of the cloud-config key "write_files".
@@ -39,7 +39,8 @@ func (f File) entry() (m mapping) {
 	return m
 }
 
-// isText tells whether a text editor would show the content as it is.
+// isText reports whether s is UTF-8 without control characters, except newlines
+// and tabs.
 func isText(s string) bool {
 	return utf8.ValidString(s) && !strings.ContainsFunc(s, func(r rune) bool { return r < ' ' && r != '\n' && r != '\t' })
 }

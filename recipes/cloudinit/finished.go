@@ -10,25 +10,24 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Finished is a machine whose cloud-init has come to its end in this boot, and
-// whose reboot at the end of its first boot, if it asked for one, is over. It
-// waits on the host, and over a reboot and a loss of the way to it: sshd answers
-// long before that, and whatever is done in the meantime competes with it.
+// Finished waits until cloud-init has finished in the current boot, including
+// any reboot at the end of the first one. It waits on the host, and survives
+// reboots and lost connections. sshd accepts logins much earlier, so tasks that
+// do not wait would race with cloud-init.
 //
-// A machine that has no cloud-init, or on which it is disabled because there
-// is nothing for it, has nothing to finish, unless Instance is set. Anything
-// that cloud-init counts as an error is one here: a [FailedError].
+// A machine without cloud-init, or on which it is disabled for lack of a data
+// source, counts as finished unless Instance is set. Any cloud-init error
+// becomes a [FailedError].
 //
-// In its first boot a machine may be booted anew at any time, by power_state,
-// by packages that ask for it, or by a command. In later ones it may not.
+// During its first boot, a machine may reboot at any time, because of
+// power_state, a package or a command. In later boots it must not.
 type Finished struct {
-	// Instance is what the machine must have configured itself as: the id of
-	// its seed. Empty means that any will do, and none.
+	// Instance is the expected instance ID, from the seed. Empty accepts any ID, or
+	// none.
 	Instance string
 
-	// Within is how long cloud-init may take, in whole seconds; and again how
-	// long the machine may take to go down and to come back. 0 means 10
-	// minutes.
+	// Within is the time limit for cloud-init, and separately for a reboot, in
+	// whole seconds. 0 means 10 minutes.
 	Within time.Duration
 
 	at string // in tests: the root directory
@@ -36,8 +35,7 @@ type Finished struct {
 
 var _ tasks.Sampler = Finished{}
 
-// finishedWithin is how long cloud-init may take if nobody says otherwise: it
-// may upgrade packages.
+// finishedWithin is the default limit, which allows for package upgrades.
 const finishedWithin = 10 * time.Minute
 
 // Validate refuses a Within that is not in whole seconds.
@@ -58,14 +56,14 @@ func (f Finished) within() time.Duration {
 	return f.Within
 }
 
-// look prints the state. Which boot something is of is told by comparing with
-// the instance id, which every boot writes once, below /run. It precedes all
-// that is done for the instance, so that what is not older than it is of this
-// boot. (The file "enabled" is made anew by every reload of systemd.)
+// look prints cloud-init's state. A file belongs to the current boot if it is
+// not older than the instance ID under /run, which each boot writes once,
+// before any other work for the instance. (The file "enabled" will not do:
+// every systemd reload recreates it.)
 //
-// A reboot is coming from when power_state was looked at until the machine is
-// down: cloud-init leaves a process of its own that waits for its end, and then
-// shutdown(8) has it; see cc_power_state_change.
+// A reboot is pending from the time power_state runs until the machine is down:
+// first a cloud-init process waits for cloud-init to exit, and then shutdown(8)
+// takes over; see cc_power_state_change.
 const look = `run=$at/run/cloud-init lib=$at/var/lib/cloud
 of_this_boot() { [ -e "$run/.instance-id" ] && [ -e "$1" ] && ! [ "$run/.instance-id" -nt "$1" ]; }
 going_down() {
@@ -97,8 +95,8 @@ func (f Finished) Probe() sh.Script {
 	return sh.Script("at="+sh.Quote(f.at)+"\n") + look + "look"
 }
 
-// wait looks again and again. It goes on where looking fails, as the end of
-// the system ends whatever it asks: that ends the wait as well.
+// wait polls the state. It ignores failures, because a shutdown kills the
+// commands that it runs, and will end the wait anyway.
 const wait = `stage=
 n=0
 while :; do
@@ -119,7 +117,7 @@ func (f Finished) wait() sh.Script {
 	return sh.Script("at="+sh.Quote(f.at)+" seconds="+seconds+"\n") + look + wait
 }
 
-// Plan waits for what is under way, and judges what is over.
+// Plan waits if cloud-init is running, and checks its result otherwise.
 func (f Finished) Plan(got string) (c tasks.Change, err error) {
 	state, rest, _ := strings.Cut(got, "\n")
 	switch state {
@@ -142,7 +140,7 @@ func (f Finished) Plan(got string) (c tasks.Change, err error) {
 	return c, fmt.Errorf("the probe printed %q", got)
 }
 
-// Sample is a machine in its first boot, and one that is done.
+// Sample simulates a machine in its first boot, and one that is done.
 func (f Finished) Sample() (before, after string) {
 	return "first boot\n", "finished\n" + f.Instance + "\n" + `{"v1": {"datasource": "DataSourceNoCloud", "errors": []}}` + "\n"
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Text is a given file. The zero value is none.
+// Text is a user-supplied file. The zero value means none.
 type Text struct {
 	Name string // of the file, for errors
 	Text string
@@ -15,16 +15,16 @@ type Text struct {
 
 func (t Text) given() bool { return t != Text{} }
 
-// Files is given files, in which placeholders stand for what is another on
-// every machine, as in the reference's create-image.sh:
+// Files holds user-supplied files. They may contain placeholders for
+// per-machine values:
 //
 //	#HOSTNAME#     in all of them      the machine's name, in lower case
 //	#UUID#         in meta-data and    a number that changes only when the
 //	               network-config      content of the seed does
-//	#SSH-PUB-KEY#  in user-data        the operator's public key
+//	#SSH-PUB-KEY#  in user-data        the user's public key
 //
-// It is an error if one of them is left over, if the user-data begins with
-// nothing that cloud-init knows, and if what is YAML cannot be parsed.
+// It is an error if a placeholder remains, if the user-data has no valid
+// header, or if a YAML file cannot be parsed.
 type Files struct {
 	UserData, MetaData, NetworkConfig Text
 }
@@ -36,11 +36,11 @@ const (
 	keyPlaceholder      = "#SSH-PUB-KEY#"
 )
 
-// errNoKey says that a given user-data wants a key, and there is none.
+// errNoKey reports that user-data needs a public key, but none is set.
 var errNoKey = errors.New("the file has the placeholder " + keyPlaceholder + ", but no public key is set to replace it")
 
-// filled returns the seed with the given files' placeholders replaced, and
-// judges them.
+// filled replaces the placeholders in the user's files, and validates the
+// result.
 func (f Files) filled(s Seed, i Instance) (Seed, error) {
 	host := func(given Text, text string) string {
 		if !given.given() {
@@ -70,8 +70,8 @@ func (f Files) filled(s Seed, i Instance) (Seed, error) {
 	)
 }
 
-// uuid returns a UUID of version 8 (RFC 9562, 5.8), which is another for every
-// machine and every content.
+// uuid derives a version 8 UUID (RFC 9562, 5.8) from the machine's name and
+// seed.
 func uuid(machine string, s Seed) string {
 	sum := sha256.Sum256([]byte(machine + "\n" + s.Digest()))
 	b := sum[:16]

@@ -6,14 +6,14 @@ import (
 	"strings"
 )
 
-// Name is what an address is called; the first name is the canonical one.
+// Name is an /etc/hosts entry; the first name is the canonical one.
 type Name struct {
 	Address netip.Addr
 	Names   []string
 }
 
-// HostsFile returns /etc/hosts with localhost and these names. It stays as it
-// is only with [HostsUnmanaged].
+// HostsFile returns /etc/hosts with localhost and these names. Use
+// [HostsUnmanaged] to keep cloud-init from changing it.
 func HostsFile(names ...Name) File {
 	var b strings.Builder
 	b.WriteString("127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n")
@@ -23,13 +23,12 @@ func HostsFile(names ...Name) File {
 	return File{Path: "/etc/hosts", Content: b.String()}
 }
 
-// caFile is where the nodes of the reference have the CA of their users.
+// caFile holds the public key of the SSH CA.
 const caFile = "/etc/ssh/ca.pub"
 
-// TrustedUserCA returns the files that have a machine's sshd let in whoever
-// has a certificate, for the user that he logs in as, that the holder of this
-// public key has signed. The setting is a file of its own, that of
-// recipes/sshca: nothing is appended to sshd_config.
+// TrustedUserCA returns the files that make sshd accept user certificates
+// signed by the CA with this public key. It uses the same drop-in file as
+// recipes/sshca, and does not change sshd_config.
 func TrustedUserCA(key string) []File {
 	return []File{
 		{Path: caFile, Content: strings.TrimSpace(key) + "\n"},

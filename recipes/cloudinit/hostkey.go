@@ -6,8 +6,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// HostKey is a key of a machine's sshd. Any that the image has are removed
-// before, unless KeepHostKeys is set.
+// HostKey is an SSH host key. The image's keys are removed first, unless
+// KeepHostKeys is set.
 type HostKey struct {
 	Type        string    // "ed25519", "ecdsa" or "rsa"
 	Private     sh.Secret // as ssh-keygen(1) writes it, without a passphrase

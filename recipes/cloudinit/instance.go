@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Instance is a machine as cloud-init knows it: what it is told at its first
-// boot, typed or as given files.
+// Instance is a machine's first-boot configuration, as Go values or
+// user-supplied files.
 type Instance struct {
 	Name   string // host name, without a domain
 	Domain string // e.g. kube.demo; empty means none
@@ -16,21 +16,20 @@ type Instance struct {
 	UserData Config
 	Network  Network
 
-	// VendorData is what whoever makes the machine adds, such as its host keys.
-	// A key of it counts only if the user-data has not the same key: lists are
-	// not joined.
+	// VendorData holds the provisioner's settings, such as host keys. A key in the
+	// user-data replaces the same key here; lists are not merged.
 	VendorData Config
 
-	// VendorFiles is files that are written once, before any service starts,
-	// whatever the user-data says. They can neither be appended to nor deferred.
+	// VendorFiles are written once, before any service starts, regardless of the
+	// user-data. They do not support Append or Defer.
 	VendorFiles []File
 
-	// Settings is files that are written with those of the UserData, unless a
-	// user-data is given. Neither the instance id nor [Seed.Digest] depends on them, so
-	// a machine that was created without them stays as it is.
+	// Settings are files that are written along with those in UserData, unless the
+	// user supplies a user-data file. They affect neither the instance ID nor
+	// [Seed.Digest], so machines created without them are left unchanged.
 	Settings []File
 
-	Given Files  // what is given takes the place of what is typed
+	Given Files  // user-supplied files, which replace the generated ones
 	Key   string // public key, as in a .pub file, that stands for #SSH-PUB-KEY# in a given user-data
 }
 
@@ -42,12 +41,11 @@ func (i Instance) FQDN() string {
 	return i.Name + "." + i.Domain
 }
 
-// Seed renders the files. Equal instances have equal seeds.
+// Seed renders the files. The result is deterministic.
 //
-// The instance id, unless it is given, is the name and a digest of everything
-// else that the seed says, but for the Settings. Cloud-init configures a machine
-// again whose id has changed, and only then: so the same seed, made again, does
-// nothing.
+// Unless the user supplies one, the instance ID is the name plus a digest of
+// the rest of the seed, excluding Settings. Cloud-init reconfigures a machine
+// only if its ID changes, so rebuilding the same seed has no effect.
 func (i Instance) Seed() (Seed, error) {
 	s, err := i.seed()
 	if err == nil && len(i.Settings) > 0 && !i.Given.UserData.given() {
@@ -87,7 +85,7 @@ func (i Instance) seed() (s Seed, err error) {
 	return s, err
 }
 
-// metaData is what tells cloud-init one machine from another.
+// metaData renders the file that identifies the instance.
 func (i Instance) metaData(id string) (string, error) {
 	var m mapping
 	m.text("instance-id", id)
@@ -102,5 +100,5 @@ func typedOr(given Text, typed func() (string, error)) (string, error) {
 	return typed()
 }
 
-// hostname is what create-image.sh makes of a name.
+// hostname returns the value of the #HOSTNAME# placeholder.
 func (i Instance) hostname() string { return strings.ToLower(i.Name) }

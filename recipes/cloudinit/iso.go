@@ -11,10 +11,10 @@ import (
 // Label is the volume label by which cloud-init knows a seed.
 const Label = "cidata"
 
-// ISO returns the seed as an ISO 9660 image with the label "cidata", with Rock
-// Ridge and Joliet names: a disk for virtual machines. Equal seeds give equal
-// bytes. The image is made in memory and holds every secret of the seed; all
-// its files belong to root, and nobody else may read them.
+// ISO returns the seed as a disk for virtual machines: an ISO 9660 image
+// labeled "cidata", with Rock Ridge and Joliet names. The output is
+// deterministic. The image is built in memory and contains the seed's secrets;
+// only root can read its files.
 func (s Seed) ISO() ([]byte, error) {
 	image, err := s.iso()
 	if err != nil {
@@ -23,9 +23,9 @@ func (s Seed) ISO() ([]byte, error) {
 	return image, nil
 }
 
-// iso has the library lay out files of the right names and sizes, and puts
-// their contents into the image itself: the library takes its files from a
-// directory, where nothing secret shall ever be.
+// iso lets the library lay out placeholder files of the right sizes, and then
+// fills in the contents. The library reads from a directory, and secrets must
+// never be written to disk.
 func (s Seed) iso() ([]byte, error) {
 	shapes, err := os.MkdirTemp("", "seed")
 	if err != nil {
@@ -54,7 +54,7 @@ func (s Seed) iso() ([]byte, error) {
 	return settle(storage.bytes, contents)
 }
 
-// shape makes a file of so many zeros.
+// shape creates a zero-filled file of the given size.
 func shape(name string, size int) error {
 	if err := os.WriteFile(name, nil, 0o600); err != nil {
 		return err

@@ -19,12 +19,13 @@ var (
 	_ backend.WritableFile = (*memory)(nil)
 )
 
-// errOnlyWritten is returned by what writing an image needs nothing of.
+// errOnlyWritten is returned by the methods that writing an image does not
+// need.
 var errOnlyWritten = errors.New("the image is write-only")
 
-// WriteAt leaves what is zero as it is, as an image is all zero to begin with.
-// The library needs that: after a file that fills its last sector it writes
-// one more of zeros, onto the Joliet directory that it has put there before.
+// WriteAt skips all-zero writes, since the image starts zeroed. This works
+// around a library bug: after a file that fills its last sector, it writes an
+// extra sector of zeros over the Joliet directory.
 func (m *memory) WriteAt(p []byte, offset int64) (int, error) {
 	if missing := int(offset) + len(p) - len(m.bytes); missing > 0 {
 		m.bytes = append(m.bytes, make([]byte, missing)...)
@@ -35,7 +36,7 @@ func (m *memory) WriteAt(p []byte, offset int64) (int, error) {
 	return len(p), nil
 }
 
-// whole gives the image the size that it says it has (ECMA-119, 8.4.8).
+// whole resizes the image to its declared size (ECMA-119, 8.4.8).
 func (m *memory) whole() error {
 	const said = 16*sector + 80
 	if len(m.bytes) < said+4 {

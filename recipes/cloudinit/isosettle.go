@@ -10,15 +10,14 @@ import (
 // sector is the size of a logical sector (ECMA-119, 6.1.2).
 const sector = 2048
 
-// What the library takes from the clock and from the files that it was given
-// is the same in every image: the date, and the owner.
+// Fixed dates replace those from the clock, to make images reproducible.
 var (
 	longDate  = append([]byte("2000010100000000"), 0) // ECMA-119, 8.4.26.1
 	shortDate = []byte{100, 1, 1, 0, 0, 0, 0}         // ECMA-119, 9.1.5
 )
 
-// settle puts the contents of the files into the image that has room for them,
-// and replaces everything in which images of one seed would differ.
+// settle copies the file contents into the image, and normalizes its metadata
+// so that it is reproducible.
 func settle(image []byte, contents map[string]string) ([]byte, error) {
 	s := settler{image: image, contents: contents}
 	for at := 16 * sector; ; at += sector { // ECMA-119, 6.7.1
@@ -47,8 +46,8 @@ func settle(image []byte, contents map[string]string) ([]byte, error) {
 	}
 }
 
-// padded fills the names of a volume up with spaces, as they are to be
-// (ECMA-119, 8.4.5 to 8.4.22); the library has zeros there.
+// padded pads the volume's names with spaces, as ECMA-119 requires (8.4.5 to
+// 8.4.22); the library uses zeros.
 func padded(descriptor []byte) {
 	wide := descriptor[0] == 2 // of Joliet: two bytes a character
 	for _, names := range [][]byte{descriptor[8:72], descriptor[190:702]} {
@@ -74,14 +73,15 @@ func (s *settler) bytes(at, length int) ([]byte, error) {
 	return s.image[at : at+length], nil
 }
 
-// extent returns what a directory record is about (ECMA-119, 9.1.3 and 9.1.4).
+// extent returns the data that a directory record points to (ECMA-119, 9.1.3
+// and 9.1.4).
 func (s *settler) extent(record []byte) ([]byte, error) {
 	at, length := binary.LittleEndian.Uint32(record[2:]), binary.LittleEndian.Uint32(record[10:])
 	return s.bytes(int(at)*sector, int(length))
 }
 
-// directory settles a directory, given the record of it that the volume
-// descriptor has. The image has no others below it.
+// directory normalizes the root directory, given its record in the volume
+// descriptor. There are no subdirectories.
 func (s *settler) directory(root []byte, joliet bool) error {
 	copy(root[18:], shortDate)
 	records, err := s.extent(root)
@@ -171,7 +171,7 @@ func (s *settler) attributes(entries []byte) error {
 	return nil
 }
 
-// owned sets mode, links, user and group: all is root's, and read-only.
+// owned sets mode, links, user and group: read-only, and owned by root.
 func owned(px []byte) {
 	const format, directory = 0o170000, 0o040000
 	mode, links := uint32(0o100400), uint32(1)

@@ -2,7 +2,7 @@ package cloudinit
 
 import "strconv"
 
-// set adds a key, unless there is nothing to say.
+// set adds a key.
 func (m *mapping) set(key string, value node) {
 	*m = append(*m, struct {
 		key   text
@@ -31,7 +31,7 @@ func (m *mapping) flag(key string, value bool) {
 	}
 }
 
-// choice adds what is chosen.
+// choice adds a boolean, unless it is Unset.
 func (m *mapping) choice(key string, value Switch) {
 	if value != Unset {
 		m.set(key, word(strconv.FormatBool(value == On)))
@@ -52,7 +52,7 @@ func (m *mapping) mapping(key string, value mapping) {
 	}
 }
 
-// nodes returns a list of what the items are as nodes.
+// nodes converts items to a list of nodes.
 func nodes[T any, N node](items []T, as func(T) N) list {
 	var l list
 	for _, item := range items {

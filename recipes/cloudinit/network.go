@@ -9,34 +9,34 @@ import (
 	"strings"
 )
 
-// Network is the interfaces of a machine. Without any, cloud-init asks for an
-// address by DHCP on the first that it finds.
+// Network configures a machine's interfaces. If there are none, cloud-init uses
+// DHCP on the first one that it finds.
 type Network struct {
-	// Version is that of the format: 1, or 2, which is netplan's, for images
-	// that have netplan, as Ubuntu's: where there is ifupdown, cloud-init 22.4
-	// makes less of it, and does not start VLANs that have no address. 0 means 1.
+	// Version is the format: 1 (the default) or 2. Version 2 is for images with
+	// netplan, such as Ubuntu's. With ifupdown, cloud-init 22.4 supports only part
+	// of it, and does not bring up VLANs without an address.
 	Version    int
 	Interfaces []Interface
 }
 
-// Interface is a network interface. One without addresses and DHCP is up, and
-// no more than that.
+// Interface is a network interface. Without Addresses or DHCP it is only
+// brought up.
 type Interface struct {
-	Name string // as the kernel calls it, at most 15 bytes; may hold a dot
-	MAC  string // the interface that has it gets the name; empty: the one of that name
-	Link string // of a VLAN: the interface that carries it, which is one of the machine's
-	VLAN int    // 1 to 4094; 0 means that it is none
+	Name string // kernel name, at most 15 bytes; may contain a dot
+	MAC  string // selects the interface, which is then renamed; empty selects by Name
+	Link string // parent interface of a VLAN; must be defined too
+	VLAN int    // VLAN ID, 1 to 4094; 0 if it is not a VLAN
 	MTU  int    // bytes; 0 means the kernel's choice
 
 	DHCP        bool // for IPv4
 	Addresses   []netip.Prefix
 	Gateway     netip.Addr   // of the default route; the zero value means none
-	Nameservers []netip.Addr // to be asked for names
-	Search      []string     // domains that names are completed with
+	Nameservers []netip.Addr // DNS servers
+	Search      []string     // DNS search domains
 	Routes      []Route
 }
 
-// Route leads to a network.
+// Route is a static route.
 type Route struct {
 	To  netip.Prefix
 	Via netip.Addr
@@ -57,7 +57,7 @@ func (n Network) Text() (string, error) {
 	return render(n.version1())
 }
 
-// Validate refuses interfaces that cannot be, or that are named twice.
+// Validate rejects invalid and duplicate interfaces.
 func (n Network) Validate() error {
 	if n.Version < 0 || n.Version > 2 {
 		return fmt.Errorf("unsupported network-config version %d; use 1 or 2", n.Version)

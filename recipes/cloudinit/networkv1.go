@@ -36,8 +36,8 @@ func subnet(kind, address string) (m mapping) {
 	return m
 }
 
-// subnets are the addresses. What is the interface's is told with the first,
-// the gateway with the first of its family.
+// subnets returns one entry per address. Interface-wide settings go into the
+// first, and the gateway into the first of its address family.
 func (i Interface) subnets() (subnets list) {
 	shared := i.shared()
 	add := func(m mapping) {

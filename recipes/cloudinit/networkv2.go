@@ -47,8 +47,7 @@ func (i Interface) version2() (m mapping) {
 	return m
 }
 
-// routes has the default route among the others: "gateway4" is going out of
-// use.
+// routes includes the default route, because "gateway4" is deprecated.
 func (i Interface) routes() []Route {
 	if !i.Gateway.IsValid() {
 		return i.Routes

@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// PowerState is what a machine does once its first boot has come to its end.
-// The zero value does nothing.
+// PowerState reboots or stops a machine at the end of its first boot. The zero
+// value does nothing.
 type PowerState struct {
 	Mode      string        // "reboot", "poweroff" or "halt"; empty means none, whatever else is set
 	Delay     time.Duration // in whole minutes; 0 is at once
-	Message   string        // to whoever is logged in; empty means none
-	Timeout   time.Duration // in whole seconds: how long cloud-init may take to end before that; 0 means 30 s
-	Condition Command       // it is done only if this exits 0; none means always
+	Message   string        // shown to logged-in users; empty means none
+	Timeout   time.Duration // how long to wait for cloud-init to exit, in whole seconds; 0 means 30 s
+	Condition Command       // act only if this exits 0; the zero value means always
 }
 
 // mapping returns the cloud-config key "power_state".

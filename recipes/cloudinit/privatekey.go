@@ -15,9 +15,9 @@ const (
 	endKey   = "-----END OPENSSH PRIVATE KEY-----"
 )
 
-// withoutKeys returns the text without the Ed25519 keys in it, and what is
-// secret of these. That is less than what they look like: half of such a file
-// is the public key, which is no secret where else it is printed.
+// withoutKeys removes the Ed25519 private keys from text, and returns their
+// seeds. Only the seed is secret: a key file also contains the public key,
+// which should not be masked elsewhere.
 func withoutKeys(text string) (rest string, secrets []sh.Secret) {
 	for {
 		before, from, found := strings.Cut(text, beginKey)

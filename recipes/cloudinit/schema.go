@@ -11,25 +11,23 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Schema has cloud-init itself judge the cloud-configs of seeds, before there
-// is a machine that would find out. It changes nothing: either they are as
-// they should be, or it fails with a [SchemaError].
+// Schema validates the cloud-configs of seeds with cloud-init, before any
+// machine is created. It changes nothing, and fails with a [SchemaError] if one
+// is invalid.
 //
-// At its boot cloud-init only warns of what its schema refuses, and may do
-// without the part that is wrong. Of that, one thing is let pass here: 0 and 1
-// for false and true, which it takes as such, and which the reference has.
+// At boot, cloud-init only warns about schema errors, and may skip the invalid
+// part. Schema tolerates one such error: 0 and 1 as booleans, which cloud-init
+// handles correctly.
 //
-// Only cloud-configs can be judged, and only where there is a cloud-init to
-// ask. Scripts, MIME messages and templates are not, and neither is anything
-// while Root has no cloud-init: that is no failure, and nothing is said of it
-// but in check mode, where the task waits for changes that may bring it.
+// Scripts, MIME messages and templates are not validated. If Root has no
+// cloud-init, the task passes silently, except that in check mode it waits for
+// planned changes that might install it.
 type Schema struct {
-	Name string // tells several of one host apart; may be empty
+	Name string // distinguishes several Schema tasks on one host; optional
 
-	// Root is a directory with a root file system in which cloud-init is
-	// installed, as that of an image. It is entered with chroot(8), in a mount
-	// namespace of its own and read-only: that takes root's rights. Empty asks
-	// the host's own cloud-init.
+	// Root is a root file system with cloud-init installed, such as an image. It is
+	// entered read-only with chroot(8) in a private mount namespace, which requires
+	// root. Empty uses the host's cloud-init.
 	Root string
 
 	Seeds []NamedSeed
@@ -46,7 +44,8 @@ var (
 	_ tasks.Secretive = Schema{}
 )
 
-// Validate refuses a Root that is no absolute path, and a Name of several lines.
+// Validate returns an error if Root is not an absolute path, or if Name spans
+// lines.
 func (s Schema) Validate() error {
 	if s.Root != "" && (!path.IsAbs(s.Root) || path.Clean(s.Root) != s.Root) {
 		return fmt.Errorf("root %q is not a clean absolute path", s.Root)
@@ -60,7 +59,7 @@ func (s Schema) Validate() error {
 // String returns "cloud-init schema", or "cloud-init schema NAME".
 func (s Schema) String() string { return strings.TrimSpace("cloud-init schema " + s.Name) }
 
-// Secrets returns those of the seeds.
+// Secrets returns the secrets of the seeds.
 func (s Schema) Secrets() []sh.Secret {
 	var secrets []sh.Secret
 	for _, n := range s.Seeds {
@@ -69,9 +68,9 @@ func (s Schema) Secrets() []sh.Secret {
 	return secrets
 }
 
-// judge is run by the interpreter that cloud-init is installed for. It takes a
-// list of texts, and calls the program's own entry for each: one start of
-// Python instead of many. The texts are never in a file.
+// judge runs in cloud-init's Python interpreter, and calls its entry point for
+// each text, so that Python starts only once. The texts are never written to
+// disk.
 const judge = `
 import contextlib, io, json, os, sys
 from cloudinit.cmd.main import main
@@ -91,8 +90,7 @@ json.dump(verdicts, sys.stdout)
 print()
 `
 
-// Probe prints "none" where there is no cloud-init, and otherwise the verdicts
-// in JSON.
+// Probe prints the results as JSON, or "none" if cloud-init is not installed.
 func (s Schema) Probe() sh.Script {
 	texts := []string{}
 	for _, f := range s.files() {
@@ -111,11 +109,11 @@ case $python in "#!") python=${arguments%% *} ;; *) python=${python#??} ;; esac
 `) + sh.Feed(list, ask)
 }
 
-// enter runs the judge in the root, in which nothing can be written then.
+// enter runs judge in a read-only chroot.
 const enter = `mount --bind "$1" "$1" && mount -o remount,bind,ro "$1" && mount --rbind /proc "$1/proc" &&
 exec chroot "$1" "$2" -B -c "$3"`
 
-// verdict is what cloud-init says of a cloud-config.
+// verdict is cloud-init's result for one cloud-config.
 type verdict struct {
 	Valid bool   `json:"valid"`
 	Said  string `json:"said"`
@@ -142,7 +140,7 @@ func (s Schema) Plan(got string) (c tasks.Change, err error) {
 	return c, errors.Join(faults...)
 }
 
-// Sample is a host where cloud-init has nothing against the seeds.
+// Sample simulates a host on which all seeds are valid.
 func (s Schema) Sample() (before, after string) {
 	verdicts := make([]verdict, len(s.files()))
 	for i := range verdicts {

@@ -9,12 +9,12 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// SchemaError is a fault that cloud-init finds in a cloud-config.
+// SchemaError is an error that cloud-init found in a cloud-config.
 type SchemaError struct {
 	File string // e.g. "user-data of hapx-node01"
 	Line int    // 0 if it is not known
-	Key  string // e.g. users.0; empty if it is about the whole
-	Said string // what cloud-init says
+	Key  string // e.g. users.0; empty if the error concerns the whole file
+	Said string // cloud-init's message
 }
 
 func (e *SchemaError) Error() string {
@@ -28,30 +28,29 @@ func (e *SchemaError) Error() string {
 	return where + ": " + e.Said
 }
 
-// Between these are the faults in what cloud-init prints, 22.4 and later. Only newer
-// versions print the second, in which there is nothing more.
+// These enclose the errors in the output of cloud-init 22.4 and later. Only
+// newer versions print the summary, which adds nothing.
 const (
 	refusal = "Cloud config schema errors: "
 	summary = "\nError: Invalid schema"
 )
 
 var (
-	// faultKey begins a fault: faults stand on one line, with commas between.
+	// faultKey matches the start of an error in the comma-separated list.
 	faultKey = regexp.MustCompile(`(?:^|, )([A-Za-z_][\w.-]*): `)
 
-	// harmless is what Python takes for a boolean.
+	// harmless matches errors about 0 and 1, which Python accepts as booleans.
 	harmless = regexp.MustCompile(`^[01] is not of type 'boolean'$`)
 
-	// located is the key of a fault in the text as such.
+	// located matches the key of a syntax error.
 	located = regexp.MustCompile(`^format-l(\d+)\.c\d+$`)
 )
 
-// saidAtMost bounds what is shown of a fault: cloud-init repeats all of the
-// item that it does not like.
+// saidAtMost limits the length of a message, since cloud-init quotes the whole
+// invalid item.
 const saidAtMost = 300
 
-// judged returns the faults that cloud-init has told, but for those that do no
-// harm.
+// judged parses cloud-init's errors, and drops the harmless ones.
 func (f schemaFile) judged(said string) []error {
 	_, told, refused := strings.Cut(said, refusal)
 	if !refused {

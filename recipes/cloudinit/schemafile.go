@@ -7,7 +7,7 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// schemaFile is a cloud-config that is judged.
+// schemaFile is a cloud-config to validate.
 type schemaFile struct{ machine, name, text string }
 
 func (f schemaFile) String() string { return f.name + " of " + f.machine }
@@ -33,7 +33,7 @@ func (s Schema) files() []schemaFile {
 	return files
 }
 
-// parts returns what an archive consists of; nothing if it is none.
+// parts returns the parts of an archive, or nil if text is not an archive.
 func parts(text string) []string {
 	if !strings.HasPrefix(strings.ToLower(text), strings.TrimSpace(archiveHeader)) {
 		return nil

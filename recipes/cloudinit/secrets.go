@@ -11,22 +11,23 @@ var (
 	// encoded is a word of base64: of a private key, or of a file's content.
 	encoded = regexp.MustCompile(`^[A-Za-z0-9+/]+={0,2}$`)
 
-	// open is what looks like base64 and is none, or a key that is public: a
-	// path in lower case, and the middle of a line of authorized_keys.
+	// open matches base64-like words that are not secret: lower-case paths and SSH
+	// public keys.
 	open = regexp.MustCompile(`^(/[a-z/]+|AAAA.*)$`)
 
 	// password is a line that sets one, hashed or not.
 	password = regexp.MustCompile(`^(?:- *)?(?:plain_text_passwd|hashed_passwd|passwd|password): *(.+)$`)
 )
 
-// encodedWord is the least length of what is taken for an encoded secret.
+// encodedWord is the minimum length of a word that is treated as an encoded
+// secret.
 const encodedWord = 40
 
-// Secrets returns what can be told to be secret in a seed by its look, to be
-// masked wherever it is printed: base64, which private keys and the contents
-// of files are, and passwords. A task that writes a seed returns them as its
-// own (see tasks.Secretive), and still must not show the seed's text, of which
-// more may be secret: [Seed.Digest] is for that.
+// Secrets returns the values in the seed that look secret, for masking:
+// passwords, and base64 such as private keys and file contents. A task that
+// writes a seed should return them too (see tasks.Secretive). It must still not
+// show the seed's text, which may hold other secrets; show [Seed.Digest]
+// instead.
 func (s Seed) Secrets() []sh.Secret {
 	var secrets []sh.Secret
 	for _, f := range s.Files() {

@@ -12,26 +12,25 @@ import (
 // https://cloudinit.readthedocs.io/en/22.4.2/topics/datasources/nocloud.html
 const Directory = "/var/lib/cloud/seed/nocloud"
 
-// Seed is the files of the NoCloud data source: what a machine configures
-// itself from at its first boot. It may hold keys and passwords, and is secret
-// as a whole.
+// Seed holds the NoCloud files that configure a machine at its first boot. It
+// may contain keys and passwords, so treat all of it as secret.
 type Seed struct {
 	UserData      string
 	MetaData      string
 	NetworkConfig string // empty: cloud-init asks for an address by DHCP on the first interface
-	VendorData    string // what the maker of the machine adds to the user-data, which wins over it; empty: nothing
+	VendorData    string // the provisioner's settings, which user-data overrides; optional
 
-	// SameAs is the digest of another seed whose machines need not be created anew for
-	// this one: [Seed.Digest] returns it. Empty means that there is none.
+	// SameAs, if set, is the digest of an equivalent seed, whose machines do not
+	// need to be recreated. [Seed.Digest] returns it.
 	SameAs string
 }
 
 // SeedFile is a file of a seed.
 type SeedFile struct{ Name, Content string }
 
-// Files returns the files that a seed consists of, in the order of their
-// names: user-data and meta-data always, because without one of them there is
-// no seed for cloud-init, the others if they are not empty.
+// Files returns the seed's files, sorted by name. It always includes user-data
+// and meta-data, which cloud-init requires, and omits other files if they are
+// empty.
 func (s Seed) Files() []SeedFile {
 	files := []SeedFile{{"meta-data", s.MetaData}}
 	if s.NetworkConfig != "" {
@@ -44,8 +43,7 @@ func (s Seed) Files() []SeedFile {
 	return files
 }
 
-// Instance returns the instance id, which a machine with this seed configures
-// itself as. See [Finished].
+// Instance returns the seed's instance ID. See [Finished].
 func (s Seed) Instance() string {
 	var meta struct {
 		ID string `yaml:"instance-id"`
@@ -56,6 +54,5 @@ func (s Seed) Instance() string {
 	return meta.ID
 }
 
-// Format writes which seed it is, whatever the verb: a seed never shows what
-// it says.
+// Format prints the seed's digest for every verb, and never its content.
 func (s Seed) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "seed "+s.Digest()) }

@@ -1,7 +1,6 @@
 package cloudinit
 
-// Switch is a choice that may be left to cloud-init, which is what its zero
-// value does.
+// Switch is an optional boolean. The zero value uses cloud-init's default.
 type Switch int
 
 // The choices.

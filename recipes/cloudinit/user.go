@@ -7,30 +7,30 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// DefaultUser as the name of a user without anything else is the one that the
-// image has as its default.
+// DefaultUser, as the Name of an otherwise empty [User], selects the image's
+// default user.
 const DefaultUser = "default"
 
-// User is a user who is made, or, if there is one of that name, keeps what
-// cannot be changed of one: home, shell and groups.
+// User is an account to create. An existing account keeps its home, shell and
+// groups.
 type User struct {
 	Name           string
 	Gecos          string // full name
 	Groups         []string
 	PrimaryGroup   string // empty: a group of the user's name
 	Home           string // empty: below /home
-	NoHome         bool   // it is not made
+	NoHome         bool   // do not create the home directory
 	Shell          string // empty: useradd's default, which is /bin/sh
 	Sudo           string // rule of sudoers without the user, e.g. ALL=(ALL) NOPASSWD:ALL; empty: none
 	UID            int    // 0: the next that is free
 	System         bool
-	LockPassword   Switch    // the password cannot be used; unset: so it is
+	LockPassword   Switch    // disable password login; on by default
 	Password       sh.Secret // as crypt(5) hashes it; empty: none
 	AuthorizedKeys []string  // lines of authorized_keys
 }
 
-// Administrator returns a user who may do everything with sudo, has no
-// password, and logs in with keys, if any are given.
+// Administrator returns a user with full sudo rights, no password, and the
+// given authorized keys.
 func Administrator(name string, keys ...string) User {
 	return User{Name: name, Sudo: "ALL=(ALL) NOPASSWD:ALL", Shell: "/bin/bash", LockPassword: On, AuthorizedKeys: keys}
 }
@@ -40,7 +40,7 @@ func Administrator(name string, keys ...string) User {
 // Deprecated: Set groups in [Files.UserData].
 type Group struct {
 	Name    string
-	Members []string // users that are there by then
+	Members []string // these users must already exist
 }
 
 // entry returns an entry of the cloud-config key "users".

@@ -12,9 +12,8 @@ import (
 // own.
 const archiveHeader = "#cloud-config-archive\n"
 
-// vendorData renders what whoever makes the machine adds. Files that must be
-// written whatever the user-data says are no cloud-config: there, a key of the
-// user-data wins as a whole.
+// vendorData renders the vendor-data. VendorFiles go into a boothook, because a
+// write_files key in the user-data would replace them in a cloud-config.
 func (i Instance) vendorData() (string, error) {
 	config, err := i.VendorData.Text()
 	if err != nil {

@@ -63,7 +63,7 @@ func TestVendorDataOfSeveralForms(t *testing.T) {
 	i.VendorData = cloudinit.Config{}
 	i.VendorFiles[0].Defer = true
 	i.VendorFiles[1].Path = "a"
-	if _, err := i.Seed(); err == nil || !strings.Contains(err.Error(), "deferred") || !strings.Contains(err.Error(), `"a" is not`) {
+	if _, err := i.Seed(); err == nil || !strings.Contains(err.Error(), "Append or Defer") || !strings.Contains(err.Error(), `"a" is not`) {
 		t.Errorf("%v", err)
 	}
 }

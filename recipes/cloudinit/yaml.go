@@ -30,11 +30,11 @@ type text string
 // plain is what is a string in every YAML, unless it is one of words.
 var plain = regexp.MustCompile(`^[A-Za-z/][A-Za-z0-9/_.+@-]*( [A-Za-z0-9/_.+@-]+)*$`)
 
-// words is what YAML 1.1 takes for a boolean or for nothing
-// (yaml.org/type/bool.html, null.html).
+// words matches YAML 1.1's booleans and nulls (yaml.org/type/bool.html,
+// null.html).
 var words = regexp.MustCompile(`^(?i:y|n|yes|no|on|off|true|false|null)$`)
 
-// Bytes that are no text have no place in a document.
+// yaml returns an error if t is not valid UTF-8.
 func (t text) yaml() (*yaml.Node, error) {
 	s := string(t)
 	n := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: s}
@@ -49,8 +49,7 @@ func (t text) yaml() (*yaml.Node, error) {
 	return n, nil
 }
 
-// literal tells whether s can be written as a block of lines: it has whole
-// ones, and nothing that a block would lose.
+// literal reports whether s can be written as a literal block without loss.
 func literal(s string) bool {
 	lines, whole := strings.CutSuffix(s, "\n")
 	if !whole || lines == "" || strings.HasSuffix(lines, "\n") || strings.ContainsAny(lines[:1], " \t\n") {
@@ -100,8 +99,8 @@ func render(document node) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	// Unlimited, because people look for whole lines, and a seed that is written
-	// differently is taken for another machine.
+	// Do not wrap: users search for whole lines, and different formatting would
+	// change the seed's digest.
 	out, err := yaml.Dump(n, yaml.WithV3Defaults(), yaml.WithIndent(2), yaml.WithCompactSeqIndent(), yaml.WithLineWidth(-1))
 	return string(out), err
 }

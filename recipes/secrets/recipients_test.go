@@ -106,7 +106,7 @@ func TestNothingIsWrittenBeside(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "key"), []byte("another"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := store.Get("key"); err == nil || !strings.Contains(err.Error(), "twice") {
+	if _, err := store.Get("key"); err == nil || !strings.Contains(err.Error(), "has different values") {
 		t.Errorf("two files of one secret: %v", err)
 	}
 }

@@ -14,7 +14,7 @@ import (
 // CA is an SSH certificate authority. It is the same type as [Authority].
 type CA = Authority
 
-// Authority, also called [CA], is an SSH CA: the key that signs user
+// Authority (also called [CA]) is an SSH CA: the key that signs user
 // certificates. The zero value is not usable; call [NewCA].
 type Authority struct{ signer ssh.Signer }
 

@@ -102,7 +102,7 @@ func TestFaults(t *testing.T) {
 		"sshca: no SSH CA is":                 {CA: "# none\n\n"},
 		"is a certificate":                    {CA: certificate},
 		"every certificate would be refused":  {CA: key, Revoked: key},
-		"sshca_revoked: the publi":            {CA: key, Revoked: certificate},
+		"sshca_revoked: got a certificate":    {CA: key, Revoked: certificate},
 		`path "ca.pub" is not`:                {CA: key, Path: "ca.pub"},
 		`path "/etc/a b" is not`:              {CA: key, Path: "/etc/a b"},
 		`path "/etc/../x" is not`:             {CA: key, Path: "/etc/../x"},

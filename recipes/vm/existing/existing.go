@@ -1,5 +1,5 @@
-// Package existing stands for machines that are simply there: nothing makes
-// them, and nothing removes them.
+// Package existing is the provider for machines that already exist. It neither
+// creates nor removes them.
 package existing
 
 import (
@@ -7,25 +7,25 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// Provider makes nothing. The zero value is ready to use.
+// Provider creates nothing. The zero value is ready to use.
 type Provider struct{}
 
 var _ lab.Provider = Provider{}
 
-// Check accepts every description: the machines are what they are.
+// Check accepts any lab.
 func (Provider) Check(lab.Lab) error { return nil }
 
 // OwnKernel returns false: nothing is added to the machines.
 func (Provider) OwnKernel() bool { return false }
 
-// Prepare returns nothing to do.
+// Prepare returns no tasks.
 func (Provider) Prepare(lab.Lab) []tasks.Task { return nil }
 
-// Machine returns nothing to do.
+// Machine returns no tasks.
 func (Provider) Machine(lab.Lab, lab.Machine) []tasks.Task { return nil }
 
-// Ready returns nothing to do: there is no hypervisor to look from.
+// Ready returns no tasks, since there is no hypervisor.
 func (Provider) Ready(lab.Lab, lab.Machine) []tasks.Task { return nil }
 
-// Remove returns nothing to do: the machines are not hrun's.
+// Remove returns no tasks, since hrun does not own the machines.
 func (Provider) Remove(lab.Lab, bool) []tasks.Task { return nil }

@@ -9,9 +9,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Claim is a lab whose machines are of one provider, as a file in its directory
-// says. So a lab is never half of one kind, and is removed by what has made
-// it, whatever the inventory says by then.
+// Claim records a lab's provider in the lab's directory. This keeps providers
+// from being mixed, and lets the right one remove the lab even if the inventory
+// has changed.
 type Claim struct {
 	Lab      string
 	Dir      string // of the lab
@@ -43,20 +43,19 @@ func (c Claim) refuse(was string) error {
 	return fmt.Errorf("lab %s was created by %s, not by %s: run recipes/vm/down first, or set provider: %s under all: vars: vm:", c.Lab, was, c.Provider, was)
 }
 
-// Unclaimed is a lab that no other provider has made: what [Claim] refuses, and
-// a directory with something in it that no lab has, to be found out before
-// anything is done.
+// Unclaimed checks, before anything is changed, that no other provider has a
+// [Claim] on the lab, and that its directory holds no unrelated files.
 type Unclaimed struct{ Claim Claim }
 
 func (u Unclaimed) String() string { return "lab " + u.Claim.Lab + " is of no other provider" }
 
-// Probe is that of the claim, and prints what is not of a lab.
+// Probe prints the claim and any unrelated files.
 func (u Unclaimed) Probe() sh.Script {
 	return u.Claim.Probe() + " && " + With(others, "dir", u.Claim.Dir)
 }
 
-// Plan refuses a lab that another provider has made, an [OthersError], and has
-// nothing to do otherwise.
+// Plan has no steps. It fails if another provider created the lab, or with an
+// [OthersError].
 func (u Unclaimed) Plan(got string) (tasks.Change, error) {
 	rest, err := refuseOthers(u.Claim.Dir, got)
 	if err != nil {

@@ -8,13 +8,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Crashed is a machine that has been ended as by a power failure: all its
-// processes are killed, none is asked to end. What a container has written is
-// not lost even where it did not wait for that, because the kernel that has it
-// is the hypervisor's.
+// Crashed stops a machine as a power failure would, by killing all its
+// processes. A container's unsynced writes survive, because it shares the
+// hypervisor's kernel.
 //
-// A container's network outlives its processes, and its kernel would go on to
-// answer for its addresses. Therefore its interfaces are removed first.
+// A container's interfaces are removed first: its network namespace outlives
+// its processes, and would keep answering on its addresses.
 type Crashed struct {
 	Lab, Machine string
 	Cut          []string // names of the interfaces that lead to the machine, in the network namespace of the lab
@@ -28,7 +27,7 @@ func (c Crashed) Probe() sh.Script {
 `+Alive+`echo "$state"`, "lab", c.Lab, "machine", c.Machine)
 }
 
-// Plan ends the machine if it is on.
+// Plan kills the machine if it is running.
 func (c Crashed) Plan(got string) (change tasks.Change, err error) {
 	was := strings.TrimSpace(got)
 	if was != "running" && was != "stopped" {

@@ -2,7 +2,7 @@ package hypervisor
 
 import "fmt"
 
-// TakenError says that a port which is to be forwarded is in use.
+// TakenError reports that a port to forward is already in use.
 type TakenError struct {
 	Machine string
 	Port    int

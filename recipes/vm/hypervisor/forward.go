@@ -9,20 +9,21 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Forward leads from a port of the hypervisor's 127.0.0.1 to the sshd of a
-// machine: the only way into the lab.
+// Forward forwards a port on the hypervisor's 127.0.0.1 to a machine's sshd. It
+// is the only way into the lab.
 type Forward struct {
 	Lab, Machine string
 	Port         int            // 1 to 65535
-	Namespace    string         // network namespace in which the sshd is connected to, see [Namespace]
-	To           netip.AddrPort // where it answers there, of IPv4
+	Namespace    string         // network namespace to connect from, see [Namespace]
+	To           netip.AddrPort // IPv4 address of sshd in that namespace
 }
 
 func (f Forward) String() string {
 	return fmt.Sprintf("port %d leads to machine %s", f.Port, f.Machine)
 }
 
-// group is the name of the control group, which says where it leads.
+// group returns the control group's name, which encodes the port and the
+// machine.
 func (f Forward) group() string { return fmt.Sprintf("%d-%s", f.Port, f.Machine) }
 
 // listening is true if something listens on the port of 127.0.0.1 or of all
@@ -31,8 +32,8 @@ func (f Forward) listening() sh.Script {
 	return sh.Script(fmt.Sprintf(`grep -qE ' (0100007F|00000000):%04X 00000000:0000 0A ' /proc/net/tcp`, f.Port))
 }
 
-// Probe prints whether the port is listened on, whether there is a process
-// that forwards it, and other ports that lead to the machine.
+// Probe prints whether the port has a listener, whether the forwarder is
+// running, and any other ports forwarded to the machine.
 func (f Forward) Probe() sh.Script {
 	return With(Tree+`group=$tree/forward/$port
 `+Alive+`echo "forward $state"
@@ -43,7 +44,8 @@ for other in "$tree"/forward/*-"$machine"; do
 done`, "lab", f.Lab, "machine", f.Machine, "port", f.group())
 }
 
-// Plan starts forwarding, and ends it on ports that the machine had before.
+// Plan starts forwarding the port, and stops forwarding the machine's old
+// ports.
 func (f Forward) Plan(got string) (c tasks.Change, err error) {
 	running := strings.HasPrefix(got, "forward running\n")
 	listening := strings.Contains(got, "\nlistening\n")

@@ -2,18 +2,17 @@ package hypervisor
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
-// Tree sets $tree to the control group of the lab $lab in the hierarchy in
-// which processes are looked for: systemd's own where there are several, as
-// with version 1, or the only one.
+// Tree sets $tree to the control group of the lab $lab: in systemd's hierarchy
+// with cgroup v1, and in the unified one otherwise.
 const Tree sh.Script = `tree=/sys/fs/cgroup/systemd
 [ -e "$tree/cgroup.procs" ] || tree=/sys/fs/cgroup
 tree=$tree/hrun/$lab
 `
 
-// Join defines a function join that puts the shell into a control group below
-// hrun, in each hierarchy that systemd uses, because a container that shares
-// its group with another would end the other's services when it ends its own.
-// 0 stands for who writes it, which $$ does not in a subshell.
+// Join defines the shell function join, which moves the shell into a control
+// group under hrun in each hierarchy that systemd uses. Containers that shared
+// a group would stop each other's services. It writes 0, meaning the writer,
+// because $$ is wrong in a subshell.
 const Join sh.Script = `join() {
 	for hierarchy in /sys/fs/cgroup/systemd /sys/fs/cgroup/unified /sys/fs/cgroup; do
 		[ -e "$hierarchy/cgroup.procs" ] || continue
@@ -22,9 +21,9 @@ const Join sh.Script = `join() {
 }
 `
 
-// End defines a function end that kills all processes of a control group below
-// hrun and removes it, in every hierarchy. Groups of a container vanish while
-// they are looked at, so that only what is left at the end counts.
+// End defines the shell function end, which kills all processes in a control
+// group under hrun and removes it from every hierarchy. A container's groups
+// vanish concurrently, so only the final state is checked.
 const End sh.Script = `end() {
 	for hierarchy in /sys/fs/cgroup/systemd /sys/fs/cgroup/unified /sys/fs/cgroup; do
 		[ -d "$hierarchy/hrun/$1" ] || continue
@@ -40,9 +39,9 @@ const End sh.Script = `end() {
 }
 `
 
-// Halt defines a function halt that asks the nspawn processes of all machines below
-// a control group to shut their containers down, and waits for it. What does
-// not end in 20 seconds is left to end.
+// Halt defines the shell function halt, which asks all nspawn processes under a
+// control group to shut down, and waits up to 20 seconds. Use [End] for any
+// that remain.
 const Halt sh.Script = `halt() {
 	tries=0
 	while left=$(find "$1" -path '*/supervisor/cgroup.procs' -exec cat {} + 2>/dev/null); [ -n "$left" ]; do
@@ -54,8 +53,8 @@ const Halt sh.Script = `halt() {
 }
 `
 
-// Alive is the heart of a probe: it prints whether the control group $group
-// itself, not the groups below it, has a process.
+// Alive is a probe fragment that prints whether the control group $group,
+// excluding its children, has a process.
 const Alive sh.Script = `state=stopped
 if [ -e "$group/cgroup.procs" ]; then
 	processes=$(cat "$group/cgroup.procs") || exit

@@ -5,9 +5,8 @@ import (
 	"strings"
 )
 
-// Identity returns four bytes that tell a machine's link from all others, for
-// names that have no room for more and for hardware addresses that stay the
-// same.
+// Identity hashes the words to four bytes, for short interface names and stable
+// MAC addresses.
 func Identity(words ...string) []byte {
 	sum := sha256.Sum256([]byte(strings.Join(words, "\x00")))
 	return sum[:4]

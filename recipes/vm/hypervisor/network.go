@@ -8,16 +8,15 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Network is the bridges between the machines of a lab, in a network namespace
-// of their own that leads nowhere else.
+// Network creates the bridges of a lab in an isolated network namespace.
 type Network struct {
 	Lab     string
 	Bridges []string // see [Bridge]
 }
 
-// Namespace returns the name of a network namespace of a lab: of a machine,
-// or "net" for that of the bridges. Names of labs have no dash in them, so
-// that no lab's names begin as another's.
+// Namespace returns the name of a machine's network namespace, or for "net"
+// that of the bridges. Lab names contain no dash, so each lab has a unique
+// prefix.
 func Namespace(lab, of string) string { return "hrun-" + lab + "-" + of }
 
 // Bridge returns the name of a network's bridge.
@@ -25,8 +24,8 @@ func Bridge(network string) string { return "br-" + network }
 
 func (n Network) String() string { return "network of lab " + n.Lab }
 
-// Probe prints "namespace" and then the names of the bridges, sorted. A file
-// that is no namespace is what a run leaves that is killed while it makes one.
+// Probe prints "namespace" and the sorted bridge names. It allows for a stale
+// namespace file, which a killed run can leave behind.
 func (n Network) Probe() sh.Script {
 	return With(`[ -e "/run/netns/$ns" ] || exit 0
 kind=$(stat -f -c %T "/run/netns/$ns") || exit
@@ -36,7 +35,7 @@ links=$(ip -n "$ns" -o link show type bridge up) || exit
 printf '%s\n' "$links" | awk -F': ' 'NF { print $2 }' | sort`, "ns", Namespace(n.Lab, "net"))
 }
 
-// Plan makes the namespace and the bridges that are not there.
+// Plan creates the namespace and any missing bridges.
 func (n Network) Plan(got string) (c tasks.Change, err error) {
 	have := strings.Fields(got)
 	was := "absent"
@@ -57,8 +56,8 @@ ip -n "$ns" link set "$bridge" up`, "ns", Namespace(n.Lab, "net"), "bridge", b))
 	return c, nil
 }
 
-// MakeNamespace defines a function make_namespace that makes a network namespace, also where
-// only its file is.
+// MakeNamespace defines the shell function make_namespace, which creates a
+// network namespace, even if a stale file exists.
 const MakeNamespace sh.Script = `make_namespace() {
 	[ "$(stat -f -c %T "/run/netns/$1" 2>/dev/null)" != nsfs ] || return 0
 	rm -f "/run/netns/$1" && ip netns add "$1" && ip -n "$1" link set lo up

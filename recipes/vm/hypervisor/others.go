@@ -7,8 +7,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// OthersError says that the directory of a lab has something in it that is of
-// no lab, so that it is somebody else's, and stays as it is.
+// OthersError reports that a lab's directory holds unrelated files, so hrun
+// leaves it alone.
 type OthersError struct {
 	Dir   string
 	Names []string
@@ -18,8 +18,8 @@ func (e *OthersError) Error() string {
 	return fmt.Sprintf("%s is not a lab directory: it contains %s; check state: and lab: under all: vars: vm:", e.Dir, strings.Join(e.Names, ", "))
 }
 
-// others is a part of a probe: it prints a line for each thing in the directory
-// $dir that no lab has. A name of several lines has a ? at each end of one.
+// others is a probe fragment that lists the unrelated entries of $dir, one per
+// line. Newlines in names become "?".
 const others sh.Script = `for entry in "$dir"/* "$dir"/.[!.]* "$dir"/..?*; do
 	case ${entry##*/} in
 	machines | interfaces | provider | provider.new) ;;
@@ -28,8 +28,8 @@ const others sh.Script = `for entry in "$dir"/* "$dir"/.[!.]* "$dir"/..?*; do
 done
 `
 
-// refuseOthers returns an [OthersError] if a probe has printed a line of others,
-// and all its lines if not.
+// refuseOthers returns an [OthersError] if the probe listed unrelated files,
+// and its output otherwise.
 func refuseOthers(dir, got string) (rest string, err error) {
 	var names []string
 	for line := range strings.Lines(got) {

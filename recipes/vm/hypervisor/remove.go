@@ -7,12 +7,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Stopped is a lab without processes.
+// Stopped stops all processes of a lab.
 type Stopped struct{ Lab string }
 
 func (s Stopped) String() string { return "processes of lab " + s.Lab }
 
-// Probe prints what the lab may have processes of.
+// Probe lists the parts of the lab that may have processes.
 func (s Stopped) Probe() sh.Script {
 	return With(Tree+`for group in "$tree"/machine/* "$tree"/forward/*; do
 	[ ! -d "$group" ] || echo "${group##*/}"
@@ -20,13 +20,13 @@ done
 [ ! -d "$tree" ] || echo "lab $lab"`, "lab", s.Lab)
 }
 
-// Plan shuts the machines down, all at once, and kills what is left then.
+// Plan shuts the machines down in parallel, and kills any remaining processes.
 func (s Stopped) Plan(got string) (c tasks.Change, err error) {
 	c.Differ("running", strings.TrimSpace(got), "", With(Tree+Halt+End+`halt "$tree" && end "$lab"`, "lab", s.Lab))
 	return c, nil
 }
 
-// Unplugged is a lab without network namespaces; what is in them goes along.
+// Unplugged removes a lab's network namespaces with their interfaces.
 type Unplugged struct{ Lab string }
 
 func (u Unplugged) String() string { return "network of lab " + u.Lab + " is removed" }
@@ -38,7 +38,7 @@ func (u Unplugged) Probe() sh.Script {
 done`, "lab", u.Lab)
 }
 
-// Plan removes them, also those of which there is only the file.
+// Plan removes the namespaces, including stale namespace files.
 func (u Unplugged) Plan(got string) (c tasks.Change, err error) {
 	for _, ns := range strings.Fields(got) {
 		c.Differ("namespace "+ns, "present", "absent", With(`[ "$(stat -f -c %T "/run/netns/$ns")" != nsfs ] || umount "/run/netns/$ns" || exit
@@ -47,8 +47,8 @@ rm -f "/run/netns/$ns"`, "ns", ns))
 	return c, nil
 }
 
-// Cleared is a lab without files: the machines' data goes. A directory with
-// something in it that no lab has is an [OthersError].
+// Cleared removes a lab's files, including the machines' data. It fails with an
+// [OthersError] if the directory holds unrelated files.
 type Cleared struct {
 	Lab string
 	Dir string // of the lab
@@ -56,8 +56,8 @@ type Cleared struct {
 
 func (d Cleared) String() string { return "directory " + d.Dir + " is removed" }
 
-// Probe prints what there is: the directory with what is not of a lab in it,
-// and empty ones that nspawn leaves.
+// Probe lists the directory, any unrelated files in it, and the empty
+// directories that nspawn leaves behind.
 func (d Cleared) Probe() sh.Script {
 	return With(`[ ! -e "$dir" ] || echo "$dir"
 `+others+`for left in "/run/systemd/nspawn/propagate/hrun-$lab-"*; do

@@ -8,18 +8,18 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Room is what is going to be written onto the disks of a hypervisor.
+// Room lists the disk space needed on a hypervisor.
 type Room []Need
 
-// Need is how much a file or directory will take up.
+// Need is the disk space needed for a file or directory.
 type Need struct {
-	Path string // where it will be; what is there already needs no room
+	Path string // needs no space if it already exists
 	MiB  int
 }
 
-// Probe is a part of a probe: it prints a line for each file system that has
-// not room for all that is going to be on it, and nothing else, because how
-// much is free is another at any time.
+// Probe returns a probe fragment that prints a line for each file system with
+// too little space. It prints nothing for the others, since free space changes
+// constantly.
 func (r Room) Probe() sh.Script {
 	if len(r) == 0 {
 		return ":"
@@ -51,8 +51,8 @@ printf '%s\n' "$needs" | awk 'NF { need = $1; have = $2; sub(/^[0-9]+ [0-9]+ /, 
 )`
 }
 
-// Short returns what a line of the probe says in words, or nothing if it is
-// not one of [Room.Probe].
+// Short turns a line from [Room.Probe] into a message. It returns "" for any
+// other line.
 func Short(line string) string {
 	words := strings.SplitN(strings.TrimSpace(line), " ", 4)
 	if len(words) != 4 || words[0] != "room" {

@@ -1,17 +1,15 @@
-// Package hypervisor has what machines on a Linux host need whatever they are:
-// control groups, networks between them, and a port that leads in. The host
-// needs no systemd itself.
+// Package hypervisor provides what every kind of machine needs on a Linux host:
+// control groups, networks and port forwarding. The host does not need systemd.
 //
-// The processes of a lab are found by their control groups, hrun/LAB/..., and
-// never by process ids in files, which another process may have been given.
-// In it are a group for each machine, machine/MACHINE, and for each port that
-// leads to one, forward/PORT-MACHINE.
+// A lab's processes are tracked by control group, never by PID files, since
+// PIDs are reused. Under hrun/LAB there is a group machine/MACHINE for each
+// machine, and forward/PORT-MACHINE for each forwarded port.
 package hypervisor
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
-// With returns the script in a subshell of its own, with variables set before
-// it; their names and values alternate.
+// With wraps the script in a subshell that first sets variables, given as
+// alternating names and values.
 func With(script sh.Script, pairs ...string) sh.Script {
 	return "(\n" + Assign(pairs...) + script + "\n)"
 }
@@ -24,9 +22,8 @@ func Assign(pairs ...string) (set sh.Script) {
 	return set
 }
 
-// Alone takes the lock of the directory $image, which whatever the script
-// starts keeps: a command that outlives a run that was killed is waited for,
-// and not worked against.
+// Alone locks the directory $image. Child processes inherit the lock, so the
+// next run waits for a command that outlived a killed run.
 const Alone sh.Script = `mkdir -p "$image" && exec 8>"$image/lock" || exit
 flock -w 900 8 || { echo "something else has been at work in $image for 15 minutes" >&2; exit 1; }
 `

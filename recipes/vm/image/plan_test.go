@@ -39,7 +39,7 @@ func TestBootstrap(t *testing.T) {
 
 func ExampleRelease_Check() {
 	fmt.Println(image.Release{Distribution: "arch", Suite: "rolling"}.Check())
-	// Output: images of arch cannot be built here, only of debian and ubuntu
+	// Output: cannot build images of arch; supported distributions: debian and ubuntu
 }
 
 // Of the sources that apt has, an image takes those of its own suite, or else

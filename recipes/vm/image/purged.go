@@ -10,11 +10,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Purged is a hypervisor without the image of a lab and its packages.
+// Purged removes a lab's image and packages from the hypervisor.
 type Purged struct {
 	Lab   string
 	State string // directory of all labs
-	Name  string // of the image, for people
+	Name  string // display name of the image
 	Image string // directory of the image and of what belongs to it
 }
 
@@ -28,7 +28,7 @@ for dir in "$state"/*; do
 done`, "image", p.Image, "state", p.State)
 }
 
-// Plan refuses to take the image away below another lab.
+// Plan removes the image, or fails if another lab may be using it.
 func (p Purged) Plan(got string) (c tasks.Change, err error) {
 	was, rest, _ := strings.Cut(got, "\n")
 	labs := slices.DeleteFunc(strings.Fields(rest), func(name string) bool { return name == p.Lab })

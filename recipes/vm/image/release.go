@@ -1,6 +1,6 @@
-// Package image builds what machines begin with: root file systems from the
-// packages of a distribution, and folders of further packages that they can
-// install without a network.
+// Package image builds base images for machines: root file systems from a
+// distribution's packages, and repositories of additional packages to install
+// offline.
 package image
 
 import (
@@ -13,8 +13,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Release is a release of a distribution whose images can be built where apt
-// has a source for it.
+// Release is a distribution release. Building its image requires an apt source
+// for it on the hypervisor.
 type Release struct {
 	Distribution string // "debian" or "ubuntu"
 	Suite        string // e.g. bookworm
@@ -22,10 +22,10 @@ type Release struct {
 
 func (r Release) String() string { return r.Suite }
 
-// Archive is what has to be known of a distribution's packages.
+// Archive describes a distribution's package archive.
 type Archive struct {
 	Keyring        string // path of the keys that its packages are signed with
-	KeyringPackage string // that has them
+	KeyringPackage string // package that provides the keyring
 	Components     []string
 	Kernel         string // package of the kernel for virtual machines, of amd64
 }
@@ -45,7 +45,7 @@ func archives() map[string]Archive {
 	}
 }
 
-// Check refuses distributions that are not known.
+// Check returns an error if the distribution is not supported.
 func (r Release) Check() error {
 	if _, known := archives()[r.Distribution]; !known {
 		return fmt.Errorf("cannot build images of %s; supported distributions: %s", r.Distribution, strings.Join(slices.Sorted(maps.Keys(archives())), " and "))
@@ -53,8 +53,8 @@ func (r Release) Check() error {
 	return nil
 }
 
-// Archive returns what is known of the distribution, once [Release.Check] is
-// content with it.
+// Archive returns the distribution's archive. [Release.Check] must have
+// succeeded.
 func (r Release) Archive() Archive { return archives()[r.Distribution] }
 
 // Sources returns the script that prints the lines of sources.list(5) for the
@@ -76,23 +76,22 @@ END { printf "%s", own != "" ? own : others }' | sort -u`,
 		"suite", r.Suite, "distribution", r.Distribution, "components", strings.Join(archive.Components, " "), "keyring", archive.Keyring)
 }
 
-// Packages is what a cloud image of Debian has and a test of it needs, for the
-// bootstrap of every image.
+// Packages lists the packages in every image: those of a Debian cloud image,
+// and those that tests need.
 const Packages = "systemd,systemd-sysv,dbus,openssh-server,sudo,iproute2,iputils-ping,cloud-init," +
 	"ifupdown,isc-dhcp-client,ca-certificates,procps,netbase,python3-minimal,locales,curl"
 
-// Bootstrap returns the script that makes the root file system $image/new of
-// packages, which are separated by commas, with options of mmdebstrap. What a
-// run that was killed has left there is removed. It works in a mount namespace
-// of its own, so that what mmdebstrap mounts ends with it. The sources are
-// those of the hypervisor, and kept in $image/sources.list.
+// Bootstrap returns a script that builds the root file system $image/new from
+// comma-separated packages, passing options to mmdebstrap. It first removes the
+// leftovers of a killed run, and uses a private mount namespace so that no
+// mounts leak. It uses the hypervisor's sources, and saves them in
+// $image/sources.list.
 func (r Release) Bootstrap(packages string, options ...string) sh.Script {
 	return r.bootstrap(r.Sources(), packages, options)
 }
 
-// Identity returns the text that tells images of different descriptions apart.
-// Machines are bound to the name of their image, which is derived from it: it
-// does not change with how sources are found.
+// Identity returns the text from which an image's name is derived. Machines
+// depend on that name, so it does not include how sources are found.
 func (r Release) Identity(packages string, options ...string) string {
 	return string(r.bootstrap(`apt-get indextargets --format "deb [signed-by=$keyring]"' $(SITE) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' |
 	awk -v s="$suite" -v components=" $components " 'index(components, " " $5 " ") && ($4 == s || $4 == s "-updates" || $4 == s "-security")' |
@@ -115,10 +114,10 @@ unshare --mount ` + sh.Cmd("mmdebstrap", arguments...) + ` --aptopt="$image/prox
 `
 }
 
-// Finish makes the root file system in the working directory into one to begin
-// machines with: without keys, without a network, with the lab's packages as
-// its only source. Each masked unit would wait for what the lab does not have,
-// or hold apt's lock.
+// Finish turns the root file system in the working directory into a base image:
+// no keys, no network configuration, and the lab's repository as the only
+// package source. It masks units that would wait for missing services or hold
+// apt's lock.
 const Finish sh.Script = `rm -f etc/ssh/ssh_host_* etc/apt/apt.conf.d/99mmdebstrap etc/apt/sources.list.d/* &&
 : >etc/resolv.conf &&
 for unit in systemd-networkd.service systemd-networkd-wait-online.service apt-daily.timer apt-daily-upgrade.timer e2scrub_all.timer; do

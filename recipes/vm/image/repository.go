@@ -10,11 +10,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Repository is packages, with all that they need on top of an image, in a
-// folder that apt can install them from without a network. It only grows:
-// labs share it, and machines that run see what is added.
+// Repository downloads packages, and the dependencies that the image lacks,
+// into a directory that apt can use offline. Packages are only ever added: labs
+// share the repository, and running machines see additions.
 type Repository struct {
-	Name     string // of the image, for people
+	Name     string // display name of the image
 	Image    string // directory of the image and of what belongs to it
 	Status   string // the image's own list of packages: its /var/lib/dpkg/status
 	Packages []string

@@ -12,13 +12,13 @@ var (
 	_ tasks.Sampler = Purged{}
 )
 
-// Sample is a hypervisor without the directory.
+// Sample simulates a hypervisor without the directory.
 func (Cache) Sample() (before, after string) { return "absent\n", "700\n" }
 
-// Sample is a cache without packages, and one with all of them.
+// Sample simulates a cache without packages, and one with all of them.
 func (r Repository) Sample() (before, after string) {
 	return "", strings.Join(r.Packages, "\n") + "\n"
 }
 
-// Sample is a cache without the image.
+// Sample simulates a cache without the image.
 func (Purged) Sample() (before, after string) { return "absent\n", "absent\n" }

@@ -5,18 +5,17 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Crasher is a [Provider] that can try how others get along without a machine.
-// One whose machines are simply there is none. Both touch nothing but the
-// machine of that lab and name.
+// Crasher is a [Provider] that can crash and restart a machine, for failover
+// tests. The provider for existing machines does not implement it. Both methods
+// affect only the given machine.
 type Crasher interface {
-	// Crash returns the task of the hypervisor that ends a machine as a power
-	// failure would: from one moment to the next, without a word to anybody.
-	// What it was asked to write to its disk stays, and so do the machine and
-	// the port that leads to it; a machine that is off is not changed.
+	// Crash returns a hypervisor task that stops a machine abruptly, as a power
+	// failure would. The machine, the data written to its disk and its forwarded
+	// port are kept. It does nothing if the machine is off.
 	Crash(Lab, Machine) tasks.Task
 
-	// Start returns the script that starts such a machine again, and does not
-	// wait for its boot. It does nothing where the machine is on, and is an
-	// error where there is none.
+	// Start returns a script that starts the machine again, without waiting for it
+	// to boot. The script does nothing if the machine is running, and fails if it
+	// does not exist.
 	Start(Lab, Machine) sh.Script
 }

@@ -1,5 +1,5 @@
-// Package lab describes machines that are made for an inventory, and the
-// networks between them, for whatever makes them.
+// Package lab describes machines and their networks, independently of the
+// provider that creates them.
 package lab
 
 import (
@@ -9,32 +9,32 @@ import (
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 )
 
-// Lab is machines on one hypervisor that see each other and nothing else.
+// Lab is an isolated set of machines on one hypervisor.
 type Lab struct {
 	Name     string // letters and digits; tells the labs of a hypervisor apart
 	State    string // directory of all labs, e.g. /var/lib/hrun/lab
 	Cache    string // directory of images and packages, which labs share
-	Image    Image  // what machines begin with, see [Lab.ImageOf]
+	Image    Image  // default image of the machines, see [Lab.ImageOf]
 	Packages []string
 	Networks []Network
 	Machines []Machine
 
-	Remake  bool // a machine whose description changed in what cannot be changed is made anew, with the loss of its data
-	Restart bool // a machine that is on may be switched off and on, to change its CPUs, memory or adapters
+	Remake  bool // recreate a machine, losing its data, if an immutable setting has changed
+	Restart bool // restart a running machine to change its CPUs, memory or adapters
 }
 
-// Image is what the disk or the root of a machine is at first.
+// Image is the initial content of a machine's disk or root file system.
 type Image struct {
 	Distribution string // of the image that hrun builds, e.g. debian
 	Suite        string // release of the distribution, e.g. bookworm
 
-	// Base is an image that is there already: for qemu, the path of a disk
-	// image on the hypervisor; for VirtualBox, the name of the machine that is
-	// cloned. Empty: hrun builds one.
+	// Base is an existing image: for qemu the path of a disk image on the
+	// hypervisor, for VirtualBox the name of the machine to clone. If it is empty,
+	// hrun builds one.
 	Base string
 }
 
-// ImageOf returns what a machine begins with.
+// ImageOf returns a machine's image, with unset fields taken from the lab's.
 func (l Lab) ImageOf(m Machine) Image {
 	return Image{
 		Distribution: cmp.Or(m.Image.Distribution, l.Image.Distribution),
@@ -43,7 +43,7 @@ func (l Lab) ImageOf(m Machine) Image {
 	}
 }
 
-// Given returns the seeds that somebody has written the user-data of.
+// Given returns the seeds that have user-supplied user-data.
 func (l Lab) Given() []cloudinit.NamedSeed {
 	var seeds []cloudinit.NamedSeed
 	for _, m := range l.Machines {
@@ -54,8 +54,8 @@ func (l Lab) Given() []cloudinit.NamedSeed {
 	return seeds
 }
 
-// Dir returns the directory of everything that the lab keeps.
+// Dir returns the lab's state directory.
 func (l Lab) Dir() string { return path.Join(l.State, l.Name) }
 
-// MachineDir returns the directory of what the lab keeps of a machine.
+// MachineDir returns a machine's state directory.
 func (l Lab) MachineDir(machine string) string { return path.Join(l.Dir(), "machines", machine) }

@@ -6,9 +6,9 @@ import "net/netip"
 type Network struct {
 	Name string // lower-case letters and digits, at most 12
 
-	// NIC is what the machines call their interface in it, at most 15 bytes.
-	// In a virtual machine, "enp0s3.41" is VLAN 41 of enp0s3; in a container
-	// it is an interface of that name.
+	// NIC is the name of the machines' interface, at most 15 bytes. In a virtual
+	// machine, "enp0s3.41" is VLAN 41 on enp0s3; in a container it is a plain
+	// interface with that name.
 	NIC string
 
 	Kind    Kind
@@ -16,11 +16,11 @@ type Network struct {
 	Host    netip.Prefix // of a HostOnly network: the hypervisor's address in it
 }
 
-// Kind is what a network leads to besides the machines.
+// Kind determines what a network reaches besides the machines.
 type Kind int
 
-// The kinds of networks. Internal ones lead nowhere, HostOnly ones to the
-// hypervisor, and NAT ones to what the hypervisor reaches.
+// Network kinds. Internal is isolated, HostOnly reaches the hypervisor, and NAT
+// reaches whatever the hypervisor can.
 const (
 	Internal Kind = iota
 	HostOnly

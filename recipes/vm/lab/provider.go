@@ -2,35 +2,32 @@ package lab
 
 import "github.com/hrun-dev/hrun/tasks"
 
-// Provider makes machines, of one kind. What it returns are the tasks of a
-// hypervisor, to be done in the order of the methods.
+// Provider creates one kind of machine. Its methods return tasks for the
+// hypervisor, to be run in the order in which the methods are listed.
 type Provider interface {
-	// Check returns an error for all that this kind of machine cannot be. It
-	// looks at nothing but the description.
+	// Check returns an error for any setting that the provider does not support. It
+	// does no I/O.
 	Check(Lab) error
 
-	// OwnKernel says that the machines are virtual ones, with a kernel each.
-	// They make the VLANs among their interfaces themselves and find their
-	// seed on a disk. A machine that is forwarded to has, among its links, one
-	// of a NAT network for that, which it configures by DHCP.
+	// OwnKernel reports whether the machines are virtual machines rather than
+	// containers. Those create their own VLAN interfaces and read their seed from a
+	// disk. If a port is forwarded to one, it has a NAT link for that, configured
+	// by DHCP.
 	OwnKernel() bool
 
-	// Prepare makes what the machines share: images, packages, networks. Its
-	// first task finds out whether the hypervisor can do this at all; a network,
-	// which is the lab's own, comes last.
+	// Prepare creates what the machines share: images, packages and networks. The
+	// first task must be the preflight check, and the lab's own network comes last.
 	Prepare(Lab) []tasks.Task
 
-	// Machine makes a machine and, unless it is to be off, starts it, without
-	// waiting for its boot.
+	// Machine creates a machine and, unless it is Off, starts it without waiting.
 	Machine(Lab, Machine) []tasks.Task
 
-	// Ready waits until a machine that was started has booted, as far as that can be seen from
-	// the hypervisor, and leads the forwarded port to it. The wait is bounded:
-	// of a machine that does not come up, the end of its console is shown.
+	// Ready waits until a started machine has booted, as far as the hypervisor can
+	// tell, and forwards its port. On timeout it shows the end of the console log.
 	Ready(Lab, Machine) []tasks.Task
 
-	// Remove ends and removes all machines of the lab, also those that the
-	// inventory no longer has, and leaves the cache unless purge is set. It
-	// touches no machine that it did not make.
+	// Remove stops and removes all machines of the lab, including those no longer
+	// in the inventory. It keeps the cache unless purge is set, and never touches a
+	// machine that it did not create.
 	Remove(l Lab, purge bool) []tasks.Task
 }

@@ -7,11 +7,11 @@ import (
 	"testing"
 )
 
-// BinaryIs is the environment variable that names the command hrun that labs
-// use. Without it each of them builds its own.
+// BinaryIs is the environment variable with the path of the hrun binary. If it
+// is unset, each lab builds its own.
 const BinaryIs = "HRUN_TEST_BINARY"
 
-// Binary returns the path of the command hrun.
+// Binary returns the path of the hrun binary.
 func Binary(t testing.TB) string {
 	t.Helper()
 	if path := os.Getenv(BinaryIs); path != "" {

@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// Clients ask for a page all the time, one after the other.
+// Clients request a page continuously, one request at a time.
 type Clients struct {
 	end   context.CancelFunc
 	ended chan error
 	seen  Outage
 }
 
-// Outage is what clients have noticed.
+// Outage is the downtime that the clients observed.
 type Outage struct {
 	Longest     time.Duration // between two answers
 	Asked, Lost int           // requests
@@ -64,8 +64,8 @@ func (c *Clients) End(t testing.TB) Outage {
 	return c.seen
 }
 
-// ask does without http.Client, which connects in a goroutine, and so from the network of
-// this machine.
+// ask avoids http.Client, which dials in another goroutine and so outside the
+// network namespace.
 func ask(request *http.Request, timeout time.Duration) error {
 	conn, err := net.DialTimeout("tcp", request.URL.Host, timeout)
 	if err != nil {

@@ -7,21 +7,21 @@ import (
 	"testing"
 )
 
-// Event is a line of -o json, as far as tests look at it.
+// Event holds the fields of a -o json line that tests use.
 type Event struct {
 	Kind, Stage, Host, Task, Result, Error, Stderr, Hint, Found, Text string
 	Steps                                                             []struct{ Field, Was, Want, Diff, Expect string }
 	Hosts                                                             map[string]Counts
 }
 
-// Counts is the outcome on one host, of the summary.
+// Counts is one host's entry in the summary.
 type Counts struct {
 	OK, Planned, Changed, Waiting, Failed, Skipped, Trips int
 	Unreachable                                           bool
 }
 
-// Events applies recipes with further arguments, and returns what was told and
-// the exit code. The last event is the summary.
+// Events runs hrun apply with the arguments, and returns its events and exit
+// code. The last event is the summary.
 func (l *Lab) Events(t testing.TB, args ...string) ([]Event, int) {
 	t.Helper()
 	out, errs, code := l.Run(t, append([]string{"apply", "-o", "json"}, args...)...)
@@ -42,8 +42,7 @@ func (l *Lab) Events(t testing.TB, args ...string) ([]Event, int) {
 	return all, code
 }
 
-// Summary applies recipes with further arguments, which must succeed, and returns the
-// outcome by host.
+// Summary runs hrun apply, which must succeed, and returns the counts by host.
 func (l *Lab) Summary(t testing.TB, args ...string) map[string]Counts {
 	t.Helper()
 	events, code := l.Events(t, args...)
@@ -53,7 +52,7 @@ func (l *Lab) Summary(t testing.TB, args ...string) map[string]Counts {
 	return events[len(events)-1].Hosts
 }
 
-// Total adds up the outcomes of all hosts, and the most trips of any of them.
+// Total sums the counts of all hosts; for round trips it takes the maximum.
 func Total(events []Event) (sum Counts) {
 	for _, c := range events[len(events)-1].Hosts {
 		sum.OK, sum.Planned, sum.Changed, sum.Waiting = sum.OK+c.OK, sum.Planned+c.Planned, sum.Changed+c.Changed, sum.Waiting+c.Waiting

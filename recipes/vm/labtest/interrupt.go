@@ -10,8 +10,9 @@ import (
 	"time"
 )
 
-// Interrupt applies recipes, and ends the run when it tells of the moment. It returns all
-// events. A run that was not interrupted, or succeeds all the same, fails the test.
+// Interrupt runs hrun apply, interrupts it when moment matches an event, and
+// returns all events. The test fails if the run is not interrupted, or succeeds
+// anyway.
 func (l *Lab) Interrupt(t testing.TB, moment func(Event) bool, end func(run *exec.Cmd), args ...string) (events []Event) {
 	t.Helper()
 	run := l.Command(t.Context(), append([]string{"apply", "-o", "json"}, args...)...)
@@ -46,7 +47,7 @@ func (l *Lab) Interrupt(t testing.TB, moment func(Event) bool, end func(run *exe
 	return events
 }
 
-// Kill returns what kills a run after a pause.
+// Kill returns a function that kills a run after a pause.
 func Kill(pause time.Duration) func(run *exec.Cmd) {
 	return func(run *exec.Cmd) {
 		time.AfterFunc(pause, func() { _ = run.Process.Kill() }) // it may have ended

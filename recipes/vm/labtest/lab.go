@@ -14,9 +14,8 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// Lab is the machines of an example, made by the command hrun as people run it.
-// They have a name, a port and a directory of their own, so that labs of other
-// tests and of people are not met.
+// Lab holds the machines of an example, created with the hrun command. It has
+// its own name, port and directory, so it does not interfere with other labs.
 type Lab struct {
 	Name      string // of the lab
 	Dir       string // where the inventory, its secrets and the command are
@@ -46,7 +45,7 @@ func Start(t testing.TB, example string, edits ...string) *Lab {
 	return l
 }
 
-// New makes the machines of an example, as Describe has it.
+// New is like [Describe], and creates the machines.
 func New(t testing.TB, example, name, port string, edits ...string) *Lab {
 	t.Helper()
 	l := Describe(t, example, name, port, edits...)
@@ -54,10 +53,10 @@ func New(t testing.TB, example, name, port string, edits ...string) *Lab {
 	return l
 }
 
-// Describe writes the inventory, which is that of the example with further edits
-// made in it, each an old and a new text. The machines that a test makes of it are
-// removed when it ends, and before if a test that was killed has left
-// any. They stay where the variable HRUN_KEEP_LAB is set, until the next test uses the name.
+// Describe writes the example's inventory with edits, given as pairs of old and
+// new text. It removes machines left by a killed test, and removes the lab when
+// the test ends. If HRUN_KEEP_LAB is set, the lab is kept until another test
+// uses its name.
 func Describe(t testing.TB, example, name, port string, edits ...string) *Lab {
 	t.Helper()
 	text, err := os.ReadFile(example)
@@ -83,13 +82,13 @@ func Describe(t testing.TB, example, name, port string, edits ...string) *Lab {
 	return l
 }
 
-// Existing returns a lab that something else makes and removes, with the command hrun of
-// that path.
+// Existing returns a lab that the caller creates and removes; command is the
+// path of hrun.
 func Existing(name, inventory, port, command string) *Lab {
 	return &Lab{Name: name, Dir: filepath.Dir(inventory), Inventory: inventory, Port: port, command: command}
 }
 
-// own is what tells the lab from that of the example.
+// own returns the edits that make the example's inventory unique to this lab.
 func (l *Lab) own() []string {
 	return []string{
 		"lab: hapx", "lab: " + l.Name, "lab: vrrp", "lab: " + l.Name, "22022", l.Port, "22023", l.Port,
@@ -98,8 +97,8 @@ func (l *Lab) own() []string {
 	}
 }
 
-// Edit changes the inventory by pairs of an old and a new text, which must all
-// be found.
+// Edit applies pairs of old and new text to the inventory. Each old text must
+// occur.
 func (l *Lab) Edit(t testing.TB, edits ...string) {
 	t.Helper()
 	text, err := os.ReadFile(l.Inventory)
@@ -149,8 +148,8 @@ func (l *Lab) Command(ctx context.Context, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// patience is how long a run may take that is not stuck: the first one on a
-// machine also makes the image, and others may keep the machine busy.
+// patience is the timeout of a run. It allows for building the image on a busy
+// machine.
 const patience = 30 * time.Minute
 
 // Run runs the command, and returns what it printed and its exit code.

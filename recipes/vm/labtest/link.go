@@ -14,9 +14,8 @@ import (
 // each container.
 const table = "labtest"
 
-// Cut cuts the link between two containers: neither hears anything of the other
-// any more, whatever address that has besides. All other links stay. It is
-// mended when the test ends, if not by Mend before.
+// Cut drops all traffic between two containers, on any address, until Mend is
+// called or the test ends. Other links are unaffected.
 func (l *Lab) Cut(t testing.TB, a, b string) {
 	t.Helper()
 	t.Cleanup(func() { l.Mend(t, a, b) })
@@ -24,8 +23,8 @@ func (l *Lab) Cut(t testing.TB, a, b string) {
 	l.drop(t, b, a)
 }
 
-// drop has one container hear nothing of another. It is told by its MAC
-// address, from which the virtual address is sent too.
+// drop makes one container ignore another. It matches the MAC address, which
+// also covers the VIP.
 func (l *Lab) drop(t testing.TB, here, there string) {
 	t.Helper()
 	nic := strings.Fields(l.inside(t, here, "ip", "-o", "-4", "route", "get", l.Host(t, there).Address.Addr().String()))
@@ -36,7 +35,7 @@ func (l *Lab) drop(t testing.TB, here, there string) {
 	l.inside(t, here, "nft", "add rule netdev "+table+" input ether saddr "+after(link, "link/ether")+" drop")
 }
 
-// Mend mends the links of two containers that were cut.
+// Mend restores the links that Cut has cut.
 func (l *Lab) Mend(t testing.TB, machines ...string) {
 	t.Helper()
 	for _, m := range machines {

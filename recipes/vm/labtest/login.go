@@ -11,10 +11,9 @@ import (
 	"github.com/hrun-dev/hrun/recipes/sshca"
 )
 
-// Login makes a key for ssh, with a certificate for users of the machines that
-// trust the authority "ssh-ca" of the inventory in dir. It returns the path of
-// the private key, which ssh finds the certificate beside. Both are made anew
-// every time, and count for a day.
+// Login creates a new SSH key with a one-day certificate for the users, signed
+// by the CA "ssh-ca" of the inventory in dir. It returns the path of the
+// private key; the certificate is next to it.
 func Login(dir string, users ...string) (key string, err error) {
 	store := secrets.New(filepath.Join(dir, ".hrun/secrets"), false)
 	authority, err := sshca.Kept(store, "ssh-ca")

@@ -12,8 +12,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
 )
 
-// Addresses returns those of a container, asked from outside: so it also answers for one
-// that is cut off.
+// Addresses returns a container's addresses. It reads them from outside, so it
+// works during a partition.
 func (l *Lab) Addresses(machine string) (all []netip.Prefix, err error) {
 	var addresses []net.Addr
 	err = l.within(machine, func() error {
@@ -28,7 +28,8 @@ func (l *Lab) Addresses(machine string) (all []netip.Prefix, err error) {
 	return all, err
 }
 
-// within runs do in the network of a container, without what it starts as goroutines.
+// within runs do in a container's network namespace. Goroutines that it starts
+// run outside.
 func (l *Lab) within(machine string, do func() error) error {
 	done := make(chan error)
 	go func() {

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// On runs a script as root on a machine, by OpenSSH and not by hrun, so that
-// what a test sees does not depend on what it tests. It must succeed.
+// On runs a script, which must succeed, as root on a machine. It uses OpenSSH,
+// so that observations do not depend on the code under test.
 func (l *Lab) On(t testing.TB, machine, script string) string {
 	t.Helper()
 	out, err := l.Try(t, machine, script)
@@ -21,7 +21,7 @@ func (l *Lab) On(t testing.TB, machine, script string) string {
 	return out
 }
 
-// Try is as On, for a script that may fail.
+// Try is like On, for a script that may fail.
 func (l *Lab) Try(t testing.TB, machine, script string) (string, error) {
 	t.Helper()
 	// The connection is kept for a while, but not through a crash: the keepalives end it.

@@ -11,14 +11,13 @@ import (
 
 var _ lab.Crasher = Provider{}
 
-// Crash kills all processes of a container, and its keeper before they could
-// be looked after.
+// Crash kills all processes of a container, and its keeper before it can react.
 func (Provider) Crash(l lab.Lab, m lab.Machine) tasks.Task {
 	return hypervisor.Crashed{Lab: l.Name, Machine: m.Name, Cut: outsides(l, m)}
 }
 
-// Start boots a container whose root is there. One that runs and has lost a
-// link, as in a crash that was interrupted, is crashed to the end first.
+// Start boots an existing container. If an interrupted crash left it running
+// without a link, Start completes the crash first.
 func (Provider) Start(l lab.Lab, m lab.Machine) sh.Script {
 	r := running(l, m)
 	return hypervisor.With(hypervisor.Tree+`group=$tree/machine/$machine

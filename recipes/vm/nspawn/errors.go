@@ -6,20 +6,20 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/internal/provider"
 )
 
-// CannotError says that a machine cannot run containers, and what would help.
+// CannotError lists what the hypervisor lacks to run containers.
 type CannotError struct {
-	Missing  []string // in words
-	Packages []string // Debian packages that have some of it
+	Missing  []string // descriptions for the user
+	Packages []string // Debian packages that provide some of them
 }
 
 func (e *CannotError) Error() string {
 	return provider.Missing(e.Missing, e.Packages) + "; or use your own machines: set provider: existing under all: vars: vm: and point ansible_host at them"
 }
 
-// ChangedError says that a machine exists and is described differently now.
+// ChangedError reports that an existing machine's settings have changed.
 type ChangedError struct {
 	Machine   string
-	Was, Want string // one difference a line
+	Was, Want string // one difference per line
 }
 
 func (e *ChangedError) Error() string {

@@ -13,10 +13,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Image is a root file system that machines begin with. It is never changed:
-// another description is another image.
+// Image builds a base root file system. Images are immutable: different
+// settings give a different image.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Image struct {
 	Cache   string // directory for all images
 	Release image.Release

@@ -10,16 +10,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// keeper returns the script that keeps a machine running. It runs in a mount
-// namespace of its own: what it mounts is gone when it and the machine are,
-// however they ended. Each boot plugs the machine in anew, since ifupdown
-// removes interfaces with a dot in their name, which it takes for VLANs, and
-// since a crash must not leave an address behind. A machine that ends with
-// status 133 has asked for a reboot (systemd-nspawn(1)). A container outlives
-// an nspawn that was killed, so that the keeper kills it before it ends itself.
-// The kernel's parameters for the network can be set in it, as those of a
-// machine can: they are those of its own network namespace. For that nspawn
-// leaves out of /sys what it does not know to be of use, such as the modules.
+// keeper returns the script that supervises a machine. It runs in a private
+// mount namespace, so its mounts go away however it ends.
+//
+// Each boot recreates the machine's links, because ifupdown removes interfaces
+// with a dot in their name as VLANs, and a crash must not leave an address
+// behind. Exit status 133 requests a reboot (systemd-nspawn(1)). A container
+// outlives a killed nspawn, so the keeper kills it before exiting.
+//
+// The container can set the sysctls of its own network namespace. In return,
+// nspawn omits parts of /sys, such as the modules.
 func keeper(l lab.Lab, m lab.Machine) sh.Script {
 	dir := l.MachineDir(m.Name)
 	repository := imageOf(l).repository(nil).Dir()

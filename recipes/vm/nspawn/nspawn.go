@@ -1,8 +1,8 @@
-// Package nspawn makes machines as containers of systemd-nspawn: each has a
-// systemd of its own, its own network and a root file system that begins as a
-// view of an image that all share. They boot in about two seconds and need no
-// virtualisation, but share the hypervisor's kernel: they cannot load modules,
-// and have the network devices that it has.
+// Package nspawn creates machines as systemd-nspawn containers. Each has its
+// own systemd, its own network, and an overlay on a shared image. They boot in
+// about two seconds and need no hardware virtualization, but share the
+// hypervisor's kernel: they cannot load modules, and are limited to its types
+// of network device.
 package nspawn
 
 import (
@@ -24,8 +24,8 @@ type Provider struct{}
 
 var _ lab.Provider = Provider{}
 
-// Check refuses what a container has not: disks, and networks that lead out of
-// the lab. CPUs and memory are the hypervisor's, and not bounded.
+// Check rejects what containers do not support: disks, and networks that leave
+// the lab. CPUs and memory are shared with the hypervisor, without limits.
 func (Provider) Check(l lab.Lab) error {
 	var faults *multierror.Error
 	if err := imageOf(l).Release.Check(); err != nil {
@@ -50,8 +50,8 @@ func (Provider) Check(l lab.Lab) error {
 // OwnKernel returns false: containers have the hypervisor's.
 func (Provider) OwnKernel() bool { return false }
 
-// Prepare makes the image, the packages and the network. The image's own
-// cloud-init judges what somebody has written for it.
+// Prepare creates the image, the package repository and the network. It
+// validates user-supplied user-data with the image's cloud-init.
 func (Provider) Prepare(l lab.Lab) []tasks.Task {
 	network := hypervisor.Network{Lab: l.Name}
 	for _, n := range l.Networks {

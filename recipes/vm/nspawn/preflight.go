@@ -23,19 +23,19 @@ var programs = []struct{ name, pkg string }{
 	{"systemd-nspawn", "systemd-container"},
 }
 
-// Preflight finds out whether this machine can run these containers. It changes
-// nothing: what is missing is an error that names all of it.
+// Preflight checks that the hypervisor can run the containers. It changes
+// nothing, and fails with a list of everything that is missing.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Preflight struct {
 	State string // directory that the machines' roots will be in
 	Image Image
 	Room  hypervisor.Room
 }
 
-// What there is room for before anything is made, in MiB: what the image and
-// its packages take up while they are made, and what a machine adds to the
-// image once a cluster is on it.
+// Required disk space in MiB: the peak while building the image and the
+// repository, and the growth of a machine that runs a cluster.
 const (
 	roomOfImage      = 700
 	roomOfRepository = 200

@@ -10,24 +10,24 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Ready waits for a machine: its systemd has nothing more to start, cloud-init
-// is done, and sshd listens. Of one that may boot once more at the end of that
-// it waits for sshd alone, because it could be down again when it is looked at.
+// Ready waits until systemd has finished starting, cloud-init is done, and sshd
+// is listening. If the machine may reboot at that point, it waits only for
+// sshd.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Ready struct {
 	Lab, Machine string
-	Log          string // of the console, for who wants to know why it is not
+	Log          string // path of the console log, for error messages
 	Reboots      bool
 }
 
 func (r Ready) String() string { return "machine " + r.Machine + " is ready" }
 
-// look defines a function that prints "ready", "not ready", or what cloud-init
-// says that went wrong. A machine that is on its way is "not ready" whatever
-// it does just then, so that the probe prints the same until it is. Looking
-// goes through /proc: opening a connection would leave a line in its journal.
-// Of /proc/net/tcp, 0016 is port 22 and 0A a listener.
+// look defines a function that prints "ready", "not ready", or cloud-init's
+// error. The output stays the same throughout the boot. It reads /proc, because
+// a connection would show up in the journal. In /proc/net/tcp, 0016 is port 22
+// and 0A means listening.
 const look sh.Script = `look() {
 	leaders=$tree/machine/$machine/payload/init.scope/cgroup.procs
 	leader=
@@ -67,14 +67,13 @@ func (r Ready) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// crowded is the script that says whether there may be too many containers for
-// one more to boot: they all are root's, and each keeps 8 inotify instances, of
-// which a user has 128 unless inotify(7)'s max_user_instances says otherwise.
+// crowded reports whether inotify instances may have run out. Each container
+// uses 8 of root's, and max_user_instances defaults to 128 (inotify(7)).
 const crowded = `limit=$(cat /proc/sys/fs/inotify/max_user_instances)
 		used=$(find /proc/[0-9]*/fd -lname anon_inode:inotify 2>/dev/null | wc -l)
 		[ $((used + 8)) -lt "$limit" ] || echo "about $used of $limit inotify instances are in use, and each container needs 8: remove other labs, or raise the sysctl fs.inotify.max_user_instances" >&2`
 
-// wait looks for a minute at most, and no longer than the machine is on.
+// wait polls for up to a minute, or until the machine stops.
 func (r Ready) wait() sh.Script {
 	return hypervisor.With(hypervisor.Tree+look+`group=$tree/machine/$machine
 tries=0

@@ -13,17 +13,18 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Root is what a machine has of its own: what it changes in the image, with
-// the seed put there before its first boot.
+// Root creates a machine's writable overlay on the image, with the seed for its
+// first boot.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Root struct {
 	Lab, Machine string
 	Dir          string // of the machine
 	Image        string // root of the image
-	Links        string // as described, for people: "enp0s3.41 192.168.4.21/27"
+	Links        string // for display: "enp0s3.41 192.168.4.21/27"
 	Seed         cloudinit.Seed
-	Remake       bool // make the machine anew if its description changed
+	Remake       bool // recreate the machine if its description changed
 }
 
 var _ tasks.Secretive = Root{}
@@ -45,11 +46,11 @@ func root(l lab.Lab, m lab.Machine) Root {
 
 func (r Root) String() string { return "root of machine " + r.Machine }
 
-// Secrets returns those of the seed.
+// Secrets returns the secrets of the seed.
 func (r Root) Secrets() []sh.Secret { return r.Seed.Secrets() }
 
-// description is what a machine is made from. It is kept beside the root, and
-// written last, so that it also says that all is there.
+// description lists what the machine is created from. It is written last, so it
+// also marks the root as complete.
 func (r Root) description() string {
 	return fmt.Sprintf("image %s\nlinks %s\nseed %s\n", path.Base(path.Dir(r.Image)), r.Links, r.Seed.Digest())
 }
@@ -60,8 +61,8 @@ func (r Root) Probe() sh.Script {
 [ ! -e "$dir/description" ] || cat "$dir/description"`, "dir", r.Dir)
 }
 
-// Plan makes the root if there is none or it never booted, and refuses to
-// make one anew that holds data, unless that is allowed.
+// Plan creates the root if it is missing or has never booted. It recreates a
+// used one only if Remake is set.
 func (r Root) Plan(got string) (c tasks.Change, err error) {
 	state, was, _ := strings.Cut(got, "\n")
 	if state != "booted" && state != "new" {
@@ -76,8 +77,8 @@ func (r Root) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// make ends the machine if it runs, and begins anew. It writes below the
-// future mount point of the machine, which nothing has mounted then.
+// make stops the machine and recreates its root, which is not mounted at that
+// point.
 func (r Root) make() sh.Script {
 	script := hypervisor.End + `end "$lab/machine/$machine" || exit
 rm -rf --one-file-system "$dir" && mkdir -p "$dir" && chmod 700 "$dir" || exit

@@ -10,9 +10,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Running is a machine switched on. Whether it has booted is for [Ready].
+// Running starts a machine; [Ready] waits for it to boot.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Running struct {
 	Lab, Machine string
 	Dir          string // of the machine

@@ -9,13 +9,13 @@ import (
 
 var _ lab.Crasher = Provider{}
 
-// Crash kills the process of QEMU: the machine, its kernel and what that had
-// not written to a disk yet are gone.
+// Crash kills the QEMU process. Data that the guest has not written to disk is
+// lost.
 func (Provider) Crash(l lab.Lab, m lab.Machine) tasks.Task {
 	return hypervisor.Crashed{Lab: l.Name, Machine: m.Name}
 }
 
-// Start boots a machine whose disks are there.
+// Start boots an existing machine.
 func (Provider) Start(l lab.Lab, m lab.Machine) sh.Script {
 	r := running(l, m)
 	return hypervisor.With(hypervisor.Tree+`group=$tree/machine/$machine

@@ -13,12 +13,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Disks is what a machine has of its own: a disk that begins as a view of the
-// image, and further ones. It is the place, too, where a change is
-// refused that a machine which holds data or is on cannot take, before there is
-// anything done to it.
+// Disks creates a machine's copy-on-write system disk and its additional disks.
+// Before anything is changed, it also rejects changes that would lose data or
+// need a restart.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Disks struct {
 	Lab, Machine string
 	Dir          string // of the machine
@@ -26,7 +26,7 @@ type Disks struct {
 	Seed         string // digest of the seed, see [SeedDisk]
 	Further      []lab.Disk
 	Hardware     string // as described, see [Running]
-	Remake       bool   // make the machine anew if what it is made from changed; further disks of the same name and size are kept
+	Remake       bool   // recreate the machine if its image or seed changed; unchanged additional disks are kept
 	Restart      bool   // the machine may be switched off and on
 }
 
@@ -39,8 +39,8 @@ func disks(l lab.Lab, m lab.Machine) Disks {
 
 func (d Disks) String() string { return "disks of machine " + d.Machine }
 
-// description is what a machine is made from. It is kept beside the disks, and
-// written last, so that it also says that all is there.
+// description lists what the machine is created from. It is written last, so it
+// also marks the disks as complete.
 func (d Disks) description() string {
 	return fmt.Sprintf("image %s\nseed %s\n", d.Origin.disk(), d.Seed)
 }
@@ -48,8 +48,8 @@ func (d Disks) description() string {
 // file returns the name of a further disk, which says its size, too.
 func file(disk lab.Disk) string { return fmt.Sprintf("disk-%s-%d", disk.Name, disk.Size) }
 
-// Probe prints whether the machine has ever been on, whether it is, and with
-// what, its further disks, and its description.
+// Probe prints whether the machine has ever run, whether it is running and with
+// what hardware, its additional disks, and its description.
 func (d Disks) Probe() sh.Script {
 	return hypervisor.With(hypervisor.Tree+`group=$tree/machine/$machine
 `+hypervisor.Alive+`[ "$state" = running ] || state=new
@@ -91,9 +91,8 @@ func parse(got string) (f found, err error) {
 	return f, nil
 }
 
-// Plan makes what is missing. It refuses to make anew, to replace or to remove
-// what may hold data, unless that is allowed, and to change what a machine that
-// is on cannot change.
+// Plan creates missing disks. It discards data only if Remake is set, and
+// allows hardware changes to a running machine only if Restart is set.
 func (d Disks) Plan(got string) (c tasks.Change, err error) {
 	f, err := parse(got)
 	if err != nil {
@@ -142,7 +141,8 @@ func (d Disks) further(c *tasks.Change, f found, free bool) error {
 	return nil
 }
 
-// make ends the machine if it runs, and begins anew. Further disks stay.
+// make stops the machine and recreates its system disk. Additional disks are
+// kept.
 func (d Disks) make() sh.Script {
 	return hypervisor.With(hypervisor.End+`end "$lab/machine/$machine" || exit
 mkdir -p "$dir" && chmod 700 "$dir" && rm -f "$dir/description" "$dir/hardware" "$dir/system" "$dir"/seed-* || exit

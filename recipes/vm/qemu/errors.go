@@ -6,19 +6,18 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/internal/provider"
 )
 
-// CannotError says that a machine cannot run virtual ones, or not from these
-// images, and what would help.
+// CannotError lists what the hypervisor lacks to run virtual machines from
+// these images.
 type CannotError struct {
-	Missing  []string // in words
-	Packages []string // Debian packages that have some of it
+	Missing  []string // descriptions for the user
+	Packages []string // Debian packages that provide some of them
 }
 
 func (e *CannotError) Error() string {
 	return provider.Missing(e.Missing, e.Packages)
 }
 
-// ChangedError says that a machine exists and is to be made from something else
-// now.
+// ChangedError reports that an existing machine's image or seed has changed.
 type ChangedError struct {
 	Machine   string
 	Was, Want string // what differs
@@ -29,7 +28,8 @@ func (e *ChangedError) Error() string {
 		"run recipes/vm/down first, or set remake: true under all: vars: vm:", e.Machine, e.Was, e.Want)
 }
 
-// RunningError says that a machine is on and has other hardware than is wanted.
+// RunningError reports that a running machine's hardware differs from its
+// settings.
 type RunningError struct {
 	Machine   string
 	Was, Want string // what differs; empty if there is only more or less of it
@@ -47,8 +47,8 @@ func orNothing(hardware string) string {
 	return hardware
 }
 
-// DiskError says that a machine has a disk that is not described, or not with
-// that size.
+// DiskError reports that a machine's disk was removed or resized in its
+// settings.
 type DiskError struct {
 	Machine string
 	Disk    string // name and size in MiB, as data-1024

@@ -11,8 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// hardware returns what a machine is switched on with, a thing a line. It is
-// kept beside the disks, for the next run to compare with.
+// hardware describes a machine's hardware, one item per line. It is saved for
+// the next run to compare with.
 func hardware(l lab.Lab, m lab.Machine) string {
 	var b strings.Builder
 	_, _ = fmt.Fprintf(&b, "cpus %d\nmemory %d MiB\n", cmp.Or(m.CPUs, 1), cmp.Or(m.Memory, 1024))
@@ -60,10 +60,9 @@ const (
 // mostDisks is how many further disks there are slots for.
 const mostDisks = 31 - slotOfFurther + 1
 
-// arguments returns those of QEMU. Slots are named after their number only where
-// the firmware gives the kernel no other names for them, which it does for
-// devices to be plugged while the machine is on. A system disk is safe from
-// everything but a crash of the hypervisor.
+// arguments returns QEMU's arguments. Interfaces are named by slot number only
+// if the firmware provides no other names, which it does for hotplug slots. The
+// system disk survives everything except a hypervisor crash.
 func arguments(l lab.Lab, m lab.Machine) sh.Script {
 	from := originOf(l, m)
 	args := []string{

@@ -9,11 +9,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Image is a disk that is built: one file system of 8 GiB, of which the file
-// takes up what is in use. Its kernel, the initial RAM disk for it and its list
-// of packages are beside it.
+// Image builds a sparse disk image with one 8 GiB file system. The kernel,
+// initrd and package list are stored next to it.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Image struct{ Origin }
 
 func (i Image) String() string { return "disk image of " + i.Release.Suite }
@@ -41,10 +41,9 @@ mke2fs -q -t ext4 -L root -E lazy_itable_init=0 -d . "$image/disk.new" >&2 && cd
 rm -rf --one-file-system "$image/new" && mv "$image/disk.new" "$image/disk"`, "image", i.Dir())
 }
 
-// bootstrap makes the root file system. Emulated processors are slow, so that
-// documentation is left out, as in images of containers, and so is all that
-// dpkg does for the case that the power fails. What is needed to mount the disk
-// is all that the initial RAM disk has: the rest of the drivers is there then.
+// bootstrap builds the root file system. Emulation is slow, so it omits
+// documentation and disables dpkg's syncing. The initrd has only the drivers
+// needed to mount the disk.
 func bootstrap(r image.Release) sh.Script {
 	return r.Bootstrap(packages(r), options()...)
 }

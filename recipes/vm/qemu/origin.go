@@ -10,10 +10,11 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 )
 
-// Origin is what the disk of a machine begins as. It is never changed: another
-// description is another one.
+// Origin is the base image of a machine's disk. It is immutable: different
+// settings give a different image.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Origin struct {
 	Cache   string // directory for all images
 	Release image.Release

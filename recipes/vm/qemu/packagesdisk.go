@@ -10,13 +10,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// PackagesDisk is the repository of an image, as a disk that machines have at
-// /srv/repo. A machine that is on has the one from when it was switched on:
-// what is added is there for it once it is switched off and on.
+// PackagesDisk packs an image's repository into a disk that machines mount at
+// /srv/repo. A running machine sees new packages only after a power cycle.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type PackagesDisk struct {
-	Name     string // of the image, for people
+	Name     string // display name of the image
 	Image    string // directory of the image and of what belongs to it
 	Packages []string
 }
@@ -28,7 +28,7 @@ func (p PackagesDisk) Probe() sh.Script {
 	return hypervisor.With(`[ ! -e "$names" ] || cat "$names"`, "names", path.Join(p.Image, "packages.names"))
 }
 
-// Plan makes the disk anew if a package is missing.
+// Plan rebuilds the disk if a package is missing.
 func (p PackagesDisk) Plan(got string) (c tasks.Change, err error) {
 	have := strings.Fields(got)
 	want := slices.Concat(have, p.Packages)

@@ -23,19 +23,19 @@ var builders = map[string]string{
 	"apt-ftparchive": "apt-utils", "apt-get": "apt", "mke2fs": "e2fsprogs", "mmdebstrap": "mmdebstrap",
 }
 
-// Preflight finds out whether this machine can run these virtual ones. It
-// changes nothing: what is missing is an error that names all of it.
+// Preflight checks that the hypervisor can run the virtual machines. It changes
+// nothing, and fails with a list of everything that is missing.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Preflight struct {
 	Built []Origin // images to be built
 	Bases []string // paths of images that are given
 	Room  hypervisor.Room
 }
 
-// What there is room for before anything is made, in MiB: what the image and
-// its packages take up while they are made, and what a machine adds to the
-// image once a cluster is on it.
+// Required disk space in MiB: the peak while building the image and the
+// repository, and the growth of a machine that runs a cluster.
 const (
 	roomOfImage      = 1100
 	roomOfRepository = 200

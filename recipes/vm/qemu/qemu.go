@@ -1,13 +1,12 @@
-// Package qemu makes virtual machines with QEMU: by KVM where it carries the
-// image's kernel, which is tried, and otherwise by emulation, at about a tenth
-// of the speed. A machine is a disk that begins as a view of an image, further
-// disks, a seed that cloud-init finds on a disk, and a process in the network
-// namespace of its lab, from which nothing leads out.
+// Package qemu creates virtual machines with QEMU. It uses KVM if a trial boot
+// of the image succeeds, and otherwise emulation, which is about ten times
+// slower. A machine consists of a copy-on-write disk backed by an image, any
+// additional disks, a cloud-init seed disk, and a process in the lab's isolated
+// network namespace.
 //
-// The network interfaces of a machine are in the PCI slots that their names
-// say, so that they are called as in VirtualBox: enp0s3, enp0s8 and so on.
-// Networks whose interfaces are VLANs of one parent share it, and a bridge
-// that does not look at tags.
+// Network adapters are placed in the PCI slots that give them the same names as
+// in VirtualBox: enp0s3, enp0s8 and so on. VLANs with the same parent share one
+// adapter, and a bridge that ignores tags.
 package qemu
 
 import (
@@ -29,8 +28,8 @@ type Provider struct{}
 
 var _ lab.Provider = Provider{}
 
-// Check refuses images that are not to be had, networks that lead out of the
-// lab, and interfaces that no slot has.
+// Check rejects unsupported images, networks that leave the lab, and interface
+// names that match no PCI slot.
 func (Provider) Check(l lab.Lab) error {
 	var faults *multierror.Error
 	for _, n := range l.Networks {
@@ -57,7 +56,7 @@ func (Provider) Check(l lab.Lab) error {
 	return faults.ErrorOrNil()
 }
 
-// checkBase refuses what is no path of a file.
+// checkBase returns an error unless base is an absolute file path.
 func checkBase(base string) error {
 	if !path.IsAbs(base) || path.Clean(base) != base || strings.ContainsFunc(base, func(r rune) bool { return r < ' ' }) {
 		return fmt.Errorf("image %q is not the absolute path of a disk image on the hypervisor", base)
@@ -68,8 +67,8 @@ func checkBase(base string) error {
 // OwnKernel returns true.
 func (Provider) OwnKernel() bool { return true }
 
-// Prepare makes the images with their packages, finds out how they can be run,
-// and makes the network.
+// Prepare builds the images and their repositories, tests KVM, and creates the
+// network.
 func (Provider) Prepare(l lab.Lab) []tasks.Task {
 	images := images(l)
 	prepare := []tasks.Task{preflight(l, images), image.CacheIn(l.Cache)}

@@ -11,20 +11,20 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Ready waits for a machine to boot, as far as that can be seen from outside:
-// its console asks for a login, or, of a given image, which may have no console,
-// it has sent something to a network. Whether it has configured itself can be
-// asked when one is logged in.
+// Ready waits until the console shows a login prompt or, for a user-supplied
+// image, which may have no console, until the machine sends network traffic. It
+// does not wait for cloud-init.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Ready struct {
 	Lab, Machine string
 	Dir          string // of the machine
 	Origin       Origin
-	Taps         []string // what bridges have for it, if what it sends counts
+	Taps         []string // tap interfaces whose traffic shows that the machine has booted
 
-	// Limit is how long it may take, in seconds; 0 means a minute by KVM and
-	// five minutes where it is emulated.
+	// Limit is the timeout in seconds; 0 means one minute with KVM, and five with
+	// emulation.
 	Limit int
 }
 
@@ -67,7 +67,8 @@ func (r Ready) script(script sh.Script) sh.Script {
 		"taps", strings.Join(r.Taps, " "), "image", r.Origin.Dir(), "disk", r.Origin.disk())
 }
 
-// Probe looks once. A machine that is off is not ready, whatever it said.
+// Probe checks once. A stopped machine is not ready, regardless of its console
+// log.
 func (r Ready) Probe() sh.Script {
 	return r.script(hypervisor.Alive + `if [ "$state" = running ]; then look; else echo "not ready"; fi`)
 }
@@ -78,9 +79,8 @@ func (r Ready) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// wait looks until the time is over, and no longer than the machine is on or
-// has something to boot. What the console shows of colours and cursors is left
-// out.
+// wait polls until the timeout, or until the machine stops or finds nothing to
+// boot. It strips escape sequences from the console log.
 func (r Ready) wait() sh.Script {
 	byKVM, emulated := cmp.Or(r.Limit, limitByKVM), cmp.Or(r.Limit, limitEmulated)
 	return r.script(sh.Script(fmt.Sprintf(`limit=%d

@@ -11,16 +11,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Running is a machine switched on. Whether it has booted is for [Ready]. It is
-// one process of QEMU, which stays when the machine reboots, and ends when it is
-// shut down from within.
+// Running starts a machine; [Ready] waits for it to boot. The QEMU process
+// survives reboots, and exits when the guest shuts down.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Running struct {
 	Lab, Machine string
 	Dir          string // of the machine
 	Origin       Origin
-	Hardware     string    // what the machine is switched on with, a thing a line
+	Hardware     string    // hardware description, one item per line
 	Plug         sh.Script // connects it with its networks, before it is switched on
 	Arguments    sh.Script // of QEMU, besides those for the acceleration
 }
@@ -43,8 +43,8 @@ acceleration && `+hypervisor.Alive+`echo "$state"
 		"lab", r.Lab, "machine", r.Machine, "dir", r.Dir, "image", r.Origin.Dir(), "disk", r.Origin.disk())
 }
 
-// Plan switches the machine on, and off before if it has other hardware than is
-// described. [Disks] has refused that where it is not allowed.
+// Plan starts the machine, shutting it down first if its hardware has changed.
+// [Disks] fails earlier if that is not allowed.
 func (r Running) Plan(got string) (c tasks.Change, err error) {
 	parts := strings.SplitN(got, "\n", 3)
 	if len(parts) != 3 || parts[1] != "running" && parts[1] != "stopped" {
@@ -63,14 +63,13 @@ func (r Running) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// start ends whatever is left of the machine and starts QEMU, detached from
-// everything that the caller has open. Paths are relative to the directory of
-// the machine: the socket of the monitor may have at most 107 bytes (unix(7)).
-// An emulated processor needs no five levels of page tables, which it would walk
-// slowly, and there is nothing to gain from its speculation. It has the time
-// stamp counter of the real one, twice whose speed is called bogomips; a kernel
-// that measures it while others are at work has a clock that may be many times
-// too fast.
+// start kills any leftover processes and starts QEMU, detached from the caller.
+// Paths are relative to the machine's directory, because the monitor's socket
+// path is limited to 107 bytes (unix(7)).
+//
+// Under emulation, five-level paging is slow and speculation mitigations are
+// pointless. The guest is given the TSC frequency (half the host's bogomips),
+// because calibrating it under load can make the clock many times too fast.
 func (r Running) start() sh.Script {
 	return hypervisor.With(hypervisor.Tree+hypervisor.Join+hypervisor.End+acceleration+`end "$lab/machine/$machine" && cd "$dir" || exit
 `+r.Plug+`case $(acceleration) in
@@ -99,8 +98,8 @@ done`, "lab", r.Lab, "machine", r.Machine, "dir", r.Dir, "namespace", hypervisor
 		"image", r.Origin.Dir(), "disk", r.Origin.disk(), "hardware", r.Hardware)
 }
 
-// shutDown has the machine shut itself down, as by its power button. One that
-// does not in two minutes is switched off.
+// shutDown presses the power button, and forces the machine off after two
+// minutes.
 func shutDown(r Running) sh.Script {
 	return hypervisor.With(hypervisor.Tree+`group=$tree/machine/$machine
 cd "$dir" && echo system_powerdown | socat - UNIX-CONNECT:monitor >/dev/null || exit

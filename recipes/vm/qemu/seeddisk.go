@@ -13,11 +13,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// SeedDisk is the seed of a machine as a disk, for nobody but root to read. The
-// name of its file tells seeds apart; [Disks] removes the one of a machine that
-// is made anew.
+// SeedDisk writes a machine's seed as a disk that only root can read. The file
+// name identifies the seed; [Disks] removes the file when it recreates the
+// machine.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type SeedDisk struct {
 	Machine string
 	Dir     string // of the machine
@@ -28,7 +29,7 @@ var _ tasks.Secretive = SeedDisk{}
 
 func (s SeedDisk) String() string { return "seed of machine " + s.Machine }
 
-// Secrets returns those of the seed.
+// Secrets returns the secrets of the seed.
 func (s SeedDisk) Secrets() []sh.Secret { return s.Seed.Secrets() }
 
 // seedFile returns the name of the disk's file.

@@ -9,13 +9,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Trial finds out whether KVM carries an image on this hypervisor: a device
-// /dev/kvm says little where the hypervisor is a virtual machine itself. The
-// image is booted once, without any change to it, and the result kept beside it
-// for this kernel and processor. Where there is no such device, or the boot does
-// not come far enough in time, machines are emulated.
+// Trial tests whether KVM can boot an image, since /dev/kvm alone proves little
+// under nested virtualization. It boots the image once without modifying it,
+// and caches the result for this kernel and CPU. If the device is missing or
+// the boot times out, machines are emulated.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Trial struct {
 	Origin
 	Device string // of KVM; empty means /dev/kvm

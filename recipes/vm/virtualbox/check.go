@@ -27,7 +27,7 @@ const (
 	mostDisks  = 29 // a SATA controller has 30 ports
 )
 
-// Check returns an error for all that a machine of VirtualBox cannot be.
+// Check returns an error for any setting that VirtualBox does not support.
 func (Provider) Check(l lab.Lab) error {
 	var faults *multierror.Error
 	fault := func(format string, args ...any) {
@@ -61,8 +61,8 @@ func (Provider) Check(l lab.Lab) error {
 	return faults.ErrorOrNil()
 }
 
-// checkMachine returns what a machine cannot be. Owners are the machines that
-// have a hardware address already.
+// checkMachine validates a machine. owners maps the MAC addresses in use to
+// their machines.
 func checkMachine(l lab.Lab, m lab.Machine, owners map[string]string) (faults []error) {
 	fault := func(format string, args ...any) { faults = append(faults, fmt.Errorf(format, args...)) }
 	switch base := l.ImageOf(m).Base; {

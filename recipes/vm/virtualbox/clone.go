@@ -11,16 +11,17 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Clone is a machine registered with VirtualBox, a full clone of another one,
-// with its mark. What it has besides is for [Machine].
+// Clone registers a full clone of a base machine, and marks it as hrun's.
+// [Machine] configures it.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Clone struct {
 	Lab, Machine string
 	Base         string // machine that it is a clone of
 	Seed         string // digest of its seed, with which it configured itself
 	Dir          string // of the machine
-	Remake       bool   // make it anew, with the loss of its data, if base or seed are others now
+	Remake       bool   // recreate it, losing its data, if the base or seed has changed
 }
 
 func clone(l lab.Lab, m lab.Machine) Clone {
@@ -37,9 +38,9 @@ func (c Clone) description() string {
 	return c.uuid() + " base " + c.Base + " seed " + c.Seed
 }
 
-// Probe prints the marks of the machine. If there is none, it prints who else
-// has its name, and what is in its directory: the file "making" is there while
-// it is being made.
+// Probe prints the machine's markers. If the machine is missing, it prints any
+// other machine with its name, and lists its directory, where the file "making"
+// marks an unfinished clone.
 func (c Clone) Probe() sh.Script {
 	return hypervisor.With(look+`if look getextradata "$uuid" enumerate; then
 	echo machine
@@ -55,7 +56,7 @@ fi
 [ ! -e "$dir/making" ] || echo making`, "uuid", c.uuid(), "machine", c.Machine, "dir", c.Dir)
 }
 
-// Plan clones the machine, or finishes what a run that was killed has begun.
+// Plan clones the machine, or completes an interrupted clone.
 func (c Clone) Plan(got string) (change tasks.Change, err error) {
 	is := map[string]string{}
 	for line := range strings.Lines(got) {
@@ -95,9 +96,8 @@ func (c Clone) script(s sh.Script) sh.Script {
 	return hypervisor.With(s, "lab", c.Lab, "machine", c.Machine, "uuid", c.uuid(), "base", c.Base, "dir", c.Dir, "folder", path.Dir(c.Dir), "description", c.description())
 }
 
-// settle defines a function that waits until nothing is written any more to
-// what a run that was killed has begun to make: VirtualBox copies disks in a
-// process of its own.
+// settle defines a function that waits until an interrupted clone is no longer
+// being written, since VirtualBox copies disks in a separate process.
 const settle sh.Script = `settle() {
 	[ -e "$dir/making" ] || return 0
 	tries=0

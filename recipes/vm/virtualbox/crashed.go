@@ -12,18 +12,18 @@ import (
 
 var _ lab.Crasher = Provider{}
 
-// Crash pulls the machine's plug.
+// Crash powers the machine off without a shutdown.
 func (Provider) Crash(l lab.Lab, m lab.Machine) tasks.Task {
 	return Crashed{Lab: l.Name, Machine: m.Name}
 }
 
-// Start starts the machine without a window.
+// Start starts the machine headless.
 func (Provider) Start(l lab.Lab, m lab.Machine) sh.Script { return machine(l, m).switchOn("").Do }
 
-// Crashed is a machine whose plug has been pulled: it is off, and nothing in it
-// had a chance to shut down.
+// Crashed powers a machine off without a shutdown.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Crashed struct{ Lab, Machine string }
 
 func (c Crashed) String() string { return "machine " + c.Machine + " crashed" }
@@ -33,7 +33,7 @@ func (c Crashed) Probe() sh.Script {
 	return hypervisor.With(state+`state "$uuid"`, "uuid", UUID(c.Lab, c.Machine))
 }
 
-// Plan pulls the plug of a machine that is on, or on its way.
+// Plan powers the machine off if it is running or changing state.
 func (c Crashed) Plan(got string) (change tasks.Change, err error) {
 	switch was := strings.TrimSpace(got); was {
 	case "":

@@ -16,8 +16,8 @@ func (m Machine) disk(d lab.Disk) string { return m.Dir + "/" + d.Name + ".vdi" 
 
 func megabytes(n int) string { return strconv.Itoa(n) + " MiB" }
 
-// differDisks makes disks that are not there, makes larger what is too small,
-// and attaches what is not attached. None is made smaller, none is removed.
+// differDisks creates, grows and attaches disks. It never shrinks or removes
+// one.
 func (m Machine) differDisks(was info, got string) ([]tasks.Step, error) {
 	var c tasks.Change
 	sizes := map[string]int{}

@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// CannotError says that machines cannot be made on this hypervisor, and what
-// would help.
+// CannotError lists what prevents creating machines on the hypervisor.
 type CannotError struct{ Missing []string } // in words
 
 func (e *CannotError) Error() string { return strings.Join(e.Missing, "; ") }
 
-// TakenError says that there is a machine of a name that hrun did not make.
+// TakenError reports that the name is used by a machine that hrun did not
+// create.
 type TakenError struct {
 	Machine string
 	UUID    string // that it has
@@ -22,16 +22,15 @@ func (e *TakenError) Error() string {
 	return fmt.Sprintf("VirtualBox already has a machine %s, {%s}, that hrun did not create for this lab; rename it, or the host in the inventory", e.Machine, e.UUID)
 }
 
-// LeftError says that there are files of a machine that VirtualBox does not
-// know, and that may hold data.
+// LeftError reports leftover files of an unregistered machine, which may hold
+// data.
 type LeftError struct{ Machine, Dir string }
 
 func (e *LeftError) Error() string {
 	return fmt.Sprintf("%s holds files of %s, which is no longer registered in VirtualBox: run VBoxManage registervm %s/%s.vbox; or to discard them, run recipes/vm/down or set remake: true under all: vars: vm:", e.Dir, e.Machine, e.Dir, e.Machine)
 }
 
-// ChangedError says that a machine exists and is described differently now, in
-// what only a new machine can have.
+// ChangedError reports a change that requires recreating the machine.
 type ChangedError struct {
 	Machine   string
 	Was, Want string
@@ -41,8 +40,7 @@ func (e *ChangedError) Error() string {
 	return fmt.Sprintf("%s was created as %q but is now configured as %q; recreating it would lose its data: run recipes/vm/down first, or set remake: true under all: vars: vm:", e.Machine, e.Was, e.Want)
 }
 
-// OnError says that a machine differs in what can be changed only while it is
-// off.
+// OnError reports a change that requires the machine to be off.
 type OnError struct {
 	Machine string
 	State   string // as VirtualBox calls it
@@ -57,8 +55,8 @@ func (e *OnError) Error() string {
 	return what + "shut it down first, or let hrun restart it: set restart: true under all: vars: vm:"
 }
 
-// ControllerError says that a machine has no controller for what is to be
-// attached to it, or that another medium is in its place.
+// ControllerError reports that a storage controller is missing, or that a slot
+// is occupied.
 type ControllerError struct {
 	Machine string
 	Want    string // "IDE" or "SATA"
@@ -73,15 +71,15 @@ func (e *ControllerError) Error() string {
 	return fmt.Sprintf("%s has %s at %s, which the seed needs; free that slot in the base machine", e.Machine, e.Has, e.Slot)
 }
 
-// ChipsetError says that the adapters of a machine are in other PCI slots than
-// the names of their interfaces take for granted.
+// ChipsetError reports that a machine's chipset puts its adapters in unexpected
+// PCI slots, which changes the interface names.
 type ChipsetError struct{ Machine, Has string }
 
 func (e *ChipsetError) Error() string {
 	return fmt.Sprintf("%s has the chipset %s, so its interfaces are not named enp0s3 and so on: run VBoxManage modifyvm BASE --chipset piix3 on the base machine, and recreate this one", e.Machine, e.Has)
 }
 
-// ShrinkError says that a disk is larger than it is described.
+// ShrinkError reports that a disk is larger than its configured size.
 type ShrinkError struct {
 	Machine, Disk string
 	Has, Want     int // MiB
@@ -91,8 +89,8 @@ func (e *ShrinkError) Error() string {
 	return fmt.Sprintf("disk %s of %s has %d MiB but is configured with %d; hrun never shrinks a disk", e.Disk, e.Machine, e.Has, e.Want)
 }
 
-// InterfaceError says that a host-only interface cannot be what a network
-// needs.
+// InterfaceError reports that a host-only interface cannot have the required
+// name or address.
 type InterfaceError struct {
 	Interface string
 	Has, Want netip.Prefix

@@ -8,7 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// videoMemory is what the machines of the documents have, in MiB.
+// videoMemory is each machine's video memory, in MiB.
 const videoMemory = 33
 
 // com1 is how VirtualBox shows the first serial port.

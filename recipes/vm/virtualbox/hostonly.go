@@ -12,10 +12,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// HostOnly is a host-only interface of the hypervisor. It is made if it is not
-// there, and only what hrun has made is given another address.
+// HostOnly creates a host-only interface if it is missing. It changes the
+// address only of an interface that hrun created.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type HostOnly struct {
 	Lab       string
 	State     string       // directory of all labs, where it is noted who made the interface and who uses it
@@ -41,9 +42,8 @@ printf '%s\n' "$said" | awk '$1 == "Name:" { name = $2 } $1 == "IPAddress:" { ad
 [ ! -e "$used" ] || echo used`, "made", made(h.State, h.Interface), "used", used(h.State, h.Lab, h.Interface))
 }
 
-// Plan makes the interface and gives it its address. VirtualBox names
-// interfaces itself, by the first number that is free: another name than that
-// cannot be had.
+// Plan creates the interface and sets its address. VirtualBox always uses the
+// first free number, so no other name can be created.
 func (h HostOnly) Plan(got string) (c tasks.Change, err error) {
 	was, there := netip.Prefix{}, false
 	var names, notes []string

@@ -12,14 +12,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Machine is what a machine that is there consists of: CPUs, memory, adapters,
-// the disk with its seed and further disks; and it is on. Whether it has booted
-// is for [Ready].
+// Machine configures the CPUs, memory, adapters, seed and additional disks of
+// an existing machine, and starts it; [Ready] waits for it to boot.
 //
-// What it has besides, such as disks that are not described, is left alone.
-// Most of it can be changed only while the machine is off.
+// Anything else, such as unlisted disks, is left alone. Most settings can be
+// changed only while the machine is off.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Machine struct {
 	Lab, Name string
 	CPUs      int
@@ -147,8 +147,7 @@ func (m Machine) differ(was info, got string) (offline, online []tasks.Step, err
 	return append(offline, disks...), online, err
 }
 
-// foresee adds what will be done once the machine has been cloned, from what
-// no base has.
+// foresee adds the steps that will follow the clone, whatever the base.
 func (m Machine) foresee(c *tasks.Change) {
 	c.Steps = append(m.hardware(info{}), m.writeSeed("absent"))
 	for _, d := range m.Disks {

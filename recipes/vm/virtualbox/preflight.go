@@ -12,10 +12,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Preflight finds out whether the machines can be made, before anything is. It
-// changes nothing: what stands against it is an error.
+// Preflight checks that the machines can be created. It changes nothing.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Preflight struct {
 	Lab      string
 	State    string   // directory of all labs
@@ -34,11 +34,9 @@ func preflight(l lab.Lab) Preflight {
 
 func (p Preflight) String() string { return "VirtualBox can make machines here" }
 
-// Probe prints the version, who has the names of the machines, and of each
-// base that a machine is to be cloned from its state; which machines VirtualBox
-// cannot read; then what is missing for the directory, as far as its owner and
-// mode say it. Sizes are those of files: a disk of VirtualBox grows as it is
-// written to.
+// Probe prints the version, name collisions, the state of each base to clone,
+// inaccessible machines, and problems with the directory, judging by its owner
+// and mode. It uses file sizes, since VirtualBox disks grow on demand.
 func (p Preflight) Probe() sh.Script {
 	script := state + `command -v VBoxManage >/dev/null || { echo program; exit 0; }
 version=$(VBoxManage --version) || exit
@@ -88,7 +86,7 @@ free=$(printf '%s\n' "$free" | awk 'NR == 2 { print $4 }')
 [ "$need" -le "$free" ] || echo "room $((need / 1024)) $((free / 1024))"`, "directory", p.State)
 }
 
-// Plan returns an error for whatever stands against making the machines.
+// Plan returns an error for anything that prevents creating the machines.
 func (p Preflight) Plan(got string) (c tasks.Change, err error) {
 	e := &CannotError{}
 	missing := func(format string, args ...any) {

@@ -13,15 +13,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Ready waits for a machine that boots: until its guest additions tell an
-// address or, where it has none of them, until an SSH server answers at the
-// port that leads to it. What it configures after that is for others to see.
+// Ready waits until the guest additions report an address or, without them,
+// until an SSH server answers on the forwarded port. It does not wait for
+// cloud-init.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Ready struct {
 	Lab, Machine string
-	Address      string // that it must have; empty: any
-	Port         int    // of 127.0.0.1, that leads to its sshd; 0: none
+	Address      string // expected address; empty accepts any
+	Port         int    // port on 127.0.0.1 that is forwarded to sshd; 0 means none
 	Log          string // what it prints on its serial port
 	Bound        int    // how long that may take, in seconds; 0 means 300
 }
@@ -36,10 +37,10 @@ func ready(l lab.Lab, m lab.Machine) Ready {
 
 func (r Ready) String() string { return "machine " + r.Machine + " is ready" }
 
-// told defines a function that prints the addresses that the guest additions
-// tell, one a line, sorted, in the form of 6.1 and in that of 7.0; or "ssh",
-// where they tell none and an SSH server answers. VirtualBox takes connections
-// to a forwarded port even if nobody listens behind it.
+// told defines a function that prints the addresses reported by the guest
+// additions (6.1 or 7.0), sorted, one per line. If there are none, it prints
+// "ssh" if an SSH server answers. A connection is not enough, because
+// VirtualBox accepts it even if the guest is not listening.
 const told sh.Script = look + `told() {
 	look guestproperty enumerate "$uuid" --patterns '/VirtualBox/GuestInfo/Net/*/V4/IP' || { echo absent; return; }
 	addresses=$(printf '%s\n' "$said" | sed -nE -e 's|^Name: /VirtualBox/GuestInfo/Net/[0-9]+/V4/IP, value: ([0-9.]+),.*|\1|p' \
@@ -52,7 +53,7 @@ const told sh.Script = look + `told() {
 }
 `
 
-// Probe prints what is told.
+// Probe prints the guest's addresses, or "ssh" if only its SSH server answers.
 func (r Ready) Probe() sh.Script {
 	return hypervisor.With(told+"told", "uuid", UUID(r.Lab, r.Machine), "port", strconv.Itoa(r.Port))
 }

@@ -10,10 +10,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Released is a lab that uses no host-only interface: those that hrun made are
-// removed, unless another lab uses them, or any machine is connected to them.
+// Released removes the host-only interfaces that hrun created for a lab, unless
+// another lab or any machine still uses them.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Released struct {
 	Lab   string
 	State string // directory of all labs

@@ -9,11 +9,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Removed is a lab without machines, whatever the inventory has: VirtualBox
-// knows none whose UUID says that it is of the lab, and there are no files of
-// one.
+// Removed deletes every machine whose UUID belongs to the lab, with its files,
+// regardless of the inventory.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Removed struct {
 	Lab string
 	Dir string // of the lab

@@ -20,12 +20,12 @@ var (
 	_ tasks.Sampler   = Crashed{}
 )
 
-// Sample is a host that lacks nothing.
+// Sample simulates a host that lacks nothing.
 func (Preflight) Sample() (before, after string) {
 	return "version 7.0.10r158379\n", "version 7.0.10r158379\n"
 }
 
-// Sample is a host without such interfaces, and one with this one.
+// Sample simulates a host without such interfaces, and one with this one.
 func (h HostOnly) Sample() (before, after string) {
 	address, mask := "-", "-"
 	if h.Host.IsValid() {
@@ -34,12 +34,12 @@ func (h HostOnly) Sample() (before, after string) {
 	return "", fmt.Sprintf("interface %s %s %s\nmade\nused\n", h.Interface, address, mask)
 }
 
-// Sample is a host without the machine, and one with it.
+// Sample simulates a host without the machine, and one with it.
 func (c Clone) Sample() (before, after string) {
 	return "absent\n", "machine\ndescription " + c.description() + "\nlab " + c.Lab + "\n"
 }
 
-// Sample is a host without the machine, and one on which it is on.
+// Sample simulates a host without the machine, and one on which it is on.
 func (m Machine) Sample() (before, after string) {
 	var b strings.Builder
 	fmt.Fprintf(&b, "name=%q\nmemory=%d\nvram=%d\ncpus=%d\nVMState=\"running\"\n", m.Name, m.Memory, videoMemory, m.CPUs)
@@ -65,7 +65,7 @@ func (m Machine) Sample() (before, after string) {
 	return "absent\n", b.String()
 }
 
-// Sample is a machine that boots, and one that has told its address.
+// Sample simulates a machine that boots, and one that has told its address.
 func (r Ready) Sample() (before, after string) {
 	if r.Address != "" {
 		return "", r.Address + "\n"
@@ -73,11 +73,11 @@ func (r Ready) Sample() (before, after string) {
 	return "", "10.0.2.15\n"
 }
 
-// Sample is a host without machines of the lab.
+// Sample simulates a host without machines of the lab.
 func (Removed) Sample() (before, after string) { return "", "" }
 
-// Sample is a host without interfaces that the lab uses.
+// Sample simulates a host without interfaces that the lab uses.
 func (Released) Sample() (before, after string) { return "", "" }
 
-// Sample is a machine that is on, and one that is off.
+// Sample simulates a machine that is on, and one that is off.
 func (Crashed) Sample() (before, after string) { return "running\n", "poweroff\n" }

@@ -2,9 +2,9 @@ package virtualbox
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
-// look defines a function that asks VBoxManage and leaves the answer in $said.
-// Its status is 1 where there is no machine of that UUID, which the name of the
-// result code says in every language; where it could not look, the script ends.
+// look defines a function that runs VBoxManage and stores the output in $said.
+// It returns 1 if the UUID is unknown, judging by the result code, which is not
+// localized. Any other failure ends the script.
 const look sh.Script = `look() {
 	said=$(VBoxManage "$@" 2>&1) && return
 	case $said in *VBOX_E_OBJECT_NOT_FOUND*) return 1 ;; esac

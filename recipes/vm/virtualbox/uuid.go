@@ -5,9 +5,8 @@ import (
 	"fmt"
 )
 
-// UUID returns the UUID of a machine of a lab. It is of version 8, for
-// what its maker likes (RFC 9562, section 5.8), while VirtualBox itself makes
-// those of version 4: no other machine has it by chance.
+// UUID derives the UUID of a lab's machine. It has version 8 (RFC 9562, section
+// 5.8), so it cannot collide with VirtualBox's own version 4 UUIDs.
 func UUID(lab, machine string) string {
 	return labUUID(lab) + half("hrun machine\x00" + lab + "\x00" + machine)[18:]
 }

@@ -1,32 +1,27 @@
-// Package virtualbox makes the machines of a lab with VirtualBox, 6.1 or newer,
-// as the user who will own them: nothing of it needs root.
+// Package virtualbox creates a lab's machines with VirtualBox 6.1 or newer. It
+// runs as the user who will own them, and does not need root.
 //
 // The provider is experimental: it is tested against a stand-in for VBoxManage,
 // not against VirtualBox.
 //
-// A machine is a full clone of another one, which must be there and be off: the
-// image that its description names as base. It is cloned with its settings and
-// disks into the directory that the lab keeps of it, which therefore needs
-// room for whole disks. What the base needs is the chipset PIIX3, as is usual,
-// an IDE controller for the seed, and a SATA controller if machines get further
-// disks; guest additions, for
-// the machine to tell its address, and a console on ttyS0, for what it prints
-// while it boots to be shown when it does not come up, are of great help.
+// Each machine is a full clone of a base machine, which must exist and be off.
+// Its settings and disks are copied into the lab's directory, which needs space
+// for them. The base needs the usual PIIX3 chipset, an IDE controller for the
+// seed, and a SATA controller for any additional disks. Guest additions are
+// recommended, to report the machine's address, as is a console on ttyS0, to
+// show why a boot failed.
 //
-// Whose a machine is, is said by its UUID, of which one half is derived from
-// the lab's name and the other from its own: VirtualBox sets it in the same
-// moment in which it registers the machine, so that a run that is killed at
-// any time leaves nothing that cannot be told from other people's machines.
-// Besides, a machine made by hrun has its lab and its description in its extra
-// data, under hrun/lab and hrun/description. A clone of such a machine that
-// someone makes by hand has these too, but another UUID, and is never touched.
+// hrun recognizes its machines by their UUID, half of which is derived from the
+// lab's name and half from the machine's. VirtualBox sets it as it registers
+// the machine, so even a killed run leaves no machine of unknown ownership. The
+// extra data hrun/lab and hrun/description hold the lab and the description. A
+// manual clone inherits those but has another UUID, so hrun never touches it.
 //
-// Adapters are found by the names that the machine gives them: adapters 1 to 8
-// are in the PCI slots 3, 8, 9, 10, 16, 17, 18 and 19, so that they are called
-// enp0s3, enp0s8, enp0s9, enp0s10, enp0s16 and so on. Networks that are VLANs
-// of one such name share its adapter, and are one internal network of
-// VirtualBox, called by the names of the lab and of that adapter. What kind of
-// card an adapter is stays as in the base.
+// Interface names select adapters: adapters 1 to 8 are in PCI slots 3, 8, 9,
+// 10, 16, 17, 18 and 19, and are named enp0s3, enp0s8, enp0s9, enp0s10, enp0s16
+// and so on. VLANs with the same parent share its adapter and one internal
+// network, named after the lab and the adapter. Adapter types are inherited
+// from the base.
 package virtualbox
 
 import (
@@ -38,8 +33,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// Provider makes machines of VirtualBox. The state of its labs is in a
-// directory that its user can write to; it keeps nothing in the cache.
+// Provider creates VirtualBox machines. The state directory must be writable by
+// its user. It does not use the cache.
 type Provider struct{}
 
 var _ lab.Provider = Provider{}
@@ -47,8 +42,8 @@ var _ lab.Provider = Provider{}
 // OwnKernel is true.
 func (Provider) OwnKernel() bool { return true }
 
-// Prepare looks whether everything can be made, and makes host-only interfaces.
-// Internal networks are made by who uses them.
+// Prepare runs the preflight check and creates host-only interfaces. VirtualBox
+// creates internal networks on first use.
 func (Provider) Prepare(l lab.Lab) []tasks.Task {
 	ts := []tasks.Task{preflight(l)}
 	interfaces := map[string]lab.Network{}
@@ -63,14 +58,13 @@ func (Provider) Prepare(l lab.Lab) []tasks.Task {
 	return ts
 }
 
-// Machine clones a machine, brings it to its description and starts it.
+// Machine clones, configures and starts a machine.
 func (Provider) Machine(l lab.Lab, m lab.Machine) []tasks.Task {
 	return []tasks.Task{clone(l, m), machine(l, m)}
 }
 
-// Ready waits for the machine's address, as its guest additions tell it, or
-// for its sshd where they do not. A machine that is not started is not waited
-// for.
+// Ready waits until the guest additions report an address or, without them,
+// until sshd answers. It does not wait for a machine that is not started.
 func (Provider) Ready(l lab.Lab, m lab.Machine) []tasks.Task {
 	if m.Off {
 		return nil
@@ -78,9 +72,9 @@ func (Provider) Ready(l lab.Lab, m lab.Machine) []tasks.Task {
 	return []tasks.Task{ready(l, m)}
 }
 
-// Remove removes the machines of the lab with all that is in their directories,
-// and the host-only interfaces that hrun made and nobody else uses. A disk of
-// elsewhere that somebody has attached to a machine stays.
+// Remove deletes the lab's machines and their directories, and unused host-only
+// interfaces that hrun created. Disks that a user attached from elsewhere are
+// kept.
 func (Provider) Remove(l lab.Lab, _ bool) []tasks.Task {
 	return []tasks.Task{
 		Removed{Lab: l.Name, Dir: l.Dir()},

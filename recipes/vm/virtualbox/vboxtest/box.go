@@ -36,14 +36,14 @@ func New(t testing.TB) *Box {
 	return b
 }
 
-// Command is the body of a script that is VBoxManage for the world in
-// $ROOT/world, and writes nothing where it is only asked to look.
+// Command returns a script that acts as VBoxManage for the world in
+// $ROOT/world. Queries write nothing.
 func Command(t testing.TB) string {
 	t.Helper()
 	return worldIs + "=$ROOT/world\nexport " + worldIs + "\n" + run(t)
 }
 
-// Seed makes the world of a root as [Command] finds it.
+// Seed stores the world under root, for [Command].
 func Seed(t testing.TB, root string, w *World) {
 	t.Helper()
 	if err := w.save(filepath.Join(root, "world")); err != nil {
@@ -51,7 +51,7 @@ func Seed(t testing.TB, root string, w *World) {
 	}
 }
 
-// World returns what there is now.
+// World returns the current state.
 func (b *Box) World(t testing.TB) *World {
 	t.Helper()
 	w, err := load(filepath.Join(b.dir, "world"))
@@ -61,7 +61,7 @@ func (b *Box) World(t testing.TB) *World {
 	return w
 }
 
-// Change alters the world behind everyone's back.
+// Change modifies the state directly, without a VBoxManage call.
 func (b *Box) Change(t testing.TB, change func(*World)) {
 	t.Helper()
 	w := b.World(t)
@@ -91,7 +91,7 @@ func (b *Box) Forget(t testing.TB) {
 	}
 }
 
-// Fault is what goes wrong, once.
+// Fault is a failure that is injected once.
 type Fault struct {
 	Call int // which call since [Box.Forget], from 1
 	Kind FaultKind
@@ -101,15 +101,15 @@ type Fault struct {
 // FaultKind is how a call goes wrong.
 type FaultKind string
 
-// Kinds of faults. Killed before and after are those of the whole session
-// that VBoxManage is called in, before it does anything and once all is done.
+// Kinds of faults. KilledBefore and KilledAfter kill the caller's whole
+// session, before or after the call takes effect.
 const (
 	Fails        FaultKind = "fails"
 	KilledBefore FaultKind = "killed before"
 	KilledAfter  FaultKind = "killed after"
 )
 
-// Break has a call go wrong.
+// Break injects a fault into a call.
 func (b *Box) Break(t testing.TB, call int, kind FaultKind) {
 	t.Helper()
 	text, err := json.Marshal(Fault{Call: call, Kind: kind, Own: syscall.Getpgrp()})
