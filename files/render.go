@@ -49,7 +49,7 @@ func RenderFile(path string, data any, parts ...string) (string, error) {
 func Text(name string) (string, error) {
 	body, err := embedded.ReadFile(name)
 	if err != nil {
-		return "", fmt.Errorf("there is no file %s in hrun", name)
+		return "", fmt.Errorf("hrun has no built-in file %s", name)
 	}
 	return string(body), nil
 }

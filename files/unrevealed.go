@@ -22,7 +22,7 @@ type unrevealedError struct {
 }
 
 func (*unrevealedError) Error() string {
-	return "it is a secret, and would be written as " + masked + ": use its method Reveal"
+	return "the value is a secret and would be written as " + masked + ": call its Reveal method"
 }
 
 // unrevealed returns the [TemplateError] of the action that has printed a secret,

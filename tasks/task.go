@@ -153,10 +153,10 @@ func (c Change) Validate() error {
 	first := c.Upload()
 	for _, s := range c.Steps {
 		if s.Do == "" {
-			return fmt.Errorf("%s differs (%q, want %q) but has no remedy", s.Field, s.Was, s.Want)
+			return fmt.Errorf("%s differs (%q, want %q) but has no apply script", s.Field, s.Was, s.Want)
 		}
 		if s.Upload != nil && s.Upload != first {
-			return fmt.Errorf("%s uploads %s, and only one step of a change may upload a file", s.Field, s.Upload.Path)
+			return fmt.Errorf("%s uploads %s, but only one step of a change may upload a file", s.Field, s.Upload.Path)
 		}
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 )
 
-const noVirtual = "failed: there is no package virtual: name one that provides it: provider"
+const noVirtual = "failed: there is no package virtual: use a package that provides it: provider"
 
 // downgrade is what Ansible says when apt refuses, with what it puts before the
 // word install.

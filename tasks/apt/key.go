@@ -38,11 +38,11 @@ func checkKey(key string) error {
 	case key == "", key[0] == 0x98, key[0] == 0x99, key[0] == 0x9a, key[0] == 0xc6:
 		return nil
 	case strings.Contains(key, "PRIVATE KEY"):
-		return errors.New("apt: the Key is a private one")
+		return errors.New("apt: Key is a private key; use the public key")
 	case !isArmoured(key):
-		return errors.New("apt: the Key is not an OpenPGP public key: want one in ASCII armour or binary")
+		return errors.New("apt: Key is not an OpenPGP public key, either ASCII-armoured or binary")
 	case !strings.HasSuffix(strings.TrimSpace(key), keyEnd) || strings.Count(key, keyEnd) != 1:
-		return errors.New("apt: the Key is not one whole block of ASCII armour")
+		return errors.New("apt: Key must be a single complete ASCII-armoured block")
 	}
 	return nil
 }

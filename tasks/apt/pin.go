@@ -56,23 +56,23 @@ func (p Pin) Validate() error {
 	kind, what, _ := strings.Cut(p.Pin, " ")
 	switch {
 	case !fileName.MatchString(p.Name) || strings.Contains(p.Name, "."):
-		return fmt.Errorf("apt: %q is not the name of a pin: want letters, digits, _ and -", p.Name)
+		return fmt.Errorf("apt: %q is not a valid pin name: want letters, digits, _ and -", p.Name)
 	case p.Absent && (len(p.Packages) > 0 || p.Pin != "" || p.Priority != 0):
-		return errors.New("apt: an absent pin has no more than a name")
+		return errors.New("apt: an absent pin can only have a Name")
 	case p.Absent:
 		return nil
 	case len(p.Packages) == 0:
 		return errors.New("apt: a pin needs Packages")
 	case kind != "release" && kind != "version" && kind != "origin" || strings.TrimSpace(what) == "":
-		return fmt.Errorf("apt: %q is not a pin: want release, version or origin, and which", p.Pin)
+		return fmt.Errorf("apt: %q is not a pin: want release, version or origin, followed by a value", p.Pin)
 	case p.Priority == 0 || p.Priority < -32768 || p.Priority > 32767:
-		return fmt.Errorf("apt: %d is not a priority: want -32768 to 32767 and not 0", p.Priority)
+		return fmt.Errorf("apt: %d is not a priority: want -32768 to 32767, except 0", p.Priority)
 	case strings.ContainsAny(p.Pin, "\n\x00"):
-		return errors.New("apt: a pin is one line")
+		return errors.New("apt: Pin must be a single line")
 	}
 	for _, name := range p.Packages {
 		if name == "" || strings.ContainsAny(name, " \t\r\n\x00") {
-			return fmt.Errorf("apt: %q is not one word", name)
+			return fmt.Errorf("apt: %q must be a single word", name)
 		}
 	}
 	return nil

@@ -124,34 +124,34 @@ var written = []string{"enabled", "types", "uris", "suites", "components", "arch
 func (s Source) Validate() error {
 	switch {
 	case !fileName.MatchString(s.Name):
-		return fmt.Errorf("apt: %q is not the name of a source: apt reads files of letters, digits, _, - and . only", s.Name)
+		return fmt.Errorf("apt: %q is not a valid source name: want only letters, digits, dots, _ and -", s.Name)
 	case s.Absent && s.given():
-		return errors.New("apt: an absent source has no more than a name")
+		return errors.New("apt: an absent source can only have a Name")
 	case s.Absent:
 		return nil
 	case len(s.URIs) == 0 || len(s.Suites) == 0:
 		return errors.New("apt: a source needs URIs and Suites")
 	case s.Key != "" && s.Keyring != "":
-		return errors.New("apt: a source has a Key or a Keyring, not both")
+		return errors.New("apt: set either Key or Keyring, not both")
 	}
 	for _, list := range [][]string{s.Types, s.URIs, s.Suites, s.Components, s.Architectures} {
 		for _, word := range list {
 			if word == "" || strings.ContainsAny(word, " \t\r\n\x00") {
-				return fmt.Errorf("apt: %q is not one word", word)
+				return fmt.Errorf("apt: %q must be a single word", word)
 			}
 		}
 	}
 	if i := slices.IndexFunc(s.Types, func(t string) bool { return t != "deb" && t != "deb-src" }); i >= 0 {
-		return fmt.Errorf("apt: there is no type %q: want deb or deb-src", s.Types[i])
+		return fmt.Errorf("apt: unknown type %q: want deb or deb-src", s.Types[i])
 	}
 	for _, suite := range s.Suites {
 		if exact := strings.HasSuffix(suite, "/"); exact != (len(s.Components) == 0) {
-			return fmt.Errorf("apt: suite %q: want Components, or a path that ends in / and none", suite)
+			return fmt.Errorf("apt: suite %q must either have Components or end in /, but not both", suite)
 		}
 	}
 	for name, value := range s.Fields {
 		if !fieldName.MatchString(name) || slices.Contains(written, strings.ToLower(name)) || value == "" || strings.ContainsAny(value, "\n\x00") {
-			return fmt.Errorf("apt: %q: %q is not a further field", name, value)
+			return fmt.Errorf("apt: %q: %q is invalid or cannot be set in Fields", name, value)
 		}
 	}
 	if s.Keyring != "" {

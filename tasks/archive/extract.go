@@ -42,13 +42,13 @@ func (x Extracted) inspect() sh.Script {
 	}
 	return `all=$(` + f.list(x.Source) + ` 2>&1) || { printf '%s\n' "$all" | tail -n 5 >&2; exit 1; }
 l=$(printf '%s\n' "$all" | ` + names + ` | grep -E '^/|(^|/)\.\.(/|$)|emoving leading ' | head -n 3)
-[ -z "$l" ] || { printf 'refused, because the archive has names that lead out of it:\n%s\n' "$l" >&2; exit 1; }`
+[ -z "$l" ] || { printf 'refused, because the archive has paths outside the target directory:\n%s\n' "$l" >&2; exit 1; }`
 }
 
 // movable fails if the directory cannot be exchanged.
 func (x Extracted) movable() sh.Script {
 	return "if " + stage.MountedAt(x.Into) + `; then
-	` + sh.Cmd("echo", x.Into+" is a mount point, which cannot be exchanged: name a directory in it") + ` >&2
+	` + sh.Cmd("echo", x.Into+" is a mount point, which cannot be replaced: set Into to a subdirectory") + ` >&2
 	exit 1
 fi
 ` + stage.Unmounted(x.Into)
@@ -85,14 +85,14 @@ $0 == "" || $0 == "." { next }
 	if (!directory) file[n] = name
 }
 END { if (!shown && depth <= strip && depth in file) print file[depth] }')
-[ -z "$l" ] || { printf 'cannot leave out a directory, because not all lies in one:\n%s\n' "$l" >&2; exit 1; }`
+[ -z "$l" ] || { printf 'cannot apply Strip: the entries are not all in one directory:\n%s\n' "$l" >&2; exit 1; }`
 }
 
 // strip gives the directory its name, or the one that all the rest lies in.
 func (x Extracted) strip() sh.Script {
 	return `{ r=./$n~ i=0
 while [ "$i" -lt ` + sh.Script(strconv.Itoa(x.Strip)) + ` ]; do
-	e=$(ls -A "$r") && [ -n "$e" ] && [ -d "$r/$e" ] && [ ! -L "$r/$e" ] || { printf 'cannot leave out a directory, because not all lies in one:\n%s\n' "$e" | head -n 5 >&2; exit 1; }
+	e=$(ls -A "$r") && [ -n "$e" ] && [ -d "$r/$e" ] && [ ! -L "$r/$e" ] || { printf 'cannot apply Strip: the entries are not all in one directory:\n%s\n' "$e" | head -n 5 >&2; exit 1; }
 	r=$r/$e i=$((i + 1))
 done
 mv -T "$r" "./$n"; }`
@@ -105,13 +105,13 @@ mv -T "$r" "./$n"; }`
 const harmless = `refuse() { printf 'refused, because the archive has %s:\n%s\n' "$1" "$2" >&2; exit 1; }
 cd "./$n" || exit
 l=$(find . ! -type f ! -type d ! -type l) || exit
-[ -z "$l" ] || refuse 'devices or the like' "$l"
+[ -z "$l" ] || refuse 'devices or other special files' "$l"
 l=$(find . -name '*
 *') || exit
-[ -z "$l" ] || refuse 'names of several lines' "$l"
-[ ! -e ./` + stamp + ` ] && [ ! -L ./` + stamp + ` ] || refuse 'a name that is taken' ./` + stamp + `
+[ -z "$l" ] || refuse 'names with newlines' "$l"
+[ ! -e ./` + stamp + ` ] && [ ! -L ./` + stamp + ` ] || refuse 'a reserved name' ./` + stamp + `
 l=$(find . ! -type d -exec stat -c '%h %i' {} + | sort | uniq -c | awk '$1 != $2') || exit
-[ -z "$l" ] || refuse 'hard links to what is not in it, by number and inode' "$l"
+[ -z "$l" ] || refuse 'hard links to outside files (link count and inode)' "$l"
 l=$(find . -type l -exec sh -c 'for l; do t=$(readlink "$l") && printf "%s\n%s\n" "$l" "$t" || exit; done' sh {} + | awk '
 NR % 2 { name = $0; next }
 {
@@ -125,7 +125,7 @@ NR % 2 { name = $0; next }
 	}
 	if (bad) print name " -> " $0
 }') || exit
-[ -z "$l" ] || refuse 'links that may lead out of it' "$l"`
+[ -z "$l" ] || refuse 'links that may point outside it' "$l"`
 
 func (x Extracted) own() sh.Script {
 	if x.Owner == "" {

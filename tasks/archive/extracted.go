@@ -70,7 +70,7 @@ type OccupiedError struct {
 }
 
 func (e *OccupiedError) Error() string {
-	return fmt.Sprintf("%s holds what is not from the archive and would be lost: %s; name it in Keep, or use Force", e.Path, strings.Join(e.Others, ", "))
+	return fmt.Sprintf("%s contains files that are not from the archive and would be lost: %s; list them in Keep, or use Force", e.Path, strings.Join(e.Others, ", "))
 }
 
 // Validate reports paths, a mode or an owner that cannot be, and a source that
@@ -80,13 +80,13 @@ func (x Extracted) Validate() error {
 	f, err := formatOf(x.Source)
 	errs = append(errs, err)
 	if f.zip && strings.ContainsAny(x.Source, `*?[\`) {
-		errs = append(errs, fmt.Errorf("unzip(1) takes %q for a pattern", x.Source))
+		errs = append(errs, fmt.Errorf("unzip(1) would treat %q as a pattern; rename the archive", x.Source))
 	}
 	if x.Strip < 0 || x.Strip > 16 {
-		errs = append(errs, fmt.Errorf("cannot leave out %d directories", x.Strip))
+		errs = append(errs, fmt.Errorf("cannot strip %d directories: Strip must be between 0 and 16", x.Strip))
 	}
 	if strings.HasPrefix(x.Source, x.Into+"/") {
-		errs = append(errs, fmt.Errorf("%s lies in %s, which is exchanged as a whole", x.Source, x.Into))
+		errs = append(errs, fmt.Errorf("%s is inside %s, which is replaced as a whole; store the archive elsewhere", x.Source, x.Into))
 	}
 	for _, k := range x.Keep {
 		if !fs.ValidPath(k) || k == "." || strings.ContainsAny(k, "\n\x00") {

@@ -36,7 +36,7 @@ func formatOf(source string) (format, error) {
 			return f, nil
 		}
 	}
-	return format{}, fmt.Errorf("cannot tell from its name what archive %q is: it ends in one of %s", path.Base(source), strings.Join(Suffixes(), ", "))
+	return format{}, fmt.Errorf("unknown archive format of %q: the name must end in one of %s", path.Base(source), strings.Join(Suffixes(), ", "))
 }
 
 // lacking prints the program if it is needed and not there. The tar of busybox does

@@ -91,7 +91,7 @@ func (x Extracted) parse(got string) (s state, err error) {
 	case err != nil:
 		return s, err
 	case is == "absent":
-		return s, &file.KindError{Path: x.Source, Is: "absent, and is for others to bring"}
+		return s, &file.KindError{Path: x.Source, Is: "absent; download or upload it in an earlier task"}
 	case is != "file":
 		return s, &file.KindError{Path: x.Source, Is: "a " + is + ", not an archive"}
 	}
@@ -125,11 +125,11 @@ func (x Extracted) parse(got string) (s state, err error) {
 		case "other":
 			s.others = append(s.others, value)
 		default:
-			return s, fmt.Errorf("probe of %s printed %q, which says nothing about an archive", x.Into, line)
+			return s, fmt.Errorf("probe of %s printed %q, want an archive status", x.Into, line)
 		}
 	}
 	if !sums.MatchString(s.digest) {
-		return s, fmt.Errorf("probe of %s printed %q, which is no digest", x.Source, s.digest)
+		return s, fmt.Errorf("probe of %s printed %q, want a digest", x.Source, s.digest)
 	}
 	return s, nil
 }

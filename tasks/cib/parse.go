@@ -33,7 +33,7 @@ func parse(source string) (*node, error) {
 			open = append(open, n)
 		case xml.EndElement:
 			if len(open) == 1 || parent.name != qualified(t.Name) {
-				return nil, fmt.Errorf("reading the live configuration: </%s> closes nothing", qualified(t.Name))
+				return nil, fmt.Errorf("reading the live configuration: unexpected </%s>", qualified(t.Name))
 			}
 			open = open[:len(open)-1]
 		case xml.Comment:
@@ -45,7 +45,7 @@ func parse(source string) (*node, error) {
 		}
 	}
 	if len(open) > 1 || len(top.children) != 1 || top.children[0].name != "configuration" {
-		return nil, errors.New("reading the live configuration: it is not one whole <configuration>")
+		return nil, errors.New("reading the live configuration: want a single complete <configuration>")
 	}
 	return top.children[0], nil
 }

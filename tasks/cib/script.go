@@ -50,7 +50,7 @@ cibadmin --query >"$dir/live.xml" || exit
 live=$(CIB_file="$dir/live.xml" cibadmin --query --scope configuration) || exit
 case $(printf %s "$live" | sha256sum) in
 ` + sh.Script(digest) + `*) ;;
-*) echo 'the configuration of the cluster has changed since it was looked at' >&2; exit 1 ;;
+*) echo 'the cluster configuration has changed since it was probed' >&2; exit 1 ;;
 esac
 ` + sh.Feed([]byte(wanted), `cat >"$dir/configuration.xml"`) + ` || exit
 {
@@ -89,7 +89,7 @@ cibadmin --patch --xml-file "$dir/patch.xml" || exit
 		seconds := sh.Script(strconv.FormatInt(int64((settle+time.Second-1)/time.Second), 10))
 		s += `crm_resource --wait --timeout=` + seconds + `s || {
 rc=$?
-echo 'the configuration was changed, but the cluster has not carried it out within ` + seconds + ` s' >&2
+echo 'the configuration was changed, but the cluster did not settle within ` + seconds + ` s' >&2
 exit $rc
 }
 `

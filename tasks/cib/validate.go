@@ -22,7 +22,7 @@ func (c Configuration) Validate() error {
 	v.values("property", c.Properties)
 	for _, name := range slices.Sorted(maps.Keys(c.Properties)) {
 		if slices.Contains(written[:], name) {
-			v.fault("property %s: the cluster writes it itself", name)
+			v.fault("property %s: only the cluster can set it", name)
 		}
 	}
 	v.values("resource default", c.ResourceDefaults)
@@ -41,7 +41,7 @@ func (c Configuration) Validate() error {
 		v.id("order", o.ID)
 		v.references("order "+o.ID, o.First, o.Then)
 		if !slices.Contains([]Kind{Mandatory, Optional, Serialize}, o.kind()) {
-			v.fault("order %s: there is no kind %q", o.ID, o.Kind)
+			v.fault("order %s: unknown kind %q", o.ID, o.Kind)
 		}
 	}
 	for _, l := range c.Locations {
@@ -50,7 +50,7 @@ func (c Configuration) Validate() error {
 			v.fault("location %s: there is no primitive %q", l.ID, l.Resource)
 		}
 		if l.Node == "" || strings.ContainsFunc(l.Node, unicode.IsSpace) {
-			v.fault("location %s: %q is not the name of a node", l.ID, l.Node)
+			v.fault("location %s: %q is not a valid node name", l.ID, l.Node)
 		}
 		if _, ok := parseScore(l.Score); !ok {
 			v.fault("location %s: score %q is neither a whole number nor INFINITY", l.ID, l.Score)
@@ -82,7 +82,7 @@ func (v *validator) fault(format string, args ...any) {
 
 func (v *validator) id(what, id string) {
 	if !validID.MatchString(id) {
-		v.fault("%s: %q is not an id: letters, digits, and . _ - after the first", what, id)
+		v.fault("%s: %q is not an id: want a letter or _, followed by letters, digits, dots, _ or -", what, id)
 	}
 	if v.ids[id] {
 		v.fault("%s: the id %s is used twice", what, id)
@@ -97,7 +97,7 @@ func (v *validator) values(what string, values Values) {
 		}
 		// Pacemaker prints line ends and tabs in a form that cannot be read back.
 		if strings.ContainsFunc(values[name], unicode.IsControl) || !utf8.ValidString(values[name]) {
-			v.fault("%s %s: the value %q holds control characters", what, name, values[name])
+			v.fault("%s %s: the value %q contains control characters", what, name, values[name])
 		}
 	}
 }
@@ -120,7 +120,7 @@ func (v *validator) primitive(p Primitive) {
 	for _, o := range p.Operations {
 		v.operation(what, o)
 		if k := (key{o.Name, o.Interval}); seen[k] {
-			v.fault("%s: two operations %s every %v", what, o.Name, o.Interval)
+			v.fault("%s: duplicate operation %s with interval %v", what, o.Name, o.Interval)
 		} else {
 			seen[k] = true
 		}
@@ -132,13 +132,13 @@ func (v *validator) secrets(what string, p Primitive) {
 	for _, name := range slices.Sorted(maps.Keys(p.Secrets)) {
 		value := p.Secrets[name].Reveal()
 		if _, twice := p.Params[name]; twice {
-			v.fault("%s: %s is a parameter, and a secret one too", what, name)
+			v.fault("%s: %s is in both Params and Secrets", what, name)
 		}
 		if name == "" || strings.ContainsFunc(name, func(r rune) bool { return unicode.IsSpace(r) || r == '=' }) {
 			v.fault("%s: secret parameter: %q is not a name", what, name)
 		}
 		if value == "" || strings.ContainsFunc(value, unicode.IsControl) || !utf8.ValidString(value) {
-			v.fault("%s: secret parameter %s is empty, or holds control characters", what, name)
+			v.fault("%s: secret parameter %s is empty or contains control characters", what, name)
 		}
 	}
 }
@@ -149,7 +149,7 @@ func (v *validator) operation(what string, o Operation) {
 	}
 	for _, d := range []time.Duration{o.Interval, o.Timeout, o.Delay} {
 		if d < 0 || d%time.Millisecond != 0 {
-			v.fault("%s: operation %s: %v is not a whole number of milliseconds from 0", what, o.Name, d)
+			v.fault("%s: operation %s: %v must be a non-negative whole number of milliseconds", what, o.Name, d)
 		}
 	}
 	switch o.Name {
@@ -159,7 +159,7 @@ func (v *validator) operation(what string, o Operation) {
 		}
 	}
 	if o.OnFail != "" && !slices.Contains([]OnFail{Ignore, Block, Demote, Stop, Restart, Fence, Standby}, o.OnFail) {
-		v.fault("%s: operation %s: there is no reaction %q", what, o.Name, o.OnFail)
+		v.fault("%s: operation %s: unknown OnFail value %q", what, o.Name, o.OnFail)
 	}
 }
 
@@ -170,6 +170,6 @@ func (v *validator) references(what string, ids ...string) {
 		}
 	}
 	if ids[0] == ids[1] {
-		v.fault("%s: it names %s twice", what, ids[0])
+		v.fault("%s: refers to %s twice", what, ids[0])
 	}
 }

@@ -19,7 +19,7 @@ import (
 // ErrNoProbe is the error of a command that does not say how one sees that it
 // is not needed. Nothing could be said about it in check mode, and it would
 // run anew each time.
-var ErrNoProbe = errors.New("a raw command must say how one sees that it is not needed: give one of Unless, Creates and Removes")
+var ErrNoProbe = errors.New("command.Command needs exactly one of Unless, Creates or Removes, to know when it can be skipped")
 
 // Command wants a script to have done its work. It is run if that cannot be
 // seen yet, and it must be visible afterwards.
@@ -72,10 +72,10 @@ func (c Command) Secrets() []sh.Secret {
 func (c Command) Validate() error {
 	errs := []error{as.Check(c.User), c.checkEnvironment()}
 	if c.Name == "" || strings.ContainsAny(c.Name, "\n\r") {
-		errs = append(errs, fmt.Errorf("name %q is empty or not one line", c.Name))
+		errs = append(errs, fmt.Errorf("name %q must be a single non-empty line", c.Name))
 	}
 	if strings.TrimSpace(string(c.Script)) == "" {
-		errs = append(errs, errors.New("there is no script"))
+		errs = append(errs, errors.New("the script is empty"))
 	}
 	if c.Directory != "" && c.Directory != "/" {
 		errs = append(errs, file.CheckPath(c.Directory))
@@ -116,7 +116,7 @@ func (c Command) Probe() sh.Script {
 
 // stopped explains the status with which init scripts say, without a word, that a
 // service does not run.
-const stopped sh.Script = `echo 'Unless exited with 3, and has to exit with 1 if the work is to be done: add || exit 1' >&2`
+const stopped sh.Script = `echo 'Unless exited with 3, but must exit with 1 when the script needs to run: add || exit 1' >&2`
 
 // Sample says that the work is not done on a new host, unless it is that
 // something must not be there.

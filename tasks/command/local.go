@@ -34,9 +34,9 @@ func Local(file string) (sh.Script, error) {
 	case err != nil:
 		return "", err
 	case len(body) > largest:
-		return "", fmt.Errorf("%s has more than 1 MiB, which is the limit of a script", file)
+		return "", fmt.Errorf("%s exceeds the 1 MiB limit for a script", file)
 	case !utf8.Valid(body) || strings.ContainsRune(string(body), 0):
-		return "", fmt.Errorf("%s is not a script: it is no text", file)
+		return "", fmt.Errorf("%s is not a script: it contains binary data", file)
 	}
 	first, _, _ := strings.Cut(string(body), "\n")
 	line, interpreted := strings.CutPrefix(first, "#!")
@@ -45,7 +45,7 @@ func Local(file string) (sh.Script, error) {
 	case !interpreted:
 		return sh.Script(body), nil
 	case len(words) == 0 || !path.IsAbs(words[0]):
-		return "", fmt.Errorf("%s begins with %q, which names no interpreter", file, first)
+		return "", fmt.Errorf("%s begins with %q, want an absolute interpreter path", file, first)
 	}
 	switch path.Base(words[len(words)-1]) {
 	case "sh", "dash", "ash":

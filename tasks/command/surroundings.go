@@ -34,11 +34,11 @@ func (c Command) checkEnvironment() error {
 		_, secret := c.SecretEnvironment[name]
 		switch {
 		case !nameForm.MatchString(name):
-			errs = append(errs, fmt.Errorf("%q is not the name of a variable", name))
+			errs = append(errs, fmt.Errorf("%q is not a valid variable name", name))
 		case plain && secret:
-			errs = append(errs, fmt.Errorf("variable %s is given twice", name))
+			errs = append(errs, fmt.Errorf("variable %s is in both Environment and SecretEnvironment", name))
 		case strings.Contains(c.environment()[name], "\x00"):
-			errs = append(errs, fmt.Errorf("the value of variable %s holds a NUL", name))
+			errs = append(errs, fmt.Errorf("the value of variable %s contains a NUL byte", name))
 		}
 	}
 	return errors.Join(errs...)

@@ -26,10 +26,10 @@ func (c Command) String() string { return c.Name }
 func (c Command) Validate() error {
 	var errs []error
 	if c.Name == "" || strings.ContainsAny(c.Name, "\n\r") {
-		errs = append(errs, fmt.Errorf("name %q is empty or not one line", c.Name))
+		errs = append(errs, fmt.Errorf("name %q must be a single non-empty line", c.Name))
 	}
 	if strings.TrimSpace(string(c.Script)) == "" {
-		errs = append(errs, errors.New("there is no script"))
+		errs = append(errs, errors.New("the script is empty"))
 	}
 	return errors.Join(errs...)
 }

@@ -38,7 +38,7 @@ func seconds(bound, usual time.Duration) string {
 
 func checkBound(within time.Duration) error {
 	if within < 0 || within > time.Hour {
-		return fmt.Errorf("cannot wait %v for an answer", within)
+		return fmt.Errorf("invalid timeout %v: Within must be between 0 and 1h", within)
 	}
 	return nil
 }

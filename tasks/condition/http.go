@@ -65,15 +65,15 @@ func (h HTTP) Validate() error {
 	case err != nil:
 		errs = append(errs, err)
 	case u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
-		errs = append(errs, fmt.Errorf("%q is not the address of a page: it begins with http:// or https:// and a host", h.URL))
+		errs = append(errs, fmt.Errorf("invalid URL %q: want http:// or https:// and a host", h.URL))
 	case u.User != nil:
-		errs = append(errs, errors.New("an address is shown to people: give the user and the password in fields of their own"))
+		errs = append(errs, errors.New("do not put credentials in the URL; use the User and Password fields"))
 	}
 	if h.Status != 0 && (h.Status < 100 || h.Status > 599) {
-		errs = append(errs, fmt.Errorf("%d is not a status of HTTP", h.Status))
+		errs = append(errs, fmt.Errorf("%d is not an HTTP status code", h.Status))
 	}
 	if strings.ContainsAny(h.User, ":\r\n") || strings.ContainsAny(h.Password.Reveal(), "\r\n") || h.User == "" && !h.Password.IsZero() {
-		errs = append(errs, errors.New("user and password go together, without a line feed, and the user without a colon"))
+		errs = append(errs, errors.New("a Password requires a User; neither may contain a newline, and User may not contain a colon"))
 	}
 	return errors.Join(append(errs, checkBound(h.Within))...)
 }

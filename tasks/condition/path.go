@@ -34,9 +34,9 @@ func (p Path) Validate() error {
 	err := file.CheckPath(p.Path)
 	switch {
 	case p.Not && p.Contains != "":
-		err = errors.Join(err, errors.New("what is absent contains nothing"))
+		err = errors.Join(err, errors.New("set either Not or Contains, not both"))
 	case strings.ContainsAny(p.Contains, "\n\x00"):
-		err = errors.Join(err, errors.New("what a file must contain is one line"))
+		err = errors.Join(err, errors.New("the text in Contains must be a single line"))
 	}
 	return err
 }

@@ -44,10 +44,10 @@ func (p Port) String() string {
 func (p Port) Validate() error {
 	var errs []error
 	if p.Number == 0 {
-		errs = append(errs, errors.New("port 0 cannot be connected to"))
+		errs = append(errs, errors.New("cannot connect to port 0"))
 	}
 	if strings.HasPrefix(p.host(), "-") || strings.ContainsAny(p.host(), " \t\n/") {
-		errs = append(errs, fmt.Errorf("%q is not the name of a host", p.Host))
+		errs = append(errs, fmt.Errorf("%q is not a valid host name", p.Host))
 	}
 	return errors.Join(append(errs, checkBound(p.Within))...)
 }

@@ -26,7 +26,7 @@ func (u Unit) String() string {
 // Validate reports what is not the name of one unit.
 func (u Unit) Validate() error {
 	if u.Name == "" || u.Name[0] == '-' || strings.ContainsAny(u.Name, " \t\n/*?[") {
-		return fmt.Errorf("%q is not the name of a unit", u.Name)
+		return fmt.Errorf("%q is not a valid unit name", u.Name)
 	}
 	return nil
 }

@@ -15,4 +15,4 @@ const unread sh.Script = `if ! command -v cron >/dev/null && c=$(command -v cron
 fi
 `
 
-var errUnread = errors.New("the crond of this host is that of busybox, which does not read /etc/cron.d: install another, such as cronie")
+var errUnread = errors.New("this host uses busybox crond, which does not read /etc/cron.d: install another cron, such as cronie")

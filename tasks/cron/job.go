@@ -68,17 +68,17 @@ const limit = 998
 // one mistake makes it ignore the whole file.
 func (j Job) Validate() error {
 	if !nameForm.MatchString(j.Name) {
-		return fmt.Errorf("name %q has other characters than letters, digits, _ and -: cron may ignore such a file", j.Name)
+		return fmt.Errorf("name %q must contain only letters, digits, _ and -, or cron may ignore the file", j.Name)
 	}
 	if j.Absent {
 		if j.Schedule != "" || j.User != "" || j.Command != "" || len(j.Environment) > 0 {
-			return errors.New("an absent job has no more than a name")
+			return errors.New("an absent job can only have a Name")
 		}
 		return nil
 	}
 	errs := []error{checkSchedule(j.Schedule), checkCommand(j.Command)}
 	if j.User != "" && !userForm.MatchString(j.User) {
-		errs = append(errs, fmt.Errorf("%q is not the name of a user", j.User))
+		errs = append(errs, fmt.Errorf("%q is not a valid user name", j.User))
 	}
 	for _, name := range slices.Sorted(maps.Keys(j.Environment)) {
 		errs = append(errs, checkVariable(name, j.Environment[name]))
@@ -89,11 +89,11 @@ func (j Job) Validate() error {
 func checkCommand(command string) error {
 	switch {
 	case strings.TrimSpace(command) == "" || strings.ContainsAny(command, "\x00\n"):
-		return fmt.Errorf("command %q is empty, or not one line", command)
+		return fmt.Errorf("command %q must be a single non-empty line", command)
 	case strings.Contains(command, `\%`) || strings.Contains(command, `\\`):
-		return fmt.Errorf("command %q has a backslash before a percent sign or another backslash, which not all crons read alike: put it into a script", command)
+		return fmt.Errorf("command %q has a backslash before a percent sign or another backslash, which cron implementations treat differently: put it into a script", command)
 	case len(escape(command)) > limit:
-		return fmt.Errorf("the command has %d bytes, cron takes %d: put it into a script", len(escape(command)), limit)
+		return fmt.Errorf("the command is %d bytes, over cron's limit of %d: put it into a script", len(escape(command)), limit)
 	}
 	return nil
 }
@@ -101,11 +101,11 @@ func checkCommand(command string) error {
 func checkVariable(name, value string) error {
 	switch {
 	case !variableForm.MatchString(name):
-		return fmt.Errorf("%q is not the name of a variable", name)
+		return fmt.Errorf("%q is not a valid variable name", name)
 	case strings.ContainsAny(value, "\x00\n") || strings.Contains(value, `"`) && strings.Contains(value, "'"):
-		return fmt.Errorf("variable %s is not one line, or has both kinds of quotes, which cron cannot read", name)
+		return fmt.Errorf("variable %s contains a newline or both kinds of quotes, which cron cannot read", name)
 	case len(name)+len(value)+3 > limit:
-		return fmt.Errorf("variable %s is longer than the %d bytes that cron takes", name, limit)
+		return fmt.Errorf("variable %s is longer than cron's limit of %d bytes", name, limit)
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ func checkSchedule(schedule string) error {
 	if strings.HasPrefix(schedule, "@") {
 		nicks := []string{"@reboot", "@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly"}
 		if !slices.Contains(nicks, schedule) {
-			return fmt.Errorf("schedule %q is none of %s", schedule, strings.Join(nicks, " "))
+			return fmt.Errorf("schedule %q is not one of %s", schedule, strings.Join(nicks, " "))
 		}
 		return nil
 	}
@@ -38,7 +38,7 @@ func checkSchedule(schedule string) error {
 	for i, f := range fields {
 		for item := range strings.SplitSeq(words[i], ",") {
 			if !f.takes(item) {
-				return fmt.Errorf("schedule %q: %q is no %s from %d to %d, no range and no step", schedule, item, f.name, f.from, f.to)
+				return fmt.Errorf("schedule %q: %q is not a valid %s (%d to %d), range or step", schedule, item, f.name, f.from, f.to)
 			}
 		}
 	}

@@ -20,7 +20,7 @@ var (
 // debconf would understand otherwise.
 func (a Answers) Validate() error {
 	if !packageName.MatchString(a.Package) {
-		return fmt.Errorf("debconf: %q is not the name of a package", a.Package)
+		return fmt.Errorf("debconf: %q is not a valid package name", a.Package)
 	}
 	if len(a.Answers) == 0 {
 		return errors.New("debconf: there are no answers")
@@ -41,15 +41,15 @@ func (a Answers) Validate() error {
 func (a Answer) check() error {
 	switch text := a.text(); {
 	case !question.MatchString(a.Question):
-		return errors.New("this is not the name of a question")
+		return errors.New("invalid question name")
 	case !slices.Contains(types, a.kind()):
-		return fmt.Errorf("there is no type %q: want one of %s", a.Type, strings.Join(types, ", "))
+		return fmt.Errorf("unknown type %q: want one of %s", a.Type, strings.Join(types, ", "))
 	case a.Value != "" && !a.Secret.IsZero():
-		return errors.New("there are both a Value and a Secret")
+		return errors.New("set either Value or Secret, not both")
 	case strings.ContainsAny(text, "\n\r\x00"):
 		return errors.New("the answer is more than one line")
 	case strings.HasSuffix(text, `\`):
-		return errors.New("the answer ends in a backslash, by which debconf continues a line")
+		return errors.New("the answer ends in a backslash, which debconf treats as a line continuation")
 	case a.kind() == "boolean" && text != "true" && text != "false":
 		return errors.New("the answer is neither true nor false")
 	}

@@ -28,9 +28,9 @@ type UnmetError struct {
 
 func (e *UnmetError) Error() string {
 	if e.Said == "" {
-		return "it is not so"
+		return "condition not met"
 	}
-	return "it is not so: " + e.Said
+	return "condition not met: " + e.Said
 }
 
 func (t That) String() string {

@@ -31,7 +31,7 @@ func (a Absent) Validate() error {
 		return err
 	}
 	if system(a.Path) {
-		return fmt.Errorf("%s is a part of the system and is not removed", a.Path)
+		return fmt.Errorf("refusing to remove system path %s", a.Path)
 	}
 	return nil
 }
@@ -85,7 +85,7 @@ func (a Absent) Plan(got string) (c tasks.Change, err error) {
 	case a.Recursive:
 		c.Differ("path", "directory with content", "absent", a.clear())
 	default:
-		return c, &KindError{Path: a.Path, Is: "a directory that is not empty, which only Recursive removes"}
+		return c, &KindError{Path: a.Path, Is: "a non-empty directory; set Recursive to remove it"}
 	}
 	return c, nil
 }

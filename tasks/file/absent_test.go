@@ -61,7 +61,7 @@ func TestAbsentSparesWhatIsMounted(t *testing.T) {
 			`mount --bind "$ROOT/elsewhere" "$ROOT/d/mounted" || exit 99`, // of the same file system
 		} {
 			r := h.Run(mount + "\n" + c.Script() + "\nrc=$?\n" + `ls "$ROOT/d/mounted"; exit $rc`)
-			if r.Stdout != "precious\n" || r.Status == 0 || r.Status == 99 || !strings.Contains(r.Stderr, "d/mounted is mounted, and stays") {
+			if r.Stdout != "precious\n" || r.Status == 0 || r.Status == 99 || !strings.Contains(r.Stderr, "d/mounted is mounted; unmount it first") {
 				t.Errorf("%s: exited with %d, left %q, said %q", mount, r.Status, r.Stdout, r.Stderr)
 			}
 		}

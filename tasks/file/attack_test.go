@@ -67,7 +67,7 @@ func TestStagingDirectorySwappedForALink(t *testing.T) {
 		} {
 			t.Run(kind+"/"+name, func(t *testing.T) {
 				h, r := attacked(t, kind, task, mktemp)
-				if r.Status == 0 || !strings.Contains(r.Stderr, "someone else works in "+h.Root+"/home") {
+				if r.Status == 0 || !strings.Contains(r.Stderr, "another process is modifying "+h.Root+"/home") {
 					t.Errorf("status %d, %s", r.Status, r.Stderr)
 				}
 				precious(t, h)
@@ -93,7 +93,7 @@ func TestDirectorySwappedForALink(t *testing.T) {
 	for _, kind := range taskstest.Kinds() {
 		t.Run(kind, func(t *testing.T) {
 			h, r := attacked(t, kind, func(root string) tasks.Task { return file.Content{Path: root + "/home/f", Body: "new"} }, mktemp)
-			if r.Status == 0 || !strings.Contains(r.Stderr, "someone else works in "+h.Root+"/home") {
+			if r.Status == 0 || !strings.Contains(r.Stderr, "another process is modifying "+h.Root+"/home") {
 				t.Errorf("status %d, %s", r.Status, r.Stderr)
 			}
 			precious(t, h)

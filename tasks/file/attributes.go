@@ -43,10 +43,10 @@ var (
 func (a Attributes) Validate() error {
 	var errs []error
 	if a.Mode == 0 && a.Owner == "" {
-		errs = append(errs, errors.New("neither mode nor owner is given"))
+		errs = append(errs, errors.New("set Mode, Owner or both"))
 	}
 	if a.Recursive && (a.Owner == "" || system(a.Path)) {
-		errs = append(errs, fmt.Errorf("owner %q is not given to all below %s", a.Owner, a.Path))
+		errs = append(errs, fmt.Errorf("cannot apply owner %q recursively to %s: Recursive needs an Owner and a non-system path", a.Owner, a.Path))
 	}
 	return errors.Join(append(errs, CheckPath(a.Path), checkMode(a.Mode), checkOwner(a.Owner))...)
 }
@@ -85,7 +85,7 @@ func (a Attributes) Plan(got string) (c tasks.Change, err error) {
 	case "directory":
 		mode = fmt.Sprintf("%05s", mode) // with fewer digits chmod(1) leaves the set-id bits of a directory
 	case "absent":
-		return c, &KindError{Path: a.Path, Is: "absent, and is for others to make"}
+		return c, &KindError{Path: a.Path, Is: "absent; create it in an earlier task"}
 	default:
 		return c, &KindError{Path: a.Path, Is: was.article() + ", neither a file nor a directory"}
 	}

@@ -67,16 +67,16 @@ func (b Block) end() string   { return b.comment() + " END hrun " + b.Name }
 func (b Block) Validate() error {
 	var errs []error
 	if b.Name == "" || strings.ContainsAny(b.Name+b.Comment, "\x00\n") {
-		errs = append(errs, fmt.Errorf("name %q is empty, or it or the comment %q holds a line feed", b.Name, b.Comment))
+		errs = append(errs, fmt.Errorf("name %q must not be empty, and neither it nor comment %q may contain a newline", b.Name, b.Comment))
 	}
 	if b.Absent && b.Body != "" {
-		errs = append(errs, errors.New("an absent block has a body"))
+		errs = append(errs, errors.New("an absent block cannot have a Body"))
 	}
 	if lines := splitLines(b.Body); slices.Contains(lines, b.begin()) || slices.Contains(lines, b.end()) {
-		errs = append(errs, errors.New("the body holds a marker of the block"))
+		errs = append(errs, errors.New("the body contains one of the block's markers"))
 	}
 	if strings.Contains(b.Body, "\x00") {
-		errs = append(errs, errors.New("the body holds a NUL"))
+		errs = append(errs, errors.New("the body contains a NUL byte"))
 	}
 	return errors.Join(append(errs, b.text().Validate(), place{b.After, b.Before}.check())...)
 }
@@ -144,5 +144,5 @@ func (b Block) find(lines []string) (from, to int, err error) {
 	case len(begins) == 1 && len(ends) == 1 && begins[0] < ends[0]:
 		return begins[0], ends[0] + 1, nil
 	}
-	return 0, 0, fmt.Errorf("%d lines %q and %d lines %q are not one block", len(begins), b.begin(), len(ends), b.end())
+	return 0, 0, fmt.Errorf("found %d %q and %d %q lines, want one of each in that order; fix the markers in the file", len(begins), b.begin(), len(ends), b.end())
 }

@@ -128,7 +128,7 @@ func TestDownloadRefused(t *testing.T) {
 		write("f", "old\n", 0o640)(t, h.Root)
 		for address, reason := range map[string]string{
 			url + "/gone":                  "404",
-			url + "/other":                 "sha256 " + sumOf("another") + " of what was sent is not " + sumOf(release) + ": " + url + "/other",
+			url + "/other":                 "sha256 " + sumOf("another") + " of the download is not " + sumOf(release) + ": " + url + "/other",
 			url + "/cut":                   url + "/cut",
 			url + "/circle":                "cannot fetch " + url + "/circle",
 			url + "/slow":                  "cannot fetch " + url + "/slow",

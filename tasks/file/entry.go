@@ -59,7 +59,7 @@ func Entries(fsys fs.FS) ([]Entry, error) {
 			}
 		case fs.ModeDir:
 		default:
-			return fmt.Errorf("%s is neither a file nor a directory nor a link", name)
+			return fmt.Errorf("%s is not a file, directory or link", name)
 		}
 		entries = append(entries, e)
 		return nil
@@ -68,7 +68,7 @@ func Entries(fsys fs.FS) ([]Entry, error) {
 }
 
 func (e Entry) tooLarge(size int64) error {
-	return fmt.Errorf("%s has %d bytes, more than the 1 MiB of an entry: leave it out, and use file.Local and file.Upload for it", e.Name, size)
+	return fmt.Errorf("%s is %d bytes, over the 1 MiB limit for an entry: copy it with file.Local and file.Upload instead", e.Name, size)
 }
 
 // check reports an entry that no tree can have.
@@ -76,17 +76,17 @@ func (e Entry) check() error {
 	kind, mode := e.Mode.Type(), e.Mode&^fs.ModeType
 	switch {
 	case !fs.ValidPath(e.Name) || e.Name == "." || strings.ContainsAny(e.Name, "\x00\n"):
-		return fmt.Errorf("name %q is not that of something in a tree", e.Name)
+		return fmt.Errorf("entry name %q is not a clean relative path", e.Name)
 	case len(e.Body) > inline:
 		return e.tooLarge(int64(len(e.Body)))
 	case kind != 0 && e.Body != "", kind != fs.ModeSymlink && e.Target != "":
-		return fmt.Errorf("%s is a %s with the body of a file or the target of a link", e.Name, e.kind())
+		return fmt.Errorf("%s is a %s; only a file can have a Body, and only a link a Target", e.Name, e.kind())
 	case kind == fs.ModeSymlink:
 		return Link{Path: "/" + e.Name, Target: e.Target}.Validate()
 	case kind == fs.ModeDir || kind == 0:
 		return checkMode(mode)
 	}
-	return fmt.Errorf("%s is neither a file nor a directory nor a link: %v", e.Name, e.Mode)
+	return fmt.Errorf("%s is not a file, directory or link: %v", e.Name, e.Mode)
 }
 
 func (e Entry) kind() string {
@@ -115,7 +115,7 @@ func complete(entries []Entry) ([]Entry, error) {
 	all := slices.Clone(entries)
 	for _, e := range entries {
 		if kinds[e.Name] != "" {
-			errs = append(errs, fmt.Errorf("%s is given twice", e.Name))
+			errs = append(errs, fmt.Errorf("%s is listed twice", e.Name))
 		}
 		kinds[e.Name] = e.kind()
 		errs = append(errs, e.check())
@@ -132,7 +132,7 @@ func complete(entries []Entry) ([]Entry, error) {
 				kinds[dir] = "directory"
 				all = append(all, Entry{Name: dir, Mode: fs.ModeDir})
 			default:
-				return nil, fmt.Errorf("%s lies in %s, which is a %s", e.Name, dir, kinds[dir])
+				return nil, fmt.Errorf("%s is inside %s, which is a %s", e.Name, dir, kinds[dir])
 			}
 		}
 	}

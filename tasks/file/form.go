@@ -52,19 +52,19 @@ func (f form) check(w Setting) error {
 	line := f.line(w)
 	switch {
 	case w.Absent && w.Value != "":
-		return fmt.Errorf("key %q shall be absent and has the value %q", w.Key, w.Value)
+		return fmt.Errorf("key %q is Absent but has the value %q", w.Key, w.Value)
 	case strings.ContainsAny(w.Section+line, "\x00\n\r") || strings.HasSuffix(line, `\`):
-		return fmt.Errorf("%q in section %q is not one line", line, w.Section)
+		return fmt.Errorf("%q in section %q must be a single line", line, w.Section)
 	}
 	if section, ok := f.section(line); ok {
-		return fmt.Errorf("%q is the heading of section %q", line, section)
+		return fmt.Errorf("%q would be read as the heading of section %q", line, section)
 	}
 	key, value, _ := f.split(line, w.Key)
 	if key != w.Key || value != w.Value || w.Key == "" || strings.IndexAny(line, f.comments) == 0 {
-		return fmt.Errorf("key %q with value %q is read as key %q with value %q", w.Key, w.Value, key, value)
+		return fmt.Errorf("key %q with value %q would be read as key %q with value %q", w.Key, w.Value, key, value)
 	}
 	if section, ok := f.section(f.title(w.Section)); w.Section != "" && (!ok || section != w.Section) {
-		return fmt.Errorf("%q is not the heading of a section %q", f.title(w.Section), w.Section)
+		return fmt.Errorf("%q is not a valid heading for section %q", f.title(w.Section), w.Section)
 	}
 	return nil
 }

@@ -52,10 +52,10 @@ func (l Line) text() Text { return Text{l.Path, l.Create || l.Absent, l.Verify, 
 // expressions that are none, and a place for a line that shall be absent.
 func (l Line) Validate() error {
 	if l.Absent && (l.After != "" || l.Before != "") {
-		return errors.New("an absent line has no place to be added")
+		return errors.New("an absent line cannot have After or Before")
 	}
 	if l.Line == "" && !(l.Absent && l.Match != "") || strings.ContainsAny(l.Line, "\x00\n") {
-		return fmt.Errorf("line %q is empty, or holds a line feed or NUL", l.Line)
+		return fmt.Errorf("line %q is empty or contains a newline or NUL", l.Line)
 	}
 	_, err := regexp.CompilePOSIX(l.Match)
 	return errors.Join(l.text().Validate(), err, place{l.After, l.Before}.check())

@@ -71,7 +71,7 @@ type place struct{ after, before string }
 
 func (p place) check() error {
 	if p.after != "" && p.before != "" {
-		return fmt.Errorf("both After %q and Before %q are given", p.after, p.before)
+		return fmt.Errorf("set either After (%q) or Before (%q), not both", p.after, p.before)
 	}
 	for _, e := range []string{p.after, p.before} {
 		if _, err := regexp.CompilePOSIX(e); err != nil {
@@ -95,7 +95,7 @@ func (p place) insert(lines []string, more ...string) ([]string, error) {
 			at--
 		}
 		if at == 0 {
-			return nil, fmt.Errorf("no line matches %q, after which to insert", p.after)
+			return nil, fmt.Errorf("no line matches the After pattern %q", p.after)
 		}
 	case p.before != "":
 		before, err := regexp.CompilePOSIX(p.before)
@@ -103,7 +103,7 @@ func (p place) insert(lines []string, more ...string) ([]string, error) {
 			return nil, err
 		}
 		if at = slices.IndexFunc(lines, func(line string) bool { return matches(before, line) }); at < 0 {
-			return nil, fmt.Errorf("no line matches %q, before which to insert", p.before)
+			return nil, fmt.Errorf("no line matches the Before pattern %q", p.before)
 		}
 	}
 	return insertAt(lines, at, more...), nil

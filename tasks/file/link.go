@@ -27,7 +27,7 @@ var (
 func (l Link) Validate() error {
 	var err error
 	if l.Target == "" || strings.ContainsAny(l.Target, "\x00\n") {
-		err = fmt.Errorf("target %q is empty, or holds a line feed or NUL", l.Target)
+		err = fmt.Errorf("target %q is empty or contains a newline or NUL", l.Target)
 	}
 	return errors.Join(CheckPath(l.Path), err)
 }
@@ -62,9 +62,9 @@ func (l Link) point(was state) (c tasks.Change, err error) {
 	case was.kind == "file" && l.Force:
 		c.Differ("link", "file", "link to "+l.Target, l.place())
 	case was.kind == "file":
-		return c, &KindError{Path: l.Path, Is: "a file, which only Force replaces"}
+		return c, &KindError{Path: l.Path, Is: "a file; set Force to replace it"}
 	default:
-		return c, &KindError{Path: l.Path, Is: was.article() + ", which no link replaces"}
+		return c, &KindError{Path: l.Path, Is: was.article() + ", which cannot be replaced with a link"}
 	}
 	return c, nil
 }

@@ -142,7 +142,7 @@ func parse(p, got string) (state, error) {
 			return s, nil
 		}
 	}
-	return s, fmt.Errorf("probe of %s printed %q, which says nothing about a file", p, head)
+	return s, fmt.Errorf("probe of %s printed %q, want a file status", p, head)
 }
 
 // foretell adds to the error that the directory is missing what will be done

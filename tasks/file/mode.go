@@ -23,7 +23,7 @@ func octal(m fs.FileMode) string {
 
 func checkMode(m fs.FileMode) error {
 	if rest := m &^ (fs.ModePerm | fs.ModeSetuid | fs.ModeSetgid | fs.ModeSticky); rest != 0 {
-		return fmt.Errorf("mode %#o has more than permission bits: for set-id and sticky use the constants of io/fs", uint32(m))
+		return fmt.Errorf("mode %#o has non-permission bits: use the io/fs constants for setuid, setgid and sticky", uint32(m))
 	}
 	return nil
 }

@@ -13,11 +13,11 @@ func CheckPath(p string) error {
 	case !path.IsAbs(p):
 		return fmt.Errorf("path %q is not absolute", p)
 	case path.Clean(p) != p:
-		return fmt.Errorf("path %q is not in its shortest form, %q", p, path.Clean(p))
+		return fmt.Errorf("path %q is not clean; use %q", p, path.Clean(p))
 	case p == "/":
 		return fmt.Errorf("path %q is the root directory", p)
 	case strings.ContainsAny(p, "\x00\n"):
-		return fmt.Errorf("path %q holds a NUL or a line feed", p)
+		return fmt.Errorf("path %q contains a newline or NUL", p)
 	}
 	return nil
 }
@@ -45,7 +45,7 @@ func (e *UnknownOwnerError) Error() string {
 	if e.Group != "" {
 		unknown = append(unknown, "no group "+e.Group)
 	}
-	return fmt.Sprintf("there is %s to own %s: correct the owner, or have an earlier task make what is missing", strings.Join(unknown, " and "), e.Path)
+	return fmt.Sprintf("there is %s to own %s: correct Owner, or create it in an earlier task", strings.Join(unknown, " and "), e.Path)
 }
 
 // KindError says that a path holds something that the task does not replace.

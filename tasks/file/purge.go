@@ -39,7 +39,7 @@ func (t Tree) remove(o other) sh.Script {
 	return `(
 ` + stage.Unmounted(t.Path) + ` || exit
 ` + link.Enter(t.Path) + ` && r=$(pwd -P) && cd -P ` + sh.Word("./"+below) + ` && [ "$(pwd -P)" = ` + real + ` ] || {
-	` + sh.Cmd("echo", "someone else works in "+t.Path) + ` >&2
+	` + sh.Cmd("echo", "another process is modifying "+t.Path) + ` >&2
 	exit 1
 }
 ` + rm + `

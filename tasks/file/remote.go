@@ -29,13 +29,13 @@ func (r remote) check() error {
 		errs = append(errs, fmt.Errorf("the SHA-256 sum is %q, want 64 hexadecimal digits", r.sha256))
 	}
 	if strings.ContainsAny(r.user, ":\r\n") || strings.ContainsAny(r.pass.Reveal()+r.token.Reveal(), "\r\n") || (r.user == "") != r.pass.IsZero() {
-		errs = append(errs, errors.New("user and password go together, without a line feed, and the user without a colon"))
+		errs = append(errs, errors.New("set User and Password together; neither may contain a newline, and User may not contain a colon"))
 	}
 	if r.user != "" && !r.token.IsZero() {
-		errs = append(errs, errors.New("a server takes either a password or a token"))
+		errs = append(errs, errors.New("set either Password or Token, not both"))
 	}
 	if r.within < 0 || r.within > 24*time.Hour {
-		errs = append(errs, fmt.Errorf("cannot wait %v for a download", r.within))
+		errs = append(errs, fmt.Errorf("invalid download timeout %v: Within must be between 0 and 24h", r.within))
 	}
 	return errors.Join(errs...)
 }
@@ -48,11 +48,11 @@ func CheckURL(address string) error {
 	case err != nil:
 		return err
 	case u.User != nil:
-		return errors.New("an address is shown to people: give the user and the password in fields of their own")
+		return errors.New("do not put credentials in the URL; use the User and Password fields")
 	case u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
-		return fmt.Errorf("%q is not the address of a file: it begins with http:// or https:// and a host", address)
+		return fmt.Errorf("invalid URL %q: want http:// or https:// and a host", address)
 	case strings.ContainsFunc(address, func(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune("\"\\<>^`{|}", r) }):
-		return fmt.Errorf("address %q holds characters that must be percent-encoded", address)
+		return fmt.Errorf("URL %q contains characters that must be percent-encoded", address)
 	}
 	return nil
 }
@@ -64,7 +64,7 @@ func (r remote) upload() *tasks.Upload { return nil }
 
 func (r remote) compare() sh.Script {
 	return `{ s=$(sha256sum <"./$n") && case $s in ` + sh.Script(r.sha256) + `*) ;; *)
-	echo "sha256 ${s%% *} of what was sent is not ` + sh.Script(r.sha256) + `:" ` + sh.Word(r.url) + ` >&2; exit 1 ;;
+	echo "sha256 ${s%% *} of the download is not ` + sh.Script(r.sha256) + `:" ` + sh.Word(r.url) + ` >&2; exit 1 ;;
 esac; }`
 }
 
@@ -76,7 +76,7 @@ esac; }`
 func (r remote) fill() sh.Script {
 	without := r.wget()
 	if r.user != "" || !r.token.IsZero() {
-		without = `	echo 'curl is not installed, and no other program is trusted with a password or a token' >&2; exit 1`
+		without = `	echo 'curl is not installed, and is required for downloads with a password or a token' >&2; exit 1`
 	}
 	return `if command -v curl >/dev/null; then
 ` + sh.Feed([]byte(r.config()), `curl --disable --config - >"./$n"`) + `
@@ -119,7 +119,7 @@ func (r remote) wget() sh.Script {
 	"GNU Wget"*) ` + proxy + `timeout ` + sh.Script(r.seconds()) + ` wget --no-config --no-netrc --no-hsts -nv -t 1 -T 60 --max-redirect=10 -O - -- ` + address + ` ;;
 	*) timeout ` + sh.Script(r.seconds()) + ` wget -q -O - -- ` + address + ` ;;
 	esac >"./$n" || rc=$?
-	case $rc in 124|143) echo 'it was not there after ` + sh.Script(r.seconds()) + ` seconds' >&2 ;; esac
+	case $rc in 124|143) echo 'download timed out after ` + sh.Script(r.seconds()) + ` seconds' >&2 ;; esac
 	[ "$rc" = 0 ]`
 }
 

@@ -122,7 +122,7 @@ func (f form) set(old []string, w Setting, uncomment bool) ([]string, error) {
 		_, value, _ := f.split(lines[i], w.Key)
 		switch {
 		case r.partly[i], r.perhaps[i] && (i != keep || value != w.Value || value == ""):
-			return nil, fmt.Errorf("line %d, %q, goes on in the next, and is not changed in part", i+1, lines[i])
+			return nil, fmt.Errorf("line %d, %q, continues on the next line and cannot be changed safely; join the lines first", i+1, lines[i])
 		case i == keep && value == w.Value:
 		case i == keep:
 			lines[i] = like(lines[i], f.replace(lines[i], w.Key, w.Value))
@@ -143,7 +143,7 @@ func (f form) set(old []string, w Setting, uncomment bool) ([]string, error) {
 		lines = insertAt(lines, len(lines), f.title(w.Section), f.line(w))
 	}
 	if i := r.unclear; i >= 0 && !slices.Equal(lines, old) {
-		return nil, fmt.Errorf("line %d, %q, may be a part of the setting above it: if it is a setting of its own, indent it like the one above; otherwise join the two lines", i+1, old[i])
+		return nil, fmt.Errorf("line %d, %q, may continue the previous setting: if it is a separate setting, indent it like that one; otherwise join the two lines", i+1, old[i])
 	}
 	return lines, nil
 }

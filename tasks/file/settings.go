@@ -89,14 +89,14 @@ func (s Settings) Validate() error {
 		return errors.Join(append(errs, err)...)
 	}
 	if len(s.Settings) == 0 || strings.ContainsAny(s.Separator, "\x00\n") {
-		errs = append(errs, fmt.Errorf("%d settings, separated by %q, are none", len(s.Settings), s.Separator))
+		errs = append(errs, fmt.Errorf("got %d settings and separator %q, want at least one setting and a single-line separator", len(s.Settings), s.Separator))
 	}
 	f := s.form()
 	seen := map[[2]string]bool{}
 	for _, w := range s.Settings {
 		id := [2]string{f.fold(w.Section), f.fold(w.Key)}
 		if seen[id] {
-			errs = append(errs, fmt.Errorf("key %q of section %q is given twice", w.Key, w.Section))
+			errs = append(errs, fmt.Errorf("key %q of section %q is listed twice", w.Key, w.Section))
 		}
 		seen[id] = true
 		errs = append(errs, f.check(w))

@@ -71,9 +71,9 @@ func (s Source) check() error {
 	case s.File == tasks.Upload{}:
 		return nil
 	case s.Text != "":
-		return errors.New("the source is both a text and a file")
+		return errors.New("set either Source.Text or Source.File, not both")
 	case s.File.Path == "" || s.File.Size < 0 || !hexDigest.MatchString(s.File.SHA256):
-		return fmt.Errorf("the source is file %q of %d bytes with sha256 %q: file.Local makes one that is complete", s.File.Path, s.File.Size, s.File.SHA256)
+		return fmt.Errorf("incomplete source (file %q, %d bytes, sha256 %q): create it with file.Local", s.File.Path, s.File.Size, s.File.SHA256)
 	}
 	return nil
 }
@@ -110,5 +110,5 @@ func (s Source) fill() sh.Script {
 
 // compare is for what a pipe hides: that its writer failed.
 func (s Source) compare() sh.Script {
-	return `case $(sha256sum <"./$n") in ` + sh.Script(s.digest()) + `*) ;; *) echo 'written in part only' >&2; exit 1 ;; esac`
+	return `case $(sha256sum <"./$n") in ` + sh.Script(s.digest()) + `*) ;; *) echo 'incomplete write' >&2; exit 1 ;; esac`
 }

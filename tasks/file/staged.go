@@ -35,7 +35,7 @@ func inPlace(p string, commands ...sh.Script) sh.Script {
 	name := sh.Word(path.Base(p))
 	return link.In(path.Dir(p), `d=$(pwd -P)`, `{
 [ "$(readlink `+opened+`)" = "${d%/}"/`+name+` ] || {
-	`+sh.Cmd("echo", p+" is a link that someone else has made")+` >&2
+	`+sh.Cmd("echo", p+" was replaced with a link by another process")+` >&2
 	exit 1
 }
 `+sh.Lines(commands...)+`

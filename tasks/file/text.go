@@ -93,7 +93,7 @@ func (x Text) old(was state) (string, error) {
 	switch was.kind {
 	case "absent":
 		if !x.Create {
-			return "", &KindError{Path: x.Path, Is: "absent, and not to be created"}
+			return "", &KindError{Path: x.Path, Is: "absent; create it first, or set Create"}
 		}
 		return "", nil
 	case "file":
@@ -105,9 +105,9 @@ func (x Text) old(was state) (string, error) {
 	case ok && word == "large":
 		return "", &KindError{Path: x.Path, Is: "larger than 1 MiB"}
 	case strings.Contains(text, "\x00"):
-		return "", &KindError{Path: x.Path, Is: "not text: it holds NUL bytes"}
+		return "", &KindError{Path: x.Path, Is: "not text: it contains NUL bytes"}
 	case ok && word == "text":
 		return text, nil
 	}
-	return "", fmt.Errorf("probe of %s printed %q, want a text", x.Path, word)
+	return "", fmt.Errorf("probe of %s printed %q, want the file's text", x.Path, word)
 }

@@ -41,7 +41,7 @@ func (t Tree) Validate() error {
 		return err
 	}
 	if t.Purge && system(t.Path) {
-		return fmt.Errorf("%s is a part of the system and is not purged", t.Path)
+		return fmt.Errorf("refusing to purge system path %s", t.Path)
 	}
 	_, err := complete(t.Entries)
 	return err

@@ -175,7 +175,7 @@ func TestPurgeSparesWhatIsMounted(t *testing.T) {
 		}
 		for when, s := range map[string]sh.Script{"check": c.Steps[0].Preview, "apply": c.Script()} {
 			r := h.Run(`mount --bind "$ROOT/elsewhere" "$ROOT/d/mounted" || exit 99` + "\n(" + s + "\n)\nrc=$?\n" + `ls "$ROOT/d/mounted"; exit $rc`)
-			if r.Status != 1 || r.Stdout != "f\n" || !strings.Contains(r.Stderr, "mounted is mounted, and stays") {
+			if r.Status != 1 || r.Stdout != "f\n" || !strings.Contains(r.Stderr, "mounted is mounted; unmount it first") {
 				t.Errorf("%s: exited with %d, left %q, said %q", when, r.Status, r.Stdout, r.Stderr)
 			}
 		}

@@ -65,7 +65,7 @@ func readTree(tree string, root state) (treeState, error) {
 		var n int
 		switch {
 		case word == "no" && len(f) == 2:
-			return t, &KindError{Path: path.Join(tree, f[1]), Is: "no directory, and is not replaced by one"}
+			return t, &KindError{Path: path.Join(tree, f[1]), Is: "not a directory; remove it first"}
 		case word == "names":
 			t.names, err = readNames(after)
 			return t, err
@@ -88,7 +88,7 @@ func readTree(tree string, root state) (treeState, error) {
 			ok = false
 		}
 		if !ok || err != nil || !strings.HasPrefix(name, "./") || n < 0 {
-			return t, fmt.Errorf("probe of %s printed %q, which says nothing about a tree", tree, head)
+			return t, fmt.Errorf("probe of %s printed %q, want a tree entry", tree, head)
 		}
 		t.entries[path.Clean(name)] = s
 		rest = after
@@ -122,7 +122,7 @@ func readNames(text string) (names []other, err error) {
 		name, ended := strings.CutSuffix(strings.TrimPrefix(line, "./"), "\x00")
 		switch last := len(names) - 1; {
 		case !ended || path.Clean("/"+name) != "/"+name || name == "":
-			return nil, fmt.Errorf("probe printed %q, which is no name in a tree", line)
+			return nil, fmt.Errorf("probe printed %q, want a path inside the tree", line)
 		case last >= 0 && names[last].name == name:
 			names[last].directory = true
 		default:

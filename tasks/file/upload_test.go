@@ -80,7 +80,7 @@ func TestUploadCutShort(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		unchanged(t, h, `hrun_upload="$ROOT/arrived"`+"\n"+c.Script(), "written in part only")
+		unchanged(t, h, `hrun_upload="$ROOT/arrived"`+"\n"+c.Script(), "incomplete write")
 	})
 }
 

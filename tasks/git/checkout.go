@@ -78,7 +78,7 @@ type DirtyError struct {
 
 func (e *DirtyError) Error() string {
 	if e.Untracked {
-		return fmt.Sprintf("%s has files that git does not track in place of those that it does: %s; move them away", e.Path, strings.Join(e.Files, ", "))
+		return fmt.Sprintf("%s has untracked files in the way of tracked ones: %s; move them away", e.Path, strings.Join(e.Files, ", "))
 	}
 	return fmt.Sprintf("%s has changes that would be lost: %s; commit them elsewhere, or use Force", e.Path, strings.Join(e.Files, ", "))
 }
@@ -105,13 +105,13 @@ var (
 func (c Checkout) Validate() error {
 	errs := []error{file.CheckPath(c.Path), checkURL(c.URL), as.Check(c.User)}
 	if !versionForm.MatchString(c.Version) || strings.Contains(c.Version, "..") || strings.Contains(c.Version, "//") || strings.HasSuffix(c.Version, "/") || strings.HasSuffix(c.Version, ".lock") {
-		errs = append(errs, fmt.Errorf("%q is neither a branch nor a tag nor a commit", c.Version))
+		errs = append(errs, fmt.Errorf("%q is not a valid branch, tag or commit", c.Version))
 	}
 	if c.Depth < 0 {
-		errs = append(errs, fmt.Errorf("cannot fetch %d commits", c.Depth))
+		errs = append(errs, fmt.Errorf("cannot fetch %d commits: Depth must not be negative", c.Depth))
 	}
 	if c.Within < 0 || c.Within > 24*time.Hour {
-		errs = append(errs, fmt.Errorf("cannot wait %v for a repository", c.Within))
+		errs = append(errs, fmt.Errorf("invalid fetch timeout %v: Within must be between 0 and 24h", c.Within))
 	}
 	return errors.Join(errs...)
 }
@@ -122,20 +122,20 @@ func checkURL(address string) error {
 	}
 	u, err := url.Parse(address)
 	if err != nil {
-		return fmt.Errorf("%q is not the address of a repository", address)
+		return fmt.Errorf("%q is not a repository URL", address)
 	}
 	_, password := u.User.Password()
 	switch {
 	case password, u.User != nil && u.Scheme != "ssh":
-		return errors.New("an address is shown to people: it must not hold a password or a token; give git a credential helper on the host")
+		return errors.New("do not put a password or token in the URL; configure a git credential helper on the host")
 	case strings.ContainsFunc(address, func(r rune) bool { return r <= ' ' || r == 0x7f }):
-		return fmt.Errorf("address %q holds white space", address)
+		return fmt.Errorf("URL %q contains white space", address)
 	case u.Scheme == "file" && u.Host == "" && path.IsAbs(u.Path):
 		return nil
 	case (u.Scheme == "https" || u.Scheme == "http" || u.Scheme == "ssh") && u.Hostname() != "" && u.Hostname()[0] != '-':
 		return nil
 	}
-	return fmt.Errorf("%q is not the address of a repository: want https://, ssh://, file:/// or user@host:path", address)
+	return fmt.Errorf("%q is not a repository URL: want https://, ssh://, file:/// or user@host:path", address)
 }
 
 // insecure says what is wrong with an address whose server cannot prove who it is, or "".
@@ -148,7 +148,7 @@ func (c Checkout) insecure() string {
 	if ip, err := netip.ParseAddr(u.Hostname()); u.Hostname() == "localhost" || err == nil && ip.IsLoopback() {
 		return ""
 	}
-	return "anyone on the network can change what is fetched from " + c.URL + "; use https://, or all digits of a commit as the version"
+	return "anyone on the network can change what is fetched from " + c.URL + "; use https://, or set Version to a full commit hash"
 }
 
 func (c Checkout) String() string { return "git " + c.Path }

@@ -25,7 +25,7 @@ g() { git $safe "$@"; }
 
 // as returns a script of a remedy, run as the user.
 func (c Checkout) as(script sh.Script) sh.Script {
-	return as.User(c.User, "echo 'the user has just gone' >&2; exit 1", safely+script)
+	return as.User(c.User, "echo 'the user no longer exists' >&2; exit 1", safely+script)
 }
 
 // inRepository goes to a repository, and has git not look for one above it.
@@ -155,7 +155,7 @@ func (c Checkout) parse(got string) (state, error) {
 		case word == "submodule":
 			s.submodules = append(s.submodules, value)
 		default:
-			return s, fmt.Errorf("probe of %s printed %q, which says nothing about a repository", c.Path, line)
+			return s, fmt.Errorf("probe of %s printed %q, want a repository status", c.Path, line)
 		}
 	}
 	return s, nil
@@ -171,7 +171,7 @@ func (c Checkout) wanted(s state) (ref, commit string, err error) {
 	case len(s.failed) > 0:
 		return "", "", &RemoteError{c.URL, strings.Join(s.failed, "; ")}
 	case s.refs[branch] != "" && s.refs[tag] != "":
-		return "", "", &RemoteError{c.URL, fmt.Sprintf("%q is a branch as well as a tag", c.Version)}
+		return "", "", &RemoteError{c.URL, fmt.Sprintf("%q is both a branch and a tag", c.Version)}
 	case s.refs[branch] != "":
 		ref, commit = branch, s.refs[branch]
 	case s.refs[tag+"^{}"] != "":
@@ -180,7 +180,7 @@ func (c Checkout) wanted(s state) (ref, commit string, err error) {
 		ref, commit = tag, s.refs[tag]
 	}
 	if !commitForm.MatchString(commit) {
-		return "", "", &RemoteError{c.URL, fmt.Sprintf("there is no branch or tag %q; of a commit give all digits", c.Version)}
+		return "", "", &RemoteError{c.URL, fmt.Sprintf("there is no branch or tag %q; for a commit, give the full hash", c.Version)}
 	}
 	return ref, commit, nil
 }

@@ -62,10 +62,10 @@ func (g Guard) Validate() error {
 		errs = append(errs, fmt.Errorf("guard %q: want 1 to 64 lower-case letters, digits and dashes", g.Name))
 	}
 	if g.Undo == "" && g.While == "" {
-		errs = append(errs, errors.New("the guard has nothing to do"))
+		errs = append(errs, errors.New("the guard has nothing to do: set Undo or While"))
 	}
 	if g.Within < 0 {
-		errs = append(errs, fmt.Errorf("the guard cannot stand for %v", g.Within))
+		errs = append(errs, fmt.Errorf("the guard's timeout %v is negative", g.Within))
 	}
 	return errors.Join(errs...)
 }
@@ -74,12 +74,12 @@ func (g Guard) Validate() error {
 // fails where a guard of the name stands already. It must be run by the run's
 // own shell, not by another that a script starts.
 func (g Guard) Arm() sh.Script {
-	return "(\n" + directory(g.Dir, g.Name) + "program=" + sh.Word(string(g.program())) + "\n" + watched + `if [ -e "$dir/program" ]; then echo "${dir##*/} has not been taken back yet" >&2; exit 1; fi
+	return "(\n" + directory(g.Dir, g.Name) + "program=" + sh.Word(string(g.program())) + "\n" + watched + `if [ -e "$dir/program" ]; then echo "${dir##*/} has not been rolled back yet" >&2; exit 1; fi
 (umask 077 && rm -rf "$dir" && mkdir -p "$dir") && printf '%s\n' "$program" >"$dir/new" && mv "$dir/new" "$dir/program" || exit
 ` + start + `tries=0
 until [ -e "$dir/process" ]; do
 	tries=$((tries + 1))
-	[ "$tries" -le 200 ] || { echo 'the guard does not start' >&2; exit 1; }
+	[ "$tries" -le 200 ] || { echo 'the guard did not start' >&2; exit 1; }
 	sleep 0.05 2>/dev/null || sleep 1
 done
 )`

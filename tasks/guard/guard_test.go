@@ -183,7 +183,7 @@ func TestGuardStandsOnce(t *testing.T) {
 		r.Do(drain(r).Arm())
 		r.Do("! " + drain(r).Arm())
 		r.Close()
-		if said := r.End(); said != "drain has not been taken back yet\n" {
+		if said := r.End(); said != "drain has not been rolled back yet\n" {
 			t.Errorf("it printed %q", said)
 		}
 		undone(r)

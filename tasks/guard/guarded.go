@@ -32,7 +32,7 @@ var _ tasks.Task = Guarded{}
 // lines.
 func (g Guarded) Validate() error {
 	if strings.ContainsAny(g.Title, "\n\r") {
-		return fmt.Errorf("title %q is not one line", g.Title)
+		return fmt.Errorf("title %q must be a single line", g.Title)
 	}
 	return g.Guard.Validate()
 }
@@ -69,7 +69,7 @@ func (g Guarded) Plan(got string) (c tasks.Change, err error) {
 		}
 		c.Differ("for a while", was, want, sh.Lines(g.Guard.Arm(), do))
 	case "left":
-		return c, errors.New(strings.TrimSpace("it has been done before, and what is to take it back has ended without\n" + said))
+		return c, errors.New(strings.TrimSpace("an earlier change is still in effect: its guard exited without rolling it back\n" + said))
 	default:
 		return c, unknown(got)
 	}

@@ -25,7 +25,7 @@ var _ tasks.Task = Undone{}
 // bound.
 func (u Undone) Validate() error {
 	if strings.ContainsAny(u.Title, "\n\r") {
-		return fmt.Errorf("title %q is not one line", u.Title)
+		return fmt.Errorf("title %q must be a single line", u.Title)
 	}
 	return Guard{Name: u.Name, Undo: ":", Within: u.Within}.Validate()
 }
@@ -88,7 +88,7 @@ while [ -d "$dir" ]; do
 	read -r up rest </proc/uptime || exit
 	if [ "${up%.*}" -ge "$end" ]; then
 		if [ -s "$dir/said" ]; then cat "$dir/said" >&2; fi
-		echo ` + sh.Word("still not after "+within+" s: "+u.String()) + ` >&2
+		echo ` + sh.Word("timed out after "+within+" s: "+u.String()) + ` >&2
 		exit 1
 	fi
 	sleep 0.1 2>/dev/null || sleep 1

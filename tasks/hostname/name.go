@@ -34,7 +34,7 @@ var form = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?(\.[A
 // Validate reports a name that no host can have, and a bad path.
 func (n Name) Validate() error {
 	if len(n.Name) > 64 || !form.MatchString(n.Name) { // HOST_NAME_MAX, gethostname(2)
-		return fmt.Errorf("%q cannot be the name of a host", n.Name)
+		return fmt.Errorf("%q is not a valid host name", n.Name)
 	}
 	return n.file().Validate()
 }

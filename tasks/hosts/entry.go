@@ -56,13 +56,13 @@ func (e Entry) Validate() error {
 	}
 	switch {
 	case e.Absent && (e.Exclusive || len(e.Names) > 0):
-		errs = append(errs, errors.New("an absent entry has names"))
+		errs = append(errs, errors.New("an absent entry cannot have Names or Exclusive"))
 	case !e.Absent && len(e.Names) == 0:
 		errs = append(errs, errors.New("there are no names"))
 	}
 	for _, n := range e.Names {
 		if len(n) > 253 || !label.MatchString(n) {
-			errs = append(errs, fmt.Errorf("%q is not the name of a host", n))
+			errs = append(errs, fmt.Errorf("%q is not a valid host name", n))
 		}
 	}
 	return errors.Join(append(errs, e.text().Validate())...)

@@ -15,7 +15,7 @@ var nameForm = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]*$`)
 
 func checkName(name string) error {
 	if len(name) > 55 || !nameForm.MatchString(name) { // MODULE_NAME_LEN
-		return fmt.Errorf("%q cannot be the name of a kernel module", name)
+		return fmt.Errorf("%q is not a valid kernel module name", name)
 	}
 	return nil
 }
@@ -55,7 +55,7 @@ type MissingError struct {
 }
 
 func (e *MissingError) Error() string {
-	return fmt.Sprintf("there is no module %s in /lib/modules/%s; after an update of the kernel a reboot may be due, and in a container only the host can load modules", e.Module, e.Release)
+	return fmt.Sprintf("there is no module %s in /lib/modules/%s; reboot if the kernel was updated; in a container, load the module on the container's host", e.Module, e.Release)
 }
 
 // parse reads the first line, and returns what comes after it.

@@ -33,11 +33,11 @@ var (
 func (o Options) Validate() error {
 	errs := []error{checkName(o.Module)}
 	if (len(o.Values) == 0) != o.Absent {
-		errs = append(errs, errors.New("want either parameters or Absent"))
+		errs = append(errs, errors.New("set either Values or Absent"))
 	}
 	for _, v := range o.Values {
 		if v == "" || strings.ContainsFunc(v, func(r rune) bool { return r <= ' ' || r == '\\' || r == '#' }) {
-			errs = append(errs, fmt.Errorf("%q is not one parameter of a module", v))
+			errs = append(errs, fmt.Errorf("%q is not a single module parameter", v))
 		}
 	}
 	return errors.Join(errs...)

@@ -17,7 +17,7 @@ var form = regexp.MustCompile(`^[A-Za-z]{1,8}(_[A-Za-z0-9]{1,8})?(\.[A-Za-z0-9-]
 
 func checkName(name string) error {
 	if !form.MatchString(name) {
-		return fmt.Errorf("%q cannot be the name of a locale, such as de_DE.UTF-8", name)
+		return fmt.Errorf("%q is not a valid locale name, such as de_DE.UTF-8", name)
 	}
 	return nil
 }

@@ -42,9 +42,9 @@ type UnknownError struct {
 
 func (e *UnknownError) Error() string {
 	if e.Package != "" {
-		return fmt.Sprintf("locale %s is not there: install %s first", e.Locale, e.Package)
+		return fmt.Sprintf("locale %s is not available: install %s first", e.Locale, e.Package)
 	}
-	return fmt.Sprintf("locale %s is not there; it must be generated first, or the package locales-all be installed", e.Locale)
+	return fmt.Sprintf("locale %s is not available; generate it with locale.Generated, or install the package locales-all", e.Locale)
 }
 
 var category = regexp.MustCompile(`^LC_[A-Z]+$`)
@@ -55,7 +55,7 @@ func (s System) Validate() error {
 	errs := []error{checkName(s.Lang)}
 	for _, key := range slices.Sorted(maps.Keys(s.Categories)) {
 		if !category.MatchString(key) || key == "LC_ALL" {
-			errs = append(errs, fmt.Errorf("%q is not a category of locales such as LC_TIME", key))
+			errs = append(errs, fmt.Errorf("%q is not a locale category, such as LC_TIME", key))
 		}
 		errs = append(errs, checkName(s.Categories[key]))
 	}

@@ -27,19 +27,19 @@ func (m Mount) planLive(s state, old string) (c tasks.Change, err error) {
 	case len(s.live) > 0 && m.Path == "/":
 		return c, rootError(s.shown(), m.shown())
 	case s.source == "" && (!s.helper || strings.HasPrefix(m.Source, "/dev/")):
-		return c, fmt.Errorf("%s, which is to be mounted, does not exist", m.Source)
+		return c, fmt.Errorf("mount source %s does not exist", m.Source)
 	case len(s.live) > 0:
 		mount = m.replace(s.live[len(s.live)-1])
 	case s.place == "absent":
 		c.Differ("directory", "absent", "present", m.makePlace())
 	case s.place == "directory", s.place == "file" && m.bind():
 	case strings.HasPrefix(s.place, "via "):
-		return c, fmt.Errorf("a symbolic link leads from %s to %s: name that", m.Path, strings.TrimPrefix(s.place, "via "))
+		return c, fmt.Errorf("%s resolves to %s through a symbolic link: use that as Path", m.Path, strings.TrimPrefix(s.place, "via "))
 	default:
-		return c, fmt.Errorf("%s is no directory to mount anything at", m.Path)
+		return c, fmt.Errorf("mount point %s is not a directory", m.Path)
 	}
 	if s.lacking {
-		return tasks.Change{}, fmt.Errorf("the host has no mount.%s, without which nothing of type %s can be mounted: install the package that has it first", m.kind(), m.kind())
+		return tasks.Change{}, fmt.Errorf("the host has no mount.%s, which is needed to mount type %s: install the package that provides it first", m.kind(), m.kind())
 	}
 	c.Differ("mounted", s.shown(), m.shown(), mount)
 	return c, nil
@@ -59,7 +59,7 @@ func (m Mount) makePlace() sh.Script {
 // rootError says that the root file system is not as wanted. It cannot be
 // unmounted: the kernel would make it read-only instead.
 func rootError(is, want string) error {
-	return fmt.Errorf("the root file system is mounted as %s, not as %s: only a boot can change that; Present writes the line alone", is, want)
+	return fmt.Errorf("the root file system is mounted as %s, not as %s, and changing that needs a reboot; set State to Present to update only /etc/fstab", is, want)
 }
 
 // planOptions mounts anew with other options what is there already.

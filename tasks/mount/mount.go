@@ -104,14 +104,14 @@ func (m Mount) Validate() error {
 		errs = append(errs, errors.New("the source is missing"))
 	}
 	if strings.ContainsAny(m.Source, "\x00\n") || strings.HasPrefix(m.Source, "-") || strings.HasPrefix(m.Source, "#") {
-		errs = append(errs, fmt.Errorf("source %q holds a line feed or NUL, or begins with - or #", m.Source))
+		errs = append(errs, fmt.Errorf("source %q contains a newline or NUL, or begins with - or #", m.Source))
 	}
 	if strings.ContainsFunc(m.Type, func(r rune) bool { return r <= ' ' || r == ',' || r == '\\' }) || strings.HasPrefix(m.Type, "-") {
-		errs = append(errs, fmt.Errorf("%q is not the type of a file system", m.Type))
+		errs = append(errs, fmt.Errorf("%q is not a valid file system type", m.Type))
 	}
 	for _, o := range m.Options {
 		if o == "" || strings.ContainsAny(o, "\x00\n, \t") || o == "remount" {
-			errs = append(errs, fmt.Errorf("%q is not one mount option", o))
+			errs = append(errs, fmt.Errorf("%q is not a single valid mount option", o))
 		}
 	}
 	if m.Dump < 0 || m.Pass < 0 {

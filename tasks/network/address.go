@@ -36,7 +36,7 @@ var (
 func (a Address) Validate() error {
 	err := checkDevice(a.Device)
 	if ip := a.Prefix.Addr(); !a.Prefix.IsValid() || ip.IsUnspecified() || ip.Is4In6() || ip.Is6() && ip.IsMulticast() {
-		return errors.Join(err, fmt.Errorf("%s is not an address that an interface can have, with the length of its network", a.Prefix))
+		return errors.Join(err, fmt.Errorf("%s is not a valid interface address with a prefix length", a.Prefix))
 	}
 	return err
 }
@@ -120,7 +120,7 @@ func (a Address) Plan(got string) (c tasks.Change, err error) {
 				other = append(other, f[0])
 			}
 		default:
-			return c, fmt.Errorf("%s has a peer, %q: that is not managed", a, strings.TrimSpace(line))
+			return c, fmt.Errorf("%s has a peer, %q; point-to-point addresses are not supported", a, strings.TrimSpace(line))
 		}
 	}
 	replace := sh.Lines(a.ip("add", a.Prefix.String()), a.remove(other))
@@ -164,7 +164,7 @@ func (a Address) alone(remove sh.Script) sh.Script {
 	return sh.Subshell("\nk=" + sh.Word("/proc/sys/net/ipv4/conf/"+a.Device+"/promote_secondaries") + `
 if ` + sh.Cmd("ip", "-o", "-4", "addr", "show", "dev", a.Device) + ` | grep -q ' secondary ' && grep -qx 0 "$k"; then
 	trap 'echo 0 >"$k"' EXIT
-	echo 1 >"$k" || { echo "other addresses would go as well: set promote_secondaries to 1 first" >&2; exit 1; }
+	echo 1 >"$k" || { echo "other addresses would be removed too: set promote_secondaries to 1 first" >&2; exit 1; }
 fi
 ` + remove)
 }

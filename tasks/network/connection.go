@@ -18,7 +18,7 @@ type ConnectedError struct {
 }
 
 func (e *ConnectedError) Error() string {
-	return fmt.Sprintf("%s carries the connection of this run, from %s: it would cut itself off", e.What, e.Peer)
+	return fmt.Sprintf("%s carries the connection of this run, from %s: removing it would disconnect hrun", e.What, e.Peer)
 }
 
 // findConnection sets $1 to the peer's address and $3 to this host's own.
@@ -96,7 +96,7 @@ func family(a netip.Addr) string {
 func checkDevice(name string) error {
 	bad := func(r rune) bool { return r <= ' ' || r == 0x7f || r == '/' || r == ':' || r == '@' }
 	if name == "" || len(name) > 15 || name == "." || name == ".." || strings.HasPrefix(name, "-") || strings.ContainsFunc(name, bad) {
-		return fmt.Errorf("%q cannot be the name of an interface", name)
+		return fmt.Errorf("%q is not a valid interface name", name)
 	}
 	return nil
 }

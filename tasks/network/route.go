@@ -44,7 +44,7 @@ func (r Route) Validate() error {
 	case !r.To.IsValid():
 		errs = append(errs, errors.New("the network is missing"))
 	case r.To.Masked() != r.To:
-		errs = append(errs, fmt.Errorf("%s is not a network, %s is", r.To, r.To.Masked()))
+		errs = append(errs, fmt.Errorf("%s is not a network; did you mean %s?", r.To, r.To.Masked()))
 	case r.Via.IsValid() && (r.Via.Is4() != r.To.Addr().Is4() || r.Via.Zone() != "" || r.Via.Is4In6()):
 		errs = append(errs, fmt.Errorf("gateway %s is not of the same family as %s", r.Via, r.To))
 	}
@@ -53,7 +53,7 @@ func (r Route) Validate() error {
 	} else if !r.Absent && !r.Via.IsValid() {
 		errs = append(errs, errors.New("a route needs a gateway or an interface"))
 	} else if !r.Absent && r.Via.Is6() && r.Via.IsLinkLocalUnicast() {
-		errs = append(errs, fmt.Errorf("gateway %s is link-local: name the interface as well", r.Via))
+		errs = append(errs, fmt.Errorf("gateway %s is link-local: set Device as well", r.Via))
 	}
 	return errors.Join(errs...)
 }

@@ -51,7 +51,7 @@ type RefusedError struct {
 }
 
 func (e *RefusedError) Error() string {
-	return fmt.Sprintf("nft refuses the rules of table %s: %s", e.Table, e.Message)
+	return fmt.Sprintf("nft rejects the rules of table %s: %s", e.Table, e.Message)
 }
 
 var (
@@ -64,16 +64,16 @@ var (
 func (t Table) Validate() error {
 	var errs []error
 	if t.Family != "" && !slices.Contains(families, t.Family) {
-		errs = append(errs, fmt.Errorf("family %q is none of %s", t.Family, strings.Join(families, " ")))
+		errs = append(errs, fmt.Errorf("family %q is not one of %s", t.Family, strings.Join(families, " ")))
 	}
 	if len(t.Name) > 255 || !nameForm.MatchString(t.Name) {
-		errs = append(errs, fmt.Errorf("%q cannot be the name of a table", t.Name))
+		errs = append(errs, fmt.Errorf("%q is not a valid table name", t.Name))
 	}
 	if t.Absent && t.Rules != "" {
-		errs = append(errs, errors.New("an absent table has rules"))
+		errs = append(errs, errors.New("an absent table cannot have Rules"))
 	}
 	if !closed(t.Rules) {
-		errs = append(errs, errors.New("the braces, quotes or comments of the rules are not closed, or there is a NUL"))
+		errs = append(errs, errors.New("the rules contain unbalanced braces or quotes, or a NUL byte"))
 	}
 	return errors.Join(errs...)
 }
@@ -142,7 +142,7 @@ func (t Table) Plan(got string) (c tasks.Change, err error) {
 		return c, err
 	}
 	if s.firewalld && !t.Absent {
-		c.Warning = "firewalld has rules on this host, too: it may still reject what " + t.table() + " accepts; open that with firewall-cmd, or stop firewalld"
+		c.Warning = "firewalld has rules on this host, too: it may still reject what " + t.table() + " accepts; allow that traffic with firewall-cmd, or stop firewalld"
 	}
 	const absent = "absent"
 	was := absent
@@ -153,7 +153,7 @@ func (t Table) Plan(got string) (c tasks.Change, err error) {
 	case s.verdict == "same" && !t.Absent:
 		return c, nil
 	case s.verdict == "none" && t.Absent:
-		c.Tentative = "nft is not there to look for tables"
+		c.Tentative = "cannot list tables: nft is not installed"
 		return c, nil
 	case s.verdict == "none":
 		return c, errors.New("there is no nft(8); install the package nftables first")

@@ -69,17 +69,17 @@ var nameForm = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.+-]*$`)
 func (s Service) Validate() error {
 	switch {
 	case !nameForm.MatchString(s.Name):
-		return fmt.Errorf("%q is not the name of a service", s.Name)
+		return fmt.Errorf("%q is not a valid service name", s.Name)
 	case s.State != "" && s.State != Started && s.State != Stopped:
 		return fmt.Errorf("service %s: state is %q, want %q or %q", s.Name, s.State, Started, Stopped)
 	case s.Boot != "" && s.Boot != Enabled && s.Boot != Disabled:
 		return fmt.Errorf("service %s: boot is %q, want %q or %q", s.Name, s.Boot, Enabled, Disabled)
 	case s.Runlevel != "" && !nameForm.MatchString(s.Runlevel):
-		return fmt.Errorf("service %s: %q is not the name of a runlevel", s.Name, s.Runlevel)
+		return fmt.Errorf("service %s: %q is not a valid runlevel name", s.Name, s.Runlevel)
 	case s.Runlevel != "" && s.Boot == "":
 		return fmt.Errorf("service %s: a runlevel needs Boot", s.Name)
 	case s.State == "" && s.Boot == "":
-		return errors.New("service " + s.Name + ": nothing is wanted of it")
+		return errors.New("service " + s.Name + ": set State, Boot or both")
 	}
 	return nil
 }
@@ -113,8 +113,8 @@ func look(name string) sh.Script {
 case $? in
 0) state=started ;; 3) state=stopped ;; 4) state=stopping ;; 8) state=starting ;; 16) state=inactive ;; 32) state=crashed ;;
 1|2) state=stopped
-	if [ -e /run/openrc/started/` + sh.Word(name) + ` ]; then echo 'its script says that it is dead, and OpenRC that it is started' >&2; exit 2; fi ;;
-*) echo 'rc-service does not say whether it runs' >&2; exit 2 ;;
+	if [ -e /run/openrc/started/` + sh.Word(name) + ` ]; then echo 'the init script reports the service as dead, but OpenRC reports it as started' >&2; exit 2; fi ;;
+*) echo 'rc-service returned an unknown status' >&2; exit 2 ;;
 esac`
 }
 
@@ -130,14 +130,14 @@ func (s Service) Plan(got string) (c tasks.Change, err error) {
 	state, levels := words[0], words[1:]
 	switch state {
 	case "systemd":
-		return c, &tasks.FinalError{Err: fmt.Errorf("%s: this host runs systemd, not OpenRC: describe it with systemd.Unit", s)}
+		return c, &tasks.FinalError{Err: fmt.Errorf("%s: this host runs systemd, not OpenRC: use systemd.Unit instead", s)}
 	case "none":
 		return c, fmt.Errorf("%s: there is no rc-service(8); install OpenRC first", s)
 	case "unknown":
 		if s.State == Started || s.Boot == Enabled {
 			return c, fmt.Errorf("service %s is not installed: there is no /etc/init.d/%s", s.Name, s.Name)
 		}
-		c.Tentative = "service " + s.Name + " is not installed, and may be started when it is"
+		c.Tentative = "service " + s.Name + " is not installed; installing it may start it"
 		return c, nil
 	case "started", "inactive", "stopped", "crashed", "starting", "stopping":
 	default:

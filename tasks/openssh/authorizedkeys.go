@@ -60,14 +60,14 @@ func (a AuthorizedKeys) Validate() error {
 		k, err := parseKey(line)
 		errs = append(errs, err)
 		if err == nil && slices.ContainsFunc(keys, k.same) {
-			errs = append(errs, fmt.Errorf("%q is both wanted and unwanted", shortened(line)))
+			errs = append(errs, fmt.Errorf("%q is in both Keys and Absent", shortened(line)))
 		}
 	}
 	if o := strings.Join(a.Options, ","); optionsOf(o) != o || strings.ContainsAny(o, "\x00\n\r") || strings.HasPrefix(o, "#") {
-		errs = append(errs, fmt.Errorf("options %q are not one word: a value with blanks goes in quotes", o))
+		errs = append(errs, fmt.Errorf("options %q must be a single word: quote values that contain spaces", o))
 	}
 	if len(a.Keys) == 0 && len(a.Absent) == 0 && !a.Exclusive {
-		errs = append(errs, errors.New("nothing is wanted"))
+		errs = append(errs, errors.New("set at least one of Keys, Absent and Exclusive"))
 	}
 	return errors.Join(errs...)
 }
@@ -86,7 +86,7 @@ func (a AuthorizedKeys) keys() ([]key, error) {
 			k.options = strings.Join(a.Options, ",")
 		}
 		if slices.ContainsFunc(keys, func(before key) bool { return before.hides(k) }) {
-			errs = append(errs, fmt.Errorf("%q is there twice", shortened(line)))
+			errs = append(errs, fmt.Errorf("%q is listed twice", shortened(line)))
 		}
 		keys = append(keys, k)
 	}

@@ -27,7 +27,7 @@ var userForm = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.-]{0,31}$`)
 
 func (d dotFile) validate() error {
 	if !userForm.MatchString(d.user) {
-		return fmt.Errorf("%q is not the name of a user", d.user)
+		return fmt.Errorf("%q is not a valid user name", d.user)
 	}
 	return nil
 }
@@ -146,29 +146,29 @@ func (d dotFile) parse(got string) (s seen, err error) {
 	case !ok || err != nil:
 		return s, fmt.Errorf("probe of the home of %s printed %q", d.user, home)
 	case d.sshd && bits&0o022 != 0:
-		return s, unsafe("others may write to the home directory (mode %s), so that sshd trusts nothing in it: see StrictModes in sshd_config(5)", mode)
+		return s, unsafe("the home directory is writable by others (mode %s), so sshd ignores the keys in it: see StrictModes in sshd_config(5)", mode)
 	}
 	if what, ok := strings.CutPrefix(directory, "directory other "); ok {
-		return s, unsafe("~/.ssh is a %s, want a directory of the user's own", what)
+		return s, unsafe("~/.ssh is a %s, want a directory owned by the user", what)
 	}
 	switch word, mode, _ := strings.Cut(strings.TrimPrefix(directory, "directory "), " "); word {
 	case "absent":
 		return s, nil
 	case "link":
-		return s, unsafe("~/.ssh is a link, and is not followed")
+		return s, unsafe("~/.ssh is a link; refusing to follow it")
 	case "own":
 		s.directory = mode
 	default:
 		return s, fmt.Errorf("probe of the home of %s printed %q", d.user, directory)
 	}
 	if what, ok := strings.CutPrefix(head, "file other "); ok {
-		return s, unsafe("~/.ssh/%s is a %s, want a file of the user's own", d.name, what)
+		return s, unsafe("~/.ssh/%s is a %s, want a file owned by the user", d.name, what)
 	}
 	switch word, mode, _ := strings.Cut(strings.TrimPrefix(head, "file "), " "); word {
 	case "absent":
 		return s, nil
 	case "link":
-		return s, unsafe("~/.ssh/%s is a link, and is not followed", d.name)
+		return s, unsafe("~/.ssh/%s is a link; refusing to follow it", d.name)
 	case "own":
 		s.mode = mode
 	default:
@@ -181,7 +181,7 @@ func (d dotFile) parse(got string) (s seen, err error) {
 	return s, unsafe("~/.ssh/%s is larger than 1 MiB", d.name)
 }
 
-var errNotText = errors.New("the file holds NUL bytes")
+var errNotText = errors.New("the file contains NUL bytes")
 
 // plan compares modes and texts with what they should be. The directory is for
 // nobody but the user, and so is the file. Without a home directory there is
@@ -234,7 +234,7 @@ cd "$d" && t=$(mktemp ./.hrun.XXXXXX) || exit
 trap 'rm -f "$t"' EXIT
 ` + sh.Lines(
 		sh.Feed([]byte(text), `cat >"$t"`),
-		`case $(sha256sum <"$t") in `+sh.Script(fmt.Sprintf("%x", sha256.Sum256([]byte(text))))+`*) ;; *) echo 'written in part only' >&2; exit 1 ;; esac`,
+		`case $(sha256sum <"$t") in `+sh.Script(fmt.Sprintf("%x", sha256.Sum256([]byte(text))))+`*) ;; *) echo 'incomplete write' >&2; exit 1 ;; esac`,
 		`sync "$t"`,
 		`mv -fT "$t" "$p"`,
 		`sync .`,

@@ -23,7 +23,7 @@ type key struct {
 func parseKey(line string) (key, error) {
 	line = strings.TrimSpace(line)
 	if strings.ContainsAny(line, "\x00\n\r") {
-		return key{}, fmt.Errorf("%q is not one line", line)
+		return key{}, fmt.Errorf("%q must be a single line", line)
 	}
 	if k, ok := bare(line); ok {
 		return k, nil
@@ -31,7 +31,7 @@ func parseKey(line string) (key, error) {
 	options := optionsOf(line)
 	k, ok := bare(line[len(options):])
 	if !ok || options == "" {
-		return key{}, fmt.Errorf("%q is not a public key, such as a *.pub file has", shortened(line))
+		return key{}, fmt.Errorf("%q is not a public key in *.pub format", shortened(line))
 	}
 	k.options = options
 	return k, nil

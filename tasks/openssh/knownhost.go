@@ -60,16 +60,16 @@ func (h KnownHost) Validate() error {
 	}
 	for _, n := range h.Names {
 		if n == "" || strings.ContainsAny(n, " \t\r\n\x00,|@#") || n[0] == '!' || !h.Authority && strings.ContainsAny(n, "*?") {
-			errs = append(errs, fmt.Errorf("%q is not the name of a host", n))
+			errs = append(errs, fmt.Errorf("%q is not a valid host name", n))
 		}
 	}
 	if (len(h.Keys) == 0) != h.Absent {
-		errs = append(errs, errors.New("want either keys or Absent"))
+		errs = append(errs, errors.New("set either Keys or Absent"))
 	}
 	for _, line := range h.Keys {
 		k, err := parseKey(line)
 		if err == nil && k.options != "" {
-			err = fmt.Errorf("%q has something before the key", shortened(line))
+			err = fmt.Errorf("%q has extra text before the key", shortened(line))
 		}
 		errs = append(errs, err)
 	}

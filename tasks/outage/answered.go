@@ -27,10 +27,10 @@ var words = regexp.MustCompile(`^[a-z0-9][a-z0-9 -]*$`)
 // the asking.
 func (a Answered) Validate() error {
 	if !words.MatchString(a.After) {
-		return fmt.Errorf("after %q: want lower-case letters, digits, blanks and dashes", a.After)
+		return fmt.Errorf("after %q: want lower-case letters, digits, spaces and dashes", a.After)
 	}
 	if a.Within < 0 {
-		return fmt.Errorf("cannot wait for %v", a.Within)
+		return fmt.Errorf("the timeout %v is negative", a.Within)
 	}
 	return a.Asking.Validate()
 }
@@ -71,7 +71,7 @@ func (a Answered) poll() sh.Script {
 		within = time.Minute
 	}
 	seconds := strconv.FormatInt(int64((within+time.Second-1)/time.Second), 10)
-	return "(\n" + a.Asking.guarded().Guard.Look() + `[ "$state" = stands ] || { echo nobody asks >&2; exit 1; }
+	return "(\n" + a.Asking.guarded().Guard.Look() + `[ "$state" = stands ] || { echo the service is not being polled >&2; exit 1; }
 echo ` + sh.Word("after "+a.After) + ` >>"$dir/log"
 read -r up rest </proc/uptime || exit
 end=$((${up%.*} + ` + sh.Script(seconds) + `))

@@ -36,7 +36,7 @@ func (*NoCurlError) Error() string { return "curl is not installed" }
 
 // Hint says what to do about it.
 func (*NoCurlError) Hint() string {
-	return "install curl on the host, or have another one ask that has it"
+	return "install curl on the host, or send the requests from a host that has it"
 }
 
 func (a Asking) guarded() guard.Guarded {
@@ -53,7 +53,7 @@ func (a Asking) every() time.Duration { return cmp.Or(a.Every, 50*time.Milliseco
 func (a Asking) Validate() error {
 	errs := []error{a.Request.Validate(), a.guarded().Validate()}
 	if a.every() < 10*time.Millisecond {
-		errs = append(errs, fmt.Errorf("cannot ask every %v", a.Every))
+		errs = append(errs, fmt.Errorf("request interval %v is too short: Every must be at least 10ms", a.Every))
 	}
 	return errors.Join(errs...)
 }

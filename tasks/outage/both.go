@@ -13,7 +13,7 @@ type BothError struct {
 
 func (e *BothError) Error() string {
 	const clock = "15:04:05.000"
-	return fmt.Sprintf("%s and %s both had the address for %d ms, from %s to %s UTC",
+	return fmt.Sprintf("%s and %s both held the VIP for %d ms, from %s to %s UTC",
 		e.A, e.B, e.To.Sub(e.From).Milliseconds(), e.From.UTC().Format(clock), e.To.UTC().Format(clock))
 }
 

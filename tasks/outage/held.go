@@ -23,7 +23,7 @@ type Held struct {
 }
 
 // ErrNobodyWatches says that a host has no log, because nobody has watched it.
-var ErrNobodyWatches = errors.New("nobody has watched who has the address")
+var ErrNobodyWatches = errors.New("the VIP was not being monitored")
 
 // Hold returns what a log of [Holding] says of a host and an address. All times
 // are by the clock of the host. An interval ends where the kernel said so, and
@@ -59,7 +59,7 @@ func Hold(host string, address netip.Addr, log string) (h Held, err error) {
 		h.add(when, has, line)
 	}
 	if !begun {
-		return h, fmt.Errorf("the log of %s does not say how it began", host)
+		return h, fmt.Errorf("the log of %s has no start record", host)
 	}
 	return h, nil
 }

@@ -29,7 +29,7 @@ func (m Measurement) String() string {
 
 // ErrNobodyAsks says that there is nothing to measure, because nobody has asked
 // the service.
-var ErrNobodyAsks = errors.New("nobody has asked the service")
+var ErrNobodyAsks = errors.New("the service was not being polled")
 
 type answer struct {
 	start time.Duration // uptime
@@ -50,7 +50,7 @@ func Measure(r Request, log string) (m Measurement, err error) {
 		}
 	}
 	if len(answers) == 0 {
-		return m, errors.New("no request has come to its end")
+		return m, errors.New("no request has completed yet")
 	}
 	slices.SortStableFunc(answers, func(a, b answer) int { return int(a.start - b.start) })
 	since := answers[0].start

@@ -47,23 +47,23 @@ func (r Request) Validate() error {
 	u, err := url.Parse(r.URL)
 	switch {
 	case (r.URL == "") == (r.Address == ""):
-		errs = append(errs, errors.New("ask for a page or a connection, one of both"))
+		errs = append(errs, errors.New("set exactly one of URL and Address"))
 	case r.URL == "":
 		if a, err := url.Parse("telnet://" + r.Address); err != nil || a.Hostname() == "" || a.Port() == "" || a.Host != r.Address {
 			errs = append(errs, fmt.Errorf("%q is not HOST:PORT", r.Address))
 		}
 		if r.User != "" {
-			errs = append(errs, errors.New("only a page asks for a user"))
+			errs = append(errs, errors.New("setting User requires a URL"))
 		}
 	case err != nil:
 		errs = append(errs, err)
 	case u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
-		errs = append(errs, fmt.Errorf("%q is not the address of a page: it begins with http:// or https:// and a host", r.URL))
+		errs = append(errs, fmt.Errorf("invalid URL %q: want http:// or https:// and a host", r.URL))
 	case u.User != nil:
-		errs = append(errs, errors.New("an address is shown to people: give the user and the password in fields of their own"))
+		errs = append(errs, errors.New("do not put credentials in the URL; use the User and Password fields"))
 	}
 	if strings.ContainsAny(r.User, ":\r\n") || strings.ContainsAny(r.Password.Reveal(), "\r\n") || r.User == "" && !r.Password.IsZero() {
-		errs = append(errs, errors.New("user and password go together, without a line feed, and the user without a colon"))
+		errs = append(errs, errors.New("a Password requires a User; neither may contain a newline, and User may not contain a colon"))
 	}
 	return errors.Join(errs...)
 }

@@ -94,7 +94,7 @@ func (apk) additions(c changes) [][]string {
 
 // insteadApk finds what provides the package.
 const insteadApk = `apk search --quiet --exact "$name" | sort -u | xargs | awk -v "name=$name" '
-NF && index(" " $0 " ", " " name " ") == 0 { print "name one that provides it: " $0 }'`
+NF && index(" " $0 " ", " " name " ") == 0 { print "use a package that provides it: " $0 }'`
 
 // preview simulates one change after the other.
 func (a apk) preview(_ Set, c changes) sh.Script {

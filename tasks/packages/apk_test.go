@@ -118,13 +118,13 @@ func TestAPKRefusesWhatIsNoPackage(t *testing.T) {
 	for name, want := range map[string]string{
 		"nope":    "there is no package nope\n",
 		"b-b=9":   "there is no package b-b=9: there is b-b=1.0-r0 b-b=1.0_rc1-r3\n",
-		"virtual": "there is no package virtual: name one that provides it: b-b\n",
+		"virtual": "there is no package virtual: use a package that provides it: b-b\n",
 	} {
 		c, r := h.Apply(Set{Names: []string{name}, Absent: []string{"aa"}, Manager: APK})
 		if r.Status != 1 || r.Stderr != want {
 			t.Errorf("%s: status %d, %q", name, r.Status, r.Stderr)
 		}
-		if said := h.Run(c.Steps[0].Preview).Stdout; name == "virtual" && !strings.Contains(said, "virtual will not be installed: name one that provides it: b-b\n") {
+		if said := h.Run(c.Steps[0].Preview).Stdout; name == "virtual" && !strings.Contains(said, "virtual will not be installed: use a package that provides it: b-b\n") {
 			t.Errorf("check says %q", said)
 		}
 	}

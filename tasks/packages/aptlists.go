@@ -66,7 +66,7 @@ provide=$(cache showpkg -- "$name" | awk '
 /^Reverse Provides:/ { provided = 1; next }
 provided && !($1 in seen) { seen[$1]; printf " %s", $1 }')
 if [ -n "$provide" ]; then
-	echo "name one that provides it:$provide"
+	echo "use a package that provides it:$provide"
 elif [ -n "$(cache madison -- "$name")" ]; then
 	for file in /etc/apt/preferences /etc/apt/preferences.d/*; do
 		[ -f "$file" ] || continue
@@ -74,5 +74,5 @@ elif [ -n "$(cache madison -- "$name")" ]; then
 		case $policy in *'Candidate: (none)'*) echo "the pin in $file forbids it" ;; esac
 	done
 elif [ -z "$(apt-get indextargets)" ]; then
-	echo "apt has no source of packages"
+	echo "apt has no package sources"
 fi`

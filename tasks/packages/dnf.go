@@ -97,7 +97,7 @@ func keepFiles(command sh.Script) sh.Script {
 status=$?
 find /etc -name '*.rpmorig' -cnewer "$before" | while read -r old; do
 	new=${old%.rpmorig}
-	[ ! -f "$new" ] || { mv -f "$new" "$new.rpmnew" && mv "$old" "$new" && echo "kept $new; that of the package is $new.rpmnew" >&2; }
+	[ ! -f "$new" ] || { mv -f "$new" "$new.rpmnew" && mv "$old" "$new" && echo "kept $new; the packaged version is $new.rpmnew" >&2; }
 done
 rm -f "$before"
 [ "$status" = 0 ] || exit "$status"`)

@@ -97,8 +97,8 @@ func TestDnfRefusals(t *testing.T) {
 	for _, c := range []struct {
 		name, repositories, want string
 	}{
-		{"gone", toy, "there is no package gone: name what has replaced it: newname"},
-		{"virtual", toy, "there is no package virtual: name one that provides it: cc"},
+		{"gone", toy, "there is no package gone: use its replacement: newname"},
+		{"virtual", toy, "there is no package virtual: use a package that provides it: cc"},
 		{"conf=9", toy, "there is no package conf=9: there is conf=1.0-1 conf=2.0-1"},
 		{"bb", "", "there is no package bb: dnf has no enabled repository"},
 		{"bb", "[toy]\nname=toys\nbaseurl=file:///repo\ngpgcheck=1\npassword=secret\n", "the repository [toy] has no key to verify its packages with: give it a gpgkey"},
@@ -183,8 +183,8 @@ func TestDnfShowsWhatComesAndGoes(t *testing.T) {
 	for want, s := range map[string]Set{
 		"removes bb 3:1.0-1\nremoves cc 1.0-1\n":                                                      {Absent: []string{"aa"}},
 		"upgrades aa 2.0-1\n":                                                                         {Names: []string{"needs-the-newest-of-aa-and-a-name-that-takes-two-lines"}},
-		"virtual will not be installed: name one that provides it: cc\n":                              {Names: []string{"virtual", "conf.noarch"}},
-		"oldname will not be installed: name what has replaced it: newname\ninstalls newname 1.0-1\n": {Names: []string{"oldname"}},
+		"virtual will not be installed: use a package that provides it: cc\n":                              {Names: []string{"virtual", "conf.noarch"}},
+		"oldname will not be installed: use its replacement: newname\ninstalls newname 1.0-1\n": {Names: []string{"oldname"}},
 	} {
 		c, err := h.Plan(s)
 		if err != nil || len(c.Steps) != 1 {

@@ -51,8 +51,8 @@ provide=$(others provides)
 case " $provide " in
 *" $name "*|'  ')
 	replace=$(others obsoletes)
-	[ -z "$replace" ] || echo "name what has replaced it: $replace"
+	[ -z "$replace" ] || echo "use its replacement: $replace"
 	[ -n "$(` + enabled(dnfRepositories) + `)" ] || echo "dnf has no enabled repository" ;;
-*) echo "name one that provides it: $provide" ;;
+*) echo "use a package that provides it: $provide" ;;
 esac`
 }

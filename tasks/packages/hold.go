@@ -15,7 +15,7 @@ type HeldError struct {
 }
 
 func (e *HeldError) Error() string {
-	return fmt.Sprintf("%s is held at version %s: name it in Released, or run apt-mark unhold %s, if it may change", e.Package, e.Version, e.Package)
+	return fmt.Sprintf("%s is held at version %s: to change it, list it in Released or run apt-mark unhold %s", e.Package, e.Version, e.Package)
 }
 
 // obeyHolds refuses a change of a package that is held, unless the set itself

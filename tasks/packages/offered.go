@@ -53,7 +53,7 @@ fi
 // variable, of what they lack: that may be why.
 func unfetched(what string) sh.Script {
 	return `unfetched="` + sh.Script(what) + ` failed"
-		echo "$unfetched; going on with the lists that there are" >&2`
+		echo "$unfetched; continuing with the existing package lists" >&2`
 }
 
 // foresee returns the script that shows what else comes and goes, by the lists of
@@ -79,7 +79,7 @@ if said=$(` + simulate + ` 2>&1); then
 	said=$(printf '%s\n' "$said" | ` + table + `)
 ` + tell + `	printf '%s\n' "$said" | ` + c.others() + `
 else
-	echo "what comes and goes cannot be foreseen with the lists of packages that the host has:"
+	echo "cannot preview the transaction with the current package lists:"
 	printf '%s\n' "$said" | ` + reason + `
 fi`)
 }

@@ -12,7 +12,7 @@ import (
 const unmanaged = "none"
 
 // errUnmanaged is what Plan then returns: no other task brings a package manager.
-var errUnmanaged = &tasks.FinalError{Err: errors.New("this host has none of the package managers that this task works with; command.Command can run another one")}
+var errUnmanaged = &tasks.FinalError{Err: errors.New("this task supports none of the package managers on this host; use command.Command instead")}
 
 // owners are the package managers that a host is asked for, in this order.
 var owners = []Manager{APT, APK, Pacman, Zypper, DNF}
@@ -65,7 +65,7 @@ func ask(branches ...branch) sh.Script {
 		script += sh.Script(b.manager) + ")\n" + b.ask + "\n;;\n"
 	}
 	return script + `*)
-	if [ -z "$manager" ] && ` + rpmDatabase + `; then echo 'the packages of this host are those of rpm: install dnf first' >&2; exit 1; fi
+	if [ -z "$manager" ] && ` + rpmDatabase + `; then echo 'this host uses rpm packages: install dnf first' >&2; exit 1; fi
 	echo ` + unmanaged + ` ;;
 esac`
 }

@@ -108,7 +108,7 @@ func TestRealPacmanLife(t *testing.T) {
 	debiantest.Write(t, h, "etc/conf", "ours\n")
 	const list = "pacman -Q | tr ' ' -"
 	lives(t, h, list, []day{
-		{Set{Names: []string{"cc", "ff"}}, `packages: "cc not-installed\nff not-installed" -> "cc installed\nff installed"`, "what comes and goes cannot be foreseen with the lists of packages that the host has:\ntarget not found: cc\ntarget not found: ff\n", "base-1-1 cc-1.0-1 ff-1.0-1"},
+		{Set{Names: []string{"cc", "ff"}}, `packages: "cc not-installed\nff not-installed" -> "cc installed\nff installed"`, "cannot preview the transaction with the current package lists:\ntarget not found: cc\ntarget not found: ff\n", "base-1-1 cc-1.0-1 ff-1.0-1"},
 		{Set{Names: []string{"dd", "bb"}, Absent: []string{"cc"}}, `packages: "dd not-installed\nbb not-installed\ncc 1.0-1" -> "dd installed\nbb installed\ncc not-installed"`, "installs aa 2.0-1\n", "aa-2.0-1 base-1-1 bb-1:1.0-1 dd-1.0-1 ff-1.0-1"},
 		{Set{Absent: []string{"aa"}}, "packages: aa 2.0-1 -> aa not-installed", "removes bb 1:1.0-1\n", "base-1-1 dd-1.0-1 ff-1.0-1"},
 	})
@@ -136,7 +136,7 @@ func TestRealPacmanLife(t *testing.T) {
 func TestRealPacmanRefusesWhatIsNoPackage(t *testing.T) {
 	h := arch(t, "dash")
 	_, r := h.Apply(Set{Names: []string{"aa=1.0-1", "cc", "virtual", "toys"}})
-	for _, want := range []string{"there is no package aa=1.0-1: there is aa=2.0-1\n", "there is no package virtual: name one that provides it: cc\n", "there is no package toys: name packages of that group: ee\n"} {
+	for _, want := range []string{"there is no package aa=1.0-1: there is aa=2.0-1\n", "there is no package virtual: use a package that provides it: cc\n", "there is no package toys: list the packages of that group: ee\n"} {
 		if r.Status != 1 || !strings.Contains(r.Stderr, want) {
 			t.Errorf("status %d, %s, want %q", r.Status, r.Stderr, want)
 		}
@@ -145,7 +145,7 @@ func TestRealPacmanRefusesWhatIsNoPackage(t *testing.T) {
 	if err != nil || len(c.Steps) != 1 || c.Steps[0].Was != "cc not-installed\nvirtual not-installed" {
 		t.Fatalf("%+v, %v", c, err)
 	}
-	if said := h.Run(c.Steps[0].Preview).Stdout; said != "virtual will not be installed: name one that provides it: cc\n" {
+	if said := h.Run(c.Steps[0].Preview).Stdout; said != "virtual will not be installed: use a package that provides it: cc\n" {
 		t.Errorf("check says %q", said)
 	}
 }
@@ -161,7 +161,7 @@ func TestRealPacmanListsThatCannotBeFetched(t *testing.T) {
 		t.Fatal(err)
 	}
 	latest := Set{Latest: []string{"aa"}}
-	if c, r := h.Apply(latest); c.Empty() || r.Status != 0 || !strings.Contains(r.Stderr, "going on with the lists that there are") {
+	if c, r := h.Apply(latest); c.Empty() || r.Status != 0 || !strings.Contains(r.Stderr, "continuing with the existing package lists") {
 		t.Errorf("%+v: %+v", c, r)
 	}
 	if left, err := h.Plan(latest); err != nil || left.Empty() {

@@ -54,9 +54,9 @@ $1 == "Name" { package = $3; there = there || package == name }
 }
 END {
 	if (there) exit
-	if ("Provides" in others) print "name one that provides it:" others["Provides"]
-	else if ("Replaces" in others) print "name what has replaced it:" others["Replaces"]
-	else if ("Groups" in others) print "name packages of that group:" others["Groups"]
+	if ("Provides" in others) print "use a package that provides it:" others["Provides"]
+	else if ("Replaces" in others) print "use its replacement:" others["Replaces"]
+	else if ("Groups" in others) print "list the packages of that group:" others["Groups"]
 }'`
 
 // awaitPacman returns the script that waits until there is no lock of pacman,
@@ -73,7 +73,7 @@ holder() {
 		echo "process $pid (${command% }), which holds $lock"
 		return
 	done
-	echo "$lock, which no process has open: if no pacman runs, remove it"
+	echo "$lock, which no process has open: remove it if pacman is not running"
 }
 ` + untilReleased(timeout)
 }

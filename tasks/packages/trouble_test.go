@@ -21,7 +21,7 @@ func TestWhatIsNoPackageIsRefusedBeforeAnythingIsInstalled(t *testing.T) {
 	h := debian(t, "dash")
 	for spec, want := range map[string]string{
 		"nope":    "there is no package nope\n",
-		"virtual": "there is no package virtual: name one that provides it: cc\n",
+		"virtual": "there is no package virtual: use a package that provides it: cc\n",
 		"c.":      "there is no package c.\n",
 		"cc-":     "there is no package cc-\n",
 		"cc+":     "there is no package cc+\n",
@@ -86,14 +86,14 @@ func TestListsThatCannotBeFetched(t *testing.T) {
 		}
 	}
 	_, r := h.Apply(Set{Names: []string{"aa"}})
-	if r.Status != 0 || !strings.Contains(r.Stderr, "apt-get update failed; going on with the lists that there are") {
+	if r.Status != 0 || !strings.Contains(r.Stderr, "apt-get update failed; continuing with the existing package lists") {
 		t.Errorf("status %d, %q", r.Status, r.Stderr)
 	}
 	if left, err := h.Plan(Set{Latest: []string{"cc"}}); err != nil || left.Empty() {
 		t.Errorf("old lists count as fresh: %v", err)
 	}
 	debiantest.Write(t, h, "etc/apt/sources.list.d/toy.sources", "")
-	if _, r := h.Apply(Set{Names: []string{"dd"}}); r.Status != 1 || !strings.HasSuffix(r.Stderr, "there is no package dd: apt has no source of packages\n") {
+	if _, r := h.Apply(Set{Names: []string{"dd"}}); r.Status != 1 || !strings.HasSuffix(r.Stderr, "there is no package dd: apt has no package sources\n") {
 		t.Errorf("status %d, %q", r.Status, r.Stderr)
 	}
 }
@@ -112,7 +112,7 @@ func TestListsThatCannotBeFetchedByAnOldApt(t *testing.T) {
 	if r := h.Run("ip link set lo up && apt-get -q -o APT::Update::Error-Mode=any update"); r.Status != 0 {
 		t.Fatalf("this apt is not like the old one: %v", r.Err())
 	}
-	if _, r := h.Apply(Lists{}); r.Status != 0 || !strings.Contains(r.Stderr, "going on with the lists that there are") {
+	if _, r := h.Apply(Lists{}); r.Status != 0 || !strings.Contains(r.Stderr, "continuing with the existing package lists") {
 		t.Errorf("status %d, %q", r.Status, r.Stderr)
 	}
 	for _, task := range []tasks.Task{Lists{}, Set{Latest: []string{"cc"}}, Upgraded{}} {

@@ -63,16 +63,16 @@ var sourceName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9+._-]*$`)
 func (u Upgraded) Validate() error {
 	for _, name := range u.Sources {
 		if !sourceName.MatchString(name) {
-			return fmt.Errorf("packages: %q cannot be a source package", name)
+			return fmt.Errorf("packages: %q is not a valid source package name", name)
 		}
 	}
 	switch {
 	case len(u.Sources) > 0 && u.Autoremove:
-		return errors.New("packages: Autoremove is about all packages, and there are Sources")
+		return errors.New("packages: Autoremove affects all packages and cannot be combined with Sources")
 	case u.LockTimeout < 0:
-		return fmt.Errorf("packages: a LockTimeout of %v is negative", u.LockTimeout)
+		return fmt.Errorf("packages: LockTimeout %v is negative", u.LockTimeout)
 	case u.CacheAge < 0:
-		return fmt.Errorf("packages: a CacheAge of %v is negative", u.CacheAge)
+		return fmt.Errorf("packages: CacheAge %v is negative", u.CacheAge)
 	}
 	return nil
 }
@@ -192,7 +192,7 @@ func (u Upgraded) Plan(got string) (c tasks.Change, err error) {
 		return c, fmt.Errorf("the probe printed %q, want the name of a package manager", first)
 	}
 	if m := upgraders[i].name; m != APT && m != DNF && (len(u.Sources) > 0 || u.Autoremove) {
-		return c, &tasks.FinalError{Err: fmt.Errorf("%s upgrades all packages, and removes none: leave out Sources and Autoremove", m)}
+		return c, &tasks.FinalError{Err: fmt.Errorf("%s does not support Sources or Autoremove; leave them unset", m)}
 	}
 	var was, want []string
 	for line := range strings.Lines(rest) {

@@ -33,13 +33,13 @@ func (s Set) Validate() error {
 	}
 	switch _, known := managers[s.Manager]; {
 	case len(wish) == 0:
-		return errors.New("packages: no packages are named")
+		return errors.New("packages: no packages are listed")
 	case s.LockTimeout < 0:
-		return fmt.Errorf("packages: a LockTimeout of %v is negative", s.LockTimeout)
+		return fmt.Errorf("packages: LockTimeout %v is negative", s.LockTimeout)
 	case s.CacheAge < 0:
-		return fmt.Errorf("packages: a CacheAge of %v is negative", s.CacheAge)
+		return fmt.Errorf("packages: CacheAge %v is negative", s.CacheAge)
 	case s.Manager != "" && !known:
-		return fmt.Errorf("packages: there is no package manager %q: want %s, %s, %s, %s or %s", s.Manager, APT, DNF, APK, Zypper, Pacman)
+		return fmt.Errorf("packages: unknown package manager %q: want %s, %s, %s, %s or %s", s.Manager, APT, DNF, APK, Zypper, Pacman)
 	case len(s.Held)+len(s.Released) > 0 && known && managers[s.Manager].hold(nil, true) == "":
 		return fmt.Errorf("packages: %s cannot hold packages", s.Manager)
 	}
@@ -51,11 +51,11 @@ func (l list) check(spec string) error {
 	n, v, exact := strings.Cut(spec, "=")
 	switch {
 	case !name.MatchString(n):
-		return fmt.Errorf("packages: %q is not the name of a package", n)
+		return fmt.Errorf("packages: %q is not a valid package name", n)
 	case exact && l.title != names:
-		return fmt.Errorf("packages: %q has a version, which only Names can have", spec)
+		return fmt.Errorf("packages: %q has a version, which is only allowed in Names", spec)
 	case exact && !version.MatchString(v):
-		return fmt.Errorf("packages: %q is not the version of a package", v)
+		return fmt.Errorf("packages: %q is not a valid package version", v)
 	}
 	return nil
 }
@@ -68,11 +68,11 @@ func agree(wish map[string]string, title, name, spec string) error {
 		kind = "hold "
 	}
 	if other, ok := wish[kind+name]; ok && other != want {
-		return fmt.Errorf("packages: of one package both %q and %q are wanted", other, want)
+		return fmt.Errorf("packages: %q conflicts with %q", other, want)
 	}
 	wish[kind+name] = want
 	if state := wish["state "+name]; wish["hold "+name] == held+" "+name && (state == latest+" "+name || state == absent+" "+name) {
-		return fmt.Errorf("packages: %s is to be %s and held", name, strings.TrimSuffix(state, " "+name))
+		return fmt.Errorf("packages: %s cannot be both %s and held", name, strings.TrimSuffix(state, " "+name))
 	}
 	return nil
 }

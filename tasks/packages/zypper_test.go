@@ -51,7 +51,7 @@ func TestRealZypper(t *testing.T) {
 		h := host(t, "dash")
 		debiantest.Write(t, h, "etc/zypp/repos.d/gone.repo", "[gone]\nname=gone\nbaseurl=dir:/gone\nenabled=1\n")
 		_, r := h.Apply(Set{Names: []string{"aa=9", "cc", "virtual"}})
-		for _, want := range []string{"going on with the lists that there are", "there is no package aa=9: there is aa=1.0-1 aa=2.0-1 (zypper refresh failed)\n", "there is no package virtual: name one that provides it: cc dd (zypper refresh failed)\n"} {
+		for _, want := range []string{"continuing with the existing package lists", "there is no package aa=9: there is aa=1.0-1 aa=2.0-1 (zypper refresh failed)\n", "there is no package virtual: use a package that provides it: cc dd (zypper refresh failed)\n"} {
 			if r.Status != 1 || !strings.Contains(r.Stderr, want) {
 				t.Errorf("status %d, %s, want %q", r.Status, r.Stderr, want)
 			}
@@ -60,7 +60,7 @@ func TestRealZypper(t *testing.T) {
 		if err != nil || len(c.Steps) != 1 || c.Steps[0].Was != "cc not-installed\nvirtual not-installed" {
 			t.Fatalf("%+v, %v", c, err)
 		}
-		if said := h.Run(c.Steps[0].Preview).Stdout; said != "virtual will not be installed: name one that provides it: cc dd\n" {
+		if said := h.Run(c.Steps[0].Preview).Stdout; said != "virtual will not be installed: use a package that provides it: cc dd\n" {
 			t.Errorf("check says %q", said)
 		}
 		if r := h.Run("sed -i s/enabled=1/enabled=0/ /etc/zypp/repos.d/*\n" + refreshZypper([]string{"cc"}, time.Hour)); !strings.Contains(r.Stderr, "there is no package cc: zypper has no enabled repository") {

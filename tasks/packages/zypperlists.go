@@ -82,8 +82,8 @@ provide=$(others provides)
 case " $provide " in
 '  ')
 	replace=$(others obsoletes)
-	[ -z "$replace" ] || echo "name what has replaced it: $replace"
+	[ -z "$replace" ] || echo "use its replacement: $replace"
 	[ -n "$(` + enabled("/etc/zypp/repos.d/*.repo") + `)" ] || echo "zypper has no enabled repository" ;;
 *" $name "*) ;;
-*) echo "name one that provides it: $provide" ;;
+*) echo "use a package that provides it: $provide" ;;
 esac`

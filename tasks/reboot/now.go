@@ -43,7 +43,7 @@ while [ $n -lt `+sh.Script(seconds)+` ]; do
   sleep 1 || :
   n=$((n+1))
 done
-echo "the host has not gone down within `+sh.Script(seconds)+` s" >&2
+echo "the host did not go down within `+sh.Script(seconds)+` s" >&2
 exit 1`),
 	)
 }

@@ -58,7 +58,7 @@ func (h Host) Validate() error {
 		return fmt.Errorf("within %s is negative", h.Within)
 	}
 	if strings.ContainsAny(h.Name, "\n\x00") {
-		return fmt.Errorf("name %q is no name", h.Name)
+		return fmt.Errorf("name %q must be a single line", h.Name)
 	}
 	return nil
 }

@@ -80,7 +80,7 @@ func TestOtherSystems(t *testing.T) {
 // What follows the reboot in a script must not be done before the host is down.
 func TestRemedyDoesNotEndWell(t *testing.T) {
 	for name, c := range map[string]struct{ reboot, want string }{
-		"nothing happens":            {":", "the host has not gone down within 1 s"},
+		"nothing happens":            {":", "the host did not go down within 1 s"},
 		"it is refused":              {"echo access denied >&2; exit 1", "access denied"},
 		"only the command is killed": {"( sleep 0.2; pkill -P $PPID sleep ) >/dev/null 2>&1 &", "has not gone down"},
 	} {

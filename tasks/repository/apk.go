@@ -71,7 +71,7 @@ var tagName = regexp.MustCompile(`^[A-Za-z0-9_.-]+$`)
 func (a APK) Validate() error {
 	switch {
 	case a.Absent && (a.Tag != "" || a.Disabled):
-		return errors.New("repository: an absent repository has no more than a URL")
+		return errors.New("repository: an absent repository can only have a URL")
 	case a.Tag != "" && !tagName.MatchString(a.Tag):
 		return fmt.Errorf("repository: %q is not a tag: want letters, digits, dots, _ and -", a.Tag)
 	}

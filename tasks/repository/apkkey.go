@@ -54,13 +54,13 @@ func (k APKKey) Validate() error {
 	block, rest := pem.Decode([]byte(k.Key))
 	switch {
 	case !strings.HasSuffix(k.Name, ".rsa.pub") || k.Name[0] == '.' || strings.ContainsAny(k.Name, "/ \t\r\n\x00"):
-		return fmt.Errorf("repository: %q is not the name of a key of apk: want one that ends in .rsa.pub", k.Name)
+		return fmt.Errorf("repository: %q is not a valid apk key name: want a file name that ends in .rsa.pub", k.Name)
 	case k.Absent && k.Key != "":
-		return errors.New("repository: an absent key has no more than a name")
+		return errors.New("repository: an absent key can only have a Name")
 	case k.Absent:
 		return nil
 	case block == nil || len(strings.TrimSpace(string(rest))) > 0:
-		return errors.New("repository: the Key is not one public key in PEM")
+		return errors.New("repository: Key must be a single PEM public key")
 	case block.Type != "PUBLIC KEY":
 		return fmt.Errorf("repository: the Key is a %s: want a PUBLIC KEY", block.Type)
 	}

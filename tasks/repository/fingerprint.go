@@ -21,13 +21,13 @@ const (
 func fingerprint(armoured string) (string, error) {
 	text := strings.TrimSpace(strings.ReplaceAll(armoured, "\r\n", "\n"))
 	if strings.Contains(text, "PRIVATE KEY") {
-		return "", errors.New("repository: the Key is a private one")
+		return "", errors.New("repository: Key is a private key; use the public key")
 	}
 	text, begins := strings.CutPrefix(text, keyBegin+"\n")
 	text, ends := strings.CutSuffix(text, "\n"+keyEnd)
 	_, text, separated := strings.Cut("\n"+text, "\n\n") // after the headers
 	if !begins || !ends || !separated || strings.Contains(text, "-----") {
-		return "", errors.New("repository: the Key is not one whole block of an OpenPGP public key in ASCII armour")
+		return "", errors.New("repository: Key must be a single complete ASCII-armoured OpenPGP public key block")
 	}
 	text, _, _ = strings.Cut(text, "\n=") // before the checksum
 	packets, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(text), ""))
@@ -49,9 +49,9 @@ func fingerprintOf(packets []byte) (string, error) {
 		case found == "" && tag != publicKey:
 			return "", errors.New("repository: the Key is not an OpenPGP public key")
 		case tag == publicKey && found != "":
-			return "", errors.New("repository: the Key has several keys: give each to a task of its own")
+			return "", errors.New("repository: Key contains several keys: use one task per key")
 		case tag == publicKey && (len(body) == 0 || body[0] != 4):
-			return "", errors.New("repository: the Key is not of version 4, which rpm needs")
+			return "", errors.New("repository: Key is not a version 4 key, which rpm requires")
 		case tag == publicKey:
 			digest := sha1.Sum(append(binary.BigEndian.AppendUint16([]byte{0x99}, uint16(len(body))), body...))
 			found = hex.EncodeToString(digest[:])
@@ -85,7 +85,7 @@ func packet(b []byte) (tag byte, body, rest []byte, err error) {
 	}
 	end := skip + length
 	if skip == 0 || int64(len(b)) < end {
-		return 0, nil, nil, errors.New("repository: the Key is cut off or damaged")
+		return 0, nil, nil, errors.New("repository: Key is truncated or damaged")
 	}
 	return tag, b[skip:end], b[end:], nil
 }

@@ -34,11 +34,11 @@ var moduleName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9+._-]*$`)
 func (m Module) Validate() error {
 	switch {
 	case !moduleName.MatchString(m.Name):
-		return fmt.Errorf("repository: %q is not the name of a module", m.Name)
+		return fmt.Errorf("repository: %q is not a valid module name", m.Name)
 	case m.Stream != "" && !moduleName.MatchString(m.Stream):
-		return fmt.Errorf("repository: %q is not the name of a stream", m.Stream)
+		return fmt.Errorf("repository: %q is not a valid stream name", m.Stream)
 	case m.Stream != "" && m.Disabled:
-		return errors.New("repository: a disabled module has no stream")
+		return errors.New("repository: a disabled module cannot have a Stream")
 	}
 	return nil
 }
@@ -47,7 +47,7 @@ func (m Module) Validate() error {
 // the module, if it keeps anything.
 func (m Module) Probe() sh.Script {
 	file := sh.Word("/etc/dnf/modules.d/" + m.Name + ".module")
-	return `[ -d /etc/dnf ] || { echo 'this is not a host with dnf' >&2; exit 1; }
+	return `[ -d /etc/dnf ] || { echo 'this host does not use dnf' >&2; exit 1; }
 if [ -e ` + file + ` ]; then sed -n '/^stream=/p; /^state=/p' ` + file + `; fi`
 }
 

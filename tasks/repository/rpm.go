@@ -93,15 +93,15 @@ var written = []string{"name", "baseurl", "enabled", "gpgcheck"}
 func (r RPM) Validate() error {
 	switch {
 	case !repositoryName.MatchString(r.Name) || r.Name == "main":
-		return fmt.Errorf("repository: %q is not the name of a repository: want letters, digits, _, - and ., and not main", r.Name)
+		return fmt.Errorf("repository: %q is not a valid repository name: want letters, digits, dots, _ and -; main is reserved", r.Name)
 	case r.Absent && (r.Title+r.URL != "" || r.Disabled || r.Unsigned || len(r.Fields) > 0):
-		return errors.New("repository: an absent repository has no more than a name")
+		return errors.New("repository: an absent repository can only have Name and Zypper")
 	case r.Absent:
 		return nil
 	case r.URL == "" && r.Fields["mirrorlist"] == "" && r.Fields["metalink"] == "":
-		return errors.New("repository: a repository needs a URL, or a field mirrorlist or metalink")
+		return errors.New("repository: a repository needs a URL, or mirrorlist or metalink in Fields")
 	case strings.ContainsAny(r.Title, "\r\n\x00"):
-		return fmt.Errorf("repository: the Title %q is not one line", r.Title)
+		return fmt.Errorf("repository: Title %q must be a single line", r.Title)
 	case r.URL != "":
 		if err := checkURL(r.URL); err != nil {
 			return err
@@ -109,7 +109,7 @@ func (r RPM) Validate() error {
 	}
 	for name, value := range r.Fields {
 		if strings.Contains(name, "password") || credentials.MatchString(value) {
-			return fmt.Errorf("repository: the field %q of %q has a password, which everybody could read: write the file with file.Secret", name, r.Name)
+			return fmt.Errorf("repository: the field %q of %q has a password, which would be world-readable: write the file with file.Secret", name, r.Name)
 		}
 		if !fieldName.MatchString(name) || slices.Contains(written, name) || value == "" || strings.ContainsAny(value, "\r\n\x00") {
 			return fmt.Errorf("repository: field %q of repository %q is invalid or cannot be set in Fields", name, r.Name)
@@ -126,10 +126,10 @@ var credentials = regexp.MustCompile(`^[a-z][a-z0-9+.-]*://[^/]*@`)
 
 func checkURL(url string) error {
 	if credentials.MatchString(url) {
-		return errors.New("repository: the URL has a user or a password, which everybody could read: write the file with file.Secret")
+		return errors.New("repository: the URL has a user or a password, which would be world-readable: write the file with file.Secret")
 	}
 	if !address.MatchString(url) {
-		return fmt.Errorf("repository: %q is not one URL", url)
+		return fmt.Errorf("repository: %q is not a single URL", url)
 	}
 	return nil
 }

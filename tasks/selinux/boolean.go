@@ -30,7 +30,7 @@ var booleanForm = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_]*$`)
 // Validate reports what is not the name of a boolean.
 func (b Boolean) Validate() error {
 	if !booleanForm.MatchString(b.Name) {
-		return fmt.Errorf("%q is not the name of a boolean", b.Name)
+		return fmt.Errorf("%q is not a valid boolean name", b.Name)
 	}
 	return nil
 }
@@ -63,7 +63,7 @@ func (b Boolean) Plan(got string) (c tasks.Change, err error) {
 	for _, l := range lines {
 		switch value := values[l.rest]; {
 		case l.word == "unknown":
-			return c, fmt.Errorf("the policy has no boolean %s; a package may have to bring it first", b.Name)
+			return c, fmt.Errorf("the policy has no boolean %s; you may need to install the package that provides it", b.Name)
 		case l.word == "missing":
 			err = missing(l.rest)
 		case l.word == "now" && value != "":

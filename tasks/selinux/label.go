@@ -45,9 +45,9 @@ func (l Label) Validate() error {
 	case strings.ContainsAny(l.Path, " \t\r\v\f*?[]{}\\"):
 		return fmt.Errorf("path %q has white space or is a pattern", l.Path)
 	case l.Absent && l.Type != "":
-		return errors.New("a label that is Absent has no Type")
+		return errors.New("an absent label cannot have a Type")
 	case !l.Absent && !typeForm.MatchString(l.Type):
-		return fmt.Errorf("%q is not the name of a type", l.Type)
+		return fmt.Errorf("%q is not a valid type name", l.Type)
 	}
 	return file.CheckPath(l.Path)
 }
@@ -147,7 +147,7 @@ func (l Label) Plan(got string) (c tasks.Change, err error) {
 	case found["missing"] == "restorecon":
 		return c, err
 	case !l.Absent && typeOf(found["context"]) != l.Type:
-		return c, fmt.Errorf("%s has the type %s whatever its rule says: another rule is for just this path, or restorecon(8) changes that type only with -F", found["at"], typeOf(found["context"]))
+		return c, fmt.Errorf("%s has the type %s despite its rule: either a more specific rule matches this path, or restorecon(8) changes that type only with -F", found["at"], typeOf(found["context"]))
 	}
 	c.Differ("labels", was.String(), want.String(), relabel)
 	return c, nil

@@ -36,13 +36,13 @@ var (
 func (p Port) Validate() error {
 	switch {
 	case p.Port == 0:
-		return errors.New("a port is from 1 to 65535")
+		return errors.New("the port must be between 1 and 65535")
 	case !slices.Contains([]string{"tcp", "udp", "sctp", "dccp"}, p.protocol()):
-		return fmt.Errorf("%q is not a protocol with ports", p.Protocol)
+		return fmt.Errorf("unknown protocol %q: want tcp, udp, sctp or dccp", p.Protocol)
 	case p.Absent && p.Type != "":
-		return errors.New("a port that is Absent has no Type")
+		return errors.New("an absent port cannot have a Type")
 	case !p.Absent && !typeForm.MatchString(p.Type):
-		return fmt.Errorf("%q is not the name of a type", p.Type)
+		return fmt.Errorf("%q is not a valid type name", p.Type)
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ var alias = regexp.MustCompile(`^[A-Z][A-Z0-9_]*$`)
 func (r Rule) Validate() error {
 	var errs []error
 	if !who.MatchString(r.Who) || alias.MatchString(r.Who) && r.Who != "ALL" {
-		errs = append(errs, fmt.Errorf("%q is not a user, %%group, #uid, %%#gid or ALL; others can be named in Lines", r.Who))
+		errs = append(errs, fmt.Errorf("%q is not a user, %%group, #uid, %%#gid or ALL; use Lines for anything else", r.Who))
 	}
 	if r.As != "" && !as.MatchString(r.As) {
 		errs = append(errs, fmt.Errorf("as %q is not of the form user, user:group or :group", r.As))
@@ -52,7 +52,7 @@ func (r Rule) Validate() error {
 		case !strings.HasPrefix(c, "/"):
 			errs = append(errs, fmt.Errorf("command %q is not a full path", c))
 		case strings.ContainsAny(c, "\x00\n"):
-			errs = append(errs, fmt.Errorf("command %q is not one line", c))
+			errs = append(errs, fmt.Errorf("command %q must be a single line", c))
 		}
 	}
 	return errors.Join(errs...)

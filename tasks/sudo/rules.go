@@ -48,18 +48,18 @@ var nameForm = regexp.MustCompile(`^[A-Za-z0-9_-]+$`)
 func (r Rules) Validate() error {
 	var errs []error
 	if !nameForm.MatchString(r.Name) {
-		errs = append(errs, fmt.Errorf("name %q has other characters than letters, digits, _ and -: sudo may ignore such a file", r.Name))
+		errs = append(errs, fmt.Errorf("name %q must contain only letters, digits, _ and -, or sudo may ignore the file", r.Name))
 	}
 	empty := len(r.Rules) == 0 && len(r.Lines) == 0
 	if empty != r.Absent {
-		errs = append(errs, errors.New("want either rules or Absent"))
+		errs = append(errs, errors.New("set either Rules and/or Lines, or Absent"))
 	}
 	for _, rule := range r.Rules {
 		errs = append(errs, rule.Validate())
 	}
 	for _, line := range r.Lines {
 		if strings.ContainsAny(line, "\x00\n") || strings.HasSuffix(line, `\`) {
-			errs = append(errs, fmt.Errorf("%q is not one whole line", line))
+			errs = append(errs, fmt.Errorf("%q must be a single line without a trailing backslash", line))
 		}
 	}
 	return errors.Join(errs...)

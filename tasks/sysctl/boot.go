@@ -104,7 +104,7 @@ func (v Value) overruled(others string) string {
 	if by == "" || value == blanks(v.Value) {
 		return ""
 	}
-	return fmt.Sprintf("at the next boot %s will be %s, not %s: %s is read after %s: remove the line there, or name a later File", v.Key, value, blanks(v.Value), by, own)
+	return fmt.Sprintf("at the next boot %s will be %s, not %s: %s is read after %s: remove the line there, or set a File that sorts later", v.Key, value, blanks(v.Value), by, own)
 }
 
 // planFormer takes the value out of the former file, and removes it if nothing else

@@ -59,7 +59,7 @@ func (v Value) Validate() error {
 		errs = append(errs, fmt.Errorf("key %q is not of the form a.b.c", v.Key))
 	}
 	if strings.TrimSpace(v.Value) == "" || strings.ContainsAny(v.Value, "\x00\n") {
-		errs = append(errs, fmt.Errorf("value %q is empty, or not one line", v.Value))
+		errs = append(errs, fmt.Errorf("value %q must be a single non-empty line", v.Value))
 	}
 	if dir, name := path.Split(v.File); path.Base(dir) == "sysctl.d" && !strings.HasSuffix(name, ".conf") {
 		errs = append(errs, fmt.Errorf("%s is not read at boot: its name must end in .conf", v.File))
@@ -116,7 +116,7 @@ func (v Value) Plan(got string) (c tasks.Change, err error) {
 	others, got := cutOthers(got)
 	c.Warning = v.overruled(others)
 	if unread {
-		c.Warning = fmt.Sprintf("%s is not read at boot, unless by a unit of this host", v.File)
+		c.Warning = fmt.Sprintf("%s is not read at boot, unless a unit on this host loads it", v.File)
 	}
 	head, rest, _ := strings.Cut(got, "\n")
 	word, live, _ := strings.Cut(head, " ")

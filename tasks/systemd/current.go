@@ -57,7 +57,7 @@ func (u Current) String() string {
 func (u Current) Validate() error {
 	errs := []error{Unit{Name: u.Unit, State: Started}.Validate()}
 	if len(u.Files) == 0 {
-		errs = append(errs, errors.New("there are no files"))
+		errs = append(errs, errors.New("no files are listed in Files"))
 	}
 	for _, f := range u.Files {
 		errs = append(errs, file.CheckPath(f))
@@ -94,7 +94,7 @@ case $state in
 inactive|failed|deactivating) echo idle; exit ;;
 active) if [ "$reloaded" \> "$entered" ] && [ "$result" = success ]; then began=$reloaded; fi ;;
 esac
-case $state,$began in ?*,[0-9]*) ;; *) echo 'systemctl does not say when it started' >&2; exit 1 ;; esac
+case $state,$began in ?*,[0-9]*) ;; *) echo 'systemctl reported no start time' >&2; exit 1 ;; esac
 set --
 for p in ` + sh.Cmd(u.Files[0], u.Files[1:]...) + `; do
 	if [ -e "$p" ] || [ -L "$p" ]; then
@@ -145,7 +145,7 @@ func (u Current) Plan(got string) (c tasks.Change, err error) {
 	case said != "changed" || strings.TrimSpace(paths) == "":
 		return c, fmt.Errorf("%s: probe printed %q", u, got)
 	case still:
-		return c, fmt.Errorf("unit %s: the clock was set back since these were changed, and nobody can say whether it has read them (touch them to have it restarted): %s", u.Unit, some(later))
+		return c, fmt.Errorf("unit %s: cannot tell whether it has read these files, because the clock was set back after they changed (touch them to force a restart): %s", u.Unit, some(later))
 	}
 	c.Differ("files", "changed since it started: "+some(paths), "read", u.load())
 	return c, nil

@@ -44,10 +44,10 @@ var confForm = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.-]*$`)
 func (d DropIn) Validate() error {
 	errs := []error{checkName(d.Unit)}
 	if !confForm.MatchString(d.Name) || strings.HasSuffix(d.Name, ".conf") {
-		errs = append(errs, fmt.Errorf("%q is not the name of a drop-in without its \".conf\"", d.Name))
+		errs = append(errs, fmt.Errorf("%q is not a valid drop-in name (omit the \".conf\" suffix)", d.Name))
 	}
 	if (d.Body == "") != d.Absent {
-		errs = append(errs, errors.New("want either a body or Absent"))
+		errs = append(errs, errors.New("set either Body or Absent"))
 	}
 	return errors.Join(errs...)
 }

@@ -19,7 +19,7 @@ const whichInit sh.Script = `if [ -d /run/openrc ]; then init=OpenRC; else read 
 // and succeeds.
 const fits sh.Script = `[ -d /run/systemd/system ] || [ -n "$(systemctl show -p Version 2>/dev/null)" ] || {
 	` + whichInit + `
-	echo "systemd does not run on this host, but ${init:-something else}" >&2
+	echo "systemd is not running on this host: its init is ${init:-something else}" >&2
 	exit 1
 }`
 
@@ -40,7 +40,7 @@ func judgeInit(got string) error {
 	case !other:
 		return nil
 	case init == "OpenRC":
-		return &tasks.FinalError{Err: errors.New("this host runs OpenRC, not systemd: describe its services with openrc.Service")}
+		return &tasks.FinalError{Err: errors.New("this host runs OpenRC, not systemd: use openrc.Service instead")}
 	}
-	return &tasks.FinalError{Err: errors.New("systemd does not run on this host: its first process is " + init)}
+	return &tasks.FinalError{Err: errors.New("systemd is not running on this host: PID 1 is " + init)}
 }

@@ -11,12 +11,12 @@ func (u Unit) judge(now status) error {
 	switch now.load {
 	case "masked":
 		if u.runs() && u.Mask == "" {
-			return errors.New("is masked, so it can be neither enabled nor started (want it unmasked too, if that is meant)")
+			return errors.New("is masked, so it cannot be enabled or started (set Mask to Unmasked to unmask it)")
 		}
 	case "loaded", "merged", "not-found":
 	default: // "bad-setting", "error": its files are wrong, unless systemd has not read the new ones
 		if u.runs() && !now.stale {
-			return fmt.Errorf("cannot be loaded (%s): \"systemctl status %s\" on the host says why", now.load, u.Name)
+			return fmt.Errorf("cannot be loaded (%s): run \"systemctl status %s\" on the host for details", now.load, u.Name)
 		}
 	}
 	return u.judgeBoot(now)
@@ -39,13 +39,13 @@ func (u Unit) judgeBoot(now status) error {
 	}
 	switch now.file {
 	case "static":
-		return errors.New("has no [Install] section, so it cannot be enabled: it starts when another unit asks for it")
+		return errors.New("has no [Install] section, so it cannot be enabled: it starts when another unit pulls it in")
 	case "indirect":
 		return errors.New("cannot be enabled itself: its [Install] section only names other units; enable one of those")
 	case "alias":
-		return errors.New("is another name of a unit: enable it under its own name")
+		return errors.New("is an alias: enable the unit by its real name")
 	case "transient":
-		return errors.New("was made at run time and is gone with the next boot: it cannot be enabled")
+		return errors.New("is transient, so it cannot be enabled")
 	}
 	return nil
 }

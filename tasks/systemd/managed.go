@@ -19,7 +19,7 @@ type ManagedError struct {
 }
 
 func (e *ManagedError) Error() string {
-	return fmt.Sprintf("unit %s: pacemaker manages it as resource %s (%s): it must be disabled in systemd, and the cluster decides where it runs",
+	return fmt.Sprintf("unit %s: pacemaker manages it as resource %s (%s): disable it in systemd and let the cluster decide where it runs",
 		e.Unit, e.Resource, e.Agent)
 }
 
@@ -71,7 +71,7 @@ func (u Unit) judgeManaged(now status) error {
 	for _, line := range now.resources {
 		elements, err := elements(line)
 		if err != nil {
-			return fmt.Errorf("unit %s: probe printed %q, which is no line of a cluster's configuration: %w", u.Name, line, err)
+			return fmt.Errorf("unit %s: probe printed %q, want a line of cluster configuration: %w", u.Name, line, err)
 		}
 		for _, e := range elements {
 			if e.Name.Local != "primitive" && e.Name.Local != "template" {

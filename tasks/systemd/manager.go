@@ -18,7 +18,7 @@ var nameForm = regexp.MustCompile(`^[A-Za-z0-9:_.\\@-]+$`)
 // checkName reports what cannot be the name of a file of a unit.
 func checkName(name string) error {
 	if len(name) > 255 || !nameForm.MatchString(name) || name[0] == '-' || strings.HasPrefix(name, ".") || full(name) != name || path.Ext(name) == name {
-		return fmt.Errorf("%q is not the full name of a unit, such as backup.service", name)
+		return fmt.Errorf("%q is not a full unit name, such as backup.service", name)
 	}
 	return nil
 }
@@ -63,7 +63,7 @@ func reread(got string) (stale bool, rest string, err error) {
 	if err := judgeInit(head); err != nil {
 		return false, "", err
 	}
-	return false, "", fmt.Errorf("probe printed %q, which does not say what systemd has read", head)
+	return false, "", fmt.Errorf("probe printed %q, want stale or read", head)
 }
 
 // reload adds the step that makes systemd read its files again, if they change

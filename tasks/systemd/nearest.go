@@ -15,7 +15,7 @@ type UnknownError struct {
 
 func (e *UnknownError) Error() string {
 	if e.Nearest != "" {
-		return fmt.Sprintf("unit %s is not installed: is %s meant?", e.Unit, e.Nearest)
+		return fmt.Sprintf("unit %s is not installed: did you mean %s?", e.Unit, e.Nearest)
 	}
 	return fmt.Sprintf("unit %s is not installed", e.Unit)
 }

@@ -23,10 +23,10 @@ var (
 // Validate reports what is not the name of a target to boot into.
 func (d DefaultTarget) Validate() error {
 	if d == "default.target" {
-		return errors.New("name the target to boot into: default.target is only the link to it")
+		return errors.New("default.target is only a link; name the target to boot into")
 	}
 	if !strings.HasSuffix(string(d), ".target") {
-		return fmt.Errorf("%q is not the full name of a target", string(d))
+		return fmt.Errorf("%q is not a full target name, such as multi-user.target", string(d))
 	}
 	return checkName(string(d))
 }
@@ -65,9 +65,9 @@ func (d DefaultTarget) Plan(got string) (c tasks.Change, err error) {
 	case "not-found":
 		return c, &UnknownError{Unit: string(d)}
 	case "masked":
-		return c, fmt.Errorf("%s is masked, so no machine boots into it", string(d))
+		return c, fmt.Errorf("%s is masked, so the host cannot boot into it", string(d))
 	case "alias":
-		return c, fmt.Errorf("%s is another name of a target: give the target's own name, which \"systemctl cat %[1]s\" says", string(d))
+		return c, fmt.Errorf("%s is an alias: use the target's real name, shown by \"systemctl cat %[1]s\"", string(d))
 	}
 	c.Differ("target", now, string(d), sh.Cmd("systemctl", "set-default", string(d)))
 	writable.Need(&c, directory+"/default.target")

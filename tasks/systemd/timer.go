@@ -44,20 +44,20 @@ func (t Timer) Validate() error {
 	errs := []error{checkName(t.Name + ".timer")}
 	for _, line := range append([]string{t.Description, t.Command, t.User}, t.OnCalendar...) {
 		if strings.ContainsAny(line, "\x00\n") || strings.HasSuffix(line, `\`) {
-			errs = append(errs, fmt.Errorf("%q is not one whole line", line))
+			errs = append(errs, fmt.Errorf("%q must be a single line without a trailing backslash", line))
 		}
 	}
 	if strings.HasSuffix(t.Name, "@") {
-		errs = append(errs, fmt.Errorf("%q is a template, of which nothing runs", t.Name+".timer"))
+		errs = append(errs, fmt.Errorf("%q is a template, which cannot be started", t.Name+".timer"))
 	}
 	if !t.Absent && len(t.OnCalendar) == 0 && t.OnBoot == 0 {
-		errs = append(errs, errors.New("nothing says when it runs first: want OnCalendar or OnBoot"))
+		errs = append(errs, errors.New("the timer would never run: set OnCalendar or OnBoot"))
 	}
 	if t.OnBoot < 0 || t.Every < 0 || t.RandomDelay < 0 {
-		errs = append(errs, errors.New("a duration is negative"))
+		errs = append(errs, errors.New("OnBoot, Every and RandomDelay cannot be negative"))
 	}
 	if t.Command == "" && t.User != "" {
-		errs = append(errs, errors.New("a user without a command"))
+		errs = append(errs, errors.New("setting User requires a Command"))
 	}
 	return errors.Join(errs...)
 }

@@ -100,7 +100,7 @@ func (u Unit) String() string { return "unit " + u.Name }
 // Validate reports fields that name no unit, or that contradict each other.
 func (u Unit) Validate() error {
 	if u.Name == "" || u.Name[0] == '-' || strings.ContainsAny(u.Name, " \t\n\"/*?[") {
-		return fmt.Errorf("%q is not the name of a unit", u.Name)
+		return fmt.Errorf("%q is not a valid unit name", u.Name)
 	}
 	if strings.Contains(u.Name, "@.") || strings.HasSuffix(u.Name, "@") {
 		return fmt.Errorf("unit %s is a template: name an instance of it", u.Name)
@@ -118,10 +118,10 @@ func (u Unit) Validate() error {
 		return fmt.Errorf("unit %s: state is %q, want %q or %q", u.Name, u.State, Started, Stopped)
 	}
 	if u.Mask == Masked && (u.Boot != "" || u.State == Started) {
-		return fmt.Errorf("unit %s: a masked unit can be neither started nor enabled or disabled", u.Name)
+		return fmt.Errorf("unit %s: a masked unit cannot be started, enabled or disabled", u.Name)
 	}
 	if u.Mask == "" && u.Boot == "" && u.State == "" {
-		return errors.New("unit " + u.Name + ": nothing is wanted of it")
+		return errors.New("unit " + u.Name + ": set at least one of State, Boot and Mask")
 	}
 	return nil
 }
@@ -161,10 +161,10 @@ func (u Unit) Plan(got string) (tasks.Change, error) {
 	c.Steps = append(c.Steps, links.Steps...)
 	own.planState(&c, now)
 	if len(now.triggers) > 0 {
-		c.Warning = fmt.Sprintf("unit %s is to be stopped, but %s can start it again: stop that as well", own.Name, strings.Join(now.triggers, " or "))
+		c.Warning = fmt.Sprintf("unit %s should stay stopped, but %s can start it again: stop that as well", own.Name, strings.Join(now.triggers, " or "))
 	}
 	if now.load == "not-found" && c.Empty() && (u.Boot == Disabled || u.State == Stopped) {
-		c.Tentative = "unit " + u.Name + " is not installed, and may be started when it is"
+		c.Tentative = "unit " + u.Name + " is not installed; installing it may start it"
 	}
 	return c, nil
 }

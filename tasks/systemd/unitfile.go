@@ -47,7 +47,7 @@ var (
 func (f UnitFile) Validate() error {
 	var err error
 	if (f.Body == "") != f.Absent {
-		err = errors.New("want either a body or Absent")
+		err = errors.New("set either Body or Absent")
 	}
 	return errors.Join(checkName(f.Name), err)
 }

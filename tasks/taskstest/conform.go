@@ -155,8 +155,8 @@ func (c Case) conform(t testing.TB, h *Host) {
 	change, err := planned(t, task, got)
 	noSecrets(t, task, got, change, err)
 	for _, s := range change.Steps {
-		posix(t, s.Field+" remedy", s.Do)
-		noArguments(t, task, s.Field+" remedy", s.Do)
+		posix(t, s.Field+" apply script", s.Do)
+		noArguments(t, task, s.Field+" apply script", s.Do)
 		if s.Preview != "" {
 			posix(t, s.Field+" preview", s.Preview)
 			noArguments(t, task, s.Field+" preview", s.Preview)
@@ -179,15 +179,15 @@ func (c Case) conform(t testing.TB, h *Host) {
 		t.Fatalf("plan has %d steps, in sync should be %v; probe printed:\n%s", len(change.Steps), c.InSync, got)
 	}
 	if err := h.apply(change).Err(); err != nil {
-		t.Fatalf("remedies: %v\n%s", err, change.Script())
+		t.Fatalf("apply: %v\n%s", err, change.Script())
 	}
 	got = h.Probe(task)
 	sameAnswer(t, h, task, got)
 	left, err := task.Plan(got)
 	if err != nil {
-		t.Fatalf("Plan after the remedies: %v", err)
+		t.Fatalf("Plan after apply: %v", err)
 	}
 	for _, s := range left.Steps {
-		t.Errorf("after the remedies %s is %q, want %q", s.Field, s.Was, s.Want)
+		t.Errorf("after apply %s is %q, want %q", s.Field, s.Was, s.Want)
 	}
 }

@@ -44,10 +44,10 @@ func compare(t testing.TB, file, got string) {
 	t.Helper()
 	want, err := os.ReadFile(file)
 	if err != nil {
-		t.Errorf("%v: go test -update writes it", err)
+		t.Errorf("%v: run go test -update to create it", err)
 		return
 	}
 	if diff := udiff.Unified(file, "got", string(want), got); diff != "" {
-		t.Errorf("go test -update accepts this:\n%s", diff)
+		t.Errorf("run go test -update to accept this:\n%s", diff)
 	}
 }

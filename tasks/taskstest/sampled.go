@@ -17,12 +17,12 @@ func sampled(t testing.TB, task tasks.Task) {
 	}
 	before, after := sampler.Sample()
 	if change, err := task.Plan(after); err != nil || !change.Empty() {
-		t.Errorf("after %q is a sample of the task done, but the plan is %d steps, error %v", after, len(change.Steps), err)
+		t.Errorf("the after sample %q should need no change, but the plan is %d steps, error %v", after, len(change.Steps), err)
 	}
 	if before == after {
 		return
 	}
 	if change, err := task.Plan(before); err == nil && change.Empty() {
-		t.Errorf("before %q is a sample of a new host, but there is nothing to do", before)
+		t.Errorf("the before sample %q should need a change, but there is nothing to do", before)
 	}
 }

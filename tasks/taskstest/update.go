@@ -20,7 +20,7 @@ func init() {
 	flag.BoolFunc(hook, "define -update, unless the tests do", func(string) error {
 		os.Args = slices.DeleteFunc(slices.Clone(os.Args), func(arg string) bool { return arg == "-"+hook })
 		if flag.Lookup("update") == nil {
-			flag.Bool("update", false, "write what tests find into testdata, instead of comparing")
+			flag.Bool("update", false, "update the golden files in testdata instead of comparing")
 		}
 		return nil
 	})

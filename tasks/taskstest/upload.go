@@ -51,7 +51,7 @@ func stage(u tasks.Upload) (path string, err error) {
 		return "", fmt.Errorf("upload: %w", err)
 	}
 	if n != u.Size || hex.EncodeToString(sum.Sum(nil)) != u.SHA256 {
-		return "", fmt.Errorf("upload: %s is not the file that was planned with: it has %d bytes and another digest", u.Path, n)
+		return "", fmt.Errorf("upload: %s has changed since it was planned: it has %d bytes and a different digest", u.Path, n)
 	}
 	return to.Name(), nil
 }

@@ -43,7 +43,7 @@ func (e *MissingError) Error() string {
 	if !e.Database {
 		return fmt.Sprintf("time zone %s: there is no /usr/share/zoneinfo; install the package tzdata first", e.Zone)
 	}
-	return fmt.Sprintf("time zone %s is not in /usr/share/zoneinfo; names of old zones are in the package tzdata-legacy where that exists", e.Zone)
+	return fmt.Sprintf("time zone %s is not in /usr/share/zoneinfo; old zone names may need the package tzdata-legacy", e.Zone)
 }
 
 const database = "/usr/share/zoneinfo/"
@@ -53,7 +53,7 @@ var form = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_+-]*(/[A-Za-z0-9][A-Za-z0-9_+
 // Validate reports a name that no zone can have.
 func (z Zone) Validate() error {
 	if !form.MatchString(z.Name) {
-		return fmt.Errorf("%q cannot be the name of a time zone", z.Name)
+		return fmt.Errorf("%q is not a valid time zone name", z.Name)
 	}
 	return nil
 }

@@ -14,11 +14,11 @@ import (
 // and root.
 func (u User) validateAbsent() error {
 	if u.Name == "root" {
-		return errors.New("root is not removed")
+		return errors.New("refusing to remove root")
 	}
 	texts := u.Group + u.Home + u.Shell + u.Comment + string(u.Lock) + u.Expires
 	if u.UID != 0 || texts != "" || len(u.Groups.Names) > 0 || u.Groups.Exact || u.CreateHome || u.System || u.KeepPassword || !u.Password.IsZero() {
-		return errors.New("an absent user has no more than a name")
+		return errors.New("an absent user can only have Name and RemoveHome")
 	}
 	return nil
 }
@@ -43,7 +43,7 @@ func (u User) planAbsent(got string) (c tasks.Change, err error) {
 		return c, err
 	}
 	if now.uid == "0" {
-		return c, fmt.Errorf("user %s has the user id 0, as root has, and is not removed", u.Name)
+		return c, fmt.Errorf("refusing to remove user %s, which has user id 0", u.Name)
 	}
 	tools, busy, _ := strings.Cut(rest, "\n")
 	if busy != "" {

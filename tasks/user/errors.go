@@ -6,7 +6,7 @@ import "fmt"
 type ForeignError struct{ Kind, Name string } // Kind is "user" or "group"
 
 func (e *ForeignError) Error() string {
-	return fmt.Sprintf("%s %s is not from the host's own files but from another source of nsswitch.conf(5), where it has to be managed", e.Kind, e.Name)
+	return fmt.Sprintf("%s %s is not local; manage it in the nsswitch.conf(5) source that provides it", e.Kind, e.Name)
 }
 
 // UnknownGroupError says that a user shall be in a group that is not in
@@ -29,7 +29,7 @@ func (*ToolsError) Error() string {
 type BusyError struct{ User string }
 
 func (e *BusyError) Error() string {
-	return fmt.Sprintf("user %s has running processes: end them first, as by stopping the units that run as this user", e.User)
+	return fmt.Sprintf("user %s has running processes: stop them first, for example by stopping the units that run as this user", e.User)
 }
 
 // TakenError says that a number that a user or a group shall have belongs to another.
@@ -40,7 +40,7 @@ type TakenError struct {
 }
 
 func (e *TakenError) Error() string {
-	return fmt.Sprintf("%s %s: the id %d belongs to %s: take a free one, or give that %s another first", e.Kind, e.Name, e.ID, e.By, e.Kind)
+	return fmt.Sprintf("%s %s: the id %d belongs to %s: choose a free id, or change that %s first", e.Kind, e.Name, e.ID, e.By, e.Kind)
 }
 
 // PrimaryError says that a group cannot be removed, because it is the primary group
@@ -48,5 +48,5 @@ func (e *TakenError) Error() string {
 type PrimaryError struct{ Group, User string }
 
 func (e *PrimaryError) Error() string {
-	return fmt.Sprintf("group %s is the primary group of user %s: give the user another first, or remove the user", e.Group, e.User)
+	return fmt.Sprintf("group %s is the primary group of user %s: change the user's group or remove the user first", e.Group, e.User)
 }

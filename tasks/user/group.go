@@ -35,9 +35,9 @@ func (g Group) Validate() error {
 	errs := []error{checkName("group", g.Name), checkID(g.GID)}
 	switch {
 	case g.Absent && g.Name == "root":
-		errs = append(errs, errors.New("the group root is not removed"))
+		errs = append(errs, errors.New("refusing to remove the root group"))
 	case g.Absent && (g.GID != 0 || g.System):
-		errs = append(errs, errors.New("an absent group has no more than a name"))
+		errs = append(errs, errors.New("an absent group can only have a Name"))
 	}
 	return errors.Join(errs...)
 }
@@ -106,7 +106,7 @@ func parseGroup(name, got string) (s seenGroup, err error) {
 	tools, more, _ := strings.Cut(rest, "\n")
 	s.tools = tools == "tools"
 	if !s.tools && tools != "no tools" {
-		return s, fmt.Errorf("group %s: probe printed %q, which says nothing about tools", name, rest)
+		return s, fmt.Errorf("group %s: probe printed %q, want tools or no tools", name, rest)
 	}
 	for line := range strings.Lines(more) {
 		switch word, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " "); word {
@@ -123,7 +123,7 @@ func parseGroup(name, got string) (s seenGroup, err error) {
 	case head == "foreign":
 		return s, &ForeignError{"group", name}
 	case head != "absent":
-		return s, fmt.Errorf("group %s: probe printed %q, which is no group", name, head)
+		return s, fmt.Errorf("group %s: probe printed %q, want a group entry", name, head)
 	}
 	return s, nil
 }

@@ -151,7 +151,7 @@ func parseEntry(name, head string) (a account, err error) {
 	case head == "absent":
 		return a, nil
 	}
-	return a, fmt.Errorf("user %s: probe printed %q, which is no user", name, head)
+	return a, fmt.Errorf("user %s: probe printed %q, want a passwd entry", name, head)
 }
 
 func parse(name, got string) (a account, err error) {

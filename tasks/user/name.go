@@ -11,7 +11,7 @@ var nameForm = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.-]{0,30}[A-Za-z0-9_.$-]
 
 func checkName(kind, name string) error {
 	if !nameForm.MatchString(name) {
-		return fmt.Errorf("%q is not the name of a %s: want letters, digits, _, . and -, at most 32 of them", name, kind)
+		return fmt.Errorf("%q is not a valid %s name: want at most 32 letters, digits, _, . and -", name, kind)
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func (u User) judge(now account) error {
 	}
 	switch {
 	case u.CreateHome && now.homeIs == "other":
-		return fmt.Errorf("user %s: the home directory is something else", u.Name)
+		return fmt.Errorf("user %s: the home path exists but is not a directory", u.Name)
 	case u.CreateHome && now.homeIs == "below nothing":
 		return &file.MissingError{Directory: path.Dir(or(u.Home, now.home))}
 	case now.taken != "" && now.uid != strconv.FormatInt(u.UID, 10):

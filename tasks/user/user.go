@@ -90,30 +90,30 @@ func (u User) Validate() error {
 	}
 	errs := []error{checkName("user", u.Name), checkID(u.UID), u.Groups.validate()}
 	if u.Group != "" && !groupForm.MatchString(u.Group) {
-		errs = append(errs, fmt.Errorf("%q is neither name nor number of a group", u.Group))
+		errs = append(errs, fmt.Errorf("%q is not a valid group name or id", u.Group))
 	}
 	for _, path := range []string{u.Home, u.Shell} {
 		if path != "" && (file.CheckPath(path) != nil || strings.Contains(path, ":")) {
-			errs = append(errs, fmt.Errorf("%q is not a full path without colons", path))
+			errs = append(errs, fmt.Errorf("%q must be an absolute path without colons", path))
 		}
 	}
 	if strings.ContainsAny(u.Comment, "\x00\n:") {
-		errs = append(errs, fmt.Errorf("comment %q holds a colon or a line feed", u.Comment))
+		errs = append(errs, fmt.Errorf("comment %q contains a colon or a newline", u.Comment))
 	}
 	if !u.Password.IsZero() && !hashForm.MatchString(u.Password.Reveal()) {
-		errs = append(errs, errors.New(`the password is not a hash of crypt(5), which begins with "$": "openssl passwd -6" makes one`))
+		errs = append(errs, errors.New(`the password is not a crypt(5) hash, which starts with "$": create one with "openssl passwd -6"`))
 	}
 	if u.KeepPassword && u.Password.IsZero() {
-		errs = append(errs, errors.New("KeepPassword goes with a Password only"))
+		errs = append(errs, errors.New("KeepPassword requires a Password"))
 	}
 	if u.RemoveHome {
-		errs = append(errs, errors.New("RemoveHome goes with Absent only"))
+		errs = append(errs, errors.New("RemoveHome requires Absent"))
 	}
 	if u.Lock != "" && u.Lock != Locked && u.Lock != Unlocked {
 		errs = append(errs, fmt.Errorf("lock is %q, want %q or %q", u.Lock, Locked, Unlocked))
 	}
 	if day, err := time.Parse(time.DateOnly, u.Expires); (err != nil || day.Unix() < 0) && u.Expires != "" && u.Expires != Never {
-		errs = append(errs, fmt.Errorf("expires is %q, want YYYY-MM-DD, from 1970 on, or %q", u.Expires, Never))
+		errs = append(errs, fmt.Errorf("expires is %q, want YYYY-MM-DD (1970 or later) or %q", u.Expires, Never))
 	}
 	return errors.Join(errs...)
 }

@@ -30,5 +30,5 @@ func ExampleFor() {
 	// Output:
 	// wait until /no/such/file exists
 	// wait until /no/such/file exists: exited with status 1: it is absent
-	// still not after 1 s: /no/such/file exists
+	// timed out after 1 s: /no/such/file exists
 }

@@ -18,5 +18,5 @@ func ExampleUntil() {
 	fmt.Println(err)
 	// Output:
 	// wait until the daemon answers: exited with status 1: connection refused
-	// still not after 1 s: the daemon answers
+	// timed out after 1 s: the daemon answers
 }

@@ -51,13 +51,13 @@ func (u Until) Validate() error {
 	u = u.withDefaults()
 	var errs []error
 	if u.Name == "" || strings.ContainsAny(u.Name, "\n\r") {
-		errs = append(errs, fmt.Errorf("name %q is empty or not one line", u.Name))
+		errs = append(errs, fmt.Errorf("name %q must be a single non-empty line", u.Name))
 	}
 	if strings.TrimSpace(string(u.Holds)) == "" {
 		errs = append(errs, errors.New("there is no condition"))
 	}
 	if u.Within < 0 || u.Every < 10*time.Millisecond {
-		errs = append(errs, fmt.Errorf("cannot wait for %v and look every %v", u.Within, u.Every))
+		errs = append(errs, fmt.Errorf("invalid Within (%v) or Every (%v): Within cannot be negative, and Every must be at least 10ms", u.Within, u.Every))
 	}
 	return errors.Join(errs...)
 }
@@ -125,7 +125,7 @@ while :; do
 	sleep ` + sh.Script(every) + `
 done
 printf '%s\n' "$said" >&2
-` + sh.Cmd("echo", "still not after "+within+" s: "+u.Name) + ` >&2
+` + sh.Cmd("echo", "timed out after "+within+" s: "+u.Name) + ` >&2
 exit 1
 )`
 }

@@ -39,8 +39,8 @@ func TestUntilGivesUp(t *testing.T) {
 		status  int
 		wantErr string
 	}{
-		{"never holds", "echo nobody listens; exit 7", 1, "nobody listens\nstill not after 1 s: port 80 answers\n"},
-		{"hangs", "sleep 300", 1, "\nstill not after 1 s: port 80 answers\n"},
+		{"never holds", "echo nobody listens; exit 7", 1, "nobody listens\ntimed out after 1 s: port 80 answers\n"},
+		{"hangs", "sleep 300", 1, "\ntimed out after 1 s: port 80 answers\n"},
 		{"cannot be run", "no-such-command", 127, "no-such-command"},
 	}
 	for _, test := range tests {

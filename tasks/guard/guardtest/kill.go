@@ -32,7 +32,7 @@ func Kill(t testing.TB, dir string) {
 			return
 		}
 		if time.Now().After(end) {
-			t.Fatalf("it survives: %s", stat)
+			t.Fatalf("the guard is still running: %s", stat)
 		}
 	}
 }

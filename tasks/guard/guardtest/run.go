@@ -95,7 +95,7 @@ func (r *Run) End() string {
 	case said := <-r.output:
 		return said
 	case <-time.After(patience):
-		r.t.Fatal("somebody keeps the shell's output open")
+		r.t.Fatal("a process is keeping the shell's output open")
 		return ""
 	}
 }
@@ -112,7 +112,7 @@ func (r *Run) Has(name string) bool {
 // Await waits until a file is there, or is not.
 func (r *Run) Await(name string, there bool) {
 	r.t.Helper()
-	r.Until(fmt.Sprintf("%s there: %t", name, there), func() bool { return r.Has(name) == there })
+	r.Until(fmt.Sprintf("%s exists: %t", name, there), func() bool { return r.Has(name) == there })
 }
 
 // Until waits until a condition holds.
@@ -123,7 +123,7 @@ func (r *Run) Until(what string, holds func() bool) {
 			return
 		}
 	}
-	r.t.Fatalf("still not: %s", what)
+	r.t.Fatalf("timed out waiting for: %s", what)
 }
 
 // Processes returns the command lines of what runs with the directory in it.

@@ -13,7 +13,7 @@ var form = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.-]{0,31}$`)
 // Check reports what is no name of a user. The empty name means no other user.
 func Check(user string) error {
 	if user != "" && !form.MatchString(user) {
-		return fmt.Errorf("%q is not the name of a user", user)
+		return fmt.Errorf("%q is not a valid user name", user)
 	}
 	return nil
 }

@@ -9,7 +9,7 @@ import "github.com/hrun-dev/hrun/tasks/sh"
 // refuse says that the link at the path, which stands between double quotes, is not
 // followed.
 func refuse(path sh.Script) sh.Script {
-	return `printf '%s\n' "` + path + ` is a link that $(stat -c %U "` + path + `") created, and is not followed: work there as that user, or create the link as root" >&2`
+	return `printf '%s\n' "` + path + ` is a link that $(stat -c %U "` + path + `") created, and is not followed: run as that user, or create the link as root" >&2`
 }
 
 // walk goes to the directory that the word names, one name after the other. At a link
@@ -33,7 +33,7 @@ while [ -n "$l" ]; do
 		l=$t/$l
 	else
 		cd -P "./$c" || exit 2
-		case $c in ''|.|..) ;; *) [ "$(pwd -P)" = "${w%/}/$c" ] || { printf 'someone else works in %s\n' "$w" >&2; exit 2; } ;; esac
+		case $c in ''|.|..) ;; *) [ "$(pwd -P)" = "${w%/}/$c" ] || { printf 'another process is modifying %s\n' "$w" >&2; exit 2; } ;; esac
 	fi
 done`
 }

@@ -66,7 +66,7 @@ func TestOnlyOwnLinksAreFollowed(t *testing.T) {
 				want.WriteString("0\n" + h.Root + c.leads + "\n0\n")
 				continue
 			}
-			says := h.Root + c.refused + " is a link that sync created, and is not followed: work there as that user, or create the link as root\n2\n"
+			says := h.Root + c.refused + " is a link that sync created, and is not followed: run as that user, or create the link as root\n2\n"
 			want.WriteString(says + says)
 		}
 		all.WriteString("SUDO_UID=4\n" + string(link.Check(h.Root+"/to-foreign")+link.In(h.Root+"/to-foreign", "pwd -P")))

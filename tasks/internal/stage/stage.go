@@ -33,7 +33,7 @@ n=` + sh.Word(path.Base(p)) + `
 ` + link.Enter(path.Dir(p)) + ` && d=$(pwd -P) || exit
 ` + sweep + `
 t=$(mktemp -d ./.hrun.XXXXXX) || exit
-` + Trapped(`cd -P "$d" && rmdir "$t"`) + `cd -P "$t" && { [ -O . ] 2>/dev/null || [ "$(stat -c %u .)" = "$(id -u)" ]; } && [ "$(pwd -P)" = "${d%/}/${t#./}" ] || { echo "someone else works in $d" >&2; exit 1; }
+` + Trapped(`cd -P "$d" && rmdir "$t"`) + `cd -P "$t" && { [ -O . ] 2>/dev/null || [ "$(stat -c %u .)" = "$(id -u)" ]; } && [ "$(pwd -P)" = "${d%/}/${t#./}" ] || { echo "another process is modifying $d" >&2; exit 1; }
 trap '` + undo + `rm -rf "./$n" "./$n~"; cd .. && rmdir "$t"' EXIT
 ` + sh.Lines(steps...) + `
 )`
@@ -70,7 +70,7 @@ func Directory(p string, keep sh.Script, steps ...sh.Script) sh.Script {
 // the shell with 1 where something is.
 func Unmounted(p string) sh.Script {
 	return `while read -r _ _ _ _ at _; do
-	case $at in ` + listed(p) + `/*) printf '%s is mounted, and stays\n' "$at" >&2; exit 1 ;; esac
+	case $at in ` + listed(p) + `/*) printf '%s is mounted; unmount it first\n' "$at" >&2; exit 1 ;; esac
 done </proc/self/mountinfo`
 }
 

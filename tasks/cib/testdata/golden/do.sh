@@ -9,7 +9,7 @@ cibadmin --query >"$dir/live.xml" || exit
 live=$(CIB_file="$dir/live.xml" cibadmin --query --scope configuration) || exit
 case $(printf %s "$live" | sha256sum) in
 d8dd707326ed7b20067da559fc086da3b86ae9730c3b4ffb56c245c17eb5aeaa*) ;;
-*) echo 'the configuration of the cluster has changed since it was looked at' >&2; exit 1 ;;
+*) echo 'the cluster configuration has changed since it was probed' >&2; exit 1 ;;
 esac
 printf %s '  <configuration>
     <crm_config>
@@ -31,7 +31,7 @@ crm_diff --no-version --original "$dir/live.xml" --new "$dir/wanted.xml" >"$dir/
 cibadmin --patch --xml-file "$dir/patch.xml" || exit
 crm_resource --wait --timeout=120s || {
 rc=$?
-echo 'the configuration was changed, but the cluster has not carried it out within 120 s' >&2
+echo 'the configuration was changed, but the cluster did not settle within 120 s' >&2
 exit $rc
 }
 )

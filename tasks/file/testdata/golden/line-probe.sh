@@ -6,7 +6,7 @@ if [ -n "$q" ] && [ -e /etc ]; then
 		[ -n "$1" ] || return 0
 		way "${1%/*}"
 		[ -L "$1" ] || return 0
-		case $(stat -c %u "$1") in 0|"${SUDO_UID:-0}"|"$(id -u)") ;; *) printf '%s\n' "$1 is a link that $(stat -c %U "$1") created, and is not followed: work there as that user, or create the link as root" >&2; exit 2 ;; esac
+		case $(stat -c %u "$1") in 0|"${SUDO_UID:-0}"|"$(id -u)") ;; *) printf '%s\n' "$1 is a link that $(stat -c %U "$1") created, and is not followed: run as that user, or create the link as root" >&2; exit 2 ;; esac
 		q=$(readlink "$1")
 		case $q in /*) way "$q" ;; *) way "${1%/*}/$q" ;; esac
 	}

@@ -68,14 +68,14 @@ while [ "$process" -gt 1 ] && read -r stat <"/proc/$process/stat"; do
 	process=$2
 done
 [ -n "$watched" ] || exit
-if [ -e "$dir/program" ]; then echo "${dir##*/} has not been taken back yet" >&2; exit 1; fi
+if [ -e "$dir/program" ]; then echo "${dir##*/} has not been rolled back yet" >&2; exit 1; fi
 (umask 077 && rm -rf "$dir" && mkdir -p "$dir") && printf '%s\n' "$program" >"$dir/new" && mv "$dir/new" "$dir/program" || exit
 export hrun_state
 setsid sh "$dir/program" "$dir" $watched </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
 tries=0
 until [ -e "$dir/process" ]; do
 	tries=$((tries + 1))
-	[ "$tries" -le 200 ] || { echo 'the guard does not start' >&2; exit 1; }
+	[ "$tries" -le 200 ] || { echo 'the guard did not start' >&2; exit 1; }
 	sleep 0.05 2>/dev/null || sleep 1
 done
 )

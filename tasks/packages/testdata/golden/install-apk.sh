@@ -46,7 +46,7 @@ if { grep -qs '^[^#]*://' /etc/apk/repositories /etc/apk/repositories.d/*.list &
 then
 	apk update --wait 2 >&2 || {
 		unfetched="apk update failed"
-		echo "$unfetched; going on with the lists that there are" >&2
+		echo "$unfetched; continuing with the existing package lists" >&2
 	}
 	lacks=$(lacking) || exit
 fi
@@ -55,7 +55,7 @@ fi
 		name=${spec%%=*} others=
 		[ "$spec" = "$name" ] || others=$(offered | awk -v "name=$name=" 'index($0, name) == 1' | sort -u | xargs)
 		if [ -n "$others" ]; then others="there is $others"; else others=$(apk search --quiet --exact "$name" | sort -u | xargs | awk -v "name=$name" '
-NF && index(" " $0 " ", " " name " ") == 0 { print "name one that provides it: " $0 }'); fi
+NF && index(" " $0 " ", " " name " ") == 0 { print "use a package that provides it: " $0 }'); fi
 		echo "there is no package $spec${others:+: $others}${unfetched:+ ($unfetched)}"
 	done >&2
 	exit 1

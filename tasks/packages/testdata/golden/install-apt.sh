@@ -69,7 +69,7 @@ END { exit failed }' >&2; then
 		touch /var/lib/apt/lists
 	else
 		unfetched="apt-get update failed"
-		echo "$unfetched; going on with the lists that there are" >&2
+		echo "$unfetched; continuing with the existing package lists" >&2
 	fi
 	lacks=$(lacking) || exit
 fi
@@ -83,7 +83,7 @@ provide=$(cache showpkg -- "$name" | awk '
 /^Reverse Provides:/ { provided = 1; next }
 provided && !($1 in seen) { seen[$1]; printf " %s", $1 }')
 if [ -n "$provide" ]; then
-	echo "name one that provides it:$provide"
+	echo "use a package that provides it:$provide"
 elif [ -n "$(cache madison -- "$name")" ]; then
 	for file in /etc/apt/preferences /etc/apt/preferences.d/*; do
 		[ -f "$file" ] || continue
@@ -91,7 +91,7 @@ elif [ -n "$(cache madison -- "$name")" ]; then
 		case $policy in *'Candidate: (none)'*) echo "the pin in $file forbids it" ;; esac
 	done
 elif [ -z "$(apt-get indextargets)" ]; then
-	echo "apt has no source of packages"
+	echo "apt has no package sources"
 fi); fi
 		echo "there is no package $spec${others:+: $others}${unfetched:+ ($unfetched)}"
 	done >&2

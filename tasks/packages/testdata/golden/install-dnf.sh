@@ -96,11 +96,11 @@ provide=$(others provides)
 case " $provide " in
 *" $name "*|'  ')
 	replace=$(others obsoletes)
-	[ -z "$replace" ] || echo "name what has replaced it: $replace"
+	[ -z "$replace" ] || echo "use its replacement: $replace"
 	[ -n "$(cat /etc/dnf/dnf.conf /etc/yum.repos.d/*.repo /etc/distro.repos.d/*.repo /usr/share/dnf5/repos.d/*.repo 2>/dev/null | awk '/^\[/ { id = substr($0, 2, index($0, "]") - 2); on[id] = 1 }
 /^enabled *= *(0|[Nn]o|[Ff]alse|[Oo]ff)/ { delete on[id] }
 END { delete on["main"]; for (id in on) print id }')" ] || echo "dnf has no enabled repository" ;;
-*) echo "name one that provides it: $provide" ;;
+*) echo "use a package that provides it: $provide" ;;
 esac); fi
 		echo "there is no package $spec${others:+: $others}${unfetched:+ ($unfetched)}"
 	done >&2
@@ -121,7 +121,7 @@ END {
 status=$?
 find /etc -name '*.rpmorig' -cnewer "$before" | while read -r old; do
 	new=${old%.rpmorig}
-	[ ! -f "$new" ] || { mv -f "$new" "$new.rpmnew" && mv "$old" "$new" && echo "kept $new; that of the package is $new.rpmnew" >&2; }
+	[ ! -f "$new" ] || { mv -f "$new" "$new.rpmnew" && mv "$old" "$new" && echo "kept $new; the packaged version is $new.rpmnew" >&2; }
 done
 rm -f "$before"
 [ "$status" = 0 ] || exit "$status"

@@ -8,7 +8,7 @@ holder() {
 		echo "process $pid (${command% }), which holds $lock"
 		return
 	done
-	echo "$lock, which no process has open: if no pacman runs, remove it"
+	echo "$lock, which no process has open: remove it if pacman is not running"
 }
 waited=0 told=
 while held=$(holder) || exit; [ -n "$held" ]; do
@@ -44,7 +44,7 @@ then
 	if ! pacman --sync --refresh --noconfirm >&2; then
 		touch -c -t 197001010000 /var/lib/pacman/sync
 		unfetched="pacman --sync --refresh failed"
-		echo "$unfetched; going on with the lists that there are" >&2
+		echo "$unfetched; continuing with the existing package lists" >&2
 	fi
 	lacks=$(lacking) || exit
 fi
@@ -63,9 +63,9 @@ $1 == "Name" { package = $3; there = there || package == name }
 }
 END {
 	if (there) exit
-	if ("Provides" in others) print "name one that provides it:" others["Provides"]
-	else if ("Replaces" in others) print "name what has replaced it:" others["Replaces"]
-	else if ("Groups" in others) print "name packages of that group:" others["Groups"]
+	if ("Provides" in others) print "use a package that provides it:" others["Provides"]
+	else if ("Replaces" in others) print "use its replacement:" others["Replaces"]
+	else if ("Groups" in others) print "list the packages of that group:" others["Groups"]
 }'); fi
 		echo "there is no package $spec${others:+: $others}${unfetched:+ ($unfetched)}"
 	done >&2

@@ -69,7 +69,7 @@ then
 		find /var/cache/zypp/raw -name repomd.xml -exec touch {} +
 	else
 		unfetched="zypper refresh failed"
-		echo "$unfetched; going on with the lists that there are" >&2
+		echo "$unfetched; continuing with the existing package lists" >&2
 	fi
 	lacks=$(lacking) || exit
 fi
@@ -91,12 +91,12 @@ provide=$(others provides)
 case " $provide " in
 '  ')
 	replace=$(others obsoletes)
-	[ -z "$replace" ] || echo "name what has replaced it: $replace"
+	[ -z "$replace" ] || echo "use its replacement: $replace"
 	[ -n "$(cat /etc/zypp/repos.d/*.repo 2>/dev/null | awk '/^\[/ { id = substr($0, 2, index($0, "]") - 2); on[id] = 1 }
 /^enabled *= *(0|[Nn]o|[Ff]alse|[Oo]ff)/ { delete on[id] }
 END { delete on["main"]; for (id in on) print id }')" ] || echo "zypper has no enabled repository" ;;
 *" $name "*) ;;
-*) echo "name one that provides it: $provide" ;;
+*) echo "use a package that provides it: $provide" ;;
 esac); fi
 		echo "there is no package $spec${others:+: $others}${unfetched:+ ($unfetched)}"
 	done >&2
@@ -110,7 +110,7 @@ esac); fi
 status=$?
 find /etc -name '*.rpmorig' -cnewer "$before" | while read -r old; do
 	new=${old%.rpmorig}
-	[ ! -f "$new" ] || { mv -f "$new" "$new.rpmnew" && mv "$old" "$new" && echo "kept $new; that of the package is $new.rpmnew" >&2; }
+	[ ! -f "$new" ] || { mv -f "$new" "$new.rpmnew" && mv "$old" "$new" && echo "kept $new; the packaged version is $new.rpmnew" >&2; }
 done
 rm -f "$before"
 [ "$status" = 0 ] || exit "$status"

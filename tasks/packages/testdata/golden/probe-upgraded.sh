@@ -129,6 +129,6 @@ END { delete on["main"]; for (id in on) print id }')
 } ;; esac; then echo 'lists old'; fi
 ;;
 *)
-	if [ -z "$manager" ] && { [ -e /var/lib/rpm/rpmdb.sqlite ] || [ -e /usr/lib/sysimage/rpm/rpmdb.sqlite ] || [ -e /var/lib/rpm/Packages ]; }; then echo 'the packages of this host are those of rpm: install dnf first' >&2; exit 1; fi
+	if [ -z "$manager" ] && { [ -e /var/lib/rpm/rpmdb.sqlite ] || [ -e /usr/lib/sysimage/rpm/rpmdb.sqlite ] || [ -e /var/lib/rpm/Packages ]; }; then echo 'this host uses rpm packages: install dnf first' >&2; exit 1; fi
 	echo none ;;
 esac

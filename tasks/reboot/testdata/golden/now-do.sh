@@ -4,6 +4,6 @@ while [ $n -lt 600 ]; do
   sleep 1 || :
   n=$((n+1))
 done
-echo "the host has not gone down within 600 s" >&2
+echo "the host did not go down within 600 s" >&2
 exit 1
 }

@@ -23,7 +23,7 @@ case $state in
 inactive|failed|deactivating) echo idle; exit ;;
 active) if [ "$reloaded" \> "$entered" ] && [ "$result" = success ]; then began=$reloaded; fi ;;
 esac
-case $state,$began in ?*,[0-9]*) ;; *) echo 'systemctl does not say when it started' >&2; exit 1 ;; esac
+case $state,$began in ?*,[0-9]*) ;; *) echo 'systemctl reported no start time' >&2; exit 1 ;; esac
 set --
 for p in /etc/haproxy/haproxy.cfg '/etc/haproxy/it'\''s'; do
 	if [ -e "$p" ] || [ -L "$p" ]; then
