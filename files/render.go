@@ -1,13 +1,12 @@
-// Package files holds the files that roles put on hosts: templates, which
-// [Render] fills in, and programs, which [Text] returns as they are. Templates
-// of one's own are filled in by [RenderFS] and [RenderFile], in the same way.
+// Package files provides the files that roles install on hosts: templates,
+// which [Render] renders, and programs, which [Text] returns unchanged. Use
+// [RenderFS] and [RenderFile] for your own templates.
 //
-// A template is one of [text/template]. It gets a struct, whose fields and
-// methods it may use, and asks for nothing that is not there: a misspelt field
-// is a [TemplateError] that names file, line and column, while the recipe is
-// built and before any host is contacted. So is an action that prints a secret,
-// which needs the secret's method Reveal. Nothing is quoted: who renders a file
-// knows what its format allows, and checks that first.
+// Templates use [text/template], and can access the fields and methods of their
+// data. A missing field is a [TemplateError] with file, line and column,
+// reported while the recipe is built and before any host is contacted. So is
+// printing a secret without calling its Reveal method. Values are not escaped:
+// the caller must validate them for the file's format.
 package files
 
 import (
@@ -23,13 +22,13 @@ import (
 //go:embed *.tmpl ocf/*
 var embedded embed.FS
 
-// Render fills in the template of that name that hrun has, e.g. "haproxy.cfg",
-// with data, a struct or a map.
+// Render renders a built-in template, such as "haproxy.cfg". data is a struct
+// or a map.
 func Render(name string, data any) (string, error) { return RenderFS(embedded, name+".tmpl", data) }
 
-// RenderFS fills in the template name of a file system, such as an [embed.FS],
-// with data, a struct or a map. The template may use the further templates of
-// the file system that are named in parts, by these names:
+// RenderFS renders the named template from a file system, such as an
+// [embed.FS]. data is a struct or a map. The template can include the other
+// files listed in parts by name:
 //
 //	{{template "parts/header.tmpl" .}}
 //
@@ -39,13 +38,13 @@ func RenderFS(fsys fs.FS, name string, data any, parts ...string) (string, error
 	return render(func(name string) ([]byte, error) { return fs.ReadFile(fsys, name) }, name, data, parts)
 }
 
-// RenderFile is [RenderFS] for files of the machine that hrun runs on. Paths
-// that are not absolute begin at the working directory.
+// RenderFile is like [RenderFS] for files on the control node. Relative paths
+// are resolved against the working directory.
 func RenderFile(path string, data any, parts ...string) (string, error) {
 	return render(os.ReadFile, filepath.ToSlash(path), data, parts)
 }
 
-// Text returns the file of that name, e.g. "ocf/haproxy".
+// Text returns a built-in file, such as "ocf/haproxy".
 func Text(name string) (string, error) {
 	body, err := embedded.ReadFile(name)
 	if err != nil {

@@ -7,14 +7,13 @@ import (
 	"strings"
 )
 
-// TemplateError says what is wrong with a template, or what it asks for that
-// its data does not have.
+// TemplateError reports an invalid template, or a reference to missing data.
 type TemplateError struct {
-	File   string // as it was named
-	Line   int    // from 1; 0 if it is not known
-	Column int    // from 1, in bytes; 0 if it is not known
-	At     string // what the template says there, e.g. ".Name"; may be empty
-	Err    error  // the error of text/template as it is
+	File   string // as passed by the caller
+	Line   int    // 1-based; 0 if unknown
+	Column int    // 1-based, in bytes; 0 if unknown
+	At     string // the failing expression, e.g. ".Name"; may be empty
+	Err    error  // the underlying text/template error
 	cause  string
 }
 
@@ -35,9 +34,9 @@ func (e *TemplateError) Error() string {
 // Unwrap returns the error of text/template.
 func (e *TemplateError) Unwrap() error { return e.Err }
 
-// place is how the errors of text/template begin: "NAME:LINE: " when a template
-// is parsed, and `NAME:LINE:COLUMN: executing "NAME" at <.Field>: ` when it is
-// executed, where the column counts from 0.
+// place matches the prefix of text/template errors: "NAME:LINE: " when parsing,
+// and `NAME:LINE:COLUMN: executing "NAME" at <.Field>: ` when executing. The
+// column is 0-based.
 var place = regexp.MustCompile(`(?s)^template: (.+?):(\d+)(?::(\d+))?: (?:executing "(?:[^"\\]|\\.)*" at <(.*?)>: )?(.*)$`)
 
 func templateError(file string, err error) *TemplateError {
@@ -47,7 +46,7 @@ func templateError(file string, err error) *TemplateError {
 		return e
 	}
 	e.File, e.At, e.cause = m[1], strings.TrimSuffix(strings.TrimPrefix(m[4], "{{"), "}}"), m[5]
-	e.Line, _ = strconv.Atoi(m[2]) // digits, by the expression
+	e.Line, _ = strconv.Atoi(m[2]) // the pattern matches only digits
 	if m[3] != "" {
 		column, _ := strconv.Atoi(m[3])
 		e.Column = column + 1

@@ -12,22 +12,22 @@ import (
 	"text/template/parse"
 )
 
-// masked is what a secret of package tasks/sh prints. This package imports nothing
-// of ours.
+// masked duplicates sh.Masked, because this package imports no other hrun
+// package.
 const masked = "(secret)"
 
-// unrevealedError says that an action prints a secret.
+// unrevealedError reports an action that prints a secret.
 type unrevealedError struct {
-	action string // empty if the error of the template says it
+	action string // empty if the template error already names it
 }
 
 func (*unrevealedError) Error() string {
 	return "the value is a secret and would be written as " + masked + ": call its Reveal method"
 }
 
-// unrevealed returns the [TemplateError] of the action that has printed a secret,
-// or nil if the text has "(secret)" from elsewhere. It changes the template, which
-// is not needed any more: what an action prints goes through a function first.
+// unrevealed returns a [TemplateError] for the action that printed a secret, or
+// nil if "(secret)" came from elsewhere. It rewrites t to pipe every action
+// through a check, so t must not be reused.
 func unrevealed(t *template.Template, name string, data any) error {
 	const check = "_revealed"
 	t.Funcs(template.FuncMap{
@@ -60,8 +60,8 @@ func unrevealed(t *template.Template, name string, data any) error {
 	return e
 }
 
-// formatted returns the text that a function has made of values, or an error if
-// one of them is a secret that it shows.
+// formatted returns text, or an error if it contains a masked secret from
+// values.
 func formatted(text string, values []any) (string, error) {
 	if strings.Contains(text, masked) && slices.ContainsFunc(values, hides) {
 		return "", &unrevealedError{}
@@ -69,15 +69,15 @@ func formatted(text string, values []any) (string, error) {
 	return text, nil
 }
 
-// hides reports whether a value prints itself as a secret, or holds one that
-// does. A text that has the word is not a secret.
+// hides reports whether value is or contains a secret. A plain string that
+// contains the mask does not count.
 func hides(value any) bool {
 	v := reflect.ValueOf(value)
 	return strings.Contains(fmt.Sprint(value), masked) && (v.Kind() != reflect.String || !strings.Contains(v.String(), masked))
 }
 
-// pipe hands what the actions below a node print to a function, after the text
-// of the action.
+// pipe rewrites every action under node to call function with the action's
+// source text and its value.
 func pipe(tree *parse.Tree, node parse.Node, function string) {
 	branch := func(b parse.BranchNode) {
 		pipe(tree, b.List, function)

@@ -1,8 +1,8 @@
 package tasks
 
-// FinalError is an error of Plan that no other task can be the cure of: the host
-// is not one that the task is for, such as one without systemd. It fails the task
-// in check mode too, where other errors wait for the changes that are pending.
+// FinalError is a Plan error that no other task can fix, because the task does
+// not apply to the host, for example one without systemd. It fails the task
+// even in check mode, where other errors wait for pending changes.
 type FinalError struct{ Err error }
 
 func (e *FinalError) Error() string { return e.Err.Error() }

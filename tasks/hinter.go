@@ -1,8 +1,7 @@
 package tasks
 
-// Hinter is an error of Plan that says what a person can do about it, in a
-// sentence or two. It is shown as the hint of the task that fails, or waits,
-// with secrets masked.
+// Hinter is a Plan error that suggests a fix in a sentence or two. The hint is
+// shown with the failed or waiting task, with secrets masked.
 type Hinter interface {
 	error
 	Hint() string

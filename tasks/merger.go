@@ -1,10 +1,10 @@
 package tasks
 
-// Merger is a task that can do the work of its neighbour in one go, as two
-// lists of packages become one transaction.
+// Merger is a task that can be combined with the next one, such as two package
+// lists that become one transaction.
 type Merger interface {
-	// Merge returns one task that wants what this task and the next want, in
-	// that order, or false if they cannot be one. It is asked only about tasks
-	// that follow each other directly and notify the same handlers.
+	// Merge returns a task equivalent to this task followed by next, or false
+	// if they cannot be merged. It is only called for adjacent tasks that
+	// notify the same handlers.
 	Merge(next Task) (Task, bool)
 }

@@ -1,13 +1,13 @@
 package tasks
 
-// Sampler is a task that can say, without a host, what its probe prints. Recipes
-// are tested with it: a host of the imagination starts with before, and prints
-// after once the task is done.
+// Sampler is a task that provides sample probe output for testing recipes. A
+// simulated host prints before at first, and after once the task has been
+// applied.
 type Sampler interface {
-	// Sample returns what the probe prints on a new host that has nothing of
-	// the task yet, and what it prints once the host is as the task wants it.
-	// Plan finds nothing to do in after. Plan may find that before cannot be
-	// judged, as of a unit whose package is missing. The two are equal where a
-	// new host is already as wanted, as of a file that must be absent.
+	// Sample returns the probe's output on a fresh host and on a host in the
+	// desired state. Plan must find nothing to do in after. It may return an
+	// error for before, for example if a unit's package is missing. The two are
+	// equal if a fresh host is already in the desired state, as with a file
+	// that must be absent.
 	Sample() (before, after string)
 }

@@ -1,5 +1,5 @@
-// Package tasks defines what a task is: a question to ask a host, and a pure
-// function from the answer to what must change.
+// Package tasks defines the task interface: a probe that reads a host's state,
+// and a pure function that plans changes from the probe's output.
 package tasks
 
 import (
@@ -9,112 +9,111 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// A Task is one desired fact about a host, such as "this file has this
-// content". It never touches a host: it hands the runner a script that reads
-// the state, and is handed back what the script printed. That is why check
-// mode cannot lie: check and apply make the same two calls.
+// A Task is one desired state of a host, such as "this file has this content".
+// It never touches a host: it gives the runner a script that reads the state,
+// and receives the script's output. Check mode is accurate because check and
+// apply make the same two calls.
 //
-// A Task is plain data: two tasks with equal fields are the same task. It has no
-// function in a field, because no two functions are equal. Its methods must be safe
-// for concurrent use.
+// A Task is plain data: two tasks with equal fields are the same task. Its
+// fields must not hold functions, which cannot be compared. Its methods must be
+// safe for concurrent use.
 type Task interface {
 	// String names the task in output, e.g. "file /etc/hosts". It must be
 	// unique among the tasks of one host.
 	String() string
 
 	// Probe returns the script that reads the state. It must not change the
-	// host, and must print the same bytes for the same state: no clocks, no
-	// process ids. A non-zero exit means "could not look" and fails the task
-	// before Plan is called; what is not there must be printed, not failed.
+	// host, and must print the same bytes for the same state: no timestamps or
+	// process IDs. A non-zero exit means that the state could not be read, and
+	// fails the task before Plan is called. If something is absent, the probe
+	// must print that and succeed.
 	//
-	// Every script of a task finds in $hrun_state the directory in which hrun
-	// keeps what it has to remember on the host, and in $hrun_ahead by how many
-	// whole seconds the clock of the host was ahead of that of the machine that
-	// hrun runs on when its shell was started (negative: behind): so a look at
-	// the clock needs no clock. The time that the shell took to start counts as
-	// ahead. It is empty where the host has no date +%s, which is "could not
-	// look".
+	// Every script of a task can use two variables. $hrun_state is hrun's state
+	// directory on the host. $hrun_ahead is the number of whole seconds by
+	// which the host's clock was ahead of the control node's when the shell
+	// started (negative if behind), so a probe can check the clock without
+	// reading it. It includes the shell's startup time. It is empty if the host
+	// has no date +%s, which a probe should treat as a failure.
 	Probe() sh.Script
 
-	// Plan compares got, what Probe printed on standard output, with what the
-	// task wants. It must be a pure function of the task and got: the runner
-	// may call it early, and act on it later if the probe still prints got.
-	// It returns a Change without steps when nothing differs. An error says that got
-	// cannot be judged, e.g. because a package is missing: it fails the host,
-	// unless an earlier task has a change pending that may be the cure. A
-	// Change that comes with an error is what will probably be done once the
-	// cause is gone: check mode shows it, and nothing ever does it.
+	// Plan compares got, the probe's standard output, with the desired state.
+	// It must be a pure function of the task and got: the runner may call it
+	// early, and apply the result later if the probe still prints got. It
+	// returns a Change without steps if nothing differs. An error means that
+	// got cannot be evaluated, for example because a package is missing. It
+	// fails the host, unless a pending change of an earlier task may fix it. A
+	// Change returned with an error predicts what will happen once the cause is
+	// fixed: check mode shows it, but it is never applied.
 	Plan(got string) (Change, error)
 }
 
-// Secretive is a task or an [Action] that knows secrets. The runner masks them,
-// by value, line by line and in the usual encodings, in everything that a run
-// prints. What is shorter than four bytes is not masked.
+// Secretive is a task or an [Action] that holds secrets. The runner masks them
+// in all output: as a whole, line by line, and in common encodings. Values
+// shorter than four bytes are not masked.
 type Secretive interface {
 	Secrets() []sh.Secret
 }
 
 // Change is an ordered list of differences, each with the script that removes
-// it. A Change without steps means that the host already is as the task wants it.
+// it. A Change without steps means that the host is already in the desired
+// state.
 type Change struct {
 	Steps []Step
 
-	// Found is one line for a person: what was seen, whether or not it differs,
-	// such as "2 of 2 votes". It is shown with the outcome of the task, also of
-	// one that is as wanted, and of one that cannot be judged. Empty where there
-	// is nothing worth a look. Never a secret.
+	// Found is an optional one-line summary of the observed state, such as "2
+	// of 2 votes". It is shown with the task's result, even if nothing differs
+	// or Plan returns an error. It must not contain secrets.
 	Found string
 
-	// Warning is a danger that was seen on the host, and what to do about it. It
-	// is shown as those of recipes are, once for all hosts that see the same.
-	// Empty where there is none. Never a secret.
+	// Warning optionally describes a risk found on the host and what to do
+	// about it. Like a recipe's warnings, it is shown once for all hosts that
+	// report it. It must not contain secrets.
 	Warning string
 
-	// Tentative says, where there are no steps, why that may not last: the
-	// state is as wanted only because something is missing that an earlier
-	// change may bring, as a unit that must not run and is not installed. In
-	// check mode the task then waits for the changes that are pending.
+	// Tentative explains why a Change without steps may not stay that way: the
+	// state is correct only because something is missing that an earlier change
+	// may add, such as a unit that must be stopped and is not installed. In
+	// check mode, the task then waits for pending changes.
 	Tentative string
 
-	// Reboots says, where it is not 0, that the last step reboots the host and
-	// how long that may take at most. The script of that step must not end
-	// before the host goes down, or must fail. The runner waits for a new boot
-	// id on a fresh connection, and then probes and plans the task anew.
+	// Reboots, if non-zero, means that the last step reboots the host, and is
+	// the timeout for the reboot. That step's script must either run until the
+	// host goes down or fail. The runner reconnects, waits for a new boot ID,
+	// and then probes and plans the task again.
 	Reboots time.Duration
 
-	// Waits says that the steps only wait for what is under way, and may be done
-	// again: where the connection is lost meanwhile, the task is probed and
-	// planned anew. With Reboots the host may boot by itself until then, and
-	// need not; without it, it does not.
+	// Waits means that the steps only wait for something in progress and are
+	// safe to repeat: if the connection drops, the task is probed and planned
+	// again. If Reboots is also set, the host may reboot on its own during the
+	// wait, but does not have to; otherwise no reboot is expected.
 	Waits bool
 }
 
-// Step is one difference and its remedy. Keeping both in one value is what
-// stops a diff from showing something that apply does not do, or the reverse.
+// Step is one difference and the apply script that removes it. Keeping both in
+// one value ensures that the diff matches what apply does.
 type Step struct {
 	Field     string // what differs, e.g. "mode"
-	Was, Want string // as shown to a person; contents may span lines; never a secret
+	Was, Want string // shown in the diff; may span lines; must not contain secrets
 	Do        sh.Script
 
-	// Preview is an optional read-only script. The runner runs it in check
-	// mode only and shows what it prints: what else the change would do, such
-	// as which cluster resources would restart. A non-zero exit means that
-	// the change would be refused, and fails the task in check.
+	// Preview is an optional read-only script that prints the side effects of
+	// the change, such as which cluster resources would restart. The runner
+	// runs it only in check mode and shows its output. A non-zero exit means
+	// that the change would be rejected, and fails the task.
 	Preview sh.Script
 
-	// Upload is an optional file of the machine that hrun runs on, which the
-	// runner brings to the host before Do runs there. Do finds it, readable
-	// for the user that it runs as, at the path in $hrun_upload, and may move
-	// it away from there; what is left is removed. One step of a change may
-	// have one.
+	// Upload is an optional file that the runner copies from the control node
+	// to the host before it runs Do. Do can read the file at $hrun_upload and
+	// may move it; otherwise it is removed afterwards. Only one step of a
+	// change may have an upload.
 	Upload *Upload
 }
 
-// Upload is a local file that a remedy needs on the host.
+// Upload is a local file that an apply script needs on the host.
 type Upload struct {
-	Path   string // on the machine that hrun runs on
+	Path   string // on the control node
 	Size   int64  // in bytes
-	SHA256 string // 64 hexadecimal digits; a file that has changed since is refused
+	SHA256 string // 64 hexadecimal digits; the upload fails if the file no longer matches
 }
 
 // Differ adds a step unless was equals want.
@@ -127,8 +126,8 @@ func (c *Change) Differ(field, was, want string, do sh.Script) {
 // Empty reports whether nothing has to change.
 func (c Change) Empty() bool { return len(c.Steps) == 0 }
 
-// Script returns the remedies in order, stopping at the first that fails. Each
-// has a shell of its own, and may exit.
+// Script joins the apply scripts in order, stopping at the first failure. Each
+// runs in its own subshell, so it may call exit.
 func (c Change) Script() sh.Script {
 	s := make([]sh.Script, len(c.Steps))
 	for i, st := range c.Steps {
@@ -147,8 +146,8 @@ func (c Change) Upload() *Upload {
 	return nil
 }
 
-// Validate reports a step that names a difference without a remedy, and a
-// second upload.
+// Validate returns an error if a step has no apply script, or if there is more
+// than one upload.
 func (c Change) Validate() error {
 	first := c.Upload()
 	for _, s := range c.Steps {

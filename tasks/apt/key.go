@@ -30,9 +30,8 @@ func armoured(key string) string {
 
 func isArmoured(key string) bool { return strings.HasPrefix(strings.TrimSpace(key), keyBegin) }
 
-// checkKey reports what is not a public key: an armoured one that is not whole,
-// or bytes that do not begin with a packet of a public key, whose tag is 6 (RFC
-// 9580 section 4.2). An empty key is none.
+// checkKey rejects incomplete armour, and binary data that does not start with
+// a public key packet (tag 6, RFC 9580 section 4.2). An empty key is allowed.
 func checkKey(key string) error {
 	switch {
 	case key == "", key[0] == 0x98, key[0] == 0x99, key[0] == 0x9a, key[0] == 0xc6:

@@ -11,16 +11,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Pin wants apt to prefer, or never to take, some versions of some packages:
-// the file /etc/apt/preferences.d/NAME, see apt_preferences(5). It changes
-// nothing that is installed.
+// Pin makes apt prefer or avoid certain package versions, through
+// /etc/apt/preferences.d/NAME; see apt_preferences(5). It does not change
+// installed packages.
 type Pin struct {
-	Name     string   // of the file: letters, digits, "_" and "-"
-	Packages []string // names, patterns of the shell, or "*"
+	Name     string   // file name: letters, digits, "_" and "-"
+	Packages []string // names, glob patterns, or "*"
 	Pin      string   // e.g. "release n=bookworm-backports", "version 2.6.*", "origin deb.example.org"
-	Priority int      // e.g. 990; more than 1000 also goes back to older versions, less than 0 means never; not 0
+	Priority int      // e.g. 990; over 1000 allows downgrades, negative blocks installation; must not be 0
 
-	Absent bool // the file must not be there; only Name must be given
+	Absent bool // remove the file; only Name may be set
 }
 
 var (
@@ -39,7 +39,7 @@ func (p Pin) file() file.Part {
 		"\nPin: " + p.Pin + "\nPin-Priority: " + strconv.Itoa(p.Priority) + "\n"}.Unless(p.Absent)
 }
 
-// Probe is that of the file.
+// Probe prints the state of the file.
 func (p Pin) Probe() sh.Script { return p.file().Probe() }
 
 // Question implements [tasks.Questioner].
@@ -48,10 +48,10 @@ func (p Pin) Question() tasks.Question { return tasks.QuestionOf(p.file()) }
 // Plan compares the file.
 func (p Pin) Plan(got string) (tasks.Change, error) { return p.file().Plan(got) }
 
-// Sample is of a host without the file.
+// Sample simulates a host without the file.
 func (p Pin) Sample() (before, after string) { return p.file().Sample() }
 
-// Validate reports what apt would not read.
+// Validate rejects values that apt cannot parse.
 func (p Pin) Validate() error {
 	kind, what, _ := strings.Cut(p.Pin, " ")
 	switch {

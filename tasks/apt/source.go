@@ -1,6 +1,6 @@
-// Package apt tells apt where packages come from and which versions it prefers.
-// The packages themselves are wanted with a packages.Set, whose next
-// installation fetches the lists of sources that have changed.
+// Package apt configures apt's package sources and version preferences. Install
+// packages with packages.Set, which refreshes the lists at its next
+// installation if the sources have changed.
 package apt
 
 import (
@@ -16,31 +16,30 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Source wants a source of packages: the file /etc/apt/sources.list.d/NAME.sources,
-// in the format of sources.list(5) that is called deb822, with the key that
-// signs the source in it. Key and source change together, in one rename.
+// Source manages /etc/apt/sources.list.d/NAME.sources, in the deb822 format of
+// sources.list(5). The signing key is embedded in the file, so key and source
+// change atomically.
 type Source struct {
-	Name       string   // of the file: letters, digits, "_", "-" and "."
-	Types      []string // nil means deb; deb-src is the other
+	Name       string   // file name: letters, digits, "_", "-" and "."
+	Types      []string // deb or deb-src; nil means deb
 	URIs       []string // e.g. https://deb.example.org/debian
 	Suites     []string // e.g. bookworm; a path that ends in "/" has no Components
 	Components []string // e.g. main
 
-	// Architectures is empty for all that the host has.
+	// Architectures defaults to all of the host's architectures.
 	Architectures []string
 
-	// Key is the OpenPGP public key that signs the source, armoured or binary.
-	// It needs apt 2.4, which Debian 12 and Ubuntu 22.04 have. Keyring is a
-	// file with keys on the host instead, such as
-	// /usr/share/keyrings/debian-archive-keyring.gpg. With neither, every key
-	// that the host trusts may sign.
+	// Key is the source's OpenPGP public key, armoured or binary. It requires
+	// apt 2.4 (Debian 12, Ubuntu 22.04). Alternatively, Keyring names a key
+	// file on the host, such as /usr/share/keyrings/debian-archive-keyring.gpg.
+	// If neither is set, apt accepts any key that the host trusts.
 	Key     string
 	Keyring string
 
 	Disabled bool              // keep the file, but do not use the source
-	Fields   map[string]string // further fields, e.g. "Trusted": "yes"; see sources.list(5)
+	Fields   map[string]string // additional fields, e.g. "Trusted": "yes"; see sources.list(5)
 
-	Absent bool // the file must not be there; only Name must be given
+	Absent bool // remove the file; only Name may be set
 }
 
 var (
@@ -58,7 +57,7 @@ func (s Source) file() file.Part {
 	return file.Content{Path: s.Path(), Body: s.text(), Mode: 0o644, Owner: "root:root"}.Unless(s.Absent)
 }
 
-// Probe is that of the file.
+// Probe prints the state of the file.
 func (s Source) Probe() sh.Script { return s.file().Probe() }
 
 // Question implements [tasks.Questioner].
@@ -67,7 +66,7 @@ func (s Source) Question() tasks.Question { return tasks.QuestionOf(s.file()) }
 // Plan compares the file.
 func (s Source) Plan(got string) (tasks.Change, error) { return s.file().Plan(got) }
 
-// Sample is of a host without the file.
+// Sample simulates a host without the file.
 func (s Source) Sample() (before, after string) { return s.file().Sample() }
 
 // text returns the file.
@@ -111,16 +110,16 @@ var (
 	fieldName = regexp.MustCompile(`^[A-Za-z][A-Za-z-]*$`)
 )
 
-// given reports whether the source has anything else than a name.
+// given reports whether any field other than Name and Absent is set.
 func (s Source) given() bool {
 	lists := len(s.Types) + len(s.URIs) + len(s.Suites) + len(s.Components) + len(s.Architectures) + len(s.Fields)
 	return lists > 0 || s.Key != "" || s.Keyring != "" || s.Disabled
 }
 
-// written are the fields that a source has of its own.
+// written lists the names that are not allowed in Fields.
 var written = []string{"enabled", "types", "uris", "suites", "components", "architectures", "signed-by"}
 
-// Validate reports what apt would not read, or would read as something else.
+// Validate rejects values that apt would ignore or misread.
 func (s Source) Validate() error {
 	switch {
 	case !fileName.MatchString(s.Name):

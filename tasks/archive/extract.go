@@ -7,12 +7,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// stamp is the name of the file that remembers what was extracted.
+// stamp is the file that records what was extracted.
 const stamp = ".hrun-archive"
 
-// extract makes the directory anew. What the archive holds is looked at twice:
-// its names before anything is extracted, and the rest of it in the directory
-// that nobody else can enter, before anyone is given a right to it.
+// extract rebuilds the directory. It checks the archive twice: the names before
+// extraction, and the contents in a private directory, before anyone is given
+// access.
 func (x Extracted) extract(digest string) sh.Script {
 	f, _ := formatOf(x.Source)
 	return stage.Directory(x.Into, x.keep(),
@@ -32,8 +32,8 @@ func (x Extracted) extract(digest string) sh.Script {
 	)
 }
 
-// inspect fails if a name in the archive leads out of the directory. Some
-// programs list a name without what is bad in it, and say so.
+// inspect fails if a name in the archive escapes the directory. Some programs
+// sanitize names when listing them, and print a warning instead.
 func (x Extracted) inspect() sh.Script {
 	f, _ := formatOf(x.Source)
 	names := sh.Script("cat")
@@ -45,7 +45,7 @@ l=$(printf '%s\n' "$all" | ` + names + ` | grep -E '^/|(^|/)\.\.(/|$)|emoving le
 [ -z "$l" ] || { printf 'refused, because the archive has paths outside the target directory:\n%s\n' "$l" >&2; exit 1; }`
 }
 
-// movable fails if the directory cannot be exchanged.
+// movable fails if the directory cannot be replaced.
 func (x Extracted) movable() sh.Script {
 	return "if " + stage.MountedAt(x.Into) + `; then
 	` + sh.Cmd("echo", x.Into+" is a mount point, which cannot be replaced: set Into to a subdirectory") + ` >&2
@@ -54,12 +54,12 @@ fi
 ` + stage.Unmounted(x.Into)
 }
 
-// listed takes from a line of unzip(1) all but the name.
+// listed extracts the name from a line of an unzip(1) listing.
 const listed = `s/^ *[0-9]\{1,\}  *[0-9-]\{8,\}  *[0-9:]\{5,\}  *//`
 
-// foresee finds in check mode what would be refused. By the names it also finds that the
-// directories to be left out do not hold all the rest. Among them are warnings of tar, as
-// of what macOS adds to an archive; and a directory may have no slash at its end.
+// foresee predicts in check mode whether the archive would be rejected, or
+// Strip would fail. The listing may include tar warnings, for example about
+// macOS metadata, and directories without a trailing slash.
 func (x Extracted) foresee() sh.Script {
 	look := x.movable() + "\n" + x.inspect()
 	if x.Strip == 0 {
@@ -88,7 +88,7 @@ END { if (!shown && depth <= strip && depth in file) print file[depth] }')
 [ -z "$l" ] || { printf 'cannot apply Strip: the entries are not all in one directory:\n%s\n' "$l" >&2; exit 1; }`
 }
 
-// strip gives the directory its name, or the one that all the rest lies in.
+// strip descends Strip levels and renames that directory to its final name.
 func (x Extracted) strip() sh.Script {
 	return `{ r=./$n~ i=0
 while [ "$i" -lt ` + sh.Script(strconv.Itoa(x.Strip)) + ` ]; do
@@ -98,10 +98,10 @@ done
 mv -T "$r" "./$n"; }`
 }
 
-// harmless fails if the directory holds what an archive that is not trusted
-// must not have. The names of links in it are not followed, and ".." is allowed
-// only in the beginning of a target, where it means directories that are no
-// links. A hard link to something else on the host shows in the number of links.
+// harmless fails if the extracted directory contains anything unsafe. Links are
+// not followed, and ".." is allowed only at the start of a target, where it
+// refers to real directories. Hard links to outside files are detected by their
+// link count.
 const harmless = `refuse() { printf 'refused, because the archive has %s:\n%s\n' "$1" "$2" >&2; exit 1; }
 cd "./$n" || exit
 l=$(find . ! -type f ! -type d ! -type l) || exit
@@ -134,15 +134,15 @@ func (x Extracted) own() sh.Script {
 	return sh.Cmd("chown", "-hR", x.Owner) + ` "./$n"`
 }
 
-// each runs a script for everything that is kept, whose path is in $k.
+// each runs script for each path in Keep, with the path in $k.
 func (x Extracted) each(script sh.Script) sh.Script {
 	return `for k in $(printf '%s\n' ` + sh.Word(x.kept()) + `); do
 	` + script + `
 done`
 }
 
-// room makes room in the new directory for what is kept, so that what can fail
-// does so before the old one is touched.
+// room prepares the new directory for the kept paths, so that failures happen
+// before the old one is touched.
 func (x Extracted) room() sh.Script {
 	if len(x.Keep) == 0 {
 		return ""
@@ -152,8 +152,8 @@ func (x Extracted) room() sh.Script {
 	mkdir -p "$(dirname "./$n/$k")" && rm -rf "./$n/$k" || exit`))
 }
 
-// keep moves what is kept from the old directory, and back if that fails. Those
-// who may write there cannot lead it elsewhere by a link.
+// keep moves the kept paths out of the old directory, and back on failure.
+// Users with write access cannot redirect it with a link.
 func (x Extracted) keep() sh.Script {
 	if len(x.Keep) == 0 {
 		return ""
@@ -173,7 +173,7 @@ w=$PWD kept=
 $k"`))
 }
 
-// lines has words be lines.
+// lines makes the shell split words only at newlines.
 const lines = `set -f
 IFS='
 '

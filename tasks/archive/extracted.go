@@ -1,5 +1,5 @@
-// Package archive holds the task that extracts archives, such as releases that
-// [file.Download] or [file.Upload] has brought to the host.
+// Package archive extracts archives, such as releases copied to the host by
+// [file.Download] or [file.Upload].
 package archive
 
 import (
@@ -16,45 +16,44 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Extracted wants a directory to hold what is in an archive: one of tar(1),
-// also compressed, or a zip file. The directory is the archive's alone, as
-// /opt/app-1.2 is: for an archive that is to mix with other files, link to it
-// from where these are.
+// Extracted ensures that a directory holds the contents of a tar archive,
+// optionally compressed, or a zip file. The directory must be dedicated to the
+// archive, like /opt/app-1.2; to mix its files with others, link to them.
 //
-// It remembers in a file of the directory, .hrun-archive, the digest of the
-// archive and the kind, mode, owner and size of all that came out of it. A new
-// archive at Source is noticed, and so is what somebody removed or changed,
-// unless it is a change of a file's bytes alone that keeps their number. All is
-// then extracted anew beside the directory, which is exchanged by renames.
+// The file .hrun-archive in the directory records the archive's digest and the
+// type, mode, owner and size of each entry. The task detects a new archive and
+// removed or modified entries, except for edits that keep a file's size. It
+// then extracts the archive again next to the directory, and swaps the two by
+// renaming.
 //
-// What else is in the directory does not matter until then, and goes with the
-// old one; so Plan refuses that with an [OccupiedError]. Keep and Force are the
-// two ways around it.
+// Other files in the directory are ignored until then. Since the swap would
+// delete them, Plan returns an [OccupiedError] unless they are in Keep or Force
+// is set.
 //
-// Into may be a symbolic link to a directory, if it is one that tasks follow: see
-// package file. The directory is then exchanged, and the link stays.
+// Into may be a trusted symbolic link to a directory; see package file. The
+// directory is then replaced, and the link is kept.
 //
-// Archives are not trusted. One is refused, and the directory stays as it is,
-// if it has absolute names or names with "..", links to what is not in it,
-// devices, or names that hold a line feed. Owners in the archive do not count,
-// nor do set-id and sticky bits; nobody but the owner may write. All of that
-// needs as much space again as the directory takes.
+// Archives are not trusted. The task fails without changing the directory if
+// the archive has absolute names, names with ".." or newlines, links to outside
+// files, or devices. It ignores owners, set-id and sticky bits in the archive,
+// and removes group and other write permission. Extraction needs space for a
+// second copy of the directory.
 //
-// The host needs what unpacks the archive: tar with gzip, bzip2, xz or zstd, or
-// unzip. Those of busybox will do; they know no zstd.
+// The host needs unzip, or tar with gzip, bzip2, xz or zstd. The busybox
+// versions work, but do not support zstd.
 type Extracted struct {
-	Source string      // the archive, absolute, on the host; its name says what it is: see [Suffixes]
-	Into   string      // the directory, absolute; the one that it lies in must exist
-	Strip  int         // how many directories to leave out, each of which must hold all the rest; 0 to 16
-	Mode   fs.FileMode // of the directory itself; 0 means 0755
-	Owner  string      // user:group of all of it, names or numbers; empty means who extracts it, root as a rule
+	Source string      // absolute path on the host; the suffix selects the format, see [Suffixes]
+	Into   string      // absolute path of the directory; its parent must exist
+	Strip  int         // leading directories to strip, 0 to 16; each must be the only entry at its level
+	Mode   fs.FileMode // mode of the directory itself; 0 means 0755
+	Owner  string      // user:group of all entries, by name or ID; empty means the extracting user, usually root
 
-	// Keep lists paths relative to Into that are not the archive's business,
-	// as configuration that another task writes, or data. They are not
-	// compared, and what is there moves to the new directory.
+	// Keep lists paths relative to Into that are managed separately, such as
+	// configuration or data. They are not compared, and are moved to the new
+	// directory.
 	Keep []string
 
-	Force bool // exchange a directory even if that loses what is not from the archive
+	Force bool // replace the directory even if that deletes files not from the archive
 }
 
 var (
@@ -62,19 +61,18 @@ var (
 	_ tasks.Sampler = Extracted{}
 )
 
-// OccupiedError says that the directory would have to be exchanged, and holds
-// something that is not from the archive and would be lost.
+// OccupiedError reports that replacing the directory would delete files that
+// are not from the archive.
 type OccupiedError struct {
 	Path   string
-	Others []string // the first of them
+	Others []string // the first few such files
 }
 
 func (e *OccupiedError) Error() string {
 	return fmt.Sprintf("%s contains files that are not from the archive and would be lost: %s; list them in Keep, or use Force", e.Path, strings.Join(e.Others, ", "))
 }
 
-// Validate reports paths, a mode or an owner that cannot be, and a source that
-// is not named as an archive.
+// Validate checks the paths, mode, owner, Strip and archive suffix.
 func (x Extracted) Validate() error {
 	errs := []error{file.CheckPath(x.Source), file.Directory{Path: x.Into, Mode: x.Mode, Owner: x.Owner}.Validate()}
 	f, err := formatOf(x.Source)
@@ -98,15 +96,15 @@ func (x Extracted) Validate() error {
 
 func (x Extracted) String() string { return "archive " + x.Into }
 
-// recipe is what the stamp has besides the digest of the archive.
+// recipe returns the options recorded in the stamp after the digest.
 func (x Extracted) recipe() string {
 	return strconv.Itoa(x.Strip) + " " + strconv.FormatUint(uint64(x.mode()), 8) + " " + cmp.Or(x.Owner, "-")
 }
 
 func (x Extracted) mode() fs.FileMode { return cmp.Or(x.Mode, 0o755) }
 
-// Plan compares the archive with the one that was extracted, and the directory
-// with what that was.
+// Plan compares the archive and the directory with the record of the last
+// extraction.
 func (x Extracted) Plan(got string) (c tasks.Change, err error) {
 	if err := x.Validate(); err != nil {
 		return c, err
@@ -141,7 +139,7 @@ func (x Extracted) Plan(got string) (c tasks.Change, err error) {
 	return c, s.nobody
 }
 
-// Sample is of an archive whose directory is absent first.
+// Sample simulates an archive that has not been extracted yet.
 func (x Extracted) Sample() (before, after string) {
 	archive := "file 644 0:0 root:root\n"
 	sum := strings.Repeat("0", 64)
@@ -149,7 +147,7 @@ func (x Extracted) Sample() (before, after string) {
 		archive + "directory 755 0:0 root:root\nsource " + sum + "\nstamp " + sum + " " + x.recipe() + "\n"
 }
 
-// kept returns what is kept, a line each.
+// kept returns the paths in Keep, one per line.
 func (x Extracted) kept() string {
 	return strings.Join(slices.Sorted(slices.Values(x.Keep)), "\n")
 }

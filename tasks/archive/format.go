@@ -13,7 +13,7 @@ import (
 // format is a kind of archive.
 type format struct {
 	flag    string // of tar
-	program string // that tar runs, or that unpacks by itself
+	program string // the decompressor or extractor
 	zip     bool
 }
 
@@ -27,7 +27,7 @@ func formats() map[string]format {
 	}
 }
 
-// Suffixes lists how the name of an archive may end.
+// Suffixes returns the supported archive suffixes.
 func Suffixes() []string { return slices.Sorted(maps.Keys(formats())) }
 
 func formatOf(source string) (format, error) {
@@ -39,8 +39,8 @@ func formatOf(source string) (format, error) {
 	return format{}, fmt.Errorf("unknown archive format of %q: the name must end in one of %s", path.Base(source), strings.Join(Suffixes(), ", "))
 }
 
-// lacking prints the program if it is needed and not there. The tar of busybox does
-// without, but for zstd.
+// lacking prints the required program if it is missing. busybox tar needs none,
+// except for zstd.
 func (f format) lacking() sh.Script {
 	program := sh.Script(f.program)
 	look := "command -v " + program + " >/dev/null"
@@ -50,7 +50,8 @@ func (f format) lacking() sh.Script {
 	return look + " || echo lacking " + program
 }
 
-// list prints the names in the archive, a line each, and more around them.
+// list prints the names in the archive, one per line, possibly with other
+// output.
 func (f format) list(source string) sh.Script {
 	if f.zip {
 		return sh.Cmd("unzip", "-l", source)
@@ -58,9 +59,9 @@ func (f format) list(source string) sh.Script {
 	return f.tar("-t", source)
 }
 
-// extract extracts everything below "./$n~". It runs only after list has found
-// no bad names. But none of these programs would write elsewhere anyway, not
-// even through a link that the archive has made before.
+// extract unpacks into "./$n~". It runs only after the names have been checked,
+// although none of these programs writes outside it, even through a link in the
+// archive.
 func (f format) extract(source string) sh.Script {
 	if f.zip {
 		return `unzip -q -o -d "./$n~" ` + sh.Word(source)
@@ -68,8 +69,8 @@ func (f format) extract(source string) sh.Script {
 	return f.tar("-x", source, "-o") + ` -C "./$n~"`
 }
 
-// tar reads the archive from standard input, because tar(1) takes a name with
-// a colon for one of another host.
+// tar reads the archive from standard input, because tar(1) treats a name with
+// a colon as remote.
 func (f format) tar(do, source string, more ...string) sh.Script {
 	args := append([]string{do}, more...)
 	if f.flag != "" {

@@ -12,17 +12,17 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// manifest prints kind, mode, owner, size and name of all in the working
-// directory. The size of a directory depends on its past.
+// manifest prints the type, mode, owner, size and name of everything in the
+// working directory. It omits directory sizes, which depend on history.
 const manifest = `{ rc=$({ {
 	find . -xdev ! -type d -exec stat -c '%f %u:%g %s %n' {} + && find . -xdev -type d -exec stat -c '%f %u:%g - %n' {} +
 	echo $? >&3
 } | sort >&4; } 3>&1); } 4>&1 && [ "$rc" = 0 ]`
 
-// Probe prints what is at Source and Into, whom of Owner the host does not know,
-// the program that is missing, the digest of the archive, the first line of what was
-// remembered, and how the directory differs from the rest of that, with at most ten
-// names a kind. It reads the archive, but none of what was extracted.
+// Probe prints the types of Source and Into, any unknown owner or missing
+// program, the archive's digest, the first line of .hrun-archive, and up to ten
+// names for each kind of difference. It reads the archive, but not the
+// extracted files.
 func (x Extracted) Probe() sh.Script {
 	f, _ := formatOf(x.Source)
 	return sh.Lines(
@@ -68,12 +68,12 @@ END { for (i = 1; i <= wanted; i++) if (!(order[i] in seen)) tell("missing", ord
 	)
 }
 
-// state is what the probe has seen.
+// state is the parsed probe output.
 type state struct {
-	into    string // where the directory really is
-	absent  bool   // the directory
+	into    string // the resolved path of the directory
+	absent  bool   // the directory does not exist
 	nobody  error  // a [file.UnknownOwnerError] if the wanted owner does not exist
-	lacking string // the program that would have to unpack the archive
+	lacking string // the missing extraction program
 	digest  string // of the archive
 	stamp   string // digest of what was extracted, and its recipe; empty if there is none
 	missing []string
@@ -134,7 +134,7 @@ func (x Extracted) parse(got string) (s state, err error) {
 	return s, nil
 }
 
-// was says how the directory is not as wanted, or nothing.
+// was describes how the directory differs, or returns "".
 func (s state) was(recipe string) string {
 	digest, made, _ := strings.Cut(s.stamp, " ")
 	var was []string

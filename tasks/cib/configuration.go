@@ -1,5 +1,5 @@
-// Package cib describes the configuration of a pacemaker cluster, and brings
-// the live one, the Cluster Information Base, to what it describes.
+// Package cib manages the configuration of a pacemaker cluster, the Cluster
+// Information Base (CIB).
 //
 // The live configuration is compared by meaning, not by text: 20, 20s and
 // 20000ms are one interval, no and false one property, inf and INFINITY one
@@ -10,41 +10,39 @@ package cib
 
 import "time"
 
-// Configuration is what a cluster should hold. It is the same on every node,
-// so give it to one node only: the cluster tells the others.
+// Configuration is the desired configuration of a cluster. Apply it on one node
+// only: the cluster replicates it to the others.
 //
-// A declared primitive, colocation, order or location is owned as a whole: parameters,
-// meta attributes, operations and attributes that it does not declare are
-// removed. Three things of a declared primitive stay as they are: the meta
-// attributes by which an operator stops or unmanages it (target-role,
-// is-managed, maintenance), attribute sets that hold a rule or borrow from
-// another set by id-ref, and its place, e.g. in a group. Of properties and
-// defaults only the declared names are owned. All else in the cluster is
-// foreign and is left alone.
+// A declared primitive, colocation, order or location is fully managed:
+// undeclared parameters, meta attributes, operations and attributes are
+// removed. A primitive keeps three things: the meta attributes that
+// administrators use to stop or unmanage it (target-role, is-managed,
+// maintenance), attribute sets with a rule or an id-ref, and its position, such
+// as in a group. For properties and defaults, only the declared names are
+// managed. Everything else is left alone.
 //
-// What is secret is among [Primitive.Secrets]. All other values are shown in
-// diffs.
+// Put secrets in [Primitive.Secrets]. All other values are shown in diffs.
 type Configuration struct {
 	Properties        Values // cluster options, e.g. "stonith-enabled": "no"
 	ResourceDefaults  Values // meta attributes of every resource, e.g. "resource-stickiness": "100"
-	OperationDefaults Values // of every operation, e.g. "timeout": "30s"
+	OperationDefaults Values // defaults for every operation, e.g. "timeout": "30s"
 
 	Primitives  []Primitive
 	Colocations []Colocation
 	Orders      []Order
 	Locations   []Location
 
-	// Absent is the ids of primitives and constraints that must not exist:
-	// what an earlier version of a recipe made, or what "crm resource move"
-	// left behind (cli-prefer-...). What still refers to one of them must go
-	// too, or pacemaker's check refuses the change.
+	// Absent lists the IDs of primitives and constraints to remove, such as
+	// those left by an earlier version of a recipe or by "crm resource move"
+	// (cli-prefer-...). Anything that refers to them must be removed too, or
+	// pacemaker rejects the change.
 	Absent []string
 
-	// Settle bounds the wait for the cluster to carry the change out; 0 means
-	// 120 s, and a negative value not to wait. A cluster that takes longer
-	// fails the task, although the new configuration stands.
+	// Settle is how long to wait for the cluster to apply the change; 0 means
+	// 120 s, and a negative value disables the wait. On timeout the task fails,
+	// but the new configuration stays in place.
 	Settle time.Duration
 }
 
-// Values is attributes by name. Values are written to the cluster as they are.
+// Values maps attribute names to values, which are written verbatim.
 type Values map[string]string

@@ -8,7 +8,7 @@ type Colocation struct {
 	With     string // id of a declared primitive; it is placed first
 }
 
-// Order starts Then after First, and stops them the other way round.
+// Order starts Then after First, and stops them in reverse order.
 type Order struct {
 	ID    string
 	Kind  Kind
@@ -16,15 +16,15 @@ type Order struct {
 	Then  string // id of a declared primitive
 }
 
-// Location says how much a resource is to run on a node.
+// Location sets a resource's preference for a node.
 type Location struct {
 	ID       string
-	Score    string // whole number, "INFINITY" or "-INFINITY", which is never
+	Score    string // an integer, "INFINITY", or "-INFINITY" to ban the node
 	Resource string // id of a declared primitive
 	Node     string
 }
 
-// Kind says how strict an order is.
+// Kind is the strictness of an Order.
 type Kind string
 
 // The kinds of order. The zero value means Mandatory. crmsh writes a score of

@@ -67,7 +67,7 @@ func typeOf(name string) valueType {
 	return opaque
 }
 
-// parseBoolean knows the words of pacemaker's crm_str_to_boolean.
+// parseBoolean accepts the same words as pacemaker's crm_str_to_boolean.
 func parseBoolean(s string) (value, ok bool) {
 	switch strings.ToLower(s) {
 	case "true", "on", "yes", "y", "1":
@@ -78,9 +78,9 @@ func parseBoolean(s string) (value, ok bool) {
 	return false, false
 }
 
-// parseDuration reads a whole number with one of pacemaker's units; without
-// one it is seconds. ISO 8601 durations are not read: one is replaced by the
-// declared value even where it means the same.
+// parseDuration parses an integer with a pacemaker unit, or seconds by default.
+// It does not parse ISO 8601 durations, so they are replaced even if
+// equivalent.
 func parseDuration(s string) (time.Duration, bool) {
 	s = strings.TrimSpace(s)
 	digits := len(s) - len(strings.TrimLeft(s, "0123456789"))
@@ -117,7 +117,7 @@ func formatDuration(d time.Duration) string {
 	return strconv.FormatInt(d.Milliseconds(), 10) + "ms"
 }
 
-// infinity is pacemaker's: scores beyond it, either way, mean it.
+// infinity is the limit to which pacemaker clamps scores.
 const infinity = 1_000_000
 
 // parseScore reads a whole number, or infinity as pacemaker or crmsh write it.

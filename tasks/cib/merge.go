@@ -6,9 +6,8 @@ import (
 	"strings"
 )
 
-// merge returns a copy of the live configuration that holds what c declares.
-// Where live already means what c wants, it is not touched, so that a
-// configuration that is right comes back equal.
+// merge returns a copy of live with c applied. Equivalent values are not
+// touched, so a correct configuration comes back equal.
 func merge(live *node, c Configuration) (*node, error) {
 	m := &merger{root: live.clone(), ids: map[string]*node{}}
 	m.index(m.root)
@@ -69,8 +68,8 @@ func definesID(n *node) bool {
 	return true
 }
 
-// object returns the object of that id, made at the end of a section if there
-// is none.
+// object returns the object with the ID, appending it to section if it is
+// missing.
 func (m *merger) object(section, name, id string) (*node, error) {
 	n, ok := m.ids[id]
 	if !ok {
@@ -95,7 +94,7 @@ func (m *merger) name(n *node, wanted string) {
 	n.set("id", id)
 }
 
-// idRune replaces what an XML id may not hold.
+// idRune replaces characters that are invalid in an XML ID.
 func idRune(r rune) rune {
 	switch {
 	case 'a' <= r && r <= 'z', 'A' <= r && r <= 'Z', '0' <= r && r <= '9', strings.ContainsRune("_-.", r):

@@ -11,7 +11,7 @@ func (m *merger) colocation(c Colocation) error {
 
 func (c Colocation) score() string {
 	n, ok := parseScore(c.Score)
-	if !ok { // empty: Validate refuses all else
+	if !ok { // empty, since Validate rejects anything else
 		n = infinity
 	}
 	return formatScore(n)
@@ -24,7 +24,7 @@ func (m *merger) order(o Order) error {
 	}
 	wanted := []attribute{{"first", o.First}, {"then", o.Then}}
 	if _, has := n.get("kind"); !has && len(n.elements("")) == 0 && n.value("first") != "" && kindOf(n) == o.kind() {
-		n.become(wanted, "id", "score") // its score says it, or that there is none
+		n.become(wanted, "id", "score") // the score, or its absence, implies the kind
 		return nil
 	}
 	n.become(append([]attribute{{"kind", string(o.kind())}}, wanted...), "id")
@@ -48,8 +48,8 @@ func (o Order) kind() Kind {
 	return o.Kind
 }
 
-// kindOf returns how strict an order is. In CIBs of older versions its score
-// says so: 0 is optional, any other or none mandatory.
+// kindOf returns an order's kind. Older CIBs use the score instead: 0 is
+// optional, and any other or none is mandatory.
 func kindOf(n *node) Kind {
 	if k, ok := n.get("kind"); ok {
 		return Kind(k)
@@ -60,8 +60,7 @@ func kindOf(n *node) Kind {
 	return Mandatory
 }
 
-// become makes an element mean the wanted attributes and, but for those that
-// are kept, nothing besides.
+// become sets the wanted attributes and removes all others except kept.
 func (n *node) become(wanted []attribute, kept ...string) {
 	for _, a := range wanted {
 		kept = append(kept, a.name)

@@ -2,9 +2,8 @@ package cib
 
 import "slices"
 
-// operations makes the operations of n those of p. A live one is changed in
-// place, so that its id, which has no meaning, is kept: first the one of the
-// same name and interval is taken, then one of the same name.
+// operations makes n's operations match p's. It updates them in place to keep
+// their IDs, matching first by name and interval, and then by name.
 func (m *merger) operations(n *node, p Primitive) {
 	left := dropBorrowed(n)
 	taken := make([]*node, len(p.Operations))
@@ -59,7 +58,7 @@ func sameOperation(op *node, o Operation) bool {
 
 func sameAction(op *node, o Operation) bool { return op.value("name") == o.Name }
 
-// setOperation makes op mean o, and nothing besides.
+// setOperation makes op equivalent to o.
 func setOperation(op *node, o Operation) {
 	wanted := []attribute{{"name", o.Name}, {"interval", formatDuration(o.Interval)}}
 	if o.Timeout != 0 {

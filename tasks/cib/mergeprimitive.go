@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// operators lists the meta attributes by which crm resource stop, unmanage
-// and maintenance act. They are an operator's word and stay.
+// operators lists the meta attributes set by crm resource stop, unmanage and
+// maintenance. They reflect an administrator's decision and are preserved.
 var operators = [...]string{"target-role", "is-managed", "maintenance"}
 
 func (m *merger) primitive(p Primitive) error {

@@ -12,7 +12,7 @@ type section struct {
 	id   string // of the set that crmsh writes to
 }
 
-// values brings the declared names of a section to the declared values.
+// values sets the declared values in a section.
 func (m *merger) values(s section, wanted Values) {
 	if len(wanted) == 0 {
 		return
@@ -20,9 +20,8 @@ func (m *merger) values(s section, wanted Values) {
 	m.assign(m.root.child(s.name), s.set, s.id, wanted, same)
 }
 
-// assign makes every plain value of a declared name mean what is declared.
-// Which of several sets wins depends on scores and on pacemaker's version;
-// with all of them alike it does not matter.
+// assign updates a declared name in every plain set, because precedence between
+// sets depends on scores and on the pacemaker version.
 func (m *merger) assign(parent *node, set, id string, wanted Values, same equality) {
 	for _, name := range slices.Sorted(maps.Keys(wanted)) {
 		found := false
@@ -83,8 +82,7 @@ func (m *merger) retain(parent *node, set string, wanted func(name string) bool)
 	}
 }
 
-// plainSets returns the sets that apply always: without a rule, and not
-// borrowed from elsewhere.
+// plainSets returns the unconditional sets: those without a rule or id-ref.
 func plainSets(parent *node, set string) []*node {
 	var plain []*node
 	for _, s := range parent.elements(set) {

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// parse reads what cibadmin prints. It resolves nothing, no namespace and no
-// reference, so that all it does not understand comes out as it went in.
+// parse parses cibadmin's output. It resolves neither namespaces nor
+// references, so unknown content round-trips unchanged.
 func parse(source string) (*node, error) {
 	top := &node{}
 	open := []*node{top}

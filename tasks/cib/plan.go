@@ -10,7 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// What Plan returns where the live configuration cannot be judged.
+// Errors that Plan returns if the live configuration is unavailable.
 var (
 	ErrNotInstalled = errors.New("pacemaker is not installed (cibadmin is missing)")
 	ErrNoCluster    = errors.New("no cluster is running here")
@@ -21,7 +21,7 @@ var (
 	_ tasks.Secretive = Configuration{}
 )
 
-// Secrets returns those of the primitives, also as XML has them.
+// Secrets returns the primitives' secrets, both raw and XML-escaped.
 func (c Configuration) Secrets() []sh.Secret {
 	var all []sh.Secret
 	for _, p := range c.Primitives {
@@ -36,19 +36,19 @@ func (c Configuration) Secrets() []sh.Secret {
 	return all
 }
 
-// String returns "cluster configuration": a host has one.
+// String returns "cluster configuration", since there is only one per host.
 func (Configuration) String() string { return "cluster configuration" }
 
-// Probe returns the script that prints the configuration part of the live CIB:
-// neither its status, which changes all the time, nor its version. It prints
-// a line instead where pacemaker is not installed or does not run.
+// Probe prints the configuration section of the live CIB, without its
+// constantly changing status or its version. If pacemaker is not installed or
+// not running, it prints that instead.
 func (Configuration) Probe() sh.Script { return probe }
 
-// Plan compares the live configuration with the declared one. The change has
-// one step, because the cluster takes it as one; its two texts hold the
-// declared objects, one attribute a line. The error is [ErrNotInstalled] or
-// [ErrNoCluster], or says that the live configuration is not well-formed or
-// has a declared id on an object of another type.
+// Plan compares the live and declared configurations. The change is a single
+// step, because the cluster applies it atomically; its diff shows the declared
+// objects, one attribute per line. It returns [ErrNotInstalled],
+// [ErrNoCluster], or an error if the live configuration is malformed or uses a
+// declared ID for another type of object.
 func (c Configuration) Plan(got string) (tasks.Change, error) {
 	switch got = trim(got); got {
 	case notInstalled:
@@ -77,7 +77,7 @@ func (c Configuration) Plan(got string) (tasks.Change, error) {
 	}}}, nil
 }
 
-// gone returns the primitives that are there, and are to be absent.
+// gone returns the existing primitives that must be removed.
 func (c Configuration) gone(live *node) []string {
 	m := &merger{ids: map[string]*node{}}
 	m.index(live)

@@ -11,8 +11,8 @@ import (
 type Primitive struct {
 	ID         string
 	Agent      string               // "ocf:heartbeat:IPaddr2", "systemd:haproxy"
-	Params     Values               // of the agent; compared exactly, because only the agent knows what they mean
-	Secrets    map[string]sh.Secret // parameters as well, whose values are never shown
+	Params     Values               // agent parameters; compared exactly, since only the agent can interpret them
+	Secrets    map[string]sh.Secret // additional parameters whose values are never shown
 	Meta       Values               // e.g. "migration-threshold": "2"
 	Operations []Operation
 }
@@ -32,16 +32,16 @@ func (p Primitive) params() Values {
 	return all
 }
 
-// Operation is how an action of a resource is carried out.
+// Operation configures an action of a resource.
 type Operation struct {
 	Name     string        // "monitor", "start", "stop", ...
 	Interval time.Duration // between two runs; 0 means that it does not recur
 	Timeout  time.Duration // 0 means the cluster's default, 20 s
-	Delay    time.Duration // before it begins, the cluster's start-delay; 0 means none
+	Delay    time.Duration // pacemaker's start-delay; 0 means none
 	OnFail   OnFail        // empty means the cluster's default, which for a monitor is Restart
 }
 
-// OnFail says what the cluster does when an operation fails.
+// OnFail is the cluster's response to a failed operation.
 type OnFail string
 
 // The reactions to a failure, from "Pacemaker Explained", section "Operation

@@ -33,8 +33,8 @@ func (n *node) print(b *strings.Builder, indent string) {
 	b.WriteString(indent + "</" + n.name + ">\n")
 }
 
-// escape makes s fit for a quoted attribute and for text. White space other
-// than blanks would be read back as blanks if it were not written by number.
+// escape escapes s for XML attributes and text. Tabs and newlines need
+// character references, or they would be read back as spaces.
 func escape(s string) string {
 	return strings.NewReplacer(
 		"&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;",

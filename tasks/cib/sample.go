@@ -1,7 +1,7 @@
 package cib
 
-// Sample is a host without pacemaker, whose configuration cannot be judged, and
-// a cluster that holds nothing but what is declared.
+// Sample simulates a host without pacemaker, and then a cluster with only the
+// declared objects.
 func (c Configuration) Sample() (before, after string) {
 	done := &node{name: "configuration"}
 	if wanted, err := merge(done, c); err == nil {

@@ -10,14 +10,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// What the probe prints where there is no configuration to print.
+// Probe output if no configuration is available.
 const (
 	notInstalled = "pacemaker is not installed"
 	noCluster    = "no cluster"
 )
 
-// probe tells by its status that the tool could not look; 102 is pacemaker's
-// CRM_EX_DISCONNECT, which says that nothing here answers.
+// probe fails if cibadmin does, except for status 102 (CRM_EX_DISCONNECT),
+// which means that no cluster is running.
 const probe sh.Script = `command -v cibadmin >/dev/null || { echo '` + notInstalled + `'; exit 0; }
 live=$(cibadmin --query --scope configuration)
 case $? in
@@ -29,15 +29,15 @@ esac`
 // trim removes the newlines at the end, as the shell's $() does.
 func trim(got string) string { return strings.TrimRight(got, "\n") }
 
-// draft returns the script that lays the live CIB and the wanted one side by
-// side, in a directory that only root can read, and checks the wanted one.
+// draft returns a script that writes the live and desired CIBs to a private
+// directory, and verifies the desired one.
 //
-// The live CIB is read in one piece and must hold what the plan was made from.
-// So the difference between the two files is what was planned, and whatever
-// someone else changes afterwards is not in it and is not undone.
+// The live CIB is read once and must match what was planned from. The
+// difference between the files is then exactly the planned change, and does not
+// undo later changes by others.
 //
-// It is checked as if the resources that are to go, if any, had never run: that
-// one still does would be a warning.
+// Verification ignores the history of resources that are being removed, since a
+// running one would cause a warning.
 func draft(got, wanted string, gone []string) sh.Script {
 	digest := fmt.Sprintf("%x", sha256.Sum256([]byte(trim(got))))
 	return `umask 077
@@ -77,9 +77,9 @@ crm_verify --verbose --xml-file "$dir/verified.xml" || exit
 `
 }
 
-// apply sends the cluster the difference, as one patch, and waits until it has
-// carried it out. The patch names no version, because the status, which has a
-// part in the version, changes all the time.
+// apply sends the difference as one patch and waits for the cluster to settle.
+// The patch has no version, because status updates change the version
+// constantly.
 func apply(draft sh.Script, settle time.Duration) sh.Script {
 	s := draft + `crm_diff --no-version --original "$dir/live.xml" --new "$dir/wanted.xml" >"$dir/patch.xml"
 [ $? -eq 1 ] || { echo 'crm_diff finds no difference, or failed' >&2; exit 1; }

@@ -8,9 +8,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// text returns what a configuration holds of the objects that c declares, much
-// as crmsh writes it, but with one attribute a line, so that a diff shows just
-// what differs.
+// text renders the objects that c declares in a crmsh-like format, with one
+// attribute per line to keep diffs small.
 func text(root *node, c Configuration) string {
 	m := &merger{root: root, ids: map[string]*node{}}
 	m.index(root)
@@ -59,8 +58,8 @@ func (w *writer) values(root *node, keyword string, s section, declared Values) 
 	}
 }
 
-// pairs writes the plain values of the names that are of interest, sorted, as
-// shown has them.
+// pairs writes the plain values selected by show, sorted and formatted by
+// shown.
 func (w *writer) pairs(keyword string, parent *node, set string, show func(name string) bool, shown func(name, value string) string) {
 	var lines []string
 	for _, s := range plainSets(parent, set) {
@@ -78,9 +77,9 @@ func (w *writer) pairs(keyword string, parent *node, set string, show func(name 
 
 func plain(_, value string) string { return value }
 
-// parameters returns how those of a primitive are shown: of a secret only
-// whether it is the one that is declared. What nobody declares of a device that
-// fences may be a password, but for what pacemaker itself reads of it.
+// parameters returns the formatter for a primitive's parameters. For a secret,
+// it shows only whether it matches. It hides undeclared parameters of fencing
+// devices, which may be passwords, except for pacemaker's own.
 func (w *writer) parameters(n *node) func(name, value string) string {
 	p, fences := w.declared[n.value("id")], n.value("class") == "stonith"
 	return func(name, value string) string {

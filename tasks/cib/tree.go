@@ -32,7 +32,7 @@ func (n *node) get(name string) (string, bool) {
 	return "", false
 }
 
-// value is get for an attribute that counts as empty where it is missing.
+// value is like get, but returns "" for a missing attribute.
 func (n *node) value(name string) string {
 	v, _ := n.get(name)
 	return v
@@ -83,7 +83,7 @@ func (n *node) elements(name string) []*node {
 	return found
 }
 
-// child returns the first child of that name, made at the end if need be.
+// child returns the first child with the name, appending one if needed.
 func (n *node) child(name string) *node {
 	if found := n.elements(name); len(found) > 0 {
 		return found[0]

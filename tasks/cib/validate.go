@@ -13,10 +13,9 @@ import (
 	"github.com/hashicorp/go-multierror"
 )
 
-// Validate returns every fault of the description, as a
-// [*multierror.Error]: empty or malformed fields, an id used twice, a
-// reference to a primitive that is not declared, an interval that pacemaker
-// would not take. Roles call it when a play is built.
+// Validate returns all errors as a [*multierror.Error]: empty or malformed
+// fields, duplicate IDs, references to undeclared primitives, and invalid
+// intervals. Roles call it when a play is built.
 func (c Configuration) Validate() error {
 	v := &validator{ids: map[string]bool{}, primitives: map[string]bool{}}
 	v.values("property", c.Properties)
@@ -127,7 +126,7 @@ func (v *validator) primitive(p Primitive) {
 	}
 }
 
-// secrets reports what a secret parameter has wrong, but not its value.
+// secrets validates secret parameters without revealing their values.
 func (v *validator) secrets(what string, p Primitive) {
 	for _, name := range slices.Sorted(maps.Keys(p.Secrets)) {
 		value := p.Secrets[name].Reveal()

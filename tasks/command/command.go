@@ -1,5 +1,4 @@
-// Package command holds the task that runs a script, for what no other task
-// describes.
+// Package command runs scripts, for work that no other task covers.
 package command
 
 import (
@@ -16,33 +15,32 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// ErrNoProbe is the error of a command that does not say how one sees that it
-// is not needed. Nothing could be said about it in check mode, and it would
-// run anew each time.
+// ErrNoProbe is returned for a Command that does not have exactly one of
+// Unless, Creates and Removes. Without one, check mode could not predict it and
+// it would run every time.
 var ErrNoProbe = errors.New("command.Command needs exactly one of Unless, Creates or Removes, to know when it can be skipped")
 
-// Command wants a script to have done its work. It is run if that cannot be
-// seen yet, and it must be visible afterwards.
+// Command runs a script unless its work is already done. Afterwards, the probe
+// must report the work as done.
 type Command struct {
-	Name   string    // what it is for, as shown; unique per host
-	Script sh.Script // may print what it likes; [Local] reads one from a file
+	Name   string    // shown in output; unique per host
+	Script sh.Script // may print anything; [Local] reads one from a file
 
-	// Exactly one of these says that nothing is to be done. Unless is a
-	// read-only script that exits 0 if so, 1 if not, and with anything else if
-	// it could not look, which fails the task. Creates is the absolute path of
-	// something that is there once the work is done, Removes that of something
-	// that is not there any more.
+	// Set exactly one of these to detect that the work is done. Unless is a
+	// read-only script that exits 0 if it is and 1 if not; any other status
+	// fails the task. Creates is an absolute path that exists once the work is
+	// done, and Removes one that no longer does.
 	Unless  sh.Script
 	Creates string
 	Removes string
 
-	// These are for Script as well as for Unless.
-	User              string               // who runs it; empty means as whom hrun works
-	Directory         string               // where, absolute; empty means /
-	Environment       map[string]string    // variables
-	SecretEnvironment map[string]sh.Secret // variables whose values are never shown, and are no arguments
+	// These apply to both Script and Unless.
+	User              string               // user to run as; empty means the user that hrun runs as
+	Directory         string               // absolute working directory; empty means /
+	Environment       map[string]string    // environment variables
+	SecretEnvironment map[string]sh.Secret // variables whose values never appear in output or process arguments
 
-	Input sh.Secret // for the standard input of Script, never shown; empty means none
+	Input sh.Secret // standard input of Script, never shown; empty means none
 }
 
 var (
@@ -51,14 +49,13 @@ var (
 	_ tasks.Secretive = Command{}
 )
 
-// UnknownUserError says that the host has no such user. An earlier task may be
-// about to make it.
+// UnknownUserError reports that the user does not exist. An earlier task may
+// still create it.
 type UnknownUserError struct{ User string }
 
 func (e *UnknownUserError) Error() string { return "there is no user " + e.User }
 
-// Secrets returns the input and the values of variables, to be masked wherever
-// they turn up.
+// Secrets returns Input and the values of SecretEnvironment.
 func (c Command) Secrets() []sh.Secret {
 	secrets := []sh.Secret{c.Input}
 	for _, name := range slices.Sorted(maps.Keys(c.SecretEnvironment)) {
@@ -67,8 +64,8 @@ func (c Command) Secrets() []sh.Secret {
 	return secrets
 }
 
-// Validate reports a missing name or script, a directory, user or variable that cannot be, and
-// [ErrNoProbe].
+// Validate checks the name, script, directory, user and variables. The error
+// may wrap [ErrNoProbe].
 func (c Command) Validate() error {
 	errs := []error{as.Check(c.User), c.checkEnvironment()}
 	if c.Name == "" || strings.ContainsAny(c.Name, "\n\r") {
@@ -95,14 +92,14 @@ func (c Command) Validate() error {
 	return errors.Join(errs...)
 }
 
-// path is what tells whether the work is done, or empty.
+// path returns Creates or Removes, if either is set.
 func (c Command) path() string { return cmp.Or(c.Creates, c.Removes) }
 
 func (c Command) String() string { return "command " + c.Name }
 
-// Probe prints "done" or "due", or that Unless cannot be run for want of User or
-// Directory; or what [file.Look] says about Creates or Removes, and then whether
-// User or Directory is missing.
+// Probe prints "done" or "due" for Unless, or the output of [file.Look] for
+// Creates and Removes. It also reports a missing User or Directory, in which
+// case Unless is not run.
 func (c Command) Probe() sh.Script {
 	if c.path() != "" {
 		look := sh.Subshell(file.Look(c.path()))
@@ -114,12 +111,12 @@ func (c Command) Probe() sh.Script {
 	return c.look() + "(\n" + c.surround(c.Unless) + "\n) >&2\nrc=$?\ncase $rc in 0) echo done ;; 1) echo due ;; 3) " + stopped + "; exit 3 ;; *) exit $rc ;; esac"
 }
 
-// stopped explains the status with which init scripts say, without a word, that a
-// service does not run.
+// stopped explains status 3, which init scripts silently return for a stopped
+// service.
 const stopped sh.Script = `echo 'Unless exited with 3, but must exit with 1 when the script needs to run: add || exit 1' >&2`
 
-// Sample says that the work is not done on a new host, unless it is that
-// something must not be there.
+// Sample simulates a fresh host, where the work is still due unless Removes is
+// set.
 func (c Command) Sample() (before, after string) {
 	switch {
 	case c.Creates != "":
@@ -130,7 +127,7 @@ func (c Command) Sample() (before, after string) {
 	return "due\n", "done\n"
 }
 
-// Plan returns one step unless the work is seen to be done.
+// Plan returns one step unless the work is done.
 func (c Command) Plan(got string) (change tasks.Change, err error) {
 	if err := c.Validate(); err != nil {
 		return change, err
@@ -164,7 +161,7 @@ func (c Command) Plan(got string) (change tasks.Change, err error) {
 	return change, fmt.Errorf("probe printed %q, want done or due", got)
 }
 
-// hindrance returns what the probe says to be missing for the script to be run.
+// hindrance returns an error if the probe found the user or directory missing.
 func (c Command) hindrance(said string) error {
 	switch said {
 	case noUser:

@@ -11,18 +11,17 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// largest is the largest script, in bytes, that is read.
+// largest is the size limit for a script, in bytes.
 const largest = 1 << 20
 
-// Local reads a script from a file of the machine that hrun runs on. A path
-// that is not absolute begins at the working directory.
+// Local reads a script from a file on the control node. Relative paths are
+// resolved against the working directory.
 //
-// A script without "#!", or for one of the shells sh, dash and ash, becomes a
-// part of the task as it is, where $0 is not its name. Any other is fed to the
-// interpreter of its first line, which reads /dev/stdin: so [Command.Input] is
-// not for it. No file is left on the host.
+// A script without "#!", or for sh, dash or ash, is embedded unchanged, so $0
+// is not its name. Any other script is piped to its interpreter through
+// /dev/stdin, so it cannot use [Command.Input]. No file is left on the host.
 //
-// The error is of type [*io/fs.PathError] where the file cannot be read.
+// It returns an [*io/fs.PathError] if the file cannot be read.
 func Local(file string) (sh.Script, error) {
 	f, err := os.Open(file)
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 
 var nameForm = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
-// environment returns all variables as they are, secret ones too.
+// environment returns all variables, with secrets revealed.
 func (c Command) environment() map[string]string {
 	all := maps.Clone(c.Environment)
 	if all == nil {
@@ -50,7 +50,7 @@ const (
 	noDirectory = "no directory\n"
 )
 
-// look says what is missing for a script to be run at all.
+// look reports a missing user or directory.
 func (c Command) look() sh.Script {
 	var s sh.Script
 	if c.User != "" && as.Check(c.User) == nil {
@@ -73,16 +73,16 @@ func (c Command) feed() sh.Script {
 	return sh.Feed([]byte(c.Input.Reveal()), sh.Subshell(c.Script))
 }
 
-// surround returns a script run as the user, in the directory, with the
-// variables. It exits with 2 where that cannot be, which is no answer of
-// Unless. Variables are exported by the shell, and so are no arguments.
+// surround wraps script to run with the task's user, directory and environment.
+// If that fails it exits 2, which cannot be mistaken for a result of Unless.
+// The shell exports the variables, so they never appear as arguments.
 func (c Command) surround(script sh.Script) sh.Script {
 	var before sh.Script
 	switch {
 	case c.Directory == "":
-	case c.User != "": // can be led only where that user may go anyway
+	case c.User != "": // links can only lead where that user already has access
 		before += "cd " + sh.Word(c.Directory) + " || exit 2\n"
-	default: // below a link, $PWD stays as the task has it: some programs take a name from it
+	default: // keep $PWD unresolved, because some programs derive a name from it
 		before += link.Enter(c.Directory) + ` && w=$(pwd -P) && cd ` + sh.Word(c.Directory) + ` && [ "$(pwd -P)" = "$w" ] || exit 2
 `
 	}

@@ -8,13 +8,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Command is any condition that a script can tell.
+// Command is a condition checked by a script.
 type Command struct {
 	Name string // the condition, e.g. "the cluster has quorum"
 
-	// Script is read-only. It exits 0 if the condition holds, 1 if not, and
-	// with anything else if it could not look. What it prints is shown where
-	// the condition does not hold.
+	// Script must be read-only. It exits 0 if the condition holds, 1 if not,
+	// and with any other status if it cannot tell. Its output is shown if the
+	// condition does not hold.
 	Script sh.Script
 }
 
@@ -34,5 +34,5 @@ func (c Command) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Look is the script.
+// Look returns Script.
 func (c Command) Look() sh.Script { return c.Script }

@@ -1,8 +1,7 @@
-// Package condition holds what can be seen to hold on a host, or not: that a
-// port answers, that a page says what it should, that a unit runs. A condition
-// changes nothing. It can be asserted, as a task of package expect, and waited
-// for, as one of package wait. Where the contrary can be wanted, the field is
-// called Not.
+// Package condition provides read-only checks of a host, such as whether a port
+// is open, a page has the expected text, or a unit is active. Assert a
+// condition with package expect, or wait for it with package wait. Conditions
+// that can be negated have a Not field.
 package condition
 
 import (
@@ -13,22 +12,22 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Condition is one of them. It is plain data.
+// Condition is a read-only check of a host. It must be plain data.
 type Condition interface {
-	// String says what holds, as part of a sentence: "port 80 of 127.0.0.1 is
-	// open". It is unique per host among the conditions of one kind of task.
+	// String describes the condition as a clause, such as "port 80 of 127.0.0.1
+	// is open". It must be unique per host and kind of task.
 	String() string
 
-	// Look returns a read-only script. It exits 0 if the condition holds, 1 if
-	// it does not, having printed why, and with anything else, and the reason
-	// on standard error, if it could not look.
+	// Look returns a read-only script that exits 0 if the condition holds, or
+	// prints the reason and exits 1 if not. If it cannot tell, it exits with
+	// another status and prints the cause to standard error.
 	Look() sh.Script
 
-	// Validate reports fields that make no sense.
+	// Validate checks the condition's fields.
 	Validate() error
 }
 
-// seconds is a bound in whole seconds, rounded up, or the default for zero.
+// seconds returns bound, or usual if that is zero, in seconds, rounded up.
 func seconds(bound, usual time.Duration) string {
 	if bound == 0 {
 		bound = usual

@@ -12,21 +12,21 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// HTTP wants a page to answer with a status and a text, as seen from the host.
-// Redirections are not followed. The host needs curl(1).
+// HTTP checks the status and body of a URL requested from the host. It does not
+// follow redirects. The host needs curl(1).
 type HTTP struct {
-	URL      string    // http:// or https://, without a user
+	URL      string    // http:// or https://, without credentials
 	Status   int       // 100 to 599; 0 means 200
-	Contains string    // some text of the page, byte by byte; empty means any page
+	Contains string    // exact text that the body must contain; empty means any body
 	User     string    // for basic authentication; empty means none
-	Password sh.Secret // of that user
+	Password sh.Secret // password for User
 	Insecure bool      // accept any certificate
 
-	// WellKnown says that everybody knows the password: it is no secret, and
-	// what happens to contain it is shown.
+	// WellKnown marks the password as public, so that it is not masked in
+	// output.
 	WellKnown bool
 
-	Within time.Duration // for the whole answer; 0 means 10 s; whole seconds
+	Within time.Duration // total timeout, in whole seconds; 0 means 10 s
 }
 
 var _ Condition = HTTP{}
@@ -49,7 +49,7 @@ func (h HTTP) String() string {
 	return s
 }
 
-// Secrets returns the password, unless everybody knows it.
+// Secrets returns the password, unless WellKnown is set.
 func (h HTTP) Secrets() []sh.Secret {
 	if h.WellKnown {
 		return nil
@@ -57,7 +57,7 @@ func (h HTTP) Secrets() []sh.Secret {
 	return []sh.Secret{h.Password}
 }
 
-// Validate reports an address, a status or a user that cannot be.
+// Validate checks the URL, status, credentials and timeout.
 func (h HTTP) Validate() error {
 	var errs []error
 	u, err := url.Parse(h.URL)
@@ -78,9 +78,9 @@ func (h HTTP) Validate() error {
 	return errors.Join(append(errs, checkBound(h.Within))...)
 }
 
-// Look asks curl, which reads what to do from standard input: an argument could
-// be seen by everybody on the host. An exit of curl that tells about the other
-// side is an answer; one that tells about curl itself is not (curl(1)).
+// Look runs curl with its options on standard input, because arguments are
+// visible to all users. A remote failure means that the condition does not
+// hold; a failure of curl itself is an error. See the exit codes in curl(1).
 func (h HTTP) Look() sh.Script {
 	config := "url = " + curl.Word(h.URL) + "\nmax-time = " + seconds(h.Within, 10*time.Second) +
 		"\nsilent\nshow-error\ngloboff\nwrite-out = \"\\n%{http_code}\"\n"

@@ -7,11 +7,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Listening wants some process of the host to listen on a TCP port, on any of
-// its addresses. It reads the kernel's tables, proc(5), and connects to nobody.
+// Listening checks that a process listens on a TCP port, on any of the host's
+// addresses. It reads the kernel's tables (proc(5)) without connecting.
 type Listening struct {
 	Port uint16 // 1 to 65535
-	Not  bool   // wants that nobody listens
+	Not  bool   // require that nothing listens
 }
 
 var _ Condition = Listening{}
@@ -31,7 +31,8 @@ func (l Listening) Validate() error {
 	return nil
 }
 
-// Look reads the tables. The kernel has none for IPv6 where that is turned off.
+// Look reads the kernel's tables. The IPv6 table is missing if IPv6 is
+// disabled.
 func (l Listening) Look() sh.Script {
 	holds, differs := "0", "1"
 	if l.Not {

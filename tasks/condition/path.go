@@ -9,12 +9,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Path wants something to be at a path of the host, and if it says what a
-// regular file must contain, that it does. Links are followed.
+// Path checks that a path exists and, optionally, that it is a regular file
+// with some text. It follows links.
 type Path struct {
 	Path     string // absolute
-	Not      bool   // wants nothing to be there
-	Contains string // one line of a regular file, or a part of one; empty means anything may be there
+	Not      bool   // require that the path does not exist
+	Contains string // a line, or part of one, that the file must contain; empty accepts any file type
 }
 
 var _ Condition = Path{}
@@ -29,7 +29,7 @@ func (p Path) String() string {
 	return p.Path + " exists"
 }
 
-// Validate reports a path that is none, and wishes that contradict each other.
+// Validate rejects an invalid path and conflicting fields.
 func (p Path) Validate() error {
 	err := file.CheckPath(p.Path)
 	switch {
@@ -41,8 +41,8 @@ func (p Path) Validate() error {
 	return err
 }
 
-// Look looks, as the tasks about files do: what cannot be looked at for want of
-// permission is not absent.
+// Look checks the path. As in package file, a permission error does not count
+// as absent.
 func (p Path) Look() sh.Script {
 	there := sh.Script("echo 'it is there'; exit 1")
 	gone := sh.Script("exit 0")

@@ -10,17 +10,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Port wants a TCP port to accept connections, as seen from the host. It opens
-// one and closes it again, which some servers write to their logs, and an sshd
-// may take for an attack (PerSourcePenalties of sshd_config(5)): ask for what
-// listens on the host itself with [Listening].
+// Port checks that the host can connect to a TCP port. Some servers log the
+// test connection, and sshd may penalize it (PerSourcePenalties in
+// sshd_config(5)), so prefer [Listening] for local ports.
 //
-// The host needs bash, or the nc of busybox or OpenBSD.
+// The host needs bash, or busybox or OpenBSD nc.
 type Port struct {
 	Host   string        // name or address; empty means 127.0.0.1
 	Number uint16        // 1 to 65535
-	Not    bool          // wants that nobody answers
-	Within time.Duration // for one connection to come about; 0 means 3 s; whole seconds
+	Not    bool          // require that the port is closed
+	Within time.Duration // connection timeout, in whole seconds; 0 means 3 s
 }
 
 var _ Condition = Port{}
@@ -40,7 +39,7 @@ func (p Port) String() string {
 	return fmt.Sprintf("port %d of %s is %s", p.Number, p.host(), state)
 }
 
-// Validate reports a port or a host that cannot be.
+// Validate checks the port, host and timeout.
 func (p Port) Validate() error {
 	var errs []error
 	if p.Number == 0 {
@@ -52,7 +51,7 @@ func (p Port) Validate() error {
 	return errors.Join(append(errs, checkBound(p.Within))...)
 }
 
-// Look connects. That takes a second shell: only bash can do it by itself.
+// Look connects with bash or nc, because sh cannot open sockets.
 func (p Port) Look() sh.Script {
 	port, within := strconv.Itoa(int(p.Number)), seconds(p.Within, 3*time.Second)
 	nc := func(args ...string) sh.Script {

@@ -7,11 +7,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Unit wants a unit of systemd to be active, or not to be. An unknown unit is
-// not active. See is-active in systemctl(1).
+// Unit checks whether a systemd unit is active. An unknown unit is inactive.
+// See is-active in systemctl(1).
 type Unit struct {
-	Name string // as systemctl takes it; ".service" may be left out
-	Not  bool   // wants it not to be active
+	Name string // as passed to systemctl; ".service" is optional
+	Not  bool   // require that the unit is not active
 }
 
 var _ Condition = Unit{}
@@ -23,7 +23,7 @@ func (u Unit) String() string {
 	return "unit " + u.Name + " is active"
 }
 
-// Validate reports what is not the name of one unit.
+// Validate checks the unit name.
 func (u Unit) Validate() error {
 	if u.Name == "" || u.Name[0] == '-' || strings.ContainsAny(u.Name, " \t\n/*?[") {
 		return fmt.Errorf("%q is not a valid unit name", u.Name)
@@ -31,7 +31,7 @@ func (u Unit) Validate() error {
 	return nil
 }
 
-// Look asks the manager; where systemd does not run it could not look.
+// Look queries systemd. It is an error if systemd is not running.
 func (u Unit) Look() sh.Script {
 	holds, differs := "0", "1"
 	if u.Not {

@@ -6,10 +6,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// busybox is what the probe prints where crond is that of busybox.
+// busybox is the probe output on a host with busybox crond.
 const busybox = "busybox\n"
 
-// unread is the part of the probe that prints it, and ends the probe.
+// unread detects busybox crond and ends the probe.
 const unread sh.Script = `if ! command -v cron >/dev/null && c=$(command -v crond); then
 	case $(readlink -f "$c") in */busybox*) echo busybox; exit ;; esac
 fi

@@ -1,10 +1,9 @@
-// Package cron holds the task about commands that run at given times.
+// Package cron manages scheduled commands.
 //
-// It writes files in /etc/cron.d, which the cron of Debian, cronie and
-// systemd-cron read. The crond of busybox does not, as it only has a table a
-// user: there a [Job] fails, until one of the others is installed. Where a job must not overlap with itself, must be made up
-// for after the machine was off, or should be seen in the journal, a timer of
-// systemd is the better choice.
+// It writes files in /etc/cron.d, which Debian's cron, cronie and systemd-cron
+// read. busybox crond only has per-user tables, so a [Job] fails there until
+// another cron is installed. Prefer a systemd timer if runs must not overlap,
+// must catch up after downtime, or should log to the journal.
 package cron
 
 import (
@@ -22,29 +21,30 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Job wants a file in /etc/cron.d, mode 0644 and owned by root, with one job
-// and nothing else. cron looks for changes each minute and needs no reload.
-// Whether cron is installed and runs is not looked at, other than that the
-// directory must be there.
+// Job manages a file in /etc/cron.d (mode 0644, owned by root) that contains a
+// single job. cron picks up changes within a minute, without a reload. The
+// directory must exist, but the task does not check that cron is installed or
+// running.
 type Job struct {
-	// Name is that of the file: letters, digits, "_" and "-". cron silently
-	// ignores a name with a dot in it.
+	// Name is the file name: letters, digits, "_" and "-". cron silently
+	// ignores names with a dot.
 	Name string
 
-	// Schedule is "minute hour day month weekday" as in crontab(5), or a nick
-	// such as @daily or @reboot. If neither day nor weekday is "*" or begins
-	// with it, either suffices. Times are those of the host's time zone.
+	// Schedule is "minute hour day month weekday" as in crontab(5), or a
+	// shorthand such as @daily or @reboot. If neither day nor weekday starts
+	// with "*", the job runs when either matches. Times are in the host's time
+	// zone.
 	Schedule string
 
-	User    string // whom the command runs as; it need not exist yet, but no job of the file runs until it does; empty means root
-	Command string // one line, as the shell is to read it: hrun escapes "%"; cron takes at most 998 bytes
+	User    string // user to run as; empty means root; the job does not run until the user exists
+	Command string // one line of shell, at most 998 bytes; hrun escapes "%"
 
-	// Environment is set for the command. cron does not expand variables in
-	// it. Unless set here, PATH is /usr/bin:/bin, and MAILTO, who is sent what
-	// the command prints, is the owner of the job; the empty MAILTO is nobody.
+	// Environment sets variables for the command; cron does not expand their
+	// values. PATH defaults to /usr/bin:/bin. MAILTO, which receives the
+	// output, defaults to the job's owner; an empty value disables mail.
 	Environment map[string]string
 
-	Absent bool // the file must not be there; only Name must be given
+	Absent bool // remove the file; only Name may be set
 
 	directory string // empty means /etc/cron.d
 }
@@ -60,12 +60,12 @@ var (
 	variableForm = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 )
 
-// limit is the longest command and the longest variable, in bytes: MAX_COMMAND
-// and MAX_ENVSTR of cron, less what ends them.
+// limit is the maximum length of a command or variable in bytes: cron's
+// MAX_COMMAND and MAX_ENVSTR, minus terminators.
 const limit = 998
 
-// Validate reports a name that cron would ignore, and what it would refuse:
-// one mistake makes it ignore the whole file.
+// Validate rejects names that cron would ignore and values that it cannot
+// parse. One error makes cron ignore the whole file.
 func (j Job) Validate() error {
 	if !nameForm.MatchString(j.Name) {
 		return fmt.Errorf("name %q must contain only letters, digits, _ and -, or cron may ignore the file", j.Name)
@@ -124,7 +124,7 @@ func (j Job) file() file.Part {
 	return file.Content{Path: j.path(), Body: j.table(), Mode: 0o644, Owner: "root:root"}.Unless(j.Absent)
 }
 
-// table is the body of the file. It ends with a line feed, without which cron
+// table is the body of the file. It ends with a newline, without which cron
 // ignores the last line.
 func (j Job) table() string {
 	if j.User == "" {
@@ -144,8 +144,8 @@ func escape(command string) string {
 	return strings.ReplaceAll(strings.TrimSpace(command), "%", `\%`)
 }
 
-// quoted returns a value that cron reads back as it is: it knows two kinds of
-// quotes, and no way to have a quote within its own kind.
+// quoted quotes a value for cron, which supports both kinds of quotes but no
+// escapes.
 func quoted(value string) string {
 	if strings.Contains(value, `"`) {
 		return "'" + value + "'"
@@ -153,8 +153,8 @@ func quoted(value string) string {
 	return `"` + value + `"`
 }
 
-// Probe prints what the probes of [file.Content] or [file.Absent] print, unless
-// nothing would read the file.
+// Probe prints the state of the file, or reports that the host's cron would not
+// read it.
 func (j Job) Probe() sh.Script {
 	if j.Absent {
 		return j.file().Probe()
@@ -175,5 +175,5 @@ func (j Job) Plan(got string) (tasks.Change, error) {
 	return c, err
 }
 
-// Sample is of a host without the job.
+// Sample simulates a host without the job.
 func (j Job) Sample() (before, after string) { return j.file().Sample() }

@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// field is one of the five of a schedule.
+// field is one of a schedule's five fields.
 type field struct {
 	name     string
 	from, to int
-	names    string // of the values, beginning with the first, as one may write instead of a number
+	names    string // symbolic names of the values, in order
 }
 
 var fields = [5]field{
@@ -22,7 +22,7 @@ var fields = [5]field{
 	{"weekday", 0, 7, "sun mon tue wed thu fri sat"}, // 7 is Sunday as well
 }
 
-// checkSchedule reports what is not a schedule of crontab(5).
+// checkSchedule validates a crontab(5) schedule.
 func checkSchedule(schedule string) error {
 	if strings.HasPrefix(schedule, "@") {
 		nicks := []string{"@reboot", "@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly"}
@@ -45,8 +45,8 @@ func checkSchedule(schedule string) error {
 	return nil
 }
 
-// takes reports whether the field may have the item: "*", a value or a range
-// of two, and perhaps a step.
+// takes reports whether item is valid: "*", a value or a range, with an
+// optional step.
 func (f field) takes(item string) bool {
 	span, step, stepped := strings.Cut(item, "/")
 	if stepped {

@@ -11,21 +11,18 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Answers wants debconf to know the answers to questions of a package, so that
-// its installation, which asks nobody, finds them. It belongs before the
-// [packages.Set] that installs the package. The questions are those of the
-// package's templates; what debconf knows of an installed package is shown by
-// debconf-show.
+// Answers preseeds debconf for a non-interactive installation. Put it before
+// the [packages.Set] that installs the package. The questions come from the
+// package's templates; debconf-show lists them for an installed package.
 //
-// A package that is already installed has been configured with other answers.
-// Debconf then knows the new ones, and the plan says that the package does not
-// yet, unless Reconfigure is set. Some packages let their configuration files
-// win over debconf: with these, an answer does not stay.
+// An installed package keeps its old configuration unless Reconfigure is set,
+// and the plan points that out. Some packages overwrite debconf's answers from
+// their configuration files, so the answers do not persist.
 //
-// Only debconf's usual databases in /var/cache/debconf are looked at, see
+// Only the default databases in /var/cache/debconf are read; see
 // debconf.conf(5).
 type Answers struct {
-	Package string // that owns the questions
+	Package string // the package that owns the questions
 	Answers []Answer
 
 	// Reconfigure runs dpkg-reconfigure after a change of the answers, if the
@@ -37,17 +34,17 @@ type Answers struct {
 type Answer struct {
 	Question string // e.g. "postfix/main_mailer_type"
 
-	// Type is that of the question's template: string, boolean, select,
-	// multiselect, note, text, title or password. Empty means string, or
-	// password if there is a Secret.
+	// Type is the template's type: string, boolean, select, multiselect, note,
+	// text, title or password. Empty means string, or password if Secret is
+	// set.
 	Type string
 
 	// Value is one line: for a boolean "true" or "false", for a multiselect
 	// the choices with ", " between them. It may be empty.
 	Value string
 
-	// Secret is a Value that is never shown. The host stores it as it stores
-	// any other, except that passwords are in a file that only root can read.
+	// Secret is a Value that is never shown. The host stores it like any other
+	// answer; only the password type goes in a root-only file.
 	Secret sh.Secret
 }
 
@@ -71,10 +68,10 @@ func (a Answers) Secrets() []sh.Secret {
 	return s
 }
 
-// locks are what debconf locks. It does not wait for anybody.
+// locks are the files that debconf locks. It fails instead of waiting for them.
 var locks = []string{database + "config.dat", database + "passwords.dat", database + "templates.dat"}
 
-// Plan has one step for all answers that debconf does not know.
+// Plan returns one step for all answers that differ.
 func (a Answers) Plan(got string) (c tasks.Change, err error) {
 	k, err := parse(got)
 	if err != nil {

@@ -11,9 +11,9 @@ import (
 // database is the directory of debconf's databases.
 const database = "/var/cache/debconf/"
 
-// records prints "question|seen|value" for the questions in $asked, one a line.
-// A database has a field a line and an empty line after each question; a line
-// feed in a value is written "\n".
+// records prints "question|seen|value" for each question in $asked. A database
+// has one field per line and an empty line after each question; newlines in
+// values are written as "\n".
 const records = `awk 'BEGIN { n = split(ENVIRON["asked"], q, "\n"); for (i = 1; i <= n; i++) asked[q[i]] = 1 }
 function show() { if (name in asked) print name "|" seen "|" value; name = ""; seen = "unseen"; value = "" }
 FNR == 1 { show() }
@@ -23,8 +23,8 @@ FNR == 1 { show() }
 /^$/ { show() }
 END { show() }' $files </dev/null`
 
-// Probe prints the state of the package, and which of the questions have been
-// answered, and how: for a secret, a digest of it.
+// Probe prints the package's state and the current answers, with digests in
+// place of secrets.
 func (a Answers) Probe() sh.Script {
 	var open, secret []string
 	for _, answer := range a.Answers {
@@ -53,7 +53,7 @@ fi`
 	return s
 }
 
-// known is what a probe printed.
+// known is the parsed probe output.
 type known struct {
 	installed bool
 	answers   map[string]string // by question, what [Answer.known] compares
@@ -77,7 +77,7 @@ func parse(got string) (known, error) {
 	return k, nil
 }
 
-// known returns what the probe prints of the answer, once it is given.
+// known returns the probe output for this answer once it is set.
 func (a Answer) known() string {
 	if a.Secret.IsZero() {
 		return "seen|" + a.Value
@@ -85,7 +85,7 @@ func (a Answer) known() string {
 	return fmt.Sprintf("seen|sha256:%x", sha256.Sum256([]byte(a.Secret.Reveal())))
 }
 
-// show returns what the probe printed of the answer as a plan shows it.
+// show formats a probed answer for the diff.
 func (a Answer) show(is string) string {
 	seen, value, answered := strings.Cut(is, "|")
 	switch {
@@ -103,7 +103,7 @@ func (a Answer) show(is string) string {
 	return fmt.Sprintf("%q", value)
 }
 
-// Sample is of a host that has neither the package nor any answer.
+// Sample simulates a host without the package or any answers.
 func (a Answers) Sample() (before, after string) {
 	var b strings.Builder
 	for _, answer := range a.Answers {

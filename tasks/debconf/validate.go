@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// types are what debconf-set-selections(1) knows; it skips what it does not.
+// types lists the types that debconf-set-selections(1) accepts; it skips
+// others.
 var types = []string{"string", "boolean", "select", "multiselect", "note", "text", "title", "password"}
 
 var (
@@ -16,8 +17,8 @@ var (
 	question    = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9+._/-]*$`)
 )
 
-// Validate reports questions without an answer or with two, and answers that
-// debconf would understand otherwise.
+// Validate rejects missing and duplicate answers, and values that debconf would
+// misread.
 func (a Answers) Validate() error {
 	if !packageName.MatchString(a.Package) {
 		return fmt.Errorf("debconf: %q is not a valid package name", a.Package)

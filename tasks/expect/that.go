@@ -1,5 +1,5 @@
-// Package expect holds the task that only asserts: it changes nothing, and
-// fails where what is expected does not hold.
+// Package expect provides assertions: tasks that change nothing, and fail if a
+// condition does not hold.
 package expect
 
 import (
@@ -12,18 +12,18 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// That expects a condition to hold. Where it does not, the host fails with an
-// [*UnmetError]; in check mode the task waits instead as long as changes are
-// pending that may bring it about.
+// That asserts a condition. If it does not hold, the host fails with an
+// [*UnmetError]. In check mode, the task waits instead if pending changes may
+// satisfy it.
 type That struct{ Condition condition.Condition }
 
 var _ tasks.Task = That{}
 
-// UnmetError says that a condition does not hold. Which one it is, the name of
-// the task says already, wherever the two are shown together.
+// UnmetError reports that a condition does not hold. Its message omits the
+// condition, which the task's name already shows.
 type UnmetError struct {
-	Condition string // in words
-	Said      string // why not, as far as the look could tell; may be empty
+	Condition string // description of the condition
+	Said      string // the reason printed by the check; may be empty
 }
 
 func (e *UnmetError) Error() string {
@@ -40,7 +40,7 @@ func (t That) String() string {
 	return "expect that " + t.Condition.String()
 }
 
-// Validate reports a missing condition, and one that makes no sense.
+// Validate rejects a missing or invalid condition.
 func (t That) Validate() error {
 	if t.Condition == nil {
 		return errors.New("there is no condition")
@@ -48,7 +48,7 @@ func (t That) Validate() error {
 	return t.Condition.Validate()
 }
 
-// Secrets returns what the condition knows.
+// Secrets returns the condition's secrets.
 func (t That) Secrets() []sh.Secret {
 	if s, ok := t.Condition.(tasks.Secretive); ok {
 		return s.Secrets()
@@ -68,8 +68,8 @@ case $? in
 esac`
 }
 
-// Plan has nothing to do where the condition holds; where it does not it
-// returns an [*UnmetError].
+// Plan never returns steps. It returns an [*UnmetError] if the condition does
+// not hold.
 func (t That) Plan(got string) (c tasks.Change, err error) {
 	if err := t.Validate(); err != nil {
 		return c, err
@@ -84,5 +84,5 @@ func (t That) Plan(got string) (c tasks.Change, err error) {
 	return c, fmt.Errorf("probe printed %q, want holds or unmet", got)
 }
 
-// Sample says that a new host does not meet it.
+// Sample simulates a host that does not meet the condition yet.
 func (That) Sample() (before, after string) { return "unmet\n", "holds\n" }

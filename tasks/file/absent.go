@@ -11,11 +11,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Absent wants nothing to be at a path. A symbolic link is removed, not what
-// it points to. Removal never crosses into another mounted file system: what
-// is mounted below Path stays, and the task fails.
+// Absent ensures that a path does not exist. It removes a symbolic link itself,
+// not its target. It never crosses into another file system: if anything is
+// mounted under Path, it is kept and the task fails.
 type Absent struct {
-	Path      string // absolute; not a directory that the system is made of
+	Path      string // absolute; must not be a system directory
 	Recursive bool   // also remove a directory that is not empty
 }
 
@@ -24,8 +24,8 @@ var (
 	_ tasks.Sampler = Absent{}
 )
 
-// Validate reports a bad path, or one of the directories that a system cannot
-// do without (hier(7)).
+// Validate rejects invalid paths and essential system directories (see
+// hier(7)).
 func (a Absent) Validate() error {
 	if err := CheckPath(a.Path); err != nil {
 		return err
@@ -54,7 +54,7 @@ func system(p string) bool {
 
 func (a Absent) String() string { return "absent " + a.Path }
 
-// Probe prints the type, and of a directory whether it is empty.
+// Probe prints the file type and, for a directory, whether it is empty.
 func (a Absent) Probe() sh.Script {
 	return look(a.Path, "", "", `l=$(ls -A "$p") && if [ -z "$l" ]; then echo empty; else echo full; fi`)
 }
@@ -64,14 +64,14 @@ func (a Absent) Question() tasks.Question {
 	return question(a.Probe(), "state", a.Path, "", "[ $kind != directory ]")
 }
 
-// Plan wants nothing there. A directory that is not empty is a [KindError]
-// without Recursive.
+// Plan removes the path. It returns a [KindError] for a non-empty directory
+// unless Recursive is set.
 func (a Absent) Plan(got string) (c tasks.Change, err error) {
 	if err := a.Validate(); err != nil {
 		return c, err
 	}
 	if got == "missing\n" {
-		return c, nil // what lies in it is absent as well
+		return c, nil // no parent directory, so the path is absent too
 	}
 	was, err := parse(a.Path, got)
 	if err != nil {
@@ -90,18 +90,17 @@ func (a Absent) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// Sample is of a host where nothing is at the path, as is wanted.
+// Sample simulates a host where the path is already absent.
 func (Absent) Sample() (before, after string) { return "absent\n", "absent\n" }
 
-// remove returns the script that runs a command on what is at the path.
+// remove returns a script that runs command on the path.
 func (a Absent) remove(command string, options ...string) sh.Script {
 	return link.In(path.Dir(a.Path), sh.Cmd(command, append(options, "./"+path.Base(a.Path))...))
 }
 
-// clear looks for mounts first: -xdev and its like do not see that a directory
-// of the same file system is mounted from elsewhere. GNU rm keeps to the
-// directories that it has opened, so that nobody can lead it out of them by a
-// link; that of busybox does not, but is not told to enter any.
+// clear checks for mounts first, because -xdev and similar options miss bind
+// mounts from the same file system. GNU rm works on open directories, so a link
+// cannot redirect it. busybox rm does not, so it is never asked to recurse.
 func (a Absent) clear() sh.Script {
 	name := "./" + path.Base(a.Path)
 	return link.In(path.Dir(a.Path), sh.Group(stage.Unmounted(a.Path)), `if rm --help 2>&1 | grep -q one-file-system; then

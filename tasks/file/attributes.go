@@ -15,21 +15,20 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Attributes wants a file or directory that others make to have this mode and
-// owner. Where nothing is at Path, Plan returns a [KindError], or a
-// [MissingError] if even its directory is missing: in check mode the task then
-// waits for what may still make it. A symbolic link is a [KindError], too, be
-// it to a directory that others may have linked elsewhere.
+// Attributes sets the mode and owner of an existing file or directory. If Path
+// does not exist, Plan returns a [KindError], or a [MissingError] if its parent
+// is missing too; in check mode, the task then waits for changes that may
+// create it. A symbolic link is also a [KindError], even if it points to a
+// directory.
 type Attributes struct {
 	Path  string
-	Mode  fs.FileMode // 0 leaves the mode alone, but for the set-id bits of a file, which go with its old owner
-	Owner string      // user:group, names or numbers; empty leaves the owner alone
+	Mode  fs.FileMode // 0 keeps the mode, but changing a file's owner clears its set-id bits
+	Owner string      // user:group, by name or ID; empty keeps the current owner
 
-	// Recursive gives to Owner also everything below the directory: links
-	// themselves and never what they point to, and nothing on other file
-	// systems. Mode is for Path alone, because a mode that suits directories
-	// does not suit files. A file with another name elsewhere, a hard link,
-	// changes its owner there as well.
+	// Recursive also applies Owner to everything under the directory, without
+	// following symbolic links or entering other file systems. Mode applies
+	// only to Path, because files and directories need different modes. A
+	// hard-linked file changes owner under all its names.
 	Recursive bool
 }
 
@@ -38,8 +37,7 @@ var (
 	_ tasks.Sampler = Attributes{}
 )
 
-// Validate reports a bad path, a mode or owner that nothing can have, and
-// attributes of which none is wanted.
+// Validate checks the path, mode and owner, and that Mode or Owner is set.
 func (a Attributes) Validate() error {
 	var errs []error
 	if a.Mode == 0 && a.Owner == "" {
@@ -53,8 +51,8 @@ func (a Attributes) Validate() error {
 
 func (a Attributes) String() string { return "attributes of " + a.Path }
 
-// Probe prints type, mode and owner; with Recursive also how many files and
-// directories each owner has below, Path included.
+// Probe prints type, mode and owner. With Recursive, it also prints the number
+// of entries per owner, including Path.
 func (a Attributes) Probe() sh.Script {
 	if !a.Recursive {
 		return look(a.Path, a.Owner, "", "")
@@ -83,7 +81,7 @@ func (a Attributes) Plan(got string) (c tasks.Change, err error) {
 	switch was.kind {
 	case "file":
 	case "directory":
-		mode = fmt.Sprintf("%05s", mode) // with fewer digits chmod(1) leaves the set-id bits of a directory
+		mode = fmt.Sprintf("%05s", mode) // with fewer digits, chmod(1) keeps a directory's set-id bits
 	case "absent":
 		return c, &KindError{Path: a.Path, Is: "absent; create it in an earlier task"}
 	default:
@@ -97,7 +95,8 @@ func (a Attributes) Plan(got string) (c tasks.Change, err error) {
 		if err != nil {
 			return tasks.Change{}, err
 		}
-		// GNU chown keeps to the directories that it has opened; -h is for what is a link.
+		// GNU chown works on open directories; -h stops it from following
+		// links.
 		c.Differ("owner of all below", others, a.Owner, link.In(path.Dir(a.Path),
 			sh.Group(stage.Unmounted(a.Path)),
 			sh.Cmd("chown", "-hR", a.Owner, "./"+path.Base(a.Path)),
@@ -109,8 +108,8 @@ func (a Attributes) Plan(got string) (c tasks.Change, err error) {
 	return c, was.nobody
 }
 
-// strangers says whose the files are that have another owner, or names the
-// wanted one.
+// strangers summarizes the files with a different owner, or returns Owner if
+// there are none.
 func (a Attributes) strangers(counts string) (string, error) {
 	var others []string
 	for line := range strings.Lines(counts) {
@@ -131,7 +130,7 @@ func (a Attributes) strangers(counts string) (string, error) {
 	return strings.Join(others, ", "), nil
 }
 
-// Sample is of a path where others have made nothing yet.
+// Sample simulates a path that does not exist yet.
 func (a Attributes) Sample() (before, after string) {
 	return "absent\n", present("file", cmp.Or(a.Mode, 0o644), a.Owner)
 }

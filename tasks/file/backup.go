@@ -8,10 +8,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// keep returns the step of [staged] that keeps the old file, if that is wanted, as
-// the documentation of the package says. The copy gets its name by link(2), which
-// never replaces anything; a number that someone else has taken meanwhile fails
-// the task. Of a secret nobody but the user who writes can read the copy.
+// keep returns the [staged] step that backs up the old file, if requested; see
+// the package documentation. It names the copy with link(2), which never
+// overwrites, so the task fails if another process takes the number first. A
+// secret's backup is readable only by the user who writes it.
 func (r replacement) keep() sh.Script {
 	if !r.backup {
 		return ""
@@ -36,8 +36,8 @@ func (r replacement) keep() sh.Script {
 fi`
 }
 
-// withdrawn returns the argument of chmod(1) that takes away all permissions that an
-// octal mode does not have, and gives none.
+// withdrawn returns a chmod(1) argument that removes every permission not in
+// the octal mode, and adds none.
 func withdrawn(mode string) string {
 	bits, _ := strconv.ParseUint(mode, 8, 32)
 	var clauses []string

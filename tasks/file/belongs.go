@@ -2,19 +2,19 @@ package file
 
 import "strings"
 
-// belongs says whether a line of a file of settings belongs to the setting
-// above it. Which rules hold is up to the program that reads the file.
+// belongs describes whether a line continues the previous setting. The actual
+// rules depend on the program that reads the file.
 type belongs int
 
 const (
-	apart    belongs = iota // a line of its own
-	joined                  // for certain: the line before ends in a backslash
-	quoted                  // if the program knows such values: a quote or a bracket above is still open
-	indented                // in many INI files: it begins further to the right than the setting
+	apart    belongs = iota // a separate line
+	joined                  // certainly: the previous line ends in a backslash
+	quoted                  // possibly: a quote or bracket is still open
+	indented                // in many INI files: indented further than the setting
 )
 
-// belong returns that of each line. Where white space separates keys and values,
-// only a backslash continues a line.
+// belong classifies each line. If the separator is white space, only a
+// backslash continues a line.
 func (f form) belong(lines []string) []belongs {
 	all := make([]belongs, len(lines))
 	open, listed := f.open(lines), f.listed(lines)
@@ -49,9 +49,8 @@ func continued(line string) bool {
 	return (len(line)-len(strings.TrimRight(line, `\`)))%2 == 1
 }
 
-// listed reports for each line whether it begins within brackets that the value of a
-// setting has opened, as lists of a shell and of TOML may. If they are never closed,
-// they are none.
+// listed reports for each line whether it starts inside a bracketed value, such
+// as a shell or TOML list. Unclosed brackets are ignored.
 func (f form) listed(lines []string) []bool {
 	all := make([]bool, len(lines))
 	for i := 0; i < len(lines); i++ {
@@ -75,7 +74,7 @@ func (f form) listed(lines []string) []bool {
 	return all
 }
 
-// nested returns how many brackets more a text opens than it closes, outside quotes and
+// nested returns the net number of brackets that text opens, outside quotes and
 // comments.
 func nested(text string) (depth int) {
 	var quote byte
@@ -100,8 +99,8 @@ func nested(text string) (depth int) {
 	return depth
 }
 
-// open reports for each line whether it begins within quotes, as a shell reads
-// them. If one is open at the end, the file is not for a shell, and none counts.
+// open reports for each line whether it starts inside shell quotes. If a quote
+// is never closed, the file is not shell syntax and all quotes are ignored.
 func (f form) open(lines []string) []bool {
 	all := make([]bool, len(lines))
 	if f.blank() {

@@ -10,31 +10,31 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Block wants a text file to have these lines between two markers, which are
-// comments in the language of the file:
+// Block ensures that a text file contains the given lines between two marker
+// comments:
 //
 //	# BEGIN hrun NAME
 //	...
 //	# END hrun NAME
 //
-// Everything outside the markers is left alone, and a block stays where it is.
-// Plan returns an error if a marker is there without the other, or twice.
+// Text outside the markers is left alone, and an existing block is updated in
+// place. Plan returns an error if a marker is unpaired or duplicated.
 type Block struct {
 	Path    string // absolute
-	Name    string // of the block, unique in the file; one line
-	Body    string // a missing final line feed is added; empty keeps just the markers
-	Comment string // what begins a comment; empty means "#"
+	Name    string // a single line, unique in the file
+	Body    string // a final newline is added if missing; empty keeps just the markers
+	Comment string // comment prefix; empty means "#"
 
-	// After and Before say where a new block goes, as for [Line].
+	// After and Before position a new block, as for [Line].
 	After, Before string
 
-	Absent bool      // the block must not be there; Body must be empty
-	Create bool      // make the file, with mode 0644, if it is absent
+	Absent bool      // remove the block; Body must be empty
+	Create bool      // create the file with mode 0644 if it is missing
 	Verify sh.Script // as for [Content]
 	Backup bool      // keep the old file; see the package documentation
 }
 
-// Sample is of a file that has no lines first, or is absent if it may be.
+// Sample simulates an empty file, or a missing one if the task allows that.
 func (b Block) Sample() (before, after string) {
 	x := b.text()
 	if b.Absent {
@@ -48,7 +48,7 @@ var (
 	_ tasks.Sampler = Block{}
 )
 
-// text allows an absent file where the block shall be absent, too.
+// text tolerates a missing file if the block must be absent.
 func (b Block) text() Text { return Text{b.Path, b.Create || b.Absent, b.Verify, b.Backup} }
 
 func (b Block) comment() string {
@@ -61,9 +61,8 @@ func (b Block) comment() string {
 func (b Block) begin() string { return b.comment() + " BEGIN hrun " + b.Name }
 func (b Block) end() string   { return b.comment() + " END hrun " + b.Name }
 
-// Validate reports a bad path, a name or comment that is not one line, a body
-// that holds a marker or is given for an absent block, and expressions that
-// are none.
+// Validate checks the path and patterns, that Name and Comment are single
+// lines, and that Body contains no marker and is empty if Absent is set.
 func (b Block) Validate() error {
 	var errs []error
 	if b.Name == "" || strings.ContainsAny(b.Name+b.Comment, "\x00\n") {
@@ -83,14 +82,13 @@ func (b Block) Validate() error {
 
 func (b Block) String() string { return fmt.Sprintf("block %s in %s", b.Name, b.Path) }
 
-// Probe prints type, mode and owner, and the whole text if it has at most
-// 1 MiB.
+// Probe prints type, mode and owner, and the content of files up to 1 MiB.
 func (b Block) Probe() sh.Script { return b.text().Probe() }
 
 // Question implements [tasks.Questioner].
 func (b Block) Question() tasks.Question { return b.text().Question() }
 
-// Plan compares the whole text with what it would be.
+// Plan compares the current content with the edited content.
 func (b Block) Plan(got string) (tasks.Change, error) {
 	if err := b.Validate(); err != nil {
 		return tasks.Change{}, err

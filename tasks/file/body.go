@@ -38,8 +38,8 @@ func (b body) check() error {
 	return nil
 }
 
-// probe prints, after what look prints of a file, its digest, and if that
-// differs its size, and the body if it may be shown.
+// probe extends look with the file's digest. If that differs, it adds the size
+// and, if it may be shown, the body.
 func (b body) probe() sh.Script {
 	text := sh.Script(`:`)
 	if !b.secret {
@@ -66,7 +66,7 @@ func (b body) plan(got string) (c tasks.Change, err error) {
 	return c, was.nobody
 }
 
-// replace plans from what is there.
+// replace plans the change from the current state.
 func (b body) replace(was state) (c tasks.Change, err error) {
 	write := replacement{
 		path: b.path, source: b.source, mode: octal(b.mode), owner: b.owner, verify: b.verify,
@@ -94,8 +94,8 @@ func (b body) replace(was state) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// sample shows the text if the probe may: to a task that wants another one, it
-// prints that.
+// sample includes the text if it may be shown, as the probe would for a task
+// that wants different content.
 func (b body) sample() (before, after string) {
 	after = present("file", b.mode, b.owner) + b.source.digest()
 	if text, ok := b.source.text(); ok && !b.secret && printable(text) {
@@ -104,8 +104,8 @@ func (b body) sample() (before, after string) {
 	return "absent\n", after + "\n"
 }
 
-// differ returns the step for another body: as two texts if both can be shown,
-// otherwise as two sums.
+// differ returns the step that replaces the body. It shows both texts if
+// possible, and their digests otherwise.
 func (b body) differ(old oldBody, write replacement) tasks.Step {
 	text, ok := b.source.text()
 	switch {
@@ -135,7 +135,7 @@ func printable(s string) bool {
 
 func sum(size int64, digest string) string { return fmt.Sprintf("%d bytes, sha256 %s", size, digest) }
 
-// oldBody is what the probe says about the body that is there.
+// oldBody describes the current body, as reported by the probe.
 type oldBody struct {
 	digest string
 	size   int64  // 0 unless the body differs

@@ -7,24 +7,24 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Content wants a regular file with exactly this body, mode and owner.
+// Content ensures that a regular file has exactly this body, mode and owner.
 //
-// A symbolic link at Path is replaced by a file; what it points to stays. A
-// directory, a device or anything else there is never replaced: Plan returns a
-// [KindError]. The old file's access control list, extended attributes and
-// security context are kept as far as cp(1) of the host can copy them; hard
-// links to it keep the old body.
+// A symbolic link at Path is replaced with a file, and its target is left
+// alone. Directories, devices and other types are never replaced: Plan returns
+// a [KindError]. The old file's ACL, extended attributes and security context
+// are preserved as far as the host's cp(1) supports it. Hard links keep the old
+// content.
 type Content struct {
 	Path  string      // absolute
 	Body  string      // empty makes an empty file
 	Mode  fs.FileMode // 0 means 0644
-	Owner string      // user:group, names or numbers; empty leaves the owner alone
+	Owner string      // user:group, by name or ID; empty keeps the current owner
 
-	// Verify is run before the new body replaces the old one, with the path
-	// of the candidate appended as one word, e.g. "visudo -c -s -f". The
-	// candidate has its name, owner and mode by then, and lies in a directory
-	// beside Path that only the user who writes it can enter. A non-zero exit
-	// fails the task and leaves the old file.
+	// Verify is an optional command that validates the new file before it
+	// replaces the old one, such as "visudo -c -s -f". The candidate's path is
+	// appended as one argument. The candidate already has its final name, owner
+	// and mode, and is in a private directory next to Path. A non-zero exit
+	// fails the task and keeps the old file.
 	Verify sh.Script
 
 	Backup bool // keep the old file; see the package documentation
@@ -42,13 +42,13 @@ func (f Content) body() body {
 	return body{path: f.Path, source: Source{Text: f.Body}, mode: f.Mode, owner: f.Owner, verify: f.Verify, backup: f.Backup}
 }
 
-// Validate reports a path, mode or owner that no file can have.
+// Validate checks the path, mode and owner.
 func (f Content) Validate() error { return f.body().check() }
 
 func (f Content) String() string { return "file " + f.Path }
 
 // Probe prints type, mode, owner, digest and size, and the old text if it
-// differs and has at most 64 KiB.
+// differs and is at most 64 KiB.
 func (f Content) Probe() sh.Script { return f.body().probe() }
 
 // Question implements [tasks.Questioner].
@@ -58,5 +58,5 @@ func (f Content) Question() tasks.Question { return f.body().question() }
 // is shown as size and digest.
 func (f Content) Plan(got string) (tasks.Change, error) { return f.body().plan(got) }
 
-// Sample is of a file that is absent first.
+// Sample simulates a file that does not exist yet.
 func (f Content) Sample() (before, after string) { return f.body().sample() }

@@ -10,15 +10,15 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Directory wants a directory with this mode and owner. A symbolic link that leads
-// to a directory is taken for it, if only links that a task follows are on the way:
-// see the documentation of the package. Anything else at Path is never replaced, and
-// Plan returns a [KindError]. It makes one level: name the parents as Directory tasks
-// of their own, before it.
+// Directory ensures that a directory exists with this mode and owner. A
+// symbolic link to a directory is accepted if all links on the way are trusted;
+// see the package documentation. Anything else at Path is never replaced, and
+// Plan returns a [KindError]. It does not create parents: add earlier Directory
+// tasks for them.
 type Directory struct {
 	Path  string      // absolute
 	Mode  fs.FileMode // 0 means 0755
-	Owner string      // user:group, names or numbers; empty leaves the owner alone
+	Owner string      // user:group, by name or ID; empty keeps the current owner
 }
 
 var (
@@ -26,7 +26,7 @@ var (
 	_ tasks.Sampler = Directory{}
 )
 
-// Validate reports a path, mode or owner that no directory can have.
+// Validate checks the path, mode and owner.
 func (d Directory) Validate() error { return d.body().check() }
 
 func (d Directory) body() body {
@@ -62,7 +62,7 @@ func (d Directory) Plan(got string) (c tasks.Change, err error) {
 	return c, was.nobody
 }
 
-// make plans from what is there.
+// make plans the change from the current state.
 func (d Directory) make(was state) (c tasks.Change, err error) {
 	b := d.body()
 	// Five digits: with fewer, chmod(1) leaves the set-id bits of a directory.
@@ -73,7 +73,7 @@ func (d Directory) make(was state) (c tasks.Change, err error) {
 	}
 	switch was.kind {
 	case "absent":
-		// Nobody may enter before owner and mode are right.
+		// Keep the directory private until its owner and mode are set.
 		first := sh.Lines(link.In(path.Dir(d.Path), sh.Cmd("mkdir", "-m", "700", "./"+path.Base(d.Path))), inPlace(d.Path, chown, chmod))
 		c.Differ("directory", "absent", "present, mode "+octal(b.mode), first)
 		return c, nil
@@ -87,7 +87,7 @@ func (d Directory) make(was state) (c tasks.Change, err error) {
 	return c, &KindError{Path: d.Path, Is: was.article() + ", not a directory"}
 }
 
-// Sample is of a directory that is absent first.
+// Sample simulates a directory that does not exist yet.
 func (d Directory) Sample() (before, after string) {
 	b := d.body()
 	return "absent\n", present("directory", b.mode, b.owner)

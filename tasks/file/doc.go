@@ -1,35 +1,33 @@
-// Package file holds tasks about files, directories and links: whole bodies
-// ([Content], [Secret], [Upload], [Download]), parts of a file that others write
-// too ([Line], [Block], [Settings]), what is or is not at a path ([Directory],
-// [Link], [Absent], [Attributes]), and whole directories ([Tree]).
+// Package file manages files, directories and links: whole files ([Content],
+// [Secret], [Upload], [Download]), parts of shared files ([Line], [Block],
+// [Settings]), paths and their attributes ([Directory], [Link], [Absent],
+// [Attributes]), and directory trees ([Tree]).
 //
-// They replace a file in one rename, so that a reader sees the old body
-// or the new one and never a part. The new file is written beside the old one
-// under a name that begins with ".hrun."; it goes away when the writing fails,
-// but one may be left behind by a crash.
+// Files are replaced atomically, so a reader sees either the old or the new
+// content. The new file is staged next to the old one under a name that starts
+// with ".hrun.". It is removed if writing fails, but a crash may leave it
+// behind.
 //
-// It is synchronized (fsync(2)) before it gets its name, and so is its
-// directory afterwards: what a task has written outlasts a crash of the host.
+// The file is synced (fsync(2)) before the rename and its directory after it,
+// so a completed write survives a host crash.
 //
-// A task never makes the directory that its path lies in. Where that is
-// missing its Plan returns a [MissingError], so that the task waits for the
-// [Directory] that comes before it.
+// Tasks never create parent directories. If the parent is missing, Plan returns
+// a [MissingError], so that the task waits for an earlier [Directory].
 //
 // # Links
 //
-// A symbolic link on the way to a path is followed only if it was created by root, by
-// the user as whom hrun works, or by the one who became that user with sudo(8). Any
-// other link fails the task, in check mode too: by a link, the owner of a directory
-// could have files written, given away or removed anywhere.
+// A symbolic link in a path is trusted, and followed, only if it was created by
+// root, the user that hrun runs as, or the user who invoked sudo(8). Any other
+// link fails the task, even in check mode: a directory's owner could use it to
+// make hrun write, chown or remove files anywhere.
 //
 // # Backups
 //
-// A task whose field Backup is set keeps the old file whenever it replaces the
-// body: as PATH.~1~, and the next as PATH.~2~, as cp(1) with --backup=numbered
-// names them, and as most readers of whole directories, such as cron(8), skip
-// them. A body that one of them holds already is not kept again; no backup is
-// ever replaced or removed. A backup has the owner, mode and attributes of the
-// old file, less what the task takes from that: it gets the wanted owner, and no
-// permission that the wanted mode does not have. That of a [Secret] belongs to the
-// user who writes, with mode 0600.
+// If Backup is set, a task keeps the old file whenever it replaces the content.
+// Backups are named PATH.~1~, PATH.~2~ and so on, as with cp --backup=numbered;
+// most programs that read whole directories, such as cron(8), skip these names.
+// Content that is already backed up is not saved again, and backups are never
+// replaced or removed. A backup keeps the old file's attributes, but gets the
+// desired owner and loses any permission that the desired mode lacks. The
+// backup of a [Secret] has mode 0600 and belongs to the user who writes it.
 package file

@@ -9,36 +9,36 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Download wants a regular file with the body that a server has and that is
-// known by its digest. The host fetches it, with curl(1) or else wget(1) of GNU
-// or busybox. In everything else it is as [Content].
+// Download ensures that a regular file has the content at a URL, identified by
+// its digest. The host fetches it with curl(1), or else GNU or busybox wget(1).
+// Otherwise it behaves like [Content].
 //
-// Nothing is fetched as long as the file has the digest, and what is fetched
-// replaces it only if it has. The digest is required, and cannot be the address
-// of a list of digests: who can replace the body on a server can replace the
-// list beside it, and the server would be asked on every run.
+// Nothing is fetched if the file already has the digest, and a download is
+// installed only if it matches. The digest is required and cannot be the URL of
+// a checksum file: an attacker who can replace the download could replace that
+// too, and every run would have to contact the server.
 //
-// Up to 10 redirections are followed, never from https to http. The wget of
-// busybox is the exception: it goes there, and it checks no certificates. The
-// digest holds all the same.
+// Up to 10 redirects are followed, but never from https to http. busybox wget
+// is the exception: it follows those too, and does not check certificates. The
+// digest is verified either way.
 type Download struct {
 	Path   string      // absolute, on the host
-	URL    string      // http:// or https://; it is shown, so without a user
-	SHA256 string      // of the body: 64 hexadecimal digits
+	URL    string      // http:// or https://; shown in output, so no credentials
+	SHA256 string      // digest of the content: 64 hexadecimal digits
 	Mode   fs.FileMode // 0 means 0644
-	Owner  string      // user:group, names or numbers; empty leaves the owner alone
+	Owner  string      // user:group, by name or ID; empty keeps the current owner
 
-	// User and Password are for basic authentication, Token is for
-	// "Authorization: Bearer". Either needs curl, which reads them from its
-	// standard input, and sends them to no other host that it is redirected to.
+	// User and Password are for basic authentication, and Token is for
+	// "Authorization: Bearer". Both require curl, which reads them from
+	// standard input and does not forward them on a redirect to another host.
 	User     string
 	Password sh.Secret
 	Token    sh.Secret
 
-	Within time.Duration // for all of it; 0 means 10 minutes; at most 24 hours; whole seconds
+	Within time.Duration // total timeout, in whole seconds; 0 means 10 minutes; at most 24 hours
 
-	// Verify is as for [Content]. The body is not on the host before it is
-	// fetched: check mode does not verify it.
+	// Verify works as in [Content], but does not run in check mode, which
+	// downloads nothing.
 	Verify sh.Script
 
 	Backup bool // keep the old file; see the package documentation
@@ -64,13 +64,12 @@ func (d Download) body() body {
 // Secrets returns the password and the token.
 func (d Download) Secrets() []sh.Secret { return []sh.Secret{d.Password, d.Token} }
 
-// Validate reports a path, mode or owner that no file can have, and an address,
-// digest, user or bound that no download can have.
+// Validate checks the path, mode, owner, URL, digest, credentials and timeout.
 func (d Download) Validate() error { return d.body().check() }
 
 func (d Download) String() string { return "file " + d.Path }
 
-// Probe prints what that of [Content] prints. It does not ask the server.
+// Probe prints the same as [Content.Probe]. It does not contact the server.
 func (d Download) Probe() sh.Script { return d.body().probe() }
 
 // Question implements [tasks.Questioner].
@@ -79,5 +78,5 @@ func (d Download) Question() tasks.Question { return d.body().question() }
 // Plan compares the digest, owner and mode.
 func (d Download) Plan(got string) (tasks.Change, error) { return d.body().plan(got) }
 
-// Sample is of a file that is absent first.
+// Sample simulates a file that does not exist yet.
 func (d Download) Sample() (before, after string) { return d.body().sample() }

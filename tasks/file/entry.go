@@ -12,23 +12,22 @@ import (
 
 // Entry is a file, directory or link of a [Tree].
 type Entry struct {
-	Name string // relative to the tree, with "/" between its elements, without "." and ".."
+	Name string // slash-separated path relative to the tree, without "." or ".."
 
-	// Mode has the bit fs.ModeDir for a directory, fs.ModeSymlink for a link,
-	// and neither for a file. Permissions 0 mean 0755 for a directory and 0644
-	// for a file; a link has none.
+	// Mode includes fs.ModeDir for a directory, fs.ModeSymlink for a link, and
+	// neither for a file. Zero permissions mean 0755 for a directory and 0644
+	// for a file; links have none.
 	Mode fs.FileMode
 
-	Body   string // of a file, at most 1 MiB
-	Target string // of a link
+	Body   string // file content, at most 1 MiB
+	Target string // link target
 }
 
-// Entries returns all that is in a file system, such as an [embed.FS], a part
-// of it by [io/fs.Sub], or an [os.DirFS] for a local directory. Of a file's
-// permissions only the owner's right to execute it is taken, and makes the mode
-// 0755: the rest depends on who has unpacked the files, and with what umask.
-// It is an error if a file has more than 1 MiB, or is neither file, directory
-// nor link.
+// Entries returns the contents of a file system, such as an [embed.FS], an
+// [io/fs.Sub] of one, or an [os.DirFS]. Files that their owner can execute get
+// mode 0755. Other permission bits are ignored, because they depend on the
+// local user and umask. It returns an error for files over 1 MiB, and for
+// anything that is not a file, directory or link.
 func Entries(fsys fs.FS) ([]Entry, error) {
 	var entries []Entry
 	err := fs.WalkDir(fsys, ".", func(name string, d fs.DirEntry, err error) error {
@@ -71,7 +70,7 @@ func (e Entry) tooLarge(size int64) error {
 	return fmt.Errorf("%s is %d bytes, over the 1 MiB limit for an entry: copy it with file.Local and file.Upload instead", e.Name, size)
 }
 
-// check reports an entry that no tree can have.
+// check validates the entry.
 func (e Entry) check() error {
 	kind, mode := e.Mode.Type(), e.Mode&^fs.ModeType
 	switch {
@@ -107,8 +106,8 @@ func (e Entry) permissions() fs.FileMode {
 	return cmp.Or(e.Mode&^fs.ModeType, 0o644)
 }
 
-// complete returns the entries with the directories that they lie in, each
-// directory before what is in it, or what is wrong with them.
+// complete validates the entries, adds missing parent directories, and sorts
+// parents before their contents.
 func complete(entries []Entry) ([]Entry, error) {
 	var errs []error
 	kinds := map[string]string{}

@@ -8,14 +8,14 @@ import (
 	"strings"
 )
 
-// form is how the lines of a file of settings are read and written.
+// form is the syntax of a settings file.
 type form struct {
 	separator, comments string
 	heading             *regexp.Regexp // nil for brackets
 	ignoreCase          bool
 }
 
-// form returns that of the settings, whose Heading is an expression.
+// form returns the file's syntax. Heading must be a valid pattern.
 func (s Settings) form() form {
 	f := form{cmp.Or(s.Separator, "="), cmp.Or(s.Comments, "#;"), nil, s.IgnoreCase}
 	if s.Heading != "" {
@@ -27,7 +27,7 @@ func (s Settings) form() form {
 	return f
 }
 
-// fold returns what is equal for equal keys.
+// fold normalizes a key for comparison.
 func (f form) fold(s string) string {
 	if f.ignoreCase {
 		return strings.ToLower(s)
@@ -35,11 +35,11 @@ func (f form) fold(s string) string {
 	return s
 }
 
-// blank reports whether white space is what separates.
+// blank reports whether the separator is white space.
 func (f form) blank() bool { return strings.TrimSpace(f.separator) == "" }
 
-// blanks returns what ends a key where white space separates. OpenSSH, whose
-// keys are the same in upper and lower case, also takes one "=".
+// blanks returns the characters that end a key if the separator is white space.
+// OpenSSH, whose keys are case-insensitive, also accepts one "=".
 func (f form) blanks() string {
 	if f.ignoreCase {
 		return " \t="
@@ -102,9 +102,9 @@ func (f form) section(line string) (name string, ok bool) {
 	return strings.TrimSpace(strings.TrimPrefix(name, "[")), ok && strings.HasPrefix(line, "[")
 }
 
-// split returns key and value of a line that may hold some, and where in it
-// the value begins, or -1 if nothing separates the two. Many programs take a colon for
-// "=", and the reverse: so does split, if the wanted key is before it.
+// split returns a line's key and value, and the offset of the value, or -1 if
+// there is no separator. Like many programs, it accepts ":" for "=" and vice
+// versa, but only after the wanted key.
 func (f form) split(line, wanted string) (key, value string, at int) {
 	trimmed := strings.TrimSpace(line)
 	before, after, ok := strings.Cut(trimmed, strings.TrimSpace(f.separator))
@@ -132,8 +132,8 @@ func (f form) split(line, wanted string) (key, value string, at int) {
 	return key, value, indent + len(trimmed) - len(strings.TrimLeft(after, " \t"))
 }
 
-// uncommented returns what a comment holds. Where white space separates, a
-// comment that begins with white space is prose.
+// uncommented returns the text of a comment. If the separator is white space, a
+// comment that starts with white space is treated as prose.
 func (f form) uncommented(line string) (string, bool) {
 	line = strings.TrimSpace(line)
 	held := strings.TrimLeft(line, f.comments)

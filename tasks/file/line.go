@@ -11,31 +11,30 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Line wants a text file to have this line, and no other line that Match
-// matches. The first such line becomes Line and the others are removed; if
-// there is none, Line is added. Lines that Match does not match stay, and so
-// do further copies of Line if Match is empty.
+// Line ensures that a text file contains this line, and no other line that
+// matches Match. It replaces the first match and removes the rest, or adds Line
+// if there is none. Other lines are kept, including duplicates of Line if Match
+// is empty.
 //
-// Where hrun owns the whole file, [Content] says more.
+// Prefer [Content] if hrun manages the whole file.
 type Line struct {
 	Path string // absolute
-	Line string // without a line feed; may be empty if Absent and Match says which
+	Line string // without a newline; may be empty if Absent and Match are set
 
 	// Match is a POSIX extended regular expression (regex(7)) for the lines
 	// that Line replaces, e.g. "^#?PermitRootLogin "; empty means none.
 	Match string
 
-	// After and Before, of which at most one may be set, are expressions that
-	// say where a line is added: after the last or before the first line that
-	// they match. It is an error if there is no such line. If both are empty
-	// it is added at the end.
+	// After and Before are patterns that position a new line: after the last
+	// match or before the first. Set at most one. It is an error if no line
+	// matches. By default, the line is appended.
 	After, Before string
 
-	// Absent wants neither Line nor any line that Match matches to be there;
-	// an absent file has none. After and Before must be empty.
+	// Absent removes Line and all lines that match Match. A missing file
+	// satisfies it. After and Before must be empty.
 	Absent bool
 
-	Create bool      // make the file, with mode 0644, if it is absent
+	Create bool      // create the file with mode 0644 if it is missing
 	Verify sh.Script // as for [Content]
 	Backup bool      // keep the old file; see the package documentation
 }
@@ -45,11 +44,11 @@ var (
 	_ tasks.Sampler = Line{}
 )
 
-// text allows an absent file where the line shall be absent, too.
+// text tolerates a missing file if the line must be absent.
 func (l Line) text() Text { return Text{l.Path, l.Create || l.Absent, l.Verify, l.Backup} }
 
-// Validate reports a bad path, an empty line or one with a line feed,
-// expressions that are none, and a place for a line that shall be absent.
+// Validate checks the path and patterns, that Line is a single non-empty line,
+// and that an absent line has no position.
 func (l Line) Validate() error {
 	if l.Absent && (l.After != "" || l.Before != "") {
 		return errors.New("an absent line cannot have After or Before")
@@ -71,14 +70,13 @@ func (l Line) String() string {
 	return fmt.Sprintf("line in %s: %s", l.Path, l.Line)
 }
 
-// Probe prints type, mode and owner, and the whole text if it has at most
-// 1 MiB.
+// Probe prints type, mode and owner, and the content of files up to 1 MiB.
 func (l Line) Probe() sh.Script { return l.text().Probe() }
 
 // Question implements [tasks.Questioner].
 func (l Line) Question() tasks.Question { return l.text().Question() }
 
-// Plan compares the whole text with what it would be.
+// Plan compares the current content with the edited content.
 func (l Line) Plan(got string) (tasks.Change, error) {
 	if err := l.Validate(); err != nil {
 		return tasks.Change{}, err
@@ -86,7 +84,7 @@ func (l Line) Plan(got string) (tasks.Change, error) {
 	return l.text().Plan(got, l.rewrite)
 }
 
-// Sample is of a file that has no lines first, or is absent if it may be.
+// Sample simulates an empty file, or a missing one if the task allows that.
 func (l Line) Sample() (before, after string) {
 	x := l.text()
 	if l.Absent {
@@ -114,7 +112,7 @@ func (l Line) rewrite(old string) (string, error) {
 	}
 	kept := make([]string, 0, len(lines))
 	done := slices.ContainsFunc(lines, l.is)
-	first := done // with Line in place, wherever that is, every other match goes
+	first := done // if Line is already present, remove every other match
 	for _, line := range lines {
 		switch {
 		case l.is(line) && first:
@@ -131,13 +129,13 @@ func (l Line) rewrite(old string) (string, error) {
 	case !done:
 		return l.add(lines)
 	case slices.Equal(kept, lines):
-		return old, nil // with or without a final line feed
+		return old, nil // with or without a final newline
 	}
 	return joinLines(kept), nil
 }
 
-// remove keeps the text as it is, with or without a final line feed, where
-// nothing is to go.
+// remove returns the text unchanged if nothing matches, even if it lacks a
+// final newline.
 func (l Line) remove(old string) (string, error) {
 	match, err := regexp.CompilePOSIX(l.Match)
 	if err != nil {

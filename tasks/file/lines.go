@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// splitLines returns the lines of a text without their line feeds. The last
-// one counts as a line whether or not it has one.
+// splitLines returns the lines of a text without their newlines. The last one
+// counts as a line whether or not it has one.
 func splitLines(text string) []string {
 	if text == "" {
 		return nil
@@ -16,9 +16,8 @@ func splitLines(text string) []string {
 	return strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 }
 
-// linesOf returns the lines of a file to be edited. Those of a file of Windows
-// keep the carriage return that is before the line feed: a last line that has
-// neither gets one, too.
+// linesOf splits a file for editing. CRLF lines keep their carriage return, and
+// an unterminated last line gets one too.
 func linesOf(text string) []string {
 	lines := splitLines(text)
 	if n := len(lines); n > 1 && !strings.HasSuffix(text, "\n") {
@@ -27,10 +26,10 @@ func linesOf(text string) []string {
 	return lines
 }
 
-// same reports whether a line of a file is the wanted one, whatever ends it.
+// same reports whether line equals want, ignoring the line ending.
 func same(line, want string) bool { return line == want || line == want+"\r" }
 
-// like returns a new line that ends as its neighbour does.
+// like gives line the same ending as its neighbour.
 func like(neighbour, line string) string {
 	if strings.HasSuffix(neighbour, "\r") && !strings.HasSuffix(line, "\r") {
 		return line + "\r"
@@ -38,13 +37,13 @@ func like(neighbour, line string) string {
 	return line
 }
 
-// matches reports whether a line matches, whatever ends it.
+// matches reports whether line matches, ignoring the line ending.
 func matches(e *regexp.Regexp, line string) bool {
 	return e.MatchString(strings.TrimSuffix(line, "\r")) || e.MatchString(line)
 }
 
-// insertAt returns the lines with more at the index, which end as the line
-// before them does, or the one after.
+// insertAt inserts more at the index, with the line ending of the previous
+// line, or else the next.
 func insertAt(lines []string, at int, more ...string) []string {
 	if len(lines) > 0 {
 		neighbour := lines[max(at-1, 0)]
@@ -56,7 +55,7 @@ func insertAt(lines []string, at int, more ...string) []string {
 	return slices.Insert(slices.Clone(lines), at, more...)
 }
 
-// joinLines is the reverse: every line has its line feed.
+// joinLines joins lines, ending each with a newline.
 func joinLines(lines []string) string {
 	if len(lines) == 0 {
 		return ""
@@ -81,8 +80,8 @@ func (p place) check() error {
 	return nil
 }
 
-// insert returns the lines with more put in its place. It is an error if no
-// line matches: at the end of a file a line may mean something else.
+// insert adds more at the position. It fails if no line matches, because a line
+// may mean something else at the end of the file.
 func (p place) insert(lines []string, more ...string) ([]string, error) {
 	at := len(lines)
 	switch {

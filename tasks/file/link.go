@@ -9,12 +9,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Link wants a symbolic link. Another link at Path is replaced in one rename;
-// a regular file only with Force; a directory or anything else never: Plan
-// returns a [KindError]. Whether the target exists does not matter.
+// Link ensures that a symbolic link exists. It atomically replaces another link
+// at Path, and a regular file if Force is set. For anything else, Plan returns
+// a [KindError]. The target does not have to exist.
 type Link struct {
 	Path   string // absolute
-	Target string // as it is written into the link: absolute, or relative to the directory of Path
+	Target string // stored verbatim: absolute, or relative to the directory of Path
 	Force  bool   // replace a regular file
 }
 
@@ -23,7 +23,7 @@ var (
 	_ tasks.Sampler = Link{}
 )
 
-// Validate reports a bad path, and a target that is empty or not one line.
+// Validate checks the path, and that Target is a single non-empty line.
 func (l Link) Validate() error {
 	var err error
 	if l.Target == "" || strings.ContainsAny(l.Target, "\x00\n") {
@@ -52,7 +52,7 @@ func (l Link) Plan(got string) (c tasks.Change, err error) {
 	return l.point(was)
 }
 
-// point plans from what is there.
+// point plans the change from the current state.
 func (l Link) point(was state) (c tasks.Change, err error) {
 	switch {
 	case was.kind == "link":
@@ -69,7 +69,7 @@ func (l Link) point(was state) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// Sample is of a link that is absent first.
+// Sample simulates a link that does not exist yet.
 func (l Link) Sample() (before, after string) { return "absent\n", "link " + l.Target + "\n" }
 
 // place makes the link under another name and renames it: ln -f would leave a

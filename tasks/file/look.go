@@ -14,14 +14,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Look returns the probe of what is at a path, for tasks that need to know no
-// more; [Seen] reads what it prints. It follows all links to where the path lies,
-// which only does for tasks that change nothing there.
+// Look returns a probe for the file type at a path; [Seen] parses its output.
+// It follows all links in the parent path, so it is only safe for tasks that
+// change nothing there.
 func Look(p string) sh.Script { return lookFrom("", p, "", "", "") }
 
-// Seen returns what [Look] found: "absent", "file", "directory", "link to" a
-// target, or another kind in the words of stat(1). What lies in a directory
-// that is missing is absent, too.
+// Seen parses the output of [Look] into "absent", "file", "directory", "link
+// to" and a target, or another type as named by stat(1). A path whose parent is
+// missing is also absent.
 func Seen(p, got string) (string, error) {
 	if got == "missing\n" {
 		return "absent", nil
@@ -30,7 +30,7 @@ func Seen(p, got string) (string, error) {
 	return s.String(), err
 }
 
-// look returns the probe of what is at the path. Its first line is one of
+// look returns the probe for a path. Its first line is one of
 //
 //	absent
 //	missing                                 the directory of path is not there
@@ -39,20 +39,21 @@ func Seen(p, got string) (string, error) {
 //	directory MODE UID:GID USER:GROUP       and then what inDirectory prints
 //	other KIND                              in the words of stat(1)
 //
-// The scripts find the path in $p, and inFile the size in $size. Something is absent only if the nearest
-// directory above it that exists could be searched: a test that fails for want
-// of permission fails the probe.
+// The scripts get the path in $p, and inFile also gets the size in $size. A
+// path counts as absent only if its nearest existing ancestor is searchable; a
+// permission error fails the probe.
 //
-// If the wanted owner, which may be empty, is another one, the second line names the
-// user or group that the host does not know.
+// If the wanted owner is set and differs, the second line names the user or
+// group that does not exist on the host.
 //
-// The probe fails if a link leads to the path that no task follows, see [link.Check].
+// The probe fails if the path leads through an untrusted link; see
+// [link.Check].
 func look(p, wanted string, inFile, inDirectory sh.Script) sh.Script {
 	return lookFrom(link.Check(path.Dir(p)), p, wanted, inFile, inDirectory)
 }
 
-// lookThrough is look for a task about a directory: a symbolic link to one counts as
-// the directory, if the task may follow it. Where that is then comes first.
+// lookThrough is like look, but treats a trusted link to a directory as that
+// directory, and prints its real path first.
 func lookThrough(p, wanted string, inDirectory sh.Script) sh.Script {
 	return lookFrom(link.Check(path.Dir(p))+"if "+link.Followed(`"$p"`)+"; then p=$at; "+link.Tell+"; fi\n", p, wanted, "", inDirectory)
 }
@@ -77,8 +78,8 @@ else
 fi`
 }
 
-// unknown returns the definition of a shell function that looks for the wanted owner,
-// and what calls it after another command. Both are empty if that is not needed.
+// unknown returns a shell function that looks up the wanted owner, and the
+// suffix that calls it. Both are empty if no lookup is needed.
 func unknown(wanted string) (define, then sh.Script) {
 	look := owner.Look(wanted)
 	if look == "" {
@@ -87,9 +88,9 @@ func unknown(wanted string) (define, then sh.Script) {
 	return "unknown() {\n" + look + "\n}\n", " && unknown"
 }
 
-// stat prints the type, the mode and the owner of $p, whether the host knows the
-// wanted owner if that is another one, and then what more prints. It runs stat(1)
-// once: most of what a probe costs is starting processes.
+// stat prints the type, mode and owner of $p, looks up the wanted owner if it
+// differs, and runs more. It calls stat(1) only once, because process startup
+// dominates the cost of a probe.
 func stat(kind, wanted string, more sh.Script) sh.Script {
 	form := sh.Script(kind) + " %a %u:%g %U:%G"
 	_, unknown := unknown(wanted)
@@ -102,25 +103,25 @@ func stat(kind, wanted string, more sh.Script) sh.Script {
 	return sh.Lines("size=$(stat -c '"+form+` %s' "$p") && echo "${size% *}"`+unknown+` && size=${size##* }`, more)
 }
 
-// present returns the first line that look prints of what has this mode and
-// owner; whom an empty owner leaves open is root here.
+// present returns look's first line for this mode and owner. An empty owner
+// means root.
 func present(kind string, mode fs.FileMode, owner string) string {
 	return fmt.Sprintf("%s %s 0:0 %s\n", kind, octal(mode), cmp.Or(owner, "root:root"))
 }
 
-// state is what look has seen.
+// state is the parsed output of look.
 type state struct {
-	at     string // the path; of a directory where it really is
+	at     string // the path, resolved if it links to a directory
 	kind   string // absent, link, file, directory or other
 	mode   string // of a file or directory: octal digits
 	ids    string // uid:gid
 	owner  string // user:group
-	detail string // of a link its target; of other its kind
+	detail string // a link's target, or the file type for other
 	nobody error  // an [UnknownOwnerError] if the wanted owner does not exist
 	rest   string // what came after the first line
 }
 
-// parse reads what look has printed.
+// parse parses the output of look.
 func parse(p, got string) (state, error) {
 	at, got := link.Cut(p, got)
 	head, rest, _ := strings.Cut(got, "\n")
@@ -145,9 +146,9 @@ func parse(p, got string) (state, error) {
 	return s, fmt.Errorf("probe of %s printed %q, want a file status", p, head)
 }
 
-// foretell adds to the error that the directory is missing what will be done
-// once it is there. If that is nothing, as where a line must be absent, all is as
-// wanted, until something brings the directory.
+// foretell pairs a missing-directory error with the change predicted once the
+// directory exists. If there is none, as for an absent line, it returns a
+// tentative result instead.
 func foretell(err error, plan func(was state) (tasks.Change, error)) (tasks.Change, error) {
 	if missing := (*MissingError)(nil); !errors.As(err, &missing) {
 		return tasks.Change{}, err
@@ -162,7 +163,7 @@ func foretell(err error, plan func(was state) (tasks.Change, error)) (tasks.Chan
 	return c, err
 }
 
-// String says what is there, for a person.
+// String describes the state for display.
 func (s state) String() string {
 	switch s.kind {
 	case "link":
@@ -176,8 +177,7 @@ func (s state) String() string {
 // article is String with an article.
 func (s state) article() string { return "a " + s.String() }
 
-// owned reports whether the owner is the wanted one, which may be given in
-// names or in numbers.
+// owned reports whether the owner matches want, by name or ID.
 func (s state) owned(want string) bool {
 	user, group, _ := strings.Cut(want, ":")
 	name, groupName, _ := strings.Cut(s.owner, ":")

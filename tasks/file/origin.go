@@ -7,11 +7,11 @@ import (
 
 // origin is where a new body comes from.
 type origin interface {
-	check() error          // what is wrong with it
-	digest() string        // of the body: 64 hexadecimal digits
-	sum() string           // what a plan shows of a body that it cannot show
+	check() error          // validates the origin
+	digest() string        // digest of the content: 64 hexadecimal digits
+	sum() string           // summary for a body that cannot be shown
 	text() (string, bool)  // the body, if it is known before it is on the host
-	upload() *tasks.Upload // what the runner brings to the host, or nil
+	upload() *tasks.Upload // the file for the runner to upload, or nil
 	fill() sh.Script       // writes the body to "./$n"
 	compare() sh.Script    // fails unless "./$n" has the digest
 }

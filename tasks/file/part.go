@@ -2,8 +2,8 @@ package file
 
 import "github.com/hrun-dev/hrun/tasks"
 
-// Part is a task about a file that a task of another kind is made of, such as
-// a unit file or a table of cron.
+// Part is a file task used as a building block of another task, such as a unit
+// file or a cron table.
 type Part interface {
 	tasks.Task
 	tasks.Sampler
@@ -11,8 +11,8 @@ type Part interface {
 
 var _, _ Part = Content{}, Absent{}
 
-// Unless returns f, or if absent is true the task that wants nothing at its
-// path: for kinds of task that have a field Absent.
+// Unless returns f, or a task that removes its path if absent is true. It helps
+// implement tasks that have an Absent field.
 func (f Content) Unless(absent bool) Part {
 	if absent {
 		return Absent{Path: f.Path}

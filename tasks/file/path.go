@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// CheckPath reports what is wrong with a path of a task: one that is relative,
-// not in its shortest form, the root directory, or not one line.
+// CheckPath returns an error if p is relative, is not clean, is the root
+// directory, or contains a newline or NUL.
 func CheckPath(p string) error {
 	switch {
 	case !path.IsAbs(p):
@@ -22,19 +22,19 @@ func CheckPath(p string) error {
 	return nil
 }
 
-// MissingError says that the directory a path lies in does not exist. An
-// earlier task may be about to make it.
+// MissingError reports that a path's parent directory does not exist. An
+// earlier task may still create it.
 type MissingError struct{ Directory string }
 
 func (e *MissingError) Error() string {
 	return fmt.Sprintf("directory %s does not exist", e.Directory)
 }
 
-// UnknownOwnerError says that something shall belong to a user or a group that the
-// host does not know. An earlier task may be about to make them.
+// UnknownOwnerError reports that the desired user or group does not exist on
+// the host. An earlier task may still create it.
 type UnknownOwnerError struct {
 	Path        string
-	User, Group string // empty for one that it knows
+	User, Group string // empty if it exists
 }
 
 func (e *UnknownOwnerError) Error() string {
@@ -48,7 +48,7 @@ func (e *UnknownOwnerError) Error() string {
 	return fmt.Sprintf("there is %s to own %s: correct Owner, or create it in an earlier task", strings.Join(unknown, " and "), e.Path)
 }
 
-// KindError says that a path holds something that the task does not replace.
+// KindError reports that a path holds something that the task will not replace.
 type KindError struct {
 	Path string
 	Is   string // e.g. "a directory"

@@ -10,7 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// purge removes what is left of the names, each directory after what is in it.
+// purge removes the unmanaged entries, children before their parents.
 func (t Tree) purge(others []other) (steps []tasks.Step) {
 	for _, o := range slices.Backward(others) {
 		s := tasks.Step{Field: named(o.name), Was: "present", Want: "absent", Do: t.remove(o)}
@@ -25,8 +25,8 @@ func (t Tree) purge(others []other) (steps []tasks.Step) {
 	return steps
 }
 
-// remove keeps to the directory that it is in, whatever its name becomes, and
-// makes sure first that it lies in the tree.
+// remove enters the parent directory and verifies that it is inside the tree,
+// so that a concurrent rename cannot redirect it.
 func (t Tree) remove(o other) sh.Script {
 	rm := sh.Cmd("rm", "-f", "./"+path.Base(o.name))
 	if o.directory {

@@ -13,7 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// remote is the body that a server has.
+// remote is a body to download.
 type remote struct {
 	url    string
 	sha256 string // 64 lower case hexadecimal digits
@@ -40,8 +40,8 @@ func (r remote) check() error {
 	return errors.Join(errs...)
 }
 
-// CheckURL reports an address that is not one of http or https, has a user or
-// a password in it, or anything that would have to be percent-encoded.
+// CheckURL returns an error if address is not an http or https URL, contains
+// credentials, or contains characters that must be percent-encoded.
 func CheckURL(address string) error {
 	u, err := url.Parse(address)
 	switch {
@@ -68,11 +68,10 @@ func (r remote) compare() sh.Script {
 esac; }`
 }
 
-// fill has curl(1) fetch the body, or wget(1) where that is missing. All that
-// curl is to do goes over its standard input. Arguments of wget can be seen by
-// everyone on the host, and it would hand a password on to wherever it is
-// redirected: so it gets none. Configuration files of either are not read, and
-// wget writes none.
+// fill fetches the body with curl(1), or else wget(1). curl reads all its
+// options from standard input. wget is never given credentials, because its
+// arguments are visible to all users and it forwards passwords on redirects.
+// Neither reads configuration files, and wget writes none.
 func (r remote) fill() sh.Script {
 	without := r.wget()
 	if r.user != "" || !r.token.IsZero() {
@@ -87,8 +86,8 @@ else
 fi || { echo 'cannot fetch' ` + sh.Word(r.url) + ` >&2; exit 1; }`
 }
 
-// config limits curl to the protocols that are meant. It sends neither password
-// nor token to another host that it is redirected to (curl(1), --location).
+// config restricts curl to the intended protocols. curl does not forward
+// credentials on a redirect to another host; see --location in curl(1).
 func (r remote) config() string {
 	protocols := "=http,https"
 	if strings.HasPrefix(strings.ToLower(r.url), "https:") {
@@ -106,8 +105,8 @@ func (r remote) config() string {
 	return c
 }
 
-// wget cannot be told which protocols are meant. But that of GNU asks for a
-// proxy again when it is redirected, and port 0 is nobody's.
+// wget has no option to restrict protocols. GNU wget picks the proxy again on a
+// redirect, so an http proxy on port 0 blocks downgrades.
 func (r remote) wget() sh.Script {
 	proxy := sh.Script("")
 	if strings.HasPrefix(strings.ToLower(r.url), "https:") {
@@ -123,7 +122,7 @@ func (r remote) wget() sh.Script {
 	[ "$rc" = 0 ]`
 }
 
-// seconds is the bound in whole seconds, rounded up.
+// seconds returns the timeout in seconds, rounded up.
 func (r remote) seconds() string {
 	bound := r.within
 	if bound == 0 {

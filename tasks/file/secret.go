@@ -7,18 +7,18 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Secret is [Content] that is never shown: its probe prints a digest, and its
-// plan says only that the secret is another one. At no time can anyone but the
-// owner read the new body under a wider mode than the wanted one; for that
-// reason the old file's access control list is not kept.
+// Secret is like [Content], but never shows the body: the probe prints a
+// digest, and the diff only says that the secret differs. The new body is never
+// more widely readable than Mode allows, so the old file's ACL is not
+// preserved.
 type Secret struct {
 	Path  string      // absolute
 	Body  sh.Secret   // must not be empty
 	Mode  fs.FileMode // 0 means 0600
-	Owner string      // user:group, names or numbers; empty leaves the owner alone
+	Owner string      // user:group, by name or ID; empty keeps the current owner
 
-	// Verify is as for [Content]. Of what it prints the lines of the body are
-	// masked, but not a part of a line, such as a word that it does not like.
+	// Verify works as in [Content]. Whole lines of the body are masked in its
+	// output, but fragments, such as a rejected word, are not.
 	Verify sh.Script
 
 	Backup bool // keep the old file, with mode 0600; see the package documentation
@@ -37,11 +37,10 @@ func (f Secret) body() body {
 	return body{path: f.Path, source: Source{Text: f.Body.Reveal()}, mode: f.Mode, owner: f.Owner, verify: f.Verify, secret: true, backup: f.Backup}
 }
 
-// Secrets returns the body, to be masked wherever it turns up.
+// Secrets returns the body, so that it is masked in all output.
 func (f Secret) Secrets() []sh.Secret { return []sh.Secret{f.Body} }
 
-// Validate reports an empty body, and a path, mode or owner that no file can
-// have.
+// Validate checks the path, mode and owner, and that Body is not empty.
 func (f Secret) Validate() error {
 	if f.Body.IsZero() {
 		return errEmptySecret
@@ -65,5 +64,5 @@ func (f Secret) Plan(got string) (tasks.Change, error) {
 	return f.body().plan(got)
 }
 
-// Sample is of a file that is absent first.
+// Sample simulates a file that does not exist yet.
 func (f Secret) Sample() (before, after string) { return f.body().sample() }

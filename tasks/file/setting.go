@@ -8,21 +8,21 @@ import (
 
 // Setting is one key of [Settings] and its value.
 type Setting struct {
-	// Section is what stands between the brackets of the heading, or the whole
-	// line if Settings.Heading is set; empty means the part above all headings.
+	// Section is the name between the heading's brackets, or the whole line if
+	// Settings.Heading is set. Empty means the part before the first heading.
 	Section string
 
 	Key    string
-	Value  string // as it is written, with quotes if the file wants them; may be empty
-	Absent bool   // the key must not be there; Value must be empty
+	Value  string // written verbatim, so include any quotes; may be empty
+	Absent bool   // remove the key; Value must be empty
 }
 
 // found says where a setting is in a file.
 type found struct {
 	set       []int        // lines that set the key
-	partly    map[int]bool // those of them whose value goes on in the next line
-	perhaps   map[int]bool // those after which there are only indented lines that look like settings
-	unclear   int          // a line that may be of the setting or a part of the one above, or -1
+	partly    map[int]bool // those whose value continues on the next line
+	perhaps   map[int]bool // those followed only by indented lines that look like settings
+	unclear   int          // a line that may be this setting or continue the previous one, or -1
 	commented int          // the first comment that holds the key, or -1
 	end       int          // index for a new line, or -1 if the section does not exist
 }
@@ -61,7 +61,7 @@ func (f form) find(lines []string, w Setting) found {
 				r.unclear = i
 			}
 			if r.commented >= r.end {
-				r.commented = -1 // what is not a comment there would cut the setting above in two
+				r.commented = -1 // uncommenting it would split the previous setting
 			}
 			r.end = i + 1
 			continue
@@ -84,8 +84,8 @@ func (f form) find(lines []string, w Setting) found {
 	return r
 }
 
-// indent returns the white space before the setting above a line in its section, or
-// else before the one below: with less, the next setting would belong to the line.
+// indent returns the indentation of the previous setting in the section, or
+// else the next. With less, the next setting would look like a continuation.
 func (f form) indent(lines []string, at int) string {
 	belong := f.belong(lines)
 	white, found := "", false
@@ -107,7 +107,7 @@ func (f form) indent(lines []string, at int) string {
 	return white
 }
 
-// set returns the lines with the setting as it is wanted.
+// set returns the lines with the setting applied.
 func (f form) set(old []string, w Setting, uncomment bool) ([]string, error) {
 	lines := slices.Clone(old)
 	r := f.find(lines, w)

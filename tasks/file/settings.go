@@ -11,14 +11,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Settings wants a text file of keys and values to hold these. Comments, order,
-// white space and all other keys stay as they are. It is for keys that may be
-// there once: of several lines with one key in one section one is left, in the
-// place of the first that is right, or else of the first. For keys that may
-// come more often, such as ExecStart of systemd.exec(5), use [Line] or [Block].
+// Settings sets keys in a key-value file, preserving comments, order, white
+// space and all other keys. It is for keys that occur once per section: among
+// duplicates it keeps the first correct line, or else updates the first, and
+// removes the rest. For repeatable keys, such as ExecStart in systemd.exec(5),
+// use [Line] or [Block].
 //
-// The zero fields suit INI files, and files of KEY=value such as those of
-// /etc/default, whose values are written as the shell wants them:
+// The defaults suit INI files and KEY=value files such as those in
+// /etc/default, whose values you must quote for the shell:
 //
 //	Settings{Path: "/etc/systemd/journald.conf", Uncomment: true, Settings: []Setting{
 //		{Section: "Journal", Key: "SystemMaxUse", Value: "1G"},
@@ -28,44 +28,41 @@ import (
 //
 //	Settings{Path: "/etc/ssh/sshd_config", Separator: " ", Heading: "^match[[:space:]]", IgnoreCase: true, ...}
 //
-// Of other files that the program reads nothing is known. In Debian's sshd_config, the
-// line Include at the top has those in /etc/ssh/sshd_config.d read first, and sshd takes
-// the first value of a key: to be sure, write a file there with [Content], such as
-// 00-local.conf.
+// Included files are not considered. Debian's sshd_config includes
+// /etc/ssh/sshd_config.d first, and sshd uses the first value of a key, so it
+// is safer to write a file such as 00-local.conf there with [Content].
 //
-// A value may go on in the next lines: after a backslash, within quotes or brackets if
-// a shell reads the file, and in many INI files in lines that are indented more
-// than the setting. Which holds is up to the program that reads the file. Such a
-// setting is not changed, and neither is what may be a part of one: Plan returns
-// an error that names the line.
+// Depending on the program that reads the file, a value may span lines: after a
+// backslash, inside shell quotes or brackets, or through indentation in many
+// INI files. The task never changes such a setting, or a line that may be part
+// of one: Plan returns an error that names the line.
 type Settings struct {
 	Path     string    // absolute
 	Settings []Setting // at least one, no key twice
 
-	// Separator is written between the key and the value of a new line; empty
-	// means "=". White space around it is for the eye: to find a key it does
-	// not count. A separator that is only white space is any white space. A line that
-	// has ":" in place of "=", or the reverse, is found as well, and keeps it.
+	// Separator goes between the key and the value in new lines; empty means
+	// "=". White space around it is ignored when matching keys, and a blank
+	// separator matches any white space. Lines that use ":" for "=" or vice
+	// versa also match, and keep their separator.
 	Separator string
 
-	Comments string // characters of which each begins a comment; empty means "#;"
+	Comments string // characters that start a comment; empty means "#;"
 
 	// Heading is a POSIX extended regular expression (regex(7)) for the lines
-	// that begin a section, which ends at the next; empty means those in
-	// brackets.
+	// that start a section. Empty means names in brackets.
 	Heading string
 
-	// IgnoreCase compares keys and headings without regard to case, as OpenSSH
-	// does. If white space separates, a line may then also have one
-	// "=" between key and value, as in sshd_config(5) and ssh_config(5).
+	// IgnoreCase matches keys and headings case-insensitively, as OpenSSH does.
+	// With a blank Separator, it also allows one "=" between key and value, as
+	// in sshd_config(5) and ssh_config(5).
 	IgnoreCase bool
 
-	// Uncomment puts a key that is not there in the place of the first comment
-	// in its section that holds this key with a value. Otherwise a new key
-	// goes to the end of its section, and a new section to the end.
+	// Uncomment adds a missing key by replacing its first commented-out
+	// assignment in the section. Otherwise new keys go at the end of their
+	// section, and new sections at the end of the file.
 	Uncomment bool
 
-	Create bool      // make the file, with mode 0644, if it is absent
+	Create bool      // create the file with mode 0644 if it is missing
 	Verify sh.Script // as for [Content]
 	Backup bool      // keep the old file; see the package documentation
 }
@@ -75,14 +72,14 @@ var (
 	_ tasks.Sampler = Settings{}
 )
 
-// text allows an absent file where all keys shall be absent, too.
+// text tolerates a missing file if all keys must be absent.
 func (s Settings) text() Text {
 	kept := slices.ContainsFunc(s.Settings, func(w Setting) bool { return !w.Absent })
 	return Text{s.Path, s.Create || !kept, s.Verify, s.Backup}
 }
 
-// Validate reports a bad path, keys and values that the file could not hold as
-// they are, and a key that is given twice.
+// Validate rejects an invalid path, duplicate keys, and settings that would not
+// be read back as written.
 func (s Settings) Validate() error {
 	errs := []error{s.text().Validate()}
 	if _, err := regexp.CompilePOSIX(s.Heading); err != nil {
@@ -115,15 +112,14 @@ func (s Settings) String() string {
 	return fmt.Sprintf("settings in %s: %s", s.Path, strings.Join(keys, ", "))
 }
 
-// Probe prints type, mode and owner, and the whole text if it has at most
-// 1 MiB.
+// Probe prints type, mode and owner, and the content of files up to 1 MiB.
 func (s Settings) Probe() sh.Script { return s.text().Probe() }
 
 // Question implements [tasks.Questioner].
 func (s Settings) Question() tasks.Question { return s.text().Question() }
 
-// Plan compares the whole text with what it would be. It returns an error for
-// a setting that goes on in the next line.
+// Plan compares the current content with the edited content. It returns an
+// error for a setting that spans lines.
 func (s Settings) Plan(got string) (tasks.Change, error) {
 	if err := s.Validate(); err != nil {
 		return tasks.Change{}, err
@@ -131,7 +127,7 @@ func (s Settings) Plan(got string) (tasks.Change, error) {
 	return s.text().Plan(got, s.rewrite)
 }
 
-// Sample is of a file that has no lines first, or is absent if it may be.
+// Sample simulates an empty file, or a missing one if the task allows that.
 func (s Settings) Sample() (before, after string) {
 	x := s.text()
 	text, err := s.rewrite("")
@@ -152,7 +148,7 @@ func (s Settings) rewrite(old string) (string, error) {
 		lines = changed
 	}
 	if slices.Equal(lines, linesOf(old)) {
-		return old, nil // with or without a final line feed
+		return old, nil // with or without a final newline
 	}
 	return joinLines(lines), nil
 }

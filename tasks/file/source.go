@@ -14,23 +14,22 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// inline is the largest local file, in bytes, whose body is a part of the task.
+// inline is the size in bytes up to which a local file is embedded in the task.
 const inline = 1 << 20
 
-// Source is the body of an [Upload]: one of its fields is set, or none for an
-// empty file. [Local] makes it from a file.
+// Source is the content of an [Upload]. Set one field, or neither for an empty
+// file. [Local] creates a Source from a file.
 type Source struct {
 	Text string       // the body itself
 	File tasks.Upload // a local file that holds it
 }
 
-// Local returns the body of a file of the machine that hrun runs on. A path
-// that is not absolute begins at the working directory. A body of at most
-// 1 MiB becomes a part of the task, so that a plan can show it; of a larger
-// file there is only the digest, and whoever uploads it later refuses what has
-// changed since.
+// Local returns a Source for a file on the control node. Relative paths are
+// resolved against the working directory. Files up to 1 MiB are embedded in the
+// task, so that plans can show them. For larger files only the digest is kept,
+// and the upload fails if the file has changed since.
 //
-// The error is of type [*io/fs.PathError] where the file cannot be read.
+// It returns an [*io/fs.PathError] if the file cannot be read.
 func Local(path string) (Source, error) {
 	absolute, err := filepath.Abs(path)
 	if err != nil {
@@ -108,7 +107,7 @@ func (s Source) fill() sh.Script {
 	return sh.Feed([]byte(s.Text), `cat >"./$n"`)
 }
 
-// compare is for what a pipe hides: that its writer failed.
+// compare detects a failed writer, which a pipe would hide.
 func (s Source) compare() sh.Script {
 	return `case $(sha256sum <"./$n") in ` + sh.Script(s.digest()) + `*) ;; *) echo 'incomplete write' >&2; exit 1 ;; esac`
 }

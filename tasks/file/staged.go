@@ -8,13 +8,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// staged returns the script that makes something with the given steps, as
-// [stage.Beside] says, and then renames it to the path. The directory is
-// synchronized after the rename, so that it outlasts a crash of the host once
-// the script has ended.
+// staged returns a script that runs the steps as described in [stage.Beside]
+// and renames the result to p. It then syncs the directory, so that the rename
+// survives a crash.
 //
-// A file that something is mounted on, as /etc/hosts in many containers, cannot be
-// replaced. It is written in place, and a crash may then leave a part of it.
+// A file that is a mount point, such as /etc/hosts in many containers, cannot
+// be replaced. It is written in place, so a crash may leave it incomplete.
 func staged(p string, steps ...sh.Script) sh.Script {
 	const owner, mode = `chown "$(stat -c %u:%g "./$n")" "../$n"`, `chmod "$(stat -c %a "./$n")" "../$n"`
 	rename := `{ mv -fT "./$n" "../$n" 2>/dev/null || if [ -f "../$n" ] && ` + stage.MountedAt(p) + `; then
@@ -26,11 +25,10 @@ sync ..`
 	return stage.Beside(p, "", append(steps, rename)...)
 }
 
-// inPlace returns the script that runs commands on what is at the path, which
-// they find under the name that [opened] is. Someone else who can write to the
-// directory could put a link there meanwhile, and chmod(1) would follow it. So
-// the shell opens it first, and the kernel says what it has opened: that must
-// lie at the path itself.
+// inPlace returns a script that runs commands on p, which they refer to as
+// [opened]. Another user with write access to the directory could swap in a
+// link, which chmod(1) would follow. So the shell opens the file first, and
+// verifies that the descriptor refers to p itself.
 func inPlace(p string, commands ...sh.Script) sh.Script {
 	name := sh.Word(path.Base(p))
 	return link.In(path.Dir(p), `d=$(pwd -P)`, `{
@@ -42,9 +40,8 @@ func inPlace(p string, commands ...sh.Script) sh.Script {
 } 3<./`+name)
 }
 
-// giveAway returns the script that gives what is at the path another owner. Of
-// a file chown(2) takes the set-id bits away, which no other step brings back
-// where the mode was right before.
+// giveAway returns a script that changes the owner of p. chown(2) clears a
+// file's set-id bits, so it restores them if no mode step will follow.
 func giveAway(p, owner, was, mode string) sh.Script {
 	commands := []sh.Script{sh.Cmd("chown", owner, opened)}
 	if was == mode && len(mode) > len("777") {
@@ -53,5 +50,5 @@ func giveAway(p, owner, was, mode string) sh.Script {
 	return inPlace(p, commands...)
 }
 
-// opened is the name of what the commands of [inPlace] work on.
+// opened is the path that the commands of [inPlace] operate on.
 const opened = "/proc/self/fd/3"

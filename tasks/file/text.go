@@ -12,24 +12,23 @@ import (
 // editable is the largest text, in bytes, that [Text] reads.
 const editable = 1 << 20
 
-// Text is a text file that others write too, of which a task wants only a
-// part to be so and so. It is no task itself but what tasks such as [Line] are
-// made of: they hand its Plan a function from the old text to the new one.
+// Text edits part of a shared text file. It is not a task itself, but a
+// building block for tasks such as [Line], which pass its Plan a function from
+// the old text to the new.
 //
-// The new text is written in one rename; mode, owner, access control list and
-// attributes stay as they are. A symbolic link is not followed: name the file.
+// The file is replaced atomically, and keeps its mode, owner, ACL and
+// attributes. Path must name the file itself, not a symbolic link.
 type Text struct {
 	Path   string    // absolute
-	Create bool      // make the file, with mode 0644, if it is absent
+	Create bool      // create the file with mode 0644 if it is missing
 	Verify sh.Script // as for [Content]
 	Backup bool      // keep the old file; see the package documentation
 }
 
-// Validate reports a path that no file can have.
+// Validate checks the path.
 func (x Text) Validate() error { return CheckPath(x.Path) }
 
-// Probe prints type, mode and owner, and the whole text if it has at most
-// 1 MiB.
+// Probe prints type, mode and owner, and the content of files up to 1 MiB.
 func (x Text) Probe() sh.Script {
 	return look(x.Path, "", `if [ "$size" -gt `+sh.Script(strconv.Itoa(editable))+` ]; then echo large; else echo text; cat "$p"; fi`, "")
 }
@@ -37,12 +36,12 @@ func (x Text) Probe() sh.Script {
 // Question stands in for Probe, for tasks that implement [tasks.Questioner].
 func (x Text) Question() tasks.Question { return question(x.Probe(), "state", x.Path, "", "path_text") }
 
-// Prints returns what Probe prints where the file has this text, which has at
-// most 1 MiB. It is there for the samples of tasks that are made of a Text.
+// Prints returns the output of Probe for a file with this text, which must be
+// at most 1 MiB. Use it to implement [tasks.Sampler].
 func (x Text) Prints(text string) string { return present("file", 0o644, "") + "text\n" + text }
 
-// blank returns what Probe prints on a new host: the file is absent where it
-// may be, and otherwise empty.
+// blank returns the output of Probe on a fresh host: the file is missing if
+// that is allowed, and empty otherwise.
 func (x Text) blank() string {
 	if x.Create {
 		return "absent\n"
@@ -50,9 +49,9 @@ func (x Text) blank() string {
 	return x.Prints("")
 }
 
-// Plan returns one step, "content", unless rewrite returns the text that it is
-// given. An absent file has the empty text. It returns a [KindError] for what
-// is not a text file, or too large, and rewrite's error as it is.
+// Plan returns one step, "content", if rewrite changes the text. A missing file
+// counts as empty. It returns a [KindError] if the path is not a text file or
+// is too large, and passes on errors from rewrite.
 func (x Text) Plan(got string, rewrite func(old string) (string, error)) (c tasks.Change, err error) {
 	if err := x.Validate(); err != nil {
 		return c, err
@@ -65,7 +64,7 @@ func (x Text) Plan(got string, rewrite func(old string) (string, error)) (c task
 	return plan(was)
 }
 
-// edit plans from what is there.
+// edit plans the change from the current state.
 func (x Text) edit(was state, rewrite func(old string) (string, error)) (c tasks.Change, err error) {
 	old, err := x.old(was)
 	if err != nil {

@@ -8,22 +8,22 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// Tree wants a directory with these files, directories and links in it. It is
-// one task with one probe, however many they are, and its plan has a step for
-// each difference. Each file is replaced as by [Content], each link as by
-// [Link] with Force; a file or a link may take the other's place. Where a
-// directory is wanted and something else is there, or the reverse, Plan returns
-// a [KindError]: also if it is a link to a directory, so that the tree cannot
-// lead elsewhere. Path itself may be such a link, as for [Directory].
+// Tree ensures that a directory contains the given files, directories and
+// links. It uses one probe for any number of entries, and plans one step per
+// difference. Files are replaced as by [Content] and links as by [Link] with
+// Force, so either can replace the other. A directory never replaces another
+// type, or vice versa: Plan returns a [KindError]. That includes links to
+// directories, so the tree cannot lead elsewhere. Path itself may be such a
+// link, as for [Directory].
 type Tree struct {
-	Path    string      // of the directory, absolute; the one that it lies in must exist
-	Entries []Entry     // in any order; directories that only hold others may be left out
-	Mode    fs.FileMode // of the directory itself; 0 means 0755
+	Path    string      // absolute; its parent must exist
+	Entries []Entry     // in any order; parent directories may be omitted
+	Mode    fs.FileMode // mode of the directory itself; 0 means 0755
 	Owner   string      // user:group of all files and directories; empty leaves the owners alone
 
-	// Purge removes everything else that is in the directory, one step each.
-	// Links are removed, never followed. What lies on another file system, or
-	// in a directory that is mounted there, stays, and the task fails.
+	// Purge removes everything else in the directory, one step per entry. Links
+	// are removed, never followed. Anything mounted in the directory is kept,
+	// and fails the task.
 	Purge bool
 }
 
@@ -34,8 +34,8 @@ var (
 
 func (t Tree) root() Directory { return Directory{Path: t.Path, Mode: t.Mode, Owner: t.Owner} }
 
-// Validate reports a bad path, mode or owner, entries that are given twice or
-// lie in what is no directory, and a directory of the system with Purge.
+// Validate rejects an invalid path, mode or owner, duplicate entries, entries
+// whose parent is not a directory, and Purge on a system directory.
 func (t Tree) Validate() error {
 	if err := t.root().Validate(); err != nil {
 		return err
@@ -102,7 +102,7 @@ func (t Tree) plan(e Entry, was state) (tasks.Change, error) {
 	return body{path: p, source: Source{Text: e.Body}, mode: e.permissions(), owner: t.Owner}.replace(was)
 }
 
-// Sample is of a directory that is absent first.
+// Sample simulates a directory that does not exist yet.
 func (t Tree) Sample() (before, after string) {
 	entries, err := complete(t.Entries)
 	if err != nil {

@@ -6,11 +6,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Probe prints type, mode and owner of the directory and of every entry, the
-// targets of links, digest and size of files that differ, and of the first
-// MiB of these the old texts that have at most 64 KiB; with Purge also the name
-// of everything in the directory. It costs a fixed number of processes as long
-// as nothing differs and no link is wanted.
+// Probe prints the type, mode and owner of the directory and each entry, and
+// link targets. For files that differ, it adds digest, size and old text (up to
+// 64 KiB each and 1 MiB in total). With Purge, it also lists the whole
+// directory. It starts a fixed number of processes if nothing differs and the
+// tree has no links.
 func (t Tree) Probe() sh.Script {
 	entries, err := complete(t.Entries)
 	if err != nil {

@@ -9,20 +9,20 @@ import (
 	"strings"
 )
 
-// treeState is what the probe of a [Tree] has seen.
+// treeState is the parsed probe output of a [Tree].
 type treeState struct {
 	entries map[string]state
 	names   []other // sorted
 }
 
-// other is something in the directory.
+// other is an entry found on the host.
 type other struct {
 	name      string
 	directory bool
 }
 
-// of returns the state of an entry. A file that the probe has not said to
-// differ is as it is wanted.
+// of returns the state of an entry. A file matches unless the probe reported a
+// difference.
 func (t treeState) of(e Entry) state {
 	s, ok := t.entries[e.Name]
 	if !ok {
@@ -34,7 +34,7 @@ func (t treeState) of(e Entry) state {
 	return s
 }
 
-// others returns what is none of the entries.
+// others returns the names that are not among entries.
 func (t treeState) others(entries []Entry) []other {
 	wanted := make(map[string]bool, len(entries))
 	for _, e := range entries {
@@ -43,7 +43,7 @@ func (t treeState) others(entries []Entry) []other {
 	return slices.DeleteFunc(slices.Clone(t.names), func(o other) bool { return wanted[o.name] })
 }
 
-// named returns a name for a person, in quotes if it needs some.
+// named formats a name for display, quoting it if necessary.
 func named(name string) string {
 	if q := strconv.Quote(name); q != `"`+name+`"` {
 		return q
@@ -96,7 +96,7 @@ func readTree(tree string, root state) (treeState, error) {
 	return t, nil
 }
 
-// entryState reads the mode as stat(2) has it, in hexadecimal digits.
+// entryState parses a hexadecimal stat(2) mode.
 func entryState(mode, ids, owner string) (state, error) {
 	bits, err := strconv.ParseUint(mode, 16, 32)
 	s := state{mode: strconv.FormatUint(bits&0o7777, 8), ids: ids, owner: owner}
@@ -113,7 +113,7 @@ func entryState(mode, ids, owner string) (state, error) {
 	return s, err
 }
 
-// readNames reads names that end with NUL, of which a directory's comes twice.
+// readNames parses NUL-terminated names. Directories appear twice.
 func readNames(text string) (names []other, err error) {
 	for line := range strings.SplitAfterSeq(text, "\x00") {
 		if line == "" {
@@ -133,7 +133,7 @@ func readNames(text string) (names []other, err error) {
 	return names, nil
 }
 
-// printTree returns what the probe prints where all is as the tree wants it.
+// printTree returns the probe output for a tree in the desired state.
 func printTree(t Tree, entries []Entry) string {
 	root := t.root().body()
 	var b, targets, names strings.Builder

@@ -7,22 +7,20 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Upload wants a regular file with the body of a file of the machine that hrun
-// runs on, of any size. In everything else it is as [Content]: what is small
-// enough even travels in the same way.
+// Upload copies a file of any size from the control node to the host. Otherwise
+// it behaves like [Content], and small files are sent the same way.
 //
-// The digests are compared first, and nothing is sent where they are equal. The
-// body is compared once more on the host before it replaces the old one. While
-// that goes on the host holds it twice, once where uploads arrive and once
-// beside Path.
+// Nothing is sent if the digests match. The content is verified again on the
+// host before it replaces the old file. The host briefly needs space for two
+// copies: one in the upload directory and one next to Path.
 type Upload struct {
 	Path   string      // absolute, on the host
-	Source Source      // what [Local] has read
+	Source Source      // as returned by [Local]
 	Mode   fs.FileMode // 0 means 0644
-	Owner  string      // user:group, names or numbers; empty leaves the owner alone
+	Owner  string      // user:group, by name or ID; empty keeps the current owner
 
-	// Verify is as for [Content]. A body of more than 1 MiB is not on the host
-	// before it is uploaded: check mode does not verify it.
+	// Verify works as in [Content], but check mode skips it for files over 1
+	// MiB, which it does not upload.
 	Verify sh.Script
 
 	Backup bool // keep the old file; see the package documentation
@@ -40,13 +38,12 @@ func (u Upload) body() body {
 	return body{path: u.Path, source: u.Source, mode: u.Mode, owner: u.Owner, verify: u.Verify, backup: u.Backup}
 }
 
-// Validate reports a path, mode or owner that no file can have, and a source
-// that is not as [Local] returns it.
+// Validate checks the path, mode, owner and source.
 func (u Upload) Validate() error { return u.body().check() }
 
 func (u Upload) String() string { return "file " + u.Path }
 
-// Probe prints what that of [Content] prints.
+// Probe prints the same as [Content.Probe].
 func (u Upload) Probe() sh.Script { return u.body().probe() }
 
 // Question implements [tasks.Questioner].
@@ -55,5 +52,5 @@ func (u Upload) Question() tasks.Question { return u.body().question() }
 // Plan compares content, owner and mode.
 func (u Upload) Plan(got string) (tasks.Change, error) { return u.body().plan(got) }
 
-// Sample is of a file that is absent first.
+// Sample simulates a file that does not exist yet.
 func (u Upload) Sample() (before, after string) { return u.body().sample() }

@@ -11,21 +11,21 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// replacement is a new body for a path, to be put there in one rename.
+// replacement is a new body to install atomically.
 type replacement struct {
 	path   string
 	source origin
 	mode   string    // octal; empty keeps the old one, which must exist
 	owner  string    // user:group; empty keeps the old one, if there is one
 	verify sh.Script // must accept the candidate, which is appended
-	secret bool      // nobody but the owner may read the candidate, at no time
-	link   bool      // a symbolic link is there now
+	secret bool      // only the owner may ever read the candidate
+	link   bool      // the path is currently a symbolic link
 	backup bool      // keep the old file
 }
 
-// script writes the candidate, gives it owner and mode, has it verified, and
-// only then renames it. Whatever fails, the old file stays and the candidate
-// goes.
+// script writes the candidate, sets its owner and mode, verifies it, and
+// renames it. On any failure, the old file is kept and the candidate is
+// removed.
 func (r replacement) script() sh.Script {
 	return staged(r.path,
 		r.inherit(),
@@ -40,8 +40,8 @@ func (r replacement) script() sh.Script {
 	)
 }
 
-// preview has the body verified in check mode, in a temporary directory elsewhere.
-// A verifier that is not installed yet refuses nothing.
+// preview verifies the body in a temporary directory in check mode. It passes
+// if the verifier is not installed yet.
 func (r replacement) preview() sh.Script {
 	text, ok := r.source.text()
 	if r.verify == "" || !ok {
@@ -57,15 +57,14 @@ case $rc in 126|127) echo 'not verified: the verifier cannot be run yet' ;; *) e
 )`
 }
 
-// inherit gives the candidate what the old file has: mode, owner, access
-// control list, extended attributes and security context. Where cp(1) cannot
-// copy these alone, as in busybox, it copies what it can together with the old
-// body, which is then overwritten. A secret takes no mode and no list from the
-// old file, which more people may have been able to read.
+// inherit copies the old file's mode, owner, ACL, extended attributes and
+// security context to the candidate. If cp(1) cannot copy attributes alone, as
+// in busybox, it copies the body too, which is then overwritten. Secrets
+// inherit neither mode nor ACL, which may be too permissive.
 func (r replacement) inherit() sh.Script {
 	switch {
 	case r.secret && r.owner != "":
-		return "" // the old owner, too, may be someone who must not read it
+		return "" // the old owner may not be allowed to read it either
 	case r.secret:
 		return `if [ -f "../$n" ] && [ ! -L "../$n" ]; then : >"./$n" && chown "$(stat -c %u:%g "../$n")" "./$n"; fi`
 	}
@@ -97,13 +96,13 @@ func (r replacement) unlink() sh.Script {
 	return `if [ -d "../$n" ]; then rm "../$n"; fi`
 }
 
-// verified has the verifier look at "./$n", which is to be a file of the directory.
-// Names in it may be relative to where it lies, as nginx and others read them: so
-// there are links to the other files of the directory meanwhile.
+// verified runs the verifier on "./$n". Programs such as nginx resolve names
+// relative to the file, so it temporarily links the other files of directory
+// next to it.
 //
-// What the verifier prints goes to standard error, where the runner looks for the
-// reason of a failure. It runs as every script does, below / and with the usual umask,
-// and wherever it goes the rest does not follow.
+// The verifier's output goes to standard error, where the runner looks for the
+// cause of a failure. It runs in a subshell, in / and with the usual umask,
+// like any other script.
 func (r replacement) verified(directory sh.Script) sh.Script {
 	if r.verify == "" {
 		return ""

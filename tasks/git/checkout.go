@@ -1,4 +1,4 @@
-// Package git holds the task that checks a repository out.
+// Package git checks out git repositories.
 package git
 
 import (
@@ -17,42 +17,41 @@ import (
 	"github.com/hrun-dev/hrun/tasks/internal/as"
 )
 
-// Checkout wants a directory to hold a version of a repository, by git(1) of
-// the host. What is checked out is a commit, never a branch: HEAD is detached.
+// Checkout ensures that a directory holds a given version of a repository,
+// using git(1) on the host. HEAD is always detached.
 //
-// If Version is a full commit, nobody is asked for it but the directory. If it
-// is a branch or a tag, the probe asks the repository on every run which commit
-// that is; a branch that has moved is a change, and so is a tag that has.
+// If Version is a full commit hash, the probe does not contact the remote. A
+// branch or tag is resolved on every run, and counts as a change if it has
+// moved.
 //
-// The first time all is fetched beside the directory, which then appears at
-// once; later git changes it file by file. A file that git tracks and that was
-// changed on the host is a [DirtyError] unless Force is set. Other files are left
-// alone, including those that git ignores. If the new version has a file of the
-// same name, the task fails, and git says which one to move away. All of that holds
-// for the files of submodules as well, if Submodules is set.
+// The first checkout is staged next to the directory and appears atomically;
+// later updates happen in place. Modified tracked files cause a [DirtyError]
+// unless Force is set. Untracked and ignored files are left alone: if the new
+// version would overwrite one, the task fails and git names it. The same
+// applies to submodules if Submodules is set.
 //
-// Path may be a symbolic link to a directory, if it is one that tasks follow: see
-// package file.
+// Path may be a trusted symbolic link to a directory; see package file.
 //
-// With an http:// address, anyone on the network can change what a branch or a tag
-// is. The task warns of that, unless the address is on the host itself.
+// With an http:// URL, anyone on the network can tamper with a branch or tag.
+// The task warns about this, except for loopback addresses.
 //
-// Git asks nobody for a password. What it needs is for the user to have on the
-// host: a key and a known host in ~/.ssh, or a credential helper. It runs no
-// hooks and no file system monitor, and from 2.35.2 on refuses a repository that
-// belongs to another user, also where hrun came to be root by sudo.
+// git never prompts for a password, so the user needs a key and a known host in
+// ~/.ssh, or a credential helper. Hooks and file system monitors are disabled.
+// git 2.35.2 and later rejects a repository owned by another user, even if hrun
+// became root through sudo.
 type Checkout struct {
-	URL     string // https://, http://, ssh:// and file:// addresses, or user@host:path; shown, so without a password
-	Path    string // absolute; the directory that it lies in must exist
-	Version string // a branch, a tag, or all 40 or 64 digits of a commit
+	URL     string // https://, http://, ssh://, file:// or user@host:path; shown in output, so no password
+	Path    string // absolute; its parent must exist
+	Version string // a branch, a tag, or a full commit hash (40 or 64 digits)
 
-	// User runs git and owns the directory; empty means as whom hrun works.
+	// User runs git and owns the directory; empty means the user that hrun runs
+	// as.
 	User string
 
-	Force      bool          // discard changes of files that git tracks
-	Depth      int           // fetch only so many commits of the history; 0 means all
-	Submodules bool          // check out submodules as well, and theirs
-	Within     time.Duration // for what is fetched; 0 means 10 minutes; at most 24 hours; whole seconds
+	Force      bool          // discard changes to tracked files
+	Depth      int           // number of commits to fetch; 0 means all
+	Submodules bool          // also check out submodules, recursively
+	Within     time.Duration // fetch timeout, in whole seconds; 0 means 10 minutes; at most 24 hours
 }
 
 var (
@@ -60,19 +59,19 @@ var (
 	_ tasks.Sampler = Checkout{}
 )
 
-// ErrNoGit says that git is not installed. An earlier task may be about to do
-// that.
+// ErrNoGit reports that git is not installed. An earlier task may still install
+// it.
 var ErrNoGit = errors.New("git is not installed")
 
-// DirtyError says that files would be lost: files that git tracks and that were
-// changed on the host or, even with Force, files that it does not track.
+// DirtyError reports that a checkout would lose changes to tracked files or,
+// even with Force, untracked files.
 type DirtyError struct {
 	Path  string
-	Files []string // the first of them, as git status --porcelain prints them
+	Files []string // the first few, in git status --porcelain format
 
-	// Untracked says that git does not track the files: each has the name of a
-	// directory that git tracks, or lies in a directory with the name of a file
-	// that it tracks. Files then has only their names.
+	// Untracked means that the files are untracked and block a tracked path: a
+	// file in place of a directory, or vice versa. Files then holds only their
+	// names.
 	Untracked bool
 }
 
@@ -83,14 +82,14 @@ func (e *DirtyError) Error() string {
 	return fmt.Sprintf("%s has changes that would be lost: %s; commit them elsewhere, or use Force", e.Path, strings.Join(e.Files, ", "))
 }
 
-// RemoteError says that the repository could not be asked, or has no such
+// RemoteError reports that the remote is unreachable or does not have the
 // version.
 type RemoteError struct{ URL, Cause string }
 
 func (e *RemoteError) Error() string { return e.URL + ": " + e.Cause }
 
-// UnknownUserError says that the host has no such user. An earlier task may be
-// about to make it.
+// UnknownUserError reports that the user does not exist. An earlier task may
+// still create it.
 type UnknownUserError struct{ User string }
 
 func (e *UnknownUserError) Error() string { return "there is no user " + e.User }
@@ -101,7 +100,7 @@ var (
 	scpForm     = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.-]*@[A-Za-z0-9][A-Za-z0-9.-]*:[^\s]+$`)
 )
 
-// Validate reports an address, a path, a version or a user that cannot be.
+// Validate checks the URL, path, version, user, depth and timeout.
 func (c Checkout) Validate() error {
 	errs := []error{file.CheckPath(c.Path), checkURL(c.URL), as.Check(c.User)}
 	if !versionForm.MatchString(c.Version) || strings.Contains(c.Version, "..") || strings.Contains(c.Version, "//") || strings.HasSuffix(c.Version, "/") || strings.HasSuffix(c.Version, ".lock") {
@@ -138,8 +137,8 @@ func checkURL(address string) error {
 	return fmt.Errorf("%q is not a repository URL: want https://, ssh://, file:/// or user@host:path", address)
 }
 
-// insecure says what is wrong with an address whose server cannot prove who it is, or "".
-// A commit is safe all the same: its name is a digest of its content.
+// insecure returns a warning for an unauthenticated server, or "". A commit
+// hash is safe regardless, since it is a digest of the content.
 func (c Checkout) insecure() string {
 	u, err := url.Parse(c.URL)
 	if err != nil || u.Scheme != "http" || c.pinned() {
@@ -155,8 +154,7 @@ func (c Checkout) String() string { return "git " + c.Path }
 
 func (c Checkout) pinned() bool { return commitForm.MatchString(c.Version) }
 
-// Plan compares the address, the commit, the files that git tracks, and the
-// submodules.
+// Plan compares the URL, commit, tracked files and submodules.
 func (c Checkout) Plan(got string) (change tasks.Change, err error) {
 	if err := c.Validate(); err != nil {
 		return change, err
@@ -192,7 +190,7 @@ func (c Checkout) Plan(got string) (change tasks.Change, err error) {
 	update := c.as(inRepository(c.Path) + c.fetch(ref, want))
 	change.Differ("commit", cmp.Or(s.head, "none"), want, update)
 	if s.head != want {
-		return change, nil // that cures the rest as well
+		return change, nil // the update fixes the rest too
 	}
 	if len(s.dirty) > 0 {
 		change.Differ("files", strings.Join(s.dirty, ", "), "as in the commit", update)
@@ -203,7 +201,7 @@ func (c Checkout) Plan(got string) (change tasks.Change, err error) {
 	return change, nil
 }
 
-// Sample is of a directory that is absent first.
+// Sample simulates a directory that does not exist yet.
 func (c Checkout) Sample() (before, after string) {
 	commit, remote := c.Version, ""
 	if !c.pinned() {

@@ -9,9 +9,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// clone makes the repository beside the path. The directory is the user's from
-// the start, who must be able to get there; but nobody else is let in before it
-// is complete. A mount point cannot be exchanged, and is filled where it is.
+// clone stages the repository next to the path. The user owns it from the start
+// and must be able to reach it, but others are kept out until it is complete. A
+// mount point cannot be replaced, so it is filled in place.
 func (c Checkout) clone(ref, commit string) sh.Script {
 	owner, own := sh.Script(""), sh.Script("")
 	if c.User != "" {
@@ -41,13 +41,12 @@ func (c Checkout) setOrigin() sh.Script {
 	return `{ g config --replace-all remote.origin.url ` + address + ` && g config --replace-all remote.origin.fetch '+refs/heads/*:refs/remotes/origin/*'; }`
 }
 
-// fetch fetches the version and checks the commit out. A server that does not
-// hand out a commit by its name may still have it in a branch.
+// fetch fetches and checks out the commit. If the server does not allow
+// fetching by hash, it fetches all branches and tags.
 //
-// The option --force of git checkout and git submodule update would overwrite
-// files that git does not track: so changes are discarded first. Without it, git
-// submodule update would still overwrite what git ignores: so it is left with the
-// submodules that are new.
+// --force would make git checkout and git submodule update overwrite untracked
+// files, so changes are discarded separately. git submodule update overwrites
+// ignored files even without it, so it only handles new submodules.
 func (c Checkout) fetch(ref, commit string) sh.Script {
 	depth := sh.Script("")
 	if c.Depth > 0 {
@@ -79,15 +78,14 @@ g cat-file -e ` + sh.Word(commit+"^{commit}") + ` 2>/dev/null || { echo ` + sh.W
 ` + discard + `g checkout -q --no-overwrite-ignore --detach ` + sh.Word(commit) + submodules
 }
 
-// move is run in each submodule to check out the commit that is wanted of it, before
-// git goes on to its own submodules.
+// move runs in each submodule to check out its commit before git recurses.
 const move = `[ "$(git rev-parse HEAD)" = "$sha1" ] || {
 	{ git cat-file -e "$sha1^{commit}" 2>/dev/null || git fetch -q; } &&
 	{ git cat-file -e "$sha1^{commit}" 2>/dev/null || git fetch -q origin "$sha1"; } &&
 	git checkout -q --no-overwrite-ignore --detach "$sha1"
 } && git submodule -q sync`
 
-// local is where a ref of the repository goes.
+// local maps a remote ref to its local name.
 func local(ref string) string {
 	const heads = "refs/heads/"
 	if len(ref) > len(heads) && ref[:len(heads)] == heads {
@@ -96,7 +94,7 @@ func local(ref string) string {
 	return ref
 }
 
-// seconds is the bound in whole seconds, rounded up.
+// seconds returns the timeout in seconds, rounded up.
 func (c Checkout) seconds() sh.Script {
 	bound := c.Within
 	if bound == 0 {

@@ -11,10 +11,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// safely makes git ask nobody, run nothing that a repository brings along, and
-// write nothing that it need not. The ssh command takes precedence over what a
-// repository says. SUDO_UID would have git trust what the user who became root
-// has made (git-config(1), safe.directory): only the shell keeps it, for package link.
+// safely stops git from prompting, running code from the repository, and
+// writing unnecessarily. The ssh command overrides the repository's setting.
+// SUDO_UID would make git trust the invoking user's repositories
+// (safe.directory in git-config(1)), so it is unexported, but kept for package
+// link.
 const safely = `export GIT_TERMINAL_PROMPT=0 GIT_SSH_COMMAND='ssh -o BatchMode=yes -o ConnectTimeout=30 -o ServerAliveInterval=15'
 by=${SUDO_UID-}
 unset SUDO_UID SSH_ASKPASS GIT_ASKPASS
@@ -23,21 +24,21 @@ safe='--no-optional-locks -c core.hooksPath=/dev/null -c core.fsmonitor=false -c
 g() { git $safe "$@"; }
 `
 
-// as returns a script of a remedy, run as the user.
+// as wraps an apply script to run as the user.
 func (c Checkout) as(script sh.Script) sh.Script {
 	return as.User(c.User, "echo 'the user no longer exists' >&2; exit 1", safely+script)
 }
 
-// inRepository goes to a repository, and has git not look for one above it.
+// inRepository enters a repository and stops git from searching its parents.
 func inRepository(p string) sh.Script {
 	return link.Enter(p) + ` && GIT_CEILING_DIRECTORIES=$(cd -P .. && pwd -P) && export GIT_CEILING_DIRECTORIES || exit
 `
 }
 
-// Probe prints what is at Path, which commit the branch or tag is, and of the
-// repository the commit, whether its address is URL, and up to ten files that
-// were changed, untracked files that are in the way of restoring those, and
-// submodules that differ. Of the files in submodules it prints the same.
+// Probe prints the type of Path, the commit of the branch or tag, the current
+// commit, and whether the origin matches URL. It lists up to ten each of
+// modified files, untracked files that block restoring them, and submodules
+// that differ. Files in submodules are included.
 func (c Checkout) Probe() sh.Script {
 	remote := sh.Script("")
 	if !c.pinned() {
@@ -99,13 +100,13 @@ if [ -n "$l" ]; then
 fi`
 }
 
-// state is what the probe has seen.
+// state is the parsed probe output.
 type state struct {
-	path       string // where the directory really is
+	path       string // the resolved path of the directory
 	absent     bool
-	refs       map[string]string // of the remote, to commits
-	failed     []string          // why it could not be asked
-	origin     bool              // it has the address
+	refs       map[string]string // remote refs and their commits
+	failed     []string          // errors from querying the remote
+	origin     bool              // the origin matches URL
 	head       string            // empty before the first commit
 	dirty      []string
 	obstacles  []string // files that git does not track, in place of dirty ones

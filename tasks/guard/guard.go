@@ -1,17 +1,15 @@
-// Package guard takes back what a run does to a host for a while, such as to
-// drain it: when the run says so, and also when the run has ended without that,
-// by whatever: an interrupt, a kill, a lost link, a failed task.
+// Package guard rolls back temporary changes to a host, such as draining it.
+// The rollback happens on request, or when the run ends for any reason: an
+// interrupt, a kill, a lost connection or a failed task.
 //
-// A guard is a process on the host itself, detached from the run's shell. It
-// watches the shell, and what the shell was started by, by their ids and start
-// times (proc_pid_stat(5)): sshd's process for the connection, or hrun itself on
-// the operator's machine. So it acts within about a second of the end of the run,
-// also where the shell is still at work: that is ended first, with its process
-// group. It cannot see an end that the host does
-// not: where the network is cut, sshd may keep a dead connection for hours. Then
-// Within is the bound, unless the run reaches the host again, and another shell
-// takes the place of the first. A host that goes down loses its guards: what they
-// would take back must not outlive that.
+// A guard is a detached process on the host. It watches the run's shell and its
+// parents by PID and start time (proc_pid_stat(5)), up to the sshd connection
+// process, or hrun itself on the control node. It reacts within about a second
+// of the end of the run, first killing the shell's process group if that is
+// still busy. During a network partition, sshd may keep a dead connection for
+// hours. The guard then acts after Within, or when the run reconnects and
+// replaces the shell. Guards do not survive a reboot, so neither may the
+// changes that they roll back.
 package guard
 
 import (
@@ -25,37 +23,35 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Guard stands from when it is armed until it has undone what it is for.
+// Guard is a rollback that stays active from when it is armed until it has run.
 type Guard struct {
-	Name string // lower-case letters, digits and dashes, at most 64; one guard a name stands on a host
+	Name string // up to 64 lower-case letters, digits and dashes; unique among a host's active guards
 
-	// Undo takes back what was done, also where nothing of it was done yet, or
-	// all is taken back already. It runs in a shell of its own, with the run's
-	// $hrun_state and none of its other variables. Where it fails it is tried
-	// again, every second for ten minutes. It may be empty.
+	// Undo is an optional script that rolls back the change. It must work even
+	// if the change was never made or is already rolled back. It runs in its
+	// own shell, with $hrun_state but none of the run's other variables. On
+	// failure it is retried every second for ten minutes.
 	Undo sh.Script
 
-	// While is what goes on as long as the guard stands. It is ended by
-	// SIGTERM, with all that it has started, before Undo begins. Where it ends
-	// by itself, the guard stands all the same; where the guard is killed, it is
-	// ended as well. It finds in $dir a directory
-	// that nobody else may read, and that is removed with the guard; what is in it
-	// by the names new, now, process, program and said is the guard's. It may be
-	// empty.
+	// While is an optional script that runs while the guard is active. It and
+	// its children get SIGTERM before Undo starts, or if the guard is killed.
+	// If it exits early, the guard stays active. $dir is a private directory
+	// that is removed with the guard; the names new, now, process, program and
+	// said in it are reserved.
 	While sh.Script
 
-	Within time.Duration // how long the guard stands at most; 0 means 15 minutes; whole seconds, others are rounded up
+	Within time.Duration // maximum lifetime, rounded up to whole seconds; 0 means 15 minutes
 
-	// Dir is where a standing guard keeps what it has to do, readable by its
-	// user alone. It must not outlive a reboot. The default is /run/hrun, and for
-	// whoever may not write there, run in the directory of $hrun_state.
+	// Dir is where an active guard keeps its private state. It must not survive
+	// a reboot. The default is /run/hrun, or $hrun_state/run if /run is not
+	// writable.
 	Dir string
 }
 
 var name = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,63}$`)
 
-// Validate reports a name that is none, a guard with nothing to do and a
-// negative bound.
+// Validate rejects an invalid name, a guard without scripts, and a negative
+// timeout.
 func (g Guard) Validate() error {
 	var errs []error
 	if !name.MatchString(g.Name) {
@@ -70,9 +66,9 @@ func (g Guard) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Arm returns the script that starts the guard, and ends when it stands. It
-// fails where a guard of the name stands already. It must be run by the run's
-// own shell, not by another that a script starts.
+// Arm returns a script that starts the guard and waits until it is active. It
+// fails if a guard with that name already exists. It must run in the run's own
+// shell, not in one started by a script.
 func (g Guard) Arm() sh.Script {
 	return "(\n" + directory(g.Dir, g.Name) + "program=" + sh.Word(string(g.program())) + "\n" + watched + `if [ -e "$dir/program" ]; then echo "${dir##*/} has not been rolled back yet" >&2; exit 1; fi
 (umask 077 && rm -rf "$dir" && mkdir -p "$dir") && printf '%s\n' "$program" >"$dir/new" && mv "$dir/new" "$dir/program" || exit
@@ -85,18 +81,18 @@ done
 )`
 }
 
-// Look returns the script that sets $dir to the directory of a standing guard,
-// and $state to "stands", to "none" where there is no guard, or to "left" where
-// its process is gone and has not undone its work.
+// Look returns a script that sets $dir to the guard's directory, and $state to
+// "stands" if it is active, "none" if there is no guard, or "left" if it exited
+// without rolling back.
 func (g Guard) Look() sh.Script { return directory(g.Dir, g.Name) + state }
 
-// start starts the program, detached from everything that the caller has open,
-// and out of its process group, which the runner may end.
+// start launches the program without the caller's file descriptors and outside
+// its process group, which the runner may kill.
 const start sh.Script = `export hrun_state
 setsid sh "$dir/program" "$dir" $watched </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
 `
 
-// directory sets dir to what the guard of the name keeps, while it stands.
+// directory sets $dir to the named guard's state directory.
 func directory(in, name string) sh.Script {
 	if in != "" {
 		return "dir=" + sh.Word(in+"/"+name) + "\n"

@@ -9,27 +9,25 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Guarded does something to the host for a while: first it arms the guard that
-// takes it back. In a later stage, [Undone] has the guard do so; until then, the
-// task has nothing more to do.
+// Guarded arms a guard and then makes a temporary change. It has nothing more
+// to do until [Undone] triggers the rollback in a later stage.
 type Guarded struct {
 	Guard Guard
-	Title string // in words, e.g. "standby of node1"; empty: the guard's name
+	Title string // task name, e.g. "standby of node1"; empty means the guard's name
 
-	Do sh.Script // what is done; empty: only the guard is armed
+	Do sh.Script // makes the change; empty only arms the guard
 
-	// Only is a read-only script that exits 0 where this is to be done on this
-	// host, and 1 where it is not; any other status means that it could not
-	// look. Empty: it is.
+	// Only is a read-only script that exits 0 if the task applies to this host
+	// and 1 if not; any other status is an error. Empty means that it always
+	// applies.
 	Only sh.Script
 
-	Was, Want string // how the difference is shown; empty: "no" and "yes"
+	Was, Want string // shown in the diff; empty means "no" and "yes"
 }
 
 var _ tasks.Task = Guarded{}
 
-// Validate reports what the guard's own Validate does, and a title of several
-// lines.
+// Validate checks the guard, and that Title is a single line.
 func (g Guarded) Validate() error {
 	if strings.ContainsAny(g.Title, "\n\r") {
 		return fmt.Errorf("title %q must be a single line", g.Title)
@@ -39,8 +37,8 @@ func (g Guarded) Validate() error {
 
 func (g Guarded) String() string { return title(g.Title, g.Guard.Name) }
 
-// Probe prints the state of the guard, as that of [Undone] does, or "elsewhere"
-// where there is none and this is not the host.
+// Probe prints the guard's state like [Undone.Probe], or "elsewhere" if there
+// is no guard and Only excludes the host.
 func (g Guarded) Probe() sh.Script {
 	probe := g.Guard.Look()
 	if g.Only != "" {
@@ -53,7 +51,7 @@ fi
 	return probe + tell
 }
 
-// Plan arms the guard, and does what it is for.
+// Plan arms the guard and makes the change.
 func (g Guarded) Plan(got string) (c tasks.Change, err error) {
 	state, said, _ := strings.Cut(got, "\n")
 	switch state {
@@ -76,5 +74,5 @@ func (g Guarded) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// Sample says that nothing was done on a new host.
+// Sample simulates a host where the guard is not armed yet.
 func (Guarded) Sample() (before, after string) { return "none\n", "stands\n" }

@@ -7,10 +7,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// watched sets watched to the processes whose end is that of the run, each as
-// PID:START: the shell, and what is above it up to the first that only hands
-// its input on: sshd's process of the connection, or hrun. A shell that is
-// busy does not notice that nobody listens any more; these do.
+// watched sets $watched to the PID:START of each process whose exit ends the
+// run: the shell and its ancestors, up to the sshd connection process or hrun.
+// A busy shell does not notice a disconnect, but they do.
 const watched sh.Script = `watched= process=$$
 while [ "$process" -gt 1 ] && read -r stat <"/proc/$process/stat"; do
 	set -- ${stat##*") "}
@@ -22,8 +21,8 @@ done
 [ -n "$watched" ] || exit
 `
 
-// alive defines a function that tells whether all of the processes PID:START
-// that are its arguments run.
+// alive defines a function that checks whether all the given PID:START
+// processes are running.
 const alive sh.Script = `alive() {
 	for process in "$@"; do
 		read -r stat <"/proc/${process%:*}/stat" && runs "${process#*:}" ${stat##*") "} || return
@@ -35,9 +34,8 @@ runs() {
 }
 `
 
-// finish defines a function that ends the process group of the shell PID:START,
-// if that still runs: what it is at would work against the undoing. The runner
-// ends it the same way.
+// finish defines a function that kills the process group of the shell
+// PID:START, as the runner does, so that it cannot interfere with the rollback.
 const finish sh.Script = procgroup.Signal + `finish() {
 	alive "$1" && read -r stat <"/proc/${1%:*}/stat" || return
 	set -- ${stat##*") "}
@@ -51,8 +49,8 @@ const finish sh.Script = procgroup.Signal + `finish() {
 }
 `
 
-// orphaned ends what goes on, which has the guard's process group, when the guard
-// itself was killed.
+// orphaned stops While, which shares the guard's process group, if the guard is
+// killed.
 const orphaned sh.Script = `(
 	read -r guard <"$dir/process"
 	while alive "$guard"; do sleep 1; done
@@ -60,9 +58,8 @@ const orphaned sh.Script = `(
 ) &
 `
 
-// program is what the guard's process carries out. Its arguments are the
-// directory that it keeps, and what it watches. To be asked to end is a reason
-// to undo, like others.
+// program returns the guard's script. Its arguments are its directory and the
+// processes to watch. A termination signal also triggers the rollback.
 func (g Guard) program() sh.Script {
 	program := `dir=$1
 shift
@@ -73,8 +70,8 @@ end=$((${up%.*} + ` + sh.Script(seconds(g.Within, 15*time.Minute)) + `))
 	if g.While != "" {
 		program += sh.Subshell(g.While) + " &\n" + orphaned
 	}
-	// Not before: a subshell that is asked to end while it begins might take the
-	// trap for its own, and never end.
+	// Set the trap only now: a subshell signalled during startup could inherit
+	// it and never exit.
 	program += `trap 'echo >"$dir/now"' HUP INT TERM
 until [ -e "$dir/now" ] || ! alive "$@"; do
 	read -r up rest </proc/uptime && [ "${up%.*}" -lt "$end" ] || break

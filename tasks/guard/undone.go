@@ -9,20 +9,19 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Undone wants no guard of a name to stand: it has the guard do what it is for,
-// now, and waits for that. It ends what a run did for a while; at the beginning
-// of a run, it ends what an earlier one has left because its guard could not.
+// Undone triggers the named guard's rollback and waits for it. Use it to end a
+// temporary change or, at the start of a run, to retry a rollback that an
+// earlier run's guard did not complete.
 type Undone struct {
-	Name   string        // of the guard
-	Title  string        // in words, e.g. "node1 back from standby"; empty: the name, as taken back
-	Within time.Duration // bound of the wait; 0 means 60 s; whole seconds, others are rounded up
-	Dir    string        // as that of the guard
+	Name   string        // the guard's name
+	Title  string        // task name, e.g. "node1 back from standby"; empty means "taken back: NAME"
+	Within time.Duration // timeout, rounded up to whole seconds; 0 means 60 s
+	Dir    string        // see [guard.Guard]
 }
 
 var _ tasks.Task = Undone{}
 
-// Validate reports a name that is none, a title of several lines and a negative
-// bound.
+// Validate rejects an invalid name, a multi-line title and a negative timeout.
 func (u Undone) Validate() error {
 	if strings.ContainsAny(u.Title, "\n\r") {
 		return fmt.Errorf("title %q must be a single line", u.Title)
@@ -39,12 +38,12 @@ func title(title, name string) string {
 	return title
 }
 
-// Probe prints "none" where no such guard stands, "stands", or "left" where its
-// process is gone and it has not undone its work, and what that said last.
+// Probe prints "none", "stands" for an active guard, or "left" and the last
+// output of one that exited without rolling back.
 func (u Undone) Probe() sh.Script { return directory(u.Dir, u.Name) + state + tell }
 
-// state sets state to that of the guard. One that comes to its end meanwhile is
-// none, as is one that was never armed to the end: nothing was done then.
+// state sets $state. A guard that finishes meanwhile counts as none, as does
+// one that was never fully armed, since no change was made.
 const state = alive + `state=none
 if [ -e "$dir/program" ]; then
 	state=left
@@ -56,7 +55,7 @@ fi 2>/dev/null
 const tell sh.Script = `echo "$state"
 if [ "$state" = left ] && [ -s "$dir/said" ]; then cat "$dir/said"; fi`
 
-// Plan has the guard undo its work, unless that is done.
+// Plan triggers the rollback if the guard exists.
 func (u Undone) Plan(got string) (c tasks.Change, err error) {
 	state, said, _ := strings.Cut(got, "\n")
 	switch state {
@@ -74,8 +73,8 @@ func unknown(got string) error {
 	return fmt.Errorf("probe printed %q, want none, stands or left", got)
 }
 
-// release has the guard undo its work, and waits until it has. Where its process
-// is gone, another one carries on, which watches nothing.
+// release triggers the rollback and waits for it. If the guard's process is
+// gone, it starts a new one that watches nothing.
 func (u Undone) release() sh.Script {
 	within := seconds(u.Within, time.Minute)
 	return "(\n" + directory(u.Dir, u.Name) + state + `[ "$state" != none ] || exit 0
@@ -96,5 +95,5 @@ done
 )`
 }
 
-// Sample says that a new host has no guards.
+// Sample simulates a host without guards.
 func (Undone) Sample() (before, after string) { return "none\n", "none\n" }

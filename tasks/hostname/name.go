@@ -1,4 +1,4 @@
-// Package hostname holds the task about a host's name for itself.
+// Package hostname sets the host name.
 package hostname
 
 import (
@@ -12,14 +12,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Name wants the host to call itself by a name, now and after a boot:
-// hostname(5) and what uname(2) says. Programs that run keep the name that
-// they have read.
+// Name sets the host name, both live (uname(2)) and persistently (hostname(5)).
+// Running programs keep the name that they have already read.
 //
 // It does not make the name resolvable: see the package hosts. cloud-init sets
 // the name from its metadata at each boot unless preserve_hostname is set.
 type Name struct {
-	Name string // at most 64 bytes; a full name with dots is possible
+	Name string // at most 64 bytes; may be fully qualified
 	Path string // empty means /etc/hostname
 }
 
@@ -31,7 +30,7 @@ var (
 // form is one or more labels as in RFC 1123, section 2.1.
 var form = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?(\.[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?)*$`)
 
-// Validate reports a name that no host can have, and a bad path.
+// Validate checks the name and the path.
 func (n Name) Validate() error {
 	if len(n.Name) > 64 || !form.MatchString(n.Name) { // HOST_NAME_MAX, gethostname(2)
 		return fmt.Errorf("%q is not a valid host name", n.Name)
@@ -48,7 +47,7 @@ func (n Name) file() file.Content {
 
 func (n Name) String() string { return "hostname " + n.Name }
 
-// Probe prints the live name, and then what the probe of the file prints.
+// Probe prints the live name and the state of the file.
 func (n Name) Probe() sh.Script { return sh.Lines("uname -n", sh.Group(n.file().Probe())) }
 
 // Question implements [tasks.Questioner].
@@ -79,15 +78,15 @@ func (n Name) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// Sample shows a host that has no name yet, uname(2).
+// Sample simulates a host that has no name yet; see uname(2).
 func (n Name) Sample() (before, after string) {
 	none, kept := n.file().Sample()
 	return "(none)\n" + none, n.Name + "\n" + kept
 }
 
-// set tells systemd where it runs, so that its services hear of the new name.
-// Without a message bus hostnamectl(1) fails; the kernel's name is set then,
-// as it is where there is no systemd. Fedora has hostname(1) only if it is installed.
+// set prefers hostnamectl(1), so that systemd services are notified. Without
+// systemd or a message bus, it sets the kernel's name directly. hostname(1) is
+// optional on Fedora.
 func (n Name) set() sh.Script {
 	return "if [ -d /run/systemd/system ] && " +
 		sh.Cmd("hostnamectl", "--static", "--transient", "set-hostname", n.Name) + "; then :; elif command -v hostname >/dev/null; then " +

@@ -1,4 +1,4 @@
-// Package hosts holds the task about a host's own table of names, hosts(5).
+// Package hosts manages entries in hosts(5).
 package hosts
 
 import (
@@ -15,25 +15,23 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Entry wants /etc/hosts to have one line for an address, with exactly these
-// names. The first line of that address becomes it and further ones are
-// removed; if there is none, it is added at the end. Comments and the lines of
-// other addresses stay.
+// Entry ensures that /etc/hosts has one line for an address, with exactly these
+// names. It updates the first line for the address and removes the rest, or
+// appends a line if there is none. Comments and other addresses are kept.
 //
-// Where cloud-init has manage_etc_hosts set it writes the file anew at each
-// boot, from /etc/cloud/templates/hosts.*.tmpl: turn that off, or put the
-// entry there with a second Entry. In a container whose engine mounts the
-// file, it is written in place.
+// With manage_etc_hosts, cloud-init rewrites the file at every boot from
+// /etc/cloud/templates/hosts.*.tmpl: disable that, or add a second Entry for
+// the template. If a container engine mounts the file, it is written in place.
 type Entry struct {
 	Address netip.Addr
 	Names   []string // the first is the canonical one, the others are aliases
 
-	// Exclusive also takes the names off the lines of other addresses of the
-	// same family. Debian gives a machine's own name to 127.0.1.1, which is no
-	// address for its peers.
+	// Exclusive also removes the names from other addresses of the same family.
+	// For example, Debian maps the host name to 127.0.1.1, which peers cannot
+	// use.
 	Exclusive bool
 
-	// Absent wants no line for the address; there are no names then.
+	// Absent removes all lines for the address; Names must be empty.
 	Absent bool
 
 	Path string // empty means /etc/hosts
@@ -44,11 +42,10 @@ var (
 	_ tasks.Sampler = Entry{}
 )
 
-// label is what a name in the file may look like: the letters of a host name
-// (RFC 1123), and the underscore that is met in practice.
+// label matches RFC 1123 host names, plus underscores, which occur in practice.
 var label = regexp.MustCompile(`^[A-Za-z0-9_]([A-Za-z0-9_.-]*[A-Za-z0-9_])?$`)
 
-// Validate reports a missing address, and names that are none.
+// Validate checks the address, names and path.
 func (e Entry) Validate() error {
 	var errs []error
 	if !e.Address.IsValid() {
@@ -88,7 +85,7 @@ func (e Entry) Probe() sh.Script { return e.text().Probe() }
 // Question implements [tasks.Questioner].
 func (e Entry) Question() tasks.Question { return e.text().Question() }
 
-// Plan compares the whole text with what it would be.
+// Plan compares the current content with the edited content.
 func (e Entry) Plan(got string) (tasks.Change, error) {
 	if err := e.Validate(); err != nil {
 		return tasks.Change{}, err
@@ -138,7 +135,7 @@ func (e Entry) rewrite(old string) (string, error) {
 		b.WriteString(e.line(end))
 	}
 	if b.String() == old+"\n" {
-		return old, nil // only the last line feed is missing
+		return old, nil // only the last newline is missing
 	}
 	return b.String(), nil
 }
@@ -147,8 +144,8 @@ func (e Entry) line(remark string) string {
 	return e.Address.String() + " " + strings.Join(e.Names, " ") + remark + "\n"
 }
 
-// remark returns the comment at the end of a line, with the space before it, and
-// the carriage return that lines of Windows end with.
+// remark returns a line's trailing comment, including the space before it and
+// any carriage return.
 func remark(line string) string {
 	line = strings.TrimRight(line, " \t\n")
 	before, comment, ok := strings.Cut(line, "#")
@@ -158,8 +155,8 @@ func remark(line string) string {
 	return before[len(strings.TrimRight(before, " \t")):] + "#" + comment
 }
 
-// without returns another address's line without the names of e; a line that
-// has no other names goes.
+// without removes e's names from another address's line, and drops the line if
+// none remain.
 func (e Entry) without(line string, addr netip.Addr, names []string) string {
 	rest := slices.DeleteFunc(slices.Clone(names), func(n string) bool { return slices.Contains(e.Names, n) })
 	switch len(rest) {

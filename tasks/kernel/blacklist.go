@@ -9,16 +9,15 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Blacklist wants a module not to be loaded, neither now nor ever: by a file
-// /etc/modprobe.d/hrun-blacklist-NAME.conf, modprobe.d(5), that has modprobe(8)
-// fail for it, also where another module needs it. What is in use is not
-// removed, and the task fails. insmod(8), and an initial RAM disk that was made
-// before, do not ask.
+// Blacklist unloads a module and blocks it with
+// /etc/modprobe.d/hrun-blacklist-NAME.conf (modprobe.d(5)), so that modprobe(8)
+// fails even if it is a dependency. The task fails if the module is in use.
+// insmod(8) and existing initial RAM disks ignore the file.
 type Blacklist struct {
-	Module string // its name, e.g. usb_storage
-	Absent bool   // the file must not be there; the module is not loaded for that
+	Module string // e.g. usb_storage
+	Absent bool   // remove the file, without loading the module
 
-	root string // what the paths lie below; empty means /
+	root string // path prefix; empty means /
 }
 
 var (
@@ -26,7 +25,7 @@ var (
 	_ tasks.Sampler = Blacklist{}
 )
 
-// Validate reports a name that no module can have.
+// Validate checks the module name.
 func (b Blacklist) Validate() error { return checkName(b.Module) }
 
 func (b Blacklist) String() string { return "blacklist of module " + b.Module }
@@ -44,14 +43,13 @@ func (b Blacklist) file() file.Part {
 	}.Unless(b.Absent)
 }
 
-// Probe prints how the kernel has the module, and then what the probe of the
-// file prints.
+// Probe prints the state of the module and of the file.
 func (b Blacklist) Probe() sh.Script {
 	return sh.Lines(sh.Group(look(b.root, b.Module)), sh.Group(b.file().Probe()))
 }
 
-// Plan compares the file, and whether the module is loaded. The file comes
-// first: nothing shall load the module again meanwhile.
+// Plan compares the file and the module's state. It writes the file first, so
+// that nothing reloads the module in between.
 func (b Blacklist) Plan(got string) (c tasks.Change, err error) {
 	if err := b.Validate(); err != nil {
 		return c, err
@@ -74,7 +72,7 @@ func (b Blacklist) Plan(got string) (c tasks.Change, err error) {
 	return c, err
 }
 
-// Sample shows a module that may be loaded, and one that may not.
+// Sample simulates an available module that is not blacklisted yet.
 func (b Blacklist) Sample() (before, after string) {
 	none, kept := b.file().Sample()
 	return available + "\n" + none, available + "\n" + kept

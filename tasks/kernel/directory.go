@@ -9,9 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// within plans a file of modprobe.d(5), and before it the directory if that is
-// missing: it comes with kmod, which a container lacks, and with busybox's
-// modprobe there need be none.
+// within plans a modprobe.d(5) file, and creates the directory first if needed.
+// It comes with kmod, which containers and busybox systems may lack.
 func within(f file.Part, absent bool, name, got string) (c tasks.Change, err error) {
 	if got == "missing\n" && !absent {
 		got = "absent\n"

@@ -1,6 +1,6 @@
-// Package kernel holds tasks about the modules of the Linux kernel: which are
-// loaded ([Module]), with which parameters ([Options]), and which must not be
-// ([Blacklist]). For the kernel's parameters of its own see the package sysctl.
+// Package kernel manages Linux kernel modules: loading ([Module]), parameters
+// ([Options]) and blacklisting ([Blacklist]). For kernel parameters, see
+// package sysctl.
 package kernel
 
 import (
@@ -29,10 +29,10 @@ const (
 	loaded    = "loaded"
 	builtIn   = "built in"
 	available = "available" // for this kernel, and not loaded
-	unknown   = "unknown"   // and after it the kernel's release
+	unknown   = "unknown"   // followed by the kernel release
 )
 
-// look returns the script that prints how the kernel below root has a module.
+// look returns a script that prints a module's state.
 func look(root, name string) sh.Script {
 	return "n=" + sh.Word(canonical(name)) + ` r=$(uname -r) && cd ` + sh.Word(root+"/sys/module") + ` || exit
 listed() {
@@ -48,10 +48,10 @@ else
 fi`
 }
 
-// MissingError says that there is no such module for the kernel that runs.
+// MissingError reports that the running kernel has no such module.
 type MissingError struct {
 	Module  string
-	Release string // of the kernel, as uname -r prints it
+	Release string // kernel release, as printed by uname -r
 }
 
 func (e *MissingError) Error() string {

@@ -10,19 +10,19 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Module wants a module to be loaded, now and at boot: by a file
-// /etc/modules-load.d/hrun-NAME.conf, modules-load.d(5). One that is built into
-// the kernel counts as loaded. The module is loaded first: what the kernel
-// refuses is not written.
+// Module loads a kernel module now and at boot, through
+// /etc/modules-load.d/hrun-NAME.conf (modules-load.d(5)). Built-in modules
+// count as loaded. The file is written only after the module has loaded
+// successfully.
 type Module struct {
 	Name string // as in /lib/modules, e.g. br_netfilter; not an alias
 
-	// Absent wants the module not to be loaded now, and not by that file. What
-	// is in use is not removed, and the task fails. Others may load it again,
-	// unless it is a [Blacklist].
+	// Absent unloads the module and removes the file. The task fails if the
+	// module is in use. Use [Blacklist] to stop anything else from loading it
+	// again.
 	Absent bool
 
-	root string // what the paths lie below; empty means /
+	root string // path prefix; empty means /
 }
 
 var (
@@ -30,7 +30,7 @@ var (
 	_ tasks.Sampler = Module{}
 )
 
-// Validate reports a name that no module can have.
+// Validate checks the module name.
 func (m Module) Validate() error { return checkName(m.Name) }
 
 func (m Module) String() string { return "module " + m.Name }
@@ -43,14 +43,13 @@ func (m Module) file() file.Part {
 	return file.Content{Path: m.path(), Body: canonical(m.Name) + "\n", Owner: "root:root"}.Unless(m.Absent)
 }
 
-// Probe prints how the kernel has the module, and then what the probe of the
-// file prints.
+// Probe prints the state of the module and of the file.
 func (m Module) Probe() sh.Script {
 	return sh.Lines(sh.Group(look(m.root, m.Name)), sh.Group(m.file().Probe()))
 }
 
-// Plan compares whether it is loaded, and the file. It returns a
-// [MissingError] if the kernel that runs has no such module to load.
+// Plan compares the module's state and the file. It returns a [MissingError] if
+// the running kernel has no such module to load.
 func (m Module) Plan(got string) (c tasks.Change, err error) {
 	if err := m.Validate(); err != nil {
 		return c, err
@@ -79,7 +78,7 @@ func (m Module) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// Sample shows a kernel that can load the module, and one that has.
+// Sample simulates an available module that is not loaded yet.
 func (m Module) Sample() (before, after string) {
 	none, kept := m.file().Sample()
 	if m.Absent {

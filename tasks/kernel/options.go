@@ -10,17 +10,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Options wants a module to be loaded with parameters: by a file
-// /etc/modprobe.d/hrun-NAME.conf, modprobe.d(5). They do not reach a module
-// that is loaded already, or from an initial RAM disk that was made before, and
-// one that is built in takes them from the kernel's command line only. So the
-// task comes before the [Module].
+// Options sets module parameters in /etc/modprobe.d/hrun-NAME.conf
+// (modprobe.d(5)). Put it before the [Module] task: it does not affect a module
+// that is already loaded, or loaded from an existing initial RAM disk. Built-in
+// modules take parameters only from the kernel command line.
 type Options struct {
-	Module string   // its name, e.g. nf_conntrack
-	Values []string // e.g. "hashsize=16384"; see modinfo(8) for what there is
-	Absent bool     // the file must not be there; Values must be empty
+	Module string   // e.g. nf_conntrack
+	Values []string // e.g. "hashsize=16384"; modinfo(8) lists the parameters
+	Absent bool     // remove the file; Values must be empty
 
-	root string // what the paths lie below; empty means /
+	root string // path prefix; empty means /
 }
 
 var (
@@ -28,8 +27,8 @@ var (
 	_ tasks.Sampler = Options{}
 )
 
-// Validate reports a name that no module can have, and parameters that are
-// missing or not one word each.
+// Validate checks the module name, and that the parameters are present and each
+// a single word.
 func (o Options) Validate() error {
 	errs := []error{checkName(o.Module)}
 	if (len(o.Values) == 0) != o.Absent {
@@ -57,7 +56,7 @@ func (o Options) file() file.Part {
 	}.Unless(o.Absent)
 }
 
-// Probe prints what the probe of the file prints.
+// Probe prints the state of the file.
 func (o Options) Probe() sh.Script { return o.file().Probe() }
 
 // Question implements [tasks.Questioner].
@@ -71,5 +70,5 @@ func (o Options) Plan(got string) (tasks.Change, error) {
 	return within(o.file(), o.Absent, o.path(), got)
 }
 
-// Sample shows no file, and the wanted one.
+// Sample simulates a host without the file.
 func (o Options) Sample() (before, after string) { return o.file().Sample() }

@@ -1,6 +1,5 @@
-// Package locale holds tasks about the languages that programs of a host speak:
-// which locales are there ([Generated]), and which one the system uses
-// ([System]). They are for systems with the GNU C library.
+// Package locale manages the available locales ([Generated]) and the default
+// locale ([System]) on glibc systems.
 package locale
 
 import (
@@ -22,18 +21,18 @@ func checkName(name string) error {
 	return nil
 }
 
-// compiled is the script that puts the locales that programs can use into $l,
-// each on a line of its own, or "none" where there is no locale(1).
+// compiled sets $l to the available locales, one per line, or to "none" if
+// locale(1) is missing.
 const compiled sh.Script = `if ! command -v locale >/dev/null; then l=none; else l=$(locale -a) || exit; fi`
 
-// has is the condition that $l has a locale. The C library looks for the name as
-// it is given, too: before Debian 12, the list has C.UTF-8 and not C.utf8.
+// has tests whether $l contains a locale. Like the C library, it also tries the
+// name verbatim: before Debian 12, the list has C.UTF-8 instead of C.utf8.
 func has(name string) sh.Script {
 	return "printf '%s\\n' \"$l\" | grep -qxF -e " + sh.Word(normal(name)) + " -e " + sh.Word(name)
 }
 
-// normal returns the name as locale -a prints it: with a codeset of lower-case
-// letters and digits, before which goes "iso" if it has only digits.
+// normal returns the name as locale -a prints it: the codeset has only
+// lower-case letters and digits, with an "iso" prefix if it is numeric.
 func normal(name string) string {
 	name, modifier, modified := strings.Cut(name, "@")
 	base, codeset, ok := strings.Cut(name, ".")
@@ -50,14 +49,14 @@ func normal(name string) string {
 	return base
 }
 
-// system returns the script that prints what the host is and is like, by
-// os-release(5), each word after a space.
+// system returns a script that prints ID and ID_LIKE from os-release(5), with a
+// space before each word.
 func system(root string) sh.Script {
 	return "sed -n 's/^ID\\(_LIKE\\)*=/ /p' " + sh.Word(root+"/etc/os-release") + ` 2>/dev/null | tr -d "\n\"'"`
 }
 
-// bringing returns the packages that have the locales, on a system that has them ready
-// made, and nothing for others.
+// bringing returns the packages that provide the locales, or "" if the
+// distribution does not ship them precompiled.
 func bringing(system string, locales ...string) string {
 	ids := strings.Fields(system)
 	switch {

@@ -12,18 +12,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Generated wants locales to be there for programs to use: a line of
-// /etc/locale.gen for each, and what locale-gen(8) makes of it. All of them
-// are made in one run of locale-gen, which takes some seconds for each. Locales
-// that others asked for stay.
+// Generated adds locales to /etc/locale.gen and generates them in one run of
+// locale-gen(8), which takes a few seconds per locale. Other locales are kept.
 //
-// It needs Debian's package locales. With locales-all everything is there, and
-// there is nothing to do. RHEL and openSUSE have packages of ready locales: without
-// them the task fails, and names them.
+// It requires Debian's locales package; with locales-all there is nothing to
+// do. RHEL and openSUSE ship precompiled locales, so there the task fails and
+// names any missing packages.
 type Generated struct {
 	Names []string // as in /usr/share/i18n/SUPPORTED, e.g. de_DE.UTF-8 or de_DE@euro
 
-	root string // what the paths lie below; empty means /
+	root string // path prefix; empty means /
 }
 
 var (
@@ -31,8 +29,7 @@ var (
 	_ tasks.Sampler = Generated{}
 )
 
-// Validate reports names that no locale can have, that come twice, and that
-// there are none.
+// Validate rejects an empty list, and invalid or duplicate names.
 func (g Generated) Validate() error {
 	if len(g.Names) == 0 {
 		return errors.New("there are no locales to generate")
@@ -64,11 +61,11 @@ var charsetUTF8 = regexp.MustCompile(`(?i)\.utf-?8(@.*)?$`)
 
 func (g Generated) text() file.Text { return file.Text{Path: g.root + "/etc/locale.gen", Create: true} }
 
-// Probe prints a line for each locale: its name, "there" or "lacking", and the
-// character set that it has in the list of those that can be made, or nothing.
-// Then it prints "tool" if there is a locale-gen, "no tool" and, if one is lacking, which
-// system that is, or "foreign" if there is not even a locale(1), and what
-// [file.Text.Probe] prints.
+// Probe prints one line per locale: its name, "there" or "lacking", and its
+// character set if it is supported. The next line is "tool" if locale-gen
+// exists, "no tool" if not (with the distribution if a locale is missing), or
+// "foreign" if locale(1) is missing too. The output of [file.Text.Probe]
+// follows.
 func (g Generated) Probe() sh.Script {
 	probe := compiled + "\nlacks= s=" + sh.Word(g.root+"/usr/share/i18n/SUPPORTED") + "\n" +
 		`charset() { if [ -f "$s" ]; then awk -v n="$1" '$1 == n { print $2; exit }' "$s"; fi; }` + "\n"
@@ -81,7 +78,7 @@ func (g Generated) Probe() sh.Script {
 		"\n" + g.text().Probe()
 }
 
-// Plan compares the lines of the file, and the locales that are there.
+// Plan compares the file and the available locales.
 func (g Generated) Plan(got string) (c tasks.Change, err error) {
 	if err := g.Validate(); err != nil {
 		return c, err
@@ -129,8 +126,7 @@ func (g Generated) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// rewrite takes the comment sign off the lines that are wanted, and adds those
-// that are not there.
+// rewrite uncomments or adds the line for each locale.
 func (g Generated) rewrite(old string, charsets []string) string {
 	lines := strings.SplitAfter(old, "\n")
 	for i, name := range g.Names {

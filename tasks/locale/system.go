@@ -13,20 +13,20 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// System wants the locale that sessions and services start with, locale(7). It
-// sets the given variables in /etc/default/locale on Debian, and in
-// /etc/locale.conf, locale.conf(5), where that is not there or only a link, as
-// from Debian 13 on. Other lines stay.
+// System sets the default locale(7) for sessions and services. It edits
+// /etc/default/locale on Debian, and /etc/locale.conf (locale.conf(5)) on other
+// systems or if the former is a link, as in Debian 13 and later. Other lines
+// are kept.
 //
-// Sessions and services that run keep what they started with.
+// Running sessions and services are not affected.
 type System struct {
-	Lang string // LANG: e.g. de_DE.UTF-8 or C.UTF-8; it must be there, see [Generated]
+	Lang string // LANG, e.g. de_DE.UTF-8 or C.UTF-8; must be available, see [Generated]
 
-	// Categories are the locales of single categories where these are not
-	// Lang's, such as "LC_TIME". nil sets none.
+	// Categories overrides Lang for individual categories, such as "LC_TIME".
+	// nil sets none.
 	Categories map[string]string
 
-	root string // what the paths lie below; empty means /
+	root string // path prefix; empty means /
 }
 
 var (
@@ -34,10 +34,10 @@ var (
 	_ tasks.Sampler = System{}
 )
 
-// UnknownError says that a locale is not there to be used.
+// UnknownError reports that a locale is not available.
 type UnknownError struct {
 	Locale  string
-	Package string // that has it, as on RHEL; empty if locales are generated
+	Package string // provides the locale, as on RHEL; empty if locales are generated
 }
 
 func (e *UnknownError) Error() string {
@@ -49,8 +49,8 @@ func (e *UnknownError) Error() string {
 
 var category = regexp.MustCompile(`^LC_[A-Z]+$`)
 
-// Validate reports names that no locale or category can have. LC_ALL is none:
-// it would leave nobody a choice.
+// Validate checks the locale and category names. It rejects LC_ALL, which would
+// override every user's choice.
 func (s System) Validate() error {
 	errs := []error{checkName(s.Lang)}
 	for _, key := range slices.Sorted(maps.Keys(s.Categories)) {
@@ -64,7 +64,7 @@ func (s System) Validate() error {
 
 func (s System) String() string { return "locale " + s.Lang }
 
-// locales returns the different locales that are wanted, in order.
+// locales returns the requested locales, sorted and deduplicated.
 func (s System) locales() []string {
 	all := append(slices.Collect(maps.Values(s.Categories)), s.Lang)
 	slices.Sort(all)
@@ -78,8 +78,8 @@ const (
 	conf   = "/etc/locale.conf"
 )
 
-// Probe prints a line "lacking NAME SYSTEM" for each locale that is not there, then
-// the path of the file, and then what [file.Text.Probe] prints of it.
+// Probe prints "lacking NAME SYSTEM" for each missing locale, the file's path,
+// and the output of [file.Text.Probe].
 func (s System) Probe() sh.Script {
 	probe := compiled + "\n"
 	for _, name := range s.locales() {
@@ -91,8 +91,8 @@ func (s System) Probe() sh.Script {
 		"echo " + debian + "\n" + s.text(debian).Probe() + "\nfi"
 }
 
-// Plan compares the variables. It returns an [UnknownError] for a locale that
-// is not there: programs would complain at every start.
+// Plan compares the variables. It returns an [UnknownError] for a missing
+// locale, which would make programs print warnings at startup.
 func (s System) Plan(got string) (tasks.Change, error) {
 	if err := s.Validate(); err != nil {
 		return tasks.Change{}, err
@@ -108,7 +108,7 @@ func (s System) Plan(got string) (tasks.Change, error) {
 	return s.text(line).Plan(rest, func(old string) (string, error) { return s.rewrite(old), nil })
 }
 
-// rewrite has the text set each variable once.
+// rewrite sets each variable exactly once.
 func (s System) rewrite(old string) string {
 	want := map[string]string{"LANG": s.Lang}
 	maps.Copy(want, s.Categories)
@@ -139,7 +139,7 @@ func (s System) rewrite(old string) string {
 	return b.String()
 }
 
-// Sample shows a Debian 12 that has the locales, and uses none.
+// Sample simulates a Debian 12 host that has the locales but no default.
 func (s System) Sample() (before, after string) {
 	const table = debian + "\nfile 644 0:0 root:root\ntext\n"
 	return table, table + s.rewrite("")

@@ -79,7 +79,7 @@ func sameOptions(a, b string) bool {
 	return slices.Equal(slices.Compact(as), slices.Compact(bs))
 }
 
-// rewrite has the text hold the line once, or no line of the path.
+// rewrite leaves exactly one line for the path, or none for Absent.
 func (m Mount) rewrite(old string) string {
 	want, _ := fields(m.line())
 	done := m.State == Absent
@@ -107,8 +107,8 @@ func (m Mount) rewrite(old string) string {
 	return b.String() + m.line()
 }
 
-// planLine returns the step that edits the table. systemd has made units of the
-// lines and would go by the old ones.
+// planLine returns the step that edits fstab. It reloads systemd, which
+// generates units from the file.
 func (m Mount) planLine(got string) (tasks.Change, error) {
 	if m.State == Ephemeral || m.State == Unmounted {
 		return tasks.Change{}, nil
@@ -135,8 +135,8 @@ func (m Mount) find(table string) []string {
 	return nil
 }
 
-// otherOptions returns the options in the table's line of the path, or nothing
-// if they come to the same for the kernel.
+// otherOptions returns the path's options in fstab, or "" if they are
+// equivalent to the desired ones for the kernel.
 func (m Mount) otherOptions(table string) string {
 	f := m.find(table)
 	if f == nil || sameOptions(strings.Join(choose(strings.Split(unescape(f[3]), ",")).words(false), ","), strings.Join(choose(m.Options).words(false), ",")) {

@@ -13,8 +13,8 @@ import (
 
 const nothing = "nothing"
 
-// planLive returns the steps that mount what is wanted. The options in effect
-// may be old ones, if that is not empty, though the kernel does not show it.
+// planLive returns the steps that mount the file system. old, if set, holds
+// options that may still be in effect although the kernel does not show them.
 func (m Mount) planLive(s state, old string) (c tasks.Change, err error) {
 	if m.waits(s) {
 		return c, nil
@@ -45,8 +45,7 @@ func (m Mount) planLive(s state, old string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// makePlace makes the mount point and what it lies in. No link may lead elsewhere
-// meanwhile.
+// makePlace creates the mount point and its parents, without following links.
 func (m Mount) makePlace() sh.Script {
 	steps := []sh.Script{`cd /`, `d=`}
 	for name := range strings.SplitSeq(m.Path[1:], "/") {
@@ -56,13 +55,13 @@ func (m Mount) makePlace() sh.Script {
 	return sh.Subshell(sh.Lines(steps...))
 }
 
-// rootError says that the root file system is not as wanted. It cannot be
-// unmounted: the kernel would make it read-only instead.
+// rootError reports that the root file system differs. It cannot be unmounted:
+// the kernel would make it read-only instead.
 func rootError(is, want string) error {
 	return fmt.Errorf("the root file system is mounted as %s, not as %s, and changing that needs a reboot; set State to Present to update only /etc/fstab", is, want)
 }
 
-// planOptions mounts anew with other options what is there already.
+// planOptions changes the options of an existing mount.
 func (m Mount) planOptions(s state, old string) (c tasks.Change, err error) {
 	live := s.live[len(s.live)-1]
 	wanted := choose(m.Options)
@@ -71,7 +70,7 @@ func (m Mount) planOptions(s state, old string) (c tasks.Change, err error) {
 	if live.readOnly() && !wanted.set["ro"] {
 		wanted.set["ro"] = has(live.options, "ro")
 	}
-	// The properties of a ZFS are flags, too.
+	// ZFS properties also appear as flags.
 	was, want := wanted.differ(live.options, m.bind() || fuse || live.kind == "zfs")
 	w, n := wanted.differOwn(live)
 	was, want = append(was, w...), append(want, n...)
@@ -90,16 +89,16 @@ func (m Mount) planOptions(s state, old string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// replace mounts what is wanted in place of the topmost. If that fails, it mounts
-// again what was there, and fails as the new mount did.
+// replace swaps the topmost mount for the desired one. On failure, it restores
+// the old mount and exits with the original status.
 func (m Mount) replace(live entry) sh.Script {
 	lost := sh.Cmd("echo", "what was mounted at "+m.Path+" could not be mounted again") + " >&2"
 	return sh.Lines(m.unmount(1), sh.Group(m.mount()+" || {\n\trc=$?\n\t{ "+m.again(live)+"; } >/dev/null 2>&1 || "+lost+"\n\t(exit $rc)\n}"))
 }
 
-// again tries to mount what was there: as the kernel showed it, and as /etc/fstab,
-// which still has the old line, says. The table comes first for FUSE, as the kernel
-// does not know what the program was told.
+// again tries to restore the old mount from the kernel's view of it, or from
+// the still unchanged /etc/fstab. For FUSE it tries fstab first, because the
+// kernel does not know the helper's options.
 func (m Mount) again(live entry) sh.Script {
 	table := sh.Cmd("mount", m.Path)
 	if live.part && live.kind != "btrfs" {
@@ -124,13 +123,13 @@ func (m Mount) again(live entry) sh.Script {
 	return table + " || " + try(kind, append(flags, "allow_other")) + " || " + try(kind, flags)
 }
 
-// waits reports whether systemd mounts the file system as soon as somebody looks
-// at the path, as it does after a boot; until then something of its own is there.
+// waits reports whether a systemd automount is waiting for the first access, as
+// it does after boot.
 func (m Mount) waits(s state) bool {
 	return has(m.Options, "x-systemd.automount") && len(s.live) > 0 && s.live[len(s.live)-1].kind == "autofs"
 }
 
-// fits reports whether the topmost of what is mounted is what is wanted.
+// fits reports whether the topmost mount is the desired one.
 func (m Mount) fits(s state) bool {
 	live := s.live[len(s.live)-1]
 	if m.bind() {
@@ -144,9 +143,9 @@ func (m Mount) fits(s state) bool {
 	case !s.helper || disk && (kind || !strings.HasPrefix(s.source, "/")):
 		return false
 	}
-	// The program has mounted another type, or from another source, than it was
-	// told: only the table says what it was told, but for the directory of a server,
-	// and for a file system that comes from none.
+	// The mount helper changed the type or source, so only fstab records what
+	// was requested. The exceptions are the remote directory, and file systems
+	// that are clearly local.
 	is, remote := directory(live.source)
 	want, ofServer := directory(m.Source)
 	other := remote && ofServer && is != want
@@ -169,8 +168,7 @@ func directory(source string) (dir string, ok bool) {
 	return strings.TrimPrefix(source[i+1:], "/"), i > 0 && source[0] != '/'
 }
 
-// served reports whether a server or a program has what is in a file system of this
-// type, as the kernel shows it.
+// served reports whether kind is a network or FUSE file system.
 func served(kind string) bool {
 	return strings.HasPrefix(kind, "fuse") || has([]string{"nfs", "nfs4", "cifs", "smb3"}, kind)
 }
@@ -189,9 +187,8 @@ func (m Mount) fitsKind(live string) bool {
 	}
 }
 
-// fitsSource reports whether the source that was found for the wanted one is
-// the source of what is mounted. If the kernel mounted the root file system without an
-// initrd, its source is /dev/root, whatever the device.
+// fitsSource reports whether the resolved source matches the live mount.
+// Without an initrd, the root file system's source is always /dev/root.
 func (m Mount) fitsSource(source string, live entry) bool {
 	switch {
 	case source == "unknown", live.real == "" && live.source == "/dev/root":
@@ -209,8 +206,8 @@ func (m Mount) shown() string {
 	return m.kind() + " from " + m.Source
 }
 
-// mount gives the flags of a bind mount in a second call: the kernel, and the
-// mount of busybox, take none in the first.
+// mount sets a bind mount's flags in a second call, because the kernel and
+// busybox mount ignore them in the first.
 func (m Mount) mount() sh.Script {
 	wanted := choose(m.Options)
 	words := wanted.words(false)
@@ -232,9 +229,9 @@ func (m Mount) mount() sh.Script {
 	return sh.Cmd("mount", append(argv, m.Source, m.Path)...)
 }
 
-// remount names source and path, so that mount(8) takes no options from
-// /etc/fstab, where the old ones are. Of a bind mount it turns no flag off but
-// those that the old options had: the others are inherited.
+// remount passes both source and path, so that mount(8) ignores the old options
+// in /etc/fstab. For a bind mount it clears only flags from the old options,
+// since the rest are inherited.
 func (m Mount) remount(wanted choice, old string) sh.Script {
 	how := []string{"remount"}
 	if m.bind() {
@@ -250,7 +247,7 @@ func (m Mount) remount(wanted choice, old string) sh.Script {
 // entry is one file system that is mounted at the path.
 type entry struct {
 	kind, source string
-	real         string   // the device or the image that it is on, if it is on one
+	real         string   // the backing device or image, if any
 	options      []string // of the mount, and of the file system
 	part         bool     // only a directory of the file system is mounted
 }
@@ -261,19 +258,19 @@ func (e entry) readOnly() bool {
 	return has([]string{"cramfs", "erofs", "iso9660", "romfs", "squashfs"}, e.kind) || e.kind == "overlay" && !upper
 }
 
-// state is what the probe has seen.
+// state is the parsed probe output.
 type state struct {
-	source string  // the real name of the wanted source; empty if it is not there
+	source string  // the resolved source; empty if it does not exist
 	helper bool    // a program such as mount.glusterfs mounts the wanted type
 	live   []entry // what is mounted at the path, the topmost last
 	bound  bool    // the source and the path are the same directory
 	place  string  // what is at the path if nothing is mounted there
 	fstab  string
 
-	lacking bool // such a program is needed, and is not there
+	lacking bool // a required mount helper is missing
 }
 
-// shown says what is mounted, for a person.
+// shown describes the current mount for display.
 func (s state) shown() string {
 	if len(s.live) == 0 {
 		return nothing
@@ -282,7 +279,7 @@ func (s state) shown() string {
 	return top.kind + " from " + cmp.Or(top.real, top.source)
 }
 
-// parse reads what the probe has printed.
+// parse parses the probe output.
 func (m Mount) parse(got string) (s state, err error) {
 	for {
 		line, rest, ok := strings.Cut(got, "\n")

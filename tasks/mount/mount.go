@@ -1,5 +1,4 @@
-// Package mount holds the task about mounted file systems and their lines in
-// fstab(5).
+// Package mount manages mounts and their fstab(5) entries.
 package mount
 
 import (
@@ -12,74 +11,70 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// State says where a file system is to be mounted: now, at boot, or both.
+// State selects when a file system is mounted: now, at boot, or both.
 type State int
 
-// What is wanted of the kernel, and of /etc/fstab.
+// The values of State.
 const (
 	Mounted   State = iota // mounted now, and a line in /etc/fstab
-	Present                // a line in /etc/fstab; now is left alone
+	Present                // a line in /etc/fstab; the live mount is left alone
 	Ephemeral              // mounted now; /etc/fstab is left alone
 	Unmounted              // nothing is mounted at Path now; /etc/fstab is left alone
 	Absent                 // nothing is mounted at Path now, and no line in /etc/fstab
 )
 
-// Mount wants a file system to be mounted at a path, or not to be.
+// Mount ensures that a file system is mounted, or not mounted, at a path.
 //
-// The mount point is made where it is missing, and is never removed. What is
-// mounted at Path from another source, or as another type, is unmounted first;
-// nothing is unmounted by force, so what is in use fails the task. If the new mount
-// then fails, what was there is mounted again. The root file
-// system is never unmounted: one that is not as wanted is an error, and with
-// Present the next boot brings what the line says. The live state comes before
-// the line: what the kernel refuses is not written.
+// The mount point is created if missing, and never removed. A mount with a
+// different source or type is unmounted first, and restored if the new mount
+// fails. Unmounts are never forced, so a busy file system fails the task. The
+// root file system is never unmounted: a mismatch is an error, so use Present
+// and reboot. /etc/fstab is written only after the kernel has accepted the
+// mount.
 //
-// For some types mount(8) runs a program, mount.TYPE, which may mount another type
-// from another source, such as fuse.glusterfs for glusterfs. Of HOST:/DIR, DIR is
-// compared. If type or source cannot be compared, /etc/fstab says whether what is
-// mounted is what is wanted; with Ephemeral, whatever comes from a server or a
-// program is taken to be that, and nothing else.
+// For some types, mount(8) runs a helper, mount.TYPE, which may report a
+// different type or source, such as fuse.glusterfs for glusterfs. For
+// HOST:/DIR, only DIR is then compared. If the type or source cannot be
+// compared, the task relies on /etc/fstab; with Ephemeral, it accepts any
+// network or FUSE mount.
 //
-// Options are compared as a set. Of what the kernel shows, the flags that every
-// file system has (ro, noexec, nosuid, nodev, noatime, nodiratime, sync,
-// dirsync, nosymfollow) must be as wanted; for a bind mount, FUSE and ZFS only
-// those that Options name, as they have the others from elsewhere. What can only be
-// read, such as an ISO image, need not have ro. Of the rest,
-// which each file system shows in its own way or not at all, only the size of a
-// tmpfs, the subvolume of a btrfs and the directories of an overlay are compared.
+// Options are compared as a set. The generic flags (ro, noexec, nosuid, nodev,
+// noatime, nodiratime, sync, dirsync, nosymfollow) must match the live mount.
+// For bind mounts, FUSE and ZFS, which inherit flags, only those in Options are
+// compared. Inherently read-only file systems, such as ISO images, do not need
+// ro. The kernel reports other options inconsistently, so only the tmpfs size,
+// btrfs subvolume and overlay directories are compared.
 //
-// Another set of options in /etc/fstab is taken as one that is in effect still:
-// the file system is remounted with the wanted ones. It is unmounted first if a remount
-// would ignore them, such as another subvolume or owner; but a tmpfs would
-// lose its files, and keeps mode and owner until the next boot.
+// If /etc/fstab has different options, they are assumed to be in effect, and
+// the file system is remounted. It is unmounted first if a remount would ignore
+// the change, as with a subvolume or owner. A tmpfs would lose its files, so it
+// keeps its mode and owner until the next boot.
 //
-// With the option x-systemd.automount, systemd.mount(5), it suffices that systemd
-// waits for the first look at Path, as it does after a boot.
+// With x-systemd.automount (systemd.mount(5)), an automount that is waiting for
+// its first access counts as mounted.
 //
-// The line at the first match of Path in /etc/fstab becomes the wanted one,
-// further ones of that path go, all others stay. systemd is told to read it
-// again.
+// The task updates the first line for Path in /etc/fstab, removes any
+// duplicates, and reloads systemd. Other lines are kept.
 type Mount struct {
-	// Source is what is mounted: a device, UUID=..., LABEL=..., PARTUUID=...,
-	// PARTLABEL=..., a directory for a bind mount, HOST:/DIR, or a word such
-	// as tmpfs. It is not needed for Unmounted and Absent. Where the host has
-	// no /dev/disk, whatever device is mounted is taken to be the one with
-	// that UUID or label.
+	// Source is a device, UUID=..., LABEL=..., PARTUUID=..., PARTLABEL=..., a
+	// directory for a bind mount, HOST:/DIR, or a name such as tmpfs. It is
+	// optional for Unmounted and Absent. If the host has no /dev/disk, any
+	// mounted device is assumed to match a UUID or label.
 	Source string
 
 	Path string // absolute, without symbolic links
 	Type string // e.g. ext4; empty means "none" for a bind mount, otherwise "auto"
 
-	// Options are as in fstab(5), one each, e.g. "noatime", "size=64m", "bind".
-	// nil means "defaults".
+	// Options holds one fstab(5) option per element, such as "noatime",
+	// "size=64m" or "bind". nil means "defaults".
 	Options []string
 
-	Dump int // the fifth field of the line: 1 if dump(8) saves it
-	Pass int // the sixth field: when fsck(8) checks it at boot, 0 for never
+	Dump int // fifth fstab field: 1 to include it in dump(8)
+	Pass int // sixth fstab field: fsck(8) order at boot; 0 means never
 
 	State State
 
-	root string // what /etc, /proc, /run and /sys lie below; empty means /
+	root string // prefix for /etc, /proc, /run and /sys; empty means /
 }
 
 var (
@@ -87,8 +82,8 @@ var (
 	_ tasks.Sampler = Mount{}
 )
 
-// Validate reports a bad path, options and fields that cannot stand in a line,
-// and what a state does not go with.
+// Validate rejects an invalid path, values that fstab cannot hold, and fields
+// that conflict with State.
 func (m Mount) Validate() error {
 	var errs []error
 	if m.Path != "/" {
@@ -122,13 +117,13 @@ func (m Mount) Validate() error {
 
 func (m Mount) String() string { return "mount " + m.Path }
 
-// wanted reports whether the task wants something to be there at all.
+// wanted reports whether the task adds a mount or fstab entry.
 func (m Mount) wanted() bool { return m.State <= Ephemeral }
 
-// bind reports whether a part of the tree is mounted a second time.
+// bind reports whether this is a bind mount.
 func (m Mount) bind() bool { return has(m.Options, "bind") || has(m.Options, "rbind") }
 
-// kind returns the type as it stands in a line.
+// kind returns the fstab type field.
 func (m Mount) kind() string {
 	switch {
 	case m.Type != "":

@@ -16,21 +16,21 @@ var flags = [][2]string{
 	{"noatime", "relatime"}, {"nodiratime", "diratime"}, {"dirsync", ""}, {"nosymfollow", "symfollow"},
 }
 
-// implied are the flags that come with options for the commands alone.
+// implied maps userspace options to the flags that they imply.
 var implied = map[string][]string{
 	"user": {"nosuid", "nodev", "noexec"}, "users": {"nosuid", "nodev", "noexec"},
 	"owner": {"nosuid", "nodev"}, "group": {"nosuid", "nodev"},
 }
 
-// forCommands are the options that the kernel never hears of.
+// forCommands lists the options that are not passed to the kernel.
 var forCommands = []string{
 	"defaults", "auto", "noauto", "user", "nouser", "users", "owner", "group", "nofail", "_netdev", "bind", "rbind",
 }
 
-// choice is what a set of options comes to.
+// choice is a parsed set of options.
 type choice struct {
-	set   map[string]bool // flags that are named, and whether they are to be on
-	other []string        // what the file system understands, in order
+	set   map[string]bool // explicitly set or cleared flags
+	other []string        // file-system-specific options, in order
 }
 
 // choose reads the options in order, as a later one wins.
@@ -56,9 +56,8 @@ func choose(options []string) choice {
 	return c
 }
 
-// words returns the options for mount(8): the flags that are on, those that are
-// named to be off, or with all every other flag, by the words for their
-// opposite, and the rest.
+// words returns the options for mount(8): enabled flags, the opposites of
+// cleared flags (of every other flag if all is set), and the remaining options.
 func (c choice) words(all bool) []string {
 	var words []string
 	for _, f := range flags {
@@ -75,7 +74,7 @@ func (c choice) words(all bool) []string {
 	return append(words, c.other...)
 }
 
-// flags returns those that are on.
+// flags returns the enabled flags.
 func (c choice) flags() (on []string) {
 	for _, f := range flags {
 		if c.set[f[0]] {
@@ -85,8 +84,8 @@ func (c choice) flags() (on []string) {
 	return on
 }
 
-// differ returns the flags that are otherwise than wanted, as they are and as
-// they should be. With named it leaves out those that nobody has named.
+// differ returns the current and desired values of flags that differ. If named
+// is set, it compares only explicit flags.
 func (c choice) differ(live []string, named bool) (was, want []string) {
 	for _, f := range flags {
 		on, mentioned := c.set[f[0]]
@@ -106,9 +105,8 @@ func (c choice) differ(live []string, named bool) (was, want []string) {
 	return was, want
 }
 
-// differOwn does the same for what some file systems have of their own: the size
-// of a tmpfs, which cannot be given another mode or owner once it is mounted, the
-// subvolume of a btrfs, and the directories of an overlay.
+// differOwn is like differ for the tmpfs size, btrfs subvolume and overlay
+// directories. A mounted tmpfs cannot change its mode or owner.
 func (c choice) differOwn(live entry) (was, want []string) {
 	same := map[string]func(want, is string) bool{}
 	switch live.kind {
@@ -134,10 +132,9 @@ func (c choice) differOwn(live entry) (was, want []string) {
 // once are the options that most file systems ignore in a remount.
 var once = []string{"uid", "gid", "umask", "fmask", "dmask", "lowerdir", "upperdir", "workdir"}
 
-// needsUnmount reports whether a file system of that kind must be unmounted to get
-// these options instead of the old ones, those in the table. The subvolume of a
-// btrfs is among what differs from the live options, unless none is named. A tmpfs
-// would lose what is in it.
+// needsUnmount reports whether changing from the old fstab options requires an
+// unmount. A named btrfs subvolume that changed is already in differ. A tmpfs
+// is never unmounted, because it would lose its contents.
 func (c choice) needsUnmount(kind string, differ []string, old string) bool {
 	was := choose(strings.Split(old, ","))
 	changed := func(key string) bool { return c.value(key) != was.value(key) }
@@ -162,9 +159,8 @@ func (c choice) value(key string) (value string) {
 	return value
 }
 
-// sameSize reports whether the kernel, which rounds up to whole pages of at
-// most 64 KiB, may have made one size of the other. A share of the memory
-// cannot be judged.
+// sameSize reports whether the sizes match, allowing for rounding to pages of
+// up to 64 KiB. Percentages cannot be compared and always match.
 func sameSize(want, is string) bool {
 	if strings.HasSuffix(want, "%") {
 		return true

@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// tags are where udev keeps links to devices by what a source can name.
+// tags maps source tags to udev's link directories.
 var tags = [][2]string{
 	{"UUID=", "by-uuid"}, {"LABEL=", "by-label"}, {"PARTUUID=", "by-partuuid"}, {"PARTLABEL=", "by-partlabel"},
 }
@@ -35,9 +35,9 @@ func (m Mount) device() (path string, tagged bool) {
 //	bound                            if that is the wanted directory
 //	place KIND                       what is there if nothing is mounted
 //
-// and then what [file.Text.Probe] prints of /etc/fstab. A path at which
-// something is mounted is not looked at, as a server may be away; only a bind
-// mount has to be. Of the devices of one btrfs, any stands for all.
+// followed by the output of [file.Text.Probe] for /etc/fstab. Except for bind
+// mounts, it does not access a mounted path, whose server may be down. Any
+// device of a btrfs file system matches the others.
 func (m Mount) Probe() sh.Script {
 	probe := "p=" + sh.Word(m.Path) + " e=" + sh.Word(escape(m.Path)) + " s=\n" +
 		m.probeSource() + "\n" + m.probeHelper() +
@@ -101,9 +101,9 @@ func (m Mount) probeSource() sh.Script {
 	return "if [ -e " + d + " ]; then s=$(readlink -f " + d + ") && printf 'source %s\\n' \"$s\" || exit; else " + none + "; fi"
 }
 
-// probeHelper looks for the mount helper of the file system's type. Those of nfs and cifs
-// leave type and source as they are. Of nfs, glusterfs, efs and fuse the kernel knows too
-// little to do without; the mount of busybox can mount nfs.
+// probeHelper looks for the type's mount helper. The nfs and cifs helpers keep
+// the type and source. nfs, glusterfs, efs and fuse require a helper, except
+// that busybox mount supports nfs itself.
 func (m Mount) probeHelper() sh.Script {
 	if !m.wanted() || has([]string{"auto", "none", "cifs", "smb3"}, m.kind()) {
 		return ""
@@ -117,7 +117,7 @@ func (m Mount) probeHelper() sh.Script {
 	if nfs {
 		found = ":"
 	}
-	alone := slices.ContainsFunc(m.Options, func(o string) bool { return strings.HasPrefix(o, "addr=") }) // the kernel needs no name resolved
+	alone := slices.ContainsFunc(m.Options, func(o string) bool { return strings.HasPrefix(o, "addr=") }) // no name resolution needed
 	if nfs && !alone || has([]string{"glusterfs", "efs"}, m.kind()) || strings.HasPrefix(m.kind(), "fuse") {
 		lacking = `; else case $(readlink -f "$(command -v mount)") in */busybox*) ;; *) echo lacking ;; esac`
 	}

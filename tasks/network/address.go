@@ -10,20 +10,20 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Address wants an interface to have an address now, or not to have it. Other
-// addresses of the interface stay. One that is there with another prefix length
-// is taken away, and with it the routes that the kernel has made for it: for
-// IPv4 after the wanted one is there, for IPv6 before, as there is one only.
+// Address adds an address to an interface or removes it, leaving other
+// addresses alone. If it exists with a different prefix length, the old entry
+// and its kernel routes are removed: after adding the new one for IPv4, and
+// before for IPv6, which allows only one.
 //
-// The interface itself must exist, and is not brought up. The address lasts until the
-// next boot. NetworkManager takes it away the next time it activates the connection
-// (nmcli con up): to keep it, add it to the connection, too.
+// The interface must exist, and is not brought up. The address lasts until the
+// next boot, or until NetworkManager reactivates the connection (nmcli con up);
+// add it to the connection as well to keep it.
 type Address struct {
 	Device string       // e.g. eth0
-	Prefix netip.Prefix // the address and the length of its network, e.g. 192.168.4.2/27
+	Prefix netip.Prefix // address and prefix length, e.g. 192.168.4.2/27
 
-	// Absent wants the address not to be there, whatever its prefix length. An
-	// interface that does not exist has none.
+	// Absent removes the address, regardless of its prefix length. A missing
+	// interface satisfies it.
 	Absent bool
 }
 
@@ -32,7 +32,7 @@ var (
 	_ tasks.Sampler = Address{}
 )
 
-// Validate reports a name that no interface can have, and a missing address.
+// Validate checks the interface name and the address.
 func (a Address) Validate() error {
 	err := checkDevice(a.Device)
 	if ip := a.Prefix.Addr(); !a.Prefix.IsValid() || ip.IsUnspecified() || ip.Is4In6() || ip.Is6() && ip.IsMulticast() {
@@ -45,12 +45,12 @@ func (a Address) String() string {
 	return fmt.Sprintf("address %s on %s", a.Prefix.Addr(), a.Device)
 }
 
-// Probe prints "interface", or "none" if it does not exist, and then the address as
-// the interface has it, with its prefix length. For Absent it also prints "connected",
-// the peer's address, the host's own and the way back; "pinned" and a way back that the
-// kernel removes with the address; and, if the way back begins at the interface, "near"
-// and each other address of that. In many clouds a host has a route to its gateway
-// alone, which stays as well.
+// Probe prints "interface", or "none" if it is missing, and the address with
+// its current prefix length. For Absent it also prints "connected" with the
+// peer address, local address and return route; "pinned" for return routes that
+// depend on the address; and, if the return route uses the interface, "near"
+// for its other addresses. That includes host routes to the gateway, which are
+// common in clouds and survive the removal.
 func (a Address) Probe() sh.Script {
 	f := sh.Script(family(a.Prefix.Addr()))
 	address := sh.Word(a.Prefix.Addr().String())
@@ -89,9 +89,9 @@ echo "$found"
 fi`
 }
 
-// Plan compares the address and the length of its prefix. It returns a
-// [ConnectedError] rather than take away what the run has come in by, or the way back
-// to where it has come from.
+// Plan compares the address and prefix length. It returns a [ConnectedError]
+// instead of removing an address that the run's connection or its return route
+// depends on.
 func (a Address) Plan(got string) (c tasks.Change, err error) {
 	if err := a.Validate(); err != nil {
 		return c, err

@@ -10,8 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// ConnectedError says that the run itself has come in by what is to be taken
-// away.
+// ConnectedError reports that a removal would break the run's own connection.
 type ConnectedError struct {
 	What string // e.g. "address 192.168.4.2/27 on eth0"
 	Peer netip.Addr
@@ -24,9 +23,9 @@ func (e *ConnectedError) Error() string {
 // findConnection sets $1 to the peer's address and $3 to this host's own.
 const findConnection sh.Script = sshconnection.Find
 
-// findBack sets $b to the route back to the peer, in the words of ip-route(8), if the
-// peer has an address of the family, which is an option of ip(8). The kernel has many
-// words for there being no route. It comes after findConnection.
+// findBack sets $b to the return route to the peer, in ip-route(8) format, if
+// the peer is in family (an ip(8) option). The kernel reports a missing route
+// with many different errors. It must follow findConnection.
 func findBack(family sh.Script) sh.Script {
 	return `b=
 case ${1-} in
@@ -43,23 +42,23 @@ esac
 `
 }
 
-// address reads one of the two, without the interface of a link-local one.
+// address parses an address, dropping any link-local zone.
 func address(word string) netip.Addr {
 	word, _, _ = strings.Cut(word, "%")
 	a, _ := netip.ParseAddr(word)
 	return a.Unmap()
 }
 
-// connection is what the run has come in by.
+// connection describes the run's SSH connection.
 type connection struct {
 	peer, own netip.Addr
-	back      hop      // the way to the peer
-	pinned    []hop    // ways to the peer that go with the address in question
-	near      []string // other addresses that its interface has or reaches, with the length of their networks
+	back      hop      // the route to the peer
+	pinned    []hop    // routes to the peer that depend on the address
+	near      []string // other prefixes that the interface has or reaches
 }
 
-// needs reports whether the way back goes with these addresses of the interface: because
-// it is bound to them, or because only their network has the gateway, or the peer.
+// needs reports whether the return route depends on these addresses, because it
+// is bound to them or only their network reaches the next hop.
 func (c connection) needs(device string, addresses []string) bool {
 	next := c.back.via
 	if !next.IsValid() {
@@ -75,7 +74,7 @@ func (c connection) needs(device string, addresses []string) bool {
 
 const absent = "absent"
 
-// shown returns what is there as a plan shows it.
+// shown formats the current values for the diff.
 func shown(there []string) string {
 	if len(there) == 0 {
 		return absent
@@ -91,8 +90,8 @@ func family(a netip.Addr) string {
 	return "-6"
 }
 
-// checkDevice reports what the kernel does not take as the name of an
-// interface: dev_valid_name in its source.
+// checkDevice validates an interface name, following the kernel's
+// dev_valid_name.
 func checkDevice(name string) error {
 	bad := func(r rune) bool { return r <= ' ' || r == 0x7f || r == '/' || r == ':' || r == '@' }
 	if name == "" || len(name) > 15 || name == "." || name == ".." || strings.HasPrefix(name, "-") || strings.ContainsFunc(name, bad) {

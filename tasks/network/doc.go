@@ -1,15 +1,14 @@
-// Package network holds tasks about the addresses of a host's interfaces
-// ([Address]) and its routes ([Route]), as the kernel has them now.
+// Package network manages a host's live interface addresses ([Address]) and
+// routes ([Route]).
 //
-// What they set is gone after a boot. Whatever configures the network of the
-// host at boot has a file for that, which a task of the package file can write:
-// a snippet in /etc/network/interfaces.d for ifupdown, a .network file in
-// /etc/systemd/network for systemd-networkd. Where such a program runs, it may
-// also take away what it does not know.
+// Changes do not survive a reboot. To persist them, use package file to
+// configure the host's network manager: /etc/network/interfaces.d for ifupdown,
+// or a .network file in /etc/systemd/network for systemd-networkd. A running
+// network manager may also remove settings that it does not know.
 //
-// The absent forms refuse to take away the address that the run itself has come
-// in by, or the route back to where it has come from; see [ConnectedError]. Any
-// other change can still cut a host off.
+// With Absent, the tasks refuse to remove the address or return route of the
+// run's own connection; see [ConnectedError]. Any other change can still make a
+// host unreachable.
 //
-// They need ip(8), of iproute2 or of busybox.
+// They need ip(8) from iproute2 or busybox.
 package network

@@ -9,9 +9,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Probe prints "routes", then for Absent "connected", the peer's address and
-// the way back to it, and then the routes to the network in the words of
-// ip-route(8). The time that a route still has to live is left out.
+// Probe prints "routes"; for Absent, "connected" with the peer address and
+// return route; and the routes to the network in ip-route(8) format, without
+// expiry times.
 func (r Route) Probe() sh.Script {
 	f := sh.Script(family(r.To.Addr()))
 	probe := sh.Script("echo routes\n")
@@ -19,7 +19,7 @@ func (r Route) Probe() sh.Script {
 		probe += findConnection + findBack(f) + `if [ -n "$b" ]; then printf 'connected %s\n' "$b"; fi
 `
 	}
-	// iproute2 fails where a table is empty, and busybox does not.
+	// iproute2 fails on an empty table, but busybox does not.
 	return probe + "l=$(ip " + f + " route show table " + sh.Script(strconv.FormatUint(uint64(r.table()), 10)) +
 		" exact " + sh.Word(r.To.String()) + ` 2>&1)
 rc=$?
@@ -42,7 +42,7 @@ type hop struct {
 	metric uint32
 }
 
-// String is in the words of ip-route(8).
+// String uses ip-route(8) syntax.
 func (h hop) String() string {
 	var words []string
 	if h.kind != "unicast" {
@@ -60,16 +60,16 @@ func (h hop) String() string {
 	return strings.Join(words, " ")
 }
 
-// matches reports whether an absent route may mean this one.
+// matches reports whether the absent route r selects this hop.
 func (h hop) matches(r Route) bool {
 	return (r.Metric == 0 || h.metric == r.Metric) && (!r.Via.IsValid() || h.via == r.Via) && (r.Device == "" || h.device == r.Device)
 }
 
-// seen is what the probe has seen.
+// seen is the parsed probe output.
 type seen struct {
 	routes []hop
-	peer   netip.Addr // where the run has come from, if it came by SSH
-	back   hop        // the way there
+	peer   netip.Addr // the SSH client's address, if any
+	back   hop        // the route to the peer
 }
 
 func (r Route) parse(got string) (s seen, err error) {

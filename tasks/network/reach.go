@@ -2,8 +2,9 @@ package network
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
-// reach returns the script that fails if the kernel would refuse the route: because the
-// interface is missing or down, or the gateway is on no network that the host itself is on.
+// reach returns a script that fails if the kernel would reject the route,
+// because the interface is missing or down or the gateway is not directly
+// reachable.
 func (r Route) reach() sh.Script {
 	f := sh.Script(family(r.To.Addr()))
 	s := "d=" + sh.Word(r.Device)
@@ -18,7 +19,7 @@ esac`
 	if !r.Via.IsValid() {
 		return s
 	}
-	own := sh.Script("broadcast") // what the kernel refuses, though the network is there
+	own := sh.Script("broadcast") // rejected as a gateway even on a connected network
 	if f == "-6" {
 		own = "local"
 	}

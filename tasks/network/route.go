@@ -11,23 +11,22 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Route wants the kernel to have a route now, or not to have it. A route to the
-// same network, with the same metric, in the same table is replaced in one
-// step; others stay. It lasts until the next boot, or until NetworkManager activates the
-// connection again: to keep it, add it to the connection, too.
+// Route adds or removes a kernel route. It atomically replaces a route with the
+// same network, metric and table, and leaves others alone. The route lasts
+// until the next boot, or until NetworkManager reactivates the connection; add
+// it to the connection as well to keep it.
 type Route struct {
 	To     netip.Prefix // the network, e.g. 192.168.4.0/27; 0.0.0.0/0 or ::/0 is the default route
 	Via    netip.Addr   // the gateway, of the same family; the zero Addr means that the network is on the link
-	Device string       // e.g. eth0; empty is possible with Via: the interface that reaches the gateway
+	Device string       // e.g. eth0; with Via, empty means the interface that reaches the gateway
 
-	// Metric sets the route apart from others to the same network; the lowest
-	// wins. 0 means none, which IPv6 counts as 1024.
+	// Metric distinguishes routes to the same network; the lowest wins. 0 means
+	// unset, which is 1024 for IPv6.
 	Metric uint32
 
 	Table uint32 // routing table, see ip-rule(8); 0 means 254, the main one
 
-	// Absent wants no such route to be there. Of Via, Device and Metric, what
-	// is zero means whichever.
+	// Absent removes matching routes. A zero Via, Device or Metric matches any.
 	Absent bool
 }
 
@@ -36,8 +35,8 @@ var (
 	_ tasks.Sampler = Route{}
 )
 
-// Validate reports what cannot be a route: a network with bits set behind its
-// length, a gateway of the other family, or neither gateway nor interface.
+// Validate rejects a network with host bits set, a gateway of the wrong family,
+// and a route with neither gateway nor interface.
 func (r Route) Validate() error {
 	var errs []error
 	switch {
@@ -58,8 +57,7 @@ func (r Route) Validate() error {
 	return errors.Join(errs...)
 }
 
-// String names what sets the route apart from others, and from others that are
-// not to be there.
+// String includes the fields that identify the route.
 func (r Route) String() string {
 	s := "route to " + r.To.String()
 	if r.Absent && r.Via.IsValid() {
@@ -94,8 +92,8 @@ func (r Route) metric() uint32 {
 	return r.Metric
 }
 
-// Plan compares gateway and interface. It returns a [ConnectedError] rather
-// than take away the route to where the run has come from.
+// Plan compares gateway and interface. It returns a [ConnectedError] instead of
+// removing the return route of the run's connection.
 func (r Route) Plan(got string) (c tasks.Change, err error) {
 	if err := r.Validate(); err != nil {
 		return c, err
@@ -132,14 +130,13 @@ func (r Route) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// fits reports whether a route with the wanted metric is as it is wanted.
+// fits reports whether h has the desired gateway and interface.
 func (r Route) fits(h hop) bool {
 	return h.kind == "unicast" && h.via == r.Via && (r.Device == "" || h.device == r.Device)
 }
 
-// bring replaces what is there. There can be several routes of one metric, of
-// which the kernel replaces one: the others have to go before, and all but the
-// wanted one if that is among them.
+// bring replaces the routes with this metric. The kernel replaces only one, so
+// it first removes all but one, keeping the desired route if it exists.
 func (r Route) bring(same []hop, want hop) sh.Script {
 	var do []sh.Script
 	keep := max(slices.IndexFunc(same, r.fits), 0)

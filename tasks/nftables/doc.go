@@ -1,32 +1,31 @@
-// Package nftables holds the task about a table of packet filter rules, nft(8).
+// Package nftables manages packet filter tables; see nft(8).
 //
-// # After a boot
+// # Persistence
 //
-// A [Table] is what the kernel has now. To have it again after a boot, write
-// [Table.Text] to a file, let /etc/nftables.conf include it, and have
-// nftables.service enabled:
+// A [Table] only changes the live rules. To restore them at boot, write
+// [Table.Text] to a file, include it from /etc/nftables.conf, and enable
+// nftables.service:
 //
 //	file.Directory{Path: "/etc/nftables.d"}
 //	file.Content{Path: "/etc/nftables.d/filter.nft", Body: table.Text(), Verify: "nft -c -f"}
 //	file.Line{Path: "/etc/nftables.conf", Line: `include "/etc/nftables.d/*.nft"`}
 //	systemd.Unit{Name: "nftables.service", Boot: systemd.Enabled}
 //
-// On RHEL and Fedora the file is /etc/sysconfig/nftables.conf, and firewalld, which
-// runs there by default, must be off: its own table goes on rejecting what yours
-// accepts.
+// On RHEL and Fedora the file is /etc/sysconfig/nftables.conf. Disable
+// firewalld, which runs there by default: its table still rejects traffic that
+// yours accepts.
 //
-// Debian's own /etc/nftables.conf begins by flushing all that is there, also
-// the tables of others, and so does stopping the service.
+// Debian's default /etc/nftables.conf flushes all tables, including those of
+// other programs, and so does stopping the service.
 //
-// # Locking oneself out
+// # Avoiding lockouts
 //
-// Rules that nft(8) refuses change nothing, and are an error in check mode
-// already. Rules that it takes can still drop the connection of the run, and
-// then nobody is left to take them back: a task cannot tell, as what it sends
-// may be under way already when the link dies. Accept what is established
-// ("ct state established,related accept"), and new connections to sshd(8)
-// before anything is dropped. Where that is not enough, have a stage before
-// the rules start a timer on the host that puts the old ones back
-// (systemd-run --on-active=60), and a stage after them stop it: a stage begins
-// only when what the one before has printed has arrived.
+// Rules that nft(8) rejects change nothing, and already fail in check mode.
+// Valid rules can still drop the run's connection, leaving no way to roll them
+// back. The task cannot detect this, since its output may already be in flight.
+// Accept established traffic ("ct state established,related accept") and new
+// connections to sshd(8) before dropping anything. For more safety, start a
+// timer that restores the old rules in an earlier stage (systemd-run
+// --on-active=60) and stop it in a later one: a stage only starts once the
+// previous stage's output has arrived.
 package nftables

@@ -8,16 +8,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Probe prints a word, and then lines that begin with "+", what is wanted, and
-// lines that begin with "=", what nft lists of the host's table. A line "!firewalld"
-// says that there are that program's rules, too. The word is
+// Probe prints a status word, the desired rules prefixed with "+", and the live
+// table prefixed with "=". A "!firewalld" line means that firewalld has rules
+// too. The status is one of
 //
-//	same       the rules were set from this text, and nft lists what it did then
-//	none       there is no nft
-//	normal     what is wanted is as nft lists it
-//	refused    nft does not take the rules; what is wanted is why
-//	noted      what is wanted is what has been noted, if anything
-//	ready      nft is there; that is enough for an absent table
+//	same       the text and the listing match the record
+//	none       nft is not installed
+//	normal     the "+" lines are the rules as nft lists them
+//	refused    nft rejects the rules; the "+" lines are its error
+//	noted      the "+" lines are the record, if any
+//	ready      nft is installed, which is enough for an absent table
 func (t Table) Probe() sh.Script {
 	noted, wanted := sh.Script(""), sh.Script("echo ready\n")
 	if !t.Absent {
@@ -36,8 +36,8 @@ esac
 [ -z "$b" ] || echo "$b"`
 }
 
-// probeNoted makes do without a namespace where what has been noted still is
-// so; what it cannot list is asked for again afterwards. Elements that sets gather at run time are reason enough to look closer.
+// probeNoted skips the namespace if the table still matches the record. Listing
+// errors and dynamic set elements fall through to the full probe.
 func (t Table) probeNoted() sh.Script {
 	return `f=` + t.notes() + `
 if [ -f "$f" ]; then
@@ -47,9 +47,9 @@ fi
 `
 }
 
-// probeWanted asks the host itself about rules that an empty namespace does not
-// take: it has interfaces that they may name. What the kernel does not support it says
-// only when the rules are set, so that goes by the namespace.
+// probeWanted checks rules on the host itself if an empty namespace rejects
+// them, since they may name its interfaces. Unsupported features only fail when
+// loaded, so for those the namespace decides.
 func (t Table) probeWanted() sh.Script {
 	inside := sh.Cmd("sh", "-c", "nft -f - && nft -s list "+t.table())
 	return `if w=$(` + sh.Feed([]byte(t.body()), "unshare -n "+inside) + ` 2>&1); then
@@ -67,7 +67,7 @@ if [ -n "$w" ]; then printf '%s\n' "$w" | sed 's/^/+/'; fi
 
 func (t Table) digest() string { return fmt.Sprintf("%x", sha256.Sum256([]byte(t.Text()))) }
 
-// notes returns the word for the file that the task notes in what it has set.
+// notes returns the path of the task's record file, as a shell word.
 func (t Table) notes() sh.Script {
 	state := sh.Script(`"$hrun_state"`)
 	if t.state != "" {
@@ -76,8 +76,8 @@ func (t Table) notes() sh.Script {
 	return state + "/nftables/" + sh.Word(strings.ReplaceAll(strings.TrimPrefix(t.table(), "table "), " ", "-"))
 }
 
-// note returns the script that notes the digest of the text, and what nft lists
-// once it is set.
+// note returns a script that records the text's digest and the resulting nft
+// listing.
 func (t Table) note() sh.Script {
 	return sh.Lines(
 		"f="+t.notes(),
@@ -87,7 +87,7 @@ func (t Table) note() sh.Script {
 	)
 }
 
-// forget returns the script that removes what has been noted.
+// forget returns a script that removes the record.
 func (t Table) forget() sh.Script {
 	return "f=" + t.notes() + `
 if [ -f "$f" ]; then
@@ -96,11 +96,11 @@ if [ -f "$f" ]; then
 fi`
 }
 
-// state is what the probe has seen.
+// state is the parsed probe output.
 type state struct {
 	verdict      string
-	wanted, live string // without what sets gather at run time
-	firewalld    bool   // has rules, too
+	wanted, live string // without dynamic set elements
+	firewalld    bool   // firewalld has rules too
 }
 
 func (t Table) parse(got string) (s state, err error) {
@@ -125,8 +125,8 @@ func (t Table) parse(got string) (s state, err error) {
 	return s, fmt.Errorf("probe of %s printed %q", t, head)
 }
 
-// lasting returns what nft has listed without the elements of those sets and
-// maps that gather them at run time: of what is dynamic, or has a timeout.
+// lasting strips the elements of sets and maps that are dynamic or have a
+// timeout.
 func lasting(listing string) string {
 	var kept, block, elements strings.Builder
 	inside, fleeting, listed := false, false, false

@@ -11,32 +11,31 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Table wants the kernel to have a table with exactly these rules, or not to
-// have it. Other tables stay. The old rules are replaced by the new ones in one
-// transaction: at no time is there a part of either.
-//
-// Rules are compared by what they mean: the probe has nft(8) load the wanted
-// ones into a network namespace that ends with it, and compares what nft lists
-// there with what it lists of the host. What is counted does not matter, nor
-// what sets hold that are dynamic or have a timeout; but a replacement begins
-// with empty ones. Kernel modules that the rules need are loaded by looking.
-//
-// The rules of all tables count: a packet that this one accepts can still be dropped
-// by another. Where that is firewalld's, the task warns of it.
-//
-// When it sets rules, the task notes in hrun's state directory the digest of
-// the text, and what nft lists then. As long as both are the same there is no
-// need for a namespace, which takes most of the time. Where there can be none,
-// because the host may make no namespaces or the rules name interfaces by their
-// index (iif, oif, flowtables, the family netdev), the task goes by the notes
+// Table ensures that an nftables table has exactly these rules, or is absent.
+// Rules are replaced in one atomic transaction, and other tables are left
 // alone.
+//
+// Rules are compared semantically: the probe loads them into a temporary
+// network namespace, and compares the nft(8) listing with the host's. It
+// ignores counters and the elements of dynamic or timeout sets, although
+// replacing the table resets them. Probing loads any kernel modules that the
+// rules need.
+//
+// Another table can still drop a packet that this one accepts. The task warns
+// if firewalld has a table.
+//
+// On apply, the task records the text's digest and the resulting listing in
+// hrun's state directory. While both match, the probe skips the namespace,
+// which is its slowest part. It relies on the record alone if the host cannot
+// create namespaces, or the rules refer to interfaces by index (iif, oif,
+// flowtables, the netdev family).
 type Table struct {
 	Family string // ip, ip6, inet, arp, bridge or netdev; empty means inet
 	Name   string // e.g. filter
-	Rules  string // what stands between the braces of the table: chains, sets and so on
-	Absent bool   // the table must not be there; Rules must be empty
+	Rules  string // the table's body, without the braces: chains, sets and so on
+	Absent bool   // remove the table; Rules must be empty
 
-	state string // what $hrun_state is to be; empty means what it is
+	state string // overrides $hrun_state if set
 }
 
 var (
@@ -44,10 +43,10 @@ var (
 	_ tasks.Sampler = Table{}
 )
 
-// RefusedError says that nft(8) does not take the rules.
+// RefusedError reports that nft(8) rejects the rules.
 type RefusedError struct {
 	Table   string
-	Message string // of nft
+	Message string // nft's error output
 }
 
 func (e *RefusedError) Error() string {
@@ -59,8 +58,8 @@ var (
 	nameForm = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.-]*$`)
 )
 
-// Validate reports a family or name that no table has, and rules that would
-// reach out of their table.
+// Validate checks the family and name, and that the rules cannot escape their
+// table.
 func (t Table) Validate() error {
 	var errs []error
 	if t.Family != "" && !slices.Contains(families, t.Family) {
@@ -88,8 +87,7 @@ func (t Table) table() string {
 	return "table " + t.Family + " " + t.Name
 }
 
-// Text returns the rules as a file for nft -f that replaces the table, whether
-// or not it is there.
+// Text returns an nft -f script that creates or replaces the table.
 func (t Table) Text() string {
 	if t.Absent {
 		return t.table() + "\ndelete " + t.table() + "\n"
@@ -105,7 +103,7 @@ func (t Table) body() string {
 	return t.table() + " {\n" + rules + "}\n"
 }
 
-// closed reports whether the text keeps to the braces that it is put between.
+// closed reports whether the braces and quotes in text are balanced.
 func closed(text string) bool {
 	depth, quoted, comment := 0, false, false
 	for _, c := range text {
@@ -131,8 +129,7 @@ func closed(text string) bool {
 	return depth == 0 && !quoted
 }
 
-// Plan compares the rules. It returns a [RefusedError] for rules that nft does
-// not take.
+// Plan compares the rules. It returns a [RefusedError] if nft rejects them.
 func (t Table) Plan(got string) (c tasks.Change, err error) {
 	if err := t.Validate(); err != nil {
 		return c, err

@@ -1,8 +1,7 @@
-// Package openrc holds the task and the actions about services of OpenRC, as on
-// Alpine and Gentoo: whether they run ([Service]), and that they read their
-// configuration again ([Restart], [Reload]).
+// Package openrc manages OpenRC services, as on Alpine and Gentoo, with the
+// [Service] task and the [Restart] and [Reload] actions.
 //
-// On a host that systemd runs, the task fails with a [tasks.FinalError].
+// On a systemd host, the task fails with a [tasks.FinalError].
 package openrc
 
 import (
@@ -16,34 +15,32 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Service wants a service to be started or stopped, and to be in a runlevel or
-// not. The zero value of State and of Boot leaves that alone.
+// Service starts or stops a service, and adds it to or removes it from a
+// runlevel. A zero State or Boot leaves that property unchanged.
 //
-// A service without a script in /etc/init.d is an error of Plan, unless what is
-// wanted holds of it anyway: it is stopped and disabled. See rc-service(8) and
-// rc-update(8).
+// A service without a script in /etc/init.d counts as stopped and disabled; to
+// start or enable it is a Plan error. See rc-service(8) and rc-update(8).
 type Service struct {
-	Name  string // of the script in /etc/init.d
+	Name  string // name of the script in /etc/init.d
 	State State
 	Boot  Boot
 
-	// Runlevel is the one that Boot is about, such as boot. Empty means default
-	// for a service that shall be Enabled, and every runlevel for one that shall be
-	// Disabled.
+	// Runlevel is the runlevel that Boot applies to, such as "boot". Empty
+	// means "default" for Enabled, and every runlevel for Disabled.
 	Runlevel string
 }
 
-// State says whether a service runs now.
+// State controls whether a service is running.
 type State string
 
-// The values of State. Started also holds of a service that OpenRC calls inactive,
-// which waits for something to go on, and Stopped of one that has crashed.
+// The values of State. An inactive service, which is waiting for an event,
+// counts as Started, and a crashed one as Stopped.
 const (
 	Started State = "started"
 	Stopped State = "stopped"
 )
 
-// Boot says whether a service is in a runlevel, and so started with it.
+// Boot controls whether a service starts with a runlevel.
 type Boot string
 
 // The values of Boot.
@@ -52,10 +49,11 @@ const (
 	Disabled Boot = "disabled"
 )
 
-// Running returns the service started, now and in the runlevel default.
+// Running returns a task that starts the service and adds it to the default
+// runlevel.
 func Running(name string) Service { return Service{Name: name, Boot: Enabled, State: Started} }
 
-// Off returns the service stopped, now and in every runlevel.
+// Off returns a task that stops the service and removes it from every runlevel.
 func Off(name string) Service { return Service{Name: name, Boot: Disabled, State: Stopped} }
 
 var (
@@ -65,7 +63,7 @@ var (
 
 var nameForm = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.+-]*$`)
 
-// Validate reports names that are none, and a service of which nothing is wanted.
+// Validate checks the fields, and that State or Boot is set.
 func (s Service) Validate() error {
 	switch {
 	case !nameForm.MatchString(s.Name):
@@ -92,8 +90,8 @@ func (s Service) String() string {
 	return "service " + s.Name
 }
 
-// Probe prints "systemd" or "none" where there is no OpenRC. Otherwise it prints
-// "unknown", or a word for the state and the runlevels that the service is in.
+// Probe prints "systemd" or "none" on a host without OpenRC. Otherwise it
+// prints "unknown", or the service's state and runlevels.
 func (s Service) Probe() sh.Script {
 	return `if [ -d /run/systemd/system ]; then echo systemd; exit; fi
 command -v rc-service >/dev/null || { echo none; exit 0; }
@@ -105,9 +103,9 @@ for level in /etc/runlevels/*/` + sh.Word(s.Name) + `; do
 done`
 }
 
-// look returns the script that sets $state. Init scripts may have a function of
-// their own that tells it, with the statuses of the LSB: 1 and 2 say that the service
-// is dead, but 1 is also that of a script that has failed.
+// look returns a script that sets $state. Init scripts may define their own
+// status function with LSB exit codes: 1 and 2 mean dead, but 1 can also mean
+// that the script failed.
 func look(name string) sh.Script {
 	return sh.Cmd("rc-service", name, "status") + ` >/dev/null 2>&1
 case $? in
@@ -169,7 +167,7 @@ func (s Service) planBoot(c *tasks.Change, levels []string) {
 
 func (s Service) planState(c *tasks.Change, state string) {
 	switch {
-	case s.State == Started && state == "crashed": // to start it would find it started
+	case s.State == Started && state == "crashed": // start would consider it already started
 		c.Differ("state", state, string(Started), sh.Cmd("rc-service", s.Name, "restart"))
 	case s.State == Started && state != "started" && state != "inactive":
 		c.Differ("state", state, string(Started), sh.Cmd("rc-service", s.Name, "start"))
@@ -178,7 +176,7 @@ func (s Service) planState(c *tasks.Change, state string) {
 	}
 }
 
-// Sample is of a new host that does not have the service yet.
+// Sample simulates a host where the service is not installed yet.
 func (s Service) Sample() (before, after string) {
 	if s.State != Started && s.Boot != Enabled {
 		return "unknown\n", "unknown\n"

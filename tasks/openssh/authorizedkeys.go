@@ -11,38 +11,35 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// AuthorizedKeys wants a user to be able to log in with these keys: they are in
-// ~/.ssh/authorized_keys, which only the user can read and write, as it is with
-// ~/.ssh. Both are made if need be.
+// AuthorizedKeys manages the keys in a user's ~/.ssh/authorized_keys. It
+// creates the file and directory if needed, and restricts both to the user.
 //
-// A key that is there already gets the wanted options and comment where it
-// stands; a second line with it goes. Plan returns an [UnsafeError] where sshd
-// would not trust the file whatever is in it, as where others may write to the
-// home directory, and where ~/.ssh or the file is a link or someone else's: a
-// task about files can change that first.
+// Existing keys get their options and comment updated in place, and duplicates
+// are removed. Plan returns an [UnsafeError] if sshd would not trust the file,
+// for example because the home directory is writable by others, or if ~/.ssh or
+// the file is a link or has another owner. An earlier file task can fix that.
 //
-// sshd must be configured to look there: AuthorizedKeysFile of sshd_config(5). By
-// default it also reads ~/.ssh/authorized_keys2: the keys of this task are taken
-// out of that file, and with Exclusive all others, too.
+// sshd must be configured to read the file; see AuthorizedKeysFile in
+// sshd_config(5). By default it also reads ~/.ssh/authorized_keys2, so the task
+// removes its keys from there, or all keys with Exclusive.
 //
-// A user who does not exist, or has no home directory, has no keys: that is as
-// wanted if none are.
+// A missing user or home directory satisfies the task if Keys is empty.
 type AuthorizedKeys struct {
 	User string
 
-	// Keys are lines as in a *.pub file, perhaps with options before, as in
-	// the file itself. A key without a comment keeps that which is there. A key
-	// may come again with other options if the line before is not for every
-	// client, as with from="...": sshd takes the first line that is for this one.
+	// Keys holds lines in *.pub format, optionally preceded by options. A key
+	// without a comment keeps its existing one. A key may be repeated with
+	// different options if the earlier line is restricted, as with from="...":
+	// sshd uses the first line that applies.
 	Keys []string
 
-	// Options are put before each key that has none of its own, e.g.
-	// `from="192.168.4.0/27"` or "no-port-forwarding"; see sshd(8). Without
-	// any, those that are there go.
+	// Options applies to each key without options of its own, such as
+	// `from="192.168.4.0/27"` or "no-port-forwarding"; see sshd(8). If it is
+	// empty, existing options are removed.
 	Options []string
 
-	Absent    []string // keys that must not be there, as in Keys
-	Exclusive bool     // no other keys; comments stay
+	Absent    []string // keys to remove, in the same format as Keys
+	Exclusive bool     // remove all other keys, but keep comments
 
 	home string
 }
@@ -52,7 +49,7 @@ var (
 	_ tasks.Sampler = AuthorizedKeys{}
 )
 
-// Validate reports a bad name, and keys and options that are none.
+// Validate checks the user name, keys and options.
 func (a AuthorizedKeys) Validate() error {
 	keys, err := a.keys()
 	errs := []error{a.file().validate(), err}
@@ -93,7 +90,7 @@ func (a AuthorizedKeys) keys() ([]key, error) {
 	return keys, errors.Join(errs...)
 }
 
-// same reports whether two keys are one, whatever their options and comments.
+// same reports whether two keys are equal, ignoring options and comments.
 func (k key) same(other key) bool { return k.blob == other.blob }
 
 var (
@@ -101,8 +98,8 @@ var (
 	partly = regexp.MustCompile(`(?i)(^|,)(from=|expiry-time=|cert-authority(,|$))`)
 )
 
-// hides reports whether sshd never gets to a line of the same key that comes after
-// this one, because this one is for all clients, or has the same options.
+// hides reports whether k shadows a later line with the same key, because it is
+// unrestricted or has the same options.
 func (k key) hides(after key) bool {
 	return k.same(after) && (k.options == after.options || !partly.MatchString(quoted.ReplaceAllString(k.options, "")))
 }
@@ -114,11 +111,12 @@ func (a AuthorizedKeys) file() dotFile {
 // String returns "authorized keys of USER".
 func (a AuthorizedKeys) String() string { return "authorized keys of " + a.User }
 
-// Probe prints the modes of home directory, ~/.ssh and file, and its text.
+// Probe prints the modes of the home directory, ~/.ssh and the file, and the
+// file's content.
 func (a AuthorizedKeys) Probe() sh.Script { return a.file().probe() }
 
-// Plan compares modes and text. It returns an [UnknownUserError] if there is no
-// such user to have a key.
+// Plan compares modes and content. It returns an [UnknownUserError] if there
+// are keys to add and the user does not exist.
 func (a AuthorizedKeys) Plan(got string) (tasks.Change, error) {
 	if err := a.Validate(); err != nil {
 		return tasks.Change{}, err
@@ -128,13 +126,13 @@ func (a AuthorizedKeys) Plan(got string) (tasks.Change, error) {
 }
 
 func (a AuthorizedKeys) rewrite(old string) string {
-	wanted, _ := a.keys() // which Validate has found to be good
+	wanted, _ := a.keys() // already validated
 	var b strings.Builder
 	done := make([]bool, len(wanted))
 	for line := range strings.Lines(old) {
 		bare := strings.TrimSpace(line)
 		k, err := parseKey(bare)
-		next := 0 // of the lines that are wanted with this key, in their order
+		next := 0 // index of the next wanted line with this key
 		for next < len(wanted) && (done[next] || !k.same(wanted[next])) {
 			next++
 		}
@@ -159,7 +157,7 @@ func (a AuthorizedKeys) rewrite(old string) string {
 		}
 	}
 	if b.String() == old+"\n" {
-		return old // only the last line feed is missing
+		return old // only the last newline is missing
 	}
 	return b.String()
 }
@@ -171,7 +169,7 @@ func (a AuthorizedKeys) unwanted(k key) bool {
 	})
 }
 
-// inPlaceOf returns the line of a key for that which the file has.
+// inPlaceOf returns the line that replaces an existing entry.
 func (k key) inPlaceOf(old key, line string) string {
 	if k.comment == "" {
 		k.comment = old.comment
@@ -182,8 +180,8 @@ func (k key) inPlaceOf(old key, line string) string {
 	return k.String() + "\n"
 }
 
-// terminated returns a line with its line feed, which the last one may lack.
+// terminated returns a line with its newline, which the last one may lack.
 func terminated(line string) string { return strings.TrimSuffix(line, "\n") + "\n" }
 
-// Sample is of a user with a home directory and nothing in it.
+// Sample simulates a user with an empty home directory.
 func (a AuthorizedKeys) Sample() (before, after string) { return a.file().sample(a.rewrite("")) }

@@ -13,14 +13,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// dotFile is a text file in ~/.ssh. What a user has in the home directory can
-// be a link to anything, at any time: so the scripts run as that user, who can
-// lead them only where the user may go anyway.
+// dotFile is a text file in ~/.ssh. The user can replace anything there with a
+// link at any time, so the scripts run with that user's privileges.
 type dotFile struct {
 	user string
 	name string // of the file in .ssh
 	sshd bool   // sshd reads it, and is strict about the home directory
-	home string // empty means what the host says
+	home string // empty means the user's home on the host
 }
 
 var userForm = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.-]{0,31}$`)
@@ -35,16 +34,16 @@ func (d dotFile) validate() error {
 // editable is the largest file, in bytes, that is read.
 const editable = 1 << 20
 
-// as returns the script run as the user, with the home directory in $h, .ssh in
-// $d and the file in $p. The script goes over standard input, which has no
-// limit; it is one compound command, so that it is read as a whole before
-// anything in it is run. Nothing of the caller's environment matters to it.
+// as wraps script to run as the user, with the home directory in $h, .ssh in $d
+// and the file in $p. The script is passed on standard input, which has no size
+// limit, as one compound command, so that it is read completely before it runs.
+// It does not depend on the caller's environment.
 //
-// setpriv(1) of util-linux changes the ids and does no more. That of busybox, a
-// link to it, cannot; but there su(1) does no more either.
+// util-linux setpriv(1) only changes the IDs. busybox setpriv, recognizable as
+// a link, cannot, but busybox su(1) is just as minimal.
 func (d dotFile) as(script sh.Script) sh.Script {
 	if d.validate() != nil {
-		return "exit 1" // the name is not fit to be a part of a script
+		return "exit 1" // the name is unsafe to embed in a script
 	}
 	home := sh.Script("~" + d.user) // a shell asks getpwnam(3), as getent does
 	if d.home != "" {
@@ -69,9 +68,9 @@ fi
 ` + sh.Feed([]byte(inner), "as")
 }
 
-// probe prints the second file, the mode of the home directory, what .ssh is, and
-// what the file is, with its text; or "no user". What there usually is costs one
-// stat(1), and more only if the shell does not know -O, which is not in POSIX.
+// probe prints the second file, the home directory's mode, and the state of
+// .ssh and the file, or "no user". The common case costs one stat(1) if the
+// shell has the non-POSIX -O test.
 func (d dotFile) probe() sh.Script {
 	size := sh.Script(strconv.Itoa(editable))
 	return d.as(printSecond("${p}2") + `own() { [ -O "$1" ] 2>/dev/null || [ "$(stat -L -c %u "$1")" = "$(id -u)" ]; }
@@ -106,19 +105,19 @@ else
 fi`)
 }
 
-// UnknownUserError says that the host has no such user. An earlier task may be
-// about to make it.
+// UnknownUserError reports that the user does not exist. An earlier task may
+// still create it.
 type UnknownUserError struct{ User string }
 
 func (e *UnknownUserError) Error() string { return "there is no user " + e.User }
 
-// UnsafeError says that something in the home directory is not as it would
-// have to be, and is not for this task to change.
+// UnsafeError reports a problem in the home directory that the task will not
+// fix itself.
 type UnsafeError struct{ User, What string }
 
 func (e *UnsafeError) Error() string { return fmt.Sprintf("user %s: %s", e.User, e.What) }
 
-// seen is what the probe has printed.
+// seen is the parsed probe output.
 type seen struct {
 	second    string // the text of the second file
 	directory string // its mode; empty if absent
@@ -183,9 +182,9 @@ func (d dotFile) parse(got string) (s seen, err error) {
 
 var errNotText = errors.New("the file contains NUL bytes")
 
-// plan compares modes and texts with what they should be. The directory is for
-// nobody but the user, and so is the file. Without a home directory there is
-// no text, which may be what is wanted.
+// plan compares modes and content. The directory and file must be private to
+// the user. A missing home directory counts as an empty file, which may be
+// correct.
 func (d dotFile) plan(got string, rewrite, second func(string) string) (c tasks.Change, err error) {
 	if head, _, _ := strings.Cut(got, "\n"); (head == "no user" || head == "home missing") && rewrite("") == "" {
 		return tasks.Change{Tentative: "user " + d.user + " has no home directory yet"}, nil
@@ -226,8 +225,7 @@ func (d dotFile) planFile(now seen, text string) (c tasks.Change) {
 	return c
 }
 
-// write returns the script that puts a text in place of the file's in one
-// rename.
+// write returns a script that replaces the file atomically.
 func write(text string) sh.Script {
 	return `umask 077
 cd "$d" && t=$(mktemp ./.hrun.XXXXXX) || exit
@@ -241,8 +239,7 @@ trap 'rm -f "$t"' EXIT
 	)
 }
 
-// sample is of a user with a home directory and nothing in it, and then of one
-// with that text.
+// sample simulates an empty home directory, and then a file with this text.
 func (d dotFile) sample(text string) (before, after string) {
 	before = "home 755\ndirectory absent\n"
 	if text == "" {

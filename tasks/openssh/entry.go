@@ -11,15 +11,15 @@ import (
 // authority marks the line of a certificate authority.
 const authority = "@cert-authority"
 
-// entry is a line of a file of known hosts, sshd(8).
+// entry is a known_hosts line; see sshd(8).
 type entry struct {
 	marker string // empty, authority or another that begins with "@"
-	names  string // with commas between, or one that is hashed
+	names  string // comma-separated, or a single hashed name
 	key    key
 }
 
-// parseEntry reads "[MARKER] NAMES TYPE BASE64 [COMMENT]"; ok is false for what
-// is none, as a comment.
+// parseEntry parses "[MARKER] NAMES TYPE BASE64 [COMMENT]". ok is false for
+// other lines, such as comments.
 func parseEntry(line string) (e entry, ok bool) {
 	line = strings.TrimSpace(line)
 	if line == "" || line[0] == '#' {
@@ -38,8 +38,8 @@ func parseEntry(line string) (e entry, ok bool) {
 	return e, ok
 }
 
-// has reports whether the entry names a host, letter by letter: a pattern that
-// would match the name does not count. ssh compares in lower case.
+// has reports whether the entry lists name literally, ignoring case as ssh
+// does. Patterns do not count.
 func (e entry) has(name string) bool {
 	name = strings.ToLower(name)
 	if rest, ok := strings.CutPrefix(e.names, "|1|"); ok {
@@ -49,8 +49,8 @@ func (e entry) has(name string) bool {
 	return slices.ContainsFunc(strings.Split(e.names, ","), func(n string) bool { return strings.ToLower(n) == name })
 }
 
-// hashed returns what stands for a name: HMAC-SHA1 with the salt as the key,
-// both in base64. It is empty if the salt is not.
+// hashed returns the HMAC-SHA1 of name keyed by salt, both in base64, or "" if
+// salt is invalid.
 func hashed(salt, name string) string {
 	key, err := base64.StdEncoding.DecodeString(salt)
 	if err != nil {

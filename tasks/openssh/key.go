@@ -1,7 +1,6 @@
-// Package openssh holds tasks about the keys that ssh and sshd know: who may
-// log in with which ([AuthorizedKeys]), and by which a host is recognised
-// ([KnownHost]). Their files in a user's home directory are read and written
-// with the rights of that user: no link that the user makes leads root astray.
+// Package openssh manages login keys ([AuthorizedKeys]) and host keys
+// ([KnownHost]). It accesses files in a home directory with that user's
+// privileges, so the user cannot redirect root with a link.
 package openssh
 
 import (
@@ -13,7 +12,7 @@ import (
 
 // key is a public key as OpenSSH writes it in one line, sshd(8).
 type key struct {
-	options string // empty for none; they may hold blanks within quotes
+	options string // optional; may contain quoted spaces
 	kind    string // e.g. ssh-ed25519
 	blob    string // base64
 	comment string
@@ -37,8 +36,8 @@ func parseKey(line string) (key, error) {
 	return k, nil
 }
 
-// bare reads a key without options. Inside, the key says of what type it is:
-// so nothing else passes for one, and no list of types gets old.
+// bare parses a key without options. It checks the type embedded in the key, so
+// it needs no list of known types.
 func bare(line string) (key, bool) {
 	kind, rest, _ := strings.Cut(strings.TrimLeft(line, " \t"), " ")
 	blob, comment, _ := strings.Cut(strings.TrimLeft(rest, " \t"), " ")
@@ -53,8 +52,8 @@ func bare(line string) (key, bool) {
 	return key{kind: kind, blob: blob, comment: strings.TrimSpace(comment)}, true
 }
 
-// optionsOf returns the options that a line begins with: all up to a blank that
-// is not within quotes, of which a backslash takes the meaning.
+// optionsOf returns a line's leading options, up to the first unquoted space. A
+// backslash escapes a quote.
 func optionsOf(line string) string {
 	quoted := false
 	for i := 0; i < len(line); i++ {

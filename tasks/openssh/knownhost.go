@@ -15,36 +15,34 @@ import (
 // systemFile is what ssh reads for every user, ssh_config(5).
 const systemFile = "/etc/ssh/ssh_known_hosts"
 
-// KnownHost wants ssh to recognise a host by exactly these keys, under exactly
-// these names: a line that has one of the names with another key, as before the
-// host's keys were renewed, goes. A line that also has other names keeps those.
+// KnownHost ensures that ssh knows exactly these keys for these host names.
+// Entries with other keys, for example from before a key rotation, are removed.
+// A line that also lists other names keeps those.
 //
-// Names that are hashed in the file are recognised; new lines are not hashed.
-// Lines with patterns, and revoked keys, stay. ssh also reads a second file, such as
-// ~/.ssh/known_hosts2: keys for the names are taken out of that.
+// Hashed names are recognized, but new lines are not hashed. Patterns and
+// revoked keys are kept. Keys for the names are also removed from the second
+// file that ssh reads, such as ~/.ssh/known_hosts2.
 type KnownHost struct {
-	// Names are host names or addresses as they are given to ssh, those with a
-	// port other than 22 as "[NAME]:PORT". For an Authority they are patterns,
-	// such as "*.example.org".
+	// Names lists host names or addresses as passed to ssh, with "[NAME]:PORT"
+	// for ports other than 22. With Authority they are patterns, such as
+	// "*.example.org".
 	Names []string
 
-	// Keys are lines as in a *.pub file; comments are left out. At least one,
-	// unless Absent.
+	// Keys holds lines in *.pub format; comments are dropped. At least one is
+	// required unless Absent is set.
 	Keys []string
 
-	// Authority says that the keys are those of a certificate authority, which
-	// is trusted for the names: "@cert-authority". Other authorities for the
-	// same list of names go.
+	// Authority trusts the keys as an SSH CA for the names ("@cert-authority").
+	// Other CAs for the same list of names are removed.
 	Authority bool
 
 	Absent bool // no keys for the names; also satisfied if User does not exist; Keys must be empty
 
-	// User is whose ~/.ssh/known_hosts is meant, which then nobody else can
-	// read or write; empty means the file of all users,
-	// /etc/ssh/ssh_known_hosts.
+	// User selects that user's ~/.ssh/known_hosts, and makes it private. Empty
+	// means the system-wide /etc/ssh/ssh_known_hosts.
 	User string
 
-	home, system string // empty means what the host says, and systemFile
+	home, system string // empty means the user's home and systemFile
 }
 
 var (
@@ -52,7 +50,7 @@ var (
 	_ tasks.Sampler = KnownHost{}
 )
 
-// Validate reports names and keys that are none.
+// Validate checks the names, keys and user.
 func (h KnownHost) Validate() error {
 	var errs []error
 	if len(h.Names) == 0 {
@@ -88,7 +86,7 @@ func (h KnownHost) text() file.Text {
 	return file.Text{Path: h.system, Create: true}
 }
 
-// String returns "known host NAMES", and of whom if it is one user.
+// String returns "known host NAMES", followed by the user if set.
 func (h KnownHost) String() string {
 	name := "known host " + strings.Join(h.Names, ",")
 	if h.Authority {
@@ -100,7 +98,8 @@ func (h KnownHost) String() string {
 	return name
 }
 
-// Probe prints what that of [AuthorizedKeys] or of [file.Text] prints.
+// Probe prints the same as [AuthorizedKeys.Probe] if User is set, and
+// [file.Text.Probe] otherwise.
 func (h KnownHost) Probe() sh.Script {
 	if h.User != "" {
 		return h.file().probe()
@@ -109,7 +108,7 @@ func (h KnownHost) Probe() sh.Script {
 ` + h.text().Probe()
 }
 
-// Plan compares the whole text with what it would be.
+// Plan compares the current content with the edited content.
 func (h KnownHost) Plan(got string) (tasks.Change, error) {
 	if err := h.Validate(); err != nil {
 		return tasks.Change{}, err
@@ -143,7 +142,7 @@ func (h KnownHost) Plan(got string) (tasks.Change, error) {
 func (h KnownHost) lines() []entry {
 	var es []entry
 	for _, line := range h.Keys {
-		k, _ := parseKey(line) // which Validate has found to be good
+		k, _ := parseKey(line) // already validated
 		if slices.ContainsFunc(es, func(e entry) bool { return e.key.same(k) }) {
 			continue // ssh-keyscan(1) of several names prints a key for each
 		}
@@ -156,9 +155,9 @@ func (h KnownHost) lines() []entry {
 	return es
 }
 
-// rewrite keeps what is as wanted where it is, removes what contradicts it, and
-// adds what is missing at the end. Hashed lines have one name each: all of them
-// together are as good as one line with all names.
+// rewrite keeps correct entries in place, removes conflicting ones, and appends
+// missing ones. Several hashed lines, with one name each, are equivalent to one
+// line with all names.
 func (h KnownHost) rewrite(old string) string {
 	wanted := h.lines()
 	var b strings.Builder
@@ -189,7 +188,7 @@ func (h KnownHost) rewrite(old string) string {
 		}
 	}
 	if b.String() == old+"\n" {
-		return old // only the last line feed is missing
+		return old // only the last newline is missing
 	}
 	return b.String()
 }
@@ -199,8 +198,8 @@ func (h KnownHost) wants(wanted []entry, e entry) bool {
 	return slices.ContainsFunc(wanted, func(w entry) bool { return w.key.same(e.key) })
 }
 
-// matched returns those of the names that an entry of the wanted kind is about.
-// One of an authority has patterns, of which only the list as a whole counts.
+// matched returns the names that e covers, if it is of the right kind. A CA
+// entry matches only if its whole pattern list does.
 func (h KnownHost) matched(e entry) []string {
 	switch {
 	case h.Authority:
@@ -220,7 +219,7 @@ func (h KnownHost) matched(e entry) []string {
 	return names
 }
 
-// Sample is of a host, or a user, without known hosts.
+// Sample simulates a missing known hosts file.
 func (h KnownHost) Sample() (before, after string) {
 	text := h.rewrite("")
 	switch {

@@ -7,19 +7,18 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// By default ssh and sshd read two files of each kind: beside authorized_keys also
-// authorized_keys2, and beside known_hosts also known_hosts2. Nothing is added to
-// the second, but what must not be in the first must not be there either.
+// By default, ssh and sshd also read authorized_keys2 and known_hosts2. The
+// tasks never add to these files, but remove unwanted keys from them too.
 //
-// second marks the lines of that file in what a probe prints, before all others.
+// second prefixes that file's lines at the start of the probe output.
 const second = "second "
 
-// linked marks the target of the file of all users after these lines, if it is a
-// link: that is not followed.
+// linked prefixes the target of the system-wide second file if it is a link,
+// which is not followed.
 const linked = "linked "
 
-// printSecond returns the script that prints the file, if it can be read. One that
-// is a link to the first has nothing of its own.
+// printSecond returns a script that prints the file if it is readable and not a
+// link to the first.
 func printSecond(path sh.Script) sh.Script {
 	return `q=` + path + `
 if [ -f "$q" ] && [ -r "$q" ]; then

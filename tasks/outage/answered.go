@@ -11,20 +11,20 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Answered waits until a service that is being asked has given 20 good answers
-// in a row since the task has begun: at the default pause, for a second.
+// Answered waits for 20 consecutive successful responses from a polled service,
+// counted from the start of the task. That takes one second at the default
+// interval.
 type Answered struct {
 	Asking Asking
-	After  string        // what has happened before, in words, e.g. "standby"; lower-case letters, digits, blanks and dashes; once for each Asking
-	Within time.Duration // bound of the wait; 0 means 60 s; whole seconds, others are rounded up
+	After  string        // the preceding event, e.g. "standby"; lower-case letters, digits, spaces and dashes; unique per Asking
+	Within time.Duration // timeout, rounded up to whole seconds; 0 means 60 s
 }
 
 var _ tasks.Task = Answered{}
 
 var words = regexp.MustCompile(`^[a-z0-9][a-z0-9 -]*$`)
 
-// Validate reports a mark that is none, a negative bound, and what is wrong with
-// the asking.
+// Validate checks After, Within and Asking.
 func (a Answered) Validate() error {
 	if !words.MatchString(a.After) {
 		return fmt.Errorf("after %q: want lower-case letters, digits, spaces and dashes", a.After)
@@ -39,7 +39,7 @@ func (a Answered) String() string {
 	return "wait until " + a.Asking.Request.String() + " answers after " + a.After
 }
 
-// Secrets returns those of the asking.
+// Secrets returns the secrets of Asking.
 func (a Answered) Secrets() []sh.Secret { return a.Asking.Secrets() }
 
 // Probe prints "answers", "not yet", or "nobody asks".
@@ -50,7 +50,8 @@ grep -qxF ` + sh.Word("answers after "+a.After) + ` "$dir/log"
 case $? in 0) echo answers ;; 1) echo not yet ;; *) exit 2 ;; esac`
 }
 
-// Plan waits, unless it was answered already. The error is [ErrNobodyAsks].
+// Plan waits unless the service has already recovered. It returns
+// [ErrNobodyAsks] if polling is not active.
 func (a Answered) Plan(got string) (c tasks.Change, err error) {
 	switch state := strings.TrimSpace(got); state {
 	case "answers":
@@ -64,7 +65,7 @@ func (a Answered) Plan(got string) (c tasks.Change, err error) {
 	return c, err
 }
 
-// poll writes into the log where the wait has begun, and that it is over.
+// poll waits, and marks the start and end of the wait in the log.
 func (a Answered) poll() sh.Script {
 	within := a.Within
 	if within == 0 {
@@ -84,5 +85,5 @@ echo ` + sh.Word("answers after "+a.After) + ` >>"$dir/log"
 )`
 }
 
-// Sample says that a service does not answer yet.
+// Sample simulates a service that is not responding yet.
 func (Answered) Sample() (before, after string) { return "not yet\n", "answers\n" }

@@ -13,28 +13,27 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Asking asks a service again and again from now on, until [Asking.End] or the
-// end of the run. Every request is a process of its own, curl(1), that is given a
-// second, so that one that hangs keeps none from being sent: about 20 are under
-// way while nothing answers. Each costs about 8 ms of a processor, so that all
-// together take a sixth of one at the default of Every.
+// Asking polls a service until [Asking.End] or the end of the run. Each request
+// is a separate curl(1) process with a one-second timeout, so a hung request
+// does not delay the next; about 20 are in flight during an outage. Each costs
+// about 8 ms of CPU time, or a sixth of a core at the default interval.
 type Asking struct {
-	Name    string // of the guard, as [guard.Guard] says; one of a name is at work on a host
+	Name    string // the name of the [guard.Guard]; unique per host
 	Request Request
-	Every   time.Duration // pause between two requests, at least 10 ms; 0 means 50 ms
-	Within  time.Duration // for how long at most; 0 means 15 minutes
+	Every   time.Duration // interval between requests, at least 10 ms; 0 means 50 ms
+	Within  time.Duration // maximum duration; 0 means 15 minutes
 
-	Dir string // as that of the guard
+	Dir string // see [guard.Guard]
 }
 
 var _ tasks.Task = Asking{}
 
-// NoCurlError says that a host that is to ask has no curl(1).
+// NoCurlError reports that the polling host has no curl(1).
 type NoCurlError struct{}
 
 func (*NoCurlError) Error() string { return "curl is not installed" }
 
-// Hint says what to do about it.
+// Hint implements [tasks.Hinter].
 func (*NoCurlError) Hint() string {
 	return "install curl on the host, or send the requests from a host that has it"
 }
@@ -48,8 +47,7 @@ func (a Asking) guarded() guard.Guarded {
 
 func (a Asking) every() time.Duration { return cmp.Or(a.Every, 50*time.Millisecond) }
 
-// Validate reports what is wrong with the name, the request, the pause or the
-// bound.
+// Validate checks the name, request, interval and timeout.
 func (a Asking) Validate() error {
 	errs := []error{a.Request.Validate(), a.guarded().Validate()}
 	if a.every() < 10*time.Millisecond {
@@ -60,7 +58,7 @@ func (a Asking) Validate() error {
 
 func (a Asking) String() string { return "asking " + a.Request.String() }
 
-// Secrets returns the password, unless everybody knows it.
+// Secrets returns the password, unless WellKnown is set.
 func (a Asking) Secrets() []sh.Secret {
 	if a.Request.WellKnown {
 		return nil
@@ -68,11 +66,10 @@ func (a Asking) Secrets() []sh.Secret {
 	return []sh.Secret{a.Request.Password}
 }
 
-// program begins a request, goes on without it, and pauses. Each writes a line
-// when it has ended: the time of its start as the uptime of the host, the status
-// of HTTP, and how long it took to be connected, 0 if it was not, and to be
-// answered. All are in seconds. The outer shell of each ends at once, so that
-// there is nobody who has to wait for the request.
+// program starts a background request at each interval. Each logs its start
+// time (host uptime), HTTP status, connect time (0 on failure) and total time,
+// in seconds. The wrapping subshell exits immediately, so the loop has no
+// children to reap.
 func (a Asking) program() sh.Script {
 	return sh.Script("printf %s "+sh.Quote(a.Request.config())+` >"$dir/curl" || exit
 while read -r up rest </proc/uptime; do
@@ -81,13 +78,13 @@ while read -r up rest </proc/uptime; do
 done`
 }
 
-// Probe prints what that of [guard.Guarded] does, or "no curl".
+// Probe prints the same as [guard.Guarded], or "no curl".
 func (a Asking) Probe() sh.Script {
 	return "command -v curl >/dev/null || { echo no curl; exit 0; }\n" + a.guarded().Probe()
 }
 
-// Plan begins to ask, unless somebody does. The error is a [*NoCurlError], or
-// says that the program has ended before its time.
+// Plan starts polling unless it is already active. It returns a [*NoCurlError],
+// or an error if the poller exited early.
 func (a Asking) Plan(got string) (tasks.Change, error) {
 	if strings.TrimSpace(got) == "no curl" {
 		return tasks.Change{}, &NoCurlError{}
@@ -99,16 +96,15 @@ func (a Asking) Plan(got string) (tasks.Change, error) {
 	return c, err
 }
 
-// Sample says that a new host asks nobody.
+// Sample simulates a host that is not polling yet.
 func (a Asking) Sample() (before, after string) { return a.guarded().Sample() }
 
-// End is the task that ends it. The log of the answers is gone then.
+// End returns the task that stops polling and removes the log.
 func (a Asking) End() guard.Undone {
 	return guard.Undone{Name: a.Name, Title: "no longer " + a.String(), Dir: a.Dir}
 }
 
-// Log returns the script that prints what was answered until now, for
-// [Measure], or "nobody asks".
+// Log returns a script that prints the log for [Measure], or "nobody asks".
 func (a Asking) Log() sh.Script {
 	return a.guarded().Guard.Look() + `case $state in
 stands) if [ -e "$dir/log" ]; then cat "$dir/log"; fi ;;

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// BothError says that two hosts had the address at the same time.
+// BothError reports that two hosts held the VIP at the same time.
 type BothError struct {
 	A, B     string    // the hosts
 	From, To time.Time // by the clock of A
@@ -17,17 +17,15 @@ func (e *BothError) Error() string {
 		e.A, e.B, e.To.Sub(e.From).Milliseconds(), e.From.UTC().Format(clock), e.To.UTC().Format(clock))
 }
 
-// Tolerance is how long two hosts may both seem to have the address where
-// nothing else is said: an address is taken away on one and given to the other
-// by clocks that are not quite the same.
+// Tolerance is the default overlap allowed when the VIP moves, to account for
+// clock skew.
 const Tolerance = 200 * time.Millisecond
 
-// Both returns a [*BothError] if any two of the hosts had the address for longer
-// than the tolerance, at the same time; the first such time. How far their clocks
-// are apart is known to the second only (see [Held]): where two differ by that,
-// it is allowed for, and a second more is tolerated. What is less than the
-// tolerance, and what lies between the crash of a host and the last line of its
-// log, or between its boot and the first, cannot be seen.
+// Both returns a [*BothError] for the first overlap it finds in which two hosts
+// held the VIP for longer than tolerance. Clock offsets are only known to the
+// second (see [Held]); if they differ, it corrects for them and allows one
+// extra second. It cannot detect shorter overlaps, or those between a host's
+// last log line and a crash, or between boot and its first line.
 func Both(hosts []Held, tolerance time.Duration) error {
 	for i, a := range hosts {
 		for _, b := range hosts[i+1:] {
@@ -43,8 +41,8 @@ func Both(hosts []Held, tolerance time.Duration) error {
 	return nil
 }
 
-// overlap returns when two lists of intervals have more than the tolerance in
-// common. The second list is by a clock that is ahead.
+// overlap returns the first overlap longer than tolerance. ahead is the clock
+// offset of bs.
 func overlap(as, bs []Interval, ahead, tolerance time.Duration) (from, to time.Time, both bool) {
 	for _, a := range as {
 		for _, b := range bs {

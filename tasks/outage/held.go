@@ -9,26 +9,24 @@ import (
 	"time"
 )
 
-// Interval is a time during which a host had the address, as far as its log can
-// prove it.
+// Interval is a period during which a host's log shows that it held the VIP.
 type Interval struct{ From, To time.Time }
 
-// Held is what the log of one host says.
+// Held is the parsed log of one host.
 type Held struct {
 	Host      string
 	Intervals []Interval
-	First     bool          // it had the address when the watch began
-	Last      bool          // it had it when the log ended
-	Ahead     time.Duration // of the host's clock, to the second
+	First     bool          // held the VIP when monitoring began
+	Last      bool          // held the VIP when the log ended
+	Ahead     time.Duration // the host's clock offset, in whole seconds
 }
 
-// ErrNobodyWatches says that a host has no log, because nobody has watched it.
+// ErrNobodyWatches reports that a host has no log because it was not monitored.
 var ErrNobodyWatches = errors.New("the VIP was not being monitored")
 
-// Hold returns what a log of [Holding] says of a host and an address. All times
-// are by the clock of the host. An interval ends where the kernel said so, and
-// otherwise with the last time that the host was seen to have the address: a
-// crash ends the log.
+// Hold parses a [Holding] log. Times are by the host's clock. An interval ends
+// when the kernel reported the removal or, after a crash, when the address was
+// last seen.
 func Hold(host string, address netip.Addr, log string) (h Held, err error) {
 	if nobodyWatches(log) {
 		return h, ErrNobodyWatches
@@ -38,7 +36,7 @@ func Hold(host string, address netip.Addr, log string) (h Held, err error) {
 	for line := range strings.Lines(log) {
 		line, whole := strings.CutSuffix(line, "\n")
 		if !whole {
-			break // it is being written
+			break // still being written
 		}
 		when, has, is, err := look(line, address)
 		if err != nil {
@@ -54,7 +52,7 @@ func Hold(host string, address netip.Addr, log string) (h Held, err error) {
 				return h, fmt.Errorf("the log of %s: %w", host, err)
 			}
 		} else if word == "begin" {
-			h.Last = false // of what was before, it is known no more than it said
+			h.Last = false // the state during the gap is unknown
 		}
 		h.add(when, has, line)
 	}
@@ -64,13 +62,13 @@ func Hold(host string, address netip.Addr, log string) (h Held, err error) {
 	return h, nil
 }
 
-// add goes on with what was seen.
+// add records an observation.
 func (h *Held) add(when time.Time, has bool, line string) {
 	n := len(h.Intervals)
 	switch {
 	case has && !h.Last:
 		h.Intervals = append(h.Intervals, Interval{when, when})
-	case has, h.Last && strings.HasPrefix(line, "["): // it goes on, or ends by what the kernel says
+	case has, h.Last && strings.HasPrefix(line, "["): // still held, or the kernel reported its removal
 		if h.Intervals[n-1].To.Before(when) {
 			h.Intervals[n-1].To = when
 		}
@@ -78,8 +76,8 @@ func (h *Held) add(when time.Time, has bool, line string) {
 	h.Last = has
 }
 
-// look reads a line: of the kernel's, or one of our own. It may be neither, nor
-// about the address.
+// look parses a kernel event or a periodic sample. is is false for other lines
+// and other addresses.
 func look(line string, address netip.Addr) (when time.Time, has, is bool, err error) {
 	f := strings.Fields(line)
 	switch {
@@ -117,7 +115,7 @@ func seconds(text string) (time.Time, error) {
 	return time.Unix(s, ns).UTC(), nil
 }
 
-// ahead reads by how much the clock is ahead, out of "TIME AHEAD".
+// ahead parses the clock offset from "TIME AHEAD".
 func ahead(rest string) (time.Duration, error) {
 	f := strings.Fields(rest)
 	n, err := strconv.Atoi(f[1])

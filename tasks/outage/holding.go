@@ -11,23 +11,22 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Holding watches from now on whether the host has an address on any of its
-// interfaces, until [Holding.End] or the end of the run. The kernel tells of
-// each change when it happens (ip-monitor(8)); besides, it is asked every second,
-// so that the log of a host that crashes ends at most so long before. But for how
-// it began, the log is not forced to the disk: what a virtual machine wrote in the
-// seconds before its crash may be missing.
+// Holding monitors whether the host has an address on any interface, until
+// [Holding.End] or the end of the run. It logs kernel events (ip-monitor(8))
+// and also samples every second, so the log ends at most a second before a
+// crash. Only the first record is synced to disk, so a crashed VM may lose the
+// last few seconds.
 type Holding struct {
-	Name    string     // of the guard, as [guard.Guard] says
-	Address netip.Addr // which one node alone may have
+	Name    string     // the name of the [guard.Guard]
+	Address netip.Addr // the VIP, which only one node may hold
 	Within  time.Duration
 
-	// Again goes on with the log of before, as of a host that has crashed
-	// meanwhile, which leaves it there. Otherwise the log begins anew.
+	// Again appends to the existing log, such as one left by a crash, instead
+	// of starting a new one.
 	Again bool
 
-	// Dir is as that of the guard, and where the log is. The default of the
-	// latter is the directory of $hrun_state, which outlives a crash.
+	// Dir holds the guard's state and the log. By default the log is in
+	// $hrun_state, which survives a crash.
 	Dir string
 }
 
@@ -51,8 +50,8 @@ func (h Holding) log() sh.Script {
 	return `log=$hrun_state/` + sh.Word(h.Name+".log") + "\n"
 }
 
-// look writes a line: when, by how many seconds the clock is ahead of the
-// operator's, if that is known, and whether the host has the address.
+// look logs the time, the clock offset from the control node if known, and
+// whether the host has the address.
 func (h Holding) look(as string) sh.Script {
 	return `held=$(ip -o address show to ` + sh.Word(h.Address.String()) + `) && now=$(date +%s.%N) && echo "` + sh.Script(as) + ` $now ${hrun_ahead:-0} ${held:+held}" >>"$log"`
 }
@@ -65,8 +64,7 @@ while :; do
 done`
 }
 
-// Validate reports a missing address, and what is wrong with the name or the
-// bound.
+// Validate checks the address, name and timeout.
 func (h Holding) Validate() error {
 	var err error
 	if !h.Address.IsValid() {
@@ -77,10 +75,10 @@ func (h Holding) Validate() error {
 
 func (h Holding) String() string { return "watching who has " + h.Address.String() }
 
-// Probe prints what that of [guard.Guarded] does.
+// Probe prints the same as [guard.Guarded].
 func (h Holding) Probe() sh.Script { return h.guarded().Probe() }
 
-// Plan begins to watch, unless somebody does.
+// Plan starts monitoring unless it is already active.
 func (h Holding) Plan(got string) (tasks.Change, error) {
 	c, err := h.guarded().Plan(got)
 	for i := range c.Steps {
@@ -94,22 +92,22 @@ func (h Holding) Plan(got string) (tasks.Change, error) {
 	return c, err
 }
 
-// Sample says that nobody watches a new host.
+// Sample simulates a host that is not monitored yet.
 func (h Holding) Sample() (before, after string) { return h.guarded().Sample() }
 
-// End is the task that ends it. The log is gone then.
+// End returns the task that stops monitoring and removes the log.
 func (h Holding) End() guard.Undone {
 	return guard.Undone{Name: h.Name, Title: "no longer " + h.String(), Dir: h.Dir}
 }
 
-// Log returns the script that prints what was seen until now, for [Held], or
-// "nobody watches".
+// Log returns a script that prints the log for [Hold], or "nobody watches".
 func (h Holding) Log() sh.Script {
 	return h.log() + `if [ -e "$log" ]; then cat "$log"; else echo nobody watches; fi`
 }
 
-// First is the script that exits 0 if the host had the address when the watch
-// began, and 1 if it had not; where nobody watches, if it has it now.
+// First returns a script that exits 0 if the host had the address when
+// monitoring began, and 1 if not. If monitoring is not active, it checks the
+// current state.
 func (h Holding) First() sh.Script {
 	return h.log() + h.guarded().Guard.Look() + `if [ "$state" = stands ]; then
 	grep -q '^begin .* held$' "$log"
@@ -119,5 +117,5 @@ else
 fi`
 }
 
-// nobodyWatches is what Log prints where there is none.
+// nobodyWatches reports whether Log found no log.
 func nobodyWatches(log string) bool { return strings.TrimSpace(log) == "nobody watches" }

@@ -9,26 +9,27 @@ import (
 	"time"
 )
 
-// Measurement is what the clients of a service have seen of it.
+// Measurement is a service's availability as seen by a client.
 type Measurement struct {
-	Requests int // that have ended
-	Lost     int // of these: without a good answer
+	Requests int // completed requests
+	Lost     int // completed requests that failed
 
-	// Outage is the longest time between the starts of two requests, one after
-	// the other, that were answered; where none lie between them it is that of
-	// an ordinary pause. It ends with the last request where that was lost.
+	// Outage is the longest gap between the starts of consecutive successful
+	// requests, which is the polling interval if none failed. If the last
+	// request failed, the final gap ends there.
 	Outage time.Duration
 
-	Answers bool // the last request had a good answer
+	Answers bool // the last request succeeded
 }
 
-// String is as "2612 ms without an answer, 49 of 583 requests lost".
+// String returns a summary such as "2612 ms without an answer, 49 of 583
+// requests lost".
 func (m Measurement) String() string {
 	return fmt.Sprintf("%d ms without an answer, %d of %d requests lost", m.Outage.Milliseconds(), m.Lost, m.Requests)
 }
 
-// ErrNobodyAsks says that there is nothing to measure, because nobody has asked
-// the service.
+// ErrNobodyAsks reports that there is nothing to measure because the service
+// was not polled.
 var ErrNobodyAsks = errors.New("the service was not being polled")
 
 type answer struct {
@@ -36,9 +37,8 @@ type answer struct {
 	good  bool
 }
 
-// Measure returns what a log of [Asking] says of the service, which was asked for
-// the request. The error is [ErrNobodyAsks], or says that there was no answer at
-// all yet.
+// Measure evaluates the [Asking] log for request r. It returns [ErrNobodyAsks],
+// or an error if no request has completed yet.
 func Measure(r Request, log string) (m Measurement, err error) {
 	if strings.TrimSpace(log) == "nobody asks" {
 		return m, ErrNobodyAsks
@@ -67,8 +67,8 @@ func Measure(r Request, log string) (m Measurement, err error) {
 	return m, nil
 }
 
-// answer reads a line of the log. What is not that of a request is none, such as
-// a mark of [Answered], or a line that was not written to its end.
+// answer parses a log line. ok is false for incomplete lines and the marks of
+// [Answered].
 func (r Request) answer(line string) (a answer, ok bool) {
 	line, whole := strings.CutSuffix(line, "\n")
 	f := strings.Fields(line)

@@ -1,7 +1,7 @@
-// Package outage measures, on the hosts themselves, what a change of a service
-// means for its clients: how long it did not answer, and whether ever two nodes
-// held its address. What asks and what watches goes on while a run does its work
-// in other stages, and ends with the run at the latest (see package guard).
+// Package outage measures the client impact of a change from the hosts
+// themselves: how long a service was down, and whether two nodes ever held its
+// VIP. Polling and monitoring continue across stages, and stop when the run
+// ends at the latest; see package guard.
 package outage
 
 import (
@@ -14,26 +14,27 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Request is what a client asks of the service: a page, or no more than a
-// connection where there is none.
+// Request is the check that a client makes: an HTTP request or a plain TCP
+// connection.
 type Request struct {
-	// URL is the page's, http:// or https://, without a user. A good answer has
-	// status 200. Any certificate is accepted.
+	// URL is an http:// or https:// URL without credentials. Status 200 counts
+	// as success. Certificates are not verified.
 	URL string
 
-	// Address is HOST:PORT, where there is no URL. To be connected is a good
-	// answer, whatever becomes of the connection then.
+	// Address is a HOST:PORT to use instead of URL. Any established connection
+	// counts as success.
 	Address string
 
 	User     string // for basic authentication; empty means none
 	Password sh.Secret
 
-	// WellKnown says that everybody knows the password: it is no secret, and
-	// what happens to contain it is shown.
+	// WellKnown marks the password as public, so that it is not masked in
+	// output.
 	WellKnown bool
 }
 
-// String names what is asked: "http://192.0.2.1:80/" or "192.0.2.1:6443".
+// String returns the target, such as "http://192.0.2.1:80/" or
+// "192.0.2.1:6443".
 func (r Request) String() string {
 	if r.URL != "" {
 		return r.URL
@@ -41,7 +42,7 @@ func (r Request) String() string {
 	return r.Address
 }
 
-// Validate reports an address or a user that cannot be.
+// Validate checks the target and the credentials.
 func (r Request) Validate() error {
 	var errs []error
 	u, err := url.Parse(r.URL)
@@ -68,12 +69,12 @@ func (r Request) Validate() error {
 	return errors.Join(errs...)
 }
 
-// config is what curl(1) is told in a file. It reads nothing of the host's own,
-// neither a configuration nor a proxy; a request is given up after a second.
+// config returns the curl(1) configuration. It ignores the host's settings and
+// proxies, and times out after one second.
 func (r Request) config() string {
 	target := r.URL
 	if target == "" {
-		target = "telnet://" + r.Address // which sends nothing by itself
+		target = "telnet://" + r.Address // connects without sending anything
 	}
 	config := "url = " + curl.Word(target) + "\nmax-time = 1\nsilent\ngloboff\ninsecure\nnoproxy = \"*\"\noutput = \"/dev/null\"\n"
 	if r.User != "" {
@@ -82,7 +83,7 @@ func (r Request) config() string {
 	return config
 }
 
-// good is the regular expression of a line of the log that is a good answer.
+// good returns a pattern for the log line of a successful request.
 func (r Request) good() string {
 	if r.URL == "" {
 		return `^[0-9.]* [0-9]* [0-9.]*[1-9]`

@@ -15,10 +15,10 @@ var apkLocks = []string{"/lib/apk/db/lock"}
 
 func (apk) present() sh.Script { return "[ -s /lib/apk/db/installed ]" }
 
-// list reads the database itself: apk has the same status for a package that is
-// not there and for a failure. A record is lines of a letter and a value, and
-// ends with an empty line. What is not in the list of wishes goes with the last
-// package that needs it.
+// list reads the database directly, because apk uses the same exit status for a
+// missing package and a failure. Records consist of letter:value lines and end
+// with an empty line. Packages not in the world file are removed with their
+// last dependent.
 func (apk) list() sh.Script {
 	return `awk 'BEGIN { for (i = 3; i < ARGC; i++) { asked[ARGV[i]] = 1; ARGV[i] = "" } }
 FILENAME == "/etc/apk/world" { for (i = 1; i <= NF; i++) { sub(/[=<>~@].*/, "", $i); world[$i] = 1 }; next }
@@ -34,26 +34,27 @@ function show() {
 END { show() }' /etc/apk/world /lib/apk/db/installed "$@"`
 }
 
-// manual adds packages that are installed to the list of wishes.
+// manual adds installed packages to the world file.
 func (apk) manual(s Set, specs []string) sh.Script {
 	return sh.Lines(sh.Group(await(apkLocks, "", s.LockTimeout)), sh.Cmd("apk", append([]string{"add", "--wait", seconds(s.LockTimeout)}, specs...)...)+" >&2")
 }
 
-// offers lists only what is newer than what is installed. A version of Alpine
-// is one of upstream and a revision, each without a hyphen.
+// offers lists only available upgrades. An Alpine version is an upstream
+// version and a revision, neither of which contains a hyphen.
 func (apk) offers(s Set) sh.Script {
 	return `newer=$(apk version -l '<' "$@") &&
 printf '%s\n' "$newer" | awk '$2 == "<" { name = $1; sub(/-[^-]*-r[0-9]+$/, "", name); print name "|" $3 }' &&
 if ` + oldApkLists(s.age()) + `; then echo 'lists old'; fi`
 }
 
-// oldApkLists returns the test whether the lists of packages are older than that. Of
-// repositories that are directories, there are no lists on the host that could be.
+// oldApkLists returns a test for package lists older than age. Local
+// repositories have no cached lists.
 func oldApkLists(age time.Duration) sh.Script {
 	return `grep -qs '^[^#]*://' /etc/apk/repositories /etc/apk/repositories.d/*.list && [ -z "$(find -L /etc/apk /var/cache/apk -name 'APKINDEX.*' -mmin -` + minutes(age) + `)" ]`
 }
 
-// transaction looks whether everything is there before it changes anything.
+// transaction checks that all packages are available before it changes
+// anything.
 func (a apk) transaction(s Set, c changes) sh.Script {
 	common := []string{"--wait", seconds(s.LockTimeout)}
 	do := []sh.Script{sh.Group(await(apkLocks, "", s.LockTimeout))}
@@ -80,7 +81,7 @@ func (a apk) transaction(s Set, c changes) sh.Script {
 	return sh.Lines(do...)
 }
 
-// additions returns what "apk add" is told, one time after the other.
+// additions returns the arguments of each "apk add" call.
 func (apk) additions(c changes) [][]string {
 	var all [][]string
 	if len(c.install) > 0 {
@@ -119,6 +120,6 @@ sub(/^\([ 0-9]+\/[0-9]+\) /, "") && $3 ~ /^\(/ {
 	print verb (verb ~ /ll$/ ? "s" : "es"), $2, version
 }'`
 
-// hold returns nothing: apk holds what has a version in its list of wishes,
-// and that is what a version in Names gives it.
+// hold is unsupported: apk pins packages by a version in the world file, which
+// a version in Names provides.
 func (apk) hold([]string, bool) sh.Script { return "" }

@@ -11,7 +11,7 @@ import (
 // apt is the package manager of Debian.
 type apt struct{}
 
-// aptLocks are what apt-get and dpkg lock, in the order that they do.
+// aptLocks are the lock files of apt-get and dpkg, in locking order.
 var aptLocks = []string{
 	"/var/lib/dpkg/lock-frontend", "/var/lib/dpkg/lock",
 	"/var/lib/apt/lists/lock", "/var/cache/apt/archives/lock",
@@ -19,15 +19,15 @@ var aptLocks = []string{
 
 func (apt) present() sh.Script { return "[ -s /var/lib/dpkg/status ]" }
 
-// list asks dpkg, which sorts. Status 1 says that it does not know one of the
-// packages; 2 that it could not look.
+// list queries dpkg, which sorts its output. Status 1 means an unknown package,
+// and 2 a failure.
 func (apt) list() sh.Script {
 	return sh.Accept(sh.Cmd("dpkg-query", "-W", "-f", `${Package}|${Architecture}|${db:Status-Status}|${Version}|${db:Status-Want}\n`, "--")+` "$@"`, 0, 1) +
 		" &&\n" + automatic
 }
 
-// automatic prints which of the packages in $@ apt installed because others
-// need them, or because an administrator has marked them so.
+// automatic prints the packages in $@ that are marked as automatically
+// installed.
 const automatic sh.Script = `if [ -e /var/lib/apt/extended_states ]; then
 	awk 'BEGIN { for (i = 2; i < ARGC; i++) { name = ARGV[i]; sub(/:.*/, "", name); asked[name] = 1; ARGV[i] = "" } }
 /^Package:/ { name = $2 }
@@ -35,18 +35,18 @@ const automatic sh.Script = `if [ -e /var/lib/apt/extended_states ]; then
 /^Auto-Installed: 1/ && name in asked { print "automatic|" name "|" arch }' /var/lib/apt/extended_states "$@"
 fi`
 
-// manual marks packages as wanted for their own sake.
+// manual marks packages as manually installed.
 func (apt) manual(s Set, specs []string) sh.Script {
 	return sh.Lines(sh.Group(await(aptLocks, "", s.LockTimeout)), sh.Cmd("apt-mark", append([]string{"manual", "--"}, unversioned(specs)...)...)+" >&2")
 }
 
-// readOnly keeps apt from writing its caches of the lists, and a log of what it
-// only planned. It takes up to half a second longer for that.
+// readOnly stops apt from writing its caches and planner log, at a cost of up
+// to half a second.
 var readOnly = []string{"-o", "Dir::Cache::pkgcache=", "-o", "Dir::Cache::srcpkgcache=", "-o", "Dir::Log::Planner=/dev/null"}
 
-// offers asks for the version that apt-get would install, which pins decide. apt
-// checks the signatures of its lists in a nameless file, for which there may be
-// no room on a disk.
+// offers queries the candidate version, which respects pins. apt verifies list
+// signatures in a temporary file, so TMPDIR is in memory in case the disk is
+// full.
 func (apt) offers(s Set) sh.Script {
 	return `policy=$(TMPDIR=/dev/shm ` + sh.Cmd("apt-cache", append(slices.Clone(readOnly), "policy", "--")...) + ` "$@") &&
 printf '%s\n' "$policy" | awk '/^[^ ]/ { name = substr($1, 1, length($1) - 1) } $1 == "Candidate:" && $2 != "(none)" { print name "|" $2 }' &&
@@ -66,8 +66,8 @@ func (a apt) transaction(s Set, c changes) sh.Script {
 	return sh.Lines(do...)
 }
 
-// specs returns what apt-get is told: among packages to install, a name that
-// ends in "-" is one to remove.
+// specs returns the apt-get arguments. In an install, a trailing "-" removes a
+// package.
 func (c changes) specs() []string {
 	more := slices.Concat(c.install, c.upgrade)
 	if len(more) == 0 {
@@ -84,14 +84,14 @@ func (apt) hold(names []string, hold bool) sh.Script {
 	return sh.Cmd("apt-mark", append([]string{verb, "--"}, names...)...) + " >&2"
 }
 
-// unattended returns the command that has apt-get do something and ask nothing.
-// All of its output goes to standard error, because that is shown when it
-// fails, and what a maintainer script complains of may be on either.
+// unattended returns a non-interactive apt-get command. All output goes to
+// standard error, which is shown on failure, because maintainer scripts report
+// errors on either stream.
 func unattended(timeout time.Duration, args ...string) sh.Script {
 	return sh.Cmd("env", append([]string{
 		"DEBIAN_FRONTEND=noninteractive", "APT_LISTCHANGES_FRONTEND=none", "NEEDRESTART_MODE=l",
 		"apt-get", "-q", "-y",
-		"-o", "DPkg::Lock::Timeout=" + seconds(timeout), // for who comes in between
+		"-o", "DPkg::Lock::Timeout=" + seconds(timeout), // in case another process takes the lock first
 		"-o", "Dpkg::Options::=--force-confdef", "-o", "Dpkg::Options::=--force-confold",
 		"-o", "Dpkg::Use-Pty=0",
 	}, args...)...) + " >&2"
@@ -118,7 +118,7 @@ func verb(s Set, c changes) string {
 
 func exact(spec string) bool { return strings.Contains(spec, "=") }
 
-// age returns how old lists may be, in whole minutes.
+// age returns the maximum age of the lists, in whole minutes.
 func (s Set) age() time.Duration {
 	if s.CacheAge == 0 {
 		return time.Hour

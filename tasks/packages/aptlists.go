@@ -6,9 +6,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// repair finishes what an interrupted dpkg left, because apt-get refuses to do
-// anything before that, and leaves pending triggers alone. If it cannot,
-// apt-get says what is in the way.
+// repair completes an interrupted dpkg run, because apt-get refuses to work
+// until then and ignores pending triggers. If it fails, apt-get reports the
+// cause.
 const repair sh.Script = `states=$(dpkg-query -W -f '${db:Status-Status}\n') && journal=$(ls /var/lib/dpkg/updates) || exit
 case $journal$states in
 [0-9]*|*half-*|*unpacked*|*triggers-*)
@@ -18,18 +18,18 @@ case $journal$states in
 	;;
 esac`
 
-// oldLists returns the test whether apt's lists of packages are older than
-// that, or than the sources. The time of the directory is when they were last
-// fetched: apt-get itself leaves it alone if nothing was new.
+// oldLists returns a test for package lists older than age or than the sources.
+// The directory's mtime records the last fetch; apt-get does not update it if
+// nothing changed.
 func oldLists(age time.Duration) sh.Script {
 	return `[ ! -d /var/lib/apt/lists ] ||
 	[ -z "$(find /var/lib/apt/lists -maxdepth 0 -mmin -` + minutes(age) + `)" ] ||
 	[ -n "$(find /etc/apt -newer /var/lib/apt/lists '(' -name '*.list' -o -name '*.sources' -o -name sources.list.d ')')" ]`
 }
 
-// fetch fetches the lists of packages. Their directory then has the time of it
-// also if nothing was new. Before apt 2.1.16 there is no Error-Mode, and a source
-// that cannot be reached is a warning.
+// fetch updates the package lists, and touches their directory even if nothing
+// changed. apt before 2.1.16 has no Error-Mode, and only warns about
+// unreachable sources.
 var fetch = `	if { apt-get -q -o APT::Update::Error-Mode=any update 2>&1 || printf '\nfailed\n'; } | awk '
 /^$/ { next }
 $0 == "failed" { failed = 1; next }
@@ -41,12 +41,11 @@ END { exit failed }' >&2; then
 		` + unfetched("apt-get update") + `
 	fi`
 
-// refreshApt fetches the lists of packages if they are old, or lack one of the
-// packages or versions. If not all lists can be fetched, the old ones may do.
+// refreshApt updates the package lists if they are stale or lack a package or
+// version. If the update fails, the old lists may be enough.
 //
-// apt-get would take what is not the name of a package for something else: a virtual
-// package for one that provides it, a name with a dot for a pattern that other packages
-// match, and a name that ends in "-" for the wish to remove a package.
+// apt-get would reinterpret an unknown name: a virtual package as its provider,
+// a name with a dot as a pattern, and a trailing "-" as a removal.
 func refreshApt(specs []string, age time.Duration) sh.Script {
 	offered := sh.Cmd("apt-cache", append([]string{"policy", "--"}, unversioned(specs)...)...) + ` | awk -v "native=$(dpkg --print-architecture)" '
 function offer(version) {

@@ -9,11 +9,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// dnf is the package manager of Fedora, and of Red Hat Enterprise Linux and
-// what is made from it.
+// dnf is the package manager of Fedora, RHEL and its derivatives.
 type dnf struct{}
 
-// dnfLocks are what rpm locks, in the old place of its database and the new.
+// dnfLocks are rpm's lock files, in the old and new database locations.
 var dnfLocks = []string{"/var/lib/rpm/.rpm.lock", "/usr/lib/sysimage/rpm/.rpm.lock"}
 
 func (dnf) await(timeout time.Duration) sh.Script {
@@ -24,18 +23,19 @@ func (dnf) await(timeout time.Duration) sh.Script {
 // dnf, because a host may have only yum or microdnf.
 func (dnf) present() sh.Script { return rpmDatabase + " && command -v dnf >/dev/null" }
 
-// rpmDatabase is the test whether the packages of a host are rpm's.
+// rpmDatabase tests whether the host has an rpm database.
 const rpmDatabase = "{ [ -e /var/lib/rpm/rpmdb.sqlite ] || [ -e /usr/lib/sysimage/rpm/rpmdb.sqlite ] || [ -e /var/lib/rpm/Packages ]; }"
 
-// list has rpm select packages from all, which it does not know to fail: rpm -q
-// has the same status for a package that is not there and a broken database.
-// It selects by names alone, so architectures are cut off.
+// list uses rpm -qa, because rpm -q has the same exit status for a missing
+// package and a broken database. It matches names only, so architectures are
+// stripped.
 func (d dnf) list() sh.Script {
 	return `found=$(rpm -qa --qf '%{NAME}|%{ARCH}|installed|%{EVR}|\n' "$@" $(printf '%s\n' "$@" | sed -n 's/[:.][^:.]*$//p')) &&
 if [ -n "$found" ]; then printf '%s\n' "$found" | sort; fi`
 }
 
-// transaction looks whether everything is there before it changes anything.
+// transaction checks that all packages are available before it changes
+// anything.
 func (d dnf) transaction(s Set, c changes) sh.Script {
 	do := []sh.Script{d.await(s.LockTimeout)}
 	more := slices.Concat(c.install, c.upgrade)
@@ -51,7 +51,7 @@ func (d dnf) transaction(s Set, c changes) sh.Script {
 	return sh.Lines(do...)
 }
 
-// removal and installation are what dnf is told to do.
+// removal and installation return dnf's arguments.
 func (d dnf) removal(c changes) sh.Script {
 	return "remove --setopt=clean_requirements_on_remove=False -- " + d.specs(c.remove)
 }
@@ -61,17 +61,17 @@ func (d dnf) installation(s Set, c changes) sh.Script {
 	return "install --best --setopt=install_weak_deps=" + weak + " -- " + d.specs(slices.Concat(c.install, c.upgrade))
 }
 
-// run returns the beginning of a dnf command that asks no questions, and fetches
-// lists that are older than that. It fails rather than wait without end for who
-// comes in between.
+// run returns the start of a non-interactive dnf command that refreshes lists
+// older than age. It fails instead of blocking if another process takes the
+// lock first.
 func (dnf) run(age time.Duration) sh.Script {
 	return sh.Cmd("dnf", "-y", "-q", "--setopt=exit_on_lock=True", "--setopt=*.metadata_expire="+strconv.Itoa(int(age/time.Second)))
 }
 
-// change carries out a command that changes packages.
+// change runs a command that changes packages.
 //
-// Of a repository whose packages cannot be verified, dnf prints all that it knows,
-// passwords too, and what is wrong long before the end: that is said instead.
+// If a repository's packages cannot be verified, dnf buries the cause in a dump
+// of its settings, including passwords. A short message replaces that dump.
 func (dnf) change(command sh.Script) sh.Script {
 	return keepFiles(`{ ` + command + `; printf '\nstatus %s\n' $?; } 2>&1 | awk '
 BEGIN { status = 1 }
@@ -85,12 +85,12 @@ END {
 }' >&2`)
 }
 
-// keepFiles carries out a command that has rpm change packages.
+// keepFiles wraps a command that changes rpm packages.
 //
-// If a configuration file was written before its package is installed, rpm may put its
-// own in the place and rename the other. These are exchanged, as with dpkg's confold. A
-// file that an upgrade has replaced stays: its service was restarted with that, and
-// the task that writes the file sees the difference and restarts it again.
+// rpm may move aside a configuration file that was written before its package
+// was installed. keepFiles swaps it back, like dpkg's confold. A file replaced
+// by an upgrade is not restored: its service has restarted with it, so the task
+// that manages the file must see the difference and restart it again.
 func keepFiles(command sh.Script) sh.Script {
 	return sh.Group(`before=$(mktemp) || exit
 ` + command + `
@@ -103,8 +103,7 @@ rm -f "$before"
 [ "$status" = 0 ] || exit "$status"`)
 }
 
-// replaced fails if dnf has taken a package of another name, which replaces the one
-// that was asked for.
+// replaced fails if dnf installed a package that obsoletes the requested one.
 func (d dnf) replaced(specs []string) sh.Script {
 	return `for name in ` + words(d.names(specs)) + `; do
 	rpm -q "$name" >/dev/null || {
@@ -143,8 +142,8 @@ func (dnf) specs(names []string) sh.Script {
 // hold returns nothing: dnf leaves that to a plugin.
 func (dnf) hold([]string, bool) sh.Script { return "" }
 
-// rpmVersion reports whether a package at version is has the version want, which
-// may lack the epoch or the release: dnf and rpm themselves name packages so.
+// rpmVersion reports whether version is matches want. As in dnf and rpm, want
+// may omit the epoch or the release.
 func rpmVersion(is, want string) bool {
 	if _, rest, epoch := strings.Cut(is, ":"); epoch && !strings.Contains(want, ":") {
 		is = rest

@@ -181,9 +181,9 @@ func TestDnfShowsWhatComesAndGoes(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, s := range map[string]Set{
-		"removes bb 3:1.0-1\nremoves cc 1.0-1\n":                                                      {Absent: []string{"aa"}},
-		"upgrades aa 2.0-1\n":                                                                         {Names: []string{"needs-the-newest-of-aa-and-a-name-that-takes-two-lines"}},
-		"virtual will not be installed: use a package that provides it: cc\n":                              {Names: []string{"virtual", "conf.noarch"}},
+		"removes bb 3:1.0-1\nremoves cc 1.0-1\n":                                                {Absent: []string{"aa"}},
+		"upgrades aa 2.0-1\n":                                                                   {Names: []string{"needs-the-newest-of-aa-and-a-name-that-takes-two-lines"}},
+		"virtual will not be installed: use a package that provides it: cc\n":                   {Names: []string{"virtual", "conf.noarch"}},
 		"oldname will not be installed: use its replacement: newname\ninstalls newname 1.0-1\n": {Names: []string{"oldname"}},
 	} {
 		c, err := h.Plan(s)

@@ -8,11 +8,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// ask returns a command that has dnf answer in a mount namespace in which all that
-// it writes goes to memory: it insists on its logs, locks and caches even if it is
-// only asked. It fetches nothing. If it refuses to look because it has no list of some
-// repository yet, it is asked once more, about the others, and "lists old" comes first.
-// It says what it would do with a status that is not success.
+// ask returns a dnf query that runs in a mount namespace where all writes go to
+// memory, because dnf writes logs, locks and caches even for queries. It
+// fetches nothing. If a repository has no cached list yet, it prints "lists
+// old" and retries without it. dnf exits non-zero after a simulated
+// transaction.
 func (dnf) ask(arguments sh.Script) sh.Script {
 	return sh.Cmd("unshare", "-m", "sh", "-c", `mount -n -t tmpfs tmpfs /var/log && cd /var/log || exit
 for dir in cache/dnf cache/libdnf5 lib/dnf; do
@@ -31,10 +31,10 @@ printf '%s\n' "$said"`, "sh") + " " + arguments
 // dnfRepositories are the files that dnf and dnf 5 read repositories from.
 const dnfRepositories = "/etc/dnf/dnf.conf /etc/yum.repos.d/*.repo /etc/distro.repos.d/*.repo /usr/share/dnf5/repos.d/*.repo"
 
-// oldLists returns the test whether a list is older than that, or than what says
-// where lists come from. The time of a list is when dnf last compared it with the
-// repository. That of a repository that was never reached does not count: dnf may
-// have been told to do without. If no repository is in use, nothing can be old.
+// oldLists returns a test for lists older than age or than the repository
+// files. A list's mtime is when dnf last checked it. Repositories that were
+// never reached are ignored, since dnf may be configured to skip them. Without
+// enabled repositories, nothing is stale.
 func (dnf) oldLists(age time.Duration) sh.Script {
 	return `{
 	cached() { find /var/cache/dnf /var/cache/libdnf5 -name '*-primary.xml*' "$@" 2>/dev/null; }
@@ -49,22 +49,22 @@ func (dnf) oldLists(age time.Duration) sh.Script {
 }`
 }
 
-// enabled prints the names of the repositories that are in use, from the files that the
-// pattern of the shell matches.
+// enabled prints the enabled repositories in the files that match a shell
+// pattern.
 func enabled(files sh.Script) sh.Script {
 	return `cat ` + files + ` 2>/dev/null | awk '/^\[/ { id = substr($0, 2, index($0, "]") - 2); on[id] = 1 }
 /^enabled *= *(0|[Nn]o|[Ff]alse|[Oo]ff)/ { delete on[id] }
 END { delete on["main"]; for (id in on) print id }'`
 }
 
-// offers lists only what is newer than what is installed.
+// offers lists only available upgrades.
 func (d dnf) offers(s Set) sh.Script {
 	return `newest=$(` + d.ask(`-q repoquery --upgrades --latest-limit=1 --qf '%{name}|%{evr}\n%{name}:%{arch}|%{evr}\n%{name}.%{arch}|%{evr}\n' -- $(printf '%s\n' "$@" | tr : .)`) + `) &&
 { printf '%s\n' "$newest"; if ` + d.oldLists(s.age()) + `; then echo 'lists old'; fi; } | sed '/^$/d' | sort -u`
 }
 
-// refresh has lists that are old fetched. If they do not have one of the packages, or
-// not that version of it, dnf is asked once more, with new lists.
+// refresh updates stale lists. If a package or version is missing, it queries
+// dnf again with fresh lists.
 func (d dnf) refresh(specs []string, age time.Duration) sh.Script {
 	if len(specs) == 0 {
 		return "if " + d.oldLists(age) + "; then " + d.run(age) + " --refresh makecache >&2; fi"

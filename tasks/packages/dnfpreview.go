@@ -2,10 +2,10 @@ package packages
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
-// dnfTable reads the table of what dnf would do: a line "verb name version
-// architecture" for each package. A long name has the rest of its row in the next line,
-// and what a package replaces is below it: for dnf 4 "name.architecture version", without
-// upgrades, and for dnf 5 a row like the others, whose versions always have an epoch.
+// dnfTable converts dnf's transaction table to one "verb name version
+// architecture" line per package. Rows with long names wrap. Replaced packages
+// follow their replacement: in dnf 4 as "name.architecture version", except for
+// upgrades, and in dnf 5 as regular rows, whose versions always have an epoch.
 const dnfTable sh.Script = `awk 'function row() {
 	if (split(line, f) > 2 && verb != "") {
 		sub(/^0:/, "", f[3])
@@ -41,8 +41,8 @@ func (d dnf) preview(s Set, c changes) sh.Script {
 	return sh.Lines(show...)
 }
 
-// instead asks for what provides the package, and else for what has replaced it: dnf
-// installs that, also if the package itself can be had.
+// instead looks up what provides the package, or else what obsoletes it. dnf
+// installs the replacement even if the package itself is available.
 func (d dnf) instead() sh.Script {
 	return `others() {
 	` + d.ask(`-q repoquery --qf '%{name}\n' "--what$1" "$name"`) + ` | sed '/^lists old$/d' | sort -u | xargs

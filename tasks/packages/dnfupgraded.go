@@ -6,9 +6,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// dnfProbe prints a line "name|version|new version" for each package that would
-// change, as that of apt does. Of what may be installed in several versions, such
-// as kernels, the old one stays.
+// dnfProbe prints "name|version|new version" for each package that would
+// change, like aptProbe. Multi-version packages, such as kernels, keep their
+// old version.
 func (u Upgraded) dnfProbe() sh.Script {
 	var d dnf
 	ask := `said=$(` + d.ask("--assumeno "+u.dnfVerb()) + `) || exit
@@ -27,7 +27,7 @@ was != now { print $2 "|" was "|" now }' | sort -u`) + `
 if case $said in *'lists old'*) ;; *) ` + d.oldLists(u.age()) + ` ;; esac; then echo 'lists old'; fi`
 }
 
-// dnfLook reads into $names the packages that are of the sources, if there are any.
+// dnfLook sets $names to the packages built from Sources, if any.
 func (u Upgraded) dnfLook() sh.Script {
 	if len(u.Sources) == 0 {
 		return ""
@@ -37,7 +37,7 @@ names=$(printf '%s\n' "$names" | ` + sh.Cmd("awk", "-v", "sources= "+strings.Joi
 `
 }
 
-// dnfVerb lets dnf leave out what it cannot upgrade, unless that is of the sources.
+// dnfVerb lets dnf skip packages that it cannot upgrade, unless Sources is set.
 func (u Upgraded) dnfVerb() sh.Script {
 	verb := map[bool]sh.Script{true: "upgrade --setopt=best=True", false: "upgrade --setopt=best=False"}[len(u.Sources) > 0]
 	if u.Full {

@@ -8,19 +8,19 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// HeldError says that a package that would have to change is on hold.
+// HeldError reports that a package that must change is on hold.
 type HeldError struct {
 	Package string
-	Version string // that it is held at
+	Version string // the held version
 }
 
 func (e *HeldError) Error() string {
 	return fmt.Sprintf("%s is held at version %s: to change it, list it in Released or run apt-mark unhold %s", e.Package, e.Version, e.Package)
 }
 
-// obeyHolds refuses a change of a package that is held, unless the set itself
-// releases it, or holds it at another version. It also refuses to hold what is
-// not installed, and will not be.
+// obeyHolds rejects changes to a held package, unless the set releases it or
+// holds it at another version. It also rejects holding a package that will not
+// be installed.
 func (d *difference) obeyHolds(s Set) error {
 	changing := unversioned(slices.Concat(d.install, d.upgrade, d.remove))
 	for _, n := range changing {
@@ -40,7 +40,7 @@ func (d *difference) obeyHolds(s Set) error {
 	return nil
 }
 
-// holds returns the step that holds packages or releases them, if any is not.
+// holds returns the step that holds or releases packages, if needed.
 func (d *difference) holds(m manager, title string, names []string) []tasks.Step {
 	var wrong, was, want []string
 	for _, n := range names {

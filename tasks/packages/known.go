@@ -13,13 +13,13 @@ const (
 	configFiles  = "config-files"
 )
 
-// known is what a probe printed.
+// known is the parsed probe output.
 type known struct {
 	manager  Manager
 	packages map[string][]pkg  // by name, name:architecture, and name.architecture as rpm has it
 	auto     map[string]bool   // may be removed; by name, and by name:architecture
 	offers   map[string]string // newest version that the lists offer
-	old      bool              // the lists are older than they may be
+	old      bool              // the lists are stale
 }
 
 // pkg is a package in one architecture.
@@ -29,7 +29,8 @@ type pkg struct {
 	held    bool
 }
 
-// String returns the version of what is installed, and the state of what is not.
+// String returns the version if the package is installed, and its state
+// otherwise.
 func (p pkg) String() string {
 	if p.state == installed {
 		return p.version
@@ -70,9 +71,8 @@ func parse(got string) (known, error) {
 	return k, nil
 }
 
-// pkg returns the package: in the first architecture that it is installed in,
-// else in the first that something is left of it in. What is not listed is not
-// installed.
+// pkg returns the package for the first architecture in which it is installed,
+// or else has leftovers. Unlisted packages are not installed.
 func (k known) pkg(name string) pkg {
 	all := k.packages[name]
 	if i := slices.IndexFunc(all, func(p pkg) bool { return p.state == installed }); i >= 0 {
@@ -84,8 +84,8 @@ func (k known) pkg(name string) pkg {
 	return pkg{state: notInstalled}
 }
 
-// at reports whether the package is installed at that version, maybe beside
-// others, as kernels are.
+// at reports whether this version is installed, possibly alongside others, as
+// with kernels.
 func (k known) at(name, version string) bool {
 	return slices.ContainsFunc(k.packages[name], func(p pkg) bool {
 		return p.state == installed && (p.version == version || k.manager == DNF && rpmVersion(p.version, version))

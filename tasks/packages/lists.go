@@ -8,11 +8,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Lists wants the lists of packages of a host, by which apt or dnf knows what
-// there is to install, to be no older than that, or than the sources. The other
-// tasks of this package fetch them by themselves if they need to; this one
-// is for who has to know what there is before anything is done, such as a host
-// that is taken out of service for an upgrade only if there is one.
+// Lists ensures that the package lists of apt or dnf are no older than CacheAge
+// or the source configuration. The other tasks refresh the lists as needed. Use
+// Lists to learn what is available beforehand, for example to drain a host only
+// if it has upgrades.
 type Lists struct {
 	CacheAge    time.Duration // as in Set
 	LockTimeout time.Duration // as in Set
@@ -26,7 +25,7 @@ var (
 // String returns "lists of packages".
 func (Lists) String() string { return "lists of packages" }
 
-// Validate reports negative times.
+// Validate rejects negative durations.
 func (l Lists) Validate() error {
 	return Upgraded{CacheAge: l.CacheAge, LockTimeout: l.LockTimeout}.Validate()
 }
@@ -41,8 +40,8 @@ func (l Lists) Probe() sh.Script {
 	)
 }
 
-// Plan fetches old lists. If that fails, they are still old, and so has the
-// task.
+// Plan refreshes stale lists. If that fails, they stay stale and the task
+// fails.
 func (l Lists) Plan(got string) (c tasks.Change, err error) {
 	var do sh.Script
 	switch got {
@@ -61,5 +60,5 @@ func (l Lists) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// Sample is of a host with old lists.
+// Sample simulates a host with stale lists.
 func (Lists) Sample() (before, after string) { return "old\n", "new\n" }

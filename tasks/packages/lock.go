@@ -15,17 +15,16 @@ func seconds(timeout time.Duration) string {
 	return strconv.Itoa(int((timeout + time.Second - 1) / time.Second))
 }
 
-// Await returns a script that waits until nobody holds a lock on the files, at
-// most for the timeout, 0 meaning 5 minutes. It says on standard error who
-// does, and exits with status 100 if it gave up. It is for tasks that need what
-// package managers lock.
+// Await returns a script that waits until none of the files is locked, for
+// tasks that share files with a package manager. A zero timeout means 5
+// minutes. The script names the lock holder on standard error, and exits with
+// status 100 on timeout.
 func Await(files []string, timeout time.Duration) sh.Script { return await(files, "", timeout) }
 
-// await returns the script that waits until nobody holds a lock on the files,
-// and says who does. apt-get can wait too, but not for the lists, and it tells
-// a person neither whom it waits for nor, at the end, whom it waited for.
-// Further locks are files that hold the number of a process, as a pattern of
-// the shell: they are locked as long as that process lives.
+// await returns a script that waits for locks on files and names their holder.
+// apt-get can wait too, but not for the lists, and does not say for whom.
+// processes is a shell pattern of PID files, which count as locked while their
+// process is alive.
 //
 // The kernel lists locks by device and inode; the number of the device is not
 // always the one that stat shows, so the holder's open files decide.

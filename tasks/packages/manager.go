@@ -18,36 +18,33 @@ const (
 
 	Zypper Manager = "zypper" // openSUSE and SUSE Linux Enterprise
 
-	// Pacman is of Arch Linux. It installs only the version that a repository
-	// has now, so a version in Names works as long as that is this one. Arch
-	// supports no hosts of which only some packages are new: one that is
-	// installed together with newer lists may need all others upgraded, too.
+	// Pacman is for Arch Linux. It can only install the repository's current
+	// version, so a version in Names must match that. Arch does not support
+	// partial upgrades: installing a package from newer lists may require
+	// upgrading all others.
 	Pacman Manager = "pacman"
 )
 
-// manager is what a set has to know of a package manager.
+// manager is the interface between a Set and a package manager.
 type manager interface {
-	// present returns a test, a command without forks, whether the manager has a
-	// database of installed packages on a host.
+	// present returns a fork-free test for the manager's package database.
 	present() sh.Script
 
-	// list returns the script that lists the packages in $@, one
-	// "name|architecture|state|version|selection" a line, sorted. Where
-	// nothing is known of a package it prints nothing. A line
-	// "automatic|name|architecture" more says that it may be removed once no
-	// other needs it.
+	// list returns a script that prints a sorted
+	// "name|architecture|state|version|selection" line for each known package
+	// in $@. An extra "automatic|name|architecture" line marks a package
+	// installed only as a dependency.
 	list() sh.Script
 
-	// offers returns the script that says what the host's lists offer of the
-	// packages in $@: a line "name|version" for each that they offer, and
-	// "lists old" if they are older than the set allows.
+	// offers returns a script that prints "name|version" for each available
+	// package in $@, and "lists old" if the lists are stale.
 	offers(s Set) sh.Script
 
 	// transaction returns the script that makes the changes.
 	transaction(s Set, c changes) sh.Script
 
-	// preview returns the script that shows what else the changes would do,
-	// or none.
+	// preview returns a script that shows the side effects of the changes, or
+	// "".
 	preview(s Set, c changes) sh.Script
 
 	// hold returns the script that holds the packages, or releases them, or
@@ -57,18 +54,18 @@ type manager interface {
 
 var managers = map[Manager]manager{APT: apt{}, DNF: dnf{}, APK: apk{}, Zypper: zypper{}, Pacman: pacman{}}
 
-// changes is what a transaction is to do.
+// changes describes a transaction.
 type changes struct {
 	install []string // with "=version" where that matters
 	upgrade []string // to the newest version
 	remove  []string
 	reholds []string // to be held again afterwards
 
-	missing []string // names of what is to be installed or upgraded, and is not there in any version
+	missing []string // packages to install or upgrade that have no installed version
 }
 
-// sought returns what the lists of packages must have. Of what is installed, they
-// need not have a newer version, nor any.
+// sought returns the packages that must be available in the lists. Installed
+// packages that are only being upgraded need not be.
 func (c changes) sought() []string {
 	sought := slices.Clone(c.install)
 	for _, n := range c.upgrade {
@@ -79,8 +76,8 @@ func (c changes) sought() []string {
 	return sought
 }
 
-// probe asks the manager that the set names, or that of the host. It prints the
-// name of the manager first, or [unmanaged].
+// probe queries the set's manager, or else the host's. It first prints the
+// manager's name, or [unmanaged].
 func probe(s Set) sh.Script {
 	script := sh.Cmd("set", append([]string{"--"}, s.asked()...)...) + "\n"
 	if s.Manager != "" {
@@ -93,7 +90,7 @@ func probe(s Set) sh.Script {
 	return script + ask(all...)
 }
 
-// look asks one package manager.
+// look queries one package manager.
 func (s Set) look(m Manager) sh.Script {
 	look := sh.Lines(sh.Cmd("echo", string(m)), managers[m].list())
 	if len(s.Latest) > 0 {

@@ -6,8 +6,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// Merge returns the set of both, to be cured by one transaction, if next is a
-// set with the same options that does not contradict this one.
+// Merge combines two sets into one transaction if they have the same options
+// and do not conflict.
 func (s Set) Merge(next tasks.Task) (tasks.Task, bool) {
 	n, ok := next.(Set)
 	if !ok || s.Recommends != n.Recommends || s.LockTimeout != n.LockTimeout || s.CacheAge != n.CacheAge || s.Manager != n.Manager {
@@ -26,7 +26,7 @@ func (s Set) Merge(next tasks.Task) (tasks.Task, bool) {
 	return both, both.Validate() == nil
 }
 
-// join returns what is in either list, once. It is nil if both are empty.
+// join returns the union of a and b, or nil if both are empty.
 func join(a, b []string) []string {
 	var both []string
 	for _, name := range slices.Concat(a, b) {

@@ -8,15 +8,15 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// refreshed returns the script that fetches the lists of packages if they are
-// old, or lack one of the packages or versions. It fails for what they still
-// lack, before anything is installed: a package manager would take it for a
-// group, or for what another package provides.
+// refreshed returns a script that updates the package lists if they are stale
+// or lack a package or version. If one is still missing, it fails before
+// anything is installed, because the package manager would treat the name as a
+// group or virtual package.
 //
-// Old is a test. Fetch goes on if it cannot fetch, with [unfetched]. Offered prints a
-// line "name" for each package that can be installed, and a line "name=version" for
-// each of its versions. Instead prints what there is instead of a package, whose name
-// it finds in $name; it prints nothing if there is a package of that name.
+// old tests for stale lists. fetch must continue on failure, using [unfetched].
+// offered prints "name" for each available package and "name=version" for each
+// version. instead prints alternatives to $name, or nothing if that package
+// exists.
 func refreshed(specs []string, old, fetch, offered, instead sh.Script) sh.Script {
 	if len(specs) == 0 {
 		return "if " + old + "; then\n" + fetch + "\nfi"
@@ -49,20 +49,20 @@ fi
 }`
 }
 
-// unfetched is said of lists of packages that cannot be fetched, and again, with the
-// variable, of what they lack: that may be why.
+// unfetched reports a failed list update, and records it as a possible cause
+// for later missing-package errors.
 func unfetched(what string) sh.Script {
 	return `unfetched="` + sh.Script(what) + ` failed"
 		echo "$unfetched; continuing with the existing package lists" >&2`
 }
 
-// foresee returns the script that shows what else comes and goes, by the lists of
-// packages that the host has.
+// foresee returns a script that shows which other packages would be installed
+// or removed, based on the host's current lists.
 //
-// Simulate is a command that prints what would be done, and of that table makes lines
-// "verb name version architecture", such as "installs aa 1.0 amd64"; the architecture can
-// be missing. If the command fails, reason picks from its output why. Instead is as in
-// [refreshed], and asked about what would not be installed though it is wanted.
+// simulate prints the transaction, and table converts it to "verb name version
+// [architecture]" lines, such as "installs aa 1.0 amd64". If simulate fails,
+// reason extracts the cause. instead, as in [refreshed], runs for requested
+// packages that would not be installed.
 func (c changes) foresee(simulate, reason, table, instead sh.Script) sh.Script {
 	var tell sh.Script
 	if len(c.missing) > 0 && instead != "" {
@@ -84,15 +84,15 @@ else
 fi`)
 }
 
-// others returns the command that prints, of the lines of [changes.foresee], those whose
-// packages the changes do not name.
+// others returns a filter that keeps the lines of [changes.foresee] about
+// packages that were not requested.
 func (c changes) others() sh.Script {
 	names := strings.Join(unversioned(slices.Concat(c.install, c.upgrade, c.remove)), " ")
 	return sh.Cmd("awk", "-v", "names="+names, `BEGIN { count = split(names, list, " "); for (i = 1; i <= count; i++) asked[list[i]] = 1 }
 $1 ~ /^[a-z]+s$/ && !($2 in asked || ($2 "." $4) in asked || ($2 ":" $4) in asked) { print $1, $2, $3 }`)
 }
 
-// rpmArchitecture ends a name the way rpm writes it.
+// rpmArchitecture matches rpm's architecture suffix.
 var rpmArchitecture = regexp.MustCompile(`\.(noarch|x86_64|i[3-6]86|aarch64|armv7hl|ppc64le|s390x|riscv64)$`)
 
 // unversioned returns the names in specs, with their architectures.

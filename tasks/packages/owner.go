@@ -7,19 +7,18 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// unmanaged is what probes print on a host that has none of the package managers that
-// they can ask.
+// unmanaged is the probe output on a host without a supported package manager.
 const unmanaged = "none"
 
-// errUnmanaged is what Plan then returns: no other task brings a package manager.
+// errUnmanaged is final, because no other task installs a package manager.
 var errUnmanaged = &tasks.FinalError{Err: errors.New("this task supports none of the package managers on this host; use command.Command instead")}
 
-// owners are the package managers that a host is asked for, in this order.
+// owners lists the package managers in detection order.
 var owners = []Manager{APT, APK, Pacman, Zypper, DNF}
 
-// owner sets $manager to the one that the host's packages are of, or to nothing. One
-// that is there as a tool, to make a root of another system, may have a database, too:
-// so the system decides if it is known, by ID and ID_LIKE of os-release(5).
+// owner sets $manager to the host's package manager, or to "". A manager
+// installed to bootstrap other systems may have a database too, so ID and
+// ID_LIKE in os-release(5) take precedence.
 func owner() sh.Script {
 	script := sh.Script("found=\n")
 	for _, m := range owners {
@@ -50,15 +49,14 @@ done`
 // or "none".
 func Owner() sh.Script { return owner() + "\necho \"${manager:-" + unmanaged + "}\"" }
 
-// branch is what is asked if the host's packages are the manager's.
+// branch is the probe for one package manager.
 type branch struct {
 	manager Manager
 	ask     sh.Script
 }
 
-// ask returns the probe that has the host's package manager asked. A host with rpm's
-// packages may only lack dnf, which an earlier task can install: that is an error of the
-// probe.
+// ask returns a probe that runs the branch for the host's package manager. It
+// fails on an rpm host without dnf, which an earlier task can install.
 func ask(branches ...branch) sh.Script {
 	script := owner() + "\ncase $manager in\n"
 	for _, b := range branches {

@@ -14,15 +14,15 @@ func (pacman) present() sh.Script {
 	return `{ for file in /var/lib/pacman/local/*/desc; do break; done; [ -e "$file" ]; }`
 }
 
-// list has pacman list all packages: asked for some, it has the same status for
-// one that is not there and for a failure, and shows what provides them.
+// list queries all packages. Given names, pacman resolves providers, and has
+// the same exit status for a missing package and a failure.
 func (pacman) list() sh.Script {
 	return `all=$(pacman -Q) &&
 printf '%s\n' "$all" | awk '` + askedOf + `$1 in asked { print $1 "||installed|" $2 "|" }' "$@"`
 }
 
-// askedOf begins a program of awk(1) that reads its standard input, and has the
-// names that are its arguments in asked.
+// askedOf is an awk(1) preamble that moves the arguments into asked, so that
+// the program reads standard input.
 const askedOf = `BEGIN { for (i = 1; i < ARGC; i++) { asked[ARGV[i]] = 1; ARGV[i] = "" } }
 `
 
@@ -30,7 +30,7 @@ const askedOf = `BEGIN { for (i = 1; i < ARGC; i++) { asked[ARGV[i]] = 1; ARGV[i
 // once.
 func (p pacman) transaction(s Set, c changes) sh.Script {
 	do := []sh.Script{sh.Group(awaitPacman(s.LockTimeout))}
-	if len(c.install)+len(c.upgrade) > 0 { // nothing goes if one of them does not exist
+	if len(c.install)+len(c.upgrade) > 0 { // remove nothing if one of them is unavailable
 		do = append(do, sh.Group(refreshPacman(c.sought(), s.age())))
 	}
 	if len(c.remove) > 0 {
@@ -45,7 +45,7 @@ func (p pacman) transaction(s Set, c changes) sh.Script {
 	return sh.Lines(do...)
 }
 
-// remove takes what depends on the packages with them.
+// remove also removes dependent packages.
 func (pacman) remove(s Set, names []string, options ...string) sh.Script {
 	if s.Purge {
 		options = append(options, "--nosave")
@@ -57,8 +57,8 @@ func (pacman) install(specs []string, options ...string) sh.Script {
 	return sh.Cmd("pacman", slices.Concat([]string{"--sync", "--needed"}, options, []string{"--"}, specs)...)
 }
 
-// upgrade leaves out what is installed at a newer version than a repository
-// has: pacman would install that all the same.
+// upgrade skips packages that are newer than the repository's version, which
+// pacman would downgrade.
 func (p pacman) upgrade(names []string, options ...string) sh.Script {
 	return `there=$(pacman --query --quiet) && newer=$(` + outdatedPacman + ` | awk 'NF == 4 { print $1 }') || exit
 set -- $(for name in ` + words(names) + `; do
@@ -89,5 +89,5 @@ func (p pacman) preview(s Set, c changes) sh.Script {
 	return sh.Lines(show...)
 }
 
-// hold returns nothing: what IgnorePkg names is left to those who wrote it.
+// hold is unsupported: IgnorePkg is left to the administrator.
 func (pacman) hold([]string, bool) sh.Script { return "" }

@@ -6,21 +6,21 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// outdatedPacman prints "name version -> new version" for what is newer in the
-// lists, and a word more for what IgnorePkg of pacman.conf(5) names. Status 1
-// says that there is nothing.
+// outdatedPacman prints "name version -> new version" for each upgrade, with an
+// extra word for packages in IgnorePkg (pacman.conf(5)). Status 1 means that
+// there are none.
 const outdatedPacman = `{ pacman --query --upgrades || [ "$?" = 1 ]; }`
 
-// offers lists only what is newer than what is installed, and not ignored.
+// offers lists only available upgrades that are not ignored.
 func (pacman) offers(s Set) sh.Script {
 	return `newer=$(` + outdatedPacman + `) &&
 printf '%s\n' "$newer" | awk '` + askedOf + `NF == 4 && $1 in asked { print $1 "|" $4 }' "$@" &&
 if ` + oldPacmanLists(s.age()) + `; then echo 'lists old'; fi`
 }
 
-// oldPacmanLists returns the test whether the lists of packages are older than
-// that, or than the configuration. The time of their directory is when they were
-// last fetched, and that of a list when its repository was changed.
+// oldPacmanLists returns a test for lists older than age or than the
+// configuration. The directory's mtime is the last fetch; a list's mtime is the
+// repository's last change.
 func oldPacmanLists(age time.Duration) sh.Script {
 	return `[ ! -d /var/lib/pacman/sync ] ||
 	[ -z "$(find /var/lib/pacman/sync -maxdepth 0 -mmin -` + minutes(age) + `)" ] ||
@@ -59,9 +59,8 @@ END {
 	else if ("Groups" in others) print "list the packages of that group:" others["Groups"]
 }'`
 
-// awaitPacman returns the script that waits until there is no lock of pacman,
-// and says who has it. The lock is a file that is there, and that the process
-// has open.
+// awaitPacman returns a script that waits for pacman's lock and names its
+// holder. The lock is held while the file exists, and the holder has it open.
 func awaitPacman(timeout time.Duration) sh.Script {
 	return `lock=/var/lib/pacman/db.lck
 holder() {

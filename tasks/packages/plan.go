@@ -16,9 +16,8 @@ type difference struct {
 	was, want []string
 }
 
-// Plan has one step for all packages that have to change, and one each for
-// those to release and to mark as wanted for their own sake, before that, and to
-// hold.
+// Plan returns up to four steps, in order: release holds, mark packages as
+// manually installed, change packages, and set holds.
 func (s Set) Plan(got string) (c tasks.Change, err error) {
 	k, err := parse(got)
 	if err != nil {
@@ -48,16 +47,16 @@ func (s Set) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// marker is a manager that removes packages which nobody has asked for by name
-// together with the last one that needs them.
+// marker is a manager that removes automatically installed packages once
+// nothing depends on them.
 type marker interface {
-	// manual returns the script that marks packages as wanted for their own sake.
+	// manual returns a script that marks packages as manually installed.
 	manual(s Set, specs []string) sh.Script
 }
 
-// marks returns the step that marks what is wanted as manually installed, if it
-// is there and another package was the reason. That comes before anything is
-// removed. What is installed or upgraded by name is marked by that.
+// marks returns the step that marks requested packages as manual if they were
+// installed as dependencies. It must precede removals. Installing or upgrading
+// a package by name marks it implicitly.
 func (d *difference) marks(m manager, s Set) []tasks.Step {
 	marker, ok := m.(marker)
 	if !ok {
@@ -77,7 +76,7 @@ func (d *difference) marks(m manager, s Set) []tasks.Step {
 	return []tasks.Step{{Field: "marked", Was: strings.Join(was, "\n"), Want: strings.Join(want, "\n"), Do: marker.manual(s, wrong)}}
 }
 
-// compare finds what of the set's wishes is not so.
+// compare finds the differences between the host and the set.
 func (d *difference) compare(s Set) {
 	for _, spec := range s.Names {
 		n, v, exact := strings.Cut(spec, "=")

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// sample says what a Debian host prints, or one with the set's manager.
+// sample returns probe output for the set's manager, or apt by default.
 func sample(s Set) (before, after string) {
 	m := s.Manager
 	if m == "" {

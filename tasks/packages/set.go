@@ -8,55 +8,53 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Set wants packages installed, absent, at a version, or held. All that
-// differs is cured together: by one transaction of apt, and by one removal and
-// one installation of dnf and apk.
+// Set ensures that packages are installed, absent, at a given version, or held.
+// All differences are applied together: in one apt transaction, or in one
+// removal and one installation with dnf and apk.
 //
-// A name is that of one package, e.g. "corosync", on Debian and with dnf also
-// with an architecture, "libc6:i386". It is not a pattern, a group, or
-// something that packages provide: a virtual package never counts as
-// installed, and is refused before anything is installed; check mode and the error name
-// what provides it. With dnf, a package that another one has replaced is an error too,
-// after that one was installed, and it is named.
+// Each name is a real package, such as "corosync". With apt and dnf it may have
+// an architecture, as in "libc6:i386". Patterns, groups and virtual packages
+// are not supported. A virtual package never counts as installed, and is
+// rejected before anything is installed; check mode and the error list its
+// providers. With dnf, an obsoleted package fails after its replacement has
+// been installed, and the error names the replacement.
 type Set struct {
-	// Names are to be installed: "haproxy" at any version, and
-	// "haproxy=2.6.12-1+deb12u2" at exactly that one, as the package manager
-	// prints it. To get there a newer one is replaced by an older one. What is
-	// there only because another package needs it is marked as manually
-	// installed, by apt-mark(8) or "apk add", so that it does not go with that
-	// one; dnf is not asked about that.
+	// Names lists packages to install: "haproxy" for any version, or
+	// "haproxy=2.6.12-1+deb12u2" for an exact version as the package manager
+	// prints it, downgrading if necessary. With apt and apk, but not dnf, a
+	// package that was installed as a dependency is marked as manually
+	// installed so that it is not removed automatically.
 	Names []string
 
-	// Latest are to be installed at the newest version that the host's lists
-	// of packages offer. Lists older than CacheAge are a difference: the
-	// remedy fetches them, and installs what they offer, in one step. Probes
-	// fetch nothing. What is newer than what they offer stays, and so does what they
-	// do not offer.
+	// Latest lists packages to keep at the newest available version. Probes
+	// fetch nothing, so lists older than CacheAge count as a difference: apply
+	// refreshes them and installs in one step. Installed packages that are
+	// newer than the lists, or missing from them, are kept.
 	Latest []string
 
-	// Absent are not to be installed. What depends on them is removed with
-	// them: check mode shows what that is.
+	// Absent lists packages to remove. Their dependents are removed too; check
+	// mode shows which.
 	Absent []string
-	Purge  bool // also remove the configuration files of what is Absent; dnf knows no difference
+	Purge  bool // also remove the configuration files of Absent packages; no effect with dnf
 
-	// Held are to stay at the version that they have, or that Names gives
-	// them, whatever is upgraded later, as by apt-mark hold. Released are not
-	// to be held. A package in neither list keeps what it has; if it is held,
-	// a change of it is refused with a [HeldError]. Only apt holds packages.
+	// Held lists packages to hold at their current version, or the one in
+	// Names, as with apt-mark hold. Released lists packages that must not be
+	// held. Other packages keep their status, and changing a held one is a
+	// [HeldError]. Only apt supports holds.
 	Held     []string
 	Released []string
 
-	Recommends bool // also install what the packages recommend; apk knows no such thing
+	Recommends bool // also install recommended packages; no effect with apk
 
-	// LockTimeout bounds the wait for another package manager on the host,
-	// e.g. the one of unattended upgrades. 0 means 5 minutes. Parts of a
-	// second are rounded up.
+	// LockTimeout is how long to wait for another package manager process, such
+	// as unattended upgrades. 0 means 5 minutes. It is rounded up to whole
+	// seconds.
 	LockTimeout time.Duration
 
-	// CacheAge is how old the lists of available packages may be; older ones
-	// are fetched again before an installation. They are fetched in any case
-	// where a package is unknown or the sources have changed. 0 means 1 hour;
-	// parts of a minute do not count, and less than a minute is one.
+	// CacheAge is the maximum age of the package lists; older lists are
+	// refreshed before an installation. They are always refreshed if a package
+	// is unknown or the sources have changed. 0 means 1 hour. It is rounded
+	// down to whole minutes, with a minimum of one.
 	CacheAge time.Duration
 
 	// Manager is the host's package manager. Empty means the one that [Owner] finds.
@@ -70,7 +68,7 @@ var (
 )
 
 // String returns "packages NAME..., latest NAME..., absent NAME..., held
-// NAME..., released NAME...", without what is empty.
+// NAME..., released NAME...", omitting empty lists.
 func (s Set) String() string {
 	var parts []string
 	for _, l := range s.lists() {
@@ -81,7 +79,7 @@ func (s Set) String() string {
 	return "packages " + strings.Join(parts, ", ")
 }
 
-// Titles of the lists of a set. What is installed needs no word.
+// Titles of a set's lists. Names has none.
 const (
 	names    = ""
 	latest   = "latest"
@@ -100,7 +98,7 @@ func (s Set) lists() []list {
 	return []list{{names, s.Names}, {latest, s.Latest}, {absent, s.Absent}, {held, s.Held}, {released, s.Released}}
 }
 
-// Probe prints the package manager and what it knows of the packages.
+// Probe prints the package manager and the state of the packages.
 func (s Set) Probe() sh.Script { return probe(s) }
 
 // Sample returns what the probe prints on a Debian host.

@@ -12,29 +12,27 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Upgraded wants all packages of a host with apt, dnf, zypper or pacman at the newest
-// version that its lists of packages offer, also if that takes further packages. Lists older
-// than CacheAge are a difference: the remedy fetches them, and upgrades to what
-// they offer. What is held stays, and so does what the package manager leaves out
-// because it cannot be upgraded. With apt, what is half done because a package's
-// script failed or was interrupted is finished. Whether the host has to be booted
-// after that, a task of package reboot tells.
+// Upgraded upgrades all packages to the newest available version with apt, dnf,
+// zypper or pacman, installing new dependencies as needed. Lists older than
+// CacheAge count as a difference: apply refreshes them and then upgrades. Held
+// packages, and those that the package manager cannot upgrade, are skipped.
+// With apt, it also completes failed or interrupted installations. Use package
+// reboot to reboot afterwards if needed.
 //
-// The probe has the package manager plan the upgrade, and nothing else, which
-// takes a second or two.
+// The probe simulates the upgrade, which takes a second or two.
 type Upgraded struct {
-	// Sources, if there are any, are the only source packages whose packages
-	// are upgraded, with what they newly need: "haproxy", or "kronosnet", of
-	// which libknet1 is. A source that the host has nothing of is none of its
-	// business. What they cannot be upgraded with, because it is held or would
-	// have to be removed, is an error of the probe. With apt and dnf only.
+	// Sources, if set, limits the upgrade to packages built from these source
+	// packages, plus their new dependencies: for example "haproxy", or
+	// "kronosnet" for libknet1. Sources with no installed package are ignored.
+	// The probe fails if a hold or a required removal blocks the upgrade. apt
+	// and dnf only.
 	Sources []string
 
-	Full bool // also upgrade what other packages have to be removed for: dist-upgrade of apt-get(8), --allowerasing of dnf(8)
+	Full bool // allow upgrades that remove packages: apt-get dist-upgrade, dnf --allowerasing
 
-	// Autoremove removes what was installed for others, none of which is there any
-	// more. With dnf that may be a package that a Set wants and found there: "dnf
-	// mark install" keeps it. With apt and dnf only.
+	// Autoremove removes dependencies that are no longer needed. With dnf, that
+	// can include a package that a Set found already installed; use "dnf mark
+	// install" to keep it. apt and dnf only.
 	Autoremove bool
 
 	LockTimeout time.Duration // as in Set
@@ -54,12 +52,12 @@ func (u Upgraded) String() string {
 	return "packages upgraded"
 }
 
-// sourceName is what the name of a source package is, by section 5.6.1 of
-// Debian's policy, and what RPM allows beyond that.
+// sourceName matches source package names: Debian policy 5.6.1, plus what RPM
+// allows.
 var sourceName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9+._-]*$`)
 
-// Validate reports negative times, what is no name of a source package, and
-// Autoremove together with Sources: it is about all packages.
+// Validate rejects negative durations, invalid source names, and Autoremove
+// combined with Sources.
 func (u Upgraded) Validate() error {
 	for _, name := range u.Sources {
 		if !sourceName.MatchString(name) {
@@ -83,8 +81,8 @@ func (u Upgraded) age() time.Duration { return Set{CacheAge: u.CacheAge}.age() }
 // fails.
 var halfDone = []string{"half-installed", "unpacked", "half-configured", "triggers-awaited", "triggers-pending"}
 
-// verb is what apt-get is told to do. Packages that are upgraded by name are
-// those in the variable $names.
+// verb returns the apt-get subcommand. Upgrades by name take their packages
+// from $names.
 func (u Upgraded) verb() []string {
 	var verb []string
 	switch {
@@ -101,7 +99,7 @@ func (u Upgraded) verb() []string {
 	return verb
 }
 
-// upgrader looks for what an upgrade would change, and upgrades.
+// upgrader holds one manager's probe and apply script.
 type upgrader struct {
 	name           Manager
 	probe, upgrade func() sh.Script
@@ -116,9 +114,9 @@ func (u Upgraded) upgraders() []upgrader {
 	}
 }
 
-// Probe prints the name of the package manager, a line "name|state" for each package that
-// is half done, a line "name|version|new version" for each that would change, where no
-// version means that it is not installed, and "lists old".
+// Probe prints the package manager, "name|state" for each half-installed
+// package, "name|version|new version" for each that would change, and "lists
+// old" if they are stale. An empty version means not installed.
 func (u Upgraded) Probe() sh.Script {
 	var all []branch
 	for _, m := range u.upgraders() {
@@ -148,8 +146,8 @@ $1 == "Inst" || $1 == "Remv" {
 if ` + oldLists(u.age()) + `; then echo 'lists old'; fi`
 }
 
-// look reads into $packages what dpkg knows of the packages that are meant: one
-// "source selection state name" a line.
+// look sets $packages to one "source selection state name" line per selected
+// package.
 func (u Upgraded) look() sh.Script {
 	list := sh.Cmd("dpkg-query", "-W", "-f", `${source:Package} ${db:Status-Want} ${db:Status-Status} ${binary:Package}\n`)
 	look := `packages=$(` + list + `) || exit`
@@ -161,7 +159,7 @@ names=$(printf '%s\n' "$packages" | awk '$2 == "install" && $3 != "config-files"
 	return look
 }
 
-// names are those of the packages that are upgraded by name.
+// names returns the package arguments for an upgrade by name.
 func (u Upgraded) names() sh.Script {
 	if len(u.Sources) > 0 {
 		return " -- $names"
@@ -169,8 +167,7 @@ func (u Upgraded) names() sh.Script {
 	return ""
 }
 
-// named carries the script out unless it is about named packages and there are
-// none.
+// named skips script if Sources is set but matches no package.
 func (u Upgraded) named(script sh.Script) sh.Script {
 	if len(u.Sources) == 0 {
 		return script
@@ -220,8 +217,8 @@ func (u Upgraded) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// upgrade removes what nobody needs in a step of its own: which kernels these
-// are can depend on the upgrade.
+// upgrade runs autoremove separately, because the upgrade can change which
+// kernels are unneeded.
 func (u Upgraded) upgrade() sh.Script {
 	do := []sh.Script{
 		sh.Group(await(aptLocks, "", u.LockTimeout)),
@@ -239,8 +236,8 @@ func (u Upgraded) upgrade() sh.Script {
 	return sh.Lines(do...)
 }
 
-// byName upgrades the packages of the sources. apt-get takes a name for the wish
-// to have that package for its own sake: what was there for others stays so.
+// byName upgrades the packages built from Sources. apt-get marks named packages
+// as manual, so it restores the automatic marks afterwards.
 func (u Upgraded) byName() sh.Script {
 	return sh.Group(u.look() + "\n" + u.named(`auto=$(apt-mark showauto -- $names) || exit
 `+unattended(u.LockTimeout, append([]string{"-q"}, u.verb()...)...)+u.names()+`
@@ -249,5 +246,5 @@ status=$?
 [ "$status" = 0 ] || exit "$status"`))
 }
 
-// Sample is of a host with one old package.
+// Sample simulates a host with one outdated package.
 func (Upgraded) Sample() (before, after string) { return "apt\nopenssl|1.0|1.1\n", "apt\n" }

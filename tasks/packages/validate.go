@@ -16,8 +16,8 @@ var (
 	version = regexp.MustCompile(`^[0-9A-Za-z][0-9A-Za-z.+~^:_-]*$`)
 )
 
-// Validate reports what is not the name of a package, packages of which two
-// things are wanted that cannot both be, and negative times.
+// Validate rejects invalid package names, conflicting requests and negative
+// durations.
 func (s Set) Validate() error {
 	wish := make(map[string]string)
 	for _, l := range s.lists() {
@@ -46,7 +46,7 @@ func (s Set) Validate() error {
 	return nil
 }
 
-// check reports what cannot be in the list.
+// check validates one entry of the list.
 func (l list) check(spec string) error {
 	n, v, exact := strings.Cut(spec, "=")
 	switch {
@@ -60,8 +60,8 @@ func (l list) check(spec string) error {
 	return nil
 }
 
-// agree notes in wish what is wanted of a package, by kind of wish and name. A
-// package has one version or none, and what is held keeps its version.
+// agree records a request in wish, by kind and name, and rejects conflicts: a
+// package has at most one version, and a held package keeps it.
 func agree(wish map[string]string, title, name, spec string) error {
 	kind, want := "state ", strings.TrimSpace(title+" "+spec)
 	if title == held || title == released {

@@ -11,8 +11,8 @@ import (
 // zypper is the package manager of openSUSE and SUSE Linux Enterprise.
 type zypper struct{}
 
-// present looks for what describes the distribution, because others have zypper
-// and rpm as tools.
+// present checks for SUSE's product files, because other distributions ship
+// zypper and rpm as tools.
 func (zypper) present() sh.Script { return "[ -d /etc/products.d ] && [ -x /usr/bin/zypper ]" }
 
 // list asks rpm, as with dnf.
@@ -32,16 +32,16 @@ func (z zypper) transaction(s Set, c changes) sh.Script {
 func awaitZypper(timeout time.Duration) sh.Script {
 	return sh.Lines(
 		sh.Group(await(dnfLocks, "/run/zypp.pid", timeout)),
-		"export ZYPP_LOCK_TIMEOUT="+sh.Script(seconds(timeout)), // for who comes in between
+		"export ZYPP_LOCK_TIMEOUT="+sh.Script(seconds(timeout)), // in case another process takes the lock first
 	)
 }
 
-// zypperDone are the statuses of zypper(8) that say that everything was done: some
-// things have to be started anew then, or a repository could not be read.
+// zypperDone lists the zypper(8) exit statuses that mean success, including
+// "restart needed" and "repository skipped".
 var zypperDone = []int{0, 102, 103, 106}
 
-// change returns what zypper is told to do. What depends on packages that are
-// removed goes with them, unless something else can take their place.
+// change returns zypper's arguments. Dependents of removed packages are removed
+// too, unless another package can satisfy them.
 func (z zypper) change(s Set, c changes) (verb string, args []string) {
 	more := slices.Concat(c.install, c.upgrade)
 	if len(more) == 0 {
@@ -74,8 +74,8 @@ func zypperSpecs(names []string) []string {
 	return specs
 }
 
-// preview simulates the changes. To install, zypper may take what provides a package
-// there: without --name it says what that is.
+// preview simulates the changes. It omits --name for installs, so that zypper
+// shows which provider it would pick.
 func (z zypper) preview(s Set, c changes) sh.Script {
 	verb, args := z.change(s, c)
 	if verb == "install" {
@@ -90,5 +90,5 @@ func (z zypper) preview(s Set, c changes) sh.Script {
 	)
 }
 
-// hold returns nothing: the locks of zypper are left to those who set them.
+// hold is unsupported: zypper locks are left to the administrator.
 func (zypper) hold([]string, bool) sh.Script { return "" }

@@ -6,13 +6,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// askZypper returns the command that has zypper answer in XML. It writes logs,
-// locks and caches whatever it is asked, and fetches the lists of new
-// repositories: so it gets namespaces in which that goes elsewhere, and no
-// network.
+// askZypper returns a zypper query with XML output. Even queries write logs,
+// locks and caches and fetch new repositories, so it runs in namespaces that
+// discard writes and have no network.
 func askZypper(args ...string) sh.Script { return askZypperAbout("", args...) }
 
-// askZypperAbout has what the shell makes of a script as further arguments.
+// askZypperAbout is like askZypper, with extra arguments that the shell
+// expands.
 func askZypperAbout(what sh.Script, args ...string) sh.Script {
 	const look = `mount -n -t tmpfs tmpfs /var/lib/zypp && mount -n -t tmpfs tmpfs /var/tmp && mkdir /var/tmp/upper /var/tmp/work &&
 mount -n -t overlay -o lowerdir=/var/cache,upperdir=/var/tmp/upper,workdir=/var/tmp/work overlay /var/cache &&
@@ -20,14 +20,13 @@ export ZYPP_READONLY_HACK=1 ZYPP_LOGFILE=/dev/null && exec zypper --quiet --non-
 	return sh.Accept(sh.Cmd("unshare", append([]string{"-m", "-n", "sh", "-c", look, "sh"}, args...)...)+what, zypperDone...)
 }
 
-// xml begins a program of awk(1) for which a record is an element of XML, and
-// attribute returns one of its attributes.
+// xml is an awk(1) preamble that makes each XML element a record, and defines
+// attribute to read its attributes.
 const xml = `BEGIN { RS = "<" }
 function attribute(name,   value) { value = $0; sub(".* " name "=\"", "", value); sub(/".*/, "", value); return value }
 `
 
-// offers lists only what is newer than what is installed, as far as it can be
-// installed.
+// offers lists only installable upgrades.
 func (zypper) offers(s Set) sh.Script {
 	return `updates=$(` + askZypper("list-updates") + `) &&
 printf '%s\n' "$updates" | ` + sh.Cmd("awk", xml+`BEGIN { for (i = 1; i < ARGC; i++) { asked[ARGV[i]] = 1; ARGV[i] = "" } }
@@ -35,10 +34,9 @@ printf '%s\n' "$updates" | ` + sh.Cmd("awk", xml+`BEGIN { for (i = 1; i < ARGC; 
 if ` + oldZypperLists(s.age()) + `; then echo 'lists old'; fi`
 }
 
-// oldZypperLists returns the test whether there is no list of packages, or one is
-// older than that, or all are older than the repositories. The time of an index is when
-// it was last compared with its repository. If no repository is in use, nothing can be
-// old.
+// oldZypperLists returns a test that passes if there are no lists, one is older
+// than age, or all are older than the repository files. An index's mtime is
+// when it was last checked. Without enabled repositories, nothing is stale.
 func oldZypperLists(age time.Duration) sh.Script {
 	return `[ -n "$(` + enabled("/etc/zypp/repos.d/*.repo") + `)" ] && {
 	lists=$(find /var/cache/zypp/raw -name repomd.xml 2>/dev/null)
@@ -47,8 +45,8 @@ func oldZypperLists(age time.Duration) sh.Script {
 }`
 }
 
-// fetchZypper fetches the lists. zypper sets the time of an index only to the
-// second, which can be before that of a repository that was written in the same
+// fetchZypper updates and touches the lists. zypper truncates their mtime to
+// seconds, so they could seem older than a repository file written in the same
 // second.
 var fetchZypper = `	if zypper --quiet --non-interactive refresh >&2; then
 		find /var/cache/zypp/raw -name repomd.xml -exec touch {} +

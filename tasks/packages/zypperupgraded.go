@@ -2,8 +2,7 @@ package packages
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
-// zypperProbe prints what the probe of [Upgraded] does after the name of the
-// manager.
+// zypperProbe is the zypper branch of [Upgraded.Probe].
 func (u Upgraded) zypperProbe() sh.Script {
 	return `plan=$(` + askZypper(append(u.zypperVerb(), "--dry-run")...) + `) || { printf '%s\n' "$plan" >&2; exit 1; }
 printf '%s\n' "$plan" | ` + sh.Cmd("awk", xml+`/^to-/ { removes = /^to-remove/ }
@@ -16,8 +15,8 @@ printf '%s\n' "$plan" | ` + sh.Cmd("awk", xml+`/^to-/ { removes = /^to-remove/ }
 if ` + oldZypperLists(u.age()) + `; then echo 'lists old'; fi`
 }
 
-// zypperVerb takes no packages of other vendors, unless all of the distribution
-// is upgraded, as on Tumbleweed.
+// zypperVerb allows vendor changes only in a distribution upgrade, as on
+// Tumbleweed.
 func (u Upgraded) zypperVerb() []string {
 	verb := map[bool]string{true: "dist-upgrade", false: "update"}[u.Full]
 	return []string{verb, "--auto-agree-with-licenses", "--no-recommends"}

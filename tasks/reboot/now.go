@@ -8,22 +8,23 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Now is the action of a handler: a change that only a boot brings into effect
-// owes one. The debt is paid by any boot after it, whoever asked for that.
+// Now is a handler action for changes that require a reboot. Any reboot after
+// the change satisfies it.
 //
 //	boot := h.Handler("reboot", reboot.Now{})
 //	h.DoThen(parameters, boot)
 //
-// Whatever else is owed at that time stays owed, unless it is of a kind that a
-// boot pays, as the restart of a unit. Declare the handler first where the
-// others should find the host booted, and last where they must precede it.
+// Other handlers stay pending across the reboot, unless it makes them
+// unnecessary, as with unit restarts. Declare this handler first to run the
+// others after the reboot, or last to run them before it.
 type Now struct {
 	Within time.Duration // see Host.Within
 }
 
 var _ tasks.Rebooter = Now{}
 
-// Reboots is how long the host may take to go down, and again to come back.
+// Reboots returns the timeout, which applies separately to going down and
+// coming back.
 func (n Now) Reboots() time.Duration {
 	if n.Within <= 0 {
 		return within
@@ -31,9 +32,9 @@ func (n Now) Reboots() time.Duration {
 	return n.Within
 }
 
-// Do asks for a reboot and waits to be ended by it; it fails if it is not.
-// Where the end of the system ends the command that waits before the shell, the
-// wait goes on: what comes after it must not be done.
+// Do requests a reboot and waits to be killed by it, or fails on timeout. It
+// keeps waiting if the shutdown kills sleep before the shell, so that later
+// commands never run.
 func (n Now) Do() sh.Script {
 	seconds := strconv.Itoa(int((n.Reboots() + time.Second - 1) / time.Second))
 	return sh.Lines(
@@ -48,7 +49,7 @@ exit 1`),
 	)
 }
 
-// Paid asks whether the host has been booted since the debt was written.
+// Paid checks whether the host has rebooted since the change.
 func (n Now) Paid() sh.Script {
 	return `read -r boot </proc/sys/kernel/random/boot_id || exit 2
 [ "$boot" != "$owed_boot" ]`

@@ -1,9 +1,9 @@
-// Package reboot boots hosts anew: where something on them says that it is
-// needed, or because a change owes it.
+// Package reboot reboots hosts, either when they report that they need it or as
+// a handler for a change.
 //
-// The work goes on once the host is back, which is known by its boot id (see
-// random(4)), not by its answering. A host whose boot comes to another end than
-// a login by SSH, such as one that asks for a passphrase, is not for this.
+// The run continues once the host reports a new boot ID (see random(4)). The
+// host must come back to an SSH login unattended, without asking for a
+// passphrase, for example.
 package reboot
 
 import (
@@ -15,32 +15,31 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// within is how long a reboot may take if nobody says otherwise.
+// within is the default reboot timeout.
 const within = 10 * time.Minute
 
-// Host wants a host that needs no reboot, and reboots it where it does. One
-// that needs another right after it has failed.
+// Host reboots the host if it needs a reboot. The task fails if it still needs
+// one afterwards.
 type Host struct {
-	Name string // tells several of one host apart, as "kernel"; may be empty
+	Name string // optional; distinguishes several reboot tasks on one host, e.g. "kernel"
 
-	// When tells whether a reboot is needed. It must be read-only, and exit 0
-	// for yes, 1 for no, and with any other status if it could not look. What
-	// it prints says why. Empty asks what Debian's packages leave behind:
-	// /var/run/reboot-required, and the names of packages in
-	// /var/run/reboot-required.pkgs. Nothing writes them unless a package that
-	// does, such as unattended-upgrades, is installed.
+	// When is a read-only script that exits 0 if a reboot is needed, 1 if not,
+	// and with any other status if it cannot tell. Its output is shown as the
+	// reason. Empty checks Debian's /var/run/reboot-required and lists the
+	// packages in /var/run/reboot-required.pkgs. These files are only written
+	// if a package such as unattended-upgrades is installed.
 	//
-	// [DNF] and [Zypper] are for systems that have neither.
+	// Use [DNF] or [Zypper] on other distributions.
 	When sh.Script
 
-	// Within is how long the host may take to go down, and again to come
-	// back; 0 means 10 minutes.
+	// Within is the timeout for going down, and again for coming back; 0 means
+	// 10 minutes.
 	Within time.Duration
 }
 
 var _ tasks.Sampler = Host{}
 
-// These are for [Host.When] on other systems than Debian.
+// Values of [Host.When] for distributions other than Debian.
 const (
 	// DNF is for RHEL and Fedora. It needs the package dnf-plugins-core, or with dnf 5
 	// dnf5-plugins. dnf exits 1 both if a reboot is needed and if something is wrong.
@@ -52,7 +51,7 @@ case $?$said in 0*) exit 1 ;; 1*'Reboot is required'*) exit 0 ;; *) exit 2 ;; es
 case $? in 102) exit 0 ;; 0) exit 1 ;; *) exit 2 ;; esac`
 )
 
-// Validate refuses a Within below zero and a Name of several lines.
+// Validate rejects a negative Within and a multi-line Name.
 func (h Host) Validate() error {
 	if h.Within < 0 {
 		return fmt.Errorf("within %s is negative", h.Within)
@@ -106,5 +105,5 @@ func (h Host) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// Sample is a host that needs a reboot, and one that does not.
+// Sample simulates a host that needs a reboot.
 func (h Host) Sample() (before, after string) { return "yes\n\n", "no\n" }

@@ -11,18 +11,17 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// APK wants a repository of Alpine's apk: one line of /etc/apk/repositories. All
-// others stay. The key that signs it is wanted with an [APKKey].
+// APK manages one repository in Alpine's /etc/apk/repositories, leaving other
+// lines alone. Add its signing key with [APKKey].
 type APK struct {
 	URL string // e.g. https://apk.example.org/v3.20/community, or a directory
 
-	// Tag keeps the packages of the repository for those who name it: with the
-	// tag edge, that is "vim@edge" for apk. Empty means that all packages may
-	// come from there.
+	// Tag restricts the repository to packages that request it, such as
+	// "vim@edge" for the tag edge. Empty makes it available to all packages.
 	Tag string
 
 	Disabled bool // keep the line, as a comment
-	Absent   bool // there must be no such line, not even as a comment; only URL must be given
+	Absent   bool // remove the line, even if commented out; only URL may be set
 }
 
 var (
@@ -53,7 +52,7 @@ func (a APK) line() file.Line {
 	return l
 }
 
-// Probe is that of the file.
+// Probe prints the state of the file.
 func (a APK) Probe() sh.Script { return a.line().Probe() }
 
 // Question implements [tasks.Questioner].
@@ -62,12 +61,12 @@ func (a APK) Question() tasks.Question { return a.line().Question() }
 // Plan compares the file.
 func (a APK) Plan(got string) (tasks.Change, error) { return a.line().Plan(got) }
 
-// Sample is of a host without repositories.
+// Sample simulates a host without repositories.
 func (a APK) Sample() (before, after string) { return a.line().Sample() }
 
 var tagName = regexp.MustCompile(`^[A-Za-z0-9_.-]+$`)
 
-// Validate reports what apk would not read.
+// Validate rejects values that apk cannot parse.
 func (a APK) Validate() error {
 	switch {
 	case a.Absent && (a.Tag != "" || a.Disabled):

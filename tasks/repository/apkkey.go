@@ -11,15 +11,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// APKKey wants Alpine's apk to trust what a key has signed: the file
-// /etc/apk/keys/NAME.
+// APKKey installs a trusted apk signing key as /etc/apk/keys/NAME.
 type APKKey struct {
-	// Name is that of the file, which signatures have in them: the one that the
-	// key was published with, e.g. "toys@example.org-5243ef4b.rsa.pub".
+	// Name is the file name. Signatures refer to it, so it must be the key's
+	// published name, such as "toys@example.org-5243ef4b.rsa.pub".
 	Name string
 
-	Key    string // the public key, an RSA one in PEM
-	Absent bool   // the file must not be there; only Name must be given
+	Key    string // RSA public key in PEM format
+	Absent bool   // remove the file; only Name may be set
 }
 
 var (
@@ -37,7 +36,7 @@ func (k APKKey) file() file.Part {
 	return file.Content{Path: k.Path(), Body: strings.TrimSpace(k.Key) + "\n", Mode: 0o644, Owner: "root:root"}.Unless(k.Absent)
 }
 
-// Probe is that of the file.
+// Probe prints the state of the file.
 func (k APKKey) Probe() sh.Script { return k.file().Probe() }
 
 // Question implements [tasks.Questioner].
@@ -46,10 +45,10 @@ func (k APKKey) Question() tasks.Question { return tasks.QuestionOf(k.file()) }
 // Plan compares the file.
 func (k APKKey) Plan(got string) (tasks.Change, error) { return k.file().Plan(got) }
 
-// Sample is of a host without the file.
+// Sample simulates a host without the file.
 func (k APKKey) Sample() (before, after string) { return k.file().Sample() }
 
-// Validate reports what apk would not take for a key.
+// Validate checks the name and the key.
 func (k APKKey) Validate() error {
 	block, rest := pem.Decode([]byte(k.Key))
 	switch {

@@ -15,9 +15,9 @@ const (
 	keyEnd   = "-----END PGP PUBLIC KEY BLOCK-----"
 )
 
-// fingerprint returns that of an OpenPGP public key in ASCII armour, in lower
-// case (RFC 9580, sections 5.5.4 and 6). It is an error if there is more than one
-// key.
+// fingerprint returns the lower-case fingerprint of an ASCII-armoured OpenPGP
+// public key (RFC 9580, sections 5.5.4 and 6). It fails if there is more than
+// one key.
 func fingerprint(armoured string) (string, error) {
 	text := strings.TrimSpace(strings.ReplaceAll(armoured, "\r\n", "\n"))
 	if strings.Contains(text, "PRIVATE KEY") {
@@ -37,7 +37,7 @@ func fingerprint(armoured string) (string, error) {
 	return fingerprintOf(packets)
 }
 
-// fingerprintOf returns that of the one key among the packets.
+// fingerprintOf returns the fingerprint of the only key in packets.
 func fingerprintOf(packets []byte) (string, error) {
 	const publicKey = 6
 	found := ""
@@ -64,8 +64,8 @@ func fingerprintOf(packets []byte) (string, error) {
 	return found, nil
 }
 
-// packet splits off the first packet (RFC 9580, section 4.2). Those of keys have
-// a length.
+// packet splits off the first packet (RFC 9580, section 4.2). Key packets
+// always have a definite length.
 func packet(b []byte) (tag byte, body, rest []byte, err error) {
 	var head [6]byte
 	copy(head[:], b)

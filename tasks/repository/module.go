@@ -10,14 +10,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Module wants dnf to take the packages of a module from one of its streams, as
-// "dnf module enable postgresql:16" does. It installs nothing, and leaves what is
-// installed from another stream: name that in Latest of a packages.Set, or remove
-// it before.
+// Module selects a dnf module stream, like "dnf module enable postgresql:16".
+// It does not install or switch packages: list those from another stream in
+// Latest of a packages.Set, or remove them first.
 type Module struct {
 	Name     string // e.g. "postgresql"
-	Stream   string // e.g. "16"; empty means what the distribution does by default
-	Disabled bool   // take the packages from no stream; then Stream must be empty
+	Stream   string // e.g. "16"; empty means the distribution's default
+	Disabled bool   // disable all streams; Stream must be empty
 }
 
 var (
@@ -30,7 +29,7 @@ func (m Module) String() string { return "module " + m.Name }
 
 var moduleName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9+._-]*$`)
 
-// Validate reports what is not the name of a module or a stream.
+// Validate checks the module and stream names.
 func (m Module) Validate() error {
 	switch {
 	case !moduleName.MatchString(m.Name):
@@ -43,16 +42,16 @@ func (m Module) Validate() error {
 	return nil
 }
 
-// Probe prints the lines "stream=STREAM" and "state=STATE" of what dnf keeps of
-// the module, if it keeps anything.
+// Probe prints "stream=STREAM" and "state=STATE" from dnf's record of the
+// module, if any.
 func (m Module) Probe() sh.Script {
 	file := sh.Word("/etc/dnf/modules.d/" + m.Name + ".module")
 	return `[ -d /etc/dnf ] || { echo 'this host does not use dnf' >&2; exit 1; }
 if [ -e ` + file + ` ]; then sed -n '/^stream=/p; /^state=/p' ` + file + `; fi`
 }
 
-// Plan resets the module before another stream is enabled, because dnf refuses to
-// switch, and looks before that whether there is such a stream.
+// Plan compares the stream. dnf refuses to switch streams, so the step checks
+// that the new one exists, resets the module, and then enables it.
 func (m Module) Plan(got string) (c tasks.Change, err error) {
 	kept := map[string]string{}
 	for line := range strings.Lines(got) {
@@ -88,7 +87,7 @@ func (Module) dnf(verb, spec string) sh.Script {
 	return sh.Cmd("dnf", "--quiet", "--assumeyes", "module", verb, spec) + " >&2"
 }
 
-// Sample is of a host on which all modules are as the distribution has them.
+// Sample simulates a host with the distribution's default modules.
 func (m Module) Sample() (before, after string) {
 	switch {
 	case m.Disabled:

@@ -14,24 +14,24 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// RPM wants a repository of dnf or zypper: the file NAME.repo in
-// /etc/yum.repos.d or /etc/zypp/repos.d, with that repository and no other. The
-// key that signs it is wanted with an [RPMKey], before packages are installed.
+// RPM manages a dnf or zypper repository in its own file, NAME.repo, in
+// /etc/yum.repos.d or /etc/zypp/repos.d. Add its signing key with [RPMKey]
+// before installing packages.
 type RPM struct {
-	Name   string // of the file and the repository: letters, digits, "_", "-" and "."
-	Title  string // for people; empty means Name
+	Name   string // file name and repository ID: letters, digits, "_", "-" and "."
+	Title  string // display name; empty means Name
 	URL    string // e.g. https://rpm.example.org/el9; may be empty if Fields has a mirrorlist or a metalink
 	Zypper bool   // for openSUSE and SUSE Linux Enterprise: in /etc/zypp/repos.d
 
 	Disabled bool // keep the file, but do not use the repository
-	Unsigned bool // take packages that no trusted key has signed
+	Unsigned bool // accept packages without a trusted signature
 
-	// Fields are further options, e.g. "priority": "10"; see dnf.conf(5), or
-	// "autorefresh" of zypper(8). Everybody on the host can read the file, so
-	// passwords are refused: write a repository that needs one with file.Secret.
+	// Fields holds additional options, such as "priority": "10" (dnf.conf(5))
+	// or "autorefresh" (zypper(8)). The file is world-readable, so passwords
+	// are rejected: use file.Secret for a repository that needs one.
 	Fields map[string]string
 
-	Absent bool // the file must not be there; only Name and Zypper may be given
+	Absent bool // remove the file; only Name and Zypper may be set
 }
 
 var (
@@ -54,7 +54,7 @@ func (r RPM) file() file.Part {
 	return file.Content{Path: r.Path(), Body: r.text(), Mode: 0o644, Owner: "root:root"}.Unless(r.Absent)
 }
 
-// Probe is that of the file.
+// Probe prints the state of the file.
 func (r RPM) Probe() sh.Script { return r.file().Probe() }
 
 // Question implements [tasks.Questioner].
@@ -63,7 +63,7 @@ func (r RPM) Question() tasks.Question { return tasks.QuestionOf(r.file()) }
 // Plan compares the file.
 func (r RPM) Plan(got string) (tasks.Change, error) { return r.file().Plan(got) }
 
-// Sample is of a host without the file.
+// Sample simulates a host without the file.
 func (r RPM) Sample() (before, after string) { return r.file().Sample() }
 
 // text returns the file.
@@ -85,11 +85,10 @@ var (
 	fieldName      = regexp.MustCompile(`^[a-z][a-z0-9_]*$`)
 )
 
-// written are the fields that a repository has of its own.
+// written lists the names that are not allowed in Fields.
 var written = []string{"name", "baseurl", "enabled", "gpgcheck"}
 
-// Validate reports what dnf and zypper would not read, or would read as
-// something else.
+// Validate rejects values that dnf and zypper would ignore or misread.
 func (r RPM) Validate() error {
 	switch {
 	case !repositoryName.MatchString(r.Name) || r.Name == "main":

@@ -9,12 +9,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// RPMKey wants rpm, and with it dnf and zypper, to trust what an OpenPGP key has
-// signed: packages of all repositories. rpm knows a key by its id: one that was
-// only prolonged is the same key, and is not imported again.
+// RPMKey imports an OpenPGP key into rpm, so that dnf and zypper trust it for
+// all repositories. rpm identifies keys by ID, so a key whose expiry was
+// extended is not imported again.
 type RPMKey struct {
 	Key    string // the public key, in ASCII armour; one key, with its subkeys
-	Absent bool   // the key must not be trusted
+	Absent bool   // remove the key
 }
 
 var (
@@ -31,20 +31,19 @@ func (k RPMKey) String() string {
 	return "rpm key " + id[len(id)-16:]
 }
 
-// Validate reports what is not one public key.
+// Validate checks that Key is a single public key.
 func (k RPMKey) Validate() error {
 	_, err := fingerprint(k.Key)
 	return err
 }
 
-// Probe prints "VERSION RELEASE" for each key: rpm keeps it as a package
-// gpg-pubkey, whose version is the end of the fingerprint, or with rpm 6 all of
-// it.
+// Probe prints "VERSION RELEASE" for each key. rpm stores keys as gpg-pubkey
+// packages, whose version is the end of the fingerprint, or all of it in rpm 6.
 func (k RPMKey) Probe() sh.Script {
 	return `keys=$(rpm -qa --qf '%{VERSION} %{RELEASE}\n' gpg-pubkey) && printf '%s\n' "$keys" | sort`
 }
 
-// Plan looks for the key, and has rpm import it or remove it.
+// Plan imports or removes the key as needed.
 func (k RPMKey) Plan(got string) (c tasks.Change, err error) {
 	id, err := fingerprint(k.Key)
 	if err != nil {
@@ -71,14 +70,14 @@ func (k RPMKey) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// importKey reads a key. rpm takes only files.
+// importKey imports a key from standard input. rpm only accepts files.
 const importKey = `key=$(mktemp) || exit
 cat >"$key" && rpm --import "$key"
 status=$?
 rm -f "$key"
 exit "$status"`
 
-// Sample is of a host that trusts no key.
+// Sample simulates a host without trusted keys.
 func (k RPMKey) Sample() (before, after string) {
 	id, err := fingerprint(k.Key)
 	if k.Absent || err != nil {

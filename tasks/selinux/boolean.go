@@ -8,13 +8,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Boolean wants a boolean of the policy to have a value, now and after a boot. See
-// booleans(8); "semanage boolean -l" lists them with what they allow.
+// Boolean sets an SELinux boolean, both live and persistently. See booleans(8);
+// "semanage boolean -l" lists and describes them.
 //
-// A value that the policy has by default is recorded as well, so that an update of
-// the policy does not change it.
+// The value is recorded even if it is the default, so that a policy update
+// cannot change it.
 //
-// It needs setsebool(8). A boolean that the policy does not have is an error of Plan.
+// It needs setsebool(8). Plan returns an error if the policy has no such
+// boolean.
 type Boolean struct {
 	Name string // e.g. httpd_can_network_connect
 	On   bool
@@ -27,7 +28,7 @@ var (
 
 var booleanForm = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_]*$`)
 
-// Validate reports what is not the name of a boolean.
+// Validate checks the name.
 func (b Boolean) Validate() error {
 	if !booleanForm.MatchString(b.Name) {
 		return fmt.Errorf("%q is not a valid boolean name", b.Name)
@@ -93,7 +94,7 @@ func (b Boolean) digit() string {
 	return "0"
 }
 
-// Sample is of a policy with the other value.
+// Sample simulates a policy with the opposite value.
 func (b Boolean) Sample() (before, after string) {
 	return "enabled\nnow " + Boolean{On: !b.On}.digit() + "\n", "enabled\nnow " + b.digit() + "\nboot " + b.digit() + "\n"
 }

@@ -1,9 +1,9 @@
-// Package selinux holds the tasks about what SELinux allows on a host beyond its
-// policy: booleans ([Boolean]), the types of files ([Label]), and those of ports
-// ([Port]). The policy itself comes with packages, and whether it is enforced is a
-// line of /etc/selinux/config, for a file.Settings.
+// Package selinux manages local SELinux customizations: booleans ([Boolean]),
+// file types ([Label]) and port types ([Port]). Install the policy from
+// packages, and set the enforcing mode in /etc/selinux/config with
+// file.Settings.
 //
-// On a host whose kernel has no SELinux, or has it disabled, the tasks fail with a
+// If SELinux is unavailable or disabled, the tasks fail with a
 // [tasks.FinalError].
 package selinux
 
@@ -17,27 +17,27 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// start begins every probe. It prints "enabled" and sets $type, that of the policy, or
-// prints "disabled" and ends. As the tools see it, SELinux is disabled also in a
-// container that has the kernel's files read-only.
+// start begins every probe. It prints "enabled" and sets $type to the policy
+// type, or prints "disabled" and exits. Like the SELinux tools, it treats a
+// read-only selinuxfs, as in containers, as disabled.
 const start sh.Script = `if [ ! -e /sys/fs/selinux/enforce ] || grep -q ' /sys/fs/selinux selinuxfs ro' /proc/mounts; then echo disabled; exit 0; fi
 type=$(sed -n 's/^[[:space:]]*SELINUXTYPE=\([^[:space:]]*\).*/\1/p' /etc/selinux/config) || exit
 echo enabled
 `
 
-// store enters the directory in which the tools keep what was added to the policy.
+// store enters the directory that holds local policy customizations.
 const store sh.Script = `root=
 if [ -e /etc/selinux/semanage.conf ]; then root=$(sed -n 's/^[[:space:]]*store-root[[:space:]]*=[[:space:]]*\([^[:space:]#]*\).*/\1/p' /etc/selinux/semanage.conf) || exit; fi
 cd "${root:-/var/lib/selinux}/$type/active" || exit
 `
 
-// need returns the script that prints "missing" and the name of a tool, and ends, if
-// there is none.
+// need returns a script that prints "missing TOOL" and exits if tool is not
+// installed.
 func need(tool sh.Script) sh.Script {
 	return "command -v " + tool + " >/dev/null || { echo missing " + tool + "; exit 0; }"
 }
 
-// line is one of what a probe printed: a word, and what comes after the blank.
+// line is a line of probe output, split at the first space.
 type line struct{ word, rest string }
 
 // read returns the lines that a probe printed after the first.
@@ -61,7 +61,7 @@ func unexpected(l line) error {
 	return fmt.Errorf("the probe printed %q", l.word+" "+l.rest)
 }
 
-// missing says which package brings a tool.
+// missing returns an error that names the package that provides tool.
 func missing(tool string) error {
 	if tool == "semanage" {
 		return errors.New("there is no semanage(8); install the package policycoreutils-python-utils first")

@@ -12,24 +12,23 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Label wants a file, or a directory with all that is in it, to have a type, now and
-// whenever the host is relabelled. It adds a rule for that to those of the policy, and
-// has restorecon(8) apply the rules to what is there. What does not exist yet only
-// gets its rule.
+// Label persistently sets the SELinux type of a file or directory tree. It adds
+// a file context rule, and runs restorecon(8) if the path exists.
 //
-// Files in the directory can have another type all the same: one that another rule
-// gives them, or one that restorecon leaves alone, as the policy lists it as
-// customizable. If Path itself has one, that is an error of Plan.
+// Files in the tree may still have another type, if another rule matches them
+// or the policy lists their type as customizable. Plan returns an error if that
+// applies to Path itself.
 //
-// It needs semanage(8) and restorecon(8), which looks at every file in each run.
+// It needs semanage(8) and restorecon(8), which scans every file on each run.
 type Label struct {
-	// Path may lead over symbolic links that root has made, or the user as whom hrun
-	// works: the rule is for what they lead to. White space and *?[]{}\ cannot be in it.
+	// Path may contain symbolic links created by root or the user that hrun
+	// runs as; the rule applies to the resolved path. It must not contain white
+	// space or *?[]{}\.
 	Path string
 	Type string // e.g. httpd_sys_content_t; not an alias, which semanage replaces by the type
 
-	// Absent wants the rule gone, and the files to be as the others say. Type must be
-	// empty.
+	// Absent removes the rule and relabels the files by the remaining rules.
+	// Type must be empty.
 	Absent bool
 }
 
@@ -38,8 +37,8 @@ var (
 	_ tasks.Sampler = Label{}
 )
 
-// Validate reports a path that restorecon would take for a pattern, and what is not the
-// name of a type.
+// Validate rejects invalid type names, and paths that restorecon would treat as
+// patterns.
 func (l Label) Validate() error {
 	switch {
 	case strings.ContainsAny(l.Path, " \t\r\v\f*?[]{}\\"):
@@ -55,13 +54,13 @@ func (l Label) Validate() error {
 // String returns "SELinux label PATH".
 func (l Label) String() string { return "SELinux label " + l.Path }
 
-// Probe prints "rule" and the regular expression that the rule is for, and the contexts
-// that there are for it: "local CONTEXT" and "policy CONTEXT". If the path exists, it
-// prints "at" and where, "context" and the one that it has, and the first lines of what
-// restorecon would do.
+// Probe prints "rule" with the rule's regular expression, and any "local
+// CONTEXT" and "policy CONTEXT" for it. If the path exists, it adds "at" with
+// the resolved path, "context" with its label, and the first lines of a
+// restorecon dry run.
 //
-// The policy may treat a directory as another one, such as /var/run as /run: a rule has
-// to be for the other one.
+// The policy may map one directory to another, such as /var/run to /run; the
+// rule must use the latter.
 func (l Label) Probe() sh.Script {
 	return start + link.Check(l.Path) + `cd "/etc/selinux/$type/contexts/files" || exit
 at=$(readlink -f ` + sh.Word(l.Path) + `) || at=` + sh.Word(l.Path) + `
@@ -115,7 +114,7 @@ func (l Label) Plan(got string) (c tasks.Change, err error) {
 			found[line.word] = line.rest
 		case "Would":
 			m := relabelling.FindStringSubmatch(line.rest)
-			if m == nil { // the name of the file has a line feed
+			if m == nil { // the name of the file has a newline
 				was.WriteString(line.rest + "\n")
 				continue
 			}
@@ -172,7 +171,7 @@ func orNone(name string) string {
 	return name
 }
 
-// Sample is of a host without the path.
+// Sample simulates a host without the path.
 func (l Label) Sample() (before, after string) {
 	before = "enabled\nrule " + regexp.QuoteMeta(l.Path) + "(/.*)?\n"
 	if l.Absent {

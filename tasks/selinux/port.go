@@ -11,19 +11,19 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Port wants a port to have a type, so that the services which the policy lets
-// listen on ports of that type can listen there. "semanage port -l" lists the types.
-// A port that has the type by the policy is left as it is.
+// Port sets the SELinux type of a port, so that services allowed to use that
+// type can listen on it. "semanage port -l" lists the types. Nothing changes if
+// the policy already assigns the type.
 //
-// It needs semanage(8), which takes a second to tell what the policy says of a port.
-// A port that lies in a range with another type, which was added on the host, is an
-// error of Plan: semanage refuses ranges that overlap.
+// It needs semanage(8), which takes a second to query the policy. Plan returns
+// an error if the port is in a locally added range with another type, because
+// semanage rejects overlaps.
 type Port struct {
 	Port     uint16 // 1 to 65535
 	Protocol string // tcp, udp, sctp or dccp; empty means tcp
 	Type     string // e.g. http_port_t; not an alias, which semanage replaces by the type
 
-	// Absent wants the port to have the type of the policy again. Type must be empty.
+	// Absent restores the policy's type for the port. Type must be empty.
 	Absent bool
 }
 
@@ -32,7 +32,7 @@ var (
 	_ tasks.Sampler = Port{}
 )
 
-// Validate reports port 0, an unknown protocol, and what is not the name of a type.
+// Validate checks the port, protocol and type.
 func (p Port) Validate() error {
 	switch {
 	case p.Port == 0:
@@ -59,8 +59,8 @@ func (p Port) number() string { return strconv.Itoa(int(p.Port)) }
 // String returns "SELinux port NUMBER/PROTOCOL".
 func (p Port) String() string { return "SELinux port " + p.number() + "/" + p.protocol() }
 
-// Probe prints the ranges that the port is in: "local LOW-HIGH CONTEXT" of what was
-// added on the host, or else "policy LOW-HIGH TYPE" of what is in the policy.
+// Probe prints the ranges that contain the port: "local LOW-HIGH CONTEXT" for
+// local rules, or else "policy LOW-HIGH TYPE".
 func (p Port) Probe() sh.Script {
 	proto := sh.Word(p.protocol())
 	probe := start + store + "n=" + sh.Word(p.number()) + ` found=
@@ -122,13 +122,13 @@ func (p Port) Plan(got string) (c tasks.Change, err error) {
 		c.Differ("type", was, "that of the policy", sh.Cmd("semanage", "port", "-d", "-p", p.protocol(), p.number()))
 		return c, err
 	case width == 0:
-		verb = "-m" // both for what the host has added and for what the policy says
+		verb = "-m" // for both local and policy entries
 	}
 	c.Differ("type", was, want, sh.Cmd("semanage", "port", verb, "-t", want, "-p", p.protocol(), p.number()))
 	return c, err
 }
 
-// Sample is of a port that the policy knows nothing special about.
+// Sample simulates a port without a specific type.
 func (p Port) Sample() (before, after string) {
 	if p.Absent {
 		return "enabled\n", "enabled\n"

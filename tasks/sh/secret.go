@@ -5,17 +5,17 @@ import (
 	"io"
 )
 
-// Secret is a value that never prints itself: every verb of fmt, and JSON,
-// YAML and text encoding, show [Masked] instead. In an unexported field, where
-// fmt cannot know that, it prints an address. The zero Secret is empty.
+// Secret is a value that is never printed: all fmt verbs and the JSON, YAML and
+// text encodings show [Masked] instead. In an unexported field, where fmt
+// cannot call its methods, it prints as an address. The zero Secret is empty.
 //
 // Secrets cannot be compared with ==. [reflect.DeepEqual] compares the values.
 //
-// It guards against carelessness, not against a debugger: the bytes are in
-// memory, and [Secret.Reveal] hands them out.
+// It prevents accidental disclosure only: the bytes are in memory, and
+// [Secret.Reveal] returns them.
 type Secret struct {
-	_     [0]func() // makes == a mistake that the compiler finds
-	value *string   // nil if empty, so that there is one empty secret
+	_     [0]func() // makes == a compile error
+	value *string   // nil if empty, so that all empty secrets are equal
 }
 
 // Masked is what a secret prints as.
@@ -52,7 +52,7 @@ func (Secret) GoString() string { return Masked }
 // Format writes [Masked], whatever the verb.
 func (Secret) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, Masked) }
 
-// MarshalText returns [Masked]: a secret does not survive being written down.
+// MarshalText returns [Masked], so secrets are never serialized.
 func (Secret) MarshalText() ([]byte, error) { return []byte(Masked), nil }
 
 // UnmarshalText sets the secret, so that inventories can hold one.

@@ -24,8 +24,8 @@ func Quote(s string) string {
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
 
-// special reports whether r needs quoting. The letters that do not are few on
-// purpose: no character here has a meaning in any shell, at any position.
+// special reports whether r needs quoting. The safe set is deliberately small:
+// none of its characters is special in any shell, at any position.
 func special(r rune) bool {
 	switch {
 	case 'a' <= r && r <= 'z', 'A' <= r && r <= 'Z', '0' <= r && r <= '9':
@@ -48,9 +48,9 @@ func Cmd(name string, args ...string) Script {
 	return Script(b.String())
 }
 
-// Lines returns the scripts one after another; the first that fails ends them
-// with its status. Empty scripts are left out. A script that holds several
-// commands or a trailing operator must be grouped with [Group] first.
+// Lines joins scripts so that they run in order and stop at the first failure,
+// with its status. It skips empty scripts. A script with several commands or a
+// trailing operator must be wrapped in [Group] first.
 func Lines(s ...Script) Script {
 	parts := make([]string, 0, len(s))
 	for _, p := range s {
@@ -64,13 +64,13 @@ func Lines(s ...Script) Script {
 // Group returns s as one compound command, run in the current shell.
 func Group(s Script) Script { return "{ " + s + "\n}" }
 
-// Subshell returns s as one command in a shell of its own, so that it can
-// exit without ending what comes after it.
+// Subshell wraps s in a subshell, so that it can exit without ending the
+// enclosing script.
 func Subshell(s Script) Script { return "( " + s + "\n)" }
 
-// Feed returns the script that runs s with data on its standard input. Text
-// goes as it is, so that a reader of the script can read it; anything else
-// goes as base64. The status is that of s.
+// Feed returns a script that runs s with data on its standard input. Text is
+// embedded verbatim to keep the script readable; binary data is base64-encoded.
+// The exit status is that of s.
 func Feed(data []byte, s Script) Script {
 	if utf8.Valid(data) && !strings.ContainsRune(string(data), 0) {
 		return Script("printf %s "+quoteAll(string(data))+" | ") + Group(s)
@@ -78,12 +78,12 @@ func Feed(data []byte, s Script) Script {
 	return Script("printf %s "+base64.StdEncoding.EncodeToString(data)+" | base64 -d | ") + Group(s)
 }
 
-// quoteAll quotes even what needs no quotes, so that bodies look alike.
+// quoteAll always quotes, so that all bodies look alike.
 func quoteAll(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
 
-// Accept returns s with the given exit statuses counted as success, as one
-// compound command. Any other status stays a failure: a probe that could not
-// look must not say "absent".
+// Accept wraps s in a compound command that treats the given exit statuses as
+// success. Any other status is still a failure, so that a probe never mistakes
+// an error for "absent".
 func Accept(s Script, statuses ...int) Script {
 	words := make([]string, len(statuses))
 	for i, n := range statuses {

@@ -7,34 +7,33 @@ import (
 	"strings"
 )
 
-// Rule lets someone run commands on this host as someone else.
+// Rule allows a user or group to run commands as another user.
 type Rule struct {
 	Who string // a user, %GROUP, #UID, %#GID or ALL
 	As  string // USER, USER:GROUP or :GROUP, each also as #ID or ALL; empty means root
 
-	// Commands are full paths, each with its arguments as they are typed, or
-	// ALL. A path without arguments allows any; one that is followed by "" (two
-	// quotes) allows none. Characters with a meaning in sudoers(5) are escaped,
-	// but those of glob(7) keep it: in arguments "*" matches blanks and
-	// slashes, too, and so allows more than one would think. A backslash before
-	// a letter or a digit stands for itself. Arguments that begin with "^" and
-	// end with "$" are a regular expression, since sudo 1.9.10, and stay as they
-	// are.
+	// Commands lists absolute paths with their arguments, or ALL. A path
+	// without arguments allows any, and one followed by "" (two quotes) allows
+	// none. Special sudoers(5) characters are escaped, but glob(7) wildcards
+	// are not. Note that "*" in arguments also matches spaces and slashes. A
+	// backslash before a letter or digit is literal. Arguments that start with
+	// "^" and end with "$" are passed on as a regular expression (sudo 1.9.10
+	// and later).
 	Commands []string
 
 	NoPassword bool // do not ask for the password
 }
 
-// Whoever has blanks or backslashes in the name goes into Lines.
+// Names with spaces or backslashes must use Lines.
 var (
 	who = regexp.MustCompile(`^(%?[A-Za-z_][A-Za-z0-9_.@-]*\$?|%?#[0-9]+)$`)
 	as  = regexp.MustCompile(`^(([A-Za-z_][A-Za-z0-9_.-]*\$?|#[0-9]+)(:([A-Za-z_][A-Za-z0-9_.-]*|#[0-9]+))?|:([A-Za-z_][A-Za-z0-9_.-]*|#[0-9]+))$`)
 )
 
-// alias is a word that sudo takes for an alias, which the rules define none of.
+// alias matches words that sudo treats as aliases, which a Rule cannot define.
 var alias = regexp.MustCompile(`^[A-Z][A-Z0-9_]*$`)
 
-// Validate reports users, groups and commands that are none.
+// Validate checks the users, groups and commands.
 func (r Rule) Validate() error {
 	var errs []error
 	if !who.MatchString(r.Who) || alias.MatchString(r.Who) && r.Who != "ALL" {
@@ -58,19 +57,18 @@ func (r Rule) Validate() error {
 	return errors.Join(errs...)
 }
 
-// escaped are the characters of a command that sudoers(5) gives a meaning. The
-// number sign is the treacherous one: it begins a comment, and a rule that is
-// cut short by it is valid and allows the command with any arguments.
+// escaped escapes the special characters of sudoers(5). "#" is the dangerous
+// one: it starts a comment, and the truncated rule would allow any arguments.
 var escaped = strings.NewReplacer(`\`, `\\`, `,`, `\,`, `:`, `\:`, `=`, `\=`, `#`, `\#`)
 
-// escapedExpression is for regular expressions, where only the number sign needs
-// it, and may have it already.
+// escapedExpression is for regular expressions, in which only "#" needs
+// escaping and may be escaped already.
 var escapedExpression = strings.NewReplacer(`\\`, `\\`, `\#`, `\#`, `#`, `\#`)
 
-// backslash matches one with what it takes the meaning from in glob(7), or alone.
+// backslash matches a glob(7) escape or a lone backslash.
 var backslash = regexp.MustCompile(`\\([[:punct:] ]|)`)
 
-// escape returns a command as sudoers(5) has it.
+// escape escapes a command for sudoers(5).
 func escape(command string) string {
 	path, arguments, _ := strings.Cut(command, " ")
 	arguments = strings.TrimSpace(arguments)

@@ -1,4 +1,4 @@
-// Package sudo holds the task about who may run what as whom, sudoers(5).
+// Package sudo manages sudoers(5) rules.
 package sudo
 
 import (
@@ -14,24 +14,22 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Rules wants a file of rules in /etc/sudoers.d, mode 0440 and owned by root,
-// that holds these and nothing else. visudo(8) must accept the file before it
-// takes the place of the old one: a sudo that finds a mistake in any of its
-// files lets nobody become root.
+// Rules manages a file in /etc/sudoers.d (mode 0440, owned by root) with
+// exactly these rules. visudo(8) must accept the file before it is installed,
+// because an error in any file can lock everyone out of sudo.
 //
-// visudo sees the file alone. An alias that another file defines is unknown to
-// it, and is refused. Whether /etc/sudoers includes the directory, as it does
-// on Debian, Alpine and RHEL, is not looked at. Of two rules for the same
-// command sudo follows the last, and reads the files in the order of their
-// names in the C locale.
+// visudo checks the file in isolation, so it rejects aliases defined elsewhere.
+// The task does not check that /etc/sudoers includes the directory, as it does
+// on Debian, Alpine and RHEL. sudo reads the files in C locale order, and the
+// last matching rule wins.
 type Rules struct {
-	// Name is that of the file: letters, digits, "_" and "-". sudo silently
-	// ignores a name with a dot in it or "~" at its end.
+	// Name is the file name: letters, digits, "_" and "-". sudo silently
+	// ignores names that contain a dot or end in "~".
 	Name  string
 	Rules []Rule
-	Lines []string // further lines as in sudoers(5), such as "Defaults:deploy !requiretty"; they come first
+	Lines []string // raw sudoers(5) lines, such as "Defaults:deploy !requiretty"; written before Rules
 
-	Absent bool // the file must not be there; Rules and Lines must be empty
+	Absent bool // remove the file; Rules and Lines must be empty
 
 	directory string // empty means /etc/sudoers.d
 }
@@ -43,8 +41,8 @@ var (
 
 var nameForm = regexp.MustCompile(`^[A-Za-z0-9_-]+$`)
 
-// Validate reports a name that sudo would ignore, rules that are none, and a
-// file that would be empty.
+// Validate rejects names that sudo would ignore, invalid rules, and an empty
+// file.
 func (r Rules) Validate() error {
 	var errs []error
 	if !nameForm.MatchString(r.Name) {
@@ -91,7 +89,7 @@ func (r Rules) content() file.Content {
 	}
 }
 
-// Probe prints what the probes of [file.Content] or [file.Absent] print.
+// Probe prints the state of the file.
 func (r Rules) Probe() sh.Script { return r.file().Probe() }
 
 // Question implements [tasks.Questioner].
@@ -105,5 +103,5 @@ func (r Rules) Plan(got string) (tasks.Change, error) {
 	return r.file().Plan(got)
 }
 
-// Sample is of a host without the rules.
+// Sample simulates a host without the rules.
 func (r Rules) Sample() (before, after string) { return r.file().Sample() }

@@ -12,9 +12,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// resets reports whether a change of the parameter sets others back to their
-// defaults, ip-sysctl in the documentation of the kernel: so it must come before
-// them at boot.
+// resets reports whether changing the parameter resets others (see ip-sysctl in
+// the kernel documentation), so that it must be set first at boot.
 func (v Value) resets() bool {
 	return slices.Contains([]string{"net.ipv4.ip_forward", "net.ipv4.conf.all.forwarding", "net.ipv6.conf.all.forwarding"}, canonical(v.Key))
 }
@@ -28,7 +27,7 @@ func (v Value) keep(order string) string {
 // is read later at boot, and would win.
 const former = "former "
 
-// probeBoot looks for what makes the file useless at boot.
+// probeBoot checks whether the file would be ignored or overridden at boot.
 func (v Value) probeBoot() sh.Script {
 	switch {
 	case v.File == "" && v.resets():
@@ -53,10 +52,12 @@ fi
 }
 
 const (
-	// files are all that systemd reads at boot. Of several with one name the first counts.
+	// files lists the files that systemd reads at boot. If names collide, the
+	// first wins.
 	files = `/etc/sysctl.d/*.conf /run/sysctl.d/*.conf /usr/local/lib/sysctl.d/*.conf /usr/lib/sysctl.d/*.conf`
 
-	// last is what others read after these. With systemd, a link may lead to it.
+	// last is read last by other init systems. systemd reads it only through a
+	// link.
 	last = "/etc/sysctl.conf"
 )
 

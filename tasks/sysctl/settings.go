@@ -2,7 +2,7 @@ package sysctl
 
 import "strings"
 
-// rewrite has the file set the key once.
+// rewrite sets the key exactly once.
 func (v Value) rewrite(old string) (string, error) {
 	var b strings.Builder
 	set := false

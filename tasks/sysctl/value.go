@@ -1,4 +1,4 @@
-// Package sysctl holds the task about kernel parameters, sysctl(8).
+// Package sysctl manages kernel parameters; see sysctl(8).
 package sysctl
 
 import (
@@ -14,31 +14,29 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Value wants a kernel parameter to have a value, now and after a boot. Runs
-// of white space count as one blank, as the kernel prints tabs between several
-// numbers.
+// Value sets a kernel parameter, both live and persistently. Runs of white
+// space compare as one space, because the kernel separates numbers with tabs.
 //
-// The live value is set first: what the kernel refuses is not written to the
-// file. Files are read in the order of their names, sysctl.d(5): if a later one sets
-// another value at boot, the change has a warning that names it.
+// The file is written only after the kernel has accepted the value. Files are
+// read in name order (sysctl.d(5)), and the task warns if a later one overrides
+// the value at boot.
 //
-// When net.ipv4.ip_forward changes, the kernel resets other parameters, such as
-// net.ipv4.conf.all.accept_redirects and the forwarding of single interfaces: a
-// role must set it before those. At boot it is set before them.
+// Changing net.ipv4.ip_forward resets other parameters, such as
+// net.ipv4.conf.all.accept_redirects and per-interface forwarding, so a role
+// must set it first. At boot, it is set first automatically.
 //
-// To undo one, remove its file, and set the value that is wanted instead: the
-// kernel does not remember what it had before.
+// To undo a setting, remove its file and set the old value explicitly: the
+// kernel does not remember it.
 type Value struct {
 	Key   string // e.g. net.ipv4.ip_forward; a dot inside a name is written "/": net.ipv4.conf.eth0/41.rp_filter
 	Value string // one line
 
-	// File is the file that keeps the value for the next boot. Empty means
-	// /etc/sysctl.d/60-hrun-KEY.conf, and 59-hrun-KEY.conf for what turns
-	// forwarding on or off. Other lines of it stay. A file that is not in a
-	// directory sysctl.d needs a link there to be read at boot. Without one, the
-	// change has a warning, as a unit of the host may read the file. But
-	// /etc/sysctl.conf is then refused if the host has systemd; Debian has such a
-	// link up to version 12.
+	// File is where the value is persisted; other lines in it are kept. Empty
+	// means /etc/sysctl.d/60-hrun-KEY.conf, or 59-hrun-KEY.conf for the
+	// forwarding switches. A file outside a sysctl.d directory needs a link
+	// from one to be read at boot. A missing link is only a warning, since a
+	// unit may load the file, except that it is an error for /etc/sysctl.conf
+	// on systemd hosts. Debian has that link up to version 12.
 	File string
 
 	proc string // the kernel's tree; empty means /proc/sys
@@ -51,8 +49,7 @@ var (
 
 var keyForm = regexp.MustCompile(`^[A-Za-z0-9_]+([./][A-Za-z0-9_@:-]+)+$`)
 
-// Validate reports a key that names no parameter, a value that is empty or
-// not one line, and a bad path.
+// Validate checks the key and path, and that Value is a single non-empty line.
 func (v Value) Validate() error {
 	var errs []error
 	if !keyForm.MatchString(v.Key) {
@@ -80,8 +77,8 @@ func (v Value) text() file.Text {
 	return file.Text{Path: v.File, Create: true}
 }
 
-// live returns the parameter's place in the kernel's tree, where dots and
-// slashes of the key have changed places.
+// live returns the parameter's path under /proc/sys, with the key's dots and
+// slashes swapped.
 func (v Value) live() string {
 	if v.proc == "" {
 		v.proc = "/proc/sys"
@@ -89,10 +86,9 @@ func (v Value) live() string {
 	return path.Join(v.proc, strings.NewReplacer(".", "/", "/", ".").Replace(canonical(v.Key)))
 }
 
-// Probe prints "unread" if nothing reads the file at boot, the lines of a file that
-// was used before, the lines of all files that set the parameter at boot, "live" and
-// the value, or "none" if the kernel has no such parameter, and then what
-// [file.Text.Probe] prints.
+// Probe prints, in order: "unread" if the file is not read at boot, the lines
+// of the legacy file, all lines that set the parameter at boot, "live VALUE" or
+// "none" if the kernel lacks it, and the output of [file.Text.Probe].
 func (v Value) Probe() sh.Script {
 	top := "/proc/sys"
 	if v.proc != "" {
@@ -149,7 +145,8 @@ func (v Value) Sample() (before, after string) {
 		"live " + v.Value + "\nfile 644 0:0 root:root\ntext\n" + v.line()
 }
 
-// set speaks up itself where the kernel refuses: busybox says nothing.
+// set prints its own error if the kernel rejects the value, because busybox
+// prints none.
 func (v Value) set() sh.Script {
 	refused := fmt.Sprintf("the kernel refuses %q for %s", v.Value, v.Key)
 	return sh.Cmd("printf", `%s\n`, v.Value) + " >" + sh.Word(v.live()) + " || { " + sh.Cmd("echo", refused) + " >&2; exit 1; }"

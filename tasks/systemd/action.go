@@ -5,35 +5,32 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Restart is the action that restarts the unit of that name, or starts it if
-// it does not run. It is paid if the unit is active and its start began after
-// the debt was written.
+// Restart is an action that restarts the named unit, or starts it if it is not
+// running. It is skipped if the unit is active and began starting after the
+// change.
 type Restart string
 
-// Reload is the action that makes the unit of that name read its configuration
-// again. A unit that cannot reload is restarted; one that does not run is left
-// alone, because it will read its configuration when it starts. It is paid if
-// the unit is not active, or if its start began after the debt was written.
+// Reload is an action that reloads the named unit, or restarts it if it cannot
+// reload. It is skipped if the unit began starting after the change, or is not
+// running, since it will read its configuration when it starts.
 type Reload string
 
-// DaemonReload is the action that makes systemd read all unit files again.
-// Only doing it pays.
+// DaemonReload is an action that makes systemd reload all unit files. It is
+// never skipped.
 type DaemonReload struct{}
 
 var _, _, _ tasks.Refuser = Restart(""), Reload(""), DaemonReload{}
 
-// Do restarts the unit, after systemd has read its files again where they have
-// changed: a restart with the old ones would be for nothing. Units that require
-// it are restarted along with it, and are waited for: systemctl itself does not
-// wait for them, and what comes next may ask whether they have started. It fails if
-// systemd has stopped the unit and not started it again, because a condition in its
-// files is not met.
+// Do restarts the unit, after a daemon-reload if its unit files have changed.
+// Unlike systemctl, it also waits for dependent units to restart, since later
+// tasks may check them. It fails if systemd stops the unit but does not start
+// it again because of an unmet condition.
 func (r Restart) Do() sh.Script {
 	return sh.Lines(again(string(r), "restart"), sh.Group(settled(string(r))))
 }
 
-// settled is the script that waits, up to two minutes, until no job is queued
-// for the units that require a unit. How they fare is for others to judge.
+// settled waits up to two minutes for the jobs of dependent units to finish. It
+// does not check their results.
 func settled(unit string) sh.Script {
 	return `others=$(` + sh.Cmd("systemctl", "show", "--value", "-p", "RequiredBy", unit) + `) || exit
 n=0
@@ -44,21 +41,21 @@ for other in $others; do
 done`
 }
 
-// Paid tells whether the unit has started since.
+// Paid checks whether the unit has started since the change.
 func (r Restart) Paid() sh.Script { return ask(string(r), "exit 1") }
 
-// Do reloads the unit if it runs. Like that of [Restart] it fails if a unit that cannot
-// reload was stopped and not started again.
+// Do reloads the unit if it is running. Like [Restart.Do], it fails if a unit
+// that cannot reload was stopped and not started again.
 func (r Reload) Do() sh.Script {
 	return again(string(r), "try-reload-or-restart")
 }
 
-// again returns the script that runs a command of systemctl(1) that may restart a unit,
-// and fails if the unit was active and systemd has not started it again. One that was not
-// active, such as chrony in a container, is as it was.
+// again returns a script that runs a systemctl(1) command that may restart a
+// unit, and fails if an active unit did not come back. An inactive one, such as
+// chrony in a container, may stay inactive.
 func again(unit, command string) sh.Script {
 	stops := sh.Script(`[ -n "$ran" ]`)
-	if command != "restart" { // a unit that can reload does so whatever its conditions
+	if command != "restart" { // conditions do not affect a reload
 		stops += ` && [ "$(` + sh.Cmd("systemctl", "show", "--value", "-p", "CanReload", unit) + `)" != yes ]`
 	}
 	return sh.Lines(
@@ -71,7 +68,7 @@ fi`),
 	)
 }
 
-// Paid tells whether the unit has started since, or does not run.
+// Paid checks whether the unit has started since the change, or is not running.
 func (r Reload) Paid() sh.Script { return ask(string(r), "exit 0") }
 
 // Do makes systemd read all unit files again.
@@ -95,15 +92,14 @@ if [ "$stale" = yes ]; then systemctl daemon-reload || exit; fi
 `
 }
 
-// ask returns the script that exits 0 if the unit is active and its start
-// began after the debt. For one that does not run it does what idle says; one
-// that is on its way up or down has not read anything for certain, so it owes.
+// ask returns a script that exits 0 if the unit is active and began starting
+// after the change. It runs idle for a stopped unit. For a unit that is
+// starting or stopping, the handler stays pending.
 //
-// The beginning of the start counts, not its end: a service that was starting
-// when its configuration changed may have read the old one. systemd counts
-// microseconds, the debt is in hundredths of a second, rounded down, so a start
-// within the same hundredth might be older. One more is for systemd, which notes
-// the time a little after it has made the process.
+// It uses the beginning of startup, because a service that was starting during
+// the change may have read the old configuration. The margin is two hundredths
+// of a second: one because the change's time is rounded down, and one because
+// systemd records the time shortly after it forks.
 func ask(unit string, idle sh.Script) sh.Script {
 	return `boot=$(cat /proc/sys/kernel/random/boot_id) || exit 2
 shown=$(` + sh.Cmd("systemctl", "show", "-p", "ActiveState,InactiveExitTimestampMonotonic", unit) + `) || exit 2

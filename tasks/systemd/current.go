@@ -10,36 +10,35 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Current wants a unit that runs to run with its files as they are: one that
-// began to start before one of them was changed is restarted. So it also finds
-// what somebody changed by hand, or a run that was given up did, and nobody
-// loaded. What a run itself changes is better told to a handler, which check
-// mode foresees; where both are there, the handler has nothing left to do.
+// Current restarts a running unit if any of its files changed after it began
+// starting. This catches manual edits and changes left by an aborted run. For
+// changes made by the run itself, prefer a handler, which check mode can
+// predict. If you use both, the handler has nothing left to do.
 //
-// A unit that does not run is left alone, as it reads its files when it starts.
-// One that is not installed is an [UnknownError] of Plan. As with [Restart],
-// nothing is asked about pacemaker.
+// A stopped unit is left alone, since it reads its files when it starts. Plan
+// returns an [UnknownError] if the unit is not installed. Like [Restart], it
+// does not check whether pacemaker manages the unit.
 //
-// A file is changed at its ctime, inode(7): nothing but time itself can set it,
-// so that a file counts that an older one replaced. It also is that of a new
-// owner, mode or hard link. Times are those of the host's clock, in whole
-// seconds with an old systemd, and in doubt a unit is not current. A unit that started at a time
-// that is still to come is not either: the clock was set back. A file that was
-// changed at such a time is an error of Plan, as no restart would help.
+// Changes are detected by ctime (inode(7)), which cannot be backdated, so
+// replacing a file with an older one counts, as does a new owner, mode or hard
+// link. Times come from the host's clock, in whole seconds with old systemd
+// versions; in doubt, the unit is restarted. It is also restarted if its start
+// time is in the future because the clock was set back. A ctime in the future
+// is a Plan error, since a restart would not help.
 //
 // The host needs GNU find(1).
 type Current struct {
-	Unit string // as systemctl takes it; ".service" may be left out
+	Unit string // as passed to systemctl; ".service" is optional
 
-	// Files are absolute paths, at least one. A directory is everything below
-	// it, and that something was added or removed there; links below it are
-	// not followed. What is not there has not changed: that a file is removed
-	// shows in its directory.
+	// Files lists at least one absolute path. A directory covers everything
+	// under it, including additions and removals; links inside it are not
+	// followed. A missing path counts as unchanged, so list its directory to
+	// detect removal.
 	Files []string
 
-	// Reload says that the unit reads all of them when it is reloaded, too:
-	// then it is reloaded, and the end of the last reload that succeeded counts
-	// as well. It is restarted if it cannot be reloaded.
+	// Reload reloads the unit instead of restarting it, and also counts the end
+	// of the last successful reload. Set it only if a reload reads all of
+	// Files. A unit that cannot reload is restarted.
 	Reload bool
 }
 
@@ -53,7 +52,7 @@ func (u Current) String() string {
 	return "unit " + u.Unit + " current with " + strings.Join(u.Files, ", ")
 }
 
-// Validate reports what is no unit, and missing or relative paths.
+// Validate checks the unit name and the paths.
 func (u Current) Validate() error {
 	errs := []error{Unit{Name: u.Unit, State: Started}.Validate()}
 	if len(u.Files) == 0 {
@@ -68,11 +67,11 @@ func (u Current) Validate() error {
 // Probe prints one of
 //
 //	unknown                 there is no such unit
-//	idle                    it does not run
+//	idle                    it is not running
 //	current
-//	early                   its start is still to come
-//	changed                 and a path a line, as after
-//	future                  their changes are still to come
+//	early                   its start time is in the future
+//	changed                 followed by the changed paths, one per line
+//	future                  followed by the paths with a future ctime
 func (u Current) Probe() sh.Script {
 	show := sh.Cmd("systemctl", "show", "-p", u.properties(), u.Unit)
 	return `export TZ=UTC
@@ -151,11 +150,11 @@ func (u Current) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// exactly has systemctl(1) show microseconds, which it can since version 247.
+// exactly makes systemctl(1) print microseconds (version 247 and later).
 const exactly sh.Script = "--timestamp=us+utc"
 
-// load waits for the next second first, where a start is known to the second
-// only, so that it is not in that of the change.
+// load first sleeps if start times have one-second resolution, so that the
+// start is distinguishable from the change.
 func (u Current) load() sh.Script {
 	do := Restart(u.Unit).Do()
 	if u.Reload {
@@ -164,7 +163,7 @@ func (u Current) load() sh.Script {
 	return sh.Lines(sh.Group("systemctl "+exactly+" --version >/dev/null 2>&1 || sleep 1"), sh.Group(do))
 }
 
-// some returns the first of the lines, and how many more there are.
+// some returns the first few lines and a count of the rest.
 func some(lines string) string {
 	const shown = 3
 	all := strings.Split(strings.TrimSpace(lines), "\n")
@@ -174,7 +173,7 @@ func some(lines string) string {
 	return strings.Join(all, ", ")
 }
 
-// Sample is of a host where somebody has changed the first of the files.
+// Sample simulates a host where the first file has changed.
 func (u Current) Sample() (before, after string) {
 	return "changed\n" + u.Files[0] + "\n", "current\n"
 }

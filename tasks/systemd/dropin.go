@@ -13,22 +13,22 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// DropIn wants a file /etc/systemd/system/UNIT.d/NAME.conf that changes some
-// settings of a unit, mode 0644 and owned by root, and systemd to have read it.
-// The directory is made if need be. A list such as ExecStart= is added to: an
-// empty assignment before clears it, see systemd.unit(5).
+// DropIn overrides a unit's settings in /etc/systemd/system/UNIT.d/NAME.conf
+// (mode 0644, owned by root) and reloads systemd. It creates the directory if
+// needed. List settings such as ExecStart= are appended to, unless an empty
+// assignment clears them first; see systemd.unit(5).
 //
-// A service that runs has the new settings once it is restarted.
+// A running service must be restarted to use the new settings.
 type DropIn struct {
-	Unit string // in full, such as haproxy.service; not an alias, which is gone while the unit is disabled
+	Unit string // full name, such as haproxy.service; not an alias, which exists only while the unit is enabled
 	Name string // without ".conf"; files are read in the order of their names
 	Body string
 
-	// Only wants no other drop-in for the unit in /etc/systemd/system. Those
-	// of packages, and those for all units of a type, are not looked at.
+	// Only removes the unit's other drop-ins from /etc/systemd/system. Packaged
+	// drop-ins, and those for all units of a type, are left alone.
 	Only bool
 
-	Absent bool // the file must not be there; Body must be empty
+	Absent bool // remove the file; Body must be empty
 
 	directory string // empty means /etc/systemd/system
 }
@@ -40,7 +40,7 @@ var (
 
 var confForm = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.-]*$`)
 
-// Validate reports names that are none, and an empty body.
+// Validate checks the names, and that exactly one of Body and Absent is set.
 func (d DropIn) Validate() error {
 	errs := []error{checkName(d.Unit)}
 	if !confForm.MatchString(d.Name) || strings.HasSuffix(d.Name, ".conf") {
@@ -74,8 +74,8 @@ func (d DropIn) others(command sh.Script) sh.Script {
 done`
 }
 
-// Probe prints what systemd has read, the other drop-ins if they are to go, and
-// what is there to be read.
+// Probe prints whether systemd needs a reload, the other drop-ins if Only is
+// set, and the state of the file.
 func (d DropIn) Probe() sh.Script {
 	var others sh.Script
 	if d.Only {
@@ -84,7 +84,7 @@ func (d DropIn) Probe() sh.Script {
 	return sh.Lines(sh.Group(look(d.Unit, "", true)), others, sh.Group(d.file().Probe()))
 }
 
-// Plan compares the file and has systemd read it.
+// Plan compares the file and reloads systemd if needed.
 func (d DropIn) Plan(got string) (c tasks.Change, err error) {
 	if err := d.Validate(); err != nil {
 		return c, err
@@ -118,7 +118,7 @@ func (d DropIn) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// Sample is of a host without any drop-in of the unit.
+// Sample simulates a unit without drop-ins.
 func (d DropIn) Sample() (before, after string) {
 	before, after = d.file().Sample()
 	return "read\n" + before, "read\n" + after

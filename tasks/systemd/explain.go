@@ -2,9 +2,9 @@ package systemd
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
-// explained returns s with the unit's state and the last lines of its journal
-// since then added to standard error if s fails: "systemctl start" itself says
-// only that they should be looked at. The status stays that of s.
+// explained wraps s to print the unit's state and recent journal lines to
+// standard error on failure, since "systemctl start" only points to them. It
+// preserves the exit status.
 func explained(unit string, s sh.Script) sh.Script {
 	return "began=$(date +%s)\n" + sh.Group(s) + ` || {
 rc=$?
@@ -14,10 +14,10 @@ exit $rc
 }`
 }
 
-// unskipped returns the script that fails if systemd has skipped the start of a
-// unit after $began, because a condition in its files is not met: to systemctl(1)
-// that is a success. Of a unit that nothing refers to systemd forgets at once what
-// came of it, so the journal is asked too. It also says which condition it was.
+// unskipped returns a script that fails if systemd skipped starting the unit
+// after $began because of an unmet condition, which systemctl(1) treats as
+// success. It also reads the journal, which names the condition, because
+// systemd forgets the result of an unreferenced unit immediately.
 func unskipped(unit string) sh.Script {
 	return `shown=$(` + sh.Cmd("systemctl", "show", "-p", "ActiveState,ConditionResult,ConditionTimestampMonotonic", unit) + `)
 case $shown in *ActiveState=inactive*)

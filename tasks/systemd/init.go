@@ -8,14 +8,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// elsewhere is the line that a probe prints on a host that systemd does not run,
-// followed by what does.
+// elsewhere prefixes the name of the init system in the probe output of a host
+// without systemd.
 const elsewhere = "no systemd: "
 
-// whichInit sets $init to what runs the host.
+// whichInit sets $init to the host's init system.
 const whichInit sh.Script = `if [ -d /run/openrc ]; then init=OpenRC; else read -r init </proc/1/comm; fi`
 
-// fits fails where systemd does not run. In a chroot, systemctl ignores what it is asked,
+// fits fails if systemd is not running. In a chroot, systemctl ignores commands
 // and succeeds.
 const fits sh.Script = `[ -d /run/systemd/system ] || [ -n "$(systemctl show -p Version 2>/dev/null)" ] || {
 	` + whichInit + `
@@ -23,8 +23,9 @@ const fits sh.Script = `[ -d /run/systemd/system ] || [ -n "$(systemctl show -p 
 	exit 1
 }`
 
-// orElsewhere follows a systemctl(1) that failed. It ends the probe: with the same
-// status if systemd runs, see sd_booted(3), and otherwise with that line.
+// orElsewhere handles a failed systemctl(1) call. It exits with the same status
+// if systemd is running (see sd_booted(3)), and prints the elsewhere line
+// otherwise.
 const orElsewhere sh.Script = `|| {
 	rc=$?
 	[ ! -d /run/systemd/system ] || exit $rc

@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// judge returns why the wanted state cannot be brought about, or nil. The
-// message continues "unit NAME".
+// judge returns an error if the desired state is unreachable. The message
+// follows "unit NAME".
 func (u Unit) judge(now status) error {
 	switch now.load {
 	case "masked":

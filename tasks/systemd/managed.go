@@ -10,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// ManagedError says that pacemaker starts and stops a service, so that systemd
-// must not: the cluster would find it running where it should not be.
+// ManagedError reports that pacemaker manages a service. systemd must not start
+// it, or the cluster would find it running on the wrong node.
 type ManagedError struct {
 	Unit     string
 	Resource string // its id
@@ -23,13 +23,13 @@ func (e *ManagedError) Error() string {
 		e.Unit, e.Resource, e.Agent)
 }
 
-// managers returns the script that prints the lines of the cluster's
-// configuration that may name a resource for the unit, whose names it finds in $s.
-// Where there is no pacemaker it starts no command.
+// managers returns a script that prints the cluster configuration lines that
+// may define a resource for the unit, whose names are in $s. It starts no
+// process on hosts without pacemaker.
 //
-// It reads the copy on disk, which every node of the cluster has, which
-// pacemaker writes after each change, and which says so also while pacemaker is
-// stopped. libxml2 writes an element's attributes on the element's line.
+// It reads the on-disk copy, which pacemaker keeps current on every node and
+// which is available even while pacemaker is stopped. libxml2 writes an element
+// and its attributes on one line.
 func (u Unit) managers() sh.Script {
 	d := u.pacemaker
 	if d == "" {
@@ -89,8 +89,8 @@ func (u Unit) judgeManaged(now status) error {
 	return nil
 }
 
-// elements returns the elements that begin on a line of XML. That those which
-// it leaves open are not closed is no mistake.
+// elements returns the XML elements that start on a line. They need not be
+// closed.
 func elements(line string) (es []xml.StartElement, err error) {
 	decoder := xml.NewDecoder(strings.NewReader(line))
 	for {
@@ -107,8 +107,8 @@ func elements(line string) (es []xml.StartElement, err error) {
 	}
 }
 
-// agent returns the name of a resource agent if it runs the unit's service: by
-// way of systemd or an init script, or because the task says so.
+// agent returns the resource agent's name if it runs the unit's service through
+// systemd or an init script, or matches Agent.
 func (u Unit) agent(now status, class, provider, kind string) string {
 	agent := class + ":" + kind
 	if provider != "" {

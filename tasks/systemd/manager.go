@@ -15,7 +15,7 @@ const directory = "/etc/systemd/system"
 
 var nameForm = regexp.MustCompile(`^[A-Za-z0-9:_.\\@-]+$`)
 
-// checkName reports what cannot be the name of a file of a unit.
+// checkName validates a unit file name.
 func checkName(name string) error {
 	if len(name) > 255 || !nameForm.MatchString(name) || name[0] == '-' || strings.HasPrefix(name, ".") || full(name) != name || path.Ext(name) == name {
 		return fmt.Errorf("%q is not a full unit name, such as backup.service", name)
@@ -23,13 +23,12 @@ func checkName(name string) error {
 	return nil
 }
 
-// look returns the script that prints "stale" if systemd has read older files
-// of a unit than there are, or another one than that at the path, if one is
-// given; otherwise it prints "read". For a template it tells of the instances
-// that systemd has loaded. What is not loaded is read when it is needed.
+// look returns a script that prints "stale" if systemd has loaded outdated unit
+// files, or a file other than the optional path, and "read" otherwise. For a
+// template it checks the loaded instances; other units are read on demand.
 //
-// Of a masked unit with drop-ins systemd says for ever that it has read older
-// ones. With dropIn that does not count: they are read once it is unmasked.
+// systemd always reports a masked unit with drop-ins as stale. dropIn ignores
+// that, since unmasking reloads them.
 func look(unit, path string, dropIn bool) sh.Script {
 	if before, after, ok := strings.Cut(unit, "@."); ok {
 		unit = strings.ReplaceAll(before, `\`, `\\`) + "@*." + after // a pattern, glob(7)
@@ -52,8 +51,7 @@ done
 echo $stale`
 }
 
-// reread plans, from what look has printed and the steps for the files
-// themselves, that systemd reads them. The rest of got is returned.
+// reread parses the output of look and returns the rest of got.
 func reread(got string) (stale bool, rest string, err error) {
 	head, rest, _ := strings.Cut(got, "\n")
 	switch head {
@@ -66,9 +64,8 @@ func reread(got string) (stale bool, rest string, err error) {
 	return false, "", fmt.Errorf("probe printed %q, want stale or read", head)
 }
 
-// reload adds the step that makes systemd read its files again, if they change
-// or have changed. It is a step of the task and not a handler: a crash before
-// it leaves a manager that the next probe finds to be stale.
+// reload adds a daemon-reload step if unit files have changed or will change.
+// It needs no handler: after a crash, the next probe finds systemd stale.
 func reload(c *tasks.Change, stale bool) {
 	was := "will have changed"
 	switch {

@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// UnknownError says that the host has no unit of a name. An earlier task may
-// be about to install it.
+// UnknownError reports that a unit is not installed. An earlier task may still
+// install it.
 type UnknownError struct {
 	Unit    string
-	Nearest string // the unit of the host whose name is most like it; empty if none is
+	Nearest string // the most similar unit name on the host, if any
 }
 
 func (e *UnknownError) Error() string {
@@ -29,9 +29,9 @@ func full(name string) string {
 	return name + ".service"
 }
 
-// nearest returns the candidate most like the name: at most a third of the
-// letters before the suffix, and at least one, may have to be put in, taken out
-// or replaced. It is empty if there is none.
+// nearest returns the candidate closest to name, or "". The maximum edit
+// distance is a third of the name's length without its suffix, and at least
+// one.
 func nearest(name string, candidates []string) string {
 	best, bound := "", max(1, len(strings.TrimSuffix(name, path.Ext(name)))/3)
 	for _, c := range candidates {
@@ -42,8 +42,7 @@ func nearest(name string, candidates []string) string {
 	return best
 }
 
-// distance returns how many bytes must be put in, taken out or replaced to turn
-// a into b.
+// distance returns the edit distance between a and b, in bytes.
 func distance(a, b string) int {
 	last := make([]int, len(b)+1)
 	for j := range last {

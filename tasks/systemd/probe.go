@@ -8,10 +8,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Probe asks the manager, which answers with status 0 for unknown units too, and
-// tells the unit's own name, also where the task has an alias. Of a unit that
-// shall run it also prints what other units there are, if there is no such unit,
-// and what pacemaker has to do with it; of one that shall not, what may start it.
+// Probe queries systemd, which resolves aliases and succeeds even for unknown
+// units. For a unit that should run, it also prints related pacemaker resources
+// and, if the unit is missing, the other units. For one that should be stopped,
+// it prints the active triggers.
 func (u Unit) Probe() sh.Script {
 	return "s=$(" + show(u.stays()) + sh.Word(u.Name) + `) && [ -n "$s" ] ` + orElsewhere + "\n" + u.describe()
 }
@@ -29,7 +29,8 @@ func show(triggeredBy bool) sh.Script {
 func (u Unit) describe() sh.Script {
 	missing := u.owner(show(u.stays()))
 	if u.runs() {
-		// That is quick: systemctl list-unit-files also finds out which are enabled.
+		// ls is faster than systemctl list-unit-files, which also checks which
+		// units are enabled.
 		missing += `
 	case $s in *LoadState=not-found*) ls $dirs 2>/dev/null | grep '` + sh.Script(`\`+path.Ext(full(u.Name))) + `$' ;; esac`
 	}
@@ -49,7 +50,7 @@ printf '%s\n' "$s"`
 	return s
 }
 
-// stays reports whether the unit shall be stopped, and can be started.
+// stays reports whether the unit should be stopped but not masked.
 func (u Unit) stays() bool { return u.State == Stopped && u.Mask != Masked }
 
 // triggers prints the sockets, timers and paths that run and may start the unit.
@@ -71,11 +72,10 @@ func (u Unit) owner(show sh.Script) sh.Script {
 	[ -z "$owner" ] || s=$(` + show + `"${owner##*/}") || exit`
 }
 
-// install returns the script that prints the state of the unit file once more
-// where systemctl enable and disable go by something else: by the links to an init
-// script, or by the units that an [Install] section names in Also=. One that is not
-// yet as wanted decides. Without them the unit is disabled, and has another name by a
-// link that its [Install] section does not know.
+// install returns a script that overrides UnitFileState if enablement depends
+// on something else: an init script's links, or the units in Also=. Any such
+// unit in the wrong state decides the result. An indirect unit without Also= is
+// disabled, and merely has an alias link that [Install] does not list.
 func (u Unit) install() sh.Script {
 	other := Enabled
 	if u.Boot == Enabled {

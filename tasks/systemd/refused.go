@@ -5,8 +5,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// These scripts are previews: each fails, and says why, if systemctl(1) would refuse the
-// step. What they cannot judge they leave to it.
+// These previews fail with a reason if systemctl(1) would reject the step. If
+// they cannot tell, they pass.
 
 // preview gives the step of that field a preview, if the change has one.
 func preview(c *tasks.Change, field string, script sh.Script) {
@@ -17,13 +17,13 @@ func preview(c *tasks.Change, field string, script sh.Script) {
 	}
 }
 
-// vacant fails if something else is where a directory is to be made.
+// vacant fails if something else exists at the directory's path.
 func vacant(dir string) sh.Script {
 	return "p=" + sh.Word(dir) + `
 if [ -e "$p" ] || [ -L "$p" ]; then echo "$p is not a directory" >&2; exit 1; fi`
 }
 
-// maskable fails if a unit has its file where the mask is to be.
+// maskable fails if the unit's file occupies the path of the mask.
 func maskable(unit string) sh.Script {
 	return "p=" + sh.Word(directory+"/"+full(unit)) + `
 if [ -f "$p" ] && [ ! -L "$p" ]; then
@@ -32,7 +32,7 @@ if [ -f "$p" ] && [ ! -L "$p" ]; then
 fi`
 }
 
-// enableable fails if a name that the unit is to have, by its Alias=, is another's.
+// enableable fails if another unit already has one of the unit's aliases.
 func enableable(unit string) sh.Script {
 	return "own=$(" + sh.Cmd("systemctl", "show", "--value", "-p", "FragmentPath", unit) + `)
 [ -f "$own" ] || exit 0
@@ -45,17 +45,16 @@ for alias in $(sed -n '/%/d; s/^Alias=//p' "$own"); do
 done`
 }
 
-// manual fails if the files of a unit forbid a person to start it, or to stop it, as those
-// of auditd do.
+// manual fails if the unit refuses manual starts or stops, as auditd does.
 func manual(verb, unit string) sh.Script {
 	return `case $(` + sh.Cmd("systemctl", "show", "--value", "-p", "RefuseManual"+verb, unit) + `) in
 yes) echo "systemd refuses that: the unit file has RefuseManual` + sh.Script(verb) + `=yes" >&2; exit 1 ;;
 esac`
 }
 
-// startable fails if a condition in the files of a unit is not met, as systemd-analyze(1)
-// says since version 250. A path may come with another unit, such as a mount, that is
-// started along.
+// startable fails if systemd-analyze(1) (version 250 and later) reports an
+// unmet condition. It ignores paths that a dependency, such as a mount, may
+// provide.
 func startable(unit string) sh.Script {
 	return "said=$(" + sh.Cmd("systemd-analyze", "condition", "--unit="+full(unit)) + ` 2>&1) && exit 0
 unmet=$(printf '%s\n' "$said" | sed -n '/=.* failed\.$/p')

@@ -1,7 +1,7 @@
 package systemd
 
-// Sample is of a new host that does not have the unit yet. Once it has, and
-// the unit is as wanted, the other units are of no interest.
+// Sample simulates a host where the unit is not installed yet. It lists no
+// other units.
 func (u Unit) Sample() (before, after string) {
 	before = printed("not-found", "inactive", "dead", "")
 	load, active, sub, file := "loaded", "inactive", "dead", "disabled"
@@ -14,7 +14,7 @@ func (u Unit) Sample() (before, after string) {
 	switch {
 	case u.Mask == Masked:
 		load, file = "masked", "masked"
-	case u.State != Started && u.Boot != Enabled: // what is off may be missing, too
+	case u.State != Started && u.Boot != Enabled: // a missing unit counts as off
 		return before, before
 	}
 	return before, printed(load, active, sub, file)

@@ -9,10 +9,10 @@ import (
 // process id, so the same state prints the same bytes.
 var properties = []string{"Id", "Names", "LoadState", "ActiveState", "SubState", "UnitFileState", "NeedDaemonReload"}
 
-// status is what systemd knows of a unit, in its own words.
+// status is a unit's state as reported by systemd.
 type status struct {
-	id    string   // its own name, in full; empty if not known
-	names []string // that and its aliases
+	id    string   // full canonical name; empty if unknown
+	names []string // id and aliases
 
 	load   string // LoadState
 	active string // ActiveState
@@ -25,9 +25,8 @@ type status struct {
 	triggers  []string // units that run and may start this one
 }
 
-// parse reads what the probe printed: "NAME=VALUE", units with their states in
-// columns, and elements of XML, a line each. Of a property that is there twice the
-// last counts.
+// parse parses the probe output. Each line is "NAME=VALUE", a unit name with
+// optional columns, or XML. If a property is repeated, the last value wins.
 func parse(got string) (now status, err error) {
 	if err := judgeInit(got); err != nil {
 		return now, err
@@ -58,15 +57,15 @@ func parse(got string) (now status, err error) {
 	return now, nil
 }
 
-// running counts a unit that re-reads its configuration as running, and one
-// that is being started, perhaps again and again, as not running yet.
+// running reports whether the unit is active or reloading. A unit that is
+// starting, perhaps in a restart loop, is not running yet.
 func (s status) running() bool {
 	return s.active == "active" || s.active == "reloading" || s.active == "refreshing"
 }
 
 func (s status) stopped() bool { return s.active == "inactive" || s.active == "failed" }
 
-// state is the active state, with the finer one where it tells more.
+// state returns the active state, with the substate if that adds information.
 func (s status) state() string {
 	if s.sub == "" || s.sub == s.active || s.active == "inactive" {
 		return s.active

@@ -10,9 +10,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// DefaultTarget wants the machine to boot into the target of that name, such as
-// "multi-user.target". What runs now is left alone. One that is not installed is an
-// [UnknownError] of Plan.
+// DefaultTarget sets the target that the host boots into, such as
+// "multi-user.target". Running units are not affected. Plan returns an
+// [UnknownError] if the target is not installed.
 type DefaultTarget string
 
 var (
@@ -20,7 +20,7 @@ var (
 	_ tasks.Sampler = DefaultTarget("")
 )
 
-// Validate reports what is not the name of a target to boot into.
+// Validate checks the target name.
 func (d DefaultTarget) Validate() error {
 	if d == "default.target" {
 		return errors.New("default.target is only a link; name the target to boot into")
@@ -34,8 +34,9 @@ func (d DefaultTarget) Validate() error {
 // String returns "default target".
 func (d DefaultTarget) String() string { return "default target" }
 
-// Probe prints the target, and if it is another one, why systemctl(1) would not set the
-// wanted one: "not-found", "masked", or "alias", because what that stands for is set.
+// Probe prints the current target. If that differs, it adds any reason why the
+// desired one cannot be set: "not-found", "masked", or "alias", which
+// systemctl(1) would resolve.
 func (d DefaultTarget) Probe() sh.Script {
 	return "now=$(systemctl get-default) " + orElsewhere + `
 echo "$now"
@@ -74,7 +75,7 @@ func (d DefaultTarget) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// Sample is of a host that boots into the target that systemd comes with.
+// Sample simulates a host with systemd's stock default target.
 func (d DefaultTarget) Sample() (before, after string) {
 	return "graphical.target\n", string(d) + "\n"
 }

@@ -10,36 +10,36 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// Timer describes a command that systemd runs at given times. It is no task
-// itself: its Tasks are the files of a timer and of a service, both called
-// Name, and the timer running. systemd starts no second run while one is under
-// way. A change of the times counts at once, without a restart.
+// Timer describes a command that systemd runs on a schedule. It is not a task
+// itself: [Timer.Tasks] returns the tasks that write the timer and service
+// files and start the timer. Runs never overlap. Schedule changes take effect
+// immediately, without a restart.
 //
-// OnCalendar or OnBoot must be given; with Every they add up.
+// OnCalendar or OnBoot is required. They can be combined with each other and
+// with Every.
 type Timer struct {
 	Name        string // without a suffix
 	Description string // one line; empty means Name
 
-	// Command is as in ExecStart= of systemd.service(5): a full path and
-	// arguments. It is not for a shell, and "%" and "$" must be doubled. Empty
-	// means that the service NAME.service is there already.
+	// Command is an absolute path with arguments, as in ExecStart= in
+	// systemd.service(5). No shell is involved, and "%" and "$" must be
+	// doubled. Empty means that NAME.service already exists.
 	Command string
-	User    string // whom the command runs as; empty means root
+	User    string // user to run as; empty means root
 
 	OnCalendar  []string      // e.g. "daily" or "Mon..Fri 02:30", systemd.time(7)
-	OnBoot      time.Duration // after the machine has booted
-	Every       time.Duration // after the last run has begun; the first needs one of the others
-	RandomDelay time.Duration // each time up to this much later, so that not all hosts run at once
-	Persistent  bool          // make up at once for what OnCalendar missed while the machine was off
+	OnBoot      time.Duration // delay after boot
+	Every       time.Duration // interval from the start of the last run; does not trigger the first run
+	RandomDelay time.Duration // maximum random delay, so that hosts do not all run at once
+	Persistent  bool          // catch up on OnCalendar runs missed while the host was off
 
-	// Absent wants the timer stopped and its file gone, and if there is a
-	// Command that of the service. A run that is under way goes on.
+	// Absent stops the timer and removes its file, and the service file too if
+	// Command is set. A run in progress continues.
 	Absent bool
 }
 
-// Validate reports a timer that would never run, and values that are none.
-// Whether systemd understands OnCalendar is found out on the host, before the
-// file is put in place.
+// Validate rejects invalid values and timers that would never run. OnCalendar
+// is checked on the host, before the file is installed.
 func (t Timer) Validate() error {
 	errs := []error{checkName(t.Name + ".timer")}
 	for _, line := range append([]string{t.Description, t.Command, t.User}, t.OnCalendar...) {
@@ -62,8 +62,7 @@ func (t Timer) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Tasks returns the files and the running timer, in the order to do them in,
-// or what Validate reports.
+// Tasks returns the timer's tasks in order, or the error from Validate.
 func (t Timer) Tasks() ([]tasks.Task, error) {
 	if err := t.Validate(); err != nil {
 		return nil, fmt.Errorf("timer %s: %w", t.Name, err)

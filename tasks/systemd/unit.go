@@ -11,47 +11,49 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Unit wants a unit to be started or stopped, enabled or disabled, masked or
-// not. The zero value of each field leaves that property alone.
+// Unit ensures that a unit is started or stopped, enabled or disabled, and
+// masked or unmasked. The zero value of each field leaves that property
+// unchanged.
 //
-// A unit that is not installed is an [UnknownError] of Plan, unless what is
-// wanted holds of it anyway: it is stopped, disabled and unmasked. It can be
-// masked, which keeps a package that is installed later from starting it. An
-// instance of a template, such as getty@tty1, is a unit like any other.
+// A unit that is not installed counts as stopped, disabled and unmasked; to
+// start or enable it is an [UnknownError]. It can be masked, which stops a
+// later package installation from starting it. Template instances, such as
+// getty@tty1, work like any other unit.
 //
-// A name may also be an alias of a unit, whether or not the unit is enabled: what is
-// done is done to the unit itself. A service that only has an init script is enabled
-// and disabled by way of that, as systemctl(1) does it.
+// Name may be an alias, even of a disabled unit; changes apply to the real
+// unit. A service with only an init script is enabled and disabled through that
+// script, as with systemctl(1).
 //
-// A socket, timer or path that starts a unit is a unit of its own. If one runs while
-// the unit shall be Stopped, the change has a warning.
+// Sockets, timers and paths are separate units. The task warns if an active one
+// could start a Stopped unit.
 //
-// Where pacemaker manages the service, Plan returns a [ManagedError] for a unit
-// that shall be Started or Enabled, even if it is: see Agent. On a node that
-// only runs pacemaker_remote nothing is known of that.
+// If pacemaker manages the service, Plan returns a [ManagedError] for Started
+// or Enabled, even if the unit is already in that state; see Agent. This is not
+// detected on nodes that only run pacemaker_remote.
 //
-// Started means that systemd reports the unit as active once "systemctl start"
-// has returned. A service of Type=simple that ends a moment later is not
-// noticed, and one of Type=oneshot without RemainAfterExit can never be
-// Started. A unit that systemd does not start because a condition in its files is
-// not met, as that of a time service in a container, fails. Check mode says so before,
-// unless the condition is about a path that may be there by then. See systemctl(1) and
+// Started means that the unit is active when "systemctl start" returns. A
+// Type=simple service that exits a moment later goes unnoticed, and a
+// Type=oneshot service without RemainAfterExit can never be Started. The task
+// fails if systemd skips the unit because of an unmet condition, as with a time
+// service in a container. Check mode predicts this, unless the condition is a
+// path that may exist by then. See systemctl(1) and
 // org.freedesktop.systemd1(5).
 type Unit struct {
-	Name  string // as systemctl takes it; ".service" may be left out
+	Name  string // as passed to systemctl; ".service" is optional
 	Mask  Mask
 	Boot  Boot
 	State State
 
-	// Agent is a resource agent that runs the same service for pacemaker, e.g.
-	// "ocf:heartbeat:haproxy". That "systemd:NAME" and "lsb:NAME" do is known
-	// without it.
+	// Agent is an optional pacemaker resource agent that runs the same service,
+	// such as "ocf:heartbeat:haproxy". "systemd:NAME" and "lsb:NAME" are
+	// recognized automatically.
 	Agent string
 
 	pacemaker string // where pacemaker keeps its state; empty means /var/lib/pacemaker
 }
 
-// Mask says whether a unit is linked to /dev/null, so that nothing can start it.
+// Mask controls whether a unit is linked to /dev/null, so that nothing can
+// start it.
 type Mask string
 
 // The values of Mask.
@@ -60,30 +62,30 @@ const (
 	Unmasked Mask = "unmasked"
 )
 
-// Boot says whether the machine starts a unit when it boots.
+// Boot controls whether a unit starts at boot.
 type Boot string
 
-// The values of Boot. Disabled also holds of a unit that has no [Install]
-// section, although another unit may still ask for it. A unit whose [Install]
-// section only names others in Also= is as enabled as those are.
+// The values of Boot. A unit without an [Install] section counts as Disabled,
+// although another unit may still pull it in. If [Install] only lists units in
+// Also=, their state counts.
 const (
 	Enabled  Boot = "enabled"
 	Disabled Boot = "disabled"
 )
 
-// State says whether a unit runs now.
+// State controls whether a unit is running.
 type State string
 
-// The values of State. Stopped also holds of a unit that has failed.
+// The values of State. A failed unit counts as Stopped.
 const (
 	Started State = "started"
 	Stopped State = "stopped"
 )
 
-// Running returns the unit started, now and at boot.
+// Running returns a task that starts and enables the unit.
 func Running(name string) Unit { return Unit{Name: name, Boot: Enabled, State: Started} }
 
-// Off returns the unit stopped, now and at boot.
+// Off returns a task that stops and disables the unit.
 func Off(name string) Unit { return Unit{Name: name, Boot: Disabled, State: Stopped} }
 
 var (
@@ -97,7 +99,7 @@ var agentForm = regexp.MustCompile(`^[A-Za-z0-9_-]+(:[A-Za-z0-9_.-]+){1,2}$`)
 // String returns "unit NAME".
 func (u Unit) String() string { return "unit " + u.Name }
 
-// Validate reports fields that name no unit, or that contradict each other.
+// Validate rejects invalid and conflicting fields.
 func (u Unit) Validate() error {
 	if u.Name == "" || u.Name[0] == '-' || strings.ContainsAny(u.Name, " \t\n\"/*?[") {
 		return fmt.Errorf("%q is not a valid unit name", u.Name)
@@ -126,10 +128,10 @@ func (u Unit) Validate() error {
 	return nil
 }
 
-// runs reports whether the unit shall run, now or after a boot.
+// runs reports whether the unit should run, now or at boot.
 func (u Unit) runs() bool { return u.Boot == Enabled || u.State == Started }
 
-// Plan compares what systemd knows of the unit with what is wanted.
+// Plan compares the unit's current and desired state.
 func (u Unit) Plan(got string) (tasks.Change, error) {
 	var c tasks.Change
 	now, err := parse(got)
@@ -145,10 +147,10 @@ func (u Unit) Plan(got string) (tasks.Change, error) {
 	if err := u.judge(now); err != nil {
 		return c, fmt.Errorf("unit %s %w", u.Name, err)
 	}
-	if now.stale && now.load != string(Masked) { // to unmask it reads them, too
+	if now.stale && now.load != string(Masked) { // unmasking reloads them anyway
 		c.Differ("unit files", "changed since systemd read them", "read", sh.Cmd("systemctl", "daemon-reload"))
 	}
-	own := u // an alias may go with the first step
+	own := u // the first step may remove an alias
 	if now.id != "" && now.id != full(u.Name) {
 		own.Name = now.id
 	}
@@ -179,8 +181,7 @@ func (u Unit) planMask(c *tasks.Change, now status) {
 	}
 }
 
-// unmask removes the mask from the place that it is in: the one below /run
-// needs its own option.
+// unmask removes the mask. A mask in /run needs --runtime.
 func (u Unit) unmask(now status) sh.Script {
 	if now.file == "masked-runtime" {
 		return sh.Cmd("systemctl", "unmask", "--runtime", u.Name)
@@ -195,7 +196,7 @@ func (u Unit) planBoot(c *tasks.Change, now status) {
 		preview(c, "boot", enableable(u.Name))
 	case u.Boot == Disabled && now.file == "enabled-runtime":
 		c.Differ("boot", now.file, string(Disabled), sh.Cmd("systemctl", "disable", "--runtime", u.Name))
-	case u.Boot == Disabled && (now.file == "enabled" || u.Mask == Unmasked && now.mask() != string(Unmasked)): // a mask hides which
+	case u.Boot == Disabled && (now.file == "enabled" || u.Mask == Unmasked && now.mask() != string(Unmasked)): // a mask hides whether it is enabled
 		c.Differ("boot", now.file, string(Disabled), sh.Cmd("systemctl", "disable", u.Name))
 	}
 }

@@ -11,27 +11,26 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// UnitFile wants a unit to be described by a file in /etc/systemd/system, mode
-// 0644 and owned by root, and systemd to have read it. It takes precedence over
-// the file of the same name that a package brings; to change a few settings of
-// such a unit use [DropIn].
+// UnitFile writes a unit file to /etc/systemd/system (mode 0644, owned by root)
+// and reloads systemd. It takes precedence over a packaged unit of the same
+// name; to override only a few settings, use [DropIn].
 //
-// systemd-analyze(1), where it is installed, must find nothing to say about the
-// file before it takes the place of the old one, also not that it ignores a
-// setting. That commands are not there yet is no reason to refuse.
+// If systemd-analyze(1) is installed, it must accept the new file without
+// warnings, even about ignored settings. Commands that are not installed yet
+// are allowed.
 //
-// The unit is neither enabled nor started, nor restarted if it runs: see [Unit]
-// and [Restart]. A mask is a link in the same place, which the file replaces.
+// The task does not enable, start or restart the unit; see [Unit] and
+// [Restart]. The file replaces a mask, which is a link at the same path.
 type UnitFile struct {
 	Name string // in full, such as backup.service, or backup@.service for a template
 	Body string
 
-	// Unverified has systemd-analyze not asked, as for a file with settings
-	// that only a newer systemd knows.
+	// Unverified skips systemd-analyze, for example for settings that need a
+	// newer systemd.
 	Unverified bool
 
-	// Absent wants no such file; Body must be empty. A unit that runs goes on
-	// running, and links that enable it stay: put [Off] before it.
+	// Absent removes the file; Body must be empty. It does not stop or disable
+	// the unit, so put [Off] before it.
 	Absent bool
 
 	directory string // empty means /etc/systemd/system
@@ -42,8 +41,8 @@ var (
 	_ tasks.Sampler = UnitFile{}
 )
 
-// Validate reports a name without the suffix that says what kind of unit it is,
-// and an empty body.
+// Validate checks that Name has a unit type suffix, and that exactly one of
+// Body and Absent is set.
 func (f UnitFile) Validate() error {
 	var err error
 	if (f.Body == "") != f.Absent {
@@ -62,7 +61,7 @@ func (f UnitFile) path() string {
 	return path.Join(f.directory, f.Name)
 }
 
-// file returns the task about the file alone.
+// file returns the underlying file task.
 func (f UnitFile) file() file.Part {
 	content := file.Content{Path: f.path(), Body: f.Body, Owner: "root:root"}
 	if !f.Unverified {
@@ -71,16 +70,16 @@ func (f UnitFile) file() file.Part {
 	return content.Unless(f.Absent)
 }
 
-// Probe prints what systemd has read, and what is there to be read.
+// Probe prints whether systemd needs a reload, and the state of the file.
 func (f UnitFile) Probe() sh.Script {
 	at := f.path()
 	if f.Absent {
-		at = "" // whichever file is read then
+		at = "" // any remaining unit file is fine
 	}
 	return sh.Lines(sh.Group(look(f.Name, at, false)), sh.Group(f.file().Probe()))
 }
 
-// Plan compares the file and has systemd read it.
+// Plan compares the file and reloads systemd if needed.
 func (f UnitFile) Plan(got string) (c tasks.Change, err error) {
 	if err := f.Validate(); err != nil {
 		return c, err
@@ -97,7 +96,7 @@ func (f UnitFile) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// Sample is of a host without the file.
+// Sample simulates a host without the file.
 func (f UnitFile) Sample() (before, after string) {
 	before, after = f.file().Sample()
 	return "read\n" + before, "read\n" + after

@@ -2,13 +2,12 @@ package systemd
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
-// verify returns the command that has systemd-analyze(1) look at a candidate,
-// whose path is appended, for a unit of that name. The candidate is copied to a
-// directory of its own, because systemd goes by the name of the file.
+// verify returns a command that checks a candidate unit file, whose path is
+// appended, with systemd-analyze(1). It copies the file to a temporary
+// directory, because systemd derives the unit name from the file name.
 //
-// The exit status says little: it is 0 where a setting is unknown or wrong and
-// therefore ignored, and 1 where a command is not installed yet or another unit
-// has a fault. So what counts are the lines about this file.
+// The exit status is unreliable: 0 for ignored settings, and 1 for a missing
+// command or an error in another unit. Only messages about this file count.
 func verify(name string) sh.Script {
 	return sh.Cmd("sh", "-c", `name=$1
 command -v systemd-analyze >/dev/null || { echo 'not verified: there is no systemd-analyze'; exit 0; }

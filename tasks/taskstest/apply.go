@@ -8,9 +8,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// Apply brings this machine to the state that the task describes and returns
-// what it changed: probe, plan, remedies, and a second probe that must leave
-// nothing to do. It is for examples; tests use a [Host].
+// Apply applies a task to the local machine and returns the change. It probes
+// again afterwards, and fails if anything still differs. It is for examples;
+// tests should use a [Host].
 func Apply(task tasks.Task) (tasks.Change, error) {
 	var shell Shell
 	c, err := plan(shell, task)
@@ -55,8 +55,8 @@ func plan(shell Shell, task tasks.Task) (tasks.Change, error) {
 	return c, c.Validate()
 }
 
-// Differences renders a plan for the output of an example: a line a step,
-// without its remedy. Values of several lines are quoted.
+// Differences formats a plan for example output, one line per step and without
+// scripts. Multi-line values are quoted.
 func Differences(c tasks.Change) string {
 	var b strings.Builder
 	for _, s := range c.Steps {

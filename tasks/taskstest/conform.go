@@ -1,9 +1,9 @@
-// Package taskstest is the suite that every task must pass, and the helpers
-// to test tasks with: scratch hosts, tables of plans, and golden scripts.
+// Package taskstest provides the conformance suite that every task must pass,
+// plus scratch hosts, plan tables and golden scripts.
 //
-// A package of tasks has three tests. [Plans] holds, for each state that the
-// probe can print, what is planned. [Golden] holds the text of the scripts, so
-// that a change of them is seen in review. [Conform] runs them for real.
+// A task package has three kinds of test. [Plans] checks the plan for each
+// possible probe output. [Golden] records the scripts, so that changes show up
+// in review. [Conform] runs them.
 package taskstest
 
 import (
@@ -20,38 +20,38 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Case is a task and a state of the host that it is to be tried on.
+// Case is a task and the initial host state to test it on.
 type Case struct {
-	Name string // of the subtest; empty means the task's String
+	Name string // subtest name; empty means the task's String
 
 	// Task returns the task, with its paths below root.
 	Task func(root string) tasks.Task
 
-	// Host makes the host, of a kind of [Kinds]; nil means [NewHost]. Commands
-	// and MachineTools are not for hosts that are made otherwise.
+	// Host creates a host of one of the [Kinds]; nil means [NewHost]. If it is
+	// set, Commands and MachineTools are ignored.
 	Host func(t testing.TB, kind string) *Host
 
-	// Setup puts the host in the state to start from; nil leaves root empty.
+	// Setup creates the initial state; nil leaves root empty.
 	Setup func(t testing.TB, root string)
 
-	// Commands stands in for commands that need a real system, or would
-	// change this one; see [NewHost]. A stand-in must not write anything when
-	// it is only asked to look.
+	// Commands fakes commands that need a real system or would change this one;
+	// see [NewHost]. A fake must not write anything when it is only queried.
 	Commands map[string]string
 
 	// Network gives the host a network namespace of its own, with nothing in it
 	// but a loopback interface that is down; see [Host.Isolate].
 	Network bool
 
-	// Prepare is run on the host after Setup, as to make network interfaces.
+	// Prepare runs on the host after Setup, for example to create network
+	// interfaces.
 	Prepare sh.Script
 
-	// MachineTools runs busybox's shell with this machine's tools: for tasks
-	// whose hosts have the GNU ones, because they have systemd or dpkg.
+	// MachineTools uses the busybox shell with the local tools, for tasks that
+	// can assume GNU tools because they need systemd or dpkg.
 	MachineTools bool
 
-	// InSync says that the host already is as the task wants it. Without it
-	// the plan must have at least one step.
+	// InSync means that the host is already in the desired state. Otherwise the
+	// plan must have at least one step.
 	InSync bool
 
 	// Refused, if set, is part of the error that Plan must return. Nothing is
@@ -74,13 +74,13 @@ func Files(bodies map[string]string) func(testing.TB, string) {
 	}
 }
 
-// Conform checks, for every case and every shell that a host may have, what
-// the runner relies on: scripts are POSIX shell; a probe exits 0, prints the
-// same bytes each time, also if nothing can be written, and leaves the host
-// untouched, as do previews; Plan is a pure function and survives nonsense;
-// every step has a remedy; the remedies leave nothing to do; and no secret is
-// shown, or is an argument of a program. If the task has a [tasks.Question], its
-// answer must be what the probe prints, before and after the remedies.
+// Conform checks the runner's assumptions for every case on every supported
+// shell. Scripts must be POSIX shell. The probe must exit 0 and print the same
+// bytes each time, even on a read-only host. Probes and previews must not
+// change the host. Plan must be pure and not panic on garbage. Every step must
+// have an apply script, and nothing may differ after apply. Secrets must not
+// appear in output or process arguments. If the task has a [tasks.Question],
+// its answer must match the probe before and after apply.
 func Conform(t *testing.T, cases ...Case) {
 	t.Helper()
 	for _, c := range cases {
@@ -88,10 +88,10 @@ func Conform(t *testing.T, cases ...Case) {
 	}
 }
 
-// ConformInTurn checks the same for many cases of one task: each on one of the shells,
-// and the next case on the next shell. Which begins differs from run to run, so that in
-// time all are tried on all; HRUN_SEED repeats a run, and a soak test ("go tool mage soak")
-// tries all at once.
+// ConformInTurn is like [Conform], but runs each case on only one shell, in
+// rotation. The first shell is random, so all combinations are covered over
+// time. Set HRUN_SEED to repeat a run, or use "go tool mage soak" to run them
+// all.
 func ConformInTurn(t *testing.T, cases ...Case) {
 	t.Helper()
 	kinds := Kinds()

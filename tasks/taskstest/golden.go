@@ -25,7 +25,7 @@ func Text(t testing.TB, name, got string) {
 	golden(t, filepath.Join("testdata", name), got)
 }
 
-// golden writes the file if that is asked for, and otherwise compares.
+// golden writes the file with -update, and compares it otherwise.
 func golden(t testing.TB, file, got string) {
 	t.Helper()
 	if !updating() {

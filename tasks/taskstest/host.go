@@ -14,7 +14,7 @@ import (
 // Host is a scratch host: a directory, a shell, and stand-ins for commands
 // that this machine lacks or must not run.
 type Host struct {
-	Root  string // an empty directory; tasks under test keep to it
+	Root  string // an empty directory that tasks under test must stay in
 	Shell Shell
 	t     testing.TB
 }
@@ -23,13 +23,12 @@ type Host struct {
 // on.
 func Kinds() []string { return []string{"dash", "busybox"} }
 
-// NewHost makes a scratch host that ends with the test. Its kind is "dash",
-// with this machine's tools, "busybox", whose shell and tools all come from
-// busybox, or "ash", which is busybox's shell with this machine's tools.
+// NewHost creates a scratch host that is removed when the test ends. kind is
+// "dash" (with the local tools), "busybox" (shell and tools), or "ash" (the
+// busybox shell with the local tools).
 //
-// Each of commands is the body of a shell script that stands in for the command
-// of its name; it finds the scratch directory in $ROOT and keeps whatever state
-// it needs below that.
+// commands maps command names to shell scripts that fake them. They can keep
+// state in the scratch directory, $ROOT.
 func NewHost(t testing.TB, kind string, commands map[string]string) *Host {
 	t.Helper()
 	h := &Host{Root: t.TempDir(), t: t}
@@ -66,7 +65,7 @@ func (h *Host) stand(commands map[string]string) {
 	h.Shell.Path = append([]string{dir}, h.Shell.Path...)
 }
 
-// Run runs the script, whatever its exit status.
+// Run runs a script. A non-zero exit does not fail the test.
 func (h *Host) Run(s sh.Script) Result {
 	h.t.Helper()
 	r, err := h.Shell.Run(s)
@@ -92,8 +91,8 @@ func (h *Host) Plan(task tasks.Task) (tasks.Change, error) {
 	return task.Plan(h.Probe(task))
 }
 
-// Apply probes, plans, which must succeed, and runs the remedies, whatever
-// comes of them.
+// Apply probes, plans and applies a task. A Plan error fails the test, but a
+// failed apply script does not.
 func (h *Host) Apply(task tasks.Task) (tasks.Change, Result) {
 	h.t.Helper()
 	c, err := h.Plan(task)
@@ -103,7 +102,7 @@ func (h *Host) Apply(task tasks.Task) (tasks.Change, Result) {
 	return c, h.apply(c)
 }
 
-// apply runs the remedies, whatever comes of them.
+// apply runs the apply scripts and returns their result.
 func (h *Host) apply(c tasks.Change) Result {
 	h.t.Helper()
 	r, err := apply(h.Shell, c)

@@ -10,28 +10,26 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Isolate has what is run on the host from now on run in namespaces of its own,
-// which end with the test: "-m" for mounts, "-n" for the network, as for
-// unshare(1). Tasks can then do there what would change this machine. It needs
-// root.
+// Isolate runs all later scripts in new namespaces that last until the test
+// ends, so that tasks cannot affect the local machine. The flags are those of
+// unshare(1): "-m" for mounts, "-n" for the network. It needs root.
 func (h *Host) Isolate(flags ...string) {
 	h.t.Helper()
 	h.Shell.Argv = slices.Concat(h.hold(":", flags...), h.Shell.Argv)
 }
 
-// Mount has what is run on the host from now on run with the mounts that the script
-// makes: once, in a namespace that ends with the test. It needs root.
+// Mount runs script once in a new mount namespace, which all later scripts use
+// until the test ends. It needs root.
 func (h *Host) Mount(script sh.Script) {
 	h.t.Helper()
 	h.Shell.enter = h.hold(script, "-m")
 }
 
-// hold makes namespaces, carries the script out in them, and returns the command that
+// hold creates namespaces, runs script in them, and returns the command that
 // enters them.
 func (h *Host) hold(script sh.Script, flags ...string) []string {
 	h.t.Helper()
-	// The process that holds the namespaces ends when its input does, so also
-	// when the test is killed.
+	// The holder exits when its input closes, even if the test is killed.
 	argv := slices.Concat(h.Shell.enter, []string{"unshare"}, flags, []string{"sh", "-c", "{ " + string(script) + "\n} && echo held && exec cat"})
 	hold := exec.Command(argv[0], argv[1:]...)
 	hold.Env = append(os.Environ(), h.Shell.Env...)

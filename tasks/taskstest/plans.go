@@ -12,15 +12,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// noNewline ends a section whose text does not end with a line feed, which a
-// txtar archive cannot say otherwise.
+// noNewline marks a section without a final newline, which txtar cannot
+// otherwise represent.
 const noNewline = "\\ no newline at end\n"
 
-// Plans checks tables of plans, one txtar archive testdata/plan/*.txtar a
-// case: its comment says what is tested, the section "task" names one of the
-// tasks, "got" is what the probe printed, and "want" or "error" is what Plan
-// must return. With the flag -update it writes the last two. Every task must
-// have a case.
+// Plans runs one case per testdata/plan/*.txtar file. The comment describes the
+// case, the "task" section names a task in ts, "got" is the probe output, and
+// "want" or "error" is the expected result of Plan, which -update rewrites.
+// Every task must have a case.
 //
 //	The mode differs.
 //	-- task --

@@ -9,18 +9,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// lock makes everything read-only in a mount namespace of its own; the
-// namespace ends with the shell. Mounts below / keep their own state, hence
-// the second pair: the scratch directory may lie on one of them. A
-// stand-in for mount(8) is passed over.
+// lock makes everything read-only in the shell's mount namespace. Submounts
+// keep their own flags, so $ROOT is remounted separately. command -p bypasses a
+// fake mount(8).
 const lock = `command -p mount -o remount,bind,ro / && command -p mount --rbind "$ROOT" "$ROOT" && command -p mount -o remount,bind,ro "$ROOT"`
 
 // locked is printed on standard error once nothing can be written.
 const locked = "hrun: this host is read-only\n"
 
-// again probes once more, on a host on which nothing can be written: the probe must
-// print what it printed before. Where this user may not make namespaces, nothing is
-// locked, and the comparison of snapshots has to do.
+// again repeats the probe on a read-only host and expects the same output. If
+// namespaces are unavailable, only the snapshot comparison detects writes.
 func again(t testing.TB, h *Host, task tasks.Task, want string) {
 	t.Helper()
 	shell := h.Shell

@@ -13,8 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// named checks the task's name, and that a task that knows what is wrong with
-// its fields finds nothing.
+// named checks the task's name, and calls Validate if the task has it.
 func named(t testing.TB, task tasks.Task) {
 	t.Helper()
 	name := task.String()
@@ -28,8 +27,7 @@ func named(t testing.TB, task tasks.Task) {
 	}
 }
 
-// planned plans twice and compares; it also hands Plan what no probe prints,
-// which may be an error but must not be a panic.
+// planned checks that Plan is deterministic and does not panic on garbage.
 func planned(t testing.TB, task tasks.Task, got string) (tasks.Change, error) {
 	t.Helper()
 	change, err := task.Plan(got)
@@ -51,7 +49,7 @@ func planned(t testing.TB, task tasks.Task, got string) (tasks.Change, error) {
 	return change, err
 }
 
-// noSecrets checks that nothing that a run shows holds a secret of the task.
+// noSecrets checks that no secret appears in output.
 func noSecrets(t testing.TB, task tasks.Task, got string, change tasks.Change, err error) {
 	t.Helper()
 	secretive, ok := task.(tasks.Secretive)

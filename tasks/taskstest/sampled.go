@@ -6,9 +6,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// sampled checks what a [tasks.Sampler] says that its probe prints: there is
-// nothing to do once the task is done, and something before that unless a new
-// host is already as wanted. That before cannot be judged is an answer.
+// sampled checks a [tasks.Sampler]: after must need no change, and before must
+// cause a change or an error unless it equals after.
 func sampled(t testing.TB, task tasks.Task) {
 	t.Helper()
 	sampler, ok := task.(tasks.Sampler)

@@ -18,22 +18,21 @@ import (
 // basePath is the search path that the runner sets on hosts.
 const basePath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-// patience bounds one script. A task that takes longer under test hangs, also on a busy
-// machine.
+// patience is the timeout for one script, generous enough for a busy machine.
 const patience = 10 * time.Minute
 
-// Shell runs scripts on this machine the way the runner runs them on a host:
-// each in its own subshell, below /, with umask 022, LC_ALL=C, a fixed PATH
-// and nothing on standard input. The zero Shell is the machine's own sh.
+// Shell runs scripts locally the way the runner does on a host: each in a
+// subshell, in /, with umask 022, LC_ALL=C, a fixed PATH and no standard input.
+// The zero Shell uses the local sh.
 type Shell struct {
 	Argv []string // the shell's command line, e.g. busybox sh; nil means sh
 	Path []string // directories searched before the usual ones
-	Env  []string // further variables, NAME=VALUE
+	Env  []string // additional variables, NAME=VALUE
 
 	enter []string // a command before Argv, see [Host.Mount]
 }
 
-// Result is what a script did.
+// Result is a script's output and exit status.
 type Result struct {
 	Stdout, Stderr string
 	Status         int // exit status; 128+n if signal n ended the shell
@@ -48,8 +47,8 @@ func (r Result) Err() error {
 	return fmt.Errorf("exited with status %d: %s", r.Status, strings.TrimSpace(r.Stderr))
 }
 
-// Run runs the script. The error says that the shell could not be run at all,
-// or did not end in time.
+// Run runs a script. It returns an error only if the shell cannot start or
+// times out.
 func (s Shell) Run(script sh.Script) (Result, error) {
 	argv := s.Argv
 	if argv == nil {
@@ -76,15 +75,15 @@ func (s Shell) Run(script sh.Script) (Result, error) {
 	case errors.As(e, &exit):
 		r.Status = exit.ExitCode()
 		if r.Status < 0 {
-			r.Status = 128 + 9 // the only signal that comes here is the kernel's KILL
+			r.Status = 128 + 9 // the only expected signal is SIGKILL
 		}
 		return r, nil
 	}
 	return r, e
 }
 
-// busyboxTools makes a directory of links to busybox under the names of all
-// its tools, so that scripts meet them instead of the GNU ones.
+// busyboxTools fills dir with links to all busybox applets, to shadow the GNU
+// tools.
 func busyboxTools(dir string) error {
 	busybox, err := exec.LookPath("busybox")
 	if err != nil {

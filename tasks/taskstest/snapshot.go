@@ -11,9 +11,9 @@ import (
 	"testing"
 )
 
-// Snapshot describes everything below the host's root, one line a file: name,
-// type and mode, owner, time of modification and digest. Two snapshots are
-// equal if nothing was changed between them, not even for a moment.
+// Snapshot lists everything under the host's root, one file per line: name,
+// type, mode, owner, modification time and digest. Snapshots differ even after
+// a change that was reverted.
 func (h *Host) Snapshot() string {
 	h.t.Helper()
 	return snapshot(h.t, h.Root)

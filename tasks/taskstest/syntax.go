@@ -10,8 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Syntax checks that the script is POSIX shell, to the letter of the grammar
-// and in the eyes of dash and of busybox.
+// Syntax checks a script against the POSIX grammar, and with dash and busybox.
 func Syntax(t testing.TB, what string, script sh.Script) {
 	t.Helper()
 	posix(t, what, script)
@@ -24,7 +23,7 @@ func Syntax(t testing.TB, what string, script sh.Script) {
 	}
 }
 
-// posix checks a script by the grammar alone, as the shell that runs it judges it, too.
+// posix checks only the grammar, for scripts that a shell will run anyway.
 func posix(t testing.TB, what string, script sh.Script) {
 	t.Helper()
 	parser := syntax.NewParser(syntax.Variant(syntax.LangPOSIX))

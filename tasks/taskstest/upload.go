@@ -11,9 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// remedies returns the script of the change. Where a step has an upload, a
-// copy of its file is made first, as the runner does, and removed by the
-// function that is returned.
+// remedies returns the change's apply script. Like the runner, it first copies
+// any upload; remove deletes the copy.
 func remedies(c tasks.Change) (s sh.Script, remove func(), err error) {
 	u := c.Upload()
 	if u == nil {
@@ -24,7 +23,7 @@ func remedies(c tasks.Change) (s sh.Script, remove func(), err error) {
 		return "", nil, err
 	}
 	s = "hrun_upload=" + sh.Word(path) + "\n" + c.Script()
-	return s, func() { _ = os.Remove(path) }, nil // the remedy may have moved it away
+	return s, func() { _ = os.Remove(path) }, nil // the apply script may have moved it
 }
 
 func stage(u tasks.Upload) (path string, err error) {

@@ -1,4 +1,4 @@
-// Package timezone holds the task about the zone that a host tells the time in.
+// Package timezone sets the host's time zone.
 package timezone
 
 import (
@@ -14,18 +14,17 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Zone wants /etc/localtime, localtime(5), to be a link to a zone of the tz
-// database, and /etc/timezone to name it where a host has that file, as Debian
-// 12 does and its successors do not. A copy of a zone at /etc/localtime is
-// replaced by the link.
+// Zone links /etc/localtime (localtime(5)) to a zone in the tz database,
+// replacing a regular file if necessary. It also updates /etc/timezone if that
+// exists, as on Debian 12 but not later.
 //
-// systemd follows at once. Other programs that run keep the zone that they
-// have read: cron has to be restarted by whoever cares. The clock itself is
-// not set, nor whether the hardware clock runs in local time.
+// systemd picks up the change immediately, but other programs, such as cron,
+// need a restart. The task does not set the clock, or whether the hardware
+// clock uses local time.
 type Zone struct {
 	Name string // as in the tz database, e.g. Europe/Berlin or Etc/UTC
 
-	root string // what the paths lie below; empty means /
+	root string // path prefix; empty means /
 }
 
 var (
@@ -33,10 +32,10 @@ var (
 	_ tasks.Sampler = Zone{}
 )
 
-// MissingError says that a host does not know the zone.
+// MissingError reports that the zone is not installed on the host.
 type MissingError struct {
 	Zone     string
-	Database bool // whether the tz database is there at all
+	Database bool // whether the tz database is installed
 }
 
 func (e *MissingError) Error() string {
@@ -50,7 +49,7 @@ const database = "/usr/share/zoneinfo/"
 
 var form = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_+-]*(/[A-Za-z0-9][A-Za-z0-9_+-]*)*$`)
 
-// Validate reports a name that no zone can have.
+// Validate checks the zone name.
 func (z Zone) Validate() error {
 	if !form.MatchString(z.Name) {
 		return fmt.Errorf("%q is not a valid time zone name", z.Name)
@@ -66,9 +65,8 @@ func (z Zone) link() file.Link {
 
 func (z Zone) text() file.Text { return file.Text{Path: z.root + "/etc/timezone", Create: true} }
 
-// Probe prints "known" if the host has the zone, "unknown" if it has others
-// only, or "none"; then what the probe of the link prints, and then what
-// [file.Text.Probe] prints of /etc/timezone.
+// Probe prints "known" if the host has the zone, "unknown" if not, or "none" if
+// it has no tz database. The states of the link and of /etc/timezone follow.
 func (z Zone) Probe() sh.Script {
 	return "z=" + sh.Word(z.root+database) + "\n" +
 		"if [ -f \"$z\"" + sh.Word(z.Name) + " ]; then echo known; elif [ -d \"$z\" ]; then echo unknown; else echo none; fi &&\n" +
@@ -109,8 +107,7 @@ fi
 	return c, nil
 }
 
-// planLink counts the link that systemd makes, which is relative, as the one
-// that Debian makes.
+// planLink accepts systemd's relative link as well as Debian's absolute one.
 func (z Zone) planLink(got string) (tasks.Change, error) {
 	if got == "link .."+database+z.Name {
 		return tasks.Change{}, nil
@@ -122,7 +119,8 @@ func (z Zone) planLink(got string) (tasks.Change, error) {
 	return c, err
 }
 
-// Sample shows a Debian 12 in UTC, or in Greenwich's time if UTC is wanted.
+// Sample simulates a Debian 12 host in UTC, or in GMT if UTC is the desired
+// zone.
 func (z Zone) Sample() (before, after string) {
 	other := "Etc/UTC"
 	if z.Name == other {

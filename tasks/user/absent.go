@@ -10,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// validateAbsent reports a user who shall be absent and be something as well,
-// and root.
+// validateAbsent rejects removing root, and setting properties on an absent
+// user.
 func (u User) validateAbsent() error {
 	if u.Name == "root" {
 		return errors.New("refusing to remove root")
@@ -35,7 +35,7 @@ func (u User) probeAbsent(in input) sh.Script {
 fi`)
 }
 
-// planAbsent removes a user who is there, but none whose number is 0.
+// planAbsent removes an existing user, unless the UID is 0.
 func (u User) planAbsent(got string) (c tasks.Change, err error) {
 	head, rest, _ := strings.Cut(got, "\n")
 	now, err := parseEntry(u.Name, head)

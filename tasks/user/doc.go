@@ -1,9 +1,9 @@
-// Package user holds tasks about the users and groups of /etc/passwd and
-// /etc/group. Those that come from elsewhere, such as LDAP, are never touched:
-// Plan returns a [ForeignError] for them.
+// Package user manages the local users and groups in /etc/passwd and
+// /etc/group. It never changes accounts from other sources, such as LDAP: Plan
+// returns a [ForeignError] for them.
 //
-// The tasks need the tools useradd, usermod, groupadd and so on, which are in
-// Debian's and RHEL's base and in Alpine's package "shadow". Where only busybox
-// has tools of that kind, Plan returns a [ToolsError] once something has to
-// change.
+// The tasks need useradd, usermod, groupadd and related tools, which are part
+// of the Debian and RHEL base systems and of Alpine's "shadow" package. On a
+// host with only the busybox tools, Plan returns a [ToolsError] if anything
+// must change.
 package user

@@ -11,15 +11,15 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Group wants a group in /etc/group. Who is in it is said by each [User].
+// Group ensures that a group exists in /etc/group. Membership is set on each
+// [User].
 type Group struct {
 	Name   string
-	GID    int64 // 0 means any; files keep the old number when it changes; if another group has it, Plan returns a [TakenError]
-	System bool  // take the number of a new group from those for the system
+	GID    int64 // 0 means any; changing it does not update files; a GID in use is a [TakenError]
+	System bool  // allocate a new group's GID from the system range
 
-	// Absent wants no group of that name; nothing else may be given then. One
-	// that is the primary group of a user is not removed: Plan returns a
-	// [PrimaryError].
+	// Absent removes the group; only Name may be set. Plan returns a
+	// [PrimaryError] if it is a user's primary group.
 	Absent bool
 
 	etc string // empty means /etc
@@ -30,7 +30,7 @@ var (
 	_ tasks.Sampler = Group{}
 )
 
-// Validate reports a bad name or number, and root's group if it shall go.
+// Validate checks the name and GID, and rejects removing the root group.
 func (g Group) Validate() error {
 	errs := []error{checkName("group", g.Name), checkID(g.GID)}
 	switch {
@@ -45,9 +45,9 @@ func (g Group) Validate() error {
 // String returns "group NAME".
 func (g Group) String() string { return "group " + g.Name }
 
-// Probe prints "group NAME:GID", "absent" or "foreign", and whether there are
-// tools. Then it says which other group has the wanted number, or whose primary group
-// it is if it shall go.
+// Probe prints "group NAME:GID", "absent" or "foreign", and whether the tools
+// are installed. It then names any other group with the desired GID or, for
+// Absent, a user whose primary group it is.
 func (g Group) Probe() sh.Script { return g.look(whole(g.etc)) }
 
 func (g Group) look(in input) sh.Script {
@@ -82,7 +82,7 @@ func foreign(database, name string) sh.Script {
 	case $rc in 0) echo foreign ;; 2) echo absent ;; *) exit $rc ;; esac`
 }
 
-// tools prints whether the host has what changes users and groups.
+// tools prints whether useradd is installed.
 const tools sh.Script = `if command -v useradd >/dev/null; then echo tools; else echo 'no tools'; fi`
 
 func below(etc, file string) string {
@@ -92,12 +92,12 @@ func below(etc, file string) string {
 	return etc + "/" + file
 }
 
-// seenGroup is what lookGroup has printed.
+// seenGroup is the parsed output of lookGroup.
 type seenGroup struct {
 	there   bool
 	gid     string
 	tools   bool
-	taken   string // the other group that has the wanted number
+	taken   string // another group with the desired GID
 	primary string // a user whose primary group it is
 }
 
@@ -128,7 +128,7 @@ func parseGroup(name, got string) (s seenGroup, err error) {
 	return s, nil
 }
 
-// Plan compares the number.
+// Plan creates or removes the group, or changes its GID.
 func (g Group) Plan(got string) (c tasks.Change, err error) {
 	if err := g.Validate(); err != nil {
 		return c, err
@@ -159,7 +159,7 @@ func needing(tools bool, c tasks.Change) (tasks.Change, error) {
 	if !tools && !c.Empty() {
 		return tasks.Change{}, &ToolsError{}
 	}
-	if !c.Empty() && c.Steps[0].Field != homeField { // which is elsewhere
+	if !c.Empty() && c.Steps[0].Field != homeField { // creating a home does not write to /etc
 		writable.Need(&c, "/etc/passwd")
 	}
 	return c, nil
@@ -182,7 +182,7 @@ func (g Group) arguments() (args []string) {
 	return append(args, g.Name)
 }
 
-// Sample is of a host without the group.
+// Sample simulates a host without the group.
 func (g Group) Sample() (before, after string) {
 	if g.Absent {
 		return "absent\ntools\n", "absent\ntools\n"

@@ -7,8 +7,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// lookTaken returns the script that prints "taken" and the name of another user or
-// group, of the file passwd or group, that has the id.
+// lookTaken returns a script that prints "taken NAME" if another entry in file,
+// passwd or group, has the ID.
 func lookTaken(in input, file, name string, id int64) sh.Script {
 	if id == 0 {
 		return ""
@@ -18,9 +18,9 @@ func lookTaken(in input, file, name string, id int64) sh.Script {
 done ` + in(file))
 }
 
-// lookBusy returns the script that prints "busy" if a process runs as the user whose
-// number is in $uid. As to the tools that refuse it then, those of a container with
-// another root directory do not count.
+// lookBusy returns a script that prints "busy" if a process runs as $uid. Like
+// usermod and userdel, it ignores processes with a different root directory, as
+// in containers.
 func lookBusy(etc string) sh.Script {
 	proc := sh.Word(path.Join(path.Dir(below(etc, "passwd")), "../proc"))
 	return `r=$(stat -L -c %d:%i /) || exit

@@ -24,11 +24,11 @@ else
 fi`
 }
 
-// Probe prints the entry in passwd(5), then the name of the primary group, the
-// further groups, those of the wanted groups that there are, and whether there
-// are tools. If that is wanted it prints what shadow(5) has, with a digest in
-// place of a password, and whether there is a home directory. Unless a password
-// is wanted it starts no command for a user who is there.
+// Probe prints the passwd(5) entry, the primary and supplementary groups, which
+// of the desired groups exist, and whether the tools are installed. If needed,
+// it adds the shadow(5) state, with a digest in place of the password, and
+// whether the home directory exists. For an existing user it starts no process
+// unless Password is set.
 func (u User) Probe() sh.Script { return u.look(whole(u.etc)) }
 
 func (u User) look(in input) sh.Script {
@@ -46,8 +46,8 @@ func (u User) look(in input) sh.Script {
 	)
 }
 
-// lookProcesses prints "busy" where the user has processes and is to get another
-// number or home directory.
+// lookProcesses prints "busy" if the UID or home directory must change while
+// the user has processes.
 func (u User) lookProcesses() sh.Script {
 	var other []string
 	if u.UID != 0 {
@@ -100,8 +100,7 @@ case $hash in ''|'*'|'!'|x) hash=none ;; *) ` + digest + ` ;; esac
 printf 'shadow %s %s %s\n' "$lock" "$hash" "${day:-never}"`)
 }
 
-// lookHome prints whether the home directory is there: the wanted one, or else
-// the one of the entry.
+// lookHome prints whether Home, or else the current home directory, exists.
 func (u User) lookHome() sh.Script {
 	if !u.CreateHome {
 		return ""
@@ -124,7 +123,7 @@ else
 fi`)
 }
 
-// account is what a host knows of a user.
+// account is the current state of a user.
 type account struct {
 	there                          bool
 	uid, gid, comment, home, shell string
@@ -133,11 +132,11 @@ type account struct {
 	member, known []string // groups
 	tools         bool
 
-	lock, hash, expires string // empty if not asked for
-	homeIs              string // empty if not asked for
+	lock, hash, expires string // empty if not probed
+	homeIs              string // empty if not probed
 
-	taken string // the other user who has the wanted number
-	busy  bool   // whether there are processes that stand against a change
+	taken string // another user with the desired UID
+	busy  bool   // running processes block the change
 }
 
 // parseEntry reads the first line of a probe.

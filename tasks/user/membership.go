@@ -10,17 +10,17 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Membership is the groups that a user is in, other than the primary one. The
-// zero Membership leaves them alone. Make one with [In] or [OnlyIn].
+// Membership is a user's supplementary groups. The zero value leaves them
+// unchanged. Create one with [In] or [OnlyIn].
 type Membership struct {
 	Names []string
 	Exact bool // no other groups
 }
 
-// In is at least these groups.
+// In adds the user to these groups and keeps other memberships.
 func In(groups ...string) Membership { return Membership{Names: groups} }
 
-// OnlyIn is these groups and no others.
+// OnlyIn adds the user to these groups and removes other memberships.
 func OnlyIn(groups ...string) Membership { return Membership{Names: groups, Exact: true} }
 
 func (m Membership) validate() error {
@@ -36,8 +36,8 @@ func (m Membership) validate() error {
 	return errors.Join(errs...)
 }
 
-// plan adds the step that brings a user who is in these groups into the wanted
-// ones. usermod(8) takes the list as a whole.
+// plan adds the step that updates the user's groups. usermod(8) takes the
+// complete list.
 func (m Membership) plan(c *tasks.Change, user string, now []string) {
 	want := slices.Clone(m.Names)
 	if !m.Exact {

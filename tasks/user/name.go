@@ -5,8 +5,8 @@ import (
 	"regexp"
 )
 
-// nameForm is what useradd(8) of Debian and RHEL both take, and what no shell
-// and no file of colons can misread.
+// nameForm matches names that useradd(8) accepts on both Debian and RHEL, and
+// that are safe in scripts and colon-separated files.
 var nameForm = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.-]{0,30}[A-Za-z0-9_.$-]?$`)
 
 func checkName(kind, name string) error {

@@ -15,8 +15,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Plan compares every property that is wanted. It returns an
-// [UnknownGroupError] for a group that does not exist.
+// Plan compares every property that is set. It returns an [UnknownGroupError]
+// if a group does not exist.
 func (u User) Plan(got string) (c tasks.Change, err error) {
 	if err := u.Validate(); err != nil {
 		return c, err
@@ -40,7 +40,7 @@ func (u User) Plan(got string) (c tasks.Change, err error) {
 	return needing(now.tools, c)
 }
 
-// judge finds what no tool can bring about.
+// judge returns an error if the desired state is unreachable.
 func (u User) judge(now account) error {
 	groups := u.Groups.Names
 	if u.Group != "" && u.Group != now.gid {
@@ -96,9 +96,8 @@ func (u User) change(c *tasks.Change, now account) {
 
 const homeField = "home directory"
 
-// inUTC has usermod(8) and useradd(8) take a day for the one that it is: they
-// count midnight of the host's time zone, and more than 12 hours east of UTC
-// that is the day before.
+// inUTC makes usermod(8) and useradd(8) parse dates in UTC. They otherwise use
+// local midnight, which gives the previous day more than 12 hours east of UTC.
 const inUTC sh.Script = "TZ=UTC "
 
 // expiry is the day as usermod takes it.
@@ -109,7 +108,7 @@ func (u User) expiry() string {
 	return u.Expires
 }
 
-// date returns a day of shadow(5), which counts from 1970, for a person.
+// date formats a shadow(5) date, in days since 1970.
 func date(day string) string {
 	n, err := strconv.Atoi(day)
 	if err != nil {
@@ -118,8 +117,8 @@ func date(day string) string {
 	return time.Unix(0, 0).UTC().AddDate(0, 0, n).Format(time.DateOnly)
 }
 
-// makeHome makes the directory of a user who is there. It gets its name once
-// everything in it belongs to the user.
+// makeHome creates an existing user's home directory, and renames it into place
+// once the user owns its contents.
 func (u User) makeHome(now account) sh.Script {
 	home := path.Clean(or(u.Home, now.home))
 	skel := sh.Word(below(u.etc, "skel"))
@@ -132,7 +131,7 @@ func (u User) makeHome(now account) sh.Script {
 	)
 }
 
-// add returns the command that makes the user, but for the password.
+// add returns the command that creates the user, without a password.
 func (u User) add(now account) sh.Script {
 	var args []string
 	option := func(name, value string) {
@@ -171,7 +170,7 @@ func (u User) add(now account) sh.Script {
 	return add
 }
 
-// describe lists what is wanted of a new user.
+// describe lists the properties of a new user.
 func (u User) describe() string {
 	said := []string{"present"}
 	say := func(what, value string) {
@@ -191,9 +190,9 @@ func (u User) describe() string {
 	return strings.Join(said, ", ")
 }
 
-// planPassword compares the digest and the lock. chpasswd(8) writes the field
-// as a whole: a new password in place of a locked one stays locked, unless that
-// is to change. The "!" of a user without a password is no lock.
+// planPassword compares the digest and the lock. chpasswd(8) overwrites the
+// whole field, so an existing lock is carried over to the new password. The "!"
+// of a user without a password is not a lock.
 func (u User) planPassword(c *tasks.Change, now account) {
 	lock := now.lock
 	if !now.there {

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Sample is of a host without the user, but with the groups.
+// Sample simulates a host that has the groups but not the user.
 func (u User) Sample() (before, after string) {
 	if u.Absent {
 		return "absent\ntools\n", "absent\ntools\n"

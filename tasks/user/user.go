@@ -12,53 +12,52 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// User wants a user in /etc/passwd. The zero value of a field leaves that
-// property alone, and for a new user it is what useradd(8) makes of it.
+// User ensures that a user exists in /etc/passwd. A zero field leaves that
+// property unchanged, or uses the useradd(8) default for a new user.
 //
-// The properties of a user who has processes, such as the number and the home
-// directory, cannot be changed: Plan returns a [BusyError].
+// The UID and home directory cannot change while the user has running
+// processes: Plan returns a [BusyError].
 type User struct {
 	Name string
-	UID  int64 // 0 means any; usermod gives the files in the home directory to the new number, and no others
+	UID  int64 // 0 means any; changing it updates only the files in the home directory
 
-	// Group is the primary group, by name or number. For a new user empty
-	// means the group of the same name, which is made if need be.
+	// Group is the primary group, by name or GID. For a new user, empty means a
+	// group with the user's name, which is created if needed.
 	Group  string
-	Groups Membership // further groups; they must exist
+	Groups Membership // supplementary groups; they must exist
 
-	Home       string // the path alone: what lies in the old home directory stays there
-	CreateHome bool   // make the home directory if it is missing, from /etc/skel
-	Shell      string // a full path; that there is such a shell is not looked at
+	Home       string // changing it does not move existing files
+	CreateHome bool   // create a missing home directory from /etc/skel
+	Shell      string // absolute path; not checked for existence
 	Comment    string // often the full name, the "GECOS" field of passwd(5)
 
-	// Password is a hash as crypt(5) makes it, such as "openssl passwd -6"
-	// prints. It goes to the host over standard input, and no output shows
-	// more than that it is another one. Empty leaves the password alone: a new
-	// user has none, and cannot log in by password.
+	// Password is a crypt(5) hash, such as the output of "openssl passwd -6".
+	// It is sent over standard input and never shown. Empty leaves the password
+	// unchanged; a new user then cannot log in with a password.
 	Password sh.Secret
 
-	// KeepPassword leaves the password of a user who has one alone, whichever
-	// it is: Password is then only the first, which the user may change.
+	// KeepPassword never overwrites an existing password, so Password is only
+	// the initial one.
 	KeepPassword bool
 
 	Lock    Lock
-	Expires string // the first day, as YYYY-MM-DD, on which the account cannot be used; Never for none
+	Expires string // first day on which the account is disabled, as YYYY-MM-DD, or Never
 
-	System bool // take the number of a new user from those for the system
+	System bool // allocate a new user's UID from the system range
 
-	// Absent wants no user of that name; nothing else may be given then. A user
-	// who has processes is not removed: Plan returns a [BusyError]. A group of the same
-	// name that has no other member goes with the user, userdel(8).
+	// Absent removes the user; only Name and RemoveHome may be set. Plan
+	// returns a [BusyError] if the user has running processes. userdel(8) also
+	// removes the group of the same name if it has no other members.
 	Absent bool
 
-	// RemoveHome also removes the home directory and the mail of a user who is
-	// removed. What is left of one who is gone already stays.
+	// RemoveHome also removes the home directory and mail spool. It has no
+	// effect if the user is already gone.
 	RemoveHome bool
 
 	etc string // empty means /etc
 }
 
-// Lock says whether the password is disabled by a "!" before its hash. A
+// Lock controls whether the password is disabled by a "!" before its hash. A
 // locked user can still log in with a key, unless sshd runs without PAM.
 type Lock string
 
@@ -68,7 +67,7 @@ const (
 	Unlocked Lock = "unlocked"
 )
 
-// Never is the Expires of an account that does not.
+// Never is the Expires value for an account that does not expire.
 const Never = "never"
 
 var (
@@ -82,8 +81,7 @@ var (
 	hashForm  = regexp.MustCompile(`^\$[0-9a-z]+\$[!-9;-~]+$`)
 )
 
-// Validate reports values that no user can have. It does not show a password
-// that is not a hash.
+// Validate checks all fields. Its errors never include the password.
 func (u User) Validate() error {
 	if u.Absent {
 		return errors.Join(checkName("user", u.Name), u.validateAbsent())

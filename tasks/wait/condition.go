@@ -7,7 +7,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/condition"
 )
 
-// For waits until a condition holds, for at most so long; 0 means 60 s.
+// For returns a task that waits until c holds. within is the timeout; 0 means
+// 60 s.
 func For(c condition.Condition, within time.Duration) Until {
 	u := Until{Name: c.String(), Holds: c.Look(), Within: within}
 	if s, ok := c.(tasks.Secretive); ok {

@@ -1,4 +1,4 @@
-// Package wait holds the task that waits until a condition holds.
+// Package wait provides a task that waits for a condition.
 package wait
 
 import (
@@ -12,24 +12,23 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Until wants a condition to hold, and waits for it: on the host itself, so
-// that a wait costs no more trips than any other task.
+// Until waits for a condition. It polls on the host, so it needs no more round
+// trips than any other task.
 //
-// What bounds the wait is the host's uptime, which no clock adjustment moves.
-// A look that hangs is ended with the wait, and after 10 s when it is only a
-// probe; that needs timeout(1) and setsid(1), which Debian and busybox have.
+// The timeout is based on uptime, so clock adjustments do not affect it. A hung
+// check is killed at the timeout, or after 10 s in a probe. This needs
+// timeout(1) and setsid(1), which Debian and busybox provide.
 type Until struct {
 	Name string // the condition, e.g. "the cluster has quorum"; unique per host
 
-	// Holds is a read-only script that exits 0 once the condition holds. Any
-	// other status means "not yet": what is being waited for is often what the
-	// look itself needs, such as a daemon that answers. If time is up, what
-	// Holds printed last is shown. A command that cannot be run at all
-	// (status 126 or 127) ends the wait at once.
+	// Holds is a read-only script that exits 0 once the condition holds. Other
+	// statuses mean "not yet", since the check often depends on the daemon that
+	// it waits for. Its last output is shown on timeout. Status 126 or 127
+	// (cannot run the command) fails the wait immediately.
 	Holds sh.Script
 
-	Within time.Duration // 0 means 60 s; whole seconds, others are rounded up
-	Every  time.Duration // pause between two looks, at least 10 ms; 0 means 1 s
+	Within time.Duration // timeout, rounded up to whole seconds; 0 means 60 s
+	Every  time.Duration // interval between checks, at least 10 ms; 0 means 1 s
 
 	secrets []sh.Secret // of the condition
 }
@@ -46,7 +45,7 @@ func (u Until) withDefaults() Until {
 	return u
 }
 
-// Validate reports a missing name or condition, and bounds that are too small.
+// Validate checks the name, condition, timeout and interval.
 func (u Until) Validate() error {
 	u = u.withDefaults()
 	var errs []error
@@ -62,7 +61,7 @@ func (u Until) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Secrets returns what the condition of [For] knows.
+// Secrets returns the secrets of the condition passed to [For].
 func (u Until) Secrets() []sh.Secret { return u.secrets }
 
 func (u Until) String() string { return "wait until " + u.Name }
@@ -72,7 +71,7 @@ func (u Until) Probe() sh.Script {
 	return "left=10\nif " + u.look() + " >/dev/null; then echo holds; else echo not yet; fi"
 }
 
-// Sample says that the condition does not hold on a new host.
+// Sample simulates a host where the condition does not hold yet.
 func (Until) Sample() (before, after string) { return "not yet\n", "holds\n" }
 
 // Plan returns one step unless the condition holds.
@@ -90,11 +89,10 @@ func (u Until) Plan(got string) (c tasks.Change, err error) {
 	return c, fmt.Errorf("probe printed %q, want holds or not yet", got)
 }
 
-// look looks once, for at most $left seconds. The script comes from a pipe, not
-// as an argument, which everybody on the host could see. It runs in a session of
-// its own and in the background there, because only so can all of it be ended:
-// the timeout of busybox ends just the shell, and a shell that waits for a
-// command in the foreground does not heed the signal.
+// look checks once, for at most $left seconds. The script is piped in, because
+// arguments are visible to all users. It runs in the background of a new
+// session so that all of it can be killed: busybox timeout signals only the
+// shell, which defers traps during a foreground command.
 func (u Until) look() sh.Script {
 	return sh.Feed([]byte(`trap 'trap : TERM; kill -TERM 0; exit 124' TERM
 (
@@ -104,7 +102,7 @@ wait $!
 `), `timeout "$left" setsid sh`)
 }
 
-// poll looks until the condition holds or time is up.
+// poll checks until the condition holds or the wait times out.
 func (u Until) poll() sh.Script {
 	u = u.withDefaults()
 	within := strconv.FormatInt(int64((u.Within+time.Second-1)/time.Second), 10)

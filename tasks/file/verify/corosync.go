@@ -6,9 +6,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// corosyncKeys are the keys that corosync 3.1 knows, of the sections in which
-// it knows all that there are: those of corosync.conf(5), votequorum(5) and
-// what else its parser has.
+// corosyncKeys lists the keys of corosync 3.1 for the sections that have a
+// fixed set, taken from corosync.conf(5), votequorum(5) and the parser.
 const corosyncKeys = `
 totem: block_unlisted_ips cancel_token_hold_on_retransmit clear_node_high_bit cluster_name config_version consensus
 crypto_cipher crypto_hash crypto_model downcheck fail_recv_const heartbeat_failures_allowed hold ip_version join key
@@ -28,8 +27,7 @@ nodelist.node: name nodeid quorum_votes ring0_addr ring1_addr ring2_addr ring3_a
 system: allow_knet_handle_fallback move_to_root_cgroup priority qb_ipc_type sched_rr state_dir
 `
 
-// unknownKeys reads a configuration and prints every key that no section of
-// its name has.
+// unknownKeys prints every key that is not valid in its section.
 const unknownKeys = `
 BEGIN {
 	n = split(known, word, " ")
@@ -46,20 +44,18 @@ BEGIN {
 }
 END { exit wrong }`
 
-// quietly replaces where a configuration logs to, and keeps its lines.
+// quietly redirects a configuration's logging without changing line numbers.
 const quietly = `
 { key = $0; sub(/[ \t]*:.*/, "", key); sub(/^[ \t]+/, "", key) }
 key == "logfile" { print "logfile: " file; next }
 key == "to_syslog" { print "to_syslog: no"; next }
 { print }`
 
-// Corosync verifies a corosync.conf(5). corosync -t accepts keys that it does
-// not know, such as "tokn": these are refused, in the sections totem, logging,
-// quorum, nodelist and system. It accepts nothing without the key of the
-// cluster, which is why a configuration passes as long as the file that it
-// names as the key is missing. It would log where the configuration says, also
-// in check mode: so it is given a copy that logs elsewhere, and what it has
-// logged is shown if it refuses.
+// Corosync verifies a corosync.conf(5). Unlike corosync -t, it rejects unknown
+// keys, such as "tokn", in the totem, logging, quorum, nodelist and system
+// sections. corosync -t needs the cluster's key file, so it is skipped while
+// that is missing. It would also write to the configured log in check mode, so
+// it runs on a copy that logs elsewhere; that log is shown on failure.
 func Corosync() sh.Script {
 	return with("corosync", `setting() { awk -v key="$1" '{ k = $0; sub(/[ \t]*:.*/, "", k); sub(/^[ \t]+/, "", k) } k == key { sub(/^[^:]*:[ \t]*/, ""); sub(/[ \t]+$/, ""); v = $0 } END { print v }' "$2"; }
 awk -v known=`+sh.Word(strings.Join(strings.Fields(corosyncKeys), " "))+` `+sh.Word(unknownKeys)+` "$1" >&2 || exit

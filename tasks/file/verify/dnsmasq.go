@@ -2,15 +2,14 @@ package verify
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
-// Dnsmasq verifies a configuration of dnsmasq(8), whose path is to be the one
-// that is given. It is read as Debian's unit does, after /etc/dnsmasq.conf and
-// the other files beside it: an option that may be there once is refused if one
-// of them has it, and dnsmasq would not start.
+// Dnsmasq verifies a dnsmasq(8) configuration that will be installed at path.
+// Like Debian's unit, it also reads /etc/dnsmasq.conf and the other files in
+// the directory, so it catches repeated options that would stop dnsmasq from
+// starting.
 //
-// What it cannot see is what dnsmasq notices only when it starts, such as a user
-// that is not there, and what it never complains of: a range of addresses whose
-// end is before its beginning, a MAC address that has two leases, a record whose
-// address is none.
+// It cannot detect errors that dnsmasq only finds at startup, such as a missing
+// user, or never reports: a reversed address range, two leases for one MAC
+// address, or a record with an invalid address.
 func Dnsmasq(path string) sh.Script {
 	return with("dnsmasq", "own="+sh.Word(path)+`
 all=$(

@@ -2,8 +2,7 @@ package verify
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
-// HAProxy verifies a configuration of haproxy(1) that is whole in one file. It
-// refuses also one that ends without a line feed, and one that has nothing to
-// listen on. What it cannot see is an address that the host does not hold:
-// haproxy fails with that only when it starts.
+// HAProxy verifies a single-file haproxy(1) configuration. It also rejects one
+// with no final newline or no listener. It cannot detect a bind address that
+// the host does not have, which only fails at startup.
 func HAProxy() sh.Script { return with("haproxy", quiet(`haproxy -c -f "$1"`)) }

@@ -2,15 +2,14 @@ package verify
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
-// SSHD verifies a configuration of sshd(8), be it the main file or one that it
-// includes. sshd -t accepts names of files that are missing. With
-// TrustedUserCAKeys that locks out everyone with a certificate, with
-// RevokedKeys everyone with a key: these must be there, and the authorities
-// must be keys. Files that earlier tasks write, and that need not be there in
-// check mode, are named in pending.
+// SSHD verifies an sshd(8) configuration, either the main file or an included
+// one. sshd -t accepts references to missing files, but a missing
+// TrustedUserCAKeys file blocks all certificate logins, and a missing
+// RevokedKeys file all key logins. So both must exist, and the CA file must
+// contain keys. pending lists files that earlier tasks write, which may be
+// missing in check mode.
 //
-// Where /run/sshd is missing, without which sshd checks nothing, it is made for
-// the moment.
+// sshd needs /run/sshd for the check, so it is created temporarily if missing.
 func SSHD(pending ...string) sh.Script {
 	excused := sh.Script(`''`)
 	for _, p := range pending {

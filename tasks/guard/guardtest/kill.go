@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// Kill kills the guard that keeps the directory, and all that it has started, and waits for
-// its end.
+// Kill kills the guard that owns dir, with its children, and waits for it to
+// exit.
 func Kill(t testing.TB, dir string) {
 	t.Helper()
 	process, err := os.ReadFile(filepath.Join(dir, "process"))
@@ -28,7 +28,7 @@ func Kill(t testing.TB, dir string) {
 	}
 	for end := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
 		stat, err := os.ReadFile("/proc/" + id + "/stat")
-		if err != nil || strings.Contains(string(stat), ") Z ") { // whoever inherits it may take a moment
+		if err != nil || strings.Contains(string(stat), ") Z ") { // it may not be reaped immediately
 			return
 		}
 		if time.Now().After(end) {

@@ -1,5 +1,4 @@
-// Package guardtest is for tests of what stands guard on a host, which need a
-// shell that lives as long as a run.
+// Package guardtest provides a long-lived shell for testing guards.
 package guardtest
 
 import (
@@ -20,8 +19,8 @@ import (
 // patience is how long a guard may take to notice anything on a busy machine.
 const patience = 5 * time.Minute
 
-// Run is the shell of a run: long-lived, and fed with scripts. It has a process
-// group of its own.
+// Run is a long-lived shell in its own process group, like the one that a run
+// uses.
 type Run struct {
 	Cmd *exec.Cmd
 	Dir string // an empty directory
@@ -31,7 +30,7 @@ type Run struct {
 	output chan string // all that was printed, once every writer has closed it
 }
 
-// Each runs a test with the command line of every kind of shell that hosts have.
+// Each runs f with the command line of each supported shell.
 func Each(t *testing.T, f func(t *testing.T, shell ...string)) {
 	t.Parallel()
 	for _, kind := range taskstest.Kinds() {
@@ -77,7 +76,7 @@ func (r *Run) Do(script sh.Script) {
 	}
 }
 
-// Send is as Do, and does not wait.
+// Send is like Do, but does not wait.
 func (r *Run) Send(script sh.Script) {
 	r.t.Helper()
 	if _, err := io.WriteString(r.stdin, "( eval "+sh.Quote(string(script))+" ) </dev/null\n"); err != nil {
@@ -103,13 +102,13 @@ func (r *Run) End() string {
 // File returns the path of a file in the directory.
 func (r *Run) File(name string) string { return filepath.Join(r.Dir, name) }
 
-// Has reports whether such a file is there.
+// Has reports whether the file exists.
 func (r *Run) Has(name string) bool {
 	_, err := os.Stat(r.File(name))
 	return err == nil
 }
 
-// Await waits until a file is there, or is not.
+// Await waits for the file to appear, or to disappear if there is false.
 func (r *Run) Await(name string, there bool) {
 	r.t.Helper()
 	r.Until(fmt.Sprintf("%s exists: %t", name, there), func() bool { return r.Has(name) == there })
@@ -126,7 +125,7 @@ func (r *Run) Until(what string, holds func() bool) {
 	r.t.Fatalf("timed out waiting for: %s", what)
 }
 
-// Processes returns the command lines of what runs with the directory in it.
+// Processes returns the command lines of all processes that mention Dir.
 func (r *Run) Processes() (lines []string) {
 	files, err := filepath.Glob("/proc/[0-9]*/cmdline")
 	if err != nil {

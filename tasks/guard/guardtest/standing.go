@@ -7,9 +7,8 @@ import (
 	"testing"
 )
 
-// Standing returns stand-ins for commands, for hosts on which every script has a
-// shell of its own: a guard that is armed there stands until the test ends, and
-// does nothing.
+// Standing returns fake commands for hosts that run each script in a new shell.
+// With them, an armed guard does nothing and stays active until the test ends.
 func Standing(t testing.TB) map[string]string {
 	t.Helper()
 	stat, err := os.ReadFile("/proc/self/stat")

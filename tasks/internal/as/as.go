@@ -10,7 +10,7 @@ import (
 
 var form = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.-]{0,31}$`)
 
-// Check reports what is no name of a user. The empty name means no other user.
+// Check validates a user name. Empty means the current user.
 func Check(user string) error {
 	if user != "" && !form.MatchString(user) {
 		return fmt.Errorf("%q is not a valid user name", user)
@@ -18,16 +18,16 @@ func Check(user string) error {
 	return nil
 }
 
-// User returns the script run by sh as the user, in /, with the user's HOME
-// and nothing on standard input. Where the host has no such user, missing is
-// run instead. The empty name, or one that [Check] refuses, changes nothing.
+// User wraps script to run in sh as the user, in /, with the user's HOME and no
+// standard input. If the user does not exist, missing runs instead. If the name
+// is empty or fails [Check], the script runs as the current user.
 //
-// The script goes over standard input, which has no limit; it is one compound
-// command, so that it is read as a whole before anything in it is run. It finds
-// the variables that are exported.
+// The script is passed on standard input, which has no size limit, as one
+// compound command, so that it is read completely before it runs. It inherits
+// exported variables.
 //
-// setpriv(1) of util-linux changes the ids and does no more. That of busybox, a
-// link to it, cannot; but there su(1) does no more either.
+// util-linux setpriv(1) only changes the IDs. busybox setpriv, recognizable as
+// a link, cannot, but busybox su(1) is just as minimal.
 func User(user string, missing, script sh.Script) sh.Script {
 	if user == "" || Check(user) != nil {
 		return sh.Subshell(script)

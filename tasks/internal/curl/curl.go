@@ -1,5 +1,5 @@
-// Package curl writes what curl(1) reads from standard input with --config -,
-// where no one on the host sees it, as everyone sees arguments.
+// Package curl formats input for curl --config -, which, unlike arguments, is
+// hidden from other users.
 package curl
 
 import "strings"

@@ -1,25 +1,25 @@
-// Package link tells the symbolic links that a task follows from those by which
-// another user of the host could lead it elsewhere. It follows those of root, of the user
-// who works, and of the one who became that user with sudo(8). So a rule of sudoers(5) that
-// allows no more than to run hrun does not confine that user.
+// Package link distinguishes trusted symbolic links from those that another
+// user could use to redirect a task. It trusts links owned by root, the current
+// user, and the user who invoked sudo(8). A sudoers(5) rule that only allows
+// running hrun therefore does not confine that user.
 package link
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
-// refuse says that the link at the path, which stands between double quotes, is not
-// followed.
+// refuse prints the error for an untrusted link. path is expanded inside double
+// quotes.
 func refuse(path sh.Script) sh.Script {
 	return `printf '%s\n' "` + path + ` is a link that $(stat -c %U "` + path + `") created, and is not followed: run as that user, or create the link as root" >&2`
 }
 
-// walk goes to the directory that the word names, one name after the other. At a link
-// that is not to be followed it runs refused and exits the shell with 2.
+// walk enters dir one component at a time. At an untrusted link, it runs
+// refused and exits 2.
 //
-// Who owns a directory on the way can put something else in place of any name in it
-// at any time. So the shell looks at each name from the directory that the name is in,
-// and if it is not a link, the kernel must say that it has led there. The time of
-// change tells that a link was exchanged while it was read, unless the clock of the
-// file system, which ticks every few milliseconds, stood still meanwhile.
+// A directory's owner can replace its entries at any time. So walk inspects
+// each component from its parent and, unless it is a link, verifies the
+// resulting working directory. The ctime reveals a link that was swapped while
+// being read, unless that happens within one tick (a few milliseconds) of the
+// file system clock.
 func walk(dir, refused sh.Script) sh.Script {
 	return `l=` + dir + `/
 cd /
@@ -38,9 +38,9 @@ while [ -n "$l" ]; do
 done`
 }
 
-// Enter returns the command that goes to a directory, and exits the shell with 2 if
-// a link of someone else leads there. From then on the shell is in that directory,
-// whatever becomes of its path.
+// Enter returns a command that changes to dir, and exits 2 if the path has an
+// untrusted link. The shell then stays in that directory even if the path
+// changes.
 func Enter(dir string) sh.Script {
 	d := sh.Word(dir)
 	return `cd -P ` + d + ` && if [ "$(pwd -P)" != ` + d + ` ]; then
@@ -48,20 +48,18 @@ func Enter(dir string) sh.Script {
 fi`
 }
 
-// In returns the script that runs the steps in a directory, as [Enter] goes there.
+// In returns a script that runs the steps in dir, using [Enter].
 func In(dir string, steps ...sh.Script) sh.Script {
 	return "(\n" + Enter(dir) + " || exit\n" + sh.Lines(steps...) + "\n)"
 }
 
-// Check returns what a probe begins with whose remedy goes to the directory: it exits
-// the shell with 2 if [Enter] would. Unless there is a link on the way, it starts no
-// process.
+// Check returns a probe preamble that exits 2 if [Enter] would. It starts no
+// process unless the path contains a link.
 //
-// It is in every probe about a file, and so it is short, and leaves it to Enter to
-// care for links that are exchanged meanwhile.
+// Every file probe includes it, so it is kept short and leaves races to Enter.
 func Check(dir string) sh.Script { return CheckFound(sh.Word(dir)) }
 
-// CheckFound is [Check] for a directory that only the shell knows, by a word.
+// CheckFound is like [Check], but takes the directory as a shell word.
 func CheckFound(dir sh.Script) sh.Script {
 	return `q=` + dir + `
 until [ -L "$q" ] || [ -z "$q" ]; do case $q in */*) q=${q%/*} ;; *) q= ;; esac; done
@@ -79,8 +77,8 @@ fi
 `
 }
 
-// Followed returns the test whether the path, a word of the shell, is a symbolic
-// link to a directory that a task follows. The path of the directory is then in $at.
+// Followed returns a test for whether path, a shell word, is a trusted link to
+// a directory. If so, it sets $at to the resolved path.
 func Followed(path sh.Script) sh.Script {
 	return `{ [ -L ` + path + ` ] && [ -d ` + path + ` ] && at=$(
 ` + walk(path, ":") + ` 2>/dev/null

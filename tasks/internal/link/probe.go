@@ -7,14 +7,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// mark begins the line that says where the directory is.
+// mark prefixes the line with the resolved path.
 const mark = "at "
 
-// Tell is the command that prints where the directory is.
+// Tell prints the resolved path.
 const Tell sh.Script = `printf '` + mark + `%s\n' "$at"`
 
-// Cut returns where the directory is, which is at the path unless a probe has
-// printed something else first, and the rest of what it has printed.
+// Cut splits the resolved path from the rest of the probe output. It defaults
+// to path.
 func Cut(path, got string) (at, rest string) {
 	if line, after, ok := strings.Cut(got, "\n"); ok && strings.HasPrefix(line, mark) {
 		return strings.TrimPrefix(line, mark), after
@@ -22,9 +22,8 @@ func Cut(path, got string) (at, rest string) {
 	return path, got
 }
 
-// Through returns the probe look of what is at a path, after [Check], unless that is
-// a link to follow: then it prints where the directory is, and what a look at that
-// would print.
+// Through returns a probe that runs [Check] and then look. If p is a trusted
+// link, it prints the resolved path and that directory's state instead.
 func Through(p string, look sh.Script) sh.Script {
 	return Check(path.Dir(p)) + "if " + Followed(sh.Word(p)) + "; then\n\t" + Tell + ` && stat -c 'directory %a %u:%g %U:%G' "$at"
 else

@@ -1,5 +1,5 @@
-// Package marked has a probe print a further file before all else: each of its lines
-// begins with a mark, which ends in a blank.
+// Package marked lets a probe print an extra file first, by prefixing each line
+// with a mark that ends in a space.
 package marked
 
 import (
@@ -8,7 +8,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Print returns the command that prints a file, a word of the shell, with the mark.
+// Print returns a command that prints file, a shell word, with mark before each
+// line.
 func Print(mark string, file sh.Script) sh.Script {
 	return `awk '{ print "` + sh.Script(mark) + `" $0 }' ` + file
 }

@@ -1,4 +1,4 @@
-// Package owner builds scripts that look whether a host knows a user and a group.
+// Package owner builds scripts that check whether a user and a group exist.
 package owner
 
 import (
@@ -7,16 +7,15 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// What a probe prints before the name that the host does not know.
+// Prefixes of unknown names in probe output.
 const (
 	noUser  = "no user "
 	noGroup = "no group "
 )
 
-// Look returns the command that prints a line for the user, and one for the group,
-// that the host does not know: of "user:group", names or numbers. It is empty where
-// there is nothing to look for, because every host has root, and a number needs no
-// name. find(1) looks them up as chown(1) does, also those of LDAP.
+// Look returns a command that prints a line for each part of "user:group" that
+// does not exist on the host. root and numeric IDs need no lookup, so it may be
+// empty. find(1) resolves names the way chown(1) does, including through LDAP.
 func Look(owner string) sh.Script {
 	user, group, _ := strings.Cut(owner, ":")
 	var look []sh.Script
@@ -28,8 +27,8 @@ func Look(owner string) sh.Script {
 	return sh.Lines(look...)
 }
 
-// Unknown reads the lines of Look at the beginning of what a probe has printed, and
-// returns what comes after them. The names are empty where there are none.
+// Unknown parses the output of Look at the start of got, and returns the
+// unknown names, if any, and the rest.
 func Unknown(got string) (user, group, rest string) {
 	if line, after, ok := strings.Cut(got, "\n"); ok && strings.HasPrefix(line, noUser) {
 		user, got = strings.TrimPrefix(line, noUser), after

@@ -1,5 +1,5 @@
-// Package stage builds the scripts that make something beside the path that it
-// is for, where no one else can enter, and put it there in one rename.
+// Package stage builds scripts that prepare a file or directory in a private
+// location next to its destination, and then rename it into place.
 package stage
 
 import (
@@ -10,19 +10,15 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Beside returns the script that runs the steps, the last of which renames what
-// they have made to the path. They find its name in $n and make it in the
-// working directory, which lies beside the path and which nobody else can
-// enter; what is at the path now is "../$n". They may use the name "$n~", too.
-// Whatever comes of them, undo is run at the end, and what has these two names
-// is removed. It holds no single quotes.
+// Beside returns a script that runs the steps in a private directory next to p.
+// They create "./$n", and the last one must rename it to the destination,
+// "../$n". They may also use the name "$n~". On exit, undo runs and both
+// temporary names are removed. undo must not contain single quotes.
 //
-// The directory that the path lies in may be someone else's, who can put a link
-// in place of any name there at any time. So the shell stays in the directory
-// that it has made, whatever its name becomes, and makes sure that it is there:
-// the directory is its own, and the kernel says that it is where it was made.
-// [link.Enter] says which links may lead to the path. If the shell does not know -O,
-// which is not in POSIX, stat(1) tells the owner.
+// The parent may belong to another user, who could swap in a link at any time.
+// So the shell stays inside the directory that it created, after verifying its
+// owner and location. See [link.Enter] for which links may lead to p. If the
+// shell lacks the non-POSIX -O test, stat(1) provides the owner.
 func Beside(p string, undo sh.Script, steps ...sh.Script) sh.Script {
 	if undo != "" {
 		undo += "; "
@@ -39,20 +35,18 @@ trap '` + undo + `rm -rf "./$n" "./$n~"; cd .. && rmdir "$t"' EXIT
 )`
 }
 
-// sweep removes what a crash of the host has left of such directories. One that is
-// younger than an hour may be in use.
+// sweep removes staging directories left by a crash. Those less than an hour
+// old may still be in use.
 const sweep = `for o in .hrun.??????; do
 	if [ -d "$o" ] && [ -n "$(find "$o" -maxdepth 0 -user "$(id -u)" -mmin +60)" ]; then rm -rf "./$o"; fi
 done`
 
-// Directory is [Beside] for a directory, which takes the place of one that may
-// be there now. Nothing may be mounted in that, because it is removed with all
-// that is in it. Before that, in the middle of the exchange, keep is run, if it
-// is not empty: the old directory is "./$n~" then, if there was one.
+// Directory is like [Beside], but replaces a directory. The old one is removed
+// recursively, so nothing may be mounted in it. The optional keep script runs
+// between the two renames, when the old directory, if any, is at "./$n~".
 //
-// There is a moment without a directory between the two renames. A crash of the
-// host just then leaves the old one beside the path, below ".hrun.", and
-// anything less is undone.
+// The path is briefly missing between the renames. A host crash at that moment
+// leaves the old directory under ".hrun."; any other failure is rolled back.
 func Directory(p string, keep sh.Script, steps ...sh.Script) sh.Script {
 	return Beside(p, `[ -z "$exchanging" ] || [ -e "../$n" ] || [ ! -e "./$n~" ] || mv -T "./$n~" "../$n"`, append(
 		append([]sh.Script{`exchanging=`}, steps...),
@@ -66,28 +60,27 @@ func Directory(p string, keep sh.Script, steps ...sh.Script) sh.Script {
 	)...)
 }
 
-// Unmounted returns the test that nothing is mounted below the path. It exits
-// the shell with 1 where something is.
+// Unmounted returns a script that exits 1 if anything is mounted under p.
 func Unmounted(p string) sh.Script {
 	return `while read -r _ _ _ _ at _; do
 	case $at in ` + listed(p) + `/*) printf '%s is mounted; unmount it first\n' "$at" >&2; exit 1 ;; esac
 done </proc/self/mountinfo`
 }
 
-// MountedAt returns the test whether something is mounted at the path itself.
+// MountedAt returns a test for whether p is a mount point.
 func MountedAt(p string) sh.Script {
 	return `(while read -r _ _ _ _ at _; do
 	case $at in ` + listed(p) + `) exit 0 ;; esac
 done </proc/self/mountinfo; exit 1)`
 }
 
-// listed returns the path as it stands in proc_pid_mountinfo(5).
+// listed escapes p as in proc_pid_mountinfo(5).
 func listed(p string) sh.Script {
 	return sh.Word(strings.NewReplacer(`\`, `\134`, " ", `\040`, "\t", `\011`).Replace(p))
 }
 
-// Trapped has a subshell run the command when it ends, even if that is by a
-// signal. The command holds no single quotes.
+// Trapped makes a subshell run command on exit, even after a signal. command
+// must not contain single quotes.
 func Trapped(command sh.Script) sh.Script {
 	return `trap '` + command + `' EXIT
 trap 'exit 129' HUP

@@ -1,5 +1,5 @@
-// Package writable has check mode find that a file system is read-only, or a directory
-// another user's.
+// Package writable lets check mode detect read-only file systems and unwritable
+// directories.
 package writable
 
 import (
@@ -7,9 +7,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Need has the preview of the first step fail if the path, of a file that the change
-// writes or makes, is on a read-only file system, or the user may not write there. That of
-// the step itself comes after it.
+// Need prepends a check to the first step's preview. It fails if path is on a
+// read-only file system, or the user cannot write to its directory.
 func Need(c *tasks.Change, path string) {
 	if c.Empty() {
 		return
@@ -22,9 +21,10 @@ func Need(c *tasks.Change, path string) {
 	first.Preview = sh.Lines(look(path), sh.Group(first.Preview))
 }
 
-// look asks the kernel, because to the test of busybox root can write anywhere. Of several
-// mounts the one with the longest path counts, and of several there the last. A file is
-// made in its directory first, also where one is mounted that is then written in place.
+// look reads the mount table, because busybox test assumes that root can write
+// anywhere. The last mount with the longest matching path wins. The directory
+// must be writable even for a mounted file, since the new content is staged
+// there.
 func look(path string) sh.Script {
 	return `(
 p=` + sh.Word(path) + ` at= how= mounted=

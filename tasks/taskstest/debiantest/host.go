@@ -1,5 +1,5 @@
-// Package debiantest makes scratch Debian hosts, with the real apt, dpkg and
-// debconf of this machine, toy packages, and databases of their own.
+// Package debiantest creates scratch Debian hosts that use the local apt, dpkg
+// and debconf, with toy packages and separate databases.
 package debiantest
 
 import (
@@ -13,8 +13,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// mounts make the scratch directory one that can be a root. Of this machine it has the
-// programs, which it cannot write to, and the processes.
+// mounts prepares the scratch directory for chroot, sharing the local programs
+// (read-only) and processes.
 const mounts = `mount --rbind "$ROOT" "$ROOT" && mount --bind /usr "$ROOT/usr" && mount -o remount,bind,ro "$ROOT/usr" &&
 mount --rbind /proc "$ROOT/proc" && mount --rbind /dev "$ROOT/dev"`
 
@@ -36,8 +36,8 @@ var directories = []string{
 // bare are the directories of every host.
 var bare = []string{"usr", "proc", "dev", "tmp", "root", "opt", "run", "etc/alternatives"}
 
-// NewHost makes a host, as [Bare] does, whose one source of packages is the
-// directory /repo, which is empty.
+// NewHost creates a [Bare] host whose only package source is the empty
+// directory /repo.
 func NewHost(t testing.TB, kind string) *taskstest.Host {
 	t.Helper()
 	h := Bare(t, kind)
@@ -57,10 +57,9 @@ func NewHost(t testing.TB, kind string) *taskstest.Host {
 	return h
 }
 
-// Bare makes a host that has this machine's programs and nothing else, so no
-// package manager finds anything there. Its shell is of the kind "dash" or
-// "busybox", its tools are this machine's. Scripts on it see its root as theirs.
-// It ends with the test, and only root can make it.
+// Bare creates a chroot host with the local programs but no package database.
+// kind selects the shell, "dash" or "busybox". The host is removed when the
+// test ends. It needs root.
 func Bare(t testing.TB, kind string) *taskstest.Host {
 	t.Helper()
 	if kind == "busybox" {
@@ -83,7 +82,7 @@ func Bare(t testing.TB, kind string) *taskstest.Host {
 	return h
 }
 
-// Write writes a file of the host and the directories that it lies in.
+// Write writes a file on the host, creating parent directories.
 func Write(t testing.TB, h *taskstest.Host, name, body string) {
 	t.Helper()
 	path := filepath.Join(h.Root, name)

@@ -21,13 +21,13 @@ import (
 // version.
 type Package struct {
 	Name, Version string
-	Control       string            // further lines of its control file, e.g. "Depends: aa\n"
-	Scripts       map[string]string // further control files, e.g. "postinst"
-	Files         map[string]string // further files that it installs
+	Control       string            // extra control file lines, e.g. "Depends: aa\n"
+	Scripts       map[string]string // extra control files, e.g. "postinst"
+	Files         map[string]string // extra files to install
 }
 
-// Publish adds packages to the host's source. What the host knows of it is
-// older than that.
+// Publish adds packages to the host's source, without refreshing its package
+// lists.
 func Publish(t testing.TB, h *taskstest.Host, packages ...Package) {
 	t.Helper()
 	list, err := os.ReadFile(filepath.Join(h.Root, "repo/Packages"))
@@ -62,12 +62,12 @@ func (p Package) deb(t testing.TB) []byte {
 		body []byte
 	}{{"debian-binary", []byte("2.0\n")}, {"control.tar", tarball(t, control)}, {"data.tar", tarball(t, data)}} {
 		fmt.Fprintf(&deb, "%-16s%-12d%-6d%-6d%-8s%-10d`\n", member.name, 0, 0, 0, "100644", len(member.body))
-		deb.Write(member.body) // of even length, as ar(5) wants it
+		deb.Write(member.body) // even length, as ar(5) requires
 	}
 	return deb.Bytes()
 }
 
-// tarball packs files that anybody may read and run, and the directories that they lie in.
+// tarball packs the files with mode 0755, and their parent directories.
 func tarball(t testing.TB, files map[string]string) []byte {
 	t.Helper()
 	var packed bytes.Buffer

@@ -9,8 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// OnSleep calls f once, as soon as a script on the host runs sleep(1): what the
-// script waits for may then come, however slow this machine is.
+// OnSleep calls f once, when a script on the host first runs sleep(1). Tests
+// use it to end a wait without depending on timing.
 func OnSleep(t testing.TB, h *taskstest.Host, f func()) {
 	t.Helper()
 	Write(t, h, "bin-of-test/sleep", "#!/bin/sh\n: >/tmp/asleep\nexec /usr/bin/sleep \"$@\"\n")

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// header is one of the two of a package: values by tag.
+// header is one of a package's two headers, keyed by tag.
 type header map[int]entry
 
 // entry is a value of a header. Its kind is that of rpmTagType in rpm's sources.

@@ -1,5 +1,5 @@
-// Package rpmtest makes scratch hosts that look like Rocky Linux 9, with the
-// real dnf and rpm of this machine, toy packages, and a database of their own.
+// Package rpmtest creates scratch hosts that resemble Rocky Linux 9 and use the
+// local dnf and rpm, with toy packages and a separate database.
 package rpmtest
 
 import (
@@ -13,8 +13,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 )
 
-// files of the host. What dnf.conf says is what that of Red Hat Enterprise Linux
-// does, and the contrary of Debian's: whatever is not as it should be is an error.
+// files holds the host's initial files. dnf.conf has RHEL's strict defaults
+// instead of Debian's lenient ones.
 var files = map[string]string{
 	"etc/os-release":           "ID=\"rocky\"\nID_LIKE=\"rhel centos fedora\"\nVERSION_ID=\"9.4\"\n",
 	"etc/rpm/macros":           "%_dbpath /var/lib/rpm\n",
@@ -28,17 +28,16 @@ var files = map[string]string{
 	"etc/dnf/aliases.d/.keep":  "",
 }
 
-// NewHost makes a host with the packages in its one repository, the directory
-// /repo, and none installed. Its shell and its tools are those of
-// [debiantest.Bare].
+// NewHost creates a [debiantest.Bare] host with nothing installed, and the
+// packages in its only repository, /repo.
 func NewHost(t testing.TB, kind string, packages ...Package) *taskstest.Host {
 	t.Helper()
 	h := debiantest.Bare(t, kind)
 	for name, body := range files {
 		debiantest.Write(t, h, name, body)
 	}
-	// No snapshot of the host sees the database of packages: rpm sets the time of a file
-	// beside it also where it is only asked.
+	// Hide the database from snapshots, because even rpm queries touch a file
+	// there.
 	h.Mount("mount --bind " + sh.Word(t.TempDir()) + ` "$ROOT/var/lib/rpm"`)
 	if err := h.Run("rpm --initdb").Err(); err != nil {
 		t.Fatal(err)
@@ -47,15 +46,15 @@ func NewHost(t testing.TB, kind string, packages ...Package) *taskstest.Host {
 	return h
 }
 
-// Publish adds packages to a repository, a directory of the host. What the host
-// knows of it is older than that.
+// Publish adds packages to a repository directory on the host, without
+// refreshing its package lists.
 func Publish(t testing.TB, h *taskstest.Host, repository string, packages ...Package) {
 	t.Helper()
 	publish(t, filepath.Join(h.Root, repository), packages)
 }
 
-// Build makes a repository, a directory of this machine that ends with the test, so
-// that several hosts can have it.
+// Build creates a repository in a temporary directory that several hosts can
+// share.
 func Build(t testing.TB, packages ...Package) string {
 	t.Helper()
 	dir := t.TempDir()

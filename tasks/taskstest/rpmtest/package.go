@@ -24,7 +24,7 @@ type Package struct {
 
 	Requires, Recommends, Provides, Obsoletes, Conflicts []string // "name", or "name < version", also with > and =
 
-	Files map[string]string // that it installs; those in /etc are its configuration (%config)
+	Files map[string]string // installed files; those in /etc are marked %config
 }
 
 func (p Package) arch() string { return cmp.Or(p.Arch, "noarch") }
@@ -46,8 +46,8 @@ const (
 	md5All           = 1004
 )
 
-// relate says what a package has to do with others, in three tags: names, how
-// versions compare, and versions.
+// relate writes a dependency list as three tags: names, comparison flags and
+// versions.
 func (h header) relate(name, flag, version int, others []string) {
 	if len(others) == 0 {
 		return

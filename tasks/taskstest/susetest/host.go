@@ -1,5 +1,5 @@
-// Package susetest makes scratch openSUSE hosts, with the real zypper and rpm
-// of this machine, toy packages, and databases of their own.
+// Package susetest creates scratch openSUSE hosts that use the local zypper and
+// rpm, with toy packages and separate databases.
 package susetest
 
 import (
@@ -11,8 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 )
 
-// mounts give the host its repository, and a database of packages that is not
-// below its root: rpm sets the time of a file there whatever it is asked.
+// mounts attaches the repository and the package database. The database is
+// stored outside the root, because even rpm queries touch a file there.
 const mounts = `mount --bind "$DATABASE" "$ROOT/var/lib/rpm" && mount --bind "$REPOSITORY" "$ROOT/repo"`
 
 var files = map[string]string{
@@ -23,9 +23,9 @@ var files = map[string]string{
 	"etc/zypp/repos.d/toy.repo": "[toy]\nname=toys\nbaseurl=dir:/repo\nenabled=1\ngpgcheck=0\n",
 }
 
-// NewHost makes a host without packages, whose one repository is a directory of
-// this machine, as Build of package rpmtest makes it; on the host that is /repo. Otherwise the
-// host is like one of package debiantest.
+// NewHost creates a host with nothing installed. repository is a local
+// directory from rpmtest.Build, mounted at /repo. Otherwise the host is like a
+// debiantest host.
 func NewHost(t testing.TB, kind, repository string) *taskstest.Host {
 	t.Helper()
 	h := debiantest.NewHost(t, kind)
@@ -40,7 +40,8 @@ func NewHost(t testing.TB, kind, repository string) *taskstest.Host {
 	must(t, os.Symlink("Leap.prod", filepath.Join(h.Root, "etc/products.d/baseproduct")))
 	h.Shell.Env = append(h.Shell.Env, "REPOSITORY="+repository, "DATABASE="+t.TempDir())
 	h.Mount(mounts)
-	// libzypp closes all files that could be open before it runs a program: so there are few.
+	// libzypp closes every possible descriptor before it runs a program, so
+	// keep the limit low.
 	h.Shell.Argv = append([]string{"prlimit", "--nofile=1024"}, h.Shell.Argv...)
 	must(t, h.Run("rpm --initdb").Err())
 	return h
