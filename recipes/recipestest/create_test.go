@@ -38,14 +38,14 @@ const (
 )
 
 func TestHostsThatAStageMakes(t *testing.T) {
-	world := recipestest.Imagine(t, lab(t, "a"))
-	const waiting = "stage work\n  a\n    directory /srv, waiting: a is not made yet: the stage machines would make it\n"
+	world := recipestest.Simulate(t, lab(t, "a"))
+	const waiting = "stage work\n  a\n    directory /srv, waiting: a does not exist yet: stage machines will create it\n"
 	if got := world.Check(); got != making+waiting {
 		t.Error(got)
 	}
 	world.Fail("maker", "directory /machines/a")
-	const skipped = "stage work\n  a\n    skipped: it was not made: the stage machines has failed\n"
-	if got := world.Apply(); got != "stage machines\n  maker\n    directory /machines/a, failed: the remedy failed\n      directory: absent -> present, mode 755\n"+skipped {
+	const skipped = "stage work\n  a\n    skipped: it was not created: stage machines failed\n"
+	if got := world.Apply(); got != "stage machines\n  maker\n    directory /machines/a, failed: the apply script failed\n      directory: absent -> present, mode 755\n"+skipped {
 		t.Error(got)
 	}
 	if got := world.Apply(); got != making+working {
@@ -58,14 +58,14 @@ func TestHostsThatAStageMakes(t *testing.T) {
 
 // Of hosts that an earlier play has made it is known what they are like.
 func TestHostsThatWereMadeBefore(t *testing.T) {
-	world := recipestest.ImagineAfter(t, lab(t, "a"), lab(t, "a", "b"))
+	world := recipestest.SimulateAfter(t, lab(t, "a"), lab(t, "a", "b"))
 	const want = `stage machines
   maker
     directory /machines/b
       directory: absent -> present, mode 755
 stage work
   b
-    directory /srv, waiting: b is not made yet: the stage machines would make it
+    directory /srv, waiting: b does not exist yet: stage machines will create it
 `
 	if got := world.Check(); got != want {
 		t.Error(got)

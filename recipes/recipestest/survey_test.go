@@ -28,18 +28,18 @@ func surveyed(t testing.TB, maxFail recipes.Size) *recipes.Play {
 
 func TestSurveys(t *testing.T) {
 	_, there := file.Content{Path: "/before", Body: "x\n"}.Sample()
-	const found = "stage before\n  a\n    file /before, failed: it is not as described\n      content (absent):\n        @@ -0,0 +1 @@\n        +x\n"
+	const found = "stage before\n  a\n    file /before, failed: it differs from the recipe\n      content (absent):\n        @@ -0,0 +1 @@\n        +x\n"
 	for maxFail, want := range map[recipes.Size]string{
 		{}:               "stage work\n  b\n    file /work\n      content (absent):\n        @@ -0,0 +1 @@\n        +x\n",
 		recipes.Hosts(0): "stage work\n  b\n    stopped: too many hosts have failed\n",
 	} {
-		world := recipestest.Imagine(t, surveyed(t, maxFail))
+		world := recipestest.Simulate(t, surveyed(t, maxFail))
 		world.Prints("b", "file /before", there)
 		if got := world.Apply(); got != found+want {
 			t.Errorf("%s", got)
 		}
 		world.Prints("a", "file /before", there)
-		want := "stage after\n  a\n    file /work, waiting: it is not as described\n"
+		want := "stage after\n  a\n    file /work, waiting: it differs from the recipe\n"
 		if got := world.Check(); !strings.Contains(got, want) || strings.Contains(got, "stage before") {
 			t.Error(got)
 		}
@@ -60,9 +60,9 @@ func TestAnswersOfSeveralHosts(t *testing.T) {
 		})).Survey = true
 		return nil
 	}))
-	world := recipestest.Imagine(t, play)
+	world := recipestest.Simulate(t, play)
 	const failed = "stage s\n  a\n    one leader, failed: "
-	if got := world.Check(); got != failed+"asking a: nothing is known of what it says (see World.Prints)\n" {
+	if got := world.Check(); got != failed+"asking a: its output is unknown (see World.Prints)\n" {
 		t.Error(got)
 	}
 	world.Prints("a", "one leader", "me\n")
@@ -74,9 +74,9 @@ func TestAnswersOfSeveralHosts(t *testing.T) {
 		t.Error(got)
 	}
 	why := fatal(t, func(t testing.TB) {
-		recipestest.Imagine(t, play).Answers("a", "one leader", "c", "me\n")
+		recipestest.Simulate(t, play).Answers("a", "one leader", "c", "me\n")
 	})
-	if why != "host a: one leader does not ask c anything" {
+	if why != "host a: one leader does not query c" {
 		t.Error(why)
 	}
 }

@@ -48,7 +48,7 @@ func TestFactsOfMachinesAreAskedOnceTheyAreMade(t *testing.T) {
 	if err != nil || m.tree() != before || sum.Hosts["a"].Waiting != 2 || sum.Hosts["maker"].Planned != 2 {
 		t.Errorf("%v %+v", err, sum.Hosts)
 	}
-	if e := rec.find("fact colour"); e.Result != report.Waiting || e.Err == nil || !strings.HasSuffix(e.Err.Error(), "the stage machines would make it") {
+	if e := rec.find("fact colour"); e.Result != report.Waiting || e.Err == nil || !strings.HasSuffix(e.Err.Error(), "stage machines will create it") {
 		t.Errorf("%+v", e)
 	}
 	for want := 6; want >= 0; want -= 6 {
@@ -167,7 +167,7 @@ func TestPlayThatIsAnotherOneOnceFactsAreKnown(t *testing.T) {
 		}
 		return nil
 	})
-	if err == nil || !strings.Contains(err.Error(), "no stage first boot any more") || changes(sum) != 2 {
+	if err == nil || !strings.Contains(err.Error(), "stage first boot has run, but is no longer part of the play") || changes(sum) != 2 {
 		t.Errorf("%v %+v", err, sum.Hosts)
 	}
 }
