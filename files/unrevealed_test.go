@@ -44,7 +44,7 @@ func TestTemplateThatPrintsSecretIsRefused(t *testing.T) {
 		if got.File != want.File || got.Line != want.Line || got.Column != want.Column || got.At != want.At {
 			t.Errorf("%s: %+v, want %+v", body, got, want)
 		}
-		if want.At != ".Nothing" && !strings.Contains(err.Error(), "use its method Reveal") {
+		if want.At != ".Nothing" && !strings.Contains(err.Error(), "call its Reveal method") {
 			t.Errorf("%s: error is %v", body, err)
 		}
 	}

@@ -69,7 +69,7 @@ func TestPlayKnowsSecretsThatRecipesAreGiven(t *testing.T) {
 
 	recipe.Broken = true
 	_, err = recipes.Build(inv, nil, recipe)
-	if err == nil || strings.Contains(err.Error(), "horse") || strings.Contains(err.Error(), "4711") || !strings.Contains(err.Error(), `line "password=(secret)(secret)\n" is empty, or holds a line feed`) {
+	if err == nil || strings.Contains(err.Error(), "horse") || strings.Contains(err.Error(), "4711") || !strings.Contains(err.Error(), `line "password=(secret)(secret)\n" is empty or contains a newline`) {
 		t.Errorf("error is %v", err)
 	}
 	var faults interface{ WrappedErrors() []error }

@@ -22,7 +22,7 @@ func TestChangeScriptStopsAtTheFirstFailure(t *testing.T) {
 func TestDifferenceWithoutRemedyIsInvalid(t *testing.T) {
 	var c tasks.Change
 	c.Differ("mode", "600", "644", "")
-	if err := c.Validate(); err == nil || err.Error() != `mode differs ("600", want "644") but has no remedy` {
+	if err := c.Validate(); err == nil || err.Error() != `mode differs ("600", want "644") but has no apply script` {
 		t.Error(err)
 	}
 }
@@ -36,7 +36,7 @@ func TestOnlyOneStepMayUpload(t *testing.T) {
 		t.Errorf("%v, %v", err, c.Upload())
 	}
 	c.Steps = append(c.Steps, tasks.Step{Field: "c", Do: "true", Upload: &tasks.Upload{Path: "/two"}})
-	if err := c.Validate(); err == nil || err.Error() != "c uploads /two, and only one step of a change may upload a file" {
+	if err := c.Validate(); err == nil || err.Error() != "c uploads /two, but only one step of a change may upload a file" {
 		t.Error(err)
 	}
 }

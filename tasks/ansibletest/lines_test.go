@@ -13,8 +13,8 @@ import (
 const sshd = "#PermitRootLogin yes\nUsePAM yes\n#Port 22\n"
 
 const (
-	noAnchor = `failed: /etc/text/anchor: no line matches "^Nowhere", after which to insert`
-	noBlock  = `failed: /etc/text/half: 1 lines "# BEGIN hrun b" and 0 lines "# END hrun b" are not one block`
+	noAnchor = `failed: /etc/text/anchor: no line matches the After pattern "^Nowhere"`
+	noBlock  = `failed: /etc/text/half: found 1 "# BEGIN hrun b" and 0 "# END hrun b" lines, want one of each in that order; fix the markers in the file`
 )
 
 // lines compares parts of text files.

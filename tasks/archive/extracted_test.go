@@ -147,7 +147,7 @@ func TestIntoALink(t *testing.T) {
 
 		put(t, h.Root+"/srv/it's/b.tgz", nil)
 		x.Source = h.Root + "/srv/it's/b.tgz"
-		if _, err := h.Plan(x); err == nil || !strings.Contains(err.Error(), "which is exchanged as a whole") {
+		if _, err := h.Plan(x); err == nil || !strings.Contains(err.Error(), "which is replaced as a whole") {
 			t.Errorf("an archive in the directory: %v", err)
 		}
 		if os.Getuid() != 0 {
@@ -240,7 +240,7 @@ func TestPreview(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r := h.Run(c.Steps[0].Preview); r.Status != 1 || !strings.Contains(r.Stderr, "lead out of it") {
+		if r := h.Run(c.Steps[0].Preview); r.Status != 1 || !strings.Contains(r.Stderr, "outside the target directory") {
 			t.Errorf("exited with %d and %q", r.Status, r.Stderr)
 		}
 	})

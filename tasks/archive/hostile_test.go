@@ -119,7 +119,7 @@ func TestNotAllInOneDirectory(t *testing.T) {
 		put(t, x.Source, tarball(t, "gzip", release("1")...))
 		applied(t, h, x)
 		put(t, x.Source, tarball(t, "gzip", append(release("2"), member{name: "b", mode: 0o644})...))
-		refused(t, h, x, "not all lies in one")
+		refused(t, h, x, "not all in one directory")
 		for name, body := range map[string][]byte{
 			"a.tgz": tarball(t, "gzip", append(release("2"), member{name: "b", mode: 0o644})...),
 			"b.tgz": tarball(t, "gzip", member{name: "./f", mode: 0o644}),
@@ -135,7 +135,7 @@ func TestNotAllInOneDirectory(t *testing.T) {
 				t.Fatal(err)
 			}
 			r := h.Run(c.Steps[0].Preview)
-			if refused := strings.Contains(r.Stderr, "not all lies in one"); refused != (name < "d") || refused != (r.Status != 0) {
+			if refused := strings.Contains(r.Stderr, "not all in one directory"); refused != (name < "d") || refused != (r.Status != 0) {
 				t.Errorf("%s in check: %+v", name, r)
 			}
 		}

@@ -100,13 +100,13 @@ func TestSecretParametersAreMaskedAsXML(t *testing.T) {
 
 func TestFencingValidates(t *testing.T) {
 	for want, alter := range map[string]func(*cib.Configuration){
-		`there is no primitive "b"`:             func(c *cib.Configuration) { c.Locations[0].Resource = "b" },
-		`"" is not the name of a node`:          func(c *cib.Configuration) { c.Locations[0].Node = "" },
-		`score "much" is neither`:               func(c *cib.Configuration) { c.Locations[0].Score = "much" },
-		"the id power-a is used twice":          func(c *cib.Configuration) { c.Locations[0].ID = "power-a" },
-		"pcmk_host_list is a parameter, and":    func(c *cib.Configuration) { c.Primitives[0].Secrets["pcmk_host_list"] = sh.NewSecret("b") },
-		"secret parameter passwd is empty, or ": func(c *cib.Configuration) { c.Primitives[0].Secrets["passwd"] = sh.NewSecret("two\nlines") },
-		`secret parameter: "a b" is not a name`: func(c *cib.Configuration) { c.Primitives[0].Secrets["a b"] = sh.NewSecret("x") },
+		`there is no primitive "b"`:                    func(c *cib.Configuration) { c.Locations[0].Resource = "b" },
+		`"" is not a valid node name`:                  func(c *cib.Configuration) { c.Locations[0].Node = "" },
+		`score "much" is neither`:                      func(c *cib.Configuration) { c.Locations[0].Score = "much" },
+		"the id power-a is used twice":                 func(c *cib.Configuration) { c.Locations[0].ID = "power-a" },
+		"pcmk_host_list is in both Params and Secrets": func(c *cib.Configuration) { c.Primitives[0].Secrets["pcmk_host_list"] = sh.NewSecret("b") },
+		"secret parameter passwd is empty or ":         func(c *cib.Configuration) { c.Primitives[0].Secrets["passwd"] = sh.NewSecret("two\nlines") },
+		`secret parameter: "a b" is not a name`:        func(c *cib.Configuration) { c.Primitives[0].Secrets["a b"] = sh.NewSecret("x") },
 	} {
 		c := fenced()
 		alter(&c)

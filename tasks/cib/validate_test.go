@@ -19,7 +19,7 @@ func TestValid(t *testing.T) {
 
 func TestValidate(t *testing.T) {
 	for want, spoil := range map[string]func(*cib.Configuration){
-		"the cluster writes it itself":  func(c *cib.Configuration) { c.Properties["dc-version"] = "2" },
+		"only the cluster can set it":   func(c *cib.Configuration) { c.Properties["dc-version"] = "2" },
 		"is not a name":                 func(c *cib.Configuration) { c.ResourceDefaults[""] = "1" },
 		"control characters":            func(c *cib.Configuration) { c.Primitives[0].Params["ip"] = "a\nb" },
 		`the value "\xff"`:              func(c *cib.Configuration) { c.Primitives[0].Meta["x"] = "\xff" },
@@ -32,15 +32,15 @@ func TestValidate(t *testing.T) {
 		`there is no primitive "web"`:   func(c *cib.Configuration) { c.Colocations[0].With = "web" },
 		"names haproxy-resource twice":  func(c *cib.Configuration) { c.Orders[0].First = c.Orders[0].Then },
 		`score "much"`:                  func(c *cib.Configuration) { c.Colocations[0].Score = "much" },
-		`there is no kind "inf"`:        func(c *cib.Configuration) { c.Orders[0].Kind = "inf" },
+		`unknown kind "inf"`:            func(c *cib.Configuration) { c.Orders[0].Kind = "inf" },
 		`"" is not an operation`:        func(c *cib.Configuration) { c.Primitives[0].Operations[0].Name = "" },
-		"two operations monitor every 20s": func(c *cib.Configuration) {
+		"duplicate operation monitor with interval 20s": func(c *cib.Configuration) {
 			c.Primitives[0].Operations = append(c.Primitives[0].Operations, c.Primitives[0].Operations[0])
 		},
-		"-1s is not a whole number of milliseconds":  func(c *cib.Configuration) { c.Primitives[0].Operations[0].Interval = -time.Second },
-		"20ns is not a whole number of milliseconds": func(c *cib.Configuration) { c.Primitives[0].Operations[0].Timeout = 20 },
-		"operation start cannot recur":               func(c *cib.Configuration) { c.Primitives[0].Operations[0].Name = "start" },
-		`there is no reaction "dance"`:               func(c *cib.Configuration) { c.Primitives[0].Operations[0].OnFail = "dance" },
+		"-1s must be a non-negative whole number of milliseconds":  func(c *cib.Configuration) { c.Primitives[0].Operations[0].Interval = -time.Second },
+		"20ns must be a non-negative whole number of milliseconds": func(c *cib.Configuration) { c.Primitives[0].Operations[0].Timeout = 20 },
+		"operation start cannot recur":                             func(c *cib.Configuration) { c.Primitives[0].Operations[0].Name = "start" },
+		`unknown OnFail value "dance"`:                             func(c *cib.Configuration) { c.Primitives[0].Operations[0].OnFail = "dance" },
 	} {
 		c := document()
 		c.Primitives[0].Operations = append([]cib.Operation(nil), c.Primitives[0].Operations...)

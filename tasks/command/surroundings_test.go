@@ -148,7 +148,7 @@ func TestLocal(t *testing.T) {
 			t.Errorf("%s is accepted", name)
 		}
 	}
-	if _, err := command.Local("/dev/zero"); err == nil || !strings.Contains(err.Error(), "more than 1 MiB") {
+	if _, err := command.Local("/dev/zero"); err == nil || !strings.Contains(err.Error(), "exceeds the 1 MiB limit") {
 		t.Error(err)
 	}
 	if _, err := command.Local(dir + "/absent"); !errors.Is(err, fs.ErrNotExist) {

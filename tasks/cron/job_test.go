@@ -68,19 +68,19 @@ func TestJobValidate(t *testing.T) {
 		t.Error(err)
 	}
 	for want, spoil := range map[string]func(*Job){
-		`name "a.b"`:                 func(j *Job) { j.Name = "a.b" },
-		`"a b" is not the name`:      func(j *Job) { j.User = "a b" },
-		`"-a" is not the name`:       func(j *Job) { j.User = "-a" },
-		"is empty":                   func(j *Job) { j.Command = " " },
-		"not one line":               func(j *Job) { j.Command = "a\nb" },
-		"a backslash before":         func(j *Job) { j.Command = `date +\%F` },
-		"another backslash":          func(j *Job) { j.Command = `echo \\` },
-		"put it into a script":       func(j *Job) { j.Command = strings.Repeat("%", 500) },
-		`"A B" is not the name of a`: func(j *Job) { j.Environment = map[string]string{"A B": "x"} },
-		"both kinds of quotes":       func(j *Job) { j.Environment = map[string]string{"A": `'"`} },
-		"variable A is longer":       func(j *Job) { j.Environment = map[string]string{"A": strings.Repeat("x", 1000)} },
-		"no more than a name":        func(j *Job) { j.Absent = true },
-		`none of @reboot`:            func(j *Job) { j.Schedule = "@never" },
+		`name "a.b"`:                         func(j *Job) { j.Name = "a.b" },
+		`"a b" is not a valid user name`:     func(j *Job) { j.User = "a b" },
+		`"-a" is not a valid user name`:      func(j *Job) { j.User = "-a" },
+		"non-empty":                          func(j *Job) { j.Command = " " },
+		"must be a single":                   func(j *Job) { j.Command = "a\nb" },
+		"a backslash before":                 func(j *Job) { j.Command = `date +\%F` },
+		"another backslash":                  func(j *Job) { j.Command = `echo \\` },
+		"put it into a script":               func(j *Job) { j.Command = strings.Repeat("%", 500) },
+		`"A B" is not a valid variable name`: func(j *Job) { j.Environment = map[string]string{"A B": "x"} },
+		"both kinds of quotes":               func(j *Job) { j.Environment = map[string]string{"A": `'"`} },
+		"variable A is longer":               func(j *Job) { j.Environment = map[string]string{"A": strings.Repeat("x", 1000)} },
+		"can only have a Name":               func(j *Job) { j.Absent = true },
+		`not one of @reboot`:                 func(j *Job) { j.Schedule = "@never" },
 	} {
 		j := valid
 		spoil(&j)

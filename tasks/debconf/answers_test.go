@@ -119,16 +119,16 @@ func TestGolden(t *testing.T) { taskstest.Golden(t, "probe", wanted("red").Probe
 func TestValidate(t *testing.T) {
 	one := func(a Answer) Answers { return Answers{Package: "asking", Answers: []Answer{a}} }
 	for want, a := range map[string]Answers{
-		`"" is not the name of a package`: {},
-		`"a b" is not the name`:           {Package: "a b"},
-		"there are no answers":            {Package: "asking"},
-		"two answers to q":                {Package: "asking", Answers: []Answer{{Question: "q"}, {Question: "q"}}},
-		"not the name of a question":      one(Answer{Question: "a b"}),
-		`there is no type "error"`:        one(Answer{Question: "q", Type: "error"}),
-		"both a Value and a Secret":       one(Answer{Question: "q", Value: "v", Secret: sh.NewSecret("s")}),
-		"more than one line":              one(Answer{Question: "q", Value: "a\nb"}),
-		"ends in a backslash":             one(Answer{Question: "q", Secret: sh.NewSecret(`a\`)}),
-		"neither true nor false":          one(Answer{Question: "q", Type: "boolean", Value: "yes"}),
+		`"" is not a valid package name`:    {},
+		`"a b" is not a valid package name`: {Package: "a b"},
+		"there are no answers":              {Package: "asking"},
+		"two answers to q":                  {Package: "asking", Answers: []Answer{{Question: "q"}, {Question: "q"}}},
+		"invalid question name":             one(Answer{Question: "a b"}),
+		`unknown type "error"`:              one(Answer{Question: "q", Type: "error"}),
+		"either Value or Secret":            one(Answer{Question: "q", Value: "v", Secret: sh.NewSecret("s")}),
+		"more than one line":                one(Answer{Question: "q", Value: "a\nb"}),
+		"ends in a backslash":               one(Answer{Question: "q", Secret: sh.NewSecret(`a\`)}),
+		"neither true nor false":            one(Answer{Question: "q", Type: "boolean", Value: "yes"}),
 	} {
 		if err := a.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Validate of %+v is %v, want %q", a, err, want)

@@ -23,7 +23,7 @@ func TestThatConforms(t *testing.T) {
 	taskstest.ConformInTurn(t,
 		taskstest.Case{Name: "holds", Task: task("true # yes"), InSync: true},
 		taskstest.Case{Name: "holds at length", Task: task("case x in x) exit 0 ;; esac"), InSync: true},
-		taskstest.Case{Name: "unmet", Task: task("echo 'too early'; exit 1"), Refused: "it is not so: too early"},
+		taskstest.Case{Name: "unmet", Task: task("echo 'too early'; exit 1"), Refused: "condition not met: too early"},
 	)
 }
 

@@ -22,7 +22,7 @@ func TestAbsentConforms(t *testing.T) {
 		taskstest.Case{Name: "empty directory", Task: gone("/d/e", false), Setup: func(t testing.TB, root string) {
 			mkdir(t, root+"/d/e")
 		}},
-		taskstest.Case{Name: "full directory", Task: gone("/d", false), Setup: write("d/.x", "", 0o644), Refused: "only Recursive"},
+		taskstest.Case{Name: "full directory", Task: gone("/d", false), Setup: write("d/.x", "", 0o644), Refused: "set Recursive"},
 		taskstest.Case{Name: "recursive", Task: gone("/d", true), Setup: func(t testing.TB, root string) {
 			write("d/e/f g/-x", "", 0o644)(t, root)
 			mkdir(t, root+"/d/e/f g/h\ni")

@@ -114,7 +114,7 @@ func TestNameSwappedBeforeOwnerOrModeAreSet(t *testing.T) {
 		}
 		symlink("../precious/f", "home/f")(t, h.Root)
 		for _, s := range c.Steps {
-			if r := h.Run(s.Do); r.Status == 0 || !strings.Contains(r.Stderr, "is a link that someone else has made") {
+			if r := h.Run(s.Do); r.Status == 0 || !strings.Contains(r.Stderr, "was replaced with a link by another process") {
 				t.Errorf("%s: status %d, %s", s.Field, r.Status, r.Stderr)
 			}
 		}
@@ -141,7 +141,7 @@ func TestDirectoryIsALinkOfSomeoneElse(t *testing.T) {
 			t.Fatal(err)
 		}
 		// Made just after mkdir, which here finds nothing to do.
-		if r := h.Run("mkdir() { :; }\n" + c.Script()); r.Status == 0 || !strings.Contains(r.Stderr, "is a link that someone else has made") {
+		if r := h.Run("mkdir() { :; }\n" + c.Script()); r.Status == 0 || !strings.Contains(r.Stderr, "was replaced with a link by another process") {
 			t.Errorf("status %d, %s", r.Status, r.Stderr)
 		}
 		symlink("home/d", "mine")(t, h.Root)

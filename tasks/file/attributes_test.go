@@ -19,7 +19,7 @@ func TestAttributesConform(t *testing.T) {
 	setid := file.Attributes{Owner: stranger(), Mode: 0o751 | fs.ModeSetgid}
 	mode, all := file.Attributes{Mode: 0o751 | fs.ModeSetgid}, file.Attributes{Owner: stranger(), Mode: 0o700, Recursive: true}
 	taskstest.ConformInTurn(t,
-		taskstest.Case{Name: "absent", Task: of(mode), Refused: "it's d is absent, and is for others to make"},
+		taskstest.Case{Name: "absent", Task: of(mode), Refused: "it's d is absent; create it in an earlier task"},
 		taskstest.Case{Name: "file", Task: of(mode), Setup: write("it's d", "", 0o600)},
 		taskstest.Case{Name: "directory", Task: of(mode), Setup: func(t testing.TB, root string) { mkdir(t, root+"/it's d") }},
 		taskstest.Case{Name: "in sync", Task: of(mode), Setup: write("it's d", "", 0o751|fs.ModeSetgid), InSync: true},

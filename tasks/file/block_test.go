@@ -23,7 +23,7 @@ func TestBlockConforms(t *testing.T) {
 		taskstest.Case{Name: "remove", Task: block(file.Block{Absent: true}), Setup: write("f", old, 0o600)},
 		taskstest.Case{Name: "nothing to remove", Task: block(file.Block{Absent: true}), InSync: true},
 		taskstest.Case{Name: "other comment", Task: block(file.Block{Body: "x", Comment: "//", Create: true})},
-		taskstest.Case{Name: "torn", Task: block(file.Block{Body: "x"}), Refused: "are not one block",
+		taskstest.Case{Name: "torn", Task: block(file.Block{Body: "x"}), Refused: "want one of each",
 			Setup: write("f", "# END hrun peers\n# BEGIN hrun peers\n", 0o600)},
 	)
 }

@@ -140,7 +140,7 @@ func ExampleDirectory() {
 
 func ExampleAbsent_Validate() {
 	fmt.Println(file.Absent{Path: "/usr/lib", Recursive: true}.Validate())
-	// Output: /usr/lib is a part of the system and is not removed
+	// Output: refusing to remove system path /usr/lib
 }
 
 func ExampleLink() {
@@ -218,7 +218,7 @@ func ExampleAttributes() {
 	show(file.Attributes{Path: "/nowhere", Mode: 0o750})
 	// Output:
 	// mode: 700 -> 750
-	// attributes of /nowhere: /nowhere is absent, and is for others to make
+	// attributes of /nowhere: /nowhere is absent; create it in an earlier task
 }
 
 func ExampleSettings() {

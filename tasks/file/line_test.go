@@ -29,7 +29,7 @@ func TestLineConforms(t *testing.T) {
 		taskstest.Case{Name: "in sync", Task: line(root), Setup: write("f", "PermitRootLogin no", 0o600), InSync: true},
 		taskstest.Case{Name: "after", Task: line(after), Setup: write("f", "[main]\ny=2\n", 0o600)},
 		taskstest.Case{Name: "after nothing", Task: line(after), Setup: write("f", "y=2\n", 0o600), Refused: "no line matches"},
-		taskstest.Case{Name: "absent", Task: line(root), Refused: "not to be created"},
+		taskstest.Case{Name: "absent", Task: line(root), Refused: "set Create"},
 		taskstest.Case{Name: "create", Task: line(file.Line{Line: "a 'b' \\", Create: true})},
 		taskstest.Case{Name: "link", Task: line(root), Setup: symlink("/etc/passwd", "f"), Refused: "is a link to /etc/passwd"},
 		taskstest.Case{Name: "binary", Task: line(root), Setup: write("f", "a\x00b", 0o600), Refused: "NUL"},

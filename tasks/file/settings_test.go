@@ -22,7 +22,7 @@ func TestSettingsConform(t *testing.T) {
 		return file.Settings{Path: root + "/none", Settings: []file.Setting{{Key: "a", Absent: true}}}
 	}
 	taskstest.ConformInTurn(t,
-		taskstest.Case{Name: "absent", Task: grub, Refused: "absent, and not to be created"},
+		taskstest.Case{Name: "absent", Task: grub, Refused: "absent; create it first, or set Create"},
 		taskstest.Case{Name: "created", Task: func(root string) tasks.Task {
 			return file.Settings{Path: root + "/new", Create: true, Settings: []file.Setting{{Section: "a b", Key: "-x", Value: "y = z"}}}
 		}},
@@ -30,7 +30,7 @@ func TestSettingsConform(t *testing.T) {
 		taskstest.Case{Name: "in sync", Task: grub, InSync: true, Setup: write("it's grub", "# x\n GRUB_TIMEOUT = \"it's -1\"", 0o600)},
 		taskstest.Case{Name: "nothing to remove", Task: gone, InSync: true},
 		taskstest.Case{Name: "is a directory", Task: grub, Setup: write("it's grub/x", "", 0o600), Refused: "is a directory"},
-		taskstest.Case{Name: "goes on", Task: grub, Setup: write("it's grub", "GRUB_TIMEOUT=5 \\\n 6\n", 0o600), Refused: "goes on in the next"},
+		taskstest.Case{Name: "goes on", Task: grub, Setup: write("it's grub", "GRUB_TIMEOUT=5 \\\n 6\n", 0o600), Refused: "continues on the next line"},
 	)
 }
 

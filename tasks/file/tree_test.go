@@ -47,7 +47,7 @@ func TestTreeConforms(t *testing.T) {
 		}
 	}
 	taskstest.ConformInTurn(t,
-		taskstest.Case{Name: "no directory", Task: tree(false), Refused: "/d does not exist"},
+		taskstest.Case{Name: "not a directory", Task: tree(false), Refused: "/d does not exist"},
 		taskstest.Case{Name: "absent", Task: tree(false), Setup: parent},
 		taskstest.Case{Name: "absent, purged", Task: tree(true), Setup: parent},
 		taskstest.Case{Name: "empty", Task: tree(true), Setup: func(t testing.TB, root string) { mkdir(t, root+"/d/it's") }},
@@ -73,11 +73,11 @@ func TestTreeConforms(t *testing.T) {
 			write("d/x/other", "", 0o644)(t, root)
 			symlink("x", "d/it's")(t, root)
 		}},
-		taskstest.Case{Name: "leads elsewhere", Task: tree(false), Refused: "no directory", Setup: func(t testing.TB, root string) {
+		taskstest.Case{Name: "leads elsewhere", Task: tree(false), Refused: "not a directory", Setup: func(t testing.TB, root string) {
 			mkdir(t, root+"/d/it's")
 			symlink("/etc", "d/it's/it's a")(t, root)
 		}},
-		taskstest.Case{Name: "file instead of a directory", Task: tree(true), Setup: write("d/it's/empty", "", 0o644), Refused: "no directory"},
+		taskstest.Case{Name: "file instead of a directory", Task: tree(true), Setup: write("d/it's/empty", "", 0o644), Refused: "not a directory"},
 		taskstest.Case{Name: "directory instead of a file", Task: tree(true), Setup: write("d/it's/bin/x", "", 0o644), Refused: "is a directory"},
 		taskstest.Case{Name: "no entries", Setup: write("d/x", "", 0o644), Task: func(root string) tasks.Task {
 			return file.Tree{Path: root + "/d", Purge: true}
@@ -155,7 +155,7 @@ func TestPurgeStaysInTheTree(t *testing.T) {
 		}
 		symlink("../precious", "home/x")(t, h.Root)
 		for _, s := range c.Steps[:1] {
-			if r := h.Run(s.Do); r.Status == 0 || !strings.Contains(r.Stderr, "someone else works in") {
+			if r := h.Run(s.Do); r.Status == 0 || !strings.Contains(r.Stderr, "another process is modifying") {
 				t.Errorf("%s: status %d, said %q", s.Field, r.Status, r.Stderr)
 			}
 		}

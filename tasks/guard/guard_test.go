@@ -192,9 +192,9 @@ func TestGuardStandsOnce(t *testing.T) {
 
 func TestGuardValidates(t *testing.T) {
 	for want, g := range map[string]guard.Guard{
-		"lower-case":        {Name: "../x", Undo: "true"},
-		"nothing to do":     {Name: "x"},
-		"cannot stand for ": {Name: "x", Undo: "true", Within: -1},
+		"lower-case":    {Name: "../x", Undo: "true"},
+		"nothing to do": {Name: "x"},
+		"is negative":   {Name: "x", Undo: "true", Within: -1},
 	} {
 		if err := g.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v, want %q", g, err, want)

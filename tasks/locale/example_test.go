@@ -21,5 +21,5 @@ func ExampleGenerated() {
 func ExampleSystem() {
 	_, err := locale.System{Lang: "de_DE.UTF-8"}.Plan("lacking de_DE.UTF-8\n/etc/default/locale\nabsent\n")
 	fmt.Print(err)
-	// Output: locale de_DE.UTF-8 is not there; it must be generated first, or the package locales-all be installed
+	// Output: locale de_DE.UTF-8 is not available; generate it with locale.Generated, or install the package locales-all
 }

@@ -36,9 +36,9 @@ func TestSystemConforms(t *testing.T) {
 			debian: "LC_TIME=C.UTF-8\nLANG=\"de_DE.UTF-8\""})},
 		taskstest.Case{Name: "glibc 2.31", Task: system(System{Lang: "C.UTF-8"}), Commands: tools(), InSync: true,
 			Setup: taskstest.Files(map[string]string{archive: "C\nC.UTF-8\nPOSIX\n", debian: "LANG=C.UTF-8\n"})},
-		taskstest.Case{Name: "not generated", Task: german, Commands: tools(), Refused: "locale de_DE.UTF-8 is not there",
+		taskstest.Case{Name: "not generated", Task: german, Commands: tools(), Refused: "locale de_DE.UTF-8 is not available",
 			Setup: taskstest.Files(map[string]string{archive: "C\nC.utf8\n", debian: ""})},
-		taskstest.Case{Name: "not installed on RHEL", Task: german, Commands: tools(), Refused: "locale de_DE.UTF-8 is not there: install glibc-langpack-de first",
+		taskstest.Case{Name: "not installed on RHEL", Task: german, Commands: tools(), Refused: "locale de_DE.UTF-8 is not available: install glibc-langpack-de first",
 			Setup: taskstest.Files(map[string]string{archive: "C\nC.utf8\n", "/etc/os-release": "ID=\"rocky\"\nID_LIKE=\"rhel centos fedora\"\n"})},
 	)
 }

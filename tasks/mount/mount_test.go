@@ -107,11 +107,11 @@ func TestMountConforms(t *testing.T) {
 		taskstest.Case{Name: "other subvolume", Task: at("/mnt", subvolume), Commands: kernel(), Setup: machine(btrfs, disk+"/dev/vdb1 DIR btrfs subvol=/a\n")},
 		taskstest.Case{Name: "other subvolume, right line", Task: at("/mnt", subvolume), Commands: kernel(), Setup: machine(btrfs, disk+"/dev/vdb1 DIR btrfs subvol=/b\n")},
 		taskstest.Case{Name: "other layers", Task: at("/mnt", layers), Commands: kernel(), Setup: machine(overlay, disk+"overlay DIR overlay lowerdir=/b:/c\n")},
-		taskstest.Case{Name: "no device", Task: at("/mnt", Mount{Source: "/dev/vdc"}), Commands: kernel(), Setup: machine("", disk), Refused: "/dev/vdc, which is to be mounted, does not exist"},
-		taskstest.Case{Name: "no device for what is busy", Task: at("/mnt", Mount{Source: "/dev/vdc"}), Commands: kernel(), Setup: machine(live, disk), Refused: "/dev/vdc, which is to be mounted, does not exist"},
-		taskstest.Case{Name: "a file", Task: at("/mnt/x", scratch), Commands: kernel(), Setup: machine("", disk), Refused: "mnt/x is no directory"},
-		taskstest.Case{Name: "a link", Task: at("/link", scratch), Commands: kernel(), Setup: machine("", disk), Refused: "a symbolic link leads from"},
-		taskstest.Case{Name: "below a link", Task: at("/link/new", scratch), Commands: kernel(), Setup: machine("", disk), Refused: "/new: name that"},
+		taskstest.Case{Name: "no device", Task: at("/mnt", Mount{Source: "/dev/vdc"}), Commands: kernel(), Setup: machine("", disk), Refused: "mount source /dev/vdc does not exist"},
+		taskstest.Case{Name: "no device for what is busy", Task: at("/mnt", Mount{Source: "/dev/vdc"}), Commands: kernel(), Setup: machine(live, disk), Refused: "mount source /dev/vdc does not exist"},
+		taskstest.Case{Name: "a file", Task: at("/mnt/x", scratch), Commands: kernel(), Setup: machine("", disk), Refused: "mnt/x is not a directory"},
+		taskstest.Case{Name: "a link", Task: at("/link", scratch), Commands: kernel(), Setup: machine("", disk), Refused: "through a symbolic link"},
+		taskstest.Case{Name: "below a link", Task: at("/link/new", scratch), Commands: kernel(), Setup: machine("", disk), Refused: "/new through a symbolic link"},
 	)
 }
 

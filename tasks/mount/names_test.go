@@ -126,9 +126,9 @@ func TestRootIsNotUnmounted(t *testing.T) {
 	for got, want := range map[string]string{
 		"source /dev/vda1\nmount btrfs /dev/root rw,noatime rw,subvol=/@\n":                  "",
 		"source /dev/vda1\nmount btrfs /dev/root rw,relatime rw,subvol=/@\nreal /dev/vda1\n": "mount -o 'remount,",
-		"source /dev/vda1\nmount btrfs /dev/vda1 rw,noatime rw,subvol=/x\n":                  "only a boot can change that",
-		"source /dev/vda1\nmount btrfs /dev/root rw,noatime rw,subvol=/@\nreal /dev/vdb1\n":  "only a boot can change that",
-		"source /dev/vda1\nmount ext4 /dev/root rw,noatime rw\n":                             "only a boot can change that",
+		"source /dev/vda1\nmount btrfs /dev/vda1 rw,noatime rw,subvol=/x\n":                  "changing that needs a reboot",
+		"source /dev/vda1\nmount btrfs /dev/root rw,noatime rw,subvol=/@\nreal /dev/vdb1\n":  "changing that needs a reboot",
+		"source /dev/vda1\nmount ext4 /dev/root rw,noatime rw\n":                             "changing that needs a reboot",
 	} {
 		c, err := root.Plan(got + table)
 		is := string(c.Script())

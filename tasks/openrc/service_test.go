@@ -68,7 +68,7 @@ func TestActions(t *testing.T) {
 func TestStatusOfAScriptThatFails(t *testing.T) {
 	h := newHost(t, "dash")
 	const failing = "printf '#!/sbin/openrc-run\\nstart() { :; }\\nstop() { :; }\\nstatus() { return 1; }\\n' >/etc/init.d/failing && chmod 755 /etc/init.d/failing && "
-	if r := h.Run(failing + "rc-service failing start >&2 && " + sh.Subshell(Off("failing").Probe())); r.Status != 2 || !strings.Contains(r.Stderr, "OpenRC that it is started") {
+	if r := h.Run(failing + "rc-service failing start >&2 && " + sh.Subshell(Off("failing").Probe())); r.Status != 2 || !strings.Contains(r.Stderr, "OpenRC reports it as started") {
 		t.Errorf("%+v", r)
 	}
 	if r := h.Run("rc-service failing stop >&2 && " + sh.Subshell(Off("failing").Probe())); r.Stdout != "stopped\n" {
@@ -89,12 +89,12 @@ func TestPlans(t *testing.T) {
 
 func TestServiceValidate(t *testing.T) {
 	for want, s := range map[string]Service{
-		"not the name of a service":  {Name: "../x", Boot: Enabled},
-		`state is "yes"`:             {Name: "x", State: "yes"},
-		`boot is "yes"`:              {Name: "x", Boot: "yes"},
-		"not the name of a runlevel": {Name: "x", Boot: Enabled, Runlevel: "-a"},
-		"a runlevel needs Boot":      {Name: "x", State: Started, Runlevel: "boot"},
-		"nothing is wanted":          {Name: "x"},
+		"not a valid service name":  {Name: "../x", Boot: Enabled},
+		`state is "yes"`:            {Name: "x", State: "yes"},
+		`boot is "yes"`:             {Name: "x", Boot: "yes"},
+		"not a valid runlevel name": {Name: "x", Boot: Enabled, Runlevel: "-a"},
+		"a runlevel needs Boot":     {Name: "x", State: Started, Runlevel: "boot"},
+		"set State, Boot or both":   {Name: "x"},
 	} {
 		if err := s.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Validate of %+v is %v, want %q", s, err, want)

@@ -21,7 +21,7 @@ func ExampleAuthorizedKeys() {
 	// directory
 	// content
 	// <nil>
-	// user deploy: others may write to the home directory (mode 777), so that sshd trusts nothing in it: see StrictModes in sshd_config(5)
+	// user deploy: the home directory is writable by others (mode 777), so sshd ignores the keys in it: see StrictModes in sshd_config(5)
 }
 
 func ExampleKnownHost() {

@@ -168,7 +168,7 @@ func TestAskingConforms(t *testing.T) {
 		taskstest.Case{Name: "nobody asks", Task: task, Commands: standing},
 		taskstest.Case{Name: "somebody asks", Task: task, Setup: begun, InSync: true},
 		taskstest.Case{Name: "answered", Task: answered("standby"), Setup: begun, InSync: true},
-		taskstest.Case{Name: "nobody waits", Task: answered("standby"), Refused: "nobody has asked the service"},
+		taskstest.Case{Name: "nobody waits", Task: answered("standby"), Refused: "the service was not being polled"},
 	)
 	_, err := asking("/").Plan("no curl\n")
 	if hinter, ok := err.(tasks.Hinter); !ok || !strings.Contains(hinter.Hint(), "install curl") {

@@ -97,17 +97,17 @@ func TestBoth(t *testing.T) {
 		"a little of both":    {[]outage.Held{held("a", 0, interval(0, 2)), held("b", 0, interval(1.8, 5))}, ""},
 		"both": {
 			[]outage.Held{held("a", 0, interval(0, 2)), held("b", 0), held("c", 0, interval(1.5, 5))},
-			"a and c both had the address for 500 ms, from 12:00:01.500 to 12:00:02.000 UTC",
+			"a and c both held the VIP for 500 ms, from 12:00:01.500 to 12:00:02.000 UTC",
 		},
 		"both, later": {
 			[]outage.Held{held("a", 0, interval(0, 1), interval(5, 9)), held("b", 0, interval(2, 3), interval(6, 7))},
-			"a and b both had the address for 1000 ms, from 12:00:06.000 to 12:00:07.000 UTC",
+			"a and b both held the VIP for 1000 ms, from 12:00:06.000 to 12:00:07.000 UTC",
 		},
 		"by clocks that are apart":          {[]outage.Held{held("a", 0, interval(0, 2)), held("b", -2*time.Second, interval(0, 3))}, ""},
 		"by clocks that are a second apart": {[]outage.Held{held("a", time.Second, interval(0, 2)), held("b", 0, interval(0.3, 3))}, ""},
 		"both, by clocks that are apart": {
 			[]outage.Held{held("a", 0, interval(0, 5)), held("b", -2*time.Second, interval(0, 3))},
-			"a and b both had the address for 3000 ms, from 12:00:02.000 to 12:00:05.000 UTC",
+			"a and b both held the VIP for 3000 ms, from 12:00:02.000 to 12:00:05.000 UTC",
 		},
 	} {
 		err := outage.Both(c.hosts, outage.Tolerance)

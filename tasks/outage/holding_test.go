@@ -109,6 +109,6 @@ func TestHoldingConforms(t *testing.T) {
 		taskstest.Case{Name: "nobody watches", Task: task(false), Commands: standing},
 		taskstest.Case{Name: "nobody watches any more", Task: task(true), Commands: standing},
 		taskstest.Case{Name: "somebody watches", Task: task(true), Setup: watched, InSync: true},
-		taskstest.Case{Name: "killed", Task: task(false), Setup: killed, Refused: "has ended without"},
+		taskstest.Case{Name: "killed", Task: task(false), Setup: killed, Refused: "exited without rolling it back"},
 	)
 }

@@ -35,19 +35,19 @@ func TestValidate(t *testing.T) {
 		return a
 	}
 	for want, task := range map[string]interface{ Validate() error }{
-		"one of both":             asking(func(a *outage.Asking) { a.Request.Address = "a:1" }),
-		"begins with http":        asking(func(a *outage.Asking) { a.Request.URL = "ftp://a/" }),
-		"fields of their own":     asking(func(a *outage.Asking) { a.Request.URL = "http://a:b@c/" }),
-		"go together":             asking(func(a *outage.Asking) { a.Request.User = "" }),
-		"without a line feed":     asking(func(a *outage.Asking) { a.Request.Password = sh.NewSecret("a\nurl = b") }),
-		"is not HOST:PORT":        asking(func(a *outage.Asking) { a.Request = outage.Request{Address: "a:1/b"} }),
-		"only a page asks":        asking(func(a *outage.Asking) { a.Request = outage.Request{Address: "a:1", User: "b"} }),
-		"lower-case letters":      asking(func(a *outage.Asking) { a.Name = "A" }),
-		"cannot ask every 5ms":    asking(func(a *outage.Asking) { a.Every = 5 * time.Millisecond }),
-		"after \"it's\"":          outage.Answered{Asking: asking(func(*outage.Asking) {}), After: "it's"},
-		"cannot wait for -1s":     outage.Answered{Asking: asking(func(*outage.Asking) {}), After: "a", Within: -time.Second},
-		"there is no address":     outage.Holding{Name: "holding"},
-		"the guard cannot stand ": outage.Holding{Name: "holding", Address: address, Within: -1},
+		"exactly one of URL and Address":    asking(func(a *outage.Asking) { a.Request.Address = "a:1" }),
+		"want http":                         asking(func(a *outage.Asking) { a.Request.URL = "ftp://a/" }),
+		"do not put credentials in the URL": asking(func(a *outage.Asking) { a.Request.URL = "http://a:b@c/" }),
+		"requires a User":                   asking(func(a *outage.Asking) { a.Request.User = "" }),
+		"neither may contain a newline":     asking(func(a *outage.Asking) { a.Request.Password = sh.NewSecret("a\nurl = b") }),
+		"is not HOST:PORT":                  asking(func(a *outage.Asking) { a.Request = outage.Request{Address: "a:1/b"} }),
+		"User requires a URL":               asking(func(a *outage.Asking) { a.Request = outage.Request{Address: "a:1", User: "b"} }),
+		"lower-case letters":                asking(func(a *outage.Asking) { a.Name = "A" }),
+		"interval 5ms is too short":         asking(func(a *outage.Asking) { a.Every = 5 * time.Millisecond }),
+		"after \"it's\"":                    outage.Answered{Asking: asking(func(*outage.Asking) {}), After: "it's"},
+		"the timeout -1s is negative":       outage.Answered{Asking: asking(func(*outage.Asking) {}), After: "a", Within: -time.Second},
+		"there is no address":               outage.Holding{Name: "holding"},
+		"the guard's timeout ":              outage.Holding{Name: "holding", Address: address, Within: -1},
 	} {
 		if err := task.Validate(); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%+v: %v, want %q", task, err, want)

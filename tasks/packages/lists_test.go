@@ -35,7 +35,7 @@ func TestListsOfAnUnreachableSource(t *testing.T) {
 	bring(t, h, Lists{})
 	debiantest.Write(t, h, "etc/apt/sources.list.d/gone.list", "deb [trusted=yes] file:/gone ./\n")
 	c, r := h.Apply(Lists{})
-	if c.Empty() || r.Status != 0 || !strings.Contains(r.Stderr, "going on with the lists") {
+	if c.Empty() || r.Status != 0 || !strings.Contains(r.Stderr, "continuing with the existing package lists") {
 		t.Fatalf("%v %+v", c, r)
 	}
 	if left, err := h.Plan(Lists{}); err != nil || left.Empty() {

@@ -101,12 +101,12 @@ func TestUpgradedNeedsApt(t *testing.T) {
 
 func TestUpgradedValidate(t *testing.T) {
 	for want, task := range map[string]interface{ Validate() error }{
-		"a LockTimeout of -1ns is negative": Upgraded{LockTimeout: -1},
-		"a CacheAge of -1ns is negative":    Upgraded{CacheAge: -1},
-		"a CacheAge of -2ns is negative":    Lists{CacheAge: -2},
-		`"a b" cannot be a source package`:  Upgraded{Sources: []string{"haproxy", "a b"}},
-		`"-q" cannot be a source package`:   Upgraded{Sources: []string{"-q"}},
-		"Autoremove is about all packages":  Upgraded{Sources: []string{"haproxy"}, Autoremove: true},
+		"LockTimeout -1ns is negative":             Upgraded{LockTimeout: -1},
+		"CacheAge -1ns is negative":                Upgraded{CacheAge: -1},
+		"CacheAge -2ns is negative":                Lists{CacheAge: -2},
+		`"a b" is not a valid source package name`: Upgraded{Sources: []string{"haproxy", "a b"}},
+		`"-q" is not a valid source package name`:  Upgraded{Sources: []string{"-q"}},
+		"Autoremove affects all packages":          Upgraded{Sources: []string{"haproxy"}, Autoremove: true},
 	} {
 		if err := task.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Validate of %+v is %v", task, err)

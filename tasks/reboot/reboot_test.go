@@ -82,7 +82,7 @@ func TestRemedyDoesNotEndWell(t *testing.T) {
 	for name, c := range map[string]struct{ reboot, want string }{
 		"nothing happens":            {":", "the host did not go down within 1 s"},
 		"it is refused":              {"echo access denied >&2; exit 1", "access denied"},
-		"only the command is killed": {"( sleep 0.2; pkill -P $PPID sleep ) >/dev/null 2>&1 &", "has not gone down"},
+		"only the command is killed": {"( sleep 0.2; pkill -P $PPID sleep ) >/dev/null 2>&1 &", "did not go down"},
 	} {
 		for _, kind := range taskstest.Kinds() {
 			h := taskstest.NewHost(t, kind, map[string]string{"systemctl": c.reboot, "reboot": c.reboot})

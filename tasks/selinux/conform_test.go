@@ -19,7 +19,7 @@ func TestConform(t *testing.T) {
 		{Name: "label in the policy", Task: is(Label{Path: "/opt/toys", Type: "toys_t"})},
 		{Name: "new files", Task: is(Label{Path: "/opt/old", Type: "toys_t"}), Prepare: "restorecon -R /opt/old && mkdir /opt/old/new"},
 		{Name: "no label", Task: is(Label{Path: "/opt/old", Absent: true}), Prepare: "restorecon -R /opt/old"},
-		{Name: "a rule of its own", Task: is(Label{Path: "/opt/own", Type: "toys_t"}), Refused: "has the type var_t whatever its rule says"},
+		{Name: "a rule of its own", Task: is(Label{Path: "/opt/own", Type: "toys_t"}), Refused: "has the type var_t despite its rule"},
 		{Name: "port in the policy", Task: is(Port{Port: 8080, Type: "toys_port_t"})},
 		{Name: "port in a range", Task: is(Port{Port: 9005, Protocol: "udp", Type: "toys_port_t"}), Refused: "the ports 9000-9010 have the type other_port_t"},
 		{Name: "no port", Task: is(Port{Port: 8082, Absent: true})},

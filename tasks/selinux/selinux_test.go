@@ -33,15 +33,15 @@ func TestValidate(t *testing.T) {
 		tasks.Task
 		Validate() error
 	}{
-		"not the name of a boolean":         Boolean{Name: "a b"},
-		"not the name of a type":            Label{Path: "/srv"},
-		"is a pattern":                      Label{Path: "/srv(/.*)?", Type: "a_t"},
-		"is not absolute":                   Label{Path: "srv", Type: "a_t"},
-		"a label that is Absent":            Label{Path: "/srv", Type: "a_t", Absent: true},
-		"from 1 to 65535":                   Port{Type: "a_t"},
-		"not a protocol with ports":         Port{Port: 1, Protocol: "icmp", Type: "a_t"},
-		"\"a:b\" is not the name of a type": Port{Port: 1, Type: "a:b"},
-		"a port that is Absent":             Port{Port: 1, Type: "a_t", Absent: true},
+		"not a valid boolean name":         Boolean{Name: "a b"},
+		"not a valid type name":            Label{Path: "/srv"},
+		"is a pattern":                     Label{Path: "/srv(/.*)?", Type: "a_t"},
+		"is not absolute":                  Label{Path: "srv", Type: "a_t"},
+		"an absent label":                  Label{Path: "/srv", Type: "a_t", Absent: true},
+		"between 1 and 65535":              Port{Type: "a_t"},
+		"unknown protocol":                 Port{Port: 1, Protocol: "icmp", Type: "a_t"},
+		"\"a:b\" is not a valid type name": Port{Port: 1, Type: "a:b"},
+		"an absent port":                   Port{Port: 1, Type: "a_t", Absent: true},
 	} {
 		if err := task.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Validate of %+v is %v, want %q", task, err, want)

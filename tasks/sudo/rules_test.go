@@ -116,19 +116,19 @@ func TestSudoReadsWhatIsMeant(t *testing.T) {
 func TestRulesValidate(t *testing.T) {
 	ok := []Rule{{Who: "a", Commands: []string{"ALL"}}}
 	for want, r := range map[string]Rules{
-		`name "a.b"`:              {Name: "a.b", Rules: ok},
-		`name "a~"`:               {Name: "a~", Rules: ok},
-		`name ""`:                 {Rules: ok},
-		"want either rules":       {Name: "a"},
-		"either rules or Absent":  {Name: "a", Rules: ok, Absent: true},
-		"not one whole line":      {Name: "a", Lines: []string{"a\nb"}},
-		`"a \\" is not one whole`: {Name: "a", Lines: []string{`a \`}},
-		`"a b" is not a user`:     {Name: "a", Rules: []Rule{{Who: "a b", Commands: []string{"ALL"}}}},
-		`"OPS" is not a user`:     {Name: "a", Rules: []Rule{{Who: "OPS", Commands: []string{"ALL"}}}},
-		`as "b) ALL"`:             {Name: "a", Rules: []Rule{{Who: "a", As: "b) ALL", Commands: []string{"ALL"}}}},
-		"there are no commands":   {Name: "a", Rules: []Rule{{Who: "a"}}},
-		`"id" is not a full path`: {Name: "a", Rules: []Rule{{Who: "a", Commands: []string{"id"}}}},
-		"is not one line":         {Name: "a", Rules: []Rule{{Who: "a", Commands: []string{"/bin/a\nb"}}}},
+		`name "a.b"`:                    {Name: "a.b", Rules: ok},
+		`name "a~"`:                     {Name: "a~", Rules: ok},
+		`name ""`:                       {Rules: ok},
+		"set either Rules":              {Name: "a"},
+		"Lines, or Absent":              {Name: "a", Rules: ok, Absent: true},
+		"must be a single line without": {Name: "a", Lines: []string{"a\nb"}},
+		`"a \\" must be a single line`:  {Name: "a", Lines: []string{`a \`}},
+		`"a b" is not a user`:           {Name: "a", Rules: []Rule{{Who: "a b", Commands: []string{"ALL"}}}},
+		`"OPS" is not a user`:           {Name: "a", Rules: []Rule{{Who: "OPS", Commands: []string{"ALL"}}}},
+		`as "b) ALL"`:                   {Name: "a", Rules: []Rule{{Who: "a", As: "b) ALL", Commands: []string{"ALL"}}}},
+		"there are no commands":         {Name: "a", Rules: []Rule{{Who: "a"}}},
+		`"id" is not a full path`:       {Name: "a", Rules: []Rule{{Who: "a", Commands: []string{"id"}}}},
+		"must be a single line":         {Name: "a", Rules: []Rule{{Who: "a", Commands: []string{"/bin/a\nb"}}}},
 	} {
 		if err := r.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Validate of %+v is %v, want %q", r, err, want)

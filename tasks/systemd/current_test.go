@@ -108,10 +108,10 @@ func TestCurrentMustKnowWhen(t *testing.T) {
 
 func TestCurrentValidate(t *testing.T) {
 	for want, u := range map[string]Current{
-		"no files":        {Unit: "x"},
-		"is a template":   {Unit: "x@", Files: []string{"/a"}},
-		"not the name of": {Files: []string{"/a"}},
-		"relative":        {Unit: "x", Files: []string{"/a", "relative"}},
+		"no files":              {Unit: "x"},
+		"is a template":         {Unit: "x@", Files: []string{"/a"}},
+		"not a valid unit name": {Files: []string{"/a"}},
+		"relative":              {Unit: "x", Files: []string{"/a", "relative"}},
 	} {
 		if err := u.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Validate of %+v is %v, want %q", u, err, want)

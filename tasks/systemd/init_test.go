@@ -31,7 +31,7 @@ func asking() []tasks.Task {
 
 // That a host has no systemd is nothing that another task cures.
 func TestWithoutSystemd(t *testing.T) {
-	for run, want := range map[string]string{"openrc": "this host runs OpenRC, not systemd", "": "its first process is "} {
+	for run, want := range map[string]string{"openrc": "this host runs OpenRC, not systemd", "": "PID 1 is "} {
 		h := silent(t, run)
 		for _, task := range asking() {
 			_, err := h.Plan(task)
@@ -39,7 +39,7 @@ func TestWithoutSystemd(t *testing.T) {
 				t.Errorf("%s: error is %v, want a final one with %q", task, err, want)
 			}
 		}
-		if r := h.Run(Restart("x").Fits()); r.Status != 1 || !strings.Contains(r.Stderr, "systemd does not run on this host") {
+		if r := h.Run(Restart("x").Fits()); r.Status != 1 || !strings.Contains(r.Stderr, "systemd is not running on this host") {
 			t.Errorf("a restart fits: %d, %s", r.Status, r.Stderr)
 		}
 	}

@@ -116,10 +116,10 @@ func TestCannotLookIntoTheCluster(t *testing.T) {
 func TestUnknownUnit(t *testing.T) {
 	listed := shown("not-found", "inactive", "dead", "", "no") + "haproxy.service\nssh.service\ny@.service\n"
 	for name, want := range map[string]string{
-		"haproxi": "unit haproxi is not installed: is haproxy.service meant?",
-		"y@1":     "unit y@1 is not installed: is y@.service meant?",
+		"haproxi": "unit haproxi is not installed: did you mean haproxy.service?",
+		"y@1":     "unit y@1 is not installed: did you mean y@.service?",
 		"nginx":   "unit nginx is not installed",
-		"sshd":    "unit sshd is not installed: is ssh.service meant?",
+		"sshd":    "unit sshd is not installed: did you mean ssh.service?",
 	} {
 		_, err := Running(name).Plan(listed)
 		var unknown *UnknownError

@@ -26,7 +26,7 @@ is-enabled) case $2 in old.target) echo masked; exit 1 ;; runlevel3.target) echo
 		taskstest.Case{Name: "nonsense", Task: task, Setup: target("masked"), Commands: commands, MachineTools: true, Refused: `printed "masked"`},
 		taskstest.Case{Name: "not there", Task: to("none.target"), Setup: target("graphical.target"), Commands: commands, MachineTools: true, Refused: "none.target is not installed"},
 		taskstest.Case{Name: "masked", Task: to("old.target"), Setup: target("graphical.target"), Commands: commands, MachineTools: true, Refused: "old.target is masked"},
-		taskstest.Case{Name: "alias", Task: to("runlevel3.target"), Setup: target("graphical.target"), Commands: commands, MachineTools: true, Refused: "another name of a target"},
+		taskstest.Case{Name: "alias", Task: to("runlevel3.target"), Setup: target("graphical.target"), Commands: commands, MachineTools: true, Refused: "is an alias"},
 	)
 	for _, bad := range []DefaultTarget{"", "multi-user", "-f.target", ".target", "default.target"} {
 		if bad.Validate() == nil {

@@ -49,9 +49,9 @@ func TestBootOfEveryUnitFileState(t *testing.T) {
 		"disabled":        {"step", "ok"},
 		"static":          {"no [Install] section", "ok"},
 		"indirect":        {"only names other units", "ok"},
-		"alias":           {"another name", "ok"},
+		"alias":           {"is an alias", "ok"},
 		"generated":       {"generated from another file", "generated from another file"},
-		"transient":       {"made at run time", "ok"},
+		"transient":       {"is transient", "ok"},
 		"bad":             {"cannot read", "cannot read"},
 	} {
 		for boot, want := range map[Boot]string{Enabled: want.enable, Disabled: want.disable} {
@@ -131,7 +131,7 @@ func TestUnitConforms(t *testing.T) {
 		{Name: "unmasked and started", Setup: state("masked", "inactive", "dead", "masked", "no"), Task: is(Unit{Name: "x", Mask: Unmasked, Boot: Enabled, State: Started})},
 		{Name: "unmasked and off", Setup: state("masked", "inactive", "dead", "masked-runtime", "no"), Task: is(Unit{Name: "x", Mask: Unmasked, Boot: Disabled})},
 		{Name: "not installed", Setup: state("not-found", "inactive", "dead", "", "no"), Task: is(Running("x")), Refused: "is not installed"},
-		{Name: "misspelt", Setup: state("not-found", "inactive", "dead", "", "no"), Task: is(Running("haproxi")), Refused: "is haproxy.service meant?"},
+		{Name: "misspelt", Setup: state("not-found", "inactive", "dead", "", "no"), Task: is(Running("haproxi")), Refused: "did you mean haproxy.service?"},
 		{Name: "masked", Setup: state("masked", "inactive", "dead", "masked", "no"), Task: is(Running("x")), Refused: "is masked"},
 		{Name: "broken", Setup: state("bad-setting", "inactive", "dead", "enabled", "no"), Task: is(Running("x")), Refused: "cannot be loaded (bad-setting)"},
 	}
@@ -160,17 +160,17 @@ func TestFailedStartShowsTheJournal(t *testing.T) {
 
 func TestUnitValidate(t *testing.T) {
 	for want, u := range map[string]Unit{
-		"not the name of a unit":      {Name: "", Boot: Enabled},
-		`"-x" is not the name`:        {Name: "-x", Boot: Enabled},
-		`"a*" is not the name`:        {Name: "a*", Boot: Enabled},
-		`mask is "yes"`:               {Name: "x", Mask: "yes"},
-		`boot is "yes"`:               {Name: "x", Boot: "yes"},
-		`state is "restarted"`:        {Name: "x", State: "restarted"},
-		"neither started nor enabled": {Name: "x", Mask: Masked, State: Started},
-		"nothing is wanted":           {Name: "x"},
-		"is a template":               {Name: "x@", State: Started},
-		"x@.service is a template":    {Name: "x@.service", State: Started},
-		`agent "haproxy" is not of`:   {Name: "x", State: Started, Agent: "haproxy"},
+		"not a valid unit name":         {Name: "", Boot: Enabled},
+		`"-x" is not a valid unit name`: {Name: "-x", Boot: Enabled},
+		`"a*" is not a valid unit name`: {Name: "a*", Boot: Enabled},
+		`mask is "yes"`:                 {Name: "x", Mask: "yes"},
+		`boot is "yes"`:                 {Name: "x", Boot: "yes"},
+		`state is "restarted"`:          {Name: "x", State: "restarted"},
+		"cannot be started, enabled":    {Name: "x", Mask: Masked, State: Started},
+		"set at least one of State":     {Name: "x"},
+		"is a template":                 {Name: "x@", State: Started},
+		"x@.service is a template":      {Name: "x@.service", State: Started},
+		`agent "haproxy" is not of`:     {Name: "x", State: Started, Agent: "haproxy"},
 	} {
 		if err := u.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Validate of %+v is %v, want %q", u, err, want)

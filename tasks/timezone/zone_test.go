@@ -61,7 +61,7 @@ func TestZoneConforms(t *testing.T) {
 		taskstest.Case{Name: "relative", Task: berlin, InSync: true, Setup: machine(".."+database+"Europe/Berlin", "")},
 		taskstest.Case{Name: "unknown zone", Task: zone("Europe/Berlln"), Setup: machine(utc, ""), Refused: "Europe/Berlln is not in /usr/share/zoneinfo"},
 		taskstest.Case{Name: "a region", Task: zone("Europe"), Setup: machine(utc, ""), Refused: "Europe is not in"},
-		taskstest.Case{Name: "directory", Task: berlin, Setup: directory, Refused: "a directory, which no link replaces"},
+		taskstest.Case{Name: "directory", Task: berlin, Setup: directory, Refused: "a directory, which cannot be replaced with a link"},
 		taskstest.Case{Name: "no database", Task: berlin, Refused: "directory", Setup: nil},
 		taskstest.Case{Name: "no tzdata", Task: berlin, Refused: "install the package tzdata first",
 			Setup: func(t testing.TB, root string) { must(t, os.Mkdir(root+"/etc", 0o755)) }},

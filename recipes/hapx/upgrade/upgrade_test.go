@@ -123,8 +123,8 @@ func TestRefusals(t *testing.T) {
 		`group "hapx"`:                             {inventory: "ungrouped: {hosts: {busybox: {}}}"},
 		"only where there is another":              {inventory: one},
 		"outage: -1s is negative":                  {upgrade: hapx.Upgrade{Outage: -time.Second}},
-		"a CacheAge of -1h0m0s is negative":        {upgrade: hapx.Upgrade{Lists: -time.Hour}},
-		`"a b" cannot be a source package`:         {upgrade: hapx.Upgrade{Sources: []string{"a b"}}},
+		"CacheAge -1h0m0s is negative":             {upgrade: hapx.Upgrade{Lists: -time.Hour}},
+		`"a b" is not a valid source package name`: {upgrade: hapx.Upgrade{Sources: []string{"a b"}}},
 		`upgrade: from: there is no host "client"`: {upgrade: hapx.Upgrade{From: "client"}},
 		"from: hapx-node01 is a node itself":       {upgrade: hapx.Upgrade{From: "hapx-node01"}},
 	} {

@@ -66,7 +66,7 @@ func rounds() []round {
 			{"read-only disk", "ACTIVE", "mount -t tmpfs -o ro none /var/tmp", "umount /var/tmp", "ACTIVE: machines: room on the file systems: /var/tmp cannot be written to"},
 		}},
 		{"haproxy and the address", []fault{
-			{"haproxy hangs", "ACTIVE", "pkill -STOP -x haproxy", "pkill -CONT -x haproxy", "busybox: service: expect that http://192.168.4.20:32700/ answers 200 to admin: it is not so"},
+			{"haproxy hangs", "ACTIVE", "pkill -STOP -x haproxy", "pkill -CONT -x haproxy", "busybox: service: expect that http://192.168.4.20:32700/ answers 200 to admin: condition not met"},
 			{"second haproxy", "PASSIVE", "systemctl start haproxy", "systemctl stop haproxy", "PASSIVE: machines: haproxy is where the address is: haproxy runs here, and 192.168.4.20 is not here"},
 			{"address on another interface", "ACTIVE", "ip addr add 192.168.4.20/32 dev lo", "ip addr del 192.168.4.20/32 dev lo",
 				"ACTIVE has 192.168.4.20/32 on lo and 192.168.4.20/27 on enp0s3.41, want 192.168.4.20/27 on enp0s3.41 and nowhere else"},
@@ -89,7 +89,7 @@ func rounds() []round {
 		{"stopped", []fault{
 			{"resource stopped", "ACTIVE", "crm resource stop haproxy-resource" + settle, "crm resource start haproxy-resource" + settle, "haproxy-resource does not run: it was told to be stopped"},
 			{"all resources stopped", "ACTIVE", "crm_attribute --name stop-all-resources --update true" + settle, "crm_attribute --name stop-all-resources --delete" + settle,
-				"stop-all-resources is on|nobody holds 192.168.4.20|virtual-ip-resource does not run|expect that port 6443 of 192.168.4.20 is open: it is not so"},
+				"stop-all-resources is on|nobody holds 192.168.4.20|virtual-ip-resource does not run|expect that port 6443 of 192.168.4.20 is open: condition not met"},
 		}},
 		{"moved", []fault{
 			{"resource moved", "ACTIVE", "crm resource move virtual-ip-resource PASSIVE" + settle, "crm resource clear virtual-ip-resource", "keeps virtual-ip-resource on PASSIVE"},
