@@ -48,7 +48,7 @@ func TestFaults(t *testing.T) {
 		"0.0.0.0/0 would lead everything":           route(func(r *busybox.Route) { r.To = netip.MustParsePrefix("0.0.0.0/0") }),
 		"192.168.4.1/27 is not a network":           route(func(r *busybox.Route) { r.To = netip.MustParsePrefix("192.168.4.1/27") }),
 		"gateway fd00::1 is not of the same family": route(func(r *busybox.Route) { r.Via = address("fd00::1") }),
-		`"a b" cannot be the name of an interface`:  route(func(r *busybox.Route) { r.Dev = "a b" }),
+		`"a b" is not a valid interface name`:  route(func(r *busybox.Route) { r.Dev = "a b" }),
 		"routes: two lead to 192.168.4.0/27":        with(func(p *busybox.Parameters) { p.Routes = append(p.Routes, p.Routes[0]) }),
 	} {
 		_, err := recipes.Build(recipestest.Inventory(t, documents), recipestest.Secrets(), busybox.Recipe{Parameters: p})

@@ -109,7 +109,7 @@ func TestRefusals(t *testing.T) {
 		"ssh_ca: open /nowhere/ca.pub":                       {hapx.Recipe{SSHCA: "/nowhere/ca.pub"}, two},
 		"ssh_ca: /dev/null is empty":                         {hapx.Recipe{SSHCA: "/dev/null"}, two},
 		`the authority begins with "ssh-dss"`:                {hapx.Recipe{SSHCA: "ssh-dss AAAA"}, two},
-		`"node_1" cannot be the name of a host`:              {hosts: []inventory.Host{two[0], node("node_1", "192.168.4.23/27")}},
+		`"node_1" is not a valid host name`:              {hosts: []inventory.Host{two[0], node("node_1", "192.168.4.23/27")}},
 	} {
 		if _, err := build(t, c.recipe, c.hosts...); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)

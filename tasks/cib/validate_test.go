@@ -30,7 +30,7 @@ func TestValidate(t *testing.T) {
 		`"haproxy" is not an agent`:     func(c *cib.Configuration) { c.Primitives[1].Agent = "haproxy" },
 		`"ocf:haproxy" is not an agent`: func(c *cib.Configuration) { c.Primitives[1].Agent = "ocf:haproxy" },
 		`there is no primitive "web"`:   func(c *cib.Configuration) { c.Colocations[0].With = "web" },
-		"names haproxy-resource twice":  func(c *cib.Configuration) { c.Orders[0].First = c.Orders[0].Then },
+		"refers to haproxy-resource twice":  func(c *cib.Configuration) { c.Orders[0].First = c.Orders[0].Then },
 		`score "much"`:                  func(c *cib.Configuration) { c.Colocations[0].Score = "much" },
 		`unknown kind "inf"`:            func(c *cib.Configuration) { c.Orders[0].Kind = "inf" },
 		`"" is not an operation`:        func(c *cib.Configuration) { c.Primitives[0].Operations[0].Name = "" },
