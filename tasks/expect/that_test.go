@@ -59,5 +59,5 @@ func TestThatKnowsTheSecretsOfItsCondition(t *testing.T) {
 func ExampleThat() {
 	_, err := taskstest.Apply(expect.That{Condition: condition.Path{Path: "/no/such/file"}})
 	fmt.Println(err)
-	// Output: expect that /no/such/file exists: it is not so: it is absent
+	// Output: expect that /no/such/file exists: condition not met: it is absent
 }

@@ -60,7 +60,7 @@ func TestAttributesStayBelow(t *testing.T) {
 		}
 		mounted := *h
 		mounted.Shell.Argv = append([]string{"unshare", "-m"}, h.Shell.Argv...)
-		if r := mounted.Run(`mount --bind "$ROOT/precious" "$ROOT/d/e" || exit 99` + "\n" + c.Steps[1].Do); r.Status != 1 || !strings.Contains(r.Stderr, "is mounted, and stays") {
+		if r := mounted.Run(`mount --bind "$ROOT/precious" "$ROOT/d/e" || exit 99` + "\n" + c.Steps[1].Do); r.Status != 1 || !strings.Contains(r.Stderr, "is mounted; unmount it first") {
 			t.Errorf("status %d, said %q", r.Status, r.Stderr)
 		}
 		precious(t, h)

@@ -206,7 +206,7 @@ func TestEntries(t *testing.T) {
 		t.Error("a directory that is missing has entries")
 	}
 	write("large", strings.Repeat("x", 1<<20+1), 0o644)(t, dir)
-	if _, err := file.Entries(os.DirFS(dir)); err == nil || !strings.Contains(err.Error(), "large has 1048577 bytes") || !strings.Contains(err.Error(), "file.Upload") {
+	if _, err := file.Entries(os.DirFS(dir)); err == nil || !strings.Contains(err.Error(), "large is 1048577 bytes") || !strings.Contains(err.Error(), "file.Upload") {
 		t.Errorf("large: %v", err)
 	}
 }

@@ -86,7 +86,7 @@ func TestGuardedConforms(t *testing.T) {
 		taskstest.Case{Name: "here", Task: task("exit 0")},
 		taskstest.Case{Name: "elsewhere", Task: task("exit 1"), InSync: true},
 		taskstest.Case{Name: "stands", Task: task("exit 1"), Setup: stands, InSync: true},
-		taskstest.Case{Name: "left", Task: task(""), Setup: left, Refused: "has ended without\nno reply"},
+		taskstest.Case{Name: "left", Task: task(""), Setup: left, Refused: "exited without rolling it back\nno reply"},
 	)
 	for _, kind := range taskstest.Kinds() {
 		h := taskstest.NewHost(t, kind, nil)

@@ -67,13 +67,13 @@ func TestTimerAbsent(t *testing.T) {
 
 func TestTimerValidate(t *testing.T) {
 	for want, timer := range map[string]Timer{
-		"not a full unit name":           {Name: "a b", OnBoot: 1},
-		"would never run":                {Name: "a", Command: "/bin/true", Every: time.Hour},
-		`"a@.timer" is a template`:       {Name: "a@", OnBoot: 1},
-		"must be a single line":          {Name: "a", Command: "/bin/true\nUser=root", OnBoot: 1},
-		`"daily\nfoo" must be a single`:  {Name: "a", OnCalendar: []string{"daily\nfoo"}},
-		"cannot be negative":             {Name: "a", OnBoot: -1},
-		"timer a: a user without a comm": {Name: "a", OnBoot: 1, User: "nobody"},
+		"not a full unit name":                     {Name: "a b", OnBoot: 1},
+		"would never run":                          {Name: "a", Command: "/bin/true", Every: time.Hour},
+		`"a@.timer" is a template`:                 {Name: "a@", OnBoot: 1},
+		"must be a single line":                    {Name: "a", Command: "/bin/true\nUser=root", OnBoot: 1},
+		`"daily\nfoo" must be a single`:            {Name: "a", OnCalendar: []string{"daily\nfoo"}},
+		"cannot be negative":                       {Name: "a", OnBoot: -1},
+		"timer a: setting User requires a Command": {Name: "a", OnBoot: 1, User: "nobody"},
 	} {
 		if _, err := timer.Tasks(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Tasks of %+v: %v, want %q", timer, err, want)

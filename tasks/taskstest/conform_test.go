@@ -83,7 +83,7 @@ func TestConformFindsFaults(t *testing.T) {
 		{"preview writes", "check changed the host", toy{probe: good, do: create, preview: `touch "$ROOT/x"`}},
 		{"remedy fails", "no space", toy{probe: good, do: "echo no space >&2; false"}},
 		{"remedy does nothing", "after apply toy is", toy{probe: good, do: ":"}},
-		{"no remedy", "no remedy", toy{probe: good}},
+		{"no apply script", "no apply script", toy{probe: good}},
 		{"secret in the probe", "secret 0", toy{probe: good + "; echo hunter2", do: create, secret: sh.NewSecret("hunter2")}},
 		{"secret as an argument", "secret 0 of toy is an argument", toy{probe: good, do: create + "; basename /'hunter2'", secret: sh.NewSecret("hunter2")}},
 		{"impure", "not pure", toy{probe: good, plan: func(string) (tasks.Change, error) {
