@@ -11,18 +11,17 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// largest is the largest script, in bytes, that is read.
+// largest is the size limit for a script, in bytes.
 const largest = 1 << 20
 
-// Local reads a script from a file of the machine that hrun runs on. A path
-// that is not absolute begins at the working directory.
+// Local reads a script from a file on the control node. Relative paths are
+// resolved against the working directory.
 //
-// A script without "#!", or for one of the shells sh, dash and ash, becomes a
-// part of the task as it is, where $0 is not its name. Any other is fed to the
-// interpreter of its first line, which reads /dev/stdin: so [Command.Input] is
-// not for it. No file is left on the host.
+// A script without "#!", or for sh, dash or ash, is embedded unchanged, so $0
+// is not its name. Any other script is piped to its interpreter through
+// /dev/stdin, so it cannot use [Command.Input]. No file is left on the host.
 //
-// The error is of type [*io/fs.PathError] where the file cannot be read.
+// It returns an [*io/fs.PathError] if the file cannot be read.
 func Local(file string) (sh.Script, error) {
 	f, err := os.Open(file)
 	if err != nil {
@@ -34,9 +33,9 @@ func Local(file string) (sh.Script, error) {
 	case err != nil:
 		return "", err
 	case len(body) > largest:
-		return "", fmt.Errorf("%s has more than 1 MiB, which is the limit of a script", file)
+		return "", fmt.Errorf("%s exceeds the 1 MiB limit for a script", file)
 	case !utf8.Valid(body) || strings.ContainsRune(string(body), 0):
-		return "", fmt.Errorf("%s is not a script: it is no text", file)
+		return "", fmt.Errorf("%s is not a script: it contains binary data", file)
 	}
 	first, _, _ := strings.Cut(string(body), "\n")
 	line, interpreted := strings.CutPrefix(first, "#!")
@@ -45,7 +44,7 @@ func Local(file string) (sh.Script, error) {
 	case !interpreted:
 		return sh.Script(body), nil
 	case len(words) == 0 || !path.IsAbs(words[0]):
-		return "", fmt.Errorf("%s begins with %q, which names no interpreter", file, first)
+		return "", fmt.Errorf("%s begins with %q, want an absolute interpreter path", file, first)
 	}
 	switch path.Base(words[len(words)-1]) {
 	case "sh", "dash", "ash":

@@ -13,21 +13,20 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// dotFile is a text file in ~/.ssh. What a user has in the home directory can
-// be a link to anything, at any time: so the scripts run as that user, who can
-// lead them only where the user may go anyway.
+// dotFile is a text file in ~/.ssh. The user can replace anything there with a
+// link at any time, so the scripts run with that user's privileges.
 type dotFile struct {
 	user string
 	name string // of the file in .ssh
 	sshd bool   // sshd reads it, and is strict about the home directory
-	home string // empty means what the host says
+	home string // empty means the user's home on the host
 }
 
 var userForm = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.-]{0,31}$`)
 
 func (d dotFile) validate() error {
 	if !userForm.MatchString(d.user) {
-		return fmt.Errorf("%q is not the name of a user", d.user)
+		return fmt.Errorf("%q is not a valid user name", d.user)
 	}
 	return nil
 }
@@ -35,16 +34,16 @@ func (d dotFile) validate() error {
 // editable is the largest file, in bytes, that is read.
 const editable = 1 << 20
 
-// as returns the script run as the user, with the home directory in $h, .ssh in
-// $d and the file in $p. The script goes over standard input, which has no
-// limit; it is one compound command, so that it is read as a whole before
-// anything in it is run. Nothing of the caller's environment matters to it.
+// as wraps script to run as the user, with the home directory in $h, .ssh in $d
+// and the file in $p. The script is passed on standard input, which has no size
+// limit, as one compound command, so that it is read completely before it runs.
+// It does not depend on the caller's environment.
 //
-// setpriv(1) of util-linux changes the ids and does no more. That of busybox, a
-// link to it, cannot; but there su(1) does no more either.
+// util-linux setpriv(1) only changes the IDs. busybox setpriv, recognizable as
+// a link, cannot, but busybox su(1) is just as minimal.
 func (d dotFile) as(script sh.Script) sh.Script {
 	if d.validate() != nil {
-		return "exit 1" // the name is not fit to be a part of a script
+		return "exit 1" // the name is unsafe to embed in a script
 	}
 	home := sh.Script("~" + d.user) // a shell asks getpwnam(3), as getent does
 	if d.home != "" {
@@ -69,9 +68,9 @@ fi
 ` + sh.Feed([]byte(inner), "as")
 }
 
-// probe prints the second file, the mode of the home directory, what .ssh is, and
-// what the file is, with its text; or "no user". What there usually is costs one
-// stat(1), and more only if the shell does not know -O, which is not in POSIX.
+// probe prints the second file, the home directory's mode, and the state of
+// .ssh and the file, or "no user". The common case costs one stat(1) if the
+// shell has the non-POSIX -O test.
 func (d dotFile) probe() sh.Script {
 	size := sh.Script(strconv.Itoa(editable))
 	return d.as(printSecond("${p}2") + `own() { [ -O "$1" ] 2>/dev/null || [ "$(stat -L -c %u "$1")" = "$(id -u)" ]; }
@@ -106,19 +105,19 @@ else
 fi`)
 }
 
-// UnknownUserError says that the host has no such user. An earlier task may be
-// about to make it.
+// UnknownUserError reports that the user does not exist. An earlier task may
+// still create it.
 type UnknownUserError struct{ User string }
 
 func (e *UnknownUserError) Error() string { return "there is no user " + e.User }
 
-// UnsafeError says that something in the home directory is not as it would
-// have to be, and is not for this task to change.
+// UnsafeError reports a problem in the home directory that the task will not
+// fix itself.
 type UnsafeError struct{ User, What string }
 
 func (e *UnsafeError) Error() string { return fmt.Sprintf("user %s: %s", e.User, e.What) }
 
-// seen is what the probe has printed.
+// seen is the parsed probe output.
 type seen struct {
 	second    string // the text of the second file
 	directory string // its mode; empty if absent
@@ -146,29 +145,29 @@ func (d dotFile) parse(got string) (s seen, err error) {
 	case !ok || err != nil:
 		return s, fmt.Errorf("probe of the home of %s printed %q", d.user, home)
 	case d.sshd && bits&0o022 != 0:
-		return s, unsafe("others may write to the home directory (mode %s), so that sshd trusts nothing in it: see StrictModes in sshd_config(5)", mode)
+		return s, unsafe("the home directory is writable by others (mode %s), so sshd ignores the keys in it: see StrictModes in sshd_config(5)", mode)
 	}
 	if what, ok := strings.CutPrefix(directory, "directory other "); ok {
-		return s, unsafe("~/.ssh is a %s, want a directory of the user's own", what)
+		return s, unsafe("~/.ssh is a %s, want a directory owned by the user", what)
 	}
 	switch word, mode, _ := strings.Cut(strings.TrimPrefix(directory, "directory "), " "); word {
 	case "absent":
 		return s, nil
 	case "link":
-		return s, unsafe("~/.ssh is a link, and is not followed")
+		return s, unsafe("~/.ssh is a link; refusing to follow it")
 	case "own":
 		s.directory = mode
 	default:
 		return s, fmt.Errorf("probe of the home of %s printed %q", d.user, directory)
 	}
 	if what, ok := strings.CutPrefix(head, "file other "); ok {
-		return s, unsafe("~/.ssh/%s is a %s, want a file of the user's own", d.name, what)
+		return s, unsafe("~/.ssh/%s is a %s, want a file owned by the user", d.name, what)
 	}
 	switch word, mode, _ := strings.Cut(strings.TrimPrefix(head, "file "), " "); word {
 	case "absent":
 		return s, nil
 	case "link":
-		return s, unsafe("~/.ssh/%s is a link, and is not followed", d.name)
+		return s, unsafe("~/.ssh/%s is a link; refusing to follow it", d.name)
 	case "own":
 		s.mode = mode
 	default:
@@ -181,11 +180,11 @@ func (d dotFile) parse(got string) (s seen, err error) {
 	return s, unsafe("~/.ssh/%s is larger than 1 MiB", d.name)
 }
 
-var errNotText = errors.New("the file holds NUL bytes")
+var errNotText = errors.New("the file contains NUL bytes")
 
-// plan compares modes and texts with what they should be. The directory is for
-// nobody but the user, and so is the file. Without a home directory there is
-// no text, which may be what is wanted.
+// plan compares modes and content. The directory and file must be private to
+// the user. A missing home directory counts as an empty file, which may be
+// correct.
 func (d dotFile) plan(got string, rewrite, second func(string) string) (c tasks.Change, err error) {
 	if head, _, _ := strings.Cut(got, "\n"); (head == "no user" || head == "home missing") && rewrite("") == "" {
 		return tasks.Change{Tentative: "user " + d.user + " has no home directory yet"}, nil
@@ -226,23 +225,21 @@ func (d dotFile) planFile(now seen, text string) (c tasks.Change) {
 	return c
 }
 
-// write returns the script that puts a text in place of the file's in one
-// rename.
+// write returns a script that replaces the file atomically.
 func write(text string) sh.Script {
 	return `umask 077
 cd "$d" && t=$(mktemp ./.hrun.XXXXXX) || exit
 trap 'rm -f "$t"' EXIT
 ` + sh.Lines(
 		sh.Feed([]byte(text), `cat >"$t"`),
-		`case $(sha256sum <"$t") in `+sh.Script(fmt.Sprintf("%x", sha256.Sum256([]byte(text))))+`*) ;; *) echo 'written in part only' >&2; exit 1 ;; esac`,
+		`case $(sha256sum <"$t") in `+sh.Script(fmt.Sprintf("%x", sha256.Sum256([]byte(text))))+`*) ;; *) echo 'incomplete write' >&2; exit 1 ;; esac`,
 		`sync "$t"`,
 		`mv -fT "$t" "$p"`,
 		`sync .`,
 	)
 }
 
-// sample is of a user with a home directory and nothing in it, and then of one
-// with that text.
+// sample simulates an empty home directory, and then a file with this text.
 func (d dotFile) sample(text string) (before, after string) {
 	before = "home 755\ndirectory absent\n"
 	if text == "" {
