@@ -30,19 +30,18 @@ func armoured(key string) string {
 
 func isArmoured(key string) bool { return strings.HasPrefix(strings.TrimSpace(key), keyBegin) }
 
-// checkKey reports what is not a public key: an armoured one that is not whole,
-// or bytes that do not begin with a packet of a public key, whose tag is 6 (RFC
-// 9580 section 4.2). An empty key is none.
+// checkKey rejects incomplete armour, and binary data that does not start with
+// a public key packet (tag 6, RFC 9580 section 4.2). An empty key is allowed.
 func checkKey(key string) error {
 	switch {
 	case key == "", key[0] == 0x98, key[0] == 0x99, key[0] == 0x9a, key[0] == 0xc6:
 		return nil
 	case strings.Contains(key, "PRIVATE KEY"):
-		return errors.New("apt: the Key is a private one")
+		return errors.New("apt: Key is a private key; use the public key")
 	case !isArmoured(key):
-		return errors.New("apt: the Key is not an OpenPGP public key: want one in ASCII armour or binary")
+		return errors.New("apt: Key is not an OpenPGP public key, either ASCII-armoured or binary")
 	case !strings.HasSuffix(strings.TrimSpace(key), keyEnd) || strings.Count(key, keyEnd) != 1:
-		return errors.New("apt: the Key is not one whole block of ASCII armour")
+		return errors.New("apt: Key must be a single complete ASCII-armoured block")
 	}
 	return nil
 }

@@ -12,23 +12,22 @@ import (
 
 // Entry is a file, directory or link of a [Tree].
 type Entry struct {
-	Name string // relative to the tree, with "/" between its elements, without "." and ".."
+	Name string // slash-separated path relative to the tree, without "." or ".."
 
-	// Mode has the bit fs.ModeDir for a directory, fs.ModeSymlink for a link,
-	// and neither for a file. Permissions 0 mean 0755 for a directory and 0644
-	// for a file; a link has none.
+	// Mode includes fs.ModeDir for a directory, fs.ModeSymlink for a link, and
+	// neither for a file. Zero permissions mean 0755 for a directory and 0644
+	// for a file; links have none.
 	Mode fs.FileMode
 
-	Body   string // of a file, at most 1 MiB
-	Target string // of a link
+	Body   string // file content, at most 1 MiB
+	Target string // link target
 }
 
-// Entries returns all that is in a file system, such as an [embed.FS], a part
-// of it by [io/fs.Sub], or an [os.DirFS] for a local directory. Of a file's
-// permissions only the owner's right to execute it is taken, and makes the mode
-// 0755: the rest depends on who has unpacked the files, and with what umask.
-// It is an error if a file has more than 1 MiB, or is neither file, directory
-// nor link.
+// Entries returns the contents of a file system, such as an [embed.FS], an
+// [io/fs.Sub] of one, or an [os.DirFS]. Files that their owner can execute get
+// mode 0755. Other permission bits are ignored, because they depend on the
+// local user and umask. It returns an error for files over 1 MiB, and for
+// anything that is not a file, directory or link.
 func Entries(fsys fs.FS) ([]Entry, error) {
 	var entries []Entry
 	err := fs.WalkDir(fsys, ".", func(name string, d fs.DirEntry, err error) error {
@@ -59,7 +58,7 @@ func Entries(fsys fs.FS) ([]Entry, error) {
 			}
 		case fs.ModeDir:
 		default:
-			return fmt.Errorf("%s is neither a file nor a directory nor a link", name)
+			return fmt.Errorf("%s is not a file, directory or link", name)
 		}
 		entries = append(entries, e)
 		return nil
@@ -68,25 +67,25 @@ func Entries(fsys fs.FS) ([]Entry, error) {
 }
 
 func (e Entry) tooLarge(size int64) error {
-	return fmt.Errorf("%s has %d bytes, more than the 1 MiB of an entry: leave it out, and use file.Local and file.Upload for it", e.Name, size)
+	return fmt.Errorf("%s is %d bytes, over the 1 MiB limit for an entry: copy it with file.Local and file.Upload instead", e.Name, size)
 }
 
-// check reports an entry that no tree can have.
+// check validates the entry.
 func (e Entry) check() error {
 	kind, mode := e.Mode.Type(), e.Mode&^fs.ModeType
 	switch {
 	case !fs.ValidPath(e.Name) || e.Name == "." || strings.ContainsAny(e.Name, "\x00\n"):
-		return fmt.Errorf("name %q is not that of something in a tree", e.Name)
+		return fmt.Errorf("entry name %q is not a clean relative path", e.Name)
 	case len(e.Body) > inline:
 		return e.tooLarge(int64(len(e.Body)))
 	case kind != 0 && e.Body != "", kind != fs.ModeSymlink && e.Target != "":
-		return fmt.Errorf("%s is a %s with the body of a file or the target of a link", e.Name, e.kind())
+		return fmt.Errorf("%s is a %s; only a file can have a Body, and only a link a Target", e.Name, e.kind())
 	case kind == fs.ModeSymlink:
 		return Link{Path: "/" + e.Name, Target: e.Target}.Validate()
 	case kind == fs.ModeDir || kind == 0:
 		return checkMode(mode)
 	}
-	return fmt.Errorf("%s is neither a file nor a directory nor a link: %v", e.Name, e.Mode)
+	return fmt.Errorf("%s is not a file, directory or link: %v", e.Name, e.Mode)
 }
 
 func (e Entry) kind() string {
@@ -107,15 +106,15 @@ func (e Entry) permissions() fs.FileMode {
 	return cmp.Or(e.Mode&^fs.ModeType, 0o644)
 }
 
-// complete returns the entries with the directories that they lie in, each
-// directory before what is in it, or what is wrong with them.
+// complete validates the entries, adds missing parent directories, and sorts
+// parents before their contents.
 func complete(entries []Entry) ([]Entry, error) {
 	var errs []error
 	kinds := map[string]string{}
 	all := slices.Clone(entries)
 	for _, e := range entries {
 		if kinds[e.Name] != "" {
-			errs = append(errs, fmt.Errorf("%s is given twice", e.Name))
+			errs = append(errs, fmt.Errorf("%s is listed twice", e.Name))
 		}
 		kinds[e.Name] = e.kind()
 		errs = append(errs, e.check())
@@ -132,7 +131,7 @@ func complete(entries []Entry) ([]Entry, error) {
 				kinds[dir] = "directory"
 				all = append(all, Entry{Name: dir, Mode: fs.ModeDir})
 			default:
-				return nil, fmt.Errorf("%s lies in %s, which is a %s", e.Name, dir, kinds[dir])
+				return nil, fmt.Errorf("%s is inside %s, which is a %s", e.Name, dir, kinds[dir])
 			}
 		}
 	}

@@ -8,21 +8,21 @@ import (
 
 // Setting is one key of [Settings] and its value.
 type Setting struct {
-	// Section is what stands between the brackets of the heading, or the whole
-	// line if Settings.Heading is set; empty means the part above all headings.
+	// Section is the name between the heading's brackets, or the whole line if
+	// Settings.Heading is set. Empty means the part before the first heading.
 	Section string
 
 	Key    string
-	Value  string // as it is written, with quotes if the file wants them; may be empty
-	Absent bool   // the key must not be there; Value must be empty
+	Value  string // written verbatim, so include any quotes; may be empty
+	Absent bool   // remove the key; Value must be empty
 }
 
 // found says where a setting is in a file.
 type found struct {
 	set       []int        // lines that set the key
-	partly    map[int]bool // those of them whose value goes on in the next line
-	perhaps   map[int]bool // those after which there are only indented lines that look like settings
-	unclear   int          // a line that may be of the setting or a part of the one above, or -1
+	partly    map[int]bool // those whose value continues on the next line
+	perhaps   map[int]bool // those followed only by indented lines that look like settings
+	unclear   int          // a line that may be this setting or continue the previous one, or -1
 	commented int          // the first comment that holds the key, or -1
 	end       int          // index for a new line, or -1 if the section does not exist
 }
@@ -61,7 +61,7 @@ func (f form) find(lines []string, w Setting) found {
 				r.unclear = i
 			}
 			if r.commented >= r.end {
-				r.commented = -1 // what is not a comment there would cut the setting above in two
+				r.commented = -1 // uncommenting it would split the previous setting
 			}
 			r.end = i + 1
 			continue
@@ -84,8 +84,8 @@ func (f form) find(lines []string, w Setting) found {
 	return r
 }
 
-// indent returns the white space before the setting above a line in its section, or
-// else before the one below: with less, the next setting would belong to the line.
+// indent returns the indentation of the previous setting in the section, or
+// else the next. With less, the next setting would look like a continuation.
 func (f form) indent(lines []string, at int) string {
 	belong := f.belong(lines)
 	white, found := "", false
@@ -107,7 +107,7 @@ func (f form) indent(lines []string, at int) string {
 	return white
 }
 
-// set returns the lines with the setting as it is wanted.
+// set returns the lines with the setting applied.
 func (f form) set(old []string, w Setting, uncomment bool) ([]string, error) {
 	lines := slices.Clone(old)
 	r := f.find(lines, w)
@@ -122,7 +122,7 @@ func (f form) set(old []string, w Setting, uncomment bool) ([]string, error) {
 		_, value, _ := f.split(lines[i], w.Key)
 		switch {
 		case r.partly[i], r.perhaps[i] && (i != keep || value != w.Value || value == ""):
-			return nil, fmt.Errorf("line %d, %q, goes on in the next, and is not changed in part", i+1, lines[i])
+			return nil, fmt.Errorf("line %d, %q, continues on the next line and cannot be changed safely; join the lines first", i+1, lines[i])
 		case i == keep && value == w.Value:
 		case i == keep:
 			lines[i] = like(lines[i], f.replace(lines[i], w.Key, w.Value))
@@ -143,7 +143,7 @@ func (f form) set(old []string, w Setting, uncomment bool) ([]string, error) {
 		lines = insertAt(lines, len(lines), f.title(w.Section), f.line(w))
 	}
 	if i := r.unclear; i >= 0 && !slices.Equal(lines, old) {
-		return nil, fmt.Errorf("line %d, %q, may be a part of the setting above it: if it is a setting of its own, indent it like the one above; otherwise join the two lines", i+1, old[i])
+		return nil, fmt.Errorf("line %d, %q, may continue the previous setting: if it is a separate setting, indent it like that one; otherwise join the two lines", i+1, old[i])
 	}
 	return lines, nil
 }

@@ -1,8 +1,7 @@
-// Package openrc holds the task and the actions about services of OpenRC, as on
-// Alpine and Gentoo: whether they run ([Service]), and that they read their
-// configuration again ([Restart], [Reload]).
+// Package openrc manages OpenRC services, as on Alpine and Gentoo, with the
+// [Service] task and the [Restart] and [Reload] actions.
 //
-// On a host that systemd runs, the task fails with a [tasks.FinalError].
+// On a systemd host, the task fails with a [tasks.FinalError].
 package openrc
 
 import (
@@ -16,34 +15,32 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Service wants a service to be started or stopped, and to be in a runlevel or
-// not. The zero value of State and of Boot leaves that alone.
+// Service starts or stops a service, and adds it to or removes it from a
+// runlevel. A zero State or Boot leaves that property unchanged.
 //
-// A service without a script in /etc/init.d is an error of Plan, unless what is
-// wanted holds of it anyway: it is stopped and disabled. See rc-service(8) and
-// rc-update(8).
+// A service without a script in /etc/init.d counts as stopped and disabled; to
+// start or enable it is a Plan error. See rc-service(8) and rc-update(8).
 type Service struct {
-	Name  string // of the script in /etc/init.d
+	Name  string // name of the script in /etc/init.d
 	State State
 	Boot  Boot
 
-	// Runlevel is the one that Boot is about, such as boot. Empty means default
-	// for a service that shall be Enabled, and every runlevel for one that shall be
-	// Disabled.
+	// Runlevel is the runlevel that Boot applies to, such as "boot". Empty
+	// means "default" for Enabled, and every runlevel for Disabled.
 	Runlevel string
 }
 
-// State says whether a service runs now.
+// State controls whether a service is running.
 type State string
 
-// The values of State. Started also holds of a service that OpenRC calls inactive,
-// which waits for something to go on, and Stopped of one that has crashed.
+// The values of State. An inactive service, which is waiting for an event,
+// counts as Started, and a crashed one as Stopped.
 const (
 	Started State = "started"
 	Stopped State = "stopped"
 )
 
-// Boot says whether a service is in a runlevel, and so started with it.
+// Boot controls whether a service starts with a runlevel.
 type Boot string
 
 // The values of Boot.
@@ -52,10 +49,11 @@ const (
 	Disabled Boot = "disabled"
 )
 
-// Running returns the service started, now and in the runlevel default.
+// Running returns a task that starts the service and adds it to the default
+// runlevel.
 func Running(name string) Service { return Service{Name: name, Boot: Enabled, State: Started} }
 
-// Off returns the service stopped, now and in every runlevel.
+// Off returns a task that stops the service and removes it from every runlevel.
 func Off(name string) Service { return Service{Name: name, Boot: Disabled, State: Stopped} }
 
 var (
@@ -65,21 +63,21 @@ var (
 
 var nameForm = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.+-]*$`)
 
-// Validate reports names that are none, and a service of which nothing is wanted.
+// Validate checks the fields, and that State or Boot is set.
 func (s Service) Validate() error {
 	switch {
 	case !nameForm.MatchString(s.Name):
-		return fmt.Errorf("%q is not the name of a service", s.Name)
+		return fmt.Errorf("%q is not a valid service name", s.Name)
 	case s.State != "" && s.State != Started && s.State != Stopped:
 		return fmt.Errorf("service %s: state is %q, want %q or %q", s.Name, s.State, Started, Stopped)
 	case s.Boot != "" && s.Boot != Enabled && s.Boot != Disabled:
 		return fmt.Errorf("service %s: boot is %q, want %q or %q", s.Name, s.Boot, Enabled, Disabled)
 	case s.Runlevel != "" && !nameForm.MatchString(s.Runlevel):
-		return fmt.Errorf("service %s: %q is not the name of a runlevel", s.Name, s.Runlevel)
+		return fmt.Errorf("service %s: %q is not a valid runlevel name", s.Name, s.Runlevel)
 	case s.Runlevel != "" && s.Boot == "":
 		return fmt.Errorf("service %s: a runlevel needs Boot", s.Name)
 	case s.State == "" && s.Boot == "":
-		return errors.New("service " + s.Name + ": nothing is wanted of it")
+		return errors.New("service " + s.Name + ": set State, Boot or both")
 	}
 	return nil
 }
@@ -92,8 +90,8 @@ func (s Service) String() string {
 	return "service " + s.Name
 }
 
-// Probe prints "systemd" or "none" where there is no OpenRC. Otherwise it prints
-// "unknown", or a word for the state and the runlevels that the service is in.
+// Probe prints "systemd" or "none" on a host without OpenRC. Otherwise it
+// prints "unknown", or the service's state and runlevels.
 func (s Service) Probe() sh.Script {
 	return `if [ -d /run/systemd/system ]; then echo systemd; exit; fi
 command -v rc-service >/dev/null || { echo none; exit 0; }
@@ -105,16 +103,16 @@ for level in /etc/runlevels/*/` + sh.Word(s.Name) + `; do
 done`
 }
 
-// look returns the script that sets $state. Init scripts may have a function of
-// their own that tells it, with the statuses of the LSB: 1 and 2 say that the service
-// is dead, but 1 is also that of a script that has failed.
+// look returns a script that sets $state. Init scripts may define their own
+// status function with LSB exit codes: 1 and 2 mean dead, but 1 can also mean
+// that the script failed.
 func look(name string) sh.Script {
 	return sh.Cmd("rc-service", name, "status") + ` >/dev/null 2>&1
 case $? in
 0) state=started ;; 3) state=stopped ;; 4) state=stopping ;; 8) state=starting ;; 16) state=inactive ;; 32) state=crashed ;;
 1|2) state=stopped
-	if [ -e /run/openrc/started/` + sh.Word(name) + ` ]; then echo 'its script says that it is dead, and OpenRC that it is started' >&2; exit 2; fi ;;
-*) echo 'rc-service does not say whether it runs' >&2; exit 2 ;;
+	if [ -e /run/openrc/started/` + sh.Word(name) + ` ]; then echo 'the init script reports the service as dead, but OpenRC reports it as started' >&2; exit 2; fi ;;
+*) echo 'rc-service returned an unknown status' >&2; exit 2 ;;
 esac`
 }
 
@@ -130,14 +128,14 @@ func (s Service) Plan(got string) (c tasks.Change, err error) {
 	state, levels := words[0], words[1:]
 	switch state {
 	case "systemd":
-		return c, &tasks.FinalError{Err: fmt.Errorf("%s: this host runs systemd, not OpenRC: describe it with systemd.Unit", s)}
+		return c, &tasks.FinalError{Err: fmt.Errorf("%s: this host runs systemd, not OpenRC: use systemd.Unit instead", s)}
 	case "none":
 		return c, fmt.Errorf("%s: there is no rc-service(8); install OpenRC first", s)
 	case "unknown":
 		if s.State == Started || s.Boot == Enabled {
 			return c, fmt.Errorf("service %s is not installed: there is no /etc/init.d/%s", s.Name, s.Name)
 		}
-		c.Tentative = "service " + s.Name + " is not installed, and may be started when it is"
+		c.Tentative = "service " + s.Name + " is not installed; installing it may start it"
 		return c, nil
 	case "started", "inactive", "stopped", "crashed", "starting", "stopping":
 	default:
@@ -169,7 +167,7 @@ func (s Service) planBoot(c *tasks.Change, levels []string) {
 
 func (s Service) planState(c *tasks.Change, state string) {
 	switch {
-	case s.State == Started && state == "crashed": // to start it would find it started
+	case s.State == Started && state == "crashed": // start would consider it already started
 		c.Differ("state", state, string(Started), sh.Cmd("rc-service", s.Name, "restart"))
 	case s.State == Started && state != "started" && state != "inactive":
 		c.Differ("state", state, string(Started), sh.Cmd("rc-service", s.Name, "start"))
@@ -178,7 +176,7 @@ func (s Service) planState(c *tasks.Change, state string) {
 	}
 }
 
-// Sample is of a new host that does not have the service yet.
+// Sample simulates a host where the service is not installed yet.
 func (s Service) Sample() (before, after string) {
 	if s.State != Started && s.Boot != Enabled {
 		return "unknown\n", "unknown\n"

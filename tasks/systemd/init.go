@@ -8,23 +8,24 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// elsewhere is the line that a probe prints on a host that systemd does not run,
-// followed by what does.
+// elsewhere prefixes the name of the init system in the probe output of a host
+// without systemd.
 const elsewhere = "no systemd: "
 
-// whichInit sets $init to what runs the host.
+// whichInit sets $init to the host's init system.
 const whichInit sh.Script = `if [ -d /run/openrc ]; then init=OpenRC; else read -r init </proc/1/comm; fi`
 
-// fits fails where systemd does not run. In a chroot, systemctl ignores what it is asked,
+// fits fails if systemd is not running. In a chroot, systemctl ignores commands
 // and succeeds.
 const fits sh.Script = `[ -d /run/systemd/system ] || [ -n "$(systemctl show -p Version 2>/dev/null)" ] || {
 	` + whichInit + `
-	echo "systemd does not run on this host, but ${init:-something else}" >&2
+	echo "systemd is not running on this host: its init is ${init:-something else}" >&2
 	exit 1
 }`
 
-// orElsewhere follows a systemctl(1) that failed. It ends the probe: with the same
-// status if systemd runs, see sd_booted(3), and otherwise with that line.
+// orElsewhere handles a failed systemctl(1) call. It exits with the same status
+// if systemd is running (see sd_booted(3)), and prints the elsewhere line
+// otherwise.
 const orElsewhere sh.Script = `|| {
 	rc=$?
 	[ ! -d /run/systemd/system ] || exit $rc
@@ -40,7 +41,7 @@ func judgeInit(got string) error {
 	case !other:
 		return nil
 	case init == "OpenRC":
-		return &tasks.FinalError{Err: errors.New("this host runs OpenRC, not systemd: describe its services with openrc.Service")}
+		return &tasks.FinalError{Err: errors.New("this host runs OpenRC, not systemd: use openrc.Service instead")}
 	}
-	return &tasks.FinalError{Err: errors.New("systemd does not run on this host: its first process is " + init)}
+	return &tasks.FinalError{Err: errors.New("systemd is not running on this host: PID 1 is " + init)}
 }
