@@ -95,8 +95,8 @@ func TestFormsOfUserData(t *testing.T) {
 
 func TestGivenFilesAreRefused(t *testing.T) {
 	for want, i := range map[string]cloudinit.Instance{
-		"user-data:1: the first line must be a cloud-init header": given("hostname: a\n", "", ""),
-		"user-data:1: the first line must be a cloud-init header": given("#cloud-configuration\na: b\n", "", ""),
+		"user-data:1: the first line must be a cloud-init header":          given("hostname: a\n", "", ""),
+		"user-data:1: the first line must be a cloud-init header, such as": given("#cloud-configuration\na: b\n", "", ""),
 		"user-data:3: ": given("#cloud-config\na: b\nc: [d\n", "", ""),
 		"user-data:2: ": given("#cloud-config\n- a\n", "", ""),
 		"user-data:4: ": given("#cloud-config # of the bastion\na: b\nc: 1\nd: [e\n", "", ""),

@@ -20,8 +20,8 @@ func TestCleared(t *testing.T) {
 		}},
 		taskstest.Case{Name: "gone before", Task: cleared, MachineTools: true, InSync: true},
 		taskstest.Case{Name: "whole", Task: cleared, MachineTools: true, Setup: things("machines", "interfaces", "provider", "provider.new")},
-		taskstest.Case{Name: "somebody's", Task: cleared, MachineTools: true, Setup: things("machines", "it's\n-n \\n %s"), Refused: "it has it's?-n \\n %s in it"},
-		taskstest.Case{Name: "hidden", Task: cleared, MachineTools: true, Setup: things(".profile", "..x"), Refused: "it has .profile, ..x in it"},
+		taskstest.Case{Name: "somebody's", Task: cleared, MachineTools: true, Setup: things("machines", "it's\n-n \\n %s"), Refused: "it contains it's?-n \\n %s;"},
+		taskstest.Case{Name: "hidden", Task: cleared, MachineTools: true, Setup: things(".profile", "..x"), Refused: "it contains .profile, ..x;"},
 	)
 }
 
@@ -45,7 +45,7 @@ func TestUnclaimed(t *testing.T) {
 	taskstest.ConformInTurn(t,
 		taskstest.Case{Name: "none", Task: unclaimed, MachineTools: true, InSync: true},
 		taskstest.Case{Name: "half a lab", Task: unclaimed, MachineTools: true, Setup: things("machines", "interfaces"), InSync: true},
-		taskstest.Case{Name: "somebody's", Task: unclaimed, MachineTools: true, Setup: things("Documents"), Refused: "is not the directory of a lab: it has Documents in it"},
+		taskstest.Case{Name: "somebody's", Task: unclaimed, MachineTools: true, Setup: things("Documents"), Refused: "is not a lab directory: it contains Documents;"},
 	)
 }
 
@@ -67,6 +67,6 @@ func TestClaim(t *testing.T) {
 	taskstest.ConformInTurn(t,
 		taskstest.Case{Name: "nobody's", Task: claim, MachineTools: true},
 		taskstest.Case{Name: "ours", Task: claim, MachineTools: true, Setup: claimed("nspawn"), InSync: true},
-		taskstest.Case{Name: "another's", Task: claim, MachineTools: true, Setup: claimed("virtualbox"), Refused: "made by virtualbox"},
+		taskstest.Case{Name: "another's", Task: claim, MachineTools: true, Setup: claimed("virtualbox"), Refused: "created by virtualbox"},
 	)
 }

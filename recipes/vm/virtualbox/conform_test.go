@@ -132,7 +132,7 @@ func TestConform(t *testing.T) {
 		{Name: "clone changed", Task: remade, Setup: world(cloned, marked, on, file("seed-1.iso", ""))},
 		{Name: "machine not there", Task: machine, Setup: world(), Refused: "there is no machine node01"},
 		{Name: "machine cloned", Task: machine, Setup: world(cloned)},
-		{Name: "machine with a disk that is not attached", Task: machine, Setup: world(cloned, func(p place, _ *vboxtest.World) { disk(p.t, p.dir(), "data.vdi") }), Refused: "a disk is never made smaller"},
+		{Name: "machine with a disk that is not attached", Task: machine, Setup: world(cloned, func(p place, _ *vboxtest.World) { disk(p.t, p.dir(), "data.vdi") }), Refused: "never shrinks a disk"},
 		{Name: "machine on", Task: machine, Setup: world(cloned, on), Refused: "restart: true"},
 		{Name: "machine on that may be restarted", Task: restarted, Setup: world(cloned, on)},
 		{Name: "ready", Task: ready, Setup: world(cloned, on, func(_ place, w *vboxtest.World) {
