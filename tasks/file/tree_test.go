@@ -73,7 +73,7 @@ func TestTreeConforms(t *testing.T) {
 			write("d/x/other", "", 0o644)(t, root)
 			symlink("x", "d/it's")(t, root)
 		}},
-		taskstest.Case{Name: "leads elsewhere", Task: tree(false), Refused: "no directory", Setup: func(t testing.TB, root string) {
+		taskstest.Case{Name: "leads elsewhere", Task: tree(false), Refused: "it's a is not a directory", Setup: func(t testing.TB, root string) {
 			mkdir(t, root+"/d/it's")
 			symlink("/etc", "d/it's/it's a")(t, root)
 		}},

@@ -64,8 +64,8 @@ func readTree(tree string, root state) (treeState, error) {
 		var err error
 		var n int
 		switch {
-		case word == "no" && len(f) == 2:
-			return t, &KindError{Path: path.Join(tree, f[1]), Is: "not a directory; remove it first"}
+		case word == "no" && len(f) >= 2:
+			return t, &KindError{Path: path.Join(tree, strings.TrimPrefix(detail, f[0]+" ")), Is: "not a directory; remove it first"}
 		case word == "names":
 			t.names, err = readNames(after)
 			return t, err
