@@ -1,0 +1,44 @@
+//go:build lab
+
+package hapx_test
+
+import (
+	"math"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// countingShell stands in for the sh of a run, and records how many process IDs the
+// node hands out while that lives.
+const countingShell = `#!/bin/dash
+[ $# = 0 ] && [ -z "$COUNTING" ] || exec /bin/dash "$@"
+trap : HUP TERM
+COUNTING=1 /bin/dash
+read -r _ _ _ _ last </proc/loadavg
+echo $((last - $$ - 1)) >>/run/processes
+`
+
+func TestLabNothingToDoStartsFewProcesses(t *testing.T) {
+	const node, limit = "hapx-node01", 40 // the node that also configures the cluster
+	cluster.On(t, node, "printf %s "+sh.Quote(countingShell)+" >/run/sh && install /run/sh /usr/local/sbin/sh")
+	defer cluster.On(t, node, "rm /usr/local/sbin/sh /run/sh")
+	// Pacemaker's monitors can add to a count, and nothing takes away from it.
+	fewest := math.MaxInt
+	for try := 0; try < 10 && fewest > limit; try++ {
+		if out, code := cluster.apply(t, "--assert-idempotent"); code != 0 {
+			t.Fatalf("exit %d\n%s", code, out)
+		}
+		n, err := strconv.Atoi(strings.TrimSpace(cluster.On(t, node, "tail -n 1 /run/processes")))
+		if err != nil || n < 20 { // the probes run more programs than that
+			t.Fatalf("%d is not the count of a run: %v", n, err)
+		}
+		fewest = min(fewest, n)
+	}
+	t.Logf("%d processes", fewest)
+	if fewest > limit {
+		t.Errorf("want at most %d", limit)
+	}
+}
