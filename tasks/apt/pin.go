@@ -11,16 +11,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Pin wants apt to prefer, or never to take, some versions of some packages:
-// the file /etc/apt/preferences.d/NAME, see apt_preferences(5). It changes
-// nothing that is installed.
+// Pin makes apt prefer or avoid certain package versions, through
+// /etc/apt/preferences.d/NAME; see apt_preferences(5). It does not change
+// installed packages.
 type Pin struct {
-	Name     string   // of the file: letters, digits, "_" and "-"
-	Packages []string // names, patterns of the shell, or "*"
+	Name     string   // file name: letters, digits, "_" and "-"
+	Packages []string // names, glob patterns, or "*"
 	Pin      string   // e.g. "release n=bookworm-backports", "version 2.6.*", "origin deb.example.org"
-	Priority int      // e.g. 990; more than 1000 also goes back to older versions, less than 0 means never; not 0
+	Priority int      // e.g. 990; over 1000 allows downgrades, negative blocks installation; must not be 0
 
-	Absent bool // the file must not be there; only Name must be given
+	Absent bool // remove the file; only Name may be set
 }
 
 var (
@@ -39,7 +39,7 @@ func (p Pin) file() file.Part {
 		"\nPin: " + p.Pin + "\nPin-Priority: " + strconv.Itoa(p.Priority) + "\n"}.Unless(p.Absent)
 }
 
-// Probe is that of the file.
+// Probe prints the state of the file.
 func (p Pin) Probe() sh.Script { return p.file().Probe() }
 
 // Question implements [tasks.Questioner].
@@ -48,31 +48,31 @@ func (p Pin) Question() tasks.Question { return tasks.QuestionOf(p.file()) }
 // Plan compares the file.
 func (p Pin) Plan(got string) (tasks.Change, error) { return p.file().Plan(got) }
 
-// Sample is of a host without the file.
+// Sample simulates a host without the file.
 func (p Pin) Sample() (before, after string) { return p.file().Sample() }
 
-// Validate reports what apt would not read.
+// Validate rejects values that apt cannot parse.
 func (p Pin) Validate() error {
 	kind, what, _ := strings.Cut(p.Pin, " ")
 	switch {
 	case !fileName.MatchString(p.Name) || strings.Contains(p.Name, "."):
-		return fmt.Errorf("apt: %q is not the name of a pin: want letters, digits, _ and -", p.Name)
+		return fmt.Errorf("apt: %q is not a valid pin name: want letters, digits, _ and -", p.Name)
 	case p.Absent && (len(p.Packages) > 0 || p.Pin != "" || p.Priority != 0):
-		return errors.New("apt: an absent pin has no more than a name")
+		return errors.New("apt: an absent pin can only have a Name")
 	case p.Absent:
 		return nil
 	case len(p.Packages) == 0:
 		return errors.New("apt: a pin needs Packages")
 	case kind != "release" && kind != "version" && kind != "origin" || strings.TrimSpace(what) == "":
-		return fmt.Errorf("apt: %q is not a pin: want release, version or origin, and which", p.Pin)
+		return fmt.Errorf("apt: %q is not a pin: want release, version or origin, followed by a value", p.Pin)
 	case p.Priority == 0 || p.Priority < -32768 || p.Priority > 32767:
-		return fmt.Errorf("apt: %d is not a priority: want -32768 to 32767 and not 0", p.Priority)
+		return fmt.Errorf("apt: %d is not a priority: want -32768 to 32767, except 0", p.Priority)
 	case strings.ContainsAny(p.Pin, "\n\x00"):
-		return errors.New("apt: a pin is one line")
+		return errors.New("apt: Pin must be a single line")
 	}
 	for _, name := range p.Packages {
 		if name == "" || strings.ContainsAny(name, " \t\r\n\x00") {
-			return fmt.Errorf("apt: %q is not one word", name)
+			return fmt.Errorf("apt: %q must be a single word", name)
 		}
 	}
 	return nil

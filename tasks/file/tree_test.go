@@ -47,7 +47,7 @@ func TestTreeConforms(t *testing.T) {
 		}
 	}
 	taskstest.ConformInTurn(t,
-		taskstest.Case{Name: "no directory", Task: tree(false), Refused: "/d does not exist"},
+		taskstest.Case{Name: "not a directory", Task: tree(false), Refused: "/d does not exist"},
 		taskstest.Case{Name: "absent", Task: tree(false), Setup: parent},
 		taskstest.Case{Name: "absent, purged", Task: tree(true), Setup: parent},
 		taskstest.Case{Name: "empty", Task: tree(true), Setup: func(t testing.TB, root string) { mkdir(t, root+"/d/it's") }},
@@ -77,7 +77,7 @@ func TestTreeConforms(t *testing.T) {
 			mkdir(t, root+"/d/it's")
 			symlink("/etc", "d/it's/it's a")(t, root)
 		}},
-		taskstest.Case{Name: "file instead of a directory", Task: tree(true), Setup: write("d/it's/empty", "", 0o644), Refused: "no directory"},
+		taskstest.Case{Name: "file instead of a directory", Task: tree(true), Setup: write("d/it's/empty", "", 0o644), Refused: "not a directory"},
 		taskstest.Case{Name: "directory instead of a file", Task: tree(true), Setup: write("d/it's/bin/x", "", 0o644), Refused: "is a directory"},
 		taskstest.Case{Name: "no entries", Setup: write("d/x", "", 0o644), Task: func(root string) tasks.Task {
 			return file.Tree{Path: root + "/d", Purge: true}
@@ -155,7 +155,7 @@ func TestPurgeStaysInTheTree(t *testing.T) {
 		}
 		symlink("../precious", "home/x")(t, h.Root)
 		for _, s := range c.Steps[:1] {
-			if r := h.Run(s.Do); r.Status == 0 || !strings.Contains(r.Stderr, "someone else works in") {
+			if r := h.Run(s.Do); r.Status == 0 || !strings.Contains(r.Stderr, "another process is modifying") {
 				t.Errorf("%s: status %d, said %q", s.Field, r.Status, r.Stderr)
 			}
 		}
@@ -175,7 +175,7 @@ func TestPurgeSparesWhatIsMounted(t *testing.T) {
 		}
 		for when, s := range map[string]sh.Script{"check": c.Steps[0].Preview, "apply": c.Script()} {
 			r := h.Run(`mount --bind "$ROOT/elsewhere" "$ROOT/d/mounted" || exit 99` + "\n(" + s + "\n)\nrc=$?\n" + `ls "$ROOT/d/mounted"; exit $rc`)
-			if r.Status != 1 || r.Stdout != "f\n" || !strings.Contains(r.Stderr, "mounted is mounted, and stays") {
+			if r.Status != 1 || r.Stdout != "f\n" || !strings.Contains(r.Stderr, "mounted is mounted; unmount it first") {
 				t.Errorf("%s: exited with %d, left %q, said %q", when, r.Status, r.Stdout, r.Stderr)
 			}
 		}
@@ -206,7 +206,7 @@ func TestEntries(t *testing.T) {
 		t.Error("a directory that is missing has entries")
 	}
 	write("large", strings.Repeat("x", 1<<20+1), 0o644)(t, dir)
-	if _, err := file.Entries(os.DirFS(dir)); err == nil || !strings.Contains(err.Error(), "large has 1048577 bytes") || !strings.Contains(err.Error(), "file.Upload") {
+	if _, err := file.Entries(os.DirFS(dir)); err == nil || !strings.Contains(err.Error(), "large is 1048577 bytes") || !strings.Contains(err.Error(), "file.Upload") {
 		t.Errorf("large: %v", err)
 	}
 }

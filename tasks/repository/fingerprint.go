@@ -15,19 +15,19 @@ const (
 	keyEnd   = "-----END PGP PUBLIC KEY BLOCK-----"
 )
 
-// fingerprint returns that of an OpenPGP public key in ASCII armour, in lower
-// case (RFC 9580, sections 5.5.4 and 6). It is an error if there is more than one
-// key.
+// fingerprint returns the lower-case fingerprint of an ASCII-armoured OpenPGP
+// public key (RFC 9580, sections 5.5.4 and 6). It fails if there is more than
+// one key.
 func fingerprint(armoured string) (string, error) {
 	text := strings.TrimSpace(strings.ReplaceAll(armoured, "\r\n", "\n"))
 	if strings.Contains(text, "PRIVATE KEY") {
-		return "", errors.New("repository: the Key is a private one")
+		return "", errors.New("repository: Key is a private key; use the public key")
 	}
 	text, begins := strings.CutPrefix(text, keyBegin+"\n")
 	text, ends := strings.CutSuffix(text, "\n"+keyEnd)
 	_, text, separated := strings.Cut("\n"+text, "\n\n") // after the headers
 	if !begins || !ends || !separated || strings.Contains(text, "-----") {
-		return "", errors.New("repository: the Key is not one whole block of an OpenPGP public key in ASCII armour")
+		return "", errors.New("repository: Key must be a single complete ASCII-armoured OpenPGP public key block")
 	}
 	text, _, _ = strings.Cut(text, "\n=") // before the checksum
 	packets, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(text), ""))
@@ -37,7 +37,7 @@ func fingerprint(armoured string) (string, error) {
 	return fingerprintOf(packets)
 }
 
-// fingerprintOf returns that of the one key among the packets.
+// fingerprintOf returns the fingerprint of the only key in packets.
 func fingerprintOf(packets []byte) (string, error) {
 	const publicKey = 6
 	found := ""
@@ -49,9 +49,9 @@ func fingerprintOf(packets []byte) (string, error) {
 		case found == "" && tag != publicKey:
 			return "", errors.New("repository: the Key is not an OpenPGP public key")
 		case tag == publicKey && found != "":
-			return "", errors.New("repository: the Key has several keys: give each to a task of its own")
+			return "", errors.New("repository: Key contains several keys: use one task per key")
 		case tag == publicKey && (len(body) == 0 || body[0] != 4):
-			return "", errors.New("repository: the Key is not of version 4, which rpm needs")
+			return "", errors.New("repository: Key is not a version 4 key, which rpm requires")
 		case tag == publicKey:
 			digest := sha1.Sum(append(binary.BigEndian.AppendUint16([]byte{0x99}, uint16(len(body))), body...))
 			found = hex.EncodeToString(digest[:])
@@ -64,8 +64,8 @@ func fingerprintOf(packets []byte) (string, error) {
 	return found, nil
 }
 
-// packet splits off the first packet (RFC 9580, section 4.2). Those of keys have
-// a length.
+// packet splits off the first packet (RFC 9580, section 4.2). Key packets
+// always have a definite length.
 func packet(b []byte) (tag byte, body, rest []byte, err error) {
 	var head [6]byte
 	copy(head[:], b)
@@ -85,7 +85,7 @@ func packet(b []byte) (tag byte, body, rest []byte, err error) {
 	}
 	end := skip + length
 	if skip == 0 || int64(len(b)) < end {
-		return 0, nil, nil, errors.New("repository: the Key is cut off or damaged")
+		return 0, nil, nil, errors.New("repository: Key is truncated or damaged")
 	}
 	return tag, b[skip:end], b[end:], nil
 }

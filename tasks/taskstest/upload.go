@@ -11,9 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// remedies returns the script of the change. Where a step has an upload, a
-// copy of its file is made first, as the runner does, and removed by the
-// function that is returned.
+// remedies returns the change's apply script. Like the runner, it first copies
+// any upload; remove deletes the copy.
 func remedies(c tasks.Change) (s sh.Script, remove func(), err error) {
 	u := c.Upload()
 	if u == nil {
@@ -24,7 +23,7 @@ func remedies(c tasks.Change) (s sh.Script, remove func(), err error) {
 		return "", nil, err
 	}
 	s = "hrun_upload=" + sh.Word(path) + "\n" + c.Script()
-	return s, func() { _ = os.Remove(path) }, nil // the remedy may have moved it away
+	return s, func() { _ = os.Remove(path) }, nil // the apply script may have moved it
 }
 
 func stage(u tasks.Upload) (path string, err error) {
@@ -51,7 +50,7 @@ func stage(u tasks.Upload) (path string, err error) {
 		return "", fmt.Errorf("upload: %w", err)
 	}
 	if n != u.Size || hex.EncodeToString(sum.Sum(nil)) != u.SHA256 {
-		return "", fmt.Errorf("upload: %s is not the file that was planned with: it has %d bytes and another digest", u.Path, n)
+		return "", fmt.Errorf("upload: %s has changed since it was planned: it has %d bytes and a different digest", u.Path, n)
 	}
 	return to.Name(), nil
 }

@@ -32,8 +32,8 @@ func (p *Program) client(inv *inventory.Inventory, o runner.Options) *runner.Cli
 	return runner.New(inv, o)
 }
 
-// warner prints the client's warnings. That about a new SSH CA comes last, so that it does
-// not scroll away.
+// warner prints the client's warnings. The one about a new SSH CA comes last, so that it
+// does not scroll away.
 func (p *Program) warner(inventories []string) func(error) {
 	return func(warning error) {
 		if !is[*runner.UnencryptedCAError](warning) {
@@ -51,7 +51,7 @@ func (p *Program) warner(inventories []string) func(error) {
 }
 
 func (p *Program) warn(warning string) {
-	_, _ = fmt.Fprintln(p.Stderr, "warning:", p.renamed(p.masked(warning)))
+	p.printError("warning: " + p.renamed(p.masked(warning)))
 }
 
 // inFlags rewords the client's errors that name its options.
