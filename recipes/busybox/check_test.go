@@ -29,7 +29,7 @@ func TestFaults(t *testing.T) {
 		"valid: 5m0s is too short; the certificate must be valid for": with(func(p *busybox.Parameters) { p.Valid = 5 * time.Minute }),
 		"names: hapx-node01 is an inventory host":                     with(func(p *busybox.Parameters) { p.Names["hapx-node01"] = address("192.168.4.9") }),
 		"names: hapx-node01.kube.demo is an inventory host":           with(func(p *busybox.Parameters) { p.Names["hapx-node01.kube.demo"] = address("192.168.4.9") }),
-		`"a b" is not the name of`:                                    with(func(p *busybox.Parameters) { p.Names["a b"] = address("192.168.4.9") }),
+		`"a b" is not a valid host name`:                              with(func(p *busybox.Parameters) { p.Names["a b"] = address("192.168.4.9") }),
 		"invalid IP is not a valid address for x":                     with(func(p *busybox.Parameters) { p.Names["x"] = netip.Addr{} }),
 		`"a/b" is not a valid interface`:                              with(func(p *busybox.Parameters) { p.NIC = "a/b" }),
 		`"kube..demo" is not a valid domain name`:                     with(func(p *busybox.Parameters) { p.Domain = "kube..demo" }),
