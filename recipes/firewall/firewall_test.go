@@ -194,3 +194,30 @@ func TestInvalidParameters(t *testing.T) {
 		}
 	}
 }
+
+// keepalived sends from the first address of its interface, which may be outside
+// the network of hrun_address. Dropping that would cause split-brain.
+func TestFirewallAcceptsVRRPFromAnotherAddressOfAPeer(t *testing.T) {
+	_, nodes := segmenttest.New(t, 2)
+	node, peer := nodes[0], nodes[1]
+	node.Run("ip address add 224.0.0.18/32 dev eno1 autojoin")
+	peer.Run("ip address add 192.0.2.6/24 dev eno1")
+	n := example()
+	n.Peers = "meta l4proto 112"
+	load(t, node, n)
+	listener, err := inside(node, func() (*net.IPConn, error) { return net.ListenIP("ip4:112", nil) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	sender, err := inside(peer, func() (*net.IPConn, error) {
+		return net.DialIP("ip4:112", &net.IPAddr{IP: net.IPv4(192, 0, 2, 6)}, &net.IPAddr{IP: net.IPv4(224, 0, 0, 18)})
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer sender.Close()
+	if err := send(sender, listener); err != nil {
+		t.Errorf("the advertisement did not arrive: %v", err)
+	}
+}

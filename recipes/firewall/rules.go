@@ -56,6 +56,9 @@ func (n Node) rules(h inventory.Host) string {
 	if n.Peers != "" {
 		linkLocal := []netip.Prefix{netip.MustParsePrefix("fe80::/10")} // the source of VRRP over IPv6
 		accepted = append(accepted, from(n.networks(linkLocal), n.Peers)...)
+		// keepalived multicasts from the first address of its interface, which may be
+		// in another network. Routers do not forward this group.
+		accepted = append(accepted, "ip daddr 224.0.0.18 "+n.Peers)
 	}
 	var b strings.Builder
 	b.WriteString("\tchain input {\n\t\ttype filter hook input priority 0; policy drop;\n")
