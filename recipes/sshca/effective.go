@@ -26,12 +26,23 @@ set -f; IFS='
 setting=
 for line in $settings; do case $line in 'trustedusercakeys '*) setting=$line ;; esac; done
 [ -n "$setting" ] && printf '%s\n' "$setting" || exit
-if [ -f ` + sh.Word(e.Path) + ` ] && ` + sh.Cmd("ssh-keygen", "-l", "-f", e.Path) + ` >/dev/null; then echo key; else echo no key; fi`
+if [ -f ` + sh.Word(e.Path) + ` ] && ` + sh.Cmd("ssh-keygen", "-l", "-f", e.Path) + ` >/dev/null; then echo key; else echo no key; fi
+` + findOverridden
 }
+
+// findOverridden prints "overridden NAME" if the drop-in has a restriction that
+// is not in $settings, because an earlier line sets it to "none".
+const findOverridden = `[ -e ` + dropIn + ` ] || exit 0
+while IFS=' ' read -r name _; do
+	case $name:$settings in
+	RevokedKeys:*'revokedkeys none'*|AuthorizedPrincipalsFile:*'authorizedprincipalsfile none'*) echo "overridden $name"; break ;;
+	esac
+done <` + dropIn
 
 // Plan has no steps. It fails where another setting comes first, and, until
 // the drop-in is there, where there is none.
 func (e effective) Plan(got string) (tasks.Change, error) {
+	got, overridden, _ := strings.Cut(got, "overridden ")
 	lines := strings.Split(got, "\n")
 	setting, ok := strings.CutPrefix(lines[0], "trustedusercakeys ")
 	var err error
@@ -44,6 +55,8 @@ func (e effective) Plan(got string) (tasks.Change, error) {
 		err = fmt.Errorf("TrustedUserCAKeys is %s, want %s: sshd takes the first value that it finds, look for it in %s and %s", setting, e.Path, dropIns, config)
 	case lines[1] != "key":
 		err = fmt.Errorf("there is no public key in %s", e.Path)
+	case overridden != "":
+		err = fmt.Errorf("an earlier \"%s none\" overrides %s: remove it from %s or %s", strings.TrimSpace(overridden), dropIn, dropIns, config)
 	}
 	return tasks.Change{}, err
 }
