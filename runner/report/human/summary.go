@@ -52,6 +52,12 @@ func describe(e report.Event, s report.Step) (text string, complete bool) {
 		return tense(e, "would run", "ran"), s.Was == "due"
 	case s.Field == "condition" && s.Want == "holds":
 		return tense(e, "would wait", "condition met"), true
+	case s.Field == "commit" && s.Was == "absent":
+		return tense(e, "would clone", "cloned"), false
+	case s.Field == "content" && strings.HasPrefix(s.Was, "link to ") && !strings.Contains(s.Was, "\n"):
+		return tense(e, "would replace ", "replaced ") + s.Was, false
+	case s.Was == "directory with content" && s.Want == "absent":
+		return tense(e, "would remove", "removed") + " recursively", false
 	case s.Want == "absent":
 		return tense(e, "would remove", "removed") + object, s.Was == "present"
 	case s.Was == "absent":
