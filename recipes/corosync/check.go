@@ -69,7 +69,7 @@ func (m Member) check(host string) error {
 	fault(m.Port < 1 || m.Port > 65535, "port %d, want 1 to 65535", m.Port)
 	fault(!fileName.MatchString(m.LogFile) || path.Clean(m.LogFile) != m.LogFile, "log file %q is not a plain absolute path", m.LogFile)
 	fault(!facility.MatchString(m.SyslogFacility), "syslog facility %q, want daemon or local0 to local7", m.SyslogFacility)
-	fault(m.TwoNode != nil && *m.TwoNode && m.Device != nil, "two_node and a quorum device exclude each other")
+	fault(m.TwoNode != nil && *m.TwoNode && m.Device != nil, "two_node and a quorum device are mutually exclusive")
 	if m.Device != nil {
 		err := m.Device.validate()
 		fault(err != nil, "quorum device: %w", err)
@@ -81,8 +81,8 @@ func (m Member) check(host string) error {
 		fault(!nodeName.MatchString(n.Name) || names[n.Name], "node %q: a name must be a single word, and unique", n.Name)
 		fault(n.ID < 1 || ids[n.ID], "node %s: id %d is not positive, or not unique", n.Name, n.ID)
 		fault(!n.Address.IsValid() || n.Address.IsUnspecified(), "node %s has no address", n.Name)
-		fault(n.Address.IsValid() && addresses[n.Address], "node %s: address %v is another node's too", n.Name, n.Address)
-		fault(n.Address.Is4() != m.Nodes[0].Address.Is4(), "node %s: address %v is of another IP version than that of node %s", n.Name, n.Address, m.Nodes[0].Name)
+		fault(n.Address.IsValid() && addresses[n.Address], "node %s: address %v is already used by another node", n.Name, n.Address)
+		fault(n.Address.Is4() != m.Nodes[0].Address.Is4(), "node %s: address %v has a different IP version than node %s", n.Name, n.Address, m.Nodes[0].Name)
 		names[n.Name], ids[n.ID], addresses[n.Address] = true, true, true
 	}
 	fault(!names[host], "host %s is not among the nodes", host)

@@ -42,7 +42,7 @@ func (d Device) validate() error {
 	case strings.ContainsAny(d.Prefer, "\n\r{}") || d.Prefer != "" && d.Prefer[0] != '/':
 		return fmt.Errorf("command %q: want one line without braces that begins with a path", d.Prefer)
 	case d.Timeout < 0 || d.SyncTimeout < 0:
-		return fmt.Errorf("timeouts of %v and %v are less than nothing", d.Timeout, d.SyncTimeout)
+		return fmt.Errorf("timeouts of %v and %v must not be negative", d.Timeout, d.SyncTimeout)
 	}
 	return nil
 }

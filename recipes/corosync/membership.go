@@ -94,9 +94,9 @@ func (l lineage) compare(c configuration) error {
 			faults = append(faults, fmt.Errorf("%s is node %d and would be %d", name, id, now))
 			changed[name] = id
 		case !stays && !slices.Contains(l.Removed, name):
-			faults = append(faults, fmt.Errorf("%s is a member of the cluster, and is neither among its nodes nor among those to be removed", name))
+			faults = append(faults, fmt.Errorf("%s is a member of the cluster, but is listed neither as a node nor in removed", name))
 		case !stays && owners[id] != "":
-			faults = append(faults, fmt.Errorf("%s would be node %d, which is %s's until that is removed", owners[id], id, name))
+			faults = append(faults, fmt.Errorf("%s would be node %d, but %s has that id until it is removed", owners[id], id, name))
 		}
 	}
 	if len(changed) > 0 {
@@ -104,7 +104,7 @@ func (l lineage) compare(c configuration) error {
 		for _, name := range slices.Sorted(maps.Keys(changed)) {
 			keep = append(keep, fmt.Sprintf("%s: %d", name, changed[name]))
 		}
-		faults = append(faults, fmt.Errorf("a node keeps its id for ever: give node_ids: {%s}", strings.Join(keep, ", ")))
+		faults = append(faults, fmt.Errorf("a node's id cannot change: set node_ids: {%s}", strings.Join(keep, ", ")))
 	}
 	return errors.Join(faults...)
 }

@@ -23,11 +23,11 @@ func TestMembership(t *testing.T) {
 		"a third":              {[]Node{{Name: a, ID: 1}, {Name: b, ID: 2}, {Name: "c", ID: 3}}, nil, nil},
 		"the first is removed": {[]Node{{Name: b, ID: 2}, {Name: "c", ID: 3}}, []string{a}, nil},
 		"the first is gone": {[]Node{{Name: b, ID: 1}}, nil, []string{
-			a + " is a member of the cluster, and is neither among its nodes nor among those to be removed",
-			b + " is node 2 and would be 1", "give node_ids: {" + b + ": 2}"}},
-		"another order": {[]Node{{Name: b, ID: 1}, {Name: a, ID: 2}}, nil, []string{"give node_ids: {" + a + ": 1, " + b + ": 2}"}},
+			a + " is a member of the cluster, but is listed neither as a node nor in removed",
+			b + " is node 2 and would be 1", "set node_ids: {" + b + ": 2}"}},
+		"another order": {[]Node{{Name: b, ID: 1}, {Name: a, ID: 2}}, nil, []string{"set node_ids: {" + a + ": 1, " + b + ": 2}"}},
 		"an id is given on": {[]Node{{Name: a, ID: 1}, {Name: "c", ID: 2}}, []string{b}, []string{
-			"c would be node 2, which is " + b + "'s until that is removed"}},
+			"c would be node 2, but " + b + " has that id until it is removed"}},
 	} {
 		task := lineage{Path: confPath, Cluster: "haproxy-cluster", Nodes: c.nodes, Removed: c.removed}
 		change, err := task.Plan(task.text().Prints(text))
@@ -57,6 +57,6 @@ func TestMembershipConforms(t *testing.T) {
 	taskstest.ConformInTurn(t,
 		taskstest.Case{Name: "no file", Task: task, InSync: true},
 		taskstest.Case{Name: "another cluster", Task: task, InSync: true, Setup: conf(strings.Replace(text, "haproxy-cluster", "debian", 1))},
-		taskstest.Case{Name: "other ids", Task: task, Refused: "a node keeps its id for ever", Setup: conf(text)},
+		taskstest.Case{Name: "other ids", Task: task, Refused: "a node's id cannot change", Setup: conf(text)},
 	)
 }

@@ -32,25 +32,25 @@ func (p Proxy) check() error {
 	}
 	for _, f := range []struct{ what, value string }{
 		{"frontend", p.Frontend}, {"backend", p.Backend},
-		{"name of the user of the statistics", strings.ReplaceAll(p.Stats.User, ":", " ")},
+		{"stats page user", strings.ReplaceAll(p.Stats.User, ":", " ")},
 	} {
 		if !word.MatchString(f.value) {
-			fault("%s %q: only letters, digits, '_', '-' and '.' can be in it", f.what, f.value)
+			fault("%s %q: only letters, digits, '_', '-' and '.' are allowed", f.what, f.value)
 		}
 	}
 	for _, f := range []struct{ what, value string }{
-		{"ciphers", p.Ciphers}, {"socket", p.Socket}, {"path of the statistics", p.Stats.Path},
+		{"ciphers", p.Ciphers}, {"socket", p.Socket}, {"stats page path", p.Stats.Path},
 		{"balance", strings.ReplaceAll(p.Balance, " ", "_")}, {"TLS options", strings.ReplaceAll(p.TLSOptions, " ", "_")},
-		{"directory of certificates", p.CABase}, {"directory of keys", p.CertificateBase},
-		{"ways to a server's first address", p.InitAddress},
+		{"certificate directory", p.CABase}, {"key directory", p.CertificateBase},
+		{"init-addr methods", p.InitAddress},
 	} {
 		if !argument.MatchString(f.value) {
-			fault("%s %q holds what is special to haproxy", f.what, f.value)
+			fault("%s %q contains characters that are special to haproxy", f.what, f.value)
 		}
 	}
 	for _, log := range p.Logs {
 		if !argument.MatchString(strings.ReplaceAll(log, " ", "_")) {
-			fault("log target %q holds what is special to haproxy", log)
+			fault("log target %q contains characters that are special to haproxy", log)
 		}
 	}
 	for _, f := range []struct {
@@ -58,8 +58,8 @@ func (p Proxy) check() error {
 		value time.Duration
 	}{
 		{"client timeout", p.ClientTimeout}, {"server timeout", p.ServerTimeout}, {"connect timeout", p.ConnectTimeout},
-		{"socket timeout", p.SocketTimeout}, {"pause between two questions to a nameserver", p.Resolver.Retry},
-		{"time that a good answer holds", p.Resolver.HoldValid}, {"time that a bad answer holds", p.Resolver.HoldFailed},
+		{"socket timeout", p.SocketTimeout}, {"resolver retry interval", p.Resolver.Retry},
+		{"hold time for valid answers", p.Resolver.HoldValid}, {"hold time for failed lookups", p.Resolver.HoldFailed},
 	} {
 		if f.value < time.Millisecond {
 			fault("%s of %v is less than 1 ms", f.what, f.value)
@@ -68,7 +68,7 @@ func (p Proxy) check() error {
 	for _, f := range []struct {
 		what  string
 		value int
-	}{{"fall", p.Fall}, {"rise", p.Rise}, {"retries of a nameserver", p.Resolver.Retries}} {
+	}{{"fall", p.Fall}, {"rise", p.Rise}, {"resolver retries", p.Resolver.Retries}} {
 		if f.value < 1 {
 			fault("%s of %d, want at least 1", f.what, f.value)
 		}
@@ -77,22 +77,22 @@ func (p Proxy) check() error {
 		fault("mode %q, want http or tcp", p.Mode)
 	}
 	if p.MaxConnections < 0 {
-		fault("%d connections at once", p.MaxConnections)
+		fault("invalid limit of %d connections", p.MaxConnections)
 	}
 	if p.CheckTimeout != 0 && p.CheckTimeout < time.Millisecond {
-		fault("timeout of checks of %v is less than 1 ms", p.CheckTimeout)
+		fault("check timeout of %v is less than 1 ms", p.CheckTimeout)
 	}
 	if path.Dir(p.Socket) != "/run/haproxy" {
-		fault("socket %q: only /run/haproxy is made at each start", p.Socket)
+		fault("socket %q must be in /run/haproxy, the only directory that is created at each start", p.Socket)
 	}
 	if err := listens(p.Bind); err != nil {
 		fault("bind: %w", err)
 	}
 	if err := listens(p.Stats.Bind); err != nil {
-		fault("bind of the statistics: %w", err)
+		fault("stats page bind: %w", err)
 	}
 	if strings.ContainsAny(p.Stats.Password.Reveal(), "'\n\r\t \x00") {
-		fault("the password of the statistics holds a quote or a space")
+		fault("the stats page password contains a quote or a space")
 	}
 	p.checkServers(fault)
 	return faults.ErrorOrNil()

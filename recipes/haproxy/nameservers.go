@@ -98,7 +98,7 @@ func (a answering) Plan(got string) (c tasks.Change, err error) {
 	switch got {
 	case "answer\n", "unknown\n":
 	case "silence\n":
-		c.Warning = fmt.Sprintf("no name server answers at %s: haproxy loses the servers that it knows by name, such as %s, after %s; proxy: {nameservers: [...]} names others, and no_resolvers: true does without",
+		c.Warning = fmt.Sprintf("no name server answers at %s: haproxy drops servers that are given by name, such as %s, after %s; set proxy: {nameservers: [...]} to use others, or no_resolvers: true to use none",
 			Proxy{Nameservers: a.Servers}.Asks(), a.Name, a.Held)
 	default:
 		return c, fmt.Errorf("the probe printed %q, want answer or silence", got)

@@ -29,6 +29,6 @@ func (s Stats) WellKnown() bool { return s.Password.Reveal() == DefaultPassword 
 // Warn adds a warning to the play if the stats page has the default password.
 func (p Proxy) Warn(play *recipes.Play) {
 	if p = p.WithDefaults(); !p.NoStats && p.Stats.WellKnown() {
-		play.Warn("the stats page at %s has the well-known password, over plain HTTP; proxy: {stats: {password: ...}} sets another, proxy: {no_stats: true} removes the page", p.Stats.Bind)
+		play.Warn("the stats page at %s uses the default password, over plain HTTP; set proxy: {stats: {password: ...}}, or disable the page with proxy: {no_stats: true}", p.Stats.Bind)
 	}
 }

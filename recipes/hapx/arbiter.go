@@ -87,19 +87,19 @@ func (r Recipe) checkArbiter(inv *inventory.Inventory, nodes []inventory.Host) e
 	case !known:
 		return fmt.Errorf("there is no host %s in the inventory", r.Arbiter)
 	case slices.ContainsFunc(nodes, func(n inventory.Host) bool { return n.Name == r.Arbiter }):
-		return fmt.Errorf("%s is a node of the cluster: the vote of a third machine is needed", r.Arbiter)
+		return fmt.Errorf("%s is a node of the cluster: the arbiter must be a separate machine", r.Arbiter)
 	case slices.Contains(r.Removed, r.Arbiter):
-		return fmt.Errorf("%s is to leave the cluster: it can be the arbiter when it has", r.Arbiter)
+		return fmt.Errorf("%s is listed in removed: it can be the arbiter only after it has left the cluster", r.Arbiter)
 	case !host.Address.IsValid():
-		return fmt.Errorf("host %s has no hrun_address, at which the nodes reach it", r.Arbiter)
+		return fmt.Errorf("host %s has no hrun_address: set it to the address that the nodes connect to", r.Arbiter)
 	case host.Address.Addr() == r.VIP.Addr():
-		return fmt.Errorf("host %s has the VIP for its address", r.Arbiter)
+		return fmt.Errorf("host %s uses the VIP as its own address", r.Arbiter)
 	case r.Corosync.TwoNode != nil && *r.Corosync.TwoNode:
-		return errors.New("corosync: two_node lets each of two nodes go on: leave it out")
+		return errors.New("corosync: two_node cannot be used with an arbiter: remove it from all: vars: hapx: corosync:")
 	}
 	for _, n := range nodes {
 		if n.Address.IsValid() && n.Address.Addr() == host.Address.Addr() {
-			return fmt.Errorf("hosts %s and %s have the same address: they are one machine", r.Arbiter, n.Name)
+			return fmt.Errorf("hosts %s and %s have the same address: the arbiter must be a separate machine", r.Arbiter, n.Name)
 		}
 	}
 	return r.Device.Validate()

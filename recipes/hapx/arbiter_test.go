@@ -84,15 +84,15 @@ func TestArbitersClockIsLookedAtFirst(t *testing.T) {
 func TestArbitersAreRefused(t *testing.T) {
 	yes := true
 	for want, change := range map[string]func(*hapx.Recipe){
-		"arbiter: there is no host nobody in the inventory":               func(r *hapx.Recipe) { r.Arbiter = "nobody" },
-		"arbiter: hapx-node01 is a node of the cluster":                   func(r *hapx.Recipe) { r.Arbiter = "hapx-node01" },
-		"arbiter: host unaddressed has no hrun_address":                   func(r *hapx.Recipe) { r.Arbiter = "unaddressed" },
-		"arbiter: hosts twin and hapx-node02 have the same address":       func(r *hapx.Recipe) { r.Arbiter = "twin" },
-		"arbiter: host floating has the VIP for its address":              func(r *hapx.Recipe) { r.Arbiter = "floating" },
-		"arbiter: corosync: two_node lets each of two nodes go on":        func(r *hapx.Recipe) { r.Corosync.TwoNode = &yes },
-		"arbiter: a certificate for 1m0s is of no use":                    func(r *hapx.Recipe) { r.Device.Valid = time.Minute },
-		"arbiter: timeouts of 500ms and 2.5s: want 2 s at least":          func(r *hapx.Recipe) { r.Device.Timeout = 500 * time.Millisecond },
-		"arbiter: hapx-node09 is to leave the cluster: it can be the arb": func(r *hapx.Recipe) { r.Arbiter, r.Removed = "hapx-node09", []string{"hapx-node09"} },
+		"arbiter: there is no host nobody in the inventory":                func(r *hapx.Recipe) { r.Arbiter = "nobody" },
+		"arbiter: hapx-node01 is a node of the cluster":                    func(r *hapx.Recipe) { r.Arbiter = "hapx-node01" },
+		"arbiter: host unaddressed has no hrun_address":                    func(r *hapx.Recipe) { r.Arbiter = "unaddressed" },
+		"arbiter: hosts twin and hapx-node02 have the same address":        func(r *hapx.Recipe) { r.Arbiter = "twin" },
+		"arbiter: host floating uses the VIP as its own address":           func(r *hapx.Recipe) { r.Arbiter = "floating" },
+		"arbiter: corosync: two_node cannot be used with an arbiter":       func(r *hapx.Recipe) { r.Corosync.TwoNode = &yes },
+		"arbiter: a certificate lifetime of 1m0s is too short":             func(r *hapx.Recipe) { r.Device.Valid = time.Minute },
+		"arbiter: timeouts of 500ms and 2.5s: want 2s <= timeout":          func(r *hapx.Recipe) { r.Device.Timeout = 500 * time.Millisecond },
+		"arbiter: hapx-node09 is listed in removed: it can be the arbiter": func(r *hapx.Recipe) { r.Arbiter, r.Removed = "hapx-node09", []string{"hapx-node09"} },
 	} {
 		r := hapx.Recipe{Arbiter: "busybox"}
 		change(&r)

@@ -57,13 +57,13 @@ func (r Recipe) check(inv *inventory.Inventory, nodes []inventory.Host) error {
 			faults = multierror.Append(faults, fmt.Errorf(format, args...))
 		}
 	}
-	fault(len(nodes) < 2, "a cluster needs two nodes at least, the group hapx has %d", len(nodes))
+	fault(len(nodes) < 2, "a cluster needs at least two nodes, but the group hapx has %d", len(nodes))
 	for _, name := range r.Removed {
-		fault(!hostName.MatchString(name), "removed: %q is not the name of a host", name)
+		fault(!hostName.MatchString(name), "removed: %q is not a valid host name", name)
 	}
 	for _, n := range nodes {
 		if !n.Address.IsValid() {
-			fault(true, "host %s has no hrun_address, at which its peers reach it", n.Name)
+			fault(true, "host %s has no hrun_address: set it to the address that its peers connect to", n.Name)
 			continue
 		}
 		// The one may be longer: a VIP of /32 leaves no route when it goes.
@@ -74,7 +74,7 @@ func (r Recipe) check(inv *inventory.Inventory, nodes []inventory.Host) error {
 	if vip := r.VIP.Addr(); vip.Is6() {
 		_, here := health.Served(vip, r.Proxy.Bind)
 		_, four := health.Served(netip.IPv4Unspecified(), r.Proxy.Bind)
-		fault(four && !here, "the VIP %v is of IPv6, and haproxy at %s listens on addresses of IPv4 alone: give proxy: {bind: \"[::]:6443\"}", vip, r.Proxy.Bind)
+		fault(four && !here, "the VIP %v is IPv6, but haproxy at %s listens only on IPv4: set proxy: {bind: \"[::]:6443\"} under all: vars: hapx:", vip, r.Proxy.Bind)
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.NodeIDs)) {
 		host, known := inv.Host(name)
@@ -83,7 +83,7 @@ func (r Recipe) check(inv *inventory.Inventory, nodes []inventory.Host) error {
 	if err := r.checkArbiter(inv, nodes); err != nil {
 		fault(true, "arbiter: %w", err)
 	}
-	fault(r.Clock > 0 && r.Clock%time.Second != 0, "clock: %v is not whole seconds", r.Clock)
+	fault(r.Clock > 0 && r.Clock%time.Second != 0, "clock: %v is not a whole number of seconds", r.Clock)
 	agent := r.Pacemaker.Proxy.Agent
 	fault(agent != ownAgent && agent != systemdAgent, "the agent %q cannot be used, want %s or %s", agent, ownAgent, systemdAgent)
 	return faults.ErrorOrNil()
@@ -91,7 +91,7 @@ func (r Recipe) check(inv *inventory.Inventory, nodes []inventory.Host) error {
 
 func authkey(s recipes.Secrets) (sh.Secret, error) {
 	if s == nil {
-		return sh.Secret{}, errors.New("auth_key is not given, and there is no place to keep one that is made")
+		return sh.Secret{}, errors.New("auth_key is not set, and there is no secret store for a generated key")
 	}
 	return s.Secret("corosync-authkey", keySize)
 }

@@ -54,7 +54,7 @@ func TestAuthKeyThatIsGiven(t *testing.T) {
 	if find[file.Secret](t, p, "nodes", 0, authkey).Body.Reveal() != given.Reveal() {
 		t.Error("the node has another key")
 	}
-	if _, err := recipes.Build(inv, nil, hapx.Recipe{}); err == nil || !strings.Contains(err.Error(), "auth_key is not given") {
+	if _, err := recipes.Build(inv, nil, hapx.Recipe{}); err == nil || !strings.Contains(err.Error(), "auth_key is not set") {
 		t.Errorf("no key, and no place to keep one: %v", err)
 	}
 	if _, err := recipes.Build(inv, broken{}, hapx.Recipe{}); !errors.Is(err, errBroken) {
@@ -115,7 +115,7 @@ func TestAuthorityByKeyOrByFile(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err = recipes.Build(other, recipestest.Secrets(), hapx.Recipe{SSHCA: key})
-		if (err != nil) != refused || refused && !strings.Contains(err.Error(), "would no longer let in hrun") {
+		if (err != nil) != refused || refused && !strings.Contains(err.Error(), "would lock out hrun") {
 			t.Errorf("hosts that are logged in to%s: %v", login, err)
 		}
 	}

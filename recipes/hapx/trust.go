@@ -61,7 +61,7 @@ func locksOut(secrets recipes.Secrets, n inventory.Host, given string) error {
 		return err
 	}
 	if !strings.Contains(given, strings.TrimSpace(own.PublicKey())) {
-		return fmt.Errorf("ssh_ca: node %s would no longer let in hrun, which logs in by the authority %q: add its public key (hrun certificate --print-authority)", n.Name, c.Authority)
+		return fmt.Errorf("ssh_ca: node %s would lock out hrun, which logs in with the SSH CA %q: add its public key (hrun certificate --print-authority)", n.Name, c.Authority)
 	}
 	return nil
 }

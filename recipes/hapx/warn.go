@@ -14,12 +14,12 @@ func (r Recipe) warn(p *recipes.Play, names []string) {
 	switch {
 	case r.Pacemaker.Fences(): // who is cut off is shot
 	case !r.Pacemaker.Majority:
-		p.Warn("a cut link between %s and %s leaves both holding %v until it is back; arbiter: HOST prevents that (docs/cluster.md)", names[0], names[1], vip)
+		p.Warn("split-brain risk: if %s and %s lose contact, both claim %v. To prevent it, set arbiter: HOST under all: vars: hapx:", names[0], names[1], vip)
 	case goesOn:
-		p.Warn("quorum_policy %s has nodes that are cut off go on, so that two may hold %v; without it they stop", r.Pacemaker.QuorumPolicy, vip)
+		p.Warn("split-brain risk: quorum_policy %s keeps isolated nodes running, so two may claim %v. Remove it to make them stop", r.Pacemaker.QuorumPolicy, vip)
 	}
 	if unfenced := r.Pacemaker.Unfenced(); len(unfenced) > 0 {
-		p.Warn("no device fences %s: if it dies, %v does not move to another node; give it one among fencing, or stonith where there is one of your own", strings.Join(unfenced, ", "), vip)
+		p.Warn("no device fences %s: if it dies, %v does not move to another node. Add a device to fencing, or set stonith if you manage one yourself, under all: vars: hapx: pacemaker:", strings.Join(unfenced, ", "), vip)
 	}
 	r.Proxy.Warn(p)
 }

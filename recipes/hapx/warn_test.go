@@ -13,7 +13,7 @@ import (
 
 // What is dangerous is said, and nothing else.
 func TestWarnings(t *testing.T) {
-	const split, both, open = "leaves both holding 192.168.4.20", "two may hold 192.168.4.20", "the well-known password"
+	const split, both, open = "both claim 192.168.4.20", "two may claim 192.168.4.20", "the default password"
 	no := false
 	three := append(pair(), node("hapx-node03", "192.168.4.23/27"))
 	closed := haproxy.Proxy{Stats: haproxy.Stats{Password: sh.NewSecret("hunter22")}}

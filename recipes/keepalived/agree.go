@@ -30,7 +30,7 @@ func Agree(routers []Named) error {
 		fault(r.Auth.Reveal() != first.Auth.Reveal(), "%s and %s have different passwords", routers[0].Host, n.Host)
 		fault(r.AdvertInterval != first.AdvertInterval, "%s advertises every %v, and %s every %v", routers[0].Host, first.AdvertInterval, n.Host, r.AdvertInterval)
 		fault(!slices.Equal(r.VIPs, first.VIPs), "%s holds %v, and %s holds %v", routers[0].Host, first.VIPs, n.Host, r.VIPs)
-		fault(r.NoPreempt != first.NoPreempt, "%s and %s do not agree in no_preempt", routers[0].Host, n.Host)
+		fault(r.NoPreempt != first.NoPreempt, "%s and %s have different values of no_preempt", routers[0].Host, n.Host)
 		fault(priorities[r.Priority] != "", "%s and %s both have priority %d", priorities[r.Priority], n.Host, r.Priority)
 		priorities[r.Priority] = n.Host
 		if r.Priority < lowest.WithDefaults().Priority {
@@ -43,12 +43,12 @@ func Agree(routers []Named) error {
 			masters++
 		}
 	}
-	fault(masters > 1, "%d routers have the state MASTER, want one at most", masters)
+	fault(masters > 1, "%d routers have the state MASTER, want at most one", masters)
 	fault(masters == 1 && highest.State != Master, "%s has the highest priority, but another router has the state MASTER", highest.Host)
 	gap := highest.WithDefaults().Priority - lowest.WithDefaults().Priority
 	for _, n := range routers {
 		for _, s := range n.Scripts {
-			fault(s.Weight != 0 && -s.Weight <= gap, "%s: script %s: a weight of %d moves nothing where priorities are up to %d apart; want 0, or %d and below",
+			fault(s.Weight != 0 && -s.Weight <= gap, "%s: script %s: a weight of %d cannot cause a failover if priorities are up to %d apart; want 0, or %d and below",
 				n.Host, s.Name, s.Weight, gap, -gap-1)
 		}
 	}

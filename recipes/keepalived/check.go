@@ -54,9 +54,9 @@ func (r Router) check() error {
 	fault(r.RouterID < 1 || r.RouterID > 255, "router id %d, want 1 to 255", r.RouterID)
 	fault(r.Priority < 1 || r.Priority > 254, "priority %d, want 1 to 254", r.Priority)
 	fault(r.State != Backup && r.State != Master, "state %q, want MASTER or BACKUP", string(r.State))
-	fault(r.NoPreempt && r.State == Master, "with no_preempt the state must be BACKUP on all routers, and not MASTER")
+	fault(r.NoPreempt && r.State == Master, "with no_preempt the state must be BACKUP on all routers, not MASTER")
 	fault(r.Preferred && r.NoPreempt, "with no_preempt no router is preferred")
-	fault(r.Refresh < time.Second || r.Refresh%time.Second != 0, "neighbours are told every %v, want whole seconds", r.Refresh)
+	fault(r.Refresh < time.Second || r.Refresh%time.Second != 0, "refresh interval %v, want whole seconds", r.Refresh)
 	fault(!word.MatchString(r.ScriptUser), "script user %q is not the name of a user", r.ScriptUser)
 	r.checkAddresses(fault)
 	r.checkVersion(fault)
@@ -70,7 +70,7 @@ func (r Router) check() error {
 }
 
 func (r Router) checkAddresses(fault func(wrong bool, format string, args ...any)) {
-	fault(len(r.VIPs) == 0, "there is no address to hold")
+	fault(len(r.VIPs) == 0, "at least one VIP is required")
 	seen := map[netip.Addr]bool{}
 	for _, v := range r.VIPs {
 		fault(!v.IsValid() || v.Addr().IsUnspecified() || v.Addr().IsMulticast() || v.Addr().IsLoopback(), "%v is not an address that a router can hold", v)
@@ -78,22 +78,22 @@ func (r Router) checkAddresses(fault func(wrong bool, format string, args ...any
 		fault(seen[v.Addr()], "the address %v is given twice", v.Addr())
 		seen[v.Addr()] = true
 	}
-	fault(r.UnicastSource.IsValid() != (len(r.UnicastPeers) > 0), "unicast needs the own address and those of the peers")
+	fault(r.UnicastSource.IsValid() != (len(r.UnicastPeers) > 0), "unicast needs both a source address and peer addresses")
 	for _, p := range r.UnicastPeers {
-		fault(p.Is6() != r.six() || r.UnicastSource.Is6() != r.six(), "unicast from %v to %v: they are not of the IP version of the addresses", r.UnicastSource, p)
+		fault(p.Is6() != r.six() || r.UnicastSource.Is6() != r.six(), "unicast from %v to %v: both must have the same IP version as the VIPs", r.UnicastSource, p)
 		fault(p == r.UnicastSource, "%v is its own unicast peer", p)
 	}
 }
 
 func (r Router) checkVersion(fault func(wrong bool, format string, args ...any)) {
 	if r.six() {
-		fault(!r.Auth.IsZero(), "VRRP of version 3, which addresses of IPv6 need, has no password")
+		fault(!r.Auth.IsZero(), "VRRP version 3, which IPv6 requires, has no password")
 		fault(r.AdvertInterval < 10*time.Millisecond || r.AdvertInterval > 40950*time.Millisecond || r.AdvertInterval%(10*time.Millisecond) != 0,
 			"advertisements every %v, want 10ms to 40.95s", r.AdvertInterval)
 		return
 	}
-	fault(r.Auth.Len() > maxAuth, "the password has %d characters, of which only the first %d would count", r.Auth.Len(), maxAuth)
-	fault(!password.MatchString(r.Auth.Reveal()), "the password holds more than letters, digits and any of _.:+=,/-")
+	fault(r.Auth.Len() > maxAuth, "the password has %d characters, but VRRP uses only the first %d", r.Auth.Len(), maxAuth)
+	fault(!password.MatchString(r.Auth.Reveal()), "the password may contain only letters, digits and any of _.:+=,/-")
 	fault(r.AdvertInterval < time.Second || r.AdvertInterval > 255*time.Second || r.AdvertInterval%time.Second != 0,
 		"advertisements every %v, want whole seconds from 1s to 255s", r.AdvertInterval)
 }

@@ -53,11 +53,11 @@ func checkFencing(devices []Fencing, nodes []string) error {
 		}
 		for _, secret := range []string{"passwd", "password"} {
 			if _, open := f.Params[secret]; open {
-				return fmt.Errorf("fencing %s: %s is shown among params: give it as one of secrets", f.ID, secret)
+				return fmt.Errorf("fencing %s: %s would be visible in params: move it to secrets", f.ID, secret)
 			}
 		}
 		if _, both := f.Params["pcmk_host_list"]; both && len(f.Nodes) > 0 {
-			return fmt.Errorf("fencing %s: nodes and pcmk_host_list say the same: give one of them", f.ID)
+			return fmt.Errorf("fencing %s: set either nodes or pcmk_host_list, not both", f.ID)
 		}
 	}
 	return nil

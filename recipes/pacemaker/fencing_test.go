@@ -64,12 +64,12 @@ func TestWithoutFencing(t *testing.T) {
 
 func TestFencingRefusals(t *testing.T) {
 	for want, f := range map[string]pacemaker.Fencing{
-		"fencing p: there is no node d":               {ID: "p", Agent: "fence_virsh", Nodes: []string{"d"}},
-		`"virsh" is not an agent`:                     {ID: "p", Agent: "virsh"},
-		`"external/../../bin/sh" is not an`:           {ID: "p", Agent: "external/../../bin/sh"},
-		"fencing p: password is shown among params: ": {ID: "p", Agent: "fence_virsh", Params: map[string]string{"password": "x"}},
-		"nodes and pcmk_host_list say the same":       {ID: "p", Agent: "fence_virsh", Nodes: []string{"a"}, Params: map[string]string{"pcmk_host_list": "a"}},
-		`"fence_virsh; true" is not an agent, suc`:    {ID: "p", Agent: "fence_virsh; true"},
+		"fencing p: there is no node d":                    {ID: "p", Agent: "fence_virsh", Nodes: []string{"d"}},
+		`"virsh" is not an agent`:                          {ID: "p", Agent: "virsh"},
+		`"external/../../bin/sh" is not an`:                {ID: "p", Agent: "external/../../bin/sh"},
+		"fencing p: password would be visible in params: ": {ID: "p", Agent: "fence_virsh", Params: map[string]string{"password": "x"}},
+		"either nodes or pcmk_host_list":                   {ID: "p", Agent: "fence_virsh", Nodes: []string{"a"}, Params: map[string]string{"pcmk_host_list": "a"}},
+		`"fence_virsh; true" is not an agent, suc`:         {ID: "p", Agent: "fence_virsh; true"},
 	} {
 		if _, err := fencedService(f).Configuration(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)

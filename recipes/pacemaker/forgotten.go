@@ -20,13 +20,13 @@ var _ tasks.Task = Forgotten{}
 // What Plan returns where nothing can be said of the node.
 var (
 	ErrNoCluster   = errors.New("no cluster is running here")
-	ErrStillMember = errors.New("it still is a member of the cluster: stop pacemaker and corosync there, or turn it off")
+	ErrStillMember = errors.New("it is still a member of the cluster: stop pacemaker and corosync there, or turn it off")
 )
 
 // Validate reports what cannot be the name of a node.
 func (f Forgotten) Validate() error {
 	if !nodeName.MatchString(f.Node) {
-		return fmt.Errorf("%q cannot be the name of a node", f.Node)
+		return fmt.Errorf("%q is not a valid node name", f.Node)
 	}
 	return nil
 }

@@ -42,7 +42,7 @@ func TestForgottenConforms(t *testing.T) {
 	if err != nil || len(change.Steps) != 1 || change.Steps[0].Do != "timeout 20 crm_node --force --remove c" {
 		t.Errorf("%+v, %v", change, err)
 	}
-	if err := (Forgotten{Node: "c' or '1"}).Validate(); err == nil || !strings.Contains(err.Error(), "cannot be the name") {
+	if err := (Forgotten{Node: "c' or '1"}).Validate(); err == nil || !strings.Contains(err.Error(), "is not a valid node name") {
 		t.Errorf("a name that is none: %v", err)
 	}
 }

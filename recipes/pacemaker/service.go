@@ -74,7 +74,7 @@ func (s Service) Configuration() (cib.Configuration, error) {
 		return cib.Configuration{}, fmt.Errorf("stickiness: %w", err)
 	}
 	if s.FencingTimeout < time.Second || s.FencingTimeout%time.Second != 0 {
-		return cib.Configuration{}, fmt.Errorf("fencing timeout %v: want whole seconds, 1s at least", s.FencingTimeout)
+		return cib.Configuration{}, fmt.Errorf("fencing timeout %v: want whole seconds, at least 1s", s.FencingTimeout)
 	}
 	if err := checkFencing(s.Fencing, s.Nodes); err != nil {
 		return cib.Configuration{}, err

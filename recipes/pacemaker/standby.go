@@ -48,7 +48,7 @@ var nodeName = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$`)
 // Validate reports what cannot be the name of a node.
 func (s Standby) Validate() error {
 	if !nodeName.MatchString(s.Node) {
-		return fmt.Errorf("%q cannot be the name of a node", s.Node)
+		return fmt.Errorf("%q is not a valid node name", s.Node)
 	}
 	return nil
 }
@@ -67,7 +67,7 @@ esac`
 // Plan puts the node in standby, or takes it back.
 func (s Standby) Plan(got string) (c tasks.Change, err error) {
 	if got == "unknown\n" {
-		return c, fmt.Errorf("the cluster knows no node %s", s.Node)
+		return c, fmt.Errorf("the cluster has no node %s", s.Node)
 	}
 	set, err := nodeAttributes(got)
 	if err != nil {

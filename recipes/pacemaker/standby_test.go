@@ -51,7 +51,7 @@ func TestStandbyConform(t *testing.T) {
 		taskstest.Case{Name: "serves and is not marked", Task: off, Host: node(), InSync: true},
 		taskstest.Case{Name: "somebody else's standby stays", Task: off, Host: node("standby=on"), InSync: true},
 		taskstest.Case{Name: "nothing but the mark", Task: off, Host: node("hrun-standby=on")},
-		taskstest.Case{Name: "unknown", Task: unknown, Host: node(), Refused: "the cluster knows no node b"},
+		taskstest.Case{Name: "unknown", Task: unknown, Host: node(), Refused: "the cluster has no node b"},
 	)
 }
 

@@ -54,9 +54,9 @@ func (v VirtualIP) check() error {
 	case address.IsUnspecified(), address.IsLoopback(), address.IsMulticast():
 		return fmt.Errorf("virtual address %v is not the address of a host", v.Address)
 	case isIPv4Network && (address == broadcast || address == v.Address.Masked().Addr()):
-		return fmt.Errorf("virtual address %v is the network's own or its broadcast address", v.Address)
+		return fmt.Errorf("virtual address %v is the network address or the broadcast address", v.Address)
 	case address.Is6() && v.Address.Bits() < 127 && address == v.Address.Masked().Addr():
-		return fmt.Errorf("virtual address %v is that of every router of the network (RFC 4291, 2.6.1)", v.Address)
+		return fmt.Errorf("virtual address %v is the subnet-router anycast address (RFC 4291, 2.6.1)", v.Address)
 	}
 	if err := v.MigrationThreshold.check(); err != nil || v.MigrationThreshold[0] == '-' {
 		return fmt.Errorf("migration threshold %q is not a number of failures", v.MigrationThreshold)

@@ -43,8 +43,8 @@ func (e *ClockError) Error() string {
 	if e.Ahead < 0 {
 		off = fmt.Sprintf("%v behind", -e.Ahead)
 	}
-	return fmt.Sprintf("the clock of the host is %s that of the machine that hrun runs on, and may be %v off: "+
-		"see with date on both which of them is wrong, and have that one synchronized (timedatectl, systemd-timesyncd, chrony)", off, e.Within)
+	return fmt.Sprintf("the host's clock is %s the control node's, and the limit is %v: "+
+		"run date on both, and synchronize the one that is wrong (timedatectl, systemd-timesyncd, chrony)", off, e.Within)
 }
 
 func (c Clock) within() time.Duration { return cmp.Or(c.Within, ClockWithin) }
@@ -52,7 +52,7 @@ func (c Clock) within() time.Duration { return cmp.Or(c.Within, ClockWithin) }
 // Validate reports a bound that is too small to be seen.
 func (c Clock) Validate() error {
 	if c.within() < time.Second || c.within()%time.Second != 0 {
-		return fmt.Errorf("clocks within %v: want whole seconds, 1s at least", c.Within)
+		return fmt.Errorf("clocks within %v: want whole seconds, at least 1s", c.Within)
 	}
 	return nil
 }

@@ -36,7 +36,7 @@ type NoInterfaceError struct {
 }
 
 func (e *NoInterfaceError) Error() string {
-	return fmt.Sprintf("there is no interface %s; the host has %s", e.Name, list(e.Has, "no other than lo"))
+	return fmt.Sprintf("there is no interface %s; the host has %s", e.Name, list(e.Has, "only lo"))
 }
 
 // WithoutError says that an interface has not the address of its host.
@@ -52,7 +52,7 @@ func (e *WithoutError) Error() string {
 	if e.On != "" {
 		where = e.On + " has it"
 	}
-	return fmt.Sprintf("the interface %s has %s, and not %v, at which others reach the host (hrun_address): %s", e.Name, list(e.Has, "no address"), e.Own, where)
+	return fmt.Sprintf("the interface %s has %s, want the host's hrun_address %v: %s", e.Name, list(e.Has, "no address"), e.Own, where)
 }
 
 // OutsideError says that a VIP is of none of the networks of an interface. With

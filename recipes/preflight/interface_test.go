@@ -32,7 +32,7 @@ func TestInterfaceConforms(t *testing.T) {
 		taskstest.Case{Name: "there", Network: true, Prepare: made, Task: task(named("enp0s3.41")), InSync: true},
 		taskstest.Case{Name: "other", Network: true, Prepare: "/usr/sbin/ip link add enp0s3 type veth peer name v1", Task: task(named("eno1")),
 			Refused: "there is no interface eno1; the host has v1, enp0s3"},
-		taskstest.Case{Name: "none", Network: true, Task: task(named("eno1")), Refused: "the host has no other than lo"},
+		taskstest.Case{Name: "none", Network: true, Task: task(named("eno1")), Refused: "the host has only lo"},
 		taskstest.Case{Name: "carries", Network: true, Prepare: made, Task: task(carrier("enp0s3.41", "192.0.2.1", "192.0.2.100/24")), InSync: true},
 		taskstest.Case{Name: "carries version 6", Network: true, Prepare: made, Task: task(carrier("enp0s3.41", "", "2001:db8::100/64")), InSync: true},
 		taskstest.Case{Name: "held", Network: true, Prepare: made + "ip addr add 192.0.2.100/16 dev enp0s3.41",

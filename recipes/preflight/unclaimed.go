@@ -48,14 +48,14 @@ type ClaimedError struct {
 }
 
 func (e *ClaimedError) Error() string {
-	return fmt.Sprintf("another machine answers for %v: its MAC address is %s, which none of the peers has", e.Address, e.MAC)
+	return fmt.Sprintf("another machine answers for %v: its MAC address is %s, which belongs to none of the peers", e.Address, e.MAC)
 }
 
 // Validate reports addresses and an interface that cannot be.
 func (u Unclaimed) Validate() error {
 	for _, a := range append([]netip.Addr{u.Address}, u.Peers...) {
 		if !a.IsValid() || a.Is6() != u.Address.Is6() {
-			return fmt.Errorf("%v is not an address of the IP version of %v", a, u.Address)
+			return fmt.Errorf("%v does not have the same IP version as %v", a, u.Address)
 		}
 	}
 	return Interface{Name: u.Interface}.Validate()

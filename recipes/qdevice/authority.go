@@ -31,7 +31,7 @@ type Authority struct {
 // none yet.
 func Kept(secrets recipes.Secrets) (Authority, error) {
 	if secrets == nil {
-		return Authority{}, errors.New("the quorum device's authority: there is no place to keep its key")
+		return Authority{}, errors.New("quorum device CA: there is no secret store for its key")
 	}
 	secret, err := secrets.Secret(AuthoritySecret, 32)
 	if err != nil {
@@ -45,7 +45,7 @@ func Kept(secrets recipes.Secrets) (Authority, error) {
 func NewAuthority(secret sh.Secret) (Authority, error) {
 	key, err := derive(secret, "authority")
 	if err != nil {
-		return Authority{}, fmt.Errorf("the quorum device's authority: %w", err)
+		return Authority{}, fmt.Errorf("quorum device CA: %w", err)
 	}
 	a := Authority{secret: secret, key: key}
 	a.own, err = a.sign(&x509.Certificate{

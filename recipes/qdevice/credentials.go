@@ -18,7 +18,7 @@ type Credentials struct {
 // carries it out soon after mean the same bytes.
 func (c Credentials) database(d database, commonName, purpose string) (database, error) {
 	if c.Authority.key == nil {
-		return d, fmt.Errorf("qdevice: no authority is given that could sign the certificate of %s", purpose)
+		return d, fmt.Errorf("qdevice: no CA to sign the certificate of %s: set Credentials.Authority", purpose)
 	}
 	valid, now := cmp.Or(c.Valid, Settings{}.WithDefaults(0).Valid), c.Now
 	if now.IsZero() {

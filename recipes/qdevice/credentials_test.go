@@ -83,7 +83,7 @@ func TestSecretsAreRefused(t *testing.T) {
 
 func TestSettingsAreRefused(t *testing.T) {
 	for want, s := range map[string]Settings{
-		"a certificate for 1m0s":  {Valid: time.Minute},
+		"lifetime of 1m0s":        {Valid: time.Minute},
 		"timeouts of 1s and 3s":   {Timeout: time.Second},
 		"timeouts of 10s and 5s":  {Timeout: 10 * time.Second, SyncTimeout: 5 * time.Second},
 		"timeouts of 3s and 5m0s": {SyncTimeout: 5 * time.Minute},

@@ -123,7 +123,7 @@ func (d database) Plan(got string) (c tasks.Change, err error) {
 		c.Differ("certificate", "absent", describe(d.Certificate), d.make())
 		return c, nil
 	case "no certutil\n":
-		return c, fmt.Errorf("%s cannot be read without certutil, of the package libnss3-tools", d.Directory)
+		return c, fmt.Errorf("%s cannot be read without certutil: install the package libnss3-tools", d.Directory)
 	}
 	h, err := parse(got)
 	if err != nil {
@@ -134,7 +134,7 @@ func (d database) Plan(got string) (c tasks.Change, err error) {
 		return c, nil
 	}
 	c.Differ("access", h.owner, d.owner(), d.access(sh.Word(d.Directory)))
-	c.Found = "in force until " + stamp(h.certificates[1].NotAfter)
+	c.Found = "valid until " + stamp(h.certificates[1].NotAfter)
 	return c, nil
 }
 

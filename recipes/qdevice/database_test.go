@@ -104,7 +104,7 @@ func TestDatabaseIsShown(t *testing.T) {
 			t.Errorf("%q does not say %q", c.Steps[0].Was, want)
 		}
 	}
-	if c, err := task.Plan(after); err != nil || !c.Empty() || c.Found != "in force until 2026-03-02T12:00:00Z" {
+	if c, err := task.Plan(after); err != nil || !c.Empty() || c.Found != "valid until 2026-03-02T12:00:00Z" {
 		t.Errorf("%+v, %v", c, err)
 	}
 }

@@ -57,7 +57,7 @@ func (dispensable) Plan(got string) (c tasks.Change, err error) {
 		return c, fmt.Errorf("the probe printed %q, want votes and quorum", got)
 	}
 	if votes < quorum {
-		return c, fmt.Errorf("of the votes only %d are those of nodes, and quorum needs %d: bring the other nodes back before the device is taken away", votes, quorum)
+		return c, fmt.Errorf("the nodes alone have %d votes, and quorum needs %d: bring the other nodes back before removing the device", votes, quorum)
 	}
 	return c, nil
 }

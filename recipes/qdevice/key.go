@@ -20,7 +20,7 @@ import (
 // and then the next counts.
 func derive(secret sh.Secret, purpose string) (*ecdsa.PrivateKey, error) {
 	if secret.Len() < 16 {
-		return nil, fmt.Errorf("a secret of %d bytes is too short, want 16 at least", secret.Len())
+		return nil, fmt.Errorf("a secret of %d bytes is too short, want at least 16", secret.Len())
 	}
 	for n := 0; ; n++ {
 		scalar, err := hkdf.Key(sha256.New, []byte(secret.Reveal()), nil, fmt.Sprintf("quorum device %s %d", purpose, n), 32)

@@ -49,9 +49,9 @@ func (s Settings) WithDefaults(token time.Duration) Settings {
 func (s Settings) Validate() error {
 	switch {
 	case s.Valid < time.Hour:
-		return fmt.Errorf("a certificate for %v is of no use, want an hour at least", s.Valid)
+		return fmt.Errorf("a certificate lifetime of %v is too short, want at least an hour", s.Valid)
 	case s.Timeout < 2*time.Second, s.SyncTimeout < s.Timeout, s.SyncTimeout > 2*time.Minute:
-		return fmt.Errorf("timeouts of %v and %v: want 2 s at least, the second not shorter than the first and 2 minutes at most", s.Timeout, s.SyncTimeout)
+		return fmt.Errorf("timeouts of %v and %v: want 2s <= timeout <= sync_timeout <= 2m", s.Timeout, s.SyncTimeout)
 	}
 	return nil
 }

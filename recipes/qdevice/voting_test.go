@@ -98,7 +98,7 @@ func TestDispensable(t *testing.T) {
 	alone := strings.Replace(votes, "         2          1    A,V,NMW hapx-node02\n", "", 1)
 	taskstest.ConformInTurn(t,
 		taskstest.Case{Name: "both", Task: task, Commands: commands(votes, "0", "active"), InSync: true},
-		taskstest.Case{Name: "alone", Task: task, Commands: commands(alone, "0", "active"), Refused: "only 1 are those of nodes, and quorum needs 2"},
+		taskstest.Case{Name: "alone", Task: task, Commands: commands(alone, "0", "active"), Refused: "the nodes alone have 1 votes, and quorum needs 2"},
 		taskstest.Case{Name: "no quorum", Task: task, Commands: commands(alone, "2", "active"), InSync: true},
 		taskstest.Case{Name: "off", Task: task, Commands: commands(alone, "0", "inactive"), InSync: true},
 		taskstest.Case{Name: "never there", Task: task, InSync: true},

@@ -114,18 +114,18 @@ func (r Recipe) check(nodes []inventory.Host) error {
 			faults = multierror.Append(faults, fmt.Errorf(format, args...))
 		}
 	}
-	fault(len(nodes) < 2, "it takes two nodes at least, the group vrrp has %d", len(nodes))
+	fault(len(nodes) < 2, "VRRP needs at least two nodes, but the group vrrp has %d", len(nodes))
 	fault(r.Port < 1 || r.Port > 65535, "port %d, want 1 to 65535", r.Port)
 	fault(!strings.HasSuffix(r.Proxy.Bind, ":"+strconv.Itoa(r.Port)), "haproxy is bound to %s, but clients connect to port %d", r.Proxy.Bind, r.Port)
-	fault(r.Domain != "" && !domain.MatchString(r.Domain), "domain %q is none", r.Domain)
+	fault(r.Domain != "" && !domain.MatchString(r.Domain), "domain %q is not a valid domain name", r.Domain)
 	fault(!r.VIP.Addr().IsValid() || r.VIP.Masked().Addr() == r.VIP.Addr() && !r.VIP.IsSingleIP(), "the VIP %v is the address of a network", r.VIP)
 	gateway := r.Gateway.IsValid()
 	fault(gateway && r.Gateway == r.VIP.Addr(), "the gateway %v is the VIP", r.Gateway)
-	fault(gateway && (r.Gateway.IsUnspecified() || r.Gateway.IsMulticast() || r.Gateway.IsLoopback() || r.Gateway.Zone() != ""), "the gateway %v is not an address that tells whether a node is cut off", r.Gateway)
+	fault(gateway && (r.Gateway.IsUnspecified() || r.Gateway.IsMulticast() || r.Gateway.IsLoopback() || r.Gateway.Zone() != ""), "the gateway %v cannot show whether a node is isolated: use a unicast address of another machine", r.Gateway)
 	for _, n := range nodes {
-		fault(gateway && r.Gateway == n.Address.Addr(), "the gateway %v is the node %s itself, without which the others would give the VIP up", r.Gateway, n.Name)
+		fault(gateway && r.Gateway == n.Address.Addr(), "the gateway %v is the node %s itself: if it failed, the others would release the VIP", r.Gateway, n.Name)
 		if !n.Address.IsValid() {
-			fault(true, "host %s has no hrun_address, at which its peers reach it", n.Name)
+			fault(true, "host %s has no hrun_address: set it to the address that its peers connect to", n.Name)
 			continue
 		}
 		fault(!n.Address.Contains(r.VIP.Addr()), "the VIP %v is not in the network of host %s, %v", r.VIP.Addr(), n.Name, n.Address.Masked())
@@ -134,14 +134,14 @@ func (r Recipe) check(nodes []inventory.Host) error {
 		for _, s := range r.Proxy.Servers {
 			host, port, err := net.SplitHostPort(s.Address)
 			fault(err == nil && host == n.Address.Addr().String() && port == strconv.Itoa(r.Port) && r.bindsAll(),
-				"host %s is the API server %s itself, which has port %d already: haproxy needs another one, as port: 8443", n.Name, s.Name, r.Port)
+				"host %s is also the API server %s, which already uses port %d: set another for haproxy, such as port: 8443 under all: vars: vrrp:", n.Name, s.Name, r.Port)
 		}
 	}
 	for _, s := range r.Proxy.Servers {
 		host, _, err := net.SplitHostPort(s.Address)
 		fault(err == nil && host == r.VIP.Addr().String(), "the server %s is at the VIP itself", s.Name)
 	}
-	fault(r.Kubeadm.Path != none && (!path.IsAbs(r.Kubeadm.Path) || path.Clean(r.Kubeadm.Path) != r.Kubeadm.Path), "kubeadm: %q is not an absolute path in its shortest form", r.Kubeadm.Path)
+	fault(r.Kubeadm.Path != none && (!path.IsAbs(r.Kubeadm.Path) || path.Clean(r.Kubeadm.Path) != r.Kubeadm.Path), "kubeadm: %q is not a clean absolute path", r.Kubeadm.Path)
 	fault(!kubeadmVersion.MatchString(r.Kubeadm.Version), "kubeadm: version %q, want v1beta3 or v1beta4", r.Kubeadm.Version)
 	fault(r.Health.Every < time.Second, "health: every %v is less than 1s", r.Health.Every)
 	return faults.ErrorOrNil()

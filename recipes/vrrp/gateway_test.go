@@ -56,9 +56,9 @@ func TestWarning(t *testing.T) {
 		recipe vrrp.Recipe
 		want   string
 	}{
-		{vrrp.Recipe{}, "lb1, lb2: while they do not hear each other, each of them holds 192.168.1.100, because VRRP has no quorum. Where that must not happen, see the recipe hapx with an arbiter"},
-		{vrrp.Recipe{Gateway: netip.MustParseAddr("192.168.1.1")}, "lb1, lb2: while they do not hear each other, each of them holds 192.168.1.100, because VRRP has no quorum; " +
-			"the gateway changes that only for a node that does not reach it either. Where that must not happen, see the recipe hapx with an arbiter"},
+		{vrrp.Recipe{}, "split-brain risk: if lb1, lb2 lose contact, each claims 192.168.1.100, because VRRP has no quorum. To prevent it, use the recipe hapx with an arbiter"},
+		{vrrp.Recipe{Gateway: netip.MustParseAddr("192.168.1.1")}, "split-brain risk: if lb1, lb2 lose contact, each claims 192.168.1.100, because VRRP has no quorum; " +
+			"the gateway helps only if a node loses contact with it too. To prevent it, use the recipe hapx with an arbiter"},
 	} {
 		p, err := build(t, pair("", ""), c.recipe)
 		if err != nil {

@@ -30,13 +30,13 @@ func refused(t *testing.T, l pairOf) {
 		set, want     string
 	}{
 		{code: 1, set: "vrrp_priority=100", want: "lb1 and lb2 both have priority 100"},
-		{code: 1, set: "vrrp.auth=123456789", want: "the password has 9 characters, of which only the first 8 would count"},
+		{code: 1, set: "vrrp.auth=123456789", want: "the password has 9 characters, but VRRP uses only the first 8"},
 		{code: 1, set: "vrrp.vip=192.168.2.100/24", want: "the VIP 192.168.2.100 is not in the network of host lb1, 192.168.1.0/24"},
 		{code: 1, set: "vrrp.gateway=192.168.1.9", want: "the gateway 192.168.1.9 is the node lb1 itself"},
 		{code: 2, set: "vrrp.nic=eth7", want: "there is no interface eth7; the host has eno1"},
 		{code: 2, set: "vrrp.gateway=192.168.1.77", want: "it did not answer to three pings of this node"},
-		{code: 2, set: "vrrp_interface=lo", want: "and not 192.168.1.9, at which others reach the host (hrun_address): eno1 has it"},
-		{on: "lb2", before: lateClock, after: rightClock, code: 2, set: "vrrp.port=6443", want: "the clock of the host is 1h0m"},
+		{code: 2, set: "vrrp_interface=lo", want: "want the host's hrun_address 192.168.1.9: eno1 has it"},
+		{on: "lb2", before: lateClock, after: rightClock, code: 2, set: "vrrp.port=6443", want: "the host's clock is 1h0m"},
 		{
 			on: "busybox", before: "ip addr add 192.168.1.100/24 dev eno1", after: "ip addr del 192.168.1.100/24 dev eno1",
 			code: 2, set: "vrrp.port=6443", want: "another machine answers for 192.168.1.100: its MAC address is ",

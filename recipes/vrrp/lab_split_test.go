@@ -23,7 +23,7 @@ func split(t *testing.T, l pairOf) {
 		}
 		l.Cut(t, "lb1", "lb2")
 		l.held(t, "cut", "lb1lb2")
-		l.says(t, 2, "lb1 and lb2 hold 192.168.1.100, and do not hear each other", "apply", "vrrp/verify", "-e", "vrrp.verify.backends=any")
+		l.says(t, 2, "lb1 and lb2 hold 192.168.1.100 and cannot reach each other", "apply", "vrrp/verify", "-e", "vrrp.verify.backends=any")
 		l.Mend(t, "lb1", "lb2")
 		l.moves(t, "mended", "lb1")
 		l.Cut(t, "lb1", "lb2")

@@ -35,7 +35,7 @@ var faults = []struct {
 		{"lb2", "systemctl disable -q keepalived", "systemctl enable -q keepalived", "lb2: nodes: unit keepalived"},
 		{"lb1", "systemctl stop vrrp-health.timer", "systemctl start vrrp-health.timer", "lb1: nodes: unit vrrp-health.timer"},
 		{"lb2", "ip addr add 192.168.1.100/32 dev lo", "ip addr del 192.168.1.100/32 dev lo", "lb2 has 192.168.1.100/32 on lo, want 192.168.1.100/24 on eno1"},
-		{"busybox", program("stranger", stranger), "systemctl stop stranger", "192.168.1.30, which is none of the nodes, uses the router id 51 too, with the priority 200"},
+		{"busybox", program("stranger", stranger), "systemctl stop stranger", "192.168.1.30 is not one of the nodes, but also uses the router id 51, with the priority 200"},
 		{"lb1", "mount -t tmpfs -o size=1m tmpfs /var/tmp && head -c 2000000 /dev/zero >/var/tmp/full || :", "umount /var/tmp", "/var/tmp is full: 100 % of its blocks are used"},
 		{"lb2", "cp /etc/haproxy/haproxy.cfg /root/kept && echo nonsense >>/etc/haproxy/haproxy.cfg", "mv /root/kept /etc/haproxy/haproxy.cfg", "haproxy accepts its configuration: it would not start"},
 		{"lb2", lateClock, rightClock, "the clock of lb2 is 1h0m"},
@@ -43,7 +43,7 @@ var faults = []struct {
 	}},
 	{"a priority was changed", "lb1", []fault{
 		{"lb1", "sed -i.kept 's/priority 101/priority 103/' " + conf + "; systemctl reload keepalived; sleep 1; mv " + conf + ".kept " + conf, "systemctl reload keepalived",
-			"lb1 advertises the priority 103, and is described with 101"},
+			"lb1 advertises the priority 103, want 101"},
 	}},
 	{"daemons that do not answer", "lb1", []fault{
 		{"lb2", "systemctl stop keepalived", "systemctl start keepalived", "lb2: machines: keepalived takes part: keepalived does not run"},
@@ -54,10 +54,10 @@ var faults = []struct {
 	}},
 	{"a password differs", "lb1lb2", []fault{
 		{"lb2", "sed -i.kept 's/auth_pass .*/auth_pass other/' " + conf + "; systemctl reload keepalived", "mv " + conf + ".kept " + conf + "; systemctl reload keepalived",
-			"lb1 and lb2 hold 192.168.1.100, although they are not cut off from each other"},
+			"lb1 and lb2 hold 192.168.1.100, although they can reach each other"},
 	}},
 	{"haproxy is stopped", "lb2", []fault{
-		{"lb1", "systemctl stop haproxy", "systemctl start haproxy", "lb2 holds 192.168.1.100, which belongs to lb1 by its priority 101"},
+		{"lb1", "systemctl stop haproxy", "systemctl start haproxy", "lb2 holds 192.168.1.100, which belongs to lb1 (priority 101)"},
 	}},
 }
 
@@ -87,7 +87,7 @@ func verified(t *testing.T, l pairOf) {
 	l.On(t, "lb2", "systemctl stop haproxy; sleep 5")
 	l.On(t, "lb1", "systemctl stop haproxy")
 	l.held(t, "haproxy is stopped on both", "")
-	l.says(t, 2, "nobody holds 192.168.1.100: clients reach nothing", "apply", "vrrp/verify")
+	l.says(t, 2, "no node holds 192.168.1.100: the service is down", "apply", "vrrp/verify")
 	for _, node := range []string{"lb1", "lb2"} {
 		l.On(t, node, "systemctl start haproxy")
 	}
@@ -101,7 +101,7 @@ func (l pairOf) well(t *testing.T, when string) {
 	began := time.Now()
 	for {
 		out, errs, code := l.Run(t, "apply", "vrrp/verify")
-		if code == 0 && strings.Contains(out, "warning: lb1, lb2: while they do not hear each other") {
+		if code == 0 && strings.Contains(out, "warning: split-brain risk: if lb1, lb2 lose contact") {
 			return
 		}
 		if time.Since(began) > 20*time.Second {

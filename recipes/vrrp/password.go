@@ -18,7 +18,7 @@ const (
 // characters, each equally likely, which is why some bytes are passed over.
 func password(s recipes.Secrets) (sh.Secret, error) {
 	if s == nil {
-		return sh.Secret{}, errors.New("auth is not given, and there is no place to keep one that is made")
+		return sh.Secret{}, errors.New("auth is not set, and there is no secret store for a generated password")
 	}
 	secret, err := s.Secret("vrrp-auth", authBytes)
 	if err != nil {
@@ -31,7 +31,7 @@ func password(s recipes.Secrets) (sh.Secret, error) {
 		}
 	}
 	if b.Len() < authSize {
-		return sh.Secret{}, errors.New("the secret vrrp-auth has too few bytes to make a password of")
+		return sh.Secret{}, errors.New("the secret vrrp-auth is too short to derive a password from")
 	}
 	return sh.NewSecret(b.String()), nil
 }

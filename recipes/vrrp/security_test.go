@@ -27,8 +27,8 @@ vrrp:
 	}{
 		"sshd left alone":  {vrrp.Recipe{}, "does not apply sshca_groups", "/etc/ssh"},
 		"sshd configured":  {vrrp.Recipe{TrustCA: true}, "AuthorizedPrincipalsFile", "does not apply"},
-		"default password": {stats("admin"), "the well-known password", "nftables"},
-		"own password":     {stats("hunter22"), "haproxy.cfg", "the well-known password"},
+		"default password": {stats("admin"), "the default password", "nftables"},
+		"own password":     {stats("hunter22"), "haproxy.cfg", "the default password"},
 		"VRRP":             {filtered, "ip saddr 192.168.1.0/24 meta l4proto 112 accept", "5405"},
 		"ports":            {filtered, "tcp dport { 8443 } accept", "32700"},
 		"preflight":        {filtered, "the firewall lets hrun in", "failed"},

@@ -63,7 +63,7 @@ func TestRefusals(t *testing.T) {
 		recipe    vrrp.Recipe
 	}{
 		`group "vrrp"`: {inventory: "all: {hosts: {a: {}}}"},
-		"two nodes at least, the group vrrp has 1":         {inventory: "vrrp: {hosts: {a: {hrun_address: 192.168.1.9/24}}}"},
+		"at least two nodes, but the group vrrp has 1":     {inventory: "vrrp: {hosts: {a: {hrun_address: 192.168.1.9/24}}}"},
 		"host lb3 has no hrun_address":                     {inventory: two + "    lb3: {}\n"},
 		"lb1 and lb2 both have priority 101":               {inventory: pair("", ", vrrp_priority: 101")},
 		"host lb2: priority 255, want 1 to 254":            {inventory: pair("", ", vrrp_priority: 255")},
@@ -78,27 +78,27 @@ func TestRefusals(t *testing.T) {
 		"the VIP 192.168.1.0/24 is the address of a net":   {two, vip("192.168.1.0/24")},
 		"the VIP 192.168.1.255 is the broadcast address":   {two, vip("192.168.1.255/24")},
 		"no_preempt the state must be BACKUP on all":       {pair(", vrrp_state: MASTER", ""), vrrp.Recipe{Router: keepalived.Router{NoPreempt: true}}},
-		"host lb1 is the API server cp1 itself, which has": {two, server("192.168.1.9:6443")},
-		"host lb2 is the API server cp2 itself, which has": {two, vrrp.Recipe{Proxy: haproxy.Proxy{Bind: ":6443", Servers: []haproxy.Server{{Name: "cp2", Address: "192.168.1.10:6443"}}}}},
+		"host lb1 is also the API server cp1":              {two, server("192.168.1.9:6443")},
+		"host lb2 is also the API server cp2":              {two, vrrp.Recipe{Proxy: haproxy.Proxy{Bind: ":6443", Servers: []haproxy.Server{{Name: "cp2", Address: "192.168.1.10:6443"}}}}},
 		"the server cp1 is at the VIP itself":              {two, server("192.168.1.100:6443")},
 		"but clients connect to port 8443":                 {two, vrrp.Recipe{Port: 8443, Proxy: haproxy.Proxy{Bind: "*:6443"}}},
 		"port 70000":                                       {two, vrrp.Recipe{Port: 70000}},
 		`domain "-x"`:                                      {two, vrrp.Recipe{Domain: "-x"}},
-		`"kubeadm.yaml" is not an absolute path`:           {two, vrrp.Recipe{Kubeadm: vrrp.Kubeadm{Path: "kubeadm.yaml"}}},
+		`"kubeadm.yaml" is not a clean absolute path`:      {two, vrrp.Recipe{Kubeadm: vrrp.Kubeadm{Path: "kubeadm.yaml"}}},
 		`group "masters"`:                                  {two, vrrp.Recipe{Kubeadm: vrrp.Kubeadm{Group: "masters"}}},
 		`version "v1", want v1beta3`:                       {two, vrrp.Recipe{Kubeadm: vrrp.Kubeadm{Version: "v1"}}},
 		"the gateway 192.168.1.100 is the VIP":             {two, gateway("192.168.1.100")},
 		"the gateway 192.168.1.10 is the node lb2 itself":  {two, gateway("192.168.1.10")},
-		"the gateway 127.0.0.1 is not an address":          {two, gateway("127.0.0.1")},
+		"the gateway 127.0.0.1 cannot show":                {two, gateway("127.0.0.1")},
 		"every 1ms is less than 1s":                        {two, vrrp.Recipe{Health: vrrp.Health{Every: time.Millisecond}}},
-		"a weight of -1 moves nothing where priorities": {pair("", ", vrrp_priority: 50"),
+		"a weight of -1 cannot cause a failover if priorities": {pair("", ", vrrp_priority: 50"),
 			vrrp.Recipe{Router: keepalived.Router{Scripts: []keepalived.Script{{Name: "a", Command: "/bin/true", Weight: -1}}}}},
 	} {
 		if _, err := build(t, c.inventory, c.recipe); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}
 	}
-	if _, err := recipes.Build(recipestest.Inventory(t, two), nil, vrrp.Recipe{}); err == nil || !strings.Contains(err.Error(), "auth is not given") {
+	if _, err := recipes.Build(recipestest.Inventory(t, two), nil, vrrp.Recipe{}); err == nil || !strings.Contains(err.Error(), "auth is not set") {
 		t.Errorf("without a keeper of secrets: %v", err)
 	}
 }

@@ -16,9 +16,9 @@ func (r Recipe) warn(p *recipes.Play, nodes []inventory.Host) {
 	}
 	with := ""
 	if r.Gateway.IsValid() {
-		with = "; the gateway changes that only for a node that does not reach it either"
+		with = "; the gateway helps only if a node loses contact with it too"
 	}
-	p.Warn("%s: while they do not hear each other, each of them holds %v, because VRRP has no quorum%s. Where that must not happen, see the recipe hapx with an arbiter",
+	p.Warn("split-brain risk: if %s lose contact, each claims %v, because VRRP has no quorum%s. To prevent it, use the recipe hapx with an arbiter",
 		strings.Join(names, ", "), r.VIP.Addr(), with)
 	r.Proxy.Warn(p)
 }

@@ -19,12 +19,12 @@ type OutageError struct {
 }
 
 func (e *OutageError) Error() string {
-	return fmt.Sprintf("%d ms without an answer are more than %d ms", e.Took.Milliseconds(), e.Bound.Milliseconds())
+	return fmt.Sprintf("the outage of %d ms exceeds the limit of %d ms", e.Took.Milliseconds(), e.Bound.Milliseconds())
 }
 
 // Hint says where to look, and where the bound is.
 func (e *OutageError) Hint() string {
-	return "the nodes after " + e.Node + " are as they were; see in the journals of the nodes what took so long, and then run it again; upgrade: {outage: ...} of the recipe is the bound"
+	return "the nodes after " + e.Node + " were not upgraded; check the nodes' journals for the delay, then run again; to raise the limit, set upgrade: {outage: ...} under all: vars: hapx:"
 }
 
 // measured judges what the client was answered until now.

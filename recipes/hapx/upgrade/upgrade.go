@@ -79,7 +79,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 
 func (r Recipe) turns(inv *inventory.Inventory, nodes []inventory.Host) (t turns, err error) {
 	if len(nodes) < 2 {
-		return t, fmt.Errorf("upgrade: a node can be missed only where there is another, and the group hapx has %d", len(nodes))
+		return t, fmt.Errorf("upgrade: a rolling update needs at least two nodes, but the group hapx has %d", len(nodes))
 	}
 	if r.Upgrade.Outage < 0 {
 		return t, fmt.Errorf("upgrade: outage: %v is negative", r.Upgrade.Outage)

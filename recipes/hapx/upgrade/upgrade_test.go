@@ -83,7 +83,7 @@ func TestImaginedUpgradeOfAnUnhealthyCluster(t *testing.T) {
 func TestImaginedUpgradeWithAnOutage(t *testing.T) {
 	world := imagined(t)
 	world.Prints("hapx-node02", "clients are answered during the turn of hapx-node02", "100.00 200 0.001 0.002\n108.00 200 0.001 0.002\n")
-	if done := world.Apply(); !strings.Contains(done, "8000 ms without an answer are more than 5000 ms") || strings.Contains(done, "hapx-node01 in standby") {
+	if done := world.Apply(); !strings.Contains(done, "the outage of 8000 ms exceeds the limit of 5000 ms") || strings.Contains(done, "hapx-node01 in standby") {
 		t.Errorf("it has\n%s", done)
 	}
 }
@@ -121,7 +121,7 @@ func TestRefusals(t *testing.T) {
 		upgrade   hapx.Upgrade
 	}{
 		`group "hapx"`:                             {inventory: "ungrouped: {hosts: {busybox: {}}}"},
-		"only where there is another":              {inventory: one},
+		"needs at least two nodes":                 {inventory: one},
 		"outage: -1s is negative":                  {upgrade: hapx.Upgrade{Outage: -time.Second}},
 		"a CacheAge of -1h0m0s is negative":        {upgrade: hapx.Upgrade{Lists: -time.Hour}},
 		`"a b" cannot be a source package`:         {upgrade: hapx.Upgrade{Sources: []string{"a b"}}},

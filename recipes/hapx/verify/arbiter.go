@@ -21,14 +21,14 @@ func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host) error {
 	p.Stage("arbiter", []inventory.Host{host}, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(health.Look{
 			Name: "nodes at the arbiter", Script: connected(r.Cluster, len(nodes)),
-			Remedy: "a node that is missing tells why: journalctl -u corosync-qdevice; the arbiter does so, too: journalctl -u corosync-qnetd; TCP port 5403 must be open to the nodes",
+			Remedy: "check journalctl -u corosync-qdevice on the missing node and journalctl -u corosync-qnetd on the arbiter; TCP port 5403 must be open to the nodes",
 		})
 		return nil
 	}))
 	p.Stage("quorum device", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(health.Look{
 			Name: "vote of the arbiter", Script: voted,
-			Remedy: "journalctl -u corosync-qdevice tells why; to apply the recipe hapx again mends certificates and settings",
+			Remedy: "on this node, check journalctl -u corosync-qdevice; apply the recipe hapx again to repair certificates and settings",
 		})
 		return nil
 	}))

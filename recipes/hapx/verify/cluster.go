@@ -14,15 +14,15 @@ import (
 // that hrun runs on that does so, because it is there whichever node is dead.
 func (r Recipe) cluster(p *recipes.Play, nodes []inventory.Host) error {
 	if r.Verify.Clocks < time.Second {
-		return fmt.Errorf("verify: clocks within %v of each other: want 1s at least, which is as exact as they are compared", r.Verify.Clocks)
+		return fmt.Errorf("verify: clocks within %v of each other: want at least 1s, the precision of the comparison", r.Verify.Clocks)
 	}
 	vip := r.Pacemaker.Address.ID
 	own := []string{vip, r.Pacemaker.Proxy.ID}
 	holders := health.Holders{
 		Address: r.VIP, NIC: r.NIC, Since: since(vip),
-		Nowhere: "crm_mon -1 tells why the cluster starts " + vip + " nowhere; what else is told here may be the cause",
-		Twice: "the nodes do not see each other: mend the link between them, and the cluster settles on one node by itself; " +
-			"until then, take one of the two out of service: systemctl stop pacemaker",
+		Nowhere: "on a node, run crm_mon -1 to see why " + vip + " is not started; another finding of this run may be the cause",
+		Twice: "split-brain: repair the network between the nodes, and the cluster picks one active node; " +
+			"until then, run on one of the two: systemctl stop pacemaker",
 	}
 	p.Stage("cluster", []inventory.Host{recipes.Operator(p.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(

@@ -52,7 +52,7 @@ func judgeFencing(said []health.Said, nodes []inventory.Host) (found string, fau
 			switch {
 			case len(f) < 2:
 			case f[0] == "silent":
-				faults.Add(s.Host+": the cluster's fencer does not answer: "+oneLine(strings.Join(f[1:], " ")), "systemctl status pacemaker")
+				faults.Add(s.Host+": the cluster's fencer does not answer: "+oneLine(strings.Join(f[1:], " ")), "on that node, run: systemctl status pacemaker")
 			case f[0] == "failed":
 				failed[f[1]] = true
 			case f[0] == "can":
@@ -68,10 +68,10 @@ func judgeFencing(said []health.Said, nodes []inventory.Host) (found string, fau
 	}
 	for _, n := range nodes {
 		if !fenced[n.Name] {
-			faults.Add(n.Name+" cannot be fenced: no other node has a device for it that works", "crm_mon -1 tells whether the device runs; if it crashes, what it has held stays stopped")
+			faults.Add(n.Name+" cannot be fenced: no other node has a working device for it", "on a node, check the device with crm_mon -1; if a node crashes and cannot be fenced, its resources stay stopped")
 		}
 		if failed[n.Name] {
-			faults.Add(n.Name+" was to be fenced, and that has failed", "stonith_admin --history "+n.Name+" -V tells of it; once it is mended: stonith_admin --cleanup --history "+n.Name)
+			faults.Add(n.Name+" could not be fenced: an earlier attempt failed", "on a node, check stonith_admin --history "+n.Name+" -V, fix the cause, then run: stonith_admin --cleanup --history "+n.Name)
 		}
 	}
 	return fmt.Sprintf("%d of %d", len(fenced), len(nodes)), faults

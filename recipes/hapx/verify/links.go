@@ -45,7 +45,7 @@ printf '%s\n' "$links" "$names"`
 // Plan finds how many links are connected, or returns [health.Faults].
 func (Links) Plan(got string) (c tasks.Change, err error) {
 	if why, silent := strings.CutPrefix(got, "silent "); silent {
-		return c, health.Faults{{What: "corosync does not answer: " + oneLine(why), Remedy: "journalctl -u corosync tells why"}}
+		return c, health.Faults{{What: "corosync does not answer: " + oneLine(why), Remedy: "on this node, check journalctl -u corosync"}}
 	}
 	names := nodelist(got)
 	link, own, connected, all := "", "", 0, 0
@@ -61,14 +61,14 @@ func (Links) Plan(got string) (c tasks.Change, err error) {
 			all++
 			if state := strings.Join(f[2:], " "); state != "connected" {
 				faults.Add(fmt.Sprintf("link %s from %s to %s is %s", link, own, names.of(strings.TrimSuffix(f[1], ":")), state),
-					"is that node up, and its corosync? if so, the network between the two is cut: ping it, and see to cables, switches and firewalls (UDP)")
+					"check that corosync runs on that node; if it does, this is a network partition: ping the node, and check cables, switches and firewalls (UDP)")
 			} else {
 				connected++
 			}
 		}
 	}
 	if link == "" {
-		return c, fmt.Errorf("the probe printed %q, and no link", got)
+		return c, fmt.Errorf("the probe printed %q, which lists no link", got)
 	}
 	c.Found = fmt.Sprintf("%d of %d connected", connected, all)
 	return c, faults.Err()

@@ -38,7 +38,7 @@ func judgeSides(said []health.Said) (found string, faults health.Faults) {
 	}
 	if len(order) > 1 {
 		faults.Add("the cluster is split: "+strings.Join(order, "; "),
-			"the nodes do not hear each other: mend the link between them; what is told of links, quorum and the address follows from it")
+			"network partition: repair the link between the nodes; it also causes the findings about links, quorum and the VIP")
 	}
 	return strings.Join(order, "; "), faults
 }
@@ -67,9 +67,9 @@ func members(nodes []inventory.Host) recipes.Late {
 func (s state) judgeMembers(names []string) (found string, faults health.Faults) {
 	switch {
 	case !s.DC.Present:
-		faults.Add("no node is the coordinator (DC), so nothing is started or moved", "that should take seconds: crmadmin -S NODE and journalctl -u pacemaker tell more")
+		faults.Add("no node is the coordinator (DC), so nothing is started or moved", "an election should take seconds; on a node, check crmadmin -S NODE and journalctl -u pacemaker")
 	case !s.DC.Quorum:
-		faults.Add("the nodes that are left have no quorum (no-quorum-policy is "+s.Options.Policy+")", "bring the missing nodes back")
+		faults.Add("the remaining nodes have no quorum (no-quorum-policy is "+s.Options.Policy+")", "bring the missing nodes back")
 	}
 	well := 0
 	var known []string
@@ -78,7 +78,7 @@ func (s state) judgeMembers(names []string) (found string, faults health.Faults)
 		before := len(faults)
 		n.judge(&faults)
 		if !slices.Contains(names, n.Name) {
-			faults.Add(n.Name+" is a node of the cluster, and is not in the group hapx", "put it into the inventory, or out of the cluster: crm node delete "+n.Name)
+			faults.Add(n.Name+" is a node of the cluster, but is not in the group hapx", "add it to the inventory, or remove it by running on a node: crm node delete "+n.Name)
 		}
 		if len(faults) == before {
 			well++
@@ -86,29 +86,29 @@ func (s state) judgeMembers(names []string) (found string, faults health.Faults)
 	}
 	for _, name := range names {
 		if !slices.Contains(known, name) {
-			faults.Add(name+" is not a node of the cluster", "to apply the recipe hapx again makes it one")
+			faults.Add(name+" is not a node of the cluster", "apply the recipe hapx again to add it")
 		}
 	}
-	return fmt.Sprintf("%d of %d are well", well, len(names)), faults
+	return fmt.Sprintf("%d of %d nodes healthy", well, len(names)), faults
 }
 
 func (n member) judge(faults *health.Faults) {
 	switch {
 	case n.Unclean:
-		faults.Add(n.Name+" is unclean: the cluster does not know what runs there", "see to the node; once it is off for certain: crm node clearstate "+n.Name)
+		faults.Add(n.Name+" is unclean: the cluster does not know what runs there", "make sure that it is powered off, then run on another node: crm node clearstate "+n.Name)
 	case !n.Online:
-		faults.Add(n.Name+" is offline", "see to the node, its corosync and its pacemaker, and the way to it")
+		faults.Add(n.Name+" is offline", "check that the node is up and reachable, and that it runs corosync and pacemaker")
 	case n.Pending:
-		faults.Add(n.Name+" is joining and not a member yet", "that should take seconds: journalctl -u pacemaker there tells more")
+		faults.Add(n.Name+" is joining and not a member yet", "joining should take seconds; on that node, check journalctl -u pacemaker")
 	}
 	if n.Standby {
-		faults.Add(n.Name+" is in standby: nothing can run there", "crm node online "+n.Name)
+		faults.Add(n.Name+" is in standby: nothing can run there", "on a node, run: crm node online "+n.Name)
 	}
 	if n.StandbyOnFail {
-		faults.Add(n.Name+" is in standby because a resource failed there", "crm resource cleanup, once the cause is gone")
+		faults.Add(n.Name+" is in standby because a resource failed there", "fix the cause, then run on a node: crm resource cleanup")
 	}
 	if n.Maintenance {
-		faults.Add(n.Name+" is in maintenance: what runs there is not watched", "crm node ready "+n.Name)
+		faults.Add(n.Name+" is in maintenance: its resources are not monitored", "on a node, run: crm node ready "+n.Name)
 	}
 }
 
@@ -119,13 +119,13 @@ func settings(nodes []inventory.Host) recipes.Late {
 
 func judgeSettings(s state) (found string, faults health.Faults) {
 	if s.Options.Policy == "ignore" {
-		found = "no-quorum-policy=ignore: nodes that are cut off go on as if they were alone"
+		found = "no-quorum-policy=ignore: isolated nodes keep running resources"
 	}
 	if s.Options.Maintenance {
-		faults.Add("maintenance-mode is on: nothing is watched, started or moved", "crm configure property maintenance-mode=false")
+		faults.Add("maintenance-mode is on: nothing is monitored, started or moved", "on a node, run: crm configure property maintenance-mode=false")
 	}
 	if s.Options.StopAll {
-		faults.Add("stop-all-resources is on: nothing runs", "crm configure property stop-all-resources=false")
+		faults.Add("stop-all-resources is on: nothing runs", "on a node, run: crm configure property stop-all-resources=false")
 	}
 	return found, faults
 }

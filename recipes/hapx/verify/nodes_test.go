@@ -23,10 +23,10 @@ func TestRunningNodes(t *testing.T) {
 		ids  map[string]int
 	}{
 		"": {three, map[string]int{"a": 1, "b": 2, "c": 4}},
-		"c, with the id 4, counts as a node, and is none of those that are described": {three, map[string]int{"a": 1, "b": 2}},
-		"d does not count as a node":                     {three, map[string]int{"a": 1, "b": 2, "c": 4, "d": 5}},
-		"c has the id 4, and not 3":                      {three, map[string]int{"a": 1, "b": 2, "c": 3}},
-		"corosync does not answer: Failed (-1) silent 1": {"Failed (-1)\nsilent 1\n", map[string]int{"a": 1}},
+		"c (id 4) is in corosync's node list, but is not a node in the inventory": {three, map[string]int{"a": 1, "b": 2}},
+		"d is missing from corosync's node list":                                  {three, map[string]int{"a": 1, "b": 2, "c": 4, "d": 5}},
+		"c has the id 4, want 3":                                                  {three, map[string]int{"a": 1, "b": 2, "c": 3}},
+		"corosync does not answer: Failed (-1) silent 1":                          {"Failed (-1)\nsilent 1\n", map[string]int{"a": 1}},
 	} {
 		if _, faults := judgeNodes(c.text, c.ids); faults.Error() != want {
 			t.Errorf("%q, want %q", faults.Error(), want)
@@ -39,9 +39,9 @@ func TestFencing(t *testing.T) {
 	const can, cannot = " power 1 fence device found\n", " 0 fence devices found\n"
 	for want, said := range map[string][]health.Said{
 		"": {{Host: "a", Text: "can a" + cannot + "can b" + can}, {Host: "b", Text: "can a" + can + "can b" + cannot}},
-		"b cannot be fenced: no other node has a device for it that works": {{Host: "a", Text: "can a" + can + "can b" + cannot}, {Host: "b", Text: "can a" + can + "can b" + can}},
-		"a was to be fenced, and that has failed":                          {{Host: "b", Text: "can a" + can + "failed a\ncan b" + cannot}, {Host: "a", Text: "can b" + can}},
-		"a: the cluster's fencer does not answer: no connection":           {{Host: "a", Text: "silent no connection\n"}},
+		"b cannot be fenced: no other node has a working device for it": {{Host: "a", Text: "can a" + can + "can b" + cannot}, {Host: "b", Text: "can a" + can + "can b" + can}},
+		"a could not be fenced: an earlier attempt failed":              {{Host: "b", Text: "can a" + can + "failed a\ncan b" + cannot}, {Host: "a", Text: "can b" + can}},
+		"a: the cluster's fencer does not answer: no connection":        {{Host: "a", Text: "silent no connection\n"}},
 	} {
 		if _, faults := judgeFencing(said, nodes); faults.Error() != want {
 			t.Errorf("%q, want %q", faults.Error(), want)

@@ -32,7 +32,7 @@ const Danger = "two_node: either node goes on alone, so both hold the address wh
 
 func judgeQuorum(text string) (found string, faults health.Faults) {
 	if why, silent := strings.CutPrefix(text, "silent "); silent {
-		faults.Add("corosync does not answer: "+oneLine(why), "systemctl status corosync; journalctl -u corosync tells why")
+		faults.Add("corosync does not answer: "+oneLine(why), "on that node, check systemctl status corosync and journalctl -u corosync")
 		return "", faults
 	}
 	is := map[string]string{}
@@ -50,7 +50,7 @@ func judgeQuorum(text string) (found string, faults health.Faults) {
 	}
 	total, expected, needed := is["Total votes"], is["Expected votes"], strings.Fields(is["Quorum"] + " ?")[0]
 	if total == "" || expected == "" {
-		faults.Add("corosync-quorumtool tells of no votes: "+oneLine(text), "")
+		faults.Add("corosync-quorumtool reports no votes: "+oneLine(text), "")
 		return "", faults
 	}
 	found = fmt.Sprintf("%s of %s votes", total, expected)
@@ -61,13 +61,13 @@ func judgeQuorum(text string) (found string, faults health.Faults) {
 	missing = strings.TrimSuffix(missing, "; missing: ")
 	switch {
 	case is["Quorate"] != "Yes" && waits(total, needed):
-		faults.Add(fmt.Sprintf("there is no quorum: %s of %s votes, and a node that has just started waits until it has seen all (wait_for_all)%s", total, expected, missing),
-			"start the missing nodes; where that cannot be, and none of them gives the service: corosync-cmapctl -s quorum.cancel_wait_for_all u8 1")
+		faults.Add(fmt.Sprintf("there is no quorum: %s of %s votes, and a node that has just started waits for all the others (wait_for_all)%s", total, expected, missing),
+			"start the missing nodes; if you cannot, and none of them is serving clients, run on a remaining node: corosync-cmapctl -s quorum.cancel_wait_for_all u8 1")
 	case is["Quorate"] != "Yes":
 		faults.Add(fmt.Sprintf("there is no quorum: %s of %s votes, and %s are needed%s", total, expected, needed, missing),
-			"bring the missing nodes back; where that cannot be, and no other node gives the service: corosync-quorumtool -e VOTES, on a node that is left")
+			"bring the missing nodes back; if you cannot, and none of them is serving clients, run on a remaining node: corosync-quorumtool -e VOTES")
 	case total != expected:
-		faults.Add(fmt.Sprintf("only %s of %s votes are there%s", total, expected, missing), "see to the missing nodes, and to the way to them")
+		faults.Add(fmt.Sprintf("only %s of %s votes are present%s", total, expected, missing), "check that the missing nodes are up and reachable")
 	}
 	return found, faults
 }

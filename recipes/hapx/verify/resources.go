@@ -34,11 +34,11 @@ func (s state) judgeResources(own []string) (found string, faults health.Faults)
 	}
 	for _, id := range own {
 		if !slices.Contains(known, id) {
-			faults.Add("the cluster has no resource "+id, "to apply the recipe hapx again makes it")
+			faults.Add("the cluster has no resource "+id, "apply the recipe hapx again to create it")
 		}
 	}
 	if len(places) > 1 {
-		faults.Add("what belongs together is apart: "+strings.Join(running, ", "), "crm_simulate -sL tells why; crm_mon -1 what failed")
+		faults.Add("colocated resources run on different nodes: "+strings.Join(running, ", "), "on a node, check placement with crm_simulate -sL and failures with crm_mon -1")
 	}
 	if len(places) == 1 {
 		return fmt.Sprintf("%d on %s", len(running), places[0]), faults
@@ -63,25 +63,25 @@ func (r resource) on() string {
 func (r resource) judge(ours, idle bool, faults *health.Faults) {
 	switch {
 	case r.Orphaned:
-		faults.Add(r.ID+" is no longer configured, and still known to the cluster", "crm resource cleanup "+r.ID)
+		faults.Add(r.ID+" is no longer configured, but still known to the cluster", "on a node, run: crm resource cleanup "+r.ID)
 		return
 	case r.Blocked:
-		faults.Add(r.ID+" is blocked: it failed in a way that the cluster does not dare to mend", "see to it by hand on "+r.on()+", then: crm resource cleanup "+r.ID)
+		faults.Add(r.ID+" is blocked: the cluster cannot safely recover it", "repair it manually on "+r.on()+", then run on a node: crm resource cleanup "+r.ID)
 	case r.Failed:
-		faults.Add(r.ID+" has failed on "+r.on(), "once the cause is gone: crm resource cleanup "+r.ID)
+		faults.Add(r.ID+" has failed on "+r.on(), "fix the cause, then run on a node: crm resource cleanup "+r.ID)
 	}
 	if !r.Managed && !idle {
-		faults.Add(r.ID+" is unmanaged: it is not started again, nor moved away", "crm resource manage "+r.ID)
+		faults.Add(r.ID+" is unmanaged: the cluster will not restart or move it", "on a node, run: crm resource manage "+r.ID)
 	}
 	switch {
 	case !ours:
 	case len(r.On) > 1:
-		faults.Add(r.ID+" runs on "+r.on(), "crm resource cleanup "+r.ID+" has the cluster look again")
+		faults.Add(r.ID+" runs on "+r.on(), "on a node, run crm resource cleanup "+r.ID+" to probe it again")
 	case len(r.On) == 1 && r.Role == "Started":
 	case r.TargetRole == "Stopped":
-		faults.Add(r.ID+" does not run: it was told to be stopped (target-role)", "crm resource start "+r.ID)
+		faults.Add(r.ID+" does not run: its target-role is Stopped", "on a node, run: crm resource start "+r.ID)
 	default:
-		faults.Add(r.ID+" does not run (it is "+r.Role+")", "crm_mon -1 tells what failed, crm_simulate -sL why it is not started")
+		faults.Add(r.ID+" does not run (it is "+r.Role+")", "on a node, check placement with crm_simulate -sL and failures with crm_mon -1")
 	}
 }
 
@@ -101,7 +101,7 @@ func judgeFailures(s state) (found string, faults health.Faults) {
 		if f.Reason != "" {
 			what += ": " + f.Reason
 		}
-		faults.Add(what, "once the cause is gone: crm resource cleanup "+id+" "+f.Node)
+		faults.Add(what, "fix the cause, then run on a node: crm resource cleanup "+id+" "+f.Node)
 	}
 	return "", faults
 }
@@ -128,7 +128,7 @@ func judgeConstraints(text string) (found string, faults health.Faults, sees boo
 		return "", nil, false // there is no cluster, which is told elsewhere
 	}
 	if err := xml.Unmarshal([]byte(text[begin:]), &constraints); err != nil {
-		faults.Add(fmt.Sprintf("cibadmin prints what cannot be read: %v", err), "")
+		faults.Add(fmt.Sprintf("cannot parse the output of cibadmin: %v", err), "")
 	}
 	for _, l := range constraints.Locations {
 		if !strings.HasPrefix(l.ID, "cli-") {
@@ -141,7 +141,7 @@ func judgeConstraints(text string) (found string, faults health.Faults, sees boo
 		case strings.HasPrefix(l.Score, "-"):
 			where = "off " + l.Node
 		}
-		faults.Add(fmt.Sprintf("the constraint %s keeps %s %s: somebody has moved it by hand", l.ID, l.Resource, where), "crm resource clear "+l.Resource)
+		faults.Add(fmt.Sprintf("the constraint %s keeps %s %s: it was moved manually", l.ID, l.Resource, where), "on a node, run: crm resource clear "+l.Resource)
 	}
 	return "", faults, true
 }

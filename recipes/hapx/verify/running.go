@@ -25,24 +25,24 @@ func running(nodes []inventory.Host, ids map[string]int) recipes.Late {
 
 func judgeNodes(text string, ids map[string]int) (found string, faults health.Faults) {
 	if strings.Contains(text, "silent ") {
-		faults.Add("corosync does not answer: "+oneLine(text), "journalctl -u corosync tells why")
+		faults.Add("corosync does not answer: "+oneLine(text), "on that node, check journalctl -u corosync")
 		return "", faults
 	}
-	const remedy = "apply the recipe hapx: it has corosync read its configuration again, or says why that cannot be"
+	const remedy = "apply the recipe hapx: it reloads the corosync configuration, or reports why it cannot"
 	runs := map[string]string{}
 	for id, name := range nodelist(text) {
 		runs[name] = id
 		if _, described := ids[name]; !described {
-			faults.Add(fmt.Sprintf("%s, with the id %s, counts as a node, and is none of those that are described", name, id), remedy)
+			faults.Add(fmt.Sprintf("%s (id %s) is in corosync's node list, but is not a node in the inventory", name, id), remedy)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(ids)) {
 		want := strconv.Itoa(ids[name])
 		switch id, known := runs[name]; {
 		case !known:
-			faults.Add(name+" does not count as a node", remedy)
+			faults.Add(name+" is missing from corosync's node list", remedy)
 		case id != want:
-			faults.Add(fmt.Sprintf("%s has the id %s, and not %s", name, id, want), "a node keeps its id for ever: give the one that it has as one of node_ids")
+			faults.Add(fmt.Sprintf("%s has the id %s, want %s", name, id, want), "a node's id cannot change: add its current id to node_ids under all: vars: hapx:")
 		}
 	}
 	return fmt.Sprintf("%d nodes", len(runs)), faults

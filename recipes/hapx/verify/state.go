@@ -84,12 +84,12 @@ printf '%s\n' "$said" | sed -e '/<pacemakerd /d' -e '/<last_update /d'`
 func parse(text string) (s state, answers bool, faults health.Faults) {
 	begin := strings.Index(text, "<pacemaker-result")
 	if err := xml.Unmarshal([]byte(text[max(begin, 0):]), &s); err != nil {
-		faults.Add(fmt.Sprintf("crm_mon prints what cannot be read: %v", err), "")
+		faults.Add(fmt.Sprintf("cannot parse the output of crm_mon: %v", err), "")
 		return s, false, faults
 	}
 	if s.Status.Code != 0 {
 		faults.Add("pacemaker does not answer: "+oneLine(strings.Join(append([]string{s.Status.Message}, s.Status.Errors...), ": ")),
-			"systemctl status pacemaker; journalctl -u pacemaker tells why")
+			"on that node, check systemctl status pacemaker and journalctl -u pacemaker")
 		return s, false, faults
 	}
 	return s, true, nil

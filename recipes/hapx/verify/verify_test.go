@@ -95,7 +95,7 @@ func TestImaginedClusterThatIsWell(t *testing.T) {
 func TestRefusals(t *testing.T) {
 	for want, v := range map[string]hapx.Verify{
 		`"some" servers are required`:        {Backends: "some"},
-		"101 per cent, want 1 to 100":        {Full: 101},
+		"101 percent, want 1 to 100":         {Full: 101},
 		"clocks within -1s of each other":    {Clocks: -time.Second},
 		`from: there is no host "elsewhere"`: {From: "elsewhere"},
 	} {

@@ -94,7 +94,7 @@ func active(answers []recipes.Answer) (name string, err error) {
 		}
 	}
 	if err == nil && len(all) != 1 {
-		err = fmt.Errorf("one node is to be active, and these are: %q", all)
+		err = fmt.Errorf("want exactly one active node, found %q", all)
 	}
 	if err != nil {
 		return "", err

@@ -78,7 +78,7 @@ func (t Trial) Build(p *recipes.Play) error {
 func (t Trial) check() error {
 	errs := []error{t.Parameters.check(), t.Request.Validate()}
 	if len(t.Nodes) < 2 {
-		errs = append(errs, errors.New("failover: it takes two nodes at least"))
+		errs = append(errs, errors.New("failover: at least two nodes are required"))
 	}
 	return errors.Join(errs...)
 }
@@ -97,7 +97,7 @@ func (t Trial) machines(p *recipes.Play) (*vm.Hypervisor, bool, error) {
 		if _, err := h.StartScript(n.Name); err != nil && t.CrashMachines == yes {
 			return nil, true, err
 		} else if err != nil {
-			p.Warn("no machine is crashed, because hrun has not made %s: only the move in good order is tried", n.Name)
+			p.Warn("skipping the crash test, because hrun did not create %s: only a graceful failover is tested", n.Name)
 			return nil, true, nil
 		}
 	}

@@ -115,9 +115,9 @@ func TestRefused(t *testing.T) {
 		"node2 is a node itself":      {machines, "nspawn\n", failover.Parameters{From: "node2"}},
 		`crash_machines "perhaps"`:    {machines, "nspawn\n", failover.Parameters{CrashMachines: "perhaps"}},
 		"was made by hrun":            {machines, "", failover.Parameters{CrashMachines: "yes"}},
-		"are not negative":            {machines, "", failover.Parameters{Standby: -time.Second}},
+		"must not be negative":        {machines, "", failover.Parameters{Standby: -time.Second}},
 		"return 500ms, want 1s to 1h": {machines, "", failover.Parameters{Return: time.Second / 2}},
-		"it takes two nodes at least": {strings.Replace(machines, ", node2: {hrun_address: 192.0.2.22/27}", "", 1), "", failover.Parameters{}},
+		"at least two nodes":          {strings.Replace(machines, ", node2: {hrun_address: 192.0.2.22/27}", "", 1), "", failover.Parameters{}},
 	} {
 		if _, err := build(t, c.text, c.provider, c.p); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)

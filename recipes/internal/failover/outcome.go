@@ -25,12 +25,12 @@ type OutageError struct {
 }
 
 func (e *OutageError) Error() string {
-	return fmt.Sprintf("%d ms without an answer are more than %d ms", e.Took.Milliseconds(), e.Bound.Milliseconds())
+	return fmt.Sprintf("the outage of %d ms exceeds the limit of %d ms", e.Took.Milliseconds(), e.Bound.Milliseconds())
 }
 
 // Hint says where the bound is.
 func (e *OutageError) Hint() string {
-	return "see in the journals of the nodes what took so long; the parameter failover of the recipe has the bounds"
+	return "check the nodes' journals for the delay; the limits are in the recipe's failover parameter"
 }
 
 // judge keeps what is wrong.
@@ -46,7 +46,7 @@ func (o *outcome) judge(clients outage.Measurement, nodes []outage.Held, bound t
 		wrong(err)
 	}
 	if !slices.ContainsFunc(nodes, func(n outage.Held) bool { return !n.First && len(n.Intervals) > 0 }) {
-		wrong(fmt.Errorf("no other node has had %v", b.Address))
+		wrong(fmt.Errorf("no other node took over %v", b.Address))
 	}
 	had, holds := 0, 0
 	for _, n := range nodes {
@@ -58,10 +58,10 @@ func (o *outcome) judge(clients outage.Measurement, nodes []outage.Held, bound t
 		}
 	}
 	if had != 1 {
-		wrong(fmt.Errorf("one node is to have had %v at the beginning, and %d had", b.Address, had))
+		wrong(fmt.Errorf("want exactly one node holding %v at the start, found %d", b.Address, had))
 	}
 	if holds != 1 {
-		wrong(fmt.Errorf("one node is to hold %v, and %d do", b.Address, holds))
+		wrong(fmt.Errorf("want exactly one node holding %v, found %d", b.Address, holds))
 	}
 }
 

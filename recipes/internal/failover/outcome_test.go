@@ -42,12 +42,12 @@ func TestOutcome(t *testing.T) {
 		found, want string
 	}{
 		"well":         {[]string{asked, gave, took}, 2 * time.Second, "standby of node1: 1100 ms without an answer, 1 of 3 requests lost, node2 holds 192.0.2.20", ""},
-		"too long":     {[]string{asked, gave, took}, time.Second, "standby of node1: 1100 ms", "1100 ms without an answer are more than 1000 ms"},
+		"too long":     {[]string{asked, gave, took}, time.Second, "standby of node1: 1100 ms", "the outage of 1100 ms exceeds the limit of 1000 ms"},
 		"not back":     {[]string{silent, gave, took}, 2 * time.Second, "1 of 2 requests lost", "http://192.0.2.20/ does not answer"},
 		"both":         {[]string{asked, keeps, took}, 2 * time.Second, "node1 and node2 hold 192.0.2.20", "node1 and node2 both had the address for 6500 ms"},
-		"gone":         {[]string{asked, gave, never}, 2 * time.Second, "no node holds 192.0.2.20", "one node is to hold 192.0.2.20, and 0 do"},
-		"log lost":     {[]string{asked, lost, took}, 2 * time.Second, "standby of no node", "one node is to have had 192.0.2.20 at the beginning, and 0 had"},
-		"did not move": {[]string{asked, keeps, never}, 2 * time.Second, "node1 holds", "no other node has had 192.0.2.20"},
+		"gone":         {[]string{asked, gave, never}, 2 * time.Second, "no node holds 192.0.2.20", "want exactly one node holding 192.0.2.20, found 0"},
+		"log lost":     {[]string{asked, lost, took}, 2 * time.Second, "standby of no node", "want exactly one node holding 192.0.2.20 at the start, found 0"},
+		"did not move": {[]string{asked, keeps, never}, 2 * time.Second, "node1 holds", "no other node took over 192.0.2.20"},
 	} {
 		found, err := judge(c.bound, c.printed...)
 		if !strings.Contains(found, c.found) {

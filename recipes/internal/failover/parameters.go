@@ -62,7 +62,7 @@ func (p Parameters) WithDefaults() Parameters {
 func (p Parameters) check() error {
 	var errs []error
 	if p.Standby < 0 || p.Crash < 0 || p.Both < 0 {
-		errs = append(errs, fmt.Errorf("failover: standby %v, crash %v and both %v are not negative", p.Standby, p.Crash, p.Both))
+		errs = append(errs, fmt.Errorf("failover: standby %v, crash %v and both %v must not be negative", p.Standby, p.Crash, p.Both))
 	}
 	if p.Return < time.Second || p.Return > time.Hour {
 		errs = append(errs, fmt.Errorf("failover: return %v, want 1s to 1h", p.Return))

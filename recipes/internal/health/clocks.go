@@ -22,7 +22,7 @@ func Clocks(nodes []inventory.Host, within time.Duration) recipes.Late {
 		for _, s := range said {
 			ahead, err := strconv.Atoi(strings.TrimSpace(s.Text))
 			if err != nil {
-				faults.Add(fmt.Sprintf("%s does not know its time: %q", s.Host, s.Text), "")
+				faults.Add(fmt.Sprintf("%s did not report its time: %q", s.Host, s.Text), "")
 				continue
 			}
 			if earliest == "" || ahead < first {
@@ -34,8 +34,8 @@ func Clocks(nodes []inventory.Host, within time.Duration) recipes.Late {
 		}
 		apart := time.Duration(last-first) * time.Second
 		if apart > within {
-			faults.Add(fmt.Sprintf("the clock of %s is %v ahead of that of %s, and may be %v apart", latest, apart, earliest, within),
-				"see with date which of them is wrong, and have it synchronized: timedatectl, systemd-timesyncd or chrony")
+			faults.Add(fmt.Sprintf("the clock of %s is %v ahead of that of %s, and the limit is %v", latest, apart, earliest, within),
+				"run date on both, and synchronize the one that is wrong: timedatectl, systemd-timesyncd or chrony")
 		}
 		return fmt.Sprintf("%v apart at most", apart), faults
 	})

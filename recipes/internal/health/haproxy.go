@@ -16,7 +16,7 @@ said=$(` + sh.Cmd("haproxy", "-c", "-f", path) + ` 2>&1) && exit 0
 why=$(printf '%s\n' "$said" | sed -n 's/^\[ALERT\] *([0-9]*) *: *//p' | sed 1q)
 echo "it would not start: ${why:-it does not say why}"
 exit 1`,
-		Remedy: "haproxy -c -f " + sh.Quote(path) + " tells all of it; to apply the recipe again writes a good one",
+		Remedy: "on this node, run haproxy -c -f " + sh.Quote(path) + " for details; apply the recipe again to restore the file",
 	}
 }
 
@@ -36,6 +36,6 @@ no,) echo "neither is here" ;;
 yes,) echo ` + sh.Word("haproxy runs here, and "+address.String()+" is not here: something else than the cluster has started it") + `; exit 1 ;;
 *) echo ` + sh.Word(address.String()+" is here, and haproxy does not run here: clients are refused") + `; exit 1 ;;
 esac`,
-		Remedy: "crm_mon -1 tells what the cluster thinks of both, ps -C haproxy -o args,ppid who has started haproxy",
+		Remedy: "on this node, check the resources with crm_mon -1, and find what started haproxy with ps -C haproxy -o args,ppid",
 	}
 }

@@ -81,7 +81,7 @@ func (h Holders) judge(said []Said, others []string) (string, Faults) {
 		}
 		if len(wrong) > 0 {
 			faults.Add(fmt.Sprintf("%s has %s, want %s on %s and nowhere else", s.Host, strings.Join(places, " and "), h.Address, h.NIC),
-				"on "+s.Host+", ip addr del "+strings.Replace(wrong[0], " on ", " dev ", 1)+" takes away what is too much")
+				"on "+s.Host+", run ip addr del "+strings.Replace(wrong[0], " on ", " dev ", 1)+" to remove the extra address")
 		}
 		holders = append(holders, s.Host+since)
 	}
@@ -92,7 +92,7 @@ func (h Holders) judge(said []Said, others []string) (string, Faults) {
 		faults.Add(Nobody(h.Address.Addr(), others), h.Nowhere)
 		return "", faults
 	}
-	faults.Add(fmt.Sprintf("%d nodes hold %s, %s: clients reach now the one, now the other", len(holders), address, strings.Join(holders, " and ")), h.Twice)
+	faults.Add(fmt.Sprintf("%d nodes hold %s, %s (split-brain)", len(holders), address, strings.Join(holders, " and ")), h.Twice)
 	return strings.Join(holders, " and "), faults
 }
 
@@ -110,9 +110,9 @@ func Others(nodes []inventory.Host, said []Said) (names []string) {
 // address. The others may: one that hrun cannot log in to can serve clients.
 func Nobody(address netip.Addr, others []string) string {
 	if len(others) > 0 {
-		return fmt.Sprintf("nobody that could be asked holds %v: clients reach nothing, unless %s does", address, strings.Join(others, " or "))
+		return fmt.Sprintf("no reachable node holds %v: the service is down, unless %s holds it", address, strings.Join(others, " or "))
 	}
-	return fmt.Sprintf("nobody holds %v: clients reach nothing", address)
+	return fmt.Sprintf("no node holds %v: the service is down", address)
 }
 
 // moment is the time for people, by a clock that all of them share.

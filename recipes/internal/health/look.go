@@ -30,7 +30,7 @@ func (l Look) String() string { return l.Name }
 // Validate reports what is missing.
 func (l Look) Validate() error {
 	if l.Name == "" || l.Script == "" {
-		return errors.New("a look needs a name and a script")
+		return errors.New("a check needs a name and a script")
 	}
 	return nil
 }

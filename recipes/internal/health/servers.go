@@ -107,7 +107,7 @@ func (s Servers) Plan(got string) (c tasks.Change, err error) {
 		}
 	}
 	if all == 0 {
-		return c, Faults{{"haproxy knows no servers of " + s.Backend, "to apply the recipe again writes its configuration"}}
+		return c, Faults{{"haproxy has no servers in " + s.Backend, "apply the recipe again to restore its configuration"}}
 	}
 	var states []string
 	for _, d := range down {
@@ -127,7 +127,7 @@ const unresolved = "MAINT (resolution)"
 // because is what is known of why a server is down.
 func because(state, check, said string) string {
 	if state == unresolved {
-		return ": no nameserver knows an address of it"
+		return ": its name does not resolve"
 	}
 	if why := strings.Trim(check+" "+said, " "); why != "" {
 		return ": " + why
@@ -136,14 +136,14 @@ func because(state, check, said string) string {
 }
 
 func (s Servers) judge(up, all int, states string) (faults Faults) {
-	see := "see to the servers, and to the way from this node to them"
+	see := "check that the servers are up and reachable from this node"
 	if strings.Contains(states, unresolved) {
-		see = fmt.Sprintf("haproxy asks %s for their names: have these known there, or name another in proxy: {nameservers: [...]}", cmp.Or(s.Nameservers, "its name servers"))
+		see = fmt.Sprintf("haproxy resolves their names with %s: add the names there, or set proxy: {nameservers: [...]}", cmp.Or(s.Nameservers, "its name servers"))
 	}
 	switch required := cmp.Or(s.Required, "all"); {
 	case up == all || required == "none":
 	case up == 0:
-		faults.Add("no server is up, so clients reach nothing: "+states, see)
+		faults.Add("no server is up, so the service is down: "+states, see)
 	case required == "all":
 		faults.Add(fmt.Sprintf("%d of %d servers are not up: %s", all-up, all, states), see)
 	}

@@ -42,7 +42,7 @@ func (s Space) withDefaults() Space {
 // Validate reports a bound that is no percentage.
 func (s Space) Validate() error {
 	if s = s.withDefaults(); s.Most < 1 || s.Most > 100 {
-		return fmt.Errorf("%d per cent, want 1 to 100", s.Most)
+		return fmt.Errorf("%d percent, want 1 to 100", s.Most)
 	}
 	if slices.ContainsFunc(s.Directories, func(d string) bool { return !strings.HasPrefix(d, "/") }) {
 		return fmt.Errorf("directories %q, want absolute ones", s.Directories)
@@ -103,7 +103,7 @@ func (s Space) Plan(got string) (c tasks.Change, err error) {
 		}
 		seen[line] = true
 		if kind == "readonly" {
-			faults.Add(rest+" cannot be written to: its file system is read-only", "dmesg tells of errors of the disk; mount -o remount,rw makes it writable again")
+			faults.Add(rest+" cannot be written to: its file system is read-only", "on this node, check dmesg for disk errors; mount -o remount,rw makes it writable again")
 			continue
 		}
 		part, mount, _ := strings.Cut(rest, " ")
@@ -115,7 +115,7 @@ func (s Space) Plan(got string) (c tasks.Change, err error) {
 			most, fullest = used, mount
 		}
 		if used >= s.Most {
-			faults.Add(fmt.Sprintf("%s is full: %d %% of its %s are used", mount, used, kind), "du -xh "+sh.Quote(mount)+" | sort -h | tail shows what fills it")
+			faults.Add(fmt.Sprintf("%s is full: %d %% of its %s are used", mount, used, kind), "on this node, run du -xh "+sh.Quote(mount)+" | sort -h | tail to see what uses the space")
 		}
 	}
 	if most < 0 && len(faults) == 0 {

@@ -51,18 +51,18 @@ func judged(answers []recipes.Answer, judge func([]Said) (string, Faults)) (stri
 		case a.Unasked:
 			silent, why = append(silent, a.Host), a.Err
 		case malformed != nil:
-			faults.Add(fmt.Sprintf("%s: the answer is %q, and not a status and a text", a.Host, a.Printed), "")
+			faults.Add(fmt.Sprintf("%s: the check printed %q, want a status and a text", a.Host, a.Printed), "")
 		case status == "124": // by timeout(1)
-			faults.Add(a.Host+" cannot look: what it asks does not answer in time", "see to the host itself: its load, a disk that hangs, a daemon that does")
+			faults.Add(a.Host+" could not be checked: the query timed out", "check the host for high load, or a hung disk or daemon")
 		case status != "0":
-			faults.Add(fmt.Sprintf("%s cannot look: %s (exit %s)", a.Host, strings.Join(strings.Fields(text), " "), status), "")
+			faults.Add(fmt.Sprintf("%s could not be checked: %s (exit %s)", a.Host, strings.Join(strings.Fields(text), " "), status), "")
 		default:
 			said = append(said, Said{a.Host, text})
 		}
 	}
 	if len(said) == 0 {
 		if why != nil && len(faults) == 0 {
-			faults.Add("nobody can be asked: "+why.Error(), "see to the hosts that cannot be reached first")
+			faults.Add("no node could be checked: "+why.Error(), "fix the unreachable hosts first")
 		}
 		return "", faults
 	}
@@ -71,7 +71,7 @@ func judged(answers []recipes.Answer, judge func([]Said) (string, Faults)) (stri
 		if found != "" {
 			found += "; "
 		}
-		found += "not asked: " + strings.Join(silent, ", ")
+		found += "not checked: " + strings.Join(silent, ", ")
 	}
 	return found, append(faults, more...)
 }

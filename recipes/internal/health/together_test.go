@@ -61,13 +61,13 @@ func TestTogether(t *testing.T) {
 		return strings.TrimSpace(found), nil
 	})
 	check(t, l, "a=1 b=2 c=3", "0\n1\n", "0\n2\n", "0\n3\n")
-	check(t, l, "a=1 c=3; not asked: b", "0\n1\n", "-", "0\n3\n")
-	check(t, l, "a=1 ! b cannot look: no such file (exit 2); c: the answer is \"what\", and not a status and a text", "0\n1\n", "2\nno such\nfile\n", "what")
+	check(t, l, "a=1 c=3; not checked: b", "0\n1\n", "-", "0\n3\n")
+	check(t, l, "a=1 ! b could not be checked: no such file (exit 2); c: the check printed \"what\", want a status and a text", "0\n1\n", "2\nno such\nfile\n", "what")
 	check(t, l, "a=1 c=3 ! asking b: no route to it", "0\n1\n", "?", "0\n3\n")
 	check(t, l, " ! asking a: no route to it", "?", "-")
-	check(t, l, " ! nobody can be asked: asking b: no route to it", "-", "-")
-	check(t, l, " ! a cannot look: no (exit 1)", "1\nno\n")
-	check(t, l, " ! a cannot look: what it asks does not answer in time", "124\n\n")
+	check(t, l, " ! no node could be checked: asking b: no route to it", "-", "-")
+	check(t, l, " ! a could not be checked: no (exit 1)", "1\nno\n")
+	check(t, l, " ! a could not be checked: the query timed out", "124\n\n")
 }
 
 // The source tells how it ended by what it prints, so that it always ends well.
@@ -102,7 +102,7 @@ func TestAlike(t *testing.T) {
 	check(t, l, " ! two; a: one", "0\n|two one", "0\n|two")
 	check(t, l, "a, c: mine; b: theirs", "0\nmine", "0\ntheirs", "0\nmine")
 	check(t, l, "all ! one", "0\nall|one", "0\nblind|two", "0\nall|one")
-	check(t, l, "all; not asked: b ! one", "0\nall|one", "-")
+	check(t, l, "all; not checked: b ! one", "0\nall|one", "-")
 	made, err := l.Make([]recipes.Answer{{Host: "a", Printed: "0\n|two one two"}, {Host: "b", Printed: "0\n|one"}})
 	if err != nil {
 		t.Fatal(err)
@@ -118,10 +118,10 @@ func TestHolders(t *testing.T) {
 	l := health.Holders{Address: netip.MustParsePrefix("192.0.2.20/24"), NIC: "eth0", Nowhere: "start it", Twice: "mend the link"}.Of(nodes)
 	const eth0 = "eth0 192.0.2.20/24"
 	check(t, l, "b since 2026-11-20 17:15:03 UTC", "0\n", "0\n"+eth0+" 1795194903\n", "0\n\n")
-	check(t, l, "b; not asked: a", "-", "0\n"+eth0+" \n", "0\n")
-	check(t, l, " ! nobody holds 192.0.2.20: clients reach nothing", "0\n", "0\n", "0\n")
-	check(t, l, "not asked: a ! nobody that could be asked holds 192.0.2.20: clients reach nothing, unless a or c does", "-", "0\n")
-	check(t, l, "a since 2026-11-20 17:15:03 UTC and c ! 2 nodes hold 192.0.2.20, a since 2026-11-20 17:15:03 UTC and c: clients reach now the one, now the other",
+	check(t, l, "b; not checked: a", "-", "0\n"+eth0+" \n", "0\n")
+	check(t, l, " ! no node holds 192.0.2.20: the service is down", "0\n", "0\n", "0\n")
+	check(t, l, "not checked: a ! no reachable node holds 192.0.2.20: the service is down, unless a or c holds it", "-", "0\n")
+	check(t, l, "a since 2026-11-20 17:15:03 UTC and c ! 2 nodes hold 192.0.2.20, a since 2026-11-20 17:15:03 UTC and c (split-brain)",
 		"0\n"+eth0+" 1795194903", "0\n", "0\n"+eth0)
 	check(t, l, "a ! a has 192.0.2.20/32 on lo, want 192.0.2.20/24 on eth0 and nowhere else", "0\nlo 192.0.2.20", "0\n")
 	check(t, l, "a ! a has 192.0.2.20/24 on eth0 and 192.0.2.20/24 on eth1, want 192.0.2.20/24 on eth0 and nowhere else", "0\n"+eth0+"\neth1 192.0.2.20/24", "0\n")
@@ -138,7 +138,7 @@ func TestHoldersTellWhatIsTooMuch(t *testing.T) {
 		}
 		_, err = made.Task.Plan("")
 		var faults health.Faults
-		if !errors.As(err, &faults) || faults.Hint() != "on a, ip addr del 192.0.2.20/24 dev eth1 takes away what is too much" {
+		if !errors.As(err, &faults) || faults.Hint() != "on a, ip addr del 192.0.2.20/24 dev eth1 to remove the extra address" {
 			t.Errorf("%q: %v, %q", said, err, faults.Hint())
 		}
 	}
@@ -164,6 +164,6 @@ func TestHoldersAreLookedFor(t *testing.T) {
 func TestClocks(t *testing.T) {
 	l := health.Clocks(nodes, 5*time.Second)
 	check(t, l, "5s apart at most", "0\n-2", "0\n3", "0\n0")
-	check(t, l, "1h0m2s apart at most ! the clock of b is 1h0m2s ahead of that of a, and may be 5s apart", "0\n-2", "0\n3600", "0\n0")
-	check(t, l, "0s apart at most ! b does not know its time: \"\"", "0\n4", "0\n")
+	check(t, l, "1h0m2s apart at most ! the clock of b is 1h0m2s ahead of that of a, and the limit is 5s", "0\n-2", "0\n3600", "0\n0")
+	check(t, l, "0s apart at most ! b did not report its time: \"\"", "0\n4", "0\n")
 }

@@ -71,7 +71,7 @@ func (c *cluster) tooSlow(t *testing.T) {
 	c.Edit(t, rest, rest+"\n      failover: {standby: 100ms}")
 	defer c.Edit(t, "\n      failover: {standby: 100ms}", "")
 	events, code := c.Events(t, "hapx/failover")
-	if code != 2 || !strings.Contains(labtest.Failures(events), "ms without an answer are more than 100 ms") {
+	if code != 2 || !strings.Contains(labtest.Failures(events), "ms exceeds the limit of 100 ms") {
 		t.Errorf("exit %d\n%s", code, labtest.Failures(events))
 	}
 	for _, e := range events {

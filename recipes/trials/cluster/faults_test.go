@@ -87,9 +87,9 @@ func rounds() []round {
 			{"maintenance mode", "ACTIVE", "crm_attribute --name maintenance-mode --update true", "crm_attribute --name maintenance-mode --delete" + settle, "maintenance-mode is on"},
 		}},
 		{"stopped", []fault{
-			{"resource stopped", "ACTIVE", "crm resource stop haproxy-resource" + settle, "crm resource start haproxy-resource" + settle, "haproxy-resource does not run: it was told to be stopped"},
+			{"resource stopped", "ACTIVE", "crm resource stop haproxy-resource" + settle, "crm resource start haproxy-resource" + settle, "haproxy-resource does not run: its target-role is Stopped"},
 			{"all resources stopped", "ACTIVE", "crm_attribute --name stop-all-resources --update true" + settle, "crm_attribute --name stop-all-resources --delete" + settle,
-				"stop-all-resources is on|nobody holds 192.168.4.20|virtual-ip-resource does not run|expect that port 6443 of 192.168.4.20 is open: it is not so"},
+				"stop-all-resources is on|no node holds 192.168.4.20|virtual-ip-resource does not run|expect that port 6443 of 192.168.4.20 is open: it is not so"},
 		}},
 		{"moved", []fault{
 			{"resource moved", "ACTIVE", "crm resource move virtual-ip-resource PASSIVE" + settle, "crm resource clear virtual-ip-resource", "keeps virtual-ip-resource on PASSIVE"},
@@ -101,7 +101,7 @@ func rounds() []round {
 		}},
 		{"corosync", []fault{
 			{"corosync stopped", "PASSIVE", "systemctl stop corosync", "systemctl start pacemaker",
-				`PASSIVE: nodes: unit corosync: state is "inactive"|only 1 of 2 votes are there; missing: PASSIVE|ACTIVE: links: links of corosync: link 0 from |to PASSIVE is disconnected|PASSIVE: links: links of corosync: corosync does not answer`},
+				`PASSIVE: nodes: unit corosync: state is "inactive"|only 1 of 2 votes are present; missing: PASSIVE|ACTIVE: links: links of corosync: link 0 from |to PASSIVE is disconnected|PASSIVE: links: links of corosync: corosync does not answer`},
 		}},
 	}
 }
@@ -144,7 +144,7 @@ func (c *cluster) noQuorum(t *testing.T) {
 	c.elect(t)
 	c.On(t, c.passive, "systemctl stop corosync")
 	c.On(t, c.active, "systemctl restart corosync")
-	c.await(t, 2, "there is no quorum: 1 of 2 votes, and a node that has just started waits until it has seen all (wait_for_all); missing: PASSIVE")
+	c.await(t, 2, "there is no quorum: 1 of 2 votes, and a node that has just started waits for all the others (wait_for_all); missing: PASSIVE")
 	c.On(t, c.passive, "systemctl start pacemaker")
 	c.await(t, 0)
 }
@@ -155,12 +155,12 @@ func (c *cluster) unreachable(t *testing.T) {
 	c.elect(t)
 	c.Cut(t, "busybox", c.passive)
 	c.On(t, c.active, "crm resource unmanage haproxy-resource")
-	out := c.await(t, 2, "not asked: PASSIVE", "haproxy-resource is unmanaged", "2 of 2 votes")
+	out := c.await(t, 2, "not checked: PASSIVE", "haproxy-resource is unmanaged", "2 of 2 votes")
 	if !strings.Contains(out, "unreachable  "+c.passive) {
 		t.Errorf("%s is not said to be unreachable:\n%s", c.passive, out)
 	}
 	c.On(t, c.active, "crm resource manage haproxy-resource")
-	c.await(t, 4, "not asked: PASSIVE")
+	c.await(t, 4, "not checked: PASSIVE")
 	c.Mend(t, "busybox", c.passive)
 	c.await(t, 0)
 }
@@ -171,7 +171,7 @@ func (c *cluster) split(t *testing.T) {
 	c.elect(t)
 	c.Cut(t, c.active, c.passive)
 	c.await(t, 2, "the cluster is split: ", "with the coordinator ACTIVE, with quorum, online: ACTIVE", "with the coordinator PASSIVE, with quorum, online: PASSIVE",
-		"2 nodes hold 192.168.4.20", "ACTIVE since ", "PASSIVE since ", "to PASSIVE is disconnected", "to ACTIVE is disconnected", "mend the link between them")
+		"2 nodes hold 192.168.4.20", "ACTIVE since ", "PASSIVE since ", "to PASSIVE is disconnected", "to ACTIVE is disconnected", "repair the link between the nodes")
 	c.Mend(t, c.active, c.passive)
 	c.await(t, 0)
 }

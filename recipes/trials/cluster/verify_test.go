@@ -45,7 +45,7 @@ func (c *cluster) named(text string) string {
 // back once it answers.
 func (c *cluster) names(t *testing.T) {
 	c.On(t, "busybox", "systemctl stop dnsmasq")
-	c.await(t, 2, "no server is up", "haproxy asks 192.168.4.30:53 for their names")
+	c.await(t, 2, "no server is up", "haproxy resolves their names with 192.168.4.30:53")
 	out, errs, code := c.Run(t, "apply", "hapx", "--check")
 	if want := "no name server answers at 192.168.4.30:53"; code != 0 || !strings.Contains(out+errs, want) {
 		t.Errorf("exit %d, and check does not warn that %s:\n%s%s", code, want, out, errs)
@@ -81,6 +81,6 @@ func (c *cluster) healthy(t *testing.T) {
 			t.Errorf("files of %s are changed:\n%s", m, files)
 		}
 	}
-	c.await(t, 0, "3 of 3 up", "2 of 2 votes; two_node: either node goes on alone", "a cut link between hapx-node01 and hapx-node02",
+	c.await(t, 0, "3 of 3 up", "2 of 2 votes; two_node: either node goes on alone", "split-brain risk: if hapx-node01 and hapx-node02",
 		"no-quorum-policy=ignore", "2 on ACTIVE", "192.168.4.20  ACTIVE since ")
 }

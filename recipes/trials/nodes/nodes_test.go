@@ -82,8 +82,8 @@ func (l trial) refuses(t *testing.T) {
 		code  int
 	}{
 		"two_node with 3 nodes":    {three, []string{"corosync: {two_node: true}"}, 1},
-		"give node_ids: {":         {[]string{name(3), name(1), name(2)}, nil, 2},
-		"neither among its nodes":  {two, nil, 2},
+		"set node_ids: {":          {[]string{name(3), name(1), name(2)}, nil, 2},
+		"listed neither as a node": {two, nil, 2},
 		"fencing x: there is no n": {three, []string{"pacemaker: {fencing: [{id: x, agent: fence_virsh, nodes: [hapx-node09]}]}"}, 1},
 	} {
 		l.nodes(t, c.nodes, c.lines...)

@@ -71,7 +71,7 @@ func (p *pool) judge() string {
 	switch len(holders) {
 	case 0:
 		p.faults.Add(health.Nobody(vip, p.others),
-			"a node holds it only if its keepalived and its haproxy run, and if it reaches the gateway where there is one: journalctl -u keepalived")
+			"to hold the VIP, a node must run keepalived and haproxy, and reach the gateway if one is set; on the nodes, check journalctl -u keepalived")
 		return ""
 	case 1:
 		p.judgeHolder(holders[0])
@@ -91,7 +91,7 @@ func (p *pool) judgePlaces(m *member) {
 	want := p.recipe.VIP.String() + " on " + m.Interface
 	for _, place := range m.places {
 		if place != want {
-			p.faults.Add(fmt.Sprintf("%s has %s, want %s", m.Host, place, want), "ip addr del "+strings.Replace(place, " on ", " dev ", 1)+" takes it away from "+m.Host)
+			p.faults.Add(fmt.Sprintf("%s has %s, want %s", m.Host, place, want), "run ip addr del "+strings.Replace(place, " on ", " dev ", 1)+" on "+m.Host)
 		}
 	}
 }
@@ -102,14 +102,14 @@ func (p *pool) judgeStrangers(m *member) {
 	for _, a := range m.hears {
 		host, known := p.own[a.from]
 		if !known {
-			p.faults.Add(fmt.Sprintf("%v, which is none of the nodes, uses the router id %d too, with the priority %d, as %s hears it", a.from, m.RouterID, a.priority, m.Host),
-				"give one of the two virtual routers another id, as router: {router_id: 52} in vrrp:, or the nodes and the stranger different networks")
+			p.faults.Add(fmt.Sprintf("%v is not one of the nodes, but also uses the router id %d, with the priority %d (seen by %s)", a.from, m.RouterID, a.priority, m.Host),
+				"change the id of one virtual router, for example with router: {router_id: 52} under all: vars: vrrp:, or move them to separate networks")
 			continue
 		}
 		for _, other := range p.nodes {
 			if other.Host == host && a.priority != 0 && !other.mayAdvertise(a.priority) {
-				p.faults.Add(fmt.Sprintf("%s advertises the priority %d, and is described with %d: it has not read its configuration", host, a.priority, other.Priority),
-					"systemctl reload keepalived on "+host)
+				p.faults.Add(fmt.Sprintf("%s advertises the priority %d, want %d: it has not read its configuration", host, a.priority, other.Priority),
+					"run systemctl reload keepalived on "+host)
 			}
 		}
 	}
@@ -130,15 +130,15 @@ func (m *member) mayAdvertise(priority int) bool {
 func (p *pool) judgeHolder(m *member) {
 	vip := p.recipe.VIP.Addr()
 	if !m.runs {
-		p.faults.Add(fmt.Sprintf("%s holds %v, and no keepalived runs there: the next node to take it over will hold it too", m.Host, vip), "systemctl restart keepalived on "+m.Host)
+		p.faults.Add(fmt.Sprintf("%s holds %v, but keepalived is not running there: a takeover will cause split-brain", m.Host, vip), "run systemctl restart keepalived on "+m.Host)
 	}
 	if m.Host != p.top.Host && !m.NoPreempt {
-		p.faults.Add(fmt.Sprintf("%s holds %v, which belongs to %s by its priority %d: that is not fit, or does not reach the others", m.Host, vip, p.top.Host, p.top.Priority),
-			"journalctl -u keepalived on "+p.top.Host+" tells why")
+		p.faults.Add(fmt.Sprintf("%s holds %v, which belongs to %s (priority %d): that node is unhealthy or cannot reach the others", m.Host, vip, p.top.Host, p.top.Priority),
+			"check journalctl -u keepalived on "+p.top.Host+" for the cause")
 	}
 	for _, other := range p.nodes {
 		if other != m && m.runs && other.runs && !p.hears(other, m) && !vip.Is6() {
-			p.faults.Add(fmt.Sprintf("%s does not hear %s, and will take %v too", other.Host, m.Host, vip), p.deaf())
+			p.faults.Add(fmt.Sprintf("%s receives no advertisements from %s, and will claim %v too", other.Host, m.Host, vip), p.deaf())
 		}
 	}
 }
@@ -149,7 +149,7 @@ func (p *pool) deaf() string {
 	if p.recipe.VIP.Addr().Is6() {
 		group = "ff02::12"
 	}
-	return "mend the link between them, or have it let VRRP pass: IP protocol 112, to " + group + " unless unicast: true is set"
+	return "repair the link between them, or allow VRRP on it: IP protocol 112, to " + group + " unless unicast: true is set"
 }
 
 // judgeSplit tells why several nodes hold the VIP.
@@ -163,14 +163,14 @@ func (p *pool) judgeSplit(holders []*member) string {
 		}
 	}
 	all := strings.Join(names, " and ")
-	why, remedy := ", and do not hear each other", p.deaf()+"; until then, systemctl stop keepalived on one of them"
+	why, remedy := " and cannot reach each other", p.deaf()+"; until then, run systemctl stop keepalived on one of them"
 	switch {
 	case p.recipe.VIP.Addr().Is6():
-		why = ": they do not hear each other, or one of them hangs"
+		why = ": they cannot reach each other, or one of them hangs"
 	case hear:
-		why = ", although they are not cut off from each other: they do not agree, as in the password, or one of them hangs"
-		remedy = "to apply the recipe again makes them agree; systemctl restart keepalived ends one that hangs"
+		why = ", although they can reach each other: a setting such as the password differs, or one of them hangs"
+		remedy = "apply the recipe again to align their settings; on a node that hangs, run: systemctl restart keepalived"
 	}
-	p.faults.Add(fmt.Sprintf("%s hold %v%s: clients reach now the one, now the other", all, p.recipe.VIP.Addr(), why), remedy)
+	p.faults.Add(fmt.Sprintf("%s hold %v%s (split-brain)", all, p.recipe.VIP.Addr(), why), remedy)
 	return all
 }

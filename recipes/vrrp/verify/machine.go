@@ -47,7 +47,7 @@ failed=$(printf '%s\n' "$log" | sed -n 's/^VRRP_Script(\([^)]*\)) \(failed\|time
 	awk '{ last[$1] = $2 } END { for (s in last) if (last[s] == "failed" || last[s] == "timed_out") print s }' | sort | tr '\n' ' ')
 echo "keepalived is in the state FAULT and does not want the address: ${failed:+the script ${failed}fails}"
 exit 1`,
-		Remedy: "journalctl -u keepalived tells why; systemctl status keepalived haproxy",
+		Remedy: "on this node, check journalctl -u keepalived and systemctl status keepalived haproxy",
 	}
 }
 
@@ -67,6 +67,6 @@ if (!$haproxy) {
 print $haproxy "show info\n";
 while (<$haproxy>) { if (/^Version: *(\S+)/) { print "version $1\n"; exit } }
 die "haproxy does not tell its version at $ARGV[0]\n";`, socket),
-		Remedy: "systemctl status haproxy tells more; systemctl restart haproxy ends one that hangs",
+		Remedy: "on this node, check systemctl status haproxy; if it hangs, run: systemctl restart haproxy",
 	}
 }
