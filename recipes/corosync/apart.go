@@ -10,13 +10,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
-// Apart is the role of a member that waits until those who leave are members no
-// more. Put it before that of [Member]: one that started with a configuration
-// without them, while they and the others still hear each other, would have the
-// cluster lose its quorum.
+// Apart is a role that waits until removed nodes have left the membership. Put it
+// before [Member]: starting with a configuration that omits nodes that are still
+// connected would cost the cluster its quorum.
 type Apart struct{ Member Member }
 
-// On waits a little for those who have just left.
+// On waits briefly for the removed nodes to disappear.
 func (a Apart) On(h *recipes.Host) error {
 	h.Do(a.wait())
 	return nil

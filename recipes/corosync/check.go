@@ -32,8 +32,8 @@ var (
 	fileName    = regexp.MustCompile(`^/[A-Za-z0-9_./-]+$`)
 )
 
-// WithDefaults returns the member with every field that is zero at its default;
-// TwoNode follows the number of nodes.
+// WithDefaults returns a copy with defaults in place of zero fields. TwoNode
+// depends on the number of nodes.
 func (m Member) WithDefaults() Member {
 	m.Cluster = cmp.Or(m.Cluster, "haproxy-cluster")
 	m.Token = cmp.Or(m.Token, 3*time.Second)

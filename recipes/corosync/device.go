@@ -8,28 +8,25 @@ import (
 	"time"
 )
 
-// Device is a quorum device of the model net: a third party, the arbiter, whose
-// vote decides which part of a cluster goes on; see corosync-qdevice(8). The
-// connection to it must be encrypted.
+// Device is a quorum device of model net: an arbiter whose vote decides which
+// partition continues; see corosync-qdevice(8). The connection requires TLS.
 //
-// With an even number of nodes the arbiter has one vote, and gives it to one of
-// two halves (the algorithm ffsplit). With an odd number, for which that is not
-// made, it has one vote less than there are nodes, so that the last one that
-// reaches it goes on (lms).
+// With an even number of nodes, the arbiter gives its one vote to one half
+// (ffsplit). With an odd number, it has one vote fewer than there are nodes, so
+// the last node that reaches it continues (lms).
 type Device struct {
 	Address netip.Addr // of the arbiter
 	Port    int        // TCP port there; 0 means 5403
 
-	// Prefer is a command line that exits 0 where what the cluster gives is
-	// given: of two halves that are equal otherwise, the arbiter votes for the
-	// one in which it does, so that nothing has to move. The program is named by
-	// its full path, and words are quoted as corosync-qdevice(8) has it under
-	// exec_NAME. Empty means that the half with the lowest node id goes on.
+	// Prefer is a command that exits 0 on the active node. The arbiter breaks a tie in
+	// favor of that half, so that nothing has to move. Use an absolute path, and quote
+	// as for exec_NAME in corosync-qdevice(8). If empty, the half with the lowest node
+	// id wins.
 	Prefer string
 
-	// Timeout is how often corosync must hear of the device, and SyncTimeout how
-	// long it waits for the vote when nodes have come or gone, both in whole
-	// milliseconds; 0 means those of corosync, 10 s and 30 s.
+	// Timeout is the device's heartbeat timeout, and SyncTimeout is how long corosync
+	// waits for its vote after a membership change, both in whole milliseconds. Zero
+	// selects corosync's defaults, 10 s and 30 s.
 	Timeout, SyncTimeout time.Duration
 }
 
@@ -47,7 +44,7 @@ func (d Device) validate() error {
 	return nil
 }
 
-// Votes returns how many votes the device has beside those of the nodes.
+// Votes returns the number of votes that the device adds.
 func (d Device) Votes(nodes int) int {
 	if nodes%2 == 0 {
 		return 1
@@ -55,8 +52,8 @@ func (d Device) Votes(nodes int) int {
 	return nodes - 1
 }
 
-// Algorithm returns by what the arbiter decides. It takes no node that has
-// another one than the rest of its cluster.
+// Algorithm returns the arbiter's algorithm. The arbiter rejects a node whose
+// algorithm differs from the rest of its cluster.
 func (d Device) Algorithm(nodes int) string {
 	if nodes%2 == 0 {
 		return "ffsplit"
@@ -64,8 +61,8 @@ func (d Device) Algorithm(nodes int) string {
 	return "lms"
 }
 
-// Section returns the section quorum.device of corosync.conf(5) for a cluster of
-// so many nodes.
+// Section returns the quorum.device section of corosync.conf(5) for the given
+// number of nodes.
 func (d Device) Section(nodes int) (string, error) {
 	if err := d.validate(); err != nil {
 		return "", fmt.Errorf("quorum device: %w", err)

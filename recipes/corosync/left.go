@@ -6,8 +6,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// Left is the role of a host that is a member no more: corosync is stopped, and
-// its configuration and key are gone, so that it does not come back by itself.
+// Left is the role of a removed node. It stops corosync and deletes its
+// configuration and key, so that the node cannot rejoin.
 type Left struct{}
 
 // On stops corosync, which leaves the cluster properly.

@@ -1,4 +1,4 @@
-// Package corosync is the role of a cluster member.
+// Package corosync provides the roles that manage cluster membership.
 package corosync
 
 import (
@@ -14,63 +14,57 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// Member is a host that belongs to a corosync cluster. All members must play
-// the role with the same values. The zero value of a field is its default,
-// except for Nodes and Key, which are required. The fields that an inventory
-// cannot set are for the composing recipe.
+// Member is the role of a corosync cluster member. All members must use the same
+// values. Nodes and Key are required; other zero fields take their defaults. The
+// calling recipe sets the fields that an inventory cannot.
 //
-// The members talk over knet: unicast, authenticated and encrypted; see
+// Members communicate over knet: unicast, authenticated and encrypted; see
 // corosync.conf(5).
 type Member struct {
 	Cluster string    `yaml:"-"` // name, at most 15 bytes; default "haproxy-cluster"
 	Nodes   []Node    `yaml:"-"` // every member, in the same order on each
 	Key     sh.Secret `yaml:"-"` // 128 to 4096 bytes, the same on every member
 
-	Token            time.Duration // without the token this long, a node counts as lost, however many there are (token_coefficient is 0); default 3s
-	TokenRetransmits int           // how often the token is sent again before that; default 10
-	CryptoCipher     string        // default "aes256"
-	CryptoHash       string        // default "sha256"
+	Token            time.Duration // token timeout after which a node is considered lost, regardless of cluster size (token_coefficient is 0); default 3s
+	TokenRetransmits int           // token retransmissions before it is considered lost; default 10
+	CryptoCipher     string        // cipher that encrypts cluster traffic; default "aes256"
+	CryptoHash       string        // hash that authenticates cluster traffic; default "sha256"
 	Port             int           // UDP port, default 5405
-	LogFile          string        // default "/var/log/corosync/corosync.log"
+	LogFile          string        // path of corosync's log; default "/var/log/corosync/corosync.log"
 	SyslogFacility   string        // "daemon" or "local0" to "local7"; default "daemon"
-	Debug            bool          // log what only helps to find faults
+	Debug            bool          // enable debug logging; default false
 
-	// TwoNode keeps one node of two quorate when it loses the other. nil means
-	// that it is on exactly if there are two nodes. It must be off where a
-	// quorum device has the third vote.
+	// TwoNode keeps one of two nodes quorate when it loses the other. By default it is
+	// on if there are exactly two nodes. It must be off with a quorum device.
 	TwoNode *bool
 
-	// Device is the quorum device whose vote the members ask for; nil means none.
-	// TwoNode is off with one. Each member must run corosync-qdevice, as the
-	// roles of package qdevice have it.
+	// Device is the quorum device; nil means none. It turns TwoNode off. Each member
+	// must run corosync-qdevice; see package qdevice.
 	Device *Device `yaml:"-"`
 
-	// WaitForAll makes a cluster that starts wait until all nodes were there
-	// at once. nil leaves it to corosync, where TwoNode implies it: after a
-	// power failure, one node alone then gives no service until somebody acts.
-	// Without it, two nodes that start apart may both give service.
+	// WaitForAll makes a starting cluster wait until all nodes have been online
+	// together. By default corosync enables it with TwoNode, so after a power failure
+	// a lone node stays down until an administrator intervenes. Without it, two nodes
+	// that start partitioned may both become active.
 	WaitForAll *bool
 
-	// Then are units that must be started anew after corosync, as pacemaker:
-	// their handlers follow those of corosync. Where a unit requires corosync's,
-	// systemd restarts it along with corosync, and its debt is paid by that.
+	// Then lists units to restart after corosync, such as pacemaker. If a unit
+	// requires corosync's, systemd restarts both, and its pending handler is no longer
+	// needed.
 	Then []string `yaml:"-"`
 
-	// Rolling makes the members restart in turn, where a restart is needed at
-	// all: most of the configuration, and above all which nodes are members and
-	// how many votes that makes, is read again by those that run. That is done
-	// when all members have it; see corosync-cfgtool(8), -R. A new key or cipher
-	// restarts all at once instead. The name of the cluster and the port roll too,
-	// although a member with the new one does not find those with the old one:
-	// the gate then fails, and the others have to be restarted by hand.
-	// nil restarts all at once.
+	// Rolling restarts the members one at a time; nil restarts all at once. Most
+	// changes, including nodes and votes, need only a reload once all members have the
+	// file (corosync-cfgtool -R). A new key or cipher always restarts all at once. A
+	// new cluster name or port uses the rolling update, but the first restarted member
+	// cannot find the others: the gate fails, and you must restart them manually.
 	Rolling *recipes.Rolling `yaml:"-"`
 }
 
 // Node is one member as the others see it.
 type Node struct {
-	Name    string // of the host in the inventory
-	ID      int    // from 1, unique, and never another one for the same node
+	Name    string // inventory host name
+	ID      int    // positive and unique; must never change
 	Address netip.Addr
 }
 
@@ -90,10 +84,9 @@ const (
 	confPath  = directory + "/corosync.conf"
 )
 
-// On writes key and configuration before the package is installed, because
-// Debian's package at once starts what it finds, and by itself it brings a
-// cluster of one node. A restart of corosync also restarts pacemaker, whose
-// unit requires it, around it and in the right order.
+// On writes the key and configuration before installing the package, which would
+// otherwise start a single-node cluster. Restarting corosync also stops and starts
+// pacemaker in the right order, because its unit requires corosync's.
 func (m Member) On(h *recipes.Host) error {
 	m = m.WithDefaults()
 	if err := m.check(h.Name); err != nil {

@@ -14,17 +14,15 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Membership is the role of a host that looks, before anything is changed,
-// whether the members that the host knows can become those that are described.
-// A node that is in the cluster has its id for ever, an id is not given to
-// another node in the run that removes the one who had it, and no node is
-// dropped that is not named as removed.
+// Membership is a read-only role that checks that a membership change is safe: no
+// node's id changes, no id is reused in the run that frees it, and only nodes in
+// Removed are dropped.
 type Membership struct {
 	Member  Member
-	Removed []string // nodes that are to be members no more
+	Removed []string // nodes to remove from the cluster
 }
 
-// On looks at the configuration that is there.
+// On checks the host's current configuration.
 func (m Membership) On(h *recipes.Host) error {
 	l := lineage{Path: confPath, Cluster: m.Member.WithDefaults().Cluster}
 	for _, n := range m.Member.Nodes {

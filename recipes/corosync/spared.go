@@ -9,13 +9,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Spared is the role of a host that is about to leave a cluster, and fails if
-// the nodes that stay would have no quorum without those that leave.
+// Spared is a role for a departing node. It fails if the remaining nodes would
+// lose quorum.
 type Spared struct {
-	Nodes []string // that leave, by the names that the cluster has for them
+	Nodes []string // cluster names of the departing nodes
 }
 
-// On asks the cluster, if the host is in one.
+// On checks the votes, if the host is in a cluster.
 func (s Spared) On(h *recipes.Host) error {
 	h.Do(spare{Leaving: strings.Join(s.Nodes, " ")})
 	return nil

@@ -12,7 +12,7 @@ import (
 // for old clients.
 const ciphers = "ECDH+AESGCM:DH+AESGCM:ECDH+AES256:DH+AES256:ECDH+AES128:DH+AES:RSA+AESGCM:RSA+AES:!aNULL:!MD5:!DSS"
 
-// WithDefaults returns the proxy with every field that is zero at its default.
+// WithDefaults returns a copy with defaults in place of zero fields.
 func (p Proxy) WithDefaults() Proxy {
 	if p.ManagedBy == "systemd" {
 		p.ManagedBy = Systemd

@@ -24,9 +24,8 @@ var (
 	_ tasks.Sampler = answering{}
 )
 
-// Preflight returns the role that looks, before anything is changed, whether a
-// name server answers the host, and warns if none does. It does nothing where
-// haproxy asks for no names.
+// Preflight returns a read-only role that warns if no name server answers the
+// host. It does nothing if haproxy resolves no names.
 func (p Proxy) Preflight() recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		p := p.WithDefaults()
@@ -44,7 +43,7 @@ func (p Proxy) Preflight() recipes.Role {
 	})
 }
 
-// Asks returns the addresses of the name servers in words.
+// Asks returns the name servers' addresses, formatted for a message.
 func (p Proxy) Asks() string {
 	var all []string
 	for _, s := range p.WithDefaults().Nameservers {

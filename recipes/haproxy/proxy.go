@@ -1,4 +1,4 @@
-// Package haproxy is the role of a load balancer for TCP.
+// Package haproxy provides the role of a TCP load balancer.
 package haproxy
 
 import (
@@ -11,70 +11,70 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// Proxy is a load balancer: one address for clients, and servers behind it.
-// The zero value of a field is its default, which for all fields together is
-// the balancer of the Kubernetes API servers kube-mast01, 02 and 03.
+// Proxy is a load balancer with one listen address and its backend servers. Zero
+// fields take their defaults, which balance the Kubernetes API servers
+// kube-mast01, 02 and 03.
 //
-// A configuration that haproxy refuses fails the task and leaves the old file
-// and the running haproxy as they were.
+// If haproxy rejects the configuration, the task fails, and the old file and the
+// running process are unchanged.
 type Proxy struct {
-	ManagedBy Manager `yaml:"-"` // for the composing recipe to say
+	ManagedBy Manager `yaml:"-"` // set by the calling recipe
 	Backup    bool    `yaml:"-"` // keep the configuration that is replaced, as file.Content does
 
-	Bind    string   // where clients connect, ADDRESS:PORT; default "*:6443", and better not an address that moves
-	Servers []Server // default kube-mast01, kube-mast02 and kube-mast03, port 6443
-	Balance string   // algorithm, default "roundrobin"
-	Fall    int      // failed checks until a server counts as down, default 3
-	Rise    int      // good checks until it is up again, default 2
+	Bind    string   // listen address, ADDRESS:PORT, preferably not a VIP; default "*:6443"
+	Servers []Server // backend servers; default kube-mast01, kube-mast02 and kube-mast03, port 6443
+	Balance string   // load balancing algorithm; default "roundrobin"
+	Fall    int      // failed checks before a server is marked down; default 3
+	Rise    int      // successful checks before a server is marked up; default 2
 
-	Frontend string // name, default "kubernetes-apiserver-https"
-	Backend  string // name, default "kubernetes-master-nodes"
+	Frontend string // frontend name; default "kubernetes-apiserver-https"
+	Backend  string // backend name; default "kubernetes-master-nodes"
 
-	Nameservers []Nameserver // that resolve servers at run time; default dns-01, 192.168.4.1:53
-	Resolver    Resolver     // how they are asked
-	NoResolvers bool         // resolve names once, at the start
-	InitAddress string       // how servers get their first address; default "last,libc,none"
+	Nameservers []Nameserver // DNS servers that resolve server names at run time; default dns-01, 192.168.4.1:53
+	Resolver    Resolver     // DNS retries and hold times
+	NoResolvers bool         // resolve names only at startup; default false
+	InitAddress string       // methods for resolving server addresses at startup (init-addr); default "last,libc,none"
 
-	ClientTimeout  time.Duration // of an idle client, default 20s
-	ServerTimeout  time.Duration // of an idle server, default 20s
-	ConnectTimeout time.Duration // to a server, default 4s
-	CheckTimeout   time.Duration // for the answer to a check, once connected; default: as long as to the next one
+	ClientTimeout  time.Duration // idle timeout for clients; default 20s
+	ServerTimeout  time.Duration // idle timeout for servers; default 20s
+	ConnectTimeout time.Duration // timeout for connecting to a server; default 4s
+	CheckTimeout   time.Duration // timeout for a health check's response, once connected; default: the check interval
 
-	Mode           string // of what does not say, "http" or "tcp"; default "http"
-	MaxConnections int    // at once, in all; default: what haproxy finds the process may open
+	Mode           string // mode of sections that set none, "http" or "tcp"; default "http"
+	MaxConnections int    // limit on all concurrent connections; default: haproxy derives it from the open file limit
 
-	Stats   Stats
-	NoStats bool // no page with statistics
+	Stats   Stats // stats page settings
+	NoStats bool  // disable the stats page; default false
 
-	Ciphers         string // for TLS up to 1.2, in OpenSSL's notation
-	TLSOptions      string // default "no-sslv3"
-	CABase          string `yaml:"ca_base"` // where certificates are looked for that are named without a directory; default "/etc/ssl/certs"
-	CertificateBase string // the same for those with a key; default "/etc/ssl/private"
+	Ciphers         string // cipher list for TLS up to 1.2, in OpenSSL's notation; default: a built-in list
+	TLSOptions      string // TLS options for listeners; default "no-sslv3"
+	CABase          string `yaml:"ca_base"` // base directory for CA certificates; default "/etc/ssl/certs"
+	CertificateBase string // base directory for certificates with keys; default "/etc/ssl/private"
 
-	Socket        string        // of the runtime API, below /run/haproxy; default "/run/haproxy/admin.sock"
-	SocketTimeout time.Duration // of an idle user of it, default 30s
-	Logs          []string      // where to log, each with facility and perhaps level; default "/dev/log local0" and "/dev/log local1 notice"
+	Socket        string        // runtime API socket, under /run/haproxy; default "/run/haproxy/admin.sock"
+	SocketTimeout time.Duration // idle timeout of the runtime API; default 30s
+	Logs          []string      // log targets, each with a facility and an optional level; default "/dev/log local0" and "/dev/log local1 notice"
 }
 
-// Resolver is how the nameservers are asked.
+// Resolver configures haproxy's DNS lookups.
 type Resolver struct {
-	Retries    int           // questions until a nameserver counts as silent, default 3
-	Retry      time.Duration // between two questions, default 1s
-	HoldValid  time.Duration // how long an answer with an address is used, default 10s
-	HoldFailed time.Duration // how long the last address is used once there is none, default 30s
+	Retries    int           // queries to send before giving up on a nameserver; default 3
+	Retry      time.Duration // interval between retries; default 1s
+	HoldValid  time.Duration // how long a valid answer is used; default 10s
+	HoldFailed time.Duration // how long the last address is kept once lookups fail; default 30s
 }
 
-// Manager is who starts and stops haproxy.
+// Manager selects what starts and stops haproxy.
 type Manager string
 
 // The managers. The zero value is Systemd.
 const (
 	Systemd Manager = "" // also written "systemd"
 
-	// Pacemaker runs haproxy through the resource agent ocf:heartbeat:haproxy,
-	// which the role installs. The unit is stopped and disabled: it would be a
-	// second haproxy that the cluster does not know of. Stopping it does not
-	// touch the one that the agent runs, which systemd does not know of.
+	// Pacemaker runs haproxy through the resource agent ocf:heartbeat:haproxy, which
+	// the role installs. The systemd unit is stopped and disabled, so that no second
+	// haproxy runs outside the cluster's control. That does not affect the agent's
+	// process.
 	Pacemaker Manager = "pacemaker"
 
 	// PacemakerUnit is Pacemaker with the resource systemd:haproxy. The unit
@@ -86,21 +86,21 @@ const (
 
 // Server is one server behind the proxy.
 type Server struct {
-	Name    string
-	Address string // HOST:PORT; a host by name is resolved by the Nameservers
+	Name    string // one word, unique among the servers; required
+	Address string // HOST:PORT, required; a host name is resolved by the Nameservers
 }
 
 // Nameserver is one DNS server.
 type Nameserver struct {
-	Name    string
-	Address netip.AddrPort
+	Name    string         // one word, unique among the nameservers; required
+	Address netip.AddrPort // IP:PORT; required
 }
 
 // Reload is the name of the handler that makes haproxy read its configuration.
 const Reload = "reload haproxy"
 
-// On writes the configuration before the package is installed, because the
-// package starts what it finds.
+// On writes the configuration before installing the package, because installation
+// starts the service.
 func (p Proxy) On(h *recipes.Host) error {
 	p = p.WithDefaults()
 	if err := p.check(); err != nil {

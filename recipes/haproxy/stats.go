@@ -5,25 +5,23 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Stats is the page with statistics.
+// Stats configures the stats page.
 type Stats struct {
-	Bind string // default "*:32700"
-	Path string // default "/"
-	User string // default "admin"
+	Bind string // listen address of the stats page, ADDRESS:PORT; default "*:32700"
+	Path string // URL path of the stats page; default "/"
+	User string // user name for the stats page; default "admin"
 
-	// Password is what a browser is asked for, over a connection that is not
-	// encrypted. The default is "admin", which everyone knows: it protects
-	// nothing. Any other is a secret, and the configuration is then readable
-	// by root alone.
+	// Password protects the stats page, and is sent unencrypted. The default is
+	// "admin", which offers no protection. Any other value is treated as a secret, and
+	// makes the configuration readable only by root.
 	Password sh.Secret
 }
 
-// DefaultPassword is the password of the page with statistics where none is
-// given.
+// DefaultPassword is the default password of the stats page.
 const DefaultPassword = "admin"
 
-// WellKnown reports whether everybody knows the password. It is no secret then:
-// were it one, every word that holds it would be masked, such as admin.sock.
+// WellKnown reports whether the password is the default. The default is not
+// treated as a secret, because masking it would garble words such as admin.sock.
 func (s Stats) WellKnown() bool { return s.Password.Reveal() == DefaultPassword }
 
 // Warn adds a warning to the play if the stats page has the default password.

@@ -28,7 +28,7 @@ const (
 
 var hostName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_.-]*$`)
 
-// WithDefaults returns the recipe with every field that is zero at its default.
+// WithDefaults returns a copy with defaults in place of zero fields.
 func (r Recipe) WithDefaults() Recipe {
 	r.Cluster = cmp.Or(r.Cluster, "haproxy-cluster")
 	if !r.VIP.IsValid() {

@@ -1,5 +1,5 @@
-// Package hapx is a highly available proxy: haproxy on two nodes or more, and
-// one address that follows it, kept by corosync and pacemaker.
+// Package hapx sets up a highly available proxy: haproxy on two or more nodes,
+// behind a VIP that corosync and pacemaker manage.
 package hapx
 
 import (
@@ -22,60 +22,58 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Recipe is one cluster. Its nodes are the hosts of the group "hapx", each with
-// a hrun_address. The zero value of a field is its default; together they are
-// the cluster in front of a Kubernetes control plane.
+// Recipe describes one cluster. Its nodes are the hosts of the group "hapx", each
+// with a hrun_address. Zero fields take their defaults, which describe a proxy for
+// a Kubernetes control plane.
 //
-// With two nodes and no fencing, a cut link between them leaves both holding
-// the address until the link is back. With three nodes or more, or a quorum
-// device and Corosync.TwoNode off, the nodes that lose the majority stop
-// instead, unless Pacemaker.QuorumPolicy says otherwise.
+// Two nodes without fencing are prone to split-brain: both hold the VIP during a
+// network partition. With three or more nodes, or a quorum device and
+// Corosync.TwoNode off, the minority stops instead, unless Pacemaker.QuorumPolicy
+// overrides that.
 type Recipe struct {
 	Cluster string       // corosync's cluster name, at most 15 bytes; default "haproxy-cluster"
-	VIP     netip.Prefix // address that clients use, with its network's prefix length; default 192.168.4.20/27
-	NIC     string       // interface that carries it; default "enp0s3.41"
+	VIP     netip.Prefix // virtual IP that clients connect to, with its network's prefix length; default 192.168.4.20/27
+	NIC     string       // interface for the VIP, the same on every node; default "enp0s3.41"
 
-	AuthKey sh.Secret // corosync's key, 128 to 4096 bytes; default: made once, and kept beside the inventory
+	AuthKey sh.Secret // corosync's key, 128 to 4096 bytes; default: generated once and stored next to the inventory
 
-	// NodeIDs are corosync's ids by the names of nodes. The default is a node's
-	// place in the group, from 1. A node must keep its id, so give them before
-	// a node is taken out of the group, or put in anywhere but at its end: ids
-	// that would change are refused.
+	// NodeIDs maps node names to corosync ids. The default is a node's position in the
+	// group, starting at 1. hrun refuses to change a node's id, so set them before you
+	// delete a node from the group or insert one anywhere but at the end.
 	NodeIDs map[string]int `yaml:"node_ids"`
 
-	// Removed are nodes that are to leave the cluster, by their names. One that
-	// can be reached is drained, stopped, and loses its configuration of the
-	// cluster; one that cannot be is left alone, and must be off. The others
-	// forget it. Then it can be taken out of the group, and of this list. It
-	// keeps its place in the group until then, and so the others their ids.
+	// Removed names the nodes to remove from the cluster; default: none. A reachable
+	// node is drained and stopped, and its cluster configuration is deleted. An
+	// unreachable one is left alone, and must be powered off. Once the cluster has
+	// dropped the node, delete it from the group and from this list. Until then it
+	// keeps its position, so the other ids do not change.
 	Removed []string
 
-	// SSHCA is the authority whose certificates let users in: its public key,
-	// or the path of the file that holds it, which starts at the inventory's
-	// directory; several lines are several. One by which hrun logs in must be
-	// among them. Empty means that of each node's connection, hrun_ssh_ca; sshd
-	// is left as it is on nodes that have none.
+	// SSHCA is the SSH CA that the nodes trust for user logins: public keys, one per
+	// line, or the path of a file with them, relative to the inventory's directory. If
+	// hrun logs in with a CA, it must be included. The default is each node's
+	// hrun_ssh_ca; on nodes without one, sshd is unchanged.
 	SSHCA string `yaml:"ssh_ca"`
 
-	Corosync  corosync.Member   // how members talk; Cluster, Nodes, Key and Rolling are the recipe's
-	Proxy     haproxy.Proxy     // what haproxy does; ManagedBy is the recipe's
-	Pacemaker pacemaker.Service // what the cluster runs; its address is the recipe's VIP and NIC
-	Packages  []string          // further packages of the nodes, none for an empty list; default curl
-	Clock     time.Duration     // by which the clock of a node, or of the arbiter, may be off, as preflight.Clock has it; default 30s, negative: by anything
+	Corosync  corosync.Member   // corosync settings; the recipe sets Cluster, Nodes, Key and Rolling
+	Proxy     haproxy.Proxy     // haproxy settings; the recipe sets ManagedBy
+	Pacemaker pacemaker.Service // cluster resources and policies; the address comes from VIP and NIC
+	Packages  []string          // extra packages for the nodes, or an empty list for none; default curl
+	Clock     time.Duration     // maximum clock offset of a node or the arbiter from the control node; negative disables the check; default 30s
 
-	// Arbiter is a host outside of the cluster whose vote decides which of two
-	// nodes goes on when they do not hear each other, so that they cannot both:
-	// usually the bastion. It needs a hrun_address that the nodes reach, runs
-	// corosync-qnetd, and must not go down along with a node. Empty means none.
-	// Where it was another host before, corosync-qnetd is left running there.
+	// Arbiter is a host outside the cluster, usually the bastion, whose vote prevents
+	// split-brain by choosing the node that continues during a network partition;
+	// default: none. It runs corosync-qnetd, needs a hrun_address that the nodes can
+	// reach, and must not fail together with a node. If you change it, corosync-qnetd
+	// keeps running on the previous arbiter.
 	Arbiter string
-	Device  qdevice.Settings // how the arbiter is asked
+	Device  qdevice.Settings // quorum device settings, used if Arbiter is set
 
 	Firewall firewall.Parameters // who can reach the nodes; default: no firewall
 
-	Verify   Verify              // what the recipe hapx/verify expects
-	Failover failover.Parameters // what the recipe hapx/failover may do
-	Upgrade  Upgrade             // what the recipe hapx/upgrade does
+	Verify   Verify              // settings for the recipe hapx/verify
+	Failover failover.Parameters // settings for the recipe hapx/failover
+	Upgrade  Upgrade             // settings for the recipe hapx/upgrade
 }
 
 // The length in bytes of an authkey that is made, as corosync-keygen(8) does.
@@ -84,8 +82,8 @@ const keySize = 256
 // group holds the nodes.
 const group = "hapx"
 
-// Nodes returns the nodes of the cluster, and those hosts of their group that
-// are to leave it, or have left.
+// Nodes returns the cluster's nodes, and the hosts of the group that are listed in
+// Removed.
 func (r Recipe) Nodes(inv *inventory.Inventory) (nodes, removed []inventory.Host, err error) {
 	all, err := inv.Group(group)
 	for _, h := range all {
@@ -98,9 +96,8 @@ func (r Recipe) Nodes(inv *inventory.Inventory) (nodes, removed []inventory.Host
 	return nodes, removed, err
 }
 
-// Build adds three stages: one that only looks whether the nodes can be that, the
-// nodes, and what they run together. Where nodes are to leave, they do so in one
-// of their own after the first.
+// Build adds three stages: read-only preflight checks, the nodes, and the cluster
+// resources. Removed nodes leave in an extra stage after preflight.
 func (r Recipe) Build(p *recipes.Play) error {
 	nodes, removed, err := r.Nodes(p.Inventory)
 	if err != nil {
@@ -166,7 +163,7 @@ func (r Recipe) member(inv *inventory.Inventory, rolling *recipes.Rolling) coros
 	return m
 }
 
-// IDs returns corosync's ids of the nodes, by their names.
+// IDs returns the corosync id of each node, by name.
 func (r Recipe) IDs(inv *inventory.Inventory) map[string]int {
 	ids := map[string]int{}
 	all, _ := inv.Group(group) // empty is what Nodes calls an error

@@ -5,30 +5,28 @@ import (
 	"time"
 )
 
-// Upgrade is what the recipe hapx/upgrade does. The zero value of a field is
-// its default.
+// Upgrade configures the recipe hapx/upgrade. Zero fields take their defaults.
 type Upgrade struct {
-	// Sources are the source packages whose packages are upgraded, on the nodes
-	// that have any of them; default: the software of the cluster, with the
-	// libraries that are its own, which is corosync, corosync-qdevice,
-	// kronosnet, libqb, pacemaker, cluster-glue, resource-agents, fence-agents,
-	// crmsh and haproxy.
+	// Sources lists the source packages whose installed binary packages are upgraded.
+	// The default is the cluster software and its libraries: corosync,
+	// corosync-qdevice, kronosnet, libqb, pacemaker, cluster-glue, resource-agents,
+	// fence-agents, crmsh and haproxy.
 	Sources []string
 
-	All bool // upgrade all packages of the nodes, whatever Sources says
+	All bool // upgrade every package, ignoring Sources; default false
 
-	Lists time.Duration // how old the nodes' lists of packages may be; older ones are fetched; default 1h
+	Lists time.Duration // maximum age of the package lists before they are refreshed; default 1h
 
-	Outage time.Duration // for how long clients may be without an answer in the turn of a node; default 5s
+	Outage time.Duration // longest outage allowed while one node is upgraded; default 5s
 
-	// From is the host that asks the address as clients do while a node has its
-	// turn. It needs curl, and bash or nc. Default: the bastion that all nodes
-	// are reached through, or else the machine that hrun runs on.
+	// From is the host that sends client requests to the VIP during the upgrade. It
+	// needs curl, and bash or nc. Default: the bastion that all nodes share, or else
+	// the control node.
 	From string
 }
 
-// WithDefaults returns it with every field that is zero at its default. That of
-// From depends on the inventory.
+// WithDefaults returns a copy with defaults in place of zero fields, except From,
+// whose default depends on the inventory.
 func (u Upgrade) WithDefaults() Upgrade {
 	if len(u.Sources) == 0 {
 		u.Sources = []string{

@@ -2,6 +2,5 @@ package hapx
 
 import "github.com/hrun-dev/hrun/recipes/internal/health"
 
-// Verify is what the recipe hapx/verify expects of the nodes besides that they
-// are as described.
+// Verify configures the health checks of the recipe hapx/verify.
 type Verify = health.Parameters

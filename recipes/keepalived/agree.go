@@ -7,9 +7,8 @@ import (
 	"github.com/hashicorp/go-multierror"
 )
 
-// Agree reports what keeps routers, given with the names of their hosts, from
-// being one virtual router: that they would not take each other's advertisements
-// for theirs, or could not tell which of them is to hold the addresses.
+// Agree checks that the routers form one virtual router: they must accept each
+// other's advertisements, and elect an unambiguous holder of the VIPs.
 func Agree(routers []Named) error {
 	var faults *multierror.Error
 	fault := func(wrong bool, format string, args ...any) {

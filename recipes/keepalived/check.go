@@ -22,7 +22,7 @@ var (
 // characters (keepalived.conf(5)).
 const maxAuth = 8
 
-// WithDefaults returns the router with every field that is zero at its default.
+// WithDefaults returns a copy with defaults in place of zero fields.
 func (r Router) WithDefaults() Router {
 	r.Name = cmp.Or(r.Name, "VI_1")
 	r.RouterID = cmp.Or(r.RouterID, 51)

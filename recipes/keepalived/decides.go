@@ -6,9 +6,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Decides is the script that exits with 0 where keepalived runs on the host and
-// its configuration has the address, so that VRRP decides who holds it; with 1
-// where it does not, and with 2 where that cannot be seen.
+// Decides returns a script that exits 0 if keepalived is running and manages the
+// address, 1 if not, and 2 if it cannot tell.
 func Decides(address netip.Addr) sh.Script {
 	return `systemctl is-active --quiet keepalived
 case $? in

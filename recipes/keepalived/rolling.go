@@ -21,8 +21,7 @@ func (r Router) rolling() *recipes.Rolling {
 	return &recipes.Rolling{Name: "keepalived " + r.Name, Rank: r.rank(), Gate: r.Gate()}
 }
 
-// Gate waits until the router runs and, where the addresses belong to it, holds
-// them.
+// Gate waits until the router runs and, if it is preferred, holds the VIPs.
 func (r Router) Gate() []tasks.Task {
 	gate := []tasks.Task{wait.Until{Name: "keepalived runs again", Holds: runs, Within: patience}}
 	if r.Preferred {

@@ -1,5 +1,5 @@
-// Package keepalived is the role of a VRRP router, keepalived(8): a host that
-// holds an address which others take over when it fails.
+// Package keepalived provides the role of a VRRP router, keepalived(8): a host
+// whose VIPs move to another host when it fails.
 package keepalived
 
 import (
@@ -13,62 +13,59 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// Router is a host that takes part in one virtual router: of all that do, one
-// holds the addresses. The zero value of a field is its default, except for
-// Interface and VIPs, which are required. The fields that an inventory cannot
-// set are for the composing recipe. What the routers of one virtual router must
-// have in common, [Agree] checks.
+// Router is one member of a virtual router, in which one member holds the VIPs.
+// Interface and VIPs are required; other zero fields take their defaults. The
+// calling recipe sets the fields that an inventory cannot. [Agree] checks that the
+// members' settings are compatible.
 //
-// Nothing decides between routers that do not hear each other: where the link
-// between them is cut and both are well, both hold the addresses, until the
-// link is back and the one with the lower priority gives way. There is no quorum
-// in VRRP, and no fencing; a third router does not help.
+// VRRP has no quorum or fencing, even with a third router. During a network
+// partition, healthy routers on both sides hold the VIPs (split-brain); afterwards
+// the one with the lower priority releases them.
 //
-// VRRP is version 2 for addresses of IPv4, and version 3 for those of IPv6.
+// IPv4 uses VRRP version 2, and IPv6 version 3.
 type Router struct {
-	Name     string // of the instance; default "VI_1"
-	RouterID int    // VRID, which no other virtual router on the link may have; 1 to 255, default 51
+	Name     string // VRRP instance name; default "VI_1"
+	RouterID int    // VRID, 1 to 255, unique among the virtual routers on the link; default 51
 
-	Interface string         `yaml:"-"` // that VRRP is spoken on, and that carries the addresses
-	State     State          `yaml:"-"` // to start in; default Backup
+	Interface string         `yaml:"-"` // interface for VRRP traffic and the VIPs
+	State     State          `yaml:"-"` // initial state; default Backup
 	Priority  int            `yaml:"-"` // 1 to 254, the highest holds the addresses; default 100
-	VIPs      []netip.Prefix `yaml:"-"` // the addresses, each with the length of its network; of one IP version
+	VIPs      []netip.Prefix `yaml:"-"` // each with its network's prefix length; all of the same IP version
 
-	// Auth is a password of 1 to 8 characters, which version 2 sends over the
-	// link as it is: it keeps routers apart that were given the same RouterID
-	// by mistake, and nobody out. Version 3 has none.
+	// Auth is a password of 1 to 8 characters. Version 2 sends it in clear text, so it
+	// only guards against an accidentally shared RouterID. Version 3 has no password.
 	Auth sh.Secret `yaml:"-"`
 
-	// AdvertInterval is the time between two advertisements, after three of
-	// which a router counts as gone; default 1s. Version 2 has whole seconds up
-	// to 255s, version 3 has 10ms to 40.95s (RFC 5798).
+	// AdvertInterval is the interval between advertisements; default 1s. A router that
+	// misses three is considered down. Version 2 allows whole seconds up to 255s, and
+	// version 3 allows 10ms to 40.95s (RFC 5798).
 	AdvertInterval time.Duration
 
-	// Refresh is how often the router that holds the addresses tells its
-	// neighbours so, in whole seconds; default 5s. Where two routers held them
-	// while the link between them was cut, nothing else tells clients that
-	// believe the other one: the one that keeps the addresses need not notice.
+	// Refresh is how often the active router announces the VIPs to its neighbors, in
+	// whole seconds; default 5s. This corrects clients' caches after a split-brain,
+	// which the remaining active router may not have noticed.
 	Refresh time.Duration
 
-	// NoPreempt leaves the addresses where they are when a router of a higher
-	// priority comes back. All routers must then start as Backup.
+	// NoPreempt keeps the VIPs in place when a router with a higher priority returns;
+	// default false. All routers must then start as Backup.
 	NoPreempt bool
 
-	// UnicastSource and UnicastPeers are the own address and those of all others,
-	// where the network drops multicast (224.0.0.18, ff02::12). Both or neither.
+	// UnicastSource and UnicastPeers are the addresses of this router and of all
+	// others, for networks that drop multicast (224.0.0.18, ff02::12). Set both or
+	// neither.
 	UnicastSource netip.Addr   `yaml:"-"`
 	UnicastPeers  []netip.Addr `yaml:"-"`
 
-	Scripts    []Script // that must succeed for the router to count as well
-	ScriptUser string   // whom they run as; default "nobody"
+	Scripts    []Script // checks that must pass for the router to be healthy; default: none
+	ScriptUser string   // user that runs the scripts; default "nobody"
 
-	// Preferred says that the addresses belong here as long as this router is
-	// well: it is then waited for, at the end of the role and of each turn. It is
-	// for the router of the highest priority, and without NoPreempt.
+	// Preferred marks the router that should hold the VIPs while it is healthy. hrun
+	// waits for that at the end of the role and during rolling updates. Set it on the
+	// router with the highest priority, and not with NoPreempt.
 	Preferred bool `yaml:"-"`
 }
 
-// State is what a router takes itself for until it has heard the others.
+// State is a router's initial state, before it receives any advertisement.
 type State string
 
 // The states to start in. The zero value is Backup.
@@ -94,14 +91,12 @@ const (
 	configPath = directory + "/keepalived.conf"
 )
 
-// On writes the configuration before the package is installed, because the
-// package starts what it finds. The file that it replaces is kept beside it.
+// On writes the configuration before installing the package, because installation
+// starts the service. It keeps a backup of the old file.
 //
-// A changed configuration is read by one router after another, the one that
-// holds the addresses last. It keeps them meanwhile: nothing that this role can
-// change needs a restart. Where the routers must agree in what has changed, such
-// as the password, two of them may hold the addresses until the last one has
-// had its turn.
+// Routers reload one at a time, the active one last. No change needs a restart, so
+// it keeps the VIPs. If a shared setting such as the password changes, two routers
+// may hold the VIPs until all have reloaded.
 func (r Router) On(h *recipes.Host) error {
 	r = r.WithDefaults()
 	if err := r.check(); err != nil {

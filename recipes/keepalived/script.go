@@ -7,40 +7,39 @@ import (
 	"time"
 )
 
-// Script is a program that says by its exit status whether this router is well.
-// keepalived runs it only if nobody but root could have changed it
-// (enable_script_security in keepalived.conf(5)).
+// Script is a health check that reports through its exit status. keepalived runs
+// it only if it is writable by root alone (enable_script_security in
+// keepalived.conf(5)).
 type Script struct {
 	Name    string // one word, unique on the router
 	Command string // absolute path and arguments, without quotes or anything that is special to a shell
-	Package string // that brings the program, and is installed first; empty means none
+	Package string // package that provides the program, installed first; empty means none
 
-	Interval time.Duration // between two runs, whole seconds; default 2s
-	Timeout  time.Duration // a run that takes longer has failed, whole seconds; default 2s
-	Fall     int           // failures until the router counts as not well; default 2
-	Rise     int           // successes until it is well again; default 2
+	Interval time.Duration // interval between runs, in whole seconds; default 2s
+	Timeout  time.Duration // timeout of one run, in whole seconds; default 2s
+	Fall     int           // failures before the router is unhealthy; default 2
+	Rise     int           // successes before the router is healthy again; default 2
 
-	// Weight is what a failure does to the priority, -253 to -1. It must be
-	// more than what lies between the priorities of any two routers, or a
-	// failure would move nothing. 0 takes the router out altogether: then no
-	// router holds the addresses where the script fails on all of them.
+	// Weight is added to the priority on failure, -253 to -1. To cause a failover, it
+	// must outweigh the difference between any two routers' priorities. The default,
+	// 0, takes the router out of service, so no router holds the VIPs if the script
+	// fails on all of them.
 	Weight int
 }
 
-// HAProxy is the script that says whether haproxy runs. killall, which others
-// use for that, is in a package that Debian does not install by itself.
+// HAProxy returns a script that checks that haproxy runs. It avoids the customary
+// killall, which Debian does not install by default.
 func HAProxy() Script {
 	return Script{Name: "haproxy", Command: "/usr/bin/pgrep -x haproxy", Package: "procps"}
 }
 
-// Reaches is the script that says whether the router reaches an address, such
-// as that of the gateway, by ping(8). A router that does not gives the addresses
-// up, even if it hears no other router; so do all of them once the address does
-// not answer, for then none would be told apart. The router needs some six
-// seconds to find out, and four to come back.
+// Reaches returns a script that pings an address, such as the gateway. A router
+// that gets no reply releases the VIPs, even if it sees no other router, so all of
+// them do if the address is down. Detection takes about six seconds, and recovery
+// four.
 //
-// This is no quorum: routers that all reach the address and do not hear each
-// other all hold the addresses.
+// This is not a quorum: partitioned routers that can all reach the address all
+// hold the VIPs.
 func Reaches(address netip.Addr) Script {
 	return Script{Name: "gateway", Command: "/usr/bin/ping -n -q -c 1 -W 1 " + address.String(), Package: "iputils-ping", Fall: 3}
 }

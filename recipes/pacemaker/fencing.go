@@ -15,24 +15,23 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Fencing is a device that turns nodes off, or restarts them: the power switch
-// of a rack, a machine's own management board, a hypervisor. A node of which the
-// cluster does not know what it does is fenced before what it may have run is
-// started elsewhere. Its resource fails where the device cannot be reached.
+// Fencing is a device that powers off or restarts nodes, such as a PDU, a BMC or a
+// hypervisor. The cluster fences a node in an unknown state before starting its
+// resources elsewhere. The device's resource fails if the device is unreachable.
 type Fencing struct {
-	ID string // of its resource
+	ID string // resource id; required
 
-	// Agent is the program that speaks to the device: one of fence-agents, such
-	// as "fence_ipmilan" or "fence_virsh", or of cluster-glue, as
-	// "external/ipmi". It must be installed on every node.
+	// Agent is the required fence agent, from fence-agents ("fence_ipmilan",
+	// "fence_virsh") or cluster-glue ("external/ipmi"). It must be installed on every
+	// node.
 	Agent string
 
-	Params  map[string]string    // of the agent: its manual lists them, e.g. fence_ipmilan(8)
-	Secrets map[string]sh.Secret // further ones, such as "password": they are never shown, but the cluster keeps them in its configuration, which root can read
+	Params  map[string]string    // agent parameters, as listed in its manual, e.g. fence_ipmilan(8); default: none
+	Secrets map[string]sh.Secret // secret agent parameters, such as "password"; hrun never prints them, but root can read them in the cluster configuration; default: none
 
-	// Nodes are the names of the nodes that it fences; empty means all, or
-	// those that Params names by pcmk_host_list or pcmk_host_map. A device of
-	// one node is never run by that node.
+	// Nodes names the nodes that the device fences. The default is all nodes, or those
+	// in pcmk_host_list or pcmk_host_map of Params. A device for a single node never
+	// runs on that node.
 	Nodes []string
 }
 
@@ -106,9 +105,9 @@ func (f Fencing) names() ([]string, bool) {
 	return all, true
 }
 
-// Unfenced returns the nodes that none of the devices is said to fence, although
-// there are some: what one of these has run is started nowhere else when it
-// dies. It knows nothing of devices of one's own.
+// Unfenced returns the nodes that no device covers, if Fencing has any devices.
+// The resources of such a node do not fail over when it dies. Devices that you
+// manage yourself are not considered.
 func (s Service) Unfenced() []string {
 	if s.Stonith || len(s.Fencing) == 0 {
 		return nil
@@ -132,11 +131,10 @@ func (f Fencing) locations() []cib.Location {
 	return []cib.Location{{ID: f.ID + "-not-there", Score: "-INFINITY", Resource: f.ID, Node: f.Nodes[0]}}
 }
 
-// Fencers is the role of a node that may have to fence others: the agents must
-// be there.
+// Fencers is a role that checks that a node has the fence agents.
 type Fencers []Fencing
 
-// On looks for the agents' programs.
+// On checks that each agent is installed.
 func (fs Fencers) On(h *recipes.Host) error {
 	for _, f := range fs {
 		program := "/usr/sbin/" + f.Agent

@@ -8,9 +8,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Forgotten wants the cluster to know nothing of a node that has left it. One
-// host does it for all. A node that still is a member is an error of Plan: it
-// would be known again at once. So is a cluster that does not answer.
+// Forgotten removes all records of a departed node from the cluster. Run it on one
+// host. Plan fails if the cluster does not respond, or if the node is still a
+// member and would reappear at once.
 type Forgotten struct {
 	Node string // the name that the cluster had for it
 }
@@ -23,7 +23,7 @@ var (
 	ErrStillMember = errors.New("it is still a member of the cluster: stop pacemaker and corosync there, or turn it off")
 )
 
-// Validate reports what cannot be the name of a node.
+// Validate rejects an invalid node name.
 func (f Forgotten) Validate() error {
 	if !nodeName.MatchString(f.Node) {
 		return fmt.Errorf("%q is not a valid node name", f.Node)
@@ -33,9 +33,9 @@ func (f Forgotten) Validate() error {
 
 func (f Forgotten) String() string { return "cluster has forgotten " + f.Node }
 
-// Probe asks for the node in the configuration and in the status. cibadmin's
-// 105 is that nothing matches, 102 that there is no cluster. Of a member in_ccm is
-// "true", or from pacemaker 2.1.7 on since when it is one.
+// Probe looks up the node in the configuration and the status. cibadmin exits 105
+// if nothing matches, and 102 if no cluster runs. A member's in_ccm is "true" or,
+// since pacemaker 2.1.7, the time it joined.
 func (f Forgotten) Probe() sh.Script {
 	is := "[@uname='" + f.Node + "']"
 	ask := func(xpath string) sh.Script { return sh.Cmd("timeout", "20", "cibadmin", "--query", "--xpath", xpath) }
@@ -54,7 +54,7 @@ case ${said#*"<node_state "} in
 esac`
 }
 
-// Plan has the cluster forget the node.
+// Plan removes the node's records.
 func (f Forgotten) Plan(got string) (c tasks.Change, err error) {
 	switch got {
 	case "unknown\n":

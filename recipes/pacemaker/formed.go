@@ -32,8 +32,8 @@ func Healthy(nodes []string, within time.Duration) wait.Until {
 	}
 }
 
-// Spare waits until another node than this one may run resources, so that this
-// one can be missed. Within 0 means 90 s.
+// Spare waits until another node can take over this node's resources. Within 0
+// means 90 s.
 func Spare(within time.Duration) wait.Until {
 	return wait.Until{
 		Name: "another node can take over",

@@ -7,8 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// Left is the role of a host that is a member no more. Put it before the one
-// that stops corosync.
+// Left is the role of a removed node. Put it before the role that stops corosync.
 type Left struct{}
 
 // On stops pacemaker, which first moves to other nodes what runs here, and

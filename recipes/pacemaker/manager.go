@@ -1,6 +1,5 @@
-// Package pacemaker holds the roles of a cluster's resource manager: the
-// manager itself, on every node, and the resources, which one node declares for
-// all.
+// Package pacemaker provides the roles that run the resource manager on every
+// node, and configure the cluster's resources from one node.
 package pacemaker
 
 import (
@@ -17,9 +16,9 @@ const RestartHandler = "restart pacemaker"
 // as soon as they find no configuration, and the handlers must run in the
 // order corosync, pacemaker.
 type Manager struct {
-	// Rolling makes nodes restart pacemaker in turn; see [Rolling]. It should
-	// be the one of corosync's handler, so that a node restarts both in its
-	// turn. Nil means that all nodes restart at once.
+	// Rolling restarts pacemaker one node at a time; see [Rolling]. Share it with
+	// corosync's handler, so that each node restarts both together. Nil restarts all
+	// nodes at once.
 	Rolling *recipes.Rolling
 }
 
@@ -31,9 +30,8 @@ func (m Manager) On(h *recipes.Host) error {
 	return nil
 }
 
-// Restart returns the handler that restarts pacemaker, for roles whose changes
-// need it. Restarting corosync restarts pacemaker as well, because its unit
-// requires corosync's; the debt is then paid.
+// Restart returns the handler that restarts pacemaker. Restarting corosync also
+// restarts pacemaker, in which case the pending handler is no longer needed.
 func Restart(h *recipes.Host) *recipes.Handler {
 	return h.Handler(RestartHandler, systemd.Restart("pacemaker"))
 }

@@ -7,11 +7,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/cib"
 )
 
-// Monitor is how the cluster watches a resource.
+// Monitor configures a resource's health check.
 type Monitor struct {
-	Interval time.Duration // between two looks, default 20s
-	Timeout  time.Duration // of one look, default 1m
-	OnFail   cib.OnFail    // default "restart"
+	Interval time.Duration // interval between checks; default 20s
+	Timeout  time.Duration // timeout of one check; default 1m
+	OnFail   cib.OnFail    // action when a check fails; default "restart"
 }
 
 func (m Monitor) operation() cib.Operation {

@@ -6,17 +6,17 @@ import (
 	"github.com/hrun-dev/hrun/tasks/cib"
 )
 
-// Proxy is the haproxy that the cluster runs where the virtual address is.
-// systemd must not start its unit.
+// Proxy is the haproxy resource, which runs on the node with the VIP. systemd must
+// not start its unit.
 type Proxy struct {
-	ID string // default "haproxy-resource"
+	ID string // resource id; default "haproxy-resource"
 
-	// Agent is what starts and watches haproxy; default ocf:heartbeat:haproxy,
-	// which Debian does not have and another role must bring.
-	// "systemd:haproxy" needs nothing.
+	// Agent is the resource agent for haproxy; default ocf:heartbeat:haproxy, which
+	// Debian lacks and another role must install. "systemd:haproxy" needs no
+	// installation.
 	Agent string
 
-	Monitor Monitor
+	Monitor Monitor // health check of haproxy
 }
 
 // Primitive returns the resource.

@@ -8,20 +8,19 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Resources gives a cluster its configuration. Give the role to one node, with
-// [recipes.Play.StageOnce]: the cluster tells the others.
+// Resources configures a cluster. Run it on one node, with
+// [recipes.Play.StageOnce]; the cluster replicates the result.
 type Resources struct {
 	Nodes         []string // cluster names of the nodes that must be online first
 	Forgotten     []string // names of nodes that have left the cluster for good
 	Configuration cib.Configuration
-	Within        time.Duration // bound of the wait for the nodes; 0 means 90 s
+	Within        time.Duration // how long to wait for the nodes; 0 means 90 s
 }
 
-// On waits until the cluster is formed, and configures it. A new cluster takes
-// about 20 s to form, and a node that is new to it as long to join. One that was
-// configured before and knows all nodes is waited for only until it has a
-// member, if it was just restarted: it may have lost a node, and must be mended
-// all the same.
+// On waits for the cluster to form, then configures it. Forming a cluster or
+// adding a node takes about 20 s. If the cluster is already configured and knows
+// all nodes, one member is enough, so that a degraded cluster can still be
+// repaired.
 func (r Resources) On(h *recipes.Host) error {
 	if err := r.Configuration.Validate(); err != nil {
 		return err

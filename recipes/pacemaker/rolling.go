@@ -6,15 +6,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Rolling makes the nodes of a cluster take turns at handlers that disturb it,
-// such as restarts: those that run no resources go first, and each must be
-// back, with the cluster healthy and all the nodes online, before the next one
-// goes. Nodes that are not yet members of a cluster with quorum go first, all
-// at once: a new cluster forms only with all of them. The nodes are given by
-// their names in the cluster; name is what the handlers of one cluster share.
+// Rolling returns a rolling update for disruptive handlers, such as restarts.
+// Passive nodes go first, and the cluster must be healthy, with all nodes online,
+// before the next node starts. Nodes not yet in a quorate cluster precede them,
+// all at once, because a new cluster needs them all. nodes are cluster node names;
+// name is shared by the cluster's handlers.
 //
-// A cluster that is not whole, because a node is dead, is not rolled beyond
-// its first node: the gate fails.
+// If a node is dead, the gate fails and the update stops after the first node.
 func Rolling(nodes []string, name string) *recipes.Rolling {
 	return &recipes.Rolling{Name: name, Rank: rank(), Gate: []tasks.Task{Healthy(nodes, 0)}}
 }

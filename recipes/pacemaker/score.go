@@ -5,9 +5,8 @@ import (
 	"strconv"
 )
 
-// Score is a whole number from -1000000 to 1000000, or "INFINITY" or
-// "-INFINITY", which are the two bounds. It is text, so that "0" is not taken
-// for a field that is not set.
+// Score is an integer from -1000000 ("-INFINITY") to 1000000 ("INFINITY"). It is a
+// string so that "0" differs from unset.
 type Score string
 
 func (s Score) check() error {

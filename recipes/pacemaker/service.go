@@ -10,57 +10,52 @@ import (
 	"github.com/hrun-dev/hrun/tasks/cib"
 )
 
-// Service is a proxy behind a floating address.
+// Service is a proxy behind a VIP.
 type Service struct {
-	Address VirtualIP
-	Proxy   Proxy
+	Address VirtualIP // the VIP resource
+	Proxy   Proxy     // the haproxy resource
 
-	Nodes []string `yaml:"-"` // names of the cluster's nodes, which those of Fencing must be among; nil if they are not known
+	Nodes []string `yaml:"-"` // the cluster's node names, used to validate Fencing; nil if unknown
 
-	// Majority says that quorum needs more than half of the votes, as it does
-	// with three nodes or more, or with a quorum device: the nodes that have
-	// it know that no others have.
+	// Majority means that quorum needs more than half of the votes, as with three or
+	// more nodes or a quorum device, so only one partition can be quorate.
 	Majority bool `yaml:"-"`
 
-	// QuorumPolicy is what nodes do that have no quorum: "stop" resources,
-	// "ignore" it and go on, "freeze", "demote" or "suicide".
+	// QuorumPolicy is what nodes without quorum do: "stop", "ignore", "freeze",
+	// "demote" or "suicide".
 	//
-	// The default is "stop" with a majority, and otherwise "ignore". Two nodes
-	// cannot tell a dead peer from a cut link: to go on keeps a lone node in
-	// service, and lets both hold the address while the link is cut. To go on
-	// with a majority elsewhere would only bring the second holder.
+	// The default is "stop" with three or more nodes or a quorum device (Majority),
+	// and "ignore" otherwise. Two nodes cannot tell a dead peer from a network
+	// partition, so "ignore" keeps a lone node in service at the risk of split-brain.
+	// With a majority, it only adds that risk.
 	QuorumPolicy string
 
-	// Grace is how long a node waits before it takes the address, wherever it
-	// comes from: a node that was cut off has let go of it by then. All nodes
-	// see that at the same moment, and the one that must stop may take longer
-	// than the one that takes over. It is part of every failover. Default 2s
-	// where there is a majority and no fencing, and otherwise none, because two
-	// that both go on need not wait for each other, and one that was fenced is
-	// off; negative means none.
+	// Grace is how long a node waits before it takes the VIP, so that an isolated node
+	// can release it first: all nodes detect a partition together, and stopping can be
+	// slower than starting. It adds to every failover; negative disables it. Default
+	// 2s with a majority and no fencing, and otherwise none, because the other node
+	// either keeps the VIP anyway or has been powered off.
 	Grace time.Duration
 
-	// Fencing are the devices by which nodes that misbehave are turned off. With
-	// any, that is done; without, and that is the default, nodes are believed to
-	// have stopped what they should have stopped. Devices that are no longer
-	// here stay in the cluster: name them in Absent.
+	// Fencing lists the fencing devices; any device enables fencing. By default there
+	// are none, and the cluster assumes that a lost node has stopped its resources. To
+	// remove a device from the cluster, move its id to Absent.
 	Fencing []Fencing
 
-	Stonith        bool          // fence nodes also without Fencing: the devices are yours to make
-	FencingTimeout time.Duration // within which a node must be fenced, whole seconds; default 1m
+	Stonith        bool          // enable fencing even without Fencing, for devices that you manage yourself; default false
+	FencingTimeout time.Duration // timeout for fencing a node, in whole seconds; default 1m
 
 	Stickiness Score // how much a resource prefers to stay where it is; default "100"
 
-	Colocation string // id of the constraint that keeps the two on one node; default "loc"
-	Order      string // id of the constraint that starts the address first; default "ord"
+	Colocation string // id of the constraint that keeps the VIP and haproxy on one node; default "loc"
+	Order      string // id of the constraint that starts the VIP first; default "ord"
 
-	Absent []string // ids of what earlier versions made; see [cib.Configuration]
+	Absent []string // ids to remove from the cluster configuration, see [cib.Configuration]; default: none
 }
 
-// Configuration returns the cluster's configuration: the address follows the
-// proxy, is brought up before it, and stays where it is after a failed node
-// has come back. The error is that of [VirtualIP.Primitive], or says that
-// pacemaker has no such policy or stickiness.
+// Configuration returns the cluster configuration: the VIP is colocated with the
+// proxy, starts before it, and does not fail back. It returns errors from
+// [VirtualIP.Primitive], and rejects an invalid policy or stickiness.
 func (s Service) Configuration() (cib.Configuration, error) {
 	s = s.WithDefaults()
 	vip, err := s.Address.Primitive()
@@ -101,7 +96,7 @@ func (s Service) Configuration() (cib.Configuration, error) {
 	return c, nil
 }
 
-// Fences reports whether nodes that misbehave are turned off.
+// Fences reports whether fencing is enabled.
 func (s Service) Fences() bool { return s.Stonith || len(s.Fencing) > 0 }
 
 // policy is what is said, or the default, which depends on what kind of quorum
@@ -121,8 +116,8 @@ func (s Service) grace() time.Duration {
 	return s.Grace
 }
 
-// WithDefaults returns the service with every field that is zero at its
-// default, but for QuorumPolicy and Grace.
+// WithDefaults returns a copy with defaults in place of zero fields, except
+// QuorumPolicy and Grace.
 func (s Service) WithDefaults() Service {
 	s.Address = s.Address.withDefaults()
 	s.Proxy = s.Proxy.withDefaults()

@@ -12,18 +12,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Standby wants a node of the cluster to run no resources, so that it can be
-// worked on, and stays what it is wherever it is done: in the cluster's
-// configuration, which survives restarts and crashes.
+// Standby puts a node in standby for maintenance. It can run on any node, and is
+// stored in the cluster configuration, so it survives restarts and crashes.
 //
-// A node that hrun has put in standby is marked, by the node's attribute
-// hrun-standby. One that somebody else has put in standby is left so: nothing
-// differs then, neither on the way there nor on the way back.
+// hrun marks the node with the attribute hrun-standby. A standby that an
+// administrator set is left unchanged in both directions.
 //
-// That the resources have gone is a condition of its own: see [Drained].
+// Use [Drained] to wait for the resources to move.
 type Standby struct {
 	Node string // its name in the cluster
-	Off  bool   // wants it to be taken back, if hrun has put it in standby
+	Off  bool   // end the standby, if hrun started it
 }
 
 var (
@@ -45,7 +43,7 @@ func (s Standby) String() string {
 // nodeName is what the name of a node may consist of: that of a host.
 var nodeName = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$`)
 
-// Validate reports what cannot be the name of a node.
+// Validate rejects an invalid node name.
 func (s Standby) Validate() error {
 	if !nodeName.MatchString(s.Node) {
 		return fmt.Errorf("%q is not a valid node name", s.Node)
@@ -53,8 +51,8 @@ func (s Standby) Validate() error {
 	return nil
 }
 
-// Probe prints the node's part of the cluster's configuration, or "unknown"
-// where it has none: status 105 is pacemaker's CRM_EX_NOSUCH.
+// Probe prints the node's part of the cluster configuration, or "unknown" if there
+// is none (status 105, CRM_EX_NOSUCH).
 func (s Standby) Probe() sh.Script {
 	return `node=$(` + sh.Cmd("timeout", "20", "cibadmin", "--query", "--xpath", `//nodes/node[@uname="`+s.Node+`"]`) + `)
 case $? in
@@ -64,7 +62,7 @@ case $? in
 esac`
 }
 
-// Plan puts the node in standby, or takes it back.
+// Plan starts or ends the standby.
 func (s Standby) Plan(got string) (c tasks.Change, err error) {
 	if got == "unknown\n" {
 		return c, fmt.Errorf("the cluster has no node %s", s.Node)
@@ -122,8 +120,7 @@ func isTrue(value string) bool {
 	return slices.Contains([]string{"true", "on", "yes", "y", "1"}, strings.ToLower(value))
 }
 
-// Sample is of a node that gives service, and of one that does not any more; or
-// the other way round.
+// Sample returns the probe output before and after the change.
 func (s Standby) Sample() (before, after string) {
 	serves := `<node id="1" uname="` + s.Node + `"/>` + "\n"
 	stands := `<node id="1" uname="` + s.Node + `"><instance_attributes id="a"><nvpair id="a-mark" name="hrun-standby" value="on"/><nvpair id="a-standby" name="standby" value="on"/></instance_attributes></node>` + "\n"

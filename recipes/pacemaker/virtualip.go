@@ -9,19 +9,19 @@ import (
 	"github.com/hrun-dev/hrun/tasks/cib"
 )
 
-// VirtualIP is an address that is held by one node at a time. It is carried by
-// the agent ocf:heartbeat:IPaddr2, which adds it to an interface.
+// VirtualIP is an address that one node holds at a time. The agent
+// ocf:heartbeat:IPaddr2 adds it to an interface.
 type VirtualIP struct {
-	ID      string       // default "virtual-ip-resource"
+	ID      string       // resource id; default "virtual-ip-resource"
 	Address netip.Prefix `yaml:"-"` // the address and the length of its network's prefix, e.g. 192.168.4.20/27
-	NIC     string       `yaml:"-"` // interface that carries it; empty means the one that the routing table says
+	NIC     string       `yaml:"-"` // interface for the VIP; if empty, the routing table decides
 
-	MigrationThreshold Score // failures on a node until the address leaves it, "0" for never; default "2"
-	Monitor            Monitor
+	MigrationThreshold Score   // failures on a node before the VIP moves away, "0" for never; default "2"
+	Monitor            Monitor // health check of the VIP
 }
 
-// Primitive returns the resource. The error says that the address is missing,
-// or is not that of a host in its network, or that the threshold is none.
+// Primitive returns the resource. It fails if the address is missing or not a host
+// address, or if the threshold is invalid.
 func (v VirtualIP) Primitive() (cib.Primitive, error) {
 	v = v.withDefaults()
 	if err := v.check(); err != nil {

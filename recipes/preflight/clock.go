@@ -15,16 +15,15 @@ import (
 // ClockWithin is the default of [Clock].
 const ClockWithin = 30 * time.Second
 
-// Clock expects the clock of the host to show about the same time as that of
-// the machine that hrun runs on, and so as those of all other hosts of which
-// the same is expected. It changes nothing; where it does not, Plan returns a
-// [*ClockError].
+// Clock checks that the host's clock is close to the control node's, and thus to
+// those of the other checked hosts. It is read-only; Plan returns a [*ClockError]
+// if the offset is too large.
 //
-// What is compared are whole seconds at the beginning of the run, and the way to
-// the host takes some of them where it is slow. So what is found is no measure
-// of how well clocks are kept, but tells apart those that are not kept at all.
+// The offset is measured in whole seconds at the start of the run, and includes
+// network latency. It detects unsynchronized clocks, but does not measure
+// accuracy.
 type Clock struct {
-	Within time.Duration // whole seconds, by which the clocks may be apart; default 30s
+	Within time.Duration // maximum offset, in whole seconds; default 30s
 }
 
 var (
@@ -34,8 +33,8 @@ var (
 
 // ClockError says that a host's clock is off.
 type ClockError struct {
-	Ahead  time.Duration // of the machine that hrun runs on; negative: behind it
-	Within time.Duration // what is allowed
+	Ahead  time.Duration // offset from the control node; negative if behind
+	Within time.Duration // maximum offset allowed
 }
 
 func (e *ClockError) Error() string {
@@ -49,7 +48,7 @@ func (e *ClockError) Error() string {
 
 func (c Clock) within() time.Duration { return cmp.Or(c.Within, ClockWithin) }
 
-// Validate reports a bound that is too small to be seen.
+// Validate rejects a limit that is too small to measure.
 func (c Clock) Validate() error {
 	if c.within() < time.Second || c.within()%time.Second != 0 {
 		return fmt.Errorf("clocks within %v: want whole seconds, at least 1s", c.Within)
@@ -59,8 +58,8 @@ func (c Clock) Validate() error {
 
 func (Clock) String() string { return "the clock is right" }
 
-// Probe prints "right", or by how many seconds the clock is ahead. The shell has
-// worked that out when it began: a probe does not look at clocks.
+// Probe prints "right", or the offset in seconds. The shell measured it at
+// startup, because probes must not read the clock.
 func (c Clock) Probe() sh.Script {
 	bound := strconv.FormatInt(int64(c.within()/time.Second), 10)
 	return sh.Script(`case ${hrun_ahead#-} in
@@ -72,7 +71,7 @@ if [ "$hrun_ahead" -le ` + bound + ` ] && [ "$hrun_ahead" -ge -` + bound + ` ]; 
 // Question implements [tasks.Questioner]: the probe needs no shell of its own.
 func (c Clock) Question() tasks.Question { return tasks.Question{Probe: c.Probe(), Answer: c.Probe()} }
 
-// Plan has nothing to do where the clock is right.
+// Plan fails if the offset exceeds the limit.
 func (c Clock) Plan(got string) (none tasks.Change, err error) {
 	if err := c.Validate(); err != nil {
 		return none, err

@@ -12,15 +12,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Interface expects the host to have a network interface that can carry the
-// VIPs: with the address at which others know the host, and in a network that
-// the VIPs are of. It changes nothing. Where it is otherwise, Plan returns a
-// [*NoInterfaceError], a [*WithoutError] or an [*OutsideError]. Whether the
-// interface is up is not asked: what runs on it waits for that.
+// Interface checks that a network interface exists, has the host's address, and is
+// in the VIPs' network. It is read-only; Plan returns a [*NoInterfaceError], a
+// [*WithoutError] or an [*OutsideError] on failure. The interface need not be up,
+// since the services wait for that.
 type Interface struct {
 	Name string
-	Own  netip.Addr     // of the host, on this interface; the zero Addr is not asked for
-	VIPs []netip.Prefix // of one IP version, that may come to it; each is of one of the interface's networks, or of a part of it
+	Own  netip.Addr     // the host's address on this interface; not checked if zero
+	VIPs []netip.Prefix // all of one IP version; each must be within one of the interface's networks
 }
 
 var (
@@ -28,8 +27,7 @@ var (
 	_ tasks.Sampler = Interface{}
 )
 
-// NoInterfaceError says that a host has no interface of a name, and which it
-// has.
+// NoInterfaceError reports a missing interface, and lists the existing ones.
 type NoInterfaceError struct {
 	Name string
 	Has  []string // in the kernel's order, without the loopback interface
@@ -39,7 +37,7 @@ func (e *NoInterfaceError) Error() string {
 	return fmt.Sprintf("there is no interface %s; the host has %s", e.Name, list(e.Has, "only lo"))
 }
 
-// WithoutError says that an interface has not the address of its host.
+// WithoutError reports that an interface lacks the host's address.
 type WithoutError struct {
 	Name string
 	Own  netip.Addr
@@ -55,9 +53,9 @@ func (e *WithoutError) Error() string {
 	return fmt.Sprintf("the interface %s has %s, want the host's hrun_address %v: %s", e.Name, list(e.Has, "no address"), e.Own, where)
 }
 
-// OutsideError says that a VIP is of none of the networks of an interface. With
-// a shorter prefix than theirs, the host would take others for neighbours that
-// are none.
+// OutsideError reports that a VIP is outside all networks of an interface. That
+// includes a shorter prefix, which would make remote hosts appear to be on the
+// link.
 type OutsideError struct {
 	Name string
 	VIP  netip.Prefix
@@ -79,7 +77,7 @@ func list[T any](values []T, none string) string {
 // What a kernel takes, keepalived.conf(5) and a resource agent all take.
 var interfaceName = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.-]{0,14}$`)
 
-// Validate reports a name that no interface can have.
+// Validate rejects an invalid interface name.
 func (i Interface) Validate() error {
 	if !interfaceName.MatchString(i.Name) {
 		return fmt.Errorf("%q is not the name of an interface", i.Name)
@@ -110,7 +108,7 @@ func (i Interface) Question() tasks.Question {
 	return tasks.Question{Probe: i.Probe(), Answer: i.Probe()}
 }
 
-// Plan has nothing to do where the host has such an interface.
+// Plan fails unless the host has a suitable interface.
 func (i Interface) Plan(got string) (c tasks.Change, err error) {
 	if err := i.Validate(); err != nil {
 		return c, err
@@ -172,7 +170,7 @@ func prefix(shown string) (netip.Prefix, error) {
 	return netip.PrefixFrom(address, address.BitLen()), err
 }
 
-// Sample is of a host whose interface has everybody in its network.
+// Sample simulates an interface whose network contains every address.
 func (i Interface) Sample() (before, after string) {
 	has := "lo\n" + i.Name + "\n" + i.Name + " 0.0.0.0/0\n" + i.Name + " ::/0\n"
 	if i.Own.IsValid() {

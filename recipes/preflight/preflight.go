@@ -1,6 +1,5 @@
-// Package preflight looks, before anything is changed on any host, whether the
-// hosts can be what they are to be: nodes that share addresses. Its tasks change
-// nothing, and fail with the reason.
+// Package preflight checks that hosts are ready to share VIPs, before any of them
+// is changed. Its tasks are read-only.
 package preflight
 
 import (
@@ -12,22 +11,22 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Node is the role of a host that is about to share addresses with others. It
-// is for a stage of its own that comes first: see [First].
+// Node is the role that checks one host. Run it in a separate first stage; see
+// [First].
 type Node struct {
-	Interface string         // that carries the addresses
-	Own       netip.Addr     // of the node, at which the others reach it on that interface
-	VIPs      []netip.Prefix // that the nodes share
-	Peers     []netip.Addr   // of the other nodes on that interface
+	Interface string         // interface for the VIPs
+	Own       netip.Addr     // the node's own address on that interface
+	VIPs      []netip.Prefix // addresses that the nodes share
+	Peers     []netip.Addr   // the other nodes' addresses on that interface
 
-	// Decided is, for a VIP, the script of [Unclaimed] of that name. Nil means
-	// that nothing decides yet.
+	// Decided returns the Decided script of [Unclaimed] for a VIP. Nil means that
+	// nothing manages the VIPs yet.
 	Decided func(netip.Addr) sh.Script
 
-	Clock time.Duration // see [Clock]; negative: the clock may show anything
+	Clock time.Duration // see [Clock]; negative disables the check
 }
 
-// On looks for the interface first: what else is asked depends on it.
+// On checks the interface first, because the other checks depend on it.
 func (n Node) On(h *recipes.Host) error {
 	h.Do(Interface{Name: n.Interface, Own: n.Own, VIPs: n.VIPs})
 	for _, v := range n.VIPs {
@@ -43,9 +42,8 @@ func (n Node) On(h *recipes.Host) error {
 	return nil
 }
 
-// First adds the stage "preflight", in which hosts play roles that only look.
-// Where one is unfit, nothing is done on any of them. One that cannot be reached
-// is not unfit: the others go on without it.
+// First adds the read-only stage "preflight". If any host fails it, no host is
+// changed. An unreachable host does not stop the others.
 func First(p *recipes.Play, hosts []inventory.Host, roles ...recipes.Role) *recipes.Stage {
 	s := p.Stage("preflight", hosts, roles...)
 	s.Survey, s.MaxFail, s.Unreachable = true, recipes.Hosts(0), recipes.PassUnreachable()

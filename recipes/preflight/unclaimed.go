@@ -10,29 +10,24 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Unclaimed expects that no stranger answers for an address, so that two
-// machines do not come to hold it. It changes nothing; where a stranger
-// answers, Plan returns a [*ClaimedError].
+// Unclaimed checks that no other machine already uses an address. It is read-only;
+// Plan returns a [*ClaimedError] on a conflict.
 //
-// The question is put only as long as the address is not there, and nothing on
-// the host decides about it: see Decided. The probe then sends one datagram to
-// the address, and one to each of the peers, at the discard port (9), because
-// only that makes the kernel ask who has it, once it has forgotten what it was
-// told before: the answer is left in the kernel's table of neighbours, and
-// nothing else changes. The probe takes some 3 s where nobody has the address,
-// and needs root. It fails where the host would not reach the address on the
-// interface, because nobody is asked there; on an interface that the host has
-// not, nobody answers, and [Interface] says so. Whoever answers from behind a
-// router is not seen.
+// The check is skipped if the host has or manages the address; see Decided.
+// Otherwise the probe drops the cached neighbor entries and sends one datagram to
+// the discard port (9) of the address and of each peer, so that the kernel
+// resolves them. Only the neighbor table changes. The probe needs root, and takes
+// about 3 s if the address is free. It fails if the address is not routed through
+// the interface; a missing interface is left for [Interface] to report. Machines
+// behind a router are not detected.
 type Unclaimed struct {
 	Address   netip.Addr
 	Interface string
-	Peers     []netip.Addr // of the hosts that may hold it, as seen on the interface
+	Peers     []netip.Addr // addresses, on this interface, of the hosts that may hold it
 
-	// Decided is a script, which changes nothing, exits with 0 where something
-	// that works on the host already decides who holds the address, and with 1
-	// where nothing does. Any other status means that it could not look. Empty
-	// means that nothing does.
+	// Decided is a read-only script that exits 0 if a service on the host already
+	// manages the address, and 1 if not. Any other status is an error. Empty means
+	// that nothing manages it.
 	Decided sh.Script
 }
 
@@ -41,17 +36,17 @@ var (
 	_ tasks.Sampler = Unclaimed{}
 )
 
-// ClaimedError says that a stranger answers for an address.
+// ClaimedError reports that another machine uses an address.
 type ClaimedError struct {
 	Address netip.Addr
-	MAC     string // of the stranger, as ip(8) prints it
+	MAC     string // the other machine's MAC address, as ip(8) prints it
 }
 
 func (e *ClaimedError) Error() string {
 	return fmt.Sprintf("another machine answers for %v: its MAC address is %s, which belongs to none of the peers", e.Address, e.MAC)
 }
 
-// Validate reports addresses and an interface that cannot be.
+// Validate rejects invalid addresses and interface names.
 func (u Unclaimed) Validate() error {
 	for _, a := range append([]netip.Addr{u.Address}, u.Peers...) {
 		if !a.IsValid() || a.Is6() != u.Address.Is6() {
@@ -63,9 +58,9 @@ func (u Unclaimed) Validate() error {
 
 func (u Unclaimed) String() string { return "address " + u.Address.String() + " is not a stranger's" }
 
-// Probe prints "ours" where there is no question, "nowhere" where there is no
-// such interface, "free" if nobody answers, and otherwise "answers" with the MAC
-// address; and then "peer" with that of each peer that is known.
+// Probe prints "ours" if the check is skipped, "nowhere" if the interface is
+// missing, or "free" if nothing answers. Otherwise it prints "answers" with the
+// MAC address, then "peer" with that of each known peer.
 func (u Unclaimed) Probe() sh.Script {
 	vip, nic := sh.Quote(u.Address.String()), sh.Quote(u.Interface)
 	peers := make([]string, len(u.Peers))
@@ -117,7 +112,7 @@ done
 if [ -n "$mac" ]; then echo "answers $mac$peers"; else echo free; fi`
 }
 
-// Plan has nothing to do unless a stranger answers.
+// Plan fails if a machine other than a peer answers.
 func (u Unclaimed) Plan(got string) (c tasks.Change, err error) {
 	if err := u.Validate(); err != nil {
 		return c, err

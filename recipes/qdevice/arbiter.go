@@ -13,12 +13,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
-// Arbiter is the host whose vote decides: it runs corosync-qnetd, at TCP port
-// 5403 of all its addresses, and talks only to those who have a certificate of
-// the authority. It must not be a node, nor go down along with one.
+// Arbiter is the role of the tie-breaking host. It runs corosync-qnetd on TCP port
+// 5403 of all addresses, and accepts only clients with a certificate from the CA.
+// It must not be a node, or fail together with one.
 type Arbiter struct {
 	Cluster     string // corosync's name of the cluster
-	Nodes       int    // of the cluster
+	Nodes       int    // number of nodes in the cluster
 	Credentials Credentials
 }
 
@@ -39,12 +39,11 @@ const (
 	deviceDirectory  = deviceConfig + "/net/nssdb"
 )
 
-// On installs the daemon, and gives it our certificates in the place of those
-// that Debian's package makes for itself. "req" is what corosync-qnetd 3.0.3
-// understands, and not "required", which its manual has.
+// On installs the daemon and replaces the certificates that Debian's package
+// generates. corosync-qnetd 3.0.3 accepts "req", not the "required" of its manual.
 //
-// A restart takes the vote away for some seconds. So it waits until no node
-// needs it: until all are there, and hear each other.
+// A restart withdraws the vote for a few seconds, so it waits until all nodes are
+// online and connected.
 func (a Arbiter) On(h *recipes.Host) error {
 	d, err := a.Credentials.database(database{Directory: arbiterDirectory, Group: "coroqnetd", Nick: arbiterNick, Trust: arbiterTrust}, arbiterName, "arbiter")
 	if err != nil {

@@ -14,21 +14,22 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// AuthoritySecret is the name of the secret that the authority is made of. A
-// new one replaces all certificates: the arbiter's first, whose vote is then
-// missing until the nodes have theirs.
+// AuthoritySecret names the secret from which the CA is derived. Changing it
+// replaces all certificates, the arbiter's first; its vote is missing until the
+// nodes have theirs.
 const AuthoritySecret = "qdevice-authority"
 
-// Authority signs the certificates by which arbiter and nodes know each other.
-// Its own has no end: it is replaced with the secret. The zero value is none.
+// Authority is the CA for the certificates of the arbiter and the nodes. Its own
+// certificate never expires; change the secret to replace it. The zero value
+// cannot sign.
 type Authority struct {
 	secret sh.Secret
 	key    *ecdsa.PrivateKey
 	own    *x509.Certificate
 }
 
-// Kept returns the authority of the store's secret, which is made if there is
-// none yet.
+// Kept returns the CA derived from the stored secret, generating the secret if
+// needed.
 func Kept(secrets recipes.Secrets) (Authority, error) {
 	if secrets == nil {
 		return Authority{}, errors.New("quorum device CA: there is no secret store for its key")
@@ -40,8 +41,8 @@ func Kept(secrets recipes.Secrets) (Authority, error) {
 	return NewAuthority(secret)
 }
 
-// NewAuthority returns the authority of a secret, which must be random, and of
-// at least 16 bytes. Equal secrets give equal bytes of all that is made of them.
+// NewAuthority deterministically derives a CA from a random secret of at least 16
+// bytes.
 func NewAuthority(secret sh.Secret) (Authority, error) {
 	key, err := derive(secret, "authority")
 	if err != nil {

@@ -6,10 +6,11 @@ import (
 	"time"
 )
 
-// Credentials are what arbiter and nodes prove by who they are.
+// Credentials configure the certificates that authenticate the arbiter and the
+// nodes.
 type Credentials struct {
 	Authority Authority
-	Valid     time.Duration // of a new certificate; at least an hour, default a year
+	Valid     time.Duration // lifetime of a new certificate; at least an hour, default a year
 	Now       time.Time     // default: when the play is built
 }
 

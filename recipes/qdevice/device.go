@@ -11,19 +11,18 @@ import (
 	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
-// Device is a node that asks the arbiter for its vote. Give the role in a stage
-// after that of [corosync.Member], which has the same Device: corosync must know
-// of the device before the daemon starts.
+// Device is the role of a node that uses the arbiter. Run it in a stage after
+// [corosync.Member], with the same Device: corosync must know the device before
+// the daemon starts.
 type Device struct {
 	Cluster     string // corosync's name of the cluster
-	Nodes       int    // of the cluster
+	Nodes       int    // number of nodes in the cluster
 	Settings    corosync.Device
 	Credentials Credentials
 
-	// Rank and Healthy are those of the cluster's manager: in which order nodes
-	// restart the daemon, as [recipes.Rolling] has it, and what must hold before
-	// and after each, namely that all nodes are there. Without the vote a node
-	// that is alone would stop its service.
+	// Rank orders the daemon's restarts, as in [recipes.Rolling]. Healthy must pass
+	// before and after each, and should require all nodes, because a lone node stops
+	// its resources without the vote. Both come from the resource manager.
 	Rank    sh.Script
 	Healthy []tasks.Task
 }
@@ -36,10 +35,9 @@ const (
 	algorithmPath = deviceConfig + "/algorithm"
 )
 
-// On installs and starts the daemon. It reads
-// corosync's configuration only when it starts. By then corosync has taken over
-// a change of it already, so the settings are kept in files of their own: it is
-// a change of these which owes the restart.
+// On installs and starts the daemon, which reads corosync's configuration only at
+// startup. corosync has already applied any change by then, so the settings are
+// also written to separate files, whose changes trigger the restart.
 func (d Device) On(h *recipes.Host) error {
 	db, err := d.Credentials.database(database{Directory: deviceDirectory, Nick: nodeNick, Trust: nodeTrust}, d.Cluster, "node "+h.Name)
 	if err != nil {
@@ -67,8 +65,8 @@ func (d Device) On(h *recipes.Host) error {
 	return nil
 }
 
-// Voted is a node that has the arbiter's vote. Give the role in a stage after
-// that of [Device]: by then the daemon has restarted where it had to.
+// Voted is a role that waits for the arbiter's vote. Run it in a stage after
+// [Device], once any restarts are done.
 type Voted struct{}
 
 // On waits for the vote.
@@ -82,8 +80,8 @@ func Voting() wait.Until {
 	return wait.Until{Name: "the arbiter votes", Holds: voting}
 }
 
-// VotingIfRunning is as [Voting], but does not wait where the daemon does not
-// run, because it is yet to be installed.
+// VotingIfRunning is like [Voting], but does not wait if the daemon is not
+// running, as before its installation.
 func VotingIfRunning() wait.Until {
 	return wait.Until{
 		Name: "the arbiter votes, if it is asked",

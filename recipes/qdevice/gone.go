@@ -7,9 +7,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// Gone is a node without a quorum device: the daemon is off, and its
-// certificates are gone. The package stays. Give the role before that of
-// [corosync.Member], which then has no Device.
+// Gone is the role of a node without a quorum device. It stops the daemon and
+// deletes its certificates, but keeps the package. Put it before a
+// [corosync.Member] without a Device.
 type Gone struct{}
 
 // On does nothing as long as quorum hangs on the device's vote: as where a node
@@ -19,9 +19,9 @@ func (Gone) On(h *recipes.Host) error {
 	return nil
 }
 
-// Left is a host that is a member no more. Give the role between pacemaker's,
-// which stops what could miss the vote, and corosync's: the daemon's unit starts
-// corosync's along with it.
+// Left is the role of a removed node. Put it after pacemaker's, which stops the
+// resources that need the vote, and before corosync's, because the daemon's unit
+// would start corosync again.
 type Left struct{}
 
 // On stops the daemon, and removes the certificate that the arbiter would take.

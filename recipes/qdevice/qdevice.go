@@ -1,15 +1,15 @@
-// Package qdevice is a quorum device: a third party whose vote decides which of
-// two halves of a cluster goes on, so that they cannot both. The third party is
-// corosync-qnetd on a host outside of the cluster, the arbiter; on each node
-// corosync-qdevice asks for its vote.
+// Package qdevice sets up a quorum device (QDevice), whose vote prevents
+// split-brain by choosing the half of a partitioned cluster that continues. The
+// arbiter, a host outside the cluster, runs corosync-qnetd; each node runs
+// corosync-qdevice.
 //
-// Both speak TLS with certificates that are made of one secret, so no host has
-// to wait for another one to make them. They are renewed by a run once less than
-// a third of their time is left, one node after the other: so it takes a run now
-// and then, at least every half of [Settings].Valid.
+// Their TLS certificates are derived from one secret, so no host waits for another
+// to issue them. A run renews them, one node at a time, once less than a third of
+// their lifetime remains, so at least one run must fall within the last third of
+// [Settings].Valid.
 //
-// The arbiter serves clusters of one authority only: whatever certificates it
-// had before are replaced.
+// An arbiter serves the clusters of only one CA; its previous certificates are
+// replaced.
 package qdevice
 
 import (
@@ -20,24 +20,22 @@ import (
 	"github.com/hrun-dev/hrun/recipes/corosync"
 )
 
-// Settings are what a composing recipe lets people choose. The zero value of a
-// field is its default.
+// Settings are the quorum device parameters that a recipe exposes. Zero fields
+// take their defaults.
 type Settings struct {
-	// Valid is for how long a new certificate counts; at least an hour, default
-	// a year.
+	// Valid is the lifetime of a new certificate; at least an hour, default a year.
 	Valid time.Duration
 
-	// Timeout is how often a node tells corosync that the device is there, and
-	// SyncTimeout how long corosync waits for its vote when nodes have come or
-	// gone; whole milliseconds. The defaults are corosync's token timeout, and
-	// 2 s more, instead of 10 s and 30 s: a node that has lost the arbiter as
-	// well as its peer then knows that before the peer takes over, and the peer
-	// does not wait for the arbiter to miss the other.
+	// Timeout is the device's heartbeat timeout, and SyncTimeout is how long corosync
+	// waits for its vote after a membership change, both in whole milliseconds. They
+	// default to the token timeout and 2 s more, rather than corosync's 10 s and 30 s,
+	// so that an isolated node notices before its peer takes over, and the peer need
+	// not wait for the arbiter to notice.
 	Timeout, SyncTimeout time.Duration
 }
 
-// WithDefaults returns the settings with every field that is zero at its
-// default; token is that of corosync.
+// WithDefaults returns a copy with defaults in place of zero fields. token is
+// corosync's token timeout.
 func (s Settings) WithDefaults(token time.Duration) Settings {
 	s.Valid = cmp.Or(s.Valid, 365*24*time.Hour)
 	s.Timeout = cmp.Or(s.Timeout, max(token, 2*time.Second))
@@ -45,7 +43,8 @@ func (s Settings) WithDefaults(token time.Duration) Settings {
 	return s
 }
 
-// Validate reports times that are too short, with those of corosync-qdevice(8).
+// Validate checks the lifetime, and the timeouts against the limits of
+// corosync-qdevice(8).
 func (s Settings) Validate() error {
 	switch {
 	case s.Valid < time.Hour:
@@ -56,7 +55,7 @@ func (s Settings) Validate() error {
 	return nil
 }
 
-// Device returns what corosync is to know of the device.
+// Device returns the device's corosync settings.
 func (s Settings) Device() corosync.Device {
 	return corosync.Device{Timeout: s.Timeout, SyncTimeout: s.SyncTimeout}
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes/preflight"
 )
 
-// WithDefaults returns the recipe with every field that is zero at its default,
-// but for those of the proxy that follow from others.
+// WithDefaults returns a copy with defaults in place of zero fields, except the
+// proxy fields that are derived from other parameters.
 func (r Recipe) WithDefaults() Recipe {
 	if !r.VIP.IsValid() {
 		r.VIP = netip.MustParsePrefix("192.168.1.100/24")
@@ -67,8 +67,8 @@ func (r Recipe) proxy() haproxy.Proxy {
 // statsPort is that of the page with statistics, as the proxy's own default.
 const statsPort = "32700"
 
-// Settled returns the recipe with its defaults, and with what follows from
-// them: it must not be said before all parameters are known.
+// Settled returns a copy with defaults and derived values. Call it only after all
+// parameters are set.
 func (r Recipe) Settled() Recipe {
 	r = r.WithDefaults()
 	p := &r.Proxy

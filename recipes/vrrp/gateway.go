@@ -22,8 +22,8 @@ func (r Recipe) gateway() recipes.Role {
 	})
 }
 
-// Answers expects that an address answers to a ping of the host, at the third
-// try at the latest. Where ping(8) is not installed, that cannot be told yet.
+// Answers expects the gateway to answer one of three pings from the host. The
+// result is unknown until ping(8) is installed.
 func Answers(gateway netip.Addr) expect.That {
 	return expect.That{Condition: condition.Command{
 		Name: "the gateway " + gateway.String() + " answers",

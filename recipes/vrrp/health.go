@@ -11,14 +11,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// Health is a check that each node makes of itself and of the VIP: that haproxy
-// and keepalived run, that haproxy accepts connections here, and that the VIP,
-// here or elsewhere, accepts them too. What it finds is in the journal of
-// vrrp-health.service, which has failed where not all is well.
+// Health configures a periodic check on each node: haproxy and keepalived must
+// run, and both the local haproxy and the VIP must accept connections. Results go
+// to the journal of vrrp-health.service, which fails if any check does.
 type Health struct {
-	Off     bool          // no check; one that was there is removed
-	Every   time.Duration // default 1m
-	Restart bool          // restart haproxy where it does not accept connections; the default is to change nothing
+	Off     bool          // disable the check, and remove it if installed; default false
+	Every   time.Duration // interval between checks; default 1m
+	Restart bool          // restart haproxy if it does not accept connections; default false
 }
 
 const (

@@ -12,13 +12,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
-// Kubeadm is a configuration file for kubeadm init --config: it says that the
-// control plane is reached at the VIP. All else kubeadm takes by default; one
-// who has more to say merges it into a file of one's own.
+// Kubeadm describes a file for kubeadm init --config that sets the control plane
+// endpoint to the VIP. It sets nothing else; merge it into your own file if you
+// need more.
 type Kubeadm struct {
-	Path    string // default "/etc/kubernetes/kubeadm-endpoint.yaml"; "none" writes no file; any other directory must be there
-	Group   string // of the hosts that get it; default "vrrp"
-	Version string // of kubeadm.k8s.io: "v1beta4" since Kubernetes 1.31, "v1beta3" before; default "v1beta4"
+	Path    string // file to write, or "none"; a non-default directory must already exist; default "/etc/kubernetes/kubeadm-endpoint.yaml"
+	Group   string // inventory group that gets the file; default "vrrp"
+	Version string // kubeadm.k8s.io API version: "v1beta4" since Kubernetes 1.31, "v1beta3" before; default "v1beta4"
 }
 
 const (
@@ -35,7 +35,7 @@ func (k Kubeadm) withDefaults() Kubeadm {
 	return k
 }
 
-// Endpoint is what the file says: "192.168.1.100:6443".
+// Endpoint returns the control plane endpoint, such as "192.168.1.100:6443".
 func (r Recipe) Endpoint() string {
 	r = r.WithDefaults()
 	return net.JoinHostPort(r.VIP.Addr().String(), strconv.Itoa(r.Port))

@@ -39,8 +39,8 @@ func (r Recipe) own(n inventory.Host, place int) (v variables, err error) {
 	return v, err
 }
 
-// Routers returns the router of each node, in the order of the nodes, or all
-// that keeps them from being one. Where no password is given, they have none.
+// Routers returns each node's router, in node order, or all configuration errors.
+// If Auth is not set, the routers have no password.
 func (r Recipe) Routers(nodes []inventory.Host) ([]keepalived.Named, error) {
 	r = r.Settled()
 	var faults *multierror.Error

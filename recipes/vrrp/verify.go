@@ -2,6 +2,5 @@ package vrrp
 
 import "github.com/hrun-dev/hrun/recipes/internal/health"
 
-// Verify is what the recipe vrrp/verify expects of the nodes besides that they
-// are as described.
+// Verify configures the health checks of the recipe vrrp/verify.
 type Verify = health.Parameters

@@ -1,6 +1,5 @@
-// Package vrrp is a highly available proxy for a Kubernetes control plane:
-// haproxy on two nodes or more, and one address that keepalived moves between
-// them.
+// Package vrrp sets up a highly available proxy for a Kubernetes control plane:
+// haproxy on two or more nodes, behind a VIP that keepalived manages.
 package vrrp
 
 import (
@@ -21,83 +20,76 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sysctl"
 )
 
-// Recipe is one proxy. Its nodes are the hosts of the group "vrrp", each with a
-// hrun_address. The zero value of a field is its default.
+// Recipe describes one proxy. Its nodes are the hosts of the group "vrrp", each
+// with a hrun_address. Zero fields take their defaults.
 //
-// A node may have variables of its own: vrrp_interface, where its interface is
-// called differently; vrrp_priority, which is 101 for the first node of the
-// group, 100 for the next, and so on; and vrrp_state, MASTER or BACKUP. The
-// address belongs to the node of the highest priority, which is the MASTER.
+// A node can set host variables: vrrp_interface, to override NIC; vrrp_priority,
+// by default 101 for the first node, 100 for the next, and so on; and vrrp_state,
+// MASTER or BACKUP. The node with the highest priority is the MASTER and holds the
+// VIP.
 //
-// A cut link between nodes that are both well leaves both holding the address
-// until the link is back: VRRP has no quorum. Where that must not happen, the
-// recipe hapx with an arbiter, or with three nodes, is the one to use. Every run
-// says so. What Gateway does about it is little.
+// VRRP has no quorum, so a network partition between healthy nodes causes
+// split-brain, and every run warns about it. Gateway helps only in some cases. To
+// prevent it, use the recipe hapx with an arbiter or three nodes.
 //
-// Where the nodes are those of the control plane itself, their API servers have
-// port 6443 on every address already, and haproxy cannot have it too, not even
-// on the VIP alone: give another Port, to which kubeadm's controlPlaneEndpoint
-// then leads. Build refuses nodes that are servers at the same port, unless
-// Proxy.Bind says where haproxy listens.
+// If the nodes also run the control plane, their API servers already use port 6443
+// on every address, including the VIP. Set another Port, which kubeadm's
+// controlPlaneEndpoint then uses. Build rejects a node that is also a server on
+// the same port, unless Proxy.Bind names a listen address.
 type Recipe struct {
-	VIP    netip.Prefix // address that clients use, with its network's prefix length; default 192.168.1.100/24
-	NIC    string       // interface that carries it; default "eno1"
-	Port   int          // at which clients connect to it, default 6443
-	Domain string       // appended to the names of nodes for their hostnames, such as "k8s.local"; default: none
+	VIP    netip.Prefix // virtual IP that clients connect to, with its network's prefix length; default 192.168.1.100/24
+	NIC    string       // interface for the VIP; default "eno1"
+	Port   int          // port that clients connect to; default 6443
+	Domain string       // domain appended to each node's name to form its hostname, such as "k8s.local"; default: none
 
-	// Auth is VRRP's password, 1 to 8 characters; default: made once, of
-	// letters and digits, and kept beside the inventory.
+	// Auth is the VRRP password, 1 to 8 characters; default: letters and digits,
+	// generated once and stored next to the inventory.
 	Auth sh.Secret
 
-	// Unicast has the nodes send to each other's hrun_address, instead of to a
-	// multicast address that some networks drop.
+	// Unicast sends advertisements to each node's hrun_address, for networks that drop
+	// multicast; default false.
 	Unicast bool
 
-	// Gateway is an address that each node pings every two seconds, such as that
-	// of the router that clients come through; default: none. A node that has
-	// had no answer for six seconds gives the VIP up, even if it hears no other
-	// node: so a node that is cut off from everything has not the VIP any more
-	// when it comes back, and clients on its side of the cut are not served by
-	// a proxy that has no servers.
+	// Gateway is an address that each node pings every two seconds, such as the
+	// clients' router; default: none. After six seconds without a reply, a node
+	// releases the VIP, even if it sees no other node. An isolated node therefore
+	// rejoins without the VIP, and does not accept clients while it cannot reach any
+	// server.
 	//
-	// It does not make a quorum: nodes that do not hear each other and all
-	// reach the gateway all hold the VIP. And it has a price: while the gateway
-	// does not answer, no node holds the VIP, not even for clients that need no
-	// gateway. Build refuses an address that a node has; a node that gets no
-	// answer is not made one.
+	// This is not a quorum: partitioned nodes that can all reach the gateway all hold
+	// the VIP. And while the gateway is down, no node holds the VIP, even for local
+	// clients. The gateway must not be a node, and a host that cannot ping it is not
+	// set up.
 	Gateway netip.Addr
 
-	// Router is how VRRP is spoken. Scripts are further ones: haproxy is
-	// always tracked, with the weight 0, so that a node without it does not
-	// hold the address.
+	// Router holds the VRRP settings. Its Scripts are additional: haproxy is always
+	// tracked with weight 0, so a node without a running haproxy never holds the VIP.
 	Router keepalived.Router
 
-	// Proxy is what haproxy does. Its Servers are the API servers; default pc1,
-	// pc3 and pc5, 192.168.1.1, .3 and .5, port 6443. Its page with statistics
-	// is there only if its password is given, and resolvers only if there are
-	// nameservers. Where it is bound to the VIP, nodes may listen on addresses
-	// that they do not hold (net.ipv4.ip_nonlocal_bind).
+	// Proxy holds the haproxy settings. Its Servers are the API servers; default pc1,
+	// pc3 and pc5, 192.168.1.1, .3 and .5, port 6443. The stats page is enabled only
+	// if its password is set, and resolvers only if there are nameservers. Binding to
+	// the VIP enables net.ipv4.ip_nonlocal_bind on the nodes.
 	Proxy haproxy.Proxy
 
-	Clock time.Duration // by which a node's clock may be off, as preflight.Clock has it; default 30s, negative: by anything
+	Clock time.Duration // maximum clock offset of a node from the control node; negative disables the check; default 30s
 
-	Health   Health   // the check that a timer runs
-	Kubeadm  Kubeadm  // the file for kubeadm
-	Packages []string // further packages of the nodes, none for an empty list; default curl
+	Health   Health   // periodic health check on each node
+	Kubeadm  Kubeadm  // configuration file for kubeadm
+	Packages []string // extra packages for the nodes, or an empty list for none; default curl
 
 	Firewall firewall.Parameters // who can reach the nodes; default: no firewall
 
-	// TrustCA makes the sshd of each node follow its variables hrun_ssh_ca,
-	// sshca_revoked and sshca_groups. By default sshd stays as it is.
+	// TrustCA configures each node's sshd from its variables hrun_ssh_ca,
+	// sshca_revoked and sshca_groups. By default sshd is unchanged.
 	TrustCA bool `yaml:"trust_ca"`
 
-	Verify   Verify              // what the recipe vrrp/verify expects
-	Failover failover.Parameters // what the recipe vrrp/failover may do
+	Verify   Verify              // settings for the recipe vrrp/verify
+	Failover failover.Parameters // settings for the recipe vrrp/failover
 }
 
-// Build adds a stage that only looks whether the nodes can be what they are to
-// be, before anything is changed on any; one for the nodes; and, where it is for
-// others, one for kubeadm's file.
+// Build adds a read-only preflight stage, a stage for the nodes, and one for
+// kubeadm's file if that goes to other hosts.
 func (r Recipe) Build(p *recipes.Play) error {
 	nodes, err := p.Inventory.Group("vrrp")
 	if err != nil {

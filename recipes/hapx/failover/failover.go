@@ -1,6 +1,5 @@
-// Package failover tries a cluster of recipe hapx: whether its service moves when
-// the active node goes to standby, and when its machine crashes, and for how long
-// clients wait meanwhile.
+// Package failover tests the failover of a hapx cluster. It puts the active node
+// in standby, then crashes the active machine, and measures each outage.
 package failover
 
 import (
@@ -11,24 +10,22 @@ import (
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 )
 
-// Recipe tries the cluster that its parameters, those of recipe hapx, describe;
-// the field Failover has the bounds. It does nothing unless all is well before,
-// and fails if clients wait for longer than that, if two nodes ever have the
-// address, or if the service does not return.
+// Recipe tests a cluster. It takes the parameters of hapx; Failover holds the
+// limits. It starts only if the cluster is healthy, and fails if an outage exceeds
+// its limit, two nodes hold the VIP at once, or the service does not return.
 //
-// The active node is in standby until its pacemaker ends at the latest, and not
-// in the cluster's configuration. It comes back from there, and a machine that was
-// crashed is started again, also where the run is interrupted.
+// The standby is not stored in the cluster configuration, and ends when pacemaker
+// stops at the latest. Even if the run is interrupted, the node leaves standby and
+// a crashed machine is restarted.
 type Recipe struct{ hapx.Recipe }
 
-// WithDefaults returns the recipe with every parameter that is not set at its
-// default.
+// WithDefaults returns a copy with defaults in place of zero fields.
 func (r Recipe) WithDefaults() Recipe {
 	r.Recipe = r.Recipe.WithDefaults()
 	return r
 }
 
-// Build adds the stages of both trials.
+// Build adds the stages of the graceful failover and of the crash test.
 func (r Recipe) Build(p *recipes.Play) error {
 	nodes, _, err := r.Nodes(p.Inventory)
 	if err != nil {

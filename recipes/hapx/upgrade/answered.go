@@ -11,8 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// OutageError says that clients were without an answer for too long while a
-// node had its turn.
+// OutageError reports that the outage during a node's upgrade exceeded the limit.
 type OutageError struct {
 	Node        string
 	Took, Bound time.Duration
@@ -22,7 +21,7 @@ func (e *OutageError) Error() string {
 	return fmt.Sprintf("the outage of %d ms exceeds the limit of %d ms", e.Took.Milliseconds(), e.Bound.Milliseconds())
 }
 
-// Hint says where to look, and where the bound is.
+// Hint says what to check and how to raise the limit.
 func (e *OutageError) Hint() string {
 	return "the nodes after " + e.Node + " were not upgraded; check the nodes' journals for the delay, then run again; to raise the limit, set upgrade: {outage: ...} under all: vars: hapx:"
 }

@@ -1,25 +1,19 @@
-// Package upgrade brings the software of a cluster of hapx to the newest version
-// that the nodes' sources of packages offer, one node after the other, while the
-// others give the service.
+// Package upgrade performs a rolling update of a hapx cluster to the newest
+// packages in the nodes' repositories.
 //
-// Nodes that run nothing go first, the active one last. Each is put in standby
-// first, so that its resources leave it in good order, and taken back when its
-// packages are upgraded. The next one goes only when the cluster is healthy
-// again and clients are answered. What a turn means for clients is measured all
-// the while; it should be nothing, but for the failover when the active node
-// goes.
+// Passive nodes go first and the active node last. Each is put in standby so that
+// its resources move gracefully, then upgraded and brought back. The next node
+// starts only once the cluster is healthy and serves clients. The outage is
+// measured throughout; only the failover from the active node should cause one.
 //
-// Where anything was upgraded, corosync and pacemaker restart in the turn, so
-// that they use what is installed, libraries too; haproxy starts anew when its
-// node next becomes the active one. Where the cluster has an arbiter, it must
-// vote, or the other nodes could not do without one; its own packages stay as
-// they are.
+// If anything was upgraded, corosync and pacemaker restart to load the new
+// programs and libraries; haproxy does so when its node next becomes active. An
+// arbiter must be voting, since the remaining nodes need its vote. Its own
+// packages are not upgraded.
 //
-// A node whose packages cannot be upgraded stays in standby, and the others
-// stay as they are: that is what is safe. So is what a run leaves that was
-// killed. The next run begins with that node, and takes it back at the end of
-// its turn. A node that somebody else has put in standby is upgraded as well,
-// and stays in standby.
+// If an upgrade fails or the run is killed, that node stays in standby and the
+// others are untouched. The next run starts with that node and brings it back. A
+// node that an administrator put in standby is upgraded and stays in standby.
 package upgrade
 
 import (
@@ -39,18 +33,18 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// Recipe upgrades the nodes of the group "hapx". Its parameters are those of
-// hapx, and Upgrade among them is its own.
+// Recipe upgrades the nodes of the group "hapx". It takes the parameters of hapx;
+// Upgrade holds its own settings.
 type Recipe struct{ hapx.Recipe }
 
-// WithDefaults returns the recipe with every field that is zero at its default.
+// WithDefaults returns a copy with defaults in place of zero fields.
 func (r Recipe) WithDefaults() Recipe {
 	r.Recipe = r.Recipe.WithDefaults()
 	return r
 }
 
-// Build adds two stages: new lists of packages on all nodes at once, and then,
-// in turn on those that they offer something newer for, the upgrade.
+// Build adds two stages: refreshing the package lists on all nodes at once, and a
+// rolling update of the nodes that have upgrades available.
 func (r Recipe) Build(p *recipes.Play) error {
 	nodes, _, err := r.Nodes(p.Inventory)
 	if err != nil {

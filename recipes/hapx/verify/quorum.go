@@ -27,7 +27,7 @@ esac`
 	})
 }
 
-// Danger is what is said where either of two nodes goes on alone.
+// Danger is the split-brain notice that verify shows for a two_node cluster.
 const Danger = "two_node: either node goes on alone, so both hold the address while the link between them is cut"
 
 func judgeQuorum(text string) (found string, faults health.Faults) {

@@ -1,14 +1,10 @@
-// Package verify looks whether a cluster of hapx is well. It changes nothing.
+// Package verify checks the health of a hapx cluster. It is read-only.
 //
-// Two things are asked. The first is whether the nodes are as hapx describes
-// them: its own tasks are asked what they would change, and each that would
-// change anything has failed. The second is whether the cluster works: whether
-// the nodes see each other, whether one of them holds the address, what the
-// cluster has to say of its resources, what haproxy says of its servers, and
-// whether clients are answered.
+// It first checks for drift: any hapx task that would make a change fails. It then
+// checks membership, the VIP, the cluster resources, haproxy's backend servers,
+// and whether clients get a response.
 //
-// What is wrong is told in full, whatever else is wrong: a node that is dead
-// keeps nothing from being told of the others.
+// All findings are reported: a dead node does not hide problems on the others.
 package verify
 
 import (
@@ -18,11 +14,11 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 )
 
-// Recipe looks at the cluster that hapx.Recipe makes. Its parameters are those of
-// hapx, and Verify among them is its own.
+// Recipe checks a cluster built by hapx.Recipe. It takes the same parameters;
+// Verify holds its own settings.
 type Recipe struct{ hapx.Recipe }
 
-// WithDefaults returns the recipe with every field that is zero at its default.
+// WithDefaults returns a copy with defaults in place of zero fields.
 func (r Recipe) WithDefaults() Recipe {
 	r.Recipe = r.Recipe.WithDefaults()
 	return r
@@ -45,15 +41,13 @@ func (r Recipe) concerns() []concern {
 	}
 }
 
-// Build adds the stages of hapx, and those of [Recipe.Health], all of them as
-// surveys.
+// Build adds the stages of hapx and of [Recipe.Health] as read-only stages.
 func (r Recipe) Build(p *recipes.Play) error {
 	return survey(p, r.described, r.Health)
 }
 
-// Health adds, as surveys, the stages that look whether the cluster works, but
-// not those that look whether the nodes are as described. It is for recipes that
-// look on their way.
+// Health adds the read-only stages that check health, without those that check for
+// drift. Other recipes use it between their own stages.
 func (r Recipe) Health(p *recipes.Play) error {
 	nodes, _, err := r.Nodes(p.Inventory)
 	if err != nil {

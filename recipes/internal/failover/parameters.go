@@ -10,34 +10,30 @@ import (
 	"github.com/hrun-dev/hrun/tasks/outage"
 )
 
-// Parameters are what people decide about a trial. The zero value of a field is
-// its default.
+// Parameters configure a failover test. Zero fields take their defaults.
 type Parameters struct {
-	// Standby is how long the service may be away when its node gives it up in
-	// good order, as clients see it; default 5s.
+	// Standby is the longest outage allowed in a graceful failover; default 5s.
 	Standby time.Duration
 
-	// Crash is how long it may be away when its machine crashes; default 12s,
-	// which fits a token of 3 s. An arbiter takes some seconds
-	// more to give its vote to one who is left: 15s fits there.
+	// Crash is the longest outage allowed when the active machine crashes; default
+	// 12s, which suits a token timeout of 3 s. With an arbiter, whose vote takes a few
+	// more seconds, use 15s.
 	Crash time.Duration
 
-	// CrashMachines says whether a machine is crashed: "yes", "no", or "auto",
-	// which is yes where hrun has made the machines and can start them again.
-	// Default "auto".
+	// CrashMachines enables the crash test: "yes", "no", or "auto" to run it only if
+	// hrun created the machines and can restart them. Default "auto".
 	CrashMachines string
 
-	// From is the host that asks, as a client does: its inventory name. It
-	// needs curl. The default is the last hop on the way to all the nodes, if
-	// they have one in common, and otherwise the operator's machine.
+	// From is the inventory host that sends client requests to the VIP. It needs curl.
+	// Default: the last hop that all nodes share, or else the control node.
 	From string
 
-	// Return is how long it may take until the service answers, and then until
-	// all is well again, before the trial is given up; default 2m.
+	// Return is how long to wait for the service to respond, and then for the nodes to
+	// become healthy; default 2m.
 	Return time.Duration
 
-	// Both is how long two nodes may seem to have the address at a time; it
-	// allows for clocks that are not quite the same. Default 200ms.
+	// Both is how long two nodes may appear to hold the VIP at once, to allow for
+	// clock skew. Default 200ms.
 	Both time.Duration
 }
 
@@ -48,8 +44,8 @@ const (
 	no   = "no"
 )
 
-// WithDefaults returns the parameters with every field that is zero at its
-// default, but for From, whose default depends on the nodes.
+// WithDefaults returns a copy with defaults in place of zero fields, except From,
+// whose default depends on the inventory.
 func (p Parameters) WithDefaults() Parameters {
 	p.Standby = cmp.Or(p.Standby, 5*time.Second)
 	p.Crash = cmp.Or(p.Crash, 12*time.Second)

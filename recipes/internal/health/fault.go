@@ -1,26 +1,24 @@
-// Package health is what surveys of clusters look at: addresses and who holds
-// them, proxies and what is behind them, clocks, file systems, and the service
-// as its clients see it. Its tasks change nothing. What they find wrong is told
-// as a [Fault], for a person who may have been woken up by it.
-//
-// A task that is well says in a line what it has seen ([tasks.Change.Found]).
+// Package health provides the read-only checks of the verify recipes: the VIP, the
+// proxy and its servers, clocks, file systems, and client access. A failed check
+// returns [Faults], worded for the engineer on call. A passed check summarizes its
+// result in [tasks.Change.Found].
 package health
 
 import "strings"
 
-// Fault is one thing that is wrong.
+// Fault is one finding.
 type Fault struct {
 	What   string // what is wrong, where, and what follows from it; one line
 	Remedy string // what to do about it, such as a command; one line, may be empty
 }
 
-// Faults are what one task has found. They are an error where there are any.
+// Faults are the findings of one task.
 type Faults []Fault
 
 // Add appends a fault.
 func (f *Faults) Add(what, remedy string) { *f = append(*f, Fault{what, remedy}) }
 
-// Err returns the faults as an error, or nil where there are none.
+// Err returns the faults as an error, or nil if there are none.
 func (f Faults) Err() error {
 	if len(f) == 0 {
 		return nil
@@ -37,7 +35,7 @@ func (f Faults) Error() string {
 	return strings.Join(all, "; ")
 }
 
-// Hint is what to do, each remedy once, one a line.
+// Hint returns the distinct remedies, one per line.
 func (f Faults) Hint() string {
 	var all []string
 	seen := map[string]bool{"": true}

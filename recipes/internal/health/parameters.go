@@ -5,25 +5,23 @@ import (
 	"time"
 )
 
-// Parameters are what a recipe that verifies expects besides that all is as
-// described. The zero value of a field is its default.
+// Parameters configure the health checks of a verify recipe. Zero fields take
+// their defaults.
 type Parameters struct {
-	// Backends is how many of the proxy's servers must be up, as haproxy's own
-	// checks see them: "all", "any" or "none"; default "all". Which of them are
-	// down is shown in any case.
+	// Backends is how many servers must pass haproxy's health checks: "all", "any" or
+	// "none"; default "all". Servers that are down are always listed.
 	Backends string
 
-	// From is the host that asks the address as clients do. It needs curl, and
-	// bash or nc. Default: the bastion that all nodes are reached through, or
-	// else the machine that hrun runs on.
+	// From is the host that sends client requests to the VIP. It needs curl, and bash
+	// or nc. Default: the bastion that all nodes share, or else the control node.
 	From string
 
-	Full   int           // per cent of a node's file system, in use, from which on it counts as full; default 90
-	Clocks time.Duration // by which the nodes' clocks may be apart; whole seconds, default 5s
+	Full   int           // usage, in percent, at which a file system is reported as full; default 90
+	Clocks time.Duration // maximum offset between the nodes' clocks, in whole seconds; default 5s
 }
 
-// WithDefaults returns them with every field that is zero at its default. That
-// of From depends on the inventory.
+// WithDefaults returns a copy with defaults in place of zero fields, except From,
+// whose default depends on the inventory.
 func (p Parameters) WithDefaults() Parameters {
 	p.Backends = cmp.Or(p.Backends, "all")
 	p.Full = cmp.Or(p.Full, 90)

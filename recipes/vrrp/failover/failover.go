@@ -1,6 +1,5 @@
-// Package failover tries the nodes of recipe vrrp: whether the address moves when
-// the active node's keepalived is stopped, and when its machine crashes, and for
-// how long clients wait meanwhile.
+// Package failover tests the failover of vrrp nodes. It stops keepalived on the
+// active node, then crashes the active machine, and measures each outage.
 package failover
 
 import (
@@ -11,24 +10,23 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vrrp/verify"
 )
 
-// Recipe tries the nodes that its parameters, those of recipe vrrp, describe; the
-// field Failover has the bounds. It does nothing unless all is well before, as
-// recipe vrrp/verify sees it, and fails if clients wait for longer than that, if
-// two nodes ever have the address, or if the service does not return.
+// Recipe tests the nodes. It takes the parameters of vrrp; Failover holds the
+// limits. It starts only if vrrp/verify finds the nodes healthy, and fails if an
+// outage exceeds its limit, two nodes hold the VIP at once, or the service does
+// not return.
 //
-// keepalived is started again, and so is a machine that was crashed, also where
-// the run is interrupted. Where the address belongs to one of the nodes, it
-// comes back there, which its clients may notice once more.
+// Even if the run is interrupted, keepalived and a crashed machine are restarted.
+// If one node is preferred, the VIP moves back to it, which may cause another
+// brief outage.
 type Recipe struct{ vrrp.Recipe }
 
-// WithDefaults returns the recipe with every parameter that is not set at its
-// default.
+// WithDefaults returns a copy with defaults in place of zero fields.
 func (r Recipe) WithDefaults() Recipe {
 	r.Recipe = r.Recipe.WithDefaults()
 	return r
 }
 
-// Build adds the stages of both trials.
+// Build adds the stages of the graceful failover and of the crash test.
 func (r Recipe) Build(p *recipes.Play) error {
 	nodes, err := p.Inventory.Group("vrrp")
 	if err != nil {

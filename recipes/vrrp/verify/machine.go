@@ -28,8 +28,8 @@ func (r Recipe) machine() recipes.Role {
 	})
 }
 
-// Fit looks whether keepalived takes part in the virtual router of a name. What
-// it thinks of itself is in its journal since it was started.
+// Fit checks that keepalived participates in the named virtual router. It reads
+// the state from keepalived's journal since its last start.
 func Fit(name string) health.Look {
 	return health.Look{
 		Name: "keepalived takes part",
@@ -51,8 +51,8 @@ exit 1`,
 	}
 }
 
-// Answers looks whether haproxy, which may run and be stuck, says something
-// within three seconds.
+// Answers checks that haproxy responds within three seconds, to detect a hung
+// process.
 func Answers(socket string) health.Look {
 	return health.Look{
 		Name: "haproxy answers",

@@ -1,14 +1,11 @@
-// Package verify looks whether the nodes of vrrp are well. It changes nothing.
+// Package verify checks the health of vrrp nodes. It is read-only.
 //
-// Two things are asked. The first is whether the nodes are as vrrp describes
-// them: its own tasks are asked what they would change, and each that would
-// change anything has failed. The second is whether they work: whether exactly
-// one node holds the address, the right one, and the others hear it; whether
-// another virtual router is in the way; what keepalived and haproxy say of
-// themselves; and whether clients are answered.
+// It first checks for drift: any vrrp task that would make a change fails. It then
+// checks that only the expected node holds the VIP, that the others receive its
+// advertisements, that no other virtual router conflicts, that keepalived and
+// haproxy are healthy, and that clients get a response.
 //
-// What is wrong is told in full, whatever else is wrong: a node that is dead
-// keeps nothing from being told of the others.
+// All findings are reported: a dead node does not hide problems on the others.
 package verify
 
 import (
@@ -19,18 +16,17 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vrrp"
 )
 
-// Recipe looks at the nodes that vrrp.Recipe makes. Its parameters are those of
-// vrrp, and Verify among them is its own.
+// Recipe checks the nodes built by vrrp.Recipe. It takes the same parameters;
+// Verify holds its own settings.
 type Recipe struct{ vrrp.Recipe }
 
-// WithDefaults returns the recipe with every field that is zero at its default.
+// WithDefaults returns a copy with defaults in place of zero fields.
 func (r Recipe) WithDefaults() Recipe {
 	r.Recipe = r.Recipe.WithDefaults()
 	return r
 }
 
-// Build adds the stages of vrrp, and those of [Recipe.Health], all of them as
-// surveys.
+// Build adds the stages of vrrp and of [Recipe.Health] as read-only stages.
 func (r Recipe) Build(p *recipes.Play) error {
 	from := len(p.Stages)
 	if err := r.Recipe.Build(p); err != nil {
@@ -40,9 +36,8 @@ func (r Recipe) Build(p *recipes.Play) error {
 	return r.Health(p)
 }
 
-// Health adds, as surveys, the stages that look whether the nodes work, but not
-// those that look whether they are as described. It is for recipes that look on
-// their way.
+// Health adds the read-only stages that check health, without those that check for
+// drift. Other recipes use it between their own stages.
 func (r Recipe) Health(p *recipes.Play) error {
 	nodes, err := p.Inventory.Group("vrrp")
 	if err != nil {
