@@ -163,3 +163,18 @@ func TestQuorum(t *testing.T) {
 		}
 	}
 }
+
+func TestFailedActionIsReadable(t *testing.T) {
+	const cleanup = "fix the cause, then run on a node: crm resource cleanup web a"
+	long := strings.Repeat("x", 126)
+	for _, c := range []struct{ reason, want, hint string }{
+		{"keyword &amp;apos;n&amp;apos;", "keyword 'n'", cleanup},
+		{long + "&amp;apos;", long + "'", cleanup},
+		{long + "&amp;apos;n", long + "'n... (truncated by pacemaker)", "check journalctl -u pacemaker on a for the full message; " + cleanup},
+	} {
+		_, faults, _ := ofState(judgeFailures)(`<pacemaker-result><failures><failure op_key="web_start_0" task="start" node="a" exitreason="` + c.reason + `"/></failures></pacemaker-result>`)
+		if !strings.HasSuffix(faults.Error(), ": "+c.want) || faults.Hint() != c.hint {
+			t.Errorf("got %q with hint %q, want %q with hint %q", faults.Error(), faults.Hint(), c.want, c.hint)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package verify
 import (
 	"encoding/xml"
 	"fmt"
+	"html"
 	"slices"
 	"strings"
 
@@ -91,6 +92,9 @@ func failures(nodes []inventory.Host) recipes.Late {
 	return health.Alike("no action has failed", nodes, look, ofState(judgeFailures))
 }
 
+// maxReason is the length, in bytes, at which pacemaker truncates an exit reason.
+const maxReason = 128
+
 func judgeFailures(s state) (found string, faults health.Faults) {
 	for _, f := range s.Failures {
 		id := f.Operation
@@ -98,10 +102,16 @@ func judgeFailures(s state) (found string, faults health.Faults) {
 			id = id[:i]
 		}
 		what := fmt.Sprintf("%s of %s failed on %s at %s: %s (%s)", f.Task, id, f.Node, f.At, f.Status, f.Code)
-		if f.Reason != "" {
-			what += ": " + f.Reason
+		hint := "fix the cause, then run on a node: crm resource cleanup " + id + " " + f.Node
+		reason := html.UnescapeString(f.Reason) // crm_mon escapes it twice
+		if len(reason) >= maxReason {
+			reason += "... (truncated by pacemaker)"
+			hint = "check journalctl -u pacemaker on " + f.Node + " for the full message; " + hint
 		}
-		faults.Add(what, "fix the cause, then run on a node: crm resource cleanup "+id+" "+f.Node)
+		if reason != "" {
+			what += ": " + reason
+		}
+		faults.Add(what, hint)
 	}
 	return "", faults
 }
