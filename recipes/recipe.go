@@ -111,9 +111,10 @@ func BuildContext(ctx context.Context, known Facts, inv *inventory.Inventory, se
 	for _, r := range rs {
 		from := len(p.Stages)
 		p.Unreachable = Unreachable{}
+		name, r := unwrap(r)
 		p.give(r)
 		if err := r.Build(p); err != nil {
-			p.faults = multierror.Append(p.faults, fmt.Errorf("recipe %s: %w", nameOf(r), err))
+			p.faults = multierror.Append(p.faults, fmt.Errorf("recipe %s: %w", name, err))
 		}
 		for _, s := range p.Stages[from:] {
 			p.finish(s)
