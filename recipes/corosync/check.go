@@ -50,8 +50,7 @@ func (m Member) WithDefaults() Member {
 	return m
 }
 
-// check reports every value that corosync would refuse, or would silently
-// understand in another way.
+// check reports every value that corosync would reject or silently misread.
 func (m Member) check(host string) error {
 	var faults *multierror.Error
 	fault := func(wrong bool, format string, args ...any) {

@@ -2,7 +2,7 @@ package corosync
 
 import "github.com/hrun-dev/hrun/files"
 
-// values is what the template asks for: numbers as corosync writes them.
+// values is the template's data, with numbers in corosync's notation.
 type values struct {
 	Member
 	Token      int64  // milliseconds

@@ -11,10 +11,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// crypto wants a configuration that is there already to use this cipher and
-// hash. It comes before the task of the whole file, so that a change of these
-// two owes another handler than a change of the rest. Where there is no file
-// yet there is nobody to talk to either, and nothing to do.
+// crypto sets the cipher and hash in an existing configuration. It precedes the
+// task for the whole file, so that changing them notifies a different handler.
+// Without a file there is nothing to do.
 type crypto struct {
 	Path         string
 	Cipher, Hash string

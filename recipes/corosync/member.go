@@ -68,10 +68,9 @@ type Node struct {
 	Address netip.Addr
 }
 
-// The names of the handlers. Everywhere means all members at once, when all of
-// them have the new key or cipher: one that has it cannot talk to those that do
-// not. If one of them has failed before, none restarts. Nor is the configuration
-// read again then: a member without the new one would go by the old.
+// The handler names. Everywhere restarts all members at once, after all have the
+// new key or cipher, because old and new cannot communicate. If a member has
+// failed, none restarts or reloads, since it would keep the old configuration.
 const (
 	RestartEverywhere = "restart corosync everywhere"
 	Reload            = "reload corosync"

@@ -5,9 +5,8 @@ import (
 	"strings"
 )
 
-// configuration is what a corosync.conf(5) says: its settings by their paths,
-// such as "totem.token", and its nodes, whose settings have no place among the
-// others. Settings of several sections of one name count as one.
+// configuration is a parsed corosync.conf(5): settings by path, such as
+// "totem.token", and the nodes separately. Sections with the same name are merged.
 type configuration struct {
 	settings map[string]string
 	nodes    []map[string]string

@@ -11,10 +11,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// reload is the action that has the running corosync read its configuration
-// again, on all members at once: nodes come and go by it, without a restart.
-// It refuses what would cost the cluster its quorum, or part it from nodes that
-// go on as another one. What a member has started since the debt it has read.
+// reload makes all running members reread their configuration, which adds and
+// removes nodes without a restart. It refuses changes that would lose quorum or
+// split the cluster. A member that has started since the change needs no reload.
 type reload struct {
 	Cluster string // the name: another cluster takes over nothing, but is restarted
 	IDs     string // of the nodes of the new configuration, each between blanks

@@ -10,11 +10,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// startup wants what a running corosync cannot take over from its
-// configuration to be as in a new one: then it writes the whole of it. It comes
-// before the task of the file, so that such a change owes a restart, and any
-// other only that the file is read again. A missing file is that task's too:
-// whatever starts later reads it.
+// startup writes the whole configuration if a setting differs that corosync cannot
+// reload. It precedes the file's own task, so that such changes notify a restart
+// and others only a reload. A missing file is left to that task.
 type startup struct {
 	Path, Body string
 	Verify     sh.Script
@@ -32,7 +30,7 @@ func (s startup) Probe() sh.Script { return s.text().Probe() }
 // Question implements [tasks.Questioner].
 func (s startup) Question() tasks.Question { return s.text().Question() }
 
-// Plan writes the file if a restart is needed to make it true.
+// Plan writes the file if the change needs a restart.
 func (s startup) Plan(got string) (tasks.Change, error) {
 	change, err := s.text().Plan(got, func(old string) (string, error) {
 		if old == "" || !restarts(parse(old), parse(s.Body)) {
@@ -53,16 +51,15 @@ func (s startup) Sample() (before, after string) {
 	return there, there
 }
 
-// starting are the settings that are read once: what corosync 3.1's exec/cfg.c
-// does not let be changed, what votequorum(5) reads only when it starts, and
-// all of an interface, because what becomes of a link that moves is nowhere
-// promised.
+// starting lists the settings that are read only at startup: those that exec/cfg.c
+// of corosync 3.1 protects, some of votequorum(5), and all interface settings,
+// because changing a live link is undocumented.
 var starting = regexp.MustCompile(`^(totem\.(version|transport|cluster_name|keyfile|ip_version|netmtu|threads|rrp_mode|interface\..*)` +
 	`|quorum\.(provider|wait_for_all|auto_tie_breaker|auto_tie_breaker_node|last_man_standing|last_man_standing_window|allow_downscale|expected_votes_tracking)` +
 	`|system\..*)$`)
 
-// restarts reports whether the way from one configuration to the other leads
-// through a restart. Nodes may come and go without, but not change.
+// restarts reports whether the change needs a restart. Adding or removing a node
+// does not; modifying one does.
 func restarts(old, new configuration) bool {
 	settings := func(c configuration) map[string]string {
 		all := maps.Clone(c.settings)

@@ -45,12 +45,10 @@ const agent sh.Script = "env OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=haproxy
 // haproxy does not run here (any more).
 func (agentReload) Do() sh.Script { return sh.Accept(agent+" reload", 0, 7) }
 
-// Paid tells whether no haproxy of the agent runs here, or whether its master
-// has started since the debt. Where the agent itself is missing, or what it is
-// built on, because a run ended before they were installed, none can run. The
-// kernel counts the start of a process in
-// hundredths of a second since the boot (proc_pid_stat(5), field 22), which is
-// the debt's own measure.
+// Paid checks that the agent runs no haproxy here, or that its master started
+// after the handler became pending. None can run if an interrupted run left the
+// agent or its library uninstalled. Both times are in hundredths of a second since
+// boot (proc_pid_stat(5), field 22).
 func (agentReload) Paid() sh.Script {
 	return `for part in ` + AgentPath + ` /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs; do
 	[ -e "$part" ] || exit 0

@@ -17,9 +17,8 @@ var (
 	argument = regexp.MustCompile(`^[A-Za-z0-9_.:+!/=,@*\[\]()-]+$`)
 )
 
-// check reports every parameter that does not belong into a configuration. It
-// is there for what would otherwise change the meaning of the file, such as a
-// space in a name; haproxy itself checks the rest on the host.
+// check rejects values that would change the meaning of the file, such as a space
+// in a name. haproxy validates the rest on the host.
 func (p Proxy) check() error {
 	var faults *multierror.Error
 	fault := func(format string, args ...any) {

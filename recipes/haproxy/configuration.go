@@ -16,8 +16,7 @@ import (
 
 const configPath = "/etc/haproxy/haproxy.cfg"
 
-// configuration is the task of the file. It differs from file.Content in that
-// it holds a password, and so must not be printed as it is.
+// configuration wraps file.Content to keep the password out of diffs.
 type configuration struct {
 	Path     string
 	Owner    string
@@ -49,16 +48,16 @@ func (c configuration) content() file.Content {
 
 func (c configuration) String() string { return c.content().String() }
 
-// Validate is that of the content.
+// Validate delegates to the wrapped task.
 func (c configuration) Validate() error { return c.content().Validate() }
 
-// Probe is that of the content.
+// Probe delegates to the wrapped task.
 func (c configuration) Probe() sh.Script { return c.content().Probe() }
 
 // Question implements [tasks.Questioner].
 func (c configuration) Question() tasks.Question { return c.content().Question() }
 
-// Secrets returns the password of the page with statistics.
+// Secrets returns the stats page password.
 func (c configuration) Secrets() []sh.Secret {
 	if c.Password.IsZero() {
 		return nil
@@ -66,19 +65,19 @@ func (c configuration) Secrets() []sh.Secret {
 	return []sh.Secret{c.Password}
 }
 
-// Sample is that of the content.
+// Sample delegates to the wrapped task.
 func (c configuration) Sample() (before, after string) { return c.content().Sample() }
 
 var credential = regexp.MustCompile(`(?m)(stats[ \t]+auth[ \t]+['"]?[^:\n]*:)[^'"\n]*`)
 
-// Plan is that of the content, shown without any password: the old one may
-// still be in use elsewhere.
+// Plan masks all passwords in the diff, because the old one may still be in use
+// elsewhere.
 func (c configuration) Plan(got string) (tasks.Change, error) {
 	change, err := c.content().Plan(got)
 	return mask.Content(change, credential), err
 }
 
-// values is what the template asks for.
+// values is the template's data.
 type values struct {
 	Proxy
 	ClientTimeout, ServerTimeout, ConnectTimeout, SocketTimeout string

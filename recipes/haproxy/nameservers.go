@@ -10,9 +10,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// answering looks whether any of the name servers that haproxy asks answers at
-// all, whatever it says. Names are found in /etc/hosts at the start, so that
-// without this a service would look healthy until the first answers are due.
+// answering checks that at least one of haproxy's name servers responds. At
+// startup names also resolve through /etc/hosts, so the service would otherwise
+// look healthy until they expire.
 type answering struct {
 	Name    string // to ask for
 	Servers []Nameserver
@@ -64,7 +64,7 @@ func (a answering) Probe() sh.Script {
 	return `if command -v perl >/dev/null; then exec ` + sh.Cmd("perl", args...) + `; else echo unknown; fi`
 }
 
-// ask puts a question for the address (type 1) of a name (RFC 1035, 4.1).
+// ask sends a query for an A record (RFC 1035, 4.1).
 const ask = `my ($name, @servers) = @ARGV;
 my $question = pack("n6", $$ & 65535, 256, 1, 0, 0, 0) . pack("(C/a)*", split /\./, $name) . pack("xnn", 1, 1);
 my @asked;
@@ -91,8 +91,8 @@ for (1, 2) {
 }
 print "silence\n";`
 
-// Plan has nothing to do. The name servers may be somebody else's, and may come
-// later, so that silence is a warning.
+// Plan only warns, because the name servers may be managed elsewhere and set up
+// later.
 func (a answering) Plan(got string) (c tasks.Change, err error) {
 	switch got {
 	case "answer\n", "unknown\n":
@@ -105,5 +105,5 @@ func (a answering) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// Sample is of a name server that answers.
+// Sample simulates a responding name server.
 func (answering) Sample() (before, after string) { return "answer\n", "answer\n" }

@@ -13,9 +13,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// arbiter adds a stage that makes the host the arbiter, and tells corosync of
-// it. Corosync then counts a vote more, which the nodes can do without as long
-// as all of them are there.
+// arbiter adds the stage that sets up the arbiter, and configures corosync for it.
+// The nodes do not need the extra vote while all of them are online.
 func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host, member *corosync.Member) error {
 	if r.Arbiter == "" {
 		return nil
@@ -34,9 +33,8 @@ func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host, member *corosyn
 	return nil
 }
 
-// device adds the stages in which the nodes begin to ask the arbiter, and have
-// its vote. They come last: an arbiter that is dead keeps nothing else from being
-// done.
+// device adds the stages that connect the nodes to the arbiter. They come last, so
+// that a dead arbiter blocks nothing else.
 func (r Recipe) device(p *recipes.Play, nodes []inventory.Host, member corosync.Member) error {
 	if r.Arbiter == "" {
 		return nil
@@ -54,7 +52,7 @@ func (r Recipe) device(p *recipes.Play, nodes []inventory.Host, member corosync.
 	return nil
 }
 
-// undevised is the role of a node where there is no arbiter, or no more.
+// undevised is the role of a node in a cluster without an arbiter.
 func (r Recipe) undevised() recipes.Role {
 	if r.Arbiter != "" {
 		return recipes.RoleFunc(func(*recipes.Host) error { return nil })
@@ -62,8 +60,8 @@ func (r Recipe) undevised() recipes.Role {
 	return qdevice.Gone{}
 }
 
-// rolling has a node that restarts be back with the arbiter's vote, before the
-// next one does.
+// rolling makes a restarted node regain the arbiter's vote before the next one
+// restarts.
 func (r Recipe) rolling(names []string) *recipes.Rolling {
 	rolling := pacemaker.Rolling(names, r.Cluster)
 	if r.Arbiter != "" {
@@ -77,7 +75,7 @@ func (r Recipe) credentials(secrets recipes.Secrets) (qdevice.Credentials, error
 	return qdevice.Credentials{Authority: authority, Valid: r.Device.Valid}, err
 }
 
-// checkArbiter reports what is wrong with the arbiter that is named.
+// checkArbiter validates the arbiter parameter.
 func (r Recipe) checkArbiter(inv *inventory.Inventory, nodes []inventory.Host) error {
 	if r.Arbiter == "" {
 		return nil

@@ -49,7 +49,7 @@ func (r Recipe) WithDefaults() Recipe {
 	return r
 }
 
-// check reports what can be known to be wrong without asking the nodes.
+// check reports the errors that can be found without contacting the nodes.
 func (r Recipe) check(inv *inventory.Inventory, nodes []inventory.Host) error {
 	var faults *multierror.Error
 	fault := func(wrong bool, format string, args ...any) {
@@ -66,7 +66,7 @@ func (r Recipe) check(inv *inventory.Inventory, nodes []inventory.Host) error {
 			fault(true, "host %s has no hrun_address: set it to the address that its peers connect to", n.Name)
 			continue
 		}
-		// The one may be longer: a VIP of /32 leaves no route when it goes.
+		// The VIP's prefix may be longer: a /32 leaves no route behind when it moves.
 		inside := n.Address.Contains(r.VIP.Addr()) && n.Address.Bits() <= r.VIP.Bits()
 		fault(!inside, "the VIP %v is not in the network of host %s, %v", r.VIP, n.Name, n.Address)
 		fault(r.VIP.Addr() == n.Address.Addr(), "the VIP %v is the address of host %s", r.VIP, n.Name)

@@ -11,8 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes/preflight"
 )
 
-// preflight adds the stages that only look. An arbiter must have the right clock
-// too, or it takes no certificate.
+// preflight adds the read-only stages. The arbiter's clock is checked too, because
+// skew makes it reject certificates.
 func (r Recipe) preflight(p *recipes.Play, nodes, removed []inventory.Host, member corosync.Member) {
 	preflight.First(p, nodes, r.fit(slices.Concat(nodes, removed)), corosync.Membership{Member: member, Removed: r.Removed}, r.Proxy.Preflight(), r.firewall(nodes).Preflight())
 	if host, known := p.Inventory.Host(r.Arbiter); known && r.Clock >= 0 {
@@ -24,8 +24,8 @@ func (r Recipe) preflight(p *recipes.Play, nodes, removed []inventory.Host, memb
 	}
 }
 
-// fit is the role of a node before anything is changed on any: whether it can
-// be one. The nodes are also those that are to leave, which may hold the VIP.
+// fit is a node's preflight role. The nodes include departing ones, which may hold
+// the VIP.
 func (r Recipe) fit(nodes []inventory.Host) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		look := preflight.Node{

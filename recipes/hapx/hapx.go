@@ -76,7 +76,7 @@ type Recipe struct {
 	Upgrade  Upgrade             // settings for the recipe hapx/upgrade
 }
 
-// The length in bytes of an authkey that is made, as corosync-keygen(8) does.
+// The length in bytes of a generated authkey, as in corosync-keygen(8).
 const keySize = 256
 
 // group holds the nodes.
@@ -136,8 +136,8 @@ func (r Recipe) Build(p *recipes.Play) error {
 	return r.device(p, nodes, member)
 }
 
-// node is what the other roles stand on: a name that is the cluster's name for
-// the node, and peers that are found without a name server.
+// node is the base role: a hostname that matches the cluster node name, and peers
+// that resolve without DNS.
 func (r Recipe) node(nodes []inventory.Host) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(hostname.Name{Name: h.Name})
@@ -151,7 +151,7 @@ func (r Recipe) node(nodes []inventory.Host) recipes.Role {
 	})
 }
 
-// member adds to corosync's role that pacemaker restarts after it.
+// member is corosync's role, with pacemaker restarting after it.
 func (r Recipe) member(inv *inventory.Inventory, rolling *recipes.Rolling) corosync.Member {
 	m := r.Corosync
 	m.Cluster, m.Key, m.Rolling, m.Then = r.Cluster, r.AuthKey, rolling, []string{"pacemaker"}
@@ -193,8 +193,8 @@ func (r Recipe) proxy() haproxy.Proxy {
 	return proxy
 }
 
-// majority reports whether the nodes that have quorum know that no others have:
-// corosync's two_node gives it to each of two.
+// majority reports whether only one partition can be quorate. With two_node, both
+// are.
 func (r Recipe) majority(nodes int) bool {
 	return nodes > 2 || r.Arbiter != "" || r.Corosync.TwoNode != nil && !*r.Corosync.TwoNode
 }

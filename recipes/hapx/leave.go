@@ -8,7 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/qdevice"
 )
 
-// apart is the role of a node where others are to leave.
+// apart is the role of a remaining node while others are removed.
 func (r Recipe) apart(member corosync.Member) recipes.Role {
 	if len(r.Removed) == 0 {
 		return recipes.RoleFunc(func(*recipes.Host) error { return nil })
@@ -16,10 +16,9 @@ func (r Recipe) apart(member corosync.Member) recipes.Role {
 	return corosync.Apart{Member: member}
 }
 
-// leave adds the stage in which nodes leave, one after the other, before the
-// others go by a configuration without them: as long as they run they may hold
-// the address. Those that cannot be reached are skipped here; where one of them
-// still is a member, the others refuse to go on without it.
+// leave adds the stage that removes nodes one at a time. It precedes the new
+// configuration, because a running node may hold the VIP. Unreachable nodes are
+// skipped; if one is still a member, the others refuse to continue.
 func (r Recipe) leave(p *recipes.Play, removed []inventory.Host) {
 	if len(removed) == 0 {
 		return

@@ -13,8 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/sshca"
 )
 
-// trust is for nodes that let in whoever has a certificate: the public keys of
-// the authorities by the names of nodes.
+// trust maps node names to the public keys of their SSH CAs.
 func trust(trusted map[string]string) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		if trusted[h.Name] == "" {
@@ -24,8 +23,8 @@ func trust(trusted map[string]string) recipes.Role {
 	})
 }
 
-// trusted returns the public key of each node's authority: the one that is
-// given, or else that of its connection.
+// trusted returns each node's SSH CA key, from the parameter or else from its
+// connection.
 func (r Recipe) trusted(p *recipes.Play, nodes []inventory.Host) (map[string]string, error) {
 	given, err := publicKey(r.SSHCA, p.Inventory)
 	if err != nil {
@@ -45,9 +44,8 @@ func (r Recipe) trusted(p *recipes.Play, nodes []inventory.Host) (map[string]str
 	return all, nil
 }
 
-// locksOut reports that a node which trusts the given authorities, and none
-// else, would not let in who makes it so: that can only be mended on its
-// console.
+// locksOut fails if trusting only the given CAs would lock hrun out, which takes
+// console access to repair.
 func locksOut(secrets recipes.Secrets, n inventory.Host, given string) error {
 	c := n.Connection
 	password := c.Password != "" || slices.ContainsFunc(n.Vars.Names(), func(name string) bool {
@@ -66,8 +64,8 @@ func locksOut(secrets recipes.Secrets, n inventory.Host, given string) error {
 	return nil
 }
 
-// publicKey returns the key, which is given as it is or by the file that holds
-// it. A key begins with its type, such as ssh-ed25519, and a blank.
+// publicKey returns a key given inline or as a path. An inline key starts with its
+// type, such as ssh-ed25519, and a space.
 func publicKey(given string, inv *inventory.Inventory) (string, error) {
 	if given == "" || keyForm.MatchString(given) {
 		return given, nil

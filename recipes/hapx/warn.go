@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// warn tells what is dangerous in what is described, and what to do about it.
+// warn adds warnings for risky settings.
 func (r Recipe) warn(p *recipes.Play, names []string) {
 	vip := r.VIP.Addr()
 	goesOn := slices.Contains([]string{"ignore", "freeze"}, r.Pacemaker.QuorumPolicy)

@@ -13,13 +13,12 @@ import (
 
 var (
 	word = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.-]*$`)
-	// What a kernel and keepalived.conf(5) take both.
+	// What both the kernel and keepalived.conf(5) accept.
 	interfaceName = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.-]{0,14}$`)
 	password      = regexp.MustCompile(`^[A-Za-z0-9_.:+=,/-]*$`)
 )
 
-// The longest password: of a longer one keepalived takes the first 8
-// characters (keepalived.conf(5)).
+// The maximum password length; keepalived ignores the rest (keepalived.conf(5)).
 const maxAuth = 8
 
 // WithDefaults returns a copy with defaults in place of zero fields.
@@ -37,11 +36,10 @@ func (r Router) WithDefaults() Router {
 	return r
 }
 
-// six reports whether the addresses are of IPv6, and so VRRP of version 3.
+// six reports whether the VIPs are IPv6, which implies VRRP version 3.
 func (r Router) six() bool { return len(r.VIPs) > 0 && r.VIPs[0].Addr().Is6() }
 
-// check reports every value that keepalived would refuse, or would silently
-// understand in another way.
+// check reports every value that keepalived would reject or silently misread.
 func (r Router) check() error {
 	var faults *multierror.Error
 	fault := func(wrong bool, format string, args ...any) {

@@ -14,8 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// configuration is the task of the file. It differs from file.Content in that
-// it holds a password, and so must not be printed as it is.
+// configuration wraps file.Content to keep the password out of diffs.
 type configuration struct {
 	Path  string
 	Owner string
@@ -32,7 +31,7 @@ func (r Router) configuration(body string) configuration {
 	return configuration{Path: configPath, Owner: "root:root", Body: sh.NewSecret(body), Auth: r.Auth}
 }
 
-// content is readable by root alone, as whom keepalived runs.
+// content is readable only by root, which keepalived runs as.
 func (c configuration) content() file.Content {
 	const mode fs.FileMode = 0o600
 	return file.Content{Path: c.Path, Body: c.Body.Reveal(), Mode: mode, Owner: c.Owner, Verify: verify.Keepalived(), Backup: true}
@@ -40,10 +39,10 @@ func (c configuration) content() file.Content {
 
 func (c configuration) String() string { return c.content().String() }
 
-// Validate is that of the content.
+// Validate delegates to the wrapped task.
 func (c configuration) Validate() error { return c.content().Validate() }
 
-// Probe is that of the content.
+// Probe delegates to the wrapped task.
 func (c configuration) Probe() sh.Script { return c.content().Probe() }
 
 // Question implements [tasks.Questioner].
@@ -57,19 +56,19 @@ func (c configuration) Secrets() []sh.Secret {
 	return []sh.Secret{c.Auth}
 }
 
-// Sample is that of the content.
+// Sample delegates to the wrapped task.
 func (c configuration) Sample() (before, after string) { return c.content().Sample() }
 
 var credential = regexp.MustCompile(`(?m)(\bauth_pass[ \t]+)[^\n]*`)
 
-// Plan is that of the content, shown without any password: the old one may
-// still be in use elsewhere.
+// Plan masks all passwords in the diff, because the old one may still be in use
+// elsewhere.
 func (c configuration) Plan(got string) (tasks.Change, error) {
 	change, err := c.content().Plan(got)
 	return mask.Content(change, credential), err
 }
 
-// values is what the template asks for.
+// values is the template's data.
 type values struct {
 	Router
 	Host           string

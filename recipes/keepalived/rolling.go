@@ -10,13 +10,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
-// patience is how long a router may take to get its addresses: a script that
-// was failing, and then the time after which others count as gone.
+// patience is how long a router may take to get its VIPs: enough for a failed
+// script to recover and for the others to time out.
 const patience = 60 * time.Second
 
-// rolling has one router after another do its work, those that hold no
-// addresses first. Each must run afterwards, and where the addresses belong to
-// it, hold them, before the next one goes.
+// rolling updates one router at a time, backups first. Each must pass its gate
+// before the next starts.
 func (r Router) rolling() *recipes.Rolling {
 	return &recipes.Rolling{Name: "keepalived " + r.Name, Rank: r.rank(), Gate: r.Gate()}
 }

@@ -54,7 +54,7 @@ func (s Script) withDefaults() Script {
 	return s
 }
 
-// check reports what keepalived would refuse, or understand in another way.
+// check reports every value that keepalived would reject or silently misread.
 func (s Script) check(fault func(wrong bool, format string, args ...any)) {
 	fault(!word.MatchString(s.Name), "script %q: a name is one word of letters, digits, '_', '-' and '.'", s.Name)
 	fault(!scriptCommand.MatchString(s.Command), "script %s: command %q is not an absolute path, with arguments that need no quotes", s.Name, s.Command)

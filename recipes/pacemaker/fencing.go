@@ -35,11 +35,10 @@ type Fencing struct {
 	Nodes []string
 }
 
-// monitoring is how often a device is asked whether it answers.
+// monitoring is the interval between checks of a device.
 var monitoring = cib.Operation{Name: "monitor", Interval: time.Minute, Timeout: time.Minute}
 
-// check reports what can be known to be wrong of the devices. Nil nodes are not
-// known.
+// check validates the devices. Node names are not checked if nodes is nil.
 func checkFencing(devices []Fencing, nodes []string) error {
 	for _, f := range devices {
 		if !agentName(f.Agent) {
@@ -85,8 +84,8 @@ func (f Fencing) primitive() cib.Primitive {
 	return cib.Primitive{ID: f.ID, Agent: "stonith:" + f.Agent, Params: params, Secrets: f.Secrets, Operations: []cib.Operation{monitoring}}
 }
 
-// names reports which nodes it is said to fence; false means that any may be
-// among them, because the device itself is asked.
+// names returns the nodes that the device is configured to fence, or false if the
+// cluster queries the device for them.
 func (f Fencing) names() ([]string, bool) {
 	if check := f.Params["pcmk_host_check"]; check != "" && check != "static-list" {
 		return nil, false

@@ -17,7 +17,7 @@ type Forgotten struct {
 
 var _ tasks.Task = Forgotten{}
 
-// What Plan returns where nothing can be said of the node.
+// What Plan returns if the node cannot be removed.
 var (
 	ErrNoCluster   = errors.New("no cluster is running here")
 	ErrStillMember = errors.New("it is still a member of the cluster: stop pacemaker and corosync there, or turn it off")

@@ -10,15 +10,15 @@ import (
 // Left is the role of a removed node. Put it before the role that stops corosync.
 type Left struct{}
 
-// On stops pacemaker, which first moves to other nodes what runs here, and
-// removes its copy of the configuration: one that has seen more changes than
-// the cluster's own would replace that if the host ever joined again.
+// On stops pacemaker, which first moves its resources away, and deletes its copy
+// of the configuration. A copy with a higher version would overwrite the cluster's
+// if the host rejoined.
 func (Left) On(h *recipes.Host) error {
 	h.Do(systemd.Unit{Name: "pacemaker", Boot: systemd.Disabled, State: systemd.Stopped}, erased{Path: "/var/lib/pacemaker/cib"})
 	return nil
 }
 
-// erased wants a directory to be empty, or not there.
+// erased ensures that a directory is empty or absent.
 type erased struct{ Path string }
 
 var _ tasks.Task = erased{}

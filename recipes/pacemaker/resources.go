@@ -37,12 +37,11 @@ func (r Resources) On(h *recipes.Host) error {
 	return nil
 }
 
-// configured is the script that ends the shell with status 0 if the cluster
-// has the primitive, a node that has joined, and all nodes that were ever
-// known, and none that is about to join. The configuration outlives a restart,
-// the list of members does not: it says that there is a coordinator who will
-// see what is changed. What cibadmin says otherwise is of no interest: the look
-// that follows tells why.
+// configured returns a script that exits 0 if the cluster has the primitive, knows
+// all nodes, and has a joined member and none still joining. Unlike the
+// configuration, membership does not survive a restart, so it proves that a
+// coordinator will see changes. Errors from cibadmin are left for the next check
+// to explain.
 func configured(id string, nodes []string) sh.Script {
 	all := "//primitive[@id='" + id + "' and //node_state[@join='member'] and not(//node_state[@in_ccm!='false' and @in_ccm!='0' and @join!='member'])"
 	for _, n := range nodes {

@@ -99,8 +99,8 @@ func (s Service) Configuration() (cib.Configuration, error) {
 // Fences reports whether fencing is enabled.
 func (s Service) Fences() bool { return s.Stonith || len(s.Fencing) > 0 }
 
-// policy is what is said, or the default, which depends on what kind of quorum
-// there is: it is not one of [Service.WithDefaults].
+// policy returns QuorumPolicy or its default, which depends on Majority and so is
+// not set by [Service.WithDefaults].
 func (s Service) policy() string {
 	if s.Majority {
 		return cmp.Or(s.QuorumPolicy, "stop")
@@ -108,7 +108,7 @@ func (s Service) policy() string {
 	return cmp.Or(s.QuorumPolicy, "ignore")
 }
 
-// grace is what is said, or the default.
+// grace returns Grace or its default.
 func (s Service) grace() time.Duration {
 	if s.Grace == 0 && s.Majority && !s.Fences() && s.policy() != "ignore" {
 		return 2 * time.Second

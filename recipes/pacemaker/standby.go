@@ -40,7 +40,7 @@ func (s Standby) String() string {
 	return s.Node + " in standby"
 }
 
-// nodeName is what the name of a node may consist of: that of a host.
+// nodeName matches a valid node name, which is a host name.
 var nodeName = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$`)
 
 // Validate rejects an invalid node name.
@@ -85,8 +85,7 @@ func (s Standby) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// set changes an attribute of the node. To delete one that is not there is no
-// error.
+// set changes a node attribute. Deleting a missing one is not an error.
 func (s Standby) set(name string, to ...string) sh.Script {
 	return sh.Cmd("timeout", append([]string{"20", "crm_attribute", "--quiet", "--lifetime", "forever", "--node", s.Node, "--name", name}, to...)...) + " >&2"
 }

@@ -87,5 +87,5 @@ func (c Clock) Plan(got string) (none tasks.Change, err error) {
 	return none, &ClockError{Ahead: time.Duration(ahead) * time.Second, Within: c.within()}
 }
 
-// Sample is of a clock that is right.
+// Sample simulates a correct clock.
 func (Clock) Sample() (before, after string) { return "right\n", "right\n" }

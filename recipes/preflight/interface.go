@@ -66,7 +66,7 @@ func (e *OutsideError) Error() string {
 	return fmt.Sprintf("the VIP %v is outside the network of the interface %s, which has %s", e.VIP, e.Name, list(e.Has, "no address"))
 }
 
-// list puts values one after another, or says that there are none.
+// list joins values, or returns the placeholder if there are none.
 func list[T any](values []T, none string) string {
 	if len(values) == 0 {
 		return none
@@ -74,7 +74,7 @@ func list[T any](values []T, none string) string {
 	return strings.ReplaceAll(strings.Trim(fmt.Sprint(values), "[]"), " ", ", ")
 }
 
-// What a kernel takes, keepalived.conf(5) and a resource agent all take.
+// What the kernel, keepalived.conf(5) and resource agents all accept.
 var interfaceName = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.-]{0,14}$`)
 
 // Validate rejects an invalid interface name.
@@ -154,8 +154,8 @@ func (i Interface) sameVersion(address netip.Addr) bool {
 	return len(i.VIPs) == 0 || address.Is4() == i.VIPs[0].Addr().Is4()
 }
 
-// isVIP reports whether an address may be here today and elsewhere tomorrow:
-// the network that it brings along is none of the interface's own.
+// isVIP reports whether an address can move, so that its network does not count as
+// the interface's own.
 func (i Interface) isVIP(address netip.Addr) bool {
 	return slices.ContainsFunc(i.VIPs, func(vip netip.Prefix) bool { return vip.Addr() == address })
 }

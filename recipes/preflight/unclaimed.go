@@ -133,5 +133,5 @@ func (u Unclaimed) Plan(got string) (c tasks.Change, err error) {
 	return c, &ClaimedError{Address: u.Address, MAC: mac}
 }
 
-// Sample is of an address that nobody has.
+// Sample simulates an unused address.
 func (Unclaimed) Sample() (before, after string) { return "free\n", "free\n" }

@@ -22,8 +22,8 @@ type Arbiter struct {
 	Credentials Credentials
 }
 
-// The names of the handlers. Everywhere means all nodes at once, when there is to
-// be another arbiter, or another algorithm by which it decides.
+// The handler names. Everywhere restarts all nodes at once, for a change of
+// arbiter or algorithm.
 const (
 	RestartArbiter          = "restart corosync-qnetd"
 	RestartDeviceEverywhere = "restart corosync-qdevice everywhere"

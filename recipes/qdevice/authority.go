@@ -61,8 +61,8 @@ func NewAuthority(secret sh.Secret) (Authority, error) {
 	return a, err
 }
 
-// issue returns the certificate of a key. Its serial number is made of all that
-// it says: NSS takes no two certificates with one.
+// issue returns a certificate for a key. The serial number is derived from its
+// content, because NSS rejects duplicates.
 func (a Authority) issue(commonName string, key *ecdsa.PrivateKey, from, until time.Time) (*x509.Certificate, error) {
 	point, err := key.PublicKey.Bytes()
 	if err != nil {
@@ -79,9 +79,8 @@ func (a Authority) issue(commonName string, key *ecdsa.PrivateKey, from, until t
 	}, a.own, key)
 }
 
-// sign signs by nobody else than the authority itself where parent is nil.
-// Without a source of randomness the signature is that of RFC 6979, always the
-// same.
+// sign self-signs if parent is nil. Without a source of randomness, the signature
+// is deterministic (RFC 6979).
 func (a Authority) sign(template, parent *x509.Certificate, key *ecdsa.PrivateKey) (*x509.Certificate, error) {
 	if parent == nil {
 		parent = template

@@ -14,9 +14,9 @@ type Credentials struct {
 	Now       time.Time     // default: when the play is built
 }
 
-// database returns the one with the certificate for a purpose. It is dated to
-// the 24th part of its time, so that a plan that is saved and the run that
-// carries it out soon after mean the same bytes.
+// database returns the database for a purpose. The certificate's date is rounded
+// to 1/24 of its lifetime, so that a saved plan applied soon after yields the same
+// bytes.
 func (c Credentials) database(d database, commonName, purpose string) (database, error) {
 	if c.Authority.key == nil {
 		return d, fmt.Errorf("qdevice: no CA to sign the certificate of %s: set Credentials.Authority", purpose)

@@ -25,13 +25,12 @@ const (
 	nodeTrust    = "CT,c,c"
 )
 
-// database wants an NSS database that holds the authority's certificate, and a
-// certificate with its key: the one that is given, or one that is as good and
-// lasts for a while yet. What the clock says is a part of the task, so that Plan
-// is a pure function, and the host's clock is not asked.
+// database ensures that an NSS database holds the CA certificate, and the given
+// certificate and key or an equivalent that is not about to expire. The current
+// time is a field, so that Plan stays pure.
 //
-// A database that differs is made anew beside the old one, and put in its place
-// when it is complete: a daemon that runs keeps the old one until it restarts.
+// A database that differs is rebuilt next to the old one and then swapped in. A
+// running daemon keeps the old one until it restarts.
 type database struct {
 	Directory string
 	Group     string // which may read it; empty means that only root may
@@ -115,8 +114,7 @@ func parse(got string) (held, error) {
 	return h, nil
 }
 
-// Plan makes the database anew unless it will do. Found says how long its
-// certificate lasts.
+// Plan rebuilds the database if needed. Found shows when the certificate expires.
 func (d database) Plan(got string) (c tasks.Change, err error) {
 	switch got {
 	case "absent\n":
@@ -138,7 +136,7 @@ func (d database) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// lacks says in which way what is held will not do, or nothing.
+// lacks explains why the database must be rebuilt, or returns "".
 func (d database) lacks(h held) string {
 	if len(h.trust) != 2 || len(h.certificates) != 2 || h.trust[caName] == "" || h.trust[d.Nick] == "" {
 		return fmt.Sprintf("not just one certificate each of %s and %s", caName, d.Nick)
@@ -159,8 +157,7 @@ func (d database) lacks(h held) string {
 	return ""
 }
 
-// does reports whether a certificate does for the one that would be written,
-// but for its end.
+// does reports whether a certificate matches the desired one, ignoring its expiry.
 func (d database) does(was *x509.Certificate) bool {
 	want := d.Certificate
 	key, ok := was.PublicKey.(interface{ Equal(crypto.PublicKey) bool })
@@ -168,7 +165,7 @@ func (d database) does(was *x509.Certificate) bool {
 		was.CheckSignatureFrom(d.Authority) == nil && !d.Now.Before(was.NotBefore) && !was.NotAfter.After(want.NotAfter)
 }
 
-// Sample is of a database that is absent first.
+// Sample simulates creating the database.
 func (d database) Sample() (before, after string) {
 	if d.Certificate == nil {
 		return "absent\n", "absent\n"

@@ -27,9 +27,9 @@ type Device struct {
 	Healthy []tasks.Task
 }
 
-// These files nobody reads. What is in the second, the nodes must change together:
-// an arbiter refuses a node that begins with another algorithm, and two arbiters
-// that each have a node would each vote for it when the link is cut.
+// These files only trigger handlers. The settings in the second must change on all
+// nodes together: an arbiter rejects a node with another algorithm, and two
+// arbiters would each vote for their own node in a partition.
 const (
 	settingsPath  = deviceConfig + "/settings"
 	algorithmPath = deviceConfig + "/algorithm"

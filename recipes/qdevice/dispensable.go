@@ -62,5 +62,5 @@ func (dispensable) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// Sample is of a host without a device.
+// Sample simulates a host without a device.
 func (dispensable) Sample() (before, after string) { return "none\n", "none\n" }

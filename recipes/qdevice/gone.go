@@ -12,7 +12,7 @@ import (
 // [corosync.Member] without a Device.
 type Gone struct{}
 
-// On does nothing as long as quorum hangs on the device's vote: as where a node
+// On refuses to continue while quorum depends on the device's vote, as when a node
 // is down.
 func (Gone) On(h *recipes.Host) error {
 	h.Do(dispensable{}, off{systemd.Off(deviceUnit)}, file.Absent{Path: deviceConfig, Recursive: true})
@@ -30,7 +30,7 @@ func (Left) On(h *recipes.Host) error {
 	return nil
 }
 
-// off is a unit that nothing here installs: where it is not, that will last.
+// off is a stopped unit that no task here installs, so its absence is final.
 type off struct{ systemd.Unit }
 
 var (
@@ -38,12 +38,12 @@ var (
 	_ tasks.Sampler = off{}
 )
 
-// Plan is that of the unit.
+// Plan delegates to the wrapped task.
 func (o off) Plan(got string) (tasks.Change, error) {
 	c, err := o.Unit.Plan(got)
 	c.Tentative = ""
 	return c, err
 }
 
-// Sample is that of the unit.
+// Sample delegates to the wrapped task.
 func (o off) Sample() (before, after string) { return o.Unit.Sample() }

@@ -14,10 +14,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// derive returns the key on P-256 that a secret has for a purpose. NSS, which
-// both daemons use, knows no Ed25519. The scalar is HKDF-SHA256 (RFC 5869) of
-// the secret, with the purpose as info; of all 32 bytes one in 2^32 is none,
-// and then the next counts.
+// derive returns a secret's P-256 key for a purpose; NSS, which both daemons use,
+// lacks Ed25519. The scalar is HKDF-SHA256 (RFC 5869) of the secret, with the
+// purpose as info. One output in 2^32 is invalid, and then the next is tried.
 func derive(secret sh.Secret, purpose string) (*ecdsa.PrivateKey, error) {
 	if secret.Len() < 16 {
 		return nil, fmt.Errorf("a secret of %d bytes is too short, want at least 16", secret.Len())
@@ -33,10 +32,9 @@ func derive(secret sh.Secret, purpose string) (*ecdsa.PrivateKey, error) {
 	}
 }
 
-// bundle returns key and certificate as pk12util(1) takes them, under an empty
-// password: who can read the bundle can read what it is made into. The salts,
-// which are for passwords, are made of the certificate, so that equal input
-// gives equal bytes.
+// bundle encodes the key and certificate for pk12util(1). The password is empty,
+// since anyone who can read the bundle can read the database. Salts are derived
+// from the certificate to keep the output deterministic.
 func bundle(key *ecdsa.PrivateKey, certificate *x509.Certificate) (sh.Secret, error) {
 	salts, err := hkdf.Key(sha256.New, certificate.Raw, nil, "salts", 1024)
 	if err != nil {

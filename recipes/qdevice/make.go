@@ -11,10 +11,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// make is the script that puts a new database in the place of the old one. The
-// certificate is imported before its key, because the bundle has no name for
-// the two. That the password is empty is what the daemons expect. The path that
-// NSS has noted is that of the place in the end.
+// make returns the script that replaces the database. It imports the certificate
+// before the key, because the bundle has no nickname. The daemons expect an empty
+// password. The path recorded by NSS is the final one.
 func (d database) make() sh.Script {
 	certificate := func(nick, trust string, c *x509.Certificate) sh.Script {
 		return sh.Feed([]byte(encode(c)), `cat >"$new/import"`) + ` &&
@@ -45,7 +44,7 @@ func encode(c *x509.Certificate) string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw}))
 }
 
-// describe says what matters of a certificate.
+// describe summarizes a certificate.
 func describe(c *x509.Certificate) string {
 	return fmt.Sprintf("%s of %s, signed by %s\nfrom %s\nuntil %s\nfingerprint %s\n",
 		c.Subject.CommonName, keyPrint(c), c.Issuer.CommonName, stamp(c.NotBefore), stamp(c.NotAfter), fingerprint(c))

@@ -64,7 +64,7 @@ func (r Recipe) proxy() haproxy.Proxy {
 	return p
 }
 
-// statsPort is that of the page with statistics, as the proxy's own default.
+// statsPort is the proxy's default port for the stats page.
 const statsPort = "32700"
 
 // Settled returns a copy with defaults and derived values. Call it only after all
@@ -96,7 +96,8 @@ func (r Recipe) bindsVIP() bool {
 	return err == nil && host == r.VIP.Addr().String()
 }
 
-// nonlocal is the kernel's parameter that allows it.
+// nonlocal is the sysctl that allows binding to an address that the node does not
+// hold.
 func (r Recipe) nonlocal() string {
 	if r.VIP.Addr().Is6() {
 		return "net.ipv6.ip_nonlocal_bind"
@@ -106,7 +107,7 @@ func (r Recipe) nonlocal() string {
 
 var domain = regexp.MustCompile(`^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$`)
 
-// check reports what can be known to be wrong without asking the nodes.
+// check reports the errors that can be found without contacting the nodes.
 func (r Recipe) check(nodes []inventory.Host) error {
 	var faults *multierror.Error
 	fault := func(wrong bool, format string, args ...any) {

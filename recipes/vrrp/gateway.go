@@ -11,8 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// gateway is the role of a node that gives the VIP up when the gateway does not
-// answer: one that gets no answer to begin with would never hold it.
+// gateway checks that the gateway responds, because the node could otherwise never
+// hold the VIP.
 func (r Recipe) gateway() recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		if r.Gateway.IsValid() {

@@ -41,8 +41,8 @@ func (r Recipe) Endpoint() string {
 	return net.JoinHostPort(r.VIP.Addr().String(), strconv.Itoa(r.Port))
 }
 
-// kubeadmOf is the role of the hosts of a group that get the file, if it is
-// that one.
+// kubeadmOf returns the role that writes the file, if the group is the configured
+// one.
 func (r Recipe) kubeadmOf(group string) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		if r.Kubeadm.Path == none || r.Kubeadm.Group != group {

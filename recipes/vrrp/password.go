@@ -14,8 +14,8 @@ const (
 	authBytes = 64 // random bytes that they are made of
 )
 
-// password makes VRRP's password of a secret that is made once: of 62
-// characters, each equally likely, which is why some bytes are passed over.
+// password derives the VRRP password from a stored secret. It skips some bytes so
+// that all 62 characters are equally likely.
 func password(s recipes.Secrets) (sh.Secret, error) {
 	if s == nil {
 		return sh.Secret{}, errors.New("auth is not set, and there is no secret store for a generated password")

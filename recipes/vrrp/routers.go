@@ -15,14 +15,14 @@ import (
 // first is the priority of the first node, unless it is given.
 const first = 101
 
-// variables are those that a node may have of its own.
+// variables are a node's host variables.
 type variables struct {
 	Interface string
 	Priority  int
 	State     string
 }
 
-// own reads the variables of a node, which has its place in the group.
+// own reads a node's variables, with defaults from its position in the group.
 func (r Recipe) own(n inventory.Host, place int) (v variables, err error) {
 	v = variables{Interface: r.NIC, Priority: first - place}
 	err = errors.Join(
@@ -79,7 +79,7 @@ func (r Recipe) Routers(nodes []inventory.Host) ([]keepalived.Named, error) {
 	return routers, keepalived.Agree(routers)
 }
 
-// tracked returns the scripts that say whether a node is fit for the VIP.
+// tracked returns the checks that a node must pass to hold the VIP.
 func (r Recipe) tracked() []keepalived.Script {
 	tracked := []keepalived.Script{keepalived.HAProxy()}
 	if r.Gateway.IsValid() {

@@ -124,7 +124,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	return nil
 }
 
-// of is the role that is another one for each host.
+// of builds a separate role for each host.
 func of(routers []keepalived.Named, role func(keepalived.Named) recipes.Role) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		for _, n := range routers {
@@ -136,7 +136,7 @@ func of(routers []keepalived.Named, role func(keepalived.Named) recipes.Role) re
 	})
 }
 
-// fit is the role of a node before anything is changed on any.
+// fit is a node's preflight role.
 func (r Recipe) fit(n keepalived.Named, nodes []inventory.Host) recipes.Role {
 	look := preflight.Node{Interface: n.Interface, VIPs: n.VIPs, Decided: keepalived.Decides, Clock: r.Clock}
 	for _, other := range nodes {
@@ -154,8 +154,8 @@ func (r Recipe) fit(n keepalived.Named, nodes []inventory.Host) recipes.Role {
 	})
 }
 
-// node is what the other roles stand on: a name that is also in /etc/hosts,
-// packages, and the right to listen on an address that comes and goes.
+// node is the base role: the hostname and its /etc/hosts entry, packages, and
+// non-local binding.
 func (r Recipe) node(nodes []inventory.Host) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(hostname.Name{Name: r.names(h.Host)[0]})

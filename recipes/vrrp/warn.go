@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// warn says what VRRP cannot do, whatever is described, and warns of an open
+// warn warns of split-brain, which no setting prevents, and of an unprotected
 // stats page.
 func (r Recipe) warn(p *recipes.Play, nodes []inventory.Host) {
 	names := make([]string, len(nodes))

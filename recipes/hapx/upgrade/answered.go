@@ -26,7 +26,7 @@ func (e *OutageError) Hint() string {
 	return "the nodes after " + e.Node + " were not upgraded; check the nodes' journals for the delay, then run again; to raise the limit, set upgrade: {outage: ...} under all: vars: hapx:"
 }
 
-// measured judges what the client was answered until now.
+// measured evaluates the client's log so far.
 func (t turns) measured(node string) tasks.Task {
 	return recipes.Late{
 		Name: "clients are answered during the turn of " + node, From: []inventory.Host{t.client}, Source: t.asking.Log(),
@@ -41,7 +41,7 @@ func (t turns) measured(node string) tasks.Task {
 	}
 }
 
-// answered wants the client to have been answered. It knows already.
+// answered is a task that reports an already measured outage.
 type answered struct {
 	Node  string
 	Bound time.Duration
@@ -55,7 +55,7 @@ var (
 
 func (a answered) String() string { return "clients are answered during the turn of " + a.Node }
 
-// Probe has nothing to look at.
+// Probe does nothing, because the result is already known.
 func (answered) Probe() sh.Script { return ":" }
 
 // Plan says what was seen. The error is an [*OutageError].
@@ -67,5 +67,5 @@ func (a answered) Plan(string) (c tasks.Change, err error) {
 	return c, err
 }
 
-// Sample is of a probe that prints nothing.
+// Sample returns empty probe output.
 func (answered) Sample() (before, after string) { return "", "" }

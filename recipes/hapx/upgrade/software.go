@@ -9,9 +9,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// software wants the packages of a node new, as [packages.Upgraded] does, while
-// it is in standby. It says what becomes of the node where they cannot be
-// upgraded.
+// software is [packages.Upgraded] for a node in standby. On failure, it explains
+// what state the node is left in.
 type software struct {
 	Upgraded packages.Upgraded
 	Node     string
@@ -22,8 +21,8 @@ var (
 	_ tasks.Sampler = software{}
 )
 
-// newSoftware is what the parameters want. That the lists of packages are new
-// is seen to before, so that they alone are never a reason to take a turn.
+// newSoftware builds the task from the parameters. Package lists are refreshed
+// earlier, so that stale lists alone never drain a node.
 func newSoftware(u hapx.Upgrade, node string) software {
 	s := software{packages.Upgraded{CacheAge: u.Lists + 24*time.Hour}, node}
 	if !u.All {
@@ -39,13 +38,13 @@ func (s software) String() string {
 	return s.Upgraded.String()
 }
 
-// Validate is that of the packages.
+// Validate delegates to the wrapped task.
 func (s software) Validate() error { return s.Upgraded.Validate() }
 
-// Probe is that of the packages.
+// Probe delegates to the wrapped task.
 func (s software) Probe() sh.Script { return s.Upgraded.Probe() }
 
-// Plan is that of the packages.
+// Plan delegates to the wrapped task.
 func (s software) Plan(got string) (tasks.Change, error) {
 	c, err := s.Upgraded.Plan(got)
 	for i, step := range c.Steps {
@@ -58,5 +57,5 @@ func (s software) Plan(got string) (tasks.Change, error) {
 	return c, err
 }
 
-// Sample is that of the packages.
+// Sample delegates to the wrapped task.
 func (s software) Sample() (before, after string) { return s.Upgraded.Sample() }

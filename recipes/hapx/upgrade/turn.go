@@ -12,7 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/outage"
 )
 
-// turns is what the turns of all nodes have in common.
+// turns holds the settings of the rolling update that all nodes share.
 type turns struct {
 	cluster string
 	nodes   []string
@@ -23,12 +23,12 @@ type turns struct {
 	client inventory.Host // which asks
 }
 
-// soon bounds the wait for what should be so already.
+// soon is the timeout for conditions that should already hold.
 const soon = 15 * time.Second
 
-// of returns what a node does before and after its packages are upgraded. The
-// client asks from before the first change until the node serves again; where
-// that is all that is left to do of a turn, from then on.
+// of returns the steps before and after a node's upgrade. The client sends
+// requests from before the first change, or from the point of resumption, until
+// the node is back in service.
 func (t turns) of(node string) *recipes.Rolling {
 	rolling := pacemaker.Rolling(t.nodes, t.cluster+" upgrade")
 	rolling.Before = []tasks.Task{
@@ -56,7 +56,7 @@ func (t turns) of(node string) *recipes.Rolling {
 	return rolling
 }
 
-// ask has the client do something.
+// ask delegates a task to the client.
 func (t turns) ask(task tasks.Task) tasks.Task {
 	return recipes.Delegated{Host: t.client, Task: task}
 }

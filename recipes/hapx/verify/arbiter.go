@@ -10,9 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// arbiter asks the arbiter, if the cluster has one, whether all nodes are
-// connected, and each node whether it has the vote. That their certificates are
-// in force, and until when, is known from what is described.
+// arbiter checks that all nodes are connected to the arbiter, if any, and have its
+// vote. The drift check covers certificate validity.
 func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host) error {
 	host, known := p.Inventory.Host(r.Arbiter)
 	if !known {

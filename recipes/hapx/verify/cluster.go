@@ -10,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// cluster asks all nodes, and judges their answers together. It is the machine
-// that hrun runs on that does so, because it is there whichever node is dead.
+// cluster queries all nodes and compares the results on the control node, which is
+// available whichever node is down.
 func (r Recipe) cluster(p *recipes.Play, nodes []inventory.Host) error {
 	if r.Verify.Clocks < time.Second {
 		return fmt.Errorf("verify: clocks within %v of each other: want at least 1s, the precision of the comparison", r.Verify.Clocks)
@@ -42,11 +42,9 @@ func (r Recipe) cluster(p *recipes.Play, nodes []inventory.Host) error {
 	return nil
 }
 
-// since is the script that prints when the resource was started on the node, in
-// seconds since 1970, or nothing if it was not the cluster that has started it.
-// The exit statuses of cibadmin are those of crm_error(8): 105 where nothing is
-// found, 102 where there is no cluster. What both say of that is no answer, and
-// kept from being taken for one.
+// since returns a script that prints the Unix time at which the cluster started
+// the resource on this node, if it did. cibadmin exits 105 if nothing matches and
+// 102 if no cluster runs (crm_error(8)); its messages are then discarded.
 func since(id string) sh.Script {
 	return `name=$(timeout 10 crm_node --name 2>&1) || exit 0
 said=$(timeout 10 cibadmin --query --xpath "//node_state[@uname='$name']//lrm_resource[@id=` + sh.Script("'"+id+"'") + `]/lrm_rsc_op[@operation='start']" 2>&1)

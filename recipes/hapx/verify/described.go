@@ -2,9 +2,9 @@ package verify
 
 import "github.com/hrun-dev/hrun/recipes"
 
-// described adds the stages of hapx itself. What one node does there for all is
-// asked of every node: each has its own view of the cluster's configuration,
-// and the one that would be asked may be the one without a cluster.
+// described adds the stages of hapx itself. Stages that normally run once run on
+// every node, because each has its own view of the configuration, and the chosen
+// one might be outside the cluster.
 func (r Recipe) described(p *recipes.Play) error {
 	from := len(p.Stages)
 	if err := r.Recipe.Build(p); err != nil {

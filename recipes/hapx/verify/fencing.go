@@ -11,8 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// fencing asks whether each node could be fenced by another one, and whether
-// the last attempt to fence it has failed. It is asked where nodes are fenced.
+// fencing checks, if fencing is enabled, that each node can be fenced by another
+// and that the last attempt did not fail.
 func (r Recipe) fencing(p *recipes.Play, nodes []inventory.Host) error {
 	if !r.Pacemaker.Fences() {
 		return nil
@@ -26,9 +26,8 @@ func (r Recipe) fencing(p *recipes.Play, nodes []inventory.Host) error {
 	return nil
 }
 
-// fencers is the script that prints by which devices this node could fence each
-// of the others: stonith_admin(8) answers for the node that it is asked on. The
-// history is the cluster's.
+// fencers returns a script that lists the devices with which this node can fence
+// the others. stonith_admin(8) lists local devices, but cluster-wide history.
 func fencers(nodes []inventory.Host) sh.Script {
 	names := make([]string, len(nodes))
 	for i, n := range nodes {

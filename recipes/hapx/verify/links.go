@@ -32,8 +32,8 @@ var (
 
 func (Links) String() string { return "links of corosync" }
 
-// Probe prints what corosync-cfgtool(8) says of links, whose exit status tells
-// nothing of them, and the names of nodes; "silent" where no corosync answers.
+// Probe prints the link status from corosync-cfgtool(8), whose exit status does
+// not reflect it, and the node names; or "silent" if corosync does not respond.
 func (Links) Probe() sh.Script {
 	return `command -v corosync-cfgtool >/dev/null || { echo 'silent it is not installed'; exit 0; }
 links=$(timeout 10 corosync-cfgtool -s 2>&1)
@@ -74,14 +74,14 @@ func (Links) Plan(got string) (c tasks.Change, err error) {
 	return c, faults.Err()
 }
 
-// Sample is of two nodes that see each other.
+// Sample simulates two connected nodes.
 func (Links) Sample() (before, after string) {
 	const well = "Local node ID 1, transport knet\nLINK ID 0 udp\n\taddr\t= 192.0.2.1\n\tstatus:\n" +
 		"\t\tnodeid:          1:\tlocalhost\n\t\tnodeid:          2:\tconnected\n"
 	return well, well
 }
 
-// named are the names of nodes by their ids, as corosync prints both.
+// named maps corosync node ids to names.
 type named map[string]string
 
 func (n named) of(id string) string {

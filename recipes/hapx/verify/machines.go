@@ -6,11 +6,11 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 )
 
-// configuration is where haproxy's is on every node.
+// configuration is the path of haproxy.cfg.
 const configuration = "/etc/haproxy/haproxy.cfg"
 
-// machines looks at each node for itself: whether it has room, and whether its
-// haproxy is as it should be, here and now or when it is needed.
+// machines checks each node's disk space, and that its haproxy works or is ready
+// to start.
 func (r Recipe) machines(p *recipes.Play, nodes []inventory.Host) error {
 	proxy := r.Proxy.WithDefaults()
 	p.Stage("machines", nodes, recipes.RoleFunc(func(h *recipes.Host) error {

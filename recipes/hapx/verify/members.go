@@ -10,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 )
 
-// oneCluster asks whether all nodes are in the same cluster: nodes that do not
-// see each other each have a coordinator of their own.
+// oneCluster detects a network partition, in which each side elects its own
+// coordinator.
 func oneCluster(nodes []inventory.Host) recipes.Late {
 	return health.Together("all nodes are in one cluster", nodes, look, judgeSides)
 }
@@ -43,7 +43,7 @@ func judgeSides(said []health.Said) (found string, faults health.Faults) {
 	return strings.Join(order, "; "), faults
 }
 
-// side tells in words which cluster a node is in.
+// side describes the partition that a node is in.
 func (s state) side() string {
 	quorum, dc := "with quorum", "the coordinator "+s.DC.Name
 	if !s.DC.Quorum {
@@ -55,7 +55,7 @@ func (s state) side() string {
 	return fmt.Sprintf(" with %s, %s, online: %s", dc, quorum, strings.Join(s.online(), " "))
 }
 
-// members asks what the cluster thinks of its nodes.
+// members checks the state of each node.
 func members(nodes []inventory.Host) recipes.Late {
 	var names []string
 	for _, n := range nodes {
@@ -112,7 +112,7 @@ func (n member) judge(faults *health.Faults) {
 	}
 }
 
-// settings asks for what stops the cluster from doing its work at all.
+// settings checks for properties that disable the whole cluster.
 func settings(nodes []inventory.Host) recipes.Late {
 	return health.Alike("the cluster is allowed to work", nodes, look, ofState(judgeSettings))
 }

@@ -12,9 +12,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// quorum asks corosync's votequorum for the votes. corosync-quorumtool(8) exits
-// with 2 where there is no quorum. The date is left out: an answer tells of
-// the state alone.
+// quorum checks the votes. corosync-quorumtool(8) exits 2 without quorum. The date
+// is removed so that the output is stable.
 func quorum(nodes []inventory.Host) recipes.Late {
 	const source sh.Script = `votes=$(timeout 10 corosync-quorumtool -s 2>&1)
 case $? in
@@ -72,8 +71,7 @@ func judgeQuorum(text string) (found string, faults health.Faults) {
 	return found, faults
 }
 
-// waits reports whether there are votes enough, so that it is for another reason
-// that there is no quorum.
+// waits reports whether quorum is missing despite enough votes.
 func waits(total, needed string) bool {
 	has, err := strconv.Atoi(total)
 	needs, wrong := strconv.Atoi(needed)

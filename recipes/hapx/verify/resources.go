@@ -13,8 +13,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// resources asks whether what the cluster is for runs, and all of it on one
-// node; others' resources are only to be in order.
+// resources checks that the recipe's resources all run on one node. Other
+// resources need only be free of errors.
 func resources(nodes []inventory.Host, own []string) recipes.Late {
 	return health.Alike("resources", nodes, look, ofState(func(s state) (string, health.Faults) { return s.judgeResources(own) }))
 }
@@ -47,8 +47,8 @@ func (s state) judgeResources(own []string) (found string, faults health.Faults)
 	return strings.Join(running, ", "), faults
 }
 
-// idle reports whether it is not by the resource that it is unmanaged: the
-// cluster, or the node that it runs on, is in maintenance.
+// idle reports whether a resource is unmanaged only because its node or the
+// cluster is in maintenance.
 func (s state) idle(r resource) bool {
 	return s.Options.Maintenance || slices.ContainsFunc(s.Nodes, func(n member) bool { return n.Maintenance && r.on() == n.Name })
 }
@@ -86,8 +86,8 @@ func (r resource) judge(ours, idle bool, faults *health.Faults) {
 	}
 }
 
-// failures asks for actions that failed and were not cleaned up: they keep a
-// resource away from a node, or count towards it.
+// failures checks for uncleared failed actions, which count toward banning a
+// resource from a node.
 func failures(nodes []inventory.Host) recipes.Late {
 	return health.Alike("no action has failed", nodes, look, ofState(judgeFailures))
 }
@@ -116,8 +116,8 @@ func judgeFailures(s state) (found string, faults health.Faults) {
 	return "", faults
 }
 
-// leftByHand asks for constraints that "crm resource move" and "ban" have left:
-// they stay for ever, and keep a resource on a node, or off it.
+// leftByHand checks for the permanent constraints that "crm resource move" and
+// "ban" leave behind.
 func leftByHand(nodes []inventory.Host) recipes.Late {
 	const source sh.Script = `said=$(timeout 20 cibadmin --query --scope constraints)
 case $? in 0) printf '%s\n' "$said" ;; 102) ;; *) exit 1 ;; esac`

@@ -13,8 +13,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// running asks whether the running corosync goes by the nodes that are
-// described, with their ids: its file may be another one than it has read.
+// running compares the running corosync's nodes and ids with the inventory, since
+// it may not have loaded its current file.
 func running(nodes []inventory.Host, ids map[string]int) recipes.Late {
 	const source sh.Script = `timeout 10 corosync-cmapctl nodelist.node. 2>&1 || echo "silent $?"`
 	return health.Alike("corosync runs with the nodes that are described", nodes, source, func(text string) (string, health.Faults, bool) {

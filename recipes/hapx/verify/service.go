@@ -6,7 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 )
 
-// service asks the address as clients do.
+// service sends client requests to the VIP.
 func (r Recipe) service(p *recipes.Play, nodes []inventory.Host) error {
 	prober, err := health.Prober(p.Inventory, nodes, r.Verify.From)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// state is what crm_mon says of a cluster.
+// state is the parsed output of crm_mon.
 type state struct {
 	XMLName xml.Name `xml:"pacemaker-result"`
 	DC      struct {
@@ -42,7 +42,7 @@ type member struct {
 	Unclean       bool   `xml:"unclean,attr"`
 }
 
-// holding is what holds resources: the cluster, a group, a clone.
+// holding is a resource container: the cluster, a group or a clone.
 type holding struct {
 	Resources []resource `xml:"resource"`
 	Groups    []holding  `xml:"group"`
@@ -72,15 +72,15 @@ type failure struct {
 	At        string `xml:"last-rc-change,attr"`
 }
 
-// look is the source of a state. Of crm_mon's exit statuses, 102 says that there
-// is no cluster here (CRM_EX_DISCONNECT); it is also in what is printed. The
-// times of the look are left out: an answer tells of the state alone.
+// look prints the cluster state, without timestamps so that the output is stable.
+// Status 102 (CRM_EX_DISCONNECT) means that no cluster runs here, which the output
+// also shows.
 const look sh.Script = `said=$(timeout 20 crm_mon -1 --output-as=xml)
 case $? in 0|102) ;; *) printf '%s\n' "$said"; exit 1 ;; esac
 printf '%s\n' "$said" | sed -e '/<pacemakerd /d' -e '/<last_update /d'`
 
-// parse reads what look printed. Where pacemaker does not answer, answers is
-// false, and that is a fault.
+// parse reads the output of look. If pacemaker does not respond, it returns false
+// and a fault.
 func parse(text string) (s state, answers bool, faults health.Faults) {
 	begin := strings.Index(text, "<pacemaker-result")
 	if err := xml.Unmarshal([]byte(text[max(begin, 0):]), &s); err != nil {
@@ -95,8 +95,8 @@ func parse(text string) (s state, answers bool, faults health.Faults) {
 	return s, true, nil
 }
 
-// ofState returns a judge for what look printed that leaves it to others to tell
-// where pacemaker does not answer.
+// ofState adapts a judge to the output of look. Another check reports an
+// unresponsive pacemaker.
 func ofState(judge func(state) (string, health.Faults)) func(string) (string, health.Faults, bool) {
 	return func(text string) (found string, faults health.Faults, sees bool) {
 		s, answers, _ := parse(text)
@@ -107,7 +107,7 @@ func ofState(judge func(state) (string, health.Faults)) func(string) (string, he
 	}
 }
 
-// online returns the names of the nodes that are, in crm_mon's order.
+// online returns the names of the online nodes, in crm_mon's order.
 func (s state) online() (names []string) {
 	for _, n := range s.Nodes {
 		if n.Online && !n.Pending {

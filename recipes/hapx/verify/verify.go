@@ -24,12 +24,11 @@ func (r Recipe) WithDefaults() Recipe {
 	return r
 }
 
-// concern is a part of the cluster that can be asked for itself: it adds the
-// stages that look at it. It need not make them surveys.
+// concern adds the stages that check one aspect of the cluster. The caller makes
+// them read-only.
 type concern func(p *recipes.Play, nodes []inventory.Host) error
 
-// concerns lists what is asked of a cluster that is as described, in the order
-// in which it is told. Each has a file of its own.
+// concerns lists the health checks in reporting order. Each has its own file.
 func (r Recipe) concerns() []concern {
 	return []concern{
 		r.machines,
@@ -61,7 +60,7 @@ func (r Recipe) Health(p *recipes.Play) error {
 	return survey(p, adds...)
 }
 
-// survey makes surveys of the stages that are added.
+// survey makes the added stages read-only.
 func survey(p *recipes.Play, adds ...func(*recipes.Play) error) error {
 	from := len(p.Stages)
 	for _, add := range adds {

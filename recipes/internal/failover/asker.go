@@ -8,7 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 )
 
-// asker returns the host that asks the service as a client does.
+// asker returns the host that sends the client requests.
 func (t Trial) asker(inv *inventory.Inventory) (inventory.Host, error) {
 	h, err := health.Prober(inv, t.Nodes, t.From)
 	if err != nil {

@@ -13,9 +13,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// crash crashes the machine of the active node, and starts it again when another
-// one has the service. The connection to it is found to be lost when the node is
-// next asked something: it is up again by then.
+// crash crashes the active machine, and restarts it after the failover. hrun
+// notices the lost connection only on its next use, when the machine is back up.
 func (b build) crash() error {
 	const what = "crash"
 	hypervisor := []inventory.Host{b.machines.Host}
@@ -42,12 +41,12 @@ func (b build) crash() error {
 
 func (b build) machineGuard() string { return b.Name + "-crash" }
 
-// started has the guard of a machine that was crashed start it.
+// started triggers the guard that restarts a crashed machine.
 func (b build) started() guard.Undone {
 	return guard.Undone{Name: b.machineGuard(), Title: "a machine that was crashed is started", Within: b.Return}
 }
 
-// guarded is what starts the machine again, whatever becomes of the run.
+// guarded installs the guard that restarts the machine even if the run dies.
 func (b build) guarded() recipes.Late {
 	return b.ofActive("guard of the active machine", func(machine string, h vm.Hypervisor) (tasks.Task, error) {
 		start, err := h.StartScript(machine)
@@ -64,8 +63,8 @@ func (b build) crashed() recipes.Late {
 	})
 }
 
-// ofActive is a task of the hypervisor that is made for the machine that had the
-// address when the watch began.
+// ofActive builds a hypervisor task for the machine that was active when
+// monitoring began.
 func (b build) ofActive(name string, task func(machine string, h vm.Hypervisor) (tasks.Task, error)) recipes.Late {
 	return recipes.Late{
 		Name: name, From: b.Nodes,
@@ -82,7 +81,7 @@ case $? in 0) echo active ;; 1) echo passive ;; *) exit 2 ;; esac`,
 	}
 }
 
-// active returns the one node that says that it is.
+// active returns the one node that reports being active.
 func active(answers []recipes.Answer) (name string, err error) {
 	var all []string
 	for _, a := range answers {

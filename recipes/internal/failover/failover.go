@@ -1,8 +1,6 @@
-// Package failover tries whether a service moves to another node when its own
-// node gives it up, and when its machine crashes, and how long its clients wait
-// meanwhile. What it finds well it leaves well: whatever it does is taken back,
-// by the hosts themselves where the run has ended before (see package
-// [github.com/hrun-dev/hrun/tasks/guard]).
+// Package failover measures the outage of a graceful failover and of a crash.
+// Every disruption is rolled back, by the hosts themselves if the run is
+// interrupted (see package [github.com/hrun-dev/hrun/tasks/guard]).
 package failover
 
 import (
@@ -16,8 +14,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Trial is of one service: an address that one of the nodes has, and what
-// answers there. The node that has it is the active one.
+// Trial is the failover test of one service. The active node is the one that holds
+// its VIP.
 type Trial struct {
 	Parameters
 
@@ -27,27 +25,26 @@ type Trial struct {
 	Request outage.Request // of a client, to the address
 	Leaving Leaving
 
-	// Well adds the stages that look whether all is as it should be. It is asked
-	// for them twice: for before anything is done, and for the end. They are made
-	// surveys, and the run ends with the first that anything fails in.
+	// Well adds the health check stages. It is called for the start and for the end.
+	// The stages are made read-only, and the first one that fails ends the run.
 	Well func(p *recipes.Play) error
 
-	// Back waits on a node until the cluster is whole again, after something was
-	// taken back or a machine started. It may be nil.
+	// Back waits on a node until the cluster has recovered from a disruption. It may
+	// be nil.
 	Back recipes.Role
 }
 
-// Leaving is how the active node gives the service up.
+// Leaving describes a graceful failover.
 type Leaving struct {
 	Title string // in words, e.g. "standby"; lower-case letters, digits and blanks
 
-	// Do has the service leave the node that it runs on. Undo lets it come back,
-	// also where that is so already; see [guard.Guard.Undo].
+	// Do moves the service off the local node. Undo allows it back, and must be
+	// idempotent; see [guard.Guard.Undo].
 	Do, Undo sh.Script
 }
 
-// Build adds the stages of both trials. A machine is crashed only after the
-// service has moved in good order.
+// Build adds the stages of both tests. The crash test runs only after a successful
+// graceful failover.
 func (t Trial) Build(p *recipes.Play) error {
 	t.Parameters = t.Parameters.WithDefaults()
 	if err := t.check(); err != nil {
@@ -83,8 +80,8 @@ func (t Trial) check() error {
 	return errors.Join(errs...)
 }
 
-// machines returns the hypervisor of the nodes, or nil where none of them is to be
-// crashed, as long as it is known.
+// machines returns the nodes' hypervisor, or nil if it is not known yet or no
+// machine will be crashed.
 func (t Trial) machines(p *recipes.Play) (*vm.Hypervisor, bool, error) {
 	if t.CrashMachines == no {
 		return nil, true, nil
@@ -112,7 +109,7 @@ type build struct {
 	machines *vm.Hypervisor // nil: no machine is crashed
 }
 
-// well adds the stages that look whether all is well.
+// well adds the health check stages.
 func (b build) well(when string) error {
 	from := len(b.play.Stages)
 	err := b.Well(b.play)
@@ -122,8 +119,7 @@ func (b build) well(when string) error {
 	return err
 }
 
-// stage adds one that stops the run where anything of it fails: what was done is
-// then taken back by the hosts.
+// stage adds a stage whose first failure stops the run. The hosts then roll back.
 func (b build) stage(name string, hosts []inventory.Host, roles ...recipes.Role) *recipes.Stage {
 	s := b.play.Stage(name, hosts, roles...)
 	s.MaxFail = recipes.Hosts(0)

@@ -7,8 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// leave has the active node give the service up, and take it back when another
-// one has it.
+// leave takes the active node out of service, and restores it after the failover.
 func (b build) leave() {
 	what := b.Leaving.Title
 	leaving := b.leaving()
@@ -21,8 +20,8 @@ func (b build) leave() {
 	b.unwatch(what)
 }
 
-// leaving is what the active node does: the one that had the address when the
-// watch began, whoever has it by now.
+// leaving is the task for the node that was active when monitoring began, even if
+// the VIP has moved since.
 func (b build) leaving() guard.Guarded {
 	return guard.Guarded{
 		Guard: guard.Guard{Name: b.Name + "-leaving", Undo: b.Leaving.Undo, Within: b.within()},
@@ -33,7 +32,7 @@ func (b build) leaving() guard.Guarded {
 	}
 }
 
-// gone is the script that waits until the node has the address no longer.
+// gone returns a script that waits until the node has released the VIP.
 func (b build) gone() sh.Script {
 	within := strconv.Itoa(int(b.Return.Seconds()))
 	return `{ read -r up rest </proc/uptime || exit

@@ -12,10 +12,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// seen stands between what was asked and what was seen of a host.
+// seen separates a host's request log from its address log.
 const seen = "hrun: seen\n"
 
-// measure judges what was asked and seen until now.
+// measure evaluates the logs so far.
 func (b build) measure(what string, bound time.Duration) {
 	late := recipes.Late{
 		Name: "outage by " + what,
@@ -30,7 +30,7 @@ func (b build) measure(what string, bound time.Duration) {
 	b.stage(what+": measured", []inventory.Host{b.from}, do(late))
 }
 
-// outcome judges what the host that asks has logged, and then the nodes.
+// outcome evaluates the client's log, followed by those of the nodes.
 func (b build) outcome(what string, bound time.Duration, answers []recipes.Answer) (outcome, error) {
 	o := outcome{What: what}
 	var nodes []outage.Held
@@ -77,7 +77,7 @@ func names(nodes []outage.Held, which func(outage.Held) bool) string {
 	return strings.Join(all, " and ")
 }
 
-// holders says who has the address by now.
+// holders describes which nodes hold the VIP now.
 func holders(nodes []outage.Held, address netip.Addr) string {
 	who := names(nodes, last)
 	if strings.Contains(who, " and ") {

@@ -11,14 +11,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// outcome is a task that says what came of a trial.
+// outcome is a task that reports a test's result.
 type outcome struct {
 	What  string // was tried
 	Found string
 	Wrong []error
 }
 
-// OutageError says that a service was away for too long.
+// OutageError reports that an outage exceeded its limit.
 type OutageError struct {
 	What        string // has made it move
 	Took, Bound time.Duration
@@ -28,12 +28,12 @@ func (e *OutageError) Error() string {
 	return fmt.Sprintf("the outage of %d ms exceeds the limit of %d ms", e.Took.Milliseconds(), e.Bound.Milliseconds())
 }
 
-// Hint says where the bound is.
+// Hint says where the limit is set.
 func (e *OutageError) Hint() string {
 	return "check the nodes' journals for the delay; the limits are in the recipe's failover parameter"
 }
 
-// judge keeps what is wrong.
+// judge records every violated expectation.
 func (o *outcome) judge(clients outage.Measurement, nodes []outage.Held, bound time.Duration, b build) {
 	wrong := func(err error) { o.Wrong = append(o.Wrong, err) }
 	if !clients.Answers {
@@ -67,13 +67,13 @@ func (o *outcome) judge(clients outage.Measurement, nodes []outage.Held, bound t
 
 func (o outcome) String() string { return "outage by " + o.What }
 
-// Probe has nothing to look at: the task is made of what was seen.
+// Probe does nothing, because the result is already known.
 func (outcome) Probe() sh.Script { return ":" }
 
-// Plan says what was found, and what is wrong with it.
+// Plan returns the measurement and its errors.
 func (o outcome) Plan(string) (tasks.Change, error) {
 	return tasks.Change{Found: o.Found}, errors.Join(o.Wrong...)
 }
 
-// Sample is of a probe that prints nothing.
+// Sample returns empty probe output.
 func (outcome) Sample() (before, after string) { return "", "" }

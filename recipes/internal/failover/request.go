@@ -9,8 +9,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/outage"
 )
 
-// Request is what a client asks of a proxy at an address: its page with statistics,
-// or a connection where it has none there. The proxy has its defaults.
+// Request returns the client request for a proxy: its stats page if that is served
+// at the address, or else a TCP connection. The proxy must have its defaults
+// applied.
 func Request(address netip.Addr, p haproxy.Proxy) outage.Request {
 	at := func(bind string) string {
 		_, port, _ := net.SplitHostPort(bind) // which the role of the proxy has checked

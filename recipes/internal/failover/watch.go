@@ -10,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/outage"
 )
 
-// within is how long what goes on beside a trial lives at most: all the waits
-// that a trial can have, and as much again.
+// within limits the lifetime of background processes to twice the sum of a test's
+// timeouts.
 func (b build) within() time.Duration { return 6*b.Return + 5*time.Minute }
 
 func (b build) asking() outage.Asking {
@@ -27,8 +27,8 @@ func (b build) answered(after string) outage.Answered {
 	return outage.Answered{Asking: b.asking(), After: after, Within: b.Return}
 }
 
-// watch begins to ask the service, and to look who has its address. The service
-// answers, before anything is done to it.
+// watch starts the client requests and the VIP monitoring, and confirms that the
+// service responds.
 func (b build) watch(what string) {
 	b.stage(what+": watched", b.Nodes, do(b.holding(false)))
 	first := b.answered("the beginning")
@@ -36,13 +36,13 @@ func (b build) watch(what string) {
 	b.stage(what+": answers", b.asks(), do(b.asking(), first))
 }
 
-// unwatch ends it.
+// unwatch stops what watch started.
 func (b build) unwatch(what string) {
 	b.stage(what+": no longer asked", b.asks(), do(b.asking().End()))
 	b.stage(what+": no longer watched", b.Nodes, do(b.holding(false).End()))
 }
 
-// left takes back what an earlier run has done, and could not take back.
+// left rolls back what an interrupted run left behind.
 func (b build) left() {
 	leaving := b.leaving()
 	b.stage("nothing left", b.Nodes, do(
@@ -55,7 +55,7 @@ func (b build) left() {
 
 func (b build) asks() []inventory.Host { return []inventory.Host{b.from} }
 
-// do is the role of tasks.
+// do wraps tasks in a role.
 func do(ts ...tasks.Task) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(ts...)
@@ -63,7 +63,7 @@ func do(ts ...tasks.Task) recipes.Role {
 	})
 }
 
-// back waits until the cluster is whole.
+// back waits until the cluster has recovered.
 func (b build) back() recipes.Role {
 	if b.Back == nil {
 		return do()

@@ -9,10 +9,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Alike is [Together] for what all hosts should see alike, such as the members
-// of their cluster: judge is handed the answer of one host, and says whether
-// that host sees anything at all. What all that do see is told once, and what
-// only some see after their names.
+// Alike is [Together] for state that all hosts should agree on, such as
+// membership. judge evaluates one host's output, and reports whether that host has
+// a view at all. Shared results are reported once; others are prefixed with host
+// names.
 func Alike(name string, from []inventory.Host, source sh.Script, judge func(text string) (found string, faults Faults, sees bool)) recipes.Late {
 	return Together(name, from, source, func(said []Said) (string, Faults) {
 		var found, faults views
@@ -57,7 +57,7 @@ func (v view) text(of int) string {
 	return strings.Join(v.by, ", ") + ": " + v.what
 }
 
-// views are in the order in which they came up.
+// views are ordered by first appearance.
 type views []view
 
 func (v *views) add(what, host string) {

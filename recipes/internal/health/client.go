@@ -15,20 +15,18 @@ import (
 	"github.com/hrun-dev/hrun/tasks/expect"
 )
 
-// Client is the role of a host that is no node, and asks the service as its
-// clients do: whether connections are accepted, and whether the page with
-// statistics answers. See [Prober].
+// Client is a role for a host outside the cluster. It checks that the service
+// accepts connections and that the stats page responds. See [Prober].
 type Client struct {
 	VIP   netip.Addr
 	Proxy haproxy.Proxy
 }
 
-// patience is how long one answer may take.
+// patience is the timeout of one request.
 const patience = 5 * time.Second
 
-// On asks for what is served at the address. A proxy that is bound to another
-// address is not asked; one that is bound to all of IPv4 is, by clients of IPv6
-// too, which it refuses.
+// On checks the listeners at the address, and skips those bound elsewhere. An IPv4
+// wildcard is checked even for an IPv6 address, and then fails.
 func (c Client) On(h *recipes.Host) error {
 	p := c.Proxy.WithDefaults()
 	port, ok := Served(c.VIP, p.Bind)
@@ -47,7 +45,7 @@ func (c Client) On(h *recipes.Host) error {
 	return nil
 }
 
-// Served returns the port of ADDRESS:PORT if that is one at the VIP.
+// Served returns the port of ADDRESS:PORT if it listens on the VIP.
 func Served(vip netip.Addr, bind string) (port uint16, ok bool) {
 	colon := strings.LastIndexByte(bind, ':')
 	n, err := strconv.ParseUint(bind[colon+1:], 10, 16)
@@ -63,9 +61,8 @@ func Served(vip netip.Addr, bind string) (port uint16, ok bool) {
 	return 0, false
 }
 
-// Prober returns the host that asks a service as its clients do: that of the
-// given name, or else the bastion that all nodes are reached through last, or
-// else the operator's machine.
+// Prober returns the host that sends client requests: the named one, or else the
+// last bastion that all nodes share, or else the control node.
 func Prober(inv *inventory.Inventory, nodes []inventory.Host, given string) (inventory.Host, error) {
 	name := given
 	if name == "" {

@@ -10,10 +10,9 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// Clocks asks by how much the clocks of nodes are apart, in whole seconds, which
-// is as exact as a run knows it; within is what they may be, 1 s at least. The
-// logs of nodes whose clocks are apart cannot be laid side by side, and
-// certificates that are good for one node are not for the other.
+// Clocks checks that the nodes' clocks differ by at most within, which must be at
+// least 1 s, the precision of the measurement. Skew makes logs hard to correlate,
+// and certificates valid on only some nodes.
 func Clocks(nodes []inventory.Host, within time.Duration) recipes.Late {
 	return Together("the nodes' clocks are together", nodes, `printf '%s\n' "$hrun_ahead"`, func(said []Said) (string, Faults) {
 		var faults Faults

@@ -26,7 +26,7 @@ func (f Faults) Err() error {
 	return f
 }
 
-// Error names all of them.
+// Error lists all faults.
 func (f Faults) Error() string {
 	all := make([]string, len(f))
 	for i, fault := range f {

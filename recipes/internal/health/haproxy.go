@@ -6,8 +6,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Accepted looks whether haproxy would start with the configuration that is
-// there, also where none runs now: that is where it will have to.
+// Accepted checks that haproxy would start with its current configuration. That
+// matters most on passive nodes.
 func Accepted(path string) Look {
 	return Look{
 		Name: "haproxy accepts its configuration",
@@ -20,8 +20,8 @@ exit 1`,
 	}
 }
 
-// Follows looks whether haproxy runs where the address is, and nowhere else. It
-// is for proxies that a cluster moves along with the address.
+// Follows checks that haproxy runs on the node with the VIP and nowhere else. It
+// is for proxies that move with the VIP.
 func Follows(address netip.Addr) Look {
 	return Look{
 		Name: "haproxy is where the address is",

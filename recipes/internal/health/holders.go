@@ -13,29 +13,27 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Holders is the question which of the nodes hold an address that exactly one
-// of them should.
+// Holders checks that exactly one node holds a VIP.
 type Holders struct {
 	Address netip.Prefix // with the length that it should have where it is held
 	NIC     string       // that should carry it
 
-	// Since is a script that prints when the node came to hold the address, in
-	// seconds since 1970, or nothing if that is not known. Empty: nobody knows.
+	// Since is an optional script that prints the Unix time at which the node took the
+	// VIP, or nothing if unknown.
 	Since sh.Script
 
 	Nowhere string // what to do where no node holds it
 	Twice   string // what to do where several do
 }
 
-// Of asks nodes.
+// Of returns the check for the given nodes.
 func (h Holders) Of(nodes []inventory.Host) recipes.Late {
 	return Together("exactly one node holds "+h.Address.Addr().String(), nodes, h.source(), func(said []Said) (string, Faults) {
 		return h.judge(said, Others(nodes, said))
 	})
 }
 
-// source prints a line for each interface that has the address, with the time
-// behind it.
+// source prints a line for each interface with the address, ending in the time.
 func (h Holders) source() sh.Script {
 	since := h.Since
 	if since == "" {
@@ -96,7 +94,7 @@ func (h Holders) judge(said []Said, others []string) (string, Faults) {
 	return strings.Join(holders, " and "), faults
 }
 
-// Others returns the names of the nodes that have not said anything.
+// Others returns the names of the nodes that did not respond.
 func Others(nodes []inventory.Host, said []Said) (names []string) {
 	for _, n := range nodes {
 		if !slices.ContainsFunc(said, func(s Said) bool { return s.Host == n.Name }) {
@@ -106,8 +104,8 @@ func Others(nodes []inventory.Host, said []Said) (names []string) {
 	return names
 }
 
-// Nobody is what is said where none of the nodes that could be asked holds the
-// address. The others may: one that hrun cannot log in to can serve clients.
+// Nobody returns the message for a VIP that no reachable node holds. A node that
+// hrun cannot log in to may still be serving clients.
 func Nobody(address netip.Addr, others []string) string {
 	if len(others) > 0 {
 		return fmt.Sprintf("no reachable node holds %v: the service is down, unless %s holds it", address, strings.Join(others, " or "))
@@ -115,7 +113,7 @@ func Nobody(address netip.Addr, others []string) string {
 	return fmt.Sprintf("no node holds %v: the service is down", address)
 }
 
-// moment is the time for people, by a clock that all of them share.
+// moment formats a Unix time in UTC.
 func moment(seconds string) string {
 	n, err := strconv.ParseInt(seconds, 10, 64)
 	if err != nil {

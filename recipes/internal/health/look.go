@@ -9,12 +9,12 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Look is a check that a script can make. It changes nothing.
+// Look is a read-only check implemented by a script.
 type Look struct {
 	Name string // what is well where nothing is wrong
 
-	// Script is read-only. It prints one line: what it found, and exits 0, or
-	// what is wrong, and exits 1. With any other status it could not look.
+	// Script is read-only and prints one line. It exits 0 if the check passes, 1 if it
+	// fails, and with any other status if it could not run.
 	Script sh.Script
 
 	Remedy string // what to do where something is wrong
@@ -47,7 +47,7 @@ case $? in
 esac`
 }
 
-// Plan finds what the script found, or returns [Faults].
+// Plan reports the script's output, or returns it as [Faults].
 func (l Look) Plan(got string) (c tasks.Change, err error) {
 	how, said, _ := strings.Cut(strings.TrimSpace(got), " ")
 	said = strings.Join(strings.Fields(said), " ")
@@ -61,5 +61,5 @@ func (l Look) Plan(got string) (c tasks.Change, err error) {
 	return c, fmt.Errorf("the probe printed %q, want well or wrong", got)
 }
 
-// Sample is of a host where all is well.
+// Sample simulates a healthy host.
 func (Look) Sample() (before, after string) { return "well\n", "well\n" }

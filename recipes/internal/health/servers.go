@@ -10,10 +10,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Servers expects the servers behind a haproxy that runs on the host to be up,
-// as haproxy's own checks see them. Where none runs there is nothing to expect.
-// It changes nothing. The host needs perl, of which Debian's base system has
-// enough.
+// Servers checks that the local haproxy considers its backend servers up. It is
+// read-only, and passes if haproxy is not running. It needs only the perl of
+// Debian's base system.
 type Servers struct {
 	Socket  string // of haproxy's runtime API
 	Backend string
@@ -30,7 +29,7 @@ var (
 	_ tasks.Sampler = Servers{}
 )
 
-// Validate reports a requirement that is none.
+// Validate rejects an unknown value of Required.
 func (s Servers) Validate() error {
 	if required := []string{"", "all", "any", "none"}; !slices.Contains(required, s.Required) {
 		return fmt.Errorf("%q servers are required, want one of %q", s.Required, required[1:])
@@ -40,10 +39,9 @@ func (s Servers) Validate() error {
 
 func (s Servers) String() string { return "servers of " + s.Backend }
 
-// Probe prints "away" where no haproxy listens, and otherwise "here" and a line
-// for each server: its name, its state, and what the last check of it said, with
-// tabs between. A haproxy that runs elsewhere than on the host itself, as in a
-// container, is none. See "show stat" in haproxy's management guide.
+// Probe prints "away" if no haproxy listens. Otherwise it prints "here" and each
+// server's name, state and last check result, separated by tabs. A haproxy in a
+// container is ignored. See "show stat" in haproxy's management guide.
 func (s Servers) Probe() sh.Script {
 	return sh.Cmd("timeout", "10", "perl", "-MIO::Socket::UNIX", "-e", ask, s.Socket, s.Backend)
 }
@@ -121,10 +119,10 @@ func (s Servers) Plan(got string) (c tasks.Change, err error) {
 	return c, faults.Err()
 }
 
-// unresolved is the state of a server whose name no name server knows.
+// unresolved is the state of a server whose name does not resolve.
 const unresolved = "MAINT (resolution)"
 
-// because is what is known of why a server is down.
+// because explains why a server is down, if that is known.
 func because(state, check, said string) string {
 	if state == unresolved {
 		return ": its name does not resolve"
@@ -150,5 +148,5 @@ func (s Servers) judge(up, all int, states string) (faults Faults) {
 	return faults
 }
 
-// Sample is of a host where no haproxy runs yet.
+// Sample simulates a host without a running haproxy.
 func (Servers) Sample() (before, after string) { return "away\n", "away\n" }

@@ -12,10 +12,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Space expects the file systems that a node writes to to have room for more,
-// in blocks and in inodes, and to be writable: one that is full, or that the
-// kernel has made read-only after an error, stops daemons in odd ways. It
-// changes nothing.
+// Space checks that a node's file systems are writable and have free blocks and
+// inodes, because daemons otherwise fail in obscure ways. It is read-only.
 type Space struct {
 	Directories []string // absolute; what is not there is not asked for; default [Directories]
 	Most        int      // per cent that may be used, 1 to 100; default 90
@@ -26,7 +24,7 @@ var (
 	_ tasks.Sampler = Space{}
 )
 
-// Directories returns those that a node of a cluster writes to.
+// Directories returns the directories that a cluster node writes to.
 func Directories() []string {
 	return []string{"/", "/etc", "/run", "/tmp", "/var", "/var/lib", "/var/lib/corosync", "/var/lib/pacemaker", "/var/log", "/var/tmp"}
 }
@@ -39,7 +37,7 @@ func (s Space) withDefaults() Space {
 	return s
 }
 
-// Validate reports a bound that is no percentage.
+// Validate rejects an invalid percentage or directory.
 func (s Space) Validate() error {
 	if s = s.withDefaults(); s.Most < 1 || s.Most > 100 {
 		return fmt.Errorf("%d percent, want 1 to 100", s.Most)
@@ -52,9 +50,9 @@ func (s Space) Validate() error {
 
 func (Space) String() string { return "room on the file systems" }
 
-// Probe prints "blocks" and "inodes", each with the per cent that are used, and
-// where the file system is mounted, and "readonly" with where one is that cannot
-// be written to: root may write anywhere as far as test(1) knows.
+// Probe prints "blocks" and "inodes" lines with the usage in percent and the mount
+// point, and a "readonly" line for each read-only mount, which test(1) does not
+// detect for root.
 func (s Space) Probe() sh.Script {
 	words := make([]string, 0, len(s.withDefaults().Directories))
 	for _, d := range s.withDefaults().Directories {
@@ -127,7 +125,7 @@ func (s Space) Plan(got string) (c tasks.Change, err error) {
 	return c, faults.Err()
 }
 
-// Sample is of a host with room.
+// Sample simulates a healthy host.
 func (Space) Sample() (before, after string) {
 	return "blocks 12 /\ninodes 3 /\n", "blocks 12 /\ninodes 3 /\n"
 }

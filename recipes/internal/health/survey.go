@@ -6,14 +6,11 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// Patience is how long a script of a survey may take on a host: something that
-// hangs there, such as a file system of another host or a daemon, is a fault
-// like others, and must not keep them from being told. It is far more than a
-// slow machine needs.
+// Patience is the timeout of a check's script, so that a hung mount or daemon
+// cannot hide other findings. It is generous even for a slow machine.
 const Patience = 2 * time.Minute
 
-// Survey makes surveys of stages, and bounds each of their tasks that has no
-// limit of its own.
+// Survey makes stages read-only, and gives a timeout to each task that has none.
 func Survey(stages []*recipes.Stage) {
 	for _, s := range stages {
 		s.Survey = true

@@ -10,17 +10,15 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Said is what a host has answered.
+// Said is one host's output.
 type Said struct{ Host, Text string }
 
-// Together is a question to several hosts whose answers are judged together:
-// judge returns what was found, in a line, and what is wrong. It is handed the
-// answers of the hosts, in their order, and never none. A host that was not asked
-// (see [recipes.Answer]) is told elsewhere, as unreachable; here it is only
-// named, and is a fault where nobody was asked at all.
+// Together runs a read-only script on several hosts and evaluates the results as a
+// whole. judge gets at least one result, in host order, and returns a one-line
+// summary and the faults.
 //
-// The source is read-only. Where it fails on a host, that is a fault with what
-// it printed, as is a host that was asked and does not answer.
+// Unreachable hosts (see [recipes.Answer]) are reported elsewhere and only named
+// here, unless no host was reached. A script that fails or times out is a fault.
 func Together(name string, from []inventory.Host, source sh.Script, judge func([]Said) (string, Faults)) recipes.Late {
 	return recipes.Late{Name: name, From: from, Source: told(source), Make: func(answers []recipes.Answer) (recipes.Made, error) {
 		found, faults := judged(answers, judge)
@@ -28,9 +26,8 @@ func Together(name string, from []inventory.Host, source sh.Script, judge func([
 	}}
 }
 
-// told has a source print how it ended: "0", and what it printed, or else its
-// status, and what it printed on both streams. So a host that could not look
-// is told from one that could not be reached.
+// told wraps a script to print its exit status and output, including stderr on
+// failure. This distinguishes a failed check from an unreachable host.
 func told(source sh.Script) sh.Script {
 	return `said=$(
 ` + sh.Group(source) + ` 2>&1

@@ -5,8 +5,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Verdict is a task whose outcome is known when it is made: what several hosts
-// have said is judged by then. See [Together].
+// Verdict is a task that reports an already computed result. See [Together].
 type Verdict struct {
 	Name   string
 	Found  string
@@ -20,7 +19,7 @@ var (
 
 func (v Verdict) String() string { return v.Name }
 
-// Probe has nothing to look at.
+// Probe does nothing, because the result is already known.
 func (Verdict) Probe() sh.Script { return "" }
 
 // Plan returns what was found, and the faults.

@@ -1,4 +1,4 @@
-// Package mask hides credentials in what a task shows of a file's text.
+// Package mask hides credentials in file diffs.
 package mask
 
 import (
@@ -7,10 +7,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// Content replaces what follows the first group of credential, in the texts
-// that steps of the field "content" show, by "(secret)": also what is not the
-// task's own, since an old password may still be in use elsewhere. Where that
-// makes the texts equal, the new one is said to be another secret.
+// Content replaces whatever follows the first group of credential with "(secret)"
+// in the "content" steps. That includes old passwords, which may still be in use
+// elsewhere. If both sides become equal, the new one reads "(another secret)".
 func Content(change tasks.Change, credential *regexp.Regexp) tasks.Change {
 	for i, s := range change.Steps {
 		if s.Field != "content" {

@@ -1,6 +1,5 @@
-// Package segmenttest makes networks for tests, of namespaces that end with the
-// test: what happens between hosts is then what a real kernel does. It needs
-// root, util-linux and iproute2.
+// Package segmenttest builds test networks from temporary namespaces, so that
+// tests see real kernel behavior. It needs root, util-linux and iproute2.
 package segmenttest
 
 import (
@@ -14,7 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// Node is a network namespace, and one of mounts.
+// Node is a network namespace and a mount namespace.
 type Node struct {
 	PID int // of the process that holds the namespaces
 	T   testing.TB

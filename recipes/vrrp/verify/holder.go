@@ -12,7 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 )
 
-// pool is the nodes of one virtual router, and what they say of it.
+// pool holds the nodes of one virtual router and their views.
 type pool struct {
 	recipe Recipe
 	nodes  []*member             // those that could be asked, in the order of the inventory
@@ -22,13 +22,13 @@ type pool struct {
 	faults health.Faults
 }
 
-// member is a node, and what it says.
+// member is a node and its view.
 type member struct {
 	keepalived.Named
 	view
 }
 
-// holder asks the nodes who of them holds the VIP, and whom they hear.
+// holder checks which nodes hold the VIP, and which advertisements they receive.
 func (r Recipe) holder(nodes []inventory.Host, routers []keepalived.Named) recipes.Late {
 	vip := r.VIP.Addr()
 	return health.Together("exactly one node holds "+vip.String(), nodes, r.look(), func(said []health.Said) (string, health.Faults) {
@@ -85,8 +85,7 @@ func (p *pool) hears(one, other *member) bool {
 	return slices.ContainsFunc(one.view.hears, func(a advertisement) bool { return p.own[a.from] == other.Host })
 }
 
-// judgePlaces wants the VIP on the interface that is to carry it, and nowhere
-// else on the node.
+// judgePlaces checks that the VIP is only on the configured interface.
 func (p *pool) judgePlaces(m *member) {
 	want := p.recipe.VIP.String() + " on " + m.Interface
 	for _, place := range m.places {
@@ -96,8 +95,8 @@ func (p *pool) judgePlaces(m *member) {
 	}
 }
 
-// judgeStrangers wants nobody but the nodes to be the virtual router, and these
-// with the priorities that they are described with.
+// judgeStrangers checks that only the nodes advertise, with their configured
+// priorities.
 func (p *pool) judgeStrangers(m *member) {
 	for _, a := range m.hears {
 		host, known := p.own[a.from]
@@ -125,8 +124,8 @@ func (m *member) mayAdvertise(priority int) bool {
 	return priority <= m.Priority && priority >= max(lowest, 1)
 }
 
-// judgeHolder wants the only holder to be the one to which the VIP belongs, and
-// to be heard by all others that listen.
+// judgeHolder checks that the active node is the preferred one, and that the
+// others receive its advertisements.
 func (p *pool) judgeHolder(m *member) {
 	vip := p.recipe.VIP.Addr()
 	if !m.runs {
@@ -143,7 +142,7 @@ func (p *pool) judgeHolder(m *member) {
 	}
 }
 
-// deaf is what to do where nodes do not hear each other.
+// deaf returns the hint for lost advertisements.
 func (p *pool) deaf() string {
 	group := "224.0.0.18"
 	if p.recipe.VIP.Addr().Is6() {

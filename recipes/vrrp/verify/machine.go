@@ -7,10 +7,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// configuration is where haproxy's is on every node.
+// configuration is the path of haproxy.cfg.
 const configuration = "/etc/haproxy/haproxy.cfg"
 
-// machine looks at a node for itself.
+// machine runs the checks that are local to a node.
 func (r Recipe) machine() recipes.Role {
 	proxy := r.Proxy.WithDefaults()
 	return recipes.RoleFunc(func(h *recipes.Host) error {

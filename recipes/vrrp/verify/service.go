@@ -11,8 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/expect"
 )
 
-// service is the role of a host that asks the VIP as clients do, and each node
-// that is to answer for itself.
+// service is the role that sends client requests to the VIP, and to each node that
+// should accept them directly.
 func (r Recipe) service(nodes []inventory.Host) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		if err := (health.Client{VIP: r.VIP.Addr(), Proxy: r.Proxy}).On(h); err != nil {

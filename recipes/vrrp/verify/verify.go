@@ -60,8 +60,8 @@ func (r Recipe) Health(p *recipes.Play) error {
 	return nil
 }
 
-// router asks all nodes, and judges their answers together. It is the machine
-// that hrun runs on that does so, because it is there whichever node is dead.
+// router queries all nodes and compares the results on the control node, which is
+// available whichever node is down.
 func (r Recipe) router(nodes []inventory.Host, routers []keepalived.Named) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(r.holder(nodes, routers), health.Clocks(nodes, r.Verify.Clocks))

@@ -18,20 +18,20 @@ type view struct {
 	hears  []advertisement
 }
 
-// advertisement is what a router says that holds the addresses.
+// advertisement is a VRRP message from an active router.
 type advertisement struct {
 	from     netip.Addr
 	priority int // 0: it is about to give them up
 }
 
-// look is the script that prints a view: "has" and where, "runs", "is" with an
-// address of the node and where, and "hears" with an address and a priority: keepalived
-// advertises from the first address of its interface, which need not be the one
-// that the inventory has. It listens for half a second longer than passes between
-// two advertisements; a node that has heard nothing then and may be deaf, because
-// it runs and has not the VIP, until three might have come, as keepalived itself
-// does. Those of VRRP of version 3 are not listened to: they come from addresses
-// that no inventory has.
+// look returns the script that prints a view: "has" with the VIP's location,
+// "runs", "is" with a node address and its interface, and "hears" with an address
+// and a priority. keepalived advertises from its interface's first address, which
+// may differ from the inventory's.
+//
+// It listens for one interval plus half a second. A running backup that has
+// received nothing waits three intervals, as keepalived does. VRRP version 3 is
+// skipped, because its source addresses are not in the inventory.
 func (r Recipe) look() sh.Script {
 	script := `patient=no
 shown=$(` + sh.Cmd("ip", "-o", "addr", "show", "to", r.VIP.Addr().String()) + `) || exit
