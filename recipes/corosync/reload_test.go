@@ -37,7 +37,7 @@ func TestReload(t *testing.T) {
 		want   string // "" is that it reloads
 	}{
 		"a third comes in":          {of(" 1 2 3 ", 2), cluster("ours", "0", []int{1, 2}, []int{1, 2}), ""},
-		"three more for two":        {of(" 1 2 3 4 5 ", 3), cluster("ours", "0", []int{1, 2}, []int{1, 2}), "only 2 of 5 votes are present, and 3 are needed"},
+		"three more for two":        {of(" 1 2 3 4 5 ", 3), cluster("ours", "0", []int{1, 2}, []int{1, 2}), "only 2 of 5 votes are there, and 3 are needed"},
 		"a third has left":          {of(" 1 2 ", 1), cluster("ours", "0", []int{1, 2}, []int{1, 2, 3}), ""},
 		"a third still runs":        {of(" 1 2 ", 1), cluster("ours", "0", []int{1, 2, 3}, []int{1, 2, 3}), "still run as such, with the ids 3:"},
 		"three may be elsewhere":    {of(" 1 2 ", 1), cluster("ours", "2", []int{1, 2}, []int{1, 2, 3, 4, 5}), "with the ids 3 4 5, which"},

@@ -99,7 +99,7 @@ func TestFaults(t *testing.T) {
 		"192.0.2.1 is its own unicast peer": func(r *keepalived.Router) {
 			r.UnicastSource, r.UnicastPeers = addresses("192.0.2.1")[0], addresses("192.0.2.1")
 		},
-		"unicast from 192.0.2.1 to ::1: they": func(r *keepalived.Router) {
+		"unicast from 192.0.2.1 to ::1: both": func(r *keepalived.Router) {
 			r.UnicastSource, r.UnicastPeers = addresses("192.0.2.1")[0], addresses("::1")
 		},
 		`script user "no body"`:                func(r *keepalived.Router) { r.ScriptUser = "no body" },
