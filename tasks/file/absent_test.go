@@ -22,7 +22,7 @@ func TestAbsentConforms(t *testing.T) {
 		taskstest.Case{Name: "empty directory", Task: gone("/d/e", false), Setup: func(t testing.TB, root string) {
 			mkdir(t, root+"/d/e")
 		}},
-		taskstest.Case{Name: "full directory", Task: gone("/d", false), Setup: write("d/.x", "", 0o644), Refused: "only Recursive"},
+		taskstest.Case{Name: "full directory", Task: gone("/d", false), Setup: write("d/.x", "", 0o644), Refused: "set Recursive"},
 		taskstest.Case{Name: "recursive", Task: gone("/d", true), Setup: func(t testing.TB, root string) {
 			write("d/e/f g/-x", "", 0o644)(t, root)
 			mkdir(t, root+"/d/e/f g/h\ni")
@@ -61,7 +61,7 @@ func TestAbsentSparesWhatIsMounted(t *testing.T) {
 			`mount --bind "$ROOT/elsewhere" "$ROOT/d/mounted" || exit 99`, // of the same file system
 		} {
 			r := h.Run(mount + "\n" + c.Script() + "\nrc=$?\n" + `ls "$ROOT/d/mounted"; exit $rc`)
-			if r.Stdout != "precious\n" || r.Status == 0 || r.Status == 99 || !strings.Contains(r.Stderr, "d/mounted is mounted, and stays") {
+			if r.Stdout != "precious\n" || r.Status == 0 || r.Status == 99 || !strings.Contains(r.Stderr, "d/mounted is mounted; unmount it first") {
 				t.Errorf("%s: exited with %d, left %q, said %q", mount, r.Status, r.Stdout, r.Stderr)
 			}
 		}

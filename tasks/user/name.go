@@ -5,13 +5,13 @@ import (
 	"regexp"
 )
 
-// nameForm is what useradd(8) of Debian and RHEL both take, and what no shell
-// and no file of colons can misread.
+// nameForm matches names that useradd(8) accepts on both Debian and RHEL, and
+// that are safe in scripts and colon-separated files.
 var nameForm = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.-]{0,30}[A-Za-z0-9_.$-]?$`)
 
 func checkName(kind, name string) error {
 	if !nameForm.MatchString(name) {
-		return fmt.Errorf("%q is not the name of a %s: want letters, digits, _, . and -, at most 32 of them", name, kind)
+		return fmt.Errorf("%q is not a valid %s name: want at most 32 letters, digits, _, . and -", name, kind)
 	}
 	return nil
 }
