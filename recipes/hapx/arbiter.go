@@ -93,7 +93,7 @@ func (r Recipe) checkArbiter(inv *inventory.Inventory, nodes []inventory.Host) e
 	case host.Address.Addr() == r.VIP.Addr():
 		return fmt.Errorf("host %s uses the VIP as its own address", r.Arbiter)
 	case r.Corosync.TwoNode != nil && *r.Corosync.TwoNode:
-		return errors.New("corosync: two_node cannot be used with an arbiter: remove it from all: vars: hapx: corosync:")
+		return errors.New("corosync: two_node cannot be used with an arbiter: under all: vars: hapx: corosync:, remove two_node")
 	}
 	for _, n := range nodes {
 		if n.Address.IsValid() && n.Address.Addr() == host.Address.Addr() {
