@@ -14,17 +14,15 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Membership is the role of a host that looks, before anything is changed,
-// whether the members that the host knows can become those that are described.
-// A node that is in the cluster has its id for ever, an id is not given to
-// another node in the run that removes the one who had it, and no node is
-// dropped that is not named as removed.
+// Membership is a read-only role that checks that a membership change is safe: no
+// node's id changes, no id is reused in the run that frees it, and only nodes in
+// Removed are dropped.
 type Membership struct {
 	Member  Member
-	Removed []string // nodes that are to be members no more
+	Removed []string // nodes to remove from the cluster
 }
 
-// On looks at the configuration that is there.
+// On checks the host's current configuration.
 func (m Membership) On(h *recipes.Host) error {
 	l := lineage{Path: confPath, Cluster: m.Member.WithDefaults().Cluster}
 	for _, n := range m.Member.Nodes {
@@ -94,9 +92,9 @@ func (l lineage) compare(c configuration) error {
 			faults = append(faults, fmt.Errorf("%s is node %d and would be %d", name, id, now))
 			changed[name] = id
 		case !stays && !slices.Contains(l.Removed, name):
-			faults = append(faults, fmt.Errorf("%s is a member of the cluster, and is neither among its nodes nor among those to be removed", name))
+			faults = append(faults, fmt.Errorf("%s is a member of the cluster, but is listed neither as a node nor in removed", name))
 		case !stays && owners[id] != "":
-			faults = append(faults, fmt.Errorf("%s would be node %d, which is %s's until that is removed", owners[id], id, name))
+			faults = append(faults, fmt.Errorf("%s would be node %d, but %s has that id until it is removed", owners[id], id, name))
 		}
 	}
 	if len(changed) > 0 {
@@ -104,7 +102,7 @@ func (l lineage) compare(c configuration) error {
 		for _, name := range slices.Sorted(maps.Keys(changed)) {
 			keep = append(keep, fmt.Sprintf("%s: %d", name, changed[name]))
 		}
-		faults = append(faults, fmt.Errorf("a node keeps its id for ever: give node_ids: {%s}", strings.Join(keep, ", ")))
+		faults = append(faults, fmt.Errorf("a node's id cannot change: set node_ids: {%s}", strings.Join(keep, ", ")))
 	}
 	return errors.Join(faults...)
 }

@@ -14,24 +14,25 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// AuthoritySecret is the name of the secret that the authority is made of. A
-// new one replaces all certificates: the arbiter's first, whose vote is then
-// missing until the nodes have theirs.
+// AuthoritySecret names the secret from which the CA is derived. Changing it
+// replaces all certificates, the arbiter's first; its vote is missing until the
+// nodes have theirs.
 const AuthoritySecret = "qdevice-authority"
 
-// Authority signs the certificates by which arbiter and nodes know each other.
-// Its own has no end: it is replaced with the secret. The zero value is none.
+// Authority is the CA for the certificates of the arbiter and the nodes. Its own
+// certificate never expires; change the secret to replace it. The zero value
+// cannot sign.
 type Authority struct {
 	secret sh.Secret
 	key    *ecdsa.PrivateKey
 	own    *x509.Certificate
 }
 
-// Kept returns the authority of the store's secret, which is made if there is
-// none yet.
+// Kept returns the CA derived from the stored secret, generating the secret if
+// needed.
 func Kept(secrets recipes.Secrets) (Authority, error) {
 	if secrets == nil {
-		return Authority{}, errors.New("the quorum device's authority: there is no place to keep its key")
+		return Authority{}, errors.New("quorum device CA: there is no secret store for its key")
 	}
 	secret, err := secrets.Secret(AuthoritySecret, 32)
 	if err != nil {
@@ -40,12 +41,12 @@ func Kept(secrets recipes.Secrets) (Authority, error) {
 	return NewAuthority(secret)
 }
 
-// NewAuthority returns the authority of a secret, which must be random, and of
-// at least 16 bytes. Equal secrets give equal bytes of all that is made of them.
+// NewAuthority deterministically derives a CA from a random secret of at least 16
+// bytes.
 func NewAuthority(secret sh.Secret) (Authority, error) {
 	key, err := derive(secret, "authority")
 	if err != nil {
-		return Authority{}, fmt.Errorf("the quorum device's authority: %w", err)
+		return Authority{}, fmt.Errorf("quorum device CA: %w", err)
 	}
 	a := Authority{secret: secret, key: key}
 	a.own, err = a.sign(&x509.Certificate{
@@ -60,8 +61,8 @@ func NewAuthority(secret sh.Secret) (Authority, error) {
 	return a, err
 }
 
-// issue returns the certificate of a key. Its serial number is made of all that
-// it says: NSS takes no two certificates with one.
+// issue returns a certificate for a key. The serial number is derived from its
+// content, because NSS rejects duplicates.
 func (a Authority) issue(commonName string, key *ecdsa.PrivateKey, from, until time.Time) (*x509.Certificate, error) {
 	point, err := key.PublicKey.Bytes()
 	if err != nil {
@@ -78,9 +79,8 @@ func (a Authority) issue(commonName string, key *ecdsa.PrivateKey, from, until t
 	}, a.own, key)
 }
 
-// sign signs by nobody else than the authority itself where parent is nil.
-// Without a source of randomness the signature is that of RFC 6979, always the
-// same.
+// sign self-signs if parent is nil. Without a source of randomness, the signature
+// is deterministic (RFC 6979).
 func (a Authority) sign(template, parent *x509.Certificate, key *ecdsa.PrivateKey) (*x509.Certificate, error) {
 	if parent == nil {
 		parent = template

@@ -19,8 +19,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes/preflight"
 )
 
-// WithDefaults returns the recipe with every field that is zero at its default,
-// but for those of the proxy that follow from others.
+// WithDefaults returns a copy with defaults in place of zero fields, except the
+// proxy fields that are derived from other parameters.
 func (r Recipe) WithDefaults() Recipe {
 	if !r.VIP.IsValid() {
 		r.VIP = netip.MustParsePrefix("192.168.1.100/24")
@@ -64,11 +64,11 @@ func (r Recipe) proxy() haproxy.Proxy {
 	return p
 }
 
-// statsPort is that of the page with statistics, as the proxy's own default.
+// statsPort is the proxy's default port for the stats page.
 const statsPort = "32700"
 
-// Settled returns the recipe with its defaults, and with what follows from
-// them: it must not be said before all parameters are known.
+// Settled returns a copy with defaults and derived values. Call it only after all
+// parameters are set.
 func (r Recipe) Settled() Recipe {
 	r = r.WithDefaults()
 	p := &r.Proxy
@@ -96,7 +96,8 @@ func (r Recipe) bindsVIP() bool {
 	return err == nil && host == r.VIP.Addr().String()
 }
 
-// nonlocal is the kernel's parameter that allows it.
+// nonlocal is the sysctl that allows binding to an address that the node does not
+// hold.
 func (r Recipe) nonlocal() string {
 	if r.VIP.Addr().Is6() {
 		return "net.ipv6.ip_nonlocal_bind"
@@ -106,7 +107,7 @@ func (r Recipe) nonlocal() string {
 
 var domain = regexp.MustCompile(`^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$`)
 
-// check reports what can be known to be wrong without asking the nodes.
+// check reports the errors that can be found without contacting the nodes.
 func (r Recipe) check(nodes []inventory.Host) error {
 	var faults *multierror.Error
 	fault := func(wrong bool, format string, args ...any) {
@@ -114,18 +115,18 @@ func (r Recipe) check(nodes []inventory.Host) error {
 			faults = multierror.Append(faults, fmt.Errorf(format, args...))
 		}
 	}
-	fault(len(nodes) < 2, "it takes two nodes at least, the group vrrp has %d", len(nodes))
+	fault(len(nodes) < 2, "VRRP needs at least two nodes, but the group vrrp has %d", len(nodes))
 	fault(r.Port < 1 || r.Port > 65535, "port %d, want 1 to 65535", r.Port)
 	fault(!strings.HasSuffix(r.Proxy.Bind, ":"+strconv.Itoa(r.Port)), "haproxy is bound to %s, but clients connect to port %d", r.Proxy.Bind, r.Port)
-	fault(r.Domain != "" && !domain.MatchString(r.Domain), "domain %q is none", r.Domain)
+	fault(r.Domain != "" && !domain.MatchString(r.Domain), "domain %q is not a valid domain name", r.Domain)
 	fault(!r.VIP.Addr().IsValid() || r.VIP.Masked().Addr() == r.VIP.Addr() && !r.VIP.IsSingleIP(), "the VIP %v is the address of a network", r.VIP)
 	gateway := r.Gateway.IsValid()
 	fault(gateway && r.Gateway == r.VIP.Addr(), "the gateway %v is the VIP", r.Gateway)
-	fault(gateway && (r.Gateway.IsUnspecified() || r.Gateway.IsMulticast() || r.Gateway.IsLoopback() || r.Gateway.Zone() != ""), "the gateway %v is not an address that tells whether a node is cut off", r.Gateway)
+	fault(gateway && (r.Gateway.IsUnspecified() || r.Gateway.IsMulticast() || r.Gateway.IsLoopback() || r.Gateway.Zone() != ""), "the gateway %v cannot show whether a node is isolated: use a unicast address of another machine", r.Gateway)
 	for _, n := range nodes {
-		fault(gateway && r.Gateway == n.Address.Addr(), "the gateway %v is the node %s itself, without which the others would give the VIP up", r.Gateway, n.Name)
+		fault(gateway && r.Gateway == n.Address.Addr(), "the gateway %v is the node %s itself: if it failed, the others would release the VIP", r.Gateway, n.Name)
 		if !n.Address.IsValid() {
-			fault(true, "host %s has no hrun_address, at which its peers reach it", n.Name)
+			fault(true, "host %s has no hrun_address: set it to the address that its peers connect to", n.Name)
 			continue
 		}
 		fault(!n.Address.Contains(r.VIP.Addr()), "the VIP %v is not in the network of host %s, %v", r.VIP.Addr(), n.Name, n.Address.Masked())
@@ -134,14 +135,14 @@ func (r Recipe) check(nodes []inventory.Host) error {
 		for _, s := range r.Proxy.Servers {
 			host, port, err := net.SplitHostPort(s.Address)
 			fault(err == nil && host == n.Address.Addr().String() && port == strconv.Itoa(r.Port) && r.bindsAll(),
-				"host %s is the API server %s itself, which has port %d already: haproxy needs another one, as port: 8443", n.Name, s.Name, r.Port)
+				"host %s is also the API server %s, which already uses port %d: set another for haproxy, such as port: 8443 under all: vars: vrrp:", n.Name, s.Name, r.Port)
 		}
 	}
 	for _, s := range r.Proxy.Servers {
 		host, _, err := net.SplitHostPort(s.Address)
 		fault(err == nil && host == r.VIP.Addr().String(), "the server %s is at the VIP itself", s.Name)
 	}
-	fault(r.Kubeadm.Path != none && (!path.IsAbs(r.Kubeadm.Path) || path.Clean(r.Kubeadm.Path) != r.Kubeadm.Path), "kubeadm: %q is not an absolute path in its shortest form", r.Kubeadm.Path)
+	fault(r.Kubeadm.Path != none && (!path.IsAbs(r.Kubeadm.Path) || path.Clean(r.Kubeadm.Path) != r.Kubeadm.Path), "kubeadm: %q is not a clean absolute path", r.Kubeadm.Path)
 	fault(!kubeadmVersion.MatchString(r.Kubeadm.Version), "kubeadm: version %q, want v1beta3 or v1beta4", r.Kubeadm.Version)
 	fault(r.Health.Every < time.Second, "health: every %v is less than 1s", r.Health.Every)
 	return faults.ErrorOrNil()

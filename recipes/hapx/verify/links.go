@@ -32,8 +32,8 @@ var (
 
 func (Links) String() string { return "links of corosync" }
 
-// Probe prints what corosync-cfgtool(8) says of links, whose exit status tells
-// nothing of them, and the names of nodes; "silent" where no corosync answers.
+// Probe prints the link status from corosync-cfgtool(8), whose exit status does
+// not reflect it, and the node names; or "silent" if corosync does not respond.
 func (Links) Probe() sh.Script {
 	return `command -v corosync-cfgtool >/dev/null || { echo 'silent it is not installed'; exit 0; }
 links=$(timeout 10 corosync-cfgtool -s 2>&1)
@@ -45,7 +45,7 @@ printf '%s\n' "$links" "$names"`
 // Plan finds how many links are connected, or returns [health.Faults].
 func (Links) Plan(got string) (c tasks.Change, err error) {
 	if why, silent := strings.CutPrefix(got, "silent "); silent {
-		return c, health.Faults{{What: "corosync does not answer: " + oneLine(why), Remedy: "journalctl -u corosync tells why"}}
+		return c, health.Faults{{What: "corosync does not answer: " + oneLine(why), Remedy: "on this node, check journalctl -u corosync"}}
 	}
 	names := nodelist(got)
 	link, own, connected, all := "", "", 0, 0
@@ -61,27 +61,27 @@ func (Links) Plan(got string) (c tasks.Change, err error) {
 			all++
 			if state := strings.Join(f[2:], " "); state != "connected" {
 				faults.Add(fmt.Sprintf("link %s from %s to %s is %s", link, own, names.of(strings.TrimSuffix(f[1], ":")), state),
-					"is that node up, and its corosync? if so, the network between the two is cut: ping it, and see to cables, switches and firewalls (UDP)")
+					"check that corosync runs on that node; if it does, this is a network partition: ping the node, and check cables, switches and firewalls (UDP)")
 			} else {
 				connected++
 			}
 		}
 	}
 	if link == "" {
-		return c, fmt.Errorf("the probe printed %q, and no link", got)
+		return c, fmt.Errorf("the probe printed %q, which lists no link", got)
 	}
 	c.Found = fmt.Sprintf("%d of %d connected", connected, all)
 	return c, faults.Err()
 }
 
-// Sample is of two nodes that see each other.
+// Sample simulates two connected nodes.
 func (Links) Sample() (before, after string) {
 	const well = "Local node ID 1, transport knet\nLINK ID 0 udp\n\taddr\t= 192.0.2.1\n\tstatus:\n" +
 		"\t\tnodeid:          1:\tlocalhost\n\t\tnodeid:          2:\tconnected\n"
 	return well, well
 }
 
-// named are the names of nodes by their ids, as corosync prints both.
+// named maps corosync node ids to names.
 type named map[string]string
 
 func (n named) of(id string) string {

@@ -6,8 +6,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Accepted looks whether haproxy would start with the configuration that is
-// there, also where none runs now: that is where it will have to.
+// Accepted checks that haproxy would start with its current configuration. That
+// matters most on passive nodes.
 func Accepted(path string) Look {
 	return Look{
 		Name: "haproxy accepts its configuration",
@@ -16,12 +16,12 @@ said=$(` + sh.Cmd("haproxy", "-c", "-f", path) + ` 2>&1) && exit 0
 why=$(printf '%s\n' "$said" | sed -n 's/^\[ALERT\] *([0-9]*) *: *//p' | sed 1q)
 echo "it would not start: ${why:-it does not say why}"
 exit 1`,
-		Remedy: "haproxy -c -f " + sh.Quote(path) + " tells all of it; to apply the recipe again writes a good one",
+		Remedy: "on this node, run haproxy -c -f " + sh.Quote(path) + " for details; apply the recipe again to restore the file",
 	}
 }
 
-// Follows looks whether haproxy runs where the address is, and nowhere else. It
-// is for proxies that a cluster moves along with the address.
+// Follows checks that haproxy runs on the node with the VIP and nowhere else. It
+// is for proxies that move with the VIP.
 func Follows(address netip.Addr) Look {
 	return Look{
 		Name: "haproxy is where the address is",
@@ -36,6 +36,6 @@ no,) echo "neither is here" ;;
 yes,) echo ` + sh.Word("haproxy runs here, and "+address.String()+" is not here: something else than the cluster has started it") + `; exit 1 ;;
 *) echo ` + sh.Word(address.String()+" is here, and haproxy does not run here: clients are refused") + `; exit 1 ;;
 esac`,
-		Remedy: "crm_mon -1 tells what the cluster thinks of both, ps -C haproxy -o args,ppid who has started haproxy",
+		Remedy: "on this node, check the resources with crm_mon -1, and find what started haproxy with ps -C haproxy -o args,ppid",
 	}
 }

@@ -10,10 +10,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Servers expects the servers behind a haproxy that runs on the host to be up,
-// as haproxy's own checks see them. Where none runs there is nothing to expect.
-// It changes nothing. The host needs perl, of which Debian's base system has
-// enough.
+// Servers checks that the local haproxy considers its backend servers up. It is
+// read-only, and passes if haproxy is not running. It needs only the perl of
+// Debian's base system.
 type Servers struct {
 	Socket  string // of haproxy's runtime API
 	Backend string
@@ -30,7 +29,7 @@ var (
 	_ tasks.Sampler = Servers{}
 )
 
-// Validate reports a requirement that is none.
+// Validate rejects an unknown value of Required.
 func (s Servers) Validate() error {
 	if required := []string{"", "all", "any", "none"}; !slices.Contains(required, s.Required) {
 		return fmt.Errorf("%q servers are required, want one of %q", s.Required, required[1:])
@@ -40,10 +39,9 @@ func (s Servers) Validate() error {
 
 func (s Servers) String() string { return "servers of " + s.Backend }
 
-// Probe prints "away" where no haproxy listens, and otherwise "here" and a line
-// for each server: its name, its state, and what the last check of it said, with
-// tabs between. A haproxy that runs elsewhere than on the host itself, as in a
-// container, is none. See "show stat" in haproxy's management guide.
+// Probe prints "away" if no haproxy listens. Otherwise it prints "here" and each
+// server's name, state and last check result, separated by tabs. A haproxy in a
+// container is ignored. See "show stat" in haproxy's management guide.
 func (s Servers) Probe() sh.Script {
 	return sh.Cmd("timeout", "10", "perl", "-MIO::Socket::UNIX", "-e", ask, s.Socket, s.Backend)
 }
@@ -107,7 +105,7 @@ func (s Servers) Plan(got string) (c tasks.Change, err error) {
 		}
 	}
 	if all == 0 {
-		return c, Faults{{"haproxy knows no servers of " + s.Backend, "to apply the recipe again writes its configuration"}}
+		return c, Faults{{"haproxy has no servers in " + s.Backend, "apply the recipe again to restore its configuration"}}
 	}
 	var states []string
 	for _, d := range down {
@@ -121,13 +119,13 @@ func (s Servers) Plan(got string) (c tasks.Change, err error) {
 	return c, faults.Err()
 }
 
-// unresolved is the state of a server whose name no name server knows.
+// unresolved is the state of a server whose name does not resolve.
 const unresolved = "MAINT (resolution)"
 
-// because is what is known of why a server is down.
+// because explains why a server is down, if that is known.
 func because(state, check, said string) string {
 	if state == unresolved {
-		return ": no nameserver knows an address of it"
+		return ": its name does not resolve"
 	}
 	if why := strings.Trim(check+" "+said, " "); why != "" {
 		return ": " + why
@@ -136,19 +134,19 @@ func because(state, check, said string) string {
 }
 
 func (s Servers) judge(up, all int, states string) (faults Faults) {
-	see := "see to the servers, and to the way from this node to them"
+	see := "check that the servers are up and reachable from this node"
 	if strings.Contains(states, unresolved) {
-		see = fmt.Sprintf("haproxy asks %s for their names: have these known there, or name another in proxy: {nameservers: [...]}", cmp.Or(s.Nameservers, "its name servers"))
+		see = fmt.Sprintf("haproxy resolves their names with %s: add the names there, or set proxy: {nameservers: [...]}", cmp.Or(s.Nameservers, "its name servers"))
 	}
 	switch required := cmp.Or(s.Required, "all"); {
 	case up == all || required == "none":
 	case up == 0:
-		faults.Add("no server is up, so clients reach nothing: "+states, see)
+		faults.Add("no server is up, so the service is down: "+states, see)
 	case required == "all":
 		faults.Add(fmt.Sprintf("%d of %d servers are not up: %s", all-up, all, states), see)
 	}
 	return faults
 }
 
-// Sample is of a host where no haproxy runs yet.
+// Sample simulates a host without a running haproxy.
 func (Servers) Sample() (before, after string) { return "away\n", "away\n" }

@@ -7,10 +7,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// configuration is where haproxy's is on every node.
+// configuration is the path of haproxy.cfg.
 const configuration = "/etc/haproxy/haproxy.cfg"
 
-// machine looks at a node for itself.
+// machine runs the checks that are local to a node.
 func (r Recipe) machine() recipes.Role {
 	proxy := r.Proxy.WithDefaults()
 	return recipes.RoleFunc(func(h *recipes.Host) error {
@@ -28,8 +28,8 @@ func (r Recipe) machine() recipes.Role {
 	})
 }
 
-// Fit looks whether keepalived takes part in the virtual router of a name. What
-// it thinks of itself is in its journal since it was started.
+// Fit checks that keepalived participates in the named virtual router. It reads
+// the state from keepalived's journal since its last start.
 func Fit(name string) health.Look {
 	return health.Look{
 		Name: "keepalived takes part",
@@ -47,12 +47,12 @@ failed=$(printf '%s\n' "$log" | sed -n 's/^VRRP_Script(\([^)]*\)) \(failed\|time
 	awk '{ last[$1] = $2 } END { for (s in last) if (last[s] == "failed" || last[s] == "timed_out") print s }' | sort | tr '\n' ' ')
 echo "keepalived is in the state FAULT and does not want the address: ${failed:+the script ${failed}fails}"
 exit 1`,
-		Remedy: "journalctl -u keepalived tells why; systemctl status keepalived haproxy",
+		Remedy: "on this node, check journalctl -u keepalived and systemctl status keepalived haproxy",
 	}
 }
 
-// Answers looks whether haproxy, which may run and be stuck, says something
-// within three seconds.
+// Answers checks that haproxy responds within three seconds, to detect a hung
+// process.
 func Answers(socket string) health.Look {
 	return health.Look{
 		Name: "haproxy answers",
@@ -67,6 +67,6 @@ if (!$haproxy) {
 print $haproxy "show info\n";
 while (<$haproxy>) { if (/^Version: *(\S+)/) { print "version $1\n"; exit } }
 die "haproxy does not tell its version at $ARGV[0]\n";`, socket),
-		Remedy: "systemctl status haproxy tells more; systemctl restart haproxy ends one that hangs",
+		Remedy: "on this node, check systemctl status haproxy; if it hangs, run: systemctl restart haproxy",
 	}
 }
