@@ -13,9 +13,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// arbiter adds a stage that makes the host the arbiter, and tells corosync of
-// it. Corosync then counts a vote more, which the nodes can do without as long
-// as all of them are there.
+// arbiter adds the stage that sets up the arbiter, and configures corosync for it.
+// The nodes do not need the extra vote while all of them are online.
 func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host, member *corosync.Member) error {
 	if r.Arbiter == "" {
 		return nil
@@ -34,9 +33,8 @@ func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host, member *corosyn
 	return nil
 }
 
-// device adds the stages in which the nodes begin to ask the arbiter, and have
-// its vote. They come last: an arbiter that is dead keeps nothing else from being
-// done.
+// device adds the stages that connect the nodes to the arbiter. They come last, so
+// that a dead arbiter blocks nothing else.
 func (r Recipe) device(p *recipes.Play, nodes []inventory.Host, member corosync.Member) error {
 	if r.Arbiter == "" {
 		return nil
@@ -54,7 +52,7 @@ func (r Recipe) device(p *recipes.Play, nodes []inventory.Host, member corosync.
 	return nil
 }
 
-// undevised is the role of a node where there is no arbiter, or no more.
+// undevised is the role of a node in a cluster without an arbiter.
 func (r Recipe) undevised() recipes.Role {
 	if r.Arbiter != "" {
 		return recipes.RoleFunc(func(*recipes.Host) error { return nil })
@@ -62,8 +60,8 @@ func (r Recipe) undevised() recipes.Role {
 	return qdevice.Gone{}
 }
 
-// rolling has a node that restarts be back with the arbiter's vote, before the
-// next one does.
+// rolling makes a restarted node regain the arbiter's vote before the next one
+// restarts.
 func (r Recipe) rolling(names []string) *recipes.Rolling {
 	rolling := pacemaker.Rolling(names, r.Cluster)
 	if r.Arbiter != "" {
@@ -77,7 +75,7 @@ func (r Recipe) credentials(secrets recipes.Secrets) (qdevice.Credentials, error
 	return qdevice.Credentials{Authority: authority, Valid: r.Device.Valid}, err
 }
 
-// checkArbiter reports what is wrong with the arbiter that is named.
+// checkArbiter validates the arbiter parameter.
 func (r Recipe) checkArbiter(inv *inventory.Inventory, nodes []inventory.Host) error {
 	if r.Arbiter == "" {
 		return nil
@@ -87,19 +85,19 @@ func (r Recipe) checkArbiter(inv *inventory.Inventory, nodes []inventory.Host) e
 	case !known:
 		return fmt.Errorf("there is no host %s in the inventory", r.Arbiter)
 	case slices.ContainsFunc(nodes, func(n inventory.Host) bool { return n.Name == r.Arbiter }):
-		return fmt.Errorf("%s is a node of the cluster: the vote of a third machine is needed", r.Arbiter)
+		return fmt.Errorf("%s is a node of the cluster: the arbiter must be a separate machine", r.Arbiter)
 	case slices.Contains(r.Removed, r.Arbiter):
-		return fmt.Errorf("%s is to leave the cluster: it can be the arbiter when it has", r.Arbiter)
+		return fmt.Errorf("%s is listed in removed: it can be the arbiter only after it has left the cluster", r.Arbiter)
 	case !host.Address.IsValid():
-		return fmt.Errorf("host %s has no hrun_address, at which the nodes reach it", r.Arbiter)
+		return fmt.Errorf("host %s has no hrun_address: set it to the address that the nodes connect to", r.Arbiter)
 	case host.Address.Addr() == r.VIP.Addr():
-		return fmt.Errorf("host %s has the VIP for its address", r.Arbiter)
+		return fmt.Errorf("host %s uses the VIP as its own address", r.Arbiter)
 	case r.Corosync.TwoNode != nil && *r.Corosync.TwoNode:
-		return errors.New("corosync: two_node lets each of two nodes go on: leave it out")
+		return errors.New("corosync: two_node cannot be used with an arbiter: under all: vars: hapx: corosync:, remove two_node")
 	}
 	for _, n := range nodes {
 		if n.Address.IsValid() && n.Address.Addr() == host.Address.Addr() {
-			return fmt.Errorf("hosts %s and %s have the same address: they are one machine", r.Arbiter, n.Name)
+			return fmt.Errorf("hosts %s and %s have the same address: the arbiter must be a separate machine", r.Arbiter, n.Name)
 		}
 	}
 	return r.Device.Validate()

@@ -15,32 +15,30 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Fencing is a device that turns nodes off, or restarts them: the power switch
-// of a rack, a machine's own management board, a hypervisor. A node of which the
-// cluster does not know what it does is fenced before what it may have run is
-// started elsewhere. Its resource fails where the device cannot be reached.
+// Fencing is a device that powers off or restarts nodes, such as a PDU, a BMC or a
+// hypervisor. The cluster fences a node in an unknown state before starting its
+// resources elsewhere. The device's resource fails if the device is unreachable.
 type Fencing struct {
-	ID string // of its resource
+	ID string // resource id; required
 
-	// Agent is the program that speaks to the device: one of fence-agents, such
-	// as "fence_ipmilan" or "fence_virsh", or of cluster-glue, as
-	// "external/ipmi". It must be installed on every node.
+	// Agent is the required fence agent, from fence-agents ("fence_ipmilan",
+	// "fence_virsh") or cluster-glue ("external/ipmi"). It must be installed on every
+	// node.
 	Agent string
 
-	Params  map[string]string    // of the agent: its manual lists them, e.g. fence_ipmilan(8)
-	Secrets map[string]sh.Secret // further ones, such as "password": they are never shown, but the cluster keeps them in its configuration, which root can read
+	Params  map[string]string    // agent parameters, as listed in its manual, e.g. fence_ipmilan(8); default: none
+	Secrets map[string]sh.Secret // secret agent parameters, such as "password"; hrun never prints them, but root can read them in the cluster configuration; default: none
 
-	// Nodes are the names of the nodes that it fences; empty means all, or
-	// those that Params names by pcmk_host_list or pcmk_host_map. A device of
-	// one node is never run by that node.
+	// Nodes names the nodes that the device fences. The default is all nodes, or those
+	// in pcmk_host_list or pcmk_host_map of Params. A device for a single node never
+	// runs on that node.
 	Nodes []string
 }
 
-// monitoring is how often a device is asked whether it answers.
+// monitoring is the interval between checks of a device.
 var monitoring = cib.Operation{Name: "monitor", Interval: time.Minute, Timeout: time.Minute}
 
-// check reports what can be known to be wrong of the devices. Nil nodes are not
-// known.
+// check validates the devices. Node names are not checked if nodes is nil.
 func checkFencing(devices []Fencing, nodes []string) error {
 	for _, f := range devices {
 		if !agentName(f.Agent) {
@@ -53,11 +51,11 @@ func checkFencing(devices []Fencing, nodes []string) error {
 		}
 		for _, secret := range []string{"passwd", "password"} {
 			if _, open := f.Params[secret]; open {
-				return fmt.Errorf("fencing %s: %s is shown among params: give it as one of secrets", f.ID, secret)
+				return fmt.Errorf("fencing %s: %s would be visible in params: move it to secrets", f.ID, secret)
 			}
 		}
 		if _, both := f.Params["pcmk_host_list"]; both && len(f.Nodes) > 0 {
-			return fmt.Errorf("fencing %s: nodes and pcmk_host_list say the same: give one of them", f.ID)
+			return fmt.Errorf("fencing %s: set either nodes or pcmk_host_list, not both", f.ID)
 		}
 	}
 	return nil
@@ -86,8 +84,8 @@ func (f Fencing) primitive() cib.Primitive {
 	return cib.Primitive{ID: f.ID, Agent: "stonith:" + f.Agent, Params: params, Secrets: f.Secrets, Operations: []cib.Operation{monitoring}}
 }
 
-// names reports which nodes it is said to fence; false means that any may be
-// among them, because the device itself is asked.
+// names returns the nodes that the device is configured to fence, or false if the
+// cluster queries the device for them.
 func (f Fencing) names() ([]string, bool) {
 	if check := f.Params["pcmk_host_check"]; check != "" && check != "static-list" {
 		return nil, false
@@ -106,9 +104,9 @@ func (f Fencing) names() ([]string, bool) {
 	return all, true
 }
 
-// Unfenced returns the nodes that none of the devices is said to fence, although
-// there are some: what one of these has run is started nowhere else when it
-// dies. It knows nothing of devices of one's own.
+// Unfenced returns the nodes that no device covers, if Fencing has any devices.
+// The resources of such a node do not fail over when it dies. Devices that you
+// manage yourself are not considered.
 func (s Service) Unfenced() []string {
 	if s.Stonith || len(s.Fencing) == 0 {
 		return nil
@@ -132,11 +130,10 @@ func (f Fencing) locations() []cib.Location {
 	return []cib.Location{{ID: f.ID + "-not-there", Score: "-INFINITY", Resource: f.ID, Node: f.Nodes[0]}}
 }
 
-// Fencers is the role of a node that may have to fence others: the agents must
-// be there.
+// Fencers is a role that checks that a node has the fence agents.
 type Fencers []Fencing
 
-// On looks for the agents' programs.
+// On checks that each agent is installed.
 func (fs Fencers) On(h *recipes.Host) error {
 	for _, f := range fs {
 		program := "/usr/sbin/" + f.Agent

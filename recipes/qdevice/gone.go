@@ -7,21 +7,21 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// Gone is a node without a quorum device: the daemon is off, and its
-// certificates are gone. The package stays. Give the role before that of
-// [corosync.Member], which then has no Device.
+// Gone is the role of a node without a quorum device. It stops the daemon and
+// deletes its certificates, but keeps the package. Put it before a
+// [corosync.Member] without a Device.
 type Gone struct{}
 
-// On does nothing as long as quorum hangs on the device's vote: as where a node
+// On refuses to continue while quorum depends on the device's vote, as when a node
 // is down.
 func (Gone) On(h *recipes.Host) error {
 	h.Do(dispensable{}, off{systemd.Off(deviceUnit)}, file.Absent{Path: deviceConfig, Recursive: true})
 	return nil
 }
 
-// Left is a host that is a member no more. Give the role between pacemaker's,
-// which stops what could miss the vote, and corosync's: the daemon's unit starts
-// corosync's along with it.
+// Left is the role of a removed node. Put it after pacemaker's, which stops the
+// resources that need the vote, and before corosync's, because the daemon's unit
+// would start corosync again.
 type Left struct{}
 
 // On stops the daemon, and removes the certificate that the arbiter would take.
@@ -30,7 +30,7 @@ func (Left) On(h *recipes.Host) error {
 	return nil
 }
 
-// off is a unit that nothing here installs: where it is not, that will last.
+// off is a stopped unit that no task here installs, so its absence is final.
 type off struct{ systemd.Unit }
 
 var (
@@ -38,12 +38,12 @@ var (
 	_ tasks.Sampler = off{}
 )
 
-// Plan is that of the unit.
+// Plan delegates to the wrapped task.
 func (o off) Plan(got string) (tasks.Change, error) {
 	c, err := o.Unit.Plan(got)
 	c.Tentative = ""
 	return c, err
 }
 
-// Sample is that of the unit.
+// Sample delegates to the wrapped task.
 func (o off) Sample() (before, after string) { return o.Unit.Sample() }

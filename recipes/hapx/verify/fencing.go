@@ -11,8 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// fencing asks whether each node could be fenced by another one, and whether
-// the last attempt to fence it has failed. It is asked where nodes are fenced.
+// fencing checks, if fencing is enabled, that each node can be fenced by another
+// and that the last attempt did not fail.
 func (r Recipe) fencing(p *recipes.Play, nodes []inventory.Host) error {
 	if !r.Pacemaker.Fences() {
 		return nil
@@ -26,9 +26,8 @@ func (r Recipe) fencing(p *recipes.Play, nodes []inventory.Host) error {
 	return nil
 }
 
-// fencers is the script that prints by which devices this node could fence each
-// of the others: stonith_admin(8) answers for the node that it is asked on. The
-// history is the cluster's.
+// fencers returns a script that lists the devices with which this node can fence
+// the others. stonith_admin(8) lists local devices, but cluster-wide history.
 func fencers(nodes []inventory.Host) sh.Script {
 	names := make([]string, len(nodes))
 	for i, n := range nodes {
@@ -52,7 +51,7 @@ func judgeFencing(said []health.Said, nodes []inventory.Host) (found string, fau
 			switch {
 			case len(f) < 2:
 			case f[0] == "silent":
-				faults.Add(s.Host+": the cluster's fencer does not answer: "+oneLine(strings.Join(f[1:], " ")), "systemctl status pacemaker")
+				faults.Add(s.Host+": the cluster's fencer does not answer: "+oneLine(strings.Join(f[1:], " ")), "on that node, run: systemctl status pacemaker")
 			case f[0] == "failed":
 				failed[f[1]] = true
 			case f[0] == "can":
@@ -68,10 +67,10 @@ func judgeFencing(said []health.Said, nodes []inventory.Host) (found string, fau
 	}
 	for _, n := range nodes {
 		if !fenced[n.Name] {
-			faults.Add(n.Name+" cannot be fenced: no other node has a device for it that works", "crm_mon -1 tells whether the device runs; if it crashes, what it has held stays stopped")
+			faults.Add(n.Name+" cannot be fenced: no other node has a working device for it", "on a node, check the device with crm_mon -1; if a node crashes and cannot be fenced, its resources stay stopped")
 		}
 		if failed[n.Name] {
-			faults.Add(n.Name+" was to be fenced, and that has failed", "stonith_admin --history "+n.Name+" -V tells of it; once it is mended: stonith_admin --cleanup --history "+n.Name)
+			faults.Add(n.Name+" could not be fenced: an earlier attempt failed", "on a node, check stonith_admin --history "+n.Name+" -V, fix the cause, then run: stonith_admin --cleanup --history "+n.Name)
 		}
 	}
 	return fmt.Sprintf("%d of %d", len(fenced), len(nodes)), faults

@@ -10,17 +10,15 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Said is what a host has answered.
+// Said is one host's output.
 type Said struct{ Host, Text string }
 
-// Together is a question to several hosts whose answers are judged together:
-// judge returns what was found, in a line, and what is wrong. It is handed the
-// answers of the hosts, in their order, and never none. A host that was not asked
-// (see [recipes.Answer]) is told elsewhere, as unreachable; here it is only
-// named, and is a fault where nobody was asked at all.
+// Together runs a read-only script on several hosts and evaluates the results as a
+// whole. judge gets at least one result, in host order, and returns a one-line
+// summary and the faults.
 //
-// The source is read-only. Where it fails on a host, that is a fault with what
-// it printed, as is a host that was asked and does not answer.
+// Unreachable hosts (see [recipes.Answer]) are reported elsewhere and only named
+// here, unless no host was reached. A script that fails or times out is a fault.
 func Together(name string, from []inventory.Host, source sh.Script, judge func([]Said) (string, Faults)) recipes.Late {
 	return recipes.Late{Name: name, From: from, Source: told(source), Make: func(answers []recipes.Answer) (recipes.Made, error) {
 		found, faults := judged(answers, judge)
@@ -28,9 +26,8 @@ func Together(name string, from []inventory.Host, source sh.Script, judge func([
 	}}
 }
 
-// told has a source print how it ended: "0", and what it printed, or else its
-// status, and what it printed on both streams. So a host that could not look
-// is told from one that could not be reached.
+// told wraps a script to print its exit status and output, including stderr on
+// failure. This distinguishes a failed check from an unreachable host.
 func told(source sh.Script) sh.Script {
 	return `said=$(
 ` + sh.Group(source) + ` 2>&1
@@ -51,18 +48,18 @@ func judged(answers []recipes.Answer, judge func([]Said) (string, Faults)) (stri
 		case a.Unasked:
 			silent, why = append(silent, a.Host), a.Err
 		case malformed != nil:
-			faults.Add(fmt.Sprintf("%s: the answer is %q, and not a status and a text", a.Host, a.Printed), "")
+			faults.Add(fmt.Sprintf("%s: the check printed %q, want a status and a text", a.Host, a.Printed), "")
 		case status == "124": // by timeout(1)
-			faults.Add(a.Host+" cannot look: what it asks does not answer in time", "see to the host itself: its load, a disk that hangs, a daemon that does")
+			faults.Add(a.Host+" could not be checked: the query timed out", "check the host for high load, or a hung disk or daemon")
 		case status != "0":
-			faults.Add(fmt.Sprintf("%s cannot look: %s (exit %s)", a.Host, strings.Join(strings.Fields(text), " "), status), "")
+			faults.Add(fmt.Sprintf("%s could not be checked: %s (exit %s)", a.Host, strings.Join(strings.Fields(text), " "), status), "")
 		default:
 			said = append(said, Said{a.Host, text})
 		}
 	}
 	if len(said) == 0 {
 		if why != nil && len(faults) == 0 {
-			faults.Add("nobody can be asked: "+why.Error(), "see to the hosts that cannot be reached first")
+			faults.Add("no node could be checked: "+why.Error(), "fix the unreachable hosts first")
 		}
 		return "", faults
 	}
@@ -71,7 +68,7 @@ func judged(answers []recipes.Answer, judge func([]Said) (string, Faults)) (stri
 		if found != "" {
 			found += "; "
 		}
-		found += "not asked: " + strings.Join(silent, ", ")
+		found += "not checked: " + strings.Join(silent, ", ")
 	}
 	return found, append(faults, more...)
 }
