@@ -54,7 +54,7 @@ type Parameters struct {
 	Lab string
 
 	// Routes lists routes into the lab to add on the control node, which must run
-	// Linux. [Down] removes them. They are not needed if the bastion is reached
+	// Linux. busybox/down removes them. They are not needed if the bastion is reached
 	// through a forwarded port. Default: none.
 	Routes []Route
 }

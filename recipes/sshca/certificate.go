@@ -111,7 +111,7 @@ func (c Certificate) check() (key ssh.PublicKey, comment string, err error) {
 	case slices.ContainsFunc(c.Sources, func(n netip.Prefix) bool { return !n.IsValid() || n != n.Masked() }):
 		return nil, "", fmt.Errorf("one of the sources %s is not a network", joined(c.Sources)) // sshd would refuse every login
 	case c.From.IsZero() || c.Until.IsZero() || first < 0:
-		return nil, "", errors.New("From and Until must both be set to times after 1970")
+		return nil, "", errors.New("both From and Until must be set to times after 1970")
 	case first >= last:
 		return nil, "", fmt.Errorf("the validity period from %s until %s is empty", stamp(c.From), stamp(c.Until))
 	}

@@ -12,7 +12,7 @@ const variable = "vm_machine"
 
 // Machine holds the settings of a machine.
 type Machine struct {
-	CPUs   int    `yaml:"cpus"` // number of CPUs; default 1; containers share the hypervisor's
+	CPUs   int    `yaml:"cpus"` // number of processors; default 1; containers share the hypervisor's
 	Memory int    // memory in MiB; default 1024; containers share the hypervisor's
 	Disks  []Disk // additional disks, initially empty; not for containers; default: none
 	Start  *bool  // start the machine; default true

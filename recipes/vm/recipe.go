@@ -127,7 +127,7 @@ func hypervisorOf(inv *inventory.Inventory) (inventory.Host, error) {
 	var empty *inventory.EmptyGroupError
 	switch {
 	case errors.As(err, &empty):
-		return inventory.Host{}, fmt.Errorf("vm: %w; add the host that creates the machines, or if they already exist, set provider: existing under all: vars: vm:", err)
+		return inventory.Host{}, fmt.Errorf("vm: %w; add the host that creates the machines, or set provider: existing under all: vars: vm: if they already exist", err)
 	case err != nil:
 		return inventory.Host{}, err
 	case len(hosts) != 1:

@@ -40,7 +40,7 @@ func (c Claim) refuse(was string) error {
 	if was == "" || was == c.Provider {
 		return nil
 	}
-	return fmt.Errorf("lab %s was created by %s, not by %s: run recipes/vm/down first, or set provider: %s under all: vars: vm:", c.Lab, was, c.Provider, was)
+	return fmt.Errorf("lab %s was created by %s, not by %s: run recipes/vm/down first, or set provider: %s (under all: vars: vm:)", c.Lab, was, c.Provider, was)
 }
 
 // Unclaimed checks, before anything is changed, that no other provider has a
