@@ -33,7 +33,12 @@ func (h *Host) DoOn(other inventory.Host, t tasks.Task, notify ...*Handler) {
 }
 
 // String names the other host: "-> lb01: server web01 drained".
-func (d Delegated) String() string { return "-> " + d.Host.Name + ": " + d.Task.String() }
+func (d Delegated) String() string {
+	if d.Task == nil { // Validate reports it
+		return "-> " + d.Host.Name
+	}
+	return "-> " + d.Host.Name + ": " + d.Task.String()
+}
 
 // Probe returns the probe of the wrapped task.
 func (d Delegated) Probe() sh.Script { return d.Task.Probe() }

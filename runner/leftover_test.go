@@ -47,7 +47,7 @@ func TestPendingHandlerThatTheRunDoesNotHave(t *testing.T) {
 		}
 	}
 	rec, sum, err := l.run(false, stage(map[string]string{"a": "restart app", "b": "reload", "c": "reload"}))
-	if got := rec.warnings(); err != nil || len(got) != 1 || !strings.Contains(got[0], "turn at cluster") || sum.Hosts["c"].Trips != 1 {
+	if got := rec.warnings(); err != nil || len(got) != 1 || !strings.Contains(got[0], "rolling update cluster") || sum.Hosts["c"].Trips != 1 {
 		t.Errorf("%v, %d trips: %q", err, sum.Hosts["c"].Trips, got)
 	}
 }
