@@ -30,7 +30,7 @@ func TestWhatCannotBeDelegated(t *testing.T) {
 			},
 		},
 		"the task is already delegated": {[]inventory.Host{web}, func(h *recipes.Host) { h.DoOn(inventory.Host{Name: "other"}, out) }},
-		"no task to delegate": {[]inventory.Host{web}, func(h *recipes.Host) {
+		"-> lb: no task to delegate": {[]inventory.Host{web}, func(h *recipes.Host) {
 			h.Handler("x", bell{}).Rolling = &recipes.Rolling{Name: "r", After: []tasks.Task{recipes.Delegated{Host: lb}}}
 		}},
 		"a deferred task cannot be delegated": {[]inventory.Host{web}, func(h *recipes.Host) { h.DoOn(lb, recipes.Late{Name: "late"}) }},
