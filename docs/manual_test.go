@@ -1,0 +1,137 @@
+package docs_test
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// A walk is what a reader does in one shell. Each of its pages is a subtest, and
+// can run without the others.
+type walk struct {
+	name                 string
+	before, pages, after []string
+}
+
+func (w walk) run(t *testing.T, s *shell) {
+	for _, part := range w.before {
+		s.follow(t, part)
+	}
+	if t.Failed() {
+		return
+	}
+	s.run(t, "start=$PWD")
+	for _, part := range w.pages {
+		t.Run(filepath.Base(part), func(t *testing.T) {
+			s.run(t, `cd "$start"`)
+			s.follow(t, part)
+		})
+	}
+	for _, part := range w.after {
+		s.follow(t, part)
+	}
+}
+
+// dailyWalks need no more than an sshd.
+func dailyWalks() []walk {
+	return []walk{
+		{
+			name:   "site",
+			before: []string{"../README.md#install", "../README.md#your-first-recipe"},
+			pages:  []string{"running.md", "ci.md", "ansible.md", "secrets.md"},
+		},
+		{name: "go", pages: []string{"recipes.md", "writing-tasks.md", "library.md"}},
+		{name: "hosts", pages: []string{"inventory.md", "ssh-ca.md", "machines.md"}},
+		{name: "clone", before: []string{"install.md"}, pages: []string{"tasks.md", "design.md", "dependencies.md", "contributing.md"}},
+	}
+}
+
+// soakWalks need real machines.
+func soakWalks() (tutorial, cluster, lab walk) {
+	return walk{name: "tutorial", pages: []string{"tutorial.md"}},
+		walk{name: "cluster", pages: []string{"cluster.md"}},
+		walk{
+			name:   "lab",
+			before: []string{"../README.md#two-commands", "lab.md#start-the-lab"},
+			pages:  []string{"lab.md#look-around", "operations.md", "troubleshooting.md", "stolen.md"},
+			after:  []string{"lab.md#remove-the-lab"},
+		}
+}
+
+// An exemption names commands that no walk runs, by a pattern for "PAGE: COMMAND".
+type exemption struct{ pattern, reason string }
+
+func exemptions() []exemption {
+	return []exemption{
+		{`: git (clone https:|pull|push)`, "needs the public repository; the home directory has a copy of this checkout"},
+		{`: go tool mage (test|lint)\b`, ".ci/run runs it, and through it this test"},
+		{`^releases.md: (echo|ssh-keygen|git -c) `, "TestReleaseVerifiesAsDocumented runs it on a release"},
+		{`^releases.md: go tool mage release `, "needs a maintainer's key and cross-compiles hrun; cmd/internal/release tests it on a tiny program"},
+	}
+}
+
+func exemptionOf(s step) *exemption {
+	for _, e := range exemptions() {
+		if regexp.MustCompile(e.pattern).MatchString(s.page + ": " + s.text) {
+			return &e
+		}
+	}
+	return nil
+}
+
+func TestManual(t *testing.T) {
+	hrun := prepare(t)
+	hosts, err := filepath.Abs("testdata/hosts.sh")
+	must(t, err)
+	for _, w := range dailyWalks() {
+		t.Run(w.name, func(t *testing.T) {
+			t.Parallel()
+			w.run(t, newShell(t, newHome(t, hrun), "unshare", "--net", "--pid", "--mount-proc", "--kill-child", "sh", hosts))
+		})
+	}
+}
+
+func TestEveryBlockIsRun(t *testing.T) {
+	walked := map[string]bool{}
+	tutorial, cluster, lab := soakWalks()
+	for _, w := range append(dailyWalks(), tutorial, cluster, lab) {
+		for _, part := range slices.Concat(w.before, w.pages, w.after) {
+			for _, s := range readSteps(t, part) {
+				walked[s.String()] = true
+			}
+		}
+	}
+	used := map[exemption]bool{}
+	for _, name := range pageNames(t) {
+		steps := readPage(t, name).steps
+		for i, s := range steps {
+			switch e := exemptionOf(s); {
+			case e != nil:
+				used[*e] = true
+			case s.action == unknown:
+				t.Errorf("%s: mark the block as contributing.md describes", s)
+			case !walked[s.String()]:
+				t.Errorf("%s: add the page to a walk, or exempt %q", s, s.text)
+			case s.action != run && !slices.ContainsFunc(steps[i:], func(later step) bool { return mayRead(later, s.file) }):
+				t.Errorf("%s: no later command uses %s", s, s.file)
+			}
+		}
+	}
+	for _, e := range exemptions() {
+		if !used[e] {
+			t.Errorf("nothing matches the exemption %s (%s)", e.pattern, e.reason)
+		}
+	}
+}
+
+func mayRead(s step, file string) bool {
+	pattern := `hrun |\./site |go run `
+	if strings.HasSuffix(file, "_test.go") {
+		pattern = `go test`
+	} else if strings.HasSuffix(file, ".go") {
+		pattern = `go (build|run|test)`
+	}
+	return s.action == run && regexp.MustCompile(pattern).MatchString(s.text)
+}

@@ -1,0 +1,75 @@
+package docs_test
+
+import (
+	"go/scanner"
+	"go/token"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+func TestLinks(t *testing.T) {
+	pages := map[string]page{}
+	for _, name := range pageNames(t) {
+		pages[filepath.Join("docs", name)] = readPage(t, name)
+	}
+	for name, p := range pages {
+		for _, m := range regexp.MustCompile(`\]\(([^):#]*)(?:#([^)]*))?\)`).FindAllStringSubmatch(p.prose, -1) {
+			target := name
+			if m[1] != "" {
+				target = filepath.Join(filepath.Dir(name), m[1])
+			}
+			if _, err := os.Stat("../" + target); err != nil {
+				t.Errorf("%s: %v", name, err)
+			} else if m[2] != "" && !slices.Contains(pages[target].anchors, m[2]) {
+				t.Errorf("%s: %s has no heading #%s", name, target, m[2])
+			}
+		}
+		if dir, base := filepath.Split(name); dir == "docs/" && base != "README.md" && !strings.Contains(pages["docs/README.md"].prose, "("+base+")") {
+			t.Errorf("the index does not list %s", name)
+		}
+	}
+}
+
+func TestMessages(t *testing.T) {
+	source := stringLiterals(t)
+	quotes := regexp.MustCompile("\\*\\*`([^`]+)`\\*\\*").FindAllStringSubmatch(readPage(t, "troubleshooting.md").prose, -1)
+	if len(quotes) < 20 {
+		t.Errorf("found only %d messages", len(quotes))
+	}
+	for _, quote := range quotes {
+		if !regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(quote[1]), `\.\.\.`, ".*")).MatchString(source) {
+			t.Errorf("troubleshooting.md quotes %q, which is not in the source", quote[1])
+		}
+	}
+	for _, name := range regexp.MustCompile(`docs/[\w/-]+\.md`).FindAllString(source, -1) {
+		if _, err := os.Stat("../" + name); err != nil {
+			t.Errorf("a message names a missing page: %v", err)
+		}
+	}
+}
+
+// stringLiterals returns the strings in the module's code, one per line, without those of tests.
+func stringLiterals(t *testing.T) string {
+	var all strings.Builder
+	must(t, filepath.WalkDir("..", func(name string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
+			return err
+		}
+		code := []byte(readFile(t, name))
+		var s scanner.Scanner
+		s.Init(token.NewFileSet().AddFile(name, -1, len(code)), code, nil, 0)
+		for _, kind, literal := s.Scan(); kind != token.EOF; _, kind, literal = s.Scan() {
+			if text, err := strconv.Unquote(literal); err == nil {
+				all.WriteString(text + "\n")
+			}
+		}
+		return nil
+	}))
+	return all.String()
+}
