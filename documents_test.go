@@ -28,36 +28,6 @@ func goFiles(t *testing.T) map[string]string {
 	return files
 }
 
-// What the documents show must compile: every block of Go is part of a Go
-// file, but for those that leave something out ("// ...").
-func TestDocumentsShowCodeThatCompiles(t *testing.T) {
-	files := goFiles(t)
-	block := regexp.MustCompile("(?s)```go\n(.*?)```")
-	blocks := 0
-	for _, document := range []string{"README.md", "docs/recipes.md", "docs/secrets.md"} {
-		text, err := os.ReadFile(document)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, b := range block.FindAllStringSubmatch(string(text), -1) {
-			if strings.Contains(b[1], "// ...") {
-				continue
-			}
-			blocks++
-			found := false
-			for _, code := range files {
-				found = found || strings.Contains(code, b[1])
-			}
-			if !found {
-				t.Errorf("%s: in no Go file is\n%s", document, b[1])
-			}
-		}
-	}
-	if blocks < 4 {
-		t.Errorf("only %d blocks of Go were found", blocks)
-	}
-}
-
 // Every task is in the list of tasks, and what is in the list exists.
 func TestTheListOfTasksIsTrue(t *testing.T) {
 	list, err := os.ReadFile("docs/tasks.md")

@@ -44,7 +44,7 @@ func dailyWalks() []walk {
 		},
 		{name: "go", pages: []string{"recipes.md", "writing-tasks.md", "library.md"}},
 		{name: "hosts", pages: []string{"inventory.md", "ssh-ca.md", "machines.md"}},
-		{name: "clone", before: []string{"install.md"}, pages: []string{"tasks.md", "design.md", "dependencies.md", "contributing.md"}},
+		{name: "clone", before: []string{"install.md"}, pages: []string{"tasks.md", "design.md", "dependencies.md", "complaints.md", "contributing.md"}},
 	}
 }
 
@@ -67,6 +67,7 @@ func exemptions() []exemption {
 	return []exemption{
 		{`: git (clone https:|pull|push)`, "needs the public repository; the home directory has a copy of this checkout"},
 		{`: go tool mage (test|lint)\b`, ".ci/run runs it, and through it this test"},
+		{`^contributing.md: go test ./docs`, "is this test"},
 		{`^releases.md: (echo|ssh-keygen|git -c) `, "TestReleaseVerifiesAsDocumented runs it on a release"},
 		{`^releases.md: go tool mage release `, "needs a maintainer's key and cross-compiles hrun; cmd/internal/release tests it on a tiny program"},
 	}
@@ -127,7 +128,7 @@ func TestEveryBlockIsRun(t *testing.T) {
 }
 
 func mayRead(s step, file string) bool {
-	pattern := `hrun |\./site |go run `
+	pattern := `hrun |\./\w+ apply |go run `
 	if strings.HasSuffix(file, "_test.go") {
 		pattern = `go test`
 	} else if strings.HasSuffix(file, ".go") {

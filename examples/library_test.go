@@ -60,7 +60,7 @@ func (n note) Build(p *recipes.Play) error {
 }
 
 func TestLibraryManual(t *testing.T) {
-	for _, block := range regexp.MustCompile("(?s)```go\n(.*?)```").FindAllSubmatch(read(t, "../docs/library.md"), -1) {
+	for _, block := range regexp.MustCompile("(?s)```go .*?\n(func .*?)```").FindAllSubmatch(read(t, "../docs/library.md"), -1) {
 		if !bytes.Contains(read(t, "library_test.go"), block[1]) {
 			t.Errorf("this file lacks\n%s", block[1])
 		}

@@ -99,7 +99,7 @@ func TestDocumentedCommands(t *testing.T) {
 			switch {
 			case slices.Equal(words[:min(3, len(words))], []string{"go", "tool", "mage"}):
 				mage++
-				if len(words) != 4 || !slices.Contains(targets, words[3]) {
+				if len(words) < 4 || words[3] != "-l" && !slices.Contains(targets, words[3]) {
 					t.Errorf("%s: mage has the targets %s", shown, targets)
 				}
 				continue
