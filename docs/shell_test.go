@@ -30,7 +30,7 @@ type shell struct {
 // prepare builds hrun, and downloads what "go mod tidy" needs, since shells are offline.
 func prepare(t *testing.T) (hrun string) {
 	t.Helper()
-	command(t, "go", "list", "-e", "-test", "-deps", "all")
+	command(t, "go", "mod", "why", "-m", "all") // loads the same packages, and writes nothing
 	return labtest.Binary(t)
 }
 

@@ -1,20 +1,21 @@
-# haproxy in front of a Kubernetes control plane, on two nodes that share one
-# address by VRRP; and a bastion, the only machine that can be reached.
+# A lab with a bastion, and two HAProxy nodes that share a VIP through keepalived.
 #
-#   hrun apply recipes/vm -i examples/vrrp.yaml                make the machines
-#   hrun apply recipes/vrrp -i examples/vrrp.yaml              set them up
-#   hrun apply recipes/vrrp -i examples/vrrp.yaml --check --diff   what would change?
-#   hrun apply recipes/vrrp/verify -i examples/vrrp.yaml       is all well? changes nothing
-#   hrun apply recipes/vrrp/failover -i examples/vrrp.yaml     does it move when it must, and how fast?
+#   hrun apply vm vrrp -i examples/vrrp.yaml                # create everything
+#   hrun apply vrrp -i examples/vrrp.yaml --check --diff    # show drift
+#   hrun apply vrrp/verify -i examples/vrrp.yaml            # check health
+#   hrun apply vrrp/failover -i examples/vrrp.yaml          # measure a failover
 #   hrun exec vrrp -i examples/vrrp.yaml -- /usr/local/sbin/vrrp-health
-#   hrun apply recipes/vm/down -i examples/vrrp.yaml           remove the machines
+#   hrun apply vm/down -i examples/vrrp.yaml                # remove everything
 #
-# The format is Ansible's. To use machines of your own, drop the group
-# hypervisors, point ansible_host at them, name your key instead of
-# hrun_ssh_ca, and leave out the recipe vm.
+# To run it alongside hapx.yaml, first copy this file to another directory, or each
+# lab overwrites the other's host key for busybox.
+#
+# For existing machines, keep only the vrrp group and the vrrp parameters. Remove
+# hrun_via and trust_ca, set your addresses, ansible_host, ansible_user and
+# ansible_become, and apply vrrp without vm.
 all:
   children:
-    # Where the machines are made: here, as containers. That needs root.
+    # The host that runs the containers. It needs root.
     hypervisors:
       hosts:
         localhost:
@@ -27,7 +28,7 @@ all:
         vrrp:
       vars:
         ansible_user: debian
-        ansible_become: true # root by sudo, which asks for no password there
+        ansible_become: true # run as root, through passwordless sudo
         hrun_ssh_ca: ssh-ca # signs a certificate for each login; the secret is kept in .hrun/secrets
         ansible_ssh_common_args: -o UserKnownHostsFile=.hrun/known_hosts
 
@@ -35,12 +36,11 @@ all:
       hosts:
         busybox:
           ansible_host: 127.0.0.1
-          ansible_port: 22023 # of this machine; change it if it is taken
+          ansible_port: 22023 # change it if it is in use
           hrun_address: 192.168.1.30/24
 
-    # The nodes. The first is the MASTER with priority 101, the next a BACKUP
-    # with 100, unless they say otherwise: vrrp_priority and vrrp_state. Where
-    # a node calls its interface differently, it has a vrrp_interface.
+    # The first node is MASTER with priority 101, and the next is BACKUP with 100.
+    # A host can set its own vrrp_priority, vrrp_state and vrrp_interface.
     vrrp:
       hosts:
         lb1:
@@ -51,20 +51,19 @@ all:
         hrun_via: busybox
 
   vars:
-    # The parameters of the recipe vm. "hrun recipes vm" lists all of them.
+    # Parameters of the vm recipe; see docs/reference/vm.md.
     vm:
-      lab: vrrp # a second lab needs another name, and another port above
+      lab: vrrp # each lab needs its own name and bastion port
       domain: k8s.local
-      nic: eno1 # what the machines call their interface
-      packages: [curl, haproxy, keepalived, procps]
+      nic: eno1 # the machines' interface
+      packages: [curl, haproxy, keepalived, nftables, procps]
 
-    # The parameters of the recipe vrrp. What is not named has its default, which
-    # is that of the classic setup; "hrun recipes vrrp" lists all of them. The
-    # password of VRRP is made by the first run, and kept in .hrun/secrets.
+    # Parameters of the vrrp recipe; see docs/reference/vrrp.md. The first run
+    # generates the VRRP password in .hrun/secrets.
     vrrp:
-      vip: 192.168.1.100/24 # clients use this address, on whichever node has it
+      vip: 192.168.1.100/24 # the address that clients use
       nic: eno1
-      port: 6443 # another one where the nodes are the control plane themselves
+      port: 6443 # change it if the API servers run on these nodes
       domain: k8s.local
       trust_ca: true # sshd follows hrun_ssh_ca, sshca_revoked and sshca_groups
       # firewall: {enabled: true} # only the nodes' own network can connect
@@ -73,7 +72,5 @@ all:
           - {name: pc1, address: "192.168.1.1:6443"}
           - {name: pc3, address: "192.168.1.3:6443"}
           - {name: pc5, address: "192.168.1.5:6443"}
-      # "hrun apply vrrp/verify" tells whether all is well. The servers of this
-      # example do not exist, so none of them need be up for that; drop the line
-      # once there are any.
+      # The lab's backends do not exist. Remove this line once yours do.
       verify: {backends: none}

@@ -1,4 +1,4 @@
-// Command embed applies a recipe of hrun from a program of its own:
+// Command embed applies a built-in recipe from a Go program:
 //
 //	go run ./examples/embed examples/hapx.yaml
 package main
@@ -33,7 +33,7 @@ func run(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
-	var recipe hapx.Recipe // or its fields, set by you
+	var recipe hapx.Recipe // or set its fields in code
 	if err := inv.Parameters("hapx", &recipe); err != nil {
 		return err
 	}

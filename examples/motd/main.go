@@ -1,4 +1,4 @@
-// Command motd is hrun with a recipe of its own:
+// Command motd is hrun with a custom recipe:
 //
 //	go run ./examples/motd apply motd -i hosts.yaml --check --diff
 package main
@@ -14,7 +14,7 @@ import (
 // Motd puts a message on every host of a group.
 type Motd struct{ Text string }
 
-// Build says which hosts get it.
+// Build applies the message to the group "web".
 func (m Motd) Build(p *recipes.Play) error {
 	hosts, err := p.Inventory.Group("web")
 	if err != nil {
@@ -28,5 +28,5 @@ func (m Motd) Build(p *recipes.Play) error {
 }
 
 func main() {
-	os.Exit(cli.Main(cli.Of("motd", "a message for those who log in", Motd{Text: "Welcome"})))
+	os.Exit(cli.Main(cli.Of("motd", "set the login message", Motd{Text: "Welcome"})))
 }
