@@ -10,6 +10,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"go.yaml.in/yaml/v4"
@@ -30,7 +31,21 @@ type shell struct {
 // prepare builds hrun, and downloads what "go mod tidy" needs, since shells are offline.
 func prepare(t *testing.T) (hrun string) {
 	t.Helper()
-	command(t, "go", "mod", "why", "-m", "all") // loads the same packages, and writes nothing
+	clone, err := filepath.Abs("..")
+	must(t, err)
+	for _, name := range pageNames(t) {
+		module := fstest.MapFS{"go.mod": {Data: fmt.Appendf(nil, "module page\ngo 1.26\nreplace github.com/hrun-dev/hrun => %q\n", clone)}}
+		for _, s := range readPage(t, name).steps {
+			if strings.HasSuffix(s.file, ".go") {
+				module[s.file] = &fstest.MapFile{Data: []byte(s.text)}
+			}
+		}
+		if len(module) > 1 {
+			dir := t.TempDir()
+			must(t, os.CopyFS(dir, module))
+			command(t, "go", "-C", dir, "mod", "tidy")
+		}
+	}
 	return labtest.Binary(t)
 }
 
