@@ -78,7 +78,7 @@ func homes() comparison {
 `,
 		ours: []tasks.Task{user.User{Name: "homely", UID: 2200}},
 		differs: []difference{{
-			why: "Ansible makes the home directory of a new user unless `create_home: false`; hrun only with `CreateHome`, as useradd(8) of Debian with `-m`.",
+			why: "Ansible creates the home directory by default; hrun needs `CreateHome`.",
 			in: found{
 				"/home/homely":          {"d 755 2200:2200", "absent"},
 				"/home/homely/.profile": {"- 644 2200:2200 umask 022\n", "absent"},
@@ -89,7 +89,7 @@ func homes() comparison {
 
 func changedUsers() comparison {
 	return comparison{
-		module: "user: another comment, shell and home", task: "`user.User`",
+		module: "user: changed comment, shell and home", task: "`user.User`",
 		ansible: `
 - user: {name: moved, comment: New, shell: /bin/bash, home: /srv/moved, create_home: false}
 `,

@@ -61,7 +61,7 @@ func modes() comparison {
 `,
 		ours: []tasks.Task{file.Content{Path: "/srv/private", Body: "new\n"}},
 		differs: []difference{{
-			why: "Without `mode`, Ansible leaves the mode that the file has; with hrun no `Mode` is 0644, whoever made the file, so that two hosts end up equal. `file.Secret` is 0600.",
+			why: "Ansible keeps the existing mode; hrun sets 0644, or 0600 for `file.Secret`.",
 			in:  found{"/srv/private": {"600", "644"}},
 		}},
 	}
@@ -75,7 +75,7 @@ func kept() comparison {
 `,
 		ours: []tasks.Task{file.Content{Path: "/srv/backed", Body: "new\n", Backup: true}},
 		differs: []difference{{
-			why: "Ansible's backup is named after its process and the time, hrun's is `backed.~1~`, as cp(1) names it: most readers of whole directories skip that, and what is kept already is not kept again.",
+			why: "Ansible names backups by process ID and time; hrun uses `PATH.~1~`, like cp, and skips duplicates.",
 			in: found{
 				"/srv/backed.PID.TIME~": {"- 644 0:0 old\n", "absent"},
 				"/srv/backed.~1~":       {"absent", "- 644 0:0 old\n"},
@@ -102,7 +102,7 @@ func verified() comparison {
 `,
 		ours: []tasks.Task{file.Content{Path: "/srv/if", Body: "if true\n", Verify: "sh -n"}},
 		differs: []difference{{
-			why: "Both refuse the file. In check, Ansible does not validate; hrun verifies a copy, and says so then.",
+			why: "Both reject an invalid file, but only hrun validates it in check mode.",
 			in:  found{check: {"changed", `failed: CANDIDATE: 2: Syntax error: end of file unexpected (expecting "then")`}},
 		}},
 	}

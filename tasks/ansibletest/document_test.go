@@ -31,7 +31,7 @@ func TestDocument(t *testing.T) {
 func table(t testing.TB) string {
 	t.Helper()
 	var b strings.Builder
-	b.WriteString("| Ansible | hrun | what differs, and why |\n|---|---|---|\n")
+	b.WriteString("| Ansible | hrun | differences |\n|---|---|---|\n")
 	for _, s := range scenes(t, "http://localhost") {
 		for _, c := range s.comparisons {
 			var said []string
@@ -39,7 +39,7 @@ func table(t testing.TB) string {
 				said = append(said, d.why)
 			}
 			if said == nil {
-				said = append(said, "Nothing.")
+				said = append(said, "Same result.")
 			}
 			if c.note != "" {
 				said = append(said, c.note)

@@ -85,7 +85,7 @@ func downloaded(url string) comparison {
 func undigested(url string) comparison {
 	return comparison{
 		module: "get_url: no checksum", task: "`file.Download`",
-		note: "But Ansible asks the server in each run, and takes what it gives; hrun wants a digest, and asks only where the file has another.",
+		note: "Ansible contacts the server on every run; hrun requires a checksum, and downloads only if the file differs.",
 		ansible: `
 - get_url: {url: "` + url + `/program", dest: /srv/stale}
 `,
@@ -96,7 +96,7 @@ func undigested(url string) comparison {
 func another(url string) comparison {
 	wrong := fmt.Sprintf("%x", sha256.Sum256(nil))
 	return comparison{
-		module: "get_url: another checksum", task: "`file.Download`",
+		module: "get_url: wrong checksum", task: "`file.Download`",
 		ansible: `
 - get_url: {url: "` + url + `/program", dest: /srv/wrong, checksum: "sha256:` + wrong + `"}
 `,
@@ -122,11 +122,11 @@ func unpacked(t testing.TB) comparison {
 		ours: []tasks.Task{archive.Extracted{Source: "/srv/app.tar", Into: "/srv/app"}},
 		differs: []difference{
 			{
-				why: "In check, Ansible skips; hrun foretells the change.",
+				why: "Ansible skips it in check mode; hrun reports the change.",
 				in:  found{check: {"skipped", "changed"}},
 			},
 			{
-				why: "Owners in the archive do not count for hrun, and nobody but the owner may write: to whom the files belong is for the task to say.",
+				why: "hrun ignores the archive's owners, and allows only the owner to write.",
 				in: found{
 					"/srv/app/README":      {"664 12:34", "644 0:0"},
 					"/srv/app/bin":         {"12:34", "0:0"},
@@ -134,7 +134,7 @@ func unpacked(t testing.TB) comparison {
 				},
 			},
 			{
-				why: "hrun keeps the digest of the archive and what came out of it in `.hrun-archive`, and so notices a new archive and a changed file; the directory is the archive's alone, and is made by the task.",
+				why: "It creates and owns the directory, and records checksums in `.hrun-archive` to detect changes.",
 				in:  found{"/srv/app/.hrun-archive": {"absent", "- 644 0:0 " + fmt.Sprintf("%x", sha256.Sum256(app(t))) + remembered}},
 			},
 		},
@@ -144,7 +144,7 @@ func unpacked(t testing.TB) comparison {
 func checkedOut() comparison {
 	return comparison{
 		module: "git: version", task: "`git.Checkout`",
-		note: "What git keeps for itself is not compared: with hrun a commit is checked out, never a branch.",
+		note: "hrun always checks out a commit, not a branch; `.git` is not compared.",
 		ansible: `
 - git: {repo: "file:///srv/repo", dest: /srv/checkout, version: main}
 `,

@@ -62,7 +62,7 @@ func line() []comparison {
 `,
 			ours: []tasks.Task{file.Line{Path: "/etc/text/twice", Line: "port 3", Match: "^port "}},
 			differs: []difference{{
-				why: "Ansible replaces the last of the lines and leaves the others, so that the old value may still count; hrun replaces the first and removes the others.",
+				why: "Ansible replaces the last match and keeps the others; hrun replaces the first and removes the others.",
 				in:  found{"/etc/text/twice": {"port 1\nuse\nport 3\n", "port 3\nuse\n"}},
 			}},
 		},
@@ -73,7 +73,7 @@ func line() []comparison {
 `,
 			ours: []tasks.Task{file.Line{Path: "/etc/text/several", Line: "new", Before: "^use"}},
 			differs: []difference{{
-				why: "Ansible inserts before the last of the lines (unless `firstmatch`), hrun before the first; after a line, both insert after the last.",
+				why: "Ansible inserts before the last match by default, and hrun before the first. Both insert after the last.",
 				in:  found{"/etc/text/several": {"use a\nport\nnew\nuse b\n", "new\nuse a\nport\nuse b\n"}},
 			}},
 		},
@@ -84,7 +84,7 @@ func line() []comparison {
 `,
 			ours: []tasks.Task{file.Line{Path: "/etc/text/anchor", Line: "new", After: "^Nowhere"}},
 			differs: []difference{{
-				why: "Ansible adds the line at the end, where it may mean something else; hrun fails, also in check.",
+				why: "Ansible appends the line; hrun fails, even in check mode.",
 				in: found{
 					check:              {"changed", noAnchor},
 					first:              {"changed", noAnchor},
@@ -130,7 +130,7 @@ func block() []comparison {
 - blockinfile: {path: /etc/text/unblock, state: absent, marker: "# {mark} hrun b"}
 - blockinfile: {path: /etc/text/newblock, block: new, marker: "// {mark} hrun b", create: true}
 `,
-			note: "The marker of `file.Block` is `# BEGIN hrun NAME`; for one that Ansible has left, take the old block out by its `marker` first, or give Ansible this marker.",
+			note: "hrun's marker is `# BEGIN hrun NAME`, so remove Ansible's block first, or give it the same marker.",
 			ours: []tasks.Task{
 				file.Block{Path: "/etc/text/block", Name: "b", Body: "new\nlines"},
 				file.Block{Path: "/etc/text/noblock", Name: "b", Body: "new\nlines", After: "^one"},
@@ -139,13 +139,13 @@ func block() []comparison {
 			},
 		},
 		{
-			module: "blockinfile: a marker without the other", task: "`file.Block`",
+			module: "blockinfile: an unmatched marker", task: "`file.Block`",
 			ansible: `
 - blockinfile: {path: /etc/text/half, block: new, marker: "# {mark} hrun b"}
 `,
 			ours: []tasks.Task{file.Block{Path: "/etc/text/half", Name: "b", Body: "new"}},
 			differs: []difference{{
-				why: "Ansible adds a second block below the broken one; hrun fails, also in check, because it cannot know what the block was.",
+				why: "Ansible adds a second block; hrun fails, even in check mode.",
 				in: found{
 					check:            {"changed", noBlock},
 					first:            {"changed", noBlock},

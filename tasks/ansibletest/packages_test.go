@@ -77,7 +77,7 @@ func versions() []comparison {
 `,
 			ours: []tasks.Task{packages.Set{Names: []string{"back=1.0"}}},
 			differs: []difference{{
-				why: "Ansible fails unless `allow_downgrade`; hrun makes it so: the version that is named is the one that is wanted.",
+				why: "Ansible needs `allow_downgrade`; hrun installs the version that you name.",
 				in: found{
 					check:                       {downgrade("     --simulate "), "changed"},
 					first:                       {downgrade("      "), "changed"},
@@ -94,7 +94,7 @@ func versions() []comparison {
 `,
 			ours: []tasks.Task{packages.Set{Names: []string{"eager"}}},
 			differs: []difference{{
-				why: "Ansible leaves it to apt, which installs what a package recommends; with hrun, as with `install_recommends: false`, only `Recommends` does that.",
+				why: "Ansible installs them by default; hrun needs `Recommends`.",
 				in: found{
 					"/opt/extra":                         {"- 755 0:0 1.0\n", "absent"},
 					"/var/lib/apt/extended_states extra": {"1", "absent"},
@@ -115,7 +115,7 @@ func holds() []comparison {
 			ours: []tasks.Task{packages.Set{Held: []string{"kept"}}},
 		},
 		{
-			module: "apt: state=latest of what is held", task: "`packages.Set` with `Latest`",
+			module: "apt: state=latest of a held package", task: "`packages.Set` with `Latest`",
 			ansible: `
 - apt: {name: held, state: latest}
 `,
@@ -153,7 +153,7 @@ func refusals() []comparison {
 `,
 			ours: []tasks.Task{packages.Set{Names: []string{"never-heard-of"}}},
 			differs: []difference{{
-				why: "Both fail. In check, hrun foretells the installation and says that the lists at hand do not know the package: it would fetch them before it gives up, and check fetches nothing.",
+				why: "Both fail. Check mode does not refresh the lists, so hrun plans the installation and notes that the package is unknown.",
 				in:  found{check: {"failed: No package matching 'never-heard-of' is available", "changed"}},
 			}},
 		},
@@ -164,7 +164,7 @@ func refusals() []comparison {
 `,
 			ours: []tasks.Task{packages.Set{Names: []string{"virtual"}}},
 			differs: []difference{{
-				why: "Ansible installs the one package that provides it; hrun fails, because which one that is may change. Check foretells an installation, as for an unknown package.",
+				why: "Ansible installs its only provider; hrun fails, because the provider may change. Check mode plans an installation.",
 				in: found{
 					first:                           {"changed", noVirtual},
 					second:                          {"ok", noVirtual},

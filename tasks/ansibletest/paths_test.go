@@ -28,7 +28,7 @@ func directories() []comparison {
 	return []comparison{
 		{
 			module: "file: state=directory", task: "`file.Directory`",
-			note: "But Ansible makes the directories above it, too; with hrun each is a task, so that each has the mode and the owner that somebody chose.",
+			note: "Ansible also creates parent directories; hrun needs a task for each.",
 			ansible: `
 - file: {path: /srv/new, state: directory, mode: "0750", owner: "12", group: "34"}
 - file: {path: /srv/tight, state: directory, mode: "0700"}
@@ -42,7 +42,7 @@ func directories() []comparison {
 		},
 		{
 			module: "file: state=absent", task: "`file.Absent`",
-			note: "But hrun removes a directory that is not empty only with `Recursive`.",
+			note: "hrun needs `Recursive` for a non-empty directory.",
 			ansible: `
 - file: {path: /srv/gone, state: absent}
 - file: {path: /srv/gone-file, state: absent}
@@ -77,13 +77,13 @@ func links() []comparison {
 			},
 		},
 		{
-			module: "file: state=link to what is not there", task: "`file.Link`",
+			module: "file: state=link to a missing target", task: "`file.Link`",
 			ansible: `
 - file: {path: /srv/dangling, state: link, src: nowhere}
 `,
 			ours: []tasks.Task{file.Link{Path: "/srv/dangling", Target: "nowhere"}},
 			differs: []difference{{
-				why: "Ansible fails where the target is missing, unless `force`; hrun makes the link, as ln(1) does: `Force` is only about replacing a file.",
+				why: "Ansible needs `force`; hrun creates the link. `Force` only allows replacing a file.",
 				in: found{
 					check:           {missing, "changed"},
 					first:           {missing, "changed"},
@@ -109,7 +109,7 @@ func attributes() []comparison {
 			},
 		},
 		{
-			module: "file: mode of what is not there", task: "`file.Attributes`",
+			module: "file: mode of a missing file", task: "`file.Attributes`",
 			ansible: `
 - file: {path: /srv/nothing, mode: "0640"}
 `,
@@ -122,7 +122,7 @@ func attributes() []comparison {
 `,
 			ours: []tasks.Task{file.Attributes{Path: "/srv/touched", Mode: 0o600}},
 			differs: []difference{{
-				why: "A `touch` changes something in each run; hrun has no task that is never done. To have an empty file made, use `file.Content`.",
+				why: "hrun has no task that changes something on every run. To create an empty file, use `file.Content`.",
 				in:  found{second: {"changed", "ok"}},
 			}},
 		},

@@ -58,7 +58,7 @@ func named() comparison {
 `,
 		ours: []tasks.Task{hostname.Name{Name: "node01"}},
 		differs: []difference{{
-			why: "Used so, Ansible sets the live name from the file before it writes the file, so that the host keeps its old name until it boots.",
+			why: "Ansible keeps the old live name until the next boot.",
 			in:  found{"uname -n": {"old\n", "node01\n"}},
 		}},
 	}
@@ -78,7 +78,7 @@ func known() comparison {
 			openssh.KnownHost{Names: []string{"left"}, Absent: true},
 		},
 		differs: []difference{{
-			why: "Ansible lets ssh-keygen(1) remove keys, which leaves the old file beside the new one.",
+			why: "Ansible leaves a backup file when it removes a key.",
 			in: found{"/etc/ssh/ssh_known_hosts.old": {
 				"- 644 0:0 left " + oneKey + "\nnode01 " + oneKey + "\nrenewed " + twoKey + "\n", "absent",
 			}},
@@ -94,7 +94,7 @@ func scheduled() comparison {
 `,
 		ours: []tasks.Task{cron.Job{Name: "report", Schedule: "5 3 * * *", Command: "df >/var/log/df"}},
 		differs: []difference{{
-			why: "Ansible marks each job by a comment, because a file may have several; with hrun a job is a file, and nothing else is in it.",
+			why: "Ansible allows several jobs per file and marks each with a comment; hrun writes one file per job.",
 			in: found{"/etc/cron.d/report": {
 				"#Ansible: report\n5 3 * * * root df >/var/log/df\n", "5 3 * * * root df >/var/log/df\n",
 			}},
@@ -120,7 +120,7 @@ func sourced() comparison {
 `,
 		ours: []tasks.Task{apt.Source{Name: "toys", URIs: []string{"copy:/repo"}, Suites: []string{"./"}, Fields: map[string]string{"Trusted": "yes"}}},
 		differs: []difference{{
-			why: "Ansible writes a line to `toys.list`, hrun the format deb822, with the key in it, to `toys.sources`. To change over, have the old file absent by `file.Absent`. Ansible fetches the lists at once; hrun does when a package is to be installed.",
+			why: "Ansible writes `NAME.list`; hrun writes `NAME.sources` with the key embedded, so remove the old file with `file.Absent`. hrun refreshes the lists only when it installs a package.",
 			in: found{
 				"/etc/apt/sources.list.d/toys.list":    {"- 644 0:0 deb [trusted=yes] copy:/repo ./\n", "absent"},
 				"/etc/apt/sources.list.d/toys.sources": {"absent", "- 644 0:0 Types: deb\nURIs: copy:/repo\nSuites: ./\nTrusted: yes\n"},
@@ -167,7 +167,7 @@ func awaited() comparison {
 
 func missed() comparison {
 	return comparison{
-		module: "stat with assert: what is not so", task: "`expect.That`",
+		module: "stat with assert: a false condition", task: "`expect.That`",
 		ansible: `
 - stat: {path: /srv/nowhere}
   register: nowhere
