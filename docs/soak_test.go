@@ -13,16 +13,21 @@ func TestSoakManual(t *testing.T) {
 	hrun := prepare(t)
 	t.Setenv(labtest.BinaryIs, hrun)
 	tutorial, cluster, lab := soakWalks()
+	t.Run(lab.name, func(t *testing.T) {
+		t.Parallel()
+		lab.run(t, withLab(t, newHome(t, hrun)))
+	})
 	t.Run(tutorial.name, func(t *testing.T) {
+		t.Parallel()
 		tutorial.run(t, withServers(t, newHome(t, hrun), "testdata/tutorial.yaml"))
 	})
 	t.Run(cluster.name, func(t *testing.T) {
+		t.Parallel()
 		s := withServers(t, newHome(t, hrun), "testdata/cluster.yaml")
 		s.run(t, `for backend in 21 22 23; do ip address add 192.0.2.$backend/24 dev br-lan; done
 			socat TCP-LISTEN:6443,fork,reuseaddr PIPE &>/dev/null &`)
 		cluster.run(t, s)
 	})
-	t.Run(lab.name, func(t *testing.T) { lab.run(t, withLab(t, newHome(t, hrun))) })
 }
 
 // withServers creates bare machines that accept the reader's key, and returns a shell
