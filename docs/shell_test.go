@@ -82,11 +82,11 @@ func newShell(t *testing.T, home string, wrapper ...string) *shell {
 	return &shell{home: home, commands: commands, statuses: statuses}
 }
 
-// try runs a script. If the script asks for input, it gets a line of text.
+// try runs a script. If the script asks for input, it gets a fixed text.
 func (s *shell) try(t *testing.T, script string) (output string, status int) {
 	t.Helper()
 	log := filepath.Join(s.home, ".output")
-	_, err := fmt.Fprintf(s.commands, "eval %s >%s 2>&1 <<<typed-by-the-reader; echo $?\n", sh.Quote(script), sh.Quote(log))
+	_, err := fmt.Fprintf(s.commands, "eval %s >%s 2>&1 < <(printf typed-by-the-reader); echo $?\n", sh.Quote(script), sh.Quote(log))
 	must(t, err)
 	if _, err := fmt.Fscanln(s.statuses, &status); err != nil {
 		t.Fatalf("%s: the shell exited: %v", script, err)
