@@ -6,13 +6,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// busybox is what the probe prints where crond is that of busybox.
+// busybox is the probe output on a host with busybox crond.
 const busybox = "busybox\n"
 
-// unread is the part of the probe that prints it, and ends the probe.
+// unread detects busybox crond and ends the probe.
 const unread sh.Script = `if ! command -v cron >/dev/null && c=$(command -v crond); then
 	case $(readlink -f "$c") in */busybox*) echo busybox; exit ;; esac
 fi
 `
 
-var errUnread = errors.New("the crond of this host is that of busybox, which does not read /etc/cron.d: install another, such as cronie")
+var errUnread = errors.New("this host uses busybox crond, which does not read /etc/cron.d: install another cron, such as cronie")

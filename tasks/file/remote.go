@@ -13,7 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// remote is the body that a server has.
+// remote is a body to download.
 type remote struct {
 	url    string
 	sha256 string // 64 lower case hexadecimal digits
@@ -29,30 +29,30 @@ func (r remote) check() error {
 		errs = append(errs, fmt.Errorf("the SHA-256 sum is %q, want 64 hexadecimal digits", r.sha256))
 	}
 	if strings.ContainsAny(r.user, ":\r\n") || strings.ContainsAny(r.pass.Reveal()+r.token.Reveal(), "\r\n") || (r.user == "") != r.pass.IsZero() {
-		errs = append(errs, errors.New("user and password go together, without a line feed, and the user without a colon"))
+		errs = append(errs, errors.New("set User and Password together; neither may contain a newline, and User may not contain a colon"))
 	}
 	if r.user != "" && !r.token.IsZero() {
-		errs = append(errs, errors.New("a server takes either a password or a token"))
+		errs = append(errs, errors.New("set either Password or Token, not both"))
 	}
 	if r.within < 0 || r.within > 24*time.Hour {
-		errs = append(errs, fmt.Errorf("cannot wait %v for a download", r.within))
+		errs = append(errs, fmt.Errorf("invalid download timeout %v: Within must be between 0 and 24h", r.within))
 	}
 	return errors.Join(errs...)
 }
 
-// CheckURL reports an address that is not one of http or https, has a user or
-// a password in it, or anything that would have to be percent-encoded.
+// CheckURL returns an error if address is not an http or https URL, contains
+// credentials, or contains characters that must be percent-encoded.
 func CheckURL(address string) error {
 	u, err := url.Parse(address)
 	switch {
 	case err != nil:
 		return err
 	case u.User != nil:
-		return errors.New("an address is shown to people: give the user and the password in fields of their own")
+		return errors.New("do not put credentials in the URL; use the User and Password fields")
 	case u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
-		return fmt.Errorf("%q is not the address of a file: it begins with http:// or https:// and a host", address)
+		return fmt.Errorf("invalid URL %q: want http:// or https:// and a host", address)
 	case strings.ContainsFunc(address, func(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune("\"\\<>^`{|}", r) }):
-		return fmt.Errorf("address %q holds characters that must be percent-encoded", address)
+		return fmt.Errorf("URL %q contains characters that must be percent-encoded", address)
 	}
 	return nil
 }
@@ -64,19 +64,18 @@ func (r remote) upload() *tasks.Upload { return nil }
 
 func (r remote) compare() sh.Script {
 	return `{ s=$(sha256sum <"./$n") && case $s in ` + sh.Script(r.sha256) + `*) ;; *)
-	echo "sha256 ${s%% *} of what was sent is not ` + sh.Script(r.sha256) + `:" ` + sh.Word(r.url) + ` >&2; exit 1 ;;
+	echo "sha256 ${s%% *} of the download is not ` + sh.Script(r.sha256) + `:" ` + sh.Word(r.url) + ` >&2; exit 1 ;;
 esac; }`
 }
 
-// fill has curl(1) fetch the body, or wget(1) where that is missing. All that
-// curl is to do goes over its standard input. Arguments of wget can be seen by
-// everyone on the host, and it would hand a password on to wherever it is
-// redirected: so it gets none. Configuration files of either are not read, and
-// wget writes none.
+// fill fetches the body with curl(1), or else wget(1). curl reads all its
+// options from standard input. wget is never given credentials, because its
+// arguments are visible to all users and it forwards passwords on redirects.
+// Neither reads configuration files, and wget writes none.
 func (r remote) fill() sh.Script {
 	without := r.wget()
 	if r.user != "" || !r.token.IsZero() {
-		without = `	echo 'curl is not installed, and no other program is trusted with a password or a token' >&2; exit 1`
+		without = `	echo 'curl is not installed, and is required for downloads with a password or a token' >&2; exit 1`
 	}
 	return `if command -v curl >/dev/null; then
 ` + sh.Feed([]byte(r.config()), `curl --disable --config - >"./$n"`) + `
@@ -87,8 +86,8 @@ else
 fi || { echo 'cannot fetch' ` + sh.Word(r.url) + ` >&2; exit 1; }`
 }
 
-// config limits curl to the protocols that are meant. It sends neither password
-// nor token to another host that it is redirected to (curl(1), --location).
+// config restricts curl to the intended protocols. curl does not forward
+// credentials on a redirect to another host; see --location in curl(1).
 func (r remote) config() string {
 	protocols := "=http,https"
 	if strings.HasPrefix(strings.ToLower(r.url), "https:") {
@@ -106,8 +105,8 @@ func (r remote) config() string {
 	return c
 }
 
-// wget cannot be told which protocols are meant. But that of GNU asks for a
-// proxy again when it is redirected, and port 0 is nobody's.
+// wget has no option to restrict protocols. GNU wget picks the proxy again on a
+// redirect, so an http proxy on port 0 blocks downgrades.
 func (r remote) wget() sh.Script {
 	proxy := sh.Script("")
 	if strings.HasPrefix(strings.ToLower(r.url), "https:") {
@@ -119,11 +118,11 @@ func (r remote) wget() sh.Script {
 	"GNU Wget"*) ` + proxy + `timeout ` + sh.Script(r.seconds()) + ` wget --no-config --no-netrc --no-hsts -nv -t 1 -T 60 --max-redirect=10 -O - -- ` + address + ` ;;
 	*) timeout ` + sh.Script(r.seconds()) + ` wget -q -O - -- ` + address + ` ;;
 	esac >"./$n" || rc=$?
-	case $rc in 124|143) echo 'it was not there after ` + sh.Script(r.seconds()) + ` seconds' >&2 ;; esac
+	case $rc in 124|143) echo 'download timed out after ` + sh.Script(r.seconds()) + ` seconds' >&2 ;; esac
 	[ "$rc" = 0 ]`
 }
 
-// seconds is the bound in whole seconds, rounded up.
+// seconds returns the timeout in seconds, rounded up.
 func (r remote) seconds() string {
 	bound := r.within
 	if bound == 0 {
