@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 type action int
@@ -84,6 +86,7 @@ func parsePage(name, text string) (p page) {
 			continue
 		}
 		if hidden, ok := strings.CutPrefix(line, "<!-- test: "); ok {
+			at.line-- // there is no opening fence
 			p.steps = append(p.steps, parseCommands(at, "", []string{strings.TrimSuffix(hidden, " -->")})...)
 			continue
 		}
@@ -146,6 +149,30 @@ func parseCommands(at step, prompt string, lines []string) (steps []step) {
 // anchor returns the fragment that GitHub gives a heading.
 func anchor(title string) string {
 	return strings.ReplaceAll(regexp.MustCompile(`[^\w -]`).ReplaceAllString(strings.ToLower(title), ""), " ", "-")
+}
+
+func TestParsePage(t *testing.T) {
+	p := parsePage("p", strings.ReplaceAll(`## Ann's key
+<!-- test: setup -->
+  ~~~console
+  $ a |
+    b # exits 3
+  out
+  ~~~
+~~~yaml merge=f
+# a comment
+~~~
+~~~go
+~~~`, "~", "`"))
+	want := []step{
+		{page: "p", section: "anns-key", line: 2, action: run, text: "setup"},
+		{page: "p", section: "anns-key", line: 4, action: run, text: "a |\n  b # exits 3", status: 3, output: []string{"out"}},
+		{page: "p", section: "anns-key", line: 8, action: merge, text: "# a comment\n", file: "f"},
+		{page: "p", section: "anns-key", line: 11, action: unknown, text: "\n"},
+	}
+	if diff := cmp.Diff(want, p.steps, cmp.AllowUnexported(step{})); diff != "" {
+		t.Error(diff)
+	}
 }
 
 func readFile(t *testing.T, name string) string {

@@ -127,11 +127,11 @@ func (s *shell) check(t *testing.T, step step) {
 	output, status := s.try(t, strings.NewReplacer(s.ports...).Replace(step.text))
 	t.Logf("%s (%.1fs) $ %s\n%s", step, time.Since(start).Seconds(), step.text, output)
 	if status != step.status {
-		t.Errorf("%s: FAILED with exit %d, want %d", step, status, step.status)
+		t.Errorf("%s: unexpected exit %d, want %d", step, status, step.status)
 	}
 	for _, line := range step.output {
 		if !hasLine(output, line) {
-			t.Errorf("%s: FAILED to print %q", step, line)
+			t.Errorf("%s: the output lacks %q", step, line)
 		}
 	}
 }

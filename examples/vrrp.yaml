@@ -1,6 +1,7 @@
 # A lab with a bastion, and two HAProxy nodes that share a VIP through keepalived.
 #
-#   hrun apply vm vrrp -i examples/vrrp.yaml                # create everything
+#   hrun apply vm -i examples/vrrp.yaml                     # create the machines
+#   hrun apply vrrp -i examples/vrrp.yaml                   # configure them
 #   hrun apply vrrp -i examples/vrrp.yaml --check --diff    # show drift
 #   hrun apply vrrp/verify -i examples/vrrp.yaml            # check health
 #   hrun apply vrrp/failover -i examples/vrrp.yaml          # measure a failover
