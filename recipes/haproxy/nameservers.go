@@ -10,9 +10,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// answering looks whether any of the name servers that haproxy asks answers at
-// all, whatever it says. Names are found in /etc/hosts at the start, so that
-// without this a service would look healthy until the first answers are due.
+// answering checks that at least one of haproxy's name servers responds. At
+// startup names also resolve through /etc/hosts, so the service would otherwise
+// look healthy until they expire.
 type answering struct {
 	Name    string // to ask for
 	Servers []Nameserver
@@ -24,9 +24,8 @@ var (
 	_ tasks.Sampler = answering{}
 )
 
-// Preflight returns the role that looks, before anything is changed, whether a
-// name server answers the host, and warns if none does. It does nothing where
-// haproxy asks for no names.
+// Preflight returns a read-only role that warns if no name server answers the
+// host. It does nothing if haproxy resolves no names.
 func (p Proxy) Preflight() recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		p := p.WithDefaults()
@@ -44,7 +43,7 @@ func (p Proxy) Preflight() recipes.Role {
 	})
 }
 
-// Asks returns the addresses of the name servers in words.
+// Asks returns the name servers' addresses, formatted for a message.
 func (p Proxy) Asks() string {
 	var all []string
 	for _, s := range p.WithDefaults().Nameservers {
@@ -65,7 +64,7 @@ func (a answering) Probe() sh.Script {
 	return `if command -v perl >/dev/null; then exec ` + sh.Cmd("perl", args...) + `; else echo unknown; fi`
 }
 
-// ask puts a question for the address (type 1) of a name (RFC 1035, 4.1).
+// ask sends a query for an A record (RFC 1035, 4.1).
 const ask = `my ($name, @servers) = @ARGV;
 my $question = pack("n6", $$ & 65535, 256, 1, 0, 0, 0) . pack("(C/a)*", split /\./, $name) . pack("xnn", 1, 1);
 my @asked;
@@ -92,13 +91,13 @@ for (1, 2) {
 }
 print "silence\n";`
 
-// Plan has nothing to do. The name servers may be somebody else's, and may come
-// later, so that silence is a warning.
+// Plan only warns, because the name servers may be managed elsewhere and set up
+// later.
 func (a answering) Plan(got string) (c tasks.Change, err error) {
 	switch got {
 	case "answer\n", "unknown\n":
 	case "silence\n":
-		c.Warning = fmt.Sprintf("no name server answers at %s: haproxy loses the servers that it knows by name, such as %s, after %s; proxy: {nameservers: [...]} names others, and no_resolvers: true does without",
+		c.Warning = fmt.Sprintf("no name server answers at %s: haproxy drops servers that are given by name, such as %s, after %s; set proxy: {nameservers: [...]} to use others, or no_resolvers: true to use none",
 			Proxy{Nameservers: a.Servers}.Asks(), a.Name, a.Held)
 	default:
 		return c, fmt.Errorf("the probe printed %q, want answer or silence", got)
@@ -106,5 +105,5 @@ func (a answering) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-// Sample is of a name server that answers.
+// Sample simulates a responding name server.
 func (answering) Sample() (before, after string) { return "answer\n", "answer\n" }

@@ -5,30 +5,28 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Stats is the page with statistics.
+// Stats configures the stats page.
 type Stats struct {
-	Bind string // default "*:32700"
-	Path string // default "/"
-	User string // default "admin"
+	Bind string // listen address of the stats page, ADDRESS:PORT; default "*:32700"
+	Path string // URL path of the stats page; default "/"
+	User string // user name for the stats page; default "admin"
 
-	// Password is what a browser is asked for, over a connection that is not
-	// encrypted. The default is "admin", which everyone knows: it protects
-	// nothing. Any other is a secret, and the configuration is then readable
-	// by root alone.
+	// Password protects the stats page, and is sent unencrypted. The default is
+	// "admin", which offers no protection. Any other value is treated as a secret, and
+	// makes the configuration readable only by root.
 	Password sh.Secret
 }
 
-// DefaultPassword is the password of the page with statistics where none is
-// given.
+// DefaultPassword is the default password of the stats page.
 const DefaultPassword = "admin"
 
-// WellKnown reports whether everybody knows the password. It is no secret then:
-// were it one, every word that holds it would be masked, such as admin.sock.
+// WellKnown reports whether the password is the default. The default is not
+// treated as a secret, because masking it would garble words such as admin.sock.
 func (s Stats) WellKnown() bool { return s.Password.Reveal() == DefaultPassword }
 
 // Warn adds a warning to the play if the stats page has the default password.
 func (p Proxy) Warn(play *recipes.Play) {
 	if p = p.WithDefaults(); !p.NoStats && p.Stats.WellKnown() {
-		play.Warn("the stats page at %s has the well-known password, over plain HTTP; proxy: {stats: {password: ...}} sets another, proxy: {no_stats: true} removes the page", p.Stats.Bind)
+		play.Warn("the stats page at %s uses the default password, over plain HTTP; set proxy: {stats: {password: ...}}, or disable the page with proxy: {no_stats: true}", p.Stats.Bind)
 	}
 }

@@ -11,23 +11,22 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// OutageError says that clients were without an answer for too long while a
-// node had its turn.
+// OutageError reports that the outage during a node's upgrade exceeded the limit.
 type OutageError struct {
 	Node        string
 	Took, Bound time.Duration
 }
 
 func (e *OutageError) Error() string {
-	return fmt.Sprintf("%d ms without an answer are more than %d ms", e.Took.Milliseconds(), e.Bound.Milliseconds())
+	return fmt.Sprintf("the outage of %d ms exceeds the limit of %d ms", e.Took.Milliseconds(), e.Bound.Milliseconds())
 }
 
-// Hint says where to look, and where the bound is.
+// Hint says what to check and how to raise the limit.
 func (e *OutageError) Hint() string {
-	return "the nodes after " + e.Node + " are as they were; see in the journals of the nodes what took so long, and then run it again; upgrade: {outage: ...} of the recipe is the bound"
+	return "the nodes after " + e.Node + " were not upgraded; check the nodes' journals for the delay, then run again; to raise the limit, set upgrade: {outage: ...} under all: vars: hapx:"
 }
 
-// measured judges what the client was answered until now.
+// measured evaluates the client's log so far.
 func (t turns) measured(node string) tasks.Task {
 	return recipes.Late{
 		Name: "clients are answered during the turn of " + node, From: []inventory.Host{t.client}, Source: t.asking.Log(),
@@ -42,7 +41,7 @@ func (t turns) measured(node string) tasks.Task {
 	}
 }
 
-// answered wants the client to have been answered. It knows already.
+// answered is a task that reports an already measured outage.
 type answered struct {
 	Node  string
 	Bound time.Duration
@@ -56,7 +55,7 @@ var (
 
 func (a answered) String() string { return "clients are answered during the turn of " + a.Node }
 
-// Probe has nothing to look at.
+// Probe does nothing, because the result is already known.
 func (answered) Probe() sh.Script { return ":" }
 
 // Plan says what was seen. The error is an [*OutageError].
@@ -68,5 +67,5 @@ func (a answered) Plan(string) (c tasks.Change, err error) {
 	return c, err
 }
 
-// Sample is of a probe that prints nothing.
+// Sample returns empty probe output.
 func (answered) Sample() (before, after string) { return "", "" }

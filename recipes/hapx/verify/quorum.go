@@ -12,9 +12,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// quorum asks corosync's votequorum for the votes. corosync-quorumtool(8) exits
-// with 2 where there is no quorum. The date is left out: an answer tells of
-// the state alone.
+// quorum checks the votes. corosync-quorumtool(8) exits 2 without quorum. The date
+// is removed so that the output is stable.
 func quorum(nodes []inventory.Host) recipes.Late {
 	const source sh.Script = `votes=$(timeout 10 corosync-quorumtool -s 2>&1)
 case $? in
@@ -27,12 +26,12 @@ esac`
 	})
 }
 
-// Danger is what is said where either of two nodes goes on alone.
+// Danger is the split-brain notice that verify shows for a two_node cluster.
 const Danger = "two_node: either node goes on alone, so both hold the address while the link between them is cut"
 
 func judgeQuorum(text string) (found string, faults health.Faults) {
 	if why, silent := strings.CutPrefix(text, "silent "); silent {
-		faults.Add("corosync does not answer: "+oneLine(why), "systemctl status corosync; journalctl -u corosync tells why")
+		faults.Add("corosync does not answer: "+oneLine(why), "on that node, check systemctl status corosync and journalctl -u corosync")
 		return "", faults
 	}
 	is := map[string]string{}
@@ -50,7 +49,7 @@ func judgeQuorum(text string) (found string, faults health.Faults) {
 	}
 	total, expected, needed := is["Total votes"], is["Expected votes"], strings.Fields(is["Quorum"] + " ?")[0]
 	if total == "" || expected == "" {
-		faults.Add("corosync-quorumtool tells of no votes: "+oneLine(text), "")
+		faults.Add("corosync-quorumtool reports no votes: "+oneLine(text), "")
 		return "", faults
 	}
 	found = fmt.Sprintf("%s of %s votes", total, expected)
@@ -61,19 +60,18 @@ func judgeQuorum(text string) (found string, faults health.Faults) {
 	missing = strings.TrimSuffix(missing, "; missing: ")
 	switch {
 	case is["Quorate"] != "Yes" && waits(total, needed):
-		faults.Add(fmt.Sprintf("there is no quorum: %s of %s votes, and a node that has just started waits until it has seen all (wait_for_all)%s", total, expected, missing),
-			"start the missing nodes; where that cannot be, and none of them gives the service: corosync-cmapctl -s quorum.cancel_wait_for_all u8 1")
+		faults.Add(fmt.Sprintf("there is no quorum: %s of %s votes, and a node that has just started waits for all the others (wait_for_all)%s", total, expected, missing),
+			"start the missing nodes; if you cannot, and none of them is serving clients, run on a remaining node: corosync-cmapctl -s quorum.cancel_wait_for_all u8 1")
 	case is["Quorate"] != "Yes":
 		faults.Add(fmt.Sprintf("there is no quorum: %s of %s votes, and %s are needed%s", total, expected, needed, missing),
-			"bring the missing nodes back; where that cannot be, and no other node gives the service: corosync-quorumtool -e VOTES, on a node that is left")
+			"bring the missing nodes back; if you cannot, and none of them is serving clients, run on a remaining node: corosync-quorumtool -e VOTES")
 	case total != expected:
-		faults.Add(fmt.Sprintf("only %s of %s votes are there%s", total, expected, missing), "see to the missing nodes, and to the way to them")
+		faults.Add(fmt.Sprintf("only %s of %s votes are present%s", total, expected, missing), "check that the missing nodes are up and reachable")
 	}
 	return found, faults
 }
 
-// waits reports whether there are votes enough, so that it is for another reason
-// that there is no quorum.
+// waits reports whether quorum is missing despite enough votes.
 func waits(total, needed string) bool {
 	has, err := strconv.Atoi(total)
 	needs, wrong := strconv.Atoi(needed)
