@@ -7,25 +7,24 @@ import (
 	"strings"
 )
 
-// FailedError says that cloud-init has failed on a machine, or was not what the
-// machine was made with.
+// FailedError reports that cloud-init failed on a machine, or did not use the
+// expected seed.
 type FailedError struct {
-	Why    string   // empty where there are Errors
-	Errors []string // of the modules, each beginning with the module's name if cloud-init tells it
+	Why    string   // empty if Errors is set
+	Errors []string // module errors, each prefixed with the module's name if known
 }
 
 func (e *FailedError) Error() string {
 	if len(e.Errors) == 0 {
 		return "cloud-init: " + e.Why
 	}
-	return "cloud-init has failed: " + strings.Join(e.Errors, "; ") + " (/var/log/cloud-init-output.log and cloud-init.log on the machine say more)"
+	return "cloud-init failed: " + strings.Join(e.Errors, "; ") + " (see /var/log/cloud-init-output.log and cloud-init.log on the machine)"
 }
 
-// moduleError is how cloud-init tells which module has failed: as Python
-// prints a pair.
+// moduleError matches cloud-init's report of a failed module, a Python tuple.
 var moduleError = regexp.MustCompile(`(?s)^\('([^']+)', (.*)\)$`)
 
-// judge judges how cloud-init has come to its end.
+// judge checks cloud-init's result.
 func (f Finished) judge(instance, result string) error {
 	var r struct {
 		V1 *struct {
@@ -34,7 +33,7 @@ func (f Finished) judge(instance, result string) error {
 		} `json:"v1"`
 	}
 	if err := json.Unmarshal([]byte(result), &r); err != nil || r.V1 == nil {
-		return fmt.Errorf("/run/cloud-init/result.json has %q", result)
+		return fmt.Errorf("unexpected content in /run/cloud-init/result.json: %q", result)
 	}
 	if len(r.V1.Errors) > 0 {
 		e := &FailedError{}
@@ -47,7 +46,7 @@ func (f Finished) judge(instance, result string) error {
 		return e
 	}
 	if f.Instance != "" && instance != f.Instance {
-		return &FailedError{Why: fmt.Sprintf("the machine has configured itself as %s (%s), and should be %s", instance, r.V1.Datasource, f.Instance)}
+		return &FailedError{Why: fmt.Sprintf("the machine was configured as instance %s (%s), expected %s", instance, r.V1.Datasource, f.Instance)}
 	}
 	return nil
 }

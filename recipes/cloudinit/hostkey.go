@@ -6,8 +6,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// HostKey is a key of a machine's sshd. Any that the image has are removed
-// before, unless KeepHostKeys is set.
+// HostKey is an SSH host key. The image's keys are removed first, unless
+// KeepHostKeys is set.
 type HostKey struct {
 	Type        string    // "ed25519", "ecdsa" or "rsa"
 	Private     sh.Secret // as ssh-keygen(1) writes it, without a passphrase
@@ -29,10 +29,10 @@ func (k HostKey) validate() error {
 	switch k.Type {
 	case "rsa", "ecdsa", "ed25519":
 	default:
-		return fmt.Errorf("a host key cannot be of the type %q", k.Type)
+		return fmt.Errorf("unsupported host key type %q", k.Type)
 	}
 	if k.Private.IsZero() || k.Public == "" {
-		return fmt.Errorf("the %s host key has not both of its halves", k.Type)
+		return fmt.Errorf("the %s host key needs both Private and Public", k.Type)
 	}
 	return nil
 }

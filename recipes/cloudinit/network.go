@@ -9,34 +9,34 @@ import (
 	"strings"
 )
 
-// Network is the interfaces of a machine. Without any, cloud-init asks for an
-// address by DHCP on the first that it finds.
+// Network configures a machine's interfaces. If there are none, cloud-init uses
+// DHCP on the first one that it finds.
 type Network struct {
-	// Version is that of the format: 1, or 2, which is netplan's, for images
-	// that have netplan, as Ubuntu's: where there is ifupdown, cloud-init 22.4
-	// makes less of it, and does not start VLANs that have no address. 0 means 1.
+	// Version is the format: 1 (the default) or 2. Version 2 is for images with
+	// netplan, such as Ubuntu's. With ifupdown, cloud-init 22.4 supports only part
+	// of it, and does not bring up VLANs without an address.
 	Version    int
 	Interfaces []Interface
 }
 
-// Interface is a network interface. One without addresses and DHCP is up, and
-// no more than that.
+// Interface is a network interface. Without Addresses or DHCP it is only
+// brought up.
 type Interface struct {
-	Name string // as the kernel calls it, at most 15 bytes; may hold a dot
-	MAC  string // the interface that has it gets the name; empty: the one of that name
-	Link string // of a VLAN: the interface that carries it, which is one of the machine's
-	VLAN int    // 1 to 4094; 0 means that it is none
+	Name string // kernel name, at most 15 bytes; may contain a dot
+	MAC  string // selects the interface, which is then renamed; empty selects by Name
+	Link string // parent interface of a VLAN; must be defined too
+	VLAN int    // VLAN ID, 1 to 4094; 0 if it is not a VLAN
 	MTU  int    // bytes; 0 means the kernel's choice
 
 	DHCP        bool // for IPv4
 	Addresses   []netip.Prefix
 	Gateway     netip.Addr   // of the default route; the zero value means none
-	Nameservers []netip.Addr // to be asked for names
-	Search      []string     // domains that names are completed with
+	Nameservers []netip.Addr // DNS servers
+	Search      []string     // DNS search domains
 	Routes      []Route
 }
 
-// Route leads to a network.
+// Route is a static route.
 type Route struct {
 	To  netip.Prefix
 	Via netip.Addr
@@ -57,10 +57,10 @@ func (n Network) Text() (string, error) {
 	return render(n.version1())
 }
 
-// Validate refuses interfaces that cannot be, or that are named twice.
+// Validate rejects invalid and duplicate interfaces.
 func (n Network) Validate() error {
 	if n.Version < 0 || n.Version > 2 {
-		return fmt.Errorf("there is no version %d of network-config", n.Version)
+		return fmt.Errorf("unsupported network-config version %d; use 1 or 2", n.Version)
 	}
 	var faults []error
 	names, macs := map[string]bool{}, map[string]bool{}
@@ -73,7 +73,7 @@ func (n Network) Validate() error {
 			faults = append(faults, fmt.Errorf("interface %s: its name or its MAC is used twice", i.Name))
 		}
 		if i.Link != "" && !slices.ContainsFunc(n.Interfaces, func(l Interface) bool { return l.Name == i.Link && l.VLAN == 0 }) {
-			faults = append(faults, fmt.Errorf("interface %s: the machine has no interface %s to carry it", i.Name, i.Link))
+			faults = append(faults, fmt.Errorf("interface %s: its parent interface %s is not defined", i.Name, i.Link))
 		}
 		names[i.Name], macs[mac] = true, mac != ""
 	}
@@ -82,16 +82,16 @@ func (n Network) Validate() error {
 
 func (i Interface) validate() error {
 	if i.Name == "" || len(i.Name) > 15 {
-		return errors.New("a name has 1 to 15 bytes")
+		return errors.New("the name must be 1 to 15 bytes long")
 	}
 	if _, err := net.ParseMAC(i.MAC); i.MAC != "" && err != nil {
 		return err
 	}
 	if (i.VLAN != 0) != (i.Link != "") || i.VLAN < 0 || i.VLAN > 4094 {
-		return fmt.Errorf("VLAN %d of %q: a VLAN has a number of 1 to 4094 and an interface that carries it", i.VLAN, i.Link)
+		return fmt.Errorf("VLAN %d of %q: a VLAN needs an ID from 1 to 4094 and a parent interface", i.VLAN, i.Link)
 	}
 	if i.VLAN != 0 && i.MAC != "" {
-		return errors.New("a VLAN has no MAC of its own")
+		return errors.New("a VLAN cannot have its own MAC address")
 	}
 	for _, a := range i.Addresses {
 		if !a.IsValid() {
@@ -100,7 +100,7 @@ func (i Interface) validate() error {
 	}
 	for _, r := range i.Routes {
 		if !r.To.IsValid() || !r.Via.IsValid() {
-			return errors.New("a route has not both of its ends")
+			return errors.New("a route needs both To and Via")
 		}
 	}
 	for _, s := range i.Nameservers {

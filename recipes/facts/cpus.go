@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// CPUs is how many processors are online; each thread of a core is one. A
-// container may be allowed to use fewer.
+// CPUs is the number of online logical CPUs. A container may be limited to
+// fewer.
 func CPUs() Fact[int] {
 	return Fact[int]{Name: "cpus", Probe: "cat /sys/devices/system/cpu/online", Parse: parseCPUs}
 }
@@ -26,7 +26,7 @@ func parseCPUs(printed string) (n int, err error) {
 		from, err1 := strconv.Atoi(first)
 		to, err2 := strconv.Atoi(last)
 		if err1 != nil || err2 != nil || to < from {
-			return 0, fmt.Errorf("%q is no list of processors", list)
+			return 0, fmt.Errorf("%q is not a list of CPUs", list)
 		}
 		n += to - from + 1
 	}

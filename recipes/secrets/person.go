@@ -19,30 +19,30 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// Person asks for the passphrase of an identity, and speaks for plugins of age, such as
-// those for hardware keys. Stores that share one ask for each passphrase once. It is safe
-// for concurrent use.
+// Person prompts the user for the passphrase of an identity, and on behalf of
+// age plugins, such as those for hardware keys. Stores that share a Person ask
+// for each passphrase once. It is safe for concurrent use.
 type Person struct {
 	// Ask returns the answer to a question, such as "passphrase of FILE", typed
 	// without echo.
 	Ask func(question string) (string, error)
 
-	// Tell shows what a plugin has to say, such as that a key is to be touched.
+	// Tell shows a message from a plugin, such as a request to touch a key.
 	Tell func(message string)
 
 	mu   sync.Mutex
 	read map[[sha256.Size]byte]unlocked // by the text
 }
 
-// unlocked is what a text with identities holds. An error is kept, too, or each secret
-// would cause the same question again.
+// unlocked caches parsed identities. It caches errors too, or every secret
+// would prompt again.
 type unlocked struct {
 	all []age.Identity
 	err error
 }
 
-// unlock returns the identities in a text. Errors mention the name of its file. A nil
-// Person cannot be asked.
+// unlock returns the identities in text; name is used in errors. A nil Person
+// never prompts.
 func (p *Person) unlock(name string, text []byte) ([]age.Identity, error) {
 	if p == nil {
 		return p.parse(name, text)
@@ -61,7 +61,7 @@ func (p *Person) unlock(name string, text []byte) ([]age.Identity, error) {
 	return known.all, known.err
 }
 
-// locked reports whether decrypting with the identities in a text takes a person.
+// locked reports whether the identities in text need user interaction.
 func (p *Person) locked(text []byte) bool {
 	if p != nil {
 		p.mu.Lock()
@@ -96,7 +96,7 @@ func (p *Person) parse(name string, text []byte) ([]age.Identity, error) {
 		switch {
 		case line == "" || line[0] == '#':
 		case strings.HasPrefix(line, pluginPrefix) && p == nil:
-			return nil, fmt.Errorf("%w: %s needs a plugin of age, which is not called here", ErrNoIdentity, name)
+			return nil, fmt.Errorf("%w: %s needs an age plugin, but plugins are disabled in non-interactive use", ErrNoIdentity, name)
 		case strings.HasPrefix(line, pluginPrefix):
 			identity, err := plugin.NewIdentity(line, p.ui())
 			if err != nil {
@@ -154,7 +154,7 @@ func (p *Person) decrypt(name string, text []byte) ([]age.Identity, error) {
 }
 
 func wrongPassphrase(name string) error {
-	return fmt.Errorf("%w: that is not the passphrase of %s", ErrNoIdentity, name)
+	return fmt.Errorf("%w: wrong passphrase for %s", ErrNoIdentity, name)
 }
 
 // ssh reads an OpenSSH private key.
@@ -181,12 +181,12 @@ func (p *Person) ssh(name string, pem []byte) (age.Identity, error) {
 	case *rsa.PrivateKey:
 		return agessh.NewRSAIdentity(key)
 	}
-	return nil, fmt.Errorf("%w: %s is of a kind that cannot decrypt; there are Ed25519 and RSA", ErrNoIdentity, name)
+	return nil, fmt.Errorf("%w: %s has a key type that cannot decrypt; use Ed25519 or RSA", ErrNoIdentity, name)
 }
 
 func (p *Person) passphrase(name string) (string, error) {
 	if p == nil || p.Ask == nil {
-		return "", fmt.Errorf("%w: %s is protected with a passphrase, which is not asked for here", ErrNoIdentity, name)
+		return "", fmt.Errorf("%w: %s is protected with a passphrase, and there is no way to prompt for it", ErrNoIdentity, name)
 	}
 	passphrase, err := p.Ask("passphrase of " + name)
 	if err != nil {
@@ -195,7 +195,8 @@ func (p *Person) passphrase(name string) (string, error) {
 	return passphrase, nil
 }
 
-// ui returns what plugins talk to. Without Ask and Tell, their questions fail.
+// ui returns the user interface for plugins. Without Ask and Tell, prompts
+// fail.
 func (p *Person) ui() *plugin.ClientUI {
 	if p == nil || p.Ask == nil || p.Tell == nil {
 		return &plugin.ClientUI{}
@@ -218,6 +219,6 @@ func (p *Person) ui() *plugin.ClientUI {
 			}
 			return answer == "1", err
 		},
-		WaitTimer: func(name string) { p.Tell(of(name, "waiting for it")) },
+		WaitTimer: func(name string) { p.Tell(of(name, "waiting for the plugin")) },
 	}
 }

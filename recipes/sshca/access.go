@@ -29,7 +29,7 @@ const principalsDir = "/etc/ssh/hrun_principals"
 // value accepts every certificate that names the user.
 type Access struct {
 	Groups []string // a certificate must be for one of these; sorted
-	Users  []string // that certificates can log in as, if there are Groups; sorted
+	Users  []string // users that certificates can log in as, if Groups is set; sorted
 }
 
 var (
@@ -51,12 +51,12 @@ func AccessOf(h inventory.Host) (Access, error) {
 	a.Groups, a.Users = set(a.Groups), set(append(a.Users, h.Connection.User))
 	for _, group := range a.Groups {
 		if !groupName.MatchString(group) {
-			return Access{}, fmt.Errorf("host %s: %s: %q is not a name of letters, digits and ._-", h.Name, Groups, group)
+			return Access{}, fmt.Errorf("host %s: %s: invalid name %q; use letters, digits and ._-", h.Name, Groups, group)
 		}
 	}
 	for _, user := range a.Users {
 		if !userName.MatchString(user) {
-			return Access{}, fmt.Errorf("host %s: %q is not a user name of letters, digits and ._@-", h.Name, user)
+			return Access{}, fmt.Errorf("host %s: invalid user name %q; use letters, digits and ._@-", h.Name, user)
 		}
 	}
 	return a, nil

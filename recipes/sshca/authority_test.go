@@ -33,12 +33,12 @@ func TestSecretsThatAreNoKeys(t *testing.T) {
 		want   string
 	}{
 		{sh.Secret{}, "the key is empty"},
-		{sh.NewSecret("hunter2\n"), "the key's 8 bytes are neither"},
-		{sh.NewSecret(strings.Repeat("hunter2", 5)), "the key's 35 bytes are neither"},
-		{sh.NewSecret(whole.Reveal()[:whole.Len()/2]), "bytes are neither"},
-		{sh.NewSecret(strings.Replace(whole.Reveal(), "b3Bl", "hunt", 1)), "bytes are neither"},
-		{sh.NewSecret("-----BEGIN hunter2 PRIVATE KEY-----\nAAAA\n-----END hunter2 PRIVATE KEY-----\n"), "bytes are neither"},
-		{sh.NewSecret(newAuthority(t, seed).PublicKey()), "bytes are neither"},
+		{sh.NewSecret("hunter2\n"), "the key (8 bytes) is not"},
+		{sh.NewSecret(strings.Repeat("hunter2", 5)), "the key (35 bytes) is not"},
+		{sh.NewSecret(whole.Reveal()[:whole.Len()/2]), "is not a 32-byte seed"},
+		{sh.NewSecret(strings.Replace(whole.Reveal(), "b3Bl", "hunt", 1)), "is not a 32-byte seed"},
+		{sh.NewSecret("-----BEGIN hunter2 PRIVATE KEY-----\nAAAA\n-----END hunter2 PRIVATE KEY-----\n"), "is not a 32-byte seed"},
+		{sh.NewSecret(newAuthority(t, seed).PublicKey()), "is not a 32-byte seed"},
 		{sh.NewSecret("ssh-agent hunter2"), "ssh-agent PUBLIC-KEY"},
 		{lockedKey(t), "protected by a passphrase"},
 	} {
@@ -68,4 +68,18 @@ func FuzzNewAuthority(f *testing.F) {
 			t.Errorf("the authority cannot sign: %v", err)
 		}
 	})
+}
+
+func TestCAIsAuthority(t *testing.T) {
+	var keys []string
+	for _, open := range []func(sh.Secret) (sshca.CA, error){sshca.NewCA, sshca.NewAuthority} {
+		ca, err := open(sh.NewSecret(strings.Repeat("s", 32)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		keys = append(keys, ca.PublicKey())
+	}
+	if keys[0] != keys[1] {
+		t.Errorf("one secret gives different keys: %q", keys)
+	}
 }

@@ -13,32 +13,32 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// Certificate lets the holder of a key log in as some users for some time. It
-// permits a terminal and forwarded ports, and neither X11 nor the agent to be
-// forwarded (PROTOCOL.certkeys of OpenSSH).
+// Certificate lets the holder of a key log in as certain users for a limited
+// time. It permits a terminal and port forwarding, but not X11 or agent
+// forwarding (see OpenSSH's PROTOCOL.certkeys).
 type Certificate struct {
 	Key      string   // the user's public key: a line of authorized_keys without options
-	Identity string   // who that is; sshd writes it into its log
-	Users    []string // names to log in as, or results of [Access.Principal]; at least one and at most 256, because for sshd none would mean all
-	Serial   uint64   // by which sshd's log tells it from others; 0 for none
+	Identity string   // name of the holder, which sshd logs
+	Users    []string // user names, or results of [Access.Principal]; 1 to 256, because to sshd an empty list means any user
+	Serial   uint64   // serial number, which sshd logs; 0 for none
 
-	// Sources are the networks that it can be used from, as sshd sees the client;
-	// none means anywhere. That of a single address is 192.168.4.30/32.
+	// Sources lists the client networks that may use the certificate, as sshd sees
+	// them; empty means any. Write a single address as 192.168.4.30/32.
 	Sources []netip.Prefix
 
-	// From and Until bound the time in which it counts, to the second. Both
-	// must be given, as clocks are not always right From a while ago.
+	// From and Until are the validity period, to the second. Both are required. Set
+	// From slightly in the past to allow for clock skew.
 	From, Until time.Time
 }
 
-// maxUsers is how many sshd accepts: SSHKEY_CERT_MAX_PRINCIPALS of OpenSSH.
+// maxUsers is sshd's limit, SSHKEY_CERT_MAX_PRINCIPALS.
 const maxUsers = 256
 
-// Certify signs a certificate. It returns the line that belongs into
-// KEY-cert.pub, ending in a line feed, with the comment of the key. Equal
-// certificates of one authority are equal bytes, which is why the nonce is
-// derived from them: it is no secret, and differs where anything does. The
-// exception is an ECDSA or FIDO key in an agent, whose signatures always differ.
+// Certify signs a certificate and returns the content of KEY-cert.pub, with the
+// key's comment and a final newline. The result is deterministic, because the
+// nonce, which is not secret, is derived from the certificate's content. The
+// exception is an ECDSA or FIDO key in an agent, whose signatures always
+// differ.
 func (a Authority) Certify(c Certificate) (string, error) {
 	key, comment, err := c.check()
 	if err != nil {
@@ -67,8 +67,8 @@ func (a Authority) Certify(c Certificate) (string, error) {
 	return strings.TrimSuffix(line+" "+comment, " ") + "\n", nil
 }
 
-// sourceAddress is the option of a certificate that names networks, as
-// ssh-keygen(1) has it.
+// sourceAddress is the certificate option that restricts client addresses; see
+// ssh-keygen(1).
 const sourceAddress = "source-address"
 
 func joined(networks []netip.Prefix) string {
@@ -79,10 +79,10 @@ func joined(networks []netip.Prefix) string {
 	return strings.Join(all, ",")
 }
 
-// sign adds the signature over all that comes before it. Without a source of
-// randomness every key in memory signs deterministically.
+// sign signs the certificate. Without a source of randomness, all in-memory
+// keys sign deterministically.
 func (a Authority) sign(cert *ssh.Certificate) error {
-	unsigned := cert.Marshal() // ends in an empty signature, which is its length of four bytes
+	unsigned := cert.Marshal() // ends with the four-byte length of the empty signature
 	text := unsigned[:len(unsigned)-4]
 	var err error
 	if rsa, ok := a.signer.(ssh.AlgorithmSigner); ok && a.signer.PublicKey().Type() == ssh.KeyAlgoRSA {
@@ -93,7 +93,7 @@ func (a Authority) sign(cert *ssh.Certificate) error {
 	return err
 }
 
-// check returns the key and its comment.
+// check validates c, and returns the key and its comment.
 func (c Certificate) check() (key ssh.PublicKey, comment string, err error) {
 	key, comment, err = publicKey(c.Key)
 	first, last := c.From.Unix(), c.Until.Unix()
@@ -103,24 +103,24 @@ func (c Certificate) check() (key ssh.PublicKey, comment string, err error) {
 	case !plain(c.Identity):
 		return nil, "", errors.New("the identity is empty or has control characters")
 	case len(c.Users) == 0:
-		return nil, "", errors.New("no user is named: sshd would let it in as anyone")
+		return nil, "", errors.New("no user is given: sshd would accept the certificate for any user")
 	case len(c.Users) > maxUsers:
-		return nil, "", fmt.Errorf("%d users are named, sshd accepts at most %d", len(c.Users), maxUsers)
+		return nil, "", fmt.Errorf("%d users are given, but sshd accepts at most %d", len(c.Users), maxUsers)
 	case slices.ContainsFunc(c.Users, func(u string) bool { return !plain(u) || strings.Contains(u, ",") }):
-		return nil, "", fmt.Errorf("one of the users %q is no name", c.Users)
+		return nil, "", fmt.Errorf("one of the user names %q is invalid", c.Users)
 	case slices.ContainsFunc(c.Sources, func(n netip.Prefix) bool { return !n.IsValid() || n != n.Masked() }):
 		return nil, "", fmt.Errorf("one of the sources %s is not a network", joined(c.Sources)) // sshd would refuse every login
 	case c.From.IsZero() || c.Until.IsZero() || first < 0:
-		return nil, "", errors.New("it needs a time from which and one until which it counts, after 1970")
+		return nil, "", errors.New("both From and Until must be set to times after 1970")
 	case first >= last:
-		return nil, "", fmt.Errorf("it would count from %s until %s, which is no time at all", stamp(c.From), stamp(c.Until))
+		return nil, "", fmt.Errorf("the validity period from %s until %s is empty", stamp(c.From), stamp(c.Until))
 	}
 	return key, comment, nil
 }
 
 func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// plain reports whether a name can stand in a log.
+// plain reports whether a name is non-empty and safe to log.
 func plain(name string) bool {
 	return name != "" && !strings.ContainsFunc(name, unicode.IsControl)
 }
@@ -134,15 +134,15 @@ func publicKey(text string) (key ssh.PublicKey, comment string, err error) {
 	case line == "":
 		return nil, "", errors.New("no public key is given")
 	case strings.Contains(line, "PRIVATE KEY"):
-		return nil, "", errors.New("that is a private key, want the public one")
+		return nil, "", errors.New("got a private key, want the public key")
 	case strings.ContainsAny(line, "\r\n"):
 		return nil, "", errors.New("the public key is more than one line")
 	case err != nil:
-		return nil, "", errors.New("the public key is damaged, or none: want its type, base64 and perhaps a comment")
+		return nil, "", errors.New("the public key is damaged or invalid: want TYPE BASE64 [COMMENT]")
 	case len(options) > 0:
-		return nil, "", errors.New("the public key has options before it")
+		return nil, "", errors.New("the public key must not have options")
 	case certificate:
-		return nil, "", errors.New("the public key is a certificate itself")
+		return nil, "", errors.New("got a certificate, want a plain public key")
 	}
 	return key, comment, nil
 }

@@ -8,10 +8,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// effective wants sshd to make of all its files what the drop-in says, and the
-// file that it names to hold a key: sshd itself does not mind if there is none,
-// and then lets in nobody. There is no remedy: which of two settings is wrong is
-// for a person to say.
+// effective checks that the drop-in's setting is in effect and that its file
+// holds a key. sshd starts without one, but then accepts no certificate. The
+// task has no apply script: an administrator must resolve conflicting settings.
 type effective struct{ Path string }
 
 var _ tasks.Task = effective{}
@@ -39,8 +38,7 @@ while IFS=' ' read -r name _; do
 	esac
 done <` + dropIn
 
-// Plan has no steps. It fails where another setting comes first, and, until
-// the drop-in is there, where there is none.
+// Plan has no steps. It fails if a setting is missing or overridden.
 func (e effective) Plan(got string) (tasks.Change, error) {
 	got, overridden, _ := strings.Cut(got, "overridden ")
 	lines := strings.Split(got, "\n")
@@ -52,7 +50,7 @@ func (e effective) Plan(got string) (tasks.Change, error) {
 	case setting == "none":
 		err = fmt.Errorf("sshd has no TrustedUserCAKeys, want %s", e.Path)
 	case setting != e.Path:
-		err = fmt.Errorf("TrustedUserCAKeys is %s, want %s: sshd takes the first value that it finds, look for it in %s and %s", setting, e.Path, dropIns, config)
+		err = fmt.Errorf("TrustedUserCAKeys is %s, want %s: sshd uses the first value that it finds; check %s and %s", setting, e.Path, dropIns, config)
 	case lines[1] != "key":
 		err = fmt.Errorf("there is no public key in %s", e.Path)
 	case overridden != "":
@@ -61,8 +59,7 @@ func (e effective) Plan(got string) (tasks.Change, error) {
 	return tasks.Change{}, err
 }
 
-// Sample is an sshd that has never heard of certificates, and one that knows the
-// file.
+// Sample simulates an sshd before and after it trusts the CA.
 func (e effective) Sample() (before, after string) {
 	return "trustedusercakeys none\nno key\n", "trustedusercakeys " + e.Path + "\nkey\n"
 }

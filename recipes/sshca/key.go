@@ -16,8 +16,8 @@ var keyTypes = []string{
 	"sk-ssh-ed25519@openssh.com", "sk-ecdsa-sha2-nistp256@openssh.com", "ssh-rsa",
 }
 
-// parseKeys returns the lines of public keys, one at least, without what
-// TrustedUserCAKeys lets stand between them: empty lines and comments.
+// parseKeys returns the public keys in text, without blank lines and comments.
+// There must be at least one.
 func parseKeys(text string) (string, error) {
 	var keys strings.Builder
 	for line := range strings.Lines(strings.ReplaceAll(text, "\r", "\n")) {
@@ -31,32 +31,31 @@ func parseKeys(text string) (string, error) {
 		keys.WriteString(key)
 	}
 	if keys.Len() == 0 {
-		return "", errors.New("no authority is given")
+		return "", errors.New("no SSH CA is given")
 	}
 	return keys.String(), nil
 }
 
-// parseKey returns the line of an authority's public key, ending in a line
-// feed. It is the format of authorized_keys (sshd(8)) without options: type,
-// base64 and perhaps a comment. The type is also the first field of what is
-// encoded (RFC 4253, 6.6). Whether the rest is a key is for ssh-keygen to say,
-// on the host.
+// parseKey validates a CA's public key and returns it with a final newline. The
+// format is that of authorized_keys (sshd(8)) without options: TYPE BASE64
+// [COMMENT]. The type must match the first encoded field (RFC 4253, 6.6);
+// ssh-keygen validates the rest on the host.
 func parseKey(text string) (string, error) {
 	line := strings.TrimSpace(text)
 	kind, rest, _ := strings.Cut(line, " ")
 	encoded, _, _ := strings.Cut(strings.TrimLeft(rest, " "), " ")
 	switch {
 	case strings.Contains(kind, "-cert-"):
-		return "", errors.New("the authority is a certificate, want the key that signs certificates")
+		return "", errors.New("the SSH CA is a certificate, want the key that signs certificates")
 	case !slices.Contains(keyTypes, kind):
-		return "", fmt.Errorf("the authority begins with %q, want a public key of one of the types %s, without options", kind, strings.Join(keyTypes, ", "))
+		return "", fmt.Errorf("the SSH CA key starts with %q, want a public key of one of the types %s, without options", kind, strings.Join(keyTypes, ", "))
 	}
 	blob, err := base64.StdEncoding.DecodeString(encoded)
 	if err != nil {
-		return "", fmt.Errorf("the authority's key is cut or damaged: %w", err)
+		return "", fmt.Errorf("the SSH CA key is truncated or damaged: %w", err)
 	}
 	if n := len(kind); len(blob) < 4+n+4 || int(binary.BigEndian.Uint32(blob)) != n || string(blob[4:4+n]) != kind {
-		return "", fmt.Errorf("the authority says that it is of type %s, its key says otherwise", kind)
+		return "", fmt.Errorf("the SSH CA key does not match its declared type %s", kind)
 	}
 	return line + "\n", nil
 }

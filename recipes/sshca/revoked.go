@@ -10,14 +10,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Revoked is the variable of a host that lists public keys which it is to
-// refuse, as [Trust].Revoked does.
+// Revoked is the host variable that lists revoked public keys, like
+// [Trust].Revoked.
 const Revoked = "sshca_revoked"
 
-// revokedFile is the file for them on the host.
+// revokedFile holds the revoked keys on the host.
 const revokedFile = "/etc/ssh/revoked_keys"
 
-// revoked returns the lines of all keys that the host is to refuse.
+// revoked returns the host's revoked keys, one per line.
 func (t Trust) revoked(h *recipes.Host, trusted string) (string, error) {
 	var named []string
 	if err := h.Decode(Revoked, &named); err != nil {
@@ -33,16 +33,16 @@ func (t Trust) revoked(h *recipes.Host, trusted string) (string, error) {
 			return "", fmt.Errorf("%s: %w", Revoked, err)
 		}
 		if strings.Contains(trusted, strings.Fields(line)[1]) {
-			return "", errors.New(Revoked + ": that is the key of an SSH CA that the host trusts, and every certificate would be refused. To end the trust, remove the CA from hrun_ssh_ca")
+			return "", errors.New(Revoked + ": cannot revoke the key of an SSH CA that the host trusts: every certificate would be refused. To stop trusting it, remove the CA from hrun_ssh_ca")
 		}
 		lines.WriteString(line + "\n")
 	}
 	return lines.String(), nil
 }
 
-// sole wants sshd to read no other file of revoked keys. It reads only one, so the keys
-// in the other would be accepted again. There is no remedy: an administrator has to
-// decide about those keys.
+// sole checks that sshd has no other file of revoked keys. It reads only one,
+// so the keys in the other would be accepted again. The task has no apply
+// script: an administrator has to decide about those keys.
 type sole struct{ Path string }
 
 var (
@@ -64,12 +64,12 @@ func (s sole) Plan(got string) (tasks.Change, error) {
 	case !ok:
 		return tasks.Change{}, fmt.Errorf("probe printed %q, want sshd's revokedkeys", got)
 	case file != "none" && file != s.Path:
-		return tasks.Change{}, fmt.Errorf("RevokedKeys is %s, and sshd takes one file: put its keys into %s, and remove the setting from %s or %s", file, Revoked, dropIns, config)
+		return tasks.Change{}, fmt.Errorf("RevokedKeys is %s, but sshd reads only one file: put its keys into %s, and remove the setting from %s or %s", file, Revoked, dropIns, config)
 	}
 	return tasks.Change{}, nil
 }
 
-// Sample is an sshd that refuses no key yet, and one that knows the file.
+// Sample simulates an sshd before and after RevokedKeys is set.
 func (s sole) Sample() (before, after string) {
 	return "revokedkeys none\n", "revokedkeys " + s.Path + "\n"
 }

@@ -6,38 +6,38 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/internal/provider"
 )
 
-// CannotError says that a machine cannot run virtual ones, or not from these
-// images, and what would help.
+// CannotError lists what the hypervisor lacks to run virtual machines from
+// these images.
 type CannotError struct {
-	Missing  []string // in words
-	Packages []string // Debian packages that have some of it
+	Missing  []string // descriptions for the user
+	Packages []string // Debian packages that provide some of them
 }
 
 func (e *CannotError) Error() string {
 	return provider.Missing(e.Missing, e.Packages)
 }
 
-// ChangedError says that a machine exists and is to be made from something else
-// now.
+// ChangedError reports that an existing machine's image or seed has changed.
 type ChangedError struct {
 	Machine   string
 	Was, Want string // what differs
 }
 
 func (e *ChangedError) Error() string {
-	return fmt.Sprintf("%s was made from %s and is now described as %s; making it anew would lose its data: "+
-		"run recipes/vm/down first, or allow it with remake: true in vm:", e.Machine, e.Was, e.Want)
+	return fmt.Sprintf("%s was created from %s but is now configured as %s; recreating it would lose its data: "+
+		"run recipes/vm/down first, or set remake: true under all: vars: vm:", e.Machine, e.Was, e.Want)
 }
 
-// RunningError says that a machine is on and has other hardware than is wanted.
+// RunningError reports that a running machine's hardware differs from its
+// settings.
 type RunningError struct {
 	Machine   string
 	Was, Want string // what differs; empty if there is only more or less of it
 }
 
 func (e *RunningError) Error() string {
-	return fmt.Sprintf("%s is on, with %s, and is now described with %s: switch it off, and the next run changes it, "+
-		"or allow hrun to switch it off and on with restart: true in vm:", e.Machine, orNothing(e.Was), orNothing(e.Want))
+	return fmt.Sprintf("%s is running with %s but is now configured with %s: shut it down and run again, "+
+		"or let hrun restart it: set restart: true under all: vars: vm:", e.Machine, orNothing(e.Was), orNothing(e.Want))
 }
 
 func orNothing(hardware string) string {
@@ -47,14 +47,14 @@ func orNothing(hardware string) string {
 	return hardware
 }
 
-// DiskError says that a machine has a disk that is not described, or not with
-// that size.
+// DiskError reports that a machine's disk was removed or resized in its
+// settings.
 type DiskError struct {
 	Machine string
 	Disk    string // name and size in MiB, as data-1024
 }
 
 func (e *DiskError) Error() string {
-	return fmt.Sprintf("%s has a disk %s MiB that is described no more, or with another size; it may hold data: "+
-		"describe it as it is, or allow its loss with remake: true in vm:", e.Machine, e.Disk)
+	return fmt.Sprintf("%s has a disk %s MiB that was removed or resized in the inventory, and may hold data: "+
+		"restore its entry, or to discard the data, set remake: true under all: vars: vm:", e.Machine, e.Disk)
 }

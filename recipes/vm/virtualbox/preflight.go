@@ -12,10 +12,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Preflight finds out whether the machines can be made, before anything is. It
-// changes nothing: what stands against it is an error.
+// Preflight checks that the machines can be created. It changes nothing.
 //
-// Deprecated: This type is an implementation detail. Use the tasks that [Provider] returns.
+// Deprecated: This type is an implementation detail. Use the tasks that
+// [Provider] returns.
 type Preflight struct {
 	Lab      string
 	State    string   // directory of all labs
@@ -34,11 +34,9 @@ func preflight(l lab.Lab) Preflight {
 
 func (p Preflight) String() string { return "VirtualBox can make machines here" }
 
-// Probe prints the version, who has the names of the machines, and of each
-// base that a machine is to be cloned from its state; which machines VirtualBox
-// cannot read; then what is missing for the directory, as far as its owner and
-// mode say it. Sizes are those of files: a disk of VirtualBox grows as it is
-// written to.
+// Probe prints the version, name collisions, the state of each base to clone,
+// inaccessible machines, and problems with the directory, judging by its owner
+// and mode. It uses file sizes, since VirtualBox disks grow on demand.
 func (p Preflight) Probe() sh.Script {
 	script := state + `command -v VBoxManage >/dev/null || { echo program; exit 0; }
 version=$(VBoxManage --version) || exit
@@ -88,7 +86,7 @@ free=$(printf '%s\n' "$free" | awk 'NR == 2 { print $4 }')
 [ "$need" -le "$free" ] || echo "room $((need / 1024)) $((free / 1024))"`, "directory", p.State)
 }
 
-// Plan returns an error for whatever stands against making the machines.
+// Plan returns an error for anything that prevents creating the machines.
 func (p Preflight) Plan(got string) (c tasks.Change, err error) {
 	e := &CannotError{}
 	missing := func(format string, args ...any) {
@@ -101,9 +99,9 @@ func (p Preflight) Plan(got string) (c tasks.Change, err error) {
 		first, second, _ := strings.Cut(rest, " ")
 		switch what {
 		case "program":
-			missing("there is no VBoxManage: install VirtualBox, or set another provider: in vm:")
+			missing("there is no VBoxManage: install VirtualBox, or set another provider: under all: vars: vm:")
 		case "module":
-			missing("VirtualBox has no kernel module here and cannot start machines: say sudo /sbin/vboxconfig")
+			missing("VirtualBox has no kernel module here and cannot start machines: run sudo /sbin/vboxconfig")
 		case "version":
 			if !supported(rest) {
 				missing("VirtualBox %s is too old: 6.1 or newer is needed", rest)
@@ -113,13 +111,13 @@ func (p Preflight) Plan(got string) (c tasks.Change, err error) {
 				return c, &TakenError{Machine: first, UUID: second}
 			}
 		case "unreadable":
-			missing("VirtualBox cannot read the files of %s, which hrun has made: see that the disk is there that they are on, or run recipes/vm/down", rest)
+			missing("VirtualBox cannot read the files of %s, which hrun created: check that their disk is mounted, or run recipes/vm/down", rest)
 		case "base":
 			p.base(first, second, missing)
 		case "directory":
-			missing("%s cannot be written to: set state: in vm: to a directory of the user who is to own the machines", rest)
+			missing("%s is not writable: set state: under all: vars: vm: to a directory of the user who will own the machines", rest)
 		case "room":
-			missing("the machines need %s MiB in %s, and there are %s: free some, or set state: in vm:", first, p.State, second)
+			missing("the machines need %s MiB in %s, but only %s are free: free some space, or set state: under all: vars: vm:", first, p.State, second)
 		default:
 			return c, fmt.Errorf("the probe printed %q", line)
 		}
@@ -134,7 +132,7 @@ func (p Preflight) base(state, name string, missing func(string, ...any)) {
 	switch state {
 	case "poweroff", "aborted":
 	case "absent":
-		missing("there is no machine %s in VirtualBox to be cloned: make or import it, or name another base image", name)
+		missing("there is no machine %s in VirtualBox to clone: create or import it, or set another image: under vm_machine:", name)
 	default:
 		missing("the base machine %s is %s: shut it down, so that its disks can be copied", name, state)
 	}
