@@ -27,7 +27,7 @@ func documented(t *testing.T, text string) (commands [][]string) {
 			}
 			continue
 		}
-		for line := range strings.Lines(part) {
+		for line := range strings.Lines(strings.ReplaceAll(part, "|\n", "|")) {
 			scripts = append(scripts, strings.TrimPrefix(strings.TrimSpace(line), "$ "))
 		}
 	}
