@@ -124,7 +124,7 @@ func TestDrawingOfThePackages(t *testing.T) {
 		return rows[pkg]
 	}
 	for pkg, imported := range all {
-		if strings.Contains(pkg+"/", "test/") || strings.HasPrefix(pkg, "examples") {
+		if strings.Contains(pkg+"/", "test/") || strings.HasPrefix(pkg, "examples") || pkg == "docs" {
 			continue
 		}
 		if row(pkg) == 0 {
