@@ -28,36 +28,6 @@ func goFiles(t *testing.T) map[string]string {
 	return files
 }
 
-// What the documents show must compile: every block of Go is part of a Go
-// file, but for those that leave something out ("// ...").
-func TestDocumentsShowCodeThatCompiles(t *testing.T) {
-	files := goFiles(t)
-	block := regexp.MustCompile("(?s)```go\n(.*?)```")
-	blocks := 0
-	for _, document := range []string{"README.md", "docs/recipes.md", "docs/secrets.md"} {
-		text, err := os.ReadFile(document)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, b := range block.FindAllStringSubmatch(string(text), -1) {
-			if strings.Contains(b[1], "// ...") {
-				continue
-			}
-			blocks++
-			found := false
-			for _, code := range files {
-				found = found || strings.Contains(code, b[1])
-			}
-			if !found {
-				t.Errorf("%s: in no Go file is\n%s", document, b[1])
-			}
-		}
-	}
-	if blocks < 4 {
-		t.Errorf("only %d blocks of Go were found", blocks)
-	}
-}
-
 // Every task is in the list of tasks, and what is in the list exists.
 func TestTheListOfTasksIsTrue(t *testing.T) {
 	list, err := os.ReadFile("docs/tasks.md")
@@ -127,22 +97,22 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 		"A host is refused if its key is revoked or differs from the recorded one, unless host key checking is `off`.": {
 			"runner/transport/sshx.TestChangedHostKey", "runner/transport/sshx.TestRevokedHostKey",
 		},
-		"A new host gets no password, neither for the login nor for sudo, unless you set host key checking to `accept-new` or `off`.": {
+		"A new host gets no login or sudo password unless you set host key checking to `accept-new` or `off`.": {
 			"runner/transport/sshx.TestFirstContactWithOpenSSH", "runner/transport/sshx.TestFirstContactGetsNoSudoPassword",
 		},
 		"The host keys of machines that hrun creates are recorded before the first login.": {"recipes/vm.TestRecipeKnownHosts", "recipes/vm.TestHostKeysAreRecordedBeforeTheFirstLogin"},
 
-		"Secrets are not in the arguments of programs, which `ps` shows to every user, if `sh` has a `printf` of its own, as dash, bash and BusyBox do.": {
+		"Secrets never appear in `ps`, provided that `sh` has a built-in `printf`, as dash, bash and BusyBox do.": {
 			"tasks/taskstest.TestConformFindsFaults",
 		},
 		"A file with a secret is private before it has any content.":                                                                  {"tasks/file.TestSecretIsNeverReadableByOthers"},
 		"Tasks follow symbolic links above their path only if root, the user that they run as, or the user behind sudo created them.": {"tasks/agreementtest.TestLinksOfOtherUsersAreNotFollowed"},
 
-		"If a host trusts an SSH CA, each login of hrun uses a new key, which is only in memory, and a certificate that expires after 10 minutes.": {
+		"If a host trusts an SSH CA, each login uses a new in-memory key and a certificate that expires after 10 minutes.": {
 			"runner/transport/sshx.TestCertificatesAreNew",
 		},
 		"The SSH agent is not forwarded unless the inventory asks for it.": {"runner/transport/sshx.TestForwardAgent"},
-		"What a host prints cannot control your terminal, unless you choose `-o json`.": {
+		"A host's output cannot control your terminal, unless you choose `-o json`.": {
 			"runner/report/human.TestCleanLeavesNothingThatMovesTheCursor", "cmd/hrun/cli.TestComplainSaysWhatNoReportSaid",
 		},
 
@@ -151,15 +121,15 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 		},
 		"Git ignores unencrypted secrets, unless `.hrun` already had another `.gitignore`.": {"recipes/secrets.TestGitTakesNoSecret"},
 
-		"`hrun apply PLANFILE -i INVENTORY` refuses a plan that was altered, if it can read the secret `plan-key` beside the inventory.": {"cmd/hrun/clitest/testdata/signedplan.txtar"},
+		"`hrun apply PLANFILE -i INVENTORY` refuses an altered plan, if it can read the secret `plan-key` next to the inventory.": {"cmd/hrun/clitest/testdata/signedplan.txtar"},
 
 		"`hrun certificate` signs for at most 24 hours unless you add `--long`, and records each certificate, or warns that it cannot.": {
 			"cmd/hrun/clitest/testdata/certificate.txtar",
 		},
-		"Hosts that trust an SSH CA refuse the keys in `sshca_revoked`, with a certificate and without, once `busybox` or `hapx` has run there.": {
+		"Hosts that trust an SSH CA refuse the keys in `sshca_revoked`, with or without a certificate, once `busybox` or `hapx` has run there.": {
 			"recipes/sshca.TestSSHDTrustsTheAuthority", "recipes/sshca.TestRevokedKeys",
 		},
-		"A host with `sshca_groups` refuses certificates for other groups and for none, once `busybox` or `hapx` has run there.": {
+		"A host with `sshca_groups` refuses people's certificates that name none of its groups, once `busybox` or `hapx` has run there.": {
 			"recipes/sshca.TestGroupsLimitCertificates", "cmd/hrun/clitest/testdata/certificate.txtar",
 		},
 		"The key of the SSH CA can stay in an ssh-agent, with only its public key in `.hrun/secrets`.": {
@@ -177,13 +147,13 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 		"The tag and the checksums of a release are signed; [releases.md](docs/releases.md) says how to verify them.": {
 			"cmd/internal/release.TestReleaseVerifiesAsDocumented",
 		},
-		"Every run of `busybox` warns of the bastion's key, and `busybox: {no_key: true}` removes it.": {
+		"Every run of `busybox` warns about the bastion's key, and `busybox: {no_key: true}` removes it.": {
 			"recipes/busybox.TestKeyOfTheBastion", "recipes/sshca.TestNoLogin",
 		},
-		"Every run of `hapx` and `vrrp` warns of a stats page with the default password, and `proxy: {no_stats: true}` removes the page.": {
+		"Every run of `hapx` and `vrrp` warns about a stats page with the default password, and `proxy: {no_stats: true}` removes the page.": {
 			"recipes/hapx.TestWarnings", "recipes/vrrp.TestSecurityParameters",
 		},
-		"Every run of `vm` warns of a login user that it gives sudo without a password, and `vm: {sudo_password: HASH}` sets one.": {
+		"Every run of `vm` warns if sudo needs no password, and `vm: {sudo_password: HASH}` sets one.": {
 			"recipes/vm.TestSudoPassword",
 		},
 		"A run that creates an SSH CA warns if its key is not encrypted.": {

@@ -1,14 +1,13 @@
-# haproxy on three nodes that share one address, on machines that are there
-# already. When the link between them is cut, the two that still see each other
-# serve, and the third stops: nothing needs to be said for that.
+# HAProxy and a VIP on three existing machines. In a network partition, the side
+# with two nodes serves.
 #
-#   hrun apply hapx -i examples/three.yaml --check --diff    what would be done?
+# Set your addresses, user and interface, then run:
+#
+#   hrun apply hapx -i examples/three.yaml --check --diff
 #   hrun apply hapx -i examples/three.yaml
 #   hrun apply hapx/verify -i examples/three.yaml
 #
-# One more node is one more host at the end of the group. One less is named
-# first, as removed: [lb2] under hapx: below, and taken out of the group when
-# that is applied. docs/cluster.md tells the rest.
+# See docs/cluster.md.
 all:
   children:
     hapx:
@@ -22,22 +21,22 @@ all:
     hapx:
       cluster: kube-api
       vip: 192.0.2.10/24
-      nic: eno1
-      # Only the nodes' own network and these can connect. hrun refuses a firewall
+      nic: eno1 # must have the same name on every node
+      verify: {from: lb1} # the host that tests the VIP; by default the control node
+      # Only the nodes' own network and those listed can connect. hrun refuses rules
       # that would lock it out. Other services on the nodes need accept: [...].
       firewall:
         enabled: true
-        admins: [] # networks that reach SSH, such as 198.51.100.0/24
-        clients: [] # networks that reach the proxy
+        admins: [] # networks that may use SSH, such as 198.51.100.0/24
+        clients: [] # networks that may use the proxy
       proxy:
-        no_resolvers: true # the servers are given by their addresses
+        no_resolvers: true # the backends are addresses, not names
         servers:
           - {name: kube1, address: "192.0.2.21:6443"}
           - {name: kube2, address: "192.0.2.22:6443"}
           - {name: kube3, address: "192.0.2.23:6443"}
-        # There is no page with statistics, because its default password is well
-        # known. To have one that only the node itself can open, create a random
-        # password and replace no_stats by the line with stats:
-        #   head -c 15 /dev/urandom | base64 | tr -d '\n' | hrun secret set stats-password -i examples/three.yaml
+        # To enable a stats page that only the node itself can open, store a password
+        # and replace no_stats with the stats line:
+        #   openssl rand -hex 12 | tr -d '\n' | hrun secret set stats-password -i examples/three.yaml
         #   stats: {bind: "127.0.0.1:32700", password: {secret: stats-password}}
         no_stats: true

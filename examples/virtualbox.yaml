@@ -1,8 +1,7 @@
-# To be read after hapx.yaml where the machines are made by VirtualBox: that
-# belongs to the user who runs it, and not to root. A machine debian-base-image
-# must be there to be cloned; another one is named in vm: as machine: {image: NAME}.
+# Add this inventory after hapx.yaml to use VirtualBox, which runs as you instead of
+# root. hrun clones the machine debian-base-image, or the one in vm.machine.image.
 #
-#   hrun apply recipes/vm recipes/busybox recipes/hapx -i examples/hapx.yaml -i examples/virtualbox.yaml \
+#   hrun apply vm busybox hapx -i examples/hapx.yaml -i examples/virtualbox.yaml \
 #     -e vm.provider=virtualbox -e vm.state=$HOME/.local/share/hrun/lab
 all:
   children:
