@@ -126,10 +126,10 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 		"`hrun certificate` signs for at most 24 hours unless you add `--long`, and records each certificate, or warns that it cannot.": {
 			"cmd/hrun/clitest/testdata/certificate.txtar",
 		},
-		"Hosts that trust an SSH CA refuse the keys in `sshca_revoked`, with or without a certificate, once `busybox` or `hapx` has run there.": {
+		"A host that trusts an SSH CA refuses the keys in `sshca_revoked`, with or without a certificate, once `busybox` has set it up or `hapx` has made it a node.": {
 			"recipes/sshca.TestSSHDTrustsTheAuthority", "recipes/sshca.TestRevokedKeys",
 		},
-		"A host with `sshca_groups` refuses people's certificates that name none of its groups, once `busybox` or `hapx` has run there.": {
+		"A host with `sshca_groups` refuses people's certificates that name none of its groups, once `busybox` has set it up or `hapx` has made it a node.": {
 			"recipes/sshca.TestGroupsLimitCertificates", "cmd/hrun/clitest/testdata/certificate.txtar",
 		},
 		"The key of the SSH CA can stay in an ssh-agent, with only its public key in `.hrun/secrets`.": {

@@ -189,7 +189,7 @@ func (s *source) labs(withSoak bool) []string {
 // that take longest are not left for the end, when nothing else runs beside them.
 func arguments(packages []string) []string {
 	longest := []string{
-		"runner", "tasks/packages", "tasks/guard", "tasks/outage",
+		"runner", "runner/internal/wire", "tasks/packages", "cmd/hrun/clitest", "recipes/vm/virtualbox", "tasks/guard", "tasks/outage",
 		"recipes/trials/cluster", "recipes/hapx", "recipes/vrrp", "recipes/vm", "recipes/trials",
 	}
 	place := func(pkg string) int {

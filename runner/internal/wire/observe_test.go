@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks"
@@ -38,8 +39,9 @@ type system string
 
 func systems() []system { return []system{"dash", "bash --posix", "busybox sh"} }
 
-func onEverySystem(t *testing.T, test func(*testing.T, system)) {
-	for _, sys := range systems() {
+// onSystems runs the test on one system, or on all of them in a soak test.
+func onSystems(t *testing.T, test func(*testing.T, system)) {
+	for _, sys := range soak.Sample(t, 1, systems()...) {
 		t.Run(strings.Fields(string(sys))[0], func(t *testing.T) { test(t, sys) })
 	}
 }
@@ -119,7 +121,7 @@ func (s scripted) Question() tasks.Question { return s.question }
 
 func TestObserveFallsBackToTheProbe(t *testing.T) {
 	good := scripted{question: tasks.Question{Probe: "echo a b", Query: `words="$*"`, Subject: "a b", Answer: "echo $words"}}
-	onEverySystem(t, func(t *testing.T, sys system) {
+	onSystems(t, func(t *testing.T, sys system) {
 		s := sys.open(t, t.TempDir())
 		for _, c := range []struct {
 			probe, query, answer sh.Script
@@ -203,7 +205,7 @@ func processes(t *testing.T, s *wire.Session, b *wire.Batch) (int, []wire.Result
 
 func TestAThousandFilesTakeADozenProcesses(t *testing.T) {
 	all := filesInSync(t, 1000)
-	onEverySystem(t, func(t *testing.T, sys system) {
+	onSystems(t, func(t *testing.T, sys system) {
 		n, results := processes(t, sys.open(t, t.TempDir()), observation(all, tasks.Task.Probe))
 		t.Logf("%d processes", n)
 		if n > 12 {

@@ -66,7 +66,7 @@ ln -s plain link; ln -s nowhere dangling; ln -s loop loop; ln -s dir ours; ln -s
 		all = append(all, file.Attributes{Path: p, Owner: "daemon:daemon"}, file.Secret{Path: p, Body: sh.NewSecret("body\n"), Owner: "no-such-user:root"},
 			hostname.Name{Name: "body", Path: p}, hosts.Entry{Path: p, Address: netip.IPv6Loopback(), Names: []string{"a"}})
 	}
-	onEverySystem(t, func(t *testing.T, sys system) {
+	onSystems(t, func(t *testing.T, sys system) {
 		publicDir(t) // opens the way to BusyBox's tools
 		for _, prefix := range [][]string{nil, asNobody()} {
 			answered := compare(t, sys.open(t, dir, prefix...), all...)
@@ -93,7 +93,7 @@ func wantAnswered(t *testing.T, n int, answered []bool) {
 }
 
 func TestPackagesAreAnsweredAsProbed(t *testing.T) {
-	onEverySystem(t, func(t *testing.T, sys system) {
+	onSystems(t, func(t *testing.T, sys system) {
 		dir := prepared(t, `mkdir dpkg apt
 printf 'Package: %s\nStatus: %s\nArchitecture: %s\nMulti-Arch: same\nVersion: 1:2~3\nMaintainer: x\nDescription: x\nProvides: virtual\n\n' \
 	g++ 'hold ok installed' amd64 lib1.2 'install ok installed' i386 lib1.2 'install ok installed' amd64 \
@@ -122,7 +122,7 @@ func TestUsersAreAnsweredAsProbed(t *testing.T) {
 		user.Group{Name: "new"},
 		user.User{Name: "ann", Password: sh.NewSecret("$6$salt$hash")},
 	}
-	onEverySystem(t, func(t *testing.T, sys system) {
+	onSystems(t, func(t *testing.T, sys system) {
 		dir := prepared(t, `printf '%s\n' root:x:0:0::/root:/bin/sh 'ann:x:1000:50: * "$(x)" \n:/home/ann:' anna:x:1001:77::/:/bin/sh ann:x:9:0:twice:/: >passwd
 printf 'pc$:x:1002:51::/:/bin/false' >>passwd
 printf '%s\n' root:x:0: staff:x:50: again:x:50:anna 'web:x:51:ann,pc$' ops:x:52:anna,new >group
@@ -143,7 +143,7 @@ func TestPendingHandlersAreAnsweredAsProbed(t *testing.T) {
 	for _, name := range []string{"a", "it's */b", "c", "pending"} {
 		all = append(all, recipes.Debt{Handler: &recipes.Handler{Name: name, Action: systemd.Reload("x")}})
 	}
-	onEverySystem(t, func(t *testing.T, sys system) {
+	onSystems(t, func(t *testing.T, sys system) {
 		dir := prepared(t, "mkdir -m 700 owed; echo boot - >owed/to-pending")
 		wantAnswered(t, 4, compare(t, sys.open(t, dir+"/new"), all...))
 		wantAnswered(t, 3, compare(t, sys.open(t, dir), all...))
