@@ -12,8 +12,8 @@ import (
 )
 
 var (
-	errNoTask   = errors.New("Make returned no task")
-	errNotLocal = errors.New("Make must not return a delegated task, a deferred task or a handler")
+	errNoTask   = errors.New("the Make function returned no task")
+	errNotLocal = errors.New("the Make function must not return a delegated task, a deferred task or a handler")
 )
 
 // resolveAll builds the tasks of consecutive deferred items. Unless it returns an
