@@ -113,7 +113,7 @@ func (q *request) prepareLogins(ctx context.Context, hosts []string) error {
 
 func (q *request) includes(host string) bool { return q.limit == nil || q.limit(host) }
 
-// reporter returns one reporter for that of the options and further ones.
+// reporter combines the reporter from the options with additional ones.
 func (q *request) reporter(also []report.Reporter) report.Reporter {
 	all := append([]report.Reporter{q.options.Reporter}, also...)
 	return report.Tee(slices.DeleteFunc(all, func(r report.Reporter) bool { return r == nil })...)

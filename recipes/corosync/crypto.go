@@ -55,8 +55,8 @@ var (
 	totem   = regexp.MustCompile(`^[ \t]*totem[ \t]*\{`)
 )
 
-// set returns the text with the key of the section totem set once. A text
-// without that section is no configuration, and stays.
+// set returns the text with the key set exactly once in the totem section. Text without
+// that section is not a valid configuration, and is returned unchanged.
 func set(text, key, value string) string {
 	live := "none" // corosync's default
 	var rest []string

@@ -13,9 +13,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// The names by which the daemons look for their certificates, in the authority's
-// and the arbiter's certificate, and in the databases. They are those of
-// corosync-qnetd-certutil(8) and corosync-qdevice-net-certutil(8).
+// The names that the daemons use to look up certificates. They appear in the CA's and
+// the arbiter's certificates and in the databases, and match corosync-qnetd-certutil(8)
+// and corosync-qdevice-net-certutil(8).
 const (
 	caName       = "QNet CA"
 	arbiterName  = "Qnetd Server" // net_nss_qnetd_cn of corosync-qdevice(8)

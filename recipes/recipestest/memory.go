@@ -6,11 +6,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// memory is what probes print. Tasks with the same probe look at the same
-// thing, and one that was not looked at yet finds what another has left there.
-// But the sample of a task knows nothing of the others that are done with the
-// same thing, as two lines in one file: so each task remembers its own. What
-// undoes each other must not, as what comes before and after work in turn.
+// memory holds probe output. Tasks with the same probe share state, so a task that has
+// not been probed yet sees what another one left. However, a task's sample ignores
+// other tasks on the same resource, such as two lines in one file, so each task then
+// keeps its own output. The exception is tasks that undo each other, such as Before and
+// After in a rolling update.
 type memory struct {
 	prints map[at]string
 	own    map[at]map[string]string // by name of the task

@@ -7,7 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// place is a task, and where it is done.
+// place is a task and the host that it runs on.
 type place struct {
 	at
 	task     tasks.Task
@@ -22,8 +22,8 @@ func placeOf(host string, t tasks.Task) place {
 	return p
 }
 
-// places returns where a task is looked for: one that is yet to be made, on
-// every host that is asked.
+// places returns where a task is probed. For a deferred task, that is every queried
+// host.
 func places(host string, t tasks.Task) []place {
 	late, ok := t.(recipes.Late)
 	if !ok {
@@ -36,8 +36,8 @@ func places(host string, t tasks.Task) []place {
 	return all
 }
 
-// placesOf yields all that the play has to do, in order, and whether that
-// encloses work in turn.
+// placesOf yields the play's tasks in order, and whether each one runs before or after
+// the work of a rolling update.
 func placesOf(play *recipes.Play) iter.Seq2[place, bool] {
 	return func(yield func(place, bool) bool) {
 		for _, s := range play.Stages {

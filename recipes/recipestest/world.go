@@ -31,7 +31,8 @@ type World struct {
 	cured bool                  // an Apply has changed something
 }
 
-// failing is a remedy that fails; what its probe prints then, if that is known.
+// failing is an apply script that fails. left is the probe's output afterwards, if
+// known.
 type failing struct{ left *string }
 
 // Simulate returns simulated hosts to which nothing has been applied yet.

@@ -11,8 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// load returns the inventory of the test, with a way to each of its hosts, and
-// that of the lab that has them as machines.
+// load returns the test's inventory, with connection settings for each host, and the
+// inventory of the lab that creates those hosts.
 func load(t testing.TB, dir, hosts string) (known, lab *inventory.Inventory) {
 	t.Helper()
 	given := write(t, dir, "given", hosts)
@@ -59,7 +59,7 @@ func write(t testing.TB, dir, name, text string) string {
 	return file
 }
 
-// freePort returns a port of 127.0.0.1 that nobody listens at.
+// freePort returns an unused port on 127.0.0.1.
 func freePort(t testing.TB) int {
 	t.Helper()
 	l, err := net.Listen("tcp4", "127.0.0.1:0")

@@ -84,9 +84,9 @@ func (a adapter) tap(l lab.Lab, m lab.Machine) string {
 	return fmt.Sprintf("p%x", hypervisor.Identity(l.Name, m.Name, a.nic))
 }
 
-// wayIn returns where, in the network namespace of the lab, the machine's sshd
-// answers, if it has an adapter that leads to the hypervisor. It is the same
-// whichever port leads there from outside.
+// wayIn returns the address of the machine's sshd in the lab's network namespace, if
+// the machine has an adapter to the hypervisor. The address does not depend on the
+// forwarded port.
 func wayIn(l lab.Lab, m lab.Machine) netip.AddrPort {
 	id := hypervisor.Identity(l.Name, m.Name)
 	return netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, id[0] | 1, id[1], id[2] | 1}), 22)

@@ -81,8 +81,8 @@ mkdir -p "${used%/*}" && : >"$used"`, "used", used(h.State, h.Lab, h.Interface))
 	return c, nil
 }
 
-// create makes the interface, and takes back one that is called otherwise. Where
-// none was made, a person may make it, and it must not be taken for hrun's.
+// create creates the interface, and removes it again if it gets the wrong name. If none
+// was created, a user may create it later, and hrun must not claim that one.
 func (h HostOnly) create() sh.Script {
 	return hypervisor.With(`: >"$made" || exit
 said=$(VBoxManage hostonlyif create) || {

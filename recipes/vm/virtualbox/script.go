@@ -14,7 +14,7 @@ const look sh.Script = `look() {
 `
 
 // state defines a function that prints the state of a machine, "absent", or
-// "inaccessible" where its files cannot be read.
+// "inaccessible" if its files cannot be read.
 const state sh.Script = look + `state() {
 	if look showvminfo "$1" --machinereadable; then
 		printf '%s\n' "$said" | sed -n 's/^VMState="\(.*\)"$/\1/p; s/^name="<inaccessible>"$/inaccessible/p'

@@ -16,11 +16,10 @@ const shortest = 4
 // to find them by: a secret of 1 MiB would take gigabytes.
 const thorough = 16 << 10
 
-// forms returns what a secret looks like where it is shown: whole, without the
-// space around it, or one line of it alone; what it stands for if it is base64;
-// and each of these as it is, in pieces as programs break long lines, quoted,
-// and encoded. What goes beyond thorough is there as it is, and if it is long
-// whole in hexadecimal and base64.
+// forms returns the forms in which a secret may appear in output: whole, trimmed, line
+// by line, and decoded if it is base64. Each of these is included verbatim, wrapped,
+// quoted and encoded. Anything beyond the thorough limit is included only verbatim and,
+// if it is long, as hexadecimal and base64 of the whole.
 func forms(secret string) []string {
 	trimmed := strings.TrimSpace(secret)
 	values := append(lines(trimmed), secret, trimmed)
@@ -51,8 +50,8 @@ func forms(secret string) []string {
 	return out
 }
 
-// lines returns the lines of a value that has several. The frame of a key in
-// PEM (RFC 7468) is no secret.
+// lines splits a multiline value. It omits PEM boundaries (RFC 7468), which are not
+// secret.
 func lines(value string) []string {
 	var out []string
 	for line := range strings.Lines(value) {

@@ -13,9 +13,9 @@ import (
 // former stands in place of a secret that another one replaces.
 const former = "(another secret)"
 
-// Sides masks the two sides of a difference. The run does not know the secret that
-// another one replaces, and that may still be in use, so it is found by its place:
-// it stands in the old text where the wanted one has a secret.
+// Sides masks both sides of a diff. A replaced secret is unknown to the run but may
+// still be in use, so Sides finds it by position: it is the part of the old text that
+// corresponds to a secret in the new text.
 func (m *Mask) Sides(was, want string) (shownWas, shownWant string) {
 	shownWas, shownWant = m.Text(was), m.Text(want)
 	if shownWant != want && was != "" && was != "absent" { // a secret is wanted, and one may have been there
@@ -30,7 +30,7 @@ func (m *Mask) Sides(was, want string) (shownWas, shownWant string) {
 	return shownWas, shownWant
 }
 
-// replaced says which of the known secrets are not wanted any more.
+// replaced describes which known secrets the new text no longer contains.
 func (m *Mask) replaced(was, want string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()

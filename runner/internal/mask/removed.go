@@ -19,15 +19,15 @@ var (
 		regexp.MustCompile(`(://[^\s:/@]*):([^\s/@]+)@`),
 	}
 
-	// notSecret are values that say how passwords are used or where they are, and
-	// notSecretKey names of settings that do. Neither is for passwords in a URL.
+	// notSecret matches values that describe a password's use or location, and
+	// notSecretKey matches the names of such settings. Neither applies to passwords in
+	// URLs.
 	notSecret    = regexp.MustCompile(`(?i)^(.{0,3}|true|false|none|null|required|optional|[0-9]{1,6}[a-z]*|(/[\w.-]+){2,}/?|~/.*|\$\w+|\$[{(].*|%[{(].*|<.*>|\{(\{|%|\w+:).*|https?:.*)$`)
 	notSecretKey = regexp.MustCompile(`(?i)(file|path|dir|name|url|public_?key|encryption|policy|type)$`)
 )
 
-// withoutRemoved hides the passwords of the old text that are not in the wanted text
-// any more: the run does not know them, and they may still be in use elsewhere. Both
-// texts are masked already.
+// withoutRemoved hides passwords that appear only in the old text. The run does not
+// know them, and they may still be in use elsewhere. Both texts are already masked.
 func withoutRemoved(was, want string) string {
 	stays := map[string]bool{}
 	for line := range strings.Lines(want) {

@@ -29,8 +29,8 @@ func (p presence) close() {
 	}
 }
 
-// String tells where the run can be looked for. It is empty if this system has no
-// /proc.
+// String returns the information needed to find the run's process. It is empty if this
+// system has no /proc.
 func (p presence) String() string {
 	where := here()
 	if p.reader == nil || where == "" {

@@ -8,8 +8,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Link is one task of a chain: the remedy that was planned from an
-// observation. It is run only if the probe still prints that.
+// Link is one task in a chain. Its apply script runs only if the probe still prints the
+// output that the script was planned from.
 type Link struct {
 	Task   int
 	Guard  string // see [Guard]
@@ -21,8 +21,8 @@ type Link struct {
 // idle tells whether the link only guards those that follow.
 func (l Link) idle() bool { return l.Remedy == "" && l.Staged == "" }
 
-// Unchanged returns a script for use in the remedy, which succeeds if the probe
-// still prints what the remedy was planned from.
+// Unchanged returns a condition for use in the apply script. It succeeds if the probe's
+// output has not changed since planning.
 func (l Link) Unchanged() sh.Script { return sh.Script(fmt.Sprintf(`_g "$_P%d" %s`, l.Task, l.Guard)) }
 
 // Guard condenses what a probe printed with status 0.
@@ -31,18 +31,20 @@ func Guard(stdout string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// Staged returns what the file of [Link.Staged] must hold. It removes its own
-// file first, so that none is left where the work is cut short; the shell goes
-// on to read what it has opened.
+// Staged returns the content of the file for [Link.Staged]. The script deletes itself
+// first, so an interruption leaves nothing behind; the shell keeps reading the open
+// file.
 func Staged(remedy sh.Script) sh.Script { return `rm -f "$hrun_staged"` + "\n" + remedy }
 
-// Chain does the links in order. It stops before the first link whose guard
-// fails, and after the first link that fails: its remedy or its probe has
-// another status than 0, or its probe prints what it did before the remedy.
-// Unless a link failed, the probes of the tasks from the first one not done up
-// to end are then run; a result of kind Stale says where that was. It says end
-// where a link failed. The files of all links are removed: an upload as soon as
-// its remedy ends, since the shell may end next, of a mark that nobody reads.
+// Chain runs the links in order. It stops before the first link whose guard fails, or
+// after the first link that fails. A link fails if its apply script or probe exits
+// non-zero, or if the probe's output does not change.
+//
+// Unless a link failed, Chain then probes the tasks from the first unapplied one up to
+// end. A Stale result gives that task's index, or end if a link failed.
+//
+// The files of all links are removed. An upload is removed as soon as its apply script
+// ends, because writing the next mark may kill the shell if the reader is gone.
 func (b *Batch) Chain(links []Link, end int) {
 	b.steps = append(b.steps, func(a *answers) error { return a.chain(links, end) })
 	fmt.Fprintf(&b.b, "_st=%d; while :; do\n", links[len(links)-1].Task+1)

@@ -18,8 +18,8 @@ type part struct {
 // maxBody bounds what one script may print on one output, in bytes.
 const maxBody = 16 << 20
 
-// maxStray bounds what is kept of output that is no script's, in bytes: the end,
-// which is where a shell says why it cannot go on.
+// maxStray is how many bytes of output from outside any script are kept. The tail is
+// kept, because it holds the shell's fatal error.
 const maxStray = 16 << 10
 
 // frames reads marked output. A mark is a line that holds the nonce and a

@@ -25,23 +25,22 @@ type Shells struct {
 	Group int // the process group of one of them; 0 means all
 }
 
-// lock takes the lock, or says why not and ends the shell. The descriptor, not
-// the file, is the lock: it ends with the shell at the latest. Whoever can read
-// the file could hold the lock, so that only its owner may.
+// lock takes the lock, or prints the reason and exits the shell. The lock belongs to
+// the descriptor, so it never outlives the shell. Anyone who can read the file could
+// hold the lock, so only its owner may read it.
 //
-// A lock is held together with others of the same group, and with nobody else.
-// The first of them gets it exclusively, which also keeps out versions of hrun
-// that know no groups, writes down the group, and then shares it (_hold). The
-// kernel may let another one in between (flock(2)), so that the group is read
-// again once the lock is shared. The group of the machine's lock is the run or,
-// if that has a scope, [scoped]; the lock of the scope is then held too.
+// Only members of the same group share a lock. The first one takes it exclusively,
+// which also excludes versions of hrun without groups, records the group, and
+// downgrades to a shared lock (_hold). The downgrade is not atomic (flock(2)), so the
+// group is read again afterwards. The group of the machine's lock is the run, or
+// [scoped] if the run has a scope, in which case it also holds the scope's lock.
 //
-// Flocks without -w are common, so that it is asked again and again: four times at
-// least, since the shell of a run that has just ended may take a moment to notice. Status 1
-// without a word is the one answer that means "held": busybox ends with 1
-// where it could not ask, too. A redirection of exec that fails would end the
-// shell, so that true tries it before. Shells of the ksh family hand down a
-// descriptor above 2 only where the command names it, thus 9>&9.
+// Many flock implementations lack -w, so the script polls. It tries at least four
+// times, because the shell of a run that just ended may take a moment to exit. Only
+// status 1 with no output means "held": BusyBox also exits with 1 on errors. A failed
+// exec redirection would exit the shell, so the script tests it with true first. ksh
+// and its relatives pass on descriptors above 2 only if the command names them, hence
+// 9>&9.
 const lock = `_run=%[1]s _owner=%[2]s _scope=%[3]s _tab='	'
 _hold() {
   _s=$(eval "exec flock -n $1 $1>&$1" 2>&1)

@@ -19,29 +19,28 @@ type Options struct {
 
 	LockWait time.Duration // how long to wait for the lock; 0 means half a second
 
-	// Ends names shells that hold the lock and that nobody speaks to any more.
-	// They are ended, with all that runs in them, before the lock is taken.
+	// Ends lists abandoned shells that still hold the lock. They and their children are
+	// killed before the lock is taken.
 	Ends Shells
 }
 
-// preamble defines what the batches use. It must leave standard input alone.
-//
-// By how many seconds the host's clock is ahead of this machine's, it takes
-// before anything has to wait; a host without date +%s has no answer.
+// preamble defines the functions that batches use. It must not read standard input.
+// Before anything can block, it records how many seconds the host's clock is ahead of
+// the control node's; the offset is unknown on hosts without date +%s.
 //
 //	_m TEXT               print a mark on both outputs
 //	_r NAME SCRIPT        run a script between two marks; its status is left in _rc
 //	_g SCRIPT DIGEST      succeed if the script does, and prints what has that digest
 //	_v NAME SCRIPT DIGEST as _r, and succeed if the script does, and prints anything else
 //
-// A script runs in a subshell of its own, so that it can exit, and without the
-// nonce, the locks (descriptors 9 and 5) and our standard input. Digests come from
-// sha256sum, statuses past it over descriptor 7.
+// Each script runs in its own subshell, so that it can exit, without the nonce, the
+// locks (descriptors 9 and 5) or our standard input. sha256sum computes the digests,
+// and exit statuses bypass it on descriptor 7.
 //
-// In _v, tee writes to our output, and to the pipe that leads to sha256sum. It
-// opens the latter by name: that pipe is the shell's own, while our output may
-// be a socket or belong to another user. Where that fails the digest is that
-// of nothing, so that a digest that fits is not believed without asking again.
+// In _v, tee writes to our output and to the pipe to sha256sum. It opens the pipe by
+// name, because the shell owns it, whereas our output may be a socket or belong to
+// another user. If that fails, sha256sum sees empty input, so a matching digest is
+// confirmed by probing again.
 const preamble = `_N=%s
 LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:$PATH
 export LC_ALL PATH

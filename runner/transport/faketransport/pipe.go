@@ -6,8 +6,7 @@ import (
 	"time"
 )
 
-// window is how many bytes a pipe holds that nobody has read, in bytes: about
-// what SSH allows.
+// window is how many unread bytes a pipe buffers, roughly the size of an SSH window.
 const window = 2 << 20
 
 // pipe carries bytes one way, and takes its time.

@@ -131,7 +131,7 @@ func (t toEnd) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// exitError turns what os says into what a Shell says.
+// exitError converts a process state to the error that a Shell returns.
 func exitError(state *os.ProcessState) error {
 	status := state.Sys().(syscall.WaitStatus)
 	switch {

@@ -63,8 +63,8 @@ func (c *conn) store(ctx context.Context, body io.Reader) (path string, err erro
 	return f.Name(), err
 }
 
-// removeLeft removes what connections to this host have left whose runs were
-// killed. Whatever cannot be removed is no reason not to upload.
+// removeLeft removes uploads left on this host by killed runs. It ignores errors, which
+// must not block the upload.
 func (c *conn) removeLeft(directory string) {
 	entries, err := os.ReadDir(directory)
 	if err != nil {

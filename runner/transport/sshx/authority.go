@@ -41,13 +41,13 @@ func (e *AuthorityError) hint() string {
 	return fmt.Sprintf("create it together with the machines (hrun apply recipes/vm), or store the key that the host trusts: hrun secret set %s", e.Name)
 }
 
-// authority is what signs certificates for one hop.
+// authority is the SSH CA that signs certificates for one hop.
 type authority struct {
 	name   string
 	signer ssh.Signer
 }
 
-// authority returns that of the name, or nil if the name is empty.
+// authority returns the named SSH CA, or nil if the name is empty.
 func (d *Dialer) authority(name string) (*authority, error) {
 	if name == "" {
 		return nil, nil
@@ -107,7 +107,7 @@ func operator() string {
 	return name + "@" + host
 }
 
-// hint says what to look for where the certificate was shown and refused.
+// hint says what to check if the host refused the certificate.
 func (a *authority) hint(user string, now time.Time) string {
 	return fmt.Sprintf("the host refused a certificate of the SSH CA %q (%s) for user %s: does its sshd trust it (TrustedUserCAKeys), and is its clock right? The control node's time is %s, and the certificate is valid within %d minutes of that",
 		a.name, ssh.FingerprintSHA256(a.signer.PublicKey()), user, now.UTC().Format(moment), tolerance/time.Minute)

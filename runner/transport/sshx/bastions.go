@@ -52,7 +52,7 @@ func (d *Dialer) join(ctx context.Context, route []inventory.Host) (*bastion, er
 	return b, nil
 }
 
-// enter counts the caller in, and starts the dial if nobody has.
+// enter registers the caller, and starts dialing unless another caller already has.
 func (d *Dialer) enter(ctx context.Context, route []inventory.Host) *bastion {
 	key := routeKey(route)
 	d.bastions.mu.Lock()
@@ -130,7 +130,7 @@ func (d *Dialer) drop(b *bastion) {
 	_ = b.client.Close()
 }
 
-// forget makes the next caller dial anew.
+// forget makes the next caller dial again.
 func (d *Dialer) forget(b *bastion) {
 	d.bastions.mu.Lock()
 	defer d.bastions.mu.Unlock()
@@ -160,7 +160,7 @@ func (b *bastion) done() bool {
 	}
 }
 
-// stale reports whether the connection is no use to a new caller.
+// stale reports whether the connection is unusable for a new caller.
 func (b *bastion) stale() bool {
 	if !b.done() {
 		return false

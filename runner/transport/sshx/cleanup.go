@@ -7,11 +7,10 @@ import (
 // inMaking ends the name of the directory in which an upload is made.
 const inMaking = ".d"
 
-// removeLeft removes what connections to this host have left whose runs were
-// killed. Mine is the name of a directory that this connection has just made,
-// and tells who it is on the host: in a directory that all may write to, what
-// others have made could turn into something else at any time. Whatever cannot
-// be removed is no reason not to upload.
+// removeLeft removes uploads left on this host by killed runs. mine names a directory
+// that this connection just created, whose owner identifies the login user. Other
+// users' entries in a world-writable directory are unsafe to remove, because they could
+// be swapped at any time. Errors are ignored, and do not block the upload.
 func (c *client) removeLeft(files *sftp.Client, mine string) {
 	entries, err := files.ReadDir(uploadDirectory)
 	if err != nil {

@@ -52,8 +52,7 @@ func refused(err error) bool {
 	return strings.Contains(err.Error(), "ssh: unable to authenticate") || strings.Contains(err.Error(), "Too many authentication failures")
 }
 
-// unready says what a person can do where there is nothing to log in with, or
-// nothing.
+// unready returns a hint for an error about missing credentials, or "".
 func unready(err error) string {
 	var authority *AuthorityError
 	var certificate *CertificateError

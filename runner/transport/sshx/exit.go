@@ -19,8 +19,8 @@ type exit struct {
 	closed chan struct{} // closed with the channel: what the program has started may keep that open
 }
 
-// follow reads the requests of a session until its channel is closed. The
-// status comes in one of them; where none does, lost says why.
+// follow reads a session's requests until its channel closes. One of them carries the
+// exit status; if none does, lost gives the reason.
 func follow(requests <-chan *ssh.Request, lost func() error) *exit {
 	e := &exit{ended: make(chan struct{}), closed: make(chan struct{})}
 	go func() {

@@ -26,8 +26,8 @@ type gate struct {
 	freed   chan struct{} // closed when a place may be free
 }
 
-// begin waits for a turn with the sshd that key names. The caller calls end
-// afterwards, and says whether the sshd had no time.
+// begin waits for a handshake slot on the sshd that key names. The caller must then
+// call end, and report whether the sshd was overloaded.
 func (h *handshakes) begin(ctx context.Context, key string) (end func(busy bool), err error) {
 	h.mu.Lock()
 	if h.gates == nil {

@@ -34,8 +34,8 @@ func (h hop) address() string {
 	return net.JoinHostPort(h.name(), strconv.Itoa(port))
 }
 
-// connect dials the hop and logs in, again where its sshd has too much to do.
-// The error is a *hopError.
+// connect dials the hop and logs in, retrying if its sshd is overloaded. The error is a
+// *hopError.
 func (d *Dialer) connect(ctx context.Context, h hop) (*client, error) {
 	login, err := d.login(ctx, h)
 	if err != nil {

@@ -26,9 +26,9 @@ type key struct {
 	exposed     fs.FileMode      // not 0 if others may read the private key, which is not used then
 }
 
-// readKey reads a private key, and the public key and certificate beside it.
-// The private key may be missing or locked where its public half says which
-// key of the agent is meant.
+// readKey reads a private key, and the public key and certificate next to it. The
+// private key may be missing or encrypted if the public key identifies a key in the
+// agent.
 func readKey(file string) (*key, error) {
 	k := &key{file: file}
 	var err error

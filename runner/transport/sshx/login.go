@@ -34,7 +34,7 @@ type login struct {
 	algorithms  algorithms
 }
 
-// login reads the keys and the known hosts of a hop, and finds its authority.
+// login reads a hop's keys and known hosts, and looks up its SSH CA.
 func (d *Dialer) login(ctx context.Context, h hop) (*login, error) {
 	c := h.host.Connection
 	l := &login{

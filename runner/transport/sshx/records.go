@@ -120,9 +120,9 @@ func (c *recordCache) read(file string) (*recordFile, error) {
 	return f, nil
 }
 
-// added takes over a line that was appended to the file, so that a first
-// contact with many hosts does not read the file anew for each. If anything
-// else has changed the file, it is read again when it is needed.
+// added caches a line that was appended to the file, so that first contact with many
+// hosts does not reread the file for each one. If anything else changed the file, it is
+// reread on demand.
 func (c *recordCache) added(file, line string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -36,7 +36,7 @@ func dropped(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
 }
 
-// causeOf names the end of the context as the cause of an error, where it is.
+// causeOf attributes the error to the context if its cancellation caused it.
 func causeOf(ctx context.Context, err error) error {
 	cause := context.Cause(ctx)
 	switch {

@@ -30,12 +30,11 @@ func (s subsystem) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// files starts SFTP. The error is a [transport.ErrNoSFTP] where sshd refuses
-// the subsystem (RFC 4254, section 6.5), as one that is not configured, where
-// what is configured ends without a word, as a program that is not installed,
-// and where something else than SFTP comes: sshd starts the program by the login
-// shell, whose start-up files may print. Whatever else goes wrong says nothing
-// about what the host offers.
+// files starts SFTP. It returns [transport.ErrNoSFTP] if sshd refuses the subsystem
+// (RFC 4254, section 6.5), if the server exits silently, as when it is not installed,
+// or if the response is not SFTP. The last case occurs because sshd starts the server
+// through the login shell, whose startup files may print. Other errors do not mean that
+// the host lacks SFTP.
 func (c *client) files(on subsystem) (*sftp.Client, error) {
 	go func() { _, _ = io.Copy(io.Discard, on.Stderr()) }()
 	accepted, err := on.SendRequest("subsystem", true, ssh.Marshal(struct{ Name string }{"sftp"}))

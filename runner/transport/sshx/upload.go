@@ -59,11 +59,10 @@ func (c *client) upload(ctx context.Context, body io.Reader) (string, error) {
 	}
 }
 
-// store does the work of upload. SFTP creates files and directories with
-// permissions that the server chooses, and a file that was open to all for a
-// moment may be held open by anyone. So the file is made in a directory that
-// nobody else may enter, and moved out when its permissions are right. The
-// first upload removes what earlier connections have left, meanwhile.
+// store implements upload. The SFTP server chooses the initial mode of files and
+// directories, and anyone could keep a briefly accessible file open. store therefore
+// creates the file in a private directory, and moves it out once its mode is correct.
+// The first upload concurrently removes leftovers from earlier connections.
 func (c *client) store(on subsystem, body io.Reader) (path string, err error) {
 	files, err := c.files(on)
 	if err != nil {
@@ -90,12 +89,12 @@ func (c *client) store(on subsystem, body io.Reader) (path string, err error) {
 	return path, nil
 }
 
-// scarce is how many bytes are free at most where a disk is called full: about
-// as many as were on their way when it refused some.
+// scarce is the free space, in bytes, at or below which a disk counts as full: roughly
+// the amount in flight when a write fails.
 const scarce = packetsAhead * 32 << 10
 
-// full says that the disk for uploads is full where that may be why a request
-// failed: SFTP has no word for it.
+// full reports a full upload disk if that may be why a request failed. SFTP has no
+// error code for it.
 func full(files *sftp.Client, err error) error {
 	var failed *sftp.StatusError
 	if !errors.As(err, &failed) || failed.FxCode() != sftp.ErrSSHFxFailure {

@@ -23,8 +23,7 @@ func closesShells(t *testing.T, s Subject) {
 	ends(t, second)
 }
 
-// ends waits for a shell that was given nothing to do, and that nobody ended
-// its input of.
+// ends waits for an idle shell to exit while its input is still open.
 func ends(t *testing.T, shell *transport.Shell) {
 	t.Helper()
 	if r := collect(t, shell); r.err == nil {

@@ -11,7 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
-// runsTwoShells opens two, and has each answer in turn while the other stands.
+// runsTwoShells opens two shells, and checks that each responds while the other is
+// idle.
 func runsTwoShells(t *testing.T, s Subject) {
 	c := dial(t, s)
 	first, second := open(t, c), open(t, c)

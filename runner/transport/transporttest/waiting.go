@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// waitsEarly has nobody read the outputs before the shell has ended.
+// waitsEarly waits for the shell to exit before reading its output.
 func waitsEarly(t *testing.T, s Subject) {
 	shell := open(t, dial(t, s))
 	if _, err := io.WriteString(shell.Stdin, "echo out; echo err >&2; exit 3\n"); err != nil {

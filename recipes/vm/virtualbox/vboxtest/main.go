@@ -11,8 +11,7 @@ import (
 	"syscall"
 )
 
-// The variables that say where the world is that a call is about, and where
-// calls are counted.
+// The environment variables that locate the mock's state and its call counter.
 const (
 	worldIs  = "HRUN_VBOXTEST_WORLD"
 	callsAre = "HRUN_VBOXTEST_CALLS"
@@ -71,8 +70,7 @@ func perform(dir, calls string, args []string) (status int, err error) {
 	return exitStatus(failed), nil
 }
 
-// alone waits for other calls. Looking must also work where nothing can be
-// written.
+// alone waits for other calls to finish. Queries must work even without write access.
 func alone(dir string) (release func(), err error) {
 	f, err := os.Open(dir)
 	if errors.Is(err, fs.ErrNotExist) {

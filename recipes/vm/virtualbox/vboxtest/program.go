@@ -13,10 +13,9 @@ import (
 // programIs is the variable that names the stand-in's binary.
 const programIs = "HRUN_VBOXTEST_PROGRAM"
 
-// Run runs the tests of a package that needs the stand-in, and returns their
-// exit status: call it in TestMain. It builds the stand-in, without the race
-// detector even where the tests have it, because it is started thousands of
-// times.
+// Run builds the mock, runs the package's tests and returns their exit code. Call it
+// from TestMain. The mock is always built without the race detector, because it is
+// started thousands of times.
 func Run(m *testing.M) int {
 	dir, err := os.MkdirTemp("", "vboxtest")
 	if err != nil {

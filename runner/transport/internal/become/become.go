@@ -80,7 +80,7 @@ func (s *sudo) prefix() string { return "hrun-" + s.nonce + "-" }
 // which sudo would expand.
 func (s *sudo) prompt() string { return "hrun-password-" + s.nonce + ":" }
 
-// same is a condition: the shell is that of the user $1.
+// same returns a condition that succeeds if the shell runs as the user $1.
 func (s *sudo) same() string {
 	switch {
 	case s.user == "root":

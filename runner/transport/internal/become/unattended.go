@@ -6,8 +6,8 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
-// unattended wraps a shell for which sudo must not ask. Nobody waits for
-// anything: the marks are taken out of the output as they pass by.
+// unattended wraps a shell for which sudo must not prompt. It does not wait for the
+// marks, but strips them from the output as they arrive.
 func (s *sudo) unattended(inner *transport.Shell) *transport.Shell {
 	stdout := &markReader{from: inner.Stdout, prefix: []byte(s.prefix())}
 	stderr := &recorder{from: inner.Stderr}
@@ -22,9 +22,9 @@ func (s *sudo) unattended(inner *transport.Shell) *transport.Shell {
 	}
 }
 
-// refusal says why the shell ended. A command that ended while it was up to sudo
-// was sudo refusing; everything else is the end of the shell, or that of the
-// connection. If nothing was run at all, it is that of the login shell.
+// refusal explains why the shell ended. An exit while sudo was in control means that
+// sudo refused, and an exit before anything ran comes from the login shell. Otherwise
+// the shell exited or the connection closed.
 func (s *sudo) refusal(end error, at stage, stderr string) error {
 	var exit *transport.ExitError
 	switch {
