@@ -14,7 +14,7 @@ import (
 type memory struct {
 	prints map[at]string
 	own    map[at]map[string]string // by name of the task
-	shared map[at]bool              // where no task has its own
+	shared map[at]bool              // probes whose tasks do not keep their own output
 }
 
 // at is where a probe looks.

@@ -56,7 +56,7 @@ func (s *story) entry(e report.Event, text string) {
 	s.lines("    ", text)
 }
 
-// absent is how tasks call what is not there at all.
+// absent is the value that tasks report for something that does not exist.
 const absent = "absent"
 
 // step writes one difference.

@@ -76,7 +76,7 @@ func (s *system) environment(more ...string) []string {
 	return append(os.Environ(), append(more, "root="+s.root, "suite="+s.suite, "account="+s.account, "home="+s.home())...)
 }
 
-// make makes the system: all that it has is git, and sudo for a user.
+// make creates a minimal system with only git, and sudo for one user.
 func (s *system) make() (err error) {
 	if s.root, err = os.MkdirTemp("/var/lib", "hrun-bare-"); err != nil {
 		return err

@@ -17,8 +17,7 @@ import (
 // slowest is how many tests the summary names.
 const slowest = 20
 
-// results is what has become of the tests so far. Several runs of "go test" may add to
-// them at once.
+// results collects test outcomes. Several "go test" runs may add to it concurrently.
 type results struct {
 	mu       sync.Mutex
 	out      io.Writer

@@ -16,7 +16,7 @@ import (
 	"unicode/utf8"
 )
 
-// source is what the Go files of the module say of its tests.
+// source describes the tests declared in the module's Go files.
 type source struct {
 	tests  []declaration
 	racing map[string]bool // all packages; whether the race detector is of use

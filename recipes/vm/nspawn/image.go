@@ -27,8 +27,8 @@ func imageOf(l lab.Lab) Image {
 	return Image{Cache: l.Cache, Release: image.Release{Distribution: l.Image.Distribution, Suite: l.Image.Suite}}
 }
 
-// Dir returns the directory of the image and of what belongs to it. Its name
-// tells images of different descriptions apart.
+// Dir returns the directory of the image and its related files. Each image description
+// has its own directory.
 func (i Image) Dir() string {
 	sum := sha256.Sum256([]byte(image.Packages + string(image.Finish)))
 	return path.Join(i.Cache, "images", fmt.Sprintf("%s-%x", i.Release.Suite, sum[:6]))

@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// programs is what the other tasks run, each with its Debian package.
+// programs lists the programs that the other tasks run, with their Debian packages.
 var programs = []struct{ name, pkg string }{
 	{"apt-ftparchive", "apt-utils"},
 	{"apt-get", "apt"},

@@ -62,7 +62,7 @@ if [ "$state" = running ]; then sed 's/^/hardware /' "$dir/hardware" || exit; fi
 [ ! -e "$dir/description" ] || cat "$dir/description"`, "lab", d.Lab, "machine", d.Machine, "dir", d.Dir)
 }
 
-// found is what the probe says.
+// found is the parsed probe output.
 type found struct {
 	state       string   // "new", "off" or "running"
 	disks       []string // names of files

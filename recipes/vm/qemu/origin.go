@@ -42,8 +42,8 @@ func images(l lab.Lab) []Origin {
 	return all
 }
 
-// Dir returns the directory of what belongs to the image. Its name tells
-// images of different descriptions apart.
+// Dir returns the directory of the image's files. Each image description has its own
+// directory.
 func (o Origin) Dir() string {
 	name, content := "qemu-"+o.Release.Suite, fmt.Sprintf("%q", o.Release.Identity(packages(o.Release), options()...))+string(finish)
 	if o.Base != "" {
@@ -61,7 +61,7 @@ func (o Origin) disk() string {
 	return path.Join(o.Dir(), "disk")
 }
 
-// name tells people which image it is.
+// name identifies the image in messages.
 func (o Origin) name() string {
 	if o.Base != "" {
 		return o.Base

@@ -12,13 +12,13 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// programs is what machines need, each with its Debian package.
+// programs maps the programs that machines need to their Debian packages.
 var programs = map[string]string{
 	"flock": "util-linux", "ip": "iproute2", "nsenter": "util-linux", "qemu-img": "qemu-utils",
 	"qemu-system-x86_64": "qemu-system-x86", "socat": "socat",
 }
 
-// builders is what building an image needs besides.
+// builders lists the additional programs needed to build an image.
 var builders = map[string]string{
 	"apt-ftparchive": "apt-utils", "apt-get": "apt", "mke2fs": "e2fsprogs", "mmdebstrap": "mmdebstrap",
 }
@@ -90,7 +90,7 @@ elif command -v qemu-img >/dev/null && ! qemu-img info "$disk" >/dev/null 2>&1; 
 	return hypervisor.With(script + p.Room.Probe())
 }
 
-// source prints what is missing to build an image that is not there.
+// source prints the missing build prerequisites if the image does not exist.
 func source(o Origin) sh.Script {
 	return hypervisor.With(`[ ! -e "$disk" ] || exit 0
 [ -e "$keyring" ] || echo "keyring $distribution"

@@ -10,7 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 )
 
-// slots is what a machine with systemd calls adapters 1 to 8.
+// slots holds systemd's interface names for adapters 1 to 8.
 var slots = [...]string{"enp0s3", "enp0s8", "enp0s9", "enp0s10", "enp0s16", "enp0s17", "enp0s18", "enp0s19"}
 
 // Adapter is a network adapter of a machine, with the cable connected.

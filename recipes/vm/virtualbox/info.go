@@ -8,8 +8,7 @@ import (
 	"strings"
 )
 
-// info is what showvminfo --machinereadable says of a machine, as far as it
-// matters.
+// info holds the relevant output of showvminfo --machinereadable.
 type info struct {
 	state, chipset     string
 	cpus, memory, vram int
@@ -80,7 +79,7 @@ func parse(got string) info {
 	return i
 }
 
-// entry returns what is at n, and makes it if there is nothing.
+// entry returns the value at n, creating it if necessary.
 func entry[T any](of map[int]*T, n int) *T {
 	if of[n] == nil {
 		of[n] = new(T)

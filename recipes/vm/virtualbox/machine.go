@@ -45,8 +45,7 @@ func (m Machine) String() string { return "machine " + m.Name }
 
 func (m Machine) uuid() string { return UUID(m.Lab, m.Name) }
 
-// Secrets returns what is secret in the seed, to be masked wherever it turns
-// up.
+// Secrets returns the seed's secrets, so that they are masked.
 func (m Machine) Secrets() []sh.Secret { return m.Seed.Secrets() }
 
 // log is where the serial port of the machine goes.

@@ -41,11 +41,12 @@ const again sh.Script = `again() {
 // retried calls VBoxManage as again does.
 func retried(args ...string) sh.Script { return sh.Subshell(again + sh.Cmd("again", args...)) }
 
-// discard defines a function that removes a machine, and then what is in its
-// directory: first the media, of which VirtualBox may know, and which it does
-// not let go of as long as another machine has them. With --delete, VirtualBox
-// would delete all disks of the machine, also those that a person has attached
-// to it, and could not unregister a machine whose files it cannot read.
+// discard defines a function that removes a machine and then the contents of its
+// directory. Media go first, because VirtualBox may have registered them, and does not
+// release them while another machine uses them.
+//
+// It avoids --delete, which would also delete disks that a user attached, and cannot
+// unregister a machine whose files are unreadable.
 const discard sh.Script = state + again + `discard() {
 	now=$(state "$1") || return
 	case $now in

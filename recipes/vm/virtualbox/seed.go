@@ -7,8 +7,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// seed returns the path of the image with the machine's seed. Its name says
-// what is in it: a seed that is another one is another file.
+// seed returns the path of the machine's seed image. The name includes the digest, so a
+// changed seed gets a new file.
 func (m Machine) seed() string { return m.Dir + "/seed-" + m.Seed.Digest() + ".iso" }
 
 // writeSeed writes the image, which only its owner may read.

@@ -13,8 +13,7 @@ import (
 	"unicode/utf8"
 )
 
-// quoted returns the value as it is, and as it stands between the quotes of Go,
-// shells, JSON, XML and HTML.
+// quoted returns the value verbatim, and escaped for Go, shells, JSON, XML and HTML.
 func quoted(v string) []string {
 	out := []string{
 		v, inside(strconv.Quote(v)), inside(strconv.QuoteToASCII(v)),
@@ -44,7 +43,7 @@ func asJSON(v string, forHTML bool) string {
 	return inside(strings.TrimSuffix(out.String(), "\n"))
 }
 
-// ascii writes what is not ASCII as JSON can, and as Python does.
+// ascii escapes non-ASCII characters as Python's JSON encoder does.
 func ascii(text string) string {
 	var out strings.Builder
 	for _, c := range text {
@@ -76,8 +75,8 @@ func unreserved(c byte) bool {
 	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' || strings.IndexByte("-_.~", c) >= 0
 }
 
-// percent returns the value as it stands in URLs: programs differ in what they
-// leave as it is.
+// percent returns the URL encodings of the value. Programs differ in which characters
+// they escape.
 func percent(v string) []string {
 	out := []string{url.PathEscape(v), url.QueryEscape(v)}
 	for _, also := range []string{"", "/", "!'()*"} { // RFC 3986; Python; JavaScript

@@ -10,7 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// former stands in place of a secret that another one replaces.
+// former is the placeholder for a secret that another one replaces.
 const former = "(another secret)"
 
 // Sides masks both sides of a diff. A replaced secret is unknown to the run but may
@@ -30,7 +30,7 @@ func (m *Mask) Sides(was, want string) (shownWas, shownWant string) {
 	return shownWas, shownWant
 }
 
-// replaced describes which known secrets the new text no longer contains.
+// replaced masks the known secrets in was that want no longer contains.
 func (m *Mask) replaced(was, want string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -44,8 +44,8 @@ func (c guardedConn) Upload(ctx context.Context, body io.Reader) (path string, e
 
 func (c guardedConn) Close() error { return fault.Protect(c.Conn.Close) }
 
-// arrived returns what waits until the host has all that was sent, or nil if the
-// transport has no such method.
+// arrived returns a function that waits until the host has received everything sent, or
+// nil if the transport does not support that.
 func (c guardedConn) arrived() func() {
 	waits, ok := c.Conn.(interface{ Arrived() })
 	if !ok {

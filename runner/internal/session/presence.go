@@ -9,10 +9,9 @@ import (
 	"syscall"
 )
 
-// presence lets other runs on this machine see whether a run is over, be it
-// that it has ended without a word or that its process was killed: a pipe that
-// is open for as long as the run goes on. The kernel closes it, and no other pipe
-// has its number (pipe(7), proc_pid_fd(5)).
+// presence lets other runs on this machine detect that a run has ended, even if it
+// exited silently or was killed. It is a pipe that stays open during the run. The
+// kernel closes it on exit, and its inode number is unique (pipe(7), proc_pid_fd(5)).
 type presence struct{ reader, writer *os.File }
 
 func newPresence() presence {

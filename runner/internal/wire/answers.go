@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// maxBatch bounds what is kept of the outputs of one batch, in bytes.
+// maxBatch limits the output kept for one batch, in bytes.
 const maxBatch = 256 << 20
 
 // answers reads what a shell says to a batch. Both outputs carry the same marks,
@@ -59,7 +59,7 @@ func (a *answers) take() (out, errs part, err error) {
 	return out, errs, nil
 }
 
-// next tells whether that is the next mark.
+// next reports whether mark is the next mark.
 func (a *answers) next(mark string) (bool, error) {
 	got, err := a.peek()
 	return got == mark, err
@@ -177,7 +177,7 @@ func (a *answers) chain(links []Link, end int) error {
 		if err != nil {
 			return err
 		}
-		stops, err := a.next(fmt.Sprintf("stale %d", end)) // so does a remedy without effect
+		stops, err := a.next(fmt.Sprintf("stale %d", end)) // so does an apply script that has no effect
 		if err != nil {
 			return err
 		}

@@ -14,11 +14,11 @@ type Link struct {
 	Task   int
 	Guard  string // see [Guard]
 	Remedy sh.Script
-	Staged string // absolute path of a file on the host that holds [Staged] of the remedy instead
-	Upload string // absolute path of a file on the host that the remedy finds in $hrun_upload
+	Staged string // absolute path of a file on the host that holds [Staged] of the apply script instead
+	Upload string // absolute path of a file on the host that the apply script finds in $hrun_upload
 }
 
-// idle tells whether the link only guards those that follow.
+// idle reports whether the link only guards the links after it.
 func (l Link) idle() bool { return l.Remedy == "" && l.Staged == "" }
 
 // Unchanged returns a condition for use in the apply script. It succeeds if the probe's
@@ -70,7 +70,7 @@ func (b *Batch) Chain(links []Link, end int) {
 	b.b.WriteString("break; done\n")
 	for _, l := range links {
 		for _, file := range []string{l.Staged, l.Upload} {
-			if file != "" { // its turn may not have come
+			if file != "" { // the link may not have run
 				fmt.Fprintf(&b.b, "rm -f %s </dev/null 9>&-\n", sh.Quote(file))
 			}
 		}

@@ -31,9 +31,8 @@ type frames struct {
 	line func(after string, line []byte) // called with each line of a body, and the mark before it; may be nil
 }
 
-// run sends the parts until the input ends, and closes the channel. The last
-// part is what followed the last mark. Why the input ended is for the shell's
-// Wait to say.
+// run sends parts until the input ends, then closes the channel. The last part is the
+// output after the last mark. The shell's Wait reports why the input ended.
 func (f *frames) run(parts chan<- part) {
 	defer close(parts)
 	var p part

@@ -153,6 +153,6 @@ func (s *Session) ended(stdout, stderr []byte) error {
 func (s *Session) Close() error {
 	go discard(s.out)
 	go discard(s.err)
-	s.once.Do(func() { close(s.out); close(s.err) }) // nobody listens yet
+	s.once.Do(func() { close(s.out); close(s.err) }) // there is no reader yet
 	return s.shell.Close()
 }

@@ -26,7 +26,7 @@ type conn struct {
 	sweep   sync.Once // of what earlier connections have uploaded and left
 
 	mu    sync.Mutex
-	over  error // why the connection is no more; nil as long as it stands
+	over  error // why the connection ended; nil while it is open
 	left  int   // bytes until it breaks; 0 means that it does not
 	lines map[*line]struct{}
 }

@@ -55,7 +55,7 @@ func (c *conn) store(ctx context.Context, body io.Reader) (path string, err erro
 	}
 	_, err = io.Copy(f, body)
 	if closeErr := f.Close(); err == nil {
-		err = cmp.Or(closeErr, context.Cause(ctx)) // nobody may wait for it any more
+		err = cmp.Or(closeErr, context.Cause(ctx)) // the caller may have stopped waiting
 	}
 	if err != nil {
 		_ = os.Remove(f.Name())

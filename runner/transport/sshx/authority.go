@@ -23,7 +23,7 @@ const tolerance = 10 * time.Minute
 // AuthorityError says that the key of the SSH CA is not available to sign a login
 // certificate.
 type AuthorityError struct {
-	Name string // of the authority, see [inventory.Connection]
+	Name string // of the SSH CA; see [inventory.Connection]
 	Err  error
 }
 

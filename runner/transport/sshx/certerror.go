@@ -13,7 +13,7 @@ const moment = "2006-01-02 15:04:05 MST"
 // CertificateError says that a certificate file has expired or is not valid yet.
 type CertificateError struct {
 	File        string
-	From, Until time.Time // zero where it has no such bound
+	From, Until time.Time // zero if unbounded
 	Early       bool      // it does not count yet; otherwise it has expired
 }
 

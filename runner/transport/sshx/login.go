@@ -23,7 +23,7 @@ type login struct {
 	password    string
 	sudoes      bool // the work there may want a password, too
 	keys        []*key
-	keysOnly    bool       // the keys were named, or there is an authority: nothing else is offered
+	keysOnly    bool       // the keys were named, or there is an SSH CA: nothing else is offered
 	authority   *authority // nil if there is none
 	operator    string     // who logs in, for the certificate
 	bastion     bool       // other hosts are reached through it

@@ -115,8 +115,7 @@ func (f Fault) kill() {
 	_ = syscall.Kill(os.Getpid(), syscall.SIGKILL)
 }
 
-// warning is what the script in front of the real program prints, on standard
-// output.
+// warning is printed to standard output by the real program's wrapper script.
 const warning = `WARNING: The vboxdrv kernel module is not loaded. Either there is no module
          available for the current kernel (6.1.0-18-amd64) or it failed to
          load. Please recompile the kernel module and install it by
