@@ -1,6 +1,6 @@
 package wire
 
-// Hint says what a person can do about the error.
+// Hint suggests a fix.
 func (e *NoLockError) Hint() string {
 	switch e.Missing {
 	case "":
@@ -11,7 +11,7 @@ func (e *NoLockError) Hint() string {
 	return "install coreutils, which has " + e.Missing
 }
 
-// Hint says what a person can do about the error; it may be empty.
+// Hint suggests a fix; it may be empty.
 func (e *EndedError) Hint() string {
 	if e.Unstarted() {
 		return "try ssh with a command, such as true: the login user may have no shell (nologin, SFTP only), or start-up files that end it"
@@ -19,7 +19,7 @@ func (e *EndedError) Hint() string {
 	return ""
 }
 
-// Hint says what a person can do about the error.
+// Hint suggests a fix.
 func (e *DisorderError) Hint() string {
 	return "check the host: something there alters the shell's output, so its results cannot be trusted"
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Kind tells results apart.
+// Kind is the type of a result.
 type Kind string
 
 // The kinds of result.

@@ -54,8 +54,8 @@ func New(shell *transport.Shell, o Options) *Session {
 	return &Session{shell: shell, nonce: nonce, options: o, out: make(chan part), err: make(chan part)}
 }
 
-// Group returns the process group of the shell and of all that runs in it, or
-// 0 as long as the shell has not said it. It is safe for concurrent use.
+// Group returns the process group of the shell and its children, or 0 until the shell
+// has reported it. It is safe for concurrent use.
 func (s *Session) Group() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -70,9 +70,8 @@ func (s *Session) Boot() string {
 	return s.boot
 }
 
-// Greeted tells whether the shell has answered at all. A session that ended
-// without that never stood, and has run none of the scripts. It is safe for
-// concurrent use.
+// Greeted reports whether the shell has responded. A session that ended before then ran
+// no scripts. It is safe for concurrent use.
 func (s *Session) Greeted() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -133,7 +132,7 @@ func (s *Session) hello(self []string) {
 	}
 }
 
-// ended reads what is left, so that the shell can end, and says why it did.
+// ended drains the output so that the shell can exit, and returns the reason it did.
 func (s *Session) ended(stdout, stderr []byte) error {
 	go discard(s.out)
 	overdue := time.AfterFunc(5*drain, func() { _ = s.shell.Close() })

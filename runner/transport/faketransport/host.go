@@ -92,7 +92,7 @@ func (h *Host) store(path string, body []byte) {
 	h.files[path] = body
 }
 
-// run is Run, or what stands for it.
+// run calls Run, or its default.
 func (h *Host) run(program io.Reader, stdout, stderr io.Writer) int {
 	if h.Run != nil {
 		return h.Run(program, stdout, stderr)

@@ -78,7 +78,7 @@ func (p *pipe) send(k packet) {
 	p.changed.Broadcast()
 }
 
-// snap breaks the pipe at once; what is on its way is lost.
+// snap breaks the pipe immediately, and discards data in flight.
 func (p *pipe) snap(err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -6,7 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
-// line is what leads to one shell and back.
+// line is the two-way link to one shell.
 type line struct {
 	stdin, stdout, stderr *pipe
 

@@ -34,7 +34,7 @@ func (d Dialer) dial(ctx context.Context, h inventory.Host, prefix []string) (tr
 	return &conn{prefix: prefix, become: h.Connection.Become, uploads: transport.NewUploads(h), stall: d.stall, shells: map[*process]struct{}{}}, nil
 }
 
-// errClosed is what a closed connection answers.
+// errClosed is returned by a closed connection.
 var errClosed = errors.New("local: the connection is closed")
 
 // conn is a set of processes that end with it.

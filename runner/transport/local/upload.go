@@ -77,8 +77,8 @@ func (c *conn) removeLeft(directory string) {
 	}
 }
 
-// bounded is a reader that fails once its context has ended, and tells whenever
-// the next piece is asked for: the last one was stored.
+// bounded is a reader that fails once its context ends. It reports progress on each
+// read, since the previous chunk has been stored by then.
 type bounded struct {
 	ctx   context.Context
 	body  io.Reader

@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// algorithms are what is offered to one hop.
+// algorithms lists the algorithms offered to one hop.
 type algorithms struct {
 	config     ssh.Config
 	hostKeys   []string

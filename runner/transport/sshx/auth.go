@@ -102,7 +102,7 @@ func (e *unusableError) hint() string {
 	return strings.Join(cures, "; ")
 }
 
-// authHint says what was offered, for a person whose login was refused.
+// authHint lists the credentials that were offered in a refused login.
 func (l *login) authHint(err error) string {
 	var unusable *unusableError
 	if errors.As(err, &unusable) {

@@ -137,7 +137,7 @@ func (d *Dialer) dialNetwork() dialFunc {
 // dialFunc opens a connection to one hop.
 type dialFunc func(ctx context.Context, network, address string) (net.Conn, error)
 
-// unreachable tells the failure of a hop as that of a host.
+// unreachable converts a hop's failure to a host error.
 func unreachable(host string, err error) error {
 	var failed *hopError
 	if !errors.As(err, &failed) {

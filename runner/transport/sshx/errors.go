@@ -46,8 +46,8 @@ func (e *bastionError) Error() string { return e.err.Error() }
 
 func (e *bastionError) Unwrap() error { return e.err }
 
-// refused reports whether the host would have none of what was offered, or not
-// all of it: the second is what OpenSSH says after MaxAuthTries.
+// refused reports whether the host rejected all credentials, or disconnected before all
+// were tried, as OpenSSH does after MaxAuthTries.
 func refused(err error) bool {
 	return strings.Contains(err.Error(), "ssh: unable to authenticate") || strings.Contains(err.Error(), "Too many authentication failures")
 }
@@ -67,7 +67,7 @@ func unready(err error) string {
 	return ""
 }
 
-// hint says what a person can do about a failed login, or nothing.
+// hint suggests a fix for a failed login; it may be empty.
 func (l *login) hint(err error) string {
 	var hostKey *transport.HostKeyError
 	var stranger *transport.UnknownHostError

@@ -16,9 +16,9 @@ type handshakes struct {
 	gates map[string]*gate
 }
 
-// gate limits the handshakes that are under way at once. When the sshd turns one
-// away, the limit falls to the number that were under way beside it: MaxStartups
-// may be lower than the default, or others may be logging in too.
+// gate limits concurrent handshakes. When sshd rejects one, the limit drops to the
+// number of others in progress: MaxStartups may be lower than the default, or other
+// clients may be logging in too.
 type gate struct {
 	mu      sync.Mutex
 	limit   int

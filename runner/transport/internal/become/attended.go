@@ -9,8 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
-// attended speaks with sudo until the shell stands or sudo has refused. The
-// context bounds that talk.
+// attended answers sudo until the shell is ready, sudo refuses or the context ends.
 func (s *sudo) attended(ctx context.Context, inner *transport.Shell) (*transport.Shell, error) {
 	stderr := newPump(inner.Stderr)
 	abandon := func() error {
@@ -48,7 +47,7 @@ func (s *sudo) attended(ctx context.Context, inner *transport.Shell) (*transport
 	}, nil
 }
 
-// late says what has not happened in time.
+// late returns an error that names the step that timed out.
 func (s *sudo) late(at stage, why error) error {
 	if at == asking {
 		return fmt.Errorf("cannot become %s: sudo does not answer: %w", s.user, why)
@@ -56,17 +55,17 @@ func (s *sudo) late(at stage, why error) error {
 	return fmt.Errorf("cannot become %s: the login user's shell runs no command: %w", s.user, why)
 }
 
-// outcome is what came of the talk with sudo.
+// outcome is the result of the exchange with sudo.
 type outcome struct {
 	said     string // what else was on standard error so far
 	wrong    bool   // sudo asked again
 	withheld bool   // sudo asked, and must not be answered
 }
 
-// converse answers sudo until the shell stands or the output has ended. The
-// password is written only after sudo has asked for it, and only once: a sudo
-// that needs none (a recent login, NOPASSWD) gets none, so no shell ever reads
-// it as a program, and a second question means that it was wrong.
+// converse answers sudo until the shell is ready or the output ends. It sends the
+// password only after a prompt, and only once. If sudo needs none (cached credentials,
+// NOPASSWD), none is sent, so a shell never reads it as a command. A second prompt
+// means that the password was wrong.
 func (s *sudo) converse(stdin io.WriteCloser, stdout *markReader, stderr *pump) outcome {
 	if _, err := io.WriteString(stdin, s.question()); err != nil {
 		return outcome{} // the end of the output says why

@@ -1,8 +1,7 @@
 // Package become starts shells as another user, through sudo.
 //
-// It only says which command to start and how to talk to it until the shell
-// stands; starting is the transport's work. So every transport becomes
-// another user in the same way.
+// It supplies the command and handles the exchange until the shell is ready. The
+// transport starts the command, so all transports switch users in the same way.
 package become
 
 import (
@@ -76,8 +75,8 @@ func (s *sudo) mark(at stage) string { return "echo " + s.prefix() + string(at) 
 // prefix is what all marks begin with.
 func (s *sudo) prefix() string { return "hrun-" + s.nonce + "-" }
 
-// prompt is what sudo asks for the password with. It holds no percent sign,
-// which sudo would expand.
+// prompt returns sudo's password prompt. It contains no percent sign, which sudo would
+// expand.
 func (s *sudo) prompt() string { return "hrun-password-" + s.nonce + ":" }
 
 // same returns a condition that succeeds if the shell runs as the user $1.

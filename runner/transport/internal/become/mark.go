@@ -16,7 +16,7 @@ const (
 	replaced   stage = 'x' // another user's shell stands in its place
 )
 
-// maxNoise bounds what is kept of what comes before the shell, in bytes.
+// maxNoise limits the output kept from before the shell starts, in bytes.
 const maxNoise = 16 << 10
 
 // markReader takes the marks out of a stream. What a login shell prints before
