@@ -82,7 +82,7 @@ func (l Late) Validate() error {
 func (l Late) String() string { return l.Name }
 
 // Probe returns a script that fails, because the task has not been built yet.
-func (l Late) Probe() sh.Script { return "echo 'the task is not made yet' >&2; exit 1" }
+func (l Late) Probe() sh.Script { return "echo 'the deferred task is not built yet' >&2; exit 1" }
 
 var errNotMade = errors.New("the deferred task has not been built yet")
 

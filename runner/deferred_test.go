@@ -206,7 +206,7 @@ func TestLateTaskIsATaskOfItsHost(t *testing.T) {
 	l := newLab(t, "a", "b")
 	l.write("a", "token", "hunter22\n")
 	for want, task := range map[string]tasks.Task{
-		"Make returned no task":            nil,
+		"returned no task":                 nil,
 		"must not return a delegated task": recipes.Delegated{Host: l.host[1], Task: cell{Path: l.path("b", "x"), Want: "1"}},
 		"a deferred task":                  recipes.Late{Name: "later"},
 	} {

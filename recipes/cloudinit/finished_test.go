@@ -128,7 +128,7 @@ func TestFinishedWaitsNoLonger(t *testing.T) {
 		t.Fatal(err, change)
 	}
 	if r := h.Run(change.Script()); r.Status != 1 || r.Stdout != "cloud-init: modules-final\n" ||
-		r.Stderr != "cloud-init has not come to its end within 3 s; it is at: modules-final\n" {
+		r.Stderr != "cloud-init did not finish within 3 s; current stage: modules-final\n" {
 		t.Errorf("%+v", r)
 	}
 }

@@ -78,15 +78,15 @@ $members
 $votes
 MEMBERS
 if [ -n "$strangers" ]; then
-	echo "nodes that are to be members no more still run as such, with the ids$strangers: stop pacemaker and corosync there, or turn them off" >&2
+	echo "removed nodes are still active members, with IDs$strangers: stop pacemaker and corosync there, or turn them off" >&2
 	exit 1
 fi
 if [ $quorate = yes ] && [ $present -lt %[2]d ]; then
-	echo "only $present of %[3]d votes are there, and %[2]d are needed: the cluster would stop its service" >&2
+	echo "only $present of %[3]d votes are present, and %[2]d are needed: the cluster would stop its service" >&2
 	exit 1
 fi
 if [ $quorate = no ] && [ -n "$unseen" ]; then
-	echo "there is no quorum, so the nodes with the ids$unseen, which are to be members no more, may be serving without these: see to it that they are off, and then say so here with corosync-quorumtool -e $present" >&2
+	echo "there is no quorum, so the removed nodes with IDs$unseen may be serving on their own: make sure that they are off, then run on this node: corosync-quorumtool -e $present" >&2
 	exit 1
 fi
 timeout 20 corosync-cfgtool -R

@@ -37,13 +37,13 @@ func TestReload(t *testing.T) {
 		want   string // "" is that it reloads
 	}{
 		"a third comes in":          {of(" 1 2 3 ", 2), cluster("ours", "0", []int{1, 2}, []int{1, 2}), ""},
-		"three more for two":        {of(" 1 2 3 4 5 ", 3), cluster("ours", "0", []int{1, 2}, []int{1, 2}), "only 2 of 5 votes are there, and 3 are needed"},
+		"three more for two":        {of(" 1 2 3 4 5 ", 3), cluster("ours", "0", []int{1, 2}, []int{1, 2}), "only 2 of 5 votes are present, and 3 are needed"},
 		"a third has left":          {of(" 1 2 ", 1), cluster("ours", "0", []int{1, 2}, []int{1, 2, 3}), ""},
-		"a third still runs":        {of(" 1 2 ", 1), cluster("ours", "0", []int{1, 2, 3}, []int{1, 2, 3}), "still run as such, with the ids 3:"},
-		"three may be elsewhere":    {of(" 1 2 ", 1), cluster("ours", "2", []int{1, 2}, []int{1, 2, 3, 4, 5}), "with the ids 3 4 5, which"},
+		"a third still runs":        {of(" 1 2 ", 1), cluster("ours", "0", []int{1, 2, 3}, []int{1, 2, 3}), "still active members, with IDs 3:"},
+		"three may be elsewhere":    {of(" 1 2 ", 1), cluster("ours", "2", []int{1, 2}, []int{1, 2, 3, 4, 5}), "with IDs 3 4 5 may"},
 		"a cluster that is to form": {of(" 1 2 3 ", 2), cluster("ours", "2", []int{1}, []int{1, 2, 3}), ""},
 		"another cluster":           {of(" 1 2 3 ", 2), cluster("debian", "0", []int{1}, []int{1}), "the cluster debian runs here"},
-		"id 12 is not id 1 or 2":    {of(" 1 2 ", 1), cluster("ours", "0", []int{12}, []int{1, 2}), "with the ids 12:"},
+		"id 12 is not id 1 or 2":    {of(" 1 2 ", 1), cluster("ours", "0", []int{12}, []int{1, 2}), "with IDs 12:"},
 	} {
 		for _, kind := range taskstest.Kinds() {
 			r := taskstest.NewHost(t, kind, c.host).Run(c.action.Do())

@@ -139,7 +139,7 @@ func (r Range) check(f *faults) {
 	}
 	for _, a := range r.NameServers {
 		if !usable(a) || !a.Is4() {
-			f.add("%s is not the address of an IPv4 name server", a)
+			f.add("name server %s is not an IPv4 address", a)
 		}
 		if r.gives(a) {
 			f.add("the range from %s to %s includes %s, the address of a name server", r.From, r.To, a)

@@ -48,7 +48,7 @@ func TestFaults(t *testing.T) {
 		"invalid lease time 2m0.5s":                                                          spread(func(r *Range) { r.Lease = 2*time.Minute + time.Second/2 }),
 		"the router 192.168.5.1 must be in 192.168.4.0/27":                                   spread(func(r *Range) { r.Router = addr("192.168.5.1") }),
 		"the router 192.168.4.12 must be in 192.168.4.0/27, and outside the DHCP range":      spread(func(r *Range) { r.Router = addr("192.168.4.12") }),
-		"fd00::1 is not the address of an IPv4 name server":                                  spread(func(r *Range) { r.NameServers = []netip.Addr{addr("fd00::1")} }),
+		"name server fd00::1 is not an IPv4 address":                                         spread(func(r *Range) { r.NameServers = []netip.Addr{addr("fd00::1")} }),
 		"includes 192.168.4.13, the address of a name server":                                spread(func(r *Range) { r.NameServers = []netip.Addr{addr("192.168.4.13")} }),
 		"the networks 192.168.4.0/27 and 192.168.4.0/24 of two ranges overlap":               with(func(s *Server) { s.Ranges[1].Network = netip.MustParsePrefix("192.168.4.0/24") }),
 		`"08-00-27-00-41-99" is not a MAC`:                                                   lease("08-00-27-00-41-99", "192.168.4.2", "a"),

@@ -109,7 +109,7 @@ func (c Certificate) check() (key ssh.PublicKey, comment string, err error) {
 	case slices.ContainsFunc(c.Users, func(u string) bool { return !plain(u) || strings.Contains(u, ",") }):
 		return nil, "", fmt.Errorf("one of the user names %q is invalid", c.Users)
 	case slices.ContainsFunc(c.Sources, func(n netip.Prefix) bool { return !n.IsValid() || n != n.Masked() }):
-		return nil, "", fmt.Errorf("one of the sources %s is not a network", joined(c.Sources)) // sshd would refuse every login
+		return nil, "", fmt.Errorf("the sources %s must all be network prefixes", joined(c.Sources)) // sshd would refuse every login
 	case c.From.IsZero() || c.Until.IsZero() || first < 0:
 		return nil, "", errors.New("both From and Until must be set to times after 1970")
 	case first >= last:

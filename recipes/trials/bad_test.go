@@ -65,7 +65,7 @@ func (l lab) faultsAreReported(t *testing.T) {
 	}{
 		{"template", "", "", 1, []string{`motd.tmpl:2:`, `no entry for key "Nowhere"`}},
 		{"names", "", "", 1, []string{`two different tasks are called "file /srv/a"`}},
-		{"unit", "", "", 2, []string{"syslogd-journald", "is systemd-journald.service meant?"}},
+		{"unit", "", "", 2, []string{"syslogd-journald", "did you mean systemd-journald.service?"}},
 		{"package", "", "", 2, []string{"no-such-package", "there is no package no-such-package"}},
 		{"full", "", "", 2, []string{"file /srv/small/file", "No space left on device"}},
 		{"readonly", "mount -o remount,ro /srv/small", "mount -o remount,rw /srv/small", 2, []string{"file /srv/small/file", "Read-only file system"}},

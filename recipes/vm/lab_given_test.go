@@ -69,7 +69,7 @@ func TestLabNeverBoots(t *testing.T) {
 	b := newBench(t)
 	b.give(t, "#cloud-config\nbootcmd:\n- echo this machine gives up >/dev/console\n- systemctl poweroff --force\n- sleep 60\n")
 	_, err := b.run(t, b.recipe())
-	if err == nil || !strings.Contains(err.Error(), node+" does not come up") || !strings.Contains(b.said, "this machine gives up") {
+	if err == nil || !strings.Contains(err.Error(), node+" did not come up") || !strings.Contains(b.said, "this machine gives up") {
 		t.Errorf("error %v, said %q", err, b.said)
 	}
 }

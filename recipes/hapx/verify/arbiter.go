@@ -49,7 +49,7 @@ done <<STATUS
 $said
 STATUS
 [ -z "$open" ] || { echo "the arbiter has not verified the certificates of the nodes with the ids$open"; exit 1; }
-[ $there -eq $nodes ] || { echo "only $there of $nodes nodes are connected to the arbiter: the cluster may not outlive the next failure"; exit 1; }
+[ $there -eq $nodes ] || { echo "only $there of $nodes nodes are connected to the arbiter: the cluster may not survive the next failure"; exit 1; }
 echo "$there of $nodes are connected, and verified"`
 }
 

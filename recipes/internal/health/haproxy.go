@@ -14,7 +14,7 @@ func Accepted(path string) Look {
 		Script: `command -v haproxy >/dev/null || { echo 'haproxy is not installed'; exit 1; }
 said=$(` + sh.Cmd("haproxy", "-c", "-f", path) + ` 2>&1) && exit 0
 why=$(printf '%s\n' "$said" | sed -n 's/^\[ALERT\] *([0-9]*) *: *//p' | sed 1q)
-echo "it would not start: ${why:-it does not say why}"
+echo "it would not start: ${why:-no reason given}"
 exit 1`,
 		Remedy: "on this node, run haproxy -c -f " + sh.Quote(path) + " for details; apply the recipe again to restore the file",
 	}

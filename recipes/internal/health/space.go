@@ -62,7 +62,7 @@ func (s Space) Probe() sh.Script {
 for dir in ` + sh.Script(strings.Join(words, " ")) + `; do
 	if [ -d "$dir" ]; then set -- "$@" "$dir"; fi
 done
-[ $# -gt 0 ] || { echo 'none of the directories is there' >&2; exit 2; }
+[ $# -gt 0 ] || { echo 'none of the directories exists' >&2; exit 2; }
 is_readonly() {
 	options=
 	while read -r device at type now rest; do

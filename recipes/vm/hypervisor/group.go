@@ -47,7 +47,7 @@ const Halt sh.Script = `halt() {
 	while left=$(find "$1" -path '*/supervisor/cgroup.procs' -exec cat {} + 2>/dev/null); [ -n "$left" ]; do
 		[ "$tries" != 0 ] || kill -TERM $left 2>/dev/null
 		tries=$((tries + 1))
-		[ "$tries" -le 200 ] || { echo "these containers do not shut down and are killed:" $left >&2; return 0; }
+		[ "$tries" -le 200 ] || { echo "these containers did not shut down, and are being killed:" $left >&2; return 0; }
 		sleep 0.1
 	done
 }

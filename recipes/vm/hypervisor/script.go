@@ -25,5 +25,5 @@ func Assign(pairs ...string) (set sh.Script) {
 // Alone locks the directory $image. Child processes inherit the lock, so the
 // next run waits for a command that outlived a killed run.
 const Alone sh.Script = `mkdir -p "$image" && exec 8>"$image/lock" || exit
-flock -w 900 8 || { echo "something else has been at work in $image for 15 minutes" >&2; exit 1; }
+flock -w 900 8 || { echo "another process has been using $image for 15 minutes" >&2; exit 1; }
 `

@@ -81,7 +81,7 @@ while [ "$(look)" = "not ready" ]; do
 	tries=$((tries + 1))
 	`+hypervisor.Alive+`	if [ "$state" = stopped ] || [ "$tries" -gt 600 ]; then
 		tail -n 20 "$log" >&2
-		echo "$machine does not come up; before this is the end of $log" >&2
+		echo "$machine did not come up; the end of $log is shown above" >&2
 		`+crowded+`
 		exit 1
 	fi

@@ -106,7 +106,7 @@ cd "$dir" && echo system_powerdown | socat - UNIX-CONNECT:monitor >/dev/null || 
 tries=0
 while `+hypervisor.Alive+`[ "$state" = running ]; do
 	tries=$((tries + 1))
-	[ "$tries" -le 1200 ] || { echo "$machine does not shut down, and is switched off" >&2; break; }
+	[ "$tries" -le 1200 ] || { echo "$machine did not shut down, and is being powered off" >&2; break; }
 	sleep 0.1
 done`, "lab", r.Lab, "machine", r.Machine, "dir", r.Dir)
 }

@@ -104,7 +104,7 @@ const settle sh.Script = `settle() {
 	was=
 	until now=$(du -sk "$dir") || return; [ "$now" = "$was" ]; do
 		tries=$((tries + 1))
-		[ "$tries" -le 900 ] || { echo "VirtualBox has been at work in $dir for 15 minutes" >&2; return 1; }
+		[ "$tries" -le 900 ] || { echo "VirtualBox has been busy in $dir for 15 minutes" >&2; return 1; }
 		was=$now
 		sleep 1
 	done

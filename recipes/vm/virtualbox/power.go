@@ -27,7 +27,7 @@ tries=0
 until now=$(state "$uuid") || exit; [ "$now" = poweroff ] || [ "$now" = aborted ]; do
 	tries=$((tries + 1))
 	[ "$tries" -le `+patience+` ] || {
-		echo "$machine does not shut down when its power button is pressed: shut it down from within, or say VBoxManage controlvm $machine poweroff" >&2
+		echo "$machine does not shut down when its power button is pressed: shut it down from within, or run VBoxManage controlvm $machine poweroff" >&2
 		exit 1
 	}
 	sleep 1

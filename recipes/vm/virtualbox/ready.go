@@ -93,7 +93,7 @@ fail() {
 		echo "the end of $log:" >&2
 		tail -n 20 "$log" >&2
 	else
-		echo "$log is empty: has its base a console on ttyS0?" >&2
+		echo "$log is empty: does its base image have a console on ttyS0?" >&2
 	fi
 	exit 1
 }
@@ -112,10 +112,10 @@ $address
 	case $now in running | starting) ;; *) fail "is $now, not running" ;; esac
 	[ -z "$got" ] || strange=$((strange + 1))
 	if [ "$strange" -gt 60 ] || { [ -n "$got" ] && [ "$tries" -ge "$bound" ]; }; then
-		echo "$machine tells that it has" $got "and the inventory dials it at $address: set ansible_host to the address that it has, or give it that one" >&2
+		echo "$machine reports the address" $got "and the inventory dials it at $address: set ansible_host to the address that it has, or give it that one" >&2
 		exit 1
 	fi
-	[ "$tries" -lt "$bound" ] || fail "does not tell its address in $bound seconds: has its base the guest additions?"
+	[ "$tries" -lt "$bound" ] || fail "did not report its address within $bound seconds: does its base image have the guest additions?"
 	tries=$((tries + 1))
 	sleep 1
 done`, "uuid", UUID(r.Lab, r.Machine), "machine", r.Machine, "port", strconv.Itoa(r.Port), "address", r.Address, "log", r.Log, "bound", strconv.Itoa(bound))

@@ -29,16 +29,16 @@ func (b *bench) expectFailure(words ...string) {
 func TestMachineThatNeverBoots(t *testing.T) {
 	b := newSmallBench(t)
 	b.guest(vboxtest.Guest{Console: "Loading Linux\nKernel panic - not syncing\n"})
-	b.expectFailure("busybox does not tell its address in 2 seconds", "console.log:", "Kernel panic - not syncing")
+	b.expectFailure("busybox did not report its address within 2 seconds", "console.log:", "Kernel panic - not syncing")
 	b.guest(vboxtest.Guest{})
 	b.power("busybox", "poweroff")
-	b.expectFailure("console.log is empty: has its base a console on ttyS0?")
+	b.expectFailure("console.log is empty: does its base image have a console on ttyS0?")
 }
 
 func TestMachineOfAnotherAddress(t *testing.T) {
 	b := newSmallBench(t)
 	b.guest(vboxtest.Guest{Addresses: []string{"10.0.4.15", "192.168.56.77"}})
-	b.expectFailure("busybox tells that it has 10.0.4.15 192.168.56.77 and the inventory dials it at 192.168.56.3", "set ansible_host")
+	b.expectFailure("busybox reports the address 10.0.4.15 192.168.56.77 and the inventory dials it at 192.168.56.3", "set ansible_host")
 }
 
 // VirtualBox takes connections to a forwarded port whether or not anyone
@@ -66,7 +66,7 @@ func TestMachineWithoutGuestAdditions(t *testing.T) {
 		}
 	}()
 	b.lab.Machines[0].Forward = listener.Addr().(*net.TCPAddr).Port
-	b.expectFailure("busybox does not tell its address in 2 seconds")
+	b.expectFailure("busybox did not report its address within 2 seconds")
 	<-words
 	words <- "SSH-2.0-OpenSSH_9.2p1 Debian-2+deb12u3\r\n"
 	b.up()

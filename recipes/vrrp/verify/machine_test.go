@@ -31,8 +31,8 @@ func TestFit(t *testing.T) {
 		taskstest.Case{Name: "backup", Task: fit, Commands: host("0", began), InSync: true},
 		taskstest.Case{Name: "master", Task: fit, Commands: host("0", began+"(VI_1) Entering MASTER STATE\n(VI_2) Entering FAULT STATE\n"), InSync: true},
 		taskstest.Case{Name: "a journal that was emptied", Task: fit, Commands: host("0", ""), InSync: true},
-		taskstest.Case{Name: "fault", Task: fit, Commands: host("0", began+failed), Refused: "does not want the address: the script gateway haproxy fails"},
-		taskstest.Case{Name: "fault of a link", Task: fit, Commands: host("0", began+"(VI_1) Entering FAULT STATE\n"), Refused: "is in the state FAULT and does not want the address"},
+		taskstest.Case{Name: "fault", Task: fit, Commands: host("0", began+failed), Refused: "will not claim the VIP: the script gateway haproxy fails"},
+		taskstest.Case{Name: "fault of a link", Task: fit, Commands: host("0", began+"(VI_1) Entering FAULT STATE\n"), Refused: "is in the state FAULT and will not claim the VIP"},
 		taskstest.Case{Name: "well again", Task: fit, Commands: host("0", failed+began), InSync: true},
 		taskstest.Case{Name: "stopped", Task: fit, Commands: host("3", ""), Refused: "keepalived does not run"},
 	)

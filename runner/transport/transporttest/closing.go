@@ -41,7 +41,7 @@ func refusesWhenClosed(t *testing.T, s Subject) {
 		t.Error("a closed connection opens a shell")
 	}
 	if file, err := c.Upload(t.Context(), nil); err == nil {
-		t.Errorf("a closed connection uploads to %s", file)
+		t.Errorf("an upload to %s succeeded on a closed connection", file)
 	}
 }
 

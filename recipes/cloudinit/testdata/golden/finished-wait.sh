@@ -32,7 +32,7 @@ while :; do
 	was=$stage
 	stage=$(sed -n 's/.*"stage": *"\([^"]*\)".*/\1/p' "$run/status.json")
 	[ "$stage" = "$was" ] || echo "cloud-init: ${stage:-between two stages}"
-	[ "$n" -lt "$seconds" ] || { echo "cloud-init has not come to its end within $seconds s; it is at: ${stage:-$state}" >&2; exit 1; }
+	[ "$n" -lt "$seconds" ] || { echo "cloud-init did not finish within $seconds s; current stage: ${stage:-$state}" >&2; exit 1; }
 	sleep 1 || :
 	n=$((n+1))
 done

@@ -2,7 +2,7 @@ said=$(
 { command -v haproxy >/dev/null || { echo 'haproxy is not installed'; exit 1; }
 said=$(haproxy -c -f /etc/haproxy/haproxy.cfg 2>&1) && exit 0
 why=$(printf '%s\n' "$said" | sed -n 's/^\[ALERT\] *([0-9]*) *: *//p' | sed 1q)
-echo "it would not start: ${why:-it does not say why}"
+echo "it would not start: ${why:-no reason given}"
 exit 1
 }
 )

@@ -2,7 +2,7 @@ set --
 for dir in / /etc /run /tmp /var /var/lib /var/lib/corosync /var/lib/pacemaker /var/log /var/tmp; do
 	if [ -d "$dir" ]; then set -- "$@" "$dir"; fi
 done
-[ $# -gt 0 ] || { echo 'none of the directories is there' >&2; exit 2; }
+[ $# -gt 0 ] || { echo 'none of the directories exists' >&2; exit 2; }
 is_readonly() {
 	options=
 	while read -r device at type now rest; do

@@ -1,7 +1,7 @@
 ( (
 image=/cache/images/qemu-noble-519b5e137e47
 mkdir -p "$image" && exec 8>"$image/lock" || exit
-flock -w 900 8 || { echo "something else has been at work in $image for 15 minutes" >&2; exit 1; }
+flock -w 900 8 || { echo "another process has been using $image for 15 minutes" >&2; exit 1; }
 [ ! -e "$image/disk" ] || exit 0
 suite=noble
 keyring=/usr/share/keyrings/ubuntu-archive-keyring.gpg
