@@ -161,7 +161,7 @@ func TestCertificatesThatAreRefused(t *testing.T) {
 		`["b,root"] is invalid`:                    func(c *sshca.Certificate) { c.Users = []string{"b,root"} },
 		"identity is empty":                        func(c *sshca.Certificate) { c.Identity = "" },
 		"control characters":                       func(c *sshca.Certificate) { c.Identity = "a\nb" },
-		"sources 192.168.4.30/27 is not a":         func(c *sshca.Certificate) { c.Sources = []netip.Prefix{netip.MustParsePrefix("192.168.4.30/27")} },
+		"sources 192.168.4.30/27 must all":         func(c *sshca.Certificate) { c.Sources = []netip.Prefix{netip.MustParsePrefix("192.168.4.30/27")} },
 		"both From and Until must be set to times": func(c *sshca.Certificate) { c.Until = time.Time{} },
 		"after 1970":                               func(c *sshca.Certificate) { c.From = time.Unix(-1, 0) },
 		"the validity period from":                 func(c *sshca.Certificate) { c.Until = c.From },
