@@ -33,6 +33,8 @@ func prepare(t *testing.T) (hrun string) {
 	t.Helper()
 	clone, err := filepath.Abs("..")
 	must(t, err)
+	// Under sudo, mage is in the user's module cache, but not yet in root's.
+	command(t, "go", "-C", clone, "mod", "download", "github.com/magefile/mage")
 	for _, name := range pageNames(t) {
 		module := fstest.MapFS{"go.mod": {Data: fmt.Appendf(nil, "module page\ngo 1.26\nreplace github.com/hrun-dev/hrun => %q\n", clone)}}
 		for _, s := range readPage(t, name).steps {
