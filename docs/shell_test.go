@@ -35,6 +35,7 @@ func prepare(t *testing.T) (hrun string) {
 	must(t, err)
 	// Under sudo, mage is in the user's module cache, but not yet in root's.
 	command(t, "go", "-C", clone, "mod", "download", "github.com/magefile/mage")
+	command(t, "go", "-C", clone, "list", "-m", "all") // as go doc does
 	for _, name := range pageNames(t) {
 		module := fstest.MapFS{"go.mod": {Data: fmt.Appendf(nil, "module page\ngo 1.26\nreplace github.com/hrun-dev/hrun => %q\n", clone)}}
 		for _, s := range readPage(t, name).steps {
