@@ -3,7 +3,6 @@
 package hapx
 
 import (
-	"fmt"
 	"net/netip"
 	"slices"
 	"time"
@@ -96,46 +95,6 @@ func (r Recipe) Nodes(inv *inventory.Inventory) (nodes, removed []inventory.Host
 	return nodes, removed, err
 }
 
-// Build adds three stages: read-only preflight checks, the nodes, and the cluster
-// resources. Removed nodes leave in an extra stage after preflight.
-func (r Recipe) Build(p *recipes.Play) error {
-	nodes, removed, err := r.Nodes(p.Inventory)
-	if err != nil {
-		return err
-	}
-	r.Pacemaker.Majority = r.majority(len(nodes))
-	r = r.WithDefaults()
-	if err := r.check(p.Inventory, nodes); err != nil {
-		return err
-	}
-	if r.AuthKey.IsZero() {
-		if r.AuthKey, err = authkey(p.Secrets); err != nil {
-			return err
-		}
-	}
-	trusted, err := r.trusted(p, nodes)
-	if err != nil {
-		return err
-	}
-	r.Pacemaker.Nodes = names(nodes)
-	service, err := r.service().Configuration()
-	if err != nil {
-		return err
-	}
-	names := names(nodes)
-	rolling := r.rolling(names)
-	member := r.member(p.Inventory, rolling)
-	r.warn(p, names)
-	r.preflight(p, nodes, removed, member)
-	r.leave(p, removed)
-	if err := r.arbiter(p, nodes, &member); err != nil {
-		return err
-	}
-	p.Stage("nodes", nodes, r.firewall(nodes), r.node(nodes), trust(trusted), r.apart(member), r.undevised(), member, r.proxy(), pacemaker.Manager{Rolling: rolling}, pacemaker.Fencers(r.Pacemaker.Fencing))
-	p.StageOnce("resources", nodes, pacemaker.Resources{Nodes: names, Forgotten: r.Removed, Configuration: service})
-	return r.device(p, nodes, member)
-}
-
 // node is the base role: a hostname that matches the cluster node name, and peers
 // that resolve without DNS.
 func (r Recipe) node(nodes []inventory.Host) recipes.Role {
@@ -149,18 +108,6 @@ func (r Recipe) node(nodes []inventory.Host) recipes.Role {
 		}
 		return nil
 	})
-}
-
-// member is corosync's role, with pacemaker restarting after it.
-func (r Recipe) member(inv *inventory.Inventory, rolling *recipes.Rolling) corosync.Member {
-	m := r.Corosync
-	m.Cluster, m.Key, m.Rolling, m.Then = r.Cluster, r.AuthKey, rolling, []string{"pacemaker"}
-	ids := r.IDs(inv)
-	nodes, _, _ := r.Nodes(inv) // Build has said what is wrong with the group
-	for _, n := range nodes {
-		m.Nodes = append(m.Nodes, corosync.Node{Name: n.Name, ID: ids[n.Name], Address: n.Address.Addr()})
-	}
-	return m
 }
 
 // IDs returns the corosync id of each node, by name.
@@ -177,26 +124,6 @@ func (r Recipe) IDs(inv *inventory.Inventory) map[string]int {
 		}
 	}
 	return ids
-}
-
-// firewall opens no port for the arbiter, because the nodes connect to it.
-func (r Recipe) firewall(nodes []inventory.Host) firewall.Node {
-	return firewall.Node{Parameters: r.Firewall, Nodes: nodes, Proxy: r.Proxy, Peers: fmt.Sprintf("udp dport %d", r.Corosync.Port)}
-}
-
-func (r Recipe) proxy() haproxy.Proxy {
-	proxy := r.Proxy
-	proxy.ManagedBy = haproxy.Pacemaker
-	if r.Pacemaker.Proxy.Agent == systemdAgent {
-		proxy.ManagedBy = haproxy.PacemakerUnit
-	}
-	return proxy
-}
-
-// majority reports whether only one partition can be quorate. With two_node, both
-// are.
-func (r Recipe) majority(nodes int) bool {
-	return nodes > 2 || r.Arbiter != "" || r.Corosync.TwoNode != nil && !*r.Corosync.TwoNode
 }
 
 func (r Recipe) service() pacemaker.Service {

@@ -1,0 +1,44 @@
+package hapx
+
+import (
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/pacemaker"
+)
+
+// Build adds three stages: read-only preflight checks, the nodes, and the cluster
+// resources. Removed nodes leave in an extra stage after preflight.
+func (r Recipe) Build(p *recipes.Play) error {
+	nodes, removed, err := r.Nodes(p.Inventory)
+	if err != nil {
+		return err
+	}
+	r.Pacemaker.Majority = r.majority(len(nodes))
+	r = r.WithDefaults()
+	if err := r.check(p.Inventory, nodes); err != nil {
+		return err
+	}
+	if r.AuthKey.IsZero() {
+		if r.AuthKey, err = authkey(p.Secrets); err != nil {
+			return err
+		}
+	}
+	trusted, err := r.trusted(p, nodes)
+	if err != nil {
+		return err
+	}
+	r.Pacemaker.Nodes = names(nodes)
+	names := names(nodes)
+	rolling := r.rolling(names)
+	member := r.member(p.Inventory, rolling)
+	r.warn(p, names)
+	r.preflight(p, nodes, removed, member)
+	r.leave(p, removed)
+	if err := r.arbiter(p, nodes, &member); err != nil {
+		return err
+	}
+	p.Stage("nodes", nodes, r.firewall(nodes), r.node(nodes), trust(trusted), r.apart(member), r.undevised(), member, r.proxy(), pacemaker.Manager{Rolling: rolling}, pacemaker.Fencers(r.Pacemaker.Fencing))
+	if err := r.resources(p, nodes); err != nil {
+		return err
+	}
+	return r.device(p, nodes, member)
+}

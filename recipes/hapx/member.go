@@ -1,0 +1,25 @@
+package hapx
+
+import (
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/corosync"
+)
+
+// member is corosync's role, with pacemaker restarting after it.
+func (r Recipe) member(inv *inventory.Inventory, rolling *recipes.Rolling) corosync.Member {
+	m := r.Corosync
+	m.Cluster, m.Key, m.Rolling, m.Then = r.Cluster, r.AuthKey, rolling, []string{"pacemaker"}
+	ids := r.IDs(inv)
+	nodes, _, _ := r.Nodes(inv) // Build has said what is wrong with the group
+	for _, n := range nodes {
+		m.Nodes = append(m.Nodes, corosync.Node{Name: n.Name, ID: ids[n.Name], Address: n.Address.Addr()})
+	}
+	return m
+}
+
+// majority reports whether only one partition can be quorate. With two_node, both
+// are.
+func (r Recipe) majority(nodes int) bool {
+	return nodes > 2 || r.Arbiter != "" || r.Corosync.TwoNode != nil && !*r.Corosync.TwoNode
+}
