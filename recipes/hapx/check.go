@@ -15,6 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/instance"
 	"github.com/hrun-dev/hrun/recipes/preflight"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -30,8 +31,8 @@ var hostName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_.-]*$`)
 
 // WithDefaults returns a copy with defaults in place of zero fields.
 func (r Recipe) WithDefaults() Recipe {
-	r.Cluster = cmp.Or(r.Cluster, "haproxy-cluster")
-	if !r.VIP.IsValid() {
+	r.Cluster = cmp.Or(r.Cluster, r.Instance, "haproxy-cluster")
+	if !r.VIP.IsValid() && r.Instance == "" {
 		r.VIP = netip.MustParsePrefix("192.168.4.20/27")
 	}
 	r.NIC = cmp.Or(r.NIC, "enp0s3.41")
@@ -57,7 +58,7 @@ func (r Recipe) check(inv *inventory.Inventory, nodes []inventory.Host) error {
 			faults = multierror.Append(faults, fmt.Errorf(format, args...))
 		}
 	}
-	fault(len(nodes) < 2, "a cluster needs at least two nodes, but the group hapx has %d", len(nodes))
+	fault(len(nodes) < 2, "a cluster needs at least two nodes, but the group %s has %d", r.GroupName(), len(nodes))
 	for _, name := range r.Removed {
 		fault(!hostName.MatchString(name), "removed: %q is not a valid host name", name)
 	}
@@ -78,7 +79,7 @@ func (r Recipe) check(inv *inventory.Inventory, nodes []inventory.Host) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.NodeIDs)) {
 		host, known := inv.Host(name)
-		fault(!known || !slices.Contains(host.Groups, group), "node_ids: there is no host %s in the group hapx", name)
+		fault(!known || !slices.Contains(host.Groups, r.GroupName()), "node_ids: there is no host %s in the group %s", name, r.GroupName())
 	}
 	if err := r.checkArbiter(inv, nodes); err != nil {
 		fault(true, "arbiter: %w", err)
@@ -89,9 +90,11 @@ func (r Recipe) check(inv *inventory.Inventory, nodes []inventory.Host) error {
 	return faults.ErrorOrNil()
 }
 
-func authkey(s recipes.Secrets) (sh.Secret, error) {
+func authkey(s recipes.Secrets) (sh.Secret, error) { return Recipe{}.authkey(s) }
+
+func (r Recipe) authkey(s recipes.Secrets) (sh.Secret, error) {
 	if s == nil {
 		return sh.Secret{}, errors.New("auth_key is not set, and there is no secret store for a generated key")
 	}
-	return s.Secret("corosync-authkey", keySize)
+	return s.Secret(instance.Qualify("corosync-authkey", r.Instance), keySize)
 }

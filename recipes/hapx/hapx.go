@@ -15,13 +15,14 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/failover"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/qdevice"
+	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/hostname"
 	"github.com/hrun-dev/hrun/tasks/hosts"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Recipe describes one cluster. Its nodes are the hosts of the group "hapx", each
+// Recipe describes one cluster. Its nodes are the hosts of Group, each
 // with a hrun_address. Zero fields take their defaults, which describe a proxy for
 // a Kubernetes control plane.
 //
@@ -30,9 +31,29 @@ import (
 // Corosync.TwoNode off, the minority stops instead, unless Pacemaker.QuorumPolicy
 // overrides that.
 type Recipe struct {
-	Cluster string       // corosync's cluster name, at most 15 bytes; default "haproxy-cluster"
+	// Instance names one of several clusters in an inventory; default: none. A named
+	// instance has its own generated secrets, and requires VIP.
+	// On the command line, it is hapx@NAME.
+	Instance string `yaml:"-"`
+
+	Group string // inventory group of the nodes; default "hapx", or the instance's name
+
+	Cluster string       // corosync's cluster name, at most 15 bytes; default "haproxy-cluster", or the instance's name
 	VIP     netip.Prefix // virtual IP that clients connect to, with its network's prefix length; default 192.168.4.20/27
 	NIC     string       // interface for the VIP, the same on every node; default "enp0s3.41"
+
+	// Addresses lists additional VIPs, which move together with the main one; default:
+	// none. Adding or removing one does not interrupt the others.
+	Addresses []vip.Address
+
+	// VIPNetworks lists the networks of the VIPs that are outside the network of the
+	// nodes' hrun_address; default: none. The nodes need no address in them. A VIP in
+	// any other network is rejected as a typo.
+	VIPNetworks []netip.Prefix `yaml:"vip_networks"`
+
+	// Domain is appended to each node's name in /etc/hosts, such as "kube.demo". By
+	// default, the fully qualified names that are already there are kept.
+	Domain string
 
 	AuthKey sh.Secret // corosync's key, 128 to 4096 bytes; default: generated once and stored next to the inventory
 
@@ -78,13 +99,19 @@ type Recipe struct {
 // The length in bytes of a generated authkey, as in corosync-keygen(8).
 const keySize = 256
 
-// group holds the nodes.
-const group = "hapx"
+// VIPs returns all VIPs with their interfaces, the main one first.
+func (r Recipe) VIPs() []vip.Address {
+	r = r.WithDefaults()
+	return vip.All(vip.Address{VIP: r.VIP, NIC: r.NIC}, r.Addresses)
+}
+
+// VirtualIPs returns the cluster resources of all VIPs, the main one first.
+func (r Recipe) VirtualIPs() []pacemaker.VirtualIP { return r.WithDefaults().service().VirtualIPs() }
 
 // Nodes returns the cluster's nodes, and the hosts of the group that are listed in
 // Removed.
 func (r Recipe) Nodes(inv *inventory.Inventory) (nodes, removed []inventory.Host, err error) {
-	all, err := inv.Group(group)
+	all, err := inv.Group(r.GroupName())
 	for _, h := range all {
 		if slices.Contains(r.Removed, h.Name) {
 			removed = append(removed, h)
@@ -113,7 +140,7 @@ func (r Recipe) node(nodes []inventory.Host) recipes.Role {
 // IDs returns the corosync id of each node, by name.
 func (r Recipe) IDs(inv *inventory.Inventory) map[string]int {
 	ids := map[string]int{}
-	all, _ := inv.Group(group) // empty is what Nodes calls an error
+	all, _ := inv.Group(r.GroupName()) // empty is what Nodes calls an error
 	for i, n := range all {
 		id, given := r.NodeIDs[n.Name]
 		if !given {
@@ -128,7 +155,7 @@ func (r Recipe) IDs(inv *inventory.Inventory) map[string]int {
 
 func (r Recipe) service() pacemaker.Service {
 	s := r.Pacemaker
-	s.Address.Address, s.Address.NIC = r.VIP, r.NIC
+	s.Address.Address, s.Address.NIC, s.Extra = r.VIP, r.NIC, r.VIPs()[1:]
 	return s
 }
 

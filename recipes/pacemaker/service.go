@@ -3,10 +3,12 @@ package pacemaker
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
 
+	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/cib"
 )
 
@@ -14,6 +16,8 @@ import (
 type Service struct {
 	Address VirtualIP // the VIP resource
 	Proxy   Proxy     // the haproxy resource
+
+	Extra []vip.Address `yaml:"-"` // additional VIPs, with the settings of Address
 
 	Nodes []string `yaml:"-"` // the cluster's node names, used to validate Fencing; nil if unknown
 
@@ -50,6 +54,11 @@ type Service struct {
 	Colocation string // id of the constraint that keeps the VIP and haproxy on one node; default "loc"
 	Order      string // id of the constraint that starts the VIP first; default "ord"
 
+	// Properties sets other cluster properties, such as startup-fencing; default: none.
+	// Those that have their own parameter are rejected. A property that you delete
+	// here keeps its value in the cluster.
+	Properties map[string]string
+
 	Absent []string // ids to remove from the cluster configuration, see [cib.Configuration]; default: none
 }
 
@@ -58,7 +67,7 @@ type Service struct {
 // [VirtualIP.Primitive], and rejects an invalid policy or stickiness.
 func (s Service) Configuration() (cib.Configuration, error) {
 	s = s.WithDefaults()
-	vip, err := s.Address.Primitive()
+	address, err := s.delayed(s.Address)
 	if err != nil {
 		return cib.Configuration{}, err
 	}
@@ -74,26 +83,52 @@ func (s Service) Configuration() (cib.Configuration, error) {
 	if err := checkFencing(s.Fencing, s.Nodes); err != nil {
 		return cib.Configuration{}, err
 	}
-	if grace := s.grace(); grace > 0 {
-		vip.Operations = append(vip.Operations, cib.Operation{Name: "start", Delay: grace})
-	}
 	proxy := s.Proxy.Primitive()
 	c := cib.Configuration{
 		Properties:       cib.Values{"stonith-enabled": yesNo(s.Fences()), "no-quorum-policy": s.policy()},
 		ResourceDefaults: cib.Values{"resource-stickiness": string(s.Stickiness)},
-		Primitives:       []cib.Primitive{vip, proxy},
-		Colocations:      []cib.Colocation{{ID: s.Colocation, Score: "INFINITY", Resource: vip.ID, With: proxy.ID}},
-		Orders:           []cib.Order{{ID: s.Order, Kind: cib.Mandatory, First: vip.ID, Then: proxy.ID}},
+		Primitives:       []cib.Primitive{address, proxy},
+		Colocations:      []cib.Colocation{{ID: s.Colocation, Score: "INFINITY", Resource: address.ID, With: proxy.ID}},
+		Orders:           []cib.Order{{ID: s.Order, Kind: cib.Mandatory, First: address.ID, Then: proxy.ID}},
 		Absent:           s.Absent,
 	}
 	if s.Fences() {
 		c.Properties["stonith-timeout"] = strconv.FormatInt(int64(s.FencingTimeout/time.Second), 10) + "s"
+	}
+	if err := cmp.Or(s.addProperties(c.Properties), s.addExtra(&c)); err != nil {
+		return cib.Configuration{}, err
 	}
 	for _, f := range s.Fencing {
 		c.Primitives = append(c.Primitives, f.primitive())
 		c.Locations = append(c.Locations, f.locations()...)
 	}
 	return c, nil
+}
+
+// delayed returns the resource of a VIP, which starts after the grace period.
+func (s Service) delayed(v VirtualIP) (cib.Primitive, error) {
+	p, err := v.Primitive()
+	if grace := s.grace(); grace > 0 {
+		p.Operations = append(p.Operations, cib.Operation{Name: "start", Delay: grace})
+	}
+	return p, err
+}
+
+// addProperties adds Properties, and rejects those that hrun sets itself.
+func (s Service) addProperties(to cib.Values) error {
+	reserved := map[string]string{
+		"stonith-enabled":  "use the parameter fencing or stonith",
+		"stonith-timeout":  "use the parameter fencing_timeout",
+		"no-quorum-policy": "use the parameter quorum_policy",
+		"maintenance-mode": "hrun turns it on and off around cluster-wide restarts",
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
+		if why, ok := reserved[name]; ok {
+			return fmt.Errorf("properties: %s cannot be set here: %s", name, why)
+		}
+		to[name] = s.Properties[name]
+	}
+	return nil
 }
 
 // Fences reports whether fencing is enabled.

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"strconv"
 
+	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/cib"
 )
 
@@ -28,7 +29,7 @@ func (v VirtualIP) Primitive() (cib.Primitive, error) {
 		return cib.Primitive{}, err
 	}
 	params := cib.Values{"ip": v.Address.Addr().String(), "cidr_netmask": strconv.Itoa(v.Address.Bits())}
-	if broadcast, ok := broadcast(v.Address); ok {
+	if broadcast, ok := vip.Broadcast(v.Address); ok {
 		params["broadcast"] = broadcast.String()
 	}
 	if v.NIC != "" {
@@ -45,7 +46,7 @@ func (v VirtualIP) Primitive() (cib.Primitive, error) {
 
 func (v VirtualIP) check() error {
 	address := v.Address.Addr()
-	broadcast, isIPv4Network := broadcast(v.Address)
+	broadcast, isIPv4Network := vip.Broadcast(v.Address)
 	switch {
 	case !v.Address.IsValid():
 		return fmt.Errorf("virtual address %v: it needs an address and a prefix length, such as 192.168.4.20/27", v.Address)
@@ -69,17 +70,4 @@ func (v VirtualIP) withDefaults() VirtualIP {
 	v.MigrationThreshold = cmp.Or(v.MigrationThreshold, "2")
 	v.Monitor = v.Monitor.withDefaults()
 	return v
-}
-
-// broadcast returns the last address of an IPv4 network. IPv6 has none, nor
-// have point-to-point networks (RFC 3021) and single addresses.
-func broadcast(p netip.Prefix) (netip.Addr, bool) {
-	if !p.Addr().Is4() || p.Bits() > 30 {
-		return netip.Addr{}, false
-	}
-	b := p.Addr().As4()
-	for bit := p.Bits(); bit < 32; bit++ {
-		b[bit/8] |= 0x80 >> (bit % 8)
-	}
-	return netip.AddrFrom4(b), true
 }

@@ -2,9 +2,11 @@ package vrrp
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/instance"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -16,11 +18,12 @@ const (
 
 // password derives the VRRP password from a stored secret. It skips some bytes so
 // that all 62 characters are equally likely.
-func password(s recipes.Secrets) (sh.Secret, error) {
+func (r Recipe) password(s recipes.Secrets) (sh.Secret, error) {
 	if s == nil {
 		return sh.Secret{}, errors.New("auth is not set, and there is no secret store for a generated password")
 	}
-	secret, err := s.Secret("vrrp-auth", authBytes)
+	name := instance.Qualify("vrrp-auth", r.Instance)
+	secret, err := s.Secret(name, authBytes)
 	if err != nil {
 		return sh.Secret{}, err
 	}
@@ -31,7 +34,7 @@ func password(s recipes.Secrets) (sh.Secret, error) {
 		}
 	}
 	if b.Len() < authSize {
-		return sh.Secret{}, errors.New("the secret vrrp-auth is too short to derive a password from")
+		return sh.Secret{}, fmt.Errorf("the secret %s is too short to derive a password from", name)
 	}
 	return sh.NewSecret(b.String()), nil
 }

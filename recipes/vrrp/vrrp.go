@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/failover"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/recipes/preflight"
+	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/hostname"
 	"github.com/hrun-dev/hrun/tasks/hosts"
 	"github.com/hrun-dev/hrun/tasks/packages"
@@ -20,7 +21,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sysctl"
 )
 
-// Recipe describes one proxy. Its nodes are the hosts of the group "vrrp", each
+// Recipe describes one proxy. Its nodes are the hosts of Group, each
 // with a hrun_address. Zero fields take their defaults.
 //
 // A node can set host variables: vrrp_interface, to override NIC; vrrp_priority,
@@ -37,10 +38,26 @@ import (
 // controlPlaneEndpoint then uses. Build rejects a node that is also a server on
 // the same port, unless Proxy.Bind names a listen address.
 type Recipe struct {
+	// Instance names one of several clusters in an inventory; default: none. A named
+	// instance has its own generated secrets, and requires VIP and Router.RouterID.
+	// On the command line, it is vrrp@NAME.
+	Instance string `yaml:"-"`
+
+	Group string // inventory group of the nodes; default "vrrp", or the instance's name
+
 	VIP    netip.Prefix // virtual IP that clients connect to, with its network's prefix length; default 192.168.1.100/24
 	NIC    string       // interface for the VIP; default "eno1"
 	Port   int          // port that clients connect to; default 6443
 	Domain string       // domain appended to each node's name to form its hostname, such as "k8s.local"; default: none
+
+	// Addresses lists additional VIPs, which move together with the main one; default:
+	// none. Adding or removing one does not interrupt the others.
+	Addresses []vip.Address
+
+	// VIPNetworks lists the networks of the VIPs that are outside the network of the
+	// nodes' hrun_address; default: none. The nodes need no address in them. A VIP in
+	// any other network is rejected as a typo.
+	VIPNetworks []netip.Prefix `yaml:"vip_networks"`
 
 	// Auth is the VRRP password, 1 to 8 characters; default: letters and digits,
 	// generated once and stored next to the inventory.
@@ -88,10 +105,16 @@ type Recipe struct {
 	Failover failover.Parameters // settings for the recipe vrrp/failover
 }
 
+// VIPs returns all VIPs with their interfaces, the main one first.
+func (r Recipe) VIPs() []vip.Address {
+	r = r.WithDefaults()
+	return vip.All(vip.Address{VIP: r.VIP, NIC: r.NIC}, r.Addresses)
+}
+
 // Build adds a read-only preflight stage, a stage for the nodes, and one for
 // kubeadm's file if that goes to other hosts.
 func (r Recipe) Build(p *recipes.Play) error {
-	nodes, err := p.Inventory.Group("vrrp")
+	nodes, err := p.Inventory.Group(r.GroupName())
 	if err != nil {
 		return err
 	}
@@ -100,7 +123,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 		return err
 	}
 	if r.Auth.IsZero() && r.VIP.Addr().Is4() {
-		if r.Auth, err = password(p.Secrets); err != nil {
+		if r.Auth, err = r.password(p.Secrets); err != nil {
 			return err
 		}
 	}

@@ -28,7 +28,7 @@ func (r Recipe) WithDefaults() Recipe {
 
 // Build adds the stages of the graceful failover and of the crash test.
 func (r Recipe) Build(p *recipes.Play) error {
-	nodes, err := p.Inventory.Group("vrrp")
+	nodes, err := p.Inventory.Group(r.GroupName())
 	if err != nil {
 		return err
 	}
@@ -39,7 +39,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	}
 	return failover.Trial{
 		Parameters: r.Failover,
-		Name:       "vrrp",
+		Name:       r.Variable(),
 		Nodes:      nodes,
 		Address:    r.VIP.Addr(),
 		Request:    failover.Request(r.VIP.Addr(), r.Proxy.WithDefaults()),

@@ -39,7 +39,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 // Health adds the read-only stages that check health, without those that check for
 // drift. Other recipes use it between their own stages.
 func (r Recipe) Health(p *recipes.Play) error {
-	nodes, err := p.Inventory.Group("vrrp")
+	nodes, err := p.Inventory.Group(r.GroupName())
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,28 @@
+package hapx
+
+import (
+	"cmp"
+	"net/netip"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/instance"
+)
+
+var _ recipes.Instance = Recipe{}
+
+// InstanceName returns Instance.
+func (r Recipe) InstanceName() string { return r.Instance }
+
+// SetInstance turns r into the defaults of another cluster. It sets Instance, and
+// clears what two clusters cannot share: Group, Cluster, VIP and Addresses.
+func (r *Recipe) SetInstance(name string) {
+	r.Instance = name
+	r.Group, r.Cluster, r.VIP, r.Addresses = "", "", netip.Prefix{}, nil
+}
+
+// Variable returns the inventory variable with the cluster's parameters: "hapx", or
+// "hapx_NAME" for a named instance.
+func (r Recipe) Variable() string { return instance.Qualify("hapx", r.Instance) }
+
+// GroupName returns Group or its default.
+func (r Recipe) GroupName() string { return cmp.Or(r.Group, r.Instance, "hapx") }
