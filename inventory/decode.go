@@ -37,6 +37,7 @@ func (d *decoder) fault(at place, name, nearest string, cause error) {
 // decode fills into, which must be settable. Null leaves it unchanged.
 func (d *decoder) decode(n node, into reflect.Value, name string) {
 	if n.kind == null {
+		d.omitted(field{value: into}, n.place, name)
 		return
 	}
 	if into.Kind() == reflect.Pointer {
@@ -93,28 +94,66 @@ var errSecretValue = errors.New("invalid value (not shown because it may be secr
 
 func (d *decoder) decodeStruct(n node, into reflect.Value, name string) {
 	if n.kind != mapping {
-		err := fmt.Errorf("must be a mapping, not %s", n.kind)
-		if n.place.file == extraSource && n.kind == text && name == "" {
-			err = fmt.Errorf("%w: KEY=VALUE always sets a string; pass a mapping as -e '{%q: {…}}'", err, d.variable)
-		}
-		d.fault(n.place, name, "", err)
+		d.mismatch(n, mapping, name)
 		return
 	}
-	known := map[string]reflect.Value{}
-	names := fieldsOf(into, known)
+	fields := fieldsOf(into)
+	given := make([]bool, len(fields))
 	for _, e := range n.pairs {
-		field, ok := known[e.key]
-		if !ok {
-			d.fault(e.place, join(name, e.key), nearest(e.key, names), nil)
-			continue
+		i := fieldNamed(fields, e.key)
+		if i < 0 {
+			d.fault(e.place, join(name, e.key), nearestField(e.key, fields), nil)
+		} else if e.value.kind != null {
+			given[i] = true
+			d.decode(e.value, fields[i].value, join(name, e.key))
 		}
-		d.decode(e.value, field, join(name, e.key))
 	}
+	for i, f := range fields {
+		if !given[i] {
+			d.omitted(f, n.place, join(name, f.name))
+		}
+	}
+}
+
+// omitted reports a required field that was not set, or the required fields inside it.
+func (d *decoder) omitted(f field, at place, name string) {
+	switch {
+	case f.required && f.value.IsZero():
+		d.fault(at, name, "", d.required(name))
+	case f.value.Kind() == reflect.Struct:
+		for _, inner := range fieldsOf(f.value) {
+			d.omitted(inner, at, join(name, inner.name))
+		}
+	}
+}
+
+// required returns the error for a missing parameter, which says where to set it.
+func (d *decoder) required(name string) error {
+	if strings.Contains(name, "[") {
+		return fmt.Errorf("%w in every item", ErrRequired)
+	}
+	path := join(d.variable, name)
+	return fmt.Errorf(`%w; set it under "all: vars: %s:" in the inventory, or with -e %s=VALUE`, ErrRequired, strings.ReplaceAll(path, ".", ": "), path)
+}
+
+// mismatch reports a value that should be a list or a mapping.
+func (d *decoder) mismatch(n node, want kind, name string) {
+	err := fmt.Errorf("must be %s, not %s", want, n.kind)
+	if n.place.file == extraSource && n.kind == text && !strings.Contains(name, "[") {
+		path, example := strings.TrimSuffix(d.variable+"."+name, "."), "{…}"
+		if want == list {
+			example = "[a, b]"
+		}
+		if path != "" {
+			err = fmt.Errorf("%w: KEY=VALUE always sets a string; pass %s as -e '{%q: %s}'", err, want, path, example)
+		}
+	}
+	d.fault(n.place, name, "", err)
 }
 
 func (d *decoder) decodeMap(n node, into reflect.Value, name string) {
 	if n.kind != mapping {
-		d.fault(n.place, name, "", fmt.Errorf("must be a mapping, not %s", n.kind))
+		d.mismatch(n, mapping, name)
 		return
 	}
 	filled := reflect.MakeMapWithSize(into.Type(), len(n.pairs))
@@ -129,7 +168,7 @@ func (d *decoder) decodeMap(n node, into reflect.Value, name string) {
 
 func (d *decoder) decodeSlice(n node, into reflect.Value, name string) {
 	if n.kind != list {
-		d.fault(n.place, name, "", fmt.Errorf("must be a list, not %s", n.kind))
+		d.mismatch(n, list, name)
 		return
 	}
 	filled := reflect.MakeSlice(into.Type(), len(n.items), len(n.items))

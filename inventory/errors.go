@@ -10,6 +10,10 @@ var (
 	errTemplate = error(unsupported{errors.New("it contains a template {{ … }}, and templates are not evaluated; use a literal value, or tag it !unsafe to keep the braces")})
 )
 
+// ErrRequired is the cause of a [ParameterError] for a required parameter that is not
+// set. See [ParameterRequired].
+var ErrRequired = errors.New("it is required")
+
 // NoMatchError reports that a pattern matches no host.
 type NoMatchError struct {
 	Pattern string

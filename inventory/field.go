@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -9,8 +10,8 @@ import (
 
 // ParameterName returns the inventory name of a recipe field, and whether it can be set.
 // The name is the yaml tag, or the field name in snake_case (VIP is vip, AuthKey is
-// auth_key). Unexported fields and those tagged "-" cannot be set. An untagged embedded
-// struct has no name; its fields are promoted.
+// auth_key, IPv6 is ipv6, MySQLPort is mysql_port). Unexported fields and those tagged
+// "-" cannot be set. An untagged embedded struct has no name; its fields are promoted.
 func ParameterName(f reflect.StructField) (name string, ok bool) {
 	tag, _, _ := strings.Cut(f.Tag.Get("yaml"), ",")
 	switch {
@@ -19,23 +20,68 @@ func ParameterName(f reflect.StructField) (name string, ok bool) {
 	case tag != "":
 		return tag, true
 	}
-	return snakeCase(f.Name), true
+	return snakeCase(joinWords(f.Name)), true
 }
 
-// fieldsOf puts the fields of a struct into known and returns their names, in
-// order.
-func fieldsOf(v reflect.Value, known map[string]reflect.Value) []string {
-	var names []string
-	for i := range v.NumField() {
-		f := v.Type().Field(i)
+// ParameterRequired reports whether a recipe field has the tag `hrun:"required"`.
+// Decoding fails with [ErrRequired] if the inventory does not set such a field and it has
+// no value yet. An explicit 0, false or "" counts as set.
+func ParameterRequired(f reflect.StructField) bool {
+	return slices.Contains(strings.Split(f.Tag.Get("hrun"), ","), "required")
+}
+
+// field is a struct field that an inventory can set.
+type field struct {
+	name     string
+	alias    string // the name with a break at every capital, such as my_sql_port
+	required bool
+	value    reflect.Value
+}
+
+// fieldsOf returns the fields of a struct, in order.
+func fieldsOf(v reflect.Value) []field {
+	var fields []field
+	for f, value := range v.Fields() {
 		if name, ok := ParameterName(f); ok {
-			known[name] = v.Field(i)
-			names = append(names, name)
+			alias := name
+			if tag, _, _ := strings.Cut(f.Tag.Get("yaml"), ","); tag == "" {
+				alias = snakeCase(f.Name)
+			}
+			fields = append(fields, field{name, alias, ParameterRequired(f), value})
 		} else if f.IsExported() && f.Anonymous && f.Tag.Get("yaml") == "" {
-			names = slices.Concat(names, fieldsOf(v.Field(i), known))
+			fields = append(fields, fieldsOf(value)...)
 		}
 	}
-	return names
+	return fields
+}
+
+// fieldNamed returns the index of the last field with that alias or else name, or -1.
+// Aliases come first so that a struct can have both MySQL and Mysql.
+func fieldNamed(fields []field, key string) int {
+	found := -1
+	for i, f := range fields {
+		if f.alias == key || f.name == key && (found < 0 || fields[found].alias != key) {
+			found = i
+		}
+	}
+	return found
+}
+
+// mixedCase matches words with capitals inside: product names, acronyms with a version
+// (IPv6) and plural acronyms (IDs).
+var mixedCase = regexp.MustCompile(`(?:My|Postgre|No)SQL|SQLite|(?:Maria|Mongo|Influx|Couch)DB|(?:Rabbit|Active)MQ|Open(?:SSH|SSL|VPN|LDAP)|` +
+	`Git(?:Hub|Lab)|GraphQL|HAProxy|OAuth|SELinux|WireGuard|QoS|[A-Z]{2,}(?:v\d|s)`)
+
+// joinWords capitalizes the words of mixedCase like ordinary ones.
+func joinWords(name string) string {
+	for _, at := range mixedCase.FindAllStringIndex(name, -1) {
+		before, word, after := name[:at[0]], name[at[0]:at[1]], name[at[1]:]
+		starts := before == "" || !unicode.IsUpper(rune(before[len(before)-1]))
+		if ends := after == "" || !unicode.IsLower(rune(after[0])); starts && ends {
+			name = before + word[:1] + strings.ToLower(word[1:]) + after
+		}
+	}
+	return name
 }
 
 // snakeCase converts a Go name. An acronym, including a plural s, is one word.

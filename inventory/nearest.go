@@ -1,5 +1,7 @@
 package inventory
 
+import "strings"
+
 // nearest returns the first candidate with the smallest edit distance to name, or "" if
 // none is close.
 func nearest(name string, candidates []string) string {
@@ -7,6 +9,27 @@ func nearest(name string, candidates []string) string {
 	for _, c := range candidates {
 		if d := distance(name, c); d <= bound && c != name {
 			best, bound = c, d-1
+		}
+	}
+	return best
+}
+
+// nearestField is like nearest, but also finds the shortest name that begins like the
+// key, whatever its separators and case: max_connections for maxconn.
+func nearestField(key string, fields []field) string {
+	names := make([]string, len(fields))
+	for i, f := range fields {
+		names[i] = f.name
+	}
+	best := nearest(key, names)
+	bare := strings.NewReplacer("_", "", "-", "")
+	start := bare.Replace(strings.ToLower(key))
+	if best != "" || len(start) < 3 {
+		return best
+	}
+	for _, name := range names {
+		if strings.HasPrefix(bare.Replace(name), start) && (best == "" || len(name) < len(best)) {
+			best = name
 		}
 	}
 	return best

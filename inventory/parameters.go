@@ -13,17 +13,17 @@ import (
 // Struct fields are named by [ParameterName]. Scalars, quoted or not, decode into
 // strings, booleans, numbers, [time.Duration] ("20s") and any
 // [encoding.TextUnmarshaler]. Lists decode into slices, and mappings into structs and
-// maps. Fields that the variable omits keep their values.
+// maps. Fields that the variable omits keep their values; see also [ParameterRequired].
 //
 // The error is a [*multierror.Error] of [*ParameterError]; into may then be partly
 // filled.
 func (h Host) Decode(variable string, into any) error {
 	v, ok := h.Vars[variable]
-	if !ok {
-		return nil
-	}
 	target := reflect.ValueOf(into)
 	if target.Kind() != reflect.Pointer || target.IsNil() {
+		if !ok {
+			return nil
+		}
 		return fmt.Errorf("variable %q: cannot decode into a %T; it must be a pointer", variable, into)
 	}
 	d := decoder{variable: variable, secrets: h.keeper()}
@@ -45,7 +45,7 @@ func (inv *Inventory) Parameters(recipe string, into any) error {
 		}
 	}
 	if len(hosts) == 0 {
-		return nil
+		return Host{}.Decode(recipe, into) // some parameters may be required
 	}
 	first := hosts[0]
 	for _, h := range hosts[1:] {

@@ -20,6 +20,10 @@ type inventoryFlags struct {
 	files, extra []string
 	vault        vaultFlags
 
+	// recipeDirs have group_vars and host_vars that count like a playbook's. Empty means
+	// the working directory.
+	recipeDirs []string
+
 	watch input.Watch // observes the files and programs that the inventory uses
 }
 
