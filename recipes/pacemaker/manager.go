@@ -22,10 +22,12 @@ type Manager struct {
 	Rolling *recipes.Rolling
 }
 
-// On installs pacemaker and crmsh, starts pacemaker, now and at boot, and
-// declares the handler.
+// On installs pacemaker and, except on RHEL, crmsh. It starts pacemaker, now and
+// at boot, and declares the handler.
 func (m Manager) On(h *recipes.Host) error {
-	h.Do(packages.Set{Names: []string{"pacemaker", "crmsh"}}, systemd.Running("pacemaker"))
+	software := packages.Portable("pacemaker", "crmsh")
+	software.DNF.Instead = map[string][]string{"crmsh": nil} // RHEL has none, and only operators use it
+	h.Do(software, systemd.Running("pacemaker"))
 	Restart(h).Rolling = m.Rolling
 	return nil
 }

@@ -39,6 +39,9 @@ if [ -n "$found" ]; then printf '%s\n' "$found" | sort; fi`
 func (d dnf) transaction(s Set, c changes) sh.Script {
 	do := []sh.Script{d.await(s.LockTimeout)}
 	more := slices.Concat(c.install, c.upgrade)
+	if len(s.DNF.Repositories) > 0 && len(c.missing) > 0 {
+		do = append(do, sh.Group(d.enable(s, c.missing)))
+	}
 	if len(more) > 0 {
 		do = append(do, sh.Group(d.refresh(c.sought(), s.age())))
 	}

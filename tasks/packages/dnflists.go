@@ -53,7 +53,7 @@ func (dnf) oldLists(age time.Duration) sh.Script {
 // pattern.
 func enabled(files sh.Script) sh.Script {
 	return `cat ` + files + ` 2>/dev/null | awk '/^\[/ { id = substr($0, 2, index($0, "]") - 2); on[id] = 1 }
-/^enabled *= *(0|[Nn]o|[Ff]alse|[Oo]ff)/ { delete on[id] }
+` + disabledLine + ` { delete on[id] }
 END { delete on["main"]; for (id in on) print id }'`
 }
 

@@ -32,6 +32,9 @@ func (d dnf) preview(s Set, c changes) sh.Script {
 	foresee := func(arguments, instead sh.Script) {
 		show = append(show, c.foresee(d.ask("--assumeno "+arguments), `sed -n 's/^Error: //p'`, dnfTable, instead))
 	}
+	if len(s.DNF.Repositories) > 0 && len(c.missing) > 0 {
+		show = append(show, s.DNF.foreseeEnable(c.missing))
+	}
 	if len(c.remove) > 0 {
 		foresee(d.removal(c), "")
 	}

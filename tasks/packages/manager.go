@@ -92,7 +92,14 @@ func probe(s Set) sh.Script {
 
 // look queries one package manager.
 func (s Set) look(m Manager) sh.Script {
-	look := sh.Lines(sh.Cmd("echo", string(m)), managers[m].list())
+	look, names := sh.Cmd("echo", string(m)), s.askedOf(m)
+	if len(names) == 0 {
+		return look
+	}
+	if !slices.Equal(names, s.asked()) {
+		look = sh.Lines(look, sh.Cmd("set", append([]string{"--"}, names...)...))
+	}
+	look = sh.Lines(look, managers[m].list())
 	if len(s.Latest) > 0 {
 		look = sh.Lines(look, sh.Cmd("set", append([]string{"--"}, s.Latest...)...), managers[m].offers(s))
 	}
@@ -110,6 +117,14 @@ func (s Set) asked() []string {
 		}
 	}
 	return all
+}
+
+// askedOf is like asked, with the names that only this manager knows.
+func (s Set) askedOf(m Manager) []string {
+	if m == DNF {
+		return join(s.asked(), s.DNF.names())
+	}
+	return s.asked()
 }
 
 func words(s []string) sh.Script {

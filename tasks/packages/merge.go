@@ -17,6 +17,9 @@ func (s Set) Merge(next tasks.Task) (tasks.Task, bool) {
 		return nil, false
 	}
 	both := s
+	if both.DNF, ok = s.DNF.merge(n.DNF); !ok {
+		return nil, false
+	}
 	both.Purge = s.Purge || n.Purge
 	both.Names = join(s.Names, n.Names)
 	both.Latest = join(s.Latest, n.Latest)

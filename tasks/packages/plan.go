@@ -23,6 +23,7 @@ func (s Set) Plan(got string) (c tasks.Change, err error) {
 	if err != nil {
 		return c, err
 	}
+	s = s.on(k)
 	d := difference{known: k}
 	d.compare(s)
 	m := managers[k.manager]

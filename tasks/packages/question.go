@@ -10,11 +10,15 @@ import (
 // Question implements [tasks.Questioner]: the packages of all sets are listed at
 // once. A set with Latest, or with a name that has an architecture, has none.
 func (s Set) Question() tasks.Question {
-	names := strings.Join(s.asked(), " ")
+	names := strings.Join(s.askedOf(DNF), " ")
 	if s.Validate() != nil || names == "" || len(s.Latest) > 0 || strings.Contains(names, ":") {
 		return tasks.Question{}
 	}
-	return tasks.Question{Probe: s.Probe(), Query: query(s.Manager), Subject: names, Answer: sh.Cmd("packages_of", names)}
+	answer := sh.Cmd("packages_of", names)
+	if common := strings.Join(s.asked(), " "); common != names {
+		answer = `if [ "$manager" = dnf ]; then ` + answer + "; else " + sh.Cmd("packages_of", common) + "; fi"
+	}
+	return tasks.Question{Probe: s.Probe(), Query: query(s.Manager), Subject: names, Answer: answer}
 }
 
 // query lists the packages of all subjects in $listed. An empty manager means the

@@ -11,6 +11,7 @@ func sample(s Set) (before, after string) {
 	if m == "" {
 		m = APT
 	}
+	s = s.on(known{manager: m})
 	var was, is strings.Builder
 	was.WriteString(string(m) + "\n")
 	is.WriteString(string(m) + "\n")

@@ -59,6 +59,8 @@ type Set struct {
 
 	// Manager is the host's package manager. Empty means the one that [Owner] finds.
 	Manager Manager
+
+	DNF DNFOptions // what differs on hosts with dnf; see also [Portable]
 }
 
 var (
@@ -68,13 +70,16 @@ var (
 )
 
 // String returns "packages NAME..., latest NAME..., absent NAME..., held
-// NAME..., released NAME...", omitting empty lists.
+// NAME..., released NAME..., with dnf NAME...", omitting empty lists.
 func (s Set) String() string {
 	var parts []string
 	for _, l := range s.lists() {
 		if len(l.names) > 0 {
 			parts = append(parts, strings.TrimSpace(l.title+" "+strings.Join(l.names, " ")))
 		}
+	}
+	if len(s.DNF.Extra) > 0 {
+		parts = append(parts, "with dnf "+strings.Join(s.DNF.Extra, " "))
 	}
 	return "packages " + strings.Join(parts, ", ")
 }

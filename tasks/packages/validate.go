@@ -32,7 +32,7 @@ func (s Set) Validate() error {
 		}
 	}
 	switch _, known := managers[s.Manager]; {
-	case len(wish) == 0:
+	case len(wish)+len(s.DNF.Extra) == 0:
 		return errors.New("packages: no packages are listed")
 	case s.LockTimeout < 0:
 		return fmt.Errorf("packages: LockTimeout %v is negative", s.LockTimeout)
@@ -43,7 +43,7 @@ func (s Set) Validate() error {
 	case len(s.Held)+len(s.Released) > 0 && known && managers[s.Manager].hold(nil, true) == "":
 		return fmt.Errorf("packages: %s cannot hold packages", s.Manager)
 	}
-	return nil
+	return s.DNF.validate(s)
 }
 
 // check validates one entry of the list.
