@@ -38,10 +38,19 @@ type Configuration struct {
 	// pacemaker rejects the change.
 	Absent []string
 
+	// Prune removes the primitives and constraints whose ID has this prefix and
+	// that are not declared, along with constraints on those primitives. Empty
+	// removes nothing.
+	Prune string
+
 	// Settle is how long to wait for the cluster to apply the change; 0 means
 	// 120 s, and a negative value disables the wait. On timeout the task fails,
 	// but the new configuration stays in place.
 	Settle time.Duration
+
+	// NeedsQuorum makes apply fail on a node without quorum, whose changes could
+	// replace those of the quorate partition when the two rejoin.
+	NeedsQuorum bool
 }
 
 // Values maps attribute names to values, which are written verbatim.

@@ -60,6 +60,7 @@ func (c Configuration) Plan(got string) (tasks.Change, error) {
 	if err != nil {
 		return tasks.Change{}, err
 	}
+	c.Absent = slices.Concat(c.Absent, c.pruned(live))
 	wanted, err := merge(live, c)
 	if err != nil {
 		return tasks.Change{}, err
@@ -72,7 +73,7 @@ func (c Configuration) Plan(got string) (tasks.Change, error) {
 		Field:   "configuration",
 		Was:     text(live, c),
 		Want:    text(wanted, c),
-		Do:      apply(draft, c.settle()),
+		Do:      apply(draft+c.quorum(), c.settle()),
 		Preview: preview(draft),
 	}}}, nil
 }

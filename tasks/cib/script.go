@@ -77,6 +77,18 @@ crm_verify --verbose --xml-file "$dir/verified.xml" || exit
 `
 }
 
+// quorum returns the script that enforces NeedsQuorum.
+func (c Configuration) quorum() sh.Script {
+	if !c.NeedsQuorum {
+		return ""
+	}
+	return `grep -Eq '^<cib .*have-quorum="(1|true)"' "$dir/live.xml" || {
+echo 'this node has no quorum, so the cluster configuration was not changed: bring the missing nodes back, then apply again' >&2
+exit 1
+}
+`
+}
+
 // apply sends the difference as one patch and waits for the cluster to settle.
 // The patch has no version, because status updates change the version
 // constantly.
