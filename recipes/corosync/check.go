@@ -41,6 +41,10 @@ func (m Member) WithDefaults() Member {
 	m.CryptoCipher = cmp.Or(m.CryptoCipher, "aes256")
 	m.CryptoHash = cmp.Or(m.CryptoHash, "sha256")
 	m.Port = cmp.Or(m.Port, 5405)
+	m.Links = slices.Clone(m.Links)
+	for i, l := range m.Links {
+		m.Links[i].Port = cmp.Or(l.Port, m.Port+i+1)
+	}
 	m.LogFile = cmp.Or(m.LogFile, "/var/log/corosync/corosync.log")
 	m.SyslogFacility = cmp.Or(m.SyslogFacility, "daemon")
 	if m.TwoNode == nil && len(m.Nodes) > 0 {
@@ -50,8 +54,19 @@ func (m Member) WithDefaults() Member {
 	return m
 }
 
-// check reports every value that corosync would reject or silently misread.
+// check validates the role for one host.
 func (m Member) check(host string) error {
+	faults := multierror.Append(m.Validate())
+	if !slices.ContainsFunc(m.Nodes, func(n Node) bool { return n.Name == host }) {
+		faults = multierror.Append(faults, fmt.Errorf("corosync: host %s is not among the nodes", host))
+	}
+	return faults.ErrorOrNil()
+}
+
+// Validate reports every value that corosync would reject or silently misread. A
+// recipe can call it to get each error once, instead of once per host.
+func (m Member) Validate() error {
+	m = m.WithDefaults()
 	var faults *multierror.Error
 	fault := func(wrong bool, format string, args ...any) {
 		if wrong {
@@ -84,6 +99,20 @@ func (m Member) check(host string) error {
 		fault(n.Address.Is4() != m.Nodes[0].Address.Is4(), "node %s: address %v has a different IP version than node %s", n.Name, n.Address, m.Nodes[0].Name)
 		names[n.Name], ids[n.ID], addresses[n.Address] = true, true, true
 	}
-	fault(!names[host], "host %s is not among the nodes", host)
+	fault(len(m.Links) >= maxLinks, "%d links, want at most %d", len(m.Links), maxLinks-1)
+	for i, l := range m.Links {
+		fault(l.Port < 1 || l.Port > 65535, "link %d: port %d, want 1 to 65535", i+1, l.Port)
+		for _, n := range m.Nodes {
+			address, first := l.Addresses[n.Name], l.Addresses[m.Nodes[0].Name]
+			if !address.IsValid() || address.IsUnspecified() {
+				fault(true, "link %d has no address for node %s", i+1, n.Name)
+				continue
+			}
+			fault(address.Zone() != "", "link %d: address %v must not have a zone", i+1, address)
+			fault(addresses[address], "link %d: address %v of node %s is already in use", i+1, address, n.Name)
+			fault(first.IsValid() && address.Is4() != first.Is4(), "link %d: addresses %v and %v have different IP versions", i+1, first, address)
+			addresses[address] = true
+		}
+	}
 	return faults.ErrorOrNil()
 }

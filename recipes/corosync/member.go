@@ -34,6 +34,10 @@ type Member struct {
 	SyslogFacility   string        // "daemon" or "local0" to "local7"; default "daemon"
 	Debug            bool          // enable debug logging; default false
 
+	// Links lists up to seven more networks between the nodes, so that the cluster
+	// survives the loss of one; default: none. The addresses must already exist.
+	Links []Link
+
 	// TwoNode keeps one of two nodes quorate when it loses the other. By default it is
 	// on if there are exactly two nodes. It must be off with a quorum device.
 	TwoNode *bool
