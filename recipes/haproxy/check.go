@@ -2,6 +2,7 @@ package haproxy
 
 import (
 	"fmt"
+	"net/netip"
 	"path"
 	"regexp"
 	"strconv"
@@ -21,7 +22,7 @@ var (
 // in a name. haproxy validates the rest on the host.
 func (p Proxy) check() error {
 	var faults *multierror.Error
-	fault := func(format string, args ...any) {
+	var fault reporter = func(format string, args ...any) {
 		faults = multierror.Append(faults, fmt.Errorf("haproxy: "+format, args...))
 	}
 	switch p.ManagedBy {
@@ -29,13 +30,8 @@ func (p Proxy) check() error {
 	default:
 		fault("managed by %q, want systemd, %s or %s", p.ManagedBy, Pacemaker, PacemakerUnit)
 	}
-	for _, f := range []struct{ what, value string }{
-		{"frontend", p.Frontend}, {"backend", p.Backend},
-		{"stats page user", strings.ReplaceAll(p.Stats.User, ":", " ")},
-	} {
-		if !word.MatchString(f.value) {
-			fault("%s %q: only letters, digits, '_', '-' and '.' are allowed", f.what, f.value)
-		}
+	if !word.MatchString(p.Stats.User) || strings.Contains(p.Stats.User, ":") {
+		fault("stats page user %q: only letters, digits, '_', '-' and '.' are allowed", p.Stats.User)
 	}
 	for _, f := range []struct{ what, value string }{
 		{"ciphers", p.Ciphers}, {"socket", p.Socket}, {"stats page path", p.Stats.Path},
@@ -72,51 +68,59 @@ func (p Proxy) check() error {
 			fault("%s of %d, want at least 1", f.what, f.value)
 		}
 	}
-	if p.Mode != "http" && p.Mode != "tcp" {
-		fault("mode %q, want http or tcp", p.Mode)
-	}
+	fault.mode(p.Mode)
 	if p.MaxConnections < 0 {
 		fault("invalid limit of %d connections", p.MaxConnections)
 	}
-	if p.CheckTimeout != 0 && p.CheckTimeout < time.Millisecond {
-		fault("check timeout of %v is less than 1 ms", p.CheckTimeout)
-	}
+	fault.optionalDuration("check timeout", p.CheckTimeout)
+	fault.optionalDuration("tunnel timeout", max(0, p.TunnelTimeout))
+	fault.optionalDuration("hard_stop_after", max(0, p.HardStopAfter))
 	if path.Dir(p.Socket) != "/run/haproxy" {
 		fault("socket %q must be in /run/haproxy, the only directory that is created at each start", p.Socket)
-	}
-	if err := listens(p.Bind); err != nil {
-		fault("bind: %w", err)
 	}
 	if err := listens(p.Stats.Bind); err != nil {
 		fault("stats page bind: %w", err)
 	}
-	if strings.ContainsAny(p.Stats.Password.Reveal(), "'\n\r\t \x00") {
+	if strings.ContainsAny(p.Stats.Password.Reveal(), unquotable) {
 		fault("the stats page password contains a quote or a space")
 	}
-	p.checkServers(fault)
+	p.checkCustom(fault)
+	p.checkFiles(fault)
+	p.checkSections(fault)
+	p.checkListeners(fault)
 	return faults.ErrorOrNil()
 }
 
-func (p Proxy) checkServers(fault func(string, ...any)) {
-	if len(p.Servers) == 0 {
-		fault("there are no servers")
+// checkListeners rejects generated sections that share an address. haproxy would
+// accept them, and hand each connection to either.
+func (p Proxy) checkListeners(fault reporter) {
+	if p.Config != "" {
+		return
 	}
-	seen := make(map[string]bool)
-	for _, s := range p.Servers {
-		if !word.MatchString(s.Name) || seen[s.Name] {
-			fault("server %q: a name must be a single word, and unique", s.Name)
+	owners := map[netip.AddrPort]string{}
+	for _, l := range p.Listeners() {
+		at := netip.AddrPortFrom(l.Address, l.Port)
+		if owner, taken := owners[at]; taken && at.IsValid() && owner != l.Frontend {
+			fault("%s and %s both listen on %s", owner, l.Frontend, l.Bind)
 		}
-		seen[s.Name] = true
-		if err := listens(s.Address); err != nil || s.Address[0] == '*' || s.Address[0] == ':' {
-			fault("server %s: %q is not HOST:PORT", s.Name, s.Address)
-		}
+		owners[at] = l.Frontend
+	}
+}
+
+func (p Proxy) checkSections(fault reporter) {
+	seen := map[string]bool{"stats": !p.NoStats}
+	for _, f := range p.frontends() {
+		fault.name("frontend", f.Name, seen)
+		f.check(p, fault.in("frontend "+f.Name))
+	}
+	seen = map[string]bool{"stats": !p.NoStats}
+	for _, b := range p.backends() {
+		fault.name("backend", b.Name, seen)
+		b.check(p, fault.in("backend "+b.Name))
 	}
 	clear(seen)
 	for _, n := range p.Nameservers {
-		if !word.MatchString(n.Name) || seen[n.Name] {
-			fault("nameserver %q: a name must be a single word, and unique", n.Name)
-		}
-		seen[n.Name] = true
+		fault.name("nameserver", n.Name, seen)
 		if !n.Address.IsValid() || n.Address.Port() == 0 {
 			fault("nameserver %s has no address with a port", n.Name)
 		}

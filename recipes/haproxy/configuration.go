@@ -2,26 +2,26 @@ package haproxy
 
 import (
 	"io/fs"
+	"path"
 	"regexp"
-	"strconv"
-	"time"
+	"strings"
 
-	"github.com/hrun-dev/hrun/files"
 	"github.com/hrun-dev/hrun/recipes/internal/mask"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
-	"github.com/hrun-dev/hrun/tasks/file/verify"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 const configPath = "/etc/haproxy/haproxy.cfg"
 
-// configuration wraps file.Content to keep the password out of diffs.
+// configuration wraps file.Content to keep passwords out of diffs, and to warn
+// about files in conf.d.
 type configuration struct {
 	Path     string
 	Owner    string
 	Body     sh.Secret
 	Password sh.Secret // zero if everyone knows it anyway
+	Private  bool      // Body has free text, which may hold secrets
 	Backup   bool
 }
 
@@ -31,7 +31,7 @@ var (
 )
 
 func (p Proxy) configuration(body string) configuration {
-	c := configuration{Path: configPath, Owner: "root:root", Body: sh.NewSecret(body), Backup: p.Backup}
+	c := configuration{Path: configPath, Owner: "root:root", Body: sh.NewSecret(body), Private: p.extended() || p.Config != "", Backup: p.Backup}
 	if !p.Stats.WellKnown() && !p.NoStats {
 		c.Password = p.Stats.Password
 	}
@@ -40,10 +40,11 @@ func (p Proxy) configuration(body string) configuration {
 
 func (c configuration) content() file.Content {
 	mode := fs.FileMode(0o644)
-	if !c.Password.IsZero() {
+	if c.Private || !c.Password.IsZero() {
 		mode = 0o600 // the master process reads it as root
 	}
-	return file.Content{Path: c.Path, Body: c.Body.Reveal(), Mode: mode, Owner: c.Owner, Verify: verify.HAProxy(), Backup: c.Backup}
+	body := c.Body.Reveal()
+	return file.Content{Path: c.Path, Body: body, Mode: mode, Owner: c.Owner, Verify: verifyConfiguration(listeners(parse(body))), Backup: c.Backup}
 }
 
 func (c configuration) String() string { return c.content().String() }
@@ -51,11 +52,22 @@ func (c configuration) String() string { return c.content().String() }
 // Validate delegates to the wrapped task.
 func (c configuration) Validate() error { return c.content().Validate() }
 
-// Probe delegates to the wrapped task.
-func (c configuration) Probe() sh.Script { return c.content().Probe() }
+// fragments is the directory that RHEL's unit reads in addition to the file.
+func (c configuration) fragments() string { return path.Join(path.Dir(c.Path), "conf.d") }
+
+func (c configuration) probeFragments() sh.Script {
+	return `set +f; for fragment in ` + sh.Word(c.fragments()) + `/*.cfg; do [ ! -s "$fragment" ] || { echo fragments; break; }; done` + "\n"
+}
+
+// Probe prints "fragments" if there are any, and then the state of the file.
+func (c configuration) Probe() sh.Script { return c.probeFragments() + c.content().Probe() }
 
 // Question implements [tasks.Questioner].
-func (c configuration) Question() tasks.Question { return c.content().Question() }
+func (c configuration) Question() tasks.Question {
+	q := c.content().Question()
+	q.Probe, q.Answer = c.Probe(), c.probeFragments()+"set -f\n"+q.Answer
+	return q
+}
 
 // Secrets returns the stats page password.
 func (c configuration) Secrets() []sh.Secret {
@@ -68,63 +80,15 @@ func (c configuration) Secrets() []sh.Secret {
 // Sample delegates to the wrapped task.
 func (c configuration) Sample() (before, after string) { return c.content().Sample() }
 
-var credential = regexp.MustCompile(`(?m)(stats[ \t]+auth[ \t]+['"]?[^:\n]*:)[^'"\n]*`)
+var credential = regexp.MustCompile(`(?m)(stats[ \t]+auth[ \t]+['"]?[^:\n]*:|^[ \t]*user[ \t].*?[ \t-]password[ \t]+['"]?)[^'"\n]*`)
 
 // Plan masks all passwords in the diff, because the old one may still be in use
 // elsewhere.
 func (c configuration) Plan(got string) (tasks.Change, error) {
+	got, found := strings.CutPrefix(got, "fragments\n")
 	change, err := c.content().Plan(got)
+	if found {
+		change.Warning = "hrun does not manage or check the files in " + c.fragments() + ", and haproxy ignores them unless a systemd unit like RHEL's starts it; move their content to proxy: {extra: {sections: ...}}"
+	}
 	return mask.Content(change, credential), err
-}
-
-// values is the template's data.
-type values struct {
-	Proxy
-	ClientTimeout, ServerTimeout, ConnectTimeout, SocketTimeout string
-	CheckTimeout                                                string // empty for haproxy's own
-	Retry, HoldValid, HoldFailed                                string
-	ErrorCodes                                                  []int
-	Stats                                                       *statsValues // nil without statistics
-}
-
-type statsValues struct {
-	Stats
-	Credential string
-}
-
-func (p Proxy) render() (string, error) {
-	v := values{
-		Proxy:          p,
-		ClientTimeout:  duration(p.ClientTimeout),
-		ServerTimeout:  duration(p.ServerTimeout),
-		ConnectTimeout: duration(p.ConnectTimeout),
-		SocketTimeout:  duration(p.SocketTimeout),
-		Retry:          duration(p.Resolver.Retry),
-		HoldValid:      duration(p.Resolver.HoldValid),
-		HoldFailed:     duration(p.Resolver.HoldFailed),
-		ErrorCodes:     []int{400, 403, 408, 500, 502, 503, 504},
-	}
-	if p.CheckTimeout > 0 {
-		v.CheckTimeout = duration(p.CheckTimeout)
-	}
-	if !p.NoStats {
-		v.Stats = &statsValues{Stats: p.Stats, Credential: quote(p.Stats.User + ":" + p.Stats.Password.Reveal())}
-	}
-	return files.Render("haproxy.cfg", v)
-}
-
-// quote returns one argument in haproxy's notation.
-func quote(s string) string {
-	if argument.MatchString(s) {
-		return s
-	}
-	return "'" + s + "'"
-}
-
-// duration returns d in haproxy's notation, in seconds or milliseconds.
-func duration(d time.Duration) string {
-	if d%time.Second == 0 {
-		return strconv.FormatInt(int64(d/time.Second), 10) + "s"
-	}
-	return strconv.FormatInt(int64(d/time.Millisecond), 10) + "ms"
 }

@@ -49,16 +49,36 @@ func (p Proxy) WithDefaults() Proxy {
 	}
 	if p.Servers == nil {
 		p.Servers = []Server{
-			{"kube-mast01", "kube-mast01:6443"},
-			{"kube-mast02", "kube-mast02:6443"},
-			{"kube-mast03", "kube-mast03:6443"},
+			{Name: "kube-mast01", Address: "kube-mast01:6443"},
+			{Name: "kube-mast02", Address: "kube-mast02:6443"},
+			{Name: "kube-mast03", Address: "kube-mast03:6443"},
 		}
 	}
 	if p.Nameservers == nil {
-		p.Nameservers = []Nameserver{{"dns-01", netip.MustParseAddrPort("192.168.4.1:53")}}
+		p.Nameservers = defaultNameservers()
 	}
 	if p.NoResolvers {
 		p.Nameservers = nil
 	}
+	if p.File != "" || p.Config != "" { // nothing is generated
+		p.Servers, p.NoStats = []Server{}, true
+	}
 	return p
+}
+
+func defaultNameservers() []Nameserver {
+	return []Nameserver{{"dns-01", netip.MustParseAddrPort("192.168.4.1:53")}}
+}
+
+// longestIdle is the default of the limits on long-lived connections, which must
+// not undercut a timeout that the user has raised.
+func (p Proxy) longestIdle() time.Duration {
+	longest := max(time.Hour, p.ClientTimeout, p.ServerTimeout, p.TunnelTimeout)
+	for _, f := range p.Frontends {
+		longest = max(longest, f.ClientTimeout)
+	}
+	for _, b := range p.Backends {
+		longest = max(longest, b.ServerTimeout)
+	}
+	return longest
 }

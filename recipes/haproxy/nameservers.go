@@ -2,7 +2,6 @@ package haproxy
 
 import (
 	"fmt"
-	"net/netip"
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
@@ -14,9 +13,10 @@ import (
 // startup names also resolve through /etc/hosts, so the service would otherwise
 // look healthy until they expire.
 type answering struct {
-	Name    string // to ask for
-	Servers []Nameserver
-	Held    string // how long haproxy uses the addresses that it has
+	Name     string // to ask for
+	Servers  []Nameserver
+	Held     string // how long haproxy uses the addresses that it has
+	Fallback bool   // the servers have fallbacks; see FallbackSuffix
 }
 
 var (
@@ -32,11 +32,12 @@ func (p Proxy) Preflight() recipes.Role {
 		if p.check() != nil { // which On says
 			return nil
 		}
-		for _, s := range p.Servers {
-			host := strings.Trim(s.Address[:strings.LastIndexByte(s.Address, ':')], "[]")
-			if _, err := netip.ParseAddr(host); err != nil && len(p.Nameservers) > 0 {
-				h.Do(answering{Name: host, Servers: p.Nameservers, Held: duration(p.Resolver.HoldFailed)})
-				break
+		for _, b := range p.backends() {
+			for _, s := range b.Servers {
+				if s.hostName() != "" && len(p.Nameservers) > 0 {
+					h.Do(answering{Name: s.hostName(), Servers: p.Nameservers, Held: duration(p.Resolver.HoldFailed), Fallback: p.needsFallback(s)})
+					return nil
+				}
 			}
 		}
 		return nil
@@ -97,8 +98,12 @@ func (a answering) Plan(got string) (c tasks.Change, err error) {
 	switch got {
 	case "answer\n", "unknown\n":
 	case "silence\n":
-		c.Warning = fmt.Sprintf("no name server answers at %s: haproxy drops servers that are given by name, such as %s, after %s; set proxy: {nameservers: [...]} to use others, or no_resolvers: true to use none",
-			Proxy{Nameservers: a.Servers}.Asks(), a.Name, a.Held)
+		effect := fmt.Sprintf("haproxy drops servers that are given by name, such as %s, after %s", a.Name, a.Held)
+		if a.Fallback {
+			effect = fmt.Sprintf("haproxy resolves names such as %s only when it starts or reloads", a.Name)
+		}
+		c.Warning = fmt.Sprintf("no name server answers at %s: %s; set proxy: {nameservers: [...]} to use others, or no_resolvers: true to use none",
+			Proxy{Nameservers: a.Servers}.Asks(), effect)
 	default:
 		return c, fmt.Errorf("the probe printed %q, want answer or silence", got)
 	}

@@ -64,8 +64,8 @@ func TestPreflightIsForNames(t *testing.T) {
 	}{
 		"defaults":     {Proxy{}, "name servers of haproxy\n"},
 		"no resolvers": {Proxy{NoResolvers: true}, ""},
-		"addresses":    {Proxy{Servers: []Server{{"a", "10.0.0.1:80"}, {"b", "[2001:db8::1]:80"}}}, ""},
-		"faulty":       {Proxy{Servers: []Server{{"a", "nothing"}}}, ""},
+		"addresses":    {Proxy{Servers: []Server{{Name: "a", Address: "10.0.0.1:80"}, {Name: "b", Address: "[2001:db8::1]:80"}}}, ""},
+		"faulty":       {Proxy{Servers: []Server{{Name: "a", Address: "nothing"}}}, ""},
 	} {
 		h, err := recipestest.Host("node", c.proxy.Preflight())
 		if err != nil {

@@ -1,4 +1,4 @@
-// Package haproxy provides the role of a TCP load balancer.
+// Package haproxy provides the role of a TCP and HTTP load balancer.
 package haproxy
 
 import (
@@ -11,9 +11,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// Proxy is a load balancer with one listen address and its backend servers. Zero
-// fields take their defaults, which balance the Kubernetes API servers
-// kube-mast01, 02 and 03.
+// Proxy is a load balancer. Bind and Servers describe its main frontend and
+// backend, in TCP mode; Frontends and Backends add others. Zero fields take their
+// defaults, which balance the Kubernetes API servers kube-mast01, 02 and 03.
 //
 // If haproxy rejects the configuration, the task fails, and the old file and the
 // running process are unchanged.
@@ -22,13 +22,24 @@ type Proxy struct {
 	Backup    bool    `yaml:"-"` // keep the configuration that is replaced, as file.Content does
 
 	Bind    string   // listen address, ADDRESS:PORT, preferably not a VIP; default "*:6443"
-	Servers []Server // backend servers; default kube-mast01, kube-mast02 and kube-mast03, port 6443
+	Servers []Server // servers of the main backend, or an empty list for no main frontend and backend; default kube-mast01, kube-mast02 and kube-mast03, port 6443
 	Balance string   // load balancing algorithm; default "roundrobin"
+	Check   Check    // health check of the main backend; default: a TCP connection
 	Fall    int      // failed checks before a server is marked down; default 3
 	Rise    int      // successful checks before a server is marked up; default 2
 
 	Frontend string // frontend name; default "kubernetes-apiserver-https"
 	Backend  string // backend name; default "kubernetes-master-nodes"
+
+	Frontends []Frontend // further frontends; default: none
+	Backends  []Backend  // further backends; default: none
+	Extra     Extra      // free text for each section; default: none
+
+	Certificates map[string]Certificate // TLS certificates by name, installed as /etc/haproxy/certificates/NAME.pem; default: none
+	Files        map[string]string      // contents of CA files, maps and error pages by name, installed as /etc/haproxy/files/NAME and shown in diffs; default: none
+
+	File   string // path of your own haproxy.cfg, relative to the inventory, to use instead of a generated one; default: none
+	Config string // text of your own haproxy.cfg, as an alternative to file; default: none
 
 	Nameservers []Nameserver // DNS servers that resolve server names at run time; default dns-01, 192.168.4.1:53
 	Resolver    Resolver     // DNS retries and hold times
@@ -39,8 +50,11 @@ type Proxy struct {
 	ServerTimeout  time.Duration // idle timeout for servers; default 20s
 	ConnectTimeout time.Duration // timeout for connecting to a server; default 4s
 	CheckTimeout   time.Duration // timeout for a health check's response, once connected; default: the check interval
+	TunnelTimeout  time.Duration // idle timeout of established TCP and WebSocket connections; negative leaves them to the client and server timeouts; default: 1h, or the longest of those timeouts
+	HardStopAfter  time.Duration // how long connections may stay open after a reload; negative means no limit; default: 1h, or the longest idle timeout
+	NoRedispatch   bool          // retry a failed connection on the same server instead of another; default false
 
-	Mode           string // mode of sections that set none, "http" or "tcp"; default "http"
+	Mode           string // mode of the defaults section, "http" or "tcp"; default "http"
 	MaxConnections int    // limit on all concurrent connections; default: haproxy derives it from the open file limit
 
 	Stats   Stats // stats page settings
@@ -84,12 +98,6 @@ const (
 	PacemakerUnit Manager = "pacemaker-unit"
 )
 
-// Server is one server behind the proxy.
-type Server struct {
-	Name    string // one word, unique among the servers; required
-	Address string // HOST:PORT, required; a host name is resolved by the Nameservers
-}
-
 // Nameserver is one DNS server.
 type Nameserver struct {
 	Name    string         // one word, unique among the nameservers; required
@@ -111,6 +119,7 @@ func (p Proxy) On(h *recipes.Host) error {
 		return err
 	}
 	h.Do(file.Directory{Path: "/etc/haproxy", Mode: 0o755})
+	p.installFiles(h, p.reload(h))
 	h.DoThen(p.configuration(body), p.reload(h))
 	h.Do(packages.Set{Names: []string{"haproxy"}})
 	switch p.ManagedBy {

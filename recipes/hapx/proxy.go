@@ -6,7 +6,7 @@ import (
 
 func (r Recipe) proxy() haproxy.Proxy {
 	proxy := r.Proxy
-	proxy.ManagedBy = haproxy.Pacemaker
+	proxy.ManagedBy, proxy.Backup = haproxy.Pacemaker, true
 	if r.Pacemaker.Proxy.Agent == systemdAgent {
 		proxy.ManagedBy = haproxy.PacemakerUnit
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -28,6 +29,14 @@ var (
 	_ tasks.Task    = Servers{}
 	_ tasks.Sampler = Servers{}
 )
+
+// ServersOf returns a check for each backend of the proxy that has servers.
+func ServersOf(p haproxy.Proxy, required string) (checks []tasks.Task) {
+	for _, name := range p.BackendNames() {
+		checks = append(checks, Servers{Socket: p.WithDefaults().Socket, Backend: name, Required: required, Nameservers: p.Asks()})
+	}
+	return checks
+}
 
 // Validate rejects an unknown value of Required.
 func (s Servers) Validate() error {
