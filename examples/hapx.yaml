@@ -64,6 +64,14 @@ all:
       # Packages that the machines can install: the defaults, plus nftables.
       packages: [corosync, corosync-qdevice, corosync-qnetd, crmsh, curl, dnsmasq, haproxy, keepalived, nftables, pacemaker]
 
+    # Parameters of the busybox recipe; see docs/reference/busybox.md.
+    busybox:
+      # Mock Kubernetes API servers, which run on the bastion.
+      api_servers:
+        kube-mast01: 192.168.4.11
+        kube-mast02: 192.168.4.12
+        kube-mast03: 192.168.4.13
+
     # Parameters of the hapx recipe; see docs/reference/hapx.md.
     hapx:
       cluster: haproxy-cluster
@@ -77,10 +85,10 @@ all:
           - {name: kube-mast01, address: "kube-mast01:6443"}
           - {name: kube-mast02, address: "kube-mast02:6443"}
           - {name: kube-mast03, address: "kube-mast03:6443"}
-        # The bastion resolves the backends' names. It knows the hosts in this file
-        # and those in busybox.names.
+        # The bastion resolves the backends' names. It knows the hosts in this file,
+        # its mock API servers, and busybox.names.
         nameservers:
           - {name: dns-01, address: "192.168.4.30:53"}
         stats: {user: admin, password: admin} # change this default password
-      # The lab's backends do not exist. Remove this line once yours do.
-      verify: {backends: none}
+      # Uncomment if you list backends that do not exist yet:
+      # verify: {backends: none}

@@ -1,6 +1,6 @@
 # A lab with a bastion, and two HAProxy nodes that share a VIP through keepalived.
 #
-#   hrun apply vm -i examples/vrrp.yaml                     # create the machines
+#   hrun apply vm busybox -i examples/vrrp.yaml             # create the machines
 #   hrun apply vrrp -i examples/vrrp.yaml                   # configure them
 #   hrun apply vrrp -i examples/vrrp.yaml --check --diff    # show drift
 #   hrun apply vrrp/verify -i examples/vrrp.yaml            # check health
@@ -57,7 +57,15 @@ all:
       lab: vrrp # each lab needs its own name and bastion port
       domain: k8s.local
       nic: eno1 # the machines' interface
-      packages: [curl, haproxy, keepalived, nftables, procps]
+      packages: [curl, dnsmasq, haproxy, keepalived, nftables, procps]
+
+    # Parameters of the busybox recipe; see docs/reference/busybox.md.
+    busybox:
+      # Mock Kubernetes API servers, which run on the bastion.
+      api_servers:
+        pc1: 192.168.1.1
+        pc3: 192.168.1.3
+        pc5: 192.168.1.5
 
     # Parameters of the vrrp recipe; see docs/reference/vrrp.md. The first run
     # generates the VRRP password in .hrun/secrets.
@@ -73,5 +81,5 @@ all:
           - {name: pc1, address: "192.168.1.1:6443"}
           - {name: pc3, address: "192.168.1.3:6443"}
           - {name: pc5, address: "192.168.1.5:6443"}
-      # The lab's backends do not exist. Remove this line once yours do.
-      verify: {backends: none}
+      # Uncomment if you list backends that do not exist yet:
+      # verify: {backends: none}

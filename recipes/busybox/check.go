@@ -18,6 +18,8 @@ import (
 // plainPath matches paths that never need quoting.
 var plainPath = regexp.MustCompile(`^(/[A-Za-z0-9._-]+)+$`)
 
+var interfaceName = regexp.MustCompile(`^[A-Za-z0-9_.-]{1,15}$`)
+
 // check returns all parameter errors that the roles cannot detect themselves.
 func (p Parameters) check(inv *inventory.Inventory, bastions []inventory.Host) error {
 	var faults *multierror.Error
@@ -51,15 +53,53 @@ func (p Parameters) check(inv *inventory.Inventory, bastions []inventory.Host) e
 			fault("bastion %s has no login user; set ansible_user", b.Name)
 		}
 	}
-	for _, l := range p.DHCP.Leases {
-		if !l.Address.IsValid() && !names[l.Name] && !p.Names[l.Name].IsValid() {
-			fault("dhcp: the lease of %s has no address, and no host is called %q", l.MAC, l.Name)
+	for _, name := range slices.Sorted(maps.Keys(p.APIServers)) {
+		switch address := p.APIServers[name]; {
+		case names[name] || p.Names[name].IsValid():
+			fault("api_servers: %s is also an inventory host or listed in names; remove one of them", name)
+		case !address.Is4():
+			fault("api_servers: %s needs an IPv4 address", name)
+		case hosts[address] != "":
+			fault("api_servers: the address %s is used by both %s and %s", address, hosts[address], name)
 		}
 	}
-	if len(bastions) > 1 && p.DHCP.given() {
-		fault("dhcp: the group bastions has %d hosts, but only one can be the DHCP server", len(bastions))
+	if len(bastions) > 1 && len(p.APIServers) > 0 {
+		fault("api_servers: the group bastions has %d hosts, but only one can have the servers' addresses", len(bastions))
 	}
+	for _, n := range p.networks() {
+		for _, l := range n.DHCP.Leases {
+			if !l.Address.IsValid() && !names[l.Name] && !p.Names[l.Name].IsValid() {
+				fault("dhcp: the lease of %s has no address, and no host is called %q", l.MAC, l.Name)
+			}
+		}
+	}
+	if p.Gate != "" && !names[p.Gate] {
+		fault("gate: %s is not an inventory host with an hrun_address", p.Gate)
+	}
+	if p.Gate == "" && len(bastions) > 1 && slices.ContainsFunc(p.networks(), func(n Network) bool { return n.DHCP.given() }) {
+		fault("dhcp: the group bastions has %d hosts, but only one can be the DHCP server; name it in gate", len(bastions))
+	}
+	p.checkRouter(fault)
 	return multierror.Append(faults, p.checkRoutes()).ErrorOrNil()
+}
+
+// checkRouter rejects invalid interface names, and rules that would have no effect.
+func (p Parameters) checkRouter(fault func(format string, args ...any)) {
+	if !p.Forward && len(p.NAT)+len(p.Filter.Forward) > 0 {
+		fault("nat and filter.forward require forward: true")
+	}
+	check := func(parameter string, nics ...string) {
+		for _, nic := range nics {
+			if !interfaceName.MatchString(nic) {
+				fault("%s: %q is not a valid interface name", parameter, nic)
+			}
+		}
+	}
+	check("nat", p.NAT...)
+	check("filter.input", p.Filter.Input...)
+	for _, d := range p.Filter.Forward {
+		check("filter.forward", slices.DeleteFunc([]string{d.From, d.To}, func(nic string) bool { return nic == "" })...)
+	}
 }
 
 // checkRoutes rejects incomplete, default and duplicate routes.

@@ -11,13 +11,16 @@ import (
 )
 
 // records returns the DNS records: first the hosts in inventory order, each
-// with its aliases, and then the remaining Names.
+// with its aliases, then the API servers and the remaining Names.
 func (p Parameters) records(inv *inventory.Inventory) []dnsmasq.Record {
 	var all []dnsmasq.Record
 	for _, h := range inv.Hosts() {
 		if h.Address.IsValid() {
 			all = append(all, dnsmasq.Record{Address: h.Address.Addr(), Names: []string{h.Name}})
 		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(p.APIServers)) {
+		all = append(all, dnsmasq.Record{Address: p.APIServers[name], Names: []string{name}})
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Names)) {
 		address := p.Names[name]

@@ -1,20 +1,19 @@
 // Package busybox sets up a lab's bastion: the machine that users log in to,
-// and from which they reach the others by name. It serves DNS and, optionally,
-// DHCP.
+// and from which they reach the others by name. It serves DNS, and can also serve
+// DHCP, route between networks, and run mock API servers.
 package busybox
 
 import (
 	"cmp"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/dnsmasq"
 	"github.com/hrun-dev/hrun/recipes/vm"
 	"github.com/hrun-dev/hrun/tasks/hosts"
 	"github.com/hrun-dev/hrun/tasks/packages"
-	"github.com/hrun-dev/hrun/tasks/sysctl"
 )
 
 // Parameters configures the bastion. A zero field selects the default.
@@ -32,7 +31,7 @@ type Parameters struct {
 
 	DHCP DHCP // DHCP server settings; default: disabled
 
-	Forward  bool     // enable IPv4 forwarding on the bastion; default false
+	Forward  bool     // enable IPv4 forwarding on the gate; default false
 	Packages []string // packages to install on the bastion; an empty list means none; default curl
 	Home     string   // home directory of the login user, for the key; default /home/USER, or /root for root
 
@@ -57,9 +56,28 @@ type Parameters struct {
 	// Linux. busybox/down removes them. They are not needed if the bastion is reached
 	// through a forwarded port. Default: none.
 	Routes []Route
+
+	// APIServers maps DNS names to unused IPv4 addresses in the bastion's networks.
+	// At each, the bastion runs a mock Kubernetes API server that answers /healthz,
+	// /livez and /readyz over HTTPS on port 6443. An empty mapping removes them
+	// all. Default: none.
+	APIServers map[string]netip.Addr `yaml:"api_servers"`
+
+	AptSources []AptSource // additional package repositories of the bastion; default: none
+
+	// Gate names the inventory host that dhcp, networks, forward, nat and filter
+	// apply to. It also serves DNS. Default: the bastion.
+	Gate string
+
+	Networks []Network // networks to serve besides that of the gate's hrun_address; default: none
+	Filter   Filter    // the gate's packet filter; default: everything passes
+
+	// NAT lists the gate's interfaces on which outgoing traffic is masqueraded. It
+	// requires forward. An empty list removes earlier rules. Default: none.
+	NAT []string
 }
 
-// DHCP configures the bastion's DHCP server. The zero value disables it.
+// DHCP configures the DHCP server for one network. The zero value disables it.
 type DHCP struct {
 	From, To netip.Addr    // first and last address of the dynamic range; default: static leases only
 	Lease    time.Duration // lease time; default 12h, at least 2m
@@ -67,7 +85,9 @@ type DHCP struct {
 
 	Leases []Lease // static leases; default: none
 
-	Authoritative bool // act as the only DHCP server in the network; default false
+	Authoritative bool // act as the only DHCP server in all of the gate's networks; default false
+
+	Nameservers []netip.Addr // DNS servers to announce to clients; default: the gate
 }
 
 // Lease is a static DHCP lease.
@@ -109,13 +129,12 @@ func madeBy(inv *inventory.Inventory) (vm.Recipe, error) {
 // within fills in unset parameters from the vm recipe.
 func (p Parameters) within(made vm.Recipe) Parameters {
 	p.Domain = cmp.Or(p.Domain, made.Domain)
-	p.NIC = cmp.Or(p.NIC, made.NIC)
 	p.Lab = cmp.Or(p.Lab, made.Lab)
 	return p
 }
 
-// Build adds a stage on the control node if there are Routes, and one on the
-// bastions.
+// Build adds a stage on the control node if there are Routes, one on the gate if
+// it is a separate host, and one on the bastions.
 func (r Recipe) Build(p *recipes.Play) error {
 	made, err := madeBy(p.Inventory)
 	if err != nil {
@@ -134,8 +153,18 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err != nil {
 		return err
 	}
+	sources, err := parameters.aptSources(p.Inventory)
+	if err != nil {
+		return err
+	}
 	if len(parameters.Routes) > 0 {
 		parameters.routes(p, false)
+	}
+	if gate, set := p.Inventory.Host(parameters.Gate); set && !slices.Contains(gate.Groups, "bastions") {
+		p.Stage("gate", []inventory.Host{gate}, recipes.RoleFunc(func(h *recipes.Host) error {
+			parameters.router(h)
+			return parameters.serve(h, made, records)
+		}))
 	}
 	p.Stage("bastion", bastions, recipes.RoleFunc(func(h *recipes.Host) error {
 		if err := parameters.login(p, h, made); err != nil {
@@ -145,36 +174,19 @@ func (r Recipe) Build(p *recipes.Play) error {
 		for _, record := range records {
 			h.Do(hosts.Entry{Address: record.Address, Names: parameters.full(record.Names), Exclusive: true})
 		}
-		if parameters.Forward {
-			h.Do(sysctl.Value{Key: "net.ipv4.ip_forward", Value: "1"})
+		if parameters.isGate(h.Host) {
+			parameters.router(h)
 		}
+		h.Do(sources...)
 		if len(parameters.Packages) > 0 {
 			h.Do(packages.Set{Names: parameters.Packages})
 		}
-		return parameters.server(h.Host, records).On(h)
+		if err := parameters.serve(h, made, records); err != nil {
+			return err
+		}
+		return parameters.apiServers(h, made)
 	}))
 	return nil
-}
-
-// server returns the DNS and DHCP role of a bastion.
-func (p Parameters) server(bastion inventory.Host, records []dnsmasq.Record) dnsmasq.Server {
-	s := dnsmasq.Server{
-		Interfaces: []string{p.NIC}, Domain: p.Domain, Records: records, Upstream: p.Upstream,
-		Authoritative: p.DHCP.Authoritative,
-	}
-	if p.DHCP.given() {
-		s.Ranges = []dnsmasq.Range{{
-			Network: bastion.Address.Masked(), From: p.DHCP.From, To: p.DHCP.To,
-			Lease: p.DHCP.Lease, Router: p.DHCP.Router,
-		}}
-	}
-	for _, l := range p.DHCP.Leases {
-		if !l.Address.IsValid() {
-			l.Address = addressOf(records, l.Name)
-		}
-		s.Leases = append(s.Leases, dnsmasq.Lease{MAC: l.MAC, Address: l.Address, Name: l.Name})
-	}
-	return s
 }
 
 func (d DHCP) given() bool { return d.From.IsValid() || d.To.IsValid() || len(d.Leases) > 0 }

@@ -67,7 +67,7 @@ func (p Parameters) check() error {
 // checkNetworks validates the networks, but not their members.
 func (p Parameters) checkNetworks(fault func(format string, args ...any)) {
 	names, nics := map[string]bool{"nat": true}, map[string]string{}
-	for _, n := range p.networks(nil) {
+	for _, n := range p.networks() {
 		if !networkName.MatchString(n.Name) || names[n.Name] {
 			fault("networks: the name %q must be unique, not lan or nat, and 1 to 12 lower-case letters and digits", n.Name)
 		}

@@ -2,7 +2,6 @@ package vm
 
 import (
 	"fmt"
-	"maps"
 	"net"
 	"net/netip"
 	"path"
@@ -61,9 +60,17 @@ func (c *machineCheck) take(m, what, value string) {
 
 // members checks that every member of a network is one of the machines.
 func (c *machineCheck) members(n Network) {
-	for _, name := range slices.Concat(slices.Sorted(maps.Keys(n.Addresses)), n.DHCP) {
+	for _, name := range n.members() {
 		if !slices.ContainsFunc(c.machines, func(m inventory.Host) bool { return m.Name == name }) {
 			c.fault(name, "it is in network %s, but not in the group machines", n.Name)
+		}
+		if c.particular[name].Network == n.Name {
+			c.fault(name, "its hrun_address is in network %s, which must not list it again", n.Name)
+		}
+	}
+	for _, name := range n.Unaddressed {
+		if _, static := n.Addresses[name]; static || slices.Contains(n.DHCP, name) {
+			c.fault(name, "it is listed as unaddressed in network %s, but also gets an address there", n.Name)
 		}
 	}
 }
@@ -114,20 +121,32 @@ func (c *machineCheck) links(m inventory.Host) {
 	if !m.Address.IsValid() {
 		c.fault(m.Name, "it has no address; set hrun_address, such as 192.168.4.21/27")
 	}
-	is, known := c.particular[m.Name], map[string]bool{"nat": true}
-	for _, n := range c.networks(c.machines) {
-		known[n.Name] = true
-		if address, in := n.has(m.Name); in && address.IsValid() {
+	is := c.particular[m.Name]
+	if !c.hasNetwork(is.network()) {
+		c.fault(m.Name, "network: there is no network %s", is.Network)
+	}
+	links := c.Parameters.links(m, is)
+	for _, k := range links {
+		if address := k.Address; address.IsValid() {
 			c.take(m.Name, "address", address.Addr().String())
 			if !address.IsSingleIP() && address.Bits() != address.Addr().BitLen()-1 && address == address.Masked() {
-				c.fault(m.Name, "its address %s is the network address of %s", address, n.Name)
+				c.fault(m.Name, "its address %s is the network address of %s", address, k.Network.Name)
 			}
 		}
+	}
+	for _, alias := range is.Aliases {
+		c.take(m.Name, "address", alias.Addr().String())
+		if linkTo(links, alias.Addr()) < 0 {
+			c.fault(m.Name, "aliases: %s is not in any of its subnets", alias)
+		}
+	}
+	if is.Gateway.IsValid() && linkTo(links, is.Gateway) < 0 {
+		c.fault(m.Name, "gateway: %s is not in any of its subnets", is.Gateway)
 	}
 	for network, mac := range is.MACs {
 		parsed, err := net.ParseMAC(mac)
 		switch {
-		case !known[network]:
+		case network != "nat" && !c.hasNetwork(network):
 			c.fault(m.Name, "macs: there is no network %s", network)
 		case err != nil || len(parsed) != 6 || strings.Contains(mac, "."):
 			c.fault(m.Name, "macs: %s is not a hardware address, such as 08:00:27:12:34:56", mac)

@@ -16,7 +16,7 @@ func (p Parameters) describe(machines []inventory.Host, particular map[string]Ma
 	if name == isVirtualBox {
 		l.Image.Base = p.Distribution + "-base-image"
 	}
-	networks := p.networks(machines)
+	networks := p.networks()
 	for _, n := range networks {
 		l.Networks = append(l.Networks, n.described())
 	}
@@ -26,7 +26,7 @@ func (p Parameters) describe(machines []inventory.Host, particular map[string]Ma
 		is := particular[host.Name]
 		m := lab.Machine{
 			Name: host.Name, Image: lab.Image{Base: is.Image}, CPUs: is.CPUs, Memory: is.Memory, Disks: is.disks(),
-			Links: links(host, networks, is), Forward: forward(host, hypervisor), Off: !is.starts(), Address: dialled(host),
+			Links: p.links(host, is), Forward: forward(host, hypervisor), Off: !is.starts(), Address: dialled(host),
 			Given: is.UserData != "", Reboots: is.Reboot || is.UserData != "",
 		}
 		if m.Forward != 0 && provider.OwnKernel() {
@@ -58,17 +58,6 @@ func (p Parameters) empty() lab.Lab {
 		Name: p.Lab, State: p.State, Cache: p.Cache, Image: lab.Image{Distribution: p.Distribution, Suite: p.Suite},
 		Packages: p.Packages, Remake: p.Remake, Restart: p.Restart,
 	}
-}
-
-// links returns the interfaces of a machine.
-func links(host inventory.Host, networks []Network, is Machine) []lab.Link {
-	var all []lab.Link
-	for _, n := range networks {
-		if address, in := n.has(host.Name); in {
-			all = append(all, lab.Link{Network: n.described(), MAC: is.MACs[n.Name], Address: address})
-		}
-	}
-	return all
 }
 
 // forward returns the machine's forwarded port on the hypervisor's 127.0.0.1,

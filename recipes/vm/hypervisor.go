@@ -86,7 +86,7 @@ func (p Parameters) hypervisor(play *recipes.Play, machines []inventory.Host) (h
 	if err != nil {
 		return h, false, err
 	}
-	s := seeder{Parameters: p, machines: machines, access: keys, from: play.Inventory, vlans: provider.OwnKernel()}
+	s := seeder{Parameters: p, machines: machines, particular: particular, access: keys, from: play.Inventory, vlans: provider.OwnKernel()}
 	l, err := p.describe(machines, particular, host.Name, s, name)
 	if err != nil {
 		return h, false, err

@@ -1,6 +1,8 @@
 package vm
 
 import (
+	"net/netip"
+
 	"github.com/hashicorp/go-multierror"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -32,6 +34,11 @@ type Machine struct {
 	// user's key; default 1. Increment it after a compromise to get new keys, which
 	// requires recreating the machine.
 	Keys int
+
+	Network     string         // name of the network that has the machine's hrun_address; default "lan", the network of vm.nic
+	Aliases     []netip.Prefix // additional addresses, each in the subnet of one of the machine's static addresses; default: none
+	Gateway     netip.Addr     // default gateway, in the subnet of one of the machine's static addresses; default: none
+	Nameservers []netip.Addr   // DNS servers for /etc/resolv.conf, unless the machine has user_data; default: none
 }
 
 // Disk is an additional disk of a machine.

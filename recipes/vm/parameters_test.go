@@ -32,7 +32,7 @@ func TestParameters(t *testing.T) {
 		Lab: "hapx", Packages: []string{"haproxy"}, Machine: vm.Machine{CPUs: 2}, Boot: 90 * time.Second,
 		Networks: []vm.Network{{Name: "ring1", NIC: "enp0s8", Addresses: map[string]netip.Prefix{"node01": netip.MustParsePrefix("10.0.0.21/24")}}},
 	}}
-	if diff := cmp.Diff(want, got, cmpopts.EquateComparable(netip.Prefix{})); diff != "" {
+	if diff := cmp.Diff(want, got, cmpopts.EquateComparable(netip.Addr{}, netip.Prefix{})); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -80,7 +80,7 @@ func (p Parameters) make(play *recipes.Play, machines []inventory.Host, particul
 	if err != nil {
 		return nil, err
 	}
-	s := seeder{Parameters: p, machines: machines, access: keys, from: play.Inventory, vlans: provider.OwnKernel()}
+	s := seeder{Parameters: p, machines: machines, particular: particular, access: keys, from: play.Inventory, vlans: provider.OwnKernel()}
 	l, err := p.describe(machines, particular, host.Name, s, name)
 	if err != nil {
 		return nil, err

@@ -15,10 +15,11 @@ import (
 // seeder makes the seeds of a lab's machines.
 type seeder struct {
 	Parameters
-	machines []inventory.Host
-	access   access
-	from     *inventory.Inventory // resolves the paths of the user's files
-	vlans    bool                 // the machines create their own VLAN interfaces
+	machines   []inventory.Host
+	particular map[string]Machine
+	access     access
+	from       *inventory.Inventory // resolves the paths of the user's files
+	vlans      bool                 // the machines create their own VLAN interfaces
 }
 
 // seed returns a machine's cloud-init seed, generated or from the user's files.
@@ -32,7 +33,7 @@ func (s seeder) seed(host inventory.Host, is Machine, links []lab.Link) (cloudin
 	instance := cloudinit.Instance{
 		Name: host.Name, Domain: s.Domain, Given: given, Key: s.access.key,
 		UserData: s.config(host, is), Settings: s.logins(),
-		Network: cloudinit.Network{Interfaces: s.interfaces(links)},
+		Network: cloudinit.Network{Interfaces: s.interfaces(links, is)},
 		VendorData: cloudinit.Config{
 			HostKeys: []cloudinit.HostKey{{Type: "ed25519", Private: key.Private, Public: key.Public}},
 		},
@@ -53,10 +54,23 @@ func (s seeder) config(host inventory.Host, is Machine) cloudinit.Config {
 		WriteFiles:   append([]cloudinit.File{cloudinit.HostsFile(s.names()...)}, s.trust(host)...),
 		Packages:     is.Packages,
 	}
+	if len(is.Nameservers) > 0 {
+		c.WriteFiles = append(c.WriteFiles, s.resolver(is.Nameservers))
+	}
 	if is.Reboot {
 		c.PowerState = cloudinit.PowerState{Mode: "reboot"}
 	}
 	return c
+}
+
+// resolver returns resolv.conf(5). The image has no resolvconf(8), and would ignore
+// name servers in the network-config.
+func (s seeder) resolver(servers []netip.Addr) cloudinit.File {
+	content := "search " + s.Domain + "\n"
+	for _, server := range servers {
+		content += "nameserver " + server.String() + "\n"
+	}
+	return cloudinit.File{Path: "/etc/resolv.conf", Content: content}
 }
 
 // trust returns the files that make sshd trust the SSH CA.
@@ -69,13 +83,21 @@ func (s seeder) trust(host inventory.Host) []cloudinit.File {
 
 // interfaces returns a machine's interfaces. If the machine creates its own
 // VLANs, each parent interface precedes them.
-func (s seeder) interfaces(links []lab.Link) []cloudinit.Interface {
+func (s seeder) interfaces(links []lab.Link, is Machine) []cloudinit.Interface {
 	var all []cloudinit.Interface
 	carriers := map[string]bool{}
-	for _, k := range links {
-		i := cloudinit.Interface{Name: k.Network.NIC, DHCP: !k.Address.IsValid()}
+	for at, k := range links {
+		i := cloudinit.Interface{Name: k.Network.NIC, DHCP: !k.Address.IsValid() && !k.Unaddressed}
 		if k.Address.IsValid() {
 			i.Addresses = []netip.Prefix{k.Address}
+		}
+		for _, alias := range is.Aliases {
+			if linkTo(links, alias.Addr()) == at {
+				i.Addresses = append(i.Addresses, alias)
+			}
+		}
+		if linkTo(links, is.Gateway) == at {
+			i.Gateway = is.Gateway
 		}
 		if carrier, number, isVLAN := vlan(i.Name); s.vlans && isVLAN {
 			i.Link, i.VLAN = carrier, number
@@ -97,19 +119,18 @@ func vlan(nic string) (carrier string, number int, isVLAN bool) {
 	return carrier, number, isVLAN
 }
 
-// names returns the /etc/hosts entries: MACHINE in the first network, and
-// MACHINE-NETWORK in the others.
+// names returns the /etc/hosts entries: MACHINE for its hrun_address, and
+// MACHINE-NETWORK for its other addresses.
 func (s seeder) names() []cloudinit.Name {
 	var names []cloudinit.Name
-	for i, n := range s.networks(s.machines) {
+	for _, n := range s.networks() {
 		for _, m := range s.machines {
-			address, _ := n.has(m.Name)
+			address, called := n.Addresses[m.Name], []string{m.Name + "-" + n.Name}
+			if n.Name == s.particular[m.Name].network() {
+				address, called = m.Address, []string{m.Name + "." + s.Domain, m.Name}
+			}
 			if !address.IsValid() {
 				continue
-			}
-			called := []string{m.Name + "." + s.Domain, m.Name}
-			if i > 0 {
-				called = []string{m.Name + "-" + n.Name}
 			}
 			names = append(names, cloudinit.Name{Address: address.Addr(), Names: called})
 		}

@@ -31,5 +31,7 @@ const (
 type Link struct {
 	Network Network
 	MAC     string       // as 52:54:00:12:34:56; empty: one that is derived from the names
-	Address netip.Prefix // the zero value: by DHCP
+	Address netip.Prefix // the zero value: by DHCP, unless Unaddressed is set
+
+	Unaddressed bool // the interface is up, but has no address
 }

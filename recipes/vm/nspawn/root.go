@@ -35,6 +35,8 @@ func root(l lab.Lab, m lab.Machine) Root {
 		address := "dhcp"
 		if k.Address.IsValid() {
 			address = k.Address.String()
+		} else if k.Unaddressed {
+			address = "unaddressed"
 		}
 		links[i] = strings.TrimSpace(k.Network.Name + " " + k.Network.NIC + " " + address + " " + k.MAC)
 	}
