@@ -70,16 +70,25 @@ tolower($1) == distribution && index(components, " " $4 " ") {
 	release = substr($3, 1, length($3) - length(part))
 	line = "deb [signed-by=" keyring "] " $2 " " suite part " " $4 "\n"
 	if (release == suite) own = own line
-	else if (release !~ /-/) others = others line
+	else if (release !~ /-/ && (part == "" || suite !~ /^(sid|unstable)$/)) others = others line
 }
 END { printf "%s", own != "" ? own : others }' | sort -u`,
 		"suite", r.Suite, "distribution", r.Distribution, "components", strings.Join(archive.Components, " "), "keyring", archive.Keyring)
 }
 
 // Packages lists the packages in every image: those of a Debian cloud image,
-// and those that tests need.
+// and those that tests need. See [Release.Packages] for releases that differ.
 const Packages = "systemd,systemd-sysv,dbus,openssh-server,sudo,iproute2,iputils-ping,cloud-init," +
 	"ifupdown,isc-dhcp-client,ca-certificates,procps,netbase,python3-minimal,locales,curl"
+
+// Packages returns [Packages] as the release names them: Debian has replaced ISC's
+// DHCP client after version 13.
+func (r Release) Packages() string {
+	if r.Distribution != "debian" || slices.Contains([]string{"buster", "bullseye", "bookworm", "trixie"}, r.Suite) {
+		return Packages
+	}
+	return strings.Replace(Packages, "isc-dhcp-client", "dhcpcd-base", 1)
+}
 
 // Bootstrap returns a script that builds the root file system $image/new from
 // comma-separated packages, passing options to mmdebstrap. It first removes the
@@ -87,7 +96,7 @@ const Packages = "systemd,systemd-sysv,dbus,openssh-server,sudo,iproute2,iputils
 // mounts leak. It uses the hypervisor's sources, and saves them in
 // $image/sources.list.
 func (r Release) Bootstrap(packages string, options ...string) sh.Script {
-	return r.bootstrap(r.Sources(), packages, options)
+	return r.bootstrap(r.Sources(), proxies+" Acquire::Check-Valid-Until", packages, options)
 }
 
 // Identity returns the text from which an image's name is derived. Machines
@@ -95,10 +104,15 @@ func (r Release) Bootstrap(packages string, options ...string) sh.Script {
 func (r Release) Identity(packages string, options ...string) string {
 	return string(r.bootstrap(`apt-get indextargets --format "deb [signed-by=$keyring]"' $(SITE) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' |
 	awk -v s="$suite" -v components=" $components " 'index(components, " " $5 " ") && ($4 == s || $4 == s "-updates" || $4 == s "-security")' |
-	sort -u`, packages, options))
+	sort -u`, proxies, packages, options))
 }
 
-func (r Release) bootstrap(sources sh.Script, packages string, options []string) sh.Script {
+// proxies names apt's settings for reaching a mirror.
+const proxies = "Acquire::http::Proxy Acquire::https::Proxy"
+
+// bootstrap copies the named settings from the hypervisor's apt: its mirror may be
+// behind a proxy, or be a snapshot.
+func (r Release) bootstrap(sources, settings sh.Script, packages string, options []string) sh.Script {
 	archive := r.Archive()
 	arguments := append([]string{"--mode=root", "--format=directory", "--variant=minbase", "--include=" + packages}, options...)
 	return hypervisor.Assign("suite", r.Suite, "keyring", archive.Keyring, "components", strings.Join(archive.Components, " ")) +
@@ -109,7 +123,7 @@ func (r Release) bootstrap(sources sh.Script, packages string, options []string)
 	exit 1
 }
 trap 'rm -f "$image/proxy.conf"' EXIT
-(umask 077 && apt-config --format '%f "%v";%n' dump Acquire::http::Proxy Acquire::https::Proxy >"$image/proxy.conf") || exit
+(umask 077 && apt-config --format '%f "%v";%n' dump ` + settings + ` >"$image/proxy.conf") || exit
 unshare --mount ` + sh.Cmd("mmdebstrap", arguments...) + ` --aptopt="$image/proxy.conf" "$suite" "$image/new" "$image/sources.list" >&2 || exit
 `
 }

@@ -16,7 +16,7 @@ tolower($1) == distribution && index(components, " " $4 " ") {
 	release = substr($3, 1, length($3) - length(part))
 	line = "deb [signed-by=" keyring "] " $2 " " suite part " " $4 "\n"
 	if (release == suite) own = own line
-	else if (release !~ /-/) others = others line
+	else if (release !~ /-/ && (part == "" || suite !~ /^(sid|unstable)$/)) others = others line
 }
 END { printf "%s", own != "" ? own : others }' | sort -u
 ) >"$image/sources.list" || exit
@@ -25,7 +25,7 @@ END { printf "%s", own != "" ? own : others }' | sort -u
 	exit 1
 }
 trap 'rm -f "$image/proxy.conf"' EXIT
-(umask 077 && apt-config --format '%f "%v";%n' dump Acquire::http::Proxy Acquire::https::Proxy >"$image/proxy.conf") || exit
+(umask 077 && apt-config --format '%f "%v";%n' dump Acquire::http::Proxy Acquire::https::Proxy Acquire::Check-Valid-Until >"$image/proxy.conf") || exit
 unshare --mount mmdebstrap '--mode=root' '--format=directory' '--variant=minbase' '--include=systemd,it'\''s' '--dpkgopt=force-unsafe-io' --aptopt="$image/proxy.conf" "$suite" "$image/new" "$image/sources.list" >&2 || exit
 
 )
