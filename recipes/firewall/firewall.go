@@ -1,5 +1,6 @@
 // Package firewall filters the incoming traffic of a proxy's nodes with
-// nftables. Outgoing and forwarded traffic, and other tables, are left alone.
+// nftables, and opens firewalld for it if that runs. Outgoing and forwarded
+// traffic, and other tables, are left alone.
 package firewall
 
 import (
@@ -25,6 +26,11 @@ type Parameters struct {
 	// the nodes stay as they are.
 	Enabled *bool
 
+	// Firewalld says whether hrun opens the cluster's ports in firewalld. By default
+	// it does on nodes that run firewalld. True requires it to run, and false removes
+	// hrun's rules from it.
+	Firewalld *bool
+
 	Admins  []netip.Prefix // more networks that reach SSH and the stats page
 	Clients []netip.Prefix // more networks that reach the proxy; 0.0.0.0/0 is all of IPv4
 
@@ -40,6 +46,16 @@ type Node struct {
 	Nodes []inventory.Host // all nodes, each with an Address
 	Proxy haproxy.Proxy    // for the ports that it listens on
 	Peers string           // traffic between the nodes, as a match of nft(8); empty means none
+
+	Links       []Link         // corosync's traffic; unlike Peers, it applies to firewalld too
+	VRRP        bool           // accept VRRP, in firewalld too
+	VIPNetworks []netip.Prefix // networks that reach the proxy even without parameters
+}
+
+// Link is UDP traffic between the nodes.
+type Link struct {
+	Port int
+	From []netip.Prefix // empty means the nodes' networks
 }
 
 const (
@@ -76,6 +92,7 @@ func (n Node) On(h *recipes.Host) error {
 	if err := n.check(); err != nil {
 		return fmt.Errorf("firewall: %w", err)
 	}
+	h.Do(n.firewalld())
 	switch {
 	case n.Enabled == nil:
 	case *n.Enabled:
@@ -110,8 +127,11 @@ func (n Node) Preflight() recipes.Role {
 }
 
 func (n Node) check() error {
-	if n.Enabled == nil && len(n.Admins)+len(n.Clients)+len(n.Accept) > 0 {
-		return errors.New("admins, clients and accept have no effect without enabled: true")
+	if n.Enabled == nil && len(n.Accept) > 0 {
+		return errors.New("accept has no effect without enabled: true")
+	}
+	if n.Enabled == nil && n.Firewalld == nil && len(n.Admins)+len(n.Clients) > 0 {
+		return errors.New("admins and clients have no effect without enabled: true or firewalld: true")
 	}
 	if n.Enabled != nil && len(n.Nodes) == 0 {
 		return errors.New("there are no nodes")

@@ -23,6 +23,30 @@ func (n Node) sshService(h inventory.Host) service {
 	return service{slices.Compact(ports), n.networks(n.Admins)}
 }
 
+// proxyServices returns the ports of the frontends and of the stats page.
+func (n Node) proxyServices() []service {
+	clients := service{From: n.networks(slices.Concat(n.Clients, n.VIPNetworks))}
+	admins := service{From: n.networks(n.Admins)}
+	for _, l := range n.Proxy.Listeners() {
+		s := &clients
+		if l.Stats {
+			s = &admins
+		}
+		if port := strconv.Itoa(int(l.Port)); !l.Address.IsLoopback() && !slices.Contains(s.Ports, port) {
+			s.Ports = append(s.Ports, port)
+		}
+	}
+	return slices.DeleteFunc([]service{clients, admins}, func(s service) bool { return len(s.Ports) == 0 })
+}
+
+// sources returns the networks that a link's traffic comes from.
+func (n Node) sources(l Link) []netip.Prefix {
+	if len(l.From) == 0 {
+		return n.networks(nil)
+	}
+	return Node{}.networks(l.From)
+}
+
 // networks returns those of the nodes and the given ones, sorted and each once.
 func (n Node) networks(more []netip.Prefix) []netip.Prefix {
 	var all []netip.Prefix
@@ -45,20 +69,17 @@ func (n Node) rules(h inventory.Host) string {
 		"meta nfproto ipv4 udp sport 67 udp dport 68", // DHCP
 		"ip6 saddr fe80::/10 udp dport 546",           // DHCPv6
 	}
-	proxy := n.Proxy.WithDefaults()
-	services := []service{n.sshService(h), {[]string{port(proxy.Bind)}, n.networks(n.Clients)}}
-	if !proxy.NoStats {
-		services = append(services, service{[]string{port(proxy.Stats.Bind)}, n.networks(n.Admins)})
-	}
-	for _, s := range services {
+	for _, s := range append([]service{n.sshService(h)}, n.proxyServices()...) {
 		accepted = append(accepted, from(s.From, "tcp dport { "+strings.Join(s.Ports, ", ")+" }")...)
 	}
+	for _, l := range n.Links {
+		accepted = append(accepted, from(n.sources(l), "udp dport "+strconv.Itoa(l.Port))...)
+	}
 	if n.Peers != "" {
-		linkLocal := []netip.Prefix{netip.MustParsePrefix("fe80::/10")} // the source of VRRP over IPv6
-		accepted = append(accepted, from(n.networks(linkLocal), n.Peers)...)
-		// keepalived multicasts from the first address of its interface, which may be
-		// in another network. Routers do not forward this group.
-		accepted = append(accepted, "ip daddr 224.0.0.18 "+n.Peers)
+		accepted = append(accepted, n.fromPeers(n.Peers)...)
+	}
+	if n.VRRP {
+		accepted = append(accepted, n.fromPeers("meta l4proto 112")...)
 	}
 	var b strings.Builder
 	b.WriteString("\tchain input {\n\t\ttype filter hook input priority 0; policy drop;\n")
@@ -66,6 +87,12 @@ func (n Node) rules(h inventory.Host) string {
 		fmt.Fprintf(&b, "\t\t%s accept\n", match)
 	}
 	return b.String() + "\t}\n"
+}
+
+// fromPeers includes VRRP's multicast group, which routers do not forward: keepalived
+// sends from the first address of its interface, which may be in another network.
+func (n Node) fromPeers(match string) []string {
+	return append(from(n.networks(linkLocal()), match), "ip daddr 224.0.0.18 "+match)
 }
 
 // from returns the match once for each network: in a set they could not overlap.
@@ -80,6 +107,3 @@ func from(networks []netip.Prefix, match string) []string {
 	}
 	return all
 }
-
-// port returns the port of haproxy's ADDRESS:PORT.
-func port(bind string) string { return bind[strings.LastIndexByte(bind, ':')+1:] }

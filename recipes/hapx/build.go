@@ -2,6 +2,7 @@ package hapx
 
 import (
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 )
 
@@ -36,7 +37,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err := r.arbiter(p, nodes, &member); err != nil {
 		return err
 	}
-	p.Stage("nodes", nodes, r.firewall(nodes), r.node(nodes), trust(trusted), r.apart(member), r.undevised(), member, r.proxy(), pacemaker.Manager{Rolling: rolling}, pacemaker.Fencers(r.Pacemaker.Fencing))
+	p.Stage("nodes", nodes, r.firewall(nodes), haproxy.RHEL{}, r.node(nodes), trust(trusted), r.apart(member), r.undevised(), member, r.proxy(), pacemaker.Manager{Rolling: rolling}, pacemaker.Fencers(r.Pacemaker.Fencing))
 	if err := r.resources(p, nodes); err != nil {
 		return err
 	}

@@ -44,6 +44,10 @@ func Example() {
 	// members of haproxy-cluster
 	// name servers of haproxy
 	// --- nodes
+	// firewalld rules
+	// SELinux boolean haproxy_connect_any, if needed
+	// packages with dnf perl-interpreter perl-IO
+	// SELinux module hrun_haproxy, if needed
 	// hostname hapx-node01
 	// hosts entry 192.168.4.21
 	// hosts entry 192.168.4.22

@@ -3,13 +3,19 @@ package keepalived
 import (
 	"cmp"
 	"net/netip"
+	"path"
 	"regexp"
+	"strings"
 	"time"
+
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/packages"
+	"github.com/hrun-dev/hrun/tasks/selinux"
 )
 
 // Script is a health check that reports through its exit status. keepalived runs
 // it only if it is writable by root alone (enable_script_security in
-// keepalived.conf(5)).
+// keepalived.conf(5)). SELinux confines it, unless it is in /usr/libexec/keepalived.
 type Script struct {
 	Name    string // one word, unique on the router
 	Command string // absolute path and arguments, without quotes or anything that is special to a shell
@@ -42,6 +48,20 @@ func HAProxy() Script {
 // hold the VIPs.
 func Reaches(address netip.Addr) Script {
 	return Script{Name: "gateway", Command: "/usr/bin/ping -n -q -c 1 -W 1 " + address.String(), Package: "iputils-ping", Fall: 3}
+}
+
+// Needs returns the tasks that let keepalived run the script as the user: they install
+// its package and, for ping, grant the permissions.
+func (s Script) Needs(user string) []tasks.Task {
+	var needs []tasks.Task
+	if s.Package != "" {
+		needs = append(needs, packages.Portable(s.Package))
+	}
+	if program, _, _ := strings.Cut(s.Command, " "); path.Base(program) == "ping" {
+		policy := selinux.Module{Name: "hrun_keepalived", CIL: pingPolicy}
+		needs = append(needs, pingSockets{user}, selinux.Optional{Boolean: "keepalived_connect_any", Task: policy})
+	}
+	return needs
 }
 
 var scriptCommand = regexp.MustCompile(`^/[A-Za-z0-9_./+-]+( [A-Za-z0-9_./:=,+@%-]+)*$`)

@@ -1,10 +1,10 @@
 // Package selinux manages local SELinux customizations: booleans ([Boolean]),
-// file types ([Label]) and port types ([Port]). Install the policy from
-// packages, and set the enforcing mode in /etc/selinux/config with
+// file types ([Label]), port types ([Port]) and modules ([Module]). Install the
+// policy from packages, and set the enforcing mode in /etc/selinux/config with
 // file.Settings.
 //
 // If SELinux is unavailable or disabled, the tasks fail with a
-// [tasks.FinalError].
+// [tasks.FinalError], unless they are wrapped in [Optional].
 package selinux
 
 import (

@@ -19,10 +19,10 @@ func (r Recipe) machine() recipes.Role {
 			Fit(r.Router.Name),
 			health.Accepted(configuration),
 			Answers(proxy.Socket),
-			health.Servers{Socket: proxy.Socket, Backend: proxy.Backend, Required: r.Verify.Backends, Nameservers: proxy.Asks()},
 		)
+		h.Do(health.ServersOf(proxy, r.Verify.Backends)...)
 		if r.Gateway.IsValid() {
-			h.Do(vrrp.Answers(r.Gateway))
+			h.Do(vrrp.AnswersUser(r.Gateway, r.Router.WithDefaults().ScriptUser))
 		}
 		return nil
 	})
