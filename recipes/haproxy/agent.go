@@ -14,7 +14,7 @@ import (
 // none, so the role installs its own.
 const AgentPath = "/usr/lib/ocf/resource.d/heartbeat/haproxy"
 
-func installAgent(h *recipes.Host) error {
+func installAgent(h *recipes.Host, backup bool) error {
 	agent, err := files.Text("ocf/haproxy")
 	if err != nil {
 		return err
@@ -26,7 +26,7 @@ func installAgent(h *recipes.Host) error {
 		file.Directory{Path: path.Dir(resources), Mode: 0o755},
 		file.Directory{Path: resources, Mode: 0o755},
 		file.Directory{Path: heartbeat, Mode: 0o755},
-		file.Content{Path: AgentPath, Body: agent, Mode: 0o755, Owner: "root:root", Verify: sh.Cmd("sh", "-n")},
+		file.Content{Path: AgentPath, Body: agent, Mode: 0o755, Owner: "root:root", Verify: sh.Cmd("sh", "-n"), Backup: backup},
 	)
 	return nil
 }

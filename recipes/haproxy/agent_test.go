@@ -29,7 +29,7 @@ func TestAgentReloadGolden(t *testing.T) {
 
 func TestReloadIsTheManagers(t *testing.T) {
 	for manager, want := range map[Manager]any{
-		Systemd: systemd.Reload("haproxy"), PacemakerUnit: systemd.Reload("haproxy"), Pacemaker: agentReload{},
+		Systemd: unitReload{"haproxy"}, PacemakerUnit: unitReload{"haproxy"}, Pacemaker: agentReload{},
 	} {
 		h, err := build(Proxy{ManagedBy: manager})
 		if err != nil {

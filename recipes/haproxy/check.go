@@ -75,7 +75,7 @@ func (p Proxy) check() error {
 	fault.optionalDuration("check timeout", p.CheckTimeout)
 	fault.optionalDuration("tunnel timeout", max(0, p.TunnelTimeout))
 	fault.optionalDuration("hard_stop_after", max(0, p.HardStopAfter))
-	if path.Dir(p.Socket) != "/run/haproxy" {
+	if path.Dir(p.Socket) != runDir {
 		fault("socket %q must be in /run/haproxy, the only directory that is created at each start", p.Socket)
 	}
 	if err := listens(p.Stats.Bind); err != nil {

@@ -23,6 +23,8 @@ func ExampleProxy() {
 	// directory /etc/haproxy
 	// file /etc/haproxy/haproxy.cfg
 	// packages haproxy
+	// file /etc/tmpfiles.d/hrun-haproxy.conf
+	// directory /run/haproxy
 	// unit haproxy
 	// reload haproxy
 }

@@ -19,7 +19,7 @@ import (
 // running process are unchanged.
 type Proxy struct {
 	ManagedBy Manager `yaml:"-"` // set by the calling recipe
-	Backup    bool    `yaml:"-"` // keep the configuration that is replaced, as file.Content does
+	Backup    bool    `yaml:"-"` // keep the files that are replaced, as file.Content does
 
 	Bind    string   // listen address, ADDRESS:PORT, preferably not a VIP; default "*:6443"
 	Servers []Server // servers of the main backend, or an empty list for no main frontend and backend; default kube-mast01, kube-mast02 and kube-mast03, port 6443
@@ -124,13 +124,15 @@ func (p Proxy) On(h *recipes.Host) error {
 	h.Do(packages.Set{Names: []string{"haproxy"}})
 	switch p.ManagedBy {
 	case Pacemaker:
-		if err := installAgent(h); err != nil {
+		if err := installAgent(h, p.Backup); err != nil {
 			return err
 		}
 		h.Do(systemd.Off("haproxy"))
 	case PacemakerUnit:
+		provideRunDir(h)
 		h.Do(systemd.Unit{Name: "haproxy", Boot: systemd.Disabled})
 	default:
+		provideRunDir(h)
 		h.Do(systemd.Running("haproxy"))
 	}
 	return nil
@@ -140,5 +142,5 @@ func (p Proxy) reload(h *recipes.Host) *recipes.Handler {
 	if p.ManagedBy == Pacemaker {
 		return h.Handler(Reload, agentReload{})
 	}
-	return h.Handler(Reload, systemd.Reload("haproxy"))
+	return h.Handler(Reload, unitReload{"haproxy"})
 }

@@ -24,9 +24,10 @@ func TestTasks(t *testing.T) {
 file /etc/haproxy/haproxy.cfg -> reload haproxy
 packages haproxy
 `
+	const unit = "file /etc/tmpfiles.d/hrun-haproxy.conf\ndirectory /run/haproxy\nunit haproxy\n"
 	for manager, tail := range map[Manager]string{
-		Systemd:       "unit haproxy\n",
-		PacemakerUnit: "unit haproxy\n",
+		Systemd:       unit,
+		PacemakerUnit: unit,
 		Pacemaker: `directory /usr/lib/ocf
 directory /usr/lib/ocf/resource.d
 directory /usr/lib/ocf/resource.d/heartbeat

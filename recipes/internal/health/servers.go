@@ -14,6 +14,9 @@ import (
 // Servers checks that the local haproxy considers its backend servers up. It is
 // read-only, and passes if haproxy is not running. It needs only the perl of
 // Debian's base system.
+//
+// A TCP check passes even if a Kubernetes API server cannot answer. So if curl is
+// installed, such servers on port 6443 are also asked for /readyz.
 type Servers struct {
 	Socket  string // of haproxy's runtime API
 	Backend string
@@ -80,10 +83,46 @@ while (<$haproxy>) {
 	next if $is{pxname} ne $backend || $is{svname} =~ /^(FRONT|BACK)END$/;
 	s/^\* // for $is{check_status};
 	tr/"\t//d for $is{last_chk};
-	push @servers, join("\t", @is{"svname", "status", "check_status", "last_chk"}) . "\n";
+	push @servers, \%is;
 }
 die "haproxy does not tell of its servers\n" unless @fields;
-print "here\n", @servers;`
+alarm 0;
+for (grep { $_->{status} =~ /^UP/ && $_->{check_status} =~ /^L[46]OK/ && $_->{addr} =~ /:6443$/ } @servers) {
+	open $_->{readyz}, "-|", qw(curl -gks -m 4 --noproxy *), "https://$_->{addr}/readyz";
+}
+print "here\n";
+for my $server (@servers) {
+	my $answer = $server->{readyz} ? join "", readline $server->{readyz} : "";
+	@$server{"status", "check_status", "last_chk"} = ("` + unready + `", "/readyz fails:", join ", ", $answer =~ /^\[-\]([\w\/-]+)/mg)
+		if $answer =~ /^readyz check failed/m;
+	print join("\t", @$server{"svname", "status", "check_status", "last_chk"}), "\n";
+}`
+
+// server is one line of the probe's output.
+type server struct{ name, state, check, said string }
+
+func (s server) up() bool {
+	return strings.HasPrefix(s.state, "UP") && s.state != unready || s.state == "no check"
+}
+
+// parseServers reads the probe's lines. A fallback is no server of its own, but
+// stands in for one whose name does not resolve; those names are in replaced.
+func parseServers(list string) (servers []server, replaced []string, err error) {
+	for line := range strings.Lines(list) {
+		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+		if len(f) != 4 {
+			return nil, nil, fmt.Errorf("the probe printed %q, want a server, its state and its check", line)
+		}
+		i := slices.IndexFunc(servers, func(s server) bool { return s.name+haproxy.FallbackSuffix == f[0] })
+		if i < 0 {
+			servers = append(servers, server{f[0], f[1], f[2], f[3]})
+		} else if servers[i].state == unresolved && f[1] != unresolved {
+			servers[i] = server{servers[i].name, f[1], f[2], f[3]}
+			replaced = append(replaced, servers[i].name)
+		}
+	}
+	return servers, replaced, nil
+}
 
 // Plan finds the servers' states, or returns [Faults].
 func (s Servers) Plan(got string) (c tasks.Change, err error) {
@@ -99,18 +138,20 @@ func (s Servers) Plan(got string) (c tasks.Change, err error) {
 	default:
 		return c, fmt.Errorf("the probe printed %q, want away or here", got)
 	}
+	servers, replaced, err := parseServers(list)
+	if err != nil {
+		return c, err
+	}
+	if len(replaced) > 0 {
+		c.Warning = fmt.Sprintf("these servers keep the address that they had at startup: %s; %s", strings.Join(replaced, ", "), s.resolverHint())
+	}
 	var down views
-	all, up := 0, 0
-	for line := range strings.Lines(list) {
-		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
-		if len(f) != 4 {
-			return c, fmt.Errorf("the probe printed %q, want a server, its state and its check", line)
-		}
-		all++
-		if strings.HasPrefix(f[1], "UP") || f[1] == "no check" {
+	all, up := len(servers), 0
+	for _, server := range servers {
+		if server.up() {
 			up++
 		} else {
-			down.add(f[1]+because(f[1], f[2], f[3]), f[0])
+			down.add(server.state+because(server.state, server.check, server.said), server.name)
 		}
 	}
 	if all == 0 {
@@ -131,6 +172,13 @@ func (s Servers) Plan(got string) (c tasks.Change, err error) {
 // unresolved is the state of a server whose name does not resolve.
 const unresolved = "MAINT (resolution)"
 
+// unready is the state of an API server that passes haproxy's check but fails its own.
+const unready = "UP but not ready"
+
+func (s Servers) resolverHint() string {
+	return fmt.Sprintf("haproxy resolves their names with %s: add the names there, or set proxy: {nameservers: [...]}", cmp.Or(s.Nameservers, "its name servers"))
+}
+
 // because explains why a server is down, if that is known.
 func because(state, check, said string) string {
 	if state == unresolved {
@@ -145,13 +193,16 @@ func because(state, check, said string) string {
 func (s Servers) judge(up, all int, states string) (faults Faults) {
 	see := "check that the servers are up and reachable from this node"
 	if strings.Contains(states, unresolved) {
-		see = fmt.Sprintf("haproxy resolves their names with %s: add the names there, or set proxy: {nameservers: [...]}", cmp.Or(s.Nameservers, "its name servers"))
+		see = s.resolverHint()
+	}
+	if strings.Contains(states, unready) {
+		see = "haproxy still sends clients to servers that are not ready: set proxy: {check: {path: /readyz, tls: true, disconnect: true}}"
 	}
 	switch required := cmp.Or(s.Required, "all"); {
 	case up == all || required == "none":
 	case up == 0:
 		faults.Add("no server is up, so the service is down: "+states, see)
-	case required == "all":
+	case required == "all" || strings.Contains(states, unready): // that one fails its share of the requests
 		faults.Add(fmt.Sprintf("%d of %d servers are not up: %s", all-up, all, states), see)
 	}
 	return faults

@@ -1,0 +1,111 @@
+package files
+
+import (
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+)
+
+// extend appends to the configuration.
+func (a *agent) extend(text string) {
+	a.t.Helper()
+	old, err := os.ReadFile(filepath.Join(a.dir, "haproxy.cfg"))
+	if err != nil {
+		a.t.Fatal(err)
+	}
+	a.write("haproxy.cfg", string(old)+text)
+}
+
+func (a *agent) awaitAnswer(word string) {
+	a.t.Helper()
+	for end := time.Now().Add(time.Minute); a.answer() != word; time.Sleep(20 * time.Millisecond) {
+		if time.Now().After(end) {
+			a.t.Fatalf("the answer is %q, want %q", a.answer(), word)
+		}
+	}
+}
+
+// bindTakenPort adds a fault that "haproxy -c" does not find.
+func (a *agent) bindTakenPort() {
+	a.t.Helper()
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		a.t.Fatal(err)
+	}
+	a.t.Cleanup(func() { _ = taken.Close() })
+	a.extend("  bind " + taken.Addr().String() + "\n")
+}
+
+func TestAgentReportsFailedReload(t *testing.T) {
+	t.Parallel()
+	a := newAgent(t)
+	a.want("start", success)
+	a.configure("two")
+	a.bindTakenPort()
+	a.want("reload", generic)
+	a.want("monitor", success)
+	a.awaitAnswer("one")
+	a.configure("three")
+	a.want("reload", success)
+	a.awaitAnswer("three")
+}
+
+func TestAgentInheritsHaproxy(t *testing.T) {
+	t.Parallel()
+	a := newAgent(t)
+	if err := os.Mkdir(filepath.Join(a.dir, "run"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	a.extend("global\n  daemon\n")
+	if err := exec.Command("/usr/sbin/haproxy", "-f", filepath.Join(a.dir, "haproxy.cfg"), "-p", a.pidfile).Run(); err != nil {
+		t.Fatal(err)
+	}
+	a.want("monitor", success)
+	a.configure("two")
+	a.bindTakenPort()
+	a.want("reload", generic)
+	a.want("monitor", success)
+	a.awaitAnswer("one")
+	for _, word := range []string{"three", "four"} {
+		a.configure(word)
+		a.want("reload", success)
+		a.want("monitor", success)
+		a.awaitAnswer(word)
+	}
+	a.want("stop", success)
+	a.awaitAnswer("")
+}
+
+func TestAgentLogsFromChroot(t *testing.T) {
+	t.Parallel()
+	a := newAgent(t)
+	log, err := net.ListenPacket("unixgram", filepath.Join(a.dir, "log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+	a.extend("  log /dev/log local0\n  option httplog\nglobal\n  chroot " + a.dir + "/root\n")
+	cmd := exec.Command("unshare", "--mount", "sh", "-ec", `mount -t tmpfs tmpfs /dev
+mknod /dev/null c 1 3
+ln -s "$1/log" /dev/log
+sh ocf/haproxy start
+sh ocf/haproxy reload
+curl -s --noproxy '*' "http://127.0.0.1:$2/logged"
+sh ocf/haproxy stop
+! mountpoint "$1/root/dev/log"`, "sh", a.dir, strconv.Itoa(a.port))
+	cmd.Env = a.env
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	_ = log.SetDeadline(time.Now().Add(10 * time.Second))
+	for line := make([]byte, 1024); !strings.Contains(string(line), "GET /logged"); {
+		if _, _, err := log.ReadFrom(line); err != nil {
+			t.Fatalf("the request was not logged: %v", err)
+		}
+	}
+}
