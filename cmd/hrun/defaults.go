@@ -5,6 +5,9 @@ package main
 func defaultTexts(recipe string) map[string]string {
 	return map[string]map[string]string{
 		"hapx": {
+			"group":                   "hapx, or the instance's name",
+			"addresses[].nic":         "same as nic",
+			"kubeadm.port":            "that of the first frontend",
 			"auth_key":                "generated",
 			"node_ids":                "position in the group",
 			"ssh_ca":                  "each node's hrun_ssh_ca",
@@ -18,6 +21,10 @@ func defaultTexts(recipe string) map[string]string {
 			"upgrade.from":            "the bastion or control node",
 		},
 		"vrrp": {
+			"group":                     "vrrp, or the instance's name",
+			"addresses[].nic":           "same as nic",
+			"peer_nic":                  "same as nic",
+			"kubeadm.group":             "same as group",
 			"auth":                      "generated",
 			"router.scripts[].interval": "2s",
 			"router.scripts[].timeout":  "2s",

@@ -15,11 +15,11 @@ func (r Recipe) Build(p *recipes.Play) error {
 	}
 	r.Pacemaker.Majority = r.majority(len(nodes))
 	r = r.WithDefaults()
-	if err := r.check(p.Inventory, nodes); err != nil {
+	if err := r.check(p, nodes); err != nil {
 		return err
 	}
 	if r.AuthKey.IsZero() {
-		if r.AuthKey, err = authkey(p.Secrets); err != nil {
+		if r.AuthKey, err = r.authkey(p.Secrets); err != nil {
 			return err
 		}
 	}
@@ -39,6 +39,9 @@ func (r Recipe) Build(p *recipes.Play) error {
 	}
 	p.Stage("nodes", nodes, r.firewall(nodes), haproxy.RHEL{}, r.node(nodes), trust(trusted), r.apart(member), r.undevised(), member, r.proxy(), pacemaker.Manager{Rolling: rolling}, pacemaker.Fencers(r.Pacemaker.Fencing))
 	if err := r.resources(p, nodes); err != nil {
+		return err
+	}
+	if err := r.endpoint(p); err != nil {
 		return err
 	}
 	return r.device(p, nodes, member)

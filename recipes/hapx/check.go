@@ -17,6 +17,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/recipes/internal/instance"
 	"github.com/hrun-dev/hrun/recipes/preflight"
+	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -41,6 +42,7 @@ func (r Recipe) WithDefaults() Recipe {
 	r.Pacemaker = r.Pacemaker.WithDefaults()
 	r.Clock = cmp.Or(r.Clock, preflight.ClockWithin)
 	r.Device = r.Device.WithDefaults(r.Corosync.Token)
+	r.Kubeadm.Endpoint = r.Kubeadm.WithDefaults()
 	r.Verify = r.Verify.WithDefaults()
 	r.Failover = r.Failover.WithDefaults()
 	r.Upgrade = r.Upgrade.WithDefaults()
@@ -51,7 +53,11 @@ func (r Recipe) WithDefaults() Recipe {
 }
 
 // check reports the errors that can be found without contacting the nodes.
-func (r Recipe) check(inv *inventory.Inventory, nodes []inventory.Host) error {
+func (r Recipe) check(p *recipes.Play, nodes []inventory.Host) error {
+	inv, vips := p.Inventory, r.VIPs()
+	if err := cmp.Or(instance.CheckName(r.Instance), vip.Check(vips)); err != nil {
+		return err
+	}
 	var faults *multierror.Error
 	fault := func(wrong bool, format string, args ...any) {
 		if wrong {
@@ -67,16 +73,13 @@ func (r Recipe) check(inv *inventory.Inventory, nodes []inventory.Host) error {
 			fault(true, "host %s has no hrun_address: set it to the address that its peers connect to", n.Name)
 			continue
 		}
-		// The VIP's prefix may be longer: a /32 leaves no route behind when it moves.
-		inside := n.Address.Contains(r.VIP.Addr()) && n.Address.Bits() <= r.VIP.Bits()
-		fault(!inside, "the VIP %v is not in the network of host %s, %v", r.VIP, n.Name, n.Address)
-		fault(r.VIP.Addr() == n.Address.Addr(), "the VIP %v is the address of host %s", r.VIP, n.Name)
+		for _, a := range vips {
+			fault(!vip.Within(a.VIP, n.Address) && !vip.Within(a.VIP, r.VIPNetworks...),
+				"the VIP %v is not in the network of host %s, %v: if that is intended, add its network to vip_networks", a.VIP, n.Name, n.Address)
+			fault(a.VIP.Addr() == n.Address.Addr(), "the VIP %v is the address of host %s", a.VIP, n.Name)
+		}
 	}
-	if vip := r.VIP.Addr(); vip.Is6() {
-		_, here := health.Served(vip, r.Proxy.Bind)
-		_, four := health.Served(netip.IPv4Unspecified(), r.Proxy.Bind)
-		fault(four && !here, "the VIP %v is IPv6, but haproxy at %s listens only on IPv4: set proxy: {bind: \"[::]:6443\"} under all: vars: hapx:", vip, r.Proxy.Bind)
-	}
+	faults = multierror.Append(faults, r.checkOthers(p, nodes), instance.CheckDomain(r.Domain), health.CheckIPv6(vips, r.Proxy, r.Variable()))
 	for _, name := range slices.Sorted(maps.Keys(r.NodeIDs)) {
 		host, known := inv.Host(name)
 		fault(!known || !slices.Contains(host.Groups, r.GroupName()), "node_ids: there is no host %s in the group %s", name, r.GroupName())
@@ -89,8 +92,6 @@ func (r Recipe) check(inv *inventory.Inventory, nodes []inventory.Host) error {
 	fault(agent != ownAgent && agent != systemdAgent, "the agent %q cannot be used, want %s or %s", agent, ownAgent, systemdAgent)
 	return faults.ErrorOrNil()
 }
-
-func authkey(s recipes.Secrets) (sh.Secret, error) { return Recipe{}.authkey(s) }
 
 func (r Recipe) authkey(s recipes.Secrets) (sh.Secret, error) {
 	if s == nil {

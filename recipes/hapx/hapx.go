@@ -13,11 +13,12 @@ import (
 	"github.com/hrun-dev/hrun/recipes/firewall"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/failover"
+	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/instance"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/qdevice"
 	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/hostname"
-	"github.com/hrun-dev/hrun/tasks/hosts"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -89,6 +90,7 @@ type Recipe struct {
 	Arbiter string
 	Device  qdevice.Settings // quorum device settings, used if Arbiter is set
 
+	Kubeadm  Kubeadm             // configuration file for kubeadm
 	Firewall firewall.Parameters // who can reach the nodes; default: no firewall
 
 	Verify   Verify              // settings for the recipe hapx/verify
@@ -122,18 +124,19 @@ func (r Recipe) Nodes(inv *inventory.Inventory) (nodes, removed []inventory.Host
 	return nodes, removed, err
 }
 
-// node is the base role: a hostname that matches the cluster node name, and peers
-// that resolve without DNS.
+// node is the base role: a hostname that matches the cluster node name, peers
+// that resolve without DNS, and the kernel parameters for the VIPs.
 func (r Recipe) node(nodes []inventory.Host) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(hostname.Name{Name: h.Name})
 		for _, n := range nodes {
-			h.Do(hosts.Entry{Address: n.Address.Addr(), Names: []string{n.Name}, Exclusive: true})
+			h.Do(instance.HostsEntry(n, r.Domain))
 		}
 		if len(r.Packages) > 0 {
-			h.Do(packages.Set{Names: r.Packages})
+			h.Do(packages.Portable(r.Packages...))
 		}
-		return nil
+		vips := r.VIPs() // haproxy waits only for the main one
+		return vip.Kernel{VIPs: vips, Bound: health.Bound(vips[1:], r.Proxy)}.On(h)
 	})
 }
 

@@ -2,8 +2,10 @@ package hapx
 
 import (
 	"cmp"
+	"fmt"
 	"net/netip"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/instance"
 )
@@ -26,3 +28,15 @@ func (r Recipe) Variable() string { return instance.Qualify("hapx", r.Instance) 
 
 // GroupName returns Group or its default.
 func (r Recipe) GroupName() string { return cmp.Or(r.Group, r.Instance, "hapx") }
+
+// checkOthers rejects conflicts with the other clusters.
+func (r Recipe) checkOthers(p *recipes.Play, nodes []inventory.Host) error {
+	if arbiter, known := p.Inventory.Host(r.Arbiter); known {
+		for _, o := range instance.Others(arbiter, "hapx", r.Instance) {
+			if o.Arbiter == r.Arbiter && (Recipe{Instance: o.Instance, Cluster: o.Cluster}).WithDefaults().Cluster == r.Cluster {
+				return fmt.Errorf("%s has the same arbiter and the same cluster name, %s: the arbiter tells clusters apart by name", o.Variable(), r.Cluster)
+			}
+		}
+	}
+	return instance.CheckApart(p, "hapx", r.Instance, nodes)
+}

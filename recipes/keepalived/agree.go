@@ -28,7 +28,7 @@ func Agree(routers []Named) error {
 		fault(r.RouterID != first.RouterID, "%s has router id %d, and %s has %d", routers[0].Host, first.RouterID, n.Host, r.RouterID)
 		fault(r.Auth.Reveal() != first.Auth.Reveal(), "%s and %s have different passwords", routers[0].Host, n.Host)
 		fault(r.AdvertInterval != first.AdvertInterval, "%s advertises every %v, and %s every %v", routers[0].Host, first.AdvertInterval, n.Host, r.AdvertInterval)
-		fault(!slices.Equal(r.VIPs, first.VIPs), "%s holds %v, and %s holds %v", routers[0].Host, first.VIPs, n.Host, r.VIPs)
+		fault(!slices.Equal(r.all(), first.all()), "%s holds %v, and %s holds %v", routers[0].Host, first.all(), n.Host, r.all())
 		fault(r.NoPreempt != first.NoPreempt, "%s and %s have different values of no_preempt", routers[0].Host, n.Host)
 		fault(priorities[r.Priority] != "", "%s and %s both have priority %d", priorities[r.Priority], n.Host, r.Priority)
 		priorities[r.Priority] = n.Host

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-multierror"
+
+	"github.com/hrun-dev/hrun/recipes/vip"
 )
 
 var (
@@ -34,6 +36,22 @@ func (r Router) WithDefaults() Router {
 		r.Scripts[i] = s.withDefaults()
 	}
 	return r
+}
+
+// Addresses returns VIPs and Extra, each with its interface.
+func (r Router) Addresses() (all []vip.Address) {
+	for _, v := range r.VIPs {
+		all = append(all, vip.Address{VIP: v, NIC: cmp.Or(r.VIPInterface, r.Interface)})
+	}
+	return append(all, r.Extra...)
+}
+
+// all returns VIPs and Extra, without interfaces.
+func (r Router) all() (all []netip.Prefix) {
+	for _, a := range r.Addresses() {
+		all = append(all, a.VIP)
+	}
+	return all
 }
 
 // six reports whether the VIPs are IPv6, which implies VRRP version 3.
@@ -70,11 +88,17 @@ func (r Router) check() error {
 func (r Router) checkAddresses(fault func(wrong bool, format string, args ...any)) {
 	fault(len(r.VIPs) == 0, "at least one VIP is required")
 	seen := map[netip.Addr]bool{}
-	for _, v := range r.VIPs {
+	for _, v := range r.all() {
 		fault(!v.IsValid() || v.Addr().IsUnspecified() || v.Addr().IsMulticast() || v.Addr().IsLoopback(), "%v is not an address that a router can hold", v)
-		fault(v.Addr().Is6() != r.six(), "the addresses %v and %v are of different IP versions", r.VIPs[0], v)
 		fault(seen[v.Addr()], "the address %v is given twice", v.Addr())
 		seen[v.Addr()] = true
+	}
+	for _, v := range r.VIPs {
+		fault(v.Addr().Is6() != r.six(), "the addresses %v and %v are of different IP versions", r.VIPs[0], v)
+	}
+	fault(r.VIPInterface != "" && !interfaceName.MatchString(r.VIPInterface), "%q is not the name of an interface", r.VIPInterface)
+	for _, a := range r.Extra {
+		fault(!interfaceName.MatchString(a.NIC), "%q is not the name of an interface", a.NIC)
 	}
 	fault(r.UnicastSource.IsValid() != (len(r.UnicastPeers) > 0), "unicast needs both a source address and peer addresses")
 	for _, p := range r.UnicastPeers {

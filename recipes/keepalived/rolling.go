@@ -30,8 +30,26 @@ func (r Router) Gate() []tasks.Task {
 }
 
 // held waits until the router holds its addresses.
-func (r Router) held() wait.Until {
-	return wait.Until{Name: "this router holds " + r.addresses(), Holds: r.holds(), Within: patience}
+func (r Router) held(reload *recipes.Handler) loaded {
+	return loaded{
+		Until:  wait.Until{Name: "this router holds " + r.addresses(), Holds: r.holds(), Within: patience},
+		reload: recipes.Debt{Handler: reload}.Probe(),
+	}
+}
+
+// loaded waits only if no reload is pending: a new VIP cannot appear before the
+// reload, whose gate waits for it instead.
+type loaded struct {
+	wait.Until
+	reload sh.Script
+}
+
+// Probe prints "holds" if the reload is pending.
+func (l loaded) Probe() sh.Script {
+	return "reload=$(\n" + sh.Group(l.reload) + `
+) || exit
+[ "$reload" != owed ] || { echo holds; exit 0; }
+` + l.Until.Probe()
 }
 
 const runs sh.Script = `systemctl is-active keepalived`

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -31,6 +32,12 @@ type Router struct {
 	State     State          `yaml:"-"` // initial state; default Backup
 	Priority  int            `yaml:"-"` // 1 to 254, the highest holds the addresses; default 100
 	VIPs      []netip.Prefix `yaml:"-"` // each with its network's prefix length; all of the same IP version
+
+	VIPInterface string `yaml:"-"` // interface for VIPs, if it differs from Interface
+
+	// Extra lists addresses of either IP version that move with VIPs; each needs a NIC.
+	// They are not advertised, so the routers still agree while one is being added.
+	Extra []vip.Address `yaml:"-"`
 
 	// Auth is a password of 1 to 8 characters. Version 2 sends it in clear text, so it
 	// only guards against an accidentally shared RouterID. Version 3 has no password.
@@ -109,15 +116,13 @@ func (r Router) On(h *recipes.Host) error {
 	reload := h.Handler(Reload, systemd.Reload("keepalived"))
 	reload.Rolling = r.rolling()
 	for _, s := range r.Scripts {
-		if s.Package != "" {
-			h.Do(packages.Set{Names: []string{s.Package}})
-		}
+		h.Do(s.Needs(r.ScriptUser)...)
 	}
 	h.Do(file.Directory{Path: directory, Mode: 0o755, Owner: "root:root"})
 	h.DoThen(r.configuration(body), reload)
 	h.Do(packages.Set{Names: []string{"keepalived"}}, systemd.Running("keepalived"))
 	if r.Preferred {
-		h.Do(r.held())
+		h.Do(r.held(reload))
 	}
 	return nil
 }

@@ -91,6 +91,7 @@ func (s Service) Configuration() (cib.Configuration, error) {
 		Colocations:      []cib.Colocation{{ID: s.Colocation, Score: "INFINITY", Resource: address.ID, With: proxy.ID}},
 		Orders:           []cib.Order{{ID: s.Order, Kind: cib.Mandatory, First: address.ID, Then: proxy.ID}},
 		Absent:           s.Absent,
+		Prune:            extraPrefix,
 	}
 	if s.Fences() {
 		c.Properties["stonith-timeout"] = strconv.FormatInt(int64(s.FencingTimeout/time.Second), 10) + "s"
@@ -119,6 +120,8 @@ func (s Service) addProperties(to cib.Values) error {
 	reserved := map[string]string{
 		"stonith-enabled":  "use the parameter fencing or stonith",
 		"stonith-timeout":  "use the parameter fencing_timeout",
+		"fencing-enabled":  "use the parameter fencing or stonith",
+		"fencing-timeout":  "use the parameter fencing_timeout",
 		"no-quorum-policy": "use the parameter quorum_policy",
 		"maintenance-mode": "hrun turns it on and off around cluster-wide restarts",
 	}

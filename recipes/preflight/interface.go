@@ -1,6 +1,7 @@
 package preflight
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -20,6 +21,12 @@ type Interface struct {
 	Name string
 	Own  netip.Addr     // the host's address on this interface; not checked if zero
 	VIPs []netip.Prefix // all of one IP version; each must be within one of the interface's networks
+
+	// Foreign lists VIPs in networks in which the interface needs no address. They
+	// are rejected only if their network is on another interface instead.
+	Foreign []netip.Prefix
+
+	Anywhere netip.Addr // an address that the host must have on any interface; not checked if zero
 }
 
 var (
@@ -116,6 +123,7 @@ func (i Interface) Plan(got string) (c tasks.Change, err error) {
 	var names []string
 	var has []netip.Prefix
 	on := ""
+	var all []assigned
 	for line := range strings.Lines(got) {
 		name, shown, isAddress := strings.Cut(strings.TrimSpace(line), " ")
 		if !isAddress {
@@ -125,6 +133,9 @@ func (i Interface) Plan(got string) (c tasks.Change, err error) {
 		address, err := prefix(shown)
 		if err != nil {
 			return c, fmt.Errorf("the probe printed %q: %w", line, err)
+		}
+		if !i.isVIP(address.Addr()) {
+			all = append(all, assigned{name, address})
 		}
 		if address.Addr() == i.Own {
 			on = name
@@ -146,7 +157,32 @@ func (i Interface) Plan(got string) (c tasks.Change, err error) {
 			return c, &OutsideError{Name: i.Name, VIP: vip, Has: has}
 		}
 	}
-	return c, nil
+	return c, i.checkOthers(all)
+}
+
+// assigned is one of the host's own addresses.
+type assigned struct {
+	nic     string
+	address netip.Prefix
+}
+
+// checkOthers checks Foreign and Anywhere, which depend on the other interfaces.
+func (i Interface) checkOthers(all []assigned) error {
+	if i.Anywhere.IsValid() && !slices.ContainsFunc(all, func(a assigned) bool { return a.address.Addr() == i.Anywhere }) {
+		return fmt.Errorf("no interface has the host's hrun_address %v", i.Anywhere)
+	}
+	for _, vip := range i.Foreign {
+		var on []string
+		for _, a := range all {
+			if a.address.Contains(vip.Addr()) {
+				on = append(on, a.nic)
+			}
+		}
+		if len(on) > 0 && !slices.Contains(on, i.Name) {
+			return fmt.Errorf("the network of the VIP %v is on the interface %s, not on %s: correct its nic", vip, on[0], i.Name)
+		}
+	}
+	return nil
 }
 
 // sameVersion reports whether an address is of the IP version that is asked for.
@@ -157,7 +193,7 @@ func (i Interface) sameVersion(address netip.Addr) bool {
 // isVIP reports whether an address can move, so that its network does not count as
 // the interface's own.
 func (i Interface) isVIP(address netip.Addr) bool {
-	return slices.ContainsFunc(i.VIPs, func(vip netip.Prefix) bool { return vip.Addr() == address })
+	return slices.ContainsFunc(slices.Concat(i.VIPs, i.Foreign), func(vip netip.Prefix) bool { return vip.Addr() == address })
 }
 
 // prefix reads an address as ip(8) shows it: without a length where it is that
@@ -173,8 +209,8 @@ func prefix(shown string) (netip.Prefix, error) {
 // Sample simulates an interface whose network contains every address.
 func (i Interface) Sample() (before, after string) {
 	has := "lo\n" + i.Name + "\n" + i.Name + " 0.0.0.0/0\n" + i.Name + " ::/0\n"
-	if i.Own.IsValid() {
-		has += i.Name + " " + i.Own.String() + "\n"
+	if own := cmp.Or(i.Own, i.Anywhere); own.IsValid() {
+		has += i.Name + " " + own.String() + "\n"
 	}
 	return has, has
 }

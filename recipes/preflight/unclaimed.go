@@ -1,11 +1,16 @@
 package preflight
 
 import (
+	"errors"
 	"fmt"
 	"net/netip"
 	"regexp"
+	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -29,6 +34,10 @@ type Unclaimed struct {
 	// manages the address, and 1 if not. Any other status is an error. Empty means
 	// that nothing manages it.
 	Decided sh.Script
+
+	// Unrouted resolves the address directly on the interface, which then needs no
+	// address or route of its own. Peers must be empty.
+	Unrouted bool
 }
 
 var (
@@ -53,6 +62,9 @@ func (u Unclaimed) Validate() error {
 			return fmt.Errorf("%v does not have the same IP version as %v", a, u.Address)
 		}
 	}
+	if u.Unrouted && len(u.Peers) > 0 {
+		return errors.New("peers cannot be resolved on an unrouted interface")
+	}
 	return Interface{Name: u.Interface}.Validate()
 }
 
@@ -68,25 +80,20 @@ func (u Unclaimed) Probe() sh.Script {
 		peers[i] = sh.Quote(p.String())
 	}
 	all := sh.Script(strings.Join(append([]string{vip}, peers...), " "))
-	decided := sh.Script("")
-	if u.Decided != "" {
-		decided = `(
-` + u.Decided + `
-)
-case $? in 0) echo ours; exit 0 ;; 1) ;; *) exit 2 ;; esac
-`
-	}
-	return decided + `here=$(ip -o addr show) || exit 2
-case $here in *" "` + sh.Script(vip) + `/*) echo ours; exit 0 ;; esac
-grep -q ` + sh.Script(sh.Quote("^ *"+regexp.QuoteMeta(u.Interface)+":")) + ` /proc/net/dev
-case $? in 0) ;; 1) echo nowhere; exit 0 ;; *) exit 2 ;; esac
-way=$(ip -o route get ` + sh.Script(vip) + `) || exit 2
+	route := `way=$(ip -o route get ` + sh.Script(vip) + `) || exit 2
 case "$way " in *" dev "` + sh.Script(nic) + `" "*) ;; *) printf '%s is not reached on %s: %s\n' ` + sh.Script(vip+" "+nic) + ` "$way" >&2; exit 2 ;; esac
 command -v bash >/dev/null || { echo 'bash is not installed' >&2; exit 2; }
-known=$(ip neigh show to ` + sh.Script(vip) + ` dev ` + sh.Script(nic) + `) || exit 2
+`
+	resolve := `bash -c 'for a; do (echo >"/dev/udp/$a/9"); done 2>&1' bash ` + all + ` >/dev/null
+`
+	if u.Unrouted {
+		route, resolve = "", sh.Cmd("ip", "neigh", "replace", u.Address.String(), "dev", u.Interface, "nud", "none", "use")+" || exit 2\n"
+	}
+	return u.ours() + `grep -q ` + sh.Script(sh.Quote("^ *"+regexp.QuoteMeta(u.Interface)+":")) + ` /proc/net/dev
+case $? in 0) ;; 1) echo nowhere; exit 0 ;; *) exit 2 ;; esac
+` + route + `known=$(ip neigh show to ` + sh.Script(vip) + ` dev ` + sh.Script(nic) + `) || exit 2
 [ -z "$known" ] || ip neigh flush to ` + sh.Script(vip) + ` dev ` + sh.Script(nic) + ` || exit 2
-bash -c 'for a; do (echo >"/dev/udp/$a/9"); done 2>&1' bash ` + all + ` >/dev/null
-n=0
+` + resolve + `n=0
 look() {
 	known=$(ip neigh show to "$1" dev ` + sh.Script(nic) + `) || exit 2
 	known=${known% } mac= state=${known##* }
@@ -110,6 +117,32 @@ while look ` + sh.Script(vip) + `; do
 	pause || { mac=; break; }
 done
 if [ -n "$mac" ]; then echo "answers $mac$peers"; else echo free; fi`
+}
+
+// ours prints "ours" and exits if the host has or manages the address.
+func (u Unclaimed) ours() sh.Script {
+	decided := sh.Script("")
+	if u.Decided != "" {
+		decided = `(
+` + u.Decided + `
+)
+case $? in 0) echo ours; exit 0 ;; 1) ;; *) exit 2 ;; esac
+`
+	}
+	return decided + `here=$(ip -o addr show) || exit 2
+case $here in *" "` + sh.Word(u.Address.String()) + `/*) echo ours; exit 0 ;; esac
+`
+}
+
+// unlessHeldBy skips the check if one of the nodes has or manages the address. It
+// replaces Peers on a link where the nodes have no addresses to be recognized by.
+func (u Unclaimed) unlessHeldBy(nodes []inventory.Host) recipes.Deferred {
+	return recipes.Deferred{Name: u.String(), From: nodes, Source: u.ours(), Make: func(answers []recipes.Answer) (recipes.Made, error) {
+		if slices.ContainsFunc(answers, func(a recipes.Answer) bool { return a.Printed == "ours\n" }) {
+			return recipes.Made{Task: health.Verdict{Name: u.String()}}, nil
+		}
+		return recipes.Made{Task: u}, nil
+	}}
 }
 
 // Plan fails if a machine other than a peer answers.

@@ -4,6 +4,8 @@ package vip
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"net/netip"
 	"slices"
 )
@@ -42,4 +44,19 @@ func Broadcast(network netip.Prefix) (address netip.Addr, ok bool) {
 		b[bit/8] |= 0x80 >> (bit % 8)
 	}
 	return netip.AddrFrom4(b), true
+}
+
+// Check rejects a missing or repeated VIP.
+func Check(all []Address) error {
+	for i, a := range all {
+		switch {
+		case !a.VIP.IsValid() && i == 0:
+			return errors.New("vip is not set: a named instance has no default")
+		case !a.VIP.IsValid():
+			return fmt.Errorf("addresses: item %d has no vip", i)
+		case slices.ContainsFunc(all[:i], func(b Address) bool { return b.VIP.Addr() == a.VIP.Addr() }):
+			return fmt.Errorf("addresses: the VIP %v is listed twice", a.VIP.Addr())
+		}
+	}
+	return nil
 }

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,13 +14,16 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
+	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/instance"
 	"github.com/hrun-dev/hrun/recipes/preflight"
+	"github.com/hrun-dev/hrun/recipes/vip"
 )
 
 // WithDefaults returns a copy with defaults in place of zero fields, except the
-// proxy fields that are derived from other parameters.
+// fields that are derived from other parameters.
 func (r Recipe) WithDefaults() Recipe {
-	if !r.VIP.IsValid() {
+	if !r.VIP.IsValid() && r.Instance == "" {
 		r.VIP = netip.MustParsePrefix("192.168.1.100/24")
 	}
 	r.NIC = cmp.Or(r.NIC, "eno1")
@@ -30,7 +31,11 @@ func (r Recipe) WithDefaults() Recipe {
 	if r.Packages == nil {
 		r.Packages = []string{"curl"}
 	}
+	id := r.Router.RouterID
 	r.Router = r.Router.WithDefaults()
+	if r.Instance != "" { // two clusters with the default id would clash
+		r.Router.RouterID = id
+	}
 	r.Proxy = r.proxy()
 	r.Clock = cmp.Or(r.Clock, preflight.ClockWithin)
 	r.Health = r.Health.withDefaults()
@@ -71,9 +76,10 @@ const statsPort = "32700"
 // parameters are set.
 func (r Recipe) Settled() Recipe {
 	r = r.WithDefaults()
+	r.Kubeadm.Group = cmp.Or(r.Kubeadm.Group, r.GroupName())
 	p := &r.Proxy
 	every := "*" // of IPv4 alone, for haproxy
-	if r.VIP.Addr().Is6() {
+	if slices.ContainsFunc(r.VIPs(), func(a vip.Address) bool { return a.VIP.Addr().Is6() }) {
 		every = "::"
 	}
 	p.Bind = cmp.Or(p.Bind, net.JoinHostPort(every, strconv.Itoa(r.Port)))
@@ -81,6 +87,11 @@ func (r Recipe) Settled() Recipe {
 	p.NoResolvers = p.NoResolvers || len(p.Nameservers) == 0
 	p.NoStats = p.NoStats || p.Stats.Password.IsZero()
 	p.Backup = true
+	if len(p.Servers) == 0 { // there is no main frontend
+		if ports := health.Ports(r.VIP.Addr(), *p); len(ports) > 0 && !slices.Contains(ports, uint16(r.Port)) {
+			r.Port = int(ports[0])
+		}
+	}
 	return r
 }
 
@@ -90,38 +101,24 @@ func (r Recipe) bindsAll() bool {
 	return err == nil && slices.Contains([]string{"", "*", "0.0.0.0", "::"}, host)
 }
 
-// bindsVIP reports whether haproxy listens on the VIP alone.
-func (r Recipe) bindsVIP() bool {
-	host, _, err := net.SplitHostPort(r.Proxy.Bind)
-	return err == nil && host == r.VIP.Addr().String()
-}
-
-// nonlocal is the sysctl that allows binding to an address that the node does not
-// hold.
-func (r Recipe) nonlocal() string {
-	if r.VIP.Addr().Is6() {
-		return "net.ipv6.ip_nonlocal_bind"
-	}
-	return "net.ipv4.ip_nonlocal_bind"
-}
-
-var domain = regexp.MustCompile(`^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$`)
-
 // check reports the errors that can be found without contacting the nodes.
 func (r Recipe) check(nodes []inventory.Host) error {
+	vips := r.VIPs()
+	if err := cmp.Or(instance.CheckName(r.Instance), vip.Check(vips)); err != nil {
+		return err
+	}
 	var faults *multierror.Error
 	fault := func(wrong bool, format string, args ...any) {
 		if wrong {
 			faults = multierror.Append(faults, fmt.Errorf(format, args...))
 		}
 	}
-	fault(len(nodes) < 2, "VRRP needs at least two nodes, but the group vrrp has %d", len(nodes))
+	fault(len(nodes) < 2, "VRRP needs at least two nodes, but the group %s has %d", r.GroupName(), len(nodes))
 	fault(r.Port < 1 || r.Port > 65535, "port %d, want 1 to 65535", r.Port)
-	fault(!strings.HasSuffix(r.Proxy.Bind, ":"+strconv.Itoa(r.Port)), "haproxy is bound to %s, but clients connect to port %d", r.Proxy.Bind, r.Port)
-	fault(r.Domain != "" && !domain.MatchString(r.Domain), "domain %q is not a valid domain name", r.Domain)
-	fault(!r.VIP.Addr().IsValid() || r.VIP.Masked().Addr() == r.VIP.Addr() && !r.VIP.IsSingleIP(), "the VIP %v is the address of a network", r.VIP)
+	fault(len(r.Proxy.Servers) > 0 && !strings.HasSuffix(r.Proxy.Bind, ":"+strconv.Itoa(r.Port)), "haproxy is bound to %s, but clients connect to port %d", r.Proxy.Bind, r.Port)
+	fault(r.Router.RouterID == 0, "router.router_id is not set: a named instance needs an id from 1 to 255 that no other cluster on its network uses")
+	faults = multierror.Append(faults, instance.CheckDomain(r.Domain), health.CheckIPv6(vips, r.Proxy, r.Variable()))
 	gateway := r.Gateway.IsValid()
-	fault(gateway && r.Gateway == r.VIP.Addr(), "the gateway %v is the VIP", r.Gateway)
 	fault(gateway && (r.Gateway.IsUnspecified() || r.Gateway.IsMulticast() || r.Gateway.IsLoopback() || r.Gateway.Zone() != ""), "the gateway %v cannot show whether a node is isolated: use a unicast address of another machine", r.Gateway)
 	for _, n := range nodes {
 		fault(gateway && r.Gateway == n.Address.Addr(), "the gateway %v is the node %s itself: if it failed, the others would release the VIP", r.Gateway, n.Name)
@@ -129,34 +126,40 @@ func (r Recipe) check(nodes []inventory.Host) error {
 			fault(true, "host %s has no hrun_address: set it to the address that its peers connect to", n.Name)
 			continue
 		}
-		fault(!n.Address.Contains(r.VIP.Addr()), "the VIP %v is not in the network of host %s, %v", r.VIP.Addr(), n.Name, n.Address.Masked())
-		fault(r.VIP.Addr() == n.Address.Addr(), "the VIP %v is the address of host %s", r.VIP.Addr(), n.Name)
-		fault(r.VIP.Addr() == broadcast(n.Address), "the VIP %v is the broadcast address of the network of host %s, %v", r.VIP.Addr(), n.Name, n.Address.Masked())
 		for _, s := range r.Proxy.Servers {
 			host, port, err := net.SplitHostPort(s.Address)
 			fault(err == nil && host == n.Address.Addr().String() && port == strconv.Itoa(r.Port) && r.bindsAll(),
-				"host %s is also the API server %s, which already uses port %d: set another for haproxy, such as port: 8443 under all: vars: vrrp:", n.Name, s.Name, r.Port)
+				"host %s is also the API server %s, which already uses port %d: set another for haproxy, such as port: 8443 under all: vars: %s:", n.Name, s.Name, r.Port, r.Variable())
 		}
 	}
-	for _, s := range r.Proxy.Servers {
-		host, _, err := net.SplitHostPort(s.Address)
-		fault(err == nil && host == r.VIP.Addr().String(), "the server %s is at the VIP itself", s.Name)
+	for _, a := range vips {
+		r.checkVIP(a.VIP, nodes, fault)
 	}
-	fault(r.Kubeadm.Path != none && (!path.IsAbs(r.Kubeadm.Path) || path.Clean(r.Kubeadm.Path) != r.Kubeadm.Path), "kubeadm: %q is not a clean absolute path", r.Kubeadm.Path)
-	fault(!kubeadmVersion.MatchString(r.Kubeadm.Version), "kubeadm: version %q, want v1beta3 or v1beta4", r.Kubeadm.Version)
+	if r.Kubeadm.Path != none {
+		faults = multierror.Append(faults, r.Kubeadm.role("").Validate())
+	}
 	fault(r.Health.Every < time.Second, "health: every %v is less than 1s", r.Health.Every)
 	return faults.ErrorOrNil()
 }
 
-// broadcast returns the last address of an IPv4 network that has one, or the
-// zero address.
-func broadcast(network netip.Prefix) netip.Addr {
-	if !network.Addr().Is4() || network.Bits() > 30 {
-		return netip.Addr{}
+// checkVIP reports conflicts of one VIP with the nodes, the gateway and the servers.
+func (r Recipe) checkVIP(v netip.Prefix, nodes []inventory.Host, fault func(wrong bool, format string, args ...any)) {
+	address, declared := v.Addr(), vip.Within(v, r.VIPNetworks...)
+	isBroadcast := func(network netip.Prefix) bool {
+		last, _ := vip.Broadcast(network)
+		return address == last
 	}
-	last := network.Masked().Addr().As4()
-	for bit := network.Bits(); bit < 32; bit++ {
-		last[bit/8] |= 1 << (7 - bit%8)
+	fault(v.Masked().Addr() == address && !v.IsSingleIP(), "the VIP %v is the address of a network", v)
+	fault(slices.ContainsFunc(r.VIPNetworks, isBroadcast), "the VIP %v is the broadcast address of its network", address)
+	fault(r.Gateway == address, "the gateway %v is the VIP", r.Gateway)
+	for _, n := range nodes {
+		fault(n.Address.IsValid() && !n.Address.Contains(address) && !declared,
+			"the VIP %v is not in the network of host %s, %v: if that is intended, add its network to vip_networks", address, n.Name, n.Address.Masked())
+		fault(address == n.Address.Addr(), "the VIP %v is the address of host %s", address, n.Name)
+		fault(isBroadcast(n.Address), "the VIP %v is the broadcast address of the network of host %s, %v", address, n.Name, n.Address.Masked())
 	}
-	return netip.AddrFrom4(last)
+	for _, s := range r.Proxy.Servers {
+		host, _, err := net.SplitHostPort(s.Address)
+		fault(err == nil && host == address.String(), "the server %s is at the VIP itself", s.Name)
+	}
 }

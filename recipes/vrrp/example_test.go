@@ -41,7 +41,12 @@ func Example() {
 	// interface eno1
 	// address 192.168.1.100 is not a stranger's
 	// the clock is right
+	// all packages are available
 	// --- nodes
+	// firewalld rules
+	// SELinux boolean haproxy_connect_any, if needed
+	// packages with dnf perl-interpreter perl-IO
+	// SELinux module hrun_haproxy, if needed
 	// hostname lb1
 	// hosts entry 192.168.1.9
 	// hosts entry 192.168.1.10

@@ -2,11 +2,13 @@ package vrrp
 
 import (
 	"cmp"
-	"net"
+	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/hrun-dev/hrun/files"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
@@ -32,24 +34,29 @@ func (c Health) withDefaults() Health {
 
 // script returns the program of the check.
 func (r Recipe) script() (string, error) {
-	host, _, err := net.SplitHostPort(r.Proxy.Bind)
-	if err != nil {
-		return "", err
-	}
-	listens := host
-	switch {
-	case r.bindsVIP():
-		listens = "" // on the VIP alone, which may be elsewhere
-	case host == "::":
-		listens = "::1"
-	case r.bindsAll():
-		listens = "127.0.0.1"
-	}
 	return files.Render("vrrp-health", struct {
 		VIP, Listens string
 		Port         int
 		Restart      bool
-	}{r.VIP.Addr().String(), listens, r.Port, r.Health.Restart})
+	}{r.VIP.Addr().String(), r.listens(), r.Port, r.Health.Restart})
+}
+
+// listens returns an address of the local haproxy, or "" if it listens only on
+// VIPs, which may be elsewhere.
+func (r Recipe) listens() string {
+	vips := health.Bound(r.VIPs(), r.Proxy)
+	for _, l := range r.Proxy.Listeners() {
+		switch {
+		case int(l.Port) != r.Port || !l.Address.IsValid() || slices.Contains(vips, l.Address):
+		case l.Address == netip.IPv4Unspecified():
+			return "127.0.0.1"
+		case l.Address == netip.IPv6Unspecified():
+			return "::1"
+		default:
+			return l.Address.String()
+		}
+	}
+	return ""
 }
 
 // health is the role of a node that checks itself.

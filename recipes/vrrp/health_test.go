@@ -106,11 +106,11 @@ func TestPassword(t *testing.T) {
 		"\x00\x01\x02\x03\x04\x05\x06\x07\x08": "ABCDEFGH",
 		"\xf8\xff\x3e\x3d\xf7\x00AAAAAAAA":     "A99ADDDD",
 	} {
-		if got, err := password(bytes(given)); err != nil || got.Reveal() != want {
+		if got, err := (Recipe{}).password(bytes(given)); err != nil || got.Reveal() != want {
 			t.Errorf("%q makes %q, %v", given, got.Reveal(), err)
 		}
 	}
-	if _, err := password(bytes("1234567")); err == nil {
+	if _, err := (Recipe{}).password(bytes("1234567")); err == nil {
 		t.Error("7 bytes make a password")
 	}
 }

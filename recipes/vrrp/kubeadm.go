@@ -1,15 +1,11 @@
 package vrrp
 
 import (
-	"cmp"
 	"net"
-	"path"
-	"regexp"
 	"strconv"
 
-	"github.com/hrun-dev/hrun/files"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/recipes/kubeadm"
 )
 
 // Kubeadm describes a file for kubeadm init --config that sets the control plane
@@ -17,27 +13,25 @@ import (
 // need more.
 type Kubeadm struct {
 	Path    string // file to write, or "none"; a non-default directory must already exist; default "/etc/kubernetes/kubeadm-endpoint.yaml"
-	Group   string // inventory group that gets the file; default "vrrp"
+	Group   string // inventory group that gets the file; default: the nodes' group
 	Version string // kubeadm.k8s.io API version: "v1beta4" since Kubernetes 1.31, "v1beta3" before; default "v1beta4"
 }
 
-const (
-	none      = "none"
-	directory = "/etc/kubernetes" // kubeadm's own
-)
-
-var kubeadmVersion = regexp.MustCompile(`^v1beta[34]$`)
+const none = "none"
 
 func (k Kubeadm) withDefaults() Kubeadm {
-	k.Path = cmp.Or(k.Path, directory+"/kubeadm-endpoint.yaml")
-	k.Group = cmp.Or(k.Group, "vrrp")
-	k.Version = cmp.Or(k.Version, "v1beta4")
+	e := k.role("").WithDefaults()
+	k.Path, k.Version = e.Path, e.Version
 	return k
+}
+
+func (k Kubeadm) role(address string) kubeadm.Endpoint {
+	return kubeadm.Endpoint{Address: address, Path: k.Path, Version: k.Version}
 }
 
 // Endpoint returns the control plane endpoint, such as "192.168.1.100:6443".
 func (r Recipe) Endpoint() string {
-	r = r.WithDefaults()
+	r = r.Settled()
 	return net.JoinHostPort(r.VIP.Addr().String(), strconv.Itoa(r.Port))
 }
 
@@ -48,14 +42,6 @@ func (r Recipe) kubeadmOf(group string) recipes.Role {
 		if r.Kubeadm.Path == none || r.Kubeadm.Group != group {
 			return nil
 		}
-		body, err := files.Render("kubeadm.yaml", struct{ Version, Endpoint string }{r.Kubeadm.Version, r.Endpoint()})
-		if err != nil {
-			return err
-		}
-		if path.Dir(r.Kubeadm.Path) == directory {
-			h.Do(file.Directory{Path: directory, Mode: 0o755})
-		}
-		h.Do(file.Content{Path: r.Kubeadm.Path, Body: body, Owner: "root:root"})
-		return nil
+		return r.Kubeadm.role(r.Endpoint()).On(h)
 	})
 }

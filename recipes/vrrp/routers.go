@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
+	"github.com/hrun-dev/hrun/recipes/vip"
 )
 
 // first is the priority of the first node, unless it is given.
@@ -59,7 +60,11 @@ func (r Recipe) Routers(nodes []inventory.Host) ([]keepalived.Named, error) {
 	routers := make([]keepalived.Named, len(nodes))
 	for i, n := range nodes {
 		router := r.Router
-		router.Interface, router.Priority = all[i].Interface, all[i].Priority
+		router.Interface, router.Priority = cmp.Or(r.PeerNIC, all[i].Interface), all[i].Priority
+		if router.Interface != all[i].Interface {
+			router.VIPInterface = all[i].Interface
+		}
+		router.Extra = slices.Concat(router.Extra, vip.All(vip.Address{NIC: all[i].Interface}, r.Addresses)[1:])
 		router.Auth, router.VIPs = r.Auth, append(router.VIPs, r.VIP)
 		router.Scripts = append(r.tracked(), router.Scripts...)
 		top := all[i].Priority == highest

@@ -3,6 +3,7 @@
 package vrrp
 
 import (
+	"cmp"
 	"net/netip"
 	"time"
 
@@ -11,14 +12,14 @@ import (
 	"github.com/hrun-dev/hrun/recipes/firewall"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/failover"
+	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/instance"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/recipes/preflight"
 	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/hostname"
-	"github.com/hrun-dev/hrun/tasks/hosts"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/sh"
-	"github.com/hrun-dev/hrun/tasks/sysctl"
 )
 
 // Recipe describes one proxy. Its nodes are the hosts of Group, each
@@ -47,7 +48,7 @@ type Recipe struct {
 
 	VIP    netip.Prefix // virtual IP that clients connect to, with its network's prefix length; default 192.168.1.100/24
 	NIC    string       // interface for the VIP; default "eno1"
-	Port   int          // port that clients connect to; default 6443
+	Port   int          // port that clients connect to; default 6443, or without a main frontend, that of the first one on the VIP
 	Domain string       // domain appended to each node's name to form its hostname, such as "k8s.local"; default: none
 
 	// Addresses lists additional VIPs, which move together with the main one; default:
@@ -58,6 +59,10 @@ type Recipe struct {
 	// nodes' hrun_address; default: none. The nodes need no address in them. A VIP in
 	// any other network is rejected as a typo.
 	VIPNetworks []netip.Prefix `yaml:"vip_networks"`
+
+	// PeerNIC is the interface that has the nodes' hrun_address and carries VRRP. Set it
+	// if the nodes talk over another interface than the VIP's; default: the VIP's.
+	PeerNIC string `yaml:"peer_nic"`
 
 	// Auth is the VRRP password, 1 to 8 characters; default: letters and digits,
 	// generated once and stored next to the inventory.
@@ -111,15 +116,18 @@ func (r Recipe) VIPs() []vip.Address {
 	return vip.All(vip.Address{VIP: r.VIP, NIC: r.NIC}, r.Addresses)
 }
 
-// Build adds a read-only preflight stage, a stage for the nodes, and one for
-// kubeadm's file if that goes to other hosts.
+// Build adds a read-only preflight stage, a stage for the nodes, one for kubeadm's
+// file if that goes to other hosts, and a read-only stage that checks the result.
 func (r Recipe) Build(p *recipes.Play) error {
 	nodes, err := p.Inventory.Group(r.GroupName())
 	if err != nil {
 		return err
 	}
+	if r.Proxy, err = r.Proxy.Load(p.Inventory); err != nil {
+		return err
+	}
 	r = r.Settled()
-	if err := r.check(nodes); err != nil {
+	if err := cmp.Or(r.check(nodes), instance.CheckApart(p, "vrrp", r.Instance, nodes)); err != nil {
 		return err
 	}
 	if r.Auth.IsZero() && r.VIP.Addr().Is4() {
@@ -132,18 +140,20 @@ func (r Recipe) Build(p *recipes.Play) error {
 		return err
 	}
 	r.warn(p, nodes)
-	filter := firewall.Node{Parameters: r.Firewall, Nodes: nodes, Proxy: r.Proxy, Peers: "meta l4proto 112"} // VRRP
+	filter := firewall.Node{Parameters: r.Firewall, Nodes: nodes, Proxy: r.Proxy, VRRP: true, VIPNetworks: r.VIPNetworks}
+	from := len(p.Stages)
 	preflight.First(p, nodes, of(routers, func(n keepalived.Named) recipes.Role { return r.fit(n, nodes) }), r.Proxy.Preflight(), filter.Preflight())
-	p.Stage("nodes", nodes, filter, r.gateway(), r.node(nodes), r.trust(p), r.Proxy,
+	p.Stage("nodes", nodes, filter, r.gateway(), haproxy.RHEL{}, r.node(nodes), r.trust(p), r.Proxy,
 		of(routers, func(n keepalived.Named) recipes.Role { return n.Router }),
-		r.health(), r.kubeadmOf("vrrp"))
-	if r.Kubeadm.Group != "vrrp" && r.Kubeadm.Path != none {
+		r.health(), r.kubeadmOf(r.GroupName()))
+	if r.Kubeadm.Group != r.GroupName() && r.Kubeadm.Path != none {
 		others, err := p.Inventory.Group(r.Kubeadm.Group)
 		if err != nil {
 			return err
 		}
 		p.Stage("endpoint", others, r.kubeadmOf(r.Kubeadm.Group))
 	}
+	preflight.Packages(p.Stages[from:])
 	return nil
 }
 
@@ -161,14 +171,7 @@ func of(routers []keepalived.Named, role func(keepalived.Named) recipes.Role) re
 
 // fit is a node's preflight role.
 func (r Recipe) fit(n keepalived.Named, nodes []inventory.Host) recipes.Role {
-	look := preflight.Node{Interface: n.Interface, VIPs: n.VIPs, Decided: keepalived.Decides, Clock: r.Clock}
-	for _, other := range nodes {
-		if other.Name == n.Host {
-			look.Own = other.Address.Addr()
-		} else {
-			look.Peers = append(look.Peers, other.Address.Addr())
-		}
-	}
+	look := preflight.Layout{Nodes: nodes, VIPs: n.Addresses(), PeerNIC: n.Interface, Networks: r.VIPNetworks, Decided: keepalived.Decides, Clock: r.Clock}
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		if r.Gateway.IsValid() {
 			h.Do(Answers(r.Gateway))
@@ -178,27 +181,16 @@ func (r Recipe) fit(n keepalived.Named, nodes []inventory.Host) recipes.Role {
 }
 
 // node is the base role: the hostname and its /etc/hosts entry, packages, and
-// non-local binding.
+// kernel parameters.
 func (r Recipe) node(nodes []inventory.Host) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
-		h.Do(hostname.Name{Name: r.names(h.Host)[0]})
+		h.Do(hostname.Name{Name: instance.HostsEntry(h.Host, r.Domain).Names[0]})
 		for _, n := range nodes {
-			h.Do(hosts.Entry{Address: n.Address.Addr(), Names: r.names(n), Exclusive: true})
+			h.Do(instance.HostsEntry(n, r.Domain))
 		}
 		if len(r.Packages) > 0 {
-			h.Do(packages.Set{Names: r.Packages})
+			h.Do(packages.Portable(r.Packages...))
 		}
-		if r.bindsVIP() {
-			h.Do(sysctl.Value{Key: r.nonlocal(), Value: "1"})
-		}
-		return nil
+		return vip.Kernel{VIPs: r.VIPs(), Bound: health.Bound(r.VIPs(), r.Proxy)}.On(h)
 	})
-}
-
-// names returns what a node is called, the hostname first.
-func (r Recipe) names(n inventory.Host) []string {
-	if r.Domain == "" {
-		return []string{n.Name}
-	}
-	return []string{n.Name + "." + r.Domain, n.Name}
 }

@@ -31,6 +31,11 @@ type Entry struct {
 	// use.
 	Exclusive bool
 
+	// KeepFQDN keeps the fully qualified forms of the first name, such as
+	// web.example.org for web, that are already listed with it or with the address.
+	// They come first, so that hostname -f still prints them.
+	KeepFQDN bool
+
 	// Absent removes all lines for the address; Names must be empty.
 	Absent bool
 
@@ -105,6 +110,9 @@ func (e Entry) Sample() (before, after string) {
 }
 
 func (e Entry) rewrite(old string) (string, error) {
+	if e.KeepFQDN && !e.Absent {
+		e.Names = append(e.qualified(old), e.Names...)
+	}
 	var b strings.Builder
 	found := e.Absent
 	for line := range strings.Lines(old) {
@@ -138,6 +146,22 @@ func (e Entry) rewrite(old string) (string, error) {
 		return old, nil // only the last newline is missing
 	}
 	return b.String(), nil
+}
+
+// qualified returns the names in a table that KeepFQDN keeps.
+func (e Entry) qualified(table string) (kept []string) {
+	for line := range strings.Lines(table) {
+		addr, names, ok := split(line)
+		if !ok || addr != e.Address && !slices.Contains(names, e.Names[0]) {
+			continue
+		}
+		for _, n := range names {
+			if strings.HasPrefix(n, e.Names[0]+".") && !slices.Contains(kept, n) && !slices.Contains(e.Names, n) {
+				kept = append(kept, n)
+			}
+		}
+	}
+	return kept
 }
 
 func (e Entry) line(remark string) string {

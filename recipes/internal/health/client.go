@@ -2,6 +2,7 @@ package health
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/netip"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/condition"
 	"github.com/hrun-dev/hrun/tasks/expect"
 )
@@ -29,12 +31,12 @@ const patience = 5 * time.Second
 // wildcard is checked even for an IPv6 address, and then fails.
 func (c Client) On(h *recipes.Host) error {
 	p := c.Proxy.WithDefaults()
-	port, ok := Served(c.VIP, p.Bind)
-	if !ok {
-		port, ok = Served(netip.IPv4Unspecified(), p.Bind)
+	ports := Ports(c.VIP, p)
+	if len(ports) == 0 {
+		ports = Ports(netip.IPv4Unspecified(), p)
 	}
-	if ok {
-		h.Do(expect.That{Condition: condition.Port{Host: c.VIP.String(), Number: port, Within: patience}})
+	for _, port := range ports {
+		h.Do(request{expect.That{Condition: condition.Port{Host: c.VIP.String(), Number: port, Within: patience}}, h.Name})
 	}
 	if port, ok := Served(c.VIP, p.Stats.Bind); ok && !p.NoStats {
 		h.Do(expect.That{Condition: condition.HTTP{
@@ -43,6 +45,32 @@ func (c Client) On(h *recipes.Host) error {
 		}})
 	}
 	return nil
+}
+
+// request is a client's check. Its hint says that the client may be at fault.
+type request struct {
+	expect.That
+	From string
+}
+
+// Plan adds the hint to an unmet expectation.
+func (r request) Plan(got string) (tasks.Change, error) {
+	c, err := r.That.Plan(got)
+	if unmet, ok := errors.AsType[*expect.UnmetError](err); ok {
+		err = unansweredError{unmet, r.From}
+	}
+	return c, err
+}
+
+type unansweredError struct {
+	error
+	from string
+}
+
+func (e unansweredError) Unwrap() error { return e.error }
+
+func (e unansweredError) Hint() string {
+	return "if the nodes are healthy, " + e.from + " may have no route to the VIP: set verify: {from: HOST} to a host in the clients' network"
 }
 
 // Served returns the port of ADDRESS:PORT if it listens on the VIP.

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -16,7 +17,7 @@ import (
 // Holders checks that exactly one node holds a VIP.
 type Holders struct {
 	Address netip.Prefix // with the length that it should have where it is held
-	NIC     string       // that should carry it
+	NIC     string       // that should carry it; empty for any
 
 	// Since is an optional script that prints the Unix time at which the node took the
 	// VIP, or nothing if unknown.
@@ -24,6 +25,15 @@ type Holders struct {
 
 	Nowhere string // what to do where no node holds it
 	Twice   string // what to do where several do
+}
+
+// VRRPHolders returns the check for a VIP that keepalived manages.
+func VRRPHolders(vip netip.Prefix) Holders {
+	return Holders{
+		Address: vip,
+		Nowhere: "on the nodes, check journalctl -u keepalived: a node takes the VIPs only if all their interfaces are up and its scripts pass",
+		Twice:   "repair the network between the nodes, or allow VRRP (IP protocol 112) on it; if it drops multicast, set unicast: true. The recipe vrrp/verify shows who hears whom",
+	}
 }
 
 // Of returns the check for the given nodes.
@@ -70,7 +80,7 @@ func (h Holders) judge(said []Said, others []string) (string, Faults) {
 			}
 			place := prefix + " on " + f[0]
 			places = append(places, place)
-			if prefix != h.Address.String() || f[0] != h.NIC {
+			if prefix != h.Address.String() || h.NIC != "" && f[0] != h.NIC {
 				wrong = append(wrong, place)
 			}
 		}
@@ -78,7 +88,7 @@ func (h Holders) judge(said []Said, others []string) (string, Faults) {
 			continue
 		}
 		if len(wrong) > 0 {
-			faults.Add(fmt.Sprintf("%s has %s, want %s on %s and nowhere else", s.Host, strings.Join(places, " and "), h.Address, h.NIC),
+			faults.Add(fmt.Sprintf("%s has %s, want %s on %s and nowhere else", s.Host, strings.Join(places, " and "), h.Address, cmp.Or(h.NIC, "its interface")),
 				"on "+s.Host+", run ip addr del "+strings.Replace(wrong[0], " on ", " dev ", 1)+" to remove the extra address")
 		}
 		holders = append(holders, s.Host+since)

@@ -1,4 +1,5 @@
-// Package instance keeps several clusters in one inventory apart.
+// Package instance names a cluster and its nodes, and keeps several clusters in one
+// inventory apart.
 package instance
 
 import (

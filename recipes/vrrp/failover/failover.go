@@ -32,6 +32,9 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err != nil {
 		return err
 	}
+	if r.Proxy, err = r.Proxy.Load(p.Inventory); err != nil {
+		return err
+	}
 	r.Recipe = r.Settled()
 	routers, err := r.Routers(nodes)
 	if err != nil {

@@ -44,6 +44,7 @@ func Example() {
 	// interface eno1
 	// address 192.168.1.100 is not a stranger's
 	// the clock is right
+	// all packages are available
 	// --- nodes of lb1, changes nothing: true
 	// --- machines of lb1, changes nothing: true
 	// room on the file systems

@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -87,7 +88,7 @@ func (p *pool) hears(one, other *member) bool {
 
 // judgePlaces checks that the VIP is only on the configured interface.
 func (p *pool) judgePlaces(m *member) {
-	want := p.recipe.VIP.String() + " on " + m.Interface
+	want := p.recipe.VIP.String() + " on " + cmp.Or(m.VIPInterface, m.Interface)
 	for _, place := range m.places {
 		if place != want {
 			p.faults.Add(fmt.Sprintf("%s has %s, want %s", m.Host, place, want), "run ip addr del "+strings.Replace(place, " on ", " dev ", 1)+" on "+m.Host)
@@ -102,7 +103,7 @@ func (p *pool) judgeStrangers(m *member) {
 		host, known := p.own[a.from]
 		if !known {
 			p.faults.Add(fmt.Sprintf("%v is not one of the nodes, but also uses the router id %d, with the priority %d (seen by %s)", a.from, m.RouterID, a.priority, m.Host),
-				"change the id of one virtual router, for example with router: {router_id: 52} under all: vars: vrrp:, or move them to separate networks")
+				"change the id of one virtual router, for example with router: {router_id: 52} under all: vars: "+p.recipe.Variable()+":, or move them to separate networks")
 			continue
 		}
 		for _, other := range p.nodes {

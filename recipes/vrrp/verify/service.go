@@ -1,9 +1,6 @@
 package verify
 
 import (
-	"net"
-	"strconv"
-
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
@@ -11,25 +8,21 @@ import (
 	"github.com/hrun-dev/hrun/tasks/expect"
 )
 
-// service is the role that sends client requests to the VIP, and to each node that
+// service is the role that sends client requests to the VIPs, and to each node that
 // should accept them directly.
 func (r Recipe) service(nodes []inventory.Host) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
-		if err := (health.Client{VIP: r.VIP.Addr(), Proxy: r.Proxy}).On(h); err != nil {
-			return err
+		for _, a := range r.VIPs() {
+			if err := (health.Client{VIP: a.VIP.Addr(), Proxy: r.Proxy}).On(h); err != nil {
+				return err
+			}
 		}
-		host, port, err := net.SplitHostPort(r.Proxy.Bind)
-		if err != nil {
-			return err
-		}
-		number, err := strconv.ParseUint(port, 10, 16)
-		if err != nil {
-			return err
-		}
-		switch host {
-		case "", "*", "0.0.0.0", "::":
-			for _, n := range nodes {
-				h.Do(expect.That{Condition: condition.Port{Host: n.Address.Addr().String(), Number: uint16(number)}})
+		for _, n := range nodes {
+			if !n.Address.Contains(r.VIP.Addr()) {
+				continue // clients need not reach the nodes' network
+			}
+			for _, port := range health.Ports(n.Address.Addr(), r.Proxy) {
+				h.Do(expect.That{Condition: condition.Port{Host: n.Address.Addr().String(), Number: port}})
 			}
 		}
 		return nil

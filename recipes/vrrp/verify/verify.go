@@ -43,6 +43,9 @@ func (r Recipe) Health(p *recipes.Play) error {
 	if err != nil {
 		return err
 	}
+	if r.Proxy, err = r.Proxy.Load(p.Inventory); err != nil {
+		return err
+	}
 	r.Recipe = r.Settled()
 	routers, err := r.Routers(nodes)
 	if err != nil {
@@ -64,7 +67,11 @@ func (r Recipe) Health(p *recipes.Play) error {
 // available whichever node is down.
 func (r Recipe) router(nodes []inventory.Host, routers []keepalived.Named) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
-		h.Do(r.holder(nodes, routers), health.Clocks(nodes, r.Verify.Clocks))
+		h.Do(r.holder(nodes, routers))
+		for _, a := range r.Addresses {
+			h.Do(health.VRRPHolders(a.VIP).Of(nodes))
+		}
+		h.Do(health.Clocks(nodes, r.Verify.Clocks))
 		return nil
 	})
 }
