@@ -4,9 +4,11 @@ package corosync
 import (
 	"net/netip"
 	"path"
+	"slices"
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/file/verify"
 	"github.com/hrun-dev/hrun/tasks/packages"
@@ -59,10 +61,13 @@ type Member struct {
 
 	// Rolling restarts the members one at a time; nil restarts all at once. Most
 	// changes, including nodes and votes, need only a reload once all members have the
-	// file (corosync-cfgtool -R). A new key or cipher always restarts all at once. A
-	// new cluster name or port uses the rolling update, but the first restarted member
-	// cannot find the others: the gate fails, and you must restart them manually.
+	// file (corosync-cfgtool -R). A new key, cipher, cluster name, port, link or
+	// node address always restarts all at once.
 	Rolling *recipes.Rolling `yaml:"-"`
+
+	// Maintenance keeps the service running during restarts and changes of the node
+	// list. If nil, a restart stops it, and a reload that would lose quorum fails.
+	Maintenance *Maintenance `yaml:"-"`
 }
 
 // Node is one member as the others see it.
@@ -76,9 +81,11 @@ type Node struct {
 // new key or cipher, because old and new cannot communicate. If a member has
 // failed, none restarts or reloads, since it would keep the old configuration.
 const (
+	EnterMaintenance  = "enter maintenance mode"
 	RestartEverywhere = "restart corosync everywhere"
 	Reload            = "reload corosync"
 	Restart           = "restart corosync"
+	LeaveMaintenance  = "leave maintenance mode"
 )
 
 const (
@@ -89,7 +96,8 @@ const (
 
 // On writes the key and configuration before installing the package, which would
 // otherwise start a single-node cluster. Restarting corosync also stops and starts
-// pacemaker in the right order, because its unit requires corosync's.
+// pacemaker in the right order, because its unit requires corosync's. Replaced
+// files are kept as PATH.~N~.
 func (m Member) On(h *recipes.Host) error {
 	m = m.WithDefaults()
 	if err := m.check(h.Name); err != nil {
@@ -99,27 +107,55 @@ func (m Member) On(h *recipes.Host) error {
 	if err != nil {
 		return err
 	}
-	everywhere := h.Handler(RestartEverywhere, systemd.Restart("corosync"))
-	everywhere.Rolling = &recipes.Rolling{Name: m.Cluster + " everywhere", Serial: recipes.Batches{recipes.Percent(100)}, Rank: "echo 0"}
-	reload := h.Handler(Reload, m.reload())
-	reload.Rolling = &recipes.Rolling{Name: m.Cluster + " reload", Serial: recipes.Batches{recipes.Percent(100)}, Rank: "echo 0"}
-	restart := h.Handler(Restart, systemd.Restart("corosync"))
-	restart.Rolling = m.Rolling
-	all, turns := []*recipes.Handler{everywhere}, []*recipes.Handler{restart}
-	for _, unit := range m.Then {
-		then := h.Handler("restart "+unit, systemd.Restart(unit))
-		then.Rolling = m.Rolling
-		all, turns = append(all, then), append(turns, then)
-	}
-
+	notify := m.handlers(h)
 	h.Do(file.Directory{Path: directory, Mode: 0o755, Owner: "root:root"})
 	if logs := path.Dir(m.LogFile); logs != "/var/log" {
 		h.Do(file.Directory{Path: logs, Mode: 0o755, Owner: "root:root"})
 	}
-	h.DoThen(file.Secret{Path: keyPath, Body: m.Key, Mode: 0o400, Owner: "root:root"}, all...)
-	h.DoThen(crypto{Path: confPath, Cipher: m.CryptoCipher, Hash: m.CryptoHash}, all...)
-	h.DoThen(startup{Path: confPath, Body: body, Verify: verify.Corosync()}, append([]*recipes.Handler{reload}, turns...)...)
-	h.DoThen(file.Content{Path: confPath, Body: body, Mode: 0o644, Owner: "root:root", Verify: verify.Corosync()}, reload)
-	h.Do(packages.Set{Names: []string{"corosync"}}, systemd.Running("corosync"))
+	warnings := map[kind]string{
+		transport: m.Maintenance.warning("corosync restarts"),
+		startup:   m.Maintenance.warning("corosync restarts"),
+		nodeList:  m.Maintenance.warning("the node list changes"),
+	}
+	key := file.Secret{Path: keyPath, Body: m.Key, Mode: 0o400, Owner: "root:root", Backup: true}
+	h.DoThen(authkey{Secret: key, Warning: warnings[transport]}, notify[transport]...)
+	for _, k := range []kind{transport, startup, nodeList} {
+		h.DoThen(change{Kind: k, Path: confPath, Body: body, Verify: verify.Corosync(), Warning: warnings[k]}, notify[k]...)
+	}
+	h.DoThen(file.Content{Path: confPath, Body: body, Mode: 0o644, Owner: "root:root", Verify: verify.Corosync(), Backup: true}, notify[tuning]...)
+	h.Do(packages.Portable("corosync"), systemd.Running("corosync"))
 	return nil
+}
+
+// handlers declares the handlers, and returns those that each kind of change
+// notifies. Each is a rolling update, so it starts only after all members have
+// finished the previous one.
+func (m Member) handlers(h *recipes.Host) map[kind][]*recipes.Handler {
+	declare := func(name string, do tasks.Action, r *recipes.Rolling) []*recipes.Handler {
+		handler := h.Handler(name, do)
+		handler.Rolling = r
+		return []*recipes.Handler{handler}
+	}
+	step := func(name string, size recipes.Size) *recipes.Rolling {
+		return &recipes.Rolling{Name: m.Cluster + " " + name, Serial: recipes.Batches{size}}
+	}
+	var enter, then, leave []*recipes.Handler
+	if m.Maintenance != nil {
+		enter = declare(EnterMaintenance, entering(m.Maintenance.Enter), step("pause", recipes.Hosts(1)))
+	}
+	everywhere := declare(RestartEverywhere, m.Maintenance.restart(), step("everywhere", recipes.Percent(100)))
+	reload := declare(Reload, m.reload(), step("reload", recipes.Hosts(1)))
+	restart := declare(Restart, m.Maintenance.restart(), m.Rolling)
+	for _, unit := range m.Then {
+		then = append(then, declare("restart "+unit, systemd.Restart(unit), m.Rolling)...)
+	}
+	if m.Maintenance != nil {
+		leave = declare(LeaveMaintenance, m.Maintenance.Leave, step("resume", recipes.Hosts(1)))
+	}
+	return map[kind][]*recipes.Handler{
+		transport: slices.Concat(enter, everywhere, then, leave),
+		startup:   slices.Concat(enter, reload, restart, then, leave),
+		nodeList:  slices.Concat(enter, reload, leave),
+		tuning:    reload,
+	}
 }

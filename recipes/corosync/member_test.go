@@ -35,8 +35,9 @@ func TestTasksAndHandlers(t *testing.T) {
 	want := `directory /etc/corosync
 directory /var/log/corosync
 file /etc/corosync/authkey -> restart corosync everywhere
-corosync crypto -> restart corosync everywhere
+corosync transport -> restart corosync everywhere
 corosync settings of the start -> reload corosync, restart corosync
+corosync node list -> reload corosync
 file /etc/corosync/corosync.conf -> reload corosync
 packages corosync
 unit corosync
@@ -47,14 +48,32 @@ unit corosync
 	if len(h.Handlers) != 3 || h.Handlers[0].Name != RestartEverywhere || h.Handlers[1].Name != Reload || h.Handlers[2].Name != Restart {
 		t.Fatalf("handlers are %+v", h.Handlers)
 	}
-	for _, hd := range h.Handlers[:2] {
-		if r := hd.Rolling; r == nil || r.Serial.Size(0, len(m.Nodes)) != len(m.Nodes) || len(r.Gate) != 0 || r.Name == m.Rolling.Name {
-			t.Errorf("%s is not done on all at once, after all have the files: %+v", hd.Name, r)
+	for i, size := range []int{len(m.Nodes), 1} {
+hd := h.Handlers[i]
+		if r := hd.Rolling; r == nil || r.Serial.Size(0, len(m.Nodes)) != size || len(r.Gate) != 0 || r.Name == m.Rolling.Name {
+			t.Errorf("%s does not run on %d nodes at a time, after all have the files: %+v", hd.Name, size, r)
 		}
 	}
 	if h.Handlers[2].Rolling != m.Rolling || h.Handlers[2].Action != systemd.Restart("corosync") {
 		t.Errorf("handler is %+v", h.Handlers[2])
 	}
+}
+
+func link(addresses ...string) Link {
+l := Link{Addresses: map[string]netip.Addr{}}
+for i, a := range addresses {
+l.Addresses[pair().Nodes[i].Name] = netip.MustParseAddr(a)
+}
+return l
+}
+
+func TestLinks(t *testing.T) {
+m := pair()
+m.Links = []Link{link("fd00::1", "fd00::2")}
+text, err := m.Text("hapx-node01")
+if c := parse(text); err != nil || c.node("2")["ring1_addr"] != "fd00::2" || c.settings["totem.interface.mcastport"] != "5405 5406" || m.Links[0].Port != 0 {
+t.Errorf("%v, links %v:\n%s", err, m.Links, text)
+}
 }
 
 func TestFaults(t *testing.T) {
@@ -71,6 +90,10 @@ func TestFaults(t *testing.T) {
 		"cipher aes256 needs a hash too":         func(m *Member) { m.CryptoHash = "none" },
 		"token timeout of 3ns":                   func(m *Member) { m.Token = 3 },
 		"-1 token retransmits":                   func(m *Member) { m.TokenRetransmits = -1 },
+"link 1 has no address for node hapx-node02": func(m *Member) { m.Links = []Link{link("10.0.0.1")} },
+"192.168.4.18 of node hapx-node01 is already": func(m *Member) { m.Links = []Link{link("192.168.4.18", "10.0.0.2")} },
+"have different IP versions": func(m *Member) { m.Links = []Link{link("10.0.0.1", "fd00::2")} },
+"8 links, want at most 7": func(m *Member) { m.Links = make([]Link, 8) },
 		"port 65536":                             func(m *Member) { m.Port = 65536 },
 		`log file "corosync.log"`:                func(m *Member) { m.LogFile = "corosync.log" },
 		"host hapx-node01 is not among":          func(m *Member) { m.Nodes = m.Nodes[1:] },

@@ -16,7 +16,7 @@ import (
 
 // Membership is a read-only role that checks that a membership change is safe: no
 // node's id changes, no id is reused in the run that frees it, and only nodes in
-// Removed are dropped.
+// Removed are dropped. The host must also have its addresses on all links.
 type Membership struct {
 	Member  Member
 	Removed []string // nodes to remove from the cluster
@@ -24,12 +24,10 @@ type Membership struct {
 
 // On checks the host's current configuration.
 func (m Membership) On(h *recipes.Host) error {
-	l := lineage{Path: confPath, Cluster: m.Member.WithDefaults().Cluster}
-	for _, n := range m.Member.Nodes {
-		l.Nodes = append(l.Nodes, Node{Name: n.Name, ID: n.ID})
+	h.Do(lineage{Path: confPath, Cluster: m.Member.WithDefaults().Cluster, Nodes: m.Member.Nodes, Removed: m.Removed})
+	for _, l := range m.Member.Links {
+		h.Do(assigned{Address: l.Addresses[h.Name]})
 	}
-	l.Removed = m.Removed
-	h.Do(l)
 	return nil
 }
 
@@ -37,7 +35,7 @@ func (m Membership) On(h *recipes.Host) error {
 type lineage struct {
 	Path    string
 	Cluster string
-	Nodes   []Node // without addresses
+	Nodes   []Node
 	Removed []string
 }
 
@@ -54,12 +52,11 @@ func (l lineage) Probe() sh.Script { return l.text().Probe() }
 func (l lineage) Question() tasks.Question { return l.text().Question() }
 
 // Plan changes nothing. The error says what is wrong with the nodes. Another
-// cluster, such as that of one node which comes with Debian's package, is not
-// compared.
+// cluster with a single node, as Debian's package sets up, is not compared.
 func (l lineage) Plan(got string) (tasks.Change, error) {
 	var found error
 	_, err := l.text().Plan(got, func(old string) (string, error) {
-		if c := parse(old); c.settings["totem.cluster_name"] == l.Cluster {
+		if c := parse(old); c.settings["totem.cluster_name"] == l.Cluster || len(c.nodes) > 1 {
 			found = l.compare(c)
 		}
 		return old, nil
@@ -78,23 +75,23 @@ func (l lineage) compare(c configuration) error {
 	for _, n := range l.Nodes {
 		ids[n.Name], owners[n.ID] = n.ID, n.Name
 	}
-	var faults []error
+	var faults []string
 	changed := map[string]int{}
 	for _, was := range c.nodes {
-		name := was["name"]
+		name := l.name(was)
 		id, err := strconv.Atoi(was["nodeid"])
 		if err != nil || name == "" {
-			continue // not hrun's: adopted as it is described
+			continue // nothing identifies this node
 		}
 		now, stays := ids[name]
 		switch {
 		case stays && now != id:
-			faults = append(faults, fmt.Errorf("%s is node %d and would be %d", name, id, now))
+			faults = append(faults, fmt.Sprintf("%s is node %d and would be %d", name, id, now))
 			changed[name] = id
 		case !stays && !slices.Contains(l.Removed, name):
-			faults = append(faults, fmt.Errorf("%s is a member of the cluster, but is listed neither as a node nor in removed", name))
+			faults = append(faults, fmt.Sprintf("%s is a member of the cluster, but is listed neither as a node nor in removed", name))
 		case !stays && owners[id] != "":
-			faults = append(faults, fmt.Errorf("%s would be node %d, but %s has that id until it is removed", owners[id], id, name))
+			faults = append(faults, fmt.Sprintf("%s would be node %d, but %s has that id until it is removed", owners[id], id, name))
 		}
 	}
 	if len(changed) > 0 {
@@ -102,7 +99,25 @@ func (l lineage) compare(c configuration) error {
 		for _, name := range slices.Sorted(maps.Keys(changed)) {
 			keep = append(keep, fmt.Sprintf("%s: %d", name, changed[name]))
 		}
-		faults = append(faults, fmt.Errorf("a node's id cannot change: set node_ids: {%s}", strings.Join(keep, ", ")))
+		faults = append(faults, fmt.Sprintf("a node's id cannot change: set node_ids: {%s}", strings.Join(keep, ", ")))
 	}
-	return errors.Join(faults...)
+	if len(faults) == 0 {
+		return nil
+	}
+	return errors.New(strings.Join(faults, "; "))
+}
+
+// name returns the name of a node in the file. A hand-written file may give only an
+// address or a DNS name.
+func (l lineage) name(node map[string]string) string {
+	if name := node["name"]; name != "" {
+		return name
+	}
+	address := node["ring0_addr"]
+	for _, n := range l.Nodes {
+		if address == n.Address.String() || strings.HasPrefix(address, n.Name+".") {
+			return n.Name
+		}
+	}
+	return address
 }

@@ -1,18 +1,23 @@
 package corosync
 
 import (
+	"maps"
 	"regexp"
 	"strings"
 )
 
 // configuration is a parsed corosync.conf(5): settings by path, such as
-// "totem.token", and the nodes separately. Sections with the same name are merged.
+// "totem.token", and the nodes separately. The values of a repeated setting, such as
+// the port of each link, are joined with spaces.
 type configuration struct {
 	settings map[string]string
 	nodes    []map[string]string
 }
 
-var opening = regexp.MustCompile(`^[ \t]*([a-z_]+)[ \t]*\{`)
+var (
+	opening = regexp.MustCompile(`^[ \t]*([a-z_]+)[ \t]*\{`)
+	setting = regexp.MustCompile(`^[ \t]*([^\s:#]+)[ \t]*:[ \t]*(.*?)[ \t]*$`)
+)
 
 func parse(text string) configuration {
 	c := configuration{settings: map[string]string{}}
@@ -32,16 +37,24 @@ func parse(text string) configuration {
 		} else if m := setting.FindStringSubmatch(line); m != nil && section == "nodelist.node" {
 			c.nodes[len(c.nodes)-1][m[1]] = m[2]
 		} else if m != nil {
-			c.settings[section+"."+m[1]] = m[2]
+			key := section + "." + m[1]
+			c.settings[key] = strings.TrimSpace(c.settings[key] + " " + m[2])
 		}
 	}
 	return c
 }
 
-// node returns the settings of the node of that name, or nil.
-func (c configuration) node(name string) map[string]string {
+// matching returns the settings whose paths match.
+func (c configuration) matching(paths *regexp.Regexp) map[string]string {
+	all := maps.Clone(c.settings)
+	maps.DeleteFunc(all, func(path, _ string) bool { return !paths.MatchString(path) })
+	return all
+}
+
+// node returns the settings of the node with that id, or nil.
+func (c configuration) node(id string) map[string]string {
 	for _, n := range c.nodes {
-		if n["name"] == name {
+		if n["nodeid"] == id {
 			return n
 		}
 	}

@@ -1,6 +1,7 @@
 package corosync
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -12,17 +13,21 @@ import (
 // Spared is a role for a departing node. It fails if the remaining nodes would
 // lose quorum.
 type Spared struct {
-	Nodes []string // cluster names of the departing nodes
+	Nodes  []string  // cluster names of the departing nodes
+	Unless sh.Script // optional condition under which quorum may be lost, such as [Maintenance].Passive
 }
 
 // On checks the votes, if the host is in a cluster.
 func (s Spared) On(h *recipes.Host) error {
-	h.Do(spare{Leaving: strings.Join(s.Nodes, " ")})
+	h.Do(spare{Leaving: strings.Join(s.Nodes, " "), Unless: s.Unless})
 	return nil
 }
 
 // spare is the task of [Spared].
-type spare struct{ Leaving string }
+type spare struct {
+	Leaving string
+	Unless  sh.Script
+}
 
 var _ tasks.Task = spare{}
 
@@ -33,7 +38,8 @@ func (s spare) String() string { return "quorum without those who leave" }
 // Members are the lines of which the first word is an id; the name is the third,
 // or the fourth where there is a quorum device.
 func (s spare) Probe() sh.Script {
-	return `command -v corosync-quorumtool >/dev/null || { echo none; exit 0; }
+	return `if ` + cmp.Or(s.Unless, "false") + `; then echo none; exit 0; fi
+command -v corosync-quorumtool >/dev/null || { echo none; exit 0; }
 state=$(systemctl show --value -p ActiveState corosync) || exit
 [ "$state" = active ] || { echo none; exit 0; }
 said=$(timeout 10 corosync-quorumtool -s)

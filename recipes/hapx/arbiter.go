@@ -15,7 +15,7 @@ import (
 
 // arbiter adds the stage that sets up the arbiter, and configures corosync for it.
 // The nodes do not need the extra vote while all of them are online.
-func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host, member *corosync.Member) error {
+func (r Recipe) arbiter(p *recipes.Play, member *corosync.Member) error {
 	if r.Arbiter == "" {
 		return nil
 	}
@@ -24,7 +24,7 @@ func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host, member *corosyn
 		return err
 	}
 	host, _ := p.Inventory.Host(r.Arbiter) // check has seen it
-	p.Stage("arbiter", []inventory.Host{host}, qdevice.Arbiter{Cluster: r.Cluster, Nodes: len(nodes), Credentials: credentials})
+	p.Stage("arbiter", []inventory.Host{host}, qdevice.Arbiter{Cluster: r.Cluster, Credentials: credentials})
 	device := r.Device.Device()
 	device.Address = host.Address.Addr()
 	// The half that has the address keeps it: nothing has to move.
@@ -57,7 +57,7 @@ func (r Recipe) undevised() recipes.Role {
 	if r.Arbiter != "" {
 		return recipes.RoleFunc(func(*recipes.Host) error { return nil })
 	}
-	return qdevice.Gone{}
+	return qdevice.Gone{Unless: pacemaker.Passive}
 }
 
 // rolling makes a restarted node regain the arbiter's vote before the next one

@@ -31,13 +31,17 @@ func (r Recipe) Build(p *recipes.Play) error {
 	names := names(nodes)
 	rolling := r.rolling(names)
 	member := r.member(p.Inventory, rolling)
+	if err := member.Validate(); err != nil {
+		return err
+	}
 	r.warn(p, names)
 	r.preflight(p, nodes, removed, member)
-	r.leave(p, removed)
-	if err := r.arbiter(p, nodes, &member); err != nil {
+	r.leave(p, names, removed)
+	if err := r.arbiter(p, &member); err != nil {
 		return err
 	}
 	p.Stage("nodes", nodes, r.firewall(nodes), haproxy.RHEL{}, r.node(nodes), trust(trusted), r.apart(member), r.undevised(), member, r.proxy(), pacemaker.Manager{Rolling: rolling}, pacemaker.Fencers(r.Pacemaker.Fencing))
+	resume(p, nodes)
 	if err := r.resources(p, nodes); err != nil {
 		return err
 	}

@@ -16,14 +16,22 @@ func (r Recipe) apart(member corosync.Member) recipes.Role {
 	return corosync.Apart{Member: member}
 }
 
-// leave adds the stage that removes nodes one at a time. It precedes the new
-// configuration, because a running node may hold the VIP. Unreachable nodes are
-// skipped; if one is still a member, the others refuse to continue.
-func (r Recipe) leave(p *recipes.Play, removed []inventory.Host) {
+// leave adds the stages that drain the removed nodes and then stop them, in
+// maintenance mode, because the others may lack quorum until they have reloaded.
+// Unreachable nodes are skipped; if one is still a member, the others refuse to
+// continue.
+func (r Recipe) leave(p *recipes.Play, staying []string, removed []inventory.Host) {
 	if len(removed) == 0 {
 		return
 	}
-	s := p.Stage("leave", removed, corosync.Spared{Nodes: r.Removed}, pacemaker.Left{}, qdevice.Left{}, corosync.Left{})
+	drain := p.Stage("drain", removed, pacemaker.Relieved{Staying: staying})
+	drain.MaxFail = recipes.Hosts(0)
+	drain.Unreachable = recipes.SkipUnreachable()
+
+	// The copy of the configuration goes last: it tells a resumed run that quorum is
+	// not needed.
+	s := p.Stage("leave", removed, only(pacemaker.Pause{}), corosync.Spared{Nodes: r.Removed, Unless: pacemaker.Passive},
+		pacemaker.Stopped{}, qdevice.Left{}, corosync.Left{}, pacemaker.Left{})
 	s.Serial = recipes.Batches{recipes.Hosts(1)}
 	s.Unreachable = recipes.SkipUnreachable()
 }

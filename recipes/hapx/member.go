@@ -4,6 +4,8 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
+	"github.com/hrun-dev/hrun/recipes/pacemaker"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // member is corosync's role, with pacemaker restarting after it.
@@ -15,7 +17,25 @@ func (r Recipe) member(inv *inventory.Inventory, rolling *recipes.Rolling) coros
 	for _, n := range nodes {
 		m.Nodes = append(m.Nodes, corosync.Node{Name: n.Name, ID: ids[n.Name], Address: n.Address.Addr()})
 	}
+	m.Maintenance = &corosync.Maintenance{
+		Enter: pacemaker.Pause{}.Script(), Leave: pacemaker.Resume{Nodes: names(nodes)}, Passive: pacemaker.Passive,
+	}
 	return m
+}
+
+// resume adds the stage that ends hrun's maintenance mode if no handler has, as
+// after an interrupted removal that was then taken out of the inventory.
+func resume(p *recipes.Play, nodes []inventory.Host) {
+	s := p.Stage("maintenance mode", nodes, only(pacemaker.Resume{Nodes: names(nodes)}))
+	s.Serial = recipes.Batches{recipes.Hosts(1)}
+}
+
+// only returns a role with one task.
+func only(t tasks.Task) recipes.Role {
+	return recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(t)
+		return nil
+	})
 }
 
 // majority reports whether only one partition can be quorate. With two_node, both

@@ -6,13 +6,14 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
+	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/preflight"
 )
 
 // preflight adds the read-only stages. The arbiter's clock is checked too, because
 // skew makes it reject certificates.
 func (r Recipe) preflight(p *recipes.Play, nodes, removed []inventory.Host, member corosync.Member) {
-	preflight.First(p, nodes, r.fit(slices.Concat(nodes, removed)), corosync.Membership{Member: member, Removed: r.Removed}, r.Proxy.Preflight(), r.firewall(nodes).Preflight())
+	preflight.First(p, nodes, r.fit(slices.Concat(nodes, removed)), corosync.Membership{Member: member, Removed: r.Removed}, pacemaker.Takeover{Service: r.service()}, r.Proxy.Preflight(), r.firewall(nodes).Preflight())
 	if host, known := p.Inventory.Host(r.Arbiter); known && r.Clock >= 0 {
 		s := preflight.First(p, []inventory.Host{host}, recipes.RoleFunc(func(h *recipes.Host) error {
 			h.Do(preflight.Clock{Within: r.Clock})

@@ -7,14 +7,28 @@ import (
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// Left is the role of a removed node. Put it before the role that stops corosync.
+// Stopped is the role of a node on which pacemaker is stopped and disabled.
+type Stopped struct{}
+
+// On stops pacemaker, which first moves its managed resources away.
+func (Stopped) On(h *recipes.Host) error {
+	h.Do(stopped())
+	return nil
+}
+
+func stopped() systemd.Unit {
+	return systemd.Unit{Name: "pacemaker", Boot: systemd.Disabled, State: systemd.Stopped}
+}
+
+// Left is the role of a removed node. Put it, or [Stopped], before the role
+// that stops corosync.
 type Left struct{}
 
 // On stops pacemaker, which first moves its resources away, and deletes its copy
 // of the configuration. A copy with a higher version would overwrite the cluster's
 // if the host rejoined.
 func (Left) On(h *recipes.Host) error {
-	h.Do(systemd.Unit{Name: "pacemaker", Boot: systemd.Disabled, State: systemd.Stopped}, erased{Path: "/var/lib/pacemaker/cib"})
+	h.Do(stopped(), erased{Path: "/var/lib/pacemaker/cib"})
 	return nil
 }
 

@@ -2,11 +2,9 @@ package qdevice
 
 import (
 	"fmt"
-	"strconv"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
@@ -15,10 +13,11 @@ import (
 
 // Arbiter is the role of the tie-breaking host. It runs corosync-qnetd on TCP port
 // 5403 of all addresses, and accepts only clients with a certificate from the CA.
-// It must not be a node, or fail together with one.
+// It must not be a node, or fail together with one. Clusters with different names
+// and the same Credentials can share an arbiter.
 type Arbiter struct {
 	Cluster     string // corosync's name of the cluster
-	Nodes       int    // number of nodes in the cluster
+	Nodes       int    // not needed: the arbiter learns each cluster's size from its nodes
 	Credentials Credentials
 }
 
@@ -40,10 +39,10 @@ const (
 )
 
 // On installs the daemon and replaces the certificates that Debian's package
-// generates. corosync-qnetd 3.0.3 accepts "req", not the "required" of its manual.
+// generates.
 //
-// A restart withdraws the vote for a few seconds, so it waits until all nodes are
-// online and connected.
+// A restart withdraws the vote for a few seconds, so it waits until no cluster
+// that uses the arbiter is missing a node.
 func (a Arbiter) On(h *recipes.Host) error {
 	d, err := a.Credentials.database(database{Directory: arbiterDirectory, Group: "coroqnetd", Nick: arbiterNick, Trust: arbiterTrust}, arbiterName, "arbiter")
 	if err != nil {
@@ -52,34 +51,29 @@ func (a Arbiter) On(h *recipes.Host) error {
 	restart := h.Handler(RestartArbiter, systemd.Restart(arbiterUnit))
 	restart.Rolling = &recipes.Rolling{Name: a.Cluster + " arbiter", Before: []tasks.Task{wait.Until{
 		Name:  fmt.Sprintf("the cluster %s can do without its arbiter", a.Cluster),
-		Holds: a.idle(),
+		Holds: idle,
 	}}}
-	h.Do(packages.Set{Names: []string{"corosync-qnetd", "libnss3-tools"}})
-	h.DoThen(file.Line{
-		Path: "/etc/default/corosync-qnetd", Line: `COROSYNC_QNETD_OPTIONS="-s req -c on"`, Match: "^COROSYNC_QNETD_OPTIONS=", Create: true,
-	}, restart)
+	h.Do(packages.Portable("corosync-qnetd", "libnss3-tools"))
+	h.DoThen(options{Etc: "/etc"}, restart)
 	h.DoThen(d, restart)
 	h.Do(systemd.Running(arbiterUnit))
 	return nil
 }
 
-// idle is the script that exits 0 unless taking the vote away could cost a node
-// its quorum: no node of the cluster is connected, or all are and each sees all.
-func (a Arbiter) idle() sh.Script {
-	return "nodes=" + sh.Script(strconv.Itoa(a.Nodes)) + `
-state=$(systemctl show --value -p ActiveState ` + arbiterUnit + `) || exit 2
+// idle exits 0 unless taking the vote away could cost a node its quorum: in every
+// cluster, each connected node sees all nodes of its configuration.
+const idle sh.Script = `state=$(systemctl show --value -p ActiveState ` + arbiterUnit + `) || exit 2
 [ "$state" = active ] || exit 0
-said=$(timeout 10 corosync-qnetd-tool -l -c ` + sh.Word(a.Cluster) + `) || exit 2
-there=0 whole=0
+said=$(timeout 10 corosync-qnetd-tool -l) || exit 2
+nodes=0
 while read -r first second third rest; do
+	set -- $rest
 	case "$first $second" in
-	'Node ID') there=$((there + 1)) ;;
-	'Membership node')
-		set -- $rest
-		[ $# -lt "$nodes" ] || whole=$((whole + 1)) ;;
+	'Cluster '*) cluster=${second%:} ;;
+	'Node ID') node=${third%:} ;;
+	'Configured node') nodes=$# ;;
+	'Membership node') [ $# -ge $nodes ] || { echo "node $node of the cluster $cluster sees $# of $nodes nodes, and may need the arbiter's vote"; exit 1; } ;;
 	esac
 done <<STATUS
 $said
-STATUS
-[ $there -eq 0 ] || [ $whole -eq "$nodes" ] || { echo "$there of $nodes nodes are connected to the arbiter, and $whole of them see all others: those may need its vote"; exit 1; }`
-}
+STATUS`

@@ -6,6 +6,7 @@ import (
 	"encoding/pem"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -121,14 +122,18 @@ func (d database) Plan(got string) (c tasks.Change, err error) {
 		c.Differ("certificate", "absent", describe(d.Certificate), d.make())
 		return c, nil
 	case "no certutil\n":
-		return c, fmt.Errorf("%s cannot be read without certutil: install the package libnss3-tools", d.Directory)
+		return c, fmt.Errorf("%s cannot be read without certutil: install the package libnss3-tools (nss-tools on RHEL)", d.Directory)
 	}
 	h, err := parse(got)
 	if err != nil {
 		return c, err
 	}
 	if why := d.lacks(h); why != "" {
-		c.Differ("certificate", why, describe(d.Certificate), d.make())
+		do := d.make()
+		if !slices.ContainsFunc(h.certificates, d.Authority.Equal) { // hrun could not recreate these
+			do = sh.Lines(backup(d.Directory), sh.Subshell(do))
+		}
+		c.Differ("certificate", why, describe(d.Certificate), do)
 		return c, nil
 	}
 	c.Differ("access", h.owner, d.owner(), d.access(sh.Word(d.Directory)))

@@ -51,7 +51,7 @@ func (d Device) On(h *recipes.Host) error {
 	everywhere.Rolling = &recipes.Rolling{Name: d.Cluster + " device everywhere", Serial: recipes.Batches{recipes.Percent(100)}, Rank: "echo 0", Before: d.Healthy}
 	restart := h.Handler(RestartDevice, systemd.Restart(deviceUnit))
 	restart.Rolling = &recipes.Rolling{Name: d.Cluster + " device", Rank: d.Rank, Before: d.Healthy, Gate: append([]tasks.Task{Voting()}, d.Healthy...)}
-	h.Do(packages.Set{Names: []string{"corosync-qdevice", "libnss3-tools"}})
+	h.Do(packages.Portable("corosync-qdevice", "libnss3-tools"))
 	for _, dir := range []string{deviceConfig, deviceConfig + "/net"} {
 		h.Do(file.Directory{Path: dir, Mode: 0o755, Owner: "root:root"})
 	}

@@ -1,6 +1,7 @@
 package qdevice
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -10,7 +11,7 @@ import (
 
 // dispensable expects that the nodes have quorum without the vote of a device.
 // It changes nothing.
-type dispensable struct{}
+type dispensable struct{ Unless sh.Script }
 
 var (
 	_ tasks.Task    = dispensable{}
@@ -23,8 +24,9 @@ func (dispensable) String() string { return "quorum without a device" }
 // device has a vote, or where there is no quorum that could be lost. Of what
 // corosync-quorumtool(8) prints, the nodes are the lines that begin with an id,
 // which is 0 for the device. It exits with 2 where there is no quorum.
-func (dispensable) Probe() sh.Script {
+func (d dispensable) Probe() sh.Script {
 	return `command -v corosync-qdevice-tool >/dev/null || { echo none; exit 0; }
+if ` + cmp.Or(d.Unless, "false") + `; then echo none; exit 0; fi
 state=$(systemctl show --value -p ActiveState ` + deviceUnit + `) || exit
 [ "$state" = active ] || { echo none; exit 0; }
 said=$(timeout 10 corosync-quorumtool -s)

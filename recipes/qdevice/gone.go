@@ -3,19 +3,21 @@ package qdevice
 import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
 // Gone is the role of a node without a quorum device. It stops the daemon and
 // deletes its certificates, but keeps the package. Put it before a
 // [corosync.Member] without a Device.
-type Gone struct{}
+type Gone struct {
+	Unless sh.Script // optional condition under which quorum may be lost, such as [corosync.Maintenance].Passive
+}
 
 // On refuses to continue while quorum depends on the device's vote, as when a node
 // is down.
-func (Gone) On(h *recipes.Host) error {
-	h.Do(dispensable{}, off{systemd.Off(deviceUnit)}, file.Absent{Path: deviceConfig, Recursive: true})
+func (g Gone) On(h *recipes.Host) error {
+	h.Do(dispensable(g), off{systemd.Off(deviceUnit)}, retire(deviceConfig))
 	return nil
 }
 
@@ -26,7 +28,7 @@ type Left struct{}
 
 // On stops the daemon, and removes the certificate that the arbiter would take.
 func (Left) On(h *recipes.Host) error {
-	h.Do(off{systemd.Off(deviceUnit)}, file.Absent{Path: deviceConfig, Recursive: true})
+	h.Do(off{systemd.Off(deviceUnit)}, retire(deviceConfig))
 	return nil
 }
 

@@ -9,7 +9,7 @@
 // [Settings].Valid.
 //
 // An arbiter serves the clusters of only one CA; its previous certificates are
-// replaced.
+// replaced, and kept in nssdb.~N~.
 package qdevice
 
 import (

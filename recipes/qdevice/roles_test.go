@@ -38,7 +38,7 @@ func TestTasksOfRoles(t *testing.T) {
 		want string
 	}{
 		{Arbiter{Cluster: "haproxy-cluster", Nodes: 2, Credentials: credentials(t, "\x01", noon)}, `packages corosync-qnetd libnss3-tools
-line in /etc/default/corosync-qnetd: COROSYNC_QNETD_OPTIONS="-s req -c on" -> restart corosync-qnetd
+corosync-qnetd requires TLS -> restart corosync-qnetd
 certificates in /etc/corosync/qnetd/nssdb -> restart corosync-qnetd
 unit corosync-qnetd
 `},

@@ -80,12 +80,13 @@ func TestArbiterIsIdle(t *testing.T) {
 		return map[string]string{"corosync-qnetd-tool": tool(said, exit), "systemctl": "echo " + state}
 	}
 	alone := clients[:strings.Index(clients, "    Node ID 2")]
-	cases(t, Arbiter{Cluster: "haproxy-cluster", Nodes: 2}.idle(), map[string]outcome{
+	cases(t, idle, map[string]outcome{
 		"both":            {of(clients, "0", "active"), 0, ""},
 		"none":            {of("", "0", "active"), 0, ""},
 		"does not run":    {of("", "1", "failed"), 0, ""},
-		"one":             {of(strings.Replace(alone, "Membership node list:\t1, 2", "Membership node list:\t1", 1), "0", "active"), 1, "1 of 2 nodes are connected"},
-		"apart":           {of(strings.ReplaceAll(clients, "Membership node list:\t1, 2", "Membership node list:\t1"), "0", "active"), 1, "2 of 2 nodes are connected to the arbiter, and 0 of them"},
+		"one":             {of(strings.Replace(alone, "Membership node list:\t1, 2", "Membership node list:\t1", 1), "0", "active"), 1, "sees 1 of 2 nodes"},
+		"apart":           {of(strings.ReplaceAll(clients, "Membership node list:\t1, 2", "Membership node list:\t1"), "0", "active"), 1, "sees 1 of 2 nodes"},
+"another cluster": {of(clients+strings.NewReplacer("haproxy-cluster", "edge", "Configured node list:\t1, 2", "Configured node list:\t1, 2, 3").Replace(clients), "0", "active"), 1, `node 1 of the cluster "edge" sees 2 of 3`},
 		"does not answer": {of("", "1", "active"), 2, ""},
 	})
 }
@@ -116,7 +117,7 @@ func TestOffIsNotTentative(t *testing.T) {
 
 func TestGolden(t *testing.T) {
 	taskstest.Golden(t, "voting", voting)
-	taskstest.Golden(t, "idle", Arbiter{Cluster: "haproxy-cluster", Nodes: 2}.idle())
+	taskstest.Golden(t, "idle", idle)
 	taskstest.Golden(t, "database-probe", node(t, arbiterDirectory, "hapx-node01", "\x01", noon).Probe())
 	taskstest.Golden(t, "dispensable-probe", dispensable{}.Probe())
 }

@@ -1,0 +1,94 @@
+package corosync
+
+import (
+	"errors"
+	"maps"
+	"regexp"
+	"slices"
+
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// kind classifies a change of the configuration by what it takes to apply it.
+type kind string
+
+const (
+	transport kind = "transport"             // old and new cannot communicate: all members restart at once
+	startup   kind = "settings of the start" // the members restart one at a time
+	nodeList  kind = "node list"             // a reload, during which quorum may be lost
+	tuning    kind = "tuning"                // a reload
+)
+
+// The settings that corosync 3.1 does not reload; see exec/cfg.c and votequorum(5).
+var (
+	transportSettings = regexp.MustCompile(`^totem\.(version|transport|cluster_name|secauth|crypto_.*|key|keyfile|ip_version|rrp_mode|interface\..*)$`)
+	startupSettings   = regexp.MustCompile(`^(totem\.(netmtu|threads)|system\..*` +
+		`|quorum\.(provider|wait_for_all|auto_tie_breaker|auto_tie_breaker_node|last_man_standing|last_man_standing_window|allow_downscale|expected_votes_tracking))$`)
+)
+
+// classify returns the most disruptive kind of change between two configurations.
+func classify(old, new configuration) kind {
+	added := func(n map[string]string) bool { return old.node(n["nodeid"]) == nil }
+	modified := func(n map[string]string) bool { return !added(n) && !maps.Equal(old.node(n["nodeid"]), n) }
+	differ := func(paths *regexp.Regexp) bool { return !maps.Equal(old.matching(paths), new.matching(paths)) }
+	switch {
+	case differ(transportSettings) || slices.ContainsFunc(new.nodes, modified):
+		return transport
+	case differ(startupSettings):
+		return startup
+	case len(old.nodes) != len(new.nodes) || slices.ContainsFunc(new.nodes, added):
+		return nodeList
+	}
+	return tuning
+}
+
+// change writes the whole configuration if the change is of its kind. It precedes
+// the file's own task, so that each kind notifies its own handlers. A missing file
+// is left to that task.
+type change struct {
+	Kind       kind
+	Path, Body string
+	Verify     sh.Script
+	Warning    string // what clients will notice
+}
+
+var _ tasks.Task = change{}
+
+func (c change) String() string { return "corosync " + string(c.Kind) }
+
+func (c change) text() file.Text {
+	return file.Text{Path: c.Path, Create: true, Verify: c.Verify, Backup: true}
+}
+
+// Probe prints the file.
+func (c change) Probe() sh.Script { return c.text().Probe() }
+
+// Question implements [tasks.Questioner].
+func (c change) Question() tasks.Question { return c.text().Question() }
+
+// Plan writes the file. Replacing the single-node configuration of Debian's
+// package deserves no warning.
+func (c change) Plan(got string) (tasks.Change, error) {
+	var was configuration
+	plan, err := c.text().Plan(got, func(old string) (string, error) {
+		if was = parse(old); old == "" || classify(was, parse(c.Body)) != c.Kind {
+			return old, nil
+		}
+		return c.Body, nil
+	})
+	if missing := new(file.MissingError); errors.As(err, &missing) {
+		return tasks.Change{}, nil
+	}
+	if !plan.Empty() && len(was.nodes) != 1 {
+		plan.Warning = c.Warning
+	}
+	return plan, err
+}
+
+// Sample is a host that already has the file.
+func (c change) Sample() (before, after string) {
+	there := c.text().Prints(c.Body)
+	return there, there
+}

@@ -1,0 +1,63 @@
+package corosync
+
+import (
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/systemd"
+)
+
+// Maintenance keeps the resource manager from stopping its resources while
+// corosync restarts or its node list changes. All fields are required.
+type Maintenance struct {
+	Enter   sh.Script    // turns maintenance mode on; must be safe to repeat
+	Leave   tasks.Action // waits for all members, and turns it off
+	Passive sh.Script    // a condition that is true if losing quorum stops nothing
+}
+
+// enter returns the script that turns maintenance mode on, if there is any.
+func (m *Maintenance) enter() sh.Script {
+	if m == nil {
+		return ":"
+	}
+	return sh.Subshell(m.Enter)
+}
+
+func (m *Maintenance) passive() sh.Script {
+	if m == nil {
+		return "false"
+	}
+	return m.Passive
+}
+
+// warning tells what clients will notice of an event.
+func (m *Maintenance) warning(event string) string {
+	if m == nil {
+		return event + ", which may interrupt the cluster's service"
+	}
+	return event + " in maintenance mode: clients notice nothing, but there is no failover until all nodes have joined. If the run fails or is interrupted, apply again to end maintenance mode"
+}
+
+// restart returns the action that restarts corosync. It enters maintenance mode
+// again, in case somebody ended it after an interrupted run.
+func (m *Maintenance) restart() tasks.Action {
+	plain := systemd.Restart("corosync")
+	if m == nil {
+		return plain
+	}
+	return pausedRestart{Restart: plain, Enter: m.enter()}
+}
+
+type pausedRestart struct {
+	systemd.Restart
+	Enter sh.Script
+}
+
+func (r pausedRestart) Do() sh.Script { return sh.Lines(r.Enter, sh.Subshell(r.Restart.Do())) }
+
+// entering is the action of [EnterMaintenance].
+type entering sh.Script
+
+func (e entering) Do() sh.Script { return sh.Script(e) }
+
+// Paid reports whether corosync is stopped, or has started since the change.
+func (entering) Paid() sh.Script { return systemd.Reload("corosync").Paid() }

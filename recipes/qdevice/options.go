@@ -1,0 +1,44 @@
+package qdevice
+
+import (
+	"strings"
+
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// options makes corosync-qnetd require TLS and a client certificate. Its unit reads
+// /etc/default on Debian, and /etc/sysconfig elsewhere.
+type options struct{ Etc string }
+
+var _ tasks.Task = options{}
+
+func (options) String() string { return "corosync-qnetd requires TLS" }
+
+// line says "req" because version 3.0.3 rejects the "required" of its manual.
+func (o options) line(directory string) file.Line {
+	return file.Line{
+		Path: o.Etc + "/" + directory + "/corosync-qnetd", Create: true, Backup: true,
+		Line: `COROSYNC_QNETD_OPTIONS="-s req -c on"`, Match: "^COROSYNC_QNETD_OPTIONS=",
+	}
+}
+
+// Probe prints the file, after the line "sysconfig" if it is in that directory.
+func (o options) Probe() sh.Script {
+	return "etc=" + sh.Word(o.Etc) + `
+if [ -d "$etc/sysconfig" ] && [ ! -e "$etc/debian_version" ]; then
+echo sysconfig
+` + o.line("sysconfig").Probe() + "\nelse\n" + o.line("default").Probe() + "\nfi"
+}
+
+// Plan sets the line.
+func (o options) Plan(got string) (tasks.Change, error) {
+	if rest, ok := strings.CutPrefix(got, "sysconfig\n"); ok {
+		return o.line("sysconfig").Plan(rest)
+	}
+	return o.line("default").Plan(got)
+}
+
+// Sample is a Debian host.
+func (o options) Sample() (before, after string) { return o.line("default").Sample() }
