@@ -20,6 +20,14 @@ type trial struct{ *labtest.Lab }
 
 const all = 5
 
+// start creates the machines, with the first two in the group hapx.
+func start(t *testing.T) trial {
+	return trial{labtest.Start(t, "../../../examples/hapx.yaml",
+		"        hapx-node01:\n          hrun_address: 192.168.4.21/27\n        hapx-node02:\n          hrun_address: 192.168.4.22/27\n      vars:\n        hrun_via: busybox\n\n",
+		groups(name(1), name(2))[len("    hapx:\n      hosts:\n"):],
+		"        bastions:\n        hapx:\n", "        bastions:\n        hapx:\n        spares:\n")}
+}
+
 func name(i int) string { return fmt.Sprintf("hapx-node%02d", i) }
 
 // hosts are the lines of an inventory for machines.

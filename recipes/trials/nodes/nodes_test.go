@@ -17,10 +17,7 @@ const undisturbed = 5 * time.Second
 // The nodes come and go: from two to three, to five, to three, to two. Each part
 // goes on from what the one before has left.
 func TestSoakNodes(t *testing.T) {
-	l := trial{labtest.Start(t, "../../../examples/hapx.yaml",
-		"        hapx-node01:\n          hrun_address: 192.168.4.21/27\n        hapx-node02:\n          hrun_address: 192.168.4.22/27\n      vars:\n        hrun_via: busybox\n\n",
-		groups(name(1), name(2))[len("    hapx:\n      hosts:\n"):],
-		"        bastions:\n        hapx:\n", "        bastions:\n        hapx:\n        spares:\n")}
+	l := start(t)
 	two, three := []string{name(1), name(2)}, []string{name(1), name(2), name(3)}
 	five := append(three[:3:3], name(4), name(5))
 	l.Apply(t, "busybox", "hapx")
@@ -29,7 +26,7 @@ func TestSoakNodes(t *testing.T) {
 		l.nodes(t, three)
 		before := l.daemons(t, two)
 		l.watch(t, two, func() {
-			l.killed(t, "/etc/corosync/corosync.conf")
+			l.killed(t, "corosync node list")
 			l.killed(t, "handler reload corosync")
 			l.Apply(t, "hapx")
 		}).bound(t, "a third node", undisturbed)

@@ -24,7 +24,7 @@ func (l trial) shrinks(t *testing.T, nodes []string) []string {
 	l.nodes(t, nodes, "removed: ["+active+", "+dead+"]")
 	l.watch(t, left, func() {
 		l.killed(t, "unit pacemaker")
-		l.killed(t, "/etc/corosync/corosync.conf")
+		l.killed(t, "corosync node list")
 		l.Apply(t, "hapx")
 	}).bound(t, "removed the active node", 30*time.Second)
 	l.settled(t)
