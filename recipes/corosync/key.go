@@ -5,17 +5,24 @@ import (
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
-// authkey is the key's file, with a warning if an existing one changes.
-type authkey struct {
+// keyNotice warns if the key's task is about to change an existing file.
+type keyNotice struct {
 	file.Secret
 	Warning string
 }
 
-// Plan adds the warning to the file's plan.
-func (k authkey) Plan(got string) (tasks.Change, error) {
-	c, err := k.Secret.Plan(got)
-	if !c.Empty() && c.Steps[0].Was != "absent" {
-		c.Warning = k.Warning
+func (keyNotice) String() string { return "corosync key" }
+
+// Plan changes nothing, and leaves errors to the key's task.
+func (k keyNotice) Plan(got string) (notice tasks.Change, _ error) {
+	if c, err := k.Secret.Plan(got); err == nil && !c.Empty() && c.Steps[0].Was != "absent" {
+		notice.Warning = k.Warning
 	}
-	return c, err
+	return notice, nil
+}
+
+// Sample is a host that already has the key.
+func (k keyNotice) Sample() (before, after string) {
+	_, after = k.Secret.Sample()
+	return after, after
 }

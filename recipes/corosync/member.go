@@ -118,7 +118,8 @@ func (m Member) On(h *recipes.Host) error {
 		nodeList:  m.Maintenance.warning("the node list changes"),
 	}
 	key := file.Secret{Path: keyPath, Body: m.Key, Mode: 0o400, Owner: "root:root", Backup: true}
-	h.DoThen(authkey{Secret: key, Warning: warnings[transport]}, notify[transport]...)
+	h.Do(keyNotice{Secret: key, Warning: warnings[transport]})
+	h.DoThen(key, notify[transport]...)
 	for _, k := range []kind{transport, startup, nodeList} {
 		h.DoThen(change{Kind: k, Path: confPath, Body: body, Verify: verify.Corosync(), Warning: warnings[k]}, notify[k]...)
 	}

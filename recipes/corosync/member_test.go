@@ -34,6 +34,7 @@ func TestTasksAndHandlers(t *testing.T) {
 	}
 	want := `directory /etc/corosync
 directory /var/log/corosync
+corosync key
 file /etc/corosync/authkey -> restart corosync everywhere
 corosync transport -> restart corosync everywhere
 corosync settings of the start -> reload corosync, restart corosync
@@ -49,7 +50,7 @@ unit corosync
 		t.Fatalf("handlers are %+v", h.Handlers)
 	}
 	for i, size := range []int{len(m.Nodes), 1} {
-hd := h.Handlers[i]
+		hd := h.Handlers[i]
 		if r := hd.Rolling; r == nil || r.Serial.Size(0, len(m.Nodes)) != size || len(r.Gate) != 0 || r.Name == m.Rolling.Name {
 			t.Errorf("%s does not run on %d nodes at a time, after all have the files: %+v", hd.Name, size, r)
 		}
@@ -60,53 +61,53 @@ hd := h.Handlers[i]
 }
 
 func link(addresses ...string) Link {
-l := Link{Addresses: map[string]netip.Addr{}}
-for i, a := range addresses {
-l.Addresses[pair().Nodes[i].Name] = netip.MustParseAddr(a)
-}
-return l
+	l := Link{Addresses: map[string]netip.Addr{}}
+	for i, a := range addresses {
+		l.Addresses[pair().Nodes[i].Name] = netip.MustParseAddr(a)
+	}
+	return l
 }
 
 func TestLinks(t *testing.T) {
-m := pair()
-m.Links = []Link{link("fd00::1", "fd00::2")}
-text, err := m.Text("hapx-node01")
-if c := parse(text); err != nil || c.node("2")["ring1_addr"] != "fd00::2" || c.settings["totem.interface.mcastport"] != "5405 5406" || m.Links[0].Port != 0 {
-t.Errorf("%v, links %v:\n%s", err, m.Links, text)
-}
+	m := pair()
+	m.Links = []Link{link("fd00::1", "fd00::2")}
+	text, err := m.Text("hapx-node01")
+	if c := parse(text); err != nil || c.node("2")["ring1_addr"] != "fd00::2" || c.settings["totem.interface.mcastport"] != "5405 5406" || m.Links[0].Port != 0 {
+		t.Errorf("%v, links %v:\n%s", err, m.Links, text)
+	}
 }
 
 func TestFaults(t *testing.T) {
 	no, yes := false, true
 	for want, change := range map[string]func(*Member){
-		"the key has 64 bytes":                   func(m *Member) { m.Key = key(64) },
-		"the key has 127 bytes":                  func(m *Member) { m.Key = key(127) },
-		"the key has 4097 bytes":                 func(m *Member) { m.Key = key(4097) },
-		"the key has 0 bytes":                    func(m *Member) { m.Key = sh.Secret{} },
-		`cluster name "a-name-too-long!"`:        func(m *Member) { m.Cluster = "a-name-too-long!" },
-		`cluster name "sixteen-letters."`:        func(m *Member) { m.Cluster = "sixteen-letters." },
-		`cipher "rot13"`:                         func(m *Member) { m.CryptoCipher = "rot13" },
-		`hash "crc"`:                             func(m *Member) { m.CryptoHash = "crc" },
-		"cipher aes256 needs a hash too":         func(m *Member) { m.CryptoHash = "none" },
-		"token timeout of 3ns":                   func(m *Member) { m.Token = 3 },
-		"-1 token retransmits":                   func(m *Member) { m.TokenRetransmits = -1 },
-"link 1 has no address for node hapx-node02": func(m *Member) { m.Links = []Link{link("10.0.0.1")} },
-"192.168.4.18 of node hapx-node01 is already": func(m *Member) { m.Links = []Link{link("192.168.4.18", "10.0.0.2")} },
-"have different IP versions": func(m *Member) { m.Links = []Link{link("10.0.0.1", "fd00::2")} },
-"8 links, want at most 7": func(m *Member) { m.Links = make([]Link, 8) },
-		"port 65536":                             func(m *Member) { m.Port = 65536 },
-		`log file "corosync.log"`:                func(m *Member) { m.LogFile = "corosync.log" },
-		"host hapx-node01 is not among":          func(m *Member) { m.Nodes = m.Nodes[1:] },
-		"node hapx-node02: id 1 is not":          func(m *Member) { m.Nodes[1].ID = 1 },
-		"node hapx-node02: id 0 is not":          func(m *Member) { m.Nodes[1].ID = 0 },
-		"node hapx-node02 has no address":        func(m *Member) { m.Nodes[1].Address = netip.Addr{} },
-		"192.168.4.18 is already used by":        func(m *Member) { m.Nodes[1].Address = m.Nodes[0].Address },
-		`node "hapx-node01": a name must be`:     func(m *Member) { m.Nodes[1].Name = "hapx-node01" },
-		"two_node with 1 nodes":                  func(m *Member) { m.Nodes, m.TwoNode = m.Nodes[:1], &yes },
-		"host hapx-node01 is not among the nod":  func(m *Member) { m.Nodes = nil },
-		"address 2001:db8::2 has a different IP": func(m *Member) { m.Nodes[1].Address = netip.MustParseAddr("2001:db8::2") },
-		`syslog facility "mail"`:                 func(m *Member) { m.SyslogFacility = "mail" },
-		`"a\nb": want 1 to 15 letters, digits`:   func(m *Member) { m.Cluster, m.TwoNode = "a\nb", &no },
+		"the key has 64 bytes":                        func(m *Member) { m.Key = key(64) },
+		"the key has 127 bytes":                       func(m *Member) { m.Key = key(127) },
+		"the key has 4097 bytes":                      func(m *Member) { m.Key = key(4097) },
+		"the key has 0 bytes":                         func(m *Member) { m.Key = sh.Secret{} },
+		`cluster name "a-name-too-long!"`:             func(m *Member) { m.Cluster = "a-name-too-long!" },
+		`cluster name "sixteen-letters."`:             func(m *Member) { m.Cluster = "sixteen-letters." },
+		`cipher "rot13"`:                              func(m *Member) { m.CryptoCipher = "rot13" },
+		`hash "crc"`:                                  func(m *Member) { m.CryptoHash = "crc" },
+		"cipher aes256 needs a hash too":              func(m *Member) { m.CryptoHash = "none" },
+		"token timeout of 3ns":                        func(m *Member) { m.Token = 3 },
+		"-1 token retransmits":                        func(m *Member) { m.TokenRetransmits = -1 },
+		"link 1 has no address for node hapx-node02":  func(m *Member) { m.Links = []Link{link("10.0.0.1")} },
+		"192.168.4.18 of node hapx-node01 is already": func(m *Member) { m.Links = []Link{link("192.168.4.18", "10.0.0.2")} },
+		"have different IP versions":                  func(m *Member) { m.Links = []Link{link("10.0.0.1", "fd00::2")} },
+		"8 links, want at most 7":                     func(m *Member) { m.Links = make([]Link, 8) },
+		"port 65536":                                  func(m *Member) { m.Port = 65536 },
+		`log file "corosync.log"`:                     func(m *Member) { m.LogFile = "corosync.log" },
+		"host hapx-node01 is not among":               func(m *Member) { m.Nodes = m.Nodes[1:] },
+		"node hapx-node02: id 1 is not":               func(m *Member) { m.Nodes[1].ID = 1 },
+		"node hapx-node02: id 0 is not":               func(m *Member) { m.Nodes[1].ID = 0 },
+		"node hapx-node02 has no address":             func(m *Member) { m.Nodes[1].Address = netip.Addr{} },
+		"192.168.4.18 is already used by":             func(m *Member) { m.Nodes[1].Address = m.Nodes[0].Address },
+		`node "hapx-node01": a name must be`:          func(m *Member) { m.Nodes[1].Name = "hapx-node01" },
+		"two_node with 1 nodes":                       func(m *Member) { m.Nodes, m.TwoNode = m.Nodes[:1], &yes },
+		"host hapx-node01 is not among the nod":       func(m *Member) { m.Nodes = nil },
+		"address 2001:db8::2 has a different IP":      func(m *Member) { m.Nodes[1].Address = netip.MustParseAddr("2001:db8::2") },
+		`syslog facility "mail"`:                      func(m *Member) { m.SyslogFacility = "mail" },
+		`"a\nb": want 1 to 15 letters, digits`:        func(m *Member) { m.Cluster, m.TwoNode = "a\nb", &no },
 	} {
 		m := pair()
 		change(&m)

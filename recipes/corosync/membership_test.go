@@ -57,8 +57,8 @@ func TestMembershipConforms(t *testing.T) {
 	taskstest.ConformInTurn(t,
 		taskstest.Case{Name: "no file", Task: task, InSync: true},
 		taskstest.Case{Name: "another cluster", Task: task, InSync: true, Setup: conf("totem {\ncluster_name: debian\n}\nnodelist {\nnode {\nname: node1\nnodeid: 1\n}\n}\n")},
-taskstest.Case{Name: "renamed, and nodes by DNS name", Task: task, Refused: "; a node's id cannot change: set node_ids: {hapx-node02: 2}",
-Setup: conf(body(t, "haproxy-cluster", "old", "name: hapx-node02", "", "192.168.4.19", "hapx-node02.example.org"))},
+		taskstest.Case{Name: "renamed, and nodes by DNS name", Task: task, Refused: "; a node's id cannot change: set node_ids: {hapx-node02: 2}",
+			Setup: conf(body(t, "haproxy-cluster", "old", "name: hapx-node02", "", "192.168.4.19", "hapx-node02.example.org"))},
 		taskstest.Case{Name: "other ids", Task: task, Refused: "a node's id cannot change", Setup: conf(text)},
 	)
 }

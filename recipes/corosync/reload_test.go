@@ -55,17 +55,20 @@ func TestReload(t *testing.T) {
 }
 
 func TestReloadInMaintenanceMode(t *testing.T) {
-for name, c := range map[string]struct{ ids, enter, want string; listed []int }{
-"two to five": {" 1 2 3 4 5 ", "echo paused", "paused\nreloaded\n", []int{1, 2}},
-"five to two": {" 1 2 ", "echo paused", "paused\nreloaded\n", []int{1, 2, 3, 4, 5}},
-"the same nodes": {" 1 2 ", "echo paused", "reloaded\n", []int{1, 2}},
-"cannot pause": {" 1 2 3 ", "exit 1", "", []int{1, 2}},
-} {
-action := reload{Cluster: "ours", IDs: c.ids, Quorum: 3, Maintenance: &Maintenance{Enter: sh.Script(c.enter), Passive: "true"}}
-if r := taskstest.NewHost(t, "dash", cluster("ours", "0", []int{1, 2}, c.listed)).Run(action.Do()); r.Stdout != c.want {
-t.Errorf("%s: %q, want %q; %s", name, r.Stdout, c.want, r.Stderr)
-}
-}
+	for name, c := range map[string]struct {
+		ids, enter, want string
+		listed           []int
+	}{
+		"two to five":    {" 1 2 3 4 5 ", "echo paused", "paused\nreloaded\n", []int{1, 2}},
+		"five to two":    {" 1 2 ", "echo paused", "paused\nreloaded\n", []int{1, 2, 3, 4, 5}},
+		"the same nodes": {" 1 2 ", "echo paused", "reloaded\n", []int{1, 2}},
+		"cannot pause":   {" 1 2 3 ", "exit 1", "", []int{1, 2}},
+	} {
+		action := reload{Cluster: "ours", IDs: c.ids, Quorum: 3, Maintenance: &Maintenance{Enter: sh.Script(c.enter), Passive: "true"}}
+		if r := taskstest.NewHost(t, "dash", cluster("ours", "0", []int{1, 2}, c.listed)).Run(action.Do()); r.Stdout != c.want {
+			t.Errorf("%s: %q, want %q; %s", name, r.Stdout, c.want, r.Stderr)
+		}
+	}
 }
 
 // That a tool does not answer is not that nothing is wrong.

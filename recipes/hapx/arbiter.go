@@ -1,13 +1,13 @@
 package hapx
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
+	"github.com/hrun-dev/hrun/recipes/firewall"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/qdevice"
 	"github.com/hrun-dev/hrun/tasks"
@@ -15,7 +15,7 @@ import (
 
 // arbiter adds the stage that sets up the arbiter, and configures corosync for it.
 // The nodes do not need the extra vote while all of them are online.
-func (r Recipe) arbiter(p *recipes.Play, member *corosync.Member) error {
+func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host, member *corosync.Member) error {
 	if r.Arbiter == "" {
 		return nil
 	}
@@ -24,7 +24,7 @@ func (r Recipe) arbiter(p *recipes.Play, member *corosync.Member) error {
 		return err
 	}
 	host, _ := p.Inventory.Host(r.Arbiter) // check has seen it
-	p.Stage("arbiter", []inventory.Host{host}, qdevice.Arbiter{Cluster: r.Cluster, Credentials: credentials})
+	p.Stage("arbiter", []inventory.Host{host}, firewall.Arbiter{Parameters: r.Firewall, Nodes: nodes, Port: 5403}, qdevice.Arbiter{Cluster: r.Cluster, Credentials: credentials})
 	device := r.Device.Device()
 	device.Address = host.Address.Addr()
 	// The half that has the address keeps it: nothing has to move.
@@ -93,7 +93,7 @@ func (r Recipe) checkArbiter(inv *inventory.Inventory, nodes []inventory.Host) e
 	case host.Address.Addr() == r.VIP.Addr():
 		return fmt.Errorf("host %s uses the VIP as its own address", r.Arbiter)
 	case r.Corosync.TwoNode != nil && *r.Corosync.TwoNode:
-		return errors.New("corosync: two_node cannot be used with an arbiter: under all: vars: hapx: corosync:, remove two_node")
+		return fmt.Errorf("corosync: two_node cannot be used with an arbiter: under all: vars: %s: corosync:, remove two_node", r.Variable())
 	}
 	for _, n := range nodes {
 		if n.Address.IsValid() && n.Address.Addr() == host.Address.Addr() {

@@ -73,7 +73,7 @@ func TestArbitersClockIsLookedAtFirst(t *testing.T) {
 		}
 		return strings.Join(seen, "")
 	}
-	if got := look(0); got != "the clock is right\n" {
+	if got := look(0); got != "the clock is right\nall packages are available\n" {
 		t.Errorf("before anything is done the arbiter is asked for %q", got)
 	}
 	if got := look(-1); got != "" {

@@ -4,13 +4,18 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
+	"github.com/hrun-dev/hrun/recipes/preflight"
 )
 
-// Build adds three stages: read-only preflight checks, the nodes, and the cluster
-// resources. Removed nodes leave in an extra stage after preflight.
+// Build adds the stages: read-only preflight checks, the nodes, and the cluster
+// resources. Removed nodes leave in extra stages after preflight.
 func (r Recipe) Build(p *recipes.Play) error {
+	first := len(p.Stages)
 	nodes, removed, err := r.Nodes(p.Inventory)
 	if err != nil {
+		return err
+	}
+	if r.Proxy, err = r.Proxy.Load(p.Inventory); err != nil {
 		return err
 	}
 	r.Pacemaker.Majority = r.majority(len(nodes))
@@ -37,7 +42,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	r.warn(p, names)
 	r.preflight(p, nodes, removed, member)
 	r.leave(p, names, removed)
-	if err := r.arbiter(p, &member); err != nil {
+	if err := r.arbiter(p, nodes, &member); err != nil {
 		return err
 	}
 	p.Stage("nodes", nodes, r.firewall(nodes), haproxy.RHEL{}, r.node(nodes), trust(trusted), r.apart(member), r.undevised(), member, r.proxy(), pacemaker.Manager{Rolling: rolling}, pacemaker.Fencers(r.Pacemaker.Fencing))
@@ -48,5 +53,9 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err := r.endpoint(p); err != nil {
 		return err
 	}
-	return r.device(p, nodes, member)
+	if err := r.device(p, nodes, member); err != nil {
+		return err
+	}
+	preflight.Packages(p.Stages[first:])
+	return nil
 }

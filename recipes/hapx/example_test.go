@@ -42,7 +42,9 @@ func Example() {
 	// address 192.168.4.20 is not a stranger's
 	// the clock is right
 	// members of haproxy-cluster
+	// existing resources
 	// name servers of haproxy
+	// all packages are available
 	// --- nodes
 	// firewalld rules
 	// SELinux boolean haproxy_connect_any, if needed
@@ -57,9 +59,11 @@ func Example() {
 	// absent /etc/corosync/qdevice
 	// directory /etc/corosync
 	// directory /var/log/corosync
-	// file /etc/corosync/authkey -> restart corosync everywhere, restart pacemaker
-	// corosync crypto -> restart corosync everywhere, restart pacemaker
-	// corosync settings of the start -> reload corosync, restart corosync, restart pacemaker
+	// corosync key
+	// file /etc/corosync/authkey -> enter maintenance mode, restart corosync everywhere, restart pacemaker, leave maintenance mode
+	// corosync transport -> enter maintenance mode, restart corosync everywhere, restart pacemaker, leave maintenance mode
+	// corosync settings of the start -> enter maintenance mode, reload corosync, restart corosync, restart pacemaker, leave maintenance mode
+	// corosync node list -> enter maintenance mode, reload corosync, leave maintenance mode
 	// file /etc/corosync/corosync.conf -> reload corosync
 	// packages corosync
 	// unit corosync
@@ -73,11 +77,15 @@ func Example() {
 	// unit haproxy
 	// packages pacemaker crmsh
 	// unit pacemaker
+	// then enter maintenance mode
 	// then restart corosync everywhere
 	// then reload corosync
 	// then restart corosync
 	// then restart pacemaker
+	// then leave maintenance mode
 	// then reload haproxy
+	// --- maintenance mode
+	// no unfinished cluster change
 	// --- resources
 	// wait until the cluster of hapx-node01, hapx-node02 is formed
 	// cluster configuration

@@ -102,7 +102,7 @@ func TestImaginedClusterShrinks(t *testing.T) {
 // No node is given a configuration without those who leave before these are
 // gone. Where nobody leaves, nobody waits.
 func TestNodesWaitForThoseWhoLeave(t *testing.T) {
-	const wait, write = "wait until those who leave are members no more", "corosync settings of the start"
+	const wait, write = "wait until those who leave are members no more", "corosync transport"
 	inv := recipestest.Inventory(t, twoNodes+"    hapx-node03: {hrun_address: 192.168.4.23/27}\n")
 	for _, removed := range [][]string{nil, {"hapx-node03"}} {
 		p := recipestest.Build(t, inv, hapx.Recipe{Removed: removed})

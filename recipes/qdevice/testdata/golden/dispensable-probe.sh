@@ -1,4 +1,5 @@
 command -v corosync-qdevice-tool >/dev/null || { echo none; exit 0; }
+if false; then echo none; exit 0; fi
 state=$(systemctl show --value -p ActiveState corosync-qdevice) || exit
 [ "$state" = active ] || { echo none; exit 0; }
 said=$(timeout 10 corosync-quorumtool -s)

@@ -1,16 +1,15 @@
-nodes=2
 state=$(systemctl show --value -p ActiveState corosync-qnetd) || exit 2
 [ "$state" = active ] || exit 0
-said=$(timeout 10 corosync-qnetd-tool -l -c haproxy-cluster) || exit 2
-there=0 whole=0
+said=$(timeout 10 corosync-qnetd-tool -l) || exit 2
+nodes=0
 while read -r first second third rest; do
+	set -- $rest
 	case "$first $second" in
-	'Node ID') there=$((there + 1)) ;;
-	'Membership node')
-		set -- $rest
-		[ $# -lt "$nodes" ] || whole=$((whole + 1)) ;;
+	'Cluster '*) cluster=${second%:} ;;
+	'Node ID') node=${third%:} ;;
+	'Configured node') nodes=$# ;;
+	'Membership node') [ $# -ge $nodes ] || { echo "node $node of the cluster $cluster sees $# of $nodes nodes, and may need the arbiter's vote"; exit 1; } ;;
 	esac
 done <<STATUS
 $said
 STATUS
-[ $there -eq 0 ] || [ $whole -eq "$nodes" ] || { echo "$there of $nodes nodes are connected to the arbiter, and $whole of them see all others: those may need its vote"; exit 1; }
