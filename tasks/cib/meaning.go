@@ -15,7 +15,7 @@ func same(name, a, b string) bool {
 	if a == b {
 		return true
 	}
-	switch typeOf(name) {
+	switch typeOf(oldName(name)) {
 	case boolean:
 		x, ok := parseBoolean(a)
 		y, also := parseBoolean(b)

@@ -23,8 +23,8 @@ func (m *merger) order(o Order) error {
 		return err
 	}
 	wanted := []attribute{{"first", o.First}, {"then", o.Then}}
-	if _, has := n.get("kind"); !has && len(n.elements("")) == 0 && n.value("first") != "" && kindOf(n) == o.kind() {
-		n.become(wanted, "id", "score") // the score, or its absence, implies the kind
+	if n.value("kind")+n.value("score") == "" && len(n.elements("")) == 0 && n.value("first") != "" && kindOf(n) == o.kind() {
+		n.become(wanted, "id") // the default kind; a score is deprecated, and is replaced below
 		return nil
 	}
 	n.become(append([]attribute{{"kind", string(o.kind())}}, wanted...), "id")

@@ -27,7 +27,7 @@ func (m *merger) assign(parent *node, set, id string, wanted Values, same equali
 		found := false
 		for _, s := range plainSets(parent, set) {
 			for _, p := range plainPairs(s) {
-				if p.value("name") != name {
+				if !sameName(set, p.value("name"), name) {
 					continue
 				}
 				found = true

@@ -61,6 +61,9 @@ func (c Configuration) Plan(got string) (tasks.Change, error) {
 		return tasks.Change{}, err
 	}
 	c.Absent = slices.Concat(c.Absent, c.pruned(live))
+	if err := c.supported(live); err != nil {
+		return tasks.Change{}, err
+	}
 	wanted, err := merge(live, c)
 	if err != nil {
 		return tasks.Change{}, err

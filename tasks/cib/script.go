@@ -64,8 +64,7 @@ sed '1,/^  <\/configuration>/d' "$dir/live.xml"
 // verified is the script that checks the wanted CIB. The ids are validated.
 func verified(gone []string) sh.Script {
 	if len(gone) == 0 {
-		return `crm_verify --verbose --xml-file "$dir/wanted.xml" || exit
-`
+		return verify("wanted.xml")
 	}
 	var words []string
 	for _, id := range gone {
@@ -73,7 +72,19 @@ func verified(gone []string) sh.Script {
 		words = append(words, "-e", ran+`.*\/>/d`, "-e", ran+`/,/<\/lrm_resource>/d`)
 	}
 	return sh.Cmd("sed", words...) + ` "$dir/wanted.xml" >"$dir/verified.xml" || exit
-crm_verify --verbose --xml-file "$dir/verified.xml" || exit
+` + verify("verified.xml")
+}
+
+// verify fails on errors, but not on warnings, such as those about deprecated syntax.
+// crm_verify has one exit status for both, so only its summary tells them apart.
+func verify(file sh.Script) sh.Script {
+	return `said=$(crm_verify --verbose --xml-file "$dir/` + file + `" 2>&1) || {
+rc=$?
+case $said in
+*'Warnings found during check'*|*'Configuration may need attention'*) ;;
+*) printf '%s\n' "$said" >&2; exit $rc ;;
+esac
+}
 `
 }
 

@@ -53,7 +53,7 @@ func (w *writer) line(words ...string) {
 func (w *writer) values(root *node, keyword string, s section, declared Values) {
 	for _, name := range slices.Sorted(maps.Keys(declared)) {
 		for _, parent := range root.elements(s.name) {
-			w.pairs(keyword, parent, s.set, func(n string) bool { return n == name }, plain)
+			w.pairs(keyword, parent, s.set, func(n string) bool { return sameName(s.set, n, name) }, plain)
 		}
 	}
 }
@@ -104,7 +104,7 @@ func (w *writer) object(n *node) {
 	case "rsc_colocation":
 		w.line("colocation", n.value("id"), n.value("score")+":", n.value("rsc"), n.value("with-rsc"), rest(n, "id", "score", "rsc", "with-rsc"))
 	case "rsc_order":
-		w.line("order", n.value("id"), string(kindOf(n))+":", n.value("first"), n.value("then"), rest(n, "id", "kind", "score", "first", "then"))
+		w.line("order", n.value("id"), string(kindOf(n))+":", n.value("first"), n.value("then"), rest(n, "id", "kind", "first", "then"))
 	case "rsc_location":
 		w.line("location", n.value("id"), n.value("rsc"), n.value("score")+":", n.value("node"), rest(n, "id", "rsc", "score", "node"))
 	default:

@@ -25,7 +25,13 @@ sed '/^  <configuration/,$d' "$dir/live.xml" &&
 cat "$dir/configuration.xml" &&
 sed '1,/^  <\/configuration>/d' "$dir/live.xml"
 } >"$dir/wanted.xml" || exit
-crm_verify --verbose --xml-file "$dir/wanted.xml" || exit
+said=$(crm_verify --verbose --xml-file "$dir/wanted.xml" 2>&1) || {
+rc=$?
+case $said in
+*'Warnings found during check'*|*'Configuration may need attention'*) ;;
+*) printf '%s\n' "$said" >&2; exit $rc ;;
+esac
+}
 crm_diff --no-version --original "$dir/live.xml" --new "$dir/wanted.xml" >"$dir/patch.xml"
 [ $? -eq 1 ] || { echo 'crm_diff finds no difference, or failed' >&2; exit 1; }
 cibadmin --patch --xml-file "$dir/patch.xml" || exit

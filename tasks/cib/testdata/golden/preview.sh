@@ -25,7 +25,13 @@ sed '/^  <configuration/,$d' "$dir/live.xml" &&
 cat "$dir/configuration.xml" &&
 sed '1,/^  <\/configuration>/d' "$dir/live.xml"
 } >"$dir/wanted.xml" || exit
-crm_verify --verbose --xml-file "$dir/wanted.xml" || exit
+said=$(crm_verify --verbose --xml-file "$dir/wanted.xml" 2>&1) || {
+rc=$?
+case $said in
+*'Warnings found during check'*|*'Configuration may need attention'*) ;;
+*) printf '%s\n' "$said" >&2; exit $rc ;;
+esac
+}
 crm_simulate --simulate --xml-file "$dir/wanted.xml" >"$dir/simulation" || exit
 moves=$(sed -n '/^Transition Summary:/,/^$/s/^ *\* *//p' "$dir/simulation") || exit
 printf '%s\n' "${moves:-no resource would start, stop, move or restart}"
