@@ -21,3 +21,15 @@ func TestPreflightThatCannotLookForRoom(t *testing.T) {
 		}
 	}
 }
+
+func TestPreflightIgnoresOtherWarnings(t *testing.T) {
+	for warning, refused := range map[string]bool{
+		"Environment variable LOGNAME or USER does not correspond to effective user id.": false,
+		"The character device /dev/vboxdrv does not exist.":                              true,
+	} {
+		h := taskstest.NewHost(t, "busybox", map[string]string{"VBoxManage": "echo 'WARNING: " + warning + "'; [ $1 != --version ] || echo 7.1.4r165100"})
+		if _, err := h.Plan(virtualbox.Preflight{Lab: "demo", State: h.Root}); (err != nil) != refused {
+			t.Errorf("%s: %v", warning, err)
+		}
+	}
+}
