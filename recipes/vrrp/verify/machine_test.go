@@ -31,9 +31,12 @@ func TestFit(t *testing.T) {
 		taskstest.Case{Name: "backup", Task: fit, Commands: host("0", began), InSync: true},
 		taskstest.Case{Name: "master", Task: fit, Commands: host("0", began+"(VI_1) Entering MASTER STATE\n(VI_2) Entering FAULT STATE\n"), InSync: true},
 		taskstest.Case{Name: "a journal that was emptied", Task: fit, Commands: host("0", ""), InSync: true},
-		taskstest.Case{Name: "fault", Task: fit, Commands: host("0", began+failed), Refused: "will not claim the VIP: the script gateway haproxy fails"},
+		taskstest.Case{Name: "fault", Task: fit, Commands: host("0", began+failed), Refused: "will not claim the VIP: the script haproxy gateway fails"},
 		taskstest.Case{Name: "fault of a link", Task: fit, Commands: host("0", began+"(VI_1) Entering FAULT STATE\n"), Refused: "is in the state FAULT and will not claim the VIP"},
-		taskstest.Case{Name: "well again", Task: fit, Commands: host("0", failed+began), InSync: true},
+		taskstest.Case{Name: "well again", Task: fit, Commands: host("0", failed+"VRRP_Script(gateway) succeeded\n"+began), InSync: true},
+		taskstest.Case{Name: "started in fault", Task: fit, Commands: host("0", "(VI_1): entering FAULT state due to script haproxy\n"), Refused: "is in the state FAULT"},
+		taskstest.Case{Name: "started with a failing script", Task: fit, Commands: host("0", "VRRP_Script(own) failed (exited with status 1)\n"), Refused: "the script own fails"},
+		taskstest.Case{Name: "failing script removed", Task: fit, Commands: host("0", failed+"Reloading\n"+began), InSync: true},
 		taskstest.Case{Name: "stopped", Task: fit, Commands: host("3", ""), Refused: "keepalived does not run"},
 	)
 	taskstest.Golden(t, "fit-probe", verify.Fit("VI_1").Probe())

@@ -7,12 +7,21 @@ for process in /proc/[0-9]*; do
 done
 invocation=$(systemctl show --property=InvocationID --value keepalived) || exit 2
 log=$(journalctl --quiet --output=cat "_SYSTEMD_INVOCATION_ID=$invocation") || exit 2
-state=$(printf '%s\n' "$log" | sed -n 's/^(VI_1) Entering \([A-Z]*\) STATE.*/\1/p' | tail -n 1)
-if [ "$state" != FAULT ]; then echo "${state:-its journal does not show its state}"; exit 0; fi
-failed=$(printf '%s\n' "$log" | sed -n 's/^VRRP_Script(\([^)]*\)) \(failed\|timed_out\|succeeded\|considered\).*/\1 \2/p' |
-	awk '{ last[$1] = $2 } END { for (s in last) if (last[s] == "failed" || last[s] == "timed_out") print s }' | sort | tr '\n' ' ')
-echo "keepalived is in the state FAULT and will not claim the VIP: ${failed:+the script ${failed}fails}"
-exit 1
+printf '%s\n' "$log" | awk -v 'instance=(VI_1)' 'index($0, instance) == 1 && tolower($2 " " $4) == "entering state" { state = $3 }
+$1 == "Reloading" { split("", fails) }
+/^VRRP_Script[(]/ && $2 ~ /^(failed|timed_out|succeeded|considered)$/ {
+	script = substr($1, 13, length($1) - 13)
+	if (!seen[script]++) scripts[++count] = script
+	fails[script] = $2 != "succeeded" && $3 != "successful"
+}
+END {
+	for (i = 1; i <= count; i++) if (fails[scripts[i]]) failed = failed scripts[i] " "
+	if (failed != "") failed = ": the script " failed "fails"
+	if (state == "FAULT") print "keepalived is in the state FAULT and will not claim the VIP" failed
+	else if (failed != "") print "keepalived considers this node unhealthy" failed
+	else { print (state == "" ? "its journal does not show its state" : state); exit 0 }
+	exit 1
+}'
 }
 )
 case $? in
