@@ -30,7 +30,7 @@ func (r Recipe) leave(p *recipes.Play, staying []string, removed []inventory.Hos
 
 	// The copy of the configuration goes last: it tells a resumed run that quorum is
 	// not needed.
-	s := p.Stage("leave", removed, only(pacemaker.Pause{}), corosync.Spared{Nodes: r.Removed, Unless: pacemaker.Passive},
+	s := p.Stage("leave", removed, only(pacemaker.Pause{Leaving: r.Removed}), corosync.Spared{Nodes: r.Removed, Unless: pacemaker.Passive},
 		pacemaker.Stopped{}, qdevice.Left{}, corosync.Left{}, pacemaker.Left{})
 	s.Serial = recipes.Batches{recipes.Hosts(1)}
 	s.Unreachable = recipes.SkipUnreachable()

@@ -2,6 +2,7 @@ package pacemaker
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/tasks"
@@ -49,19 +50,31 @@ const inMaintenance sh.Script = `{ property maintenance-mode; case $said in [Tt]
 //
 // It does nothing on a node that has no service to protect: one without a running
 // cluster, without configured resources, or idle and without quorum.
-type Pause struct{}
+type Pause struct {
+	// Leaving names nodes that are about to stop. While one of them runs resources,
+	// Pause does nothing: in maintenance mode, that node would keep the VIP.
+	Leaving []string
+}
 
 var _ tasks.Task = Pause{}
 
 func (Pause) String() string { return "maintenance mode on" }
 
 // Probe prints "managed", "paused" or "no service".
-func (Pause) Probe() sh.Script {
+func (p Pause) Probe() sh.Script {
 	const none = `echo 'no service'; exit 0`
 	return readMark + `case $stored in none|empty) ` + none + ` ;; esac
 systemctl is-active --quiet pacemaker || { ` + none + `; }
 ` + property + `if [ $stored = paused ] && ` + inMaintenance + `; then echo paused; exit 0; fi
 ` + look(none) + `[ "$resources" -gt 0 ] || timeout 10 corosync-quorumtool -s >/dev/null || { ` + none + `; }
+leaving=` + sh.Word(" "+strings.Join(p.Leaving, " ")+" ") + `
+while read -r line; do
+	case $line in '<node '*' online='*)
+		case $leaving in *" $(value name) "*) has resources_running 0 || { ` + none + `; } ;; esac ;;
+	esac
+done <<STATE
+$said
+STATE
 echo managed`
 }
 

@@ -80,6 +80,15 @@ func TestPauseSkipsNewcomersAndMinorities(t *testing.T) {
 	}
 }
 
+func TestPauseSkipsWhileALeavingNodeServes(t *testing.T) {
+	run := onStored(t, storedResources, statusOf("a", "true", "false", "2")+statusOf("b", "true", "true", "0"))
+	for leaving, want := range map[string]string{"a": "no service\n", "b": "managed\n"} {
+		if got := run(Pause{Leaving: []string{leaving}}.Probe()); got != want {
+			t.Errorf("%s leaves: %q, want %q", leaving, got, want)
+		}
+	}
+}
+
 func TestRelieve(t *testing.T) {
 	active, spare := statusOf("a", "true", "false", "2"), statusOf("b", "true", "false", "0")
 	for want, nodes := range map[string]string{
@@ -109,6 +118,7 @@ func TestTakeover(t *testing.T) {
 		"to adopt it, set pacemaker: {address: {id: ip}}": {},
 		"to adopt it, set pacemaker: {proxy: {id: web}}":  {Address: VirtualIP{ID: "ip"}},
 		"warning: pacemaker restarts ip with":             {Address: VirtualIP{ID: "ip"}, Proxy: Proxy{ID: "web", Agent: "systemd:haproxy"}},
+		"this run turns fencing off":                      {Absent: []string{"ip", "web"}},
 		"warning: pacemaker restarts ip and web with":     {Absent: []string{"ip", "web"}},
 	} {
 		s.Address.Address, s.Address.NIC = netip.MustParsePrefix("192.0.2.10/24"), "eno1"

@@ -32,16 +32,18 @@ var _ tasks.Task = relieve{}
 func (relieve) String() string { return "service left to the remaining nodes" }
 
 // Probe prints "relieved", "passive" or "active", or else what prevents the
-// handover: "offline NODE", "no successor" or "unmanaged".
+// handover: "offline NODE", "no successor" or "unmanaged". A node without quorum has
+// nobody to hand over to, and is simply stopped.
 func (r relieve) Probe() sh.Script {
 	const done = `echo relieved; exit 0`
 	return readMark + `case $stored in none|empty) ` + done + ` ;; esac
 systemctl is-active --quiet pacemaker || { ` + done + `; }
 ` + look(done) + `if [ "$resources" -eq 0 ]; then
-	[ $quorate = yes ] && [ $stored != paused ] || { ` + done + `; }
+	[ $stored != paused ] || { ` + done + `; }
 else
 	case $said in *' maintenance-mode="true"'*|*' maintenance="true"'*|*' managed="false"'*) echo unmanaged; exit 0 ;; esac
 fi
+[ $quorate = yes ] || { ` + done + `; }
 staying=` + sh.Word(r.Staying) + ` successor=
 for node in $staying; do
 	case $said in *"<node name=\"$node\" "*) ;; *) continue ;; esac

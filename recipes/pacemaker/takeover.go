@@ -26,7 +26,7 @@ func (t Takeover) On(h *recipes.Host) error {
 		return nil // the stage that writes the configuration reports it, once
 	}
 	s := t.Service.WithDefaults()
-	e := existing{Address: s.Address.ID, Proxy: s.Proxy.ID, Absent: c.Absent}
+	e := existing{Address: s.Address.ID, Proxy: s.Proxy.ID, Absent: c.Absent, Fences: s.Fences()}
 	for _, p := range c.Primitives {
 		if p.ID == e.Proxy || strings.Contains(p.Agent, ":IPaddr") {
 			e.Wanted = append(e.Wanted, p)
@@ -41,18 +41,26 @@ type existing struct {
 	Wanted         []cib.Primitive
 	Address, Proxy string // ids of the main VIP and of haproxy
 	Absent         []string
+	Fences         bool
 }
 
 var _ tasks.Task = existing{}
 
 func (existing) String() string { return "existing resources" }
 
-// Probe prints the primitives for addresses and haproxy. Others may hold secrets.
+const fenced = "<fencing/>"
+
+// Probe prints the primitives for addresses and haproxy. Others may hold secrets,
+// so of fencing devices it prints only that one is in use.
 func (existing) Probe() sh.Script {
 	return `if [ -r ` + cibPath + ` ]; then
-	relevant=
+	relevant= fencing='` + fenced + `'
 	while read -r element; do
 		case $element in '<primitive '*' type="IPaddr'*|'<primitive '*' type="haproxy"'*|'<primitive '*' type="haproxy.service"'*) relevant=yes ;; esac
+		case $element in
+		*' name="stonith-enabled"'*|*' name="fencing-enabled"'*) case $element in *' value="'[FfNn0]*|*' value="off"'*) fencing= ;; esac ;;
+		'<primitive '*' class="stonith"'*) printf %s "$fencing" ;;
+		esac
 		[ -z "$relevant" ] || printf '%s\n' "$element"
 		case $element in '</primitive>'|'<primitive '*'/>') relevant= ;; esac
 	done <` + cibPath + `
@@ -90,6 +98,9 @@ func (e existing) Plan(got string) (c tasks.Change, err error) {
 		c.Warning = "pacemaker restarts " + strings.Join(restarts, " and ") + " with new settings: clients get no answer for a few seconds, and open connections are lost"
 	} else if hasPrimitive(found, e.Address) && !hasPrimitive(found, e.Proxy) {
 		c.Warning = "pacemaker does not manage haproxy yet: if systemd runs it, clients get no answer from the moment its unit stops until the cluster starts it, which can take a minute"
+	}
+	if !e.Fences && strings.Contains(got, fenced) {
+		c.Warning = strings.TrimPrefix(c.Warning+"; this run turns fencing off: to keep using the cluster's own devices, set pacemaker: {stonith: true}", "; ")
 	}
 	return c, nil
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Each step starts from the cluster that the previous one has left.
@@ -19,6 +21,7 @@ func TestSoakChanges(t *testing.T) {
 	}{
 		{"takeover", l.takeover},
 		{"sizes", l.sizes},
+		{"fencing", l.fencesNobody},
 		{"arbiter", l.sizesWithArbiter},
 		{"restarts", l.restarts},
 		{"shared arbiter", l.sharedArbiter},
@@ -46,7 +49,7 @@ func (l trial) resize(t *testing.T, n int, lines ...string) {
 // if a request is lost or pacemaker stops a resource.
 func (l trial) lossless(t *testing.T, what string, kills ...string) {
 	t.Helper()
-	const stops = "grep -c 'Result of stop operation' /var/log/pacemaker/pacemaker.log; [ $? -le 1 ]"
+	const stops = "grep -Ec 'Result of stop operation for (virtual-ip|haproxy|foreign)' /var/log/pacemaker/pacemaker.log; [ $? -le 1 ]"
 	active := l.active(t, name(1))
 	before := l.On(t, active, stops)
 	clients := l.Watch(t, "busybox", "http://admin:admin@192.168.4.20:32700/", 3*time.Second)
@@ -94,6 +97,26 @@ func (l trial) sizes(t *testing.T) {
 	l.resize(t, 2)
 	l.lossless(t, "5 to 2", "unit corosync", "corosync node list")
 	l.managed(t, 2)
+}
+
+func (l trial) fencesNobody(t *testing.T) {
+	for _, n := range first(4) {
+		l.On(t, n, "printf %s "+sh.Quote(agent)+" >/usr/sbin/fence_hruntest && chmod 755 /usr/sbin/fence_hruntest")
+	}
+	for _, to := range []struct {
+		nodes int
+		hash  string
+	}{{2, "sha256"}, {4, "sha512"}, {2, "sha256"}} {
+		l.resize(t, to.nodes, "corosync: {crypto_hash: "+to.hash+"}",
+			"pacemaker: {fencing: [{id: power, agent: fence_hruntest, nodes: ["+strings.Join(first(to.nodes), ", ")+"]}]}")
+		l.lossless(t, fmt.Sprintf("to %d with %s and fencing", to.nodes, to.hash))
+		l.managed(t, to.nodes)
+	}
+	for _, n := range first(4) {
+		l.On(t, n, "! cat /var/log/fence_hruntest.log")
+	}
+	l.resize(t, 2, "pacemaker: {absent: [power]}")
+	l.Apply(t, "hapx")
 }
 
 func (l trial) sizesWithArbiter(t *testing.T) {
