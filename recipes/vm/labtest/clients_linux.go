@@ -3,6 +3,7 @@ package labtest
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
 	"net"
 	"net/http"
 	"testing"
@@ -23,7 +24,7 @@ type Outage struct {
 }
 
 // Watch starts clients in the network of a container. An answer counts if it comes in
-// time, with status 200.
+// time, with status 200. HTTPS certificates are not verified.
 func (l *Lab) Watch(t testing.TB, machine, url string, timeout time.Duration) *Clients {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
@@ -74,6 +75,9 @@ func ask(request *http.Request, timeout time.Duration) error {
 	defer conn.Close()
 	if err := conn.SetDeadline(time.Now().Add(timeout)); err != nil {
 		return err
+	}
+	if request.URL.Scheme == "https" {
+		conn = tls.Client(conn, &tls.Config{InsecureSkipVerify: true, ServerName: request.URL.Hostname()})
 	}
 	if err := request.Write(conn); err != nil {
 		return err

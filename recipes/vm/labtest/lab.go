@@ -26,7 +26,8 @@ type Lab struct {
 }
 
 // Prepare is like [Describe], with the name and the port of a [Slot]. In the example, the
-// lab is called hapx or vrrp, and port 22022 or 22023 leads to the machine busybox.
+// lab is called hapx, vrrp or upstream, and port 22022, 22023 or 22024 leads to the
+// machine busybox.
 func Prepare(t testing.TB, example string, edits ...string) *Lab {
 	t.Helper()
 	slot, err := Reserve()
@@ -92,6 +93,8 @@ func Existing(name, inventory, port, command string) *Lab {
 func (l *Lab) own() []string {
 	return []string{
 		"lab: hapx", "lab: " + l.Name, "lab: vrrp", "lab: " + l.Name, "22022", l.Port, "22023", l.Port,
+		"lab: upstream", "lab: " + l.Name, "22024", l.Port, "known_hosts-upstream", "known_hosts",
+		"known_hosts-vrrp", "known_hosts",
 		// So as not to wait for other labs, whose runs hold the lock of this machine.
 		"ansible_connection: local", "ansible_connection: local\n          hrun_state: " + l.Beside("state"),
 	}
