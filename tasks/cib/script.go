@@ -81,7 +81,7 @@ func verify(file sh.Script) sh.Script {
 	return `said=$(crm_verify --verbose --xml-file "$dir/` + file + `" 2>&1) || {
 rc=$?
 case $said in
-*'Warnings found during check'*|*'Configuration may need attention'*) ;;
+*'Warnings found during check'*|*'Configuration invalid (with warnings)'*) ;;
 *) printf '%s\n' "$said" >&2; exit $rc ;;
 esac
 }
