@@ -137,7 +137,7 @@ type Fencers []Fencing
 func (fs Fencers) On(h *recipes.Host) error {
 	for _, f := range fs {
 		program := "/usr/sbin/" + f.Agent
-		from := "fence-agents"
+		from := "fence-agents (RHEL: fence-agents-all)"
 		if strings.HasPrefix(f.Agent, "external/") {
 			program, from = path.Join("/usr/lib/stonith/plugins", f.Agent), "cluster-glue"
 		}

@@ -22,6 +22,8 @@ func TestConform(t *testing.T) {
 		{Name: "a rule of its own", Task: is(Label{Path: "/opt/own", Type: "toys_t"}), Refused: "has the type var_t despite its rule"},
 		{Name: "port in the policy", Task: is(Port{Port: 8080, Type: "toys_port_t"})},
 		{Name: "port in a range", Task: is(Port{Port: 9005, Protocol: "udp", Type: "toys_port_t"}), Refused: "the ports 9000-9010 have the type other_port_t"},
+		{Name: "optional", Task: is(Optional{Boolean: "toys_play", Task: Boolean{Name: "toys_play", On: true}})},
+		{Name: "optional in another policy", Task: is(Optional{Boolean: "nothing", Task: Boolean{Name: "nothing"}}), InSync: true},
 		{Name: "no port", Task: is(Port{Port: 8082, Absent: true})},
 	}
 	host := newHosts(t)
@@ -33,7 +35,34 @@ func TestConform(t *testing.T) {
 	t.Run("a link of another user", func(t *testing.T) { foreignLink(t, h) })
 	t.Run("without tools", func(t *testing.T) { withoutTools(t, h) })
 	t.Run("restorecon fails", func(t *testing.T) { restoreconFails(t, h) })
+	t.Run("module", func(t *testing.T) { moduleLife(t, h) })
 	t.Run("in a container", func(t *testing.T) { inContainer(t, h) })
+}
+
+func moduleLife(t *testing.T, h *taskstest.Host) {
+	h.Shell.Env = append(h.Shell.Env, "hrun_state=/var/lib/hrun")
+	m := Module{Name: "games", CIL: `(filecon "/srv(/.*)?" any (system_u object_r toys_t ((s0) (s0))))`, Relabel: []string{"/srv", "/none"}}
+	for _, step := range []struct {
+		before sh.Script
+		was    string
+	}{
+		{":", "absent"},
+		{"semodule -d games", "disabled"},
+		{"echo '(type games_t)' >/games.cil && semodule -i /games.cil", "different"},
+	} {
+		must(t, h.Run(step.before).Err())
+		c, r := h.Apply(m)
+		if left, err := h.Plan(m); c.Empty() || c.Steps[0].Was != step.was || r.Err() != nil || err != nil || !left.Empty() {
+			t.Fatalf("%s: planned %s%v; then %s%v", step.was, taskstest.Differences(c), r.Err(), taskstest.Differences(left), err)
+		}
+	}
+	if r := h.Run("stat -c %C /srv/.keep"); !strings.Contains(r.Stdout, ":toys_t:") {
+		t.Errorf("not relabeled: %+v", r)
+	}
+	m.CIL = "(allow nothing_t self (file (read)))"
+	if _, r := h.Apply(m); r.Status == 0 {
+		t.Error("an invalid module was accepted")
+	}
 }
 
 func foreignLink(t *testing.T, h *taskstest.Host) {

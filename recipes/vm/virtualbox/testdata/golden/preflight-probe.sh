@@ -15,7 +15,7 @@ state() {
 }
 command -v VBoxManage >/dev/null || { echo program; exit 0; }
 version=$(VBoxManage --version) || exit
-printf '%s\n' "$version" | sed 's/^WARNING/module &/; s/^\([0-9]\)/version \1/' | grep -E '^(module|version)'
+printf '%s\n' "$version" | sed -E 's/^WARNING.*(vboxdrv|kernel module)/module &/; s/^[0-9]/version &/' | grep -E '^(module|version)'
 look list vms || exit
 machines=$said
 need=0
