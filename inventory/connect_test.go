@@ -55,12 +55,12 @@ func TestConnect(t *testing.T) {
 		`ansible_ssh_common_args='-J a' ansible_ssh_extra_args='-J b'`:             {Via: []string{"a"}},
 		`ansible_ssh_common_args='-J a' hrun_via=other`:                            {Via: []string{"other"}},
 		`ansible_ssh_common_args='-J a -J b -p 1 -l first -l second'`:              {Via: []string{"a"}, Port: 1, User: "first"},
-		`ansible_ssh_common_args='-p 1 -l them -o HostName=h' ansible_user=me`:     {Port: 1, User: "me", Address: "h"},
+		`ansible_ssh_common_args='-p 1 -l them -o HostName=h' ansible_user=me`:     {Alias: "host", Port: 1, User: "me", Address: "h"},
 		`ansible_ssh_common_args='-o ProxyCommand="ssh -W %h:%p -q me@jump"'`:      {Via: []string{"me@jump"}},
 		`ansible_ssh_common_args='-o ProxyCommand="ssh -p 2 -l me jump -W %h:%p"'`: {Via: []string{"me@jump:2"}},
 		`ansible_ssh_common_args='-o ProxyCommand="ssh -J a -W [%h]:%p b"'`:        {Via: []string{"a", "b"}},
-		`ansible_ssh_common_args='-o ProxyJump=none'`:                              {},
-		`ansible_ssh_common_args='-o ProxyCommand=none'`:                           {},
+		`ansible_ssh_common_args='-o ProxyJump=none'`:                              {SSHOptions: []SSHOption{{Name: "ProxyJump", Value: "none"}}},
+		`ansible_ssh_common_args='-o ProxyCommand=none'`:                           {SSHOptions: []SSHOption{{Name: "ProxyCommand", Value: "none"}}},
 		`ansible_ssh_args='-J a' ansible_ssh_common_args='-J b'`:                   {Via: []string{"a"}},
 
 		// On Ansible's command line ansible_ssh_args comes first, the variables
@@ -70,7 +70,7 @@ func TestConnect(t *testing.T) {
 		`ansible_host_key_checking=false ansible_ssh_args='-o StrictHostKeyChecking=yes'`:               {HostKeys: Strict},
 		`ansible_host_key_checking=false ansible_ssh_common_args='-o StrictHostKeyChecking=yes'`:        {HostKeys: Off},
 		`ansible_private_key_file=/id ansible_ssh_args='-i b' ansible_ssh_common_args='-i c'`:           {KeyFiles: []string{"/inv/b", "/id", "/inv/c"}},
-		`ansible_host=10.0.0.1 ansible_ssh_common_args='-o HostName=%h.example'`:                        {Address: "10.0.0.1.example"},
+		`ansible_host=10.0.0.1 ansible_ssh_common_args='-o HostName=%h.example'`:                        {Alias: "10.0.0.1", Address: "10.0.0.1.example"},
 		`ansible_user=me ansible_port=1 ansible_host=h ansible_ssh_common_args='-i %d/%r-%h-%p-%n-%%h'`: {User: "me", Port: 1, Address: "h", KeyFiles: []string{"/home/me/me-h-1-host-%h"}},
 
 		`ansible_ssh_common_args='-o UserKnownHostsFile=none'`:                               {KnownHosts: []string{"/dev/null"}},
@@ -81,10 +81,20 @@ func TestConnect(t *testing.T) {
 		`ansible_ssh_common_args='-o IdentityAgent=$SOCKET'`:                                 {Agent: "$SOCKET"},
 		`ansible_ssh_common_args='-o ForwardAgent=yes'`:                                      {ForwardAgent: true},
 		`ansible_ssh_common_args='-qA'`:                                                      {ForwardAgent: true},
-		`ansible_ssh_common_args='-a -A'`:                                                    {},
+		`ansible_ssh_common_args='-a -A'`:                                                    {SSHOptions: []SSHOption{{Name: "ForwardAgent", Value: "no"}}},
 		`ansible_ssh_common_args='-o Ciphers=a,b -m c -o KexAlgorithms=+d'`:                  {Algorithms: Algorithms{Ciphers: "a,b", MACs: "c", KeyExchanges: "+d"}},
 		`ansible_ssh_args='-o HostKeyAlgorithms=+ssh-rsa -o PubkeyAcceptedKeyTypes=ssh-rsa'`: {Algorithms: Algorithms{HostKeys: "+ssh-rsa", PublicKeys: "ssh-rsa"}},
-		`ansible_ssh_args='-o VerifyHostKeyDNS=no -o SendEnv=LANG -o RekeyLimit=1G -S none -F none -e none -o Tunnel=no -o ForwardX11Trusted=no -o ExitOnForwardFailure=yes -o PermitLocalCommand=no -o ClearAllForwardings=yes'`: {},
+		`ansible_ssh_args='-o VerifyHostKeyDNS=no -o SendEnv=LANG -o RekeyLimit=1G -S none -F none -e none -o Tunnel=no -o ForwardX11Trusted=no -o ExitOnForwardFailure=yes -o PermitLocalCommand=no -o ClearAllForwardings=yes'`: {SSHConfig: "none", SSHOptions: []SSHOption{{Name: "VerifyHostKeyDNS", Value: "no"}, {Name: "SendEnv", Value: "LANG"}, {Name: "Tunnel", Value: "no"}}},
+
+		`ansible_ssh_args='-F a -F b'`:                           {SSHConfig: "/inv/b"},
+		`ansible_ssh_args='-o ProxyCommand="nc %h %p" -J a'`:     {SSHOptions: []SSHOption{{Name: "ProxyCommand", Value: "nc %h %p"}}},
+		`ansible_ssh_args='-J a -o ProxyCommand="nc %h %p"'`:     {Via: []string{"a"}},
+		`ansible_ssh_args='-o ProxyCommand="ssh -ik -W%h:%p b"'`: {SSHOptions: []SSHOption{{Name: "ProxyCommand", Value: "ssh -ik -W%h:%p b"}}},
+		`ansible_ssh_args='-o ProxyCommand="ssh -W%h:%p %r@b"'`:  {SSHOptions: []SSHOption{{Name: "ProxyCommand", Value: "ssh -W%h:%p %r@b"}}},
+		`ansible_ssh_args='-o CertificateFile=%r.pub -4'`:        {SSHOptions: []SSHOption{{Name: "CertificateFile", Value: `"/inv/%r.pub"`}, {Name: "AddressFamily", Value: "inet"}}},
+		`ansible_ssh_args='-o IgnoreUnknown=New* -o Newer=1'`:    {SSHOptions: []SSHOption{{Name: "IgnoreUnknown", Value: "New*"}}},
+		`ansible_ssh_args='-o UseKeychain=yes -L 1:a:1 -D 2'`:    {},
+		`ansible_ssh_args='-A -a'`:                               {ForwardAgent: true},
 
 		`ansible_private_key=k ansible_private_key_passphrase=p`: {PrivateKey: "k", Passphrase: "p"},
 		`hrun_ssh_ca=ssh-ca`:                           {Authority: "ssh-ca"},
@@ -106,7 +116,7 @@ func TestConnect(t *testing.T) {
 			continue
 		}
 		h, _ := inv.Host("host")
-		if diff := cmp.Diff(want, h.Connection, cmpopts.EquateEmpty()); diff != "" {
+		if diff := cmp.Diff(want, h.Connection, cmpopts.EquateEmpty(), cmpopts.IgnoreFields(SSHOption{}, "Source")); diff != "" {
 			t.Errorf("%s: -want +got:\n%s", vars, diff)
 		}
 	}

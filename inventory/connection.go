@@ -1,7 +1,7 @@
 package inventory
 
 // Connection describes how to reach a host. The zero value is SSH to the host's name on
-// port 22, as the current user.
+// port 22, as the current user. ssh_config(5) fills in the fields that are zero.
 type Connection struct {
 	Kind       Kind
 	Address    string   // name or address to dial, as seen from the last hop; empty means the host's name
@@ -27,6 +27,10 @@ type Connection struct {
 	ForwardAgent   bool       // let programs on the host, such as git, use the agent
 	Algorithms     Algorithms // algorithms to offer
 
+	SSHConfig  string      // the ssh_config file, as for ssh -F; "none" means no file, empty the default files
+	SSHOptions []SSHOption // override that file, but not the other fields; the first value of an option wins
+	Alias      string      // the name to look up in that file, whose HostName is then ignored; empty means Address
+
 	// Via is the full chain of bastions, outermost first; empty means direct. Each entry is
 	// an inventory host or, failing that, [user@]host[:port] as for ssh -J.
 	Via []string
@@ -41,6 +45,12 @@ type Connection struct {
 	// concurrently; a run without one locks the whole host. No variable sets it; see
 	// recipes.Scoped.
 	Scope string
+}
+
+// SSHOption is an option as for ssh -o, such as ProxyCommand.
+type SSHOption struct {
+	Name, Value string // in the syntax of ssh_config(5)
+	Source      string // FILE:LINE, for messages; may be empty
 }
 
 // Algorithms holds comma-separated lists as in ssh_config(5). A leading + adds to the

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // fileName is a path in ssh_config(5) syntax, with tokens such as %h and environment
@@ -44,11 +45,12 @@ func unquote(s string) string {
 
 // findFiles resolves the file paths of a host's connection.
 func (r *variableReader) findFiles(c *sshConnection, name string) {
-	tokens := c.tokens(name)
+	tokens := sync.OnceValue(func() *strings.Replacer { return c.tokens(name) })
+	r.passOptions(c, name)
 	find := func(names []fileName) [][]string {
 		var all [][]string
 		for _, f := range names {
-			places, err := f.places(tokens)
+			places, err := f.places(tokens())
 			if r.check(f.from, err); err == nil {
 				all = append(all, places)
 			}
@@ -56,11 +58,7 @@ func (r *variableReader) findFiles(c *sshConnection, name string) {
 		return all
 	}
 	for _, places := range find(c.keys) {
-		file := places[0]
-		if len(places) > 1 && !exists(file) {
-			file = places[1]
-		}
-		c.KeyFiles = append(c.KeyFiles, file)
+		c.KeyFiles = append(c.KeyFiles, existing(places))
 	}
 	if c.knownHosts != nil { // otherwise keep the program's value
 		c.KnownHosts = slices.Concat(find(c.knownHosts)...)
@@ -95,6 +93,14 @@ func (f fileName) places(tokens *strings.Replacer) ([]string, error) {
 		return []string{path, here}, nil
 	}
 	return []string{path}, nil
+}
+
+// existing chooses among the results of [fileName.places].
+func existing(places []string) string {
+	if len(places) > 1 && !exists(places[0]) {
+		return places[1]
+	}
+	return places[0]
 }
 
 func exists(file string) bool {

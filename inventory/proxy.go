@@ -3,6 +3,7 @@ package inventory
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 )
 
@@ -23,30 +24,23 @@ func parseHops(value string) ([]string, error) {
 	return hops, nil
 }
 
-// applyProxyCommand supports "ssh -W %h:%p HOST", the predecessor of ProxyJump. It
-// ignores that command's host key options, which could only weaken the checks.
-func (c *sshConnection) applyProxyCommand(v Value, command string) error {
-	if strings.EqualFold(command, "none") {
-		c.Via = nil
-		return nil
-	}
-	refused := unsupported{fmt.Errorf("the only supported ProxyCommand is ssh -W %%h:%%p HOST")}
+// jumpCommand returns the bastions of "ssh -W %h:%p HOST", the predecessor of ProxyJump,
+// so that the hosts behind them can share a connection. It returns nil for a command that
+// has to be run. It ignores the command's host key options, timeouts and the like.
+func jumpCommand(v Value, command string) []string {
 	args, err := words(command, false)
-	if err != nil {
-		return fmt.Errorf("%w: %w", refused, err)
-	}
 	if len(args) > 0 && args[0] == "exec" {
 		args = args[1:]
 	}
-	if len(args) == 0 || path.Base(args[0]) != "ssh" {
-		return refused
+	if err != nil || len(args) == 0 || path.Base(args[0]) != "ssh" || strings.ContainsAny(command, "$`") {
+		return nil
 	}
 	bastion := sshConnection{Connection: &Connection{}}
 	var destination string
 	forwards := false
 	err = parseSSHArguments(args[1:], func(option, value string) error {
 		switch {
-		case option == "stdioforward" && (value == "%h:%p" || value == "[%h]:%p"):
+		case option == "-W" && (value == "%h:%p" || value == "[%h]:%p"):
 			forwards = true
 			return nil
 		case option == "destination" && destination == "":
@@ -55,21 +49,17 @@ func (c *sshConnection) applyProxyCommand(v Value, command string) error {
 		}
 		return bastion.apply(v, option, value)
 	})
+	destination = bastion.destination(destination)
+	needsSSH := len(bastion.keys) > 0 || bastion.hasConfig() || bastion.hostName != "" ||
+		strings.Contains(destination, "%") || slices.ContainsFunc(bastion.options, passedOption.usesControlNode)
+	if err != nil || !forwards || needsSSH {
+		return nil
+	}
+	hops, err := parseHops(destination)
 	if err != nil {
-		return fmt.Errorf("%w: %w", refused, err)
+		return nil
 	}
-	if !forwards || destination == "" {
-		return refused
-	}
-	if len(bastion.keys) > 0 {
-		return fmt.Errorf("%w: to give the bastion its own key, add it to the inventory and list it in hrun_via", refused)
-	}
-	hops, err := parseHops(bastion.destination(destination))
-	if err != nil {
-		return fmt.Errorf("%w: %w", refused, err)
-	}
-	c.Via = append(bastion.Via, hops...)
-	return nil
+	return append(bastion.Via, hops...)
 }
 
 // destination puts the user and the port that were given as options into host.

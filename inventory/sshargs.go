@@ -4,11 +4,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/sshconfig"
 )
 
 // sshArguments applies variables that contain ssh(1) arguments. As in ssh, the first
 // value of a repeated option wins.
 func (r *variableReader) sshArguments(c *sshConnection, variables ...string) {
+	c.alias = c.Address
 	for _, variable := range slices.Backward(variables) {
 		v, ok := r.find(variable)
 		if !ok {
@@ -28,20 +31,25 @@ func (r *variableReader) sshArguments(c *sshConnection, variables ...string) {
 			}
 		}
 		r.check(v, err)
+		for _, s := range settings {
+			if sshconfig.Key(s.option) == "ignoreunknown" {
+				c.ignoreUnknown += "," + strings.ToLower(unquote(s.value))
+			}
+		}
 		for _, s := range slices.Backward(settings) {
 			r.check(v, c.apply(v, s.option, s.value))
 		}
 	}
 }
 
-// Single-letter ssh options. Of those without a value, only -A and -a matter here.
+// Single-letter ssh options. Of those without a value, only -4, -6, -A and -a matter here.
 const (
 	flagsWithoutValue = "46ACGKMNTXYafgknqtvxy"
 	flagsWithValue    = "BDEFIJLOPRSWbceilmopw"
 )
 
 // parseSSHArguments calls apply with each option of ssh as ssh_config names
-// it, in lower case. An argument that is not an option is "destination".
+// it. An argument that is not an option is "destination".
 func parseSSHArguments(args []string, apply func(option, value string) error) error {
 	for len(args) > 0 {
 		arg := args[0]
@@ -81,30 +89,22 @@ func parseSSHArguments(args []string, apply func(option, value string) error) er
 func longSSHOption(letter, value string) (option, of string) {
 	switch letter {
 	case "o":
-		return splitSSHOption(value)
+		return sshconfig.Split(value)
+	case "4":
+		return "AddressFamily", "inet"
+	case "6":
+		return "AddressFamily", "inet6"
 	case "A":
-		return "forwardagent", "yes"
+		return "ForwardAgent", "yes"
 	case "a":
-		return "forwardagent", "no"
+		return "ForwardAgent", "no"
 	}
 	long := map[string]string{
-		"J": "proxyjump", "i": "identityfile", "p": "port", "l": "user", "W": "stdioforward", "c": "ciphers", "m": "macs", "S": "controlpath",
-		"b": "bindaddress", "B": "bindinterface", "L": "localforward", "R": "remoteforward", "D": "dynamicforward", "I": "pkcs11provider", "w": "tunneldevice", "e": "escapechar",
+		"J": "ProxyJump", "i": "IdentityFile", "p": "Port", "l": "User", "c": "Ciphers", "m": "MACs", "S": "ControlPath", "P": "Tag", "e": "EscapeChar",
+		"b": "BindAddress", "B": "BindInterface", "L": "LocalForward", "R": "RemoteForward", "D": "DynamicForward", "I": "PKCS11Provider", "w": "Tunnel",
 	}
 	if option = long[letter]; option == "" {
 		option = "-" + letter
 	}
 	return option, value
-}
-
-// splitSSHOption splits Name=value or "Name value", and unquotes the value.
-func splitSSHOption(s string) (option, value string) {
-	s = strings.TrimSpace(s)
-	end := strings.IndexAny(s, "= \t")
-	if end < 0 {
-		return strings.ToLower(s), ""
-	}
-	value = strings.TrimLeft(s[end:], " \t")
-	value = strings.TrimLeft(strings.TrimPrefix(value, "="), " \t")
-	return strings.ToLower(s[:end]), value
 }

@@ -1,11 +1,12 @@
 package inventory
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/sshconfig"
 )
 
 // sshConnection is a connection being built from variables and ssh options. Paths are
@@ -15,16 +16,28 @@ type sshConnection struct {
 	hostName                           string // of the option HostName
 	keys, knownHosts, globalKnownHosts []fileName
 	agent                              fileName // a path or an ssh_config(5) keyword
+	config                             fileName // of -F
+	alias                              string   // the address before HostName replaces it
+	ignoreUnknown                      string   // patterns of IgnoreUnknown
+	options                            []passedOption
 }
 
-// apply applies an ssh_config(5) option from v. Options that cannot safely be ignored
-// are errors.
-func (c *sshConnection) apply(v Value, option, value string) (err error) {
-	switch option {
+// apply applies an ssh option from v, overriding earlier calls.
+func (c *sshConnection) apply(v Value, name, value string) (err error) {
+	if strings.HasPrefix(name, "-") {
+		return c.applyFlag(v, name, value)
+	}
+	switch option := sshconfig.Key(name); option {
 	case "proxyjump":
-		c.Via, err = parseHops(value)
+		c.drop("proxyjump", "proxycommand")
+		if c.Via, err = parseHops(value); err == nil && c.Via == nil {
+			c.pass(v, name, value)
+		}
 	case "proxycommand":
-		err = c.applyProxyCommand(v, value)
+		c.drop("proxyjump", "proxycommand")
+		if c.Via = jumpCommand(v, value); c.Via == nil {
+			c.pass(v, name, value)
+		}
 	case "stricthostkeychecking":
 		c.HostKeys, err = parseHostKeys(value)
 		c.TrustNew = err == nil && c.HostKeys == AcceptNew
@@ -37,13 +50,23 @@ func (c *sshConnection) apply(v Value, option, value string) (err error) {
 	case "identityfile":
 		if !strings.EqualFold(value, "none") {
 			c.keys = slices.Insert(c.keys, 0, fileName{v, unquote(value)})
+		} else {
+			c.pass(v, name, value)
 		}
 	case "identitiesonly":
-		c.IdentitiesOnly, err = parseSwitch(option, value)
+		if c.IdentitiesOnly, err = parseSwitch(option, value); !c.IdentitiesOnly {
+			c.pass(v, name, value)
+		}
 	case "identityagent":
 		c.agent = fileName{v, unquote(value)}
 	case "forwardagent":
-		c.ForwardAgent, err = parseSwitch(option, value)
+		c.drop(option)
+		if strings.ContainsAny(value, "/$") { // a socket
+			c.ForwardAgent = true
+			c.pass(v, name, value)
+		} else if c.ForwardAgent, err = parseSwitch(option, value); !c.ForwardAgent {
+			c.pass(v, name, value)
+		}
 	case "ciphers":
 		c.Algorithms.Ciphers = value
 	case "macs":
@@ -52,7 +75,7 @@ func (c *sshConnection) apply(v Value, option, value string) (err error) {
 		c.Algorithms.KeyExchanges = value
 	case "hostkeyalgorithms":
 		c.Algorithms.HostKeys = value
-	case "pubkeyacceptedalgorithms", "pubkeyacceptedkeytypes":
+	case "pubkeyacceptedalgorithms":
 		c.Algorithms.PublicKeys = value
 	case "port":
 		c.Port, err = parsePort(value)
@@ -60,44 +83,30 @@ func (c *sshConnection) apply(v Value, option, value string) (err error) {
 		c.User = value
 	case "hostname":
 		c.hostName = value
-	case "-F":
-		if !strings.EqualFold(value, "none") && value != "/dev/null" {
-			err = unsupported{errors.New("ssh option -F is not supported, because hrun does not read ssh_config; use ansible_* variables and hrun_via instead")}
-		}
 	case "destination":
 		err = fmt.Errorf("%q is not an ssh option", value)
 	default:
-		err = ignoreSSHOption(option, value)
+		switch support := sshconfig.SupportOf(option); {
+		case support == sshconfig.Unknown && !sshconfig.MatchList(c.ignoreUnknown, option):
+			err = unsupported{fmt.Errorf("unknown ssh option %q", name)}
+		case support == sshconfig.Honored, support == sshconfig.Unsupported:
+			c.pass(v, name, value)
+		}
 	}
 	return err
 }
 
-// ignoreSSHOption accepts options that affect neither the destination, the user nor
-// trust: they tune the ssh client, or disable features that hrun lacks.
-func ignoreSSHOption(option, value string) error {
-	harmless := []string{
-		"addkeystoagent", "addressfamily", "batchmode", "challengeresponseauthentication", "channeltimeout", "checkhostip", "clearallforwardings", "compression", "compressionlevel",
-		"connectionattempts", "connecttimeout", "controlmaster", "controlpath", "controlpersist", "enableescapecommandline", "enablesshkeysign", "escapechar", "exitonforwardfailure",
-		"fingerprinthash", "forkafterauthentication", "forwardx11", "forwardx11timeout", "forwardx11trusted", "gatewayports", "gssapiauthentication", "gssapidelegatecredentials",
-		"gssapikeyexchange", "gssapitrustdns", "hashknownhosts", "hostbasedacceptedalgorithms", "hostbasedauthentication", "hostbasedkeytypes", "ipqos", "kbdinteractiveauthentication",
-		"kbdinteractivedevices", "loglevel", "logverbose", "nohostauthenticationforlocalhost", "numberofpasswordprompts", "obscurekeystroketiming", "passwordauthentication",
-		"permitlocalcommand", "permitremoteopen", "preferredauthentications", "protocol", "pubkeyauthentication", "rekeylimit", "requesttty", "securitykeyprovider", "sendenv",
-		"serveralivecountmax", "serveraliveinterval", "setenv", "stdinnull", "streamlocalbindmask", "streamlocalbindunlink", "syslogfacility", "tag", "tcpkeepalive", "updatehostkeys",
-		"useroaming", "visualhostkey", "warnweakcrypto", "xauthlocation",
-		"-E", "-P",
-	}
-	off := []string{"canonicalizehostname", "knownhostscommand", "pkcs11provider", "proxyusefdpass", "remotecommand", "revokedhostkeys", "tunnel", "verifyhostkeydns"}
+// applyFlag applies a single-letter option that ssh_config has no name for.
+func (c *sshConnection) applyFlag(v Value, flag, value string) error {
 	switch {
-	case option == "" || slices.Contains(harmless, option):
-		return nil
-	case slices.Contains(off, option) && slices.Contains([]string{"no", "none", "false"}, strings.ToLower(value)):
-		return nil
-	case len(option) == 2 && strings.Contains(flagsWithoutValue, option[1:]):
-		return nil
-	case option[0] == '-':
-		return unsupported{fmt.Errorf("ssh option %s is not supported", option)}
+	case flag == "-F":
+		if c.config.text == "" { // unlike for other options, the last one wins
+			c.config = fileName{v, value}
+		}
+	case flag != "-E" && !strings.Contains(flagsWithoutValue, flag[1:]):
+		return unsupported{fmt.Errorf("ssh option %s is not supported", flag)}
 	}
-	return unsupported{fmt.Errorf("ssh option %q is not supported", option)}
+	return nil
 }
 
 func parseSwitch(option, value string) (bool, error) {

@@ -19,6 +19,9 @@ var errConfined = errors.New("this inventory has no access to the control node")
 // work on the control node, such as vm, busybox and hapx/verify, still do so, and must
 // not be run with untrusted parameters.
 //
+// Its hosts fail if they have an ssh option that runs a program or reads a file, such as
+// ProxyCommand or -F. ~/.ssh/config does not apply to them, unless your program names it.
+//
 // [Sources.Parse] reads text that you trust.
 func Parse(name string, text []byte) (*Inventory, error) {
 	d := newDraft()
@@ -47,6 +50,7 @@ func (d *draft) parse(name string, text []byte) (*Inventory, error) {
 
 // confine refuses the parts of a connection that reach into the control node.
 func (r *variableReader) confine(c *sshConnection, host string) {
+	r.confineOptions(c, host)
 	for _, f := range slices.Concat(c.keys, c.knownHosts, c.globalKnownHosts, []fileName{c.agent}) {
 		if f.text != "" {
 			r.check(f.from, errConfined)

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/pool"
+	"github.com/hrun-dev/hrun/runner/transport/sshx"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -44,7 +45,7 @@ type Options struct {
 	Serial  recipes.Batches // for stages without batches or a rolling update; nil means all hosts at once
 	MaxFail recipes.Size    // for stages that do not set [recipes.Stage.MaxFail]
 
-	DialTimeout time.Duration // for connecting to a host, bastions included; 0 means 10 s
+	DialTimeout time.Duration // for connecting to a host, bastions included; 0 means 10 s plus ssh's ConnectTimeout
 	LockWait    time.Duration // for hosts that other runs have locked; at least 3 s
 	FactTimeout time.Duration // for one fact; 0 means 30 s
 	TaskTimeout time.Duration // for one script; 0 means an hour for tasks and no limit for Exec; negative means no limit
@@ -65,6 +66,12 @@ type Options struct {
 	// Signers and HostKeys replace key files and known_hosts; see [sshx.Dialer].
 	Signers  func(context.Context, inventory.Host) ([]ssh.Signer, error)
 	HostKeys func(context.Context, inventory.Host) ([]ssh.PublicKey, error)
+
+	// SSHConfig is the ssh_config(5) file for all hosts, as with ssh -F; "none" means no file.
+	// Empty means the file that the inventory names, or else ~/.ssh/config and
+	// /etc/ssh/ssh_config. Those two are not read if Signers, HostKeys or a dialer for SSH is
+	// set, or for an inventory from [inventory.Parse].
+	SSHConfig string
 
 	// Bastion looks up an entry of a connection's Via. Nil means
 	// [inventory.Inventory.Bastion].
@@ -90,4 +97,12 @@ func (o Options) audience() fault.Audience {
 		return fault.Command
 	}
 	return fault.Program
+}
+
+func (o Options) sshConfig() *sshx.Config {
+	return &sshx.Config{
+		File:       o.SSHConfig,
+		NoDefaults: o.Signers != nil || o.HostKeys != nil || o.Dialers[inventory.SSH] != nil,
+		NoTimeouts: o.DialTimeout > 0,
+	}
 }

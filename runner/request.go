@@ -28,6 +28,8 @@ type request struct {
 	mask     mask.Mask              // for text that does not pass through the engine
 	limit    func(host string) bool // nil means all hosts
 	warnings []string               // about the control node
+
+	sshConfig *sshx.Config // renewed by prepareLogins
 }
 
 func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
@@ -97,7 +99,7 @@ func (q *request) ssh(ctx context.Context) *sshx.Dialer {
 		o.Bastion = q.inventory(ctx).Bastion
 	}
 	return &sshx.Dialer{
-		Inventory: o.Bastion, Signers: o.Signers, HostKeys: o.HostKeys, Operator: o.Actor,
+		Inventory: o.Bastion, Signers: o.Signers, HostKeys: o.HostKeys, Operator: o.Actor, Config: q.sshConfig,
 		Authority: func(name string) (ssh.Signer, error) { return q.secrets.CA(ctx, name) },
 		Warn:      func(warning string) { q.warn(errors.New(q.mask.Text(warning))) },
 	}
@@ -105,7 +107,8 @@ func (q *request) ssh(ctx context.Context) *sshx.Dialer {
 
 // prepareLogins reads what logins to the hosts need, without contacting any.
 func (q *request) prepareLogins(ctx context.Context, hosts []string) error {
-	if err := access.PrepareLogins(q.inventory(ctx), hosts, q.ssh(ctx)); err != nil {
+	q.sshConfig = q.options.sshConfig()
+	if err := access.PrepareLogins(ctx, q.inventory(ctx), hosts, q.ssh(ctx)); err != nil {
 		return q.abort(err)
 	}
 	return nil

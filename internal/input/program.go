@@ -29,10 +29,8 @@ const grace = time.Second
 // prompt on the terminal. If the context ends, Output kills it and its descendants and
 // returns the context's cause. If it fails, the error includes its stderr.
 func (p Program) Output(ctx context.Context) ([]byte, error) {
-	if allowed := watching(ctx).Program; allowed != nil {
-		if err := allowed(p.Args); err != nil {
-			return nil, err
-		}
+	if err := MayRun(ctx, p.Args...); err != nil {
+		return nil, err
 	}
 	run, end := context.WithCancelCause(ctx)
 	defer end(nil)

@@ -101,3 +101,7 @@ func (e *ExitError) Error() string {
 	}
 	return fmt.Sprintf("shell exited with status %d", e.Status)
 }
+
+// ErrLoginRefused matches the error of a login that waiting will not fix: a host or a
+// bastion rejected the credentials, or they are unusable.
+var ErrLoginRefused = errors.New("the login was refused")

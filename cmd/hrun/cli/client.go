@@ -20,7 +20,7 @@ func (p *Program) options(ctx context.Context, from *inventoryFlags, f *connecti
 	inv, find, err := f.override(ctx, p, inv)
 	return inv, runner.Options{
 		Secrets: p.source(from.files), Conceal: p.known(), Warn: p.warner(from.files),
-		Bastion: find, Actor: p.asking(), Forks: int(f.forks), DialTimeout: f.dialTimeout(), CommandLine: true,
+		SSHConfig: f.sshConfig, Bastion: find, Actor: p.asking(), Forks: int(f.forks), DialTimeout: f.dialTimeout(), CommandLine: true,
 	}, err
 }
 

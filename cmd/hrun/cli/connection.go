@@ -21,13 +21,13 @@ type connectionFlags struct {
 	askPass            bool
 	privateKey         string
 	hostKeys           hostKeys
+	sshConfig          string
 	jump               string
 	timeout            seconds
 	forks              forks
 }
 
 func (f *connectionFlags) add(cmd *cobra.Command) {
-	f.timeout = 10
 	fs := cmd.Flags()
 	fs.StringVarP(&f.user, "user", "u", "", "log in as this `user`")
 	fs.BoolVarP(&f.become, "become", "b", false, "run with sudo, as root by default")
@@ -37,9 +37,10 @@ func (f *connectionFlags) add(cmd *cobra.Command) {
 	fs.BoolVarP(&f.askPass, "ask-pass", "k", false, "prompt for the login password")
 	fs.StringVar(&f.privateKey, "private-key", "", "log in with the private key in this `file`")
 	fs.StringVarP(&f.jump, "jump", "J", "", "connect through this bastion: an inventory `host` or user@host:port; separate several with commas, outermost first")
+	fs.StringVarP(&f.sshConfig, "ssh-config", "F", "", "read this `file` instead of ~/.ssh/config and /etc/ssh/ssh_config; none reads no file")
 	fs.Var(&f.hostKeys, "host-key-checking", "how to treat unknown host keys: strict rejects them, accept-new records them, off disables all host key checks (default: accept-new, but new hosts are not sent passwords)")
 	_ = cmd.RegisterFlagCompletionFunc("host-key-checking", words("strict", "accept-new", "off"))
-	fs.VarP(&f.timeout, "timeout", "T", "timeout in `seconds` for connecting and logging in, including bastions")
+	fs.VarP(&f.timeout, "timeout", "T", "timeout in `seconds` for connecting and logging in, including bastions (default 10, plus any ConnectTimeout)")
 	fs.VarP(&f.forks, "forks", "f", "maximum `number` of hosts to work on in parallel (default 64)")
 }
 
@@ -55,6 +56,11 @@ func (f *connectionFlags) override(ctx context.Context, p *Program, inv *invento
 	if f.privateKey != "" {
 		if _, err := os.Stat(f.privateKey); err != nil {
 			return nil, nil, usagef("--private-key: %w", err)
+		}
+	}
+	if f.sshConfig != "" && f.sshConfig != "none" {
+		if _, err := os.Stat(f.sshConfig); err != nil {
+			return nil, nil, usagef("--ssh-config: %w", err)
 		}
 	}
 	jump, err := newJump(inv, f.jump)

@@ -54,7 +54,7 @@ func (p *Program) meantAsPlan(name string, inventory bool) error {
 // withPlan lists the flags allowed with a plan: they affect how it runs, not what it
 // does.
 var withPlan = []string{
-	"user", "become", "become-user", "ask-become-pass", "become-password-file", "ask-pass", "private-key", "jump",
+	"user", "become", "become-user", "ask-become-pass", "become-password-file", "ask-pass", "private-key", "jump", "ssh-config",
 	"ask-vault-pass", "vault-password-file", "host-key-checking", "timeout", "forks", "retries",
 	"yes", "lock-wait", "serial", "max-fail-percentage", "task-timeout", "fact-timeout",
 	"output", "verbose", "no-color", "diff",

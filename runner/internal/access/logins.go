@@ -1,6 +1,7 @@
 package access
 
 import (
+	"context"
 	"errors"
 	"slices"
 
@@ -11,7 +12,7 @@ import (
 // PrepareLogins reads the passwords and SSH CAs that the hosts and their bastions need, and
 // lets the dialer warn about their files. Doing that before the first event keeps a
 // prompt from appearing in the middle of a report.
-func PrepareLogins(inv *inventory.Inventory, names []string, d *sshx.Dialer) error {
+func PrepareLogins(ctx context.Context, inv *inventory.Inventory, names []string, d *sshx.Dialer) error {
 	hosts := withBastions(inv, names)
 	var errs []error
 	for _, h := range hosts {
@@ -28,12 +29,14 @@ func PrepareLogins(inv *inventory.Inventory, names []string, d *sshx.Dialer) err
 			_, _ = d.Authority(ca) // an error is that of the hosts that need the key
 		}
 	}
+	var targets []inventory.Host
 	for _, name := range names {
 		if h, ok := inv.Host(name); ok {
-			errs = append(errs, d.Check(h))
+			targets = append(targets, h)
 		}
 	}
-	return errors.Join(errs...)
+	d.Prepare(ctx, targets...)
+	return nil
 }
 
 // withBastions returns the named hosts of the inventory, each after its bastions.

@@ -22,6 +22,11 @@ func (d guardedDialer) Dial(ctx context.Context, h inventory.Host) (conn transpo
 	return guardedConn{conn}, nil
 }
 
+func (d guardedDialer) Route(ctx context.Context, h inventory.Host) (route transport.Route) {
+	_ = fault.Protect(func() error { route = transport.RouteOf(ctx, d.Dialer, h); return nil }) // the zero route will do
+	return route
+}
+
 type guardedConn struct{ transport.Conn }
 
 func (c guardedConn) Shell(ctx context.Context) (*transport.Shell, error) {

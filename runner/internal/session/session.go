@@ -113,7 +113,7 @@ func (s *Session) open(ctx context.Context) (*transport.Shell, error) {
 }
 
 func (s *Session) dial(ctx context.Context) (*transport.Shell, error) {
-	ctx, cancel := fault.Within(ctx, s.cfg.DialTimeout)
+	ctx, cancel := fault.Within(ctx, s.cfg.DialTimeout+transport.RouteOf(ctx, s.cfg.Dialer, s.host).Timeout)
 	defer cancel()
 	host, err := s.host.WithPasswords()
 	if err != nil {

@@ -16,9 +16,10 @@ import (
 )
 
 // Pool holds at most one idle connection for each host. A connection serves one run at a
-// time, and only while the [inventory.Connection] of the host and of its bastions is
-// unchanged; for kinds other than SSH, the host's variables must be unchanged too. Runs
-// that share a pool share their logins, whatever keys their dialers have.
+// time, and only while the [inventory.Connection] of the host and of its bastions, and
+// their settings in ssh_config, are unchanged; for kinds other than SSH, the host's
+// variables must be unchanged too. Runs that share a pool share their logins,
+// whatever keys their dialers have.
 //
 // The zero value is ready to use. A Pool is safe for concurrent use.
 type Pool struct {
@@ -103,7 +104,7 @@ type dialer struct {
 
 func (d *dialer) Dial(ctx context.Context, h inventory.Host) (transport.Conn, error) {
 	_, again := d.dialled.LoadOrStore(h.Name, true)
-	to := d.target(h)
+	to := d.target(ctx, h)
 	if idle := d.pool.take(h.Name); idle != nil {
 		l := &lease{pool: d.pool, login: idle}
 		if !again && reflect.DeepEqual(idle.target, to) && l.works(ctx) {
@@ -119,16 +120,21 @@ func (d *dialer) Dial(ctx context.Context, h inventory.Host) (transport.Conn, er
 	return &lease{pool: d.pool, login: &login{conn: conn, host: h, target: to, expires: expires}}, nil
 }
 
+func (d *dialer) Route(ctx context.Context, h inventory.Host) transport.Route {
+	return transport.RouteOf(ctx, d.next, h)
+}
+
 // target is what decides which machine a connection leads to. The same name and address
 // behind another bastion is another machine.
 type target struct {
 	connection inventory.Connection
+	route      string
 	bastions   map[string]inventory.Connection
 	vars       inventory.Vars // from which a program's own dialer may take the address
 }
 
-func (d *dialer) target(h inventory.Host) target {
-	t := target{connection: h.Connection, bastions: map[string]inventory.Connection{}}
+func (d *dialer) target(ctx context.Context, h inventory.Host) target {
+	t := target{connection: h.Connection, route: d.Route(ctx, h).Key, bastions: map[string]inventory.Connection{}}
 	if h.Connection.Kind != inventory.SSH {
 		t.vars = h.Vars
 	}

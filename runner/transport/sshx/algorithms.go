@@ -147,6 +147,21 @@ func preferred(known []record) []string {
 	return order
 }
 
+// knownFirst moves the algorithms that a record can verify to the front.
+func knownFirst(algorithms []string, known []record) []string {
+	var first, rest []string
+	for _, a := range algorithms {
+		if slices.ContainsFunc(known, func(r record) bool {
+			return r.marker == certAuthority && strings.Contains(a, "-cert-") || r.marker == "" && r.key.Type() == keyType(a)
+		}) {
+			first = append(first, a)
+		} else {
+			rest = append(rest, a)
+		}
+	}
+	return append(first, rest...)
+}
+
 // keyType is the type of the keys that an algorithm signs with (RFC 8332).
 func keyType(algorithm string) string {
 	switch algorithm {

@@ -26,10 +26,11 @@ func (b busy) Close() error { close(b.closed); return nil }
 func TestWhateverComesKeepsAConnection(t *testing.T) {
 	conn := busy{closed: make(chan struct{})}
 	c := &client{
-		Client:   &goph.Client{Client: &ssh.Client{Conn: conn}},
-		ended:    make(chan struct{}),
-		arrivals: &arrivals{},
-		interval: time.Second,
+		maxMissed: missedAnswers,
+		Client:    &goph.Client{Client: &ssh.Client{Conn: conn}},
+		ended:     make(chan struct{}),
+		arrivals:  &arrivals{},
+		interval:  time.Second,
 	}
 	tick, over := make(chan time.Time), make(chan struct{})
 	go func() { defer close(over); c.keepAlive(tick) }()

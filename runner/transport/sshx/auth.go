@@ -7,20 +7,50 @@ import (
 	"strings"
 
 	"golang.org/x/crypto/ssh"
+
+	"github.com/hrun-dev/hrun/runner/transport"
 )
 
-// methods returns the ways to log in, the likeliest first: each that the host
+// methodOrder returns the ways to log in, the likeliest first: each that the host
 // refuses costs round trips, and counts against its MaxAuthTries. What was
 // given for this host is likelier than the keys that everyone has.
-func (c *contact) methods(agent *agentConn) []ssh.AuthMethod {
-	keys := ssh.PublicKeysCallback(func() ([]ssh.Signer, error) { return c.signers(agent) })
+func (l *login) methodOrder() ([]string, error) {
+	order := []string{"password", "keyboard-interactive", "publickey"}
+	culprit := l.settings.Get("preferredauthentications")
 	switch {
-	case c.password == "":
-		return []ssh.AuthMethod{keys}
-	case c.keysOnly:
-		return append([]ssh.AuthMethod{keys}, c.passwords()...)
+	case culprit.Given():
+		order = strings.Split(culprit.Value(), ",")
+	case l.keysOnly:
+		order = []string{"publickey", "password", "keyboard-interactive"}
 	}
-	return append(c.passwords(), keys)
+	switches := map[string]string{"publickey": "pubkeyauthentication", "password": "passwordauthentication", "keyboard-interactive": "kbdinteractiveauthentication"}
+	order = slices.DeleteFunc(order, func(method string) bool {
+		if switches[method] == "" || method != "publickey" && l.password == "" {
+			return true
+		}
+		o := l.settings.Get(switches[method])
+		if o.Off() {
+			culprit = o
+		}
+		return o.Off()
+	})
+	if l.ownKey && !slices.Contains(order, "publickey") { // the inventory overrides
+		order = append(order, "publickey")
+	}
+	if len(order) == 0 {
+		return nil, culprit.Errorf("no way to log in is left: hrun needs a key, or a password from the inventory or a prompt")
+	}
+	return order, nil
+}
+
+func (c *contact) methods(agent *agentConn) []ssh.AuthMethod {
+	byName := c.passwords()
+	byName["publickey"] = ssh.PublicKeysCallback(func() ([]ssh.Signer, error) { return c.signers(agent) })
+	var all []ssh.AuthMethod
+	for _, name := range c.order {
+		all = append(all, byName[name])
+	}
+	return all
 }
 
 // signers returns the keys in the order in which ssh(1) offers them: those
@@ -38,7 +68,7 @@ func (l *login) signers(agent *agentConn) ([]ssh.Signer, error) {
 		}
 		made = []ssh.Signer{signer}
 	}
-	if !l.keysOnly || slices.ContainsFunc(l.keys, func(k *key) bool { return k.signer == nil }) {
+	if !l.keysOnly || l.certificates != nil || slices.ContainsFunc(l.keys, func(k *key) bool { return k.signer == nil }) {
 		held, agentErr = agent.signers()
 	}
 	var both, files []ssh.Signer
@@ -55,10 +85,12 @@ func (l *login) signers(agent *agentConn) ([]ssh.Signer, error) {
 			unusable.keys = append(unusable.keys, k)
 		}
 	}
+	certified := l.certified(slices.Concat(both, held, files))
 	if l.keysOnly {
 		held = nil
 	}
-	all := l.algorithms.restrict(slices.Concat(made, both, held, files))
+	all := l.algorithms.restrict(slices.Concat(made, certified, both, held, files))
+	all = slices.DeleteFunc(all, func(s ssh.Signer) bool { return shortRSA(s.PublicKey(), l.settings.Get("requiredrsasize").Number()) })
 	if len(all) > 0 {
 		return all, nil
 	}
@@ -83,6 +115,8 @@ func (e *unusableError) Error() string {
 	}
 	return strings.Join(reasons, "; ")
 }
+
+func (e *unusableError) Is(target error) bool { return target == transport.ErrLoginRefused }
 
 func (e *unusableError) hint() string {
 	var exposed, locked, cures []string
@@ -130,7 +164,10 @@ func (l *login) authHint(err error) string {
 	if l.agentSocket != "" && !l.keysOnly {
 		offered = append(offered, "the keys of the agent")
 	}
-	if l.password != "" {
+	if !slices.Contains(l.order, "publickey") {
+		offered = nil
+	}
+	if slices.ContainsFunc(l.order, func(method string) bool { return method != "publickey" }) {
 		offered = append(offered, "a password")
 	}
 	if len(offered) == 0 {

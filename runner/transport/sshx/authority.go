@@ -14,6 +14,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"github.com/hrun-dev/hrun/internal/principal"
+	"github.com/hrun-dev/hrun/runner/transport"
 )
 
 // tolerance is for how long before and after now the certificate of a login
@@ -30,6 +31,9 @@ type AuthorityError struct {
 func (e *AuthorityError) Error() string {
 	return fmt.Sprintf("the SSH CA %q: %v", e.Name, e.Err)
 }
+
+// Is matches [transport.ErrLoginRefused].
+func (e *AuthorityError) Is(target error) bool { return target == transport.ErrLoginRefused }
 
 // Unwrap returns the cause, which is [fs.ErrNotExist] if there is none yet.
 func (e *AuthorityError) Unwrap() error { return e.Err }

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"sync"
 	"time"
-
-	"github.com/hrun-dev/hrun/inventory"
 )
 
 // failureMemory is for how long a bastion that could not be reached is not
@@ -36,7 +34,7 @@ type bastion struct {
 // join returns the connection to the last bastion of the route. The caller
 // must leave it. The dial goes on as long as anyone waits for it; the context
 // bounds this caller's wait.
-func (d *Dialer) join(ctx context.Context, route []inventory.Host) (*bastion, error) {
+func (d *Dialer) join(ctx context.Context, route []hop) (*bastion, error) {
 	b := d.enter(ctx, route)
 	select {
 	case <-b.ready:
@@ -53,7 +51,7 @@ func (d *Dialer) join(ctx context.Context, route []inventory.Host) (*bastion, er
 }
 
 // enter registers the caller, and starts dialing unless another caller already has.
-func (d *Dialer) enter(ctx context.Context, route []inventory.Host) *bastion {
+func (d *Dialer) enter(ctx context.Context, route []hop) *bastion {
 	key := routeKey(route)
 	d.bastions.mu.Lock()
 	defer d.bastions.mu.Unlock()
@@ -75,17 +73,17 @@ func (d *Dialer) enter(ctx context.Context, route []inventory.Host) *bastion {
 
 // reachBastion connects to the last host of the route. A panic in one of the program's
 // functions becomes an error, because the program cannot recover in this goroutine.
-func (d *Dialer) reachBastion(ctx context.Context, route []inventory.Host) (c *client, err error) {
+func (d *Dialer) reachBastion(ctx context.Context, route []hop) (c *client, err error) {
 	last := len(route) - 1
 	defer func() {
 		if recovered := recover(); recovered != nil {
-			err = &hopError{hop: route[last].Name, err: fmt.Errorf("panic: %v", recovered)}
+			err = &hopError{hop: route[last].host.Name, err: fmt.Errorf("panic: %v", recovered)}
 		}
 	}()
-	return d.reach(ctx, route[:last], hop{host: route[last], bastion: true})
+	return d.reach(ctx, route, true)
 }
 
-func (d *Dialer) dialBastion(ctx context.Context, b *bastion, route []inventory.Host) {
+func (d *Dialer) dialBastion(ctx context.Context, b *bastion, route []hop) {
 	c, err := d.reachBastion(ctx, route)
 
 	d.bastions.mu.Lock()
@@ -140,15 +138,15 @@ func (d *Dialer) forget(b *bastion) {
 }
 
 // pending names the first bastion of the route that is still being dialled.
-func (d *Dialer) pending(route []inventory.Host) string {
+func (d *Dialer) pending(route []hop) string {
 	d.bastions.mu.Lock()
 	defer d.bastions.mu.Unlock()
 	for i := range route {
 		if b := d.bastions.open[routeKey(route[:i+1])]; b != nil && !b.done() {
-			return route[i].Name
+			return route[i].host.Name
 		}
 	}
-	return route[len(route)-1].Name
+	return route[len(route)-1].host.Name
 }
 
 func (b *bastion) done() bool {

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"golang.org/x/crypto/ssh"
+
+	"github.com/hrun-dev/hrun/runner/transport"
 )
 
 // moment is how times are told.
@@ -33,14 +35,18 @@ func (e *CertificateError) hint() string {
 
 // lapsed returns why the key's certificate does not count, or nil.
 func (k *key) lapsed(now time.Time) *CertificateError {
-	if k.certificate == nil {
+	return lapsed(k.certificate, k.file+"-cert.pub", now)
+}
+
+func lapsed(certificate *ssh.Certificate, file string, now time.Time) *CertificateError {
+	if certificate == nil {
 		return nil
 	}
-	e := &CertificateError{File: k.file + "-cert.pub"}
-	if seconds := k.certificate.ValidAfter; seconds > 0 {
+	e := &CertificateError{File: file}
+	if seconds := certificate.ValidAfter; seconds > 0 {
 		e.From = time.Unix(int64(min(seconds, farFuture)), 0).UTC()
 	}
-	if seconds := k.certificate.ValidBefore; seconds != ssh.CertTimeInfinity {
+	if seconds := certificate.ValidBefore; seconds != ssh.CertTimeInfinity {
 		e.Until = time.Unix(int64(min(seconds, farFuture)), 0).UTC()
 	}
 	e.Early = now.Before(e.From)
@@ -56,21 +62,18 @@ const farFuture = 253402300799
 
 // explain adds to the error of a login that was refused which certificates were
 // not shown because they do not count.
-func (l *login) explain(err error, now time.Time) error {
+func (c *contact) explain(err error, now time.Time) error {
 	if weak := onlyWeak(err); weak != nil {
 		return weak
 	}
-	if !refused(err) {
+	if !refused(err) || c.booting {
 		return err
 	}
 	all := []error{err}
-	for _, k := range l.keys {
+	for _, k := range c.keys {
 		if e := k.lapsed(now); e != nil {
 			all = append(all, e)
 		}
-	}
-	if len(all) == 1 {
-		return err
 	}
 	return &refusedError{all}
 }
@@ -85,5 +88,7 @@ func (e *refusedError) Error() string {
 	}
 	return text
 }
+
+func (e *refusedError) Is(target error) bool { return target == transport.ErrLoginRefused }
 
 func (e *refusedError) Unwrap() []error { return e.causes }

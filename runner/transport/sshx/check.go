@@ -1,10 +1,14 @@
 package sshx
 
 import (
+	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -13,14 +17,35 @@ import (
 // problems to Warn. It does not connect, and always returns nil: only the host can
 // tell whether a login succeeds.
 func (d *Dialer) Check(h inventory.Host) error {
-	route, err := d.route(h)
-	if err != nil || d.Warn == nil || h.Connection.Kind != inventory.SSH {
-		return nil // Dial tells the error
-	}
-	for _, h := range append(route, h) {
-		d.warn(h.Connection)
-	}
+	d.Prepare(context.Background(), h)
 	return nil
+}
+
+// matchLimit is how many commands of Match exec run at once.
+const matchLimit = 16
+
+// Prepare is like Check for many hosts. It also runs the Match commands of ssh_config, so
+// that they do not count against the timeout of a login.
+func (d *Dialer) Prepare(ctx context.Context, hosts ...inventory.Host) {
+	hosts = slices.DeleteFunc(slices.Clone(hosts), func(h inventory.Host) bool { return h.Connection.Kind != inventory.SSH })
+	var group errgroup.Group
+	group.SetLimit(matchLimit)
+	for _, h := range hosts {
+		if chain, err := d.inventoryRoute(h); err == nil {
+			group.Go(func() error {
+				_, err := d.configure(ctx, chain, h.Connection.SSHConfig)
+				return err
+			})
+		}
+	}
+	_ = group.Wait() // Dial reports the errors, here and below
+	for _, h := range hosts {
+		if route, err := d.route(ctx, h); err == nil && d.Warn != nil {
+			for _, h := range route {
+				d.warn(h)
+			}
+		}
+	}
 }
 
 // warnings are those that were given.
@@ -31,10 +56,13 @@ type warnings struct {
 
 // warn gives the warnings about the files that a connection uses. What cannot
 // be read is left to Dial: it may still be made.
-func (d *Dialer) warn(c inventory.Connection) {
-	var all []string
+func (d *Dialer) warn(h hop) {
+	c := h.host.Connection
+	_, ofKeys, _ := d.keys.identities(h.settings)
+	_, ofCertificates, _ := certificates(h.settings, d.now())
+	all := slices.Concat(h.settings.Warnings, ofKeys, ofCertificates)
 	if files, err := knownHostsFiles(c); err == nil && c.HostKeys != inventory.Off && d.HostKeys == nil {
-		all = d.known.warnings(files)
+		all = append(all, d.known.warnings(files)...)
 	}
 	for _, file := range c.KeyFiles {
 		k, err := d.keys.read(strings.TrimSuffix(file, ".pub"))

@@ -1,6 +1,7 @@
 package sshx
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -27,9 +28,10 @@ type client struct {
 	another func(context.Context) (*client, error) // dials the host once more; nil for a bastion
 	stall   time.Duration                          // how long an upload may stand still; 0 means the default
 
-	arrivals *arrivals
-	interval time.Duration // of keepalives
-	silent   atomic.Bool   // it was given up because nothing came any more
+	arrivals  *arrivals
+	interval  time.Duration // of keepalives
+	maxMissed int           // silent intervals that end the connection
+	silent    atomic.Bool   // it was given up because nothing came any more
 
 	uploads transport.Uploads
 	sweep   sync.Once // of what earlier connections have uploaded and left
@@ -45,8 +47,9 @@ func newClient(c *ssh.Client, user string, h hop, arrivals *arrivals, keepAlive 
 		ended:  make(chan struct{}),
 		after:  func() {},
 
-		arrivals: arrivals,
-		interval: keepAlive,
+		arrivals:  arrivals,
+		interval:  keepAlive,
+		maxMissed: cmp.Or(h.settings.Get("serveralivecountmax").Number(), missedAnswers),
 
 		uploads: transport.NewUploads(h.host),
 	}

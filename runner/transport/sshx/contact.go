@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"net"
+	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/crypto/ssh"
 
@@ -21,7 +23,9 @@ type contact struct {
 	host string // inventory name
 
 	stranger ssh.PublicKey // the host's key, if no user has confirmed it; set by the first key exchange
+	booting  bool          // pam_nologin has turned the login away
 	withheld bool          // the host has asked for a password
+	changed  atomic.Bool   // its key differs from the recorded one, which ssh_config tolerates
 
 	recording sync.Once
 	recorded  error
@@ -30,7 +34,10 @@ type contact struct {
 // check is the callback of the handshake, and of each later exchange of keys.
 func (c *contact) check(ctx context.Context, key ssh.PublicKey) error {
 	keys := c.hostKeys
+	key, err := c.rules.check(key)
 	switch {
+	case err != nil:
+		return err
 	case keys.pinned != nil:
 		return keys.comparePinned(plainKey(key))
 	case keys.policy == inventory.Off:
@@ -40,12 +47,15 @@ func (c *contact) check(ctx context.Context, key ssh.PublicKey) error {
 	case c.stranger != nil:
 		return errors.New("the host key has changed since the last connection")
 	}
-	err := keys.compare(key)
+	err = keys.compare(key)
 	key = plainKey(key)
 	var unknown *transport.HostKeyError
 	switch {
 	case err == nil && keys.isNew(key):
 		c.stranger = key
+		return nil
+	case keys.lenient && errors.As(err, &unknown) && unknown.Line != 0 && c.password == "" && !c.sudoes:
+		c.changed.Store(true)
 		return nil
 	case err == nil, keys.policy != inventory.AcceptNew, !errors.As(err, &unknown), unknown.Line != 0:
 		return err
@@ -61,7 +71,7 @@ func (c *contact) check(ctx context.Context, key ssh.PublicKey) error {
 func (c *contact) record(ctx context.Context) error {
 	c.recording.Do(func() {
 		var added bool
-		if c.stranger == nil {
+		if c.stranger == nil || c.hostKeys.lenient && c.hostKeys.files[0] == os.DevNull {
 			return
 		}
 		if added, c.recorded = c.hostKeys.record(c.stranger); added {
@@ -69,8 +79,19 @@ func (c *contact) record(ctx context.Context) error {
 			transport.TellNewHostKey(ctx, transport.NewHostKey{Host: c.host, Name: e.Host, Type: e.Type, Fingerprint: e.Got, File: e.File})
 		}
 	})
+	if c.hostKeys.lenient && errors.As(c.recorded, new(*knownHostsError)) {
+		return nil
+	}
 	return c.recorded
 }
+
+func (c *contact) banner(text string) error {
+	c.booting = c.booting || strings.Contains(text, "System is booting up")
+	return nil
+}
+
+// forwards reports whether the host may use the agent.
+func (c *contact) forwards() bool { return c.forwarded != "" && !c.changed.Load() }
 
 // trusted reports whether the host may get passwords.
 func (c *contact) trusted() bool { return c.stranger == nil || c.hostKeys.trustNew }
@@ -82,7 +103,7 @@ func (c *contact) refusal() *transport.UnknownHostError {
 }
 
 // passwords returns the two ways to log in with the password.
-func (c *contact) passwords() []ssh.AuthMethod {
+func (c *contact) passwords() map[string]ssh.AuthMethod {
 	password := func() (string, error) {
 		if !c.trusted() {
 			c.withheld = true
@@ -90,9 +111,9 @@ func (c *contact) passwords() []ssh.AuthMethod {
 		}
 		return c.password, nil
 	}
-	return []ssh.AuthMethod{
-		ssh.PasswordCallback(password),
-		ssh.KeyboardInteractive(func(_, _ string, questions []string, _ []bool) ([]string, error) {
+	return map[string]ssh.AuthMethod{
+		"password": ssh.PasswordCallback(password),
+		"keyboard-interactive": ssh.KeyboardInteractive(func(_, _ string, questions []string, _ []bool) ([]string, error) {
 			answers := make([]string, len(questions))
 			for i, question := range questions {
 				if !strings.Contains(strings.ToLower(question), "password") {

@@ -1,7 +1,7 @@
 // Package sshx opens shells on hosts over SSH, directly or through bastions.
 //
-// All that it needs to know of a host is a resolved [inventory.Connection];
-// it reads no ssh_config.
+// A host is described by its [inventory.Connection], which a [Config] completes from
+// ssh_config(5).
 package sshx
 
 import (
@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"sync"
 	"time"
 
 	"golang.org/x/crypto/ssh"
@@ -32,8 +33,11 @@ type Dialer struct {
 	// no bastions.
 	Inventory func(name string) (inventory.Host, bool)
 
-	// DialNetwork opens the connection to the first hop. Nil means that of a
-	// [net.Dialer] that also finds the names that getent(1) knows.
+	// Config selects the ssh_config files. Nil means only a file that a connection names.
+	Config *Config
+
+	// DialNetwork opens the connection to the first hop, unless that has a ProxyCommand.
+	// Nil means that of a [net.Dialer] that also finds the names that getent(1) knows.
 	DialNetwork func(ctx context.Context, network, address string) (net.Conn, error)
 
 	// AgentSocket is the path of the agent's socket. Empty means
@@ -63,7 +67,7 @@ type Dialer struct {
 	Now func() time.Time
 
 	// KeepAlive is the interval of keepalive requests. A connection that is silent for
-	// three intervals is closed. Zero means 15 seconds.
+	// three intervals is closed. Zero means ServerAliveInterval, or 15 seconds.
 	KeepAlive time.Duration
 
 	// Warn receives, once each, the problems that Check finds on the control node, such
@@ -76,6 +80,9 @@ type Dialer struct {
 	known      recordCache
 	keys       keyring
 	warnings   warnings
+
+	configuring sync.Once
+	configured  *Config
 }
 
 // Dial connects and logs in to h, through the bastions that its Via names. A
@@ -93,24 +100,26 @@ func (d *Dialer) Dial(ctx context.Context, h inventory.Host) (transport.Conn, er
 			Hint: "runner.New and transport.ByKind choose a dialer for each host",
 		}
 	}
-	route, err := d.route(h)
+	route, err := d.route(ctx, h)
 	if err != nil {
 		return nil, &transport.UnreachableError{Host: h.Name, Hop: h.Name, Err: err}
 	}
-	c, err := d.reach(ctx, route, hop{host: h})
+	c, err := d.reach(ctx, route, false)
 	if err != nil {
 		return nil, unreachable(h.Name, err)
 	}
-	c.another = func(ctx context.Context) (*client, error) { return d.reach(ctx, route, hop{host: h}) }
+	c.another = func(ctx context.Context) (*client, error) { return d.reach(ctx, route, false) }
 	c.stall = d.stall
 	return &conn{client: c, become: h.Connection.Become}, nil
 }
 
-// reach joins the shared connection to the last bastion of the route, if there
-// is one, and connects to h from there. The error is a *hopError.
-func (d *Dialer) reach(ctx context.Context, route []inventory.Host, h hop) (*client, error) {
+// reach connects to the last hop of the route, through the shared connection to the one
+// before it. The error is a *hopError.
+func (d *Dialer) reach(ctx context.Context, route []hop, bastion bool) (*client, error) {
+	route, h := route[:len(route)-1], route[len(route)-1]
+	h.bastion = bastion
 	if len(route) == 0 {
-		h.dial = d.dialNetwork()
+		h.dial = d.firstHop(h)
 		return d.connect(ctx, h)
 	}
 	b, err := d.join(ctx, route)
@@ -126,16 +135,6 @@ func (d *Dialer) reach(ctx context.Context, route []inventory.Host, h hop) (*cli
 	c.onClose(func() { d.leave(b) })
 	return c, nil
 }
-
-func (d *Dialer) dialNetwork() dialFunc {
-	if d.DialNetwork != nil {
-		return d.DialNetwork
-	}
-	return throughNSS(new(net.Dialer).DialContext)
-}
-
-// dialFunc opens a connection to one hop.
-type dialFunc func(ctx context.Context, network, address string) (net.Conn, error)
 
 // unreachable converts a hop's failure to a host error.
 func unreachable(host string, err error) error {

@@ -80,6 +80,10 @@ func (l *login) hint(err error) string {
 		return knownHostsHint
 	case errors.As(err, &hostKey) && hostKey.File == "":
 		return "if the host was recreated, update the key that HostKeys returns for it"
+	case errors.As(err, &hostKey) && strings.HasPrefix(hostKey.File, commandRecords):
+		return "if the host was recreated, update the key that the command prints for it"
+	case errors.As(err, new(*proxyError)):
+		return "test the ProxyCommand by logging in with ssh"
 	case errors.As(err, &hostKey) && hostKey.Line == 0:
 		return fmt.Sprintf("compare the fingerprint, then record the key: log in once with ssh, or accept new keys (UserKnownHostsFile %s)", hostKey.File)
 	case errors.As(err, &hostKey):

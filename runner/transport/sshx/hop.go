@@ -4,8 +4,12 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"path"
 	"strconv"
+	"strings"
+	"time"
 
+	"github.com/hrun-dev/hrun/internal/sshconfig"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -15,6 +19,12 @@ type hop struct {
 	bastion bool // other hosts are reached through it
 	dial    dialFunc
 	before  string // the key of the way to it; empty for the first hop
+
+	settings     *sshconfig.Settings
+	jump         string        // FILE:LINE of the ProxyJump that names it; empty if the inventory does
+	proxyCommand string        // with its tokens expanded
+	timeout      time.Duration // ConnectTimeout; 0 means none
+	lenient      bool          // ssh_config has StrictHostKeyChecking no
 }
 
 // name is what the hop is asked for by, and what its key is on record for.
@@ -34,6 +44,15 @@ func (h hop) address() string {
 	return net.JoinHostPort(h.name(), strconv.Itoa(port))
 }
 
+// server identifies the sshd whose MaxStartups limits this login. If the ProxyCommand is
+// ssh, that is the bastion, which sees a new login for every host.
+func (h hop) server() string {
+	if program, _, _ := strings.Cut(h.proxyCommand, " "); path.Base(program) == "ssh" {
+		return h.settings.Get("proxycommand").Value()
+	}
+	return h.before + "\x00" + h.address()
+}
+
 // connect dials the hop and logs in, retrying if its sshd is overloaded. The error is a
 // *hopError.
 func (d *Dialer) connect(ctx context.Context, h hop) (*client, error) {
@@ -47,31 +66,38 @@ func (d *Dialer) connect(ctx context.Context, h hop) (*client, error) {
 			return c, nil
 		}
 		if !busy || attempt == attempts || backOff(ctx, attempt) != nil {
-			return nil, &hopError{hop: h.culprit(err), err: err, hint: login.hint(err)}
+			return nil, &hopError{hop: h.culprit(err), err: err, hint: h.withOrigins(login.hint(err))}
 		}
 	}
 }
 
 // try dials and logs in once. It says whether the sshd refused to talk at all.
 func (d *Dialer) try(ctx context.Context, h hop, l *login) (c *client, busy bool, err error) {
-	end, err := d.handshakes.begin(ctx, h.before+"\x00"+h.address())
+	end, err := d.handshakes.begin(ctx, h.server())
 	if err != nil {
 		return nil, false, fmt.Errorf("waiting for other handshakes with %s: %w", h.address(), err)
 	}
 	defer func() { end(busy) }()
-	network, err := h.dial(ctx, "tcp", h.address())
+	network, err := h.open(ctx)
 	if err != nil {
-		return nil, h.before == "" && dropped(err), fmt.Errorf("connect to %s: %w", h.address(), causeOf(ctx, err))
+		return nil, h.before == "" && h.proxyCommand == "" && dropped(err), fmt.Errorf("connect to %s: %w", h.address(), causeOf(ctx, err))
 	}
 	arrivals := &arrivals{Conn: network}
 	watched := &greetedConn{Conn: arrivals}
 	contact := &contact{login: l, host: h.host.Name}
+	ctx, stop := h.limit(ctx, watched.greeted)
+	defer stop()
 	sshClient, err := contact.handshake(ctx, watched, h.address())
 	if err != nil {
+		busy, err = !watched.greeted() && dropped(err), causeOf(ctx, err)
 		_ = network.Close()
-		return nil, !watched.greeted() && dropped(err), fmt.Errorf("log in to %s: %w", h.address(), causeOf(ctx, err))
+		if proxy, ok := network.(*proxyConn); ok && !watched.greeted() {
+			outcome := proxy.stop() // do not repeat a command that failed: it may have prompted
+			busy, err = busy && outcome == "", withOutcome(err, outcome)
+		}
+		return nil, busy, fmt.Errorf("log in to %s: %w", h.address(), err)
 	}
-	c = newClient(sshClient, l.user, h, arrivals, d.keepAlive())
+	c = newClient(sshClient, l.user, h, arrivals, d.keepAlive(h))
 	c.contact = contact
 	return c, false, nil
 }

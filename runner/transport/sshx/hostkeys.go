@@ -1,12 +1,15 @@
 package sshx
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
+	"unicode"
 
 	"golang.org/x/crypto/ssh"
 
@@ -21,6 +24,10 @@ type hostKeys struct {
 	pinned     []record // from [Dialer.HostKeys]; if there are any, no policy or file counts
 	policy     inventory.HostKeys
 	trustNew   bool     // hosts that are new get passwords
+	lenient    bool     // a changed key is tolerated if no password is at stake
+	hash       bool     // names are recorded as hashes
+	printed    []record // by KnownHostsCommand
+	known      []record // of this host, before the login
 	files      []string // known_hosts files; new keys go to the first
 	host, port string
 	algorithms []string // in order of preference; nil means the defaults
@@ -28,9 +35,10 @@ type hostKeys struct {
 	cache      *recordCache
 }
 
-func newHostKeys(c inventory.Connection, address string, now func() time.Time, cache *recordCache) (*hostKeys, error) {
-	k := &hostKeys{policy: c.HostKeys, trustNew: c.TrustNew, now: now, cache: cache}
-	if k.host, k.port = splitAddress(address); c.HostKeyAlias != "" {
+func newHostKeys(ctx context.Context, h hop, now func() time.Time, cache *recordCache) (*hostKeys, error) {
+	c := h.host.Connection
+	k := &hostKeys{policy: c.HostKeys, trustNew: c.TrustNew, lenient: h.lenient, hash: h.settings.Get("hashknownhosts").On(), now: now, cache: cache}
+	if k.host, k.port = splitAddress(h.address()); c.HostKeyAlias != "" {
 		k.host, k.port = c.HostKeyAlias, "22"
 	}
 	switch k.policy {
@@ -40,7 +48,13 @@ func newHostKeys(c inventory.Connection, address string, now func() time.Time, c
 	default:
 		return nil, fmt.Errorf("unknown host key policy %q", k.policy)
 	}
+	if strings.ContainsFunc(k.host, unicode.IsSpace) { // it would write arbitrary lines to the file
+		return nil, fmt.Errorf("%q is not a valid name for known_hosts", k.host)
+	}
 	var err error
+	if k.printed, err = printedRecords(ctx, h.settings, recordName(k.host, k.port)); err != nil {
+		return nil, err
+	}
 	if k.files, err = knownHostsFiles(c); err != nil {
 		return nil, err
 	}
@@ -48,7 +62,7 @@ func newHostKeys(c inventory.Connection, address string, now func() time.Time, c
 	if err != nil {
 		return nil, err
 	}
-	k.algorithms = preferred(known)
+	k.known, k.algorithms = known, preferred(known)
 	return k, nil
 }
 
@@ -69,14 +83,25 @@ func knownHostsFiles(c inventory.Connection) ([]string, error) {
 	return slices.Concat(user, global), nil
 }
 
+// find returns the records for a name.
+func (k *hostKeys) find(name string) ([]record, error) {
+	known, err := k.cache.find(k.files, name)
+	for _, r := range k.printed {
+		if r.names.match(name) {
+			known = append(known, r)
+		}
+	}
+	return known, err
+}
+
 // records returns what is known of the host: under its name with the port, or
 // if there is nothing, under its name alone.
 func (k *hostKeys) records() ([]record, error) {
-	known, err := k.cache.find(k.files, recordName(k.host, k.port))
+	known, err := k.find(recordName(k.host, k.port))
 	if err != nil || len(known) > 0 || k.port == "22" {
 		return known, err
 	}
-	return k.cache.find(k.files, recordName(k.host, "22"))
+	return k.find(recordName(k.host, "22"))
 }
 
 // compare looks the key up. The error is a [*transport.HostKeyError] if the
@@ -84,7 +109,7 @@ func (k *hostKeys) records() ([]record, error) {
 // record for the name without the port is the host's, too; another key there
 // says nothing, since it may be that of another sshd.
 func (k *hostKeys) compare(key ssh.PublicKey) error {
-	known, err := k.cache.find(k.files, recordName(k.host, k.port))
+	known, err := k.find(recordName(k.host, k.port))
 	if err != nil {
 		return err
 	}
@@ -93,7 +118,7 @@ func (k *hostKeys) compare(key ssh.PublicKey) error {
 	if k.port == "22" || !errors.As(err, &unknown) || unknown.Line != 0 {
 		return err
 	}
-	portless, findErr := k.cache.find(k.files, recordName(k.host, "22"))
+	portless, findErr := k.find(recordName(k.host, "22"))
 	if findErr != nil {
 		return findErr
 	}

@@ -1,6 +1,7 @@
 package sshx
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"sync/atomic"
@@ -8,14 +9,11 @@ import (
 )
 
 // missedAnswers is for how many intervals nothing may come over a connection
-// before it is given up: ServerAliveCountMax in ssh_config(5).
+// before it is given up, unless ServerAliveCountMax is set.
 const missedAnswers = 3
 
-func (d *Dialer) keepAlive() time.Duration {
-	if d.KeepAlive > 0 {
-		return d.KeepAlive
-	}
-	return 15 * time.Second
+func (d *Dialer) keepAlive(h hop) time.Duration {
+	return cmp.Or(max(d.KeepAlive, 0), h.settings.Get("serveraliveinterval").Duration(), 15*time.Second)
 }
 
 // arrivals is a connection that counts how often something came in.
@@ -50,7 +48,7 @@ func (c *client) keepAlive(tick <-chan time.Time) {
 		if now := c.arrivals.count.Load(); now != heard {
 			heard, missed = now, 0
 		}
-		if missed == missedAnswers {
+		if missed == c.maxMissed {
 			c.silent.Store(true)
 			_ = c.Client.Close()
 			return
@@ -74,7 +72,7 @@ func (c *client) ask(answered chan<- struct{}) {
 // lost is why a program has not said how it ended.
 func (c *client) lost() error {
 	if c.silent.Load() {
-		return fmt.Errorf("no response from the host for %s; closed the connection", missedAnswers*c.interval)
+		return fmt.Errorf("no response from the host for %s; closed the connection", time.Duration(c.maxMissed)*c.interval)
 	}
 	return errLost
 }

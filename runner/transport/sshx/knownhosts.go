@@ -49,6 +49,9 @@ func (k *hostKeys) record(key ssh.PublicKey) (added bool, err error) {
 	if !k.trustNew {
 		k.cache.meet(file, line)
 	}
+	if k.hash {
+		line = k.cache.hashed(recordName(k.host, k.port)) + " " + string(ssh.MarshalAuthorizedKey(key))
+	}
 	if err := appendLine(f, line); err != nil {
 		return false, fmt.Errorf("record the host key: %w", err)
 	}

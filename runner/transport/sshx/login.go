@@ -7,12 +7,14 @@ import (
 	"net"
 	"os"
 	"os/user"
+	"slices"
 	"strings"
 	"time"
 
 	"golang.org/x/crypto/ssh"
 	sshagent "golang.org/x/crypto/ssh/agent"
 
+	"github.com/hrun-dev/hrun/internal/sshconfig"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -23,15 +25,21 @@ type login struct {
 	password    string
 	sudoes      bool // the work there may want a password, too
 	keys        []*key
+	ownKey      bool       // the inventory or the program names a key or an SSH CA
 	keysOnly    bool       // the keys were named, or there is an SSH CA: nothing else is offered
 	authority   *authority // nil if there is none
 	operator    string     // who logs in, for the certificate
 	bastion     bool       // other hosts are reached through it
 	now         func() time.Time
 	agentSocket string // empty if there is no agent
-	forwards    bool   // the host may use the agent
+	forwarded   string // socket of the agent that the host may use; empty if none
 	hostKeys    *hostKeys
 	algorithms  algorithms
+
+	settings     *sshconfig.Settings
+	certificates []*ssh.Certificate // from CertificateFile
+	rules        hostRules
+	order        []string // of authentication methods
 }
 
 // login reads a hop's keys and known hosts, and looks up its SSH CA.
@@ -41,10 +49,9 @@ func (d *Dialer) login(ctx context.Context, h hop) (*login, error) {
 		user:        c.User,
 		password:    string(c.Password),
 		sudoes:      c.Become.Enabled && c.Become.Password != "",
-		keysOnly:    len(c.KeyFiles) > 0 || c.PrivateKey != "" || c.Authority != "" || c.IdentitiesOnly,
 		now:         d.now,
-		agentSocket: d.agentSocket(c),
-		forwards:    c.ForwardAgent,
+		agentSocket: d.agentSocket(c.Agent),
+		settings:    h.settings,
 		operator:    cmp.Or(d.Operator, operator()),
 		bastion:     h.bastion,
 	}
@@ -55,8 +62,21 @@ func (d *Dialer) login(ctx context.Context, h hop) (*login, error) {
 	if l.keys, err = d.givenKeys(ctx, h.host); err != nil {
 		return nil, err
 	}
-	l.keysOnly = l.keysOnly || len(l.keys) > 0
-	if l.keys, err = d.readKeys(c, l.keys); err != nil {
+	l.ownKey = len(l.keys) > 0 || len(c.KeyFiles) > 0 || c.PrivateKey != "" || c.Authority != ""
+	l.keysOnly = l.ownKey || c.IdentitiesOnly
+	if l.keys, err = d.readKeys(h, l.keys); err != nil {
+		return nil, err
+	}
+	if l.certificates, _, err = certificates(h.settings, d.now()); err != nil {
+		return nil, err
+	}
+	if l.order, err = l.methodOrder(); err != nil {
+		return nil, err
+	}
+	if l.forwarded, err = d.forwardedAgent(h); err != nil {
+		return nil, err
+	}
+	if l.rules, err = newHostRules(h.settings); err != nil {
 		return nil, err
 	}
 	if l.authority, err = d.authority(c.Authority); err != nil {
@@ -66,13 +86,18 @@ func (d *Dialer) login(ctx context.Context, h hop) (*login, error) {
 		return nil, err
 	}
 	l.algorithms, err = newAlgorithms(c.Algorithms, l.hostKeys.algorithms)
+	if o := h.settings.Get("hostkeyalgorithms"); o.Given() && o.Value() == c.Algorithms.HostKeys {
+		// A system-wide list must not make the host show a key other than the recorded one.
+		l.algorithms.hostKeys = knownFirst(l.algorithms.hostKeys, l.hostKeys.known)
+	}
 	return l, err
 }
 
-// readKeys appends the private keys for a connection: those that it names, or
-// the default ones. Each key that is refused counts against MaxAuthTries, so
-// that those which everyone has must not stand beside a certificate.
-func (d *Dialer) readKeys(c inventory.Connection, keys []*key) ([]*key, error) {
+// readKeys appends the private keys for a connection: those that it names and those of
+// IdentityFile, or the default ones. Each refused key counts against MaxAuthTries, so the
+// default keys are not offered with a certificate.
+func (d *Dialer) readKeys(h hop, keys []*key) ([]*key, error) {
+	c := h.host.Connection
 	if c.PrivateKey != "" {
 		k, err := parseKey(string(c.PrivateKey), string(c.Passphrase))
 		if err != nil {
@@ -80,23 +105,40 @@ func (d *Dialer) readKeys(c inventory.Connection, keys []*key) ([]*key, error) {
 		}
 		keys = append(keys, k)
 	}
-	if len(c.KeyFiles) == 0 && (c.Authority != "" || len(keys) > 0) {
-		return keys, nil
+	if len(c.KeyFiles) > 0 || c.Authority == "" && len(keys) == 0 && !h.settings.Has("identityfile") {
+		files, err := d.keys.readAll(c.KeyFiles)
+		if err != nil {
+			return nil, err
+		}
+		keys = append(keys, files...)
 	}
-	files, err := d.keys.readAll(c.KeyFiles)
-	return append(keys, files...), err
+	configured, _, err := d.keys.identities(h.settings)
+	return append(keys, slices.DeleteFunc(configured, func(k *key) bool { return slices.Contains(keys, k) })...), err
 }
 
-// agentSocket returns the socket of the agent, or nothing if there is none.
-func (d *Dialer) agentSocket(c inventory.Connection) string {
-	variable, named := strings.CutPrefix(c.Agent, "$")
+// forwardedAgent returns the socket of the agent that the host may use, or "".
+func (d *Dialer) forwardedAgent(h hop) (string, error) {
+	c := h.host.Connection
+	if !c.ForwardAgent || h.bastion {
+		return "", nil
+	}
+	if o := h.settings.Get("forwardagent"); !o.Given() || o.On() || o.Off() {
+		return d.agentSocket(c.Agent), nil
+	}
+	agent, err := h.socket("forwardagent")
+	return d.agentSocket(agent), err
+}
+
+// agentSocket returns the socket of a Connection.Agent, or "" if there is none.
+func (d *Dialer) agentSocket(agent string) string {
+	variable, named := strings.CutPrefix(agent, "$")
 	switch {
-	case strings.EqualFold(c.Agent, "none"):
+	case strings.EqualFold(agent, "none"):
 		return ""
 	case named:
 		return os.Getenv(variable)
-	case c.Agent != "" && c.Agent != "SSH_AUTH_SOCK":
-		return c.Agent
+	case agent != "" && agent != "SSH_AUTH_SOCK":
+		return agent
 	case d.AgentSocket != "":
 		return d.AgentSocket
 	}
@@ -128,6 +170,7 @@ func (c *contact) handshake(ctx context.Context, network net.Conn, address strin
 		Config:            c.algorithms.config,
 		User:              c.user,
 		Auth:              c.methods(agent),
+		BannerCallback:    c.banner,
 		HostKeyCallback:   c.hostKeyCallback(ctx),
 		HostKeyAlgorithms: c.algorithms.hostKeys,
 	})
@@ -148,8 +191,8 @@ func (c *contact) handshake(ctx context.Context, network net.Conn, address strin
 		}
 	}
 	client := ssh.NewClient(connection, channels, requests)
-	if c.forwards && c.agentSocket != "" {
-		_ = sshagent.ForwardToRemote(client, c.agentSocket) // without an agent there is nothing to forward, as for ssh
+	if c.forwards() {
+		_ = sshagent.ForwardToRemote(client, c.forwarded) // without an agent there is nothing to forward, as for ssh
 	}
 	return client, nil
 }

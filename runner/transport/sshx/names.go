@@ -62,9 +62,7 @@ func parseHash(s string) (names, error) {
 // recordName.
 func (n names) match(name string) bool {
 	if n.hash != nil {
-		mac := hmac.New(sha1.New, n.salt)
-		_, _ = mac.Write([]byte(name))
-		return hmac.Equal(mac.Sum(nil), n.hash)
+		return hmac.Equal(hashName(n.salt, name), n.hash)
 	}
 	matched := false
 	for _, p := range n.patterns {
@@ -76,6 +74,12 @@ func (n names) match(name string) bool {
 		}
 	}
 	return matched
+}
+
+func hashName(salt []byte, name string) []byte {
+	mac := hmac.New(sha1.New, salt)
+	_, _ = mac.Write([]byte(name))
+	return mac.Sum(nil)
 }
 
 // recordName is the name under which known_hosts has a host: in lower case,

@@ -2,6 +2,9 @@ package sshx
 
 import (
 	"bytes"
+	"crypto/rand"
+	"crypto/sha1"
+	"encoding/base64"
 	"fmt"
 	"os"
 	"sync"
@@ -30,6 +33,19 @@ type recordCache struct {
 	mu     sync.Mutex
 	parsed map[string]*recordFile // by the name of the file
 	fresh  map[[2]string]bool     // files, and the lines that were added to them for new hosts
+	salt   []byte                 // for HashKnownHosts
+}
+
+// hashed returns a name as HashKnownHosts writes it. The names of one run share a salt:
+// otherwise, finding n hosts would take n² hashes.
+func (c *recordCache) hashed(name string) string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.salt == nil {
+		c.salt = make([]byte, sha1.Size)
+		_, _ = rand.Read(c.salt) // it never fails
+	}
+	return "|1|" + base64.StdEncoding.EncodeToString(c.salt) + "|" + base64.StdEncoding.EncodeToString(hashName(c.salt, name))
 }
 
 // meet notes that a line is about to be added for a new host.
@@ -55,8 +71,8 @@ type recordFile struct {
 	size    int64
 	lines   int
 	records []record
-	found   map[string][]record // by the name that was looked up
-	broken  []int               // lines that revoke a key, but cannot be read
+	found   map[string]*search // by the name that was looked up
+	broken  []int              // lines that revoke a key, but cannot be read
 }
 
 // knownHostsLimit is how long a known_hosts file may be, in bytes. It has room
@@ -105,7 +121,7 @@ func (c *recordCache) read(file string) (*recordFile, error) {
 	if f := c.parsed[file]; f != nil && f.stamp == stamp {
 		return f, nil
 	}
-	f := &recordFile{stamp: stamp, found: map[string][]record{}}
+	f := &recordFile{stamp: stamp, found: map[string]*search{}}
 	if len(present) > 0 {
 		text, err := readFile(file, knownHostsLimit)
 		if err != nil {
@@ -150,11 +166,6 @@ func (f *recordFile) parse(file string, text []byte) {
 		}
 		r.file, r.line = file, f.lines
 		f.records = append(f.records, r)
-		for name, known := range f.found {
-			if r.names.match(name) {
-				f.found[name] = append(known, r)
-			}
-		}
 	}
 }
 
@@ -172,14 +183,27 @@ func parseRecord(line []byte) (record, error) {
 
 // find returns the records for a name.
 func (f *recordFile) find(name string) []record {
-	known, ok := f.found[name]
-	if !ok {
-		for _, r := range f.records {
-			if r.names.match(name) {
-				known = append(known, r)
-			}
-		}
-		f.found[name] = known
+	s := f.found[name]
+	if s == nil {
+		s = &search{}
+		f.found[name] = s
 	}
-	return known
+	var salt, hash []byte
+	for ; s.next < len(f.records); s.next++ {
+		r := &f.records[s.next]
+		hashed := r.names.hash != nil
+		if hashed && !bytes.Equal(salt, r.names.salt) {
+			salt, hash = r.names.salt, hashName(r.names.salt, name)
+		}
+		if hashed && bytes.Equal(hash, r.names.hash) || !hashed && r.names.match(name) {
+			s.records = append(s.records, *r)
+		}
+	}
+	return s.records
+}
+
+// search holds the records for one name. It continues if the file grows.
+type search struct {
+	records []record
+	next    int // the first record that it has not seen
 }

@@ -45,3 +45,9 @@ func lookUpNSS(ctx context.Context, host string) []string {
 	}
 	return addresses
 }
+
+// resolves reports whether the control node knows the name.
+func resolves(ctx context.Context, host string) bool {
+	_, err := net.DefaultResolver.LookupHost(ctx, host)
+	return err == nil
+}

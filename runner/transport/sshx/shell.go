@@ -19,8 +19,14 @@ func (c *client) start(ctx context.Context, words []string) (*transport.Shell, e
 	if err != nil {
 		return nil, err
 	}
-	if c.host.Connection.ForwardAgent {
+	if c.contact.forwards() {
 		_, _ = channel.SendRequest("auth-agent-req@openssh.com", false, nil) // a host that forbids it goes without, as for ssh
+	}
+	for _, variable := range c.contact.settings.Environment() {
+		// Scripts run in the C locale, and a shell complains of a locale that the host lacks.
+		if name, value, _ := strings.Cut(variable, "="); !isLocale(name) {
+			_, _ = channel.SendRequest("env", false, ssh.Marshal(struct{ Name, Value string }{name, value}))
+		}
 	}
 	command := ssh.Marshal(struct{ Command string }{quote(words)}) // RFC 4254, section 6.5
 	if _, err := channel.SendRequest("exec", false, command); err != nil {
@@ -28,7 +34,7 @@ func (c *client) start(ctx context.Context, words []string) (*transport.Shell, e
 		return nil, fmt.Errorf("start the shell: %w", err)
 	}
 	return &transport.Shell{
-		Stdin:  input{channel},
+		Stdin:  stdin{channel},
 		Stdout: channel,
 		Stderr: channel.Stderr(),
 		Wait:   func() error { return exit.wait(c.host.Name) },
@@ -40,10 +46,14 @@ func (c *client) start(ctx context.Context, words []string) (*transport.Shell, e
 	}, nil
 }
 
-// input is the input of a program: closing it ends the input, not the channel.
-type input struct{ ssh.Channel }
+func isLocale(variable string) bool {
+	return variable == "LANG" || variable == "LANGUAGE" || strings.HasPrefix(variable, "LC_")
+}
 
-func (i input) Close() error { return i.CloseWrite() }
+// stdin is the input of a program: closing it ends the input, not the channel.
+type stdin struct{ ssh.Channel }
+
+func (i stdin) Close() error { return i.CloseWrite() }
 
 // quote writes the words so that any login shell takes them apart again: the
 // Bourne family, csh and fish agree on single quotes, as long as what is

@@ -43,7 +43,7 @@ func (c *client) files(on subsystem) (*sftp.Client, error) {
 	}
 	var files *sftp.Client
 	if err == nil {
-		files, err = sftp.NewClientPipe(on, input{on})
+		files, err = sftp.NewClientPipe(on, stdin{on})
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 			err = ending(on.exit.wait(c.host.Name), err)
 		} else if err != nil {

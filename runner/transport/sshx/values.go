@@ -31,7 +31,7 @@ func (d *Dialer) givenKeys(ctx context.Context, h inventory.Host) ([]*key, error
 // and otherwise against known_hosts.
 func (d *Dialer) hostKeys(ctx context.Context, h hop) (*hostKeys, error) {
 	if d.HostKeys == nil {
-		return newHostKeys(h.host.Connection, h.address(), d.now, &d.known)
+		return newHostKeys(ctx, h, d.now, &d.known)
 	}
 	keys, err := d.HostKeys(ctx, h.host)
 	if err != nil {
@@ -45,7 +45,7 @@ func (d *Dialer) hostKeys(ctx context.Context, h hop) (*hostKeys, error) {
 	for _, key := range keys {
 		k.pinned = append(k.pinned, record{key: plainKey(key)})
 	}
-	k.algorithms = preferred(k.pinned)
+	k.known, k.algorithms = k.pinned, preferred(k.pinned)
 	return k, nil
 }
 

@@ -1,0 +1,90 @@
+package sshx
+
+import (
+	"bytes"
+	"context"
+	"crypto/rsa"
+	"fmt"
+	"slices"
+
+	"golang.org/x/crypto/ssh"
+
+	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/sshconfig"
+)
+
+// hostRules are the conditions that ssh options put on a host key, whatever the policy.
+type hostRules struct {
+	settings *sshconfig.Settings
+	revoked  []ssh.PublicKey
+}
+
+func newHostRules(s *sshconfig.Settings) (hostRules, error) {
+	r, o := hostRules{settings: s}, s.Get("revokedhostkeys")
+	files, err := s.Paths("revokedhostkeys")
+	if len(files) == 0 {
+		return r, err
+	}
+	text, err := readFile(files[0], knownHostsLimit)
+	if err != nil {
+		return r, o.Errorf("%w", err)
+	}
+	if bytes.HasPrefix(text, []byte("SSHKRL\n")) {
+		return r, o.Errorf("hrun cannot read the binary KRL %s; list the public keys instead", files[0])
+	}
+	for line := range bytes.Lines(text) {
+		if key, _, _, _, err := ssh.ParseAuthorizedKey(line); err == nil {
+			r.revoked = append(r.revoked, plainKey(key))
+		}
+	}
+	return r, nil
+}
+
+// check returns the key to look up. That is the plain key if CASignatureAlgorithms rules
+// out the certificate.
+func (r hostRules) check(key ssh.PublicKey) (ssh.PublicKey, error) {
+	certificate, certified := key.(*ssh.Certificate)
+	for _, revoked := range r.revoked {
+		if same(revoked, plainKey(key)) || certified && same(revoked, certificate.SignatureKey) {
+			return nil, r.settings.Get("revokedhostkeys").Errorf("the host key is revoked")
+		}
+	}
+	if o := r.settings.Get("requiredrsasize"); shortRSA(key, o.Number()) {
+		return nil, o.Errorf("the host key has fewer than %d bits", o.Number())
+	}
+	if o := r.settings.Get("casignaturealgorithms"); certified && o.Given() {
+		allowed := choose(o.Value(), ssh.SupportedAlgorithms().PublicKeyAuths, ssh.InsecureAlgorithms().PublicKeyAuths)
+		if !slices.Contains(allowed, certificate.Signature.Format) {
+			return certificate.Key, nil
+		}
+	}
+	return key, nil
+}
+
+func shortRSA(key ssh.PublicKey, bits int) bool {
+	public, ok := plainKey(key).(ssh.CryptoPublicKey)
+	if !ok {
+		return false
+	}
+	k, ok := public.CryptoPublicKey().(*rsa.PublicKey)
+	return ok && k.N.BitLen() < bits
+}
+
+// printedRecords returns what KnownHostsCommand prints for a name.
+func printedRecords(ctx context.Context, s *sshconfig.Settings, name string) ([]record, error) {
+	args, err := s.KnownHostsCommand(name)
+	if len(args) == 0 {
+		return nil, err
+	}
+	o := s.Get("knownhostscommand")
+	text, err := input.Program{Args: args, Limit: knownHostsLimit, Time: input.Patience}.Output(ctx)
+	if err != nil {
+		return nil, o.Errorf("%w", err)
+	}
+	var f recordFile
+	f.parse(fmt.Sprintf("%s (%s)", commandRecords, o.Source), text)
+	return f.records, nil
+}
+
+// commandRecords starts the file name of such records.
+const commandRecords = "the output of KnownHostsCommand"

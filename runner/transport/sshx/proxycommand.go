@@ -1,0 +1,151 @@
+package sshx
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/sshconfig"
+)
+
+const (
+	proxyGrace  = 5 * time.Second       // for a ProxyCommand to exit after it has hung up
+	proxyLinger = 50 * time.Millisecond // the same if hrun hangs up; some, such as nc, never exit
+	stderrLimit = 2 << 10               // bytes of its messages that are kept
+)
+
+// proxy is a running ProxyCommand.
+type proxy struct {
+	process *input.Process
+	stderr  tail
+}
+
+// startProxy starts a command. The command ignores Ctrl-C, because hrun needs the
+// connection to stop the scripts on the host.
+func startProxy(command string, stdin, stdout *os.File) (p *proxy, err error) {
+	p = &proxy{}
+	cmd := exec.Command("/bin/sh", "-c", `trap '' INT; exec "$0" -c "$1"`, sshconfig.Shell(), "exec "+command)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = stdin, stdout, &p.stderr
+	cmd.WaitDelay = time.Second / 2 // a ControlPersist master may keep stderr open
+	p.process, err = input.Start(cmd)
+	return p, err
+}
+
+// stop ends the command, and returns its exit status and messages, if there are any.
+func (p *proxy) stop(grace time.Duration) string {
+	ctx, cancel := context.WithTimeout(context.Background(), grace)
+	defer cancel()
+	if exit, ok := errors.AsType[*exec.ExitError](p.process.Wait(ctx)); ok {
+		return strings.TrimSuffix(exit.Error()+": "+p.stderr.String(), ": ")
+	}
+	return p.stderr.String()
+}
+
+// withOutcome adds the result of [proxy.stop] to an error.
+func withOutcome(err error, outcome string) error {
+	if outcome == "" {
+		return err
+	}
+	return &proxyError{err, outcome}
+}
+
+// proxyError is a failed connection whose ProxyCommand has reported something.
+type proxyError struct {
+	err     error
+	outcome string
+}
+
+func (e *proxyError) Error() string {
+	if dropped(e.err) {
+		return "ProxyCommand: " + e.outcome
+	}
+	return fmt.Sprintf("%v (ProxyCommand: %s)", e.err, e.outcome)
+}
+
+func (e *proxyError) Unwrap() error { return e.err }
+
+// proxyConn is a connection over the standard streams of a ProxyCommand.
+type proxyConn struct {
+	from, to *os.File
+	hungUp   atomic.Bool
+	stop     func() string
+}
+
+func dialProxy(command string) (net.Conn, error) {
+	stdin, to, err := os.Pipe()
+	if err != nil {
+		return nil, err
+	}
+	defer stdin.Close()
+	from, stdout, err := os.Pipe()
+	if err != nil {
+		return nil, errors.Join(err, to.Close())
+	}
+	defer stdout.Close()
+	p, err := startProxy(command, stdin, stdout)
+	if err != nil {
+		return nil, errors.Join(err, to.Close(), from.Close())
+	}
+	c := &proxyConn{from: from, to: to}
+	c.stop = sync.OnceValue(func() string {
+		if c.hungUp.Load() {
+			return p.stop(proxyGrace)
+		}
+		return p.stop(proxyLinger)
+	})
+	return c, nil
+}
+
+func (c *proxyConn) Read(p []byte) (int, error)  { return c.note(c.from.Read(p)) }
+func (c *proxyConn) Write(p []byte) (int, error) { return c.note(c.to.Write(p)) }
+
+func (c *proxyConn) note(n int, err error) (int, error) {
+	if dropped(err) {
+		c.hungUp.Store(true)
+	}
+	return n, err
+}
+
+// Close returns once the command has ended. It may be called more than once.
+func (c *proxyConn) Close() error {
+	_, _ = c.to.Close(), c.from.Close()
+	c.stop()
+	return nil
+}
+
+func (c *proxyConn) LocalAddr() net.Addr                { return &net.TCPAddr{} }
+func (c *proxyConn) RemoteAddr() net.Addr               { return &net.TCPAddr{} }
+func (c *proxyConn) SetReadDeadline(t time.Time) error  { return c.from.SetReadDeadline(t) }
+func (c *proxyConn) SetWriteDeadline(t time.Time) error { return c.to.SetWriteDeadline(t) }
+
+func (c *proxyConn) SetDeadline(t time.Time) error {
+	return errors.Join(c.SetReadDeadline(t), c.SetWriteDeadline(t))
+}
+
+// tail keeps the end of what is written to it.
+type tail struct {
+	mu   sync.Mutex
+	text []byte
+}
+
+func (t *tail) Write(p []byte) (int, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.text = append(t.text, p...)
+	t.text = t.text[max(0, len(t.text)-stderrLimit):]
+	return len(p), nil
+}
+
+func (t *tail) String() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return strings.TrimSpace(strings.ReplaceAll(string(t.text), "\r", ""))
+}
