@@ -146,7 +146,8 @@ func (l trial) restarts(t *testing.T) {
 	l.On(t, name(1), "corosync-cfgtool -s | grep -F 192.168.4.26")
 
 	l.On(t, name(1), "crm_attribute --name maintenance-mode --update true")
-	l.nodes(t, first(2), arbiter, "cluster: renamed", "auth_key: "+strings.Repeat("k", 128))
+	l.Edit(t, "cluster: haproxy-cluster", "cluster: renamed")
+	l.nodes(t, first(2), arbiter, "auth_key: "+strings.Repeat("k", 128))
 	l.lossless(t, "a new key and name, in an administrator's maintenance mode")
 	l.On(t, name(1), `[ "$(crm_attribute --name maintenance-mode --query --quiet)" = true ] && crm_attribute --name maintenance-mode --delete`)
 	l.managed(t, 3)

@@ -5,6 +5,10 @@ package nodes_test
 import (
 	_ "embed"
 	"testing"
+	"time"
+
+	"github.com/hrun-dev/hrun/recipes/vm/labtest"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 //go:embed testdata/by-hand.sh
@@ -25,7 +29,13 @@ crm_resource --wait`
 // takeover applies hapx to a cluster that was set up by hand.
 func (l trial) takeover(t *testing.T) {
 	for _, n := range first(2) {
-		l.On(t, n, byHand)
+		l.On(t, n, "sh -c "+sh.Quote(byHand)+" >/run/by-hand.log 2>&1 </dev/null &") // outlasts the timeout of On
+	}
+	for _, n := range first(2) {
+		labtest.Await(t, 10*time.Minute, n+" is set up", func() (string, bool) {
+			out, err := l.Try(t, n, "test -e /run/by-hand.done || { sleep 5; tail /run/by-hand.log; false; }")
+			return out, err == nil
+		})
 	}
 	l.Eventually(t, name(1), "crm_mon -1 | grep 'Online: . hapx-node01 hapx-node02 '")
 	l.On(t, name(1), resourcesByHand)

@@ -57,3 +57,4 @@ apt-get update -q </dev/null
 DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends -o Dpkg::Options::=--force-confold corosync pacemaker crmsh haproxy </dev/null
 systemctl disable --now haproxy
 systemctl start pacemaker
+touch /run/by-hand.done
