@@ -94,11 +94,20 @@ func TestEveryComplaintHasATest(t *testing.T) {
 // can go without the other.
 func TestSecurityClaimsHaveTests(t *testing.T) {
 	tests := map[string][]string{
-		"A host is refused if its key is revoked or differs from the recorded one, unless host key checking is `off`.": {
+		"A host is refused if its key is revoked or differs from the recorded one, unless host key checking is `off` (in ssh_config, `no`).": {
 			"runner/transport/sshx.TestChangedHostKey", "runner/transport/sshx.TestRevokedHostKey",
 		},
 		"A new host gets no login or sudo password unless you set host key checking to `accept-new` or `off`.": {
 			"runner/transport/sshx.TestFirstContactWithOpenSSH", "runner/transport/sshx.TestFirstContactGetsNoSudoPassword",
+		},
+		"Host and user names cannot inject shell syntax or options into a `ProxyCommand`, `KnownHostsCommand` or `Match exec`.": {
+			"internal/sshconfig.TestNamesCannotInjectCommands",
+		},
+		"An inventory from `inventory.Parse` cannot run programs through SSH options, and `~/.ssh/config` applies to it only if your program names that file.": {
+			"inventory.TestSSHOptionsRunNoProgramsWithoutTrust", "runner.TestProgramsChooseTheSSHConfig",
+		},
+		"If an inventory file has changed since the plan was saved, its `ProxyCommand`, `KnownHostsCommand` and `-F` are refused, unless you name it with `-i`.": {
+			"inventory.TestSSHOptionsRunNoProgramsWithoutTrust", "cmd/hrun/clitest/testdata/ssh/sshconfig.txtar",
 		},
 		"The host keys of machines that hrun creates are recorded before the first login.": {"recipes/vm.TestRecipeKnownHosts", "recipes/vm.TestHostKeysAreRecordedBeforeTheFirstLogin"},
 
@@ -111,7 +120,7 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 		"If a host trusts an SSH CA, each login uses a new in-memory key and a certificate that expires after 10 minutes.": {
 			"runner/transport/sshx.TestCertificatesAreNew",
 		},
-		"The SSH agent is not forwarded unless the inventory asks for it.": {"runner/transport/sshx.TestForwardAgent"},
+		"The SSH agent is not forwarded unless the inventory or ssh_config asks for it.": {"runner/transport/sshx.TestForwardAgent"},
 		"A host's output cannot control your terminal, unless you choose `-o json`.": {
 			"runner/report/human.TestCleanLeavesNothingThatMovesTheCursor", "cmd/hrun/cli.TestComplainSaysWhatNoReportSaid",
 		},

@@ -316,7 +316,11 @@ func TestNetworkOptions(t *testing.T) {
 	}).address)
 	w.dialer.DialNetwork = nil
 	w.configure(t, "HostName 127.0.0.1 / BindAddress 127.0.0.2 / ServerAliveInterval 1 / ServerAliveCountMax 1 / Port "+port)
-	shell, err := w.reaches(t, w.host("web")).Shell(t.Context())
+	conn, err := w.dial(t, w.host("web"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	shell, err := conn.Shell(t.Context())
 	if err == nil {
 		err = shell.Wait()
 	}
