@@ -76,12 +76,13 @@ func verified(gone []string) sh.Script {
 }
 
 // verify fails on errors, but not on warnings, such as those about deprecated syntax.
-// crm_verify has one exit status for both, so only its summary tells them apart.
+// crm_verify has one exit status for both, so only its summary tells them apart. The
+// three wordings are those of pacemaker 2, 3.0.0 and later versions.
 func verify(file sh.Script) sh.Script {
 	return `said=$(crm_verify --verbose --xml-file "$dir/` + file + `" 2>&1) || {
 rc=$?
 case $said in
-*'Warnings found during check'*|*'Configuration invalid (with warnings)'*) ;;
+*'Warnings found during check'*|*'Configuration invalid (with warnings)'*|*'Configuration may need attention'*) ;;
 *) printf '%s\n' "$said" >&2; exit $rc ;;
 esac
 }

@@ -14,6 +14,10 @@ func oldName(name string) string {
 		return "stonith" + strings.TrimPrefix(name, "fencing")
 	case "fencing-reaction":
 		return "fence-reaction"
+	case "stop-removed-resources":
+		return "stop-orphan-resources"
+	case "cancel-removed-actions":
+		return "stop-orphan-actions"
 	}
 	return name
 }

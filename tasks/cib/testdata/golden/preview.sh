@@ -28,7 +28,7 @@ sed '1,/^  <\/configuration>/d' "$dir/live.xml"
 said=$(crm_verify --verbose --xml-file "$dir/wanted.xml" 2>&1) || {
 rc=$?
 case $said in
-*'Warnings found during check'*|*'Configuration invalid (with warnings)'*) ;;
+*'Warnings found during check'*|*'Configuration invalid (with warnings)'*|*'Configuration may need attention'*) ;;
 *) printf '%s\n' "$said" >&2; exit $rc ;;
 esac
 }
