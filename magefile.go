@@ -5,12 +5,16 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -145,10 +149,11 @@ func (Cluster) Up() error {
 		return err
 	}
 	fmt.Print(`
-The cluster is up. To fetch the HAProxy stats page from the bastion:
+The cluster is up. To reach an API server through the VIP, from the bastion:
 
-    bin/hrun exec busybox -i examples/hapx.yaml -- curl -s -u admin:admin http://192.168.4.20:32700/
+    bin/hrun exec busybox -i examples/hapx.yaml -- curl -sk https://192.168.4.20:6443/healthz
 
+Open the stats page:   go tool mage cluster:stats
 Check its health:      go tool mage cluster:verify
 Test failover:         go tool mage cluster:failover
 Find the active node:  go tool mage cluster:status
@@ -182,13 +187,18 @@ func provider() string {
 // madeBy returns the provider of the example's lab in a directory of labs, or "" if the
 // lab is not there.
 func madeBy(labs string) string {
+	name, _ := os.ReadFile(filepath.Join(labs, exampleValue("lab"), "provider"))
+	return strings.TrimSpace(string(name))
+}
+
+// exampleValue returns the first word of a key's first value in the example, or "".
+func exampleValue(key string) string {
 	inventory, _ := os.ReadFile("examples/hapx.yaml") // hrun reports it if that fails
-	lab := regexp.MustCompile(`(?m)^ +lab: *["']?(\w+)`).FindSubmatch(inventory)
-	if lab == nil {
+	match := regexp.MustCompile(`(?m)^ +` + key + `: *["']?([\w.-]+)`).FindSubmatch(inventory)
+	if match == nil {
 		return ""
 	}
-	name, _ := os.ReadFile(filepath.Join(labs, string(lab[1]), "provider"))
-	return strings.TrimSpace(string(name))
+	return string(match[1])
 }
 
 func onVirtualBox() bool { return provider() == "virtualbox" }
@@ -259,6 +269,86 @@ func (Cluster) Status() error {
 		return nodes
 	}
 	return page
+}
+
+// Stats opens the HAProxy stats page in a browser, through an SSH tunnel that lasts
+// until Ctrl-C. BROWSER selects the program.
+func (Cluster) Stats() error {
+	mg.Deps(Build)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return err
+	}
+	local := listener.Addr().String()
+	if err := listener.Close(); err != nil {
+		return err
+	}
+	tunnel, err := openTunnel(local + ":" + exampleValue("vip") + ":32700")
+	if err != nil {
+		return fmt.Errorf("cannot open a tunnel to the bastion (is the lab up?): %w", err)
+	}
+	page := "http://" + local + "/"
+	fmt.Printf("The stats page is at %s until you press Ctrl-C. The default login is admin, password admin.\n", page)
+	opener := "xdg-open"
+	if runtime.GOOS == "darwin" {
+		opener = "open"
+	}
+	signal.Reset(os.Interrupt) // mage would report Ctrl-C as an error
+	interrupted, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+	go func() {
+		if err := exec.Command(cmp.Or(os.Getenv("BROWSER"), opener), page).Run(); err != nil {
+			fmt.Printf("Could not start a browser (%v); open the address yourself.\n", err)
+		}
+	}()
+	closed := make(chan error, 1)
+	go func() { closed <- tunnel.Wait() }()
+	select {
+	case <-interrupted.Done():
+		return nil
+	case err := <-closed:
+		return err
+	}
+}
+
+// openTunnel forwards a port through the bastion, as ssh -L does, with a throwaway key.
+// The tunnel ends with this process, which holds its standard input.
+func openTunnel(forward string) (*exec.Cmd, error) {
+	dir, err := os.MkdirTemp("", "hrun-stats-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	key := filepath.Join(dir, "key")
+	if err := sh.Run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key); err != nil {
+		return nil, err
+	}
+	certificate, err := sh.Output(binary, "certificate", key+".pub", "-i", "examples/hapx.yaml", "--valid", "5m")
+	if err != nil {
+		return nil, err
+	}
+	if err := os.WriteFile(key+"-cert.pub", []byte(certificate+"\n"), 0o600); err != nil {
+		return nil, err
+	}
+	// With SIGINT ignored, Ctrl-C does not look like a broken tunnel.
+	ssh := exec.Command("sh", "-c", `trap '' INT; exec ssh "$@"`, "sh", "-F", "none", "-i", key, "-o", "IdentitiesOnly=yes", "-o", "BatchMode=yes",
+		"-o", "UserKnownHostsFile=examples/.hrun/known_hosts", "-o", "ExitOnForwardFailure=yes", "-L", forward,
+		"-p", exampleValue("ansible_port"), exampleValue("ansible_user")+"@127.0.0.1", "echo; cat")
+	ssh.Stderr = os.Stderr
+	if _, err := ssh.StdinPipe(); err != nil {
+		return nil, err
+	}
+	ready, err := ssh.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	if err := ssh.Start(); err != nil {
+		return nil, err
+	}
+	if _, err := ready.Read(make([]byte, 1)); err != nil {
+		return nil, cmp.Or(ssh.Wait(), err)
+	}
+	return ssh, nil
 }
 
 // Verify checks the cluster's health (read-only).

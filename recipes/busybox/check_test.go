@@ -50,6 +50,18 @@ func TestFaults(t *testing.T) {
 		"gateway fd00::1 is not of the same family": route(func(r *busybox.Route) { r.Via = address("fd00::1") }),
 		"routes: duplicate route to 192.168.4.0/27": with(func(p *busybox.Parameters) { p.Routes = append(p.Routes, p.Routes[0]) }),
 		`"a b" is not a valid interface name`:       route(func(r *busybox.Route) { r.Dev = "a b" }),
+
+		"api_servers: gate is also an inventory host":  {APIServers: map[string]netip.Addr{"gate": address("192.168.4.9")}},
+		"api_servers: a needs an IPv4 address":         {APIServers: map[string]netip.Addr{"a": address("fd00::1")}},
+		"is used by both gate and a":                   {APIServers: map[string]netip.Addr{"a": address("192.168.4.1")}},
+		"10.0.0.1 of a is not in a network of busybox": {APIServers: map[string]netip.Addr{"a": address("10.0.0.1")}},
+		`"../a" is not a valid host name`:              {APIServers: map[string]netip.Addr{"../a": address("192.168.4.9")}},
+		"gate: door is not an inventory host":          {Gate: "door"},
+		`no address on the interface "eth9"`:           {Networks: []busybox.Network{{NIC: "eth9"}}},
+		"require forward: true":                        {NAT: []string{"eth0"}},
+		`nat: "" is not a valid interface`:             {Forward: true, NAT: []string{""}},
+		`filter.forward: "a;" is not`:                  {Forward: true, Filter: busybox.Filter{Forward: []busybox.Direction{{To: "a;"}}}},
+		"apt_sources: a: key:":                         {AptSources: []busybox.AptSource{{Name: "a", Key: "missing.asc"}}},
 	} {
 		_, err := recipes.Build(recipestest.Inventory(t, documents), recipestest.Secrets(), busybox.Recipe{Parameters: p})
 		if err == nil || !strings.Contains(err.Error(), want) {

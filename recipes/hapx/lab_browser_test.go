@@ -3,33 +3,27 @@
 package hapx_test
 
 import (
+	"errors"
+	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
+	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
-
-// Of the API servers in the lab's network there is none: they are down, as in
-// a control plane that is still to be made.
-const downServers = `{"hapx": {"proxy": {"servers": [
-	{"name": "kube-mast01", "address": "192.168.4.11:6443"},
-	{"name": "kube-mast02", "address": "192.168.4.12:6443"},
-	{"name": "kube-mast03", "address": "192.168.4.13:6443"}]}}}`
 
 // A person who signs in to the page with statistics sees the servers, and sees
 // them again after the service has moved, from the other node. With
 // HRUN_SCREENSHOTS=DIR the pictures are left in DIR.
 func TestLabStatsPageInABrowser(t *testing.T) {
 	const page = "http://192.168.4.20:32700/"
-	if out, code := cluster.apply(t, "-e", downServers); code != 0 {
-		t.Fatalf("exit %d\n%s", code, out)
-	}
-	defer cluster.converge(t)
 	answers(t, cluster.Lab)
 	active, passive := cluster.active(t)
 	b := newBrowser(t, hypervisor.Namespace(cluster.Name, "busybox"))
@@ -55,11 +49,51 @@ func TestLabStatsPageInABrowser(t *testing.T) {
 	}
 }
 
-// servers loads the page until it shows all API servers down, which takes their
+// The browser gets an address that works outside the lab, until Ctrl-C.
+func TestLabStatsCommand(t *testing.T) {
+	answers(t, cluster.Lab)
+	browser := filepath.Join(t.TempDir(), "browser")
+	if err := os.WriteFile(browser, []byte("#!/bin/sh\nprintf %s \"$1\" >\"$0.url\"\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	mage := exec.CommandContext(t.Context(), "go", "tool", "mage", "cluster:stats")
+	mage.Dir, mage.Env, mage.Stderr = cluster.dir, append(os.Environ(), "BROWSER="+browser), os.Stderr
+	mage.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	mage.Cancel = func() error { return syscall.Kill(-mage.Process.Pid, syscall.SIGINT) }
+	if err := mage.Start(); err != nil {
+		t.Fatal(err)
+	}
+	var page []byte
+	labtest.Await(t, 5*time.Minute, "the browser starts", func() (string, bool) {
+		page, _ = os.ReadFile(browser + ".url")
+		return "", len(page) > 0
+	})
+	status := func() string {
+		client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: time.Minute}
+		response, err := client.Get(strings.Replace(string(page), "//", "//admin:admin@", 1))
+		if err != nil {
+			return err.Error()
+		}
+		defer response.Body.Close()
+		return response.Status
+	}
+	if got := status(); got != "200 OK" {
+		t.Errorf("%s: %s", page, got)
+	}
+	if err := errors.Join(mage.Cancel(), mage.Wait()); err != nil {
+		t.Errorf("Ctrl-C: %v", err)
+	}
+	labtest.Await(t, time.Minute, "the tunnel closes", func() (string, bool) {
+		got := status()
+		return got, strings.Contains(got, "connection refused")
+	})
+}
+
+// servers loads the page until it shows all API servers up, which takes their
 // checks some seconds, and returns the process that the page is of.
 func (b *browser) servers(page string) (pid string) {
 	b.t.Helper()
-	want := []string{"kube-mast01 DOWN", "kube-mast02 DOWN", "kube-mast03 DOWN"}
+	want := []string{"kube-mast01 UP", "kube-mast02 UP", "kube-mast03 UP"}
 	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(time.Second) {
 		status, text := b.open(page)
 		heading := regexp.MustCompile(`Statistics Report for pid (\d+)`).FindStringSubmatch(text)

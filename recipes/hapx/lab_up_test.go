@@ -17,6 +17,9 @@ func TestLabClusterIsUp(t *testing.T) {
 			t.Errorf("the stats page answers %q with %q, want %s", got, user, want)
 		}
 	}
+	if got := cluster.On(t, "busybox", "curl -sSk https://192.168.4.20:6443/healthz"); got != "ok" {
+		t.Errorf("/healthz says %q", got)
+	}
 	status := cluster.On(t, "hapx-node01", "crm_mon -1")
 	active, _ := cluster.active(t)
 	for _, want := range []string{

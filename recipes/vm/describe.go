@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes/cloudinit"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 )
 
@@ -32,9 +33,15 @@ func (p Parameters) describe(machines []inventory.Host, particular map[string]Ma
 		if m.Forward != 0 && provider.OwnKernel() {
 			m.Links = append(m.Links, lab.Link{Network: way, MAC: is.MACs[way.Name]})
 		}
-		var err error
-		if m.Seed, err = s.seed(host, is, m.Links); err != nil {
+		given, err := s.given(is)
+		if err == nil {
+			m.Seed, err = s.seed(host, is, m.Links, given, s.names())
+		}
+		if err != nil {
 			return l, fmt.Errorf("vm: machine %s: %w", host.Name, err)
+		}
+		if !m.Given {
+			m.SeedWith = func(names []cloudinit.Name) (cloudinit.Seed, error) { return s.seed(host, is, m.Links, given, names) }
 		}
 		l.Machines = append(l.Machines, m)
 	}
@@ -56,7 +63,7 @@ func (p Parameters) packages(machines []inventory.Host, particular map[string]Ma
 func (p Parameters) empty() lab.Lab {
 	return lab.Lab{
 		Name: p.Lab, State: p.State, Cache: p.Cache, Image: lab.Image{Distribution: p.Distribution, Suite: p.Suite},
-		Packages: p.Packages, Remake: p.Remake, Restart: p.Restart,
+		Packages: p.Packages, Remake: p.Remake, Restart: p.Restart, Boot: p.Boot,
 	}
 }
 

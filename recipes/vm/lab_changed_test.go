@@ -37,8 +37,9 @@ func (b *bench) changed(t *testing.T) {
 
 // Two labs with the same addresses do not meet, and go separately.
 func (b *bench) neighbour(t *testing.T) {
-	other := newBench(t, "        busybox:", "        node01: {hrun_via: busybox, hrun_address: 192.168.4.21/27}\n        busybox:")
+	other := newBench(t, "ansible_user: debian", "ansible_user: debian\n        ansible_become: true")
 	other.up(t)
+	t.Run("grows", other.grows)
 	b.must(t, "echo first >which")
 	other.must(t, "echo other >which")
 	t.Run("certificates only", other.certificatesOnly)
@@ -48,6 +49,21 @@ func (b *bench) neighbour(t *testing.T) {
 	}
 	if out, _ := other.ssh(t, "true"); !strings.Contains(out, "Connection refused") {
 		t.Errorf("the lab that was removed still answers: %s", out)
+	}
+}
+
+// One more host makes one more machine, which hrun reaches by name through the first.
+func (b *bench) grows(t *testing.T) {
+	const bootID = "cat /proc/sys/kernel/random/boot_id"
+	before := b.must(t, bootID)
+	b.Edit(t, "        busybox:", "        node01: {hrun_via: busybox, hrun_address: 192.168.4.21/27}\n        busybox:")
+	b.load(t, b.Inventory)
+	b.up(t)
+	if b.must(t, bootID) != before {
+		t.Error("the first machine was restarted")
+	}
+	if c := b.up(t); c.Changed != 0 {
+		t.Errorf("a second run changes %d tasks", c.Changed)
 	}
 }
 

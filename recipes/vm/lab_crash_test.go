@@ -4,6 +4,7 @@ package vm_test
 
 import (
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -74,9 +75,7 @@ func (b *bench) crashed(t *testing.T) {
 		}
 		started := 2 // to switch it on, and to wait for it
 		if by == "script" {
-			for range 2 { // the second finds it on
-				start(t, script)
-			}
+			startsOnce(t, script)
 			b.awaitLogin(t, "true")
 			b.unplug(t)
 			start(t, script) // what was left of it by a crash that was interrupted
@@ -93,6 +92,17 @@ func (b *bench) crashed(t *testing.T) {
 		if out := b.must(t, "ip -br addr show enp0s3.41"); strings.Contains(out, "192.168.4.30/27") || !strings.Contains(out, "192.168.4.1/27") {
 			t.Errorf("its addresses: %s", out)
 		}
+	}
+}
+
+// startsOnce checks that overlapping starts do not take a starting machine for dead.
+func startsOnce(t *testing.T, script string) {
+	t.Helper()
+	const counted = "setsid() { echo keeper >>\"$0\"; exec env setsid \"$@\"; }\n"
+	log := filepath.Join(t.TempDir(), "starts")
+	out, err := exec.CommandContext(t.Context(), "sh", "-c", counted+script+" &\n"+script+" && wait $! && "+script+` && cat "$0"`, log).CombinedOutput()
+	if err != nil || string(out) != "keeper\n" {
+		t.Fatalf("want one keeper: %v\n%s", err, out)
 	}
 }
 

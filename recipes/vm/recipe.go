@@ -16,7 +16,7 @@ import (
 // group "hypervisors", and waits until cloud-init has finished on them. It
 // starts stopped machines. If a machine's settings have changed, it fails
 // rather than lose data. Machines that were removed from the inventory are
-// kept.
+// kept. Adding a machine changes no other, except that its bastion learns its name.
 //
 // All keys come from the secret store: each machine's host key, which is
 // recorded on the control node before the first connection, and the SSH CA that
@@ -29,8 +29,9 @@ func (r Recipe) WithDefaults() Recipe {
 	return r
 }
 
-// Build adds three stages, which create the machines on the hypervisor, record
-// their host keys on the control node, and wait for their first boot.
+// Build adds the stages that create the machines on the hypervisor, record
+// their host keys on the control node and their names on the bastions, and
+// wait for their first boot.
 func (r Recipe) Build(p *recipes.Play) error {
 	parameters := r.withDefaults()
 	if err := parameters.check(); err != nil {
@@ -54,7 +55,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	return nil
 }
 
-// make adds the stages that create the machines, and returns their instance
+// make adds the stages that create the machines, and returns the known instance
 // IDs. Until the hypervisor has been queried for an existing lab, it does
 // nothing and returns nil.
 func (p Parameters) make(play *recipes.Play, machines []inventory.Host, particular map[string]Machine) (instances map[string]string, err error) {
@@ -89,9 +90,14 @@ func (p Parameters) make(play *recipes.Play, machines []inventory.Host, particul
 	made := play.Stage("machines", []inventory.Host{host}, role(l, provider, name))
 	made.Creates = machines
 	p.record(play, machines, keys)
+	s.resolveOnBastions(play)
 	instances = map[string]string{}
 	for _, m := range l.Machines {
-		instances[m.Name] = m.Seed.Instance()
+		// A generated seed's ID depends on which machines the lab had at the time. The
+		// host key already shows that such a machine has read its seed.
+		if m.Given {
+			instances[m.Name] = m.Seed.Instance()
+		}
 	}
 	return instances, nil
 }

@@ -93,6 +93,7 @@ func TestRecipe(t *testing.T) {
 		"root of machine busybox", "machine busybox", "root of machine node01", "machine node01",
 		"machine busybox is ready", "port 22022 leads to machine busybox", "machine node01 is ready",
 		"host keys in " + inv.Dir() + "/.hrun/known_hosts",
+		"hosts entry 192.168.4.21",
 		"cloud-init finished", "cloud-init finished",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -223,6 +224,12 @@ func TestFaults(t *testing.T) {
 		"user":       {host: ", ansible_user: ''", want: "set ansible_user"},
 		"known":      {host: ", ansible_ssh_common_args: ''", want: "UserKnownHostsFile"},
 		"name":       {text: "      children: {more: {hosts: {net: {hrun_address: 192.168.4.1/27}}}}\n", want: "machine net: invalid name"},
+		"no network": {host: ", vm_machine: {network: wan}", want: "machine node01: network: there is no network wan"},
+		"gateway":    {host: ", vm_machine: {gateway: 10.0.0.1}", want: "gateway: 10.0.0.1 is not in any of its subnets"},
+		"alias":      {host: ", vm_machine: {aliases: [10.0.0.1/24]}", want: "aliases: 10.0.0.1/24 is not in any of its subnets"},
+		"used alias": {host: ", vm_machine: {aliases: [192.168.4.30/27]}", want: "192.168.4.30 is already used by busybox"},
+		"twice":      {host: ", vm_machine: {network: b}", parameters: vm.Parameters{Networks: []vm.Network{{Name: "b", NIC: "b", DHCP: []string{"node01"}}}}, want: "must not list it again"},
+		"both":       {parameters: vm.Parameters{Networks: []vm.Network{{Name: "b", NIC: "b", DHCP: []string{"node01"}, Unaddressed: []string{"node01"}}}}, want: "but also gets an address"},
 		"no address": {text: "      children: {more: {hosts: {node02: {}}}}\n", want: "machine node02: it has no address"},
 	} {
 		t.Run(name, func(t *testing.T) {

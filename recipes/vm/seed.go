@@ -24,15 +24,11 @@ type seeder struct {
 
 // seed returns a machine's cloud-init seed, generated or from the user's files.
 // It always includes the host key.
-func (s seeder) seed(host inventory.Host, is Machine, links []lab.Link) (cloudinit.Seed, error) {
-	given, err := s.given(is)
-	if err != nil {
-		return cloudinit.Seed{}, err
-	}
+func (s seeder) seed(host inventory.Host, is Machine, links []lab.Link, given cloudinit.Files, names []cloudinit.Name) (cloudinit.Seed, error) {
 	key := s.access.hostKeys[host.Name]
 	instance := cloudinit.Instance{
 		Name: host.Name, Domain: s.Domain, Given: given, Key: s.access.key,
-		UserData: s.config(host, is), Settings: s.logins(),
+		UserData: s.config(host, is, names), Settings: s.logins(),
 		Network: cloudinit.Network{Interfaces: s.interfaces(links, is)},
 		VendorData: cloudinit.Config{
 			HostKeys: []cloudinit.HostKey{{Type: "ed25519", Private: key.Private, Public: key.Public}},
@@ -45,13 +41,13 @@ func (s seeder) seed(host inventory.Host, is Machine, links []lab.Link) (cloudin
 }
 
 // config returns the default user-data.
-func (s seeder) config(host inventory.Host, is Machine) cloudinit.Config {
+func (s seeder) config(host inventory.Host, is Machine, names []cloudinit.Name) cloudinit.Config {
 	c := cloudinit.Config{
 		Hostname: host.Name, FQDN: host.Name + "." + s.Domain, EtcHosts: cloudinit.HostsUnmanaged,
 		Timezone: s.Timezone, Locale: "C.UTF-8", // needs nothing generated
 		Users:        []cloudinit.User{s.administrator(host)},
 		SSHPasswords: cloudinit.Off,
-		WriteFiles:   append([]cloudinit.File{cloudinit.HostsFile(s.names()...)}, s.trust(host)...),
+		WriteFiles:   append([]cloudinit.File{cloudinit.HostsFile(names...)}, s.trust(host)...),
 		Packages:     is.Packages,
 	}
 	if len(is.Nameservers) > 0 {
@@ -127,7 +123,7 @@ func (s seeder) names() []cloudinit.Name {
 		for _, m := range s.machines {
 			address, called := n.Addresses[m.Name], []string{m.Name + "-" + n.Name}
 			if n.Name == s.particular[m.Name].network() {
-				address, called = m.Address, []string{m.Name + "." + s.Domain, m.Name}
+				address, called = m.Address, s.hostNames(m)
 			}
 			if !address.IsValid() {
 				continue
@@ -136,6 +132,10 @@ func (s seeder) names() []cloudinit.Name {
 		}
 	}
 	return names
+}
+
+func (s seeder) hostNames(m inventory.Host) []string {
+	return []string{m.Name + "." + s.Domain, m.Name}
 }
 
 // given reads the user's files, which replace the generated ones.

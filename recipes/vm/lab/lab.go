@@ -5,6 +5,7 @@ package lab
 import (
 	"cmp"
 	"path"
+	"time"
 
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 )
@@ -21,6 +22,8 @@ type Lab struct {
 
 	Remake  bool // recreate a machine, losing its data, if an immutable setting has changed
 	Restart bool // restart a running machine to change its CPUs, memory or adapters
+
+	Boot time.Duration // how long a container may take to boot; at least a minute is allowed
 }
 
 // Image is the initial content of a machine's disk or root file system.

@@ -16,6 +16,10 @@ type Machine struct {
 	Forward int            // port on the hypervisor's 127.0.0.1 to forward to sshd; 0 means none
 	Off     bool           // create the machine, but do not start it
 	Address string         // where the inventory dials the machine, if that is an IP address
+
+	// SeedWith, if set, returns Seed with other entries in /etc/hosts. Providers use it
+	// to leave a machine alone that was created when the lab had other members.
+	SeedWith func([]cloudinit.Name) (cloudinit.Seed, error)
 }
 
 // Disk is an additional, initially empty disk.

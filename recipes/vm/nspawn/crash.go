@@ -1,8 +1,6 @@
 package nspawn
 
 import (
-	"strings"
-
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 	"github.com/hrun-dev/hrun/tasks"
@@ -20,16 +18,8 @@ func (Provider) Crash(l lab.Lab, m lab.Machine) tasks.Task {
 // without a link, Start completes the crash first.
 func (Provider) Start(l lab.Lab, m lab.Machine) sh.Script {
 	r := running(l, m)
-	return hypervisor.With(hypervisor.Tree+`group=$tree/machine/$machine
-[ -d "$dir/upper" ] || { echo "there is no machine $machine" >&2; exit 1; }
-`+hypervisor.Alive+`if [ "$state" = running ]; then
-	links=$(ip -n "$net" -o link show) || exit
-	for link in $plugged; do
-		case $links in *" $link@"* | *" $link:"*) ;; *) state=cut ;; esac
-	done
-fi
-[ "$state" = running ] || `+r.start(), "lab", l.Name, "machine", m.Name, "dir", r.Dir,
-		"net", hypervisor.Namespace(l.Name, "net"), "plugged", strings.Join(outsides(l, m), " "))
+	return hypervisor.With(`[ -d "$dir/upper" ] || { echo "there is no machine $machine" >&2; exit 1; }
+`+r.start(outsides(l, m)), "machine", m.Name, "dir", r.Dir)
 }
 
 // outsides returns the names of the ends of a machine's links at the bridges.

@@ -30,7 +30,7 @@ func imageOf(l lab.Lab) Image {
 // Dir returns the directory of the image and its related files. Each image description
 // has its own directory.
 func (i Image) Dir() string {
-	sum := sha256.Sum256([]byte(image.Packages + string(image.Finish)))
+	sum := sha256.Sum256([]byte(i.Release.Packages() + string(image.Finish)))
 	return path.Join(i.Cache, "images", fmt.Sprintf("%s-%x", i.Release.Suite, sum[:6]))
 }
 
@@ -54,7 +54,7 @@ func (i Image) Plan(got string) (c tasks.Change, err error) {
 // one does not come to its end.
 func (i Image) make() sh.Script {
 	return hypervisor.With(hypervisor.Alone+`[ ! -d "$image/root" ] || exit 0
-`+i.Release.Bootstrap(image.Packages)+`cd "$image/new" && {
+`+i.Release.Bootstrap(i.Release.Packages())+`cd "$image/new" && {
 `+image.Finish+`
 } || exit
 mv "$image/new" "$image/root"`, "image", i.Dir())

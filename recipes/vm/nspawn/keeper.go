@@ -39,8 +39,8 @@ until mount -t overlay hrun -o "$overlay" "$dir/root"; do
 	[ "$tries" -le 50 ] || exit 1
 	sleep 0.1
 done
-while plug; do
-	TERM=dumb SYSTEMD_NSPAWN_API_VFS_WRITABLE=network ` + container + `
+` + allFamilies + `while plug; do
+	TERM=dumb SYSTEMD_NSPAWN_API_VFS_WRITABLE=network ` + container + ` $families
 	status=$?
 	echo "hrun: the container ended with status $status"
 	[ "$status" = 133 ] || break
@@ -49,6 +49,15 @@ done
 left=$(find "$tree/machine/$machine/payload" -name cgroup.procs -exec cat {} +)
 [ -z "$left" ] || kill -KILL $left`
 }
+
+// allFamilies sets $families to the option that allows all socket address families, if
+// nspawn has it. A future systemd will otherwise deny the netlink and packet sockets
+// that ip(8), DHCP and ARP need.
+const allFamilies sh.Script = `case $(systemd-nspawn --help) in
+*--restrict-address-families*) families=--restrict-address-families= ;;
+*) families= ;;
+esac
+`
 
 // plug defines a function that connects a machine with its networks.
 func plug(l lab.Lab, m lab.Machine) sh.Script {

@@ -75,7 +75,7 @@ func (Provider) Machine(l lab.Lab, m lab.Machine) []tasks.Task {
 
 // Ready waits for the boot, and forwards the port if there is one.
 func (Provider) Ready(l lab.Lab, m lab.Machine) []tasks.Task {
-	ready := []tasks.Task{Ready{Lab: l.Name, Machine: m.Name, Log: running(l, m).log(), Reboots: m.Reboots}}
+	ready := []tasks.Task{Ready{Lab: l.Name, Machine: m.Name, Log: running(l, m).log(), Reboots: m.Reboots, Within: l.Boot}}
 	if m.Forward != 0 {
 		ready = append(ready, hypervisor.Forward{
 			Lab: l.Name, Machine: m.Name, Port: m.Forward,

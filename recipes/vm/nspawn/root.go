@@ -25,6 +25,8 @@ type Root struct {
 	Links        string // for display: "enp0s3.41 192.168.4.21/27"
 	Seed         cloudinit.Seed
 	Remake       bool // recreate the machine if its description changed
+
+	stored *provider.StoredSeed
 }
 
 var _ tasks.Secretive = Root{}
@@ -42,7 +44,7 @@ func root(l lab.Lab, m lab.Machine) Root {
 	}
 	return Root{
 		Lab: l.Name, Machine: m.Name, Dir: l.MachineDir(m.Name), Image: imageOf(l).Root(), Links: strings.Join(links, ", "),
-		Seed: m.Seed, Remake: l.Remake,
+		Seed: m.Seed, Remake: l.Remake, stored: provider.StoredSeedOf(l, m),
 	}
 }
 
@@ -53,22 +55,28 @@ func (r Root) Secrets() []sh.Secret { return r.Seed.Secrets() }
 
 // description lists what the machine is created from. It is written last, so it
 // also marks the root as complete.
-func (r Root) description() string {
-	return fmt.Sprintf("image %s\nlinks %s\nseed %s\n", path.Base(path.Dir(r.Image)), r.Links, r.Seed.Digest())
+func (r Root) description() string { return r.describe(r.Seed.Digest()) }
+
+func (r Root) describe(seed string) string {
+	return fmt.Sprintf("image %s\nlinks %s\nseed %s\n", path.Base(path.Dir(r.Image)), r.Links, seed)
 }
 
 // Probe prints whether the machine has ever booted, and its description.
 func (r Root) Probe() sh.Script {
-	return hypervisor.With(`if [ -e "$dir/upper/var/lib/cloud/instance" ] || [ -L "$dir/upper/var/lib/cloud/instance" ]; then echo booted; else echo new; fi
+	return r.stored.Probe() + hypervisor.With(`if [ -e "$dir/upper/var/lib/cloud/instance" ] || [ -L "$dir/upper/var/lib/cloud/instance" ]; then echo booted; else echo new; fi
 [ ! -e "$dir/description" ] || cat "$dir/description"`, "dir", r.Dir)
 }
 
 // Plan creates the root if it is missing or has never booted. It recreates a
 // used one only if Remake is set.
 func (r Root) Plan(got string) (c tasks.Change, err error) {
+	kept, got := r.stored.Parse(got)
 	state, was, _ := strings.Cut(got, "\n")
 	if state != "booted" && state != "new" {
 		return c, fmt.Errorf("the probe printed %q", got)
+	}
+	if kept != nil && was == r.describe(kept.Digest()) {
+		return c, nil
 	}
 	want := r.description()
 	if was != "" && was != want && state == "booted" && !r.Remake {

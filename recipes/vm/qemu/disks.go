@@ -28,12 +28,14 @@ type Disks struct {
 	Hardware     string // as described, see [Running]
 	Remake       bool   // recreate the machine if its image or seed changed; unchanged additional disks are kept
 	Restart      bool   // the machine may be switched off and on
+
+	stored *provider.StoredSeed
 }
 
 func disks(l lab.Lab, m lab.Machine) Disks {
 	return Disks{
 		Lab: l.Name, Machine: m.Name, Dir: l.MachineDir(m.Name), Origin: originOf(l, m), Seed: m.Seed.Digest(), Further: m.Disks,
-		Hardware: hardware(l, m), Remake: l.Remake, Restart: l.Restart,
+		Hardware: hardware(l, m), Remake: l.Remake, Restart: l.Restart, stored: provider.StoredSeedOf(l, m),
 	}
 }
 
@@ -41,8 +43,10 @@ func (d Disks) String() string { return "disks of machine " + d.Machine }
 
 // description lists what the machine is created from. It is written last, so it
 // also marks the disks as complete.
-func (d Disks) description() string {
-	return fmt.Sprintf("image %s\nseed %s\n", d.Origin.disk(), d.Seed)
+func (d Disks) description() string { return d.describe(d.Seed) }
+
+func (d Disks) describe(seed string) string {
+	return fmt.Sprintf("image %s\nseed %s\n", d.Origin.disk(), seed)
 }
 
 // file returns the name of a further disk, which says its size, too.
@@ -51,7 +55,7 @@ func file(disk lab.Disk) string { return fmt.Sprintf("disk-%s-%d", disk.Name, di
 // Probe prints whether the machine has ever run, whether it is running and with
 // what hardware, its additional disks, and its description.
 func (d Disks) Probe() sh.Script {
-	return hypervisor.With(hypervisor.Tree+`group=$tree/machine/$machine
+	return d.stored.Probe() + hypervisor.With(hypervisor.Tree+`group=$tree/machine/$machine
 `+hypervisor.Alive+`[ "$state" = running ] || state=new
 [ "$state" = running ] || [ ! -e "$dir/hardware" ] || state=off
 echo "$state"
@@ -94,11 +98,15 @@ func parse(got string) (f found, err error) {
 // Plan creates missing disks. It discards data only if Remake is set, and
 // allows hardware changes to a running machine only if Restart is set.
 func (d Disks) Plan(got string) (c tasks.Change, err error) {
+	kept, got := d.stored.Parse(got)
 	f, err := parse(got)
 	if err != nil {
 		return c, err
 	}
 	want := d.description()
+	if kept != nil && f.description == d.describe(kept.Digest()) {
+		want = f.description
+	}
 	free := f.state == "new" || f.description == "" || d.Remake
 	if f.description != want && !free {
 		was, is := provider.Differing(f.description, want, ", ")

@@ -76,7 +76,7 @@ func arguments(l lab.Lab, m lab.Machine) sh.Script {
 		args = append(args, "-drive", "if=none,id="+name+","+options, "-device", device("virtio-blk-pci,drive="+name+",serial="+name, slot))
 	}
 	disk("system", "file=system,format=qcow2,cache=unsafe,discard=unmap", slotOfSystem)
-	disk("seed", "file="+seedFile(m)+",format=raw,readonly=on", slotOfSeed)
+	disk("seed", "file=cidata,format=raw,readonly=on", slotOfSeed)
 	if from.Base == "" {
 		disk("packages", "file="+path.Join(from.Dir(), "packages")+",format=raw,readonly=on", slotOfPackages)
 	}

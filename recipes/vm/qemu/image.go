@@ -50,7 +50,7 @@ func bootstrap(r image.Release) sh.Script {
 
 // packages returns what the image has, separated by commas.
 func packages(r image.Release) string {
-	return image.Packages + ",initramfs-tools," + r.Archive().Kernel
+	return r.Packages() + ",initramfs-tools," + r.Archive().Kernel
 }
 
 // options returns those that mmdebstrap makes the image with.

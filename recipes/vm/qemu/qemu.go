@@ -88,7 +88,7 @@ func (Provider) Prepare(l lab.Lab) []tasks.Task {
 
 // Machine makes the disks of a machine and boots it.
 func (Provider) Machine(l lab.Lab, m lab.Machine) []tasks.Task {
-	made := []tasks.Task{disks(l, m), SeedDisk{Machine: m.Name, Dir: l.MachineDir(m.Name), Seed: m.Seed}}
+	made := []tasks.Task{disks(l, m), SeedDisk{Machine: m.Name, Dir: l.MachineDir(m.Name), Seed: m.Seed, stored: provider.StoredSeedOf(l, m)}}
 	if !m.Off {
 		made = append(made, running(l, m))
 	}

@@ -65,7 +65,8 @@ func (r Running) Plan(got string) (c tasks.Change, err error) {
 
 // start kills any leftover processes and starts QEMU, detached from the caller.
 // Paths are relative to the machine's directory, because the monitor's socket
-// path is limited to 107 bytes (unix(7)).
+// path is limited to 107 bytes (unix(7)). The link cidata points to whichever seed
+// the machine was created with.
 //
 // Under emulation, five-level paging is slow and speculation mitigations are
 // pointless. The guest is given the TSC frequency (half the host's bogomips),
@@ -79,7 +80,7 @@ kvm) set -- -accel kvm -cpu host && quick= ;;
 	quick=$(awk '$1 == "bogomips" { printf "mitigations=off tsc=reliable tsc_early_khz=%d", $3 * 500; exit }' /proc/cpuinfo) || exit
 	;;
 esac
-rm -f monitor && : >console.log && printf %s "$hardware" >hardware || exit
+ln -sf seed-* cidata && rm -f monitor && : >console.log && printf %s "$hardware" >hardware || exit
 (
 	join "$lab/machine/$machine" || exit
 	exec setsid nsenter --net="/run/netns/$namespace" qemu-system-x86_64 "$@" `+r.Arguments+`

@@ -8,7 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
-	"github.com/hrun-dev/hrun/recipes/vm/lab"
+	"github.com/hrun-dev/hrun/recipes/vm/internal/provider"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -23,6 +23,8 @@ type SeedDisk struct {
 	Machine string
 	Dir     string // of the machine
 	Seed    cloudinit.Seed
+
+	stored *provider.StoredSeed
 }
 
 var _ tasks.Secretive = SeedDisk{}
@@ -32,20 +34,19 @@ func (s SeedDisk) String() string { return "seed of machine " + s.Machine }
 // Secrets returns the secrets of the seed.
 func (s SeedDisk) Secrets() []sh.Secret { return s.Seed.Secrets() }
 
-// seedFile returns the name of the disk's file.
-func seedFile(m lab.Machine) string { return "seed-" + m.Seed.Digest() }
-
-func (s SeedDisk) file() string {
-	return s.Dir + "/" + seedFile(lab.Machine{Seed: s.Seed})
-}
+func (s SeedDisk) file() string { return s.Dir + "/seed-" + s.Seed.Digest() }
 
 // Probe prints whether the disk is there.
 func (s SeedDisk) Probe() sh.Script {
-	return hypervisor.With(`if [ -e "$seed" ]; then echo present; else echo absent; fi`, "seed", s.file())
+	return s.stored.Probe() + hypervisor.With(`if [ -e "$seed" ]; then echo present; else echo absent; fi`, "seed", s.file())
 }
 
 // Plan writes the disk.
 func (s SeedDisk) Plan(got string) (c tasks.Change, err error) {
+	kept, got := s.stored.Parse(got)
+	if kept != nil {
+		return c, nil
+	}
 	iso, err := packed(s.Seed)
 	if err != nil {
 		return c, err

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
+	"github.com/hrun-dev/hrun/recipes/vm/internal/provider"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -22,10 +23,12 @@ type Clone struct {
 	Seed         string // digest of its seed, with which it configured itself
 	Dir          string // of the machine
 	Remake       bool   // recreate it, losing its data, if the base or seed has changed
+
+	stored *provider.StoredSeed
 }
 
 func clone(l lab.Lab, m lab.Machine) Clone {
-	return Clone{Lab: l.Name, Machine: m.Name, Base: l.ImageOf(m).Base, Seed: m.Seed.Digest(), Dir: l.MachineDir(m.Name), Remake: l.Remake}
+	return Clone{Lab: l.Name, Machine: m.Name, Base: l.ImageOf(m).Base, Seed: m.Seed.Digest(), Dir: l.MachineDir(m.Name), Remake: l.Remake, stored: provider.StoredSeedOf(l, m)}
 }
 
 func (c Clone) String() string { return "clone " + c.Machine }
@@ -34,15 +37,17 @@ func (c Clone) uuid() string { return UUID(c.Lab, c.Machine) }
 
 // description is what the machine is made from. The UUID is in it because
 // someone's clone of this machine has the same extra data.
-func (c Clone) description() string {
-	return c.uuid() + " base " + c.Base + " seed " + c.Seed
+func (c Clone) description() string { return c.describe(c.Seed) }
+
+func (c Clone) describe(seed string) string {
+	return c.uuid() + " base " + c.Base + " seed " + seed
 }
 
 // Probe prints the machine's markers. If the machine is missing, it prints any
 // other machine with its name, and lists its directory, where the file "making"
 // marks an unfinished clone.
 func (c Clone) Probe() sh.Script {
-	return hypervisor.With(look+`if look getextradata "$uuid" enumerate; then
+	return c.stored.Probe() + hypervisor.With(look+`if look getextradata "$uuid" enumerate; then
 	echo machine
 	printf '%s\n' "$said" | sed -nE 's/^Key: hrun\/(lab|description), Value: /\1 /p'
 else
@@ -58,6 +63,7 @@ fi
 
 // Plan clones the machine, or completes an interrupted clone.
 func (c Clone) Plan(got string) (change tasks.Change, err error) {
+	kept, got := c.stored.Parse(got)
 	is := map[string]string{}
 	for line := range strings.Lines(got) {
 		what, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " ")
@@ -67,6 +73,9 @@ func (c Clone) Plan(got string) (change tasks.Change, err error) {
 	was := is["description"]
 	if !strings.HasPrefix(was, c.uuid()+" ") {
 		was = ""
+	}
+	if kept != nil && was == c.describe(kept.Digest()) {
+		c.Seed = kept.Digest()
 	}
 	switch {
 	case !has("machine") && !has("absent"):

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
+	"github.com/hrun-dev/hrun/recipes/vm/internal/provider"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -30,6 +31,8 @@ type Machine struct {
 	Dir       string // of the machine
 	Off       bool   // it need not be on
 	Restart   bool   // it may be switched off and on
+
+	stored *provider.StoredSeed
 }
 
 // machine returns the task. What [Provider.Check] refuses cannot be one.
@@ -37,7 +40,7 @@ func machine(l lab.Lab, m lab.Machine) Machine {
 	list, _ := adapters(l, m)
 	return Machine{
 		Lab: l.Name, Name: m.Name, CPUs: cmp.Or(m.CPUs, 1), Memory: cmp.Or(m.Memory, 1024), Adapters: list, Disks: m.Disks,
-		Seed: m.Seed, Dir: l.MachineDir(m.Name), Off: m.Off, Restart: l.Restart,
+		Seed: m.Seed, Dir: l.MachineDir(m.Name), Off: m.Off, Restart: l.Restart, stored: provider.StoredSeedOf(l, m),
 	}
 }
 
@@ -66,12 +69,13 @@ disk() {
 	for _, d := range m.Disks {
 		script += sh.Cmd("disk", d.Name, m.disk(d)) + "\n"
 	}
-	return hypervisor.With(script, "uuid", m.uuid(), "seed", m.seed(), "known", known)
+	return m.stored.Probe() + hypervisor.With(script, "uuid", m.uuid(), "seed", m.seed(), "known", known)
 }
 
 // Plan changes what differs, if the machine is off or may be switched off for
 // it, and switches it on.
 func (m Machine) Plan(got string) (c tasks.Change, err error) {
+	kept, got := m.stored.Parse(got)
 	was := parse(got)
 	if was.state == "" {
 		if strings.TrimSpace(got) != "absent" {
@@ -82,6 +86,9 @@ func (m Machine) Plan(got string) (c tasks.Change, err error) {
 	}
 	if was.chipset != "" && was.chipset != "piix3" {
 		return c, &ChipsetError{Machine: m.Name, Has: was.chipset}
+	}
+	if kept != nil {
+		m.Seed, got = *kept, "file seed\n"+got
 	}
 	offline, online, err := m.differ(was, got)
 	if err != nil {

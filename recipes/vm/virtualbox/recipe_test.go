@@ -69,6 +69,16 @@ func TestExampleInventory(t *testing.T) {
 	if a := w.Machine("busybox").Adapters[1]; a.Kind != "nat" || len(a.Forwards) != 1 {
 		t.Errorf("the bastion has %+v", a)
 	}
+	added := filepath.Join(b.dir, "added.yaml")
+	if err := os.WriteFile(added, []byte("hapx: {hosts: {added: {hrun_address: 192.168.4.23/27, vm_machine: {start: false}}}}\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if inv, err = inventory.Load("../../../examples/hapx.yaml", "../../../examples/virtualbox.yaml", state, added); err != nil {
+		t.Fatal(err)
+	}
+	if changed := apply(vm.Recipe{Parameters: p}); changed != 2 {
+		t.Errorf("adding a machine changed %d tasks, want only its clone and its settings", changed)
+	}
 	apply(vm.Down{Parameters: p})
 	if m := b.World(t).Machine("busybox"); m != nil {
 		t.Errorf("not removed: %+v", m)

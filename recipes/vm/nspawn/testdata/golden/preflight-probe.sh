@@ -36,7 +36,7 @@ tolower($1) == distribution && index(components, " " $4 " ") {
 	release = substr($3, 1, length($3) - length(part))
 	line = "deb [signed-by=" keyring "] " $2 " " suite part " " $4 "\n"
 	if (release == suite) own = own line
-	else if (release !~ /-/) others = others line
+	else if (release !~ /-/ && (part == "" || suite !~ /^(sid|unstable)$/)) others = others line
 }
 END { printf "%s", own != "" ? own : others }' | sort -u
 )) || exit

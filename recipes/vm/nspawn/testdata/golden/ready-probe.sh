@@ -9,16 +9,18 @@ look() {
 	leaders=$tree/machine/$machine/payload/init.scope/cgroup.procs
 	leader=
 	[ ! -e "$leaders" ] || leader=$(head -n 1 "$leaders")
-	result=/proc/$leader/root/run/cloud-init/result.json
+	file=/proc/$leader/root/run/cloud-init/result.json
+	result=
+	[ ! -e "$file" ] || result=$(tr -s ' \n' '  ' <"$file")
 	if [ -z "$leader" ]; then
 		echo "not ready"
-	elif [ -e "$result" ] && ! grep -q '"errors": \[\]' "$result"; then
-		echo "failed $(tr -s ' \n' '  ' <"$result")"
+	elif [ -n "$result" ] && [ "${result#*'"errors": []'}" = "$result" ]; then
+		echo "failed $result"
 	elif ! grep -q ':0016 00000000:0000 0A' "/proc/$leader/net/tcp"; then
 		echo "not ready"
 	elif [ "$reboots" = true ]; then
 		echo ready
-	elif [ ! -e "$result" ]; then
+	elif [ -z "$result" ]; then
 		echo "not ready"
 	else
 		case $(nsenter -t "$leader" -a systemctl is-system-running 2>&1) in

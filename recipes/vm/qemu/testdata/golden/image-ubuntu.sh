@@ -19,7 +19,7 @@ tolower($1) == distribution && index(components, " " $4 " ") {
 	release = substr($3, 1, length($3) - length(part))
 	line = "deb [signed-by=" keyring "] " $2 " " suite part " " $4 "\n"
 	if (release == suite) own = own line
-	else if (release !~ /-/) others = others line
+	else if (release !~ /-/ && (part == "" || suite !~ /^(sid|unstable)$/)) others = others line
 }
 END { printf "%s", own != "" ? own : others }' | sort -u
 ) >"$image/sources.list" || exit
@@ -28,7 +28,7 @@ END { printf "%s", own != "" ? own : others }' | sort -u
 	exit 1
 }
 trap 'rm -f "$image/proxy.conf"' EXIT
-(umask 077 && apt-config --format '%f "%v";%n' dump Acquire::http::Proxy Acquire::https::Proxy >"$image/proxy.conf") || exit
+(umask 077 && apt-config --format '%f "%v";%n' dump Acquire::http::Proxy Acquire::https::Proxy Acquire::Check-Valid-Until >"$image/proxy.conf") || exit
 unshare --mount mmdebstrap '--mode=root' '--format=directory' '--variant=minbase' '--include=systemd,systemd-sysv,dbus,openssh-server,sudo,iproute2,iputils-ping,cloud-init,ifupdown,isc-dhcp-client,ca-certificates,procps,netbase,python3-minimal,locales,curl,initramfs-tools,linux-image-virtual' '--dpkgopt=path-exclude=/usr/share/man/*' '--dpkgopt=path-exclude=/usr/share/doc/*' '--dpkgopt=path-include=/usr/share/doc/*/copyright' '--dpkgopt=force-unsafe-io' '--essential-hook=cd "$1/etc" && mkdir -p initramfs-tools/conf.d && echo MODULES=list >initramfs-tools/conf.d/hrun' '--essential-hook=cd "$1/usr/share" && mkdir -p initramfs-tools/modules.d && printf '\''%s\n'\'' virtio_pci virtio_blk >initramfs-tools/modules.d/hrun' --aptopt="$image/proxy.conf" "$suite" "$image/new" "$image/sources.list" >&2 || exit
 cd "$image/new" && {
 rm -f etc/ssh/ssh_host_* etc/apt/apt.conf.d/99mmdebstrap etc/apt/sources.list.d/* &&
