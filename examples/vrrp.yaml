@@ -8,9 +8,6 @@
 #   hrun exec vrrp -i examples/vrrp.yaml -- /usr/local/sbin/vrrp-health
 #   hrun apply vm/down -i examples/vrrp.yaml                # remove everything
 #
-# To run it alongside hapx.yaml, first copy this file to another directory, or each
-# lab overwrites the other's host key for busybox.
-#
 # For existing machines, keep only the vrrp group and the vrrp parameters. Remove
 # hrun_via and trust_ca, set your addresses, ansible_host, ansible_user and
 # ansible_become, and apply vrrp without vm.
@@ -31,7 +28,7 @@ all:
         ansible_user: debian
         ansible_become: true # run as root, through passwordless sudo
         hrun_ssh_ca: ssh-ca # signs a certificate for each login; the secret is kept in .hrun/secrets
-        ansible_ssh_common_args: -o UserKnownHostsFile=.hrun/known_hosts
+        ansible_ssh_common_args: -o UserKnownHostsFile=.hrun/known_hosts-vrrp # each lab needs its own
 
     bastions:
       hosts:
