@@ -57,6 +57,18 @@ func configurations() map[string]Proxy {
 			SocketTimeout: time.Minute, Logs: []string{"127.0.0.1:514 local3"},
 			Stats: Stats{Path: "/stats", User: "me", Password: sh.NewSecret("pa$$#word")},
 		},
+		"extended": {
+			Servers: []Server{}, NoResolvers: true, NoRedispatch: true, TunnelTimeout: 2 * time.Hour,
+			Frontends: []Frontend{{Name: "web", Bind: []string{"*:80", "[::1]:80"}, BindOptions: "backlog 10", Mode: "http", CloseIdle: true, Backend: "app"}},
+			Backends: []Backend{{
+				Name: "app", Balance: "leastconn", Fall: 1, SendProxy: "v1", Extra: "default-server slowstart 10s",
+				Check:   Check{Path: "/health?full=1", Status: 204, TLS: true, Port: 8443},
+				StickOn: "req.cook(id)", StickTable: StickTable{Type: "string len 64", Size: 10, Expire: time.Hour, Peers: "nodes"},
+				ACLs: map[string]string{"post": "method POST"}, Rules: []string{"http-request deny if post"},
+				Servers: []Server{{Name: "a", Address: "127.0.0.1:8080", Options: "maxconn 100"}},
+			}},
+			Extra: Extra{Global: "localpeer one", Sections: "peers nodes\n  peer one 127.0.0.1:1024\n"},
+		},
 		"tcp":           {Mode: "tcp", MaxConnections: 2000, CheckTimeout: 5 * time.Second, NoResolvers: true},
 		"no-statistics": {NoStats: true, Logs: []string{}, Resolver: Resolver{5, 2 * time.Second, time.Minute, 500 * time.Millisecond}, Nameservers: []Nameserver{{"one", netip.MustParseAddrPort("[2001:db8::53]:53")}}},
 	}
