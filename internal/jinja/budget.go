@@ -1,0 +1,46 @@
+package jinja
+
+import "errors"
+
+const (
+	maxBytes   = 64 << 20 // of all intermediate values together
+	valueBytes = 16       // what a value costs besides its text
+	maxNesting = 200
+	maxTokens  = 100_000
+)
+
+var errTooLarge = errors.New("the template produces too much data")
+
+// Budget limits the data that templates produce, since a few lines can ask for more than
+// fits in memory. The zero value is a full budget. It is not safe for concurrent use.
+type Budget struct{ spent int }
+
+// Spend accounts for one value with that many bytes of text. It returns an error once the
+// budget is used up.
+func (b *Budget) Spend(bytes int) error {
+	if b.spent += valueBytes + bytes; b.spent > maxBytes {
+		return errTooLarge
+	}
+	return nil
+}
+
+// charge accounts for a value and everything in it, and returns it.
+func (b *Budget) charge(v any) any {
+	text, _ := plain(v).(string)
+	check(b.Spend(len(text)))
+	inner, _ := sequence(v)
+	if d, ok := v.(*dict); ok {
+		inner = d.values
+	}
+	for _, item := range inner {
+		b.charge(item)
+	}
+	return v
+}
+
+// reserve fails before count pieces of that size are allocated, if no budget allows them.
+func reserve(count int64, size int) {
+	if count > maxBytes/int64(max(size, 1)) {
+		check(errTooLarge)
+	}
+}

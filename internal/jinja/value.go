@@ -1,0 +1,247 @@
+package jinja
+
+import (
+	"math"
+	"strings"
+)
+
+// Text is a string that stays one even if it spells a list, such as the result of to_json.
+type Text string
+
+// Tuple is a Python tuple.
+type Tuple []any
+
+// view is the result of range, keys, values or items, which is not quite a list.
+type view []any
+
+// Omit is the value of Ansible's variable omit, which leaves a parameter unset.
+type Omit struct{}
+
+// Undefined stands for a value that does not exist, and is the error of using it.
+type Undefined struct {
+	Reason string // empty for a key that a Mapping does not have
+
+	blank bool // from an "if" without "else", which prints as nothing
+}
+
+func (u Undefined) Error() string { return u.Reason }
+
+// Mapping is a Python dictionary, whose values may be computed on demand.
+type Mapping interface {
+	// Keys returns the keys in order.
+	Keys() ([]any, error)
+
+	// Get returns the value of a key, or the zero [Undefined].
+	Get(key any) (any, error)
+}
+
+// Placeholder is a Mapping that stands for a string when it is used as text.
+type Placeholder interface {
+	Mapping
+	Text() (string, error)
+}
+
+// dict is a Mapping that a template has built. The zero value is empty.
+type dict struct {
+	keys, values []any
+	index        map[any]int
+}
+
+func dictOf(pairs ...any) *dict {
+	d := &dict{}
+	for i := 0; i < len(pairs); i += 2 {
+		d.set(pairs[i], pairs[i+1])
+	}
+	return d
+}
+
+func (d *dict) Keys() ([]any, error) { return d.keys, nil }
+
+func (d *dict) Get(key any) (any, error) {
+	if i, ok := d.index[hashKey(key)]; ok {
+		return d.values[i], nil
+	}
+	return Undefined{}, nil
+}
+
+func (d *dict) set(key, value any) {
+	if i, ok := d.index[hashKey(key)]; ok {
+		d.values[i] = value
+		return
+	}
+	if d.index == nil {
+		d.index = map[any]int{}
+	}
+	d.index[hashKey(key)] = len(d.keys)
+	d.keys, d.values = append(d.keys, plain(key)), append(d.values, value)
+}
+
+// SameKey reports whether two scalars are the same key. In Python, 1, 1.0 and True are.
+func SameKey(a, b any) bool { return hashKey(a) == hashKey(b) }
+
+func hashKey(key any) any {
+	switch k := numeric(defined(key)).(type) {
+	case nil, string, int64:
+		return k
+	case float64:
+		if k == math.Trunc(k) && math.Abs(k) < 1<<63 {
+			return int64(k)
+		}
+		return k
+	}
+	panic(failf("%s cannot be a key", describe(key)))
+}
+
+func keysOf(m Mapping) []any {
+	keys, err := m.Keys()
+	check(err)
+	return keys
+}
+
+func get(m Mapping, key any) any {
+	value, err := m.Get(hashKey(key))
+	check(err)
+	return value
+}
+
+func isMissing(v any) bool { return v == Undefined{} }
+
+func is[T any](v any) bool {
+	_, ok := v.(T)
+	return ok
+}
+
+// as returns a value that must have a certain type.
+func as[T any](v any) T {
+	t, ok := defined(v).(T)
+	if !ok {
+		want := "a mapping" // the only interface, whose zero value is nil
+		if any(t) != nil {
+			want = describe(t)
+		}
+		panic(failf("expected %s, not %s", want, describe(v)))
+	}
+	return t
+}
+
+// plain turns a Text into a string.
+func plain(v any) any {
+	if t, ok := v.(Text); ok {
+		return string(t)
+	}
+	return v
+}
+
+// defined is like plain, but fails if there is no value.
+func defined(v any) any {
+	switch u, ok := v.(Undefined); {
+	case u.blank:
+		panic(failf(`an "if" without "else" has no value`))
+	case ok:
+		check(u)
+	}
+	return plain(v)
+}
+
+// requireDefined fails if any part of a value is undefined.
+func requireDefined(v any) {
+	inner, _ := sequence(defined(v))
+	if d, ok := v.(*dict); ok {
+		inner = d.values
+	}
+	for _, item := range inner {
+		if is[view](item) {
+			check(errView)
+		}
+		requireDefined(item)
+	}
+}
+
+// numeric turns a boolean into the integer that it is in Python.
+func numeric(v any) any {
+	switch v {
+	case true:
+		return int64(1)
+	case false:
+		return int64(0)
+	}
+	return v
+}
+
+func sequence(v any) ([]any, bool) {
+	switch v := v.(type) {
+	case []any:
+		return v, true
+	case Tuple:
+		return v, true
+	case view:
+		return v, true
+	}
+	return nil, false
+}
+
+// items returns what a loop over the value visits.
+func items(v any) []any {
+	switch v := defined(v).(type) {
+	case string:
+		reserve(int64(len(v)), valueBytes)
+		return listOf(strings.Split(v, ""))
+	case Mapping:
+		return keysOf(v)
+	}
+	if all, ok := sequence(v); ok {
+		return all
+	}
+	panic(failf("expected a list, not %s", describe(v)))
+}
+
+func mapped[T, U any](all []T, f func(T) U) []U {
+	out := make([]U, len(all))
+	for i, item := range all {
+		out[i] = f(item)
+	}
+	return out
+}
+
+func listOf(all []string) []any { return mapped(all, func(s string) any { return s }) }
+
+func truth(v any) bool {
+	switch v := numeric(defined(v)).(type) {
+	case nil:
+		return false
+	case int64:
+		return v != 0
+	case float64:
+		return v != 0
+	case string:
+		return v != ""
+	}
+	return len(items(v)) > 0
+}
+
+// describe names the type of a value for an error.
+func describe(v any) string {
+	switch plain(v).(type) {
+	case nil:
+		return "none"
+	case bool:
+		return "a boolean"
+	case int64:
+		return "an integer"
+	case float64:
+		return "a float"
+	case string:
+		return "text"
+	case []any:
+		return "a list"
+	case Tuple:
+		return "a tuple"
+	case view:
+		return "an iterator"
+	case Mapping:
+		return "a mapping"
+	case Omit:
+		return "omit"
+	}
+	return "an undefined value"
+}
