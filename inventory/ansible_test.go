@@ -1,11 +1,8 @@
 package inventory
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -14,6 +11,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/hrun-dev/hrun/internal/ansibletest"
 	"github.com/hrun-dev/hrun/internal/soak"
 )
 
@@ -42,37 +40,11 @@ type connectionRead struct {
 // its start.
 func ansible(t *testing.T, dirs []string) []map[string]hostRead {
 	t.Helper()
-	program, err := exec.LookPath("ansible-inventory")
-	if err != nil {
-		t.Fatalf("this test compares with ansible-core: %v", err)
-	}
-	text, err := os.ReadFile(program)
-	if err != nil {
-		t.Fatal(err)
-	}
-	first, _, _ := strings.Cut(string(text), "\n")
-	python := strings.Fields(strings.TrimPrefix(first, "#!")) // the one that Ansible is installed for
-	request, err := json.Marshal(dirs)
-	if err != nil {
-		t.Fatal(err)
-	}
-	home := t.TempDir()
-	cmd := exec.CommandContext(t.Context(), python[0], append(python[1:], "testdata/readinventories.py")...)
-	cmd.Stdin = bytes.NewReader(request)
-	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + home, "ANSIBLE_HOME=" + home, "ANSIBLE_LOCAL_TEMP=" + home, "LC_ALL=C.UTF-8", "PYTHONDONTWRITEBYTECODE=1", "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=1"}
-	var warnings strings.Builder
-	cmd.Stderr = &warnings
-	answer, err := cmd.Output()
-	if err != nil {
-		t.Fatalf("%v\n%s", err, warnings.String())
-	}
 	var answers []struct {
 		Hosts map[string]hostRead
 		Error string
 	}
-	if err := json.Unmarshal(answer, &answers); err != nil || len(answers) != len(dirs) {
-		t.Fatalf("%d answers for %d inventories: %v\n%s", len(answers), len(dirs), err, warnings.String())
-	}
+	ansibletest.Ask(t, "testdata/readinventories.py", dirs, &answers)
 	all := make([]map[string]hostRead, len(answers))
 	for i, a := range answers {
 		if all[i] = a.Hosts; a.Error != "" {

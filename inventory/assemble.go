@@ -12,6 +12,9 @@ import (
 // assemble builds the inventory from the draft.
 func (d *draft) assemble(dir string) (*Inventory, error) {
 	declared := d.declared()
+	if err := setExtra(declared, d.secrets.from.Extra, d.secrets); err != nil {
+		d.fault(err)
+	}
 	d.refuseSettings(declared)
 	inv, err := assemble(dir, d.tree(), declared, d.faults, d.secrets)
 	if err == nil {
@@ -30,6 +33,7 @@ func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Er
 		}
 		inv.byName[h.Name] = i
 	}
+	secrets.roster = newRoster(inv)
 	for i := range inv.hosts {
 		h := &inv.hosts[i]
 		h.Groups = slices.Sorted(slices.Values(h.Groups))

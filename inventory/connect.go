@@ -13,17 +13,17 @@ import (
 // connect sets a host's connection from its variables and returns any errors.
 // Unsupported settings are only reported when the host is used.
 func connect(h *Host) []error {
-	r := &variableReader{vars: h.Vars, secrets: h.secrets}
+	r := &variableReader{host: h, secrets: h.secrets}
 	c := &sshConnection{Connection: &h.Connection}
 	// ssh uses the first value of a repeated option, so apply these in the reverse order of
 	// Ansible's ssh command line.
 	r.sshArguments(c, "ansible_ssh_common_args", "ansible_ssh_extra_args")
 	r.kind(&c.Kind)
 	r.text(&c.Address, hostAddress...)
-	r.port(&c.Port, "ansible_port", "ansible_ssh_port")
-	r.text(&c.User, "ansible_user", "ansible_ssh_user")
-	r.keyFile(c, "ansible_private_key_file", "ansible_ssh_private_key_file")
-	r.hostKeyChecking(&c.HostKeys, "ansible_host_key_checking", "ansible_ssh_host_key_checking")
+	r.port(&c.Port, loginPort...)
+	r.text(&c.User, loginUser...)
+	r.keyFile(c, loginKeyFile...)
+	r.hostKeyChecking(c.Connection)
 	r.sshArguments(c, "ansible_ssh_args")
 	if c.hostName != "" { // HostName overrides ssh's destination
 		c.Address = c.tokens(h.Name).Replace(c.hostName)
@@ -53,7 +53,7 @@ func connect(h *Host) []error {
 
 // decodeWords decodes a list or a comma-separated string.
 func decodeWords(n node, into *[]string) error {
-	if n.kind != text || strings.HasPrefix(n.text, "[") {
+	if n.kind != text && n.kind != verbatim || strings.HasPrefix(n.text, "[") {
 		return decodeNode(n, into)
 	}
 	*into = nil
@@ -67,7 +67,7 @@ func decodeWords(n node, into *[]string) error {
 
 // variableReader reads the variables that the inventory itself understands.
 type variableReader struct {
-	vars    Vars
+	host    *Host
 	secrets *keeper
 	faults  []error
 	unfit   []unfit
@@ -83,48 +83,54 @@ var paramiko = map[string][]string{
 	"ansible_host_key_checking": {"ansible_paramiko_host_key_checking"},
 }
 
-// find is like lookup, but decrypts the value.
+// find is like lookup, but evaluates and decrypts the value. If that fails, it returns
+// the value as it is written, and false.
 func (r *variableReader) find(names ...string) (Value, bool) {
 	v, ok := r.lookup(names...)
-	if v.node.kind == vault {
-		opened, err := r.secrets.open(v.node)
-		if err != nil {
-			r.check(v, unsupported{err})
-			return Value{}, false
-		}
-		v.node = opened
+	if !ok {
+		return v, false
 	}
-	return v, ok
+	n, err := r.host.expand(v.name, v.node)
+	if _, encrypted := n.ciphertext(); encrypted || err == nil && v.node.isTemplate() { // "{{ user }}" may stand for a value source
+		n, err = r.secrets.open(n)
+	}
+	if err != nil {
+		r.check(v, unsupported{err})
+		return v, false
+	}
+	v.node = n
+	return v, n.kind != null
 }
 
 // lookup takes a variable's name followed by its aliases, and returns the last one that
 // is set, because Ansible prefers older aliases. Values from -e always override the
-// inventory.
+// inventory, and the [Config] never does.
 func (r *variableReader) lookup(names ...string) (found Value, ok bool) {
-	if len(names) > 0 && strings.HasPrefix(strings.TrimPrefix(r.vars["ansible_connection"].node.text, "ansible.builtin."), "paramiko") {
+	if len(names) > 0 && strings.HasPrefix(strings.TrimPrefix(r.host.Vars["ansible_connection"].node.text, "ansible.builtin."), "paramiko") {
 		names = slices.Concat(names, paramiko[names[0]])
 	}
 	for _, name := range names {
-		v := r.vars[name]
+		v := r.host.Vars[name]
 		if v.node.kind == null || found.node.place.extra && !v.node.place.extra {
 			continue
 		}
 		v.name = name
 		found, ok = v, true
 	}
+	for _, name := range names {
+		if n, set := r.secrets.from.Config.connection.get(name); set && !ok {
+			return newValue(name, n), true
+		}
+	}
 	return found, ok
 }
 
 func (r *variableReader) text(into *string, names ...string) {
-	v, ok := r.find(names...)
-	if !ok {
-		return
-	}
-	err := decodeNode(v.node, into)
-	if errors.As(err, new(unsupported)) {
+	if v, ok := r.find(names...); ok {
+		r.check(v, decodeNode(v.node, into))
+	} else if v.node.isTemplate() {
 		*into = v.node.text // so that no recipe takes the host for one without an address
 	}
-	r.check(v, err)
 }
 
 // splitAddress extracts the user from an address such as me@192.0.2.1, or from the
@@ -142,6 +148,12 @@ func (r *variableReader) splitAddress(c *Connection, name string) {
 		}
 		return
 	}
+	if v.node.isTemplate() && c.Address == v.node.text {
+		return // its error is recorded
+	}
+	if v.node.isTemplate() && c.Address == "" { // the host's name may be another machine
+		r.check(v, unsupported{errors.New("the result of its template is empty")})
+	}
 	if at := strings.LastIndexByte(c.Address, '@'); at >= 0 {
 		c.User, c.Address = cmp.Or(c.User, c.Address[:at]), c.Address[at+1:]
 	}
@@ -156,7 +168,7 @@ func (r *variableReader) keyFile(c *sshConnection, names ...string) {
 		var file string
 		err := decodeNode(v.node, &file)
 		r.check(v, err)
-		if err == nil {
+		if err == nil && file != "" {
 			c.keys = slices.Insert(c.keys, 0, fileName{v, file})
 		}
 	}
@@ -226,16 +238,19 @@ func (r *variableReader) kind(into *Kind) {
 	r.check(v, err)
 }
 
-func (r *variableReader) hostKeyChecking(into *HostKeys, names ...string) {
+func (r *variableReader) hostKeyChecking(c *Connection) {
+	if v, _ := r.lookup(hostKeyChecking...); v.node.place.config && (c.HostKeys != AcceptNew || c.TrustNew) {
+		return // a general default must not weaken a policy that was chosen for this host
+	}
 	checking := true
-	if r.boolean(&checking, names...); !checking {
-		*into = Off
+	if r.boolean(&checking, hostKeyChecking...); !checking {
+		c.HostKeys = Off
 	}
 }
 
 func (r *variableReader) become(into *Become) {
-	r.boolean(&into.Enabled, "ansible_sudo", "ansible_become") // Ansible no longer knows the first
-	r.text(&into.User, "ansible_become_user", "ansible_sudo_user")
+	r.boolean(&into.Enabled, becomeEnabled...)
+	r.text(&into.User, becomeUser...)
 	r.password(&into.Password, becomePassword...)
 	method := "sudo"
 	r.text(&method, "ansible_become_method")
@@ -247,10 +262,15 @@ func (r *variableReader) become(into *Become) {
 // misspelt rejects unknown hrun_ variables. Unknown Ansible variables are allowed.
 func (r *variableReader) misspelt() {
 	known := []string{"hrun_via", "hrun_address", "hrun_ssh_ca", "hrun_state"}
-	for _, name := range r.vars.Names() {
+	var unknown []string
+	for name := range r.host.Vars {
 		if strings.HasPrefix(name, "hrun_") && !slices.Contains(known, name) {
-			r.faults = append(r.faults, r.vars[name].node.place.faultf("unknown variable %q%s", name, suggestion(nearest(name, known))))
+			unknown = append(unknown, name)
 		}
+	}
+	slices.Sort(unknown)
+	for _, name := range unknown {
+		r.faults = append(r.faults, r.host.Vars[name].node.place.faultf("unknown variable %q%s", name, suggestion(nearest(name, known))))
 	}
 }
 

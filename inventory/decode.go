@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"encoding"
 	"errors"
 	"fmt"
@@ -14,8 +15,8 @@ import (
 // library cannot do this: it has no snake_case, stops at the first error, and does not
 // handle values from INI files or the command line.
 type decoder struct {
-	variable string  // for the messages
-	secrets  *keeper // nil disables value sources
+	variable string // for the messages
+	host     *Host  // nil disables templates and value sources
 	faults   []error
 }
 
@@ -34,8 +35,25 @@ func (d *decoder) fault(at place, name, nearest string, cause error) {
 	d.faults = append(d.faults, &ParameterError{File: at.file, Line: at.line, Variable: d.variable, Name: name, Nearest: nearest, Cause: cause})
 }
 
+// evaluated evaluates the templates of a node, and reports whether that worked. It leaves
+// those inside lists and mappings for later, so that errors name their parameter.
+func (d *decoder) evaluated(n node, into reflect.Value, name string) (node, bool) {
+	if d.host == nil || n.kind != text && !n.isSource() && into.Kind() != reflect.Interface {
+		return n, true
+	}
+	n, err := d.host.expand(secretIn(d.variable, cmp.Or(name, d.variable)), n)
+	if err != nil {
+		d.fault(n.place, name, "", err)
+	}
+	return n, err == nil
+}
+
 // decode fills into, which must be settable. Null leaves it unchanged.
 func (d *decoder) decode(n node, into reflect.Value, name string) {
+	n, ok := d.evaluated(n, into, name)
+	if !ok {
+		return
+	}
 	if n.kind == null {
 		d.omitted(field{value: into}, n.place, name)
 		return
@@ -75,9 +93,9 @@ func (d *decoder) decode(n node, into reflect.Value, name string) {
 		}
 	}
 	given := n
-	if d.secrets != nil {
+	if d.host != nil {
 		var err error
-		if n, err = d.secrets.open(given); err != nil {
+		if n, err = d.host.keeper().open(given); err != nil {
 			d.fault(given.place, name, "", err)
 			return
 		}
@@ -103,9 +121,11 @@ func (d *decoder) decodeStruct(n node, into reflect.Value, name string) {
 		i := fieldNamed(fields, e.key)
 		if i < 0 {
 			d.fault(e.place, join(name, e.key), nearestField(e.key, fields), nil)
-		} else if e.value.kind != null {
+		} else if value, ok := d.evaluated(e.value, fields[i].value, join(name, e.key)); !ok {
 			given[i] = true
-			d.decode(e.value, fields[i].value, join(name, e.key))
+		} else if value.kind != null {
+			given[i] = true
+			d.decode(value, fields[i].value, join(name, e.key))
 		}
 	}
 	for i, f := range fields {

@@ -27,9 +27,11 @@ type draft struct {
 	literal   map[string]bool  // script host names that are not parsed for ranges or ports
 	settings  map[string]error // hosts with "=" in their name, and the error to report if they have no address
 	exposed   []string         // files that other users can change
+	seen      appearance
 }
 
 type draftHost struct {
+	file          string // see [Host]
 	inline, files layer
 }
 
@@ -37,16 +39,14 @@ type draftGroup struct {
 	hosts, children, parents []string
 	holds                    map[string]bool // hosts, as a set
 	inline, files            layer
-	priority                 int // 1 unless ansible_group_priority says otherwise, as with Ansible
+	play                     layer // from group_vars in [Sources.PlayDirs]
+	priority                 int   // 1 unless ansible_group_priority says otherwise, as with Ansible
 }
-
-// layer is the variables of one host or group, from inventory files or from
-// group_vars and host_vars.
-type layer map[string]node
 
 func newDraft() *draft {
 	d := &draft{hosts: map[string]*draftHost{}, groups: map[string]*draftGroup{}, settings: map[string]error{}, secrets: newKeeper(Sources{}),
 		script: input.Program{Limit: input.Inventory, Time: input.Patience}}
+	d.seen.loose = map[string][]string{}
 	d.group(all)
 	d.group(ungrouped)
 	return d
@@ -54,19 +54,16 @@ func newDraft() *draft {
 
 func (d *draft) fault(err error) { d.faults = multierror.Append(d.faults, err) }
 
-func (d *draft) warn(at place, format string, args ...any) {
-	if warn := d.secrets.from.Warn; warn != nil {
-		warn(at.faultf(format, args...).Error())
-	}
-}
+func (d *draft) warn(at place, format string, args ...any) { d.secrets.from.warn(at, format, args...) }
 
 // group returns the named group, creating it if needed.
 func (d *draft) group(name string) *draftGroup {
 	g, ok := d.groups[name]
 	if !ok {
-		g = &draftGroup{holds: map[string]bool{}, inline: layer{}, files: layer{}, priority: 1}
+		g = &draftGroup{holds: map[string]bool{}, priority: 1}
 		d.groups[name] = g
 		d.order = append(d.order, name)
+		d.seen.groups = append(d.seen.groups, name)
 	}
 	return g
 }
@@ -94,12 +91,19 @@ func (d *draft) addHosts(group, pattern string, at place) []string {
 			d.listed[name] = true
 		}
 		if d.hosts[name] == nil {
-			d.hosts[name] = &draftHost{inline: layer{}, files: layer{}}
+			d.hosts[name] = &draftHost{}
+			if at.base != "" {
+				d.hosts[name].file = at.file
+			}
 			d.hostOrder = append(d.hostOrder, name)
-		} else if before := d.hosts[name].inline["ansible_port"]; port != 0 && !d.scripted && !before.same(portNode(port, at)) {
+		} else if before, _ := d.hosts[name].inline.get("ansible_port"); port != 0 && !d.scripted && !before.same(portNode(port, at)) {
 			d.warn(at, "%s gets port %d; with Ansible, only the first line that names a host can set its port like this", name, port)
 		}
-		if g := d.group(group); group != all && group != ungrouped && !g.holds[name] {
+		if g := d.group(group); group == all || group == ungrouped {
+			if !d.scripted || d.listed != nil { // a script's hostvars do not list hosts
+				d.seen.loose[group] = append(d.seen.loose[group], name)
+			}
+		} else if !g.holds[name] {
 			g.holds[name] = true
 			g.hosts = append(g.hosts, name)
 		}
@@ -113,12 +117,12 @@ func (d *draft) addHosts(group, pattern string, at place) []string {
 // setHost sets a host variable. A later file overrides an earlier one, but conflicting
 // values within a file are an error.
 func (d *draft) setHost(host, variable string, value node) {
-	vars := d.hosts[host].inline
-	if old, ok := vars[variable]; ok && old.place.file == value.place.file && !old.same(value) {
+	vars := &d.hosts[host].inline
+	if old, ok := vars.get(variable); ok && old.place.file == value.place.file && !old.same(value) {
 		d.fault(value.place.faultf("host %s: variable %q contradicts %s", host, variable, old.place))
 		return
 	}
-	vars[variable] = value
+	vars.set(variable, value)
 }
 
 func (d *draft) setGroup(group, variable string, value node) {
@@ -129,7 +133,7 @@ func (d *draft) setGroup(group, variable string, value node) {
 		}
 		d.group(group).priority = priority
 	}
-	d.group(group).inline[variable] = value
+	d.group(group).inline.set(variable, value)
 }
 
 // addChild makes a group the child of another one.
@@ -146,6 +150,7 @@ func (d *draft) addChild(parent, child string, at place) {
 		return
 	}
 	p, c := d.group(parent), d.group(child)
+	d.seen.links = append(d.seen.links, link{parent, child, at.line})
 	if parent == all || slices.Contains(c.parents, parent) {
 		return
 	}

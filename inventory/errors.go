@@ -7,7 +7,7 @@ import (
 
 var (
 	errVault    = error(unsupported{errors.New("it is encrypted with ansible-vault")})
-	errTemplate = error(unsupported{errors.New("it contains a template {{ … }}, and templates are not evaluated; use a literal value, or tag it !unsafe to keep the braces")})
+	errTemplate = error(unsupported{errors.New("it contains a template {{ … }}, which is not evaluated in this place")})
 )
 
 // ErrRequired is the cause of a [ParameterError] for a required parameter that is not

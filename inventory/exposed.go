@@ -51,6 +51,14 @@ func exposure(path string) string {
 	return ""
 }
 
+const ignoredInPublic = "ignored, because every user can write to its directory; fix this with chmod o-w"
+
+// worldWritable reports whether anyone can put files into a directory, as into /tmp.
+func worldWritable(dir string) bool {
+	info, err := os.Stat(dir)
+	return err != nil || info.Mode().Perm()&0o002 != 0
+}
+
 // trusted reports whether files owned by the user are trusted.
 func trusted(uid uint32) bool {
 	if uid == 0 || int(uid) == os.Geteuid() || os.Geteuid() == 0 && os.Getenv("SUDO_UID") == strconv.Itoa(int(uid)) {

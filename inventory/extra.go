@@ -1,7 +1,9 @@
 package inventory
 
 import (
+	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -19,18 +21,11 @@ const extraSource = "-e"
 // A dotted KEY, such as vm.machine.cpus, sets one entry of a mapping on each host that
 // has the variable. If no host has it, it is created on all hosts.
 func (inv *Inventory) WithExtra(assignments ...string) (*Inventory, error) {
-	said := extra{whole: layer{}}
-	var faults *multierror.Error
-	for _, assignment := range assignments {
-		if err := said.assign(assignment, inv.secrets); err != nil {
-			faults = multierror.Append(faults, err)
-		}
-	}
-	if err := tidy(faults); err != nil {
-		return nil, err
-	}
 	hosts := slices.Clone(inv.declared)
-	if err := said.apply(hosts); err != nil {
+	for i, h := range hosts {
+		hosts[i].Vars = h.Vars.named()
+	}
+	if err := setExtra(hosts, assignments, inv.secrets); err != nil {
 		return nil, err
 	}
 	after, err := assemble(inv.dir, inv.tree, hosts, nil, inv.secrets.renewed())
@@ -38,6 +33,19 @@ func (inv *Inventory) WithExtra(assignments ...string) (*Inventory, error) {
 		after.warnOfSlips(func(at place) bool { return at.extra }) // Load already warned about the others
 	}
 	return after, err
+}
+
+// setExtra applies assignments to the hosts' variables, in place.
+func setExtra(hosts []Host, assignments []string, secrets *keeper) error {
+	x := extra{merge: secrets.from.Config.merge}
+	var faults *multierror.Error
+	for _, assignment := range assignments {
+		faults = multierror.Append(faults, x.assign(assignment, secrets))
+	}
+	if err := tidy(faults); err != nil {
+		return err
+	}
+	return x.apply(hosts)
 }
 
 func (x *extra) assign(assignment string, secrets *keeper) error {
@@ -96,7 +104,7 @@ func isMapping(assignment string) bool {
 
 func (x *extra) assignWords(assignment string) error {
 	at := place{file: extraSource, extra: true}
-	all, err := words(assignment, false)
+	all, err := wordsWithTemplates(assignment)
 	if err != nil {
 		return at.faultf("%w", err)
 	}
@@ -115,6 +123,23 @@ func (x *extra) assignWords(assignment string) error {
 		}
 	}
 	return nil
+}
+
+var templateTag = regexp.MustCompile(`(?s)\{\{.*?\}\}`)
+
+// wordsWithTemplates is like words, but keeps the spaces and quotes inside {{ }}.
+func wordsWithTemplates(s string) ([]string, error) {
+	var tags []string
+	all, err := words(templateTag.ReplaceAllStringFunc(s, func(tag string) string {
+		mark := fmt.Sprintf("\x00%d\x00", len(tags))
+		tags = append(tags, mark, tag)
+		return mark
+	}), false)
+	restore := strings.NewReplacer(tags...)
+	for i, word := range all {
+		all[i] = restore.Replace(word)
+	}
+	return all, err
 }
 
 // isVariableName reports whether Ansible accepts the name for a variable.
@@ -136,7 +161,7 @@ func (n node) at(p place) node {
 		n.items[i] = n.items[i].at(p)
 	}
 	for i, e := range n.pairs {
-		n.pairs[i] = entry{p, e.key, e.value.at(p)}
+		n.pairs[i].place, n.pairs[i].value = p, e.value.at(p)
 	}
 	return n
 }

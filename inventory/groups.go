@@ -1,6 +1,9 @@
 package inventory
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // readGroups reads an inventory in Ansible's YAML format: groups by name, each
 // with hosts, vars and children.
@@ -14,9 +17,12 @@ func (d *draft) readGroups(data []byte, at place) {
 	case root.kind == null:
 	case root.kind != mapping:
 		d.fault(root.place.faultf("an inventory must be a mapping of groups, not %s", root.kind))
+	case isListing(root):
+		root.markGenerated()
+		d.readListing(root, nil)
 	default:
 		if plugin, ok := root.get("plugin"); ok {
-			d.fault(plugin.place.faultf("this configures the inventory plugin %q; plugins are not supported", plugin.text))
+			d.fault(plugin.place.faultf("this configures the inventory plugin %q; plugins are not supported, so save its hosts with \"ansible-inventory -i %s --list >hosts.json\", or run that in an inventory script", plugin.text, at.file))
 			return
 		}
 		for _, e := range root.pairs {
@@ -79,11 +85,10 @@ func (d *draft) readHost(group string, host entry) {
 	variables := d.pairsOf(host)
 	for _, name := range names {
 		if h := d.hosts[name]; len(h.inline) == 0 {
-			h.inline = make(layer, len(variables))
+			h.inline = slices.Clip(variables)
+			continue
 		}
-	}
-	for _, v := range variables {
-		for _, name := range names {
+		for _, v := range variables {
 			d.setHost(name, v.key, v.value)
 		}
 	}
@@ -102,7 +107,7 @@ func (d *draft) pairsOf(e entry) []entry {
 func alone(e entry) entry {
 	if e.value.kind == text && !strings.Contains(e.value.text, " ") {
 		at := e.value.place
-		e.value = node{place: at, kind: mapping, pairs: []entry{{at, e.value.text, node{place: at}}}}
+		e.value = node{place: at, kind: mapping, pairs: []entry{pair(at, e.value.text, node{place: at})}}
 	}
 	return e
 }

@@ -10,6 +10,7 @@ type groupTree struct {
 	names    []string            // in the order of the files
 	hosts    map[string][]string // direct members, in file order
 	children map[string][]string
+	seen     appearance
 }
 
 // newGroupTree returns the groups that the hosts name, without nesting.

@@ -9,8 +9,8 @@
 //   - Problems that Ansible only warns about are errors, such as an unknown group
 //     key, or conflicting definitions of a host in one file.
 //   - YAML dates and times remain strings.
-//   - Templates are not evaluated. Using a variable that contains {{ … }} is an
-//     error, unless it is tagged !unsafe.
+//   - Templates cannot use facts, and only the common filters, tests and lookups.
+//     Anything else is an error when the value is used.
 //   - There is no implicit localhost.
 //
 // [Sources.Warn] is called if the first difference affects a value.
@@ -31,6 +31,7 @@ type Host struct {
 
 	Vars Vars // every variable, after merging
 
+	file    string  // the inventory that first names it; empty if none
 	secrets *keeper // nil if it belongs to no inventory
 	unfit   []unfit // unsupported connection settings; see [Host.WithPasswords]
 }

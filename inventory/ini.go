@@ -27,6 +27,7 @@ type iniReference struct {
 func (d *draft) readINI(data []byte, at place) {
 	section := iniSection{ungrouped, "hosts"}
 	var references []iniReference
+	headers := map[string]int{} // the first line of each new group
 	for i, line := range iniLines(data) {
 		at := at
 		at.line = i + 1
@@ -40,6 +41,10 @@ func (d *draft) readINI(data []byte, at place) {
 		}
 		if next, ok := parseSection(line); ok {
 			section = next
+			if d.groups[next.group] == nil && headers[next.group] == 0 {
+				headers[next.group] = at.line
+				d.seen.groups = append(d.seen.groups, next.group)
+			}
 			if err := section.check(); err != nil {
 				d.fault(at.faultf("%w", err))
 			} else if section.kind == "vars" {
@@ -66,7 +71,10 @@ func (d *draft) readINI(data []byte, at place) {
 			references = append(references, iniReference{at, child, func() { d.addChild(group, child, at) }})
 		}
 	}
+	before := len(d.seen.links)
 	d.resolve(references)
+	// Ansible links a child only once it has seen its section.
+	slices.SortStableFunc(d.seen.links[before:], func(a, b link) int { return max(a.line, headers[a.child]) - max(b.line, headers[b.child]) })
 }
 
 // lineEnds handles Windows and classic Mac line endings, which may be mixed.
@@ -224,6 +232,7 @@ func parseVarsLine(line string, at place) (string, node, error) {
 			return key, read, nil
 		}
 		value = strings.TrimSpace(strings.TrimSuffix(value, r.rest))
+		return key, node{place: at, kind: text, form: pythonText, text: value}, nil
 	}
 	return key, node{place: at, kind: text, text: value}, nil
 }

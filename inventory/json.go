@@ -3,6 +3,7 @@ package inventory
 import (
 	"bytes"
 	"encoding/json"
+	"strings"
 	"unicode/utf8"
 )
 
@@ -16,78 +17,94 @@ func isJSON(data []byte) bool {
 
 // parseJSON parses data accepted by isJSON. It tracks line numbers if the place has one.
 func parseJSON(data []byte, at place) (node, error) {
-	r := jsonReader{data: data, tokens: json.NewDecoder(bytes.NewReader(data)), at: at}
-	r.tokens.UseNumber()
+	r := jsonReader{rest: string(data), at: at}
 	return r.read(0)
 }
 
-// jsonReader turns JSON into nodes.
+// jsonReader turns valid JSON into nodes, which share the memory of its text. The tokens
+// of encoding/json would take most of the time for a large dynamic inventory.
 type jsonReader struct {
-	data    []byte
-	tokens  *json.Decoder
-	at      place // of the last token
-	counted int   // bytes whose lines are counted
-	keys    int   // size of the last object, as a capacity hint
+	rest    string
+	at      place
+	scratch [maxDepth]pairs // by depth, so that each object is allocated once
 }
 
-func (r *jsonReader) next() (json.Token, error) {
-	token, err := r.tokens.Token()
-	if r.at.line == 0 {
-		return token, err
+// peek skips spaces and separators, and returns the first byte of the next token.
+func (r *jsonReader) peek() byte {
+	for ; ; r.rest = r.rest[1:] {
+		switch c := r.rest[0]; c {
+		case ' ', '\t', '\r', ',', ':':
+		case '\n':
+			if r.at.line > 0 {
+				r.at.line++
+			}
+		default:
+			return c
+		}
 	}
-	end := int(r.tokens.InputOffset())
-	r.at.line += bytes.Count(r.data[r.counted:end], []byte("\n"))
-	r.counted = end
-	return token, err
+}
+
+func (r *jsonReader) take(length int) (token string) {
+	token, r.rest = r.rest[:length], r.rest[length:]
+	return token
+}
+
+func (r *jsonReader) readString() string {
+	end, escaped := 1, false
+	for ; r.rest[end] != '"'; end++ {
+		if r.rest[end] == '\\' {
+			end, escaped = end+1, true
+		}
+	}
+	token := r.take(end + 1)
+	if !escaped {
+		return token[1:end]
+	}
+	var s string
+	_ = json.Unmarshal([]byte(token), &s) // it is valid
+	return s
 }
 
 func (r *jsonReader) read(depth int) (node, error) {
-	token, err := r.next()
-	if err != nil {
-		return node{}, r.at.faultf("%w", err)
-	}
+	first := r.peek()
 	n := node{place: r.at}
-	switch token := token.(type) {
-	case bool:
-		n.kind, n.text = boolean, "false"
-		if token {
-			n.text = "true"
-		}
-	case json.Number:
-		n.kind, n.text = number, token.String()
-	case string:
-		n.kind, n.text = text, token
-	case json.Delim:
+	switch first {
+	case '{', '[':
 		if depth >= maxDepth {
 			return node{}, r.at.faultf("%w", errDepth)
 		}
-		if token == '{' {
+		if r.take(1) == "{" {
 			return r.readObject(n, depth)
 		}
-		n.kind = list
-		for r.tokens.More() {
-			item, err := r.read(depth + 1)
-			if err != nil {
-				return node{}, err
-			}
-			n.items = append(n.items, item)
-		}
-		_, err = r.next()
+		return r.readList(n, depth)
+	case '"':
+		n.kind, n.text = text, r.readString()
+	case 'n':
+		r.take(len("null"))
+	case 't', 'f':
+		n.kind, n.text = boolean, r.take(strings.IndexByte(r.rest, 'e')+1)
+	default:
+		n.kind, n.text = number, r.take(strings.IndexAny(r.rest, ",]} \t\r\n"))
 	}
-	return n, err
+	return n, nil
 }
 
-func (r *jsonReader) readObject(n node, depth int) (node, error) {
-	var all pairs
-	if r.tokens.More() {
-		all.all = make([]entry, 0, min(r.keys, 64))
-	}
-	for r.tokens.More() {
-		key, err := r.next()
+func (r *jsonReader) readList(n node, depth int) (node, error) {
+	for n.kind = list; r.peek() != ']'; {
+		item, err := r.read(depth + 1)
 		if err != nil {
-			return node{}, r.at.faultf("%w", err)
+			return node{}, err
 		}
-		e := entry{place: r.at, key: key.(string)}
+		n.items = append(n.items, item)
+	}
+	r.take(1)
+	return n, nil
+}
+
+func (r *jsonReader) readObject(n node, depth int) (_ node, err error) {
+	all := &r.scratch[depth]
+	for all.reset(); r.peek() != '}'; {
+		e := entry{place: r.at, key: r.readString()}
 		if e.value, err = r.read(depth + 1); err != nil {
 			return node{}, err
 		}
@@ -98,10 +115,10 @@ func (r *jsonReader) readObject(n node, depth int) (node, error) {
 			return node{}, e.place.faultf("duplicate key %q", e.key)
 		}
 	}
-	n.kind, n.pairs, r.keys = mapping, all.all, len(all.all)
-	if len(all.all) == 1 && all.all[0].key == "__ansible_unsafe" { // how ansible-inventory prints what is tagged !unsafe
-		n = untemplated(all.all[0].value)
+	r.take(1)
+	n.kind, n.pairs = mapping, append(n.pairs, all.all...)
+	if len(n.pairs) == 1 && n.pairs[0].key == "__ansible_unsafe" { // how ansible-inventory prints what is tagged !unsafe
+		n = untemplated(n.pairs[0].value)
 	}
-	_, err := r.next()
-	return n, err
+	return n, nil
 }

@@ -22,6 +22,7 @@ type keeper struct {
 	from    Sources
 	longest int     // size limit for inventory files, in bytes
 	secrets *learnt // shared with derived inventories
+	roster  *roster // for templates; nil for a standalone host
 
 	confined  bool                              // reads nothing on the control node; see [Parse]
 	runSecret func(name string) (string, error) // see [Run.Secret]

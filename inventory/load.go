@@ -14,7 +14,8 @@ import (
 
 // Load reads inventory files, directories, and host lists such as "host1,host2,". A file
 // is parsed as YAML if its extension is .yml, .yaml or .json or its content looks like
-// YAML, and as INI otherwise. An executable is run with --list. Load also reads
+// YAML, and as INI otherwise. An executable is run with --list, and a file may hold
+// the output of ansible-inventory --list. Load also reads
 // group_vars and host_vars next to each inventory. Later inventories override earlier
 // ones.
 //
@@ -39,8 +40,9 @@ func (d *draft) load(paths []string) (*Inventory, error) {
 		}
 	}
 	for _, base := range bases {
-		d.readVarsDirs(base)
+		d.readVarsDirs(base, false)
 	}
+	d.readPlayDirs(bases)
 	d.warnOfVarsDirs(bases)
 	d.warnOfExposed()
 	if ctx := d.secrets.context(); ctx.Err() != nil { // other errors may be due to the cancellation

@@ -6,10 +6,9 @@ import (
 )
 
 // declared returns the hosts with their groups and variables merged: all <
-// parent group < child group < host. A value replaces the one before, it is
-// not merged with it.
+// parent group < child group < host. It consumes the hosts' layers.
 func (d *draft) declared() []Host {
-	depths := d.depths()
+	depths, merge := d.depths(), d.secrets.from.Config.merge
 	precedence := d.newPrecedence()
 	direct := map[string][]string{}
 	for _, name := range d.order {
@@ -29,29 +28,25 @@ func (d *draft) declared() []Host {
 			groups = []string{ungrouped}
 		}
 
-		vars := make(Vars, len(d.hosts[name].inline))
+		h := d.hosts[name]
+		vars := make(Vars, len(h.inline))
 		ordered := d.weakestFirst(groups, depths)
-		precedence.warn(d.hosts[name], ordered)
+		precedence.warn(h, ordered)
 		for _, g := range ordered {
-			d.groups[g].inline.addTo(vars)
-			d.groups[g].files.addTo(vars)
+			d.groups[g].inline.addTo(vars, merge)
+			d.groups[g].files.addTo(vars, merge)
 		}
-		d.hosts[name].inline.addTo(vars)
-		d.hosts[name].files.addTo(vars)
+		for _, g := range ordered {
+			d.groups[g].play.addTo(vars, merge)
+		}
+		h.inline.addTo(vars, merge)
+		h.files.addTo(vars, merge)
+		h.inline, h.files = nil, nil // so that a large inventory is not in memory twice
 
 		groups = slices.DeleteFunc(groups, func(g string) bool { return g == ungrouped })
-		hosts = append(hosts, Host{Name: name, Groups: groups, Vars: vars})
+		hosts = append(hosts, Host{Name: name, Groups: groups, Vars: vars, file: h.file})
 	}
 	return hosts
-}
-
-// addTo sets the variables, replacing existing ones.
-func (l layer) addTo(vars Vars) {
-	for name, n := range l {
-		if name != "ansible_group_priority" {
-			vars[name] = newValue(name, n)
-		}
-	}
 }
 
 // weakestFirst orders "all" and the groups of a host by depth, then by
@@ -89,7 +84,7 @@ func (d *draft) depths() map[string]int {
 
 // tree returns the groups but "all" and "ungrouped", in the order of the files.
 func (d *draft) tree() groupTree {
-	t := groupTree{hosts: map[string][]string{}, children: map[string][]string{}}
+	t := groupTree{hosts: map[string][]string{}, children: map[string][]string{}, seen: d.seen}
 	for _, name := range d.order {
 		if name == all || name == ungrouped {
 			continue

@@ -12,8 +12,10 @@ type place struct {
 	line int    // 1-based; 0 for the whole file
 	base string // relative paths in values start here; "" is the working directory
 
-	sealed bool // the file is encrypted as a whole
-	extra  bool // from -e or -e @FILE
+	sealed    bool // the file is encrypted as a whole
+	extra     bool // from -e or -e @FILE
+	config    bool // from ansible.cfg or the environment
+	generated bool // from a dynamic inventory
 }
 
 func (p place) String() string {
@@ -50,12 +52,25 @@ func (k kind) String() string {
 	return [...]string{"nothing", "true or false", "a number", "text", "text", "an encrypted value", "a list", "a mapping"}[k]
 }
 
+// form refines a kind, for the sake of templates.
+type form uint8
+
+const (
+	asWritten  form = iota
+	pythonText      // text under [group:vars] that Ansible reads as a Python literal
+	finalText       // text that a template does not convert to a list or a mapping
+	tuple           // a list that a template prints in parentheses
+	computed        // a mapping from a template, which is never a value source
+	omitted         // null from Ansible's variable omit
+)
+
 // node is a parsed value from any format. Scalars keep their original text, so that 1.10
 // and 0644 are preserved.
 type node struct {
 	place  place
 	kind   kind
-	secret bool    // read from a value source
+	form   form
+	secret bool    // read from a value source, or derived from a secret
 	text   string  // of a scalar
 	items  []node  // of a list
 	pairs  []entry // of a mapping, in the order of the file
@@ -66,6 +81,19 @@ type entry struct {
 	place place // of the key
 	key   string
 	value node
+
+	keyKind kind // only matters if it is number or boolean
+}
+
+// pair returns an entry with a text key.
+func pair(at place, key string, value node) entry { return entry{place: at, key: key, value: value} }
+
+// typed returns the node with the type that it has in Ansible.
+func (n node) typed() node {
+	if n.form == pythonText {
+		n, _ = literal(n.text, n.place)
+	}
+	return n
 }
 
 // same reports whether two nodes are equal, ignoring positions. A number equals its
@@ -110,7 +138,7 @@ func (n node) scalar() (string, error) {
 	case vault:
 		return "", errVault
 	case text:
-		if i := strings.Index(n.text, "{{"); i >= 0 && strings.Contains(n.text[i:], "}}") {
+		if n.isTemplate() {
 			return "", errTemplate
 		}
 	}

@@ -11,6 +11,14 @@ type pairs struct {
 // few is the size up to which a linear search is as fast as a map.
 const few = 16
 
+// reset removes all pairs, and keeps the memory.
+func (p *pairs) reset() {
+	for _, e := range p.all {
+		delete(p.index, e.key)
+	}
+	p.all = p.all[:0]
+}
+
 // find returns the index of a key, or -1.
 func (p *pairs) find(key string) int {
 	if p.index == nil {

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 
@@ -8,7 +9,7 @@ import (
 )
 
 // Decode strictly decodes a host variable into the value that into points to. If the
-// variable is not set, the value is unchanged.
+// variable is not set, the value is unchanged. Templates are evaluated for this host.
 //
 // Struct fields are named by [ParameterName]. Scalars, quoted or not, decode into
 // strings, booleans, numbers, [time.Duration] ("20s") and any
@@ -26,7 +27,7 @@ func (h Host) Decode(variable string, into any) error {
 		}
 		return fmt.Errorf("variable %q: cannot decode into a %T; it must be a pointer", variable, into)
 	}
-	d := decoder{variable: variable, secrets: h.keeper()}
+	d := decoder{variable: variable, host: &h}
 	d.decode(v.node, target.Elem(), "")
 	return tidy(multierror.Append(nil, d.faults...))
 }
@@ -48,9 +49,20 @@ func (inv *Inventory) Parameters(recipe string, into any) error {
 		return Host{}.Decode(recipe, into) // some parameters may be required
 	}
 	first := hosts[0]
+	a, err := first.Evaluate(recipe)
+	if err != nil {
+		return cmp.Or(first.Decode(recipe, into), err) // which names the parameter
+	}
+	_, inFirst := first.Vars[recipe]
 	for _, h := range hosts[1:] {
-		a, inFirst := first.Vars[recipe]
-		b, inOther := h.Vars[recipe]
+		b, err := h.Evaluate(recipe)
+		if err != nil {
+			return fmt.Errorf("%w for host %s", err, h.Name)
+		}
+		written, inOther := h.Vars[recipe]
+		if written.node.same(first.Vars[recipe].node) && !a.node.same(b.node) {
+			return written.node.place.faultf("%s: parameters must be the same for all hosts, but a template gives %s and %s different values", recipe, first.Name, h.Name)
+		}
 		if inFirst != inOther || !a.node.same(b.node) {
 			return fmt.Errorf("%s: hosts have different parameters: %s has %s, %s has %s; set them once, under \"all: vars: %[1]s:\"", recipe,
 				first.Name, origin(a, inFirst), h.Name, origin(b, inOther))

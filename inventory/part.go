@@ -2,7 +2,6 @@ package inventory
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 )
@@ -19,24 +18,25 @@ type part struct {
 type extra struct {
 	whole layer
 	parts []part
+	merge bool // see [layer.addTo]
 }
 
 // set replaces a whole variable, discarding earlier assignments to it.
 func (x *extra) set(name string, value node) {
-	x.whole[name] = value
+	x.whole.set(name, value)
 	x.parts = slices.DeleteFunc(x.parts, func(p part) bool { return p.name == name })
 }
 
 // setPart sets a part of a variable. A later one wins.
 func (x *extra) setPart(p part) error {
-	whole, ok := x.whole[p.name]
+	whole, ok := x.whole.get(p.name)
 	if !ok {
 		x.parts = append(x.parts, p)
 		return nil
 	}
 	changed, err := p.in(whole)
 	if err == nil {
-		x.whole[p.name] = changed
+		x.whole.set(p.name, changed)
 	}
 	return err
 }
@@ -94,20 +94,15 @@ func (n node) with(path []string, value node) (node, obstacle) {
 		return node{}, broken
 	}
 	n.pairs = slices.DeleteFunc(slices.Clone(n.pairs), func(e entry) bool { return e.key == path[0] })
-	n.pairs = append(n.pairs, entry{value.place, path[0], inner})
+	n.pairs = append(n.pairs, pair(value.place, path[0], inner))
 	return n, obstacle{}
 }
 
 // apply sets the variables on the hosts. A part is set on the hosts that have its
 // variable, or on all hosts if none does.
 func (x *extra) apply(hosts []Host) error {
-	for i := range hosts {
-		vars := maps.Clone(hosts[i].Vars)
-		if vars == nil {
-			vars = Vars{}
-		}
-		x.whole.addTo(vars)
-		hosts[i].Vars = vars
+	for _, h := range hosts {
+		x.whole.addTo(h.Vars, x.merge)
 	}
 	for _, p := range x.parts {
 		nobody := !slices.ContainsFunc(hosts, func(h Host) bool { _, has := h.Vars[p.name]; return has })
@@ -120,7 +115,7 @@ func (x *extra) apply(hosts []Host) error {
 			if err != nil {
 				return err
 			}
-			h.Vars[p.name] = newValue(p.name, changed)
+			h.Vars.override(newValue(p.name, changed))
 		}
 	}
 	return nil

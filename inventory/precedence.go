@@ -23,13 +23,13 @@ func (d *draft) newPrecedence() *precedence {
 	}
 	inFiles := map[string]bool{}
 	for _, g := range d.groups {
-		for name := range g.files {
-			inFiles[name] = true
+		for _, e := range g.files {
+			inFiles[e.key] = true
 		}
 	}
 	for _, g := range d.groups {
-		for name := range g.inline {
-			if inFiles[name] && !slices.Contains(p.disputed, name) {
+		for _, e := range g.inline {
+			if name := e.key; inFiles[name] && !slices.Contains(p.disputed, name) {
 				p.disputed = append(p.disputed, name)
 			}
 		}
@@ -42,19 +42,19 @@ func (d *draft) newPrecedence() *precedence {
 // Each pair of lines is reported once.
 func (p *precedence) warn(h *draftHost, groups []string) {
 	for _, name := range p.disputed {
-		_, inline := h.inline[name]
-		_, file := h.files[name]
-		if inline || file {
+		_, inline := h.inline.get(name)
+		_, file := h.files.get(name)
+		if inline || file || slices.ContainsFunc(groups, func(g string) bool { _, set := p.draft.groups[g].play.get(name); return set }) {
 			continue
 		}
 		var ours, theirs node
 		var of string
 		for _, group := range groups {
 			g := p.draft.groups[group]
-			if n, ok := g.inline[name]; ok {
+			if n, ok := g.inline.get(name); ok {
 				ours, of = n, group
 			}
-			if n, ok := g.files[name]; ok {
+			if n, ok := g.files.get(name); ok {
 				ours, theirs = n, n
 			}
 		}

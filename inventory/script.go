@@ -17,14 +17,39 @@ func isScript(path string, data []byte) bool {
 	return program && err == nil && info.Mode()&0o111 != 0
 }
 
-// readScript runs an inventory script and reads its groups. The variables of
-// the hosts are in _meta.hostvars; without it, the script is called with --host NAME
-// for each host. Having variables does not make a host: it has to be in a group.
+// readScript runs an inventory script and reads its groups.
 func (d *draft) readScript(path string, at place) error {
+	at.generated = true
 	root, err := d.runScript(path, at, "--list")
-	if err != nil {
-		return err
+	if err == nil {
+		d.readListing(root, func(host string) (node, error) { return d.runScript(path, at, "--host", host) })
 	}
+	return err
+}
+
+// isListing reports whether a file holds the output of ansible-inventory --list.
+func isListing(root node) bool {
+	meta, _ := root.get("_meta")
+	hostvars, _ := meta.get("hostvars")
+	return hostvars.kind == mapping
+}
+
+// markGenerated marks all values as coming from a dynamic inventory.
+func (n *node) markGenerated() {
+	n.place.generated = true
+	for i := range n.items {
+		n.items[i].markGenerated()
+	}
+	for i := range n.pairs {
+		n.pairs[i].value.markGenerated()
+	}
+}
+
+// readListing reads what a script prints for --list. The variables of the hosts are in
+// _meta.hostvars; without it, varsOf is called for each host. Having variables does not
+// make a host: it has to be in a group.
+func (d *draft) readListing(root node, varsOf func(host string) (node, error)) {
+	at := root.place
 	d.scripted = true
 	defer func() { d.scripted, d.literal = false, nil }()
 	var groups []entry
@@ -47,24 +72,24 @@ func (d *draft) readScript(path string, at place) error {
 	}
 	d.listed = nil
 	if hostvars.kind != null {
-		for _, host := range d.pairsOf(entry{at, "hostvars", hostvars}) {
+		for _, host := range d.pairsOf(pair(at, "hostvars", hostvars)) {
 			if names, _, _ := d.expand(host.key); slices.ContainsFunc(names, func(name string) bool { return listed[name] }) {
 				d.readHost(ungrouped, host)
 			}
 		}
-		return nil
+		return
 	}
 	for _, name := range hostsOf(groups) {
-		vars, err := d.runScript(path, at, "--host", name)
+		vars, err := varsOf(name)
 		if err != nil && known {
 			continue // _meta.hostvars exists, but has nothing for this host
 		}
 		if err != nil {
-			return err
+			d.fault(err)
+			return
 		}
-		d.readHost(ungrouped, entry{at, name, vars})
+		d.readHost(ungrouped, pair(at, name, vars))
 	}
-	return nil
 }
 
 // scriptGroup converts a script's group to the YAML layout. Scripts print a host list; a
@@ -73,10 +98,10 @@ func scriptGroup(group entry) entry {
 	at := group.place
 	switch {
 	case group.value.kind == list:
-		group.value = node{place: at, kind: mapping, pairs: []entry{{at, "hosts", group.value}}}
+		group.value = node{place: at, kind: mapping, pairs: []entry{pair(at, "hosts", group.value)}}
 	case isHost(group.value):
 		alone := node{place: at, kind: list, items: []node{{place: at, kind: text, text: group.key}}}
-		group.value = node{place: at, kind: mapping, pairs: []entry{{at, "hosts", alone}, {at, "vars", group.value}}}
+		group.value = node{place: at, kind: mapping, pairs: []entry{pair(at, "hosts", alone), pair(at, "vars", group.value)}}
 	}
 	group.value.pairs = slices.Clone(group.value.pairs)
 	for i, section := range group.value.pairs {
@@ -99,7 +124,7 @@ func isHost(value node) bool {
 func keys(names node) node {
 	made := node{place: names.place, kind: mapping}
 	for _, name := range names.items {
-		made.pairs = append(made.pairs, entry{name.place, name.text, node{place: name.place}})
+		made.pairs = append(made.pairs, pair(name.place, name.text, node{place: name.place}))
 	}
 	return made
 }

@@ -15,10 +15,13 @@ func (k *keeper) unseal(data []byte, at place) ([]byte, place, error) {
 	return asUTF8([]byte(text)), at, nil
 }
 
-// knowSealed registers the values of an encrypted file for masking. It skips connection
-// settings, which appear throughout the output.
+// isSealed reports whether a variable is secret because its file is encrypted. Connection
+// settings are not, since they appear throughout the output.
+func (n node) isSealed(name string) bool { return n.place.sealed && (!isOurs(name) || isSecret(name)) }
+
+// knowSealed registers the values of an encrypted file for masking.
 func (k *keeper) knowSealed(name string, n node) {
-	if !n.place.sealed || isOurs(name) && !isSecret(name) {
+	if !n.isSealed(name) {
 		return
 	}
 	if n.kind == text || n.kind == verbatim || n.kind == number {

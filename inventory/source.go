@@ -17,7 +17,15 @@ var sourceKinds = []string{"env", "file", "command", "prompt", "secret", "__ansi
 
 // isSource reports whether the node is a value source.
 func (n node) isSource() bool {
-	return n.kind == vault || n.kind == mapping && len(n.pairs) == 1 && slices.Contains(sourceKinds, n.pairs[0].key)
+	return n.kind == vault || n.kind == mapping && n.form != computed && len(n.pairs) == 1 && slices.Contains(sourceKinds, n.pairs[0].key)
+}
+
+// ciphertext returns a value that ansible-vault has encrypted, and whether n is one.
+func (n node) ciphertext() (string, bool) {
+	if n.kind == mapping && n.isSource() && n.pairs[0].key == "__ansible_vault" {
+		return n.pairs[0].value.text, true
+	}
+	return n.text, n.kind == vault
 }
 
 // open resolves a value source. Other nodes are returned unchanged.

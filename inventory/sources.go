@@ -45,6 +45,28 @@ type Sources struct {
 	// VaultPasswords returns the ansible-vault passwords. It is called once, on first use,
 	// and may be nil.
 	VaultPasswords func() ([]Password, error)
+
+	// PlayDirs stand for the directory of a playbook, weakest first. [Sources.Load] reads
+	// their group_vars and host_vars, which override those next to the inventory, unless
+	// the directory is world-writable. Lookups start there, or else in the working directory.
+	PlayDirs []string
+
+	// Config supplies defaults from ansible.cfg; see [Sources.ReadConfig].
+	Config Config
+
+	// Extra holds assignments as for [Inventory.WithExtra]. Here they apply before the
+	// templates of connection variables are first evaluated.
+	Extra []string
+
+	// User is the login user from a command line. Templates see it as ansible_user if the
+	// inventory sets none. It does not change any connection, and may be empty.
+	User string
+}
+
+func (s Sources) warn(at place, format string, args ...any) {
+	if s.Warn != nil {
+		s.Warn(at.faultf(format, args...).Error())
+	}
 }
 
 // Load reads inventories as the function [Load] does, with values from these
@@ -92,12 +114,12 @@ func keepersOf(hosts []Host) (keepers []*keeper) {
 }
 
 // WithPasswords returns the host with the passwords that its connection needs read from
-// their sources. Passwords that are already set are kept.
+// their sources or templates. Passwords that are already set are kept.
 //
-// It returns an error if a connection variable is unsupported or contains a template.
+// It returns an error if a connection variable is unsupported or its template fails.
 // Each line of the error starts with a file and line number.
 func (h Host) WithPasswords() (Host, error) {
-	r := &variableReader{vars: h.Vars, secrets: h.keeper(), faults: h.obstacles()}
+	r := &variableReader{host: &h, secrets: h.keeper(), faults: h.obstacles()}
 	if h.Connection.Kind == SSH {
 		r.fetch(&h.Connection.Password, loginPassword...)
 		r.fetch(&h.Connection.PrivateKey, privateKey...)

@@ -20,8 +20,8 @@ type unfit struct {
 	err      error
 }
 
-// Supported returns an error if a connection variable is unsupported or contains a
-// template; the Connection fields are then unreliable. Unlike [Host.WithPasswords], it
+// Supported returns an error if a connection variable is unsupported or its template
+// fails; the Connection fields are then unreliable. Unlike [Host.WithPasswords], it
 // reads no passwords.
 func (h Host) Supported() error {
 	return tidy(multierror.Append(nil, h.obstacles()...))
@@ -46,7 +46,9 @@ func (r *variableReader) check(v Value, err error) {
 		return
 	}
 	fault := v.node.place.faultf("%s: %w", v.name, err)
-	if errors.As(err, new(unsupported)) && !strings.HasPrefix(v.name, "hrun_") {
+	// A template's result may depend on the environment of this run.
+	templated := r.host.Vars[v.name].node.hasTemplate() && !errors.Is(err, errConfined)
+	if (templated || errors.As(err, new(unsupported))) && !strings.HasPrefix(v.name, "hrun_") {
 		r.unfit = append(r.unfit, unfit{v.name, fault})
 		return
 	}

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -14,15 +15,18 @@ import (
 )
 
 // Value is a variable's value and its source. Encrypted values and those with
-// password-like names print as "(secret)".
+// password-like names print as "(secret)". Templates are kept as they are written; see
+// [Host.Evaluate].
 type Value struct {
 	Source string // file:line; "-e" for an extra variable; "" if it was set by a program
 
-	name string
-	node node
+	name       string
+	node       node
+	overridden *Value // the next weaker value, if any
 }
 
-// NewValue converts a Go value, so that a program can set variables.
+// NewValue converts a Go value, so that a program can set variables. Its strings may come
+// from anyone, so templates in them are never evaluated, and fail when they are used.
 func NewValue(v any) (Value, error) {
 	n, err := nodeOf(reflect.ValueOf(v), 0)
 	if err != nil {
@@ -33,6 +37,15 @@ func NewValue(v any) (Value, error) {
 
 func newValue(name string, n node) Value {
 	return Value{Source: n.place.String(), name: name, node: n}
+}
+
+// origin describes the source, including a dotted -e that has changed a part.
+func (v Value) origin() string {
+	source := cmp.Or(v.Source, "the program")
+	if i := slices.IndexFunc(v.node.pairs, func(e entry) bool { return e.place.extra }); i >= 0 && !v.node.place.extra {
+		return source + " and " + v.node.pairs[i].place.String()
+	}
+	return source
 }
 
 // YAML returns the value as YAML: a scalar or an empty collection is one line
@@ -87,7 +100,7 @@ func (v Value) MarshalJSON() ([]byte, error) { return json.Marshal(v.node.plain(
 // plain returns the node as nil, bool, json.Number, string, []any or
 // map[string]any. If mask is set, what is named like a password is masked.
 func (n node) plain(name string, mask bool) any {
-	if n.kind == vault || mask && n.kind != null && n.kind < list && (n.place.sealed || isSecret(name)) {
+	if n.kind == vault || mask && n.kind != null && n.kind < list && (n.secret || n.place.sealed || isSecret(name)) {
 		return masked
 	}
 	switch n.kind {

@@ -19,4 +19,8 @@ func (v Vars) named() Vars {
 }
 
 // Names returns the names of the variables, in ASCII order.
-func (v Vars) Names() []string { return slices.Sorted(maps.Keys(v)) }
+func (v Vars) Names() []string {
+	names := slices.AppendSeq(slices.Grow([]string(nil), len(v)), maps.Keys(v))
+	slices.Sort(names)
+	return names
+}

@@ -11,33 +11,63 @@ import (
 	"syscall"
 )
 
-// readVarsDirs reads group_vars and host_vars next to an inventory, skipping unknown
-// groups and hosts.
-func (d *draft) readVarsDirs(base string) {
-	for _, name := range d.order {
-		d.readVarsOf(filepath.Join(base, "group_vars"), name, base, d.groups[name].files)
+// readVarsDirs reads group_vars and host_vars next to an inventory or, with play, next to
+// a playbook. It skips unknown groups and hosts.
+func (d *draft) readVarsDirs(base string, play bool) {
+	if dir := filepath.Join(base, "group_vars"); !isAbsent(dir) {
+		for _, name := range d.order {
+			into := &d.groups[name].files
+			if play && name != all { // "all" stays weaker than the other groups
+				into = &d.groups[name].play
+			}
+			d.readVarsOf(dir, name, base, into)
+		}
 	}
-	for _, name := range d.hostOrder {
-		d.readVarsOf(filepath.Join(base, "host_vars"), name, base, d.hosts[name].files)
+	if dir := filepath.Join(base, "host_vars"); !isAbsent(dir) {
+		for _, name := range d.hostOrder {
+			d.readVarsOf(dir, name, base, &d.hosts[name].files)
+		}
 	}
+}
+
+func isAbsent(path string) bool {
+	_, err := os.Stat(path)
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+// readPlayDirs reads the variables in those [Sources.PlayDirs] that have not been read yet.
+func (d *draft) readPlayDirs(read []string) {
+	for _, dir := range d.secrets.from.PlayDirs {
+		found := slices.DeleteFunc([]string{filepath.Join(dir, "group_vars"), filepath.Join(dir, "host_vars")}, func(path string) bool { return !exists(path) })
+		switch {
+		case len(found) == 0, slices.ContainsFunc(read, func(other string) bool { return sameFile(dir, other) }):
+		case worldWritable(dir):
+			d.warn(place{file: strings.Join(found, ", ")}, ignoredInPublic)
+		default:
+			d.readVarsDirs(dir, true)
+		}
+		read = append(slices.Clip(read), dir)
+	}
+}
+
+func sameFile(a, b string) bool {
+	first, errFirst := os.Stat(a)
+	second, errSecond := os.Stat(b)
+	return errFirst == nil && errSecond == nil && os.SameFile(first, second)
 }
 
 // warnOfVarsDirs warns about ignored group_vars and host_vars in the working directory.
 // Ansible reads them next to a playbook, and they may set the login user.
 func (d *draft) warnOfVarsDirs(bases []string) {
-	if len(bases) == 0 {
-		return // a host list has no directory
+	if len(bases) == 0 || len(d.secrets.from.PlayDirs) > 0 {
+		return // a host list has no directory, or the caller has chosen
 	}
 	d.warnOfVarsDir("group_vars", bases, func(name string) bool { return d.groups[name] != nil })
 	d.warnOfVarsDir("host_vars", bases, func(name string) bool { return d.hosts[name] != nil })
 }
 
 func (d *draft) warnOfVarsDir(dir string, bases []string, known func(name string) bool) {
-	here, err := os.Stat(dir)
-	if err != nil || slices.ContainsFunc(bases, func(base string) bool {
-		beside, err := os.Stat(filepath.Join(base, dir))
-		return err == nil && os.SameFile(here, beside)
-	}) {
+	if slices.ContainsFunc(bases, func(base string) bool { return sameFile(dir, filepath.Join(base, dir)) }) {
 		return
 	}
 	entries, _ := os.ReadDir(dir) // no warning if it is unreadable
@@ -50,7 +80,7 @@ func (d *draft) warnOfVarsDir(dir string, bases []string, known func(name string
 
 // readVarsOf reads the first of NAME (a file or a directory), NAME.yml,
 // NAME.yaml and NAME.json.
-func (d *draft) readVarsOf(dir, name, base string, into layer) {
+func (d *draft) readVarsOf(dir, name, base string, into *layer) {
 	if !filepath.IsLocal(name) || filepath.Clean(name) == "." {
 		return // a name such as ".." is not a file here
 	}
@@ -72,7 +102,7 @@ func (d *draft) readVarsOf(dir, name, base string, into layer) {
 }
 
 // readVarsTree reads the files below a directory, in ASCII order.
-func (d *draft) readVarsTree(dir, base string, into layer) {
+func (d *draft) readVarsTree(dir, base string, into *layer) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		d.fault(fmt.Errorf("inventory: %w", err))
@@ -97,7 +127,7 @@ func (d *draft) readVarsTree(dir, base string, into layer) {
 	}
 }
 
-func (d *draft) readVarsFile(path, base string, into layer) {
+func (d *draft) readVarsFile(path, base string, into *layer) {
 	data, err := d.readText(path)
 	if err != nil {
 		d.fault(fmt.Errorf("inventory: %w", err))
@@ -116,7 +146,5 @@ func (d *draft) readVarsFile(path, base string, into layer) {
 		d.fault(err)
 		return
 	}
-	for _, e := range root.pairs {
-		into[e.key] = e.value
-	}
+	*into = append(*into, root.pairs...)
 }

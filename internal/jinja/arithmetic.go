@@ -68,6 +68,12 @@ func operate(operator string, a, b any) any {
 	if operator == "~" {
 		return str(a) + str(b)
 	}
+	if format, ok := plain(a).(string); ok && operator == "%" {
+		if args, ok := b.(Tuple); ok {
+			return percent(format, args)
+		}
+		return percent(format, []any{b})
+	}
 	a, b = defined(a), defined(b)
 	i, aInteger := numeric(a).(int64)
 	j, bInteger := numeric(b).(int64)
@@ -86,11 +92,6 @@ func operate(operator string, a, b any) any {
 		return repeat(b, i)
 	case operator == "*" && bInteger:
 		return repeat(a, j)
-	case operator == "%" && is[string](a):
-		if args, ok := b.(Tuple); ok {
-			return percent(str(a), args)
-		}
-		return percent(str(a), []any{b})
 	}
 	panic(failf("cannot apply %s to %s and %s", operator, describe(a), describe(b)))
 }

@@ -61,7 +61,7 @@ func lookupPlugin(name string, c *call) func(term string) any {
 		fallback := c.keyword("default", nil)
 		return func(term string) any {
 			v := get(c.env.Variables, term)
-			if is[Undefined](v) && fallback != nil {
+			if isMissing(v) && fallback != nil {
 				return fallback
 			}
 			if isMissing(v) {

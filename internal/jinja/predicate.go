@@ -65,7 +65,7 @@ func test(name string, v any, c *call) bool {
 		if operator == "=" {
 			operator = "=="
 		}
-		return holds(operator, version(v), version(other))
+		return holds(operator, int64(compare(version(v), version(other))), int64(0))
 	}
 	panic(failure{errUnsupported})
 }

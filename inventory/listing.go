@@ -1,0 +1,157 @@
+package inventory
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+)
+
+// Listing prints hosts and groups in the formats of ansible-inventory. Like that program,
+// it does not evaluate templates or decrypt !vault values. It is not safe for concurrent
+// use.
+type Listing struct {
+	// ShowSecrets prints passwords and the values of encrypted files instead of "(secret)".
+	ShowSecrets bool
+
+	// Masked is set once the output has "(secret)" in place of a value.
+	Masked bool
+
+	inv   *Inventory
+	hosts []Host
+	tree  groupTree
+	top   string // the root of the graph
+}
+
+// Listing returns the listing of the hosts that match a pattern, with their groups. "all"
+// includes empty groups. The errors are those of [Inventory.Match].
+func (inv *Inventory) Listing(pattern string) (l *Listing, err error) {
+	whole := inv.secrets.roster.tree
+	l = &Listing{inv: inv, hosts: inv.hosts, tree: whole, top: all}
+	if pattern == all {
+		return l, nil
+	}
+	if l.hosts, err = inv.Match(pattern); err != nil {
+		return nil, err
+	}
+	if slices.Contains(whole.names, pattern) {
+		l.top = pattern
+	}
+	hosts, groups := setOf(namesOf(l.hosts)), map[string]bool{}
+	for _, h := range l.hosts {
+		groups[ungrouped] = groups[ungrouped] || len(h.Groups) == 0
+		for _, g := range h.Groups {
+			groups[g] = true
+		}
+	}
+	l.tree = groupTree{names: whole.names, hosts: restricted(whole.hosts, hosts), children: restricted(whole.children, groups)}
+	return l, nil
+}
+
+// restricted returns the lists with only the names to keep.
+func restricted(lists map[string][]string, keep map[string]bool) map[string][]string {
+	kept := map[string][]string{}
+	for group, names := range lists {
+		kept[group] = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !keep[name] })
+	}
+	return kept
+}
+
+// members returns the hosts to list under a group.
+func (l *Listing) members(group string) []string {
+	if group == all {
+		return nil
+	}
+	return l.tree.hosts[group]
+}
+
+// WriteGraph writes the tree of groups and hosts, like ansible-inventory --graph. If the
+// pattern is the name of a group, the tree starts there.
+func (l *Listing) WriteGraph(w io.Writer) error {
+	out := bufio.NewWriter(w) // it keeps its error for Flush
+	var draw func(group string, depth int)
+	draw = func(group string, depth int) {
+		branch := strings.Repeat("  |", depth) + "--"
+		for _, child := range l.tree.children[group] {
+			_, _ = fmt.Fprintf(out, "%s@%s:\n", branch, child)
+			draw(child, depth+1)
+		}
+		for _, host := range l.members(group) {
+			_, _ = fmt.Fprintln(out, branch+host)
+		}
+	}
+	_, _ = fmt.Fprintf(out, "@%s:\n", l.top)
+	draw(l.top, 1)
+	return out.Flush()
+}
+
+// WriteList writes the groups and all variables as JSON, like ansible-inventory --list.
+func (l *Listing) WriteList(w io.Writer) error {
+	j := l.jsonWriter(w)
+	keys := slices.DeleteFunc(slices.Clone(l.tree.names), func(g string) bool { return len(l.members(g))+len(l.tree.children[g]) == 0 })
+	j.object(append(keys, "_meta"), func(group string) {
+		if group == "_meta" {
+			j.object([]string{"hostvars"}, func(string) { l.writeHostVars(j) })
+			return
+		}
+		lists := map[string][]string{"children": l.tree.children[group], "hosts": l.members(group)}
+		j.object(slices.DeleteFunc([]string{"children", "hosts"}, func(key string) bool { return len(lists[key]) == 0 }), func(key string) {
+			j.sequence("[]", len(lists[key]), func(i int) { j.text(lists[key][i]) })
+		})
+	})
+	return j.end()
+}
+
+func (l *Listing) writeHostVars(j *jsonWriter) {
+	varsOf := func(name string) Vars { return l.inv.hosts[l.inv.byName[name]].Vars }
+	names := slices.DeleteFunc(namesOf(l.hosts), func(name string) bool { return len(varsOf(name)) == 0 })
+	j.object(names, func(name string) { j.vars(varsOf(name)) })
+}
+
+// WriteHost writes a host's variables as JSON, like ansible-inventory --host.
+func (l *Listing) WriteHost(w io.Writer, h Host) error {
+	j := l.jsonWriter(w)
+	j.vars(h.Vars)
+	return j.end()
+}
+
+// Explain writes each variable of a host with its file and line, its evaluated templates,
+// and the values that it overrides. Connection settings from the [Config] come last.
+func (l *Listing) Explain(w io.Writer, h Host) error {
+	results, faults := map[string]node{}, map[string]error{}
+	for _, name := range h.Vars.Names() { // first, since this finds secrets
+		if h.Vars[name].node.hasTemplate() {
+			v, err := h.Evaluate(name)
+			results[name], faults[name] = v.node, err
+		}
+	}
+	j := l.jsonWriter(w)
+	j.oneLine = true
+	line := func(label, name string, n node) {
+		j.write(label + ": ")
+		j.value(isSecret(name), n)
+		j.write("\n")
+	}
+	for _, name := range h.Vars.Names() {
+		v := h.Vars[name]
+		line(name, name, v.node)
+		j.write("  from " + v.origin() + "\n")
+		if err := faults[name]; err != nil {
+			j.write("  cannot be evaluated: " + j.secrets.Replace(err.Error()) + "\n")
+		} else if result, ok := results[name]; ok {
+			line("  evaluates to", name, result)
+		}
+		for old := v.overridden; old != nil; old = old.overridden {
+			line("  overrides "+old.origin(), name, old.node)
+		}
+	}
+	reader := variableReader{host: &h, secrets: h.keeper()}
+	for _, e := range reader.secrets.from.Config.connection {
+		if v, _ := reader.lookup(aliasesOf(e.key)...); v.node.place.config {
+			line(e.key, e.key, v.node)
+			j.write("  from " + v.origin() + "\n")
+		}
+	}
+	return j.out.Flush()
+}
