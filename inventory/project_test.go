@@ -68,6 +68,11 @@ func (p project) describe(t *testing.T) description {
 	return d
 }
 
+func sortedJSON(t *testing.T, text string) string {
+	sorted, _ := json.MarshalIndent(fromJSON(t, []byte(text)), "", " ")
+	return string(sorted)
+}
+
 // Listings, templates, settings and the variables next to a playbook are Ansible's.
 func TestProjectsAsInAnsible(t *testing.T) {
 	archive, err := txtar.ParseFile("testdata/project.txtar")
@@ -89,7 +94,11 @@ func TestProjectsAsInAnsible(t *testing.T) {
 	var theirs []description
 	ansibletest.Ask(t, "testdata/describe.py", projects, &theirs)
 	for i, p := range projects {
-		if diff := cmp.Diff(theirs[i], p.describe(t)); diff != "" {
+		ours := p.describe(t)
+		if p.Dir != dir { // Ansible sorts nothing if some mapping has both numbers and text as keys
+			ours.List, theirs[i].List = sortedJSON(t, ours.List), sortedJSON(t, theirs[i].List)
+		}
+		if diff := cmp.Diff(theirs[i], ours); diff != "" {
 			t.Errorf("%s: -Ansible +hrun:\n%s", p.Inventory, diff)
 		}
 	}

@@ -33,6 +33,9 @@ if not hasattr(vars_loader, "_plugin_instance_cache"):  # see readinventories.py
     vars_plugins = list(vars_loader.all())
     vars_loader.all = lambda *_, **__: vars_plugins
 
+# In an INI file, 1j is a complex number, with which ansible-inventory would fail.
+json.JSONEncoder.default = lambda _, value: str(value)
+
 
 def describe(project):
     answer = {"Evaluated": {}}
