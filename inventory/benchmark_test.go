@@ -3,13 +3,14 @@ package inventory
 import (
 	"fmt"
 	"path/filepath"
+	"runtime"
 	"strings"
+	"syscall"
 	"testing"
 )
 
-// BenchmarkLoad reads inventories of 10,000 hosts, as a cloud has them.
-func BenchmarkLoad(b *testing.B) {
-	const hosts = 10_000
+// largeInventories returns a script and a YAML file, by name.
+func largeInventories(hosts int) map[string]string {
 	variables := func(format, between string, count int) string {
 		all := make([]string, count)
 		for i := range all {
@@ -28,10 +29,17 @@ func BenchmarkLoad(b *testing.B) {
 		fmt.Fprintf(&script, "%s\"h%05d\": {%s}", separator, i, of60)
 		fmt.Fprintf(&yaml, "    h%05d:\n%s", i, of20)
 	}
-	for name, text := range map[string]string{
+	return map[string]string{
 		"script":   fmt.Sprintf("#!/bin/sh\ntail -n +4 \"$0\"\nexit\n{\"web\": {\"hosts\": [%s]}, \"_meta\": {\"hostvars\": {%s}}}\n", names.String(), script.String()),
 		"file.yml": "web:\n  hosts:\n" + yaml.String(),
-	} {
+	}
+}
+
+// BenchmarkLoad reads inventories of 10,000 hosts, as a cloud has them. The peak memory is
+// that of the process on Linux, so run one case at a time, with -benchtime 1x.
+func BenchmarkLoad(b *testing.B) {
+	const hosts = 10_000
+	for name, text := range largeInventories(hosts) {
 		path := filepath.Join(b.TempDir(), name)
 		write(b, path, text)
 		b.Run(name, func(b *testing.B) {
@@ -41,6 +49,26 @@ func BenchmarkLoad(b *testing.B) {
 					b.Fatal(err)
 				}
 			}
+			var usage syscall.Rusage
+			if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
+				b.Fatal(err)
+			}
+			b.ReportMetric(float64(usage.Maxrss)/1024, "peak-MB")
 		})
+	}
+}
+
+// A dynamic inventory allocates at most 40 kB for a host with 60 variables, garbage
+// included, so 10,000 hosts stay below 400 MB.
+func TestMemoryPerHost(t *testing.T) {
+	const hosts = 500
+	path := filepath.Join(t.TempDir(), "script")
+	write(t, path, largeInventories(hosts)["script"])
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	_, err := Load(path)
+	runtime.ReadMemStats(&after)
+	if each := (after.TotalAlloc - before.TotalAlloc) / hosts; err != nil || each > 40_000 {
+		t.Errorf("%d bytes for each host, %v", each, err)
 	}
 }

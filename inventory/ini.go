@@ -27,7 +27,7 @@ type iniReference struct {
 func (d *draft) readINI(data []byte, at place) {
 	section := iniSection{ungrouped, "hosts"}
 	var references []iniReference
-	headers := map[string]int{} // the first line of each new group
+	headers := map[string][]int{} // the lines of each new group's sections, up to the one that declares it
 	for i, line := range iniLines(data) {
 		at := at
 		at.line = i + 1
@@ -41,8 +41,8 @@ func (d *draft) readINI(data []byte, at place) {
 		}
 		if next, ok := parseSection(line); ok {
 			section = next
-			if d.groups[next.group] == nil && headers[next.group] == 0 {
-				headers[next.group] = at.line
+			if d.groups[next.group] == nil {
+				headers[next.group] = append(headers[next.group], at.line)
 				d.seen.groups = append(d.seen.groups, next.group)
 			}
 			if err := section.check(); err != nil {
@@ -73,8 +73,19 @@ func (d *draft) readINI(data []byte, at place) {
 	}
 	before := len(d.seen.links)
 	d.resolve(references)
-	// Ansible links a child only once it has seen its section.
-	slices.SortStableFunc(d.seen.links[before:], func(a, b link) int { return max(a.line, headers[a.child]) - max(b.line, headers[b.child]) })
+	sortLinks(d.seen.links[before:], headers)
+}
+
+// sortLinks puts links in Ansible's order, which defers an unknown child until it is
+// declared.
+func sortLinks(links []link, headers map[string][]int) {
+	linked := func(l link) int {
+		if lines := headers[l.child]; len(lines) > 0 && l.line < lines[0] {
+			return lines[len(lines)-1]
+		}
+		return l.line
+	}
+	slices.SortStableFunc(links, func(a, b link) int { return linked(a) - linked(b) })
 }
 
 // lineEnds handles Windows and classic Mac line endings, which may be mixed.

@@ -58,6 +58,9 @@ func restricted(lists map[string][]string, keep map[string]bool) map[string][]st
 	return kept
 }
 
+// Hosts returns the names of the hosts that match the pattern.
+func (l *Listing) Hosts() []string { return namesOf(l.hosts) }
+
 // members returns the hosts to list under a group.
 func (l *Listing) members(group string) []string {
 	if group == all {

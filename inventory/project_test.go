@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -19,9 +20,10 @@ type project struct{ Dir, Inventory, Config string }
 
 // description is what testdata/describe.py says about a project.
 type description struct {
-	List, Graph       string
-	Groups, Evaluated map[string]any
-	Settings          *projectSettings
+	List, Graph string
+	Groups      map[string][]string
+	Evaluated   map[string]any
+	Settings    *projectSettings
 }
 
 type projectSettings struct {
@@ -46,9 +48,13 @@ func (p project) describe(t *testing.T) description {
 	if err := errors.Join(err, l.WriteList(&list), l.WriteGraph(&graph)); err != nil {
 		t.Fatal(err)
 	}
-	d := description{List: list.String(), Graph: graph.String(), Groups: map[string]any{}, Evaluated: map[string]any{}}
-	for _, group := range inv.secrets.roster.tree.names {
-		d.Groups[group], _ = inv.secrets.roster.Get(group)
+	d := description{List: list.String(), Graph: graph.String(), Groups: map[string][]string{}, Evaluated: map[string]any{}}
+	tree := inv.secrets.roster.tree
+	for _, group := range tree.names {
+		d.Groups[group] = append([]string{}, tree.members(group)...)
+		if slices.ContainsFunc(tree.children[group], func(child string) bool { return len(tree.children[child]) > 0 }) {
+			slices.Sort(d.Groups[group]) // as in the script
+		}
 	}
 	for _, h := range inv.Hosts() {
 		for name := range h.Vars {

@@ -37,6 +37,12 @@ if not hasattr(vars_loader, "_plugin_instance_cache"):  # see readinventories.py
 json.JSONEncoder.default = lambda _, value: str(value)
 
 
+def members(group):
+    """The order is left to chance if there are grandchildren, so those lists are sorted."""
+    names = [host.name for host in group.get_hosts()]
+    return sorted(names) if any(child.child_groups for child in group.child_groups) else names
+
+
 def describe(project):
     answer = {"Evaluated": {}}
     constants.DEFAULT_HASH_BEHAVIOUR = "replace"
@@ -53,7 +59,7 @@ def describe(project):
     cli.vm = VariableManager(loader=cli.loader, inventory=cli.inventory)
     answer["List"] = cli.dump(cli.json_inventory(cli.inventory.groups["all"])) + "\n"
     answer["Graph"] = cli.inventory_graph() + "\n"
-    answer["Groups"] = cli.inventory.get_groups_dict()
+    answer["Groups"] = {name: members(group) for name, group in cli.inventory.groups.items()}
 
     HostVars(cli.inventory, cli.vm, cli.loader)
     for host in cli.inventory.get_hosts():
