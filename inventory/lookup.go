@@ -36,7 +36,7 @@ func (r *rendering) lookup(plugin, term string) (value string, err error) {
 			return k.fromCommand([]string{"/bin/sh", "-c", term}, k.playDirs()[0])
 		})
 	}
-	if err != nil && r.secret {
+	if err != nil && r.secret && !r.public[term] {
 		return "", concealed{err}
 	}
 	if secret && value != "" {
