@@ -7,6 +7,18 @@
 // reported while the recipe is built and before any host is contacted. So is
 // printing a secret without calling its Reveal method. Values are not escaped:
 // the caller must validate them for the file's format.
+//
+// Besides the functions of text/template, templates have:
+//
+//	default X    X if the value is zero or empty; for a map, use (index .Map "key")
+//	indent N     N spaces before each line; nindent also starts a new line
+//	join SEP     the items of any list
+//	quote        the value in double quotes, with Go's escapes
+//	replace A B  the text with B for every A
+//	lower, upper, trim
+//	toJson, toYaml
+//
+// They take the value last: {{.Names | join ", "}}.
 package files
 
 import (
@@ -54,7 +66,7 @@ func Text(name string) (string, error) {
 }
 
 func render(read func(string) ([]byte, error), name string, data any, parts []string) (string, error) {
-	t := template.New(name).Option("missingkey=error")
+	t := template.New(name).Option("missingkey=error").Funcs(functions())
 	for i, file := range append([]string{name}, parts...) {
 		source, err := read(file)
 		if err != nil {
@@ -72,7 +84,7 @@ func render(read func(string) ([]byte, error), name string, data any, parts []st
 	if err := t.Execute(&b, data); err != nil {
 		return "", templateError(name, err)
 	}
-	if strings.Contains(b.String(), masked) {
+	if strings.Contains(strings.ToLower(b.String()), masked) {
 		if err := unrevealed(t, name, data); err != nil {
 			return "", err
 		}

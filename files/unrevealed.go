@@ -108,3 +108,41 @@ func pipe(tree *parse.Tree, node parse.Node, function string) {
 		}})
 	}
 }
+
+// noSecret returns an error if encoding the value would write a secret's mask.
+func noSecret(value any) error {
+	if holdsSecret(reflect.ValueOf(value), map[uintptr]bool{}) {
+		return &unrevealedError{}
+	}
+	return nil
+}
+
+func holdsSecret(v reflect.Value, seen map[uintptr]bool) bool {
+	if !v.IsValid() {
+		return false
+	}
+	if v.Type().Implements(reflect.TypeFor[interface{ Reveal() string }]()) {
+		return true
+	}
+	switch v.Kind() {
+	case reflect.Pointer:
+		first := !seen[v.Pointer()]
+		seen[v.Pointer()] = true
+		return first && holdsSecret(v.Elem(), seen)
+	case reflect.Interface:
+		return holdsSecret(v.Elem(), seen)
+	case reflect.Struct:
+		for field, f := range v.Fields() {
+			if (field.IsExported() || field.Anonymous) && holdsSecret(f, seen) {
+				return true
+			}
+		}
+	case reflect.Slice, reflect.Array, reflect.Map:
+		for _, item := range v.Seq2() {
+			if holdsSecret(item, seen) {
+				return true
+			}
+		}
+	}
+	return false
+}
