@@ -76,6 +76,12 @@ type Change struct {
 	// check mode, the task then waits for pending changes.
 	Tentative string
 
+	// Expected optionally accompanies an error from Plan: it is what the probe
+	// will probably print once earlier tasks have fixed the cause. The runner
+	// plans from it in advance, which saves a round trip, and applies that plan
+	// only if the probe then prints exactly this.
+	Expected string
+
 	// Reboots, if non-zero, means that the last step reboots the host, and is
 	// the timeout for the reboot. That step's script must either run until the
 	// host goes down or fail. The runner reconnects, waits for a new boot ID,

@@ -52,7 +52,7 @@ func placed(dir string) map[string][]tasks.Task {
 		"file.Attributes":   {file.Attributes{Path: f, Owner: owner}, file.Attributes{Path: full, Owner: owner, Recursive: true}},
 		"file.Block":        {file.Block{Path: f, Name: "a"}},
 		"file.Content":      {file.Content{Path: made, Owner: owner}, file.Content{Path: f, Body: "text\n", Mode: 0o666}},
-		"file.Directory":    {file.Directory{Path: made, Owner: owner}, file.Directory{Path: full, Mode: 0o777}},
+		"file.Directory":    {file.Directory{Path: made, Owner: owner}, file.Directory{Path: made + "/a/b", Parents: true}, file.Directory{Path: full, Mode: 0o777}},
 		"file.Download":     {file.Download{Path: made, URL: "http://127.0.0.1/", SHA256: strings.Repeat("ab", 32)}},
 		"file.Line":         {file.Line{Path: f, Line: "a"}},
 		"file.Link":         {file.Link{Path: made, Target: "a"}},

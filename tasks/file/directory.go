@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"strings"
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/link"
@@ -13,12 +14,15 @@ import (
 // Directory ensures that a directory exists with this mode and owner. A
 // symbolic link to a directory is accepted if all links on the way are trusted;
 // see the package documentation. Anything else at Path is never replaced, and
-// Plan returns a [KindError]. It does not create parents: add earlier Directory
-// tasks for them.
+// Plan returns a [KindError].
 type Directory struct {
 	Path  string      // absolute
 	Mode  fs.FileMode // 0 means 0755
 	Owner string      // user:group, by name or ID; empty keeps the current owner
+
+	// Parents creates missing parent directories, as mkdir -p does: with mode 0755, and
+	// owned by the user that hrun runs as. Existing parents are never changed.
+	Parents bool
 }
 
 var (
@@ -39,17 +43,34 @@ func (d Directory) body() body {
 func (d Directory) String() string { return "directory " + d.Path }
 
 // Probe prints type, mode and owner.
-func (d Directory) Probe() sh.Script { return lookThrough(d.Path, d.Owner, "") }
+func (d Directory) Probe() sh.Script {
+	if !d.Parents {
+		return lookThrough(d.Path, d.Owner, "")
+	}
+	// The nearest ancestor stands in for the parent, so the output stays the same when
+	// an earlier task creates some of the parents.
+	const nearest = `until [ -e "$d" ] || [ -L "$d" ]; do d=${d%/*} d=${d:-/}; done
+[ -d "$d" ] || { printf 'blocked by %s\n' "$d"; exit; }
+`
+	return lookFrom(nearest+link.CheckFound(`"$d"`)+follow(), d.Path, d.Owner, "", "")
+}
 
 // Question implements [tasks.Questioner].
 func (d Directory) Question() tasks.Question {
-	return question(d.Probe(), "state", d.Path, d.Owner, "[ $kind != link ]")
+	plain := sh.Script("[ $kind != link ]")
+	if d.Parents {
+		plain += " && [ $kind != missing ]"
+	}
+	return question(d.Probe(), "state", d.Path, d.Owner, plain)
 }
 
 // Plan compares owner and mode.
 func (d Directory) Plan(got string) (c tasks.Change, err error) {
 	if err := d.Validate(); err != nil {
 		return c, err
+	}
+	if parent, ok := strings.CutPrefix(got, "blocked by "); ok {
+		return c, &KindError{Path: strings.TrimSuffix(parent, "\n"), Is: "not a directory"}
 	}
 	was, err := parse(d.Path, got)
 	if err != nil {
@@ -74,7 +95,7 @@ func (d Directory) make(was state) (c tasks.Change, err error) {
 	switch was.kind {
 	case "absent":
 		// Keep the directory private until its owner and mode are set.
-		first := sh.Lines(link.In(path.Dir(d.Path), sh.Cmd("mkdir", "-m", "700", "./"+path.Base(d.Path))), inPlace(d.Path, chown, chmod))
+		first := sh.Lines(d.makeParents(), link.In(path.Dir(d.Path), sh.Cmd("mkdir", "-m", "700", "./"+path.Base(d.Path))), inPlace(d.Path, chown, chmod))
 		c.Differ("directory", "absent", "present, mode "+octal(b.mode), first)
 		return c, nil
 	case "directory":
@@ -85,6 +106,14 @@ func (d Directory) make(was state) (c tasks.Change, err error) {
 		return c, nil
 	}
 	return c, &KindError{Path: d.Path, Is: was.article() + ", not a directory"}
+}
+
+// makeParents differs from mkdir -p in that it follows only trusted links.
+func (d Directory) makeParents() (s sh.Script) {
+	for p := path.Dir(d.Path); d.Parents && p != "/"; p = path.Dir(p) {
+		s = sh.Lines(link.In(path.Dir(p), "umask 022", sh.Cmd("mkdir", "-p", "./"+path.Base(p))), s)
+	}
+	return s
 }
 
 // Sample simulates a directory that does not exist yet.

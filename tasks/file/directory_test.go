@@ -14,7 +14,16 @@ func TestDirectoryConforms(t *testing.T) {
 	dir := func(mode fs.FileMode) func(string) tasks.Task {
 		return func(root string) tasks.Task { return file.Directory{Path: root + "/d", Mode: mode} }
 	}
+	nested := func(root string) tasks.Task {
+		return file.Directory{Path: root + "/d/a b/c", Mode: 0o750, Owner: stranger(), Parents: true}
+	}
 	taskstest.ConformInTurn(t,
+		taskstest.Case{Name: "parents", Task: nested},
+		taskstest.Case{Name: "parents behind a link", Task: nested, Setup: func(t testing.TB, root string) {
+			write("real/x", "", 0o644)(t, root)
+			symlink("real", "d")(t, root)
+		}},
+		taskstest.Case{Name: "parent is a file", Task: nested, Setup: write("d", "", 0o644), Refused: "/d is not a directory"},
 		taskstest.Case{Name: "absent", Task: dir(0)},
 		taskstest.Case{Name: "sticky", Task: dir(0o777 | fs.ModeSticky)},
 		taskstest.Case{Name: "in sync", Task: dir(0), Setup: write("d/x", "", 0o644), InSync: true},

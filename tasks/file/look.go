@@ -55,7 +55,12 @@ func look(p, wanted string, inFile, inDirectory sh.Script) sh.Script {
 // lookThrough is like look, but treats a trusted link to a directory as that
 // directory, and prints its real path first.
 func lookThrough(p, wanted string, inDirectory sh.Script) sh.Script {
-	return lookFrom(link.Check(path.Dir(p))+"if "+link.Followed(`"$p"`)+"; then p=$at; "+link.Tell+"; fi\n", p, wanted, "", inDirectory)
+	return lookFrom(link.Check(path.Dir(p))+follow(), p, wanted, "", inDirectory)
+}
+
+// follow resolves $p if it is a trusted link to a directory.
+func follow() sh.Script {
+	return "if " + link.Followed(`"$p"`) + "; then p=$at; " + link.Tell + "; fi\n"
 }
 
 // lookFrom is look after a script that may change $p.
@@ -160,6 +165,7 @@ func foretell(err error, plan func(was state) (tasks.Change, error)) (tasks.Chan
 	case c.Empty():
 		return tasks.Change{Tentative: err.Error()}, nil
 	}
+	c.Expected = "absent\n"
 	return c, err
 }
 

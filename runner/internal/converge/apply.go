@@ -49,17 +49,23 @@ func idle(h *Host, plans []plan) {
 
 // link turns the leading plans into a chain. It ends after a reboot, and before
 // anything that may turn out differently once the links before it are applied: a task
-// that cannot be planned, a change that is refused, or an upload, which may take long.
+// that cannot be planned even from the output that it expects, a change that is refused,
+// or an upload, which may take long.
 func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err error) {
 	handlers := forecast{}
 	for i := range plans {
 		p, it := &plans[i], plans[i].item
-		if p.err != nil || i > 0 && p.change.Upload() != nil {
+		seen := handlers.output(it)
+		if p.fixable() && p.change.Expected != "" {
+			seen = p.change.Expected
+		} else if p.err != nil {
 			break
 		}
-		seen := handlers.output(it)
 		if seen != it.seen.Stdout {
 			*p = it.planFrom(seen)
+		}
+		if p.err != nil || i > 0 && p.change.Upload() != nil {
+			break
 		}
 		l := session.Link{ID: it.id, Seen: seen, Change: p.change, Notify: it.notify}
 		if err = p.approve(seen); err == nil {
