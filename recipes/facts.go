@@ -130,7 +130,8 @@ func (h *Host) Fact(name string, probe sh.Script) (printed string, known bool) {
 }
 
 // Fact is like [Host.Fact], for a fact that the whole recipe depends on. If the
-// host is unreachable, no tasks run on any host.
+// host is unreachable, no tasks run on any host. The host is queried even if it is
+// outside the run's limit.
 func (p *Play) Fact(host inventory.Host, name string, probe sh.Script) (printed string, known bool) {
 	printed, known, err := p.fact(Need{Host: host, Name: name, Probe: probe, All: true})
 	if err != nil {

@@ -52,6 +52,11 @@ func (h *Host) checkHandlers() {
 		if hd.Name == "" || len(fileName(hd)) > longest {
 			h.fault(fmt.Errorf("handler %q: the name must be 1 to about %d characters long", hd.Name, longest))
 		}
+		if v, ok := hd.Action.(validator); ok {
+			if err := v.Validate(); err != nil {
+				h.fault(fmt.Errorf("handler %q: %w", hd.Name, err))
+			}
+		}
 		if strings.HasPrefix(hd.Name, gateOf) {
 			h.fault(fmt.Errorf("handler %q: names that start with \"gate of\" are reserved for rolling updates", hd.Name))
 		}

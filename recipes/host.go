@@ -2,7 +2,6 @@ package recipes
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -19,7 +18,10 @@ type Host struct {
 	play   *Play // nil if the host is not part of a play
 	faults []error
 
-	flushes int
+	flushes, messages int
+
+	tags   []string              // for the tasks that are being added
+	tagged map[string][][]string // by task name; see tagSets
 }
 
 // Work is a task with its limits and the handlers to notify if it changes the
@@ -70,7 +72,8 @@ func (h *Host) add(added Work) {
 		if w.Task.String() != name {
 			continue
 		}
-		if !reflect.DeepEqual(w.Task, t) {
+		one, ok := unified(w.Task, t)
+		if !ok {
 			h.fault(fmt.Errorf("two different tasks are called %q", t))
 			return
 		}
@@ -78,6 +81,8 @@ func (h *Host) add(added Work) {
 			h.fault(fmt.Errorf("%s is added twice with different limits", t))
 			return
 		}
+		h.Work[i].Task = one
+		h.setTagSets(t, append(h.tagSets(t), h.tags)...)
 		for _, n := range added.Notify {
 			if !slices.Contains(w.Notify, n) {
 				h.Work[i].Notify = append(h.Work[i].Notify, n)
@@ -88,6 +93,7 @@ func (h *Host) add(added Work) {
 	if late, ok := t.(Late); ok {
 		added.Task = late.revealed(h.play)
 	}
+	h.setTagSets(t, h.tags)
 	added.Notify = slices.Clone(added.Notify)
 	h.Work = append(h.Work, added)
 }

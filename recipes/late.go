@@ -30,7 +30,7 @@ type Deferred = Late
 // For a typed value from a single host, see Use in package recipes/facts.
 type Late struct {
 	Name   string           // unique among the tasks of the host
-	From   []inventory.Host // hosts to query, in parallel; they need not have tasks in the play
+	From   []inventory.Host // hosts to query, in parallel; they need not be in the play or within its limit
 	Source sh.Script        // read-only script that prints the input for Make
 
 	// Make builds the task from one answer per host, in the order of From. It must
@@ -44,13 +44,13 @@ type Answer struct {
 	Printed string // standard output of Source
 
 	// Err names the host and explains why there is no output: the host is
-	// unreachable, failed earlier or is outside the run's host limit, or Source
-	// failed on it. The task fails only if Make returns an error.
+	// unreachable or failed earlier, or Source failed on it. The task fails only
+	// if Make returns an error.
 	Err error
 
-	// Unasked is true if the host was not queried, because it is outside the run's
-	// host limit or has a failure that was already reported. Any other Err goes
-	// unreported unless Make reports it.
+	// Unasked is true if the host was not queried, because it has a failure that was
+	// already reported, or is both outside the run's host limit and unreachable.
+	// Any other Err goes unreported unless Make reports it.
 	Unasked bool
 }
 

@@ -61,7 +61,9 @@ type Play struct {
 	faults *multierror.Error
 	known  Facts
 	asked  asked
-	given  handed // secrets in parameters and variables
+	filter Filter
+	tags   []string // sorted
+	given  handed   // secrets in parameters and variables
 
 	secretive atomic.Bool // a parameter or decoded variable holds a secret, possibly empty
 
@@ -112,7 +114,10 @@ func BuildKnowing(known Facts, inv *inventory.Inventory, secrets Secrets, rs ...
 
 // BuildContext is [BuildKnowing] with the context that [Play.Context] returns.
 func BuildContext(ctx context.Context, known Facts, inv *inventory.Inventory, secrets Secrets, rs ...Recipe) (*Play, error) {
-	p := &Play{ctx: ctx, Inventory: inv, Secrets: remembered(secrets), known: known}
+	return Filter{}.Build(ctx, known, inv, secrets, rs...)
+}
+
+func (p *Play) build(rs []Recipe) error {
 	for _, r := range rs {
 		from := len(p.Stages)
 		p.Unreachable = Unreachable{}
@@ -127,9 +132,9 @@ func BuildContext(ctx context.Context, known Facts, inv *inventory.Inventory, se
 	}
 	p.forgive()
 	if p.faults.ErrorOrNil() != nil {
-		return nil, p.maskFaults()
+		return p.maskFaults()
 	}
-	return p, nil
+	return nil
 }
 
 // finish applies the recipe's defaults to a stage, and validates the fields
@@ -138,8 +143,9 @@ func (p *Play) finish(s *Stage) {
 	if !s.Unreachable.Said() {
 		s.Unreachable = p.Unreachable
 	}
-	if err := errors.Join(s.checkRolling(), s.checkDelegated(), s.checkCreates()); err != nil {
+	if err := errors.Join(s.checkRolling(), s.checkDelegated(), s.checkCreates(), checkTags(s.Tags)); err != nil {
 		p.faults = multierror.Append(p.faults, fmt.Errorf("stage %s: %w", s.Name, err))
 	}
+	p.declareTags(s.Tags)
 	p.checkRevealed(s)
 }

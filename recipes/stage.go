@@ -56,6 +56,8 @@ type Stage struct {
 	// not destructive.
 	Confirm string
 
+	Tags []string // apply to all tasks of the stage; see [Filter]
+
 	play *Play
 }
 

@@ -69,6 +69,9 @@ func (l Late) revealed(p *Play) Late {
 // revealed returns an [UnrevealedError] if a task or action contains a secret's
 // placeholder. If it holds a secret, its generated scripts are searched too.
 func revealed(work any) error {
+	if _, ok := work.(Message); ok { // it is not sent to the host
+		return nil
+	}
 	s := search{seen: map[uintptr]bool{}, textToo: true}
 	s.in(reflect.ValueOf(work), "its data")
 	if s.found == "" && s.secrets && slices.ContainsFunc(scripts(work), func(script sh.Script) bool { return unrevealed(string(script)) }) {

@@ -55,6 +55,9 @@ func (c *Client) job(ctx context.Context, preview bool, rs []recipes.Recipe) (*J
 	if _, err := j.build(ctx, nil); err != nil {
 		return nil, q.abort(err)
 	}
+	if err := j.play.CheckFilter(); err != nil && len(j.play.Needs()) == 0 {
+		return nil, q.abort(err)
+	}
 	all := j.playHosts()
 	j.hosts = slices.DeleteFunc(slices.Clone(all), func(host string) bool { return !q.includes(host) })
 	if len(j.hosts) == 0 {
@@ -153,7 +156,7 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 			e.Value, err = j.request.mask.Text(e.Value), e
 		}
 	}()
-	play, err = recipes.BuildContext(ctx, known, j.request.inventory(ctx), j.request.secrets.ForRecipes(ctx), j.recipes...)
+	play, err = j.request.options.Filter.Build(ctx, known, j.request.inventory(ctx), j.request.secrets.ForRecipes(ctx), j.recipes...)
 	if err == nil {
 		j.play, j.facts = play, known
 	}

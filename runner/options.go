@@ -37,8 +37,12 @@ type Options struct {
 	// Conceal lists further values to mask.
 	Conceal []sh.Secret
 
-	// Limit is a host pattern that restricts every run. Empty means all hosts.
+	// Limit is a host pattern that restricts every run. Empty means all hosts. Hosts
+	// outside it still answer the read-only queries that the others depend on.
 	Limit string
+
+	// Filter selects tasks by tag or stage. An unknown name is a [*recipes.FilterError].
+	Filter recipes.Filter
 
 	Forks   int             // hosts at a time; 0 means 64
 	Tries   int             // attempts at a task without [recipes.Limits]; 0 means one

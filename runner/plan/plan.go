@@ -29,6 +29,11 @@ type Plan struct {
 	Hosts     []string  `json:"hosts"`                // of the inventory
 	Tasks     []Task    `json:"tasks"`                // by host and, for each host, in the order in which they are done
 
+	// These select a part of the play, as in recipes.Filter.
+	Tags     []string `json:"tags,omitempty"`
+	SkipTags []string `json:"skip_tags,omitempty"`
+	Stages   []string `json:"stages,omitempty"`
+
 	// Files are the files of the inventory and of variables that were read, each
 	// with its [Digest].
 	Files map[string]string `json:"files,omitempty"`
