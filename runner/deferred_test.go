@@ -173,7 +173,7 @@ func TestValueOfALostHost(t *testing.T) {
 	if err == nil || e.Result != "failed" || e.Err.Error() != "asking a: it failed earlier" {
 		t.Errorf("%v %+v", err, e)
 	}
-	limited := &runner.Runner{Dialer: local.Dialer{}, Limit: func(host string) bool { return host == "b" }}
+	limited := &runner.Runner{Dialer: holes{"a": true}, Limit: func(host string) bool { return host == "b" }}
 	if _, err := limited.Apply(t.Context(), l.builder(l.joining)); err == nil || !strings.Contains(err.Error(), "asking a: it is outside the limit") {
 		t.Error(err)
 	}

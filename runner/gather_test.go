@@ -213,10 +213,9 @@ func TestPlayThatDependsOnALostHostDoesNothing(t *testing.T) {
 	if !errors.As(err, &he) || !errors.As(err, &ne) || !strings.HasPrefix(l.read("b", "half"), "(") {
 		t.Errorf("%v, b has %s", err, l.read("b", "half"))
 	}
-	d := &counting{Dialer: local.Dialer{}}
-	_, err = (&runner.Runner{Dialer: d, Limit: func(host string) bool { return host == "b" }}).Apply(t.Context(), build)
-	if err == nil || !strings.Contains(err.Error(), "colour of a, but that host is outside the limit") || d.dials.Load() != 0 {
-		t.Errorf("%v, %d dials", err, d.dials.Load())
+	_, err = (&runner.Runner{Dialer: holes{"a": true}, Limit: func(host string) bool { return host == "b" }}).Apply(t.Context(), build)
+	if !errors.As(err, &he) || !strings.HasPrefix(l.read("b", "half"), "(") {
+		t.Errorf("with a limit: %v, b has %s", err, l.read("b", "half"))
 	}
 }
 

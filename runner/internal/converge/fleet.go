@@ -10,8 +10,10 @@ package converge
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -92,6 +94,18 @@ func (f *Fleet) Hosts() []*Host {
 
 // Selected reports whether the run's limit includes the host.
 func (f *Fleet) Selected(name string) bool { return f.cfg.Limit == nil || f.cfg.Limit(name) }
+
+// Announce tells the user which of the hosts are queried despite the limit.
+func (f *Fleet) Announce(queried []string) {
+	const shown = 5
+	outside := slices.DeleteFunc(slices.Clone(queried), f.Selected)
+	if n := len(outside); n > shown {
+		outside = append(outside[:shown], fmt.Sprintf("and %d more", n-shown))
+	}
+	if len(outside) > 0 {
+		f.cfg.Events.Warn("the recipe needs values from hosts outside the limit, and queries them read-only: " + strings.Join(outside, ", "))
+	}
+}
 
 // Check reports whether the run is in check mode.
 func (f *Fleet) Check() bool { return f.cfg.Check }

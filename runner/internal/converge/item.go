@@ -44,9 +44,7 @@ func (h *Host) add(stage string, w recipes.Work, lazy bool) *item {
 	case recipes.Late:
 		it.lazy = true
 		for _, from := range t.From {
-			if h.fleet.Selected(from.Name) {
-				h.fleet.Host(from)
-			}
+			h.fleet.Host(from)
 		}
 	case recipes.Delegated:
 		d := h.fleet.Host(t.Host)

@@ -13,7 +13,7 @@ import (
 )
 
 var (
-	errNotSelected  = errors.New("it is outside the limit")
+	errNotSelected  = errors.New("it is outside the limit, and unreachable")
 	errFailedBefore = errors.New("it failed earlier")
 )
 
@@ -45,6 +45,7 @@ func ask(ctx context.Context, h *Host, items []*item) [][]recipes.Answer {
 			}
 		}
 	}
+	h.fleet.Announce(names)
 	h.events.Progress(items[0].stage, h.Name, "asking "+strings.Join(names, ", "), "")
 	defer h.events.Progress("", h.Name, "", "")
 	h.fleet.parallel(Forks, len(names), func(i int) {
@@ -67,7 +68,7 @@ func (q *query) add(s session.Script, to *recipes.Answer) {
 
 // answer delivers the result of the first script, and removes that script.
 func (q *query) answer(output string, err error) {
-	a := recipes.Answer{Host: q.host, Printed: output, Unasked: err == errNotSelected || err == errFailedBefore}
+	a := recipes.Answer{Host: q.host, Printed: output, Unasked: errors.Is(err, errNotSelected) || err == errFailedBefore}
 	if err != nil {
 		a.Err = fmt.Errorf("asking %s: %w", q.host, err)
 	}
@@ -83,8 +84,6 @@ func (q *query) send(ctx context.Context, asker *Host) (err error) {
 	defer fault.Recover(&err)
 	src := asker.fleet.Lookup(q.host)
 	switch {
-	case src == nil:
-		return errNotSelected
 	case src != asker && src.atBarrier.failed:
 		return errFailedBefore
 	case src.Outcome.absent != nil:
@@ -97,6 +96,9 @@ func (q *query) send(ctx context.Context, asker *Host) (err error) {
 			src.session.Recover()
 		}
 		if err := src.conn.connect(ctx, q.redials); err != nil {
+			if !src.fleet.Selected(q.host) {
+				return fmt.Errorf("%w: %w", errNotSelected, fault.WithoutHost(err))
+			}
 			return fault.WithoutHost(err)
 		}
 		results, err := src.run(ctx, q.scripts...)

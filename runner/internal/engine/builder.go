@@ -60,6 +60,11 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 			end = min(end, n.Before)
 		}
 	}
+	if len(b.awaited)+len(b.postponed) == 0 {
+		if err := play.CheckFilter(); err != nil {
+			return nil, nil, err
+		}
+	}
 	b.run.events.Warn(play.Warnings...)
 	now, b.done = play.Stages[len(b.done):end], play.Stages[:end]
 	return now, play.Stages[end:], nil
@@ -128,7 +133,7 @@ func (b *builder) prepareHosts(ctx context.Context, play *recipes.Play, needs []
 	hosts, _ := b.run.byHost(needs)
 	b.run.fleet.Each(converge.Forks, hosts, func(h *converge.Host) {
 		h.Enter(policy[h.Name])
-		h.Lock.Prefer(changes)
+		h.Lock.Prefer(changes && b.run.fleet.Selected(h.Name))
 		if stage, ok := creator[h.Name]; ok && !h.Responds(ctx) {
 			mu.Lock()
 			defer mu.Unlock()
@@ -148,10 +153,7 @@ func (b *builder) missing(play *recipes.Play) error {
 		case h != nil && h.Outcome.Absent():
 			b.postponed[key] = true
 			h.PostponeFact(n)
-		case !n.All:
-		case !b.run.fleet.Selected(n.Host.Name):
-			return fmt.Errorf("the play depends on the fact %s, but that host is outside the limit", n)
-		default:
+		case n.All:
 			needs = append(needs, n)
 		}
 	}

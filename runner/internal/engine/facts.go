@@ -32,6 +32,11 @@ func (e Engine) Gather(ctx context.Context, needs []recipes.Need, each func(host
 func (r *run) gather(ctx context.Context, needs []recipes.Need, facts recipes.Facts, each func(string, recipes.Facts)) {
 	var mu sync.Mutex
 	hosts, of := r.byHost(needs)
+	names := make([]string, len(hosts))
+	for i, h := range hosts {
+		names[i] = h.Name
+	}
+	r.fleet.Announce(names)
 	r.fleet.Each(converge.Forks, hosts, func(h *converge.Host) {
 		gathered := h.Gather(ctx, of[h])
 		mu.Lock()
@@ -59,7 +64,7 @@ func (r *run) byHost(needs []recipes.Need) (hosts []*converge.Host, of map[*conv
 	return hosts, of
 }
 
-// selected returns the needs of hosts within the run's limit.
+// selected returns the needs of hosts within the run's limit, and those of the whole play.
 func (r *run) selected(needs []recipes.Need) []recipes.Need {
-	return slices.DeleteFunc(slices.Clone(needs), func(n recipes.Need) bool { return !r.fleet.Selected(n.Host.Name) })
+	return slices.DeleteFunc(slices.Clone(needs), func(n recipes.Need) bool { return !n.All && !r.fleet.Selected(n.Host.Name) })
 }

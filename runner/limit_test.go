@@ -1,0 +1,43 @@
+package runner_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/runner/transport/local"
+)
+
+func TestHostsOutsideTheLimitAreOnlyQueried(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b", "c")
+	l.write("a", "colour", "red\n")
+	l.write("a", "token", "hunter22\n")
+	var warnings []string
+	d := &counting{Dialer: local.Dialer{}}
+	r := &runner.Runner{Dialer: d, Limit: func(host string) bool { return host == "b" }, Reporter: report.Func(func(e report.Event) {
+		if e.Kind == report.Warning {
+			warnings = append(warnings, e.Warning)
+		}
+	})}
+	_, err := r.Apply(t.Context(), l.builder(func(p *recipes.Play) error {
+		colour, _ := lineOf("colour", l.path("a", "colour")).On(p, l.host[0])
+		p.Stage("paint", l.host, recipes.RoleFunc(func(h *recipes.Host) error {
+			h.Do(cell{Path: l.path(h.Name, "painted"), Want: colour})
+			return nil
+		}))
+		return l.joining(p)
+	}))
+	if err != nil || l.read("b", "painted") != "red\n" || l.read("b", "joined") != "hunter22\n" {
+		t.Fatalf("%v\n%s", err, l.tree())
+	}
+	if tree := l.tree(); strings.Contains(tree, "a/painted") || d.dials.Load() != 2 {
+		t.Errorf("%d dials\n%s", d.dials.Load(), tree)
+	}
+	if want := "the recipe needs values from hosts outside the limit, and queries them read-only: a"; !slices.Equal(warnings, []string{want}) {
+		t.Errorf("warnings: %q", warnings)
+	}
+}
