@@ -123,7 +123,7 @@ func (p *Play) build(rs []Recipe) error {
 		p.Unreachable = Unreachable{}
 		name, r := unwrap(r)
 		p.give(r)
-		if err := r.Build(p); err != nil {
+		if err := p.buildRecipe(r); err != nil {
 			p.faults = multierror.Append(p.faults, fmt.Errorf("recipe %s: %w", name, err))
 		}
 		for _, s := range p.Stages[from:] {

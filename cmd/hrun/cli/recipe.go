@@ -19,12 +19,19 @@ type Recipe struct {
 	// DefaultTexts describes defaults that Defaults cannot hold, such as "one per CPU",
 	// by parameter name. It only affects the output of "hrun recipes", and may be nil.
 	DefaultTexts map[string]string
+
+	// Instance is like New for RECIPE@NAME, whose parameters are in the given variable. It
+	// is nil if the recipe has no instances.
+	Instance func(inv *inventory.Inventory, name, variable string) (recipes.Recipe, error)
 }
 
 // Of registers a recipe under a name. Its parameters are decoded from the inventory
 // variable of that name, on top of defaults.
+//
+// If *R has a method SetInstance(name string), RECIPE@NAME calls it on a copy of defaults
+// and then decodes the variable RECIPE_NAME. See [recipes.Instance].
 func Of[R recipes.Recipe](name, doc string, defaults R) Recipe {
-	r := Recipe{Name: name, Doc: doc, Defaults: defaults}
+	r := Recipe{Name: name, Doc: doc, Defaults: defaults, Instance: instances(defaults)}
 	r.New = func(inv *inventory.Inventory) (recipes.Recipe, error) {
 		made := defaults
 		err := inv.Parameters(r.variable(), &made)
@@ -35,7 +42,11 @@ func Of[R recipes.Recipe](name, doc string, defaults R) Recipe {
 
 // variable is the name of the inventory variable that holds the parameters.
 func (r Recipe) variable() string {
-	name, _, _ := strings.Cut(r.Name, "/")
+	name, instance, named := strings.Cut(r.Name, "@")
+	name, _, _ = strings.Cut(name, "/")
+	if named {
+		return name + "_" + instance
+	}
 	return name
 }
 
@@ -51,6 +62,9 @@ func (p *Program) recipe(written string) (Recipe, error) {
 	for _, r := range p.Recipes {
 		if r.Name == name {
 			return r, nil
+		}
+		if instance, ok := strings.CutPrefix(name, r.Name+"@"); ok {
+			return r.named(instance)
 		}
 		names = append(names, r.Name)
 	}
