@@ -36,6 +36,12 @@ type Late struct {
 	// Make builds the task from one answer per host, in the order of From. It must
 	// be pure: the same answers must give the same result.
 	Make func([]Answer) (Made, error)
+
+	// Unless optionally saves the round trips of the query in a read-only stage. It
+	// is probed with the host's other tasks. If it is in sync, so is the deferred
+	// task, and no host is queried. It is never applied or reported, and other stages
+	// ignore it.
+	Unless tasks.Task
 }
 
 // Answer is one host's output for a [Deferred] task.

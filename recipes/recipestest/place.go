@@ -23,7 +23,7 @@ func placeOf(host string, t tasks.Task) place {
 }
 
 // places returns where a task is probed. For a deferred task, that is every queried
-// host.
+// host, and its own host for Unless.
 func places(host string, t tasks.Task) []place {
 	late, ok := t.(recipes.Late)
 	if !ok {
@@ -32,6 +32,9 @@ func places(host string, t tasks.Task) []place {
 	all := make([]place, len(late.From))
 	for i, in := range late.From {
 		all[i] = place{at{in.Name, late.Source}, t, host, late.Name}
+	}
+	if late.Unless != nil {
+		all = append(all, placeOf(host, late.Unless))
 	}
 	return all
 }

@@ -67,6 +67,21 @@ func (it *item) resolve(answers []recipes.Answer) error {
 	return nil
 }
 
+// takeShortcut replaces a deferred task by its Unless, if that is in sync.
+func (it *item) takeShortcut(ctx context.Context) error {
+	unless := it.shortcut()
+	if unless == nil {
+		return nil
+	}
+	if err := it.host.observe(ctx, []*item{it}); err != nil || it.seen.Err != nil {
+		return err
+	}
+	if c, err := unless.Plan(it.seen.Stdout); err == nil && c.Empty() {
+		it.task = resolved{Task: unless, name: it.task.String()}
+	}
+	return nil
+}
+
 // firstChanging returns the name of a source that has planned changes, or "".
 func firstChanging(h *Host, sources []inventory.Host) string {
 	for _, in := range sources {

@@ -74,6 +74,9 @@ func (in inspection) run(ctx context.Context) error {
 		for _, f := range again {
 			f.item.invalidate()
 			f.item.task, f.current = f.task, false
+			if f.item.deferred() {
+				f.item.revision++
+			}
 		}
 	}
 }
@@ -112,7 +115,13 @@ func (in inspection) resolve(ctx context.Context) error {
 	var open []*finding
 	var items []*item
 	for _, f := range in.findings {
-		if f.item.deferred() && !f.current {
+		if f.current {
+			continue
+		}
+		if err := f.item.takeShortcut(ctx); err != nil {
+			return err
+		}
+		if f.item.deferred() {
 			open, items = append(open, f), append(items, f.item)
 		}
 	}

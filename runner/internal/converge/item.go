@@ -42,7 +42,7 @@ func (h *Host) add(stage string, w recipes.Work, lazy bool) *item {
 	h.items = append(h.items, it)
 	switch t := w.Task.(type) {
 	case recipes.Late:
-		it.lazy = true
+		it.lazy = lazy || t.Unless == nil
 		for _, from := range t.From {
 			h.fleet.Host(from)
 		}
@@ -59,6 +59,12 @@ func (h *Host) add(stage string, w recipes.Work, lazy bool) *item {
 func (it *item) deferred() bool {
 	_, ok := it.task.(recipes.Late)
 	return ok
+}
+
+// shortcut returns the Unless of a task that is still deferred, or nil.
+func (it *item) shortcut() tasks.Task {
+	late, _ := it.task.(recipes.Late)
+	return late.Unless
 }
 
 // local reports whether the task can be probed on the item's host.

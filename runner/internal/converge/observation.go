@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -75,7 +76,7 @@ func unobserved(h *Host, wanted []*item, ahead bool, now int64) (due []*item) {
 			}
 		}
 		valid := it.seen != nil && it.seenAt >= max(h.cache.since, h.cache.touched)
-		if it.local() && (isWanted[it.id] && !valid || ahead && !it.lazy && !it.reported) {
+		if (it.local() || it.shortcut() != nil) && (isWanted[it.id] && !valid || ahead && !it.lazy && !it.reported) {
 			due = append(due, it)
 		}
 	}
@@ -87,7 +88,7 @@ func newBatch(items []*item) session.Batch {
 	h := items[0].host
 	b := session.Batch{Probes: make([]session.Probe, len(items))}
 	for i, it := range items {
-		b.Probes[i] = session.Probe{ID: it.id, Revision: it.revision, Task: unwrap(it.task), Timeout: it.timeout(), Owner: it.owner.Name, Name: it.task}
+		b.Probes[i] = session.Probe{ID: it.id, Revision: it.revision, Task: cmp.Or(it.shortcut(), unwrap(it.task)), Timeout: it.timeout(), Owner: it.owner.Name, Name: it.task}
 	}
 	b.Slow = func(id int) { h.events.Progress(h.items[id].stage, h.Name, "probing", h.items[id].task.String()) }
 	return b
