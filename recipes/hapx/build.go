@@ -56,6 +56,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err := r.device(p, nodes, member); err != nil {
 		return err
 	}
+	r.serving(p, nodes)
 	preflight.Packages(p.Stages[first:])
 	return nil
 }

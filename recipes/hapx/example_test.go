@@ -45,6 +45,8 @@ func Example() {
 	// existing resources
 	// name servers of haproxy
 	// all packages are available
+	// --- preflight of the cluster
+	// the cluster is not split
 	// --- nodes
 	// firewalld rules
 	// SELinux boolean haproxy_connect_any, if needed
@@ -86,7 +88,11 @@ func Example() {
 	// then reload haproxy
 	// --- maintenance mode
 	// no unfinished cluster change
+	// --- membership
+	// the cluster is not split
 	// --- resources
 	// wait until the cluster of hapx-node01, hapx-node02 is formed
 	// cluster configuration
+	// --- service
+	// resources are started
 }

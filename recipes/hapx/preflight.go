@@ -1,11 +1,13 @@
 package hapx
 
 import (
+	"net/netip"
 	"slices"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
+	"github.com/hrun-dev/hrun/recipes/internal/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/preflight"
 )
@@ -14,6 +16,11 @@ import (
 // skew makes it reject certificates.
 func (r Recipe) preflight(p *recipes.Play, nodes, removed []inventory.Host, member corosync.Member) {
 	preflight.First(p, nodes, r.fit(slices.Concat(nodes, removed)), corosync.Membership{Member: member, Removed: r.Removed}, pacemaker.Takeover{Service: r.service()}, r.Proxy.Preflight(), r.firewall(nodes).Preflight())
+	split := partition.Check{Nodes: nodes, VIPs: r.VIPs(), Tries: 2, Repairs: true, Addresses: map[string]netip.Addr{}}
+	for _, n := range member.Nodes {
+		split.Addresses[n.Name] = n.Address
+	}
+	split.Stage(p, "preflight of the cluster")
 	if host, known := p.Inventory.Host(r.Arbiter); known && r.Clock >= 0 {
 		s := preflight.First(p, []inventory.Host{host}, recipes.RoleFunc(func(h *recipes.Host) error {
 			h.Do(preflight.Clock{Within: r.Clock})

@@ -1,17 +1,46 @@
 package hapx
 
 import (
+	"time"
+
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 )
 
-// resources adds the stage that configures the VIP and haproxy in pacemaker.
+// resources adds the stages that configure the VIPs and haproxy in pacemaker. A
+// split that the preflight has tolerated must be over by now.
 func (r Recipe) resources(p *recipes.Play, nodes []inventory.Host) error {
 	service, err := r.service().Configuration()
 	if err != nil {
 		return err
 	}
+	partition.Check{Nodes: nodes, VIPs: r.VIPs(), Tries: 6}.Stage(p, "membership")
+	service.NeedsQuorum = true
 	p.StageOnce("resources", nodes, pacemaker.Resources{Nodes: names(nodes), Forgotten: r.Removed, Configuration: service})
 	return nil
+}
+
+// serving adds the last stage, which succeeds only if the service runs. Fencing
+// devices are optional, because a degraded cluster may have no node to run them.
+func (r Recipe) serving(p *recipes.Play, nodes []inventory.Host) {
+	served := []pacemaker.Served{{ID: r.Pacemaker.Proxy.ID, Process: "haproxy"}}
+	for _, v := range r.VirtualIPs() {
+		served = append(served, pacemaker.Served{ID: v.ID, Address: v.Address.Addr()})
+	}
+	for _, f := range r.Pacemaker.Fencing {
+		served = append(served, pacemaker.Served{ID: f.ID, Optional: true})
+	}
+	p.Stage("service", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(pacemaker.Serving{Node: h.Name, Resources: served})
+		return nil
+	}))
+}
+
+// Grace returns how long a node waits before it takes the VIPs in a cluster of that
+// many nodes; see [pacemaker.Service.Grace].
+func (r Recipe) Grace(nodes int) time.Duration {
+	r.Pacemaker.Majority = r.majority(nodes)
+	return r.Pacemaker.StartDelay()
 }

@@ -4,8 +4,10 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/cib"
 	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
 // Resources configures a cluster. Run it on one node, with
@@ -25,8 +27,9 @@ func (r Resources) On(h *recipes.Host) error {
 	if err := r.Configuration.Validate(); err != nil {
 		return err
 	}
-	formed := Formed(r.Nodes, r.Within)
+	formed := ready{Until: Formed(r.Nodes, r.Within), Nodes: r.Nodes}
 	if ps := r.Configuration.Primitives; len(ps) > 0 {
+		formed.Primitive = ps[0].ID
 		formed.Holds = configured(ps[0].ID, r.Nodes) + formed.Holds
 	}
 	h.Do(formed)
@@ -35,6 +38,27 @@ func (r Resources) On(h *recipes.Host) error {
 	}
 	h.Do(r.Configuration)
 	return nil
+}
+
+// ready is the wait for a cluster that can be configured.
+type ready struct {
+	wait.Until
+	Nodes     []string
+	Primitive string // the id of a resource that a configured cluster has
+}
+
+// Question implements [tasks.Questioner]. It is answered if the cluster is
+// configured and all nodes are online.
+func (r ready) Question() tasks.Question {
+	answer := `case $status in *' online="false"'*|*' pending="true"'*) return 1 ;; esac
+for part in '<current_dc present="true"' ` + sh.Word(`<resource id="`+r.Primitive+`"`)
+	for _, n := range r.Nodes {
+		answer += " " + sh.Word(`<node name="`+n+`"`)
+	}
+	return tasks.Question{Probe: r.Probe(), Query: snapshot, Answer: answer + `; do
+	case $status in *"$part"*) ;; *) return 1 ;; esac
+done
+echo holds`}
 }
 
 // configured returns a script that exits 0 if the cluster has the primitive, knows

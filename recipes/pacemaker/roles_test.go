@@ -15,7 +15,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
-	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
 func TestManager(t *testing.T) {
@@ -48,7 +47,7 @@ func TestResources(t *testing.T) {
 	if diff := cmp.Diff("wait until the cluster of a, b is formed\ncluster configuration\n", recipestest.Outline(h)); diff != "" {
 		t.Error(diff)
 	}
-	formed := h.Work[0].Task.(wait.Until).Holds
+	formed := pacemaker.HoldsOf(h.Work[0].Task)
 	for _, c := range []struct {
 		seen
 		cibadmin string
@@ -82,7 +81,7 @@ func TestAConfiguredClusterIsWaitedForAfterARestart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	holds := h.Work[0].Task.(wait.Until).Holds
+	holds := pacemaker.HoldsOf(h.Work[0].Task)
 	const cib = `<cib epoch="1" num_updates="0" admin_epoch="0" validate-with="pacemaker-3.9"><configuration><crm_config/><nodes><node id="1" uname="a"/>%s</nodes><resources>
 <primitive id="virtual-ip-resource" class="ocf" provider="heartbeat" type="IPaddr2"/></resources><constraints/></configuration><status>%s</status></cib>`
 	const known, a = `<node id="2" uname="b"/>`, `<node_state id="1" uname="a" in_ccm="true" join="member"/>`

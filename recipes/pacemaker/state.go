@@ -61,10 +61,11 @@ STATE
 
 // settled is the script that ends the shell with status 1, and says why, while
 // this node's controller is joining a cluster or electing a coordinator: the
-// status may then still show the old one.
+// status may then still show the old one. Pacemaker 2.0 prints "S_IDLE (ok)", later
+// versions "S_IDLE: ok".
 const settled sh.Script = `tool crmadmin --status "$name"
 case $said in
-*' S_IDLE:'*|*' S_POLICY_ENGINE:'*|*' S_TRANSITION_ENGINE:'*|*' S_NOT_DC:'*) ;;
+*' S_IDLE'*|*' S_POLICY_ENGINE'*|*' S_TRANSITION_ENGINE'*|*' S_NOT_DC'*) ;;
 *) echo "this node is still joining: $said"; exit 1 ;;
 esac
 `

@@ -138,6 +138,16 @@ func TestWaits(t *testing.T) {
 	}
 }
 
+func TestFormedWithPacemaker20(t *testing.T) {
+	for state, want := range map[string]int{"S_IDLE": 0, "S_NOT_DC": 0, "S_ELECTION": 1} {
+		commands := seen{"active", "cibx1", ""}.commands(t)
+		commands["crmadmin"] = "echo 'Status of crmd@cibx1: " + state + " (ok)'"
+		if r := taskstest.NewHost(t, "dash", commands).Run(pacemaker.Formed(nil, 0).Holds); r.Status != want {
+			t.Errorf("%s: status %d, want %d: %s", state, r.Status, want, r.Stdout)
+		}
+	}
+}
+
 // Spare instances of a clone, and what an operator has stopped or unmanaged,
 // need not run; a resource that is listed after a clone must.
 func TestHealthyWithClones(t *testing.T) {

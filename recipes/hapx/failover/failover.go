@@ -3,10 +3,14 @@
 package failover
 
 import (
+	"cmp"
+	"time"
+
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/hapx"
 	"github.com/hrun-dev/hrun/recipes/hapx/verify"
 	"github.com/hrun-dev/hrun/recipes/internal/failover"
+	"github.com/hrun-dev/hrun/recipes/internal/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 )
 
@@ -19,9 +23,12 @@ import (
 // a crashed machine is restarted.
 type Recipe struct{ hapx.Recipe }
 
-// WithDefaults returns a copy with defaults in place of zero fields.
+// WithDefaults returns a copy with defaults in place of zero fields, except the
+// outage limits, whose defaults depend on the inventory.
 func (r Recipe) WithDefaults() Recipe {
+	given := r.Failover
 	r.Recipe = r.Recipe.WithDefaults()
+	r.Failover.Standby, r.Failover.Crash = given.Standby, given.Crash
 	return r
 }
 
@@ -31,17 +38,22 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err != nil {
 		return err
 	}
+	if r.Proxy, err = r.Proxy.Load(p.Inventory); err != nil {
+		return err
+	}
+	r.Failover = r.limits(len(nodes))
 	r = r.WithDefaults()
+	partition.Check{Nodes: nodes, VIPs: r.VIPs()}.Stage(p, "before: membership")
 	var names []string
 	for _, n := range nodes {
 		names = append(names, n.Name)
 	}
 	return failover.Trial{
 		Parameters: r.Failover,
-		Name:       "hapx",
+		Name:       r.Variable(),
 		Nodes:      nodes,
 		Address:    r.VIP.Addr(),
-		Request:    failover.Request(r.VIP.Addr(), r.Proxy),
+		Request:    r.Failover.Request(r.VIP.Addr(), r.Proxy),
 		Leaving:    failover.Leaving{Title: "standby", Do: pacemaker.Leave(), Undo: pacemaker.Return()},
 		Well:       verify.Recipe{Recipe: r.Recipe}.Build,
 		Back: recipes.RoleFunc(func(h *recipes.Host) error {
@@ -49,4 +61,19 @@ func (r Recipe) Build(p *recipes.Play) error {
 			return nil
 		}),
 	}.Build(p)
+}
+
+// vote is how much longer a crash takes if an arbiter has to choose the survivor.
+const vote = 3 * time.Second
+
+// limits returns the parameters with default limits that allow for the cluster's
+// deliberate delays.
+func (r Recipe) limits(nodes int) failover.Parameters {
+	p, base := r.Failover, failover.Parameters{}.WithDefaults()
+	if r.Arbiter != "" {
+		base.Crash += vote
+	}
+	p.Standby = cmp.Or(p.Standby, base.Standby+r.Grace(nodes))
+	p.Crash = cmp.Or(p.Crash, base.Crash+r.Grace(nodes))
+	return p
 }

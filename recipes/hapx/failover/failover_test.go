@@ -53,11 +53,14 @@ func TestAsks(t *testing.T) {
 	elsewhere := hapx.Recipe{} // clients cannot see the page
 	elsewhere.Proxy.Stats.Bind = "127.0.0.1:32700"
 	elsewhere.Proxy.Bind = "*:443"
+	path := hapx.Recipe{Instance: "my_edge", Group: "hapx"}
+	path.Failover.Path = "/healthz"
 	for want, r := range map[string]hapx.Recipe{
-		"asking http://192.168.4.20:32700/":     {},
-		"asking http://192.168.4.19:8404/stats": secret,
-		"asking 192.168.4.20:6443":              none,
-		"asking 192.168.4.20:443":               elsewhere,
+		"asking http://192.168.4.20:32700/":        {},
+		"asking http://192.168.4.19:8404/stats":    secret,
+		"asking 192.168.4.20:6443":                 none,
+		"asking 192.168.4.20:443":                  elsewhere,
+		"asking https://192.168.4.20:6443/healthz": path,
 	} {
 		play := recipestest.Build(t, nodes(t), failover.Recipe{Recipe: r})
 		found := false

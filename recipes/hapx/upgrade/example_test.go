@@ -47,6 +47,10 @@ func Example() {
 		fmt.Print(recipestest.Outline(host))
 	}
 	// Output:
+	// --- preflight
+	// no cluster change is unfinished
+	// --- preflight of the cluster
+	// the cluster is not split
 	// --- lists
 	// lists of packages
 	// --- upgrade

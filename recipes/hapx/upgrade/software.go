@@ -47,6 +47,9 @@ func (s software) Probe() sh.Script { return s.Upgraded.Probe() }
 // Plan delegates to the wrapped task.
 func (s software) Plan(got string) (tasks.Change, error) {
 	c, err := s.Upgraded.Plan(got)
+	if err == nil && c.Empty() {
+		c.Found = "no newer packages are available"
+	}
 	for i, step := range c.Steps {
 		c.Steps[i].Do = sh.Subshell(step.Do) + ` || {
 	status=$?

@@ -17,6 +17,7 @@
 package upgrade
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -27,34 +28,48 @@ import (
 	"github.com/hrun-dev/hrun/recipes/hapx"
 	"github.com/hrun-dev/hrun/recipes/internal/failover"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
+	"github.com/hrun-dev/hrun/recipes/preflight"
 	"github.com/hrun-dev/hrun/tasks/outage"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
-// Recipe upgrades the nodes of the group "hapx". It takes the parameters of hapx;
+// Recipe upgrades the nodes of a cluster. It takes the parameters of hapx;
 // Upgrade holds its own settings.
 type Recipe struct{ hapx.Recipe }
 
-// WithDefaults returns a copy with defaults in place of zero fields.
+// WithDefaults returns a copy with defaults in place of zero fields, except the
+// outage limit, whose default depends on the inventory.
 func (r Recipe) WithDefaults() Recipe {
+	given := r.Upgrade.Outage
 	r.Recipe = r.Recipe.WithDefaults()
+	r.Upgrade.Outage = given
 	return r
 }
 
-// Build adds two stages: refreshing the package lists on all nodes at once, and a
-// rolling update of the nodes that have upgrades available.
+// Build adds the stages that refuse a split cluster, refresh the package lists, and
+// perform a rolling update of the nodes that have upgrades available.
 func (r Recipe) Build(p *recipes.Play) error {
 	nodes, _, err := r.Nodes(p.Inventory)
 	if err != nil {
 		return err
 	}
+	if r.Proxy, err = r.Proxy.Load(p.Inventory); err != nil {
+		return err
+	}
+	r.Upgrade.Outage = cmp.Or(r.Upgrade.Outage, hapx.Upgrade{}.WithDefaults().Outage+r.Grace(len(nodes)))
 	r = r.WithDefaults()
 	t, err := r.turns(p.Inventory, nodes)
 	if err != nil {
 		return err
 	}
+	preflight.First(p, nodes, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(health.Resumed())
+		return nil
+	})).Unreachable = recipes.Unreachable{} // every node is needed
+	partition.Check{Nodes: nodes, VIPs: r.VIPs(), Tries: 2}.Stage(p, "preflight of the cluster")
 	lists := p.Stage("lists", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(packages.Lists{CacheAge: r.Upgrade.Lists})
 		return nil
@@ -73,14 +88,17 @@ func (r Recipe) Build(p *recipes.Play) error {
 
 func (r Recipe) turns(inv *inventory.Inventory, nodes []inventory.Host) (t turns, err error) {
 	if len(nodes) < 2 {
-		return t, fmt.Errorf("upgrade: a rolling update needs at least two nodes, but the group hapx has %d", len(nodes))
+		return t, fmt.Errorf("upgrade: a rolling update needs at least two nodes, but the group %s has %d", r.GroupName(), len(nodes))
 	}
 	if r.Upgrade.Outage < 0 {
 		return t, fmt.Errorf("upgrade: outage: %v is negative", r.Upgrade.Outage)
 	}
 	t = turns{
 		cluster: r.Cluster, bound: r.Upgrade.Outage, arbiter: r.Arbiter != "",
-		asking: outage.Asking{Name: "hapx-upgrade", Request: failover.Request(r.VIP.Addr(), r.Proxy), Within: time.Hour},
+		asking: outage.Asking{Name: failover.Prefix(r.Variable()) + "-upgrade", Request: r.Failover.Request(r.VIP.Addr(), r.Proxy), Within: time.Hour},
+	}
+	if t.asking.Request.String() == "" {
+		return t, fmt.Errorf("upgrade: haproxy does not listen at %v", r.VIP.Addr())
 	}
 	for _, n := range nodes {
 		t.nodes = append(t.nodes, n.Name)

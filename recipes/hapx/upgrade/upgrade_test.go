@@ -91,7 +91,7 @@ func TestImaginedUpgradeWithAnOutage(t *testing.T) {
 // All packages of the nodes, if that is wanted.
 func TestAll(t *testing.T) {
 	play := recipestest.Build(t, recipestest.Inventory(t, twoNodes), upgrade.Recipe{Recipe: hapx.Recipe{Upgrade: hapx.Upgrade{All: true}}})
-	if outline := recipestest.Outline(play.Stages[1].Hosts[0]); !strings.HasPrefix(outline, "packages upgraded -> ") {
+	if outline := recipestest.Outline(play.Stages[len(play.Stages)-1].Hosts[0]); !strings.HasPrefix(outline, "packages upgraded -> ") {
 		t.Error(outline)
 	}
 }
@@ -100,7 +100,7 @@ func TestAll(t *testing.T) {
 func TestArbiter(t *testing.T) {
 	inv := recipestest.Inventory(t, strings.Replace(twoNodes, "busybox: {}", "busybox: {hrun_address: 192.168.4.30/27}", 1))
 	play := recipestest.Build(t, inv, upgrade.Recipe{Recipe: hapx.Recipe{Arbiter: "busybox"}})
-	turn := play.Stages[1].Hosts[0].Rolling
+	turn := play.Stages[len(play.Stages)-1].Hosts[0].Rolling
 	if first, second := turn.Before[0].String(), turn.Gate[1].String(); first != "wait until the arbiter votes" || second != first {
 		t.Errorf("it begins with %q, and goes on after %q", first, second)
 	}
@@ -134,6 +134,19 @@ func TestRefusals(t *testing.T) {
 		_, err := recipes.Build(recipestest.Inventory(t, c.inventory), nil, upgrade.Recipe{Recipe: hapx.Recipe{Upgrade: c.upgrade}})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
+		}
+	}
+}
+
+func TestDefaultLimitAllowsForGrace(t *testing.T) {
+	inv := recipestest.Inventory(t, twoNodes+"    hapx-node03: {hrun_address: 192.168.4.23/27, hrun_via: busybox}\n")
+	for given, want := range map[time.Duration]string{0: "limit of 7000 ms", 5 * time.Second: "limit of 5000 ms"} {
+		play := recipestest.Build(t, inv, upgrade.Recipe{Recipe: hapx.Recipe{Upgrade: hapx.Upgrade{Outage: given}}}.WithDefaults())
+		world := recipestest.ImagineAfter(t, play, play)
+		world.Prints("hapx-node01", software, "dnf\nhaproxy|2.4.17-6.el9|2.4.22-3.el9\n")
+		world.Prints("hapx-node01", "clients are answered during the turn of hapx-node01", "100.00 200 0.001 0.002\n108.00 200 0.001 0.002\n")
+		if done := world.Apply(); !strings.Contains(done, want) {
+			t.Errorf("outage %v: want %q in\n%s", given, want, done)
 		}
 	}
 }

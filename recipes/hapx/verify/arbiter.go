@@ -27,7 +27,8 @@ func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host) error {
 	p.Stage("quorum device", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(health.Look{
 			Name: "vote of the arbiter", Script: voted,
-			Remedy: "on this node, check journalctl -u corosync-qdevice; apply the recipe hapx again to repair certificates and settings",
+			Remedy: "in a split cluster the arbiter votes for one side only, so repair the split first; otherwise check journalctl -u corosync-qdevice on this node, and " +
+				apply + " to repair certificates and settings",
 		})
 		return nil
 	}))

@@ -7,8 +7,12 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
+
+// apply is the remedy for whatever hapx repairs.
+const apply = "apply the recipe hapx to this cluster"
 
 // cluster queries all nodes and compares the results on the control node, which is
 // available whichever node is down.
@@ -16,14 +20,17 @@ func (r Recipe) cluster(p *recipes.Play, nodes []inventory.Host) error {
 	if r.Verify.Clocks < time.Second {
 		return fmt.Errorf("verify: clocks within %v of each other: want at least 1s, the precision of the comparison", r.Verify.Clocks)
 	}
-	vip := r.Pacemaker.Address.ID
-	own := []string{vip, r.Pacemaker.Proxy.ID}
-	holders := health.Holders{
-		Address: r.VIP, NIC: r.NIC, Since: since(vip),
-		Nowhere: "on a node, run crm_mon -1 to see why " + vip + " is not started; another finding of this run may be the cause",
-		Twice: "split-brain: repair the network between the nodes, and the cluster picks one active node; " +
-			"until then, run on one of the two: systemctl stop pacemaker",
+	var own []string
+	var holders []tasks.Task
+	for _, v := range r.VirtualIPs() {
+		own = append(own, v.ID)
+		holders = append(holders, health.Holders{
+			Address: v.Address, NIC: v.NIC, Since: since(v.ID),
+			Nowhere: "fix the other findings first, then " + apply + "; crm_mon -1 --inactive on a node shows why " + v.ID + " is not started",
+			Twice:   "if the cluster is split, follow that finding; otherwise " + apply + ", which makes pacemaker remove the extra address",
+		}.Of(nodes))
 	}
+	own = append(own, r.Pacemaker.Proxy.ID)
 	p.Stage("cluster", []inventory.Host{recipes.Operator(p.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(
 			quorum(nodes),
@@ -34,9 +41,9 @@ func (r Recipe) cluster(p *recipes.Play, nodes []inventory.Host) error {
 			failures(nodes),
 			settings(nodes),
 			leftByHand(nodes),
-			holders.Of(nodes),
-			health.Clocks(nodes, r.Verify.Clocks),
 		)
+		h.Do(holders...)
+		h.Do(health.Clocks(nodes, r.Verify.Clocks))
 		return nil
 	}))
 	return nil

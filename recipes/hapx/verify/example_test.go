@@ -46,6 +46,7 @@ func Example() {
 	// room on the file systems
 	// haproxy accepts its configuration
 	// haproxy is where the address is
+	// no cluster change is unfinished
 	// servers of kubernetes-master-nodes
 	// --- links of hapx-node01, changes nothing: true
 	// links of corosync

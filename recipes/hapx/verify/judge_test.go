@@ -48,7 +48,7 @@ func TestStates(t *testing.T) {
 		{"members", second, strings.Replace(second, ` standby="false"`, ` standby="true"`, 1), "1 of 2 nodes healthy ! hapx-node02 is in standby: nothing can run there"},
 		{"members", second, strings.Replace(second, `onfail="false"`, `onfail="true"`, 1), "1 of 2 nodes healthy ! hapx-node02 is in standby because a resource failed there"},
 		{"members", second, strings.Replace(second, `maintenance="false"`, `maintenance="true"`, 1), "1 of 2 nodes healthy ! hapx-node02 is in maintenance: its resources are not monitored"},
-		{"members", second, strings.Replace(second, "hapx-node02", "other", 1), "1 of 2 nodes healthy ! other is a node of the cluster, but is not in the group hapx; hapx-node02 is not a node of the cluster"},
+		{"members", second, strings.Replace(second, "hapx-node02", "other", 1), "1 of 2 nodes healthy ! other is a node of the cluster, but is not in its inventory group; hapx-node02 is not a node of the cluster"},
 		{"members", dc, strings.Replace(dc, `with_quorum="true"`, `with_quorum="false"`, 1), "2 of 2 nodes healthy ! the remaining nodes have no quorum (no-quorum-policy is ignore)"},
 		{"members", dc, `<current_dc present="false"`, "2 of 2 nodes healthy ! no node is the coordinator (DC), so nothing is started or moved"},
 
@@ -165,7 +165,7 @@ func TestQuorum(t *testing.T) {
 }
 
 func TestFailedActionIsReadable(t *testing.T) {
-	const cleanup = "fix the cause, then run on a node: crm resource cleanup web a"
+	const cleanup = "fix the cause, then run on a node: crm_resource --cleanup --resource web --node a"
 	long := strings.Repeat("x", 126)
 	for _, c := range []struct{ reason, want, hint string }{
 		{"keyword &amp;apos;n&amp;apos;", "keyword 'n'", cleanup},

@@ -61,7 +61,7 @@ func (Links) Plan(got string) (c tasks.Change, err error) {
 			all++
 			if state := strings.Join(f[2:], " "); state != "connected" {
 				faults.Add(fmt.Sprintf("link %s from %s to %s is %s", link, own, names.of(strings.TrimSuffix(f[1], ":")), state),
-					"check that corosync runs on that node; if it does, this is a network partition: ping the node, and check cables, switches and firewalls (UDP)")
+					"check that corosync runs on that node, with the same key and settings; if it does, ping the node's address on this link, and check cables, switches and firewalls (UDP)")
 			} else {
 				connected++
 			}

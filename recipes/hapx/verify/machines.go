@@ -18,8 +18,9 @@ func (r Recipe) machines(p *recipes.Play, nodes []inventory.Host) error {
 			health.Space{Most: r.Verify.Full},
 			health.Accepted(configuration),
 			health.Follows(r.VIP.Addr()),
-			health.Servers{Socket: proxy.Socket, Backend: proxy.Backend, Required: r.Verify.Backends, Nameservers: proxy.Asks()},
+			health.Resumed(),
 		)
+		h.Do(health.ServersOf(proxy, r.Verify.Backends)...)
 		return nil
 	}))
 	return nil

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/partition"
 )
 
 // oneCluster detects a network partition, in which each side elects its own
@@ -38,7 +39,7 @@ func judgeSides(said []health.Said) (found string, faults health.Faults) {
 	}
 	if len(order) > 1 {
 		faults.Add("the cluster is split: "+strings.Join(order, "; "),
-			"network partition: repair the link between the nodes; it also causes the findings about links, quorum and the VIP")
+			"this also causes the findings about links, quorum and the VIP. If others name corosync's files, its node list or an unfinished change, "+apply+". Otherwise "+partition.Remedy)
 	}
 	return strings.Join(order, "; "), faults
 }
@@ -78,7 +79,7 @@ func (s state) judgeMembers(names []string) (found string, faults health.Faults)
 		before := len(faults)
 		n.judge(&faults)
 		if !slices.Contains(names, n.Name) {
-			faults.Add(n.Name+" is a node of the cluster, but is not in the group hapx", "add it to the inventory, or remove it by running on a node: crm node delete "+n.Name)
+			faults.Add(n.Name+" is a node of the cluster, but is not in its inventory group", "add it to the group, or to the parameter removed, and "+apply)
 		}
 		if len(faults) == before {
 			well++
@@ -86,7 +87,7 @@ func (s state) judgeMembers(names []string) (found string, faults health.Faults)
 	}
 	for _, name := range names {
 		if !slices.Contains(known, name) {
-			faults.Add(name+" is not a node of the cluster", "apply the recipe hapx again to add it")
+			faults.Add(name+" is not a node of the cluster", apply+" to add it")
 		}
 	}
 	return fmt.Sprintf("%d of %d nodes healthy", well, len(names)), faults
@@ -95,20 +96,20 @@ func (s state) judgeMembers(names []string) (found string, faults health.Faults)
 func (n member) judge(faults *health.Faults) {
 	switch {
 	case n.Unclean:
-		faults.Add(n.Name+" is unclean: the cluster does not know what runs there", "make sure that it is powered off, then run on another node: crm node clearstate "+n.Name)
+		faults.Add(n.Name+" is unclean: the cluster does not know what runs there", "make sure that it is powered off, then run on another node: stonith_admin --confirm "+n.Name)
 	case !n.Online:
-		faults.Add(n.Name+" is offline", "check that the node is up and reachable, and that it runs corosync and pacemaker")
+		faults.Add(n.Name+" is offline", "check that the node is up and that its peers can reach it; if corosync or pacemaker is stopped there, "+apply)
 	case n.Pending:
 		faults.Add(n.Name+" is joining and not a member yet", "joining should take seconds; on that node, check journalctl -u pacemaker")
 	}
 	if n.Standby {
-		faults.Add(n.Name+" is in standby: nothing can run there", "on a node, run: crm node online "+n.Name)
+		faults.Add(n.Name+" is in standby: nothing can run there", "on a node, run: crm_standby --delete --node "+n.Name+"; if hapx/upgrade was interrupted, run that again instead")
 	}
 	if n.StandbyOnFail {
-		faults.Add(n.Name+" is in standby because a resource failed there", "fix the cause, then run on a node: crm resource cleanup")
+		faults.Add(n.Name+" is in standby because a resource failed there", "fix the cause, then run on a node: crm_resource --cleanup --node "+n.Name)
 	}
 	if n.Maintenance {
-		faults.Add(n.Name+" is in maintenance: its resources are not monitored", "on a node, run: crm node ready "+n.Name)
+		faults.Add(n.Name+" is in maintenance: its resources are not monitored", "on a node, run: crm_attribute --name maintenance --delete --node "+n.Name)
 	}
 }
 
@@ -122,10 +123,10 @@ func judgeSettings(s state) (found string, faults health.Faults) {
 		found = "no-quorum-policy=ignore: isolated nodes keep running resources"
 	}
 	if s.Options.Maintenance {
-		faults.Add("maintenance-mode is on: nothing is monitored, started or moved", "on a node, run: crm configure property maintenance-mode=false")
+		faults.Add("maintenance-mode is on: nothing is monitored, started or moved", "unless a cluster change is unfinished, run on a node: crm_attribute --name maintenance-mode --delete")
 	}
 	if s.Options.StopAll {
-		faults.Add("stop-all-resources is on: nothing runs", "on a node, run: crm configure property stop-all-resources=false")
+		faults.Add("stop-all-resources is on: nothing runs", "on a node, run: crm_attribute --name stop-all-resources --delete")
 	}
 	return found, faults
 }

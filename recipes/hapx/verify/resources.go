@@ -35,7 +35,7 @@ func (s state) judgeResources(own []string) (found string, faults health.Faults)
 	}
 	for _, id := range own {
 		if !slices.Contains(known, id) {
-			faults.Add("the cluster has no resource "+id, "apply the recipe hapx again to create it")
+			faults.Add("the cluster has no resource "+id, apply+" to create it")
 		}
 	}
 	if len(places) > 1 {
@@ -64,25 +64,25 @@ func (r resource) on() string {
 func (r resource) judge(ours, idle bool, faults *health.Faults) {
 	switch {
 	case r.Orphaned:
-		faults.Add(r.ID+" is no longer configured, but still known to the cluster", "on a node, run: crm resource cleanup "+r.ID)
+		faults.Add(r.ID+" is no longer configured, but still known to the cluster", "on a node, run: crm_resource --cleanup --resource "+r.ID)
 		return
 	case r.Blocked:
-		faults.Add(r.ID+" is blocked: the cluster cannot safely recover it", "repair it manually on "+r.on()+", then run on a node: crm resource cleanup "+r.ID)
+		faults.Add(r.ID+" is blocked: the cluster cannot safely recover it", "repair it manually on "+r.on()+", then run on a node: crm_resource --cleanup --resource "+r.ID)
 	case r.Failed:
-		faults.Add(r.ID+" has failed on "+r.on(), "fix the cause, then run on a node: crm resource cleanup "+r.ID)
+		faults.Add(r.ID+" has failed on "+r.on(), "fix the cause, then run on a node: crm_resource --cleanup --resource "+r.ID)
 	}
 	if !r.Managed && !idle {
-		faults.Add(r.ID+" is unmanaged: the cluster will not restart or move it", "on a node, run: crm resource manage "+r.ID)
+		faults.Add(r.ID+" is unmanaged: the cluster will not restart or move it", "on a node, run: crm_resource --meta --delete-parameter is-managed --resource "+r.ID+" (and likewise for maintenance, if that is set)")
 	}
 	switch {
 	case !ours:
 	case len(r.On) > 1:
-		faults.Add(r.ID+" runs on "+r.on(), "on a node, run crm resource cleanup "+r.ID+" to probe it again")
+		faults.Add(r.ID+" runs on "+r.on(), "on a node, run crm_resource --refresh --resource "+r.ID+" to probe it again")
 	case len(r.On) == 1 && r.Role == "Started":
 	case r.TargetRole == "Stopped":
-		faults.Add(r.ID+" does not run: its target-role is Stopped", "on a node, run: crm resource start "+r.ID)
+		faults.Add(r.ID+" does not run: its target-role is Stopped", "on a node, run: crm_resource --meta --delete-parameter target-role --resource "+r.ID)
 	default:
-		faults.Add(r.ID+" does not run (it is "+r.Role+")", "on a node, check placement with crm_simulate -sL and failures with crm_mon -1")
+		faults.Add(r.ID+" does not run (it is "+r.Role+")", "if the cluster has quorum, "+apply+": it restores the files and makes pacemaker try again; crm_simulate -sL on a node explains the placement")
 	}
 }
 
@@ -102,7 +102,7 @@ func judgeFailures(s state) (found string, faults health.Faults) {
 			id = id[:i]
 		}
 		what := fmt.Sprintf("%s of %s failed on %s at %s: %s (%s)", f.Task, id, f.Node, f.At, f.Status, f.Code)
-		hint := "fix the cause, then run on a node: crm resource cleanup " + id + " " + f.Node
+		hint := "fix the cause, then run on a node: crm_resource --cleanup --resource " + id + " --node " + f.Node
 		reason := html.UnescapeString(f.Reason) // crm_mon escapes it twice
 		if len(reason) >= maxReason {
 			reason += "... (truncated by pacemaker)"
@@ -151,7 +151,7 @@ func judgeConstraints(text string) (found string, faults health.Faults, sees boo
 		case strings.HasPrefix(l.Score, "-"):
 			where = "off " + l.Node
 		}
-		faults.Add(fmt.Sprintf("the constraint %s keeps %s %s: it was moved manually", l.ID, l.Resource, where), "on a node, run: crm resource clear "+l.Resource)
+		faults.Add(fmt.Sprintf("the constraint %s keeps %s %s: it was moved manually", l.ID, l.Resource, where), "on a node, run: crm_resource --clear --resource "+l.Resource)
 	}
 	return "", faults, true
 }

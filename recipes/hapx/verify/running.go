@@ -28,7 +28,7 @@ func judgeNodes(text string, ids map[string]int) (found string, faults health.Fa
 		faults.Add("corosync does not answer: "+oneLine(text), "on that node, check journalctl -u corosync")
 		return "", faults
 	}
-	const remedy = "apply the recipe hapx: it reloads the corosync configuration, or reports why it cannot"
+	const remedy = apply + ": it finishes the membership change, or reports why it cannot"
 	runs := map[string]string{}
 	for id, name := range nodelist(text) {
 		runs[name] = id
@@ -42,7 +42,7 @@ func judgeNodes(text string, ids map[string]int) (found string, faults health.Fa
 		case !known:
 			faults.Add(name+" is missing from corosync's node list", remedy)
 		case id != want:
-			faults.Add(fmt.Sprintf("%s has the id %s, want %s", name, id, want), "a node's id cannot change: add its current id to node_ids under all: vars: hapx:")
+			faults.Add(fmt.Sprintf("%s has the id %s, want %s", name, id, want), "a node's id cannot change: add its current id to the parameter node_ids")
 		}
 	}
 	return fmt.Sprintf("%d nodes", len(runs)), faults

@@ -6,12 +6,16 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 )
 
-// service sends client requests to the VIP.
+// service sends client requests to each VIP.
 func (r Recipe) service(p *recipes.Play, nodes []inventory.Host) error {
 	prober, err := health.Prober(p.Inventory, nodes, r.Verify.From)
 	if err != nil {
 		return err
 	}
-	p.Stage("service", []inventory.Host{prober}, health.Client{VIP: r.VIP.Addr(), Proxy: r.Proxy})
+	var clients []recipes.Role
+	for _, v := range r.VIPs() {
+		clients = append(clients, health.Client{VIP: v.VIP.Addr(), Proxy: r.Proxy})
+	}
+	p.Stage("service", []inventory.Host{prober}, clients...)
 	return nil
 }

@@ -52,6 +52,9 @@ func (r Recipe) Health(p *recipes.Play) error {
 	if err != nil {
 		return err
 	}
+	if r.Proxy, err = r.Proxy.Load(p.Inventory); err != nil {
+		return err
+	}
 	r = r.WithDefaults()
 	var adds []func(*recipes.Play) error
 	for _, c := range r.concerns() {

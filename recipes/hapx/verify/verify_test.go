@@ -1,6 +1,7 @@
 package verify_test
 
 import (
+	"net/netip"
 	"os"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/hapx"
 	"github.com/hrun-dev/hrun/recipes/hapx/verify"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/recipes/vip"
 )
 
 func pair(t *testing.T) *inventory.Inventory {
@@ -102,6 +104,19 @@ func TestRefusals(t *testing.T) {
 		_, err := recipes.Build(pair(t), recipestest.Secrets(), verify.Recipe{Recipe: hapx.Recipe{Verify: v}})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
+		}
+	}
+}
+
+func TestEveryVIPIsChecked(t *testing.T) {
+	r := hapx.Recipe{Addresses: []vip.Address{{VIP: netip.MustParsePrefix("192.168.4.19/27")}}}
+	var all string
+	for _, s := range recipestest.Build(t, pair(t), verify.Recipe{Recipe: r}).Stages {
+		all += recipestest.Outline(s.Hosts[0])
+	}
+	for _, want := range []string{"exactly one node holds 192.168.4.19", "port 6443 of 192.168.4.19", "exactly one node holds 192.168.4.20"} {
+		if !strings.Contains(all, want) {
+			t.Errorf("want %q in\n%s", want, all)
 		}
 	}
 }

@@ -5,7 +5,9 @@ package failover
 
 import (
 	"errors"
+	"fmt"
 	"net/netip"
+	"strings"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -19,7 +21,7 @@ import (
 type Trial struct {
 	Parameters
 
-	Name    string // of the recipe, lower-case letters: what is kept on hosts begins with it
+	Name    string // of the recipe and its instance; see [Prefix]
 	Nodes   []inventory.Host
 	Address netip.Addr
 	Request outage.Request // of a client, to the address
@@ -47,6 +49,7 @@ type Leaving struct {
 // graceful failover.
 func (t Trial) Build(p *recipes.Play) error {
 	t.Parameters = t.Parameters.WithDefaults()
+	t.Name = Prefix(t.Name)
 	if err := t.check(); err != nil {
 		return err
 	}
@@ -72,7 +75,14 @@ func (t Trial) Build(p *recipes.Play) error {
 	return b.well("after")
 }
 
+// Prefix turns the name of a recipe's variable into the prefix of what a test keeps
+// on hosts, so that two clusters can share a client.
+func Prefix(variable string) string { return strings.ReplaceAll(strings.ToLower(variable), "_", "-") }
+
 func (t Trial) check() error {
+	if t.Request.String() == "" {
+		return fmt.Errorf("failover: haproxy does not listen at %v", t.Address)
+	}
 	errs := []error{t.Parameters.check(), t.Request.Validate()}
 	if len(t.Nodes) < 2 {
 		errs = append(errs, errors.New("failover: at least two nodes are required"))

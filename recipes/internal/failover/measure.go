@@ -56,6 +56,9 @@ func (b build) outcome(what string, bound time.Duration, answers []recipes.Answe
 		}
 	}
 	o.Found = fmt.Sprintf("%s of %s: %v, %s", what, names(nodes, first), clients, holders(nodes, b.Address))
+	if b.Path != "" && clients.Answers {
+		o.Found += fmt.Sprintf("; %v answers 200 OK", b.Request)
+	}
 	o.judge(clients, nodes, bound, b)
 	return o, nil
 }

@@ -12,12 +12,13 @@ import (
 
 // Parameters configure a failover test. Zero fields take their defaults.
 type Parameters struct {
-	// Standby is the longest outage allowed in a graceful failover; default 5s.
+	// Standby is the longest outage allowed in a graceful failover; default 5s, plus
+	// pacemaker.grace with hapx.
 	Standby time.Duration
 
 	// Crash is the longest outage allowed when the active machine crashes; default
-	// 12s, which suits a token timeout of 3 s. With an arbiter, whose vote takes a few
-	// more seconds, use 15s.
+	// 12s, which suits a token timeout of 3 s. With hapx, the default grows by
+	// pacemaker.grace, and by 3s for the vote of an arbiter.
 	Crash time.Duration
 
 	// CrashMachines enables the crash test: "yes", "no", or "auto" to run it only if
@@ -27,6 +28,12 @@ type Parameters struct {
 	// From is the inventory host that sends client requests to the VIP. It needs curl.
 	// Default: the last hop that all nodes share, or else the control node.
 	From string
+
+	// Path, such as /healthz, is what the client requests over HTTPS from the first
+	// frontend at the VIP, so that the backends are tested too. Only status 200 counts;
+	// the certificate is not verified. Default: the stats page, or else a TCP
+	// connection.
+	Path string
 
 	// Return is how long to wait for the service to respond, and then for the nodes to
 	// become healthy; default 2m.
@@ -62,6 +69,9 @@ func (p Parameters) check() error {
 	}
 	if p.Return < time.Second || p.Return > time.Hour {
 		errs = append(errs, fmt.Errorf("failover: return %v, want 1s to 1h", p.Return))
+	}
+	if p.Path != "" && p.Path[0] != '/' {
+		errs = append(errs, fmt.Errorf("failover: path %q must start with a slash", p.Path))
 	}
 	if all := []string{auto, yes, no}; !slices.Contains(all, p.CrashMachines) {
 		errs = append(errs, fmt.Errorf("failover: crash_machines %q, want one of %q", p.CrashMachines, all))

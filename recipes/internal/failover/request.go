@@ -1,7 +1,6 @@
 package failover
 
 import (
-	"net"
 	"net/netip"
 
 	"github.com/hrun-dev/hrun/recipes/haproxy"
@@ -9,19 +8,26 @@ import (
 	"github.com/hrun-dev/hrun/tasks/outage"
 )
 
-// Request returns the client request for a proxy: its stats page if that is served
-// at the address, or else a TCP connection. The proxy must have its defaults
-// applied.
-func Request(address netip.Addr, p haproxy.Proxy) outage.Request {
-	at := func(bind string) string {
-		_, port, _ := net.SplitHostPort(bind) // which the role of the proxy has checked
-		return net.JoinHostPort(address.String(), port)
+// Request returns the client request for a proxy: Path if that is set, or the stats
+// page if that is served at the address, or else a TCP connection. It is invalid if
+// nothing listens at the address. The proxy must have its defaults applied.
+func (p Parameters) Request(address netip.Addr, proxy haproxy.Proxy) outage.Request {
+	if port, served := health.Served(address, proxy.Stats.Bind); served && !proxy.NoStats && p.Path == "" {
+		return outage.Request{
+			URL:  "http://" + netip.AddrPortFrom(address, port).String() + proxy.Stats.Path,
+			User: proxy.Stats.User, Password: proxy.Stats.Password, WellKnown: proxy.Stats.WellKnown(),
+		}
 	}
-	if _, served := health.Served(address, p.Stats.Bind); p.NoStats || !served {
-		return outage.Request{Address: at(p.Bind)}
+	for _, l := range proxy.Listeners() {
+		port, served := health.Served(address, l.Bind)
+		if !served || l.Stats {
+			continue
+		}
+		at := netip.AddrPortFrom(address, port).String()
+		if p.Path != "" {
+			return outage.Request{URL: "https://" + at + p.Path}
+		}
+		return outage.Request{Address: at}
 	}
-	return outage.Request{
-		URL:  "http://" + at(p.Stats.Bind) + p.Stats.Path,
-		User: p.Stats.User, Password: p.Stats.Password, WellKnown: p.Stats.WellKnown(),
-	}
+	return outage.Request{}
 }

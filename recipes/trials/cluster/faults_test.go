@@ -76,23 +76,23 @@ func rounds() []round {
 				"2 nodes hold 192.168.4.20|ACTIVE since |PASSIVE: machines: haproxy is where the address is: 192.168.4.20 is here, and haproxy does not run here"},
 		}},
 		{"resources", []fault{
-			{"failed action", "ACTIVE", "crm_resource --fail --resource haproxy-resource --node ACTIVE" + settle, "crm resource cleanup haproxy-resource" + settle,
-				"asyncmon of haproxy-resource failed on ACTIVE|crm resource cleanup haproxy-resource ACTIVE"},
-			{"resource banned", "ACTIVE", "crm resource ban virtual-ip-resource PASSIVE" + settle, "crm resource clear virtual-ip-resource", "cli-ban-virtual-ip-resource-on-PASSIVE keeps virtual-ip-resource off PASSIVE"},
-			{"standby", "ACTIVE", "crm node standby PASSIVE" + settle, "crm node online PASSIVE" + settle, "PASSIVE is in standby|crm node online PASSIVE"},
-			{"resource unmanaged", "ACTIVE", "crm resource unmanage haproxy-resource", "crm resource manage haproxy-resource", "haproxy-resource is unmanaged"},
+			{"failed action", "ACTIVE", "crm_resource --fail --resource haproxy-resource --node ACTIVE" + settle, "crm_resource --cleanup --resource haproxy-resource --node ACTIVE" + settle,
+				"asyncmon of haproxy-resource failed on ACTIVE|crm_resource --cleanup --resource haproxy-resource --node ACTIVE"},
+			{"resource banned", "ACTIVE", "crm resource ban virtual-ip-resource PASSIVE" + settle, "crm_resource --clear --resource virtual-ip-resource", "cli-ban-virtual-ip-resource-on-PASSIVE keeps virtual-ip-resource off PASSIVE"},
+			{"standby", "ACTIVE", "crm node standby PASSIVE" + settle, "crm_standby --delete --node PASSIVE" + settle, "PASSIVE is in standby|crm_standby --delete --node PASSIVE"},
+			{"resource unmanaged", "ACTIVE", "crm resource unmanage haproxy-resource", "crm_resource --meta --delete-parameter is-managed --resource haproxy-resource", "haproxy-resource is unmanaged"},
 		}},
 		{"maintenance", []fault{
-			{"node in maintenance", "ACTIVE", "crm --force node maintenance PASSIVE" + settle, "crm node ready PASSIVE" + settle, "PASSIVE is in maintenance"},
+			{"node in maintenance", "ACTIVE", "crm --force node maintenance PASSIVE" + settle, "crm_attribute --name maintenance --delete --node PASSIVE" + settle, "PASSIVE is in maintenance"},
 			{"maintenance mode", "ACTIVE", "crm_attribute --name maintenance-mode --update true", "crm_attribute --name maintenance-mode --delete" + settle, "maintenance-mode is on"},
 		}},
 		{"stopped", []fault{
-			{"resource stopped", "ACTIVE", "crm resource stop haproxy-resource" + settle, "crm resource start haproxy-resource" + settle, "haproxy-resource does not run: its target-role is Stopped"},
+			{"resource stopped", "ACTIVE", "crm resource stop haproxy-resource" + settle, "crm_resource --meta --delete-parameter target-role --resource haproxy-resource" + settle, "haproxy-resource does not run: its target-role is Stopped"},
 			{"all resources stopped", "ACTIVE", "crm_attribute --name stop-all-resources --update true" + settle, "crm_attribute --name stop-all-resources --delete" + settle,
 				"stop-all-resources is on|no node holds 192.168.4.20|virtual-ip-resource does not run|expect that port 6443 of 192.168.4.20 is open: condition not met"},
 		}},
 		{"moved", []fault{
-			{"resource moved", "ACTIVE", "crm resource move virtual-ip-resource PASSIVE" + settle, "crm resource clear virtual-ip-resource", "keeps virtual-ip-resource on PASSIVE"},
+			{"resource moved", "ACTIVE", "crm resource move virtual-ip-resource PASSIVE" + settle, "crm_resource --clear --resource virtual-ip-resource", "keeps virtual-ip-resource on PASSIVE"},
 		}},
 		{"pacemaker", []fault{
 			{"pacemaker stopped", "PASSIVE", "systemctl stop pacemaker", "systemctl start pacemaker",
@@ -159,7 +159,7 @@ func (c *cluster) unreachable(t *testing.T) {
 	if !strings.Contains(out, "unreachable  "+c.passive) {
 		t.Errorf("%s is not said to be unreachable:\n%s", c.passive, out)
 	}
-	c.On(t, c.active, "crm resource manage haproxy-resource")
+	c.On(t, c.active, "crm_resource --meta --delete-parameter is-managed --resource haproxy-resource")
 	c.await(t, 4, "not checked: PASSIVE")
 	c.Mend(t, "busybox", c.passive)
 	c.await(t, 0)

@@ -45,7 +45,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 		Name:       r.Variable(),
 		Nodes:      nodes,
 		Address:    r.VIP.Addr(),
-		Request:    failover.Request(r.VIP.Addr(), r.Proxy.WithDefaults()),
+		Request:    r.Failover.Request(r.VIP.Addr(), r.Proxy.WithDefaults()),
 		Leaving:    failover.Leaving{Title: "stop", Do: "systemctl stop keepalived", Undo: "systemctl start keepalived"},
 		Well:       verify.Recipe{Recipe: r.Recipe}.Build,
 		Back:       back(routers),

@@ -1,0 +1,50 @@
+// Package partition stops a run if a corosync cluster is split. When partitions
+// merge, pacemaker keeps the configuration of only one of them, so a change made
+// during a split may be lost, or may undo another.
+package partition
+
+import (
+	"net/netip"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/vip"
+)
+
+// Task is the name of the check in a run's output.
+const Task = "the cluster is not split"
+
+// Check compares the nodes' views of the membership. A node that does not run
+// corosync is in no partition, and is no obstacle.
+type Check struct {
+	Nodes []inventory.Host
+	VIPs  []vip.Address // to tell which nodes serve
+	Tries int           // see [recipes.Limits]; a node that has just started is briefly alone
+
+	// Repairs tolerates a split that corosync's configuration explains, because the
+	// run is about to correct that. Addresses are the nodes' desired corosync
+	// addresses, by name.
+	Repairs   bool
+	Addresses map[string]netip.Addr
+}
+
+// Stage adds the check as a read-only stage. If the first reachable node sees all
+// others, it needs no round trip of its own.
+func (c Check) Stage(p *recipes.Play, name string) {
+	var all whole
+	for _, n := range c.Nodes {
+		all.Nodes = append(all.Nodes, n.Name)
+	}
+	s := p.StageOnce(name, c.Nodes, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.DoWithin(recipes.Limits{Tries: c.Tries}, recipes.Deferred{
+			Name: Task, Unless: all, From: c.Nodes, Source: source,
+			Make: func(answers []recipes.Answer) (recipes.Made, error) {
+				warning, faults := c.judge(answers)
+				return recipes.Made{Task: verdict{health.Verdict{Name: Task, Faults: faults}, warning}}, nil
+			},
+		})
+		return nil
+	}))
+	s.Survey, s.MaxFail, s.Unreachable = true, recipes.Hosts(0), recipes.PassUnreachable()
+}

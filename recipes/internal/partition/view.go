@@ -1,0 +1,84 @@
+package partition
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/recipes/pacemaker"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// source prints a node's view, or nothing if corosync does not run there.
+// corosync-quorumtool exits 2 without quorum, and 1 without corosync. A key is
+// "not loaded" if an interrupted run has replaced it and still has to restart
+// corosync.
+const source sh.Script = `command -v corosync-quorumtool >/dev/null || exit 0
+timeout 10 corosync-quorumtool -s
+case $? in 0|2) ;; 1) exit 0 ;; *) exit 1 ;; esac
+timeout 10 corosync-cmapctl totem. nodelist.node. || exit
+key=/etc/corosync/authkey
+if [ -e $key ]; then echo "key $(sha256sum <$key)"; fi
+set -- "$hrun_state"/owed/*corosync*
+if [ -e "$1" ] && [ $key -nt /run/corosync.pid ]; then echo 'key not loaded'; fi
+if ` + pacemaker.Passive + `; then echo 'pacemaker passive'; fi
+ip -o address show`
+
+// view is the cluster as one node sees it.
+type view struct {
+	host    string
+	members []string // the nodes of its partition; none if corosync does not run
+	flags   []string // of votequorum, such as Quorate
+	passive bool     // see [pacemaker.Passive]
+
+	listed   []string     // the names in the running node list
+	links    []netip.Addr // the addresses in that list, unless they are host names
+	settings string       // what nodes must agree on to communicate
+
+	addresses []netip.Addr // of the host's interfaces
+}
+
+// parse reads the output of source.
+func parse(host, text string) view {
+	v := view{host: host}
+	for line := range strings.Lines(text) {
+		switch f := strings.Fields(strings.Replace(line, "(local)", "", 1)); {
+		case len(f) < 2:
+		case f[0] == "Flags:":
+			v.flags = f[1:]
+		case f[0] == "pacemaker":
+			v.passive = true
+		case f[0] == "key":
+			v.settings += line
+		case len(f) > 3 && f[2] == "=":
+			v.set(f[0], f[3])
+		case len(f) > 3 && strings.HasPrefix(f[2], "inet"):
+			if p, err := netip.ParsePrefix(f[3]); err == nil {
+				v.addresses = append(v.addresses, p.Addr())
+			}
+		case strings.Trim(f[0], "0123456789") == "" && f[0] != "0": // id 0 is the quorum device
+			v.members = append(v.members, f[len(f)-1])
+		}
+	}
+	return v
+}
+
+// set records a key of corosync's running configuration.
+func (v *view) set(key, value string) {
+	switch name := key[strings.LastIndexByte(key, '.')+1:]; {
+	case name == "name":
+		v.listed = append(v.listed, value)
+	case strings.HasSuffix(name, "_addr"):
+		if a, err := netip.ParseAddr(value); err == nil {
+			v.links = append(v.links, a)
+		}
+	case !slices.Contains([]string{"nodeid", "cluster_name", "crypto_cipher", "crypto_hash", "keyfile", "transport", "knet_transport", "mcastport"}, name):
+		return
+	}
+	v.settings += key + "=" + value + "\n"
+}
+
+func (v view) has(flag string) bool { return slices.Contains(v.flags, flag) }
+
+// apart reports whether two nodes are in different partitions.
+func (v view) apart(other view) bool { return !slices.Equal(v.members, other.members) }
