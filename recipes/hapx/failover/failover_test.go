@@ -53,7 +53,7 @@ func TestAsks(t *testing.T) {
 	elsewhere := hapx.Recipe{} // clients cannot see the page
 	elsewhere.Proxy.Stats.Bind = "127.0.0.1:32700"
 	elsewhere.Proxy.Bind = "*:443"
-	path := hapx.Recipe{Instance: "my_edge", Group: "hapx"}
+	path := hapx.Recipe{Instance: "my_edge", Group: "hapx", VIP: netip.MustParsePrefix("192.168.4.20/27")}
 	path.Failover.Path = "/healthz"
 	for want, r := range map[string]hapx.Recipe{
 		"asking http://192.168.4.20:32700/":        {},

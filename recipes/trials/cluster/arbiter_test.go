@@ -45,10 +45,10 @@ func (c *cluster) cut(t *testing.T) {
 		for node, peer := range map[string]string{first: "192.168.4.22", second: "192.168.4.21"} {
 			c.On(t, node, "reaches() { timeout 2 bash -c \"</dev/tcp/$1/22\"; }; ! reaches "+peer+" && reaches 192.168.4.30")
 		}
-		time.Sleep(10 * time.Second)
+		c.Eventually(t, other(holder), "corosync-quorumtool -s | grep '^Quorate: *No'")
 		c.On(t, holder, "corosync-quorumtool -s | grep '^Quorate: *Yes'")
-		c.On(t, other(holder), "corosync-quorumtool -s | grep '^Quorate: *No'")
 		c.expectFindings(t, other(holder)+": quorum device: vote of the arbiter", "the cluster is split")
+		c.expectRefusals(t, other(holder)+" sees only itself, without quorum", vip+" is on "+holder)
 		c.Mend(t, first, second)
 		c.Eventually(t, other(holder), "corosync-quorumtool -s | grep '^Quorate: *Yes'")
 		c.Eventually(t, first, "crm_mon -1 | grep 'Online: . "+first+" "+second+" .'")

@@ -22,9 +22,6 @@ const (
 // arbiterLine is the inventory's line that names the arbiter.
 const arbiterLine = "      arbiter: busybox\n"
 
-// api has the bastion serve what the first server of the proxy should.
-const api = "systemd-run --quiet --collect --unit=api systemd-socket-activate --accept --inetd --listen=192.168.4.30:6443 /bin/true"
-
 // cluster is the lab of these tests.
 type cluster struct {
 	*labtest.Lab
@@ -39,15 +36,12 @@ type part struct {
 
 // One cluster goes through all parts, in this order.
 //
-// The servers behind the proxy are on the bastion, which alone knows their names:
-// one of them can be stopped, and the others are sshd. An address that no name
-// server confirms is used for two seconds.
+// The servers behind the proxy are on the bastion, which alone knows their names.
+// An address that no name server confirms is used for two seconds.
 func TestLabCluster(t *testing.T) {
 	c := &cluster{Lab: labtest.Prepare(t, "../../../examples/hapx.yaml",
 		"      cluster: haproxy-cluster\n", "      cluster: haproxy-cluster\n"+arbiterLine,
-		"kube-mast02:6443", "kube-mast02:22", "kube-mast03:6443", "kube-mast03:22", "{backends: none}", "{backends: all}",
-		"{user: admin, password: admin}", "{user: admin, password: admin}\n        resolver: {hold_valid: 1s, hold_failed: 2s}",
-		"\n    vm:\n", "\n    busybox: {names: {kube-mast01: 192.168.4.30, kube-mast02: 192.168.4.30, kube-mast03: 192.168.4.30}}\n    vm:\n")}
+		"{user: admin, password: admin}", "{user: admin, password: admin}\n        resolver: {hold_valid: 1s, hold_failed: 2s}")}
 	parts := slices.Concat(
 		[]part{{"brought up", c.broughtUp}, {"link cut", c.cut}, {"arbiter away", c.arbiterDown}},
 		soak.Sample(t, 1, part{"certificates renewed", c.renewed}, part{"another CA", c.replaced}, part{"wrong certificate", c.wrongCertificate}),
@@ -55,6 +49,7 @@ func TestLabCluster(t *testing.T) {
 		soak.Sample(t, 2, c.faults()...),
 		soak.Sample(t, 2,
 			part{"no quorum", c.noQuorum}, part{"unreachable", c.unreachable}, part{"split", c.split},
+			part{"broken haproxy.cfg", func(t *testing.T) { c.givenUp(t, first, second) }},
 			part{"failover checked", c.check}, part{"failover too slow", c.tooSlow}, part{"node in standby", c.standby}),
 		soak.Sample(t, 1, c.interrupted()...),
 		soak.Sample(t, 1, part{"failover", c.failsOver}, part{"failover with an arbiter", c.failsOverWithArbiter}),

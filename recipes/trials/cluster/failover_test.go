@@ -39,7 +39,7 @@ func (c *cluster) failsOver(t *testing.T) {
 	c.expectRecovered(t)
 }
 
-var found = regexp.MustCompile(`^(standby|crash) of (hapx-node0[12]): (\d+) ms without an answer, (\d+) of (\d+) requests lost, (hapx-node0[12]) holds 192\.168\.4\.20$`)
+var found = regexp.MustCompile(`^(standby|crash) of (hapx-node0[12]): (\d+) ms without an answer, (\d+) of (\d+) requests lost, (hapx-node0[12]) holds 192\.168\.4\.20(; .* answers 200 OK)?$`)
 
 // expectOutage wants the service to have moved, and to have been away for no
 // longer than that.
@@ -67,10 +67,7 @@ func expectOutage(t *testing.T, events []labtest.Event, what string, bound time.
 // tooSlow expects a failover to fail if it takes longer than is allowed, and to take back
 // what it did.
 func (c *cluster) tooSlow(t *testing.T) {
-	const rest = "verify: {backends: all}"
-	c.Edit(t, rest, rest+"\n      failover: {standby: 100ms}")
-	defer c.Edit(t, "\n      failover: {standby: 100ms}", "")
-	events, code := c.Events(t, "hapx/failover")
+	events, code := c.Events(t, "hapx/failover", "-e", "hapx.failover.standby=100ms")
 	if code != 2 || !strings.Contains(labtest.Failures(events), "ms exceeds the limit of 100 ms") {
 		t.Errorf("exit %d\n%s", code, labtest.Failures(events))
 	}

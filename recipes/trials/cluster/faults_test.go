@@ -59,7 +59,7 @@ func rounds() []round {
 		{"machines", []fault{
 			changed("key for all to read", "PASSIVE", key, "chmod 644", "PASSIVE: nodes: file "+key),
 			changed("refused configuration of haproxy", "PASSIVE", cfg, "echo nonsense >>", "PASSIVE: machines: haproxy accepts its configuration: it would not start: |unknown keyword 'nonsense'"),
-			{"server down", "busybox", "systemctl stop api", api, "1 of 3 servers are not up: kube-mast01 DOWN: L4CON Connection refused|ACTIVE: machines: servers of kubernetes-master-nodes"},
+			{"server down", "busybox", "systemctl stop api-server@kube-mast01", "systemctl start api-server@kube-mast01", "1 of 3 servers are not up: kube-mast01 DOWN: L4CON Connection refused|ACTIVE: machines: servers of kubernetes-master-nodes"},
 			{"clocks apart", "PASSIVE", `printf '#!/bin/sh\ncase $* in +%%s) exec /bin/date -d "+1 hour" +%%s ;; esac\nexec /bin/date "$@"\n' >/usr/local/bin/date && chmod 755 /usr/local/bin/date`, "rm /usr/local/bin/date",
 				"cluster: the nodes' clocks are together: the clock of PASSIVE is 1h0m0s ahead of that of ACTIVE|PASSIVE: preflight: the clock is right"},
 			{"full disk", "PASSIVE", "mount -t tmpfs -o size=64k none /var/tmp && dd if=/dev/zero of=/var/tmp/full bs=1k count=64", "umount /var/tmp", "PASSIVE: machines: room on the file systems: /var/tmp is full: 100 %"},
@@ -172,6 +172,7 @@ func (c *cluster) split(t *testing.T) {
 	c.Cut(t, c.active, c.passive)
 	c.await(t, 2, "the cluster is split: ", "with the coordinator ACTIVE, with quorum, online: ACTIVE", "with the coordinator PASSIVE, with quorum, online: PASSIVE",
 		"2 nodes hold 192.168.4.20", "ACTIVE since ", "PASSIVE since ", "to PASSIVE is disconnected", "to ACTIVE is disconnected", "repair the link between the nodes")
+	c.expectRefusals(t, first+" sees only itself, with quorum", vip+" is on "+first+" and "+second)
 	c.Mend(t, c.active, c.passive)
 	c.await(t, 0)
 }

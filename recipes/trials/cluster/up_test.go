@@ -39,7 +39,6 @@ func (c *cluster) broughtUp(t *testing.T) {
 		kill(1 + random.IntN(3)) // while the machines are made
 	}
 	c.Apply(t, "vm", "--lock-wait", "5m")
-	c.On(t, arbiter, api)
 	foreseen := c.foreseen(t)
 	var changed []string
 	for range soak.Cases(2, 4) {

@@ -35,7 +35,7 @@ $said
 STATE
 tool crmadmin --status "$name"
 case $said in
-*' S_IDLE:'*|*' S_POLICY_ENGINE:'*|*' S_TRANSITION_ENGINE:'*|*' S_NOT_DC:'*) ;;
+*' S_IDLE'*|*' S_POLICY_ENGINE'*|*' S_TRANSITION_ENGINE'*|*' S_NOT_DC'*) ;;
 *) echo "this node is still joining: $said"; exit 1 ;;
 esac
 [ $quorate = yes ] || { echo 'there is no coordinator with quorum yet'; exit 1; }
