@@ -102,7 +102,7 @@ conclude() {
 	if [ -z "$status" ]; then verdict=absent
 	elif [ "$dc,$joined" != yes,yes ]; then verdict="waiting this node has not joined a cluster$quorum" retry=
 	elif [ -n "$refused" ]; then verdict="refused $refused"
-	elif [ -n "$retry" ]; then verdict="retry $wrong"
+	elif [ -n "$retry" ]; then verdict="failed $wrong"
 	elif [ -n "$waiting" ]; then verdict="waiting $waiting"
 	else verdict=started
 	fi

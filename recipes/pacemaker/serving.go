@@ -51,7 +51,7 @@ func (s Serving) Validate() error {
 
 func (Serving) String() string { return "resources are started" }
 
-// Probe prints "started", "absent", or one of "waiting", "retry" and "refused"
+// Probe prints "started", "absent", or one of "waiting", "failed" and "refused"
 // with a reason.
 func (s Serving) Probe() sh.Script { return snapshot + " || exit\n" + s.answer() }
 
@@ -74,10 +74,11 @@ func (s Serving) Plan(got string) (c tasks.Change, err error) {
 		return c, cib.ErrNotInstalled
 	case "refused":
 		return c, fmt.Errorf("the service is not healthy: %s", why)
-	case "waiting", "retry":
+	case "waiting", "failed":
 		holds := snapshot + " || exit\n" + s.assess() + `echo "${verdict#* }"; [ "$verdict" = started ]`
 		poll, err := wait.Until{Name: s.String(), Holds: holds, Within: bound(s.Within)}.Plan("not yet\n")
-		c.Differ("state", why, "started", s.retry()+poll.Script()+explain)
+		c.Found = why
+		c.Differ("state", word, "started", s.retry()+poll.Script()+explain)
 		return c, err
 	}
 	return c, fmt.Errorf("the probe printed %q", got)

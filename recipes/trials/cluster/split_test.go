@@ -96,7 +96,7 @@ func (c *cluster) brokenEverywhere(t *testing.T) {
 func (c *cluster) passiveBanned(t *testing.T) {
 	active, _ := c.roles(t)
 	c.On(t, active, "echo nonsense >>/etc/haproxy/haproxy.cfg && crm_resource --fail --resource haproxy-resource --node "+active)
-	c.Eventually(t, active, "crm_mon -1 | grep haproxy-resource_start_0 && crm_resource --wait")
+	c.Eventually(t, active, "crm_mon -1 --failcounts | grep fail-count=1000000 && crm_resource --wait")
 	c.Eventually(t, arbiter, served)
 	if c.lost(t, func() { c.Apply(t, "hapx") }) > 0 {
 		t.Error("requests were lost")
