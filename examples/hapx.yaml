@@ -92,3 +92,4 @@ all:
         stats: {user: admin, password: admin} # change this default password
       # Uncomment if you list backends that do not exist yet:
       # verify: {backends: none}
+      failover: {path: /healthz} # what the client requests during hapx/failover
