@@ -143,7 +143,7 @@ func (c *cluster) cannotStart(t *testing.T) {
 }
 
 func (c *cluster) maintained(t *testing.T) {
-	out := c.Apply(t, append(labtest.Failover("hapx"), "-e", "hapx.failover.path=/healthz")...) + c.Apply(t, "hapx/upgrade")
+	out := c.Apply(t, labtest.Failover("hapx")...) + c.Apply(t, "hapx/upgrade")
 	for _, want := range []string{"/healthz answers 200 OK", "no newer packages are available"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("want %q in\n%s", want, out)
