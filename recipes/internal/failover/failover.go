@@ -125,6 +125,7 @@ func (b build) well(when string) error {
 	err := b.Well(b.play)
 	for _, s := range b.play.Stages[from:] {
 		s.Name, s.Survey, s.MaxFail = when+": "+s.Name, true, recipes.Hosts(0)
+		s.Tags = append(s.Tags, recipes.Always)
 	}
 	return err
 }

@@ -47,4 +47,5 @@ func (c Check) Stage(p *recipes.Play, name string) {
 		return nil
 	}))
 	s.Survey, s.MaxFail, s.Unreachable = true, recipes.Hosts(0), recipes.PassUnreachable()
+	s.Tags = []string{recipes.Always}
 }
