@@ -117,6 +117,10 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 		"A file with a secret is private before it has any content.":                                                                  {"tasks/file.TestSecretIsNeverReadableByOthers"},
 		"Tasks follow symbolic links above their path only if root, the user that they run as, or the user behind sudo created them.": {"tasks/agreementtest.TestLinksOfOtherUsersAreNotFollowed"},
 
+		"`ansible.cfg`, `group_vars` and `host_vars` are not picked up from a world-writable working directory.": {"inventory.TestConfigInWorldWritableDirectory"},
+
+		"A value that an inventory's template derives from a secret is masked too.": {"inventory.TestTemplatesKeepSecrets"},
+
 		"If a host trusts an SSH CA, each login uses a new in-memory key and a certificate that expires after 10 minutes.": {
 			"runner/transport/sshx.TestCertificatesAreNew",
 		},

@@ -37,6 +37,9 @@ type Plan struct {
 	// Files are the files of the inventory and of variables that were read, each
 	// with its [Digest].
 	Files map[string]string `json:"files,omitempty"`
+
+	Dir    string `json:"dir,omitempty"`         // the working directory, whose group_vars and host_vars were read
+	Config string `json:"ansible_cfg,omitempty"` // the ansible.cfg that was read
 }
 
 // Task is the result of checking one task on one host.

@@ -124,6 +124,9 @@ func (p *Program) applyRecipes(ctx context.Context, f *applyFlags, names []strin
 	if f.unsigned {
 		return usagef("--unsigned requires a plan file, and %s is not one", names[0])
 	}
+	if err := f.configure(ctx, p); err != nil {
+		return err
+	}
 	if len(names) == 1 {
 		if err := p.meantAsPlan(names[0], len(f.files) > 0 || p.Inventory != nil); err != nil {
 			return err

@@ -17,6 +17,7 @@ func (p *Program) options(ctx context.Context, from *inventoryFlags, f *connecti
 	if err != nil {
 		return nil, runner.Options{}, err
 	}
+	f = f.withDefaults(from.config)
 	inv, find, err := f.override(ctx, p, inv)
 	return inv, runner.Options{
 		Secrets: p.source(from.files), Conceal: p.known(), Warn: p.warner(from.files),

@@ -13,6 +13,8 @@ import (
 // connectionFlags configure how hosts are reached. Flags that are set override the
 // inventory.
 type connectionFlags struct {
+	connects bool // false if the command only lists, and so needs no passwords
+
 	user               string
 	become             bool
 	becomeUser         string
@@ -29,6 +31,7 @@ type connectionFlags struct {
 
 func (f *connectionFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
+	f.connects = true
 	fs.StringVarP(&f.user, "user", "u", "", "log in as this `user`")
 	fs.BoolVarP(&f.become, "become", "b", false, "run with sudo, as root by default")
 	fs.StringVar(&f.becomeUser, "become-user", "", "with --become, run as this `user`")

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/inventory"
@@ -20,22 +21,31 @@ type inventoryFlags struct {
 	files, extra []string
 	vault        vaultFlags
 
-	// recipeDirs have group_vars and host_vars that count like a playbook's. Empty means
-	// the working directory.
+	// recipeDirs have group_vars and host_vars that count like a playbook's. They override
+	// those of the working directory.
 	recipeDirs []string
 
 	watch input.Watch // observes the files and programs that the inventory uses
+
+	flags   *pflag.FlagSet    // all those of the command; may be nil
+	project *project          // set by configure, or by a saved plan
+	config  *inventory.Config // set by configure
 }
 
 func (f *inventoryFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	fs.StringArrayVarP(&f.files, "inventory", "i", nil, "inventory `file` or directory, or host1,host2, (repeatable)")
+	f.flags = fs
+	fs.StringArrayVarP(&f.files, "inventory", "i", nil, "inventory `file` or directory, or host1,host2, (repeatable; default from ansible.cfg)")
 	fs.StringArrayVarP(&f.extra, "extra-vars", "e", nil, "set variables on all hosts: `KEY=VALUE`, @FILE or JSON (repeatable; overrides the inventory). A dotted key, such as vm.provider, sets one entry of a mapping")
 	f.vault.add(cmd)
 }
 
 // load reads the inventory, applies -e, and registers its secrets for masking.
 func (f *inventoryFlags) load(ctx context.Context, p *Program) (*inventory.Inventory, error) {
+	if err := f.configure(ctx, p); err != nil {
+		return nil, err
+	}
+	defer f.tellConfig(p) // once the secrets are known
 	if len(f.files) == 0 && p.Inventory == nil {
 		return nil, usagef("missing inventory; specify one with -i")
 	}
@@ -43,19 +53,19 @@ func (f *inventoryFlags) load(ctx context.Context, p *Program) (*inventory.Inven
 	from := inventory.Sources{
 		Context:        input.WithWatch(ctx, f.watch),
 		Prompt:         func(question string) (string, error) { return p.askPerson(ctx, question) },
-		VaultPasswords: func() ([]inventory.Password, error) { return f.vault.passwords(ctx, p) },
+		VaultPasswords: func() ([]inventory.Password, error) { return f.vaultPasswords(ctx, p) },
 		Secret: func(name string) (string, error) {
 			secret, err := source.Read(ctx, name)
 			return secret.Reveal(), err
 		},
-		Warn: p.warn,
+		Warn: p.warn, Config: *f.config, PlayDirs: f.playDirs(), Extra: f.extra, User: f.given("user"),
 	}
 	inv, err := p.read(from, f.files)
 	if err != nil {
 		return nil, err
 	}
 	p.mask(secretsOf(inv))
-	if len(f.extra) == 0 {
+	if len(f.extra) == 0 || !p.ownInventory(f.files) {
 		return inv, nil
 	}
 	return inv.WithExtra(f.extra...)

@@ -83,6 +83,7 @@ func (p *Program) planRecipes(ctx context.Context, f *applyFlags, names []string
 	if failed != nil {
 		return failed
 	}
+	f.project.saveIn(&made)
 	made.Tasks = found.Tasks()
 	key, unsigned := p.source(f.files).Create(ctx, planKey, planKeySize)
 	if unsigned != nil {

@@ -83,7 +83,7 @@ func (p *Program) applyPlan(ctx context.Context, f *applyFlags, file string, fla
 	}
 	named := len(f.files) > 0 || p.Inventory != nil
 	if !named {
-		f.files = made.Inventory
+		f.files, f.project = made.Inventory, projectOf(made, f.unsigned || !signature.IsZero())
 	}
 	if !f.unsigned {
 		if err := p.trust(ctx, f, made, signature, named, all); err != nil {

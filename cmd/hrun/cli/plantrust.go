@@ -16,6 +16,7 @@ import (
 	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner/plan"
@@ -108,10 +109,13 @@ func (p *Program) trust(ctx context.Context, f *applyFlags, made plan.Plan, sign
 // errUnsigned keeps a plan that is not signed from running programs on this machine.
 var errUnsigned = &UntrustedError{"an unsigned plan may not run programs: name the inventory with -i, and repeat each -e of the plan"}
 
-// reroutes reports whether -e sets a host's connection type, which could redirect its
-// tasks to the control node.
+// reroutes reports whether -e sets a host's connection type, or may do so through a
+// template. That could redirect its tasks to the control node.
 func reroutes(hosts []inventory.Host) bool {
-	return slices.ContainsFunc(hosts, func(h inventory.Host) bool { return h.Vars["ansible_connection"].Source == "-e" })
+	return slices.ContainsFunc(hosts, func(h inventory.Host) bool {
+		v := h.Vars["ansible_connection"]
+		return v.Source == "-e" || jinja.IsTemplate(v.String())
+	})
 }
 
 // unchanged lets a plan's inventory run programs only if none of its files has changed

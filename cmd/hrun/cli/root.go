@@ -38,7 +38,7 @@ POSIX shell.
 	root.SetFlagErrorFunc(suggestFlag)
 	root.SetHelpCommand(help(root))
 	root.SetUsageTemplate(narrow(root.UsageTemplate()))
-	root.AddCommand(p.apply(), p.plan(), p.facts(), p.exec(), p.recipes(), p.secret(), p.certificate(), p.version())
+	root.AddCommand(p.apply(), p.plan(), p.facts(), p.exec(), p.inventory(), p.recipes(), p.secret(), p.certificate(), p.version())
 	walk(root, p.adaptHelp)
 	return root
 }

@@ -44,7 +44,7 @@ key, because hosts would trust only the old one; add a CA with a new name.`,
 	add := func(use, short string, args cobra.PositionalArgs, do func(context.Context, *secrets.Store, []string) error) *cobra.Command {
 		cmd := &cobra.Command{Use: use, Short: short, Args: args, ValidArgsFunction: cobra.NoFileCompletions}
 		cmd.RunE = p.do(func(ctx context.Context, args []string) error {
-			store, err := f.store(p)
+			store, err := f.store(ctx, p)
 			if err != nil {
 				return err
 			}
@@ -74,7 +74,14 @@ key, because hosts would trust only the old one; add a CA with a new name.`,
 
 // store returns the inventory's secret store. It does not load the inventory, which may
 // depend on those secrets.
-func (f *secretFlags) store(p *Program) (*secrets.Store, error) {
+func (f *secretFlags) store(ctx context.Context, p *Program) (*secrets.Store, error) {
+	if len(f.files) == 0 {
+		var configured inventoryFlags
+		if err := configured.configure(ctx, p); err != nil {
+			return nil, err
+		}
+		f.files = configured.files
+	}
 	switch {
 	case p.Secrets != nil:
 		return nil, usagef("%s has its own source of secrets, which this command does not manage", p.name())

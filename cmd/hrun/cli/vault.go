@@ -21,18 +21,26 @@ type vaultFlags struct {
 
 func (f *vaultFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	fs.StringArrayVar(&f.files, "vault-password-file", nil, "ansible-vault password `file`, or a program that prints the password (repeatable; default $ANSIBLE_VAULT_PASSWORD_FILE)")
+	fs.StringArrayVar(&f.files, "vault-password-file", nil, "ansible-vault password `file`, or a program that prints the password (repeatable; default $ANSIBLE_VAULT_PASSWORD_FILE, or from ansible.cfg)")
 	fs.BoolVar(&f.ask, "ask-vault-pass", false, "prompt for the ansible-vault password if it is needed")
+}
+
+// vaultPasswords returns the passwords that the flags or else the configuration name.
+func (f *inventoryFlags) vaultPasswords(ctx context.Context, p *Program) ([]inventory.Password, error) {
+	if len(f.vault.files) > 0 || f.vault.ask {
+		return f.vault.passwords(ctx, p)
+	}
+	if f.config.File != "" { // it may have changed since a plan was saved
+		ctx = input.WithWatch(ctx, f.watch)
+	}
+	configured := vaultFlags{f.config.VaultPasswordFiles, f.config.AskVaultPass}
+	return configured.passwords(ctx, p)
 }
 
 // passwords returns the passwords that the flags name.
 func (f *vaultFlags) passwords(ctx context.Context, p *Program) ([]inventory.Password, error) {
-	files := f.files
-	if given := p.Getenv("ANSIBLE_VAULT_PASSWORD_FILE"); len(files) == 0 && !f.ask && given != "" {
-		files = []string{given}
-	}
 	var all []inventory.Password
-	for _, file := range files {
+	for _, file := range f.files {
 		password, err := vaultPassword(ctx, file)
 		if err != nil {
 			return nil, fmt.Errorf("vault password: %w", err)
