@@ -3,12 +3,13 @@ package recipes
 import "time"
 
 // Unreachable is the policy for a host that cannot be connected to in time, or
-// that refuses the login. Except for [AwaitUnreachable], it does not apply to
-// later failures. The zero value means "not set": a stage inherits its recipe's
+// that refuses the login. Except for [AwaitUnreachable] and [AwaitBoot], it does not
+// apply to later failures. The zero value means "not set": a stage inherits its recipe's
 // policy, and a recipe defaults to [FailUnreachable].
 type Unreachable struct {
 	kind unreachable
 	wait time.Duration
+	boot bool
 }
 
 type unreachable int
@@ -40,6 +41,13 @@ func PassUnreachable() Unreachable { return Unreachable{kind: passes} }
 // may finish. Each time an established connection is lost, as in a reboot, hrun
 // again waits up to d, unless a change was running that must not be retried.
 func AwaitUnreachable(d time.Duration) Unreachable { return Unreachable{kind: fails, wait: d} }
+
+// AwaitBoot is like [AwaitUnreachable], but fails at once if the host responds and
+// refuses the login, or shows the wrong host key.
+func AwaitBoot(d time.Duration) Unreachable { return Unreachable{kind: fails, wait: d, boot: true} }
+
+// RetriesLogin reports whether a refused login or a wrong host key is retried.
+func (u Unreachable) RetriesLogin() bool { return u.wait > 0 && !u.boot }
 
 // Said reports whether the policy is set, that is, not the zero value.
 func (u Unreachable) Said() bool { return u.kind != unsettled }

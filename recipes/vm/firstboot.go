@@ -23,5 +23,5 @@ func (p Parameters) firstBoot(play *recipes.Play, machines []inventory.Host, par
 		h.Do(cloudinit.Finished{Instance: instances[h.Name]})
 		return nil
 	}))
-	booted.Unreachable = recipes.AwaitUnreachable(p.Boot)
+	booted.Unreachable = recipes.AwaitBoot(p.Boot)
 }

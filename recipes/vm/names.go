@@ -24,7 +24,7 @@ func (s seeder) resolveOnBastions(play *recipes.Play) {
 			}
 			return nil
 		}))
-		stage.Creates, stage.Unreachable = behind, recipes.AwaitUnreachable(s.Boot)
+		stage.Creates, stage.Unreachable = behind, recipes.AwaitBoot(s.Boot)
 	}
 }
 

@@ -62,7 +62,8 @@ func (c *connection) reach(ctx context.Context) error {
 			return err
 		}
 		left := time.Until(deadline)
-		if left <= 0 || errors.Is(err, fs.ErrNotExist) {
+		rejected := errors.Is(err, transport.ErrLoginRefused) || fault.Is[*transport.HostKeyError](err)
+		if left <= 0 || errors.Is(err, fs.ErrNotExist) || rejected && !c.policy.RetriesLogin() {
 			early, ok := err.(*earlyFailure)
 			h.Outcome.unreached = !h.session.Status().Responded && !(ok && early.reached)
 			return err
