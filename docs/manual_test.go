@@ -68,6 +68,7 @@ func exemptions() []exemption {
 		{`: git (clone https:|pull|push)`, "needs the public repository; the home directory has a copy of this checkout"},
 		{`: go tool mage (test|lint)\b`, ".ci/run runs it, and through it this test"},
 		{`^reference/\w+.md: (go run ./cmd/hrun |all:)`, "cmd/hrun/reference_test.go runs the command and decodes the parameters"},
+		{`: go tool mage cluster:stats`, "runs until it is interrupted; the lab tests of recipes/hapx run it"},
 		{`^performance.md: go tool mage bench`, "is a benchmark, and needs an idle machine for ten minutes"},
 		{`^contributing.md: go test ./docs`, "is this test"},
 		{`^releases.md: (echo|ssh-keygen|git -c) `, "TestReleaseVerifiesAsDocumented runs it on a release"},

@@ -81,6 +81,7 @@ all:
       # arbiter: busybox
       # firewall: {enabled: true} # only the nodes' own network can connect
       proxy:
+        check: {path: /readyz, tls: true, disconnect: true} # use only API servers that are ready
         servers:
           - {name: kube-mast01, address: "kube-mast01:6443"}
           - {name: kube-mast02, address: "kube-mast02:6443"}

@@ -30,6 +30,7 @@ all:
         admins: [] # networks that may use SSH, such as 198.51.100.0/24
         clients: [] # networks that may use the proxy
       proxy:
+        check: {path: /readyz, tls: true, disconnect: true} # use only API servers that are ready
         no_resolvers: true # the backends are addresses, not names
         servers:
           - {name: kube1, address: "192.0.2.21:6443"}
