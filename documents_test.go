@@ -100,7 +100,7 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 		"A new host gets no login or sudo password unless you set host key checking to `accept-new` or `off`.": {
 			"runner/transport/sshx.TestFirstContactWithOpenSSH", "runner/transport/sshx.TestFirstContactGetsNoSudoPassword",
 		},
-		"Host and user names cannot inject shell syntax or options into a `ProxyCommand`, `KnownHostsCommand` or `Match exec`.": {
+		"Tokens such as `%h` and `%r` cannot inject shell syntax or options into a `ProxyCommand`, `KnownHostsCommand` or `Match exec`.": {
 			"internal/sshconfig.TestNamesCannotInjectCommands",
 		},
 		"An inventory from `inventory.Parse` cannot run programs through SSH options, and `~/.ssh/config` applies to it only if your program names that file.": {

@@ -81,7 +81,7 @@ func (l *login) signers(agent *agentConn) ([]ssh.Signer, error) {
 			held = slices.Delete(held, i, i+1)
 		case k.signer != nil:
 			files = append(files, k.withCertificate(k.signer, now)...)
-		case k.exposed != 0 || k.locked:
+		case k.exposed != 0 || k.locked || k.agentOnly:
 			unusable.keys = append(unusable.keys, k)
 		}
 	}
@@ -109,6 +109,8 @@ func (e *unusableError) Error() string {
 	for _, k := range e.keys {
 		if k.exposed != 0 {
 			reasons = append(reasons, fmt.Sprintf("others can read the private key %s (mode %04o), so it is not used", k.file, k.exposed))
+		} else if k.agentOnly {
+			reasons = append(reasons, fmt.Sprintf("the key %s can be used only through the agent", k.file))
 		} else {
 			reasons = append(reasons, fmt.Sprintf("the key %s is protected by a passphrase", k.file))
 		}
@@ -155,6 +157,8 @@ func (l *login) authHint(err error) string {
 		switch {
 		case k.exposed != 0:
 			hints = append(hints, fmt.Sprintf("the key %s was not offered, because others can read it: chmod 600 %[1]s", k.file))
+		case k.agentOnly:
+			offered = append(offered, k.file+" (only if the agent holds it)")
 		case k.locked:
 			offered = append(offered, k.file+" (only if the agent holds it: it needs a passphrase)")
 		default:

@@ -94,6 +94,7 @@ func TestLoginsWithConfig(t *testing.T) {
 		{"IdentityFile $OTHER / IdentityAgent $AGENT / IdentitiesOnly yes", "", `unable to authenticate`},
 		{"IdentityFile $OTHER / IdentityAgent $AGENT / IdentitiesOnly yes", "ansible_ssh_args=-oIdentitiesOnly=no", `^in; web$`},
 		{"IdentityFile $PUBLIC / IdentityAgent ${AGENT} / IdentitiesOnly yes", "", `^in; web$`},
+		{"IdentityFile $PUBLIC", "", `can be used only through the agent`},
 		{"IdentityFile $OTHER / CertificateFile $CERT", "", `^in; web$`},
 		{"IdentityFile $OTHER", "ansible_ssh_args=-oCertificateFile=$CERT", `^in; web$`},
 		{"PreferredAuthentications gssapi-with-mic", "", `config:1: PreferredAuthentications: no way to log in`},
@@ -128,7 +129,7 @@ func TestLoginsWithConfig(t *testing.T) {
 		{"ProxyJump gate", "ansible_ssh_args=-oStrictHostKeyChecking=yes", `gate.*compare the fingerprint`},
 		{"Host web / ProxyJump a / Host a / ProxyJump web", "", `config:4: ProxyJump: the bastions form a loop: web via a via web`},
 		{"ProxyJump x%h", "", `does not end`},
-		{"$REAL / ProxyCommand socat - TCP:%h:%p", "", `^in; \[127\S+$`},
+		{"$REAL / ProxyCommand sh -c 'kill -INT $$; exec socat - TCP:%h:%p'", "", `^in; \[127\S+$`},
 		{"$REAL / ProxyJump unused", `ansible_ssh_args='-o "ProxyCommand socat - TCP:%h:%p"'`, `^in; \[127\S+$`},
 		{"$REAL / Host web / ProxyCommand ssh -F ~/config -oStrictHostKeyChecking=no -W %h:%p a / Host a / HostKeyAlias a", "", `^in; a \[127\S+$`},
 		{"$REAL / ProxyUseFdpass yes / ProxyCommand env PASS_SOCKET=%h:%p $SELF", "", `^in; \[127\S+$`},
@@ -274,15 +275,14 @@ func TestWhoReadsTheDefaultFiles(t *testing.T) {
 	}
 	writeLines(t, dir+"/config", "Host * / RefuseConnection read")
 	bastion, node, server := w.loopback("bastion", 1), w.host("node", "bastion"), w.host("server")
-	bastion.Connection.Authority, node.Connection.Authority, server.Connection.Authority = "ca", "ca", "ca"
-	w.hosts["bastion"] = bastion
+	node.Connection.Authority, node.Connection.KeyFiles = "ca", nil
 	for _, c := range []struct {
 		config *sshx.Config
 		host   inventory.Host
 		read   bool
 	}{
 		{&sshx.Config{}, server, true},
-		{&sshx.Config{}, w.loopback("forwarded", 1), true},
+		{&sshx.Config{}, inventory.Host{Name: "forwarded", Connection: inventory.Connection{Address: "127.0.0.1"}}, true},
 		{&sshx.Config{}, bastion, false},
 		{&sshx.Config{}, node, false},
 		{&sshx.Config{File: "none"}, server, false},

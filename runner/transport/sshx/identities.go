@@ -24,7 +24,7 @@ func (r *keyring) identities(s *sshconfig.Settings) (keys []*key, warnings []str
 		}
 		for _, name := range []string{file + ".pub", file} {
 			if public, err := readPublic(name); err == nil { // such as a security key, which the agent signs with
-				keys = append(keys, &key{file: file, public: public, locked: true})
+				keys = append(keys, &key{file: file, public: public, agentOnly: true})
 				return
 			}
 		}

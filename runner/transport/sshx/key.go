@@ -23,6 +23,7 @@ type key struct {
 	public      ssh.PublicKey    // nil if it is not known
 	certificate *ssh.Certificate // from FILE-cert.pub; nil if there is none
 	locked      bool             // the private key needs a passphrase
+	agentOnly   bool             // hrun can read only the public key
 	exposed     fs.FileMode      // not 0 if others may read the private key, which is not used then
 }
 

@@ -28,7 +28,7 @@ type proxy struct {
 	stderr  tail
 }
 
-// startProxy starts a command. The command ignores Ctrl-C, because hrun needs the
+// startProxy starts a command. It starts with SIGINT ignored: after Ctrl-C, hrun needs the
 // connection to stop the scripts on the host.
 func startProxy(command string, stdin, stdout *os.File) (p *proxy, err error) {
 	p = &proxy{}

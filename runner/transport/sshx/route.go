@@ -84,7 +84,7 @@ func (d *Dialer) configure(ctx context.Context, hosts []inventory.Host, file str
 // or port under "Host *" could only break that login.
 func inLab(route []inventory.Host) bool {
 	c := route[len(route)-1].Connection
-	return c.User != "" && c.Authority != "" && len(c.KnownHosts) > 0 &&
+	return c.User != "" && (c.Authority != "" || len(c.KeyFiles) > 0) && len(c.KnownHosts) > 0 &&
 		slices.ContainsFunc(route, func(h inventory.Host) bool { return isLoopback(h.Connection.Address) })
 }
 
