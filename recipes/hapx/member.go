@@ -28,6 +28,7 @@ func (r Recipe) member(inv *inventory.Inventory, rolling *recipes.Rolling) coros
 func resume(p *recipes.Play, nodes []inventory.Host) {
 	s := p.Stage("maintenance mode", nodes, only(pacemaker.Resume{Nodes: names(nodes)}))
 	s.Serial = recipes.Batches{recipes.Hosts(1)}
+	s.Tags = []string{recipes.Always}
 }
 
 // only returns a role with one task.
