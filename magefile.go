@@ -323,11 +323,14 @@ func openTunnel(forward string) (*exec.Cmd, error) {
 	if err := sh.Run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key); err != nil {
 		return nil, err
 	}
-	certificate, err := sh.Output(binary, "certificate", key+".pub", "-i", "examples/hapx.yaml", "--valid", "5m")
+	var messages strings.Builder // on success, only advice on where to save the certificate
+	sign := exec.Command(binary, "certificate", key+".pub", "-i", "examples/hapx.yaml", "--valid", "5m")
+	sign.Stderr = &messages
+	certificate, err := sign.Output()
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: %s", err, &messages)
 	}
-	if err := os.WriteFile(key+"-cert.pub", []byte(certificate+"\n"), 0o600); err != nil {
+	if err := os.WriteFile(key+"-cert.pub", certificate, 0o600); err != nil {
 		return nil, err
 	}
 	// With SIGINT ignored, Ctrl-C does not look like a broken tunnel.
