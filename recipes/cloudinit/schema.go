@@ -72,8 +72,11 @@ func (s Schema) Secrets() []sh.Secret {
 // each text, so that Python starts only once. The texts are never written to
 // disk.
 const judge = `
-import contextlib, io, json, os, sys
+import contextlib, io, json, os, re, sys
 from cloudinit.cmd.main import main
+from cloudinit.version import version_string
+version = [int(n) for n in re.findall("[0-9]+", version_string())]
+command = ["schema"] if version >= [22, 2] else ["devel", "schema"]
 verdicts = []
 for text in json.load(sys.stdin):
     config = os.memfd_create("config")
@@ -81,7 +84,7 @@ for text in json.load(sys.stdin):
     said = io.StringIO()
     with contextlib.redirect_stdout(said), contextlib.redirect_stderr(said):
         try:
-            status = main(["cloud-init", "schema", "--config-file", "/proc/self/fd/%d" % config])
+            status = main(["cloud-init", *command, "--config-file", "/proc/self/fd/%d" % config])
         except SystemExit as end:
             status = end.code
     os.close(config)
