@@ -55,7 +55,8 @@ key == "to_syslog" { print "to_syslog: no"; next }
 // keys, such as "tokn", in the totem, logging, quorum, nodelist and system
 // sections. corosync -t needs the cluster's key file, so it is skipped while
 // that is missing. It would also write to the configured log in check mode, so
-// it runs on a copy that logs elsewhere; that log is shown on failure.
+// it runs on a copy that logs elsewhere; that log is shown on failure. The copy
+// also gets a state directory if systemd has not created one yet.
 func Corosync() sh.Script {
 	return with("corosync", `setting() { awk -v key="$1" '{ k = $0; sub(/[ \t]*:.*/, "", k); sub(/^[ \t]+/, "", k) } k == key { sub(/^[^:]*:[ \t]*/, ""); sub(/[ \t]+$/, ""); v = $0 } END { print v }' "$2"; }
 awk -v known=`+sh.Word(strings.Join(strings.Fields(corosyncKeys), " "))+` `+sh.Word(unknownKeys)+` "$1" >&2 || exit
@@ -71,6 +72,7 @@ fi
 t=$(mktemp -d) || exit
 trap 'rm -rf "$t"' EXIT
 awk -v file="$t/log" `+sh.Word(quietly)+` "$1" >"$t/corosync.conf" || exit
+[ -d /var/lib/corosync ] || printf 'system {\nstate_dir: %s\n}\n' "$t" >>"$t/corosync.conf" || exit
 said=$(corosync -t -c "$t/corosync.conf" 2>&1) || {
 	rc=$?
 	printf '%s\n' "$said" >&2
