@@ -160,6 +160,10 @@ func (c *cluster) maintained(t *testing.T) {
 func (c *cluster) shrunkAndSplit(t *testing.T) {
 	c.Edit(t, "      addresses:", "      removed: ["+third+"]\n      addresses:")
 	c.Apply(t, "hapx")
+	// Until it restarts, pacemaker 2.1.5 lists a removed node again after each election.
+	c.On(t, first, "systemctl stop pacemaker")
+	c.On(t, second, "systemctl stop pacemaker")
+	c.Apply(t, "hapx")
 	c.split(t)
 	c.elect(t)
 	c.On(t, c.passive, "systemctl stop corosync")
