@@ -1,0 +1,42 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/cli"
+)
+
+func TestInstancesOfTheUpstreamExample(t *testing.T) {
+	text, err := os.ReadFile("../../examples/upstream.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const edge = `edge:
+  hosts: {e1: {hrun_address: 192.0.2.1/24}, e2: {hrun_address: 192.0.2.2/24}}
+  vars: {hapx_edge: {vip: 192.0.2.9/24}}
+`
+	path := filepath.Join(t.TempDir(), "hosts.yaml")
+	if err := os.WriteFile(path, append(text, edge...), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		recipes string
+		status  int
+		want    string
+	}{
+		{"vm busybox hapx hapx@edge", 0, "busybox\ne1\ne2\nhapx-node01\nhapx-node02\nlocalhost\n"},
+		{"recipes/hapx/verify@edge", 0, "e1\ne2\nlocalhost\n"},
+		{"vrrp@edge", 1, "there is no such instance"},
+		{"vm@edge", 1, "the recipe vm has no instances"},
+		{"hapx@", 1, "the name of the instance is missing"},
+	} {
+		var out strings.Builder
+		p := cli.Program{Args: append(strings.Fields("apply --list-hosts "+c.recipes), "-i", path), Stdout: &out, Stderr: &out, Recipes: builtin()}
+		if status := p.Run(t.Context()); status != c.status || !strings.Contains(out.String(), c.want) {
+			t.Errorf("%s: exit %d, want %d and %q:\n%s", c.recipes, status, c.status, c.want, &out)
+		}
+	}
+}
