@@ -64,3 +64,22 @@ func TestLayoutFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestLayoutRunFailsWithoutExactlyOneHolder(t *testing.T) {
+	const holds, idle = "0\neno1 192.168.1.50/24\n", "0\n\n"
+	p, err := buildWeb(t, webVIP)
+	if err != nil {
+		t.Fatal(err)
+	}
+	work := p.Stages[len(p.Stages)-1].Hosts[0].Work
+	one := work[len(work)-1].Task.(recipes.Deferred)
+	for want, printed := range map[string][2]string{"<nil>": {idle, holds}, "no node holds": {idle, idle}, "2 nodes hold": {holds, holds}} {
+		made, err := one.Make([]recipes.Answer{{Host: "lb1", Printed: printed[0]}, {Host: "lb2", Printed: printed[1]}})
+		if err == nil {
+			_, err = made.Task.Plan("")
+		}
+		if !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%v, want %s", err, want)
+		}
+	}
+}

@@ -153,6 +153,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 		}
 		p.Stage("endpoint", others, r.kubeadmOf(r.Kubeadm.Group))
 	}
+	r.holders(p, nodes, routers)
 	preflight.Packages(p.Stages[from:])
 	return nil
 }

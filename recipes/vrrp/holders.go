@@ -1,0 +1,51 @@
+package vrrp
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/keepalived"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// holders adds the last stage, which fails unless haproxy runs and exactly one node
+// holds each VIP. Its retries outlast an election.
+func (r Recipe) holders(p *recipes.Play, nodes []inventory.Host, routers []keepalived.Named) {
+	top := slices.MaxFunc(routers, func(a, b keepalived.Named) int { return a.Priority - b.Priority })
+	patience := recipes.Limits{Tries: 5, Pause: max(r.Router.AdvertInterval, time.Second)}
+	p.StageReadOnly("holders", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.DoWithin(patience, running("haproxy"))
+		h.DoWithin(patience, running("keepalived"))
+		for _, a := range r.VIPs() {
+			one := health.VRRPHolders(a.VIP).Of(nodes)
+			one.Unless = usual(a.VIP.Addr(), h.Name == top.Host)
+			h.DoWithin(patience, one)
+		}
+		return nil
+	}))
+}
+
+func running(unit string) health.Look {
+	return health.Look{
+		Name:   unit + " runs",
+		Script: `state=$(` + sh.Cmd("systemctl", "is-active", unit) + `) || { echo "the unit is ${state:-in an unknown state}"; exit 1; }`,
+		Remedy: "on this node, check journalctl -u " + unit,
+	}
+}
+
+// usual passes on the node with the highest priority if it holds the VIP, and on
+// the others if they stand by. If it passes everywhere, the nodes need not be
+// compared, which saves a round trip.
+func usual(vip netip.Addr, top bool) health.Look {
+	script := `shown=$(` + sh.Cmd("ip", "-o", "addr", "show", "to", vip.String()) + ") || exit 2\n"
+	if top {
+		return health.Look{Name: "this node holds " + vip.String(), Script: script + `[ -n "$shown" ]`}
+	}
+	return health.Look{Name: "this node stands by for " + vip.String(), Script: script + `[ -z "$shown" ] || exit 1
+log=$(journalctl --quiet --output=cat --lines=50 --unit=keepalived) || exit 2
+case ${log##*Entering } in FAULT*) exit 1 ;; esac`}
+}
