@@ -21,7 +21,7 @@ all:
         ansible_user: debian
         ansible_become: true
         hrun_ssh_ca: ssh-ca
-        ansible_ssh_common_args: -o UserKnownHostsFile=.hrun/known_hosts
+        ansible_ssh_common_args: -o UserKnownHostsFile=.hrun/known_hosts-upstream
 
     # The bastion is also the gate. To use another machine, set busybox.gate.
     bastions:

@@ -74,6 +74,7 @@ all:
       trust_ca: true # sshd follows hrun_ssh_ca, sshca_revoked and sshca_groups
       # firewall: {enabled: true} # only the nodes' own network can connect
       proxy:
+        check: {path: /readyz, tls: true, disconnect: true} # use only API servers that are ready
         servers:
           - {name: pc1, address: "192.168.1.1:6443"}
           - {name: pc3, address: "192.168.1.3:6443"}

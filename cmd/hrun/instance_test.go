@@ -27,11 +27,11 @@ func TestInstancesOfTheUpstreamExample(t *testing.T) {
 		status  int
 		want    string
 	}{
-		{"vm busybox hapx hapx@edge", 0, "busybox\ne1\ne2\nhapx-node01\nhapx-node02\nlocalhost\n"},
+		{"vm busybox hapx hapx@edge", 0, "busybox\nhapx-node01\nhapx-node02\ne1\ne2\nlocalhost\n"},
 		{"recipes/hapx/verify@edge", 0, "e1\ne2\nlocalhost\n"},
 		{"vrrp@edge", 1, "there is no such instance"},
-		{"vm@edge", 1, "the recipe vm has no instances"},
-		{"hapx@", 1, "the name of the instance is missing"},
+		{"vm@edge", 64, "the recipe vm has no instances"},
+		{"hapx@", 64, "the name of the instance is missing"},
 	} {
 		var out strings.Builder
 		p := cli.Program{Args: append(strings.Fields("apply --list-hosts "+c.recipes), "-i", path), Stdout: &out, Stderr: &out, Recipes: builtin()}

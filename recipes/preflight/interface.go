@@ -96,9 +96,11 @@ func (i Interface) String() string { return "interface " + i.Name }
 
 // Probe prints the names of all interfaces, from proc_pid_net(5): in contrast
 // to sysfs that is always of the namespace that the shell is in. Then it prints
-// all addresses, each after the name of its interface.
-func (Interface) Probe() sh.Script {
-	return `{
+// all addresses, each after the name of its interface. The first line only tells
+// the probes of several interfaces apart on a simulated host.
+func (i Interface) Probe() sh.Script {
+	return ": " + sh.Word(i.Name) + `
+{
 	read -r head && read -r head || exit 2
 	while IFS=': ' read -r name rest; do printf '%s\n' "$name"; done
 } </proc/net/dev

@@ -48,13 +48,7 @@ const clusters = `    edge:
 type site struct{ *labtest.Lab }
 
 func start(t *testing.T) site {
-	slot, err := labtest.Reserve()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(slot.Release)
-	l := labtest.New(t, "../../../examples/upstream.yaml", slot.Name, slot.Port,
-		"lab: upstream", "lab: "+slot.Name, "22024", slot.Port, "  vars:\n    vm:\n", clusters,
+	l := labtest.Start(t, "../../../examples/upstream.yaml", "  vars:\n    vm:\n", clusters,
 		"        hapx:\n", "        hapx:\n        edge:\n        balancers:\n", "hapx-node02]", "hapx-node02, edge1, edge2, lb1, lb2]")
 	return site{l}
 }
