@@ -60,6 +60,14 @@ func (e *WithoutError) Error() string {
 	return fmt.Sprintf("the interface %s has %s, want the host's hrun_address %v: %s", e.Name, list(e.Has, "no address"), e.Own, where)
 }
 
+// Hint names the parameters for the interface that has the address, if any does.
+func (e *WithoutError) Hint() string {
+	if e.On == "" {
+		return ""
+	}
+	return fmt.Sprintf("set nic: %s; or with vrrp, to keep the VIP on a separate interface, set peer_nic: %[1]s", e.On)
+}
+
 // OutsideError reports that a VIP is outside all networks of an interface. That
 // includes a shorter prefix, which would make remote hosts appear to be on the
 // link.

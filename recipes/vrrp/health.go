@@ -9,13 +9,15 @@ import (
 	"github.com/hrun-dev/hrun/files"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
 // Health configures a periodic check on each node: haproxy and keepalived must
 // run, and both the local haproxy and the VIP must accept connections. Results go
-// to the journal of vrrp-health.service, which fails if any check does.
+// to the journal of vrrp-health.service, which fails if any check does. A VIP in
+// VIPNetworks is checked only by the node that holds it.
 type Health struct {
 	Off     bool          // disable the check, and remove it if installed; default false
 	Every   time.Duration // interval between checks; default 1m
@@ -38,7 +40,8 @@ func (r Recipe) script() (string, error) {
 		VIP, Listens string
 		Port         int
 		Restart      bool
-	}{r.VIP.Addr().String(), r.listens(), r.Port, r.Health.Restart})
+		Unrouted     bool
+	}{r.VIP.Addr().String(), r.listens(), r.Port, r.Health.Restart, vip.Within(r.VIP, r.VIPNetworks...)})
 }
 
 // listens returns an address of the local haproxy, or "" if it listens only on

@@ -139,6 +139,7 @@ func (s site) up(t *testing.T) {
 		{"hapx-node01", "hostname -f", "hapx-node01.kube.demo"},
 		{"edge1", "hostname -f", "edge1.kube.demo"},
 		{"lb1", "hostname -f", "lb1.kube.demo"},
+		{"lb2", "/usr/local/sbin/vrrp-health", "does not hold 192.168.4.10"},
 		{"hapx-node01", "crm_attribute -G -n startup-fencing", "value=false"},
 		{"busybox", "cat /etc/kubernetes/kubeadm-endpoint.yaml", `controlPlaneEndpoint: "192.168.4.20:6443"`},
 	} {
