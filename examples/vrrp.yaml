@@ -79,5 +79,6 @@ all:
           - {name: pc1, address: "192.168.1.1:6443"}
           - {name: pc3, address: "192.168.1.3:6443"}
           - {name: pc5, address: "192.168.1.5:6443"}
+      failover: {path: /healthz} # what the client requests during vrrp/failover
       # Uncomment if you list backends that do not exist yet:
       # verify: {backends: none}

@@ -5,6 +5,10 @@ package main
 func defaultTexts(recipe string) map[string]string {
 	return map[string]map[string]string{
 		"hapx": {
+			"failover.standby":        "5s plus pacemaker.grace",
+			"failover.crash":          "12s plus grace, plus 3s with an arbiter",
+			"upgrade.outage":          "5s plus pacemaker.grace",
+			"failover.path":           "the stats page",
 			"group":                   "hapx, or the instance's name",
 			"addresses[].nic":         "same as nic",
 			"kubeadm.port":            "that of the first frontend",
@@ -21,6 +25,7 @@ func defaultTexts(recipe string) map[string]string {
 			"upgrade.from":            "the bastion or control node",
 		},
 		"vrrp": {
+			"failover.path":             "the stats page, if enabled",
 			"group":                     "vrrp, or the instance's name",
 			"addresses[].nic":           "same as nic",
 			"peer_nic":                  "same as nic",

@@ -47,5 +47,6 @@ func (n Node) On(h *recipes.Host) error {
 func First(p *recipes.Play, hosts []inventory.Host, roles ...recipes.Role) *recipes.Stage {
 	s := p.Stage("preflight", hosts, roles...)
 	s.Survey, s.MaxFail, s.Unreachable = true, recipes.Hosts(0), recipes.PassUnreachable()
+	s.Tags = []string{recipes.Always}
 	return s
 }

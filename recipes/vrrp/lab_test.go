@@ -78,7 +78,7 @@ while (my $c = $s->accept) { print $c "hello\n"; close $c }`, port)
 func TestLabVRRP(t *testing.T) {
 	l := pairOf{labtest.Start(t, "../../examples/vrrp.yaml",
 		"192.168.1.1:6443", "192.168.1.30:6001", "192.168.1.3:6443", "192.168.1.30:6003", "192.168.1.5:6443", "192.168.1.30:6001",
-		"check: {path:", "# check: {path:")}
+		"check: {path:", "# check: {path:", "failover: {path:", "# failover: {path:")}
 	l.On(t, "busybox", serve("api1", "6001")+serve("api3", "6003"))
 	for _, part := range []struct {
 		name string
