@@ -54,6 +54,8 @@ func Example() {
 	// directory /etc/haproxy
 	// file /etc/haproxy/haproxy.cfg -> reload haproxy
 	// packages haproxy
+	// file /etc/tmpfiles.d/hrun-haproxy.conf
+	// directory /run/haproxy
 	// unit haproxy
 	// packages procps
 	// directory /etc/keepalived
@@ -69,5 +71,10 @@ func Example() {
 	// file /etc/kubernetes/kubeadm-endpoint.yaml
 	// then reload haproxy
 	// then reload keepalived
+	// --- holders
+	// exactly one node holds 192.168.1.100
+	// --- service
+	// haproxy runs
+	// keepalived runs
 	// the control plane is at 192.168.1.100:6443
 }

@@ -12,19 +12,22 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// holders adds the last stage, which fails unless haproxy runs and exactly one node
-// holds each VIP. Its retries outlast an election.
+// holders adds the last two stages, which fail unless exactly one node holds each
+// VIP and the daemons run. The retries outlast an election.
 func (r Recipe) holders(p *recipes.Play, nodes []inventory.Host, routers []keepalived.Named) {
 	top := slices.MaxFunc(routers, func(a, b keepalived.Named) int { return a.Priority - b.Priority })
 	patience := recipes.Limits{Tries: 5, Pause: max(r.Router.AdvertInterval, time.Second)}
 	p.StageReadOnly("holders", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
-		h.DoWithin(patience, running("haproxy"))
-		h.DoWithin(patience, running("keepalived"))
 		for _, a := range r.VIPs() {
 			one := health.VRRPHolders(a.VIP).Of(nodes)
 			one.Unless = usual(a.VIP.Addr(), h.Name == top.Host)
 			h.DoWithin(patience, one)
 		}
+		return nil
+	}))
+	// If the last stage were read-only, the nodes would be unlocked and probed again.
+	p.Stage("service", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(running("haproxy"), running("keepalived"))
 		return nil
 	}))
 }

@@ -97,7 +97,7 @@ func moves(t *testing.T, l pairOf) {
 	l.Apply(t, "vrrp")
 	l.moves(t, "applied", "lb1")
 	events, _ := l.Events(t, "vrrp")
-	if c := labtest.Total(events); c.Changed != 0 || c.Failed != 0 || c.Trips > 3 {
+	if c := labtest.Total(events); c.Changed != 0 || c.Failed != 0 || c.Trips != 1 {
 		t.Errorf("the second run has changed %d and failed %d, in %d trips", c.Changed, c.Failed, c.Trips)
 	}
 	l.On(t, "lb1", "systemctl stop keepalived")

@@ -71,7 +71,7 @@ func TestLayoutRunFailsWithoutExactlyOneHolder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	work := p.Stages[len(p.Stages)-1].Hosts[0].Work
+	work := p.Stages[len(p.Stages)-2].Hosts[0].Work
 	one := work[len(work)-1].Task.(recipes.Deferred)
 	for want, printed := range map[string][2]string{"<nil>": {idle, holds}, "no node holds": {idle, idle}, "2 nodes hold": {holds, holds}} {
 		made, err := one.Make([]recipes.Answer{{Host: "lb1", Printed: printed[0]}, {Host: "lb2", Printed: printed[1]}})

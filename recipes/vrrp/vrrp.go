@@ -117,7 +117,7 @@ func (r Recipe) VIPs() []vip.Address {
 }
 
 // Build adds a read-only preflight stage, a stage for the nodes, one for kubeadm's
-// file if that goes to other hosts, and a read-only stage that checks the result.
+// file if that goes to other hosts, and two that check the result.
 func (r Recipe) Build(p *recipes.Play) error {
 	nodes, err := p.Inventory.Group(r.GroupName())
 	if err != nil {

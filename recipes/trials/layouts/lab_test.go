@@ -209,7 +209,7 @@ func (s site) vrrpHolders(t *testing.T) {
 	s.fails(t, 2, "2 nodes hold 192.168.4.10", "vrrp@web")
 	s.Mend(t, "lb1", "lb2")
 
-	// Without a preferred node, only the last stage notices that nobody holds the VIP.
+	// Without a preferred node, only the stage holders notices that nobody holds the VIP.
 	const noPreempt = "--extra-vars=vrrp_web.router.no_preempt=true"
 	s.Apply(t, "vrrp@web", noPreempt)
 	for _, node := range []string{"lb2", "lb1"} {

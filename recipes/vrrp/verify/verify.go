@@ -32,7 +32,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err := r.Recipe.Build(p); err != nil {
 		return err
 	}
-	p.Stages = p.Stages[:len(p.Stages)-1] // Health checks the holders in more detail
+	p.Stages = p.Stages[:len(p.Stages)-2] // Health checks holders and daemons in more detail
 	health.Survey(p.Stages[from:])
 	return r.Health(p)
 }
