@@ -13,6 +13,7 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/builtin"
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
 )
 
@@ -85,7 +86,7 @@ func TestDocumentedCommands(t *testing.T) {
 		t.Fatal(err)
 	}
 	known, hrun, mage := []string{"motd"}, 0, 0
-	for _, r := range builtin() {
+	for _, r := range builtin.Recipes() {
 		known = append(known, r.Name)
 	}
 	targets := targets(t)
@@ -115,7 +116,7 @@ func TestDocumentedCommands(t *testing.T) {
 				words = words[:i]
 			}
 			var printed strings.Builder
-			p := cli.Program{Args: append(slices.Clone(words), "--help"), Stdin: strings.NewReader(""), Stdout: &printed, Stderr: &printed, Getenv: os.Getenv, Recipes: builtin()}
+			p := cli.Program{Args: append(slices.Clone(words), "--help"), Stdin: strings.NewReader(""), Stdout: &printed, Stderr: &printed, Getenv: os.Getenv, Compile: true, Recipes: builtin.Recipes()}
 			if status := p.Run(t.Context()); status != 0 || !strings.Contains(printed.String(), "hrun "+words[0]) {
 				t.Errorf("%s: exit %d, %s", shown, status, printed.String())
 			}

@@ -4,7 +4,11 @@ package main
 import (
 	"os"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/builtin"
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
 )
 
-func main() { os.Exit(cli.Main(builtin()...)) }
+func main() {
+	p := cli.Program{Recipes: builtin.Recipes(), Compile: true}
+	os.Exit(p.Main())
+}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"flag"
 	"io/fs"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/builtin"
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/parameter"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/reference"
@@ -21,7 +23,7 @@ var writeReference = flag.Bool("write-reference", false, "regenerate docs/refere
 
 func generateReference(t *testing.T) reference.Reference {
 	t.Helper()
-	r, err := reference.Generate("../..", builtin())
+	r, err := reference.Generate("../..", builtin.Recipes())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,15 +31,23 @@ func generateReference(t *testing.T) reference.Reference {
 }
 
 func TestReferenceIsCurrent(t *testing.T) {
-	for name, want := range generateReference(t).Pages {
-		path := filepath.Join("../../docs/reference", name)
+	r := generateReference(t)
+	comments, err := json.MarshalIndent(r.Comments, "", "\t")
+	if err != nil {
+		t.Fatal(err)
+	}
+	generated := map[string]string{"internal/parameter/comments.json": string(comments) + "\n"}
+	for name, page := range r.Pages {
+		generated[filepath.Join("../../docs/reference", name)] = page
+	}
+	for path, want := range generated {
 		if *writeReference {
 			if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
 				t.Fatal(err)
 			}
 		}
 		if got, err := os.ReadFile(path); err != nil || string(got) != want {
-			t.Errorf("docs/reference/%s is out of date; run: go tool mage docs", name)
+			t.Errorf("%s is out of date; run: go tool mage docs", path)
 		}
 	}
 }
@@ -47,7 +57,7 @@ func TestReferenceDescribesEverything(t *testing.T) {
 	for _, name := range slices.Sorted(slices.Values(r.Undescribed)) {
 		t.Errorf("no description: %s", name)
 	}
-	for _, recipe := range builtin() {
+	for _, recipe := range builtin.Recipes() {
 		parent, _, _ := strings.Cut(recipe.Name, "/")
 		for _, p := range parameter.List(recipe.Defaults) {
 			if !strings.Contains(r.Pages[parent+".md"], "| `"+p.Name+"` |") {
@@ -98,12 +108,12 @@ func TestReferenceExamplesWork(t *testing.T) {
 			t.Fatalf("%s does not start with a command", name)
 		}
 		var out strings.Builder
-		p := cli.Program{Args: strings.Fields(m[1]), Stdout: &out, Stderr: &out, Recipes: builtin()}
+		p := cli.Program{Args: strings.Fields(m[1]), Stdout: &out, Stderr: &out, Recipes: builtin.Recipes()}
 		if status := p.Run(t.Context()); status != 0 || out.Len() == 0 {
 			t.Errorf("%s: %s: exit %d\n%s", name, m[1], status, &out)
 		}
 	}
-	for _, r := range builtin() {
+	for _, r := range builtin.Recipes() {
 		parent, _, _ := strings.Cut(r.Name, "/")
 		_, snippet, _ := strings.Cut(pages[parent+".md"], "```yaml\n")
 		snippet, _, _ = strings.Cut(snippet, "```")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -18,11 +19,13 @@ type applyFlags struct {
 	outputFlags
 
 	limit            string
+	filter           recipes.Filter
 	check, diff      bool
 	exitCode         bool
 	assertIdempotent bool
 	listHosts        bool
 	listTasks        bool
+	listTags         bool
 	yes              bool
 	unsigned         bool
 	lockWait         time.Duration
@@ -39,7 +42,8 @@ func (p *Program) apply() *cobra.Command {
 		Use:   "apply RECIPE... -i INVENTORY | apply PLANFILE",
 		Short: "Apply recipes or a saved plan to hosts",
 		Long: `Bring the hosts of an inventory to the state that the recipes describe. Run
-"hrun recipes" to list the recipes.
+"hrun recipes" to list the recipes. To run your own, give hrun its directory,
+such as ./site; it is compiled whenever its source has changed.
 
 --check prints what would change, and changes nothing. --assert-idempotent
 follows a run that made changes with a check, which must find nothing to do;
@@ -83,6 +87,8 @@ not exist, pass -i and repeat each -e.
 	fs.BoolVar(&f.assertIdempotent, "assert-idempotent", false, "exit 3 if a second run would change something")
 	fs.BoolVar(&f.listHosts, "list-hosts", false, "list the hosts of the run, without connecting")
 	fs.BoolVar(&f.listTasks, "list-tasks", false, "list stages, hosts, tasks and handlers, without connecting")
+	fs.BoolVar(&f.listTags, "list-tags", false, "list the tags of the recipes, without connecting")
+	addFilter(cmd, &f.filter)
 	fs.BoolVarP(&f.yes, "yes", "y", false, "do not ask for confirmation before destructive changes")
 	fs.BoolVar(&f.unsigned, "unsigned", false, "skip the plan's signature check; an untrusted plan can run programs on this machine")
 	fs.DurationVar(&f.lockWait, "lock-wait", 0, "how long to wait for a host that another run has locked, such as 30s or 5m (default: do not wait)")
@@ -103,6 +109,8 @@ func (f *applyFlags) contradiction() error {
 		return usagef("--assert-idempotent cannot be combined with --check; use --exit-code to test for pending changes")
 	case f.listHosts && f.listTasks:
 		return usagef("choose one of --list-hosts and --list-tasks")
+	case f.listTags && (f.listHosts || f.listTasks || f.json()):
+		return usagef("--list-tags cannot be combined with another list or with --output json")
 	case f.exitCode && !f.check:
 		return usagef("--exit-code requires --check; use --assert-idempotent to test a run that makes changes")
 	case f.json() && (f.listHosts || f.listTasks):
@@ -124,6 +132,9 @@ func (p *Program) applyRecipes(ctx context.Context, f *applyFlags, names []strin
 	if f.unsigned {
 		return usagef("--unsigned requires a plan file, and %s is not one", names[0])
 	}
+	if err := p.switchProgram(ctx, names); err != nil {
+		return err
+	}
 	if err := f.configure(ctx, p); err != nil {
 		return err
 	}
@@ -139,6 +150,8 @@ func (p *Program) applyRecipes(ctx context.Context, f *applyFlags, names []strin
 	switch {
 	case f.listHosts:
 		return p.printHosts(w.Hosts())
+	case f.listTags:
+		return p.printTags(w.Play())
 	case f.listTasks:
 		return p.printTasks(w.Play(), w.Includes)
 	}
@@ -146,7 +159,7 @@ func (p *Program) applyRecipes(ctx context.Context, f *applyFlags, names []strin
 }
 
 // listing reports whether the command only lists, without contacting hosts.
-func (f *applyFlags) listing() bool { return f.listHosts || f.listTasks }
+func (f *applyFlags) listing() bool { return f.listHosts || f.listTasks || f.listTags }
 
 // run checks or applies the job, and reports it.
 func (w *work) run(ctx context.Context, f *applyFlags, also ...report.Reporter) (err error) {

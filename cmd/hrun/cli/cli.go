@@ -6,11 +6,12 @@ package cli
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"os"
-	"runtime/debug"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -34,7 +35,7 @@ type Program struct {
 	Getenv func(string) string
 
 	// Name is what users type to get these commands, such as "corp" or "corp infra".
-	// Empty means "hrun".
+	// Empty means the name of the executable for Main, and "hrun" otherwise.
 	Name string
 
 	// Inventory, if set, returns the inventory for commands that get no -i. It is only
@@ -52,8 +53,13 @@ type Program struct {
 	// for example to add keys or dialers.
 	Configure func(*runner.Options)
 
-	identity string          // age identity; empty means the default
-	person   *secrets.Person // prompts for the identity's passphrase
+	// Compile adds the init command, and accepts directories as recipes. To run those, the
+	// process is replaced by a new build of hrun, which has none of these settings.
+	Compile bool
+
+	environment []string        // of the process, before the age identity was removed from it
+	identity    string          // age identity; empty means the default
+	person      *secrets.Person // prompts for the identity's passphrase
 
 	started bool                 // the command line was parsed
 	lines   *bufio.Reader        // wraps Stdin, for piped answers
@@ -70,6 +76,7 @@ func Main(recipes ...Recipe) int { return (&Program{Recipes: recipes}).Main() }
 func (p *Program) Main() int {
 	ctx, stop := withSignals(context.Background())
 	defer stop()
+	p.Name, p.environment = cmp.Or(p.Name, filepath.Base(os.Args[0])), os.Environ()
 	p.Args, p.identity = os.Args[1:], secrets.TakeIdentity()
 	return p.Run(ctx)
 }
@@ -130,13 +137,4 @@ func (p *Program) complain(err error) {
 			p.printError(p.name() + ": " + report.Excerpt(p.renamed(p.masked(e.Error()))))
 		}
 	}
-}
-
-// version returns the module's version as the linker recorded it.
-func version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok || info.Main.Version == "" {
-		return "(devel)"
-	}
-	return info.Main.Version
 }

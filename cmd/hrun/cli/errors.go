@@ -63,25 +63,12 @@ func (e *UnknownRecipeError) Error() string {
 	return fmt.Sprintf("unknown recipe %q; \"hrun recipes\" lists them", e.Name)
 }
 
-// PathRecipeError reports that a path was given instead of a recipe name.
+// PathRecipeError reports that a path was given to a program that does not compile recipes.
 type PathRecipeError struct{ Path string }
 
 func (e *PathRecipeError) Error() string {
 	return fmt.Sprintf(`recipe %q: this program can only run recipes that are compiled into it ("hrun recipes" lists them).
-To run your own recipe, build a program that has the same commands:
-
-	package main
-
-	import (
-		"os"
-
-		"github.com/hrun-dev/hrun/cmd/hrun/cli"
-
-		site "PACKAGE IN %s"
-	)
-
-	func main() { os.Exit(cli.Main(cli.Of("site", "configure our servers", site.Recipe{}))) }
-`, e.Path, e.Path)
+Add it to main with cli.Of("site", "our servers", site.Recipe{}), or use hrun itself`, e.Path)
 }
 
 // FactError reports that a fact's output cannot be parsed.

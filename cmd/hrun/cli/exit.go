@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/go-multierror"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/plan"
 )
@@ -23,7 +24,7 @@ const exitCodes = `Exit codes:
     3  changes are pending (--check --exit-code), a second run would make
        changes (--assert-idempotent), or a saved plan is stale or untrusted
     4  a required host was unreachable, and no task failed
-    5  a host pattern or recipe name matches nothing
+    5  a host pattern, tag, stage or recipe name matches nothing
    64  invalid command line
    74  the run succeeded, but its output could not be written (full disk or
        closed pipe)
@@ -49,7 +50,8 @@ func exitStatus(err error) int {
 		return runner.ExitCode(err)
 	case is[*PendingError](err), is[*plan.DriftError](err), is[*UntrustedError](err):
 		return 3
-	case is[*inventory.NoMatchError](err), is[*UnknownRecipeError](err), is[*PathRecipeError](err), is[*NoHostError](err):
+	case is[*inventory.NoMatchError](err), is[*UnknownRecipeError](err), is[*PathRecipeError](err), is[*NoHostError](err),
+		is[*sourceError](err), is[*recipes.FilterError](err):
 		return 5
 	case !slices.ContainsFunc(flatten(err), func(e error) bool { return !is[*ReportError](e) }):
 		return 74 // EX_IOERR in sysexits.h

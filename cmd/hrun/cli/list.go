@@ -47,7 +47,7 @@ func (p *Program) printTasks(play *recipes.Play, limit func(string) bool) error 
 		if len(hosts) == 0 {
 			continue
 		}
-		fmt.Fprintf(&b, "%s%s\n", s.Name, turns(s))
+		fmt.Fprintf(&b, "%s%s%s\n", s.Name, turns(s), tagSuffix(s.Tags))
 		var works []string
 		sharing := map[string][]string{} // hosts, by what they do
 		for _, h := range hosts {
@@ -102,7 +102,7 @@ func atATime(r *recipes.Rolling) recipes.Batches {
 func workOf(h *recipes.Host) string {
 	var b strings.Builder
 	for _, w := range h.Work {
-		fmt.Fprintf(&b, "    %s", report.Event{Task: w.Task.String()}.Title())
+		fmt.Fprintf(&b, "    %s%s", report.Event{Task: w.Task.String()}.Title(), tagSuffix(h.TagsOf(w.Task)))
 		for i, n := range w.Notify {
 			separator := ", "
 			if i == 0 {

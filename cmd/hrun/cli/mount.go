@@ -53,7 +53,7 @@ func walk(cmd *cobra.Command, f func(*cobra.Command)) {
 
 func (p *Program) name() string { return cmp.Or(p.Name, "hrun") }
 
-var commandInText = regexp.MustCompile(`\bhrun\s(apply|certificate|exec|facts|inventory|plan|recipes|secret)\b`)
+var commandInText = regexp.MustCompile(`\bhrun\s(apply|certificate|exec|facts|init|inventory|plan|recipes|secret)\b`)
 
 // renamed puts the program's name into the commands that a text suggests.
 func (p *Program) renamed(text string) string {

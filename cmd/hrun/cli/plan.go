@@ -47,6 +47,7 @@ creates the secret "plan-key", which signs the file.
 	fs.StringVarP(&f.limit, "limit", "l", "", "only run on hosts that match this `pattern`")
 	fs.StringVarP(&out, "out", "o", "", "write the plan to this `file`")
 	fs.BoolVar(&f.exitCode, "exit-code", false, "exit 3 if changes are pending")
+	addFilter(cmd, &f.filter)
 	f.connectionFlags.add(cmd)
 	f.outputFlags.addAs(cmd, "")
 	return cmd
@@ -59,6 +60,9 @@ func (p *Program) planRecipes(ctx context.Context, f *applyFlags, names []string
 	if info, err := os.Stat(filepath.Dir(file)); file != "" && (err != nil || !info.IsDir()) { // before secrets are created
 		return usagef("-o %s: directory %s does not exist", file, filepath.Dir(file))
 	}
+	if err := p.switchProgram(ctx, names); err != nil {
+		return err
+	}
 	var read readFiles
 	if file != "" {
 		f.watch.File = read.add
@@ -68,8 +72,9 @@ func (p *Program) planRecipes(ctx context.Context, f *applyFlags, names []string
 		return err
 	}
 	made := plan.Plan{
-		Hrun: version(), Made: time.Now().UTC().Truncate(time.Second), Recipes: names,
+		Hrun: version(), Made: time.Now().UTC().Truncate(time.Second), Recipes: savedNames(names, f.files),
 		Limit: limitOf(w, f.limit), Hosts: hostNames(w),
+		Tags: f.filter.Tags, SkipTags: f.filter.SkipTags, Stages: f.filter.Stages,
 	}
 	var found plan.Recorder
 	err = w.run(ctx, f, &found)

@@ -45,6 +45,8 @@ func (p *Program) meantAsPlan(name string, inventory bool) error {
 	switch {
 	case inventory:
 		return nil
+	case p.Compile && err == nil:
+		return &UsageError{unknown}
 	case isFile:
 		return usagef("%s is not a plan file from \"hrun plan\"", name)
 	}
@@ -90,9 +92,14 @@ func (p *Program) applyPlan(ctx context.Context, f *applyFlags, file string, fla
 			return err
 		}
 	}
+	names, err := p.plannedRecipes(ctx, f, made, signature)
+	if err != nil {
+		return err
+	}
 	p.tellPlan(f, made)
+	f.filter.Tags, f.filter.SkipTags, f.filter.Stages = made.Tags, made.SkipTags, made.Stages
 	f.limit, f.extra = made.Limit, slices.Concat(made.Extra, extra)
-	w, err := p.prepare(ctx, f, made.Recipes, false)
+	w, err := p.prepare(ctx, f, names, false)
 	if err != nil {
 		return err
 	}

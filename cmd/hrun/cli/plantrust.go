@@ -203,6 +203,9 @@ func (p *Program) tellPlan(f *applyFlags, made plan.Plan) {
 	line("plan", strings.Join(made.Recipes, " ")+", made "+made.Made.UTC().Format("2006-01-02 15:04 MST"))
 	line("inventory", f.files...)
 	line("limit", made.Limit)
+	line("tags", strings.Join(made.Tags, ", "))
+	line("skip-tags", strings.Join(made.SkipTags, ", "))
+	line("stages", made.Stages...)
 	line("variables", made.Extra...)
 	_, _ = fmt.Fprintln(out)
 }

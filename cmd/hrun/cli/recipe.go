@@ -23,6 +23,8 @@ type Recipe struct {
 	// Instance is like New for RECIPE@NAME, whose parameters are in the given variable. It
 	// is nil if the recipe has no instances.
 	Instance func(inv *inventory.Inventory, name, variable string) (recipes.Recipe, error)
+
+	source Source // set by OfSource
 }
 
 // Of registers a recipe under a name. Its parameters are decoded from the inventory
@@ -50,12 +52,15 @@ func (r Recipe) variable() string {
 	return name
 }
 
-// recipe looks up a recipe by name, with or without the "recipes/" prefix.
+// recipe looks up a recipe by directory, or by name with or without the "recipes/" prefix.
 func (p *Program) recipe(written string) (Recipe, error) {
-	for _, prefix := range []string{"./", "../", "/"} {
-		if strings.HasPrefix(written, prefix) {
-			return Recipe{}, &PathRecipeError{written}
+	if isPath(written) {
+		for _, r := range p.Recipes {
+			if r.source.Dir == resolved(written) {
+				return r, nil
+			}
 		}
+		return Recipe{}, &PathRecipeError{written}
 	}
 	name := strings.TrimSuffix(strings.TrimPrefix(written, "recipes/"), "/")
 	var names []string
@@ -68,7 +73,7 @@ func (p *Program) recipe(written string) (Recipe, error) {
 		}
 		names = append(names, r.Name)
 	}
-	return Recipe{}, &UnknownRecipeError{written, inventory.Nearest(name, names)}
+	return Recipe{}, p.unknownRecipe(&UnknownRecipeError{written, inventory.Nearest(name, names)})
 }
 
 // ready looks up the recipes and decodes their parameters.

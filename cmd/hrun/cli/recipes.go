@@ -4,14 +4,16 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"go/token"
-	"slices"
+	"runtime/debug"
 	"strings"
 	"text/tabwriter"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/spf13/cobra"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/parameter"
+	"github.com/hrun-dev/hrun/inventory"
 )
 
 func (p *Program) recipes() *cobra.Command {
@@ -20,15 +22,18 @@ func (p *Program) recipes() *cobra.Command {
 		Short:             "List recipes, or show a recipe's parameters",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: p.completeRecipes,
-		RunE: p.do(func(_ context.Context, args []string) error {
+		RunE: p.do(func(ctx context.Context, args []string) error {
 			if len(args) == 0 {
 				return p.printRecipes()
+			}
+			if err := p.switchProgram(ctx, args); err != nil {
+				return err
 			}
 			r, err := p.recipe(args[0])
 			if err != nil {
 				return err
 			}
-			return p.printParameters(r)
+			return p.printParameters(ctx, r)
 		}),
 	}
 }
@@ -41,47 +46,57 @@ func (p *Program) printRecipes() error {
 	return w.Flush()
 }
 
-func (p *Program) printParameters(r Recipe) error {
-	w := tabwriter.NewWriter(p.Stdout, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintf(w, "%s: %s\n", r.Name, r.Doc)
-	all := parameter.List(r.Defaults)
+func (p *Program) printParameters(ctx context.Context, r Recipe) error {
+	text, all := strings.TrimSuffix(r.Name+": "+r.Doc, ": ")+"\n\n", parameter.List(r.Defaults)
 	if len(all) == 0 {
-		_, _ = fmt.Fprintf(w, "\nIt has no parameters.\n")
-		return w.Flush()
+		_, err := fmt.Fprintln(p.Stdout, text+"It has no parameters.")
+		return err
 	}
-	_, _ = fmt.Fprintf(w, "\nSet parameters under \"all: vars: %[1]s:\" in the inventory,\nor with -e %[1]s.NAME=VALUE:\n", r.variable())
-	_, _ = fmt.Fprintf(w, "  NAME\tTYPE\tDEFAULT\n")
+	comments, err := parameterComments(ctx, r.source.Dir, all)
+	if err != nil {
+		return err
+	}
+	names, types := len("NAME"), len("TYPE")
 	for _, a := range all {
-		_, _ = fmt.Fprintf(w, "  %s\t%s\t%s\n", a.Name, a.Type, cmp.Or(r.DefaultTexts[a.Name], a.Default, "-"))
+		names, types = max(names, len(a.Name)), max(types, len(a.Type))
 	}
-	switch places := declarations(all); {
-	case len(places) == 0:
-	case strings.HasPrefix(places[0], "github.com/hrun-dev/hrun/recipes/"+r.variable()+"."):
-		_, _ = fmt.Fprintf(w, "\nFor descriptions, see docs/reference/%s.md in hrun's repository.\n", r.variable())
-	default:
-		_, _ = fmt.Fprintf(w, "\nFor descriptions (requires the source code), run:\n  go doc %s\n", strings.Join(places, "\n  go doc "))
+	row := func(name, kind, value string) string {
+		return fmt.Sprintf("  %-*s  %-*s  %s\n", names, name, types, kind, value)
 	}
-	return w.Flush()
-}
-
-// declarations returns the types that declare the parameters, if "go doc" can show them.
-func declarations(all []parameter.Parameter) (places []string) {
+	text += fmt.Sprintf("Set parameters under \"all: vars: %[1]s:\" in the inventory,\nor with -e %[1]s.NAME=VALUE:\n", r.variable())
+	text += row("NAME", "TYPE", "DEFAULT")
 	for _, a := range all {
-		name := a.Struct.PkgPath() + "." + a.Struct.Name()
-		if token.IsExported(a.Struct.Name()) && a.Struct.PkgPath() != "main" && !slices.Contains(places, name) {
-			places = append(places, name)
+		value := cmp.Or(r.DefaultTexts[a.Name], a.Default, "-")
+		if inventory.ParameterRequired(a.Field) && (value == "-" || value == "false") {
+			value = "(required)"
+		}
+		text += row(a.Name, a.Type, value)
+		for line := range strings.Lines(ansi.Wordwrap(a.Describe(comments[a.Key()]), 74, "")) {
+			text += "      " + strings.TrimSpace(line) + "\n"
 		}
 	}
-	return places
+	_, err = fmt.Fprint(p.Stdout, text)
+	return err
 }
 
-// completeRecipes completes the names of recipes.
-func (p *Program) completeRecipes(_ *cobra.Command, _ []string, begun string) ([]string, cobra.ShellCompDirective) {
-	var names []string
-	for _, r := range p.Recipes {
-		if strings.HasPrefix(r.Name, begun) {
-			names = append(names, r.Name+"\t"+r.Doc)
+// parameterComments returns doc comments by [parameter.Parameter.Key]. Those that are not
+// built in come from the source, if the module in dir has it.
+func parameterComments(ctx context.Context, dir string, all []parameter.Parameter) (map[string]string, error) {
+	comments, err := parameter.BuiltinComments()
+	if err != nil {
+		return nil, err
+	}
+	source := parameter.NewSource(func(pkg string) (string, error) {
+		if info, ok := debug.ReadBuildInfo(); ok && pkg == "main" {
+			pkg = info.Path
+		}
+		found, err := gotool.Run(ctx, dir, "list", "-find", "-buildvcs=false", "-f", "{{.Dir}}", pkg)
+		return strings.TrimSpace(found), err
+	})
+	for _, a := range all {
+		if _, known := comments[a.Key()]; !known {
+			comments[a.Key()], _ = source.Comment(a)
 		}
 	}
-	return names, cobra.ShellCompDirectiveNoFileComp
+	return comments, nil
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -27,10 +26,16 @@ POSIX shell.
 
 ` + exitCodes,
 		Args:                  knownCommand,
-		RunE:                  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 		DisableFlagsInUseLine: true,
 		SilenceErrors:         true,
 		SilenceUsage:          true,
+	}
+	showVersion := root.Flags().Bool("version", false, "print the version")
+	root.RunE = func(cmd *cobra.Command, _ []string) error {
+		if *showVersion {
+			return p.do(p.printVersion)(cmd, nil)
+		}
+		return cmd.Help()
 	}
 	root.SetIn(p.Stdin)
 	root.SetOut(p.Stdout)
@@ -39,7 +44,11 @@ POSIX shell.
 	root.SetHelpCommand(help(root))
 	root.SetUsageTemplate(narrow(root.UsageTemplate()))
 	root.AddCommand(p.apply(), p.plan(), p.facts(), p.exec(), p.inventory(), p.recipes(), p.secret(), p.certificate(), p.version())
+	if p.Compile {
+		root.AddCommand(p.init())
+	}
 	walk(root, p.adaptHelp)
+	walk(root, p.addCompletions)
 	return root
 }
 
@@ -73,20 +82,11 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 	var names []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
 	name := strings.TrimLeft(unknown.GetSpecifiedName(), "-")
+	if name == "start-at" || name == "start-at-task" {
+		return fmt.Errorf("--%s is not needed. Run it again: it does what is left. To select tasks, use --tags or --stage", name)
+	}
 	if near := inventory.Nearest(name, names); near != "" {
 		return fmt.Errorf("%w (did you mean --%s?)", err, near)
 	}
 	return fmt.Errorf("%w; see \"%s --help\"", err, cmd.CommandPath())
-}
-
-func (p *Program) version() *cobra.Command {
-	return &cobra.Command{
-		Use:   "version",
-		Short: "Print the version",
-		Args:  cobra.NoArgs,
-		RunE: p.do(func(context.Context, []string) error {
-			_, err := fmt.Fprintf(p.Stdout, "%s %s (%s, %s/%s)\n", p.name(), version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
-			return err
-		}),
-	}
 }

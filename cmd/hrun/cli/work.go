@@ -24,6 +24,7 @@ func (p *Program) prepare(ctx context.Context, f *applyFlags, names []string, pr
 	if f.listing() { // which needs no passwords
 		connection = &connectionFlags{}
 	}
+	f.recipeDirs = directories(names)
 	inv, o, err := p.options(ctx, &f.inventoryFlags, connection)
 	if err != nil {
 		return nil, err
@@ -38,7 +39,7 @@ func (p *Program) prepare(ctx context.Context, f *applyFlags, names []string, pr
 	}
 	o.Limit, o.Tries, o.Serial, o.MaxFail = f.limit, 1+int(f.retries), f.serial.Batches, f.maxFail.Size
 	o.LockWait, o.FactTimeout, o.TaskTimeout = f.lockWait, f.factTimeout, cmp.Or(f.taskTimeout, -1)
-	o.AllowDestroy, o.Confirm = f.yes, p.confirm(w.out)
+	o.Filter, o.AllowDestroy, o.Confirm = f.filter, f.yes, p.confirm(w.out)
 	all := p.withStore(w.recipes, f.files, preview)
 	if c := p.client(inv, o); preview {
 		w.Job, err = c.Preview(ctx, all...)

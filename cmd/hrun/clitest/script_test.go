@@ -27,7 +27,9 @@ func TestMain(m *testing.M) {
 		"hrun": func() {
 			os.Exit(cli.Main(cli.Of("toy", "files in a directory", defaults), cli.Of("toy/again", "the same", defaults)))
 		},
-		"hrun-app": func() { os.Exit(cli.Main(cli.Of("app", "a program with a password", app{}))) },
+		"hrun-app":      func() { os.Exit(cli.Main(cli.Of("app", "a program with a password", app{}))) },
+		"hrun-compiler": compiler,
+		"site":          func() { os.Exit(cli.Main(cli.Of("tagged", "tasks with tags", tagged{}))) },
 		"hrun-leak": func() {
 			os.Exit(cli.Main(cli.Of("leak", "secrets, wherever they can be said", leak{})))
 		},

@@ -17,7 +17,7 @@ import (
 const exitHeading = "Exit codes:"
 
 func (g *generator) root() *cobra.Command {
-	root := (&cli.Program{Recipes: g.recipes}).Command()
+	root := (&cli.Program{Compile: true, Recipes: g.recipes}).Command()
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	return root

@@ -10,7 +10,7 @@ import (
 // object returns a table of a struct's JSON keys. The descriptions are lines of the form
 // "KEY: TEXT", with ´ for a backtick, which a raw string in a template cannot contain.
 func (g *generator) object(name, descriptions string) (string, error) {
-	fields, err := g.source.fields(name)
+	fields, err := g.source.Fields(module + name)
 	if err != nil {
 		return "", err
 	}

@@ -3,14 +3,12 @@ package reference
 import (
 	"cmp"
 	"fmt"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/parameter"
-	"github.com/hrun-dev/hrun/inventory"
 )
 
 // family returns a table of a recipe and its sub-recipes.
@@ -55,61 +53,14 @@ func (g *generator) parameters(name string) (string, error) {
 	return top + nested, nil
 }
 
-var (
-	onlyDefault  = regexp.MustCompile(`(?i)^(defaults?\b[^;]*)?$`)
-	plainDefault = regexp.MustCompile(`[;,.] (?i:default:?|the default is|defaults to) ("[^"]*"\.?|\S+)$`)
-	goName       = regexp.MustCompile(`(^|\. )?\[?\b([a-z]+\.)?[A-Z]\w*(\.[A-Z]\w*)*\]?`)
-	camelCase    = regexp.MustCompile(`[a-z]\.?[A-Z]`)
-)
+var onlyDefault = regexp.MustCompile(`(?i)^(defaults?\b[^;]*)?$`)
 
 // describe returns a parameter's doc comment in inventory terms.
 func (g *generator) describe(recipe string, p parameter.Parameter) (string, error) {
-	declared := strings.TrimPrefix(p.Struct.PkgPath(), module) + "." + p.Struct.Name()
-	text, err := g.source.comment(declared, p.Field.Name)
+	text, err := g.source.Comment(p)
+	g.comments[p.Key()] = text
 	if onlyDefault.MatchString(text) {
-		g.undescribed = append(g.undescribed, fmt.Sprintf("%s.%s (%s.%s)", recipe, p.Name, declared, p.Field.Name))
+		g.undescribed = append(g.undescribed, fmt.Sprintf("%s.%s (%s)", recipe, p.Name, p.Key()))
 	}
-	return description(text, p), err
-}
-
-// description adapts a doc comment to a table row.
-func description(comment string, p parameter.Parameter) string {
-	if p.Default != "" { // it has its own column, and the recipe may override the type's
-		comment = plainDefault.ReplaceAllString(comment, "")
-	}
-	comment = regexp.MustCompile(`^`+p.Field.Name+` (is|are) `).ReplaceAllString(comment, "")
-	comment = strings.NewReplacer(". nil ", ". Omitting it ", ". Nil ", ". Omitting it ", "; nil ", "; omitting it ").Replace(comment)
-	return inventoryNames(escape(comment), p)
-}
-
-// inventoryNames replaces the Go names of a field and its siblings with parameter names.
-// It leaves words that may be plain English: acronyms, products such as Corosync, and the
-// first word of a later sentence.
-func inventoryNames(text string, p parameter.Parameter) string {
-	return goName.ReplaceAllStringFunc(text, func(match string) string {
-		word, startsSentence := strings.CutPrefix(match, ". ")
-		name, t := parameterPath(p.Struct, strings.Trim(word, "[]"))
-		if name == "" || !camelCase.MatchString(word) && (startsSentence || word == strings.ToUpper(word) || t.Kind() == reflect.Struct) {
-			return match
-		}
-		return strings.TrimSuffix(match, word) + code(name)
-	})
-}
-
-// parameterPath turns "Corosync.TwoNode" into "corosync.two_node" and its type. The name
-// is empty if t has no such parameter.
-func parameterPath(t reflect.Type, path string) (string, reflect.Type) {
-	var names []string
-	for part := range strings.SplitSeq(path, ".") {
-		if t.Kind() != reflect.Struct {
-			return "", nil
-		}
-		field, found := t.FieldByName(part)
-		name, settable := inventory.ParameterName(field)
-		if !found || !settable {
-			return "", nil
-		}
-		names, t = append(names, name), field.Type
-	}
-	return strings.Join(names, "."), t
+	return escape(p.Describe(text)), err
 }

@@ -1,4 +1,4 @@
-package reference
+package parameter_test
 
 import (
 	"reflect"
@@ -19,9 +19,9 @@ func TestDescriptionsUseInventoryTerms(t *testing.T) {
 		"needs AuthKey and [Corosync.TwoNode]":       "needs `auth_key` and `corosync.two_node`",
 		"see preflight.Clock. Clock skew breaks TLS": "see preflight.Clock. Clock skew breaks TLS",
 		"how Corosync moves the VIP":                 "how Corosync moves the VIP",
-		"a glob such as *. Nil means all":            `a glob such as \*. Omitting it means all`,
+		"a glob such as *. Nil means all":            `a glob such as *. Omitting it means all`,
 	} {
-		if got := description(comment, p); got != want {
+		if got := p.Describe(comment); got != want {
 			t.Errorf("%q: got %q, want %q", comment, got, want)
 		}
 	}

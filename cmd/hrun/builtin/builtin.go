@@ -1,4 +1,5 @@
-package main
+// Package builtin lists the recipes of the hrun command, for programs that include them.
+package builtin
 
 import (
 	"strings"
@@ -15,8 +16,8 @@ import (
 	vrrpverify "github.com/hrun-dev/hrun/recipes/vrrp/verify"
 )
 
-// builtin returns the built-in recipes in display order.
-func builtin() []cli.Recipe {
+// Recipes returns the built-in recipes in display order.
+func Recipes() []cli.Recipe {
 	all := []cli.Recipe{
 		cli.Of("hapx", "HAProxy on two or more nodes, with a VIP managed by Pacemaker", hapx.Recipe{}.WithDefaults()),
 		cli.Of("hapx/verify", "check the health of a hapx cluster (read-only)", verify.Recipe{}.WithDefaults()),

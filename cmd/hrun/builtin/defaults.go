@@ -1,4 +1,4 @@
-package main
+package builtin
 
 // defaultTexts describes the defaults that a recipe's WithDefaults cannot show: those that
 // depend on the inventory or on other parameters, and those of list items.

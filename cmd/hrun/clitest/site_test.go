@@ -1,0 +1,42 @@
+package clitest
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/cli"
+)
+
+// compiler is hrun without built-in recipes.
+func compiler() { os.Exit((&cli.Program{Name: "hrun", Compile: true}).Main()) }
+
+// TestOwnRecipes runs the go command, with the caches and settings of the test's own.
+func TestOwnRecipes(t *testing.T) {
+	names := []string{"GOCACHE", "GOMODCACHE", "GOPROXY", "GOSUMDB", "GONOSUMDB", "GOMOD"}
+	out, err := exec.CommandContext(t.Context(), "go", append([]string{"env"}, names...)...).Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	values := strings.Split(string(out), "\n")
+	testscript.Run(t, testscript.Params{
+		Dir:  "testdata/site",
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits},
+		Setup: func(env *testscript.Env) error {
+			for _, name := range []string{"SSL_CERT_FILE", "SSL_CERT_DIR", "HTTPS_PROXY", "https_proxy", "NO_PROXY", "no_proxy"} {
+				env.Setenv(name, os.Getenv(name))
+			}
+			for i, name := range names {
+				env.Setenv(name, values[i])
+			}
+			env.Setenv("CLONE", filepath.Dir(env.Getenv("GOMOD")))
+			env.Setenv("GOFLAGS", "-trimpath -vet=off")
+			env.Setenv("CGO_ENABLED", "0")
+			return setup(env)
+		},
+	})
+}

@@ -1,0 +1,92 @@
+package compile
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"time"
+)
+
+// Cached returns the program for the recipes in dirs, unless it was never built or one of
+// its sources has changed. It starts no process.
+func Cached(dirs []string) (program string, ok bool) {
+	e, err := entryOf(dirs)
+	if err != nil {
+		return "", false
+	}
+	var s sources
+	if text, err := os.ReadFile(filepath.Join(e.dir, manifest)); err != nil || json.Unmarshal(text, &s) != nil {
+		return "", false
+	}
+	digest, err := s.digest()
+	if err != nil {
+		return "", false
+	}
+	if _, err := os.Stat(e.program(digest)); err != nil {
+		return "", false
+	}
+	_ = os.Chtimes(e.dir, time.Time{}, time.Now()) // keeps it from being pruned
+	return e.program(digest), true
+}
+
+// manifest is the file that holds an entry's [sources].
+const manifest = "sources.json"
+
+// entry is the cache directory of one set of recipes.
+type entry struct{ dir string }
+
+func entryOf(dirs []string) (entry, error) {
+	root, err := os.UserCacheDir()
+	if err != nil {
+		return entry{}, err
+	}
+	key := append([]string{runtime.GOOS, runtime.GOARCH}, dirs...)
+	for _, name := range []string{"GOFLAGS", "GOWORK", "GOENV", "GOTOOLCHAIN", "GOEXPERIMENT", "CGO_ENABLED"} {
+		key = append(key, os.Getenv(name))
+	}
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q", key))
+	// The user ID keeps root's files apart if sudo preserves $HOME.
+	return entry{filepath.Join(root, fmt.Sprint("hrun-recipes-", os.Geteuid()), fmt.Sprintf("%x", sum[:12]))}, nil
+}
+
+func (e entry) program(digest string) string { return filepath.Join(e.dir, "hrun-"+digest) }
+
+// scratch creates a directory for one build, so that concurrent builds need no lock.
+func (e entry) scratch() (string, error) {
+	if err := os.MkdirAll(e.dir, 0o700); err != nil {
+		return "", err
+	}
+	return os.MkdirTemp(e.dir, "build-")
+}
+
+// store moves a program from its scratch directory into the cache.
+func (e entry) store(program string, s sources, digest string) (string, error) {
+	prune(e.dir, "hrun-*", time.Minute) // another run may be about to start a newer one
+	prune(e.dir, "build-*", 24*time.Hour)
+	prune(filepath.Dir(e.dir), "*", 30*24*time.Hour)
+	text, err := json.Marshal(s)
+	if err != nil {
+		return "", err
+	}
+	if err := os.WriteFile(program+".json", text, 0o600); err != nil {
+		return "", err
+	}
+	if err := os.Rename(program, e.program(digest)); err != nil {
+		return "", err
+	}
+	return e.program(digest), os.Rename(program+".json", filepath.Join(e.dir, manifest))
+}
+
+// prune removes old files. Failures only waste space.
+func prune(dir, pattern string, age time.Duration) {
+	entries, _ := os.ReadDir(dir)
+	for _, e := range entries {
+		matches, _ := filepath.Match(pattern, e.Name())
+		if info, err := e.Info(); matches && err == nil && time.Since(info.ModTime()) > age {
+			_ = os.RemoveAll(filepath.Join(dir, e.Name()))
+		}
+	}
+}

@@ -1,0 +1,144 @@
+// Package compile builds hrun together with recipes from a user's module, and caches the
+// program by the content of its sources. It never writes to that module.
+package compile
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
+)
+
+// Build compiles the recipes in dirs, which are absolute and belong to one module, and
+// returns the path of the program. Try [Cached] first.
+func Build(ctx context.Context, dirs []string) (program string, err error) {
+	cache, err := entryOf(dirs)
+	if err != nil {
+		return "", err
+	}
+	scratch, err := cache.scratch()
+	if err != nil {
+		return "", err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
+	b := builder{dirs: dirs, scratch: scratch}
+	if err := b.prepare(ctx); err != nil {
+		return "", err
+	}
+	sources, digest, err := b.sources(ctx)
+	if err != nil {
+		return "", err
+	}
+	if program, err = b.link(ctx, digest); err != nil {
+		return "", err
+	}
+	if _, after, err := b.sources(ctx); err != nil || after != digest {
+		return "", errors.Join(errors.New("the source changed while it was being compiled; try again"), err)
+	}
+	return cache.store(program, sources, digest)
+}
+
+// builder is one compilation.
+type builder struct {
+	dirs    []string
+	scratch string
+
+	env     struct{ GOMOD, GOWORK, GOMODCACHE, GOROOT, GOENV string }
+	recipes []recipe
+	flags   []string // for go list and go build
+}
+
+// prepare finds the recipes, and checks that their module has all that they import.
+func (b *builder) prepare(ctx context.Context) error {
+	dir := b.dirs[0]
+	env, err := gotool.Run(ctx, dir, "env", "-json", "GOMOD", "GOWORK", "GOMODCACHE", "GOROOT", "GOENV")
+	if err != nil {
+		return err
+	}
+	if err := json.Unmarshal([]byte(env), &b.env); err != nil {
+		return fmt.Errorf("go env: %w", err)
+	}
+	if b.env.GOMOD == "" || b.env.GOMOD == os.DevNull {
+		return errors.New(`it is not in a Go module; "hrun init DIR" creates one`)
+	}
+	packages, err := gotool.List(ctx, dir, append([]string{"-deps"}, b.dirs...)...)
+	if err != nil {
+		return err
+	}
+	var hrun string
+	for _, p := range packages {
+		if p.Module.Path == gotool.Hrun {
+			hrun = p.Module.Dir
+		}
+		if !p.DepOnly {
+			r, err := inspect(p)
+			if err != nil {
+				return err
+			}
+			b.recipes = append(b.recipes, r)
+		}
+	}
+	if hrun == "" || b.env.GOWORK != "" && b.env.GOWORK != "off" { // vendored, or in a workspace
+		return nil
+	}
+	return b.copyModule(hrun)
+}
+
+// copyModule lets the go command add the dependencies of hrun's command line to a copy of
+// go.mod: "go mod tidy" drops them, since recipes do not import them. Their versions and
+// checksums are those in hrun's own module.
+func (b *builder) copyModule(hrun string) error {
+	mod, err := os.ReadFile(b.env.GOMOD)
+	if err != nil {
+		return err
+	}
+	var sums []byte
+	for _, dir := range []string{filepath.Dir(b.env.GOMOD), hrun} {
+		text, _ := os.ReadFile(filepath.Join(dir, "go.sum")) // go looks up missing checksums
+		sums = slices.Concat(sums, text, []byte("\n"))
+	}
+	b.flags = []string{"-mod=mod", "-modfile=" + b.path("go.mod")}
+	return errors.Join(os.WriteFile(b.path("go.mod"), mod, 0o600), os.WriteFile(b.path("go.sum"), sums, 0o600))
+}
+
+// sources returns the files that the program depends on and that can change.
+func (b *builder) sources(ctx context.Context) (s sources, digest string, err error) {
+	packages, err := gotool.List(ctx, b.dirs[0], slices.Concat(b.flags, []string{"-deps", gotool.Hrun + "/cmd/hrun/builtin"}, b.dirs)...)
+	if err != nil {
+		return nil, "", fmt.Errorf("%w\nThe module needs a current version of hrun. If it vendors its dependencies, run: go get -tool %s/cmd/hrun && go mod vendor", err, gotool.Hrun)
+	}
+	s = sources{}
+	s.addFiles(b.env.GOENV, b.env.GOWORK, filepath.Join(b.env.GOROOT, "VERSION"))
+	s.addModules(b.dirs[0])
+	for _, p := range packages {
+		if !p.Standard && !strings.HasPrefix(p.Dir, b.env.GOMODCACHE+string(filepath.Separator)) {
+			s.add(p.Dir, append(p.EmbedPatterns, "*.go", "*.[chs]")...)
+			s.addFiles(p.Module.GoMod)
+		}
+	}
+	delete(s, b.scratch)
+	digest, err = s.digest()
+	return s, digest, err
+}
+
+// link compiles a main package that an overlay places below the first recipe, so that the
+// recipe may be an internal package.
+func (b *builder) link(ctx context.Context, digest string) (string, error) {
+	const main = "./hrun-main"
+	overlay, err := json.Marshal(map[string]map[string]string{"Replace": {filepath.Join(b.dirs[0], main, "main.go"): b.path("main.go")}})
+	err = errors.Join(err, os.WriteFile(b.path("overlay.json"), overlay, 0o600), os.WriteFile(b.path("main.go"), mainSource(b.recipes, digest), 0o600))
+	if err != nil {
+		return "", err
+	}
+	build := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-s", "-overlay", b.path("overlay.json"), "-o", b.path("hrun")}
+	_, err = gotool.Run(ctx, b.dirs[0], slices.Concat(build, b.flags, []string{main})...)
+	return b.path("hrun"), err
+}
+
+func (b *builder) path(name string) string { return filepath.Join(b.scratch, name) }

@@ -1,0 +1,58 @@
+// Package gotool runs the go command.
+package gotool
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os/exec"
+	"runtime"
+	"slices"
+	"strings"
+)
+
+// Hrun is the path of hrun's module.
+const Hrun = "github.com/hrun-dev/hrun"
+
+// Run runs go in dir for this machine's platform, and returns its standard output. If go
+// fails, the error is its standard error.
+func Run(ctx context.Context, dir string, args ...string) (string, error) {
+	var stderr strings.Builder
+	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Dir, cmd.Stderr = dir, &stderr
+	// Like hrun's own build, this needs no C compiler unless the user asks for one.
+	cmd.Env = slices.Concat([]string{"CGO_ENABLED=0"}, cmd.Environ(), []string{"GOOS=" + runtime.GOOS, "GOARCH=" + runtime.GOARCH})
+	out, err := cmd.Output()
+	switch {
+	case errors.Is(err, exec.ErrNotFound):
+		return "", errors.New("the go command is not in $PATH: install Go to compile your own recipes")
+	case err != nil:
+		return "", cmp.Or(ctx.Err(), errors.New(cmp.Or(strings.TrimSpace(stderr.String()), err.Error())))
+	}
+	return string(out), nil
+}
+
+// Package has the fields of the same name in "go help list".
+type Package struct {
+	Dir, ImportPath, Name            string
+	Standard, DepOnly                bool
+	GoFiles, CgoFiles, EmbedPatterns []string
+	Module                           struct{ Path, Dir, GoMod string }
+}
+
+// List runs "go list" in dir.
+func List(ctx context.Context, dir string, args ...string) ([]Package, error) {
+	const fields = "Dir,ImportPath,Name,Standard,DepOnly,GoFiles,CgoFiles,EmbedPatterns,Module"
+	out, err := Run(ctx, dir, append([]string{"list", "-buildvcs=false", "-json=" + fields}, args...)...)
+	var all []Package
+	for d := json.NewDecoder(strings.NewReader(out)); d.More(); {
+		var p Package
+		if err := d.Decode(&p); err != nil {
+			return nil, fmt.Errorf("go list: %w", err)
+		}
+		all = append(all, p)
+	}
+	return all, err
+}
