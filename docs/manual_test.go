@@ -135,7 +135,7 @@ func mayRead(s step, file string) bool {
 	if strings.HasSuffix(file, "_test.go") {
 		pattern = `go test`
 	} else if strings.HasSuffix(file, ".go") {
-		pattern = `go (build|run|test)`
+		pattern = `go (build|run|test)|hrun apply \.`
 	}
 	return s.action == run && regexp.MustCompile(pattern).MatchString(s.text)
 }

@@ -76,6 +76,7 @@ func TestReferenceDescribesEverything(t *testing.T) {
 func TestReferenceListsEveryVariable(t *testing.T) {
 	page, module, found := generateReference(t).Pages["variables.md"], os.DirFS("../.."), 0
 	variable := regexp.MustCompile(`"((?:ansible|hrun|hapx|vrrp|vm|busybox|sshca|HRUN|ANSIBLE)_\w*[a-zA-Z])"|(?:Getenv\(|LookupEnv\(|\.Decode\(|Vars\[)"(\w+)"`)
+	others := []string{"hrun_plan", "hrun_gate", "hrun_haproxy", "hrun_keepalived"} // a JSON key, an nftables table and SELinux modules
 	visit := func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || strings.Contains(path, "test/") {
 			return err
@@ -83,7 +84,7 @@ func TestReferenceListsEveryVariable(t *testing.T) {
 		text, err := fs.ReadFile(module, path)
 		for _, m := range variable.FindAllStringSubmatch(string(text), -1) {
 			found++
-			if name := m[1] + m[2]; name != "hrun_plan" && !strings.Contains(page, "`"+name+"`") { // a key in plan files
+			if name := m[1] + m[2]; !slices.Contains(others, name) && !strings.Contains(page, "`"+name+"`") {
 				t.Errorf("%s reads %s; describe it in variables.md.tmpl", path, name)
 			}
 		}

@@ -28,7 +28,7 @@ func directories() []comparison {
 	return []comparison{
 		{
 			module: "file: state=directory", task: "`file.Directory`",
-			note: "Ansible also creates parent directories; hrun needs a task for each.",
+			note: "Ansible also creates parent directories; hrun does with `Parents`.",
 			ansible: `
 - file: {path: /srv/new, state: directory, mode: "0750", owner: "12", group: "34"}
 - file: {path: /srv/tight, state: directory, mode: "0700"}
