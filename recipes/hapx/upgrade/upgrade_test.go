@@ -45,7 +45,7 @@ func imagined(t *testing.T) *recipestest.World {
 		world.Prints(node, "clients are answered during the turn of "+node, answers)
 		world.Then(node, node+" in standby", func() { world.Prints(node, drained, "not yet\n") })
 		world.Then(node, software, func() { world.Prints(node, formed, "not yet\n") })
-		world.Then(node, "handler restart corosync", func() { world.Prints(node, "handler restart pacemaker", recipes.PaidSince) })
+		world.Then(node, "handler restart upgraded corosync", func() { world.Prints(node, "handler restart pacemaker", recipes.PaidSince) })
 	}
 	return world
 }
@@ -106,7 +106,7 @@ func TestArbiter(t *testing.T) {
 	}
 }
 
-// One run can do both: what restarts the daemons is the same to both.
+// One run can do both: their handlers do not conflict.
 func TestTogetherWithHapx(t *testing.T) {
 	play := recipestest.Build(t, recipestest.Inventory(t, twoNodes), hapx.Recipe{}, upgrade.Recipe{})
 	if last := play.Stages[len(play.Stages)-1].Name; last != "upgrade" {
