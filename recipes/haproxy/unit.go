@@ -37,6 +37,9 @@ func (l labeled) Plan(got string) (tasks.Change, error) {
 	return change, err
 }
 
+// Sample delegates to the wrapped task.
+func (l labeled) Sample() (before, after string) { return l.Directory.Sample() }
+
 // unitReload reloads the unit, and waits for the result. systemctl only sends a
 // signal, and succeeds even if haproxy keeps its old configuration.
 type unitReload struct{ systemd.Reload }
