@@ -52,11 +52,12 @@ func (ca Pair) sign(t testing.TB, c *x509.Certificate) (p Pair) {
 	}
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	must(err)
+	issuer := ca.TLS
 	if c.IsCA {
-		ca.TLS = tls.Certificate{Leaf: c, PrivateKey: key}
+		issuer = tls.Certificate{Leaf: c, PrivateKey: key}
 	}
 	c.NotBefore, c.NotAfter = time.Now().Add(-time.Hour), time.Now().Add(24*time.Hour)
-	signed, err := x509.CreateCertificate(rand.Reader, c, ca.TLS.Leaf, key.Public(), ca.TLS.PrivateKey)
+	signed, err := x509.CreateCertificate(rand.Reader, c, issuer.Leaf, key.Public(), issuer.PrivateKey)
 	must(err)
 	private, err := x509.MarshalECPrivateKey(key)
 	must(err)
