@@ -54,3 +54,9 @@ func (r resolvable) Plan(got string) (tasks.Change, error) {
 	}
 	return r.Entry.Plan(got)
 }
+
+// Sample simulates a new bastion, which has the entry from its seed.
+func (r resolvable) Sample() (before, after string) {
+	_, after = r.Entry.Sample()
+	return after, after
+}
