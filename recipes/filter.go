@@ -13,7 +13,8 @@ import (
 // stage. As in Ansible, the lists also accept "all", "tagged" and "untagged". The zero
 // value selects everything that is not tagged [Never].
 //
-// Handlers follow the tasks that notify them, and rolling updates keep all their steps.
+// Handlers follow the tasks that notify them. A rolling update that runs keeps all its
+// hosts, steps and handlers.
 type Filter struct {
 	Tags     []string // only tasks with one of these tags, or with [Always]; empty means all
 	SkipTags []string // no task with one of these tags; overrides Tags
@@ -45,7 +46,7 @@ func (f Filter) trim(p *Play) {
 		if len(f.Stages) > 0 && !slices.Contains(f.Stages, s.Name) && !slices.Contains(s.Tags, Always) {
 			s.Hosts = nil
 		}
-		s.Hosts = slices.DeleteFunc(s.Hosts, func(h *Host) bool { return !f.trimHost(h, s.Tags) && !incomplete[h.Name] })
+		f.trimStage(s, incomplete)
 		if len(s.Hosts) == 0 {
 			s.Creates, s.Confirm = nil, ""
 		}
@@ -56,27 +57,54 @@ func (f Filter) trim(p *Play) {
 	p.asked.needs = slices.DeleteFunc(p.asked.needs, func(n Need) bool { return !n.All && !kept[n.Host.Name] })
 }
 
-// trimHost removes the tasks that are not selected, and the handlers that only they
-// notify. It reports whether any work is left.
-func (f Filter) trimHost(h *Host, stageTags []string) bool {
+// trimStage removes what is not selected, and the hosts that have nothing left. A rolling
+// update stays whole if any host needs it: a host that an earlier run left drained must be
+// finished before the next one starts.
+func (f Filter) trimStage(s *Stage, incomplete map[string]bool) {
+	selected, wanted, updates := map[*Host]bool{}, map[*Handler]bool{}, map[string]bool{}
+	for _, h := range s.Hosts {
+		idle := len(h.Work) == 0 && f.selects(s.Tags) // it may only have to be reachable
+		handlers := f.trimTasks(h, s.Tags)
+		selected[h] = idle || len(handlers) > 0 || slices.ContainsFunc(h.Work, func(w Work) bool { return flushed(w) == nil })
+		if selected[h] && h.Rolling != nil {
+			updates[h.Rolling.Name] = true
+		}
+		for _, hd := range handlers {
+			if wanted[hd] = true; hd.Rolling != nil {
+				updates[hd.Rolling.Name] = true
+			}
+		}
+	}
+	runs := func(r *Rolling) bool { return r != nil && updates[r.Name] }
+	s.Hosts = slices.DeleteFunc(s.Hosts, func(h *Host) bool {
+		unwanted := func(hd *Handler) bool { return hd != nil && !wanted[hd] && !runs(hd.Rolling) && !runs(h.Rolling) }
+		h.Handlers = slices.DeleteFunc(h.Handlers, unwanted)
+		h.Work = slices.DeleteFunc(h.Work, func(w Work) bool { return unwanted(flushed(w)) })
+		return !selected[h] && len(h.Handlers) == 0 && !runs(h.Rolling) && !incomplete[h.Name]
+	})
+}
+
+// trimTasks removes the tasks that are not selected, and returns the handlers of the
+// others. A handler that no task notifies follows the stage.
+func (f Filter) trimTasks(h *Host, stageTags []string) []*Handler {
 	wanted := map[*Handler]bool{}
 	h.Work = slices.DeleteFunc(h.Work, func(w Work) bool {
-		_, flush := w.Task.(Debt)
-		keep := flush || slices.ContainsFunc(h.tagSets(w.Task), func(tags []string) bool { return f.selects(slices.Concat(stageTags, tags)) })
+		keep := flushed(w) != nil || slices.ContainsFunc(h.tagSets(w.Task), func(tags []string) bool { return f.selects(slices.Concat(stageTags, tags)) })
 		for _, hd := range w.Notify {
 			wanted[hd] = wanted[hd] || keep
 		}
 		return !keep
 	})
-	h.Handlers = slices.DeleteFunc(h.Handlers, func(hd *Handler) bool {
+	return slices.DeleteFunc(slices.Clone(h.Handlers), func(hd *Handler) bool {
 		keep, notified := wanted[hd]
 		return !keep && (notified || !f.selects(stageTags))
 	})
-	h.Work = slices.DeleteFunc(h.Work, func(w Work) bool {
-		d, flush := w.Task.(Debt)
-		return flush && !slices.Contains(h.Handlers, d.Handler)
-	})
-	return len(h.Work)+len(h.Handlers) > 0
+}
+
+// flushed returns the handler that w runs early, or nil if w is an ordinary task.
+func flushed(w Work) *Handler {
+	d, _ := w.Task.(Debt)
+	return d.Handler
 }
 
 // selects reports whether a task with these tags runs.

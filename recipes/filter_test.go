@@ -115,6 +115,37 @@ func TestOnlyTasksWithEqualTagsAreMerged(t *testing.T) {
 	}
 }
 
+func TestFilterKeepsRollingUpdatesWhole(t *testing.T) {
+	inv, update := recipestest.Inventory(t, "[web]\nweb1\nweb2\n"), &recipes.Rolling{Name: "update"}
+	for _, wholeStage := range []bool{false, true} {
+		for tag, want := range map[string]int{"web2": 2, "other": 0} {
+			play, err := recipes.Filter{Tags: []string{tag}}.Build(t.Context(), nil, inv, nil, oneRole(func(h *recipes.Host) {
+				restart := h.Handler("restart", command.Action{Script: ":"})
+				if wholeStage {
+					h.RollingUpdate(update)
+				} else {
+					restart.Rolling = update
+				}
+				h.Tag(h.Name).DoThen(recipes.Message{Name: "conf"}, restart)
+			}))
+			if err != nil {
+				t.Fatal(err)
+			}
+			hosts := play.Stages[0].Hosts
+			if len(hosts) != want || want > 0 && (len(hosts[0].Work) != 0 || len(hosts[0].Handlers) != 1) {
+				t.Errorf("tag %s, whole stage %t: %d hosts; want %d, the first with only its handler", tag, wholeStage, len(hosts), want)
+			}
+		}
+	}
+}
+
+func TestFilterKeepsHostsThatHadNoTasks(t *testing.T) {
+	play, _ := selection(t, recipes.Filter{SkipTags: []string{"db"}}, oneRole(func(*recipes.Host) {}))
+	if len(play.Stages[0].Hosts) != 1 {
+		t.Error("the host was removed, so the stage no longer waits for it")
+	}
+}
+
 func TestInvalidTagsAndActionsFailTheBuild(t *testing.T) {
 	for want, role := range map[string]oneRole{
 		"must be one word":    func(h *recipes.Host) { h.Tag("a,b") },
