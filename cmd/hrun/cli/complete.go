@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"io"
 	"os"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/compile"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/parameter"
+	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/recipes"
 )
 
@@ -49,8 +51,8 @@ func candidates(names []string, typed, separators string) (found []string, _ cob
 }
 
 // silent returns a copy of the program that neither prints nor prompts, and the inventory
-// flags that have been typed so far.
-func (p *Program) silent(cmd *cobra.Command) (*Program, inventoryFlags) {
+// flags that have been typed so far, with a context in which no program may run.
+func (p *Program) silent(cmd *cobra.Command) (context.Context, *Program, inventoryFlags) {
 	quiet := *p
 	quiet.Stdin, quiet.Stdout, quiet.Stderr, quiet.person = strings.NewReader(""), io.Discard, io.Discard, nil
 	if quiet.Getenv == nil {
@@ -63,7 +65,7 @@ func (p *Program) silent(cmd *cobra.Command) (*Program, inventoryFlags) {
 	f := inventoryFlags{files: values("inventory"), extra: values("extra-vars")}
 	f.vault.files = values("vault-password-file")
 	f.watch.Program = func([]string) error { return errors.New("completion runs no programs") }
-	return &quiet, f
+	return input.WithWatch(cmd.Context(), f.watch), &quiet, f
 }
 
 func (p *Program) completeRecipes(_ *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
@@ -78,8 +80,8 @@ func (p *Program) completeRecipes(_ *cobra.Command, _ []string, typed string) ([
 }
 
 func (p *Program) inventoryNames(cmd *cobra.Command) (groups, hosts []string) {
-	quiet, f := p.silent(cmd)
-	inv, err := f.load(cmd.Context(), quiet)
+	ctx, quiet, f := p.silent(cmd)
+	inv, err := f.load(ctx, quiet)
 	if err != nil {
 		return nil, nil
 	}
@@ -100,7 +102,7 @@ func (p *Program) completeHost(cmd *cobra.Command, _ []string, typed string) ([]
 
 func (p *Program) completeSecret(cmd *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
 	var names []string
-	if quiet, f := p.silent(cmd); f.configure(cmd.Context(), quiet) == nil {
+	if ctx, quiet, f := p.silent(cmd); f.configure(ctx, quiet) == nil {
 		entries, _ := quiet.store(f.files).List()
 		for _, e := range entries {
 			names = append(names, e.Name)
@@ -137,8 +139,8 @@ func (p *Program) completeParameter(_ *cobra.Command, args []string, typed strin
 // draft builds the named recipes without facts. The play is empty if that fails.
 func (p *Program) draft(cmd *cobra.Command, names []string) *recipes.Play {
 	p.switchIfCached(names)
-	quiet, f := p.silent(cmd)
-	w, err := quiet.prepare(cmd.Context(), &applyFlags{inventoryFlags: f, listTags: true}, names, true)
+	ctx, quiet, f := p.silent(cmd)
+	w, err := quiet.prepare(ctx, &applyFlags{inventoryFlags: f, listTags: true}, names, true)
 	if err != nil {
 		return &recipes.Play{}
 	}

@@ -64,6 +64,14 @@ func directories(names []string) (dirs []string) {
 	return dirs
 }
 
+// sourceDirs returns the directories of the named recipes that this program was compiled
+// from. An altered plan can name any other, and the variables there can run programs.
+func (p *Program) sourceDirs(names []string) []string {
+	return slices.DeleteFunc(directories(names), func(dir string) bool {
+		return !slices.ContainsFunc(p.Recipes, func(r Recipe) bool { return r.source.Dir == dir })
+	})
+}
+
 // switchProgram replaces the process with one that also has the recipes in the named
 // directories, and gets the same command line. It returns nil if that is not needed.
 func (p *Program) switchProgram(ctx context.Context, names []string) error {

@@ -24,7 +24,7 @@ func (p *Program) prepare(ctx context.Context, f *applyFlags, names []string, pr
 	if f.listing() { // which needs no passwords
 		connection = &connectionFlags{}
 	}
-	f.recipeDirs = directories(names)
+	f.recipeDirs = p.sourceDirs(names)
 	inv, o, err := p.options(ctx, &f.inventoryFlags, connection)
 	if err != nil {
 		return nil, err
