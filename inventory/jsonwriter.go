@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 
@@ -119,15 +118,7 @@ func (j *jsonWriter) value(secret bool, n node) {
 	case n.kind == list:
 		j.sequence("[]", len(n.items), func(i int) { j.value(secret, n.items[i]) })
 	case n.kind == mapping:
-		values := map[string]node{}
-		for _, e := range n.pairs {
-			key := e.pythonKey()
-			if f, ok := key.(float64); ok {
-				key = jinja.FormatFloat(f)
-			}
-			values[fmt.Sprint(key)] = e.value
-		}
-		j.object(slices.Collect(maps.Keys(values)), func(key string) { j.value(secret || j.isSecret(key), values[key]) })
+		j.mapping(secret, n)
 	case n.kind == null:
 		j.write("null")
 	case n.kind != boolean && j.hides(secret, n):
@@ -140,6 +131,24 @@ func (j *jsonWriter) value(secret bool, n node) {
 	default:
 		j.literal(n)
 	}
+}
+
+func (j *jsonWriter) mapping(secret bool, n node) {
+	all := slices.Clone(n.pairs)
+	for i, e := range all {
+		key := e.pythonKey()
+		if f, ok := key.(float64); ok {
+			key = jinja.FormatFloat(f)
+		}
+		all[i].key = fmt.Sprint(key)
+	}
+	slices.SortStableFunc(all, func(a, b entry) int { return cmp.Compare(a.key, b.key) })
+	j.sequence("{}", len(all), func(i int) {
+		e := all[i]
+		j.value(false, node{kind: text, text: e.key, secret: e.secretKey})
+		j.write(": ")
+		j.value(secret || j.isSecret(e.key), e.value)
+	})
 }
 
 // hides reports whether to mask a scalar. A reference to a secret is not one.

@@ -9,8 +9,8 @@ import (
 )
 
 // Listing prints hosts and groups in the formats of ansible-inventory. Like that program,
-// it does not evaluate templates or decrypt !vault values. It is not safe for concurrent
-// use.
+// it prints templates and !vault values as they are written; [Listing.Explain] adds the
+// results of templates. It is not safe for concurrent use.
 type Listing struct {
 	// ShowSecrets prints passwords and the values of encrypted files instead of "(secret)".
 	ShowSecrets bool

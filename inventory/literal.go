@@ -178,7 +178,7 @@ func (r *literalReader) braces(depth int) (node, bool) {
 			if !ok {
 				return node{}, false
 			}
-			dict.set(entry{r.at, key.text, value, key.kind})
+			dict.set(entry{place: r.at, key: key.text, keyKind: key.kind, value: value})
 		} else {
 			set.items = append(set.items, key)
 		}

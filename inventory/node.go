@@ -82,7 +82,8 @@ type entry struct {
 	key   string
 	value node
 
-	keyKind kind // only matters if it is number or boolean
+	keyKind   kind // only matters if it is number or boolean
+	secretKey bool // a template derived the key from a secret
 }
 
 // pair returns an entry with a text key.

@@ -120,3 +120,17 @@ func TestProjectsAsInAnsible(t *testing.T) {
 		t.Errorf("a saved listing is read differently: %v\n%s", err, cmp.Diff(theirs[0].List, list.String()))
 	}
 }
+
+func TestLastPlayDirWinsEvenWithTheInventoryInIt(t *testing.T) {
+	t.Chdir(t.TempDir())
+	write(t, "site/hosts", "[web]\na")
+	write(t, "site/group_vars/web", "x: site")
+	write(t, "group_vars/web", "x: top")
+	inv, err := Sources{PlayDirs: []string{".", "site"}}.Load("site/hosts")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := inv.Hosts()[0].Vars["x"].String(); got != "site" {
+		t.Errorf("x is %s", got)
+	}
+}

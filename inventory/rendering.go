@@ -139,12 +139,11 @@ func (r *rendering) mapping(m jinja.Mapping) (node, error) {
 		if err != nil {
 			return n, err
 		}
-		e := entry{place: r.at}
-		if name, ok := key.(string); ok {
-			e.key = name
-		} else if k, err := r.node(key); err == nil {
-			e.key, e.keyKind = k.text, k.kind
+		k, err := r.node(key)
+		if err != nil {
+			return n, err
 		}
+		e := entry{place: r.at, key: k.text, keyKind: k.kind, secretKey: k.secret}
 		if e.value, err = r.node(value); err != nil {
 			return n, err
 		}
@@ -177,7 +176,8 @@ type nodeMapping struct {
 func (m nodeMapping) Keys() ([]any, error) {
 	keys := make([]any, len(m.node.pairs))
 	for i, e := range m.node.pairs {
-		keys[i], m.r.public[e.key] = e.pythonKey(), true
+		keys[i] = e.pythonKey()
+		m.r.observe("", node{kind: verbatim, text: e.key, secret: e.secretKey})
 	}
 	return keys, nil
 }

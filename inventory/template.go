@@ -111,7 +111,8 @@ func (e *evaluation) render(h *Host, name string, template node) (node, error) {
 	if template.place.file == "" { // a program may have the string from anyone
 		return template, errTemplate
 	}
-	r := &rendering{evaluation: e, name: name, at: template.place, secret: template.isSealed(name), public: map[string]bool{}}
+	r := &rendering{evaluation: e, name: name, at: template.place, secret: template.isSealed(name)}
+	r.public = map[string]bool{"key": true, "value": true} // from dict2items
 	if !r.secret && !isSecret(name) {
 		for _, quoted := range stringLiteral.FindAllString(template.text, -1) {
 			r.public[quoted[1:len(quoted)-1]] = true

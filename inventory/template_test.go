@@ -75,12 +75,14 @@ func TestTemplatesKeepSecrets(t *testing.T) {
 	t.Setenv("API_TOKEN", "hidden")
 	from := vaultWith("second")
 	from.Extra = []string{"@testdata/vault/group_vars/web.yml"}
-	const others = "\ndb: {host: db1, password: hunter2}\ncredentials: {ann: hunter3}\nsource: {env: PLAIN}\nstep: '{{ api.pin + 1 }}'"
+	const others = "\ndb: {host: db1, password: hunter2}\ncredentials: {ann: hunter3}\nsource: {env: PLAIN}\nkeyed: '{{ {db.password: true} }}'\nstep: '{{ api.pin + 1 }}'"
 	for template, want := range map[string]struct {
 		shown  string
 		secret Password
 	}{
 		`{{ step | reverse }}`:                       {masked, "42615184"},
+		`{{ keyed }}`:                                {masked + ": true", "hunter2"},
+		`{{ keyed | first | upper }}`:                {masked, "HUNTER2"},
 		`{{ api.pin }}0`:                             {masked, "481516230"},
 		`{{ hostvars.b.db.password | upper }}`:       {masked, "HUNTER2"},
 		`{{ credentials }}`:                          {"ann: " + masked, "hunter3"},
@@ -94,6 +96,11 @@ func TestTemplatesKeepSecrets(t *testing.T) {
 		v, err := h.Evaluate("x")
 		if err != nil || v.String() != want.shown || want.secret != "" && !slices.Contains(inv.Secrets(), want.secret) {
 			t.Errorf("%s: %v, %v; want %s, and %s among the secrets", template, v, err, want.shown, string(want.secret))
+		}
+		var explained strings.Builder
+		l, _ := inv.Listing(all)
+		if err := l.Explain(&explained, h); err != nil || strings.Contains(strings.ToLower(explained.String()), "hunter") {
+			t.Errorf("%s: %v\n%s", template, err, &explained)
 		}
 	}
 }

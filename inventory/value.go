@@ -129,7 +129,11 @@ func (n node) plain(name string, mask bool) any {
 	case mapping:
 		all := make(map[string]any, len(n.pairs))
 		for _, e := range n.pairs {
-			all[e.key] = e.value.plain(secretIn(name, e.key), mask)
+			key := e.key
+			if mask && e.secretKey {
+				key = masked
+			}
+			all[key] = e.value.plain(secretIn(name, e.key), mask)
 		}
 		return all
 	}

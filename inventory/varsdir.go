@@ -35,7 +35,8 @@ func isAbsent(path string) bool {
 	return errors.Is(err, fs.ErrNotExist)
 }
 
-// readPlayDirs reads the variables in those [Sources.PlayDirs] that have not been read yet.
+// readPlayDirs reads the variables in [Sources.PlayDirs]. It skips the directory of an
+// inventory, unless that has to override a weaker one.
 func (d *draft) readPlayDirs(read []string) {
 	for _, dir := range d.secrets.from.PlayDirs {
 		found := slices.DeleteFunc([]string{filepath.Join(dir, "group_vars"), filepath.Join(dir, "host_vars")}, func(path string) bool { return !exists(path) })
@@ -45,8 +46,8 @@ func (d *draft) readPlayDirs(read []string) {
 			d.warn(place{file: strings.Join(found, ", ")}, ignoredInPublic)
 		default:
 			d.readVarsDirs(dir, true)
+			read = []string{dir}
 		}
-		read = append(slices.Clip(read), dir)
 	}
 }
 

@@ -287,7 +287,7 @@ func (r *yamlReader) readMapping(n *yaml.Node, at place, depth int) (node, error
 		if key.kind >= list {
 			return node{}, keyAt.faultf("a key must be a single value, not %s%s", key.kind, template(n.Content[i]))
 		}
-		if !own.add(entry{keyAt, key.text, value, key.kind}) {
+		if !own.add(entry{place: keyAt, key: key.text, keyKind: key.kind, value: value}) {
 			return node{}, keyAt.faultf("duplicate key %q", key.text)
 		}
 	}

@@ -26,8 +26,9 @@ func (p *Program) inventory() *cobra.Command {
 contacting them.
 
 --list, --graph and --host print what ansible-inventory prints, except that
-secrets are masked. Only --explain evaluates templates, which may run their
-lookups.
+secrets are masked. As in every command, the templates of connection variables
+other than passwords are evaluated, which runs their lookups. --explain
+evaluates all templates of the host.
 
 ` + exitCodes,
 		Example: `  hrun inventory 'web:!web2' -i hosts.yaml
