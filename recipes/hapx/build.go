@@ -46,7 +46,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 		return err
 	}
 	p.Stage("nodes", nodes, r.firewall(nodes), haproxy.RHEL{}, r.node(nodes), trust(trusted), r.apart(member), r.undevised(), member, r.proxy(), pacemaker.Manager{Rolling: rolling}, pacemaker.Fencers(r.Pacemaker.Fencing))
-	resume(p, nodes)
+	r.resume(p, nodes)
 	if err := r.resources(p, nodes); err != nil {
 		return err
 	}

@@ -18,15 +18,15 @@ func (r Recipe) member(inv *inventory.Inventory, rolling *recipes.Rolling) coros
 		m.Nodes = append(m.Nodes, corosync.Node{Name: n.Name, ID: ids[n.Name], Address: n.Address.Addr()})
 	}
 	m.Maintenance = &corosync.Maintenance{
-		Enter: pacemaker.Pause{}.Script(), Leave: pacemaker.Resume{Nodes: names(nodes)}, Passive: pacemaker.Passive,
+		Enter: pacemaker.Pause{}.Script(), Leave: pacemaker.Resume{Nodes: names(nodes), Removed: r.Removed}, Passive: pacemaker.Passive,
 	}
 	return m
 }
 
 // resume adds the stage that ends hrun's maintenance mode if no handler has, as
 // after an interrupted removal that was then taken out of the inventory.
-func resume(p *recipes.Play, nodes []inventory.Host) {
-	s := p.Stage("maintenance mode", nodes, only(pacemaker.Resume{Nodes: names(nodes)}))
+func (r Recipe) resume(p *recipes.Play, nodes []inventory.Host) {
+	s := p.Stage("maintenance mode", nodes, only(pacemaker.Resume{Nodes: names(nodes), Removed: r.Removed}))
 	s.Serial = recipes.Batches{recipes.Hosts(1)}
 	s.Tags = []string{recipes.Always}
 }

@@ -60,7 +60,7 @@ func (f Forgotten) Plan(got string) (c tasks.Change, err error) {
 	case "unknown\n":
 		return c, nil
 	case "known\n":
-		c.Differ("node", "known", "unknown", sh.Cmd("timeout", "20", "crm_node", "--force", "--remove", f.Node))
+		c.Differ("node", "known", "unknown", f.remove())
 		return c, nil
 	case "member\n":
 		return c, ErrStillMember
@@ -68,6 +68,10 @@ func (f Forgotten) Plan(got string) (c tasks.Change, err error) {
 		return c, ErrNoCluster
 	}
 	return c, fmt.Errorf("probe printed %q", got)
+}
+
+func (f Forgotten) remove() sh.Script {
+	return sh.Cmd("timeout", "20", "crm_node", "--force", "--remove", f.Node)
 }
 
 // Sample is a host without a cluster.

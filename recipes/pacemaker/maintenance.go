@@ -133,8 +133,9 @@ done`
 // turned on stays on. Resume is both a task and a handler's action; run it on one
 // node at a time.
 type Resume struct {
-	Nodes  []string      // cluster names of all nodes
-	Within time.Duration // how long to wait for them; 0 means 90 s
+	Nodes   []string      // cluster names of all nodes
+	Removed []string      // nodes to forget first, which the cluster would otherwise fence as unseen
+	Within  time.Duration // how long to wait for Nodes; 0 means 90 s
 }
 
 var (
@@ -172,7 +173,12 @@ func (Resume) Paid() sh.Script { return "! " + Paused }
 // running, and then ends maintenance mode.
 func (r Resume) Do() sh.Script {
 	formed, _ := Formed(r.Nodes, r.Within).Plan("not yet\n") // fails only for other output
-	return sh.Subshell(formed.Script()) + ` && timeout 70 crm_resource --wait --timeout=60s >&2 || {
+	ready := sh.Subshell(formed.Script())
+	for _, node := range r.Removed {
+		f := Forgotten{Node: node}
+		ready += ` && if [ "$( ` + sh.Subshell(f.Probe()) + ` )" = known ]; then ` + f.remove() + "; fi"
+	}
+	return ready + ` && timeout 70 crm_resource --wait --timeout=60s >&2 || {
 	echo 'the cluster stays in maintenance mode, so the service will not fail over: make sure that all nodes reach each other (corosync-cfgtool -s), or list the missing ones in removed, and apply again' >&2
 	exit 1
 }
