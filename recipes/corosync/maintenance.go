@@ -7,11 +7,12 @@ import (
 )
 
 // Maintenance keeps the resource manager from stopping its resources while
-// corosync restarts or its node list changes. All fields are required.
+// corosync restarts or its node list changes. Only Purge is optional.
 type Maintenance struct {
 	Enter   sh.Script    // turns maintenance mode on; must be safe to repeat
 	Leave   tasks.Action // waits for all members, and turns it off
 	Passive sh.Script    // a condition that is true if losing quorum stops nothing
+	Purge   tasks.Action // makes the resource manager drop removed nodes, on all members at once
 }
 
 // enter returns the script that turns maintenance mode on, if there is any.

@@ -84,6 +84,7 @@ const (
 	EnterMaintenance  = "enter maintenance mode"
 	RestartEverywhere = "restart corosync everywhere"
 	Reload            = "reload corosync"
+	PurgeNodes        = "purge removed nodes"
 	Restart           = "restart corosync"
 	LeaveMaintenance  = "leave maintenance mode"
 )
@@ -140,12 +141,15 @@ func (m Member) handlers(h *recipes.Host) map[kind][]*recipes.Handler {
 	step := func(name string, size recipes.Size) *recipes.Rolling {
 		return &recipes.Rolling{Name: m.Cluster + " " + name, Serial: recipes.Batches{size}}
 	}
-	var enter, then, leave []*recipes.Handler
+	var enter, purge, then, leave []*recipes.Handler
 	if m.Maintenance != nil {
 		enter = declare(EnterMaintenance, entering(m.Maintenance.Enter), step("pause", recipes.Hosts(1)))
 	}
 	everywhere := declare(RestartEverywhere, m.Maintenance.restart(), step("everywhere", recipes.Percent(100)))
 	reload := declare(Reload, m.reload(), step("reload", recipes.Hosts(1)))
+	if m.Maintenance != nil && m.Maintenance.Purge != nil {
+		purge = declare(PurgeNodes, m.Maintenance.Purge, step("purge", recipes.Percent(100)))
+	}
 	restart := declare(Restart, m.Maintenance.restart(), m.Rolling)
 	for _, unit := range m.Then {
 		then = append(then, declare("restart "+unit, systemd.Restart(unit), m.Rolling)...)
@@ -156,7 +160,7 @@ func (m Member) handlers(h *recipes.Host) map[kind][]*recipes.Handler {
 	return map[kind][]*recipes.Handler{
 		transport: slices.Concat(enter, everywhere, then, leave),
 		startup:   slices.Concat(enter, reload, restart, then, leave),
-		nodeList:  slices.Concat(enter, reload, leave),
+		nodeList:  slices.Concat(enter, reload, purge, leave),
 		tuning:    reload,
 	}
 }

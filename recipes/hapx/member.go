@@ -20,6 +20,9 @@ func (r Recipe) member(inv *inventory.Inventory, rolling *recipes.Rolling) coros
 	m.Maintenance = &corosync.Maintenance{
 		Enter: pacemaker.Pause{}.Script(), Leave: pacemaker.Resume{Nodes: names(nodes), Removed: r.Removed}, Passive: pacemaker.Passive,
 	}
+	if len(r.Removed) > 0 {
+		m.Maintenance.Purge = pacemaker.Purge{Removed: r.Removed}
+	}
 	return m
 }
 

@@ -172,13 +172,15 @@ func (Resume) Paid() sh.Script { return "! " + Paused }
 // Do waits for the nodes, and for pacemaker to find the resources that kept
 // running, and then ends maintenance mode.
 func (r Resume) Do() sh.Script {
-	formed, _ := Formed(r.Nodes, r.Within).Plan("not yet\n") // fails only for other output
+	idle := Formed(r.Nodes, r.Within)
+	idle.Holds += "\ncrm_resource --wait --timeout=20s" // polled, because it can fail while nodes join
+	formed, _ := idle.Plan("not yet\n")                 // fails only for other output
 	ready := sh.Subshell(formed.Script())
 	for _, node := range r.Removed {
 		f := Forgotten{Node: node}
 		ready += ` && if [ "$( ` + sh.Subshell(f.Probe()) + ` )" = known ]; then ` + f.remove() + "; fi"
 	}
-	return ready + ` && timeout 70 crm_resource --wait --timeout=60s >&2 || {
+	return ready + ` || {
 	echo 'the cluster stays in maintenance mode, so the service will not fail over: make sure that all nodes reach each other (corosync-cfgtool -s), or list the missing ones in removed, and apply again' >&2
 	exit 1
 }

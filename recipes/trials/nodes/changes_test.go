@@ -11,6 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
+const statsPage = "http://admin:admin@192.168.4.20:32700/"
+
 // Each step starts from the cluster that the previous one has left.
 func TestSoakChanges(t *testing.T) {
 	l := start(t)
@@ -20,8 +22,9 @@ func TestSoakChanges(t *testing.T) {
 		run  func(*testing.T)
 	}{
 		{"takeover", l.takeover},
-		{"sizes", l.sizes},
 		{"fencing", l.fencesNobody},
+		{"active node leaves", l.activeLeaves},
+		{"sizes", l.sizes},
 		{"arbiter", l.sizesWithArbiter},
 		{"restarts", l.restarts},
 		{"shared arbiter", l.sharedArbiter},
@@ -52,7 +55,7 @@ func (l trial) lossless(t *testing.T, what string, kills ...string) {
 	const stops = "grep -Ec 'Result of stop operation for (virtual-ip|haproxy|foreign)' /var/log/pacemaker/pacemaker.log; [ $? -le 1 ]"
 	active := l.active(t, name(1))
 	before := l.On(t, active, stops)
-	clients := l.Watch(t, "busybox", "http://admin:admin@192.168.4.20:32700/", 3*time.Second)
+	clients := l.Watch(t, "busybox", statsPage, 3*time.Second)
 	for _, at := range kills {
 		l.killed(t, at)
 	}
@@ -70,6 +73,9 @@ func (l trial) lossless(t *testing.T, what string, kills ...string) {
 func (l trial) managed(t *testing.T, votes int) {
 	t.Helper()
 	l.counts(t, fmt.Sprint("Expected votes: ", votes), fmt.Sprint("Total votes: ", votes))
+	if known := l.On(t, name(1), "crm_node --list"); strings.Contains(known, "lost") {
+		t.Errorf("pacemaker remembers a removed node:\n%s", known)
+	}
 	if properties := l.On(t, name(1), "cibadmin --query --scope crm_config"); strings.Contains(properties, "maintenance") {
 		t.Errorf("maintenance mode is left:\n%s", properties)
 	}
@@ -104,19 +110,30 @@ func (l trial) fencesNobody(t *testing.T) {
 		l.On(t, n, "printf %s "+sh.Quote(agent)+" >/usr/sbin/fence_hruntest && chmod 755 /usr/sbin/fence_hruntest")
 	}
 	for _, to := range []struct {
-		nodes int
-		hash  string
-	}{{2, "sha256"}, {4, "sha512"}, {2, "sha256"}} {
-		l.resize(t, to.nodes, "corosync: {crypto_hash: "+to.hash+"}",
+		nodes   int
+		setting string
+	}{{2, "wait_for_all: false"}, {4, "crypto_hash: sha512"}, {2, "crypto_hash: sha256"}} {
+		l.resize(t, to.nodes, "corosync: {"+to.setting+"}",
 			"pacemaker: {fencing: [{id: power, agent: fence_hruntest, nodes: ["+strings.Join(first(to.nodes), ", ")+"]}]}")
-		l.lossless(t, fmt.Sprintf("to %d with %s and fencing", to.nodes, to.hash))
+		l.lossless(t, fmt.Sprintf("to %d with %s and fencing", to.nodes, to.setting))
 		l.managed(t, to.nodes)
 	}
 	for _, n := range first(4) {
 		l.On(t, n, "! cat /var/log/fence_hruntest.log")
 	}
-	l.resize(t, 2, "pacemaker: {absent: [power]}")
+}
+
+func (l trial) activeLeaves(t *testing.T) {
+	l.resize(t, 3, "pacemaker: {absent: [power]}")
 	l.Apply(t, "hapx")
+	l.On(t, name(1), "crm_resource -r haproxy-resource --move --node "+name(3)+" && crm_resource --wait && crm_resource -r haproxy-resource --clear")
+	l.resize(t, 2)
+	l.announces(t, 0, "a removed node runs resources, which move to another node")
+	clients := l.Watch(t, "busybox", statsPage, time.Second)
+	l.Apply(t, "hapx")
+	t.Logf("%+v", clients.End(t))
+	l.On(t, name(3), "! pgrep -x haproxy && ! ip -o address | grep -F 192.168.4.20/")
+	l.managed(t, 2)
 }
 
 func (l trial) sizesWithArbiter(t *testing.T) {

@@ -28,7 +28,7 @@ func (l trial) shrinks(t *testing.T, nodes []string) []string {
 		l.Apply(t, "hapx")
 	}).bound(t, "removed the active node", 30*time.Second)
 	l.settled(t)
-	said := l.On(t, left[0], "corosync-quorumtool -s; cibadmin --query")
+	said := l.On(t, left[0], "corosync-quorumtool -s; cibadmin --query; crm_node --list")
 	if words := strings.Join(strings.Fields(said), " "); !strings.Contains(words, "Expected votes: 3") || !strings.Contains(words, "Total votes: 3") {
 		t.Errorf("the votes are others:\n%s", said)
 	}
