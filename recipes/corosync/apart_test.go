@@ -21,6 +21,7 @@ func TestApart(t *testing.T) {
 	}{
 		"it has left":       {with("active", cluster("ours", "0", []int{1, 2}, []int{1, 2, 3})), 0, ""},
 		"it still is there": {with("active", cluster("ours", "0", []int{1, 2, 12}, []int{1, 2, 3})), 1, "the node with the id 12 still runs"},
+		"a minority":        {with("active", cluster("ours", "2", []int{1, 2}, []int{1, 2, 3, 4, 5})), 1, "IDs 3 4 5 may be serving"},
 		"another cluster":   {with("active", cluster("debian", "0", []int{3}, []int{3})), 0, ""},
 		"no cluster runs":   {with("inactive", silent()), 0, ""},
 		"no answer":         {with("active", silent()), 1, ""},

@@ -50,6 +50,9 @@ func (m Member) reload() reload {
 	return r
 }
 
+// minority explains why nodes cannot be removed. The shell expands it.
+const minority = "there is no quorum, so the removed nodes with IDs$unseen may be serving on their own: make sure that they are off, then run on this node: corosync-quorumtool -e $present"
+
 // Do looks at the members as they are now. corosync-quorumtool exits with 2
 // where there is no quorum, and marks a node that a quorum device votes for with
 // A,V. A vote that is there already counts.
@@ -108,12 +111,12 @@ if [ $quorate = yes ] && [ $present -lt %[2]d ]; then
 	exit 1
 fi
 if [ $quorate = no ] && [ -n "$unseen" ]; then
-	echo "there is no quorum, so the removed nodes with IDs$unseen may be serving on their own: make sure that they are off, then run on this node: corosync-quorumtool -e $present" >&2
+	echo "%[11]s" >&2
 	exit 1
 fi
 timeout 20 corosync-cfgtool -R
 )`, r.IDs, r.Quorum, len(words)+r.Device, sh.Quote(r.Cluster), r.Device,
-		sh.Quote(r.Addresses), r.Maintenance.restart().Do(), len(words), r.Maintenance.enter(), r.Maintenance.passive()))
+		sh.Quote(r.Addresses), r.Maintenance.restart().Do(), len(words), r.Maintenance.enter(), r.Maintenance.passive(), minority))
 }
 
 // Paid tells whether corosync does not run, or has started since.

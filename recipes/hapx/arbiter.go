@@ -33,8 +33,8 @@ func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host, member *corosyn
 	return nil
 }
 
-// device adds the stages that connect the nodes to the arbiter. They come last, so
-// that a dead arbiter blocks nothing else.
+// device adds the stage that connects the nodes to the arbiter. Its restarts need
+// all nodes, but not the service, which a later stage may have to repair.
 func (r Recipe) device(p *recipes.Play, nodes []inventory.Host, member corosync.Member) error {
 	if r.Arbiter == "" {
 		return nil
@@ -46,10 +46,17 @@ func (r Recipe) device(p *recipes.Play, nodes []inventory.Host, member corosync.
 	rolling := pacemaker.Rolling(names(nodes), r.Cluster)
 	p.Stage("quorum device", nodes, qdevice.Device{
 		Cluster: r.Cluster, Nodes: len(nodes), Settings: *member.Device, Credentials: credentials,
-		Rank: rolling.Rank, Healthy: rolling.Gate,
+		Rank: rolling.Rank, Healthy: []tasks.Task{pacemaker.Formed(names(nodes), 0)},
 	})
-	p.Stage("vote", nodes, qdevice.Voted{})
 	return nil
+}
+
+// vote adds the stage that waits for the arbiter. It comes last, so that a dead
+// arbiter blocks nothing else.
+func (r Recipe) vote(p *recipes.Play, nodes []inventory.Host) {
+	if r.Arbiter != "" {
+		p.Stage("vote", nodes, qdevice.Voted{})
+	}
 }
 
 // undevised is the role of a node in a cluster without an arbiter.

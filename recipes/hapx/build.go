@@ -57,6 +57,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 		return err
 	}
 	r.serving(p, nodes)
+	r.vote(p, nodes)
 	preflight.Packages(p.Stages[first:])
 	return nil
 }

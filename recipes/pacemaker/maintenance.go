@@ -83,6 +83,7 @@ func (Pause) Plan(got string) (c tasks.Change, err error) {
 	switch got {
 	case "managed\n":
 		c.Differ("maintenance mode", "off", "on", pause())
+		c.Warning = "there is no failover while the cluster is in maintenance mode: if the run fails or is interrupted, apply again to end it"
 	case "paused\n", "no service\n":
 	default:
 		err = fmt.Errorf("probe printed %q", got)

@@ -136,3 +136,14 @@ func TestTakeover(t *testing.T) {
 		}
 	}
 }
+
+func TestTakeoverWithASecondHaproxy(t *testing.T) {
+	var task existing
+	task.Wanted = append(task.Wanted, Proxy{}.Primitive())
+	for parameter, refused := range map[string]bool{"config": false, "conffile": true} {
+		_, err := task.Plan(`<primitive id="other" class="ocf" provider="heartbeat" type="haproxy"><instance_attributes><nvpair name="` + parameter + `" value="/etc/other.cfg"/></instance_attributes></primitive>`)
+		if (err != nil) != refused {
+			t.Errorf("with %s: %v", parameter, err)
+		}
+	}
+}

@@ -87,6 +87,9 @@ func (e existing) Plan(got string) (c tasks.Change, err error) {
 					restarts = append(restarts, was.ID)
 				}
 			case subject(was) != subject(want):
+				if was.Agent == want.Agent && was.Params["conffile"] != "" && !slices.Contains(e.Absent, was.ID) {
+					return c, fmt.Errorf("the resource %s needs the parameter conffile, which hrun's %s lacks: give it a copy of its agent under another provider first", was.ID, want.Agent)
+				}
 			case slices.Contains(e.Absent, was.ID), hasPrimitive(e.Wanted, was.ID), strings.HasPrefix(was.ID, "hrun-"):
 				restarts = append(restarts, was.ID)
 			default:
@@ -118,7 +121,7 @@ func (existing) Sample() (before, after string) { return "", "" }
 
 // subject names what a primitive manages: an address, or one instance of haproxy.
 func subject(p cib.Primitive) string {
-	return cmp.Or(p.Params["ip"], "haproxy with "+cmp.Or(p.Params["conffile"], "/etc/haproxy/haproxy.cfg"))
+	return cmp.Or(p.Params["ip"], "haproxy with "+cmp.Or(p.Params["config"], p.Params["conffile"], "/etc/haproxy/haproxy.cfg"))
 }
 
 func hasPrimitive(all []cib.Primitive, id string) bool {
