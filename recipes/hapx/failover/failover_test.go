@@ -44,6 +44,13 @@ func TestLooksBeforeAndAfter(t *testing.T) {
 	}
 }
 
+func TestRefusesToRunInPart(t *testing.T) {
+	_, err := recipes.Filter{Stages: []string{"standby"}}.Build(t.Context(), nil, nodes(t), recipestest.Secrets(), failover.Recipe{})
+	if err == nil || !strings.Contains(err.Error(), "could skip the recovery") {
+		t.Errorf("got %v, want a refusal", err)
+	}
+}
+
 // What is asked is what clients ask.
 func TestAsks(t *testing.T) {
 	secret := hapx.Recipe{VIP: netip.MustParsePrefix("192.168.4.19/27")}

@@ -48,6 +48,9 @@ type Leaving struct {
 // Build adds the stages of both tests. The crash test runs only after a successful
 // graceful failover.
 func (t Trial) Build(p *recipes.Play) error {
+	if p.Filtered() {
+		return errors.New("failover: --stage, --tags and --skip-tags could skip the recovery from a disruption; to skip the crash, set failover.crash_machines to no")
+	}
 	t.Parameters = t.Parameters.WithDefaults()
 	t.Name = Prefix(t.Name)
 	if err := t.check(); err != nil {
@@ -125,7 +128,6 @@ func (b build) well(when string) error {
 	err := b.Well(b.play)
 	for _, s := range b.play.Stages[from:] {
 		s.Name, s.Survey, s.MaxFail = when+": "+s.Name, true, recipes.Hosts(0)
-		s.Tags = append(s.Tags, recipes.Always)
 	}
 	return err
 }

@@ -160,7 +160,7 @@ func (c *cluster) maintained(t *testing.T) {
 func (c *cluster) shrunkAndSplit(t *testing.T) {
 	c.Edit(t, "      addresses:", "      removed: ["+third+"]\n      addresses:")
 	c.Apply(t, "hapx")
-	// Until it restarts, pacemaker 2.1.5 lists a removed node again after each election.
+	// One run also brings back a cluster that is stopped everywhere.
 	c.On(t, first, "systemctl stop pacemaker")
 	c.On(t, second, "systemctl stop pacemaker")
 	c.Apply(t, "hapx")
