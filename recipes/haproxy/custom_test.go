@@ -88,6 +88,7 @@ func TestInvalidShapes(t *testing.T) {
 		"want v1 or v2":                           back(Backend{SendProxy: "true"}),
 		"needs stick_table.type":                  back(Backend{StickOn: "req.cook(id)"}),
 		"must start with a slash":                 {Check: Check{Path: "readyz"}},
+		"holds a private key":                     {Files: map[string]string{"client.pem": ca.Key}},
 		"cannot name a file":                      {Files: map[string]string{"../x": ""}},
 		"write chain: {file: PATH}":               {Certificates: map[string]Certificate{"a": {Chain: sh.NewSecret("site.pem")}}},
 		"private key does not match":              {Certificates: map[string]Certificate{"a": {sh.NewSecret(ca.Certificate), sh.NewSecret(ca.Issue(t, "a").Key)}}},

@@ -44,12 +44,12 @@ func filePath(name string) string {
 }
 
 // installFiles adds the files that the configuration refers to. haproxy reads them
-// as root.
+// as root. Certificates get no backup, because "crt DIRECTORY" would load that too.
 func (p Proxy) installFiles(h *recipes.Host, reload *recipes.Handler) {
 	for _, name := range slices.Sorted(maps.Keys(p.Certificates)) {
 		at := certificatePath(name)
 		h.Do(file.Directory{Path: certificateDir, Mode: 0o700})
-		h.DoThen(file.Secret{Path: at, Body: sh.NewSecret(p.Certificates[name].pem()), Owner: "root:root", Verify: verifyPart(configPath, at), Backup: p.Backup}, reload)
+		h.DoThen(file.Secret{Path: at, Body: sh.NewSecret(p.Certificates[name].pem()), Owner: "root:root", Verify: verifyPart(configPath, at)}, reload)
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Files)) {
 		at := filePath(name)
@@ -65,6 +65,11 @@ func (p Proxy) checkFiles(fault reporter) {
 	for _, name := range slices.Concat(certificates, slices.Sorted(maps.Keys(p.Files))) {
 		if !fileName.MatchString(name) {
 			fault("%q cannot name a file or a certificate: use letters, digits, '_', '-' and '.'", name)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(p.Files)) {
+		if strings.Contains(p.Files[name], "PRIVATE KEY-----") {
+			fault("file %s holds a private key, which diffs would show: move it to certificates", name)
 		}
 	}
 	for _, name := range certificates {
