@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -69,5 +70,13 @@ func TestNeighboursThatCanBeOneBecomeOne(t *testing.T) {
 				t.Errorf("got %q, want %q", got, want)
 			}
 		})
+	}
+}
+
+func TestCompatibleTasksMayShareAName(t *testing.T) {
+	portable := packages.Portable("corosync")
+	play, _ := selection(t, recipes.Filter{}, oneRole(func(h *recipes.Host) { h.Do(packages.Set{Names: []string{"corosync"}}, portable) }))
+	if work := play.Stages[0].Hosts[0].Work; len(work) != 1 || work[0].Task.Probe() != portable.Probe() {
+		t.Errorf("%+v", work)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/builtin"
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
 )
 
@@ -17,7 +18,7 @@ func listHosts(t *testing.T, inventory, recipes string) (output string, status i
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	p := cli.Program{Args: append(strings.Fields("apply --list-hosts "+recipes), "-i", path), Stdout: &out, Stderr: &out, Recipes: builtin()}
+	p := cli.Program{Args: append(strings.Fields("apply --list-hosts "+recipes), "-i", path), Stdout: &out, Stderr: &out, Recipes: builtin.Recipes()}
 	status = p.Run(t.Context())
 	return out.String(), status
 }
