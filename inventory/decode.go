@@ -126,6 +126,9 @@ func (d *decoder) decodeStruct(n node, into reflect.Value, name string) {
 		} else if value.kind != null {
 			given[i] = true
 			d.decode(value, fields[i].value, join(name, e.key))
+			if fields[i].required && value.kind == text && value.text == "" { // as from an unset environment variable
+				d.fault(e.place, join(name, e.key), "", fmt.Errorf("%w, and must not be empty", ErrRequired))
+			}
 		}
 	}
 	for i, f := range fields {

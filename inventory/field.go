@@ -25,7 +25,7 @@ func ParameterName(f reflect.StructField) (name string, ok bool) {
 
 // ParameterRequired reports whether a recipe field has the tag `hrun:"required"`.
 // Decoding fails with [ErrRequired] if the inventory does not set such a field and it has
-// no value yet. An explicit 0, false or "" counts as set.
+// no value yet. An explicit 0 or false counts as set, but an empty string does not.
 func ParameterRequired(f reflect.StructField) bool {
 	return slices.Contains(strings.Split(f.Tag.Get("hrun"), ","), "required")
 }

@@ -87,3 +87,15 @@ func TestParameterHints(t *testing.T) {
 		t.Errorf("following the hint: %v, %v", site.Removed, err)
 	}
 }
+
+func TestRequiredTextIsNotEmpty(t *testing.T) {
+	t.Setenv("UNSET", "")
+	for value, empty := range map[string]bool{`""`: true, `"{{ lookup('env', 'UNSET') }}"`: true, `"{{ 'x' }}"`: false} {
+		var site struct {
+			Password string `hrun:"required"`
+		}
+		if err := decodeExtra(t, &site, "site: {password: "+value+"}"); errors.Is(err, ErrRequired) != empty {
+			t.Errorf("%s: %v", value, err)
+		}
+	}
+}

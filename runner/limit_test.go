@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -29,6 +30,7 @@ func TestHostsOutsideTheLimitAreOnlyQueried(t *testing.T) {
 			h.Do(cell{Path: l.path(h.Name, "painted"), Want: colour})
 			return nil
 		}))
+		p.Stage("record", []inventory.Host{recipes.Scoped(p.Inventory, l.host[2])})
 		return l.joining(p)
 	}))
 	if err != nil || l.read("b", "painted") != "red\n" || l.read("b", "joined") != "hunter22\n" {
@@ -37,7 +39,7 @@ func TestHostsOutsideTheLimitAreOnlyQueried(t *testing.T) {
 	if tree := l.tree(); strings.Contains(tree, "a/painted") || d.dials.Load() != 2 {
 		t.Errorf("%d dials\n%s", d.dials.Load(), tree)
 	}
-	if want := "the recipe needs values from hosts outside the limit, and queries them read-only: a"; !slices.Equal(warnings, []string{want}) {
+	if want := "the recipe needs values from hosts outside the limit, and queries them read-only: a"; !slices.Equal(warnings, []string{want, "stage record is skipped: it runs on c, which is outside the limit"}) {
 		t.Errorf("warnings: %q", warnings)
 	}
 }

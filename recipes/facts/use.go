@@ -28,7 +28,7 @@ func Use[T any](h *recipes.Host, fact Fact[T], from inventory.Host, name string,
 			value, secrets, err := fact.parse(answers[0].Printed)
 			made.Secrets = secrets
 			if err != nil {
-				return made, fact.named(err)
+				return made, fmt.Errorf("%w (on %s)", fact.named(err), from.Name)
 			}
 			made.Task, err = task(value)
 			if err != nil {

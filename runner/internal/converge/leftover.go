@@ -55,7 +55,7 @@ func (f *Fleet) WarnOfLeftovers() {
 	}
 	for _, path := range slices.Sorted(maps.Keys(hosts)) {
 		if handler := recipes.PendingHandler(path[strings.LastIndexByte(path, '/')+1:]); handler != "" {
-			f.cfg.Events.Warn(fmt.Sprintf("%s: %s is pending from an earlier run, but is not part of this one: apply the recipe that it belongs to; if it was renamed or removed, do its work by hand and remove %s",
+			f.cfg.Events.Warn(fmt.Sprintf("%s: %s is pending from an earlier run, but is not part of this one: apply the recipe that it belongs to, with all its tags and stages; if it was renamed or removed, do its work by hand and remove %s",
 				strings.Join(hosts[path], ", "), report.Event{Task: handler}.Title(), path))
 		}
 	}

@@ -64,6 +64,12 @@ func (r *run) follow(plays []*recipes.Play, hosts []inventory.Host) error {
 
 func (r *run) stages(ctx context.Context, now, later []*recipes.Stage) {
 	r.events.Mask.AddStages(now)
+	for _, s := range now {
+		// Users do not think of the control node when they write a limit.
+		if len(s.Hosts) == 1 && !s.Survey && s.Hosts[0].Connection.Scope != "" && !r.fleet.Selected(s.Hosts[0].Name) {
+			r.events.Warn("stage " + s.Name + " is skipped: it runs on " + s.Hosts[0].Name + ", which is outside the limit")
+		}
+	}
 	r.scheduler.Run(ctx, now, later)
 }
 

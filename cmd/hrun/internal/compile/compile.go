@@ -111,7 +111,7 @@ func (b *builder) copyModule(hrun string) error {
 func (b *builder) sources(ctx context.Context) (s sources, digest string, err error) {
 	packages, err := gotool.List(ctx, b.dirs[0], slices.Concat(b.flags, []string{"-deps", gotool.Hrun + "/cmd/hrun/builtin"}, b.dirs)...)
 	if err != nil {
-		return nil, "", fmt.Errorf("%w\nThe module needs a current version of hrun. If it vendors its dependencies, run: go get -tool %s/cmd/hrun && go mod vendor", err, gotool.Hrun)
+		return nil, "", fmt.Errorf("%w\nThe module needs a current version of hrun. If it vendors its dependencies, run: go mod edit -tool %s/cmd/hrun && go mod tidy && go mod vendor", err, gotool.Hrun)
 	}
 	s = sources{}
 	s.addFiles(b.env.GOENV, b.env.GOWORK, filepath.Join(b.env.GOROOT, "VERSION"))
