@@ -109,7 +109,16 @@ const Reload = "reload haproxy"
 
 // On writes the configuration before installing the package, because installation
 // starts the service.
-func (p Proxy) On(h *recipes.Host) error {
+func (p Proxy) On(h *recipes.Host) error { return p.on(h, nil) }
+
+// Behind returns the proxy's role with a firewall, which is applied after haproxy has
+// accepted the configuration and before it starts or reloads. A rejected configuration
+// then cannot close the ports of the one that keeps running.
+func (p Proxy) Behind(firewall recipes.Role) recipes.Role {
+	return recipes.RoleFunc(func(h *recipes.Host) error { return p.on(h, firewall) })
+}
+
+func (p Proxy) on(h *recipes.Host, firewall recipes.Role) error {
 	p = p.WithDefaults()
 	if err := p.check(); err != nil {
 		return err
@@ -121,6 +130,11 @@ func (p Proxy) On(h *recipes.Host) error {
 	h.Do(file.Directory{Path: "/etc/haproxy", Mode: 0o755})
 	p.installFiles(h, p.reload(h))
 	h.DoThen(p.configuration(body), p.reload(h))
+	if firewall != nil {
+		if err := firewall.On(h); err != nil {
+			return err
+		}
+	}
 	h.Do(packages.Set{Names: []string{"haproxy"}})
 	switch p.ManagedBy {
 	case Pacemaker:

@@ -48,7 +48,6 @@ func Example() {
 	// --- preflight of the cluster
 	// the cluster is not split
 	// --- nodes
-	// firewalld rules
 	// SELinux boolean haproxy_connect_any, if needed
 	// packages with dnf perl-interpreter perl-IO
 	// SELinux module hrun_haproxy, if needed
@@ -71,6 +70,7 @@ func Example() {
 	// unit corosync
 	// directory /etc/haproxy
 	// file /etc/haproxy/haproxy.cfg -> reload haproxy
+	// firewalld rules
 	// packages haproxy
 	// directory /usr/lib/ocf
 	// directory /usr/lib/ocf/resource.d

@@ -43,7 +43,6 @@ func Example() {
 	// the clock is right
 	// all packages are available
 	// --- nodes
-	// firewalld rules
 	// SELinux boolean haproxy_connect_any, if needed
 	// packages with dnf perl-interpreter perl-IO
 	// SELinux module hrun_haproxy, if needed
@@ -53,6 +52,7 @@ func Example() {
 	// packages curl
 	// directory /etc/haproxy
 	// file /etc/haproxy/haproxy.cfg -> reload haproxy
+	// firewalld rules
 	// packages haproxy
 	// file /etc/tmpfiles.d/hrun-haproxy.conf
 	// directory /run/haproxy

@@ -39,7 +39,7 @@ func TestGateway(t *testing.T) {
 	if got := recipestest.Outline(p.Stages[0].Hosts[0]); !strings.HasPrefix(got, expected) {
 		t.Errorf("the preflight is\n%s", got)
 	}
-	if got := recipestest.Outline(p.Stages[1].Hosts[0]); !strings.HasPrefix(got, "firewalld rules\npackages iputils-ping\nping sockets for nobody\nSELinux module hrun_keepalived, if needed\n"+expected) {
+	if got := recipestest.Outline(p.Stages[1].Hosts[0]); !strings.HasPrefix(got, "packages iputils-ping\nping sockets for nobody\nSELinux module hrun_keepalived, if needed\n"+expected) {
 		t.Errorf("a node does\n%s", got)
 	}
 	conf := configuration(t, p, "lb2")

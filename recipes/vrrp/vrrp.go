@@ -143,7 +143,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	filter := firewall.Node{Parameters: r.Firewall, Nodes: nodes, Proxy: r.Proxy, VRRP: true, VIPNetworks: r.VIPNetworks}
 	from := len(p.Stages)
 	preflight.First(p, nodes, of(routers, func(n keepalived.Named) recipes.Role { return r.fit(n, nodes) }), r.Proxy.Preflight(), filter.Preflight())
-	p.Stage("nodes", nodes, filter, r.gateway(), haproxy.RHEL{}, r.node(nodes), r.trust(p), r.Proxy,
+	p.Stage("nodes", nodes, r.gateway(), haproxy.RHEL{}, r.node(nodes), r.trust(p), r.Proxy.Behind(filter),
 		of(routers, func(n keepalived.Named) recipes.Role { return n.Router }),
 		r.health(), r.kubeadmOf(r.GroupName()))
 	if r.Kubeadm.Group != r.GroupName() && r.Kubeadm.Path != none {
