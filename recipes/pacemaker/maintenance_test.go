@@ -147,3 +147,18 @@ func TestTakeoverWithASecondHaproxy(t *testing.T) {
 		}
 	}
 }
+
+// hrun's agent could not stop a haproxy that was started with another conffile.
+func TestTakeoverOfAnotherConffile(t *testing.T) {
+	proxy := Proxy{}.Primitive()
+	task := existing{Absent: []string{"old"}}
+	task.Wanted = append(task.Wanted, proxy)
+	for _, id := range []string{proxy.ID, "old"} {
+		for path, refused := range map[string]bool{"/etc/haproxy/haproxy.cfg": false, "/etc/other.cfg": true} {
+			_, err := task.Plan(`<primitive id="` + id + `" class="ocf" provider="heartbeat" type="haproxy"><instance_attributes><nvpair name="conffile" value="` + path + `"/></instance_attributes></primitive>`)
+			if (err != nil) != refused {
+				t.Errorf("%s with %s: error %v, want refused = %t", id, path, err, refused)
+			}
+		}
+	}
+}

@@ -82,14 +82,13 @@ func (e existing) Plan(got string) (c tasks.Change, err error) {
 	for _, want := range e.Wanted {
 		for _, was := range found {
 			switch {
+			case was.Agent == want.Agent && was.Params["conffile"] != "" && subject(was) != subject(want):
+				return c, fmt.Errorf("the resource %s needs the parameter conffile, which hrun's %s lacks: give it a copy of its agent under another provider first", was.ID, want.Agent)
 			case was.ID == want.ID:
 				if was.Agent != want.Agent || !maps.Equal(was.Params, want.Params) {
 					restarts = append(restarts, was.ID)
 				}
 			case subject(was) != subject(want):
-				if was.Agent == want.Agent && was.Params["conffile"] != "" && !slices.Contains(e.Absent, was.ID) {
-					return c, fmt.Errorf("the resource %s needs the parameter conffile, which hrun's %s lacks: give it a copy of its agent under another provider first", was.ID, want.Agent)
-				}
 			case slices.Contains(e.Absent, was.ID), hasPrimitive(e.Wanted, was.ID), strings.HasPrefix(was.ID, "hrun-"):
 				restarts = append(restarts, was.ID)
 			default:
