@@ -43,7 +43,7 @@ func dailyWalks() []walk {
 			pages:  []string{"running.md", "ci.md", "ansible.md", "secrets.md"},
 		},
 		{name: "go", pages: []string{"recipes.md", "writing-tasks.md", "library.md"}},
-		{name: "hosts", pages: []string{"inventory.md", "ssh.md", "ssh-ca.md", "machines.md", "proxy.md", "layouts.md", "cluster-changes.md", "systems.md"}},
+		{name: "hosts", pages: []string{"inventory.md", "ssh.md", "ssh-ca.md", "machines.md", "proxy.md", "layouts.md", "cluster-changes.md"}},
 		{name: "clone", before: []string{"install.md"}, pages: []string{"tasks.md", "design.md", "dependencies.md", "complaints.md", "contributing.md"}},
 	}
 }

@@ -35,7 +35,7 @@ func (r Recipe) serving(p *recipes.Play, nodes []inventory.Host) {
 	p.Stage("service", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(pacemaker.Serving{Node: h.Name, Resources: served})
 		return nil
-	}))
+	})).Tags = []string{recipes.Always}
 }
 
 // Grace returns how long a node waits before it takes the VIPs in a cluster of that

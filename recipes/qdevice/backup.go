@@ -28,3 +28,6 @@ func (r retired) Plan(got string) (tasks.Change, error) {
 	}
 	return c, err
 }
+
+// Sample is that of the wrapped task.
+func (r retired) Sample() (before, after string) { return r.Absent.Sample() }

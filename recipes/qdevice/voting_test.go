@@ -86,7 +86,7 @@ func TestArbiterIsIdle(t *testing.T) {
 		"does not run":    {of("", "1", "failed"), 0, ""},
 		"one":             {of(strings.Replace(alone, "Membership node list:\t1, 2", "Membership node list:\t1", 1), "0", "active"), 1, "sees 1 of 2 nodes"},
 		"apart":           {of(strings.ReplaceAll(clients, "Membership node list:\t1, 2", "Membership node list:\t1"), "0", "active"), 1, "sees 1 of 2 nodes"},
-"another cluster": {of(clients+strings.NewReplacer("haproxy-cluster", "edge", "Configured node list:\t1, 2", "Configured node list:\t1, 2, 3").Replace(clients), "0", "active"), 1, `node 1 of the cluster "edge" sees 2 of 3`},
+		"another cluster": {of(clients+strings.NewReplacer("haproxy-cluster", "edge", "Configured node list:\t1, 2", "Configured node list:\t1, 2, 3").Replace(clients), "0", "active"), 1, `node 1 of the cluster "edge" sees 2 of 3`},
 		"does not answer": {of("", "1", "active"), 2, ""},
 	})
 }

@@ -24,12 +24,12 @@ func (r Recipe) holders(p *recipes.Play, nodes []inventory.Host, routers []keepa
 			h.DoWithin(patience, one)
 		}
 		return nil
-	}))
+	})).Tags = []string{recipes.Always}
 	// If the last stage were read-only, the nodes would be unlocked and probed again.
 	p.Stage("service", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(running("haproxy"), running("keepalived"))
 		return nil
-	}))
+	})).Tags = []string{recipes.Always}
 }
 
 func running(unit string) health.Look {

@@ -30,11 +30,13 @@ import (
 var placeless = map[string]string{
 	"has no path, or one in a directory of the system": `apt.Pin apt.Source cib.Configuration cron.Job debconf.Answers
 		kernel.Blacklist kernel.Module kernel.Options locale.Generated locale.System network.Address network.Route
-		nftables.Table openrc.Service packages.Lists packages.Set packages.Upgraded reboot.Host repository.APK
+		nftables.Table openrc.Service packages.Available packages.Lists packages.Set packages.Upgraded reboot.Host repository.APK
 		repository.APKKey repository.Module repository.RPM repository.RPMKey selinux.Boolean selinux.Port sudo.Rules
 		sysctl.Value systemd.DefaultTarget systemd.DropIn systemd.Unit systemd.UnitFile timezone.Zone user.Group`,
 	"only looks": "expect.That outage.Answered outage.Asking outage.Holding systemd.Current wait.Until",
 	"works as the user whose directory it is": "openssh.AuthorizedKeys openssh.KnownHost",
+	"wraps another task":                      "selinux.Optional",
+	"leaves paths to restorecon(8)":           "selinux.Module",
 	"does what its script says":               "guard.Guarded guard.Undone",
 	"needs SELinux, and is tested there":      "selinux.Label",
 }

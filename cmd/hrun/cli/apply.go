@@ -38,12 +38,15 @@ type applyFlags struct {
 
 func (p *Program) apply() *cobra.Command {
 	var f applyFlags
+	var own string
+	if p.Compile {
+		own = " To run your own, name its directory,\nsuch as ./site; it is compiled whenever its source has changed."
+	}
 	cmd := &cobra.Command{
 		Use:   "apply RECIPE... -i INVENTORY | apply PLANFILE",
 		Short: "Apply recipes or a saved plan to hosts",
 		Long: `Bring the hosts of an inventory to the state that the recipes describe. Run
-"hrun recipes" to list the recipes. To run your own, give hrun its directory,
-such as ./site; it is compiled whenever its source has changed.
+"hrun recipes" to list the recipes.` + own + `
 
 --check prints what would change, and changes nothing. --assert-idempotent
 follows a run that made changes with a check, which must find nothing to do;

@@ -13,7 +13,7 @@ import (
 
 // Every flag of apply says either how a plan is carried out, or what is done.
 func TestFlagsWithPlan(t *testing.T) {
-	what := []string{"limit", "check", "exit-code", "assert-idempotent", "list-hosts", "list-tasks"}
+	what := []string{"limit", "check", "exit-code", "assert-idempotent", "list-hosts", "list-tasks", "list-tags", "tags", "skip-tags", "stage"}
 	var all []string
 	(&Program{}).apply().Flags().VisitAll(func(f *pflag.Flag) { all = append(all, f.Name) })
 	given := slices.Sorted(slices.Values(slices.Concat(what, withPlan)))

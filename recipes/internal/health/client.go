@@ -62,6 +62,9 @@ func (r request) Plan(got string) (tasks.Change, error) {
 	return c, err
 }
 
+// Sample is that of the wrapped task.
+func (r request) Sample() (before, after string) { return r.That.Sample() }
+
 type unansweredError struct {
 	error
 	from string

@@ -25,6 +25,9 @@ func (v verdict) Plan(string) (tasks.Change, error) {
 	return tasks.Change{Warning: v.Warning}, v.Faults.Err()
 }
 
+// Sample is that of the wrapped task.
+func (v verdict) Sample() (before, after string) { return v.Verdict.Sample() }
+
 func (c Check) judge(answers []recipes.Answer) (warning string, faults health.Faults) {
 	var views []view
 	var unknown []string

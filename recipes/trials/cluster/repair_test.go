@@ -15,7 +15,7 @@ import (
 func (c *cluster) expectRefusals(t *testing.T, wants ...string) {
 	t.Helper()
 	const change = "hapx -e hapx.pacemaker.stickiness=150 -e hapx.proxy.max_connections=999"
-	for _, args := range soak.Sample(t, 2, change, change + " --limit " + first, change + " --limit " + second, "hapx/upgrade --limit " + second, "hapx/failover") {
+	for _, args := range soak.Sample(t, 2, change, change+" --limit "+first, change+" --limit "+second, "hapx/upgrade --limit "+second, "hapx/failover") {
 		events, code := c.Events(t, strings.Fields(args)...)
 		said := labtest.Failures(events)
 		if changed := labtest.With(events, "changed"); code != 2 || len(changed) > 0 {

@@ -162,6 +162,18 @@ func (l trial) restarts(t *testing.T) {
 	l.managed(t, 3)
 	l.On(t, name(1), "corosync-cfgtool -s | grep -F 192.168.4.26")
 
+	for i, n := range first(2) {
+		l.On(t, n, fmt.Sprintf("ip address add fd77::%d/64 dev enp0s3.41 nodad", i+1))
+	}
+	l.Edit(t, "192.168.4.26/27", "fd77::1/64", "192.168.4.27/27", "fd77::2/64")
+	l.nodes(t, first(2), links, "vip_networks: [192.168.4.0/27]")
+	l.lossless(t, "IPv6 addresses, and no arbiter")
+	l.managed(t, 2)
+	l.On(t, name(1), "corosync-cfgtool -s | grep -F fd77::1")
+	l.Edit(t, "fd77::1/64", "192.168.4.26/27", "fd77::2/64", "192.168.4.27/27")
+	l.nodes(t, first(2), arbiter, links)
+	l.lossless(t, "IPv4 addresses and the arbiter again")
+
 	l.On(t, name(1), "crm_attribute --name maintenance-mode --update true")
 	l.Edit(t, "cluster: haproxy-cluster", "cluster: renamed")
 	l.nodes(t, first(2), arbiter, "auth_key: "+strings.Repeat("k", 128))

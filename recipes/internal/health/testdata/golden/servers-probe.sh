@@ -23,7 +23,17 @@ while (<$haproxy>) {
 	next if $is{pxname} ne $backend || $is{svname} =~ /^(FRONT|BACK)END$/;
 	s/^\* // for $is{check_status};
 	tr/"\t//d for $is{last_chk};
-	push @servers, join("\t", @is{"svname", "status", "check_status", "last_chk"}) . "\n";
+	push @servers, \%is;
 }
 die "haproxy does not tell of its servers\n" unless @fields;
-print "here\n", @servers;' /run/haproxy/admin.sock api
+alarm 0;
+for (grep { $_->{status} =~ /^UP/ && $_->{check_status} =~ /^L[46]OK/ && $_->{addr} =~ /:6443$/ } @servers) {
+	open $_->{readyz}, "-|", qw(curl -gks -m 4 --noproxy *), "https://$_->{addr}/readyz";
+}
+print "here\n";
+for my $server (@servers) {
+	my $answer = $server->{readyz} ? join "", readline $server->{readyz} : "";
+	@$server{"status", "check_status", "last_chk"} = ("UP but not ready", "/readyz fails:", join ", ", $answer =~ /^\[-\]([\w\/-]+)/mg)
+		if $answer =~ /^readyz check failed/m;
+	print join("\t", @$server{"svname", "status", "check_status", "last_chk"}), "\n";
+}' /run/haproxy/admin.sock api
