@@ -36,7 +36,7 @@ var placeless = map[string]string{
 	"only looks": "expect.That outage.Answered outage.Asking outage.Holding systemd.Current wait.Until",
 	"works as the user whose directory it is": "openssh.AuthorizedKeys openssh.KnownHost",
 	"wraps another task":                      "selinux.Optional",
-	"leaves paths to restorecon(8)":           "selinux.Module",
+	"needs SELinux":                           "selinux.Module",
 	"does what its script says":               "guard.Guarded guard.Undone",
 	"needs SELinux, and is tested there":      "selinux.Label",
 }

@@ -50,10 +50,10 @@ func (l *line) finish(err error) {
 
 // cut ends the shell from outside.
 func (l *line) cut(err error) {
+	l.end(err) // first, or the shell could exit normally when its input ends
 	for _, p := range []*pipe{l.stdin, l.stdout, l.stderr} {
 		p.snap(err)
 	}
-	l.end(err)
 }
 
 // lose breaks the line after what has been written so far.
