@@ -165,12 +165,11 @@ func (l trial) restarts(t *testing.T) {
 	for i, n := range first(2) {
 		l.On(t, n, fmt.Sprintf("ip address add fd77::%d/64 dev enp0s3.41 nodad", i+1))
 	}
-	l.Edit(t, "192.168.4.26/27", "fd77::1/64", "192.168.4.27/27", "fd77::2/64")
 	l.nodes(t, first(2), links, "vip_networks: [192.168.4.0/27]")
+	l.Edit(t, "192.168.4.21/27", "fd77::1/64", "192.168.4.22/27", "fd77::2/64")
 	l.lossless(t, "IPv6 addresses, and no arbiter")
 	l.managed(t, 2)
 	l.On(t, name(1), "corosync-cfgtool -s | grep -F fd77::1")
-	l.Edit(t, "fd77::1/64", "192.168.4.26/27", "fd77::2/64", "192.168.4.27/27")
 	l.nodes(t, first(2), arbiter, links)
 	l.lossless(t, "IPv4 addresses and the arbiter again")
 
