@@ -125,8 +125,9 @@ func (d *decoder) decodeStruct(n node, into reflect.Value, name string) {
 			given[i] = true
 		} else if value.kind != null {
 			given[i] = true
+			faults := len(d.faults)
 			d.decode(value, fields[i].value, join(name, e.key))
-			if fields[i].required && value.kind == text && value.text == "" { // as from an unset environment variable
+			if fields[i].required && fields[i].isEmptyText() && len(d.faults) == faults { // as from an unset environment variable
 				d.fault(e.place, join(name, e.key), "", fmt.Errorf("%w, and must not be empty", ErrRequired))
 			}
 		}

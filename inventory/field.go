@@ -38,6 +38,14 @@ type field struct {
 	value    reflect.Value
 }
 
+// isEmptyText reports whether the field is an empty string or secret.
+func (f field) isEmptyText() bool {
+	if secret, ok := f.value.Addr().Interface().(interface{ Reveal() string }); ok {
+		return secret.Reveal() == ""
+	}
+	return f.value.Kind() == reflect.String && f.value.IsZero()
+}
+
 // fieldsOf returns the fields of a struct, in order.
 func fieldsOf(v reflect.Value) []field {
 	var fields []field

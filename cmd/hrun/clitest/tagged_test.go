@@ -10,7 +10,7 @@ import (
 // tagged is a recipe with tags, a command handler and a debug message.
 type tagged struct {
 	Dir      string
-	Password sh.Secret
+	Password sh.Secret `hrun:"required"`
 	Facts    bool
 }
 
