@@ -96,7 +96,7 @@ func TestServersConform(t *testing.T) {
 		}
 	}
 	taskstest.ConformInTurn(t,
-		taskstest.Case{Name: "no haproxy", Task: task(""), InSync: true},
+		taskstest.Case{Name: "no haproxy", Task: task(""), Host: alone(":", nil), InSync: true},
 		taskstest.Case{Name: "one up is enough", Task: task("any"), Setup: serving(string(real)), InSync: true},
 		taskstest.Case{Name: "all must be up", Task: task("all"), Setup: serving(string(real)), Refused: "2 of 3 servers are not up: kube-mast01 MAINT (resolution): its name does not resolve; kube-mast02 DOWN: L4CON Connection refused"},
 	)
