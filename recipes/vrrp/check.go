@@ -40,6 +40,7 @@ func (r Recipe) WithDefaults() Recipe {
 	r.Clock = cmp.Or(r.Clock, preflight.ClockWithin)
 	r.Health = r.Health.withDefaults()
 	r.Kubeadm = r.Kubeadm.withDefaults()
+	r.Kubeadm.Group = cmp.Or(r.Kubeadm.Group, "vrrp")
 	r.Verify = r.Verify.WithDefaults()
 	r.Failover = r.Failover.WithDefaults()
 	return r
@@ -76,7 +77,9 @@ const statsPort = "32700"
 // parameters are set.
 func (r Recipe) Settled() Recipe {
 	r = r.WithDefaults()
-	r.Kubeadm.Group = cmp.Or(r.Kubeadm.Group, r.GroupName())
+	if r.Kubeadm.Group == "vrrp" {
+		r.Kubeadm.Group = r.GroupName()
+	}
 	p := &r.Proxy
 	every := "*" // of IPv4 alone, for haproxy
 	if slices.ContainsFunc(r.VIPs(), func(a vip.Address) bool { return a.VIP.Addr().Is6() }) {

@@ -18,11 +18,15 @@ import (
 
 // Recipes returns the built-in recipes in display order.
 func Recipes() []cli.Recipe {
+	// Build derives these defaults from the inventory.
+	timed := hapx.Recipe{}.WithDefaults()
+	timed.Failover.Standby, timed.Failover.Crash, timed.Upgrade.Outage = 0, 0, 0
+
 	all := []cli.Recipe{
 		cli.Of("hapx", "HAProxy on two or more nodes, with a VIP managed by Pacemaker", hapx.Recipe{}.WithDefaults()),
 		cli.Of("hapx/verify", "check the health of a hapx cluster (read-only)", verify.Recipe{}.WithDefaults()),
-		cli.Of("hapx/failover", "test failover of a hapx cluster and measure the downtime", hapxfailover.Recipe{}.WithDefaults()),
-		cli.Of("hapx/upgrade", "rolling package upgrade of a hapx cluster", upgrade.Recipe{}.WithDefaults()),
+		cli.Of("hapx/failover", "test failover of a hapx cluster and measure the downtime", hapxfailover.Recipe{Recipe: timed}),
+		cli.Of("hapx/upgrade", "rolling package upgrade of a hapx cluster", upgrade.Recipe{Recipe: timed}),
 		cli.Of("busybox", "a lab bastion with DNS, DHCP and SSH access to the machines", busybox.Recipe{}.WithDefaults()),
 		cli.Of("busybox/down", "remove the routes that busybox added to the control node", busybox.Down{}.WithDefaults()),
 		cli.Of("vm", "create machines with systemd-nspawn, QEMU or VirtualBox", vm.Recipe{}.WithDefaults()),

@@ -23,12 +23,10 @@ import (
 // a crashed machine is restarted.
 type Recipe struct{ hapx.Recipe }
 
-// WithDefaults returns a copy with defaults in place of zero fields, except the
-// outage limits, whose defaults depend on the inventory.
+// WithDefaults returns a copy with defaults in place of zero fields. Its outage limits
+// are those of two nodes; leave them zero to have Build fit them to the cluster.
 func (r Recipe) WithDefaults() Recipe {
-	given := r.Failover
 	r.Recipe = r.Recipe.WithDefaults()
-	r.Failover.Standby, r.Failover.Crash = given.Standby, given.Crash
 	return r
 }
 

@@ -20,7 +20,7 @@ func TestDefaultLimitsAllowForDelays(t *testing.T) {
 	} {
 		var r Recipe
 		r.Arbiter, r.Pacemaker.Grace, r.Failover.Standby = c.arbiter, c.grace, c.given
-		if got := r.WithDefaults().limits(c.nodes); got.Standby != c.standby || got.Crash != c.crash {
+		if got := r.limits(c.nodes); got.Standby != c.standby || got.Crash != c.crash {
 			t.Errorf("%+v: standby %v, crash %v", c, got.Standby, got.Crash)
 		}
 	}

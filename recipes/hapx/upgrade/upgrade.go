@@ -43,12 +43,10 @@ const restartCorosync = "restart upgraded corosync"
 // Upgrade holds its own settings.
 type Recipe struct{ hapx.Recipe }
 
-// WithDefaults returns a copy with defaults in place of zero fields, except the
-// outage limit, whose default depends on the inventory.
+// WithDefaults returns a copy with defaults in place of zero fields. Its outage limit
+// is that of two nodes; leave it zero to have Build fit it to the cluster.
 func (r Recipe) WithDefaults() Recipe {
-	given := r.Upgrade.Outage
 	r.Recipe = r.Recipe.WithDefaults()
-	r.Upgrade.Outage = given
 	return r
 }
 

@@ -141,7 +141,7 @@ func TestRefusals(t *testing.T) {
 func TestDefaultLimitAllowsForGrace(t *testing.T) {
 	inv := recipestest.Inventory(t, twoNodes+"    hapx-node03: {hrun_address: 192.168.4.23/27, hrun_via: busybox}\n")
 	for given, want := range map[time.Duration]string{0: "limit of 7000 ms", 5 * time.Second: "limit of 5000 ms"} {
-		play := recipestest.Build(t, inv, upgrade.Recipe{Recipe: hapx.Recipe{Upgrade: hapx.Upgrade{Outage: given}}}.WithDefaults())
+		play := recipestest.Build(t, inv, upgrade.Recipe{Recipe: hapx.Recipe{Upgrade: hapx.Upgrade{Outage: given}}})
 		world := recipestest.ImagineAfter(t, play, play)
 		world.Prints("hapx-node01", software, "dnf\nhaproxy|2.4.17-6.el9|2.4.22-3.el9\n")
 		world.Prints("hapx-node01", "clients are answered during the turn of hapx-node01", "100.00 200 0.001 0.002\n108.00 200 0.001 0.002\n")
