@@ -58,6 +58,10 @@ type Answer struct {
 	// already reported, or is both outside the run's host limit and unreachable.
 	// Any other Err goes unreported unless Make reports it.
 	Unasked bool
+
+	// Excluded is true if the host is outside the run's host limit. It is still
+	// queried, but the run will not change it.
+	Excluded bool
 }
 
 // Made is the result of building a [Deferred] task: the task, and the secrets

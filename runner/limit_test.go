@@ -43,3 +43,27 @@ func TestHostsOutsideTheLimitAreOnlyQueried(t *testing.T) {
 		t.Errorf("warnings: %q", warnings)
 	}
 }
+
+func TestAnswersSayWhoIsOutsideTheLimit(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b", "c")
+	r := &runner.Runner{Dialer: local.Dialer{}, Limit: func(host string) bool { return host != "a" }}
+	_, err := r.Apply(t.Context(), l.builder(func(p *recipes.Play) error {
+		p.Stage("ask", l.host[1:2], recipes.RoleFunc(func(h *recipes.Host) error {
+			h.Do(recipes.Deferred{Name: "excluded", From: l.host, Source: ":", Make: func(answers []recipes.Answer) (recipes.Made, error) {
+				var excluded string
+				for _, a := range answers {
+					if a.Excluded {
+						excluded += a.Host
+					}
+				}
+				return recipes.Made{Task: cell{Path: l.path("b", "excluded"), Want: excluded}}, nil
+			}})
+			return nil
+		}))
+		return nil
+	}))
+	if got := l.read("b", "excluded"); err != nil || got != "a\n" {
+		t.Errorf("excluded: %q, want a; error: %v", got, err)
+	}
+}

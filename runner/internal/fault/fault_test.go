@@ -3,6 +3,7 @@ package fault
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"time"
 )
@@ -29,5 +30,14 @@ func TestDeadlineInWords(t *testing.T) {
 	<-ctx.Done()
 	if err := context.Cause(ctx); err.Error() != "no answer within 1ms" || !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestFailedWriteHintsAtAFullDisk(t *testing.T) {
+	for stderr, want := range map[string]bool{"sh: 6: printf: printf: I/O error\n": true, "sh: 1: echo: echo: I/O error\n": true, "no such unit\n": false} {
+		hint := Hint(&TaskError{Err: &ScriptError{Status: 1, Stderr: stderr}}, Command)
+		if strings.Contains(hint, "a disk is full") != want {
+			t.Errorf("%q: hint %q", stderr, hint)
+		}
 	}
 }

@@ -48,6 +48,14 @@ func (e *ScriptError) Error() string {
 	return s
 }
 
+// hint explains dash's message for a failed write, which omits the reason.
+func (e *ScriptError) hint(Audience) string {
+	if strings.Contains(e.Stderr, "printf: I/O error") || strings.Contains(e.Stderr, "echo: I/O error") {
+		return "the shell could not write a file, which usually means that a disk is full: check df -h and df -i on the host, free some space, and run again"
+	}
+	return ""
+}
+
 func (e *ScriptError) masked(m Masker) error {
 	return &ScriptError{What: e.What, Status: e.Status, Stdout: m.Text(e.Stdout), Stderr: m.Text(e.Stderr)}
 }
