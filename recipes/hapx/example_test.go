@@ -39,6 +39,7 @@ func Example() {
 	// Output:
 	// --- preflight
 	// interface enp0s3.41
+	// a node can hold the VIPs
 	// address 192.168.4.20 is not a stranger's
 	// the clock is right
 	// members of haproxy-cluster
@@ -55,6 +56,9 @@ func Example() {
 	// hosts entry 192.168.4.21
 	// hosts entry 192.168.4.22
 	// packages curl
+	// file /usr/local/sbin/hrun-links -> restart hrun-links
+	// unit file hrun-links.service -> restart hrun-links
+	// unit hrun-links.service
 	// quorum without a device
 	// unit corosync-qdevice
 	// absent /etc/corosync/qdevice
@@ -79,6 +83,7 @@ func Example() {
 	// unit haproxy
 	// packages pacemaker crmsh
 	// unit pacemaker
+	// then restart hrun-links
 	// then enter maintenance mode
 	// then restart corosync everywhere
 	// then reload corosync
@@ -95,4 +100,5 @@ func Example() {
 	// cluster configuration
 	// --- service
 	// resources are started
+	// the interfaces of the VIPs are up
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/recipes/internal/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 )
@@ -18,22 +19,24 @@ func (r Recipe) resources(p *recipes.Play, nodes []inventory.Host) error {
 	}
 	partition.Check{Nodes: nodes, VIPs: r.VIPs(), Tries: 6}.Stage(p, "membership")
 	service.NeedsQuorum = true
+	service.Locations = append(service.Locations, r.linkBans(service.Prune)...)
 	p.StageOnce("resources", nodes, pacemaker.Resources{Nodes: names(nodes), Forgotten: r.Removed, Configuration: service})
 	return nil
 }
 
-// serving adds the last stage, which succeeds only if the service runs. Fencing
-// devices are optional, because a degraded cluster may have no node to run them.
+// serving adds the last stage, which succeeds only if the service runs and the VIPs'
+// interfaces are up. Fencing devices are optional,
+// because a degraded cluster may have no node to run them.
 func (r Recipe) serving(p *recipes.Play, nodes []inventory.Host) {
 	served := []pacemaker.Served{{ID: r.Pacemaker.Proxy.ID, Process: "haproxy"}}
 	for _, v := range r.VirtualIPs() {
-		served = append(served, pacemaker.Served{ID: v.ID, Address: v.Address.Addr()})
+		served = append(served, pacemaker.Served{ID: v.ID, Address: v.Address.Addr(), NIC: v.NIC})
 	}
 	for _, f := range r.Pacemaker.Fencing {
 		served = append(served, pacemaker.Served{ID: f.ID, Optional: true})
 	}
 	p.Stage("service", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
-		h.Do(pacemaker.Serving{Node: h.Name, Resources: served})
+		h.Do(pacemaker.Serving{Node: h.Name, Resources: served}, link.Up{Host: h.Name, NICs: link.Of(r.VIPs())})
 		return nil
 	})).Tags = []string{recipes.Always}
 }

@@ -72,6 +72,7 @@ func (r Router) check() error {
 	fault(r.State != Backup && r.State != Master, "state %q, want MASTER or BACKUP", string(r.State))
 	fault(r.NoPreempt && r.State == Master, "with no_preempt the state must be BACKUP on all routers, not MASTER")
 	fault(r.Preferred && r.NoPreempt, "with no_preempt no router is preferred")
+	fault(r.ExtraWeight < -253 || r.ExtraWeight > 0, "interface weight %d, want -253 to 0", r.ExtraWeight)
 	fault(r.Refresh < time.Second || r.Refresh%time.Second != 0, "refresh interval %v, want whole seconds", r.Refresh)
 	fault(!word.MatchString(r.ScriptUser), "script user %q is not the name of a user", r.ScriptUser)
 	r.checkAddresses(fault)

@@ -76,6 +76,7 @@ type values struct {
 	Refresh        string
 	Password       string
 	Scripts        []scriptValues
+	Weighted       map[string]bool // interfaces
 }
 
 type scriptValues struct {
@@ -85,6 +86,10 @@ type scriptValues struct {
 
 func (r Router) render(host string) (string, error) {
 	v := values{Router: r, Host: host, AdvertInterval: seconds(r.AdvertInterval), Refresh: seconds(r.Refresh), Password: r.Auth.Reveal()}
+	v.Weighted = map[string]bool{}
+	for _, nic := range r.weighted() {
+		v.Weighted[nic] = true
+	}
 	for _, s := range r.Scripts {
 		v.Scripts = append(v.Scripts, scriptValues{s, seconds(s.Interval), seconds(s.Timeout)})
 	}

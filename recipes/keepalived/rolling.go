@@ -77,7 +77,7 @@ done
 }
 
 func (r Router) holds() sh.Script {
-	return r.here() + `if [ $holds = yes ]; then exit 0; fi
+	return r.unlessLinkDown() + r.here() + `if [ $holds = yes ]; then exit 0; fi
 echo "keepalived is $(systemctl is-active keepalived), and the router does not hold them; its journal may say why"
 exit 1`
 }

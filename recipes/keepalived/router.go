@@ -39,6 +39,11 @@ type Router struct {
 	// They are not advertised, so the routers still agree while one is being added.
 	Extra []vip.Address `yaml:"-"`
 
+	// ExtraWeight is added to the priority while an interface that only Extra uses is
+	// down, -253 to -1; see [Script.Weight]. The default, 0, takes the router out of
+	// service, so no router holds any VIP if that interface is down on all of them.
+	ExtraWeight int `yaml:"-"`
+
 	// Auth is a password of 1 to 8 characters. Version 2 sends it in clear text, so it
 	// only guards against an accidentally shared RouterID. Version 3 has no password.
 	Auth sh.Secret `yaml:"-"`
@@ -66,9 +71,10 @@ type Router struct {
 	Scripts    []Script // checks that must pass for the router to be healthy; default: none
 	ScriptUser string   // user that runs the scripts; default "nobody"
 
-	// Preferred marks the router that should hold the VIPs while it is healthy. hrun
-	// waits for that at the end of the role and during rolling updates. Set it on the
-	// router with the highest priority, and not with NoPreempt.
+	// Preferred marks the router that should hold the VIPs while it is healthy. Unless
+	// one of its interfaces is down, hrun waits for that at the end of the role and
+	// during rolling updates. Set it on the router with the highest priority, and not
+	// with NoPreempt.
 	Preferred bool `yaml:"-"`
 }
 

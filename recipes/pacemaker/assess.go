@@ -1,6 +1,9 @@
 package pacemaker
 
-import "github.com/hrun-dev/hrun/tasks/sh"
+import (
+	"github.com/hrun-dev/hrun/recipes/internal/link"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
 
 // snapshot sets $status to the cluster's state, or to nothing if pacemaker is not
 // installed, and $addresses to the node's addresses. crm_mon exits 102 if pacemaker
@@ -16,7 +19,11 @@ func (s Serving) assess() sh.Script {
 	script := "node=" + sh.Word(s.Node) + "\n" + assessment
 	for _, r := range s.Resources {
 		script += sh.Cmd("examine", r.ID) + "\n"
-		if !r.Optional {
+		switch {
+		case r.Optional:
+		case r.NIC != "":
+			script += link.IsDown(r.NIC) + " || require\n"
+		default:
 			script += "require\n"
 		}
 		if r.Address.IsValid() {

@@ -31,6 +31,7 @@ type Serving struct {
 type Served struct {
 	ID       string
 	Address  netip.Addr // the VIP that it manages, if any
+	NIC      string     // the VIP's interface; while it is down here, this node does not wait for the VIP
 	Process  string     // the name of the process that it runs, if any
 	Optional bool       // retry it, but do not wait for it to start
 }

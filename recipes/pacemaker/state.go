@@ -8,7 +8,7 @@ import "github.com/hrun-dev/hrun/tasks/sh"
 //	name      this node's name in the cluster
 //	quorate   "yes" if there is a coordinator and its partition has quorum
 //	online    names of the nodes that are online and have joined, each between blanks
-//	able      names of those of them that may run resources
+//	able      names of those of them that may run resources, and have all their links
 //	resources how many resources run here
 //	down      ids of the resources that should run and do not
 //
@@ -45,6 +45,10 @@ while read -r line; do
 			if has standby false && has standby_onfail false && has maintenance false; then able="$able$(value name) "; fi
 		fi
 		if has name "$name"; then resources=$(value resources_running); fi
+		;;
+	'<node '*) owner=${line#*\"} owner=${owner%%\"*} ;;
+	'<attribute name="hrun-link-'*' value="down"'*)
+		case $able in *" $owner "*) able="${able%%" $owner "*} ${able#*" $owner "}" ;; esac
 		;;
 	'<resource '*)
 		case $(value role) in

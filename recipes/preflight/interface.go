@@ -9,14 +9,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Interface checks that a network interface exists, has the host's address, and is
 // in the VIPs' network. It is read-only; Plan returns a [*NoInterfaceError], a
-// [*WithoutError] or an [*OutsideError] on failure. The interface need not be up,
-// since the services wait for that.
+// [*WithoutError] or an [*OutsideError] on failure. An interface that is down may
+// have lost its addresses, so it is rejected only for having the wrong ones.
 type Interface struct {
 	Name string
 	Own  netip.Addr     // the host's address on this interface; not checked if zero
@@ -104,8 +105,9 @@ func (i Interface) String() string { return "interface " + i.Name }
 
 // Probe prints the names of all interfaces, from proc_pid_net(5): in contrast
 // to sysfs that is always of the namespace that the shell is in. Then it prints
-// all addresses, each after the name of its interface. The first line only tells
-// the probes of several interfaces apart on a simulated host.
+// all addresses, each after the name of its interface, and ":down" if the interface
+// is. The first line only tells the probes
+// of several interfaces apart on a simulated host.
 func (i Interface) Probe() sh.Script {
 	return ": " + sh.Word(i.Name) + `
 {
@@ -117,7 +119,8 @@ while read -r index name family address rest; do
 	case $family in inet|inet6) printf '%s %s\n' "$name" "$address" ;; esac
 done <<SHOWN
 $shown
-SHOWN`
+SHOWN
+if ` + link.IsDown(i.Name) + `; then echo :down; fi`
 }
 
 // Question implements [tasks.Questioner]: the probe needs no shell of its own.
@@ -130,6 +133,7 @@ func (i Interface) Plan(got string) (c tasks.Change, err error) {
 	if err := i.Validate(); err != nil {
 		return c, err
 	}
+	got, down := strings.CutSuffix(got, ":down\n")
 	var names []string
 	var has []netip.Prefix
 	on := ""
@@ -159,6 +163,8 @@ func (i Interface) Plan(got string) (c tasks.Change, err error) {
 		return c, errors.New("the probe printed no interface at all")
 	case !slices.Contains(names, i.Name):
 		return c, &NoInterfaceError{Name: i.Name, Has: slices.DeleteFunc(names, func(name string) bool { return name == "lo" })}
+	case down && on == "" && !slices.ContainsFunc(has, func(p netip.Prefix) bool { return !p.Addr().IsLinkLocalUnicast() }):
+		return c, i.checkOthers(all)
 	case i.Own.IsValid() && on != i.Name:
 		return c, &WithoutError{Name: i.Name, Own: i.Own, Has: has, On: on}
 	}

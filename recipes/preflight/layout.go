@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -31,6 +32,7 @@ func (l Layout) On(h *recipes.Host) error {
 	for _, i := range l.interfaces(h.Address) {
 		h.Do(i)
 	}
+	h.Do(link.Somewhere(h.Name, link.Of(l.VIPs), l.Nodes))
 	for _, a := range l.VIPs {
 		u := Unclaimed{Address: a.VIP.Addr(), Interface: a.NIC, Unrouted: !h.Address.Contains(a.VIP.Addr())}
 		if l.Decided != nil {

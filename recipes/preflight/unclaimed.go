@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -71,7 +72,7 @@ func (u Unclaimed) Validate() error {
 func (u Unclaimed) String() string { return "address " + u.Address.String() + " is not a stranger's" }
 
 // Probe prints "ours" if the check is skipped, "nowhere" if the interface is
-// missing, or "free" if nothing answers. Otherwise it prints "answers" with the
+// missing or down, or "free" if nothing answers. Otherwise it prints "answers" with the
 // MAC address, then "peer" with that of each known peer.
 func (u Unclaimed) Probe() sh.Script {
 	vip, nic := sh.Quote(u.Address.String()), sh.Quote(u.Interface)
@@ -91,6 +92,7 @@ command -v bash >/dev/null || { echo 'bash is not installed' >&2; exit 2; }
 	}
 	return u.ours() + `grep -q ` + sh.Script(sh.Quote("^ *"+regexp.QuoteMeta(u.Interface)+":")) + ` /proc/net/dev
 case $? in 0) ;; 1) echo nowhere; exit 0 ;; *) exit 2 ;; esac
+if ` + link.IsDown(u.Interface) + `; then echo nowhere; exit 0; fi
 ` + route + `known=$(ip neigh show to ` + sh.Script(vip) + ` dev ` + sh.Script(nic) + `) || exit 2
 [ -z "$known" ] || ip neigh flush to ` + sh.Script(vip) + ` dev ` + sh.Script(nic) + ` || exit 2
 ` + resolve + `n=0

@@ -39,6 +39,7 @@ func Example() {
 	// Output:
 	// --- preflight
 	// interface eno1
+	// a node can hold the VIPs
 	// address 192.168.1.100 is not a stranger's
 	// the clock is right
 	// all packages are available
@@ -72,6 +73,7 @@ func Example() {
 	// then reload haproxy
 	// then reload keepalived
 	// --- holders
+	// the interfaces of the VIPs are up
 	// exactly one node holds 192.168.1.100
 	// --- service
 	// haproxy runs

@@ -8,16 +8,20 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // holders adds the last two stages, which fail unless exactly one node holds each
-// VIP and the daemons run. The retries outlast an election.
+// VIP, the interfaces are up and the daemons run.
+// The retries outlast an election.
 func (r Recipe) holders(p *recipes.Play, nodes []inventory.Host, routers []keepalived.Named) {
 	top := slices.MaxFunc(routers, func(a, b keepalived.Named) int { return a.Priority - b.Priority })
 	patience := recipes.Limits{Tries: 5, Pause: max(r.Router.AdvertInterval, time.Second)}
 	p.StageReadOnly("holders", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
+		own := routers[slices.IndexFunc(routers, func(n keepalived.Named) bool { return n.Host == h.Name })]
+		h.Do(link.Up{Host: h.Name, NICs: own.Interfaces()})
 		for _, a := range r.VIPs() {
 			one := health.VRRPHolders(a.VIP).Of(nodes)
 			one.Unless = usual(a.VIP.Addr(), h.Name == top.Host)

@@ -46,13 +46,13 @@ func (r Recipe) Routers(nodes []inventory.Host) ([]keepalived.Named, error) {
 	r = r.Settled()
 	var faults *multierror.Error
 	all := make([]variables, len(nodes))
-	highest := 0
+	highest, lowest := 0, 254
 	for i, n := range nodes {
 		var err error
 		if all[i], err = r.own(n, i); err != nil {
 			faults = multierror.Append(faults, err)
 		}
-		highest = max(highest, all[i].Priority)
+		highest, lowest = max(highest, all[i].Priority), min(lowest, all[i].Priority)
 	}
 	if err := faults.ErrorOrNil(); err != nil {
 		return nil, err
@@ -65,6 +65,9 @@ func (r Recipe) Routers(nodes []inventory.Host) ([]keepalived.Named, error) {
 			router.VIPInterface = all[i].Interface
 		}
 		router.Extra = slices.Concat(router.Extra, vip.All(vip.Address{NIC: all[i].Interface}, r.Addresses)[1:])
+		if !router.NoPreempt && lowest > 1 { // otherwise a lower priority moves nothing
+			router.ExtraWeight = lowest - highest - 1
+		}
 		router.Auth, router.VIPs = r.Auth, append(router.VIPs, r.VIP)
 		router.Scripts = append(r.tracked(), router.Scripts...)
 		top := all[i].Priority == highest

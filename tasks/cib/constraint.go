@@ -16,12 +16,15 @@ type Order struct {
 	Then  string // id of a declared primitive
 }
 
-// Location sets a resource's preference for a node.
+// Location sets a resource's preference for a node, or for the nodes on which an
+// attribute has a value.
 type Location struct {
 	ID       string
 	Score    string // an integer, "INFINITY", or "-INFINITY" to ban the node
 	Resource string // id of a declared primitive
 	Node     string
+
+	Attribute, Value string // select the nodes instead of Node
 }
 
 // Kind is the strictness of an Order.

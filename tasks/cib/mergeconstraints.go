@@ -37,8 +37,31 @@ func (m *merger) location(l Location) error {
 		return err
 	}
 	score, _ := parseScore(l.Score)
-	n.become([]attribute{{"score", formatScore(score)}, {"rsc", l.Resource}, {"node", l.Node}}, "id")
+	if l.Attribute == "" {
+		n.become([]attribute{{"score", formatScore(score)}, {"rsc", l.Resource}, {"node", l.Node}}, "id")
+		return nil
+	}
+	rule := m.part(n, "rule")
+	expression := m.part(rule, "expression")
+	expression.become([]attribute{{"attribute", l.Attribute}, {"operation", "eq"}, {"value", l.Value}}, "id")
+	rule.become([]attribute{{"score", formatScore(score)}}, "id")
+	rule.add(expression)
+	n.become([]attribute{{"rsc", l.Resource}}, "id")
+	n.add(rule)
 	return nil
+}
+
+// part returns the first child with the name and an id of its own, or a new element
+// that the caller has to add.
+func (m *merger) part(parent *node, name string) *node {
+	for _, n := range parent.elements(name) {
+		if n.value("id") != "" {
+			return n
+		}
+	}
+	n := &node{name: name}
+	m.name(n, parent.value("id")+"-"+name)
+	return n
 }
 
 func (o Order) kind() Kind {

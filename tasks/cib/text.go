@@ -106,6 +106,10 @@ func (w *writer) object(n *node) {
 	case "rsc_order":
 		w.line("order", n.value("id"), string(kindOf(n))+":", n.value("first"), n.value("then"), rest(n, "id", "kind", "first", "then"))
 	case "rsc_location":
+		if n.value("score")+n.value("node") == "" {
+			w.line("location", n.value("id"), n.value("rsc"), rest(n, "id", "rsc"))
+			return
+		}
 		w.line("location", n.value("id"), n.value("rsc"), n.value("score")+":", n.value("node"), rest(n, "id", "rsc", "score", "node"))
 	default:
 		w.line(strings.TrimPrefix(n.name, "rsc_"), n.value("id"), rest(n, "id"))

@@ -48,7 +48,12 @@ func (c Configuration) Validate() error {
 		if !v.primitives[l.Resource] {
 			v.fault("location %s: there is no primitive %q", l.ID, l.Resource)
 		}
-		if l.Node == "" || strings.ContainsFunc(l.Node, unicode.IsSpace) {
+		switch {
+		case l.Attribute != "" && l.Node != "":
+			v.fault("location %s: set Node or Attribute, not both", l.ID)
+		case l.Attribute != "":
+			v.values("location "+l.ID+": attribute", Values{l.Attribute: l.Value})
+		case l.Node == "" || strings.ContainsFunc(l.Node, unicode.IsSpace):
 			v.fault("location %s: %q is not a valid node name", l.ID, l.Node)
 		}
 		if _, ok := parseScore(l.Score); !ok {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/recipes/internal/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 )
@@ -36,5 +37,5 @@ func (r Recipe) described(p *recipes.Play) error {
 // not repair a network; the health checks report the same with a useful remedy.
 func aboutHealth(w recipes.Work) bool {
 	_, serving := w.Task.(pacemaker.Serving)
-	return serving || w.Task.String() == partition.Task || strings.HasPrefix(w.Task.String(), "wait until ")
+	return serving || w.Task.String() == link.UpTask || w.Task.String() == link.SomewhereTask || w.Task.String() == partition.Task || strings.HasPrefix(w.Task.String(), "wait until ")
 }

@@ -43,6 +43,7 @@ func Example() {
 	}
 	// Output:
 	// --- machines of hapx-node01, changes nothing: true
+	// the interfaces of the VIPs are up
 	// room on the file systems
 	// haproxy accepts its configuration
 	// haproxy is where the address is

@@ -4,6 +4,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/link"
 )
 
 // configuration is the path of haproxy.cfg.
@@ -15,6 +16,7 @@ func (r Recipe) machines(p *recipes.Play, nodes []inventory.Host) error {
 	proxy := r.Proxy.WithDefaults()
 	p.Stage("machines", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(
+			link.Up{Host: h.Name, NICs: link.Of(r.VIPs())},
 			health.Space{Most: r.Verify.Full},
 			health.Accepted(configuration),
 			health.Follows(r.VIP.Addr()),

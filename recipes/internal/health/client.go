@@ -12,9 +12,11 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
+	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/condition"
 	"github.com/hrun-dev/hrun/tasks/expect"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Client is a role for a host outside the cluster. It checks that the service
@@ -22,6 +24,7 @@ import (
 type Client struct {
 	VIP   netip.Addr
 	Proxy haproxy.Proxy
+	Nodes []inventory.Host // asked for the cause if a request fails; may be empty
 }
 
 // patience is the timeout of one request.
@@ -36,7 +39,8 @@ func (c Client) On(h *recipes.Host) error {
 		ports = Ports(netip.IPv4Unspecified(), p)
 	}
 	for _, port := range ports {
-		h.Do(request{expect.That{Condition: condition.Port{Host: c.VIP.String(), Number: port, Within: patience}}, h.Name})
+		h.Do(c.explained(request{expect.That{Condition: condition.Port{Host: c.VIP.String(), Number: port, Within: patience}},
+			"if the nodes are healthy, " + h.Name + " may have no route to the VIP: set verify: {from: HOST} to a host in the clients' network"}))
 	}
 	if port, ok := Served(c.VIP, p.Stats.Bind); ok && !p.NoStats {
 		h.Do(expect.That{Condition: condition.HTTP{
@@ -47,17 +51,41 @@ func (c Client) On(h *recipes.Host) error {
 	return nil
 }
 
-// request is a client's check. Its hint says that the client may be at fault.
+// explained blames the client for a failed request only if a node has the VIP on a
+// working interface.
+func (c Client) explained(r request) tasks.Task {
+	if len(c.Nodes) == 0 {
+		return r
+	}
+	source := `shown=$(` + sh.Cmd("ip", "-o", "addr", "show", "to", c.VIP.String()) + `) || exit
+[ -n "$shown" ] || exit 0
+echo holds
+nic=${shown#*: }
+` + link.ShowWords(`"${nic%% *}"`)
+	return recipes.Deferred{Name: r.String(), Unless: r, From: c.Nodes, Source: source, Make: func(answers []recipes.Answer) (recipes.Made, error) {
+		made := request{r.That, "no reachable node holds " + c.VIP.String() + ": fix the findings about the nodes first"}
+		for _, a := range answers {
+			if down := link.Parse(a.Host, a.Printed); len(down) > 0 {
+				made.Remedy = down[0].String() + ", which holds the VIP; " + down[0].Remedy()
+			} else if a.Printed != "" {
+				return recipes.Made{Task: r}, nil
+			}
+		}
+		return recipes.Made{Task: made}, nil
+	}}
+}
+
+// request is a client's check, with a hint for its failure.
 type request struct {
 	expect.That
-	From string
+	Remedy string
 }
 
 // Plan adds the hint to an unmet expectation.
 func (r request) Plan(got string) (tasks.Change, error) {
 	c, err := r.That.Plan(got)
 	if unmet, ok := errors.AsType[*expect.UnmetError](err); ok {
-		err = unansweredError{unmet, r.From}
+		err = unansweredError{unmet, r.Remedy}
 	}
 	return c, err
 }
@@ -67,14 +95,12 @@ func (r request) Sample() (before, after string) { return r.That.Sample() }
 
 type unansweredError struct {
 	error
-	from string
+	remedy string
 }
 
 func (e unansweredError) Unwrap() error { return e.error }
 
-func (e unansweredError) Hint() string {
-	return "if the nodes are healthy, " + e.from + " may have no route to the VIP: set verify: {from: HOST} to a host in the clients' network"
-}
+func (e unansweredError) Hint() string { return e.remedy }
 
 // Served returns the port of ADDRESS:PORT if it listens on the VIP.
 func Served(vip netip.Addr, bind string) (port uint16, ok bool) {

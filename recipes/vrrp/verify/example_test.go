@@ -47,6 +47,7 @@ func Example() {
 	// all packages are available
 	// --- nodes of lb1, changes nothing: true
 	// --- machines of lb1, changes nothing: true
+	// the interfaces of the VIPs are up
 	// room on the file systems
 	// keepalived takes part
 	// haproxy accepts its configuration

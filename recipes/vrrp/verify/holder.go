@@ -116,13 +116,9 @@ func (p *pool) judgeStrangers(m *member) {
 }
 
 // mayAdvertise reports whether a priority is that of the node, or a lower one
-// because of scripts that fail there.
+// because of scripts or interfaces that fail there.
 func (m *member) mayAdvertise(priority int) bool {
-	lowest := m.Priority
-	for _, s := range m.Scripts {
-		lowest += s.Weight
-	}
-	return priority <= m.Priority && priority >= max(lowest, 1)
+	return priority <= m.Priority && priority >= m.LowestPriority()
 }
 
 // judgeHolder checks that the active node is the preferred one, and that the

@@ -3,6 +3,8 @@ package verify
 import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/link"
+	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/recipes/vrrp"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -11,9 +13,14 @@ import (
 const configuration = "/etc/haproxy/haproxy.cfg"
 
 // machine runs the checks that are local to a node.
-func (r Recipe) machine() recipes.Role {
+func (r Recipe) machine(routers []keepalived.Named) recipes.Role {
 	proxy := r.Proxy.WithDefaults()
 	return recipes.RoleFunc(func(h *recipes.Host) error {
+		for _, n := range routers {
+			if n.Host == h.Name {
+				h.Do(link.Up{Host: h.Name, NICs: n.Interfaces()})
+			}
+		}
 		h.Do(
 			health.Space{Most: r.Verify.Full},
 			Fit(r.Router.Name),

@@ -9,9 +9,12 @@
 package verify
 
 import (
+	"slices"
+
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/recipes/vrrp"
 )
@@ -33,6 +36,9 @@ func (r Recipe) Build(p *recipes.Play) error {
 		return err
 	}
 	p.Stages = p.Stages[:len(p.Stages)-2] // Health checks holders and daemons in more detail
+	for _, h := range p.Stages[from].Hosts {
+		h.Work = slices.DeleteFunc(h.Work, func(w recipes.Work) bool { return w.Task.String() == link.SomewhereTask })
+	}
 	health.Survey(p.Stages[from:])
 	return r.Health(p)
 }
@@ -57,7 +63,7 @@ func (r Recipe) Health(p *recipes.Play) error {
 		return err
 	}
 	from := len(p.Stages)
-	p.Stage("machines", nodes, r.machine())
+	p.Stage("machines", nodes, r.machine(routers))
 	p.Stage("router", []inventory.Host{recipes.Operator(p.Inventory)}, r.router(nodes, routers))
 	p.Stage("service", []inventory.Host{prober}, r.service(nodes))
 	health.Survey(p.Stages[from:])

@@ -1,3 +1,4 @@
+if { { read -r operstate </sys/class/net/eno1/operstate; } 2>/dev/null && case $operstate in up|unknown) false ;; esac; }; then exit 0; fi
 shown=$(ip -o addr show) || exit 2
 holds=yes
 for vip in 192.0.2.100 192.0.2.101; do

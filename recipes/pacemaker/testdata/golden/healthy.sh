@@ -23,6 +23,10 @@ while read -r line; do
 		fi
 		if has name "$name"; then resources=$(value resources_running); fi
 		;;
+	'<node '*) owner=${line#*\"} owner=${owner%%\"*} ;;
+	'<attribute name="hrun-link-'*' value="down"'*)
+		case $able in *" $owner "*) able="${able%%" $owner "*} ${able#*" $owner "}" ;; esac
+		;;
 	'<resource '*)
 		case $(value role) in
 		Started|Promoted|Unpromoted|Master|Slave) ;;

@@ -9,3 +9,4 @@ while read -r index name family address rest; do
 done <<SHOWN
 $shown
 SHOWN
+if { { read -r operstate </sys/class/net/eno1/operstate; } 2>/dev/null && case $operstate in up|unknown) false ;; esac; }; then echo :down; fi

@@ -2,6 +2,7 @@ here=$(ip -o addr show) || exit 2
 case $here in *" "192.0.2.100/*) echo ours; exit 0 ;; esac
 grep -q '^ *eno1:' /proc/net/dev
 case $? in 0) ;; 1) echo nowhere; exit 0 ;; *) exit 2 ;; esac
+if { { read -r operstate </sys/class/net/eno1/operstate; } 2>/dev/null && case $operstate in up|unknown) false ;; esac; }; then echo nowhere; exit 0; fi
 way=$(ip -o route get 192.0.2.100) || exit 2
 case "$way " in *" dev "eno1" "*) ;; *) printf '%s is not reached on %s: %s\n' 192.0.2.100 eno1 "$way" >&2; exit 2 ;; esac
 command -v bash >/dev/null || { echo 'bash is not installed' >&2; exit 2; }
