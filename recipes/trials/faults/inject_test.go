@@ -1,0 +1,146 @@
+//go:build soak
+
+package faults_test
+
+import (
+	"encoding/json"
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes/vm/hypervisor"
+)
+
+// The nodes' interfaces. The far one carries only a VIP, so a node that loses it is
+// still a member, and hrun can reach it.
+const mainNIC, farNIC = "eth0", "eth1"
+
+// fault is something that goes wrong with a node.
+type fault struct {
+	name   string
+	nic    string // the interface that it disconnects; mainNIC makes the node unreachable
+	repair string // matches the hints that ask for it to be undone
+	inject func(t *testing.T, c *cluster, node string) (undo func())
+}
+
+func faults() []fault {
+	const back, link = `bring .* back|start the missing|is up and|are up and|power .* on|fix the (unreachable|failed) host`, `repair the (link|network)|cable|carrier`
+	return []fault{
+		{"crash", mainNIC, back, crash},
+		{"crash", mainNIC, back, crash}, // twice as likely
+		{"frozen_node", mainNIC, back, freezeNode},
+		{"frozen_haproxy", "", "", freezeProxy},
+		{"link_down", mainNIC, back + "|" + link, linkDown(mainNIC)},
+		{"no_carrier", mainNIC, back + "|" + link, unplug(mainNIC)},
+		{"vip_link_down", farNIC, link, linkDown(farNIC)},
+		{"vip_no_carrier", farNIC, link, unplug(farNIC)},
+		{"full_disk", "", `\bspace\b`, fillDisk},
+	}
+}
+
+func crash(t *testing.T, c *cluster, node string) func() {
+	c.powerOff(t, node)
+	return func() { c.Apply(t, "vm") }
+}
+
+// powerOff stops a machine as a power failure would.
+func (c *cluster) powerOff(t *testing.T, node string) {
+	t.Helper()
+	change, err := hypervisor.Crashed{Lab: c.Name, Machine: node, Cut: c.ports(t, node, mainNIC, farNIC).names()}.Plan("running")
+	if err != nil {
+		t.Fatal(err)
+	}
+	local(t, string(change.Script()))
+}
+
+// freezeNode stops all processes of a node. Its ports leave their bridges too, because
+// a container's kernel would go on answering for its addresses.
+func freezeNode(t *testing.T, c *cluster, node string) func() {
+	ports := c.ports(t, node, mainNIC, farNIC)
+	c.freeze(t, node, "1")
+	for _, p := range ports {
+		c.ip(t, "net", "link set "+p.Ifname+" nomaster")
+	}
+	return func() {
+		for _, p := range ports {
+			c.ip(t, "net", "link set "+p.Ifname+" master "+p.Master)
+		}
+		c.freeze(t, node, "0")
+	}
+}
+
+func (c *cluster) freeze(t *testing.T, node, state string) {
+	t.Helper()
+	file := "/hrun/" + c.Name + "/machine/" + node + "/cgroup.freeze"
+	if os.WriteFile("/sys/fs/cgroup/unified"+file, []byte(state), 0) != nil {
+		if err := os.WriteFile("/sys/fs/cgroup"+file, []byte(state), 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// freezeProxy stops the processes of haproxy, of which there may be none in the middle
+// of a change.
+func freezeProxy(t *testing.T, c *cluster, node string) func() {
+	c.Eventually(t, node, "pkill -STOP -x haproxy; [ $? -le 1 ]")
+	return func() { c.Eventually(t, node, "pkill -CONT -x haproxy; [ $? -le 1 ]") }
+}
+
+func linkDown(nic string) func(*testing.T, *cluster, string) func() {
+	return func(t *testing.T, c *cluster, node string) func() {
+		c.ip(t, node, "link set "+nic+" down")
+		return func() { c.ip(t, node, "link set "+nic+" up") }
+	}
+}
+
+func unplug(nic string) func(*testing.T, *cluster, string) func() {
+	return func(t *testing.T, c *cluster, node string) func() {
+		port := c.ports(t, node, nic)[0].Ifname
+		c.ip(t, "net", "link set "+port+" down")
+		return func() { c.ip(t, "net", "link set "+port+" up") }
+	}
+}
+
+// fillDisk fills the root file system, which holds /etc and /var.
+func fillDisk(t *testing.T, c *cluster, node string) func() {
+	const file = "/ballast"
+	local(t, "! dd if=/dev/zero bs=1M of="+c.disk(node)+file)
+	return func() { local(t, "rm "+c.disk(node)+file) }
+}
+
+// link is an interface, as ip -json describes it.
+type link struct {
+	Ifindex        int
+	Peer           int `json:"link_index"`
+	Ifname, Master string
+}
+
+type links []link
+
+func (l links) names() (all []string) {
+	for _, k := range l {
+		all = append(all, k.Ifname)
+	}
+	return all
+}
+
+// ports returns the bridge ports that a node's interfaces are connected to.
+func (c *cluster) ports(t *testing.T, node string, nics ...string) links {
+	t.Helper()
+	list := func(machine string) (all links) {
+		if err := json.Unmarshal([]byte(c.ip(t, machine, "-json link show")), &all); err != nil {
+			t.Fatal(err)
+		}
+		return all
+	}
+	inside := list(node)
+	return slices.DeleteFunc(list("net"), func(port link) bool {
+		return !slices.ContainsFunc(inside, func(k link) bool { return k.Peer == port.Ifindex && slices.Contains(nics, k.Ifname) })
+	})
+}
+
+// ip runs ip in the network of a machine, or for "net", in that of the bridges.
+func (c *cluster) ip(t *testing.T, machine, args string) string {
+	t.Helper()
+	return local(t, "ip -n "+hypervisor.Namespace(c.Name, machine)+" "+args)
+}
