@@ -12,7 +12,7 @@ type Restart string
 
 // Reload is an action that reloads the named service, or restarts it if it
 // cannot reload. It is skipped in the same case as [Restart], and if the
-// service is not running.
+// service is not running. It fails if there is no such service.
 type Reload string
 
 var _, _ tasks.Refuser = Restart(""), Reload("")
@@ -25,7 +25,8 @@ func (r Restart) Paid() sh.Script { return ask(string(r), "1") }
 
 // Do reloads the service if it is running.
 func (r Reload) Do() sh.Script {
-	return look(string(r)) + `
+	return exists(string(r)) + " || { " + sh.Cmd("echo", "there is no service "+string(r)+": install it, or correct the handler") + ` >&2; exit 1; }
+` + look(string(r)) + `
 case $state in stopped|crashed) exit 0 ;; esac
 case $(` + sh.Cmd("rc-service", string(r), "describe") + ` 2>&1) in
 *' reload: '*) ` + sh.Cmd("rc-service", string(r), "reload") + ` ;;
@@ -33,8 +34,12 @@ case $(` + sh.Cmd("rc-service", string(r), "describe") + ` 2>&1) in
 esac`
 }
 
-// Paid reports whether a boot has started the service since the change, or it does not run.
-func (r Reload) Paid() sh.Script { return ask(string(r), "0") }
+// Paid reports whether a boot has started the service since the change, or it
+// exists and does not run.
+func (r Reload) Paid() sh.Script { return exists(string(r)) + " || exit 1\n" + ask(string(r), "0") }
+
+// exists tells a stopped service from a missing one, which status does not.
+func exists(name string) sh.Script { return sh.Cmd("rc-service", "--exists", name) }
 
 // Fits fails on a systemd host.
 func (Restart) Fits() sh.Script { return fits }

@@ -64,6 +64,16 @@ func TestActions(t *testing.T) {
 	}
 }
 
+func TestReloadOfMissingServiceFails(t *testing.T) {
+	h := newHost(t, "dash")
+	if r := h.Run("owed_boot=b\n" + Reload("none").Paid()); r.Status != 1 {
+		t.Errorf("Paid: %+v", r)
+	}
+	if r := h.Run(Reload("none").Do()); r.Status == 0 || !strings.Contains(r.Stderr, "there is no service none") {
+		t.Errorf("Do: %+v", r)
+	}
+}
+
 // A script that fails says nothing of its service.
 func TestStatusOfAScriptThatFails(t *testing.T) {
 	h := newHost(t, "dash")

@@ -12,7 +12,7 @@ import (
 
 func TestActionsGolden(t *testing.T) {
 	for name, a := range map[string]tasks.Action{
-		"restart": Restart("corosync"), "reload": Reload("ssh"), "daemon-reload": DaemonReload{},
+		"restart": Restart("corosync"), "reload": Reload("nginx"), "daemon-reload": DaemonReload{},
 	} {
 		taskstest.Golden(t, name+"-do", a.Do())
 		taskstest.Golden(t, name+"-paid", a.Paid())
@@ -94,5 +94,59 @@ func TestRestartWaitsForWhatIsRestartedAlong(t *testing.T) {
 esac`})
 	if r := h.Run(Restart("corosync").Do() + "\nwc -l <\"$ROOT/looks\""); r.Status != 0 || strings.TrimSpace(r.Stdout) != "3" {
 		t.Errorf("status %d, looked %s times %s", r.Status, r.Stdout, r.Stderr)
+	}
+}
+
+func TestHandlerOfMissingUnitFails(t *testing.T) {
+	h := taskstest.NewHost(t, "dash", map[string]string{"systemctl": `case $* in
+*is-active*) exit 3 ;;
+*--value*LoadState*) echo not-found ;;
+*LoadState*) printf '%s\n' LoadState=not-found ActiveState=inactive InactiveExitTimestampMonotonic=0 ;;
+esac`})
+	for _, a := range []tasks.Action{Restart("x"), Reload("x")} {
+		if r := h.Run("owed_boot=b owed_at=1\n" + a.Paid()); r.Status != 1 {
+			t.Errorf("%T: Paid exited with %d, want 1", a, r.Status)
+		}
+		if r := h.Run(a.Do()); r.Status == 0 || !strings.Contains(r.Stderr, "there is no unit x.service") {
+			t.Errorf("%T: %+v", a, r)
+		}
+	}
+}
+
+// A reload is a restart for a unit that cannot reload.
+func TestRestartClearsStartLimit(t *testing.T) {
+	for a, active := range map[tasks.Action]string{Restart("x"): "false", Reload("x"): "true"} {
+		h := taskstest.NewHost(t, "dash", map[string]string{"systemd-analyze": "", "journalctl": "", "systemctl": `case $* in
+*is-active*) ` + active + ` ;;
+'reset-failed x') : >"$ROOT/reset" ;;
+*restart*) [ -e "$ROOT/reset" ] ;;
+esac`})
+		if err := h.Run(a.Do()).Err(); err != nil {
+			t.Errorf("%T: %v", a, err)
+		}
+	}
+}
+
+func TestHandlersFindTheUnitOfOpenSSH(t *testing.T) {
+	for _, unit := range []string{"ssh", "sshd"} {
+		h := taskstest.NewHost(t, "dash", map[string]string{"systemd-analyze": "", "systemctl": `for unit; do :; done
+load=not-found state=inactive
+[ "${unit%.service}" != ` + unit + ` ] || load=loaded state=active
+case $* in
+*is-active*) [ $state = active ] ;;
+*--value*LoadState*) echo $load ;;
+*CanReload*) echo yes ;;
+*--value*) ;;
+show*) printf '%s\n' LoadState=$load ActiveState=$state InactiveExitTimestampMonotonic=1 ;;
+*) echo "${unit%.service}" ;;
+esac`})
+		for _, a := range []tasks.Action{Reload("ssh"), Reload("sshd.service"), Restart("ssh.service"), Restart("sshd")} {
+			if r := h.Run("owed_boot=another owed_at=1\n" + a.Paid()); r.Status != 0 {
+				t.Errorf("%#v with %s: a boot does not count: %+v", a, unit, r)
+			}
+			if r := h.Run(a.Do()); r.Status != 0 || r.Stdout != unit+"\n" {
+				t.Errorf("%#v with %s: %+v", a, unit, r)
+			}
+		}
 	}
 }

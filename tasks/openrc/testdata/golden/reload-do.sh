@@ -1,3 +1,4 @@
+rc-service --exists nginx || { echo 'there is no service nginx: install it, or correct the handler' >&2; exit 1; }
 rc-service nginx status >/dev/null 2>&1
 case $? in
 0) state=started ;; 3) state=stopped ;; 4) state=stopping ;; 8) state=starting ;; 16) state=inactive ;; 32) state=crashed ;;

@@ -1,3 +1,4 @@
+rc-service --exists nginx || exit 1
 read -r boot </proc/sys/kernel/random/boot_id || exit 2
 rc-service nginx status >/dev/null 2>&1
 case $? in

@@ -1,15 +1,16 @@
 boot=$(cat /proc/sys/kernel/random/boot_id) || exit 2
-shown=$(systemctl show -p ActiveState,InactiveExitTimestampMonotonic ssh) || exit 2
-state= began=
+shown=$(systemctl show -p LoadState,ActiveState,InactiveExitTimestampMonotonic nginx) || exit 2
+load= state= began=
 for line in $shown; do
 	case $line in
+	LoadState=*) load=${line#*=} ;;
 	ActiveState=*) state=${line#*=} ;;
 	InactiveExitTimestampMonotonic=*) began=${line#*=} ;;
 	esac
 done
 case $state in
 active|reloading) ;;
-inactive|failed) exit 0 ;;
+inactive|failed) [ "$load" != not-found ] || exit 1; exit 0 ;;
 '') echo "systemctl printed no ActiveState" >&2; exit 2 ;;
 *) exit 1 ;;
 esac

@@ -3,8 +3,13 @@ stale=$(systemctl show --value -p NeedDaemonReload corosync) || exit
 if [ "$stale" = yes ]; then systemctl daemon-reload || exit; fi
 
 } &&
-{ if [ -n "$ran" ]; then
-( said=$(systemd-analyze condition '--unit=corosync.service' 2>&1) && exit 0
+{ if [ -z "$ran" ] && [ "$(systemctl show --value -p LoadState corosync)" = not-found ]; then
+echo 'there is no unit corosync.service: install it, or correct the handler' >&2
+exit 1
+fi
+} &&
+{ if true; then
+[ -z "$ran" ] || ( said=$(systemd-analyze condition '--unit=corosync.service' 2>&1) && exit 0
 unmet=$(printf '%s\n' "$said" | sed -n '/=.* failed\.$/p')
 case $unmet in
 ''|*=*/run/*|*=*/dev/*|*=*/sys/*|*=*/proc/*) exit 0 ;;
@@ -12,7 +17,8 @@ case $unmet in
 esac
 printf 'systemd would not start it, because a condition in its unit file is not met: %s\n' "$unmet" >&2
 exit 1
-)
+) || exit
+systemctl reset-failed corosync >/dev/null 2>&1 || :
 fi
 } &&
 { began=$(date +%s)
