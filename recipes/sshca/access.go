@@ -93,9 +93,9 @@ func (a Access) files() tasks.Task {
 func principalsUsable() tasks.Task {
 	return expect.That{Condition: condition.Command{
 		Name: "sshd can take its principals from " + principalsDir,
-		Script: `settings=$(sshd -T) || exit 2
-other=$(printf '%s\n' "$settings" | grep -E '^authorizedprincipals(file|command) ' | grep -v -e ' none$' -e ' ` + principalsDir + `/%u$')
-[ -z "$other" ] || { echo "sshd already has $other: remove that setting, or ` + Groups + `"; exit 1; }
+		Script: readSettings + `taken() { echo "sshd already has $1 $value: remove that setting, or ` + Groups + `"; exit 1; }
+` + setting("AuthorizedPrincipalsFile") + `case $value in none|` + principalsDir + `/%u) ;; *) taken authorizedprincipalsfile ;; esac
+` + setting("AuthorizedPrincipalsCommand") + `[ "$value" = none ] || taken authorizedprincipalscommand
 unsafe=$(find / /etc/ /etc/ssh/ -prune \( ! -user 0 -o -perm -020 -o -perm -002 -o ! -perm -001 \) -print) || exit 2
 [ -z "$unsafe" ] || { echo "sshd would refuse all certificates: want owner root and mode 0755 for" $unsafe; exit 1; }`,
 	}}

@@ -19,24 +19,24 @@ func (e effective) String() string { return "sshd trusts " + e.Path }
 
 // Probe prints the setting as sshd would read it now, and "key" or "no key".
 func (e effective) Probe() sh.Script {
-	return `settings=$(sshd -T) || exit
-set -f; IFS='
-'
-setting=
-for line in $settings; do case $line in 'trustedusercakeys '*) setting=$line ;; esac; done
-[ -n "$setting" ] && printf '%s\n' "$setting" || exit
+	return readSettings + setting("TrustedUserCAKeys") + `printf 'trustedusercakeys %s\n' "$value"
 if [ -f ` + sh.Word(e.Path) + ` ] && ` + sh.Cmd("ssh-keygen", "-l", "-f", e.Path) + ` >/dev/null; then echo key; else echo no key; fi
-` + findOverridden
+` + findOverridden()
 }
 
 // findOverridden prints "overridden NAME" if the drop-in has a restriction that
 // is not in $settings, because an earlier line sets it to "none".
-const findOverridden = `[ -e ` + dropIn + ` ] || exit 0
+func findOverridden() sh.Script {
+	return `[ -e ` + dropIn + ` ] || exit 0
 while IFS=' ' read -r name _; do
-	case $name:$settings in
-	RevokedKeys:*'revokedkeys none'*|AuthorizedPrincipalsFile:*'authorizedprincipalsfile none'*) echo "overridden $name"; break ;;
+	case $name in
+	RevokedKeys) ` + setting("RevokedKeys") + `	;;
+	AuthorizedPrincipalsFile) ` + setting("AuthorizedPrincipalsFile") + `	;;
+	*) continue ;;
 	esac
+	[ "$value" != none ] || { echo "overridden $name"; break; }
 done <` + dropIn
+}
 
 // Plan has no steps. It fails if a setting is missing or overridden.
 func (e effective) Plan(got string) (tasks.Change, error) {

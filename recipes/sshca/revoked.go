@@ -54,7 +54,7 @@ func (s sole) String() string { return "sshd has no revoked keys but those in " 
 
 // Probe prints the setting as sshd would read it now.
 func (s sole) Probe() sh.Script {
-	return `settings=$(sshd -T) && printf '%s\n' "$settings" | grep '^revokedkeys '`
+	return readSettings + setting("RevokedKeys") + `printf 'revokedkeys %s\n' "$value"`
 }
 
 // Plan has no steps. It fails if there is another file.

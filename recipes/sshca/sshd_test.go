@@ -76,7 +76,7 @@ func TestSSHDTrustsTheAuthority(t *testing.T) {
 		for i, task := range below(t, h.Root, work) {
 			if _, ok := task.(effective); ok && i == len(work.Work)-1 {
 				out, err := exec.Command(sshd[0], append(sshd[1:], "-T")...).Output()
-				if err != nil || !strings.Contains(string(out), "trustedusercakeys "+h.Root+"/etc/ssh/ca.pub\n") {
+				if err != nil || !strings.Contains(strings.ToLower(string(out)), strings.ToLower("TrustedUserCAKeys "+h.Root+"/etc/ssh/ca.pub\n")) {
 					t.Errorf("%s: sshd does not trust the authority: %v", name, err)
 				}
 			}

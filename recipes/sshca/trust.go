@@ -33,8 +33,8 @@ type Trust struct {
 	Revoked string
 }
 
-// Reload is the name of the handler that reloads sshd. Open connections are not
-// affected.
+// Reload is the name of the handler that reloads sshd, whether its unit is ssh or
+// sshd. Open connections are not affected.
 const Reload = "reload ssh"
 
 const (

@@ -7,7 +7,7 @@ import "github.com/hrun-dev/hrun/tasks/sh"
 // TrustedUserCAKeys file blocks all certificate logins, and a missing
 // RevokedKeys file all key logins. So both must exist, and the CA file must
 // contain keys. pending lists files that earlier tasks write, which may be
-// missing in check mode.
+// missing in check mode. In recent versions, RevokedKeys can list several files.
 //
 // sshd needs /run/sshd for the check, so it is created temporarily if missing.
 func SSHD(pending ...string) sh.Script {
@@ -25,6 +25,7 @@ printf '%s\n' "$settings" | awk '
 	{ key = tolower($1) }
 	key == "trustedusercakeys" || key == "revokedkeys" {
 		sub(/^[ \t]*[^ \t]+[ \t]+/, ""); sub(/[ \t]+$/, ""); gsub(/"/, "")
+		if (key == "revokedkeys") while (match($0, /[ \t]+\//)) { print key, substr($0, 1, RSTART - 1); $0 = substr($0, RSTART + RLENGTH - 1) }
 		if (tolower($0) != "none") print key, $0
 	}' | sort -u | {
 	rc=0
