@@ -62,19 +62,23 @@ func (n namespace) ask(t *testing.T, name, server string) string {
 	return string(out)
 }
 
-// serve runs dnsmasq with a configuration until the test ends. It logs to the
+// serve runs dnsmasq with a configuration until the test ends. Like its unit, it
+// waits for the start, and then runs the commands of the override. It logs to the
 // test.
-func (n namespace) serve(t *testing.T, configuration string) {
+func (n namespace) serve(t *testing.T, configuration string, environment ...string) {
 	t.Helper()
 	dir := t.TempDir()
 	conf := filepath.Join(dir, "conf")
 	if err := os.WriteFile(conf, []byte(configuration), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	var log strings.Builder
-	c := n.command(t, "dnsmasq", "--keep-in-foreground", "--user=root", "--log-facility=-", "--log-dhcp", "--log-queries",
+	log := func() string {
+		text, _ := os.ReadFile(filepath.Join(dir, "log")) // missing until it has started
+		return string(text)
+	}
+	c := n.command(t, "dnsmasq", "--keep-in-foreground", "--user=root", "--log-facility="+filepath.Join(dir, "log"), "--log-dhcp", "--log-queries",
 		"--pid-file", "--dhcp-leasefile="+filepath.Join(dir, "leases"), "--conf-file="+conf)
-	c.Stderr = &log
+	c.Env, c.Stderr = append(c.Env, environment...), os.Stderr
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -82,9 +86,15 @@ func (n namespace) serve(t *testing.T, configuration string) {
 		_ = c.Process.Kill()
 		_ = c.Wait()
 		if t.Failed() {
-			t.Log(log.String())
+			t.Log(log())
 		}
 	})
+	eventually(t, func() bool { return strings.Contains(log(), "started") })
+	for line := range strings.Lines(override) {
+		if command, is := strings.CutPrefix(line, "ExecStartPost=-"); is {
+			n.must(t, command)
+		}
+	}
 }
 
 // lab is a server with an interface in the lab, and one that leads elsewhere;
@@ -144,6 +154,21 @@ func TestNames(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The address appears at the one moment at which dnsmasq misses it.
+func TestAddressAddedDuringStartup(t *testing.T) {
+	library := filepath.Join(t.TempDir(), "meanwhile.so")
+	if out, err := exec.Command("gcc", "-shared", "-fPIC", "-o", library, "testdata/meanwhile.c").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	s := configurations()["names"]
+	s.Interfaces = []string{"lan"}
+	server, client := lab(t)
+	server.must(t, "ip link add lan type veth peer name eth0 netns "+client.pid)
+	client.must(t, "ip addr add 192.168.4.21/27 dev eth0 && ip link set eth0 up")
+	server.serve(t, s.configuration(), "LD_PRELOAD="+library, "MEANWHILE="+connect)
+	eventually(t, func() bool { return strings.Contains(client.ask(t, "dns-01", "192.168.4.30"), "192.168.4.1\n") })
 }
 
 func TestAddresses(t *testing.T) {

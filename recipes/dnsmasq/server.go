@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/file/verify"
 	"github.com/hrun-dev/hrun/tasks/packages"
+	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
@@ -16,8 +17,9 @@ import (
 // resolv.conf(5). It listens only on Interfaces, so another program can use
 // port 53 elsewhere.
 //
-// If dnsmasq rejects the configuration, the task fails, and the old file and
-// the running server are unchanged.
+// If dnsmasq would not start with the configuration, for example because another
+// file sets bind-interfaces, the task fails, and the old file and the running
+// server are unchanged; see [verify.Dnsmasq].
 type Server struct {
 	Interfaces []string // interfaces to listen on, e.g. enp0s3.41; they need not exist yet
 	Domain     string   // domain for names without a dot, e.g. kube.demo; empty means none
@@ -78,8 +80,15 @@ const (
 const override = `# Written by hrun; changes are lost.
 [Service]
 ExecStartPost=
+ExecStartPost=-` + rescan + `
 ExecStop=
 `
+
+// rescan makes dnsmasq list the addresses again once it has started. It drops the
+// kernel's notice of an address that is added while it first lists them, as can
+// happen at boot, and would never listen there. This changes no address, but the
+// kernel sends a notice for it.
+const rescan = "ip address change 127.0.0.1/8 dev lo"
 
 // On writes the configuration before it installs the package, which would
 // otherwise start a server on all interfaces.
@@ -93,7 +102,9 @@ func (s Server) On(h *recipes.Host) error {
 		Path: path, Body: s.configuration(), Mode: 0o644, Owner: "root:root", Verify: verify.Dnsmasq(path),
 	}, restart)
 	h.Do(file.Directory{Path: overrides, Mode: 0o755, Owner: "root:root"})
-	h.DoThen(file.Content{Path: overrides + "/hrun.conf", Body: override, Mode: 0o644, Owner: "root:root"}, restart)
+	// Whatever restarts the server must know that it will start again.
+	installed := sh.Cmd("sh", "-c", "[ ! -e "+path+" ] || "+string(verify.Dnsmasq(path))+" "+path, "verify")
+	h.DoThen(file.Content{Path: overrides + "/hrun.conf", Body: override, Mode: 0o644, Owner: "root:root", Verify: installed}, restart)
 	h.Do(packages.Set{Names: []string{"dnsmasq"}}, systemd.Running("dnsmasq"))
 	return nil
 }
