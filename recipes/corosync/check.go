@@ -45,7 +45,7 @@ func (m Member) WithDefaults() Member {
 	for i, l := range m.Links {
 		m.Links[i].Port = cmp.Or(l.Port, m.Port+i+1)
 	}
-	m.LogFile = cmp.Or(m.LogFile, "/var/log/corosync/corosync.log")
+	m.LogFile = cmp.Or(m.LogFile, debianLog)
 	m.SyslogFacility = cmp.Or(m.SyslogFacility, "daemon")
 	if m.TwoNode == nil && len(m.Nodes) > 0 {
 		two := len(m.Nodes) == 2 && m.Device == nil

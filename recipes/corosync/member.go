@@ -32,7 +32,7 @@ type Member struct {
 	CryptoCipher     string        // cipher that encrypts cluster traffic; default "aes256"
 	CryptoHash       string        // hash that authenticates cluster traffic; default "sha256"
 	Port             int           // UDP port, default 5405
-	LogFile          string        // path of corosync's log; default "/var/log/corosync/corosync.log"
+	LogFile          string        // path of corosync's log; default "/var/log/corosync/corosync.log", which on RHEL stands for /var/log/cluster/corosync.log
 	SyslogFacility   string        // "daemon" or "local0" to "local7"; default "daemon"
 	Debug            bool          // enable debug logging; default false
 
@@ -110,8 +110,8 @@ func (m Member) On(h *recipes.Host) error {
 	}
 	notify := m.handlers(h)
 	h.Do(file.Directory{Path: directory, Mode: 0o755, Owner: "root:root"})
-	if logs := path.Dir(m.LogFile); logs != "/var/log" {
-		h.Do(file.Directory{Path: logs, Mode: 0o755, Owner: "root:root"})
+	if path.Dir(m.LogFile) != "/var/log" {
+		h.Do(m.logDirectory())
 	}
 	warnings := map[kind]string{
 		transport: m.Maintenance.warning("corosync restarts"),
@@ -122,9 +122,13 @@ func (m Member) On(h *recipes.Host) error {
 	h.Do(keyNotice{Secret: key, Warning: warnings[transport]})
 	h.DoThen(key, notify[transport]...)
 	for _, k := range []kind{transport, startup, nodeList} {
-		h.DoThen(change{Kind: k, Path: confPath, Body: body, Verify: verify.Corosync(), Warning: warnings[k]}, notify[k]...)
+		h.DoThen(m.withLog(body, func(body, _ string) tasks.Task {
+			return change{Kind: k, Path: confPath, Body: body, Verify: verify.Corosync(), Warning: warnings[k]}
+		}), notify[k]...)
 	}
-	h.DoThen(file.Content{Path: confPath, Body: body, Mode: 0o644, Owner: "root:root", Verify: verify.Corosync(), Backup: true}, notify[tuning]...)
+	h.DoThen(m.withLog(body, func(body, _ string) tasks.Task {
+		return file.Content{Path: confPath, Body: body, Mode: 0o644, Owner: "root:root", Verify: verify.Corosync(), Backup: true}
+	}), notify[tuning]...)
 	h.Do(packages.Portable("corosync"), systemd.Running("corosync"))
 	return nil
 }

@@ -33,7 +33,7 @@ func TestTasksAndHandlers(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := `directory /etc/corosync
-directory /var/log/corosync
+directory of corosync's log
 corosync key
 file /etc/corosync/authkey -> restart corosync everywhere
 corosync transport -> restart corosync everywhere

@@ -63,7 +63,7 @@ func Example() {
 	// unit corosync-qdevice
 	// absent /etc/corosync/qdevice
 	// directory /etc/corosync
-	// directory /var/log/corosync
+	// directory of corosync's log
 	// corosync key
 	// file /etc/corosync/authkey -> enter maintenance mode, restart corosync everywhere, restart pacemaker, leave maintenance mode
 	// corosync transport -> enter maintenance mode, restart corosync everywhere, restart pacemaker, leave maintenance mode
@@ -82,6 +82,7 @@ func Example() {
 	// file /usr/lib/ocf/resource.d/heartbeat/haproxy
 	// unit haproxy
 	// packages pacemaker crmsh
+	// agent IPaddr2
 	// unit pacemaker
 	// then restart hrun-links
 	// then enter maintenance mode

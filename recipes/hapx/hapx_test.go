@@ -67,6 +67,16 @@ func find[T tasks.Task](t *testing.T, p *recipes.Play, in string, host int, name
 	panic("unreachable")
 }
 
+// corosyncConf returns the steps that write the first node's corosync.conf.
+func corosyncConf(t *testing.T, p *recipes.Play) string {
+	t.Helper()
+	c, err := find[tasks.Task](t, p, "nodes", 0, "file /etc/corosync/corosync.conf").Plan("absent\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(c.Script())
+}
+
 func TestEveryNodeHasTheSameWork(t *testing.T) {
 	p, err := build(t, hapx.Recipe{}, pair()...)
 	if err != nil {
@@ -147,7 +157,7 @@ func TestQuorum(t *testing.T) {
 		if policy := configuration(t, p).Properties["no-quorum-policy"]; policy != c.policy {
 			t.Errorf("%s: without quorum the nodes %s, want %s", c.name, policy, c.policy)
 		}
-		conf := find[file.Content](t, p, "nodes", 0, "file /etc/corosync/corosync.conf").Body
+		conf := corosyncConf(t, p)
 		if two := strings.Contains(conf, "two_node: 1"); two != c.two {
 			t.Errorf("%s: two_node is %v:\n%s", c.name, two, conf)
 		}
@@ -160,7 +170,7 @@ func TestNodesKeepTheirIDs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	conf := find[file.Content](t, p, "nodes", 0, "file /etc/corosync/corosync.conf").Body
+	conf := corosyncConf(t, p)
 	for _, want := range []string{"name: b\n    nodeid: 2\n", "name: c\n    nodeid: 3\n"} {
 		if !strings.Contains(conf, want) {
 			t.Errorf("%q is missing:\n%s", want, conf)

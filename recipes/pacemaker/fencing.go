@@ -3,15 +3,11 @@ package pacemaker
 import (
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/cib"
-	"github.com/hrun-dev/hrun/tasks/condition"
-	"github.com/hrun-dev/hrun/tasks/expect"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -22,8 +18,8 @@ type Fencing struct {
 	ID string // resource id; required
 
 	// Agent is the required fence agent, from fence-agents ("fence_ipmilan",
-	// "fence_virsh") or cluster-glue ("external/ipmi"). It must be installed on every
-	// node.
+	// "fence_virsh") or cluster-glue ("external/ipmi"). If a node lacks it, hrun
+	// installs that package.
 	Agent string
 
 	Params  map[string]string    // agent parameters, as listed in its manual, e.g. fence_ipmilan(8); default: none
@@ -128,23 +124,4 @@ func (f Fencing) locations() []cib.Location {
 		return nil
 	}
 	return []cib.Location{{ID: f.ID + "-not-there", Score: "-INFINITY", Resource: f.ID, Node: f.Nodes[0]}}
-}
-
-// Fencers is a role that checks that a node has the fence agents.
-type Fencers []Fencing
-
-// On checks that each agent is installed.
-func (fs Fencers) On(h *recipes.Host) error {
-	for _, f := range fs {
-		program := "/usr/sbin/" + f.Agent
-		from := "fence-agents (RHEL: fence-agents-all)"
-		if strings.HasPrefix(f.Agent, "external/") {
-			program, from = path.Join("/usr/lib/stonith/plugins", f.Agent), "cluster-glue"
-		}
-		h.Do(expect.That{Condition: condition.Command{
-			Name:   "the agent " + f.Agent + " is installed",
-			Script: "[ -x " + sh.Word(program) + " ] || { " + sh.Cmd("echo", "there is no "+program+"; Debian has agents in the package "+from+": give it as one of packages") + "; exit 1; }",
-		}})
-	}
-	return nil
 }

@@ -22,12 +22,12 @@ type Manager struct {
 	Rolling *recipes.Rolling
 }
 
-// On installs pacemaker and, except on RHEL, crmsh. It starts pacemaker, now and
-// at boot, and declares the handler.
+// On installs pacemaker, the agent of the VIPs and, except on RHEL, crmsh. It starts
+// pacemaker, now and at boot, and declares the handler.
 func (m Manager) On(h *recipes.Host) error {
 	software := packages.Portable("pacemaker", "crmsh")
 	software.DNF.Instead = map[string][]string{"crmsh": nil} // RHEL has none, and only operators use it
-	h.Do(software, systemd.Running("pacemaker"))
+	h.Do(software, addressAgent(), systemd.Running("pacemaker"))
 	Restart(h).Rolling = m.Rolling
 	return nil
 }
