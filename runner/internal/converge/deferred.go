@@ -24,9 +24,6 @@ func resolveAll(ctx context.Context, h *Host, items []*item) error {
 		return err
 	}
 	for i, it := range items {
-		for j, a := range answers[i] {
-			answers[i][j].Excluded = !h.fleet.Selected(a.Host)
-		}
 		err := it.resolve(answers[i])
 		if err == nil {
 			continue

@@ -19,10 +19,11 @@ var (
 
 // query is what deferred tasks need from one host.
 type query struct {
-	host    string
-	scripts []session.Script    // not answered yet
-	answers [][]*recipes.Answer // by script: tasks with the same source share it
-	redials int
+	host     string
+	excluded bool                // by the run's limit
+	scripts  []session.Script    // not answered yet
+	answers  [][]*recipes.Answer // by script: tasks with the same source share it
+	redials  int
 }
 
 // ask runs the sources of deferred items, in one round trip per host and on all hosts
@@ -36,7 +37,7 @@ func ask(ctx context.Context, h *Host, items []*item) [][]recipes.Answer {
 		answers[i] = make([]recipes.Answer, len(late.From))
 		for j, in := range late.From {
 			if queries[in.Name] == nil {
-				queries[in.Name], names = &query{host: in.Name, redials: 1}, append(names, in.Name)
+				queries[in.Name], names = &query{host: in.Name, excluded: !h.fleet.Selected(in.Name), redials: 1}, append(names, in.Name)
 			}
 			q := queries[in.Name]
 			q.add(session.Script{Purpose: session.Query, Body: late.Source, Timeout: it.timeout()}, &answers[i][j])
@@ -68,7 +69,7 @@ func (q *query) add(s session.Script, to *recipes.Answer) {
 
 // answer delivers the result of the first script, and removes that script.
 func (q *query) answer(output string, err error) {
-	a := recipes.Answer{Host: q.host, Printed: output, Unasked: errors.Is(err, errNotSelected) || err == errFailedBefore}
+	a := recipes.Answer{Host: q.host, Printed: output, Excluded: q.excluded, Unasked: errors.Is(err, errNotSelected) || err == errFailedBefore}
 	if err != nil {
 		a.Err = fmt.Errorf("asking %s: %w", q.host, err)
 	}
