@@ -53,7 +53,7 @@ func (agentReload) Paid() sh.Script {
 	return `for part in ` + AgentPath + ` /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs; do
 	[ -e "$part" ] || exit 0
 done
-` + agent + ` monitor
+` + agent + ` status
 case $? in
 0) ;;
 7) exit 0 ;;

@@ -25,6 +25,8 @@ func ExampleProxy() {
 	// packages haproxy
 	// file /etc/tmpfiles.d/hrun-haproxy.conf
 	// directory /run/haproxy
+	// mount point /var/lib/haproxy/dev/log
+	// drop-in 10-hrun of haproxy.service
 	// unit haproxy
 	// reload haproxy
 }

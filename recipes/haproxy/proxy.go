@@ -143,10 +143,10 @@ func (p Proxy) on(h *recipes.Host, firewall recipes.Role) error {
 		}
 		h.Do(systemd.Off("haproxy"))
 	case PacemakerUnit:
-		provideRunDir(h)
+		prepareUnit(h)
 		h.Do(systemd.Unit{Name: "haproxy", Boot: systemd.Disabled})
 	default:
-		provideRunDir(h)
+		prepareUnit(h)
 		h.Do(systemd.Running("haproxy"))
 	}
 	return nil

@@ -24,7 +24,7 @@ func TestTasks(t *testing.T) {
 file /etc/haproxy/haproxy.cfg -> reload haproxy
 packages haproxy
 `
-	const unit = "file /etc/tmpfiles.d/hrun-haproxy.conf\ndirectory /run/haproxy\nunit haproxy\n"
+	const unit = "file /etc/tmpfiles.d/hrun-haproxy.conf\ndirectory /run/haproxy\nmount point /var/lib/haproxy/dev/log\ndrop-in 10-hrun of haproxy.service\nunit haproxy\n"
 	for manager, tail := range map[Manager]string{
 		Systemd:       unit,
 		PacemakerUnit: unit,

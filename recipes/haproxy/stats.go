@@ -24,8 +24,12 @@ const DefaultPassword = "admin"
 // treated as a secret, because masking it would garble words such as admin.sock.
 func (s Stats) WellKnown() bool { return s.Password.Reveal() == DefaultPassword }
 
-// Warn adds a warning to the play if the stats page has the default password.
+// Warn adds warnings to the play if the stats page has the default password, and if
+// a later haproxy will refuse the names.
 func (p Proxy) Warn(play *recipes.Play) {
+	for _, name := range p.sharedNames() {
+		play.Warn("a frontend and a backend are both called %s, so haproxy will not start after an upgrade to 3.3; rename one of them", name)
+	}
 	if p = p.WithDefaults(); !p.NoStats && p.Stats.WellKnown() {
 		play.Warn("the stats page at %s uses the default password, over plain HTTP; set proxy: {stats: {password: ...}}, or disable the page with proxy: {no_stats: true}", p.Stats.Bind)
 	}

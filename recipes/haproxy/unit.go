@@ -2,6 +2,8 @@ package haproxy
 
 import (
 	"io/fs"
+	"path"
+	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
@@ -12,17 +14,57 @@ import (
 
 const (
 	runDir       = "/run/haproxy"
+	chrootLog    = "/var/lib/haproxy/dev/log"
 	tmpfilesPath = "/etc/tmpfiles.d/hrun-haproxy.conf"
 )
 
-// provideRunDir creates the socket's directory now and at every boot, which RHEL's
-// package does not. The line equals Debian's, so systemd reports no conflict.
-func provideRunDir(h *recipes.Host) {
+// tmpfiles creates the socket's directory at every boot, which RHEL's package does not.
+// The first line equals Debian's, so systemd reports no conflict. The second gives the
+// directory to root, who creates the socket, and may not override permissions under
+// SELinux.
+const tmpfiles = "d " + runDir + " 2775 haproxy haproxy -\nz " + runDir + " 2775 root haproxy -\n"
+
+// unitSettings kills a frozen haproxy well before pacemaker takes the stop for failed;
+// a healthy one exits at once. It also provides /dev/log in the chroot, as only
+// Debian's unit does.
+const unitSettings = `[Service]
+TimeoutStopSec=5
+BindReadOnlyPaths=-/dev/log:` + chrootLog + "\n"
+
+// prepareUnit provides what haproxy needs to run under systemd.
+func prepareUnit(h *recipes.Host) {
 	h.Do(
-		file.Content{Path: tmpfilesPath, Body: "d " + runDir + " 2775 haproxy haproxy -\n"},
-		labeled{file.Directory{Path: runDir, Mode: fs.ModeSetgid | 0o775, Owner: "haproxy:haproxy"}},
+		file.Content{Path: tmpfilesPath, Body: tmpfiles},
+		labeled{file.Directory{Path: runDir, Mode: fs.ModeSetgid | 0o775, Owner: "root:haproxy"}},
+		mountPoint(chrootLog),
+		systemd.DropIn{Unit: "haproxy.service", Name: "10-hrun", Body: unitSettings},
 	)
 }
+
+// mountPoint is a path that must exist, as an empty file unless it is rsyslog's socket.
+// SELinux may keep systemd from creating it.
+type mountPoint string
+
+func (m mountPoint) String() string { return "mount point " + string(m) }
+
+// Probe prints "present" or "absent".
+func (m mountPoint) Probe() sh.Script {
+	return "if [ -e " + sh.Word(string(m)) + " ]; then echo present; else echo absent; fi"
+}
+
+// Question implements [tasks.Questioner].
+func (m mountPoint) Question() tasks.Question {
+	return tasks.Question{Probe: m.Probe(), Answer: m.Probe()}
+}
+
+// Plan creates the file and its directory.
+func (m mountPoint) Plan(got string) (c tasks.Change, err error) {
+	c.Differ("state", strings.TrimSpace(got), "present", sh.Lines("umask 022", sh.Cmd("mkdir", "-p", path.Dir(string(m))), sh.Cmd("touch", string(m))))
+	return c, nil
+}
+
+// Sample simulates a host without the file.
+func (mountPoint) Sample() (before, after string) { return "absent\n", "present\n" }
 
 // labeled is a directory that gets its SELinux label from the policy, not from its
 // parent.
@@ -50,11 +92,11 @@ var _ tasks.Refuser = unitReload{}
 func (u unitReload) Do() sh.Script {
 	return `master=$(systemctl show --value -p MainPID haproxy) || exit
 workers() { grep -ls "^PPid:[[:space:]]*$master\$" /proc/[0-9]*/status; }
-before=$(workers)
+before=$(workers) began=$(date +%s.%N)
 ` + sh.Subshell(u.Reload.Do()) + ` || exit
 [ "$master" != 0 ] && [ -n "$before" ] || exit 0
 left=100
-while [ $left -gt 0 ]; do
+while [ $left -gt 0 ] && [ -e "/proc/$master" ]; do
 	for worker in $(workers); do
 		case $before in *"$worker"*) continue ;; esac
 		grep -qs '^tfd:' "${worker%/*}"/fdinfo/* && exit 0
@@ -63,6 +105,10 @@ while [ $left -gt 0 ]; do
 	sleep 0.1
 	left=$((left - 1))
 done
-echo 'haproxy has not reloaded within 10 s and runs as before; see journalctl -u haproxy' >&2
+outcome='has not reloaded within 10 s and runs as before'
+[ -e "/proc/$master" ] || outcome='has exited during the reload'
+journalctl --sync 2>/dev/null
+alert=$(journalctl --quiet --output=cat --unit=haproxy --since="@${began%???}" | grep -m 1 '^\[ALERT\]')
+echo "haproxy $outcome: ${alert:-see journalctl -u haproxy}" >&2
 exit 1`
 }

@@ -23,20 +23,32 @@ said=$(haproxy -c -f "$trial" 2>&1) || { printf '%s\n' "$said" >&2; exit 1; }`, 
 // of the ports. A reload would find that out only after pausing all listeners, and
 // a passive node only during a failover.
 func verifyConfiguration(listeners []Listener) sh.Script {
+	refuse := sh.Script(`echo "haproxy cannot listen: $bind_at is in use by $bind_user" >&2; exit 1`)
+	return sh.Cmd("sh", "-c", string(sh.Subshell(eachTaken(listeners, refuse))+` && `+verify.HAProxy()+` "$1"`), "verify")
+}
+
+// eachTaken runs a script for each socket of another program that is in a listener's way,
+// with its address in $bind_at and the program in $bind_user. It starts one process.
+func eachTaken(listeners []Listener, do sh.Script) sh.Script {
 	var patterns sh.Script
 	for _, l := range listeners {
 		if pattern := l.conflicts(); pattern != "" {
 			patterns += "\n\t" + pattern + ") ;;"
 		}
 	}
-	return sh.Cmd("sh", "-c", string(`ss -Hltnp 2>/dev/null | while read -r _ _ _ address _ users; do
-	case $users in '' | *'"haproxy"'*) continue ;; esac
-	case $address in`+patterns+`
+	return `set -f; IFS='
+'
+for bind_line in $(exec ss -Hltnp 2>/dev/null); do
+	unset IFS
+	case $bind_line in *'"haproxy"'*) continue ;; *'"'*) ;; *) continue ;; esac
+	set -- $bind_line
+	bind_at=$4 bind_user=${bind_line#*\"}
+	bind_user=${bind_user%%\"*}
+	case $bind_at in` + patterns + `
 	*) continue ;;
 	esac
-	echo "haproxy cannot listen: $address is in use by ${users#users:}" >&2
-	exit 1
-done && `+verify.HAProxy()+` "$1"`), "verify")
+	` + do + `
+done`
 }
 
 // conflicts returns a shell pattern for the sockets, as ss(8) prints them, that

@@ -45,6 +45,7 @@ func Example() {
 	// members of haproxy-cluster
 	// existing resources
 	// name servers of haproxy
+	// addresses and ports of haproxy
 	// all packages are available
 	// --- preflight of the cluster
 	// the cluster is not split
@@ -72,8 +73,9 @@ func Example() {
 	// file /etc/corosync/corosync.conf -> reload corosync
 	// packages corosync
 	// unit corosync
+	// haproxy is responsive
 	// directory /etc/haproxy
-	// file /etc/haproxy/haproxy.cfg -> reload haproxy
+	// file /etc/haproxy/haproxy.cfg -> reload haproxy, drop haproxy's rollback copy
 	// firewalld rules
 	// packages haproxy
 	// directory /usr/lib/ocf
@@ -92,8 +94,11 @@ func Example() {
 	// then restart pacemaker
 	// then leave maintenance mode
 	// then reload haproxy
+	// then drop haproxy's rollback copy
 	// --- maintenance mode
 	// no unfinished cluster change
+	// --- proxy
+	// reload of haproxy
 	// --- membership
 	// the cluster is not split
 	// --- resources

@@ -13,7 +13,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes/firewall"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/failover"
-	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/recipes/internal/instance"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/qdevice"
@@ -135,8 +134,7 @@ func (r Recipe) node(nodes []inventory.Host) recipes.Role {
 		if len(r.Packages) > 0 {
 			h.Do(packages.Portable(r.Packages...))
 		}
-		vips := r.VIPs() // haproxy waits only for the main one
-		return vip.Kernel{VIPs: vips, Bound: health.Bound(vips[1:], r.Proxy)}.On(h)
+		return r.kernel().On(h)
 	})
 }
 

@@ -15,7 +15,7 @@ import (
 // preflight adds the read-only stages. The arbiter's clock is checked too, because
 // skew makes it reject certificates.
 func (r Recipe) preflight(p *recipes.Play, nodes, removed []inventory.Host, member corosync.Member) {
-	preflight.First(p, nodes, r.fit(slices.Concat(nodes, removed)), corosync.Membership{Member: member, Removed: r.Removed}, pacemaker.Takeover{Service: r.service()}, r.Proxy.Preflight(), r.firewall(nodes).Preflight())
+	preflight.First(p, nodes, r.fit(slices.Concat(nodes, removed)), corosync.Membership{Member: member, Removed: r.Removed}, pacemaker.Takeover{Service: r.service()}, r.Proxy.Preflight(), r.Proxy.Bindable(r.kernel()), r.firewall(nodes).Preflight())
 	split := partition.Check{Nodes: nodes, VIPs: r.VIPs(), Tries: 2, Repairs: true, Addresses: map[string]netip.Addr{}}
 	for _, n := range member.Nodes {
 		split.Addresses[n.Name] = n.Address

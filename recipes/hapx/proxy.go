@@ -1,7 +1,14 @@
 package hapx
 
 import (
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
+	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
+	"github.com/hrun-dev/hrun/recipes/internal/rollback"
+	"github.com/hrun-dev/hrun/recipes/vip"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func (r Recipe) proxy() haproxy.Proxy {
@@ -11,4 +18,21 @@ func (r Recipe) proxy() haproxy.Proxy {
 		proxy.ManagedBy = haproxy.PacemakerUnit
 	}
 	return proxy
+}
+
+// proxyRole installs haproxy and the firewall.
+func (r Recipe) proxyRole(nodes []inventory.Host) recipes.Role {
+	proxy := r.proxy()
+	return liveness.Watched{Proxy: r.rollback(nodes).Around(proxy.Behind(r.firewall(nodes))), Agent: proxy.ManagedBy == haproxy.Pacemaker}
+}
+
+func (r Recipe) rollback(nodes []inventory.Host) rollback.Guard {
+	return rollback.Guard{Proxy: r.proxy(), Nodes: nodes, Revive: sh.Cmd("timeout", "70", "crm_resource", "--refresh", "--resource", r.Pacemaker.Proxy.ID)}
+}
+
+// kernel describes the addresses that haproxy can bind to. It starts after the main VIP,
+// but does not wait for the others.
+func (r Recipe) kernel() vip.Kernel {
+	vips := r.VIPs()
+	return vip.Kernel{VIPs: vips, Bound: health.Bound(vips[1:], r.Proxy)}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/selinux"
@@ -56,6 +57,9 @@ func (s Script) Needs(user string) []tasks.Task {
 	var needs []tasks.Task
 	if s.Package != "" {
 		needs = append(needs, packages.Portable(s.Package))
+	}
+	if s.Command == liveness.CheckPath {
+		needs = append(needs, liveness.Check()...)
 	}
 	if program, _, _ := strings.Cut(s.Command, " "); path.Base(program) == "ping" {
 		policy := selinux.Module{Name: "hrun_keepalived", CIL: pingPolicy}

@@ -42,6 +42,7 @@ func Example() {
 	// a node can hold the VIPs
 	// address 192.168.1.100 is not a stranger's
 	// the clock is right
+	// addresses and ports of haproxy
 	// all packages are available
 	// --- nodes
 	// SELinux boolean haproxy_connect_any, if needed
@@ -51,14 +52,23 @@ func Example() {
 	// hosts entry 192.168.1.9
 	// hosts entry 192.168.1.10
 	// packages curl
+	// haproxy is responsive
 	// directory /etc/haproxy
-	// file /etc/haproxy/haproxy.cfg -> reload haproxy
+	// file /etc/haproxy/haproxy.cfg -> reload haproxy, drop haproxy's rollback copy
 	// firewalld rules
 	// packages haproxy
 	// file /etc/tmpfiles.d/hrun-haproxy.conf
 	// directory /run/haproxy
+	// mount point /var/lib/haproxy/dev/log
+	// drop-in 10-hrun of haproxy.service
 	// unit haproxy
+	// file /usr/local/sbin/proxy-watchdog -> restart proxy-watchdog
+	// unit file proxy-watchdog.service -> restart proxy-watchdog
+	// unit proxy-watchdog
 	// packages procps
+	// directory /usr/libexec
+	// directory /usr/libexec/keepalived
+	// file /usr/libexec/keepalived/proxy-runs
 	// directory /etc/keepalived
 	// file /etc/keepalived/keepalived.conf -> reload keepalived
 	// packages keepalived
@@ -71,7 +81,11 @@ func Example() {
 	// directory /etc/kubernetes
 	// file /etc/kubernetes/kubeadm-endpoint.yaml
 	// then reload haproxy
+	// then drop haproxy's rollback copy
+	// then restart proxy-watchdog
 	// then reload keepalived
+	// --- proxy
+	// reload of haproxy
 	// --- holders
 	// the interfaces of the VIPs are up
 	// exactly one node holds 192.168.1.100

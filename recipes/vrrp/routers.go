@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/go-multierror"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/recipes/vip"
 )
@@ -89,7 +90,7 @@ func (r Recipe) Routers(nodes []inventory.Host) ([]keepalived.Named, error) {
 
 // tracked returns the checks that a node must pass to hold the VIP.
 func (r Recipe) tracked() []keepalived.Script {
-	tracked := []keepalived.Script{keepalived.HAProxy()}
+	tracked := []keepalived.Script{{Name: "haproxy", Command: liveness.CheckPath, Package: "procps"}}
 	if r.Gateway.IsValid() {
 		tracked = append(tracked, keepalived.Reaches(r.Gateway))
 	}

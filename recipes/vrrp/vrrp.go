@@ -12,7 +12,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes/firewall"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/failover"
-	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/recipes/internal/instance"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/recipes/preflight"
@@ -142,10 +141,11 @@ func (r Recipe) Build(p *recipes.Play) error {
 	r.warn(p, nodes)
 	filter := firewall.Node{Parameters: r.Firewall, Nodes: nodes, Proxy: r.Proxy, VRRP: true, VIPNetworks: r.VIPNetworks}
 	from := len(p.Stages)
-	preflight.First(p, nodes, of(routers, func(n keepalived.Named) recipes.Role { return r.fit(n, nodes) }), r.Proxy.Preflight(), filter.Preflight())
-	p.Stage("nodes", nodes, r.gateway(), haproxy.RHEL{}, r.node(nodes), r.trust(p), r.Proxy.Behind(filter),
+	preflight.First(p, nodes, of(routers, func(n keepalived.Named) recipes.Role { return r.fit(n, nodes) }), r.Proxy.Preflight(), r.Proxy.Bindable(r.kernel()), filter.Preflight())
+	p.Stage("nodes", nodes, r.gateway(), haproxy.RHEL{}, r.node(nodes), r.trust(p), r.proxyRole(nodes, filter),
 		of(routers, func(n keepalived.Named) recipes.Role { return n.Router }),
 		r.health(), r.kubeadmOf(r.GroupName()))
+	r.rollback(nodes).Stage(p)
 	if r.Kubeadm.Group != r.GroupName() && r.Kubeadm.Path != none {
 		others, err := p.Inventory.Group(r.Kubeadm.Group)
 		if err != nil {
@@ -192,6 +192,6 @@ func (r Recipe) node(nodes []inventory.Host) recipes.Role {
 		if len(r.Packages) > 0 {
 			h.Do(packages.Portable(r.Packages...))
 		}
-		return vip.Kernel{VIPs: r.VIPs(), Bound: health.Bound(r.VIPs(), r.Proxy)}.On(h)
+		return r.kernel().On(h)
 	})
 }

@@ -1,0 +1,24 @@
+package vrrp
+
+import (
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/health"
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
+	"github.com/hrun-dev/hrun/recipes/internal/rollback"
+	"github.com/hrun-dev/hrun/recipes/vip"
+)
+
+// proxyRole installs haproxy and the firewall.
+func (r Recipe) proxyRole(nodes []inventory.Host, firewall recipes.Role) recipes.Role {
+	return liveness.Watched{Proxy: r.rollback(nodes).Around(r.Proxy.Behind(firewall))}
+}
+
+func (r Recipe) rollback(nodes []inventory.Host) rollback.Guard {
+	return rollback.Guard{Proxy: r.Proxy, Nodes: nodes, Revive: "systemctl reset-failed haproxy; systemctl start haproxy"}
+}
+
+// kernel describes the addresses that haproxy can bind to. It runs without the VIPs too.
+func (r Recipe) kernel() vip.Kernel {
+	return vip.Kernel{VIPs: r.VIPs(), Bound: health.Bound(r.VIPs(), r.Proxy)}
+}
