@@ -44,8 +44,11 @@ func Example() {
 	// interface eno1
 	// address 192.168.1.100 is not a stranger's
 	// the clock is right
+	// addresses and ports of haproxy
 	// all packages are available
 	// --- nodes of lb1, changes nothing: true
+	// --- proxy of lb1, changes nothing: true
+	// reload of haproxy
 	// --- machines of lb1, changes nothing: true
 	// the interfaces of the VIPs are up
 	// room on the file systems
