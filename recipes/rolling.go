@@ -61,7 +61,7 @@ type Rolling struct {
 // the update starts; a host that is already in the desired state is skipped,
 // and needs no extra round trip.
 func (h *Host) RollingUpdate(r *Rolling) {
-	if h.Rolling != nil && !reflect.DeepEqual(h.Rolling, r) {
+	if h.Rolling != nil && !h.Rolling.equal(r) {
 		h.fault(fmt.Errorf("the host is in two different rolling updates, %q and %q", h.Rolling.Name, r.Name))
 	}
 	h.Rolling = r
@@ -69,6 +69,24 @@ func (h *Host) RollingUpdate(r *Rolling) {
 
 // TakeTurns is another name for [Host.RollingUpdate].
 func (h *Host) TakeTurns(r *Rolling) { h.RollingUpdate(r) }
+
+// equal ignores the Make of deferred tasks, because no two functions are equal.
+func (r *Rolling) equal(other *Rolling) bool {
+	return other != nil && reflect.DeepEqual(r.comparable(), other.comparable())
+}
+
+func (r Rolling) comparable() Rolling {
+	for _, list := range []*[]tasks.Task{&r.Before, &r.After, &r.Gate} {
+		*list = slices.Clone(*list)
+		for i, t := range *list {
+			if late, ok := t.(Late); ok {
+				late.Make = nil
+				(*list)[i] = late
+			}
+		}
+	}
+	return r
+}
 
 // ends reports whether the update has tasks around the work, and so needs a
 // marker.
@@ -117,7 +135,7 @@ func (h *Host) checkRollings() {
 			h.fault(fmt.Errorf("%s: %w", of, err))
 			continue
 		}
-		if known[r.Name] != nil && !reflect.DeepEqual(known[r.Name], r) {
+		if known[r.Name] != nil && !known[r.Name].equal(r) {
 			h.fault(fmt.Errorf("%s: two different rolling updates are called %q", of, r.Name))
 		}
 		known[r.Name] = r

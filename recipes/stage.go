@@ -108,7 +108,7 @@ func (p *Play) know(h *Host) {
 	}
 	for _, r := range h.rollings() {
 		key := [2]string{h.Name, r.Name}
-		if known, ok := p.rollings[key]; ok && !reflect.DeepEqual(known, r) {
+		if known, ok := p.rollings[key]; ok && !known.equal(r) {
 			h.fault(fmt.Errorf("another stage has a different rolling update called %q", r.Name))
 		}
 		p.rollings[key] = r
