@@ -2,6 +2,7 @@ package taskstest
 
 import (
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 )
 
 // Syntax checks a script against the POSIX grammar, and with dash and busybox.
+// It also reports case patterns that follow a catch-all.
 func Syntax(t testing.TB, what string, script sh.Script) {
 	t.Helper()
 	posix(t, what, script)
@@ -27,7 +29,19 @@ func Syntax(t testing.TB, what string, script sh.Script) {
 func posix(t testing.TB, what string, script sh.Script) {
 	t.Helper()
 	parser := syntax.NewParser(syntax.Variant(syntax.LangPOSIX))
-	if _, err := parser.Parse(strings.NewReader(string(script)), what); err != nil {
+	parsed, err := parser.Parse(strings.NewReader(string(script)), what)
+	if err != nil {
 		t.Errorf("%s is not POSIX shell: %v\n%s", what, err, script)
+		return
 	}
+	syntax.Walk(parsed, func(n syntax.Node) bool {
+		if c, is := n.(*syntax.CaseClause); is && len(c.Items) > 1 && slices.ContainsFunc(c.Items[:len(c.Items)-1], catchesAll) {
+			t.Errorf("%s: the case at %s has patterns after *), which never match\n%s", what, c.Pos(), script)
+		}
+		return true
+	})
+}
+
+func catchesAll(item *syntax.CaseItem) bool {
+	return slices.ContainsFunc(item.Patterns, func(w *syntax.Word) bool { return w.Lit() == "*" })
 }
