@@ -24,12 +24,13 @@ func TestSoakDebian(t *testing.T) {
 	for _, suite := range []string{"bullseye", "bookworm", "trixie", "sid"} {
 		t.Run(suite, func(t *testing.T) {
 			release := image.Release{Distribution: "debian", Suite: suite}
-			root := build(t, release)
-			t.Log(isolated(t, root).run("dpkg-query -W cloud-init corosync haproxy keepalived pacemaker"))
+			root := build(t, suite, release, tools)
+			t.Log(isolated(t, root).run("dpkg-query -W cloud-init corosync haproxy keepalived openssh-server pacemaker"))
 			t.Run("haproxy", func(t *testing.T) { testHAProxy(t, isolated(t, root)) })
 			t.Run("cluster", func(t *testing.T) { testCluster(t, isolated(t, root)) })
 			t.Run("keepalived", func(t *testing.T) { testKeepalived(t, isolated(t, root)) })
 			t.Run("cloud-init", func(t *testing.T) { testCloudInit(t, isolated(t, root)) })
+			t.Run("sshd", func(t *testing.T) { testSSHD(t, isolated(t, root)) })
 			t.Run("packages", func(t *testing.T) { testPackages(t, enter(t, root), release) })
 		})
 	}

@@ -49,6 +49,7 @@ func TestMachineThatIsOffIsStarted(t *testing.T) {
 	}
 }
 
+// While the machine stops, VirtualBox refuses a query and then a change.
 func TestHardwareIsChangedByARestart(t *testing.T) {
 	b := newSmallBench(t)
 	b.up()
@@ -145,4 +146,29 @@ func TestSeedAndBaseAreChangedOnlyByMakingTheMachineAnew(t *testing.T) {
 	b.expectUp()
 	b.down()
 	b.expectGone()
+}
+
+func TestDiskNamedLikeItsMachine(t *testing.T) {
+	b := newSmallBench(t)
+	b.lab.Machines[0].Disks = []lab.Disk{{Name: "busybox", Size: 40000}}
+	b.up()
+	m := b.World(t).Machine("busybox")
+	if diff := cmp.Diff(map[string]string{"0-0": m.Folder + "/busybox.vdi", "1-0": m.Folder + "/busybox-extra.vdi"}, m.Controllers[1].Slots); diff != "" {
+		t.Fatal(diff)
+	}
+
+	// An existing lab, whose base's disk has another name, keeps its files.
+	b.Change(t, func(w *vboxtest.World) {
+		slots := w.Machine("busybox").Controllers[1].Slots
+		for i, name := range []string{"/busybox-disk1.vdi", "/busybox.vdi"} {
+			slot := []string{"0-0", "1-0"}[i]
+			if err := os.Rename(slots[slot], m.Folder+name); err != nil {
+				t.Fatal(err)
+			}
+			slots[slot] = m.Folder + name
+		}
+	})
+	if o := b.up(); o.Changed != 0 {
+		t.Errorf("said:\n%s", o.said())
+	}
 }

@@ -91,7 +91,7 @@ func (c Clone) Plan(got string) (change tasks.Change, err error) {
 	case was != "" && was != c.description():
 		change.Differ("machine", c.shown(was), c.shown(c.description()), c.script(discard+cloned+marked+`discard "$uuid" "$dir" && cloned && marked`))
 	case was == "" || is["lab"] != c.Lab || has("making"):
-		change.Differ("mark", "incomplete", "lab "+c.Lab, c.script(marked+"marked"))
+		change.Differ("mark", "incomplete", "lab "+c.Lab, c.script(again+marked+"marked"))
 	}
 	return change, nil
 }
@@ -120,19 +120,20 @@ const settle sh.Script = `settle() {
 }
 `
 
-// cloned defines a function that clones the base into a new directory.
-const cloned sh.Script = `cloned() {
+// cloned defines a function that clones the base into a new directory, without the
+// addresses that the base has reported. It needs [look].
+const cloned sh.Script = forget + `cloned() {
 	umask 077
 	mkdir -p "$dir" && : >"$dir/making" || return
-	VBoxManage clonevm "$base" --mode all --name "$machine" --uuid "$uuid" --basefolder "$folder" --register
+	VBoxManage clonevm "$base" --mode all --name "$machine" --uuid "$uuid" --basefolder "$folder" --register && forget
 }
 `
 
 // marked defines a function that says in the machine's extra data whose it is,
-// and that all of it is there.
+// and that all of it is there. It needs [again].
 const marked sh.Script = `marked() {
-	VBoxManage setextradata "$uuid" hrun/description "$description" &&
-	VBoxManage setextradata "$uuid" hrun/lab "$lab" &&
+	again setextradata "$uuid" hrun/description "$description" &&
+	again setextradata "$uuid" hrun/lab "$lab" &&
 	rm -f "$dir/making"
 }
 `

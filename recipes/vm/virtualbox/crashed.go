@@ -45,7 +45,7 @@ func (c Crashed) Plan(got string) (change tasks.Change, err error) {
 	default:
 		change.Differ("power", was, "poweroff", hypervisor.With(state+`now=$(state "$uuid") || exit
 case $now in poweroff | aborted | saved | aborted-saved) exit 0 ;; esac
-VBoxManage controlvm "$uuid" poweroff`, "uuid", UUID(c.Lab, c.Machine)))
+again controlvm "$uuid" poweroff`, "uuid", UUID(c.Lab, c.Machine)))
 		return change, nil
 	}
 }

@@ -10,9 +10,31 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// disk returns the path of a further disk. Those of the base have a dash in
-// their names.
+// disk returns the path of a further disk.
 func (m Machine) disk(d lab.Disk) string { return m.Dir + "/" + d.Name + ".vdi" }
+
+// apart is added to the file name of a further disk that is named like its machine.
+// VirtualBox calls the copy of BASE.vdi MACHINE.vdi, and those of other disks
+// MACHINE-diskN.vdi.
+const apart = "-extra"
+
+// file returns the disk under the name of its file. A lab may already have such a
+// disk in MACHINE.vdi, which is then attached beside the copy of the base's.
+func (m Machine) file(d lab.Disk, was info) lab.Disk {
+	if d.Name != m.Name {
+		return d
+	}
+	controller, _ := was.controller("IntelAhci")
+	var further, system bool
+	for slot, medium := range was.slots {
+		further = further || medium == m.disk(d) && strings.HasPrefix(slot, controller+"-") && slot != controller+"-0-0"
+		system = system || strings.HasPrefix(medium, m.Dir+"/"+m.Name+"-disk") || strings.HasPrefix(medium, m.Dir+"/Snapshots/")
+	}
+	if !further || !system {
+		d.Name += apart
+	}
+	return d
+}
 
 func megabytes(n int) string { return strconv.Itoa(n) + " MiB" }
 
@@ -34,20 +56,21 @@ func (m Machine) differDisks(was info, got string) ([]tasks.Step, error) {
 	}
 	taken := map[string]bool{}
 	for _, d := range m.Disks {
-		size, made := sizes[d.Name]
+		file := m.file(d, was)
+		size, made := sizes[file.Name]
 		switch {
 		case !made:
-			c.Differ("disk "+d.Name, "absent", megabytes(d.Size), m.makeDisk(d))
+			c.Differ("disk "+d.Name, "absent", megabytes(d.Size), m.makeDisk(file))
 		case size > d.Size:
 			return nil, &ShrinkError{Machine: m.Name, Disk: d.Name, Has: size, Want: d.Size}
 		default:
-			c.Differ("disk "+d.Name, megabytes(size), megabytes(d.Size), retried("modifymedium", "disk", m.disk(d), "--resize", strconv.Itoa(d.Size)))
+			c.Differ("disk "+d.Name, megabytes(size), megabytes(d.Size), retried("modifymedium", "disk", m.disk(file), "--resize", strconv.Itoa(d.Size)))
 		}
 	}
 	for i, d := range m.Disks {
-		if !was.attached(m.disk(d)) {
+		if file := m.file(d, was); !was.attached(m.disk(file)) {
 			port := was.port(controller, i+1, taken)
-			c.Differ("disk "+d.Name+" at", "nothing", fmt.Sprintf("%s-%d-0", controller, port), m.attachDisk(d, controller, port))
+			c.Differ("disk "+d.Name+" at", "nothing", fmt.Sprintf("%s-%d-0", controller, port), m.attachDisk(file, controller, port))
 		}
 	}
 	return c.Steps, nil

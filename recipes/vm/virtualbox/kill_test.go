@@ -40,7 +40,7 @@ func withoutPauses(t *testing.T) {
 // changes reports whether a call changes anything.
 func changes(call string) bool {
 	word, rest, _ := strings.Cut(call, " ")
-	return !slices.Contains([]string{"--version", "list", "showvminfo", "showmediuminfo", "getextradata", "guestproperty"}, word) || strings.HasPrefix(rest, "set ")
+	return !slices.Contains([]string{"--version", "list", "showvminfo", "showmediuminfo", "getextradata", "guestproperty"}, word) || strings.HasPrefix(rest, "delete ")
 }
 
 // kinds returns what goes wrong with a call: all that can in a soak test, and otherwise

@@ -68,6 +68,9 @@ disk() {
 `
 	for _, d := range m.Disks {
 		script += sh.Cmd("disk", d.Name, m.disk(d)) + "\n"
+		if other := m.file(d, info{}); other != d {
+			script += sh.Cmd("disk", other.Name, m.disk(other)) + "\n"
+		}
 	}
 	return m.stored.Probe() + hypervisor.With(script, "uuid", m.uuid(), "seed", m.seed(), "known", known)
 }
@@ -157,7 +160,7 @@ func (m Machine) differ(was info, got string) (offline, online []tasks.Step, err
 func (m Machine) foresee(c *tasks.Change) {
 	c.Steps = append(m.hardware(info{}), m.writeSeed("absent"))
 	for _, d := range m.Disks {
-		c.Differ("disk "+d.Name, "absent", megabytes(d.Size), m.makeDisk(d))
+		c.Differ("disk "+d.Name, "absent", megabytes(d.Size), m.makeDisk(m.file(d, info{})))
 	}
 	if !m.Off {
 		c.Steps = append(c.Steps, m.switchOn("poweroff"))

@@ -6,14 +6,16 @@ import (
 )
 
 // switchOn starts the machine without a window. One that is paused is resumed,
-// and one that hangs, as VirtualBox says, is switched off before.
+// and one that hangs, as VirtualBox says, is switched off before. One that was
+// saved does not boot, and so keeps its addresses.
 func (m Machine) switchOn(was string) tasks.Step {
-	return tasks.Step{Field: "power", Was: was, Want: "running", Do: hypervisor.With(state+again+`now=$(state "$uuid") || exit
+	return tasks.Step{Field: "power", Was: was, Want: "running", Do: hypervisor.With(state+forget+`now=$(state "$uuid") || exit
 case $now in
 running | starting) exit 0 ;;
-paused) VBoxManage controlvm "$uuid" resume; exit ;;
-gurumeditation) VBoxManage controlvm "$uuid" poweroff || exit ;;
+paused) again controlvm "$uuid" resume; exit ;;
+gurumeditation) again controlvm "$uuid" poweroff || exit ;;
 esac
+case $now in *saved) ;; *) forget || exit ;; esac
 again startvm "$uuid" --type headless`, "uuid", m.uuid())}
 }
 
@@ -21,8 +23,8 @@ again startvm "$uuid" --type headless`, "uuid", m.uuid())}
 // that crashes over it is off, too.
 func (m Machine) shutDown(was string) tasks.Step {
 	return tasks.Step{Field: "power", Was: was, Want: "off", Do: hypervisor.With(state+`now=$(state "$uuid") || exit
-[ "$now" != paused ] || VBoxManage controlvm "$uuid" resume || exit
-VBoxManage controlvm "$uuid" acpipowerbutton || exit
+[ "$now" != paused ] || again controlvm "$uuid" resume || exit
+again controlvm "$uuid" acpipowerbutton || exit
 tries=0
 until now=$(state "$uuid") || exit; [ "$now" = poweroff ] || [ "$now" = aborted ]; do
 	tries=$((tries + 1))

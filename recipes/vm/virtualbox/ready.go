@@ -37,22 +37,6 @@ func ready(l lab.Lab, m lab.Machine) Ready {
 
 func (r Ready) String() string { return "machine " + r.Machine + " is ready" }
 
-// told defines a function that prints the addresses reported by the guest
-// additions (6.1 or 7.0), sorted, one per line. If there are none, it prints
-// "ssh" if an SSH server answers. A connection is not enough, because
-// VirtualBox accepts it even if the guest is not listening.
-const told sh.Script = look + `told() {
-	look guestproperty enumerate "$uuid" --patterns '/VirtualBox/GuestInfo/Net/*/V4/IP' || { echo absent; return; }
-	addresses=$(printf '%s\n' "$said" | sed -nE -e 's|^Name: /VirtualBox/GuestInfo/Net/[0-9]+/V4/IP, value: ([0-9.]+),.*|\1|p' \
-		-e "s|^/VirtualBox/GuestInfo/Net/[0-9]+/V4/IP += '([0-9.]+)'.*|\1|p" | sort -u)
-	if [ -n "$addresses" ]; then
-		printf '%s\n' "$addresses"
-	elif [ "$port" != 0 ] && command -v ssh-keyscan >/dev/null; then
-		case $(ssh-keyscan -T 2 -t ed25519 -p "$port" 127.0.0.1 2>&1) in *SSH-2.0-*) echo ssh ;; esac
-	fi
-}
-`
-
 // Probe prints the guest's addresses, or "ssh" if only its SSH server answers.
 func (r Ready) Probe() sh.Script {
 	return hypervisor.With(told+"told", "uuid", UUID(r.Lab, r.Machine), "port", strconv.Itoa(r.Port))
@@ -86,7 +70,12 @@ func (r Ready) wait() sh.Script {
 	if bound == 0 {
 		bound = 300
 	}
-	return hypervisor.With(told+`state() { look showvminfo "$uuid" --machinereadable && printf '%s\n' "$said" | sed -n 's/^VMState="\(.*\)"$/\1/p'; }
+	return hypervisor.With(told+`arrived() {
+	for line in $got; do
+		case $line in absent) ;; ssh | "${address:-$line}") return 0 ;; esac
+	done
+	return 1
+}
 fail() {
 	echo "$machine $1" >&2
 	if [ -s "$log" ]; then
@@ -99,16 +88,8 @@ fail() {
 }
 tries=0
 strange=0
-until got=$(told) || exit; case "
-$got
-" in "
-
-") false ;; *"
-ssh
-"*) ;; *) [ -z "$address" ] ;; *"
-$address
-"*) ;; esac; do
-	now=$(state) || exit
+until got=$(told) || exit; arrived; do
+	now=$(state "$uuid") || exit
 	case $now in running | starting) ;; *) fail "is $now, not running" ;; esac
 	[ -z "$got" ] || strange=$((strange + 1))
 	if [ "$strange" -gt 60 ] || { [ -n "$got" ] && [ "$tries" -ge "$bound" ]; }; then

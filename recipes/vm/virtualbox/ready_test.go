@@ -74,3 +74,38 @@ func TestMachineWithoutGuestAdditions(t *testing.T) {
 		t.Errorf("said:\n%s", o.said())
 	}
 }
+
+func TestAddressThatIsReportedLate(t *testing.T) {
+	b := newSmallBench(t)
+	b.guest(vboxtest.Guest{Addresses: []string{"10.0.4.15", "192.168.56.3"}, Delay: 4})
+	if o := b.up(); !strings.Contains(o.said(), "machine busybox is ready: changed") {
+		t.Errorf("there was no wait:\n%s", o.said())
+	}
+}
+
+func TestAddressOfAnEarlierBootDoesNotCount(t *testing.T) {
+	const hangs = "busybox did not report its address"
+	reported := func(m *vboxtest.Machine) {
+		m.Properties = map[string]string{"/VirtualBox/GuestInfo/Net/0/V4/IP": "192.168.56.3", "/VirtualBox/GuestInfo/Net/Count": "1"}
+	}
+	b := newSmallBench(t)
+	b.guest(vboxtest.Guest{})
+	b.Change(t, func(w *vboxtest.World) { reported(w.Machine("debian-base-image")) })
+	b.expectFailure(hangs)
+
+	b.Change(t, func(w *vboxtest.World) { reported(w.Machine("busybox")) })
+	b.power("busybox", "aborted")
+	b.expectFailure(hangs)
+
+	// Somebody has shut it down, and started it again.
+	b.Change(t, func(w *vboxtest.World) {
+		reported(w.Machine("busybox"))
+		delete(w.Machine("busybox").Properties, "/VirtualBox/GuestInfo/Net/Count")
+	})
+	b.expectFailure(hangs)
+
+	// A guest that resumes does not report its addresses again.
+	b.Change(t, func(w *vboxtest.World) { reported(w.Machine("busybox")) })
+	b.power("busybox", "saved")
+	b.up()
+}

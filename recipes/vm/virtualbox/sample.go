@@ -46,7 +46,7 @@ func (m Machine) Sample() (before, after string) {
 	b.WriteString("storagecontrollername0=\"IDE\"\nstoragecontrollertype0=\"PIIX4\"\nstoragecontrollername1=\"SATA\"\nstoragecontrollertype1=\"IntelAhci\"\n")
 	fmt.Fprintf(&b, "\"IDE-1-0\"=%q\n", m.seed())
 	for i, d := range m.Disks {
-		fmt.Fprintf(&b, "\"SATA-%d-0\"=%q\n", i+1, m.disk(d))
+		fmt.Fprintf(&b, "\"SATA-%d-0\"=%q\n", i+1, m.disk(m.file(d, info{})))
 	}
 	for _, a := range m.Adapters {
 		name := map[string]string{"intnet": "intnet", "hostonly": "hostonlyadapter"}[a.Kind]
@@ -60,7 +60,7 @@ func (m Machine) Sample() (before, after string) {
 	}
 	fmt.Fprintf(&b, "uart1=%q\nuartmode1=\"file,%s\"\nfile seed\n", com1, m.log())
 	for _, d := range m.Disks {
-		fmt.Fprintf(&b, "disk %s %d\n", d.Name, d.Size)
+		fmt.Fprintf(&b, "disk %s %d\n", m.file(d, info{}).Name, d.Size)
 	}
 	return "absent\n", b.String()
 }

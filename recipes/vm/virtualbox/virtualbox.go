@@ -1,8 +1,8 @@
 // Package virtualbox creates a lab's machines with VirtualBox 6.1 or newer. It
 // runs as the user who will own them, and does not need root.
 //
-// The provider is experimental: it is tested against a stand-in for VBoxManage,
-// not against VirtualBox.
+// The provider is experimental: no test boots a machine. What works without booting
+// is tested against VirtualBox 7.2, and the rest against a mock of VBoxManage.
 //
 // Each machine is a full clone of a base machine, which must exist and be off.
 // Its settings and disks are copied into the lab's directory, which needs space

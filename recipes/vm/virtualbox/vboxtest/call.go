@@ -17,6 +17,9 @@ var (
 	errLocked   = errors.New("code VBOX_E_INVALID_OBJECT_STATE")
 	errInUse    = errors.New("code VBOX_E_OBJECT_IN_USE")
 	errDenied   = errors.New("code E_ACCESSDENIED")
+	errLimited  = errors.New("code E_ACCESSDENIED: The object functionality is limited")
+	errNotReady = errors.New("code E_ACCESSDENIED: The object is not ready")
+	errFailure  = errors.New("code NS_ERROR_FAILURE")
 	errInvalid  = errors.New("code E_INVALIDARG")
 	errUsage    = errors.New("the stand-in does not know this command line")
 )
@@ -84,6 +87,8 @@ func (c *call) do() error {
 		return c.deleteDisk(c.values[0])
 	case c.is("guestproperty enumerate * --patterns *"):
 		return c.properties(c.Machine(c.values[0]), c.values[1])
+	case c.is("guestproperty delete * *"):
+		return c.Machine(c.values[0]).deleteProperty(c.values[1])
 	case len(c.args) > 1 && slices.Contains(strings.Fields(machineCommands), c.args[0]):
 		return c.onMachine(c.args[1])
 	default:
@@ -99,12 +104,15 @@ func (c *call) onMachine(id string) error {
 	switch m := c.Machine(id); {
 	case m == nil, m.Inaccessible && id == m.Name:
 		return errNotFound
-	case c.is("showvminfo * --machinereadable"):
-		c.showVM(m)
 	case c.is("unregistervm *"):
 		return c.unregister(m)
 	case m.Inaccessible:
-		return errDenied
+		return errLimited
+	case c.is("showvminfo * --machinereadable") && m.Unlocking > 1:
+		m.Unlocking--
+		return errNotReady
+	case c.is("showvminfo * --machinereadable"):
+		c.showVM(m)
 	case c.is("clonevm * --mode all --name * --uuid * --basefolder * --register"):
 		return c.clone(m, c.values[1], c.values[2], c.values[3])
 	case c.args[0] == "modifyvm":

@@ -11,14 +11,14 @@ import (
 	"strings"
 )
 
-// clone copies a machine with its disks and its extra data.
+// clone copies a machine with its disks, extra data and guest properties.
 func (c *call) clone(base *Machine, name, id, parent string) error {
 	m := &Machine{}
 	text, err := json.Marshal(base)
 	if err := cmp.Or(err, json.Unmarshal(text, m)); err != nil {
 		return err
 	}
-	m.Name, m.UUID, m.Folder, m.State, m.Properties = name, id, filepath.Join(parent, name), "poweroff", nil
+	m.Name, m.UUID, m.Folder, m.State = name, id, filepath.Join(parent, name), "poweroff"
 	if _, err := os.Stat(m.settings()); err == nil || c.Machine(id) != nil || base.State == "running" {
 		return errInUse
 	}
@@ -35,8 +35,12 @@ func (c *call) clone(base *Machine, name, id, parent string) error {
 			if err != nil {
 				return err
 			}
-			disks++
-			t.Slots[slot] = filepath.Join(m.Folder, fmt.Sprintf("%s-disk%d.vdi", name, disks))
+			file := name + ".vdi"
+			if filepath.Base(t.Slots[slot]) != base.Name+".vdi" {
+				disks++
+				file = fmt.Sprintf("%s-disk%d.vdi", name, disks)
+			}
+			t.Slots[slot] = filepath.Join(m.Folder, file)
 			if err := MakeDisk(t.Slots[slot], size); err != nil {
 				return err
 			}

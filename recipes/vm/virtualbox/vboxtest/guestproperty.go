@@ -5,33 +5,26 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 )
 
-// tell has the guest additions tell the addresses of the guest, if it has
-// booted by now.
+const (
+	network = "/VirtualBox/GuestInfo/Net/"
+	asked   = "/test/asked" // how often the machine was asked in vain during this boot
+)
+
+// tell has the guest additions report the guest's addresses, if it has booted by now.
 func (c *call) tell(m *Machine) {
 	guest := c.Guests[m.Name]
-	if m.Properties == nil {
-		m.Properties = map[string]string{}
-	}
-	if c.number > 0 && m.asked() <= guest.Delay {
+	if n := number(m.Properties[asked]); c.number > 0 && n < guest.Delay {
+		m.Properties = with(m.Properties, asked, strconv.Itoa(n+1))
 		return
 	}
 	for i, address := range guest.Addresses {
-		m.Properties[fmt.Sprintf("/VirtualBox/GuestInfo/Net/%d/V4/IP", i)] = address
+		m.Properties = with(m.Properties, fmt.Sprintf("%s%d/V4/IP", network, i), address)
+		m.Properties[network+"Count"] = strconv.Itoa(i + 1)
 	}
-}
-
-// asked counts how often the machine was asked since it was started, while it
-// has not told anything.
-func (m *Machine) asked() (n int) {
-	const key = "/test/asked"
-	_, _ = fmt.Sscan(m.Properties[key], &n)
-	if _, told := m.Properties["/VirtualBox/GuestInfo/Net/0/V4/IP"]; !told {
-		m.Properties[key] = fmt.Sprint(n + 1)
-	}
-	return n + 1
 }
 
 // properties prints what matches, in the form of the version: that of 7.0 is
@@ -41,8 +34,11 @@ func (c *call) properties(m *Machine, pattern string) error {
 	case m == nil:
 		return errNotFound
 	case m.Inaccessible:
-		return errDenied
-	case m.State == "running" && c.number > 0: // if calls are not counted, a query writes nothing
+		return errLimited
+	case c.number == 0: // if calls are not counted, a query writes nothing
+		m = &Machine{Name: m.Name, State: m.State, Properties: maps.Clone(m.Properties)}
+	}
+	if m.State == "running" {
 		c.tell(m)
 	}
 	flat := func(s string) string { return strings.ReplaceAll(s, "/", ":") }
@@ -51,10 +47,18 @@ func (c *call) properties(m *Machine, pattern string) error {
 			continue
 		}
 		if strings.HasPrefix(c.Version, "7.") {
-			c.print("%-38s = '%s'  @ 2026-11-20T13:42:%02d.123Z TRANSIENT, TRANSRESET\n", name, m.Properties[name], c.number%60)
+			c.print("%-38s = '%s' @ 2026-11-20T13:42:%02d.123Z\n", name, m.Properties[name], c.number%60)
 			continue
 		}
-		c.print("Name: %s, value: %s, timestamp: 1795182162%09d, flags: TRANSIENT, TRANSRESET\n", name, m.Properties[name], c.number)
+		c.print("Name: %s, value: %s, timestamp: 1795182162%09d, flags: \n", name, m.Properties[name], c.number)
 	}
+	return nil
+}
+
+func (m *Machine) deleteProperty(name string) error {
+	if m == nil {
+		return errNotFound
+	}
+	delete(m.Properties, name)
 	return nil
 }

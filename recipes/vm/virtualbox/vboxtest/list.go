@@ -23,6 +23,6 @@ func (c *call) listAdapters() {
 
 func (c *call) listInterfaces() {
 	for _, h := range c.HostOnly {
-		c.print("Name:            %s\nDHCP:            Disabled\nIPAddress:       %s\nNetworkMask:     %s\n\n", h.Name, h.Address, h.Mask)
+		c.print("Name:            %s\nIPAddress:       %s\nNetworkMask:     %s\n\n", h.Name, h.Address, h.Mask)
 	}
 }

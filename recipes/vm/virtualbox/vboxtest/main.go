@@ -46,7 +46,7 @@ func perform(dir, calls string, args []string) (status int, err error) {
 	case KilledBefore:
 		fault.kill()
 	case Fails:
-		return exitStatus(errDenied), nil
+		return exitStatus(errFailure), nil
 	}
 	w, err := load(dir)
 	if err != nil {

@@ -33,7 +33,7 @@ func diskSize(path string) (size int, err error) {
 func (c *call) showDisk(path string) error {
 	size, err := diskSize(path)
 	if err == nil {
-		c.print("Capacity:       %d MBytes\nSize on disk:   2 MBytes\n", size)
+		c.print("Capacity:       %d MBytes\n", size)
 	}
 	return err
 }

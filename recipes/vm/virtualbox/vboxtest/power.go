@@ -28,7 +28,10 @@ func (c *call) start(m *Machine) error {
 			return err
 		}
 	}
-	m.State, m.Properties = "running", nil
+	if m.State != "saved" {
+		delete(m.Properties, asked)
+	}
+	m.State = "running"
 	c.tell(m)
 	return nil
 }
@@ -38,10 +41,13 @@ func (w *World) control(m *Machine, action string) error {
 	case m.Off(), m.State == "saved":
 		return errInvalid
 	case button && guest.Crashes:
-		m.State, m.Properties, m.Unlocking = "aborted", nil, 1
+		m.State, m.Unlocking = "aborted", 2
 	case button && guest.Deaf:
-	case button, action == "poweroff":
-		m.State, m.Properties, m.Unlocking = "poweroff", nil, 1
+	case button:
+		delete(m.Properties, network+"Count")
+		m.State, m.Unlocking = "poweroff", 2
+	case action == "poweroff":
+		m.State, m.Unlocking = "poweroff", 1
 	case action == "resume" && m.State == "paused":
 		m.State = "running"
 	default:

@@ -45,7 +45,7 @@ type Machine struct {
 	Controllers []*Controller
 	Extra       map[string]string
 	Properties  map[string]string
-	Unlocking   int // so many changes are still refused after it was switched off
+	Unlocking   int // so many calls are still refused after it was switched off; the last only if it is a change
 
 	Inaccessible bool // its files cannot be read: it has only its UUID, and can only be unregistered
 }

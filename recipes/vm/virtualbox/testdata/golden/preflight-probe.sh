@@ -1,17 +1,34 @@
 (
 directory=/labs
+patiently() {
+	refusals=0
+	until said=$(VBoxManage "$@" 2>&1); do
+		case $said in
+		*'functionality is limited'*) return 1 ;;
+		*VBOX_E_INVALID_OBJECT_STATE* | *E_ACCESSDENIED*) [ "$refusals" -lt 50 ] || return 1 ;;
+		*) return 1 ;;
+		esac
+		refusals=$((refusals + 1))
+		sleep 0.2
+	done
+}
+again() { patiently "$@" || { printf '%s\n' "$said" >&2; return 1; }; }
 look() {
-	said=$(VBoxManage "$@" 2>&1) && return
+	patiently "$@" && return
 	case $said in *VBOX_E_OBJECT_NOT_FOUND*) return 1 ;; esac
 	printf '%s\n' "$said" >&2
 	exit 1
 }
 state() {
-	if look showvminfo "$1" --machinereadable; then
+	if patiently showvminfo "$1" --machinereadable; then
 		printf '%s\n' "$said" | sed -n 's/^VMState="\(.*\)"$/\1/p; s/^name="<inaccessible>"$/inaccessible/p'
-	else
-		echo absent
+		return
 	fi
+	case $said in
+	*VBOX_E_OBJECT_NOT_FOUND*) echo absent ;;
+	*'functionality is limited'*) echo inaccessible ;;
+	*) printf '%s\n' "$said" >&2; exit 1 ;;
+	esac
 }
 command -v VBoxManage >/dev/null || { echo program; exit 0; }
 version=$(VBoxManage --version) || exit
