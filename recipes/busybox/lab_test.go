@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
+	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
 func TestLabBastion(t *testing.T) {
@@ -46,5 +48,22 @@ func TestLabBastion(t *testing.T) {
 	}
 	if got := b.On(t, "busybox", `ss -Hlntu 'sport = 53' | awk '$5 !~ /^\[fe80:/ { print $5 }' | sort -u`); got != "192.168.4.30:53\n" {
 		t.Errorf("the bastion listens on %s", got)
+	}
+	b.On(t, "busybox", "systemctl show -p ExecStartPost dnsmasq | grep 'ip address change.*code=exited ; status=0'")
+
+	// A drop-in that would stop dnsmasq from starting fails the run before the restart.
+	b.On(t, "busybox", "echo bind-interfaces >/etc/dnsmasq.d/lxc && echo >>/etc/systemd/system/dnsmasq.service.d/hrun.conf")
+	if out, errs, code := b.Run(t, "apply", "busybox"); code != 2 || !strings.Contains(out+errs, "/etc/dnsmasq.d/lxc") {
+		t.Errorf("with bind-interfaces: exit %d\n%s%s", code, out, errs)
+	}
+	b.On(t, "busybox", "systemctl is-active dnsmasq")
+
+	// Handlers cope with a unit at its start limit, and notice one that does not exist.
+	b.On(t, "busybox", `printf '[Unit]\nStartLimitIntervalSec=1h\nStartLimitBurst=1\n' >/etc/systemd/system/dnsmasq.service.d/limit.conf && systemctl daemon-reload &&
+! systemctl restart dnsmasq && rm /etc/dnsmasq.d/lxc && ! systemctl restart dnsmasq`)
+	b.On(t, "busybox", string(systemd.Restart("dnsmasq").Do()))
+	missing := systemd.Reload("none")
+	if out, err := b.Try(t, "busybox", string(sh.Subshell(missing.Paid())+" || "+sh.Subshell(missing.Do())+" 2>&1")); err == nil || !strings.Contains(out, "there is no unit none.service") {
+		t.Errorf("a missing unit: %v, %s", err, out)
 	}
 }
