@@ -38,7 +38,7 @@ func classify(old, new configuration) kind {
 		return transport
 	case differ(startupSettings):
 		return startup
-	case len(old.nodes) != len(new.nodes) || slices.ContainsFunc(new.nodes, added):
+	case !old.sameNodes(new):
 		return nodeList
 	}
 	return tuning

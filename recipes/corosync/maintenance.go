@@ -35,7 +35,7 @@ func (m *Maintenance) warning(event string) string {
 	if m == nil {
 		return event + ", which may interrupt the cluster's service"
 	}
-	return event + " in maintenance mode: clients notice nothing, but there is no failover until all nodes have joined. If the run fails or is interrupted, apply again to end maintenance mode"
+	return event + " in maintenance mode: clients notice nothing, but there is no failover until all nodes have joined. If the run fails or is interrupted, apply again to finish the change"
 }
 
 // restart returns the action that restarts corosync. It enters maintenance mode

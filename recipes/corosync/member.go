@@ -49,9 +49,9 @@ type Member struct {
 	Device *Device `yaml:"-"`
 
 	// WaitForAll makes a starting cluster wait until all nodes have been online
-	// together. By default corosync enables it with TwoNode, so after a power failure
-	// a lone node stays down until an administrator intervenes. Without it, two nodes
-	// that start partitioned may both become active.
+	// together before it has quorum. By default corosync enables it with TwoNode. It
+	// keeps a node that boots alone from serving only if pacemaker's quorum policy is
+	// not "ignore".
 	WaitForAll *bool
 
 	// Then lists units to restart after corosync, such as pacemaker. If a unit

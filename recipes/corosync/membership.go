@@ -56,7 +56,7 @@ func (l lineage) Question() tasks.Question { return l.text().Question() }
 func (l lineage) Plan(got string) (tasks.Change, error) {
 	var found error
 	_, err := l.text().Plan(got, func(old string) (string, error) {
-		if c := parse(old); c.settings["totem.cluster_name"] == l.Cluster || len(c.nodes) > 1 {
+		if c := parse(old); c.belongsTo(l.Cluster) {
 			found = l.compare(c)
 		}
 		return old, nil

@@ -3,6 +3,7 @@ package corosync
 import (
 	"maps"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -59,4 +60,14 @@ func (c configuration) node(id string) map[string]string {
 		}
 	}
 	return nil
+}
+
+// sameNodes reports whether two configurations list the same ids.
+func (c configuration) sameNodes(other configuration) bool {
+	return len(c.nodes) == len(other.nodes) && !slices.ContainsFunc(other.nodes, func(n map[string]string) bool { return c.node(n["nodeid"]) == nil })
+}
+
+// belongsTo is false for another cluster with a single node, as Debian's package sets up.
+func (c configuration) belongsTo(cluster string) bool {
+	return c.settings["totem.cluster_name"] == cluster || len(c.nodes) > 1
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// arbiter adds the stage that sets up the arbiter, and configures corosync for it.
-// The nodes do not need the extra vote while all of them are online.
-func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host, member *corosync.Member) error {
+// arbiter adds the stage that sets up the arbiter. The nodes do not need the extra vote
+// while all of them are online.
+func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host) error {
 	if r.Arbiter == "" {
 		return nil
 	}
@@ -25,12 +25,20 @@ func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host, member *corosyn
 	}
 	host, _ := p.Inventory.Host(r.Arbiter) // check has seen it
 	p.Stage("arbiter", []inventory.Host{host}, firewall.Arbiter{Parameters: r.Firewall, Nodes: nodes, Port: 5403}, qdevice.Arbiter{Cluster: r.Cluster, Credentials: credentials})
+	return nil
+}
+
+// quorumDevice returns corosync's settings for the arbiter, or nil if there is none.
+func (r Recipe) quorumDevice(inv *inventory.Inventory) *corosync.Device {
+	host, known := inv.Host(r.Arbiter)
+	if !known {
+		return nil
+	}
 	device := r.Device.Device()
 	device.Address = host.Address.Addr()
 	// The half that has the address keeps it: nothing has to move.
 	device.Prefer = fmt.Sprintf(`/bin/sh -c "ip -o address | grep -qF ' %s/'"`, r.VIP.Addr())
-	member.Device = &device
-	return nil
+	return &device
 }
 
 // device adds the stage that connects the nodes to the arbiter. Its restarts need

@@ -3,6 +3,7 @@ package hapx
 import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
+	"github.com/hrun-dev/hrun/recipes/internal/availability"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/preflight"
 )
@@ -10,7 +11,6 @@ import (
 // Build adds the stages: read-only preflight checks, the nodes, and the cluster
 // resources. Removed nodes leave in extra stages after preflight.
 func (r Recipe) Build(p *recipes.Play) error {
-	first := len(p.Stages)
 	nodes, removed, err := r.Nodes(p.Inventory)
 	if err != nil {
 		return err
@@ -40,9 +40,13 @@ func (r Recipe) Build(p *recipes.Play) error {
 		return err
 	}
 	r.warn(p, names)
+	available := availability.Of(nodes, r.VIP.Addr(), r.Pacemaker, r.Proxy, r.Instance)
+	available.Before(p)
+	first := len(p.Stages)
 	r.preflight(p, nodes, removed, member)
+	r.watchdog(p, nodes, available.VIP)
 	r.leave(p, names, removed)
-	if err := r.arbiter(p, nodes, &member); err != nil {
+	if err := r.arbiter(p, nodes); err != nil {
 		return err
 	}
 	p.Stage("nodes", nodes, haproxy.RHEL{}, r.node(nodes), r.watch(), trust(trusted), r.apart(member), r.undevised(), member, r.proxyRole(nodes), pacemaker.Manager{Rolling: rolling}, pacemaker.Fencers(r.Pacemaker.Fencing))

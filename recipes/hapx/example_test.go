@@ -37,6 +37,8 @@ func Example() {
 		}
 	}
 	// Output:
+	// --- availability
+	// service availability
 	// --- preflight
 	// interface enp0s3.41
 	// a node can hold the VIPs
@@ -47,8 +49,16 @@ func Example() {
 	// name servers of haproxy
 	// addresses and ports of haproxy
 	// all packages are available
+	// --- preflight of the change
+	// all nodes can take part in a change
 	// --- preflight of the cluster
 	// the cluster is not split
+	// --- maintenance watchdog
+	// file /usr/local/sbin/hrun-maintenance -> restart hrun-maintenance
+	// unit file hrun-maintenance.service -> restart hrun-maintenance
+	// unit hrun-maintenance
+	// pacemaker saves its configuration
+	// then restart hrun-maintenance
 	// --- nodes
 	// SELinux boolean haproxy_connect_any, if needed
 	// packages with dnf perl-interpreter perl-IO

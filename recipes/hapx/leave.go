@@ -5,8 +5,10 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
 	"github.com/hrun-dev/hrun/recipes/internal/link"
+	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/qdevice"
+	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
 // apart is the role of a remaining node while others are removed.
@@ -32,7 +34,7 @@ func (r Recipe) leave(p *recipes.Play, staying []string, removed []inventory.Hos
 	// The copy of the configuration goes last: it tells a resumed run that quorum is
 	// not needed.
 	s := p.Stage("leave", removed, only(pacemaker.Pause{Leaving: r.Removed}), corosync.Spared{Nodes: r.Removed, Unless: pacemaker.Passive},
-		pacemaker.Stopped{}, link.Unwatched{}, qdevice.Left{}, corosync.Left{}, pacemaker.Left{})
+		pacemaker.Stopped{}, link.Unwatched{}, qdevice.Left{}, corosync.Left{}, pacemaker.Left{}, only(systemd.Off(maintenance.Unit)))
 	s.Serial = recipes.Batches{recipes.Hosts(1)}
 	s.Unreachable = recipes.SkipUnreachable()
 }

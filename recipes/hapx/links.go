@@ -1,9 +1,9 @@
 package hapx
 
 import (
-	"github.com/hrun-dev/hrun/tasks/cib"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/link"
+	"github.com/hrun-dev/hrun/tasks/cib"
 )
 
 // watch is the role that reports the VIPs' interfaces to pacemaker.

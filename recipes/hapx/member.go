@@ -4,7 +4,6 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
-	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -17,21 +16,8 @@ func (r Recipe) member(inv *inventory.Inventory, rolling *recipes.Rolling) coros
 	for _, n := range nodes {
 		m.Nodes = append(m.Nodes, corosync.Node{Name: n.Name, ID: ids[n.Name], Address: n.Address.Addr()})
 	}
-	m.Maintenance = &corosync.Maintenance{
-		Enter: pacemaker.Pause{}.Script(), Leave: pacemaker.Resume{Nodes: names(nodes), Removed: r.Removed}, Passive: pacemaker.Passive,
-	}
-	if len(r.Removed) > 0 {
-		m.Maintenance.Purge = pacemaker.Purge{Removed: r.Removed}
-	}
+	m.Maintenance, m.Device = r.maintenance(nodes), r.quorumDevice(inv)
 	return m
-}
-
-// resume adds the stage that ends hrun's maintenance mode if no handler has, as
-// after an interrupted removal that was then taken out of the inventory.
-func (r Recipe) resume(p *recipes.Play, nodes []inventory.Host) {
-	s := p.Stage("maintenance mode", nodes, only(pacemaker.Resume{Nodes: names(nodes), Removed: r.Removed}))
-	s.Serial = recipes.Batches{recipes.Hosts(1)}
-	s.Tags = []string{recipes.Always}
 }
 
 // only returns a role with one task.

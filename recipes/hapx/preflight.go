@@ -16,6 +16,7 @@ import (
 // skew makes it reject certificates.
 func (r Recipe) preflight(p *recipes.Play, nodes, removed []inventory.Host, member corosync.Member) {
 	preflight.First(p, nodes, r.fit(slices.Concat(nodes, removed)), corosync.Membership{Member: member, Removed: r.Removed}, pacemaker.Takeover{Service: r.service()}, r.Proxy.Preflight(), r.Proxy.Bindable(r.kernel()), r.firewall(nodes).Preflight())
+	r.participants(p, nodes, removed, member)
 	split := partition.Check{Nodes: nodes, VIPs: r.VIPs(), Tries: 2, Repairs: true, Addresses: map[string]netip.Addr{}}
 	for _, n := range member.Nodes {
 		split.Addresses[n.Name] = n.Address
@@ -27,5 +28,16 @@ func (r Recipe) preflight(p *recipes.Play, nodes, removed []inventory.Host, memb
 			return nil
 		}))
 		s.Name = "preflight of the arbiter"
+	}
+}
+
+// participants adds the stages that refuse a change in which a node cannot take part.
+func (r Recipe) participants(p *recipes.Play, nodes, removed []inventory.Host, member corosync.Member) {
+	all := corosync.Participants{Member: member, Nodes: nodes, Removed: removed}
+	all.Arbiter, _ = p.Inventory.Host(r.Arbiter)
+	preflight.First(p, nodes, all).Name = "preflight of the change"
+	if len(removed) > 0 {
+		s := preflight.First(p, removed, all)
+		s.Name, s.Unreachable = "preflight of the removal", recipes.SkipUnreachable()
 	}
 }

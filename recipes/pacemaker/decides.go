@@ -3,12 +3,11 @@ package pacemaker
 import (
 	"net/netip"
 
+	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// The file in which pacemaker keeps the cluster's configuration on every node
-// that has been a member.
-const cibPath = "/var/lib/pacemaker/cib/cib.xml"
+const cibPath = maintenance.CIB
 
 // Decides returns a script that exits 0 if a resource in the node's copy of the
 // cluster configuration manages the address, 1 if not, and 2 if it cannot tell.

@@ -60,7 +60,7 @@ func TestResumeEndsOnlyHrunsMaintenance(t *testing.T) {
 		run := onStored(t, storedResources, statusOf("a", "true", "false", "2"))
 		run(mode + "--update " + before)
 		run(Pause{}.Script())
-		run(pause()) // as on a node that has not saved the mark yet
+		run(Pause{}.enter()) // as on a node that has not saved the mark yet
 		if got := run(state); got != "true\npaused\n" {
 			t.Errorf("from %s, after Pause: %q", before, got)
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -36,7 +37,7 @@ func (relieve) String() string { return "service left to the remaining nodes" }
 // nobody to hand over to, and is simply stopped.
 func (r relieve) Probe() sh.Script {
 	const done = `echo relieved; exit 0`
-	return readMark + `case $stored in none|empty) ` + done + ` ;; esac
+	return maintenance.ReadMark + `case $stored in none|empty) ` + done + ` ;; esac
 systemctl is-active --quiet pacemaker || { ` + done + `; }
 ` + look(done) + `if [ "$resources" -eq 0 ]; then
 	[ $stored != paused ] || { ` + done + `; }

@@ -29,9 +29,10 @@ type Service struct {
 	// "demote" or "suicide".
 	//
 	// The default is "stop" with three or more nodes or a quorum device (Majority),
-	// and "ignore" otherwise. Two nodes cannot tell a dead peer from a network
-	// partition, so "ignore" keeps a lone node in service at the risk of split-brain.
-	// With a majority, it only adds that risk.
+	// and "ignore" otherwise, so that a node that boots alone serves, even if its peer
+	// does too. With two nodes, "stop" makes it wait for its peer instead; failover
+	// still works, and a cut link still leaves both nodes serving. With a majority,
+	// "ignore" only adds the risk of split-brain.
 	QuorumPolicy string
 
 	// Grace is how long a node waits before it takes the VIP, so that an isolated node
@@ -48,6 +49,12 @@ type Service struct {
 
 	Stonith        bool          // enable fencing even without Fencing, for devices that you manage yourself; default false
 	FencingTimeout time.Duration // timeout for fencing a node, in whole seconds; default 1m
+
+	// MaintenanceTimeout is how long the nodes wait after a failed or interrupted run
+	// before they end its maintenance mode by themselves, if that is safe; default 1m.
+	// While a run still holds a node's lock, as after the loss of the control node, it
+	// waits ten times as long.
+	MaintenanceTimeout time.Duration
 
 	Stickiness Score // how much a resource prefers to stay where it is; default "100"
 
@@ -79,6 +86,9 @@ func (s Service) Configuration() (cib.Configuration, error) {
 	}
 	if s.FencingTimeout < time.Second || s.FencingTimeout%time.Second != 0 {
 		return cib.Configuration{}, fmt.Errorf("fencing timeout %v: want whole seconds, at least 1s", s.FencingTimeout)
+	}
+	if s.MaintenanceTimeout < time.Second || s.MaintenanceTimeout%time.Second != 0 {
+		return cib.Configuration{}, fmt.Errorf("maintenance timeout %v: want whole seconds, at least 1s", s.MaintenanceTimeout)
 	}
 	if err := checkFencing(s.Fencing, s.Nodes); err != nil {
 		return cib.Configuration{}, err
@@ -160,6 +170,7 @@ func (s Service) WithDefaults() Service {
 	s.Address = s.Address.withDefaults()
 	s.Proxy = s.Proxy.withDefaults()
 	s.FencingTimeout = cmp.Or(s.FencingTimeout, time.Minute)
+	s.MaintenanceTimeout = cmp.Or(s.MaintenanceTimeout, time.Minute)
 	s.Stickiness = cmp.Or(s.Stickiness, "100")
 	s.Colocation = cmp.Or(s.Colocation, "loc")
 	s.Order = cmp.Or(s.Order, "ord")

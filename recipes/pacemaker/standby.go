@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -16,7 +17,8 @@ import (
 // stored in the cluster configuration, so it survives restarts and crashes.
 //
 // hrun marks the node with the attribute hrun-standby. A standby that an
-// administrator set is left unchanged in both directions.
+// administrator set is left unchanged in both directions. One that lasts only until
+// pacemaker stops is set again when hrun's own ends.
 //
 // Use [Drained] to wait for the resources to move.
 type Standby struct {
@@ -71,18 +73,37 @@ func (s Standby) Plan(got string) (c tasks.Change, err error) {
 	if err != nil {
 		return c, err
 	}
-	standby, ours := isTrue(set["standby"]), isTrue(set[standbyMark])
+	standby, ours := isTrue(set["standby"]), isTrue(set[standbyMark]) || set[standbyMark] == overTransient
 	switch {
 	case !s.Off && !standby:
-		c.Differ("standby", "off", "on", sh.Lines(s.set(standbyMark, "--update", "on"), s.set("standby", "--update", "on")))
+		c.Differ("standby", "off", "on", sh.Lines(s.mark(), s.set("standby", "--update", "on")))
 	case s.Off && ours:
 		was := "on"
 		if !standby {
 			was = "off, but marked" // somebody was faster
 		}
-		c.Differ("standby", was, "off", sh.Lines(s.set("standby", "--delete"), s.set(standbyMark, "--delete")))
+		want, end := "off", sh.Lines(s.set("standby", "--delete"), s.set(standbyMark, "--delete"))
+		if set[standbyMark] == overTransient {
+			want, end = "on until pacemaker stops, as before", sh.Lines(s.transient("--update", "on")+" >&2", end)
+		}
+		c.Differ("standby", was, want, end)
 	}
 	return c, nil
+}
+
+// overTransient is the value of the mark on a node that already had a transient standby.
+const overTransient = "transient"
+
+// mark records that the standby is hrun's, and whether it covers a transient one.
+func (s Standby) mark() sh.Script {
+	return `case $(` + s.transient("--query", "--default", "off") + `) in
+` + maintenance.True + `) ` + s.set(standbyMark, "--update", overTransient) + ` ;;
+*) ` + s.set(standbyMark, "--update", "on") + ` ;;
+esac`
+}
+
+func (s Standby) transient(action ...string) sh.Script {
+	return sh.Cmd("timeout", append([]string{"20", "crm_attribute", "--quiet", "--lifetime", "reboot", "--node", s.Node, "--name", "standby"}, action...)...)
 }
 
 // set changes a node attribute. Deleting a missing one is not an error.

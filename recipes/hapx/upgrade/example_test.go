@@ -47,6 +47,8 @@ func Example() {
 		fmt.Print(recipestest.Outline(host))
 	}
 	// Output:
+	// --- availability
+	// service availability
 	// --- preflight
 	// no cluster change is unfinished
 	// --- preflight of the cluster

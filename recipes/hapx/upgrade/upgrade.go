@@ -25,6 +25,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/hapx"
+	"github.com/hrun-dev/hrun/recipes/internal/availability"
 	"github.com/hrun-dev/hrun/recipes/internal/failover"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/recipes/internal/partition"
@@ -66,6 +67,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err != nil {
 		return err
 	}
+	availability.Of(nodes, r.VIP.Addr(), r.Pacemaker, r.Proxy, r.Instance).Before(p)
 	preflight.First(p, nodes, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(health.Resumed())
 		return nil

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/corosync"
+	"github.com/hrun-dev/hrun/recipes/internal/availability"
 	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/recipes/internal/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
@@ -37,5 +39,7 @@ func (r Recipe) described(p *recipes.Play) error {
 // not repair a network; the health checks report the same with a useful remedy.
 func aboutHealth(w recipes.Work) bool {
 	_, serving := w.Task.(pacemaker.Serving)
-	return serving || w.Task.String() == link.UpTask || w.Task.String() == link.SomewhereTask || w.Task.String() == partition.Task || strings.HasPrefix(w.Task.String(), "wait until ")
+	name := w.Task.String()
+	checks := []string{link.UpTask, link.SomewhereTask, partition.Task, availability.Task, corosync.Participants{}.String()}
+	return serving || slices.Contains(checks, name) || strings.HasPrefix(name, "wait until ")
 }

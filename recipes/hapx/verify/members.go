@@ -123,7 +123,7 @@ func judgeSettings(s state) (found string, faults health.Faults) {
 		found = "no-quorum-policy=ignore: isolated nodes keep running resources"
 	}
 	if s.Options.Maintenance {
-		faults.Add("maintenance-mode is on: nothing is monitored, started or moved", "unless a cluster change is unfinished, run on a node: crm_attribute --name maintenance-mode --delete")
+		faults.Add("maintenance-mode is on: nothing is monitored, started or moved", "follow the first finding, about the availability of the service")
 	}
 	if s.Options.StopAll {
 		faults.Add("stop-all-resources is on: nothing runs", "on a node, run: crm_attribute --name stop-all-resources --delete")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/availability"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -17,9 +18,10 @@ import (
 func quorum(nodes []inventory.Host) recipes.Late {
 	const source sh.Script = `votes=$(timeout 10 corosync-quorumtool -s 2>&1)
 case $? in
-0|2) printf '%s\n' "$votes" | sed '/^Date:/d'; timeout 10 corosync-cmapctl nodelist.node. ;;
-*) printf 'silent %s\n' "$votes" ;;
-esac`
+0|2) printf '%s\n' "$votes" | sed '/^Date:/d'; timeout 10 corosync-cmapctl nodelist.node. || exit ;;
+*) printf 'silent %s\n' "$votes"; exit 0 ;;
+esac
+echo "Policy:$(timeout 20 crm_attribute --type crm_config --name no-quorum-policy --query --quiet 2>/dev/null)"`
 	return health.Alike("quorum", nodes, source, func(text string) (string, health.Faults, bool) {
 		found, faults := judgeQuorum(text)
 		return found, faults, true
@@ -59,12 +61,15 @@ func judgeQuorum(text string) (found string, faults health.Faults) {
 	missing := "; missing: " + strings.Join(nodelist(text).but(present), ", ")
 	missing = strings.TrimSuffix(missing, "; missing: ")
 	switch {
+	case is["Quorate"] != "Yes" && is["Policy"] == "ignore":
+		faults.Add(fmt.Sprintf("there is no quorum: %s of %s votes%s; the service runs anyway, because no-quorum-policy is ignore", total, expected, missing),
+			"start the missing nodes; if they are running, they may hold the VIP too: repair the network between the nodes")
 	case is["Quorate"] != "Yes" && waits(total, needed):
 		faults.Add(fmt.Sprintf("there is no quorum: %s of %s votes, and a node that has just started waits for all the others (wait_for_all)%s", total, expected, missing),
-			"start the missing nodes; if you cannot, and none of them is serving clients, run on a remaining node: corosync-cmapctl -s quorum.cancel_wait_for_all u8 1")
+			"start the missing nodes; if you cannot, and none of them is serving clients, run on a remaining node: "+availability.ForceQuorum(is))
 	case is["Quorate"] != "Yes":
 		faults.Add(fmt.Sprintf("there is no quorum: %s of %s votes, and %s are needed%s", total, expected, needed, missing),
-			"bring the missing nodes back; if you cannot, and none of them is serving clients, run on a remaining node: corosync-quorumtool -e VOTES")
+			"bring the missing nodes back; if you cannot, and none of them is serving clients, run on a remaining node: "+availability.ForceQuorum(is))
 	case total != expected:
 		faults.Add(fmt.Sprintf("only %s of %s votes are present%s", total, expected, missing), "check that the missing nodes are up and reachable")
 	}

@@ -1,8 +1,9 @@
 // Package verify checks the health of a hapx cluster. It is read-only.
 //
-// It first checks for drift: any hapx task that would make a change fails. It then
-// checks membership, the VIP, the cluster resources, haproxy's backend servers,
-// and whether clients get a response.
+// It first says whether the service is down or cannot fail over. It then checks for
+// drift: any hapx task that would make a change fails. Last, it checks membership, the
+// VIP, the cluster resources, haproxy's backend servers, and whether clients get a
+// response.
 //
 // All findings are reported: a dead node does not hide problems on the others.
 package verify
@@ -42,12 +43,15 @@ func (r Recipe) concerns() []concern {
 
 // Build adds the stages of hapx and of [Recipe.Health] as read-only stages.
 func (r Recipe) Build(p *recipes.Play) error {
-	return survey(p, r.described, r.Health)
+	return survey(p, r.availability, r.described, r.details)
 }
 
 // Health adds the read-only stages that check health, without those that check for
 // drift. Other recipes use it between their own stages.
-func (r Recipe) Health(p *recipes.Play) error {
+func (r Recipe) Health(p *recipes.Play) error { return survey(p, r.availability, r.details) }
+
+// details adds the stages of all concerns.
+func (r Recipe) details(p *recipes.Play) error {
 	nodes, _, err := r.Nodes(p.Inventory)
 	if err != nil {
 		return err
@@ -56,11 +60,12 @@ func (r Recipe) Health(p *recipes.Play) error {
 		return err
 	}
 	r = r.WithDefaults()
-	var adds []func(*recipes.Play) error
-	for _, c := range r.concerns() {
-		adds = append(adds, func(p *recipes.Play) error { return c(p, nodes) })
+	for _, add := range r.concerns() {
+		if err := add(p, nodes); err != nil {
+			return err
+		}
 	}
-	return survey(p, adds...)
+	return nil
 }
 
 // survey makes the added stages read-only.

@@ -6,7 +6,7 @@ import "github.com/hrun-dev/hrun/recipes/pacemaker"
 func Resumed() Look {
 	return Look{
 		Name:   "no cluster change is unfinished",
-		Script: "if " + pacemaker.Paused + "; then echo 'an unfinished run has left the cluster in maintenance mode, so nothing fails over'; exit 1; fi",
-		Remedy: "apply the recipe hapx to this cluster, which finishes the change; do not turn maintenance mode off by hand",
+		Script: "if " + pacemaker.Paused + "; then echo 'a run has entered maintenance mode, and has not finished its change'; exit 1; fi",
+		Remedy: "once all nodes are reachable, apply the recipe hapx to this cluster, which finishes the change",
 	}
 }
