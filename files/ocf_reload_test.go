@@ -47,7 +47,10 @@ func TestAgentReportsFailedReload(t *testing.T) {
 	a.want("start", success)
 	a.configure("two")
 	a.bindTakenPort()
-	a.want("reload", generic)
+	if out := a.want("reload", generic); !strings.Contains(out, "[ALERT]") || !strings.Contains(out, "haproxy.cfg:11") {
+		t.Errorf("reload said %q", out)
+	}
+	a.occupy("unix", filepath.Join(a.dir, "run", "admin.sock"), "show version\n")
 	a.want("monitor", success)
 	a.awaitAnswer("one")
 	a.configure("three")

@@ -116,7 +116,7 @@ const foreign sh.Script = `foreign() {
 	*) bind_to=$1 ;;
 	esac
 	case $bind_to in *:*) bind_ip=6 ;; *) bind_ip=4 ;; esac
-	{ read -r bind_any <"/proc/sys/net/ipv$bind_ip/ip_nonlocal_bind"; } 2>/dev/null && [ "$bind_any" = 1 ] && return
+	[ "$(cat "/proc/sys/net/ipv$bind_ip/ip_nonlocal_bind" 2>/dev/null)" != 1 ] || return 0
 	bind_own=$(ip -o address show to "$bind_to" && ip -$bind_ip route show table all type local match "$bind_to") || return
 	[ -n "$bind_own" ] || echo "address $1 $bind_to"
 }

@@ -67,7 +67,7 @@ func TestSoakProxyUnderSystemd(t *testing.T) {
 		t.Logf("the renewal lost none of %d requests", seen.Asked)
 	}
 
-	for fault, want := range map[string]string{"bind :22": ":22 is in use", "bind /missing/socket": "haproxy has not reloaded"} {
+	for fault, want := range map[string]string{"bind :22": ":22 is in use", "bind /missing/socket": "/missing does not exist"} {
 		write("haproxy.cfg", handWritten+fault)
 		if events, code := lab.Events(t, "vrrp"); code != 2 || !strings.Contains(labtest.Failures(events), want) {
 			t.Errorf("%s: exit %d, want %q in:\n%s", fault, code, want, labtest.Failures(events))

@@ -1,0 +1,156 @@
+//go:build lab && soak
+
+package haproxy_test
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hrun-dev/hrun/recipes/vm/labtest"
+)
+
+// proxies is a pair of nodes, of which one serves the VIP.
+type proxies struct {
+	*labtest.Lab
+	recipe, vip string
+	nodes       []string
+}
+
+// TestSoakProxyFaults freezes, overloads and misconfigures haproxy under each manager.
+func TestSoakProxyFaults(t *testing.T) {
+	hapx := proxies{recipe: "hapx", vip: "192.168.4.20", nodes: []string{"hapx-node01", "hapx-node02"}}
+	for name, c := range map[string]struct {
+		proxies
+		edits []string
+	}{
+		"agent": {hapx, nil},
+		"unit":  {hapx, []string{"      cluster: haproxy-cluster", "      pacemaker: {proxy: {agent: 'systemd:haproxy'}}"}},
+		"vrrp":  {proxies{recipe: "vrrp", vip: "192.168.1.100", nodes: []string{"lb1", "lb2"}}, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := c.proxies
+			p.Lab = labtest.Start(t, "../../examples/"+p.recipe+".yaml", c.edits...)
+			p.Apply(t, "busybox", p.recipe)
+			t.Run("Refused", p.refused)
+			t.Run("Frozen", p.frozen)
+			t.Run("Busy", p.busy)
+		})
+	}
+}
+
+func (p proxies) active(t *testing.T) (name string) {
+	t.Helper()
+	labtest.Await(t, time.Minute, "a node holds the VIP", func() (string, bool) {
+		for _, name = range p.nodes {
+			if p.On(t, name, "ip -o address show to "+p.vip) != "" {
+				return "", true
+			}
+		}
+		return "", false
+	})
+	return name
+}
+
+func (p proxies) url() string { return "https://" + p.vip + ":6443/healthz" }
+
+// with returns the arguments of a run with further sections in the configuration.
+func (p proxies) with(sections string) []string {
+	text, _ := json.Marshal(sections)
+	return []string{p.recipe, "-e", `{"` + p.recipe + `": {"proxy": {"extra": {"sections": ` + string(text) + `}}}}`}
+}
+
+func (p proxies) files(t *testing.T) (all string) {
+	for _, node := range p.nodes {
+		all += p.On(t, node, "sha256sum /etc/haproxy/haproxy.cfg; ls -A /etc/haproxy | grep '^[.]'; ls /var/lib/hrun/owed")
+	}
+	return all
+}
+
+func (p proxies) refused(t *testing.T) {
+	before := p.files(t)
+	fails := func(sections, want string) {
+		t.Helper()
+		if events, code := p.Events(t, p.with(sections)...); code != 2 || !strings.Contains(labtest.Failures(events), want) {
+			t.Errorf("%s: exit %d, want %q in:\n%s", sections, code, want, labtest.Failures(events))
+		}
+		if after := p.files(t); after != before {
+			t.Errorf("%s: the files were\n%s\nand are\n%s", sections, before, after)
+		}
+		p.Eventually(t, "busybox", "curl -skf -m 2 "+p.url())
+	}
+	fails("listen a\n bind "+p.Host(t, p.active(t)).Address.Addr().String()+":81", "is not an address of this node")
+	const hidden = "listen a\n bind \"${UNSET-192.0.2.9}:81\"" // only haproxy knows this address
+	fails(hidden, "[ALERT]")
+	p.Interrupt(t, func(e labtest.Event) bool { return e.Task == "handler reload haproxy" && e.Result == "changed" }, labtest.Kill(0), p.with(hidden)...)
+	fails(hidden, "cannot bind socket")
+	if counts := labtest.Total(first(p.Events(t, p.recipe))); counts.Changed+counts.Failed > 0 || counts.Trips > 1 {
+		t.Errorf("with the old parameters: %+v", counts)
+	}
+}
+
+func first(events []labtest.Event, _ int) []labtest.Event { return events }
+
+func (p proxies) frozen(t *testing.T) {
+	const noneStopped = "! pgrep -x -r T haproxy && pgrep -x haproxy"
+	for _, c := range []struct {
+		name, fault string
+		served      bool // all along
+	}{
+		{"all", "pkill -STOP -x haproxy", false},
+		{"worker", "pkill -STOP -n -x haproxy", false},
+		{"master", "pkill -STOP -o -x haproxy", true},
+		{"old worker", `old=$(pgrep -n -x haproxy)
+systemd-run -q bash -c 'exec 3<>/dev/tcp/127.0.0.1/6443; sleep 60'; sleep 1
+pkill -USR2 -o -x haproxy
+until [ $(pgrep -n -x haproxy) != $old ] && ! ss -Hltnp | grep -q pid=$old,; do sleep 0.1; done
+kill -STOP $old`, true},
+		{"full disk", "mount -t tmpfs -o size=4k,ro full /tmp && mount -t tmpfs -o size=4k,ro full /var/tmp && pkill -STOP -x haproxy", false},
+	} {
+		node := p.active(t)
+		clients := p.Watch(t, "busybox", p.url(), 2*time.Second)
+		p.On(t, node, c.fault)
+		p.Eventually(t, node, noneStopped)
+		p.Eventually(t, "busybox", "curl -skf -m 2 "+p.url())
+		seen := clients.End(t)
+		t.Logf("%s: %+v", c.name, seen)
+		if seen.Longest > 30*time.Second || c.served && seen.Lost > 0 {
+			t.Errorf("%s: the clients saw %+v", c.name, seen)
+		}
+		p.On(t, node, "! findmnt full || umount /tmp /var/tmp")
+		p.Apply(t, p.recipe) // which waits for the VIP to return
+	}
+	node := p.active(t)
+	p.On(t, node, "pkill -STOP -x haproxy")
+	p.Apply(t, p.recipe)
+	p.On(t, node, noneStopped)
+	if p.recipe == "hapx" { // a failed stop would block the resource
+		p.On(t, node, "pkill -STOP -x haproxy; crm_standby -v on && timeout 60 crm_resource --wait && ! pgrep -x haproxy && crm_standby -D")
+		p.Eventually(t, "busybox", "curl -skf -m 2 "+p.url())
+	}
+}
+
+// busy fills all connection slots and those of the stats socket, and then leaves the
+// worker hardly any CPU time.
+func (p proxies) busy(t *testing.T) {
+	p.Apply(t, p.with("global\n maxconn 20\n stats timeout 10m\nlisten few\n mode tcp\n bind :81\n maxconn 2\n server a 127.0.0.1:22")...)
+	node := p.active(t)
+	const processes = "pgrep -x -P 1 -f '^/usr/sbin/haproxy.*'; pgrep -n -f '^/usr/sbin/haproxy'"
+	before := p.On(t, node, processes)
+	p.On(t, node, `systemd-run -q --unit=clients perl -MIO::Socket -e '
+push @all, IO::Socket::INET->new("127.0.0.1:$_") for (81) x 4, (6443) x 19; sleep 600'`)
+	p.Eventually(t, node, `perl -MIO::Socket -e '$s = IO::Socket::UNIX->new("/run/haproxy/admin.sock"); print $s "show info\n"; print <$s>' | grep 'CurrConns: 20'`)
+	p.On(t, node, `systemd-run -q --unit=burner nice -n 15 taskset 1 timeout 60 sh -c 'while :; do :; done'
+for thread in /proc/$(pgrep -n -f '^/usr/sbin/haproxy')/task/*; do chrt -i -p 0 ${thread##*/} && taskset -p 1 ${thread##*/}; done`)
+	time.Sleep(25 * time.Second) // longer than the interval of any monitor
+	p.On(t, node, `systemd-run -q --unit=admins perl -MIO::Socket -e '
+for (1 .. 10) { push @all, IO::Socket::UNIX->new("/run/haproxy/admin.sock"); print {$all[-1]} "prompt\n" } sleep 600'`)
+	time.Sleep(45 * time.Second)
+	if after := p.On(t, node, processes); after != before || p.active(t) != node {
+		t.Errorf("haproxy on %s was %q, and is %q", node, before, after)
+	}
+	if out, err := p.Try(t, "busybox", "curl -skf -m 2 "+p.url()); err == nil {
+		t.Errorf("haproxy was not at its limit: %s", out)
+	}
+}
