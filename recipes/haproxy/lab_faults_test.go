@@ -70,27 +70,25 @@ func (p proxies) files(t *testing.T) (all string) {
 
 func (p proxies) refused(t *testing.T) {
 	before := p.files(t)
-	fails := func(sections, want string) {
+	fails := func(args []string, want string) {
 		t.Helper()
-		if events, code := p.Events(t, p.with(sections)...); code != 2 || !strings.Contains(labtest.Failures(events), want) {
-			t.Errorf("%s: exit %d, want %q in:\n%s", sections, code, want, labtest.Failures(events))
+		if events, code := p.Events(t, args...); code != 2 || !strings.Contains(labtest.Failures(events), want) {
+			t.Errorf("%s: exit %d, want %q in:\n%s", args, code, want, labtest.Failures(events))
 		}
 		if after := p.files(t); after != before {
-			t.Errorf("%s: the files were\n%s\nand are\n%s", sections, before, after)
+			t.Errorf("%s: the files were\n%s\nand are\n%s", args, before, after)
 		}
 		p.Eventually(t, "busybox", "curl -skf -m 2 "+p.url())
 	}
-	fails("listen a\n bind "+p.Host(t, p.active(t)).Address.Addr().String()+":81", "is not an address of this node")
+	fails(p.with("listen a\n bind "+p.Host(t, p.active(t)).Address.Addr().String()+":81"), "is not an address of this node")
 	const hidden = "listen a\n bind \"${UNSET-192.0.2.9}:81\"" // only haproxy knows this address
-	fails(hidden, "[ALERT]")
+	// This one ends haproxy, because its new worker fails after the old one was told to stop.
+	fails([]string{p.recipe, "-e", `{"` + p.recipe + `": {"proxy": {"check": {"path": "", "tls": false, "disconnect": false},
+		"config": "global\n chroot /missing\nlisten a\n bind :6443\n server a 127.0.0.1:22"}}}`}, "[ALERT]")
 	p.Interrupt(t, func(e labtest.Event) bool { return e.Task == "handler reload haproxy" && e.Result == "changed" }, labtest.Kill(0), p.with(hidden)...)
-	fails(hidden, "cannot bind socket")
-	if counts := labtest.Total(first(p.Events(t, p.recipe))); counts.Changed+counts.Failed > 0 || counts.Trips > 1 {
-		t.Errorf("with the old parameters: %+v", counts)
-	}
+	fails(p.with(hidden), "cannot bind socket")
+	p.Apply(t, p.recipe, "--assert-idempotent")
 }
-
-func first(events []labtest.Event, _ int) []labtest.Event { return events }
 
 func (p proxies) frozen(t *testing.T) {
 	const noneStopped = "! pgrep -x -r T haproxy && pgrep -x haproxy"

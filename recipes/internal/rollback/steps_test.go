@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -88,7 +87,7 @@ func TestRefusalRestoresAllNodes(t *testing.T) {
 
 	answers := []recipes.Answer{{Host: "active", Printed: active.run(active.s.refusal())}, {Host: "passive", Printed: passive.run(passive.s.refusal())}}
 	for _, n := range []node{active, passive} {
-		made, err := Guard{Nodes: []inventory.Host{{Name: "active"}}}.decision(&recipes.Handler{Name: "reload", Action: reload(n.Root)}).Make(answers)
+		made, err := Guard{Revive: ":"}.decision(&recipes.Handler{Name: "reload", Action: reload(n.Root)}).Make(answers)
 		if err != nil {
 			t.Fatal(err)
 		}
