@@ -34,7 +34,7 @@ func (r resumeOwn) Paid() sh.Script { return r.Resume.Paid() + " || " + maintena
 func (r Recipe) watchdog(p *recipes.Play, nodes []inventory.Host, vip maintenance.VIP) {
 	p.Stage("maintenance watchdog", nodes, maintenance.Watchdog{
 		VIP: vip, Timeout: r.Pacemaker.MaintenanceTimeout, Last: corosync.LeaveMaintenance,
-	}, only(maintenance.Saved{}))
+	}, only(maintenance.Saved{})).Tags = []string{recipes.Always}
 }
 
 // resume adds the stage that ends hrun's maintenance mode if no handler has, as
