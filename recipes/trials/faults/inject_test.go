@@ -24,7 +24,7 @@ type fault struct {
 }
 
 func faults() []fault {
-	const back, link = `bring .* back|start the missing|is up and|are up and|power .* on|fix the (unreachable|failed) host`, `repair the (link|network)|cable|carrier`
+	const back, link = `bring .* back|start the missing|is up and|are up and|power .* on|fix the (unreachable|failed) host`, `repair the (link|network)|cable|carrier|ip link set \S+ up`
 	return []fault{
 		{"crash", mainNIC, back, crash},
 		{"crash", mainNIC, back, crash}, // twice as likely

@@ -20,9 +20,7 @@ func (p *play) restore(last run) string {
 			break
 		}
 		fresh := func(r run) []advice {
-			return slices.DeleteFunc(r.advice(p.fault.repair), func(a advice) bool {
-				return a.verb == repair || a.verb == powerOff && p.fault.nic != mainNIC || slices.Contains(tried, a)
-			})
+			return slices.DeleteFunc(r.advice(p.fault.repair), func(a advice) bool { return !p.possible(a) || slices.Contains(tried, a) })
 		}
 		next := fresh(last)
 		if len(next) == 0 {
@@ -36,24 +34,12 @@ func (p *play) restore(last run) string {
 			tried = slices.DeleteFunc(tried, func(a advice) bool { return a.verb == apply })
 		}
 		tried = append(tried, a)
-		switch a.verb {
-		case apply:
-			last = p.apply()
-		case powerOff:
-			p.switchOff()
-			continue // with the command that depends on it
-		default:
-			p.execute(a)
-		}
-		p.followed = append(p.followed, a.String())
+		last = p.follow(a)
 		if steady(hintLimit, p.serves) {
 			if a.verb == apply {
 				return "by apply"
 			}
 			return "by a hint"
-		}
-		if a.verb != apply {
-			last = run{}
 		}
 	}
 	if steady(0, p.serves) {
@@ -68,23 +54,37 @@ func (p *play) restore(last run) string {
 	return "not at all"
 }
 
-// execute runs the command of a hint.
-func (p *play) execute(a advice) {
+// possible reports whether advice can be followed while the fault stays, and without
+// powering off a node that still works.
+func (p *play) possible(a advice) bool {
+	return a.verb != repair && (!a.ifOff || p.fault.nic == mainNIC)
+}
+
+// follow applies the recipe and returns that run, or runs the command of a hint.
+func (p *play) follow(a advice) run {
+	if a.ifOff {
+		p.switchOff()
+	}
+	p.followed = append(p.followed, a.String())
+	if a.verb == apply {
+		return p.apply()
+	}
 	host := a.host
 	if host == "" {
 		host = p.witness()
 	}
 	out, err := p.Try(p.t, host, a.command)
 	p.note("on %s, ran %s: %v %s", host, a.command, err, out)
+	return run{}
 }
 
 // switchOff makes sure that an unreachable node is off.
 func (p *play) switchOff() {
-	if p.undo != nil && p.fault.name != "crash" {
+	if p.undo != nil && !p.off {
 		p.note("powered off %s", p.broken)
 		p.followed = append(p.followed, "power off "+p.broken)
 		p.freeze(p.t, p.broken, "0") // it is still disconnected
-		p.undo = crash(p.t, p.cluster, p.broken)
+		p.undo, p.off = crash(p.t, p.cluster, p.broken), true
 	}
 }
 

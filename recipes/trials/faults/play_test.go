@@ -30,6 +30,7 @@ type play struct {
 	journal  []string  // shown if the round fails or needs the operator
 	broken   string    // the node with the fault
 	undo     func()    // nil unless the fault is in place
+	off      bool      // the broken node is off
 	repaired time.Time // when it was undone
 }
 
@@ -93,7 +94,7 @@ func (p *play) breakDown() {
 	if p.broken = broken; p.fault.nic != "" {
 		p.apart.Store(&broken)
 	}
-	p.undo = p.fault.inject(p.t, p.cluster, broken)
+	p.undo, p.off = p.fault.inject(p.t, p.cluster, broken), p.fault.name == "crash"
 	p.note("%s on %s", p.fault.name, broken)
 }
 
@@ -109,14 +110,23 @@ func (p *play) endure() {
 	if p.undo == nil {
 		return
 	}
-	// A hint must do no harm either.
-	if !slices.Contains(p.followed, string(apply)) && slices.Contains(verify.advice(""), advice{verb: apply}) {
-		p.followed = append(p.followed, string(apply))
-		if applied := p.apply(); !steady(healLimit, p.serves) {
-			p.healed = p.restore(applied)
+	// While clients are served, the most urgent hint and an apply must do no lasting harm.
+	var next []advice
+	if urgent := verify.urgent(p.fault.repair); served && slices.ContainsFunc(urgent, p.possible) {
+		next = append(next, urgent[slices.IndexFunc(urgent, p.possible)])
+	}
+	if slices.Contains(verify.advice(""), advice{verb: apply}) {
+		next = append(next, advice{verb: apply})
+	}
+	for _, a := range next {
+		if p.undo != nil && !slices.Contains(p.followed, a.String()) {
+			if last := p.follow(a); !steady(healLimit, p.serves) {
+				p.harmed = true
+				p.healed = p.restore(last)
+			}
 		}
 	}
-	if p.fault.nic != "" && p.fault.name != "crash" && p.fault.name != "frozen_node" {
+	if p.undo != nil && p.fault.nic != "" && !p.off && p.fault.name != "frozen_node" {
 		vip := p.observer.after[0]
 		if p.fault.nic == farNIC {
 			vip = farVIP
@@ -201,7 +211,7 @@ func (p *play) awaitGreen() {
 		if len(hints) > 0 && !slices.ContainsFunc(hints, func(a advice) bool { return !strings.HasPrefix(a.command, "crm_resource --cleanup") }) {
 			p.verdicts = append(p.verdicts, "red: a past failure is on record")
 			for _, a := range hints {
-				p.execute(a)
+				p.follow(a)
 			}
 		}
 	}

@@ -21,6 +21,7 @@ type result struct {
 	verdicts        []string // of verify, each with what the observer saw
 	outage, doubled time.Duration
 	stuck           bool // a VIP stayed on a dead link
+	harmed          bool // following a hint ended the service
 	failures        []string
 }
 
@@ -48,7 +49,8 @@ func (y *tally) add(layout string, r round, got result, failed bool) string {
 	for row, is := range map[string]bool{
 		"rounds that failed": failed, "rounds that killed hrun": got.killedAt != "", "rounds with an outage": got.outage > 0,
 		"rounds with two holders": got.doubled > 0, "rounds with a VIP on a dead link": got.stuck,
-		"served or healed " + got.healed: got.healed != "",
+		"rounds in which a hint caused an outage": got.harmed,
+		"served or healed " + got.healed:          got.healed != "",
 	} {
 		if is {
 			rows = append(rows, row)
