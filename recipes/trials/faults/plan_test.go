@@ -71,7 +71,11 @@ func (r round) String() string {
 	if r.before[r.change] {
 		to = "off"
 	}
-	return fmt.Sprintf("%02d,%s=%s,%s,%s,%s", r.number, r.change, to, r.step, r.fault.name, r.victim)
+	name := fmt.Sprintf("%02d,%s=%s,%s,%s,%s", r.number, r.change, to, r.step, r.fault.name, r.victim)
+	if r.before["slow_timer"] {
+		name += ",slow_timer"
+	}
+	return name
 }
 
 func (r round) after() settings {
@@ -88,7 +92,8 @@ func (l layout) plan(random *rand.Rand) (rounds []round, err error) {
 	}
 	changes, kinds := deck(random, l.changes), deck(random, faults())
 	victims := deck(random, []string{"active", "active", "active", "passive", "passive"})
-	now := settings{}
+	// In half of the rounds, the nodes do not end maintenance mode before the operator has to.
+	now, slow := settings{}, random.IntN(2) == 0
 	for i := range roundsPerLayout {
 		r := round{number: i + 1, before: now, change: "node3_removed", step: fmt.Sprint(random.IntN(100), "%"), fault: kinds(), victim: victims()}
 		if !now["node3_removed"] { // or else it returns at once
@@ -101,6 +106,7 @@ func (l layout) plan(random *rand.Rand) (rounds []round, err error) {
 			r.victim = "active" // the others run none
 		}
 		r.before["far_vip"] = r.fault.nic == farNIC
+		r.before["slow_timer"] = l.recipe == "hapx" && slow == (i < roundsPerLayout/2)
 		rounds, now = append(rounds, r), r.after()
 	}
 	return rounds, nil
@@ -125,8 +131,9 @@ func deck[T any](random *rand.Rand, cards []T) func() T {
 func (l layout) parse(text string) (rounds []round, err error) {
 	for i, one := range strings.Split(text, ";") {
 		fields := strings.Split(strings.TrimSpace(one), ",")
-		if len(fields) != 4 {
-			return nil, fmt.Errorf("HRUN_ROUNDS: %q: want CHANGE=on|off,STEP,FAULT,NODE", one)
+		slow := len(fields) == 5 && fields[4] == "slow_timer"
+		if len(fields) != 4 && !slow {
+			return nil, fmt.Errorf("HRUN_ROUNDS: %q: want CHANGE=on|off,STEP,FAULT,NODE[,slow_timer]", one)
 		}
 		change, to, _ := strings.Cut(fields[0], "=")
 		kind := slices.IndexFunc(faults(), func(f fault) bool { return f.name == fields[2] })
@@ -135,7 +142,7 @@ func (l layout) parse(text string) (rounds []round, err error) {
 			return nil, fmt.Errorf("HRUN_ROUNDS: %q has an unknown change, fault or node", one)
 		}
 		if f := faults()[kind]; slices.Contains(l.changes, change) {
-			rounds = append(rounds, round{i + 1, settings{change: to == "off", "far_vip": f.nic == farNIC}, change, fields[1], f, fields[3]})
+			rounds = append(rounds, round{i + 1, settings{change: to == "off", "far_vip": f.nic == farNIC, "slow_timer": slow}, change, fields[1], f, fields[3]})
 		}
 	}
 	return rounds, nil

@@ -288,9 +288,9 @@ func (p *play) diagnose() {
 		p.failures = append(p.failures, "the healthy cluster cannot be set up")
 		return
 	}
-	script := "journalctl -u keepalived -u haproxy -n 30 --no-pager"
+	script := "journalctl -u keepalived -n 30 --no-pager"
 	if p.recipe == "hapx" {
-		script = "timeout 10 crm_mon -1rf; corosync-quorumtool -s | tail -n 12; journalctl -u pacemaker -u 'hrun*' -n 40 --no-pager"
+		script = "timeout 10 crm_mon -1rf; corosync-quorumtool -s | tail -n 12; journalctl -u pacemaker -u 'hrun*' --since -10m --no-pager | grep -v ' haproxy\\[' | tail -n 40"
 	}
 	for _, node := range p.layout.nodes {
 		out, _ := p.Try(p.t, node, script) // the output says why
