@@ -6,7 +6,7 @@ import (
 )
 
 // Mask returns the text with the secrets masked as a run masks them: by value, line by
-// line, and in the usual encodings.
+// line, escaped, and in the usual encodings.
 func Mask(text string, secrets ...sh.Secret) string {
 	var m mask.Mask
 	m.Add(secrets...)

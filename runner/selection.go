@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"encoding/json"
 	"regexp"
 	"slices"
 	"strings"
@@ -120,6 +121,12 @@ func (s *Selection) maskFacts(said []report.Fact) {
 		return
 	}
 	for i, f := range said {
-		said[i].Value = stringInJSON.ReplaceAllFunc(f.Value, func(text []byte) []byte { return []byte(masked(string(text))) })
+		said[i].Value = stringInJSON.ReplaceAllFunc(f.Value, func(quoted []byte) []byte {
+			var text string
+			if json.Unmarshal(quoted, &text) == nil && masked(text) != text {
+				quoted, _ = json.Marshal(masked(text)) // a string always encodes
+			}
+			return quoted
+		})
 	}
 }

@@ -3,6 +3,10 @@ package mask
 import (
 	"encoding/base64"
 	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"html"
+	"net/url"
 	"slices"
 	"strings"
 )
@@ -17,8 +21,8 @@ const shortest = 4
 const thorough = 16 << 10
 
 // forms returns the forms in which a secret may appear in output: whole, trimmed, line
-// by line, and decoded if it is base64. Each of these is included verbatim, wrapped,
-// quoted and encoded. Anything beyond the thorough limit is included only verbatim and,
+// by line, and decoded if it is base64. Each of these is included verbatim, wrapped
+// and encoded. Anything beyond the thorough limit is included only verbatim and,
 // if it is long, as hexadecimal and base64 of the whole.
 func forms(secret string) []string {
 	trimmed := strings.TrimSpace(secret)
@@ -39,7 +43,11 @@ func forms(secret string) []string {
 			}
 			continue
 		}
-		out = slices.Concat(out, quoted(v), percent(v), hexadecimal(v), encoded(v, base64.RawStdEncoding), encoded(v, base64.RawURLEncoding))
+		out = append(out, v, string([]rune(v))) // JSON and terminals replace invalid UTF-8
+		out = append(out, hexadecimal(v)...)
+		for _, text := range append(escaped(v), v) {
+			out = append(append(out, encoded(text, base64.RawStdEncoding)...), encoded(text, base64.RawURLEncoding)...)
+		}
 		if strings.Contains(v, "\n") {
 			continue // its lines are here
 		}
@@ -100,4 +108,53 @@ func encoded(value string, in *base64.Encoding) []string {
 		out = append(out, within[from:to])
 	}
 	return out
+}
+
+// escaped returns what common encoders make of the value, if that differs. A [matcher]
+// reads escapes itself, but cannot see them inside base64.
+func escaped(v string) []string {
+	inJSON := func(forHTML bool) string {
+		var out strings.Builder
+		e := json.NewEncoder(&out)
+		e.SetEscapeHTML(forHTML)
+		_ = e.Encode(v) // a string always can be
+		return out.String()[1 : out.Len()-2]
+	}
+	all := []string{
+		inJSON(true), inJSON(false), html.EscapeString(v),
+		url.QueryEscape(v), url.PathEscape(v), url.User(v).String(),
+		strings.ReplaceAll(v, "'", "''"), strings.ReplaceAll(v, "'", `'\''`),
+	}
+	slices.Sort(all)
+	return slices.DeleteFunc(slices.Compact(all), func(e string) bool { return e == v })
+}
+
+// hexadecimal returns the value in hexadecimal digits: in one, in lines as
+// xxd -p and others break them, and in groups as od, hexdump and xxd show them.
+func hexadecimal(v string) []string {
+	out := []string{hex.EncodeToString([]byte(v))}
+	for _, size := range []int{30, 32, 36, 38, 40} {
+		for _, piece := range pieces(v, size) {
+			out = append(out, hex.EncodeToString([]byte(piece)))
+		}
+	}
+	for _, piece := range pieces(v, 8) {
+		out = append(out, fmt.Sprintf("% x", piece), strings.ReplaceAll(fmt.Sprintf("% x", piece), " ", ":"))
+	}
+	for _, piece := range pieces(v, 16) {
+		out = append(out, paired(piece))
+	}
+	for _, lower := range out {
+		out = append(out, strings.ToUpper(lower))
+	}
+	return out
+}
+
+// paired returns the value as xxd shows it: two bytes, a space.
+func paired(v string) string {
+	var out []string
+	for len(v) > 2 {
+		out, v = append(out, fmt.Sprintf("%x", v[:2])), v[2:]
+	}
+	return strings.Join(append(out, fmt.Sprintf("%x", v)), " ")
 }

@@ -2,8 +2,8 @@
 package mask
 
 import (
+	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -18,9 +18,9 @@ import (
 // Mask is a growing set of secrets. Host names are never masked, because they
 // identify everything else. The zero Mask is empty; it is safe for concurrent use.
 type Mask struct {
-	mu       sync.Mutex
-	known    secrets
-	replacer *strings.Replacer // nil if known has grown since it was built
+	mu      sync.Mutex
+	known   secrets
+	matcher *matcher // nil if known has grown since it was built
 
 	sources atomic.Pointer[[]Source]
 	broken  atomic.Pointer[fault.PanicError] // of a source
@@ -48,9 +48,23 @@ func (m *Mask) learn(add func(secrets)) {
 	}
 	for secret := range found {
 		if !m.known[secret] {
-			m.known[secret], m.replacer = true, nil
+			m.known[secret], m.matcher = true, nil
 		}
 	}
+}
+
+// Known returns the secrets that are masked so far.
+func (m *Mask) Known() []sh.Secret {
+	m.poll()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	var all []sh.Secret
+	for _, secret := range slices.Sorted(maps.Keys(m.known)) {
+		if secret != "" {
+			all = append(all, sh.NewSecret(secret))
+		}
+	}
+	return all
 }
 
 // Text returns s without secrets. Once a [Source] has panicked, the secrets are not
@@ -59,16 +73,16 @@ func (m *Mask) Text(s string) string {
 	if m.poll(); m.broken.Load() != nil && s != "" {
 		return sh.Masked
 	}
-	return m.current().Replace(s)
+	return m.current().replace(s)
 }
 
-func (m *Mask) current() *strings.Replacer {
+func (m *Mask) current() *matcher {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.replacer == nil {
-		m.replacer = m.known.replacer()
+	if m.matcher == nil {
+		m.matcher = m.known.matcher()
 	}
-	return m.replacer
+	return m.matcher
 }
 
 // Error returns err without secrets, see [fault.Masked].

@@ -1,9 +1,7 @@
 package mask
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -55,6 +53,7 @@ func (s secrets) work(work any) {
 		for _, h := range w.From {
 			s.host(h)
 		}
+		s.work(w.Unless)
 	}
 	if w, ok := work.(tasks.Secretive); ok {
 		s.values(w.Secrets())
@@ -67,18 +66,10 @@ func (s secrets) values(values []sh.Secret) {
 	}
 }
 
-func (s secrets) replacer() *strings.Replacer {
-	all := []string{sh.Masked} // masking twice changes nothing, even if a secret is "secret"
+func (s secrets) matcher() *matcher {
+	var all []string
 	for secret := range s {
 		all = append(all, forms(secret)...)
 	}
-	// Longest first, because one secret may be a prefix of another.
-	slices.SortFunc(all, func(a, b string) int {
-		return cmp.Or(cmp.Compare(len(b), len(a)), strings.Compare(a, b))
-	})
-	pairs := []string{former, former}
-	for _, form := range slices.Compact(all) {
-		pairs = append(pairs, form, sh.Masked)
-	}
-	return strings.NewReplacer(pairs...)
+	return newMatcher(all)
 }

@@ -80,5 +80,5 @@ func (m *Mask) Err() error {
 	if e == nil {
 		return nil
 	}
-	return fmt.Errorf("reading the secrets to mask: %w", &fault.PanicError{Value: m.current().Replace(e.Value), Stack: e.Stack})
+	return fmt.Errorf("reading the secrets to mask: %w", &fault.PanicError{Value: m.current().replace(e.Value), Stack: e.Stack})
 }
