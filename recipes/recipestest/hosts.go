@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/simulation"
@@ -19,6 +18,24 @@ type hosts struct {
 	memory memory // in check mode, a copy
 	check  bool
 	events []report.Event // of tasks
+
+	differed, undone tally // of the events
+}
+
+// tally says where some kind of result has occurred.
+type tally struct {
+	hosts  map[string]bool
+	stages map[string]map[string]bool // with their hosts
+}
+
+func (t *tally) add(e report.Event) {
+	if t.hosts == nil {
+		t.hosts, t.stages = map[string]bool{}, map[string]map[string]bool{}
+	}
+	if t.stages[e.Stage] == nil {
+		t.stages[e.Stage] = map[string]bool{}
+	}
+	t.hosts[e.Host], t.stages[e.Stage][e.Host] = true, true
 }
 
 var _ simulation.Hosts = (*hosts)(nil)
@@ -33,21 +50,23 @@ func noSample(t simulation.Task, advice string) error {
 }
 
 func (h *hosts) Report(e report.Event) {
-	if e.Kind == report.Task {
-		h.events = append(h.events, e)
+	if e.Kind != report.Task {
+		return
+	}
+	h.events = append(h.events, e)
+	if differs(e) {
+		h.differed.add(e)
+	}
+	if e.Result == report.Failed || e.Result == report.Skipped {
+		h.undone.add(e)
 	}
 }
-
-func (h *hosts) saw(match func(report.Event) bool) bool { return slices.ContainsFunc(h.events, match) }
 
 func (h *hosts) Exists(host string) bool {
 	if !h.check || h.world.made[host] || h.world.lived[host] {
 		return true
 	}
-	return !slices.ContainsFunc(h.world.play.Stages, func(s *recipes.Stage) bool {
-		return slices.ContainsFunc(s.Creates, func(in inventory.Host) bool { return in.Name == host }) &&
-			h.saw(func(e report.Event) bool { return e.Stage == s.Name && differs(e) })
-	})
+	return !slices.ContainsFunc(h.world.creators[host], func(stage string) bool { return h.differed.stages[stage] != nil })
 }
 
 func (h *hosts) Probe(t simulation.Task) (string, error) {
@@ -91,10 +110,9 @@ func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handl
 
 // reboot satisfies the pending handlers that can tell that they are no longer needed.
 func (h *hosts) reboot(host string) {
-	for p := range placesOf(h.world.play) {
-		d, ok := p.task.(recipes.Debt)
-		if ok && p.host == host && h.memory.prints[p.at] == recipes.Owed && d.Handler.Action.Paid() != "" {
-			h.memory.set(p.at, recipes.PaidSince)
+	for _, d := range h.world.handlers[host] {
+		if where := (at{host, d.Probe()}); h.memory.prints[where] == recipes.Owed && d.Handler.Action.Paid() != "" {
+			h.memory.set(where, recipes.PaidSince)
 		}
 	}
 }
@@ -127,7 +145,9 @@ func (h *hosts) Rank(host string, script sh.Script) string {
 const assumed = "\x00"
 
 func (h *hosts) Assume(stage, host string, probable tasks.Change, err error) (tasks.Change, error) {
-	changed := h.world.cured || h.saw(func(e report.Event) bool { return differs(e) && (e.Stage != stage || e.Host == host) })
+	stages := h.differed.stages
+	elsewhere := len(stages) > 1 || len(stages) == 1 && stages[stage] == nil
+	changed := h.world.cured || elsewhere || stages[stage][host]
 	if !changed || errors.As(err, new(misuseError)) {
 		return probable, err
 	}

@@ -31,13 +31,13 @@ func (w *World) Apply() string {
 	h := &hosts{world: w, memory: w.memory}
 	text := w.run(h)
 	clear(w.fails)
-	w.cured = w.cured || h.saw(differs)
+	w.cured = w.cured || len(h.differed.hosts) > 0
 	for _, s := range w.play.Stages {
 		for _, rh := range s.Hosts {
-			w.lived[rh.Name] = w.lived[rh.Name] || !h.saw(func(e report.Event) bool { return e.Host == rh.Name && undone(e) })
+			w.lived[rh.Name] = w.lived[rh.Name] || !h.undone.hosts[rh.Name]
 		}
 		for _, in := range s.Creates {
-			w.made[in.Name] = w.made[in.Name] || !h.saw(func(e report.Event) bool { return e.Stage == s.Name && undone(e) })
+			w.made[in.Name] = w.made[in.Name] || h.undone.stages[s.Name] == nil
 		}
 	}
 	return text
@@ -59,4 +59,3 @@ func (w *World) run(h *hosts) string {
 }
 
 func differs(e report.Event) bool { return e.Result != report.OK && e.Result != report.Skipped }
-func undone(e report.Event) bool  { return e.Result == report.Failed || e.Result == report.Skipped }

@@ -23,6 +23,10 @@ type World struct {
 	t    testing.TB
 	play *recipes.Play
 	work map[[2]string][]place // by host and name
+
+	handlers map[string][]recipes.Debt // by host
+	creators map[string][]string       // by host: the stages that create it
+
 	memory
 	then  map[[2]string][]func()
 	fails map[[2]string]failing // in the next Apply
@@ -40,13 +44,23 @@ func Simulate(t testing.TB, play *recipes.Play) *World {
 	t.Helper()
 	w := &World{
 		t: t, play: play, work: map[[2]string][]place{}, memory: newMemory(),
+		handlers: map[string][]recipes.Debt{}, creators: map[string][]string{},
 		then: map[[2]string][]func(){}, fails: map[[2]string]failing{}, lived: map[string]bool{}, made: map[string]bool{},
 	}
 	for p, encloses := range placesOf(play) {
 		key := [2]string{p.of, p.name}
 		w.work[key] = append(w.work[key], p)
-		if _, ok := p.task.(recipes.Debt); ok || encloses {
+		d, handler := p.task.(recipes.Debt)
+		if handler {
+			w.handlers[p.host] = append(w.handlers[p.host], d)
+		}
+		if handler || encloses {
 			w.shared[p.at] = true
+		}
+	}
+	for _, s := range play.Stages {
+		for _, h := range s.Creates {
+			w.creators[h.Name] = append(w.creators[h.Name], s.Name)
 		}
 	}
 	return w
