@@ -15,8 +15,10 @@ type Host struct {
 	Handlers []*Handler // in the order of declaration
 	Rolling  *Rolling   // see [Host.RollingUpdate]
 
-	play   *Play // nil if the host is not part of a play
-	faults []error
+	play     *Play // nil if the host is not part of a play
+	faults   []error
+	reported map[string]bool // the errors that the play has, by text
+	index    workIndex
 
 	flushes, messages int
 
@@ -67,11 +69,8 @@ func (h *Host) add(added Work) {
 			return
 		}
 	}
-	name := t.String()
-	for i, w := range h.Work {
-		if w.Task.String() != name {
-			continue
-		}
+	if i := h.index.find(h.Work, t.String()); i >= 0 {
+		w := h.Work[i]
 		one, ok := unified(w.Task, t)
 		if !ok {
 			h.fault(fmt.Errorf("two different tasks are called %q", t))

@@ -11,34 +11,45 @@ import (
 // packages of several roles are installed in one transaction. The tasks must
 // notify the same handlers and have the same limits and tags. Order is preserved.
 func (h *Host) merge() {
-	for i := 0; i+1 < len(h.Work); {
-		if one, ok := h.merged(h.Work[i], h.Work[i+1]); ok {
-			h.setTagSets(one, h.tagSets(h.Work[i].Task)...)
-			h.Work[i].Task = one
-			h.Work = slices.Delete(h.Work, i+1, i+2)
-		} else {
-			i++
+	var names map[string]bool // of all tasks; built for the first merge
+	kept := h.Work[:0]
+	for i, w := range h.Work {
+		if len(kept) > 0 {
+			last := &kept[len(kept)-1]
+			if one, ok := h.merged(*last, w); ok {
+				if names == nil {
+					names = namesOf(kept, h.Work[i:])
+				}
+				a, b, name := last.Task.String(), w.Task.String(), one.String()
+				if name == a || name == b || !names[name] { // otherwise it collides with a third task
+					names[a], names[b] = false, false
+					names[name] = true
+					h.setTagSets(one, h.tagSets(last.Task)...)
+					last.Task = one
+					continue
+				}
+			}
 		}
+		kept = append(kept, w)
 	}
+	h.Work = kept
 }
 
-// merged returns the combination of a and b, unless they cannot be merged or
-// its name would collide with a third task.
+func namesOf(lists ...[]Work) map[string]bool {
+	names := map[string]bool{}
+	for _, w := range slices.Concat(lists...) {
+		names[w.Task.String()] = true
+	}
+	return names
+}
+
+// merged returns the combination of a and b, if they can be merged.
 func (h *Host) merged(a, b Work) (tasks.Task, bool) {
 	m, ok := a.Task.(tasks.Merger)
 	if !ok || a.Limits != b.Limits || !sameHandlers(a.Notify, b.Notify) || !slices.EqualFunc(h.tagSets(a.Task), h.tagSets(b.Task), slices.Equal) {
 		return nil, false
 	}
-	one, ok := m.Merge(b.Task)
-	if !ok {
-		return nil, false
-	}
-	for _, w := range h.Work {
-		if name := w.Task.String(); name == one.String() && name != a.Task.String() && name != b.Task.String() {
-			return nil, false
-		}
-	}
-	return one, true
+	return m.Merge(b.Task)
 }
 
 // unified returns one task for two of the same name, if they are equal or merge without

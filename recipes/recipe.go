@@ -8,7 +8,6 @@ package recipes
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"sync/atomic"
@@ -16,7 +15,6 @@ import (
 	"github.com/hashicorp/go-multierror"
 
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -68,7 +66,7 @@ type Play struct {
 	secretive atomic.Bool // a parameter or decoded variable holds a secret, possibly empty
 
 	// A host identifies these by name alone. The keys are host and name.
-	actions  map[[2]string]tasks.Action // of handlers
+	handlers map[[2]string]*Handler
 	rollings map[[2]string]*Rolling
 }
 
@@ -130,6 +128,10 @@ func (p *Play) build(rs []Recipe) error {
 			p.finish(s)
 		}
 	}
+	p.handlers, p.rollings = nil, nil // a recipe may have replaced handlers
+	for _, s := range p.Stages {
+		p.check(s)
+	}
 	p.forgive()
 	if p.faults.ErrorOrNil() != nil {
 		return p.maskFaults()
@@ -137,15 +139,10 @@ func (p *Play) build(rs []Recipe) error {
 	return nil
 }
 
-// finish applies the recipe's defaults to a stage, and validates the fields
-// that the recipe set after adding it.
+// finish applies the recipe's defaults to a stage.
 func (p *Play) finish(s *Stage) {
 	if !s.Unreachable.Said() {
 		s.Unreachable = p.Unreachable
 	}
-	if err := errors.Join(s.checkRolling(), s.checkDelegated(), s.checkCreates(), checkTags(s.Tags)); err != nil {
-		p.faults = multierror.Append(p.faults, fmt.Errorf("stage %s: %w", s.Name, err))
-	}
 	p.declareTags(s.Tags)
-	p.checkRevealed(s)
 }

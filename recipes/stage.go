@@ -5,10 +5,7 @@ import (
 	"fmt"
 	"reflect"
 
-	"github.com/hashicorp/go-multierror"
-
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/tasks"
 )
 
 // Stage is work that runs on many hosts in parallel. No host starts a stage
@@ -23,8 +20,9 @@ type Stage struct {
 	// exceeded, running hosts finish, no other host starts, and no later stage
 	// runs, since it would build on incomplete work. Hosts(0) stops at the first
 	// failure. The zero Size means Hosts(0) if Serial is set; otherwise there is no
-	// limit, and healthy hosts continue. A percentage refers to the stage's hosts
-	// that take part in the run.
+	// limit, and healthy hosts continue, with a warning if this stage has failed on
+	// all its hosts. A percentage refers to the stage's hosts that take part in the
+	// run.
 	MaxFail Size
 
 	// Survey makes the stage read-only; [Play.StageReadOnly] sets it. Each task is
@@ -80,38 +78,65 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 				h.fault(err)
 			}
 		}
-		h.checkHandlers()
 		h.dropRolling()
 		h.merge()
-		p.know(h)
-		for _, err := range h.faults {
-			p.faults = multierror.Append(p.faults, fmt.Errorf("stage %s: host %s: %w", name, in.Name, err))
-		}
+		p.checkHost(s, h)
 		s.Hosts = append(s.Hosts, h)
 	}
 	p.Stages = append(p.Stages, s)
 	return s
 }
 
+// checkHost makes the host's errors those of the play, each once.
+func (p *Play) checkHost(s *Stage, h *Host) {
+	h.checkHandlers()
+	p.know(h)
+	for _, err := range h.faults {
+		if text := err.Error(); !h.reported[text] {
+			if h.reported == nil {
+				h.reported = map[string]bool{}
+			}
+			h.reported[text] = true
+			p.Fault(fmt.Errorf("stage %s: host %s: %w", s.Name, h.Name, err))
+		}
+	}
+	h.faults, h.index = nil, workIndex{}
+}
+
+// check validates a stage once all recipes are built. Any of them may have set its
+// fields, or added work to its hosts, after the roles had run.
+func (p *Play) check(s *Stage) {
+	for _, h := range s.Hosts {
+		h.dropRolling()
+		p.checkHost(s, h)
+	}
+	if err := errors.Join(s.checkRolling(), s.checkDelegated(), s.checkCreates(), checkTags(s.Tags)); err != nil {
+		p.Fault(fmt.Errorf("stage %s: %w", s.Name, err))
+	}
+	p.checkRevealed(s)
+}
+
 // know records handlers and rolling updates across stages. A host identifies
 // them by name alone, so a name must mean the same in every stage.
 func (p *Play) know(h *Host) {
-	if p.actions == nil {
-		p.actions, p.rollings = map[[2]string]tasks.Action{}, map[[2]string]*Rolling{}
+	if p.handlers == nil {
+		p.handlers, p.rollings = map[[2]string]*Handler{}, map[[2]string]*Rolling{}
 	}
 	for _, hd := range h.Handlers {
 		key := [2]string{h.Name, hd.Name}
-		if known, ok := p.actions[key]; ok && !reflect.DeepEqual(known, hd.Action) {
+		if known, ok := p.handlers[key]; !ok || known == hd {
+			p.handlers[key] = hd
+		} else if !reflect.DeepEqual(known.Action, hd.Action) {
 			h.fault(fmt.Errorf("another stage has a different handler called %q", hd.Name))
 		}
-		p.actions[key] = hd.Action
 	}
 	for _, r := range h.rollings() {
 		key := [2]string{h.Name, r.Name}
-		if known, ok := p.rollings[key]; ok && !known.equal(r) {
+		if known, ok := p.rollings[key]; !ok {
+			p.rollings[key] = r
+		} else if known != r && !known.equal(r) {
 			h.fault(fmt.Errorf("another stage has a different rolling update called %q", r.Name))
 		}
-		p.rollings[key] = r
 	}
 }
 
