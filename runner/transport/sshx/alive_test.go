@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/melbahja/goph"
 	"golang.org/x/crypto/ssh"
 )
 
@@ -27,7 +26,7 @@ func TestWhateverComesKeepsAConnection(t *testing.T) {
 	conn := busy{closed: make(chan struct{})}
 	c := &client{
 		maxMissed: missedAnswers,
-		Client:    &goph.Client{Client: &ssh.Client{Conn: conn}},
+		Client:    &ssh.Client{Conn: conn},
 		ended:     make(chan struct{}),
 		arrivals:  &arrivals{},
 		interval:  time.Second,

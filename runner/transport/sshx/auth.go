@@ -43,14 +43,21 @@ func (l *login) methodOrder() ([]string, error) {
 	return order, nil
 }
 
-func (c *contact) methods(agent *agentConn) []ssh.AuthMethod {
-	byName := c.passwords()
-	byName["publickey"] = ssh.PublicKeysCallback(func() ([]ssh.Signer, error) { return c.signers(agent) })
-	var all []ssh.AuthMethod
-	for _, name := range c.order {
-		all = append(all, byName[name])
+// nextMethod chooses each way to log in when it is due: only the host's key decides
+// whether the host may get the password.
+func (c *contact) nextMethod(agent *agentConn) ssh.ClientAuthCallback {
+	return func(so *ssh.ClientAuthContext) (ssh.AuthMethod, error) {
+		for _, name := range c.order {
+			switch {
+			case !slices.Contains(so.AllowedMethods, name) || slices.Contains(so.TriedMethods, name):
+			case name == "publickey":
+				return ssh.PublicKeysCallback(func() ([]ssh.Signer, error) { return c.signers(agent) }), nil
+			default:
+				return c.passwords()[name], nil
+			}
+		}
+		return nil, nil
 	}
-	return all
 }
 
 // signers returns the keys in the order in which ssh(1) offers them: those

@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/melbahja/goph"
 	"golang.org/x/crypto/ssh"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -18,7 +17,7 @@ import (
 
 // client is a login, to a bastion or to a host.
 type client struct {
-	*goph.Client
+	*ssh.Client
 
 	host    inventory.Host
 	contact *contact
@@ -40,9 +39,9 @@ type client struct {
 	after   func()
 }
 
-func newClient(c *ssh.Client, user string, h hop, arrivals *arrivals, keepAlive time.Duration) *client {
+func newClient(c *ssh.Client, h hop, arrivals *arrivals, keepAlive time.Duration) *client {
 	wrapped := &client{
-		Client: &goph.Client{Client: c, Config: &goph.Config{User: user, Addr: h.name()}},
+		Client: c,
 		host:   h.host,
 		ended:  make(chan struct{}),
 		after:  func() {},

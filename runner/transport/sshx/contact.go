@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/melbahja/goph"
 	"golang.org/x/crypto/ssh"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -102,31 +103,26 @@ func (c *contact) refusal() *transport.UnknownHostError {
 	return &transport.UnknownHostError{Host: recordName(k.host, k.port), File: k.files[0], Type: c.stranger.Type(), Got: ssh.FingerprintSHA256(c.stranger)}
 }
 
-// passwords returns the two ways to log in with the password.
+// passwords returns the two ways to log in with the password, by name. A host that must
+// not get it is refused when it asks.
 func (c *contact) passwords() map[string]ssh.AuthMethod {
-	password := func() (string, error) {
-		if !c.trusted() {
+	both := goph.KeyboardInteractive(c.password)
+	if !c.trusted() {
+		refuse := func() error {
 			c.withheld = true
-			return "", c.refusal()
+			return c.refusal()
 		}
-		return c.password, nil
-	}
-	return map[string]ssh.AuthMethod{
-		"password": ssh.PasswordCallback(password),
-		"keyboard-interactive": ssh.KeyboardInteractive(func(_, _ string, questions []string, _ []bool) ([]string, error) {
-			answers := make([]string, len(questions))
-			for i, question := range questions {
-				if !strings.Contains(strings.ToLower(question), "password") {
-					continue
+		both = goph.Auth{
+			ssh.PasswordCallback(func() (string, error) { return "", refuse() }),
+			ssh.KeyboardInteractive(func(_, _ string, questions []string, _ []bool) ([]string, error) {
+				if strings.Contains(strings.ToLower(strings.Join(questions, "\n")), "password") {
+					return nil, refuse()
 				}
-				var err error
-				if answers[i], err = password(); err != nil {
-					return nil, err
-				}
-			}
-			return answers, nil
-		}),
+				return make([]string, len(questions)), nil
+			}),
+		}
 	}
+	return map[string]ssh.AuthMethod{"password": both[0], "keyboard-interactive": both[1]}
 }
 
 // hostKeyCallback binds check to the context of the login.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/melbahja/goph"
 	"golang.org/x/crypto/ssh"
 )
 
@@ -25,7 +24,7 @@ func (s silent) OpenChannel(string, []byte) (ssh.Channel, <-chan *ssh.Request, e
 func TestNoSessionAfterTheEnd(t *testing.T) {
 	conn := silent{released: make(chan struct{})}
 	defer close(conn.released)
-	c := &client{Client: &goph.Client{Client: &ssh.Client{Conn: conn}}, ended: make(chan struct{})}
+	c := &client{Client: &ssh.Client{Conn: conn}, ended: make(chan struct{})}
 	close(c.ended)
 	if _, err := c.start(context.Background(), []string{"sh"}); !errors.Is(err, errEnded) {
 		t.Errorf("got %v", err)

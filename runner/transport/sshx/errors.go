@@ -72,6 +72,7 @@ func (l *login) hint(err error) string {
 	var hostKey *transport.HostKeyError
 	var stranger *transport.UnknownHostError
 	var weak *weakHostError
+	var disjoint *ssh.AlgorithmNegotiationError
 	var unusable *unusableError
 	var closed *ssh.OpenChannelError
 	var lookup *net.DNSError
@@ -96,6 +97,8 @@ func (l *login) hint(err error) string {
 		return fmt.Sprintf("if ssh-keygen -l shows the same key on the host itself, record it: ssh-keyscan %sHOST >>%s; to trust every new host, set host key checking to accept-new (ansible_ssh_common_args: -o StrictHostKeyChecking=accept-new)", port, stranger.File)
 	case errors.As(err, &weak):
 		return "update the sshd of the host, or allow them for it: ansible_ssh_common_args: -o HostKeyAlgorithms=+ssh-rsa"
+	case errors.As(err, &disjoint):
+		return negotiationHint(disjoint)
 	case errors.As(err, &unusable), refused(err):
 		return l.authHint(err)
 	case errors.As(err, &closed) && closed.Reason == ssh.Prohibited:

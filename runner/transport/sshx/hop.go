@@ -66,7 +66,11 @@ func (d *Dialer) connect(ctx context.Context, h hop) (*client, error) {
 			return c, nil
 		}
 		if !busy || attempt == attempts || backOff(ctx, attempt) != nil {
-			return nil, &hopError{hop: h.culprit(err), err: err, hint: h.withOrigins(login.hint(err))}
+			hint := login.hint(err)
+			if busy {
+				hint = turnedAwayHint
+			}
+			return nil, &hopError{hop: h.culprit(err), err: err, hint: h.withOrigins(hint)}
 		}
 	}
 }
@@ -97,7 +101,7 @@ func (d *Dialer) try(ctx context.Context, h hop, l *login) (c *client, busy bool
 		}
 		return nil, busy, fmt.Errorf("log in to %s: %w", h.address(), err)
 	}
-	c = newClient(sshClient, l.user, h, arrivals, d.keepAlive(h))
+	c = newClient(sshClient, h, arrivals, d.keepAlive(h))
 	c.contact = contact
 	return c, false, nil
 }

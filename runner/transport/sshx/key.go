@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/melbahja/goph"
 	"golang.org/x/crypto/ssh"
 )
 
@@ -38,7 +39,7 @@ func readKey(file string) (*key, error) {
 	}
 	text, err := readFile(file, keyLimit)
 	if err == nil {
-		k.signer, err = ssh.ParsePrivateKey(text)
+		k.signer, err = goph.GetSignerForRawKey(text, "")
 	}
 	var needed *ssh.PassphraseMissingError
 	switch {
@@ -85,11 +86,7 @@ func exposure(file string) fs.FileMode {
 func parseKey(text, passphrase string) (*key, error) {
 	k := &key{file: "ansible_private_key"}
 	var err error
-	if passphrase == "" {
-		k.signer, err = ssh.ParsePrivateKey([]byte(text))
-	} else {
-		k.signer, err = ssh.ParsePrivateKeyWithPassphrase([]byte(text), []byte(passphrase))
-	}
+	k.signer, err = goph.GetSignerForRawKey([]byte(text), passphrase)
 	if missing := (*ssh.PassphraseMissingError)(nil); errors.As(err, &missing) {
 		err = errors.New("it is protected by a passphrase: set ansible_private_key_passphrase")
 	}

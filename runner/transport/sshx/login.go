@@ -169,7 +169,7 @@ func (c *contact) handshake(ctx context.Context, network net.Conn, address strin
 	connection, channels, requests, err := ssh.NewClientConn(network, address, &ssh.ClientConfig{
 		Config:            c.algorithms.config,
 		User:              c.user,
-		Auth:              c.methods(agent),
+		AuthCallback:      c.nextMethod(agent),
 		BannerCallback:    c.banner,
 		HostKeyCallback:   c.hostKeyCallback(ctx),
 		HostKeyAlgorithms: c.algorithms.hostKeys,

@@ -17,6 +17,11 @@ import (
 // (MaxStartups in sshd_config(5)).
 const attempts = 8
 
+// turnedAwayHint names both causes, because since OpenSSH 9.8 they look the same.
+const turnedAwayHint = "sshd closed the connection before the login. After failed logins, it refuses their address, which may be a bastion's, " +
+	"for 15 seconds or more (PerSourcePenalties): wait, or add the address to PerSourcePenaltyExemptList in sshd_config(5). " +
+	"Otherwise too many logins are in progress (MaxStartups); its log says which"
+
 // backOff waits before the next attempt, longer each time and never in step
 // with others, at most about a second.
 func backOff(ctx context.Context, attempt int) error {

@@ -2,6 +2,7 @@ package sshx_test
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"golang.org/x/crypto/ssh"
@@ -107,5 +108,18 @@ func TestShellDoesNotWait(t *testing.T) {
 	w.reaches(t, w.host("node"))
 	if s.answered != 0 || len(s.commands) != 1 || s.commands[0] != "sh" {
 		t.Errorf("%d of the commands %q wanted an answer", s.answered, s.commands)
+	}
+}
+
+// An sshd that penalizes an address hangs up just as a busy one does.
+func TestHostThatKeepsHangingUpHasAHint(t *testing.T) {
+	w := newWorld(t)
+	s := newServer(t, func(s *server) { s.drop = 1000 })
+	w.outside["node:22"] = s.address
+	err := w.fails(t, w.host("node"))
+	for _, want := range []string{"PerSourcePenalties", "wait", "PerSourcePenaltyExemptList", "MaxStartups"} {
+		if !strings.Contains(err.Hint, want) {
+			t.Errorf("%s is not in the hint: %s", want, err.Hint)
+		}
 	}
 }
