@@ -23,6 +23,7 @@ type results struct {
 	out      io.Writer
 	passed   map[string]bool // by package and name, as in "recipes/vm.TestOf"
 	skipped  []string
+	failed   []failure
 	tests    []timing
 	packages []timing
 }
@@ -56,7 +57,7 @@ func (r *results) goTest(what string, args ...string) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	reading := r.read(out)
+	reading := r.read(out, buildFlags(args))
 	err = cmd.Wait()
 	state := cmd.ProcessState
 	r.mu.Lock()
@@ -74,13 +75,13 @@ func (r *results) goTest(what string, args ...string) error {
 
 // read takes the events of "go test -json". It shows the output of packages and
 // of tests that fail, not the chatter of those that pass.
-func (r *results) read(events io.Reader) error {
-	said := map[string]string{}
+func (r *results) read(events io.Reader, flags string) error {
+	said := map[failure]string{} // by the tests that have not ended
 	lines := bufio.NewReader(events)
 	for {
 		line, err := lines.ReadBytes('\n')
 		if len(line) > 0 {
-			r.event(line, said)
+			r.event(line, flags, said)
 		}
 		if err == io.EOF {
 			return nil
@@ -91,7 +92,7 @@ func (r *results) read(events io.Reader) error {
 	}
 }
 
-func (r *results) event(line []byte, said map[string]string) {
+func (r *results) event(line []byte, flags string, said map[failure]string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var e struct {
@@ -106,7 +107,7 @@ func (r *results) event(line []byte, said map[string]string) {
 	if e.Package != module {
 		pkg = strings.TrimPrefix(e.Package, module+"/")
 	}
-	name := pkg + "." + e.Test
+	test := failure{pkg, e.Test, flags}
 	switch e.Action {
 	case "build-output":
 		fmt.Fprint(r.out, e.Output)
@@ -114,14 +115,29 @@ func (r *results) event(line []byte, said map[string]string) {
 		if e.Test == "" {
 			fmt.Fprint(r.out, e.Output)
 		} else {
-			said[name] += e.Output
+			said[test] += e.Output
 		}
 	case "pass", "fail", "skip":
-		if e.Action == "fail" {
-			fmt.Fprint(r.out, said[name])
+		if e.Action == "fail" || e.Action == "skip" && e.Test != "" {
+			fmt.Fprint(r.out, said[test])
+			r.failed = append(r.failed, test)
 		}
-		delete(said, name)
+		delete(said, test)
+		if e.Action == "fail" && e.Test == "" {
+			r.unfinished(pkg, said)
+		}
 		r.ended(e.Action, pkg, e.Test, e.Elapsed)
+	}
+}
+
+// unfinished notes the tests that were running when their package crashed or timed out.
+func (r *results) unfinished(pkg string, said map[failure]string) {
+	for test, output := range said {
+		waiting := strings.HasSuffix(output, "=== PAUSE "+test.test+"\n") // for its turn
+		if test.pkg == pkg && !waiting {
+			fmt.Fprint(r.out, output)
+			r.failed = append(r.failed, test)
+		}
 	}
 }
 

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -148,5 +149,58 @@ func TestFailedAndSkippedTestsAreErrors(t *testing.T) {
 				t.Error("it counts as passed")
 			}
 		})
+	}
+}
+
+func TestFailedRunEndsWithTheCommandThatRepeatsIt(t *testing.T) {
+	inModule(t, map[string]string{
+		"p/p_test.go": `//go:build lab
+
+package p
+
+import (
+	"os"
+	"testing"
+)
+
+func TestBad(t *testing.T) {
+	t.Run("good", func(*testing.T) {})
+	t.Run("bad", func(t *testing.T) { t.Error("the seed is " + os.Getenv("HRUN_SEED")) })
+}
+func TestBadly(t *testing.T)   { t.Log("not wanted") }
+func TestSkipped(t *testing.T) { t.Skip() }
+func TestWaiting(t *testing.T) { t.Parallel() }
+func TestCrash(t *testing.T)   { println("last words"); os.Exit(3) }
+`,
+		"q/q_test.go": "package q\nfunc init() { undefined() }\n",
+	})
+	t.Setenv("HRUN_SEED", "4711")
+	t.Setenv("HRUN_SOAK", "")
+	t.Setenv("RAPID_SEED", "")
+	var out, end strings.Builder
+	r := newResults(&out)
+	if r.goTest("All", "-tags", "lab", "-vet=off", "./...") == nil || !strings.Contains(out.String(), "last words") {
+		t.Fatalf("the failures are not shown:\n%s", &out)
+	}
+	r.printFailures(&end)
+	const repeat = "HRUN_SEED=4711 go test -count=1 -tags lab -run '^(TestBad|TestCrash|TestSkipped)$' ./p"
+	want := `
+Failed:
+    p: TestBad/bad
+    p: TestCrash
+    p: TestSkipped
+    q: outside its tests
+
+To repeat them, as root:
+    ` + repeat + `
+    HRUN_SEED=4711 go test -count=1 -tags lab ./q
+`
+	if end.String() != want {
+		t.Fatalf("got %s\nwant %s", &end, want)
+	}
+	t.Setenv("HRUN_SEED", "")
+	again, _ := exec.Command("sh", "-c", repeat+" -v").CombinedOutput()
+	if !strings.Contains(string(again), "the seed is 4711") || strings.Contains(string(again), "not wanted") {
+		t.Errorf("the command printed:\n%s", again)
 	}
 }
