@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Filter selects a part of a play. A task has its own tags and those of its role and
@@ -43,6 +45,11 @@ func (f Filter) trim(p *Play) {
 		incomplete[n.Host.Name] = true
 	}
 	for _, s := range p.Stages {
+		for _, work := range s.work() { // a secret stays one if its task is left out
+			if holder, ok := work.(tasks.Secretive); ok {
+				p.Conceal(slices.DeleteFunc(slices.Clone(holder.Secrets()), sh.Secret.IsZero)...)
+			}
+		}
 		if len(f.Stages) > 0 && !slices.Contains(f.Stages, s.Name) && !slices.Contains(s.Tags, Always) {
 			s.Hosts = nil
 		}

@@ -39,8 +39,12 @@ func (p *Play) hasSecret() bool {
 }
 
 func (s *Stage) hasSecret() bool {
+	return slices.ContainsFunc(s.work(), func(work any) bool { return holdsSecret(work, false) })
+}
+
+// work returns the tasks and actions of all hosts, including those of rolling updates.
+func (s *Stage) work() (all []any) {
 	for _, h := range s.Hosts {
-		var all []any
 		for _, w := range h.Work {
 			all = append(all, w.Task)
 		}
@@ -52,11 +56,8 @@ func (s *Stage) hasSecret() bool {
 				all = append(all, t)
 			}
 		}
-		if slices.ContainsFunc(all, func(work any) bool { return holdsSecret(work, false) }) {
-			return true
-		}
 	}
-	return false
+	return all
 }
 
 // holdsSecret reports whether a value contains a secret at any depth. Empty

@@ -75,9 +75,13 @@ func (j *Job) Hosts() []string { return slices.Clone(j.hosts) }
 // Includes reports whether Options.Limit lets the host through.
 func (j *Job) Includes(host string) bool { return j.request.includes(host) }
 
-// Secrets returns the secrets that the job has read so far. Pass them to [Mask] before
-// printing parts of the play.
-func (j *Job) Secrets() []sh.Secret { return slices.Concat(j.request.known(), j.play.HandedOut()) }
+// Secrets returns all secrets that the job masks so far: those that it has read, those of
+// its tasks and handlers, and the passwords of the inventory's hosts. Pass them to [Mask]
+// before printing parts of the play.
+func (j *Job) Secrets() []sh.Secret {
+	j.request.mask.Add(j.play.HandedOut()...) // a deferred task may have read more
+	return j.request.mask.Known()
+}
 
 // Check finds what Apply would change. A [plan.Recorder] among the reporters keeps that
 // for [Job.ApplyPlan].
@@ -159,6 +163,8 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 	play, err = j.request.options.Filter.Build(ctx, known, j.request.inventory(ctx), j.request.secrets.ForRecipes(ctx), j.recipes...)
 	if err == nil {
 		j.play, j.facts = play, known
+		j.request.mask.AddStages(play.Stages)
+		j.request.mask.Add(slices.Concat(play.Concealed(), play.HandedOut())...)
 	}
 	return play, err
 }

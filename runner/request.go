@@ -25,7 +25,7 @@ type request struct {
 	inv      *inventory.Inventory
 	options  Options
 	secrets  *access.Secrets
-	mask     mask.Mask              // for text that does not pass through the engine
+	mask     mask.Mask              // all secrets so far, for text that does not pass through the engine
 	limit    func(host string) bool // nil means all hosts
 	warnings []string               // about the control node
 
@@ -63,7 +63,7 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 func (q *request) engine(ctx context.Context, check bool, approve func(report.Event) error, out report.Reporter) engine.Engine {
 	o := q.options
 	return engine.Engine{
-		Dialer: q.dialer(ctx), Reporter: out, Secrets: q.secrets.Known, Check: check, Approve: approve,
+		Dialer: q.dialer(ctx), Reporter: out, Secrets: q.secrets.Known, Learned: q.mask.Add, Check: check, Approve: approve,
 		Limit: q.limit, Forks: o.Forks, Tries: o.Tries, Serial: o.Serial, MaxFail: o.MaxFail,
 		DialTimeout: o.DialTimeout, LockWait: o.LockWait, FactTimeout: o.FactTimeout, TaskTimeout: max(0, o.TaskTimeout),
 		Audience: o.audience(), Patient: o.CommandLine,

@@ -22,6 +22,7 @@ type Engine struct {
 	Dialer   transport.Dialer
 	Reporter report.Reporter
 	Secrets  func() []sh.Secret // to mask, besides those of the play; may grow
+	Learned  func(...sh.Secret) // gets all that a run has masked, when it ends; may be nil
 	Approve  func(planned report.Event) error
 	Limit    func(host string) bool
 

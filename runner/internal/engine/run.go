@@ -108,6 +108,9 @@ func (r *run) failures(ctx context.Context, stages []*recipes.Stage) error {
 func (r *run) close() {
 	r.fleet.Close()
 	r.sessions.Close()
+	if r.engine.Learned != nil {
+		r.engine.Learned(r.events.Mask.Known()...)
+	}
 }
 
 func hostsOf(stages []*recipes.Stage) (all []inventory.Host) {
