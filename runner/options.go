@@ -21,8 +21,9 @@ import (
 // without a terminal. Functions may be called by several goroutines at once.
 type Options struct {
 	// Reporter receives the events of every run, with secrets masked. It must be safe for
-	// concurrent use if runs overlap. Nil discards the events. The run waits for each call,
-	// but once its context is canceled, for at most a second.
+	// concurrent use if runs overlap. Nil discards the events. The run waits for each call.
+	// Once its context is canceled, it drops progress events; other events get one second
+	// in all, and the summary one more. A call that blocks that long is the last.
 	Reporter report.Reporter
 
 	// Warn receives warnings about the control node, such as an expired certificate or an
@@ -49,7 +50,11 @@ type Options struct {
 	Serial  recipes.Batches // for stages without batches or a rolling update; nil means all hosts at once
 	MaxFail recipes.Size    // for stages that do not set [recipes.Stage.MaxFail]
 
-	DialTimeout time.Duration // for connecting to a host, bastions included; 0 means 10 s plus ssh's ConnectTimeout
+	// DialTimeout is for connecting to a host, bastions included; 0 means 10 s plus ssh's
+	// ConnectTimeout. A host that makes no progress outside a script for three times as
+	// long, and at least 10 s, is lost.
+	DialTimeout time.Duration
+
 	LockWait    time.Duration // for hosts that other runs have locked; at least 3 s
 	FactTimeout time.Duration // for one fact; 0 means 30 s
 	TaskTimeout time.Duration // for one script; 0 means an hour for tasks and no limit for Exec; negative means no limit

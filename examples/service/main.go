@@ -34,8 +34,13 @@ func main() {
 	if err := inv.Parameters("hapx", &recipe); err != nil {
 		log.Fatal(err)
 	}
-	log.Fatal(http.ListenAndServe("localhost:8080", handler(inv, recipe, os.Getenv("TOKEN"))))
+	server := http.Server{Addr: "localhost:8080", Handler: handler(inv, recipe, os.Getenv("TOKEN")), ReadHeaderTimeout: patience}
+	log.Fatal(server.ListenAndServe())
 }
+
+// patience is how long a client may take to accept an event. A run waits for its reporter
+// while it holds the locks of its hosts, so a client that stops reading must not keep it.
+const patience = 30 * time.Second
 
 type action func(*runner.Client, context.Context, ...recipes.Recipe) (runner.Result, error)
 
@@ -51,25 +56,30 @@ func handler(inv *inventory.Inventory, recipe recipes.Recipe, token string) http
 				http.Error(w, "no such host", http.StatusNotFound)
 				return
 			}
-			// Only this goroutine writes to w. The run ends if the client goes away.
+			// Only this goroutine writes to w. The run ends if the client goes away or
+			// stops reading.
+			ctx, cancel := context.WithCancel(r.Context())
+			defer cancel()
 			events, done := make(chan report.Event), make(chan map[string]any)
 			c := runner.New(inv, runner.Options{Limit: host, LockWait: time.Minute, Reporter: report.Func(func(e report.Event) {
 				select {
 				case events <- e:
-				case <-r.Context().Done():
+				case <-ctx.Done():
 				}
 			})})
 			go func() {
-				result, err := run(c, r.Context(), recipe)
+				result, err := run(c, ctx, recipe)
 				done <- map[string]any{"changed": result.Changed(), "pending": result.Pending(), "error": err}
 			}()
 			w.Header().Set("Content-Type", "text/event-stream")
 			for {
 				select {
 				case e := <-events:
-					send(w, string(e.Kind), e)
+					if send(w, string(e.Kind), e) != nil {
+						cancel()
+					}
 				case result := <-done:
-					send(w, "result", result)
+					_ = send(w, "result", result)
 					return
 				}
 			}
@@ -81,8 +91,12 @@ func handler(inv *inventory.Inventory, recipe recipes.Recipe, token string) http
 	return mux
 }
 
-func send(w http.ResponseWriter, event string, value any) {
+func send(w http.ResponseWriter, event string, value any) error {
 	data, _ := json.Marshal(value) // events and errors always encode
-	_, _ = fmt.Fprintf(w, "event: %s\ndata: %s\n\n", event, data)
-	_ = http.NewResponseController(w).Flush()
+	control := http.NewResponseController(w)
+	_ = control.SetWriteDeadline(time.Now().Add(patience)) // a writer without deadlines has no connection
+	if _, err := fmt.Fprintf(w, "event: %s\ndata: %s\n\n", event, data); err != nil {
+		return err
+	}
+	return control.Flush()
 }

@@ -6,9 +6,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
@@ -54,4 +56,47 @@ func TestService(t *testing.T) {
 	post("/check", "right", 200, "event: progress\n", `"result":"planned"`, `"pending":["here"]`)
 	post("/apply?host=here", "right", 200, `{"changed":["here"],"error":null`)
 	post("/check", "right", 200, `"error":null,"pending":null`)
+}
+
+// deaf is the connection to a client that never reads.
+type deaf struct {
+	*httptest.ResponseRecorder
+	t        *testing.T
+	deadline time.Time
+}
+
+func (d *deaf) SetWriteDeadline(at time.Time) error {
+	d.deadline = at
+	return nil
+}
+
+func (d *deaf) Write([]byte) (int, error) {
+	if d.deadline.IsZero() {
+		d.t.Error("this write would block forever")
+	}
+	d.deadline = time.Time{}
+	return 0, os.ErrDeadlineExceeded
+}
+
+// endless is a recipe that only ends if its run is canceled.
+type endless struct{}
+
+func (endless) Build(p *recipes.Play) error {
+	p.Stage("endless", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(command.Command{Name: "sleep", Script: "sleep 3000", Creates: "/nonexistent"})
+		return nil
+	}))
+	return nil
+}
+
+func TestClientThatDoesNotReadReleasesTheHosts(t *testing.T) {
+	inv := thisMachine(t)
+	r := httptest.NewRequestWithContext(t.Context(), "POST", "/apply", nil)
+	r.Header.Set("Authorization", "Bearer right")
+	handler(inv, endless{}, "right").ServeHTTP(&deaf{ResponseRecorder: httptest.NewRecorder(), t: t}, r)
+	w := httptest.NewRecorder()
+	handler(inv, greeting(t.TempDir()+"/greeting"), "right").ServeHTTP(w, r)
+	if !strings.Contains(w.Body.String(), `{"changed":["here"],"error":null`) {
+		t.Errorf("the next request got:\n%s", w.Body)
+	}
 }

@@ -23,6 +23,7 @@ type Event struct {
 	Tries  int    // Task events: the number of attempts; 0 means 1
 	Line   string // Progress events: the latest line of output; empty at the start
 
+	Locked  bool     // Host events: it is Unreachable because another run holds its lock
 	Warning string   // Warning events: a risk in the configuration
 	HostKey *HostKey // NewHostKey events only
 	Summary *Summary // Done events only
@@ -62,7 +63,7 @@ const (
 	Failed  Result = "failed"
 	Skipped Result = "skipped" // not run, because an earlier task or stage of the host failed
 
-	Unreachable Result = "unreachable" // host: could not be reached or logged in to
+	Unreachable Result = "unreachable" // host: could not be reached, logged in to or locked
 	Lost        Result = "lost"        // host: the connection broke during the run
 )
 
@@ -84,6 +85,8 @@ type Counts struct {
 	OK, Planned, Changed, Waiting, Failed, Skipped int
 	Unreachable                                    bool
 	Trips                                          int // round trips to the host
+
+	Locked bool // it is Unreachable because another run holds its lock
 }
 
 // Reporter receives the events of a run, one at a time and in order.

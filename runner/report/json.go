@@ -108,13 +108,14 @@ type host struct {
 	Stage  string `json:"stage,omitempty"`
 	Host   string `json:"host"`
 	Result Result `json:"result"`
+	Locked bool   `json:"locked,omitempty"`
 	Error  string `json:"error"`
 	Stderr string `json:"stderr,omitempty"`
 	Hint   string `json:"hint,omitempty"`
 }
 
 func newHost(e Event) host {
-	return host{newHead(e), e.Stage, e.Host, e.Result, text(e.Err), e.Stderr, e.Hint}
+	return host{newHead(e), e.Stage, e.Host, e.Result, e.Locked, text(e.Err), e.Stderr, e.Hint}
 }
 
 // hostKey is a key recorded on first contact.
@@ -157,6 +158,7 @@ type counts struct {
 	Skipped     int  `json:"skipped"`
 	Unreachable bool `json:"unreachable"`
 	Trips       int  `json:"trips"`
+	Locked      bool `json:"locked,omitempty"`
 }
 
 func newSummary(e Event) summary {

@@ -27,6 +27,8 @@ func (e Event) LogValue() slog.Value {
 	switch {
 	case e.Kind == Task:
 		attrs = append(attrs, slog.Int64("took_ms", e.Took.Milliseconds()))
+	case e.Locked:
+		attrs = append(attrs, slog.Bool("locked", true))
 	case e.HostKey != nil:
 		add("fingerprint", e.HostKey.Fingerprint)
 	case e.Summary != nil:

@@ -137,4 +137,7 @@ func (p *Program) complain(err error) {
 			p.printError(p.name() + ": " + report.Excerpt(p.renamed(p.masked(e.Error()))))
 		}
 	}
+	if line := lockedOut(err); line != "" {
+		p.printError(p.name() + ": " + line)
+	}
 }

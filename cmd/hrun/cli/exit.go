@@ -67,6 +67,9 @@ func is[E error](err error) bool {
 
 // reported reports whether a reporter has already printed the error.
 func reported(err error) bool {
+	if stopped, ok := errors.AsType[*runner.StoppedError](err); ok && stopped.Locked != "" {
+		return true // as skipped; see [lockedOut]
+	}
 	return is[*runner.TaskError](err) || is[*runner.HostError](err) || is[*runner.LockedError](err) ||
 		is[*runner.TimeoutError](err) ||
 		errors.Is(err, context.Canceled)

@@ -15,8 +15,9 @@ import (
 const factStage = "facts"
 
 // Gather asks the host for facts, normally in one round trip. A fact that cannot be
-// gathered is reported like a failed task, and fails the host.
-func (h *Host) Gather(ctx context.Context, needs []recipes.Need) recipes.Facts {
+// gathered is reported like a failed task, and fails the host. The first timeout ends the
+// gathering, unless the facts are independent: of use even without the others.
+func (h *Host) Gather(ctx context.Context, needs []recipes.Need, independent bool) recipes.Facts {
 	facts := recipes.Facts{}
 	if h.Failed() || ctx.Err() != nil {
 		return facts
@@ -24,16 +25,21 @@ func (h *Host) Gather(ctx context.Context, needs []recipes.Need) recipes.Facts {
 	h.events.Progress(factStage, h.Name, "gathering facts", "")
 	defer h.events.Progress("", h.Name, "", "")
 	var failed error
+	inARow := 0 // timeouts
 	err := h.conn.retry(ctx, func() error {
 		results, err := h.run(ctx, factScripts(h.fleet.cfg, needs)...)
 		for i, r := range results {
+			if inARow++; !r.TimedOut() {
+				inARow = 0
+			}
 			if r.Err != nil {
 				failed = cmp.Or(failed, reportFact(h, needs[i], report.Failed, r.Err))
 			} else {
 				facts.Add(h.Name, needs[i].Name, r.Stdout)
 			}
 		}
-		if needs = needs[len(results):]; err == nil && len(needs) > 0 { // one timed out
+		needs = needs[len(results):]
+		if err == nil && len(needs) > 0 && independent && inARow < maxHangs { // one timed out
 			return errNewShell
 		}
 		return cmp.Or(err, failed)

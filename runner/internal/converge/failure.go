@@ -34,6 +34,7 @@ func (h *Host) failHost(stage, task string, err error) {
 	e := report.Event{Kind: report.Host, Stage: stage, Host: h.Name, Result: report.Unreachable, Hint: h.events.Hint(err)}
 	if locked, ok := errors.AsType[*fault.LockedError](err); ok {
 		o.err, e.Err = locked, locked
+		o.counts.Locked, e.Locked = true, true
 	} else {
 		known, ok := errors.AsType[*fault.HostError](err)
 		lost := !ok || known.Lost

@@ -107,6 +107,9 @@ func (f *Fleet) Announce(queried []string) {
 	}
 }
 
+// Events returns the emitter of the run.
+func (f *Fleet) Events() *event.Emitter { return f.cfg.Events }
+
 // Check reports whether the run is in check mode.
 func (f *Fleet) Check() bool { return f.cfg.Check }
 

@@ -36,6 +36,7 @@ func (p *Part) Inspect(ctx context.Context) {
 	}
 	in := inspection{part: p}
 	for _, it := range p.work {
+		it.independent = true
 		in.findings = append(in.findings, &finding{item: it, task: it.task})
 	}
 	h.attempt(ctx, p.first(), func() error { return in.run(ctx) })

@@ -19,6 +19,8 @@ type item struct {
 	limits   recipes.Limits
 	lazy     bool // not worth probing ahead of time
 
+	independent bool // it is evaluated even if others fail, as in a read-only stage
+
 	// A delegated task is two items, one on each host.
 	host   *Host
 	owner  *Host // that results are reported for
@@ -73,6 +75,12 @@ func (it *item) local() bool { return it.remote == nil && !it.deferred() }
 func (it *item) handler() (recipes.Debt, bool) {
 	d, ok := it.task.(recipes.Debt)
 	return d, ok
+}
+
+// marker reports whether the item is the marker of a rolling update.
+func (it *item) marker() bool {
+	d, ok := it.handler()
+	return ok && d.IsTurn()
 }
 
 func (it *item) timeout() time.Duration {

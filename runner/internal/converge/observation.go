@@ -69,15 +69,26 @@ func unobserved(h *Host, wanted []*item, ahead bool, now int64) (due []*item) {
 	for _, it := range wanted {
 		isWanted[it.id] = true
 	}
+	hung := hangs{}
 	for _, it := range h.items {
 		if it.seenAt == justTimedOut {
 			if it.seenAt = now; !isWanted[it.id] { // an earlier task may yet fix the cause
 				it.seen, it.lazy = nil, true
 			}
 		}
-		valid := it.seen != nil && it.seenAt >= max(h.cache.since, h.cache.touched)
-		if (it.local() || it.shortcut() != nil) && (isWanted[it.id] && !valid || ahead && !it.lazy && !it.reported) {
-			due = append(due, it)
+		valid := it.seen != nil && it.seenAt >= max(h.cache.since, h.cache.touched) && it.seen.Err != errNotProbed
+		switch {
+		case !it.local() && it.shortcut() == nil:
+		case !isWanted[it.id]:
+			if ahead && !it.lazy && !it.reported {
+				due = append(due, it)
+			}
+		case valid && (!ahead || it.lazy || it.reported):
+			hung.note(it)
+		case hung.hopeless && !it.marker():
+			it.seen, it.seenAt = &session.Result{Kind: session.Probed, ID: it.id, Err: errNotProbed}, now
+		default:
+			due, hung.inARow = append(due, it), 0
 		}
 	}
 	return due

@@ -20,6 +20,9 @@ type Outcome struct {
 // Unreached reports whether the host failed before anything was started there.
 func (o *Outcome) Unreached() bool { return o.unreached }
 
+// Locked reports whether the host failed because another run holds its lock.
+func (o *Outcome) Locked() bool { return o.counts.Locked }
+
 // Absent reports, in check mode, whether a stage would have to create the host.
 func (o *Outcome) Absent() bool { return o.absent != nil }
 

@@ -50,7 +50,7 @@ func (c *connection) resume(ctx context.Context, err error) error {
 	case *fault.LockedError:
 		e.Lost = c.losses > 0
 	case *fault.HostError:
-		if ctx.Err() == nil && !session.Garbled(e) && (e.Lost || c.policy.Wait() > 0 && session.Exited(e)) {
+		if ctx.Err() == nil && !session.Garbled(e) && !session.Stalled(e) && (e.Lost || c.policy.Wait() > 0 && session.Exited(e)) {
 			return c.resumeAfterLoss(ctx, e)
 		}
 	}
@@ -98,7 +98,7 @@ func (f *failedTry) backOff(ctx context.Context) error {
 	if it.failures >= it.tries() || !retriable(f.err) || ctx.Err() != nil {
 		return f.plan.fail(f.err)
 	}
-	it.progress(fmt.Sprintf("failed, next try in %s: %v", it.backoff(), f.err))
+	it.progress(fmt.Sprintf("failed, next try in %s: %v", it.backoff(), it.host.events.Mask.Error(f.err)))
 	if it.host.fleet.cfg.Timing.Sleep(ctx, it.backoff()) != nil {
 		return f.plan.fail(f.err)
 	}

@@ -99,7 +99,7 @@ func (b *builder) play(ctx context.Context) (*recipes.Play, error) {
 			return nil, fmt.Errorf("after %d rounds: %w", maxRounds, &recipes.NeedsError{Needs: needs})
 		}
 		b.prepareHosts(ctx, play, needs)
-		if b.run.gather(ctx, b.obtainable(play), b.facts, nil); ctx.Err() != nil {
+		if b.run.gather(ctx, b.obtainable(play), b.facts, false, nil); ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
 	}

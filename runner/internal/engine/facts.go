@@ -24,12 +24,12 @@ func (e Engine) Gather(ctx context.Context, needs []recipes.Need, each func(host
 	if err := r.follow(nil, hosts); err != nil {
 		return facts, err
 	}
-	r.gather(ctx, r.selected(needs), facts, each)
+	r.gather(ctx, r.selected(needs), facts, true, each)
 	return facts, errors.Join(r.failures(ctx, nil), r.results.Err(&r.events.Mask), r.events.Err())
 }
 
-// gather adds the answers of the hosts to facts.
-func (r *run) gather(ctx context.Context, needs []recipes.Need, facts recipes.Facts, each func(string, recipes.Facts)) {
+// gather adds the answers of the hosts to facts. See [converge.Host.Gather] for independent.
+func (r *run) gather(ctx context.Context, needs []recipes.Need, facts recipes.Facts, independent bool, each func(string, recipes.Facts)) {
 	var mu sync.Mutex
 	hosts, of := r.byHost(needs)
 	names := make([]string, len(hosts))
@@ -38,7 +38,7 @@ func (r *run) gather(ctx context.Context, needs []recipes.Need, facts recipes.Fa
 	}
 	r.fleet.Announce(names)
 	r.fleet.Each(converge.Forks, hosts, func(h *converge.Host) {
-		gathered := h.Gather(ctx, of[h])
+		gathered := h.Gather(ctx, of[h], independent)
 		mu.Lock()
 		for name, output := range gathered[h.Name] {
 			facts.Add(h.Name, name, output)

@@ -32,7 +32,14 @@ func (em *Emitter) Emit(e report.Event) {
 		e.Stderr = panicked.Stack
 	}
 	em.Mask.Event(&e)
-	em.Callback.Call(func() { em.Reporter.Report(e) })
+	n := ordinary
+	switch e.Kind {
+	case report.Progress:
+		n = optional
+	case report.Done:
+		n = essential
+	}
+	em.Callback.call(n, func() { em.Reporter.Report(e) })
 }
 
 // Progress says what a host is doing. An empty activity means that it is idle.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -17,7 +18,7 @@ type DriftError struct {
 
 func (e *DriftError) Error() string {
 	s := e.Left.Steps[0]
-	return fmt.Sprintf("applied without error, but %s is still %q, want %q", s.Field, s.Was, s.Want)
+	return report.Excerpt(fmt.Sprintf("applied without error, but %s is still %q, want %q", s.Field, s.Was, s.Want))
 }
 
 func (e *DriftError) hint(Audience) string {

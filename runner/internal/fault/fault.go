@@ -22,7 +22,8 @@ const (
 	Command                 // passes flags
 )
 
-func (a Audience) setting(flag, option string) string {
+// Setting returns the name that the audience knows a setting by.
+func (a Audience) Setting(flag, option string) string {
 	if a == Command {
 		return flag
 	}

@@ -47,7 +47,7 @@ func WithoutHost(err error) error {
 }
 
 func becomeHint(r transport.BecomeReason, a Audience) string {
-	password := a.setting("-K, --become-password-file", "Connection.Become.Password") + " or ansible_become_password"
+	password := a.Setting("-K, --become-password-file", "Connection.Become.Password") + " or ansible_become_password"
 	switch r {
 	case transport.PasswordNeeded:
 		return "give the sudo password with " + password + ", or allow the user NOPASSWD in sudoers"
@@ -92,7 +92,7 @@ func (e *LockedError) Error() string {
 }
 
 func (e *LockedError) hint(a Audience) string {
-	hint := "wait for that run to end, or " + a.setting("use --lock-wait", "set Options.LockWait")
+	hint := "wait for that run to end, or " + a.Setting("use --lock-wait", "set Options.LockWait")
 	if e.groups != "" {
 		hint += "; if it is dead, stop its processes on the host: kill --" + e.groups
 	}
@@ -110,7 +110,7 @@ func (e *LockedError) severity() severity { return failed }
 // lock of one of them. Its pending handlers stay pending.
 type StoppedError struct {
 	Host, Stage string
-	Locked      string // the host whose lock another run holds; if set, no host was changed
+	Locked      string // the host whose lock another run holds, if that is the reason
 }
 
 func (e *StoppedError) Error() string {

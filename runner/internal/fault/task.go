@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // TaskError says that a task failed on a host. Its cause may be a
@@ -43,7 +45,7 @@ type ScriptError struct {
 func (e *ScriptError) Error() string {
 	s := fmt.Sprintf("%s exited with status %d", scriptName(e.What), e.Status)
 	if line := Reason(e.Stderr); line != "" {
-		s += ": " + line
+		s += ": " + report.Excerpt(line)
 	}
 	return s
 }
@@ -74,7 +76,7 @@ func LoginUserHint(err error, a Audience) string {
 	if e, ok := errors.AsType[*ScriptError](err); !ok || !strings.Contains(e.Stderr, "Permission denied") {
 		return ""
 	}
-	return "hrun runs as the login user: to run as root, set ansible_become: true or " + a.setting("use --become", "Connection.Become")
+	return "hrun runs as the login user: to run as root, set ansible_become: true or " + a.Setting("use --become", "Connection.Become")
 }
 
 // Reason returns the line of a program's standard error that best explains its

@@ -11,7 +11,7 @@ import (
 type TimeoutError struct {
 	What  string // "probe", "remedy", "preview" or "rank", or "script" if it is not part of a task
 	Limit time.Duration
-	Line  string // its last line of output; empty if all output is reported elsewhere
+	Line  string // its last line of output, shortened if very long; empty if all output is reported elsewhere
 
 	Running bool // it could not be killed, and may still be running
 }
@@ -29,7 +29,7 @@ func (e *TimeoutError) Error() string {
 
 func (e *TimeoutError) hint(a Audience) string {
 	return fmt.Sprintf("find out what it is waiting for, or allow more time with %s (%s for facts) or the task's limits in the recipe",
-		a.setting("--task-timeout", "Options.TaskTimeout"), a.setting("--fact-timeout", "Options.FactTimeout"))
+		a.Setting("--task-timeout", "Options.TaskTimeout"), a.Setting("--fact-timeout", "Options.FactTimeout"))
 }
 
 func (e *TimeoutError) masked(m Masker) error {
@@ -59,9 +59,28 @@ func (e *SilentError) Error() string {
 
 func (e *SilentError) hint(a Audience) string { return slowHint(a) }
 
+// StalledError says that a shell stopped responding while it was not running a script.
+type StalledError struct {
+	Within time.Duration
+	Doing  string // such as "taking its lock"; may be empty
+}
+
+func (e *StalledError) Error() string {
+	s := fmt.Sprintf("the host stopped responding for %s", e.Within)
+	if e.Doing != "" {
+		s += " while " + e.Doing
+	}
+	return s
+}
+
+func (e *StalledError) hint(a Audience) string {
+	return "check the host for high load, and for a hung disk or network file system, above all that of its state directory; " +
+		a.Setting("--timeout", "Options.DialTimeout") + " allows more time"
+}
+
 func slowHint(a Audience) string {
 	return "check the host for high load, a hung disk, or something that blocks sudo or the login shell; " +
-		a.setting("--timeout", "Options.DialTimeout") + " allows more time"
+		a.Setting("--timeout", "Options.DialTimeout") + " allows more time"
 }
 
 // Canceled returns the context's error, which is nil while the context is live. If

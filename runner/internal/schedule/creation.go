@@ -17,8 +17,16 @@ func (st *stage) admitCreated(ctx context.Context, differed bool) {
 			created = append(created, h)
 		}
 	}
+	locked := st.scheduler.lockedBy
+	if i := slices.IndexFunc(st.workers(), func(h *converge.Host) bool { return h.Outcome.Locked() }); i >= 0 {
+		locked = st.workers()[i].Name
+	}
 	switch {
 	case ctx.Err() != nil:
+	case locked != "": // the stage has not run, and they may well exist
+		for _, h := range created {
+			h.Outcome.HoldBack(&fault.StoppedError{Host: h.Name, Stage: st.spec.Name, Locked: locked})
+		}
 	case slices.ContainsFunc(st.workers(), (*converge.Host).Failed):
 		for _, h := range created {
 			h.Outcome.HoldBack(&fault.UnmadeError{Host: h.Name, Stage: st.spec.Name, Failed: true})

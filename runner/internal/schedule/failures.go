@@ -2,6 +2,8 @@ package schedule
 
 import (
 	"context"
+	"fmt"
+	"slices"
 
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -41,6 +43,32 @@ func (st *stage) countEarlierFailures() {
 // stopped reports whether no host may start any more work.
 func (st *stage) stopped() bool {
 	return st.scheduler.stopped || st.maxFail.Said() && st.maxFail.ExceededBy(int(st.failures.Load()), len(st.hosts))
+}
+
+// ruinedOn reports whether the stage has failed on all its workers, and nobody has said
+// what should happen then.
+func (st *stage) ruinedOn(workers []*converge.Host) bool {
+	return !st.maxFail.Said() && st.failures.Load() > 0 &&
+		!slices.ContainsFunc(workers, func(h *converge.Host) bool { return st.hasWork(h) && h.Outcome.Problems() == 0 })
+}
+
+func (st *stage) hasWork(h *converge.Host) bool {
+	return slices.ContainsFunc(st.segments, func(seg segment) bool { return !seg.parts[h].Empty() })
+}
+
+// warnOfRuined warns if the next stage is about to build on one that failed everywhere.
+// Ansible would stop here.
+func (s *Scheduler) warnOfRuined(next *stage) {
+	if len(s.ruined) == 0 || next.spec.Survey || next.stopped() ||
+		!slices.ContainsFunc(next.workers(), func(h *converge.Host) bool { return !h.Failed() && next.hasWork(h) }) {
+		return
+	}
+	events := s.Fleet.Events()
+	for _, name := range s.ruined {
+		events.Warn(fmt.Sprintf("stage %s failed on all its hosts, but the run goes on with stage %s; to stop at a failure, set the stage's MaxFail to recipes.Hosts(0), or %s",
+			name, next.spec.Name, events.Audience.Setting("use --max-fail-percentage 0", "set Options.MaxFail")))
+	}
+	s.ruined = nil
 }
 
 // holdBack stops those of the hosts that have work in the segment.

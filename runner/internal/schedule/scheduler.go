@@ -24,6 +24,7 @@ type Scheduler struct {
 	stopping bool     // a read-only stage has failed: stop at the next stage that is not one
 	lockedBy string   // the host whose lock the run did not get, if that stopped it
 	counted  sync.Map // the hosts whose failure some stage has counted
+	ruined   []string // stages that failed on all their hosts without stopping the run, until a warning says so
 }
 
 // Run runs the stages in order. It may be called again for the later ones, whose hosts
@@ -54,7 +55,9 @@ func (s *Scheduler) runStage(ctx context.Context, st *stage) {
 		}
 	}
 	s.Fleet.Barrier()
-	if st.run(ctx); st.spec.Survey {
+	s.warnOfRuined(st)
+	st.run(ctx)
+	if st.spec.Survey {
 		s.stopping = s.stopping || st.stopped()
 	} else {
 		s.stopped = st.stopped()

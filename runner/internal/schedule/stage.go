@@ -43,6 +43,9 @@ func (st *stage) run(ctx context.Context) {
 			}
 		}
 	}
+	if ctx.Err() == nil && st.ruinedOn(hosts) {
+		st.scheduler.ruined = append(st.scheduler.ruined, st.spec.Name)
+	}
 	st.admitCreated(ctx, st.differences() > before)
 }
 

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/stall"
@@ -35,14 +36,17 @@ exit 1
 // maxStderr is how much of standard error is kept, in bytes.
 const maxStderr = 64 << 10
 
+// longestArrival is how long what a transport has buffered may take to reach the host.
+const longestArrival = 10 * time.Minute
+
 var errUntaken = errors.New("the shell exited before it received the file")
 
 // pipe uploads without SFTP: a second shell copies its input to a file in the state
 // directory. The first upload also removes files that killed runs have left there.
 func (u *uploader) pipe(ctx context.Context, conn transport.Conn, body io.Reader) (path string, err error) {
 	var arrived func()
-	if c, ok := conn.(guardedConn); ok {
-		arrived = c.arrived()
+	if await := arrival(conn); await != nil {
+		arrived = func() { await(longestArrival) }
 	}
 	ctx, moved, over := stall.Watch(ctx, u.stall, arrived)
 	defer over()

@@ -25,6 +25,7 @@ type Reboot struct {
 func (s *Session) AwaitReboot(run context.Context, r Reboot) (rebooted bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.past.stalled = nil // as a host may while it shuts down
 	began := time.Now()
 	ctx, cancel := fault.Within(run, r.Within)
 	defer cancel()

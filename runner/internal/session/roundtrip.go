@@ -61,6 +61,8 @@ func (s *Session) classify(err error) error {
 		return fault.Locked(s.host.Name, locked.Holder, locked.Groups)
 	case fault.Is[*wire.NoLockError](err), fault.Is[*fault.SilentError](err): // nothing has run
 		return &fault.HostError{Host: s.host.Name, Err: err}
+	case Stalled(err):
+		s.past.stalled = err
 	case Garbled(err):
 		_ = s.conn.Close() // the host may never stop sending
 	}
@@ -71,6 +73,10 @@ func (s *Session) classify(err error) error {
 // Garbled reports whether a host sent something other than what it was asked for.
 // Its next response could not be trusted either.
 func Garbled(err error) bool { return fault.Is[*wire.DisorderError](err) }
+
+// Stalled reports whether a host stopped responding outside a script. The session does
+// not connect to it again, since each attempt would hold up the other hosts as long.
+func Stalled(err error) bool { return fault.Is[*fault.StalledError](err) }
 
 // Exited reports whether a shell ended for another reason than sudo, as it does on a
 // host that is shutting down or still booting.

@@ -35,6 +35,7 @@ type history struct {
 	responded bool   // one of them did
 	group     int    // the process group of the last one
 	boot      string // the host's boot ID at that time
+	stalled   error  // of the last one; see [Stalled]
 }
 
 // Status is the state of a session.
@@ -83,6 +84,9 @@ func (s *Session) Connect(ctx context.Context, attempts int) error {
 }
 
 func (s *Session) connect(ctx context.Context, attempts int) error {
+	if s.past.stalled != nil {
+		return &fault.HostError{Host: s.host.Name, Lost: true, Err: s.past.stalled}
+	}
 	s.cfg.Events.Progress("", s.host.Name, "connecting", "")
 	defer s.cfg.Events.Progress("", s.host.Name, "", "")
 	raw, err := s.open(ctx)

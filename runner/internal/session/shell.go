@@ -25,8 +25,13 @@ type shell struct {
 	watch   atomic.Pointer[watchdog]
 }
 
+// leastPatience keeps a short dial timeout, meant for hosts that are down, from failing
+// those that are busy.
+const leastPatience = 10 * time.Second
+
 func newShell(cfg *Config, conn transport.Conn, w *wire.Session, lock Lock) *shell {
 	s := &shell{cfg: cfg, conn: conn, wire: w, lock: lock, defined: map[int]int{}}
+	w.Patience = wire.Patience{Limit: max(startFactor*cfg.DialTimeout, leastPatience), Arrived: arrival(conn)}
 	w.Started = func(k wire.Kind, id int) { s.watch.Load().started(k, id) }
 	w.Progress = func(k wire.Kind, id int, line string) { s.watch.Load().printed(k, id, line) }
 	return s
@@ -47,6 +52,9 @@ func (s *shell) run(ctx context.Context, host string, b *Batch, each func(Result
 			each(b.result(r))
 		}
 	})
+	if Stalled(s.broken) {
+		s.abandon()
+	}
 	w.stop()
 	if late := w.late; late != nil {
 		if ended, ok := errors.AsType[*wire.EndedError](s.broken); ok {
@@ -71,13 +79,7 @@ const grace = 10 * time.Second
 // script may still be running.
 func (s *shell) kill(done <-chan struct{}) bool {
 	group := s.wire.Group()
-	if group != 0 {
-		ctx, cancel := context.WithTimeout(context.Background(), grace)
-		defer cancel()
-		if second, err := s.conn.Shell(ctx); err == nil {
-			terminate(second, group)
-		}
-	}
+	s.terminate(grace, 2*grace)
 	select {
 	case <-done:
 		return true
@@ -87,9 +89,28 @@ func (s *shell) kill(done <-chan struct{}) bool {
 	}
 }
 
-// terminate returns after at most twice the grace period.
-func terminate(shell *transport.Shell, group int) {
-	stop := time.AfterFunc(2*grace, func() { _ = shell.Close() })
+// abandon gives up a shell that has stalled. It may hold the lock, so it is killed if the
+// host still allows that. Other hosts may be waiting, so the attempt is brief.
+func (s *shell) abandon() {
+	const brief = 3 * time.Second
+	s.terminate(brief, brief)
+	_ = s.conn.Close()
+}
+
+// terminate signals the shell's process group through a second shell. The limits are for
+// opening that shell and for its work.
+func (s *shell) terminate(open, work time.Duration) {
+	group := s.wire.Group()
+	if group == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), open)
+	defer cancel()
+	shell, err := s.conn.Shell(ctx)
+	if err != nil {
+		return
+	}
+	stop := time.AfterFunc(work, func() { _ = shell.Close() })
 	defer stop.Stop()
 	go func() { _, _ = io.Copy(io.Discard, shell.Stderr) }()
 	_, _ = fmt.Fprintf(shell.Stdin, procgroup.Signal+`signal_group TERM %[1]d
@@ -100,7 +121,7 @@ exit
 `, group, int(grace.Seconds()*10))
 	_ = shell.Stdin.Close()
 	_, _ = io.Copy(io.Discard, shell.Stdout)
-	_ = shell.Wait()
+	_ = shell.Close()
 }
 
 // once runs one batch in a shell that takes no lock, closes that shell, and returns

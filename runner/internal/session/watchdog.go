@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/runner/report"
 )
 
 const (
@@ -21,10 +22,11 @@ const (
 )
 
 // watchdog ends a batch if the shell never responds, a script exceeds its timeout,
-// or the run is canceled.
+// or the run is canceled. All other waits are bounded by [wire.Patience].
 type watchdog struct {
 	shell   *shell
 	batch   *Batch
+	ctx     context.Context
 	done    chan struct{} // closed when the batch is over
 	stop    func()        // waits for all that the watchdog started; idempotent
 	workers sync.WaitGroup
@@ -40,17 +42,17 @@ type watchdog struct {
 }
 
 func newWatchdog(ctx context.Context, s *shell, host string, b *Batch) *watchdog {
-	w := &watchdog{shell: s, batch: b, done: make(chan struct{})}
+	w := &watchdog{shell: s, batch: b, ctx: ctx, done: make(chan struct{})}
 	w.stop = sync.OnceFunc(func() {
 		w.finished()
 		close(w.done)
 		w.workers.Wait()
 	})
-	w.workers.Go(func() { w.guard(ctx, host) })
+	w.workers.Go(func() { w.guard(host) })
 	return w
 }
 
-func (w *watchdog) guard(ctx context.Context, host string) {
+func (w *watchdog) guard(host string) {
 	within := startFactor * w.shell.cfg.DialTimeout
 	startup := time.After(within)
 	for {
@@ -62,7 +64,7 @@ func (w *watchdog) guard(ctx context.Context, host string) {
 				w.silent = &fault.SilentError{Within: within}
 				_ = w.shell.conn.Close()
 			}
-		case <-ctx.Done():
+		case <-w.ctx.Done():
 			if !w.shell.kill(w.done) {
 				w.shell.cfg.Events.Warn(host + ": a script could not be killed: it may still be running, and holding the lock")
 			}
@@ -100,7 +102,7 @@ func (w *watchdog) arm(k wire.Kind, id int) {
 		if w.deadline != timer { // the script has just finished
 			return
 		}
-		err := &fault.TimeoutError{What: what, Limit: timeout, Line: w.line}
+		err := &fault.TimeoutError{What: what, Limit: timeout, Line: report.Excerpt(w.shell.cfg.Events.Mask.Text(w.line))}
 		w.late = &Result{Kind: k, ID: id, Took: timeout, Err: err}
 		w.workers.Go(func() { err.Running = !w.shell.kill(w.done) })
 	})
@@ -120,8 +122,9 @@ func (w *watchdog) disarm() {
 func (w *watchdog) printed(k wire.Kind, id int, line string) {
 	w.mu.Lock()
 	w.line = cmp.Or(strings.TrimSpace(line), w.line)
+	killing := w.late != nil || w.ctx.Err() != nil // its buffered lines must not delay its end
 	w.mu.Unlock()
-	if k == Applied && w.batch.Printed != nil {
+	if k == Applied && w.batch.Printed != nil && !killing {
 		defer fault.Recover(new(error)) // progress is not worth a crash
 		w.batch.Printed(id, line)
 	}

@@ -18,6 +18,8 @@ type answers struct {
 	each    func(Result)
 	room    int   // bytes that may still be kept
 	ahead   *part // of standard output: read, and not yet taken
+	sent    int   // the size of the program, in bytes
+	wait    wait  // for the next mark on standard output
 }
 
 // to reads everything up to the end of the batch.
@@ -33,11 +35,14 @@ func (a *answers) to(b *Batch) error {
 // peek returns the next mark, which may have come on standard output only.
 func (a *answers) peek() (string, error) {
 	if a.ahead == nil {
-		p, ok := <-a.session.out
+		p, ok, err := a.receive(a.session.out, a.wait)
+		if err != nil {
+			return "", err
+		}
 		if !ok || p.last {
 			return "", a.session.ended(p.body, nil)
 		}
-		a.ahead = &p
+		a.ahead, a.wait = &p, wait{}
 	}
 	return a.ahead.mark, nil
 }
@@ -48,8 +53,10 @@ func (a *answers) take() (out, errs part, err error) {
 		return part{}, part{}, err
 	}
 	out = *a.ahead
-	errs, ok := <-a.session.err
+	errs, ok, err := a.receive(a.session.err, wait{unbounded: !a.session.Greeted()})
 	switch {
+	case err != nil:
+		return part{}, part{}, err
 	case !ok || errs.last:
 		return part{}, part{}, a.session.ended(out.body, errs.body)
 	case errs.mark != out.mark:
@@ -99,7 +106,9 @@ func (a *answers) start(s script) error {
 	} else if ok && a.session.Started != nil {
 		a.session.Started(s.kind, s.task)
 	}
-	return a.expect(s.start())
+	err := a.expect(s.start())
+	a.wait = wait{unbounded: true}
+	return err
 }
 
 // script takes the two marks of a script, and passes on its result. It returns
@@ -128,7 +137,8 @@ func (a *answers) keep(p *part) {
 }
 
 // opening takes what a shell says before its first batch.
-func (a *answers) opening(locks bool) error {
+func (a *answers) opening(o Options) error {
+	a.wait = wait{unbounded: true}
 	mark, err := a.peek()
 	if err != nil {
 		return err
@@ -141,12 +151,13 @@ func (a *answers) opening(locks bool) error {
 		return err
 	}
 	a.session.hello(f[1:])
-	if !locks {
+	if o.Owner == "" {
 		return nil
 	}
 	if err := a.expect("start lock"); err != nil {
 		return err
 	}
+	a.wait = wait{extra: o.lockTime(), doing: "taking its lock"}
 	status, out, errs, err := a.status("lock")
 	if err != nil {
 		return err
@@ -176,6 +187,15 @@ func (a *answers) chain(links []Link, end int) error {
 		}
 		if err != nil {
 			return err
+		}
+		if again := (script{Guarded, l.Task}); status == 0 { // see _v
+			if ok, err := a.next(again.start()); err != nil {
+				return err
+			} else if ok {
+				if err := a.start(again); err != nil {
+					return err
+				}
+			}
 		}
 		stops, err := a.next(fmt.Sprintf("stale %d", end)) // so does an apply script that has no effect
 		if err != nil {

@@ -14,6 +14,8 @@ type Batch struct {
 	steps   []func(*answers) error // each takes the answer to one part of the program
 	scripts map[string]script      // by the mark that they start with
 	probes  dictionary
+
+	questionSeconds int // replaces the time limit of the questions, for tests
 }
 
 // script names a script of a batch.

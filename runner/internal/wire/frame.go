@@ -29,6 +29,8 @@ type frames struct {
 	in   *bufio.Reader
 	mark []byte                          // nonce and space
 	line func(after string, line []byte) // called with each line of a body, and the mark before it; may be nil
+
+	moved func() // called as the answers to questions grow; may be nil
 }
 
 // run sends parts until the input ends, then closes the channel. The last part is the
@@ -49,7 +51,11 @@ func (f *frames) run(parts chan<- part) {
 			continue
 		}
 		if strings.HasPrefix(after, "start ") {
+			before := len(p.body) / piece
 			p.add(chunk)
+			if after == "start questions" && len(p.body)/piece > before && f.moved != nil {
+				f.moved()
+			}
 		} else {
 			p.body = lastOf(append(p.body, chunk...))
 		}

@@ -34,7 +34,7 @@ func TestAHungPathHangsTheProbeOfItsTask(t *testing.T) {
 		}
 		waiting.Go(func() {
 			results := 0
-			err := s.Do(observation(all, tellingProbe), func(r wire.Result) {
+			err := s.Do(observe(&wire.Batch{}, all, tellingProbe), func(r wire.Result) {
 				results++
 				if change, err := all[r.Task].Plan(r.Stdout); err != nil || !change.Empty() || r.Task == hung && r.Stderr != ran {
 					t.Errorf("%s: %+v, %v", sys, r, err)

@@ -16,7 +16,7 @@ const drain = 2 * time.Second
 func (s *Session) listen() {
 	var reading sync.WaitGroup
 	read := func(from io.Reader, to chan<- part) {
-		f := &frames{in: bufio.NewReaderSize(from, 64<<10), mark: []byte(s.nonce + " ")}
+		f := &frames{in: bufio.NewReaderSize(from, 64<<10), mark: []byte(s.nonce + " "), moved: s.activity.moved}
 		if s.Progress != nil {
 			f.line = s.progress
 		}
@@ -46,7 +46,7 @@ func (s *Session) listen() {
 func (s *Session) progress(after string, line []byte) {
 	if b := s.batch.Load(); b != nil {
 		if script, ok := b.scripts[after]; ok {
-			s.Progress(script.kind, script.task, string(line))
+			s.activity.during(func() { s.Progress(script.kind, script.task, string(line)) })
 		}
 	}
 }

@@ -141,6 +141,14 @@ func lockProgram(o Options) string {
 	return fmt.Sprintf(lock, sh.Quote(run), sh.Quote(o.Owner), sh.Quote(o.Scope), scoped, ends, wait)
 }
 
+// lockTime is how long the lock's program may wait by design.
+func (o Options) lockTime() time.Duration {
+	if o.Ends.Run != "" {
+		return o.LockWait + time.Minute // _end waits for each process group
+	}
+	return o.LockWait
+}
+
 // locked is the outcome of the lock.
 func (s *Session) locked(status int, stdout, stderr string) error {
 	id, holders, _ := strings.Cut(stdout, "\n")

@@ -1,11 +1,13 @@
 package wire
 
 import (
+	"cmp"
 	"crypto/rand"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -85,14 +87,15 @@ func (b *Batch) Observe(probes []Probe) {
 	}
 	tag := rand.Text()
 	b.b.WriteString(asking)
-	fmt.Fprintf(&b.b, "_ask %d %s %s\n", baseSeconds+len(questions)/perSecond, tag, sh.Quote(questionProgram(questions)))
+	seconds := cmp.Or(b.questionSeconds, baseSeconds+len(questions)/perSecond)
+	fmt.Fprintf(&b.b, "_ask %d %s %s\n", seconds, tag, sh.Quote(questionProgram(questions)))
 	scripts := make([]script, len(probes))
 	for i, p := range probes {
 		scripts[i] = script{Probed, p.Task}
 		b.runs(scripts[i])
 		fmt.Fprintf(&b.b, "_o %d\n", p.Task)
 	}
-	b.steps = append(b.steps, func(a *answers) error { return a.observed(tag, scripts) })
+	b.steps = append(b.steps, func(a *answers) error { return a.observed(tag, time.Duration(seconds)*time.Second, scripts) })
 }
 
 // question is the question of a task.
@@ -141,10 +144,11 @@ func questionProgram(questions []question) string {
 }
 
 // observed takes what [Batch.Observe] leads to.
-func (a *answers) observed(tag string, probes []script) error {
+func (a *answers) observed(tag string, limit time.Duration, probes []script) error {
 	if err := a.expect("start questions"); err != nil {
 		return err
 	}
+	a.wait = wait{extra: limit}
 	_, out, _, err := a.status("questions")
 	if err != nil {
 		return err

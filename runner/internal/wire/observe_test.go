@@ -68,16 +68,22 @@ func (sys system) open(t testing.TB, state string, prefix ...string) *wire.Sessi
 	return s
 }
 
-// observation returns the batch that observes the tasks, with the given probes.
+// observation returns the batch that observes the tasks, with the given probes. Which of
+// them are answered does not depend on how long that takes.
 func observation(all []tasks.Task, probeOf func(tasks.Task) sh.Script) *wire.Batch {
-	var b wire.Batch
+	b := &wire.Batch{}
+	b.AwaitQuestions()
+	return observe(b, all, probeOf)
+}
+
+func observe(b *wire.Batch, all []tasks.Task, probeOf func(tasks.Task) sh.Script) *wire.Batch {
 	var probes []wire.Probe
 	for i, task := range all {
 		b.Define(i, probeOf(task))
 		probes = append(probes, wire.Probe{Task: i, Of: task})
 	}
 	b.Observe(probes)
-	return &b
+	return b
 }
 
 const ran = "the probe ran\n"

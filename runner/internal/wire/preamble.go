@@ -40,7 +40,7 @@ type Options struct {
 // In _v, tee writes to our output and to the pipe to sha256sum. It opens the pipe by
 // name, because the shell owns it, whereas our output may be a socket or belong to
 // another user. If that fails, sha256sum sees empty input, so a matching digest is
-// confirmed by probing again.
+// confirmed by probing again, as a guard.
 const preamble = `_N=%s
 LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:$PATH
 export LC_ALL PATH
@@ -62,7 +62,7 @@ _v() {
     tee /proc/self/fd/6 6>&1 >&8 2>/dev/null 7>&- 8>&- | sha256sum 7>&- 8>&-; } 7>&1 9>&- ); } 8>&1
   _rc=${_d%%%%[!0-9]*}
   _m "end $1 $_rc"
-  [ "$_rc" = 0 ] && { [ "${_d#*[!0-9]}" != "$3  -" ] || ! _g "$2" "$3"; }
+  [ "$_rc" = 0 ] && { [ "${_d#*[!0-9]}" != "$3  -" ] || { _m "start guard ${1#* }"; ! _g "$2" "$3"; }; }
 }
 %s
 _self() { read -r _s </proc/self/stat; set -- ${_s##*") "}; _pgid=$3 _s=; read -r _s </proc/sys/kernel/random/boot_id; }

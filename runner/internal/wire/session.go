@@ -11,7 +11,6 @@ package wire
 import (
 	"crypto/rand"
 	"errors"
-	"io"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -33,7 +32,10 @@ type Session struct {
 	Started  func(k Kind, task int)
 	Progress func(k Kind, task int, line string)
 
+	Patience Patience // if set before the first batch
+
 	shell    *transport.Shell
+	activity activity
 	nonce    string
 	options  Options
 	out, err chan part
@@ -79,9 +81,9 @@ func (s *Session) Greeted() bool {
 }
 
 // Do sends the batch and calls each with every result as it comes. The error
-// is a [*LockedError], a [*NoLockError], an [*EndedError] or a [*DisorderError];
-// the session is then over. Without an error, each script that the batch runs has
-// had one result, in the order of the batch.
+// is a [*LockedError], a [*NoLockError], an [*EndedError], a [*DisorderError] or a
+// [*fault.StalledError]; the session is then over. Without an error, each script that
+// the batch runs has had one result, in the order of the batch.
 func (s *Session) Do(b *Batch, each func(Result)) error {
 	program := b.b.String() + "_m done\n"
 	if s.once.Do(s.listen); s.Trips == 0 {
@@ -91,13 +93,10 @@ func (s *Session) Do(b *Batch, each func(Result)) error {
 	s.batch.Store(b)
 	defer s.batch.Store(nil)
 	wrote := make(chan error, 1)
-	go func() {
-		_, err := io.WriteString(s.shell.Stdin, program)
-		wrote <- err
-	}()
-	a := answers{session: s, each: each, room: maxBatch}
+	go func() { wrote <- s.send(program) }()
+	a := answers{session: s, each: each, room: maxBatch, sent: len(program)}
 	if s.Trips == 1 {
-		if err := a.opening(s.options.Owner != ""); err != nil {
+		if err := a.opening(s.options); err != nil {
 			return err
 		}
 	}

@@ -7,10 +7,17 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
+// locked is shown instead of unreachable if another run holds the host's lock.
+const locked report.Result = "locked"
+
 // failure returns the lines of a failed task or host: the cause, what the task found,
 // the script's output, a hint and the diffs.
 func (r *Reporter) failure(e report.Event) string {
-	text := r.paragraph(r.label(e.Result), hanging, r.styles.strong, cleanLine(cause(e)))
+	result := e.Result
+	if e.Locked {
+		result = locked
+	}
+	text := r.paragraph(r.label(result), hanging, r.styles.strong, cleanLine(cause(e)))
 	if e.Found != "" {
 		text += r.labeled("found: ", r.styles.plain, e.Found)
 	}

@@ -87,7 +87,8 @@ func (r *Reporter) cells(c report.Counts, check bool) (cells []string) {
 	add(report.Changed, c.Changed, inSync && !check)
 	add(report.Planned, c.Planned, inSync && check)
 	add(report.Waiting, c.Waiting, false)
-	add(report.Unreachable, number(c.Unreachable), false)
+	add(report.Unreachable, number(c.Unreachable && !c.Locked), false)
+	add(locked, number(c.Locked), false)
 	add(report.Failed, c.Failed, false)
 	add(report.Skipped, c.Skipped, false)
 	if r.options.Verbose {
