@@ -38,7 +38,7 @@ func TestLoginsThatNobodyUses(t *testing.T) {
 		}
 		out, err := exec.Command("/usr/sbin/sshd", "-T", "-h", key, "-f", config).CombinedOutput()
 		for _, want := range []string{"permitrootlogin " + c.root, "x11forwarding no"} {
-			if err != nil || !strings.Contains(string(out), want+"\n") {
+			if err != nil || !strings.Contains(strings.ToLower(string(out)), want+"\n") {
 				t.Errorf("%s: no %q, %v:\n%s", name, want, err, out)
 			}
 		}

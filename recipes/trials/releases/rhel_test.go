@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
 const (
@@ -83,6 +84,9 @@ func converges(t *testing.T, l *labtest.Lab, recipe string) {
 func rhelHapx(t *testing.T, l *labtest.Lab) {
 	converges(t, l, "hapx")
 	l.On(t, node1, "! command -v crm && rpm -q curl-minimal nss-tools")
+	l.On(t, node1, "test -s /var/log/cluster/corosync.log && test ! -s /var/log/corosync/corosync.log")
+	l.On(t, node1, string(systemd.Reload("ssh").Do()))
+	l.Eventually(t, node1, "journalctl -u sshd | grep SIGHUP")
 	l.Apply(t, "hapx/upgrade", "--yes")
 }
 

@@ -20,6 +20,13 @@ rm -rf /etc/corosync/corosync.conf /etc/corosync/qnetd/nssdb /usr/lib/tmpfiles.d
 printf '%%_dbpath /var/lib/rpm\n%%_db_backend sqlite\n%%_binary_payload w0.ufdio\n%%_build_id_links none\n' >/etc/rpm/macros
 rpm --initdb
 
+# OpenSSH's unit is called sshd, and has no alias.
+systemctl disable --now ssh
+sed '/^Alias=/d' /lib/systemd/system/ssh.service >/lib/systemd/system/sshd.service
+rm -f /lib/systemd/system/ssh.service /lib/systemd/system/ssh.socket /etc/init.d/ssh /etc/rc?.d/???ssh
+systemctl daemon-reload
+systemctl enable --now sshd
+
 # package REPOSITORY NAME TAGS [DEB...] moves the programs, units and configuration
 # of Debian packages into an RPM.
 package() {
