@@ -34,7 +34,7 @@ var hostName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_.-]*$`)
 func (r Recipe) WithDefaults() Recipe {
 	r.Cluster = cmp.Or(r.Cluster, r.Instance, "haproxy-cluster")
 	if !r.VIP.IsValid() && r.Instance == "" {
-		r.VIP = netip.MustParsePrefix("192.168.4.20/27")
+		r.VIP = netip.MustParsePrefix(instance.HapxVIP)
 	}
 	r.NIC = cmp.Or(r.NIC, "enp0s3.41")
 	r.Corosync = r.Corosync.WithDefaults()

@@ -68,7 +68,7 @@ func Example() {
 	// hosts entry 192.168.4.22
 	// packages curl
 	// file /usr/local/sbin/hrun-links -> restart hrun-links
-	// unit file hrun-links.service -> restart hrun-links
+	// file /etc/systemd/system/hrun-links.service -> restart hrun-links
 	// unit hrun-links.service
 	// quorum without a device
 	// unit corosync-qdevice
@@ -114,6 +114,8 @@ func Example() {
 	// --- resources
 	// wait until the cluster of hapx-node01, hapx-node02 is formed
 	// cluster configuration
+	// --- former VIPs
+	// no former VIP is left
 	// --- service
 	// resources are started
 	// the interfaces of the VIPs are up

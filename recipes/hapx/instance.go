@@ -38,5 +38,5 @@ func (r Recipe) checkOthers(p *recipes.Play, nodes []inventory.Host) error {
 			}
 		}
 	}
-	return instance.CheckApart(p, "hapx", r.Instance, nodes)
+	return cmp.Or(instance.CheckApart(p, "hapx", r.Instance, nodes), instance.CheckVIPs(p, r.Variable(), nodes, r.VIPs()))
 }

@@ -21,6 +21,7 @@ func (r Recipe) resources(p *recipes.Play, nodes []inventory.Host) error {
 	service.NeedsQuorum = true
 	service.Locations = append(service.Locations, r.linkBans(service.Prune)...)
 	p.StageOnce("resources", nodes, pacemaker.Resources{Nodes: names(nodes), Forgotten: r.Removed, Configuration: service})
+	r.leftovers(p, nodes, service.Prune)
 	return nil
 }
 

@@ -90,7 +90,7 @@ func (r Router) render(host string) (string, error) {
 	for _, nic := range r.weighted() {
 		v.Weighted[nic] = true
 	}
-	for _, s := range r.Scripts {
+	for _, s := range r.scripts() {
 		v.Scripts = append(v.Scripts, scriptValues{s, seconds(s.Interval), seconds(s.Timeout)})
 	}
 	return files.Render("keepalived.conf", v)

@@ -124,6 +124,7 @@ func (r Router) On(h *recipes.Host) error {
 	for _, s := range r.Scripts {
 		h.Do(s.Needs(r.ScriptUser)...)
 	}
+	h.Do(r.installComplete()...)
 	h.Do(file.Directory{Path: directory, Mode: 0o755, Owner: "root:root"})
 	h.DoThen(r.configuration(body), reload)
 	h.Do(packages.Set{Names: []string{"keepalived"}}, systemd.Running("keepalived"))

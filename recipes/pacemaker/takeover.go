@@ -16,7 +16,8 @@ import (
 
 // Takeover is a read-only role that compares a service with the resources that the
 // cluster already has. It fails if a VIP or haproxy is managed under another id,
-// because two resources would compete for it, and warns of an outage.
+// because two resources would compete for it, or if a VIP changes during an
+// administrator's maintenance. It warns of an outage.
 type Takeover struct{ Service Service }
 
 // On checks the node's copy of the cluster configuration.
@@ -26,7 +27,7 @@ func (t Takeover) On(h *recipes.Host) error {
 		return nil // the stage that writes the configuration reports it, once
 	}
 	s := t.Service.WithDefaults()
-	e := existing{Address: s.Address.ID, Proxy: s.Proxy.ID, Absent: c.Absent, Fences: s.Fences()}
+	e := existing{Host: h.Name, Address: s.Address.ID, Proxy: s.Proxy.ID, Absent: c.Absent, Fences: s.Fences()}
 	for _, p := range c.Primitives {
 		if p.ID == e.Proxy || strings.Contains(p.Agent, ":IPaddr") {
 			e.Wanted = append(e.Wanted, p)
@@ -38,6 +39,7 @@ func (t Takeover) On(h *recipes.Host) error {
 
 // existing is the task of [Takeover].
 type existing struct {
+	Host           string
 	Wanted         []cib.Primitive
 	Address, Proxy string // ids of the main VIP and of haproxy
 	Absent         []string
@@ -54,16 +56,18 @@ const fenced = "<fencing/>"
 // so of fencing devices it prints only that one is in use.
 func (existing) Probe() sh.Script {
 	return `if [ -r ` + cibPath + ` ]; then
-	relevant= fencing='` + fenced + `'
+	relevant= unmanaged= fencing='` + fenced + `'
 	while read -r element; do
 		case $element in '<primitive '*' type="IPaddr'*|'<primitive '*' type="haproxy"'*|'<primitive '*' type="haproxy.service"'*) relevant=yes ;; esac
 		case $element in
 		*' name="stonith-enabled"'*|*' name="fencing-enabled"'*) case $element in *' value="'[FfNn0]*|*' value="off"'*) fencing= ;; esac ;;
 		'<primitive '*' class="stonith"'*) printf %s "$fencing" ;;
 		esac
+		` + noteUnmanaged + `
 		[ -z "$relevant" ] || printf '%s\n' "$element"
 		case $element in '</primitive>'|'<primitive '*'/>') relevant= ;; esac
 	done <` + cibPath + `
+	` + printUnmanaged + `
 fi`
 }
 
@@ -74,7 +78,11 @@ func (e existing) Question() tasks.Question {
 
 // Plan changes nothing.
 func (e existing) Plan(got string) (c tasks.Change, err error) {
+	got, status, _ := strings.Cut(got, statusFollows)
 	found, err := parsePrimitives(got)
+	if err == nil {
+		err = e.checkManaged(found, status)
+	}
 	if err != nil {
 		return c, err
 	}

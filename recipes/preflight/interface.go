@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/recipes/internal/leftover"
 	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -109,23 +110,25 @@ func (i Interface) String() string { return "interface " + i.Name }
 // is. The first line only tells the probes
 // of several interfaces apart on a simulated host.
 func (i Interface) Probe() sh.Script {
-	return ": " + sh.Word(i.Name) + `
-{
+	return ": " + sh.Word(i.Name) + "\n" + leftover.Query + " || exit 2\n" + i.answer()
+}
+
+func (i Interface) answer() sh.Script {
+	return `{
 	read -r head && read -r head || exit 2
 	while IFS=': ' read -r name rest; do printf '%s\n' "$name"; done
 } </proc/net/dev
-shown=$(ip -o addr show) || exit 2
 while read -r index name family address rest; do
 	case $family in inet|inet6) printf '%s %s\n' "$name" "$address" ;; esac
 done <<SHOWN
-$shown
+$addresses
 SHOWN
 if ` + link.IsDown(i.Name) + `; then echo :down; fi`
 }
 
 // Question implements [tasks.Questioner]: the probe needs no shell of its own.
 func (i Interface) Question() tasks.Question {
-	return tasks.Question{Probe: i.Probe(), Answer: i.Probe()}
+	return tasks.Question{Probe: i.Probe(), Query: leftover.Query, Answer: i.answer()}
 }
 
 // Plan fails unless the host has a suitable interface.

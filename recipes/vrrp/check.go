@@ -24,7 +24,7 @@ import (
 // fields that are derived from other parameters.
 func (r Recipe) WithDefaults() Recipe {
 	if !r.VIP.IsValid() && r.Instance == "" {
-		r.VIP = netip.MustParsePrefix("192.168.1.100/24")
+		r.VIP = netip.MustParsePrefix(instance.VRRPVIP)
 	}
 	r.NIC = cmp.Or(r.NIC, "eno1")
 	r.Port = cmp.Or(r.Port, 6443)

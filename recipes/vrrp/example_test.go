@@ -42,6 +42,7 @@ func Example() {
 	// a node can hold the VIPs
 	// address 192.168.1.100 is not a stranger's
 	// the clock is right
+	// all nodes can take part in the change
 	// addresses and ports of haproxy
 	// all packages are available
 	// --- nodes
@@ -51,6 +52,7 @@ func Example() {
 	// hostname lb1
 	// hosts entry 192.168.1.9
 	// hosts entry 192.168.1.10
+	// record of the members
 	// packages curl
 	// haproxy is responsive
 	// directory /etc/haproxy
@@ -86,8 +88,11 @@ func Example() {
 	// then reload keepalived
 	// --- proxy
 	// reload of haproxy
+	// --- former VIPs
+	// no former VIP is left
 	// --- holders
 	// the interfaces of the VIPs are up
+	// keepalived takes part
 	// exactly one node holds 192.168.1.100
 	// --- service
 	// haproxy runs

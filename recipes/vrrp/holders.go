@@ -21,7 +21,7 @@ func (r Recipe) holders(p *recipes.Play, nodes []inventory.Host, routers []keepa
 	patience := recipes.Limits{Tries: 5, Pause: max(r.Router.AdvertInterval, time.Second)}
 	p.StageReadOnly("holders", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
 		own := routers[slices.IndexFunc(routers, func(n keepalived.Named) bool { return n.Host == h.Name })]
-		h.Do(link.Up{Host: h.Name, NICs: own.Interfaces()})
+		h.Do(link.Up{Host: h.Name, NICs: own.Interfaces()}, health.Spare{Router: health.Router{Look: health.TakesPart(own.Name), Host: h.Name}})
 		for _, a := range r.VIPs() {
 			one := health.VRRPHolders(a.VIP).Of(nodes)
 			one.Unless = usual(a.VIP.Addr(), h.Name == top.Host)
@@ -31,16 +31,16 @@ func (r Recipe) holders(p *recipes.Play, nodes []inventory.Host, routers []keepa
 	})).Tags = []string{recipes.Always}
 	// If the last stage were read-only, the nodes would be unlocked and probed again.
 	p.Stage("service", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
-		h.Do(running("haproxy"), running("keepalived"))
+		h.Do(running(h.Name, "haproxy"), running(h.Name, "keepalived"))
 		return nil
 	})).Tags = []string{recipes.Always}
 }
 
-func running(unit string) health.Look {
+func running(host, unit string) health.Look {
 	return health.Look{
 		Name:   unit + " runs",
 		Script: `state=$(` + sh.Cmd("systemctl", "is-active", unit) + `) || { echo "the unit is ${state:-in an unknown state}"; exit 1; }`,
-		Remedy: "on this node, check journalctl -u " + unit,
+		Remedy: "check journalctl -u " + unit + " for the cause; then on " + host + ", run: systemctl restart " + unit,
 	}
 }
 

@@ -5,6 +5,7 @@ package vrrp
 import (
 	"cmp"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -63,6 +64,11 @@ type Recipe struct {
 	// if the nodes talk over another interface than the VIP's; default: the VIP's.
 	PeerNIC string `yaml:"peer_nic"`
 
+	// Removed names the nodes to remove; default: none. On a reachable host of the group,
+	// keepalived is stopped and its configuration deleted. Any other must be powered off
+	// for good. After one run, delete the node from the group and from this list.
+	Removed []string
+
 	// Auth is the VRRP password, 1 to 8 characters; default: letters and digits,
 	// generated once and stored next to the inventory.
 	Auth sh.Secret
@@ -115,10 +121,11 @@ func (r Recipe) VIPs() []vip.Address {
 	return vip.All(vip.Address{VIP: r.VIP, NIC: r.NIC}, r.Addresses)
 }
 
-// Build adds a read-only preflight stage, a stage for the nodes, one for kubeadm's
-// file if that goes to other hosts, and two that check the result.
+// Build adds a read-only preflight stage, a stage for removed nodes if there are any,
+// two for the nodes, one for kubeadm's file if that goes to other hosts, and two that
+// check the result.
 func (r Recipe) Build(p *recipes.Play) error {
-	nodes, err := p.Inventory.Group(r.GroupName())
+	nodes, removed, err := r.Nodes(p.Inventory)
 	if err != nil {
 		return err
 	}
@@ -126,7 +133,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 		return err
 	}
 	r = r.Settled()
-	if err := cmp.Or(r.check(nodes), instance.CheckApart(p, "vrrp", r.Instance, nodes)); err != nil {
+	if err := cmp.Or(r.check(nodes), instance.CheckApart(p, "vrrp", r.Instance, nodes), instance.CheckVIPs(p, r.Variable(), nodes, r.VIPs())); err != nil {
 		return err
 	}
 	if r.Auth.IsZero() && r.VIP.Addr().Is4() {
@@ -141,11 +148,14 @@ func (r Recipe) Build(p *recipes.Play) error {
 	r.warn(p, nodes)
 	filter := firewall.Node{Parameters: r.Firewall, Nodes: nodes, Proxy: r.Proxy, VRRP: true, VIPNetworks: r.VIPNetworks}
 	from := len(p.Stages)
-	preflight.First(p, nodes, of(routers, func(n keepalived.Named) recipes.Role { return r.fit(n, nodes) }), r.Proxy.Preflight(), r.Proxy.Bindable(r.kernel()), filter.Preflight())
-	p.Stage("nodes", nodes, r.gateway(), haproxy.RHEL{}, r.node(nodes), r.trust(p), r.proxyRole(nodes, filter),
+	all := slices.Concat(nodes, removed)
+	preflight.First(p, nodes, of(routers, func(n keepalived.Named) recipes.Role { return r.fit(n, all) }), agreement{r, routers, all}, r.Proxy.Preflight(), r.Proxy.Bindable(r.kernel()), filter.Preflight())
+	r.leave(p, removed)
+	p.Stage("nodes", nodes, r.gateway(), haproxy.RHEL{}, r.node(nodes, routers), r.trust(p), r.proxyRole(nodes, filter),
 		of(routers, func(n keepalived.Named) recipes.Role { return n.Router }),
 		r.health(), r.kubeadmOf(r.GroupName()))
 	r.rollback(nodes).Stage(p)
+	leftovers(p, nodes, routers)
 	if r.Kubeadm.Group != r.GroupName() && r.Kubeadm.Path != none {
 		others, err := p.Inventory.Group(r.Kubeadm.Group)
 		if err != nil {
@@ -181,14 +191,15 @@ func (r Recipe) fit(n keepalived.Named, nodes []inventory.Host) recipes.Role {
 	})
 }
 
-// node is the base role: the hostname and its /etc/hosts entry, packages, and
-// kernel parameters.
-func (r Recipe) node(nodes []inventory.Host) recipes.Role {
+// node is the base role: the hostname and its /etc/hosts entry, the record of the
+// members, packages, and kernel parameters.
+func (r Recipe) node(nodes []inventory.Host, routers []keepalived.Named) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(hostname.Name{Name: instance.HostsEntry(h.Host, r.Domain).Names[0]})
 		for _, n := range nodes {
 			h.Do(instance.HostsEntry(n, r.Domain))
 		}
+		h.Do(r.roster(routers))
 		if len(r.Packages) > 0 {
 			h.Do(packages.Portable(r.Packages...))
 		}

@@ -89,7 +89,7 @@ func (h Holders) judge(said []Said, others []string) (string, Faults) {
 		}
 		if len(wrong) > 0 {
 			faults.Add(fmt.Sprintf("%s has %s, want %s on %s and nowhere else", s.Host, strings.Join(places, " and "), h.Address, cmp.Or(h.NIC, "its interface")),
-				"on "+s.Host+", run ip addr del "+strings.Replace(wrong[0], " on ", " dev ", 1)+" to remove the extra address")
+				"on "+s.Host+", run: ip addr del "+strings.Replace(wrong[0], " on ", " dev ", 1))
 		}
 		holders = append(holders, s.Host+since)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
@@ -36,9 +37,10 @@ func (w Watch) On(h *recipes.Host) error {
 	for _, nic := range w.NICs {
 		command += " " + nic + "=" + strings.Join(w.Resources[nic], ",")
 	}
-	restart := h.Handler("restart hrun-links", systemd.Restart(unit))
+	restart := h.Handler("restart hrun-links", restarted{})
 	h.DoThen(file.Content{Path: program, Body: watcher, Mode: 0o755, Owner: "root:root"}, restart)
-	h.DoThen(systemd.UnitFile{Name: unit, Body: `# Written by hrun; changes are lost.
+	// Unlike systemd.UnitFile, a plain file is probed without starting a process.
+	h.DoThen(file.Content{Path: "/etc/systemd/system/" + unit, Mode: 0o644, Owner: "root:root", Body: `# Written by hrun; changes are lost.
 [Unit]
 Description=Report the state of the VIPs' interfaces to pacemaker
 StartLimitIntervalSec=0
@@ -54,6 +56,12 @@ WantedBy=multi-user.target
 	h.Do(systemd.Running(unit))
 	return nil
 }
+
+// restarted is the action that puts a new unit file or program into effect.
+type restarted struct{}
+
+func (restarted) Do() sh.Script   { return "systemctl daemon-reload && systemctl restart " + unit }
+func (restarted) Paid() sh.Script { return "" }
 
 // Unwatched is the role of a node that has left the cluster.
 type Unwatched struct{}

@@ -61,6 +61,7 @@ func TestSoakLayouts(t *testing.T) {
 	}{
 		{"Up", s.up}, {"Refused", s.refused}, {"PacemakerAddresses", s.pacemakerAddresses}, {"VRRPAddresses", s.vrrpAddresses},
 		{"Instances", s.instances}, {"VRRPHolders", s.vrrpHolders}, {"VRRPMainVIP", s.vrrpMainVIP},
+		{"Links", s.links}, {"FormerVIP", s.formerVIP}, {"VRRPChanges", s.vrrpChanges},
 	} {
 		if !t.Run(part.name, part.test) {
 			break // the next one builds on it
@@ -155,9 +156,11 @@ func (s site) up(t *testing.T) {
 func (s site) refused(t *testing.T) {
 	s.fails(t, 1, "add its network to vip_networks", "hapx", "-e", "hapx.vip=192.168.5.20/27")
 	s.addresses(t, "hapx_edge", "192.168.4.10/27")
-	s.fails(t, 2, "another machine answers for 192.168.4.10", "hapx@edge")
-	s.addresses(t, "vrrp_web", "fd41::20/64")
-	s.fails(t, 2, "another machine answers for fd41::20", "vrrp@web")
+	s.fails(t, 1, "192.168.4.10 is also a VIP of vrrp_web", "hapx@edge")
+	s.addresses(t, "hapx_edge", "192.168.4.1/27")
+	s.fails(t, 2, "another machine answers for 192.168.4.1", "hapx@edge")
+	s.addresses(t, "vrrp_web", "fd41::1/64")
+	s.fails(t, 2, "another machine answers for fd41::1", "vrrp@web")
 }
 
 // The VIP that is removed first is the interface's primary IPv4 address.
@@ -212,11 +215,14 @@ func (s site) vrrpHolders(t *testing.T) {
 	// Without a preferred node, only the stage holders notices that nobody holds the VIP.
 	const noPreempt = "--extra-vars=vrrp_web.router.no_preempt=true"
 	s.Apply(t, "vrrp@web", noPreempt)
+	const id, never = "router_id: 60", "router_id: 60, scripts: [{name: never, command: /bin/false}]"
+	s.Edit(t, id, never)
+	s.fails(t, 2, "no node holds 192.168.4.10", "vrrp@web", noPreempt)
+	s.Edit(t, never, id)
 	for _, node := range []string{"lb2", "lb1"} {
 		s.On(t, node, "ip link set enp0s3.41 down")
 	}
-	s.gone(t, "192.168.4.10", "lb1", "lb2")
-	s.fails(t, 2, "no node holds 192.168.4.10", "vrrp@web", noPreempt)
+	s.fails(t, 2, "enp0s3.41 is down on lb2", "vrrp@web", noPreempt)
 	for _, node := range []string{"lb2", "lb1"} {
 		s.On(t, node, "systemctl stop keepalived haproxy && ip link set enp0s3.41 up")
 	}

@@ -28,7 +28,7 @@ func (r Recipe) WithDefaults() Recipe {
 
 // Build adds the stages of the graceful failover and of the crash test.
 func (r Recipe) Build(p *recipes.Play) error {
-	nodes, err := p.Inventory.Group(r.GroupName())
+	nodes, _, err := r.Nodes(p.Inventory)
 	if err != nil {
 		return err
 	}

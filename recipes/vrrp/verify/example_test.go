@@ -44,11 +44,14 @@ func Example() {
 	// interface eno1
 	// address 192.168.1.100 is not a stranger's
 	// the clock is right
+	// all nodes can take part in the change
 	// addresses and ports of haproxy
 	// all packages are available
 	// --- nodes of lb1, changes nothing: true
 	// --- proxy of lb1, changes nothing: true
 	// reload of haproxy
+	// --- former VIPs of lb1, changes nothing: true
+	// no former VIP is left
 	// --- machines of lb1, changes nothing: true
 	// the interfaces of the VIPs are up
 	// room on the file systems

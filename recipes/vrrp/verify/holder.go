@@ -91,7 +91,7 @@ func (p *pool) judgePlaces(m *member) {
 	want := p.recipe.VIP.String() + " on " + cmp.Or(m.VIPInterface, m.Interface)
 	for _, place := range m.places {
 		if place != want {
-			p.faults.Add(fmt.Sprintf("%s has %s, want %s", m.Host, place, want), "run ip addr del "+strings.Replace(place, " on ", " dev ", 1)+" on "+m.Host)
+			p.faults.Add(fmt.Sprintf("%s has %s, want %s", m.Host, place, want), "on "+m.Host+", run: ip addr del "+strings.Replace(place, " on ", " dev ", 1))
 		}
 	}
 }
@@ -109,7 +109,7 @@ func (p *pool) judgeStrangers(m *member) {
 		for _, other := range p.nodes {
 			if other.Host == host && a.priority != 0 && !other.mayAdvertise(a.priority) {
 				p.faults.Add(fmt.Sprintf("%s advertises the priority %d, want %d: it has not read its configuration", host, a.priority, other.Priority),
-					"run systemctl reload keepalived on "+host)
+					"on "+host+", run: systemctl reload keepalived")
 			}
 		}
 	}
@@ -126,11 +126,11 @@ func (m *member) mayAdvertise(priority int) bool {
 func (p *pool) judgeHolder(m *member) {
 	vip := p.recipe.VIP.Addr()
 	if !m.runs {
-		p.faults.Add(fmt.Sprintf("%s holds %v, but keepalived is not running there: a takeover will cause split-brain", m.Host, vip), "run systemctl restart keepalived on "+m.Host)
+		p.faults.Add(fmt.Sprintf("%s holds %v, but keepalived is not running there: a takeover will cause split-brain", m.Host, vip), "on "+m.Host+", run: systemctl restart keepalived")
 	}
 	if m.Host != p.top.Host && !m.NoPreempt {
 		p.faults.Add(fmt.Sprintf("%s holds %v, which belongs to %s (priority %d): that node is unhealthy or cannot reach the others", m.Host, vip, p.top.Host, p.top.Priority),
-			"check journalctl -u keepalived on "+p.top.Host+" for the cause")
+			"fix the findings about "+p.top.Host+"; if there are none, check journalctl -u keepalived there")
 	}
 	for _, other := range p.nodes {
 		if other != m && m.runs && other.runs && !p.hears(other, m) && !vip.Is6() {
@@ -160,12 +160,15 @@ func (p *pool) judgeSplit(holders []*member) string {
 	}
 	all := strings.Join(names, " and ")
 	why, remedy := " and cannot reach each other", p.deaf()+"; until then, run systemctl stop keepalived on one of them"
-	switch {
+	switch dead := slices.IndexFunc(holders, func(m *member) bool { return !m.runs }); {
+	case dead >= 0:
+		why, remedy = ": keepalived has died on "+holders[dead].Host+" without releasing it", "on "+holders[dead].Host+", run: systemctl restart keepalived"
 	case p.recipe.VIP.Addr().Is6():
 		why = ": they cannot reach each other, or one of them hangs"
+		remedy = "if other findings show drift or a pending handler, apply the recipe vrrp to this cluster; otherwise " + remedy
 	case hear:
 		why = ", although they can reach each other: a setting such as the password differs, or one of them hangs"
-		remedy = "apply the recipe again to align their settings; on a node that hangs, run: systemctl restart keepalived"
+		remedy = "unless another finding names a node that hangs, apply the recipe vrrp to this cluster, which aligns the settings"
 	}
 	p.faults.Add(fmt.Sprintf("%s hold %v%s (split-brain)", all, p.recipe.VIP.Addr(), why), remedy)
 	return all

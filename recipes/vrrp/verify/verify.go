@@ -46,7 +46,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 // Health adds the read-only stages that check health, without those that check for
 // drift. Other recipes use it between their own stages.
 func (r Recipe) Health(p *recipes.Play) error {
-	nodes, err := p.Inventory.Group(r.GroupName())
+	nodes, _, err := r.Nodes(p.Inventory)
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,11 @@ func (r Recipe) router(nodes []inventory.Host, routers []keepalived.Named) recip
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(r.holder(nodes, routers))
 		for _, a := range r.Addresses {
-			h.Do(health.VRRPHolders(a.VIP).Of(nodes))
+			h.Do(health.Holders{
+				Address: a.VIP,
+				Nowhere: "fix the other findings first; if there are none, restart keepalived on the node that holds " + r.VIP.Addr().String(),
+				Twice:   "fix the other findings first; if there are none, restart keepalived on the node that does not hold " + r.VIP.Addr().String(),
+			}.Of(nodes))
 		}
 		h.Do(health.Clocks(nodes, r.Verify.Clocks))
 		return nil

@@ -1,0 +1,125 @@
+package instance
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"iter"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/leftover"
+	"github.com/hrun-dev/hrun/recipes/vip"
+)
+
+// The default VIPs of the unnamed clusters.
+const (
+	HapxVIP = "192.168.4.20/27"
+	VRRPVIP = "192.168.1.100/24"
+)
+
+// CheckVIPs rejects a VIP that is the address of another host of the inventory, or a
+// VIP of a cluster with other nodes in the inventory or the play. variable names this
+// cluster.
+func CheckVIPs(p *recipes.Play, variable string, nodes []inventory.Host, vips []vip.Address) error {
+	isNode := func(name string) bool {
+		return slices.ContainsFunc(nodes, func(n inventory.Host) bool { return n.Name == name })
+	}
+	owners := map[netip.Addr]string{}
+	for _, s := range p.Stages {
+		if slices.ContainsFunc(s.Hosts, func(h *recipes.Host) bool { return isNode(h.Name) }) {
+			continue
+		}
+		for _, h := range s.Hosts {
+			for _, w := range h.Work {
+				gone, _ := w.Task.(leftover.Gone) // every cluster has one, with its VIPs
+				for _, a := range gone.VIPs {
+					owners[a.VIP.Addr()] = "a VIP of the cluster of " + s.Hosts[0].Name
+				}
+			}
+		}
+	}
+	for other, host := range clusters(p.Inventory) {
+		if other == variable {
+			continue
+		}
+		group, theirs := describe(other, host)
+		members, _ := p.Inventory.Group(group) // without a group, there is no cluster
+		if len(members) > 0 && !slices.ContainsFunc(members, func(h inventory.Host) bool { return isNode(h.Name) }) {
+			for _, address := range theirs {
+				owners[address] = "a VIP of " + other
+			}
+		}
+	}
+	for _, h := range p.Inventory.Hosts() {
+		if h.Address.IsValid() && !isNode(h.Name) {
+			owners[h.Address.Addr()] = "the address of host " + h.Name
+		}
+	}
+	for _, a := range vips {
+		if owner, taken := owners[a.VIP.Addr()]; taken {
+			return fmt.Errorf("the VIP %v is also %s: choose an unused address", a.VIP.Addr(), owner)
+		}
+	}
+	return nil
+}
+
+// clusters yields, in order, the variables that may describe a cluster, each with the
+// host that [inventory.Inventory.Parameters] reads it from. The unnamed clusters need
+// no variable.
+func clusters(inv *inventory.Inventory) iter.Seq2[string, inventory.Host] {
+	hosts := map[string]inventory.Host{"hapx": {}, "vrrp": {}}
+	for _, h := range slices.Backward(inv.Hosts()) {
+		for variable := range h.Vars {
+			if recipe, _, _ := strings.Cut(variable, "_"); recipe == "hapx" || recipe == "vrrp" {
+				hosts[variable] = h
+			}
+		}
+	}
+	return func(yield func(string, inventory.Host) bool) {
+		for _, variable := range slices.Sorted(maps.Keys(hosts)) {
+			if members, _ := inv.Group(variable); len(members) > 0 {
+				hosts[variable] = members[0]
+			}
+			if !yield(variable, hosts[variable]) {
+				return
+			}
+		}
+	}
+}
+
+// describe returns a cluster's group and VIPs, or nothing if the variable is not a
+// cluster, such as vrrp_priority, or is one whose own run fails.
+func describe(variable string, host inventory.Host) (group string, vips []netip.Addr) {
+	var c struct {
+		Group, VIP string
+		Addresses  []struct{ VIP string }
+	}
+	decode := func(v inventory.Value) bool {
+		text, err := v.MarshalJSON()
+		return err == nil && json.Unmarshal(text, &c) == nil
+	}
+	if v, set := host.Vars[variable]; set {
+		// Evaluating may fetch the other cluster's secrets, so it is the last resort.
+		if !decode(v) || strings.Contains(fmt.Sprint(c.Group, c.VIP, c.Addresses), "{{") {
+			if v, err := host.Evaluate(variable); err != nil || !decode(v) {
+				return "", nil
+			}
+		}
+	}
+	written := []string{cmp.Or(c.VIP, map[string]string{"hapx": HapxVIP, "vrrp": VRRPVIP}[variable])}
+	for _, a := range c.Addresses {
+		written = append(written, a.VIP)
+	}
+	for _, text := range written {
+		if prefix, err := netip.ParsePrefix(text); err == nil {
+			vips = append(vips, prefix.Addr())
+		}
+	}
+	recipe, name, _ := strings.Cut(variable, "_")
+	return cmp.Or(c.Group, name, recipe), vips
+}

@@ -1,0 +1,94 @@
+package vrrp
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/keepalived"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+const configPath = "/etc/keepalived/keepalived.conf"
+
+// standing is what a node contributes to the virtual router.
+type standing struct {
+	configured, runs bool
+	pending          bool     // a reload, so keepalived may run with older settings
+	members          []string // see [roster]
+
+	// shared holds the settings on which the routers must agree, or else they ignore each
+	// other, and all take the VIPs. The keys are those of settingNames.
+	shared  map[string]string
+	unicast []string // the addresses of all routers, sorted
+}
+
+// settingNames lists the shared settings as messages name them.
+var settingNames = []string{"password", "router id", "advertisement interval", "main VIP", "interface", "unicast setting", "members"}
+
+// standingSource prints the input of parseStanding. It leaves out an interface that no
+// longer exists, so that a node can follow a renamed one by itself.
+func standingSource() sh.Script {
+	reload := recipes.Debt{Handler: &recipes.Handler{Name: keepalived.Reload}}.File()
+	return `if [ -r ` + configPath + ` ]; then
+	echo configured
+	while read -r word rest; do
+		[ "$word" = interface ] && ! [ -e "/sys/class/net/$rest" ] || printf '> %s %s\n' "$word" "$rest"
+	done <` + configPath + `
+	if systemctl is-active --quiet keepalived; then echo runs; fi
+	if [ -e "$hrun_state"/owed/` + sh.Word(reload) + ` ]; then echo pending; fi
+fi
+` + roster{}.Probe()
+}
+
+func parseStanding(printed string) standing {
+	var config []string
+	for line := range strings.Lines(printed) {
+		if text, ok := strings.CutPrefix(line, "> "); ok {
+			config = append(config, text)
+		}
+	}
+	s := parseConfig(strings.Join(config, ""))
+	lines := strings.Split(printed, "\n")
+	s.configured, s.runs, s.pending = slices.Contains(lines, "configured"), slices.Contains(lines, "runs"), slices.Contains(lines, "pending")
+	s.members = parseRoster(printed)
+	return s
+}
+
+// parseConfig reads the shared settings of a keepalived.conf with one instance.
+func parseConfig(text string) standing {
+	s := standing{shared: map[string]string{"password": "", "unicast setting": "off"}}
+	keywords := map[string]string{"auth_pass": "password", "virtual_router_id": "router id", "advert_int": "advertisement interval", "interface": "interface"}
+	block := ""
+	for line := range strings.Lines(text) {
+		f := strings.Fields(line)
+		switch {
+		case len(f) == 0 || strings.ContainsAny(f[0][:1], "#!"):
+		case f[0] == "}" || f[len(f)-1] == "{":
+			block = f[0]
+		case block == "virtual_ipaddress":
+			address, _, _ := strings.Cut(f[0], "/")
+			s.shared["main VIP"] += address + " "
+		case block == "unicast_peer":
+			s.shared["unicast setting"], s.unicast = "on", append(s.unicast, f[0])
+		case len(f) > 1 && f[0] == "unicast_src_ip":
+			s.unicast = append(s.unicast, f[1])
+		case len(f) > 1 && keywords[f[0]] != "":
+			s.shared[keywords[f[0]]] = f[1]
+		}
+	}
+	if slices.Sort(s.unicast); len(s.unicast) > 0 {
+		s.shared["members"] = strings.Join(s.unicast, " ")
+	}
+	return s
+}
+
+// differences returns the names of the shared settings that both have, with
+// different values.
+func (s standing) differences(other standing) []string {
+	return slices.DeleteFunc(slices.Clone(settingNames), func(name string) bool {
+		a, here := s.shared[name]
+		b, there := other.shared[name]
+		return !s.configured || !here || !there || a == b
+	})
+}
