@@ -1,6 +1,7 @@
 package hapx_test
 
 import (
+	"net/netip"
 	"regexp"
 	"strings"
 	"testing"
@@ -17,7 +18,6 @@ bastions:
     busybox: {hrun_address: 192.168.4.30/27}
     unaddressed: {}
     twin: {hrun_address: 192.168.4.22/27}
-    floating: {hrun_address: 192.168.4.20/27}
 ` + twoNodes
 
 // dated is what certificates have from the clock.
@@ -88,7 +88,7 @@ func TestArbitersAreRefused(t *testing.T) {
 		"arbiter: hapx-node01 is a node of the cluster":                    func(r *hapx.Recipe) { r.Arbiter = "hapx-node01" },
 		"arbiter: host unaddressed has no hrun_address":                    func(r *hapx.Recipe) { r.Arbiter = "unaddressed" },
 		"arbiter: hosts twin and hapx-node02 have the same address":        func(r *hapx.Recipe) { r.Arbiter = "twin" },
-		"arbiter: host floating uses the VIP as its own address":           func(r *hapx.Recipe) { r.Arbiter = "floating" },
+		"arbiter: host busybox uses the VIP as its own address":            func(r *hapx.Recipe) { r.VIP = netip.MustParsePrefix("192.168.4.30/27") },
 		"arbiter: corosync: two_node cannot be used with an arbiter":       func(r *hapx.Recipe) { r.Corosync.TwoNode = &yes },
 		"arbiter: a certificate lifetime of 1m0s is too short":             func(r *hapx.Recipe) { r.Device.Valid = time.Minute },
 		"arbiter: timeouts of 500ms and 2.5s: want 2s <= timeout":          func(r *hapx.Recipe) { r.Device.Timeout = 500 * time.Millisecond },
