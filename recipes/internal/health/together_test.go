@@ -138,7 +138,7 @@ func TestHoldersTellWhatIsTooMuch(t *testing.T) {
 		}
 		_, err = made.Task.Plan("")
 		var faults health.Faults
-		if !errors.As(err, &faults) || faults.Hint() != "on a, run ip addr del 192.0.2.20/24 dev eth1 to remove the extra address" {
+		if !errors.As(err, &faults) || faults.Hint() != "on a, run: ip addr del 192.0.2.20/24 dev eth1" {
 			t.Errorf("%q: %v, %q", said, err, faults.Hint())
 		}
 	}
