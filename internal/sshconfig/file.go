@@ -39,7 +39,7 @@ func readFile(ctx context.Context, path string) (*file, error) {
 	}
 	f := &file{sections: []section{{}}, general: []int{0}, byName: map[string][]int{}}
 	f.unsafe = len(text) > 0 && writableByOthers(info)
-	for i, line := range strings.Split(string(text), "\n") {
+	for i, line := range strings.Split(string(input.Text(text)), "\n") {
 		name, value := Split(line)
 		if name == "" || name[0] == '#' {
 			continue

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 )
 
@@ -29,6 +30,10 @@ func Split(line string) (name, value string) {
 // NewOption splits the value into its arguments.
 func NewOption(name, value, source string) (Option, error) {
 	o := Option{Name: name, Key: Key(name), Source: source}
+	if strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r > '~' }) { // ignoring a Host line would give its options to other hosts
+		o.Name = strconv.QuoteToASCII(name)
+		return o, o.Errorf("the name of the option has an invisible or non-ASCII character")
+	}
 	if value == "" {
 		return o, o.Errorf("the value is missing")
 	}

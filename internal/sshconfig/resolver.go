@@ -16,7 +16,10 @@ import (
 // None is the name of no file, as in ssh -F none.
 const None = "none"
 
-const includeDepth = 16 // as in ssh
+const (
+	includeDepth = 16     // as in ssh
+	maxIncludes  = 50_000 // for one host; repeated includes multiply at each level
+)
 
 // Resolver finds the settings of hosts. It reads each file, runs each Match command and
 // looks up each name once, so it should last for one run. The zero value is ready to use,
@@ -45,6 +48,7 @@ type evaluation struct {
 	resolver          *Resolver
 	name              string // that Host lines match
 	final, wantsFinal bool   // the second pass
+	included          int    // files so far
 }
 
 // Resolve returns a host's settings. Errors name the file and line.
@@ -145,6 +149,9 @@ func (e *evaluation) include(ctx context.Context, o Option, dir string, depth in
 			return o.Errorf("%w", err)
 		}
 		for _, path := range paths {
+			if e.included++; e.included > maxIncludes {
+				return o.Errorf("files are included more than %d times", maxIncludes)
+			}
 			f, err := e.resolver.read(ctx, path, true)
 			if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.EISDIR) {
 				continue

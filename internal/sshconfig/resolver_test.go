@@ -119,3 +119,23 @@ func TestManyHostsStartOneProcess(t *testing.T) {
 		t.Errorf("the commands wrote %d bytes", len(ran))
 	}
 }
+
+func TestIncludesThatMultiply(t *testing.T) {
+	dir := t.TempDir()
+	for i := range 14 {
+		write(t, fmt.Sprint(dir, "/", i), "Include"+strings.Repeat(fmt.Sprint(" ", dir, "/", i+1), 8))
+	}
+	write(t, dir+"/14", "Port 2")
+	if _, err := resolve(t, "Include "+dir+"/0", Query{Host: "web"}); err == nil || !strings.Contains(err.Error(), "included more than 50000 times") {
+		t.Errorf("got %v", err)
+	}
+}
+
+// If such a Host line were ignored, its options would apply to every host.
+func TestInvisibleCharacters(t *testing.T) {
+	for _, line := range []string{"\u200bHost db", "Host\u00a0db x", " \ufeffHost db"} {
+		if _, err := resolve(t, "Port 1 / "+line, Query{Host: "web"}); err == nil || !strings.Contains(err.Error(), "invisible") {
+			t.Errorf("%q: %v", line, err)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/apt"
@@ -36,7 +37,7 @@ func (p Parameters) aptSources(inv *inventory.Inventory) ([]tasks.Task, error) {
 			if err != nil {
 				return nil, fmt.Errorf("apt_sources: %s: key: %w", s.Name, err)
 			}
-			source.Key = string(key)
+			source.Key = string(input.Value(key))
 		}
 		all = append(all, source)
 	}

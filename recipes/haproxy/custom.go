@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -42,7 +43,7 @@ func (p Proxy) Load(inv *inventory.Inventory) (Proxy, error) {
 	if len(text) == 0 {
 		return p, fmt.Errorf("haproxy: file: %s is empty", path)
 	}
-	p.File, p.Config = "", string(text)
+	p.File, p.Config = "", string(input.Value(text))
 	return p, nil
 }
 

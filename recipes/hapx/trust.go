@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/sshca"
@@ -80,7 +81,7 @@ func publicKey(given string, inv *inventory.Inventory) (string, error) {
 	if len(bytes.TrimSpace(key)) == 0 {
 		return "", fmt.Errorf("ssh_ca: %s is empty", given)
 	}
-	return string(key), nil
+	return string(input.Text(key)), nil
 }
 
 var keyForm = regexp.MustCompile(`^\s*((ssh|ecdsa|sk)-[^\s/]+\s|-----BEGIN)`)

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"filippo.io/age"
+
+	"github.com/hrun-dev/hrun/internal/input"
 )
 
 // IdentityVariable names the environment variable for [DefaultIdentity].
@@ -96,7 +98,8 @@ func readIdentity(path string) ([]byte, error) {
 	if err := private(f); err != nil {
 		return nil, err
 	}
-	return io.ReadAll(io.LimitReader(f, longest))
+	text, err := io.ReadAll(io.LimitReader(f, longest))
+	return input.Value(text), err // it may be encrypted, and so binary
 }
 
 // Keygen writes a new identity to path, which must not exist, and returns its

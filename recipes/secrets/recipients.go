@@ -11,6 +11,7 @@ import (
 	"filippo.io/age/agessh"
 	"filippo.io/age/plugin"
 
+	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -22,13 +23,13 @@ func (s *Store) Recipients() ([]string, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
-	all, _ := parted(string(text))
+	all, _ := parted(text)
 	return all, err
 }
 
 // parted splits the recipients file into recipients and comments.
-func parted(text string) (recipients, comments []string) {
-	for line := range strings.Lines(text) {
+func parted(text []byte) (recipients, comments []string) {
+	for line := range strings.Lines(string(input.Text(text))) {
 		switch line = strings.TrimSpace(line); {
 		case line == "":
 		case line[0] == '#':
@@ -132,7 +133,7 @@ func (s *Store) changeRecipients(change func(now []string) ([]string, error)) er
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		now, comments := parted(string(text))
+		now, comments := parted(text)
 		recipients, err := change(now)
 		if err != nil {
 			return err

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/sshca"
@@ -65,7 +66,7 @@ func publicKey(given string, inv *inventory.Inventory) (string, error) {
 		if err != nil {
 			return "", fmt.Errorf("vm: key: %w", err)
 		}
-		key, from = string(body), path
+		key, from = string(input.Text(body)), path
 	}
 	_, _, options, rest, err := ssh.ParseAuthorizedKey([]byte(key))
 	if err != nil || len(options) > 0 || strings.TrimSpace(string(rest)) != "" {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
 	"github.com/hrun-dev/hrun/recipes/vm/lab"
@@ -150,7 +151,7 @@ func (s seeder) given(is Machine) (cloudinit.Files, error) {
 		}
 		body, err := s.from.ReadFile(file)
 		faults = append(faults, err)
-		return cloudinit.Text{Name: file, Text: string(body)}
+		return cloudinit.Text{Name: file, Text: string(input.Value(body))}
 	}
 	files := cloudinit.Files{UserData: read(is.UserData), MetaData: read(is.MetaData), NetworkConfig: read(is.NetworkConfig)}
 	return files, errors.Join(faults...)

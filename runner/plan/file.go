@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -46,9 +47,9 @@ func Is(path string) bool {
 		return false
 	}
 	defer func() { _ = f.Close() }() // it was only read
-	head := make([]byte, 64)
+	head := make([]byte, 256)
 	n, _ := f.Read(head) // what cannot be read is no plan
-	rest, ok := bytes.CutPrefix(bytes.TrimSpace(head[:n]), []byte("{"))
+	rest, ok := bytes.CutPrefix(bytes.TrimSpace(input.Text(head[:n])), []byte("{"))
 	return ok && bytes.HasPrefix(bytes.TrimSpace(rest), []byte(`"hrun_plan"`))
 }
 
@@ -66,6 +67,7 @@ func ReadSigned(path string) (Plan, Signature, error) {
 	if err != nil {
 		return Plan{}, Signature{}, fmt.Errorf("reading a plan: %w", err)
 	}
+	text = input.Text(text) // the signature survives a checkout that converts line ends
 	var head struct {
 		Format int    `json:"hrun_plan"`
 		Hrun   string `json:"hrun"`

@@ -6,6 +6,8 @@ import (
 	"io"
 	"io/fs"
 	"os"
+
+	"github.com/hrun-dev/hrun/internal/input"
 )
 
 // inspect returns the files that exist, and a stamp that changes with them.
@@ -28,7 +30,7 @@ func stampOf(file string, info fs.FileInfo) string {
 	return fmt.Sprintf("%s\x00%d %d\x00", file, info.Size(), info.ModTime().UnixNano())
 }
 
-// readFile reads a file of at most limit bytes, which may be a pipe.
+// readFile reads a text file of at most limit bytes, which may be a pipe.
 func readFile(file string, limit int64) ([]byte, error) {
 	f, err := os.Open(file)
 	if err != nil {
@@ -42,5 +44,5 @@ func readFile(file string, limit int64) ([]byte, error) {
 	if int64(len(text)) > limit {
 		return nil, fmt.Errorf("%s has more than %d MiB, which is the limit", file, limit>>20)
 	}
-	return text, nil
+	return input.Text(text), nil
 }

@@ -82,7 +82,7 @@ func printedRecords(ctx context.Context, s *sshconfig.Settings, name string) ([]
 		return nil, o.Errorf("%w", err)
 	}
 	var f recordFile
-	f.parse(fmt.Sprintf("%s (%s)", commandRecords, o.Source), text)
+	f.parse(fmt.Sprintf("%s (%s)", commandRecords, o.Source), input.Text(text))
 	return f.records, nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/sys/unix"
 
+	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
@@ -44,6 +45,10 @@ func (k *hostKeys) record(key ssh.PublicKey) (added bool, err error) {
 	var unknown *transport.HostKeyError
 	if !errors.As(err, &unknown) || unknown.Line != 0 {
 		return false, err
+	}
+	start := make([]byte, 4)
+	if n, _ := f.ReadAt(start, 0); input.IsUTF16(start[:n]) {
+		return false, fmt.Errorf("record the host key: %s is UTF-16; save it as UTF-8", file)
 	}
 	line := recordLine(k.host, k.port, key)
 	if !k.trustNew {
