@@ -58,7 +58,7 @@ func test(name string, v any, c *call) bool {
 	case "all":
 		return !slices.ContainsFunc(items(v), func(item any) bool { return !truth(item) })
 	case "match", "search", "regex":
-		at := compile(c.required("pattern"), str(v), c.flag("ignorecase"), c.flag("multiline")).FindStringIndex(str(v))
+		at := c.env.Budget.compile(c.required("pattern"), str(v), c.flag("ignorecase"), c.flag("multiline")).find(str(v))
 		return at != nil && (name != "match" || at[0] == 0)
 	case "version", "version_compare":
 		other, operator := c.required("version"), str(c.optional("operator", "eq"))

@@ -3,7 +3,6 @@ package jinja
 import (
 	"regexp"
 	"strings"
-	"unicode/utf8"
 )
 
 var (
@@ -16,7 +15,7 @@ var (
 
 // compile compiles a Python regular expression. It fails if Go's engine could treat the
 // subject differently.
-func compile(pattern any, subject string, ignoreCase, multiline bool) *regexp.Regexp {
+func (b *Budget) compile(pattern any, subject string, ignoreCase, multiline bool) metered {
 	source := as[string](pattern)
 	if ignoreCase {
 		source = "(?i)" + source
@@ -35,51 +34,7 @@ func compile(pattern any, subject string, ignoreCase, multiline bool) *regexp.Re
 	case strings.Contains(source, "$") && strings.HasSuffix(subject, "\n") && !strings.HasPrefix(source, "(?m)"):
 		panic(failf("$ is not supported for text that ends with a newline; trim it first"))
 	}
-	return re
-}
-
-// matches returns the positions of all matches and their groups. Unlike Go, Python also
-// finds an empty match right after another match.
-func matches(re *regexp.Regexp, s string) (all [][]int) {
-	reserve(int64(len(s)), valueBytes*(1+re.NumSubexp()))
-	found := re.FindAllStringSubmatchIndex(s, -1)
-	longest := longestAt(re, s)
-	for i, m := range found {
-		all = append(all, m)
-		end := m[1]
-		if i+1 < len(found) && found[i+1][0] == end {
-			continue
-		}
-		switch next := longest(end); {
-		case next == nil:
-		case next[1] > end:
-			panic(failf("a regular expression that prefers an empty match to a longer one is not supported"))
-		case m[0] < end:
-			all = append(all, next)
-		}
-	}
-	return all
-}
-
-// longestAt returns a function that finds the longest match that starts at an offset.
-func longestAt(re *regexp.Regexp, s string) func(int) []int {
-	first := compile(`\A(?:`+re.String()+`)`, "", false, false)
-	later := compile(`\A(?s:.)(?:`+re.String()+`)`, "", false, false) // ^ and \b look at the previous character
-	first.Longest()
-	later.Longest()
-	return func(at int) []int {
-		if at == 0 {
-			return first.FindStringSubmatchIndex(s)
-		}
-		_, size := utf8.DecodeLastRuneInString(s[:at])
-		m := later.FindStringSubmatchIndex(s[at-size:])
-		for i := range m {
-			if m[i] >= 0 {
-				m[i] = max(at, m[i]+at-size)
-			}
-		}
-		return m
-	}
+	return b.meter(re)
 }
 
 // group returns the text of a group, or fallback if it did not take part in the match.
@@ -91,7 +46,7 @@ func group(s string, match []int, i int, fallback any) any {
 }
 
 // groupIndex resolves \1 or \g<name>.
-func groupIndex(re *regexp.Regexp, reference string) int {
+func groupIndex(re metered, reference string) int {
 	if m := groupSyntax.FindStringSubmatch(reference); m != nil {
 		if i, ok := integerOrText(m[1] + m[2]).(int64); ok && i <= int64(re.NumSubexp()) {
 			return int(i)
@@ -105,10 +60,10 @@ func groupIndex(re *regexp.Regexp, reference string) int {
 
 func regexReplace(s string, c *call) string {
 	pattern, replacement := c.required("pattern"), as[string](c.optional("replacement", ""))
-	re := compile(pattern, s, c.flag("ignorecase"), c.flag("multiline"))
+	re := c.env.Budget.compile(pattern, s, c.flag("ignorecase"), c.flag("multiline"))
 	var out strings.Builder
 	done := 0
-	for _, m := range matches(re, s) {
+	for _, m := range re.matches(s) {
 		reserve(int64(out.Len())+int64(strings.Count(replacement, `\`))*int64(m[1]-m[0]), 1)
 		out.WriteString(s[done:m[0]])
 		out.WriteString(groupSyntax.ReplaceAllStringFunc(replacement, func(escape string) string {
@@ -124,8 +79,8 @@ func regexReplace(s string, c *call) string {
 
 func regexSearch(s string, c *call) any {
 	pattern, groups := c.required("regex"), c.rest()
-	re := compile(pattern, s, c.flag("ignorecase"), c.flag("multiline"))
-	m := re.FindStringSubmatchIndex(s)
+	re := c.env.Budget.compile(pattern, s, c.flag("ignorecase"), c.flag("multiline"))
+	m := re.find(s)
 	switch {
 	case m == nil:
 		return nil
@@ -137,8 +92,8 @@ func regexSearch(s string, c *call) any {
 
 func regexFindAll(s string, c *call) []any {
 	pattern, multiline := c.required("regex"), c.flag("multiline")
-	re := compile(pattern, s, c.flag("ignorecase"), multiline)
-	return mapped(matches(re, s), func(m []int) any {
+	re := c.env.Budget.compile(pattern, s, c.flag("ignorecase"), multiline)
+	return mapped(re.matches(s), func(m []int) any {
 		if re.NumSubexp() < 2 {
 			return group(s, m, re.NumSubexp(), "")
 		}
