@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
 	"runtime"
 	"slices"
@@ -24,6 +25,13 @@ func Run(ctx context.Context, dir string, args ...string) (string, error) {
 	cmd.Dir, cmd.Stderr = dir, &stderr
 	// Like hrun's own build, this needs no C compiler unless the user asks for one.
 	cmd.Env = slices.Concat([]string{"CGO_ENABLED=0"}, cmd.Environ(), []string{"GOOS=" + runtime.GOOS, "GOARCH=" + runtime.GOARCH})
+	// An interrupted go command leaves its work directory behind.
+	work, err := os.MkdirTemp(os.Getenv("GOTMPDIR"), "hrun-go-")
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = os.RemoveAll(work) }()
+	cmd.Env = append(cmd.Env, "GOTMPDIR="+work)
 	out, err := cmd.Output()
 	switch {
 	case errors.Is(err, exec.ErrNotFound):
