@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,7 +12,12 @@ import (
 
 // assemble builds the inventory from the draft.
 func (d *draft) assemble(dir string) (*Inventory, error) {
+	d.secrets.loading = true
+	defer func() { d.secrets.loading = false }()
 	declared := d.declared()
+	if d.canceled() { // other errors may be due to the cancellation
+		return nil, context.Cause(d.secrets.context())
+	}
 	if err := setExtra(declared, d.secrets.from.Extra, d.secrets); err != nil {
 		d.fault(err)
 	}
@@ -34,7 +40,11 @@ func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Er
 		inv.byName[h.Name] = i
 	}
 	secrets.roster = newRoster(inv)
+	ctx := secrets.lifetime()
 	for i := range inv.hosts {
+		if ctx.Err() != nil {
+			break
+		}
 		h := &inv.hosts[i]
 		h.Groups = slices.Sorted(slices.Values(h.Groups))
 		h.secrets = secrets
@@ -45,6 +55,9 @@ func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Er
 			faults = multierror.Append(faults, fmt.Errorf("host %s: port %d is not between 1 and 65535", h.Name, port))
 		}
 		faults = multierror.Append(faults, connect(h)...)
+	}
+	if ctx.Err() != nil {
+		return nil, context.Cause(ctx)
 	}
 	if faults.ErrorOrNil() == nil {
 		faults = multierror.Append(faults, inv.resolveVia()...)

@@ -14,5 +14,9 @@ func (k *keeper) fromCommand(words []string, dir string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", words[0], err)
 	}
-	return strings.TrimSuffix(string(printed), "\n"), nil
+	value, ended := strings.CutSuffix(string(input.Value(printed)), "\n")
+	if ended && !strings.Contains(value, "\n") {
+		value = strings.TrimSuffix(value, "\r")
+	}
+	return value, nil
 }

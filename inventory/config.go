@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -20,12 +21,16 @@ type Config struct {
 	Inventory          []string // absolute paths, like all others
 	RolesPath          []string
 	VaultPasswordFiles []string
+	VaultIDs           []string // the same files as LABEL@FILE
+	VaultLabel         string   // for a vault password without a label; empty means "default"
 	BecomePasswordFile string
-	Forks              int // 0 if unset
-	Timeout            int // in seconds; 0 if unset
+	LoginPasswordFile  string // connection_password_file
+	Forks              int    // 0 if unset
+	Timeout            int    // in seconds; 0 if unset
 
 	AskPass, AskBecomePass, AskVaultPass bool
 
+	discovery
 	connection layer // defaults of connection variables
 	merge      bool  // hash_behaviour
 	native     bool  // jinja2_native
@@ -38,8 +43,9 @@ type Setting struct {
 }
 
 // ReadConfig reads an ansible.cfg, unless file is empty, and the environment, which
-// overrides it. It skips settings that have no counterpart in hrun. Errors name the line
-// or the environment variable. See also [Sources.FindConfig].
+// overrides it. It skips settings that have no counterpart in hrun, with a warning if they
+// decide the hosts, the user or the values. Errors name the line or the environment
+// variable. See also [Sources.FindConfig].
 func (s Sources) ReadConfig(file string, getenv func(string) string) (Config, error) {
 	written, err := s.readConfigFile(file)
 	if err != nil {
@@ -48,21 +54,26 @@ func (s Sources) ReadConfig(file string, getenv func(string) string) (Config, er
 	c := Config{File: file}
 	var faults []error
 	for _, o := range c.options() {
-		n, ok := o.find(written, getenv)
+		n, key, ok := o.find(written, getenv)
 		if !ok {
 			continue
 		}
-		c.Settings = append(c.Settings, Setting{o.key, n.text, n.place.String()})
+		shown := n.text
+		if o.key == "become_pass" {
+			shown = masked
+		}
+		c.Settings = append(c.Settings, Setting{o.key, shown, n.place.String()})
 		if err := o.set(n); err != nil {
-			faults = append(faults, n.place.faultf("%s: %w", o.key, err))
+			faults = append(faults, n.place.faultf("%s: %w", key, err))
 		}
 	}
+	s.warnOfUnheeded(written, getenv)
 	return c, errors.Join(faults...)
 }
 
 // option is a setting that hrun understands. Later sections and variables win.
 type option struct {
-	sections, key string
+	sections, key string // SECTION:KEY if it has another name in that section
 	variables     string // without ANSIBLE_
 	set           func(node) error
 }
@@ -76,11 +87,17 @@ func (c *Config) options() []option {
 		{"defaults " + ssh, "timeout", "TIMEOUT SSH_TIMEOUT", store(&c.Timeout, configCount)},
 		{"defaults", "hash_behaviour", "HASH_BEHAVIOUR", func(n node) error { c.merge = n.text == "merge"; return nil }},
 		{"defaults", "jinja2_native", "JINJA2_NATIVE", store(&c.native, configBool)},
+		{"defaults inventory:ignore_extensions", "inventory_ignore_extensions", "INVENTORY_IGNORE", store(&c.extensions, configExtensions)},
+		{"defaults inventory:ignore_patterns", "inventory_ignore_patterns", "INVENTORY_IGNORE_REGEX", store(&c.patterns, configPatterns)},
+		{"inventory", "enable_plugins", "INVENTORY_ENABLED", func(n node) error { c.plugins = n; return nil }},
+		{"defaults", "force_valid_group_names", "TRANSFORM_INVALID_GROUP_CHARS", store(&c.validNames, configValidNames)},
+		{"defaults", "vault_identity", "VAULT_IDENTITY", store(&c.VaultLabel, configText)},
 		{"defaults", "vault_identity_list", "VAULT_IDENTITY_LIST", c.addVaultIdentities},
-		{"defaults", "vault_password_file", "VAULT_PASSWORD_FILE", c.addVaultFile},
+		{"defaults", "vault_password_file", "VAULT_PASSWORD_FILE", func(n node) error { return c.addVaultFile("", n) }},
 		{"defaults", "ask_vault_pass", "ASK_VAULT_PASS", store(&c.AskVaultPass, configBool)},
 		{"defaults", "ask_pass", "ASK_PASS", store(&c.AskPass, configBool)},
 		{"defaults", "become_password_file", "BECOME_PASSWORD_FILE", store(&c.BecomePasswordFile, configPath)},
+		{"defaults", "connection_password_file", "CONNECTION_PASSWORD_FILE", store(&c.LoginPasswordFile, configPath)},
 		{become, "become_ask_pass", "BECOME_ASK_PASS", store(&c.AskBecomePass, configBool)},
 		{"defaults", "transport", "TRANSPORT", byDefault(c, "ansible_connection", configText)},
 		{"defaults", "remote_user", "REMOTE_USER", byDefault(c, "ansible_user", configText)},
@@ -88,7 +105,8 @@ func (c *Config) options() []option {
 		{"defaults", "private_key_file", "PRIVATE_KEY_FILE", byDefault(c, "ansible_private_key_file", configPath)},
 		{"defaults " + ssh, "host_key_checking", "HOST_KEY_CHECKING SSH_HOST_KEY_CHECKING", byDefault(c, "ansible_host_key_checking", configBool)},
 		{become, "become", "BECOME", byDefault(c, "ansible_become", configBool)},
-		{become, "become_user", "BECOME_USER", byDefault(c, "ansible_become_user", configText)},
+		{become + " sudo_become_plugin:user", "become_user", "BECOME_USER SUDO_USER", byDefault(c, "ansible_become_user", configText)},
+		{"sudo_become_plugin:password", "become_pass", "BECOME_PASS SUDO_PASS", c.setBecomePassword},
 		{become, "become_method", "BECOME_METHOD", byDefault(c, "ansible_become_method", configText)},
 		{ssh, "ssh_args", "SSH_ARGS", byDefault(c, "ansible_ssh_args", configText)},
 		{ssh, "ssh_common_args", "SSH_COMMON_ARGS", byDefault(c, "ansible_ssh_common_args", configText)},
@@ -96,22 +114,43 @@ func (c *Config) options() []option {
 	}
 }
 
-// find returns the value of an option, and whether it has one.
-func (o option) find(written map[configKey]node, getenv func(string) string) (n node, ok bool) {
+// find returns the value of an option, the name under which it is set, and whether it is.
+func (o option) find(written map[configKey]node, getenv func(string) string) (n node, key string, ok bool) {
 	for section := range strings.FieldsSeq(o.sections) {
-		if found, ok := written[configKey{section, o.key}]; ok {
-			n = found
+		section, name, _ := strings.Cut(section, ":")
+		name = cmp.Or(name, o.key)
+		found, set := written[configKey{section, name}]
+		if _, exists := written[configKey{section: section}]; exists && !set {
+			found, set = written[configKey{"DEFAULT", name}] // every section inherits from it
+		}
+		if set {
+			n, key = found, name
 		}
 	}
 	for name := range strings.FieldsSeq(o.variables) {
 		if value := getenv("ANSIBLE_" + name); value != "" {
-			n = node{place: place{file: "ANSIBLE_" + name}, text: value}
+			n, key = node{place: place{file: "ANSIBLE_" + name}, text: value}, o.key
 		}
 	}
-	if last := len(n.text) - 1; last > 0 && n.text[0] == n.text[last] && strings.Contains(`'"`, n.text[:1]) {
-		n.text = n.text[1:last]
+	n.text = configUnquote(n.text)
+	return n, key, n.text != ""
+}
+
+func configUnquote(s string) string {
+	if last := len(s) - 1; last > 0 && s[0] == s[last] && strings.Contains(`'"`, s[:1]) {
+		return s[1:last]
 	}
-	return n, n.text != ""
+	return s
+}
+
+// configList splits a list at its commas, and drops quotes and empty items.
+func configList(s string) (items []string) {
+	for item := range strings.SplitSeq(s, ",") {
+		if item = strings.Trim(strings.TrimSpace(item), `'"`); item != "" {
+			items = append(items, item)
+		}
+	}
+	return items
 }
 
 // store returns the setter of a field.
@@ -135,19 +174,29 @@ func byDefault[T any](c *Config, variable string, parse func(node) (T, error)) f
 	}
 }
 
-func (c *Config) addVaultFile(n node) error {
+func (c *Config) setBecomePassword(n node) error {
+	n.kind, n.place.config = verbatim, true
+	c.connection.set("ansible_become_password", n)
+	return nil
+}
+
+func (c *Config) addVaultFile(label string, n node) error {
 	path, err := configPath(n)
-	c.VaultPasswordFiles = append(c.VaultPasswordFiles, path)
+	c.VaultPasswordFiles, c.VaultIDs = append(c.VaultPasswordFiles, path), append(c.VaultIDs, label+"@"+path)
 	return err
 }
 
 // addVaultIdentities reads a list of [LABEL@]FILE.
 func (c *Config) addVaultIdentities(n node) (err error) {
-	for identity := range strings.SplitSeq(n.text, ",") {
-		if file := strings.Trim(identity[strings.IndexByte(identity, '@')+1:], " \t\n'\""); file == "prompt" {
+	for _, identity := range configList(n.text) {
+		label, file, labeled := strings.Cut(identity, "@")
+		if !labeled {
+			label, file = "", identity
+		}
+		if file == "prompt" || file == "prompt_ask_vault_pass" {
 			c.AskVaultPass = true
 		} else if file != "" {
-			err = errors.Join(err, c.addVaultFile(node{text: file}))
+			err = errors.Join(err, c.addVaultFile(label, node{text: file}))
 		}
 	}
 	return err

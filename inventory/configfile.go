@@ -43,6 +43,7 @@ func (s Sources) FindConfig(getenv func(string) string) string {
 	return cmp.Or(readable("~/.ansible.cfg"), readable("/etc/ansible/ansible.cfg"))
 }
 
+// configKey names a setting or, without a name, a section.
 type configKey struct{ section, name string }
 
 var configComment = regexp.MustCompile(`^\s*[#;].*|\s;.*`)
@@ -76,6 +77,7 @@ func (s Sources) readConfigFile(file string) (map[configKey]node, error) {
 			written[key] = n
 		case line[0] == '[' && strings.Contains(line, "]"):
 			key = configKey{section: line[1:strings.IndexByte(line, ']')]}
+			written[key] = node{}
 		case split < 1:
 			return nil, at.faultf("expected [section] or key = value")
 		case key.section == "":

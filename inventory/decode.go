@@ -66,12 +66,9 @@ func (d *decoder) decode(n node, into reflect.Value, name string) {
 	}
 	_, isText := into.Addr().Interface().(encoding.TextUnmarshaler)
 	if !isText {
-		// Under [group:vars] a list is written as a string.
-		if written, ok := literal(n.text, n.place); ok && n.kind == text && written.kind >= list {
-			switch into.Kind() {
-			case reflect.Struct, reflect.Map, reflect.Slice:
-				n = written
-			}
+		switch into.Kind() {
+		case reflect.Struct, reflect.Map, reflect.Slice:
+			n = n.structured()
 		}
 		switch into.Kind() {
 		case reflect.Struct:

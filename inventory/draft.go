@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"unicode"
@@ -27,6 +28,7 @@ type draft struct {
 	literal   map[string]bool  // script host names that are not parsed for ranges or ports
 	settings  map[string]error // hosts with "=" in their name, and the error to report if they have no address
 	exposed   []string         // files that other users can change
+	ranged    int              // how many names the ranges have expanded to
 	seen      appearance
 }
 
@@ -56,6 +58,9 @@ func (d *draft) fault(err error) { d.faults = multierror.Append(d.faults, err) }
 
 func (d *draft) warn(at place, format string, args ...any) { d.secrets.from.warn(at, format, args...) }
 
+// canceled reports whether the caller has given up, so that the result no longer matters.
+func (d *draft) canceled() bool { return d.secrets.context().Err() != nil }
+
 // group returns the named group, creating it if needed.
 func (d *draft) group(name string) *draftGroup {
 	g, ok := d.groups[name]
@@ -73,12 +78,27 @@ func (d *draft) expand(pattern string) (names []string, port int, err error) {
 	if d.literal[pattern] {
 		return []string{pattern}, 0, nil
 	}
-	return expandHosts(pattern)
+	if d.ranged > maxRanges {
+		return nil, 0, nil // the error is recorded
+	}
+	if names, port, err = expandHosts(pattern); len(names) > 1 {
+		d.ranged += len(names)
+	}
+	return names, port, err
 }
 
 // addHosts expands a pattern, adds the hosts to a group and returns their names.
 func (d *draft) addHosts(group, pattern string, at place) []string {
+	if d.canceled() {
+		return nil
+	}
 	names, port, err := d.expand(pattern)
+	if d.ranged > maxRanges {
+		if !errors.Is(d.faults.ErrorOrNil(), errRanges) {
+			d.fault(at.faultf("%w", errRanges))
+		}
+		return nil
+	}
 	if err != nil && d.scripted && pattern != "" && !strings.ContainsFunc(pattern, unicode.IsControl) {
 		names, err = []string{pattern}, nil
 	}
@@ -138,7 +158,7 @@ func (d *draft) setGroup(group, variable string, value node) {
 
 // addChild makes a group the child of another one.
 func (d *draft) addChild(parent, child string, at place) {
-	if parent == all && child == ungrouped {
+	if parent == all && child == ungrouped || d.canceled() {
 		return
 	}
 	if child == ungrouped && parent != ungrouped {
@@ -154,12 +174,34 @@ func (d *draft) addChild(parent, child string, at place) {
 	if parent == all || slices.Contains(c.parents, parent) {
 		return
 	}
-	if parent == child || slices.Contains(d.ancestors(parent), child) {
+	if d.contains(child, parent) {
 		d.fault(at.faultf("group %q cannot be a child of %q, which it contains", child, parent))
 		return
 	}
 	p.children = append(p.children, child)
 	c.parents = append(c.parents, parent)
+}
+
+// contains reports whether inner is outer or one of its descendants. It searches from both
+// ends in step, so that adding a link costs no more than the smaller side.
+func (d *draft) contains(outer, inner string) bool {
+	down, up := []string{outer}, []string{inner}
+	below, above := setOf(down), setOf(up)
+	extend := func(found []string, seen map[string]bool, next []string) []string {
+		for _, name := range next {
+			if !seen[name] {
+				seen[name], found = true, append(found, name)
+			}
+		}
+		return found
+	}
+	for i := 0; i < len(down) && i < len(up); i++ {
+		if above[down[i]] || below[up[i]] {
+			return true
+		}
+		down, up = extend(down, below, d.groups[down[i]].children), extend(up, above, d.groups[up[i]].parents)
+	}
+	return false
 }
 
 // ancestors returns the groups that hold a group, without "all", nearest first.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"os/user"
+	"path/filepath"
 	"strconv"
 	"syscall"
 )
@@ -57,6 +58,21 @@ const ignoredInPublic = "ignored, because every user can write to its directory;
 func worldWritable(dir string) bool {
 	info, err := os.Stat(dir)
 	return err != nil || info.Mode().Perm()&0o002 != 0
+}
+
+// planted reports, with a warning, whether another user has put a file into a directory that
+// everyone can write to.
+func (d *draft) planted(path string) bool {
+	info, err := os.Lstat(path)
+	if err != nil {
+		return false
+	}
+	file, known := info.Sys().(*syscall.Stat_t)
+	if !known || trusted(file.Uid) || !worldWritable(filepath.Dir(path)) {
+		return false
+	}
+	d.warn(place{file: path}, "ignored, because it belongs to %s and every user can write to its directory", nameOf(file.Uid))
+	return true
 }
 
 // trusted reports whether files owned by the user are trusted.

@@ -4,6 +4,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 )
 
@@ -69,6 +70,37 @@ func TestWarnOfFilesOfOthers(t *testing.T) {
 		}
 		if got := warnings(t); !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestPlantedFiles(t *testing.T) {
+	for _, c := range []struct{ public, planted string }{
+		{"hosts", "hosts/group_vars"},
+		{"hosts", "hosts/host_vars"},
+		{"hosts", "hosts/more"},
+		{"hosts/group_vars", "hosts/group_vars/all"},
+		{"hosts/group_vars/all", "hosts/group_vars/all/x.yml"},
+	} {
+		t.Chdir(t.TempDir())
+		write(t, "hosts/main", "h")
+		write(t, "hosts/more", "h more=1")
+		write(t, "hosts/group_vars/all/x.yml", "group: 1")
+		write(t, "hosts/host_vars/h", "host: 1")
+		if err := os.Chmod(c.public, 0o777|os.ModeSticky); err != nil {
+			t.Fatal(err)
+		}
+		if inv, said := configured(t, "", ""); len(inv.Hosts()[0].Vars) != 3 || said != nil {
+			t.Errorf("own files in %s: %v, %q", c.public, inv.Hosts()[0].Vars, said)
+		}
+		if os.Geteuid() != 0 { // only root can give files away
+			continue
+		}
+		if err := os.Chown(c.planted, 64321, 0); err != nil {
+			t.Fatal(err)
+		}
+		if inv, said := configured(t, "", ""); len(inv.Hosts()[0].Vars) != 2 || len(said) != 1 || !strings.HasPrefix(said[0], c.planted+": ignored") {
+			t.Errorf("%s: %v, %q", c.planted, inv.Hosts()[0].Vars, said)
 		}
 	}
 }

@@ -37,7 +37,7 @@ func (inv *Inventory) WithExtra(assignments ...string) (*Inventory, error) {
 
 // setExtra applies assignments to the hosts' variables, in place.
 func setExtra(hosts []Host, assignments []string, secrets *keeper) error {
-	x := extra{merge: secrets.from.Config.merge}
+	x := extra{merge: secrets.from.Config.merge, owner: &owner{used: secrets.used}}
 	var faults *multierror.Error
 	for _, assignment := range assignments {
 		faults = multierror.Append(faults, x.assign(assignment, secrets))

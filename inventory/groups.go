@@ -39,6 +39,7 @@ func (d *draft) readGroup(group entry) {
 		d.fault(group.place.faultf("%w", err))
 		return
 	}
+	group.key = d.groupName(group.key)
 	d.group(group.key)
 	for _, section := range d.pairsOf(group) {
 		switch section.key {
@@ -53,8 +54,8 @@ func (d *draft) readGroup(group entry) {
 		case "children":
 			for _, child := range d.pairsOf(alone(section)) {
 				d.readGroup(child)
-				if d.groups[child.key] != nil {
-					d.addChild(group.key, child.key, child.place)
+				if name := d.groupName(child.key); d.groups[name] != nil {
+					d.addChild(group.key, name, child.place)
 				}
 			}
 		default:

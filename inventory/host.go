@@ -32,6 +32,7 @@ type Host struct {
 	Vars Vars // every variable, after merging
 
 	file    string  // the inventory that first names it; empty if none
+	parts   Vars    // the dotted assignments to variables that only other hosts have
 	secrets *keeper // nil if it belongs to no inventory
 	unfit   []unfit // unsupported connection settings; see [Host.WithPasswords]
 }

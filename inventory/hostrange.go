@@ -8,8 +8,13 @@ import (
 	"unicode"
 )
 
-// maxRange limits the number of hosts that one pattern expands to.
-const maxRange = 65536
+// The number of hosts that one pattern, and all ranges of an inventory, may expand to.
+const (
+	maxRange  = 65536
+	maxRanges = 500_000
+)
+
+var errRanges = fmt.Errorf("the ranges of this inventory expand to more than %d hosts", maxRanges)
 
 // expandHosts reads a host of an inventory, such as node[01:03].example:2222,
 // and returns the names and the port, 0 if none is given.

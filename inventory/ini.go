@@ -8,6 +8,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/hrun-dev/hrun/internal/input"
 )
 
 // iniSection is the section of an INI file that is being read.
@@ -40,6 +42,7 @@ func (d *draft) readINI(data []byte, at place) {
 			continue
 		}
 		if next, ok := parseSection(line); ok {
+			next.group = d.groupName(next.group)
 			section = next
 			if d.groups[next.group] == nil {
 				headers[next.group] = append(headers[next.group], at.line)
@@ -67,7 +70,7 @@ func (d *draft) readINI(data []byte, at place) {
 			references = append(references, iniReference{at, group, func() { d.setGroup(group, key, value) }})
 		case "children":
 			child, _, _ := strings.Cut(line, "#")
-			child = strings.TrimSpace(child)
+			child = d.groupName(strings.TrimSpace(child))
 			references = append(references, iniReference{at, child, func() { d.addChild(group, child, at) }})
 		}
 	}
@@ -88,10 +91,7 @@ func sortLinks(links []link, headers map[string][]int) {
 	slices.SortStableFunc(links, func(a, b link) int { return linked(a) - linked(b) })
 }
 
-// lineEnds handles Windows and classic Mac line endings, which may be mixed.
-var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
-
-func iniLines(data []byte) []string { return strings.Split(lineEnds.Replace(string(data)), "\n") }
+func iniLines(data []byte) []string { return strings.Split(string(input.Text(data)), "\n") }
 
 // withoutComment cuts a line at the first thing that may begin a comment.
 func withoutComment(line string) string {

@@ -13,6 +13,7 @@ type Inventory struct {
 	hosts    []Host
 	byName   map[string]int // index into hosts
 	secrets  *keeper
+	chosen   *choice // set in the inventory of a [Variant]
 }
 
 // New returns an inventory of the given hosts, in order. Variables apply as they do in a

@@ -9,6 +9,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 )
@@ -91,7 +92,7 @@ func (j *jsonWriter) text(s string) {
 	e := json.NewEncoder(&quoted)
 	e.SetEscapeHTML(false)
 	_ = e.Encode(s) // cannot fail for a string
-	j.write(strings.TrimSuffix(quoted.String(), "\n"))
+	j.write(escaped(strings.TrimSuffix(quoted.String(), "\n")))
 }
 
 func (j *jsonWriter) isSecret(name string) bool {
@@ -174,4 +175,18 @@ func (j *jsonWriter) literal(n node) {
 	}
 	written, _ := json.Marshal(value) // cannot fail for a scalar
 	j.write(string(written))
+}
+
+// escaped writes the characters that could control a terminal, or reorder its text, as JSON
+// escapes. Names and values may come from a cloud's tags.
+func escaped(s string) string {
+	var b strings.Builder
+	for _, r := range s {
+		if unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp) {
+			fmt.Fprintf(&b, `\u%04x`, r)
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
 }

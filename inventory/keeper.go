@@ -22,8 +22,10 @@ type keeper struct {
 	from    Sources
 	longest int     // size limit for inventory files, in bytes
 	secrets *learnt // shared with derived inventories
+	used    *usage  // shared with derived inventories
 	roster  *roster // for templates; nil for a standalone host
 
+	loading   bool                              // the inventory is not complete yet
 	confined  bool                              // reads nothing on the control node; see [Parse]
 	runSecret func(name string) (string, error) // see [Run.Secret]
 
@@ -56,7 +58,7 @@ type answer struct {
 }
 
 func newKeeper(from Sources) *keeper {
-	return &keeper{from: from, longest: input.Inventory, secrets: &learnt{isIn: map[Password]bool{}}, cache: &cache{answers: map[string]*answer{}}}
+	return &keeper{from: from, longest: input.Inventory, used: &usage{}, secrets: &learnt{isIn: map[Password]bool{}}, cache: &cache{answers: map[string]*answer{}}}
 }
 
 // keeper returns the inventory's keeper, or one with the zero [Sources] for a standalone
@@ -70,7 +72,7 @@ func (h Host) keeper() *keeper {
 
 // renewed returns a keeper for a derived inventory.
 func (k *keeper) renewed() *keeper {
-	made := &keeper{from: k.from, longest: k.longest, secrets: k.secrets, confined: k.confined, runSecret: k.runSecret, cache: &cache{}}
+	made := &keeper{from: k.from, longest: k.longest, used: k.used, secrets: k.secrets, confined: k.confined, runSecret: k.runSecret, cache: &cache{}}
 	k.vaults.mu.Lock()
 	made.vaults.all, made.vaults.read = k.vaults.all, k.vaults.read && k.vaults.err == nil
 	k.vaults.mu.Unlock()
@@ -106,13 +108,22 @@ func (a *answer) passing() bool { return !a.lasting || a.err != nil }
 // context returns the run's context.
 func (k *keeper) context() context.Context { return cmp.Or(k.from.Context, context.Background()) }
 
+// lifetime returns the context that interrupts computation. One that has already ended
+// does not: an inventory may outlive the context in which it was loaded.
+func (k *keeper) lifetime() context.Context {
+	if ctx := k.context(); ctx.Err() == nil || k.loading {
+		return ctx
+	}
+	return context.Background()
+}
+
 // readFile reads an inventory or variables file.
 func (k *keeper) readFile(path string) ([]byte, error) {
 	if k.confined {
 		return nil, errConfined
 	}
 	data, err := input.File(k.context(), path, k.longest)
-	return asUTF8(data), err
+	return input.Text(data), err
 }
 
 // once caches the result of read by key. Only callers with the same key wait for it.

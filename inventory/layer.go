@@ -18,7 +18,7 @@ func (l layer) get(name string) (node, bool) {
 func (l *layer) set(name string, value node) { *l = append(*l, entry{key: name, value: value}) }
 
 // addTo sets the variables. With merge, mappings are merged rather than replaced.
-func (l layer) addTo(vars Vars, merge bool) {
+func (l layer) addTo(vars Vars, merge bool, from *owner) {
 	var last place
 	source := ""
 	for _, e := range l {
@@ -31,7 +31,7 @@ func (l layer) addTo(vars Vars, merge bool) {
 		if merge {
 			e.value = merged(vars[e.key].node, e.value)
 		}
-		vars.override(Value{Source: source, name: e.key, node: e.value})
+		vars.override(Value{Source: source, name: e.key, node: e.value, owner: from})
 	}
 }
 

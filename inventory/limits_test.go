@@ -3,6 +3,7 @@ package inventory
 import (
 	"context"
 	"errors"
+	"fmt"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -151,5 +152,46 @@ func TestEncodings(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestSmallInputsThatAskForTooMuch(t *testing.T) {
+	aliases := "all:\n  vars:\n    a0: &a0 " + strings.Repeat("x", 100_000) + "\n"
+	for i := range 4 {
+		aliases += fmt.Sprintf("    a%d: &a%[1]d [%s]\n", i+1, strings.Repeat(fmt.Sprintf("*a%d,", i), 10))
+	}
+	if _, err := Parse("hosts.yaml", []byte(aliases)); err == nil || !strings.Contains(err.Error(), "256 MiB is the limit") {
+		t.Errorf("aliases: %v", err)
+	}
+	d := newDraft()
+	d.ranged = maxRanges - 15
+	if _, err := d.parse("hosts", []byte("a[1:9]\nb[1:9]\nc[1:9]\n")); err == nil || err.Error() != "hosts:2: "+errRanges.Error() {
+		t.Errorf("ranges: %v", err)
+	}
+}
+
+// A search for cycles that listed all ancestors would need minutes for these.
+func TestDeeplyNestedGroups(t *testing.T) {
+	const depth = 20_000
+	var text strings.Builder
+	for i := range depth {
+		fmt.Fprintf(&text, "[g%d:children]\ng%d\n", i, i+1)
+	}
+	fmt.Fprintf(&text, "[g%d]\nh\n", depth)
+	if groups := loadText(t, text.String()).Hosts()[0].Groups; len(groups) != depth+1 {
+		t.Errorf("%d groups", len(groups))
+	}
+	fmt.Fprintf(&text, "[g%d:children]\ng0\n", depth)
+	if _, err := Parse("hosts", []byte(text.String())); err == nil || !strings.Contains(err.Error(), "which it contains") {
+		t.Errorf("a cycle: %v", err)
+	}
+}
+
+func TestInterruptedLoading(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	warned := 0
+	from := Sources{Context: ctx, Warn: func(string) { warned++; cancel() }}
+	if _, err := from.Parse("hosts", []byte("a\nb\na:2\nb:2\n")); !errors.Is(err, context.Canceled) || warned != 1 {
+		t.Errorf("%v after %d lines with a warning", err, warned)
 	}
 }

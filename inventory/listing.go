@@ -2,6 +2,8 @@ package inventory
 
 import (
 	"bufio"
+	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -73,20 +75,24 @@ func (l *Listing) members(group string) []string {
 // pattern is the name of a group, the tree starts there.
 func (l *Listing) WriteGraph(w io.Writer) error {
 	out := bufio.NewWriter(w) // it keeps its error for Flush
+	ctx := l.inv.secrets.lifetime()
 	var draw func(group string, depth int)
 	draw = func(group string, depth int) {
+		if ctx.Err() != nil { // groups with several parents can multiply the lines
+			return
+		}
 		branch := strings.Repeat("  |", depth) + "--"
 		for _, child := range l.tree.children[group] {
-			_, _ = fmt.Fprintf(out, "%s@%s:\n", branch, child)
+			_, _ = fmt.Fprintf(out, "%s@%s:\n", branch, escaped(child))
 			draw(child, depth+1)
 		}
 		for _, host := range l.members(group) {
-			_, _ = fmt.Fprintln(out, branch+host)
+			_, _ = fmt.Fprintln(out, branch+escaped(host))
 		}
 	}
-	_, _ = fmt.Fprintf(out, "@%s:\n", l.top)
+	_, _ = fmt.Fprintf(out, "@%s:\n", escaped(l.top))
 	draw(l.top, 1)
-	return out.Flush()
+	return cmp.Or(context.Cause(ctx), out.Flush())
 }
 
 // WriteList writes the groups and all variables as JSON, like ansible-inventory --list.
@@ -132,16 +138,16 @@ func (l *Listing) Explain(w io.Writer, h Host) error {
 	j := l.jsonWriter(w)
 	j.oneLine = true
 	line := func(label, name string, n node) {
-		j.write(label + ": ")
+		j.write(escaped(label) + ": ")
 		j.value(isSecret(name), n)
 		j.write("\n")
 	}
 	for _, name := range h.Vars.Names() {
 		v := h.Vars[name]
 		line(name, name, v.node)
-		j.write("  from " + v.origin() + "\n")
+		j.write("  from " + escaped(v.origin()) + "\n")
 		if err := faults[name]; err != nil {
-			j.write("  cannot be evaluated: " + j.secrets.Replace(err.Error()) + "\n")
+			j.write("  cannot be evaluated: " + escaped(j.secrets.Replace(err.Error())) + "\n")
 		} else if result, ok := results[name]; ok {
 			line("  evaluates to", name, result)
 		}
@@ -153,7 +159,7 @@ func (l *Listing) Explain(w io.Writer, h Host) error {
 	for _, e := range reader.secrets.from.Config.connection {
 		if v, _ := reader.lookup(aliasesOf(e.key)...); v.node.place.config {
 			line(e.key, e.key, v.node)
-			j.write("  from " + v.origin() + "\n")
+			j.write("  from " + escaped(v.origin()) + "\n")
 		}
 	}
 	return j.out.Flush()

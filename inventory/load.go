@@ -2,9 +2,7 @@ package inventory
 
 import (
 	"cmp"
-	"context"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -45,9 +43,6 @@ func (d *draft) load(paths []string) (*Inventory, error) {
 	d.readPlayDirs(bases)
 	d.warnOfVarsDirs(bases)
 	d.warnOfExposed()
-	if ctx := d.secrets.context(); ctx.Err() != nil { // other errors may be due to the cancellation
-		return nil, context.Cause(ctx)
-	}
 	return d.assemble(dir)
 }
 
@@ -56,6 +51,7 @@ func (d *draft) readSource(path string) (base string, err error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		if strings.Contains(path, ",") {
+			d.usePlugin("host_list", path)
 			d.readNames(path)
 			return "", nil
 		}
@@ -87,10 +83,10 @@ func (d *draft) readDir(dir, base string) error {
 		return fmt.Errorf("inventory: %w", err)
 	}
 	for _, e := range entries {
-		if isIgnored(e) {
+		path := filepath.Join(dir, e.Name())
+		if d.secrets.from.Config.ignores(e.Name()) || d.planted(path) {
 			continue
 		}
-		path := filepath.Join(dir, e.Name())
 		info, err := os.Stat(path)
 		switch {
 		case err != nil:
@@ -107,14 +103,6 @@ func (d *draft) readDir(dir, base string) error {
 	return nil
 }
 
-// isIgnored reports whether Ansible skips a directory entry.
-func isIgnored(e fs.DirEntry) bool {
-	name := e.Name()
-	ignored := []string{".pyc", ".pyo", ".swp", ".bak", ".rpm", ".md", ".txt", ".rst", ".orig", ".cfg", ".retry"}
-	return name[0] == '.' || strings.HasSuffix(name, "~") || slices.Contains(ignored, filepath.Ext(name)) ||
-		slices.Contains([]string{"group_vars", "host_vars", "vars_plugins"}, name)
-}
-
 // readFile reads an inventory that is named, or was found in a directory.
 func (d *draft) readFile(path, base string, named bool) error {
 	data, err := d.readText(path)
@@ -126,6 +114,7 @@ func (d *draft) readFile(path, base string, named bool) error {
 		return err
 	}
 	if isScript(path, data) {
+		d.usePlugin("script", path)
 		return d.readScript(path, at)
 	}
 	return d.readFormat(data, at, named)
@@ -137,10 +126,12 @@ func (d *draft) readFormat(data []byte, at place, named bool) error {
 	case ext == ".toml":
 		return at.faultf("TOML inventories are not supported; use YAML or INI")
 	case ext == ".yml" || ext == ".yaml" || ext == ".json" || ext != ".ini" && looksLikeYAML(data):
+		d.usePlugin("yaml", at.file)
 		d.readGroups(data, at)
 	case ext == ".ini" && !named && configures(data):
 		d.warn(at, "skipped: the file has settings but no hosts")
 	default:
+		d.usePlugin("ini", at.file)
 		d.readINI(data, at)
 	}
 	return nil

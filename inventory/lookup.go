@@ -73,7 +73,7 @@ func (k *keeper) lookUpFile(name string) (string, error) {
 				return "", err
 			}
 			data, err := input.File(k.context(), path, input.Secret)
-			if strings.HasPrefix(string(data), vaultHeader) {
+			if data = input.Value(data); strings.HasPrefix(string(data), vaultHeader) {
 				return k.vaulted(string(data))
 			}
 			if !errors.Is(err, fs.ErrNotExist) {

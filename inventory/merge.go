@@ -11,13 +11,18 @@ func (d *draft) declared() []Host {
 	depths, merge := d.depths(), d.secrets.from.Config.merge
 	precedence := d.newPrecedence()
 	direct := map[string][]string{}
+	owners := map[string]*owner{"": {used: d.secrets.used}}
 	for _, name := range d.order {
+		owners[name] = &owner{group: name, used: d.secrets.used}
 		for _, h := range d.groups[name].hosts {
 			direct[h] = append(direct[h], name)
 		}
 	}
 	hosts := make([]Host, 0, len(d.hostOrder))
 	for _, name := range d.hostOrder {
+		if d.canceled() {
+			break
+		}
 		groups := slices.Clone(direct[name])
 		for _, g := range direct[name] {
 			groups = append(groups, d.ancestors(g)...)
@@ -33,14 +38,14 @@ func (d *draft) declared() []Host {
 		ordered := d.weakestFirst(groups, depths)
 		precedence.warn(h, ordered)
 		for _, g := range ordered {
-			d.groups[g].inline.addTo(vars, merge)
-			d.groups[g].files.addTo(vars, merge)
+			d.groups[g].inline.addTo(vars, merge, owners[g])
+			d.groups[g].files.addTo(vars, merge, owners[g])
 		}
 		for _, g := range ordered {
-			d.groups[g].play.addTo(vars, merge)
+			d.groups[g].play.addTo(vars, merge, owners[g])
 		}
-		h.inline.addTo(vars, merge)
-		h.files.addTo(vars, merge)
+		h.inline.addTo(vars, merge, owners[""])
+		h.files.addTo(vars, merge, owners[""])
 		h.inline, h.files = nil, nil // so that a large inventory is not in memory twice
 
 		groups = slices.DeleteFunc(groups, func(g string) bool { return g == ungrouped })

@@ -97,6 +97,17 @@ func (n node) typed() node {
 	return n
 }
 
+// structured returns the list or the mapping that text spells, as it does under
+// [group:vars], or else the node itself.
+func (n node) structured() node {
+	if n.kind == text {
+		if written, ok := literal(n.text, n.place); ok && written.kind >= list {
+			return written
+		}
+	}
+	return n
+}
+
 // same reports whether two nodes are equal, ignoring positions. A number equals its
 // text, because INI files do not distinguish them.
 func (n node) same(o node) bool {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"reflect"
+	"slices"
+	"strings"
 
 	"github.com/hashicorp/go-multierror"
 )
@@ -20,6 +22,7 @@ import (
 // filled.
 func (h Host) Decode(variable string, into any) error {
 	v, ok := h.Vars[variable]
+	v.use()
 	target := reflect.ValueOf(into)
 	if target.Kind() != reflect.Pointer || target.IsNil() {
 		if !ok {
@@ -32,51 +35,104 @@ func (h Host) Decode(variable string, into any) error {
 	return tidy(multierror.Append(nil, d.faults...))
 }
 
-// Parameters decodes the variable named after the recipe, like [Host.Decode]. It uses
-// the hosts of the group with that name or, if there is no such group, all hosts that
-// have the variable. If their values differ, the error names two of the hosts and the
-// sources of their values.
+// Parameters decodes the variable named after the recipe, like [Host.Decode], as one value
+// for all hosts. It uses the hosts of the group with that name or, if there is no such
+// group, all hosts that have the variable. If their values differ, the error names the
+// groups and lines that set them. To give each host its own value, use recipes.PerHost.
+//
+// If into has a method ParameterGroups, as in recipes.Uniform, the hosts of those groups
+// must have the value too. Otherwise [Sources.Warn] is told about hosts that lack it.
 func (inv *Inventory) Parameters(recipe string, into any) error {
+	if c := inv.chosen; c != nil && c.variable == recipe {
+		return c.host.Decode(recipe, into)
+	}
 	hosts, grouped := inv.group(recipe)
 	if !grouped {
-		for _, h := range inv.hosts {
-			if _, ok := h.Vars[recipe]; ok {
-				hosts = append(hosts, h)
-			}
-		}
+		hosts = slices.DeleteFunc(inv.Hosts(), func(h Host) bool { return !h.has(recipe) })
 	}
 	if len(hosts) == 0 {
 		return Host{}.Decode(recipe, into) // some parameters may be required
 	}
 	first := hosts[0]
-	a, err := first.Evaluate(recipe)
-	if err != nil {
+	if _, err := first.Evaluate(recipe); err != nil {
 		return cmp.Or(first.Decode(recipe, into), err) // which names the parameter
 	}
-	_, inFirst := first.Vars[recipe]
-	for _, h := range hosts[1:] {
-		b, err := h.Evaluate(recipe)
+	if err := agree(recipe, hosts); err != nil {
+		return err
+	}
+	if err := first.Decode(recipe, into); err != nil {
+		return err
+	}
+	if uniform, ok := into.(interface{ ParameterGroups() []string }); ok {
+		return inv.covers(recipe, first, uniform.ParameterGroups())
+	}
+	if i := slices.IndexFunc(inv.hosts, func(h Host) bool { return !h.has(recipe) }); i >= 0 && !grouped {
+		inv.secrets.from.warn(first.Vars[recipe].node.place, "%s is not set for %s, but the recipe uses this value for all its hosts", recipe, inv.hosts[i].Name)
+	}
+	return nil
+}
+
+func (h Host) has(variable string) bool { _, set := h.Vars[variable]; return set }
+
+// covers returns an error unless the hosts of the groups have the value that first has. A
+// whole group may lack it if another one has it.
+func (inv *Inventory) covers(recipe string, first Host, groups []string) error {
+	var having, lacking []Host
+	for _, group := range groups {
+		if hosts, _ := inv.group(group); slices.ContainsFunc(hosts, func(h Host) bool { return h.has(recipe) }) {
+			having = append(having, hosts...)
+		} else {
+			lacking = append(lacking, hosts...)
+		}
+	}
+	if having == nil {
+		having = lacking
+	}
+	return agree(recipe, append([]Host{first}, having...))
+}
+
+// agree returns an error unless the hosts have the same value of a variable.
+func agree(recipe string, hosts []Host) error {
+	const most = 5 // values to name
+	var different []Host
+	var values []node
+	for _, h := range hosts {
+		v, err := h.Evaluate(recipe)
 		if err != nil {
 			return fmt.Errorf("%w for host %s", err, h.Name)
 		}
-		written, inOther := h.Vars[recipe]
-		if written.node.same(first.Vars[recipe].node) && !a.node.same(b.node) {
-			return written.node.place.faultf("%s: parameters must be the same for all hosts, but a template gives %s and %s different values", recipe, first.Name, h.Name)
-		}
-		if inFirst != inOther || !a.node.same(b.node) {
-			return fmt.Errorf("%s: hosts have different parameters: %s has %s, %s has %s; set them once, under \"all: vars: %[1]s:\"", recipe,
-				first.Name, origin(a, inFirst), h.Name, origin(b, inOther))
+		if value := v.node.structured(); !slices.ContainsFunc(values, value.same) && len(values) < most {
+			different, values = append(different, h), append(values, value)
 		}
 	}
-	return first.Decode(recipe, into)
+	if len(different) == 1 {
+		return nil
+	}
+	if a, b := different[0], different[1]; a.Vars[recipe].node.same(b.Vars[recipe].node) {
+		return b.Vars[recipe].node.place.faultf("%s: parameters must be the same for all hosts, but a template gives %s and %s different values", recipe, a.describe(recipe, different), b.describe(recipe, different))
+	}
+	var said []string
+	for _, h := range different {
+		from := "none"
+		if v, set := h.Vars[recipe]; set {
+			from = "values from " + cmp.Or(v.Source, "the program")
+		}
+		said = append(said, h.describe(recipe, different)+" has "+from)
+	}
+	return fmt.Errorf("%s: hosts have different parameters: %s; set them once, under \"all: vars: %[1]s:\"", recipe, strings.Join(said, ", "))
 }
 
-func origin(v Value, exists bool) string {
-	switch {
-	case !exists:
-		return "none"
-	case v.Source == "":
-		return "values from the program"
+// describe returns the host's name with the group that sets its variable, or else with the
+// groups that tell it from the others.
+func (h Host) describe(variable string, others []Host) string {
+	groups := slices.DeleteFunc(slices.Clone(h.Groups), func(g string) bool {
+		return !slices.ContainsFunc(others, func(o Host) bool { return !slices.Contains(o.Groups, g) })
+	})
+	if v := h.Vars[variable]; v.owner != nil && v.owner.group != "" && v.owner.group != all {
+		groups = []string{v.owner.group}
 	}
-	return "values from " + v.Source
+	if len(groups) == 0 {
+		return h.Name
+	}
+	return fmt.Sprintf("%s (group %s)", h.Name, strings.Join(groups, ", "))
 }

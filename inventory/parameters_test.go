@@ -40,3 +40,28 @@ func TestParameterError(t *testing.T) {
 		t.Errorf("%v", err)
 	}
 }
+
+func TestParametersThatOnlySomeHostsHave(t *testing.T) {
+	var said string
+	inv, err := Sources{Warn: func(w string) { said = w }}.Parse("hosts", []byte("a r=1\nb"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := inv.Parameters("r", new(int)); err != nil || said != "hosts:1: r is not set for b, but the recipe uses this value for all its hosts" {
+		t.Errorf("%v, %q", err, said)
+	}
+}
+
+func TestPartOfAMappingInINI(t *testing.T) {
+	inv, err := loadText(t, "a\nb\n[all:vars]\nr={'vip': 'x', 'inner': {'a': 1}}").WithExtra("r.nic=eth0 r.inner.b=2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var r struct {
+		VIP, NIC string
+		Inner    struct{ A, B int }
+	}
+	if err := inv.Parameters("r", &r); err != nil || r.VIP != "x" || r.NIC != "eth0" || r.Inner.A != 1 || r.Inner.B != 2 {
+		t.Errorf("%+v, %v", r, err)
+	}
+}

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,6 +19,7 @@ type part struct {
 type extra struct {
 	whole layer
 	parts []part
+	owner *owner
 	merge bool // see [layer.addTo]
 }
 
@@ -84,7 +86,7 @@ func (n node) with(path []string, value node) (node, obstacle) {
 	if n.kind == null {
 		n = node{place: value.place, kind: mapping}
 	}
-	if n.kind != mapping {
+	if n = n.structured(); n.kind != mapping {
 		return node{}, obstacle{kind: n.kind, place: n.place}
 	}
 	inner, _ := n.get(path[0])
@@ -99,23 +101,27 @@ func (n node) with(path []string, value node) (node, obstacle) {
 }
 
 // apply sets the variables on the hosts. A part is set on the hosts that have its
-// variable, or on all hosts if none does.
+// variable, or on all hosts if none does. The others keep it for [Inventory.Variants].
 func (x *extra) apply(hosts []Host) error {
 	for _, h := range hosts {
-		x.whole.addTo(h.Vars, x.merge)
+		x.whole.addTo(h.Vars, x.merge, x.owner)
 	}
 	for _, p := range x.parts {
 		nobody := !slices.ContainsFunc(hosts, func(h Host) bool { _, has := h.Vars[p.name]; return has })
-		for _, h := range hosts {
-			before, has := h.Vars[p.name]
-			if !has && !nobody {
-				continue
+		for i, h := range hosts {
+			vars := h.Vars
+			if _, has := vars[p.name]; !has && !nobody {
+				vars = h.parts.named()
+				hosts[i].parts = vars
 			}
+			before := vars[p.name]
 			changed, err := p.in(before.node)
 			if err != nil {
 				return err
 			}
-			h.Vars.override(newValue(p.name, changed))
+			after := newValue(p.name, changed)
+			after.owner = cmp.Or(before.owner, x.owner)
+			vars.override(after)
 		}
 	}
 	return nil

@@ -49,6 +49,7 @@ func (s hostScope) Get(key any) (any, error) {
 // worked on also has its connection settings under all their names.
 func (s hostScope) variable(name string) (node, bool) {
 	if v, ok := s.host.Vars[name]; ok || s.host != s.r.host {
+		v.use()
 		return v.node, ok
 	}
 	reader := variableReader{host: s.host, secrets: s.r.keeper}

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/input"
 )
 
 // isScript reports whether a file is an inventory script. The executable bit is not
@@ -63,7 +65,7 @@ func (d *draft) readListing(root node, varsOf func(host string) (node, error)) {
 	listed := map[string]bool{}
 	d.listed, d.literal = listed, map[string]bool{}
 	for _, host := range hostvars.pairs {
-		names, _, _ := expandHosts(host.key)
+		names, _, _ := d.expand(host.key)
 		_, one := host.value.get("ansible_host") // several hosts do not have one address
 		d.literal[host.key] = len(names) < 2 || one
 	}
@@ -154,7 +156,7 @@ func (d *draft) runScript(path string, at place, args ...string) (node, error) {
 	if err != nil {
 		return node{}, at.faultf("running it with %s: %w", run, err)
 	}
-	printed = asUTF8(printed)
+	printed = input.Text(printed)
 	if isJSON(printed) {
 		if root, err := parseJSON(printed, at); err == nil && root.kind == mapping {
 			return root, nil

@@ -1,6 +1,10 @@
 package inventory
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/input"
+)
 
 // unseal decrypts a file if it is an ansible-vault file, and marks its place as sealed.
 func (k *keeper) unseal(data []byte, at place) ([]byte, place, error) {
@@ -12,7 +16,7 @@ func (k *keeper) unseal(data []byte, at place) ([]byte, place, error) {
 		return nil, at, at.faultf("%w", err)
 	}
 	at.sealed = true
-	return asUTF8([]byte(text)), at, nil
+	return input.Text([]byte(text)), at, nil
 }
 
 // isSealed reports whether a variable is secret because its file is encrypted. Connection

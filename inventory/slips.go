@@ -2,7 +2,6 @@ package inventory
 
 import (
 	"maps"
-	"path"
 	"slices"
 	"strings"
 )
@@ -57,14 +56,11 @@ func slip(name string) string {
 	return best
 }
 
-// programs maps ignored variables to the only program that is supported.
-var programs = map[string]string{"ansible_ssh_executable": "ssh", "ansible_become_exe": "sudo", "ansible_sudo_exe": "sudo"}
-
 // doubt returns a warning if a variable is unlikely to have its intended effect, or "".
 func doubt(name string, n node) string {
-	if used := programs[name]; used != "" {
-		if words := strings.Fields(n.text); len(words) > 0 && path.Base(words[0]) != used {
-			return name + " has no effect: only " + used + " is supported"
+	if ignored, ok := ignoredVariables[name]; ok {
+		if ignored.matters(n.text) {
+			return name + " has no effect: " + ignored.instead
 		}
 		return ""
 	}
@@ -87,7 +83,7 @@ func (inv *Inventory) warnOfSlips(about func(place) bool) {
 			if seen[name] || v.node.kind >= list && !v.node.isSource() || !about(v.node.place) {
 				continue
 			}
-			seen[name] = programs[name] == "" // for these, check every value
+			seen[name] = ignoredVariables[name].matters == nil // for these, check every value
 			if why := doubt(name, v.node); why != "" && doubts[name] == "" {
 				doubts[name] = v.node.place.faultf("%s", why).Error()
 			}

@@ -16,6 +16,7 @@ var errSecretTemplate = errors.New("its template cannot be evaluated (not shown 
 // Value if it is not set. Errors start with a file and line.
 func (h Host) Evaluate(variable string) (Value, error) {
 	v := h.Vars[variable]
+	v.use()
 	n, err := h.expand(variable, v.node)
 	if err != nil {
 		return Value{}, n.place.faultf("%s: %w", variable, err)
@@ -38,6 +39,7 @@ func (h Host) expand(name string, n node) (node, error) {
 		return n, nil
 	}
 	e := evaluation{keeper: h.keeper(), host: new(h), known: map[reference]outcome{}}
+	e.budget.Context = e.keeper.lifetime()
 	return e.expand(e.host, name, n)
 }
 
@@ -120,6 +122,7 @@ func (e *evaluation) render(h *Host, name string, template node) (node, error) {
 	}
 	other := jinja.Reference(template.text)
 	if v, ok := h.Vars[other]; ok && v.node.typed().kind < text {
+		v.use()
 		r.observe(other, v.node.typed())
 		return r.scalar(v.node.typed()), nil
 	}

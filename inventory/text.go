@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/hrun-dev/hrun/internal/input"
 )
 
 var errConfined = errors.New("this inventory has no access to the control node")
@@ -38,7 +40,7 @@ func (s Sources) Parse(name string, text []byte) (*Inventory, error) {
 }
 
 func (d *draft) parse(name string, text []byte) (*Inventory, error) {
-	data, at, err := d.secrets.unseal(asUTF8(text), place{file: name})
+	data, at, err := d.secrets.unseal(input.Text(text), place{file: name})
 	if err == nil {
 		err = d.readFormat(data, at, true)
 	}

@@ -22,6 +22,7 @@ type Value struct {
 
 	name       string
 	node       node
+	owner      *owner // nil if a program set it
 	overridden *Value // the next weaker value, if any
 }
 
@@ -51,6 +52,7 @@ func (v Value) origin() string {
 // YAML returns the value as YAML: a scalar or an empty collection is one line
 // without a newline at its end, anything else a block.
 func (v Value) YAML() string {
+	v.use()
 	out, err := yaml.Dump(yamlNode(v.node.plain(v.name, true)), yaml.WithLineWidth(-1))
 	if err != nil {
 		return fmt.Sprintf("(%v)", err)
@@ -95,7 +97,10 @@ func (v Value) String() string { return v.YAML() }
 func (v Value) GoString() string { return v.YAML() }
 
 // MarshalJSON returns the value as JSON, with sorted keys.
-func (v Value) MarshalJSON() ([]byte, error) { return json.Marshal(v.node.plain(v.name, true)) }
+func (v Value) MarshalJSON() ([]byte, error) {
+	v.use()
+	return json.Marshal(v.node.plain(v.name, true))
+}
 
 // plain returns the node as nil, bool, json.Number, string, []any or
 // map[string]any. If mask is set, what is named like a password is masked.

@@ -14,7 +14,10 @@ import (
 // readVarsDirs reads group_vars and host_vars next to an inventory or, with play, next to
 // a playbook. It skips unknown groups and hosts.
 func (d *draft) readVarsDirs(base string, play bool) {
-	if dir := filepath.Join(base, "group_vars"); !isAbsent(dir) {
+	if dir := filepath.Join(base, "vars_plugins"); hasPlugins(dir) {
+		d.warn(place{file: dir}, "%s", noVarsPlugins)
+	}
+	if dir := filepath.Join(base, "group_vars"); !isAbsent(dir) && !d.planted(dir) {
 		for _, name := range d.order {
 			into := &d.groups[name].files
 			if play && name != all { // "all" stays weaker than the other groups
@@ -23,7 +26,7 @@ func (d *draft) readVarsDirs(base string, play bool) {
 			d.readVarsOf(dir, name, base, into)
 		}
 	}
-	if dir := filepath.Join(base, "host_vars"); !isAbsent(dir) {
+	if dir := filepath.Join(base, "host_vars"); !isAbsent(dir) && !d.planted(dir) {
 		for _, name := range d.hostOrder {
 			d.readVarsOf(dir, name, base, &d.hosts[name].files)
 		}
@@ -89,7 +92,7 @@ func (d *draft) readVarsOf(dir, name, base string, into *layer) {
 		path := filepath.Join(dir, name+ext)
 		info, err := os.Stat(path)
 		switch {
-		case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ENOTDIR) && strings.Contains(name, "/"):
+		case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ENOTDIR) && strings.Contains(name, "/"), d.planted(path):
 			continue
 		case err != nil:
 			d.fault(fmt.Errorf("inventory: %w", err))
@@ -111,7 +114,7 @@ func (d *draft) readVarsTree(dir, base string, into *layer) {
 	}
 	for _, e := range entries {
 		path := filepath.Join(dir, e.Name())
-		if e.Name()[0] == '.' || strings.HasSuffix(e.Name(), "~") {
+		if e.Name()[0] == '.' || strings.HasSuffix(e.Name(), "~") || d.planted(path) {
 			continue
 		}
 		info, err := os.Stat(path)

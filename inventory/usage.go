@@ -1,0 +1,45 @@
+package inventory
+
+import (
+	"slices"
+	"sync"
+)
+
+// owner is what sets a variable.
+type owner struct {
+	group string // empty for a host, and for -e
+	used  *usage
+}
+
+// usage is the names of the variables that have been read, for any host.
+type usage struct{ names sync.Map }
+
+func (v Value) use() {
+	if v.owner != nil {
+		v.owner.used.names.LoadOrStore(v.name, true)
+	}
+}
+
+// Unused returns the variables that nothing has decoded, evaluated or printed so far, for
+// any host, each with its value on the first host that has it. If an assignment such as
+// KEY=VALUE sets any part of one, its Source is "-e". Connection variables, and values
+// that a program has set, are left out.
+func (inv *Inventory) Unused() Vars {
+	unused := Vars{}
+	for _, h := range inv.hosts {
+		for name, v := range h.Vars {
+			if _, listed := unused[name]; listed || v.owner == nil || isOurs(name) {
+				continue
+			}
+			if _, used := v.owner.used.names.Load(name); used {
+				continue
+			}
+			if slices.ContainsFunc(v.node.pairs, func(e entry) bool { return e.place.file == extraSource }) {
+				v.Source = extraSource
+			}
+			v.owner = nil // the caller's look does not count
+			unused[name] = v
+		}
+	}
+	return unused
+}
