@@ -61,6 +61,7 @@ type Play struct {
 	asked  asked
 	filter Filter
 	tags   []string // sorted
+	aside  *aside   // while a variant of a recipe is being built
 	given  handed   // secrets in parameters and variables
 
 	secretive atomic.Bool // a parameter or decoded variable holds a secret, possibly empty
@@ -86,6 +87,9 @@ func (p *Play) Fault(err error) { p.faults = multierror.Append(p.faults, err) }
 // nameOf returns a recipe's package name, followed by its type name unless that
 // is Recipe.
 func nameOf(r Recipe) string {
+	if v, ok := r.(perHost); ok {
+		return v.variable
+	}
 	return strings.TrimSuffix(strings.TrimPrefix(fmt.Sprintf("%T", r), "*"), ".Recipe")
 }
 

@@ -68,7 +68,7 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 	seen := map[string]bool{}
 	for _, in := range hosts {
 		h := newHost(in)
-		h.play = p
+		h.play = p.playOf(in)
 		if seen[in.Name] {
 			h.fault(errors.New("the host is listed twice in the stage"))
 		}
@@ -80,7 +80,7 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 		}
 		h.dropRolling()
 		h.merge()
-		p.checkHost(s, h)
+		h.play.checkHost(s, h)
 		s.Hosts = append(s.Hosts, h)
 	}
 	p.Stages = append(p.Stages, s)

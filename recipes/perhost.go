@@ -1,0 +1,98 @@
+package recipes
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// A Uniform recipe needs the same parameters on all its hosts, as a cluster does. It is
+// refused if they differ, whatever the run's limit. So is a recipe that has one as a field.
+type Uniform interface {
+	Recipe
+
+	// ParameterGroups names the groups whose hosts must agree on the parameters.
+	ParameterGroups() []string
+}
+
+// PerHost returns a recipe that gives each host the parameters in its own variable. decode
+// returns the recipe after calling [inventory.Inventory.Parameters] on its argument. limit
+// is the run's host pattern, or empty: hosts outside it may get no tasks.
+//
+// The recipe is built for each value, with the whole inventory, and each host keeps the
+// tasks that were built with its own. Stages with the same name and settings become one.
+// The build fails if work that the hosts share depends on the value: a stage that runs
+// once, one that creates hosts, or the tasks of a host that the inventory lacks.
+func PerHost(inv *inventory.Inventory, variable, limit string, decode func(*inventory.Inventory) (Recipe, error)) (Recipe, error) {
+	all := inv.Variants(variable)
+	switch len(all) {
+	case 0:
+		return decode(inv)
+	case 1:
+		return decode(all[0].Inventory)
+	}
+	included := inv.Hosts()
+	if limit != "" {
+		var err error
+		if included, err = inv.Match(limit); err != nil {
+			return nil, err
+		}
+	}
+	v := varied{variable: variable, of: map[string]*variant{}, included: map[string]bool{}}
+	for _, h := range included {
+		v.included[h.Name] = true
+	}
+	var decoded []Recipe
+	for _, each := range all {
+		one := &variant{Variant: each}
+		for _, name := range each.Hosts {
+			v.of[name] = one
+		}
+		if !slices.ContainsFunc(each.Hosts, func(name string) bool { return v.included[name] }) {
+			continue // its secrets may not be available here
+		}
+		r, err := decode(each.Inventory)
+		if r != nil && isUniform(reflect.TypeOf(r), map[reflect.Type]bool{}) {
+			return decode(inv)
+		}
+		one.recipe, one.err, v.variants = r, err, append(v.variants, one)
+		if err == nil {
+			decoded = append(decoded, r)
+		}
+	}
+	if decoded == nil {
+		i := max(0, slices.IndexFunc(v.variants, func(one *variant) bool { return !one.Unset }))
+		return nil, v.variants[i].fault(v.variants[i].err)
+	}
+	return perHost{decoded, variable, v.build}, nil
+}
+
+type perHost struct {
+	Recipes []Recipe // exported so that their secrets are found, like those of any parameter
+
+	variable string
+	build    func(*Play) error
+}
+
+func (r perHost) Build(p *Play) error { return r.build(p) }
+
+func isUniform(t reflect.Type, seen map[reflect.Type]bool) bool {
+	if seen[t] {
+		return false
+	}
+	if seen[t] = true; t.Implements(reflect.TypeFor[Uniform]()) || reflect.PointerTo(t).Implements(reflect.TypeFor[Uniform]()) {
+		return true
+	}
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Map:
+		return isUniform(t.Elem(), seen)
+	case reflect.Struct:
+		for field := range t.Fields() {
+			if isUniform(field.Type, seen) {
+				return true
+			}
+		}
+	}
+	return false
+}
