@@ -117,7 +117,11 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 		"A file with a secret is private before it has any content.":                                                                  {"tasks/file.TestSecretIsNeverReadableByOthers"},
 		"Tasks follow symbolic links above their path only if root, the user that they run as, or the user behind sudo created them.": {"tasks/agreementtest.TestLinksOfOtherUsersAreNotFollowed"},
 
-		"`ansible.cfg`, `group_vars` and `host_vars` are not picked up from a world-writable working directory.": {"inventory.TestConfigInWorldWritableDirectory"},
+		"`ansible.cfg` is not picked up from a world-writable working directory. Neither are `group_vars` and `host_vars`, unless the inventory is there too.": {"inventory.TestConfigInWorldWritableDirectory"},
+
+		"In a world-writable directory, hrun ignores the variables and inventory files that another user has added, unless `-i` names the file.": {"inventory.TestPlantedFiles"},
+
+		"Without that secret, it accepts only the variables that the command line repeats, whether or not the plan has a signature.": {"cmd/hrun/clitest/testdata/signedplan.txtar"},
 
 		"A value that an inventory's template derives from a secret is masked too.": {"inventory.TestTemplatesKeepSecrets"},
 

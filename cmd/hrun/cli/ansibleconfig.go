@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/input"
@@ -89,10 +90,41 @@ func (f connectionFlags) withDefaults(c *inventory.Config) *connectionFlags {
 	}
 	f.forks, f.timeout = cmp.Or(f.forks, forks(c.Forks)), cmp.Or(f.timeout, seconds(c.Timeout))
 	f.askPass = f.askPass || c.AskPass
-	if !f.askBecomePass && f.becomePasswordFile == "" {
-		if f.askBecomePass = c.AskBecomePass; !c.AskBecomePass {
-			f.becomePasswordFile = c.BecomePasswordFile
+	f.askBecomePass = f.askBecomePass || c.AskBecomePass && f.becomePasswordFile == ""
+	return &f
+}
+
+// withPasswordFiles gives the passwords of ansible.cfg to the hosts that have none, unless
+// the flags supply one.
+func (f *inventoryFlags) withPasswordFiles(ctx context.Context, p *Program, inv *inventory.Inventory, flags *connectionFlags) (_ *inventory.Inventory, err error) {
+	if !flags.connects {
+		return inv, nil
+	}
+	if f.config.File != "" { // it may have changed since a plan was saved
+		ctx = input.WithWatch(ctx, f.watch)
+	}
+	var got passwords
+	if file := f.config.LoginPasswordFile; file != "" && !flags.askPass {
+		if got.login, err = passwordIn(ctx, file); err != nil {
+			return nil, fmt.Errorf("connection_password_file: %w", err)
 		}
 	}
-	return &f
+	if file := f.config.BecomePasswordFile; file != "" && !flags.askBecomePass && flags.becomePasswordFile == "" {
+		if got.become, err = passwordIn(ctx, file); err != nil {
+			return nil, usagef("become_password_file: %w", err)
+		}
+	}
+	p.mask(got.secrets)
+	return inv.Map(func(h inventory.Host) inventory.Host {
+		lacks := func(names ...string) bool {
+			return !slices.ContainsFunc(names, func(name string) bool { _, set := h.Vars[name]; return set })
+		}
+		if c := &h.Connection; c.Password == "" && lacks("ansible_password", "ansible_ssh_pass", "ansible_ssh_password") {
+			c.Password = got.login
+		}
+		if c := &h.Connection.Become; c.Password == "" && lacks("ansible_become_password", "ansible_become_pass", "ansible_sudo_pass") {
+			c.Password = got.become
+		}
+		return h
+	}), nil
 }

@@ -262,7 +262,7 @@ func readPublicKey(ctx context.Context, args []string) (string, error) {
 	if errors.Is(err, fs.ErrNotExist) && len(args) == 0 {
 		return "", fmt.Errorf("%w; pass a public key file, or create one with: ssh-keygen -t ed25519", err)
 	}
-	return string(text), err
+	return string(input.Text(text)), err
 }
 
 // keyID returns the identity that sshd logs: the key's comment and the issuer.

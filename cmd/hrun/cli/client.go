@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report/human"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -18,6 +19,9 @@ func (p *Program) options(ctx context.Context, from *inventoryFlags, f *connecti
 		return nil, runner.Options{}, err
 	}
 	f = f.withDefaults(from.config)
+	if inv, err = from.withPasswordFiles(ctx, p, inv, f); err != nil {
+		return nil, runner.Options{}, err
+	}
 	inv, find, err := f.override(ctx, p, inv)
 	return inv, runner.Options{
 		Secrets: p.source(from.files), Conceal: p.known(), Warn: p.warner(from.files),
@@ -25,12 +29,16 @@ func (p *Program) options(ctx context.Context, from *inventoryFlags, f *connecti
 	}, err
 }
 
-// client lets the program adjust the options, and returns the client.
-func (p *Program) client(inv *inventory.Inventory, o runner.Options) *runner.Client {
+// configured lets the program adjust the options.
+func (p *Program) configured(o runner.Options) runner.Options {
 	if p.Configure != nil {
 		p.Configure(&o)
 	}
-	return runner.New(inv, o)
+	return o
+}
+
+func (p *Program) client(inv *inventory.Inventory, o runner.Options) *runner.Client {
+	return runner.New(inv, p.configured(o))
 }
 
 // warner prints the client's warnings. The one about a new SSH CA comes last, so that it
@@ -52,7 +60,7 @@ func (p *Program) warner(inventories []string) func(error) {
 }
 
 func (p *Program) warn(warning string) {
-	p.printError("warning: " + p.renamed(p.masked(warning)))
+	p.printError("warning: " + human.Clean(p.renamed(p.masked(warning))))
 }
 
 // inFlags rewords the client's errors that name its options.

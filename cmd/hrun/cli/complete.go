@@ -63,7 +63,7 @@ func (p *Program) silent(cmd *cobra.Command) (context.Context, *Program, invento
 		return slices.Compact(all) // cobra parses the flags twice
 	}
 	f := inventoryFlags{files: values("inventory"), extra: values("extra-vars")}
-	f.vault.files = values("vault-password-file")
+	f.vault.files, f.vault.ids = values("vault-password-file"), values("vault-id")
 	f.watch.Program = func([]string) error { return errors.New("completion runs no programs") }
 	return input.WithWatch(cmd.Context(), f.watch), &quiet, f
 }

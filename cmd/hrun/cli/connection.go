@@ -36,7 +36,7 @@ func (f *connectionFlags) add(cmd *cobra.Command) {
 	fs.BoolVarP(&f.become, "become", "b", false, "run with sudo, as root by default")
 	fs.StringVar(&f.becomeUser, "become-user", "", "with --become, run as this `user`")
 	fs.BoolVarP(&f.askBecomePass, "ask-become-pass", "K", false, "prompt for the sudo password; an empty answer reuses the -k password")
-	fs.StringVar(&f.becomePasswordFile, "become-password-file", "", "read the sudo password from the first line of this `file`")
+	fs.StringVar(&f.becomePasswordFile, "become-password-file", "", "read the sudo password from this `file`, or run it if it is a program")
 	fs.BoolVarP(&f.askPass, "ask-pass", "k", false, "prompt for the login password")
 	fs.StringVar(&f.privateKey, "private-key", "", "log in with the private key in this `file`")
 	fs.StringVarP(&f.jump, "jump", "J", "", "connect through this bastion: an inventory `host` or user@host:port; separate several with commas, outermost first")

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/report/human"
 )
 
 // addFilter adds the flags that select tasks.
@@ -35,7 +36,7 @@ func (*tagList) Type() string     { return "tags" }
 
 func (p *Program) printTags(play *recipes.Play) error {
 	for _, tag := range play.Tags() {
-		if _, err := fmt.Fprintln(p.Stdout, tag); err != nil {
+		if _, err := fmt.Fprintln(p.Stdout, human.Clean(tag)); err != nil {
 			return err
 		}
 	}

@@ -45,7 +45,7 @@ func existingIdentity(ctx context.Context, path string) error {
 	if err != nil {
 		return exists
 	}
-	identities, _ := age.ParseIdentities(bytes.NewReader(text)) // the error could quote a key
+	identities, _ := age.ParseIdentities(bytes.NewReader(input.Value(text))) // the error could quote a key
 	for _, identity := range identities {
 		if key, ok := identity.(*age.X25519Identity); ok {
 			return fmt.Errorf("%w; its recipient is %s", exists, key.Recipient())

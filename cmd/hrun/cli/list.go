@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/runner/report/human"
 )
 
 // expected returns the number of tasks and handlers in a run.
@@ -35,7 +36,7 @@ func stageHosts(s *recipes.Stage, limit func(string) bool) []*recipes.Host {
 }
 
 func (p *Program) printHosts(hosts []string) error {
-	_, err := fmt.Fprintln(p.Stdout, strings.Join(hosts, "\n"))
+	_, err := fmt.Fprintln(p.Stdout, human.Clean(strings.Join(hosts, "\n")))
 	return err
 }
 
@@ -67,7 +68,7 @@ func (p *Program) printTasks(play *recipes.Play, limit func(string) bool) error 
 	for _, n := range play.Needs() {
 		fmt.Fprintf(&b, "# incomplete until a run gathers the fact %s\n", n)
 	}
-	_, err := fmt.Fprint(p.Stdout, p.masked(b.String()))
+	_, err := fmt.Fprint(p.Stdout, human.Clean(p.masked(b.String())))
 	return err
 }
 

@@ -57,9 +57,16 @@ var commandInText = regexp.MustCompile(`\bhrun\s(apply|certificate|exec|facts|in
 
 // renamed puts the program's name into the commands that a text suggests.
 func (p *Program) renamed(text string) string {
-	return commandInText.ReplaceAllStringFunc(text, func(command string) string {
-		return p.name() + strings.TrimPrefix(command, "hrun")
-	})
+	var b strings.Builder
+	done := 0
+	for _, at := range commandInText.FindAllStringIndex(text, -1) {
+		end := at[0] + len("hrun")
+		if !strings.HasSuffix(text[:end], p.name()) { // a name such as my-hrun is already there
+			b.WriteString(text[done:at[0]] + p.name())
+			done = end
+		}
+	}
+	return b.String() + text[done:]
 }
 
 // adaptHelp fits a command's help to the program's name and inventory.

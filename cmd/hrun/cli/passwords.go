@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -38,24 +39,16 @@ func (f *connectionFlags) passwords(ctx context.Context, p *Program) (got passwo
 		}
 	}
 	if f.becomePasswordFile != "" {
-		got.become, err = firstLine(ctx, f.becomePasswordFile)
+		if got.become, err = passwordIn(ctx, f.becomePasswordFile); err != nil {
+			return got, usagef("--become-password-file: %w", err)
+		}
 	}
-	p.mask(func() []sh.Secret {
-		return []sh.Secret{sh.NewSecret(string(got.login)), sh.NewSecret(string(got.become))}
-	})
-	return got, err
+	p.mask(got.secrets)
+	return got, nil
 }
 
-func firstLine(ctx context.Context, file string) (inventory.Password, error) {
-	text, err := input.File(ctx, file, input.Secret)
-	if err != nil {
-		return "", usagef("--become-password-file: %w", err)
-	}
-	line, _, _ := strings.Cut(string(text), "\n")
-	if line = strings.TrimSuffix(line, "\r"); line == "" {
-		return "", usagef("--become-password-file: the first line of %s is empty", file)
-	}
-	return inventory.Password(line), nil
+func (p passwords) secrets() []sh.Secret {
+	return []sh.Secret{sh.NewSecret(string(p.login)), sh.NewSecret(string(p.become))}
 }
 
 // ask reads a password from the terminal, or line by line from a pipe.
@@ -70,7 +63,10 @@ func (p *Program) ask(ctx context.Context, question string) (inventory.Password,
 	if err != nil {
 		return "", fmt.Errorf("reading the %s from standard input: %w", strings.TrimSuffix(question, ": "), err)
 	}
-	return inventory.Password(line), nil
+	if input.IsUTF16(line) && len(line)%2 == 1 { // the rest of the line feed
+		line = bytes.TrimSuffix(line, []byte{0})
+	}
+	return inventory.Password(bytes.TrimSuffix(input.Value(line), []byte("\r"))), nil
 }
 
 // onTerminal reports whether stdin is a terminal.

@@ -57,7 +57,7 @@ func (p *Program) meantAsPlan(name string, inventory bool) error {
 // does.
 var withPlan = []string{
 	"user", "become", "become-user", "ask-become-pass", "become-password-file", "ask-pass", "private-key", "jump", "ssh-config",
-	"ask-vault-pass", "vault-password-file", "host-key-checking", "timeout", "forks", "retries",
+	"ask-vault-pass", "vault-password-file", "vault-id", "host-key-checking", "timeout", "forks", "retries",
 	"yes", "lock-wait", "serial", "max-fail-percentage", "task-timeout", "fact-timeout",
 	"output", "verbose", "no-color", "diff",
 	"extra-vars", // those that the plan withholds or already has

@@ -76,7 +76,7 @@ func (e *UntrustedError) Error() string {
 // host. So they must come from a signed plan or from the command line: named says that
 // the command line has the inventory, and repeated that it has all variables. Plans of
 // versions that did not sign are applied without running programs, until the store has
-// a key.
+// a key. Anyone can make a plan look like one of those, so naming the inventory opts out.
 func (p *Program) trust(ctx context.Context, f *applyFlags, made plan.Plan, signature plan.Signature, named, repeated bool) error {
 	if !named && foreignKey(f.files, trustedUsers()) {
 		return &UntrustedError{fmt.Sprintf("the secret %q of the plan's inventory belongs to another user: name the inventory with -i if it is yours", planKey)}
@@ -91,6 +91,8 @@ func (p *Program) trust(ctx context.Context, f *applyFlags, made plan.Plan, sign
 		p.warn(fmt.Sprintf("cannot verify the plan's signature: %v", err))
 	case missing && signature.IsZero() && !named && foreign(f.files, trustedUsers()):
 		return &UntrustedError{"the plan is not signed, and its inventory belongs to another user: name the inventory with -i if you trust it"}
+	case missing && signature.IsZero() && !repeated && (named || !predatesSigning(made)):
+		return &UntrustedError{"the plan is not signed: name the inventory with -i, and repeat each -e of the plan"}
 	case missing && signature.IsZero():
 		p.warn("the plan is not signed: it comes from an earlier version of hrun, or was tampered with; programs that only the plan refers to will not run")
 		f.watch.Program = func([]string) error { return errUnsigned }
@@ -104,6 +106,11 @@ func (p *Program) trust(ctx context.Context, f *applyFlags, made plan.Plan, sign
 		f.watch = unchanged(made, key)
 	}
 	return nil
+}
+
+// predatesSigning reports whether a version that did not sign can have written the plan.
+func predatesSigning(made plan.Plan) bool {
+	return made.Format == 1 && made.Files == nil && made.Dir == "" && made.Config == ""
 }
 
 // errUnsigned keeps a plan that is not signed from running programs on this machine.

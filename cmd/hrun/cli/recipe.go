@@ -13,7 +13,8 @@ type Recipe struct {
 	Doc      string         // one-line description
 	Defaults recipes.Recipe // with every parameter at its default
 
-	// New returns the recipe with its parameters from the inventory.
+	// New returns the recipe with its parameters from the inventory. It is called for each
+	// value that the hosts have; see [recipes.PerHost].
 	New func(*inventory.Inventory) (recipes.Recipe, error)
 
 	// DefaultTexts describes defaults that Defaults cannot hold, such as "one per CPU",
@@ -76,8 +77,8 @@ func (p *Program) recipe(written string) (Recipe, error) {
 	return Recipe{}, p.unknownRecipe(&UnknownRecipeError{written, inventory.Nearest(name, names)})
 }
 
-// ready looks up the recipes and decodes their parameters.
-func (p *Program) ready(inv *inventory.Inventory, names []string) ([]recipes.Recipe, error) {
+// ready looks up the recipes and decodes their parameters for the hosts within the limit.
+func (p *Program) ready(inv *inventory.Inventory, names []string, limit string) ([]recipes.Recipe, error) {
 	found := make([]Recipe, 0, len(names))
 	for _, name := range names { // report unknown names before invalid parameters
 		r, err := p.recipe(name)
@@ -88,7 +89,7 @@ func (p *Program) ready(inv *inventory.Inventory, names []string) ([]recipes.Rec
 	}
 	ready := make([]recipes.Recipe, 0, len(names))
 	for _, f := range found {
-		r, err := f.New(inv)
+		r, err := recipes.PerHost(inv, f.variable(), limit, f.New)
 		if err != nil {
 			return nil, err
 		}

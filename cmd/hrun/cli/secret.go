@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hrun-dev/hrun/recipes/secrets"
+	"github.com/hrun-dev/hrun/runner/report/human"
 )
 
 // secretFlags locate the secret store.
@@ -155,6 +156,6 @@ func (p *Program) reencrypt(_ context.Context, store *secrets.Store, _ []string)
 
 // note prints a message to stderr.
 func (p *Program) note(format string, args ...any) error {
-	_, err := fmt.Fprintf(p.Stderr, "%s: %s\n", p.name(), p.renamed(fmt.Sprintf(format, args...)))
+	_, err := fmt.Fprintf(p.Stderr, "%s: %s\n", p.name(), human.Clean(p.renamed(fmt.Sprintf(format, args...))))
 	return err
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -35,6 +36,9 @@ func (p *Program) newValue(ctx context.Context, name string) (string, error) {
 		value, err := input.All(ctx, p.Stdin, "it", input.Secret)
 		if err != nil {
 			return "", fmt.Errorf("reading the secret from standard input: %w", err)
+		}
+		if !bytes.Equal(input.Value(value), value) {
+			p.warn("the value is UTF-16 or starts with a byte-order mark, and is stored like that; for a password or a key, save it as plain UTF-8")
 		}
 		return string(value), nil
 	}

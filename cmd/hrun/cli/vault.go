@@ -1,10 +1,12 @@
 package cli
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,77 +17,101 @@ import (
 
 // vaultFlags supply ansible-vault passwords.
 type vaultFlags struct {
-	files []string
-	ask   bool
+	files, ids []string
+	ask        bool
 }
 
 func (f *vaultFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	fs.StringArrayVar(&f.files, "vault-password-file", nil, "ansible-vault password `file`, or a program that prints the password (repeatable; default $ANSIBLE_VAULT_PASSWORD_FILE, or from ansible.cfg)")
+	fs.StringArrayVar(&f.files, "vault-password-file", nil, "ansible-vault password `file`, or a program that prints the password (repeatable; adds to those of ansible.cfg and $ANSIBLE_VAULT_PASSWORD_FILE)")
+	fs.StringArrayVar(&f.ids, "vault-id", nil, "ansible-vault password as `LABEL@SOURCE`, where SOURCE is a file, a program or prompt (repeatable)")
 	fs.BoolVar(&f.ask, "ask-vault-pass", false, "prompt for the ansible-vault password if it is needed")
 }
 
-// vaultPasswords returns the passwords that the flags or else the configuration name.
-func (f *inventoryFlags) vaultPasswords(ctx context.Context, p *Program) ([]inventory.Password, error) {
-	if len(f.vault.files) > 0 || f.vault.ask {
-		return f.vault.passwords(ctx, p)
-	}
-	if f.config.File != "" { // it may have changed since a plan was saved
-		ctx = input.WithWatch(ctx, f.watch)
-	}
-	configured := vaultFlags{f.config.VaultPasswordFiles, f.config.AskVaultPass}
-	return configured.passwords(ctx, p)
+// vaultID is the source of a vault password.
+type vaultID struct {
+	label, source string
+	prompt        bool
+	configured    bool // not on the command line
 }
 
-// passwords returns the passwords that the flags name.
-func (f *vaultFlags) passwords(ctx context.Context, p *Program) ([]inventory.Password, error) {
-	var all []inventory.Password
-	for _, file := range f.files {
-		password, err := vaultPassword(ctx, file)
-		if err != nil {
-			return nil, fmt.Errorf("vault password: %w", err)
-		}
-		all = append(all, password)
+func parseVaultID(id string) vaultID {
+	label, source, labeled := strings.Cut(id, "@")
+	if !labeled {
+		label, source = "", id
 	}
-	if f.ask {
-		password, err := p.ask(ctx, "vault password: ")
-		if err != nil {
-			return nil, err
+	return vaultID{label: label, source: source, prompt: source == "prompt" || source == "prompt_ask_vault_pass"}
+}
+
+// vaultIDs returns the sources of the flags, then those of the configuration. That prompts
+// only if there are no flags, so that a script can replace a person.
+func (f *inventoryFlags) vaultIDs() (all []vaultID) {
+	for _, file := range f.vault.files {
+		all = append(all, vaultID{source: file})
+	}
+	for _, id := range f.vault.ids {
+		all = append(all, parseVaultID(id))
+	}
+	if f.vault.ask || f.config.AskVaultPass && all == nil {
+		all = append(all, vaultID{prompt: true})
+	}
+	for _, written := range f.config.VaultIDs {
+		id := parseVaultID(written)
+		id.configured = true
+		all = append(all, id)
+	}
+	return all
+}
+
+// vaultPasswords returns the passwords that can be read. As in Ansible, the others cause a
+// warning, since people often have only some of a project's passwords.
+func (f *inventoryFlags) vaultPasswords(ctx context.Context, p *Program) ([]inventory.Password, error) {
+	var all []inventory.Password
+	var faults []error
+	for _, id := range f.vaultIDs() {
+		within := ctx
+		if id.configured && f.config.File != "" { // it may have changed since a plan was saved
+			within = input.WithWatch(ctx, f.watch)
 		}
-		all = append(all, password)
+		found, err := id.passwords(within, p, cmp.Or(id.label, f.config.VaultLabel, "default"))
+		if all = append(all, found...); err != nil {
+			faults = append(faults, fmt.Errorf("vault password: %w", err))
+		}
+	}
+	if all == nil || ctx.Err() != nil {
+		return nil, cmp.Or(errors.Join(faults...), context.Cause(ctx))
+	}
+	for _, err := range faults {
+		p.warn(err.Error())
 	}
 	return all, nil
 }
 
-// vaultPassword reads a password file or, like ansible-vault, runs it if it is
-// executable. Surrounding whitespace is trimmed.
-func vaultPassword(ctx context.Context, file string) (inventory.Password, error) {
-	if rest, ok := strings.CutPrefix(file, "~/"); ok {
-		home, err := os.UserHomeDir()
+// passwords returns the password without surrounding whitespace. If the file has a
+// byte-order mark, it also returns the password with it, which ansible-vault encrypts with.
+func (id vaultID) passwords(ctx context.Context, p *Program, label string) ([]inventory.Password, error) {
+	if id.prompt {
+		question := "vault password: "
+		if id.label != "" {
+			question = fmt.Sprintf("vault password (%s): ", id.label)
+		}
+		password, err := p.ask(ctx, question)
 		if err != nil {
-			return "", err
+			return nil, err
 		}
-		file = filepath.Join(home, rest)
+		return []inventory.Password{password}, nil
 	}
-	info, err := os.Stat(file)
+	var args []string
+	if strings.HasSuffix(strings.TrimSuffix(id.source, filepath.Ext(id.source)), "-client") { // Ansible's convention for keyring scripts
+		args = []string{"--vault-id", label}
+	}
+	text, _, err := readPasswordFile(ctx, id.source, args...)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	var text []byte
-	if info.Mode().IsRegular() && info.Mode().Perm()&0o111 != 0 {
-		if file, err = filepath.Abs(file); err != nil {
-			return "", err
-		}
-		program := input.Program{Args: []string{file}, Limit: input.Secret, Time: input.Patience}
-		if text, err = program.Output(ctx); err != nil {
-			return "", fmt.Errorf("running the executable %s: %w", file, err)
-		}
-	} else if text, err = input.File(ctx, file, input.Secret); err != nil {
-		return "", err
-	}
-	password := strings.TrimSpace(string(text))
+	password := strings.TrimSpace(string(input.Value(text)))
 	if password == "" {
-		return "", fmt.Errorf("%s is empty", file)
+		return nil, fmt.Errorf("%s is empty", id.source)
 	}
-	return inventory.Password(password), nil
+	return slices.Compact([]inventory.Password{inventory.Password(password), inventory.Password(strings.TrimSpace(string(text)))}), nil
 }

@@ -30,18 +30,19 @@ func (p *Program) prepare(ctx context.Context, f *applyFlags, names []string, pr
 		return nil, err
 	}
 	w := &work{inv: inv, out: &display{rename: p.renamed}}
-	if w.recipes, err = p.ready(inv, names); err != nil {
+	o.Limit, o.Tries, o.Serial, o.MaxFail = f.limit, 1+int(f.retries), f.serial.Batches, f.maxFail.Size
+	o.LockWait, o.FactTimeout, o.TaskTimeout = f.lockWait, f.factTimeout, cmp.Or(f.taskTimeout, -1)
+	o.Filter, o.AllowDestroy, o.Confirm = f.filter, f.yes, p.confirm(w.out)
+	o = p.configured(o)
+	if w.recipes, err = p.ready(inv, names, o.Limit); err != nil {
 		if f.limit != "" { // a mistyped limit is reported first
 			_, mistyped := inv.Match(f.limit)
 			err = cmp.Or(mistyped, err)
 		}
 		return nil, err
 	}
-	o.Limit, o.Tries, o.Serial, o.MaxFail = f.limit, 1+int(f.retries), f.serial.Batches, f.maxFail.Size
-	o.LockWait, o.FactTimeout, o.TaskTimeout = f.lockWait, f.factTimeout, cmp.Or(f.taskTimeout, -1)
-	o.Filter, o.AllowDestroy, o.Confirm = f.filter, f.yes, p.confirm(w.out)
 	all := p.withStore(w.recipes, f.files, preview)
-	if c := p.client(inv, o); preview {
+	if c := runner.New(inv, o); preview {
 		w.Job, err = c.Preview(ctx, all...)
 	} else {
 		w.Job, err = c.Prepare(ctx, all...)
@@ -50,6 +51,9 @@ func (p *Program) prepare(ctx context.Context, f *applyFlags, names []string, pr
 		return nil, err
 	}
 	p.mask(w.Secrets)
+	if !f.listing() || len(w.Play().Needs()) == 0 { // roles may read more once they have their facts
+		p.last = append(p.last, func() { p.warnOfUnused(inv, names) })
+	}
 	shown := human.Options{Diff: f.diff, Hosts: w.Hosts(), Tasks: expected(w.Play(), w.Includes)}
 	w.out.open = func() reporter { return f.reporter(ctx, p, shown) }
 	return w, nil

@@ -28,6 +28,7 @@ func TestMain(m *testing.M) {
 			os.Exit(cli.Main(cli.Of("toy", "files in a directory", defaults), cli.Of("toy/again", "the same", defaults)))
 		},
 		"hrun-app":      func() { os.Exit(cli.Main(cli.Of("app", "a program with a password", app{}))) },
+		"hrun-page":     func() { os.Exit(cli.Main(cli.Of("page", "one file", page{Greeting: "Hello"}))) },
 		"hrun-compiler": compiler,
 		"site":          func() { os.Exit(cli.Main(cli.Of("tagged", "tasks with tags", tagged{}))) },
 		"hrun-leak": func() {
