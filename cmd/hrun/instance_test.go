@@ -47,7 +47,7 @@ web:
 		want    string
 	}{
 		{"hapx@edge vrrp@web", 0, "e1\ne2\nw1\nw2\n"},
-		{"recipes/hapx/verify@edge", 0, "e1\ne2\nlocalhost\n"},
+		{"recipes/hapx/verify@edge", 0, "localhost\ne1\ne2\n"},
 		{"hapx/upgrade@edge", 0, "e2\n"},
 		{"hapx/failover@edge vrrp/failover@web", 0, "w2\n"},
 		{"vrrp@edge", 1, "there is no such instance"},
