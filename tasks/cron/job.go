@@ -56,7 +56,7 @@ var (
 
 var (
 	nameForm     = regexp.MustCompile(`^[A-Za-z0-9_-]+$`)
-	userForm     = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.-]*\$?$`)
+	userForm     = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.@-]*\$?$`)
 	variableForm = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 )
 

@@ -11,7 +11,9 @@ import (
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/link"
+	"github.com/hrun-dev/hrun/tasks/internal/mode"
 	"github.com/hrun-dev/hrun/tasks/internal/stage"
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -28,7 +30,9 @@ type Attributes struct {
 	// Recursive also applies Owner to everything under the directory, without
 	// following symbolic links or entering other file systems. Mode applies
 	// only to Path, because files and directories need different modes. A
-	// hard-linked file changes owner under all its names.
+	// hard-linked file changes owner under all its names. Entries that have the
+	// owner already are not touched; the others lose their set-id bits and
+	// capabilities, as with chown(1).
 	Recursive bool
 }
 
@@ -77,11 +81,12 @@ func (a Attributes) Plan(got string) (c tasks.Change, err error) {
 	if err != nil {
 		return c, err
 	}
-	mode := octal(a.Mode)
+	c.Warning = mode.Warning(a.Path, a.Mode)
+	digits := octal(a.Mode)
 	switch was.kind {
 	case "file":
 	case "directory":
-		mode = fmt.Sprintf("%05s", mode) // with fewer digits, chmod(1) keeps a directory's set-id bits
+		digits = fmt.Sprintf("%05s", digits) // with fewer digits, chmod(1) keeps a directory's set-id bits
 	case "absent":
 		return c, &KindError{Path: a.Path, Is: "absent; create it in an earlier task"}
 	default:
@@ -91,43 +96,58 @@ func (a Attributes) Plan(got string) (c tasks.Change, err error) {
 		c.Differ("owner", was.owner, a.Owner, giveAway(a.Path, a.Owner, was.mode, octal(a.Mode)))
 	}
 	if a.Recursive && was.kind == "directory" {
-		others, err := a.strangers(was.rest)
+		others, ids, err := a.strangers(was.rest)
 		if err != nil {
 			return tasks.Change{}, err
 		}
-		// GNU chown works on open directories; -h stops it from following
-		// links.
-		c.Differ("owner of all below", others, a.Owner, link.In(path.Dir(a.Path),
-			sh.Group(stage.Unmounted(a.Path)),
-			sh.Cmd("chown", "-hR", a.Owner, "./"+path.Base(a.Path)),
-		))
+		c.Differ("owner of all below", others, a.Owner, a.takeFrom(ids))
 	}
 	if a.Mode != 0 {
-		c.Differ("mode", was.mode, octal(a.Mode), inPlace(a.Path, sh.Cmd("chmod", mode, opened)))
+		c.Differ("mode", was.mode, octal(a.Mode), inPlace(a.Path, sh.Cmd("chmod", digits, opened)))
 	}
 	return c, was.nobody
 }
 
 // strangers summarizes the files with a different owner, or returns Owner if
-// there are none.
-func (a Attributes) strangers(counts string) (string, error) {
+// there are none. It also returns their owners, as UID:GID.
+func (a Attributes) strangers(counts string) (summary string, ids []string, err error) {
 	var others []string
 	for line := range strings.Lines(counts) {
-		f := strings.Fields(line)
-		if len(f) != 3 {
-			return "", fmt.Errorf("probe of %s printed %q, want a count and owners", a.Path, line)
+		count, rest := text.Cut(strings.TrimSpace(line))
+		id, names := text.Cut(rest) // names may contain spaces
+		if names == "" {
+			return "", nil, fmt.Errorf("probe of %s printed %q, want a count and owners", a.Path, line)
 		}
-		if n, err := strconv.Atoi(f[0]); err != nil || n < 1 {
-			return "", fmt.Errorf("probe of %s printed %q, want a count", a.Path, line)
+		if n, err := strconv.Atoi(count); err != nil || n < 1 {
+			return "", nil, fmt.Errorf("probe of %s printed %q, want a count", a.Path, line)
 		}
-		if !(state{ids: f[1], owner: f[2]}).owned(a.Owner) {
-			others = append(others, f[0]+" of "+f[2])
+		if !(state{ids: id, owner: names}).owned(a.Owner) {
+			others, ids = append(others, count+" of "+names), append(ids, id)
 		}
 	}
 	if len(others) == 0 {
-		return a.Owner, nil
+		return a.Owner, nil, nil
 	}
-	return strings.Join(others, ", "), nil
+	return strings.Join(others, ", "), ids, nil
+}
+
+// takeFrom returns a script that gives Owner the entries that belong to one of
+// ids, and no others: chown(2) clears set-id bits and capabilities even if the
+// owner stays the same. GNU chown works on open directories, and -h stops it
+// from following links. busybox has no --from.
+func (a Attributes) takeFrom(ids []string) sh.Script {
+	top, owner := sh.Word("./"+path.Base(a.Path)), sh.Word(a.Owner)
+	each := sh.Script("for from in")
+	for _, id := range ids {
+		each += " " + sh.Word(id)
+	}
+	return link.In(path.Dir(a.Path), sh.Group(stage.Unmounted(a.Path)), each+`; do
+	if chown --version >/dev/null 2>&1; then
+		chown -hR --from="$from" `+owner+` `+top+`
+	else
+		find `+top+` -xdev -user "${from%:*}" -group "${from#*:}" -exec chown -h `+owner+` {} +
+	fi || exit
+done`)
 }
 
 // Sample simulates a path that does not exist yet.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -18,7 +19,9 @@ import (
 //	# END hrun NAME
 //
 // Text outside the markers is left alone, and an existing block is updated in
-// place. Plan returns an error if a marker is unpaired or duplicated.
+// place. White space around the markers is ignored, and a block that was
+// indented as a whole stays so, unless Body is indented itself. Plan returns an
+// error if a marker is unpaired or duplicated.
 type Block struct {
 	Path    string // absolute
 	Name    string // a single line, unique in the file
@@ -71,7 +74,7 @@ func (b Block) Validate() error {
 	if b.Absent && b.Body != "" {
 		errs = append(errs, errors.New("an absent block cannot have a Body"))
 	}
-	if lines := splitLines(b.Body); slices.Contains(lines, b.begin()) || slices.Contains(lines, b.end()) {
+	if from, to, err := b.find(splitLines(b.Body)); from != to || err != nil {
 		errs = append(errs, errors.New("the body contains one of the block's markers"))
 	}
 	if strings.Contains(b.Body, "\x00") {
@@ -93,7 +96,7 @@ func (b Block) Plan(got string) (tasks.Change, error) {
 	if err := b.Validate(); err != nil {
 		return tasks.Change{}, err
 	}
-	return b.text().Plan(got, b.rewrite)
+	return b.text().planLines(got, b.rewrite)
 }
 
 func (b Block) rewrite(old string) (string, error) {
@@ -102,21 +105,44 @@ func (b Block) rewrite(old string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	var block []string
-	if !b.Absent {
-		block = b.lines()
-	}
 	switch {
-	case slices.EqualFunc(lines[from:to], block, same):
+	case from == to && b.Absent:
 		return old, nil
 	case from == to:
-		lines, err = place{b.After, b.Before}.insert(lines, block...)
+		lines, err = place{b.After, b.Before}.insert(lines, b.lines()...)
 		return joinLines(lines), err
+	case b.Absent:
+		return joinLines(slices.Delete(lines, from, to)), nil
 	}
-	for i := range block {
-		block[i] = like(lines[from], block[i])
+	was, body := lines[from+1:to-1], splitLines(b.Body)
+	if slices.EqualFunc(was, body, same) {
+		return old, nil
 	}
-	return joinLines(slices.Concat(lines[:from], block, lines[to:])), nil
+	body = shifted(body, was, strings.TrimPrefix(text.Indent(lines[from]), text.Indent(b.comment())))
+	if slices.EqualFunc(was, body, same) {
+		return old, nil
+	}
+	for i := range body {
+		body[i] = like(lines[from], body[i])
+	}
+	return joinLines(slices.Concat(lines[:from+1], body, lines[to-1:])), nil
+}
+
+// shifted indents body if the old body was indented along with its markers. A
+// body that brings its own indentation, as in YAML, is left as it is.
+func shifted(body, old []string, indent string) []string {
+	filled := func(line string) bool { return strings.TrimSpace(line) != "" }
+	if slices.ContainsFunc(old, func(l string) bool { return filled(l) && !strings.HasPrefix(l, indent) }) ||
+		!slices.ContainsFunc(body, func(l string) bool { return filled(l) && text.Indent(l) == "" }) {
+		return body
+	}
+	body = slices.Clone(body)
+	for i, line := range body {
+		if filled(line) {
+			body[i] = indent + line
+		}
+	}
+	return body
 }
 
 // lines returns the block, markers included.
@@ -128,11 +154,12 @@ func (b Block) lines() []string {
 // there is none.
 func (b Block) find(lines []string) (from, to int, err error) {
 	var begins, ends []int
+	begin, end := text.Squeeze(b.begin()), text.Squeeze(b.end())
 	for i, line := range lines {
-		switch {
-		case same(line, b.begin()):
+		switch text.Squeeze(line) {
+		case begin:
 			begins = append(begins, i)
-		case same(line, b.end()):
+		case end:
 			ends = append(ends, i)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/internal/mode"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -71,10 +72,15 @@ func (b body) replace(was state) (c tasks.Change, err error) {
 	write := replacement{
 		path: b.path, source: b.source, mode: octal(b.mode), owner: b.owner, verify: b.verify,
 		secret: b.secret, link: was.kind == "link", backup: b.backup,
+		owned: was.kind == "file" && was.owned(b.owner),
 	}
+	c.Warning = mode.Warning(b.path, b.mode)
 	switch was.kind {
 	case "absent", "link":
 		c.Steps = []tasks.Step{write.step(was.String(), b.show())}
+		if b.unusual() {
+			c.Differ("mode", "none", withOwner(octal(b.mode), b.owner), ":") // the first step sets both
+		}
 		return c, nil
 	case "file":
 	default:
@@ -92,6 +98,23 @@ func (b body) replace(was state) (c tasks.Change, err error) {
 	}
 	c.Differ("mode", was.mode, octal(b.mode), inPlace(b.path, sh.Cmd("chmod", octal(b.mode), opened)))
 	return c, nil
+}
+
+// unusual reports whether a new file's mode and owner are worth showing.
+func (b body) unusual() bool {
+	usual := fs.FileMode(0o644)
+	if b.secret {
+		usual = 0o600
+	}
+	return b.mode != usual || withOwner("", b.owner) != ""
+}
+
+// withOwner adds the owner to a mode for display, unless it is the usual one.
+func withOwner(mode, owner string) string {
+	if owner == "" || owner == "root:root" {
+		return mode
+	}
+	return mode + ", owner " + owner
 }
 
 // sample includes the text if it may be shown, as the probe would for a task

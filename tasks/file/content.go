@@ -11,9 +11,9 @@ import (
 //
 // A symbolic link at Path is replaced with a file, and its target is left
 // alone. Directories, devices and other types are never replaced: Plan returns
-// a [KindError]. The old file's ACL, extended attributes and security context
-// are preserved as far as the host's cp(1) supports it. Hard links keep the old
-// content.
+// a [KindError]. The old file's ACL, extended attributes, capabilities and
+// security context are preserved as far as the host's cp(1) supports it. Hard
+// links keep the old content.
 type Content struct {
 	Path  string      // absolute
 	Body  string      // empty makes an empty file

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/link"
+	"github.com/hrun-dev/hrun/tasks/internal/mode"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -86,6 +87,7 @@ func (d Directory) Plan(got string) (c tasks.Change, err error) {
 // make plans the change from the current state.
 func (d Directory) make(was state) (c tasks.Change, err error) {
 	b := d.body()
+	c.Warning = mode.Warning(d.Path, d.Mode)
 	// Five digits: with fewer, chmod(1) leaves the set-id bits of a directory.
 	chmod := sh.Cmd("chmod", fmt.Sprintf("%05s", octal(b.mode)), opened)
 	var chown sh.Script
@@ -96,7 +98,7 @@ func (d Directory) make(was state) (c tasks.Change, err error) {
 	case "absent":
 		// Keep the directory private until its owner and mode are set.
 		first := sh.Lines(d.makeParents(), link.In(path.Dir(d.Path), sh.Cmd("mkdir", "-m", "700", "./"+path.Base(d.Path))), inPlace(d.Path, chown, chmod))
-		c.Differ("directory", "absent", "present, mode "+octal(b.mode), first)
+		c.Differ("directory", "absent", "present, mode "+withOwner(octal(b.mode), d.Owner), first)
 		return c, nil
 	case "directory":
 		if d.Owner != "" && !was.owned(d.Owner) {

@@ -14,12 +14,22 @@
 // Tasks never create parent directories. If the parent is missing, Plan returns
 // a [MissingError], so that the task waits for an earlier [Directory].
 //
+// # Modes and owners
+//
+// Write modes in octal, as for chmod(1): 0o644 or 0o2775. The constants of
+// io/fs work too. A mode that looks like a decimal number is an error, or a
+// warning if it is also a valid mode, such as 400.
+//
+// A user other than root cannot give a file away, so a task fails rather than
+// replace a file that belongs to another user, or to a group that it is not in.
+//
 // # Links
 //
 // A symbolic link in a path is trusted, and followed, only if it was created by
 // root, the user that hrun runs as, or the user who invoked sudo(8). Any other
 // link fails the task, even in check mode: a directory's owner could use it to
-// make hrun write, chown or remove files anywhere.
+// make hrun write, chown or remove files anywhere. [Line], [Block] and
+// [Settings] also follow a trusted link at Path itself.
 //
 // # Backups
 //

@@ -35,6 +35,12 @@ type Download struct {
 	Password sh.Secret
 	Token    sh.Secret
 
+	// Proxy is the URL of a proxy for this download, such as
+	// http://proxy.example.org:3128. Empty means http_proxy, https_proxy and
+	// no_proxy from the environment, which sudo(8) usually clears. curlrc and
+	// wgetrc files are never read.
+	Proxy string
+
 	Within time.Duration // total timeout, in whole seconds; 0 means 10 minutes; at most 24 hours
 
 	// Verify works as in [Content], but does not run in check mode, which
@@ -56,7 +62,7 @@ func (d Download) body() body {
 	}
 	source := remote{
 		url: d.URL, sha256: strings.ToLower(d.SHA256),
-		user: d.User, pass: d.Password, token: d.Token, within: d.Within,
+		user: d.User, pass: d.Password, token: d.Token, proxy: d.Proxy, within: d.Within,
 	}
 	return body{path: d.Path, source: source, mode: d.Mode, owner: d.Owner, verify: d.Verify, backup: d.Backup}
 }

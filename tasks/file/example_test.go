@@ -84,12 +84,12 @@ func ExampleDownload() {
 		Mode:   0o755,
 	}
 	first, err := taskstest.Apply(tool)
-	fmt.Println(len(first.Steps), err)
+	fmt.Println(first.Empty(), err)
 	second, err := taskstest.Apply(tool) // asks the server nothing
-	fmt.Println(len(second.Steps), err)
+	fmt.Println(second.Empty(), err)
 	// Output:
-	// 1 <nil>
-	// 0 <nil>
+	// false <nil>
+	// true <nil>
 }
 
 func ExampleUpload() {

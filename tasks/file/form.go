@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"regexp/syntax"
 	"strings"
+
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 )
 
 // form is the syntax of a settings file.
@@ -13,11 +15,19 @@ type form struct {
 	separator, comments string
 	heading             *regexp.Regexp // nil for brackets
 	ignoreCase          bool
+	trailing            string // characters that start a comment after a value
 }
 
 // form returns the file's syntax. Heading must be a valid pattern.
 func (s Settings) form() form {
-	f := form{cmp.Or(s.Separator, "="), cmp.Or(s.Comments, "#;"), nil, s.IgnoreCase}
+	f := form{cmp.Or(s.Separator, "="), cmp.Or(s.Comments, "#;"), nil, s.IgnoreCase, ""}
+	switch {
+	case s.NoTrailingComments, strings.Contains(s.Path, "/systemd/"), strings.HasSuffix(s.Path, ".properties"):
+	case f.blank():
+		f.trailing = cmp.Or(s.Comments, "#")
+	default:
+		f.trailing = f.comments
+	}
 	if s.Heading != "" {
 		f.heading = regexp.MustCompilePOSIX(s.Heading)
 	}
@@ -27,8 +37,9 @@ func (s Settings) form() form {
 	return f
 }
 
-// fold normalizes a key for comparison.
+// fold normalizes a key or a section for comparison.
 func (f form) fold(s string) string {
+	s = text.Squeeze(s)
 	if f.ignoreCase {
 		return strings.ToLower(s)
 	}
@@ -84,12 +95,13 @@ func (f form) title(section string) string {
 	return "[" + section + "]"
 }
 
-// replace returns the line of a key with another value.
-func (f form) replace(line, key, value string) string {
-	if _, _, at := f.split(line, key); at >= 0 {
-		return line[:at] + value
+// sameSection reports whether two names are those of one section.
+func (f form) sameSection(a, b string) bool {
+	if f.heading != nil {
+		a, _ = text.CutComment(a, f.trailing)
+		b, _ = text.CutComment(b, f.trailing)
 	}
-	return strings.TrimRight(line, " \t\r") + f.separator + value
+	return f.fold(a) == f.fold(b)
 }
 
 // section returns the name of the section that the line begins, if it does.

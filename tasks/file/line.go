@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -81,7 +82,10 @@ func (l Line) Plan(got string) (tasks.Change, error) {
 	if err := l.Validate(); err != nil {
 		return tasks.Change{}, err
 	}
-	return l.text().Plan(got, l.rewrite)
+	if strings.Contains(l.Line+l.Match+l.After+l.Before, text.BOM) {
+		return l.text().Plan(got, l.rewrite)
+	}
+	return l.text().planLines(got, l.rewrite)
 }
 
 // Sample simulates an empty file, or a missing one if the task allows that.

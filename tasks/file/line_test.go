@@ -31,7 +31,11 @@ func TestLineConforms(t *testing.T) {
 		taskstest.Case{Name: "after nothing", Task: line(after), Setup: write("f", "y=2\n", 0o600), Refused: "no line matches"},
 		taskstest.Case{Name: "absent", Task: line(root), Refused: "set Create"},
 		taskstest.Case{Name: "create", Task: line(file.Line{Line: "a 'b' \\", Create: true})},
-		taskstest.Case{Name: "link", Task: line(root), Setup: symlink("/etc/passwd", "f"), Refused: "is a link to /etc/passwd"},
+		taskstest.Case{Name: "link to nothing", Task: line(root), Setup: symlink("none", "f"), Refused: "is a link to none"},
+		taskstest.Case{Name: "link", Task: line(root), Setup: func(t testing.TB, root string) {
+			write("real", "a\n", 0o600)(t, root)
+			symlink("real", "f")(t, root)
+		}},
 		taskstest.Case{Name: "binary", Task: line(root), Setup: write("f", "a\x00b", 0o600), Refused: "NUL"},
 	)
 }

@@ -4,29 +4,14 @@ import (
 	"fmt"
 	"io/fs"
 	"regexp"
+
+	"github.com/hrun-dev/hrun/tasks/internal/mode"
 )
 
 // octal returns the mode as stat(1) prints it.
-func octal(m fs.FileMode) string {
-	bits := uint32(m.Perm())
-	if m&fs.ModeSetuid != 0 {
-		bits |= 0o4000
-	}
-	if m&fs.ModeSetgid != 0 {
-		bits |= 0o2000
-	}
-	if m&fs.ModeSticky != 0 {
-		bits |= 0o1000
-	}
-	return fmt.Sprintf("%o", bits)
-}
+func octal(m fs.FileMode) string { return mode.Octal(m) }
 
-func checkMode(m fs.FileMode) error {
-	if rest := m &^ (fs.ModePerm | fs.ModeSetuid | fs.ModeSetgid | fs.ModeSticky); rest != 0 {
-		return fmt.Errorf("mode %#o has non-permission bits: use the io/fs constants for setuid, setgid and sticky", uint32(m))
-	}
-	return nil
-}
+func checkMode(m fs.FileMode) error { return mode.Check(m) }
 
 var ownerForm = regexp.MustCompile(`^[^:\s-][^:\s]*:[^:\s-][^:\s]*$`)
 

@@ -20,6 +20,7 @@ type remote struct {
 	user   string // for basic authentication; empty means none
 	pass   sh.Secret
 	token  sh.Secret
+	proxy  string // empty means the environment decides
 	within time.Duration
 }
 
@@ -33,6 +34,9 @@ func (r remote) check() error {
 	}
 	if r.user != "" && !r.token.IsZero() {
 		errs = append(errs, errors.New("set either Password or Token, not both"))
+	}
+	if r.proxy != "" && CheckURL(r.proxy) != nil {
+		errs = append(errs, errors.New("invalid Proxy: want http:// or https:// and a host, without credentials"))
 	}
 	if r.within < 0 || r.within > 24*time.Hour {
 		errs = append(errs, fmt.Errorf("invalid download timeout %v: Within must be between 0 and 24h", r.within))
@@ -95,7 +99,11 @@ func (r remote) config() string {
 	}
 	c := "url = " + curl.Word(r.url) + "\nsilent\nshow-error\nfail\ngloboff\nlocation\nmax-redirs = 10\n" +
 		"proto = " + curl.Word(protocols) + "\nproto-redir = " + curl.Word(protocols) + "\n" +
-		"connect-timeout = 30\nspeed-limit = 1\nspeed-time = 60\nmax-time = " + r.seconds() + "\n"
+		"connect-timeout = 30\nspeed-limit = 1\nspeed-time = 60\nmax-time = " + r.seconds() + "\n" +
+		"cookie = /dev/null\n" // keeps cookies across redirects, as wget does
+	if r.proxy != "" {
+		c += "proxy = " + curl.Word(r.proxy) + "\nnoproxy = \"\"\n"
+	}
 	if r.user != "" {
 		c += "user = " + curl.Word(r.user+":"+r.pass.Reveal()) + "\n"
 	}
@@ -108,18 +116,36 @@ func (r remote) config() string {
 // wget has no option to restrict protocols. GNU wget picks the proxy again on a
 // redirect, so an http proxy on port 0 blocks downgrades.
 func (r remote) wget() sh.Script {
-	proxy := sh.Script("")
+	var choose, proxy sh.Script
 	if strings.HasPrefix(strings.ToLower(r.url), "https:") {
-		proxy = "http_proxy=http://127.0.0.1:0 no_proxy= "
+		choose, proxy = r.exempt(), "http_proxy=http://127.0.0.1:0 no_proxy= "
+	}
+	if r.proxy != "" {
+		choose = "	export http_proxy=" + sh.Word(r.proxy) + " https_proxy=" + sh.Word(r.proxy) + " no_proxy=\n"
 	}
 	address := sh.Word(r.url)
-	return `	rc=0
+	return choose + `	rc=0
 	case $(wget --version 2>&1) in
 	"GNU Wget"*) ` + proxy + `timeout ` + sh.Script(r.seconds()) + ` wget --no-config --no-netrc --no-hsts -nv -t 1 -T 60 --max-redirect=10 -O - -- ` + address + ` ;;
 	*) timeout ` + sh.Script(r.seconds()) + ` wget -q -O - -- ` + address + ` ;;
 	esac >"./$n" || rc=$?
 	case $rc in 124|143) echo 'download timed out after ` + sh.Script(r.seconds()) + ` seconds' >&2 ;; esac
 	[ "$rc" = 0 ]`
+}
+
+// exempt unsets https_proxy if no_proxy covers the URL's host. wget cannot be
+// given no_proxy itself, which would also exempt hosts from the block on http.
+func (r remote) exempt() sh.Script {
+	u, err := url.Parse(r.url)
+	if err != nil {
+		return ""
+	}
+	return `	rest=$(printf %s, "${no_proxy-}" | tr -d ' ' | tr A-Z a-z)
+	while [ -n "$rest" ]; do
+		domain=${rest%%,*} rest=${rest#*,}
+		case ` + sh.Word("."+strings.ToLower(u.Hostname())) + ` in *."${domain#.}") unset https_proxy ;; esac
+	done
+`
 }
 
 // seconds returns the timeout in seconds, rounded up.

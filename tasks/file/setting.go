@@ -43,16 +43,16 @@ func (f form) find(lines []string, w Setting) found {
 			}
 			section, headed = name, true
 		}
-		if heading && belong[i] == indented && f.fold(name) == f.fold(w.Section) {
+		if heading && belong[i] == indented && f.sameSection(name, w.Section) {
 			r.unclear = i
 		}
-		if f.fold(section) != f.fold(w.Section) || strings.TrimSpace(line) == "" {
+		if !f.sameSection(section, w.Section) || strings.TrimSpace(line) == "" {
 			continue
 		}
-		key, _, at := f.split(line, w.Key)
-		ours := f.fold(key) == f.fold(w.Key)
+		a := f.read(line, w.Key)
+		ours := f.fold(a.key) == f.fold(w.Key) || a.among(w.Key)
 		if belong[i] != apart {
-			if belong[i] == indented && at >= 0 {
+			if belong[i] == indented && a.at >= 0 {
 				r.perhaps[last] = true
 			} else {
 				r.partly[last] = true
@@ -107,25 +107,40 @@ func (f form) indent(lines []string, at int) string {
 	return white
 }
 
+// best returns the line to keep among those that set the key: the first correct
+// one, or else the first. An exported variable must stay exported.
+func (f form) best(lines []string, set []int, w Setting) int {
+	rank := func(i int) (n int) {
+		a := f.read(lines[i], w.Key)
+		if a.export == "" {
+			n += 2
+		}
+		if !a.has(w.Value) {
+			n++
+		}
+		return n
+	}
+	return slices.MinFunc(set, func(i, j int) int { return rank(i) - rank(j) })
+}
+
 // set returns the lines with the setting applied.
 func (f form) set(old []string, w Setting, uncomment bool) ([]string, error) {
 	lines := slices.Clone(old)
 	r := f.find(lines, w)
 	keep := -1
 	if !w.Absent && len(r.set) > 0 {
-		keep = r.set[0]
-		if i := slices.IndexFunc(r.set, func(i int) bool { _, v, _ := f.split(lines[i], w.Key); return v == w.Value }); i >= 0 {
-			keep = r.set[i]
-		}
+		keep = f.best(lines, r.set, w)
 	}
 	for _, i := range slices.Backward(r.set) {
-		_, value, _ := f.split(lines[i], w.Key)
+		a := f.read(lines[i], w.Key)
 		switch {
-		case r.partly[i], r.perhaps[i] && (i != keep || value != w.Value || value == ""):
+		case r.partly[i], r.perhaps[i] && (i != keep || !a.has(w.Value) || a.value == ""):
 			return nil, fmt.Errorf("line %d, %q, continues on the next line and cannot be changed safely; join the lines first", i+1, lines[i])
-		case i == keep && value == w.Value:
+		case i == keep && a.has(w.Value):
+		case a.among(w.Key):
+			return nil, fmt.Errorf("line %d, %q, sets several variables and cannot be changed safely; give %s a line of its own", i+1, lines[i], w.Key)
 		case i == keep:
-			lines[i] = like(lines[i], f.replace(lines[i], w.Key, w.Value))
+			lines[i] = like(lines[i], f.replace(a, w))
 		default:
 			lines = slices.Delete(lines, i, i+1)
 		}
@@ -133,7 +148,9 @@ func (f form) set(old []string, w Setting, uncomment bool) ([]string, error) {
 	switch {
 	case w.Absent || keep >= 0:
 	case uncomment && r.commented >= 0:
-		lines[r.commented] = like(lines[r.commented], f.indent(lines, r.commented)+f.line(w))
+		held, _ := f.uncommented(lines[r.commented])
+		line := f.commented(f.line(w), w, f.read(held, w.Key).comment)
+		lines[r.commented] = like(lines[r.commented], f.indent(lines, r.commented)+line)
 	case r.end >= 0:
 		lines = insertAt(lines, r.end, f.indent(lines, r.end)+f.line(w))
 	default:

@@ -18,7 +18,8 @@ import (
 // use [Line] or [Block].
 //
 // The defaults suit INI files and KEY=value files such as those in
-// /etc/default, whose values you must quote for the shell:
+// /etc/default, whose values you must quote for the shell. A key is also found
+// after "export", which is kept:
 //
 //	Settings{Path: "/etc/systemd/journald.conf", Uncomment: true, Settings: []Setting{
 //		{Section: "Journal", Key: "SystemMaxUse", Value: "1G"},
@@ -48,8 +49,16 @@ type Settings struct {
 
 	Comments string // characters that start a comment; empty means "#;"
 
+	// NoTrailingComments says that the format has none, so that a value runs to
+	// the end of its line. This is implied for files in a systemd directory and
+	// for *.properties. Otherwise a comment character after white space and
+	// outside quotes starts a comment, which is kept and is not part of the
+	// value; with a blank Separator, ";" does so only if Comments lists it.
+	NoTrailingComments bool
+
 	// Heading is a POSIX extended regular expression (regex(7)) for the lines
-	// that start a section. Empty means names in brackets.
+	// that start a section. Empty means names in brackets. Headings are
+	// compared word by word.
 	Heading string
 
 	// IgnoreCase matches keys and headings case-insensitively, as OpenSSH does.
@@ -124,7 +133,7 @@ func (s Settings) Plan(got string) (tasks.Change, error) {
 	if err := s.Validate(); err != nil {
 		return tasks.Change{}, err
 	}
-	return s.text().Plan(got, s.rewrite)
+	return s.text().planLines(got, s.rewrite)
 }
 
 // Sample simulates an empty file, or a missing one if the task allows that.

@@ -2,10 +2,13 @@ package file
 
 import (
 	"fmt"
+	"path"
 	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/internal/link"
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -17,7 +20,8 @@ const editable = 1 << 20
 // the old text to the new.
 //
 // The file is replaced atomically, and keeps its mode, owner, ACL and
-// attributes. Path must name the file itself, not a symbolic link.
+// attributes. If Path is a trusted symbolic link (see the package
+// documentation), the file that it leads to is edited.
 type Text struct {
 	Path   string    // absolute
 	Create bool      // create the file with mode 0644 if it is missing
@@ -30,11 +34,14 @@ func (x Text) Validate() error { return CheckPath(x.Path) }
 
 // Probe prints type, mode and owner, and the content of files up to 1 MiB.
 func (x Text) Probe() sh.Script {
-	return look(x.Path, "", `if [ "$size" -gt `+sh.Script(strconv.Itoa(editable))+` ]; then echo large; else echo text; cat "$p"; fi`, "")
+	follow := "if " + link.FollowedFile(`"$p"`) + "; then p=$at; " + link.Tell + "; fi\n"
+	return lookFrom(link.Check(path.Dir(x.Path))+follow, x.Path, "", `if [ "$size" -gt `+sh.Script(strconv.Itoa(editable))+` ]; then echo large; else echo text; cat "$p"; fi`, "")
 }
 
 // Question stands in for Probe, for tasks that implement [tasks.Questioner].
-func (x Text) Question() tasks.Question { return question(x.Probe(), "state", x.Path, "", "path_text") }
+func (x Text) Question() tasks.Question {
+	return question(x.Probe(), "state", x.Path, "", "[ $kind != link ] && path_text")
+}
 
 // Prints returns the output of Probe for a file with this text, which must be
 // at most 1 MiB. Use it to implement [tasks.Sampler].
@@ -60,6 +67,10 @@ func (x Text) Plan(got string, rewrite func(old string) (string, error)) (c task
 	plan := func(was state) (tasks.Change, error) { return x.edit(was, rewrite) }
 	if err != nil {
 		return foretell(err, plan)
+	}
+	x.Path = was.at
+	if err := x.Validate(); err != nil {
+		return c, err
 	}
 	return plan(was)
 }
@@ -88,6 +99,12 @@ func (x Text) edit(was state, rewrite func(old string) (string, error)) (c tasks
 	return c, nil
 }
 
+// planLines is Plan for a rewrite that works line by line, and so must not see
+// a byte-order mark.
+func (x Text) planLines(got string, rewrite func(old string) (string, error)) (tasks.Change, error) {
+	return x.Plan(got, func(old string) (string, error) { return text.KeepBOM(old, rewrite) })
+}
+
 func (x Text) old(was state) (string, error) {
 	switch was.kind {
 	case "absent":
@@ -96,6 +113,8 @@ func (x Text) old(was state) (string, error) {
 		}
 		return "", nil
 	case "file":
+	case "link":
+		return "", &KindError{Path: x.Path, Is: was.article() + ", not a text file: name the file itself, or make it a link that root created and that leads to a file"}
 	default:
 		return "", &KindError{Path: x.Path, Is: was.article() + ", not a text file"}
 	}
@@ -103,6 +122,8 @@ func (x Text) old(was state) (string, error) {
 	switch {
 	case ok && word == "large":
 		return "", &KindError{Path: x.Path, Is: "larger than 1 MiB"}
+	case strings.HasPrefix(text, "\xff\xfe") || strings.HasPrefix(text, "\xfe\xff"):
+		return "", &KindError{Path: x.Path, Is: "not text that can be edited: convert it from UTF-16 to UTF-8"}
 	case strings.Contains(text, "\x00"):
 		return "", &KindError{Path: x.Path, Is: "not text: it contains NUL bytes"}
 	case ok && word == "text":

@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"path"
@@ -80,6 +81,7 @@ func (t Tree) Plan(got string) (c tasks.Change, err error) {
 		if err != nil {
 			return tasks.Change{}, err
 		}
+		c.Warning = cmp.Or(c.Warning, steps.Warning)
 		for _, s := range steps.Steps {
 			s.Field = named(e.Name) + " " + s.Field
 			c.Steps = append(c.Steps, s)

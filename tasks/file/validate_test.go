@@ -19,7 +19,7 @@ func TestValidate(t *testing.T) {
 		file.Content{Path: "/etc/"},
 		file.Content{Path: "/"},
 		file.Content{Path: "/a\nb"},
-		file.Content{Path: "/a", Mode: 0o1777}, // octal habit: not how Go spells sticky
+		file.Content{Path: "/a", Mode: 0o10644},
 		file.Content{Path: "/a", Mode: fs.ModeDir | 0o755},
 		file.Content{Path: "/a", Owner: "root"},
 		file.Content{Path: "/a", Owner: "-R root:root"},
@@ -68,7 +68,7 @@ func TestValidate(t *testing.T) {
 		file.Tree{Path: "/a", Entries: []file.Entry{{Name: "b", Mode: fs.ModeDevice}}},
 		file.Attributes{Path: "/a"},
 		file.Attributes{Path: "a", Mode: 0o600},
-		file.Attributes{Path: "/a", Mode: 0o1600},
+		file.Attributes{Path: "/a", Mode: 600},
 		file.Attributes{Path: "/a", Owner: "a"},
 		file.Attributes{Path: "/a", Mode: 0o600, Recursive: true},
 		file.Attributes{Path: "/usr", Owner: "a:b", Recursive: true},

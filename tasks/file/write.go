@@ -17,6 +17,7 @@ type replacement struct {
 	source origin
 	mode   string    // octal; empty keeps the old one, which must exist
 	owner  string    // user:group; empty keeps the old one, if there is one
+	owned  bool      // the old file has that owner already
 	verify sh.Script // must accept the candidate, which is appended
 	secret bool      // only the owner may ever read the candidate
 	link   bool      // the path is currently a symbolic link
@@ -28,8 +29,8 @@ type replacement struct {
 // removed.
 func (r replacement) script() sh.Script {
 	return staged(r.path,
-		r.inherit(),
 		r.source.fill(),
+		r.inherit(),
 		r.source.compare(),
 		r.chown(),
 		r.chmod(),
@@ -58,23 +59,45 @@ case $rc in 126|127) echo 'not verified: the verifier cannot be run yet' ;; *) e
 }
 
 // inherit copies the old file's mode, owner, ACL, extended attributes and
-// security context to the candidate. If cp(1) cannot copy attributes alone, as
-// in busybox, it copies the body too, which is then overwritten. Secrets
-// inherit neither mode nor ACL, which may be too permissive.
+// security context to the candidate. That must be filled first: the mode may
+// forbid writing, and a write clears capabilities and set-id bits. If cp(1)
+// cannot copy attributes alone, as in busybox, only owner and mode are kept.
+// Secrets inherit neither mode nor ACL, which may be too permissive.
 func (r replacement) inherit() sh.Script {
+	const owner, mode = `chown "$(stat -c %u:%g "../$n")" "./$n"`, `chmod "$(stat -c %a "../$n")" "./$n"`
 	switch {
 	case r.secret && r.owner != "":
 		return "" // the old owner may not be allowed to read it either
 	case r.secret:
-		return `if [ -f "../$n" ] && [ ! -L "../$n" ]; then : >"./$n" && chown "$(stat -c %u:%g "../$n")" "./$n"; fi`
+		return `if [ -f "../$n" ] && [ ! -L "../$n" ]; then ` + owner + `; fi`
+	}
+	var instead, kept sh.Script
+	if !r.chowns() {
+		instead, kept = owner+" 2>/dev/null || :; ", r.sameOwner()
+	}
+	if r.mode == "" {
+		instead += mode + "; "
 	}
 	return `if [ -f "../$n" ] && [ ! -L "../$n" ]; then
-	cp --attributes-only --preserve=all "../$n" "./$n" 2>/dev/null || cp -p "../$n" "./$n"
+	` + sh.Lines(`{ cp --attributes-only --preserve=all --no-preserve=timestamps "../$n" "./$n" 2>/dev/null && copied=yes || { copied=; `+instead+`}; }`, kept) + `
 fi`
 }
 
+// sameOwner fails unless the candidate has the old file's owner. cp(1) ignores
+// a failed chown(2) unless it runs as root, who owns "/".
+func (r replacement) sameOwner() sh.Script {
+	return `	{ { [ -n "$copied" ] && [ -O / ]; } 2>/dev/null || [ "$(stat -c %u:%g "./$n")" = "$(stat -c %u:%g "../$n")" ] || {
+		printf '%s belongs to %s, and replacing it as %s would change that: run as its owner or as root\n' ` + sh.Word(r.path) + ` "$(stat -c %U:%G "../$n")" "$(id -un)" >&2
+		exit 1
+	}; }`
+}
+
+// chowns reports whether the candidate needs an owner that it does not inherit.
+// chown(2) clears capabilities even if the owner stays the same.
+func (r replacement) chowns() bool { return r.owner != "" && (r.secret || !r.owned) }
+
 func (r replacement) chown() sh.Script {
-	if r.owner == "" {
+	if !r.chowns() {
 		return ""
 	}
 	return sh.Cmd("chown", r.owner) + ` "./$n"`

@@ -14,5 +14,6 @@ func ExampleRules() {
 	fmt.Print(taskstest.Differences(change), err)
 	// Output:
 	// content: absent -> "deploy ALL=(root) NOPASSWD: /usr/bin/systemctl reload haproxy\n"
+	// mode: none -> 440
 	// <nil>
 }

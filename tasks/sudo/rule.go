@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 )
 
 // Rule allows a user or group to run commands as another user.
@@ -18,7 +20,8 @@ type Rule struct {
 	// are not. Note that "*" in arguments also matches spaces and slashes. A
 	// backslash before a letter or digit is literal. Arguments that start with
 	// "^" and end with "$" are passed on as a regular expression (sudo 1.9.10
-	// and later).
+	// and later). sudo-rs, the default since Ubuntu 25.10, rejects regular
+	// expressions, and wildcards in arguments other than a lone "*" at the end.
 	Commands []string
 
 	NoPassword bool // do not ask for the password
@@ -27,7 +30,7 @@ type Rule struct {
 // Names with spaces or backslashes must use Lines.
 var (
 	who = regexp.MustCompile(`^(%?[A-Za-z_][A-Za-z0-9_.@-]*\$?|%?#[0-9]+)$`)
-	as  = regexp.MustCompile(`^(([A-Za-z_][A-Za-z0-9_.-]*\$?|#[0-9]+)(:([A-Za-z_][A-Za-z0-9_.-]*|#[0-9]+))?|:([A-Za-z_][A-Za-z0-9_.-]*|#[0-9]+))$`)
+	as  = regexp.MustCompile(`^(([A-Za-z_][A-Za-z0-9_.@-]*\$?|#[0-9]+)(:([A-Za-z_][A-Za-z0-9_.-]*|#[0-9]+))?|:([A-Za-z_][A-Za-z0-9_.-]*|#[0-9]+))$`)
 )
 
 // alias matches words that sudo treats as aliases, which a Rule cannot define.
@@ -70,7 +73,7 @@ var backslash = regexp.MustCompile(`\\([[:punct:] ]|)`)
 
 // escape escapes a command for sudoers(5).
 func escape(command string) string {
-	path, arguments, _ := strings.Cut(command, " ")
+	path, arguments := text.Cut(command)
 	arguments = strings.TrimSpace(arguments)
 	if strings.HasPrefix(arguments, "^") && strings.HasSuffix(arguments, "$") {
 		return escape(path) + " " + escapedExpression.Replace(arguments)

@@ -20,7 +20,10 @@ func refuse(path sh.Script) sh.Script {
 // resulting working directory. The ctime reveals a link that was swapped while
 // being read, unless that happens within one tick (a few milliseconds) of the
 // file system clock.
-func walk(dir, refused sh.Script) sh.Script {
+//
+// The optional script last runs before each component $c that is not a link,
+// with the rest of the path in $l.
+func walk(dir, refused, last sh.Script) sh.Script {
 	return `l=` + dir + `/
 cd /
 while [ -n "$l" ]; do
@@ -32,7 +35,7 @@ while [ -n "$l" ]; do
 		case $t in /*) cd / ;; esac
 		l=$t/$l
 	else
-		cd -P "./$c" || exit 2
+		` + last + `cd -P "./$c" || exit 2
 		case $c in ''|.|..) ;; *) [ "$(pwd -P)" = "${w%/}/$c" ] || { printf 'another process is modifying %s\n' "$w" >&2; exit 2; } ;; esac
 	fi
 done`
@@ -44,7 +47,7 @@ done`
 func Enter(dir string) sh.Script {
 	d := sh.Word(dir)
 	return `cd -P ` + d + ` && if [ "$(pwd -P)" != ` + d + ` ]; then
-` + walk(d, refuse(`${w%/}/$c`)) + `
+` + walk(d, refuse(`${w%/}/$c`), "") + `
 fi`
 }
 
@@ -81,6 +84,13 @@ fi
 // a directory. If so, it sets $at to the resolved path.
 func Followed(path sh.Script) sh.Script {
 	return `{ [ -L ` + path + ` ] && [ -d ` + path + ` ] && at=$(
-` + walk(path, ":") + ` 2>/dev/null
+` + walk(path, ":", "") + ` 2>/dev/null
 pwd -P); }`
+}
+
+// FollowedFile is like [Followed], for a link to a regular file.
+func FollowedFile(path sh.Script) sh.Script {
+	return `{ [ -L ` + path + ` ] && [ -f ` + path + ` ] && at=$(
+` + walk(path, ":", `[ -n "$l" ] || { printf '%s\n' "${w%/}/$c"; exit; }; `) + ` 2>/dev/null
+exit 2); }`
 }

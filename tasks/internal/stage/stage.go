@@ -26,7 +26,7 @@ func Beside(p string, undo sh.Script, steps ...sh.Script) sh.Script {
 	return `(
 umask 077
 n=` + sh.Word(path.Base(p)) + `
-` + link.Enter(path.Dir(p)) + ` && d=$(pwd -P) || exit
+` + link.Enter(path.Dir(p)) + ` && d=$PWD || exit
 ` + sweep + `
 t=$(mktemp -d ./.hrun.XXXXXX) || exit
 ` + Trapped(`cd -P "$d" && rmdir "$t"`) + `cd -P "$t" && { [ -O . ] 2>/dev/null || [ "$(stat -c %u .)" = "$(id -u)" ]; } && [ "$(pwd -P)" = "${d%/}/${t#./}" ] || { echo "another process is modifying $d" >&2; exit 1; }
