@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 	"github.com/hrun-dev/hrun/tasks/internal/writable"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -26,9 +27,9 @@ type Entry struct {
 	Address netip.Addr
 	Names   []string // the first is the canonical one, the others are aliases
 
-	// Exclusive also removes the names from other addresses of the same family.
-	// For example, Debian maps the host name to 127.0.1.1, which peers cannot
-	// use.
+	// Exclusive also removes the names from other addresses of the same family,
+	// ignoring case. For example, Debian maps the host name to 127.0.1.1, which
+	// peers cannot use.
 	Exclusive bool
 
 	// KeepFQDN keeps the fully qualified forms of the first name, such as
@@ -95,7 +96,7 @@ func (e Entry) Plan(got string) (tasks.Change, error) {
 	if err := e.Validate(); err != nil {
 		return tasks.Change{}, err
 	}
-	c, err := e.text().Plan(got, e.rewrite)
+	c, err := e.text().Plan(got, func(old string) (string, error) { return text.DropBOM(old, e.rewrite), nil })
 	writable.Need(&c, e.text().Path)
 	return c, err
 }
@@ -106,19 +107,16 @@ func (e Entry) Sample() (before, after string) {
 	if e.Absent {
 		return table, table
 	}
-	return table, table + e.line("")
+	return table, table + e.line() + "\n"
 }
 
-func (e Entry) rewrite(old string) (string, error) {
+func (e Entry) rewrite(old string) string {
 	if e.KeepFQDN && !e.Absent {
 		e.Names = append(e.qualified(old), e.Names...)
 	}
 	var b strings.Builder
 	found := e.Absent
 	for line := range strings.Lines(old) {
-		if !strings.HasSuffix(line, "\n") {
-			line += "\n"
-		}
 		addr, names, ok := split(line)
 		switch {
 		case ok && addr == e.Address && found:
@@ -127,7 +125,7 @@ func (e Entry) rewrite(old string) (string, error) {
 			if slices.Equal(names, e.Names) {
 				b.WriteString(line)
 			} else {
-				b.WriteString(e.line(remark(line)))
+				b.WriteString(text.Like(line, e.line()+remark(line)))
 			}
 		case ok && e.Exclusive && addr.Is4() == e.Address.Is4():
 			b.WriteString(e.without(line, addr, names))
@@ -136,27 +134,25 @@ func (e Entry) rewrite(old string) (string, error) {
 		}
 	}
 	if !found {
-		end := ""
-		if strings.HasSuffix(b.String(), "\r\n") {
-			end = "\r"
-		}
-		b.WriteString(e.line(end))
+		return text.Append(b.String(), e.line())
 	}
-	if b.String() == old+"\n" {
-		return old, nil // only the last newline is missing
-	}
-	return b.String(), nil
+	return text.Finish(old, b.String())
+}
+
+// lists reports whether name is one of names. Host names are case-insensitive.
+func lists(names []string, name string) bool {
+	return slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) })
 }
 
 // qualified returns the names in a table that KeepFQDN keeps.
 func (e Entry) qualified(table string) (kept []string) {
 	for line := range strings.Lines(table) {
 		addr, names, ok := split(line)
-		if !ok || addr != e.Address && !slices.Contains(names, e.Names[0]) {
+		if !ok || addr != e.Address && !lists(names, e.Names[0]) {
 			continue
 		}
 		for _, n := range names {
-			if strings.HasPrefix(n, e.Names[0]+".") && !slices.Contains(kept, n) && !slices.Contains(e.Names, n) {
+			if strings.HasPrefix(strings.ToLower(n), strings.ToLower(e.Names[0])+".") && !lists(kept, n) && !lists(e.Names, n) {
 				kept = append(kept, n)
 			}
 		}
@@ -164,17 +160,13 @@ func (e Entry) qualified(table string) (kept []string) {
 	return kept
 }
 
-func (e Entry) line(remark string) string {
-	return e.Address.String() + " " + strings.Join(e.Names, " ") + remark + "\n"
-}
+func (e Entry) line() string { return e.Address.String() + " " + strings.Join(e.Names, " ") }
 
-// remark returns a line's trailing comment, including the space before it and
-// any carriage return.
+// remark returns a line's trailing comment, including any blanks before it.
 func remark(line string) string {
-	line = strings.TrimRight(line, " \t\n")
-	before, comment, ok := strings.Cut(line, "#")
+	before, comment, ok := strings.Cut(strings.TrimRight(line, " \t\r\n"), "#")
 	if !ok {
-		return line[len(strings.TrimSuffix(line, "\r")):]
+		return ""
 	}
 	return before[len(strings.TrimRight(before, " \t")):] + "#" + comment
 }
@@ -182,14 +174,14 @@ func remark(line string) string {
 // without removes e's names from another address's line, and drops the line if
 // none remain.
 func (e Entry) without(line string, addr netip.Addr, names []string) string {
-	rest := slices.DeleteFunc(slices.Clone(names), func(n string) bool { return slices.Contains(e.Names, n) })
+	rest := slices.DeleteFunc(slices.Clone(names), func(n string) bool { return lists(e.Names, n) })
 	switch len(rest) {
 	case len(names):
 		return line
 	case 0:
 		return ""
 	}
-	return addr.String() + " " + strings.Join(rest, " ") + remark(line) + "\n"
+	return text.Like(line, addr.String()+" "+strings.Join(rest, " ")+remark(line))
 }
 
 // split reads a line of hosts(5); ok is false if it names no address.

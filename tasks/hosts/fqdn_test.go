@@ -16,8 +16,8 @@ func TestKeepFQDN(t *testing.T) {
 		"10.9.9.9 n1.other.org\n":        "10.9.9.9 n1.other.org\n10.0.0.1 n1\n",
 	} {
 		for _, table := range []string{old, want} {
-			if got, err := e.rewrite(table); err != nil || got != want {
-				t.Errorf("%q becomes %q, %v; want %q", table, got, err, want)
+			if got := e.rewrite(table); got != want {
+				t.Errorf("%q becomes %q; want %q", table, got, want)
 			}
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -115,7 +116,9 @@ func (g Generated) Plan(got string) (c tasks.Change, err error) {
 	if i := slices.Index(charsets, ""); i >= 0 {
 		return c, fmt.Errorf("locale %s is not in /usr/share/i18n/SUPPORTED; its name may lack a codeset such as .UTF-8", g.Names[i])
 	}
-	c, err = g.text().Plan(got, func(old string) (string, error) { return g.rewrite(old, charsets), nil })
+	c, err = g.text().Plan(got, func(old string) (string, error) {
+		return text.DropBOM(old, func(old string) string { return g.rewrite(old, charsets) }), nil
+	})
 	if err != nil {
 		return tasks.Change{}, err
 	}
@@ -135,7 +138,7 @@ func (g Generated) rewrite(old string, charsets []string) string {
 			continue
 		}
 		at := slices.IndexFunc(lines, func(l string) bool {
-			return slices.Equal(strings.Fields(strings.TrimPrefix(l, "#")), want)
+			return slices.Equal(strings.Fields(strings.TrimLeft(l, "# \t")), want)
 		})
 		line := name + " " + charsets[i] + "\n"
 		if at >= 0 {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -105,17 +106,20 @@ func (s System) Plan(got string) (tasks.Change, error) {
 	if line != debian && line != conf {
 		return tasks.Change{}, fmt.Errorf("probe of the system's locale printed %q, want the path of its file", line)
 	}
-	return s.text(line).Plan(rest, func(old string) (string, error) { return s.rewrite(old), nil })
+	return s.text(line).Plan(rest, func(old string) (string, error) { return text.DropBOM(old, s.rewrite), nil })
 }
 
-// rewrite sets each variable exactly once.
+// rewrite sets each variable exactly once. Its lines end in a bare newline,
+// because a shell would take a carriage return for part of the value.
 func (s System) rewrite(old string) string {
 	want := map[string]string{"LANG": s.Lang}
 	maps.Copy(want, s.Categories)
 	done := map[string]bool{}
 	var b strings.Builder
 	for line := range strings.Lines(old) {
-		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
+		code, comment := text.CutComment(line, "#")
+		export, code := text.CutExport(code)
+		key, value, _ := strings.Cut(strings.TrimSpace(code), "=")
 		wanted, ours := want[key]
 		switch {
 		case !ours:
@@ -124,7 +128,7 @@ func (s System) rewrite(old string) string {
 		case strings.Trim(value, `"'`) == wanted:
 			b.WriteString(line)
 		default:
-			b.WriteString(key + "=" + wanted + "\n")
+			b.WriteString(export + key + "=" + wanted + comment + "\n")
 		}
 		done[key] = done[key] || ours
 	}

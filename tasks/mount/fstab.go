@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -81,7 +82,8 @@ func sameOptions(a, b string) bool {
 
 // rewrite leaves exactly one line for the path, or none for Absent.
 func (m Mount) rewrite(old string) string {
-	want, _ := fields(m.line())
+	entry := strings.TrimSuffix(m.line(), "\n")
+	want, _ := fields(entry)
 	done := m.State == Absent
 	var b strings.Builder
 	for line := range strings.Lines(old) {
@@ -95,16 +97,14 @@ func (m Mount) rewrite(old string) string {
 			b.WriteString(line)
 		default:
 			done = true
-			b.WriteString(m.line())
+			_, comment := text.CutComment(line, "#")
+			b.WriteString(text.Like(line, entry+comment))
 		}
 	}
 	if done {
 		return b.String()
 	}
-	if b.Len() > 0 && !strings.HasSuffix(b.String(), "\n") {
-		b.WriteByte('\n')
-	}
-	return b.String() + m.line()
+	return text.Append(b.String(), entry)
 }
 
 // planLine returns the step that edits fstab. It reloads systemd, which
@@ -113,7 +113,7 @@ func (m Mount) planLine(got string) (tasks.Change, error) {
 	if m.State == Ephemeral || m.State == Unmounted {
 		return tasks.Change{}, nil
 	}
-	c, err := m.text().Plan(got, func(old string) (string, error) { return m.rewrite(old), nil })
+	c, err := m.text().Plan(got, func(old string) (string, error) { return text.DropBOM(old, m.rewrite), nil })
 	for i := range c.Steps {
 		reload := "if [ -d " + sh.Word(m.root+"/run/systemd/system") + " ]; then systemctl daemon-reload; fi"
 		c.Steps[i].Do = sh.Lines(c.Steps[i].Do, reload)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -18,6 +19,8 @@ import (
 // are removed. Plan returns an [UnsafeError] if sshd would not trust the file,
 // for example because the home directory is writable by others, or if ~/.ssh or
 // the file is a link or has another owner. An earlier file task can fix that.
+// Debian's sshd allows write access for the user's private group, and a task
+// that only removes keys accepts a home directory of any mode.
 //
 // sshd must be configured to read the file; see AuthorizedKeysFile in
 // sshd_config(5). By default it also reads ~/.ssh/authorized_keys2, so the task
@@ -96,16 +99,23 @@ func (k key) same(other key) bool { return k.blob == other.blob }
 var (
 	quoted = regexp.MustCompile(`"(\\"|[^"])*"`)
 	partly = regexp.MustCompile(`(?i)(^|,)(from=|expiry-time=|cert-authority(,|$))`)
+	signer = regexp.MustCompile(`(?i)(^|,)cert-authority(,|$)`)
 )
 
 // hides reports whether k shadows a later line with the same key, because it is
-// unrestricted or has the same options.
+// unrestricted or has the same options. A plain line does not match the
+// certificates that a cert-authority line is for.
 func (k key) hides(after key) bool {
-	return k.same(after) && (k.options == after.options || !partly.MatchString(quoted.ReplaceAllString(k.options, "")))
+	return k.same(after) && (k.options == after.options || !k.has(partly) && !after.has(signer))
+}
+
+// has reports whether one of the options matches, leaving out quoted values.
+func (k key) has(option *regexp.Regexp) bool {
+	return option.MatchString(quoted.ReplaceAllString(k.options, ""))
 }
 
 func (a AuthorizedKeys) file() dotFile {
-	return dotFile{user: a.User, name: "authorized_keys", sshd: true, home: a.home}
+	return dotFile{user: a.User, name: "authorized_keys", sshd: len(a.Keys) > 0, home: a.home}
 }
 
 // String returns "authorized keys of USER".
@@ -125,41 +135,41 @@ func (a AuthorizedKeys) Plan(got string) (tasks.Change, error) {
 	return a.file().plan(got, a.rewrite, none.rewrite)
 }
 
-func (a AuthorizedKeys) rewrite(old string) string {
+func (a AuthorizedKeys) rewrite(old string) string { return text.DropBOM(old, a.edit) }
+
+func (a AuthorizedKeys) edit(old string) string {
 	wanted, _ := a.keys() // already validated
 	var b strings.Builder
 	done := make([]bool, len(wanted))
 	for line := range strings.Lines(old) {
 		bare := strings.TrimSpace(line)
-		k, err := parseKey(bare)
+		k, err := readKey(bare)
 		next := 0 // index of the next wanted line with this key
 		for next < len(wanted) && (done[next] || !k.same(wanted[next])) {
 			next++
 		}
 		switch {
 		case bare == "" || bare[0] == '#':
-			b.WriteString(terminated(line))
+			b.WriteString(line)
 		case err != nil:
 			if !a.Exclusive {
-				b.WriteString(terminated(line))
+				b.WriteString(line)
 			}
 		case next < len(wanted):
 			done[next] = true
 			b.WriteString(wanted[next].inPlaceOf(k, line))
 		case slices.ContainsFunc(wanted, k.same), a.Exclusive, a.unwanted(k):
 		default:
-			b.WriteString(terminated(line))
+			b.WriteString(line)
 		}
 	}
+	edited := b.String()
 	for i, k := range wanted {
 		if !done[i] {
-			b.WriteString(k.String() + "\n")
+			edited = text.Append(edited, k.String())
 		}
 	}
-	if b.String() == old+"\n" {
-		return old // only the last newline is missing
-	}
-	return b.String()
+	return text.Finish(old, edited)
 }
 
 func (a AuthorizedKeys) unwanted(k key) bool {
@@ -175,13 +185,10 @@ func (k key) inPlaceOf(old key, line string) string {
 		k.comment = old.comment
 	}
 	if k == old {
-		return terminated(line)
+		return line
 	}
-	return k.String() + "\n"
+	return text.Like(line, k.String())
 }
-
-// terminated returns a line with its newline, which the last one may lack.
-func terminated(line string) string { return strings.TrimSuffix(line, "\n") + "\n" }
 
 // Sample simulates a user with an empty home directory.
 func (a AuthorizedKeys) Sample() (before, after string) { return a.file().sample(a.rewrite("")) }

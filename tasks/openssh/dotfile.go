@@ -4,11 +4,11 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/internal/as"
 	"github.com/hrun-dev/hrun/tasks/internal/marked"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -18,17 +18,15 @@ import (
 type dotFile struct {
 	user string
 	name string // of the file in .ssh
-	sshd bool   // sshd reads it, and is strict about the home directory
+	sshd bool   // sshd must accept it, and is strict about the home directory
 	home string // empty means the user's home on the host
 }
 
-var userForm = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_.-]{0,31}$`)
-
 func (d dotFile) validate() error {
-	if !userForm.MatchString(d.user) {
-		return fmt.Errorf("%q is not a valid user name", d.user)
+	if d.user == "" {
+		return errors.New(`"" is not a valid user name`)
 	}
-	return nil
+	return as.Check(d.user)
 }
 
 // editable is the largest file, in bytes, that is read.
@@ -74,16 +72,18 @@ fi
 func (d dotFile) probe() sh.Script {
 	size := sh.Script(strconv.Itoa(editable))
 	return d.as(printSecond("${p}2") + `own() { [ -O "$1" ] 2>/dev/null || [ "$(stat -L -c %u "$1")" = "$(id -u)" ]; }
+` + private + `
 if [ ! -d "$h" ]; then echo 'home missing'; exit; fi
 if [ ! -L "$d" ] && [ -d "$d" ] && own "$d" && [ -x "$d" ] && [ ! -L "$p" ] && [ -f "$p" ] && own "$p"; then
 	set -- $(stat -c '%a %s' "$h/." "$d" "$p")
 	[ $# = 6 ] || exit 1
-	printf 'home %s\ndirectory own %s\nfile own %s\n' "$1" "$3" "$5"
+	home "$1"
+	printf 'directory own %s\nfile own %s\n' "$3" "$5"
 	if [ "$6" -gt ` + size + ` ]; then echo large; exit; fi
 	echo text
 	exec cat "$p"
 fi
-stat -L -c 'home %a' "$h" || exit
+m=$(stat -L -c %a "$h") && home "$m" || exit
 if [ -L "$d" ]; then
 	echo 'directory link'
 elif [ -d "$d" ] && own "$d"; then
@@ -104,6 +104,19 @@ else
 	echo 'file absent'
 fi`)
 }
+
+// private defines "home MODE", which prints the mode of the home directory. It
+// adds "private" if the group may write, but has no member other than the user,
+// and the host is Debian or derived from it: sshd accepts that only there.
+const private = `home() {
+	case $1 in *[2367]?)
+		if [ -e /etc/debian_version ] && g=$(stat -L -c %g "$h") && u=$(id -un) && members=$(getent group "$g" 2>/dev/null) &&
+			[ "$({ echo "${members##*:}" | tr , '\n'; getent passwd | awk -F: -v g="$g" '$4 == g { print $1 }'; } | sort -u | grep .)" = "$u" ]; then
+			set -- "$1 private"
+		fi ;;
+	esac
+	echo "home $1"
+}`
 
 // UnknownUserError reports that the user does not exist. An earlier task may
 // still create it.
@@ -140,7 +153,11 @@ func (d dotFile) parse(got string) (s seen, err error) {
 		return s, unsafe("the home directory does not exist")
 	}
 	mode, ok := strings.CutPrefix(home, "home ")
+	mode, alone := strings.CutSuffix(mode, " private")
 	bits, err := strconv.ParseUint(mode, 8, 16)
+	if alone {
+		bits &^= 0o020
+	}
 	switch {
 	case !ok || err != nil:
 		return s, fmt.Errorf("probe of the home of %s printed %q", d.user, home)

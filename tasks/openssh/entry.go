@@ -6,6 +6,8 @@ import (
 	"encoding/base64"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 )
 
 // authority marks the line of a certificate authority.
@@ -26,15 +28,10 @@ func parseEntry(line string) (e entry, ok bool) {
 		return e, false
 	}
 	if line[0] == '@' {
-		e.marker, line, _ = strings.Cut(line, " ")
-		line = strings.TrimLeft(line, " \t")
+		e.marker, line = text.Cut(line)
 	}
-	i := strings.IndexAny(line, " \t")
-	if i < 0 {
-		return e, false
-	}
-	e.names = line[:i]
-	e.key, ok = bare(line[i:])
+	e.names, line = text.Cut(line)
+	e.key, ok = bare(line)
 	return e, ok
 }
 
@@ -61,7 +58,7 @@ func hashed(salt, name string) string {
 	return base64.StdEncoding.EncodeToString(h.Sum(nil))
 }
 
-// without returns the entry's line without some of its names; it is empty if
+// without returns the entry's line, with no ending, without some of its names; it is empty if
 // no others are left.
 func (e entry) without(names []string) string {
 	if strings.HasPrefix(e.names, "|") || e.marker != "" {
@@ -73,7 +70,7 @@ func (e entry) without(names []string) string {
 	if e.names = strings.Join(left, ","); e.names == "" {
 		return ""
 	}
-	return e.String() + "\n"
+	return e.String()
 }
 
 // String returns the entry as a line.

@@ -8,6 +8,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"strings"
+
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 )
 
 // key is a public key as OpenSSH writes it in one line, sshd(8).
@@ -18,12 +20,17 @@ type key struct {
 	comment string
 }
 
-// parseKey reads "[OPTIONS] TYPE BASE64 [COMMENT]".
+// parseKey is like readKey, for a key that a task was given.
 func parseKey(line string) (key, error) {
-	line = strings.TrimSpace(line)
+	line = strings.TrimSpace(strings.TrimPrefix(line, text.BOM))
 	if strings.ContainsAny(line, "\x00\n\r") {
 		return key{}, fmt.Errorf("%q must be a single line", line)
 	}
+	return readKey(line)
+}
+
+// readKey reads "[OPTIONS] TYPE BASE64 [COMMENT]".
+func readKey(line string) (key, error) {
 	if k, ok := bare(line); ok {
 		return k, nil
 	}
@@ -39,11 +46,14 @@ func parseKey(line string) (key, error) {
 // bare parses a key without options. It checks the type embedded in the key, so
 // it needs no list of known types.
 func bare(line string) (key, bool) {
-	kind, rest, _ := strings.Cut(strings.TrimLeft(line, " \t"), " ")
-	blob, comment, _ := strings.Cut(strings.TrimLeft(rest, " \t"), " ")
+	kind, rest := text.Cut(line)
+	blob, comment := text.Cut(rest)
 	data, err := base64.StdEncoding.DecodeString(blob)
 	if err != nil || len(data) < 4 {
 		return key{}, false
+	}
+	if kind == "rsa-sha2-256" || kind == "rsa-sha2-512" {
+		kind = "ssh-rsa" // OpenSSH accepts the names of its signatures too
 	}
 	n := binary.BigEndian.Uint32(data)
 	if uint64(n) > uint64(len(data)-4) || string(data[4:4+n]) != kind || kind == "" {

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/internal/marked"
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -24,8 +25,8 @@ const systemFile = "/etc/ssh/ssh_known_hosts"
 // file that ssh reads, such as ~/.ssh/known_hosts2.
 type KnownHost struct {
 	// Names lists host names or addresses as passed to ssh, with "[NAME]:PORT"
-	// for ports other than 22. With Authority they are patterns, such as
-	// "*.example.org".
+	// for other ports; "[NAME]:22" means NAME. With Authority they are patterns,
+	// such as "*.example.org".
 	Names []string
 
 	// Keys holds lines in *.pub format; comments are dropped. At least one is
@@ -159,6 +160,24 @@ func (h KnownHost) lines() []entry {
 // missing ones. Several hashed lines, with one name each, are equivalent to one
 // line with all names.
 func (h KnownHost) rewrite(old string) string {
+	h.Names = looked(h.Names)
+	return text.DropBOM(old, h.edit)
+}
+
+// looked returns the names as ssh looks them up: without the default port.
+func looked(names []string) (all []string) {
+	for _, n := range names {
+		if host, ok := strings.CutSuffix(n, "]:22"); ok && strings.HasPrefix(host, "[") && len(host) > 1 {
+			n = host[1:]
+		}
+		if !slices.Contains(all, n) {
+			all = append(all, n)
+		}
+	}
+	return all
+}
+
+func (h KnownHost) edit(old string) string {
 	wanted := h.lines()
 	var b strings.Builder
 	known := make(map[string][]string) // names by key
@@ -167,14 +186,15 @@ func (h KnownHost) rewrite(old string) string {
 		matched := h.matched(e)
 		switch {
 		case !ok || len(matched) == 0:
-			b.WriteString(terminated(line))
+			b.WriteString(line)
 		case h.wants(wanted, e) && !slices.ContainsFunc(matched, func(n string) bool { return slices.Contains(known[e.key.blob], n) }):
 			known[e.key.blob] = append(known[e.key.blob], matched...)
-			b.WriteString(terminated(line))
-		default:
-			b.WriteString(e.without(matched))
+			b.WriteString(line)
+		case e.without(matched) != "":
+			b.WriteString(text.Like(line, e.without(matched)))
 		}
 	}
+	edited := b.String()
 	for _, w := range wanted {
 		var missing []string
 		for _, n := range h.Names {
@@ -184,13 +204,10 @@ func (h KnownHost) rewrite(old string) string {
 		}
 		if len(missing) > 0 {
 			w.names = strings.Join(missing, ",")
-			b.WriteString(w.String() + "\n")
+			edited = text.Append(edited, w.String())
 		}
 	}
-	if b.String() == old+"\n" {
-		return old // only the last newline is missing
-	}
-	return b.String()
+	return text.Finish(old, edited)
 }
 
 // wants reports whether the entry has one of the wanted keys.
@@ -203,7 +220,7 @@ func (h KnownHost) wants(wanted []entry, e entry) bool {
 func (h KnownHost) matched(e entry) []string {
 	switch {
 	case h.Authority:
-		if e.marker == authority && e.names == strings.Join(h.Names, ",") {
+		if e.marker == authority && strings.EqualFold(e.names, strings.Join(h.Names, ",")) {
 			return h.Names
 		}
 		return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/internal/marked"
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -96,16 +97,16 @@ func (v Value) overruled(others string) string {
 	}
 	own, by, value := v.text().Path, "", ""
 	for line := range strings.Lines(others) {
-		file, text, _ := strings.Cut(line, ":")
-		key, is, ok := setting(text)
+		file, rest, _ := strings.Cut(line, ":")
+		key, is, ok := setting(rest)
 		if ok && key == canonical(v.Key) && order(file) > order(own) && order(file) >= order(by) && !(v.resets() && file == v.keep("60")) {
-			by, value = file, blanks(is)
+			by, value = file, text.Squeeze(is)
 		}
 	}
-	if by == "" || value == blanks(v.Value) {
+	if by == "" || v.is(value) {
 		return ""
 	}
-	return fmt.Sprintf("at the next boot %s will be %s, not %s: %s is read after %s: remove the line there, or set a File that sorts later", v.Key, value, blanks(v.Value), by, own)
+	return fmt.Sprintf("at the next boot %s will be %s, not %s: %s is read after %s: remove the line there, or set a File that sorts later", v.Key, value, text.Squeeze(v.Value), by, own)
 }
 
 // planFormer takes the value out of the former file, and removes it if nothing else

@@ -18,9 +18,20 @@ func TestValueForReal(t *testing.T) {
 	taskstest.Conform(t,
 		taskstest.Case{Name: "switch", Network: true, Task: value("net.ipv4.ip_nonlocal_bind", "1"), Setup: file},
 		taskstest.Case{Name: "several numbers", Network: true, Task: value("net.ipv4.ip_local_port_range", "1024 65000"), Setup: file},
+		taskstest.Case{Name: "hexadecimal", Network: true, Task: value("net.ipv4.tcp_fastopen", "0x403"), Setup: file},
+		taskstest.Case{Name: "ports", Network: true, Task: value(reservedPorts, "10051,80,10050,70-90"), Setup: file},
+		taskstest.Case{Name: "no ports", Network: true, Task: value(reservedPorts, ""), Setup: file, Prepare: "echo 80 >/proc/sys/net/ipv4/ip_local_reserved_ports"},
 		taskstest.Case{Name: "in sync", Network: true, Task: value("net.ipv4.ip_nonlocal_bind", "1"), InSync: true,
 			Setup: tree(map[string]string{conf: "net.ipv4.ip_nonlocal_bind = 1\n"}), Prepare: "echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind"},
 	)
+}
+
+func TestKernelSpellsTheValueDifferently(t *testing.T) {
+	h := configured(t, "dash")
+	_, r := h.Apply(Value{Key: "net.ipv4.tcp_rmem", Value: "4096 8192"})
+	if r.Status == 0 || !strings.Contains(r.Stderr, `prints it as "4096 8192 `) {
+		t.Errorf("exited with %d and said %q", r.Status, r.Stderr)
+	}
 }
 
 // configured is a host with parameters of its own for the network, and a directory

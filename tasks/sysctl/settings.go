@@ -1,9 +1,14 @@
 package sysctl
 
-import "strings"
+import (
+	"strings"
 
-// rewrite sets the key exactly once.
-func (v Value) rewrite(old string) (string, error) {
+	"github.com/hrun-dev/hrun/tasks/internal/text"
+)
+
+// rewrite sets the key exactly once. The format has no trailing comments, so
+// one that a person wrote moves to a line of its own.
+func (v Value) rewrite(old string) string {
 	var b strings.Builder
 	set := false
 	for line := range strings.Lines(old) {
@@ -12,25 +17,29 @@ func (v Value) rewrite(old string) (string, error) {
 		case !isSetting || key != canonical(v.Key):
 			b.WriteString(line)
 		case set:
-		case blanks(value) == blanks(v.Value):
+		case v.is(value):
 			set = true
 			b.WriteString(line)
 		default:
 			set = true
-			b.WriteString(v.line())
+			if _, comment := text.CutComment(line, "#"); comment != "" {
+				b.WriteString(text.Like(line, strings.TrimSpace(comment)))
+			}
+			b.WriteString(text.Like(line, v.line()))
 		}
 	}
-	text := b.String()
 	if set {
-		return text, nil
+		return b.String()
 	}
-	if text != "" && !strings.HasSuffix(text, "\n") {
-		text += "\n"
-	}
-	return text + v.line(), nil
+	return text.Append(b.String(), v.line())
 }
 
-func (v Value) line() string { return v.Key + " = " + v.Value + "\n" }
+func (v Value) line() string {
+	if v.Value == "" {
+		return v.Key + " ="
+	}
+	return v.Key + " = " + v.Value
+}
 
 // setting reads a line of sysctl.conf(5). A "-" before the key says that a
 // failure to set it does not matter.
@@ -51,5 +60,3 @@ func canonical(key string) string {
 	}
 	return key
 }
-
-func blanks(s string) string { return strings.Join(strings.Fields(s), " ") }

@@ -6,16 +6,19 @@ import (
 	"fmt"
 	"path"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/internal/marked"
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Value sets a kernel parameter, both live and persistently. Runs of white
-// space compare as one space, because the kernel separates numbers with tabs.
+// Value sets a kernel parameter, both live and persistently. Values are
+// compared as the kernel reads them: 0x403 equals 1027, any white space
+// separates numbers, and reserved ports may be listed in any order.
 //
 // The file is written only after the kernel has accepted the value. Files are
 // read in name order (sysctl.d(5)), and the task warns if a later one overrides
@@ -29,7 +32,7 @@ import (
 // kernel does not remember it.
 type Value struct {
 	Key   string // e.g. net.ipv4.ip_forward; a dot inside a name is written "/": net.ipv4.conf.eth0/41.rp_filter
-	Value string // one line
+	Value string // one line; empty only to clear a list or a path, such as the reserved ports
 
 	// File is where the value is persisted; other lines in it are kept. Empty
 	// means /etc/sysctl.d/60-hrun-KEY.conf, or 59-hrun-KEY.conf for the
@@ -55,7 +58,7 @@ func (v Value) Validate() error {
 	if !keyForm.MatchString(v.Key) {
 		errs = append(errs, fmt.Errorf("key %q is not of the form a.b.c", v.Key))
 	}
-	if strings.TrimSpace(v.Value) == "" || strings.ContainsAny(v.Value, "\x00\n") {
+	if strings.TrimSpace(v.Value) == "" && !v.clearable() || strings.ContainsAny(v.Value, "\x00\n\r") {
 		errs = append(errs, fmt.Errorf("value %q must be a single non-empty line", v.Value))
 	}
 	if dir, name := path.Split(v.File); path.Base(dir) == "sysctl.d" && !strings.HasSuffix(name, ".conf") {
@@ -125,11 +128,13 @@ func (v Value) Plan(got string) (c tasks.Change, err error) {
 	default:
 		return c, fmt.Errorf("probe of %s printed %q, want a value", v.Key, head)
 	}
-	kept, err := v.text().Plan(rest, v.rewrite)
+	kept, err := v.text().Plan(rest, func(old string) (string, error) { return text.DropBOM(old, v.rewrite), nil })
 	if err != nil {
 		return c, err
 	}
-	c.Differ("live", blanks(live), blanks(v.Value), v.set())
+	if !v.is(live) {
+		c.Differ("live", text.Squeeze(live), text.Squeeze(v.Value), v.set())
+	}
 	c.Steps = append(c.Steps, kept.Steps...)
 	err = v.planFormer(&c, former)
 	return c, err
@@ -138,16 +143,26 @@ func (v Value) Plan(got string) (c tasks.Change, err error) {
 // Sample shows a parameter that is 0, or 1 if 0 is wanted, and no file.
 func (v Value) Sample() (before, after string) {
 	other := "0"
-	if blanks(v.Value) == other {
+	if v.is(other) {
 		other = "1"
 	}
 	return "live " + other + "\nabsent\n",
-		"live " + v.Value + "\nfile 644 0:0 root:root\ntext\n" + v.line()
+		"live " + v.Value + "\nfile 644 0:0 root:root\ntext\n" + v.line() + "\n"
 }
 
 // set prints its own error if the kernel rejects the value, because busybox
 // prints none.
 func (v Value) set() sh.Script {
 	refused := fmt.Sprintf("the kernel refuses %q for %s", v.Value, v.Key)
-	return sh.Cmd("printf", `%s\n`, v.Value) + " >" + sh.Word(v.live()) + " || { " + sh.Cmd("echo", refused) + " >&2; exit 1; }"
+	set := sh.Cmd("printf", `%s\n`, v.Value) + " >" + sh.Word(v.live()) + " || { " + sh.Cmd("echo", refused) + " >&2; exit 1; }"
+	spelled := v.spelled(v.Value)
+	if _, err := strconv.Atoi(spelled); err == nil {
+		return set // the usual case needs no process
+	}
+	return set + `
+set -f
+set -- $(cat ` + sh.Word(v.live()) + `)
+case $* in ` + sh.Word(spelled) + `|` + sh.Word(text.Squeeze(v.Value)) + `) ;; *)
+	printf 'the kernel accepts the value, but prints it as "%s": write Value that way\n' "$*" >&2; exit 1 ;;
+esac`
 }

@@ -12,6 +12,23 @@ if [ -n "$q" ] && [ -e /etc ]; then
 	}
 	way /etc
 fi
+if { [ -L "$p" ] && [ -f "$p" ] && at=$(
+l="$p"/
+cd /
+while [ -n "$l" ]; do
+	c=${l%%/*} l=${l#*/} w=$(pwd -P)
+	if [ -L "./$c" ]; then
+		s=$(stat -c '%u %i %z' "./$c") t=$(readlink "./$c")
+		[ "$s" = "$(stat -c '%u %i %z' "./$c")" ] || s=
+		case $s in "0 "*|"${SUDO_UID:-0} "*|"$(id -u) "*) ;; *) :; exit 2 ;; esac
+		case $t in /*) cd / ;; esac
+		l=$t/$l
+	else
+		[ -n "$l" ] || { printf '%s\n' "${w%/}/$c"; exit; }; cd -P "./$c" || exit 2
+		case $c in ''|.|..) ;; *) [ "$(pwd -P)" = "${w%/}/$c" ] || { printf 'another process is modifying %s\n' "$w" >&2; exit 2; } ;; esac
+	fi
+done 2>/dev/null
+exit 2); }; then p=$at; printf 'at %s\n' "$at"; fi
 if [ -L "$p" ]; then
 	l=$(readlink "$p") && printf 'link %s\n' "$l"
 elif [ -f "$p" ]; then

@@ -22,16 +22,26 @@ if [ -f "$q" ] && [ -r "$q" ]; then
 	if [ "${l##*/}2" != "${q##*/}" ]; then awk '\''{ print "second " $0 }'\'' "$q" || exit; fi
 fi
 own() { [ -O "$1" ] 2>/dev/null || [ "$(stat -L -c %u "$1")" = "$(id -u)" ]; }
+home() {
+	case $1 in *[2367]?)
+		if [ -e /etc/debian_version ] && g=$(stat -L -c %g "$h") && u=$(id -un) && members=$(getent group "$g" 2>/dev/null) &&
+			[ "$({ echo "${members##*:}" | tr , '\''\n'\''; getent passwd | awk -F: -v g="$g" '\''$4 == g { print $1 }'\''; } | sort -u | grep .)" = "$u" ]; then
+			set -- "$1 private"
+		fi ;;
+	esac
+	echo "home $1"
+}
 if [ ! -d "$h" ]; then echo '\''home missing'\''; exit; fi
 if [ ! -L "$d" ] && [ -d "$d" ] && own "$d" && [ -x "$d" ] && [ ! -L "$p" ] && [ -f "$p" ] && own "$p"; then
 	set -- $(stat -c '\''%a %s'\'' "$h/." "$d" "$p")
 	[ $# = 6 ] || exit 1
-	printf '\''home %s\ndirectory own %s\nfile own %s\n'\'' "$1" "$3" "$5"
+	home "$1"
+	printf '\''directory own %s\nfile own %s\n'\'' "$3" "$5"
 	if [ "$6" -gt 1048576 ]; then echo large; exit; fi
 	echo text
 	exec cat "$p"
 fi
-stat -L -c '\''home %a'\'' "$h" || exit
+m=$(stat -L -c %a "$h") && home "$m" || exit
 if [ -L "$d" ]; then
 	echo '\''directory link'\''
 elif [ -d "$d" ] && own "$d"; then
