@@ -25,10 +25,12 @@ import (
 // moved.
 //
 // The first checkout is staged next to the directory and appears atomically;
-// later updates happen in place. Modified tracked files cause a [DirtyError]
-// unless Force is set. Untracked and ignored files are left alone: if the new
-// version would overwrite one, the task fails and git names it. The same
-// applies to submodules if Submodules is set.
+// later updates happen in place. Unless Force is set, modified tracked files
+// cause a [DirtyError], and so do commits that were made in the directory if no
+// branch or tag leads to them. Untracked and ignored files are left alone: if
+// the new version would overwrite one, the task fails and git names it. The same
+// applies to submodules if Submodules is set; those that the new version lacks
+// lose their tracked files.
 //
 // Path may be a trusted symbolic link to a directory; see package file.
 //
@@ -36,11 +38,13 @@ import (
 // The task warns about this, except for loopback addresses.
 //
 // git never prompts for a password, so the user needs a key and a known host in
-// ~/.ssh, or a credential helper. Hooks and file system monitors are disabled.
+// ~/.ssh, or a credential helper. core.sshCommand is taken from the user's or the
+// system's configuration, never from the repository's. Hooks and file system
+// monitors are disabled.
 // git 2.35.2 and later rejects a repository owned by another user, even if hrun
 // became root through sudo.
 type Checkout struct {
-	URL     string // https://, http://, ssh://, file:// or user@host:path; shown in output, so no password
+	URL     string // https://, http://, ssh://, file:// or [user@]host:path; shown in output, so no password
 	Path    string // absolute; its parent must exist
 	Version string // a branch, a tag, or a full commit hash (40 or 64 digits)
 
@@ -48,7 +52,7 @@ type Checkout struct {
 	// as.
 	User string
 
-	Force      bool          // discard changes to tracked files
+	Force      bool          // discard changes to tracked files, and local commits
 	Depth      int           // number of commits to fetch; 0 means all
 	Submodules bool          // also check out submodules, recursively
 	Within     time.Duration // fetch timeout, in whole seconds; 0 means 10 minutes; at most 24 hours
@@ -63,8 +67,8 @@ var (
 // it.
 var ErrNoGit = errors.New("git is not installed")
 
-// DirtyError reports that a checkout would lose changes to tracked files or,
-// even with Force, untracked files.
+// DirtyError reports that a checkout would lose changes to tracked files, local
+// commits or, even with Force, untracked files.
 type DirtyError struct {
 	Path  string
 	Files []string // the first few, in git status --porcelain format
@@ -73,13 +77,20 @@ type DirtyError struct {
 	// file in place of a directory, or vice versa. Files then holds only their
 	// names.
 	Untracked bool
+
+	// Commits lists the first few local commits, each as its abbreviated hash and
+	// subject. Files is then empty.
+	Commits []string
 }
 
 func (e *DirtyError) Error() string {
+	if len(e.Commits) > 0 {
+		return fmt.Sprintf("%s has commits that would be lost: %s; push them, keep them with git branch, or use Force", e.Path, strings.Join(e.Commits, ", "))
+	}
 	if e.Untracked {
 		return fmt.Sprintf("%s has untracked files in the way of tracked ones: %s; move them away", e.Path, strings.Join(e.Files, ", "))
 	}
-	return fmt.Sprintf("%s has changes that would be lost: %s; commit them elsewhere, or use Force", e.Path, strings.Join(e.Files, ", "))
+	return fmt.Sprintf("%s has changes that would be lost: %s; commit and push them, or use Force", e.Path, strings.Join(e.Files, ", "))
 }
 
 // RemoteError reports that the remote is unreachable or does not have the
@@ -98,6 +109,14 @@ var (
 	commitForm  = regexp.MustCompile(`^([0-9a-f]{40}|[0-9a-f]{64})$`)
 	versionForm = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9._/+@-]*$`)
 	scpForm     = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.-]*@[A-Za-z0-9][A-Za-z0-9.-]*:[^\s]+$`)
+
+	// aliasForm is scpForm without a user. It excludes URLs, git's "ext::COMMAND",
+	// and "user:password@host".
+	aliasForm = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_.-]*:/?[^\s/:@][^\s@]*$`)
+	schemes   = regexp.MustCompile(`^(?i:https?|ssh|file|git):`)
+
+	// tokenForm matches access tokens, which forges accept in place of a user name.
+	tokenForm = regexp.MustCompile(`^(gh[a-z]_|github_pat_|gl[a-z]+-.{20})|[A-Za-z0-9]{28}`)
 )
 
 // Validate checks the URL, path, version, user, depth and timeout.
@@ -116,7 +135,7 @@ func (c Checkout) Validate() error {
 }
 
 func checkURL(address string) error {
-	if scpForm.MatchString(address) {
+	if scpForm.MatchString(address) || aliasForm.MatchString(address) && !schemes.MatchString(address) {
 		return nil
 	}
 	u, err := url.Parse(address)
@@ -125,16 +144,16 @@ func checkURL(address string) error {
 	}
 	_, password := u.User.Password()
 	switch {
-	case password, u.User != nil && u.Scheme != "ssh":
+	case password, u.Scheme != "ssh" && tokenForm.MatchString(u.User.Username()):
 		return errors.New("do not put a password or token in the URL; configure a git credential helper on the host")
 	case strings.ContainsFunc(address, func(r rune) bool { return r <= ' ' || r == 0x7f }):
 		return fmt.Errorf("URL %q contains white space", address)
-	case u.Scheme == "file" && u.Host == "" && path.IsAbs(u.Path):
+	case u.Scheme == "file" && u.User == nil && u.Host == "" && path.IsAbs(u.Path):
 		return nil
 	case (u.Scheme == "https" || u.Scheme == "http" || u.Scheme == "ssh") && u.Hostname() != "" && u.Hostname()[0] != '-':
 		return nil
 	}
-	return fmt.Errorf("%q is not a repository URL: want https://, ssh://, file:/// or user@host:path", address)
+	return fmt.Errorf("%q is not a repository URL: want https://, ssh://, file:/// or [user@]host:path", address)
 }
 
 // insecure returns a warning for an unauthenticated server, or "". A commit
@@ -154,7 +173,7 @@ func (c Checkout) String() string { return "git " + c.Path }
 
 func (c Checkout) pinned() bool { return commitForm.MatchString(c.Version) }
 
-// Plan compares the URL, commit, tracked files and submodules.
+// Plan compares the URL, commit, tag, tracked files and submodules.
 func (c Checkout) Plan(got string) (change tasks.Change, err error) {
 	if err := c.Validate(); err != nil {
 		return change, err
@@ -181,6 +200,9 @@ func (c Checkout) Plan(got string) (change tasks.Change, err error) {
 	if len(s.dirty) > 0 && !c.Force {
 		return change, &DirtyError{Path: c.Path, Files: s.dirty}
 	}
+	if len(s.local) > 0 && !c.Force {
+		return change, &DirtyError{Path: c.Path, Commits: s.local}
+	}
 	if len(s.obstacles) > 0 {
 		return change, &DirtyError{Path: c.Path, Files: s.obstacles, Untracked: true}
 	}
@@ -191,6 +213,9 @@ func (c Checkout) Plan(got string) (change tasks.Change, err error) {
 	change.Differ("commit", cmp.Or(s.head, "none"), want, update)
 	if s.head != want {
 		return change, nil // the update fixes the rest too
+	}
+	if s.untagged {
+		change.Differ("tag", "not fetched", c.Version, update)
 	}
 	if len(s.dirty) > 0 {
 		change.Differ("files", strings.Join(s.dirty, ", "), "as in the commit", update)

@@ -262,7 +262,7 @@ func TestPlans(t *testing.T) {
 
 func TestValidate(t *testing.T) {
 	good := git.Checkout{URL: "https://example.org/x", Path: "/srv/x", Version: "main"}
-	for _, address := range []string{"https://h/x", "http://h/x", "ssh://git@h:22/x", "git@h:x.git", "file:///x"} {
+	for _, address := range []string{"https://h/x", "http://h/x", "ssh://git@h:22/x", "git@h:x.git", "alias:org/x.git", "https://org@h/x", "file:///x"} {
 		c := good
 		c.URL = address
 		if err := c.Validate(); err != nil {
@@ -270,7 +270,7 @@ func TestValidate(t *testing.T) {
 		}
 	}
 	faulty := []git.Checkout{{}}
-	for _, address := range []string{"", "x", "/x", "-x", "https:///x", "https://u:p@h/x", "https://token@h/x", "ssh://u:p@h/x", "ssh://-oProxyCommand=x/y", "ext::sh -c x", "file://h/x", "https://h/a b", "git@h:a\nb"} {
+	for _, address := range []string{"", "x", "/x", "-x", "https:///x", "https://u:p@h/x", "https://ghp_token@h/x", "https://" + strings.Repeat("a1", 20) + "@h/x", "u:p@h:x", "https:/h/x", "ext::x", "ssh://u:p@h/x", "ssh://-oProxyCommand=x/y", "ext::sh -c x", "file://h/x", "https://h/a b", "git@h:a\nb"} {
 		c := good
 		c.URL = address
 		faulty = append(faulty, c)

@@ -63,26 +63,48 @@ func (c Checkout) fetch(ref, commit string) sh.Script {
 	if c.pinned() {
 		spec = sh.Word(commit)
 	}
-	fetched := `get ` + spec
-	if c.pinned() {
-		fetched = `{ get ` + spec + ` 2>/dev/null || get --tags '+refs/heads/*:refs/remotes/origin/*'; }`
+	have := `g cat-file -e ` + sh.Word(commit+"^{commit}") + ` 2>/dev/null`
+	fetched := have + ` || get ` + spec
+	switch {
+	case c.pinned():
+		fetched += ` 2>/dev/null || get --tags '+refs/heads/*:refs/remotes/origin/*'`
+	case local(ref) == ref:
+		fetched = `get ` + spec // git describe needs the tag, not only its commit
 	}
-	submodules := sh.Script("")
+	var retired, submodules sh.Script
 	if c.Submodules {
+		get += retire
+		retired = `{ ! g rev-parse --verify -q HEAD >/dev/null || retire ` + sh.Word(commit) + "; } &&\n"
 		submodules = ` &&
 ` + discardInSubmodules + `g submodule -q sync && g submodule -q foreach --recursive ` + sh.Word(move) + ` && g submodule -q update --init --recursive`
 	}
 	return `umask 022
-` + get + `g cat-file -e ` + sh.Word(commit+"^{commit}") + ` 2>/dev/null || ` + fetched + ` || exit
-g cat-file -e ` + sh.Word(commit+"^{commit}") + ` 2>/dev/null || { echo ` + sh.Word("commit "+commit+" is not in the repository, or no longer at "+c.Version) + ` >&2; exit 1; }
-` + discard + `g checkout -q --no-overwrite-ignore --detach ` + sh.Word(commit) + submodules
+` + get + fetched + ` || exit
+` + have + ` || { echo ` + sh.Word("commit "+commit+" is not in the repository, or no longer at "+c.Version) + ` >&2; exit 1; }
+` + discard + retired + `g checkout -q --no-overwrite-ignore --detach ` + sh.Word(commit) + submodules
 }
 
+// retire defines "retire COMMIT", which removes the tracked files of the
+// submodules that COMMIT lacks: git checkout leaves them. Their repositories
+// stay under .git/modules.
+const retire = `retire() {
+	gone=$(git $safe -c core.quotePath=false diff-tree -r --ignore-submodules=none --diff-filter=DT HEAD "$1") || return
+	printf '%s\n' "$gone" | while IFS='	' read -r how p; do
+		case $how in :160000*) ;; *) continue ;; esac
+		[ ! -L "./$p" ] && [ -e "./$p/.git" ] || continue
+		(
+			cd "./$p" && empty=$(git $safe hash-object -t tree /dev/null) && retire "$empty" &&
+			git $safe read-tree -u --reset "$empty" && { [ -d .git ] || rm .git; }
+		) </dev/null || exit
+	done
+}
+`
+
 // move runs in each submodule to check out its commit before git recurses.
-const move = `[ "$(git rev-parse HEAD)" = "$sha1" ] || {
+const move = retire + `[ "$(git rev-parse HEAD)" = "$sha1" ] || {
 	{ git cat-file -e "$sha1^{commit}" 2>/dev/null || git fetch -q; } &&
 	{ git cat-file -e "$sha1^{commit}" 2>/dev/null || git fetch -q origin "$sha1"; } &&
-	git checkout -q --no-overwrite-ignore --detach "$sha1"
+	retire "$sha1" && git checkout -q --no-overwrite-ignore --detach "$sha1"
 } && git submodule -q sync`
 
 // local maps a remote ref to its local name.

@@ -12,11 +12,14 @@ import (
 )
 
 // safely stops git from prompting, running code from the repository, and
-// writing unnecessarily. The ssh command overrides the repository's setting.
+// writing unnecessarily. The ssh command overrides the repository's setting,
+// so it starts from the user's or the system's.
 // SUDO_UID would make git trust the invoking user's repositories
 // (safe.directory in git-config(1)), so it is unexported, but kept for package
 // link.
-const safely = `export GIT_TERMINAL_PROMPT=0 GIT_SSH_COMMAND='ssh -o BatchMode=yes -o ConnectTimeout=30 -o ServerAliveInterval=15'
+const safely = `ssh=$(GIT_DIR=/dev/null git config --get core.sshCommand 2>/dev/null) || ssh=ssh
+case ${ssh%% *} in ssh|*/ssh) ssh="$ssh -o BatchMode=yes -o ConnectTimeout=30 -o ServerAliveInterval=15" ;; esac
+export GIT_TERMINAL_PROMPT=0 GIT_SSH_COMMAND="$ssh"
 by=${SUDO_UID-}
 unset SUDO_UID SSH_ASKPASS GIT_ASKPASS
 SUDO_UID=$by
@@ -37,11 +40,18 @@ func inRepository(p string) sh.Script {
 
 // Probe prints the type of Path, the commit of the branch or tag, the current
 // commit, and whether the origin matches URL. It lists up to ten each of
-// modified files, untracked files that block restoring them, and submodules
-// that differ. Files in submodules are included.
+// modified files, untracked files that block restoring them, local commits that
+// an update would leave behind, and submodules that differ. Those of submodules
+// are included.
 func (c Checkout) Probe() sh.Script {
-	remote := sh.Script("")
+	remote, tag := "r="+sh.Word(c.Version)+"\n", sh.Script("")
 	if !c.pinned() {
+		own := sh.Word("refs/tags/" + c.Version)
+		tag = `
+case $r in *"	"` + own + `*)
+	t=$(g rev-parse --verify -q ` + own + `) || t=none
+	case $r in *"$t	"` + own + `*) ;; *) echo untagged ;; esac ;;
+esac`
 		refs := sh.Script(sh.Quote("refs/heads/"+c.Version) + " " + sh.Quote("refs/tags/"+c.Version) + " " + sh.Quote("refs/tags/"+c.Version+"^{}"))
 		remote = `if r=$(timeout 60 git $safe ls-remote ` + sh.Word(c.URL) + ` ` + refs + ` 2>&1); then
 	if [ -n "$r" ]; then printf '%s\n' "$r" | sed 's/^/remote /'; fi
@@ -50,7 +60,8 @@ else
 fi
 `
 	}
-	obstacles := sh.Script("")
+	obstacles := `
+case $r in *"$h"*) ;; *) ` + localCommits("") + ` ;; esac`
 	if c.Force {
 		obstacles = `
 [ -z "$l" ] || g ls-files --killed | head -n 10 | sed 's/^/obstacle /'`
@@ -78,15 +89,35 @@ echo repository
 if [ "$(g config --get remote.origin.url)" = `+sh.Word(c.URL)+` ]; then echo 'origin same'; else echo 'origin other'; fi
 if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; else exit 0; fi
 l=$(g status --porcelain --untracked-files=no --ignore-submodules=all) || exit
-[ -z "$l" ] || printf '%s\n' "$l" | head -n 10 | sed 's/^/dirty /'`+obstacles+submodules),
+[ -z "$l" ] || printf '%s\n' "$l" | head -n 10 | sed 's/^/dirty /'`+obstacles+tag+submodules),
 	)
 }
 
-// inSubmodule returns what is run in each submodule to print its changed files, and
-// the untracked ones that are in the way of restoring those.
+// localCommits returns a script that prints the commits that only HEAD leads to
+// and that, by its reflog, were made here. One that was fetched by its hash has
+// no ref either. where is expanded inside double quotes.
+func localCommits(where sh.Script) sh.Script {
+	return `
+	loose=$(git $safe rev-list HEAD --not --branches --tags --remotes) || exit
+	if [ -n "$loose" ]; then
+		made=$(git $safe log -g --no-show-signature --format='%H %gs' HEAD) || exit
+		for c in $(printf '%s\n' "$made" "$loose" | awk '
+			NF == 1 { if ($1 in made && n++ < 10) print; next }
+			$2 !~ /^(checkout|reset|clone):$/ && !/: [Ff]ast-forward$|\((start|finish|abort)\): / { made[$1] = 1 }'); do
+			c=$(git $safe log -1 --no-show-signature --format='%h %s' "$c") && printf 'local %s\n' "$c` + where + `" || exit
+		done
+	fi`
+}
+
+// inSubmodule returns what is run in each submodule to print its changed files,
+// the untracked ones that are in the way of restoring those, and local commits.
 func (c Checkout) inSubmodule() sh.Script {
-	killed := sh.Script("")
+	var killed sh.Script
+	local := `
+if [ "$(git rev-parse HEAD)" != "$sha1" ]; then` + localCommits(" (in $displaypath)") + `
+fi`
 	if c.Force {
+		local = ""
 		killed = `
 	l=$(git ls-files --killed) || exit
 	[ -z "$l" ] || printf '%s\n' "$l" | while IFS= read -r f; do printf 'obstacle %s\n' "$displaypath/$f"; done`
@@ -97,7 +128,7 @@ if [ -n "$l" ]; then
 		name=${f#???}
 		printf 'dirty %s%s\n' "${f%"$name"}" "$displaypath/$name"
 	done` + killed + `
-fi`
+fi` + local
 }
 
 // state is the parsed probe output.
@@ -108,6 +139,8 @@ type state struct {
 	failed     []string          // errors from querying the remote
 	origin     bool              // the origin matches URL
 	head       string            // empty before the first commit
+	untagged   bool              // Version is a tag that the repository lacks, or has elsewhere
+	local      []string          // commits that an update would leave behind
 	dirty      []string
 	obstacles  []string // files that git does not track, in place of dirty ones
 	submodules []string
@@ -149,6 +182,10 @@ func (c Checkout) parse(got string) (state, error) {
 			s.origin = value == "same"
 		case word == "head":
 			s.head = value
+		case line == "untagged":
+			s.untagged = true
+		case word == "local":
+			s.local = append(s.local, value)
 		case word == "dirty":
 			s.dirty = append(s.dirty, strings.TrimSpace(value))
 		case word == "obstacle":

@@ -63,13 +63,16 @@ if [ "$(id -un)" != app ]; then
 	fi
 fi
 printf %s '{ cd /
-export GIT_TERMINAL_PROMPT=0 GIT_SSH_COMMAND='\''ssh -o BatchMode=yes -o ConnectTimeout=30 -o ServerAliveInterval=15'\''
+ssh=$(GIT_DIR=/dev/null git config --get core.sshCommand 2>/dev/null) || ssh=ssh
+case ${ssh%% *} in ssh|*/ssh) ssh="$ssh -o BatchMode=yes -o ConnectTimeout=30 -o ServerAliveInterval=15" ;; esac
+export GIT_TERMINAL_PROMPT=0 GIT_SSH_COMMAND="$ssh"
 by=${SUDO_UID-}
 unset SUDO_UID SSH_ASKPASS GIT_ASKPASS
 SUDO_UID=$by
 safe='\''--no-optional-locks -c core.hooksPath=/dev/null -c core.fsmonitor=false -c core.askPass= -c advice.detachedHead=false -c gc.auto=0 -c maintenance.auto=false -c http.lowSpeedLimit=1 -c http.lowSpeedTime=60'\''
 g() { git $safe "$@"; }
 command -v git >/dev/null || { echo '\''no git'\''; exit; }
+r=abababababababababababababababababababab
 if [ ! -d /srv/app ]; then exit; fi
 if [ -L /srv/app ]; then { [ -L /srv/app ] && [ -d /srv/app ] && at=$(
 l=/srv/app/

@@ -48,7 +48,9 @@ else
 fi
 fi
 ) &&
-( export GIT_TERMINAL_PROMPT=0 GIT_SSH_COMMAND='ssh -o BatchMode=yes -o ConnectTimeout=30 -o ServerAliveInterval=15'
+( ssh=$(GIT_DIR=/dev/null git config --get core.sshCommand 2>/dev/null) || ssh=ssh
+case ${ssh%% *} in ssh|*/ssh) ssh="$ssh -o BatchMode=yes -o ConnectTimeout=30 -o ServerAliveInterval=15" ;; esac
+export GIT_TERMINAL_PROMPT=0 GIT_SSH_COMMAND="$ssh"
 by=${SUDO_UID-}
 unset SUDO_UID SSH_ASKPASS GIT_ASKPASS
 SUDO_UID=$by
@@ -106,4 +108,18 @@ if [ "$(g config --get remote.origin.url)" = https://example.org/app.git ]; then
 if h=$(g rev-parse --verify -q HEAD); then echo "head $h"; else exit 0; fi
 l=$(g status --porcelain --untracked-files=no --ignore-submodules=all) || exit
 [ -z "$l" ] || printf '%s\n' "$l" | head -n 10 | sed 's/^/dirty /'
+case $r in *"$h"*) ;; *) 
+	loose=$(git $safe rev-list HEAD --not --branches --tags --remotes) || exit
+	if [ -n "$loose" ]; then
+		made=$(git $safe log -g --no-show-signature --format='%H %gs' HEAD) || exit
+		for c in $(printf '%s\n' "$made" "$loose" | awk '
+			NF == 1 { if ($1 in made && n++ < 10) print; next }
+			$2 !~ /^(checkout|reset|clone):$/ && !/: [Ff]ast-forward$|\((start|finish|abort)\): / { made[$1] = 1 }'); do
+			c=$(git $safe log -1 --no-show-signature --format='%h %s' "$c") && printf 'local %s\n' "$c" || exit
+		done
+	fi ;; esac
+case $r in *"	"refs/tags/v1.2*)
+	t=$(g rev-parse --verify -q refs/tags/v1.2) || t=none
+	case $r in *"$t	"refs/tags/v1.2*) ;; *) echo untagged ;; esac ;;
+esac
 )
