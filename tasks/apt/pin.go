@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/internal/text"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -53,7 +54,7 @@ func (p Pin) Sample() (before, after string) { return p.file().Sample() }
 
 // Validate rejects values that apt cannot parse.
 func (p Pin) Validate() error {
-	kind, what, _ := strings.Cut(p.Pin, " ")
+	kind, what := text.Cut(p.Pin)
 	switch {
 	case !fileName.MatchString(p.Name) || strings.Contains(p.Name, "."):
 		return fmt.Errorf("apt: %q is not a valid pin name: want letters, digits, _ and -", p.Name)
@@ -67,7 +68,7 @@ func (p Pin) Validate() error {
 		return fmt.Errorf("apt: %q is not a pin: want release, version or origin, followed by a value", p.Pin)
 	case p.Priority == 0 || p.Priority < -32768 || p.Priority > 32767:
 		return fmt.Errorf("apt: %d is not a priority: want -32768 to 32767, except 0", p.Priority)
-	case strings.ContainsAny(p.Pin, "\n\x00"):
+	case strings.ContainsAny(p.Pin, "\r\n\x00"):
 		return errors.New("apt: Pin must be a single line")
 	}
 	for _, name := range p.Packages {

@@ -19,6 +19,10 @@ import (
 // Source manages /etc/apt/sources.list.d/NAME.sources, in the deb822 format of
 // sources.list(5). The signing key is embedded in the file, so key and source
 // change atomically.
+//
+// apt must be able to read the new file together with the other sources. If one
+// of them names the repository with another key, as a vendor's NAME.list may,
+// remove that in an earlier task.
 type Source struct {
 	Name       string   // file name: letters, digits, "_", "-" and "."
 	Types      []string // deb or deb-src; nil means deb
@@ -54,7 +58,7 @@ func (s Source) String() string { return "apt source " + s.Name }
 func (s Source) Path() string { return "/etc/apt/sources.list.d/" + s.Name + ".sources" }
 
 func (s Source) file() file.Part {
-	return file.Content{Path: s.Path(), Body: s.text(), Mode: 0o644, Owner: "root:root"}.Unless(s.Absent)
+	return file.Content{Path: s.Path(), Body: s.text(), Mode: 0o644, Owner: "root:root", Verify: s.verify()}.Unless(s.Absent)
 }
 
 // Probe prints the state of the file.
@@ -64,7 +68,15 @@ func (s Source) Probe() sh.Script { return s.file().Probe() }
 func (s Source) Question() tasks.Question { return tasks.QuestionOf(s.file()) }
 
 // Plan compares the file.
-func (s Source) Plan(got string) (tasks.Change, error) { return s.file().Plan(got) }
+func (s Source) Plan(got string) (tasks.Change, error) {
+	c, err := s.file().Plan(got)
+	for i, step := range c.Steps {
+		if step.Preview != "" { // check mode writes nothing to disk
+			c.Steps[i].Preview = "[ ! -w /dev/shm ] || export TMPDIR=/dev/shm\n" + step.Preview
+		}
+	}
+	return c, err
+}
 
 // Sample simulates a host without the file.
 func (s Source) Sample() (before, after string) { return s.file().Sample() }
@@ -149,7 +161,7 @@ func (s Source) Validate() error {
 		}
 	}
 	for name, value := range s.Fields {
-		if !fieldName.MatchString(name) || slices.Contains(written, strings.ToLower(name)) || value == "" || strings.ContainsAny(value, "\n\x00") {
+		if !fieldName.MatchString(name) || slices.Contains(written, strings.ToLower(name)) || value == "" || strings.ContainsAny(value, "\r\n\x00") {
 			return fmt.Errorf("apt: %q: %q is invalid or cannot be set in Fields", name, value)
 		}
 	}

@@ -18,6 +18,9 @@ import (
 // needed. List settings such as ExecStart= are appended to, unless an empty
 // assignment clears them first; see systemd.unit(5).
 //
+// If systemd-analyze(1) is installed, it loads the unit with the new file first.
+// The task fails if systemd would ignore a line of it, or refuse the unit.
+//
 // A running service must be restarted to use the new settings.
 type DropIn struct {
 	Unit string // full name, such as haproxy.service; not an alias, which exists only while the unit is enabled
@@ -27,6 +30,10 @@ type DropIn struct {
 	// Only removes the unit's other drop-ins from /etc/systemd/system. Packaged
 	// drop-ins, and those for all units of a type, are left alone.
 	Only bool
+
+	// Unverified skips systemd-analyze, for example for settings that need a
+	// newer systemd.
+	Unverified bool
 
 	Absent bool // remove the file; Body must be empty
 
@@ -63,7 +70,11 @@ func (d DropIn) path() string {
 }
 
 func (d DropIn) file() file.Part {
-	return file.Content{Path: d.path(), Body: d.Body, Owner: "root:root"}.Unless(d.Absent)
+	content := file.Content{Path: d.path(), Body: d.Body, Owner: "root:root"}
+	if !d.Unverified {
+		content.Verify = d.verify()
+	}
+	return content.Unless(d.Absent)
 }
 
 // others returns the script that runs a command for each other drop-in, which

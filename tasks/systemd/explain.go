@@ -8,10 +8,16 @@ import "github.com/hrun-dev/hrun/tasks/sh"
 func explained(unit string, s sh.Script) sh.Script {
 	return "began=$(date +%s)\n" + sh.Group(s) + ` || {
 rc=$?
-{ ` + sh.Cmd("systemctl", "show", "-p", "ActiveState,SubState,Result,ExecMainStatus", unit) + `
-` + sh.Cmd("journalctl", "-u", unit, "-n", "20", "--no-pager", "-o", "cat") + ` --since "@$began"; } >&2
+` + explain(unit) + `
 exit $rc
 }`
+}
+
+// explain prints the unit's state and its journal since $began to standard
+// error.
+func explain(unit string) sh.Script {
+	return `{ ` + sh.Cmd("systemctl", "show", "-p", "ActiveState,SubState,Result,ExecMainStatus", unit) + `
+` + sh.Cmd("journalctl", "-u", unit, "-n", "20", "--no-pager", "-o", "cat") + ` --since "@$began"; } >&2`
 }
 
 // unskipped returns a script that fails if systemd skipped starting the unit

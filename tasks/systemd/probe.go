@@ -18,7 +18,7 @@ func (u Unit) Probe() sh.Script {
 
 // show returns the start of the command that prints the properties of units.
 func show(triggeredBy bool) sh.Script {
-	list := sh.Script(strings.Join(properties, ","))
+	list := sh.Script(strings.Join(properties, ",")) + ",FragmentPath,DropInPaths"
 	if triggeredBy {
 		list += ",TriggeredBy"
 	}
@@ -40,6 +40,12 @@ esac
 printf '%s\n' "$s"`
 	if u.Boot != "" {
 		s += "\n" + u.install()
+	}
+	if u.Boot == Enabled {
+		s += "\n" + probeLinks
+	}
+	if u.State == Started && !u.Stable {
+		s += "\n" + u.probeNote()
 	}
 	if u.runs() {
 		s += "\n" + u.managers()

@@ -19,10 +19,15 @@ type status struct {
 	sub    string // SubState
 	file   string // UnitFileState; empty for a unit without a file
 	stale  bool   // files on disk are newer than what systemd has read
+	ended  bool   // this run has started it, and it ended at once
 
 	others    []string // units of the same type, if there is no such unit
 	resources []string // lines of the cluster's configuration
 	triggers  []string // units that run and may start this one
+
+	// Directories such as multi-user.target.wants that lack a link to the unit
+	// although [Install] asks for one, and those that have one although it does not.
+	unlinked, linked []string
 }
 
 // parse parses the probe output. Each line is "NAME=VALUE", a unit name with
@@ -40,6 +45,10 @@ func parse(got string) (now status, err error) {
 			now.resources = append(now.resources, line)
 		case name == "Trigger" && property:
 			now.triggers = append(now.triggers, value)
+		case name == "Unlinked" && property:
+			now.unlinked = append(now.unlinked, value)
+		case name == "Linked" && property:
+			now.linked = append(now.linked, value)
 		case property:
 			values[name] = value
 		case line != "":
@@ -53,7 +62,7 @@ func parse(got string) (now status, err error) {
 	}
 	now.id, now.names = values["Id"], strings.Fields(values["Names"])
 	now.load, now.active, now.sub, now.file = values["LoadState"], values["ActiveState"], values["SubState"], values["UnitFileState"]
-	now.stale = values["NeedDaemonReload"] == "yes"
+	now.stale, now.ended = values["NeedDaemonReload"] == "yes", values["Ended"] == "yes"
 	return now, nil
 }
 

@@ -19,7 +19,7 @@ import (
 // with Every.
 type Timer struct {
 	Name        string // without a suffix
-	Description string // one line; empty means Name
+	Description string // one line, without specifiers: "%" and "%%" both show as "%"; empty means Name
 
 	// Command is an absolute path with arguments, as in ExecStart= in
 	// systemd.service(5). No shell is involved, and "%" and "$" must be
@@ -33,6 +33,8 @@ type Timer struct {
 	RandomDelay time.Duration // maximum random delay, so that hosts do not all run at once
 	Persistent  bool          // catch up on OnCalendar runs missed while the host was off
 
+	Unverified bool // skip systemd-analyze, as for [UnitFile]
+
 	// Absent stops the timer and removes its file, and the service file too if
 	// Command is set. A run in progress continues.
 	Absent bool
@@ -43,7 +45,7 @@ type Timer struct {
 func (t Timer) Validate() error {
 	errs := []error{checkName(t.Name + ".timer")}
 	for _, line := range append([]string{t.Description, t.Command, t.User}, t.OnCalendar...) {
-		if strings.ContainsAny(line, "\x00\n") || strings.HasSuffix(line, `\`) {
+		if strings.ContainsAny(line, "\x00\n\r") || strings.HasSuffix(line, `\`) {
 			errs = append(errs, fmt.Errorf("%q must be a single line without a trailing backslash", line))
 		}
 	}
@@ -74,9 +76,9 @@ func (t Timer) Tasks() ([]tasks.Task, error) {
 		}
 		return ts, nil
 	}
-	ts := []tasks.Task{UnitFile{Name: t.Name + ".timer", Body: t.timer()}, Running(t.Name + ".timer")}
+	ts := []tasks.Task{UnitFile{Name: t.Name + ".timer", Body: t.timer(), Unverified: t.Unverified}, Running(t.Name + ".timer")}
 	if t.Command != "" {
-		ts = append([]tasks.Task{UnitFile{Name: t.Name + ".service", Body: t.service()}}, ts...)
+		ts = append([]tasks.Task{UnitFile{Name: t.Name + ".service", Body: t.service(), Unverified: t.Unverified}}, ts...)
 	}
 	return ts, nil
 }
@@ -85,7 +87,7 @@ func (t Timer) description() string {
 	if t.Description == "" {
 		return t.Name
 	}
-	return t.Description
+	return strings.NewReplacer("%%", "%%", "%", "%%").Replace(t.Description)
 }
 
 func (t Timer) service() string {

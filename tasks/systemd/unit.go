@@ -32,9 +32,10 @@ import (
 // detected on nodes that only run pacemaker_remote.
 //
 // Started means that the unit is active when "systemctl start" returns. A
-// Type=simple service that exits a moment later goes unnoticed, and a
+// service that does not report when it is ready (Type=simple, exec or idle) is
+// then watched for a second: if it fails, so does the task; see also Stable. A
 // Type=oneshot service without RemainAfterExit can never be Started. The task
-// fails if systemd skips the unit because of an unmet condition, as with a time
+// also fails if systemd skips the unit because of an unmet condition, as with a time
 // service in a container. Check mode predicts this, unless the condition is a
 // path that may exist by then. See systemctl(1) and
 // org.freedesktop.systemd1(5).
@@ -43,6 +44,11 @@ type Unit struct {
 	Mask  Mask
 	Boot  Boot
 	State State
+
+	// Stable also fails the task if the service exits cleanly or is restarted by
+	// systemd within a second of its start. Otherwise the result only says so,
+	// since a service such as the kubelet restarts until it is configured.
+	Stable bool
 
 	// Agent is an optional pacemaker resource agent that runs the same service,
 	// such as "ocf:heartbeat:haproxy". "systemd:NAME" and "lsb:NAME" are
@@ -67,7 +73,9 @@ type Boot string
 
 // The values of Boot. A unit without an [Install] section counts as Disabled,
 // although another unit may still pull it in. If [Install] only lists units in
-// Also=, their state counts.
+// Also=, their state counts. An Enabled unit has a link for each WantedBy= and
+// RequiredBy=; if one is missing, as after a change of [Install], the unit is
+// enabled again and loses its former links.
 const (
 	Enabled  Boot = "enabled"
 	Disabled Boot = "disabled"
@@ -161,7 +169,7 @@ func (u Unit) Plan(got string) (tasks.Change, error) {
 		writable.Need(&links, directory+"/"+full(own.Name))
 	}
 	c.Steps = append(c.Steps, links.Steps...)
-	own.planState(&c, now)
+	own.planState(&c, now, u.watch())
 	if len(now.triggers) > 0 {
 		c.Warning = fmt.Sprintf("unit %s should stay stopped, but %s can start it again: stop that as well", own.Name, strings.Join(now.triggers, " or "))
 	}
@@ -194,6 +202,7 @@ func (u Unit) planBoot(c *tasks.Change, now status) {
 	case u.Boot == Enabled:
 		c.Differ("boot", now.file, string(Enabled), sh.Cmd("systemctl", "enable", u.Name))
 		preview(c, "boot", enableable(u.Name))
+		u.planLinks(c, now)
 	case u.Boot == Disabled && now.file == "enabled-runtime":
 		c.Differ("boot", now.file, string(Disabled), sh.Cmd("systemctl", "disable", "--runtime", u.Name))
 	case u.Boot == Disabled && (now.file == "enabled" || u.Mask == Unmasked && now.mask() != string(Unmasked)): // a mask hides whether it is enabled
@@ -201,10 +210,12 @@ func (u Unit) planBoot(c *tasks.Change, now status) {
 	}
 }
 
-func (u Unit) planState(c *tasks.Change, now status) {
+func (u Unit) planState(c *tasks.Change, now status, watch sh.Script) {
 	switch {
+	case u.State == Started && now.ended:
+		u.planEnded(c)
 	case u.State == Started && !now.running():
-		c.Differ("state", now.state(), "active", u.start(now))
+		c.Differ("state", now.state(), "active", sh.Lines(u.start(now), sh.Subshell(watch)))
 		preview(c, "state", sh.Lines(sh.Group(manual("Start", u.Name)), sh.Group(startable(u.Name))))
 	case u.State == Stopped && !now.stopped():
 		c.Differ("state", now.state(), "inactive", explained(u.Name, sh.Cmd("systemctl", "stop", u.Name)))

@@ -17,7 +17,7 @@ import (
 //
 // If systemd-analyze(1) is installed, it must accept the new file without
 // warnings, even about ignored settings. Commands that are not installed yet
-// are allowed.
+// are allowed, and so is User=nobody.
 //
 // The task does not enable, start or restart the unit; see [Unit] and
 // [Restart]. The file replaces a mask, which is a link at the same path.

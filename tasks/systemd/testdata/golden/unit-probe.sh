@@ -1,4 +1,4 @@
-s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload haproxy) && [ -n "$s" ] || {
+s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths haproxy) && [ -n "$s" ] || {
 	rc=$?
 	[ ! -d /run/systemd/system ] || exit $rc
 	if [ -d /run/openrc ]; then init=OpenRC; else read -r init </proc/1/comm; fi
@@ -11,7 +11,7 @@ case $s in *LoadState=not-found*)
 	for dir in $dirs; do set -- "$@" "$dir"/*.service; done
 	owner=$(grep -slE '^Alias=(.*[[:space:]])?haproxy\.service([[:space:]]|$)' "$@")
 	[ -z "$owner" ] || owner=$(printf '%s\n' "$owner" | grep -v '@\.' | head -n 1)
-	[ -z "$owner" ] || s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload "${owner##*/}") || exit
+	[ -z "$owner" ] || s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths "${owner##*/}") || exit
 	case $s in *LoadState=not-found*) ls $dirs 2>/dev/null | grep '\.service$' ;; esac ;;
 esac
 printf '%s\n' "$s"
@@ -29,6 +29,39 @@ case $s in
 	[ -n "$also" ] || state=disabled
 	echo "UnitFileState=$state" ;;
 esac
+case $s in *UnitFileState=enabled*FragmentPath=/*|*FragmentPath=/*UnitFileState=enabled*)
+	id=${s#*Id=} files=${s#*FragmentPath=} more= wants= requires= lacks=
+	case $s in *DropInPaths=/*) more=${s#*DropInPaths=} ;; esac
+	id=${id%%[[:cntrl:]]*} own=${files%%[[:cntrl:]]*} etc=/etc/systemd/system
+	for f in "$own" ${more%%[[:cntrl:]]*}; do
+		case $f in "$own"|*/"$id".d/*) [ -r "$f" ] || continue ;; *) continue ;; esac
+		install=
+		while IFS=' 	=' read -r key value || [ -n "$key" ]; do
+			case $install$key in
+			'[Install]'*|:'[Install]'*) install=: ;;
+			:\[*) install= ;;
+			:WantedBy) wants=${value:+$wants $value} ;;
+			:RequiredBy) requires=${value:+$requires $value} ;;
+			esac
+		done <"$f"
+	done
+	linked() {
+		case $1 in *[!A-Za-z0-9:_.@-]*|*@.*) return ;; esac
+		for f in "$etc" /usr/lib/systemd/system /lib/systemd/system; do [ ! -L "$f/$1/$id" ] || return; done
+		echo "Unlinked=$1"
+		lacks=yes
+	}
+	for unit in $wants; do linked "$unit.wants"; done
+	for unit in $requires; do linked "$unit.requires"; done
+	if [ -n "$lacks" ] && [ ! -L "$etc/$id" ]; then
+		for f in "$etc"/*.wants/"$id" "$etc"/*.requires/"$id"; do
+			[ -L "$f" ] || continue
+			f=${f%/*} f=${f##*/}
+			case " $wants $requires " in *" ${f%.*} "*) ;; *) echo "Linked=$f" ;; esac
+		done
+	fi ;;
+esac
+if [ -f "$hrun_state"/ended-haproxy.service ] && read -r by <"$hrun_state"/ended-haproxy.service && [ "$by" = $$ ]; then echo Ended=yes; fi
 d=/var/lib/pacemaker
 if [ -d "$d" ]; then
 	for d in "$d" "$d/cib"; do
