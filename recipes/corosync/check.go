@@ -7,6 +7,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/go-multierror"
@@ -95,6 +96,7 @@ func (m Member) Validate() error {
 		fault(!nodeName.MatchString(n.Name) || names[n.Name], "node %q: a name must be a single word, and unique", n.Name)
 		fault(n.ID < 1 || ids[n.ID], "node %s: id %d is not positive, or not unique", n.Name, n.ID)
 		fault(!n.Address.IsValid() || n.Address.IsUnspecified(), "node %s has no address", n.Name)
+		fault(strings.ContainsFunc(n.Address.Zone(), func(r rune) bool { return r <= ' ' || strings.ContainsRune("{}#", r) }), "node %s: %q is not a valid zone", n.Name, n.Address.Zone())
 		fault(n.Address.IsValid() && addresses[n.Address], "node %s: address %v is already used by another node", n.Name, n.Address)
 		fault(n.Address.Is4() != m.Nodes[0].Address.Is4(), "node %s: address %v has a different IP version than node %s", n.Name, n.Address, m.Nodes[0].Name)
 		names[n.Name], ids[n.ID], addresses[n.Address] = true, true, true

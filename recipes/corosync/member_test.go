@@ -100,6 +100,7 @@ func TestFaults(t *testing.T) {
 		"host hapx-node01 is not among":               func(m *Member) { m.Nodes = m.Nodes[1:] },
 		"node hapx-node02: id 1 is not":               func(m *Member) { m.Nodes[1].ID = 1 },
 		"node hapx-node02: id 0 is not":               func(m *Member) { m.Nodes[1].ID = 0 },
+		"is not a valid zone":                         func(m *Member) { m.Nodes[1].Address = netip.MustParseAddr("fe80::1%a\nb") },
 		"node hapx-node02 has no address":             func(m *Member) { m.Nodes[1].Address = netip.Addr{} },
 		"192.168.4.18 is already used by":             func(m *Member) { m.Nodes[1].Address = m.Nodes[0].Address },
 		`node "hapx-node01": a name must be`:          func(m *Member) { m.Nodes[1].Name = "hapx-node01" },

@@ -124,6 +124,9 @@ func (p Proxy) checkSections(fault reporter) {
 		if !n.Address.IsValid() || n.Address.Port() == 0 {
 			fault("nameserver %s has no address with a port", n.Name)
 		}
+		if zone := n.Address.Addr().Zone(); zone != "" && !argument.MatchString(zone) {
+			fault("nameserver %s: %q is not a valid zone", n.Name, zone)
+		}
 	}
 }
 

@@ -107,6 +107,7 @@ func TestFaults(t *testing.T) {
 		`server "a b"`:                        {Servers: []Server{{Name: "a b", Address: "x:1"}}},
 		`server "a": a name must be`:          {Servers: []Server{{Name: "a", Address: "x:1"}, {Name: "a", Address: "y:1"}}},
 		`":6443" is not HOST:PORT`:            {Servers: []Server{{Name: "a", Address: ":6443"}}},
+		"is not a valid zone":                 {Nameservers: []Nameserver{{Name: "dns", Address: netip.MustParseAddrPort("[fe80::1%a\nb]:53")}}},
 		"nameserver dns has no address":       {Nameservers: []Nameserver{{Name: "dns"}}},
 		"client timeout of 1ns":               {ClientTimeout: 1},
 		"hold time for failed lookups of 1ns": {Resolver: Resolver{HoldFailed: 1}},

@@ -3,6 +3,7 @@ package archive
 import (
 	"strconv"
 
+	"github.com/hrun-dev/hrun/tasks/internal/mode"
 	"github.com/hrun-dev/hrun/tasks/internal/stage"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -25,7 +26,7 @@ func (x Extracted) extract(digest string) sh.Script {
 		sh.Subshell(harmless),
 		x.own(),
 		`chmod -R u+rwX,go-w,a-s,-t "./$n"`,
-		sh.Cmd("chmod", strconv.FormatUint(uint64(x.mode()), 8))+` "./$n"`,
+		sh.Cmd("chmod", mode.Octal(x.mode()))+` "./$n"`,
 		sh.Subshell(`cd "./$n" && { m=$(`+sh.Script(manifest)+`
 ) && `+sh.Cmd("echo", digest+" "+x.recipe())+` && printf '%s\n' "$m"; } >./`+stamp+` && chmod 644 ./`+stamp),
 		x.room(),
@@ -54,8 +55,9 @@ fi
 ` + stage.Unmounted(x.Into)
 }
 
-// listed extracts the name from a line of an unzip(1) listing.
-const listed = `s/^ *[0-9]\{1,\}  *[0-9-]\{8,\}  *[0-9:]\{5,\}  *//`
+// listed extracts the name from a line of an unzip(1) listing. Archives from
+// Windows may separate directories with backslashes.
+const listed = `s,\\,/,g; s/^ *[0-9]\{1,\}  *[0-9-]\{8,\}  *[0-9:]\{5,\}  *//`
 
 // foresee predicts in check mode whether the archive would be rejected, or
 // Strip would fail. The listing may include tar warnings, for example about

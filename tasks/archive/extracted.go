@@ -13,6 +13,7 @@ import (
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/internal/mode"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -21,10 +22,10 @@ import (
 // archive, like /opt/app-1.2; to mix its files with others, link to them.
 //
 // The file .hrun-archive in the directory records the archive's digest and the
-// type, mode, owner and size of each entry. The task detects a new archive and
-// removed or modified entries, except for edits that keep a file's size. It
-// then extracts the archive again next to the directory, and swaps the two by
-// renaming.
+// type, mode, owner and size of each entry, and the target of each link. The
+// task detects a new archive and removed or modified entries, except for edits
+// that keep a file's size. It then extracts the archive again next to the
+// directory, and swaps the two by renaming.
 //
 // Other files in the directory are ignored until then. Since the swap would
 // delete them, Plan returns an [OccupiedError] unless they are in Keep or Force
@@ -119,6 +120,7 @@ func (x Extracted) Plan(got string) (c tasks.Change, err error) {
 			return c, err
 		}
 	}
+	c.Warning = mode.Warning(x.Into, x.Mode)
 	was := s.was(x.recipe())
 	if was == "" {
 		return c, nil

@@ -64,7 +64,11 @@ func (f format) list(source string) sh.Script {
 // archive.
 func (f format) extract(source string) sh.Script {
 	if f.zip {
-		return `unzip -q -o -d "./$n~" ` + sh.Word(source)
+		// unzip exits with 1 for any warning, even about files that it skipped.
+		return `{ said=$(unzip -q -o -d "./$n~" ` + sh.Word(source) + ` 2>&1) || {
+	rc=$?
+	[ "$rc" = 1 ] && ! printf '%s\n' "$said" | grep -qv 'appears to use backslashes as path separators$' || { printf '%s\n' "$said"; exit "$rc"; }
+}; }`
 	}
 	return f.tar("-x", source, "-o") + ` -C "./$n~"`
 }

@@ -95,7 +95,7 @@ fresh() {
 
 // dnfOffered is like [aptOffered].
 func dnfOffered() sh.Script {
-	const query = `-q repoquery --qf '%{name}\n' -- $missing`
+	const query = `-q repoquery --qf '%{name}\n' $missing`
 	return `cached() { ` + dnf{}.ask(query) + `; }
 fresh() {
 	dnf -y "--setopt=cachedir=$lists" "--setopt=system_cachedir=$lists" "--setopt=logdir=$lists" "--setopt=persistdir=$lists" "$@" ` + query + `

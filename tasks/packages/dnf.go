@@ -56,12 +56,12 @@ func (d dnf) transaction(s Set, c changes) sh.Script {
 
 // removal and installation return dnf's arguments.
 func (d dnf) removal(c changes) sh.Script {
-	return "remove --setopt=clean_requirements_on_remove=False -- " + d.specs(c.remove)
+	return "remove --setopt=clean_requirements_on_remove=False " + d.specs(c.remove)
 }
 
 func (d dnf) installation(s Set, c changes) sh.Script {
 	weak := map[bool]sh.Script{true: "True", false: "False"}[s.Recommends]
-	return "install --best --setopt=install_weak_deps=" + weak + " -- " + d.specs(slices.Concat(c.install, c.upgrade))
+	return "install --best --setopt=install_weak_deps=" + weak + " " + d.specs(slices.Concat(c.install, c.upgrade))
 }
 
 // run returns the start of a non-interactive dnf command that refreshes lists

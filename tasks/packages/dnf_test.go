@@ -3,6 +3,7 @@ package packages
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -256,5 +257,18 @@ func TestRpmThatIsNotAsItShouldBe(t *testing.T) {
 	}
 	if r := h.Run("echo nonsense >/var/lib/rpm/rpmdb.sqlite\n" + Set{Names: []string{"aa"}}.Probe()); r.Status == 0 {
 		t.Errorf("of a broken database the probe printed %q", r.Stdout)
+	}
+}
+
+// dnf5 before 5.4.3 rejects "--".
+func TestDNFGetsNoEndOfOptions(t *testing.T) {
+	var d dnf
+	s := Set{Names: []string{"aa"}, Latest: []string{"bb"}}
+	c := changes{install: []string{"aa"}, remove: []string{"cc"}}
+	separator := regexp.MustCompile(`(dnf|repoquery|remove|install|upgrade) [^|;&\n]* -- `)
+	for _, script := range []sh.Script{d.removal(c), d.installation(s, c), Upgraded{Sources: []string{"aa"}}.dnfUpgrade()} {
+		if found := separator.FindString(string(script)); found != "" {
+			t.Errorf("the script has %q", found)
+		}
 	}
 }

@@ -30,7 +30,7 @@ const disabledLine sh.Script = `/^enabled *= *(0|[Nn]o|[Ff]alse|[Oo]ff)/`
 // repository does. It is tried first, because an enabled repository that cannot be
 // reached breaks every later dnf command. Minimal hosts have no dnf config-manager.
 func (d dnf) enable(s Set, specs []string) sh.Script {
-	query := d.run(s.age()) + ` "$@" repoquery --qf '%{name}\n' -- ` + words(bare(specs))
+	query := d.run(s.age()) + ` "$@" repoquery --qf '%{name}\n' ` + words(bare(specs))
 	return s.DNF.spare() + `
 names() { found=$(` + query + `) && printf '%s\n' $found | sort -u; }
 if [ -n "$spare" ] && without=$(names) && [ "$without" != "$(printf '%s\n' ` + words(bare(specs)) + ` | sort -u)" ] &&

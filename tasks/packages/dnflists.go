@@ -59,7 +59,7 @@ END { delete on["main"]; for (id in on) print id }'`
 
 // offers lists only available upgrades.
 func (d dnf) offers(s Set) sh.Script {
-	return `newest=$(` + d.ask(`-q repoquery --upgrades --latest-limit=1 --qf '%{name}|%{evr}\n%{name}:%{arch}|%{evr}\n%{name}.%{arch}|%{evr}\n' -- $(printf '%s\n' "$@" | tr : .)`) + `) &&
+	return `newest=$(` + d.ask(`-q repoquery --upgrades --latest-limit=1 --qf '%{name}|%{evr}\n%{name}:%{arch}|%{evr}\n%{name}.%{arch}|%{evr}\n' $(printf '%s\n' "$@" | tr : .)`) + `) &&
 { printf '%s\n' "$newest"; if ` + d.oldLists(s.age()) + `; then echo 'lists old'; fi; } | sed '/^$/d' | sort -u`
 }
 
@@ -69,7 +69,7 @@ func (d dnf) refresh(specs []string, age time.Duration) sh.Script {
 	if len(specs) == 0 {
 		return "if " + d.oldLists(age) + "; then " + d.run(age) + " --refresh makecache >&2; fi"
 	}
-	offered := `found=$(` + d.run(age) + ` $refresh repoquery --qf '%{name} %{evr} %{arch}\n' -- ` + words(bare(specs)) + `) &&
+	offered := `found=$(` + d.run(age) + ` $refresh repoquery --qf '%{name} %{evr} %{arch}\n' ` + words(bare(specs)) + `) &&
 	printf '%s\n' "$found" | ` + sh.Cmd("awk", "-v", "specs= "+strings.Join(specs, " ")+" ", `function offer(name,   i) {
 	print name; print name "=" $2
 	for (i in short) if (index(specs, " " name "=" short[i] " ")) print name "=" short[i]

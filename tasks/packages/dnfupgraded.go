@@ -43,7 +43,10 @@ func (u Upgraded) dnfVerb() sh.Script {
 	if u.Full {
 		verb += " --allowerasing"
 	}
-	return verb + u.names()
+	if len(u.Sources) > 0 {
+		verb += " $names"
+	}
+	return verb
 }
 
 func (u Upgraded) dnfUpgrade() sh.Script {

@@ -74,6 +74,7 @@ func (p pacman) preview(s Set, c changes) sh.Script {
 		show = append(show, c.foresee(simulate, `sed -n 's/^error: //p'`, "cat", instead))
 	}
 	if len(c.remove) > 0 {
+		s.Purge = false // pacman rejects --nosave with --print
 		foresee(p.remove(s, c.remove, "--print", "--print-format", "removes %n %v"), "")
 	}
 	options := []string{"--print", "--print-format", "installs %n %v"}

@@ -103,6 +103,20 @@ func TestRealPacmanConforms(t *testing.T) {
 	)
 }
 
+func TestRealPacmanPreviewsAPurge(t *testing.T) {
+	h := arch(t, "dash")
+	if _, r := h.Apply(Set{Names: []string{"bb"}}); r.Err() != nil {
+		t.Fatal(r.Err())
+	}
+	c, err := h.Plan(Set{Absent: []string{"aa"}, Purge: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r := h.Run(c.Steps[0].Preview); r.Err() != nil || !strings.Contains(r.Stdout, "removes bb") {
+		t.Errorf("the preview prints %q, %v", r.Stdout, r.Err())
+	}
+}
+
 func TestRealPacmanLife(t *testing.T) {
 	h := arch(t, "dash")
 	debiantest.Write(t, h, "etc/conf", "ours\n")

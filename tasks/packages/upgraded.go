@@ -159,7 +159,7 @@ names=$(printf '%s\n' "$packages" | awk '$2 == "install" && $3 != "config-files"
 	return look
 }
 
-// names returns the package arguments for an upgrade by name.
+// names returns apt's package arguments for an upgrade by name.
 func (u Upgraded) names() sh.Script {
 	if len(u.Sources) > 0 {
 		return " -- $names"

@@ -69,6 +69,15 @@ func (u User) lookGroups(in input) sh.Script {
 		number = `
 if ` + sh.Cmd("getent", "group", u.Group) + ` >/dev/null 2>&1 || cut -d: -f3 ` + sh.Word(below(u.etc, "group")) + ` | grep -qx ` + sh.Word(u.Group) + `; then known="$known "` + sh.Word(u.Group) + `; fi`
 	}
+	if u.Group != "" && !u.numbered() { // it may come from another source, such as LDAP
+		number = `
+case "$known " in *` + sh.Word(" "+u.Group+" ") + `*) ;; *)
+	if other=$(` + sh.Cmd("getent", "group", u.Group) + ` 2>/dev/null); then
+		known="$known "` + sh.Word(u.Group) + ` other=${other#*:*:}
+		if [ "${other%%:*}" = "$gid" ]; then primary=` + sh.Word(u.Group) + `; fi
+	fi ;;
+esac`
+	}
 	return `primary= member= known=
 while IFS=: read -r name _ id users || [ -n "$name" ]; do
 	if [ "$id" = "$gid" ]; then primary=${primary:-$name}; fi

@@ -127,8 +127,22 @@ func (u User) makeHome(now account) sh.Script {
 		"if [ -d "+skel+" ]; then ( umask 022; cp -R "+skel+`/. "./$n/" ); fi`,
 		"owner=$("+sh.Cmd("id", "-u", u.Name)+"):$("+sh.Cmd("id", "-g", u.Name)+")",
 		`chown -hR "$owner" "./$n"`,
+		sh.Group(u.homeMode()),
 		`mv -T "./$n" "../$n"`,
 	)
+}
+
+// homeMode gives "./$n" the mode that useradd(8) would; see login.defs(5).
+func (u User) homeMode() sh.Script {
+	defs := sh.Word(below(u.etc, "login.defs"))
+	return `mode= mask=022
+if [ -f ` + defs + ` ]; then
+	while read -r key value _ || [ -n "$key" ]; do
+		value=${value#\"} value=${value%%[!0-9A-Fa-fx]*}
+		case $key in HOME_MODE) mode=$value ;; UMASK) mask=${value:-$mask} ;; esac
+	done <` + defs + `
+fi
+chmod "$(printf %o $((${mode:-0777 & ~$mask})))" "./$n"`
 }
 
 // add returns the command that creates the user, without a password.

@@ -27,7 +27,7 @@ type User struct {
 	Groups Membership // supplementary groups; they must exist
 
 	Home       string // changing it does not move existing files
-	CreateHome bool   // create a missing home directory from /etc/skel
+	CreateHome bool   // create a missing home directory from /etc/skel, with the mode that login.defs(5) sets
 	Shell      string // absolute path; not checked for existence
 	Comment    string // often the full name, the "GECOS" field of passwd(5)
 

@@ -124,7 +124,7 @@ func TestHomeOfAUserWhoIsThere(t *testing.T) {
 	if _, r := h.Apply(u); r.Err() != nil {
 		t.Fatal(r.Err())
 	}
-	for path, mode := range map[string]os.FileMode{"/home/d": 0o700 | os.ModeDir, "/home/d/.profile": 0o644} {
+	for path, mode := range map[string]os.FileMode{"/home/d": 0o755 | os.ModeDir, "/home/d/.profile": 0o644} {
 		info, err := os.Stat(h.Root + path)
 		if err != nil || info.Mode() != mode || info.Sys().(*syscall.Stat_t).Uid != 1000 {
 			t.Errorf("%s is %v, %v", path, info, err)

@@ -106,7 +106,10 @@ cd -P "$i" || exit
 s=/dev/null
 if [ -f ./.hrun-archive ] && [ ! -L ./.hrun-archive ]; then s=./.hrun-archive; fi
 m=$({ rc=$({ {
-	find . -xdev ! -type d -exec stat -c '%f %u:%g %s %n' {} + && find . -xdev -type d -exec stat -c '%f %u:%g - %n' {} +
+	find . -xdev ! -type d -exec stat -c '%f %u:%g %s %n' {} + && find . -xdev -type d -exec stat -c '%f %u:%g - %n' {} + && {
+		find . -xdev -type l -printf 'link - - %p//%l\n' 2>/dev/null ||
+		find . -xdev -type l -exec sh -c 'for l; do t=$(readlink "$l") && printf "link - - %s//%s\n" "$l" "$t" || exit; done' sh {} +
+	}
 	echo $? >&3
 } | sort >&4; } 3>&1); } 4>&1 && [ "$rc" = 0 ]
 ) || exit
@@ -122,12 +125,18 @@ function above(n,   i) {
 	for (i = 1; i <= keeps; i++) if (index("./" keep[i], n "/") == 1) return 1
 	return 0
 }
-function tell(kind, n) { if (++told[kind] <= 10) print kind " " n }
+function tell(kind, n) { if (!once[n]++ && ++told[kind] <= 10) print kind " " n }
+function link(   i) { n = name(); i = index(n, "//"); to = substr(n, i + 2); n = substr(n, 1, i - 1) }
 BEGIN {
 	keeps = split(ENVIRON["keep"], keep, "\n")
 	if ((getline <stamp) > 0) print "stamp " $0
-	while ((getline <stamp) > 0) { n = name(); if (mine(n)) { want[n] = $1 " " $2 " " $3; order[++wanted] = n } }
+	while ((getline <stamp) > 0) {
+		if ($1 == "link") { link(); target[n] = to; continue }
+		n = name()
+		if (mine(n)) { want[n] = $1 " " $2 " " $3; order[++wanted] = n }
+	}
 }
+$1 == "link" { link(); if (mine(n) && n in target && target[n] != to) tell("changed", n); next }
 {
 	n = name()
 	if (!mine(n)) next

@@ -38,7 +38,7 @@ done
 newline='
 '
 offered() {
-	found=$(dnf -y -q '--setopt=exit_on_lock=True' '--setopt=*.metadata_expire=86400' $refresh repoquery --qf '%{name} %{evr} %{arch}\n' -- haproxy) &&
+	found=$(dnf -y -q '--setopt=exit_on_lock=True' '--setopt=*.metadata_expire=86400' $refresh repoquery --qf '%{name} %{evr} %{arch}\n' haproxy) &&
 	printf '%s\n' "$found" | awk -v 'specs= haproxy ' 'function offer(name,   i) {
 	print name; print name "=" $2
 	for (i in short) if (index(specs, " " name "=" short[i] " ")) print name "=" short[i]
@@ -108,7 +108,7 @@ esac); fi
 }
 } &&
 { before=$(mktemp) || exit
-{ dnf -y -q '--setopt=exit_on_lock=True' '--setopt=*.metadata_expire=86400' install --best --setopt=install_weak_deps=True -- haproxy; printf '\nstatus %s\n' $?; } 2>&1 | awk '
+{ dnf -y -q '--setopt=exit_on_lock=True' '--setopt=*.metadata_expire=86400' install --best --setopt=install_weak_deps=True haproxy; printf '\nstatus %s\n' $?; } 2>&1 | awk '
 BEGIN { status = 1 }
 /^$/ { next }
 /^status [0-9]+$/ { status = $2; next }

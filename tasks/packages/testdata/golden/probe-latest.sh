@@ -113,7 +113,7 @@ ask() {
 	said=$(dnf -C "$@" 2>errors) || case $said in *'\''Transaction Summary'\''*) ;; *) return 1 ;; esac
 }
 ask "$@" || { echo '\''lists old'\'' && ask '\''--setopt=*.skip_if_unavailable=True'\'' "$@"; } || { cat errors >&2; exit 1; }
-printf '\''%s\n'\'' "$said"' sh -q repoquery --upgrades --latest-limit=1 --qf '%{name}|%{evr}\n%{name}:%{arch}|%{evr}\n%{name}.%{arch}|%{evr}\n' -- $(printf '%s\n' "$@" | tr : .)) &&
+printf '\''%s\n'\'' "$said"' sh -q repoquery --upgrades --latest-limit=1 --qf '%{name}|%{evr}\n%{name}:%{arch}|%{evr}\n%{name}.%{arch}|%{evr}\n' $(printf '%s\n' "$@" | tr : .)) &&
 { printf '%s\n' "$newest"; if {
 	cached() { find /var/cache/dnf /var/cache/libdnf5 -name '*-primary.xml*' "$@" 2>/dev/null; }
 	all=$(cached) new=$(cached -mmin -60) old=

@@ -96,7 +96,7 @@ ask() {
 	said=$(dnf -C "$@" 2>errors) || case $said in *'\''Transaction Summary'\''*) ;; *) return 1 ;; esac
 }
 ask "$@" || { echo '\''lists old'\'' && ask '\''--setopt=*.skip_if_unavailable=True'\'' "$@"; } || { cat errors >&2; exit 1; }
-printf '\''%s\n'\'' "$said"' sh --assumeno upgrade --setopt=best=True -- $names) || exit
+printf '\''%s\n'\'' "$said"' sh --assumeno upgrade --setopt=best=True $names) || exit
 { rpm -qa --qf 'has %{NAME} %{EVR} %{ARCH}\n' && printf '%s\n' "$said" | awk 'function row() {
 	if (split(line, f) > 2 && verb != "") {
 		sub(/^0:/, "", f[3])

@@ -16,6 +16,12 @@ while IFS=: read -r name _ id users || [ -n "$name" ]; do
 	case ,$users, in *,deploy,*) member="$member $name" ;; esac
 	case ' deploy users adm sudo ' in *" $name "*) known="$known $name" ;; esac
 done </etc/group || exit
+case "$known " in *' users '*) ;; *)
+	if other=$(getent group users 2>/dev/null); then
+		known="$known "users other=${other#*:*:}
+		if [ "${other%%:*}" = "$gid" ]; then primary=users; fi
+	fi ;;
+esac
 printf 'primary %s\nmember%s\nknown%s\n' "$primary" "$member" "$known"
 } &&
 if command -v useradd >/dev/null; then echo tools; else echo 'no tools'; fi &&
