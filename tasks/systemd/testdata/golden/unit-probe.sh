@@ -61,7 +61,7 @@ case $s in *UnitFileState=enabled*FragmentPath=/*|*FragmentPath=/*UnitFileState=
 		done
 	fi ;;
 esac
-if [ -f "$hrun_state"/ended-haproxy.service ] && read -r by <"$hrun_state"/ended-haproxy.service && [ "$by" = $$ ]; then echo Ended=yes; fi
+if [ -f "$hrun_state"/ended-haproxy.service ] && read -r by <"$hrun_state"/ended-haproxy.service && read -r run </proc/sys/kernel/random/boot_id && run=$run.$$ && [ "$by" = "$run" ]; then echo Ended=yes; fi
 d=/var/lib/pacemaker
 if [ -d "$d" ]; then
 	for d in "$d" "$d/cib"; do
