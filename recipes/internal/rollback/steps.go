@@ -20,6 +20,9 @@ type keeping struct {
 func (k keeping) Plan(got string) (tasks.Change, error) {
 	c, err := k.Task.Plan(got)
 	for i, step := range c.Steps {
+		if step.Do == ":" { // it only shows a new file's mode, and that file is not a previous one
+			continue
+		}
 		c.Steps[i].Do = `hrun_kept=
 if ! ` + k.Store.kept() + ` && [ -e ` + sh.Word(k.Store.Dir+"/"+config) + ` ]; then
 ` + k.Store.keep() + ` || exit
