@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 	"github.com/hrun-dev/hrun/tasks/cib"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -21,7 +22,7 @@ const statusFollows = "<status/>\n"
 const (
 	noteUnmanaged sh.Script = `case $element in
 		*' name="maintenance-mode"'*|*' name="maintenance"'*|*' name="is-managed"'*) unmanaged=${unmanaged:-maybe} ;;
-		*' name="hrun-maintenance"'*' value="hrun"'*) unmanaged=no ;;
+		*' name="` + maintenance.Mark + `"'*' value="hrun"'*) unmanaged=no ;;
 		esac`
 	printUnmanaged sh.Script = `if [ "$unmanaged" = maybe ]; then
 		printf %s '` + statusFollows + `'
