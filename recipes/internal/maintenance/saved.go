@@ -52,7 +52,7 @@ func (Saved) Plan(got string) (c tasks.Change, err error) {
 	switch got {
 	case "saved\n":
 	case "stale\n":
-		c.Differ("cib.xml", "out of date since a write failed", "up to date", Resave+"\n"+await(100)+`[ $tries -gt 0 ] || { `+Unsaved+`; }`)
+		c.Differ("cib.xml", "out of date since a write failed", "up to date", resave+"\n"+await(100)+`[ $tries -gt 0 ] || { `+Unsaved+`; }`)
 	default:
 		err = fmt.Errorf("probe printed %q", got)
 	}
@@ -62,11 +62,13 @@ func (Saved) Plan(got string) (c tasks.Change, err error) {
 // Sample is a host without a cluster.
 func (Saved) Sample() (before, after string) { return "saved\n", "saved\n" }
 
-// Resave makes pacemaker write [CIB] again.
-const Resave sh.Script = `for dir in /proc/[0-9]*; do
+// resave makes pacemaker write [CIB] again. That takes a real change; a new epoch alone
+// is not saved.
+const resave sh.Script = `for dir in /proc/[0-9]*; do
 	if { read -r name <"$dir/comm"; } 2>/dev/null && [ "$name" = pacemaker-based ]; then kill -s PIPE "${dir#/proc/}"; fi
 done
-timeout 20 cibadmin --bump || exit`
+timeout 20 cibadmin --create --scope crm_config --xml-text '<cluster_property_set id="hrun-save"/>'
+timeout 20 cibadmin --delete --scope crm_config --xml-text '<cluster_property_set id="hrun-save"/>' || exit`
 
 // Unsaved ends the shell with the error for a configuration that does not reach the disk.
 const Unsaved sh.Script = `df -h /var/lib/pacemaker/cib >&2
