@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/file/verify"
@@ -86,7 +87,7 @@ const (
 	Reload            = "reload corosync"
 	PurgeNodes        = "purge removed nodes"
 	Restart           = "restart corosync"
-	LeaveMaintenance  = "leave maintenance mode"
+	LeaveMaintenance  = maintenance.LastHandler
 )
 
 const (

@@ -84,13 +84,14 @@ func (p Participants) judge(want desired, answers []recipes.Answer) (faults heal
 	}
 
 	var excluded []string
+	votes := change != "" && slices.ContainsFunc(nodes, func(s standing) bool { return s.votes })
 	for _, n := range nodes {
 		if n.Excluded && what != "" && (n.differs != "" || n.pending || !n.configured) {
 			excluded = append(excluded, n.Host)
 		}
 	}
 	for _, o := range others {
-		if o.Excluded && (o.Host == p.Arbiter.Name && change == quorumDevice || o.Host != p.Arbiter.Name && what != "" && o.corosync) {
+		if o.Excluded && (o.Host == p.Arbiter.Name && votes || o.Host != p.Arbiter.Name && what != "" && o.corosync) {
 			excluded = append(excluded, o.Host)
 		}
 	}
@@ -105,7 +106,7 @@ func (p Participants) judge(want desired, answers []recipes.Answer) (faults heal
 			faults.Add(n.Err.Error(), "")
 		case n.Err != nil && change != "":
 			faults.Add(fmt.Sprintf("%s needs all nodes, but %s is unreachable", what, n.Host),
-				"bring "+n.Host+" back and apply again; until then, apply only the previous settings. If it is gone for good, list it in removed")
+				"bring "+n.Host+" back and apply again; until then, apply only the previous settings. If it is gone for good, list it in removed, and add a replacement if fewer than two nodes would remain")
 		case what != "" && n.differs != "" && !n.passive && listed[p.id(n.Host)] && n.stopped() != "":
 			faults.Add(fmt.Sprintf("%s needs all nodes, but %s is stopped on %s", what, n.stopped(), n.Host),
 				"let it rejoin with its old settings, and then apply again; on "+n.Host+", run: systemctl start corosync pacemaker")

@@ -40,6 +40,7 @@ type standing struct {
 	passive    bool            // it would start no resources on its own
 	pending    bool            // it has new files, but runs with the old ones
 	configured bool            // it has a configuration other than that of Debian's package
+	votes      bool            // its quorum settings differ
 	differs    string          // the most disruptive difference of its files, if they need agreement
 }
 
@@ -49,8 +50,6 @@ func (s standing) stopped() string {
 	}
 	return s.inactive
 }
-
-const quorumDevice = "the quorum device"
 
 var voteSettings = regexp.MustCompile(`^quorum\.(two_node|device\.(model|net\.(host|port|algorithm|tie_breaker)))$`)
 
@@ -73,6 +72,7 @@ func (d desired) compare(a recipes.Answer) standing {
 	if s.configured = has.belongsTo(d.Cluster); !s.configured {
 		return s
 	}
+	s.votes = !maps.Equal(has.matching(voteSettings), want.matching(voteSettings))
 	switch kind := classify(has, want); {
 	case sum != d.KeySum:
 		s.differs = "the key"
@@ -80,8 +80,8 @@ func (d desired) compare(a recipes.Answer) standing {
 		s.differs = "the transport"
 	case !has.sameNodes(want):
 		s.differs = "the node list"
-	case !maps.Equal(has.matching(voteSettings), want.matching(voteSettings)):
-		s.differs = quorumDevice
+	case s.votes:
+		s.differs = "the quorum device"
 	}
 	return s
 }

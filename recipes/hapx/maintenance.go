@@ -32,9 +32,8 @@ func (r resumeOwn) Paid() sh.Script { return r.Resume.Paid() + " || " + maintena
 // watchdog adds the stage that lets the nodes end maintenance mode by themselves. It
 // precedes all stages that enter it.
 func (r Recipe) watchdog(p *recipes.Play, nodes []inventory.Host, vip maintenance.VIP) {
-	p.Stage("maintenance watchdog", nodes, maintenance.Watchdog{
-		VIP: vip, Timeout: r.Pacemaker.MaintenanceTimeout, Last: corosync.LeaveMaintenance,
-	}, only(maintenance.Saved{})).Tags = []string{recipes.Always}
+	watchdog := maintenance.Watchdog{VIP: vip, Timeout: r.Pacemaker.MaintenanceTimeout}
+	p.Stage("maintenance watchdog", nodes, watchdog, only(maintenance.Saved{})).Tags = []string{recipes.Always}
 }
 
 // resume adds the stage that ends hrun's maintenance mode if no handler has, as

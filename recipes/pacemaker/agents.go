@@ -105,7 +105,7 @@ func (a agent) Plan(got string) (tasks.Change, error) {
 		return c, errors.New(missing)
 	}
 	last := &c.Steps[len(c.Steps)-1]
-	last.Do = sh.Group(sh.Subshell(last.Do) + " && " + a.present() + " || { " + sh.Cmd("echo", missing) + " >&2; exit 1; }")
+	last.Do = sh.Group(sh.Subshell(last.Do) + " || exit\n" + a.present() + " || { " + sh.Cmd("echo", missing) + " >&2; exit 1; }")
 	return c, nil
 }
 

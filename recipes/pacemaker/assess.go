@@ -56,6 +56,7 @@ examine() {
 		:"resource id=\"$id\" "*)
 			get role; role=$got
 			! has failed true || role=failed
+			get nodes_running_on; [ "${got:-0}" -le 1 ] || role=duplicated
 			has managed true || has blocked true || managed=no
 			! has target_role Stopped || stopped="crm_resource --resource $id --meta --delete-parameter target-role"
 			has nodes_running_on 0 || section=resource
@@ -87,6 +88,8 @@ require() {
 	if [ -z "$role" ]; then refused="the cluster has no resource $id"
 	elif [ -n "$stopped" ]; then refused="$id was stopped by an administrator; to start it, run on a node: $stopped"
 	elif [ "$role" = Started ]; then :
+	elif [ "$role,$managed" = duplicated,no ]; then again "$id runs on more than one node"
+	elif [ "$role" = duplicated ]; then waiting="$id runs on more than one node"
 	elif [ $managed = no ]; then again "$id is not running"
 	else waiting=${waiting:-"$id is not running$quorum"}
 	fi

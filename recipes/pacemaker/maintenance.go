@@ -143,7 +143,7 @@ case $said in *' nodes_running_on="'[2-9]*) exit 0 ;; esac
 crm_resource --wait --timeout=20s`
 
 // Do waits for the nodes, and for pacemaker to find the resources that kept
-// running, and then ends maintenance mode.
+// running. It then ends maintenance mode, and lets pacemaker recover what has failed.
 func (r Resume) Do() sh.Script {
 	idle := Formed(r.Nodes, r.Within)
 	idle.Holds += probed
@@ -154,8 +154,8 @@ func (r Resume) Do() sh.Script {
 		ready += ` && if [ "$( ` + sh.Subshell(f.Probe()) + ` )" = known ]; then ` + f.remove() + "; fi"
 	}
 	return ready + ` || {
-	echo 'the change is unfinished, and maintenance mode is still on, so the service cannot fail over: make sure that all nodes reach each other (corosync-cfgtool -s), or list the missing ones in removed, and apply again' >&2
+	echo 'the change is unfinished, and maintenance mode is still on, so the service cannot fail over: make sure that all nodes reach each other (corosync-cfgtool -s), or list the missing ones in removed if two others remain, and apply again' >&2
 	exit 1
 }
-` + maintenance.Property + maintenance.Leave + saved("! "+Paused)
+` + maintenance.Property + maintenance.Leave + "timeout 70 crm_resource --wait --timeout=60s >/dev/null 2>&1\n" + saved("! "+Paused)
 }

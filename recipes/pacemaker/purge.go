@@ -5,7 +5,6 @@ import (
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
-	"github.com/hrun-dev/hrun/tasks/systemd"
 )
 
 // Purge is a handler's action that restarts pacemaker, in maintenance mode, if its
@@ -21,14 +20,17 @@ var _ tasks.Action = Purge{}
 // minutes. The nodes wait for each other, not for hrun, so that an interrupted run
 // cannot leave pacemaker stopped. One that needs no restart delays the others by 30 s.
 func (Purge) Do() sh.Script {
-	return sh.Lines(sh.Subshell(Pause{}.Script()), sh.Subshell(`trap '' HUP PIPE
+	return sh.Lines(sh.Subshell(Pause{}.Script()), sh.Cmd("setsid", "--wait", "sh", "-c", restartTogether))
+}
+
+// restartTogether runs in a session of its own, which an interrupted run does not kill.
+const restartTogether = `trap '' PIPE
 controllers() { timeout 10 corosync-cpgtool -d : | sed -n 's/^crmd[^:]*:\([0-9]*:[0-9]*\).*/\1/p'; }
 old=$(controllers)
 systemctl stop pacemaker
 tries=60
 while [ -n "$old" ] && controllers | grep -qxF "$old" && [ $((tries -= 1)) -gt 0 ]; do sleep 0.5; done
-`+systemd.Restart("pacemaker").Do()))
-}
+systemctl start pacemaker`
 
 // Paid reports whether the controller knows none of the nodes.
 func (p Purge) Paid() sh.Script {

@@ -33,6 +33,7 @@ func TestServing(t *testing.T) {
 		"agent missing":      {"active", "cibx1", true, []string{` rc="0"`, ` rc="5"`}, "failed pacemaker has given up"},
 		"VIP lost":           {"active", "cibx1", false, nil, "failed 192.0.2.9 is missing"},
 		"VIP twice":          {"active", "cibx2", true, nil, "failed 192.0.2.9 is on this node"},
+		"started twice":      {"active", "cibx1", true, []string{`nodes_running_on="1"`, `nodes_running_on="2"`}, "waiting virtual-ip-resource runs on more than one node"},
 		"VIP lost unmanaged": {"active", "cibx1", false, unmanaged, "refused 192.0.2.9 is missing"},
 		"starting":           {"starting", "cibx1", true, nil, "waiting haproxy-resource is not running"},
 		"electing":           {"electing", "cibx2", false, nil, "waiting this node has not joined"},

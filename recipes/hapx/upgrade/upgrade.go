@@ -67,7 +67,9 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err != nil {
 		return err
 	}
-	availability.Of(nodes, r.VIP.Addr(), r.Pacemaker, r.Proxy, r.Instance).Before(p)
+	available := availability.Of(nodes, r.VIP.Addr(), r.Pacemaker, r.Proxy, r.Instance)
+	available.Upgrades = true
+	available.Before(p)
 	preflight.First(p, nodes, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(health.Resumed())
 		return nil

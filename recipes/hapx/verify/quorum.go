@@ -62,7 +62,7 @@ func judgeQuorum(text string) (found string, faults health.Faults) {
 	missing = strings.TrimSuffix(missing, "; missing: ")
 	switch {
 	case is["Quorate"] != "Yes" && is["Policy"] == "ignore":
-		faults.Add(fmt.Sprintf("there is no quorum: %s of %s votes%s; the service runs anyway, because no-quorum-policy is ignore", total, expected, missing),
+		faults.Add(fmt.Sprintf("there is no quorum: %s of %s votes%s; pacemaker may run resources anyway, because no-quorum-policy is ignore", total, expected, missing),
 			"start the missing nodes; if they are running, they may hold the VIP too: repair the network between the nodes")
 	case is["Quorate"] != "Yes" && waits(total, needed):
 		faults.Add(fmt.Sprintf("there is no quorum: %s of %s votes, and a node that has just started waits for all the others (wait_for_all)%s", total, expected, missing),

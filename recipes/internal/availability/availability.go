@@ -24,6 +24,8 @@ const Task = "service availability"
 // Check looks at a cluster from all its nodes.
 type Check struct {
 	VIP      maintenance.VIP
+	Upgrades bool // the run is an upgrade, which ends the standby that an earlier one has left
+
 	nodes    []inventory.Host
 	proxy    string // its resource id
 	instance string // "" or "@NAME", as after a recipe on the command line

@@ -68,6 +68,25 @@ func (c cluster) apply() string { return "apply the recipe hapx" + c.instance + 
 
 func (c cluster) run(command string) string { return "on " + c.best.host + ", run: " + command }
 
+// release returns the step that lets pacemaker start resources again. It must not give
+// the VIP a second holder, so a node that has it outside the cluster comes first.
+func (c cluster) release(command string) string {
+	for _, v := range c.views {
+		if v.has("held") && !c.best.online(v.host) {
+			return v.host + " has the VIP but is not in the cluster, so first, on " + v.host + ", run: systemctl start corosync pacemaker"
+		}
+	}
+	switch who := strings.Join(c.unreachable, " and "); {
+	case c.elsewhere():
+		return "power off " + who + " first, and then, " + c.run(command)
+	case len(c.unreachable) == 1:
+		return "if " + who + " stays off, " + c.run(command)
+	case len(c.unreachable) > 1:
+		return "if " + who + " stay off, " + c.run(command)
+	}
+	return c.run(command)
+}
+
 // report returns the main reason why the service is down or cannot fail over.
 func (c cluster) report() (faults health.Faults) {
 	if len(c.views) == 0 {
@@ -88,6 +107,13 @@ func (c cluster) report() (faults health.Faults) {
 		faults.Add("the service is down: no node holds "+c.best.facts["vip"], "the findings below give the cause; if there is none, "+c.apply())
 	case !spare && len(c.unreachable) > 0:
 		faults.Add(c.headline()+": "+c.missing(), "bring "+strings.Join(c.unreachable, " and ")+" back")
+	case !spare && len(c.bans()) > 0:
+		b := c.bans()[0]
+		why := "the constraint " + b.ID + " keeps " + b.Resource + " off " + b.Node
+		if strings.Contains(b.ID, "-link-") {
+			why = "the interface of a VIP is down on " + b.Node
+		}
+		faults.Add(c.headline()+": "+why, "")
 	case !spare:
 		faults.Add(c.headline()+": no other node is online", "if the cluster is split, follow that finding; otherwise "+c.apply())
 	}
@@ -97,11 +123,13 @@ func (c cluster) report() (faults health.Faults) {
 // beforeChange returns what a run should know before it changes the cluster.
 func (c cluster) beforeChange() (warnings []string, faults health.Faults) {
 	if f, stuck := c.stuck(); stuck {
-		// Starting a stopped node or repairing the quorum device may restore quorum.
-		if c.some(view.interrupted) || !c.best.flag("Qdevice") && !c.some(func(v view) bool { return !v.answers() }) {
+		// Starting a stopped node, or repairing the quorum device or the fencing, may do it.
+		if c.some(view.interrupted) || c.best.blocked() && !c.best.flag("Qdevice") && !c.some(func(v view) bool { return !v.answers() }) {
 			return nil, health.Faults{f}
 		}
 		warnings = append(warnings, "when this run began, "+f.What+". If the run does not restore it, "+f.Remedy)
+	} else if c.some(view.interrupted) && !c.up() {
+		warnings = append(warnings, "when this run began, the service was down, and an unfinished change had left maintenance mode on. If the run does not restore it, "+c.release(maintenance.Off))
 	}
 	for i, o := range c.overrides() {
 		if i == 0 && !c.spare() {
@@ -129,21 +157,20 @@ func (c cluster) stuck() (health.Fault, bool) {
 	if c.best.interrupted() {
 		causes, commands = append(causes, "an unfinished change has left maintenance mode on"), append(commands, maintenance.Off)
 	}
+	for _, n := range c.best.Nodes {
+		if n.Unclean && slices.Contains(c.unreachable, n.Name) && (c.best.interrupted() || !c.up()) {
+			causes, commands = append(causes, n.Name+" has not been fenced"), append(commands, "stonith_admin --confirm "+n.Name)
+		}
+	}
 	if len(causes) == 0 || len(c.unreachable) == 0 {
 		return health.Fault{}, false
 	}
-	who := strings.Join(c.unreachable, " and ")
-	condition := "if " + who + " stays off"
-	if len(c.unreachable) > 1 {
-		condition = "if " + who + " stay off"
-	}
 	if c.elsewhere() {
 		causes = append(causes, c.best.facts["vip"]+" is still in use there")
-		condition = "otherwise power off " + who + " first, and then"
 	}
 	return health.Fault{
 		What:   fmt.Sprintf("%s: %s; %s", c.headline(), c.missing(), strings.Join(causes, "; ")),
-		Remedy: fmt.Sprintf("bring %s back and apply again; %s, %s", who, condition, c.run(strings.Join(commands, " && "))),
+		Remedy: fmt.Sprintf("bring %s back and apply again; or, %s", strings.Join(c.unreachable, " and "), c.release(strings.Join(commands, " && "))),
 	}, true
 }
 
@@ -151,7 +178,7 @@ func (c cluster) stuck() (health.Fault, bool) {
 func (c cluster) spare() bool {
 	able := 0
 	for _, n := range c.best.Nodes {
-		if n.Online && !n.Standby && !n.Maintenance && !c.banned(n.Name) {
+		if n.Online && !n.Standby && !n.Maintenance && !slices.ContainsFunc(c.bans(), func(b ban) bool { return b.Node == n.Name }) {
 			able++
 		}
 	}
@@ -165,13 +192,9 @@ func (c cluster) spare() bool {
 
 func (c cluster) own(resource string) bool { return resource == c.VIP.Resource || resource == c.proxy }
 
-func (c cluster) banned(node string) bool {
-	for _, b := range c.best.Bans {
-		if b.Node == node && c.own(b.Resource) {
-			return true
-		}
-	}
-	return false
+// bans returns the constraints that keep the service off a node.
+func (c cluster) bans() []ban {
+	return slices.DeleteFunc(slices.Clone(c.best.Bans), func(b ban) bool { return !b.absolute() || !c.own(b.Resource) })
 }
 
 // overrides returns what someone has set to keep pacemaker from moving the service.
@@ -179,7 +202,7 @@ func (c cluster) overrides() (all health.Faults) {
 	v := c.best
 	maintained := v.Options.Maintenance
 	if maintained && !v.interrupted() {
-		all.Add("an administrator has turned maintenance mode on", c.run(maintenance.Off))
+		all.Add("an administrator has turned maintenance mode on", c.release(maintenance.Off))
 	}
 	for _, n := range v.Nodes {
 		maintained = maintained || n.Maintenance
@@ -187,6 +210,7 @@ func (c cluster) overrides() (all health.Faults) {
 			continue
 		}
 		switch {
+		case v.has("upgrading "+n.Name) && c.Upgrades:
 		case n.Standby && v.has("upgrading "+n.Name):
 			all.Add("an unfinished upgrade has left "+n.Name+" in standby", "apply the recipe hapx/upgrade"+c.instance+" again")
 		case n.Standby:
@@ -201,8 +225,8 @@ func (c cluster) overrides() (all health.Faults) {
 			all.Add(r.ID+" is unmanaged", c.run("crm_resource --meta --delete-parameter is-managed --resource "+r.ID+" && crm_resource --meta --delete-parameter maintenance --resource "+r.ID))
 		}
 	}
-	for _, b := range v.Bans {
-		if strings.HasPrefix(b.ID, "cli-") && c.own(b.Resource) && c.stays(b.Node) {
+	for _, b := range c.bans() {
+		if strings.HasPrefix(b.ID, "cli-") && c.stays(b.Node) {
 			all.Add(b.Resource+" is banned from "+b.Node, c.run("crm_resource --clear --resource "+b.Resource))
 		}
 	}

@@ -52,14 +52,21 @@ type status struct {
 		ID      string `xml:"id,attr"`
 		Managed bool   `xml:"managed,attr"`
 	} `xml:"resources>resource"`
-	Bans []struct {
-		ID       string `xml:"id,attr"`
-		Resource string `xml:"resource,attr"`
-		Node     string `xml:"node,attr"`
-	} `xml:"bans>ban"`
+	Bans []ban `xml:"bans>ban"`
 }
 
+// ban is a location constraint with a negative score.
+type ban struct {
+	ID       string `xml:"id,attr"`
+	Resource string `xml:"resource,attr"`
+	Node     string `xml:"node,attr"`
+	Weight   string `xml:"weight,attr"`
+}
+
+func (b ban) absolute() bool { return b.Weight == "-INFINITY" || b.Weight == "-1000000" }
+
 type node struct {
+	Unclean     bool   `xml:"unclean,attr"`
 	Name        string `xml:"name,attr"`
 	Online      bool   `xml:"online,attr"`
 	Standby     bool   `xml:"standby,attr"`

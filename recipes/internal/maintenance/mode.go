@@ -8,6 +8,7 @@ package maintenance
 import (
 	"strings"
 
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -18,6 +19,22 @@ const Mark = "hrun-maintenance"
 // standbys is a property in the set [Mark]. It lists the nodes whose standby lasts
 // only until pacemaker stops, and would not survive the change.
 const standbys = Mark + "-standby"
+
+// LastHandler is the name of the handler that ends a change. While it is pending, a
+// node's files may differ from what corosync runs with, there or on other nodes.
+const LastHandler = "leave maintenance mode"
+
+// marker returns the file that shows that [LastHandler] is pending, relative to hrun's
+// state directory.
+func marker() string {
+	return "owed/" + recipes.Debt{Handler: &recipes.Handler{Name: LastHandler}}.File()
+}
+
+// Unfinished returns the condition that a change is unfinished, whether or not
+// maintenance mode is still on.
+func Unfinished() sh.Script {
+	return "{ " + ReadMark + `[ $stored = paused ] || [ -e "$hrun_state"/` + sh.Word(marker()) + " ]; }"
+}
 
 // CIB is the path of a node's copy of the cluster configuration.
 const CIB = "/var/lib/pacemaker/cib/cib.xml"
@@ -57,10 +74,14 @@ const Off = "crm_attribute --name maintenance-mode --delete"
 
 // outrank makes this configuration win over that of nodes that join later: new ones,
 // which may have formed a cluster of their own, and those that still have the mark.
-const outrank sh.Script = `{
-	rank=$(timeout 20 cibadmin --query) && rank=${rank#*' admin_epoch="'} &&
-	timeout 20 cibadmin --modify --xml-text "<cib admin_epoch=\"$((${rank%%'"'*} + 1))\"/>"
-}`
+// Nodes may do this at once, and pacemaker rejects a number that is no longer the highest.
+const outrank sh.Script = `(
+	for try in 1 2 3; do
+		rank=$(timeout 20 cibadmin --query) && rank=${rank#*' admin_epoch="'} &&
+		timeout 20 cibadmin --modify --xml-text "<cib admin_epoch=\"$((${rank%%'"'*} + 1))\"/>" && exit
+	done
+	exit 1
+)`
 
 // set turns maintenance mode on for $owner. The mark comes first, so that hrun never
 // mistakes its own maintenance for an administrator's.

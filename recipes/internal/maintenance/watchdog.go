@@ -21,14 +21,12 @@ const programPath = "/usr/local/sbin/" + Unit
 //
 // That is safe if all nodes are online. Otherwise this node's partition must be
 // allowed to run resources, and no machine outside it may hold the VIP.
+//
+// A node that boots during a change may have other settings than its peer. The watchdog
+// keeps it from claiming the VIP too.
 type Watchdog struct {
 	VIP     VIP
 	Timeout time.Duration // how long to wait for another run, in whole seconds
-
-	// Last is the name of the last handler of a cluster change. A node that boots while
-	// it is pending may have other settings than its peer, and is kept from claiming the
-	// VIP too.
-	Last string
 }
 
 // On installs and starts the service.
@@ -68,9 +66,8 @@ const header = `#!/bin/sh
 // node can keep the lock until sshd notices, which may take hours, so a held lock
 // only extends the timeout.
 func (w Watchdog) functions(state string) sh.Script {
-	last := recipes.Debt{Handler: &recipes.Handler{Name: w.Last}}
 	return sh.Script(fmt.Sprintf("timeout=%d\nlock=%s\nunfinished=%s\n",
-		w.Timeout/time.Second, sh.Quote(state+"/lock"), sh.Quote(state+"/owed/"+last.File()),
+		w.Timeout/time.Second, sh.Quote(state+"/lock"), sh.Quote(state+"/"+marker()),
 	)) + Property + w.VIP.Functions() + `
 # tick counts the $1 seconds since its last call, and succeeds once the time is up.
 idle=0 busy=0
@@ -94,21 +91,35 @@ unsafe() {
 	! held && ! vacant && echo "a node is offline, and another machine may hold $vip"
 }
 
+# away notes that this node has hung for $1 seconds or lost its link, and has the VIP.
+absent=no
+away() {
+	if locate && held && { [ "$1" -ge 60 ] || ! linked; }; then absent=yes; fi
+}
+
 finish() (
 	if ` + On + ` && property ` + Mark + ` && [ "$said" = hrun ]; then
-		unsafe && exit
-		` + outrank + ` || exit
-		echo 'no run has finished the change in time: ending maintenance mode' >&2
+		why=$(unsafe)
+		if [ "$why,$absent" = 'there is no quorum,yes' ]; then
+			echo 'the other nodes may have taken over while this one was away: ending maintenance mode, which stops its resources' >&2
+		elif [ -n "$why" ]; then
+			echo "$why"
+			exit
+		else
+			` + outrank + ` || exit
+			echo 'no run has finished the change in time: ending maintenance mode' >&2
+		fi
 	elif ` + On + `; then
 		exit
 	fi
 	` + Leave + `)
 
-# With no-quorum-policy=ignore, a node that is alone starts the resources after
-# about 20 s, although it may only have booted with a key that its peer lacks.
+# A node that is alone starts the resources after about 20 s, unless it has to wait for
+# quorum, although it may only have booted with a key that its peer lacks.
 hold() (
-	members=$(timeout 10 corosync-quorumtool -l 2>/dev/null | grep -c '^ *[1-9]')
-	[ "$members" = 1 ] && property no-quorum-policy 2>/dev/null && [ "$said" = ignore ] || exit
+	votes=$(timeout 10 corosync-quorumtool -s 2>/dev/null) ||
+		{ property no-quorum-policy 2>/dev/null && [ "$said" = ignore ]; } || exit
+	printf '%s\n' "$votes" | grep -q '^Nodes: *1$' || exit
 	locate && ! held && taken && ! ` + On + ` || exit
 	echo "this node is alone during an unfinished change, and another machine holds $vip: entering maintenance mode" >&2
 	owner=hrun
@@ -126,9 +137,9 @@ while sleep 5; do
 	elapsed=$((${now%.*} - ${last%.*})) last=$now
 	mark=$(property ` + Mark + ` 2>/dev/null; echo "$said") || continue
 	if [ "$mark" = unset ]; then
-		idle=0 busy=0 told=
+		idle=0 busy=0 absent=no told=
 		[ ! -e "$unfinished" ] || hold
-	elif tick "$elapsed"; then
+	elif away "$elapsed"; tick "$elapsed"; then
 		why=$(finish)
 		[ -z "$why" ] || [ "$why" = "$told" ] || echo "maintenance mode stays on: $why"
 		told=$why

@@ -35,11 +35,11 @@ func onNode(t *testing.T, status string, n network, script sh.Script) string {
 	host := taskstest.NewHost(t, "dash", map[string]string{
 		"crm_mon":             "echo " + sh.Quote(status),
 		"crm_resource":        `case $4 in ip) echo 192.0.2.10 ;; nic) echo eno1 ;; esac`,
-		"corosync-quorumtool": `printf '    Nodeid      Votes Name\n         1          1 a (local)\n'`,
+		"corosync-quorumtool": `echo 'Nodes:            1'; case ` + sh.Quote(status) + ` in *'with_quorum="false"'*) exit 2 ;; esac`,
 		"ip":                  `case "$*" in *'link show'*) echo '` + n.link + `' ;; *'address show'*) echo '` + n.held + `' ;; 'neigh show'*) echo '` + n.arp + `' ;; esac`,
 		"bash":                `case $4 in 22) echo '` + n.sshd + `' ;; *) echo '` + n.proxy + `' ;; esac`,
 	})
-	w := Watchdog{VIP: VIP{Resource: "ip", Ports: []uint16{443}}, Timeout: time.Minute, Last: "last"}
+	w := Watchdog{VIP: VIP{Resource: "ip", Ports: []uint16{443}}, Timeout: time.Minute}
 	r := host.Run("export CIB_file=" + sh.Word(path) + "\n" + w.functions(dir) + script)
 	if r.Status != 0 {
 		t.Fatalf("status %d: %s", r.Status, r.Stderr)
@@ -73,6 +73,8 @@ func TestWatchdogEndsMaintenanceOnlyIfThatIsSafe(t *testing.T) {
 		{"active node hangs", quorate + offline, network{link: up, arp: "REACHABLE", proxy: "silent", sshd: "silent"}, ""},
 		{"active node serves apart", quorate + offline, serving, "may hold 192.0.2.10"},
 		{"active node is only busy", quorate + offline, network{link: up, arp: "REACHABLE", proxy: "silent", sshd: "alive"}, "may hold"},
+		{"active node is busy, and has no sshd there", quorate + offline, network{link: up, arp: "REACHABLE", proxy: "silent", sshd: "Connection refused"}, "may hold"},
+		{"only the active node's kernel is left", quorate + offline, network{link: up, arp: "REACHABLE", proxy: "Connection refused", sshd: "Connection refused"}, ""},
 		{"active node filters", quorate + offline, network{link: up, arp: "REACHABLE", sshd: "Connection refused"}, "may hold"},
 		{"own link is down", quorate + offline, network{link: "NO-CARRIER", arp: "FAILED"}, "may hold"},
 	} {
@@ -121,6 +123,21 @@ func TestWatchdogKeepsALoneNodeFromATakenVIP(t *testing.T) {
 		{"stop", network{link: up, arp: "REACHABLE", proxy: "alive"}, "unset unset\n"},
 	} {
 		if got := onNode(t, inquorate, tc.network, "crm_attribute --name no-quorum-policy --update "+tc.policy+"; hold"+show); got != tc.want {
+			t.Errorf("%+v: %q", tc, got)
+		}
+	}
+}
+
+// The majority has taken over, and cannot tell a node with another key.
+func TestWatchdogReleasesTheVIPOfANodeThatWasAway(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		link    string
+		seconds sh.Script
+		want    string
+	}{{up, "5", "true hrun\n"}, {up, "90", "unset unset\n"}, {"NO-CARRIER", "5", "unset unset\n"}} {
+		got := onNode(t, inquorate+offline, network{link: tc.link, held: "inet"}, "owner=hrun\n"+set+"; away "+tc.seconds+"; finish >&2"+show+`; cibadmin --query | grep -q 'admin_epoch="4"'`)
+		if got != tc.want {
 			t.Errorf("%+v: %q", tc, got)
 		}
 	}

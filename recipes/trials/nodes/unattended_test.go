@@ -157,6 +157,9 @@ func (l trial) watchdog(t *testing.T) {
 	l.nodes(t, first(2), key("d"), soon)
 	l.killed(t, "handler enter maintenance mode")
 	l.ended(t, passive)
+	if out, _, code := l.Run(t, "apply", "hapx/upgrade"); code != 2 || !strings.Contains(out, "did not finish") {
+		t.Errorf("the upgrade exits %d during an unfinished change:\n%s", code, out)
+	}
 	l.lossless(t, "after the watchdog")
 
 	l.nodes(t, first(2), key("e"), "pacemaker: {maintenance_timeout: 20s}")
@@ -209,7 +212,7 @@ func (l trial) bootsAlone(t *testing.T) {
 	}
 	alone()
 	l.served(t)
-	if out, _, _ := l.Run(t, "apply", "hapx/verify"); strings.Contains(out, "cancel_wait_for_all") || !strings.Contains(out, "the service runs anyway") {
+	if out, _, _ := l.Run(t, "apply", "hapx/verify"); strings.Contains(out, "cancel_wait_for_all") || !strings.Contains(out, "may run resources anyway") {
 		t.Errorf("verify:\n%s", out)
 	}
 	l.nodes(t, first(2), key("g"), "pacemaker: {quorum_policy: stop}")
