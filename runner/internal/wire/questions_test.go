@@ -57,7 +57,10 @@ ln -s plain link; ln -s nowhere dangling; ln -s loop loop; ln -s dir ours; ln -s
 	for _, name := range slices.Concat(unusual, usual) {
 		p := dir + "/" + name
 		if n := len(all); slices.Contains(usual, name) {
-			quick = append(quick, n, n+1, n+2)
+			quick = append(quick, n, n+2)
+			if _, err := os.Readlink(p); err != nil { // only its probe decides whether an edit follows a link
+				quick = append(quick, n+1)
+			}
 		}
 		all = append(all, file.Content{Path: p, Body: "body\n"}, file.Line{Path: p, Line: "body"}, file.Link{Path: p, Target: "plain"},
 			file.Directory{Path: p}, file.Absent{Path: p})
