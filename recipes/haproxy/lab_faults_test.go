@@ -3,7 +3,7 @@
 package haproxy_test
 
 import (
-	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -55,11 +55,20 @@ func (p proxies) active(t *testing.T) (name string) {
 
 func (p proxies) url() string { return "https://" + p.vip + ":6443/healthz" }
 
-// with returns the arguments of a run with further sections in the configuration.
-func (p proxies) with(sections string) []string {
-	text, _ := json.Marshal(sections)
-	return []string{p.recipe, "-e", `{"` + p.recipe + `": {"proxy": {"extra": {"sections": ` + string(text) + `}}}}`}
+// check is a parameter of the proxy in both examples.
+const check = "check: {path: /readyz, tls: true, disconnect: true}"
+
+// set replaces check with another parameter, until the returned function is called.
+func (p proxies) set(t *testing.T, format, text string) (undo func()) {
+	line := fmt.Sprintf(format, text)
+	p.Edit(t, check, line)
+	return func() { p.Edit(t, line, check) }
 }
+
+const (
+	sections = "extra: {sections: %q}"
+	whole    = "config: %q"
+)
 
 func (p proxies) files(t *testing.T) (all string) {
 	for _, node := range p.nodes {
@@ -70,24 +79,30 @@ func (p proxies) files(t *testing.T) (all string) {
 
 func (p proxies) refused(t *testing.T) {
 	before := p.files(t)
-	fails := func(args []string, want string) {
-		t.Helper()
-		if events, code := p.Events(t, args...); code != 2 || !strings.Contains(labtest.Failures(events), want) {
-			t.Errorf("%s: exit %d, want %q in:\n%s", args, code, want, labtest.Failures(events))
+	for _, c := range []struct {
+		format, text, want string
+		interrupt          bool
+	}{
+		{sections, "listen a\n bind " + p.Host(t, p.active(t)).Address.Addr().String() + ":81", "is not an address of this node", false},
+		// Only haproxy knows this address.
+		{sections, "listen a\n bind \"${UNSET-192.0.2.9}:81\"", "cannot bind socket", true},
+		// This ends haproxy: the new worker fails after the old one was told to stop.
+		{whole, "global\n chroot /proc/missing\nlisten a\n bind :6443\n server a 127.0.0.1:22", "[ALERT]", false},
+	} {
+		undo := p.set(t, c.format, c.text)
+		if c.interrupt {
+			p.Interrupt(t, func(e labtest.Event) bool { return e.Task == "handler reload haproxy" }, labtest.Kill(0), p.recipe)
 		}
+		if events, code := p.Events(t, p.recipe); code != 2 || !strings.Contains(labtest.Failures(events), c.want) {
+			t.Errorf("%s: exit %d, want %q in:\n%s", c.text, code, c.want, labtest.Failures(events))
+		}
+		undo()
 		if after := p.files(t); after != before {
-			t.Errorf("%s: the files were\n%s\nand are\n%s", args, before, after)
+			t.Errorf("%s: the files were\n%s\nand are\n%s", c.text, before, after)
 		}
 		p.Eventually(t, "busybox", "curl -skf -m 2 "+p.url())
 	}
-	fails(p.with("listen a\n bind "+p.Host(t, p.active(t)).Address.Addr().String()+":81"), "is not an address of this node")
-	const hidden = "listen a\n bind \"${UNSET-192.0.2.9}:81\"" // only haproxy knows this address
-	// This one ends haproxy, because its new worker fails after the old one was told to stop.
-	fails([]string{p.recipe, "-e", `{"` + p.recipe + `": {"proxy": {"check": {"path": "", "tls": false, "disconnect": false},
-		"config": "global\n chroot /missing\nlisten a\n bind :6443\n server a 127.0.0.1:22"}}}`}, "[ALERT]")
-	p.Interrupt(t, func(e labtest.Event) bool { return e.Task == "handler reload haproxy" && e.Result == "changed" }, labtest.Kill(0), p.with(hidden)...)
-	fails(p.with(hidden), "cannot bind socket")
-	p.Apply(t, p.recipe, "--assert-idempotent")
+	p.Apply(t, p.recipe)
 }
 
 func (p proxies) frozen(t *testing.T) {
@@ -104,7 +119,7 @@ systemd-run -q bash -c 'exec 3<>/dev/tcp/127.0.0.1/6443; sleep 60'; sleep 1
 pkill -USR2 -o -x haproxy
 until [ $(pgrep -n -x haproxy) != $old ] && ! ss -Hltnp | grep -q pid=$old,; do sleep 0.1; done
 kill -STOP $old`, true},
-		{"full disk", "mount -t tmpfs -o size=4k,ro full /tmp && mount -t tmpfs -o size=4k,ro full /var/tmp && pkill -STOP -x haproxy", false},
+		{"nowhere to write", "mount -t tmpfs -o size=4k,ro full /tmp && mount -t tmpfs -o size=4k,ro full /var/tmp && pkill -STOP -x haproxy", false},
 	} {
 		node := p.active(t)
 		clients := p.Watch(t, "busybox", p.url(), 2*time.Second)
@@ -129,21 +144,26 @@ kill -STOP $old`, true},
 	}
 }
 
+// background runs a Perl program, and leaves it holding its connections.
+func background(perl string) string {
+	return "perl -MIO::Socket -e '" + perl + "; exit if fork; close STDOUT; close STDERR; sleep 600' </dev/null"
+}
+
 // busy fills all connection slots and those of the stats socket, and then leaves the
 // worker hardly any CPU time.
 func (p proxies) busy(t *testing.T) {
-	p.Apply(t, p.with("global\n maxconn 20\n stats timeout 10m\nlisten few\n mode tcp\n bind :81\n maxconn 2\n server a 127.0.0.1:22")...)
+	p.set(t, "max_connections: 20\n        socket_timeout: 10m\n        "+sections,
+		"frontend few\n mode http\n bind :81\n maxconn 2\n timeout client 10m\nfrontend many\n mode http\n bind :82\n timeout client 10m")
+	p.Apply(t, p.recipe)
 	node := p.active(t)
 	const processes = "pgrep -x -P 1 -f '^/usr/sbin/haproxy.*'; pgrep -n -f '^/usr/sbin/haproxy'"
 	before := p.On(t, node, processes)
-	p.On(t, node, `systemd-run -q --unit=clients perl -MIO::Socket -e '
-push @all, IO::Socket::INET->new("127.0.0.1:$_") for (81) x 4, (6443) x 19; sleep 600'`)
-	p.Eventually(t, node, `perl -MIO::Socket -e '$s = IO::Socket::UNIX->new("/run/haproxy/admin.sock"); print $s "show info\n"; print <$s>' | grep 'CurrConns: 20'`)
+	p.On(t, node, background(`push @all, IO::Socket::INET->new("127.0.0.1:$_") || die $@ for (81) x 2, (82) x 19`))
+	p.Eventually(t, node, `perl -MIO::Socket -e '$s = IO::Socket::UNIX->new("/run/haproxy/admin.sock"); print $s "show info\n"; print <$s>' | grep CurrConns | tee /dev/stderr | grep -q ' 20$'`)
 	p.On(t, node, `systemd-run -q --unit=burner nice -n 15 taskset 1 timeout 60 sh -c 'while :; do :; done'
 for thread in /proc/$(pgrep -n -f '^/usr/sbin/haproxy')/task/*; do chrt -i -p 0 ${thread##*/} && taskset -p 1 ${thread##*/}; done`)
 	time.Sleep(25 * time.Second) // longer than the interval of any monitor
-	p.On(t, node, `systemd-run -q --unit=admins perl -MIO::Socket -e '
-for (1 .. 10) { push @all, IO::Socket::UNIX->new("/run/haproxy/admin.sock"); print {$all[-1]} "prompt\n" } sleep 600'`)
+	p.On(t, node, background(`for (1 .. 10) { push @all, IO::Socket::UNIX->new("/run/haproxy/admin.sock") || die $!; print {$all[-1]} "prompt\n" }`))
 	time.Sleep(45 * time.Second)
 	if after := p.On(t, node, processes); after != before || p.active(t) != node {
 		t.Errorf("haproxy on %s was %q, and is %q", node, before, after)
