@@ -91,12 +91,15 @@ func (s survey) judge() (warning string, faults health.Faults) {
 		switch {
 		case m.Excluded && m.pending && m.stays && reloads:
 			faults.Add("an earlier run has yet to reload keepalived on "+m.Host+", which the limit leaves out: two nodes could hold the VIPs", "apply again without --limit")
+		case m.Excluded && m.Err != nil && m.stays && reloads:
+			faults.Add("an earlier run has yet to reload keepalived, and "+m.Host+", which the limit leaves out, is unreachable: two nodes could hold the VIPs",
+				"bring "+m.Host+" back and apply again without --limit; if it is off, restart keepalived on the others first")
 		case len(changes) == 0:
 		case m.Excluded && (m.stays || m.configured):
 			faults.Add(fmt.Sprintf("%s cannot change while the limit leaves out %s: two nodes could hold the VIPs", what, m.Host), "apply again without --limit")
 		case m.Err != nil && m.stays:
 			faults.Add(fmt.Sprintf("%s cannot change while %s is unreachable: two nodes could hold the VIPs", what, m.Host),
-				"bring "+m.Host+" back, or list it in the parameter removed if it is off for good; until then, apply the previous settings")
+				"bring "+m.Host+" back, or list it in the parameter removed if it is off for good, with a replacement if only one node would remain; until then, apply the previous settings")
 		case m.stays && !m.runs && s.couldJoin(m):
 			faults.Add(fmt.Sprintf("%s cannot change while keepalived is stopped on %s: it would start with the new settings, and take the VIPs too", what, m.Host),
 				"on "+m.Host+", run: systemctl start keepalived")

@@ -79,6 +79,7 @@ func TestAgreement(t *testing.T) {
 		"all stopped":          {two, password, [3]string{"stopped", "stopped"}, ""},
 		"interrupted":          {two, password, [3]string{"", "new stopped pending"}, ""},
 		"interrupted, limit":   {two, password, [3]string{"new pending", "new pending excluded"}, "yet to reload keepalived on lb2"},
+		"interrupted, one off": {two, password, [3]string{"new pending", "off excluded"}, "lb2, which the limit leaves out, is unreachable"},
 		"router id":            {two, cluster{vrrp.Recipe{Router: keepalived.Router{RouterID: 9}}, 2}, [3]string{"", "off"}, "the router id cannot change"},
 		"version":              {two, six, [3]string{"", "excluded"}, "the main VIP cannot change"},
 		"unicast":              {two, unicast, [3]string{"", "excluded"}, "the unicast setting cannot change"},

@@ -75,7 +75,6 @@ func Example() {
 	// file /etc/keepalived/keepalived.conf -> reload keepalived
 	// packages keepalived
 	// unit keepalived
-	// wait until this router holds 192.168.1.100
 	// file /usr/local/sbin/vrrp-health
 	// unit file vrrp-health.service
 	// unit file vrrp-health.timer
@@ -88,6 +87,8 @@ func Example() {
 	// then reload keepalived
 	// --- proxy
 	// reload of haproxy
+	// --- preferred router
+	// wait until 192.168.1.100 is back
 	// --- former VIPs
 	// no former VIP is left
 	// --- holders

@@ -64,7 +64,7 @@ while IFS=' ' read -r index nic family address rest; do
 )$nl || ` + leave + ` 1
 	case $history in
 	*"${nl}is $address $nic$nl"*|*"${nl}foreign ${address%/*}$nl"*) ;;
-	*"${nl}was $address $nic$nl"*) grep -rqswF -e "${address%/*}" ` + networkFiles + ` || echo "$address $nic" ;;
+	*"${nl}was $address $nic$nl"*) grep -rhswF -e "${address%/*}" ` + networkFiles + ` | grep -Eqv '^[[:space:]]*(#|dns-|gateway)' || echo "$address $nic" ;;
 	esac
 done <<ADDRESSES
 $addresses

@@ -50,6 +50,8 @@ func Example() {
 	// --- nodes of lb1, changes nothing: true
 	// --- proxy of lb1, changes nothing: true
 	// reload of haproxy
+	// --- preferred router of lb1, changes nothing: true
+	// wait until 192.168.1.100 is back
 	// --- former VIPs of lb1, changes nothing: true
 	// no former VIP is left
 	// --- machines of lb1, changes nothing: true
