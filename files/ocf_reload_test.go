@@ -58,6 +58,26 @@ func TestAgentReportsFailedReload(t *testing.T) {
 	a.awaitAnswer("three")
 }
 
+func TestAgentDiagnosisNeverStarts(t *testing.T) {
+	t.Parallel()
+	script, err := Text("ocf/haproxy")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, body, _ := strings.Cut(script, "\nalerts() (")
+	body, _, _ = strings.Cut(body, "\n)\n")
+	for extra, want := range map[string]string{"": "", "global\n  chroot /proc/missing\n": "its chroot /proc/missing is not a directory\n"} {
+		a := newAgent(t)
+		a.write("haproxy.cfg", "listen a\n  bind "+filepath.Join(a.dir, "a.sock")+"\n"+extra)
+		// This stand-in drops the time limit, so haproxy has to end by itself.
+		cmd := exec.Command("sh", "-c", `timeout() { shift 3; command timeout 60 "$@"; echo $? >status; }; (`+body+"\n); cat status")
+		cmd.Dir, cmd.Env = a.dir, append(os.Environ(), "OCF_RESKEY_binary=/usr/sbin/haproxy", "OCF_RESKEY_config=haproxy.cfg")
+		if out, err := cmd.CombinedOutput(); err != nil || string(out) != want+"1\n" {
+			t.Errorf("%q: %v: %s", extra, err, out)
+		}
+	}
+}
+
 func TestAgentInheritsHaproxy(t *testing.T) {
 	t.Parallel()
 	a := newAgent(t)

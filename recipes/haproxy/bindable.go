@@ -99,16 +99,27 @@ func (b *bindable) addAddress(address string, line bindLine) {
 	}
 }
 
-// granted reports whether the recipe makes the address bindable.
+// granted reports whether the address is a VIP, which the recipe makes bindable.
 func (b bindable) granted(a netip.Addr) bool {
-	return slices.ContainsFunc(b.Kernel.VIPs, func(v vip.Address) bool { return v.VIP.Addr() == a }) ||
-		slices.ContainsFunc(b.Kernel.Bound, func(v netip.Addr) bool { return v.Is4() == a.Is4() })
+	return slices.ContainsFunc(b.Kernel.VIPs, func(v vip.Address) bool { return v.VIP.Addr() == a })
+}
+
+// nonlocal returns the IP versions for which the recipe sets ip_nonlocal_bind.
+func (b bindable) nonlocal() (versions string) {
+	if slices.ContainsFunc(b.Kernel.Bound, netip.Addr.Is4) {
+		versions += "4"
+	}
+	if slices.ContainsFunc(b.Kernel.Bound, netip.Addr.Is6) {
+		versions += "6"
+	}
+	return versions
 }
 
 func (bindable) String() string { return "addresses and ports of haproxy" }
 
 // foreign prints an address unless the host can bind to it. A name that does not
 // resolve is left to "haproxy -c", because /etc/hosts may get it in the meantime.
+// ip_nonlocal_bind does not count for the IP versions in $2, where it is meant for VIPs.
 const foreign sh.Script = `foreign() {
 	case $1 in
 	*:*) bind_to=$1 ;;
@@ -116,7 +127,10 @@ const foreign sh.Script = `foreign() {
 	*) bind_to=$1 ;;
 	esac
 	case $bind_to in *:*) bind_ip=6 ;; *) bind_ip=4 ;; esac
-	[ "$(cat "/proc/sys/net/ipv$bind_ip/ip_nonlocal_bind" 2>/dev/null)" != 1 ] || return 0
+	case $2 in
+	*"$bind_ip"*) ;;
+	*) [ "$(cat "/proc/sys/net/ipv$bind_ip/ip_nonlocal_bind" 2>/dev/null)" != 1 ] || return 0 ;;
+	esac
 	bind_own=$(ip -o address show to "$bind_to" && ip -$bind_ip route show table all type local match "$bind_to") || return
 	[ -n "$bind_own" ] || echo "address $1 $bind_to"
 }
@@ -126,7 +140,7 @@ const foreign sh.Script = `foreign() {
 func (b bindable) Probe() sh.Script {
 	var checks []sh.Script
 	for _, a := range b.Addresses {
-		checks = append(checks, sh.Cmd("foreign", a))
+		checks = append(checks, sh.Cmd("foreign", a, b.nonlocal()))
 	}
 	for _, dir := range b.Directories {
 		checks = append(checks, sh.Group("[ -d "+sh.Word(dir)+" ] || "+sh.Cmd("echo", "directory", dir)))
@@ -160,7 +174,7 @@ func (b bindable) Plan(got string) (c tasks.Change, err error) {
 			remedy = `every node gets the same configuration: bind to "*", "[::]" or a VIP instead of ` + subject
 		case "directory":
 			what = "the directory " + rest + " does not exist"
-			remedy = fmt.Sprintf("put the socket in %s, or, on %s, run: %s", runDir, b.Host, sh.Cmd("mkdir", "-p", rest))
+			remedy = fmt.Sprintf("put the socket in %s, or, on %s, run: %s", runDir, b.Host, create(rest))
 		case "ipv6":
 			what, remedy = "the kernel has no IPv6", "bind to IPv4 addresses only"
 		case "port":
@@ -177,6 +191,16 @@ func (b bindable) Plan(got string) (c tasks.Change, err error) {
 		return c, hinted{errors.New("haproxy cannot bind its sockets: " + strings.Join(obstacles, "; ")), hint}
 	}
 	return c, nil
+}
+
+// create returns a command that creates a directory for good. /run is empty after a boot.
+func create(dir string) sh.Script {
+	inRun := strings.TrimPrefix(dir, "/var")
+	if !strings.HasPrefix(inRun, "/run/") {
+		return sh.Cmd("mkdir", "-p", dir)
+	}
+	const conf = "/etc/tmpfiles.d/haproxy-sockets.conf"
+	return sh.Cmd("echo", fmt.Sprintf("d %q 0755 root root -", inRun)) + " >>" + conf + " && systemd-tmpfiles --create " + conf
 }
 
 // Sample simulates a host without obstacles.

@@ -30,7 +30,10 @@ func TestBindable(t *testing.T) {
 		{config: "listen a\n bind ipv6@2001:db8::9:1", want: "2001:db8::9 is not an address"},
 		{config: "listen a\n bind 192.0.2.9:1 transparent"},
 		{config: "listen a\n bind 192.0.2.9:1", setup: nonlocal4},
-		{config: "listen a\n bind 192.0.2.9:1", kernel: bound},
+		{config: "listen a\n bind 192.0.2.100:1,192.0.2.1:2", kernel: bound},
+		{config: "listen a\n bind 192.0.2.9:1", kernel: bound, want: "192.0.2.9"},
+		{config: "listen a\n bind 192.0.2.9:1", kernel: bound, setup: nonlocal4, want: "192.0.2.9"},
+		{config: "listen a\n bind [2001:db8::9]:1", kernel: bound, setup: strings.Replace(nonlocal4, "ipv4", "ipv6", 1)},
 		{config: "listen a\n bind [2001:db8::9]:1", kernel: bound, setup: nonlocal4, want: "2001:db8::9"},
 		{config: "listen a\n bind quic4@192.0.2.9:1", want: "192.0.2.9"},
 		{config: "global\n stats socket ipv4@192.0.2.9:1", want: "192.0.2.9"},
@@ -45,6 +48,15 @@ func TestBindable(t *testing.T) {
 		must(t, r.Err())
 		if _, err := task.Plan(r.Stdout); (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q: %v, want %q", c.config, err, c.want)
+		}
+	}
+}
+
+func TestDirectoryHintSurvivesBoot(t *testing.T) {
+	for dir, want := range map[string]string{"/run/a": `'d "/run/a" 0755`, "/var/run/a": `'d "/run/a" 0755`, "/var/running": "mkdir -p /var/running"} {
+		_, err := bindable{}.Plan("directory " + dir + "\n")
+		if h, _ := err.(hinted); !strings.Contains(h.hint, want) {
+			t.Errorf("%s: the hint is %q, want %q", dir, h.hint, want)
 		}
 	}
 }

@@ -87,7 +87,7 @@ func (p proxies) refused(t *testing.T) {
 		// Only haproxy knows this address.
 		{sections, "listen a\n bind \"${UNSET-192.0.2.9}:81\"", "cannot bind socket", true},
 		// This ends haproxy: the new worker fails after the old one was told to stop.
-		{whole, "global\n chroot /proc/missing\nlisten a\n bind :6443\n server a 127.0.0.1:22", "[ALERT]", false},
+		{whole, "global\n chroot /proc/missing\nlisten a\n bind :6443\n server a 127.0.0.1:22", "/proc/missing", false},
 	} {
 		undo := p.set(t, c.format, c.text)
 		if c.interrupt {

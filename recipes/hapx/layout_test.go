@@ -88,6 +88,14 @@ func TestLayoutParameters(t *testing.T) {
 	}
 }
 
+func TestLayoutBoundMainVIP(t *testing.T) {
+	p, err := buildLayout(t, "", `hapx: {vip: 192.168.4.9/27, proxy: {bind: "192.168.4.9:6443"}}`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	find[sysctl.Value](t, p, "nodes", 0, "sysctl net.ipv4.ip_nonlocal_bind")
+}
+
 func TestLayoutInstancesInOnePlay(t *testing.T) {
 	inv, secrets := recipestest.Inventory(t, twoGroups), &keeper{map[string]int{}}
 	edge := hapx.Recipe{Instance: "edge", VIP: netip.MustParsePrefix("192.168.4.9/27"), Arbiter: "e"}

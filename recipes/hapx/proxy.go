@@ -30,9 +30,9 @@ func (r Recipe) rollback(nodes []inventory.Host) rollback.Guard {
 	return rollback.Guard{Proxy: r.proxy(), Nodes: nodes, Revive: sh.Cmd("timeout", "70", "crm_resource", "--refresh", "--resource", r.Pacemaker.Proxy.ID)}
 }
 
-// kernel describes the addresses that haproxy can bind to. It starts after the main VIP,
-// but does not wait for the others.
+// kernel describes the addresses that haproxy can bind to. It does not wait for the
+// additional VIPs, and is reloaded before a new main VIP is up.
 func (r Recipe) kernel() vip.Kernel {
 	vips := r.VIPs()
-	return vip.Kernel{VIPs: vips, Bound: health.Bound(vips[1:], r.Proxy)}
+	return vip.Kernel{VIPs: vips, Bound: health.Bound(vips, r.Proxy)}
 }

@@ -5,10 +5,11 @@
 // fails restores them and records the refusal, but does not fail yet, because a failed
 // host cannot be asked. Then every node that has changed asks the others, and restores
 // or drops its links. Both steps are handlers, so the next run finishes them. Only
-// then does the refusal fail the run.
+// then does the refusal fail the run. The links stay if a node has not taken part.
 package rollback
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"slices"
@@ -20,6 +21,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
+
+const settling = "drop haproxy's rollback copy"
 
 // Guard protects the files of a proxy that runs on several nodes.
 type Guard struct {
@@ -40,7 +43,7 @@ func (g Guard) Around(proxy recipes.Role) recipes.Role {
 			return fmt.Errorf("the role has no handler %q", haproxy.Reload)
 		}
 		reload, s := h.Handlers[i], g.store()
-		settle := h.Handler("drop haproxy's rollback copy", drop{s})
+		settle := h.Handler(settling, drop{s})
 		for i, w := range h.Work {
 			if slices.Contains(w.Notify, reload) {
 				h.Work[i].Task, h.Work[i].Notify = keeping{w.Task, s}, append(slices.Clone(w.Notify), settle)
@@ -52,6 +55,7 @@ func (g Guard) Around(proxy recipes.Role) recipes.Role {
 			Name: "haproxy's files", Serial: recipes.Batches{recipes.Percent(100)}, MaxFail: recipes.Percent(100),
 			Rank:   "if " + s.kept() + "; then echo 0; else echo free; fi",
 			Before: []tasks.Task{g.decision(&plain)},
+			After:  []tasks.Task{postponing{s}},
 		}
 		return nil
 	})
@@ -72,11 +76,15 @@ func (g Guard) decision(reload *recipes.Handler) recipes.Late {
 	return recipes.Late{Name: restoring{}.String(), From: g.Nodes, Source: s.refusal(), Make: func(answers []recipes.Answer) (recipes.Made, error) {
 		r := restoring{Store: s, Reload: reload, Revive: g.Revive}
 		for _, a := range answers {
-			if a.Err != nil && !a.Unasked {
+			switch sum, _, _ := strings.Cut(strings.TrimSpace(a.Printed), "\n"); {
+			case a.Err != nil && !a.Unasked:
 				return recipes.Made{}, a.Err
-			}
-			if strings.TrimSpace(a.Printed) != "" {
-				r.RefusedBy = append(r.RefusedBy, a.Host)
+			case sum != "":
+				r.RefusedBy, r.Good = append(r.RefusedBy, a.Host), sum
+			case a.Excluded:
+				r.Hold = cmp.Or(r.Hold, excluded)
+			case a.Unasked:
+				r.Hold = failed
 			}
 		}
 		return recipes.Made{Task: r}, nil

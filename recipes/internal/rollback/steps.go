@@ -1,6 +1,7 @@
 package rollback
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
@@ -9,8 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// keeping is a file's task that first keeps the previous files, unless an earlier
-// change has, or the node has no configuration yet.
+// keeping is a file's task that first keeps the previous files, unless the node has
+// no configuration yet.
 type keeping struct {
 	tasks.Task
 	Store store
@@ -23,12 +24,7 @@ func (k keeping) Plan(got string) (tasks.Change, error) {
 		if step.Do == ":" { // it only shows a new file's mode, and that file is not a previous one
 			continue
 		}
-		c.Steps[i].Do = `hrun_kept=
-if ! ` + k.Store.kept() + ` && [ -e ` + sh.Word(k.Store.Dir+"/"+config) + ` ]; then
-` + k.Store.keep() + ` || exit
-hrun_kept=now
-fi
-` + sh.Subshell(step.Do) + ` || { hrun_status=$?; [ -z "$hrun_kept" ] || ` + sh.Group(k.Store.drop()) + `; exit $hrun_status; }`
+		c.Steps[i].Do = k.Store.keep() + "\n" + sh.Subshell(step.Do) + ` || { hrun_status=$?; [ -z "$hrun_kept" ] || ` + sh.Group(k.Store.drop()) + `; exit $hrun_status; }`
 	}
 	return c, err
 }
@@ -60,15 +56,26 @@ type recording struct {
 
 // Do fails only if there are no other files to go back to, or no room for the record.
 func (r recording) Do() sh.Script {
-	return `said=$( ` + sh.Subshell(r.Action.Do()) + ` 2>&1) && exec rm -f ` + record + `
+	return `said=$( ` + sh.Subshell(r.Action.Do()) + ` 2>&1) && {
+	if ` + r.Store.kept() + ` && ` + r.running() + `; then touch ` + r.Store.note(loaded) + `; fi
+	exec rm -f ` + record + `
+}
 if ` + r.Store.kept() + `; then
 	refused=$(` + r.Store.checksum() + `)
 	` + r.Store.refuse() + `
 	recorded=$?
-	` + r.Store.restore() + ` && [ $recorded = 0 ] && [ "$refused" != "$(` + r.Store.checksum() + `)" ] && exit 0
+	` + r.Store.restore("") + ` && [ $recorded = 0 ] && [ "$refused" != "$(` + r.Store.checksum() + `)" ] && exit 0
 fi
 printf '%s\n' "$said" >&2
 exit 1`
+}
+
+// running succeeds if haproxy runs here, because a reload also succeeds where it does
+// not. Only a running one needs a reload for a change that is in progress.
+func (r recording) running() sh.Script {
+	return sh.Subshell(`read -r owed_boot </proc/sys/kernel/random/boot_id; owed_at=-
+`+sh.Subshell(cmp.Or(r.Paid(), "false"))+`
+[ $? = 1 ]`) + " >/dev/null 2>&1"
 }
 
 // Fits delegates to the wrapped action.
@@ -79,27 +86,47 @@ func (r recording) Fits() sh.Script {
 	return ":"
 }
 
-// restoring goes back to the previous files if a node has refused the new ones.
+// restoring goes back to the previous files if a node has refused the new ones, and
+// holds them if a node still might.
 type restoring struct {
 	Store     store
 	RefusedBy []string
+	Good      string // checksum of the files that a refusing node went back to
+	Hold      string // excluded, failed, or empty if all nodes have taken part
 	Reload    *recipes.Handler
 	Revive    sh.Script
 }
 
 func (restoring) String() string { return "rollback of haproxy's files" }
 
-// Probe prints "kept" if there are previous files.
-func (r restoring) Probe() sh.Script { return "! " + r.Store.kept() + " || echo kept" }
+// Reasons to hold the previous files.
+const (
+	excluded = "a node is outside the limit"
+	failed   = "a node has failed"
+)
+
+// Probe prints "kept" if there are previous files, and then why they are held.
+func (r restoring) Probe() sh.Script {
+	return "! " + r.Store.kept() + " || { echo kept; cat " + r.Store.note(hold) + " 2>/dev/null || :; }"
+}
 
 // Plan makes the reload pending first, because haproxy may run with the new files here.
 func (r restoring) Plan(got string) (c tasks.Change, err error) {
-	if got == "" || len(r.RefusedBy) == 0 {
+	if got == "" {
+		return c, nil
+	}
+	if len(r.RefusedBy) == 0 {
+		const none = "no"
+		do := "rm -f " + r.Store.note(hold)
+		if r.Hold != "" {
+			do = sh.Cmd("echo", r.Hold) + " >" + r.Store.note(hold)
+		}
+		c.Differ("keep the copy", cmp.Or(strings.TrimSpace(strings.TrimPrefix(got, "kept")), none), cmp.Or(r.Hold, none), do)
 		return c, nil
 	}
 	reload, err := recipes.Debt{Handler: r.Reload}.Plan(recipes.Owed)
 	c.Differ("files", "refused by "+strings.Join(r.RefusedBy, ", "), "previous", sh.Lines(
-		sh.Subshell(recipes.Owe([]*recipes.Handler{r.Reload}, r.Store.restore(), "false")),
+		sh.Subshell(recipes.Owe([]*recipes.Handler{r.Reload}, r.Store.restore(r.Good), "false")),
 		reload.Script(),
 		sh.Subshell("! grep -qs 'haproxy has exited' "+record+" || "+sh.Group(r.Revive)+"\n:"),
 		sh.Group(r.Store.drop()),
@@ -110,19 +137,42 @@ func (r restoring) Plan(got string) (c tasks.Change, err error) {
 // Sample simulates a node without previous files.
 func (restoring) Sample() (before, after string) { return "", "" }
 
-// drop removes the previous files, among which may be replaced private keys.
+// drop removes the previous files, among which may be replaced private keys, unless
+// they are held.
 type drop struct{ Store store }
 
-func (d drop) Do() sh.Script { return d.Store.drop() }
+func (d drop) Do() sh.Script {
+	return "[ -e " + d.Store.note(hold) + " ] || " + sh.Group(d.Store.drop())
+}
 
 func (d drop) Paid() sh.Script { return "! " + d.Store.kept() }
+
+// postponing leaves the decision to the next run if a node has failed. It does not for a
+// node outside the limit, because every run with that limit would then report a change.
+type postponing struct{ Store store }
+
+func (postponing) String() string { return "decision on haproxy's rollback copy" }
+
+// Probe prints why the previous files are held, or nothing.
+func (p postponing) Probe() sh.Script { return "cat " + p.Store.note(hold) + " 2>/dev/null || :" }
+
+// Plan makes the handler pending again.
+func (p postponing) Plan(got string) (c tasks.Change, err error) {
+	if strings.TrimSpace(got) == failed {
+		c.Differ("state", failed, "left to the next run", recipes.Owe([]*recipes.Handler{{Name: settling}}, "rm -f "+p.Store.note(hold), "false"))
+	}
+	return c, nil
+}
+
+// Sample simulates a node without previous files.
+func (postponing) Sample() (before, after string) { return "", "" }
 
 // accepted fails on a node that has refused the files.
 type accepted struct{ Store store }
 
 func (accepted) String() string { return "reload of haproxy" }
 
-// Probe prints haproxy's reason, or nothing.
+// Probe prints the refusal, or nothing.
 func (a accepted) Probe() sh.Script { return a.Store.refusal() }
 
 // Question implements [tasks.Questioner].
@@ -136,7 +186,8 @@ func (accepted) Plan(got string) (c tasks.Change, err error) {
 		return c, nil
 	}
 	why := strings.TrimPrefix(got[strings.LastIndexByte(got, '\n')+1:], "ocf-exit-reason:")
-	return c, health.Faults{{What: why, Remedy: "the nodes have their previous files again; correct the proxy's parameters, and apply again"}}
+	return c, health.Faults{{What: why, Remedy: "haproxy has its previous files again, but the firewall and the VIPs were not rolled back, so clients may not be served: " +
+		"apply the previous parameters now, and then correct the new ones"}}
 }
 
 // Sample simulates a node that has refused nothing.

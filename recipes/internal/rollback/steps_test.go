@@ -75,9 +75,70 @@ func (n node) has(want string, kept bool) {
 	}
 }
 
+// decide runs the rolling update that follows the reload.
+func (n node) decide(answers ...recipes.Answer) {
+	n.t.Helper()
+	made, err := Guard{Revive: ":"}.decision(&recipes.Handler{Name: "reload", Action: reload(n.Root)}).Make(answers)
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	task := made.Task.(restoring)
+	task.Store = n.s
+	n.apply(task)
+	n.run(drop{n.s}.Do())
+	n.apply(postponing{n.s})
+}
+
+func TestCopyStaysUntilAllNodesTakePart(t *testing.T) {
+	for _, c := range []struct {
+		other recipes.Answer
+		debt  string
+	}{
+		{recipes.Answer{Unasked: true, Err: os.ErrClosed}, recipes.Owed},
+		{recipes.Answer{Excluded: true}, recipes.Free},
+		{recipes.Answer{Excluded: true, Unasked: true, Err: os.ErrClosed}, recipes.Free},
+	} {
+		n := newNode(t)
+		n.install("new")
+		n.decide(c.other, recipes.Answer{})
+		n.has("new new new", true)
+		if got := n.run(recipes.Debt{Handler: &recipes.Handler{Name: settling, Action: drop{n.s}}}.Probe()); got != c.debt {
+			t.Errorf("%+v: the handler is %q", c.other, got)
+		}
+		n.decide(recipes.Answer{}, recipes.Answer{})
+		n.has("new new new", false)
+	}
+}
+
+// idle is the reload on a node that runs no haproxy.
+type idle struct{}
+
+func (idle) Do() sh.Script   { return ":" }
+func (idle) Paid() sh.Script { return "exit 0" }
+
+func TestStaleCopyIsNotRestored(t *testing.T) {
+	for between, want := range map[string]string{"good": "good good good", "bad": "- old old"} {
+		active, passive := newNode(t), newNode(t)
+		for i, body := range []string{between, "bad again"} { // the first run dies before its decision
+			active.s.Wanted, passive.s.Wanted = []string{"b", "c"}[i], []string{"b", "c"}[i]
+			active.install(body)
+			passive.install(body)
+			active.run(recording{reload(active.Root), active.s}.Do())
+			passive.run(recording{idle{}, passive.s}.Do())
+		}
+		refusal := recipes.Answer{Host: "active", Printed: active.run(active.s.refusal())}
+		for _, n := range []node{active, passive} {
+			n.decide(refusal)
+			n.has(want, false)
+		}
+	}
+}
+
 func TestRefusalRestoresAllNodes(t *testing.T) {
 	active, passive := newNode(t), newNode(t)
+	passive.s.Wanted = "first"
 	passive.install("unconfirmed") // by a run that was killed
+	passive.s.Wanted = active.s.Wanted
 	for _, n := range []node{active, passive} {
 		n.install("bad")
 		n.has("bad bad bad", true)
@@ -87,13 +148,7 @@ func TestRefusalRestoresAllNodes(t *testing.T) {
 
 	answers := []recipes.Answer{{Host: "active", Printed: active.run(active.s.refusal())}, {Host: "passive", Printed: passive.run(passive.s.refusal())}}
 	for _, n := range []node{active, passive} {
-		made, err := Guard{Revive: ":"}.decision(&recipes.Handler{Name: "reload", Action: reload(n.Root)}).Make(answers)
-		if err != nil {
-			t.Fatal(err)
-		}
-		task := made.Task.(restoring)
-		task.Store = n.s
-		n.apply(task)
+		n.decide(answers...)
 		n.has("- old old", false)
 		if got := n.run(sh.Cmd("cat", filepath.Join(n.Root, "loaded"))); got != "old\n" {
 			t.Errorf("haproxy runs with %q", got)

@@ -20,26 +20,57 @@ func (s store) previous() sh.Script { return sh.Word(path.Join(s.Dir, ".previous
 
 func (s store) kept() sh.Script { return "[ -d " + s.previous() + " ]" }
 
+// Notes in the directory of the previous files, which go away with it.
+const (
+	loaded = ".loaded" // haproxy has loaded the current files, so the previous ones are stale
+	wanted = ".wanted" // Wanted of the last change
+	newer  = ".newer"  // links to the files that an earlier, unconfirmed change has left
+	hold   = ".hold"   // why the previous files must stay: excluded or failed
+)
+
+func (s store) note(name string) sh.Script { return sh.Word(path.Join(s.Dir, ".previous", name)) }
+
 func (s store) drop() sh.Script {
 	return "! " + s.kept() + " || ( cd " + sh.Word(s.Dir) + " && rm -rf .partial && mv .previous .partial && rm -rf .partial )"
 }
 
-// keep links the files. It relies on changes replacing a file rather than writing to it.
+// keep runs before each change, and sets $hrun_kept if it makes a new copy. An existing
+// one is replaced only if haproxy has loaded the current files. A node that runs no
+// haproxy cannot know whether they are good, so it keeps both.
 func (s store) keep() sh.Script {
+	stamp := "echo " + sh.Word(s.Wanted) + " >" + s.note(wanted)
+	return `hrun_kept=
+[ ! -e ` + s.note(loaded) + ` ] || ` + sh.Group(s.drop()) + ` || exit
+if ` + s.kept() + `; then
+	[ "$(cat ` + s.note(wanted) + ` 2>/dev/null)" = ` + sh.Word(s.Wanted) + ` ] || { ` + s.link(".previous/"+newer) + ` && ` + stamp + `; } || exit
+elif [ -e ` + sh.Word(path.Join(s.Dir, config)) + ` ]; then
+	` + s.link(".previous") + ` && ` + stamp + ` || exit
+	hrun_kept=now
+fi`
+}
+
+// link links the files into a directory. It relies on changes replacing a file rather
+// than writing to it.
+func (s store) link(to string) sh.Script {
 	return sh.Subshell(`cd ` + sh.Word(s.Dir) + ` && rm -rf .partial && mkdir -m 700 .partial || exit
 for name in ` + config + ` certificates files; do
 	[ ! -e "$name" ] || cp -al "$name" .partial || exit
 done
-mv .partial .previous && sync .`)
+rm -rf ` + sh.Word(to) + ` && mv .partial ` + sh.Word(to) + ` && sync .`)
 }
 
-// restore is safe to repeat. It removes the files that are new.
-func (s store) restore() sh.Script {
-	return sh.Subshell(`cd ` + sh.Word(s.Dir) + ` || exit
+// restore is safe to repeat. It removes the files that are new. It prefers the newer
+// copy if that has the checksum good, which may be empty.
+func (s store) restore(good string) sh.Script {
+	other := s
+	other.Dir = path.Join(s.Dir, ".previous", newer)
+	return sh.Subshell(`cd ` + sh.Word(s.Dir) + ` && rm -f ` + s.note(loaded) + ` || exit
+from=.previous
+if [ -d ` + s.note(newer) + ` ] && [ "$(` + other.checksum() + `)" = ` + sh.Word(good) + ` ]; then from=` + s.note(newer) + `; fi
 ` + sh.Cmd("set", append([]string{"--"}, s.Files...)...) + `
 for name; do
-	if [ ! -e ".previous/$name" ] && [ ! -L ".previous/$name" ]; then rm -f "$name" || exit; continue; fi
-	[ "$name" -ef ".previous/$name" ] || { rm -rf .partial && cp -al ".previous/$name" .partial && mv -f .partial "$name"; } || exit
+	if [ ! -e "$from/$name" ] && [ ! -L "$from/$name" ]; then rm -f "$name" || exit; continue; fi
+	[ "$name" -ef "$from/$name" ] || { rm -rf .partial && cp -al "$from/$name" .partial && mv -f .partial "$name"; } || exit
 done
 sync .`)
 }
@@ -58,11 +89,13 @@ func (s store) refuse() sh.Script {
 	return `(umask 077 && printf '1 %s %s\n%s\n' ` + sh.Word(s.Wanted) + ` "$refused" "${said:-the reload failed}" >` + record + `)`
 }
 
-// refusal prints why haproxy has refused the wanted files, or nothing. A record is
-// void if it is about other files, or once the refused ones are installed again.
+// refusal prints nothing unless haproxy has refused the wanted files. Then it prints the
+// checksum of those that the node went back to, and the reason. A record is void if it
+// is about other files, or once the refused ones are installed again.
 func (s store) refusal() sh.Script {
 	return `if [ -e ` + record + ` ] && read -r refusal_version refusal_of refusal_sum <` + record + ` &&
 	[ "$refusal_version $refusal_of" = ` + sh.Word("1 "+s.Wanted) + ` ] && [ "$refusal_sum" != "$(` + s.checksum() + `)" ]; then
+	` + s.checksum() + `
 	sed 1d ` + record + `
 fi`
 }
