@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"html"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -86,8 +87,8 @@ func (r resource) judge(ours, idle bool, faults *health.Faults) {
 	}
 }
 
-// failures checks for uncleared failed actions, which count toward banning a
-// resource from a node.
+// failures checks for uncleared failed actions. One that a monitor found and pacemaker
+// has repaired is only mentioned, as long as it bans the resource from no node.
 func failures(nodes []inventory.Host) recipes.Late {
 	return health.Alike("no action has failed", nodes, look, ofState(judgeFailures))
 }
@@ -111,9 +112,31 @@ func judgeFailures(s state) (found string, faults health.Faults) {
 		if reason != "" {
 			what += ": " + reason
 		}
-		faults.Add(what, hint)
+		if s.recovered(id, f) {
+			found = strings.TrimPrefix(found+"; recovered: "+what, "; ")
+		} else {
+			faults.Add(what, hint)
+		}
 	}
-	return "", faults
+	return found, faults
+}
+
+// recovered reports whether a resource runs again, and may still run on that node. The
+// OCF statuses 1 and 7 are "error" and "not running"; most others ban the node.
+func (s state) recovered(id string, f failure) bool {
+	runs := func(r resource) bool { return r.ID == id && r.Role == "Started" && !r.Failed }
+	if f.Task != "monitor" || f.Code != "1" && f.Code != "7" || !slices.ContainsFunc(s.resources(), runs) {
+		return false
+	}
+	for _, n := range s.History {
+		for _, r := range n.Resources {
+			if n.Node == f.Node && r.ID == id {
+				count, err := strconv.Atoi(r.Failures)
+				return err == nil && (r.Threshold == 0 || count < r.Threshold)
+			}
+		}
+	}
+	return false
 }
 
 // leftByHand checks for the permanent constraints that "crm resource move" and

@@ -25,7 +25,15 @@ type state struct {
 	Nodes     []member  `xml:"nodes>node"`
 	Resources []holding `xml:"resources"`
 	Failures  []failure `xml:"failures>failure"`
-	Status    struct {
+	History   []struct {
+		Node      string `xml:"name,attr"`
+		Resources []struct {
+			ID        string `xml:"id,attr"`
+			Failures  string `xml:"fail-count,attr"` // a number, or INFINITY
+			Threshold int    `xml:"migration-threshold,attr"`
+		} `xml:"resource_history"`
+	} `xml:"node_history>node"`
+	Status struct {
 		Code    int      `xml:"code,attr"`
 		Message string   `xml:"message,attr"`
 		Errors  []string `xml:"errors>error"`

@@ -66,7 +66,8 @@ func rounds() []round {
 			{"read-only disk", "ACTIVE", "mount -t tmpfs -o ro none /var/tmp", "umount /var/tmp", "ACTIVE: machines: room on the file systems: /var/tmp cannot be written to"},
 		}},
 		{"haproxy and the address", []fault{
-			{"haproxy hangs", "ACTIVE", "pkill -STOP -x haproxy", "pkill -CONT -x haproxy", "busybox: service: expect that http://192.168.4.20:32700/ answers 200 to admin: condition not met"},
+			{"haproxy hangs", "ACTIVE", "crm_attribute --name maintenance-mode --update true" + settle + " && pkill -STOP -x haproxy", // or it would be replaced
+				"pkill -CONT -x haproxy && crm_attribute --name maintenance-mode --delete" + settle, "busybox: service: expect that http://192.168.4.20:32700/ answers 200 to admin: condition not met"},
 			{"second haproxy", "PASSIVE", "systemctl start haproxy", "systemctl stop haproxy", "PASSIVE: machines: haproxy is where the address is: haproxy runs here, and 192.168.4.20 is not here"},
 			{"address on another interface", "ACTIVE", "ip addr add 192.168.4.20/32 dev lo", "ip addr del 192.168.4.20/32 dev lo",
 				"ACTIVE has 192.168.4.20/32 on lo and 192.168.4.20/27 on enp0s3.41, want 192.168.4.20/27 on enp0s3.41 and nowhere else"},
@@ -139,12 +140,12 @@ func (c *cluster) expectFindings(t *testing.T, wants ...string) {
 	})
 }
 
-// noQuorum has one node start alone, which then waits for the other.
+// noQuorum has one node start alone, without quorum.
 func (c *cluster) noQuorum(t *testing.T) {
 	c.elect(t)
 	c.On(t, c.passive, "systemctl stop corosync")
 	c.On(t, c.active, "systemctl restart corosync")
-	c.await(t, 2, "there is no quorum: 1 of 2 votes, and a node that has just started waits for all the others (wait_for_all); missing: PASSIVE")
+	c.await(t, 2, "there is no quorum: 1 of 2 votes; missing: PASSIVE; pacemaker may run resources anyway")
 	c.On(t, c.passive, "systemctl start pacemaker")
 	c.await(t, 0)
 }

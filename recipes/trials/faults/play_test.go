@@ -196,8 +196,7 @@ func (p *play) finish() {
 }
 
 // awaitGreen waits for verify to accept a cluster that has no fault and no unfinished
-// change. Pacemaker keeps a failure on record until an operator has seen it, so the
-// hint to clear that is followed, and counted.
+// change.
 func (p *play) awaitGreen() {
 	for began := time.Now(); ; time.Sleep(5 * time.Second) {
 		verify := p.verify()
@@ -206,13 +205,6 @@ func (p *play) awaitGreen() {
 		}
 		if time.Since(began) > settleLimit {
 			p.abort("verify stays red without a fault and after a successful apply")
-		}
-		hints := slices.Compact(verify.advice(""))
-		if len(hints) > 0 && !slices.ContainsFunc(hints, func(a advice) bool { return !strings.HasPrefix(a.command, "crm_resource --cleanup") }) {
-			p.verdicts = append(p.verdicts, "red: a past failure is on record")
-			for _, a := range hints {
-				p.follow(a)
-			}
 		}
 	}
 }
