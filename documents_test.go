@@ -119,7 +119,7 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 
 		"`ansible.cfg` is not picked up from a world-writable working directory. Neither are `group_vars` and `host_vars`, unless the inventory is there too.": {"inventory.TestConfigInWorldWritableDirectory"},
 
-		"In a world-writable directory, hrun ignores the variables and inventory files that another user has added, unless `-i` names the file.": {"inventory.TestPlantedFiles"},
+		"In a world-writable directory, hrun refuses the variables and inventory files that another user has added, unless `-i` names the file. If the directory is sticky, like `/tmp`, it ignores them with a warning.": {"inventory.TestPlantedFiles"},
 
 		"Without that secret, it accepts only the variables that the command line repeats, whether or not the plan has a signature.": {"cmd/hrun/clitest/testdata/signedplan.txtar"},
 

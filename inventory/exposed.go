@@ -60,8 +60,9 @@ func worldWritable(dir string) bool {
 	return err != nil || info.Mode().Perm()&0o002 != 0
 }
 
-// planted reports, with a warning, whether another user has put a file into a directory that
-// everyone can write to.
+// planted reports whether another user has put a file into a directory that everyone can
+// write to. In a sticky one, such as /tmp, strangers' files are expected and cause a warning.
+// Elsewhere it is an error, because a run without a colleague's file would apply wrong values.
 func (d *draft) planted(path string) bool {
 	info, err := os.Lstat(path)
 	if err != nil {
@@ -71,7 +72,11 @@ func (d *draft) planted(path string) bool {
 	if !known || trusted(file.Uid) || !worldWritable(filepath.Dir(path)) {
 		return false
 	}
-	d.warn(place{file: path}, "ignored, because it belongs to %s and every user can write to its directory", nameOf(file.Uid))
+	if dir, err := os.Stat(filepath.Dir(path)); err == nil && dir.Mode()&os.ModeSticky != 0 {
+		d.warn(place{file: path}, "ignored, because it belongs to %s and every user can write to its directory", nameOf(file.Uid))
+	} else {
+		d.fault(place{file: path}.faultf("it belongs to %s and every user can write to its directory; if you trust it, fix this with chmod o-w %s", nameOf(file.Uid), filepath.Dir(path)))
+	}
 	return true
 }
 

@@ -102,5 +102,11 @@ func TestPlantedFiles(t *testing.T) {
 		if inv, said := configured(t, "", ""); len(inv.Hosts()[0].Vars) != 2 || len(said) != 1 || !strings.HasPrefix(said[0], c.planted+": ignored") {
 			t.Errorf("%s: %v, %q", c.planted, inv.Hosts()[0].Vars, said)
 		}
+		if err := os.Chmod(c.public, 0o777); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := (Sources{}).Load("hosts"); err == nil || !strings.Contains(err.Error(), c.planted+": it belongs to") {
+			t.Errorf("%s, without the sticky bit: %v", c.planted, err)
+		}
 	}
 }

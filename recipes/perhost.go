@@ -1,8 +1,10 @@
 package recipes
 
 import (
+	"fmt"
 	"reflect"
 	"slices"
+	"sync"
 
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -43,18 +45,27 @@ func PerHost(inv *inventory.Inventory, variable, limit string, decode func(*inve
 	for _, h := range included {
 		v.included[h.Name] = true
 	}
-	var decoded []Recipe
 	for _, each := range all {
 		one := &variant{Variant: each}
 		for _, name := range each.Hosts {
 			v.of[name] = one
 		}
+	}
+	var decoded []Recipe
+	for _, each := range all {
+		one := v.of[each.Hosts[0]]
 		if !slices.ContainsFunc(each.Hosts, func(name string) bool { return v.included[name] }) {
-			continue // its secrets may not be available here
+			if !each.Unset { // its secrets may not be available here, so it is decoded only if needed
+				v.outside = append(v.outside, sync.OnceValues(func() (Recipe, error) { return decode(each.Inventory) }))
+			}
+			continue
 		}
 		r, err := decode(each.Inventory)
 		if r != nil && isUniform(reflect.TypeOf(r), map[reflect.Type]bool{}) {
-			return decode(inv)
+			if r, err = decode(inv); err != nil || implementsUniform(reflect.TypeOf(r)) {
+				return r, err
+			}
+			return perHost{[]Recipe{r}, variable, func(p *Play) error { return v.buildUniform(p, r) }}, nil
 		}
 		one.recipe, one.err, v.variants = r, err, append(v.variants, one)
 		if err == nil {
@@ -77,11 +88,32 @@ type perHost struct {
 
 func (r perHost) Build(p *Play) error { return r.build(p) }
 
+// buildUniform builds a recipe that has a [Uniform] one as a field. It names no groups, so
+// the hosts that it changes must have the value.
+func (v varied) buildUniform(p *Play, r Recipe) error {
+	before := len(p.Stages)
+	if err := p.buildRecipe(r); err != nil {
+		return err
+	}
+	for _, s := range p.Stages[before:] {
+		for _, h := range s.Hosts {
+			if !s.Survey && !v.shared(h.Host) && v.included[h.Name] && v.of[h.Name].Unset {
+				return fmt.Errorf("%s is not set for %s, which would get the parameters of other hosts; set them once, under \"all: vars: %[1]s:\"", v.variable, h.Name)
+			}
+		}
+	}
+	return nil
+}
+
+func implementsUniform(t reflect.Type) bool {
+	return t.Implements(reflect.TypeFor[Uniform]()) || reflect.PointerTo(t).Implements(reflect.TypeFor[Uniform]())
+}
+
 func isUniform(t reflect.Type, seen map[reflect.Type]bool) bool {
 	if seen[t] {
 		return false
 	}
-	if seen[t] = true; t.Implements(reflect.TypeFor[Uniform]()) || reflect.PointerTo(t).Implements(reflect.TypeFor[Uniform]()) {
+	if seen[t] = true; implementsUniform(t) {
 		return true
 	}
 	switch t.Kind() {

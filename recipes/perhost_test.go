@@ -63,7 +63,9 @@ func (s shop) Build(p *recipes.Play) error {
 // site has a cluster among its fields.
 type site struct{ Cluster cluster }
 
-func (site) Build(*recipes.Play) error { return nil }
+func (s site) Build(p *recipes.Play) error {
+	return shop{Name: "vip-" + s.Cluster.VIP, Group: "web"}.Build(p)
+}
 
 type cluster struct{ VIP string }
 
@@ -160,6 +162,24 @@ func TestUniform(t *testing.T) {
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%s\nwant %s", got, want)
+		}
+	}
+}
+
+func TestLimitOnHostsWithoutValue(t *testing.T) {
+	const staging = "staging {'cluster': {'vip': 'a'}}"
+	defaults := shop{Name: "a", Group: "web"}
+	for _, c := range []struct{ got, want string }{
+		{perHost(t, site{}, staging, "p"), "shop is not set for p, which would get the parameters of other hosts"},
+		{perHost(t, site{}, staging, ""), "shop is not set for p"},
+		{perHost(t, site{}, staging, "s"), "s/vip-a"},
+		{perHost(t, site{}, "web {'cluster': {'vip': 'a'}}", ""), "[web: p/vip-a s/vip-a]"},
+		{perHost(t, defaults, "db {'group': 'db'}", "p"), "shop is not set for p, which the recipe would configure with its defaults"},
+		{perHost(t, defaults, "staging {'name': 'b'}", "p"), "[web: p/a]"},
+		{perHost(t, defaults, "staging {'nmae': 'b'}", "p"), "[web: p/a]"},
+	} {
+		if !strings.Contains(c.got, c.want) {
+			t.Errorf("%s\nwant %s", c.got, c.want)
 		}
 	}
 }

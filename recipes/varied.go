@@ -18,6 +18,8 @@ type varied struct {
 	variants []*variant          // those with a host in the run
 	of       map[string]*variant // by host
 	included map[string]bool     // the hosts within the limit
+
+	outside []func() (Recipe, error) // decode the values that only hosts outside the limit have
 }
 
 // variant is the recipe with the parameters of some hosts.
@@ -171,12 +173,19 @@ func (all builds) relevant(each []*built) ([]*built, error) {
 // checkUnset looks at the hosts that lack the variable. If the parameters choose the hosts,
 // the defaults must not add any, and the user has to know about those that are left out.
 func (all builds) checkUnset(stages []*Stage) error {
-	working, chosen := map[string]bool{}, slices.Contains(slices.Collect(maps.Values(all.bySet)), true)
+	working := map[string]bool{}
 	for _, s := range stages {
 		for _, h := range s.Hosts {
 			working[h.Name] = true
 		}
 	}
+	for name := range working {
+		if all.wanted[name] && all.included[name] && all.of[name].Unset && !all.bySet[name] {
+			all.lookOutside()
+			break
+		}
+	}
+	chosen := slices.Contains(slices.Collect(maps.Values(all.bySet)), true)
 	var left []string
 	for _, name := range slices.Sorted(maps.Keys(all.wanted)) {
 		switch {
@@ -191,4 +200,20 @@ func (all builds) checkUnset(stages []*Stage) error {
 		all.play.Warn("%s is not set for %s, and the recipe's defaults give them no tasks; to share a value, set it under \"all: vars: %[1]s:\"", all.variable, strings.Join(left, ", "))
 	}
 	return nil
+}
+
+// lookOutside adds the hosts that the values outside the limit choose to bySet. A value that
+// cannot be decoded or built here, as for lack of its secrets, chooses none.
+func (all builds) lookOutside() {
+	for _, decode := range all.outside {
+		p := all.play.scratch()
+		if r, err := decode(); err != nil || p.buildRecipe(r) != nil {
+			continue
+		}
+		for _, s := range p.Stages {
+			for _, h := range s.Hosts {
+				all.bySet[h.Name] = all.bySet[h.Name] || !all.shared(h.Host)
+			}
+		}
+	}
 }

@@ -24,7 +24,7 @@ func (p Plan) Approver() func(planned report.Event) error {
 		now := of(planned)
 		then := all[now.key()]
 		for _, t := range then {
-			if t.Result == report.Waiting || t.same(now) || t.moved(now) {
+			if t.Result == report.Waiting || t.same(now) || t.moved(t.alike(now)) {
 				return nil
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/runner/internal/terse"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -161,6 +162,7 @@ func (p Plan) Compare(now []Task) []Difference {
 // same tells whether a task of a plan is what is found now. One without a digest
 // is compared by what is shown.
 func (t Task) same(now Task) bool {
+	now = t.alike(now)
 	t.Why, now.Why = "", ""
 	if t.Digest == "" {
 		now.Digest = ""
@@ -169,6 +171,21 @@ func (t Task) same(now Task) bool {
 		}
 	}
 	return reflect.DeepEqual(t, now)
+}
+
+// alike returns now with no more detail than the plan of t has.
+func (t Task) alike(now Task) Task {
+	if now.terse = t.terse; !t.terse {
+		return now
+	}
+	var steps []Step
+	for _, s := range now.Steps {
+		if want, ok := terse.Want(s.Field, s.Was, s.Want); ok {
+			steps = append(steps, Step{s.Field, s.Was, want})
+		}
+	}
+	now.Steps = steps
+	return now
 }
 
 // shown tells whether now is the same step, in which more secrets may be masked.

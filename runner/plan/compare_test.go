@@ -228,3 +228,23 @@ func TestCompareWithFewerSecretsMasked(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanWithoutModesOfNewFiles(t *testing.T) {
+	now := []Task{{Result: report.Planned, Digest: "d", Steps: []Step{
+		{"directory", "absent", "present, mode 755, owner app"}, {"x content", "absent", "x"}, {"x mode", "none", "755, owner app"},
+	}}}
+	for _, c := range []struct {
+		version, digest string
+		differences     int
+	}{{"4", "d", 0}, {"4", "other", 1}, {"2", "other", 0}, {"5", "d", 1}} {
+		path := filepath.Join(t.TempDir(), "plan")
+		text := `{"hrun_plan": 2, "digests": ` + c.version + `, "tasks": [{"result": "` + string(report.Planned) + `", "digest": "` + c.digest + `", "steps": [
+			{"field": "directory", "was": "absent", "want": "present, mode 755"}, {"field": "x content", "was": "absent", "want": "x"}]}]}`
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if p, err := Read(path); err != nil || len(p.Compare(now)) != c.differences {
+			t.Errorf("%+v: %v, %v", c, p.Compare(now), err)
+		}
+	}
+}

@@ -25,8 +25,9 @@ func (e *FormatError) Error() string {
 
 // digests is the version of what digests are made of. Those of version 1, which
 // files do not name, hold hrun's own scripts, which the next release does not
-// share. Those of versions 2 and 3 hold secrets that are masked now.
-const digests = 4
+// share. Those of versions 2 and 3 hold secrets that are masked now. Version 5
+// has the digests of version 4, and diffs that show the mode and owner of new files.
+const digests = 5
 
 // file is a plan as it is written.
 type file struct {
@@ -54,7 +55,7 @@ func Is(path string) bool {
 }
 
 // Read reads a plan without checking its signature. Unknown fields are errors.
-// Digests of another version are dropped, so only the diffs of such a plan are
+// Digests of an incompatible version are dropped, so only the diffs of such a plan are
 // compared.
 func Read(path string) (Plan, error) {
 	p, _, err := ReadSigned(path)
@@ -84,8 +85,9 @@ func ReadSigned(path string) (Plan, Signature, error) {
 	if err := d.Decode(&p); err != nil {
 		return Plan{}, Signature{}, fmt.Errorf("plan %s: %w", path, err)
 	}
-	if p.Digests != digests {
-		for i := range p.Tasks {
+	for i := range p.Tasks {
+		p.Tasks[i].terse = p.Digests < digests
+		if p.Digests != digests && p.Digests != 4 {
 			p.Tasks[i].Digest = ""
 		}
 	}

@@ -51,6 +51,8 @@ type Task struct {
 	Steps  []Step        `json:"steps,omitempty"`
 	Why    string        `json:"why,omitempty"`    // of a Waiting task: what cannot be judged
 	Digest string        `json:"digest,omitempty"` // of what would be done, see [report.Event]
+
+	terse bool // from a plan that does not show the mode and owner of new files
 }
 
 // Step is one difference as shown.

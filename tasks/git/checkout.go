@@ -144,7 +144,7 @@ func checkURL(address string) error {
 	}
 	_, password := u.User.Password()
 	switch {
-	case password, u.Scheme != "ssh" && tokenForm.MatchString(u.User.Username()):
+	case password, u.Scheme != "ssh" && isToken(u.User.Username()):
 		return errors.New("do not put a password or token in the URL; configure a git credential helper on the host")
 	case strings.ContainsFunc(address, func(r rune) bool { return r <= ' ' || r == 0x7f }):
 		return fmt.Errorf("URL %q contains white space", address)
@@ -154,6 +154,11 @@ func checkURL(address string) error {
 		return nil
 	}
 	return fmt.Errorf("%q is not a repository URL: want https://, ssh://, file:/// or [user@]host:path", address)
+}
+
+// isToken reports whether a user name looks like an access token.
+func isToken(user string) bool {
+	return tokenForm.MatchString(user) || len(user) >= 20 && strings.ContainsAny(user, "0123456789")
 }
 
 // insecure returns a warning for an unauthenticated server, or "". A commit

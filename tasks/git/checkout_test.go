@@ -270,7 +270,7 @@ func TestValidate(t *testing.T) {
 		}
 	}
 	faulty := []git.Checkout{{}}
-	for _, address := range []string{"", "x", "/x", "-x", "https:///x", "https://u:p@h/x", "https://ghp_token@h/x", "https://" + strings.Repeat("a1", 20) + "@h/x", "u:p@h:x", "https:/h/x", "ext::x", "ssh://u:p@h/x", "ssh://-oProxyCommand=x/y", "ext::sh -c x", "file://h/x", "https://h/a b", "git@h:a\nb"} {
+	for _, address := range []string{"", "x", "/x", "-x", "https:///x", "https://u:p@h/x", "https://ghp_token@h/x", "https://abcdefghi-klmnopq_s1@h/x", "https://" + strings.Repeat("a1", 20) + "@h/x", "u:p@h:x", "https:/h/x", "ext::x", "ssh://u:p@h/x", "ssh://-oProxyCommand=x/y", "ext::sh -c x", "file://h/x", "https://h/a b", "git@h:a\nb"} {
 		c := good
 		c.URL = address
 		faulty = append(faulty, c)

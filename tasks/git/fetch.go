@@ -71,40 +71,55 @@ func (c Checkout) fetch(ref, commit string) sh.Script {
 	case local(ref) == ref:
 		fetched = `get ` + spec // git describe needs the tag, not only its commit
 	}
-	var retired, submodules sh.Script
+	checkout, submodules := sh.Script("g checkout -q --no-overwrite-ignore --detach "), sh.Script("")
 	if c.Submodules {
-		get += retire
-		retired = `{ ! g rev-parse --verify -q HEAD >/dev/null || retire ` + sh.Word(commit) + "; } &&\n"
+		get += advance
+		checkout = "advance "
 		submodules = ` &&
 ` + discardInSubmodules + `g submodule -q sync && g submodule -q foreach --recursive ` + sh.Word(move) + ` && g submodule -q update --init --recursive`
 	}
 	return `umask 022
 ` + get + fetched + ` || exit
 ` + have + ` || { echo ` + sh.Word("commit "+commit+" is not in the repository, or no longer at "+c.Version) + ` >&2; exit 1; }
-` + discard + retired + `g checkout -q --no-overwrite-ignore --detach ` + sh.Word(commit) + submodules
+` + discard + checkout + sh.Word(commit) + submodules
 }
 
 // retire defines "retire COMMIT", which removes the tracked files of the
 // submodules that COMMIT lacks: git checkout leaves them. Their repositories
-// stay under .git/modules.
+// stay under .git/modules. It prints the directory and the .git file of each,
+// outermost first.
 const retire = `retire() {
 	gone=$(git $safe -c core.quotePath=false diff-tree -r --ignore-submodules=none --diff-filter=DT HEAD "$1") || return
 	printf '%s\n' "$gone" | while IFS='	' read -r how p; do
 		case $how in :160000*) ;; *) continue ;; esac
 		[ ! -L "./$p" ] && [ -e "./$p/.git" ] || continue
 		(
-			cd "./$p" && empty=$(git $safe hash-object -t tree /dev/null) && retire "$empty" &&
+			cd "./$p" && printf '%s\t%s\n' "$PWD" "$([ -d .git ] || cat .git)" &&
+			empty=$(git $safe hash-object -t tree /dev/null) && retire "$empty" &&
 			git $safe read-tree -u --reset "$empty" && { [ -d .git ] || rm .git; }
 		) </dev/null || exit
 	done
 }
 `
 
+// advance defines "advance COMMIT", which checks out COMMIT. Submodules are
+// retired first, because files may take their place, and restored if git refuses.
+const advance = retire + `advance() {
+	retired=
+	{ ! git $safe rev-parse --verify -q HEAD >/dev/null || retired=$(retire "$1"); } &&
+	git $safe checkout -q --no-overwrite-ignore --detach "$1" && return
+	printf '%s\n' "$retired" | while IFS='	' read -r p gitfile; do
+		[ -z "$p" ] || (cd "$p" && { [ -e .git ] || printf '%s\n' "$gitfile" >.git; } && git $safe read-tree -u --reset HEAD) </dev/null
+	done
+	return 1
+}
+`
+
 // move runs in each submodule to check out its commit before git recurses.
-const move = retire + `[ "$(git rev-parse HEAD)" = "$sha1" ] || {
+const move = advance + `[ "$(git rev-parse HEAD)" = "$sha1" ] || {
 	{ git cat-file -e "$sha1^{commit}" 2>/dev/null || git fetch -q; } &&
 	{ git cat-file -e "$sha1^{commit}" 2>/dev/null || git fetch -q origin "$sha1"; } &&
-	retire "$sha1" && git checkout -q --no-overwrite-ignore --detach "$sha1"
+	advance "$sha1"
 } && git submodule -q sync`
 
 // local maps a remote ref to its local name.

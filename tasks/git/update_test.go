@@ -79,6 +79,17 @@ func TestSubmodulesComeAndGo(t *testing.T) {
 	put(t, c.Path+"/theme/upload", "mine")
 	run(t, origin, "rm", "-q", "a plugin", "theme")
 	commit(t, origin, "a plugin", "a file now")
+	commit(t, origin, "blocked", "theirs")
+	put(t, c.Path+"/blocked", "mine")
+	if _, r := h.Apply(c); r.Err() == nil {
+		t.Fatal("an untracked file was overwritten")
+	}
+	if read(t, c.Path+"/a plugin/inner/d/code") != "inner" || run(t, c.Path, "diff", "--name-only") != "theme" || read(t, c.Path+"/theme/d/code") != "hotfix" {
+		t.Error("the refused update did not restore the submodules")
+	}
+	if err := os.Remove(c.Path + "/blocked"); err != nil {
+		t.Fatal(err)
+	}
 	applied(t, h, c, 1)
 	left, err := os.ReadDir(c.Path + "/theme")
 	if err != nil || len(left) != 1 || left[0].Name() != "upload" || read(t, c.Path+"/a plugin") != "a file now" {

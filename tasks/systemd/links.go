@@ -9,13 +9,11 @@ import (
 
 // probeLinks compares an enabled unit's links with its [Install] section:
 // UnitFileState=enabled only means that some link exists. It
-// prints each missing link as "Unlinked=DIRECTORY" and, if there is one, each
-// link that the section does not ask for as "Linked=DIRECTORY". On their own,
-// those may be from "systemctl add-wants".
+// prints each missing link as "Unlinked=DIRECTORY".
 //
 // It starts no process, and skips names that it would have to expand or unquote.
 const probeLinks sh.Script = `case $s in *UnitFileState=enabled*FragmentPath=/*|*FragmentPath=/*UnitFileState=enabled*)
-	id=${s#*Id=} files=${s#*FragmentPath=} more= wants= requires= lacks=
+	id=${s#*Id=} files=${s#*FragmentPath=} more= wants= requires=
 	case $s in *DropInPaths=/*) more=${s#*DropInPaths=} ;; esac
 	id=${id%%[[:cntrl:]]*} own=${files%%[[:cntrl:]]*} etc=` + directory + `
 	for f in "$own" ${more%%[[:cntrl:]]*}; do
@@ -34,27 +32,15 @@ const probeLinks sh.Script = `case $s in *UnitFileState=enabled*FragmentPath=/*|
 		case $1 in *[!A-Za-z0-9:_.@-]*|*@.*) return ;; esac
 		for f in "$etc" /usr/lib/systemd/system /lib/systemd/system; do [ ! -L "$f/$1/$id" ] || return; done
 		echo "Unlinked=$1"
-		lacks=yes
 	}
 	for unit in $wants; do linked "$unit.wants"; done
-	for unit in $requires; do linked "$unit.requires"; done
-	if [ -n "$lacks" ] && [ ! -L "$etc/$id" ]; then
-		for f in "$etc"/*.wants/"$id" "$etc"/*.requires/"$id"; do
-			[ -L "$f" ] || continue
-			f=${f%/*} f=${f##*/}
-			case " $wants $requires " in *" ${f%.*} "*) ;; *) echo "Linked=$f" ;; esac
-		done
-	fi ;;
+	for unit in $requires; do linked "$unit.requires"; done ;;
 esac`
 
-// planLinks adds the links that an enabled unit lacks, and removes the former
-// ones.
+// planLinks adds the links that an enabled unit lacks. Other links stay, because
+// those of a former [Install] section look like those of "systemctl add-wants".
 func (u Unit) planLinks(c *tasks.Change, now status) {
-	switch {
-	case now.file != string(Enabled) || len(now.unlinked) == 0:
-	case len(now.linked) == 0:
+	if now.file == string(Enabled) && len(now.unlinked) > 0 {
 		c.Differ("boot links", "none", strings.Join(now.unlinked, " "), sh.Cmd("systemctl", "enable", u.Name))
-	default:
-		c.Differ("boot links", strings.Join(now.linked, " "), strings.Join(now.unlinked, " "), sh.Cmd("systemctl", "reenable", u.Name))
 	}
 }

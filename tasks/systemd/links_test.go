@@ -24,9 +24,10 @@ func TestEnabledUnitFollowsItsInstallSection(t *testing.T) {
 	}{
 		"nothing":        {":", 0, "old.target.wants store.service"},
 		"added by hand":  {"mkdir x.target.wants && ln -s ../shop.service x.target.wants", 0, "old.target.wants store.service x.target.wants"},
-		"another target": {"sed -i s/=old/=new/ shop.service", 1, "new.target.wants store.service"},
+		"another target": {"sed -i s/=old/=new/ shop.service", 1, "new.target.wants old.target.wants store.service"},
+		"moved by hand":  {"mv old.target.wants x.target.wants", 1, "old.target.wants store.service x.target.wants"},
 		"only its alias": {"rm -r old.target.wants", 1, "old.target.wants store.service"},
-		"drop-in":        {`mkdir shop.service.d && printf '[Install]\nWantedBy=\nRequiredBy =\tnew.target' >shop.service.d/a.conf`, 1, "new.target.requires store.service"},
+		"drop-in":        {`mkdir shop.service.d && printf '[Install]\nWantedBy=\nRequiredBy =\tnew.target' >shop.service.d/a.conf`, 1, "new.target.requires old.target.wants store.service"},
 	} {
 		h := taskstest.NewHost(t, "dash", map[string]string{"systemctl": offline})
 		taskstest.Files(map[string]string{"/system/shop.service": "[Service]\nExecStart=/bin/true\n[Install]\nAlias=store.service\nWantedBy=old.target\n"})(t, h.Root)

@@ -13,8 +13,8 @@ import (
 //
 // A failed service fails the script. One that exits cleanly or that systemd
 // restarts may be meant to, like a kubelet without its configuration. Unless the
-// unit must be Stable, the script then leaves a note for the probe, which counts
-// only in this run, so that the next one starts the service again.
+// unit must be Stable, the script then leaves a note for the probe that
+// verifies this start. A later task or run starts the service again.
 func (u Unit) watch() sh.Script {
 	show := sh.Cmd("systemctl", "show", "-p", "Type,ActiveState,InvocationID", u.Name)
 	var tolerate sh.Script
@@ -40,12 +40,13 @@ const thisRun = `read -r run </proc/sys/kernel/random/boot_id && run=$run.$$`
 // note returns the path of the note, as a shell word.
 func (u Unit) note() sh.Script { return `"$hrun_state"/` + sh.Word("ended-"+full(u.Name)) }
 
-// probeNote prints "Ended=yes" if this shell has left the note.
+// probeNote prints "Ended=yes" if this shell has left the note, and removes it
+// so that later probes report the real state.
 func (u Unit) probeNote() sh.Script {
-	return `if [ -f ` + u.note() + ` ] && read -r by <` + u.note() + ` && ` + thisRun + ` && [ "$by" = "$run" ]; then echo Ended=yes; fi`
+	return `if [ -f ` + u.note() + ` ] && read -r by <` + u.note() + ` && ` + thisRun + ` && [ "$by" = "$run" ]; then rm ` + u.note() + ` && echo Ended=yes; fi`
 }
 
-// planEnded reports a service that this run has started, and that has ended.
+// planEnded reports a service that the task has just started, and that has ended.
 func (u Unit) planEnded(c *tasks.Change) {
 	c.Found = fmt.Sprintf("but it ended within a second: see journalctl -u %s; set Stable to make this an error", u.Name)
 }

@@ -50,6 +50,12 @@ if [ -e "$ROOT/later" ]; then printf '%s\n' ` + c.later + `; else printf '%s\n' 
 		if got != c.want {
 			t.Errorf("%+v: %s", c, got)
 		}
+		if c.later == waiting && !c.stable {
+			again := h.Run(sh.Lines(start.Script(), sh.Subshell(u.Probe())+" >/dev/null", sh.Subshell(u.Probe())))
+			if next, err := u.Plan(again.Stdout); err != nil || next.Empty() {
+				t.Errorf("%+v: a later stage does not start it: %v", c, err)
+			}
+		}
 		if next, err := h.Plan(u); c.later == waiting && (err != nil || next.Empty()) {
 			t.Errorf("%+v: the next run does not start it: %v", c, err)
 		}

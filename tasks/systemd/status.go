@@ -19,15 +19,15 @@ type status struct {
 	sub    string // SubState
 	file   string // UnitFileState; empty for a unit without a file
 	stale  bool   // files on disk are newer than what systemd has read
-	ended  bool   // this run has started it, and it ended at once
+	ended  bool   // the task has just started it, and it ended at once
 
 	others    []string // units of the same type, if there is no such unit
 	resources []string // lines of the cluster's configuration
 	triggers  []string // units that run and may start this one
 
 	// Directories such as multi-user.target.wants that lack a link to the unit
-	// although [Install] asks for one, and those that have one although it does not.
-	unlinked, linked []string
+	// although [Install] asks for one.
+	unlinked []string
 }
 
 // parse parses the probe output. Each line is "NAME=VALUE", a unit name with
@@ -47,8 +47,6 @@ func parse(got string) (now status, err error) {
 			now.triggers = append(now.triggers, value)
 		case name == "Unlinked" && property:
 			now.unlinked = append(now.unlinked, value)
-		case name == "Linked" && property:
-			now.linked = append(now.linked, value)
 		case property:
 			values[name] = value
 		case line != "":

@@ -75,7 +75,7 @@ type Boot string
 // although another unit may still pull it in. If [Install] only lists units in
 // Also=, their state counts. An Enabled unit has a link for each WantedBy= and
 // RequiredBy=; if one is missing, as after a change of [Install], the unit is
-// enabled again and loses its former links.
+// enabled again. It keeps its other links.
 const (
 	Enabled  Boot = "enabled"
 	Disabled Boot = "disabled"

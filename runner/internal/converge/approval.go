@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/terse"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -41,8 +42,10 @@ func (p plan) digest() string {
 	m := &p.item.host.events.Mask
 	var texts []string
 	for _, s := range p.change.Steps {
-		was, want := m.Sides(s.Was, s.Want)
-		texts = append(texts, s.Field, was, want)
+		if want, ok := terse.Want(s.Field, s.Was, s.Want); ok {
+			was, want := m.Sides(s.Was, want)
+			texts = append(texts, s.Field, was, want)
+		}
 	}
 	if !hasSecrets(p.item.task) {
 		texts = append(texts, definition(p.item.task))

@@ -30,7 +30,7 @@ case $s in
 	echo "UnitFileState=$state" ;;
 esac
 case $s in *UnitFileState=enabled*FragmentPath=/*|*FragmentPath=/*UnitFileState=enabled*)
-	id=${s#*Id=} files=${s#*FragmentPath=} more= wants= requires= lacks=
+	id=${s#*Id=} files=${s#*FragmentPath=} more= wants= requires=
 	case $s in *DropInPaths=/*) more=${s#*DropInPaths=} ;; esac
 	id=${id%%[[:cntrl:]]*} own=${files%%[[:cntrl:]]*} etc=/etc/systemd/system
 	for f in "$own" ${more%%[[:cntrl:]]*}; do
@@ -49,19 +49,11 @@ case $s in *UnitFileState=enabled*FragmentPath=/*|*FragmentPath=/*UnitFileState=
 		case $1 in *[!A-Za-z0-9:_.@-]*|*@.*) return ;; esac
 		for f in "$etc" /usr/lib/systemd/system /lib/systemd/system; do [ ! -L "$f/$1/$id" ] || return; done
 		echo "Unlinked=$1"
-		lacks=yes
 	}
 	for unit in $wants; do linked "$unit.wants"; done
-	for unit in $requires; do linked "$unit.requires"; done
-	if [ -n "$lacks" ] && [ ! -L "$etc/$id" ]; then
-		for f in "$etc"/*.wants/"$id" "$etc"/*.requires/"$id"; do
-			[ -L "$f" ] || continue
-			f=${f%/*} f=${f##*/}
-			case " $wants $requires " in *" ${f%.*} "*) ;; *) echo "Linked=$f" ;; esac
-		done
-	fi ;;
+	for unit in $requires; do linked "$unit.requires"; done ;;
 esac
-if [ -f "$hrun_state"/ended-haproxy.service ] && read -r by <"$hrun_state"/ended-haproxy.service && read -r run </proc/sys/kernel/random/boot_id && run=$run.$$ && [ "$by" = "$run" ]; then echo Ended=yes; fi
+if [ -f "$hrun_state"/ended-haproxy.service ] && read -r by <"$hrun_state"/ended-haproxy.service && read -r run </proc/sys/kernel/random/boot_id && run=$run.$$ && [ "$by" = "$run" ]; then rm "$hrun_state"/ended-haproxy.service && echo Ended=yes; fi
 d=/var/lib/pacemaker
 if [ -d "$d" ]; then
 	for d in "$d" "$d/cib"; do
