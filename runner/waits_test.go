@@ -149,7 +149,7 @@ func TestEveryWaitOnAHostHasADeadline(t *testing.T) {
 		"the exit status": {oddHost{at: func(s *mockShell, step string) {
 			s.ended = s.ended || step == "start probe 1"
 			before(hang, "exit")(s, step)
-		}}, "the shell was closed", 2 * soon},
+		}}, "the shell was closed", 3 * soon}, // it may be redialed three times
 		"an upload": {oddHost{at: before(hang, "upload"), knob: knob{Padding: 2 << 20}}, "accepted no data", 3 * soon},
 
 		"every probe":               {oddHost{at: before(hang, "end probe")}, late, afterTimeout},
