@@ -75,18 +75,16 @@ func (inv *Inventory) Parameters(recipe string, into any) error {
 func (h Host) has(variable string) bool { _, set := h.Vars[variable]; return set }
 
 // covers returns an error unless the hosts of the groups have the value that first has. A
-// whole group may lack it if another one has it.
+// whole group may lack it if another one has it. If none has it, the first group counts.
 func (inv *Inventory) covers(recipe string, first Host, groups []string) error {
-	var having, lacking []Host
+	var having []Host
 	for _, group := range groups {
 		if hosts, _ := inv.group(group); slices.ContainsFunc(hosts, func(h Host) bool { return h.has(recipe) }) {
 			having = append(having, hosts...)
-		} else {
-			lacking = append(lacking, hosts...)
 		}
 	}
-	if having == nil {
-		having = lacking
+	if having == nil && len(groups) > 0 {
+		having, _ = inv.group(groups[0])
 	}
 	return agree(recipe, append([]Host{first}, having...))
 }

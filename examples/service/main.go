@@ -42,10 +42,8 @@ func main() {
 // while it holds the locks of its hosts, so a client that stops reading must not keep it.
 const patience = 30 * time.Second
 
-type action func(*runner.Client, context.Context, ...recipes.Recipe) (runner.Result, error)
-
 func handler(inv *inventory.Inventory, recipe recipes.Recipe, token string) http.Handler {
-	serve := func(run action) http.HandlerFunc {
+	serve := func(run func(*runner.Client, context.Context, ...recipes.Recipe) (runner.Result, error)) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {
 			if subtle.ConstantTimeCompare([]byte(r.Header.Get("Authorization")), []byte("Bearer "+token)) != 1 {
 				http.Error(w, "wrong token", http.StatusUnauthorized)
@@ -56,8 +54,7 @@ func handler(inv *inventory.Inventory, recipe recipes.Recipe, token string) http
 				http.Error(w, "no such host", http.StatusNotFound)
 				return
 			}
-			// Only this goroutine writes to w. The run ends if the client goes away or
-			// stops reading.
+			// Only this goroutine writes to w. The run ends if the client stops reading.
 			ctx, cancel := context.WithCancel(r.Context())
 			defer cancel()
 			events, done := make(chan report.Event), make(chan map[string]any)

@@ -53,7 +53,7 @@ func (a agreement) On(h *recipes.Host) error {
 			s.all = append(s.all, m)
 		}
 		warning, faults := s.judge()
-		made.Task = verdict{health.Verdict{Name: agreementTask, Faults: faults}, warning}
+		made.Task = health.Verdict{Name: agreementTask, Faults: faults, Warning: warning}
 		return made, nil
 	}})
 	return nil
@@ -184,14 +184,3 @@ func (s settled) Plan(got string) (tasks.Change, error) {
 
 // Sample simulates a new node.
 func (settled) Sample() (before, after string) { return "", "" }
-
-// verdict is the result of [agreement].
-type verdict struct {
-	health.Verdict
-	Warning string
-}
-
-// Plan returns the warning and the faults.
-func (v verdict) Plan(string) (tasks.Change, error) {
-	return tasks.Change{Warning: v.Warning}, v.Faults.Err()
-}

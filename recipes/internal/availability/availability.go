@@ -46,16 +46,16 @@ func Of(nodes []inventory.Host, address netip.Addr, s pacemaker.Service, proxy h
 // Verify returns the check for a health report. It fails unless the service is up and
 // can fail over.
 func (c Check) Verify() recipes.Deferred {
-	return c.deferred(func(cl cluster) verdict { return verdict{Verdict: health.Verdict{Faults: cl.report()}} })
+	return c.deferred(func(cl cluster) health.Verdict { return health.Verdict{Faults: cl.report()} })
 }
 
 // Before adds a read-only stage for a run that changes the cluster. It fails only if the
 // run cannot restore the service by itself, and warns of an administrator's overrides,
 // which the run keeps. On a healthy cluster it needs no round trip of its own.
 func (c Check) Before(p *recipes.Play) {
-	check := c.deferred(func(cl cluster) verdict {
+	check := c.deferred(func(cl cluster) health.Verdict {
 		warnings, faults := cl.beforeChange()
-		return verdict{health.Verdict{Faults: faults}, strings.Join(warnings, ". ")}
+		return health.Verdict{Faults: faults, Warning: strings.Join(warnings, ". ")}
 	})
 	check.Unless = ordinary{}
 	s := p.StageOnce("availability", c.nodes, recipes.RoleFunc(func(h *recipes.Host) error {
@@ -66,23 +66,12 @@ func (c Check) Before(p *recipes.Play) {
 	s.Tags = []string{recipes.Always}
 }
 
-func (c Check) deferred(judge func(cluster) verdict) recipes.Deferred {
+func (c Check) deferred(judge func(cluster) health.Verdict) recipes.Deferred {
 	return recipes.Deferred{Name: Task, From: c.nodes, Source: source(c.VIP), Make: func(answers []recipes.Answer) (recipes.Made, error) {
 		v := judge(c.assemble(answers))
 		v.Name = Task
 		return recipes.Made{Task: v}, nil
 	}}
-}
-
-// verdict is the result of a [Check].
-type verdict struct {
-	health.Verdict
-	Warning string
-}
-
-// Plan returns the warning and the faults.
-func (v verdict) Plan(string) (tasks.Change, error) {
-	return tasks.Change{Warning: v.Warning}, v.Faults.Err()
 }
 
 // ordinary is in sync if all nodes are online and nothing is overridden.

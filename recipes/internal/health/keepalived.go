@@ -96,3 +96,9 @@ func (s Spare) Plan(got string) (c tasks.Change, err error) {
 	}
 	return c, nil
 }
+
+// Sample simulates a router that takes part.
+func (r Router) Sample() (before, after string) { return r.Look.Sample() }
+
+// Sample simulates a router that could take over.
+func (s Spare) Sample() (before, after string) { return s.Router.Sample() }

@@ -7,9 +7,10 @@ import (
 
 // Verdict is a task that reports an already computed result. See [Together].
 type Verdict struct {
-	Name   string
-	Found  string
-	Faults Faults
+	Name    string
+	Found   string
+	Warning string
+	Faults  Faults
 }
 
 var (
@@ -22,9 +23,9 @@ func (v Verdict) String() string { return v.Name }
 // Probe does nothing, because the result is already known.
 func (Verdict) Probe() sh.Script { return "" }
 
-// Plan returns what was found, and the faults.
+// Plan returns what was found, the warning and the faults.
 func (v Verdict) Plan(string) (tasks.Change, error) {
-	return tasks.Change{Found: v.Found}, v.Faults.Err()
+	return tasks.Change{Found: v.Found, Warning: v.Warning}, v.Faults.Err()
 }
 
 // Sample prints nothing, as the probe does.

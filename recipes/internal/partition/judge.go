@@ -7,26 +7,11 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
-	"github.com/hrun-dev/hrun/tasks"
 )
 
 // Remedy says how to end a split that the network has caused.
 const Remedy = "repair the link between the nodes (corosync-cfgtool -s on a node shows which is down; corosync uses UDP, port 5405 by default), and they rejoin by themselves; " +
 	"if two nodes hold a VIP meanwhile, run on the one that clients should not use: systemctl stop pacemaker corosync"
-
-// verdict is the result of a [Check].
-type verdict struct {
-	health.Verdict
-	Warning string
-}
-
-// Plan returns the warning and the faults.
-func (v verdict) Plan(string) (tasks.Change, error) {
-	return tasks.Change{Warning: v.Warning}, v.Faults.Err()
-}
-
-// Sample is that of the wrapped task.
-func (v verdict) Sample() (before, after string) { return v.Verdict.Sample() }
 
 func (c Check) judge(answers []recipes.Answer) (warning string, faults health.Faults) {
 	var views []view

@@ -41,7 +41,7 @@ func (c Check) Stage(p *recipes.Play, name string) {
 			Name: Task, Unless: all, From: c.Nodes, Source: source,
 			Make: func(answers []recipes.Answer) (recipes.Made, error) {
 				warning, faults := c.judge(answers)
-				return recipes.Made{Task: verdict{health.Verdict{Name: Task, Faults: faults}, warning}}, nil
+				return recipes.Made{Task: health.Verdict{Name: Task, Faults: faults, Warning: warning}}, nil
 			},
 		})
 		return nil
