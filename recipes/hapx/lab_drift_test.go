@@ -40,8 +40,8 @@ func TestLabDriftIsSeenExactlyAndCuredExactly(t *testing.T) {
 			t.Logf("%s: %s: %s: %s -> %s %s %s", e.Host, e.Task, s.Field, s.Was, s.Want, s.Diff, s.Expect)
 		}
 	}
-	if n := len(seen); n != 6 { // two files with a reload each, the unit, the cluster's configuration
-		t.Errorf("check foresees %d tasks, want 6", n)
+	if n := len(seen); n != 10 { // two files, each with a reload and two steps to drop its rollback copy; the unit, the cluster's configuration
+		t.Errorf("check foresees %d tasks, want 10", n)
 	}
 
 	es, code = cluster.Events(t, "hapx")

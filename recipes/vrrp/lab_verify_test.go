@@ -45,15 +45,15 @@ var faults = []struct {
 		{"lb1", "sed -i.kept 's/priority 101/priority 103/' " + conf + "; systemctl reload keepalived; sleep 1; mv " + conf + ".kept " + conf, "systemctl reload keepalived",
 			"lb1 advertises the priority 103, want 101"},
 	}},
-	{"daemons that do not answer", "lb1", []fault{
+	{"daemons that do not answer", "", []fault{
 		{"lb2", "systemctl stop keepalived", "systemctl start keepalived", "lb2: machines: keepalived takes part: keepalived does not run"},
-		{"lb1", "pkill -STOP -x haproxy", "pkill -CONT -x haproxy", "lb1: machines: haproxy answers: haproxy runs, and does not answer at /run/haproxy/admin.sock"},
+		{"lb1", "systemctl stop proxy-watchdog && pkill -STOP -x haproxy", "pkill -CONT -x haproxy && systemctl start proxy-watchdog", "lb1: machines: haproxy answers: haproxy runs, and does not answer at /run/haproxy/admin.sock"},
 	}},
 	{"keepalived hangs", "lb1lb2", []fault{
 		{"lb1", "pkill -STOP -x keepalived", "pkill -CONT -x keepalived", "keepalived has been stopped by a signal"},
 	}},
 	{"a password differs", "lb1lb2", []fault{
-		{"lb2", "sed -i.kept 's/auth_pass .*/auth_pass other/' " + conf + "; systemctl reload keepalived", "mv " + conf + ".kept " + conf + "; systemctl reload keepalived",
+		{"lb2", "sed -i.kept 's/auth_pass .*/auth_pass Zq7xW2/' " + conf + "; systemctl reload keepalived", "mv " + conf + ".kept " + conf + "; systemctl reload keepalived",
 			"lb1 and lb2 hold 192.168.1.100, although they can reach each other"},
 	}},
 	{"haproxy is stopped", "lb2", []fault{
