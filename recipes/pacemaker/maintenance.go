@@ -135,12 +135,16 @@ func (Resume) Sample() (before, after string) { return "none\n", "none\n" }
 // Paid reports whether there is nothing to undo.
 func (Resume) Paid() sh.Script { return "! " + Paused }
 
-// probed is polled, because it can fail while nodes join. If a resource runs twice after
-// a split, crm_resource waits for a recovery that only the end of maintenance mode allows.
+// probed is polled, because it can fail while nodes join. If a resource has failed or runs
+// twice, crm_resource waits for a recovery that only the end of maintenance mode allows,
+// so only pending probes count.
 const probed sh.Script = `
 tool crm_mon -1 --output-as=xml
-case $said in *' nodes_running_on="'[2-9]*) exit 0 ;; esac
-crm_resource --wait --timeout=20s`
+case $said in *' nodes_running_on="'[2-9]*|*' failed="true"'*) exit 0 ;; esac
+pending=$(crm_resource --wait --timeout=20s 2>&1) && exit 0
+case $pending in *_monitor_0*) ;; *'Pending actions'*) exit 0 ;; esac
+printf '%s\n' "$pending"
+exit 1`
 
 // Do waits for the nodes, and for pacemaker to find the resources that kept
 // running. It then ends maintenance mode, and lets pacemaker recover what has failed.

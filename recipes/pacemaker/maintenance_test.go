@@ -71,6 +71,27 @@ func TestResumeEndsOnlyHrunsMaintenance(t *testing.T) {
 	}
 }
 
+// Pacemaker recovers a resource only after maintenance mode, so Resume must not wait for that.
+func TestResumeWaitsOnlyForProbes(t *testing.T) {
+	for _, tc := range []struct {
+		resource, pending string
+		done              bool
+	}{
+		{`nodes_running_on="2"`, "Timeout", true},
+		{`failed="true"`, "Timeout", true},
+		{`failed="false"`, "Pending actions: web_start_0 web_monitor_20000", true},
+		{`failed="false"`, "Pending actions: web_monitor_0", false},
+		{`failed="false"`, "Not connected", false},
+	} {
+		host := taskstest.NewHost(t, "dash", map[string]string{
+			"crm_node": "echo a", "crm_mon": "echo '<resource " + tc.resource + "/>'", "crm_resource": "echo '" + tc.pending + "'; exit 124",
+		})
+		if r := host.Run(look(silent) + probed); (r.Status == 0) != tc.done {
+			t.Errorf("%+v: %+v", tc, r)
+		}
+	}
+}
+
 // Their configuration must not win over that of the nodes that serve.
 func TestPauseSkipsNewcomersAndMinorities(t *testing.T) {
 	for resources, running := range map[string]string{"<resources/>": "1", storedResources: "0"} {
