@@ -183,9 +183,9 @@ func TestRecoveredFailureIsOnlyMentioned(t *testing.T) {
 	const status = `<pacemaker-result><resources><resource id="web" role="Started" failed="false"/></resources>
 <node_history><node name="a"><resource_history id="web" migration-threshold="2" fail-count="1"/></node></node_history>
 <failures><failure op_key="web_monitor_20000" task="monitor" node="a" exitcode="1"/></failures></pacemaker-result>`
-	for _, edit := range [][2]string{{}, {`count="1"`, `count="2"`}, {`count="1"`, `count="INFINITY"`}, {"Started", "Stopped"}, {`exitcode="1"`, `exitcode="5"`}, {`task="monitor"`, `task="start"`}} {
+	for _, edit := range [][2]string{{}, {` fail-count="1"`, ""}, {`count="1"`, `count="2"`}, {`count="1"`, `count="INFINITY"`}, {"Started", "Stopped"}, {`exitcode="1"`, `exitcode="5"`}, {`task="monitor"`, `task="start"`}} {
 		found, faults, _ := ofState(judgeFailures)(strings.Replace(status, edit[0], edit[1], 1))
-		if recovered := edit[0] == ""; strings.HasPrefix(found, "recovered: monitor of web failed on a") != recovered || (len(faults) == 0) != recovered {
+		if recovered := edit[1] == ""; strings.HasPrefix(found, "recovered: monitor of web failed on a") != recovered || (len(faults) == 0) != recovered {
 			t.Errorf("%q: found %q, faults %q", edit, found, faults)
 		}
 	}

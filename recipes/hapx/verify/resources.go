@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"html"
@@ -131,7 +132,7 @@ func (s state) recovered(id string, f failure) bool {
 	for _, n := range s.History {
 		for _, r := range n.Resources {
 			if n.Node == f.Node && r.ID == id {
-				count, err := strconv.Atoi(r.Failures)
+				count, err := strconv.Atoi(cmp.Or(r.Failures, "0")) // a failed probe may not be counted
 				return err == nil && (r.Threshold == 0 || count < r.Threshold)
 			}
 		}
