@@ -26,7 +26,7 @@ func (r Recipe) maintenance(nodes []inventory.Host) *corosync.Maintenance {
 // that [Recipe.resume] adds finishes such a change.
 type resumeOwn struct{ pacemaker.Resume }
 
-// Paid reports whether there is no maintenance mode of hrun's to leave.
+// Paid reports whether hrun's own maintenance mode is already off.
 func (r resumeOwn) Paid() sh.Script { return r.Resume.Paid() + " || " + maintenance.Borrowed }
 
 // watchdog adds the stage that lets the nodes end maintenance mode by themselves. It
