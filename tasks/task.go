@@ -3,6 +3,7 @@
 package tasks
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -18,8 +19,8 @@ import (
 // fields must not hold functions, which cannot be compared. Its methods must be
 // safe for concurrent use.
 type Task interface {
-	// String names the task in output, e.g. "file /etc/hosts". It must be
-	// unique among the tasks of one host.
+	// String names the task in output, e.g. "file /etc/hosts". Tasks that
+	// manage different things must have different names.
 	String() string
 
 	// Probe returns the script that reads the state. It must not change the
@@ -93,6 +94,17 @@ type Change struct {
 	// again. If Reboots is also set, the host may reboot on its own during the
 	// wait, but does not have to; otherwise no reboot is expected.
 	Waits bool
+
+	// Always means that the steps are work without a state to probe, such as a
+	// database migration. They run whenever the task is reached, succeed if
+	// they exit 0, and are never repeated after a lost connection. Their output
+	// is the task's result. Always excludes Reboots and Waits.
+	Always bool
+
+	// Output is the result of a task that only reads a value: later tasks see
+	// it as its standard output. It is not shown. Set Tentative with it, so that
+	// check mode does not rely on a value that a planned change may alter.
+	Output string
 }
 
 // Step is one difference and the apply script that removes it. Keeping both in
@@ -101,6 +113,7 @@ type Step struct {
 	Field     string // what differs, e.g. "mode"
 	Was, Want string // shown in the diff; may span lines; must not contain secrets
 	Do        sh.Script
+	Op        Op // what Do does; the zero value means Update
 
 	// Preview is an optional read-only script that prints the side effects of
 	// the change, such as which cluster resources would restart. The runner
@@ -114,6 +127,17 @@ type Step struct {
 	// change may have an upload.
 	Upload *Upload
 }
+
+// Op says what a [Step] does. Its values appear in JSON output.
+type Op string
+
+// The operations of a step.
+const (
+	Create Op = "create"
+	Update Op = "update"
+	Remove Op = "remove"
+	Run    Op = "run" // runs a script, or waits for something
+)
 
 // Upload is a local file that an apply script needs on the host.
 type Upload struct {
@@ -152,9 +176,12 @@ func (c Change) Upload() *Upload {
 	return nil
 }
 
-// Validate returns an error if a step has no apply script, or if there is more
-// than one upload.
+// Validate returns an error if a step has no apply script, if there is more
+// than one upload, or if Always is combined with Reboots or Waits.
 func (c Change) Validate() error {
+	if c.Always && (c.Reboots > 0 || c.Waits) {
+		return errors.New("a change that always runs can neither reboot nor wait")
+	}
 	first := c.Upload()
 	for _, s := range c.Steps {
 		if s.Do == "" {

@@ -2,7 +2,11 @@
 // human and machine output cannot disagree.
 package report
 
-import "time"
+import (
+	"time"
+
+	"github.com/hrun-dev/hrun/tasks"
+)
 
 // Event is something that happened during a run. Kind determines which fields are set.
 type Event struct {
@@ -15,13 +19,18 @@ type Event struct {
 	Found  string // Task events: what the probe found, in one line; may be empty
 	Steps  []Step // Task events: the differences, if any
 	Digest string // Task events in check mode: identifies the planned change, excluding secrets; 64 hex digits
-	Err    error  // why a task is Failed or Waiting, or a host Unreachable or Lost
+	Err    error  // why a task is Failed, Rescued or Waiting, or a host Unreachable or Lost
 	Hint   string // what to do about Err; may be empty
 	Stdout string // the last 20 lines that the failed command printed on standard output, with secrets masked
 	Stderr string // what it printed on standard error
 	Took   time.Duration
 	Tries  int    // Task events: the number of attempts; 0 means 1
 	Line   string // Progress events: the latest line of output; empty at the start
+
+	// ID identifies a task within its host and stage, even if its name occurs twice.
+	// It is a position, such as "4". "4.1" is a task that depends on how "4" turns out.
+	ID   string
+	Type Type // Task events only
 
 	Locked  bool     // Host events: it is Unreachable because another run holds its lock
 	Warning string   // Warning events: a risk in the configuration
@@ -43,6 +52,17 @@ const (
 	NewHostKey Kind = "host_key" // the key of a host or bastion was recorded on first contact
 )
 
+// Type says what kind of work a Task event is about.
+type Type string
+
+// The types of work.
+const (
+	TypeTask          Type = "task"
+	TypeHandler       Type = "handler"
+	TypeRollingUpdate Type = "rolling_update" // the end of a host's rolling update
+	TypeFact          Type = "fact"           // a fact that could not be gathered
+)
+
 // HostKey is the SSH key that a host presented.
 type HostKey struct {
 	Name        string // the name in known_hosts, such as [192.0.2.1]:2222
@@ -61,6 +81,7 @@ const (
 	Changed Result = "changed" // changed, and verified by a second probe
 	Waiting Result = "waiting" // check mode: cannot be evaluated until an earlier planned change is made
 	Failed  Result = "failed"
+	Rescued Result = "rescued" // failed, but the recipe handles that and the host goes on
 	Skipped Result = "skipped" // not run, because an earlier task or stage of the host failed
 
 	Unreachable Result = "unreachable" // host: could not be reached, logged in to or locked
@@ -70,7 +91,8 @@ const (
 // Step is one difference between the current and the desired state, with secrets masked.
 type Step struct {
 	Field, Was, Want string
-	Expect           string // check mode: expected side effects, one per line
+	Expect           string   // check mode: expected side effects, one per line
+	Op               tasks.Op // what the step does
 }
 
 // Summary is the outcome of a run.
@@ -86,7 +108,8 @@ type Counts struct {
 	Unreachable                                    bool
 	Trips                                          int // round trips to the host
 
-	Locked bool // it is Unreachable because another run holds its lock
+	Locked  bool // it is Unreachable because another run holds its lock
+	Rescued int  // failed tasks that the recipe has handled; Failed does not include them
 }
 
 // Reporter receives the events of a run, one at a time and in order.

@@ -159,6 +159,7 @@ type counts struct {
 	Unreachable bool `json:"unreachable"`
 	Trips       int  `json:"trips"`
 	Locked      bool `json:"locked,omitempty"`
+	Rescued     int  `json:"rescued,omitempty"`
 }
 
 func newSummary(e Event) summary {
