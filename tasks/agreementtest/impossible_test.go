@@ -73,6 +73,8 @@ func impossible() map[string][]tasks.Task {
 		"archive.Extracted": {archive.Extracted{Source: "/srv/none.tar", Into: "/srv/new"}, archive.Extracted{Source: "/srv/a.tar", Into: "/srv/new", Owner: nobody}},
 		"cib.Configuration": {cib.Configuration{Properties: cib.Values{"stonith-enabled": "no"}}},
 		"command.Command":   {command.Command{Name: "a", Script: "true", Creates: "/srv/new", User: "missing"}, command.Command{Name: "b", Script: "true", Creates: "/srv/new", Directory: "/missing"}},
+		"command.Read":      {command.Read{Name: "a", Script: "true", User: "missing"}, command.Read{Name: "b", Script: "true", Directory: "/missing"}},
+		"command.Run":       {command.Run{Name: "a", Script: "true", User: "missing"}, command.Run{Name: "b", Script: "true", Directory: "/missing"}},
 		"cron.Job":          {cron.Job{Name: "directory", Schedule: "@daily", Command: "true"}},
 		"expect.That":       {expect.That{Condition: condition.Path{Path: "/srv/none"}}},
 		"file.Absent":       {file.Absent{Path: "/srv/full"}},

@@ -33,7 +33,7 @@ var placeless = map[string]string{
 		nftables.Table openrc.Service packages.Available packages.Lists packages.Set packages.Upgraded reboot.Host repository.APK
 		repository.APKKey repository.Module repository.RPM repository.RPMKey selinux.Boolean selinux.Port sudo.Rules
 		sysctl.Value systemd.DefaultTarget systemd.DropIn systemd.Unit systemd.UnitFile timezone.Zone user.Group`,
-	"only looks": "expect.That outage.Answered outage.Asking outage.Holding systemd.Current wait.Until",
+	"only looks": "command.Read expect.That outage.Answered outage.Asking outage.Holding systemd.Current wait.Until",
 	"works as the user whose directory it is": "openssh.AuthorizedKeys openssh.KnownHost",
 	"wraps another task":                      "selinux.Optional",
 	"needs SELinux":                           "selinux.Module",
@@ -50,6 +50,7 @@ func placed(dir string) map[string][]tasks.Task {
 	return map[string][]tasks.Task{
 		"archive.Extracted": {archive.Extracted{Source: "/srv/a.tar", Into: made}},
 		"command.Command":   {command.Command{Name: "a", Script: "touch new", Directory: dir, Creates: made}},
+		"command.Run":       {command.Run{Name: "a", Script: "touch new", Directory: dir}},
 		"file.Absent":       {file.Absent{Path: f}, file.Absent{Path: full, Recursive: true}},
 		"file.Attributes":   {file.Attributes{Path: f, Owner: owner}, file.Attributes{Path: full, Owner: owner, Recursive: true}},
 		"file.Block":        {file.Block{Path: f, Name: "a"}},
@@ -139,7 +140,7 @@ func TestLinksOfOtherUsersAreNotFollowed(t *testing.T) {
 				}
 			}
 			for i, r := range together(t, h, probes(all)) {
-				if c, err := all[i].Plan(r.Stdout); r.Err() != nil || err != nil || !c.Empty() {
+				if c, err := all[i].Plan(r.Stdout); r.Err() != nil || err != nil || !c.Empty() && !c.Always {
 					t.Errorf("below root's link, %s, %s is done, and there is still %+v, %v, %v", names[i], all[i], c, err, r.Err())
 				}
 			}

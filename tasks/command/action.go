@@ -26,13 +26,13 @@ var (
 
 func (a Action) command() Command {
 	return Command{
-		Name: "handler", Unless: "false", Script: a.Script,
+		Name: "handler", Script: a.Script,
 		User: a.User, Directory: a.Directory, Environment: a.Environment, SecretEnvironment: a.SecretEnvironment,
 	}
 }
 
 // Validate checks the script, directory, user and variables.
-func (a Action) Validate() error { return a.command().Validate() }
+func (a Action) Validate() error { return a.command().checkScript() }
 
 // Do returns the script, with its user, directory and environment.
 func (a Action) Do() sh.Script { return sh.Subshell(a.command().surround(a.Script)) }

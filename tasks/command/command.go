@@ -1,4 +1,6 @@
-// Package command runs scripts, for work that no other task covers.
+// Package command runs scripts, for work that no other task covers. A [Command]
+// runs unless its work is done, a [Run] always runs, and a [Read] only reads a
+// value. An [Action] is a handler's script.
 package command
 
 import (
@@ -16,14 +18,13 @@ import (
 )
 
 // ErrNoProbe is returned for a Command that does not have exactly one of
-// Unless, Creates and Removes. Without one, check mode could not predict it and
-// it would run every time.
-var ErrNoProbe = errors.New("command.Command needs exactly one of Unless, Creates or Removes, to know when it can be skipped")
+// Unless, Creates and Removes. For a script that runs every time, use [Run].
+var ErrNoProbe = errors.New("command.Command needs exactly one of Unless, Creates or Removes, to know when it can be skipped; use command.Run for a script that always runs")
 
 // Command runs a script unless its work is already done. Afterwards, the probe
 // must report the work as done.
 type Command struct {
-	Name   string    // shown in output; unique per host
+	Name   string    // shown in output
 	Script sh.Script // may print anything; [Local] reads one from a file
 
 	// Set exactly one of these to detect that the work is done. Unless is a
@@ -66,7 +67,9 @@ func (c Command) Secrets() []sh.Secret {
 
 // Validate checks the name, script, directory, user and variables. The error
 // may wrap [ErrNoProbe].
-func (c Command) Validate() error {
+func (c Command) Validate() error { return errors.Join(c.checkScript(), c.checkProbe()) }
+
+func (c Command) checkScript() error {
 	errs := []error{as.Check(c.User), c.checkEnvironment()}
 	if c.Name == "" || strings.ContainsAny(c.Name, "\n\r") {
 		errs = append(errs, fmt.Errorf("name %q must be a single non-empty line", c.Name))
@@ -77,6 +80,10 @@ func (c Command) Validate() error {
 	if c.Directory != "" && c.Directory != "/" {
 		errs = append(errs, file.CheckPath(c.Directory))
 	}
+	return errors.Join(errs...)
+}
+
+func (c Command) checkProbe() error {
 	given := 0
 	for _, probe := range []string{string(c.Unless), c.Creates, c.Removes} {
 		if probe != "" {
@@ -85,11 +92,11 @@ func (c Command) Validate() error {
 	}
 	switch {
 	case given != 1:
-		errs = append(errs, ErrNoProbe)
+		return ErrNoProbe
 	case c.path() != "":
-		errs = append(errs, file.CheckPath(c.path()))
+		return file.CheckPath(c.path())
 	}
-	return errors.Join(errs...)
+	return nil
 }
 
 // path returns Creates or Removes, if either is set.
@@ -111,6 +118,12 @@ func (c Command) Probe() sh.Script {
 	return c.look() + "(\n" + c.surround(c.Unless) + "\n) >&2\nrc=$?\ncase $rc in 0) echo done ;; 1) echo due ;; 3) " + stopped + "; exit 3 ;; *) exit $rc ;; esac"
 }
 
+// What the probe prints about the work.
+const (
+	due  = "due\n"
+	done = "done\n"
+)
+
 // stopped explains status 3, which init scripts silently return for a stopped
 // service.
 const stopped sh.Script = `echo 'Unless exited with 3, but must exit with 1 when the script needs to run: add || exit 1' >&2`
@@ -124,7 +137,7 @@ func (c Command) Sample() (before, after string) {
 	case c.Removes != "":
 		return "absent\n", "absent\n"
 	}
-	return "due\n", "done\n"
+	return due, done
 }
 
 // Plan returns one step unless the work is done.
@@ -132,7 +145,6 @@ func (c Command) Plan(got string) (change tasks.Change, err error) {
 	if err := c.Validate(); err != nil {
 		return change, err
 	}
-	do := c.surround(c.feed())
 	if c.path() != "" {
 		head, rest, _ := strings.Cut(got, "\n")
 		was, err := file.Seen(c.path(), head+"\n")
@@ -140,30 +152,35 @@ func (c Command) Plan(got string) (change tasks.Change, err error) {
 		case err != nil:
 			return change, err
 		case c.Creates != "" && was == "absent":
-			change.Differ("command", c.Creates+" is absent", c.Creates+" exists", do)
+			change.Steps = []tasks.Step{c.step(c.Creates+" is absent", c.Creates+" exists")}
 		case c.Removes != "" && was != "absent":
-			change.Differ("command", c.Removes+" exists", c.Removes+" is absent", do)
+			change.Steps = []tasks.Step{c.step(c.Removes+" exists", c.Removes+" is absent")}
 		default:
 			return change, nil
 		}
-		return change, c.hindrance(rest)
+		return change, c.missing(rest)
 	}
-	if err := c.hindrance(got); err != nil {
+	if err := c.missing(got); err != nil {
 		return change, err
 	}
 	switch got {
-	case "done\n":
+	case done:
 		return change, nil
-	case "due\n":
-		change.Differ("command", "due", "done", do)
+	case due:
+		change.Steps = []tasks.Step{c.step("due", "done")}
 		return change, nil
 	}
 	return change, fmt.Errorf("probe printed %q, want done or due", got)
 }
 
-// hindrance returns an error if the probe found the user or directory missing.
-func (c Command) hindrance(said string) error {
-	switch said {
+// step returns the step that runs the script.
+func (c Command) step(was, want string) tasks.Step {
+	return tasks.Step{Field: "command", Was: was, Want: want, Do: c.surround(c.feed()), Op: tasks.Run}
+}
+
+// missing returns an error if the probe found the user or directory missing.
+func (c Command) missing(got string) error {
+	switch got {
 	case noUser:
 		return &UnknownUserError{c.User}
 	case noDirectory:

@@ -29,7 +29,24 @@ func ExampleCommand() {
 	// 0 <nil>
 }
 
+func ExampleRead() {
+	change, err := taskstest.Apply(command.Read{Name: "release", Script: "echo 2.4.1"})
+	fmt.Printf("%q %d %v\n", change.Output, len(change.Steps), err)
+	// Output: "2.4.1\n" 0 <nil>
+}
+
+func ExampleRun() {
+	task := command.Run{Name: "migrate", Script: "true"}
+	first, err := taskstest.Apply(task)
+	fmt.Println(len(first.Steps), err)
+	second, err := taskstest.Apply(task)
+	fmt.Println(len(second.Steps), err)
+	// Output:
+	// 1 <nil>
+	// 1 <nil>
+}
+
 func ExampleCommand_Validate() {
 	fmt.Println(command.Command{Name: "join", Script: "joinctl join"}.Validate())
-	// Output: command.Command needs exactly one of Unless, Creates or Removes, to know when it can be skipped
+	// Output: command.Command needs exactly one of Unless, Creates or Removes, to know when it can be skipped; use command.Run for a script that always runs
 }

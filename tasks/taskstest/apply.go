@@ -9,8 +9,8 @@ import (
 )
 
 // Apply applies a task to the local machine and returns the change. It probes
-// again afterwards, and fails if anything still differs. It is for examples;
-// tests should use a [Host].
+// again afterwards, and fails if anything still differs, unless the change always
+// runs. It is for examples; tests should use a [Host].
 func Apply(task tasks.Task) (tasks.Change, error) {
 	var shell Shell
 	c, err := plan(shell, task)
@@ -24,6 +24,9 @@ func Apply(task tasks.Task) (tasks.Change, error) {
 	if err := r.Err(); err != nil {
 		return c, fmt.Errorf("%s: %w", task, err)
 	}
+	if c.Always {
+		return c, nil
+	}
 	left, err := plan(shell, task)
 	if err == nil && !left.Empty() {
 		err = fmt.Errorf("%s: %s is still %q", task, left.Steps[0].Field, left.Steps[0].Was)
@@ -32,7 +35,7 @@ func Apply(task tasks.Task) (tasks.Change, error) {
 }
 
 func apply(shell Shell, c tasks.Change) (Result, error) {
-	s, remove, err := remedies(c)
+	s, remove, err := applyScript(c)
 	if err != nil {
 		return Result{}, err
 	}

@@ -68,6 +68,13 @@ func goroutine(f func()) <-chan struct{} {
 	return done
 }
 
+// always returns a plan that runs do whatever the probe prints.
+func always(do sh.Script) func(string) (tasks.Change, error) {
+	return func(string) (tasks.Change, error) {
+		return tasks.Change{Always: true, Steps: []tasks.Step{{Field: "toy", Was: "due", Want: "done", Do: do, Op: tasks.Run}}}, nil
+	}
+}
+
 func TestConformFindsFaults(t *testing.T) {
 	var calls atomic.Int64
 	tests := []struct {
@@ -81,14 +88,16 @@ func TestConformFindsFaults(t *testing.T) {
 		{"probe leaves a trace", "host", toy{probe: good + ` && touch "$ROOT"`, do: create}},
 		{"probe prints a process id", "different bytes", toy{probe: good + `; sh -c 'echo $$'`, do: create}},
 		{"preview writes", "check changed the host", toy{probe: good, do: create, preview: `touch "$ROOT/x"`}},
-		{"remedy fails", "no space", toy{probe: good, do: "echo no space >&2; false"}},
-		{"remedy does nothing", "after apply toy is", toy{probe: good, do: ":"}},
+		{"apply fails", "no space", toy{probe: good, do: "echo no space >&2; false"}},
+		{"apply does nothing", "after apply toy is", toy{probe: good, do: ":"}},
 		{"no apply script", "no apply script", toy{probe: good}},
 		{"secret in the probe", "secret 0", toy{probe: good + "; echo hunter2", do: create, secret: sh.NewSecret("hunter2")}},
 		{"secret as an argument", "secret 0 of toy is an argument", toy{probe: good, do: create + "; basename /'hunter2'", secret: sh.NewSecret("hunter2")}},
 		{"impure", "not pure", toy{probe: good, plan: func(string) (tasks.Change, error) {
 			return tasks.Change{}, fmt.Errorf("call %d", calls.Add(1))
 		}}},
+		{"always runs", "", toy{probe: good, plan: always(":")}},
+		{"always runs, and fails", "no database", toy{probe: good, plan: always("echo no database >&2; false")}},
 		{"in sync at once", "in sync should be", toy{probe: "echo yes"}},
 	}
 	for _, test := range tests {

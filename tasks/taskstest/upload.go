@@ -11,9 +11,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// remedies returns the change's apply script. Like the runner, it first copies
+// applyScript returns the change's apply script. Like the runner, it first copies
 // any upload; remove deletes the copy.
-func remedies(c tasks.Change) (s sh.Script, remove func(), err error) {
+func applyScript(c tasks.Change) (s sh.Script, remove func(), err error) {
 	u := c.Upload()
 	if u == nil {
 		return c.Script(), func() {}, nil

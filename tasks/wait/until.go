@@ -19,7 +19,7 @@ import (
 // check is killed at the timeout, or after 10 s in a probe. This needs
 // timeout(1) and setsid(1), which Debian and busybox provide.
 type Until struct {
-	Name string // the condition, e.g. "the cluster has quorum"; unique per host
+	Name string // the condition, e.g. "the cluster has quorum"
 
 	// Holds is a read-only script that exits 0 once the condition holds. Other
 	// statuses mean "not yet", since the check often depends on the daemon that
@@ -74,19 +74,20 @@ func (u Until) Probe() sh.Script {
 // Sample simulates a host where the condition does not hold yet.
 func (Until) Sample() (before, after string) { return "not yet\n", "holds\n" }
 
-// Plan returns one step unless the condition holds.
+// Plan returns one step unless the condition holds. It sets Waits either way.
 func (u Until) Plan(got string) (c tasks.Change, err error) {
 	if err := u.Validate(); err != nil {
 		return c, err
 	}
+	c.Waits = true
 	switch got {
 	case "holds\n":
 		return c, nil
 	case "not yet\n":
-		c.Differ("condition", "not yet", "holds", u.poll())
+		c.Steps = []tasks.Step{{Field: "condition", Was: "not yet", Want: "holds", Do: u.poll(), Op: tasks.Run}}
 		return c, nil
 	}
-	return c, fmt.Errorf("probe printed %q, want holds or not yet", got)
+	return tasks.Change{}, fmt.Errorf("probe printed %q, want holds or not yet", got)
 }
 
 // look checks once, for at most $left seconds. The script is piped in, because

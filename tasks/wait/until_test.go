@@ -65,6 +65,15 @@ func TestUntilGivesUp(t *testing.T) {
 	}
 }
 
+func TestUntilAlwaysWaits(t *testing.T) {
+	for got, steps := range map[string]int{"holds\n": 0, "not yet\n": 1} {
+		c, err := wait.Until{Name: "a", Holds: "true"}.Plan(got)
+		if err != nil || !c.Waits || len(c.Steps) != steps {
+			t.Errorf("Plan(%q) = %+v, %v", got, c, err)
+		}
+	}
+}
+
 func TestUntilValidate(t *testing.T) {
 	for _, u := range []wait.Until{
 		{Holds: "true"},

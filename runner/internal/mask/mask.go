@@ -96,7 +96,8 @@ func (m *Mask) Event(e *report.Event) {
 	e.Err = m.Error(e.Err)
 	e.Steps = slices.Clone(e.Steps)
 	for i, s := range e.Steps {
-		was, want := m.Sides(s.Was, s.Want)
-		e.Steps[i] = report.Step{Field: m.Text(s.Field), Was: was, Want: want, Expect: m.Text(s.Expect)}
+		s.Was, s.Want = m.Sides(s.Was, s.Want)
+		s.Field, s.Expect = m.Text(s.Field), m.Text(s.Expect)
+		e.Steps[i] = s
 	}
 }

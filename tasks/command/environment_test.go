@@ -17,7 +17,7 @@ import (
 
 const value = "it's \"new\"\n$HOME `x` \\"
 
-func TestSurroundingsConform(t *testing.T) {
+func TestEnvironmentConforms(t *testing.T) {
 	full := func(root string) tasks.Task {
 		return command.Command{
 			Name: "all", Directory: root + "/it's a directory",
