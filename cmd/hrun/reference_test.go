@@ -60,14 +60,58 @@ func TestReferenceDescribesEverything(t *testing.T) {
 	for _, recipe := range builtin.Recipes() {
 		parent, _, _ := strings.Cut(recipe.Name, "/")
 		for _, p := range parameter.List(recipe.Defaults) {
-			if !strings.Contains(r.Pages[parent+".md"], "| `"+p.Name+"` |") {
-				t.Errorf("%s.md lacks parameter %s of %s", parent, p.Name, recipe.Name)
+			page := parent + ".md"
+			if strings.HasPrefix(p.Name, "proxy.") {
+				page = "proxy.md"
+			}
+			if !strings.Contains(r.Pages[page], "| `"+p.Name+"` |") {
+				t.Errorf("%s lacks parameter %s of %s", page, p.Name, recipe.Name)
 			}
 		}
 	}
 	for _, f := range append(facts.BuiltIn(), facts.Special()...) {
 		if !strings.Contains(r.Pages["json.md"], "`"+f.Name+"`") {
 			t.Errorf("json.md lacks the fact %s", f.Name)
+		}
+	}
+}
+
+func TestDescriptionsHaveNoDefaultsOrGoNames(t *testing.T) {
+	comments, fields := generateReference(t).Comments, map[string]bool{}
+	for key := range comments {
+		fields[key[strings.LastIndexByte(key, '.')+1:]] = true
+	}
+	english := regexp.MustCompile(`default gateway|non-default|defaults section|VirtualBox|OpenSSL|OpenPGP|WebSocket|MiB|"[^"]*"`)
+	wrong := regexp.MustCompile(`(?i:\bdefault)|\b[A-Z][a-z]+[A-Z]\w*|\b[a-z]+\.[A-Z]\w*`)
+	midSentence := regexp.MustCompile(`[^.] ([A-Z][a-z]+)\b`)
+	for _, recipe := range builtin.Recipes() {
+		for _, p := range parameter.List(recipe.Defaults) {
+			text := english.ReplaceAllString(p.Describe(comments[p.Key()]).Text, "x")
+			found := wrong.FindAllString(text, -1)
+			for _, m := range midSentence.FindAllStringSubmatch(text, -1) {
+				if fields[m[1]] {
+					found = append(found, m[1])
+				}
+			}
+			if found != nil {
+				t.Errorf("%s: the comment of %s has %q; write a default as \"; default VALUE\" or \"; default: WORDS\"", recipe.Name, p.Key(), found)
+			}
+		}
+	}
+}
+
+// The comments of the shared type state the defaults of hapx.
+func TestProxyPageHasTheDefaultsOfBothRecipes(t *testing.T) {
+	page := generateReference(t).Pages["proxy.md"]
+	for name, want := range map[string]string{
+		"balance":        "`roundrobin`",
+		"check.interval": "`2s`",
+		"check_timeout":  "hapx: the check interval; vrrp: `5s`",
+		"nameservers":    "hapx: `[{name: dns-01, address: 192.168.4.1:53}]`; vrrp: none",
+		"stats.password": "hapx: admin; vrrp: none",
+	} {
+		if !regexp.MustCompile("(?m)^\\| `proxy." + name + "` \\|[^|]*\\| " + regexp.QuoteMeta(want) + ` \|`).MatchString(page) {
+			t.Errorf("the default of proxy.%s is not %s", name, want)
 		}
 	}
 }

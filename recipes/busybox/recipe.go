@@ -25,23 +25,23 @@ type Parameters struct {
 	// host with an hrun_address gets a record automatically. Default: none.
 	Names map[string]netip.Addr
 
-	// Upstream lists the name servers to forward all other queries to. By default
-	// there are none, and the bastion refuses such queries.
+	// Upstream lists the name servers to forward all other queries to. Without any, the
+	// bastion refuses such queries. Default: none.
 	Upstream []netip.Addr
 
 	DHCP DHCP // DHCP server settings; default: disabled
 
 	Forward  bool     // enable IPv4 forwarding on the gate; default false
 	Packages []string // packages to install on the bastion; an empty list means none; default curl
-	Home     string   // home directory of the login user, for the key; default /home/USER, or /root for root
+	Home     string   // home directory of the login user, for the key; default: /home/USER, or /root for root
 
-	// NoKey leaves the bastion without a key for the hosts behind it, and removes a
-	// key from an earlier run. By default the bastion gets a key if it has an
-	// hrun_ssh_ca; an intruder on the bastion can use that key too.
+	// NoKey leaves the bastion without a key for the hosts behind it, and removes a key
+	// from an earlier run. Otherwise the bastion gets a key if it has an hrun_ssh_ca, and
+	// an intruder there can use it too.
 	NoKey bool
 
-	// Valid is the validity period of the bastion's certificate; default 7 days, at
-	// least 1h. A run renews it once less than a third is left.
+	// Valid is the validity period of the bastion's certificate, at least 1h; default: 7
+	// days. A run renews it once less than a third is left.
 	Valid time.Duration
 
 	// Sources lists the networks that the bastion's key can be used from, as seen
@@ -80,7 +80,7 @@ type Parameters struct {
 // DHCP configures the DHCP server for one network. The zero value disables it.
 type DHCP struct {
 	From, To netip.Addr    // first and last address of the dynamic range; default: static leases only
-	Lease    time.Duration // lease time; default 12h, at least 2m
+	Lease    time.Duration // lease time, at least 2m; default 12h
 	Router   netip.Addr    // default gateway to announce to clients; default: none
 
 	Leases []Lease // static leases; default: none
@@ -94,7 +94,7 @@ type DHCP struct {
 type Lease struct {
 	MAC     string     // the client's MAC address, e.g. 08:00:27:00:41:15; required
 	Name    string     // host name, a single DNS label; default: the name that the client sends
-	Address netip.Addr // address to assign; default: the address of Name in the inventory or in Names
+	Address netip.Addr // address to assign; default: the address that the name has in the inventory or in busybox.names
 }
 
 // Recipe sets up the hosts in the group "bastions". Each needs an hrun_address.

@@ -33,7 +33,7 @@ type Member struct {
 	CryptoCipher     string        // cipher that encrypts cluster traffic; default "aes256"
 	CryptoHash       string        // hash that authenticates cluster traffic; default "sha256"
 	Port             int           // UDP port, default 5405
-	LogFile          string        // path of corosync's log; default "/var/log/corosync/corosync.log", which on RHEL stands for /var/log/cluster/corosync.log
+	LogFile          string        // path of corosync's log; on RHEL, /var/log/cluster/corosync.log replaces /var/log/corosync/corosync.log; default "/var/log/corosync/corosync.log"
 	SyslogFacility   string        // "daemon" or "local0" to "local7"; default "daemon"
 	Debug            bool          // enable debug logging; default false
 
@@ -41,18 +41,17 @@ type Member struct {
 	// survives the loss of one; default: none. The addresses must already exist.
 	Links []Link
 
-	// TwoNode keeps one of two nodes quorate when it loses the other. By default it is
-	// on if there are exactly two nodes. It must be off with a quorum device.
+	// TwoNode keeps one of two nodes quorate when it loses the other. It must be off with
+	// a quorum device. Default: true with two nodes and no quorum device.
 	TwoNode *bool
 
 	// Device is the quorum device; nil means none. It turns TwoNode off. Each member
 	// must run corosync-qdevice; see package qdevice.
 	Device *Device `yaml:"-"`
 
-	// WaitForAll makes a starting cluster wait until all nodes have been online
-	// together before it has quorum. By default corosync enables it with TwoNode. It
-	// keeps a node that boots alone from serving only if pacemaker's quorum policy is
-	// not "ignore".
+	// WaitForAll makes a starting cluster wait until all nodes have been online together
+	// before it has quorum. It keeps a node that boots alone from serving only if
+	// pacemaker's quorum policy is not "ignore". Default: same as TwoNode.
 	WaitForAll *bool
 
 	// Then lists units to restart after corosync, such as pacemaker. If a unit

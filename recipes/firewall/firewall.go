@@ -22,13 +22,13 @@ import (
 // Parameters say who can reach the nodes. The nodes' own networks, those of
 // their hrun_address, always reach SSH, the proxy and the stats page.
 type Parameters struct {
-	// Enabled installs the firewall if true, and removes it if false. By default
-	// the nodes stay as they are.
+	// Enabled installs the firewall if true, and removes it if false. Default: the nodes
+	// stay as they are.
 	Enabled *bool
 
-	// Firewalld says whether hrun opens the cluster's ports in firewalld. By default
-	// it does on nodes that run firewalld. True requires it to run, and false removes
-	// hrun's rules from it.
+	// Firewalld says whether hrun opens the cluster's ports in firewalld. True requires it
+	// to run, and false removes hrun's rules from it. Default: on nodes that run
+	// firewalld.
 	Firewalld *bool
 
 	Admins  []netip.Prefix // more networks that reach SSH and the stats page

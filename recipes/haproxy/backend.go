@@ -31,7 +31,7 @@ type Backend struct {
 // Server is one server behind the proxy.
 type Server struct {
 	Name    string // one word, unique among the servers; required
-	Address string // HOST:PORT, required; a host name is resolved by the Nameservers
+	Address string // HOST:PORT, required; a host name is resolved by the proxy's nameservers
 	Weight  int    // relative share of the traffic, 1 to 256; default 1
 	Backup  bool   // use the server only if all others are down; default false
 	Options string // further arguments of the server line, such as "maxconn 100"; default: none

@@ -13,7 +13,7 @@ import (
 type Check struct {
 	Path       string        // URL path to request, such as "/readyz"; default: only open a connection
 	Status     int           // HTTP status of a healthy server; default 200
-	Host       string        // Host header and TLS server name of the request; default: none
+	Host       string        // HTTP host header and TLS server name of the request; default: none
 	TLS        bool          // check over TLS; default false
 	CA         string        // verify the servers with this CA: a name from the proxy's files, or an absolute path on the nodes; default: no verification
 	Port       uint16        // port to check; default: the server's

@@ -22,7 +22,7 @@ type Proxy struct {
 	Backup    bool    `yaml:"-"` // keep the files that are replaced, as file.Content does
 
 	Bind    string   // listen address, ADDRESS:PORT, preferably not a VIP; default "*:6443"
-	Servers []Server // servers of the main backend, or an empty list for no main frontend and backend; default kube-mast01, kube-mast02 and kube-mast03, port 6443
+	Servers []Server // servers of the main backend, or an empty list for no main frontend and backend; default: kube-mast01, kube-mast02 and kube-mast03, port 6443
 	Balance string   // load balancing algorithm; default "roundrobin"
 	Check   Check    // health check of the main backend; default: a TCP connection
 	Fall    int      // failed checks before a server is marked down; default 3
@@ -35,13 +35,13 @@ type Proxy struct {
 	Backends  []Backend  // further backends; default: none
 	Extra     Extra      // free text for each section; default: none
 
-	Certificates map[string]Certificate // TLS certificates by name, installed as /etc/haproxy/certificates/NAME.pem; default: none
+	Certificates map[string]Certificate // TLS certificates by name, each with a PEM chain and key, installed as /etc/haproxy/certificates/NAME.pem; default: none
 	Files        map[string]string      // contents of CA files, maps and error pages by name, installed as /etc/haproxy/files/NAME and shown in diffs; default: none
 
 	File   string // path of your own haproxy.cfg, relative to the inventory, to use instead of a generated one; default: none
 	Config string // text of your own haproxy.cfg, as an alternative to file; default: none
 
-	Nameservers []Nameserver // DNS servers that resolve server names at run time; default dns-01, 192.168.4.1:53
+	Nameservers []Nameserver // DNS servers that resolve server names at run time; default: dns-01, 192.168.4.1:53
 	Resolver    Resolver     // DNS retries and hold times
 	NoResolvers bool         // resolve names only at startup; default false
 	InitAddress string       // methods for resolving server addresses at startup (init-addr); default "last,libc,none"
@@ -67,7 +67,7 @@ type Proxy struct {
 
 	Socket        string        // runtime API socket, under /run/haproxy; default "/run/haproxy/admin.sock"
 	SocketTimeout time.Duration // idle timeout of the runtime API; default 30s
-	Logs          []string      // log targets, each with a facility and an optional level; default "/dev/log local0" and "/dev/log local1 notice"
+	Logs          []string      // log targets, each with a facility and an optional level; default: "/dev/log local0" and "/dev/log local1 notice"
 }
 
 // Resolver configures haproxy's DNS lookups.

@@ -11,9 +11,9 @@ type Stats struct {
 	Path string // URL path of the stats page; default "/"
 	User string // user name for the stats page; default "admin"
 
-	// Password protects the stats page, and is sent unencrypted. The default is
-	// "admin", which offers no protection. Any other value is treated as a secret, and
-	// makes the configuration readable only by root.
+	// Password protects the stats page, and is sent unencrypted; default "admin". That
+	// password offers no protection. Any other value is treated as a secret, and makes the
+	// configuration readable only by root.
 	Password sh.Secret
 }
 

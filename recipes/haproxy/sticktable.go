@@ -9,7 +9,7 @@ import (
 // StickTable remembers a server or counters for each client. The zero value is no
 // table. Without Peers, a reload empties it.
 type StickTable struct {
-	Type   string        // key type, such as "integer" or "string len 64"; default "ipv6", which also holds IPv4 addresses
+	Type   string        // key type, such as "integer" or "string len 64"; "ipv6" also holds IPv4 addresses; default "ipv6"
 	Size   int           // maximum number of entries; default 100000
 	Expire time.Duration // how long an unused entry is kept; default 30m
 	Store  string        // counters, separated by commas, such as "http_req_rate(10s)"; default: none

@@ -36,9 +36,9 @@ type Recipe struct {
 	// On the command line, it is hapx@NAME.
 	Instance string `yaml:"-"`
 
-	Group string // inventory group of the nodes; default "hapx", or the instance's name
+	Group string // inventory group of the nodes; default: hapx, or the instance's name
 
-	Cluster string       // corosync's cluster name, at most 15 bytes; default "haproxy-cluster", or the instance's name
+	Cluster string       // corosync's cluster name, at most 15 bytes; default: haproxy-cluster, or the instance's name
 	VIP     netip.Prefix // virtual IP that clients connect to, with its network's prefix length; default 192.168.4.20/27
 	NIC     string       // interface for the VIP, the same on every node; default "enp0s3.41"
 
@@ -51,15 +51,15 @@ type Recipe struct {
 	// any other network is rejected as a typo.
 	VIPNetworks []netip.Prefix `yaml:"vip_networks"`
 
-	// Domain is appended to each node's name in /etc/hosts, such as "kube.demo". By
-	// default, the fully qualified names that are already there are kept.
+	// Domain is appended to each node's name in /etc/hosts, such as "kube.demo". Default:
+	// existing fully qualified names are kept.
 	Domain string
 
 	AuthKey sh.Secret // corosync's key, 128 to 4096 bytes; default: generated once and stored next to the inventory
 
-	// NodeIDs maps node names to corosync ids. The default is a node's position in the
-	// group, starting at 1. hrun refuses to change a node's id, so set them before you
-	// delete a node from the group or insert one anywhere but at the end.
+	// NodeIDs maps node names to corosync ids; default: the position in the group,
+	// starting at 1. hrun refuses to change a node's id, so set them before you delete a
+	// node from the group or insert one anywhere but at the end.
 	NodeIDs map[string]int `yaml:"node_ids"`
 
 	// Removed names the nodes to remove from the cluster; default: none. A reachable
@@ -69,23 +69,23 @@ type Recipe struct {
 	// keeps its position, so the other ids do not change.
 	Removed []string
 
-	// SSHCA is the SSH CA that the nodes trust for user logins: public keys, one per
-	// line, or the path of a file with them, relative to the inventory's directory. If
-	// hrun logs in with a CA, it must be included. The default is each node's
-	// hrun_ssh_ca; on nodes without one, sshd is unchanged.
+	// SSHCA is the SSH CA that the nodes trust for user logins: public keys, one per line,
+	// or the path of a file with them, relative to the inventory's directory. If hrun logs
+	// in with a CA, it must be included. On a node without any CA, sshd is unchanged.
+	// Default: each node's hrun_ssh_ca.
 	SSHCA string `yaml:"ssh_ca"`
 
-	Corosync  corosync.Member   // corosync settings; the recipe sets Cluster, Nodes, Key and Rolling
-	Proxy     haproxy.Proxy     // haproxy settings; the recipe sets ManagedBy
-	Pacemaker pacemaker.Service // cluster resources and policies; the address comes from VIP and NIC
+	Corosync  corosync.Member   // corosync settings; the recipe sets the cluster name, the nodes, the key and the rolling update
+	Proxy     haproxy.Proxy     // haproxy settings; pacemaker always manages the service
+	Pacemaker pacemaker.Service // cluster resources and policies; the address comes from vip and nic
 	Packages  []string          // extra packages for the nodes, or an empty list for none; default curl
 	Clock     time.Duration     // maximum clock offset of a node or the arbiter from the control node; negative disables the check; default 30s
 
 	// Arbiter is a host outside the cluster, usually the bastion, whose vote prevents
-	// split-brain by choosing the node that continues during a network partition;
-	// default: none. It runs corosync-qnetd, needs a hrun_address that the nodes can
-	// reach, and must not fail together with a node. If you change it, corosync-qnetd
-	// keeps running on the previous arbiter.
+	// split-brain by choosing the node that continues during a network partition; default:
+	// none. It runs corosync-qnetd, needs an hrun_address that the nodes can reach, and
+	// must not fail together with a node. If you change it, corosync-qnetd keeps running
+	// on the previous arbiter.
 	Arbiter string
 	Device  qdevice.Settings // quorum device settings, used if Arbiter is set
 

@@ -8,16 +8,16 @@ import (
 // Upgrade configures the recipe hapx/upgrade. Zero fields take their defaults.
 type Upgrade struct {
 	// Sources lists the source packages whose installed binary packages are upgraded.
-	// The default is the cluster software and its libraries: corosync,
-	// corosync-qdevice, kronosnet, libqb, pacemaker, cluster-glue, resource-agents,
-	// fence-agents, crmsh and haproxy.
+	// Default: the cluster software and its libraries: corosync, corosync-qdevice,
+	// kronosnet, libqb, pacemaker, cluster-glue, resource-agents, fence-agents, crmsh and
+	// haproxy.
 	Sources []string
 
 	All bool // upgrade every package, ignoring Sources; default false
 
 	Lists time.Duration // maximum age of the package lists before they are refreshed; default 1h
 
-	Outage time.Duration // longest outage allowed while one node is upgraded; default 5s, plus pacemaker.grace
+	Outage time.Duration // longest outage allowed while one node is upgraded; default: 5s plus pacemaker.grace
 
 	// From is the host that sends client requests to the VIP during the upgrade. It
 	// needs curl, and bash or nc. Default: the bastion that all nodes share, or else

@@ -59,7 +59,7 @@ type Router struct {
 	Refresh time.Duration
 
 	// NoPreempt keeps the VIPs in place when a router with a higher priority returns;
-	// default false. All routers must then start as Backup.
+	// default false. All routers must then start as backups.
 	NoPreempt bool
 
 	// UnicastSource and UnicastPeers are the addresses of this router and of all

@@ -27,10 +27,10 @@ type Script struct {
 	Fall     int           // failures before the router is unhealthy; default 2
 	Rise     int           // successes before the router is healthy again; default 2
 
-	// Weight is added to the priority on failure, -253 to -1. To cause a failover, it
-	// must outweigh the difference between any two routers' priorities. The default,
-	// 0, takes the router out of service, so no router holds the VIPs if the script
-	// fails on all of them.
+	// Weight is added to the priority on failure, -253 to -1. To cause a failover, it must
+	// outweigh the difference between any two routers' priorities. Zero takes the router
+	// out of service, so no router holds the VIPs if the script fails on all of them.
+	// Default 0.
 	Weight int
 }
 

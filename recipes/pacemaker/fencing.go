@@ -25,9 +25,9 @@ type Fencing struct {
 	Params  map[string]string    // agent parameters, as listed in its manual, e.g. fence_ipmilan(8); default: none
 	Secrets map[string]sh.Secret // secret agent parameters, such as "password"; hrun never prints them, but root can read them in the cluster configuration; default: none
 
-	// Nodes names the nodes that the device fences. The default is all nodes, or those
-	// in pcmk_host_list or pcmk_host_map of Params. A device for a single node never
-	// runs on that node.
+	// Nodes names the nodes that the device fences. Default: all nodes, or those in
+	// pcmk_host_list or pcmk_host_map of Params. A device for a single node never runs on
+	// that node.
 	Nodes []string
 }
 

@@ -11,9 +11,8 @@ import (
 type Proxy struct {
 	ID string // resource id; default "haproxy-resource"
 
-	// Agent is the resource agent for haproxy; default ocf:heartbeat:haproxy, which
-	// Debian lacks and another role must install. "systemd:haproxy" needs no
-	// installation.
+	// Agent is the resource agent for haproxy: "ocf:heartbeat:haproxy", which the haproxy
+	// role installs, or "systemd:haproxy"; default "ocf:heartbeat:haproxy".
 	Agent string
 
 	Monitor Monitor // health check of haproxy

@@ -28,22 +28,21 @@ type Service struct {
 	// QuorumPolicy is what nodes without quorum do: "stop", "ignore", "freeze",
 	// "demote" or "suicide".
 	//
-	// The default is "stop" with three or more nodes or a quorum device (Majority),
-	// and "ignore" otherwise, so that a node that boots alone serves, even if its peer
-	// does too. With two nodes, "stop" makes it wait for its peer instead; failover
-	// still works, and a cut link still leaves both nodes serving. With a majority,
-	// "ignore" only adds the risk of split-brain.
+	// Default: stop with three or more votes, otherwise ignore. With "ignore", a node that
+	// boots alone serves, even if its peer does too. With two nodes, "stop" makes it wait
+	// for its peer instead; failover still works, and a cut link still leaves both nodes
+	// serving. With a majority, "ignore" only adds the risk of split-brain.
 	QuorumPolicy string
 
-	// Grace is how long a node waits before it takes the VIP, so that an isolated node
-	// can release it first: all nodes detect a partition together, and stopping can be
-	// slower than starting. It adds to every failover; negative disables it. Default
-	// 2s with a majority and no fencing, and otherwise none, because the other node
-	// either keeps the VIP anyway or has been powered off.
+	// Grace is how long a node waits before it takes the VIP, so that an isolated node can
+	// release it first: all nodes detect a partition together, and stopping can be slower
+	// than starting. It adds to every failover; negative disables it. It is of no use with
+	// two votes, where the isolated node keeps the VIP, or with fencing, which powers that
+	// node off. Default: 2s with three or more votes and no fencing, otherwise none.
 	Grace time.Duration
 
-	// Fencing lists the fencing devices; any device enables fencing. By default there
-	// are none, and the cluster assumes that a lost node has stopped its resources. To
+	// Fencing lists the fencing devices; any device enables fencing. Default: none.
+	// Without one, the cluster assumes that a lost node has stopped its resources. To
 	// remove a device from the cluster, move its id to Absent.
 	Fencing []Fencing
 
@@ -66,7 +65,7 @@ type Service struct {
 	// here keeps its value in the cluster.
 	Properties map[string]string
 
-	Absent []string // ids to remove from the cluster configuration, see [cib.Configuration]; default: none
+	Absent []string // ids of resources and constraints to remove from the cluster configuration; default: none
 }
 
 // Configuration returns the cluster configuration: the VIP is colocated with the

@@ -23,15 +23,18 @@ import (
 // Settings are the quorum device parameters that a recipe exposes. Zero fields
 // take their defaults.
 type Settings struct {
-	// Valid is the lifetime of a new certificate; at least an hour, default a year.
+	// Valid is the lifetime of a new certificate, at least an hour; default: a year.
 	Valid time.Duration
 
-	// Timeout is the device's heartbeat timeout, and SyncTimeout is how long corosync
-	// waits for its vote after a membership change, both in whole milliseconds. They
-	// default to the token timeout and 2 s more, rather than corosync's 10 s and 30 s,
-	// so that an isolated node notices before its peer takes over, and the peer need
-	// not wait for the arbiter to notice.
-	Timeout, SyncTimeout time.Duration
+	// Timeout is the device's heartbeat timeout, in whole milliseconds; default: the
+	// token timeout. With corosync's own 10s, an isolated node would not notice before
+	// its peer takes over.
+	Timeout time.Duration
+
+	// SyncTimeout is how long corosync waits for the device's vote after a membership
+	// change, in whole milliseconds; default: the token timeout plus 2s. With corosync's
+	// own 30s, the peer would have to wait for the arbiter to notice.
+	SyncTimeout time.Duration
 }
 
 // WithDefaults returns a copy with defaults in place of zero fields. token is

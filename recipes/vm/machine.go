@@ -35,7 +35,7 @@ type Machine struct {
 	// requires recreating the machine.
 	Keys int
 
-	Network     string         // name of the network that has the machine's hrun_address; default "lan", the network of vm.nic
+	Network     string         // name of the network that has the machine's hrun_address; default: lan, the network of vm.nic
 	Aliases     []netip.Prefix // additional addresses, each in the subnet of one of the machine's static addresses; default: none
 	Gateway     netip.Addr     // default gateway, in the subnet of one of the machine's static addresses; default: none
 	Nameservers []netip.Addr   // DNS servers for /etc/resolv.conf, unless the machine has user_data; default: none

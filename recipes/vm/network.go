@@ -19,7 +19,7 @@ type Network struct {
 	Addresses map[string]netip.Prefix // static addresses by inventory name; default: none
 	DHCP      []string                `yaml:"dhcp"` // machines that get their address by DHCP; default: none
 
-	Kind    string       // "internal" (default), "hostonly" or "nat"
+	Kind    string       // "internal", "hostonly" or "nat"; default "internal"
 	Adapter string       // the hypervisor's interface, e.g. vboxnet0; required for hostonly networks, invalid otherwise
 	Host    netip.Prefix // the hypervisor's address in a hostonly network; default: the interface's current address
 

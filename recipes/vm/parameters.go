@@ -34,17 +34,16 @@ type Parameters struct {
 	// vm_machine overrides individual fields.
 	Machine Machine
 
-	// Key is a public key in authorized_keys format, or the path of a file with
-	// one: absolute, starting with "~/", or relative to the inventory's directory.
-	// It is authorized on machines that are reached directly or have no
-	// hrun_ssh_ca. By default no key is authorized, so every machine needs
-	// hrun_ssh_ca.
+	// Key is a public key in authorized_keys format, or the path of a file with one:
+	// absolute, starting with "~/", or relative to the inventory's directory. It is
+	// authorized on machines that are reached directly or have no hrun_ssh_ca. Without a
+	// key, every machine needs hrun_ssh_ca. Default: none.
 	Key string
 
-	// SudoPassword is the login user's sudo password, as the hash that "openssl
-	// passwd -6" prints. By default sudo needs no password, and every run warns
-	// about it. Existing machines need Remake to get it. It does not apply to
-	// machines with UserData.
+	// SudoPassword is the login user's sudo password, as the hash that "openssl passwd -6"
+	// prints. Without it, sudo needs no password, and every run warns about it. Existing
+	// machines need Remake to get it. It does not apply to machines with their own
+	// user-data.
 	SudoPassword *sh.Secret
 
 	Packages []string      // packages, with their dependencies, that the machines can install offline; default: those that the built-in cluster recipes need

@@ -13,7 +13,7 @@ import (
 // need more.
 type Kubeadm struct {
 	Path    string // file to write, or "none"; a non-default directory must already exist; default "/etc/kubernetes/kubeadm-endpoint.yaml"
-	Group   string // group whose hosts get the file; the default, "vrrp", always means this cluster's nodes
+	Group   string // group whose hosts get the file; "vrrp" always means this cluster's nodes; default "vrrp"
 	Version string // kubeadm.k8s.io API version: "v1beta4" since Kubernetes 1.31, "v1beta3" before; default "v1beta4"
 }
 

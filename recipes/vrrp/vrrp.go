@@ -44,11 +44,11 @@ type Recipe struct {
 	// On the command line, it is vrrp@NAME.
 	Instance string `yaml:"-"`
 
-	Group string // inventory group of the nodes; default "vrrp", or the instance's name
+	Group string // inventory group of the nodes; default: vrrp, or the instance's name
 
 	VIP    netip.Prefix // virtual IP that clients connect to, with its network's prefix length; default 192.168.1.100/24
 	NIC    string       // interface for the VIP; default "eno1"
-	Port   int          // port that clients connect to; default 6443, or without a main frontend, that of the first one on the VIP
+	Port   int          // port that clients connect to; default: 6443, or without a main frontend, that of the first one on the VIP
 	Domain string       // domain appended to each node's name to form its hostname, such as "k8s.local"; default: none
 
 	// Addresses lists additional VIPs, which move together with the main one; default:
@@ -89,14 +89,13 @@ type Recipe struct {
 	// set up.
 	Gateway netip.Addr
 
-	// Router holds the VRRP settings. Its Scripts are additional: haproxy is always
+	// Router holds the VRRP settings. Its scripts are additional: haproxy is always
 	// tracked with weight 0, so a node without a running haproxy never holds the VIP.
 	Router keepalived.Router
 
-	// Proxy holds the haproxy settings. Its Servers are the API servers; default pc1,
-	// pc3 and pc5, 192.168.1.1, .3 and .5, port 6443. The stats page is enabled only
-	// if its password is set, and resolvers only if there are nameservers. Binding to
-	// the VIP enables net.ipv4.ip_nonlocal_bind on the nodes.
+	// Proxy holds the haproxy settings. The stats page is enabled only if its password is
+	// set, and resolvers only if there are nameservers. Binding to the VIP enables
+	// net.ipv4.ip_nonlocal_bind on the nodes.
 	Proxy haproxy.Proxy
 
 	Clock time.Duration // maximum clock offset of a node from the control node; negative disables the check; default 30s
@@ -107,8 +106,8 @@ type Recipe struct {
 
 	Firewall firewall.Parameters // who can reach the nodes; default: no firewall
 
-	// TrustCA configures each node's sshd from its variables hrun_ssh_ca,
-	// sshca_revoked and sshca_groups. By default sshd is unchanged.
+	// TrustCA configures each node's sshd from its variables hrun_ssh_ca, sshca_revoked
+	// and sshca_groups. Otherwise sshd is unchanged.
 	TrustCA bool `yaml:"trust_ca"`
 
 	Verify   Verify              // settings for the recipe vrrp/verify

@@ -66,12 +66,13 @@ func (p *Program) printParameters(ctx context.Context, r Recipe) error {
 	text += fmt.Sprintf("Set parameters under \"all: vars: %[1]s:\" in the inventory,\nor with -e %[1]s.NAME=VALUE:\n", r.variable())
 	text += row("NAME", "TYPE", "DEFAULT")
 	for _, a := range all {
-		value := cmp.Or(r.DefaultTexts[a.Name], a.Default, "-")
+		d := a.Describe(comments[a.Key()])
+		value := cmp.Or(r.DefaultTexts[a.Name], a.Default, d.Default, d.DefaultText, "-")
 		if inventory.ParameterRequired(a.Field) && (value == "-" || value == "false") {
 			value = "(required)"
 		}
 		text += row(a.Name, a.Type, value)
-		for line := range strings.Lines(ansi.Wordwrap(a.Describe(comments[a.Key()]), 74, "")) {
+		for line := range strings.Lines(ansi.Wordwrap(d.Text, 74, "")) {
 			text += "      " + strings.TrimSpace(line) + "\n"
 		}
 	}

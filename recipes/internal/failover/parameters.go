@@ -12,13 +12,13 @@ import (
 
 // Parameters configure a failover test. Zero fields take their defaults.
 type Parameters struct {
-	// Standby is the longest outage allowed in a graceful failover; default 5s, plus
+	// Standby is the longest outage allowed in a graceful failover; default: 5s, plus
 	// pacemaker.grace with hapx.
 	Standby time.Duration
 
-	// Crash is the longest outage allowed when the active machine crashes; default
-	// 12s, which suits a token timeout of 3 s. With hapx, the default grows by
-	// pacemaker.grace, and by 3s for the vote of an arbiter.
+	// Crash is the longest outage allowed when the active machine crashes; 12s suits
+	// corosync's token timeout of 3s. Default: 12s, and with hapx, plus pacemaker.grace
+	// and 3s for the vote of an arbiter.
 	Crash time.Duration
 
 	// CrashMachines enables the crash test: "yes", "no", or "auto" to run it only if
@@ -29,9 +29,9 @@ type Parameters struct {
 	// Default: the last hop that all nodes share, or else the control node.
 	From string
 
-	// Path, such as /healthz, is what the client requests over HTTPS from the first
-	// frontend at the VIP, so that the backends are tested too. Only status 200 counts;
-	// the certificate is not verified. Default: the stats page, or else a TCP
+	// Path is a URL path, such as /healthz, that the client requests over HTTPS from the
+	// first frontend at the VIP, so that the backends are tested too. Only status 200
+	// counts; the certificate is not verified. Default: the stats page, or else a TCP
 	// connection.
 	Path string
 

@@ -28,19 +28,37 @@ func (p Parameter) Key() string {
 }
 
 var (
-	plainDefault = regexp.MustCompile(`[;,.] (?i:default:?|the default is|defaults to) ("[^"]*"\.?|\S+)$`)
-	goName       = regexp.MustCompile(`(^|\. )?\[?\b([a-z]+\.)?[A-Z]\w*(\.[A-Z]\w*)*\]?`)
-	camelCase    = regexp.MustCompile(`[a-z]\.?[A-Z]`)
+	// Without a colon, only a single value counts: "default 30s, negative for any" says more.
+	defaultClause = regexp.MustCompile(`[;,.] (?i:default: (.+?)|(?:default|the default is|defaults to) ("[^"]*"|\S+?))(\.?$|[.;] )`)
+	goName        = regexp.MustCompile(`(^|\. )?\[?\b([a-z]+\.)?[A-Z]\w*(\.[A-Z]\w*)*\]?`)
+	camelCase     = regexp.MustCompile(`[a-z]\.?[A-Z]`)
 )
 
-// Describe rewrites the parameter's doc comment in inventory terms.
-func (p Parameter) Describe(comment string) string {
-	if p.Default != "" { // it has its own column, and the recipe may override the type's
-		comment = plainDefault.ReplaceAllString(comment, "")
+// Description is a parameter's doc comment in inventory terms. A default that the comment
+// states is not part of Text: it has its own column, and the recipe may override it.
+type Description struct {
+	Text        string
+	Default     string // from "; default VALUE"
+	DefaultText string // from "; default: WORDS", unless they are "none"
+}
+
+// Describe rewrites the parameter's doc comment.
+func (p Parameter) Describe(comment string) Description {
+	var d Description
+	if m := defaultClause.FindStringSubmatch(comment); m != nil {
+		comment, d.Default = strings.Replace(comment, m[0], m[3], 1), strings.Trim(m[2], `"`)
+		if m[1] != "none" {
+			d.DefaultText = strings.ReplaceAll(inventoryNames(m[1], p), "`", "")
+		}
 	}
-	comment = regexp.MustCompile(`^`+p.Field.Name+` (is|are) `).ReplaceAllString(comment, "")
+	subject := regexp.MustCompile(`^` + p.Field.Name + ` (?:(?:is|are|lists|holds|names) |([a-z]+s ))`)
+	comment = subject.ReplaceAllString(comment, "$1")
 	comment = strings.NewReplacer(". nil ", ". Omitting it ", ". Nil ", ". Omitting it ", "; nil ", "; omitting it ").Replace(comment)
-	return inventoryNames(comment, p)
+	if !strings.Contains(comment, ". ") {
+		comment = strings.TrimSuffix(comment, ".")
+	}
+	d.Text = inventoryNames(comment, p)
+	return d
 }
 
 // inventoryNames replaces the Go names of a field and its siblings with parameter names.

@@ -22,45 +22,91 @@ func (g *generator) family(name string) string {
 	return table
 }
 
-// parameters returns a table of a recipe's top-level parameters, and a section for each
-// one that has nested parameters.
-func (g *generator) parameters(name string) (string, error) {
-	i := slices.IndexFunc(g.recipes, func(r cli.Recipe) bool { return r.Name == name })
-	if i < 0 {
-		return "", fmt.Errorf("unknown recipe %q", name)
+// shared is the parameter that has a page of its own, because several recipes take it.
+const shared = "proxy"
+
+// entry is one row of a table of parameters, in Markdown except for the name.
+type entry struct{ name, kind, value, text string }
+
+// parameters returns the tables of a recipe's own parameters.
+func (g *generator) parameters(recipe string) (string, error) {
+	all, err := g.entries(recipe)
+	for i, e := range all {
+		if e.name == shared {
+			all[i].kind = fmt.Sprintf("[%s](%s.md)", e.kind, shared)
+		}
 	}
-	heading := func(title, place string) string {
-		return fmt.Sprintf("## %s\n\nUnder `all: vars: %s:`.\n\n", title, place) + header("Parameter", "Type", "Default", "Description")
-	}
-	top, nested, section := heading("Parameters", name), "", ""
-	for _, p := range parameter.List(g.recipes[i].Defaults) {
-		text, err := g.describe(name, p)
+	return tables(slices.DeleteFunc(all, entry.isShared), ""), err
+}
+
+// sharedParameters returns the tables of what two recipes have in common. Where their
+// defaults differ, it gives both.
+func (g *generator) sharedParameters(first, second string) (string, error) {
+	var lists [2][]entry
+	for i, recipe := range []string{first, second} {
+		all, err := g.entries(recipe)
 		if err != nil {
 			return "", err
 		}
-		line := row(code(p.Name), p.Type, cmp.Or(escape(g.recipes[i].DefaultTexts[p.Name]), code(p.Default)), text)
-		end := strings.IndexAny(p.Name, ".[")
+		lists[i] = slices.DeleteFunc(all, func(e entry) bool { return !e.isShared() })
+	}
+	if !slices.EqualFunc(lists[0], lists[1], func(a, b entry) bool { return a.name == b.name }) {
+		return "", fmt.Errorf("%s and %s have different parameters under %s", first, second, shared)
+	}
+	for i, e := range lists[0] {
+		if other := lists[1][i].value; other != e.value {
+			lists[0][i].value = fmt.Sprintf("%s: %s; %s: %s", first, e.value, second, other)
+		}
+	}
+	return tables(lists[0], shared+"."), nil
+}
+
+func (e entry) isShared() bool { return strings.HasPrefix(e.name, shared+".") }
+
+// tables returns a table of the parameters right below prefix, and a section for each one
+// that has nested parameters.
+func tables(all []entry, prefix string) string {
+	heading := func(title string) string {
+		return "## " + title + "\n\n" + header("Parameter", "Type", "Default", "Description")
+	}
+	top, nested, section := heading("Parameters"), "", ""
+	for _, e := range all {
+		line, name := row(code(e.name), e.kind, e.value, e.text), strings.TrimPrefix(e.name, prefix)
+		end := strings.IndexAny(name, ".[")
 		if end < 0 {
 			top += line
 			continue
 		}
-		if section != p.Name[:end] {
-			section = p.Name[:end]
-			nested += "\n" + heading(section, name+": "+section)
+		if section != name[:end] {
+			section = name[:end]
+			nested += "\n" + heading(section)
 		}
 		nested += line
 	}
-	return top + nested, nil
+	return top + nested
 }
 
 var onlyDefault = regexp.MustCompile(`(?i)^(defaults?\b[^;]*)?$`)
 
-// describe returns a parameter's doc comment in inventory terms.
-func (g *generator) describe(recipe string, p parameter.Parameter) (string, error) {
-	text, err := g.source.Comment(p)
-	g.comments[p.Key()] = text
-	if onlyDefault.MatchString(text) {
-		g.undescribed = append(g.undescribed, fmt.Sprintf("%s.%s (%s)", recipe, p.Name, p.Key()))
+// entries describes a recipe's parameters in inventory terms.
+func (g *generator) entries(recipe string) ([]entry, error) {
+	i := slices.IndexFunc(g.recipes, func(r cli.Recipe) bool { return r.Name == recipe })
+	if i < 0 {
+		return nil, fmt.Errorf("unknown recipe %q", recipe)
 	}
-	return escape(p.Describe(text)), err
+	var all []entry
+	for _, p := range parameter.List(g.recipes[i].Defaults) {
+		comment, err := g.source.Comment(p)
+		if err != nil {
+			return nil, err
+		}
+		if _, seen := g.comments[p.Key()]; !seen && onlyDefault.MatchString(comment) {
+			g.undescribed = append(g.undescribed, fmt.Sprintf("%s.%s (%s)", recipe, p.Name, p.Key()))
+		}
+		g.comments[p.Key()] = comment
+		d := p.Describe(comment)
+		value := cmp.Or(escape(g.recipes[i].DefaultTexts[p.Name]), code(cmp.Or(p.Default, d.Default)), escape(d.DefaultText))
+		all = append(all, entry{p.Name, p.Type, value, escape(d.Text)})
+	}
+	return all, nil
 }

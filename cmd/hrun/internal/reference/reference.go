@@ -36,7 +36,8 @@ func Generate(root string, recipes []cli.Recipe) (Reference, error) {
 	locate := func(pkg string) (string, error) { return filepath.Join(root, strings.TrimPrefix(pkg, module)), nil }
 	g := &generator{source: parameter.NewSource(locate), comments: map[string]string{}, recipes: recipes}
 	all, err := template.New("").Funcs(template.FuncMap{
-		"commands": g.commands, "exitCodes": g.exitCodes, "recipes": g.family, "parameters": g.parameters, "object": g.object,
+		"commands": g.commands, "exitCodes": g.exitCodes, "object": g.object,
+		"recipes": g.family, "parameters": g.parameters, "sharedParameters": g.sharedParameters,
 	}).ParseFS(templates, "templates/*.tmpl")
 	if err != nil {
 		return Reference{}, err
