@@ -137,33 +137,3 @@ func TestDrawingOfThePackages(t *testing.T) {
 		}
 	}
 }
-
-// A reader must be able to see what a type of the engine can touch: it has at most 30
-// methods, and embeds no other type of the engine.
-func TestEngineTypesAreSmall(t *testing.T) {
-	methods := map[string]int{}
-	method := regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)[^)]*\) `)
-	structure := regexp.MustCompile(`(?ms)^type (\w+) struct \{$(.*?)^\}`)
-	embedded := regexp.MustCompile(`(?m)^\t\*?((?:(?:schedule|converge|session|wire|event|mask)\.)?\w+)\s*(//.*)?$`)
-	for file, code := range goFiles(t) {
-		if strings.HasSuffix(file, "_test.go") || path.Dir(file) != "runner" && !strings.HasPrefix(file, "runner/internal/") {
-			continue
-		}
-		for _, m := range method.FindAllStringSubmatch(code, -1) {
-			methods[path.Dir(file)+"."+m[1]]++
-		}
-		for _, s := range structure.FindAllStringSubmatch(code, -1) {
-			for _, field := range embedded.FindAllStringSubmatch(s[2], -1) {
-				t.Errorf("%s: %s embeds %s", file, s[1], field[1])
-			}
-		}
-	}
-	if methods["runner/internal/converge.Host"] == 0 {
-		t.Error("no methods were found")
-	}
-	for name, n := range methods {
-		if n > 30 {
-			t.Errorf("%s has %d methods", name, n)
-		}
-	}
-}

@@ -61,8 +61,8 @@ func TestTaskIsMadeOfWhatSeveralHostsSay(t *testing.T) {
 			t.Errorf("survey %v: %v %s: %s", survey, err, rec.results(), said)
 		}
 		rec = &record{}
-		r := &runner.Runner{Dialer: holes{"b": true, "c": true}, Reporter: rec, Limit: func(host string) bool { return host != "c" }}
-		_, err = r.Run(t.Context(), []*recipes.Stage{st})
+		opts := runner.Options{Dialers: via(holes{"b": true, "c": true}), Reporter: rec, Limit: "!c"}
+		_, err = l.apply(t.Context(), opts, playOf(st))
 		want = "a: no\nb: asking b: no route\nc: asking c: it is outside the limit, and unreachable: no route (unasked)\n"
 		if err == nil || rec.results() != "one holder=failed" || said != want {
 			t.Errorf("survey %v: %v %s: %s", survey, err, rec.results(), said)

@@ -9,7 +9,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -33,7 +32,7 @@ func TestApprovalIsAskedForWhatCheckHasShown(t *testing.T) {
 	}
 	var mu sync.Mutex
 	got := map[string]string{}
-	r := runner.Runner{Dialer: local.Dialer{}, Approve: func(e report.Event) error {
+	opts := runner.Options{Approve: func(e report.Event) error {
 		mu.Lock()
 		defer mu.Unlock()
 		if e.Result != report.Planned || e.Host != "a" || e.Stage != "s" || len(e.Steps) != 1 {
@@ -42,7 +41,7 @@ func TestApprovalIsAskedForWhatCheckHasShown(t *testing.T) {
 		got[e.Task] = e.Digest
 		return nil
 	}}
-	if _, err := r.Run(t.Context(), []*recipes.Stage{st}); err != nil {
+	if _, err := l.apply(t.Context(), opts, playOf(st)); err != nil {
 		t.Fatal(err)
 	}
 	if len(got) != 3 || len(want) != 3 {
@@ -63,13 +62,13 @@ func TestRefusedChangeIsNotMade(t *testing.T) {
 	})
 	errNo := errors.New("no")
 	rec := &record{}
-	r := runner.Runner{Dialer: local.Dialer{}, Reporter: rec, Approve: func(e report.Event) error {
+	opts := runner.Options{Reporter: rec, Approve: func(e report.Event) error {
 		if e.Task == "cell y" {
 			return errNo
 		}
 		return nil
 	}}
-	_, err := r.Run(t.Context(), []*recipes.Stage{st})
+	_, err := l.apply(t.Context(), opts, playOf(st))
 	var refused *runner.RefusedError
 	if !errors.As(err, &refused) || !errors.Is(err, errNo) {
 		t.Error(err)

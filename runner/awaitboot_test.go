@@ -31,15 +31,16 @@ func TestAwaitBootRetriesOnlyWhatMayPass(t *testing.T) {
 		{recipes.AwaitBoot(time.Hour), errors.New("still booting"), true},
 		{recipes.AwaitUnreachable(time.Hour), transport.ErrLoginRefused, true},
 	} {
-		st := ailing(newLab(t, "a"), "work", "")
+		l := newLab(t, "a")
+		st := ailing(l, "work", "")
 		st.Unreachable = c.policy
 		ctx, cancel := context.WithCancel(t.Context())
-		r := runner.Runner{Dialer: rejectingDialer{c.err}, Reporter: report.Func(func(e report.Event) {
+		opts := runner.Options{Dialers: via(rejectingDialer{c.err}), Reporter: report.Func(func(e report.Event) {
 			if e.Kind == report.Progress && e.Line != "" {
 				cancel()
 			}
 		})}
-		_, err := r.Run(ctx, []*recipes.Stage{st})
+		_, err := l.apply(ctx, opts, playOf(st))
 		if retried := ctx.Err() != nil; err == nil || retried != c.retried {
 			t.Errorf("%v: retried %t, error %v", c.err, retried, err)
 		}

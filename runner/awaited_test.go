@@ -51,7 +51,7 @@ func TestLossIsAwaitedWhereHostsAre(t *testing.T) {
 			if st.Unreachable = recipes.AwaitUnreachable(c.wait); c.wait == 0 {
 				st.Unreachable = recipes.FailUnreachable()
 			}
-			rec, err := m.on(st, nil, once(probing, func() { m.boot("the-second", 20) }))
+			rec, err := m.on(st, once(probing, func() { m.boot("the-second", 20) }))
 			if got := rec.results(); got != c.results || (err == nil) != (c.wait > 0) {
 				t.Errorf("%v: %s", err, got)
 			}
@@ -66,7 +66,7 @@ func TestAwaitingALossEnds(t *testing.T) {
 	m := newMachine(t)
 	st := m.stage("s", func(h *recipes.Host) { h.Do(m.slow()) })
 	st.Unreachable = recipes.AwaitUnreachable(300 * time.Millisecond)
-	rec, err := m.on(st, nil, once(probing, func() { m.cut(1 << 30) }))
+	rec, err := m.on(st, once(probing, func() { m.cut(1 << 30) }))
 	var lost *runner.HostError
 	if !errors.As(err, &lost) || !lost.Lost || rec.results() != "cell x=skipped" {
 		t.Errorf("%v: %s", err, rec.results())
@@ -82,7 +82,7 @@ func TestRemedyIsNotRepeatedWhereHostsAreAwaited(t *testing.T) {
 		h.Do(cell{Path: m.path("a", "x"), Want: "1", Do: "echo x >>" + begun + "; echo half >&2; sleep 600"})
 	})
 	st.Unreachable = recipes.AwaitUnreachable(time.Hour)
-	rec, err := m.on(st, nil, once(says("half"), func() { m.cut(5) }))
+	rec, err := m.on(st, once(says("half"), func() { m.cut(5) }))
 	var lost *runner.HostError
 	if !errors.As(err, &lost) || !lost.Lost || rec.results() != "cell x=failed" || m.read("a", "begun") != "x\n" {
 		t.Errorf("%v: %s, begun %q", err, rec.results(), m.read("a", "begun"))
@@ -95,7 +95,7 @@ func TestShellThatEndsBeforeItsFirstWordIsALoss(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
 	st := m.stage("s", func(h *recipes.Host) { h.Do(m.slow()) })
-	rec, err := m.on(st, nil, once(probing, func() { m.mute(2); m.boot("the-second", 0) }))
+	rec, err := m.on(st, once(probing, func() { m.mute(2); m.boot("the-second", 0) }))
 	if got := rec.results(); err != nil || got != "cell x=changed" {
 		t.Errorf("%v: %s", err, got)
 	}
@@ -112,7 +112,7 @@ func TestFirstShellThatEndsBeforeItsFirstWord(t *testing.T) {
 			m.mute(2)
 			st := m.stage("s", func(h *recipes.Host) { h.Do(cell{Path: m.path("a", "x"), Want: "1"}) })
 			st.Unreachable = policy
-			rec, err := m.on(st, nil, func(report.Event) {})
+			rec, err := m.on(st, func(report.Event) {})
 			want := "cell x=skipped"
 			if policy.Said() {
 				want = "cell x=changed"
@@ -156,7 +156,7 @@ func TestLossOfTheWayIsNoReboot(t *testing.T) {
 				h.Do(settling{m, time.Hour}, cell{Path: m.path("a", "x"), Want: "1"})
 			})
 			waits := 0
-			rec, err := m.on(st, nil, func(e report.Event) {
+			rec, err := m.on(st, func(e report.Event) {
 				if !says("waiting")(e) {
 					return
 				}
@@ -184,7 +184,7 @@ func TestWaitGoesOnAfterALoss(t *testing.T) {
 	st := m.stage("s", func(h *recipes.Host) { h.Do(settling{m, 0}) })
 	st.Unreachable = recipes.AwaitUnreachable(time.Hour)
 	cut := once(says("waiting"), func() { m.cut(5); m.write("a", "settled", "") })
-	rec, err := m.on(st, nil, cut)
+	rec, err := m.on(st, cut)
 	if got := rec.results(); err != nil || got != "settled=changed" {
 		t.Errorf("%v: %s", err, got)
 	}
@@ -197,7 +197,7 @@ func TestHostThatIsCutOffAgainAndAgainHasToBoot(t *testing.T) {
 	m := newMachine(t)
 	st := m.stage("s", func(h *recipes.Host) { h.Do(settling{m, 10 * time.Second}) })
 	waits := 0
-	rec, err := m.on(st, nil, func(e report.Event) {
+	rec, err := m.on(st, func(e report.Event) {
 		if says("waiting")(e) {
 			waits++
 			m.cut(0)
@@ -214,7 +214,7 @@ func TestWaitThatFailsIsNoReboot(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
 	st := m.stage("s", func(h *recipes.Host) { h.Do(refusedWait{settling{m, time.Hour}}) })
-	_, err := m.on(st, nil, func(report.Event) {})
+	_, err := m.on(st, func(report.Event) {})
 	var script *runner.ScriptError
 	if errors.As(err, new(*runner.RebootError)) || !errors.As(err, &script) || !strings.Contains(err.Error(), "it is at: final") {
 		t.Error(err)

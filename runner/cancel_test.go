@@ -22,7 +22,7 @@ func TestBlockedReporterDoesNotOutlastTheContext(t *testing.T) {
 		cancel(cause)
 		<-t.Context().Done()
 	})})
-	_, err := c.Apply(ctx, clientRecipe(func(p *recipes.Play) error { clientFiles(p, "x"); return nil }))
+	_, err := c.Apply(ctx, recipe(func(p *recipes.Play) error { clientFiles(p, "x"); return nil }))
 	for _, want := range []error{context.Canceled, cause} {
 		if !errors.Is(err, want) {
 			t.Fatalf("got %v, want it to wrap %v", err, want)
@@ -52,7 +52,7 @@ func TestCauseOfTheContextFailsNoHost(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(&runner.TaskError{Host: "a", Err: errors.New("in another cluster")})
 	c := runner.New(clientHosts(t, "a"), runner.Options{})
-	result, err := c.Apply(ctx, clientRecipe(func(p *recipes.Play) error { clientFiles(p, "x"); return nil }))
+	result, err := c.Apply(ctx, recipe(func(p *recipes.Play) error { clientFiles(p, "x"); return nil }))
 	if code := runner.ExitCode(err); result.Failed() != nil || code != 1 {
 		t.Errorf("failed hosts %v, exit code %d: %v", result.Failed(), code, err)
 	}

@@ -32,11 +32,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// clientRecipe is a function used as a recipe.
-type clientRecipe func(*recipes.Play) error
-
-func (f clientRecipe) Build(p *recipes.Play) error { return f(p) }
-
 // clientFiles gives each host a file "out" in its state directory.
 func clientFiles(p *recipes.Play, body string) *recipes.Stage {
 	return p.Stage("files", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
@@ -91,7 +86,7 @@ func TestClientResultsByHost(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := runner.New(inv, runner.Options{Dialers: transport.ByKind{"pigeon": &faketransport.Dialer{}}})
-	result, err := c.Apply(t.Context(), clientRecipe(func(p *recipes.Play) error {
+	result, err := c.Apply(t.Context(), recipe(func(p *recipes.Play) error {
 		p.Warn("careful")
 		clientFiles(p, "text")
 		return nil
@@ -113,7 +108,7 @@ func TestClientResultsByHost(t *testing.T) {
 
 func TestClientErrorsAreOneMaskedLine(t *testing.T) {
 	c := runner.New(clientHosts(t, "a"), runner.Options{Conceal: []sh.Secret{sh.NewSecret("correct-horse")}})
-	_, err := c.Check(t.Context(), clientRecipe(func(p *recipes.Play) error {
+	_, err := c.Check(t.Context(), recipe(func(p *recipes.Play) error {
 		p.Fault(errors.New("two\n\tlines"))
 		p.Fault(fmt.Errorf("correct-horse: %w", io.EOF))
 		return nil
@@ -121,7 +116,7 @@ func TestClientErrorsAreOneMaskedLine(t *testing.T) {
 	if !errors.Is(err, io.EOF) || err.Error() != "two lines; (secret): EOF" {
 		t.Errorf("got %q", err)
 	}
-	_, err = c.Check(t.Context(), clientRecipe(func(*recipes.Play) error { panic("correct-horse") }))
+	_, err = c.Check(t.Context(), recipe(func(*recipes.Play) error { panic("correct-horse") }))
 	if e, ok := errors.AsType[*runner.PanicError](err); !ok || e.Value != sh.Masked {
 		t.Errorf("after a panic: %v", err)
 	}
@@ -129,7 +124,7 @@ func TestClientErrorsAreOneMaskedLine(t *testing.T) {
 
 func TestClientLimit(t *testing.T) {
 	inv := clientHosts(t, "a", "b")
-	onlyA := clientRecipe(func(p *recipes.Play) error { p.Stage("s", inv.Hosts()[:1]); return nil })
+	onlyA := recipe(func(p *recipes.Play) error { p.Stage("s", inv.Hosts()[:1]); return nil })
 	if _, err := runner.New(inv, runner.Options{Limit: "typo"}).Apply(t.Context(), onlyA); !errors.As(err, new(*inventory.NoMatchError)) {
 		t.Errorf("a typo: %v", err)
 	}
@@ -153,23 +148,23 @@ func TestClientStoresSecretsOnlyToApply(t *testing.T) {
 		created++
 		return "correct-horse", nil
 	})})
-	if result, err := c.Check(t.Context(), clientRecipe(clientToken)); err != nil || created != 0 || len(result.Pending()) != 1 {
+	if result, err := c.Check(t.Context(), recipe(clientToken)); err != nil || created != 0 || len(result.Pending()) != 1 {
 		t.Fatalf("check: %v, %v, %d created", result, err, created)
 	}
-	preview, err := c.Preview(t.Context(), clientRecipe(clientToken))
+	preview, err := c.Preview(t.Context(), recipe(clientToken))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := preview.Apply(t.Context()); err == nil || clientOut(inv) != "" {
 		t.Error("a preview was applied")
 	}
-	if _, err := c.Apply(t.Context(), clientRecipe(clientToken)); err != nil || created != 1 || clientOut(inv) != "correct-horse" {
+	if _, err := c.Apply(t.Context(), recipe(clientToken)); err != nil || created != 1 || clientOut(inv) != "correct-horse" {
 		t.Errorf("apply: %v, %d created", err, created)
 	}
 	if text := events.String(); strings.Contains(text, "correct-horse") || !strings.Contains(text, sh.Masked) {
 		t.Errorf("events: %s", text)
 	}
-	if _, err := runner.New(inv, runner.Options{}).Apply(t.Context(), clientRecipe(clientToken)); !strings.Contains(fmt.Sprint(err), "Options.Secrets") {
+	if _, err := runner.New(inv, runner.Options{}).Apply(t.Context(), recipe(clientToken)); !strings.Contains(fmt.Sprint(err), "Options.Secrets") {
 		t.Errorf("without a directory or a source: %v", err)
 	}
 }
@@ -178,7 +173,7 @@ func TestClientWarnsOfANewUnencryptedCA(t *testing.T) {
 	t.Parallel()
 	c := runner.New(clientHosts(t, "a hrun_ssh_ca=token"), runner.Options{Secrets: secrets.New(t.TempDir(), false)})
 	for _, want := range []int{1, 0} {
-		if result, err := c.Apply(t.Context(), clientRecipe(clientToken)); err != nil || len(result.Warnings) != want {
+		if result, err := c.Apply(t.Context(), recipe(clientToken)); err != nil || len(result.Warnings) != want {
 			t.Errorf("got %q, %v, want %d warnings", result.Warnings, err, want)
 		}
 	}
@@ -191,7 +186,7 @@ func TestClientContextEndsEveryWait(t *testing.T) {
 		<-ctx.Done()
 		return "", context.Cause(ctx)
 	})})
-	for name, waits := range map[string]clientRecipe{
+	for name, waits := range map[string]recipe{
 		"a recipe":             func(p *recipes.Play) error { <-p.Context().Done(); return context.Cause(p.Context()) },
 		"a recipe's secret":    clientToken,
 		"a variable's secret":  func(p *recipes.Play) error { return p.Inventory.Parameters("kept", new(string)) },
@@ -215,7 +210,7 @@ func TestClientConsent(t *testing.T) {
 	}
 	apply := func(o runner.Options, body string) error {
 		o.Conceal = []sh.Secret{sh.NewSecret("files")} // events then lack the name of the stage
-		_, err := runner.New(inv, o).Apply(t.Context(), clientRecipe(func(p *recipes.Play) error {
+		_, err := runner.New(inv, o).Apply(t.Context(), recipe(func(p *recipes.Play) error {
 			clientFiles(p, body).Confirm = "writes " + body
 			return nil
 		}))
@@ -256,7 +251,7 @@ func TestClientAppliesAPlanWithItsFacts(t *testing.T) {
 			}
 			return []string{"env"}
 		})},
-	}).Prepare(t.Context(), clientRecipe(func(p *recipes.Play) error {
+	}).Prepare(t.Context(), recipe(func(p *recipes.Play) error {
 		role := recipes.RoleFunc(func(h *recipes.Host) error {
 			if text, known := h.Fact("colour", sh.Cmd("cat", colour)); known {
 				h.Do(file.Content{Path: h.Connection.State + "/out", Body: text})
@@ -319,8 +314,8 @@ func TestClientServesConcurrentRuns(t *testing.T) {
 	var runs sync.WaitGroup
 	for range 3 {
 		runs.Go(func() {
-			applied, err1 := c.Apply(t.Context(), clientRecipe(clientToken))
-			checked, err2 := c.Check(t.Context(), clientRecipe(clientToken))
+			applied, err1 := c.Apply(t.Context(), recipe(clientToken))
+			checked, err2 := c.Check(t.Context(), recipe(clientToken))
 			_, err3 := c.Exec(t.Context(), "all", "true")
 			if err := errors.Join(err1, err2, err3); err != nil || checked.Pending() != nil {
 				t.Errorf("pending on %v, %v", checked.Pending(), err)
@@ -341,7 +336,7 @@ func TestClientUploadsBehindAPrefix(t *testing.T) {
 	c := runner.New(inv, runner.Options{Dialers: transport.ByKind{"box": local.Prefix(func(h inventory.Host) []string {
 		return []string{"unshare", "-rm", "sh", "-c", string(sh.Cmd("mount", "--bind", inside, h.Connection.State)) + ` && exec "$@"`, "sh"}
 	})}})
-	_, err := c.Apply(t.Context(), clientRecipe(func(p *recipes.Play) error { clientFiles(p, body); return nil }))
+	_, err := c.Apply(t.Context(), recipe(func(p *recipes.Play) error { clientFiles(p, body); return nil }))
 	if got, _ := os.ReadFile(inside + "/out"); err != nil || string(got) != body || clientOut(inv) != "" {
 		t.Errorf("%d bytes inside and %d outside, %v", len(got), len(clientOut(inv)), err)
 	}
@@ -358,7 +353,7 @@ func TestClientMasksCredentialsThatAreSetInCode(t *testing.T) {
 	if got := string(values["a"]["f"]); err != nil || got != `"`+sh.Masked+`"` {
 		t.Errorf("fact: %s, %v", got, err)
 	}
-	for _, r := range []clientRecipe{
+	for _, r := range []recipe{
 		func(*recipes.Play) error { return errors.New("correct-horse") },
 		func(*recipes.Play) error { panic("correct-horse") },
 	} {

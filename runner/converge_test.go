@@ -12,7 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-func TestComplaint4ManyChangesCostTwoTripsAndNoneCostsOne(t *testing.T) {
+func TestManyChangesCostTwoTripsAndNoneCostsOne(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
 	st := func() *recipes.Stage {
@@ -109,7 +109,7 @@ func TestHintOfWhoIsNotRoot(t *testing.T) {
 	}
 }
 
-func TestComplaint10RemedyThatFailsSaysWhereAndWhy(t *testing.T) {
+func TestFailedApplyScriptSaysWhereAndWhy(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
 	rec, sum, err := l.run(false, l.stage("s", func(h *recipes.Host) {

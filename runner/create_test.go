@@ -70,12 +70,12 @@ func (m *machines) carryOut(check bool, build func(*recipes.Play)) (*record, rep
 	rec, p := &record{}, &recipes.Play{}
 	m.making(p, "")
 	build(p)
-	r := &runner.Runner{Dialer: m, Reporter: rec, Check: check}
-	r.Hurry(time.Millisecond)
+	opts := runner.Options{Dialers: via(m), Reporter: rec}
+	opts.Hurry(time.Millisecond)
 	if m.hangs {
-		r.DialTimeout = 10 * time.Minute
+		opts.DialTimeout = 10 * time.Minute
 	}
-	sum, err := r.Run(m.t.Context(), p.Stages)
+	sum, err := m.play(m.t.Context(), check, opts, playOf(p.Stages...))
 	return rec, sum, err
 }
 
@@ -144,7 +144,7 @@ func TestMachineThatNobodyWouldMakeIsUnreachable(t *testing.T) {
 	p := &recipes.Play{}
 	m.making(p, "")
 	m.work(p)
-	sum, err := (&runner.Runner{Dialer: holes{"a": true}, Check: true}).Run(t.Context(), p.Stages)
+	sum, err := m.check(t.Context(), runner.Options{Dialers: via(holes{"a": true})}, playOf(p.Stages...))
 	var he *runner.HostError
 	if !errors.As(err, &he) || !sum.Hosts["a"].Unreachable || sum.Hosts["a"].Waiting != 0 {
 		t.Errorf("%v %+v", err, sum.Hosts)
@@ -157,7 +157,7 @@ func TestMachinesThatCouldNotBeMadeAreSkipped(t *testing.T) {
 	p, rec := &recipes.Play{}, &record{}
 	m.making(p, "a")
 	m.work(p).Unreachable = recipes.AwaitUnreachable(time.Hour)
-	sum, err := (&runner.Runner{Dialer: m, Reporter: rec}).Run(t.Context(), p.Stages)
+	sum, err := m.apply(t.Context(), runner.Options{Dialers: via(m), Reporter: rec}, playOf(p.Stages...))
 	var task *runner.TaskError
 	var unmade *runner.UnmadeError
 	if !errors.As(err, &task) || !errors.As(err, &unmade) || m.dials.Load() > 0 {
@@ -183,7 +183,7 @@ func TestMachineIsReachedAnewOnceItIsMade(t *testing.T) {
 	}))
 	m.making(p, "")
 	m.work(p)
-	sum, err := (&runner.Runner{Dialer: dials}).Run(t.Context(), p.Stages)
+	sum, err := m.apply(t.Context(), runner.Options{Dialers: via(dials)}, playOf(p.Stages...))
 	if err != nil || changes(sum) != 6 || dials.dials.Load() != 4 { // of the maker and b one each
 		t.Errorf("%v %+v, %d dials", err, sum.Hosts, dials.dials.Load())
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/runner"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -57,9 +56,9 @@ func (m made) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
-func (l *lab) apply(check bool, build recipe) (*record, map[string][2]int, error) {
+func (l *lab) runRecipe(check bool, build recipe) (*record, map[string][2]int, error) {
 	rec := &record{}
-	sum, err := (&runner.Runner{Dialer: local.Dialer{}, Reporter: rec, Check: check}).Apply(l.t.Context(), l.builder(build))
+	sum, err := l.play(l.t.Context(), check, runner.Options{Reporter: rec}, build)
 	changed := map[string][2]int{}
 	for name, c := range sum.Hosts {
 		changed[name] = [2]int{c.OK, c.Changed}
@@ -69,11 +68,11 @@ func (l *lab) apply(check bool, build recipe) (*record, map[string][2]int, error
 
 // What one host registers is missing in check mode,
 // and what needs it fails or pretends.
-func TestComplaint2CheckWaitsForAValueThatIsNotThereYet(t *testing.T) {
+func TestCheckWaitsForAValueThatIsNotThereYet(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b", "c")
 	before := l.tree()
-	rec, _, err := l.apply(true, l.joining)
+	rec, _, err := l.runRecipe(true, l.joining)
 	if err != nil || l.tree() != before {
 		t.Fatalf("%v, tree changed: %v", err, l.tree() != before)
 	}
@@ -89,44 +88,44 @@ func TestComplaint2CheckWaitsForAValueThatIsNotThereYet(t *testing.T) {
 func TestValueOfOneHostIsUsedOnOthers(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b", "c")
-	rec, _, err := l.apply(false, l.joining)
+	rec, _, err := l.runRecipe(false, l.joining)
 	if err != nil || l.read("b", "joined") != "hunter22\n" || l.read("c", "joined") != "hunter22\n" {
 		t.Fatalf("%v %s", err, l.read("b", "joined"))
 	}
 	if e := rec.find("join with the token of a"); e.Result != "changed" || e.Steps[0].Want != "(secret)" {
 		t.Errorf("%+v", e)
 	}
-	if _, got, err := l.apply(false, l.joining); err != nil || got["a"] != [2]int{1, 0} || got["b"] != [2]int{2, 0} || got["c"] != [2]int{2, 0} {
+	if _, got, err := l.runRecipe(false, l.joining); err != nil || got["a"] != [2]int{1, 0} || got["b"] != [2]int{2, 0} || got["c"] != [2]int{2, 0} {
 		t.Errorf("second run: %v %v", err, got)
 	}
-	if rec, _, err := l.apply(true, l.joining); err != nil || strings.Contains(rec.results(), "waiting") {
+	if rec, _, err := l.runRecipe(true, l.joining); err != nil || strings.Contains(rec.results(), "waiting") {
 		t.Errorf("check: %v %s", err, rec.results())
 	}
 }
 
 // What was gathered at the beginning is stale when
 // it is used.
-func TestComplaint21ValueIsWhatItIsByThen(t *testing.T) {
+func TestDeferredTaskReadsTheCurrentValue(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
-	if _, _, err := l.apply(false, l.joining); err != nil {
+	if _, _, err := l.runRecipe(false, l.joining); err != nil {
 		t.Fatal(err)
 	}
 	l.write("a", "token", "another1\n")
-	rec, _, err := l.apply(true, l.joining)
+	rec, _, err := l.runRecipe(true, l.joining)
 	if e := rec.find("join with the token of a"); err != nil || e.Result != "planned" {
 		t.Errorf("%v %+v", err, e)
 	}
-	_, got, err := l.apply(false, l.joining)
+	_, got, err := l.runRecipe(false, l.joining)
 	if err != nil || got["b"] != [2]int{1, 1} || l.read("b", "joined") != "another1\n" {
 		t.Errorf("%v %v %s", err, got, l.read("b", "joined"))
 	}
 }
 
-func TestComplaint2ValueThatMayChangeIsNotTrustedInCheck(t *testing.T) {
+func TestValueThatMayChangeIsNotTrustedInCheck(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
-	if _, _, err := l.apply(false, l.joining); err != nil {
+	if _, _, err := l.runRecipe(false, l.joining); err != nil {
 		t.Fatal(err)
 	}
 	more := func(p *recipes.Play) error {
@@ -136,7 +135,7 @@ func TestComplaint2ValueThatMayChangeIsNotTrustedInCheck(t *testing.T) {
 		}))
 		return l.joining(p)
 	}
-	rec, _, err := l.apply(true, more)
+	rec, _, err := l.runRecipe(true, more)
 	e := rec.find("join with the token of a")
 	if err != nil || e.Result != "waiting" || !strings.Contains(e.Err.Error(), "output from a, which has pending changes") {
 		t.Errorf("%v %+v", err, e)
@@ -147,7 +146,7 @@ func TestMissingValueFailsInApply(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
 	for _, check := range []bool{false, true} {
-		rec, _, err := l.apply(check, func(p *recipes.Play) error {
+		rec, _, err := l.runRecipe(check, func(p *recipes.Play) error {
 			hosts := p.Inventory.Hosts()
 			p.Stage("join", hosts[1:], recipes.RoleFunc(func(h *recipes.Host) error {
 				facts.Use(h, l.token(), hosts[0], "join", func(token sh.Secret) (tasks.Task, error) {
@@ -168,13 +167,13 @@ func TestValueOfALostHost(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
 	rec := &record{}
-	_, err := (&runner.Runner{Dialer: holes{"a": true}, Reporter: rec}).Apply(t.Context(), l.builder(l.joining))
+	_, err := l.apply(t.Context(), runner.Options{Dialers: via(holes{"a": true}), Reporter: rec}, l.joining)
 	e := rec.find("join with the token of a")
 	if err == nil || e.Result != "failed" || e.Err.Error() != "asking a: it failed earlier" {
 		t.Errorf("%v %+v", err, e)
 	}
-	limited := &runner.Runner{Dialer: holes{"a": true}, Limit: func(host string) bool { return host == "b" }}
-	if _, err := limited.Apply(t.Context(), l.builder(l.joining)); err == nil || !strings.Contains(err.Error(), "asking a: it is outside the limit") {
+	limited := runner.Options{Dialers: via(holes{"a": true}), Limit: "b"}
+	if _, err := l.apply(t.Context(), limited, l.joining); err == nil || !strings.Contains(err.Error(), "asking a: it is outside the limit") {
 		t.Error(err)
 	}
 }
@@ -183,7 +182,7 @@ func TestValueOfAHostAtWork(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b", "c")
 	l.write("a", "token", "hunter22\n")
-	_, got, err := l.apply(false, func(p *recipes.Play) error {
+	_, got, err := l.runRecipe(false, func(p *recipes.Play) error {
 		hosts := p.Inventory.Hosts()
 		p.Stage("all", hosts, recipes.RoleFunc(func(h *recipes.Host) error {
 			for _, name := range []string{"x", "y"} {
@@ -210,7 +209,7 @@ func TestLateTaskIsATaskOfItsHost(t *testing.T) {
 		"must not return a delegated task": recipes.Delegated{Host: l.host[1], Task: cell{Path: l.path("b", "x"), Want: "1"}},
 		"a deferred task":                  recipes.Late{Name: "later"},
 	} {
-		_, _, err := l.apply(false, func(p *recipes.Play) error {
+		_, _, err := l.runRecipe(false, func(p *recipes.Play) error {
 			p.Stage("s", p.Inventory.Hosts()[:1], recipes.RoleFunc(func(h *recipes.Host) error {
 				facts.Use(h, l.token(), h.Host, "use", func(sh.Secret) (tasks.Task, error) { return task, nil })
 				return nil
@@ -237,7 +236,7 @@ func TestLateTaskOwesItsHandlers(t *testing.T) {
 		}))
 		return nil
 	}
-	if _, got, err := l.apply(false, build); err != nil || got["a"] != [2]int{0, 2} || l.read("a", "log") != "restart\n" {
+	if _, got, err := l.runRecipe(false, build); err != nil || got["a"] != [2]int{0, 2} || l.read("a", "log") != "restart\n" {
 		t.Errorf("%v %v %s", err, got, l.read("a", "log"))
 	}
 }

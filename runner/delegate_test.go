@@ -8,7 +8,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -85,8 +84,8 @@ func TestDelegatedTaskMayBeOutsideTheLimit(t *testing.T) {
 	t.Parallel()
 	l := newBalanced(t)
 	st := l.stage(func(h *recipes.Host) { h.Do(l.server(h.Name, "down")) })
-	r := &runner.Runner{Dialer: local.Dialer{}, Limit: func(name string) bool { return name == "web1" }}
-	if _, err := r.Run(t.Context(), []*recipes.Stage{st}); err != nil || l.read("lb", "log") != "down-web1\n" {
+	opts := runner.Options{Limit: "web1"}
+	if _, err := l.apply(t.Context(), opts, playOf(st)); err != nil || l.read("lb", "log") != "down-web1\n" {
 		t.Errorf("%v %q", err, l.read("lb", "log"))
 	}
 }
@@ -112,7 +111,7 @@ func TestDelegatedTaskThatFails(t *testing.T) {
 				h.Do(cell{Path: l.path(h.Name, "after"), Want: "1"})
 			})
 			rec := &record{}
-			sum, err := (&runner.Runner{Dialer: c.dialer, Reporter: rec}).Run(t.Context(), []*recipes.Stage{st})
+			sum, err := l.apply(t.Context(), runner.Options{Dialers: via(c.dialer), Reporter: rec}, playOf(st))
 			var task *runner.TaskError
 			if !errors.As(err, &task) || !strings.HasPrefix(task.Error(), c.want) {
 				t.Errorf("%v, want %s", task, c.want)

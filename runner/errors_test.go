@@ -35,7 +35,7 @@ func TestEventsOfAClientHintAtOptions(t *testing.T) {
 	t.Parallel()
 	rec := &record{}
 	c := runner.New(clientHosts(t, "a"), runner.Options{Reporter: rec})
-	_, _ = c.Apply(t.Context(), clientRecipe(func(p *recipes.Play) error {
+	_, _ = c.Apply(t.Context(), recipe(func(p *recipes.Play) error {
 		p.Stage("s", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
 			h.DoWithin(recipes.Limits{Timeout: 50 * time.Millisecond}, cell{Path: h.Connection.State + "/x", Want: "y", Do: "sleep 600"})
 			return nil

@@ -10,11 +10,10 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/runner"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
-// note writes down what kind of host it is on.
+// note writes the host's architecture to a file.
 type note struct{ Path string }
 
 func (n note) Build(p *recipes.Play) error {
@@ -29,8 +28,8 @@ func (n note) Build(p *recipes.Play) error {
 	return nil
 }
 
-// Apply is for recipes that may ask for facts.
-func ExampleRunner_Apply() {
+// Apply gathers the facts that a recipe asks for, and then runs it.
+func ExampleClient_Apply() {
 	dir, err := os.MkdirTemp("", "hrun-example-")
 	if err != nil {
 		fmt.Println(err)
@@ -43,10 +42,7 @@ func ExampleRunner_Apply() {
 		return
 	}
 	recipe := note{filepath.Join(dir, "note")}
-	r := runner.Runner{Dialer: local.Dialer{}}
-	summary, err := r.Apply(context.Background(), func(known recipes.Facts) (*recipes.Play, error) {
-		return recipes.BuildKnowing(known, inv, nil, recipe)
-	})
-	fmt.Println(summary.Hosts["here"].Changed, err)
+	result, err := runner.New(inv, runner.Options{}).Apply(context.Background(), recipe)
+	fmt.Println(result.Hosts["here"].Changed, err)
 	// Output: 1 <nil>
 }

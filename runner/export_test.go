@@ -3,10 +3,10 @@ package runner
 import "time"
 
 // Hurry limits the pause between two attempts.
-func (r *Runner) Hurry(most time.Duration) { r.timing.MaxPause = most }
+func (o *Options) Hurry(most time.Duration) { o.timing.MaxPause = most }
 
 // GiveUpUploadsAfter sets how long an upload through a shell may make no progress.
-func (r *Runner) GiveUpUploadsAfter(limit time.Duration) { r.timing.UploadStall = limit }
+func (o *Options) GiveUpUploadsAfter(limit time.Duration) { o.timing.UploadStall = limit }
 
 // GiveUpOnScriptsAfter sets how long to wait for a script that cannot be killed.
-func (r *Runner) GiveUpOnScriptsAfter(limit time.Duration) { r.timing.KillWait = limit }
+func (o *Options) GiveUpOnScriptsAfter(limit time.Duration) { o.timing.KillWait = limit }

@@ -35,9 +35,9 @@ func (l *lab) farFiles(bodies []string) report.Counts {
 			h.Do(file.Content{Path: l.path("a", fmt.Sprint(i)), Body: body})
 		}
 	})
-	r := runner.Runner{Dialer: &faketransport.Dialer{Hosts: map[string]*faketransport.Host{"a": faraway()}}}
+	opts := runner.Options{Dialers: via(&faketransport.Dialer{Hosts: map[string]*faketransport.Host{"a": faraway()}})}
 	began := time.Now()
-	summary, err := r.Run(l.t.Context(), []*recipes.Stage{stage})
+	summary, err := l.apply(l.t.Context(), opts, playOf(stage))
 	if err != nil {
 		l.t.Fatal(err)
 	}

@@ -2,6 +2,7 @@ package runner_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,32 +16,17 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
-
-// recipe is a function used as a recipe.
-type recipe func(*recipes.Play) error
-
-func (r recipe) Build(p *recipes.Play) error { return r(p) }
 
 // lineOf is a fact: the word in a file of a host.
 func lineOf(name, path string) facts.Fact[string] {
 	return facts.Fact[string]{Name: name, Probe: "cat " + sh.Word(path), Parse: func(printed string) (string, error) {
 		return strings.TrimSuffix(printed, "\n"), nil
 	}}
-}
-
-// builder returns what Apply builds with.
-func (l *lab) builder(build recipe) func(recipes.Facts) (*recipes.Play, error) {
-	return func(known recipes.Facts) (*recipes.Play, error) {
-		inv, err := inventory.New(l.host...)
-		if err != nil {
-			return nil, err
-		}
-		return recipes.BuildKnowing(known, inv, nil, build)
-	}
 }
 
 // counting counts how often it dials.
@@ -73,14 +59,14 @@ func TestFactsAreGatheredOverTheConnectionOfTheRun(t *testing.T) {
 	l.write("a", "colour", "red\n")
 	l.write("b", "colour", "blue\n")
 	d := &counting{Dialer: local.Dialer{}}
-	sum, err := (&runner.Runner{Dialer: d}).Apply(t.Context(), l.builder(l.colours))
+	sum, err := l.apply(t.Context(), runner.Options{Dialers: via(d)}, l.colours)
 	if err != nil || l.read("a", "paint") != "red\n" || l.read("b", "paint") != "blue\n" {
 		t.Fatalf("%v: %s %s", err, l.read("a", "paint"), l.read("b", "paint"))
 	}
 	if d.dials.Load() != 2 || sum.Hosts["a"].Trips != 3 {
 		t.Errorf("%d dials, %+v", d.dials.Load(), sum.Hosts)
 	}
-	sum, err = (&runner.Runner{Dialer: d}).Apply(t.Context(), l.builder(l.colours))
+	sum, err = l.apply(t.Context(), runner.Options{Dialers: via(d)}, l.colours)
 	if err != nil || sum.Hosts["a"].OK != 1 || sum.Hosts["a"].Trips != 2 {
 		t.Errorf("second run: %v %+v", err, sum.Hosts)
 	}
@@ -91,15 +77,15 @@ func TestAPlayWithoutFactsIsOneTrip(t *testing.T) {
 	l := newLab(t, "a")
 	l.write("a", "x", "1\n")
 	built := 0
-	sum, err := (&runner.Runner{Dialer: local.Dialer{}}).Apply(t.Context(), l.builder(func(p *recipes.Play) error {
+	sum, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
 		built++
 		p.Stage("s", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
 			h.Do(cell{Path: l.path("a", "x"), Want: "1"})
 			return nil
 		}))
 		return nil
-	}))
-	if err != nil || built != 1 || sum.Hosts["a"].Trips != 1 {
+	})
+	if err != nil || built != 2 || sum.Hosts["a"].Trips != 1 { // once to prepare the job, and once to run it
 		t.Errorf("%v, built %d times, %+v", err, built, sum.Hosts)
 	}
 }
@@ -109,7 +95,7 @@ func TestHostThatCannotBeAskedDoesNoWork(t *testing.T) {
 	l := newLab(t, "a", "b", "c")
 	l.write("b", "colour", "blue\n") // a is not reached, and c has no such file
 	rec := &record{}
-	sum, err := (&runner.Runner{Dialer: holes{"a": true}, Reporter: rec}).Apply(t.Context(), l.builder(l.colours))
+	sum, err := l.apply(t.Context(), runner.Options{Dialers: via(holes{"a": true}), Reporter: rec}, l.colours)
 	var he *runner.HostError
 	var te *runner.TaskError
 	if !errors.As(err, &he) || he.Host != "a" || !errors.As(err, &te) || te.Host != "c" || te.Task != "fact colour" {
@@ -137,7 +123,7 @@ func TestHostThatAnswersOddly(t *testing.T) {
 	l.write("a", "size", strings.Repeat("much ", 300_000))
 	l.write("b", "size", "7\n")
 	rec := &record{}
-	_, err := (&runner.Runner{Dialer: local.Dialer{}, Reporter: rec}).Apply(t.Context(), l.builder(func(p *recipes.Play) error {
+	_, err := l.apply(t.Context(), runner.Options{Reporter: rec}, func(p *recipes.Play) error {
 		p.Stage("s", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
 			ask := size
 			ask.Probe = "cat " + sh.Word(l.path(h.Name, "size"))
@@ -147,7 +133,7 @@ func TestHostThatAnswersOddly(t *testing.T) {
 			return nil
 		}))
 		return nil
-	}))
+	})
 	var te *runner.TaskError
 	if !errors.As(err, &te) || te.Host != "a" || te.Task != "fact size" || l.read("b", "x") != "7\n" {
 		t.Errorf("%.500v, b has %s", err, l.read("b", "x"))
@@ -157,28 +143,33 @@ func TestHostThatAnswersOddly(t *testing.T) {
 	}
 }
 
-// One fact that hangs keeps neither the others of the host nor other hosts.
+// A fact that hangs blocks neither the host's other facts nor other hosts.
 func TestFactThatHangs(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
-	var needs []recipes.Need
-	for _, h := range l.host {
-		for name, probe := range map[string]sh.Script{"1": "echo 1", "3": "echo 3"} {
-			needs = append(needs, recipes.Need{Host: h, Name: name, Probe: probe})
-		}
+	text := func(s string) ([]byte, error) { return json.Marshal(s) }
+	asked := []facts.Described{
+		{Name: "1", Probe: "echo 1", JSON: text},
+		{Name: "2", Probe: `[ "$HOST" != a ] || sleep 600`, JSON: text},
+		{Name: "3", Probe: "echo 3", JSON: text},
 	}
-	hung := recipes.Need{Host: l.host[0], Name: "2", Probe: "sleep 600"}
-	needs = slices.Insert(needs, 1, hung)
-	var order []string
-	known, err := (&runner.Runner{Dialer: local.Dialer{}, FactTimeout: time.Second}).GatherEach(t.Context(), needs, func(host string, said recipes.Facts) {
-		order = append(order, fmt.Sprint(host, len(said[host])))
+	named := local.Prefix(func(h inventory.Host) []string { return []string{"env", "HOST=" + h.Name} })
+	hosts, err := l.client(runner.Options{Dialers: via(named), FactTimeout: time.Second}).Select(t.Context(), "all")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	err = hosts.Facts(t.Context(), asked, func(answers report.Facts) {
+		for _, f := range answers.Facts {
+			got = append(got, answers.Host+f.Name+"="+string(f.Value))
+		}
 	})
 	var late *runner.TimeoutError
 	if !errors.As(err, &late) || late.What != "probe" || !strings.Contains(runner.Hint(err), "--fact-timeout") {
 		t.Errorf("%v, hint %q", err, runner.Hint(err))
 	}
-	if !slices.Equal(order, []string{"b2", "a2"}) || known["a"]["1"] != "1\n" || known["a"]["3"] != "3\n" || len(known["b"]) != 2 {
-		t.Errorf("%v: %v", order, known)
+	if want := []string{`b1="1\n"`, `b2=""`, `b3="3\n"`, `a1="1\n"`, `a3="3\n"`}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
@@ -186,7 +177,7 @@ func TestHostThatCannotBeAskedCountsAsFailed(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
 	l.write("b", "colour", "blue\n")
-	_, err := (&runner.Runner{Dialer: holes{"a": true}, MaxFail: recipes.Hosts(0)}).Apply(t.Context(), l.builder(l.colours))
+	_, err := l.apply(t.Context(), runner.Options{Dialers: via(holes{"a": true}), MaxFail: recipes.Hosts(0)}, l.colours)
 	var stopped *runner.StoppedError
 	if !errors.As(err, &stopped) || stopped.Host != "b" || !strings.HasPrefix(l.read("b", "paint"), "(") {
 		t.Errorf("%v, b has %s", err, l.read("b", "paint"))
@@ -196,7 +187,7 @@ func TestHostThatCannotBeAskedCountsAsFailed(t *testing.T) {
 func TestPlayThatDependsOnALostHostDoesNothing(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
-	build := l.builder(func(p *recipes.Play) error {
+	build := recipe(func(p *recipes.Play) error {
 		a, _ := p.Inventory.Host("a")
 		_, known := lineOf("colour", l.path("a", "colour")).On(p, a)
 		p.Stage("s", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
@@ -207,13 +198,13 @@ func TestPlayThatDependsOnALostHostDoesNothing(t *testing.T) {
 		}))
 		return nil
 	})
-	_, err := (&runner.Runner{Dialer: holes{"a": true}}).Apply(t.Context(), build)
+	_, err := l.apply(t.Context(), runner.Options{Dialers: via(holes{"a": true})}, build)
 	var he *runner.HostError
 	var ne *recipes.NeedsError
 	if !errors.As(err, &he) || !errors.As(err, &ne) || !strings.HasPrefix(l.read("b", "half"), "(") {
 		t.Errorf("%v, b has %s", err, l.read("b", "half"))
 	}
-	_, err = (&runner.Runner{Dialer: holes{"a": true}, Limit: func(host string) bool { return host == "b" }}).Apply(t.Context(), build)
+	_, err = l.apply(t.Context(), runner.Options{Dialers: via(holes{"a": true}), Limit: "b"}, build)
 	if !errors.As(err, &he) || !strings.HasPrefix(l.read("b", "half"), "(") {
 		t.Errorf("with a limit: %v, b has %s", err, l.read("b", "half"))
 	}
@@ -223,8 +214,8 @@ func TestLimitedHostIsNotAsked(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
 	l.write("b", "colour", "blue\n")
-	r := &runner.Runner{Dialer: holes{"a": true}, Limit: func(host string) bool { return host == "b" }}
-	if sum, err := r.Apply(t.Context(), l.builder(l.colours)); err != nil || len(sum.Hosts) != 1 {
+	opts := runner.Options{Dialers: via(holes{"a": true}), Limit: "b"}
+	if sum, err := l.apply(t.Context(), opts, l.colours); err != nil || len(sum.Hosts) != 1 {
 		t.Errorf("%v %+v", err, sum.Hosts)
 	}
 }
@@ -234,9 +225,9 @@ func TestFaultBeforeAnyFactContactsNobody(t *testing.T) {
 	l := newLab(t, "a")
 	d := &counting{Dialer: local.Dialer{}}
 	rec := &record{}
-	_, err := (&runner.Runner{Dialer: d, Reporter: rec}).Apply(t.Context(), l.builder(func(p *recipes.Play) error {
+	_, err := l.apply(t.Context(), runner.Options{Dialers: via(d), Reporter: rec}, func(p *recipes.Play) error {
 		return errors.Join(l.colours(p), errors.New("wrong"))
-	}))
+	})
 	if err == nil || !strings.Contains(err.Error(), "wrong") || d.dials.Load() != 0 || rec.events != nil {
 		t.Errorf("%v, %d dials, %v", err, d.dials.Load(), rec.events)
 	}
@@ -246,14 +237,15 @@ func TestQuestionsMustEnd(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	n := 0
-	_, err := (&runner.Runner{Dialer: local.Dialer{}}).Apply(t.Context(), l.builder(func(p *recipes.Play) error {
+	_, err := l.apply(t.Context(), runner.Options{}, func(p *recipes.Play) error {
 		a, _ := p.Inventory.Host("a")
 		n++
 		p.Fact(a, strings.Repeat("why", n), "echo")
 		return nil
-	}))
+	})
+	const builds = 1 + 8 + 1 // to prepare the job, for each round, and with the last answers
 	var ne *recipes.NeedsError
-	if !errors.As(err, &ne) || n != 9 || !strings.HasPrefix(err.Error(), "after 8 rounds: facts are not known: whywhy") {
+	if !errors.As(err, &ne) || n != builds || !strings.HasPrefix(err.Error(), "after 8 rounds: facts are not known: whywhy") {
 		t.Errorf("%d builds: %v", n, err)
 	}
 }
@@ -262,7 +254,7 @@ func TestCheckGathersToo(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	l.write("a", "colour", "red\n")
-	sum, err := (&runner.Runner{Dialer: local.Dialer{}, Check: true}).Apply(t.Context(), l.builder(l.colours))
+	sum, err := l.check(t.Context(), runner.Options{}, l.colours)
 	if err != nil || sum.Hosts["a"].Planned != 1 {
 		t.Errorf("%v %+v", err, sum.Hosts)
 	}

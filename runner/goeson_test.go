@@ -43,7 +43,7 @@ func TestWarningIfARunGoesOnAfterAStageFailedEverywhere(t *testing.T) {
 		hosts := func(names string) []inventory.Host {
 			return slices.DeleteFunc(inv.Hosts(), func(h inventory.Host) bool { return !strings.Contains(names, h.Name) })
 		}
-		result, _ := runner.New(inv, c.options).Apply(t.Context(), clientRecipe(func(p *recipes.Play) error {
+		result, _ := runner.New(inv, c.options).Apply(t.Context(), recipe(func(p *recipes.Play) error {
 			database := p.Stage("database", hosts(c.database), recipes.RoleFunc(func(h *recipes.Host) error {
 				task := cell{Path: h.Connection.State + "/db", Want: "1"}
 				if strings.Contains(c.failing, h.Name) {
@@ -79,7 +79,7 @@ func TestLockedHypervisorDoesNotLoseItsMachines(t *testing.T) {
 	defer lock.Close()
 	var text, objects strings.Builder
 	screen := human.New(&text, human.Options{})
-	result, err := runner.New(inv, runner.Options{Reporter: report.Tee(screen, ndjson.New(&objects))}).Apply(t.Context(), clientRecipe(func(p *recipes.Play) error {
+	result, err := runner.New(inv, runner.Options{Reporter: report.Tee(screen, ndjson.New(&objects))}).Apply(t.Context(), recipe(func(p *recipes.Play) error {
 		role := recipes.RoleFunc(func(h *recipes.Host) error { h.Do(cell{Path: h.Connection.State + "/x", Want: "1"}); return nil })
 		p.Stage("machines", hosts[:1], role).Creates = hosts[1:]
 		p.Stage("inside", hosts[1:], role)

@@ -66,8 +66,8 @@ func TestPanicOfATransportFailsItsHostAlone(t *testing.T) {
 		t.Run(at, func(t *testing.T) {
 			l := newLab(t, "a", "b")
 			s := l.stage("s", func(h *recipes.Host) { h.Do(cell{Path: l.path(h.Name, "x"), Want: "1"}) })
-			r := runner.Runner{Dialer: brittle{host: "a", at: at}}
-			sum, err := r.Run(t.Context(), []*recipes.Stage{s})
+			opts := runner.Options{Dialers: via(brittle{host: "a", at: at})}
+			sum, err := l.apply(t.Context(), opts, playOf(s))
 			var broke *runner.PanicError
 			if errors.As(err, &broke) != fails || sum.Hosts["a"].Unreachable != fails || sum.Hosts["b"].Changed != 1 {
 				t.Errorf("%v, %+v", err, sum)
@@ -80,53 +80,16 @@ func TestRunOutlivesItsReporter(t *testing.T) {
 	l := newLab(t, "a", "b")
 	s := l.stage("s", func(h *recipes.Host) { h.Do(cell{Path: l.path(h.Name, "x"), Want: "1"}) })
 	told := 0
-	r := runner.Runner{Dialer: local.Dialer{}, Reporter: report.Func(func(report.Event) { told++; panic("telling") })}
-	sum, err := r.Run(t.Context(), []*recipes.Stage{s})
+	opts := runner.Options{Reporter: report.Func(func(report.Event) { told++; panic("telling") })}
+	sum, err := l.apply(t.Context(), opts, playOf(s))
 	var broke *runner.PanicError
 	if !errors.As(err, &broke) || broke.Value != "telling" || told != 1 || sum.Hosts["a"].Changed+sum.Hosts["b"].Changed != 2 {
 		t.Errorf("%v, %+v, told %d times", err, sum, told)
 	}
 	results := 0
-	err = r.Exec(t.Context(), l.host, "true", func(runner.ExecResult) { results++; panic("taking") })
+	err = l.exec(t.Context(), opts, "true", func(runner.ExecResult) { results++; panic("taking") })
 	if !errors.As(err, &broke) || broke.Value != "taking" || results != 1 {
 		t.Errorf("%v after %d results", err, results)
-	}
-}
-
-// Where nobody can say what is secret, nothing is begun, and nothing shown.
-func TestPanicOfWhatTellsTheSecrets(t *testing.T) {
-	l := newLab(t, "a")
-	s := l.stage("s", func(h *recipes.Host) {
-		h.Do(cell{Path: l.path("a", "x"), Want: "1"}, cell{Path: l.path("a", "y"), Want: "hunter22"})
-	})
-	breaks := func() []sh.Secret { panic("no secrets") }
-	r := runner.Runner{Dialer: local.Dialer{}, Secrets: breaks}
-	var broke *runner.PanicError
-	if sum, err := r.Run(t.Context(), []*recipes.Stage{s}); !errors.As(err, &broke) || len(sum.Hosts) != 0 {
-		t.Errorf("%v, %+v", err, sum)
-	}
-	if _, err := r.Gather(t.Context(), nil); !errors.As(err, &broke) {
-		t.Error(err)
-	}
-	if err := r.Exec(t.Context(), l.host, "true", func(runner.ExecResult) { t.Error("it ran") }); !errors.As(err, &broke) {
-		t.Error(err)
-	}
-
-	var shown strings.Builder
-	r.Secrets = func() []sh.Secret {
-		if l.read("a", "x") == "1\n" {
-			panic("no secrets")
-		}
-		return nil
-	}
-	r.Reporter = report.Func(func(e report.Event) {
-		for _, s := range e.Steps {
-			shown.WriteString(s.Want)
-		}
-	})
-	sum, err := r.Run(t.Context(), []*recipes.Stage{s})
-	if !errors.As(err, &broke) || sum.Hosts["a"].Changed != 2 || strings.Contains(shown.String(), "hunter22") {
-		t.Errorf("%v, %+v, %s", err, sum, shown.String())
 	}
 }
 

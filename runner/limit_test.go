@@ -19,12 +19,12 @@ func TestHostsOutsideTheLimitAreOnlyQueried(t *testing.T) {
 	l.write("a", "token", "hunter22\n")
 	var warnings []string
 	d := &counting{Dialer: local.Dialer{}}
-	r := &runner.Runner{Dialer: d, Limit: func(host string) bool { return host == "b" }, Reporter: report.Func(func(e report.Event) {
+	opts := runner.Options{Dialers: via(d), Limit: "b", Reporter: report.Func(func(e report.Event) {
 		if e.Kind == report.Warning {
 			warnings = append(warnings, e.Warning)
 		}
 	})}
-	_, err := r.Apply(t.Context(), l.builder(func(p *recipes.Play) error {
+	_, err := l.apply(t.Context(), opts, func(p *recipes.Play) error {
 		colour, _ := lineOf("colour", l.path("a", "colour")).On(p, l.host[0])
 		p.Stage("paint", l.host, recipes.RoleFunc(func(h *recipes.Host) error {
 			h.Do(cell{Path: l.path(h.Name, "painted"), Want: colour})
@@ -32,7 +32,7 @@ func TestHostsOutsideTheLimitAreOnlyQueried(t *testing.T) {
 		}))
 		p.Stage("record", []inventory.Host{recipes.Scoped(p.Inventory, l.host[2])})
 		return l.joining(p)
-	}))
+	})
 	if err != nil || l.read("b", "painted") != "red\n" || l.read("b", "joined") != "hunter22\n" {
 		t.Fatalf("%v\n%s", err, l.tree())
 	}
@@ -47,8 +47,8 @@ func TestHostsOutsideTheLimitAreOnlyQueried(t *testing.T) {
 func TestAnswersSayWhoIsOutsideTheLimit(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b", "c")
-	r := &runner.Runner{Dialer: local.Dialer{}, Limit: func(host string) bool { return host != "a" }}
-	_, err := r.Apply(t.Context(), l.builder(func(p *recipes.Play) error {
+	opts := runner.Options{Limit: "!a"}
+	_, err := l.apply(t.Context(), opts, func(p *recipes.Play) error {
 		p.Stage("ask", l.host[1:2], recipes.RoleFunc(func(h *recipes.Host) error {
 			h.Do(recipes.Deferred{Name: "excluded", From: l.host, Source: ":", Make: func(answers []recipes.Answer) (recipes.Made, error) {
 				var excluded string
@@ -62,7 +62,7 @@ func TestAnswersSayWhoIsOutsideTheLimit(t *testing.T) {
 			return nil
 		}))
 		return nil
-	}))
+	})
 	if got := l.read("b", "excluded"); err != nil || got != "a\n" {
 		t.Errorf("excluded: %q, want a; error: %v", got, err)
 	}

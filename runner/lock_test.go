@@ -48,8 +48,8 @@ func TestTwoRunsOnTheSameHostsBothEnd(t *testing.T) {
 			h.Do(cell{Path: l.path(h.Name, "x"), Want: text})
 		})
 		both.Go(func() {
-			r := &runner.Runner{Dialer: behind{l, waits}, DialTimeout: time.Minute, LockWait: 10 * time.Minute}
-			if _, err := r.Run(t.Context(), []*recipes.Stage{st}); err != nil {
+			opts := runner.Options{Dialers: via(behind{l, waits}), DialTimeout: time.Minute, LockWait: 10 * time.Minute}
+			if _, err := l.apply(t.Context(), opts, playOf(st)); err != nil {
 				t.Errorf("%s: %v", text, err)
 			}
 		})
@@ -83,8 +83,8 @@ func TestRunsThatOverlapAllEnd(t *testing.T) {
 		}
 		stages, forks := []*recipes.Stage{stage("one"), stage("two")}, 1+rng.IntN(4)
 		all.Go(func() {
-			r := &runner.Runner{Dialer: local.Dialer{}, Forks: forks, LockWait: 10 * time.Minute}
-			if _, err := r.Run(t.Context(), stages); err != nil {
+			opts := runner.Options{Forks: forks, LockWait: 10 * time.Minute}
+			if _, err := l.apply(t.Context(), opts, playOf(stages...)); err != nil {
 				t.Errorf("%s: %v", text, err)
 			}
 		})
@@ -133,12 +133,12 @@ func TestRunThatLacksALockChangesNothing(t *testing.T) {
 	l.while("b", func() {
 		waits := ""
 		rec := &record{}
-		r := &runner.Runner{Dialer: local.Dialer{}, Reporter: report.Tee(rec, report.Func(func(e report.Event) {
+		opts := runner.Options{Reporter: report.Tee(rec, report.Func(func(e report.Event) {
 			if e.Kind == report.Progress && strings.HasPrefix(e.Line, "held by ") {
 				waits = e.Host + " " + e.Task + " " + e.Line
 			}
 		}))}
-		_, err := r.Run(t.Context(), []*recipes.Stage{only("a"), only("b")})
+		_, err := l.apply(t.Context(), opts, playOf(only("a"), only("b")))
 		var locked *runner.LockedError
 		var stopped *runner.StoppedError
 		if !errors.As(err, &locked) || locked.Host != "b" || !errors.As(err, &stopped) || stopped.Host != "a" || stopped.Locked != "b" {

@@ -79,7 +79,7 @@ func TestInterruptedWorkIsNotCalledSkipped(t *testing.T) {
 	})
 	later := l.stage("later", func(h *recipes.Host) { h.Do(cell{Path: l.path(h.Name, "z"), Want: "1"}) })
 	rec := &record{}
-	sum, err := (&runner.Runner{Dialer: local.Dialer{}, Reporter: rec, Forks: 1}).Run(ctx, []*recipes.Stage{st, later})
+	sum, err := l.apply(ctx, runner.Options{Reporter: rec, Forks: 1}, playOf(st, later))
 	if !errors.Is(err, context.Canceled) || strings.Count(err.Error(), "canceled") != 1 {
 		t.Errorf("error %v", err)
 	}
@@ -94,7 +94,7 @@ func TestOnceWithNobodyWellIsSkippedOnce(t *testing.T) {
 	first := l.stage("first", func(h *recipes.Host) { h.Do(cell{Path: l.path(h.Name, "x"), Want: "1"}) })
 	once := l.stage("once", func(h *recipes.Host) { h.Do(cell{Path: l.path(h.Name, "shared"), Want: "1"}) })
 	once.Once = true
-	sum, err := (&runner.Runner{Dialer: holes{"a": true, "b": true}}).Run(t.Context(), []*recipes.Stage{first, once})
+	sum, err := l.apply(t.Context(), runner.Options{Dialers: via(holes{"a": true, "b": true})}, playOf(first, once))
 	if a, b := sum.Hosts["a"], sum.Hosts["b"]; err == nil || a.Skipped != 2 || b.Skipped != 1 {
 		t.Errorf("%v a %+v, b %+v", err, a, b)
 	}
@@ -121,7 +121,7 @@ func TestUploadThatFailsFailsItsTaskAlone(t *testing.T) {
 	st := l.stage("s", func(h *recipes.Host) {
 		h.Do(cell{Path: l.path("a", "first"), Want: "x"}, cell{Path: l.path("a", "big"), Want: strings.Repeat("x", 2<<20)})
 	})
-	_, err := (&runner.Runner{Dialer: full{}, Reporter: rec}).Run(t.Context(), []*recipes.Stage{st})
+	_, err := l.apply(t.Context(), runner.Options{Dialers: via(full{}), Reporter: rec}, playOf(st))
 	if got := rec.results(); err == nil || got != "cell first=changed cell big=failed" || !strings.Contains(err.Error(), "cell big: upload of the apply script: no space left") {
 		t.Errorf("%v: %s", err, got)
 	}

@@ -139,14 +139,15 @@ func (m *machine) boot(id string, refuse int) {
 	m.write("a", "boot", id+"\n")
 }
 
-// on runs a stage on the machine; react is called with every event.
-func (m *machine) on(st *recipes.Stage, change func(*runner.Runner), react func(report.Event)) (*record, error) {
+// on applies a stage to the machine; react is called with every event.
+func (m *machine) on(st *recipes.Stage, react func(report.Event)) (*record, error) {
 	rec := &record{}
-	r := &runner.Runner{Dialer: m, Reporter: report.Tee(rec, report.Func(react))}
-	r.Hurry(100 * time.Millisecond)
-	if change != nil {
-		change(r)
-	}
-	_, err := r.Run(m.t.Context(), []*recipes.Stage{st})
+	_, err := m.apply(m.t.Context(), m.options(rec, react), playOf(st))
 	return rec, err
+}
+
+func (m *machine) options(rec *record, react func(report.Event)) runner.Options {
+	opts := runner.Options{Dialers: via(m), Reporter: report.Tee(rec, report.Func(react))}
+	opts.Hurry(100 * time.Millisecond)
+	return opts
 }

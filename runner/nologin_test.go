@@ -38,7 +38,7 @@ func TestAccountWithoutShell(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	var got runner.ExecResult
-	err := (&runner.Runner{Dialer: nologin{}}).Exec(t.Context(), l.host, "true", func(r runner.ExecResult) { got = r })
+	err := l.exec(t.Context(), runner.Options{Dialers: via(nologin{})}, "true", func(r runner.ExecResult) { got = r })
 	if err != nil || got.Err == nil || !strings.Contains(got.Err.Error(), "This account is currently not available.") || !strings.Contains(runner.Hint(got.Err), "nologin") {
 		t.Errorf("%v: %v, hint %q", err, got.Err, runner.Hint(got.Err))
 	}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -25,35 +24,31 @@ func shared(l *lab) *recipes.Stage {
 
 // Once means once per run: not once per batch of it or of the stages before,
 // and not only if a certain host is among those that the run works on.
-func TestComplaint18OnceIsOncePerRun(t *testing.T) {
+func TestOnceIsOncePerRun(t *testing.T) {
 	t.Parallel()
 	one := recipes.Batches{recipes.Hosts(1)}
 	for _, c := range []struct {
 		name string
-		run  runner.Runner
+		run  runner.Options
 		sick string // fail in a stage before
 		want string
 	}{
 		{name: "nobody fails", want: "a\n"},
-		{name: "serial", run: runner.Runner{Serial: one}, want: "a\n"},
-		{name: "limited", run: runner.Runner{Serial: one, Limit: func(h string) bool { return h > "b" }}, want: "c\n"},
-		{name: "the first have failed", run: runner.Runner{MaxFail: recipes.Hosts(2)}, sick: "ab", want: "c\n"},
-		{name: "the first is unreachable", run: runner.Runner{Dialer: holes{"a": true, "b": true}}, want: "c\n"},
+		{name: "serial", run: runner.Options{Serial: one}, want: "a\n"},
+		{name: "limited", run: runner.Options{Serial: one, Limit: "c,d"}, want: "c\n"},
+		{name: "the first have failed", run: runner.Options{MaxFail: recipes.Hosts(2)}, sick: "ab", want: "c\n"},
+		{name: "the first is unreachable", run: runner.Options{Dialers: via(holes{"a": true, "b": true})}, want: "c\n"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			l := newLab(t, "a", "b", "c", "d")
 			once := shared(l)
 			once.Serial = one
-			r := &runner.Runner{Dialer: c.run.Dialer, Serial: c.run.Serial, MaxFail: c.run.MaxFail, Limit: c.run.Limit}
-			if r.Dialer == nil {
-				r.Dialer = local.Dialer{}
-			}
 			stages := []*recipes.Stage{once}
 			if c.sick != "" || c.name == "serial" {
 				stages = []*recipes.Stage{ailing(l, "before", c.sick), once}
 			}
-			sum, err := r.Run(t.Context(), stages)
-			if (err != nil) != (c.sick != "" || c.run.Dialer != nil) {
+			sum, err := l.apply(t.Context(), c.run, playOf(stages...))
+			if (err != nil) != (c.sick != "" || c.run.Dialers != nil) {
 				t.Error(err)
 			}
 			if got := l.read("a", "by"); got != c.want {
@@ -63,8 +58,8 @@ func TestComplaint18OnceIsOncePerRun(t *testing.T) {
 	}
 }
 
-// Whoever has begun is not taken over from: the change may be incomplete.
-func TestComplaint18NobodyTakesOverWhatWasBegun(t *testing.T) {
+// No other host takes over, because the change may be incomplete.
+func TestOnceIsNotRepeatedAfterALostConnection(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
 	st := l.stage("shared", func(h *recipes.Host) {

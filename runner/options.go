@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/pool"
@@ -99,6 +100,8 @@ type Options struct {
 	// CommandLine is for programs that have the flags of the hrun command. Hints then name
 	// flags instead of options, and a canceled run waits for a reporter that blocks.
 	CommandLine bool
+
+	timing session.Timing // shortened by tests
 }
 
 func (o Options) audience() fault.Audience {

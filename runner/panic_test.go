@@ -9,7 +9,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report/human"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -26,28 +25,22 @@ func TestSecretsOfTheInventoryNeverShow(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	r := runner.Runner{Dialer: local.Dialer{}, Reporter: human.New(&out, human.Options{Verbose: true, Diff: true})}
-	_, err = r.Apply(t.Context(), func(recipes.Facts) (*recipes.Play, error) {
-		return recipes.Build(inv, nil, reciper(func(p *recipes.Play) error {
-			var token string
-			p.Stage("s", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
-				err := h.Decode("token", &token)
-				h.Do(plain{token})
-				return err
-			}))
-			return nil
+	c := runner.New(inv, runner.Options{Reporter: human.New(&out, human.Options{Verbose: true, Diff: true})})
+	_, err = c.Apply(t.Context(), recipe(func(p *recipes.Play) error {
+		var token string
+		p.Stage("s", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+			err := h.Decode("token", &token)
+			h.Do(plain{token})
+			return err
 		}))
-	})
+		return nil
+	}))
 	var broke *runner.PanicError
 	if !errors.As(err, &broke) || broke.Value != "what is (secret)\n" || !strings.Contains(out.String(), "panic_test.go:") {
 		t.Errorf("%v\n%s", err, out.String())
 	}
 	mustNotShow(t, out.String()+err.Error())
 }
-
-type reciper func(*recipes.Play) error
-
-func (f reciper) Build(p *recipes.Play) error { return f(p) }
 
 // plain is a task that does not know that its text is secret, and panics.
 type plain struct{ text string }

@@ -30,11 +30,11 @@ func (m *machines) colourful(p *recipes.Play) error {
 	return nil
 }
 
-func (m *machines) apply(check bool, build recipe) (*record, report.Summary, error) {
+func (m *machines) runRecipe(check bool, build recipe) (*record, report.Summary, error) {
 	rec := &record{}
-	r := &runner.Runner{Dialer: m, Reporter: rec, Check: check}
-	r.Hurry(time.Millisecond)
-	sum, err := r.Apply(m.t.Context(), m.builder(build))
+	opts := runner.Options{Dialers: via(m), Reporter: rec}
+	opts.Hurry(time.Millisecond)
+	sum, err := m.play(m.t.Context(), check, opts, build)
 	return rec, sum, err
 }
 
@@ -44,7 +44,7 @@ func TestFactsOfMachinesAreAskedOnceTheyAreMade(t *testing.T) {
 	t.Parallel()
 	m := newMachines(t, "a", "b")
 	before := m.tree()
-	rec, sum, err := m.apply(true, m.colourful)
+	rec, sum, err := m.runRecipe(true, m.colourful)
 	if err != nil || m.tree() != before || sum.Hosts["a"].Waiting != 2 || sum.Hosts["maker"].Planned != 2 {
 		t.Errorf("%v %+v", err, sum.Hosts)
 	}
@@ -52,12 +52,12 @@ func TestFactsOfMachinesAreAskedOnceTheyAreMade(t *testing.T) {
 		t.Errorf("%+v", e)
 	}
 	for want := 6; want >= 0; want -= 6 {
-		_, sum, err := m.apply(false, m.colourful)
+		_, sum, err := m.runRecipe(false, m.colourful)
 		if err != nil || changes(sum) != want || m.read("b", "paint") != "red\n" {
 			t.Errorf("%v %+v: %s", err, sum.Hosts, m.read("b", "paint"))
 		}
 	}
-	if _, sum, err := m.apply(true, m.colourful); err != nil || sum.Hosts["a"].OK != 2 {
+	if _, sum, err := m.runRecipe(true, m.colourful); err != nil || sum.Hosts["a"].OK != 2 {
 		t.Errorf("%v %+v", err, sum.Hosts)
 	}
 }
@@ -69,7 +69,7 @@ func TestFactsOfMachinesThatAreThere(t *testing.T) {
 	m := newMachines(t, "a", "b")
 	m.write("maker", "a", "made")
 	m.write("a", "colour", "blue")
-	_, sum, err := m.apply(true, m.colourful)
+	_, sum, err := m.runRecipe(true, m.colourful)
 	if err != nil || sum.Hosts["a"].Planned != 2 || sum.Hosts["b"].Waiting != 2 {
 		t.Errorf("%v %+v", err, sum.Hosts)
 	}
@@ -88,7 +88,7 @@ func TestFactsOfMachinesThatCannotBeMade(t *testing.T) {
 		}
 		return nil
 	})
-	_, sum, err := m.apply(false, whole)
+	_, sum, err := m.runRecipe(false, whole)
 	var task *runner.TaskError
 	var unmade *runner.UnmadeError
 	var needs *recipes.NeedsError
@@ -103,7 +103,7 @@ func TestFactsOfMachinesThatNobodyWouldMake(t *testing.T) {
 	m := newMachines(t, "a")
 	m.write("maker", "a", "made")
 	for _, check := range []bool{true, false} {
-		sum, err := (&runner.Runner{Dialer: holes{"a": true}, Check: check}).Apply(t.Context(), m.builder(m.colourful))
+		sum, err := m.play(t.Context(), check, runner.Options{Dialers: via(holes{"a": true})}, m.colourful)
 		var he *runner.HostError
 		if !errors.As(err, &he) || !sum.Hosts["a"].Unreachable {
 			t.Errorf("%v %+v", err, sum.Hosts)
@@ -120,7 +120,7 @@ func TestFactThatIsNeededTooEarly(t *testing.T) {
 		return m.colourful(p)
 	})
 	for _, check := range []bool{true, false} {
-		_, sum, err := m.apply(check, early)
+		_, sum, err := m.runRecipe(check, early)
 		var tooEarly *runner.TooEarlyError
 		if !errors.As(err, &tooEarly) || tooEarly.Stage != "machines" || changes(sum) > 0 {
 			t.Errorf("%v %+v", err, sum.Hosts)
@@ -128,7 +128,7 @@ func TestFactThatIsNeededTooEarly(t *testing.T) {
 	}
 	m.write("maker", "a", "made")
 	m.write("a", "colour", "red")
-	if _, sum, err := m.apply(false, early); err != nil || changes(sum) != 1 {
+	if _, sum, err := m.runRecipe(false, early); err != nil || changes(sum) != 1 {
 		t.Errorf("%v %+v", err, sum.Hosts)
 	}
 }
@@ -147,7 +147,7 @@ func TestFailuresBeforeFactsAreNotCountedAgain(t *testing.T) {
 		p.Stages[1].MaxFail, p.Stages[2].MaxFail = recipes.Hosts(1), recipes.Hosts(0)
 		return err
 	})
-	_, sum, err := m.apply(false, build)
+	_, sum, err := m.runRecipe(false, build)
 	var stopped *runner.StoppedError
 	if err == nil || errors.As(err, &stopped) || m.read("a", "paint") != "red\n" || sum.Hosts["b"].Failed != 1 {
 		t.Errorf("%v %+v", err, sum.Hosts)
@@ -158,7 +158,7 @@ func TestFailuresBeforeFactsAreNotCountedAgain(t *testing.T) {
 func TestPlayThatIsAnotherOneOnceFactsAreKnown(t *testing.T) {
 	t.Parallel()
 	m := newMachines(t, "a")
-	_, sum, err := m.apply(false, func(p *recipes.Play) error {
+	_, sum, err := m.runRecipe(false, func(p *recipes.Play) error {
 		if err := m.colourful(p); err != nil {
 			return err
 		}

@@ -61,8 +61,8 @@ func TestUploadWhereTheLoginShellPrintsAPath(t *testing.T) {
 			for i, says := range []string{precious + "\n", strings.Repeat("x", 1<<17) + "\n" + precious + "\n/", "\n\n"} {
 				p := parcel{Path: l.path("a", "p"), From: l.local(strings.Repeat("\x00\xff\nexit 1\n", 1<<18) + says)}
 				rec := &record{}
-				r := &runner.Runner{Dialer: &chatty{says: says}, Reporter: rec}
-				_, err := r.Run(t.Context(), []*recipes.Stage{l.stage("s", func(h *recipes.Host) { h.Do(p) })})
+				opts := runner.Options{Dialers: via(&chatty{says: says}), Reporter: rec}
+				_, err := l.apply(t.Context(), opts, playOf(l.stage("s", func(h *recipes.Host) { h.Do(p) })))
 				if err != nil || rec.results() != "parcel p=changed" {
 					t.Errorf("%d: %v: %s", i, err, rec.results())
 				}
@@ -90,12 +90,12 @@ func TestUploadThroughAShellThatStandsStill(t *testing.T) {
 	l := newLab(t, "a")
 	rec := &record{}
 	d := &shellOnly{}
-	r := &runner.Runner{Dialer: d, Reporter: rec}
+	opts := runner.Options{Dialers: via(d), Reporter: rec}
 	const limit = 200 * time.Millisecond
-	r.GiveUpUploadsAfter(limit)
-	_, err := r.Run(t.Context(), []*recipes.Stage{l.stage("s", func(h *recipes.Host) {
+	opts.GiveUpUploadsAfter(limit)
+	_, err := l.apply(t.Context(), opts, playOf(l.stage("s", func(h *recipes.Host) {
 		h.Do(parcel{Path: l.path("a", "p"), From: l.local(strings.Repeat("x", 1<<20))})
-	})})
+	})))
 	if rec.results() != "parcel p=failed" || err == nil || !strings.Contains(err.Error(), "accepted no data for "+limit.String()) {
 		t.Errorf("%v: %s", err, rec.results())
 	}

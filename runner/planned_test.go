@@ -9,7 +9,6 @@ import (
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -18,8 +17,7 @@ import (
 func (l *lab) planned(build recipe) plan.Plan {
 	l.t.Helper()
 	var found plan.Recorder
-	r := &runner.Runner{Dialer: local.Dialer{}, Reporter: &found, Check: true}
-	if _, err := r.Apply(l.t.Context(), l.builder(build)); err != nil {
+	if _, err := l.check(l.t.Context(), runner.Options{Reporter: &found}, build); err != nil {
 		l.t.Fatal(err)
 	}
 	return plan.Plan{Tasks: found.Tasks()}
@@ -27,8 +25,7 @@ func (l *lab) planned(build recipe) plan.Plan {
 
 // carry carries the plan out.
 func (l *lab) carry(p plan.Plan, build recipe) (report.Summary, error) {
-	r := &runner.Runner{Dialer: local.Dialer{}, Approve: p.Approver()}
-	return r.Apply(l.t.Context(), l.builder(build))
+	return l.apply(l.t.Context(), runner.Options{Approve: p.Approver()}, build)
 }
 
 func TestPlanOfHandlersThatRoll(t *testing.T) {

@@ -13,7 +13,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -120,12 +119,12 @@ func TestOneMoreRunAlwaysEndsTheWork(t *testing.T) {
 		x := newTrial(t, seed)
 		ctx, cancel := context.WithCancel(t.Context())
 		events := 0
-		r := &runner.Runner{Dialer: local.Dialer{}, Reporter: report.Func(func(e report.Event) {
+		opts := runner.Options{Reporter: report.Func(func(e report.Event) {
 			if events++; events == x.cancelAt {
 				cancel()
 			}
 		})}
-		_, _ = r.Run(ctx, []*recipes.Stage{x.stage()})
+		_, _ = x.apply(ctx, opts, playOf(x.stage()))
 		cancel()
 		for _, fault := range x.faults {
 			_ = os.Remove(x.path("lb", fault)) // it may have happened

@@ -77,7 +77,7 @@ func TestDrainedHostIsGivenBackWhereAnotherOneFails(t *testing.T) {
 		if _, _, err := f.run(false, stage("1")); err == nil || f.read("a", "drained") != "yes\n" {
 			t.Fatalf("%v: drained %s", err, f.read("a", "drained"))
 		}
-		_, err := (&runner.Runner{Dialer: holes{"b": true}}).Run(t.Context(), []*recipes.Stage{stage("1")})
+		_, err := f.apply(t.Context(), runner.Options{Dialers: via(holes{"b": true})}, playOf(stage("1")))
 		if log := f.log(); err == nil || log != "drain-a work-a undrain-a" {
 			t.Errorf("%v: log %s", err, log)
 		}

@@ -11,7 +11,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -31,7 +30,7 @@ func TestSurveysTakeNoLock(t *testing.T) {
 			l.write("b", "colour", "red\n")
 			l.write("a", "x", "red\n")
 			l.write("b", "x", "red\n")
-			_, changed, err := l.apply(false, func(p *recipes.Play) error {
+			_, changed, err := l.runRecipe(false, func(p *recipes.Play) error {
 				colour, known := lineOf("colour", l.path("a", "colour")).On(p, l.host[0])
 				if !known && late {
 					return nil
@@ -83,8 +82,8 @@ func TestWorkGoesByWhatIsSeenUnderTheLock(t *testing.T) {
 	waits, ended := make(chan struct{}), make(chan error)
 	l.while("a", func() {
 		go func() {
-			r := &runner.Runner{Dialer: local.Dialer{}, LockWait: 10 * time.Minute, Reporter: report.Func(once(says("held by "), func() { close(waits) }))}
-			_, err := r.Run(t.Context(), []*recipes.Stage{l.stage("work", func(h *recipes.Host) { h.Do(cell{Path: l.path("a", "y"), Want: "1"}) })})
+			opts := runner.Options{LockWait: 10 * time.Minute, Reporter: report.Func(once(says("held by "), func() { close(waits) }))}
+			_, err := l.apply(t.Context(), opts, playOf(l.stage("work", func(h *recipes.Host) { h.Do(cell{Path: l.path("a", "y"), Want: "1"}) })))
 			ended <- err
 		}()
 		<-waits

@@ -7,10 +7,8 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/soak"
-	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 )
 
 // Wherever a run of whichever play has come to: a survey of the same play runs
@@ -25,13 +23,13 @@ func TestSurveyNeverChangesAnything(t *testing.T) {
 		x := newTrial(t, seed)
 		ctx, cancel := context.WithCancel(t.Context())
 		events := 0
-		r := &runner.Runner{Dialer: local.Dialer{}, Reporter: report.Func(func(report.Event) {
+		opts := runner.Options{Reporter: report.Func(func(report.Event) {
 			if events++; events == x.cancelAt {
 				cancel()
 			}
 		})}
 		if i%4 > 0 { // else nothing was done yet
-			_, _ = r.Run(ctx, []*recipes.Stage{x.stage()})
+			_, _ = x.apply(ctx, opts, playOf(x.stage()))
 		}
 		cancel()
 		for _, fault := range x.faults { // a remedy would run into it

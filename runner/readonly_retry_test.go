@@ -12,7 +12,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -74,7 +73,7 @@ func TestSurveyGoesOnAfterWhatHangs(t *testing.T) {
 		)
 	})
 	rec := &record{}
-	_, err := hurried(rec).Run(t.Context(), []*recipes.Stage{st})
+	_, err := l.apply(t.Context(), hurried(rec), playOf(st))
 	if got := rec.results(); !errors.As(err, new(*runner.TimeoutError)) || got != "hanging=failed made=failed cell x=ok" {
 		t.Errorf("%v: %s", err, got)
 	}
@@ -101,7 +100,7 @@ func TestQuestionThatHangsIsOneOfSeveral(t *testing.T) {
 				}))
 				st.Survey = survey
 				rec := &record{}
-				_, err := hurried(rec).Run(t.Context(), []*recipes.Stage{st})
+				_, err := l.apply(t.Context(), hurried(rec), playOf(st))
 				want := map[bool]string{true: "made0=ok made1=failed made2=ok", false: "made0=ok made1=failed made2=skipped"}[survey]
 				if got := rec.results(); !errors.As(err, new(*runner.TimeoutError)) || got != want {
 					t.Errorf("%v: %s", err, got)
@@ -122,7 +121,7 @@ func TestQuestionHasTheLimitOfItsTask(t *testing.T) {
 			return nil
 		}))
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		_, err := (&runner.Runner{Dialer: local.Dialer{}}).Run(ctx, []*recipes.Stage{st})
+		_, err := l.apply(ctx, runner.Options{}, playOf(st))
 		cancel()
 		if late := (*runner.TimeoutError)(nil); !errors.As(err, &late) || late.Limit != time.Second {
 			t.Errorf("from %d: %v", from, err)
@@ -143,7 +142,7 @@ func TestSurveyGoesOnAfterALoss(t *testing.T) {
 	m.write("a", "x", "1\n")
 	st := m.stage("s", func(h *recipes.Host) { h.Do(m.slow(), cell{Path: m.path("a", "y"), Want: "1"}) })
 	st.Survey = true
-	rec, err := m.on(st, nil, once(probing, func() { m.cut(1) }))
+	rec, err := m.on(st, once(probing, func() { m.cut(1) }))
 	if got := rec.results(); err == nil || got != "cell x=ok cell y=failed" {
 		t.Errorf("%v: %s", err, got)
 	}
@@ -160,7 +159,7 @@ func TestSurveyOfAHostThatIsLost(t *testing.T) {
 	})
 	st.Survey = true
 	trying := func(e report.Event) bool { return strings.Contains(e.Line, "next try in") }
-	rec, err := m.on(st, nil, once(trying, func() { m.cut(100) }))
+	rec, err := m.on(st, once(trying, func() { m.cut(100) }))
 	var lost *runner.HostError
 	if !errors.As(err, &lost) || !lost.Lost || lost.Task != "" || rec.results() != "cell x=failed cell y=ok" {
 		t.Errorf("%v: %s", err, rec.results())
@@ -177,12 +176,12 @@ func TestSurveyThatIsInterrupted(t *testing.T) {
 	})
 	ctx, cancel := context.WithCancel(t.Context())
 	rec := &record{}
-	r := &runner.Runner{Dialer: local.Dialer{}, Reporter: report.Tee(rec, report.Func(func(e report.Event) {
+	opts := runner.Options{Reporter: report.Tee(rec, report.Func(func(e report.Event) {
 		if strings.Contains(e.Line, "next try in") {
 			cancel()
 		}
 	}))}
-	_, err := r.Run(ctx, []*recipes.Stage{st})
+	_, err := l.apply(ctx, opts, playOf(st))
 	if got := rec.results(); !errors.Is(err, context.Canceled) || got != "cell good=ok cell x=failed" {
 		t.Errorf("%v: %s", err, got)
 	}

@@ -120,7 +120,7 @@ func TestSurveyOnceIsOfTheFirstHostThatIsWell(t *testing.T) {
 	st := l.survey("s", func(h *recipes.Host) { h.Do(cell{Path: l.path(h.Name, "x"), Want: "1"}) })
 	st.Once, st.Serial = true, recipes.Batches{recipes.Hosts(1)}
 	rec := &record{}
-	sum, err := (&runner.Runner{Dialer: holes{"a": true}, Reporter: rec}).Run(t.Context(), []*recipes.Stage{st})
+	sum, err := l.apply(t.Context(), runner.Options{Dialers: via(holes{"a": true}), Reporter: rec}, playOf(st))
 	if !sum.Hosts["a"].Unreachable || rec.on("b") != "cell x=failed" || rec.on("c") != "" {
 		t.Errorf("%v %s %+v", err, rec.results(), sum.Hosts)
 	}
@@ -150,7 +150,7 @@ func TestSurveyOfDelegatedTasks(t *testing.T) {
 		t.Errorf("%+v", sum.Hosts)
 	}
 	rec = &record{}
-	_, err = (&runner.Runner{Dialer: holes{"lb": true}, Reporter: rec}).Run(t.Context(), []*recipes.Stage{st})
+	_, err = l.apply(t.Context(), runner.Options{Dialers: via(holes{"lb": true}), Reporter: rec}, playOf(st))
 	if e := rec.find("-> lb: cell of b"); e.Result != "failed" || !strings.Contains(e.Err.Error(), "lb: ") || strings.Count(rec.results(), "cell x=ok") != 2 {
 		t.Errorf("%v %s", err, rec.results())
 	}

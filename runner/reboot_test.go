@@ -42,7 +42,7 @@ func goingDown(do func()) func(report.Event) { return once(says("going down"), d
 
 // A host that answers is not one that has been rebooted: what counts is another
 // boot id on a fresh connection, whatever is in the way until then.
-func TestComplaint20RebootReturnsTooEarly(t *testing.T) {
+func TestRebootWaitsForANewBootID(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
 	m.refusal = errors.New("ssh: unable to authenticate: System is booting up. See pam_nologin(8)")
@@ -54,7 +54,7 @@ func TestComplaint20RebootReturnsTooEarly(t *testing.T) {
 	})
 	down := goingDown(func() { m.cut(0) }) // the connection goes before the system does
 	boot := once(func(report.Event) bool { return len(said) > 0 }, func() { m.boot("the-second", 1) })
-	rec, err := m.on(st, nil, func(e report.Event) {
+	rec, err := m.on(st, func(e report.Event) {
 		down(e)
 		if strings.HasPrefix(e.Line, "rebooting for ") {
 			said = append(said, e.Line[strings.Index(e.Line, ": ")+2:])
@@ -73,7 +73,7 @@ func TestComplaint20RebootReturnsTooEarly(t *testing.T) {
 }
 
 // A reboot ends, one way or another, when its time is up.
-func TestComplaint20RebootNeverReturns(t *testing.T) {
+func TestRebootThatNeverReturnsFails(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		down    func(m *machine)
@@ -92,7 +92,7 @@ func TestComplaint20RebootNeverReturns(t *testing.T) {
 				h.Do(bootedInto{m, "the-second", c.within}, cell{Path: m.path("a", "after"), Want: "1"})
 			})
 			began := time.Now()
-			rec, err := m.on(st, nil, goingDown(func() { c.down(m) }))
+			rec, err := m.on(st, goingDown(func() { c.down(m) }))
 			var failed *runner.RebootError
 			if !errors.As(err, &failed) || failed.Outcome != c.outcome || rec.results() != "boot=failed cell after=skipped" {
 				t.Errorf("%v: %s, want %q", err, rec.results(), c.outcome)
@@ -108,7 +108,7 @@ func TestRebootThatIsRefusedHasNotHappened(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
 	st := m.stage("s", func(h *recipes.Host) { h.Do(refusedBoot{bootedInto{m, "the-second", time.Minute}}) })
-	_, err := m.on(st, nil, func(report.Event) {})
+	_, err := m.on(st, func(report.Event) {})
 	var failed *runner.RebootError
 	if !errors.As(err, &failed) || failed.Outcome != runner.NeverDown || !strings.Contains(err.Error(), "access denied") {
 		t.Error(err)
@@ -129,7 +129,7 @@ func TestRebootWithoutEffectIsDrift(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
 	st := m.stage("s", func(h *recipes.Host) { h.Do(bootedInto{m, "the-third", 5 * time.Minute}) })
-	_, err := m.on(st, nil, goingDown(func() { m.boot("the-second", 0) }))
+	_, err := m.on(st, goingDown(func() { m.boot("the-second", 0) }))
 	var drift *runner.DriftError
 	if !errors.As(err, &drift) || drift.Left.Steps[0].Was != "the-second" {
 		t.Error(err)
@@ -144,7 +144,8 @@ func TestRebootIsOnlyPlannedInCheck(t *testing.T) {
 		h.DoThen(cell{Path: m.path("a", "x"), Want: "1"}, boot)
 		h.Do(bootedInto{m, "the-second", time.Minute})
 	})
-	rec, err := m.on(st, func(r *runner.Runner) { r.Check = true }, goingDown(func() { t.Error("it goes down") }))
+	rec := &record{}
+	_, err := m.check(t.Context(), m.options(rec, goingDown(func() { t.Error("it goes down") })), playOf(st))
 	if got := rec.results(); err != nil || got != "cell x=planned boot=planned handler reboot=planned" {
 		t.Errorf("%v: %s", err, got)
 	}
@@ -164,7 +165,7 @@ func TestRebootByAHandlerPaysNoOtherDebt(t *testing.T) {
 			h.DoThen(cell{Path: m.path("a", "x"), Want: "1"}, boot, tell, unit)
 		})
 	}
-	rec, err := m.on(stage(), nil, goingDown(func() {
+	rec, err := m.on(stage(), goingDown(func() {
 		if !strings.Contains(m.read("a", "../state-a/owed/to-reboot"), "the-first") {
 			t.Error("nothing is owed while the host goes down")
 		}
@@ -182,7 +183,7 @@ func TestRebootByAHandlerPaysNoOtherDebt(t *testing.T) {
 	if got := m.read("a", "log"); got != "told\n" {
 		t.Errorf("done: %q", got)
 	}
-	rec, err = m.on(stage(), nil, goingDown(func() { t.Error("it goes down again") }))
+	rec, err = m.on(stage(), goingDown(func() { t.Error("it goes down again") }))
 	if got := rec.results(); err != nil || strings.Contains(got, "changed") {
 		t.Errorf("the next run: %v: %s", err, got)
 	}

@@ -39,7 +39,7 @@ func TestRunGoesOnAfterALossBetweenBatches(t *testing.T) {
 	st := m.stage("s", func(h *recipes.Host) {
 		h.Do(cell{Path: m.path("a", "x"), Want: "1"}, parcel{Path: m.path("a", "p"), From: from, Do: "true"})
 	})
-	rec, err := m.on(st, nil, once(changed("cell x"), func() { m.cut(1) }))
+	rec, err := m.on(st, once(changed("cell x"), func() { m.cut(1) }))
 	// A parcel that was brought for nothing fails, but only when its turn has come.
 	var drift *runner.DriftError
 	if got := rec.results(); !errors.As(err, &drift) || got != "cell x=changed parcel p=failed" {
@@ -62,7 +62,7 @@ func TestRunGoesOnAfterALossInARemedyThatMayBeTriedAgain(t *testing.T) {
 				h.Do(cell{Path: m.path("a", "y"), Want: "1"})
 			})
 			began := time.Now()
-			rec, err := m.on(st, nil, once(says("half"), func() { m.cut(0) }))
+			rec, err := m.on(st, once(says("half"), func() { m.cut(0) }))
 			if tries == 1 {
 				var lost *runner.HostError
 				if got := rec.results(); !errors.As(err, &lost) || !lost.Lost || got != "cell x=failed cell y=skipped" {
@@ -84,7 +84,7 @@ func TestHostThatCannotBeReachedAnewIsLost(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
 	st := m.stage("s", func(h *recipes.Host) { h.Do(m.slow()) })
-	rec, err := m.on(st, nil, once(probing, func() { m.cut(100) }))
+	rec, err := m.on(st, once(probing, func() { m.cut(100) }))
 	var lost *runner.HostError
 	if !errors.As(err, &lost) || !lost.Lost || m.dials != 4 || rec.results() != "cell x=skipped" {
 		t.Errorf("%v: %s", err, rec.results())

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/go-multierror"
 
+	"github.com/hrun-dev/hrun/runner/internal/engine"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -30,6 +31,10 @@ type HostResult struct {
 	// that the recipe can do without, and for one that was only interrupted.
 	Err error
 }
+
+// ExecResult is what a command did on Host: its exit Status, Stdout, Stderr and how long
+// it Took. Err is a [*HostError] or a [*TimeoutError] if it did not run to its end.
+type ExecResult = engine.ExecResult
 
 func newResult(s report.Summary, warnings []string, err error) Result {
 	failures := map[string][]error{}

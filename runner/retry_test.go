@@ -133,7 +133,7 @@ func TestNextTryIsAnnouncedAndMayBeInterrupted(t *testing.T) {
 	defer cancel()
 	var said string
 	rec := &record{}
-	r := &runner.Runner{Dialer: local.Dialer{}, Tries: 2, Reporter: report.Tee(rec, report.Func(func(e report.Event) {
+	opts := runner.Options{Tries: 2, Reporter: report.Tee(rec, report.Func(func(e report.Event) {
 		if strings.HasPrefix(e.Line, "failed, next try in ") {
 			said = e.Line
 			cancel()
@@ -142,7 +142,7 @@ func TestNextTryIsAnnouncedAndMayBeInterrupted(t *testing.T) {
 	st := l.stage("s", func(h *recipes.Host) {
 		h.DoWithin(recipes.Limits{Pause: time.Hour}, cell{Path: l.path("a", "x"), Want: "1", Do: "echo full >&2; exit 1"})
 	})
-	_, err := r.Run(ctx, []*recipes.Stage{st})
+	_, err := l.apply(ctx, opts, playOf(st))
 	if !errors.Is(err, context.Canceled) || rec.results() != "cell x=failed" {
 		t.Errorf("%v: %s", err, rec.results())
 	}
@@ -155,7 +155,7 @@ func TestNextTryIsAnnouncedAndMayBeInterrupted(t *testing.T) {
 func TestProbeThatHangsIsAskedOnceWhileOthersWork(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
-	_, err := (&runner.Runner{Dialer: far{}}).Run(t.Context(), []*recipes.Stage{l.stage("s", func(h *recipes.Host) {
+	_, err := l.apply(t.Context(), runner.Options{Dialers: via(far{})}, playOf(l.stage("s", func(h *recipes.Host) {
 		if h.Name == "a" {
 			h.DoWithin(recipes.Limits{Timeout: 300 * time.Millisecond}, restless{Look: "echo x >>" + sh.Word(l.path("a", "asked")) + "; sleep 600"})
 			return
@@ -164,7 +164,7 @@ func TestProbeThatHangsIsAskedOnceWhileOthersWork(t *testing.T) {
 			path := l.path("b", fmt.Sprint(i))
 			h.Do(cell{Path: path, Want: "1", Do: "sleep 0.02; echo 1 >" + sh.Word(path)})
 		}
-	})})
+	})))
 	var late *runner.TimeoutError
 	if !errors.As(err, &late) || l.read("a", "asked") != "x\n" {
 		t.Errorf("%v: asked %q", err, l.read("a", "asked"))

@@ -6,7 +6,6 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -126,8 +125,8 @@ func TestFreeHostsGoAtOnceWhateverTheForks(t *testing.T) {
 		hd.Rolling = &recipes.Rolling{Name: "c", Rank: "echo free"}
 		h.DoThen(cell{Path: l.path(h.Name, "conf"), Want: "1"}, hd)
 	})
-	r := &runner.Runner{Dialer: local.Dialer{}, Forks: 1}
-	if _, err := r.Run(t.Context(), []*recipes.Stage{st}); err != nil {
+	opts := runner.Options{Forks: 1}
+	if _, err := l.apply(t.Context(), opts, playOf(st)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -144,9 +143,9 @@ func TestSerialCountsOnlyItsOwnFailures(t *testing.T) {
 	st := l.stage("s", func(h *recipes.Host) { h.Do(cell{Path: l.path(h.Name, "x"), Want: "1"}) })
 	st.Serial = recipes.Batches{recipes.Hosts(1)}
 	rec := &record{}
-	sum, err := (&runner.Runner{Dialer: holes{"a": true}, Reporter: rec}).Run(t.Context(), []*recipes.Stage{
+	sum, err := l.apply(t.Context(), runner.Options{Dialers: via(holes{"a": true}), Reporter: rec}, playOf(
 		l.stage("before", func(h *recipes.Host) { h.Do(cell{Path: l.path(h.Name, "w"), Want: "1"}) }), st,
-	})
+	))
 	if err == nil || sum.Hosts["b"].Changed != 2 || sum.Hosts["c"].Changed != 2 || sum.Hosts["a"].Skipped != 2 {
 		t.Errorf("%v %+v", err, sum.Hosts)
 	}

@@ -8,17 +8,18 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Runner is the engine without the safeguards of a [Client], which most programs should
-// use instead. It does not choose a transport for each host, check the limit, or ask
-// before destroying data, and its hints name flags of the command.
+// Runner is the engine without the safeguards of a [Client]. It does not choose a
+// transport for each host, check the limit, or ask before destroying data, and its hints
+// name flags of the command.
 //
 // Dialer is required. Fields without a comment are as in [Options].
+//
+// Deprecated: Use [Client]; Options.Dialers replaces Dialer.
 type Runner struct {
 	Dialer   transport.Dialer
 	Reporter report.Reporter
@@ -39,8 +40,6 @@ type Runner struct {
 	Serial  recipes.Batches
 	MaxFail recipes.Size
 	Approve func(planned report.Event) error
-
-	timing session.Timing
 }
 
 func (r *Runner) engine() engine.Engine {
@@ -48,7 +47,7 @@ func (r *Runner) engine() engine.Engine {
 		Dialer: r.Dialer, Reporter: r.Reporter, Secrets: r.Secrets, Approve: r.Approve, Limit: r.Limit,
 		Check: r.Check, Forks: r.Forks, Tries: r.Tries, Serial: r.Serial, MaxFail: r.MaxFail,
 		DialTimeout: r.DialTimeout, LockWait: r.LockWait, TaskTimeout: r.TaskTimeout, FactTimeout: r.FactTimeout,
-		Audience: fault.Command, Timing: r.timing, Patient: true,
+		Audience: fault.Command, Patient: true,
 	}
 }
 
@@ -65,6 +64,8 @@ func (r *Runner) engine() engine.Engine {
 // [*TaskError], [*HostError], [*LockedError], [*StoppedError] or [*UnmadeError] for each
 // failed host and each finding of a read-only stage. An unreachable host that the recipe
 // does without (see [recipes.SkipUnreachable]) is not an error.
+//
+// Deprecated: Use [Client.Apply] or [Client.Check].
 func (r *Runner) Apply(ctx context.Context, build func(recipes.Facts) (*recipes.Play, error)) (report.Summary, error) {
 	return r.engine().Apply(ctx, build)
 }
@@ -77,13 +78,11 @@ func (r *Runner) Run(ctx context.Context, stages []*recipes.Stage) (report.Summa
 	return r.engine().Run(ctx, stages)
 }
 
-// ExecResult is what a command did on Host: its exit Status, Stdout, Stderr and how long
-// it Took. Err is a [*HostError] or a [*TimeoutError] if it did not run to its end.
-type ExecResult = engine.ExecResult
-
 // Exec runs the script on the hosts, and calls each with one masked result at a time. It
 // takes no lock, and reports only progress and new host keys. The error is that of the
 // context, or a [*PanicError] of each, which is then not called again.
+//
+// Deprecated: Use [Client.Exec] or [Selection.Exec].
 func (r *Runner) Exec(ctx context.Context, hosts []inventory.Host, s sh.Script, each func(ExecResult)) error {
 	return r.engine().Exec(ctx, hosts, s, each)
 }
@@ -91,11 +90,15 @@ func (r *Runner) Exec(ctx context.Context, hosts []inventory.Host, s sh.Script, 
 // Gather returns facts of the hosts within Limit, in one round trip per host. It takes no
 // lock and reports no summary. The error holds that of the context, and a
 // multierror.Error with a [*HostError] or a [*TaskError] for each host that failed.
+//
+// Deprecated: Use [Client.Facts].
 func (r *Runner) Gather(ctx context.Context, needs []recipes.Need) (recipes.Facts, error) {
 	return r.engine().Gather(ctx, needs, nil)
 }
 
 // GatherEach is like Gather, and calls each with one host's facts at a time as they arrive.
+//
+// Deprecated: Use [Selection.Facts].
 func (r *Runner) GatherEach(ctx context.Context, needs []recipes.Need, each func(host string, said recipes.Facts)) (recipes.Facts, error) {
 	return r.engine().Gather(ctx, needs, each)
 }

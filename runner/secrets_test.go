@@ -16,7 +16,6 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/report/human"
 	"github.com/hrun-dev/hrun/runner/report/ndjson"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -119,12 +118,12 @@ func blabbing(l *lab, name, end string) *recipes.Stage {
 // shown runs the stage and returns everything that anything printed about it.
 func shown(l *lab, check bool, s *recipes.Stage) (out string, err error) {
 	var toHuman, toProgram, all strings.Builder
-	r := runner.Runner{Dialer: local.Dialer{}, Check: check, Reporter: report.Tee(
+	opts := runner.Options{Reporter: report.Tee(
 		human.New(&toHuman, human.Options{Verbose: true, Diff: true}),
 		ndjson.New(&toProgram),
 		report.Func(func(e report.Event) { fmt.Fprintf(&all, "%+v\n%v\n%s\n", e, e.Err, e.Line) }),
 	)}
-	_, err = r.Run(l.t.Context(), []*recipes.Stage{s})
+	_, err = l.play(l.t.Context(), check, opts, playOf(s))
 	var task *runner.TaskError
 	var script *runner.ScriptError
 	var drift *runner.DriftError
@@ -212,7 +211,7 @@ func TestPasswordsNeverShowInExec(t *testing.T) {
 	say := sh.Lines(blab{Secret: sh.NewSecret(passwords[0])}.Do(), blab{Secret: sh.NewSecret(passwords[1])}.Do(), "kill -9 $$")
 	for _, script := range []sh.Script{say, sh.Script(strings.TrimSuffix(string(say), "kill -9 $$")) + "true"} {
 		var out strings.Builder
-		err := (&runner.Runner{Dialer: local.Dialer{}}).Exec(t.Context(), l.host, script, func(r runner.ExecResult) {
+		err := l.exec(t.Context(), runner.Options{}, script, func(r runner.ExecResult) {
 			var he *runner.HostError
 			if errors.As(r.Err, &he) {
 				fmt.Fprintf(&out, "%+v\n", he.Err)

@@ -49,11 +49,11 @@ func TestUploadWithoutSFTP(t *testing.T) {
 	l.host[0].Connection.State = l.path("a", "state")
 	d := &shellOnly{}
 	rec := &record{}
-	r := &runner.Runner{Dialer: d, Reporter: rec}
+	opts := runner.Options{Dialers: via(d), Reporter: rec}
 	p := parcel{Path: l.path("a", "p"), From: l.local(strings.Repeat("\x00\xff\n$(echo)", 1<<18))}
-	_, err := r.Run(t.Context(), []*recipes.Stage{l.stage("s", func(h *recipes.Host) {
+	_, err := l.apply(t.Context(), opts, playOf(l.stage("s", func(h *recipes.Host) {
 		h.Do(p, cell{Path: l.path("a", "x"), Want: strings.Repeat("long", 1<<19)})
-	})})
+	})))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,13 +21,13 @@ func TestShellThatNeverAnswersIsGivenUp(t *testing.T) {
 		_, _ = io.Copy(io.Discard, stdin)
 		return 0
 	}}
-	r := &runner.Runner{
-		Dialer:      &faketransport.Dialer{Hosts: map[string]*faketransport.Host{"a": &silent}},
+	opts := runner.Options{
+		Dialers:     via(&faketransport.Dialer{Hosts: map[string]*faketransport.Host{"a": &silent}}),
 		DialTimeout: 100 * time.Millisecond,
 	}
-	sum, err := r.Run(t.Context(), []*recipes.Stage{l.stage("s", func(h *recipes.Host) {
+	sum, err := l.apply(t.Context(), opts, playOf(l.stage("s", func(h *recipes.Host) {
 		h.Do(cell{Path: l.path("a", "x"), Want: "1"})
-	})})
+	})))
 	var he *runner.HostError
 	if !errors.As(err, &he) || he.Lost || !strings.Contains(err.Error(), "did not respond within 300ms") {
 		t.Error(err)

@@ -33,7 +33,7 @@ func TestUnreachableHostDoesNotStopTheOthers(t *testing.T) {
 	once := l.stage("shared", func(h *recipes.Host) { h.Do(cell{Path: l.path(h.Name, "shared"), Want: "1"}) })
 	once.Once = true
 	rec := &record{}
-	sum, err := (&runner.Runner{Dialer: holes{"a": true}, Reporter: rec}).Run(t.Context(), []*recipes.Stage{st, once})
+	sum, err := l.apply(t.Context(), runner.Options{Dialers: via(holes{"a": true}), Reporter: rec}, playOf(st, once))
 	var he *runner.HostError
 	if !errors.As(err, &he) || he.Host != "a" || he.Lost {
 		t.Fatal(err)
@@ -84,7 +84,7 @@ func TestSerialStageStopsAtTheFirstFailure(t *testing.T) {
 	}
 }
 
-func TestComplaint14InterruptEndsWhatRuns(t *testing.T) {
+func TestInterruptKillsRunningScripts(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	pid := l.path("a", "pid")
@@ -103,7 +103,7 @@ func TestComplaint14InterruptEndsWhatRuns(t *testing.T) {
 		h.Do(do)
 	})
 	start := time.Now()
-	_, err := (&runner.Runner{Dialer: local.Dialer{}}).Run(ctx, []*recipes.Stage{st})
+	_, err := l.apply(ctx, runner.Options{}, playOf(st))
 	if !errors.Is(err, context.Canceled) || time.Since(start) > 5*time.Minute {
 		t.Fatalf("%v after %v", err, time.Since(start))
 	}
@@ -116,13 +116,11 @@ func TestComplaint14InterruptEndsWhatRuns(t *testing.T) {
 	}
 }
 
-// Callers may compare the error with that of the context.
 func TestExecThatWasCanceled(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	r := &runner.Runner{Dialer: local.Dialer{}}
-	if err := r.Exec(ctx, newLab(t, "a").host, "true", func(runner.ExecResult) {}); err != context.Canceled {
+	if err := newLab(t, "a").exec(ctx, runner.Options{}, "true", func(runner.ExecResult) {}); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %#v", err)
 	}
 }
@@ -131,8 +129,8 @@ func TestExecRunsEverywhereAndTellsEach(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b", "c")
 	got := map[string]runner.ExecResult{}
-	r := &runner.Runner{Dialer: holes{"c": true}}
-	err := r.Exec(t.Context(), l.host, "echo out; echo err >&2; exit 5", func(x runner.ExecResult) { got[x.Host] = x })
+	opts := runner.Options{Dialers: via(holes{"c": true})}
+	err := l.exec(t.Context(), opts, "echo out; echo err >&2; exit 5", func(x runner.ExecResult) { got[x.Host] = x })
 	if err != nil || len(got) != 3 {
 		t.Fatalf("%v %v", err, got)
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 )
 
 // ailing makes a stage in which some hosts fail.
@@ -29,29 +28,28 @@ func TestStageStopsOnceMoreThanMaxFailHostsHaveFailed(t *testing.T) {
 		name    string
 		serial  recipes.Batches
 		maxFail recipes.Size
-		of      runner.Runner // what the run says
+		of      runner.Options
 		sick    string
 		done    string // who has done the stage
 		later   bool   // the next stage was begun
 	}{
 		{name: "at once, nobody is stopped", sick: "ab", done: "cdef", later: true},
-		{name: "at once, any is fatal", maxFail: recipes.Hosts(0), of: runner.Runner{Forks: 1}, sick: "b", done: "a"},
-		{name: "at once, two may", maxFail: recipes.Hosts(2), of: runner.Runner{Forks: 1}, sick: "abd", done: "c"},
-		{name: "at once, a third may", maxFail: recipes.Percent(34), of: runner.Runner{Forks: 1}, sick: "ab", done: "cdef", later: true},
+		{name: "at once, any is fatal", maxFail: recipes.Hosts(0), of: runner.Options{Forks: 1}, sick: "b", done: "a"},
+		{name: "at once, two may", maxFail: recipes.Hosts(2), of: runner.Options{Forks: 1}, sick: "abd", done: "c"},
+		{name: "at once, a third may", maxFail: recipes.Percent(34), of: runner.Options{Forks: 1}, sick: "ab", done: "cdef", later: true},
 		{name: "serial, nobody may", serial: one, sick: "c", done: "ab"},
 		{name: "serial, the last fails", serial: one, sick: "f", done: "abcde"},
 		{name: "serial, a quarter may", serial: one, maxFail: recipes.Percent(25), sick: "ad", done: "bc"},
 		{name: "canary", serial: recipes.Batches{recipes.Hosts(1), recipes.Percent(50)}, sick: "b", done: "acd"},
-		{name: "the run says serial", of: runner.Runner{Serial: one}, sick: "b", done: "a"},
-		{name: "the run says both", of: runner.Runner{Serial: one, MaxFail: recipes.Percent(17)}, sick: "bd", done: "ac"},
-		{name: "the stage says more than the run", serial: one, maxFail: recipes.Hosts(6), of: runner.Runner{MaxFail: recipes.Hosts(0)}, sick: "bd", done: "acef", later: true},
+		{name: "the run says serial", of: runner.Options{Serial: one}, sick: "b", done: "a"},
+		{name: "the run says both", of: runner.Options{Serial: one, MaxFail: recipes.Percent(17)}, sick: "bd", done: "ac"},
+		{name: "the stage says more than the run", serial: one, maxFail: recipes.Hosts(6), of: runner.Options{MaxFail: recipes.Hosts(0)}, sick: "bd", done: "acef", later: true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			l := newLab(t, "a", "b", "c", "d", "e", "f")
 			st, next := ailing(l, "work", c.sick), ailing(l, "next", "")
 			st.Serial, st.MaxFail = c.serial, c.maxFail
-			r := &runner.Runner{Dialer: local.Dialer{}, Forks: c.of.Forks, Serial: c.of.Serial, MaxFail: c.of.MaxFail}
-			sum, err := r.Run(t.Context(), []*recipes.Stage{st, next})
+			sum, err := l.apply(t.Context(), c.of, playOf(st, next))
 			done, later := "", false
 			for _, h := range l.host {
 				if l.read(h.Name, "work") == "1\n" {

@@ -24,8 +24,8 @@ const victim = "HRUN_TEST_VICTIM"
 
 func TestMain(m *testing.M) {
 	if dir := os.Getenv(victim); dir != "" {
-		l := &lab{dir: dir, host: []inventory.Host{{Name: "a", Connection: inventory.Connection{State: dir + "/state-a"}}}}
-		_, _ = (&runner.Runner{Dialer: deaf{}}).Run(context.Background(), []*recipes.Stage{pinned(l, "sleep 600")})
+		l := &lab{dir: dir, host: []inventory.Host{{Name: "a", Connection: inventory.Connection{Kind: inventory.Local, State: dir + "/state-a"}}}}
+		_, _ = l.apply(context.Background(), runner.Options{Dialers: via(deaf{})}, playOf(pinned(l, "sleep 600")))
 		os.Exit(1)
 	}
 	os.Exit(m.Run())
@@ -96,11 +96,11 @@ func TestLockOfARunThatIsOverIsTakenOver(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	ctx, cancel := context.WithCancel(t.Context())
-	r := &runner.Runner{Dialer: deaf{}, TaskTimeout: time.Hour}
+	opts := runner.Options{Dialers: via(deaf{}), TaskTimeout: time.Hour}
 	st := l.stage("s", func(h *recipes.Host) {
 		h.Do(calling{cell{Path: l.path("a", "x"), Want: "absent"}, func() {}})
 	})
-	if _, err := r.Run(ctx, []*recipes.Stage{st}); err != nil { // the shell stays
+	if _, err := l.apply(ctx, opts, playOf(st)); err != nil { // the shell stays
 		t.Fatal(err)
 	}
 	cancel()

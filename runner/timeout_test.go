@@ -10,14 +10,12 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// hurried is a Runner that lets no script take longer than 3 s, which under
-// any load is enough for those that do not hang.
-func hurried(rec *record) *runner.Runner {
-	return &runner.Runner{Dialer: local.Dialer{}, Reporter: rec, TaskTimeout: 3 * time.Second}
+// hurried limits scripts to 3 s, which under any load is enough for those that do not hang.
+func hurried(rec *record) runner.Options {
+	return runner.Options{Reporter: rec, TaskTimeout: 3 * time.Second}
 }
 
 // hangs is a script that says a word, and hangs.
@@ -50,12 +48,12 @@ func TestFactThatHangsHasFailed(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	rec := &record{}
-	sum, err := hurried(rec).Apply(t.Context(), l.builder(func(p *recipes.Play) error {
+	sum, err := l.apply(t.Context(), hurried(rec), func(p *recipes.Play) error {
 		a, _ := p.Inventory.Host("a")
 		p.Fact(a, "quick", "echo 1")
 		p.Fact(a, "slow", hangs)
 		return nil
-	}))
+	})
 	mustBeLate(t, rec, err, "fact slow", "probe")
 	if a := sum.Hosts["a"]; a.Failed != 1 || a.Unreachable {
 		t.Errorf("counted %+v", a)
@@ -72,13 +70,13 @@ func TestRankThatHangsFailsTheFirstTask(t *testing.T) {
 		})
 	}
 	rec := &record{}
-	sum, err := hurried(rec).Run(t.Context(), []*recipes.Stage{stage()})
+	sum, err := l.apply(t.Context(), hurried(rec), playOf(stage()))
 	mustBeLate(t, rec, err, "cell x", "rank")
 	if a := sum.Hosts["a"]; a.Failed != 1 || a.Unreachable {
 		t.Errorf("counted %+v", a)
 	}
 	l.write("a", "rank", "1\n")
-	if _, err := hurried(&record{}).Run(t.Context(), []*recipes.Stage{stage()}); err != nil || l.read("a", "x") != "1\n" {
+	if _, err := l.apply(t.Context(), hurried(&record{}), playOf(stage())); err != nil || l.read("a", "x") != "1\n" {
 		t.Errorf("cured: %v, x has %s", err, l.read("a", "x"))
 	}
 }
@@ -95,7 +93,7 @@ func TestValueThatHangsFailsItsTask(t *testing.T) {
 				h.Do(recipes.Late{Name: "made", From: []inventory.Host{l.host[from]}, Source: hangs, Make: unmade})
 			}
 		})
-		_, err := hurried(rec).Run(t.Context(), []*recipes.Stage{st})
+		_, err := l.apply(t.Context(), hurried(rec), playOf(st))
 		mustBeLate(t, rec, err, "made", "probe")
 	}
 }
@@ -104,7 +102,7 @@ func TestExecKeepsWhatWasPrintedInTime(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	var got runner.ExecResult
-	err := hurried(&record{}).Exec(t.Context(), l.host, "echo out; echo err >&2; printf unfinished; sleep 600", func(r runner.ExecResult) { got = r })
+	err := l.exec(t.Context(), hurried(&record{}), "echo out; echo err >&2; printf unfinished; sleep 600", func(r runner.ExecResult) { got = r })
 	var late *runner.TimeoutError
 	if err != nil || !errors.As(got.Err, &late) || got.Stdout != "out\nunfinished" || got.Stderr != "err\n" || got.Took != late.Limit {
 		t.Errorf("%v: %+v", err, got)

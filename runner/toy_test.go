@@ -8,13 +8,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -183,15 +180,6 @@ func (l *lab) stage(name string, build func(h *recipes.Host)) *recipes.Stage {
 	l.t.Helper()
 	p := &recipes.Play{}
 	return p.Stage(name, l.host, recipes.RoleFunc(func(h *recipes.Host) error { build(h); return nil }))
-}
-
-// run carries out stages and returns what was reported.
-func (l *lab) run(check bool, stages ...*recipes.Stage) (*record, report.Summary, error) {
-	rec := &record{}
-	r := &runner.Runner{Dialer: local.Dialer{}, Reporter: rec, Check: check}
-	r.Hurry(100 * time.Millisecond)
-	sum, err := r.Run(l.t.Context(), stages)
-	return rec, sum, err
 }
 
 // tree describes every file below the hosts' directories.

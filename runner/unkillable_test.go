@@ -42,10 +42,10 @@ func (c *singleConn) Shell(ctx context.Context) (*transport.Shell, error) {
 func TestScriptThatCannotBeEnded(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
-	r := &runner.Runner{Dialer: single{}, TaskTimeout: 100 * time.Millisecond}
-	r.GiveUpOnScriptsAfter(time.Millisecond)
+	opts := runner.Options{Dialers: via(single{}), TaskTimeout: 100 * time.Millisecond}
+	opts.GiveUpOnScriptsAfter(time.Millisecond)
 	var got runner.ExecResult
-	err := r.Exec(t.Context(), l.host, "sleep 600", func(r runner.ExecResult) { got = r })
+	err := l.exec(t.Context(), opts, "sleep 600", func(r runner.ExecResult) { got = r })
 	var late *runner.TimeoutError
 	if err != nil || !errors.As(got.Err, &late) || !late.Running || !strings.Contains(late.Error(), "may still be running") {
 		t.Errorf("%v: %+v", err, got)
@@ -66,11 +66,11 @@ func TestInterruptedStepThatCannotBeEnded(t *testing.T) {
 		}
 	}()
 	rec := &record{}
-	r := &runner.Runner{Dialer: single{}, Reporter: rec}
-	r.GiveUpOnScriptsAfter(time.Millisecond)
-	_, err := r.Run(ctx, []*recipes.Stage{l.stage("s", func(h *recipes.Host) {
+	opts := runner.Options{Dialers: via(single{}), Reporter: rec}
+	opts.GiveUpOnScriptsAfter(time.Millisecond)
+	_, err := l.apply(ctx, opts, playOf(l.stage("s", func(h *recipes.Host) {
 		h.Do(cell{Path: l.path("a", "x"), Want: "1", Do: "echo >" + sh.Word(l.path("a", "begun")) + "; sleep 600"})
-	})})
+	})))
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
 	}

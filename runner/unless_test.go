@@ -8,7 +8,6 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 )
 
 func TestDeferredTaskQueriesOnlyIfUnlessDiffers(t *testing.T) {
@@ -16,7 +15,7 @@ func TestDeferredTaskQueriesOnlyIfUnlessDiffers(t *testing.T) {
 	l := newLab(t, "a", "b")
 	flag, queried := l.path("a", "flag"), errors.New("the hosts were queried")
 	run := func() (trips int, err error) {
-		sum, err := (&runner.Runner{Dialer: local.Dialer{}, Reporter: &record{}}).Apply(t.Context(), l.builder(func(p *recipes.Play) error {
+		sum, err := l.apply(t.Context(), runner.Options{Reporter: &record{}}, func(p *recipes.Play) error {
 			hosts := p.Inventory.Hosts()
 			for _, stage := range []string{"first", "second"} {
 				p.StageReadOnly(stage, hosts[:1], recipes.RoleFunc(func(h *recipes.Host) error {
@@ -28,7 +27,7 @@ func TestDeferredTaskQueriesOnlyIfUnlessDiffers(t *testing.T) {
 				}))
 			}
 			return nil
-		}))
+		})
 		return sum.Hosts["a"].Trips + sum.Hosts["b"].Trips, err
 	}
 	if _, err := run(); !errors.Is(err, queried) {

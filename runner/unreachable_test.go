@@ -19,26 +19,26 @@ import (
 
 // A host that cannot be reached is failed, missing, or worth waiting for: the
 // recipe says which.
-func TestComplaint19UnreachableHostFails(t *testing.T) {
+func TestUnreachableHostFails(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b", "c")
 	st := ailing(l, "work", "")
 	st.Serial = recipes.Batches{recipes.Hosts(1)}
-	sum, err := (&runner.Runner{Dialer: holes{"a": true}}).Run(t.Context(), []*recipes.Stage{st})
+	sum, err := l.apply(t.Context(), runner.Options{Dialers: via(holes{"a": true})}, playOf(st))
 	var he *runner.HostError
 	if !errors.As(err, &he) || he.Host != "a" || sum.Hosts["b"].Skipped != 1 || sum.Hosts["c"].Skipped != 1 {
 		t.Errorf("%v %+v", err, sum.Hosts)
 	}
 }
 
-func TestComplaint19UnreachableHostIsDoneWithout(t *testing.T) {
+func TestUnreachableHostIsSkipped(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b", "c")
 	st, next := ailing(l, "work", ""), ailing(l, "next", "")
 	st.Serial, st.Unreachable = recipes.Batches{recipes.Hosts(1)}, recipes.SkipUnreachable()
 	next.MaxFail = recipes.Hosts(0)
 	rec := &record{}
-	sum, err := (&runner.Runner{Dialer: holes{"a": true}, Reporter: rec}).Run(t.Context(), []*recipes.Stage{st, next})
+	sum, err := l.apply(t.Context(), runner.Options{Dialers: via(holes{"a": true}), Reporter: rec}, playOf(st, next))
 	if err != nil || sum.Hosts["b"].Changed != 2 || sum.Hosts["c"].Changed != 2 {
 		t.Errorf("%v %+v", err, sum.Hosts)
 	}
@@ -49,7 +49,7 @@ func TestComplaint19UnreachableHostIsDoneWithout(t *testing.T) {
 }
 
 // Hosts that take turns go on without a host that may be missing.
-func TestComplaint19RollingGoesOnWithoutAMissingHost(t *testing.T) {
+func TestRollingGoesOnWithoutAMissingHost(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		policy recipes.Unreachable
@@ -58,7 +58,7 @@ func TestComplaint19RollingGoesOnWithoutAMissingHost(t *testing.T) {
 		l := newLab(t, "passive", "active")
 		st := pair(l, "1", func(string, *action, *recipes.Rolling) {})
 		st.Unreachable = c.policy
-		_, err := (&runner.Runner{Dialer: holes{"passive": true}}).Run(t.Context(), []*recipes.Stage{st})
+		_, err := l.apply(t.Context(), runner.Options{Dialers: via(holes{"passive": true})}, playOf(st))
 		if done := l.read("active", "order") == "active\n"; done != c.done || (err == nil) != c.done {
 			t.Errorf("%+v: %v: restarted: %v", c.policy, err, done)
 		}
@@ -67,7 +67,7 @@ func TestComplaint19RollingGoesOnWithoutAMissingHost(t *testing.T) {
 
 // What could not be looked at says nothing against the others; what was found
 // does.
-func TestComplaint19SurveyPassesOverAnUnreachableHost(t *testing.T) {
+func TestReadOnlyStagePassesOverAnUnreachableHost(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		policy recipes.Unreachable
@@ -88,7 +88,7 @@ func TestComplaint19SurveyPassesOverAnUnreachableHost(t *testing.T) {
 			h.Do(cell{Path: l.path(h.Name, "fit"), Want: "1"})
 		})
 		look.MaxFail, look.Unreachable = recipes.Hosts(0), c.policy
-		sum, err := (&runner.Runner{Dialer: holes{"a": true}}).Run(t.Context(), []*recipes.Stage{look, ailing(l, "work", "")})
+		sum, err := l.apply(t.Context(), runner.Options{Dialers: via(holes{"a": true})}, playOf(look, ailing(l, "work", "")))
 		var he *runner.HostError
 		if !errors.As(err, &he) || he.Host != "a" || (sum.Hosts["c"].Changed == 1) != c.done || (sum.Hosts["b"].Changed == 1) != c.done {
 			t.Errorf("%s: %v %+v", name, err, sum.Hosts)
@@ -97,7 +97,7 @@ func TestComplaint19SurveyPassesOverAnUnreachableHost(t *testing.T) {
 }
 
 // A host that was reached and then lost, or whose task failed, is not missing.
-func TestComplaint19OnlyReachingIsForgiven(t *testing.T) {
+func TestSkipUnreachableDoesNotCoverOtherFailures(t *testing.T) {
 	t.Parallel()
 	for name, do := range map[string]cell{"lost": {Do: "kill -9 $$"}, "failed": {Do: "false"}} {
 		l := newLab(t, "a", "b")
@@ -127,7 +127,7 @@ func (d *late) Dial(ctx context.Context, h inventory.Host) (transport.Conn, erro
 	return local.Dialer{}.Dial(ctx, h)
 }
 
-func TestComplaint19UnreachableHostIsWaitedFor(t *testing.T) {
+func TestUnreachableHostIsWaitedFor(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	st := ailing(l, "work", "")
@@ -138,9 +138,9 @@ func TestComplaint19UnreachableHostIsWaitedFor(t *testing.T) {
 			said = append(said, e.Line)
 		}
 	})
-	r := &runner.Runner{Dialer: &late{left: 3}, Reporter: tell}
-	r.Hurry(time.Millisecond)
-	if _, err := r.Run(t.Context(), []*recipes.Stage{st}); err != nil {
+	opts := runner.Options{Dialers: via(&late{left: 3}), Reporter: tell}
+	opts.Hurry(time.Millisecond)
+	if _, err := l.apply(t.Context(), opts, playOf(st)); err != nil {
 		t.Error(err)
 	}
 	if len(said) != 3 || !strings.HasPrefix(said[0], "attempt 1 failed, trying for ") || !strings.HasSuffix(said[0], " more: still booting") {
@@ -148,13 +148,13 @@ func TestComplaint19UnreachableHostIsWaitedFor(t *testing.T) {
 	}
 }
 
-func TestComplaint19WaitingEnds(t *testing.T) {
+func TestAwaitUnreachableTimesOut(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	st := ailing(l, "work", "")
 	st.Unreachable = recipes.AwaitUnreachable(300 * time.Millisecond)
 	start := time.Now()
-	_, err := (&runner.Runner{Dialer: holes{"a": true}}).Run(t.Context(), []*recipes.Stage{st})
+	_, err := l.apply(t.Context(), runner.Options{Dialers: via(holes{"a": true})}, playOf(st))
 	var he *runner.HostError
 	if took := time.Since(start); !errors.As(err, &he) || took < 300*time.Millisecond || took > time.Minute {
 		t.Errorf("%v after %s", err, took)
@@ -168,15 +168,14 @@ func (keyless) Dial(context.Context, inventory.Host) (transport.Conn, error) {
 	return nil, &fs.PathError{Op: "open", Path: "key", Err: fs.ErrNotExist}
 }
 
-// What is missing on this machine no waiting brings.
-func TestComplaint19NobodyWaitsForWhatIsMissingHere(t *testing.T) {
+func TestAwaitUnreachableDoesNotWaitForALocalError(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	st := ailing(l, "work", "")
 	st.Unreachable = recipes.AwaitUnreachable(time.Hour)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	_, err := (&runner.Runner{Dialer: keyless{}}).Run(ctx, []*recipes.Stage{st})
+	_, err := l.apply(ctx, runner.Options{Dialers: via(keyless{})}, playOf(st))
 	if !errors.Is(err, fs.ErrNotExist) || ctx.Err() != nil {
 		t.Errorf("%v, %v", err, ctx.Err())
 	}
@@ -184,7 +183,7 @@ func TestComplaint19NobodyWaitsForWhatIsMissingHere(t *testing.T) {
 
 // What one stage says of its hosts holds in no other, where one of them is asked
 // to do something for those of that stage.
-func TestComplaint19WaitingIsForTheStageThatSaysSo(t *testing.T) {
+func TestAwaitUnreachableAppliesOnlyToItsStage(t *testing.T) {
 	t.Parallel()
 	l := newBalanced(t)
 	p := &recipes.Play{}
@@ -192,7 +191,7 @@ func TestComplaint19WaitingIsForTheStageThatSaysSo(t *testing.T) {
 	st := l.stage(func(h *recipes.Host) { h.Do(l.server(h.Name, "down")) })
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	_, err := (&runner.Runner{Dialer: holes{"lb": true}}).Run(ctx, append(p.Stages, st))
+	_, err := l.apply(ctx, runner.Options{Dialers: via(holes{"lb": true})}, playOf(p.Stages[0], st))
 	var task *runner.TaskError
 	if ctx.Err() != nil || !errors.As(err, &task) {
 		t.Error(err)
@@ -200,15 +199,15 @@ func TestComplaint19WaitingIsForTheStageThatSaysSo(t *testing.T) {
 }
 
 // A host that may be missing may be so when it is asked for facts, too.
-func TestComplaint19FactsAreAskedWithoutAMissingHost(t *testing.T) {
+func TestFactsAreAskedWithoutAMissingHost(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
 	l.write("b", "colour", "blue\n")
-	build := l.builder(func(p *recipes.Play) error {
+	build := recipe(func(p *recipes.Play) error {
 		p.Unreachable = recipes.SkipUnreachable()
 		return l.colours(p)
 	})
-	sum, err := (&runner.Runner{Dialer: holes{"a": true}}).Apply(t.Context(), build)
+	sum, err := l.apply(t.Context(), runner.Options{Dialers: via(holes{"a": true})}, build)
 	if err != nil || !sum.Hosts["a"].Unreachable || l.read("b", "paint") != "blue\n" {
 		t.Errorf("%v %+v", err, sum.Hosts)
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -150,7 +149,7 @@ func TestUploadTellsHowFarItIs(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	var said []string
-	r := &runner.Runner{Dialer: local.Dialer{}, Reporter: report.Func(func(e report.Event) {
+	opts := runner.Options{Reporter: report.Func(func(e report.Event) {
 		if e.Kind == report.Progress && e.Task == "parcel p" && e.Line != "" {
 			said = append(said, e.Line)
 		}
@@ -158,7 +157,7 @@ func TestUploadTellsHowFarItIs(t *testing.T) {
 	st := l.stage("s", func(h *recipes.Host) {
 		h.Do(parcel{Path: l.path("a", "p"), From: l.local(strings.Repeat("x", 20<<20))})
 	})
-	if _, err := r.Run(t.Context(), []*recipes.Stage{st}); err != nil {
+	if _, err := l.apply(t.Context(), opts, playOf(st)); err != nil {
 		t.Fatal(err)
 	}
 	if len(said) < 2 || said[0] != "uploaded 0 of 20 MiB" || said[len(said)-1] != "uploaded 20 of 20 MiB" {
@@ -236,7 +235,7 @@ func TestInterruptedUploadLeavesNothing(t *testing.T) {
 		}
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		r := &runner.Runner{Dialer: local.Dialer{}, Reporter: report.Func(func(e report.Event) {
+		opts := runner.Options{Reporter: report.Func(func(e report.Event) {
 			if strings.HasPrefix(e.Line, "uploaded 0 of") {
 				cancel()
 			}
@@ -244,7 +243,7 @@ func TestInterruptedUploadLeavesNothing(t *testing.T) {
 		st := l.stage("s", func(h *recipes.Host) {
 			h.Do(parcel{Path: l.path("a", "p"), From: l.local(strings.Repeat("x", 64<<20))})
 		})
-		if _, err := r.Run(ctx, []*recipes.Stage{st}); !errors.Is(err, context.Canceled) {
+		if _, err := l.apply(ctx, opts, playOf(st)); !errors.Is(err, context.Canceled) {
 			t.Error(err)
 		}
 		if left() != nil {

@@ -56,7 +56,7 @@ func (o oddHost) run(ctx context.Context, t *testing.T) (runner.Result, time.Dur
 		"good": {name: "good", over: over, at: func(*mockShell, string) {}},
 		"odd":  {name: "odd", over: over, at: o.at, perKiB: o.perKiB, buffer: o.buffer},
 	}}
-	recipe := clientRecipe(func(p *recipes.Play) error {
+	recipe := recipe(func(p *recipes.Play) error {
 		if o.prepare != nil {
 			o.prepare(p, inv.Hosts()[1])
 		}

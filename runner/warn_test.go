@@ -18,7 +18,7 @@ func TestPlayWarns(t *testing.T) {
 		l := newLab(t, "a", "b")
 		l.write("a", "colour", "red\n")
 		l.write("b", "colour", "blue\n")
-		rec, _, err := l.apply(check, func(p *recipes.Play) error {
+		rec, _, err := l.runRecipe(check, func(p *recipes.Play) error {
 			p.Conceal(sh.NewSecret("hunter22"))
 			p.Warn("the password is %s", "hunter22")
 			p.Warn("the password is %s", "hunter22")
@@ -63,7 +63,7 @@ func TestTaskWarns(t *testing.T) {
 	for _, check := range []bool{false, true} {
 		l := newLab(t, "a", "b")
 		l.write("a", "x", "1\n")
-		rec, _, err := l.apply(check, func(p *recipes.Play) error {
+		rec, _, err := l.runRecipe(check, func(p *recipes.Play) error {
 			p.Stage("s", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
 				h.Do(wary{cell{Path: l.path(h.Name, "x"), Want: "1"}})
 				return nil

@@ -16,10 +16,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
-// A host needs no Python, nor anything else than a shell and its usual tools:
-// here a whole system that is made of busybox, and of the flock that Debian's
-// busybox leaves out.
-func TestComplaint24NothingOnTheHostButAShell(t *testing.T) {
+// The host has only BusyBox, and the flock that Debian's BusyBox leaves out.
+func TestHostNeedsOnlyAShell(t *testing.T) {
 	t.Parallel()
 	root := busyboxSystem(t)
 	host := inventory.Host{Name: "tiny"}
@@ -31,15 +29,15 @@ func TestComplaint24NothingOnTheHostButAShell(t *testing.T) {
 		h.DoThen(file.Line{Path: "/etc/app/lines", Line: "more", Create: true}, ring)
 	})
 	for _, want := range []int{4, 0} {
-		r := &runner.Runner{Dialer: &faketransport.Dialer{Hosts: map[string]*faketransport.Host{"tiny": {Run: func(program io.Reader, stdout, stderr io.Writer) int {
+		opts := runner.Options{Dialers: via(&faketransport.Dialer{Hosts: map[string]*faketransport.Host{"tiny": {Run: func(program io.Reader, stdout, stderr io.Writer) int {
 			cmd := exec.CommandContext(t.Context(), "unshare", "--mount", "--map-root-user", "sh", "-c",
 				`mount --rbind /proc "$1/proc" && mount --rbind /dev "$1/dev" && exec chroot "$1" /bin/sh`, "sh", root)
 			cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=/"}
 			cmd.Stdin, cmd.Stdout, cmd.Stderr = program, stdout, stderr
 			_ = cmd.Run()
 			return cmd.ProcessState.ExitCode()
-		}}}}}
-		sum, err := r.Run(t.Context(), []*recipes.Stage{stage})
+		}}}})}
+		sum, err := l.apply(t.Context(), opts, playOf(stage))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -54,8 +52,7 @@ func TestComplaint24NothingOnTheHostButAShell(t *testing.T) {
 	}
 }
 
-// busyboxSystem makes a root directory that has busybox and flock, what they
-// are linked to, and nothing else.
+// busyboxSystem returns a root directory with only busybox, flock and their libraries.
 func busyboxSystem(t *testing.T) string {
 	t.Helper()
 	root := t.TempDir()
@@ -69,7 +66,7 @@ func busyboxSystem(t *testing.T) string {
 	}
 	files := []string{busybox, flock}
 	for _, program := range files {
-		linked, _ := exec.Command("ldd", program).Output() // fails where it is linked to nothing
+		linked, _ := exec.Command("ldd", program).Output() // fails for a static binary
 		files = append(files, regexp.MustCompile(`/\S+`).FindAllString(strings.ReplaceAll(string(linked), program+":", ""), -1)...)
 	}
 	for _, dir := range []string{"bin", "etc", "proc", "dev", "tmp", "var/lib"} {

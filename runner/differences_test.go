@@ -7,8 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
-// Check mode tells of a mode and of a body alike, in the words of the file.
-func TestComplaint22CheckTellsEveryDifference(t *testing.T) {
+func TestCheckReportsEveryDifference(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	l.write("a", "conf", "old\n")
@@ -22,7 +21,7 @@ func TestComplaint22CheckTellsEveryDifference(t *testing.T) {
 	}
 	steps := rec.find("file " + l.path("a", "conf")).Steps
 	if len(steps) != 2 || steps[0].Was != "old\n" || steps[0].Want != "new\n" || steps[1].Field != "mode" || steps[1].Was != "644" || steps[1].Want != "600" {
-		t.Errorf("check tells %+v", steps)
+		t.Errorf("check reports %+v", steps)
 	}
 	if l.tree() != before {
 		t.Error("check has changed something")

@@ -10,9 +10,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// A run that has failed is simply run again: what is done is not done again,
-// and what is owed is not forgotten.
-func TestComplaint16RunAgainDoesTheRest(t *testing.T) {
+// The next run repeats no finished work, and runs the pending handlers.
+func TestNextRunResumesAFailedOne(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
 	st := func(name string) *recipes.Stage {

@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// notifying is a stage whose one task owes a restart.
+// notifying is a stage whose only task notifies a restart.
 func notifying(l *lab, c cell) *recipes.Stage {
 	l.t.Helper()
 	return l.stage("s", func(h *recipes.Host) {
@@ -18,7 +18,7 @@ func notifying(l *lab, c cell) *recipes.Stage {
 	})
 }
 
-func TestComplaint1HandlerSurvivesAFailureAfterTheChange(t *testing.T) {
+func TestHandlerSurvivesAFailureAfterTheChange(t *testing.T) {
 	t.Parallel()
 	for name, do := range map[string]sh.Script{"fails": "exit 3", "kills the shell": "kill -9 $$"} {
 		t.Run(name, func(t *testing.T) {
@@ -35,8 +35,7 @@ func TestComplaint1HandlerSurvivesAFailureAfterTheChange(t *testing.T) {
 	}
 }
 
-// A task that fails notifies only if it may have changed something.
-func TestComplaint1FailedTaskThatChangedNothingNotifiesNobody(t *testing.T) {
+func TestFailedTaskNotifiesOnlyIfItChangedSomething(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name  string
@@ -67,7 +66,7 @@ func TestComplaint1FailedTaskThatChangedNothingNotifiesNobody(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			l.write("a", "conf", "1\n") // cured by hand
+			l.write("a", "conf", "1\n") // repaired by hand
 			rec, _, err = l.run(false, notifying(l, cell{}))
 			if restarted := l.read("a", "log") == "restart\n"; err != nil || restarted != c.wants {
 				t.Errorf("%v: restarted %v: %s", err, restarted, rec.results())

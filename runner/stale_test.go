@@ -6,9 +6,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 )
 
-// What was planned from what a host was like is not done to a host that is
-// another by then: an earlier task, and whatever else, may have changed it.
-func TestComplaint21NothingIsDoneByStaleFacts(t *testing.T) {
+// An earlier task may have changed the host since it was probed.
+func TestStaleProbeOutputIsNeverApplied(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	l.write("a", "right", "1\n")
@@ -23,7 +22,7 @@ func TestComplaint21NothingIsDoneByStaleFacts(t *testing.T) {
 	}
 	for _, task := range []string{"cell right", "cell wrong"} {
 		if e := rec.find(task); len(e.Steps) != 1 || e.Steps[0].Was != "scribble" {
-			t.Errorf("%s is told by what it was before: %+v", task, e.Steps)
+			t.Errorf("%s reports its stale state: %+v", task, e.Steps)
 		}
 	}
 	if l.read("a", "right") != "1\n" || l.read("a", "wrong") != "1\n" {
