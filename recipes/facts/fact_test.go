@@ -27,9 +27,7 @@ func (s stage) Build(p *recipes.Play) error {
 	return nil
 }
 
-// Strings that are truthy, and found wrong when it
-// is too late.
-func TestComplaint12WhatDoesNotParseFailsTheHost(t *testing.T) {
+func TestInvalidFactFailsTheHost(t *testing.T) {
 	known := recipes.Facts{}
 	known.Add("a", "architecture", "x86_64\nand more\n")
 	p, err := build(t, known, func(h *recipes.Host) {

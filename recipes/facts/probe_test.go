@@ -63,7 +63,7 @@ func run(shell []string, path string, s sh.Script) (string, error) {
 	return string(out), err
 }
 
-func TestProbesHere(t *testing.T) {
+func TestProbesOnLocalHost(t *testing.T) {
 	ask(t, OS(), func(r Release) bool { return r.ID != "" })
 	ask(t, Kernel(), func(s string) bool { return s != "" })
 	ask(t, Architecture(), func(m Machine) bool { return m.Debian != "" })

@@ -137,7 +137,7 @@ func TestPackagesThatAPinForbids(t *testing.T) {
 
 // At first boot the host's own updates hold dpkg's lock: hrun says whom it waits
 // for, goes on when it is released, and otherwise gives up with nothing done.
-func TestComplaint13TheLockOfDpkgAtFirstBoot(t *testing.T) {
+func TestWaitsForTheDpkgLock(t *testing.T) {
 	h := debian(t, "dash")
 	lock := filepath.Join(h.Root, "var/lib/dpkg/lock-frontend")
 	if err := os.WriteFile(lock, nil, 0o640); err != nil {

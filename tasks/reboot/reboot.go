@@ -69,7 +69,7 @@ func (h Host) String() string { return strings.TrimSpace("reboot " + h.Name) }
 const required = `[ -e /var/run/reboot-required ] || exit 1
 if [ -e /var/run/reboot-required.pkgs ]; then sort -u /var/run/reboot-required.pkgs || exit 2; fi`
 
-// Probe prints "no", or "yes" and what When has printed.
+// Probe prints "no", or "yes" followed by the output of When.
 func (h Host) Probe() sh.Script {
 	when := h.When
 	if when == "" {

@@ -159,7 +159,7 @@ func judgeConstraints(text string) (found string, faults health.Faults, sees boo
 	}
 	begin := strings.Index(text, "<constraints")
 	if begin < 0 {
-		return "", nil, false // there is no cluster, which is told elsewhere
+		return "", nil, false // another check reports the missing cluster
 	}
 	if err := xml.Unmarshal([]byte(text[begin:]), &constraints); err != nil {
 		faults.Add(fmt.Sprintf("cannot parse the output of cibadmin: %v", err), "")

@@ -35,7 +35,7 @@ func (l Look) Validate() error {
 	return nil
 }
 
-// Probe prints "well" or "wrong", and what the script said.
+// Probe prints the check's status, followed by its output.
 func (l Look) Probe() sh.Script {
 	return `said=$(
 ` + sh.Group(l.Script) + `

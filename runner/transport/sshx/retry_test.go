@@ -13,9 +13,9 @@ import (
 // refuse is the answer to every password.
 func refuse(ssh.ConnMetadata, []byte) (*ssh.Permissions, error) { return nil, errors.New("refused") }
 
-// TestBusyServer hangs up on the first callers, as sshd does beyond
+// TestBusyServerIsRetried hangs up on the first callers, as sshd does beyond
 // MaxStartups: directly, and behind a bastion.
-func TestComplaint7BusyServerIsTriedAgain(t *testing.T) {
+func TestBusyServerIsRetried(t *testing.T) {
 	w := newWorld(t)
 	node := newServer(t, func(s *server) {
 		w.authorize(s)
@@ -48,8 +48,8 @@ func TestRefusedLoginIsNotTriedAgain(t *testing.T) {
 	}
 }
 
-// TestHandshakesAtOnce counts how many are under way with one sshd.
-func TestComplaint7HandshakesAtOnceAreFew(t *testing.T) {
+// TestConcurrentHandshakesAreLimited counts how many are under way with one sshd.
+func TestConcurrentHandshakesAreLimited(t *testing.T) {
 	w := newWorld(t)
 	s := newServer(t, w.authorize)
 	w.outside["node:22"] = s.address

@@ -9,11 +9,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// TestComplaint3SecretsNeverShow runs the command with secrets from everywhere,
+// TestSecretsNeverShow runs the command with secrets from everywhere,
 // through everything that can happen to a task, and looks for each of them in
 // every byte that was printed or left behind. Nothing is told by a task that it
 // knows a secret: the inventory, the store and the command line know it.
-func TestComplaint3SecretsNeverShow(t *testing.T) {
+func TestSecretsNeverShow(t *testing.T) {
 	l := newLeakInventory(t)
 	vault := "--vault-password-file=" + l.dir + "/vault-password"
 	for _, c := range []struct {
@@ -106,9 +106,9 @@ func (l *leakInventory) learn(t *testing.T) {
 	}
 }
 
-// TestComplaint3SecretsNeverShowInExec has a command print what nobody should
+// TestSecretsNeverShowInExec has a command print what nobody should
 // see, also the password of a bastion that is no host of the run.
-func TestComplaint3SecretsNeverShowInExec(t *testing.T) {
+func TestSecretsNeverShowInExec(t *testing.T) {
 	l := newLeakInventory(t)
 	l.write(t, "hosts.yml", strings.ReplaceAll(`
 all:

@@ -17,9 +17,9 @@ const sudoInventory = `all:
   vars: {ansible_connection: local, ansible_become: true, ansible_become_user: app}
 `
 
-// TestComplaint5SudoAsksOnce asks for one password for three hosts, gives it to
+// TestSudoPasswordIsAskedForOnce asks for one password for three hosts, gives it to
 // each sudo once, and says exactly why sudo refuses.
-func TestComplaint5SudoAsksOnce(t *testing.T) {
+func TestSudoPasswordIsAskedForOnce(t *testing.T) {
 	const obey = `
 while [ "$1" != -- ]; do shift; done; shift; exec "$@"
 `

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestComplaint26SecondTimeChangesNothing(t *testing.T) {
+func TestSecondApplyChangesNothing(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
 	wanted := document()
@@ -18,7 +18,7 @@ func TestComplaint26SecondTimeChangesNothing(t *testing.T) {
 
 // No script puts the cluster into maintenance mode: not to look, not to see
 // what would happen, and not to change anything.
-func TestComplaint27NeverEntersMaintenanceMode(t *testing.T) {
+func TestNeverEntersMaintenanceMode(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
 	change, err := c.Plan(document())

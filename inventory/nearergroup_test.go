@@ -4,7 +4,7 @@ import "testing"
 
 // How near a group is to the host decides what a variable is, not whether it
 // stands in the inventory or in a file beside it.
-func TestComplaint11TheNearerGroupWinsWhereverItIsSaid(t *testing.T) {
+func TestNearerGroupWinsOverGroupVars(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, "hosts.ini", "[child]\na\n[parent:children]\nchild\n[child:vars]\nwho=child\nwhat=child\n[all:vars]\nwhat=all\n")
 	write(t, "group_vars/parent", "who: parent\n")
