@@ -106,7 +106,7 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 		},
 
 		"Secrets are masked in everything that hrun prints and in saved plans, within the limits that [secrets.md](docs/secrets.md) lists.": {
-			"cmd/hrun/clitest.TestComplaint3SecretsNeverShow",
+			"cmd/hrun/clitest.TestSecretsNeverShow",
 		},
 		"Git ignores unencrypted secrets, unless `.hrun` already had another `.gitignore`.": {"recipes/secrets.TestGitTakesNoSecret"},
 
@@ -133,7 +133,7 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 		"On a hypervisor, only root can reach the set-uid programs in the images that `vm` builds.": {
 			"recipes/vm/image.TestOtherUsersCannotReachImages",
 		},
-		"The tag and the checksums of a release are signed; [releases.md](docs/releases.md) says how to verify them.": {
+		"The tag and the checksums of a release are signed; [install.md](docs/install.md#verify-a-release) says how to verify them.": {
 			"cmd/internal/release.TestReleaseVerifiesAsDocumented",
 		},
 		"Every run of `busybox` warns about the bastion's key, and `busybox: {no_key: true}` removes it.": {
@@ -149,7 +149,7 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 			"cmd/hrun/clitest/testdata/secret.txtar",
 		},
 		"`--host-key-checking strict` refuses new hosts.": {
-			"runner/transport/sshx.TestComplaint8NewHostKeysAreTakenWithoutAsking",
+			"runner/transport/sshx.TestNewHostKeysAreRecordedWithoutAPrompt",
 		},
 		"After `hrun secret recipients add`, the secrets are encrypted.": {
 			"recipes/secrets.TestPlainSecretsAreEncryptedWhenRecipientsAreSet",

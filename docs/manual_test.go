@@ -44,7 +44,7 @@ func dailyWalks() []walk {
 		},
 		{name: "go", pages: []string{"recipes.md", "writing-tasks.md", "library.md"}},
 		{name: "hosts", pages: []string{"inventory.md", "ssh.md", "ssh-ca.md", "machines.md", "proxy.md", "layouts.md", "cluster-changes.md"}},
-		{name: "clone", before: []string{"install.md"}, pages: []string{"tasks.md", "design.md", "dependencies.md", "complaints.md", "contributing.md"}},
+		{name: "clone", before: []string{"install.md"}, pages: []string{"tasks.md", "design.md", "dependencies.md", "contributing.md"}},
 	}
 }
 
@@ -71,8 +71,8 @@ func exemptions() []exemption {
 		{`: go tool mage cluster:stats`, "runs until it is interrupted; the lab tests of recipes/hapx run it"},
 		{`^performance.md: go tool mage bench`, "is a benchmark, and needs an idle machine for ten minutes"},
 		{`^contributing.md: go test ./docs`, "is this test"},
-		{`^releases.md: (echo|ssh-keygen|git -c) `, "TestReleaseVerifiesAsDocumented runs it on a release"},
-		{`^releases.md: go tool mage release `, "needs a maintainer's key and cross-compiles hrun; cmd/internal/release tests it on a tiny program"},
+		{`^install.md: (echo|ssh-keygen|git -c) `, "TestReleaseVerifiesAsDocumented runs it on a release"},
+		{`^contributing.md: go tool mage release `, "needs a maintainer's key and cross-compiles hrun; cmd/internal/release tests it on a tiny program"},
 	}
 }
 

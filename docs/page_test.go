@@ -45,7 +45,7 @@ type page struct {
 
 func pageNames(t *testing.T) []string {
 	t.Helper()
-	names := []string{"../README.md", "../SECURITY.md"}
+	names := []string{"../README.md", "../SECURITY.md", "../CHANGELOG.md"}
 	for _, pattern := range []string{"*.md", "reference/*.md"} {
 		found, err := filepath.Glob(pattern)
 		must(t, err)

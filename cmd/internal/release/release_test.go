@@ -37,11 +37,13 @@ git add .; git commit -qm Start`)
 }
 
 func TestReleaseVerifiesAsDocumented(t *testing.T) {
-	manual, err := os.ReadFile("../../../docs/releases.md")
+	manual, err := os.ReadFile("../../../docs/install.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	blocks := regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(string(manual), -1)
+	_, section, _ := strings.Cut(string(manual), "\n## Verify a release\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	blocks := regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(section, -1)
 	if len(blocks) != 2 {
 		t.Fatalf("the manual has %d scripts, want one for the files and one for the tag", len(blocks))
 	}
