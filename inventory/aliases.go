@@ -1,69 +1,35 @@
 package inventory
 
-import (
-	"go.yaml.in/yaml/v4"
+import "slices"
 
-	"github.com/hrun-dev/hrun/internal/input"
+// The names of connection variables with their aliases; see [variableReader.lookup].
+var (
+	hostAddress     = []string{"ansible_host", "ansible_ssh_host"}
+	loginPort       = []string{"ansible_port", "ansible_ssh_port"}
+	loginUser       = []string{"ansible_user", "ansible_ssh_user"}
+	loginKeyFile    = []string{"ansible_private_key_file", "ansible_ssh_private_key_file"}
+	hostKeyChecking = []string{"ansible_host_key_checking", "ansible_ssh_host_key_checking"}
+	becomeEnabled   = []string{"ansible_sudo", "ansible_become"} // Ansible no longer knows the first
+	becomeUser      = []string{"ansible_become_user", "ansible_sudo_user"}
+	loginPassword   = []string{"ansible_password", "ansible_ssh_pass", "ansible_ssh_password"}
+	privateKey      = []string{"ansible_private_key", "ansible_ssh_private_key"}
+	passphrase      = []string{"ansible_private_key_passphrase", "ansible_ssh_private_key_passphrase"}
+	becomePassword  = []string{"ansible_become_password", "ansible_become_pass", "ansible_sudo_pass"}
 )
 
-// maxAliased limits the values that aliases may add to a file, because nested aliases
-// expand exponentially. Their text is limited like that of the file.
-const maxAliased = 1_000_000
-
-// checkAliases rejects recursive or oversized aliases before they are expanded.
-func checkAliases(root *yaml.Node, at place) error {
-	c := aliasCounter{sizes: map[*yaml.Node]treeSize{}}
-	total := c.count(root)
-	switch values, bytes := total.values-c.own.values, total.bytes-c.own.bytes; {
-	case c.endless != nil:
-		at.line = c.endless.Line
-		return at.faultf("&%s contains itself", c.endless.Value)
-	case values > maxAliased:
-		at.line = c.largest.Line
-		return at.faultf("aliases add %d values to this file; %d is the limit", values, maxAliased)
-	case bytes > input.Inventory:
-		at.line = c.largest.Line
-		return at.faultf("aliases add %d MiB of text to this file; %d MiB is the limit", bytes>>20, input.Inventory>>20)
-	}
-	return nil
-}
-
-type treeSize struct{ values, bytes int }
-
-func (s treeSize) plus(o treeSize) treeSize {
-	const plenty = 1 << 40 // cap to prevent overflow
-	return treeSize{min(s.values+o.values, plenty), min(s.bytes+o.bytes, plenty)}
-}
-
-type aliasCounter struct {
-	sizes   map[*yaml.Node]treeSize // expanded size of each anchor; zero while it is being counted
-	own     treeSize                // what is written in the file
-	largest *yaml.Node              // the alias with the most values
-	endless *yaml.Node              // a recursive alias
-}
-
-// count returns the size of a tree with its aliases expanded.
-func (c *aliasCounter) count(n *yaml.Node) treeSize {
-	if n.Kind == yaml.AliasNode {
-		size := c.sizes[n.Alias]
-		if size.values == 0 {
-			c.endless = n
+// aliasesOf returns all names of a connection variable.
+func aliasesOf(name string) []string {
+	for _, names := range [][]string{hostAddress, loginPort, loginUser, loginKeyFile, loginPassword, hostKeyChecking, becomeEnabled, becomeUser, becomePassword} {
+		if slices.Contains(names, name) {
+			return names
 		}
-		if c.largest == nil || size.values > c.sizes[c.largest.Alias].values {
-			c.largest = n
-		}
-		return size
 	}
-	size := treeSize{1, len(n.Value)}
-	c.own = c.own.plus(size)
-	if n.Anchor != "" {
-		c.sizes[n] = treeSize{}
-	}
-	for _, inner := range n.Content {
-		size = size.plus(c.count(inner))
-	}
-	if n.Anchor != "" {
-		c.sizes[n] = size
-	}
-	return size
+	return []string{name}
 }
+
+// connectionVariables are the Ansible variables that hrun recognizes.
+var connectionVariables = slices.Concat(hostAddress, loginPassword, privateKey, passphrase, becomePassword, []string{
+	"ansible_connection", "ansible_port", "ansible_ssh_port", "ansible_user", "ansible_ssh_user", "ansible_private_key_file", "ansible_ssh_private_key_file",
+	"ansible_host_key_checking", "ansible_ssh_host_key_checking", "ansible_ssh_args", "ansible_ssh_common_args", "ansible_ssh_extra_args", "ansible_ssh_executable",
+	"ansible_become", "ansible_become_user", "ansible_become_method", "ansible_become_exe", "ansible_sudo", "ansible_sudo_user", "ansible_sudo_exe", "ansible_group_priority",
+})

@@ -13,6 +13,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansibletest"
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // hostRead is what Ansible or hrun has read of a host.
@@ -59,7 +60,7 @@ func hrun(t *testing.T, h Host) hostRead {
 	t.Helper()
 	read := hostRead{Groups: h.Groups, Vars: map[string]any{}}
 	for name, v := range h.Vars {
-		written, err := json.Marshal(v.node.plain(name, false))
+		written, err := json.Marshal(v.node.Plain(name, false))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -78,11 +79,11 @@ func hrun(t *testing.T, h Host) hostRead {
 // Ansible has it, which reads it as Python. hrun leaves it as it is on purpose.
 func evaluated(t *testing.T, text string) any {
 	t.Helper()
-	n, err := parseLiteral(text, place{})
+	n, err := value.ParseLiteral(text, value.Place{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	written, err := json.Marshal(n.plain("", false))
+	written, err := json.Marshal(n.Plain("", false))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,4 +144,13 @@ func TestSameAsAnsible(t *testing.T) {
 	if hosts < 3*len(dirs) {
 		t.Errorf("only %d hosts were compared", hosts)
 	}
+}
+
+func fromJSON(t *testing.T, written []byte) any {
+	t.Helper()
+	var v any
+	if err := json.Unmarshal(written, &v); err != nil {
+		t.Fatalf("%s: %v", written, err)
+	}
+	return v
 }

@@ -8,48 +8,50 @@ import (
 	"strings"
 
 	"github.com/hashicorp/go-multierror"
+
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // assemble builds the inventory from the draft.
 func (d *draft) assemble(dir string) (*Inventory, error) {
-	d.secrets.loading = true
-	defer func() { d.secrets.loading = false }()
+	d.env.Loading = true
+	defer func() { d.env.Loading = false }()
 	declared := d.declared()
 	if d.canceled() { // other errors may be due to the cancellation
-		return nil, context.Cause(d.secrets.context())
+		return nil, context.Cause(d.env.Context())
 	}
-	if err := setExtra(declared, d.secrets.from.Extra, d.secrets); err != nil {
+	if err := setExtra(declared, d.env.from.Extra, d.env); err != nil {
 		d.fault(err)
 	}
 	d.refuseSettings(declared)
-	inv, err := assemble(dir, d.tree(), declared, d.faults, d.secrets)
+	inv, err := assemble(dir, d.tree(), declared, d.faults, d.env)
 	if err == nil {
-		inv.warnOfSlips(func(place) bool { return true })
+		inv.warnOfTypos(func(value.Place) bool { return true })
 	}
 	return inv, err
 }
 
 // assemble applies the hosts' variables and returns the inventory, or the given errors
 // followed by any new ones.
-func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Error, secrets *keeper) (*Inventory, error) {
-	inv := &Inventory{dir: dir, tree: tree, declared: declared, hosts: slices.Clone(declared), byName: map[string]int{}, secrets: secrets}
+func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Error, env *environment) (*Inventory, error) {
+	inv := &Inventory{dir: dir, tree: tree, declared: declared, hosts: slices.Clone(declared), byName: map[string]int{}, env: env}
 	for i, h := range declared {
 		if _, twice := inv.byName[h.Name]; h.Name == "" || twice {
 			faults = multierror.Append(faults, fmt.Errorf("host name %q is empty or a duplicate", h.Name))
 		}
 		inv.byName[h.Name] = i
 	}
-	secrets.roster = newRoster(inv)
-	ctx := secrets.lifetime()
+	env.order = newAnsibleOrder(inv)
+	ctx := env.Lifetime()
 	for i := range inv.hosts {
 		if ctx.Err() != nil {
 			break
 		}
 		h := &inv.hosts[i]
 		h.Groups = slices.Sorted(slices.Values(h.Groups))
-		h.secrets = secrets
+		h.env = env
 		for name, v := range h.Vars {
-			secrets.knowSealed(name, v.node)
+			env.AddSealed(name, v.node)
 		}
 		if port := h.Connection.Port; port < 0 || port > 65535 {
 			faults = multierror.Append(faults, fmt.Errorf("host %s: port %d is not between 1 and 65535", h.Name, port))
@@ -62,7 +64,7 @@ func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Er
 	if faults.ErrorOrNil() == nil {
 		faults = multierror.Append(faults, inv.resolveVia()...)
 	}
-	if err := tidy(faults); err != nil {
+	if err := joinFaults(faults); err != nil {
 		return nil, err
 	}
 	return inv, nil
@@ -72,13 +74,13 @@ func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Er
 // one on every line.
 const maxFaults = 30
 
-// tidy formats errors one per line. It removes duplicates, which arise because a group
+// joinFaults formats errors one per line. It removes duplicates, which arise because a group
 // variable is checked once per host.
-func tidy(faults *multierror.Error) error {
+func joinFaults(faults *multierror.Error) error {
 	if faults.ErrorOrNil() == nil {
 		return nil
 	}
-	once := &multierror.Error{ErrorFormat: oneALine}
+	once := &multierror.Error{ErrorFormat: onePerLine}
 	seen := map[string]bool{}
 	for _, err := range faults.Errors {
 		if !seen[err.Error()] {
@@ -92,4 +94,4 @@ func tidy(faults *multierror.Error) error {
 	return once
 }
 
-func oneALine(all []error) string { return strings.TrimSpace(errors.Join(all...).Error()) }
+func onePerLine(all []error) string { return strings.TrimSpace(errors.Join(all...).Error()) }

@@ -1,5 +1,7 @@
 package inventory
 
+import "github.com/hrun-dev/hrun/internal/secret"
+
 // Connection describes how to reach a host. The zero value is SSH to the host's name on
 // port 22, as the current user. ssh_config(5) fills in the fields that are zero.
 type Connection struct {
@@ -100,7 +102,7 @@ func (p Password) String() string {
 	if p == "" {
 		return ""
 	}
-	return masked
+	return secret.Placeholder
 }
 
 // GoString is the same as String.

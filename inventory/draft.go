@@ -1,7 +1,6 @@
 package inventory
 
 import (
-	"errors"
 	"slices"
 	"strings"
 	"unicode"
@@ -9,6 +8,8 @@ import (
 	"github.com/hashicorp/go-multierror"
 
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/value/decode"
 )
 
 // all is the group that holds every host.
@@ -21,7 +22,7 @@ type draft struct {
 	groups    map[string]*draftGroup
 	order     []string // of the groups
 	faults    *multierror.Error
-	secrets   *keeper
+	env       *environment
 	script    input.Program    // how inventory scripts are run
 	listed    map[string]bool  // the hosts in the groups of the script that is being read
 	scripted  bool             // a script's output is being read; its names may come from any external system
@@ -34,19 +35,19 @@ type draft struct {
 
 type draftHost struct {
 	file          string // see [Host]
-	inline, files layer
+	inline, files value.Layer
 }
 
 type draftGroup struct {
 	hosts, children, parents []string
 	holds                    map[string]bool // hosts, as a set
-	inline, files            layer
-	play                     layer // from group_vars in [Sources.PlayDirs]
-	priority                 int   // 1 unless ansible_group_priority says otherwise, as with Ansible
+	inline, files            value.Layer
+	play                     value.Layer // from group_vars in [Sources.PlayDirs]
+	priority                 int         // 1 unless ansible_group_priority says otherwise, as with Ansible
 }
 
 func newDraft() *draft {
-	d := &draft{hosts: map[string]*draftHost{}, groups: map[string]*draftGroup{}, settings: map[string]error{}, secrets: newKeeper(Sources{}),
+	d := &draft{hosts: map[string]*draftHost{}, groups: map[string]*draftGroup{}, settings: map[string]error{}, env: newEnvironment(Sources{}),
 		script: input.Program{Limit: input.Inventory, Time: input.Patience}}
 	d.seen.loose = map[string][]string{}
 	d.group(all)
@@ -56,10 +57,12 @@ func newDraft() *draft {
 
 func (d *draft) fault(err error) { d.faults = multierror.Append(d.faults, err) }
 
-func (d *draft) warn(at place, format string, args ...any) { d.secrets.from.warn(at, format, args...) }
+func (d *draft) warn(at value.Place, format string, args ...any) {
+	d.env.from.warn(at, format, args...)
+}
 
 // canceled reports whether the caller has given up, so that the result no longer matters.
-func (d *draft) canceled() bool { return d.secrets.context().Err() != nil }
+func (d *draft) canceled() bool { return d.env.Context().Err() != nil }
 
 // group returns the named group, creating it if needed.
 func (d *draft) group(name string) *draftGroup {
@@ -73,37 +76,20 @@ func (d *draft) group(name string) *draftGroup {
 	return g
 }
 
-// expand returns the host names and port of a pattern.
-func (d *draft) expand(pattern string) (names []string, port int, err error) {
-	if d.literal[pattern] {
-		return []string{pattern}, 0, nil
-	}
-	if d.ranged > maxRanges {
-		return nil, 0, nil // the error is recorded
-	}
-	if names, port, err = expandHosts(pattern); len(names) > 1 {
-		d.ranged += len(names)
-	}
-	return names, port, err
-}
-
 // addHosts expands a pattern, adds the hosts to a group and returns their names.
-func (d *draft) addHosts(group, pattern string, at place) []string {
+func (d *draft) addHosts(group, pattern string, at value.Place) []string {
 	if d.canceled() {
 		return nil
 	}
-	names, port, err := d.expand(pattern)
-	if d.ranged > maxRanges {
-		if !errors.Is(d.faults.ErrorOrNil(), errRanges) {
-			d.fault(at.faultf("%w", errRanges))
-		}
+	if !d.countRange(&d.ranged, pattern, at) {
 		return nil
 	}
+	names, port, err := d.expand(pattern)
 	if err != nil && d.scripted && pattern != "" && !strings.ContainsFunc(pattern, unicode.IsControl) {
 		names, err = []string{pattern}, nil
 	}
 	if err != nil {
-		d.fault(at.faultf("%w", err))
+		d.fault(at.Errorf("%w", err))
 		return nil
 	}
 	for _, name := range names {
@@ -112,11 +98,11 @@ func (d *draft) addHosts(group, pattern string, at place) []string {
 		}
 		if d.hosts[name] == nil {
 			d.hosts[name] = &draftHost{}
-			if at.base != "" {
-				d.hosts[name].file = at.file
+			if at.Base != "" {
+				d.hosts[name].file = at.File
 			}
 			d.hostOrder = append(d.hostOrder, name)
-		} else if before, _ := d.hosts[name].inline.get("ansible_port"); port != 0 && !d.scripted && !before.same(portNode(port, at)) {
+		} else if before, _ := d.hosts[name].inline.Get("ansible_port"); port != 0 && !d.scripted && !before.Same(portNode(port, at)) {
 			d.warn(at, "%s gets port %d; with Ansible, only the first line that names a host can set its port like this", name, port)
 		}
 		if g := d.group(group); group == all || group == ungrouped {
@@ -136,28 +122,28 @@ func (d *draft) addHosts(group, pattern string, at place) []string {
 
 // setHost sets a host variable. A later file overrides an earlier one, but conflicting
 // values within a file are an error.
-func (d *draft) setHost(host, variable string, value node) {
+func (d *draft) setHost(host, variable string, value value.Node) {
 	vars := &d.hosts[host].inline
-	if old, ok := vars.get(variable); ok && old.place.file == value.place.file && !old.same(value) {
-		d.fault(value.place.faultf("host %s: variable %q contradicts %s", host, variable, old.place))
+	if old, ok := vars.Get(variable); ok && old.Place.File == value.Place.File && !old.Same(value) {
+		d.fault(value.Place.Errorf("host %s: variable %q contradicts %s", host, variable, old.Place))
 		return
 	}
-	vars.set(variable, value)
+	vars.Set(variable, value)
 }
 
-func (d *draft) setGroup(group, variable string, value node) {
+func (d *draft) setGroup(group, variable string, value value.Node) {
 	if variable == "ansible_group_priority" {
 		var priority int
-		if err := decodeNode(value, &priority); err != nil {
-			d.fault(value.place.faultf("%s: %w", variable, err))
+		if err := decode.Into(value, &priority); err != nil {
+			d.fault(value.Place.Errorf("%s: %w", variable, err))
 		}
 		d.group(group).priority = priority
 	}
-	d.group(group).inline.set(variable, value)
+	d.group(group).inline.Set(variable, value)
 }
 
 // addChild makes a group the child of another one.
-func (d *draft) addChild(parent, child string, at place) {
+func (d *draft) addChild(parent, child string, at value.Place) {
 	if parent == all && child == ungrouped || d.canceled() {
 		return
 	}
@@ -166,16 +152,16 @@ func (d *draft) addChild(parent, child string, at place) {
 		return
 	}
 	if child == all || parent == ungrouped {
-		d.fault(at.faultf("group %q cannot be a child of group %q", child, parent))
+		d.fault(at.Errorf("group %q cannot be a child of group %q", child, parent))
 		return
 	}
 	p, c := d.group(parent), d.group(child)
-	d.seen.links = append(d.seen.links, link{parent, child, at.line})
+	d.seen.links = append(d.seen.links, link{parent, child, at.Line})
 	if parent == all || slices.Contains(c.parents, parent) {
 		return
 	}
 	if d.contains(child, parent) {
-		d.fault(at.faultf("group %q cannot be a child of %q, which it contains", child, parent))
+		d.fault(at.Errorf("group %q cannot be a child of %q, which it contains", child, parent))
 		return
 	}
 	p.children = append(p.children, child)
@@ -217,4 +203,9 @@ func (d *draft) ancestors(group string) []string {
 		}
 	}
 	return found
+}
+
+// groupName returns the name that Ansible gives a group.
+func (d *draft) groupName(written string) string {
+	return d.env.from.Config.defaults.GroupName(written)
 }

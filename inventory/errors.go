@@ -1,18 +1,16 @@
 package inventory
 
 import (
-	"errors"
 	"fmt"
-)
 
-var (
-	errVault    = error(unsupported{errors.New("it is encrypted with ansible-vault")})
-	errTemplate = error(unsupported{errors.New("it contains a template {{ … }}, which is not evaluated in this place")})
+	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/value/decode"
 )
 
 // ErrRequired is the cause of a [ParameterError] for a required parameter that is not
 // set. See [ParameterRequired].
-var ErrRequired = errors.New("it is required")
+var ErrRequired = decode.ErrRequired
 
 // NoMatchError reports that a pattern matches no host.
 type NoMatchError struct {
@@ -28,7 +26,7 @@ func (e *NoMatchError) Error() string {
 	if e.Of > 0 {
 		return fmt.Sprintf("pattern %q matches no host: the subscript selects none of the %d hosts", e.Pattern, e.Of)
 	}
-	return fmt.Sprintf("pattern %q matches no host%s", e.Pattern, suggestion(e.Nearest))
+	return fmt.Sprintf("pattern %q matches no host%s", e.Pattern, spelling.Suggestion(e.Nearest))
 }
 
 // EmptyGroupError reports a missing or empty group.
@@ -42,7 +40,7 @@ func (e *EmptyGroupError) Error() string {
 	if e.Exists {
 		return fmt.Sprintf("group %q has no hosts", e.Group)
 	}
-	return fmt.Sprintf("there is no group %q%s", e.Group, suggestion(e.Nearest))
+	return fmt.Sprintf("there is no group %q%s", e.Group, spelling.Suggestion(e.Nearest))
 }
 
 // ParameterError reports an unknown or invalid recipe parameter, or part of another
@@ -60,21 +58,18 @@ func (e *ParameterError) Error() string {
 	var what string
 	switch {
 	case e.Cause == nil:
-		what = fmt.Sprintf("unknown parameter %q%s", e.Name, suggestion(e.Nearest))
+		what = fmt.Sprintf("unknown parameter %q%s", e.Name, spelling.Suggestion(e.Nearest))
 	case e.Name == "":
 		what = e.Cause.Error()
 	default:
 		what = fmt.Sprintf("parameter %q: %v", e.Name, e.Cause)
 	}
-	return place{file: e.File, line: e.Line}.faultf("%s: %s", e.Variable, what).Error()
+	return value.Place{File: e.File, Line: e.Line}.Errorf("%s: %s", e.Variable, what).Error()
 }
 
 // Unwrap returns the cause.
 func (e *ParameterError) Unwrap() error { return e.Cause }
 
-func suggestion(nearest string) string {
-	if nearest == "" {
-		return ""
-	}
-	return fmt.Sprintf(" (did you mean %q?)", nearest)
-}
+// Nearest returns the candidate that name is most likely a typo for, or "" if none is
+// close.
+func Nearest(name string, candidates []string) string { return spelling.Nearest(name, candidates) }

@@ -1,17 +1,15 @@
 package inventory
 
 import (
-	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/hashicorp/go-multierror"
-)
 
-// extraSource is the source of command-line variables.
-const extraSource = "-e"
+	"github.com/hrun-dev/hrun/internal/shellwords"
+	"github.com/hrun-dev/hrun/internal/value"
+)
 
 // WithExtra returns a copy of the inventory with variables that override all others on
 // every host. An assignment is space-separated KEY=VALUE pairs (strings, with shell
@@ -25,58 +23,58 @@ func (inv *Inventory) WithExtra(assignments ...string) (*Inventory, error) {
 	for i, h := range hosts {
 		hosts[i].Vars = h.Vars.named()
 	}
-	if err := setExtra(hosts, assignments, inv.secrets); err != nil {
+	if err := setExtra(hosts, assignments, inv.env); err != nil {
 		return nil, err
 	}
-	after, err := assemble(inv.dir, inv.tree, hosts, nil, inv.secrets.renewed())
+	after, err := assemble(inv.dir, inv.tree, hosts, nil, inv.env.derived())
 	if err == nil {
-		after.warnOfSlips(func(at place) bool { return at.extra }) // Load already warned about the others
+		after.warnOfTypos(func(at value.Place) bool { return at.Extra }) // Load already warned about the others
 	}
 	return after, err
 }
 
 // setExtra applies assignments to the hosts' variables, in place.
-func setExtra(hosts []Host, assignments []string, secrets *keeper) error {
-	x := extra{merge: secrets.from.Config.merge, owner: &owner{used: secrets.used}}
+func setExtra(hosts []Host, assignments []string, env *environment) error {
+	x := extra{merge: env.from.Config.defaults.Merge, owner: &owner{used: env.used}}
 	var faults *multierror.Error
 	for _, assignment := range assignments {
-		faults = multierror.Append(faults, x.assign(assignment, secrets))
+		faults = multierror.Append(faults, x.assign(assignment, env))
 	}
-	if err := tidy(faults); err != nil {
+	if err := joinFaults(faults); err != nil {
 		return err
 	}
 	return x.apply(hosts)
 }
 
-func (x *extra) assign(assignment string, secrets *keeper) error {
+func (x *extra) assign(assignment string, env *environment) error {
 	assignment = strings.TrimSpace(assignment)
-	at := place{file: extraSource, extra: true}
+	at := value.Place{File: value.CommandLine, Extra: true}
 	data := []byte(assignment)
 	if path, ok := strings.CutPrefix(assignment, "@"); ok {
 		var err error
-		if data, err = secrets.readFile(path); err != nil {
-			return at.faultf("%w", err)
+		if data, err = env.ReadFile(path); err != nil {
+			return at.Errorf("%w", err)
 		}
-		if data, at, err = secrets.unseal(data, place{file: path, base: filepath.Dir(path), extra: true}); err != nil {
+		if data, at, err = env.Unseal(data, value.Place{File: path, Base: filepath.Dir(path), Extra: true}); err != nil {
 			return err
 		}
 	} else if !isMapping(assignment) {
 		return x.assignWords(assignment)
 	}
-	root, err := parseYAML(data, at)
-	if err == nil && root.kind != mapping {
-		err = root.place.faultf("extra variables must be a mapping of names to values, not %s", root.kind)
+	root, err := value.ParseYAML(data, at)
+	if err == nil && root.Kind != value.Mapping {
+		err = root.Place.Errorf("extra variables must be a mapping of names to values, not %s", root.Kind)
 	}
 	if err != nil {
 		return err
 	}
-	if at.file == extraSource {
-		root = root.at(at)
+	if at.File == value.CommandLine {
+		root = root.At(at)
 	}
-	for _, e := range root.pairs {
-		if name, _, _ := strings.Cut(e.key, "."); !isVariableName(name) {
-			x.set(e.key, e.value)
-		} else if err := x.setKey(e.key, e.value); err != nil {
+	for _, e := range root.Pairs {
+		if name, _, _ := strings.Cut(e.Key, "."); !isVariableName(name) {
+			x.set(e.Key, e.Value)
+		} else if err := x.setKey(e.Key, e.Value); err != nil {
 			return err
 		}
 	}
@@ -84,8 +82,8 @@ func (x *extra) assign(assignment string, secrets *keeper) error {
 }
 
 // setKey sets a variable, or part of one if the key is dotted.
-func (x *extra) setKey(key string, value node) error {
-	p, dotted, err := partOf(key, value)
+func (x *extra) setKey(key string, value value.Node) error {
+	p, dotted, err := parseDottedKey(key, value)
 	switch {
 	case err != nil:
 		return err
@@ -103,43 +101,26 @@ func isMapping(assignment string) bool {
 }
 
 func (x *extra) assignWords(assignment string) error {
-	at := place{file: extraSource, extra: true}
-	all, err := wordsWithTemplates(assignment)
+	at := value.Place{File: value.CommandLine, Extra: true}
+	all, err := shellwords.SplitTemplates(assignment)
 	if err != nil {
-		return at.faultf("%w", err)
+		return at.Errorf("%w", err)
 	}
 	for _, word := range all {
-		key, value, ok := strings.Cut(word, "=")
+		key, val, ok := strings.Cut(word, "=")
 		if !ok || key == "" {
 			// The word is not shown: it may be part of a password with a space.
-			return at.faultf("expected KEY=VALUE, a mapping or @FILE; a value with spaces needs quotes inside the shell's quotes: -e 'KEY=\"two words\"'")
+			return at.Errorf("expected KEY=VALUE, a mapping or @FILE; a value with spaces needs quotes inside the shell's quotes: -e 'KEY=\"two words\"'")
 		}
-		said := node{place: at, kind: text, text: value}
+		said := value.Node{Place: at, Kind: value.Text, Text: val}
 		if !strings.Contains(key, ".") && !isVariableName(key) {
-			return at.faultf("%q is not a valid variable name", key)
+			return at.Errorf("%q is not a valid variable name", key)
 		}
 		if err := x.setKey(key, said); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-var templateTag = regexp.MustCompile(`(?s)\{\{.*?\}\}`)
-
-// wordsWithTemplates is like words, but keeps the spaces and quotes inside {{ }}.
-func wordsWithTemplates(s string) ([]string, error) {
-	var tags []string
-	all, err := words(templateTag.ReplaceAllStringFunc(s, func(tag string) string {
-		mark := fmt.Sprintf("\x00%d\x00", len(tags))
-		tags = append(tags, mark, tag)
-		return mark
-	}), false)
-	restore := strings.NewReplacer(tags...)
-	for i, word := range all {
-		all[i] = restore.Replace(word)
-	}
-	return all, err
 }
 
 // isVariableName reports whether Ansible accepts the name for a variable.
@@ -151,17 +132,4 @@ func isVariableName(name string) bool {
 		}
 	}
 	return true
-}
-
-// at returns a copy of the node with all positions set to p.
-func (n node) at(p place) node {
-	n.place = p
-	n.items, n.pairs = slices.Clone(n.items), slices.Clone(n.pairs)
-	for i := range n.items {
-		n.items[i] = n.items[i].at(p)
-	}
-	for i, e := range n.pairs {
-		n.pairs[i].place, n.pairs[i].value = p, e.value.at(p)
-	}
-	return n
 }

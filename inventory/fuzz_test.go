@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // seeds adds the files of the archives in testdata.
@@ -57,7 +59,7 @@ func checkDraft(t *testing.T, d *draft) {
 			if _, err := v.MarshalJSON(); err != nil {
 				t.Errorf("variable %q: %v", name, err)
 			}
-			if !v.node.same(v.node) || v.Source == "" {
+			if !v.node.Same(v.node) || v.Source == "" {
 				t.Errorf("variable %q is not itself, or from %q", name, v.Source)
 			}
 			_ = v.YAML()
@@ -69,7 +71,7 @@ func FuzzLoadINI(f *testing.F) {
 	seeds(f)
 	f.Fuzz(func(t *testing.T, text string) {
 		d := newDraft()
-		d.readINI([]byte(text), place{file: "hosts"})
+		d.readINI([]byte(text), value.Place{File: "hosts"})
 		checkDraft(t, d)
 	})
 }
@@ -78,7 +80,7 @@ func FuzzLoadYAML(f *testing.F) {
 	seeds(f)
 	f.Fuzz(func(t *testing.T, text string) {
 		d := newDraft()
-		d.readGroups([]byte(text), place{file: "hosts.yml"})
+		d.readGroups([]byte(text), value.Place{File: "hosts.yml"})
 		checkDraft(t, d)
 	})
 }

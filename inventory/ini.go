@@ -9,7 +9,11 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/hrun-dev/hrun/internal/hostrange"
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/shellwords"
+	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // iniSection is the section of an INI file that is being read.
@@ -20,36 +24,40 @@ type iniSection struct {
 
 // iniReference refers to a group that must be defined by the end of the file.
 type iniReference struct {
-	place   place
+	place   value.Place
 	group   string
 	resolve func()
 }
 
 // readINI reads an inventory in Ansible's INI format.
-func (d *draft) readINI(data []byte, at place) {
+func (d *draft) readINI(data []byte, at value.Place) {
+	lines := iniLines(data)
+	if !d.rangesFit(iniRanges(lines, at)) {
+		return
+	}
 	section := iniSection{ungrouped, "hosts"}
 	var references []iniReference
 	headers := map[string][]int{} // the lines of each new group's sections, up to the one that declares it
-	for i, line := range iniLines(data) {
+	for i, line := range lines {
 		at := at
-		at.line = i + 1
+		at.Line = i + 1
 		line = strings.TrimSpace(line)
 		if line == "" || line[0] == '#' || line[0] == ';' {
 			continue
 		}
-		if !utf8.ValidString(line) && !utf8.ValidString(withoutComment(line)) {
-			d.fault(at.faultf("%w", errEncoding))
+		if code, _, _ := strings.Cut(line, " #"); !utf8.ValidString(code) {
+			d.fault(at.Errorf("%w", value.ErrEncoding))
 			continue
 		}
 		if next, ok := parseSection(line); ok {
 			next.group = d.groupName(next.group)
 			section = next
 			if d.groups[next.group] == nil {
-				headers[next.group] = append(headers[next.group], at.line)
+				headers[next.group] = append(headers[next.group], at.Line)
 				d.seen.groups = append(d.seen.groups, next.group)
 			}
 			if err := section.check(); err != nil {
-				d.fault(at.faultf("%w", err))
+				d.fault(at.Errorf("%w", err))
 			} else if section.kind == "vars" {
 				references = append(references, iniReference{at, section.group, func() {}})
 			} else {
@@ -64,7 +72,7 @@ func (d *draft) readINI(data []byte, at place) {
 		case "vars":
 			key, value, err := parseVarsLine(line, at)
 			if err != nil {
-				d.fault(at.faultf("%w", err))
+				d.fault(at.Errorf("%w", err))
 				continue
 			}
 			references = append(references, iniReference{at, group, func() { d.setGroup(group, key, value) }})
@@ -93,12 +101,6 @@ func sortLinks(links []link, headers map[string][]int) {
 
 func iniLines(data []byte) []string { return strings.Split(string(input.Text(data)), "\n") }
 
-// withoutComment cuts a line at the first thing that may begin a comment.
-func withoutComment(line string) string {
-	line, _, _ = strings.Cut(line, " #")
-	return line
-}
-
 // parseSection reports whether the line is a section, which an address such as
 // [::1]:22 is not.
 func parseSection(line string) (iniSection, bool) {
@@ -107,7 +109,7 @@ func parseSection(line string) (iniSection, bool) {
 	if line[0] != '[' || head == line || comment != "" && comment[0] != '#' && comment[0] != ';' {
 		return iniSection{}, false
 	}
-	if _, ok := bracketedAddress(head + "]"); ok {
+	if _, ok := hostrange.BracketedAddress(head + "]"); ok {
 		return iniSection{}, false
 	}
 	group, kind, given := strings.Cut(strings.TrimSpace(head[1:]), ":")
@@ -119,7 +121,7 @@ func parseSection(line string) (iniSection, bool) {
 
 func (s iniSection) check() error {
 	if !slices.Contains(sections, s.kind) {
-		return fmt.Errorf("section [%s:%s] has an unknown kind%s", s.group, s.kind, suggestion(nearest(s.kind, sections)))
+		return fmt.Errorf("section [%s:%s] has an unknown kind%s", s.group, s.kind, spelling.Suggestion(spelling.Nearest(s.kind, sections)))
 	}
 	if strings.ContainsAny(s.group, " \t") { // a YAML file may have such groups, as with Ansible
 		return fmt.Errorf("%q is not a valid group name", s.group)
@@ -137,34 +139,34 @@ func checkGroupName(name string) error {
 }
 
 // readHostLine reads a host or a range of hosts, and its variables.
-func (d *draft) readHostLine(group, line string, at place) {
-	fields, err := words(line, true)
+func (d *draft) readHostLine(group, line string, at value.Place) {
+	fields, err := shellwords.Split(line, true)
 	if err != nil {
-		d.fault(at.faultf("%w", err))
+		d.fault(at.Errorf("%w", err))
 		return
 	}
 	if len(fields) == 0 {
 		return
 	}
 	key, _, assigned := strings.Cut(fields[0], "=")
-	if assigned && isOurs(key) || len(fields) > 1 && strings.HasPrefix(fields[1], "=") {
-		d.fault(at.settingFault(group, key))
+	if assigned && value.IsConnectionVariable(key) || len(fields) > 1 && strings.HasPrefix(fields[1], "=") {
+		d.fault(settingFault(at, group, key))
 		return
 	}
 	names := d.addHosts(group, fields[0], at)
 	if assigned && len(names) > 0 {
-		d.settings[names[0]] = errors.Join(d.settings[names[0]], at.settingFault(group, key))
+		d.settings[names[0]] = errors.Join(d.settings[names[0]], settingFault(at, group, key))
 	}
 	for _, field := range fields[1:] {
-		key, value, ok := strings.Cut(field, "=")
+		key, val, ok := strings.Cut(field, "=")
 		if !ok || key == "" {
 			// The word is not shown: it may be part of a password with a space.
-			d.fault(at.faultf("host variables must have the form key=value; quote values that contain spaces"))
+			d.fault(at.Errorf("host variables must have the form key=value; quote values that contain spaces"))
 			continue
 		}
-		parsed, err := parseLiteral(value, at)
+		parsed, err := value.ParseLiteral(val, at)
 		if err != nil {
-			d.fault(at.faultf("%s: %w", key, err))
+			d.fault(at.Errorf("%s: %w", key, err))
 			continue
 		}
 		for _, name := range names {
@@ -175,11 +177,11 @@ func (d *draft) readHostLine(group, line string, at place) {
 
 // settingFault returns the error for a variable in a host section, such as http_port=80
 // under [web].
-func (p place) settingFault(group, key string) error {
+func settingFault(at value.Place, group, key string) error {
 	if group == ungrouped {
 		group = all
 	}
-	return p.faultf("%s=… is not a valid host name; is a [%s:vars] header missing above it?", key, group)
+	return at.Errorf("%s=… is not a valid host name; is a [%s:vars] header missing above it?", key, group)
 }
 
 // refuseSettings reports the hosts with an equals sign in their name that have no
@@ -190,7 +192,7 @@ func (d *draft) refuseSettings(hosts []Host) {
 	}
 	for _, h := range hosts {
 		if fault := d.settings[h.Name]; fault != nil {
-			h.secrets = d.secrets
+			h.env = d.env
 			connect(&h) // errors are reported later, by assemble
 			if h.Connection.Kind == SSH && h.Connection.Address == "" {
 				d.fault(fault)
@@ -214,7 +216,7 @@ func configures(data []byte) bool {
 			}
 			continue
 		}
-		if !setting.MatchString(line) || slices.ContainsFunc(strings.Fields(line), isOurs) {
+		if !setting.MatchString(line) || slices.ContainsFunc(strings.Fields(line), value.IsConnectionVariable) {
 			return false
 		}
 		assigned = assigned || strings.Contains(line, "=")
@@ -224,28 +226,15 @@ func configures(data []byte) bool {
 
 var setting = regexp.MustCompile(`^[\w.-]+\s*(=|:\s)`)
 
-// isOurs reports whether a variable has the prefix of a connection variable.
-func isOurs(name string) bool {
-	return strings.HasPrefix(name, "ansible_") || strings.HasPrefix(name, "hrun_")
-}
-
 // parseVarsLine parses key = value. The value is always a string. Enclosing quotes and a
 // comment after a Python literal are removed; elsewhere, # is an ordinary character.
-func parseVarsLine(line string, at place) (string, node, error) {
-	key, value, ok := strings.Cut(line, "=")
-	key, value = strings.TrimSpace(key), strings.TrimSpace(value)
+func parseVarsLine(line string, at value.Place) (string, value.Node, error) {
+	key, val, ok := strings.Cut(line, "=")
+	key, val = strings.TrimSpace(key), strings.TrimSpace(val)
 	if !ok || key == "" {
-		return "", node{}, errors.New("group variables must have the form key=value")
+		return "", value.Node{}, errors.New("group variables must have the form key=value")
 	}
-	r := literalReader{rest: value, at: at}
-	if read, ok := r.all(); ok {
-		if read.kind == text {
-			return key, read, nil
-		}
-		value = strings.TrimSpace(strings.TrimSuffix(value, r.rest))
-		return key, node{place: at, kind: text, form: pythonText, text: value}, nil
-	}
-	return key, node{place: at, kind: text, text: value}, nil
+	return key, value.TextOrLiteral(val, at), nil
 }
 
 // resolve resolves group references and reports undefined groups.
@@ -259,8 +248,8 @@ func (d *draft) resolve(references []iniReference) {
 		near := ""
 		if suggest > 0 {
 			suggest--
-			near = nearest(r.group, d.order)
+			near = spelling.Nearest(r.group, d.order)
 		}
-		d.fault(r.place.faultf("there is no group %q%s", r.group, suggestion(near)))
+		d.fault(r.place.Errorf("there is no group %q%s", r.group, spelling.Suggestion(near)))
 	}
 }

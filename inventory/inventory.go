@@ -1,7 +1,12 @@
 package inventory
 
 import (
+	"fmt"
 	"slices"
+
+	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/value/source"
 )
 
 // Inventory is an immutable set of hosts, safe for concurrent use. Callers must not
@@ -12,7 +17,7 @@ type Inventory struct {
 	declared []Host // before their variables are applied
 	hosts    []Host
 	byName   map[string]int // index into hosts
-	secrets  *keeper
+	env      *environment
 	chosen   *choice // set in the inventory of a [Variant]
 }
 
@@ -22,12 +27,12 @@ type Inventory struct {
 //
 // If any host comes from [Parse], the whole inventory has no access to the control node.
 func New(hosts ...Host) (*Inventory, error) {
-	declared, secrets := slices.Clone(hosts), newKeeper(Sources{})
-	secrets.confined = slices.ContainsFunc(hosts, func(h Host) bool { return h.secrets != nil && h.secrets.confined })
+	declared, env := slices.Clone(hosts), newEnvironment(Sources{})
+	env.Confined = slices.ContainsFunc(hosts, func(h Host) bool { return h.env != nil && h.env.Confined })
 	for i := range declared {
 		declared[i].Vars = declared[i].Vars.named()
 	}
-	return assemble("", newGroupTree(hosts), declared, nil, secrets)
+	return assemble("", newGroupTree(hosts), declared, nil, env)
 }
 
 // Hosts returns all hosts in file order.
@@ -52,7 +57,7 @@ func (inv *Inventory) Group(name string) ([]Host, error) {
 	}
 	e := &EmptyGroupError{Group: name, Exists: exists}
 	if !exists {
-		e.Nearest = nearest(name, inv.Groups())
+		e.Nearest = spelling.Nearest(name, inv.Groups())
 	}
 	return nil, e
 }
@@ -119,4 +124,26 @@ func (inv *Inventory) names() []string {
 		names[i] = h.Name
 	}
 	return names
+}
+
+// Map returns a copy of the inventory with f applied to each host, typically to change
+// its connection. f must preserve names, groups and variables; this is not checked. A
+// later [Inventory.WithExtra] starts from the original hosts.
+func (inv *Inventory) Map(f func(Host) Host) *Inventory {
+	mapped := *inv
+	mapped.hosts = slices.Clone(inv.hosts)
+	for i, h := range mapped.hosts {
+		mapped.hosts[i] = f(h)
+	}
+	return &mapped
+}
+
+// ReadFile reads a control node file for a recipe parameter, up to 16 MiB. It waits for
+// a FIFO until the run ends. A relative path is resolved against the working directory,
+// so join paths from parameters with [Inventory.Dir] first.
+func (inv *Inventory) ReadFile(path string) ([]byte, error) {
+	if inv.env.Confined {
+		return nil, fmt.Errorf("%s: %w", path, source.ErrConfined)
+	}
+	return input.File(inv.env.Context(), path, input.UserData)
 }

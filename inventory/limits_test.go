@@ -9,17 +9,21 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/internal/value"
 )
+
+var errStopped = errors.New("interrupted by SIGTERM")
 
 // What never ends is refused with its name and the limit.
 func TestEndlessFiles(t *testing.T) {
 	inv := loadText(t, "a")
-	if inv.secrets.longest != 256<<20 {
-		t.Errorf("the limit is %d bytes", inv.secrets.longest)
+	if inv.env.MaxFile != 256<<20 {
+		t.Errorf("the limit is %d bytes", inv.env.MaxFile)
 	}
-	inv.secrets.longest = 1 << 20 // 256 MiB take a while
+	inv.env.MaxFile = 1 << 20 // 256 MiB take a while
 	d := newDraft()
-	d.secrets = inv.secrets
+	d.env = inv.env
 	_, load := d.load([]string{"/dev/zero"})
 	_, extra := inv.WithExtra("@/dev/zero")
 	_, limit := inv.Match("@/dev/zero")
@@ -68,14 +72,14 @@ func TestFaultsWithoutEnd(t *testing.T) {
 }
 
 func TestLiteralsWithoutEnd(t *testing.T) {
-	for levels, want := range map[int]error{maxDepth: nil, maxDepth + 1: errDepth, 1_000_000: errDepth} {
-		if _, err := parseLiteral(strings.Repeat("[", levels)+strings.Repeat("]", levels), place{}); err != want {
+	for levels, want := range map[int]error{value.MaxDepth: nil, value.MaxDepth + 1: value.ErrDepth, 1_000_000: value.ErrDepth} {
+		if _, err := value.ParseLiteral(strings.Repeat("[", levels)+strings.Repeat("]", levels), value.Place{}); err != want {
 			t.Errorf("%d levels: %v", levels, err)
 		}
 	}
 	d := newDraft()
-	d.readINI([]byte("[a]\nb c="+strings.Repeat("[", maxDepth+1)), place{file: "hosts"})
-	if _, err := d.assemble(""); err == nil || err.Error() != "hosts:2: c: "+errDepth.Error() {
+	d.readINI([]byte("[a]\nb c="+strings.Repeat("[", value.MaxDepth+1)), value.Place{File: "hosts"})
+	if _, err := d.assemble(""); err == nil || err.Error() != "hosts:2: c: "+value.ErrDepth.Error() {
 		t.Errorf("got %v", err)
 	}
 }
@@ -193,5 +197,24 @@ func TestInterruptedLoading(t *testing.T) {
 	from := Sources{Context: ctx, Warn: func(string) { warned++; cancel() }}
 	if _, err := from.Parse("hosts", []byte("a\nb\na:2\nb:2\n")); !errors.Is(err, context.Canceled) || warned != 1 {
 		t.Errorf("%v after %d lines with a warning", err, warned)
+	}
+}
+
+func TestRangesAreRefusedBeforeTheyAreExpanded(t *testing.T) {
+	lines := func(format string) (all string) {
+		for i := range 8 {
+			all += fmt.Sprintf(format, i)
+		}
+		return all
+	}
+	for name, text := range map[string]string{
+		"hosts.ini":  "[web]\n" + lines("h%d-[1:65000] x=1\n"),
+		"hosts.yml":  "all:\n  children:\n" + lines("    g%d: {hosts: 'h[1:65000]'}\n"),
+		"hosts.json": `{"_meta": {"hostvars": {}}, "web": [` + lines(`"h%d-[1:65000]", `) + `"last"]}`,
+	} {
+		d := newDraft()
+		if _, err := d.parse(name, []byte(text)); !errors.Is(err, errRanges) || strings.Contains(err.Error(), "\n") || len(d.hosts) > 0 {
+			t.Errorf("%s: %v, after %d hosts", name, err, len(d.hosts))
+		}
 	}
 }

@@ -8,6 +8,9 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // Listing prints hosts and groups in the formats of ansible-inventory. Like that program,
@@ -29,7 +32,7 @@ type Listing struct {
 // Listing returns the listing of the hosts that match a pattern, with their groups. "all"
 // includes empty groups. The errors are those of [Inventory.Match].
 func (inv *Inventory) Listing(pattern string) (l *Listing, err error) {
-	whole := inv.secrets.roster.tree
+	whole := inv.env.order.tree
 	l = &Listing{inv: inv, hosts: inv.hosts, tree: whole, top: all}
 	if pattern == all {
 		return l, nil
@@ -75,7 +78,7 @@ func (l *Listing) members(group string) []string {
 // pattern is the name of a group, the tree starts there.
 func (l *Listing) WriteGraph(w io.Writer) error {
 	out := bufio.NewWriter(w) // it keeps its error for Flush
-	ctx := l.inv.secrets.lifetime()
+	ctx := l.inv.env.Lifetime()
 	var draw func(group string, depth int)
 	draw = func(group string, depth int) {
 		if ctx.Err() != nil { // groups with several parents can multiply the lines
@@ -128,18 +131,18 @@ func (l *Listing) WriteHost(w io.Writer, h Host) error {
 // Explain writes each variable of a host with its file and line, its evaluated templates,
 // and the values that it overrides. Connection settings from the [Config] come last.
 func (l *Listing) Explain(w io.Writer, h Host) error {
-	results, faults := map[string]node{}, map[string]error{}
+	results, faults := map[string]value.Node{}, map[string]error{}
 	for _, name := range h.Vars.Names() { // first, since this finds secrets
-		if h.Vars[name].node.hasTemplate() {
+		if h.Vars[name].node.HasTemplate() {
 			v, err := h.Evaluate(name)
 			results[name], faults[name] = v.node, err
 		}
 	}
 	j := l.jsonWriter(w)
 	j.oneLine = true
-	line := func(label, name string, n node) {
+	line := func(label, name string, n value.Node) {
 		j.write(escaped(label) + ": ")
-		j.value(isSecret(name), n)
+		j.value(secret.IsName(name), n)
 		j.write("\n")
 	}
 	for _, name := range h.Vars.Names() {
@@ -155,10 +158,10 @@ func (l *Listing) Explain(w io.Writer, h Host) error {
 			line("  overrides "+old.origin(), name, old.node)
 		}
 	}
-	reader := variableReader{host: &h, secrets: h.keeper()}
-	for _, e := range reader.secrets.from.Config.connection {
-		if v, _ := reader.lookup(aliasesOf(e.key)...); v.node.place.config {
-			line(e.key, e.key, v.node)
+	reader := variableReader{host: &h, env: h.environment()}
+	for _, e := range reader.env.from.Config.defaults.Connection {
+		if v, _ := reader.lookup(aliasesOf(e.Key)...); v.node.Place.Config {
+			line(e.Key, e.Key, v.node)
 			j.write("  from " + escaped(v.origin()) + "\n")
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // Load reads inventory files, directories, and host lists such as "host1,host2,". A file
@@ -66,10 +68,10 @@ func (d *draft) readSource(path string) (base string, err error) {
 
 func (d *draft) readNames(literal string) {
 	for _, name := range strings.Split(literal, ",") {
-		at := place{file: literal}
+		at := value.Place{File: literal}
 		switch name = strings.TrimSpace(name); {
 		case strings.Contains(name, " "):
-			d.fault(at.faultf("%q is not a host name; separate names with commas", name))
+			d.fault(at.Errorf("%q is not a host name; separate names with commas", name))
 		case name != "":
 			d.addHosts(ungrouped, name, at)
 		}
@@ -84,7 +86,7 @@ func (d *draft) readDir(dir, base string) error {
 	}
 	for _, e := range entries {
 		path := filepath.Join(dir, e.Name())
-		if d.secrets.from.Config.ignores(e.Name()) || d.planted(path) {
+		if d.env.from.Config.defaults.Ignores(e.Name()) || d.planted(path) {
 			continue
 		}
 		info, err := os.Stat(path)
@@ -109,7 +111,7 @@ func (d *draft) readFile(path, base string, named bool) error {
 	if err != nil {
 		return fmt.Errorf("inventory: %w", err)
 	}
-	data, at, err := d.secrets.unseal(data, place{file: path, base: base})
+	data, at, err := d.env.Unseal(data, value.Place{File: path, Base: base})
 	if err != nil {
 		return err
 	}
@@ -121,17 +123,17 @@ func (d *draft) readFile(path, base string, named bool) error {
 }
 
 // readFormat reads text in the format that its name or its content suggests.
-func (d *draft) readFormat(data []byte, at place, named bool) error {
-	switch ext := filepath.Ext(at.file); {
+func (d *draft) readFormat(data []byte, at value.Place, named bool) error {
+	switch ext := filepath.Ext(at.File); {
 	case ext == ".toml":
-		return at.faultf("TOML inventories are not supported; use YAML or INI")
+		return at.Errorf("TOML inventories are not supported; use YAML or INI")
 	case ext == ".yml" || ext == ".yaml" || ext == ".json" || ext != ".ini" && looksLikeYAML(data):
-		d.usePlugin("yaml", at.file)
+		d.usePlugin("yaml", at.File)
 		d.readGroups(data, at)
 	case ext == ".ini" && !named && configures(data):
 		d.warn(at, "skipped: the file has settings but no hosts")
 	default:
-		d.usePlugin("ini", at.file)
+		d.usePlugin("ini", at.File)
 		d.readINI(data, at)
 	}
 	return nil
@@ -153,4 +155,11 @@ func looksLikeYAML(data []byte) bool {
 		return line[0] == '{' || line[0] == '$' || strings.HasPrefix(line, "---") || strings.HasPrefix(line, "%YAML") || colon && !strings.ContainsAny(key, " =") || groupWithBlanks.MatchString(line)
 	}
 	return false
+}
+
+// usePlugin warns if Ansible would not read an inventory, because its format is disabled.
+func (d *draft) usePlugin(plugin, source string) {
+	if at, disabled := d.env.from.Config.defaults.Disables(plugin); disabled {
+		d.warn(at, "enable_plugins has no effect: hrun reads %s, although %s is not listed", source, plugin)
+	}
 }

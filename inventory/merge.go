@@ -3,17 +3,19 @@ package inventory
 import (
 	"cmp"
 	"slices"
+
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// declared returns the hosts with their groups and variables merged: all <
-// parent group < child group < host. It consumes the hosts' layers.
+// declared returns the hosts with their groups and variables merged, in the order that the
+// package comment gives. It consumes the hosts' layers.
 func (d *draft) declared() []Host {
-	depths, merge := d.depths(), d.secrets.from.Config.merge
+	depths, merge := d.depths(), d.env.from.Config.defaults.Merge
 	precedence := d.newPrecedence()
 	direct := map[string][]string{}
-	owners := map[string]*owner{"": {used: d.secrets.used}}
+	owners := map[string]*owner{"": {used: d.env.used}}
 	for _, name := range d.order {
-		owners[name] = &owner{group: name, used: d.secrets.used}
+		owners[name] = &owner{group: name, used: d.env.used}
 		for _, h := range d.groups[name].hosts {
 			direct[h] = append(direct[h], name)
 		}
@@ -38,14 +40,14 @@ func (d *draft) declared() []Host {
 		ordered := d.weakestFirst(groups, depths)
 		precedence.warn(h, ordered)
 		for _, g := range ordered {
-			d.groups[g].inline.addTo(vars, merge, owners[g])
-			d.groups[g].files.addTo(vars, merge, owners[g])
+			vars.add(d.groups[g].inline, merge, owners[g])
+			vars.add(d.groups[g].files, merge, owners[g])
 		}
 		for _, g := range ordered {
-			d.groups[g].play.addTo(vars, merge, owners[g])
+			vars.add(d.groups[g].play, merge, owners[g])
 		}
-		h.inline.addTo(vars, merge, owners[""])
-		h.files.addTo(vars, merge, owners[""])
+		vars.add(h.inline, merge, owners[""])
+		vars.add(h.files, merge, owners[""])
 		h.inline, h.files = nil, nil // so that a large inventory is not in memory twice
 
 		groups = slices.DeleteFunc(groups, func(g string) bool { return g == ungrouped })
@@ -99,4 +101,30 @@ func (d *draft) tree() groupTree {
 		t.children[name] = d.groups[name].children
 	}
 	return t
+}
+
+// add sets the variables of a layer. With merge, mappings are merged rather than replaced.
+func (v Vars) add(l value.Layer, merge bool, from *owner) {
+	var last value.Place
+	source := ""
+	for _, e := range l {
+		if e.Key == "ansible_group_priority" {
+			continue
+		}
+		if e.Value.Place != last {
+			last, source = e.Value.Place, e.Value.Place.String()
+		}
+		if merge {
+			e.Value = value.Merge(v[e.Key].node, e.Value)
+		}
+		v.override(Value{Source: source, name: e.Key, node: e.Value, owner: from})
+	}
+}
+
+// override sets a variable, and remembers the value that it had.
+func (v Vars) override(value Value) {
+	if old, ok := v[value.name]; ok {
+		value.overridden = new(old)
+	}
+	v[value.name] = value
 }

@@ -8,6 +8,9 @@ import (
 	"strings"
 
 	"github.com/hashicorp/go-multierror"
+
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/value/decode"
 )
 
 // Decode strictly decodes a host variable into the value that into points to. If the
@@ -30,9 +33,11 @@ func (h Host) Decode(variable string, into any) error {
 		}
 		return fmt.Errorf("variable %q: cannot decode into a %T; it must be a pointer", variable, into)
 	}
-	d := decoder{variable: variable, host: &h}
-	d.decode(v.node, target.Elem(), "")
-	return tidy(multierror.Append(nil, d.faults...))
+	var faults *multierror.Error
+	for _, f := range decode.Variable(variable, v.node, target.Elem(), h.scope()) {
+		faults = multierror.Append(faults, &ParameterError{File: f.Place.File, Line: f.Place.Line, Variable: variable, Name: f.Name, Nearest: f.Nearest, Cause: f.Cause})
+	}
+	return joinFaults(faults)
 }
 
 // Parameters decodes the variable named after the recipe, like [Host.Decode], as one value
@@ -67,7 +72,7 @@ func (inv *Inventory) Parameters(recipe string, into any) error {
 		return inv.covers(recipe, first, uniform.ParameterGroups())
 	}
 	if i := slices.IndexFunc(inv.hosts, func(h Host) bool { return !h.has(recipe) }); i >= 0 && !grouped {
-		inv.secrets.from.warn(first.Vars[recipe].node.place, "%s is not set for %s, but the recipe uses this value for all its hosts", recipe, inv.hosts[i].Name)
+		inv.env.from.warn(first.Vars[recipe].node.Place, "%s is not set for %s, but the recipe uses this value for all its hosts", recipe, inv.hosts[i].Name)
 	}
 	return nil
 }
@@ -93,21 +98,21 @@ func (inv *Inventory) covers(recipe string, first Host, groups []string) error {
 func agree(recipe string, hosts []Host) error {
 	const most = 5 // values to name
 	var different []Host
-	var values []node
+	var values []value.Node
 	for _, h := range hosts {
 		v, err := h.Evaluate(recipe)
 		if err != nil {
 			return fmt.Errorf("%w for host %s", err, h.Name)
 		}
-		if value := v.node.structured(); !slices.ContainsFunc(values, value.same) && len(values) < most {
+		if value := v.node.Structured(); !slices.ContainsFunc(values, value.Same) && len(values) < most {
 			different, values = append(different, h), append(values, value)
 		}
 	}
 	if len(different) == 1 {
 		return nil
 	}
-	if a, b := different[0], different[1]; a.Vars[recipe].node.same(b.Vars[recipe].node) {
-		return b.Vars[recipe].node.place.faultf("%s: parameters must be the same for all hosts, but a template gives %s and %s different values", recipe, a.describe(recipe, different), b.describe(recipe, different))
+	if a, b := different[0], different[1]; a.Vars[recipe].node.Same(b.Vars[recipe].node) {
+		return b.Vars[recipe].node.Place.Errorf("%s: parameters must be the same for all hosts, but a template gives %s and %s different values", recipe, a.describe(recipe, different), b.describe(recipe, different))
 	}
 	var said []string
 	for _, h := range different {
@@ -134,3 +139,14 @@ func (h Host) describe(variable string, others []Host) string {
 	}
 	return fmt.Sprintf("%s (group %s)", h.Name, strings.Join(groups, ", "))
 }
+
+// ParameterName returns the inventory name of a recipe field, and whether it can be set.
+// The name is the yaml tag, or the field name in snake_case (VIP is vip, AuthKey is
+// auth_key, IPv6 is ipv6, MySQLPort is mysql_port). Unexported fields and those tagged
+// "-" cannot be set. An untagged embedded struct has no name; its fields are promoted.
+func ParameterName(f reflect.StructField) (name string, ok bool) { return decode.FieldName(f) }
+
+// ParameterRequired reports whether a recipe field has the tag `hrun:"required"`.
+// Decoding fails with [ErrRequired] if the inventory does not set such a field and it has
+// no value yet. An explicit 0 or false counts as set, but an empty string does not.
+func ParameterRequired(f reflect.StructField) bool { return decode.IsRequired(f) }

@@ -2,7 +2,12 @@ package inventory
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
+	"strconv"
+
+	"github.com/hrun-dev/hrun/internal/hostglob"
+	"github.com/hrun-dev/hrun/internal/spelling"
 )
 
 // Match returns the hosts whose inventory names (never addresses) match a pattern. Parts
@@ -106,12 +111,12 @@ func (m *matcher) named(name string) ([]string, error) {
 	if m.inv.has(name) {
 		return m.exactly(name), nil
 	}
-	matches, err := matcherOf(name)
+	matches, err := hostglob.Compile(name)
 	if err != nil {
 		return nil, fmt.Errorf("pattern %q: %w", name, err)
 	}
 	if matches == nil {
-		return nil, &NoMatchError{Pattern: name, Nearest: nearest(name, slices.Concat(m.inv.Groups(), m.inv.names()))}
+		return nil, &NoMatchError{Pattern: name, Nearest: spelling.Nearest(name, slices.Concat(m.inv.Groups(), m.inv.names()))}
 	}
 	var found []string
 	for _, group := range m.inv.tree.names {
@@ -151,4 +156,40 @@ func setOf(names []string) map[string]bool {
 		set[name] = true
 	}
 	return set
+}
+
+// subscript matches Ansible's subscripts; other brackets belong to a glob.
+const subscript = `^(.+)\[(?:(-?[0-9]+)|([0-9]+)[:-]([0-9]*))\]$`
+
+// splitSubscript removes a part's subscript and returns a function that applies it.
+func splitSubscript(part string) (name string, choose func([]string) []string, err error) {
+	groups := regexp.MustCompile(subscript).FindStringSubmatch(part)
+	if groups == nil || part[0] == '~' {
+		return part, func(names []string) []string { return names }, nil
+	}
+	one := groups[2] != ""
+	from, err := strconv.Atoi(groups[2] + groups[3])
+	to := from
+	if err == nil && !one {
+		to = -1
+		if groups[4] != "" {
+			to, err = strconv.Atoi(groups[4])
+		}
+	}
+	if err != nil {
+		return "", nil, fmt.Errorf("pattern %q: %w", part, err)
+	}
+	return groups[1], func(names []string) []string {
+		first, last := from, to
+		if first < 0 {
+			first += len(names)
+		}
+		if last < 0 {
+			last += len(names)
+		}
+		if first < 0 || first >= len(names) || last < first {
+			return nil
+		}
+		return names[first : min(last, len(names)-1)+1]
+	}, nil
 }

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 const patternHosts = `
@@ -26,7 +28,7 @@ db1
 func loadText(t testing.TB, text string) *Inventory {
 	t.Helper()
 	d := newDraft()
-	d.readINI([]byte(text), place{file: "hosts"})
+	d.readINI([]byte(text), value.Place{File: "hosts"})
 	inv, err := d.assemble("")
 	if err != nil {
 		t.Fatal(err)
@@ -91,7 +93,7 @@ func TestMatchNothing(t *testing.T) {
 // Groups of scripts are named after tags and systems.
 func TestMatchOddNames(t *testing.T) {
 	d := newDraft()
-	d.readGroups([]byte(`{"tag:web": {"hosts": "a"}, "Linux (64-bit), new": {"hosts": "b"}, "x[1]": {"hosts": "c"}, "tag": {"hosts": "d"}}`), place{file: "hosts.json"})
+	d.readGroups([]byte(`{"tag:web": {"hosts": "a"}, "Linux (64-bit), new": {"hosts": "b"}, "x[1]": {"hosts": "c"}, "tag": {"hosts": "d"}}`), value.Place{File: "hosts.json"})
 	inv, err := d.assemble("")
 	if err != nil {
 		t.Fatal(err)

@@ -1,6 +1,10 @@
 package inventory
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/value"
+)
 
 // precedence finds variables that Ansible would resolve differently: it lets group_vars
 // override inline variables, even those of a closer group.
@@ -12,24 +16,24 @@ type precedence struct {
 
 // conflict is two values of a variable, the first of a group.
 type conflict struct {
-	ours, theirs place
+	ours, theirs value.Place
 	group        string
 }
 
 func (d *draft) newPrecedence() *precedence {
 	p := &precedence{draft: d, told: map[conflict]bool{}}
-	if d.secrets.from.Warn == nil {
+	if d.env.from.Warn == nil {
 		return p
 	}
 	inFiles := map[string]bool{}
 	for _, g := range d.groups {
 		for _, e := range g.files {
-			inFiles[e.key] = true
+			inFiles[e.Key] = true
 		}
 	}
 	for _, g := range d.groups {
 		for _, e := range g.inline {
-			if name := e.key; inFiles[name] && !slices.Contains(p.disputed, name) {
+			if name := e.Key; inFiles[name] && !slices.Contains(p.disputed, name) {
 				p.disputed = append(p.disputed, name)
 			}
 		}
@@ -42,27 +46,27 @@ func (d *draft) newPrecedence() *precedence {
 // Each pair of lines is reported once.
 func (p *precedence) warn(h *draftHost, groups []string) {
 	for _, name := range p.disputed {
-		_, inline := h.inline.get(name)
-		_, file := h.files.get(name)
-		if inline || file || slices.ContainsFunc(groups, func(g string) bool { _, set := p.draft.groups[g].play.get(name); return set }) {
+		_, inline := h.inline.Get(name)
+		_, file := h.files.Get(name)
+		if inline || file || slices.ContainsFunc(groups, func(g string) bool { _, set := p.draft.groups[g].play.Get(name); return set }) {
 			continue
 		}
-		var ours, theirs node
+		var ours, theirs value.Node
 		var of string
 		for _, group := range groups {
 			g := p.draft.groups[group]
-			if n, ok := g.inline.get(name); ok {
+			if n, ok := g.inline.Get(name); ok {
 				ours, of = n, group
 			}
-			if n, ok := g.files.get(name); ok {
+			if n, ok := g.files.Get(name); ok {
 				ours, theirs = n, n
 			}
 		}
-		between := conflict{ours.place, theirs.place, of}
-		if theirs.place.file == "" || ours.same(theirs) || p.told[between] {
+		between := conflict{ours.Place, theirs.Place, of}
+		if theirs.Place.File == "" || ours.Same(theirs) || p.told[between] {
 			continue
 		}
 		p.told[between] = true
-		p.draft.warn(ours.place, "%s of group %s overrides %s, because that group is closer to the host; Ansible would use the value from group_vars", name, of, theirs.place)
+		p.draft.warn(ours.Place, "%s of group %s overrides %s, because that group is closer to the host; Ansible would use the value from group_vars", name, of, theirs.Place)
 	}
 }

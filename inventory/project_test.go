@@ -49,7 +49,7 @@ func (p project) describe(t *testing.T) description {
 		t.Fatal(err)
 	}
 	d := description{List: list.String(), Graph: graph.String(), Groups: map[string][]string{}, Evaluated: map[string]any{}}
-	tree := inv.secrets.roster.tree
+	tree := inv.env.order.tree
 	for _, group := range tree.names {
 		d.Groups[group] = append([]string{}, tree.members(group)...)
 		if slices.ContainsFunc(tree.children[group], func(child string) bool { return len(tree.children[child]) > 0 }) {

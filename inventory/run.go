@@ -22,20 +22,20 @@ type Run struct {
 // For returns the inventory as one run sees it. The two share the values that have
 // been read from sources. The runner calls it.
 func (inv *Inventory) For(r Run) *Inventory {
-	k := *inv.secrets
+	env := *inv.env
 	if r.Context != nil {
-		k.from.Context = input.WithWatchOf(r.Context, k.context())
+		env.Options.Context = input.WithWatchOf(r.Context, env.Context())
 	}
-	if r.Secret != nil && k.from.Secret == nil {
-		k.runSecret = r.Secret
+	if r.Secret != nil && env.from.Secret == nil {
+		env.RunSecret = r.Secret
 	}
 	view := inv.Map(func(h Host) Host {
-		h.secrets = &k
+		h.env = &env
 		if kind := h.Connection.Kind; kind != SSH && kind != Local && slices.Contains(r.Kinds, kind) {
-			h.unfit = slices.DeleteFunc(slices.Clone(h.unfit), func(u unfit) bool { return u.variable == "ansible_connection" })
+			h.unsupported = slices.DeleteFunc(slices.Clone(h.unsupported), func(u unsupportedSetting) bool { return u.variable == "ansible_connection" })
 		}
 		return h
 	})
-	view.secrets = &k
+	view.env = &env
 	return view
 }

@@ -3,6 +3,7 @@ package inventory
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -14,17 +15,21 @@ import (
 // fail the third.
 func TestRunsAreCancelledSeparately(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		inv, _ := New(Host{Name: "a"})
+		var reads atomic.Int32
+		inv, err := Sources{Secret: func(string) (string, error) {
+			time.Sleep(time.Second)
+			if reads.Add(1) == 1 { // its run is cancelled meanwhile
+				return "", context.Canceled
+			}
+			return "value", nil
+		}}.Parse("hosts", []byte("all: {hosts: {a: {v: {secret: key}}}}"))
+		if err != nil {
+			t.Fatal(err)
+		}
 		errs := make(chan error)
 		start := func() context.CancelFunc {
 			ctx, cancel := context.WithCancel(t.Context())
-			go func() {
-				_, err := inv.For(Run{Context: ctx}).secrets.once("key", false, func() (string, error) {
-					time.Sleep(time.Second)
-					return "value", ctx.Err()
-				})
-				errs <- err
-			}()
+			go func() { errs <- inv.For(Run{Context: ctx}).Hosts()[0].Decode("v", new(string)) }()
 			synctest.Wait()
 			return cancel
 		}

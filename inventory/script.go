@@ -8,7 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/hostrange"
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // isScript reports whether a file is an inventory script. The executable bit is not
@@ -20,62 +23,56 @@ func isScript(path string, data []byte) bool {
 }
 
 // readScript runs an inventory script and reads its groups.
-func (d *draft) readScript(path string, at place) error {
-	at.generated = true
+func (d *draft) readScript(path string, at value.Place) error {
+	at.Generated = true
 	root, err := d.runScript(path, at, "--list")
 	if err == nil {
-		d.readListing(root, func(host string) (node, error) { return d.runScript(path, at, "--host", host) })
+		d.readListing(root, func(host string) (value.Node, error) { return d.runScript(path, at, "--host", host) })
 	}
 	return err
 }
 
 // isListing reports whether a file holds the output of ansible-inventory --list.
-func isListing(root node) bool {
-	meta, _ := root.get("_meta")
-	hostvars, _ := meta.get("hostvars")
-	return hostvars.kind == mapping
-}
-
-// markGenerated marks all values as coming from a dynamic inventory.
-func (n *node) markGenerated() {
-	n.place.generated = true
-	for i := range n.items {
-		n.items[i].markGenerated()
-	}
-	for i := range n.pairs {
-		n.pairs[i].value.markGenerated()
-	}
+func isListing(root value.Node) bool {
+	meta, _ := root.Get("_meta")
+	hostvars, _ := meta.Get("hostvars")
+	return hostvars.Kind == value.Mapping
 }
 
 // readListing reads what a script prints for --list. The variables of the hosts are in
 // _meta.hostvars; without it, varsOf is called for each host. Having variables does not
 // make a host: it has to be in a group.
-func (d *draft) readListing(root node, varsOf func(host string) (node, error)) {
-	at := root.place
+func (d *draft) readListing(root value.Node, varsOf func(host string) (value.Node, error)) {
+	at := root.Place
 	d.scripted = true
-	defer func() { d.scripted, d.literal = false, nil }()
-	var groups []entry
-	for _, group := range root.pairs {
-		if group.key != "_meta" {
+	defer func() { d.scripted, d.listed, d.literal = false, nil, nil }()
+	var groups []value.Entry
+	for _, group := range root.Pairs {
+		if group.Key != "_meta" {
 			groups = append(groups, scriptGroup(group))
 		}
 	}
-	meta, known := root.get("_meta")
-	hostvars, _ := meta.get("hostvars")
+	meta, known := root.Get("_meta")
+	hostvars, _ := meta.Get("hostvars")
 	listed := map[string]bool{}
 	d.listed, d.literal = listed, map[string]bool{}
-	for _, host := range hostvars.pairs {
-		names, _, _ := d.expand(host.key)
-		_, one := host.value.get("ansible_host") // several hosts do not have one address
-		d.literal[host.key] = len(names) < 2 || one
+	for _, host := range hostvars.Pairs {
+		_, one := host.Value.Get("ansible_host") // several hosts do not have one address
+		d.literal[host.Key] = hostrange.Count(host.Key) < 2 || one
+	}
+	if !d.rangesFit(yamlHosts(groups)) {
+		return
 	}
 	for _, group := range groups {
 		d.readGroup(group)
 	}
 	d.listed = nil
-	if hostvars.kind != null {
-		for _, host := range d.pairsOf(pair(at, "hostvars", hostvars)) {
-			if names, _, _ := d.expand(host.key); slices.ContainsFunc(names, func(name string) bool { return listed[name] }) {
+	if hostvars.Kind != value.Null {
+		for _, host := range d.pairsOf(value.Pair(at, "hostvars", hostvars)) {
+			if !d.countRange(&d.ranged, host.Key, at) {
+				return
+			}
+			if names, _, _ := d.expand(host.Key); slices.ContainsFunc(names, func(name string) bool { return listed[name] }) {
 				d.readHost(ungrouped, host)
 			}
 		}
@@ -90,25 +87,25 @@ func (d *draft) readListing(root node, varsOf func(host string) (node, error)) {
 			d.fault(err)
 			return
 		}
-		d.readHost(ungrouped, pair(at, name, vars))
+		d.readHost(ungrouped, value.Pair(at, name, vars))
 	}
 }
 
 // scriptGroup converts a script's group to the YAML layout. Scripts print a host list; a
 // mapping with hosts, children and vars; or a single host's variables.
-func scriptGroup(group entry) entry {
-	at := group.place
+func scriptGroup(group value.Entry) value.Entry {
+	at := group.Place
 	switch {
-	case group.value.kind == list:
-		group.value = node{place: at, kind: mapping, pairs: []entry{pair(at, "hosts", group.value)}}
-	case isHost(group.value):
-		alone := node{place: at, kind: list, items: []node{{place: at, kind: text, text: group.key}}}
-		group.value = node{place: at, kind: mapping, pairs: []entry{pair(at, "hosts", alone), pair(at, "vars", group.value)}}
+	case group.Value.Kind == value.List:
+		group.Value = value.Node{Place: at, Kind: value.Mapping, Pairs: []value.Entry{value.Pair(at, "hosts", group.Value)}}
+	case isHost(group.Value):
+		alone := value.Node{Place: at, Kind: value.List, Items: []value.Node{{Place: at, Kind: value.Text, Text: group.Key}}}
+		group.Value = value.Node{Place: at, Kind: value.Mapping, Pairs: []value.Entry{value.Pair(at, "hosts", alone), value.Pair(at, "vars", group.Value)}}
 	}
-	group.value.pairs = slices.Clone(group.value.pairs)
-	for i, section := range group.value.pairs {
-		if section.value.kind == list {
-			group.value.pairs[i].value = keys(section.value)
+	group.Value.Pairs = slices.Clone(group.Value.Pairs)
+	for i, section := range group.Value.Pairs {
+		if section.Value.Kind == value.List {
+			group.Value.Pairs[i].Value = keys(section.Value)
 		}
 	}
 	return group
@@ -116,58 +113,56 @@ func scriptGroup(group entry) entry {
 
 // isHost reports whether a mapping contains variables rather than group sections. Keys
 // that look like misspelled sections are reported later.
-func isHost(value node) bool {
-	return len(value.pairs) > 0 && !slices.ContainsFunc(value.pairs, func(e entry) bool {
-		return slices.Contains(sections, e.key) || nearest(e.key, sections) != ""
+func isHost(val value.Node) bool {
+	return len(val.Pairs) > 0 && !slices.ContainsFunc(val.Pairs, func(e value.Entry) bool {
+		return slices.Contains(sections, e.Key) || spelling.Nearest(e.Key, sections) != ""
 	})
 }
 
 // keys converts a list of names to a mapping.
-func keys(names node) node {
-	made := node{place: names.place, kind: mapping}
-	for _, name := range names.items {
-		made.pairs = append(made.pairs, pair(name.place, name.text, node{place: name.place}))
+func keys(names value.Node) value.Node {
+	made := value.Node{Place: names.Place, Kind: value.Mapping}
+	for _, name := range names.Items {
+		made.Pairs = append(made.Pairs, value.Pair(name.Place, name.Text, value.Node{Place: name.Place}))
 	}
 	return made
 }
 
 // hostsOf returns the hosts that the groups list, each once.
-func hostsOf(groups []entry) []string {
+func hostsOf(groups []value.Entry) []string {
 	var names []string
 	for _, group := range groups {
-		hosts, _ := group.value.get("hosts")
-		for _, host := range hosts.pairs {
-			names = append(names, host.key)
+		hosts, _ := group.Value.Get("hosts")
+		for _, host := range hosts.Pairs {
+			names = append(names, host.Key)
 		}
 	}
 	return unique(names)
 }
 
 // runScript returns the mapping that a script prints.
-func (d *draft) runScript(path string, at place, args ...string) (node, error) {
+func (d *draft) runScript(path string, at value.Place, args ...string) (value.Node, error) {
 	absolute, err := filepath.Abs(path)
 	if err != nil {
-		return node{}, at.faultf("%w", err)
+		return value.Node{}, at.Errorf("%w", err)
 	}
 	run := strings.Join(args, " ")
 	program := d.script
 	program.Args = append([]string{absolute}, args...)
-	printed, err := program.Output(d.secrets.context())
+	printed, err := program.Output(d.env.Context())
 	if err != nil {
-		return node{}, at.faultf("running it with %s: %w", run, err)
+		return value.Node{}, at.Errorf("running it with %s: %w", run, err)
 	}
 	printed = input.Text(printed)
-	if isJSON(printed) {
-		if root, err := parseJSON(printed, at); err == nil && root.kind == mapping {
-			return root, nil
-		}
+	if root, ok := value.ParseJSONObject(printed, at); ok {
+		return root, nil
 	}
-	root, err := parseYAML(printed, at)
-	if err == nil && root.kind != mapping {
-		err = fmt.Errorf("it is %s", root.kind)
+	root, err := value.ParseYAML(printed, at)
+	if err == nil && root.Kind != value.Mapping {
+		err = fmt.Errorf("it is %s", root.Kind)
 	}
 	if err != nil {
-		return node{}, at.faultf("its output for %s is not a mapping: %w", run, err)
+		return value.Node{}, at.Errorf("its output for %s is not a mapping: %w", run, err)
 	}
-	return root.at(at), nil
+	return root.At(at), nil
 }

@@ -7,7 +7,12 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/value/decode"
+	"github.com/hrun-dev/hrun/internal/value/source"
 )
 
 // asked is an inventory of one host with these variables, and how often each
@@ -116,15 +121,15 @@ func TestSourceFaults(t *testing.T) {
 	}
 	inv, _ = asked(t, "\n    n: {env: HRUN_TEST_WORD}\n")
 	var number int
-	if err := inv.Hosts()[0].Decode("n", &number); !errors.Is(err, errSecretValue) {
+	if err := inv.Hosts()[0].Decode("n", &number); !errors.Is(err, decode.ErrSecretValue) {
 		t.Errorf("a secret that is no number: %v", err)
 	}
 	for text, want := range map[string]string{"{prompt: Q}": "without a terminal", "{secret: S}": "without a secret store"} {
-		n, err := parseYAML([]byte(text), place{})
+		n, err := value.ParseYAML([]byte(text), value.Place{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := newKeeper(Sources{}).open(n); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := source.NewResolver(source.Options{}).Open(n); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", text, err)
 		}
 	}
@@ -178,5 +183,82 @@ func TestNothingIsReadWhileLoading(t *testing.T) {
 	var got string
 	if err := (Host{Vars: Vars{"p": v}}).Decode("p", &got); err != nil || got != "of a program" {
 		t.Errorf("a host without an inventory: %q, %v", got, err)
+	}
+}
+
+// Who loads an inventory once and uses it for long sees secrets that were rotated,
+// and sources that were out of order.
+func TestValuesOfALongRunningProgram(t *testing.T) {
+	dir := t.TempDir()
+	file := filepath.Join(dir, "password")
+	stored, broken := "old", errors.New("the vault is sealed")
+	hosts := filepath.Join(dir, "hosts.yaml")
+	write(t, hosts, `all:
+  hosts: {web: {}}
+  vars:
+    env: {env: HRUN_TEST_VALUE}
+    file: {file: password}
+    command: {command: [cat, password]}
+    secret: {secret: x}
+`)
+	keep, err := Sources{Secret: func(string) (string, error) { return stored, broken }}.Load(hosts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	expect := func(name, want string) {
+		t.Helper()
+		var got string
+		if err := keep.Hosts()[0].Decode(name, &got); got != want || (err != nil) != (want == "") {
+			t.Errorf("%s: %q, %v, want %q", name, got, err, want)
+		}
+	}
+	rotate := func(value string) {
+		t.Helper()
+		t.Setenv("HRUN_TEST_VALUE", value)
+		stored, broken = value, nil
+		if err := os.WriteFile(file, []byte(value), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, name := range []string{"env", "file", "command", "secret"} {
+		expect(name, "") // nothing is there yet
+	}
+	rotate("old")
+	for _, name := range []string{"env", "file", "command", "secret"} {
+		expect(name, "old")
+	}
+	rotate("new")
+	expect("env", "new")
+	expect("file", "new")
+	expect("command", "old") // in the same run
+	expect("secret", "old")
+	request, err := keep.WithExtra("x=1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	EndRun(keep.Hosts()...)
+	expect("command", "new")
+	expect("secret", "new")
+	keep = request
+	expect("command", "new")
+}
+
+// Several hosts share what comes through a pipe, as in {file: /dev/fd/3}.
+func TestValueFromAPipe(t *testing.T) {
+	dir := t.TempDir()
+	if err := syscall.Mkfifo(filepath.Join(dir, "password"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	write(t, filepath.Join(dir, "hosts.yaml"), "all:\n  hosts: {a: {}, b: {}}\n  vars: {x: {file: password}}\n")
+	inv, err := Load(filepath.Join(dir, "hosts.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	go func() { _ = os.WriteFile(filepath.Join(dir, "password"), []byte("once\n"), 0o600) }()
+	for _, h := range inv.Hosts() {
+		var got string
+		if err := h.Decode("x", &got); got != "once" || err != nil {
+			t.Errorf("%s: %q, %v", h.Name, got, err)
+		}
 	}
 }

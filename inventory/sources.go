@@ -3,6 +3,8 @@ package inventory
 import (
 	"context"
 	"slices"
+
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // Sources configures how to read values that an inventory references but does not
@@ -63,9 +65,9 @@ type Sources struct {
 	User string
 }
 
-func (s Sources) warn(at place, format string, args ...any) {
+func (s Sources) warn(at value.Place, format string, args ...any) {
 	if s.Warn != nil {
-		s.Warn(at.faultf(format, args...).Error())
+		s.Warn(at.Errorf(format, args...).Error())
 	}
 }
 
@@ -73,7 +75,7 @@ func (s Sources) warn(at place, format string, args ...any) {
 // sources.
 func (s Sources) Load(paths ...string) (*Inventory, error) {
 	d := newDraft()
-	d.secrets = newKeeper(s)
+	d.env = newEnvironment(s)
 	return d.load(paths)
 }
 
@@ -81,16 +83,16 @@ func (s Sources) Load(paths ...string) (*Inventory, error) {
 // read from a source so far. That includes all values in ansible-vault files, except
 // booleans and connection variables other than passwords. The list grows as this
 // inventory, or one derived from it, reads values.
-func (inv *Inventory) Secrets() []Password { return inv.secrets.all() }
+func (inv *Inventory) Secrets() []Password { return inv.env.secrets() }
 
 // SecretsOf returns a function that lists the current [Inventory.Secrets] of the hosts'
 // inventories.
 func SecretsOf(hosts ...Host) func() []Password {
-	keepers := keepersOf(hosts)
+	envs := environmentsOf(hosts)
 	return func() []Password {
 		var all []Password
-		for _, k := range keepers {
-			all = append(all, k.all()...)
+		for _, env := range envs {
+			all = append(all, env.secrets()...)
 		}
 		return all
 	}
@@ -99,37 +101,16 @@ func SecretsOf(hosts ...Host) func() []Password {
 // EndRun clears the command output and secrets that the hosts' inventories cache for one
 // run. The runner calls it.
 func EndRun(hosts ...Host) {
-	for _, k := range keepersOf(hosts) {
-		k.expire()
+	for _, env := range environmentsOf(hosts) {
+		env.Expire()
 	}
 }
 
-func keepersOf(hosts []Host) (keepers []*keeper) {
+func environmentsOf(hosts []Host) (envs []*environment) {
 	for _, h := range hosts {
-		if h.secrets != nil && !slices.Contains(keepers, h.secrets) {
-			keepers = append(keepers, h.secrets)
+		if h.env != nil && !slices.Contains(envs, h.env) {
+			envs = append(envs, h.env)
 		}
 	}
-	return keepers
-}
-
-// WithPasswords returns the host with the passwords that its connection needs read from
-// their sources or templates. Passwords that are already set are kept.
-//
-// It returns an error if a connection variable is unsupported or its template fails.
-// Each line of the error starts with a file and line number.
-func (h Host) WithPasswords() (Host, error) {
-	r := &variableReader{host: &h, secrets: h.keeper(), faults: h.obstacles()}
-	if h.Connection.Kind == SSH {
-		r.fetch(&h.Connection.Password, loginPassword...)
-		r.fetch(&h.Connection.PrivateKey, privateKey...)
-		r.fetch(&h.Connection.Passphrase, passphrase...)
-	}
-	if h.Connection.Become.Enabled {
-		r.fetch(&h.Connection.Become.Password, becomePassword...)
-	}
-	for _, u := range r.unfit {
-		r.faults = append(r.faults, u.err)
-	}
-	return h, tidy(r.multierror())
+	return envs
 }

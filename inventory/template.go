@@ -3,14 +3,16 @@ package inventory
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/value/source"
+	"github.com/hrun-dev/hrun/internal/value/template"
 )
-
-var errSecretTemplate = errors.New("its template cannot be evaluated (not shown because it may be secret); if the braces are literal, tag it !unsafe")
 
 // Evaluate returns a variable with its templates evaluated for this host, or the zero
 // Value if it is not set. Errors start with a file and line.
@@ -19,124 +21,174 @@ func (h Host) Evaluate(variable string) (Value, error) {
 	v.use()
 	n, err := h.expand(variable, v.node)
 	if err != nil {
-		return Value{}, n.place.faultf("%s: %w", variable, err)
+		return Value{}, n.Place.Errorf("%s: %w", variable, err)
 	}
 	v.node = n
 	return v, nil
 }
 
-func (n node) isTemplate() bool { return n.kind == text && jinja.IsTemplate(n.text) }
-
-func (n node) hasTemplate() bool {
-	return n.isTemplate() || slices.ContainsFunc(n.items, node.hasTemplate) ||
-		slices.ContainsFunc(n.pairs, func(e entry) bool { return e.value.hasTemplate() })
-}
-
-// expand evaluates all templates in a node. The name decides whether it is secret. With an
-// error, it returns the template that failed.
-func (h Host) expand(name string, n node) (node, error) {
-	if !n.hasTemplate() {
+// expand evaluates all templates in a node; see [template.Expand].
+func (h Host) expand(name string, n value.Node) (value.Node, error) {
+	if !n.HasTemplate() { // the common case, without a copy of the host
 		return n, nil
 	}
-	e := evaluation{keeper: h.keeper(), host: new(h), known: map[reference]outcome{}}
-	e.budget.Context = e.keeper.lifetime()
-	return e.expand(e.host, name, n)
+	return h.scope().Expand(name, n)
 }
 
-// evaluation is the evaluation of one value and of the variables that it refers to.
-type evaluation struct {
-	keeper *keeper
-	host   *Host // for which the value is used; hostvars has other copies
-	budget jinja.Budget
-	known  map[reference]outcome
-	active []reference // outermost first
+// scope is a host as templates and the decoder see it.
+type scope struct {
+	host    *Host
+	current *Host // for which the value is used; hostvars has other copies
 }
 
-// reference names a variable of a host.
-type reference struct {
-	host *Host
-	name string
+func (h Host) scope() scope {
+	h.env = h.environment()
+	return scope{&h, &h}
 }
 
-type outcome struct {
-	node node
-	err  error
+func (s scope) Expand(name string, n value.Node) (value.Node, error) {
+	env := s.current.env
+	return template.Expand(s, name, n, template.Options{Resolver: &env.Resolver, Native: env.from.Config.defaults.Native})
 }
 
-// variable returns a host's variable with its templates evaluated.
-func (e *evaluation) variable(h *Host, name string, n node) (node, error) {
-	ref := reference{h, name}
-	if o, ok := e.known[ref]; ok {
-		return o.node, o.err
-	}
-	if slices.Contains(e.active, ref) {
-		return n, fmt.Errorf("%s refers to itself", name)
-	}
-	if len(e.active) == maxDepth {
-		return n, fmt.Errorf("more than %d variables refer to each other", maxDepth)
-	}
-	e.active = append(e.active, ref)
-	n, err := e.expand(h, name, n)
-	e.active = e.active[:len(e.active)-1]
-	if err != nil {
-		err = n.place.faultf("%s: %w", name, err)
-	}
-	e.known[ref] = outcome{n, err}
-	return n, err
+func (s scope) Open(n value.Node) (value.Node, error) { return s.current.env.Open(n) }
+
+func (s scope) Declared(name string) (value.Node, bool) {
+	v, ok := s.host.Vars[name]
+	v.use()
+	return v.node, ok
 }
 
-func (e *evaluation) expand(h *Host, name string, n node) (_ node, err error) {
-	if !n.hasTemplate() {
-		return n, nil
-	}
-	if n = n.typed(); n.kind == text {
-		return e.render(h, name, n)
-	}
-	n.items, n.pairs = slices.Clone(n.items), slices.Clone(n.pairs)
-	for i, item := range n.items {
-		if n.items[i], err = e.expand(h, name, item); err != nil {
-			return n.items[i], err
-		}
-	}
-	for i, p := range n.pairs {
-		if n.pairs[i].value, err = e.expand(h, secretIn(name, p.key), p.value); err != nil {
-			return n.pairs[i].value, err
-		}
-	}
-	return n, nil
+func (s scope) Variables(r *template.Rendering) jinja.Mapping {
+	return hostVariables{r, s.current.env, s.host, s.current}
 }
 
-var stringLiteral = regexp.MustCompile(`'[^']*'|"[^"]*"`)
+// hostVariables is the variables that templates see for a host.
+type hostVariables struct {
+	r             *template.Rendering
+	env           *environment
+	host, current *Host // as in [scope]
+}
 
-// render evaluates one template.
-func (e *evaluation) render(h *Host, name string, template node) (node, error) {
-	if template.place.file == "" { // a program may have the string from anyone
-		return template, errTemplate
+func (s hostVariables) Keys() ([]any, error) {
+	return nil, errors.New("the variables of a host can only be read by name")
+}
+
+func (s hostVariables) Get(key any) (any, error) {
+	name, _ := key.(string)
+	if value, err := s.special(name); value != nil || err != nil {
+		return value, err
 	}
-	r := &rendering{evaluation: e, name: name, at: template.place, secret: template.isSealed(name)}
-	r.public = map[string]bool{"key": true, "value": true} // from dict2items
-	if !r.secret && !isSecret(name) {
-		for _, quoted := range stringLiteral.FindAllString(template.text, -1) {
-			r.public[quoted[1:len(quoted)-1]] = true
-		}
+	n, ok := s.variable(name)
+	if !ok && setAtRunTime(name) { // if it were undefined, a default would replace Ansible's value
+		return nil, fmt.Errorf("%s is not available: an inventory has no facts or play variables", name)
 	}
-	other := jinja.Reference(template.text)
-	if v, ok := h.Vars[other]; ok && v.node.typed().kind < text {
-		v.use()
-		r.observe(other, v.node.typed())
-		return r.scalar(v.node.typed()), nil
+	if !ok {
+		return jinja.Undefined{}, nil
 	}
-	env := jinja.Environment{Variables: hostScope{r, h}, Lookup: r.lookup, Budget: &e.budget, Native: e.keeper.from.Config.native}
-	value, err := env.Evaluate(template.text)
-	var result node
-	if err == nil {
-		result, err = r.node(value)
-	}
-	switch whole := strings.HasPrefix(template.text, "{{") && strings.HasSuffix(strings.TrimSpace(template.text), "}}"); {
+	n, err := s.r.Expand(scope{s.host, s.current}, name, n)
+	switch {
 	case err == nil:
-		return result, nil
-	case !whole && (isSecret(name) || template.place.sealed): // it may be a password with braces
-		return template, errSecretTemplate
+		return s.r.Convert(name, n)
+	case !errors.As(err, new(jinja.Undefined)):
+		return nil, err
+	case s.host != s.current: // Ansible has the unevaluated template, so no default applies
+		return nil, fmt.Errorf("%v for host %s", err, s.host.Name)
 	}
-	return template, err
+	return jinja.Undefined{Reason: err.Error()}, nil
+}
+
+// variable returns a variable as it is written. As in Ansible, the host that is being
+// worked on also has its connection settings under all their names.
+func (s hostVariables) variable(name string) (value.Node, bool) {
+	if v, ok := s.host.Vars[name]; ok || s.host != s.current {
+		v.use()
+		return v.node, ok
+	}
+	reader := variableReader{host: s.host, env: s.env}
+	names, fallback := aliasesOf(name), ""
+	v, ok := reader.lookup(names...)
+	switch names[0] {
+	case "ansible_host":
+		fallback = s.host.Name
+	case "ansible_connection":
+		fallback = "ssh"
+	case "ansible_user":
+		fallback = s.env.from.User
+		ok = ok && (fallback == "" || !v.node.Place.Config)
+	}
+	if ok {
+		return v.node, true
+	}
+	return value.Node{Kind: value.Verbatim, Text: fallback}, fallback != ""
+}
+
+// special returns a variable that Ansible derives from the inventory, or nil.
+func (s hostVariables) special(name string) (any, error) {
+	switch name {
+	case "inventory_hostname":
+		s.r.MarkPublic(s.host.Name)
+		return s.host.Name, nil
+	case "inventory_hostname_short":
+		short, _, _ := strings.Cut(s.host.Name, ".")
+		return short, nil
+	case "group_names":
+		if len(s.host.Groups) == 0 {
+			return []any{ungrouped}, nil
+		}
+		return anyOf(s.host.Groups), nil
+	case "groups", "hostvars":
+		if s.env.order == nil {
+			return nil, fmt.Errorf("%s: the host belongs to no inventory", name)
+		}
+		if name == "groups" {
+			return s.env.order, nil
+		}
+		return hostVars{s}, nil
+	case "inventory_file", "inventory_dir", "playbook_dir":
+		return s.path(name)
+	}
+	return nil, nil
+}
+
+func (s hostVariables) path(name string) (string, error) {
+	switch {
+	case s.env.Confined:
+		return "", fmt.Errorf("%s: %w", name, source.ErrConfined)
+	case name == "playbook_dir":
+		return filepath.Abs(s.env.PlayDirs()[0])
+	case s.host.file == "":
+		return "", fmt.Errorf("%s: the host is not from a file", name)
+	case name == "inventory_dir":
+		return filepath.Abs(filepath.Dir(s.host.file))
+	}
+	return filepath.Abs(s.host.file)
+}
+
+// hostVars is the variable hostvars.
+type hostVars struct{ of hostVariables }
+
+func (v hostVars) Keys() ([]any, error) { return anyOf(namesOf(v.of.env.order.hosts)), nil }
+
+func (v hostVars) Get(key any) (any, error) {
+	name, _ := key.(string)
+	order := v.of.env.order
+	if i, ok := order.byName[name]; ok {
+		return hostVariables{v.of.r, v.of.env, &order.hosts[i], v.of.current}, nil
+	}
+	if name == "localhost" {
+		return nil, errors.New("hostvars: there is no implicit localhost; add it to the inventory")
+	}
+	return jinja.Undefined{}, nil
+}
+
+// connectionPrefix matches the variables of Ansible's connections, which are not facts.
+var connectionPrefix = regexp.MustCompile(`^ansible_(become|sudo|winrm|paramiko|private_key|shell|network_os|python_interpreter)`)
+
+// setAtRunTime reports whether Ansible may define a variable once a play runs.
+func setAtRunTime(name string) bool {
+	if strings.HasPrefix(name, "ansible_") {
+		return !slices.Contains(connectionVariables, name) && !connectionPrefix.MatchString(name)
+	}
+	return slices.Contains([]string{"play_hosts", "role_name", "role_names", "role_path", "vars", "environment", "discovered_interpreter_python"}, name)
 }

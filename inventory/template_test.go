@@ -8,6 +8,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/value/source"
 )
 
 // withVars returns an inventory of the hosts a and b. Its variables start on line 4.
@@ -58,8 +62,8 @@ func TestTemplateErrors(t *testing.T) {
 		"x: '{{ hostvars.b.x }}'":                              "x refers to itself",
 		"x: '{{ hostvars.b.y | default(1) }}'\ny: '{{ z }}'":   "z is undefined for host b",
 		"x: '{{ ansible_default_ipv4.address | default(1) }}'": "ansible_default_ipv4 is not available",
-		"x: '{{ password }}'\npassword: 'hun{{ter}}2'":         "hosts.yml:5: password: " + errSecretTemplate.Error(),
-		"x: \"{{ lookup('file', token) }}\"\ntoken: hunter2":   concealed{}.Error(),
+		"x: '{{ password }}'\npassword: 'hun{{ter}}2'":         "hosts.yml:5: password: its template cannot be evaluated (not shown",
+		"x: \"{{ lookup('file', token) }}\"\ntoken: hunter2":   "details are not shown because they may be secret",
 		"x: '{{ y }}'\ny: !unsafe '{\"command\": [\"echo\"]}'": "it is a mapping, not a single value",
 		doubling: "too much data",
 	} {
@@ -80,16 +84,16 @@ func TestTemplatesKeepSecrets(t *testing.T) {
 		shown  string
 		secret Password
 	}{
-		`{{ step | reverse }}`:                       {masked, "42615184"},
-		`{{ keyed }}`:                                {masked + ": true", "hunter2"},
-		`{{ keyed | first | upper }}`:                {masked, "HUNTER2"},
-		`{{ api.pin }}0`:                             {masked, "481516230"},
-		`{{ hostvars.b.db.password | upper }}`:       {masked, "HUNTER2"},
-		`{{ credentials }}`:                          {"ann: " + masked, "hunter3"},
-		`{{ source | upper }}`:                       {masked, "VISIBLE"},
-		`{{ lookup('env', 'API_TOKEN') | upper }}`:   {masked, "HIDDEN"},
-		`{{ lookup('pipe', 'echo output') | upper}}`: {masked, "OUTPUT"},
-		`{{ db | combine({'mode': 'http'}) }}`:       {"host: db1\nmode: http\npassword: " + masked, "hunter2"},
+		`{{ step | reverse }}`:                       {secret.Placeholder, "42615184"},
+		`{{ keyed }}`:                                {secret.Placeholder + ": true", "hunter2"},
+		`{{ keyed | first | upper }}`:                {secret.Placeholder, "HUNTER2"},
+		`{{ api.pin }}0`:                             {secret.Placeholder, "481516230"},
+		`{{ hostvars.b.db.password | upper }}`:       {secret.Placeholder, "HUNTER2"},
+		`{{ credentials }}`:                          {"ann: " + secret.Placeholder, "hunter3"},
+		`{{ source | upper }}`:                       {secret.Placeholder, "VISIBLE"},
+		`{{ lookup('env', 'API_TOKEN') | upper }}`:   {secret.Placeholder, "HIDDEN"},
+		`{{ lookup('pipe', 'echo output') | upper}}`: {secret.Placeholder, "OUTPUT"},
+		`{{ db | combine({'mode': 'http'}) }}`:       {"host: db1\nmode: http\npassword: " + secret.Placeholder, "hunter2"},
 		`{{ db.host }}-{{ lookup('env', 'PLAIN') }}`: {"db1-visible", ""},
 	} {
 		inv, h := hostWith(t, from, fmt.Sprintf("x: %q", template)+others)
@@ -151,12 +155,12 @@ func TestTemplatesAreConfined(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := inv.Hosts()[0].Evaluate("x"); !errors.Is(err, errConfined) {
+		if _, err := inv.Hosts()[0].Evaluate("x"); !errors.Is(err, source.ErrConfined) {
 			t.Errorf("%s: %v", expression, err)
 		}
 	}
 	for _, vars := range []string{`ansible_connection: "{{ 'local' }}"`, `ansible_private_key_file: "{{ 'key' }}"`} {
-		if _, err := Parse("hosts.yml", withVars(vars)); !errors.Is(err, errConfined) {
+		if _, err := Parse("hosts.yml", withVars(vars)); !errors.Is(err, source.ErrConfined) {
 			t.Errorf("%s: %v", vars, err)
 		}
 	}
@@ -178,7 +182,7 @@ func TestForeignTemplates(t *testing.T) {
 		}
 	}
 	v, _ := NewValue(template)
-	if _, err := (Host{Vars: Vars{"x": v}}).Evaluate("x"); !errors.Is(err, errTemplate) {
+	if _, err := (Host{Vars: Vars{"x": v}}).Evaluate("x"); !errors.Is(err, value.ErrTemplate) {
 		t.Errorf("from a program: %v", err)
 	}
 }

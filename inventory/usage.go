@@ -3,6 +3,8 @@ package inventory
 import (
 	"slices"
 	"sync"
+
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // owner is what sets a variable.
@@ -28,14 +30,14 @@ func (inv *Inventory) Unused() Vars {
 	unused := Vars{}
 	for _, h := range inv.hosts {
 		for name, v := range h.Vars {
-			if _, listed := unused[name]; listed || v.owner == nil || isOurs(name) {
+			if _, listed := unused[name]; listed || v.owner == nil || value.IsConnectionVariable(name) {
 				continue
 			}
 			if _, used := v.owner.used.names.Load(name); used {
 				continue
 			}
-			if slices.ContainsFunc(v.node.pairs, func(e entry) bool { return e.place.file == extraSource }) {
-				v.Source = extraSource
+			if slices.ContainsFunc(v.node.Pairs, func(e value.Entry) bool { return e.Place.File == value.CommandLine }) {
+				v.Source = value.CommandLine
 			}
 			v.owner = nil // the caller's look does not count
 			unused[name] = v

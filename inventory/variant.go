@@ -3,9 +3,7 @@ package inventory
 import (
 	"cmp"
 	"crypto/sha256"
-	"fmt"
 	"io"
-	"slices"
 )
 
 // Variant is a set of hosts that have the same value of a variable.
@@ -42,7 +40,7 @@ func (inv *Inventory) Variants(variable string) []Variant {
 		if v, err := h.Evaluate(variable); err != nil { // Parameters reports it
 			_, _ = io.WriteString(sum, err.Error())
 		} else {
-			v.node.structured().fingerprint(sum, false)
+			v.node.Structured().Fingerprint(sum)
 		}
 		key := [sha256.Size]byte(sum.Sum(nil))
 		i, known := index[key]
@@ -62,20 +60,4 @@ func (inv *Inventory) Variants(variable string) []Variant {
 		all[i].Origin = h.describe(variable, firsts[:min(len(firsts), 8)]) + " with " + from
 	}
 	return all
-}
-
-// fingerprint writes what decides the meaning of a value. In a value source, that includes
-// the directory where its paths start.
-func (n node) fingerprint(w io.Writer, source bool) {
-	if source = source || n.isSource(); source {
-		_, _ = fmt.Fprintf(w, "%q", n.place.base)
-	}
-	_, _ = fmt.Fprintf(w, "%d%q%d,%d;", n.kind, n.text, len(n.items), len(n.pairs))
-	for _, item := range n.items {
-		item.fingerprint(w, source)
-	}
-	for _, e := range slices.SortedFunc(slices.Values(n.pairs), func(a, b entry) int { return cmp.Compare(a.key, b.key) }) {
-		_, _ = fmt.Fprintf(w, "%q", e.key)
-		e.value.fingerprint(w, source)
-	}
 }

@@ -9,13 +9,17 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+
+	"github.com/hrun-dev/hrun/internal/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/fileowner"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // readVarsDirs reads group_vars and host_vars next to an inventory or, with play, next to
 // a playbook. It skips unknown groups and hosts.
 func (d *draft) readVarsDirs(base string, play bool) {
-	if dir := filepath.Join(base, "vars_plugins"); hasPlugins(dir) {
-		d.warn(place{file: dir}, "%s", noVarsPlugins)
+	if dir := filepath.Join(base, "vars_plugins"); ansiblecfg.HasPlugins(dir) {
+		d.warn(value.Place{File: dir}, "%s", ansiblecfg.NoVarsPlugins)
 	}
 	if dir := filepath.Join(base, "group_vars"); !isAbsent(dir) && !d.planted(dir) {
 		for _, name := range d.order {
@@ -41,12 +45,12 @@ func isAbsent(path string) bool {
 // readPlayDirs reads the variables in [Sources.PlayDirs]. It skips the directory of an
 // inventory, unless that has to override a weaker one.
 func (d *draft) readPlayDirs(read []string) {
-	for _, dir := range d.secrets.from.PlayDirs {
+	for _, dir := range d.env.from.PlayDirs {
 		found := slices.DeleteFunc([]string{filepath.Join(dir, "group_vars"), filepath.Join(dir, "host_vars")}, func(path string) bool { return !exists(path) })
 		switch {
 		case len(found) == 0, slices.ContainsFunc(read, func(other string) bool { return sameFile(dir, other) }):
-		case worldWritable(dir):
-			d.warn(place{file: strings.Join(found, ", ")}, ignoredInPublic)
+		case fileowner.WorldWritable(dir):
+			d.warn(value.Place{File: strings.Join(found, ", ")}, fileowner.IgnoredInPublic)
 		default:
 			d.readVarsDirs(dir, true)
 			read = []string{dir}
@@ -63,7 +67,7 @@ func sameFile(a, b string) bool {
 // warnOfVarsDirs warns about ignored group_vars and host_vars in the working directory.
 // Ansible reads them next to a playbook, and they may set the login user.
 func (d *draft) warnOfVarsDirs(bases []string) {
-	if len(bases) == 0 || len(d.secrets.from.PlayDirs) > 0 {
+	if len(bases) == 0 || len(d.env.from.PlayDirs) > 0 {
 		return // a host list has no directory, or the caller has chosen
 	}
 	d.warnOfVarsDir("group_vars", bases, func(name string) bool { return d.groups[name] != nil })
@@ -78,13 +82,13 @@ func (d *draft) warnOfVarsDir(dir string, bases []string, known func(name string
 	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
 		return known(e.Name()) || known(strings.TrimSuffix(e.Name(), filepath.Ext(e.Name())))
 	}) {
-		d.warn(place{file: dir}, "ignored, because it is not next to the inventory; Ansible would read it and give it precedence")
+		d.warn(value.Place{File: dir}, "ignored, because it is not next to the inventory; Ansible would read it and give it precedence")
 	}
 }
 
 // readVarsOf reads the first of NAME (a file or a directory), NAME.yml,
 // NAME.yaml and NAME.json.
-func (d *draft) readVarsOf(dir, name, base string, into *layer) {
+func (d *draft) readVarsOf(dir, name, base string, into *value.Layer) {
 	if !filepath.IsLocal(name) || filepath.Clean(name) == "." {
 		return // a name such as ".." is not a file here
 	}
@@ -106,7 +110,7 @@ func (d *draft) readVarsOf(dir, name, base string, into *layer) {
 }
 
 // readVarsTree reads the files below a directory, in ASCII order.
-func (d *draft) readVarsTree(dir, base string, into *layer) {
+func (d *draft) readVarsTree(dir, base string, into *value.Layer) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		d.fault(fmt.Errorf("inventory: %w", err))
@@ -131,24 +135,29 @@ func (d *draft) readVarsTree(dir, base string, into *layer) {
 	}
 }
 
-func (d *draft) readVarsFile(path, base string, into *layer) {
+func (d *draft) readVarsFile(path, base string, into *value.Layer) {
 	data, err := d.readText(path)
 	if err != nil {
 		d.fault(fmt.Errorf("inventory: %w", err))
 		return
 	}
-	data, at, err := d.secrets.unseal(data, place{file: path, base: base})
+	data, at, err := d.env.Unseal(data, value.Place{File: path, Base: base})
 	if err != nil {
 		d.fault(err)
 		return
 	}
-	root, err := parseYAML(data, at)
-	if err == nil && root.kind != mapping && root.kind != null {
-		err = root.place.faultf("variables must be a mapping of names to values, not %s", root.kind)
+	root, err := value.ParseYAML(data, at)
+	if err == nil && root.Kind != value.Mapping && root.Kind != value.Null {
+		err = root.Place.Errorf("variables must be a mapping of names to values, not %s", root.Kind)
 	}
 	if err != nil {
 		d.fault(err)
 		return
 	}
-	*into = append(*into, root.pairs...)
+	*into = append(*into, root.Pairs...)
+}
+
+func exists(file string) bool {
+	_, err := os.Stat(file)
+	return err == nil
 }

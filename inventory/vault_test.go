@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 const (
@@ -47,7 +49,7 @@ func TestVault(t *testing.T) {
 	if text != sealedVar || whole.Pin != 48151623 || lines != "first line of it\nsecond line of it\n" {
 		t.Errorf("%q %+v %q", text, whole, lines)
 	}
-	if extra, err := inv.WithExtra("@testdata/vault/group_vars/web.yml"); err != nil || !extra.Hosts()[0].Vars["vaulted_text"].node.place.sealed {
+	if extra, err := inv.WithExtra("@testdata/vault/group_vars/web.yml"); err != nil || !extra.Hosts()[0].Vars["vaulted_text"].node.Place.Sealed {
 		t.Errorf("an encrypted file of extra variables: %v", err)
 	}
 	var single struct{ Name, Other string }
@@ -79,24 +81,13 @@ func TestVaultFaults(t *testing.T) {
 		from Sources
 		want error
 	}{
-		{Sources{}, errNoVaultPassword},
-		{vaultWith(), errNoVaultPassword},
-		{vaultWith("wrong", `vault-pass "1" % `), errWrongVaultPassword},
+		{Sources{}, value.ErrNoVaultPassword},
+		{vaultWith(), value.ErrNoVaultPassword},
+		{vaultWith("wrong", `vault-pass "1" % `), value.ErrWrongVaultPassword},
 		{Sources{VaultPasswords: func() ([]Password, error) { return nil, errNotMapped }}, errNotMapped},
 	} {
 		if _, err := c.from.Load("testdata/vault/hosts"); !errors.Is(err, c.want) || !strings.HasPrefix(err.Error(), "testdata/vault/hosts: ") {
 			t.Errorf("got %v, want %v", err, c.want)
-		}
-	}
-	for text, want := range map[string]string{
-		"$ANSIBLE_VAULT;1.0;AES\n61":          "only 1.1 and 1.2",
-		"$ANSIBLE_VAULT;1.1;AES256\nnot hex":  "corrupt",
-		"$ANSIBLE_VAULT;1.1;AES256\n6161":     "corrupt",
-		"$ANSIBLE_VAULT;1.1;AES256":           "corrupt",
-		"$ANSIBLE_VAULT;1.1;AES256\n360a360a": "corrupt",
-	} {
-		if _, err := decryptVault(text, []Password{"x"}); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v", text, err)
 		}
 	}
 }
@@ -120,7 +111,7 @@ func encrypted(t *testing.T, text string, password Password) string {
 	cipher.NewCTR(block, derived[64:]).XORKeyStream(sealed, sealed)
 	mac := hmac.New(sha256.New, derived[32:64])
 	mac.Write(sealed)
-	return vaultHeader + "1.1;AES256\n" + hex.EncodeToString(fmt.Appendf(nil, "%x\n%x\n%x", salt, mac.Sum(nil), sealed)) + "\n"
+	return value.VaultHeader + "1.1;AES256\n" + hex.EncodeToString(fmt.Appendf(nil, "%x\n%x\n%x", salt, mac.Sum(nil), sealed)) + "\n"
 }
 
 // Files are encrypted as people's editors have saved them.

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"unicode"
+
+	"github.com/hrun-dev/hrun/internal/pyliteral"
 )
 
 type tokenKind int
@@ -23,9 +25,9 @@ type token struct {
 }
 
 const (
-	digits   = `\d+(?:_\d+)*`
-	exponent = `[eE][-+]?` + digits
-	integers = `0[bB](?:_?[01])+|0[oO](?:_?[0-7])+|0[xX](?:_?[\da-fA-F])+|[1-9](?:_?\d)*|0(?:_?0)*`
+	digits   = pyliteral.Digits
+	exponent = pyliteral.Exponent
+	integers = pyliteral.Integer
 )
 
 var (

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"path"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/spelling"
 )
 
 // UnknownError reports that a unit is not installed. An earlier task may still
@@ -35,30 +37,9 @@ func full(name string) string {
 func nearest(name string, candidates []string) string {
 	best, bound := "", max(1, len(strings.TrimSuffix(name, path.Ext(name)))/3)
 	for _, c := range candidates {
-		if d := distance(name, c); d <= bound {
+		if d := spelling.Distance(name, c); d <= bound {
 			best, bound = c, d-1
 		}
 	}
 	return best
-}
-
-// distance returns the edit distance between a and b, in bytes.
-func distance(a, b string) int {
-	last := make([]int, len(b)+1)
-	for j := range last {
-		last[j] = j
-	}
-	for i := 1; i <= len(a); i++ {
-		now := make([]int, len(b)+1)
-		now[0] = i
-		for j := 1; j <= len(b); j++ {
-			replace := last[j-1]
-			if a[i-1] != b[j-1] {
-				replace++
-			}
-			now[j] = min(replace, last[j]+1, now[j-1]+1)
-		}
-		last = now
-	}
-	return last[len(b)]
 }

@@ -1,0 +1,234 @@
+// Package decode strictly decodes values into Go types, and collects all errors. The YAML
+// library cannot do this: it has no snake_case, stops at the first error, and does not
+// handle values from INI files or the command line.
+package decode
+
+import (
+	"cmp"
+	"encoding"
+	"errors"
+	"fmt"
+	"reflect"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// ErrRequired is the cause of a [Fault] for a required field that is not set.
+var ErrRequired = errors.New("it is required")
+
+// Fault is an unknown or invalid part of a value.
+type Fault struct {
+	Place   value.Place
+	Name    string // path such as "servers[0].port"; empty for the whole value
+	Nearest string // the most similar name, for an unknown key
+	Cause   error  // why the value is invalid; nil if the key is unknown
+}
+
+// Resolver evaluates the templates and reads the value sources in a variable.
+type Resolver interface {
+	// Expand evaluates all templates in a node. The name decides whether it is secret.
+	Expand(name string, n value.Node) (value.Node, error)
+
+	// Open reads a value source, and returns other nodes unchanged.
+	Open(n value.Node) (value.Node, error)
+}
+
+// Variable decodes the named variable into a settable value, and returns all faults.
+func Variable(name string, n value.Node, into reflect.Value, r Resolver) []Fault {
+	d := decoder{variable: name, resolver: r}
+	d.decode(n, into, "")
+	return d.faults
+}
+
+// Into decodes into a pointer, and returns the cause of the first fault. Templates
+// and value sources are errors.
+func Into(n value.Node, into any) error {
+	if faults := Variable("", n, reflect.ValueOf(into).Elem(), nil); len(faults) > 0 {
+		return faults[0].Cause
+	}
+	return nil
+}
+
+type decoder struct {
+	variable string   // for the messages
+	resolver Resolver // nil disables templates and value sources
+	faults   []Fault
+}
+
+func (d *decoder) fault(at value.Place, name, nearest string, cause error) {
+	d.faults = append(d.faults, Fault{Place: at, Name: name, Nearest: nearest, Cause: cause})
+}
+
+// evaluated evaluates the templates of a node, and reports whether that worked. It leaves
+// those inside lists and mappings for later, so that errors name their parameter.
+func (d *decoder) evaluated(n value.Node, into reflect.Value, name string) (value.Node, bool) {
+	if d.resolver == nil || n.Kind != value.Text && !n.IsSource() && into.Kind() != reflect.Interface {
+		return n, true
+	}
+	n, err := d.resolver.Expand(secret.InnerName(d.variable, cmp.Or(name, d.variable)), n)
+	if err != nil {
+		d.fault(n.Place, name, "", err)
+	}
+	return n, err == nil
+}
+
+// decode fills into, which must be settable. Null leaves it unchanged.
+func (d *decoder) decode(n value.Node, into reflect.Value, name string) {
+	n, ok := d.evaluated(n, into, name)
+	if !ok {
+		return
+	}
+	if n.Kind == value.Null {
+		d.omitted(field{value: into}, n.Place, name)
+		return
+	}
+	if into.Kind() == reflect.Pointer {
+		value := reflect.New(into.Type().Elem())
+		d.decode(n, value.Elem(), name)
+		into.Set(value)
+		return
+	}
+	_, isText := into.Addr().Interface().(encoding.TextUnmarshaler)
+	if !isText {
+		switch into.Kind() {
+		case reflect.Struct, reflect.Map, reflect.Slice:
+			n = n.Structured()
+		}
+		switch into.Kind() {
+		case reflect.Struct:
+			d.decodeStruct(n, into, name)
+			return
+		case reflect.Map:
+			d.decodeMap(n, into, name)
+			return
+		case reflect.Slice:
+			d.decodeSlice(n, into, name)
+			return
+		case reflect.Interface:
+			if into.NumMethod() == 0 {
+				if value := n.Plain(name, false); value != nil {
+					into.Set(reflect.ValueOf(value))
+				}
+				return
+			}
+		}
+	}
+	given := n
+	if d.resolver != nil {
+		var err error
+		if n, err = d.resolver.Open(given); err != nil {
+			d.fault(given.Place, name, "", err)
+			return
+		}
+	}
+	if err := decodeScalar(n, into); err != nil {
+		if (n.Secret || n.Place.Sealed || secret.IsName(name) || secret.IsName(d.variable)) && n.Kind < value.List && err != value.ErrVault && err != value.ErrTemplate {
+			err = ErrSecretValue
+		}
+		d.fault(n.Place, name, "", err)
+	}
+}
+
+// ErrSecretValue replaces an error that would quote a secret.
+var ErrSecretValue = errors.New("invalid value (not shown because it may be secret)")
+
+func (d *decoder) decodeStruct(n value.Node, into reflect.Value, name string) {
+	if n.Kind != value.Mapping {
+		d.mismatch(n, value.Mapping, name)
+		return
+	}
+	fields := fieldsOf(into)
+	given := make([]bool, len(fields))
+	for _, e := range n.Pairs {
+		i := fieldNamed(fields, e.Key)
+		if i < 0 {
+			d.fault(e.Place, join(name, e.Key), nearestField(e.Key, fields), nil)
+		} else if val, ok := d.evaluated(e.Value, fields[i].value, join(name, e.Key)); !ok {
+			given[i] = true
+		} else if val.Kind != value.Null {
+			given[i] = true
+			faults := len(d.faults)
+			d.decode(val, fields[i].value, join(name, e.Key))
+			if fields[i].required && fields[i].isEmptyText() && len(d.faults) == faults { // as from an unset environment variable
+				d.fault(e.Place, join(name, e.Key), "", fmt.Errorf("%w, and must not be empty", ErrRequired))
+			}
+		}
+	}
+	for i, f := range fields {
+		if !given[i] {
+			d.omitted(f, n.Place, join(name, f.name))
+		}
+	}
+}
+
+// omitted reports a required field that was not set, or the required fields inside it.
+func (d *decoder) omitted(f field, at value.Place, name string) {
+	switch {
+	case f.required && f.value.IsZero():
+		d.fault(at, name, "", d.required(name))
+	case f.value.Kind() == reflect.Struct:
+		for _, inner := range fieldsOf(f.value) {
+			d.omitted(inner, at, join(name, inner.name))
+		}
+	}
+}
+
+// required returns the error for a missing parameter, which says where to set it.
+func (d *decoder) required(name string) error {
+	if strings.Contains(name, "[") {
+		return fmt.Errorf("%w in every item", ErrRequired)
+	}
+	path := join(d.variable, name)
+	return fmt.Errorf(`%w; set it under "all: vars: %s:" in the inventory, or with -e %s=VALUE`, ErrRequired, strings.ReplaceAll(path, ".", ": "), path)
+}
+
+// mismatch reports a value that should be a list or a mapping.
+func (d *decoder) mismatch(n value.Node, want value.Kind, name string) {
+	err := fmt.Errorf("must be %s, not %s", want, n.Kind)
+	if n.Place.File == value.CommandLine && n.Kind == value.Text && !strings.Contains(name, "[") {
+		path, example := strings.TrimSuffix(d.variable+"."+name, "."), "{…}"
+		if want == value.List {
+			example = "[a, b]"
+		}
+		if path != "" {
+			err = fmt.Errorf("%w: KEY=VALUE always sets a string; pass %s as -e '{%q: %s}'", err, want, path, example)
+		}
+	}
+	d.fault(n.Place, name, "", err)
+}
+
+func (d *decoder) decodeMap(n value.Node, into reflect.Value, name string) {
+	if n.Kind != value.Mapping {
+		d.mismatch(n, value.Mapping, name)
+		return
+	}
+	filled := reflect.MakeMapWithSize(into.Type(), len(n.Pairs))
+	for _, e := range n.Pairs {
+		key, val := reflect.New(into.Type().Key()).Elem(), reflect.New(into.Type().Elem()).Elem()
+		d.decode(value.Node{Place: e.Place, Kind: value.Verbatim, Text: e.Key}, key, join(name, e.Key))
+		d.decode(e.Value, val, join(name, e.Key))
+		filled.SetMapIndex(key, val)
+	}
+	into.Set(filled)
+}
+
+func (d *decoder) decodeSlice(n value.Node, into reflect.Value, name string) {
+	if n.Kind != value.List {
+		d.mismatch(n, value.List, name)
+		return
+	}
+	filled := reflect.MakeSlice(into.Type(), len(n.Items), len(n.Items))
+	for i, item := range n.Items {
+		d.decode(item, filled.Index(i), fmt.Sprintf("%s[%d]", name, i))
+	}
+	into.Set(filled)
+}
+
+func join(outer, inner string) string {
+	if outer == "" {
+		return inner
+	}
+	return outer + "." + inner
+}

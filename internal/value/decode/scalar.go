@@ -1,0 +1,92 @@
+package decode
+
+import (
+	"encoding"
+	"errors"
+	"fmt"
+	"net/netip"
+	"reflect"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// decodeScalar decodes a scalar from its original text.
+func decodeScalar(n value.Node, into reflect.Value) error {
+	s, err := n.Scalar()
+	if err != nil {
+		return err
+	}
+	switch target := into.Addr().Interface().(type) {
+	case encoding.TextUnmarshaler:
+		if err := target.UnmarshalText([]byte(s)); err != nil {
+			return textFault(s, into, err)
+		}
+		return nil
+	case *time.Duration:
+		if *target, err = time.ParseDuration(s); err != nil {
+			return fmt.Errorf("%q is not a duration, such as 20s or 1m30s", s)
+		}
+		return nil
+	}
+	base, digits := 10, strings.TrimSpace(n.Digits())
+	if n.Kind == value.Number {
+		base = 0 // 0644 and 0x1f, as YAML and Python read them
+		if whole, fraction, ok := strings.Cut(digits, "."); ok && whole != "" && strings.Trim(fraction, "0") == "" {
+			base, digits = 10, whole // 22.0, as some programs write all numbers in JSON
+		}
+	}
+	switch into.Kind() {
+	case reflect.String:
+		into.SetString(s)
+	case reflect.Bool:
+		b, ok := value.ParseBool(s)
+		if !ok {
+			return fmt.Errorf("%q is neither true nor false", s)
+		}
+		into.SetBool(b)
+	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
+		i, err := strconv.ParseInt(digits, base, into.Type().Bits())
+		if err != nil {
+			return numberFault(s, "an integer", err)
+		}
+		into.SetInt(i)
+	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
+		u, err := strconv.ParseUint(digits, base, into.Type().Bits())
+		if err != nil {
+			return numberFault(s, "a non-negative integer", err)
+		}
+		into.SetUint(u)
+	case reflect.Float32, reflect.Float64:
+		f, err := strconv.ParseFloat(digits, into.Type().Bits())
+		if err != nil {
+			return numberFault(s, "a number", err)
+		}
+		into.SetFloat(f)
+	default:
+		return fmt.Errorf("a %s cannot be set from an inventory", into.Type())
+	}
+	return nil
+}
+
+func numberFault(s, want string, err error) error {
+	if errors.Is(err, strconv.ErrRange) {
+		return fmt.Errorf("%s is out of range", s)
+	}
+	return fmt.Errorf("%q is not %s", s, want)
+}
+
+// textFault rewrites netip's parse errors, which mention Go functions.
+func textFault(s string, into reflect.Value, err error) error {
+	switch into.Interface().(type) {
+	case netip.Prefix:
+		return fmt.Errorf("%q is not an address in CIDR notation, such as 192.168.4.11/24", s)
+	case netip.AddrPort:
+		return fmt.Errorf("%q is not an address with a port, such as 192.168.4.11:53", s)
+	case netip.Addr:
+		return fmt.Errorf("%q is not an address, such as 192.168.4.11", s)
+	}
+	return err
+}

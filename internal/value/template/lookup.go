@@ -1,0 +1,52 @@
+package template
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/value/source"
+)
+
+// lookup reads from the control node for a template. The output of commands is secret, as
+// are files other than public keys. Environment variables such as HOME are only secret if
+// their name, or that of the template's variable, suggests it.
+func (r *Rendering) lookup(plugin, term string) (value string, err error) {
+	from, hidden := r.resolver, true
+	switch {
+	case from.Confined:
+		return "", source.ErrConfined
+	case plugin == "env":
+		var set bool
+		if value, set = os.LookupEnv(term); !set {
+			return "", fs.ErrNotExist
+		}
+		hidden = secret.IsName(term) || secret.IsName(r.name)
+	case plugin == "file":
+		value, err = from.LookUpFile(term)
+		hidden = filepath.Ext(term) != ".pub"
+	case r.at.Generated: // whoever can tag a machine in a cloud can write this template
+		return "", errors.New("a value from a dynamic inventory may not run commands")
+	default:
+		value, err = from.LookUpPipe(term)
+	}
+	if err != nil && r.secret && !r.public[term] {
+		return "", concealed{err}
+	}
+	if hidden && value != "" {
+		r.secret = true
+		from.Secrets.Add(value)
+	}
+	return value, err
+}
+
+// concealed is an error whose text may quote a secret.
+type concealed struct{ cause error }
+
+func (concealed) Error() string {
+	return "it failed (details are not shown because they may be secret)"
+}
+
+func (e concealed) Unwrap() error { return e.cause }
