@@ -23,10 +23,10 @@ func Of(path string) int {
 	return -1
 }
 
-// trustedUsers returns the users whose files are trusted: root, this user, the one who
+// TrustedUsers returns the users whose files are trusted: root, this user, the one who
 // called sudo, and the owner of the working directory, because in a container a checkout
 // often belongs to another user.
-func trustedUsers() []int {
+func TrustedUsers() []int {
 	users := []int{0, os.Geteuid()}
 	if sudo, err := strconv.Atoi(os.Getenv("SUDO_UID")); err == nil && os.Geteuid() == 0 {
 		users = append(users, sudo)
@@ -38,7 +38,7 @@ func trustedUsers() []int {
 }
 
 // Trusted reports whether a user is one of the [TrustedUsers].
-func Trusted(uid int) bool { return slices.Contains(trustedUsers(), uid) }
+func Trusted(uid int) bool { return slices.Contains(TrustedUsers(), uid) }
 
 // Name returns the name of a user, or the number if there is none.
 func Name(uid int) string {
