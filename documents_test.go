@@ -102,7 +102,7 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 		},
 		"The SSH agent is not forwarded unless the inventory or ssh_config asks for it.": {"runner/transport/sshx.TestForwardAgent"},
 		"A host's output cannot control your terminal, unless you choose `-o json`.": {
-			"runner/report/human.TestCleanLeavesNothingThatMovesTheCursor", "cmd/hrun/cli.TestComplainSaysWhatNoReportSaid",
+			"runner/report/human.TestCleanLeavesNothingThatMovesTheCursor", "cmd/hrun/cli.TestErrorsThatWereNotReportedArePrinted",
 		},
 
 		"Secrets are masked in everything that hrun prints and in saved plans, within the limits that [secrets.md](docs/secrets.md) lists.": {

@@ -66,7 +66,7 @@ var ignorant = []struct{ pkg, never, why string }{
 	{"runner/internal/schedule", "runner/internal/wire", "every script goes through a session"},
 	{"runner/internal/converge", "runner/internal/wire", "every script goes through a session, which may be simulated"},
 	{"runner/internal/engine", "runner/internal/wire", "every script goes through a session"},
-	{"cmd/hrun/cli", "runner/transport/local", "the command connects through runner.Client, like any program"},
+	{"cmd/hrun/internal/flags", "runner/transport/local", "the command connects through runner.Client, like any program"},
 }
 
 // imports returns the module's own imports of each package, without the module's path.

@@ -52,7 +52,7 @@ func File(ctx context.Context, path string, limit int) ([]byte, error) {
 		}
 		return read(f, path, limit, int(min(info.Size(), int64(limit))))
 	})
-	if seen := watching(ctx).File; err == nil && seen != nil && limit == Inventory {
+	if seen := WatchOf(ctx).File; err == nil && seen != nil && limit == Inventory {
 		seen(path, data)
 	}
 	return data, err

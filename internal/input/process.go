@@ -7,7 +7,7 @@ import (
 
 // MayRun returns an error if the context's [Watch] forbids the program.
 func MayRun(ctx context.Context, args ...string) error {
-	if allowed := watching(ctx).Program; allowed != nil {
+	if allowed := WatchOf(ctx).Program; allowed != nil {
 		return allowed(args)
 	}
 	return nil

@@ -16,7 +16,8 @@ func WithWatch(ctx context.Context, w Watch) context.Context {
 	return context.WithValue(ctx, watchKey{}, w)
 }
 
-func watching(ctx context.Context) Watch {
+// WatchOf returns the watch that the context carries, or the zero value.
+func WatchOf(ctx context.Context) Watch {
 	w, _ := ctx.Value(watchKey{}).(Watch)
 	return w
 }

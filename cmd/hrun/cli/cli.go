@@ -5,25 +5,24 @@
 package cli
 
 import (
-	"bufio"
 	"cmp"
 	"context"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/command"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner"
-	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Program is one invocation of the command. Nil streams and a nil Getenv default to
-// those of the process.
+// Program configures the command. Nil streams and a nil Getenv default to those of the
+// process.
 type Program struct {
 	Args           []string // without the program's name
 	Stdin          io.Reader
@@ -57,14 +56,8 @@ type Program struct {
 	// process is replaced by a new build of hrun, which has none of these settings.
 	Compile bool
 
-	environment []string        // of the process, before the age identity was removed from it
-	identity    string          // age identity; empty means the default
-	person      *secrets.Person // prompts for the identity's passphrase
-
-	started bool                 // the command line was parsed
-	lines   *bufio.Reader        // wraps Stdin, for piped answers
-	secrets []func() []sh.Secret // values to mask
-	last    []func()             // print messages when the command ends
+	environment []string // of the process, before the age identity was removed from it
+	identity    string   // age identity; empty means the default
 }
 
 // Main runs the process's command line and returns the exit status. The first SIGINT,
@@ -85,59 +78,88 @@ func (p *Program) Main() int {
 // they are part of the report on Stdout.
 func (p *Program) Run(ctx context.Context) (status int) {
 	root := p.root()
-	root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: p.name()}
+	root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: p.config().Name}
 	root.SetArgs(p.Args)
 	root.SetContext(ctx)
-	if exit, ok := p.within(root, root.Execute).(*ExitError); ok {
+	if exit, ok := p.invoke(root, root.Execute).(*ExitError); ok {
 		return exit.Status
 	}
 	return 0
 }
 
-// within runs a step of a command, prints its errors, and returns nil or an [*ExitError].
-func (p *Program) within(cmd *cobra.Command, step func() error) (err error) {
+// Command returns hrun's commands under the last word of Name, for AddCommand of another
+// cobra command. They print their own errors and return an [*ExitError]. Args is not used,
+// streams that are nil are those of the parent, and signals are left to the parent's context.
+func (p *Program) Command() *cobra.Command {
+	root := p.root()
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		return p.invoke(cmd, func() error { return command.SuggestFlag(cmd, err) })
+	})
+	wrap := func(step func(*cobra.Command, []string) error) func(*cobra.Command, []string) error {
+		if step == nil {
+			return nil
+		}
+		return func(cmd *cobra.Command, args []string) error {
+			return p.invoke(cmd, func() error { return step(cmd, args) })
+		}
+	}
+	command.Walk(root, func(cmd *cobra.Command) {
+		cmd.SilenceErrors, cmd.SilenceUsage = true, true
+		cmd.Args, cmd.RunE = wrap(cmd.Args), wrap(cmd.RunE)
+	})
+	return root
+}
+
+func (p *Program) root() *cobra.Command {
+	root := command.Root(p.config)
+	root.SetIn(p.Stdin)
+	root.SetOut(p.Stdout)
+	root.SetErr(p.Stderr)
+	return root
+}
+
+// config returns the current settings, with their defaults.
+func (p *Program) config() invocation.Config {
+	c := invocation.Config{
+		Name: cmp.Or(p.Name, "hrun"), Args: p.Args, Catalog: catalog.Catalog{Compile: p.Compile}, Getenv: p.Getenv,
+		Inventory: p.Inventory, Dir: p.Dir, Secrets: p.Secrets, Configure: p.Configure,
+		Environment: p.environment, Identity: p.identity,
+	}
+	if c.Getenv == nil {
+		c.Getenv = os.Getenv
+	}
+	for _, r := range p.Recipes {
+		c.Catalog.Recipes = append(c.Catalog.Recipes, r.entry())
+	}
+	return c
+}
+
+// invoke runs a step of a command in a new invocation, prints its errors, and returns nil
+// or an [*ExitError].
+func (p *Program) invoke(cmd *cobra.Command, step func() error) (err error) {
+	ctx := cmd.Context()
+	if ctx == nil {
+		ctx = context.Background() // as in cobra
+	}
+	in := invocation.New(ctx, p.config(), cmd)
+	fail := func(err error) error {
+		in.PrintErrors(err)
+		return &ExitError{Status: exitStatus(err), Err: public(err)}
+	}
 	defer func() {
 		if recovered := recover(); recovered != nil {
-			e := runner.NewPanicError(recovered)
-			p.complain(e)
-			err = &ExitError{Status: exitStatus(e), Err: e}
+			err = fail(runner.NewPanicError(recovered))
 		}
 	}()
-	ctx := cmd.Context()
-	p.Stdin, p.Stdout, p.Stderr = cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr()
-	if p.Getenv == nil {
-		p.Getenv = os.Getenv
-	}
-	p.started, p.last = false, nil
-	p.person = &secrets.Person{
-		Ask:  func(question string) (string, error) { return p.askTerminal(ctx, question) },
-		Tell: func(message string) { _ = p.note("%s", message) },
-	}
+	cmd.SetContext(in.Attach(ctx))
+	defer cmd.SetContext(ctx)
 	err = step()
-	for _, say := range p.last {
-		say()
-	}
+	in.Flush()
 	if err == nil {
 		return nil
 	}
-	if !p.started {
+	if !in.Started() {
 		err = &UsageError{err}
 	}
-	err = withCause(ctx, inFlags(err))
-	p.complain(err)
-	return &ExitError{Status: exitStatus(err), Err: err}
-}
-
-// complain prints every error that no reporter has printed yet. It may quote a host.
-func (p *Program) complain(err error) {
-	for _, e := range flatten(err) {
-		if panicked, ok := e.(*runner.PanicError); ok {
-			_, _ = fmt.Fprintf(p.Stderr, "%s: internal error, a bug in hrun or in a recipe: %s\n%s", p.name(), p.masked(e.Error()), panicked.Stack)
-		} else if !reported(e) {
-			p.printError(p.name() + ": " + report.Excerpt(p.renamed(p.masked(e.Error()))))
-		}
-	}
-	if line := lockedOut(err); line != "" {
-		p.printError(p.name() + ": " + line)
-	}
+	return fail(withCause(ctx, withFlagNames(err)))
 }

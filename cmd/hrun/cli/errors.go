@@ -4,18 +4,17 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/runner"
 )
 
 // UsageError reports an invalid command line.
 type UsageError struct{ Err error }
 
-func (e *UsageError) Error() string { return e.Err.Error() }
+func (e *UsageError) Error() string { return (*cmderr.UsageError)(e).Error() }
 
 // Unwrap returns the cause.
 func (e *UsageError) Unwrap() error { return e.Err }
-
-func usagef(format string, args ...any) error { return &UsageError{fmt.Errorf(format, args...)} }
 
 // PendingError reports hosts that are not in the desired state.
 type PendingError struct {
@@ -23,19 +22,12 @@ type PendingError struct {
 	Second bool // found by the second pass of --assert-idempotent
 }
 
-func (e *PendingError) Error() string {
-	if e.Second {
-		return "a second run would change something on " + strings.Join(e.Hosts, ", ")
-	}
-	return "changes are pending on " + strings.Join(e.Hosts, ", ")
-}
+func (e *PendingError) Error() string { return (*cmderr.PendingError)(e).Error() }
 
 // CommandError reports the hosts on which a command exited non-zero.
 type CommandError struct{ Hosts []string }
 
-func (e *CommandError) Error() string {
-	return "the command failed on " + strings.Join(e.Hosts, ", ")
-}
+func (e *CommandError) Error() string { return (*cmderr.CommandError)(e).Error() }
 
 // NoHostError reports that a run has no hosts.
 type NoHostError struct {
@@ -56,20 +48,27 @@ type UnknownRecipeError struct {
 	Name, Nearest string
 }
 
-func (e *UnknownRecipeError) Error() string {
-	if e.Nearest != "" {
-		return fmt.Sprintf("unknown recipe %q (did you mean %q?)", e.Name, e.Nearest)
-	}
-	return fmt.Sprintf("unknown recipe %q; \"hrun recipes\" lists them", e.Name)
-}
+func (e *UnknownRecipeError) Error() string { return (*cmderr.UnknownRecipeError)(e).Error() }
 
 // PathRecipeError reports that a path was given to a program that does not compile recipes.
 type PathRecipeError struct{ Path string }
 
-func (e *PathRecipeError) Error() string {
-	return fmt.Sprintf(`recipe %q: this program can only run recipes that are compiled into it ("hrun recipes" lists them).
-Add it to main with cli.Of("site", "our servers", site.Recipe{}), or use hrun itself`, e.Path)
-}
+func (e *PathRecipeError) Error() string { return (*cmderr.PathRecipeError)(e).Error() }
 
 // FactError reports that a fact's output cannot be parsed.
 type FactError = runner.FactError
+
+// ReportError means that the output could not be written, for example because the disk
+// is full or the pipe was closed.
+type ReportError struct{ Err error }
+
+func (e *ReportError) Error() string { return (*cmderr.ReportError)(e).Error() }
+
+// Unwrap returns the cause.
+func (e *ReportError) Unwrap() error { return e.Err }
+
+// UntrustedError reports that a plan was rejected because another user may have written
+// or altered it.
+type UntrustedError struct{ Why string }
+
+func (e *UntrustedError) Error() string { return (*cmderr.UntrustedError)(e).Error() }

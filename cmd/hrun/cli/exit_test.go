@@ -10,6 +10,8 @@ import (
 
 	"github.com/hashicorp/go-multierror"
 
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/console"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner"
 )
@@ -40,7 +42,7 @@ func TestExitStatus(t *testing.T) {
 		{&UnknownRecipeError{Name: "x"}, 5},
 		{&PathRecipeError{Path: "./x"}, 5},
 		{&NoHostError{}, 5},
-		{usagef("no"), 64},
+		{cmderr.Usagef("no"), 64},
 		{errors.Join(nil, &ReportError{cause}), 74},
 		{errors.Join(cause, &ReportError{cause}), 1},
 		{errors.Join(task, &ReportError{cause}), 2},
@@ -52,20 +54,46 @@ func TestExitStatus(t *testing.T) {
 		if got := exitStatus(c.err); got != c.want {
 			t.Errorf("%v: got %d, want %d", c.err, got, c.want)
 		}
-		if listed := fmt.Sprintf("%5d  ", c.want); !strings.Contains(exitCodes, listed) {
+		if listed := fmt.Sprintf("%5d  ", c.want); !strings.Contains(cmderr.ExitCodes, listed) {
 			t.Errorf("--help does not list %d", c.want)
 		}
 	}
 }
 
-func TestComplainSaysWhatNoReportSaid(t *testing.T) {
+func TestErrorsThatWereNotReportedArePrinted(t *testing.T) {
 	var stderr strings.Builder
-	p := &Program{Stderr: &stderr}
-	p.complain(&interrupted{&SignalError{syscall.SIGTERM}, errors.Join(context.Canceled,
+	c := &console.Console{Name: "hrun", Stderr: &stderr}
+	c.PrintErrors(&interrupted{&SignalError{syscall.SIGTERM}, errors.Join(context.Canceled,
 		multierror.Append(nil, &runner.TaskError{Err: errors.New("x")}, multierror.Append(nil, errors.New("one"),
 			fmt.Errorf("recipe: %w", multierror.Append(nil, errors.New("two\x1b[2J"), errors.New("three"))))))})
 	want := "hrun: interrupted by SIGTERM\nhrun: one\nhrun: recipe: two\\x1b[2J\nhrun: recipe: three\n"
 	if stderr.String() != want {
 		t.Errorf("got %q, want %q", stderr.String(), want)
+	}
+}
+
+func TestErrorsOfCommandsHavePublicTypes(t *testing.T) {
+	cause := errors.New("cause")
+	for _, c := range []struct {
+		err    error
+		is     func(error) bool
+		status int
+	}{
+		{cmderr.Usagef("no"), cmderr.Is[*UsageError], 64},
+		{&cmderr.UsageError{Err: &cmderr.PathRecipeError{Path: "./x"}}, cmderr.Is[*PathRecipeError], 64},
+		{&cmderr.PendingError{Hosts: []string{"a"}}, cmderr.Is[*PendingError], 3},
+		{&cmderr.CommandError{Hosts: []string{"a"}}, cmderr.Is[*CommandError], 2},
+		{&cmderr.UnknownRecipeError{Name: "x"}, cmderr.Is[*UnknownRecipeError], 5},
+		{&cmderr.ReportError{Err: cause}, cmderr.Is[*ReportError], 74},
+		{&cmderr.UntrustedError{Why: "x"}, cmderr.Is[*UntrustedError], 3},
+	} {
+		for _, err := range []error{c.err, fmt.Errorf("a: %w", c.err), errors.Join(nil, multierror.Append(nil, c.err, c.err))} {
+			if got := public(err); !c.is(got) || got.Error() != err.Error() || exitStatus(err) != c.status {
+				t.Errorf("%v became %#v, with exit status %d", err, got, exitStatus(err))
+			}
+		}
+	}
+	if got := public(cause); got != cause {
+		t.Errorf("another error became %#v", got)
 	}
 }

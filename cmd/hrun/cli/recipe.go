@@ -1,8 +1,7 @@
 package cli
 
 import (
-	"strings"
-
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 )
@@ -37,63 +36,56 @@ func Of[R recipes.Recipe](name, doc string, defaults R) Recipe {
 	r := Recipe{Name: name, Doc: doc, Defaults: defaults, Instance: instances(defaults)}
 	r.New = func(inv *inventory.Inventory) (recipes.Recipe, error) {
 		made := defaults
-		err := inv.Parameters(r.variable(), &made)
+		err := inv.Parameters(catalog.Recipe{Name: name}.Variable(), &made)
 		return made, err
 	}
 	return r
 }
 
-// variable is the name of the inventory variable that holds the parameters.
-func (r Recipe) variable() string {
-	name, instance, named := strings.Cut(r.Name, "@")
-	name, _, _ = strings.Cut(name, "/")
-	if named {
-		return name + "_" + instance
+// nameable is a pointer to a recipe that has instances.
+type nameable interface{ SetInstance(name string) }
+
+// instances returns the value of [Recipe.Instance].
+func instances[R recipes.Recipe](defaults R) func(*inventory.Inventory, string, string) (recipes.Recipe, error) {
+	if _, ok := any(&defaults).(nameable); !ok {
+		return nil
 	}
-	return name
+	return func(inv *inventory.Inventory, name, variable string) (recipes.Recipe, error) {
+		made := defaults
+		any(&made).(nameable).SetInstance(name)
+		err := inv.Parameters(variable, &made)
+		return made, err
+	}
 }
 
-// recipe looks up a recipe by directory, or by name with or without the "recipes/" prefix.
-func (p *Program) recipe(written string) (Recipe, error) {
-	if isPath(written) {
-		for _, r := range p.Recipes {
-			if r.source.Dir == resolved(written) {
-				return r, nil
-			}
-		}
-		return Recipe{}, &PathRecipeError{written}
-	}
-	name := strings.TrimSuffix(strings.TrimPrefix(written, "recipes/"), "/")
-	var names []string
-	for _, r := range p.Recipes {
-		if r.Name == name {
-			return r, nil
-		}
-		if instance, ok := strings.CutPrefix(name, r.Name+"@"); ok {
-			return r.named(instance)
-		}
-		names = append(names, r.Name)
-	}
-	return Recipe{}, p.unknownRecipe(&UnknownRecipeError{written, inventory.Nearest(name, names)})
+// Source is the origin of a recipe that hrun has compiled.
+type Source struct {
+	Dir    string // absolute, without symbolic links
+	Digest string // SHA-256 of the program's local source files
 }
 
-// ready looks up the recipes and decodes their parameters for the hosts within the limit.
-func (p *Program) ready(inv *inventory.Inventory, names []string, limit string) ([]recipes.Recipe, error) {
-	found := make([]Recipe, 0, len(names))
-	for _, name := range names { // report unknown names before invalid parameters
-		r, err := p.recipe(name)
-		if err != nil {
-			return nil, err
+// OfSource registers the recipe of "hrun apply ./DIR", whose generated main package calls
+// it. The defaults are the result of R's method WithDefaults, if it has one.
+func OfSource[R any, P interface {
+	*R
+	recipes.Recipe
+}](name, doc string, source Source) Recipe {
+	defaults := func() P {
+		if r, ok := any(new(R)).(interface{ WithDefaults() R }); ok {
+			return new(r.WithDefaults())
 		}
-		found = append(found, r)
+		return new(R)
 	}
-	ready := make([]recipes.Recipe, 0, len(names))
-	for _, f := range found {
-		r, err := recipes.PerHost(inv, f.variable(), limit, f.New)
-		if err != nil {
-			return nil, err
-		}
-		ready = append(ready, recipes.Named{Name: f.Name, Recipe: r})
+	return Recipe{Name: name, Doc: doc, Defaults: defaults(), source: source, New: func(inv *inventory.Inventory) (recipes.Recipe, error) {
+		made := defaults()
+		return made, inv.Parameters(name, made)
+	}}
+}
+
+// entry returns the recipe as the commands see it.
+func (r Recipe) entry() catalog.Recipe {
+	return catalog.Recipe{
+		Name: r.Name, Doc: r.Doc, Defaults: r.Defaults, DefaultTexts: r.DefaultTexts, New: r.New, Instance: r.Instance,
+		Dir: r.source.Dir, Digest: r.source.Digest,
 	}
-	return ready, nil
 }

@@ -7,6 +7,8 @@ import (
 	"os/signal"
 	"slices"
 	"syscall"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 )
 
 // SignalError reports that a signal interrupted the run.
@@ -61,7 +63,7 @@ func withSignals(parent context.Context) (ctx context.Context, stop func()) {
 // errors. A nil error stays nil: the signal was for the editor, or came too late to
 // interrupt anything.
 func withCause(ctx context.Context, err error) error {
-	named := slices.ContainsFunc(flatten(err), func(e error) bool { return is[*SignalError](e) && !reported(e) })
+	named := slices.ContainsFunc(cmderr.Flatten(err), func(e error) bool { return cmderr.Is[*SignalError](e) && !cmderr.Reported(e) })
 	if s, ok := context.Cause(ctx).(*SignalError); ok && err != nil && !named {
 		return &interrupted{s, err}
 	}

@@ -1,0 +1,130 @@
+// Package adhoc implements "hrun exec" and "hrun facts", which run on hosts without a recipe.
+package adhoc
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// execFlags are the flags of exec.
+type execFlags struct {
+	inventory  flags.Inventory
+	connection flags.Connection
+	output     output.Flags
+
+	taskTimeout time.Duration
+}
+
+// ExecCommand returns "hrun exec".
+func ExecCommand() *cobra.Command {
+	var f execFlags
+	cmd := &cobra.Command{
+		Use:   "exec PATTERN -i INVENTORY -- COMMAND...",
+		Short: "Run a command on hosts",
+		Long: `Run a command in parallel on all hosts that match a pattern. A single
+argument after -- is a shell script. Several arguments are a command and its
+arguments, and are passed literally.
+
+` + cmderr.ExitCodes,
+		Example: `  hrun exec hapx -i hosts.yaml -- systemctl is-active haproxy
+  hrun exec 'all:!gate' -i hosts.yaml -- 'df -h / | tail -n 1'`,
+		Args:              cobra.MinimumNArgs(1),
+		ValidArgsFunction: cobra.NoFileCompletions,
+	}
+	cmd.RunE = invocation.Action(func(ctx context.Context, in *invocation.Invocation, args []string) error {
+		if cmd.ArgsLenAtDash() != 1 || len(args) < 2 {
+			return cmderr.Usagef("usage: hrun exec PATTERN -i INVENTORY -- COMMAND...")
+		}
+		return runScript(ctx, in, &f, args[0], script(args[1:]))
+	})
+	f.inventory.Register(cmd)
+	cmd.Flags().DurationVar(&f.taskTimeout, "task-timeout", 0, "time limit for the command, such as 30s or 5m (default: no limit)")
+	f.connection.Register(cmd)
+	f.output.Register(cmd)
+	return cmd
+}
+
+// script converts the arguments after "--" to a script.
+func script(words []string) sh.Script {
+	if len(words) == 1 {
+		return sh.Script(words[0])
+	}
+	return sh.Cmd(words[0], words[1:]...)
+}
+
+func runScript(ctx context.Context, in *invocation.Invocation, f *execFlags, pattern string, s sh.Script) error {
+	if f.taskTimeout < 0 {
+		return cmderr.Usagef("--task-timeout %s is negative", f.taskTimeout)
+	}
+	inv, o, err := flags.Options(ctx, in, &f.inventory, &f.connection)
+	if err != nil {
+		return err
+	}
+	o.TaskTimeout = f.taskTimeout
+	hosts, err := runner.New(inv, in.Config.Adjust(o)).Select(ctx, pattern)
+	if err != nil {
+		return err
+	}
+	noteLocal(in, inv, pattern, hosts.Hosts())
+	out := f.output.AdHoc(in, hosts.Hosts())
+	var failed []string
+	var all []error
+	err = hosts.Exec(ctx, s, func(res runner.ExecResult) {
+		switch {
+		case ctx.Err() != nil && res.Err != nil: // canceled
+		case cmderr.Is[*runner.TimeoutError](res.Err):
+			out.Exec(time.Now(), report.Exec{
+				Host: res.Host, Status: -1, Stdout: res.Stdout, Stderr: res.Stderr, Took: res.Took, Err: res.Err, Hint: runner.Hint(res.Err),
+			})
+			all = append(all, res.Err)
+		case res.Err != nil:
+			out.Report(hostEvent(in, res))
+			all = append(all, res.Err)
+		default:
+			out.Exec(time.Now(), report.Exec{Host: res.Host, Status: res.Status, Stdout: res.Stdout, Stderr: res.Stderr, Took: res.Took})
+			if res.Status != 0 {
+				failed = append(failed, res.Host)
+			}
+		}
+	}, hostKeysTo(out))
+	out.Close()
+	if failed != nil {
+		slices.Sort(failed)
+		all = append(all, &cmderr.CommandError{Hosts: failed})
+	}
+	return errors.Join(append(all, err, output.WriteError(out))...)
+}
+
+// hostKeysTo forwards only events about new host keys; the caller reports the rest.
+func hostKeysTo(out report.Reporter) report.Reporter {
+	return report.Func(func(e report.Event) {
+		if e.Kind == report.NewHostKey {
+			out.Report(e)
+		}
+	})
+}
+
+// hostEvent returns the event for an unreachable or lost host.
+func hostEvent(in *invocation.Invocation, res runner.ExecResult) report.Event {
+	e := report.Event{Kind: report.Host, Time: time.Now(), Host: res.Host, Result: report.Unreachable, Err: res.Err, Hint: in.WithName(runner.Hint(res.Err))}
+	var he *runner.HostError
+	if errors.As(res.Err, &he) {
+		e.Err = he.Err
+		if he.Lost {
+			e.Result = report.Lost
+		}
+	}
+	return e
+}

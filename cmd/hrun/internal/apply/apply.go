@@ -1,0 +1,189 @@
+// Package apply implements "hrun apply" and "hrun plan".
+package apply
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// applyFlags are the flags of apply.
+type applyFlags struct {
+	inventory  flags.Inventory
+	connection flags.Connection
+	output     output.Flags
+
+	limit            string
+	filter           recipes.Filter
+	check, diff      bool
+	exitCode         bool
+	assertIdempotent bool
+	listHosts        bool
+	listTasks        bool
+	listTags         bool
+	yes              bool
+	unsigned         bool
+	lockWait         time.Duration
+	retries          flags.Retries
+	taskTimeout      time.Duration
+	factTimeout      time.Duration
+	serial           batches
+	maxFail          failures
+}
+
+// Command returns "hrun apply". compiles says that the program accepts directories as
+// recipes.
+func Command(compiles bool) *cobra.Command {
+	var f applyFlags
+	var own string
+	if compiles {
+		own = " To run your own, name its directory,\nsuch as ./site; it is compiled whenever its source has changed."
+	}
+	cmd := &cobra.Command{
+		Use:   "apply RECIPE... -i INVENTORY | apply PLANFILE",
+		Short: "Apply recipes or a saved plan to hosts",
+		Long: `Bring the hosts of an inventory to the state that the recipes describe. Run
+"hrun recipes" to list the recipes.` + own + `
+
+--check prints what would change, and changes nothing. --assert-idempotent
+follows a run that made changes with a check, which must find nothing to do;
+the recap counts anything that it finds as planned.
+
+If a recipe would destroy data, apply asks for confirmation before it starts.
+Without a terminal, you must pass --yes.
+
+Given a file from "hrun plan -o", apply runs that plan with its original
+inventory and parameters. It checks all hosts first, and changes nothing if
+any has drifted. Each change is compared with the plan again just before it
+is applied. Tasks that were waiting could not be planned, and may make any
+change that they need.
+
+Plans are signed with the inventory's secret "plan-key", and rejected if
+they were altered. Pass -i if the inventory has moved. If the secret does
+not exist, pass -i and repeat each -e.
+
+` + cmderr.ExitCodes,
+		Example: `  hrun apply recipes/hapx -i hosts.yaml --check --diff
+  hrun apply recipes/hapx -i hosts.yaml --limit 'hapx:!hapx-node02'`,
+		Args: flags.AtLeastOne("missing recipe name; \"hrun recipes\" lists them"),
+	}
+	cmd.RunE = invocation.Action(func(ctx context.Context, in *invocation.Invocation, args []string) error {
+		file, err := planAmong(args)
+		switch {
+		case err != nil:
+			return err
+		case file != "":
+			return applyPlan(ctx, in, &f, file, cmd.Flags())
+		}
+		return applyRecipes(ctx, in, &f, args)
+	})
+	f.inventory.Register(cmd)
+	fs := cmd.Flags()
+	fs.StringVarP(&f.limit, "limit", "l", "", "only run on hosts that match this `pattern`")
+	fs.BoolVarP(&f.check, "check", "C", false, "print what would change, without changing anything")
+	fs.BoolVarP(&f.diff, "diff", "D", false, "show full diffs")
+	fs.BoolVar(&f.exitCode, "exit-code", false, "with --check, exit 3 if changes are pending")
+	fs.BoolVar(&f.assertIdempotent, "assert-idempotent", false, "exit 3 if a second run would change something")
+	fs.BoolVar(&f.listHosts, "list-hosts", false, "list the hosts of the run, without connecting")
+	fs.BoolVar(&f.listTasks, "list-tasks", false, "list stages, hosts, tasks and handlers, without connecting")
+	fs.BoolVar(&f.listTags, "list-tags", false, "list the tags of the recipes, without connecting")
+	addFilter(cmd, &f.filter)
+	fs.BoolVarP(&f.yes, "yes", "y", false, "do not ask for confirmation before destructive changes")
+	fs.BoolVar(&f.unsigned, "unsigned", false, "skip the plan's signature check; an untrusted plan can run programs on this machine")
+	fs.DurationVar(&f.lockWait, "lock-wait", 0, "how long to wait for a host that another run has locked, such as 30s or 5m (default: do not wait)")
+	fs.Var(&f.serial, "serial", "number or percentage of hosts to run at a time in each stage (`N|N%[,...]`), such as 1,25%; the last value repeats. Ignored by stages with their own batches or a rolling update")
+	fs.Var(&f.maxFail, "max-fail-percentage", "stop once more than `N` percent of a stage's hosts have failed or are unreachable; 0 stops at the first failure. Recipes can override it (default: 0 with --serial, otherwise no limit)")
+	fs.Var(&f.retries, "retries", "`number` of times to retry a failed task, starting after one second. Recipes can override it")
+	fs.DurationVar(&f.taskTimeout, "task-timeout", time.Hour, "time limit for each script on a host; 0 means no limit. Recipes can override it")
+	flags.AddFactTimeout(cmd, &f.factTimeout)
+	f.connection.Register(cmd)
+	f.output.Register(cmd)
+	return cmd
+}
+
+// validate returns an error for conflicting or out-of-range flags.
+func (f *applyFlags) validate() error {
+	switch {
+	case f.check && f.assertIdempotent:
+		return cmderr.Usagef("--assert-idempotent cannot be combined with --check; use --exit-code to test for pending changes")
+	case f.listHosts && f.listTasks:
+		return cmderr.Usagef("choose one of --list-hosts and --list-tasks")
+	case f.listTags && (f.listHosts || f.listTasks || f.output.JSON()):
+		return cmderr.Usagef("--list-tags cannot be combined with another list or with --output json")
+	case f.exitCode && !f.check:
+		return cmderr.Usagef("--exit-code requires --check; use --assert-idempotent to test a run that makes changes")
+	case f.output.JSON() && (f.listHosts || f.listTasks):
+		return cmderr.Usagef("--list-hosts and --list-tasks print text; remove --output json")
+	case f.taskTimeout < 0:
+		return cmderr.Usagef("--task-timeout %s is negative", f.taskTimeout)
+	case f.factTimeout <= 0:
+		return cmderr.Usagef("--fact-timeout %s must be positive", f.factTimeout)
+	case f.lockWait < 0:
+		return cmderr.Usagef("--lock-wait %s is negative", f.lockWait)
+	}
+	return nil
+}
+
+func applyRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, names []string) error {
+	if err := f.validate(); err != nil {
+		return err
+	}
+	if f.unsigned {
+		return cmderr.Usagef("--unsigned requires a plan file, and %s is not one", names[0])
+	}
+	if err := in.SwitchProgram(ctx, names); err != nil {
+		return err
+	}
+	if err := f.inventory.Configure(ctx, in); err != nil {
+		return err
+	}
+	if len(names) == 1 {
+		if err := checkMistypedPlan(in, names[0], len(f.inventory.Files) > 0 || in.Config.Inventory != nil); err != nil {
+			return err
+		}
+	}
+	w, err := prepare(ctx, in, f, names, f.check || f.listing())
+	if err != nil {
+		return err
+	}
+	switch {
+	case f.listHosts:
+		return in.PrintList(w.Hosts())
+	case f.listTags:
+		return printTags(in, w.Play())
+	case f.listTasks:
+		return printTasks(in, w.Play(), w.Includes)
+	}
+	return w.run(ctx, f)
+}
+
+// listing reports whether the command only lists, without contacting hosts.
+func (f *applyFlags) listing() bool { return f.listHosts || f.listTasks || f.listTags }
+
+// run checks or applies the job, and reports it.
+func (w *work) run(ctx context.Context, f *applyFlags, also ...report.Reporter) (err error) {
+	defer func() { err = errors.Join(err, w.out.Close()) }()
+	var result runner.Result
+	switch {
+	case f.check:
+		result, err = w.Check(ctx, append(also, w.out)...)
+	case f.assertIdempotent:
+		result, err = applyAndCheck(ctx, w.Job, w.out)
+	default:
+		result, err = w.Apply(ctx, w.out)
+	}
+	if hosts := result.Pending(); err == nil && hosts != nil && (f.exitCode || f.assertIdempotent) {
+		return &cmderr.PendingError{Hosts: hosts, Second: f.assertIdempotent}
+	}
+	return err
+}

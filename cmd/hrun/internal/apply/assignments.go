@@ -1,0 +1,171 @@
+package apply
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// assignments splits the -e arguments into those that a plan may store and those with
+// secrets, for which it returns only the variable names. @FILE is stored by path.
+func (w *work) assignments(in *invocation.Invocation, names, extra []string) (kept, withheld []string, err error) {
+	types, err := w.parameterTypes(in, names)
+	if err != nil {
+		return nil, nil, err
+	}
+	known := in.Known()
+	sets := make([]leaves, len(extra))
+	secret := map[string]bool{} // paths; a value that another -e overrides is a secret, too
+	for i, assignment := range extra {
+		if _, file := variableFile(assignment); file {
+			continue
+		}
+		if sets[i], err = leavesOf(assignment); err != nil {
+			return nil, nil, err
+		}
+		for path, value := range sets[i] {
+			keys := strings.Split(path, keySeparator)
+			secret[path] = secret[path] || value != "" && secretAt(types[keys[0]], keys[1:]) || reveals(value, known) || partOfSecret(value, known)
+		}
+	}
+	var omitted []string
+	for i, assignment := range extra {
+		if path, file := variableFile(assignment); file {
+			if path, err = filepath.Abs(path); err != nil {
+				return nil, nil, err
+			}
+			kept = append(kept, "@"+path)
+			continue
+		}
+		hidden := reveals(assignment, known) || slices.ContainsFunc(slices.Collect(maps.Keys(sets[i])), func(path string) bool { return secret[path] })
+		// Apply puts the omitted assignments last, which must not change the result.
+		if !hidden && !slices.ContainsFunc(omitted, func(earlier string) bool { return orderMatters(earlier, assignment) }) {
+			kept = append(kept, assignment)
+			continue
+		}
+		set, err := assigned(assignment)
+		if err != nil {
+			return nil, nil, err
+		}
+		omitted, withheld = append(omitted, assignment), append(withheld, set...)
+	}
+	slices.Sort(withheld)
+	return kept, slices.Compact(withheld), nil
+}
+
+func variableFile(assignment string) (path string, ok bool) {
+	return strings.CutPrefix(strings.TrimSpace(assignment), "@")
+}
+
+// parameterTypes returns the types of the recipes, by the variables that hold their
+// parameters.
+func (w *work) parameterTypes(in *invocation.Invocation, names []string) (map[string][]reflect.Type, error) {
+	types := map[string][]reflect.Type{}
+	for i, written := range names {
+		r, err := in.Config.Catalog.Find(written)
+		if err != nil {
+			return nil, err
+		}
+		built := w.recipes[i]
+		if named, ok := built.(recipes.Named); ok {
+			built = named.Recipe
+		}
+		types[r.Variable()] = append(types[r.Variable()], cmp.Or(reflect.TypeOf(r.Defaults), reflect.TypeOf(built)))
+	}
+	return types, nil
+}
+
+// variables returns what the -e arguments set, in this order.
+func variables(assignments ...string) (inventory.Vars, error) {
+	inv, err := inventory.New(inventory.Host{Name: "any"})
+	if err == nil {
+		inv, err = inv.WithExtra(assignments...)
+	}
+	if err != nil {
+		return nil, err
+	}
+	host, _ := inv.Host("any")
+	return host.Vars, nil
+}
+
+// assigned returns the names of the variables that one -e sets.
+func assigned(assignment string) ([]string, error) {
+	vars, err := variables(assignment)
+	return slices.Sorted(maps.Keys(vars)), err
+}
+
+// leaves are the scalars of variables, by the keys that lead to them.
+type leaves map[string]string
+
+const keySeparator = "\x00"
+
+func leavesOf(assignments ...string) (leaves, error) {
+	vars, err := variables(assignments...)
+	if err != nil {
+		return nil, err
+	}
+	all := leaves{}
+	for name, v := range vars {
+		text, err := v.MarshalJSON()
+		if err != nil {
+			return nil, err
+		}
+		decoder := json.NewDecoder(strings.NewReader(string(text)))
+		decoder.UseNumber()
+		var value any
+		if err := decoder.Decode(&value); err != nil {
+			return nil, err
+		}
+		all.add(name, value)
+	}
+	return all, nil
+}
+
+func (l leaves) add(path string, value any) {
+	switch v := value.(type) {
+	case map[string]any:
+		for key, entry := range v {
+			l.add(path+keySeparator+key, entry)
+		}
+	case []any:
+		for i, entry := range v {
+			l.add(path+keySeparator+strconv.Itoa(i), entry)
+		}
+	case nil:
+		l[path] = ""
+	default:
+		l[path] = fmt.Sprint(v)
+	}
+}
+
+// orderMatters reports whether one assignment overrides anything that the other sets.
+func orderMatters(a, b string) bool {
+	forward, err := leavesOf(a, b)
+	backward, err2 := leavesOf(b, a)
+	return err != nil || err2 != nil || !maps.Equal(forward, backward)
+}
+
+// reveals reports whether the text contains a secret, even one too short to be masked.
+func reveals(text string, secrets []sh.Secret) bool {
+	return text != sh.Masked && (runner.Mask(text, secrets...) != text ||
+		slices.ContainsFunc(secrets, func(s sh.Secret) bool { return !s.IsZero() && strings.Contains(text, s.Reveal()) }))
+}
+
+// partOfSecret reports whether a recipe seems to have built a secret from the value, such
+// as "Bearer VALUE". Shorter values occur in secrets by chance.
+func partOfSecret(value string, secrets []sh.Secret) bool {
+	const shortest = 8
+	return len(value) >= shortest && slices.ContainsFunc(secrets, func(s sh.Secret) bool { return strings.Contains(s.Reveal(), value) })
+}

@@ -1,0 +1,156 @@
+package apply
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/runner/plan"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// keySize is the size in bytes of a new secret [plan.KeyName].
+const keySize = 32
+
+// PlanCommand returns "hrun plan".
+func PlanCommand() *cobra.Command {
+	f := applyFlags{check: true, diff: true}
+	var out string
+	cmd := &cobra.Command{
+		Use:   "plan RECIPE... -i INVENTORY [-o PLANFILE]",
+		Short: "Preview changes, and optionally save them as a plan",
+		Long: `Print what apply would change, like "hrun apply --check --diff". No host is
+changed.
+
+With -o, save the plan to a file. "hrun apply PLANFILE" makes exactly those
+changes, or none. The exception is waiting tasks, which cannot be planned
+and may make any change that they need. The file is only written if every
+host was reached and no task failed.
+
+The file contains no secrets and nothing from which to guess one, so apply
+cannot tell whether a secret has changed. Saving a plan creates any missing
+secrets that the recipes need, so that apply uses the same values. It also
+creates the secret "plan-key", which signs the file.
+
+` + cmderr.ExitCodes,
+		Example: `  hrun plan recipes/hapx -i hosts.yaml -o monday.plan
+  hrun apply monday.plan`,
+		Args: flags.AtLeastOne("missing recipe name; \"hrun recipes\" lists them"),
+		RunE: invocation.Action(func(ctx context.Context, in *invocation.Invocation, args []string) error {
+			return planRecipes(ctx, in, &f, args, out)
+		}),
+	}
+	f.inventory.Register(cmd)
+	fs := cmd.Flags()
+	fs.StringVarP(&f.limit, "limit", "l", "", "only run on hosts that match this `pattern`")
+	fs.StringVarP(&out, "out", "o", "", "write the plan to this `file`")
+	fs.BoolVar(&f.exitCode, "exit-code", false, "exit 3 if changes are pending")
+	addFilter(cmd, &f.filter)
+	f.connection.Register(cmd)
+	f.output.RegisterAs(cmd, "")
+	return cmd
+}
+
+func planRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, names []string, file string) error {
+	if _, err := flags.OneOf(file, "json", "human"); err == nil {
+		return cmderr.Usagef("-o sets the plan file; use --output %s, or -o ./%s", file, file)
+	}
+	if info, err := os.Stat(filepath.Dir(file)); file != "" && (err != nil || !info.IsDir()) { // before secrets are created
+		return cmderr.Usagef("-o %s: directory %s does not exist", file, filepath.Dir(file))
+	}
+	if err := in.SwitchProgram(ctx, names); err != nil {
+		return err
+	}
+	var read input.Checksums
+	if file != "" {
+		f.inventory.Watch.File = read.Add
+	}
+	w, err := prepare(ctx, in, f, names, file == "")
+	if err != nil {
+		return err
+	}
+	saved := plan.Plan{
+		Hrun: gotool.Version(), Made: time.Now().UTC().Truncate(time.Second), Recipes: savedNames(names, f.inventory.Files),
+		Limit: limitOf(w, f.limit), Hosts: hostNames(w),
+		Tags: f.filter.Tags, SkipTags: f.filter.SkipTags, Stages: f.filter.Stages,
+	}
+	var found plan.Recorder
+	err = w.run(ctx, f, &found)
+	if err != nil && !cmderr.Is[*cmderr.PendingError](err) || file == "" {
+		return err
+	}
+	var failed error
+	if saved.Inventory, failed = absolute(f.inventory.Files); failed != nil {
+		return failed
+	}
+	if saved.Extra, saved.Withheld, failed = w.assignments(in, names, f.inventory.Extra); failed != nil {
+		return failed
+	}
+	f.inventory.SaveProject(&saved)
+	saved.Tasks = found.Tasks()
+	key, unsigned := in.Secrets(f.inventory.Files).Create(ctx, plan.KeyName, keySize)
+	if unsigned != nil {
+		in.Warn(fmt.Sprintf("the plan is not signed, and \"hrun apply\" may refuse it: %v", unsigned))
+	} else {
+		saved.Files = map[string]string{}
+		for path, sum := range read.All() {
+			saved.Files[path] = plan.Digest(key, path, sum)
+		}
+	}
+	if failed := saved.WriteSigned(file, key); failed != nil {
+		return errors.Join(err, failed)
+	}
+	if !f.output.JSON() {
+		again := []string{file}
+		for _, path := range f.inventory.Files {
+			again = append(again, "-i", path)
+		}
+		_, _ = fmt.Fprintf(in.Stdout, "\nsaved to %s; to apply it: %s %s\n", file, in.Name, sh.Cmd("apply", again...)) // the plan is saved either way
+	}
+	return err
+}
+
+// hostNames returns the names of all hosts of the inventory.
+func hostNames(w *work) []string {
+	var names []string
+	for _, h := range w.inv.Hosts() {
+		names = append(names, h.Name)
+	}
+	return names
+}
+
+// limitOf expands --limit to host names, because a pattern such as @FILE depends on the
+// working directory and on files that can change.
+func limitOf(w *work, pattern string) string {
+	if pattern == "" {
+		return ""
+	}
+	return strings.Join(slices.DeleteFunc(hostNames(w), func(name string) bool { return !w.Includes(name) }), ",")
+}
+
+// absolute makes inventory paths absolute, and leaves host lists unchanged.
+func absolute(files []string) ([]string, error) {
+	var all []string
+	for _, file := range files {
+		if !strings.Contains(file, ",") {
+			var err error
+			if file, err = filepath.Abs(file); err != nil {
+				return nil, fmt.Errorf("inventory: %w", err)
+			}
+		}
+		all = append(all, file)
+	}
+	return all, nil
+}

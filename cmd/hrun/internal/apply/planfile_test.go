@@ -1,0 +1,20 @@
+package apply
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/spf13/pflag"
+)
+
+// Every flag of apply says either how a plan is carried out, or what is done.
+func TestFlagsWithPlan(t *testing.T) {
+	what := []string{"limit", "check", "exit-code", "assert-idempotent", "list-hosts", "list-tasks", "list-tags", "tags", "skip-tags", "stage"}
+	var all []string
+	Command(false).Flags().VisitAll(func(f *pflag.Flag) { all = append(all, f.Name) })
+	given := slices.Sorted(slices.Values(slices.Concat(what, withPlan)))
+	slices.Sort(all)
+	if !slices.Equal(all, given) {
+		t.Errorf("the flags of apply are\n%v, and those that are sorted out\n%v", all, given)
+	}
+}

@@ -1,0 +1,77 @@
+package apply
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report/human"
+)
+
+// work is a job with its inputs and its display.
+type work struct {
+	*runner.Job
+	inv     *inventory.Inventory
+	recipes []recipes.Recipe
+	out     *output.Display
+}
+
+// prepare reads the inventory and builds the recipes. A preview stores no secret.
+func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, names []string, preview bool) (*work, error) {
+	connection := &f.connection
+	if f.listing() { // which needs no passwords
+		connection = &flags.Connection{}
+	}
+	f.inventory.RecipeDirs = in.Config.Catalog.SourceDirs(names)
+	inv, o, err := flags.Options(ctx, in, &f.inventory, connection)
+	if err != nil {
+		return nil, err
+	}
+	w := &work{inv: inv, out: &output.Display{WithName: in.WithName}}
+	o.Limit, o.Tries, o.Serial, o.MaxFail = f.limit, 1+int(f.retries), f.serial.Batches, f.maxFail.Size
+	o.LockWait, o.FactTimeout, o.TaskTimeout = f.lockWait, f.factTimeout, cmp.Or(f.taskTimeout, -1)
+	o.Filter, o.AllowDestroy, o.Confirm = f.filter, f.yes, confirm(in, w.out)
+	o = in.Config.Adjust(o)
+	if w.recipes, err = in.Config.Catalog.Decode(inv, names, o.Limit); err != nil {
+		if f.limit != "" { // a mistyped limit is reported first
+			_, mistyped := inv.Match(f.limit)
+			err = cmp.Or(mistyped, err)
+		}
+		return nil, err
+	}
+	all := withStore(in, w.recipes, f.inventory.Files, preview)
+	c := runner.New(inv, o)
+	if preview {
+		w.Job, err = c.Preview(ctx, all...)
+	} else {
+		w.Job, err = c.Prepare(ctx, all...)
+	}
+	if err != nil {
+		return nil, err
+	}
+	in.Mask(w.Secrets)
+	if !f.listing() || len(w.Play().Needs()) == 0 { // roles may read more once they have their facts
+		in.Defer(func() {
+			for _, warning := range in.Config.Catalog.Unused(inv, names) {
+				in.Warn(warning)
+			}
+		})
+	}
+	shown := human.Options{Diff: f.diff, Hosts: w.Hosts(), Tasks: expected(w.Play(), w.Includes)}
+	w.out.Open = func() output.Reporter { return f.output.Reporter(ctx, in, shown) }
+	return w, nil
+}
+
+// Draft builds the named recipes without facts, passwords or connections.
+func Draft(ctx context.Context, in *invocation.Invocation, from flags.Inventory, names []string) (*recipes.Play, error) {
+	w, err := prepare(ctx, in, &applyFlags{inventory: from, listTags: true}, names, true)
+	if err != nil {
+		return nil, err
+	}
+	return w.Play(), nil
+}

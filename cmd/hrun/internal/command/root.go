@@ -1,0 +1,91 @@
+// Package command assembles hrun's commands into a tree, with help and shell completion.
+package command
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/adhoc"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/apply"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/certificate"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/describe"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/scaffold"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/secretcmd"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// Root returns the root command. Completion calls config again, because a program that
+// mounts the commands may change its settings afterwards.
+func Root(config func() invocation.Config) *cobra.Command {
+	settings, complete := config(), completer{config}
+	name := settings.Name
+	root := &cobra.Command{
+		Use:   name[strings.LastIndexByte(name, ' ')+1:],
+		Short: "Configure machines over SSH",
+		Long: name + ` configures machines over SSH. They need no agent, only sshd and a
+POSIX shell.
+
+` + cmderr.ExitCodes,
+		Args:                  flags.KnownCommand,
+		DisableFlagsInUseLine: true,
+		SilenceErrors:         true,
+		SilenceUsage:          true,
+	}
+	showVersion := root.Flags().Bool("version", false, "print the version")
+	root.RunE = func(cmd *cobra.Command, _ []string) error {
+		if *showVersion {
+			return invocation.Action(describe.PrintVersion)(cmd, nil)
+		}
+		return cmd.Help()
+	}
+	root.SetFlagErrorFunc(SuggestFlag)
+	root.SetHelpCommand(help(root))
+	root.SetUsageTemplate(narrow(root.UsageTemplate()))
+	for _, cmd := range []*cobra.Command{apply.Command(settings.Catalog.Compile), apply.PlanCommand(), describe.RecipesCommand()} {
+		cmd.ValidArgsFunction = complete.recipes
+		root.AddCommand(cmd)
+	}
+	root.AddCommand(adhoc.FactsCommand(), adhoc.ExecCommand(), describe.InventoryCommand(), secretcmd.Command(), certificate.Command(), describe.VersionCommand())
+	if settings.Catalog.Compile {
+		root.AddCommand(scaffold.Command())
+	}
+	Walk(root, func(cmd *cobra.Command) { adaptHelp(cmd, settings) })
+	Walk(root, complete.register)
+	return root
+}
+
+// SuggestFlag adds the nearest flag to the error about an unknown one.
+func SuggestFlag(cmd *cobra.Command, err error) error {
+	if err := flags.KnownCommand(cmd, cmd.Flags().Args()); cmd == cmd.Root() && err != nil {
+		return err // the unknown command is the real cause
+	}
+	var unknown *pflag.NotExistError
+	if !errors.As(err, &unknown) {
+		return fmt.Errorf("%w; see \"%s --help\"", err, cmd.CommandPath())
+	}
+	var names []string
+	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
+	name := strings.TrimLeft(unknown.GetSpecifiedName(), "-")
+	if name == "start-at" || name == "start-at-task" {
+		return fmt.Errorf("--%s is not needed. Run it again: it does what is left. To select tasks, use --tags or --stage", name)
+	}
+	if near := inventory.Nearest(name, names); near != "" {
+		return fmt.Errorf("%w (did you mean --%s?)", err, near)
+	}
+	return fmt.Errorf("%w; see \"%s --help\"", err, cmd.CommandPath())
+}
+
+// Walk calls f for the command and all below it.
+func Walk(cmd *cobra.Command, f func(*cobra.Command)) {
+	f(cmd)
+	for _, sub := range cmd.Commands() {
+		Walk(sub, f)
+	}
+}

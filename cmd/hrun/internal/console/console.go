@@ -1,0 +1,82 @@
+// Package console is the terminal of one invocation: it prints messages without secrets,
+// and prompts.
+package console
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"strings"
+
+	"golang.org/x/term"
+
+	"github.com/hrun-dev/hrun/runner/report/human"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Console holds the streams of one invocation, and the secrets that it has seen.
+type Console struct {
+	Name           string // what users type to get hrun's commands
+	Stdin          io.Reader
+	Stdout, Stderr io.Writer
+
+	lines    *bufio.Reader        // wraps Stdin, for piped answers
+	secrets  []func() []sh.Secret // values to mask
+	deferred []func()             // print messages when the command ends
+}
+
+// Note prints a message to stderr.
+func (c *Console) Note(format string, args ...any) error {
+	_, err := fmt.Fprintf(c.Stderr, "%s: %s\n", c.Name, human.Clean(c.WithName(fmt.Sprintf(format, args...))))
+	return err
+}
+
+// Warn prints a warning to stderr.
+func (c *Console) Warn(warning string) {
+	c.printError("warning: " + human.Clean(c.WithName(c.Masked(warning))))
+}
+
+// printError prints a message on standard error, fitted to its terminal. The message
+// may quote a host.
+func (c *Console) printError(message string) {
+	columns := 0
+	if file, ok := c.Stderr.(*os.File); ok {
+		columns, _, _ = term.GetSize(int(file.Fd())) // 0 unless it is a terminal
+	}
+	_, _ = fmt.Fprintln(c.Stderr, human.Wrap(message, columns))
+}
+
+// PrintList prints one name per line to stdout.
+func (c *Console) PrintList(names []string) error {
+	_, err := fmt.Fprintln(c.Stdout, human.Clean(strings.Join(names, "\n")))
+	return err
+}
+
+// Defer postpones a message until the command ends, so that it does not scroll away.
+func (c *Console) Defer(print func()) { c.deferred = append(c.deferred, print) }
+
+// Flush prints the deferred messages.
+func (c *Console) Flush() {
+	for _, print := range c.deferred {
+		print()
+	}
+	c.deferred = nil
+}
+
+var commandInText = regexp.MustCompile(`\bhrun\s(apply|certificate|exec|facts|init|inventory|plan|recipes|secret)\b`)
+
+// WithName puts the program's name into the commands that a text suggests.
+func (c *Console) WithName(text string) string {
+	var b strings.Builder
+	done := 0
+	for _, at := range commandInText.FindAllStringIndex(text, -1) {
+		end := at[0] + len("hrun")
+		if !strings.HasSuffix(text[:end], c.Name) { // a name such as my-hrun is already there
+			b.WriteString(text[done:at[0]] + c.Name)
+			done = end
+		}
+	}
+	return b.String() + text[done:]
+}

@@ -1,0 +1,108 @@
+package console
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"golang.org/x/term"
+
+	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// AskPassword reads a password from the terminal, or line by line from a pipe.
+func (c *Console) AskPassword(ctx context.Context, question string) (inventory.Password, error) {
+	if c.OnTerminal() {
+		return c.readHidden(ctx, int(c.Stdin.(*os.File).Fd()), question)
+	}
+	if c.lines == nil {
+		c.lines = bufio.NewReader(c.Stdin)
+	}
+	line, err := input.Line(ctx, c.lines, "the standard input", input.Secret)
+	if err != nil {
+		return "", fmt.Errorf("reading the %s from standard input: %w", strings.TrimSuffix(question, ": "), err)
+	}
+	if input.IsUTF16(line) && len(line)%2 == 1 { // the rest of the line feed
+		line = bytes.TrimSuffix(line, []byte{0})
+	}
+	return inventory.Password(bytes.TrimSuffix(input.Value(line), []byte("\r"))), nil
+}
+
+// OnTerminal reports whether stdin is a terminal.
+func (c *Console) OnTerminal() bool {
+	f, ok := c.Stdin.(*os.File)
+	return ok && term.IsTerminal(int(f.Fd()))
+}
+
+// readHidden prompts without echo. If the context ends, it restores the terminal and
+// abandons the read.
+func (c *Console) readHidden(ctx context.Context, fd int, question string) (inventory.Password, error) {
+	before, err := term.GetState(fd)
+	if err != nil {
+		return "", fmt.Errorf("asking for a password: %w", err)
+	}
+	type answer struct {
+		password []byte
+		err      error
+	}
+	_, _ = fmt.Fprint(c.Stderr, question)
+	answers := make(chan answer, 1)
+	go func() {
+		password, err := term.ReadPassword(fd)
+		answers <- answer{password, err}
+	}()
+	defer func() { _, _ = fmt.Fprintln(c.Stderr) }()
+	select {
+	case <-ctx.Done():
+		return "", errors.Join(context.Cause(ctx), term.Restore(fd, before))
+	case a := <-answers:
+		return inventory.Password(a.password), a.err
+	}
+}
+
+// AskVariable handles an inventory's prompt. It requires a terminal, because prompts come
+// in no fixed order that piped input could rely on.
+func (c *Console) AskVariable(ctx context.Context, question string) (string, error) {
+	if !c.OnTerminal() {
+		return "", errors.New("hrun cannot ask without a terminal: " + question)
+	}
+	answer, err := c.AskPassword(ctx, strings.TrimRight(question, ": ")+": ")
+	return string(answer), err
+}
+
+// AskPassphrase prompts for an identity's passphrase. Like age(1), it uses the terminal
+// even if stdin is redirected.
+func (c *Console) AskPassphrase(ctx context.Context, question string) (string, error) {
+	if c.OnTerminal() {
+		return c.AskVariable(ctx, question)
+	}
+	terminal, err := os.OpenFile("/dev/tty", os.O_RDWR, 0)
+	if err != nil {
+		return "", errors.New("hrun cannot ask without a terminal")
+	}
+	defer terminal.Close()
+	answer, err := c.readHidden(ctx, int(terminal.Fd()), question+": ")
+	return string(answer), err
+}
+
+// Confirm prompts for yes or no. If the context ends, the read is abandoned.
+func (c *Console) Confirm(ctx context.Context, question string) (yes bool, err error) {
+	_, _ = fmt.Fprint(c.Stderr, question)
+	answers := make(chan string, 1)
+	go func() {
+		line, _ := bufio.NewReader(c.Stdin.(*os.File)).ReadString('\n') // a read error counts as no
+		answers <- strings.ToLower(strings.TrimSpace(line))
+	}()
+	select {
+	case <-ctx.Done():
+		_, _ = fmt.Fprintln(c.Stderr)
+		return false, context.Cause(ctx)
+	case answer := <-answers:
+		return answer == "y" || answer == "yes", nil
+	}
+}

@@ -1,0 +1,105 @@
+package describe
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"runtime/debug"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/charmbracelet/x/ansi"
+	"github.com/spf13/cobra"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/parameter"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// RecipesCommand returns "hrun recipes".
+func RecipesCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "recipes [NAME]",
+		Short: "List recipes, or show a recipe's parameters",
+		Args:  cobra.MaximumNArgs(1),
+		RunE: invocation.Action(func(ctx context.Context, in *invocation.Invocation, args []string) error {
+			if len(args) == 0 {
+				return printRecipes(in)
+			}
+			if err := in.SwitchProgram(ctx, args); err != nil {
+				return err
+			}
+			r, err := in.Config.Catalog.Find(args[0])
+			if err != nil {
+				return err
+			}
+			return printParameters(ctx, in, r)
+		}),
+	}
+}
+
+func printRecipes(in *invocation.Invocation) error {
+	w := tabwriter.NewWriter(in.Stdout, 0, 0, 2, ' ', 0)
+	for _, r := range in.Config.Catalog.Recipes {
+		_, _ = fmt.Fprintf(w, "%s\t%s\n", r.Name, r.Doc) // the writer keeps its error for Flush
+	}
+	return w.Flush()
+}
+
+func printParameters(ctx context.Context, in *invocation.Invocation, r catalog.Recipe) error {
+	text, all := strings.TrimSuffix(r.Name+": "+r.Doc, ": ")+"\n\n", parameter.List(r.Defaults)
+	if len(all) == 0 {
+		_, err := fmt.Fprintln(in.Stdout, text+"It has no parameters.")
+		return err
+	}
+	comments, err := parameterComments(ctx, r.Dir, all)
+	if err != nil {
+		return err
+	}
+	names, types := len("NAME"), len("TYPE")
+	for _, a := range all {
+		names, types = max(names, len(a.Name)), max(types, len(a.Type))
+	}
+	row := func(name, kind, value string) string {
+		return fmt.Sprintf("  %-*s  %-*s  %s\n", names, name, types, kind, value)
+	}
+	text += fmt.Sprintf("Set parameters under \"all: vars: %[1]s:\" in the inventory,\nor with -e %[1]s.NAME=VALUE:\n", r.Variable())
+	text += row("NAME", "TYPE", "DEFAULT")
+	for _, a := range all {
+		d := a.Describe(comments[a.Key()])
+		value := cmp.Or(r.DefaultTexts[a.Name], a.Default, d.Default, d.DefaultText, "-")
+		if inventory.ParameterRequired(a.Field) && (value == "-" || value == "false") {
+			value = "(required)"
+		}
+		text += row(a.Name, a.Type, value)
+		for line := range strings.Lines(ansi.Wordwrap(d.Text, 74, "")) {
+			text += "      " + strings.TrimSpace(line) + "\n"
+		}
+	}
+	_, err = fmt.Fprint(in.Stdout, text)
+	return err
+}
+
+// parameterComments returns doc comments by [parameter.Parameter.Key]. Those that are not
+// built in come from the source, if the module in dir has it.
+func parameterComments(ctx context.Context, dir string, all []parameter.Parameter) (map[string]string, error) {
+	comments, err := parameter.BuiltinComments()
+	if err != nil {
+		return nil, err
+	}
+	source := parameter.NewSource(func(pkg string) (string, error) {
+		if info, ok := debug.ReadBuildInfo(); ok && pkg == "main" {
+			pkg = info.Path
+		}
+		found, err := gotool.Run(ctx, dir, "list", "-find", "-buildvcs=false", "-f", "{{.Dir}}", pkg)
+		return strings.TrimSpace(found), err
+	})
+	for _, a := range all {
+		if _, known := comments[a.Key()]; !known {
+			comments[a.Key()], _ = source.Comment(a)
+		}
+	}
+	return comments, nil
+}

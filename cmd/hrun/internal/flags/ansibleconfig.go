@@ -1,0 +1,136 @@
+package flags
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/printable"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/plan"
+)
+
+// project says where the settings and variables are that no flag names. Either field may
+// be empty.
+type project struct {
+	dir    string // the working directory, with group_vars and host_vars
+	config string // ansible.cfg
+}
+
+// SaveProject records the project, so that the plan can be applied from any directory.
+func (f *Inventory) SaveProject(saved *plan.Plan) {
+	if f.project.dir != "" {
+		saved.Dir, saved.Config = paths.Abs(f.project.dir), f.project.config
+	}
+}
+
+// UsePlan selects the inventory of a plan and, if the plan is trusted, its project.
+func (f *Inventory) UsePlan(saved plan.Plan, trusted bool) {
+	f.Files, f.project = saved.Inventory, &project{}
+	if trusted {
+		f.project = &project{saved.Dir, saved.Config}
+	}
+}
+
+// Configure reads ansible.cfg and the ANSIBLE_* variables once, and takes the inventory
+// from them if there is no -i. They do not apply to a program's own inventory.
+func (f *Inventory) Configure(ctx context.Context, in *invocation.Invocation) error {
+	if f.config != nil {
+		return nil
+	}
+	f.config = new(inventory.Config)
+	if in.Config.OwnInventory(f.Files) {
+		f.project = &project{}
+		return nil
+	}
+	from := inventory.Sources{Context: input.WithWatch(ctx, f.Watch), Warn: in.Warn}
+	if f.project == nil {
+		f.project = &project{".", from.FindConfig(in.Config.Getenv)}
+	}
+	config, err := from.ReadConfig(f.project.config, in.Config.Getenv)
+	if err != nil {
+		return err
+	}
+	*f.config = config
+	if len(f.Files) == 0 {
+		f.Files = config.Inventory
+	}
+	return nil
+}
+
+// printConfig prints with -v which settings were read, and from where.
+func (f *Inventory) printConfig(in *invocation.Invocation) {
+	if cmp.Or(f.given("verbose"), "0") == "0" {
+		return
+	}
+	for _, s := range f.config.Settings {
+		_ = in.Note("default %s = %s (from %s)", s.Name, in.Masked(printable.Text(s.Value)), s.Source)
+	}
+}
+
+// given returns the value of another flag of the command, or "".
+func (f *Inventory) given(name string) string {
+	if f.flags == nil || !f.flags.Changed(name) {
+		return ""
+	}
+	return f.flags.Lookup(name).Value.String()
+}
+
+// playDirs returns the directories that stand for a playbook's, weakest first.
+func (f *Inventory) playDirs() []string {
+	if f.project.dir == "" {
+		return f.RecipeDirs
+	}
+	return slices.Concat([]string{f.project.dir}, f.RecipeDirs)
+}
+
+// withDefaults returns the flags with the settings of ansible.cfg in place of unset ones.
+func (f Connection) withDefaults(c *inventory.Config) *Connection {
+	if !f.connects {
+		return &f
+	}
+	f.forks, f.timeout = cmp.Or(f.forks, forks(c.Forks)), cmp.Or(f.timeout, seconds(c.Timeout))
+	f.askPass = f.askPass || c.AskPass
+	f.askBecomePass = f.askBecomePass || c.AskBecomePass && f.becomePasswordFile == ""
+	return &f
+}
+
+// withPasswordFiles gives the passwords of ansible.cfg to the hosts that have none, unless
+// the flags supply one.
+func (f *Inventory) withPasswordFiles(ctx context.Context, in *invocation.Invocation, inv *inventory.Inventory, flags *Connection) (_ *inventory.Inventory, err error) {
+	if !flags.connects {
+		return inv, nil
+	}
+	if f.config.File != "" { // it may have changed since a plan was saved
+		ctx = input.WithWatch(ctx, f.Watch)
+	}
+	var got passwords
+	if file := f.config.LoginPasswordFile; file != "" && !flags.askPass {
+		if got.login, err = passwordIn(ctx, file); err != nil {
+			return nil, fmt.Errorf("connection_password_file: %w", err)
+		}
+	}
+	if file := f.config.BecomePasswordFile; file != "" && !flags.askBecomePass && flags.becomePasswordFile == "" {
+		if got.become, err = passwordIn(ctx, file); err != nil {
+			return nil, cmderr.Usagef("become_password_file: %w", err)
+		}
+	}
+	in.Mask(got.secrets)
+	return inv.Map(func(h inventory.Host) inventory.Host {
+		lacks := func(names ...string) bool {
+			return !slices.ContainsFunc(names, func(name string) bool { _, set := h.Vars[name]; return set })
+		}
+		if c := &h.Connection; c.Password == "" && lacks("ansible_password", "ansible_ssh_pass", "ansible_ssh_password") {
+			c.Password = got.login
+		}
+		if c := &h.Connection.Become; c.Password == "" && lacks("ansible_become_password", "ansible_become_pass", "ansible_sudo_pass") {
+			c.Password = got.become
+		}
+		return h
+	}), nil
+}

@@ -1,0 +1,42 @@
+package flags
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// AtLeastOne fails with the given message if there are no arguments.
+func AtLeastOne(message string) cobra.PositionalArgs {
+	return func(_ *cobra.Command, args []string) error {
+		if len(args) == 0 {
+			return errors.New(message)
+		}
+		return nil
+	}
+}
+
+// KnownCommand rejects an unknown subcommand.
+func KnownCommand(root *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	if near := inventory.Nearest(args[0], CommandNames(root)); near != "" {
+		return fmt.Errorf("unknown command %q (did you mean %q?)", args[0], near)
+	}
+	return fmt.Errorf("unknown command %q; \"%s --help\" lists them", args[0], root.CommandPath())
+}
+
+// CommandNames returns the names of the available subcommands.
+func CommandNames(root *cobra.Command) []string {
+	var names []string
+	for _, cmd := range root.Commands() {
+		if cmd.IsAvailableCommand() {
+			names = append(names, cmd.Name())
+		}
+	}
+	return names
+}

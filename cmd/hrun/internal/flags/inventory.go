@@ -1,0 +1,91 @@
+package flags
+
+import (
+	"context"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/console"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// Inventory selects the inventory and extra variables.
+type Inventory struct {
+	Files, Extra []string
+	vault        vaultFlags
+
+	// RecipeDirs have group_vars and host_vars that count like a playbook's. They override
+	// those of the working directory.
+	RecipeDirs []string
+
+	Watch input.Watch // observes the files and programs that the inventory uses
+
+	flags   *pflag.FlagSet    // all those of the command; may be nil
+	project *project          // set by Configure, or by a saved plan
+	config  *inventory.Config // set by Configure
+}
+
+// Register adds the flags to a command.
+func (f *Inventory) Register(cmd *cobra.Command) {
+	fs := cmd.Flags()
+	f.flags = fs
+	fs.StringArrayVarP(&f.Files, "inventory", "i", nil, "inventory `file` or directory, or host1,host2, (repeatable; default from ansible.cfg)")
+	fs.StringArrayVarP(&f.Extra, "extra-vars", "e", nil, "set variables on all hosts: `KEY=VALUE`, @FILE or JSON (repeatable; overrides the inventory). A dotted key, such as vm.provider, sets one entry of a mapping")
+	f.vault.register(cmd)
+}
+
+// Load reads the inventory, applies -e, and registers its secrets for masking.
+func (f *Inventory) Load(ctx context.Context, in *invocation.Invocation) (*inventory.Inventory, error) {
+	if err := f.Configure(ctx, in); err != nil {
+		return nil, err
+	}
+	defer f.printConfig(in) // once the secrets are known
+	if len(f.Files) == 0 && in.Config.Inventory == nil {
+		return nil, cmderr.Usagef("missing inventory; specify one with -i")
+	}
+	source := in.Secrets(f.Files)
+	from := inventory.Sources{
+		Context:        input.WithWatch(ctx, f.Watch),
+		Prompt:         func(question string) (string, error) { return in.AskVariable(ctx, question) },
+		VaultPasswords: func() ([]inventory.Password, error) { return f.vaultPasswords(ctx, in) },
+		Secret: func(name string) (string, error) {
+			secret, err := source.Read(ctx, name)
+			return secret.Reveal(), err
+		},
+		Warn: in.Warn, Config: *f.config, PlayDirs: f.playDirs(), Extra: f.Extra, User: f.given("user"),
+	}
+	inv, err := read(in, from, f.Files)
+	if err != nil {
+		return nil, err
+	}
+	in.Mask(console.SecretsOf(inv))
+	if len(f.Extra) == 0 || !in.Config.OwnInventory(f.Files) {
+		return inv, nil
+	}
+	return inv.WithExtra(f.Extra...)
+}
+
+func read(in *invocation.Invocation, from inventory.Sources, files []string) (*inventory.Inventory, error) {
+	if !in.Config.OwnInventory(files) {
+		return from.Load(files...)
+	}
+	inv, err := in.Config.Inventory(from.Context)
+	if err != nil {
+		return nil, err
+	}
+	return inv.For(inventory.Run{Context: from.Context, Secret: from.Secret}), nil
+}
+
+// Typed returns the flags that have been typed so far, for completion.
+func Typed(cmd *cobra.Command) Inventory {
+	values := func(flag string) []string {
+		all, _ := cmd.Flags().GetStringArray(flag)
+		return slices.Compact(all) // cobra parses the flags twice
+	}
+	return Inventory{Files: values("inventory"), Extra: values("extra-vars"), vault: vaultFlags{files: values("vault-password-file"), ids: values("vault-id")}}
+}

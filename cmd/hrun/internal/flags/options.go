@@ -1,0 +1,51 @@
+// Package flags has the flags that several commands share, and turns them into an inventory
+// and the options of a run.
+package flags
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Options reads the inventory, and turns the flags that all runs share into options.
+func Options(ctx context.Context, in *invocation.Invocation, from *Inventory, f *Connection) (*inventory.Inventory, runner.Options, error) {
+	inv, err := from.Load(ctx, in)
+	if err != nil {
+		return nil, runner.Options{}, err
+	}
+	f = f.withDefaults(from.config)
+	if inv, err = from.withPasswordFiles(ctx, in, inv, f); err != nil {
+		return nil, runner.Options{}, err
+	}
+	inv, find, err := f.override(ctx, in, inv)
+	return inv, runner.Options{
+		Secrets: in.Secrets(from.Files), Conceal: in.Known(), Warn: warningPrinter(in, from.Files),
+		SSHConfig: f.sshConfig, Bastion: find, Actor: in.Actor(), Forks: int(f.forks), DialTimeout: f.dialTimeout(), CommandLine: true,
+	}, err
+}
+
+// warningPrinter prints the client's warnings. The one about a new SSH CA comes last, so that it
+// does not scroll away.
+func warningPrinter(in *invocation.Invocation, inventories []string) func(error) {
+	return func(warning error) {
+		if !cmderr.Is[*runner.UnencryptedCAError](warning) {
+			in.Warn(warning.Error())
+			return
+		}
+		command := "hrun secret recipients add age1..."
+		if !in.Config.OwnInventory(inventories) {
+			command += " -i " + sh.Quote(cmp.Or(paths.FirstExisting(inventories), "."))
+		}
+		in.Defer(func() {
+			in.Warn(fmt.Sprintf("%v. To encrypt it: %s (hrun secret keygen prints the age1...)", warning, command))
+		})
+	}
+}

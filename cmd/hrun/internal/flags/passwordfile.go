@@ -1,0 +1,56 @@
+package flags
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// readPasswordFile returns the content of a password file or, like Ansible, its output if it
+// is a program. The executable bit is not enough, because some file systems set it on
+// every file.
+func readPasswordFile(ctx context.Context, file string, args ...string) (text []byte, ran bool, err error) {
+	if rest, ok := strings.CutPrefix(file, "~/"); ok {
+		home, err := os.UserHomeDir()
+		if err != nil {
+			return nil, false, err
+		}
+		file = filepath.Join(home, rest)
+	}
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || info.Mode().Perm()&0o111 == 0 {
+		text, err := input.File(ctx, file, input.Secret)
+		return text, false, err
+	}
+	if text, err = input.File(ctx, file, input.Secret); err == nil && !bytes.HasPrefix(input.Text(text), []byte("#!")) && !bytes.Contains(input.Value(text), []byte{0}) {
+		return text, false, nil
+	}
+	program := input.Program{Args: append([]string{paths.Abs(file)}, args...), Limit: input.Secret, Time: input.Patience}
+	if text, err = program.Output(ctx); err != nil {
+		return nil, true, fmt.Errorf("running the executable %s: %w", paths.Abs(file), err)
+	}
+	return text, true, nil
+}
+
+// passwordIn returns the first line of a password file that is not blank. Surrounding spaces
+// count only in the output of a program.
+func passwordIn(ctx context.Context, file string) (inventory.Password, error) {
+	text, ran, err := readPasswordFile(ctx, file)
+	if err != nil {
+		return "", err
+	}
+	for line := range strings.SplitSeq(string(input.Text(text)), "\n") {
+		if trimmed := strings.TrimSpace(line); trimmed != "" && ran {
+			return inventory.Password(line), nil
+		} else if trimmed != "" {
+			return inventory.Password(trimmed), nil
+		}
+	}
+	return "", fmt.Errorf("%s is empty", file)
+}

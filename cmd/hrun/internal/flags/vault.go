@@ -1,0 +1,119 @@
+package flags
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// vaultFlags supply ansible-vault passwords.
+type vaultFlags struct {
+	files, ids []string
+	ask        bool
+}
+
+func (f *vaultFlags) register(cmd *cobra.Command) {
+	fs := cmd.Flags()
+	fs.StringArrayVar(&f.files, "vault-password-file", nil, "ansible-vault password `file`, or a program that prints the password (repeatable; adds to those of ansible.cfg and $ANSIBLE_VAULT_PASSWORD_FILE)")
+	fs.StringArrayVar(&f.ids, "vault-id", nil, "ansible-vault password as `LABEL@SOURCE`, where SOURCE is a file, a program or prompt (repeatable)")
+	fs.BoolVar(&f.ask, "ask-vault-pass", false, "prompt for the ansible-vault password if it is needed")
+}
+
+// vaultID is the source of a vault password.
+type vaultID struct {
+	label, source string
+	prompt        bool
+	configured    bool // not on the command line
+}
+
+func parseVaultID(id string) vaultID {
+	label, source, labeled := strings.Cut(id, "@")
+	if !labeled {
+		label, source = "", id
+	}
+	return vaultID{label: label, source: source, prompt: source == "prompt" || source == "prompt_ask_vault_pass"}
+}
+
+// vaultIDs returns the sources of the flags, then those of the configuration. That prompts
+// only if there are no flags, so that a script can replace a person.
+func (f *Inventory) vaultIDs() (all []vaultID) {
+	for _, file := range f.vault.files {
+		all = append(all, vaultID{source: file})
+	}
+	for _, id := range f.vault.ids {
+		all = append(all, parseVaultID(id))
+	}
+	if f.vault.ask || f.config.AskVaultPass && all == nil {
+		all = append(all, vaultID{prompt: true})
+	}
+	for _, written := range f.config.VaultIDs {
+		id := parseVaultID(written)
+		id.configured = true
+		all = append(all, id)
+	}
+	return all
+}
+
+// vaultPasswords returns the passwords that can be read. As in Ansible, the others cause a
+// warning, since people often have only some of a project's passwords.
+func (f *Inventory) vaultPasswords(ctx context.Context, in *invocation.Invocation) ([]inventory.Password, error) {
+	var all []inventory.Password
+	var errs []error
+	for _, id := range f.vaultIDs() {
+		readCtx := ctx
+		if id.configured && f.config.File != "" { // it may have changed since a plan was saved
+			readCtx = input.WithWatch(ctx, f.Watch)
+		}
+		found, err := id.passwords(readCtx, in, cmp.Or(id.label, f.config.VaultLabel, "default"))
+		all = append(all, found...)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("vault password: %w", err))
+		}
+	}
+	if all == nil || ctx.Err() != nil {
+		return nil, cmp.Or(errors.Join(errs...), context.Cause(ctx))
+	}
+	for _, err := range errs {
+		in.Warn(err.Error())
+	}
+	return all, nil
+}
+
+// passwords returns the password without surrounding whitespace. If the file has a
+// byte-order mark, it also returns the password with it, which ansible-vault encrypts with.
+func (id vaultID) passwords(ctx context.Context, in *invocation.Invocation, label string) ([]inventory.Password, error) {
+	if id.prompt {
+		question := "vault password: "
+		if id.label != "" {
+			question = fmt.Sprintf("vault password (%s): ", id.label)
+		}
+		password, err := in.AskPassword(ctx, question)
+		if err != nil {
+			return nil, err
+		}
+		return []inventory.Password{password}, nil
+	}
+	var args []string
+	if strings.HasSuffix(strings.TrimSuffix(id.source, filepath.Ext(id.source)), "-client") { // Ansible's convention for keyring scripts
+		args = []string{"--vault-id", label}
+	}
+	text, _, err := readPasswordFile(ctx, id.source, args...)
+	if err != nil {
+		return nil, err
+	}
+	password := strings.TrimSpace(string(input.Value(text)))
+	if password == "" {
+		return nil, fmt.Errorf("%s is empty", id.source)
+	}
+	return slices.Compact([]inventory.Password{inventory.Password(password), inventory.Password(strings.TrimSpace(string(text)))}), nil
+}

@@ -1,0 +1,128 @@
+// Package output selects and sets up the reporter of a run.
+package output
+
+import (
+	"context"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/runner/report/human"
+	"github.com/hrun-dev/hrun/runner/report/ndjson"
+)
+
+// Flags control how a run is reported.
+type Flags struct {
+	format  format
+	verbose int
+	noColor bool
+}
+
+// Register adds the flags to a command.
+func (f *Flags) Register(cmd *cobra.Command) { f.RegisterAs(cmd, "o") }
+
+// RegisterAs is like Register, with a different shorthand for --output, or none.
+func (f *Flags) RegisterAs(cmd *cobra.Command, letter string) {
+	f.format = "human"
+	fs := cmd.Flags()
+	fs.VarP(&f.format, "output", letter, "output `format`: human, or json (one object per line)")
+	fs.CountVarP(&f.verbose, "verbose", "v", "show every task of every host, with durations and round trips")
+	_ = cmd.RegisterFlagCompletionFunc("output", flags.Words("human", "json"))
+	fs.BoolVar(&f.noColor, "no-color", false, "disable colors (or set NO_COLOR); a terminal still shows live progress")
+}
+
+// JSON reports whether the output is JSON.
+func (f *Flags) JSON() bool { return f.format == "json" }
+
+// Reporter is an output format.
+type Reporter interface {
+	report.Reporter
+	Close()
+	Err() error // the first write error
+}
+
+// WriteError returns a [*cmderr.ReportError], or nil if all was written.
+func WriteError(out interface{ Err() error }) error {
+	if err := out.Err(); err != nil {
+		return &cmderr.ReportError{Err: err}
+	}
+	return nil
+}
+
+// Reporter returns the reporter that the flags select. The human one tells the user
+// when ctx is canceled.
+func (f *Flags) Reporter(ctx context.Context, in *invocation.Invocation, o human.Options) Reporter {
+	if f.JSON() {
+		return jsonReporter{ndjson.New(in.Stdout)}
+	}
+	r := human.New(in.Stdout, f.human(in, o))
+	stop := context.AfterFunc(ctx, func() {
+		r.Interrupt()
+		r.Note("stopping the running tasks; press Ctrl-C again to exit immediately")
+	})
+	return humanReporter{r, stop}
+}
+
+// human fills in the options that depend on the flags and the terminal.
+func (f *Flags) human(in *invocation.Invocation, o human.Options) human.Options {
+	o.Verbose = f.verbose > 0
+	file, ok := in.Stdout.(*os.File)
+	if !ok || in.Config.Getenv("TERM") == "dumb" || !term.IsTerminal(int(file.Fd())) {
+		return o
+	}
+	o.Color = !f.noColor && in.Config.Getenv("NO_COLOR") == "" // https://no-color.org: it only affects colors
+	o.Size = func() (columns, lines int) {
+		columns, lines, err := term.GetSize(int(file.Fd()))
+		if err != nil {
+			return 0, 0
+		}
+		return columns, lines
+	}
+	return o
+}
+
+type jsonReporter struct{ *ndjson.Reporter }
+
+func (jsonReporter) Close() {}
+
+type humanReporter struct {
+	*human.Reporter
+	stop func() bool
+}
+
+func (r humanReporter) Close() {
+	r.stop()
+	r.Reporter.Close()
+}
+
+// AdHoc is a reporter that also prints the results of commands, and facts.
+type AdHoc interface {
+	Reporter
+	Exec(time.Time, report.Exec)
+	Facts(time.Time, report.Facts)
+}
+
+// AdHoc returns the reporter that the flags select for exec and facts.
+func (f *Flags) AdHoc(in *invocation.Invocation, hosts []string) AdHoc {
+	if f.JSON() {
+		return jsonReporter{ndjson.New(in.Stdout)}
+	}
+	return human.New(in.Stdout, f.human(in, human.Options{Hosts: hosts, Whole: true}))
+}
+
+// format is the value of --output.
+type format string
+
+func (f *format) String() string { return string(*f) }
+func (f *format) Type() string   { return "format" }
+func (f *format) Set(s string) error {
+	word, err := flags.OneOf(s, "human", "json")
+	*f = format(word)
+	return err
+}
