@@ -43,12 +43,15 @@ func Release(version, keyfile string) error {
 	return sh.RunV("go", "run", "./cmd/internal/release", version, keyfile)
 }
 
-// Docs regenerates docs/reference from the code.
+// Docs regenerates docs/reference and the API list from the code.
 func Docs() error {
-	return sh.RunWithV(settings(), "go", "test", "./cmd/hrun", "-run", "^TestReferenceIsCurrent$", "-write-reference")
+	if err := sh.RunWithV(settings(), "go", "test", "./cmd/hrun", "-run", "^TestReferenceIsCurrent$", "-write-reference"); err != nil {
+		return err
+	}
+	return sh.RunWithV(settings(), "go", "run", "./cmd/internal/api", "write")
 }
 
-// Lint runs gofmt, vet and staticcheck.
+// Lint runs gofmt, vet and staticcheck, and looks for uses of deprecated names.
 func Lint() error {
 	unformatted, err := sh.Output("gofmt", "-l", ".")
 	if err != nil {
@@ -58,6 +61,9 @@ func Lint() error {
 		return fmt.Errorf("not formatted by gofmt:\n%s", unformatted)
 	}
 	if err := sh.RunWithV(settings(), "go", "vet", "-tags", "lab,soak,mage", "./..."); err != nil {
+		return err
+	}
+	if err := sh.RunWithV(settings(), "go", "run", "./cmd/internal/api", "deprecated"); err != nil {
 		return err
 	}
 	return sh.RunWithV(settings(), "go", "tool", "staticcheck", "-tags", "lab,soak", "./...")

@@ -273,7 +273,7 @@ func TestClientAppliesAPlanWithItsFacts(t *testing.T) {
 		t.Fatal(err)
 	}
 	saved := plan.Plan{Tasks: found.Tasks()}
-	if _, err := job.ApplyPlan(t.Context(), saved); !errors.As(err, new(*plan.DriftError)) || clientOut(inv) != "" {
+	if _, err := job.ApplyPlan(t.Context(), saved); !errors.As(err, new(*plan.StaleError)) || clientOut(inv) != "" {
 		t.Fatalf("after drift: %v", err)
 	}
 	if err := paint("red"); err != nil {

@@ -82,7 +82,7 @@ func (j *Job) review(ctx context.Context, out report.Reporter, made *plan.Plan) 
 	}))
 	if err == nil && made != nil {
 		if differences := made.Compare(found.Tasks()); differences != nil {
-			err = newRunError(&plan.DriftError{Differences: differences})
+			err = newRunError(&plan.StaleError{Differences: differences})
 		}
 	}
 	if err != nil {

@@ -1,5 +1,3 @@
-//lint:file-ignore SA1019 These tests show that the deprecated names still work.
-
 package runner_test
 
 import (

@@ -109,7 +109,7 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 }
 
 // ApplyPlan makes the changes of a plan, of which it uses the tasks. It checks all hosts
-// first, and changes nothing if one differs from the plan: that is a [*plan.DriftError].
+// first, and changes nothing if one differs from the plan: that is a [*plan.StaleError].
 func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Reporter) (Result, error) {
 	if err := j.readyToApply(ctx); err != nil {
 		return Result{}, err

@@ -74,8 +74,8 @@ func TestPlanIsRefusedWhereAValueIsAnotherOne(t *testing.T) {
 	p := l.planned(build)
 	l.write("a", "number", "8")
 	_, err := l.carry(p, build)
-	var drift *plan.DriftError
-	if !errors.As(err, &drift) || drift.Differences[0].Now.Steps[0].Want != "8" {
+	var stale *plan.StaleError
+	if !errors.As(err, &stale) || stale.Differences[0].Now.Steps[0].Want != "8" {
 		t.Error(err)
 	}
 }

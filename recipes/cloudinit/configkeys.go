@@ -14,7 +14,7 @@ func (c Config) mapping() (m mapping) {
 	}
 	m.text("timezone", c.Timezone)
 	m.text("locale", c.Locale)
-	m.list("groups", nodes(c.Groups, Group.entry))
+	m.list("groups", groupEntries(c.Groups))
 	m.list("users", nodes(c.Users, User.entry))
 	m.choice("disable_root", c.AllowRoot.not())
 	m.choice("ssh_pwauth", c.SSHPasswords)

@@ -26,13 +26,13 @@ func TestPyYAMLReadsWhatWasMeant(t *testing.T) {
 	var c cloudinit.Config
 	var want []any
 	for _, s := range values {
-		c.Run = append(c.Run, cloudinit.Exec("x"+s, s))
-		want = append(want, []any{"x" + s, s})
+		c.PowerState.Condition.Args = append(c.PowerState.Condition.Args, "x"+s, s)
+		want = append(want, "x"+s, s)
 	}
-	c.FinalMessage = "a\n  b\n"
+	c.PowerState.Mode, c.PowerState.Message = "halt", "a\n  b\n"
 	c.HostKeys = []cloudinit.HostKey{hostKey()}
 	read := pyYAML(t, text(t, c))
-	if diff := cmp.Diff(want, read["runcmd"]); diff != "" {
+	if diff := cmp.Diff(want, read["power_state"].(object)["condition"]); diff != "" {
 		t.Errorf("(-meant +read)\n%s", diff)
 	}
 	keys := object{"ed25519_private": hostKey().Private.Reveal(), "ed25519_public": hostKey().Public}

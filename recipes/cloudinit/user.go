@@ -35,14 +35,6 @@ func Administrator(name string, keys ...string) User {
 	return User{Name: name, Sudo: "ALL=(ALL) NOPASSWD:ALL", Shell: "/bin/bash", LockPassword: On, AuthorizedKeys: keys}
 }
 
-// Group is a group that is made.
-//
-// Deprecated: Set groups in [Files.UserData].
-type Group struct {
-	Name    string
-	Members []string // these users must already exist
-}
-
 // entry returns an entry of the cloud-config key "users".
 func (u User) entry() node {
 	var m mapping
@@ -73,15 +65,4 @@ func (u User) validate() error {
 		return fmt.Errorf("user %s: the uid %d is negative", u.Name, u.UID)
 	}
 	return nil
-}
-
-// entry returns an entry of the cloud-config key "groups": the name, or the
-// name with the members.
-func (g Group) entry() node {
-	if len(g.Members) == 0 {
-		return text(g.Name)
-	}
-	var m mapping
-	m.list(g.Name, texts(g.Members))
-	return m
 }

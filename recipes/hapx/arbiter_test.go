@@ -26,11 +26,11 @@ var dated = regexp.MustCompile(`(?m)(from|until|fingerprint) [0-9A-Z:-]+$`)
 // The arbiter is there before corosync counts its vote, and is asked once
 // corosync knows of it; the way back leaves nothing. A second run of each
 // changes nothing.
-func TestImaginedClusterGetsAnArbiterAndLosesIt(t *testing.T) {
+func TestSimulatedClusterGetsAnArbiterAndLosesIt(t *testing.T) {
 	inv := recipestest.Inventory(t, withArbiter)
 	without, with := hapx.Recipe{}, hapx.Recipe{Arbiter: "busybox"}
 	for name, way := range map[string][2]hapx.Recipe{"on": {without, with}, "off": {with, without}} {
-		world := recipestest.ImagineAfter(t, recipestest.Build(t, inv, way[0]), recipestest.Build(t, inv, way[1]))
+		world := recipestest.SimulateAfter(t, recipestest.Build(t, inv, way[0]), recipestest.Build(t, inv, way[1]))
 		world.Ranks("hapx-node01", "1")
 		recipestest.Golden(t, "arbiter-"+name+".txt", dated.ReplaceAllString(world.Apply(), "$1 (of today)"))
 		if left := world.Check(); left != "" {
@@ -41,12 +41,12 @@ func TestImaginedClusterGetsAnArbiterAndLosesIt(t *testing.T) {
 
 // A node that leaves asks the arbiter no more. The unit would start corosync
 // along with itself when the machine boots.
-func TestImaginedNodeLeavesItsArbiterToo(t *testing.T) {
+func TestSimulatedNodeLeavesItsArbiterToo(t *testing.T) {
 	inv := recipestest.Inventory(t, withArbiter+"    hapx-node03: {hrun_address: 192.168.4.23/27}\n")
 	with := hapx.Recipe{Arbiter: "busybox"}
 	without := with
 	without.Removed = []string{"hapx-node03"}
-	world := recipestest.ImagineAfter(t, recipestest.Build(t, inv, with), recipestest.Build(t, inv, without))
+	world := recipestest.SimulateAfter(t, recipestest.Build(t, inv, with), recipestest.Build(t, inv, without))
 	world.Ranks("hapx-node01", "1")
 	_, done, _ := strings.Cut(world.Apply(), "stage leave\n")
 	done, _, _ = strings.Cut(done, "\nstage ")

@@ -69,7 +69,7 @@ crm_simulate -x one.xml --node-up b --simulate --save-output both.xml`)
 }
 
 func TestDeadLinkFailsTheRunAfterItsChanges(t *testing.T) {
-	world := recipestest.Imagine(t, recipestest.Build(t, recipestest.Inventory(t, twoNodes), hapx.Recipe{}))
+	world := recipestest.Simulate(t, recipestest.Build(t, recipestest.Inventory(t, twoNodes), hapx.Recipe{}))
 	world.Prints("hapx-node02", "the interfaces of the VIPs are up", "link enp0s3.41 down\n")
 	if done := world.Apply(); !strings.Contains(done, "cluster configuration") || !strings.Contains(done, "failed: enp0s3.41 is down on hapx-node02") {
 		t.Error(done[max(0, len(done)-500):])

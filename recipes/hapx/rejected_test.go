@@ -15,7 +15,7 @@ func TestRejectedConfigurationLeavesFirewallAlone(t *testing.T) {
 	old.Firewall.Enabled = new(true)
 	moved := old
 	moved.Proxy.Bind = "*:8443"
-	world := recipestest.ImagineAfter(t, recipestest.Build(t, inv, old), recipestest.Build(t, inv, moved))
+	world := recipestest.SimulateAfter(t, recipestest.Build(t, inv, old), recipestest.Build(t, inv, moved))
 	world.Fail("hapx-node01", "file /etc/haproxy/haproxy.cfg")
 	world.Fail("hapx-node02", "file /etc/haproxy/haproxy.cfg")
 	const rule = "tcp dport { 8443 }"

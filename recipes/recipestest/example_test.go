@@ -29,21 +29,21 @@ func (r Web) Build(p *recipes.Play) error {
 }
 
 // The test of a recipe, with two files that go test -update writes.
-func ExampleImagine() {
+func ExampleSimulate() {
 	var t *testing.T // of the test that this is
 
 	inv := recipestest.Inventory(t, "web: {hosts: {web01: {}, web02: {}}}")
 	play := recipestest.Build(t, inv, Web{Greeting: "hello"})
 
 	// What is done on new hosts is as in testdata/new.txt.
-	world := recipestest.Imagine(t, play)
+	world := recipestest.Simulate(t, play)
 	recipestest.Golden(t, "new.txt", world.Check())
 
-	// A run that fails owes a reload, and the next one finishes it.
+	// A run that fails leaves a reload pending, and the next one runs it.
 	world.Fail("web01", "unit nginx")
 	world.Apply()
-	if owed := world.Owed("web01"); len(owed) != 1 {
-		t.Errorf("web01 owes %v, want the reload", owed)
+	if pending := world.Pending("web01"); len(pending) != 1 {
+		t.Errorf("pending on web01: %v, want the reload", pending)
 	}
 	world.Apply()
 	if left := world.Check(); left != "" {
@@ -51,6 +51,6 @@ func ExampleImagine() {
 	}
 
 	// Another greeting is one file and one reload.
-	changed := recipestest.ImagineAfter(t, play, recipestest.Build(t, inv, Web{Greeting: "good morning"}))
+	changed := recipestest.SimulateAfter(t, play, recipestest.Build(t, inv, Web{Greeting: "good morning"}))
 	recipestest.Golden(t, "changed.txt", changed.Apply())
 }

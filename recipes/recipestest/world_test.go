@@ -32,7 +32,7 @@ type recipe func(*recipes.Play) error
 func (r recipe) Build(p *recipes.Play) error { return r(p) }
 
 func TestNewHosts(t *testing.T) {
-	world := recipestest.Imagine(t, web(t, "hello"))
+	world := recipestest.Simulate(t, web(t, "hello"))
 	recipestest.Golden(t, "new.txt", world.Check())
 	recipestest.Golden(t, "applied.txt", world.Apply())
 	if left := world.Check() + world.Apply(); left != "" {
@@ -41,11 +41,11 @@ func TestNewHosts(t *testing.T) {
 }
 
 func TestFailureIsFinishedByTheNextApply(t *testing.T) {
-	world := recipestest.Imagine(t, web(t, "hello"))
+	world := recipestest.Simulate(t, web(t, "hello"))
 	world.Fail("web01", "unit nginx")
 	recipestest.Golden(t, "failed.txt", world.Apply())
-	if got := world.Owed("web01"); !slices.Equal(got, []string{"reload nginx"}) || len(world.Owed("web02")) > 0 {
-		t.Errorf("web01 owes %v, web02 %v", got, world.Owed("web02"))
+	if got := world.Pending("web01"); !slices.Equal(got, []string{"reload nginx"}) || len(world.Pending("web02")) > 0 {
+		t.Errorf("pending on web01: %v, on web02: %v", got, world.Pending("web02"))
 	}
 	recipestest.Golden(t, "finished.txt", world.Apply())
 	if left := world.Check(); left != "" {
@@ -54,24 +54,24 @@ func TestFailureIsFinishedByTheNextApply(t *testing.T) {
 }
 
 func TestChangedRecipe(t *testing.T) {
-	world := recipestest.ImagineAfter(t, web(t, "hello"), web(t, "good morning"))
+	world := recipestest.SimulateAfter(t, web(t, "hello"), web(t, "good morning"))
 	recipestest.Golden(t, "changed.txt", world.Apply())
 }
 
 // What fails without a change owes nothing; what fails halfway does.
 func TestDebtsOfFailures(t *testing.T) {
-	world := recipestest.ImagineAfter(t, web(t, "hello"), web(t, "hi"))
+	world := recipestest.SimulateAfter(t, web(t, "hello"), web(t, "hi"))
 	page := "file /var/www/html/index.html"
 	world.Fail("web01", page)
 	world.FailHalfway("web02", page, "absent\n")
 	world.Apply()
-	if one, two := world.Owed("web01"), world.Owed("web02"); len(one) != 0 || len(two) != 1 {
-		t.Errorf("web01 owes %v, web02 %v", one, two)
+	if one, two := world.Pending("web01"), world.Pending("web02"); len(one) != 0 || len(two) != 1 {
+		t.Errorf("pending on web01: %v, on web02: %v", one, two)
 	}
 }
 
 func TestWhatIsSeenOnceATaskIsDone(t *testing.T) {
-	world := recipestest.Imagine(t, web(t, "hello"))
+	world := recipestest.Simulate(t, web(t, "hello"))
 	_, installed := systemd.Unit{Name: "nginx", State: systemd.Stopped, Boot: systemd.Enabled}.Sample()
 	started := 0
 	for _, host := range []string{"web01", "web02"} {
@@ -89,7 +89,7 @@ func TestWhatIsSeenOnceATaskIsDone(t *testing.T) {
 
 func TestNothingCanBeTheCure(t *testing.T) {
 	play := alone(t, func(h *recipes.Host) { h.Do(systemd.Unit{Name: "nginx", State: systemd.Started}) })
-	world := recipestest.Imagine(t, play)
+	world := recipestest.Simulate(t, play)
 	const want = "stage s\n  a\n    unit nginx, failed: unit nginx is not installed\n"
 	if got := world.Check() + world.Apply(); got != want+want {
 		t.Error(got)
@@ -98,7 +98,7 @@ func TestNothingCanBeTheCure(t *testing.T) {
 
 // A remedy after which the probe prints the wrong thing has failed.
 func TestDrift(t *testing.T) {
-	world := recipestest.Imagine(t, alone(t, func(h *recipes.Host) { h.Do(file.Directory{Path: "/a"}, file.Directory{Path: "/b"}) }))
+	world := recipestest.Simulate(t, alone(t, func(h *recipes.Host) { h.Do(file.Directory{Path: "/a"}, file.Directory{Path: "/b"}) }))
 	world.Then("a", "directory /a", func() { world.Prints("a", "directory /a", "absent\n") })
 	if got := world.Apply(); !strings.Contains(got, "directory /a, failed: after applying it, directory still differs\n") || strings.Contains(got, "/b") {
 		t.Error(got)
@@ -106,7 +106,7 @@ func TestDrift(t *testing.T) {
 }
 
 func TestRebootPaysForRestarts(t *testing.T) {
-	world := recipestest.Imagine(t, alone(t, func(h *recipes.Host) {
+	world := recipestest.Simulate(t, alone(t, func(h *recipes.Host) {
 		h.DoThen(file.Content{Path: "/etc/a"}, h.Handler("restart a", systemd.Restart("a")), h.Handler("reread", systemd.DaemonReload{}))
 		h.Do(reboot.Host{})
 	}))
@@ -126,14 +126,14 @@ func TestSecretsAreNotShown(t *testing.T) {
 		}))
 		return nil
 	}))
-	if got := recipestest.Imagine(t, play).Check(); strings.Contains(got, "second") || !strings.Contains(got, "+(secret)\n") {
+	if got := recipestest.Simulate(t, play).Check(); strings.Contains(got, "second") || !strings.Contains(got, "+(secret)\n") {
 		t.Error(got)
 	}
 }
 
 // Two tasks that look at the same file each see what they have done.
 func TestTasksThatShareAFile(t *testing.T) {
-	world := recipestest.Imagine(t, alone(t, func(h *recipes.Host) {
+	world := recipestest.Simulate(t, alone(t, func(h *recipes.Host) {
 		h.Do(file.Line{Path: "/etc/a", Line: "one", Create: true}, file.Line{Path: "/etc/a", Line: "two", Create: true})
 	}))
 	if got := world.Apply(); !strings.Contains(got, "         one\n        +two\n") {

@@ -31,7 +31,7 @@ printf '%s\n' 'HostKey /etc/ssh/key' 'AuthorizedKeysFile none' 'KexAlgorithms cu
 }
 
 // dial logs in as hrun does.
-func dial(t *testing.T, at string, ca Authority) error {
+func dial(t *testing.T, at string, ca CA) error {
 	dialer := sshx.Dialer{Authority: func(string) (ssh.Signer, error) { return ca.Signer(), nil }}
 	conn, err := dialer.Dial(t.Context(), inventory.Host{Name: "node", Connection: inventory.Connection{
 		Address: "127.0.0.1", Port: int(netip.MustParseAddrPort(at).Port()), User: "root", Authority: "ssh-ca", HostKeys: inventory.Off,

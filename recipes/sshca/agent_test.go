@@ -36,7 +36,7 @@ func startAgent(t *testing.T) {
 func TestKeyInAnAgent(t *testing.T) {
 	startAgent(t)
 	h, at := machine(t)
-	var ca Authority
+	var ca CA
 	for _, kind := range []string{"ed25519", "ecdsa", "rsa -b 2048"} {
 		cmd := exec.Command("sh", "-ec", "ssh-keygen -q -N '' -f ca -t "+kind+"; ssh-add -q ca; rm ca; cat ca.pub")
 		cmd.Dir = t.TempDir()
@@ -44,7 +44,7 @@ func TestKeyInAnAgent(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if ca, err = NewAuthority(sh.NewSecret("ssh-agent " + string(public))); err != nil {
+		if ca, err = NewCA(sh.NewSecret("ssh-agent " + string(public))); err != nil {
 			t.Fatal(err)
 		}
 		if err := h.Run(sh.Cmd("echo", ca.PublicKey()) + " >/etc/ssh/ca.pub; echo TrustedUserCAKeys /etc/ssh/ca.pub >>/etc/ssh/sshd_config").Err(); err != nil {

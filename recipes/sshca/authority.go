@@ -11,12 +11,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// CA is an SSH certificate authority. It is the same type as [Authority].
-type CA = Authority
-
-// Authority (also called [CA]) is an SSH CA: the key that signs user
-// certificates. The zero value is not usable; call [NewCA].
-type Authority struct{ signer ssh.Signer }
+// CA is an SSH certificate authority: the key that signs user certificates. The zero
+// value is not usable; call [NewCA].
+type CA struct{ signer ssh.Signer }
 
 // NewCA returns the SSH CA whose key is in secret. A 32-byte secret, which is
 // what a secret store generates, is an Ed25519 seed (RFC 8032, 5.1.5).
@@ -25,11 +22,8 @@ type Authority struct{ signer ssh.Signer }
 // ssh-keygen(1), without a passphrase. Errors never quote the secret.
 func NewCA(secret sh.Secret) (CA, error) {
 	signer, err := signer(secret)
-	return Authority{signer}, err
+	return CA{signer}, err
 }
-
-// NewAuthority is another name for [NewCA].
-func NewAuthority(secret sh.Secret) (Authority, error) { return NewCA(secret) }
 
 func signer(secret sh.Secret) (ssh.Signer, error) {
 	switch secret.Len() {
@@ -62,7 +56,7 @@ func parseSigner(text string) (ssh.Signer, error) {
 
 // PublicKey returns the CA's public key for [Trust].CA: an authorized_keys line
 // (sshd(8)) without options or comment, ending in a newline.
-func (a Authority) PublicKey() string { return string(ssh.MarshalAuthorizedKey(a.signer.PublicKey())) }
+func (a CA) PublicKey() string { return string(ssh.MarshalAuthorizedKey(a.signer.PublicKey())) }
 
 // Signer returns the CA's key, for callers that sign certificates themselves.
-func (a Authority) Signer() ssh.Signer { return a.signer }
+func (a CA) Signer() ssh.Signer { return a.signer }

@@ -42,7 +42,7 @@ func TestSecretsThatAreNoKeys(t *testing.T) {
 		{sh.NewSecret("ssh-agent hunter2"), "ssh-agent PUBLIC-KEY"},
 		{lockedKey(t), "protected by a passphrase"},
 	} {
-		_, err := sshca.NewAuthority(c.secret)
+		_, err := sshca.NewCA(c.secret)
 		if err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "hunt") {
 			t.Errorf("%d bytes: %v, want %q", c.secret.Len(), err, c.want)
 		}
@@ -51,12 +51,12 @@ func TestSecretsThatAreNoKeys(t *testing.T) {
 
 // Whatever the bytes are: there is an authority that can sign, or an error that
 // shows none of them.
-func FuzzNewAuthority(f *testing.F) {
+func FuzzNewCA(f *testing.F) {
 	f.Add([]byte(strings.Repeat("s", 32)))
 	f.Add([]byte("-----BEGIN OPENSSH PRIVATE KEY-----\nb3BlbnNzaC1rZXktdjEA\n-----END OPENSSH PRIVATE KEY-----\n"))
 	f.Add([]byte("-----BEGIN RSA PRIVATE KEY-----\nMIIB\n-----END RSA PRIVATE KEY-----\n"))
 	f.Fuzz(func(t *testing.T, secret []byte) {
-		a, err := sshca.NewAuthority(sh.NewSecret(string(secret)))
+		a, err := sshca.NewCA(sh.NewSecret(string(secret)))
 		if err == nil {
 			_, err = a.Signer().Sign(nil, secret)
 		} else if len(secret) > 8 && strings.Contains(err.Error(), string(secret)) {
@@ -68,18 +68,4 @@ func FuzzNewAuthority(f *testing.F) {
 			t.Errorf("the authority cannot sign: %v", err)
 		}
 	})
-}
-
-func TestCAIsAuthority(t *testing.T) {
-	var keys []string
-	for _, open := range []func(sh.Secret) (sshca.CA, error){sshca.NewCA, sshca.NewAuthority} {
-		ca, err := open(sh.NewSecret(strings.Repeat("s", 32)))
-		if err != nil {
-			t.Fatal(err)
-		}
-		keys = append(keys, ca.PublicKey())
-	}
-	if keys[0] != keys[1] {
-		t.Errorf("one secret gives different keys: %q", keys)
-	}
 }

@@ -39,7 +39,7 @@ const maxUsers = 256
 // nonce, which is not secret, is derived from the certificate's content. The
 // exception is an ECDSA or FIDO key in an agent, whose signatures always
 // differ.
-func (a Authority) Certify(c Certificate) (string, error) {
+func (a CA) Certify(c Certificate) (string, error) {
 	key, comment, err := c.check()
 	if err != nil {
 		return "", fmt.Errorf("certificate of %q: %w", c.Identity, err)
@@ -81,7 +81,7 @@ func joined(networks []netip.Prefix) string {
 
 // sign signs the certificate. Without a source of randomness, all in-memory
 // keys sign deterministically.
-func (a Authority) sign(cert *ssh.Certificate) error {
+func (a CA) sign(cert *ssh.Certificate) error {
 	unsigned := cert.Marshal() // ends with the four-byte length of the empty signature
 	text := unsigned[:len(unsigned)-4]
 	var err error

@@ -56,9 +56,9 @@ func made(t *testing.T, args ...string) (sh.Secret, string) {
 	return sh.NewSecret(string(private)), strings.TrimSpace(keygen(t, "-y", "-P", "", "-f", path))
 }
 
-func newAuthority(t *testing.T, secret sh.Secret) sshca.Authority {
+func newAuthority(t *testing.T, secret sh.Secret) sshca.CA {
 	t.Helper()
-	a, err := sshca.NewAuthority(secret)
+	a, err := sshca.NewCA(secret)
 	if err != nil {
 		t.Fatal(err)
 	}

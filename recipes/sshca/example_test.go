@@ -29,7 +29,7 @@ func ExampleTrust() {
 // every run makes of the same secrets.
 func ExampleLogin() {
 	secret := sh.NewSecret("secrets are random, and this is no") // of recipes.Play.Secrets
-	authority, err := sshca.NewAuthority(sh.NewSecret(secret.Reveal()[:32]))
+	authority, err := sshca.NewCA(sh.NewSecret(secret.Reveal()[:32]))
 	if err != nil {
 		fmt.Println(err)
 		return

@@ -12,17 +12,17 @@ import (
 
 // Kept returns the SSH CA in the named secret (hrun_ssh_ca in the inventory),
 // creating the secret if it does not exist.
-func Kept(secrets recipes.Secrets, name string) (Authority, error) {
+func Kept(secrets recipes.Secrets, name string) (CA, error) {
 	if secrets == nil {
-		return Authority{}, fmt.Errorf("the SSH CA %q: %w", name, errNowhere)
+		return CA{}, fmt.Errorf("the SSH CA %q: %w", name, errNowhere)
 	}
 	secret, err := secrets.Secret(name, 32)
 	if err != nil {
-		return Authority{}, err
+		return CA{}, err
 	}
-	authority, err := NewAuthority(secret)
+	authority, err := NewCA(secret)
 	if err != nil {
-		return Authority{}, fmt.Errorf("the SSH CA %q: %w", name, err)
+		return CA{}, fmt.Errorf("the SSH CA %q: %w", name, err)
 	}
 	return authority, nil
 }

@@ -23,7 +23,7 @@ type Login struct {
 	Owner     string // user:group of the directory and its files
 
 	Key       KeyPair // see [DeriveKey]
-	Authority Authority
+	Authority CA
 	Identity  string   // name that sshd logs for each login; default: the host's name
 	Users     []string // names to log in as on other hosts, at least one
 

@@ -23,7 +23,7 @@ var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 func login(t testing.TB, dir string, change func(*Login)) Login {
 	t.Helper()
 	secret := sh.NewSecret(strings.Repeat("\x01", 32))
-	a, err := NewAuthority(secret)
+	a, err := NewCA(secret)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +70,7 @@ func TestRenewalConforms(t *testing.T) {
 	later := func(d time.Duration) func(*Login) { return func(l *Login) { l.Now = noon.Add(d) } }
 	fresh := func(root string) tasks.Task { return certificate(t, root, nil) }
 	line := certificate(t, "/x", nil).(renewal).Body
-	other, err := NewAuthority(sh.NewSecret(strings.Repeat("\x02", 32)))
+	other, err := NewCA(sh.NewSecret(strings.Repeat("\x02", 32)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -229,7 +229,7 @@ func fingerprint(t *testing.T, file string) string {
 
 func TestLoginFaults(t *testing.T) {
 	for want, change := range map[string]func(*Login){
-		"no SSH CA to":           func(l *Login) { l.Authority = Authority{} },
+		"no SSH CA to":           func(l *Login) { l.Authority = CA{} },
 		"want at least a minute": func(l *Login) { l.Valid = time.Second },
 		"no user is given":       func(l *Login) { l.Users = nil },
 		"the secret is empty":    func(l *Login) { l.Key.Private = sh.Secret{} },

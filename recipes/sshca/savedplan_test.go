@@ -14,7 +14,7 @@ import (
 
 // The digest in a saved plan covers every field of a task.
 func TestRenewalIsTheSameTaskAMinuteLater(t *testing.T) {
-	ca, err := NewAuthority(sh.NewSecret(strings.Repeat("k", 32)))
+	ca, err := NewCA(sh.NewSecret(strings.Repeat("k", 32)))
 	if err != nil {
 		t.Fatal(err)
 	}

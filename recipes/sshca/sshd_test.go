@@ -189,7 +189,7 @@ func derived(t *testing.T, purpose string) KeyPair {
 
 // refuses checks that an sshd lets in who has a certificate or an authorized key, unless
 // the key is revoked, or the certificate used from elsewhere.
-func refuses(t *testing.T, at string, by Authority) {
+func refuses(t *testing.T, at string, by CA) {
 	t.Helper()
 	me, err := user.Current()
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/sshca"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/sshx"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
@@ -102,15 +103,11 @@ func (f figures) apply(b *testing.B, l lab, roundTrip time.Duration) report.Coun
 	if err != nil {
 		b.Fatal(err)
 	}
-	play, err := recipes.Build(inv, nil, f)
-	if err != nil {
-		b.Fatal(err)
-	}
 	ca := sshca.Signers(secrets.New(l.Beside(".hrun/secrets"), false))
-	r := runner.Runner{Dialer: &sshx.Dialer{Inventory: inv.Host, Authority: ca, DialNetwork: slowly(roundTrip / 2)}}
-	summary, err := r.Apply(b.Context(), func(recipes.Facts) (*recipes.Play, error) { return &recipes.Play{Stages: play.Stages}, nil })
+	d := &sshx.Dialer{Inventory: inv.Host, Authority: ca, DialNetwork: slowly(roundTrip / 2)}
+	result, err := runner.New(inv, runner.Options{Dialers: transport.ByKind{inventory.SSH: d}}).Apply(b.Context(), f)
 	if err != nil {
 		b.Fatal(err)
 	}
-	return summary.Hosts["node01"]
+	return result.Hosts["node01"].Counts
 }

@@ -45,7 +45,7 @@ func TestMachinesAreDescribedAsInFormat1(t *testing.T) {
 			}
 			play := recipestest.Build(t, inv, vm.Recipe{Parameters: vm.Parameters{Lab: "format1", Provider: provider}})
 			var got []string
-			for line := range strings.Lines(recipestest.Imagine(t, play).Check()) {
+			for line := range strings.Lines(recipestest.Simulate(t, play).Check()) {
 				line, added := strings.CutPrefix(strings.TrimSpace(line), "+")
 				if added && slices.ContainsFunc([]string{"image ", "links ", "seed ", "adapter ", "busybox,", "hapx-"}, func(p string) bool { return strings.HasPrefix(line, p) }) {
 					got = append(got, line)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/reboot"
@@ -21,11 +20,9 @@ func (b *bench) apply(t *testing.T, role recipes.RoleFunc) string {
 	t.Helper()
 	in, _ := b.inventory.Host(node)
 	in.Connection.Become.Enabled = true
-	play := &recipes.Play{Inventory: b.inventory}
-	stage := play.Stage("s", []inventory.Host{in}, role)
 	var results []string
 	started := time.Now()
-	r := runner.Runner{Dialer: b.dialer(), Reporter: report.Func(func(e report.Event) {
+	c := b.client(func(e report.Event) {
 		switch e.Kind {
 		case report.Task:
 			results = append(results, e.Task+"="+string(e.Result))
@@ -33,8 +30,11 @@ func (b *bench) apply(t *testing.T, role recipes.RoleFunc) string {
 		case report.Progress:
 			t.Logf("%6.2fs %s: %s", time.Since(started).Seconds(), e.Task, e.Line)
 		}
-	})}
-	if _, err := r.Apply(t.Context(), func(recipes.Facts) (*recipes.Play, error) { return &recipes.Play{Stages: []*recipes.Stage{stage}}, nil }); err != nil {
+	})
+	if _, err := c.Apply(t.Context(), recipeFunc(func(p *recipes.Play) error {
+		p.Stage("s", []inventory.Host{in}, role)
+		return nil
+	})); err != nil {
 		t.Error(err)
 	}
 	return strings.Join(results, ", ")

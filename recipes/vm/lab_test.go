@@ -89,23 +89,32 @@ func (b *bench) check(t *testing.T) (report.Counts, error) {
 	return b.runner(t, vm.Recipe{Parameters: b.params}, true)
 }
 
+func (b *bench) client(reporter report.Func) *runner.Client {
+	return runner.New(b.inventory, runner.Options{
+		Dialers: transport.ByKind{inventory.SSH: b.dialer()}, Reporter: reporter, Secrets: b.store,
+		LockWait: time.Minute, AllowDestroy: true, CommandLine: true,
+	})
+}
+
 func (b *bench) runner(t *testing.T, r recipes.Recipe, check bool) (report.Counts, error) {
 	t.Helper()
 	started := time.Now()
-	run := runner.Runner{Dialer: b.dialer(), Check: check, LockWait: time.Minute, Reporter: report.Func(func(e report.Event) {
+	c := b.client(func(e report.Event) {
 		if e.Kind == report.Task && e.Result != report.OK {
 			b.said += e.Stderr
 			t.Logf("%6.2fs %s: %s %v %s", time.Since(started).Seconds(), e.Task, e.Result, e.Err, e.Stderr)
 		}
-	})}
-	summary, err := run.Apply(t.Context(), func(known recipes.Facts) (*recipes.Play, error) {
-		return recipes.BuildKnowing(known, b.inventory, b.store, r)
 	})
+	run := c.Apply
+	if check {
+		run = c.Check
+	}
+	result, err := run(t.Context(), r)
 	hypervisors, groupErr := b.inventory.Group("hypervisors")
 	if groupErr != nil {
 		t.Fatal(groupErr)
 	}
-	counts := summary.Hosts[hypervisors[0].Name]
+	counts := result.Hosts[hypervisors[0].Name].Counts
 	t.Logf("%T: %.2fs, %d ok, %d planned, %d changed, %d failed, %d trips", r, time.Since(started).Seconds(), counts.OK, counts.Planned, counts.Changed, counts.Failed, counts.Trips)
 	return counts, err
 }

@@ -18,6 +18,11 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport/local"
 )
 
+// recipeFunc is a function used as a recipe.
+type recipeFunc func(*recipes.Play) error
+
+func (f recipeFunc) Build(p *recipes.Play) error { return f(p) }
+
 // dialCounter counts the attempts to reach a machine before and after a file exists.
 type dialCounter struct {
 	file          string
@@ -49,7 +54,11 @@ func TestHostKeysAreRecordedBeforeTheFirstLogin(t *testing.T) {
 	known.File = filepath.Join(dir, "known_hosts")
 	record.Task = known
 	d := &dialCounter{file: known.File}
-	_, err = (&runner.Runner{Dialer: d}).Apply(t.Context(), func(recipes.Facts) (*recipes.Play, error) { return play, nil })
+	c := runner.New(inv, runner.Options{Dialers: transport.ByKind{inventory.SSH: d, inventory.Local: d}})
+	_, err = c.Apply(t.Context(), recipeFunc(func(p *recipes.Play) error {
+		p.Stages = play.Stages
+		return nil
+	}))
 	if d.before.Load() != 0 || d.after.Load() == 0 {
 		t.Errorf("%d logins before the keys were recorded, %d after: %v", d.before.Load(), d.after.Load(), err)
 	}

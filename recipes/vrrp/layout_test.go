@@ -56,7 +56,7 @@ func TestLayoutFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := recipestest.Imagine(t, p).Check() + strings.Join(p.Warnings, "\n")
+		got := recipestest.Simulate(t, p).Check() + strings.Join(p.Warnings, "\n")
 		for _, want := range wants {
 			if !strings.Contains(got, want) {
 				t.Errorf("%s: %q is missing", parameters, want)

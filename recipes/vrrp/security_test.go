@@ -34,7 +34,7 @@ vrrp:
 		"preflight":        {filtered, "the firewall lets hrun in", "failed"},
 	} {
 		play := recipestest.Build(t, inv, c.recipe)
-		got := strings.Join(play.Warnings, "\n") + recipestest.Outline(play.Stages[0].Hosts[0]) + recipestest.Imagine(t, play).Check()
+		got := strings.Join(play.Warnings, "\n") + recipestest.Outline(play.Stages[0].Hosts[0]) + recipestest.Simulate(t, play).Check()
 		if !strings.Contains(got, c.want) || strings.Contains(got, c.not) {
 			t.Errorf("%s: want %q and no %q:\n%s", name, c.want, c.not, got)
 		}

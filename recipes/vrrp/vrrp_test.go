@@ -224,7 +224,7 @@ func TestParametersOfAnInventory(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := recipestest.Build(t, inv, r)
-	got := recipestest.Imagine(t, p).Check()
+	got := recipestest.Simulate(t, p).Check()
 	for _, want := range []string{"bind *:8443", "stats auth admin:(secret)", "192.168.1.50/24", "lb1.k8s.local", `controlPlaneEndpoint: "192.168.1.50:8443"`} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is missing:\n%s", want, got)
@@ -244,7 +244,7 @@ func TestAddressOfVersion6(t *testing.T) {
 	if conf := configuration(t, p, "lb1"); strings.Contains(conf, "auth") || !strings.Contains(conf, "2001:db8::100/64") {
 		t.Error(conf)
 	}
-	got := recipestest.Imagine(t, p).Check()
+	got := recipestest.Simulate(t, p).Check()
 	for _, want := range []string{"bind [::]:6443\n", "bind [::]:32700\n", "vip=2001:db8::100 port=6443 listens=::1\n"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is missing:\n%s", want, got)

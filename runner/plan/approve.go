@@ -9,7 +9,7 @@ import (
 )
 
 // Approver returns a function that approves the planned changes, and those of tasks
-// that were waiting. Any other change is a [*DriftError].
+// that were waiting. Any other change is a [*StaleError].
 //
 // If two tasks edit one file, the second one sees the first one's lines, which the
 // plan could not show. So diffs are compared by their added and removed lines,
@@ -31,12 +31,12 @@ func (p Plan) Approver() func(planned report.Event) error {
 		if then == nil {
 			return nil
 		}
-		return &DriftError{Differences: []Difference{{then[0], &now}}, Underway: true}
+		return &StaleError{Differences: []Difference{{then[0], &now}}, Underway: true}
 	}
 }
 
-// moved tells whether now is the same change in other surroundings. Its scripts
-// are then others, too.
+// moved reports whether the change differs only in its diff context. Its scripts then
+// differ too.
 func (t Task) moved(now Task) bool {
 	if t.Result != now.Result || len(t.Steps) != len(now.Steps) || reflect.DeepEqual(t.Steps, now.Steps) {
 		return false

@@ -16,9 +16,9 @@ type Difference struct {
 	Then, Now *Task // nil where there is no such task
 }
 
-// DriftError says that the hosts or their desired state have changed since the plan
+// StaleError says that the hosts or their desired state have changed since the plan
 // was made.
-type DriftError struct {
+type StaleError struct {
 	Differences []Difference
 	Hosts       string // how the inventory has other hosts; empty if it has the same
 
@@ -27,7 +27,7 @@ type DriftError struct {
 	Underway bool
 }
 
-func (e *DriftError) Error() string {
+func (e *StaleError) Error() string {
 	if e.Underway { // the task that it is about is named already
 		d := e.Differences[0]
 		return fmt.Sprintf("not as planned; then: %s; now: %s", d.Then.text(), d.Now.text())
@@ -52,7 +52,7 @@ func (e *DriftError) Error() string {
 
 // done reports whether whatever differs needs no more work: the plan has been
 // carried out since, or as far as a failure let it.
-func (e *DriftError) done() bool {
+func (e *StaleError) done() bool {
 	done := false
 	for _, d := range e.Differences {
 		if d.Then == nil || d.Then.Result == report.OK || d.Now != nil && d.Now.Result != report.OK {

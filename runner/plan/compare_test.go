@@ -38,7 +38,7 @@ func TestDriftThatIsTheWorkOfThePlan(t *testing.T) {
 		"gone":                {some[:2], false},
 		"new":                 {append(with(1, done), Task{Host: "b", Stage: "s", Task: "x", Result: report.OK}), false},
 	} {
-		err := &DriftError{Differences: (Plan{Tasks: some}).Compare(c.now)}
+		err := &StaleError{Differences: (Plan{Tasks: some}).Compare(c.now)}
 		if got := strings.Contains(err.Error(), "have been applied since"); got != c.want {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -90,7 +90,7 @@ func TestApprover(t *testing.T) {
 		t.Errorf("what was unknown is refused: %v", err)
 	}
 	planned.Steps = []report.Step{{Field: "mode", Was: "640", Want: "644"}}
-	var drift *DriftError
+	var drift *StaleError
 	if err := approve(planned); !errors.As(err, &drift) || !drift.Underway {
 		t.Error(err)
 	}

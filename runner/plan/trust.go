@@ -55,7 +55,7 @@ type Trust struct {
 // [inventory.Sources]: it keeps the inventory from running programs that the signature
 // does not cover.
 //
-// The error is an [*UntrustedError], or that of load. The latter wraps a [*DriftError] if
+// The error is an [*UntrustedError], or that of load. The latter wraps a [*StaleError] if
 // an inventory that has changed since the plan was saved tries to run a program.
 func (t Trust) Load(ctx context.Context, p Plan, s Signature, load func(context.Context) (*inventory.Inventory, error)) (*inventory.Inventory, error) {
 	watch, err := t.verify(ctx, p, s, owner.Trusted)
@@ -151,7 +151,7 @@ func unchanged(p Plan, key sh.Secret) input.Watch {
 	return input.Watch{File: read.Add, Program: func([]string) error {
 		for path, sum := range read.All() {
 			if p.Files[path] != Digest(key, path, sum) {
-				return &DriftError{Hosts: printable.Text(path) + " has changed since the plan was created, and may not run programs; pass -i to allow it"}
+				return &StaleError{Hosts: printable.Text(path) + " has changed since the plan was created, and may not run programs; pass -i to allow it"}
 			}
 		}
 		return nil

@@ -1,6 +1,9 @@
 // Package simulation runs plays on hosts that exist only in memory, with the same
 // scheduler and planner as a real run. To test a recipe, use package recipestest, which
 // is built on it.
+//
+// Unsupported: This package exists for hrun's own use. Programs that import it
+// keep working, but new ones should not use it.
 package simulation
 
 import (

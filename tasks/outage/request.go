@@ -2,6 +2,9 @@
 // themselves: how long a service was down, and whether two nodes ever held its
 // VIP. Polling and monitoring continue across stages, and stop when the run
 // ends at the latest; see package guard.
+//
+// Unsupported: This package exists for hrun's own use. Programs that import it
+// keep working, but new ones should not use it.
 package outage
 
 import (

@@ -56,6 +56,8 @@ type PathRecipeError struct{ Path string }
 func (e *PathRecipeError) Error() string { return (*cmderr.PathRecipeError)(e).Error() }
 
 // FactError reports that a fact's output cannot be parsed.
+//
+// Deprecated: Use [runner.FactError].
 type FactError = runner.FactError
 
 // ReportError means that the output could not be written, for example because the disk

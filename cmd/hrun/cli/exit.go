@@ -40,7 +40,7 @@ func exitStatus(err error) int {
 		return 2
 	case runner.ExitCode(err) != 1:
 		return runner.ExitCode(err)
-	case cmderr.Is[*PendingError](err), cmderr.Is[*plan.DriftError](err), cmderr.Is[*UntrustedError](err):
+	case cmderr.Is[*PendingError](err), cmderr.Is[*plan.StaleError](err), cmderr.Is[*UntrustedError](err):
 		return 3
 	case cmderr.Is[*inventory.NoMatchError](err), cmderr.Is[*UnknownRecipeError](err), cmderr.Is[*PathRecipeError](err), cmderr.Is[*NoHostError](err),
 		cmderr.Is[*cmderr.SourceError](err), cmderr.Is[*recipes.FilterError](err):

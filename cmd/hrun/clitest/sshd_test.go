@@ -25,7 +25,7 @@ func TestSSHScripts(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "ndjson": ndjson},
 		Setup: func(env *testscript.Env) error {
 			secret := strings.Repeat("\x01\xfe", ed25519.SeedSize/2)
-			authority, err := sshca.NewAuthority(sh.NewSecret(secret))
+			authority, err := sshca.NewCA(sh.NewSecret(secret))
 			if err != nil {
 				return err
 			}

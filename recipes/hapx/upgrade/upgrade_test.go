@@ -31,12 +31,12 @@ const (
 // answers is what the client has seen: one request of three was lost.
 const answers = "100.00 200 0.001 0.002\n100.05 000 0.000 1.000\n100.10 200 0.001 0.002\n"
 
-// imagined is a cluster that serves, and whose sources of packages offer a newer
+// simulated is a cluster that serves, and whose sources of packages offer a newer
 // haproxy; the first node is the active one.
-func imagined(t *testing.T) *recipestest.World {
+func simulated(t *testing.T) *recipestest.World {
 	t.Helper()
 	play := recipestest.Build(t, recipestest.Inventory(t, twoNodes), upgrade.Recipe{})
-	world := recipestest.ImagineAfter(t, play, play)
+	world := recipestest.SimulateAfter(t, play, play)
 	for rank, node := range []string{"hapx-node02", "hapx-node01"} {
 		world.Ranks(node, []string{"0", "1"}[rank])
 		world.Prints(node, software, "apt\nhaproxy|2.6|2.7\n")
@@ -51,8 +51,8 @@ func imagined(t *testing.T) *recipestest.World {
 }
 
 // The passive node goes first, and a second run finds nothing to do.
-func TestImaginedUpgrade(t *testing.T) {
-	world := imagined(t)
+func TestSimulatedUpgrade(t *testing.T) {
+	world := simulated(t)
 	recipestest.Golden(t, "upgrade.txt", world.Apply())
 	if again := world.Check(); again != "" {
 		t.Errorf("a second run would do:\n%s", again)
@@ -61,8 +61,8 @@ func TestImaginedUpgrade(t *testing.T) {
 
 // A node whose packages cannot be upgraded stays in standby, and the other one
 // as it is; the next run begins with it.
-func TestImaginedUpgradeThatBreaks(t *testing.T) {
-	world := imagined(t)
+func TestSimulatedUpgradeThatBreaks(t *testing.T) {
+	world := simulated(t)
 	world.FailHalfway("hapx-node02", software, "apt\nhaproxy|half-configured\n")
 	recipestest.Golden(t, "broken.txt", world.Apply())
 	world.Ranks("hapx-node02", "2") // whatever it is by now
@@ -70,8 +70,8 @@ func TestImaginedUpgradeThatBreaks(t *testing.T) {
 }
 
 // A cluster that is not whole is left alone.
-func TestImaginedUpgradeOfAnUnhealthyCluster(t *testing.T) {
-	world := imagined(t)
+func TestSimulatedUpgradeOfAnUnhealthyCluster(t *testing.T) {
+	world := simulated(t)
 	world.Prints("hapx-node02", healthy, "not yet\n")
 	world.Fail("hapx-node02", healthy)
 	if done := world.Apply(); strings.Contains(done, "in standby") || strings.Contains(done, software) || !strings.Contains(done, "stopped") {
@@ -80,8 +80,8 @@ func TestImaginedUpgradeOfAnUnhealthyCluster(t *testing.T) {
 }
 
 // Clients that wait for too long stop the rolling.
-func TestImaginedUpgradeWithAnOutage(t *testing.T) {
-	world := imagined(t)
+func TestSimulatedUpgradeWithAnOutage(t *testing.T) {
+	world := simulated(t)
 	world.Prints("hapx-node02", "clients are answered during the turn of hapx-node02", "100.00 200 0.001 0.002\n108.00 200 0.001 0.002\n")
 	if done := world.Apply(); !strings.Contains(done, "the outage of 8000 ms exceeds the limit of 5000 ms") || strings.Contains(done, "hapx-node01 in standby") {
 		t.Errorf("it has\n%s", done)
@@ -142,7 +142,7 @@ func TestDefaultLimitAllowsForGrace(t *testing.T) {
 	inv := recipestest.Inventory(t, twoNodes+"    hapx-node03: {hrun_address: 192.168.4.23/27, hrun_via: busybox}\n")
 	for given, want := range map[time.Duration]string{0: "limit of 7000 ms", 5 * time.Second: "limit of 5000 ms"} {
 		play := recipestest.Build(t, inv, upgrade.Recipe{Recipe: hapx.Recipe{Upgrade: hapx.Upgrade{Outage: given}}})
-		world := recipestest.ImagineAfter(t, play, play)
+		world := recipestest.SimulateAfter(t, play, play)
 		world.Prints("hapx-node01", software, "dnf\nhaproxy|2.4.17-6.el9|2.4.22-3.el9\n")
 		world.Prints("hapx-node01", "clients are answered during the turn of hapx-node01", "100.00 200 0.001 0.002\n108.00 200 0.001 0.002\n")
 		if done := world.Apply(); !strings.Contains(done, want) {

@@ -46,8 +46,8 @@ func TestEveryStageIsASurvey(t *testing.T) {
 }
 
 // A cluster that hapx has not made is not as described, and nothing is made.
-func TestImaginedNodesThatAreNew(t *testing.T) {
-	fresh := recipestest.Imagine(t, recipestest.Build(t, pair(t), verify.Recipe{}))
+func TestSimulatedNodesThatAreNew(t *testing.T) {
+	fresh := recipestest.Simulate(t, recipestest.Build(t, pair(t), verify.Recipe{}))
 	before := fresh.Check()
 	for _, want := range []string{"unit pacemaker, failed: unit pacemaker is not installed", "cluster configuration, failed: "} {
 		if strings.Count(before, want) != 2 {
@@ -60,8 +60,8 @@ func TestImaginedNodesThatAreNew(t *testing.T) {
 }
 
 // Nothing is wrong with a cluster that hapx has made, and that is well.
-func TestImaginedClusterThatIsWell(t *testing.T) {
-	world := recipestest.ImagineAfter(t, recipestest.Build(t, pair(t), hapx.Recipe{}), recipestest.Build(t, pair(t), verify.Recipe{}))
+func TestSimulatedClusterThatIsWell(t *testing.T) {
+	world := recipestest.SimulateAfter(t, recipestest.Build(t, pair(t), hapx.Recipe{}), recipestest.Build(t, pair(t), verify.Recipe{}))
 	read := func(name string) string {
 		text, err := os.ReadFile("testdata/" + name)
 		if err != nil {

@@ -12,13 +12,13 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/recipes/sshca"
 	"github.com/hrun-dev/hrun/recipes/vm"
@@ -35,8 +35,9 @@ type Containers struct {
 	// Inventory is the test's inventory, with connection settings for each host.
 	Inventory *inventory.Inventory
 
-	t    testing.TB
-	keys *secrets.Store // that the containers are entered with
+	t       testing.TB
+	keys    *secrets.Store // for logging in to the containers
+	secrets *testSecrets   // for recipes
 }
 
 // Start creates a container for every host of the inventory, which is YAML or INI
@@ -69,22 +70,22 @@ func Start(t testing.TB, hosts string, p vm.Parameters) *Containers {
 	})
 	p.Provider, p.State = "nspawn", filepath.Join(dir, "labs")
 	known, lab := load(t, dir, hosts)
-	c := &Containers{Inventory: known, t: t, keys: secrets.New(filepath.Join(dir, "secrets"), false)}
+	c := &Containers{Inventory: known, t: t, secrets: &testSecrets{}, keys: secrets.New(filepath.Join(dir, "secrets"), false)}
 	t.Cleanup(func() {
-		if _, err := c.carryOut(lab, c.keys, vm.Down{Parameters: p}); err != nil {
+		if _, err := c.apply(lab, c.keys, vm.Down{Parameters: p}); err != nil {
 			used = true
 			t.Errorf("containers may be left in %s: %v", dir, err)
 		}
 	})
-	if _, err := c.carryOut(lab, c.keys, vm.Recipe{Parameters: p}); err != nil {
+	if _, err := c.apply(lab, c.keys, vm.Recipe{Parameters: p}); err != nil {
 		t.Fatal(err)
 	}
 	return c
 }
 
 // Apply applies the recipes, logs the changes, and returns the number of changed
-// tasks on all hosts. Secrets come from [recipestest.Secrets]. A failed run fails
-// the test.
+// tasks on all hosts. Secrets come from Secrets in package recipestest. A failed
+// run fails the test.
 func (c *Containers) Apply(rs ...recipes.Recipe) (changed int) {
 	c.t.Helper()
 	summary, err := c.Try(rs...)
@@ -97,46 +98,69 @@ func (c *Containers) Apply(rs ...recipes.Recipe) (changed int) {
 	return changed
 }
 
-// Try is as Apply, for runs that may fail.
+// Try is like Apply, for runs that may fail.
 func (c *Containers) Try(rs ...recipes.Recipe) (report.Summary, error) {
 	c.t.Helper()
-	return c.carryOut(c.Inventory, recipestest.Secrets(), rs...)
+	return c.apply(c.Inventory, c.secrets, rs...)
 }
 
 // Sh runs a script as root on the host and returns its output. A failed script fails
 // the test.
 func (c *Containers) Sh(host string, script sh.Script) string {
 	c.t.Helper()
-	h, ok := c.Inventory.Host(host)
-	if !ok {
+	if _, ok := c.Inventory.Host(host); !ok {
 		c.t.Fatalf("there is no host %q", host)
 	}
-	var result runner.ExecResult
-	err := c.Runner().Exec(c.t.Context(), []inventory.Host{h}, script, func(r runner.ExecResult) { result = r })
-	if err != nil || result.Err != nil || result.Status != 0 {
-		c.t.Fatalf("%s: %s: %v %v: status %d: %s", host, script, err, result.Err, result.Status, result.Stderr)
+	results, err := runner.New(c.Inventory, c.Options()).Exec(c.t.Context(), host, script)
+	result := results[host]
+	if err != nil {
+		c.t.Fatalf("%s: %v: %s", script, err, result.Stderr)
 	}
 	return result.Stdout
 }
 
-// Runner returns a runner that connects to the containers and logs its changes. Use
-// it for other kinds of run, such as check mode.
-func (c *Containers) Runner() *runner.Runner {
-	dialer := transport.ByKind{inventory.SSH: &sshx.Dialer{Authority: sshca.Signers(c.keys)}, inventory.Local: local.Dialer{}}
-	return &runner.Runner{Dialer: dialer, Reporter: report.Func(func(e report.Event) {
-		switch {
-		case e.Err != nil:
-			c.t.Logf("%s: %s: %s: %v %s", e.Host, e.Task, e.Result, e.Err, e.Stderr)
-		case e.Kind == report.Task && e.Result != report.OK:
-			c.t.Logf("%s: %s: %s", e.Host, e.Task, e.Result)
-		}
-	})}
+// Options returns the options that [Containers.Apply] uses: they connect to the
+// containers, log changes, and allow destructive stages. Use them for other kinds of run:
+//
+//	result, err := runner.New(c.Inventory, c.Options()).Check(ctx, recipe)
+func (c *Containers) Options() runner.Options {
+	return runner.Options{
+		Dialers:      transport.ByKind{inventory.SSH: &sshx.Dialer{Authority: sshca.Signers(c.keys)}, inventory.Local: local.Dialer{}},
+		Reporter:     report.Func(c.log),
+		Secrets:      c.secrets,
+		AllowDestroy: true,
+		CommandLine:  true, // no event is logged after the run has returned
+	}
 }
 
-// carryOut carries recipes out; the end of the test does not interrupt it.
-func (c *Containers) carryOut(inv *inventory.Inventory, store recipes.Secrets, rs ...recipes.Recipe) (report.Summary, error) {
-	ctx := context.WithoutCancel(c.t.Context())
-	return c.Runner().Apply(ctx, func(known recipes.Facts) (*recipes.Play, error) {
-		return recipes.BuildKnowing(known, inv, store, rs...)
-	})
+// Runner returns a runner that connects to the containers and logs its changes.
+//
+// Deprecated: Use [Containers.Options] with [runner.New].
+func (c *Containers) Runner() *runner.Runner {
+	o := c.Options()
+	return &runner.Runner{Dialer: o.Dialers, Reporter: o.Reporter}
+}
+
+func (c *Containers) log(e report.Event) {
+	switch {
+	case e.Err != nil:
+		c.t.Logf("%s: %s: %s: %v %s", e.Host, e.Task, e.Result, e.Err, e.Stderr)
+	case e.Kind == report.Task && e.Result != report.OK:
+		c.t.Logf("%s: %s: %s", e.Host, e.Task, e.Result)
+	}
+}
+
+// apply applies recipes; the end of the test does not interrupt it.
+func (c *Containers) apply(inv *inventory.Inventory, source secrets.Source, rs ...recipes.Recipe) (report.Summary, error) {
+	o := c.Options()
+	o.Secrets = source
+	result, err := runner.New(inv, o).Apply(context.WithoutCancel(c.t.Context()), rs...)
+	if errors.As(err, new(*runner.NoHostError)) { // a test may want to show that there is no work
+		err = nil
+	}
+	summary := report.Summary{Elapsed: result.Elapsed, Hosts: map[string]report.Counts{}}
+	for name, h := range result.Hosts {
+		summary.Hosts[name] = h.Counts
+	}
+	return summary, err
 }

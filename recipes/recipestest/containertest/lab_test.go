@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/recipes/recipestest/containertest"
 	"github.com/hrun-dev/hrun/recipes/vm"
+	"github.com/hrun-dev/hrun/runner"
 )
 
 func TestLabContainers(t *testing.T) {
@@ -16,6 +17,10 @@ func TestLabContainers(t *testing.T) {
 	containers := containertest.Start(t, "proxies: {hosts: {proxy01: {}}}", vm.Parameters{})
 	t.Logf("a container after %s", time.Since(began))
 	recipe := Proxy{Configuration: configuration}
+	if result, err := runner.New(containers.Inventory, containers.Options()).Check(t.Context(), recipe); err != nil || len(result.Pending()) != 1 {
+		t.Errorf("a check finds work on %q: %v", result.Pending(), err)
+	}
+	runnerConnects(t, containers)
 	if changed := containers.Apply(recipe); changed == 0 {
 		t.Error("nothing was changed on a new host")
 	}

@@ -4,6 +4,9 @@
 // A lab's processes are tracked by control group, never by PID files, since
 // PIDs are reused. Under hrun/LAB there is a group machine/MACHINE for each
 // machine, and forward/PORT-MACHINE for each forwarded port.
+//
+// Unsupported: This package exists for hrun's own use. Programs that import it
+// keep working, but new ones should not use it.
 package hypervisor
 
 import "github.com/hrun-dev/hrun/tasks/sh"

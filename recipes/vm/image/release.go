@@ -1,6 +1,9 @@
 // Package image builds base images for machines: root file systems from a
 // distribution's packages, and repositories of additional packages to install
 // offline.
+//
+// Unsupported: This package exists for hrun's own use. Programs that import it
+// keep working, but new ones should not use it.
 package image
 
 import (

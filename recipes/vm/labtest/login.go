@@ -1,5 +1,8 @@
 // Package labtest is the harness of tests against real machines: it makes a lab, runs
 // the hrun command on it, and inspects the machines by other means than hrun.
+//
+// Unsupported: This package exists for hrun's own tests. Programs that import it
+// keep working, but new ones should not use it.
 package labtest
 
 import (

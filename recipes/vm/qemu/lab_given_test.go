@@ -20,7 +20,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/qemu"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -39,6 +38,17 @@ func given(t *testing.T, image string) lab.Lab {
 	return l
 }
 
+// taskList is a recipe with the same tasks for all hosts.
+type taskList []tasks.Task
+
+func (r taskList) Build(p *recipes.Play) error {
+	p.Stage("machines", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(r...)
+		return nil
+	}))
+	return nil
+}
+
 // do carries tasks out on this machine, and returns the tasks that changed. What
 // one that fails says is part of the error.
 func do(t *testing.T, ts []tasks.Task) (changed []string, err error) {
@@ -49,20 +59,13 @@ func do(t *testing.T, ts []tasks.Task) (changed []string, err error) {
 		t.Fatal(err)
 	}
 	var said string
-	run := runner.Runner{Dialer: local.Dialer{}, Reporter: report.Func(func(e report.Event) {
+	c := runner.New(inv, runner.Options{CommandLine: true, Reporter: report.Func(func(e report.Event) {
 		said += e.Stderr
 		if e.Kind == report.Task && e.Result == report.Changed {
 			changed = append(changed, e.Task)
 		}
-	})}
-	_, err = run.Apply(context.WithoutCancel(t.Context()), func(recipes.Facts) (*recipes.Play, error) {
-		play := &recipes.Play{Inventory: inv}
-		play.Stage("machines", []inventory.Host{here}, recipes.RoleFunc(func(h *recipes.Host) error {
-			h.Do(ts...)
-			return nil
-		}))
-		return play, nil
-	})
+	})})
+	_, err = c.Apply(context.WithoutCancel(t.Context()), taskList(ts))
 	if err != nil {
 		err = fmt.Errorf("%w: %s", err, said)
 	}

@@ -17,7 +17,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm/virtualbox/vboxtest"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -168,13 +167,17 @@ func (b *bench) run(check bool, work []tasks.Task) (o outcome) {
 	if err != nil {
 		b.t.Fatal(err)
 	}
-	play, err := recipes.Build(inv, nil, recipe(work))
+	c := runner.New(inv, runner.Options{CommandLine: true, Reporter: report.Func(func(e report.Event) { o.events = append(o.events, e) })})
+	job, err := c.Prepare(context.WithoutCancel(b.t.Context()), recipe(work))
 	if err != nil {
 		b.t.Fatal(err)
 	}
-	r := runner.Runner{Dialer: local.Dialer{}, Check: check, Reporter: report.Func(func(e report.Event) { o.events = append(o.events, e) })}
-	summary, err := r.Apply(context.WithoutCancel(b.t.Context()), func(recipes.Facts) (*recipes.Play, error) { return play, nil })
-	o.Counts, o.err = summary.Hosts["here"], err
+	run := job.Apply
+	if check {
+		run = job.Check
+	}
+	result, err := run(context.WithoutCancel(b.t.Context()))
+	o.Counts, o.err = result.Hosts["here"].Counts, err
 	return o
 }
 

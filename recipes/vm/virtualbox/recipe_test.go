@@ -7,14 +7,24 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/recipes/vm"
 	"github.com/hrun-dev/hrun/recipes/vm/virtualbox"
 	"github.com/hrun-dev/hrun/recipes/vm/virtualbox/vboxtest"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/runner/transport/local"
+	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/runner/transport/faketransport"
 )
+
+// firstStage is a recipe without its later stages.
+type firstStage struct{ recipes.Recipe }
+
+func (r firstStage) Build(p *recipes.Play) error {
+	err := r.Recipe.Build(p)
+	p.Stages = p.Stages[:min(1, len(p.Stages))]
+	return err
+}
 
 // The machines of the example, as the recipe describes them. No machine boots
 // here, so that only the first stage can be done. Once the lab exists, it is updated
@@ -35,21 +45,20 @@ func TestExampleInventory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	store := secrets.New(t.TempDir(), false)
 	apply := func(recipe recipes.Recipe) (changed int) {
 		t.Helper()
 		var o outcome
-		r := runner.Runner{Dialer: local.Dialer{}, Reporter: report.Func(func(e report.Event) { o.events = append(o.events, e) })}
-		summary, err := r.Apply(t.Context(), func(known recipes.Facts) (*recipes.Play, error) {
-			play, err := recipes.BuildKnowing(known, inv, recipestest.Secrets(), recipe)
-			if err == nil && len(play.Stages) > 0 {
-				play.Stages = play.Stages[:1]
-			}
-			return play, err
+		c := runner.New(inv, runner.Options{
+			Dialers:  transport.ByKind{inventory.SSH: &faketransport.Dialer{}}, // no machine boots
+			Reporter: report.Func(func(e report.Event) { o.events = append(o.events, e) }),
+			Secrets:  store, AllowDestroy: true, CommandLine: true,
 		})
+		result, err := c.Apply(t.Context(), firstStage{recipe})
 		if err != nil {
 			t.Fatalf("%v\n%s", err, o.said())
 		}
-		return summary.Hosts["localhost"].Changed
+		return result.Hosts["localhost"].Changed
 	}
 	p := vm.Parameters{Lab: "hapx", Provider: "virtualbox", State: filepath.Join(b.dir, "labs"), Machine: vm.Machine{Memory: 256}}
 	apply(vm.Recipe{Parameters: p})

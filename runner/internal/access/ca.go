@@ -17,7 +17,7 @@ func (s *Secrets) CA(ctx context.Context, name string) (ssh.Signer, error) {
 	if err != nil {
 		return nil, err
 	}
-	ca, err := sshca.NewAuthority(secret)
+	ca, err := sshca.NewCA(secret)
 	if err != nil {
 		return nil, err
 	}

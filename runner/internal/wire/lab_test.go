@@ -24,7 +24,7 @@ mkdir -p /var/lib/pacemaker/cib && echo '<primitive id="x" class="systemd" type=
 		all = append(all, systemd.Running(name), systemd.Off(name))
 	}
 	host, _ := containers.Inventory.Host("node")
-	conn, err := containers.Runner().Dialer.Dial(t.Context(), host)
+	conn, err := containers.Options().Dialers.Dial(t.Context(), host)
 	must(t, err)
 	defer conn.Close()
 	shell, err := conn.Shell(t.Context())

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -95,21 +96,21 @@ func TestRunGoesOnAfterTheLinkWasLost(t *testing.T) {
 				Script: cd + "echo $$ >>begun; if [ $(wc -l <begun) = 1 ]; then echo working; sleep 600; fi; touch done",
 				Unless: cd + "[ -e done ]",
 			}
-			st := (&recipes.Play{}).Stage("s", []inventory.Host{node}, recipes.RoleFunc(func(h *recipes.Host) error {
-				h.DoWithin(recipes.Limits{Tries: 2, Pause: time.Millisecond}, work)
-				return nil
-			}))
+			inv, err := inventory.New(node)
+			if err != nil {
+				t.Fatal(err)
+			}
 			var told report.Event
-			r := runner.Runner{Dialer: w.dialer, Reporter: report.Func(func(e report.Event) {
+			c := runner.New(inv, runner.Options{Dialers: transport.ByKind{inventory.SSH: w.dialer}, Reporter: report.Func(func(e report.Event) {
 				if strings.TrimSpace(e.Line) == "working" {
 					lose(last)
 				}
 				if e.Kind == report.Task {
 					told = e
 				}
-			})}
+			})})
 			began := time.Now()
-			if _, err := r.Apply(t.Context(), func(recipes.Facts) (*recipes.Play, error) { return &recipes.Play{Stages: []*recipes.Stage{st}}, nil }); err != nil || told.Result != report.Changed || told.Tries != 2 {
+			if _, err := c.Apply(t.Context(), triedTwice{work}); err != nil || told.Result != report.Changed || told.Tries != 2 {
 				t.Errorf("%v: %+v", err, told)
 			}
 			if took := time.Since(began); took > 30*time.Second {
@@ -130,4 +131,15 @@ func read(t *testing.T, path string) string {
 		t.Fatal(err)
 	}
 	return string(text)
+}
+
+// triedTwice is a recipe of one command for all hosts.
+type triedTwice struct{ work command.Command }
+
+func (r triedTwice) Build(p *recipes.Play) error {
+	p.Stage("s", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
+		h.DoWithin(recipes.Limits{Tries: 2, Pause: time.Millisecond}, r.work)
+		return nil
+	}))
+	return nil
 }

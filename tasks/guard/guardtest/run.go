@@ -1,4 +1,7 @@
 // Package guardtest provides a long-lived shell for testing guards.
+//
+// Unsupported: This package exists for hrun's own tests. Programs that import it
+// keep working, but new ones should not use it.
 package guardtest
 
 import (

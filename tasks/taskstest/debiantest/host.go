@@ -1,5 +1,8 @@
 // Package debiantest creates scratch Debian hosts that use the local apt, dpkg
 // and debconf, with toy packages and separate databases.
+//
+// Unsupported: This package exists for hrun's own tests. Programs that import it
+// keep working, but new ones should not use it.
 package debiantest
 
 import (

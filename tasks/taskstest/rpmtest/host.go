@@ -1,5 +1,8 @@
 // Package rpmtest creates scratch hosts that resemble Rocky Linux 9 and use the
 // local dnf and rpm, with toy packages and a separate database.
+//
+// Unsupported: This package exists for hrun's own tests. Programs that import it
+// keep working, but new ones should not use it.
 package rpmtest
 
 import (

@@ -1,5 +1,8 @@
 // Package susetest creates scratch openSUSE hosts that use the local zypper and
 // rpm, with toy packages and separate databases.
+//
+// Unsupported: This package exists for hrun's own tests. Programs that import it
+// keep working, but new ones should not use it.
 package susetest
 
 import (

@@ -119,7 +119,7 @@ func applyPlan(ctx context.Context, in *invocation.Invocation, f *applyFlags, fi
 		return withUnsignedHint(err)
 	}
 	if now := hostNames(w); !slices.Equal(saved.Hosts, now) {
-		return &plan.DriftError{Hosts: fmt.Sprintf("the inventory's hosts were: %s; now: %s", strings.Join(saved.Hosts, ", "), strings.Join(now, ", "))}
+		return &plan.StaleError{Hosts: fmt.Sprintf("the inventory's hosts were: %s; now: %s", strings.Join(saved.Hosts, ", "), strings.Join(now, ", "))}
 	}
 	defer func() { err = errors.Join(err, w.out.Close()) }()
 	_, err = w.ApplyPlan(ctx, saved, w.out)

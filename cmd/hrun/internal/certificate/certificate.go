@@ -151,7 +151,7 @@ func record(now time.Time, c sshca.Certificate) string {
 }
 
 // printSigned prints the certificate and the access that it grants.
-func printSigned(in *invocation.Invocation, name string, authority sshca.Authority, c sshca.Certificate, line string) error {
+func printSigned(in *invocation.Invocation, name string, authority sshca.CA, c sshca.Certificate, line string) error {
 	if _, err := io.WriteString(in.Stdout, line); err != nil {
 		return err
 	}
@@ -192,10 +192,10 @@ func keyID(in *invocation.Invocation, key string) string {
 }
 
 // readAuthority returns the SSH CA of that name. It does not create one.
-func readAuthority(ctx context.Context, in *invocation.Invocation, inventories []string, name string) (sshca.Authority, error) {
+func readAuthority(ctx context.Context, in *invocation.Invocation, inventories []string, name string) (sshca.CA, error) {
 	secret, err := in.Secrets(inventories).Read(ctx, name)
 	if err != nil {
-		return sshca.Authority{}, err
+		return sshca.CA{}, err
 	}
-	return sshca.NewAuthority(secret)
+	return sshca.NewCA(secret)
 }

@@ -6,4 +6,7 @@
 //
 // It runs as a program, which [Run] builds, and which a script of [New] or
 // [Command] starts.
+//
+// Unsupported: This package exists for hrun's own tests. Programs that import it
+// keep working, but new ones should not use it.
 package vboxtest

@@ -1,9 +1,12 @@
 package cloudinit_test
 
 import (
+	"strings"
+	"testing"
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes/cloudinit"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // What both of the reference's machines are told about packages.
@@ -77,4 +80,42 @@ func busybox() cloudinit.Config {
 	}
 	c.EtcHosts = cloudinit.HostsManaged
 	return c
+}
+
+// everything is a config with every field set.
+func everything() cloudinit.Config {
+	c := hapx()
+	c.EtcHosts, c.AllowRoot, c.AuthorizedKeys = cloudinit.HostsLocal, cloudinit.On, []string{"ssh-ed25519 AAAA a"}
+	c.Users = append(c.Users, cloudinit.User{Name: cloudinit.DefaultUser}, cloudinit.User{
+		Name: "eve", Gecos: "Eve", Groups: []string{"adm"}, PrimaryGroup: "users", Home: "/srv/eve", NoHome: true, Shell: "/bin/sh",
+		UID: 1700, System: true, LockPassword: cloudinit.Off, Password: sh.NewSecret("$y$j9T$salt$hash"),
+	})
+	c.Groups = []cloudinit.Group{{Name: "ops"}, {Name: "admins", Members: []string{"root", "eve"}}}
+	c.HostKeyTypes, c.HostKeys = []string{"ed25519"}, []cloudinit.HostKey{hostKey()}
+	c.WriteFiles = append(c.WriteFiles, cloudinit.HostsFile(), cloudinit.File{
+		Path: "/srv/a", Secret: sh.NewSecret("secret bytes"), Mode: "0600", Owner: "eve:eve", Append: true, Defer: true,
+	})
+	c.WriteFiles = append(c.WriteFiles, cloudinit.TrustedUserCA("ssh-ed25519 AAAA ca")...)
+	c.Boot = []cloudinit.Command{cloudinit.Shell("echo: 'a' # b"), cloudinit.Exec("true")}
+	c.APT.Preserve, c.APT.Proxy = cloudinit.Off, "http://127.0.0.1:3128"
+	c.APT.Sources = []cloudinit.APTSource{{Name: "a.list", Source: "deb http://127.0.0.1/ a main", Key: "-----BEGIN\n", KeyID: "0123ABCD", KeyServer: "127.0.0.1"}}
+	c.PackageUpdate, c.RebootForThem = cloudinit.On, cloudinit.Off
+	c.FinalMessage = "up after $UPTIME s\n"
+	c.PowerState.Delay, c.PowerState.Message, c.PowerState.Condition = 2*60e9, "going: down", cloudinit.Exec("test", "-e", "/x")
+	return c
+}
+
+func TestInvalidDeprecatedFieldsAreRefused(t *testing.T) {
+	for want, c := range map[string]cloudinit.Config{
+		"a group has no name":                     {Groups: []cloudinit.Group{{}}},
+		"a command is empty":                      {Run: []cloudinit.Command{{}}},
+		"a command has both a line and arguments": {Boot: []cloudinit.Command{{Line: "a", Args: []string{"b"}}}},
+		`the apt source "" is empty`:              {APT: cloudinit.APT{Sources: []cloudinit.APTSource{{Source: "a"}}}},
+		`the apt source "a" is empty`:             {APT: cloudinit.APT{Sources: []cloudinit.APTSource{{Name: "a"}}}},
+		`there are two apt sources "a"`:           {APT: cloudinit.APT{Sources: []cloudinit.APTSource{{Name: "a", Source: "b"}, {Name: "a", Source: "c"}}}},
+	} {
+		if _, err := c.Text(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("error is %v, want one with %q", err, want)
+		}
+	}
 }

@@ -42,9 +42,9 @@ func parameters() busybox.Parameters {
 	}
 }
 
-func TestImaginedBastion(t *testing.T) {
+func TestSimulatedBastion(t *testing.T) {
 	play := recipestest.Build(t, recipestest.Inventory(t, documents), busybox.Recipe{Parameters: parameters()})
-	world := recipestest.Imagine(t, play)
+	world := recipestest.Simulate(t, play)
 	recipestest.Golden(t, "new.txt", withoutTime(world.Apply()))
 	if left := world.Check(); left != "" {
 		t.Errorf("a second run would do:\n%s", left)
@@ -63,15 +63,15 @@ func withoutTime(text string) string {
 }
 
 // A further machine is a restart of the name server, and nothing else happens.
-func TestImaginedChange(t *testing.T) {
+func TestSimulatedChange(t *testing.T) {
 	before := recipestest.Build(t, recipestest.Inventory(t, documents), busybox.Recipe{Parameters: parameters()})
 	more := parameters()
 	more.Names["kube-mast02"] = netip.MustParseAddr("192.168.1.22")
 	after := recipestest.Build(t, recipestest.Inventory(t, documents), busybox.Recipe{Parameters: more})
-	recipestest.Golden(t, "changed.txt", recipestest.ImagineAfter(t, before, after).Apply())
+	recipestest.Golden(t, "changed.txt", recipestest.SimulateAfter(t, before, after).Apply())
 }
 
-func TestImaginedDown(t *testing.T) {
+func TestSimulatedDown(t *testing.T) {
 	inv := recipestest.Inventory(t, documents)
 	down := recipestest.Build(t, inv, busybox.Down{Parameters: parameters()})
 	if len(down.Stages) != 1 || down.Stages[0].Hosts[0].Name != "localhost" ||
@@ -101,7 +101,7 @@ func TestAsTheMachinesAre(t *testing.T) {
 	outline := func(text string) string {
 		t.Helper()
 		play := recipestest.Build(t, recipestest.Inventory(t, documents+"  vars: {vm: "+text+"}\n"), busybox.Recipe{})
-		return recipestest.Outline(play.Stages[0].Hosts[0]) + recipestest.Imagine(t, play).Check()
+		return recipestest.Outline(play.Stages[0].Hosts[0]) + recipestest.Simulate(t, play).Check()
 	}
 	theirs, err := sshca.HostKey(recipestest.Secrets(), "demo", "hapx-node01")
 	if err != nil {
@@ -132,7 +132,7 @@ func TestKeyOfTheBastion(t *testing.T) {
 		"as it is said":   {documents, busybox.Parameters{Sources: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}}, "+only at 10.0.0.0/8\n"},
 	} {
 		play := recipestest.Build(t, recipestest.Inventory(t, c.text), busybox.Recipe{Parameters: c.p})
-		if got := recipestest.Imagine(t, play).Check(); !strings.Contains(got, c.want) || c.want == "" && strings.Contains(got, "only at") {
+		if got := recipestest.Simulate(t, play).Check(); !strings.Contains(got, c.want) || c.want == "" && strings.Contains(got, "only at") {
 			t.Errorf("%s: not %q:\n%s", name, c.want, got)
 		}
 		if len(play.Warnings) != 1 || !strings.Contains(play.Warnings[0], "busybox has a key that lets an intruder log in as admin, debian to every machine") {
@@ -150,7 +150,7 @@ func TestKeyOfTheBastion(t *testing.T) {
 // known by is, too.
 func TestBastionWithNewKeys(t *testing.T) {
 	check := func(text string) string {
-		return recipestest.Imagine(t, recipestest.Build(t, recipestest.Inventory(t, text), busybox.Recipe{})).Check()
+		return recipestest.Simulate(t, recipestest.Build(t, recipestest.Inventory(t, text), busybox.Recipe{})).Check()
 	}
 	renewed, err := sshca.HostKey(recipestest.Secrets(), "lab", sshca.Renewed("busybox", 2))
 	if err != nil {
@@ -167,7 +167,7 @@ func TestBastionWithNewKeys(t *testing.T) {
 // A group that also has hosts elsewhere, such as ops, must not be in the certificate.
 func TestKeyOfTheBastionIsForItsGroups(t *testing.T) {
 	text := strings.Replace(documents, "ansible_user: debian,", "ansible_user: debian, sshca_groups: [test, ops],", 1)
-	got := recipestest.Imagine(t, recipestest.Build(t, recipestest.Inventory(t, text), busybox.Recipe{})).Check()
+	got := recipestest.Simulate(t, recipestest.Build(t, recipestest.Inventory(t, text), busybox.Recipe{})).Check()
 	if want := `+users ["admin" "group:ops+test:debian"]`; !strings.Contains(got, want) {
 		t.Errorf("want %s:\n%s", want, got)
 	}

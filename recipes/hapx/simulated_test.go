@@ -17,8 +17,8 @@ hapx:
     hapx-node02: {hrun_address: 192.168.4.22/27}
 `
 
-func TestImaginedClusterIsBroughtUp(t *testing.T) {
-	world := recipestest.Imagine(t, recipestest.Build(t, recipestest.Inventory(t, twoNodes), hapx.Recipe{}))
+func TestSimulatedClusterIsBroughtUp(t *testing.T) {
+	world := recipestest.Simulate(t, recipestest.Build(t, recipestest.Inventory(t, twoNodes), hapx.Recipe{}))
 	if foreseen := world.Check(); foreseen == "" {
 		t.Error("nothing is to be done on new nodes")
 	}
@@ -29,12 +29,12 @@ func TestImaginedClusterIsBroughtUp(t *testing.T) {
 }
 
 // The active node restarts last, and only the address of the cluster moves.
-func TestImaginedClusterChanges(t *testing.T) {
+func TestSimulatedClusterChanges(t *testing.T) {
 	inv := recipestest.Inventory(t, twoNodes)
 	other := hapx.Recipe{VIP: netip.MustParsePrefix("192.168.4.19/27")}
 	no := false
 	other.Corosync.WaitForAll = &no
-	world := recipestest.ImagineAfter(t, recipestest.Build(t, inv, hapx.Recipe{}), recipestest.Build(t, inv, other))
+	world := recipestest.SimulateAfter(t, recipestest.Build(t, inv, hapx.Recipe{}), recipestest.Build(t, inv, other))
 	world.Ranks("hapx-node01", "1")
 	recipestest.Golden(t, "changed.txt", world.Apply())
 }
@@ -52,7 +52,7 @@ func TestExampleInventories(t *testing.T) {
 			t.Fatal(err)
 		}
 		play := recipestest.Build(t, inv, r)
-		world := recipestest.Imagine(t, play)
+		world := recipestest.Simulate(t, play)
 		if safe := r.Proxy.NoStats && strings.Contains(world.Check(), "ip saddr 192.0.2.0/24 udp dport 5405 accept"); safe != (warnings == 0) {
 			t.Errorf("%s: has a firewall and no stats page: %t", example, safe)
 		}
@@ -64,13 +64,13 @@ func TestExampleInventories(t *testing.T) {
 }
 
 // Where a node cannot be one, nothing is changed on any.
-func TestImaginedClusterWithAnUnfitNode(t *testing.T) {
+func TestSimulatedClusterWithAnUnfitNode(t *testing.T) {
 	for task, c := range map[string]struct{ prints, why string }{
 		"interface enp0s3.41":                      {"lo\nenp2s0\n", "there is no interface enp0s3.41; the host has enp2s0"},
 		"address 192.168.4.20 is not a stranger's": {"answers 02:00:00:00:00:04\n", "another machine answers for 192.168.4.20"},
 		"the clock is right":                       {"-3600\n", "the host's clock is 1h0m0s behind"},
 	} {
-		world := recipestest.Imagine(t, recipestest.Build(t, recipestest.Inventory(t, twoNodes), hapx.Recipe{}))
+		world := recipestest.Simulate(t, recipestest.Build(t, recipestest.Inventory(t, twoNodes), hapx.Recipe{}))
 		world.Prints("hapx-node02", task, c.prints)
 		done := world.Apply()
 		if !strings.Contains(done, task+", failed: "+c.why) || strings.Contains(done, "corosync") {
@@ -81,9 +81,9 @@ func TestImaginedClusterWithAnUnfitNode(t *testing.T) {
 
 // A third node comes in without a restart of the others: they read their new
 // configuration when all three have it, and go by majority from then on.
-func TestImaginedClusterGrows(t *testing.T) {
+func TestSimulatedClusterGrows(t *testing.T) {
 	two, three := recipestest.Inventory(t, twoNodes), recipestest.Inventory(t, twoNodes+"    hapx-node03: {hrun_address: 192.168.4.23/27}\n")
-	world := recipestest.ImagineAfter(t, recipestest.Build(t, two, hapx.Recipe{}), recipestest.Build(t, three, hapx.Recipe{}))
+	world := recipestest.SimulateAfter(t, recipestest.Build(t, two, hapx.Recipe{}), recipestest.Build(t, three, hapx.Recipe{}))
 	world.Ranks("hapx-node01", "1")
 	done := world.Apply()
 	if n := strings.Count(done, "handler reload corosync\n"); n != 3 || strings.Contains(done, "handler restart corosync\n") {
@@ -92,9 +92,9 @@ func TestImaginedClusterGrows(t *testing.T) {
 }
 
 // The third node leaves before the others forget it.
-func TestImaginedClusterShrinks(t *testing.T) {
+func TestSimulatedClusterShrinks(t *testing.T) {
 	inv := recipestest.Inventory(t, twoNodes+"    hapx-node03: {hrun_address: 192.168.4.23/27}\n")
-	world := recipestest.ImagineAfter(t, recipestest.Build(t, inv, hapx.Recipe{}), recipestest.Build(t, inv, hapx.Recipe{Removed: []string{"hapx-node03"}}))
+	world := recipestest.SimulateAfter(t, recipestest.Build(t, inv, hapx.Recipe{}), recipestest.Build(t, inv, hapx.Recipe{Removed: []string{"hapx-node03"}}))
 	world.Ranks("hapx-node01", "1")
 	recipestest.Golden(t, "shrunk.txt", world.Apply())
 }
@@ -115,17 +115,17 @@ func TestNodesWaitForThoseWhoLeave(t *testing.T) {
 	}
 }
 
-func BenchmarkImaginedCluster(b *testing.B) {
+func BenchmarkSimulatedCluster(b *testing.B) {
 	inv := recipestest.Inventory(b, twoNodes)
 	for b.Loop() {
-		recipestest.Imagine(b, recipestest.Build(b, inv, hapx.Recipe{})).Check()
+		recipestest.Simulate(b, recipestest.Build(b, inv, hapx.Recipe{})).Check()
 	}
 }
 
 func TestFirewallThatWouldLockOutChangesNothing(t *testing.T) {
 	var r hapx.Recipe
 	r.Firewall.Enabled = new(true)
-	world := recipestest.Imagine(t, recipestest.Build(t, recipestest.Inventory(t, twoNodes), r))
+	world := recipestest.Simulate(t, recipestest.Build(t, recipestest.Inventory(t, twoNodes), r))
 	world.Prints("hapx-node02", "the firewall lets hrun in", "198.51.100.7 22\n")
 	if got := world.Apply(); !strings.Contains(got, "would lock hrun out") || strings.Contains(got, "changed") {
 		t.Errorf("want a refusal before any change:\n%s", got)

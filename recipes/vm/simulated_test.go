@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/vm"
 )
 
-func TestImaginedLab(t *testing.T) {
+func TestSimulatedLab(t *testing.T) {
 	inv := recipestest.Inventory(t, `
 hypervisors: {hosts: {localhost: {ansible_connection: local}}}
 machines:
@@ -20,7 +20,7 @@ machines:
     ansible_ssh_common_args: -o UserKnownHostsFile=/srv/lab/keys/known_hosts
 `)
 	parameters := vm.Parameters{Lab: "imagined", Provider: "nspawn"}
-	world := recipestest.Imagine(t, recipestest.Build(t, inv, vm.Recipe{Parameters: parameters}))
+	world := recipestest.Simulate(t, recipestest.Build(t, inv, vm.Recipe{Parameters: parameters}))
 	if text := world.Apply(); strings.Contains(text, "failed") || !strings.Contains(text, "machine node\n      power: stopped -> running\n") {
 		t.Error(text)
 	}
@@ -29,7 +29,7 @@ machines:
 	}
 	known := recipes.Facts{}
 	known.Add("localhost", "provider of lab imagined", "")
-	down := recipestest.Imagine(t, recipestest.BuildKnowing(t, known, inv, vm.Down{Parameters: parameters}))
+	down := recipestest.Simulate(t, recipestest.BuildKnowing(t, known, inv, vm.Down{Parameters: parameters}))
 	if left := down.Check(); left != "" {
 		t.Errorf("where there is no lab, its removal would do:\n%s", left)
 	}

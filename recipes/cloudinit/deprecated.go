@@ -60,3 +60,24 @@ func (a APT) validate() error {
 	}
 	return nil
 }
+
+// Group is a group to create.
+//
+// Deprecated: Set groups in [Files.UserData].
+type Group struct {
+	Name    string
+	Members []string // these users must already exist
+}
+
+// entry returns an entry of the cloud-config key "groups": the name, or the
+// name with the members.
+func (g Group) entry() node {
+	if len(g.Members) == 0 {
+		return text(g.Name)
+	}
+	var m mapping
+	m.list(g.Name, texts(g.Members))
+	return m
+}
+
+func groupEntries(groups []Group) []node { return nodes(groups, Group.entry) }
