@@ -29,6 +29,8 @@ import (
 	"path/filepath"
 	"strings"
 	"text/template"
+
+	"github.com/hrun-dev/hrun/internal/secret"
 )
 
 //go:embed *.tmpl ocf/*
@@ -84,7 +86,7 @@ func render(read func(string) ([]byte, error), name string, data any, parts []st
 	if err := t.Execute(&b, data); err != nil {
 		return "", templateError(name, err)
 	}
-	if strings.Contains(strings.ToLower(b.String()), masked) {
+	if strings.Contains(strings.ToLower(b.String()), secret.Placeholder) {
 		if err := unrevealed(t, name, data); err != nil {
 			return "", err
 		}

@@ -10,11 +10,9 @@ import (
 	"strings"
 	"text/template"
 	"text/template/parse"
-)
 
-// masked duplicates sh.Masked, because this package imports no other hrun
-// package.
-const masked = "(secret)"
+	"github.com/hrun-dev/hrun/internal/secret"
+)
 
 // unrevealedError reports an action that prints a secret.
 type unrevealedError struct {
@@ -22,7 +20,7 @@ type unrevealedError struct {
 }
 
 func (*unrevealedError) Error() string {
-	return "the value is a secret and would be written as " + masked + ": call its Reveal method"
+	return "the value is a secret and would be written as " + secret.Placeholder + ": call its Reveal method"
 }
 
 // unrevealed returns a [TemplateError] for the action that printed a secret, or
@@ -51,19 +49,19 @@ func unrevealed(t *template.Template, name string, data any) error {
 		}
 	}
 	err := t.Execute(io.Discard, data)
-	secret := &unrevealedError{}
-	if !errors.As(err, &secret) {
+	found := &unrevealedError{}
+	if !errors.As(err, &found) {
 		return nil
 	}
 	e := templateError(name, err)
-	e.At, e.cause = cmp.Or(secret.action, e.At), secret.Error()
+	e.At, e.cause = cmp.Or(found.action, e.At), found.Error()
 	return e
 }
 
 // formatted returns text, or an error if it contains a masked secret from
 // values.
 func formatted(text string, values []any) (string, error) {
-	if strings.Contains(text, masked) && slices.ContainsFunc(values, hides) {
+	if strings.Contains(text, secret.Placeholder) && slices.ContainsFunc(values, hides) {
 		return "", &unrevealedError{}
 	}
 	return text, nil
@@ -73,7 +71,7 @@ func formatted(text string, values []any) (string, error) {
 // contains the mask does not count.
 func hides(value any) bool {
 	v := reflect.ValueOf(value)
-	return strings.Contains(fmt.Sprint(value), masked) && (v.Kind() != reflect.String || !strings.Contains(v.String(), masked))
+	return strings.Contains(fmt.Sprint(value), secret.Placeholder) && (v.Kind() != reflect.String || !strings.Contains(v.String(), secret.Placeholder))
 }
 
 // pipe rewrites every action under node to call function with the action's
@@ -110,39 +108,13 @@ func pipe(tree *parse.Tree, node parse.Node, function string) {
 }
 
 // noSecret returns an error if encoding the value would write a secret's mask.
-func noSecret(value any) error {
-	if holdsSecret(reflect.ValueOf(value), map[uintptr]bool{}) {
-		return &unrevealedError{}
-	}
-	return nil
-}
-
-func holdsSecret(v reflect.Value, seen map[uintptr]bool) bool {
-	if !v.IsValid() {
-		return false
-	}
-	if v.Type().Implements(reflect.TypeFor[interface{ Reveal() string }]()) {
-		return true
-	}
-	switch v.Kind() {
-	case reflect.Pointer:
-		first := !seen[v.Pointer()]
-		seen[v.Pointer()] = true
-		return first && holdsSecret(v.Elem(), seen)
-	case reflect.Interface:
-		return holdsSecret(v.Elem(), seen)
-	case reflect.Struct:
-		for field, f := range v.Fields() {
-			if (field.IsExported() || field.Anonymous) && holdsSecret(f, seen) {
-				return true
-			}
+func noSecret(value any) (err error) {
+	secret.Walk(value, func(p secret.Part) bool {
+		encoded := !p.Key && (p.Field.IsExported() || p.Field.Anonymous)
+		if encoded && p.Value.Type().Implements(reflect.TypeFor[interface{ Reveal() string }]()) {
+			err = &unrevealedError{}
 		}
-	case reflect.Slice, reflect.Array, reflect.Map:
-		for _, item := range v.Seq2() {
-			if holdsSecret(item, seen) {
-				return true
-			}
-		}
-	}
-	return false
+		return encoded && err == nil
+	})
+	return err
 }

@@ -1,12 +1,10 @@
 package recipes
 
 import (
-	"cmp"
 	"reflect"
 	"slices"
-	"strconv"
-	"strings"
 
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -28,86 +26,30 @@ func (p *Play) give(parameters any) {
 	if holdsSecret(parameters, true) {
 		p.secretive.Store(true)
 	}
-	var secrets []sh.Secret
+	var secrets []string
 	plain := map[string]bool{}
-	secretsIn(reflect.ValueOf(parameters), map[uintptr]bool{}, func(s sh.Secret) { secrets = append(secrets, s) }, func(text string) { plain[text] = true })
-	for _, secret := range secrets {
-		if !plain[secret.Reveal()] {
-			p.given.keep(secret)
+	secret.Walk(parameters, func(part secret.Part) bool {
+		switch v, field := part.Value, part.Field; {
+		case part.Key, !field.IsExported() && (!field.Anonymous || v.Kind() != reflect.Struct):
+			return false
+		case v.Type() == reflect.TypeFor[sh.Secret]():
+			secrets = append(secrets, v.Interface().(sh.Secret).Reveal())
+			return false
+		case v.Kind() == reflect.String:
+			plain[v.String()] = true
 		}
-	}
-}
-
-// secretsIn walks the exported fields of v, calling found for each non-empty
-// secret and plain for each string. It follows each pointer once, since v may
-// be cyclic.
-func secretsIn(v reflect.Value, followed map[uintptr]bool, found func(sh.Secret), plain func(string)) {
-	switch v.Kind() {
-	case reflect.Interface:
-		secretsIn(v.Elem(), followed, found, plain)
-	case reflect.Pointer:
-		if !v.IsNil() && !followed[v.Pointer()] {
-			followed[v.Pointer()] = true
-			secretsIn(v.Elem(), followed, found, plain)
-		}
-	case reflect.Struct:
-		if v.Type() == reflect.TypeFor[sh.Secret]() {
-			if s := v.Interface().(sh.Secret); !s.IsZero() {
-				found(s)
-			}
-			return
-		}
-		for field, value := range v.Fields() {
-			if field.IsExported() || field.Anonymous && value.Kind() == reflect.Struct {
-				secretsIn(value, followed, found, plain)
-			}
-		}
-	case reflect.String:
-		plain(v.String())
-	case reflect.Slice, reflect.Array:
-		for i := range v.Len() {
-			secretsIn(v.Index(i), followed, found, plain)
-		}
-	case reflect.Map:
-		for i := v.MapRange(); i.Next(); {
-			secretsIn(i.Value(), followed, found, plain)
-		}
-	}
+		return true
+	})
+	p.given.Add(slices.DeleteFunc(secrets, func(s string) bool { return plain[s] })...)
 }
 
 // maskFaults returns the play's errors with its secrets masked, because an
 // error may quote its input.
 func (p *Play) maskFaults() error {
-	var values []string
-	for _, secret := range p.HandedOut() {
-		for line := range strings.Lines(secret.Reveal()) {
-			if line = strings.TrimSpace(line); len(line) >= shortest {
-				quoted := strconv.Quote(line)
-				values = append(values, line, quoted[1:len(quoted)-1])
-			}
-		}
-	}
-	slices.SortFunc(values, func(a, b string) int { return cmp.Compare(len(b), len(a)) }) // longest first: one may be a prefix of another
-	pairs := []string{sh.Masked, sh.Masked}                                               // keep existing placeholders intact, even if a secret is "secret"
-	for _, value := range values {
-		pairs = append(pairs, value, sh.Masked)
-	}
-	mask := strings.NewReplacer(pairs...)
+	var known secret.Set
+	known.Add(secret.Convert(slices.Concat(p.KnownSecrets(), p.Concealed()), sh.Secret.Reveal)...)
 	for i, err := range p.faults.Errors {
-		if text := err.Error(); mask.Replace(text) != text {
-			p.faults.Errors[i] = &maskedError{mask.Replace(text), err}
-		}
+		p.faults.Errors[i] = known.MaskError(err)
 	}
 	return p.faults
 }
-
-// shortest is the minimum length in bytes of a masked secret, as in the runner.
-const shortest = 4
-
-type maskedError struct {
-	text string
-	err  error
-}
-
-func (e *maskedError) Error() string { return e.text }
-func (e *maskedError) Unwrap() error { return e.err }

@@ -60,7 +60,7 @@ func TestPlayKnowsSecretsThatRecipesAreGiven(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []string
-	for _, s := range play.HandedOut() {
+	for _, s := range play.KnownSecrets() {
 		got = append(got, s.Reveal())
 	}
 	if want := `correct "horse", backup-key, anns-password, common-token, pin-4711`; strings.Join(got, ", ") != want {
@@ -96,7 +96,7 @@ func TestPlainParameterIsNotASecret(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := len(play.HandedOut()); got != want {
+		if got := len(play.KnownSecrets()); got != want {
 			t.Errorf("of %s with the password admin, %d secrets are known, want %d", user, got, want)
 		}
 	}

@@ -2,10 +2,10 @@ package recipes
 
 import (
 	"errors"
-	"reflect"
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -33,7 +33,7 @@ func (p *Play) forgive() {
 // parameter (even an empty one), a secret that a role has read or a task holds,
 // or a value that the inventory masks.
 func (p *Play) hasSecret() bool {
-	return p.secretive.Load() || len(p.HandedOut()) > 0 || len(p.Concealed()) > 0 ||
+	return p.secretive.Load() || len(p.KnownSecrets()) > 0 || len(p.Concealed()) > 0 ||
 		slices.ContainsFunc(p.Stages, (*Stage).hasSecret) ||
 		p.Inventory != nil && slices.ContainsFunc(p.Inventory.Hosts(), masksSomething)
 }
@@ -67,8 +67,8 @@ func holdsSecret(value any, empty bool) bool {
 	if s, ok := value.(tasks.Secretive); ok && slices.ContainsFunc(s.Secrets(), full) {
 		return true
 	}
-	s := search{seen: map[uintptr]bool{}}
-	s.in(reflect.ValueOf(value), "")
+	var s search
+	secret.Walk(value, s.visit)
 	return s.set || empty && s.secrets
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/hashicorp/go-multierror"
 
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -46,7 +47,7 @@ type Secrets interface {
 // Play is the result of building recipes for an inventory: a list of stages.
 type Play struct {
 	Inventory *inventory.Inventory
-	Secrets   Secrets // if nil, recipes need their secrets as parameters; see [Play.HandedOut]
+	Secrets   Secrets // if nil, recipes need their secrets as parameters; see [Play.KnownSecrets]
 
 	Stages   []*Stage
 	Warnings []string // see [Play.Warn]
@@ -60,9 +61,9 @@ type Play struct {
 	known  Facts
 	asked  asked
 	filter Filter
-	tags   []string // sorted
-	aside  *aside   // while a variant of a recipe is being built
-	given  handed   // secrets in parameters and variables
+	tags   []string   // sorted
+	aside  *aside     // while a variant of a recipe is being built
+	given  secret.Set // secrets in parameters and variables
 
 	secretive atomic.Bool // a parameter or decoded variable holds a secret, possibly empty
 

@@ -1,13 +1,14 @@
 package recipes
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -72,8 +73,8 @@ func revealed(work any) error {
 	if _, ok := work.(Message); ok { // it is not sent to the host
 		return nil
 	}
-	s := search{seen: map[uintptr]bool{}, textToo: true}
-	s.in(reflect.ValueOf(work), "its data")
+	s := search{textToo: true}
+	secret.Walk(work, s.visit)
 	if s.found == "" && s.secrets && slices.ContainsFunc(scripts(work), func(script sh.Script) bool { return unrevealed(string(script)) }) {
 		s.found, s.value = "its script", true
 	}
@@ -113,8 +114,6 @@ func scripts(work any) []sh.Script {
 
 // search looks for secrets and their placeholders in the fields of a task.
 type search struct {
-	seen map[uintptr]bool // visited pointers, since a value may be cyclic
-
 	found   string // the field that contains a placeholder
 	value   bool   // the placeholder is the value of a setting
 	secrets bool   // the task holds a secret, possibly empty, that it might print
@@ -122,59 +121,35 @@ type search struct {
 	textToo bool   // look for placeholders as well as secrets
 }
 
-func (s *search) in(v reflect.Value, field string) {
-	if s.found != "" || !v.IsValid() {
-		return
+func (s *search) visit(part secret.Part) bool {
+	v, field := part.Value, cmp.Or(part.Name, "its data")
+	if s.found != "" || part.Field.Tag.Get("hrun") == "verbatim" { // local files may contain the placeholder
+		return false
 	}
 	switch v.Type() {
-	case reflect.TypeFor[file.Source](), reflect.TypeFor[file.Entry](): // local files may contain the placeholder
-		return
 	case reflect.TypeFor[inventory.Host](): // the task's target, not its data
-		return
+		return false
 	case reflect.TypeFor[tasks.Step](): // the other fields are only displayed
-		s.in(v.FieldByName("Do"), "Do")
-		s.in(v.FieldByName("Preview"), "Preview")
-		return
+		s.text(v.FieldByName("Do").String(), "Do")
+		if s.found == "" {
+			s.text(v.FieldByName("Preview").String(), "Preview")
+		}
+		return false
 	case reflect.TypeFor[sh.Secret](), reflect.TypeFor[inventory.Password]():
 		s.secrets, s.set = true, s.set || !v.IsZero()
 		if !s.textToo {
-			return
+			return false
 		}
 	}
-	switch v.Kind() {
-	case reflect.Interface:
-		s.in(v.Elem(), field)
-	case reflect.Pointer:
-		if !v.IsNil() && !s.seen[v.Pointer()] && !shared(v.Type().Elem()) {
-			s.seen[v.Pointer()] = true
-			s.in(v.Elem(), field)
-		}
-	case reflect.Struct:
-		for f, value := range v.Fields() {
-			if f.IsExported() && !f.Anonymous {
-				s.in(value, f.Name)
-			} else {
-				s.in(value, field)
-			}
-		}
-	case reflect.Slice, reflect.Array:
-		if v.Type().Elem().Kind() == reflect.Uint8 {
-			if v.Kind() == reflect.Slice {
-				s.text(string(v.Bytes()), field)
-			}
-			return
-		}
-		for i := range v.Len() {
-			s.in(v.Index(i), field)
-		}
-	case reflect.Map:
-		for i := v.MapRange(); i.Next(); {
-			s.in(i.Key(), field)
-			s.in(i.Value(), field)
-		}
-	case reflect.String:
+	switch {
+	case v.Kind() == reflect.Pointer:
+		return !secret.HasLock(v.Type().Elem())
+	case v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8:
+		s.text(string(v.Bytes()), field)
+	case v.Kind() == reflect.String:
 		s.text(v.String(), field)
 	}
+	return true
 }
 
 func (s *search) text(text, field string) {
@@ -188,18 +163,4 @@ func (s *search) text(text, field string) {
 	default:
 		s.found, s.value = field, asValue.MatchString(text)
 	}
-}
-
-// shared reports whether a struct contains a lock. Such a value, for example a
-// shared client, may change concurrently and is not part of the task's data.
-func shared(t reflect.Type) bool {
-	if t.Kind() != reflect.Struct {
-		return false
-	}
-	for f := range t.Fields() {
-		if pkg := f.Type.PkgPath(); pkg == "sync" || pkg == "sync/atomic" || shared(f.Type) {
-			return true
-		}
-	}
-	return false
 }

@@ -79,7 +79,7 @@ func (j *Job) Includes(host string) bool { return j.request.includes(host) }
 // its tasks and handlers, and the passwords of the inventory's hosts. Pass them to [Mask]
 // before printing parts of the play.
 func (j *Job) Secrets() []sh.Secret {
-	j.request.mask.Add(j.play.HandedOut()...) // a deferred task may have read more
+	j.request.mask.Add(j.play.KnownSecrets()...) // a deferred task may have read more
 	return j.request.mask.Known()
 }
 
@@ -160,11 +160,11 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 			e.Value, err = j.request.mask.Text(e.Value), e
 		}
 	}()
-	play, err = j.request.options.Filter.Build(ctx, known, j.request.inventory(ctx), j.request.secrets.ForRecipes(ctx), j.recipes...)
+	play, err = j.request.options.Filter.Build(ctx, known, j.request.inventory(ctx), j.request.playSecrets(ctx), j.recipes...)
 	if err == nil {
 		j.play, j.facts = play, known
 		j.request.mask.AddStages(play.Stages)
-		j.request.mask.Add(slices.Concat(play.Concealed(), play.HandedOut())...)
+		j.request.mask.Add(slices.Concat(play.Concealed(), play.KnownSecrets())...)
 	}
 	return play, err
 }

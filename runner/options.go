@@ -98,7 +98,8 @@ type Options struct {
 	Pool *pool.Pool
 
 	// CommandLine is for programs that have the flags of the hrun command. Hints then name
-	// flags instead of options, and a canceled run waits for a reporter that blocks.
+	// flags instead of options, and a canceled run waits for a reporter that blocks. If
+	// the secrets come from a *secrets.Store, Play.Secrets has that type too.
 	CommandLine bool
 
 	timing session.Timing // shortened by tests

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner/internal/access"
 	"github.com/hrun-dev/hrun/runner/internal/engine"
@@ -17,7 +18,6 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
 	"github.com/hrun-dev/hrun/runner/transport/sshx"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // request is the state of one [Job] or [Selection]: the client's options, resolved.
@@ -25,6 +25,7 @@ type request struct {
 	inv      *inventory.Inventory
 	options  Options
 	secrets  *access.Secrets
+	store    *secrets.Store         // that recipes get as it is; see Options.CommandLine
 	mask     mask.Mask              // all secrets so far, for text that does not pass through the engine
 	limit    func(host string) bool // nil means all hosts
 	warnings []string               // about the control node
@@ -38,12 +39,18 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 		source = secrets.New(secrets.Beside(c.inv.Dir()), false)
 	}
 	q := &request{inv: c.inv, options: c.options, secrets: access.NewSecrets(source, dryRun, c.options.Conceal)}
+	if store, ok := source.(*secrets.Store); ok && c.options.CommandLine {
+		q.store = store
+		if dryRun {
+			q.store = store.DryRun()
+		}
+		q.mask.Follow(q.store.Known)
+	}
 	for _, h := range c.inv.Hosts() {
 		q.mask.AddHost(h)
 	}
-	if err := q.mask.Follow(mask.List(q.known)); err != nil {
-		return nil, newRunError(err)
-	}
+	q.mask.Follow(q.secrets.Known)
+	q.mask.FollowInventory(c.inv.Secrets)
 	if c.options.Limit == "" {
 		return q, nil
 	}
@@ -80,6 +87,14 @@ func (q *request) inventory(ctx context.Context) *inventory.Inventory {
 			return secret.Reveal(), err
 		},
 	})
+}
+
+// playSecrets returns the value of Play.Secrets.
+func (q *request) playSecrets(ctx context.Context) recipes.Secrets {
+	if q.store != nil {
+		return q.store
+	}
+	return q.secrets.ForRecipes(ctx)
 }
 
 // dialer reaches each host in the way that the inventory names.
@@ -133,24 +148,13 @@ func (q *request) warn(warning error) {
 	}
 }
 
-// known returns the secrets that the source and the inventory have handed out.
-func (q *request) known() []sh.Secret {
-	all := q.secrets.Known()
-	for _, password := range q.inv.Secrets() {
-		all = append(all, sh.NewSecret(string(password)))
-	}
-	return all
-}
-
 // abort does for an error outside the engine what the engine does for its own: it masks
 // the error, and lets the next run read the inventory's sources again.
 func (q *request) abort(err error) error {
 	inventory.EndRun(q.inv.Hosts()...)
 	errs := splitError(err)
 	for i, e := range errs {
-		if text := q.mask.Text(e.Error()); text != e.Error() {
-			errs[i] = &rewordedError{text, e}
-		}
+		errs[i] = q.mask.MaskError(e)
 	}
 	return newRunError(errs...)
 }

@@ -168,12 +168,3 @@ func failedHost(err error) string {
 	}
 	return ""
 }
-
-// rewordedError is an error with its secrets masked.
-type rewordedError struct {
-	text string
-	err  error
-}
-
-func (e *rewordedError) Error() string { return e.text }
-func (e *rewordedError) Unwrap() error { return e.err }

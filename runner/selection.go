@@ -95,7 +95,7 @@ func (s *Selection) Facts(ctx context.Context, asked []facts.Described, each fun
 				continue
 			}
 			if value, err := f.JSON(printed); err != nil {
-				invalid.add(&FactError{Host: host, Err: &rewordedError{s.request.mask.Text(err.Error()), err}})
+				invalid.add(&FactError{Host: host, Err: s.request.mask.MaskError(err)})
 			} else {
 				said.Facts = append(said.Facts, report.Fact{Name: f.Name, Value: value})
 			}

@@ -1,34 +1,97 @@
-// Package secret recognizes and collects secrets.
+// Package secret recognizes secrets by name or type, collects them, and masks them in text.
 package secret
 
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 )
 
 // Set is a growing set of secrets. The zero value is empty. It is safe for concurrent use.
 type Set struct {
-	mu     sync.Mutex
-	values []string
-	has    map[string]bool
+	mu      sync.Mutex
+	values  []string
+	has     map[string]bool
+	matcher *matcher // nil if the set has grown since it was built
+	lists   []func() // each adds what is new in a list that the set follows
+	blind   atomic.Bool
 }
 
-// Add adds a secret, unless it is empty.
-func (s *Set) Add(secret string) {
+// Add adds secrets. It skips empty ones.
+func (s *Set) Add(secrets ...string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if secret == "" || s.has[secret] {
-		return
-	}
 	if s.has == nil {
 		s.has = map[string]bool{}
 	}
-	s.has[secret], s.values = true, append(s.values, secret)
+	for _, secret := range secrets {
+		if secret != "" && !s.has[secret] {
+			s.has[secret], s.values, s.matcher = true, append(s.values, secret), nil
+		}
+	}
 }
 
-// All returns the secrets in the order in which they were added.
-func (s *Set) All() []string {
+// Follow adds the secrets of a list that only grows, before each use of the set. It is for
+// what outlives a run, such as an inventory or a store.
+func Follow[S any](s *Set, list func() []S, reveal func(S) string) {
+	var seen atomic.Int64
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.Clone(s.values)
+	s.lists = append(s.lists, func() {
+		if all := list(); int64(len(all)) != seen.Load() {
+			s.Add(Convert(all, reveal)...)
+			seen.Store(int64(len(all)))
+		}
+	})
+}
+
+// Convert converts secrets from one representation to another.
+func Convert[From, To any](secrets []From, convert func(From) To) (all []To) {
+	for _, secret := range secrets {
+		all = append(all, convert(secret))
+	}
+	return all
+}
+
+func (s *Set) refresh() {
+	s.mu.Lock()
+	lists := s.lists
+	s.mu.Unlock()
+	for _, add := range lists {
+		add()
+	}
+}
+
+// All returns the secrets in the order in which they were added. Callers must not modify it.
+func (s *Set) All() []string {
+	s.refresh()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clip(s.values)
+}
+
+// HideAll makes [Set.Text] hide everything from now on, because some secrets are not known.
+func (s *Set) HideAll() { s.blind.Store(true) }
+
+// Text returns the text without the secrets: whole, line by line, escaped, and in the
+// usual encodings.
+func (s *Set) Text(text string) string {
+	s.refresh()
+	if s.blind.Load() && text != "" {
+		return Placeholder
+	}
+	return s.current().replace(text)
+}
+
+func (s *Set) current() *matcher {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.matcher == nil {
+		var all []string
+		for _, secret := range s.values {
+			all = append(all, forms(secret)...)
+		}
+		s.matcher = newMatcher(all)
+	}
+	return s.matcher
 }

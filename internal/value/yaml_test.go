@@ -76,6 +76,8 @@ func TestParseYAMLFaults(t *testing.T) {
 		"a: *":                                 "f:1: text that begins with * needs quotes",
 		"a: x\nb: caf\xe9":                     "f:2: invalid encoding; save the file as UTF-8",
 		"a: 1\n---\nb: 2":                      "f:3: only one YAML document is allowed",
+		"```yaml\na: 1":                        "f:1: remove the Markdown code fence",
+		"a:\n  b:\u00a01\n  c: 2":              "f:2: a no-break space follows the colon; replace it with an ordinary space",
 		"a: *x":                                "f:1: undefined anchor &x",
 		"a: &x [*x]":                           "f:1: &x contains itself",
 		"a: 1\nb: 2\na: 3":                     `f:3: duplicate key "a"`,

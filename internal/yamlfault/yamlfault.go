@@ -21,6 +21,14 @@ func Explain(err error, file []byte) (line int, message string) {
 	if name, missing := Anchor(err); missing {
 		return line, "undefined anchor &" + name
 	}
+	if bytes.HasPrefix(lines[line-1], []byte("```")) {
+		return line, "remove the Markdown code fence"
+	}
+	for i := max(1, line-1); i <= line; i++ { // the library may give up a line later
+		if bytes.Contains(lines[i-1], []byte(":\u00a0")) {
+			return i, "a no-break space follows the colon; replace it with an ordinary space"
+		}
+	}
 	if bytes.Contains(lines[line-1], []byte(": {{")) {
 		return line, "a value that begins with {{ needs quotes"
 	}

@@ -10,9 +10,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -37,10 +37,11 @@ type Store struct {
 
 	dir    string
 	dryRun bool
+	origin *Store // of [Store.DryRun]; it knows the same secrets
 
 	mu    sync.Mutex
 	made  map[string]sh.Secret // generated in a dry run
-	known []sh.Secret
+	known secret.Set           // every secret that it has returned
 }
 
 var _ recipes.Secrets = (*Store)(nil)
@@ -49,6 +50,12 @@ var _ recipes.Secrets = (*Store)(nil)
 // missing secrets are generated in memory and not saved.
 func New(dir string, dryRun bool) *Store {
 	return &Store{Identity: DefaultIdentity(), dir: dir, dryRun: dryRun, made: map[string]sh.Secret{}}
+}
+
+// DryRun returns a store for the same directory and identity, in which missing secrets are
+// generated in memory and not saved. What it returns is also in the [Store.Known] of s.
+func (s *Store) DryRun() *Store {
+	return &Store{Identity: s.Identity, Person: s.Person, dir: s.dir, dryRun: true, origin: s, made: map[string]sh.Secret{}}
 }
 
 // Beside returns the secrets directory for an inventory in dir.
@@ -112,20 +119,18 @@ func (s *Store) Get(name string) (secret sh.Secret, err error) {
 	return secret, err
 }
 
-// remember records a returned secret, without duplicates, since a store may
-// serve many runs. The caller holds mu.
-func (s *Store) remember(secret sh.Secret) {
-	if !slices.ContainsFunc(s.known, func(k sh.Secret) bool { return k.Reveal() == secret.Reveal() }) {
-		s.known = append(s.known, secret)
+// remember records a returned secret.
+func (s *Store) remember(value sh.Secret) {
+	s.known.Add(value.Reveal())
+	if s.origin != nil {
+		s.origin.remember(value)
 	}
 }
 
 // Known returns every secret that the store has returned so far, plus Identity
 // if it is a key rather than a path.
 func (s *Store) Known() []sh.Secret {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	known := append([]sh.Secret(nil), s.known...)
+	known := secret.Convert(s.known.All(), sh.NewSecret)
 	if isIdentity(s.Identity) {
 		known = append(known, sh.NewSecret(s.Identity))
 	}

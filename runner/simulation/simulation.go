@@ -16,7 +16,6 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/mask"
 	"github.com/hrun-dev/hrun/runner/internal/schedule"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -64,7 +63,8 @@ type Task struct {
 func Run(ctx context.Context, play *recipes.Play, hosts Hosts, check bool, reporter report.Reporter) error {
 	events := &event.Emitter{Reporter: reporter}
 	events.Mask.AddStages(play.Stages)
-	if err := events.Mask.Follow(mask.Play(play)...); err != nil {
+	events.Mask.FollowPlay(play)
+	if err := events.Mask.Err(); err != nil {
 		return err
 	}
 	fleet := converge.NewFleet(converge.Config{

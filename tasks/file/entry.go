@@ -12,15 +12,15 @@ import (
 
 // Entry is a file, directory or link of a [Tree].
 type Entry struct {
-	Name string // slash-separated path relative to the tree, without "." or ".."
+	Name string `hrun:"verbatim"` // slash-separated path relative to the tree, without "." or ".."
 
 	// Mode includes fs.ModeDir for a directory, fs.ModeSymlink for a link, and
 	// neither for a file. Zero permissions mean 0755 for a directory and 0644
 	// for a file; links have none.
 	Mode fs.FileMode
 
-	Body   string // file content, at most 1 MiB
-	Target string // link target
+	Body   string `hrun:"verbatim"` // file content, at most 1 MiB
+	Target string `hrun:"verbatim"` // link target
 }
 
 // Entries returns the contents of a file system, such as an [embed.FS], an

@@ -20,8 +20,8 @@ const inline = 1 << 20
 // Source is the content of an [Upload]. Set one field, or neither for an empty
 // file. [Local] creates a Source from a file.
 type Source struct {
-	Text string       // the body itself
-	File tasks.Upload // a local file that holds it
+	Text string       `hrun:"verbatim"` // the body itself
+	File tasks.Upload `hrun:"verbatim"` // a local file that holds it
 }
 
 // Local returns a Source for a file on the control node. Relative paths are

@@ -8,9 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"slices"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -28,8 +28,7 @@ type Secrets struct {
 	stored  map[string]sh.Secret
 	created map[string]sh.Secret // kept apart: the source may be a dry run itself
 
-	mu    sync.Mutex
-	known []sh.Secret
+	known secret.Set
 }
 
 // NewSecrets returns a view that knows the given secrets from the start. In a dry run,
@@ -44,16 +43,10 @@ func NewSecrets(source secrets.Source, dryRun bool, known []sh.Secret) *Secrets 
 }
 
 // Known returns the secrets to mask. The list only grows.
-func (s *Secrets) Known() []sh.Secret {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return slices.Clip(s.known)
-}
+func (s *Secrets) Known() []sh.Secret { return secret.Convert(s.known.All(), sh.NewSecret) }
 
 func (s *Secrets) learn(values ...sh.Secret) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.known = append(s.known, values...)
+	s.known.Add(secret.Convert(values, sh.Secret.Reveal)...)
 }
 
 // once returns the cached secret of that name, or asks for it. Errors are not cached.

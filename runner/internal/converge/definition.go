@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -52,12 +53,12 @@ func (d *definer) value(v reflect.Value) {
 			d.value(v.Elem())
 		}
 	case reflect.Struct:
-		if locked(v.Type()) {
+		if secret.HasLock(v.Type()) {
 			return
 		}
 		d.WriteString("{")
 		for field, f := range v.Fields() {
-			if !locked(f.Type()) && !f.IsZero() {
+			if !secret.HasLock(f.Type()) && !f.IsZero() {
 				d.WriteString(field.Name + ":")
 				d.value(f)
 				d.WriteString(" ")
@@ -88,18 +89,4 @@ func (d *definer) value(v reflect.Value) {
 	default:
 		_, _ = fmt.Fprintf(d, "%v", v) // a builder takes everything
 	}
-}
-
-// locked reports whether a struct has a lock. Others may be changing it, such as a
-// client that tasks share, so it does not say what a task is to do.
-func locked(t reflect.Type) bool {
-	if t.Kind() != reflect.Struct {
-		return false
-	}
-	for field := range t.Fields() {
-		if pkg := field.Type.PkgPath(); pkg == "sync" || pkg == "sync/atomic" || locked(field.Type) {
-			return true
-		}
-	}
-	return false
 }

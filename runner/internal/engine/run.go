@@ -14,7 +14,6 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
-	"github.com/hrun-dev/hrun/runner/internal/mask"
 	"github.com/hrun-dev/hrun/runner/internal/schedule"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -34,6 +33,9 @@ type run struct {
 func (e Engine) start(ctx context.Context) *run {
 	r := &run{engine: e, started: time.Now(), events: &event.Emitter{Reporter: e.Reporter, Audience: e.Audience}}
 	r.events.Callback.Canceled, r.results.Canceled = e.impatience(ctx), e.impatience(ctx)
+	if e.Secrets != nil {
+		r.events.Mask.Follow(e.Secrets)
+	}
 	r.sessions = session.NewManager(session.Config{
 		Dialer: e.Dialer, Events: r.events, Timing: e.Timing, DialTimeout: cmp.Or(max(e.DialTimeout, 0), 10*time.Second),
 	})
@@ -49,17 +51,15 @@ func (e Engine) start(ctx context.Context) *run {
 // follow masks the secrets of the plays and hosts, including those that they only
 // read later.
 func (r *run) follow(plays []*recipes.Play, hosts []inventory.Host) error {
-	var sources []mask.Source
-	if r.engine.Secrets != nil {
-		sources = append(sources, mask.List(r.engine.Secrets))
-	}
+	m := &r.events.Mask
 	for _, p := range plays {
-		sources = append(sources, mask.Play(p)...)
+		m.FollowPlay(p)
 	}
 	for _, h := range hosts {
-		r.events.Mask.AddHost(h)
+		m.AddHost(h)
 	}
-	return r.events.Mask.Follow(append(sources, mask.Inventories(hosts))...)
+	m.FollowInventory(inventory.SecretsOf(hosts...))
+	return m.Err()
 }
 
 func (r *run) stages(ctx context.Context, now, later []*recipes.Stage) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/go-multierror"
 
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks"
@@ -68,20 +69,8 @@ func Masked(err error, m Masker) error {
 	case interface{ masked(Masker) error }:
 		return e.masked(m)
 	}
-	text := err.Error()
-	if shown := report.Excerpt(m.Text(text)); shown != text {
-		return &maskedError{shown, err}
-	}
-	return err
+	return secret.Reword(err, report.Excerpt(m.Text(err.Error())))
 }
-
-type maskedError struct {
-	text string
-	err  error
-}
-
-func (e *maskedError) Error() string { return e.text }
-func (e *maskedError) Unwrap() error { return e.err }
 
 // severity orders errors: the highest one decides the exit code of a run.
 type severity int

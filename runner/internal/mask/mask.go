@@ -1,88 +1,31 @@
-// Package mask hides secrets, by value, in everything that a run shows.
+// Package mask feeds the [secret.Set] of a run from its plays and hosts, and applies it to
+// events and errors.
 package mask
 
 import (
-	"maps"
 	"slices"
-	"sync"
 	"sync/atomic"
 
-	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Mask is a growing set of secrets. Host names are never masked, because they
-// identify everything else. The zero Mask is empty; it is safe for concurrent use.
+// Mask is the secrets of a run. Host names are never masked, because they identify
+// everything else. The zero Mask is empty; it is safe for concurrent use.
 type Mask struct {
-	mu      sync.Mutex
-	known   secrets
-	matcher *matcher // nil if known has grown since it was built
+	secret.Set
 
-	sources atomic.Pointer[[]Source]
-	broken  atomic.Pointer[fault.PanicError] // of a source
+	broken atomic.Pointer[fault.PanicError] // of a list that it follows
 }
 
 // Add masks the secrets from now on.
-func (m *Mask) Add(values ...sh.Secret) { m.learn(func(s secrets) { s.values(values) }) }
+func (m *Mask) Add(values ...sh.Secret) { m.Set.Add(secret.Convert(values, sh.Secret.Reveal)...) }
 
-// AddHost masks the host's credentials from now on.
-func (m *Mask) AddHost(h inventory.Host) { m.learn(func(s secrets) { s.host(h) }) }
-
-// AddTask masks the task's secrets from now on.
-func (m *Mask) AddTask(t tasks.Task) { m.learn(func(s secrets) { s.work(t) }) }
-
-// AddStages masks the secrets of all hosts and tasks of the stages from now on.
-func (m *Mask) AddStages(stages []*recipes.Stage) { m.learn(func(s secrets) { s.stages(stages) }) }
-
-func (m *Mask) learn(add func(secrets)) {
-	found := secrets{}
-	add(found)
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.known == nil {
-		m.known = secrets{}
-	}
-	for secret := range found {
-		if !m.known[secret] {
-			m.known[secret], m.matcher = true, nil
-		}
-	}
-}
-
-// Known returns the secrets that are masked so far.
+// Known returns the secrets that are masked so far, sorted.
 func (m *Mask) Known() []sh.Secret {
-	m.poll()
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	var all []sh.Secret
-	for _, secret := range slices.Sorted(maps.Keys(m.known)) {
-		if secret != "" {
-			all = append(all, sh.NewSecret(secret))
-		}
-	}
-	return all
-}
-
-// Text returns s without secrets. Once a [Source] has panicked, the secrets are not
-// all known, so it hides all of s.
-func (m *Mask) Text(s string) string {
-	if m.poll(); m.broken.Load() != nil && s != "" {
-		return sh.Masked
-	}
-	return m.current().replace(s)
-}
-
-func (m *Mask) current() *matcher {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.matcher == nil {
-		m.matcher = m.known.matcher()
-	}
-	return m.matcher
+	return secret.Convert(slices.Sorted(slices.Values(m.All())), sh.NewSecret)
 }
 
 // Error returns err without secrets, see [fault.Masked].

@@ -2,83 +2,56 @@ package mask
 
 import (
 	"fmt"
-	"sync/atomic"
 
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Source adds secrets that become known during a run. It is polled before any text
-// is masked.
-type Source func(*Mask)
+// Follow masks the secrets of a list that only grows. If the list panics, all text is
+// hidden from then on; see [Mask.Err].
+func (m *Mask) Follow(list func() []sh.Secret) { follow(m, list, sh.Secret.Reveal) }
 
-// List is the source for a list that only grows.
-func List(list func() []sh.Secret) Source { return growing(list, sh.Secret.Reveal) }
-
-// Inventories is the source for the inventories that the hosts belong to.
-func Inventories(hosts []inventory.Host) Source {
-	return growing(inventory.SecretsOf(hosts...), password)
+// FollowInventory masks what an inventory has read, and what it reads later.
+func (m *Mask) FollowInventory(list func() []inventory.Password) {
+	follow(m, list, func(p inventory.Password) string { return string(p) })
 }
 
-// Play returns the sources for what a play conceals, and for what its secret store
-// and its inventory have handed out.
-func Play(p *recipes.Play) []Source {
-	concealed := p.Concealed()
-	sources := []Source{List(func() []sh.Secret { return concealed }), List(p.HandedOut)}
+// FollowPlay masks what a play conceals, and what its secret store and its inventory hand out.
+func (m *Mask) FollowPlay(p *recipes.Play) {
+	m.Add(p.Concealed()...)
+	m.Follow(p.KnownSecrets)
 	if p.Inventory != nil {
-		sources = append(sources, growing(p.Inventory.Secrets, password))
+		m.FollowInventory(p.Inventory.Secrets)
 	}
-	return sources
 }
 
-func password(p inventory.Password) string { return string(p) }
-
-func growing[S any](list func() []S, reveal func(S) string) Source {
-	var seen atomic.Int64
-	return func(m *Mask) {
-		all := list()
-		if int64(len(all)) == seen.Load() {
-			return
+func follow[S any](m *Mask, list func() []S, reveal func(S) string) {
+	secret.Follow(&m.Set, func() []S {
+		if m.broken.Load() != nil {
+			return nil
 		}
-		m.learn(func(s secrets) {
-			for _, secret := range all {
-				s[reveal(secret)] = true
+		defer func() {
+			if recovered := recover(); recovered != nil {
+				m.HideAll()
+				m.broken.Store(fault.NewPanicError(recovered))
 			}
-		})
-		seen.Store(int64(len(all)))
-	}
+		}()
+		return list()
+	}, reveal)
 }
 
-// Follow replaces the sources; secrets from earlier ones stay masked. It returns
-// [Mask.Err]. After an error a run must not start, since it could show nothing.
-func (m *Mask) Follow(sources ...Source) error {
-	m.sources.Store(&sources)
-	m.poll()
-	return m.Err()
-}
-
-func (m *Mask) poll() {
-	sources := m.sources.Load()
-	if sources == nil || m.broken.Load() != nil {
-		return
-	}
-	defer func() {
-		if recovered := recover(); recovered != nil {
-			m.broken.Store(fault.NewPanicError(recovered))
-		}
-	}()
-	for _, source := range *sources {
-		source(m)
-	}
-}
-
-// Err returns the panic of a source, or nil.
+// Err returns the panic of a list, or nil. After an error a run must not start, since it
+// could show nothing.
 func (m *Mask) Err() error {
+	all := m.All()
 	e := m.broken.Load()
 	if e == nil {
 		return nil
 	}
-	return fmt.Errorf("reading the secrets to mask: %w", &fault.PanicError{Value: m.current().replace(e.Value), Stack: e.Stack})
+	var known secret.Set
+	known.Add(all...)
+	return fmt.Errorf("reading the secrets to mask: %w", &fault.PanicError{Value: known.Text(e.Value), Stack: e.Stack})
 }

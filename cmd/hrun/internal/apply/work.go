@@ -44,12 +44,11 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 		}
 		return nil, err
 	}
-	all := withStore(in, w.recipes, f.inventory.Files, preview)
 	c := runner.New(inv, o)
 	if preview {
-		w.Job, err = c.Preview(ctx, all...)
+		w.Job, err = c.Preview(ctx, w.recipes...)
 	} else {
-		w.Job, err = c.Prepare(ctx, all...)
+		w.Job, err = c.Prepare(ctx, w.recipes...)
 	}
 	if err != nil {
 		return nil, err

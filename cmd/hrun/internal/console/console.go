@@ -12,8 +12,8 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner/report/human"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Console holds the streams of one invocation, and the secrets that it has seen.
@@ -22,9 +22,9 @@ type Console struct {
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer
 
-	lines    *bufio.Reader        // wraps Stdin, for piped answers
-	secrets  []func() []sh.Secret // values to mask
-	deferred []func()             // print messages when the command ends
+	lines    *bufio.Reader // wraps Stdin, for piped answers
+	secrets  secret.Set    // values to mask
+	deferred []func()      // print messages when the command ends
 }
 
 // Note prints a message to stderr.

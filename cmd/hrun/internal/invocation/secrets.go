@@ -18,16 +18,11 @@ func (in *Invocation) Secrets(inventories []string) secrets.Source {
 // Store returns the secret store next to the first inventory on disk, or the one in Config.Dir.
 // Secrets read from it are masked.
 func (in *Invocation) Store(inventories []string) *secrets.Store {
-	return in.OpenStore(inventories, false)
-}
-
-// OpenStore is like [Invocation.Store]. In a dry run, new secrets are not saved.
-func (in *Invocation) OpenStore(inventories []string, dryRun bool) *secrets.Store {
 	dir := paths.FirstDir(inventories)
 	if in.Config.OwnInventory(inventories) {
 		dir = in.Config.Dir
 	}
-	s := secrets.New(secrets.Beside(dir), dryRun)
+	s := secrets.New(secrets.Beside(dir), false)
 	s.Identity, s.Person = cmp.Or(in.Config.Identity, s.Identity), in.person
 	in.Mask(s.Known)
 	return s

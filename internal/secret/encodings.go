@@ -1,4 +1,4 @@
-package mask
+package secret
 
 import (
 	"encoding/base64"

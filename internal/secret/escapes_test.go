@@ -1,4 +1,4 @@
-package mask
+package secret
 
 import (
 	"encoding/base64"
@@ -145,4 +145,10 @@ func BenchmarkText(b *testing.B) {
 			}
 		})
 	}
+}
+
+func maskOf(secrets ...string) *Set {
+	s := &Set{}
+	s.Add(secrets...)
+	return s
 }

@@ -1,11 +1,9 @@
-package mask
+package secret
 
 import (
 	"slices"
 	"sort"
 	"strings"
-
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // matcher finds the forms of secrets in text, however their characters are escaped.
@@ -55,7 +53,7 @@ func (m *matcher) replace(text string) string {
 		case end <= at+kept:
 			at += max(kept, 1)
 		default:
-			out.WriteString(text[copied:at] + sh.Masked)
+			out.WriteString(text[copied:at] + Placeholder)
 			at, copied = end, end
 		}
 	}
@@ -68,7 +66,7 @@ func (m *matcher) replace(text string) string {
 // placeholder returns the length of the placeholder that the text begins with, or 0.
 func placeholder(text string) int {
 	if text[0] == '(' {
-		for _, p := range []string{sh.Masked, former} {
+		for _, p := range []string{Placeholder, former} {
 			if strings.HasPrefix(text, p) {
 				return len(p)
 			}

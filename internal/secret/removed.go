@@ -1,11 +1,9 @@
-package mask
+package secret
 
 import (
 	"regexp"
 	"strings"
 	"sync"
-
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // What files call a password, and how they set one: password = x, "token": "x",
@@ -52,7 +50,7 @@ func setOpenly(text string) map[string]bool {
 	for _, s := range settings {
 		for _, found := range s.FindAllStringSubmatch(text, -1) {
 			key, value := strings.ToLower(found[1]), strings.Trim(found[2], `"'`)
-			open[key] = open[key] || value != "" && !strings.Contains(value, sh.Masked)
+			open[key] = open[key] || value != "" && !strings.Contains(value, Placeholder)
 		}
 	}
 	return open
@@ -70,7 +68,7 @@ func hideValues(line string, setting *regexp.Regexp, open func() map[string]bool
 		}
 		value := line[from:to]
 		readable := open()[strings.ToLower(key)] || !strings.HasPrefix(key, "://") && (notSecret.MatchString(value) || notSecretKey.MatchString(key))
-		if readable || strings.Contains(value, sh.Masked) || strings.HasPrefix(line[from:], former) {
+		if readable || strings.Contains(value, Placeholder) || strings.HasPrefix(line[from:], former) {
 			continue
 		}
 		out.WriteString(line[at:from] + former)

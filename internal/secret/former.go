@@ -1,4 +1,4 @@
-package mask
+package secret
 
 import (
 	"slices"
@@ -6,8 +6,6 @@ import (
 	"unicode"
 
 	"github.com/aymanbagabas/go-udiff"
-
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // former is the placeholder for a secret that another one replaces.
@@ -16,26 +14,26 @@ const former = "(another secret)"
 // Sides masks both sides of a diff. A replaced secret is unknown to the run but may
 // still be in use, so Sides finds it by position: it is the part of the old text that
 // corresponds to a secret in the new text.
-func (m *Mask) Sides(was, want string) (shownWas, shownWant string) {
-	shownWas, shownWant = m.Text(was), m.Text(want)
+func (s *Set) Sides(was, want string) (shownWas, shownWant string) {
+	shownWas, shownWant = s.Text(was), s.Text(want)
 	if shownWant != want && was != "" && was != "absent" { // a secret is wanted, and one may have been there
-		shownWas = withoutFormer(m.Text(m.replaced(was, want)), shownWant)
+		shownWas = withoutFormer(s.Text(s.replaced(was, want)), shownWant)
 	}
 	if was != "" && was != want {
 		shownWas = withoutRemoved(shownWas, shownWant)
 	}
 	if shownWas == shownWant && was != want { // only secrets differ
-		shownWas = strings.ReplaceAll(shownWas, sh.Masked, former)
+		shownWas = strings.ReplaceAll(shownWas, Placeholder, former)
 	}
 	return shownWas, shownWant
 }
 
 // replaced masks the known secrets in was that want no longer contains.
-func (m *Mask) replaced(was, want string) string {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (s *Set) replaced(was, want string) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	var gone []string
-	for secret := range m.known {
+	for _, secret := range s.values {
 		if secret = strings.TrimSpace(secret); len(secret) >= shortest && strings.Contains(was, secret) && !strings.Contains(want, secret) {
 			gone = append(gone, secret)
 		}
@@ -56,7 +54,7 @@ func withoutFormer(was, want string) string {
 	var wanted []string // lines with a secret
 	for _, e := range edits {
 		for line := range strings.Lines(e.New) {
-			if strings.Contains(line, sh.Masked) {
+			if strings.Contains(line, Placeholder) {
 				wanted = append(wanted, line)
 			}
 		}
@@ -93,7 +91,7 @@ func withoutFormer(was, want string) string {
 // secret, as the line does, or nothing.
 func counterpart(line string, wanted []string) string {
 	for _, w := range wanted {
-		start, _, _ := strings.Cut(w, sh.Masked)
+		start, _, _ := strings.Cut(w, Placeholder)
 		if strings.ContainsFunc(start, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }) && strings.HasPrefix(line, start) {
 			return w
 		}
@@ -104,18 +102,18 @@ func counterpart(line string, wanted []string) string {
 // hideLike hides what a line has in the place of the secrets of its counterpart,
 // up to what both end with.
 func hideLike(line, wanted string) string {
-	parts := strings.Split(strings.TrimSuffix(wanted, "\n"), sh.Masked)
+	parts := strings.Split(strings.TrimSuffix(wanted, "\n"), Placeholder)
 	last := len(parts) - 1
 	text := strings.TrimSuffix(line, "\n")
 	rest := text[len(parts[0]):]
 	for _, part := range parts[1:last] { // secrets that both lines have
-		after, same := strings.CutPrefix(rest, sh.Masked+part)
+		after, same := strings.CutPrefix(rest, Placeholder+part)
 		if !same {
 			break
 		}
 		rest = after
 	}
-	if rest == "" || rest == parts[last] || strings.HasPrefix(rest, sh.Masked) || strings.HasPrefix(rest, former) {
+	if rest == "" || rest == parts[last] || strings.HasPrefix(rest, Placeholder) || strings.HasPrefix(rest, former) {
 		return line // there was no secret, or it is hidden
 	}
 	shown := strings.TrimSuffix(text, rest) + former
@@ -131,7 +129,7 @@ func hideLike(line, wanted string) string {
 func replacing(text string, met map[string]bool) (stays func(line string) bool) {
 	unmet, secret, other := false, map[string]bool{}, map[string]bool{}
 	for line := range strings.Lines(text) {
-		if strings.Contains(line, sh.Masked) {
+		if strings.Contains(line, Placeholder) {
 			unmet = unmet || !met[line]
 			secret[key(line)] = true
 		} else {
