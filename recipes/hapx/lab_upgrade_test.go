@@ -92,7 +92,7 @@ func TestLabUpgrade(t *testing.T) {
 	tests := []struct {
 		name string
 		test func(*testing.T)
-	}{{"at once", upgradeAtOnce}, {"killed at any moment", upgradeKilled}, {"broken package", upgradeBroken}}
+	}{{"at once", upgradeAtOnce}, {"killed at any moment", upgradeKilled}, {"broken package", upgradeBroken}, {"transient standby", upgradeInStandby}}
 	for _, c := range soak.Sample(t, 1, tests...) {
 		t.Run(c.name, c.test)
 	}
@@ -205,6 +205,38 @@ func upgradeBroken(t *testing.T) {
 	es, code = upgrade(t)
 	if order := upgraded(es); code != 0 || !slices.Equal(order, []string{passive, active}) {
 		t.Errorf("when it can be installed: exit %d, failed %q, upgraded %q", code, labtest.With(es, "failed"), order)
+	}
+	clients.lostAtMost(30 * time.Second)
+	whole(t)
+}
+
+// A standby that would end with the restart of pacemaker is kept, even by a resumed run.
+// It leaves the active node nowhere to go.
+func upgradeInStandby(t *testing.T) {
+	active, passive := cluster.active(t)
+	const transient, daemon = "crm_attribute --quiet --lifetime reboot --name standby", "pidof pacemakerd"
+	cluster.On(t, passive, transient+" --update on")
+	before := cluster.On(t, passive, daemon)
+	offer(t, "+hrun4", "haproxy")
+	clients := watch(t)
+	come := func(e labtest.Event) bool {
+		return e.Result == "changed" && strings.HasSuffix(e.Task, "restart pacemaker")
+	}
+	cluster.Interrupt(t, come, labtest.Kill(0), "hapx/upgrade", "--lock-wait", "1m")
+	es, code := upgrade(t)
+	if why := errorOf(es, active); code != 2 || !strings.Contains(why, "no other node is online and free") {
+		t.Errorf("exit %d, failed %q: %s", code, labtest.With(es, "failed"), why)
+	}
+	if versions(t, passive, "+hrun4") == 0 || cluster.On(t, passive, daemon) == before || versions(t, active, "+hrun4") != 0 {
+		t.Errorf("want only %s upgraded and restarted", passive)
+	}
+	cluster.On(t, passive, `[ "$(`+transient+` --query)" = on ] && ! cibadmin --query --scope nodes | grep standby`)
+	if now, _ := cluster.active(t); now != active {
+		t.Errorf("the service has moved to %s", now)
+	}
+	cluster.On(t, passive, transient+" --delete")
+	if es, code = upgrade(t); code != 0 || !slices.Equal(upgraded(es), []string{active}) {
+		t.Errorf("after the standby: exit %d, failed %q, upgraded %q", code, labtest.With(es, "failed"), upgraded(es))
 	}
 	clients.lostAtMost(30 * time.Second)
 	whole(t)

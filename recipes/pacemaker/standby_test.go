@@ -22,10 +22,15 @@ for file in "$ROOT"/node/*; do
 	[ ! -e "$file" ] || echo "<nvpair id=\"i-${file##*/}\" name=\"${file##*/}\" value=\"$(cat "$file")\"/>"
 done
 echo '</instance_attributes></node>'`,
-			"crm_attribute": `[ "$1 $2 $3 $4 $5 $6" = '--quiet --lifetime forever --node a --name' ] || exit 64
+			"crm_attribute": `case "$1 $2 $3 $4 $5 $6" in
+'--quiet --lifetime forever --node a --name') file=$ROOT/node/$7 ;;
+'--quiet --lifetime reboot --node a --name') file=$ROOT/transient-$7 ;;
+*) exit 64 ;;
+esac
 case $8 in
---update) echo "$9" >"$ROOT/node/$7" ;;
---delete) rm -f "$ROOT/node/$7" ;;
+--query) cat "$file" 2>/dev/null || echo "${10}" ;;
+--update) echo "$9" >"$file" ;;
+--delete) rm -f "$file" ;;
 *) exit 64 ;;
 esac`,
 		})
@@ -70,6 +75,25 @@ func TestStandby(t *testing.T) {
 		c, r := h.Apply(step.task)
 		if got := taskstest.Differences(c); got != step.want || r.Status != 0 {
 			t.Errorf("%s: %q %+v, want %q", step.task, got, r, step.want)
+		}
+	}
+}
+
+// A transient standby is lost when pacemaker restarts, and is set again afterwards.
+func TestStandbyKeepsTransient(t *testing.T) {
+	const transient sh.Script = "crm_attribute --quiet --lifetime reboot --node a --name standby "
+	for before, after := range map[sh.Script]string{"on": "on\n", "true": "on\n", "off": "unset\n"} {
+		h := node()(t, "dash")
+		h.Run(transient + "--update " + before)
+		h.Apply(pacemaker.Standby{Node: "a"})
+		h.Run(transient + "--delete")
+		h.Apply(pacemaker.Standby{Node: "a"}) // a resumed run
+		h.Apply(pacemaker.Standby{Node: "a", Off: true})
+		if got := h.Run(transient + "--query --default unset").Stdout; got != after {
+			t.Errorf("the transient standby was %s and is %q, want %q", before, got, after)
+		}
+		if left := h.Run(pacemaker.Standby{Node: "a"}.Probe()).Stdout; strings.Contains(left, "standby") {
+			t.Errorf("hrun's own standby is left: %s", left)
 		}
 	}
 }
