@@ -27,7 +27,8 @@ func (r Recipe) fencing(p *recipes.Play, nodes []inventory.Host) error {
 }
 
 // fencers returns a script that lists the devices with which this node can fence
-// the others. stonith_admin(8) lists local devices, but cluster-wide history.
+// the others. stonith_admin(8) lists local devices, but cluster-wide history, which
+// includes failures only with --verbose.
 func fencers(nodes []inventory.Host) sh.Script {
 	names := make([]string, len(nodes))
 	for i, n := range nodes {
@@ -36,8 +37,8 @@ func fencers(nodes []inventory.Host) sh.Script {
 	return `for node in ` + sh.Script(strings.Join(names, " ")) + `; do
 	said=$(timeout 20 stonith_admin --list "$node" 2>&1) || { printf 'silent %s\n' "$said"; exit 0; }
 	echo "can $node" $said
-	said=$(timeout 20 stonith_admin --history "$node" 2>&1) || { printf 'silent %s\n' "$said"; exit 0; }
-	case $said in *' failed'*) echo "failed $node" ;; esac
+	said=$(timeout 20 stonith_admin --history "$node" --verbose 2>&1) || { printf 'silent %s\n' "$said"; exit 0; }
+	if printf '%s\n' "$said" | grep ' failed' | grep -qv 'later attempt'; then echo "failed $node"; fi
 done`
 }
 
