@@ -5,15 +5,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// snapshot sets $status to the cluster's state, or to nothing if pacemaker is not
-// installed, and $addresses to the node's addresses. crm_mon exits 102 if pacemaker
-// is not running. Tasks share it as the query of their questions.
-const snapshot sh.Script = `{
-status=$(timeout 20 crm_mon -1 --inactive --output-as=xml)
-case $? in 0|127) ;; 102) status=down ;; *) false ;; esac && addresses=$(ip -o address show)
-}`
-
-// assess returns the script that evaluates a snapshot. It sets $verdict, and $retry
+// assess returns the script that evaluates a crmmon.Snapshot. It sets $verdict, and $retry
 // to the resources whose history has to be cleared.
 func (s Serving) assess() sh.Script {
 	script := "node=" + sh.Word(s.Node) + "\n" + assessment

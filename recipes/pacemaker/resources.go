@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/crmmon"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/cib"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -55,7 +56,7 @@ for part in '<current_dc present="true"' ` + sh.Word(`<resource id="`+r.Primitiv
 	for _, n := range r.Nodes {
 		answer += " " + sh.Word(`<node name="`+n+`"`)
 	}
-	return tasks.Question{Probe: r.Probe(), Query: snapshot, Answer: answer + `; do
+	return tasks.Question{Probe: r.Probe(), Query: crmmon.Snapshot, Answer: answer + `; do
 	case $status in *"$part"*) ;; *) return 1 ;; esac
 done
 echo holds`}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/recipes/internal/crmmon"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/cib"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -54,11 +55,11 @@ func (Serving) String() string { return "resources are started" }
 
 // Probe prints "started", "absent", or one of "waiting", "failed" and "refused"
 // with a reason.
-func (s Serving) Probe() sh.Script { return snapshot + " || exit\n" + s.answer() }
+func (s Serving) Probe() sh.Script { return crmmon.Snapshot + " || exit\n" + s.answer() }
 
 // Question implements [tasks.Questioner].
 func (s Serving) Question() tasks.Question {
-	return tasks.Question{Probe: s.Probe(), Query: snapshot, Answer: s.answer()}
+	return tasks.Question{Probe: s.Probe(), Query: crmmon.Snapshot, Answer: s.answer()}
 }
 
 func (s Serving) answer() sh.Script { return s.assess() + `printf '%s\n' "$verdict"` }
@@ -76,7 +77,7 @@ func (s Serving) Plan(got string) (c tasks.Change, err error) {
 	case "refused":
 		return c, fmt.Errorf("the service is not healthy: %s", why)
 	case "waiting", "failed":
-		holds := snapshot + " || exit\n" + s.assess() + `echo "${verdict#* }"; [ "$verdict" = started ]`
+		holds := crmmon.Snapshot + " || exit\n" + s.assess() + `echo "${verdict#* }"; [ "$verdict" = started ]`
 		poll, err := wait.Until{Name: s.String(), Holds: holds, Within: bound(s.Within)}.Plan("not yet\n")
 		c.Found = why
 		c.Differ("state", word, "started", s.retry()+poll.Script()+explain)
@@ -89,7 +90,7 @@ func (s Serving) Plan(got string) (c tasks.Change, err error) {
 // a start that began with an old file may yet fail.
 func (s Serving) retry() sh.Script {
 	const settle = "timeout 30 crm_resource --wait >/dev/null 2>&1\n"
-	return settle + snapshot + " || exit\n" + s.assess() + `for id in $retry; do
+	return settle + crmmon.Snapshot + " || exit\n" + s.assess() + `for id in $retry; do
 	timeout 70 crm_resource --refresh --resource "$id" --node "$node" || exit
 done
 [ -z "$retry" ] || ` + settle

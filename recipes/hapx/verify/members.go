@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/crmmon"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/recipes/internal/partition"
 )
@@ -53,7 +54,7 @@ func (s state) side() string {
 	if !s.DC.Present {
 		dc = "no coordinator"
 	}
-	return fmt.Sprintf(" with %s, %s, online: %s", dc, quorum, strings.Join(s.online(), " "))
+	return fmt.Sprintf(" with %s, %s, online: %s", dc, quorum, strings.Join(s.Online(), " "))
 }
 
 // members checks the state of each node.
@@ -77,7 +78,7 @@ func (s state) judgeMembers(names []string) (found string, faults health.Faults)
 	for _, n := range s.Nodes {
 		known = append(known, n.Name)
 		before := len(faults)
-		n.judge(&faults)
+		judgeMember(n, &faults)
 		if !slices.Contains(names, n.Name) {
 			faults.Add(n.Name+" is a node of the cluster, but is not in its inventory group", "add it to the group, or to the parameter removed, and "+apply)
 		}
@@ -93,7 +94,7 @@ func (s state) judgeMembers(names []string) (found string, faults health.Faults)
 	return fmt.Sprintf("%d of %d nodes healthy", well, len(names)), faults
 }
 
-func (n member) judge(faults *health.Faults) {
+func judgeMember(n crmmon.Node, faults *health.Faults) {
 	switch {
 	case n.Unclean:
 		faults.Add(n.Name+" is unclean: the cluster does not know what runs there", "make sure that it is powered off, then run on another node: stonith_admin --confirm "+n.Name)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/crmmon"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -23,16 +24,16 @@ func resources(nodes []inventory.Host, own []string) recipes.Late {
 
 func (s state) judgeResources(own []string) (found string, faults health.Faults) {
 	var known, places, running []string
-	for _, r := range s.resources() {
+	for _, r := range s.Resources.All() {
 		known = append(known, r.ID)
 		ours := slices.Contains(own, r.ID)
-		r.judge(ours, s.idle(r), &faults)
+		judgeResource(r, ours, s.idle(r), &faults)
 		if !ours || len(r.On) == 0 {
 			continue
 		}
-		running = append(running, r.ID+" on "+r.on())
-		if !slices.Contains(places, r.on()) {
-			places = append(places, r.on())
+		running = append(running, r.ID+" on "+on(r))
+		if !slices.Contains(places, on(r)) {
+			places = append(places, on(r))
 		}
 	}
 	for _, id := range own {
@@ -51,11 +52,11 @@ func (s state) judgeResources(own []string) (found string, faults health.Faults)
 
 // idle reports whether a resource is unmanaged only because its node or the
 // cluster is in maintenance.
-func (s state) idle(r resource) bool {
-	return s.Options.Maintenance || slices.ContainsFunc(s.Nodes, func(n member) bool { return n.Maintenance && r.on() == n.Name })
+func (s state) idle(r crmmon.Resource) bool {
+	return s.Options.Maintenance || slices.ContainsFunc(s.Nodes, func(n crmmon.Node) bool { return n.Maintenance && on(r) == n.Name })
 }
 
-func (r resource) on() string {
+func on(r crmmon.Resource) string {
 	names := make([]string, len(r.On))
 	for i, n := range r.On {
 		names[i] = n.Name
@@ -63,15 +64,15 @@ func (r resource) on() string {
 	return strings.Join(names, " and ")
 }
 
-func (r resource) judge(ours, idle bool, faults *health.Faults) {
+func judgeResource(r crmmon.Resource, ours, idle bool, faults *health.Faults) {
 	switch {
 	case r.Orphaned:
 		faults.Add(r.ID+" is no longer configured, but still known to the cluster", "on a node, run: crm_resource --cleanup --resource "+r.ID)
 		return
 	case r.Blocked:
-		faults.Add(r.ID+" is blocked: the cluster cannot safely recover it", "repair it manually on "+r.on()+", then run on a node: crm_resource --cleanup --resource "+r.ID)
+		faults.Add(r.ID+" is blocked: the cluster cannot safely recover it", "repair it manually on "+on(r)+", then run on a node: crm_resource --cleanup --resource "+r.ID)
 	case r.Failed:
-		faults.Add(r.ID+" has failed on "+r.on(), "fix the cause, then run on a node: crm_resource --cleanup --resource "+r.ID)
+		faults.Add(r.ID+" has failed on "+on(r), "fix the cause, then run on a node: crm_resource --cleanup --resource "+r.ID)
 	}
 	if !r.Managed && !idle {
 		faults.Add(r.ID+" is unmanaged: the cluster will not restart or move it", "on a node, run: crm_resource --meta --delete-parameter is-managed --resource "+r.ID+" (and likewise for maintenance, if that is set)")
@@ -79,7 +80,7 @@ func (r resource) judge(ours, idle bool, faults *health.Faults) {
 	switch {
 	case !ours:
 	case len(r.On) > 1:
-		faults.Add(r.ID+" runs on "+r.on(), "on a node, run crm_resource --refresh --resource "+r.ID+" to probe it again")
+		faults.Add(r.ID+" runs on "+on(r), "on a node, run crm_resource --refresh --resource "+r.ID+" to probe it again")
 	case len(r.On) == 1 && r.Role == "Started":
 	case r.TargetRole == "Stopped":
 		faults.Add(r.ID+" does not run: its target-role is Stopped", "on a node, run: crm_resource --meta --delete-parameter target-role --resource "+r.ID)
@@ -124,9 +125,9 @@ func judgeFailures(s state) (found string, faults health.Faults) {
 
 // recovered reports whether a resource runs again, and may still run on that node. The
 // OCF statuses 1 and 7 are "error" and "not running"; most others ban the node.
-func (s state) recovered(id string, f failure) bool {
-	runs := func(r resource) bool { return r.ID == id && r.Role == "Started" && !r.Failed }
-	if f.Task != "monitor" || f.Code != "1" && f.Code != "7" || !slices.ContainsFunc(s.resources(), runs) {
+func (s state) recovered(id string, f crmmon.Failure) bool {
+	runs := func(r crmmon.Resource) bool { return r.ID == id && r.Role == "Started" && !r.Failed }
+	if f.Task != "monitor" || f.Code != "1" && f.Code != "7" || !slices.ContainsFunc(s.Resources.All(), runs) {
 		return false
 	}
 	for _, n := range s.History {

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
+	"github.com/hrun-dev/hrun/recipes/internal/crmmon"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
@@ -79,9 +80,6 @@ type ordinary struct{}
 
 func (ordinary) String() string { return "all nodes are in service" }
 
-// snapshot sets $status to the output of crm_mon. It is the query of other tasks, too.
-func snapshot() sh.Script { return pacemaker.Serving{}.Question().Query }
-
 const classify sh.Script = `case $status in
 *' maintenance-mode="true"'*|*' online="false"'*|*' standby="true"'*|*' maintenance="true"'*|*' managed="false"'*|*'<ban id="cli-'*) echo unusual ;;
 *'<current_dc present="true"'*) echo ordinary ;;
@@ -89,11 +87,11 @@ const classify sh.Script = `case $status in
 esac`
 
 // Probe prints "ordinary" or "unusual".
-func (ordinary) Probe() sh.Script { return snapshot() + " || exit\n" + classify }
+func (ordinary) Probe() sh.Script { return crmmon.Snapshot + " || exit\n" + classify }
 
 // Question implements [tasks.Questioner].
 func (o ordinary) Question() tasks.Question {
-	return tasks.Question{Probe: o.Probe(), Query: snapshot(), Answer: classify}
+	return tasks.Question{Probe: o.Probe(), Query: crmmon.Snapshot, Answer: classify}
 }
 
 // Plan fails unless the cluster is ordinary.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/crmmon"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 )
@@ -103,6 +104,9 @@ func (c cluster) report() (faults health.Faults) {
 		faults.Add(c.headline()+": "+overrides[0].What, overrides[0].Remedy)
 	case !c.up() && !c.elsewhere() && c.some(func(v view) bool { return v.has("held") }):
 		faults.Add("the service is down: haproxy does not run on the node with "+c.best.facts["vip"], c.apply())
+	case !c.up() && !c.elsewhere() && len(c.unreachable) > 0 && c.linksDown():
+		faults.Add("the service is down: the interface of a VIP is down on "+strings.Join(c.best.Online(), " and ")+", and "+c.missing(),
+			"bring "+strings.Join(c.unreachable, " and ")+" back, or repair the link; with fencing, a node that loses its link may have powered off its peer")
 	case !c.up() && !c.elsewhere():
 		faults.Add("the service is down: no node holds "+c.best.facts["vip"], "the findings below give the cause; if there is none, "+c.apply())
 	case !spare && len(c.unreachable) > 0:
@@ -110,7 +114,7 @@ func (c cluster) report() (faults health.Faults) {
 	case !spare && len(c.bans()) > 0:
 		b := c.bans()[0]
 		why := "the constraint " + b.ID + " keeps " + b.Resource + " off " + b.Node
-		if strings.Contains(b.ID, "-link-") {
+		if forLink(b) {
 			why = "the interface of a VIP is down on " + b.Node
 		}
 		faults.Add(c.headline()+": "+why, "")
@@ -178,11 +182,11 @@ func (c cluster) stuck() (health.Fault, bool) {
 func (c cluster) spare() bool {
 	able := 0
 	for _, n := range c.best.Nodes {
-		if n.Online && !n.Standby && !n.Maintenance && !slices.ContainsFunc(c.bans(), func(b ban) bool { return b.Node == n.Name }) {
+		if n.Online && !n.Standby && !n.Maintenance && !slices.ContainsFunc(c.bans(), func(b crmmon.Ban) bool { return b.Node == n.Name }) {
 			able++
 		}
 	}
-	for _, r := range c.best.Resources {
+	for _, r := range c.best.Resources.Primitives {
 		if c.own(r.ID) && !r.Managed {
 			return false
 		}
@@ -193,8 +197,19 @@ func (c cluster) spare() bool {
 func (c cluster) own(resource string) bool { return resource == c.VIP.Resource || resource == c.proxy }
 
 // bans returns the constraints that keep the service off a node.
-func (c cluster) bans() []ban {
-	return slices.DeleteFunc(slices.Clone(c.best.Bans), func(b ban) bool { return !b.absolute() || !c.own(b.Resource) })
+func (c cluster) bans() []crmmon.Ban {
+	return slices.DeleteFunc(slices.Clone(c.best.Bans), func(b crmmon.Ban) bool { return !b.Absolute() || !c.own(b.Resource) })
+}
+
+// forLink reports whether a ban is due to an interface that is down.
+func forLink(b crmmon.Ban) bool { return strings.Contains(b.ID, "-link-") }
+
+// linksDown reports whether that keeps the service off all online nodes.
+func (c cluster) linksDown() bool {
+	online := c.best.Online()
+	return len(online) > 0 && !slices.ContainsFunc(online, func(name string) bool {
+		return !slices.ContainsFunc(c.bans(), func(b crmmon.Ban) bool { return b.Node == name && forLink(b) })
+	})
 }
 
 // overrides returns what someone has set to keep pacemaker from moving the service.
@@ -220,7 +235,7 @@ func (c cluster) overrides() (all health.Faults) {
 			all.Add(n.Name+" is in maintenance", c.run("crm_attribute --name maintenance --delete --node "+n.Name))
 		}
 	}
-	for _, r := range v.Resources {
+	for _, r := range v.Resources.Primitives {
 		if !r.Managed && !maintained && c.own(r.ID) {
 			all.Add(r.ID+" is unmanaged", c.run("crm_resource --meta --delete-parameter is-managed --resource "+r.ID+" && crm_resource --meta --delete-parameter maintenance --resource "+r.ID))
 		}

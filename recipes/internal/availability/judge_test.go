@@ -83,6 +83,8 @@ func TestJudge(t *testing.T) {
 		{"administrator's maintenance, holder cut off", dead, seen("taken: yes", paused, aOffline), "the service may be down", "power off a first, and then, " + endOnB, "warns"},
 		{"interrupted, service down", seen(paused, byHrun), seen(paused, byHrun), "the service is down: an unfinished change", "", "warns"},
 		{"interrupted, not fenced", dead, seen(paused, byHrun, aOffline+` unclean="true"`), "the service is down", endOnB + " && stonith_admin --confirm a", "fails"},
+		{"fenced by a node without a link", dead, seen(aOffline, `<bans> => <bans><ban id="hrun-link-x" resource="haproxy-resource" node="b" weight="-INFINITY"/>`),
+			"the service is down: the interface of a VIP is down on b, and a is unreachable", "may have powered off its peer", ""},
 		{"haproxy gone", seen("held: yes"), seen(), "the service is down: haproxy does not run", "hapx@edge to this cluster", ""},
 		{"pacemaker stopped everywhere", recipes.Answer{Printed: "vip: 192.0.2.10\n"}, recipes.Answer{Printed: "vip: 192.0.2.10\n"}, "the service is down: no node holds 192.0.2.10", "hapx@edge to this cluster", ""},
 	} {

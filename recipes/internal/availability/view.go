@@ -1,10 +1,10 @@
 package availability
 
 import (
-	"encoding/xml"
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/recipes/internal/crmmon"
 	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -31,58 +31,19 @@ printf '%s\n' "$status"`
 
 // view is the cluster as one node sees it.
 type view struct {
-	host  string
-	facts map[string]string // the lines of source before the status
-	status
-}
-
-// status is the part of crm_mon's output that matters here. It is zero if pacemaker
-// does not answer.
-type status struct {
-	DC struct {
-		Present bool `xml:"present,attr"`
-		Quorum  bool `xml:"with_quorum,attr"`
-	} `xml:"summary>current_dc"`
-	Options struct {
-		Policy      string `xml:"no-quorum-policy,attr"`
-		Maintenance bool   `xml:"maintenance-mode,attr"`
-	} `xml:"summary>cluster_options"`
-	Nodes     []node `xml:"nodes>node"`
-	Resources []struct {
-		ID      string `xml:"id,attr"`
-		Managed bool   `xml:"managed,attr"`
-	} `xml:"resources>resource"`
-	Bans []ban `xml:"bans>ban"`
-}
-
-// ban is a location constraint with a negative score.
-type ban struct {
-	ID       string `xml:"id,attr"`
-	Resource string `xml:"resource,attr"`
-	Node     string `xml:"node,attr"`
-	Weight   string `xml:"weight,attr"`
-}
-
-func (b ban) absolute() bool { return b.Weight == "-INFINITY" || b.Weight == "-1000000" }
-
-type node struct {
-	Unclean     bool   `xml:"unclean,attr"`
-	Name        string `xml:"name,attr"`
-	Online      bool   `xml:"online,attr"`
-	Standby     bool   `xml:"standby,attr"`
-	Maintenance bool   `xml:"maintenance,attr"`
+	host          string
+	facts         map[string]string // the lines of source before the status
+	crmmon.Status                   // zero if pacemaker does not answer
 }
 
 func parse(host, text string) view {
 	v := view{host: host, facts: map[string]string{}}
-	head, status, found := strings.Cut(text, "<pacemaker-result")
+	head, _, _ := strings.Cut(text, crmmon.Begin)
 	for line := range strings.Lines(head) {
 		key, value, _ := strings.Cut(line, ":")
 		v.facts[key] = strings.TrimSpace(value)
 	}
-	if found {
-		_ = xml.Unmarshal([]byte("<pacemaker-result"+status), &v.status) // like no answer, which other checks report
-	}
+	v.Status, _ = crmmon.Parse(text) // like no answer, which other checks report
 	return v
 }
 
@@ -101,5 +62,5 @@ func (v view) blocked() bool {
 func (v view) interrupted() bool { return v.Options.Maintenance && v.facts["mark"] == "hrun" }
 
 func (v view) online(name string) bool {
-	return slices.ContainsFunc(v.Nodes, func(n node) bool { return n.Name == name && n.Online })
+	return slices.ContainsFunc(v.Nodes, func(n crmmon.Node) bool { return n.Name == name && n.Online })
 }
