@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// agent is a fence agent that powers nothing, but notes what it is asked for.
+// agent is a fence agent that notes what it is asked for. Only with a [pdu] does it
+// power anything off.
 //
 //go:embed testdata/fence_hruntest
 var agent string

@@ -6,6 +6,7 @@ package nodes_test
 
 import (
 	"fmt"
+	"net/netip"
 	"os"
 	"regexp"
 	"slices"
@@ -16,13 +17,16 @@ import (
 )
 
 // trial is the lab, a bastion and five machines, of which some are nodes.
-type trial struct{ *labtest.Lab }
+type trial struct {
+	*labtest.Lab
+	fencing string // if set, [trial.nodes] adds it to the parameters of pacemaker
+}
 
 const all = 5
 
 // start creates the machines, with the first two in the group hapx.
 func start(t *testing.T) trial {
-	return trial{labtest.Start(t, "../../../examples/hapx.yaml",
+	return trial{Lab: labtest.Start(t, "../../../examples/hapx.yaml",
 		"        hapx-node01:\n          hrun_address: 192.168.4.21/27\n        hapx-node02:\n          hrun_address: 192.168.4.22/27\n      vars:\n        hrun_via: busybox\n\n",
 		groups(name(1), name(2))[len("    hapx:\n      hosts:\n"):],
 		"        bastions:\n        hapx:\n", "        bastions:\n        hapx:\n        spares:\n")}
@@ -69,6 +73,14 @@ func (l trial) nodes(t *testing.T, nodes []string, lines ...string) {
 	}
 	own, _, _ := strings.Cut(described.ReplaceAllLiteralString(string(text), groups(nodes...)), "      #trial\n")
 	own += "      #trial\n"
+	if l.fencing != "" {
+		const pacemaker = "pacemaker: {"
+		if i := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, pacemaker) }); i >= 0 {
+			lines[i] = pacemaker + l.fencing + ", " + lines[i][len(pacemaker):]
+		} else {
+			lines = append(lines, pacemaker+l.fencing+"}")
+		}
+	}
 	for _, line := range lines {
 		own += "      " + line + "\n"
 	}
@@ -91,13 +103,42 @@ func (l trial) killed(t *testing.T, at string) {
 // anything any more.
 func (l trial) crash(t *testing.T, machine string) {
 	t.Helper()
-	group := "/hrun/" + l.Name + "/machine/" + machine + "/cgroup.kill"
-	for _, root := range []string{"/sys/fs/cgroup", "/sys/fs/cgroup/unified"} {
-		if os.WriteFile(root+group, []byte("1"), 0) == nil {
-			return
+	if !l.control(machine, "cgroup.kill", "1") {
+		t.Fatalf("%s does not run", machine)
+	}
+}
+
+// control writes to a file of a machine's cgroup, and reports whether there is one.
+func (l trial) control(machine, file, value string) bool {
+	return slices.ContainsFunc([]string{"/sys/fs/cgroup", "/sys/fs/cgroup/unified"}, func(root string) bool {
+		return os.WriteFile(root+"/hrun/"+l.Name+"/machine/"+machine+"/"+file, []byte(value), 0) == nil
+	})
+}
+
+// nic is the machines' interface.
+const nic = "enp0s3.41"
+
+// ip runs ip in the network of a machine, which need not be reachable.
+func (l trial) ip(t *testing.T, machine, args string) {
+	t.Helper()
+	if out, err := l.InNetwork(machine, "ip", strings.Fields(args)...).CombinedOutput(); err != nil {
+		t.Fatalf("%s: ip %s: %v\n%s", machine, args, err, out)
+	}
+}
+
+// holders returns those of the machines that have an address.
+func (l trial) holders(t *testing.T, address string, machines ...string) (have []string) {
+	t.Helper()
+	for _, m := range machines {
+		all, err := l.Addresses(m)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if slices.ContainsFunc(all, func(p netip.Prefix) bool { return p.Addr().String() == address }) {
+			have = append(have, m)
 		}
 	}
-	t.Fatalf("%s does not run", machine)
+	return have
 }
 
 // active returns the node that runs the proxy, as another one says.

@@ -6,6 +6,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
 // Each step leaves two healthy nodes.
@@ -64,6 +67,17 @@ func (l trial) firstStep(t *testing.T, recipe, want string) (host, command strin
 func (l trial) served(t *testing.T) {
 	t.Helper()
 	l.Eventually(t, "busybox", "curl -fsS -m 2 -o /dev/null "+statsPage)
+}
+
+// outage injects a fault, waits for the service, and logs what clients have seen.
+func (l trial) outage(t *testing.T, what string, fault func()) labtest.Outage {
+	t.Helper()
+	clients := l.Watch(t, "busybox", statsPage, time.Second)
+	fault()
+	l.served(t)
+	seen := clients.End(t)
+	t.Logf("%s: %d of %d requests lost, at most %v between answers", what, seen.Lost, seen.Asked, seen.Longest.Round(time.Millisecond))
+	return seen
 }
 
 // recovers boots all machines, and checks that one apply leaves one holder.
@@ -164,9 +178,10 @@ func (l trial) watchdog(t *testing.T) {
 
 	l.nodes(t, first(2), key("e"), "pacemaker: {maintenance_timeout: 20s}")
 	l.killed(t, "handler enter maintenance mode")
-	l.crash(t, active)
-	l.ended(t, passive)
-	l.served(t)
+	l.outage(t, "the active node dies in maintenance mode", func() {
+		l.crash(t, active)
+		l.ended(t, passive)
+	})
 	l.recovers(t)
 }
 
@@ -175,7 +190,7 @@ func (l trial) activeDies(t *testing.T) {
 	l.nodes(t, first(2), key("f"), never)
 	l.killed(t, "handler enter maintenance mode")
 	l.crash(t, active)
-	l.Eventually(t, passive, "crm_mon -1 | grep OFFLINE")
+	l.Eventually(t, passive, "crm_mon -1 | grep -i offline")
 	l.firstStep(t, "hapx/verify", "the service is down")
 	host, command := l.firstStep(t, "hapx", "the service is down")
 	l.On(t, host, command)
@@ -190,6 +205,7 @@ func (l trial) rebootsWithNewKey(t *testing.T) {
 	l.killed(t, "handler enter maintenance mode")
 	l.ended(t, passive)
 	l.crash(t, passive)
+	l.Eventually(t, active, "crm_mon -1 | grep OFFLINE") // with fencing, only after that
 	l.Apply(t, "vm")
 	l.Eventually(t, passive, "journalctl -b -u hrun-maintenance | grep 'stays on: a node is offline, and another machine may hold'")
 	l.On(t, passive, "! "+holds)
