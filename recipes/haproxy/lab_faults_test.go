@@ -115,7 +115,8 @@ func (p proxies) frozen(t *testing.T) {
 		{"worker", "pkill -STOP -n -x haproxy", false},
 		{"master", "pkill -STOP -o -x haproxy", true},
 		{"old worker", `old=$(pgrep -n -x haproxy)
-systemd-run -q bash -c 'exec 3<>/dev/tcp/127.0.0.1/6443; sleep 60'; sleep 1
+systemd-run -q bash -c 'exec 3<>/dev/tcp/127.0.0.1/6443; sleep 60'
+until ss -Htnp src 127.0.0.1:6443 | grep -q pid=$old,; do sleep 0.1; done
 pkill -USR2 -o -x haproxy
 until [ $(pgrep -n -x haproxy) != $old ] && ! ss -Hltnp | grep -q pid=$old,; do sleep 0.1; done
 kill -STOP $old`, true},
