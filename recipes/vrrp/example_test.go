@@ -67,6 +67,7 @@ func Example() {
 	// file /usr/local/sbin/proxy-watchdog -> restart proxy-watchdog
 	// unit file proxy-watchdog.service -> restart proxy-watchdog
 	// unit proxy-watchdog
+	// the VIPs stay in place while shared settings change
 	// packages procps
 	// directory /usr/libexec
 	// directory /usr/libexec/keepalived
@@ -87,6 +88,10 @@ func Example() {
 	// then reload keepalived
 	// --- proxy
 	// reload of haproxy
+	// --- agreement
+	// all routers run with the same settings
+	// --- election
+	// the router takes part in elections
 	// --- preferred router
 	// wait until 192.168.1.100 is back
 	// --- former VIPs

@@ -21,20 +21,24 @@ type standing struct {
 	// other, and all take the VIPs. The keys are those of settingNames.
 	shared  map[string]string
 	unicast []string // the addresses of all routers, sorted
+	vips    []string // all of them, without prefix lengths
 }
 
 // settingNames lists the shared settings as messages name them.
 var settingNames = []string{"password", "router id", "advertisement interval", "main VIP", "interface", "unicast setting", "members"}
 
-// standingSource prints the input of parseStanding. It leaves out an interface that no
-// longer exists, so that a node can follow a renamed one by itself.
+// configSource prints the configuration for parseStanding. It leaves out an interface that
+// no longer exists, so that a node can follow a renamed one by itself.
+const configSource sh.Script = `echo configured
+	while read -r word rest; do
+		[ "$word" = interface ] && ! [ -e "/sys/class/net/$rest" ] || printf '> %s %s\n' "$word" "$rest"
+	done <` + configPath
+
+// standingSource prints the input of parseStanding.
 func standingSource() sh.Script {
 	reload := recipes.Debt{Handler: &recipes.Handler{Name: keepalived.Reload}}.File()
 	return `if [ -r ` + configPath + ` ]; then
-	echo configured
-	while read -r word rest; do
-		[ "$word" = interface ] && ! [ -e "/sys/class/net/$rest" ] || printf '> %s %s\n' "$word" "$rest"
-	done <` + configPath + `
+	` + configSource + `
 	if systemctl is-active --quiet keepalived; then echo runs; fi
 	if [ -e "$hrun_state"/owed/` + sh.Word(reload) + ` ]; then echo pending; fi
 fi
@@ -66,9 +70,11 @@ func parseConfig(text string) standing {
 		case len(f) == 0 || strings.ContainsAny(f[0][:1], "#!"):
 		case f[0] == "}" || f[len(f)-1] == "{":
 			block = f[0]
-		case block == "virtual_ipaddress":
+		case block == "virtual_ipaddress", block == "virtual_ipaddress_excluded":
 			address, _, _ := strings.Cut(f[0], "/")
-			s.shared["main VIP"] += address + " "
+			if s.vips = append(s.vips, address); block == "virtual_ipaddress" {
+				s.shared["main VIP"] += address + " "
+			}
 		case block == "unicast_peer":
 			s.shared["unicast setting"], s.unicast = "on", append(s.unicast, f[0])
 		case len(f) > 1 && f[0] == "unicast_src_ip":

@@ -151,9 +151,10 @@ func (r Recipe) Build(p *recipes.Play) error {
 	preflight.First(p, nodes, of(routers, func(n keepalived.Named) recipes.Role { return r.fit(n, all) }), agreement{r, routers, all}, r.Proxy.Preflight(), r.Proxy.Bindable(r.kernel()), filter.Preflight())
 	r.leave(p, removed)
 	p.Stage("nodes", nodes, r.gateway(), haproxy.RHEL{}, r.node(nodes, routers), r.trust(p), r.proxyRole(nodes, filter),
-		of(routers, unhurried),
+		of(routers, r.contest), of(routers, unhurried),
 		r.health(), r.kubeadmOf(r.GroupName()))
 	r.rollback(nodes).Stage(p)
+	r.reconcile(p, nodes, routers)
 	preferred(p, nodes, routers)
 	leftovers(p, nodes, routers)
 	if r.Kubeadm.Group != r.GroupName() && r.Kubeadm.Path != none {

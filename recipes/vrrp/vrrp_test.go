@@ -199,12 +199,12 @@ func TestKubeadm(t *testing.T) {
 		if strings.HasSuffix(nodes, want[0]) != (group == "vrrp") && want[0] != "" || strings.Contains(nodes, "kubernetes") != (want[0] != "") {
 			t.Errorf("%s: %s", group, nodes)
 		}
-		if len(p.Stages) > 7 != (want[1] != "") || want[1] != "" && recipestest.Outline(p.Stages[5].Hosts[0]) != want[1] {
+		if len(p.Stages) > 9 != (want[1] != "") || want[1] != "" && recipestest.Outline(p.Stages[7].Hosts[0]) != want[1] {
 			t.Errorf("%s: %d stages", group, len(p.Stages))
 		}
 	}
 	p, err := build(t, inv, vrrp.Recipe{Kubeadm: vrrp.Kubeadm{Path: "none", Group: "masters"}})
-	if err != nil || len(p.Stages) != 7 || strings.Contains(recipestest.Outline(p.Stages[1].Hosts[0]), "kubernetes") {
+	if err != nil || len(p.Stages) != 9 || strings.Contains(recipestest.Outline(p.Stages[1].Hosts[0]), "kubernetes") {
 		t.Errorf("%v, although nobody is to get it", err)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -19,6 +20,8 @@ for process in /proc/[0-9]*; do
 	{ read -r id called how rest <"$process/stat"; } 2>/dev/null || continue
 	case $called,$how in '(keepalived),T') echo 'keepalived has been stopped by a signal: it receives no advertisements and cannot release the VIP'; exit 1 ;; esac
 done
+` + liveness.Yields + `
+if yields; then echo 'a change is unfinished, so this node stays out of the election while another serves the VIPs'; exit 1; fi
 invocation=$(systemctl show --property=InvocationID --value keepalived) || exit 2
 log=$(journalctl --quiet --output=cat "_SYSTEMD_INVOCATION_ID=$invocation") || exit 2
 printf '%s\n' "$log" | ` + sh.Cmd("awk", "-v", "instance=("+name+")", lastState),
@@ -58,6 +61,8 @@ func (r Router) Plan(got string) (tasks.Change, error) {
 		r.Remedy = run + "start keepalived"
 	case strings.Contains(got, "stopped by a signal"):
 		r.Remedy = run + "restart keepalived"
+	case strings.Contains(got, "a change is unfinished"):
+		r.Remedy = "apply the recipe vrrp to this cluster, which finishes the change"
 	case strings.Contains(got, " haproxy "):
 		r.Remedy = run + "restart haproxy"
 	case strings.Contains(got, " gateway "):

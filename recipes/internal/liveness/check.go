@@ -5,16 +5,41 @@ import (
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // CheckPath is the program with which keepalived tracks haproxy.
 const CheckPath = "/usr/libexec/keepalived/proxy-runs"
 
+// ContestedPath lists the VIPs that a second router could take during a change of shared
+// settings, as lines of "ADDRESS PORT". It exists only until all routers have reloaded;
+// its name carries the version.
+const ContestedPath = "/etc/keepalived/contested-vips.1"
+
+// Yields defines a function that succeeds if this node has no contested VIP, and a proxy
+// elsewhere accepts connections on one. It takes at most a second.
+const Yields sh.Script = `yields() {
+	[ -r ` + ContestedPath + ` ] && shown=$(ip -o addr show) || return
+	while read -r vip port; do
+		case $shown in *" $vip/"*) return 1 ;; esac
+	done <` + ContestedPath + `
+	[ -n "$(while read -r vip port; do
+		timeout 1 bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo served' "$vip" "$port" 2>/dev/null &
+	done <` + ContestedPath + `)" ]
+}`
+
+// The rule for contested VIPs is not a script of its own, because a master that reloads
+// with a new script may release the VIPs.
 const check = `#!/bin/sh
 # Written by hrun; changes are lost.
 #
 # keepalived's check of haproxy: it fails if there is none, or if the current worker
 # is stopped. It needs no privileges, and a busy haproxy cannot delay it.
+#
+# During an unfinished change, it also fails while another node serves the VIPs.
+
+` + string(Yields) + `
+! yields || exit 1
 
 { read -r master <` + pidPath + `; } 2>/dev/null || master= # then any haproxy counts
 newest=-1 verdict=1

@@ -2,6 +2,7 @@ package liveness
 
 import (
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -50,4 +51,33 @@ func TestFrozenWorkerIsSeenAndResumed(t *testing.T) {
 		t.Fatal(r.Err())
 	}
 	expect("repaired", "", true)
+}
+
+func TestYields(t *testing.T) {
+	proxy, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer proxy.Close()
+	served, dead := fmt.Sprintln("127.0.0.1", proxy.Addr().(*net.TCPAddr).Port), "127.0.0.1 0\n"
+	for name, c := range map[string]struct {
+		list, own string
+		want      bool
+	}{
+		"no change":           {"", "192.0.2.1", false},
+		"another node serves": {dead + served, "192.0.2.1", true},
+		"this node serves":    {served, "127.0.0.1", false},
+		"nobody serves":       {dead, "192.0.2.1", false},
+	} {
+		h := taskstest.NewHost(t, "dash", map[string]string{"ip": "echo 2: eth0 inet " + c.own + "/24", "timeout": `shift; exec "$@"`})
+		list := filepath.Join(h.Root, "list")
+		if c.list != "" {
+			if err := os.WriteFile(list, []byte(c.list), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if r := h.Run(sh.Script(strings.ReplaceAll(string(Yields), ContestedPath, list)) + "\nyields"); (r.Status == 0) != c.want {
+			t.Errorf("%s: %+v", name, r)
+		}
+	}
 }

@@ -50,6 +50,10 @@ func Example() {
 	// --- nodes of lb1, changes nothing: true
 	// --- proxy of lb1, changes nothing: true
 	// reload of haproxy
+	// --- agreement of lb1, changes nothing: true
+	// all routers run with the same settings
+	// --- election of lb1, changes nothing: true
+	// the router takes part in elections
 	// --- preferred router of lb1, changes nothing: true
 	// wait until 192.168.1.100 is back
 	// --- former VIPs of lb1, changes nothing: true

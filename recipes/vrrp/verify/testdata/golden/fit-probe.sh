@@ -5,6 +5,16 @@ for process in /proc/[0-9]*; do
 	{ read -r id called how rest <"$process/stat"; } 2>/dev/null || continue
 	case $called,$how in '(keepalived),T') echo 'keepalived has been stopped by a signal: it receives no advertisements and cannot release the VIP'; exit 1 ;; esac
 done
+yields() {
+	[ -r /etc/keepalived/contested-vips.1 ] && shown=$(ip -o addr show) || return
+	while read -r vip port; do
+		case $shown in *" $vip/"*) return 1 ;; esac
+	done </etc/keepalived/contested-vips.1
+	[ -n "$(while read -r vip port; do
+		timeout 1 bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo served' "$vip" "$port" 2>/dev/null &
+	done </etc/keepalived/contested-vips.1)" ]
+}
+if yields; then echo 'a change is unfinished, so this node stays out of the election while another serves the VIPs'; exit 1; fi
 invocation=$(systemctl show --property=InvocationID --value keepalived) || exit 2
 log=$(journalctl --quiet --output=cat "_SYSTEMD_INVOCATION_ID=$invocation") || exit 2
 printf '%s\n' "$log" | awk -v 'instance=(VI_1)' 'index($0, instance) == 1 && tolower($2 " " $4) == "entering state" { state = $3 }
