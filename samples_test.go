@@ -4,8 +4,10 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -57,6 +59,40 @@ func TestEveryTaskIsASampler(t *testing.T) {
 			t.Errorf("%s has a Sample now, although %s", name, why)
 		}
 	}
+}
+
+// Differ derives the Op from the values. A step that is written out must say what it does.
+func TestEveryStepLiteralHasAnOp(t *testing.T) {
+	steps := 0
+	for file, code := range goFiles(t) {
+		if strings.HasSuffix(file, "_test.go") || !strings.HasPrefix(file, "tasks/") && !strings.HasPrefix(file, "recipes/") || file == "tasks/task.go" {
+			continue
+		}
+		positions := token.NewFileSet()
+		syntax, err := parser.ParseFile(positions, file, code, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for node := range ast.Preorder(syntax) {
+			literal, ok := node.(*ast.CompositeLit)
+			if !ok || !hasKey(literal, "Field") || !hasKey(literal, "Do") {
+				continue
+			}
+			if steps++; !hasKey(literal, "Op") {
+				t.Errorf("%s: the step has no Op", positions.Position(literal.Pos()))
+			}
+		}
+	}
+	if steps < 30 {
+		t.Errorf("only %d steps were found", steps)
+	}
+}
+
+func hasKey(literal *ast.CompositeLit, key string) bool {
+	return slices.ContainsFunc(literal.Elts, func(e ast.Expr) bool {
+		pair, ok := e.(*ast.KeyValueExpr)
+		return ok && types.ExprString(pair.Key) == key
+	})
 }
 
 // receiver returns the name of a method's type.

@@ -87,15 +87,15 @@ func (d Debt) Plan(got string) (c tasks.Change, err error) {
 	case Free:
 	case Owed:
 		if d.IsTurn() {
-			c.Differ("state", "begun", "ended", forget)
+			c.Add(tasks.Step{Op: tasks.Remove, Field: "state", Was: "begun", Want: "ended", Do: forget})
 			break
 		}
-		c.Differ("debt", "owed", "none", sh.Lines(sh.Subshell(d.Handler.Action.Do()), forget))
+		c.Add(tasks.Step{Op: tasks.Run, Field: "debt", Was: "owed", Want: "none", Do: sh.Lines(sh.Subshell(d.Handler.Action.Do()), forget)})
 		if r, ok := d.Handler.Action.(tasks.Rebooter); ok {
 			c.Reboots = r.Reboots()
 		}
 	case PaidSince:
-		c.Differ("debt", "paid since by itself", "none", forget)
+		c.Add(tasks.Step{Op: tasks.Remove, Field: "debt", Was: "paid since by itself", Want: "none", Do: forget})
 	default:
 		return c, fmt.Errorf("probe printed %q", got)
 	}

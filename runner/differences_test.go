@@ -4,7 +4,9 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
 func TestCheckReportsEveryDifference(t *testing.T) {
@@ -25,5 +27,19 @@ func TestCheckReportsEveryDifference(t *testing.T) {
 	}
 	if l.tree() != before {
 		t.Error("check has changed something")
+	}
+}
+
+func TestEventsSayWhatAStepDoes(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	rec, _, err := l.run(true, l.stage("work", func(h *recipes.Host) {
+		h.Do(wait.Until{Name: "never", Holds: "false"})
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if steps := rec.find("wait until never").Steps; len(steps) != 1 || steps[0].Op != tasks.Run || steps[0].Summary.Planned != "would wait" {
+		t.Errorf("check reports %+v", steps)
 	}
 }

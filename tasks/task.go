@@ -109,11 +109,19 @@ type Change struct {
 
 // Step is one difference and the apply script that removes it. Keeping both in
 // one value ensures that the diff matches what apply does.
+//
+// Was or Want is "absent" for something that does not exist. "present", or
+// "present, " and some details, is the other side of that if there is no better
+// value. The fields "content" and "path" stand for what the task's name names.
 type Step struct {
 	Field     string // what differs, e.g. "mode"
 	Was, Want string // shown in the diff; may span lines; must not contain secrets
 	Do        sh.Script
-	Op        Op // what Do does; the zero value means Update
+	Op        Op // what Do does; see [Step.Operation] for the zero value
+
+	// Summary optionally replaces the words that output derives from Op and the
+	// values. It is not part of saved plans, so its wording may change.
+	Summary Summary
 
 	// Preview is an optional read-only script that prints the side effects of
 	// the change, such as which cluster resources would restart. The runner
@@ -139,6 +147,28 @@ const (
 	Run    Op = "run" // runs a script, or waits for something
 )
 
+// Operation returns Op. If that is not set, it returns Create if Was is
+// "absent", Remove if Want is, and Update otherwise.
+func (s Step) Operation() Op {
+	switch {
+	case s.Op != "":
+		return s.Op
+	case s.Was == "absent":
+		return Create
+	case s.Want == "absent":
+		return Remove
+	}
+	return Update
+}
+
+// Summary describes a [Step] in a few words, on one line and without secrets.
+// Set both texts or neither.
+type Summary struct {
+	Planned  string // such as "would clone"
+	Done     string // such as "cloned"
+	Complete bool   // single-line values would add nothing, so a diff leaves them out
+}
+
 // Upload is a local file that an apply script needs on the host.
 type Upload struct {
 	Path   string // on the control node
@@ -146,10 +176,17 @@ type Upload struct {
 	SHA256 string // 64 hexadecimal digits; the upload fails if the file no longer matches
 }
 
-// Differ adds a step unless was equals want.
+// Differ adds a step unless was equals want. Its Op follows from the values; see
+// [Step.Operation].
 func (c *Change) Differ(field, was, want string, do sh.Script) {
-	if was != want {
-		c.Steps = append(c.Steps, Step{Field: field, Was: was, Want: want, Do: do})
+	c.Add(Step{Field: field, Was: was, Want: want, Do: do})
+}
+
+// Add is like [Change.Differ], for a step with further fields.
+func (c *Change) Add(s Step) {
+	if s.Was != s.Want {
+		s.Op = s.Operation()
+		c.Steps = append(c.Steps, s)
 	}
 }
 

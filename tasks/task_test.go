@@ -19,7 +19,7 @@ func TestChangeScriptStopsAtTheFirstFailure(t *testing.T) {
 	}
 }
 
-func TestDifferenceWithoutRemedyIsInvalid(t *testing.T) {
+func TestDifferenceWithoutApplyScriptIsInvalid(t *testing.T) {
 	var c tasks.Change
 	c.Differ("mode", "600", "644", "")
 	if err := c.Validate(); err == nil || err.Error() != `mode differs ("600", want "644") but has no apply script` {
@@ -38,5 +38,23 @@ func TestOnlyOneStepMayUpload(t *testing.T) {
 	c.Steps = append(c.Steps, tasks.Step{Field: "c", Do: "true", Upload: &tasks.Upload{Path: "/two"}})
 	if err := c.Validate(); err == nil || err.Error() != "c uploads /two, but only one step of a change may upload a file" {
 		t.Error(err)
+	}
+}
+
+func TestOpFollowsFromTheValuesUnlessSet(t *testing.T) {
+	for _, test := range []struct {
+		step tasks.Step
+		want tasks.Op
+	}{
+		{tasks.Step{Was: "absent", Want: "present"}, tasks.Create},
+		{tasks.Step{Was: "present", Want: "absent"}, tasks.Remove},
+		{tasks.Step{Was: "600", Want: "644"}, tasks.Update},
+		{tasks.Step{Was: "absent", Want: "done", Op: tasks.Run}, tasks.Run},
+	} {
+		var c tasks.Change
+		c.Add(test.step)
+		if got := test.step.Operation(); got != test.want || c.Steps[0].Op != test.want {
+			t.Errorf("%+v: Operation is %q, and Add sets %q, want %q", test.step, got, c.Steps[0].Op, test.want)
+		}
 	}
 }

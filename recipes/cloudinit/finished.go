@@ -131,7 +131,10 @@ func (f Finished) Plan(got string) (c tasks.Change, err error) {
 		fallthrough
 	case "later boot":
 		c.Waits = true
-		c.Differ("cloud-init", state, "finished", f.wait())
+		c.Add(tasks.Step{
+			Op: tasks.Run, Field: "cloud-init", Was: state, Want: "finished", Do: f.wait(),
+			Summary: tasks.Summary{Planned: "would wait", Done: "finished"},
+		})
 		return c, nil
 	case "finished":
 		instance, result, _ := strings.Cut(rest, "\n")

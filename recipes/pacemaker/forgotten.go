@@ -60,7 +60,7 @@ func (f Forgotten) Plan(got string) (c tasks.Change, err error) {
 	case "unknown\n":
 		return c, nil
 	case "known\n":
-		c.Differ("node", "known", "unknown", f.remove())
+		c.Add(tasks.Step{Op: tasks.Remove, Field: "node", Was: "known", Want: "unknown", Do: f.remove()})
 		return c, nil
 	case "member\n":
 		return c, ErrStillMember

@@ -93,6 +93,8 @@ type Step struct {
 	Field, Was, Want string
 	Expect           string   // check mode: expected side effects, one per line
 	Op               tasks.Op // what the step does
+
+	Summary tasks.Summary // the task's own words for the step; may be empty
 }
 
 // Summary is the outcome of a run.

@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"encoding/json"
 	"time"
+
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // JSONVersion is the version of the objects in docs/reference/json.md.
@@ -76,28 +78,31 @@ type task struct {
 	Hint   string `json:"hint,omitempty"`
 	TookMS int64  `json:"took_ms"`
 	Tries  int    `json:"tries,omitempty"` // if it was tried more than once
+	ID     string `json:"id,omitempty"`
+	Type   Type   `json:"type,omitempty"`
 }
 
 // step is one difference. Diff is set for multi-line values, and Expect if the task
 // predicts side effects.
 type step struct {
-	Field  string `json:"field"`
-	Was    string `json:"was"`
-	Want   string `json:"want"`
-	Diff   string `json:"diff,omitempty"`
-	Expect string `json:"expect,omitempty"`
+	Field  string   `json:"field"`
+	Was    string   `json:"was"`
+	Want   string   `json:"want"`
+	Diff   string   `json:"diff,omitempty"`
+	Expect string   `json:"expect,omitempty"`
+	Op     tasks.Op `json:"op,omitempty"`
 }
 
 func newTask(e Event) task {
 	t := task{
-		head: newHead(e), Stage: e.Stage, Host: e.Host, Task: e.Task, Result: e.Result, Found: e.Found, Digest: e.Digest,
+		head: newHead(e), Stage: e.Stage, Host: e.Host, Task: e.Task, ID: e.ID, Type: e.Type, Result: e.Result, Found: e.Found, Digest: e.Digest,
 		Error: text(e.Err), Stdout: e.Stdout, Stderr: e.Stderr, Hint: e.Hint, TookMS: e.Took.Milliseconds(),
 	}
 	if e.Tries > 1 {
 		t.Tries = e.Tries
 	}
 	for _, s := range e.Steps {
-		t.Steps = append(t.Steps, step{s.Field, s.Was, s.Want, s.Diff(), s.Expect})
+		t.Steps = append(t.Steps, step{s.Field, s.Was, s.Want, s.Diff(), s.Expect, s.Op})
 	}
 	return t
 }

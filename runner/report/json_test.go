@@ -24,3 +24,13 @@ func TestEventKeepsItsError(t *testing.T) {
 		t.Errorf("logged %s", &out)
 	}
 }
+
+func TestRescuedFailureIsLoggedAsAWarning(t *testing.T) {
+	var out strings.Builder
+	report.Log(slog.New(slog.NewTextHandler(&out, nil))).Report(report.Event{
+		Kind: report.Task, Task: "migrate", ID: "4", Type: report.TypeTask, Result: report.Rescued, Err: errors.New("no"),
+	})
+	if !strings.HasSuffix(out.String(), "level=WARN msg=hrun kind=task task=migrate id=4 type=task result=rescued error=no took_ms=0\n") {
+		t.Errorf("logged %s", &out)
+	}
+}

@@ -18,6 +18,8 @@ func (e Event) LogValue() slog.Value {
 	add("stage", e.Stage)
 	add("host", e.Host)
 	add("task", e.Task)
+	add("id", e.ID)
+	add("type", string(e.Type))
 	add("result", string(e.Result))
 	add("found", e.Found)
 	add("error", text(e.Err))
@@ -38,16 +40,16 @@ func (e Event) LogValue() slog.Value {
 	return slog.GroupValue(attrs...)
 }
 
-// Log returns a reporter that logs every event: failures at level Error, warnings at
-// Warn, progress and tasks that are ok at Debug, and the rest at Info. It is safe for
-// concurrent use.
+// Log returns a reporter that logs every event: failures at level Error, warnings and
+// rescued failures at Warn, progress and tasks that are ok at Debug, and the rest at Info.
+// It is safe for concurrent use.
 func Log(l *slog.Logger) Reporter {
 	return Func(func(e Event) {
 		level := slog.LevelInfo
 		switch {
 		case e.Result == Failed, e.Kind == Host:
 			level = slog.LevelError
-		case e.Kind == Warning:
+		case e.Kind == Warning, e.Result == Rescued:
 			level = slog.LevelWarn
 		case e.Result == OK, e.Kind == Progress:
 			level = slog.LevelDebug

@@ -6,10 +6,10 @@ import "strings"
 // "pending handler: restart corosync" or "rolling update proxy". Its wording may
 // change; programs should use Task, which saved plans depend on.
 func (e Event) Title() string {
-	if name, ok := strings.CutPrefix(e.Task, "turn at "); ok {
+	if name, ok := strings.CutPrefix(e.Task, "turn at "); ok && e.couldBe(TypeRollingUpdate) {
 		return "rolling update " + name
 	}
-	if name, ok := strings.CutPrefix(e.Task, "handler "); ok && e.Result == Planned {
+	if name, ok := strings.CutPrefix(e.Task, "handler "); ok && e.couldBe(TypeHandler) && e.Result == Planned {
 		return "pending handler: " + name
 	}
 	title := strings.Replace(e.Task, " during the turn of ", " during the update of ", 1)
@@ -18,6 +18,9 @@ func (e Event) Title() string {
 	}
 	return title
 }
+
+// couldBe reports whether the event has the type or none, in which case only its name can tell.
+func (e Event) couldBe(t Type) bool { return e.Type == t || e.Type == "" }
 
 // Marker describes a step that only clears hrun's own record of a pending handler or
 // an unfinished rolling update: once as planned, and once as done. Both are empty

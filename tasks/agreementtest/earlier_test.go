@@ -38,13 +38,13 @@ func TestEarlierTasksBringWhatIsMissing(t *testing.T) {
 		}
 	}
 	for _, all := range [][]tasks.Task{first, then} {
-		remedies := make([]sh.Script, len(all))
+		scripts := make([]sh.Script, len(all))
 		for i, o := range check(t, h, all) {
-			if remedies[i] = o.change.Script(); o.refusal != nil {
+			if scripts[i] = o.change.Script(); o.refusal != nil {
 				t.Errorf("%s: %v", all[i], o.refusal)
 			}
 		}
-		for i, r := range run(t, h, remedies) {
+		for i, r := range run(t, h, scripts) {
 			if r.Err() != nil {
 				t.Errorf("%s: %v", all[i], r.Err())
 			}

@@ -41,7 +41,7 @@ type found map[place][2]string
 type place string
 
 const (
-	check  place = "check"      // what is foretold
+	check  place = "check"      // what is predicted
 	first  place = "first run"  // what is reported as done
 	second place = "second run" // what is reported of a host that is as wanted
 )

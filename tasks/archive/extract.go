@@ -59,10 +59,10 @@ fi
 // Windows may separate directories with backslashes.
 const listed = `s,\\,/,g; s/^ *[0-9]\{1,\}  *[0-9-]\{8,\}  *[0-9:]\{5,\}  *//`
 
-// foresee predicts in check mode whether the archive would be rejected, or
+// preview predicts in check mode whether the archive would be rejected, or
 // Strip would fail. The listing may include tar warnings, for example about
 // macOS metadata, and directories without a trailing slash.
-func (x Extracted) foresee() sh.Script {
+func (x Extracted) preview() sh.Script {
 	look := x.movable() + "\n" + x.inspect()
 	if x.Strip == 0 {
 		return look

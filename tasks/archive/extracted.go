@@ -131,10 +131,14 @@ func (x Extracted) Plan(got string) (c tasks.Change, err error) {
 	if len(s.others) > 0 {
 		was += ", and other things that will be lost: " + strings.Join(s.others, ", ")
 	}
-	c.Steps = []tasks.Step{{
-		Field: "content", Was: was, Want: "archive with sha256 " + s.digest,
-		Do: x.extract(s.digest), Preview: sh.Subshell(x.foresee()),
-	}}
+	op := tasks.Update
+	if s.absent {
+		op = tasks.Create
+	}
+	c.Add(tasks.Step{
+		Op: op, Field: "content", Was: was, Want: "archive with sha256 " + s.digest,
+		Do: x.extract(s.digest), Preview: sh.Subshell(x.preview()),
+	})
 	if s.nobody == nil && s.lacking != "" {
 		return c, fmt.Errorf("the host has no %s to unpack %s with: install it first", s.lacking, x.Source)
 	}

@@ -142,7 +142,7 @@ func TestNotAllInOneDirectory(t *testing.T) {
 	})
 }
 
-// own runs the remedies on a file system of its own, with the old directory.
+// own runs the apply scripts on a file system of its own, with the old directory.
 func own(t *testing.T, h *taskstest.Host, x archive.Extracted, options string, prepare sh.Script) taskstest.Result {
 	t.Helper()
 	c, err := h.Plan(x)

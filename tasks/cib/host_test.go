@@ -87,11 +87,11 @@ func (c cluster) differs(task tasks.Task, want string) {
 		}
 	}
 	if err := c.Run(change.Script()).Err(); err != nil {
-		c.t.Fatalf("remedy %v\n%s", err, change.Script())
+		c.t.Fatalf("apply script %v\n%s", err, change.Script())
 	}
 	left, err := c.Plan(task)
 	if err != nil || !left.Empty() {
-		c.t.Fatalf("after the remedy: %v\n%s", err, lines(left))
+		c.t.Fatalf("after the apply script: %v\n%s", err, lines(left))
 	}
 }
 

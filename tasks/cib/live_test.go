@@ -174,7 +174,7 @@ func TestRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, s := range map[string]sh.Script{"preview": change.Steps[0].Preview, "remedy": change.Steps[0].Do} {
+	for name, s := range map[string]sh.Script{"preview": change.Steps[0].Preview, "apply script": change.Steps[0].Do} {
 		r := c.Run(s)
 		if r.Status != 78 || !strings.Contains(r.Stderr, "no STONITH resources have been defined") {
 			t.Errorf("%s: status %d\n%s", name, r.Status, r.Stderr)

@@ -73,6 +73,7 @@ func (c Configuration) Plan(got string) (tasks.Change, error) {
 	}
 	draft := draft(got, wanted.String(), c.gone(live))
 	return tasks.Change{Steps: []tasks.Step{{
+		Op:      tasks.Update,
 		Field:   "configuration",
 		Was:     text(live, c),
 		Want:    text(wanted, c),

@@ -175,7 +175,10 @@ func (c Command) Plan(got string) (change tasks.Change, err error) {
 
 // step returns the step that runs the script.
 func (c Command) step(was, want string) tasks.Step {
-	return tasks.Step{Field: "command", Was: was, Want: want, Do: c.surround(c.feed()), Op: tasks.Run}
+	return tasks.Step{
+		Op: tasks.Run, Field: "command", Was: was, Want: want, Do: c.surround(c.feed()),
+		Summary: tasks.Summary{Planned: "would run", Done: "ran", Complete: c.path() == ""},
+	}
 }
 
 // missing returns an error if the probe found the user or directory missing.

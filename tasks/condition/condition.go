@@ -15,7 +15,7 @@ import (
 // Condition is a read-only check of a host. It must be plain data.
 type Condition interface {
 	// String describes the condition as a clause, such as "port 80 of 127.0.0.1
-	// is open". It must be unique per host and kind of task.
+	// is open". Different conditions must have different names.
 	String() string
 
 	// Look returns a read-only script that exits 0 if the condition holds, or

@@ -100,6 +100,7 @@ func (a Answers) Plan(got string) (c tasks.Change, err error) {
 		want = append(want, fmt.Sprintf("(%s is installed, and keeps what it was configured with until dpkg-reconfigure %s)", a.Package, a.Package))
 	}
 	c.Steps = []tasks.Step{{
+		Op:    tasks.Update,
 		Field: "answers",
 		Was:   strings.Join(was, "\n"),
 		Want:  strings.Join(want, "\n"),

@@ -83,7 +83,10 @@ func (a Absent) Plan(got string) (c tasks.Change, err error) {
 	case was.rest == "empty\n":
 		c.Differ("path", "empty directory", "absent", a.remove("rmdir"))
 	case a.Recursive:
-		c.Differ("path", "directory with content", "absent", a.clear())
+		c.Add(tasks.Step{
+			Op: tasks.Remove, Field: "path", Was: "directory with content", Want: "absent", Do: a.clear(),
+			Summary: tasks.Summary{Planned: "would remove recursively", Done: "removed recursively"},
+		})
 	default:
 		return c, &KindError{Path: a.Path, Is: "a non-empty directory; set Recursive to remove it"}
 	}

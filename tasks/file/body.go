@@ -59,7 +59,7 @@ func (b body) plan(got string) (c tasks.Change, err error) {
 	}
 	was, err := parse(b.path, got)
 	if err != nil {
-		return foretell(err, b.replace)
+		return planWithoutParent(err, b.replace)
 	}
 	if c, err = b.replace(was); err != nil {
 		return c, err
@@ -77,9 +77,13 @@ func (b body) replace(was state) (c tasks.Change, err error) {
 	c.Warning = mode.Warning(b.path, b.mode)
 	switch was.kind {
 	case "absent", "link":
-		c.Steps = []tasks.Step{write.step(was.String(), b.show())}
+		first := write.step(tasks.Create, was.String(), b.show())
+		if write.link {
+			first.Op, first.Summary = tasks.Update, tasks.Summary{Planned: "would replace " + first.Was, Done: "replaced " + first.Was}
+		}
+		c.Steps = []tasks.Step{first}
 		if b.unusual() {
-			c.Differ("mode", "none", withOwner(octal(b.mode), b.owner), ":") // the first step sets both
+			c.Add(tasks.Step{Op: first.Op, Field: "mode", Was: "none", Want: withOwner(octal(b.mode), b.owner), Do: ":"}) // the first step sets both
 		}
 		return c, nil
 	case "file":
@@ -133,11 +137,11 @@ func (b body) differ(old oldBody, write replacement) tasks.Step {
 	text, ok := b.source.text()
 	switch {
 	case b.secret:
-		return write.step("(another secret)", sh.Masked)
+		return write.step(tasks.Update, "(another secret)", sh.Masked)
 	case old.whole() && printable(old.text) && ok && printable(text):
-		return write.step(old.text, text)
+		return write.step(tasks.Update, old.text, text)
 	}
-	return write.step(sum(old.size, old.digest), b.source.sum())
+	return write.step(tasks.Update, sum(old.size, old.digest), b.source.sum())
 }
 
 // show returns the new body as a plan shows it.

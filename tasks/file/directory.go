@@ -75,7 +75,7 @@ func (d Directory) Plan(got string) (c tasks.Change, err error) {
 	}
 	was, err := parse(d.Path, got)
 	if err != nil {
-		return foretell(err, d.make)
+		return planWithoutParent(err, d.make)
 	}
 	d.Path = was.at
 	if c, err = d.make(was); err != nil {

@@ -11,8 +11,9 @@
 // The file is synced (fsync(2)) before the rename and its directory after it,
 // so a completed write survives a host crash.
 //
-// Tasks never create parent directories. If the parent is missing, Plan returns
-// a [MissingError], so that the task waits for an earlier [Directory].
+// Only a [Directory] with Parents creates the parents of its path. For other
+// tasks, if the parent is missing, Plan returns a [MissingError], so that the task
+// waits for an earlier [Directory].
 //
 // # Modes and owners
 //

@@ -16,7 +16,7 @@ import (
 
 // onTmpfs runs the plan of a task, made while "old\n" is in d/f, on a file
 // system of its own that is prepared by the script and holds the same. It
-// returns the status and words of the remedy, and what is in d afterwards.
+// returns the status and words of the apply script, and what is in d afterwards.
 func onTmpfs(t *testing.T, h *taskstest.Host, options string, prepare sh.Script, task tasks.Task) (r taskstest.Result) {
 	t.Helper()
 	write("d/f", "old\n", 0o640)(t, h.Root)

@@ -47,7 +47,7 @@ func (l Link) Plan(got string) (c tasks.Change, err error) {
 	}
 	was, err := parse(l.Path, got)
 	if err != nil {
-		return foretell(err, l.point)
+		return planWithoutParent(err, l.point)
 	}
 	return l.point(was)
 }
@@ -56,7 +56,7 @@ func (l Link) Plan(got string) (c tasks.Change, err error) {
 func (l Link) point(was state) (c tasks.Change, err error) {
 	switch {
 	case was.kind == "link":
-		c.Differ("target", was.detail, l.Target, l.place())
+		c.Add(tasks.Step{Op: tasks.Update, Field: "target", Was: was.detail, Want: l.Target, Do: l.place()})
 	case was.kind == "absent":
 		c.Differ("link", "absent", "link to "+l.Target, l.place())
 	case was.kind == "file" && l.Force:

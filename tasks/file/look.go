@@ -151,10 +151,10 @@ func parse(p, got string) (state, error) {
 	return s, fmt.Errorf("probe of %s printed %q, want a file status", p, head)
 }
 
-// foretell pairs a missing-directory error with the change predicted once the
-// directory exists. If there is none, as for an absent line, it returns a
-// tentative result instead.
-func foretell(err error, plan func(was state) (tasks.Change, error)) (tasks.Change, error) {
+// planWithoutParent pairs a missing-directory error with the change predicted
+// once the directory exists. If there is none, as for an absent line, it returns
+// a tentative result instead.
+func planWithoutParent(err error, plan func(was state) (tasks.Change, error)) (tasks.Change, error) {
 	if missing := (*MissingError)(nil); !errors.As(err, &missing) {
 		return tasks.Change{}, err
 	}

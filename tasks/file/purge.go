@@ -13,7 +13,7 @@ import (
 // purge removes the unmanaged entries, children before their parents.
 func (t Tree) purge(others []other) (steps []tasks.Step) {
 	for _, o := range slices.Backward(others) {
-		s := tasks.Step{Field: named(o.name), Was: "present", Want: "absent", Do: t.remove(o)}
+		s := tasks.Step{Op: tasks.Remove, Field: named(o.name), Was: "present", Want: "absent", Do: t.remove(o)}
 		if o.directory {
 			s.Was = "directory"
 		}

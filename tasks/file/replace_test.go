@@ -20,7 +20,7 @@ func each(t *testing.T, test func(*testing.T, *taskstest.Host)) {
 	}
 }
 
-// unchanged runs a remedy that must fail and leave everything as it is. Only
+// unchanged runs a apply script that must fail and leave everything as it is. Only
 // the directory's time may change: a candidate came and went.
 func unchanged(t *testing.T, h *taskstest.Host, s sh.Script, reason string) {
 	t.Helper()

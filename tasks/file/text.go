@@ -66,7 +66,7 @@ func (x Text) Plan(got string, rewrite func(old string) (string, error)) (c task
 	was, err := parse(x.Path, got)
 	plan := func(was state) (tasks.Change, error) { return x.edit(was, rewrite) }
 	if err != nil {
-		return foretell(err, plan)
+		return planWithoutParent(err, plan)
 	}
 	x.Path = was.at
 	if err := x.Validate(); err != nil {
@@ -86,15 +86,16 @@ func (x Text) edit(was state, rewrite func(old string) (string, error)) (c tasks
 		return c, fmt.Errorf("%s: %w", x.Path, err)
 	}
 	r := replacement{path: x.Path, source: Source{Text: text}, verify: x.Verify, backup: x.Backup}
+	op := tasks.Update
 	if was.kind == "absent" {
 		r.mode = "644"
-		old = "absent"
+		op, old = tasks.Create, "absent"
 		if text == "" {
 			return c, nil
 		}
 	}
 	if old != text {
-		c.Steps = []tasks.Step{r.step(old, text)}
+		c.Steps = []tasks.Step{r.step(op, old, text)}
 	}
 	return c, nil
 }

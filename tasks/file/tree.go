@@ -84,6 +84,7 @@ func (t Tree) Plan(got string) (c tasks.Change, err error) {
 		c.Warning = cmp.Or(c.Warning, steps.Warning)
 		for _, s := range steps.Steps {
 			s.Field = named(e.Name) + " " + s.Field
+			s.Summary = tasks.Summary{} // it does not name the entry
 			c.Steps = append(c.Steps, s)
 		}
 	}

@@ -151,8 +151,8 @@ exit "$rc"
 }
 
 // step returns the step that puts the new body in place.
-func (r replacement) step(was, want string) tasks.Step {
-	return tasks.Step{Field: "content", Was: was, Want: want, Do: r.script(), Preview: r.preview(), Upload: r.source.upload()}
+func (r replacement) step(op tasks.Op, was, want string) tasks.Step {
+	return tasks.Step{Op: op, Field: "content", Was: was, Want: want, Do: r.script(), Preview: r.preview(), Upload: r.source.upload()}
 }
 
 func digest(body string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(body))) }

@@ -199,7 +199,10 @@ func (c Checkout) Plan(got string) (change tasks.Change, err error) {
 		return change, err
 	}
 	if s.absent {
-		change.Differ("commit", "absent", want, c.clone(ref, want))
+		change.Add(tasks.Step{
+			Op: tasks.Create, Field: "commit", Was: "absent", Want: want, Do: c.clone(ref, want),
+			Summary: tasks.Summary{Planned: "would clone", Done: "cloned"},
+		})
 		return change, nil
 	}
 	if len(s.dirty) > 0 && !c.Force {

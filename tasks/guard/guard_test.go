@@ -25,7 +25,7 @@ func undone(r *guardtest.Run) {
 	r.Await("run/drain", false)
 }
 
-// release returns the remedy of Undone.
+// release returns the apply script of Undone.
 func release(t *testing.T, r *guardtest.Run, within time.Duration) sh.Script {
 	t.Helper()
 	c, err := guard.Undone{Name: "drain", Title: "it's drained", Dir: r.File("run"), Within: within}.Plan("stands\n")

@@ -60,9 +60,9 @@ func (u Undone) Plan(got string) (c tasks.Change, err error) {
 	state, said, _ := strings.Cut(got, "\n")
 	switch state {
 	case "none", "stands":
-		c.Differ("guard", state, "none", u.release())
+		c.Add(tasks.Step{Op: tasks.Remove, Field: "guard", Was: state, Want: "none", Do: u.release()})
 	case "left":
-		c.Differ("guard", strings.TrimSpace("left behind\n"+said), "none", u.release())
+		c.Add(tasks.Step{Op: tasks.Remove, Field: "guard", Was: strings.TrimSpace("left behind\n" + said), Want: "none", Do: u.release()})
 	default:
 		return c, unknown(got)
 	}

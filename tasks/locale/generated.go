@@ -124,7 +124,7 @@ func (g Generated) Plan(got string) (c tasks.Change, err error) {
 	}
 	if len(lacking) > 0 {
 		names := strings.Join(lacking, " ")
-		c.Differ("locales", "without "+names, "with "+names, sh.Cmd("locale-gen", "--keep-existing"))
+		c.Add(tasks.Step{Op: tasks.Create, Field: "locales", Was: "without " + names, Want: "with " + names, Do: sh.Cmd("locale-gen", "--keep-existing")})
 	}
 	return c, nil
 }

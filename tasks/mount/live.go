@@ -78,14 +78,14 @@ func (m Mount) planOptions(s state, old string) (c tasks.Change, err error) {
 		was, want = []string{old}, []string{m.options()}
 	}
 	is, shall := strings.Join(was, ","), strings.Join(want, ",")
-	remedy := m.remount(wanted, old)
+	do := m.remount(wanted, old)
 	if fuse || !m.bind() && wanted.needsUnmount(live.kind, w, old) {
 		if is != shall && m.Path == "/" {
 			return c, rootError(is, shall)
 		}
-		remedy = m.replace(live)
+		do = m.replace(live)
 	}
-	c.Differ("options", is, shall, remedy)
+	c.Differ("options", is, shall, do)
 	return c, nil
 }
 

@@ -104,7 +104,7 @@ func TestWrittenAsTheUser(t *testing.T) {
 }
 
 // The user puts a link to what only root may change in place of the directory
-// just after the probe. The remedies follow it, with no more rights than the
+// just after the probe. The apply scripts follow it, with no more rights than the
 // user has.
 func TestDirectorySwappedForALink(t *testing.T) {
 	for _, kind := range []string{"dash", "ash"} {

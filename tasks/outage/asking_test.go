@@ -17,7 +17,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
-// steps returns the remedies of a task whose probe has printed that.
+// steps returns the apply scripts of a task whose probe has printed that.
 func steps(t testing.TB, task tasks.Task, got string) sh.Script {
 	t.Helper()
 	c, err := task.Plan(got)

@@ -100,14 +100,14 @@ NF && index(" " $0 " ", " " name " ") == 0 { print "use a package that provides 
 // preview simulates one change after the other.
 func (a apk) preview(_ Set, c changes) sh.Script {
 	var show []sh.Script
-	foresee := func(verb string, args []string, instead sh.Script) {
-		show = append(show, c.foresee(sh.Cmd("apk", append([]string{verb, "--simulate"}, args...)...), `sed -n 's/^  //p'`, apkTable, instead))
+	announce := func(verb string, args []string, instead sh.Script) {
+		show = append(show, c.sideEffects(sh.Cmd("apk", append([]string{verb, "--simulate"}, args...)...), `sed -n 's/^  //p'`, apkTable, instead))
 	}
 	if len(c.remove) > 0 {
-		foresee("del", c.remove, "")
+		announce("del", c.remove, "")
 	}
 	for _, args := range a.additions(c) {
-		foresee("add", args, insteadApk)
+		announce("add", args, insteadApk)
 	}
 	return sh.Lines(show...)
 }

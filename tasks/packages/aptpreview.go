@@ -13,7 +13,7 @@ func (a apt) preview(s Set, c changes) sh.Script {
 		args = append(args, installOptions(s, c)...)
 	}
 	args = slices.Concat(args, readOnly, []string{"--"}, c.specs())
-	return c.foresee(
+	return c.sideEffects(
 		"TMPDIR=/dev/shm "+sh.Cmd("apt-get", args...),
 		`sed -n -e 's/^E: //p' -e '/^Package .* is a virtual package/,/^$/p'`,
 		`awk '

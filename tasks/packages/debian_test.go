@@ -45,7 +45,7 @@ func bring(t *testing.T, h *taskstest.Host, task tasks.Task) tasks.Change {
 		t.Fatalf("%s: %v", task, err)
 	}
 	if left, err := h.Plan(task); err != nil || !left.Empty() {
-		t.Fatalf("%s: after the remedies %s, %v\n%s", task, taskstest.Differences(left), err, r.Stderr)
+		t.Fatalf("%s: after the apply scripts %s, %v\n%s", task, taskstest.Differences(left), err, r.Stderr)
 	}
 	return c
 }

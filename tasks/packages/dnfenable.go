@@ -45,7 +45,7 @@ then
 fi`
 }
 
-// foreseeEnable announces what [dnf.enable] may do.
-func (o DNFOptions) foreseeEnable(missing []string) sh.Script {
+// previewEnable announces what [dnf.enable] may do.
+func (o DNFOptions) previewEnable(missing []string) sh.Script {
 	return sh.Group(o.spare() + "\n" + `[ -z "$spare" ] || echo "enables the repository $spare, unless the enabled ones have" ` + sh.Word(strings.Join(missing, " ")))
 }

@@ -29,17 +29,17 @@ $1 == "replacing" {
 // preview simulates the removal and the installation.
 func (d dnf) preview(s Set, c changes) sh.Script {
 	var show []sh.Script
-	foresee := func(arguments, instead sh.Script) {
-		show = append(show, c.foresee(d.ask("--assumeno "+arguments), `sed -n 's/^Error: //p'`, dnfTable, instead))
+	announce := func(arguments, instead sh.Script) {
+		show = append(show, c.sideEffects(d.ask("--assumeno "+arguments), `sed -n 's/^Error: //p'`, dnfTable, instead))
 	}
 	if len(s.DNF.Repositories) > 0 && len(c.missing) > 0 {
-		show = append(show, s.DNF.foreseeEnable(c.missing))
+		show = append(show, s.DNF.previewEnable(c.missing))
 	}
 	if len(c.remove) > 0 {
-		foresee(d.removal(c), "")
+		announce(d.removal(c), "")
 	}
 	if len(c.install)+len(c.upgrade) > 0 {
-		foresee(d.installation(s, c), d.instead())
+		announce(d.installation(s, c), d.instead())
 	}
 	return sh.Lines(show...)
 }

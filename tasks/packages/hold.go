@@ -54,6 +54,7 @@ func (d *difference) holds(m manager, title string, names []string) []tasks.Step
 		return nil
 	}
 	return []tasks.Step{{
+		Op:    tasks.Update,
 		Field: title,
 		Was:   strings.Join(was, "\n"),
 		Want:  strings.Join(want, "\n"),

@@ -28,7 +28,7 @@ func fresh(t testing.TB, kind string) *taskstest.Host {
 	return h
 }
 
-// A source that cannot be read leaves the lists old: the remedy ends well, as
+// A source that cannot be read leaves the lists old: the apply script ends well, as
 // apt may still know enough, but the task has failed.
 func TestListsOfAnUnreachableSource(t *testing.T) {
 	h := debian(t, "dash")

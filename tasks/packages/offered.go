@@ -56,14 +56,14 @@ func unfetched(what string) sh.Script {
 		echo "$unfetched; continuing with the existing package lists" >&2`
 }
 
-// foresee returns a script that shows which other packages would be installed
+// sideEffects returns a script that shows which other packages would be installed
 // or removed, based on the host's current lists.
 //
 // simulate prints the transaction, and table converts it to "verb name version
 // [architecture]" lines, such as "installs aa 1.0 amd64". If simulate fails,
 // reason extracts the cause. instead, as in [refreshed], runs for requested
 // packages that would not be installed.
-func (c changes) foresee(simulate, reason, table, instead sh.Script) sh.Script {
+func (c changes) sideEffects(simulate, reason, table, instead sh.Script) sh.Script {
 	var tell sh.Script
 	if len(c.missing) > 0 && instead != "" {
 		tell = `	for name in ` + words(bare(c.missing)) + `; do
@@ -84,7 +84,7 @@ else
 fi`)
 }
 
-// others returns a filter that keeps the lines of [changes.foresee] about
+// others returns a filter that keeps the lines of [changes.sideEffects] about
 // packages that were not requested.
 func (c changes) others() sh.Script {
 	names := strings.Join(unversioned(slices.Concat(c.install, c.upgrade, c.remove)), " ")

@@ -70,12 +70,12 @@ done)
 // preview simulates the removal and the installation.
 func (p pacman) preview(s Set, c changes) sh.Script {
 	var show, more []sh.Script
-	foresee := func(simulate, instead sh.Script) {
-		show = append(show, c.foresee(simulate, `sed -n 's/^error: //p'`, "cat", instead))
+	announce := func(simulate, instead sh.Script) {
+		show = append(show, c.sideEffects(simulate, `sed -n 's/^error: //p'`, "cat", instead))
 	}
 	if len(c.remove) > 0 {
 		s.Purge = false // pacman rejects --nosave with --print
-		foresee(p.remove(s, c.remove, "--print", "--print-format", "removes %n %v"), "")
+		announce(p.remove(s, c.remove, "--print", "--print-format", "removes %n %v"), "")
 	}
 	options := []string{"--print", "--print-format", "installs %n %v"}
 	if len(c.install) > 0 {
@@ -85,7 +85,7 @@ func (p pacman) preview(s Set, c changes) sh.Script {
 		more = append(more, sh.Group(p.upgrade(c.upgrade, options...)))
 	}
 	if len(more) > 0 {
-		foresee(sh.Group(sh.Lines(more...)), insteadPacman)
+		announce(sh.Group(sh.Lines(more...)), insteadPacman)
 	}
 	return sh.Lines(show...)
 }

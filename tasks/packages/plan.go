@@ -36,13 +36,9 @@ func (s Set) Plan(got string) (c tasks.Change, err error) {
 	c.Steps = append(c.Steps, d.holds(m, released, s.Released)...)
 	c.Steps = append(c.Steps, d.marks(m, s)...)
 	if len(d.want) > 0 {
-		c.Steps = append(c.Steps, tasks.Step{
-			Field:   "packages",
-			Was:     strings.Join(d.was, "\n"),
-			Want:    strings.Join(d.want, "\n"),
-			Do:      m.transaction(s, d.changes),
-			Preview: m.preview(s, d.changes),
-		})
+		step := transactionStep(d.was, d.want, m.transaction(s, d.changes))
+		step.Preview = m.preview(s, d.changes)
+		c.Steps = append(c.Steps, step)
 	}
 	c.Steps = append(c.Steps, d.holds(m, held, s.Held)...)
 	return c, nil
@@ -74,7 +70,7 @@ func (d *difference) marks(m manager, s Set) []tasks.Step {
 	if wrong == nil {
 		return nil
 	}
-	return []tasks.Step{{Field: "marked", Was: strings.Join(was, "\n"), Want: strings.Join(want, "\n"), Do: marker.manual(s, wrong)}}
+	return []tasks.Step{{Op: tasks.Update, Field: "marked", Was: strings.Join(was, "\n"), Want: strings.Join(want, "\n"), Do: marker.manual(s, wrong)}}
 }
 
 // compare finds the differences between the host and the set.

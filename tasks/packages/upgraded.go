@@ -213,7 +213,7 @@ func (u Upgraded) Plan(got string) (c tasks.Change, err error) {
 		}
 		was, want = append(was, f[0]+" "+f[1]), append(want, f[0]+" "+f[2])
 	}
-	c.Differ("packages", strings.Join(was, "\n"), strings.Join(want, "\n"), upgraders[i].upgrade())
+	c.Add(transactionStep(was, want, upgraders[i].upgrade()))
 	return c, nil
 }
 

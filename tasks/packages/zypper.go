@@ -81,7 +81,7 @@ func (z zypper) preview(s Set, c changes) sh.Script {
 	if verb == "install" {
 		args = slices.DeleteFunc(args, func(arg string) bool { return arg == "--name" })
 	}
-	return c.foresee(
+	return c.sideEffects(
 		askZypper(append([]string{verb, "--dry-run"}, args...)...),
 		`sed -n -e 's/^<message type="error">\([^<]*\).*/\1/p' -e 's/^<description>//p'`,
 		sh.Cmd("awk", xml+`/^to-/ { verb = substr($1, 4); sub(/[^a-z].*/, "", verb) }

@@ -100,7 +100,10 @@ func (h Host) Plan(got string) (c tasks.Change, err error) {
 		was += ": " + strings.Join(words, " ")
 	}
 	now := Now{h.Within}
-	c.Differ("reboot", was, "done", now.Do())
+	c.Add(tasks.Step{
+		Op: tasks.Run, Field: "reboot", Was: was, Want: "done", Do: now.Do(),
+		Summary: tasks.Summary{Planned: "would reboot", Done: "rebooted", Complete: strings.TrimSpace(why) == ""},
+	})
 	c.Reboots = now.Reboots()
 	return c, nil
 }

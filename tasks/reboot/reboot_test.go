@@ -78,7 +78,7 @@ func TestOtherSystems(t *testing.T) {
 }
 
 // What follows the reboot in a script must not be done before the host is down.
-func TestRemedyDoesNotEndWell(t *testing.T) {
+func TestApplyScriptNeverSucceeds(t *testing.T) {
 	for name, c := range map[string]struct{ reboot, want string }{
 		"nothing happens":            {":", "the host did not go down within 1 s"},
 		"it is refused":              {"echo access denied >&2; exit 1", "access denied"},

@@ -63,9 +63,9 @@ func (k RPMKey) Plan(got string) (c tasks.Change, err error) {
 	slices.Sort(there)
 	switch {
 	case k.Absent && there != nil:
-		c.Differ("key", "trusted", "not trusted", sh.Cmd("rpm", append([]string{"--erase", "--"}, there...)...))
+		c.Add(tasks.Step{Op: tasks.Remove, Field: "key", Was: "trusted", Want: "not trusted", Do: sh.Cmd("rpm", append([]string{"--erase", "--"}, there...)...)})
 	case !k.Absent && there == nil:
-		c.Differ("key", "not trusted", "trusted", sh.Feed([]byte(k.Key), importKey))
+		c.Add(tasks.Step{Op: tasks.Create, Field: "key", Was: "not trusted", Want: "trusted", Do: sh.Feed([]byte(k.Key), importKey)})
 	}
 	return c, nil
 }

@@ -139,7 +139,7 @@ func (l Label) Plan(got string) (c tasks.Change, err error) {
 	case rule == "":
 		return c, errors.New("the probe printed no rule")
 	case local != l.Type:
-		c.Differ("rule", orNone(local), orNone(l.Type), sh.Lines(l.setRule(rule, found["local"]+found["policy"] != ""), relabel))
+		c.Add(tasks.Step{Op: l.ruleOp(local), Field: "rule", Was: orNone(local), Want: orNone(l.Type), Do: sh.Lines(l.setRule(rule, found["local"]+found["policy"] != ""), relabel)})
 		return c, err
 	case relabel == "":
 		return c, nil
@@ -178,4 +178,16 @@ func (l Label) Sample() (before, after string) {
 		return before, before
 	}
 	return before, before + "local system_u:object_r:" + l.Type + ":s0\n"
+}
+
+// ruleOp returns what becomes of the host's own rule, whose type is local, or "" if
+// there is none.
+func (l Label) ruleOp(local string) tasks.Op {
+	switch {
+	case local == "":
+		return tasks.Create
+	case l.Type == "":
+		return tasks.Remove
+	}
+	return tasks.Update
 }

@@ -112,19 +112,19 @@ func (p Port) Plan(got string) (c tasks.Change, err error) {
 			was, ports, width, local = typeOf(context), r, last-first, l.word == "local"
 		}
 	}
-	want, verb := p.Type, "-a"
+	want, op, verb := p.Type, tasks.Create, "-a"
 	switch {
 	case was == p.Type || p.Absent && !local:
 		return c, nil
 	case local && width > 0:
 		return c, fmt.Errorf("%s: the ports %s have the type %s on this host; remove that rule first: semanage port -d -p %s %s", p, ports, was, p.protocol(), ports)
 	case p.Absent:
-		c.Differ("type", was, "that of the policy", sh.Cmd("semanage", "port", "-d", "-p", p.protocol(), p.number()))
+		c.Add(tasks.Step{Op: tasks.Remove, Field: "type", Was: was, Want: "that of the policy", Do: sh.Cmd("semanage", "port", "-d", "-p", p.protocol(), p.number())})
 		return c, err
 	case width == 0:
-		verb = "-m" // for both local and policy entries
+		op, verb = tasks.Update, "-m" // for both local and policy entries
 	}
-	c.Differ("type", was, want, sh.Cmd("semanage", "port", verb, "-t", want, "-p", p.protocol(), p.number()))
+	c.Add(tasks.Step{Op: op, Field: "type", Was: was, Want: want, Do: sh.Cmd("semanage", "port", verb, "-t", want, "-p", p.protocol(), p.number())})
 	return c, err
 }
 

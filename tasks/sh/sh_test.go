@@ -82,7 +82,7 @@ func TestAcceptCountsOnlyTheNamedStatuses(t *testing.T) {
 	}
 }
 
-func TestAcceptForgivesNothingThatCameBefore(t *testing.T) {
+func TestAcceptKeepsEarlierFailures(t *testing.T) {
 	out, status := run(t, sh.Lines("false", sh.Accept("echo looked", 0, 1), "echo after"))
 	if string(out) != "" || status != 1 {
 		t.Errorf("%q, status %d", out, status)

@@ -123,7 +123,7 @@ func (d DropIn) Plan(got string) (c tasks.Change, err error) {
 		return tasks.Change{}, err
 	}
 	c.Steps = append(c.Steps, body.Steps...)
-	c.Differ("other drop-ins", strings.Join(others, "\n"), "", d.others(`rm -f "$f"`))
+	c.Add(tasks.Step{Op: tasks.Remove, Field: "other drop-ins", Was: strings.Join(others, "\n"), Want: "", Do: d.others(`rm -f "$f"`)})
 	writable.Need(&c, d.path())
 	reload(&c, stale)
 	return c, nil

@@ -41,6 +41,6 @@ esac`
 // those of a former [Install] section look like those of "systemctl add-wants".
 func (u Unit) planLinks(c *tasks.Change, now status) {
 	if now.file == string(Enabled) && len(now.unlinked) > 0 {
-		c.Differ("boot links", "none", strings.Join(now.unlinked, " "), sh.Cmd("systemctl", "enable", u.Name))
+		c.Add(tasks.Step{Op: tasks.Create, Field: "boot links", Was: "none", Want: strings.Join(now.unlinked, " "), Do: sh.Cmd("systemctl", "enable", u.Name)})
 	}
 }

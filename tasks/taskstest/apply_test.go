@@ -14,8 +14,8 @@ func TestApplyReportsWhatWentWrong(t *testing.T) {
 	}{
 		{"in sync", "", toy{probe: "echo yes"}},
 		{"probe fails", "toy: probe exited with status 2: no", toy{probe: "echo no >&2; exit 2"}},
-		{"remedy fails", "toy: exited with status 3: full", toy{probe: "echo no", do: "echo full >&2; exit 3"}},
-		{"remedy does nothing", `toy: toy is still "no"`, toy{probe: "echo no", do: ":"}},
+		{"apply fails", "toy: exited with status 3: full", toy{probe: "echo no", do: "echo full >&2; exit 3"}},
+		{"apply does nothing", `toy: toy is still "no"`, toy{probe: "echo no", do: ":"}},
 		{"no apply script", "no apply script", toy{probe: "echo no"}},
 	}
 	for _, test := range tests {

@@ -78,10 +78,10 @@ func Files(bodies map[string]string) func(testing.TB, string) {
 // shell. Scripts must be POSIX shell. The probe must exit 0 and print the same
 // bytes each time, even on a read-only host. Probes and previews must not
 // change the host. Plan must be pure and not panic on garbage. Every step must
-// have an apply script, and nothing may differ after apply, unless the change
-// always runs. Secrets must not appear in output or process arguments. If the
-// task has a [tasks.Question], its answer must match the probe before and after
-// apply.
+// have an apply script and an Op that fits its values. Nothing may differ after
+// apply, unless the change always runs. Secrets must not appear in output or
+// process arguments. If the task has a [tasks.Question], its answer must match
+// the probe before and after apply.
 func Conform(t *testing.T, cases ...Case) {
 	t.Helper()
 	for _, c := range cases {

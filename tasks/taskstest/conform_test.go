@@ -70,9 +70,12 @@ func goroutine(f func()) <-chan struct{} {
 
 // always returns a plan that runs do whatever the probe prints.
 func always(do sh.Script) func(string) (tasks.Change, error) {
-	return func(string) (tasks.Change, error) {
-		return tasks.Change{Always: true, Steps: []tasks.Step{{Field: "toy", Was: "due", Want: "done", Do: do, Op: tasks.Run}}}, nil
-	}
+	return only(tasks.Step{Op: tasks.Run, Field: "toy", Was: "due", Want: "done", Do: do}, true)
+}
+
+// only returns a plan with this step, whatever the probe prints.
+func only(s tasks.Step, always bool) func(string) (tasks.Change, error) {
+	return func(string) (tasks.Change, error) { return tasks.Change{Always: always, Steps: []tasks.Step{s}}, nil }
 }
 
 func TestConformFindsFaults(t *testing.T) {
@@ -98,6 +101,12 @@ func TestConformFindsFaults(t *testing.T) {
 		}}},
 		{"always runs", "", toy{probe: good, plan: always(":")}},
 		{"always runs, and fails", "no database", toy{probe: good, plan: always("echo no database >&2; false")}},
+		{"unknown Op", "unknown Op", toy{probe: good, plan: only(tasks.Step{Op: "make"}, false)}},
+		{"always runs, as an update", "its Op should be", toy{probe: good, plan: only(tasks.Step{Was: "due"}, true)}},
+		{"creates nothing", "but goes from", toy{probe: good, plan: only(tasks.Step{Op: tasks.Create, Want: "absent"}, false)}},
+		{"removes nothing", "but goes from", toy{probe: good, plan: only(tasks.Step{Op: tasks.Remove, Was: "absent"}, false)}},
+		{"half a summary", "half a summary", toy{probe: good, plan: only(tasks.Step{Summary: tasks.Summary{Done: "made"}}, false)}},
+		{"secret in the summary", "secret 0", toy{probe: good, secret: sh.NewSecret("hunter2"), plan: only(tasks.Step{Summary: tasks.Summary{Planned: "would set hunter2", Done: "set"}}, false)}},
 		{"in sync at once", "in sync should be", toy{probe: "echo yes"}},
 	}
 	for _, test := range tests {

@@ -42,11 +42,28 @@ func planned(t testing.TB, task tasks.Task, got string) (tasks.Change, error) {
 		if s.Field == "" || s.Was == s.Want {
 			t.Errorf("step %q shows no difference: %q and %q", s.Field, s.Was, s.Want)
 		}
+		described(t, s, change.Always)
 	}
 	for _, nonsense := range []string{"", "\n", " ", "nonsense", "a b c d\ne", got[:len(got)/2], got + got} {
 		_, _ = task.Plan(nonsense)
 	}
 	return change, err
+}
+
+// described checks a step's Op and Summary.
+func described(t testing.TB, s tasks.Step, always bool) {
+	t.Helper()
+	switch op := s.Operation(); {
+	case !slices.Contains([]tasks.Op{tasks.Create, tasks.Update, tasks.Remove, tasks.Run}, op):
+		t.Errorf("step %q has the unknown Op %q", s.Field, op)
+	case always && op != tasks.Run:
+		t.Errorf("step %q always runs, so its Op should be %q, not %q", s.Field, tasks.Run, op)
+	case op == tasks.Create && s.Want == "absent", op == tasks.Remove && s.Was == "absent":
+		t.Errorf("step %q has the Op %q, but goes from %q to %q", s.Field, op, s.Was, s.Want)
+	}
+	if (s.Summary.Planned == "") != (s.Summary.Done == "") {
+		t.Errorf("step %q has half a summary: %+v", s.Field, s.Summary)
+	}
 }
 
 // noSecrets checks that no secret appears in output.
@@ -58,7 +75,7 @@ func noSecrets(t testing.TB, task tasks.Task, got string, change tasks.Change, e
 	}
 	shown := fmt.Sprintf("%v\n%+v\n%#v\n%s\n%v\n", task, task, task, got, err)
 	for _, s := range change.Steps {
-		shown += s.Field + "\n" + s.Was + "\n" + s.Want + "\n"
+		shown += s.Field + "\n" + s.Was + "\n" + s.Want + "\n" + s.Summary.Planned + "\n" + s.Summary.Done + "\n"
 	}
 	for i, secret := range secretive.Secrets() {
 		if !secret.IsZero() && strings.Contains(shown, secret.Reveal()) {

@@ -84,7 +84,10 @@ func (u Until) Plan(got string) (c tasks.Change, err error) {
 	case "holds\n":
 		return c, nil
 	case "not yet\n":
-		c.Steps = []tasks.Step{{Field: "condition", Was: "not yet", Want: "holds", Do: u.poll(), Op: tasks.Run}}
+		c.Add(tasks.Step{
+			Op: tasks.Run, Field: "condition", Was: "not yet", Want: "holds", Do: u.poll(),
+			Summary: tasks.Summary{Planned: "would wait", Done: "condition met", Complete: true},
+		})
 		return c, nil
 	}
 	return tasks.Change{}, fmt.Errorf("probe printed %q, want holds or not yet", got)

@@ -31,8 +31,8 @@ func (c Claim) Plan(got string) (change tasks.Change, err error) {
 	if err := c.refuse(was); err != nil {
 		return change, err
 	}
-	change.Differ("provider", was, c.Provider, With(`mkdir -p "$dir" && chmod 755 "$dir" && printf '%s\n' "$provider" >"$dir/provider.new" && mv "$dir/provider.new" "$dir/provider"`,
-		"dir", c.Dir, "provider", c.Provider))
+	change.Add(tasks.Step{Op: tasks.Create, Field: "provider", Was: was, Want: c.Provider, Do: With(`mkdir -p "$dir" && chmod 755 "$dir" && printf '%s\n' "$provider" >"$dir/provider.new" && mv "$dir/provider.new" "$dir/provider"`,
+		"dir", c.Dir, "provider", c.Provider)})
 	return change, nil
 }
 

@@ -54,11 +54,11 @@ func (f Forward) Plan(got string) (c tasks.Change, err error) {
 	}
 	for line := range strings.Lines(got) {
 		if other, found := strings.CutPrefix(strings.TrimSpace(line), "other "); found {
-			c.Differ("forward "+other, "running", "none", With(End+`end "$lab/forward/$port"`, "lab", f.Lab, "port", other))
+			c.Add(tasks.Step{Op: tasks.Remove, Field: "forward " + other, Was: "running", Want: "none", Do: With(End+`end "$lab/forward/$port"`, "lab", f.Lab, "port", other)})
 		}
 	}
 	if !running || !listening {
-		c.Differ("forward", "none", fmt.Sprintf("127.0.0.1:%d", f.Port), f.start())
+		c.Add(tasks.Step{Op: tasks.Create, Field: "forward", Was: "none", Want: fmt.Sprintf("127.0.0.1:%d", f.Port), Do: f.start()})
 	}
 	return c, nil
 }

@@ -83,7 +83,11 @@ func (r Root) Plan(got string) (c tasks.Change, err error) {
 		had, has := provider.Differing(was, want, "\n")
 		return c, &ChangedError{Machine: r.Machine, Was: had, Want: has}
 	}
-	c.Differ("description", was, want, r.make())
+	op := tasks.Update
+	if was == "" {
+		op = tasks.Create
+	}
+	c.Add(tasks.Step{Op: op, Field: "description", Was: was, Want: want, Do: r.make()})
 	return c, nil
 }
 

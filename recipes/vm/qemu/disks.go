@@ -117,7 +117,11 @@ func (d Disks) Plan(got string) (c tasks.Change, err error) {
 		return c, &RunningError{Machine: d.Machine, Was: was, Want: is}
 	}
 	if remade {
-		c.Differ("description", f.description, want, d.make())
+		op := tasks.Update
+		if f.description == "" {
+			op = tasks.Create
+		}
+		c.Add(tasks.Step{Op: op, Field: "description", Was: f.description, Want: want, Do: d.make()})
 	}
 	err = d.further(&c, f, free)
 	return c, err
@@ -141,9 +145,9 @@ func (d Disks) further(c *tasks.Change, f found, free bool) error {
 	}
 	for i, name := range wanted {
 		if !slices.Contains(f.disks, name) {
-			c.Differ("disk "+d.Further[i].Name, "none", strconv.Itoa(d.Further[i].Size)+" MiB", hypervisor.With(
+			c.Add(tasks.Step{Op: tasks.Create, Field: "disk " + d.Further[i].Name, Was: "none", Want: strconv.Itoa(d.Further[i].Size) + " MiB", Do: hypervisor.With(
 				`qemu-img create -q -f qcow2 "$dir/disk.new" "$size" >&2 && mv "$dir/disk.new" "$dir/$disk"`,
-				"dir", d.Dir, "disk", name, "size", strconv.Itoa(d.Further[i].Size)+"M"))
+				"dir", d.Dir, "disk", name, "size", strconv.Itoa(d.Further[i].Size)+"M")})
 		}
 	}
 	return nil

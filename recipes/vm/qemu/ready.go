@@ -75,7 +75,10 @@ func (r Ready) Probe() sh.Script {
 
 // Plan waits for the machine to boot.
 func (r Ready) Plan(got string) (c tasks.Change, err error) {
-	c.Differ("state", strings.TrimSpace(got), "ready", r.wait())
+	c.Add(tasks.Step{
+		Op: tasks.Run, Field: "state", Was: strings.TrimSpace(got), Want: "ready", Do: r.wait(),
+		Summary: tasks.Summary{Planned: "would wait", Done: "ready"},
+	})
 	return c, nil
 }
 

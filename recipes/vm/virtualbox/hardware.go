@@ -47,7 +47,7 @@ func (m Machine) hardware(was info) []tasks.Step {
 		args = append(args, "--uart1", "0x3F8", "4", "--uartmode1", "file", m.log())
 	}
 	modify := retried(append([]string{"modifyvm", m.uuid()}, args...)...)
-	return []tasks.Step{{Field: "hardware", Was: was.describe(), Want: want.describe(), Do: modify}}
+	return []tasks.Step{{Op: tasks.Update, Field: "hardware", Was: was.describe(), Want: want.describe(), Do: modify}}
 }
 
 // numberedOne returns the adapter of a number; its Kind is empty if there is

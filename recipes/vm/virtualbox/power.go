@@ -9,7 +9,7 @@ import (
 // and one that hangs, as VirtualBox says, is switched off before. One that was
 // saved does not boot, and so keeps its addresses.
 func (m Machine) switchOn(was string) tasks.Step {
-	return tasks.Step{Field: "power", Was: was, Want: "running", Do: hypervisor.With(state+forget+`now=$(state "$uuid") || exit
+	return tasks.Step{Op: tasks.Update, Field: "power", Was: was, Want: "running", Do: hypervisor.With(state+forget+`now=$(state "$uuid") || exit
 case $now in
 running | starting) exit 0 ;;
 paused) again controlvm "$uuid" resume; exit ;;
@@ -22,7 +22,7 @@ again startvm "$uuid" --type headless`, "uuid", m.uuid())}
 // shutDown presses the power button and waits for two minutes at most. A machine
 // that crashes over it is off, too.
 func (m Machine) shutDown(was string) tasks.Step {
-	return tasks.Step{Field: "power", Was: was, Want: "off", Do: hypervisor.With(state+`now=$(state "$uuid") || exit
+	return tasks.Step{Op: tasks.Update, Field: "power", Was: was, Want: "off", Do: hypervisor.With(state+`now=$(state "$uuid") || exit
 [ "$now" != paused ] || again controlvm "$uuid" resume || exit
 again controlvm "$uuid" acpipowerbutton || exit
 tries=0

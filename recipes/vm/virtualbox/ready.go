@@ -56,7 +56,10 @@ func (r Ready) Plan(got string) (c tasks.Change, err error) {
 	if want == "" {
 		want = "known"
 	}
-	c.Differ("address", was, want, r.wait())
+	c.Add(tasks.Step{
+		Op: tasks.Run, Field: "address", Was: was, Want: want, Do: r.wait(),
+		Summary: tasks.Summary{Planned: "would wait", Done: "ready"},
+	})
 	if slices.Equal(has, []string{"absent"}) {
 		return c, fmt.Errorf("there is no machine %s in VirtualBox", r.Machine)
 	}

@@ -18,7 +18,7 @@ func (m Machine) writeSeed(was string) tasks.Step {
 	if err != nil {
 		do = sh.Group(sh.Cmd("echo", err.Error()) + " >&2; false") // Check has refused it
 	}
-	return tasks.Step{Field: "seed", Was: was, Want: sh.Masked, Do: do}
+	return tasks.Step{Op: tasks.Create, Field: "seed", Was: was, Want: sh.Masked, Do: do}
 }
 
 // attachSeed returns the step that attaches the image, if there is any to do,
@@ -44,5 +44,5 @@ func (m Machine) attachSeed(was info) (step *tasks.Step, plugged bool, err error
 		return nil, false, &ControllerError{Machine: m.Name, Want: "IDE", Slot: slot, Has: has}
 	}
 	attach := retried("storageattach", m.uuid(), "--storagectl", controller, "--port", "1", "--device", "0", "--type", "dvddrive", "--medium", m.seed())
-	return &tasks.Step{Field: slot, Was: has, Want: m.seed(), Do: attach}, plugged, nil
+	return &tasks.Step{Op: tasks.Update, Field: slot, Was: has, Want: m.seed(), Do: attach}, plugged, nil
 }

@@ -13,7 +13,7 @@ func (p plan) event(r report.Result) report.Event {
 	it := p.item
 	e := report.Event{Kind: report.Task, Stage: it.stage, Host: it.owner.Name, Task: it.task.String(), Result: r, Found: p.change.Found, Err: p.err, Took: p.took}
 	for i, s := range p.change.Steps {
-		e.Steps = append(e.Steps, report.Step{Field: s.Field, Was: s.Was, Want: s.Want, Op: s.Op})
+		e.Steps = append(e.Steps, report.Step{Field: s.Field, Was: s.Was, Want: s.Want, Op: s.Operation(), Summary: s.Summary})
 		if r == report.Planned && p.previews != nil {
 			e.Steps[i].Expect = p.previews[i]
 		}

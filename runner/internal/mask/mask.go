@@ -41,6 +41,7 @@ func (m *Mask) Event(e *report.Event) {
 	for i, s := range e.Steps {
 		s.Was, s.Want = m.Sides(s.Was, s.Want)
 		s.Field, s.Expect = m.Text(s.Field), m.Text(s.Expect)
+		s.Summary.Planned, s.Summary.Done = m.Text(s.Summary.Planned), m.Text(s.Summary.Done)
 		e.Steps[i] = s
 	}
 }

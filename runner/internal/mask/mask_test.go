@@ -110,10 +110,10 @@ func TestMaskKnowsEverySecretOfAPlay(t *testing.T) {
 func TestMaskCoversEveryFieldOfAnEvent(t *testing.T) {
 	t.Parallel()
 	const s = "hunter22"
-	steps := []report.Step{{Field: s, Was: s, Want: s, Expect: s}}
+	steps := []report.Step{{Field: s, Was: s, Want: s, Expect: s, Summary: tasks.Summary{Planned: s, Done: s}}}
 	e := report.Event{Stage: s, Task: s, Steps: steps, Err: errors.New(s), Hint: s, Stdout: s, Stderr: s, Line: s}
 	maskOf(s).Event(&e)
-	if got := fmt.Sprintf("%+v", e); strings.Contains(got, s) || strings.Count(got, sh.Masked) != 11 {
+	if got := fmt.Sprintf("%+v", e); strings.Contains(got, s) || strings.Count(got, sh.Masked) != 13 {
 		t.Errorf("event %s", got)
 	}
 	if steps[0].Was != s {

@@ -11,7 +11,7 @@ import (
 // diff returns a difference in full, unless the task's line already has all of it: a
 // unified diff for multi-line values, and "field: was -> want" for others.
 func (r *Reporter) diff(e report.Event, s report.Step) string {
-	if marker, _ := s.Marker(); marker != "" {
+	if planned, _ := marker(e, s); planned != "" {
 		return ""
 	}
 	field := cleanLine(s.Field) + ": "
@@ -20,7 +20,7 @@ func (r *Reporter) diff(e report.Event, s report.Step) string {
 	}
 	diff := s.Diff()
 	if diff == "" {
-		if _, complete := describe(e, s); complete && e.Result != report.Failed {
+		if _, complete := describe(e, s); complete && !isFailure(e) {
 			return ""
 		}
 		return r.quoted(indent, r.styles.plain, field+value(s.Was)+" -> "+value(s.Want))

@@ -10,6 +10,9 @@ import (
 // locked is shown instead of unreachable if another run holds the host's lock.
 const locked report.Result = "locked"
 
+// isFailure reports whether a task has failed, even if the recipe has handled that.
+func isFailure(e report.Event) bool { return e.Result == report.Failed || e.Result == report.Rescued }
+
 // failure returns the lines of a failed task or host: the cause, what the task found,
 // the script's output, a hint and the diffs.
 func (r *Reporter) failure(e report.Event) string {

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/hrun-dev/hrun/runner/report"
@@ -52,14 +53,20 @@ type folder struct {
 	rows  []*row // oldest first
 	byKey map[digest]*row
 	last  map[string]*row // by host
+	seen  map[digest]int  // how often a host has had a result since takeAll
 }
 
 // add holds one host's result, and returns the row that now includes it.
 func (f *folder) add(result row, now time.Time) *row {
 	if f.byKey == nil {
-		f.byKey, f.last = map[digest]*row{}, map[string]*row{}
+		f.byKey, f.last, f.seen = map[digest]*row{}, map[string]*row{}, map[digest]int{}
 	}
 	host := result.event.Host
+	// If a result repeats, the hosts' second ones share a row. IDs cannot pair them: they
+	// are positions, which differ between hosts with different tasks.
+	own := digestOf(host, string(result.key[:]))
+	f.seen[own]++
+	result.key = digestOf(string(result.key[:]), strconv.Itoa(f.seen[own]))
 	r, previous := f.byKey[result.key], f.last[host]
 	if r == nil || !slices.Contains(r.after, previous) && previous.follows(r, map[*row]bool{}) {
 		r = &result
@@ -108,7 +115,10 @@ func (f *folder) take(wanted func(*row) bool) []*row {
 	return taken
 }
 
-func (f *folder) takeAll() []*row { return f.take(everyRow) }
+func (f *folder) takeAll() []*row {
+	clear(f.seen)
+	return f.take(everyRow)
+}
 
 func (f *folder) takeHost(host string) []*row {
 	last := f.last[host]

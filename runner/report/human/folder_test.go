@@ -50,6 +50,21 @@ func TestEqualResultsShareALine(t *testing.T) {
 	})
 }
 
+func TestRepeatedTaskHasALineEachTime(t *testing.T) {
+	withLog(t, func(r *Reporter, expect func(...string)) {
+		id := 0 // positions differ between hosts
+		for _, host := range []string{"w1", "w2", "w3"} {
+			for _, task := range []string{"a", "a", "b", "a"} {
+				e := changed(host, task)
+				id++
+				e.ID = fmt.Sprint(id)
+				r.Report(e)
+			}
+		}
+		expect("  changed  w[1-3]  a", "  changed  w[1-3]  a", "  changed  w[1-3]  b", "  changed  w[1-3]  a")
+	})
+}
+
 func TestLongHostListIsComplete(t *testing.T) {
 	var out strings.Builder
 	hosts := []string{"amsterdam", "barcelona", "copenhagen"}
@@ -105,6 +120,18 @@ func TestRollingUpdateIsShownHostByHost(t *testing.T) {
 			r.Report(changed(host, "turn at proxy"))
 			expect("  changed  "+host+"      drain", "  changed  "+host+"      rolling update proxy")
 		}
+	})
+}
+
+func TestOnlyTheTypeEndsARollingUpdate(t *testing.T) {
+	withLog(t, func(r *Reporter, expect func(...string)) {
+		e := changed("w1", "rolling update log")
+		e.Type = report.TypeTask
+		r.Report(e)
+		expect()
+		e.Task, e.Type = "proxy", report.TypeRollingUpdate
+		r.Report(e)
+		expect("  changed  w1      rolling update log", "  changed  w1      proxy")
 	})
 }
 

@@ -94,7 +94,7 @@ func (r *Reporter) Report(e report.Event) {
 	text += r.release(e)
 	switch {
 	case r.hold(e):
-	case e.Kind == report.Task && e.Result == report.Failed:
+	case e.Kind == report.Task && isFailure(e):
 		text += r.rows(r.folder.takeHost(e.Host)) + r.heading(e.Stage) + r.failure(e)
 	case e.Kind == report.Task:
 		text += r.task(e)

@@ -38,7 +38,7 @@ func applied() []report.Event {
 		task("nodes", "hapx-node01", "user haproxy", report.OK),
 		with(task("nodes", "hapx-node01", "file /etc/haproxy/haproxy.cfg", report.Changed), func(e *report.Event) { e.Steps = config }),
 		with(task("nodes", "hapx-node02", "package haproxy", report.Failed), func(e *report.Event) {
-			e.Err = errors.New("remedy exited with status 100: E: Unable to locate package haproxy")
+			e.Err = errors.New("apply script exited with status 100: E: Unable to locate package haproxy")
 			e.Stderr = "Reading package lists...\r\nE: \x1b[31mUnable to locate package haproxy\n"
 			e.Hint = "the package lists may be old:\nrun apt-get update on the host"
 			e.Tries = 3
@@ -94,6 +94,25 @@ func surveyed() []report.Event {
 	}
 }
 
+func rescued() []report.Event {
+	unit := func(id, was, want string) report.Event {
+		return with(task("deploy", "hapx-node01", "unit nginx", report.Changed), func(e *report.Event) {
+			e.ID, e.Steps = id, []report.Step{{Field: "state", Was: was, Want: want}}
+		})
+	}
+	return []report.Event{
+		unit("1", "active", "inactive"),
+		with(task("deploy", "hapx-node01", "file /etc/app.conf", report.Rescued), func(e *report.Event) {
+			e.Steps = config[1:]
+			e.Err, e.Stdout, e.Stderr = errors.New("apply script exited with status 1"), "checking\n", "read-only file system\n"
+		}),
+		unit("3", "inactive", "active"),
+		{Kind: report.Done, Time: at, Summary: &report.Summary{Hosts: map[string]report.Counts{
+			"gate": {Failed: 1}, "hapx-node01": {Changed: 2, Rescued: 1}, "hapx-node02": {OK: 2, Rescued: 1},
+		}}},
+	}
+}
+
 func TestGolden(t *testing.T) {
 	hosts := []string{"hapx-node01", "hapx-node02", "gate"}
 	for _, c := range []struct {
@@ -106,6 +125,7 @@ func TestGolden(t *testing.T) {
 		{"apply-color-diff", applied(), human.Options{Hosts: hosts, Color: true, Diff: true}},
 		{"survey", surveyed(), human.Options{Hosts: hosts}},
 		{"survey-narrow-diff-color", surveyed(), human.Options{Hosts: hosts, Color: true, Diff: true, Whole: true, Size: func() (int, int) { return 60, 20 }}},
+		{"rescued-color-diff", rescued(), human.Options{Hosts: hosts, Color: true, Diff: true}},
 		{"check", checked(), human.Options{Hosts: hosts}},
 		{"check-diff", checked(), human.Options{Hosts: hosts, Diff: true}},
 	} {

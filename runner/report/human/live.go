@@ -26,10 +26,16 @@ type live struct {
 }
 
 type activity struct {
-	stage string
-	task  string
-	line  string // its latest output
-	since time.Time
+	stage    string
+	task     string // as it is shown
+	name, id string // as events have them
+	line     string // its latest output
+	since    time.Time
+}
+
+// is reports whether the event is about the activity. Not every event has an ID.
+func (a activity) is(e report.Event) bool {
+	return a.name == e.Task && (a.id == e.ID || a.id == "" || e.ID == "")
 }
 
 func newLive(s styles, width, tasks int) live {
@@ -51,8 +57,8 @@ func (l *live) note(e report.Event) {
 			return
 		}
 		a, known := l.running[e.Host]
-		if !known || a.task != e.Title() { // the first line may come before the start, on another stream
-			a = activity{stage: e.Stage, task: e.Title(), since: e.Time}
+		if !known || !a.is(e) { // the first line may come before the start, on another stream
+			a = activity{stage: e.Stage, task: e.Title(), name: e.Task, id: e.ID, since: e.Time}
 		}
 		if e.Line != "" {
 			a.line = strings.TrimRight(e.Line, "\r\n")
@@ -73,9 +79,9 @@ func (l *live) finish(e report.Event) {
 	}
 	l.reported = e.Stage
 	switch {
-	case e.Result != report.OK && e.Result != report.Changed:
+	case e.Result != report.OK && e.Result != report.Changed && e.Result != report.Rescued:
 		delete(l.running, e.Host)
-	case l.running[e.Host].task == e.Title(): // otherwise the next task has already started
+	case l.running[e.Host].is(e): // otherwise the next task has already started
 		l.running[e.Host] = activity{stage: e.Stage, task: "probing", since: e.Time}
 	}
 }

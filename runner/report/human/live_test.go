@@ -118,3 +118,20 @@ func TestFrameFoldsHostsThatDoNotFit(t *testing.T) {
 	}
 	check(t, l.frame(at(10), 80, 24), `  0:10     w[000-199]  task 0`, `  0:09     w[200-299]  task 1`, `  0:10     nodes`)
 }
+
+func TestHostStaysBusyAfterARescuedFailure(t *testing.T) {
+	l := newLive(styles{}, 0, 0)
+	event := func(kind report.Kind, id string, result report.Result) {
+		l.note(report.Event{Kind: kind, Host: "w1", Task: "unit nginx", ID: id, Result: result})
+	}
+	event(report.Progress, "1", "")
+	event(report.Progress, "2", "") // ahead of the first one's result
+	event(report.Task, "1", report.Rescued)
+	if got := l.running["w1"].task; got != "unit nginx" {
+		t.Errorf("during the second task, the host shows %q", got)
+	}
+	event(report.Task, "2", report.Rescued)
+	if got := l.running["w1"].task; got != "probing" {
+		t.Errorf("after both tasks, the host shows %q", got)
+	}
+}

@@ -89,6 +89,7 @@ func (r *Reporter) cells(c report.Counts, check bool) (cells []string) {
 	add(report.Waiting, c.Waiting, false)
 	add(report.Unreachable, number(c.Unreachable && !c.Locked), false)
 	add(locked, number(c.Locked), false)
+	add(report.Rescued, c.Rescued, false)
 	add(report.Failed, c.Failed, false)
 	add(report.Skipped, c.Skipped, false)
 	if r.options.Verbose {
@@ -102,7 +103,7 @@ func (r *Reporter) verdict(c report.Counts) lipgloss.Style {
 	switch {
 	case failed(c):
 		return r.styles.bad
-	case c.Changed+c.Planned+c.Waiting > 0:
+	case c.Changed+c.Planned+c.Waiting+c.Rescued > 0:
 		return r.styles.change
 	case c.Skipped > 0:
 		return r.styles.plain

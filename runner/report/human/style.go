@@ -11,8 +11,8 @@ import (
 
 // styles use only the terminal's own 16 colors, so they suit light and dark themes.
 type styles struct {
-	good, change, wait, bad, quiet, strong lipgloss.Style
-	plain, added, removed, hunk            lipgloss.Style
+	good, change, wait, warn, bad, quiet, strong lipgloss.Style
+	plain, added, removed, hunk                  lipgloss.Style
 }
 
 func newStyles(w io.Writer, color bool) styles {
@@ -24,7 +24,7 @@ func newStyles(w io.Writer, color bool) styles {
 	plain := r.NewStyle().TabWidth(lipgloss.NoTabConversion)
 	paint := func(color string) lipgloss.Style { return plain.Foreground(lipgloss.Color(color)) }
 	return styles{
-		good: paint("2"), change: paint("3"), wait: paint("6"), bad: paint("1").Bold(true),
+		good: paint("2"), change: paint("3"), wait: paint("6"), warn: paint("3").Bold(true), bad: paint("1").Bold(true),
 		plain: plain, quiet: plain.Faint(true), strong: plain.Bold(true),
 		added: paint("2"), removed: paint("1"), hunk: paint("6"),
 	}
@@ -39,6 +39,8 @@ func (s styles) of(r report.Result) lipgloss.Style {
 		return s.change
 	case report.Waiting:
 		return s.wait
+	case report.Rescued:
+		return s.warn
 	case report.Skipped:
 		return s.quiet
 	default:

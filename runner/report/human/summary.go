@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // summary says in a few words what the task changed, would change or found.
@@ -34,76 +35,67 @@ func (r *Reporter) summary(e report.Event) string {
 // longest is the longest value, in bytes, that a summary includes.
 const longest = 32
 
+// absent and present are the values that [tasks.Step] documents.
+const (
+	absent  = "absent"
+	present = "present"
+)
+
 // describe puts a step into words, and reports whether a diff would add nothing.
 func describe(e report.Event, s report.Step) (text string, complete bool) {
-	if planned, done := s.Marker(); planned != "" {
+	if planned, done := marker(e, s); planned != "" {
 		return tense(e, planned, done), true
 	}
-	if text := packages(e, s); text != "" {
-		return text, strings.ReplaceAll(s.Was, " not-installed", " installed") == s.Want
+	if own := tense(e, s.Summary.Planned, s.Summary.Done); own != "" {
+		_, subject, _ := strings.Cut(e.Task, " ") // the line already has it
+		return strings.TrimSuffix(own, " "+subject), s.Summary.Complete
 	}
-	object := " " + s.Field
-	if s.Field == "content" || s.Field == "path" || strings.HasPrefix(e.Task, s.Field+" ") {
-		object = "" // the task's name says what it is
+	op := tasks.Step{Op: s.Op, Was: s.Was, Want: s.Want}.Operation()
+	action := verb(e, op)
+	if s.Field != "content" && s.Field != "path" && !strings.HasPrefix(e.Task, s.Field+" ") {
+		action += " " + s.Field // otherwise the task's name says what it is
 	}
 	switch {
+	case op == tasks.Run:
+		return action, false
 	case s.Was == s.Want: // the task has masked a secret
-	case s.Field == "command" && (s.Was == "due" || strings.HasSuffix(s.Was, " is absent") || strings.HasSuffix(s.Want, " is absent")):
-		return tense(e, "would run", "ran"), s.Was == "due"
-	case s.Field == "condition" && s.Want == "holds":
-		return tense(e, "would wait", "condition met"), true
-	case s.Field == "commit" && s.Was == "absent":
-		return tense(e, "would clone", "cloned"), false
-	case s.Field == "content" && strings.HasPrefix(s.Was, "link to ") && !strings.Contains(s.Was, "\n"):
-		return tense(e, "would replace ", "replaced ") + s.Was, false
-	case s.Was == "directory with content" && s.Want == "absent":
-		return tense(e, "would remove", "removed") + " recursively", false
-	case s.Want == "absent":
-		return tense(e, "would remove", "removed") + object, s.Was == "present"
-	case s.Was == "absent":
-		text = tense(e, "would create", "created") + object
+	case op == tasks.Remove && s.Want == absent:
+		return action, s.Was == present
+	case op == tasks.Create && s.Was == absent:
 		if strings.Contains(s.Want, "\n") {
-			return text + " (" + plural(strings.Count(strings.TrimSuffix(s.Want, "\n"), "\n")+1, "line") + ")", false
+			return action + " (" + plural(strings.Count(strings.TrimSuffix(s.Want, "\n"), "\n")+1, "line") + ")", false
 		}
-		if detail, ok := strings.CutPrefix(s.Want, "present, "); ok && len(detail) <= longest {
-			return text + " (" + detail + ")", true
+		if detail, ok := strings.CutPrefix(s.Want, present+", "); ok && len(detail) <= longest {
+			return action + " (" + detail + ")", true
 		}
-		return text, s.Want == "present"
+		return action, s.Want == present
 	case strings.Contains(s.Was, "\n") || strings.Contains(s.Want, "\n"):
 		added, removed := count(s.Diff())
 		return fmt.Sprintf("%s +%d -%d", s.Field, added, removed), false
 	case len(s.Was) <= longest && len(s.Want) <= longest:
 		return s.Field + ": " + value(s.Was) + " -> " + value(s.Want), true
 	}
-	return tense(e, "would update ", "updated ") + s.Field, false
+	return verb(e, op) + " " + s.Field, false
 }
 
-// packages describes a step that only installs and removes packages, or returns "".
-func packages(e report.Event, s report.Step) string {
-	if s.Field != "packages" {
-		return ""
+// marker is [report.Step.Marker], unless the step is a task's and only looks like one.
+func marker(e report.Event, s report.Step) (planned, done string) {
+	if e.Type == report.TypeTask {
+		return "", ""
 	}
-	var installed, removed, words []string
-	for _, line := range lines(s.Want) {
-		switch name, state, _ := strings.Cut(line, " "); state {
-		case "installed":
-			installed = append(installed, name)
-		case "not-installed":
-			removed = append(removed, name)
-		default:
-			return ""
-		}
+	return s.Marker()
+}
+
+func verb(e report.Event, op tasks.Op) string {
+	switch op {
+	case tasks.Create:
+		return tense(e, "would create", "created")
+	case tasks.Remove:
+		return tense(e, "would remove", "removed")
+	case tasks.Run:
+		return tense(e, "would run", "ran")
 	}
-	add := func(verb string, names []string) {
-		if list := strings.Join(names, " "); e.Task == "packages "+list {
-			words = append(words, verb)
-		} else if list != "" {
-			words = append(words, verb+" "+list)
-		}
-	}
-	add(tense(e, "would install", "installed"), installed)
-	add(tense(e, "would remove", "removed"), removed)
-	return strings.Join(words, ", ")
+	return tense(e, "would update", "updated")
 }
 
 func tense(e report.Event, planned, done string) string {

@@ -23,11 +23,17 @@ func (r *Reporter) task(e report.Event) string {
 	}
 	shared := r.folder.add(row{key: digestOf(visible...), event: e, summary: summary}, time.Now())
 	// Folding a rolling update would suggest that its hosts were drained together.
-	rolled := e.Result == report.Changed && strings.HasPrefix(e.Title(), "rolling update ")
+	rolled := e.Result == report.Changed && endsUpdate(e)
 	if rolled || len(shared.hosts) >= len(r.options.Hosts) || r.options.Verbose || r.options.Whole || r.urgent || r.ended {
 		return r.rows(r.folder.takeHost(e.Host))
 	}
 	return ""
+}
+
+// endsUpdate reports whether the event ends a host's rolling update. Only its title can
+// tell if it has no type.
+func endsUpdate(e report.Event) bool {
+	return e.Type == report.TypeRollingUpdate || e.Type == "" && strings.HasPrefix(e.Title(), "rolling update ")
 }
 
 // routine reports whether a result is only counted, unless the output is verbose.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // Whatever can be printed is described, below the heading of its kind.
@@ -31,8 +32,8 @@ func TestEveryKeyIsDocumented(t *testing.T) {
 	r.Facts(time.Time{}, report.Facts{})
 	for _, kind := range []report.Kind{report.Task, report.Host, report.Progress, report.Warning, report.NewHostKey, report.Done} {
 		r.write(report.Event{
-			Kind: kind, Stage: "x", Task: "x", Found: "x", Digest: "x", Err: io.EOF, Hint: "x", Stdout: "x", Stderr: "x", Tries: 2, Line: "x",
-			Steps: []report.Step{{Want: "x\n", Expect: "x"}}, Summary: &report.Summary{Hosts: map[string]report.Counts{"": {}}},
+			Kind: kind, Stage: "x", Task: "x", ID: "1", Type: report.TypeTask, Found: "x", Digest: "x", Err: io.EOF, Hint: "x", Stdout: "x", Stderr: "x", Tries: 2, Line: "x",
+			Steps: []report.Step{{Want: "x\n", Expect: "x", Op: tasks.Run}}, Summary: &report.Summary{Hosts: map[string]report.Counts{"": {Locked: true, Rescued: 1}}},
 		})
 	}
 	for line := range strings.Lines(out.String()) {

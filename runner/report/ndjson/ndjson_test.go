@@ -13,6 +13,7 @@ import (
 
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/report/ndjson"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 var update = flag.Bool("update", false, "write the golden file anew")
@@ -34,10 +35,14 @@ func events() []report.Event {
 		{Kind: report.Task, Time: at, Stage: "resources", Host: "node01", Task: "cib vip", Result: report.Planned,
 			Steps: []report.Step{{Field: "resource", Want: "vip", Expect: "Start vip node01"}}, Digest: "0badc0de", Tries: 1},
 		{Kind: report.Task, Time: at, Stage: "nodes", Host: "node02", Task: "apt haproxy", Result: report.Failed,
-			Err: errors.New("remedy exited with status 100: E: \x1b[31mbroken"), Stderr: "W: old\nE: \x1b[31mbroken\n", Hint: "run apt-get update", Tries: 3},
+			Err: errors.New("apply script exited with status 100: E: \x1b[31mbroken"), Stderr: "W: old\nE: \x1b[31mbroken\n", Hint: "run apt-get update", Tries: 3},
+		{Kind: report.Task, Time: at, Stage: "deploy", Host: "node04", Task: "command migrate", ID: "4.1", Type: report.TypeTask, Result: report.Rescued,
+			Steps: []report.Step{{Op: tasks.Run, Field: "command", Was: "due", Want: "done", Summary: tasks.Summary{Planned: "would run", Done: "ran"}}},
+			Err:   errors.New("apply script exited with status 1"), Stdout: "step 1\n", Stderr: "no table\n"},
 		{Kind: report.Host, Time: at, Host: "node03", Result: report.Unreachable, Err: errors.New("dial tcp: refused"), Hint: "is sshd running?"},
 		{Kind: report.Done, Time: at, Summary: &report.Summary{Check: false, Elapsed: 812345 * time.Microsecond,
 			Hosts: map[string]report.Counts{
+				"node04": {Rescued: 1},
 				"node03": {Unreachable: true},
 				"node01": {OK: 17, Planned: 1, Changed: 2, Waiting: 3, Failed: 4, Skipped: 5, Trips: 6},
 			}}},

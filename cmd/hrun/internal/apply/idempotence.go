@@ -42,6 +42,7 @@ func merge(run, check runner.Result) report.Summary {
 		c.Planned += left.Planned
 		c.Waiting += left.Waiting
 		c.Failed += left.Failed
+		c.Rescued += left.Rescued
 		c.Trips += left.Trips
 		c.Unreachable = c.Unreachable || left.Unreachable
 		both.Hosts[name] = c.Counts

@@ -8,7 +8,7 @@ import (
 )
 
 // Whose directory is missing says so, and what will be done once it is there.
-func TestForetoldWhereTheDirectoryIsMissing(t *testing.T) {
+func TestPredictedWhereTheDirectoryIsMissing(t *testing.T) {
 	for _, task := range []tasks.Task{
 		Content{Path: "/a/b", Body: "new\n"},
 		Directory{Path: "/a/b"},
