@@ -8,7 +8,8 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/identity"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/sshkey"
 )
 
 // methodOrder returns the ways to log in, the likeliest first: each that the host
@@ -16,10 +17,10 @@ import (
 // given for this host is likelier than the keys that everyone has.
 func (l *login) methodOrder() ([]string, error) {
 	order := []string{"password", "keyboard-interactive", "publickey"}
-	culprit := l.settings.Get("preferredauthentications")
+	cause := l.settings.Get("preferredauthentications")
 	switch {
-	case culprit.Given():
-		order = strings.Split(culprit.Value(), ",")
+	case cause.Given():
+		order = strings.Split(cause.Value(), ",")
 	case l.keysOnly:
 		order = []string{"publickey", "password", "keyboard-interactive"}
 	}
@@ -30,7 +31,7 @@ func (l *login) methodOrder() ([]string, error) {
 		}
 		o := l.settings.Get(switches[method])
 		if o.Off() {
-			culprit = o
+			cause = o
 		}
 		return o.Off()
 	})
@@ -38,14 +39,14 @@ func (l *login) methodOrder() ([]string, error) {
 		order = append(order, "publickey")
 	}
 	if len(order) == 0 {
-		return nil, culprit.Errorf("no way to log in is left: hrun needs a key, or a password from the inventory or a prompt")
+		return nil, cause.Errorf("no way to log in is left: hrun needs a key, or a password from the inventory or a prompt")
 	}
 	return order, nil
 }
 
 // nextMethod chooses each way to log in when it is due: only the host's key decides
 // whether the host may get the password.
-func (c *contact) nextMethod(agent *agentConn) ssh.ClientAuthCallback {
+func (c *contact) nextMethod(agent *identity.Agent) ssh.ClientAuthCallback {
 	return func(so *ssh.ClientAuthContext) (ssh.AuthMethod, error) {
 		for _, name := range c.order {
 			switch {
@@ -60,96 +61,40 @@ func (c *contact) nextMethod(agent *agentConn) ssh.ClientAuthCallback {
 	}
 }
 
-// signers returns the keys in the order in which ssh(1) offers them: those
-// that lie both in a file and in the agent, the agent's others, the other
-// files. A certificate goes before its key, and one that is made for this login
-// before all.
-func (l *login) signers(agent *agentConn) ([]ssh.Signer, error) {
+// signers returns the keys to offer. A certificate that is issued for this login comes first.
+func (l *login) signers(agent *identity.Agent) ([]ssh.Signer, error) {
 	now := l.now()
-	var made, held []ssh.Signer
+	var issued, held []ssh.Signer
 	var agentErr error
 	if l.authority != nil {
 		signer, err := l.authority.issue(l, now)
 		if err != nil {
 			return nil, err
 		}
-		made = []ssh.Signer{signer}
+		issued = []ssh.Signer{signer}
 	}
-	if !l.keysOnly || l.certificates != nil || slices.ContainsFunc(l.keys, func(k *key) bool { return k.signer == nil }) {
-		held, agentErr = agent.signers()
+	if !l.keysOnly || l.certificates != nil || slices.ContainsFunc(l.keys, (*identity.Key).NeedsAgent) {
+		held, agentErr = agent.Signers()
 	}
-	var both, files []ssh.Signer
-	unusable := &unusableError{}
-	for _, k := range l.keys {
-		i := slices.IndexFunc(held, k.belongsTo)
-		switch {
-		case i >= 0:
-			both = append(both, k.withCertificate(held[i], now)...)
-			held = slices.Delete(held, i, i+1)
-		case k.signer != nil:
-			files = append(files, k.withCertificate(k.signer, now)...)
-		case k.exposed != 0 || k.locked || k.agentOnly:
-			unusable.keys = append(unusable.keys, k)
-		}
-	}
-	certified := l.certified(slices.Concat(both, held, files))
-	if l.keysOnly {
-		held = nil
-	}
-	all := l.algorithms.restrict(slices.Concat(made, certified, both, held, files))
-	all = slices.DeleteFunc(all, func(s ssh.Signer) bool { return shortRSA(s.PublicKey(), l.settings.Get("requiredrsasize").Number()) })
+	offer, unusable := identity.Offer(l.keys, l.certificates, held, l.keysOnly, now)
+	all := l.algorithms.Restrict(slices.Concat(issued, offer))
+	all = slices.DeleteFunc(all, func(s ssh.Signer) bool {
+		return sshkey.ShortRSA(s.PublicKey(), l.settings.Get("requiredrsasize").Number())
+	})
 	if len(all) > 0 {
 		return all, nil
 	}
-	if len(unusable.keys) > 0 {
+	if unusable != nil {
 		return nil, unusable
 	}
 	return nil, agentErr
 }
 
-// unusableError says that there are only keys that cannot be used: they need a
-// passphrase, or others can read them.
-type unusableError struct{ keys []*key }
-
-func (e *unusableError) Error() string {
-	var reasons []string
-	for _, k := range e.keys {
-		if k.exposed != 0 {
-			reasons = append(reasons, fmt.Sprintf("others can read the private key %s (mode %04o), so it is not used", k.file, k.exposed))
-		} else if k.agentOnly {
-			reasons = append(reasons, fmt.Sprintf("the key %s can be used only through the agent", k.file))
-		} else {
-			reasons = append(reasons, fmt.Sprintf("the key %s is protected by a passphrase", k.file))
-		}
-	}
-	return strings.Join(reasons, "; ")
-}
-
-func (e *unusableError) Is(target error) bool { return target == transport.ErrLoginRefused }
-
-func (e *unusableError) hint() string {
-	var exposed, locked, cures []string
-	for _, k := range e.keys {
-		if k.exposed != 0 {
-			exposed = append(exposed, k.file)
-		} else {
-			locked = append(locked, k.file)
-		}
-	}
-	if exposed != nil {
-		cures = append(cures, "make it private: chmod 600 "+strings.Join(exposed, " "))
-	}
-	if locked != nil {
-		cures = append(cures, "load it into the agent: ssh-add "+strings.Join(locked, " "))
-	}
-	return strings.Join(cures, "; ")
-}
-
 // authHint lists the credentials that were offered in a refused login.
 func (l *login) authHint(err error) string {
-	var unusable *unusableError
+	var unusable *identity.UnusableError
 	if errors.As(err, &unusable) {
-		return unusable.hint()
+		return unusable.Hint()
 	}
 	now := l.now()
 	var hints, offered []string
@@ -158,18 +103,18 @@ func (l *login) authHint(err error) string {
 		offered = append(offered, "a certificate")
 	}
 	for _, k := range l.keys {
-		if e := k.lapsed(now); e != nil {
-			hints = append(hints, e.hint())
+		if e := k.CheckValidity(now); e != nil {
+			hints = append(hints, e.Hint())
 		}
 		switch {
-		case k.exposed != 0:
-			hints = append(hints, fmt.Sprintf("the key %s was not offered, because others can read it: chmod 600 %[1]s", k.file))
-		case k.agentOnly:
-			offered = append(offered, k.file+" (only if the agent holds it)")
-		case k.locked:
-			offered = append(offered, k.file+" (only if the agent holds it: it needs a passphrase)")
+		case k.Exposed != 0:
+			hints = append(hints, fmt.Sprintf("the key %s was not offered, because others can read it: chmod 600 %[1]s", k.File))
+		case k.AgentOnly:
+			offered = append(offered, k.File+" (only if the agent holds it)")
+		case k.Locked:
+			offered = append(offered, k.File+" (only if the agent holds it: it needs a passphrase)")
 		default:
-			offered = append(offered, k.file)
+			offered = append(offered, k.File)
 		}
 	}
 	if l.agentSocket != "" && !l.keysOnly {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/principal"
 	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/identity"
 )
 
 // tolerance is for how long before and after now the certificate of a login
@@ -114,5 +115,5 @@ func operator() string {
 // hint says what to check if the host refused the certificate.
 func (a *authority) hint(user string, now time.Time) string {
 	return fmt.Sprintf("the host refused a certificate of the SSH CA %q (%s) for user %s: does its sshd trust it (TrustedUserCAKeys), and is its clock right? The control node's time is %s, and the certificate is valid within %d minutes of that",
-		a.name, ssh.FingerprintSHA256(a.signer.PublicKey()), user, now.UTC().Format(moment), tolerance/time.Minute)
+		a.name, ssh.FingerprintSHA256(a.signer.PublicKey()), user, now.UTC().Format(identity.TimeLayout), tolerance/time.Minute)
 }

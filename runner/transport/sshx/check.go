@@ -11,6 +11,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/hostkey"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/identity"
 )
 
 // Check inspects the files used to log in to h and its bastions, and passes any
@@ -58,18 +60,18 @@ type warnings struct {
 // be read is left to Dial: it may still be made.
 func (d *Dialer) warn(h hop) {
 	c := h.host.Connection
-	_, ofKeys, _ := d.keys.identities(h.settings)
-	_, ofCertificates, _ := certificates(h.settings, d.now())
+	_, ofKeys, _ := d.keys.Configured(h.settings)
+	_, ofCertificates, _ := identity.Certificates(h.settings, d.now())
 	all := slices.Concat(h.settings.Warnings, ofKeys, ofCertificates)
-	if files, err := knownHostsFiles(c); err == nil && c.HostKeys != inventory.Off && d.HostKeys == nil {
-		all = append(all, d.known.warnings(files)...)
+	if files, err := hostkey.Files(c); err == nil && c.HostKeys != inventory.Off && d.HostKeys == nil {
+		all = append(all, d.known.Warnings(files)...)
 	}
 	for _, file := range c.KeyFiles {
-		k, err := d.keys.read(strings.TrimSuffix(file, ".pub"))
+		k, err := d.keys.Read(strings.TrimSuffix(file, ".pub"))
 		if err != nil {
 			continue
 		}
-		if e := k.lapsed(d.now()); e != nil {
+		if e := k.CheckValidity(d.now()); e != nil {
 			all = append(all, fmt.Sprintf("%v; its key is tried without it", e))
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/stream"
 )
 
 // client is a login, to a bastion or to a host.
@@ -25,15 +25,11 @@ type client struct {
 
 	granted atomic.Bool                            // a session
 	another func(context.Context) (*client, error) // dials the host once more; nil for a bastion
-	stall   time.Duration                          // how long an upload may stand still; 0 means the default
 
 	arrivals  *arrivals
 	interval  time.Duration // of keepalives
 	maxMissed int           // silent intervals that end the connection
-	silent    atomic.Bool   // it was given up because nothing came any more
-
-	uploads transport.Uploads
-	sweep   sync.Once // of what earlier connections have uploaded and left
+	silent    atomic.Bool   // closed after missed keepalives
 
 	closing sync.Once
 	after   func()
@@ -49,8 +45,6 @@ func newClient(c *ssh.Client, h hop, arrivals *arrivals, keepAlive time.Duration
 		arrivals:  arrivals,
 		interval:  keepAlive,
 		maxMissed: cmp.Or(h.settings.Get("serveralivecountmax").Number(), missedAnswers),
-
-		uploads: transport.NewUploads(h.host),
 	}
 	go func() {
 		_ = c.Wait()
@@ -87,5 +81,5 @@ func (c *client) tunnel(ctx context.Context, network, address string) (net.Conn,
 	if err != nil {
 		return nil, &bastionError{bastion: c.host.Name, err: err}
 	}
-	return newTunnel(conn), nil
+	return stream.NewTunnel(conn), nil
 }

@@ -9,30 +9,32 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/internal/become"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/upload"
 )
 
 // conn is a login to a host, as the runner sees it.
 type conn struct {
-	client *client
-	become inventory.Become
+	client   *client
+	uploader *upload.Uploader
+	become   inventory.Become
 }
 
 // Shell starts sh on the host.
 func (c *conn) Shell(ctx context.Context) (*transport.Shell, error) {
 	start := func(words []string) (*transport.Shell, error) { return c.client.start(ctx, words) }
 	contact := c.client.contact
-	if contact.trusted() || !contact.sudoes {
+	if contact.hostKey.Trusted() || !contact.sudoPassword {
 		return become.Shell(ctx, c.become, start)
 	}
 	shell, err := become.ShellWithout(ctx, c.become, start)
 	if errors.Is(err, become.ErrAsked) {
-		refusal := contact.refusal()
+		refusal := contact.hostKey.Refusal()
 		return nil, &transport.UnreachableError{Host: contact.host, Hop: contact.host, Err: fmt.Errorf("%w: %w", err, refusal), Hint: contact.hint(refusal)}
 	}
 	if err != nil {
 		return nil, err
 	}
-	if err := contact.record(ctx); err != nil {
+	if err := contact.hostKey.Record(ctx); err != nil {
 		_ = shell.Close()
 		return nil, err
 	}
@@ -41,7 +43,7 @@ func (c *conn) Shell(ctx context.Context) (*transport.Shell, error) {
 
 // Upload stores body in a file below /tmp, by SFTP.
 func (c *conn) Upload(ctx context.Context, body io.Reader) (string, error) {
-	return c.client.upload(ctx, body)
+	return c.uploader.Upload(ctx, body)
 }
 
 // Arrived returns once the host has all that was sent before, or the connection

@@ -16,6 +16,9 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/hostkey"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/identity"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/upload"
 )
 
 // Dialer connects to hosts over SSH. The zero value connects to hosts without
@@ -74,11 +77,11 @@ type Dialer struct {
 	// as an unreadable @revoked line in known_hosts. It may be nil.
 	Warn func(warning string)
 
-	stall      time.Duration // of uploads; see [client]
+	stall      time.Duration // of uploads; 0 means the default
 	bastions   bastions
 	handshakes handshakes
-	known      recordCache
-	keys       keyring
+	known      hostkey.Cache
+	keys       identity.Keyring
 	warnings   warnings
 
 	configuring sync.Once
@@ -109,8 +112,7 @@ func (d *Dialer) Dial(ctx context.Context, h inventory.Host) (transport.Conn, er
 		return nil, unreachable(h.Name, err)
 	}
 	c.another = func(ctx context.Context) (*client, error) { return d.reach(ctx, route, false) }
-	c.stall = d.stall
-	return &conn{client: c, become: h.Connection.Become}, nil
+	return &conn{client: c, uploader: upload.New(c.host, c.uploadSession, d.stall), become: h.Connection.Become}, nil
 }
 
 // reach connects to the last hop of the route, through the shared connection to the one

@@ -11,13 +11,14 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/sshconfig"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/stream"
 )
 
 // hop is one login: to a bastion or to a host.
 type hop struct {
 	host    inventory.Host
 	bastion bool // other hosts are reached through it
-	dial    dialFunc
+	dial    stream.DialFunc
 	before  string // the key of the way to it; empty for the first hop
 
 	settings     *sshconfig.Settings
@@ -58,7 +59,7 @@ func (h hop) server() string {
 func (d *Dialer) connect(ctx context.Context, h hop) (*client, error) {
 	login, err := d.login(ctx, h)
 	if err != nil {
-		return nil, &hopError{hop: h.host.Name, err: err, hint: unready(err)}
+		return nil, &hopError{hop: h.host.Name, err: err, hint: setupHint(err)}
 	}
 	for attempt := 1; ; attempt++ {
 		c, busy, err := d.try(ctx, h, login)
@@ -70,7 +71,7 @@ func (d *Dialer) connect(ctx context.Context, h hop) (*client, error) {
 			if busy {
 				hint = turnedAwayHint
 			}
-			return nil, &hopError{hop: h.culprit(err), err: err, hint: h.withOrigins(hint)}
+			return nil, &hopError{hop: h.blame(err), err: err, hint: h.withOrigins(hint)}
 		}
 	}
 }
@@ -84,20 +85,20 @@ func (d *Dialer) try(ctx context.Context, h hop, l *login) (c *client, busy bool
 	defer func() { end(busy) }()
 	network, err := h.open(ctx)
 	if err != nil {
-		return nil, h.before == "" && h.proxyCommand == "" && dropped(err), fmt.Errorf("connect to %s: %w", h.address(), causeOf(ctx, err))
+		return nil, h.before == "" && h.proxyCommand == "" && stream.Dropped(err), fmt.Errorf("connect to %s: %w", h.address(), causeOf(ctx, err))
 	}
 	arrivals := &arrivals{Conn: network}
 	watched := &greetedConn{Conn: arrivals}
-	contact := &contact{login: l, host: h.host.Name}
+	contact := &contact{login: l, host: h.host.Name, hostKey: l.hostKeys.Begin(h.host.Name, l.password != "" || l.sudoPassword)}
 	ctx, stop := h.limit(ctx, watched.greeted)
 	defer stop()
 	sshClient, err := contact.handshake(ctx, watched, h.address())
 	if err != nil {
-		busy, err = !watched.greeted() && dropped(err), causeOf(ctx, err)
+		busy, err = !watched.greeted() && stream.Dropped(err), causeOf(ctx, err)
 		_ = network.Close()
-		if proxy, ok := network.(*proxyConn); ok && !watched.greeted() {
-			outcome := proxy.stop() // do not repeat a command that failed: it may have prompted
-			busy, err = busy && outcome == "", withOutcome(err, outcome)
+		if !watched.greeted() {
+			outcome := stream.ProxyOutcome(network) // do not repeat a command that failed: it may have prompted
+			busy, err = busy && outcome == "", stream.WithOutcome(err, outcome)
 		}
 		return nil, busy, fmt.Errorf("log in to %s: %w", h.address(), err)
 	}

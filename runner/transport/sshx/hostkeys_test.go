@@ -7,17 +7,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 
 	"golang.org/x/crypto/ssh"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
-	"github.com/hrun-dev/hrun/runner/transport/sshx"
 )
 
 // known writes the known_hosts file.
@@ -239,22 +236,6 @@ func TestGlobalKnownHosts(t *testing.T) {
 	}
 }
 
-func TestKnownHostsFiles(t *testing.T) {
-	t.Setenv("HOME", "/home/me")
-	for _, c := range []struct {
-		connection inventory.Connection
-		want       []string
-	}{
-		{inventory.Connection{}, []string{"/home/me/.ssh/known_hosts", "/home/me/.ssh/known_hosts2", "/etc/ssh/ssh_known_hosts", "/etc/ssh/ssh_known_hosts2"}},
-		{inventory.Connection{KnownHosts: []string{"/a"}}, []string{"/a", "/etc/ssh/ssh_known_hosts", "/etc/ssh/ssh_known_hosts2"}},
-		{inventory.Connection{KnownHosts: []string{"/a"}, GlobalKnownHosts: []string{"/b"}}, []string{"/a", "/b"}},
-	} {
-		if got, err := sshx.KnownHostsFiles(c.connection); err != nil || !slices.Equal(got, c.want) {
-			t.Errorf("got %v, %v, want %v", got, err, c.want)
-		}
-	}
-}
-
 // A revocation that cannot be read is told, once; other broken lines are not.
 func TestBrokenRevocation(t *testing.T) {
 	w := newWorld(t)
@@ -268,31 +249,5 @@ func TestBrokenRevocation(t *testing.T) {
 	}
 	if len(got) != 1 || !strings.HasPrefix(got[0], w.knownHosts+":2 revokes a host key") {
 		t.Errorf("got %q", got)
-	}
-}
-
-// fullDisk is a file on a disk that has room for one more byte.
-type fullDisk struct{ *os.File }
-
-func (d fullDisk) Write(p []byte) (int, error) {
-	n, _ := d.File.Write(p[:1])
-	return n, syscall.ENOSPC
-}
-
-// A disk that is full leaves no part of a line.
-func TestFullDisk(t *testing.T) {
-	w := newWorld(t)
-	before := "other ssh-ed25519 AAAA"
-	w.known(t, before)
-	f, err := os.OpenFile(w.knownHosts, os.O_RDWR|os.O_APPEND, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	if err := sshx.AppendLine(fullDisk{f}, "node ssh-ed25519 AAAA\n"); !errors.Is(err, syscall.ENOSPC) {
-		t.Errorf("got %v", err)
-	}
-	if after, err := os.ReadFile(w.knownHosts); string(after) != before {
-		t.Errorf("left %q, %v", after, err)
 	}
 }

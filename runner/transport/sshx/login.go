@@ -12,48 +12,50 @@ import (
 	"time"
 
 	"golang.org/x/crypto/ssh"
-	sshagent "golang.org/x/crypto/ssh/agent"
+	"golang.org/x/crypto/ssh/agent"
 
 	"github.com/hrun-dev/hrun/internal/sshconfig"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/algorithms"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/hostkey"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/identity"
 )
 
 // login is what one hop is logged in to with, and how its key is checked. It
 // serves for any number of attempts.
 type login struct {
-	user        string
-	password    string
-	sudoes      bool // the work there may want a password, too
-	keys        []*key
-	ownKey      bool       // the inventory or the program names a key or an SSH CA
-	keysOnly    bool       // the keys were named, or there is an SSH CA: nothing else is offered
-	authority   *authority // nil if there is none
-	operator    string     // who logs in, for the certificate
-	bastion     bool       // other hosts are reached through it
-	now         func() time.Time
-	agentSocket string // empty if there is no agent
-	forwarded   string // socket of the agent that the host may use; empty if none
-	hostKeys    *hostKeys
-	algorithms  algorithms
+	user         string
+	password     string
+	sudoPassword bool // the work there may want a password, too
+	keys         []*identity.Key
+	ownKey       bool       // the inventory or the program names a key or an SSH CA
+	keysOnly     bool       // the keys were named, or there is an SSH CA: nothing else is offered
+	authority    *authority // nil if there is none
+	operator     string     // who logs in, for the certificate
+	bastion      bool       // other hosts are reached through it
+	now          func() time.Time
+	agentSocket  string // empty if there is no agent
+	forwarded    string // socket of the agent that the host may use; empty if none
+	hostKeys     *hostkey.Checker
+	algorithms   algorithms.Set
 
 	settings     *sshconfig.Settings
 	certificates []*ssh.Certificate // from CertificateFile
-	rules        hostRules
-	order        []string // of authentication methods
+	order        []string           // of authentication methods
 }
 
 // login reads a hop's keys and known hosts, and looks up its SSH CA.
 func (d *Dialer) login(ctx context.Context, h hop) (*login, error) {
 	c := h.host.Connection
 	l := &login{
-		user:        c.User,
-		password:    string(c.Password),
-		sudoes:      c.Become.Enabled && c.Become.Password != "",
-		now:         d.now,
-		agentSocket: d.agentSocket(c.Agent),
-		settings:    h.settings,
-		operator:    cmp.Or(d.Operator, operator()),
-		bastion:     h.bastion,
+		user:         c.User,
+		password:     string(c.Password),
+		sudoPassword: c.Become.Enabled && c.Become.Password != "",
+		now:          d.now,
+		agentSocket:  d.agentSocket(c.Agent),
+		settings:     h.settings,
+		operator:     cmp.Or(d.Operator, operator()),
+		bastion:      h.bastion,
 	}
 	var err error
 	if l.user, err = loginName(c); err != nil {
@@ -67,7 +69,7 @@ func (d *Dialer) login(ctx context.Context, h hop) (*login, error) {
 	if l.keys, err = d.readKeys(h, l.keys); err != nil {
 		return nil, err
 	}
-	if l.certificates, _, err = certificates(h.settings, d.now()); err != nil {
+	if l.certificates, _, err = identity.Certificates(h.settings, d.now()); err != nil {
 		return nil, err
 	}
 	if l.order, err = l.methodOrder(); err != nil {
@@ -76,19 +78,16 @@ func (d *Dialer) login(ctx context.Context, h hop) (*login, error) {
 	if l.forwarded, err = d.forwardedAgent(h); err != nil {
 		return nil, err
 	}
-	if l.rules, err = newHostRules(h.settings); err != nil {
-		return nil, err
-	}
 	if l.authority, err = d.authority(c.Authority); err != nil {
 		return nil, err
 	}
 	if l.hostKeys, err = d.hostKeys(ctx, h); err != nil {
 		return nil, err
 	}
-	l.algorithms, err = newAlgorithms(c.Algorithms, l.hostKeys.algorithms)
+	l.algorithms, err = algorithms.New(c.Algorithms, l.hostKeys.Algorithms())
 	if o := h.settings.Get("hostkeyalgorithms"); o.Given() && o.Value() == c.Algorithms.HostKeys {
 		// A system-wide list must not make the host show a key other than the recorded one.
-		l.algorithms.hostKeys = knownFirst(l.algorithms.hostKeys, l.hostKeys.known)
+		l.algorithms.HostKeys = l.hostKeys.KnownFirst(l.algorithms.HostKeys)
 	}
 	return l, err
 }
@@ -96,24 +95,24 @@ func (d *Dialer) login(ctx context.Context, h hop) (*login, error) {
 // readKeys appends the private keys for a connection: those that it names and those of
 // IdentityFile, or the default ones. Each refused key counts against MaxAuthTries, so the
 // default keys are not offered with a certificate.
-func (d *Dialer) readKeys(h hop, keys []*key) ([]*key, error) {
+func (d *Dialer) readKeys(h hop, keys []*identity.Key) ([]*identity.Key, error) {
 	c := h.host.Connection
 	if c.PrivateKey != "" {
-		k, err := parseKey(string(c.PrivateKey), string(c.Passphrase))
+		k, err := identity.Parse(string(c.PrivateKey), string(c.Passphrase))
 		if err != nil {
 			return nil, err
 		}
 		keys = append(keys, k)
 	}
 	if len(c.KeyFiles) > 0 || c.Authority == "" && len(keys) == 0 && !h.settings.Has("identityfile") {
-		files, err := d.keys.readAll(c.KeyFiles)
+		files, err := d.keys.ReadAll(c.KeyFiles)
 		if err != nil {
 			return nil, err
 		}
 		keys = append(keys, files...)
 	}
-	configured, _, err := d.keys.identities(h.settings)
-	return append(keys, slices.DeleteFunc(configured, func(k *key) bool { return slices.Contains(keys, k) })...), err
+	configured, _, err := d.keys.Configured(h.settings)
+	return append(keys, slices.DeleteFunc(configured, func(k *identity.Key) bool { return slices.Contains(keys, k) })...), err
 }
 
 // forwardedAgent returns the socket of the agent that the host may use, or "".
@@ -160,19 +159,19 @@ func loginName(c inventory.Connection) (string, error) {
 // handshake exchanges keys and logs in. When the context ends it closes the
 // connection and returns.
 func (c *contact) handshake(ctx context.Context, network net.Conn, address string) (*ssh.Client, error) {
-	agent := &agentConn{socket: c.agentSocket}
-	defer agent.close()
+	keyAgent := &identity.Agent{Socket: c.agentSocket}
+	defer keyAgent.Close()
 	abort := context.AfterFunc(ctx, func() {
-		agent.close()
+		keyAgent.Close()
 		_ = network.Close()
 	})
 	connection, channels, requests, err := ssh.NewClientConn(network, address, &ssh.ClientConfig{
-		Config:            c.algorithms.config,
+		Config:            c.algorithms.Config,
 		User:              c.user,
-		AuthCallback:      c.nextMethod(agent),
+		AuthCallback:      c.nextMethod(keyAgent),
 		BannerCallback:    c.banner,
 		HostKeyCallback:   c.hostKeyCallback(ctx),
-		HostKeyAlgorithms: c.algorithms.hostKeys,
+		HostKeyAlgorithms: c.algorithms.HostKeys,
 	})
 	if !abort() && err == nil {
 		_ = connection.Close()
@@ -180,19 +179,19 @@ func (c *contact) handshake(ctx context.Context, network net.Conn, address strin
 	}
 	switch {
 	case err != nil && c.withheld && ctx.Err() == nil:
-		return nil, c.refusal()
+		return nil, c.hostKey.Refusal()
 	case err != nil:
 		return nil, c.explain(err, c.now())
 	}
-	if !c.sudoes { // otherwise its shell shows whether it wants a password
-		if err := c.record(ctx); err != nil {
+	if !c.sudoPassword { // otherwise its shell shows whether it wants a password
+		if err := c.hostKey.Record(ctx); err != nil {
 			_ = connection.Close()
 			return nil, err
 		}
 	}
 	client := ssh.NewClient(connection, channels, requests)
 	if c.forwards() {
-		_ = sshagent.ForwardToRemote(client, c.forwarded) // without an agent there is nothing to forward, as for ssh
+		_ = agent.ForwardToRemote(client, c.forwarded) // without an agent there is nothing to forward, as for ssh
 	}
 	return client, nil
 }

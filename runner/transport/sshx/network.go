@@ -5,19 +5,18 @@ import (
 	"net"
 	"net/netip"
 	"time"
+
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/stream"
 )
 
-// dialFunc opens a connection to one hop.
-type dialFunc func(ctx context.Context, network, address string) (net.Conn, error)
-
 // firstHop returns the function that connects the control node to h.
-func (d *Dialer) firstHop(h hop) dialFunc {
+func (d *Dialer) firstHop(h hop) stream.DialFunc {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		switch family := h.settings.Get("addressfamily"); {
 		case h.proxyCommand != "" && h.settings.Get("proxyusefdpass").On():
-			return dialFdpass(ctx, h.proxyCommand)
+			return stream.DialFdpass(ctx, h.proxyCommand)
 		case h.proxyCommand != "":
-			return dialProxy(h.proxyCommand)
+			return stream.DialProxy(h.proxyCommand)
 		case family.Is("inet"):
 			network = "tcp4"
 		case family.Is("inet6"):
@@ -30,7 +29,7 @@ func (d *Dialer) firstHop(h hop) dialFunc {
 		if err != nil {
 			return nil, err
 		}
-		return throughNSS((&net.Dialer{LocalAddr: source}).DialContext)(ctx, network, address)
+		return stream.ThroughNSS((&net.Dialer{LocalAddr: source}).DialContext)(ctx, network, address)
 	}
 }
 
@@ -109,4 +108,10 @@ func (h hop) limit(ctx context.Context, answered func() bool) (context.Context, 
 func isLoopback(host string) bool {
 	address, _ := netip.ParseAddr(host)
 	return host == "localhost" || address.IsLoopback()
+}
+
+// resolves reports whether the control node knows the name.
+func resolves(ctx context.Context, host string) bool {
+	_, err := net.DefaultResolver.LookupHost(ctx, host)
+	return err == nil
 }

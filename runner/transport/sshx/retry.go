@@ -4,11 +4,9 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"io"
 	"math/rand/v2"
 	"net"
 	"sync"
-	"syscall"
 	"time"
 )
 
@@ -36,11 +34,6 @@ func backOff(ctx context.Context, attempt int) error {
 	}
 }
 
-// dropped reports whether the other side hung up.
-func dropped(err error) bool {
-	return errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
-}
-
 // causeOf attributes the error to the context if its cancellation caused it.
 func causeOf(ctx context.Context, err error) error {
 	cause := context.Cause(ctx)
@@ -48,17 +41,17 @@ func causeOf(ctx context.Context, err error) error {
 	case cause == nil:
 		return err
 	case errors.Is(cause, context.DeadlineExceeded):
-		return overdueError{cause}
+		return timeoutError{cause}
 	}
 	return cause
 }
 
-// overdueError is a deadline in words that do not speak of Go.
-type overdueError struct{ error }
+// timeoutError rewords "context deadline exceeded".
+type timeoutError struct{ error }
 
-func (overdueError) Error() string { return "timed out" }
+func (timeoutError) Error() string { return "timed out" }
 
-func (e overdueError) Unwrap() error { return e.error }
+func (e timeoutError) Unwrap() error { return e.error }
 
 // greetingLimit is how much of what comes first is kept, in bytes. An sshd
 // that refuses says no more than a line.

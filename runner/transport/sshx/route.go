@@ -106,7 +106,7 @@ func jumpHosts(s *sshconfig.Settings, seen []string, strict bool) ([]inventory.H
 		case len(seen) > maxHops:
 			return nil, o.Errorf("the chain of bastions does not end")
 		case hosts == nil && slices.Contains(seen, h.Name):
-			return nil, o.Errorf("the bastions form a loop: %s", circle(seen, h.Name))
+			return nil, o.Errorf("the bastions form a loop: %s", describeLoop(seen, h.Name))
 		}
 		if strict {
 			h.Connection.HostKeys = inventory.Strict
@@ -127,7 +127,7 @@ func (d *Dialer) inventoryRoute(h inventory.Host) ([]inventory.Host, error) {
 		}
 		for _, b := range slices.Backward(bastions) {
 			if slices.Contains(seen, b.Name) {
-				return nil, fmt.Errorf("the bastions form a loop: %s", circle(seen, b.Name))
+				return nil, fmt.Errorf("the bastions form a loop: %s", describeLoop(seen, b.Name))
 			}
 			seen = append(seen, b.Name)
 		}
@@ -166,8 +166,8 @@ func (d *Dialer) lookUp(names []string) ([]inventory.Host, error) {
 	return hosts, nil
 }
 
-// circle writes the way from the host to the name that comes up again.
-func circle(seen []string, again string) string {
+// describeLoop returns the route from the host to the name that comes up again.
+func describeLoop(seen []string, again string) string {
 	return strings.Join(append(slices.Clone(seen), again), " via ")
 }
 

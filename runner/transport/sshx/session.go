@@ -42,6 +42,12 @@ func (c *client) session(ctx context.Context) (ssh.Channel, *exit, error) {
 	return channel, exit, nil
 }
 
+// uploadSession is an [upload.Opener].
+func (c *client) uploadSession(ctx context.Context) (ssh.Channel, func() error, error) {
+	channel, exit, err := c.session(ctx)
+	return channel, func() error { return exit.wait(c.host.Name) }, err
+}
+
 // sessionError is an sshd that does not grant a session.
 type sessionError struct {
 	refused error

@@ -1,4 +1,4 @@
-package sshx
+package upload
 
 import (
 	"errors"
@@ -14,8 +14,8 @@ import (
 // subsystem is the channel of a session on which SFTP is to be spoken.
 type subsystem struct {
 	ssh.Channel
-	exit  *exit
-	moved func() // called whenever the host has said or taken something
+	wait  func() error // for the server to exit
+	moved func()       // called whenever the host has sent or received data
 }
 
 func (s subsystem) Read(p []byte) (int, error) {
@@ -30,12 +30,17 @@ func (s subsystem) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// files starts SFTP. It returns [transport.ErrNoSFTP] if sshd refuses the subsystem
+// halfCloser closes only the input of a channel.
+type halfCloser struct{ ssh.Channel }
+
+func (h halfCloser) Close() error { return h.CloseWrite() }
+
+// startSFTP starts SFTP. It returns [transport.ErrNoSFTP] if sshd refuses the subsystem
 // (RFC 4254, section 6.5), if the server exits silently, as when it is not installed,
 // or if the response is not SFTP. The last case occurs because sshd starts the server
 // through the login shell, whose startup files may print. Other errors do not mean that
 // the host lacks SFTP.
-func (c *client) files(on subsystem) (*sftp.Client, error) {
+func startSFTP(on subsystem) (*sftp.Client, error) {
 	go func() { _, _ = io.Copy(io.Discard, on.Stderr()) }()
 	accepted, err := on.SendRequest("subsystem", true, ssh.Marshal(struct{ Name string }{"sftp"}))
 	if err == nil && !accepted {
@@ -43,9 +48,9 @@ func (c *client) files(on subsystem) (*sftp.Client, error) {
 	}
 	var files *sftp.Client
 	if err == nil {
-		files, err = sftp.NewClientPipe(on, stdin{on})
+		files, err = sftp.NewClientPipe(on, halfCloser{on})
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			err = ending(on.exit.wait(c.host.Name), err)
+			err = exitCause(on.wait(), err)
 		} else if err != nil {
 			err = fmt.Errorf("%w that works; check whether a start-up file of the login shell prints something: %w", transport.ErrNoSFTP, err)
 		}
@@ -57,8 +62,8 @@ func (c *client) files(on subsystem) (*sftp.Client, error) {
 	return files, nil
 }
 
-// ending is why a subsystem said nothing: it ended, or the connection broke.
-func ending(end, err error) error {
+// exitCause returns why a subsystem sent nothing: it ended, or the connection broke.
+func exitCause(end, err error) error {
 	var status *transport.ExitError
 	if end == nil || errors.As(end, &status) {
 		return fmt.Errorf("%w: the configured SFTP server exited: %w", transport.ErrNoSFTP, err)

@@ -1,35 +1,37 @@
-package sshx
+package identity
 
 import (
 	"os"
 	"path/filepath"
 	"strings"
 	"sync"
+
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/sshfile"
 )
 
-// keyring keeps the keys that were read until their files change: a run needs
+// Keyring keeps the keys that were read until their files change: a run needs
 // the same ones for every host, and to read an RSA key takes milliseconds.
-type keyring struct {
+type Keyring struct {
 	mu   sync.Mutex
 	keys map[string]stampedKey // by file
 }
 
 type stampedKey struct {
 	stamp string
-	key   *key
+	key   *Key
 }
 
 // defaultKeys are files that ssh(1) looks for, the likeliest first. Those of
 // security keys are left out: only the agent can sign with them.
 func defaultKeys() []string { return []string{"id_ed25519", "id_ecdsa", "id_rsa"} }
 
-// readAll reads the named keys, of which each must exist, or the default
+// ReadAll reads the named keys, of which each must exist, or the default
 // ones, of which any may be missing or useless.
-func (r *keyring) readAll(files []string) ([]*key, error) {
+func (r *Keyring) ReadAll(files []string) ([]*Key, error) {
 	if len(files) > 0 {
-		keys := make([]*key, len(files))
+		keys := make([]*Key, len(files))
 		for i, file := range files {
-			k, err := r.read(strings.TrimSuffix(file, ".pub"))
+			k, err := r.Read(strings.TrimSuffix(file, ".pub"))
 			if err != nil {
 				return nil, err
 			}
@@ -41,20 +43,20 @@ func (r *keyring) readAll(files []string) ([]*key, error) {
 	if err != nil {
 		return nil, nil // without a home there are no default keys
 	}
-	var keys []*key
+	var keys []*Key
 	for _, name := range defaultKeys() {
-		if k, err := r.read(filepath.Join(home, ".ssh", name)); err == nil {
+		if k, err := r.Read(filepath.Join(home, ".ssh", name)); err == nil {
 			keys = append(keys, k)
 		}
 	}
 	return keys, nil
 }
 
-// read returns one key.
-func (r *keyring) read(file string) (*key, error) {
+// Read returns one key.
+func (r *Keyring) Read(file string) (*Key, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	_, stamp, err := inspect([]string{file, file + ".pub", file + "-cert.pub"})
+	_, stamp, err := sshfile.Inspect([]string{file, file + ".pub", file + "-cert.pub"})
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-package sshx
+package identity
 
 import (
 	"fmt"
@@ -9,22 +9,22 @@ import (
 	"golang.org/x/crypto/ssh/agent"
 )
 
-// agentConn is the agent during one handshake. It is only asked when the host
+// Agent is the agent during one handshake. It is only asked when the host
 // wants a key; closing it ends a question that the agent does not answer.
-type agentConn struct {
-	socket string // empty means that there is none
+type Agent struct {
+	Socket string // empty means that there is none
 
 	mu     sync.Mutex
 	conn   net.Conn
 	closed bool
 }
 
-// signers returns the agent's keys, none if there is no agent.
-func (a *agentConn) signers() ([]ssh.Signer, error) {
-	if a.socket == "" {
+// Signers returns the agent's keys, none if there is no agent.
+func (a *Agent) Signers() ([]ssh.Signer, error) {
+	if a.Socket == "" {
 		return nil, nil
 	}
-	conn, err := net.Dial("unix", a.socket)
+	conn, err := net.Dial("unix", a.Socket)
 	if err != nil {
 		return nil, fmt.Errorf("agent: %w", err)
 	}
@@ -43,7 +43,8 @@ func (a *agentConn) signers() ([]ssh.Signer, error) {
 	return signers, nil
 }
 
-func (a *agentConn) close() {
+// Close disconnects from the agent. It may be called more than once.
+func (a *Agent) Close() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.closed = true

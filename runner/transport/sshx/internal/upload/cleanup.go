@@ -1,17 +1,15 @@
-package sshx
+package upload
 
-import (
-	"github.com/pkg/sftp"
-)
+import "github.com/pkg/sftp"
 
-// inMaking ends the name of the directory in which an upload is made.
-const inMaking = ".d"
+// stagingSuffix ends the name of the directory in which an upload is made.
+const stagingSuffix = ".d"
 
-// removeLeft removes uploads left on this host by killed runs. mine names a directory
+// removeLeftovers removes uploads left on this host by killed runs. mine names a directory
 // that this connection just created, whose owner identifies the login user. Other
 // users' entries in a world-writable directory are unsafe to remove, because they could
 // be swapped at any time. Errors are ignored, and do not block the upload.
-func (c *client) removeLeft(files *sftp.Client, mine string) {
+func (u *Uploader) removeLeftovers(files *sftp.Client, mine string) {
 	entries, err := files.ReadDir(uploadDirectory)
 	if err != nil {
 		return
@@ -24,7 +22,7 @@ func (c *client) removeLeft(files *sftp.Client, mine string) {
 	}
 	me, known := owner[mine]
 	for _, e := range entries {
-		if !known || owner[e.Name()] != me || !c.uploads.Left(e.Name()) {
+		if !known || owner[e.Name()] != me || !u.uploads.Left(e.Name()) {
 			continue
 		}
 		path := uploadDirectory + e.Name()

@@ -1,4 +1,5 @@
-package sshx
+// Package hostkey verifies host keys against known_hosts files, and records new ones.
+package hostkey
 
 import (
 	"context"
@@ -13,15 +14,18 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/internal/sshconfig"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/sshkey"
 )
 
-// hostKeys checks the key of one hop, by the name that was asked for. The
+// Checker checks the key of one hop, by the name that was asked for. The
 // address that a bastion finds behind that name means nothing here. The
 // verdicts are those of ssh(1).
-type hostKeys struct {
-	pinned     []record // from [Dialer.HostKeys]; if there are any, no policy or file counts
+type Checker struct {
+	rules      hostRules
+	pinned     []record // if there are any, no policy or file counts
 	policy     inventory.HostKeys
 	trustNew   bool     // hosts that are new get passwords
 	lenient    bool     // a changed key is tolerated if no password is at stake
@@ -32,13 +36,48 @@ type hostKeys struct {
 	host, port string
 	algorithms []string // in order of preference; nil means the defaults
 	now        func() time.Time
-	cache      *recordCache
+	cache      *Cache
 }
 
-func newHostKeys(ctx context.Context, h hop, now func() time.Time, cache *recordCache) (*hostKeys, error) {
-	c := h.host.Connection
-	k := &hostKeys{policy: c.HostKeys, trustNew: c.TrustNew, lenient: h.lenient, hash: h.settings.Get("hashknownhosts").On(), now: now, cache: cache}
-	if k.host, k.port = splitAddress(h.address()); c.HostKeyAlias != "" {
+// Options describe the host whose key is checked.
+type Options struct {
+	Address    string // host:port
+	Connection inventory.Connection
+	Settings   *sshconfig.Settings
+	Lenient    bool // ssh_config has StrictHostKeyChecking no
+	Now        func() time.Time
+	Cache      *Cache
+}
+
+// Pinned returns a checker that accepts only the given keys, of which there must be some.
+// It uses no known_hosts file.
+func Pinned(o Options, keys []ssh.PublicKey) (*Checker, error) {
+	rules, err := newHostRules(o.Settings)
+	if err != nil {
+		return nil, err
+	}
+	k := &Checker{rules: rules}
+	k.host, k.port = splitAddress(o.Address)
+	for _, key := range keys {
+		k.pinned = append(k.pinned, record{key: sshkey.Plain(key)})
+	}
+	k.known, k.algorithms = k.pinned, preferred(k.pinned)
+	return k, nil
+}
+
+// New returns a checker that follows the connection's policy and known_hosts files.
+func New(ctx context.Context, o Options) (*Checker, error) {
+	rules, err := newHostRules(o.Settings)
+	if err != nil {
+		return nil, err
+	}
+	c := o.Connection
+	k := &Checker{
+		rules: rules, policy: c.HostKeys, trustNew: c.TrustNew, lenient: o.Lenient,
+		hash: o.Settings.Get("hashknownhosts").On(), now: o.Now, cache: o.Cache,
+	}
+	k.host, k.port = splitAddress(o.Address)
+	if c.HostKeyAlias != "" {
 		k.host, k.port = c.HostKeyAlias, "22"
 	}
 	switch k.policy {
@@ -51,11 +90,10 @@ func newHostKeys(ctx context.Context, h hop, now func() time.Time, cache *record
 	if strings.ContainsFunc(k.host, unicode.IsSpace) { // it would write arbitrary lines to the file
 		return nil, fmt.Errorf("%q is not a valid name for known_hosts", k.host)
 	}
-	var err error
-	if k.printed, err = printedRecords(ctx, h.settings, recordName(k.host, k.port)); err != nil {
+	if k.printed, err = printedRecords(ctx, o.Settings, recordName(k.host, k.port)); err != nil {
 		return nil, err
 	}
-	if k.files, err = knownHostsFiles(c); err != nil {
+	if k.files, err = Files(c); err != nil {
 		return nil, err
 	}
 	known, err := k.records()
@@ -66,14 +104,14 @@ func newHostKeys(ctx context.Context, h hop, now func() time.Time, cache *record
 	return k, nil
 }
 
-// knownHostsFiles returns the files that say which key a host has: the user's,
+// Files returns the files that say which key a host has: the user's,
 // then those of this machine.
-func knownHostsFiles(c inventory.Connection) ([]string, error) {
+func Files(c inventory.Connection) ([]string, error) {
 	user, global := c.KnownHosts, c.GlobalKnownHosts
 	if len(user) == 0 {
 		home, err := os.UserHomeDir()
 		if err != nil {
-			return nil, &knownHostsError{fmt.Errorf("known hosts: %w", err)}
+			return nil, &FileError{fmt.Errorf("known hosts: %w", err)}
 		}
 		user = []string{filepath.Join(home, ".ssh", "known_hosts"), filepath.Join(home, ".ssh", "known_hosts2")}
 	}
@@ -84,7 +122,7 @@ func knownHostsFiles(c inventory.Connection) ([]string, error) {
 }
 
 // find returns the records for a name.
-func (k *hostKeys) find(name string) ([]record, error) {
+func (k *Checker) find(name string) ([]record, error) {
 	known, err := k.cache.find(k.files, name)
 	for _, r := range k.printed {
 		if r.names.match(name) {
@@ -96,7 +134,7 @@ func (k *hostKeys) find(name string) ([]record, error) {
 
 // records returns what is known of the host: under its name with the port, or
 // if there is nothing, under its name alone.
-func (k *hostKeys) records() ([]record, error) {
+func (k *Checker) records() ([]record, error) {
 	known, err := k.find(recordName(k.host, k.port))
 	if err != nil || len(known) > 0 || k.port == "22" {
 		return known, err
@@ -108,12 +146,12 @@ func (k *hostKeys) records() ([]record, error) {
 // host has another key on record, or, with line 0, none. A key that is on
 // record for the name without the port is the host's, too; another key there
 // says nothing, since it may be that of another sshd.
-func (k *hostKeys) compare(key ssh.PublicKey) error {
+func (k *Checker) compare(key ssh.PublicKey) error {
 	known, err := k.find(recordName(k.host, k.port))
 	if err != nil {
 		return err
 	}
-	err = k.judge(known, key)
+	err = k.match(known, key)
 	var unknown *transport.HostKeyError
 	if k.port == "22" || !errors.As(err, &unknown) || unknown.Line != 0 {
 		return err
@@ -122,28 +160,28 @@ func (k *hostKeys) compare(key ssh.PublicKey) error {
 	if findErr != nil {
 		return findErr
 	}
-	if k.judge(portless, key) == nil {
+	if k.match(portless, key) == nil {
 		return nil
 	}
 	return err
 }
 
-// judge compares the key with the records of the host.
-func (k *hostKeys) judge(known []record, key ssh.PublicKey) error {
+// match compares the key with the records of the host.
+func (k *Checker) match(known []record, key ssh.PublicKey) error {
 	certificate, certified := key.(*ssh.Certificate)
-	key = plainKey(key)
-	var lapsed error
+	key = sshkey.Plain(key)
+	var invalid error
 	trusted := false
 	for _, r := range known {
 		switch {
-		case r.marker == revoked && (same(r.key, key) || certified && same(r.key, certificate.SignatureKey)):
+		case r.marker == revoked && (sshkey.Equal(r.key, key) || certified && sshkey.Equal(r.key, certificate.SignatureKey)):
 			return fmt.Errorf("the host key is revoked in %s:%d", r.file, r.line)
-		case r.marker == certAuthority && certified && same(r.key, certificate.SignatureKey):
+		case r.marker == certAuthority && certified && sshkey.Equal(r.key, certificate.SignatureKey):
 			trusted = true
 		}
 	}
 	if trusted {
-		if lapsed = k.vouches(certificate); lapsed == nil {
+		if invalid = k.checkCertificate(certificate); invalid == nil {
 			return nil
 		}
 	}
@@ -152,21 +190,21 @@ func (k *hostKeys) judge(known []record, key ssh.PublicKey) error {
 		if r.marker != "" {
 			continue
 		}
-		if same(r.key, key) {
+		if sshkey.Equal(r.key, key) {
 			return nil
 		}
 		if err.Line == 0 || r.key.Type() == key.Type() {
 			err.File, err.Line, err.Want = r.file, r.line, ssh.FingerprintSHA256(r.key)
 		}
 	}
-	if lapsed != nil {
-		return fmt.Errorf("host key: %w", lapsed)
+	if invalid != nil {
+		return fmt.Errorf("host key: %w", invalid)
 	}
 	return err
 }
 
-// vouches returns why the certificate does not count for the host, or nil.
-func (k *hostKeys) vouches(certificate *ssh.Certificate) error {
+// checkCertificate returns why the certificate does not count for the host, or nil.
+func (k *Checker) checkCertificate(certificate *ssh.Certificate) error {
 	if certificate.CertType != ssh.HostCert {
 		return errors.New("the host presented a user certificate")
 	}
@@ -174,10 +212,10 @@ func (k *hostKeys) vouches(certificate *ssh.Certificate) error {
 	return checker.CheckCert(k.host, certificate)
 }
 
-// plainKey returns the key that a certificate is about, or the key itself.
-func plainKey(key ssh.PublicKey) ssh.PublicKey {
-	if certificate, ok := key.(*ssh.Certificate); ok {
-		return certificate.Key
+// comparePinned returns a [*transport.HostKeyError] unless the key is a pinned one.
+func (k *Checker) comparePinned(key ssh.PublicKey) error {
+	if slices.ContainsFunc(k.pinned, func(r record) bool { return sshkey.Equal(r.key, key) }) {
+		return nil
 	}
-	return key
+	return &transport.HostKeyError{Host: recordName(k.host, k.port), Got: ssh.FingerprintSHA256(key), Want: ssh.FingerprintSHA256(k.pinned[0].key)}
 }

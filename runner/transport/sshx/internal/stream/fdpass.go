@@ -1,4 +1,4 @@
-package sshx
+package stream
 
 import (
 	"context"
@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// dialFdpass runs a ProxyCommand that passes back a connected socket (ProxyUseFdpass).
-func dialFdpass(ctx context.Context, command string) (net.Conn, error) {
+// DialFdpass runs a ProxyCommand that passes back a connected socket (ProxyUseFdpass).
+func DialFdpass(ctx context.Context, command string) (net.Conn, error) {
 	syscall.ForkLock.RLock() // macOS has no SOCK_CLOEXEC
 	pair, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
 	if err == nil {
@@ -34,11 +34,12 @@ func dialFdpass(ctx context.Context, command string) (net.Conn, error) {
 	defer context.AfterFunc(ctx, func() { _ = ours.Close() })()
 	conn, err := receiveSocket(ours.(*net.UnixConn))
 	grace := proxyLinger
-	if dropped(err) {
+	if Dropped(err) {
 		grace = proxyGrace
 	}
-	if outcome := p.stop(grace); err != nil {
-		return nil, withOutcome(err, outcome)
+	outcome := p.stop(grace)
+	if err != nil {
+		return nil, WithOutcome(err, outcome)
 	}
 	return conn, nil
 }

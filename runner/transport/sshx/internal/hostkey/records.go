@@ -1,4 +1,4 @@
-package sshx
+package hostkey
 
 import (
 	"bytes"
@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	"golang.org/x/crypto/ssh"
+
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/sshfile"
 )
 
 // The markers of known_hosts, see sshd(8).
@@ -27,9 +29,9 @@ type record struct {
 	line   int
 }
 
-// recordCache keeps what known_hosts files hold until they change: they may
+// Cache keeps what known_hosts files hold until they change: they may
 // be long, and a run asks several times for each host.
-type recordCache struct {
+type Cache struct {
 	mu     sync.Mutex
 	parsed map[string]*recordFile // by the name of the file
 	fresh  map[[2]string]bool     // files, and the lines that were added to them for new hosts
@@ -38,7 +40,7 @@ type recordCache struct {
 
 // hashed returns a name as HashKnownHosts writes it. The names of one run share a salt:
 // otherwise, finding n hosts would take n² hashes.
-func (c *recordCache) hashed(name string) string {
+func (c *Cache) hashed(name string) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.salt == nil {
@@ -48,8 +50,8 @@ func (c *recordCache) hashed(name string) string {
 	return "|1|" + base64.StdEncoding.EncodeToString(c.salt) + "|" + base64.StdEncoding.EncodeToString(hashName(c.salt, name))
 }
 
-// meet notes that a line is about to be added for a new host.
-func (c *recordCache) meet(file, line string) {
+// markNew notes that a line is about to be added for a new host.
+func (c *Cache) markNew(file, line string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.fresh == nil {
@@ -58,8 +60,8 @@ func (c *recordCache) meet(file, line string) {
 	c.fresh[[2]string{file, line}] = true
 }
 
-// met reports whether the line was added for a new host.
-func (c *recordCache) met(file, line string) bool {
+// isNew reports whether the line was added for a new host.
+func (c *Cache) isNew(file, line string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.fresh[[2]string{file, line}]
@@ -80,7 +82,7 @@ type recordFile struct {
 const knownHostsLimit = 64 << 20
 
 // find returns the records for a name, in the order of the files.
-func (c *recordCache) find(files []string, name string) ([]record, error) {
+func (c *Cache) find(files []string, name string) ([]record, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var all []record
@@ -94,8 +96,8 @@ func (c *recordCache) find(files []string, name string) ([]record, error) {
 	return all, nil
 }
 
-// warnings tells which keys are not refused although the files revoke them.
-func (c *recordCache) warnings(files []string) []string {
+// Warnings says which keys are not refused although the files revoke them.
+func (c *Cache) Warnings(files []string) []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var all []string
@@ -113,8 +115,8 @@ func (c *recordCache) warnings(files []string) []string {
 
 // read returns what the file holds: nothing if there is no such file. The
 // caller holds the lock.
-func (c *recordCache) read(file string) (*recordFile, error) {
-	present, stamp, err := inspect([]string{file})
+func (c *Cache) read(file string) (*recordFile, error) {
+	present, stamp, err := sshfile.Inspect([]string{file})
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +125,7 @@ func (c *recordCache) read(file string) (*recordFile, error) {
 	}
 	f := &recordFile{stamp: stamp, found: map[string]*search{}}
 	if len(present) > 0 {
-		text, err := readFile(file, knownHostsLimit)
+		text, err := sshfile.Read(file, knownHostsLimit)
 		if err != nil {
 			return nil, err
 		}
@@ -139,7 +141,7 @@ func (c *recordCache) read(file string) (*recordFile, error) {
 // added caches a line that was appended to the file, so that first contact with many
 // hosts does not reread the file for each one. If anything else changed the file, it is
 // reread on demand.
-func (c *recordCache) added(file, line string) {
+func (c *Cache) added(file, line string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f := c.parsed[file]
@@ -148,7 +150,7 @@ func (c *recordCache) added(file, line string) {
 		return
 	}
 	f.parse(file, []byte(line))
-	f.stamp = stampOf(file, info)
+	f.stamp = sshfile.Stamp(file, info)
 }
 
 // parse adds what the text says. Like ssh(1), it skips lines that it cannot

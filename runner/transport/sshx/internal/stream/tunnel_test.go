@@ -1,4 +1,4 @@
-package sshx_test
+package stream_test
 
 import (
 	"io"
@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/hrun-dev/hrun/runner/transport/sshx"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/stream"
 )
 
 // endedChannel is a channel that says io.EOF to a second Close, and to the
@@ -33,7 +33,7 @@ func TestTunnelClosesWithoutError(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			near, far := net.Pipe()
 			defer far.Close()
-			tunnel := sshx.NewTunnel(&endedChannel{Conn: near, closed: ended})
+			tunnel := stream.NewTunnel(&endedChannel{Conn: near, closed: ended})
 			var closing sync.WaitGroup
 			for range 8 {
 				closing.Go(func() {

@@ -1,4 +1,5 @@
-package sshx
+// Package upload stores files on a host by SFTP.
+package upload
 
 import (
 	"context"
@@ -6,11 +7,15 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/pkg/sftp"
+	"golang.org/x/crypto/ssh"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/stall"
+	"github.com/hrun-dev/hrun/runner/transport"
 )
 
 // uploadDirectory is where uploads go: it exists on every host, and the login
@@ -20,15 +25,33 @@ const uploadDirectory = "/tmp/"
 // packetsAhead is how many packets of 32 KiB are on their way at once.
 const packetsAhead = 64
 
-// tidying is how long an upload that was called off is waited for.
-const tidying = 3 * time.Second
+// cleanupTimeout is how long a canceled upload is waited for.
+const cleanupTimeout = 3 * time.Second
 
-// upload stores body in a new private file and returns its path. It leaves
+// Uploader stores the files of one connection. It is safe for concurrent use.
+type Uploader struct {
+	open    Opener
+	stall   time.Duration
+	uploads transport.Uploads
+	sweep   sync.Once // of what earlier connections have uploaded and left
+}
+
+// Opener opens a session channel. wait blocks until the program on it has ended, and
+// returns how it did.
+type Opener func(context.Context) (channel ssh.Channel, wait func() error, err error)
+
+// New returns an uploader for a connection to the host. An upload fails if it makes no
+// progress for the stall time; 0 means the default.
+func New(h inventory.Host, open Opener, stall time.Duration) *Uploader {
+	return &Uploader{open: open, stall: stall, uploads: transport.NewUploads(h)}
+}
+
+// Upload stores body in a new private file and returns its path. It leaves
 // nothing behind when it fails, unless the connection broke.
-func (c *client) upload(ctx context.Context, body io.Reader) (string, error) {
-	ctx, moved, stop := stall.Watch(ctx, c.stall, nil) // SFTP acknowledges each packet
+func (u *Uploader) Upload(ctx context.Context, body io.Reader) (string, error) {
+	ctx, moved, stop := stall.Watch(ctx, u.stall, nil) // SFTP acknowledges each packet
 	defer stop()
-	channel, exit, err := c.session(ctx)
+	channel, wait, err := u.open(ctx)
 	if err != nil {
 		return "", fmt.Errorf("upload: %w", err)
 	}
@@ -39,7 +62,7 @@ func (c *client) upload(ctx context.Context, body io.Reader) (string, error) {
 	}
 	answers := make(chan answer, 1)
 	go func() {
-		path, err := c.store(subsystem{channel, exit, moved}, bounded{ctx, body})
+		path, err := u.store(subsystem{channel, wait, moved}, contextReader{ctx, body})
 		answers <- answer{path, err}
 	}()
 	select {
@@ -54,31 +77,31 @@ func (c *client) upload(ctx context.Context, body io.Reader) (string, error) {
 	select { // it ends by itself now, and cleans up, if the connection still allows
 	case a := <-answers:
 		return a.path, a.err
-	case <-time.After(tidying):
+	case <-time.After(cleanupTimeout):
 		return "", why
 	}
 }
 
-// store implements upload. The SFTP server chooses the initial mode of files and
+// store implements Upload. The SFTP server chooses the initial mode of files and
 // directories, and anyone could keep a briefly accessible file open. store therefore
 // creates the file in a private directory, and moves it out once its mode is correct.
 // The first upload concurrently removes leftovers from earlier connections.
-func (c *client) store(on subsystem, body io.Reader) (path string, err error) {
-	files, err := c.files(on)
+func (u *Uploader) store(on subsystem, body io.Reader) (path string, err error) {
+	files, err := startSFTP(on)
 	if err != nil {
 		return "", fmt.Errorf("upload: %w", err)
 	}
 	defer func() { _ = files.Close() }()
-	name := c.uploads.New()
+	name := u.uploads.New()
 	path = uploadDirectory + name
-	private := path + inMaking
+	private := path + stagingSuffix
 	if err := files.Mkdir(private); err != nil {
-		return "", fmt.Errorf("upload: make %s: %w", private, full(files, err))
+		return "", fmt.Errorf("upload: make %s: %w", private, explainFull(files, err))
 	}
 	swept := make(chan struct{})
 	go func() {
 		defer close(swept)
-		c.sweep.Do(func() { c.removeLeft(files, name+inMaking) })
+		u.sweep.Do(func() { u.removeLeftovers(files, name+stagingSuffix) })
 	}()
 	err = write(files, private, path, body)
 	<-swept
@@ -89,13 +112,13 @@ func (c *client) store(on subsystem, body io.Reader) (path string, err error) {
 	return path, nil
 }
 
-// scarce is the free space, in bytes, at or below which a disk counts as full: roughly
+// minFree is the free space, in bytes, at or below which a disk counts as full: roughly
 // the amount in flight when a write fails.
-const scarce = packetsAhead * 32 << 10
+const minFree = packetsAhead * 32 << 10
 
-// full reports a full upload disk if that may be why a request failed. SFTP has no
+// explainFull reports a full upload disk if that may be why a request failed. SFTP has no
 // error code for it.
-func full(files *sftp.Client, err error) error {
+func explainFull(files *sftp.Client, err error) error {
 	var failed *sftp.StatusError
 	if !errors.As(err, &failed) || failed.FxCode() != sftp.ErrSSHFxFailure {
 		return err
@@ -104,7 +127,7 @@ func full(files *sftp.Client, err error) error {
 	switch {
 	case unknown != nil:
 		return err
-	case disk.Bavail*disk.Frsize < scarce:
+	case disk.Bavail*disk.Frsize < minFree:
 		return fmt.Errorf("the disk of %s on the host is full: %w", uploadDirectory, err)
 	case disk.Files > 0 && disk.Favail == 0:
 		return fmt.Errorf("the disk of %s on the host has no inode left: %w", uploadDirectory, err)
@@ -119,11 +142,11 @@ func write(files *sftp.Client, private, path string, body io.Reader) (err error)
 	inside := private + "/body"
 	f, err := files.OpenFile(inside, os.O_WRONLY|os.O_CREATE|os.O_EXCL)
 	if err != nil {
-		return full(files, err)
+		return explainFull(files, err)
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(full(files, err), files.Remove(inside)) // the disk has room again after that
+			err = errors.Join(explainFull(files, err), files.Remove(inside)) // the disk has room again after that
 		}
 	}()
 	if err := f.Chmod(0o600); err != nil {
@@ -138,13 +161,13 @@ func write(files *sftp.Client, private, path string, body io.Reader) (err error)
 	return files.Rename(inside, path) // the plain one never replaces a file
 }
 
-// bounded is a reader that fails once its context has ended.
-type bounded struct {
+// contextReader is a reader that fails once its context has ended.
+type contextReader struct {
 	ctx  context.Context
 	body io.Reader
 }
 
-func (b bounded) Read(p []byte) (int, error) {
+func (b contextReader) Read(p []byte) (int, error) {
 	if err := context.Cause(b.ctx); err != nil {
 		return 0, err
 	}

@@ -1,4 +1,4 @@
-package sshx
+package hostkey
 
 import (
 	"errors"
@@ -14,24 +14,25 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
-// knownHostsError says that there is no place for known_hosts, as in many containers.
-type knownHostsError struct{ error }
+// FileError says that there is no place for known_hosts, as in many containers.
+type FileError struct{ error }
 
-func (e *knownHostsError) Unwrap() error { return e.error }
+func (e *FileError) Unwrap() error { return e.error }
 
-const knownHostsHint = "set HOME to a writable directory, or name a file with -o UserKnownHostsFile in ansible_ssh_common_args; a Go program can set HostKeys instead"
+// FileHint says what to do about a [*FileError].
+const FileHint = "set HOME to a writable directory, or name a file with -o UserKnownHostsFile in ansible_ssh_common_args; a Go program can set HostKeys instead"
 
 // record adds the key to the first file, unless someone else has meanwhile:
 // then it must be the same key. The lock keeps out goroutines and processes
 // alike, as each has the file open for itself.
-func (k *hostKeys) record(key ssh.PublicKey) (added bool, err error) {
+func (k *Checker) record(key ssh.PublicKey) (added bool, err error) {
 	file := k.files[0]
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
-		return false, &knownHostsError{fmt.Errorf("record the host key: %w", err)}
+		return false, &FileError{fmt.Errorf("record the host key: %w", err)}
 	}
 	f, err := os.OpenFile(file, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
-		return false, &knownHostsError{fmt.Errorf("record the host key: %w", err)}
+		return false, &FileError{fmt.Errorf("record the host key: %w", err)}
 	}
 	defer func() {
 		if closeErr := f.Close(); err == nil && closeErr != nil {
@@ -52,7 +53,7 @@ func (k *hostKeys) record(key ssh.PublicKey) (added bool, err error) {
 	}
 	line := recordLine(k.host, k.port, key)
 	if !k.trustNew {
-		k.cache.meet(file, line)
+		k.cache.markNew(file, line)
 	}
 	if k.hash {
 		line = k.cache.hashed(recordName(k.host, k.port)) + " " + string(ssh.MarshalAuthorizedKey(key))
@@ -66,8 +67,8 @@ func (k *hostKeys) record(key ssh.PublicKey) (added bool, err error) {
 
 // isNew reports whether the key is on record only because this dialer has met
 // the host, directly or as a bastion.
-func (k *hostKeys) isNew(key ssh.PublicKey) bool {
-	return k.cache.met(k.files[0], recordLine(k.host, k.port, key)) || k.cache.met(k.files[0], recordLine(k.host, "22", key))
+func (k *Checker) isNew(key ssh.PublicKey) bool {
+	return k.cache.isNew(k.files[0], recordLine(k.host, k.port, key)) || k.cache.isNew(k.files[0], recordLine(k.host, "22", key))
 }
 
 // recordLine is a line of known_hosts.

@@ -1,4 +1,4 @@
-package sshx
+package hostkey
 
 import (
 	"crypto/hmac"

@@ -1,4 +1,5 @@
-package sshx
+// Package sshfile reads key files and known_hosts files, and detects changes to them.
+package sshfile
 
 import (
 	"errors"
@@ -10,8 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 )
 
-// inspect returns the files that exist, and a stamp that changes with them.
-func inspect(files []string) (present []string, stamp string, err error) {
+// Inspect returns the files that exist, and a stamp that changes with them.
+func Inspect(files []string) (present []string, stamp string, err error) {
 	for _, file := range files {
 		info, err := os.Stat(file)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -21,17 +22,18 @@ func inspect(files []string) (present []string, stamp string, err error) {
 			return nil, "", err
 		}
 		present = append(present, file)
-		stamp += stampOf(file, info)
+		stamp += Stamp(file, info)
 	}
 	return present, stamp, nil
 }
 
-func stampOf(file string, info fs.FileInfo) string {
+// Stamp returns the stamp that [Inspect] returns for one file.
+func Stamp(file string, info fs.FileInfo) string {
 	return fmt.Sprintf("%s\x00%d %d\x00", file, info.Size(), info.ModTime().UnixNano())
 }
 
-// readFile reads a text file of at most limit bytes, which may be a pipe.
-func readFile(file string, limit int64) ([]byte, error) {
+// Read reads a text file of at most limit bytes, which may be a pipe.
+func Read(file string, limit int64) ([]byte, error) {
 	f, err := os.Open(file)
 	if err != nil {
 		return nil, err

@@ -1,9 +1,8 @@
-package sshx
+package identity
 
 import (
 	"errors"
 	"io/fs"
-	"slices"
 	"strings"
 	"time"
 
@@ -12,19 +11,19 @@ import (
 	"github.com/hrun-dev/hrun/internal/sshconfig"
 )
 
-// identities returns the keys of IdentityFile. Like ssh, it skips files that are missing
+// Configured returns the keys of IdentityFile. Like ssh, it skips files that are missing
 // or unusable; the latter are described in warnings.
-func (r *keyring) identities(s *sshconfig.Settings) (keys []*key, warnings []string, err error) {
+func (r *Keyring) Configured(s *sshconfig.Settings) (keys []*Key, warnings []string, err error) {
 	err = s.EachPath("identityfile", func(o sshconfig.Option, file string) {
 		file = strings.TrimSuffix(file, ".pub")
-		k, err := r.read(file)
+		k, err := r.Read(file)
 		if err == nil {
 			keys = append(keys, k)
 			return
 		}
 		for _, name := range []string{file + ".pub", file} {
 			if public, err := readPublic(name); err == nil { // such as a security key, which the agent signs with
-				keys = append(keys, &key{file: file, public: public, agentOnly: true})
+				keys = append(keys, &Key{File: file, public: public, AgentOnly: true})
 				return
 			}
 		}
@@ -35,11 +34,11 @@ func (r *keyring) identities(s *sshconfig.Settings) (keys []*key, warnings []str
 	return keys, warnings, err
 }
 
-// certificates is like [keyring.identities] for CertificateFile.
-func certificates(s *sshconfig.Settings, now time.Time) (all []*ssh.Certificate, warnings []string, err error) {
+// Certificates is like [Keyring.Configured] for CertificateFile.
+func Certificates(s *sshconfig.Settings, now time.Time) (all []*ssh.Certificate, warnings []string, err error) {
 	err = s.EachPath("certificatefile", func(o sshconfig.Option, file string) {
 		certificate, err := readCertificate(file)
-		if e := lapsed(certificate, file, now); e != nil {
+		if e := checkValidity(certificate, file, now); e != nil {
 			err = e
 		}
 		if err != nil {
@@ -49,19 +48,4 @@ func certificates(s *sshconfig.Settings, now time.Time) (all []*ssh.Certificate,
 		}
 	})
 	return all, warnings, err
-}
-
-// certified returns a signer for each CertificateFile whose key is available.
-func (l *login) certified(available []ssh.Signer) []ssh.Signer {
-	var all []ssh.Signer
-	for _, c := range l.certificates {
-		i := slices.IndexFunc(available, func(s ssh.Signer) bool { return same(s.PublicKey(), c.Key) })
-		if i < 0 {
-			continue
-		}
-		if signer, err := ssh.NewCertSigner(c, available[i]); err == nil {
-			all = append(all, signer)
-		}
-	}
-	return all
 }

@@ -1,4 +1,4 @@
-package sshx
+package stream
 
 import (
 	"context"
@@ -49,28 +49,37 @@ func (p *proxy) stop(grace time.Duration) string {
 	return p.stderr.String()
 }
 
-// withOutcome adds the result of [proxy.stop] to an error.
-func withOutcome(err error, outcome string) error {
+// WithOutcome adds the result of [ProxyOutcome] to an error.
+func WithOutcome(err error, outcome string) error {
 	if outcome == "" {
 		return err
 	}
-	return &proxyError{err, outcome}
+	return &ProxyError{err, outcome}
 }
 
-// proxyError is a failed connection whose ProxyCommand has reported something.
-type proxyError struct {
+// ProxyError is a failed connection whose ProxyCommand has reported something.
+type ProxyError struct {
 	err     error
 	outcome string
 }
 
-func (e *proxyError) Error() string {
-	if dropped(e.err) {
+func (e *ProxyError) Error() string {
+	if Dropped(e.err) {
 		return "ProxyCommand: " + e.outcome
 	}
 	return fmt.Sprintf("%v (ProxyCommand: %s)", e.err, e.outcome)
 }
 
-func (e *proxyError) Unwrap() error { return e.err }
+func (e *ProxyError) Unwrap() error { return e.err }
+
+// ProxyOutcome ends the ProxyCommand of a connection, and returns its exit status and
+// messages. It returns "" if there are none, or if the connection is not from [DialProxy].
+func ProxyOutcome(conn net.Conn) string {
+	if c, ok := conn.(*proxyConn); ok {
+		return c.stop()
+	}
+	return ""
+}
 
 // proxyConn is a connection over the standard streams of a ProxyCommand.
 type proxyConn struct {
@@ -79,7 +88,8 @@ type proxyConn struct {
 	stop     func() string
 }
 
-func dialProxy(command string) (net.Conn, error) {
+// DialProxy starts a ProxyCommand, and returns a connection over its standard streams.
+func DialProxy(command string) (net.Conn, error) {
 	stdin, to, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -108,7 +118,7 @@ func (c *proxyConn) Read(p []byte) (int, error)  { return c.note(c.from.Read(p))
 func (c *proxyConn) Write(p []byte) (int, error) { return c.note(c.to.Write(p)) }
 
 func (c *proxyConn) note(n int, err error) (int, error) {
-	if dropped(err) {
+	if Dropped(err) {
 		c.hungUp.Store(true)
 	}
 	return n, err

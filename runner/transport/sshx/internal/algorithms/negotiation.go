@@ -1,6 +1,7 @@
-package sshx
+package algorithms
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,8 +9,8 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-// negotiationHint says which side has to allow which algorithm, if they have none in common.
-func negotiationHint(e *ssh.AlgorithmNegotiationError) string {
+// Hint says which side has to allow which algorithm, if they have none in common.
+func Hint(e *ssh.AlgorithmNegotiationError) string {
 	modern, old := ssh.SupportedAlgorithms(), ssh.InsecureAlgorithms()
 	var option string // the same in ssh_config(5) and sshd_config(5)
 	var known, suggested []string
@@ -36,4 +37,27 @@ func negotiationHint(e *ssh.AlgorithmNegotiationError) string {
 		}
 	}
 	return fmt.Sprintf("hrun does not implement %s: add %s to %s in the host's sshd_config(5)", strings.Join(offered, ", "), strings.Join(suggested, " or "), option)
+}
+
+// SHA1OnlyError says that a host signs only with SHA-1.
+type SHA1OnlyError struct{ err error }
+
+func (e *SHA1OnlyError) Error() string {
+	return "the host only supports ssh-rsa signatures, which use SHA-1 and can be forged"
+}
+
+func (e *SHA1OnlyError) Unwrap() error { return e.err }
+
+// SHA1Only returns a [*SHA1OnlyError] if that is why the handshake has failed, or nil.
+func SHA1Only(err error) error {
+	var none *ssh.AlgorithmNegotiationError
+	if !errors.As(err, &none) || none.What != "host key" || !slices.Contains(none.RequestedAlgorithms, ssh.KeyAlgoRSA) {
+		return nil
+	}
+	for _, algorithm := range ssh.SupportedAlgorithms().HostKeys {
+		if slices.Contains(none.RequestedAlgorithms, algorithm) {
+			return nil // an ssh option has ruled it out
+		}
+	}
+	return &SHA1OnlyError{err}
 }

@@ -1,4 +1,4 @@
-package sshx_test
+package stream_test
 
 import (
 	"context"
@@ -9,7 +9,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/hrun-dev/hrun/runner/transport/sshx"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/stream"
 )
 
 // A name that DNS does not know is looked up as ssh does, through nsswitch.conf(5).
@@ -28,7 +28,7 @@ printf '%s\n' 'fe80::1%eth0    STREAM pi.local' 'fe80::1%eth0    DGRAM' '10.0.0.
 	defer theirs.Close()
 	defer ours.Close()
 	var dialled []string
-	dial := sshx.ThroughNSS(func(_ context.Context, _, address string) (net.Conn, error) {
+	dial := stream.ThroughNSS(func(_ context.Context, _, address string) (net.Conn, error) {
 		dialled = append(dialled, address)
 		switch address {
 		case "10.0.0.7:22":

@@ -1,4 +1,4 @@
-package sshx
+package stream
 
 import (
 	"context"
@@ -9,18 +9,18 @@ import (
 	"strings"
 )
 
-// throughNSS returns a dial that also finds names that only the control node's
+// ThroughNSS returns a dial that also finds names that only the control node's
 // own resolver knows, such as those of mDNS, systemd-machined or libvirt. hrun is
 // built without cgo, and Go then reads only /etc/hosts and asks DNS, whereas ssh
 // uses every source in nsswitch.conf(5).
-func throughNSS(dial dialFunc) dialFunc {
+func ThroughNSS(dial DialFunc) DialFunc {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := dial(ctx, network, address)
 		var unknown *net.DNSError
 		if !errors.As(err, &unknown) {
 			return conn, err
 		}
-		host, port := splitAddress(address)
+		host, port, _ := net.SplitHostPort(address) // dial has accepted it
 		for _, found := range lookUpNSS(ctx, host) {
 			if conn, err = dial(ctx, network, net.JoinHostPort(found, port)); err == nil {
 				return conn, nil
@@ -44,10 +44,4 @@ func lookUpNSS(ctx context.Context, host string) []string {
 		}
 	}
 	return addresses
-}
-
-// resolves reports whether the control node knows the name.
-func resolves(ctx context.Context, host string) bool {
-	_, err := net.DefaultResolver.LookupHost(ctx, host)
-	return err == nil
 }

@@ -1,4 +1,4 @@
-package sshx
+package stream
 
 import (
 	"errors"
@@ -18,7 +18,8 @@ type tunnel struct {
 	closed  error // what the one Close of the channel said
 }
 
-func newTunnel(channel net.Conn) *tunnel {
+// NewTunnel returns a connection over a forwarding channel of a bastion.
+func NewTunnel(channel net.Conn) net.Conn {
 	read, write := io.Pipe()
 	go func() {
 		_, err := io.Copy(write, channel)

@@ -1,9 +1,8 @@
-package sshx
+package hostkey
 
 import (
 	"bytes"
 	"context"
-	"crypto/rsa"
 	"fmt"
 	"slices"
 
@@ -11,6 +10,9 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/sshconfig"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/algorithms"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/sshfile"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/sshkey"
 )
 
 // hostRules are the conditions that ssh options put on a host key, whatever the policy.
@@ -25,7 +27,7 @@ func newHostRules(s *sshconfig.Settings) (hostRules, error) {
 	if len(files) == 0 {
 		return r, err
 	}
-	text, err := readFile(files[0], knownHostsLimit)
+	text, err := sshfile.Read(files[0], knownHostsLimit)
 	if err != nil {
 		return r, o.Errorf("%w", err)
 	}
@@ -34,7 +36,7 @@ func newHostRules(s *sshconfig.Settings) (hostRules, error) {
 	}
 	for line := range bytes.Lines(text) {
 		if key, _, _, _, err := ssh.ParseAuthorizedKey(line); err == nil {
-			r.revoked = append(r.revoked, plainKey(key))
+			r.revoked = append(r.revoked, sshkey.Plain(key))
 		}
 	}
 	return r, nil
@@ -45,29 +47,20 @@ func newHostRules(s *sshconfig.Settings) (hostRules, error) {
 func (r hostRules) check(key ssh.PublicKey) (ssh.PublicKey, error) {
 	certificate, certified := key.(*ssh.Certificate)
 	for _, revoked := range r.revoked {
-		if same(revoked, plainKey(key)) || certified && same(revoked, certificate.SignatureKey) {
+		if sshkey.Equal(revoked, sshkey.Plain(key)) || certified && sshkey.Equal(revoked, certificate.SignatureKey) {
 			return nil, r.settings.Get("revokedhostkeys").Errorf("the host key is revoked")
 		}
 	}
-	if o := r.settings.Get("requiredrsasize"); shortRSA(key, o.Number()) {
+	if o := r.settings.Get("requiredrsasize"); sshkey.ShortRSA(key, o.Number()) {
 		return nil, o.Errorf("the host key has fewer than %d bits", o.Number())
 	}
 	if o := r.settings.Get("casignaturealgorithms"); certified && o.Given() {
-		allowed := choose(o.Value(), ssh.SupportedAlgorithms().PublicKeyAuths, ssh.InsecureAlgorithms().PublicKeyAuths)
+		allowed := algorithms.Choose(o.Value(), ssh.SupportedAlgorithms().PublicKeyAuths, ssh.InsecureAlgorithms().PublicKeyAuths)
 		if !slices.Contains(allowed, certificate.Signature.Format) {
 			return certificate.Key, nil
 		}
 	}
 	return key, nil
-}
-
-func shortRSA(key ssh.PublicKey, bits int) bool {
-	public, ok := plainKey(key).(ssh.CryptoPublicKey)
-	if !ok {
-		return false
-	}
-	k, ok := public.CryptoPublicKey().(*rsa.PublicKey)
-	return ok && k.N.BitLen() < bits
 }
 
 // printedRecords returns what KnownHostsCommand prints for a name.

@@ -1,4 +1,4 @@
-package sshx
+package hostkey
 
 import (
 	"os"
@@ -20,7 +20,7 @@ func TestRecordedKeysAreNotReadAnew(t *testing.T) {
 	if err := os.WriteFile(file, []byte("first "+key+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	var cache recordCache
+	var cache Cache
 	knows := func(name string) {
 		t.Helper()
 		if known, err := cache.find([]string{file}, name); err != nil || len(known) != 1 {
@@ -29,7 +29,7 @@ func TestRecordedKeysAreNotReadAnew(t *testing.T) {
 	}
 	knows("first")
 	before := cache.parsed[file]
-	k := hostKeys{host: "second", port: "22", files: []string{file}, cache: &cache}
+	k := Checker{host: "second", port: "22", files: []string{file}, cache: &cache}
 	if _, err := k.record(public); err != nil {
 		t.Fatal(err)
 	}

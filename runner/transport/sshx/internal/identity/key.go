@@ -1,7 +1,8 @@
-package sshx
+// Package identity reads the keys and certificates that a user logs in with, from files and
+// from the SSH agent.
+package identity
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -11,33 +12,36 @@ import (
 
 	"github.com/melbahja/goph"
 	"golang.org/x/crypto/ssh"
+
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/sshfile"
+	"github.com/hrun-dev/hrun/runner/transport/sshx/internal/sshkey"
 )
 
 // keyLimit is how long the file of a key may be, in bytes. The longest keys
 // have a hundredth of it.
 const keyLimit = 1 << 20
 
-// key is a key file with what lies beside it.
-type key struct {
-	file        string // of the private key
+// Key is a key file with the files next to it.
+type Key struct {
+	File        string // of the private key
 	signer      ssh.Signer
 	public      ssh.PublicKey    // nil if it is not known
 	certificate *ssh.Certificate // from FILE-cert.pub; nil if there is none
-	locked      bool             // the private key needs a passphrase
-	agentOnly   bool             // hrun can read only the public key
-	exposed     fs.FileMode      // not 0 if others may read the private key, which is not used then
+	Locked      bool             // the private key needs a passphrase
+	AgentOnly   bool             // hrun can read only the public key
+	Exposed     fs.FileMode      // not 0 if others may read the private key, which is not used then
 }
 
 // readKey reads a private key, and the public key and certificate next to it. The
 // private key may be missing or encrypted if the public key identifies a key in the
 // agent.
-func readKey(file string) (*key, error) {
-	k := &key{file: file}
+func readKey(file string) (*Key, error) {
+	k := &Key{File: file}
 	var err error
 	if k.certificate, err = readCertificate(file + "-cert.pub"); err != nil {
 		return nil, err
 	}
-	text, err := readFile(file, keyLimit)
+	text, err := sshfile.Read(file, keyLimit)
 	if err == nil {
 		k.signer, err = goph.GetSignerForRawKey(text, "")
 	}
@@ -46,11 +50,12 @@ func readKey(file string) (*key, error) {
 	case err == nil:
 		k.public = k.signer.PublicKey()
 	case errors.As(err, &needed):
-		k.locked, k.public = true, needed.PublicKey
+		k.Locked, k.public = true, needed.PublicKey
 	case !errors.Is(err, fs.ErrNotExist):
 		return nil, fmt.Errorf("key %s: %w", file, err)
 	}
-	if k.exposed = exposure(file); k.exposed != 0 {
+	k.Exposed = exposure(file)
+	if k.Exposed != 0 {
 		k.signer = nil
 	}
 	if k.public == nil {
@@ -60,7 +65,7 @@ func readKey(file string) (*key, error) {
 			k.public = public
 		case k.certificate != nil:
 			k.public = k.certificate.Key
-		case !k.locked:
+		case !k.Locked:
 			return nil, fmt.Errorf("key: %w", err)
 		}
 	}
@@ -82,9 +87,9 @@ func exposure(file string) fs.FileMode {
 	return info.Mode().Perm()
 }
 
-// parseKey reads a private key that is not in a file, but in a variable.
-func parseKey(text, passphrase string) (*key, error) {
-	k := &key{file: "ansible_private_key"}
+// Parse reads a private key that is not in a file, but in a variable.
+func Parse(text, passphrase string) (*Key, error) {
+	k := &Key{File: "ansible_private_key"}
 	var err error
 	k.signer, err = goph.GetSignerForRawKey([]byte(text), passphrase)
 	if missing := (*ssh.PassphraseMissingError)(nil); errors.As(err, &missing) {
@@ -97,8 +102,16 @@ func parseKey(text, passphrase string) (*key, error) {
 	return k, nil
 }
 
+// FromSigner returns a key that a program has supplied.
+func FromSigner(s ssh.Signer) *Key {
+	return &Key{File: "the key " + ssh.FingerprintSHA256(sshkey.Plain(s.PublicKey())), signer: s, public: s.PublicKey()}
+}
+
+// NeedsAgent reports whether only the agent can sign with the key.
+func (k *Key) NeedsAgent() bool { return k.signer == nil }
+
 func readPublic(file string) (ssh.PublicKey, error) {
-	text, err := readFile(file, keyLimit)
+	text, err := sshfile.Read(file, keyLimit)
 	if err != nil {
 		return nil, err
 	}
@@ -123,19 +136,17 @@ func readCertificate(file string) (*ssh.Certificate, error) {
 }
 
 // belongsTo reports whether signer signs with this key.
-func (k *key) belongsTo(signer ssh.Signer) bool {
-	return k.public != nil && same(k.public, signer.PublicKey())
+func (k *Key) belongsTo(signer ssh.Signer) bool {
+	return k.public != nil && sshkey.Equal(k.public, signer.PublicKey())
 }
 
-// withCertificate returns the signer, preceded by the certificate if it fits
-// and counts.
-func (k *key) withCertificate(signer ssh.Signer, now time.Time) []ssh.Signer {
-	if k.certificate != nil && k.lapsed(now) == nil {
+// withCertificate returns the signer, preceded by the certificate if it matches
+// and is valid.
+func (k *Key) withCertificate(signer ssh.Signer, now time.Time) []ssh.Signer {
+	if k.certificate != nil && k.CheckValidity(now) == nil {
 		if certified, err := ssh.NewCertSigner(k.certificate, signer); err == nil {
 			return []ssh.Signer{certified, signer}
 		}
 	}
 	return []ssh.Signer{signer}
 }
-
-func same(a, b ssh.PublicKey) bool { return bytes.Equal(a.Marshal(), b.Marshal()) }
