@@ -5,21 +5,17 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
-	"os/signal"
 	"path/filepath"
-	"regexp"
-	"runtime"
 	"slices"
-	"strings"
 
 	"github.com/magefile/mage/mg"
 	"github.com/magefile/mage/sh"
+
+	"github.com/hrun-dev/hrun/internal/quickstart"
 )
 
 // binary is the output of Build, which the cluster targets run.
@@ -142,13 +138,13 @@ var all = []string{"recipes/vm", "recipes/busybox", "recipes/hapx"}
 // missing system packages first.
 func (Cluster) Up() error {
 	mg.Deps(Build)
-	if !onVirtualBox() {
-		distribution, suite := release()
-		if err := install("machines", provider(), distribution, suite); err != nil {
+	if !quickstart.OnVirtualBox() {
+		distribution, suite := quickstart.OS()
+		if err := install("machines", quickstart.Provider(), distribution, suite); err != nil {
 			return err
 		}
 	}
-	if err := hrun(slices.Concat([]string{"apply"}, all, example(), []string{"--lock-wait", "5m"})...); err != nil {
+	if err := hrun(slices.Concat([]string{"apply"}, all, quickstart.Args(), []string{"--lock-wait", "5m"})...); err != nil {
 		if os.Geteuid() != 0 {
 			fmt.Print(withoutRoot)
 		}
@@ -175,78 +171,6 @@ func install(purpose ...string) error {
 	return sh.RunWithV(settings(), "go", append([]string{"run", "./cmd/internal/install"}, purpose...)...)
 }
 
-// release returns the example's OS: Debian 12 or, on Ubuntu, whose mirrors lack Debian,
-// this machine's release.
-func release() (distribution, suite string) {
-	out, _ := sh.Output("sh", "-c", `. /etc/os-release && echo "$ID $VERSION_CODENAME"`)
-	if id, codename, _ := strings.Cut(out, " "); id == "ubuntu" {
-		return id, codename
-	}
-	return "debian", "bookworm"
-}
-
-// provider returns HRUN_PROVIDER, the existing lab's provider, or nspawn, in that order.
-func provider() string {
-	return cmp.Or(os.Getenv("HRUN_PROVIDER"), madeBy(ownLabs()), madeBy(rootsLabs), "nspawn")
-}
-
-// madeBy returns the provider of the example's lab in a directory of labs, or "" if the
-// lab is not there.
-func madeBy(labs string) string {
-	name, _ := os.ReadFile(filepath.Join(labs, exampleValue("lab"), "provider"))
-	return strings.TrimSpace(string(name))
-}
-
-// exampleValue returns the first word of a key's first value in the example, or "".
-func exampleValue(key string) string {
-	inventory, _ := os.ReadFile("examples/hapx.yaml") // hrun reports it if that fails
-	match := regexp.MustCompile(`(?m)^ +` + key + `: *["']?([\w.-]+)`).FindSubmatch(inventory)
-	if match == nil {
-		return ""
-	}
-	return string(match[1])
-}
-
-func onVirtualBox() bool { return provider() == "virtualbox" }
-
-// example returns the arguments that select the inventory and the provider.
-func example() []string {
-	args, name := inventories(onVirtualBox()), os.Getenv("HRUN_PROVIDER")
-	if name != "" && !onVirtualBox() {
-		args = append(args, "-e", "vm.provider="+name)
-	}
-	if distribution, suite := release(); distribution != "debian" {
-		args = append(args, "-e", "vm.distribution="+distribution, "-e", "vm.suite="+suite)
-	}
-	return append(args, patience()...)
-}
-
-// patience raises the timeout for QEMU, where a login on an emulated CPU takes seconds.
-func patience() []string {
-	if provider() == "qemu" {
-		return []string{"-T", "60"}
-	}
-	return nil
-}
-
-// inventories returns the inventory arguments. VirtualBox runs as the current user; the
-// other providers need root.
-func inventories(virtualBox bool) []string {
-	args := []string{"-i", "examples/hapx.yaml"}
-	if virtualBox {
-		return append(args, "-i", "examples/virtualbox.yaml", "-e", "vm.provider=virtualbox", "-e", "vm.state="+ownLabs())
-	}
-	if os.Geteuid() != 0 && exec.Command("sudo", "-k", "-n", "true").Run() != nil {
-		args = append(args, "-K") // sudo needs a password
-	}
-	return args
-}
-
-// ownLabs returns the directory of VirtualBox labs. All others are in rootsLabs.
-func ownLabs() string { return filepath.Join(os.Getenv("HOME"), ".local/share/hrun/lab") }
-
-const rootsLabs = "/var/lib/hrun/lab"
-
 const withoutRoot = `
 Containers and QEMU machines require root. You can:
 
@@ -260,14 +184,14 @@ Containers and QEMU machines require root. You can:
 // exist yet are reported as waiting.
 func (Cluster) Check() error {
 	mg.Deps(Build)
-	return hrun(slices.Concat([]string{"apply"}, all, example(), []string{"--check", "--diff", "--exit-code"})...)
+	return hrun(slices.Concat([]string{"apply"}, all, quickstart.Args(), []string{"--check", "--diff", "--exit-code"})...)
 }
 
 // Status shows the cluster's state and whether the stats page responds.
 func (Cluster) Status() error {
 	mg.Deps(Build)
 	on := func(hosts, command string) error {
-		return hrun(slices.Concat([]string{"exec", hosts, "-i", "examples/hapx.yaml"}, patience(), []string{"--", command})...)
+		return hrun(slices.Concat([]string{"exec", hosts, "-i", quickstart.Inventory}, quickstart.TimeoutArgs(), []string{"--", command})...)
 	}
 	nodes := on("hapx", "corosync-cfgtool -n; crm_mon -1 --inactive --include=none,dc,nodes,resources,failures")
 	page := on("busybox", "curl -s -m 5 -o /dev/null -w 'the stats page answers %{http_code}\n' -u admin:admin http://192.168.4.20:32700/")
@@ -281,83 +205,7 @@ func (Cluster) Status() error {
 // until Ctrl-C. BROWSER selects the program.
 func (Cluster) Stats() error {
 	mg.Deps(Build)
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return err
-	}
-	local := listener.Addr().String()
-	if err := listener.Close(); err != nil {
-		return err
-	}
-	tunnel, err := openTunnel(local + ":" + exampleValue("vip") + ":32700")
-	if err != nil {
-		return fmt.Errorf("cannot open a tunnel to the bastion (is the lab up?): %w", err)
-	}
-	page := "http://" + local + "/"
-	fmt.Printf("The stats page is at %s until you press Ctrl-C. The default login is admin, password admin.\n", page)
-	opener := "xdg-open"
-	if runtime.GOOS == "darwin" {
-		opener = "open"
-	}
-	signal.Reset(os.Interrupt) // mage would report Ctrl-C as an error
-	interrupted, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	defer stop()
-	go func() {
-		if err := exec.Command(cmp.Or(os.Getenv("BROWSER"), opener), page).Run(); err != nil {
-			fmt.Printf("Could not start a browser (%v); open the address yourself.\n", err)
-		}
-	}()
-	closed := make(chan error, 1)
-	go func() { closed <- tunnel.Wait() }()
-	select {
-	case <-interrupted.Done():
-		return nil
-	case err := <-closed:
-		return err
-	}
-}
-
-// openTunnel forwards a port through the bastion, as ssh -L does, with a throwaway key.
-// The tunnel ends with this process, which holds its standard input.
-func openTunnel(forward string) (*exec.Cmd, error) {
-	dir, err := os.MkdirTemp("", "hrun-stats-")
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(dir)
-	key := filepath.Join(dir, "key")
-	if err := sh.Run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key); err != nil {
-		return nil, err
-	}
-	var messages strings.Builder // on success, only advice on where to save the certificate
-	sign := exec.Command(binary, "certificate", key+".pub", "-i", "examples/hapx.yaml", "--valid", "5m")
-	sign.Stderr = &messages
-	certificate, err := sign.Output()
-	if err != nil {
-		return nil, fmt.Errorf("%w: %s", err, &messages)
-	}
-	if err := os.WriteFile(key+"-cert.pub", certificate, 0o600); err != nil {
-		return nil, err
-	}
-	// With SIGINT ignored, Ctrl-C does not look like a broken tunnel.
-	ssh := exec.Command("sh", "-c", `trap '' INT; exec ssh "$@"`, "sh", "-F", "none", "-i", key, "-o", "IdentitiesOnly=yes", "-o", "BatchMode=yes",
-		"-o", "UserKnownHostsFile=examples/.hrun/known_hosts", "-o", "ExitOnForwardFailure=yes", "-L", forward,
-		"-p", exampleValue("ansible_port"), exampleValue("ansible_user")+"@127.0.0.1", "echo; cat")
-	ssh.Stderr = os.Stderr
-	if _, err := ssh.StdinPipe(); err != nil {
-		return nil, err
-	}
-	ready, err := ssh.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
-	if err := ssh.Start(); err != nil {
-		return nil, err
-	}
-	if _, err := ready.Read(make([]byte, 1)); err != nil {
-		return nil, cmp.Or(ssh.Wait(), err)
-	}
-	return ssh, nil
+	return quickstart.OpenStats(binary)
 }
 
 // Verify checks the cluster's health (read-only).
@@ -372,20 +220,19 @@ func (Cluster) Upgrade() error { return apply("recipes/hapx/upgrade") }
 // apply applies one recipe to the example.
 func apply(recipe string) error {
 	mg.Deps(Build)
-	return hrun(append([]string{"apply", recipe}, example()...)...)
+	return hrun(append([]string{"apply", recipe}, quickstart.Args()...)...)
 }
 
 // Down destroys the lab. It keeps the secrets in examples/.hrun, and the images and
 // packages in /var/cache/hrun.
 func (Cluster) Down() error {
 	mg.Deps(Build)
-	_, noOwn := os.Stat(ownLabs())
-	_, noRoots := os.Stat(rootsLabs)
+	system, user := quickstart.Labs()
 	var err error
-	if noRoots == nil || noOwn != nil {
+	if system || !user {
 		err = down(false)
 	}
-	if noOwn == nil { // VirtualBox labs belong to the user
+	if user { // VirtualBox labs belong to the user
 		err = cmp.Or(down(true), err)
 	}
 	return err
@@ -394,7 +241,7 @@ func (Cluster) Down() error {
 // down ignores HRUN_PROVIDER: the provider that created the machines removes them.
 func down(virtualBox bool) error {
 	recipes := []string{"apply", "recipes/busybox/down", "recipes/vm/down", "--lock-wait", "5m", "--yes"}
-	return hrun(append(recipes, inventories(virtualBox)...)...)
+	return hrun(append(recipes, quickstart.InventoryArgs(virtualBox)...)...)
 }
 
 // hrun runs the binary; its exit code becomes ours.
