@@ -30,6 +30,7 @@ func TestMain(m *testing.M) {
 		"hrun-app":      func() { os.Exit(cli.Main(cli.Of("app", "a program with a password", app{}))) },
 		"hrun-page":     func() { os.Exit(cli.Main(cli.Of("page", "one file", page{Greeting: "Hello"}))) },
 		"hrun-compiler": compiler,
+		"hrun-stored":   storedProgram,
 		"site":          func() { os.Exit(cli.Main(cli.Of("tagged", "tasks with tags", tagged{}))) },
 		"hrun-leak": func() {
 			os.Exit(cli.Main(cli.Of("leak", "secrets, wherever they can be said", leak{})))
