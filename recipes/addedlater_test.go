@@ -24,7 +24,6 @@ func TestErrorsAfterTheRolesHaveRunFailTheBuild(t *testing.T) {
 		"notifies a handler that is not declared":  func(h *recipes.Host) { h.DoThen(note{Name: "y"}, &recipes.Handler{Name: "stray"}) },
 		`a different handler called "first"`:       func(h *recipes.Host) { h.Handler("first", bell{"dong"}) },
 		"Rolling.Name must be":                     func(h *recipes.Host) { h.RollingUpdate(&recipes.Rolling{}) },
-		"which has its own tasks in this stage":    func(h *recipes.Host) { h.DoOn(h.Host, note{Name: "y"}) },
 	} {
 		for _, sameRecipe := range []bool{true, false} {
 			add := recipeFunc(func(p *recipes.Play) error { later(p.Stages[1].Hosts[0]); return nil })

@@ -17,7 +17,7 @@ type Size struct {
 type unit int
 
 const (
-	unsaid unit = iota
+	unset unit = iota
 	hosts
 	percent
 )
@@ -28,8 +28,8 @@ func Hosts(n int) Size { return Size{n, hosts} }
 // Percent returns a Size of p percent of the hosts in a stage, from 0 to 100.
 func Percent(p int) Size { return Size{p, percent} }
 
-// Said reports whether the size is set, that is, not the zero Size.
-func (s Size) Said() bool { return s.unit != unsaid }
+// IsSet reports whether the size is set, that is, not the zero Size.
+func (s Size) IsSet() bool { return s.unit != unset }
 
 // String returns "3" or "25 %", and "" for the zero Size.
 func (s Size) String() string {
@@ -88,7 +88,7 @@ func (b Batches) String() string {
 func (b Batches) Validate() error {
 	for _, s := range b {
 		switch {
-		case !s.Said():
+		case !s.IsSet():
 			return errors.New("a batch size is not set; use recipes.Hosts or recipes.Percent")
 		case s.number < 1:
 			return fmt.Errorf("invalid batch size %s: must be at least 1", s)

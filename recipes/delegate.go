@@ -2,7 +2,6 @@ package recipes
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
@@ -14,10 +13,12 @@ import (
 // applied on the other host when the owner reaches it. If it fails, the owner
 // fails.
 //
-// The other host must not have its own tasks in the same stage. If several
-// hosts delegate to it, their tasks run one at a time. Like any host that the
-// run changes, it stays locked for the rest of the run. It does not have to be
-// within the run's host limit.
+// If several hosts delegate to one, their tasks run one at a time. If that host has
+// work of its own in the stage, they wait until all hosts have finished or are waiting,
+// too. Like any host that the run changes, it stays locked for the rest of the run. It
+// does not have to be within the run's host limit.
+//
+// Roles use [Step.On]. This type is for the lists of a [Rolling].
 type Delegated struct {
 	Host inventory.Host // runs the task
 	Task tasks.Task
@@ -25,20 +26,17 @@ type Delegated struct {
 
 var _ tasks.Task = Delegated{}
 
-// DoOn appends a task that runs on another host; see [Delegated]. A change
-// notifies handlers of h, which are marked as pending before the task is
-// applied.
-func (h *Host) DoOn(other inventory.Host, t tasks.Task, notify ...*Handler) {
-	h.DoThen(Delegated{other, t}, notify...)
-}
-
 // String names the other host: "-> lb01: server web01 drained".
 func (d Delegated) String() string {
 	if d.Task == nil { // Validate reports it
 		return "-> " + d.Host.Name
 	}
-	return "-> " + d.Host.Name + ": " + d.Task.String()
+	return delegatedTitle(d.Host.Name, d.Task.String())
 }
+
+func delegatedTitle(host, task string) string { return "-> " + host + ": " + task }
+
+var errAlreadyDelegated = errors.New("the task is already delegated")
 
 // Probe returns the probe of the wrapped task.
 func (d Delegated) Probe() sh.Script { return d.Task.Probe() }
@@ -61,48 +59,11 @@ func (d Delegated) Validate() error {
 	case nil:
 		return errors.New("no task to delegate")
 	case Delegated:
-		return errors.New("the task is already delegated")
-	case Late:
-		return errors.New("a deferred task cannot be delegated")
+		return errAlreadyDelegated
+	case Deferred:
+		return errors.New("a deferred task cannot be delegated this way: use Task and On")
 	case validator:
 		return t.Validate()
-	}
-	return nil
-}
-
-// delegated returns the host's delegated tasks, including those in rolling
-// updates.
-func (h *Host) delegated() []Delegated {
-	var ds []Delegated
-	add := func(t tasks.Task) {
-		if d, ok := t.(Delegated); ok {
-			ds = append(ds, d)
-		}
-	}
-	for _, w := range h.Work {
-		add(w.Task)
-	}
-	for _, r := range h.rollings() {
-		for _, t := range r.enclosing() {
-			add(t)
-		}
-	}
-	return ds
-}
-
-// checkDelegated returns an error if a task is delegated to a host of the
-// stage.
-func (s *Stage) checkDelegated() error {
-	works := map[string]bool{}
-	for _, h := range s.Hosts {
-		works[h.Name] = true
-	}
-	for _, h := range s.Hosts {
-		for _, d := range h.delegated() {
-			if works[d.Host.Name] {
-				return fmt.Errorf("host %s: %s: cannot delegate to %s, which has its own tasks in this stage", h.Name, d, d.Host.Name)
-			}
-		}
 	}
 	return nil
 }

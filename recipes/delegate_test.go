@@ -17,18 +17,6 @@ func TestWhatCannotBeDelegated(t *testing.T) {
 		hosts []inventory.Host
 		on    func(*recipes.Host)
 	}{
-		"stage s: host web: -> lb: note out: cannot delegate to lb, which has its own tasks in this stage": {
-			[]inventory.Host{web, lb}, func(h *recipes.Host) {
-				if h.Name == "web" {
-					h.DoOn(lb, out.Task)
-				}
-			},
-		},
-		"lb, which has its own tasks in this stage": {
-			[]inventory.Host{web, lb}, func(h *recipes.Host) {
-				h.TakeTurns(&recipes.Rolling{Name: "all", Gate: []tasks.Task{out}})
-			},
-		},
 		"the task is already delegated": {[]inventory.Host{web}, func(h *recipes.Host) { h.DoOn(inventory.Host{Name: "other"}, out) }},
 		"-> lb: no task to delegate": {[]inventory.Host{web}, func(h *recipes.Host) {
 			h.Handler("x", bell{}).Rolling = &recipes.Rolling{Name: "r", After: []tasks.Task{recipes.Delegated{Host: lb}}}

@@ -32,7 +32,8 @@ type Need struct {
 	Name string
 
 	// Probe is a read-only script that prints the fact. $hrun_sent holds the time
-	// at which the control node sent it, in Unix seconds with nine decimals.
+	// at which the control node sent it, in Unix seconds with nine decimals. It is
+	// empty for the result of a task; see [Play.Result].
 	Probe sh.Script
 
 	// All is true if the whole play depends on the fact, not only this host's
@@ -124,7 +125,7 @@ func (h *Host) Fact(name string, probe sh.Script) (printed string, known bool) {
 	}
 	printed, known, err := h.play.fact(Need{Host: h.Host, Name: name, Probe: probe})
 	if err != nil {
-		h.fault(err)
+		h.AddError(err)
 	}
 	return printed, known
 }
@@ -135,7 +136,7 @@ func (h *Host) Fact(name string, probe sh.Script) (printed string, known bool) {
 func (p *Play) Fact(host inventory.Host, name string, probe sh.Script) (printed string, known bool) {
 	printed, known, err := p.fact(Need{Host: host, Name: name, Probe: probe, All: true})
 	if err != nil {
-		p.Fault(fmt.Errorf("host %s: %w", host.Name, err))
+		p.AddError(fmt.Errorf("host %s: %w", host.Name, err))
 	}
 	return printed, known
 }
@@ -144,7 +145,7 @@ func (p *Play) Fact(host inventory.Host, name string, probe sh.Script) (printed 
 // probe had failed; other hosts continue.
 func (h *Host) RefuseFact(name string, why error) {
 	if h.play == nil {
-		h.fault(why)
+		h.AddError(why)
 		return
 	}
 	h.play.need(Need{Host: h.Host, Name: name, Refused: why})

@@ -26,6 +26,10 @@ type Filter struct {
 // IsZero reports whether the filter names no tag and no stage.
 func (f Filter) IsZero() bool { return len(f.Tags)+len(f.SkipTags)+len(f.Stages) == 0 }
 
+// Filtered reports whether the run selects tags or stages. A recipe that is only safe
+// as a whole can then refuse to build.
+func (p *Play) Filtered() bool { return !p.filter.IsZero() }
+
 // Build is like [BuildContext], and removes what the filter does not select. A stage that
 // is left out stays in the play, without hosts. See also [Play.CheckFilter].
 func (f Filter) Build(ctx context.Context, known Facts, inv *inventory.Inventory, secrets Secrets, rs ...Recipe) (*Play, error) {
@@ -72,7 +76,7 @@ func (f Filter) trimStage(s *Stage, incomplete map[string]bool) {
 	for _, h := range s.Hosts {
 		idle := len(h.Work) == 0 && f.selects(s.Tags) // it may only have to be reachable
 		handlers := f.trimTasks(h, s.Tags)
-		selected[h] = idle || len(handlers) > 0 || slices.ContainsFunc(h.Work, func(w Work) bool { return flushed(w) == nil })
+		selected[h] = idle || len(handlers) > 0 || slices.ContainsFunc(h.Work, isTask)
 		if selected[h] && h.Rolling != nil {
 			updates[h.Rolling.Name] = true
 		}
@@ -96,8 +100,11 @@ func (f Filter) trimStage(s *Stage, incomplete map[string]bool) {
 func (f Filter) trimTasks(h *Host, stageTags []string) []*Handler {
 	wanted := map[*Handler]bool{}
 	h.Work = slices.DeleteFunc(h.Work, func(w Work) bool {
-		keep := flushed(w) != nil || slices.ContainsFunc(h.tagSets(w.Task), func(tags []string) bool { return f.selects(slices.Concat(stageTags, tags)) })
-		for _, hd := range w.Notify {
+		keep, notified := f.keeps(w, stageTags), w.Notify
+		if keep && w.branch != nil { // it may notify any
+			notified = h.Handlers
+		}
+		for _, hd := range notified {
 			wanted[hd] = wanted[hd] || keep
 		}
 		return !keep
@@ -108,9 +115,16 @@ func (f Filter) trimTasks(h *Host, stageTags []string) []*Handler {
 	})
 }
 
+// keeps reports whether the work stays. Flushes and barriers follow the other work.
+func (f Filter) keeps(w Work, stageTags []string) bool {
+	return !isTask(w) || slices.ContainsFunc(w.tagSets(), func(tags []string) bool { return f.selects(slices.Concat(stageTags, tags)) })
+}
+
+func isTask(w Work) bool { return flushed(w) == nil && !w.barrier }
+
 // flushed returns the handler that w runs early, or nil if w is an ordinary task.
 func flushed(w Work) *Handler {
-	d, _ := w.Task.(Debt)
+	d, _ := w.Task.(handlerTask)
 	return d.Handler
 }
 

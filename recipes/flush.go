@@ -13,7 +13,7 @@ import "slices"
 func (h *Host) Flush() {
 	h.flushes++
 	for _, hd := range h.Handlers {
-		h.Work = append(h.Work, Work{Task: Debt{Handler: hd, Flush: h.flushes}})
+		h.Work = append(h.Work, Work{Task: handlerTask{Handler: hd, Flush: h.flushes}, section: h.section})
 	}
 }
 
@@ -21,7 +21,7 @@ func (h *Host) Flush() {
 // run after all roles, because any of them may set Handler.Rolling.
 func (h *Host) dropRolling() {
 	h.Work = slices.DeleteFunc(h.Work, func(w Work) bool {
-		debt, ok := w.Task.(Debt)
-		return ok && debt.Handler.Rolling != nil
+		hd := flushed(w)
+		return hd != nil && hd.Rolling != nil
 	})
 }

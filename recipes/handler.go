@@ -7,13 +7,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
 // Handler is an action that a change requires, such as a restart. Handlers run
 // at most once per host and stage (but see [Host.Flush]), in the order of
 // declaration. A pending handler is recorded on the host until it has run, so
-// it survives an interrupted run; see [Debt].
+// it survives an interrupted run.
 type Handler struct {
 	Name   string // unique on the host; identifies a pending handler across runs
 	Action tasks.Action
@@ -24,6 +25,8 @@ type Handler struct {
 	Rolling *Rolling
 }
 
+func (hd *Handler) marker() program.Marker { return program.Marker{Name: hd.Name, Action: hd.Action} }
+
 // Handler declares a handler, or returns the existing one with that name, which
 // must have the same action. Handlers run at the end of the stage, in the order
 // of declaration.
@@ -33,7 +36,7 @@ func (h *Host) Handler(name string, do tasks.Action) *Handler {
 			continue
 		}
 		if !reflect.DeepEqual(hd.Action, do) {
-			h.fault(fmt.Errorf("two different handlers are called %q", name))
+			h.AddError(fmt.Errorf("two different handlers are called %q", name))
 		}
 		return hd
 	}
@@ -49,23 +52,28 @@ const longest = 200
 // checkHandlers finds the errors that show only after all roles have run.
 func (h *Host) checkHandlers() {
 	for _, hd := range h.Handlers {
-		if hd.Name == "" || len(fileName(hd)) > longest {
-			h.fault(fmt.Errorf("handler %q: the name must be 1 to about %d characters long", hd.Name, longest))
+		if hd.Name == "" || len(hd.marker().File()) > longest {
+			h.AddError(fmt.Errorf("handler %q: the name must be 1 to about %d characters long", hd.Name, longest))
 		}
 		if v, ok := hd.Action.(validator); ok {
 			if err := v.Validate(); err != nil {
-				h.fault(fmt.Errorf("handler %q: %w", hd.Name, err))
+				h.AddError(fmt.Errorf("handler %q: %w", hd.Name, err))
 			}
 		}
-		if strings.HasPrefix(hd.Name, gateOf) {
-			h.fault(fmt.Errorf("handler %q: names that start with \"gate of\" are reserved for rolling updates", hd.Name))
+		if strings.HasPrefix(hd.Name, program.UpdatePrefix) {
+			h.AddError(fmt.Errorf("handler %q: names that start with \"gate of\" are reserved for rolling updates", hd.Name))
+		}
+	}
+	for _, name := range h.conditions {
+		if len(program.ConditionMarker(name).File()) > longest {
+			h.AddError(fmt.Errorf("%s: the name is too long for IfChanged, which records it on the host", name))
 		}
 	}
 	h.checkRollings()
 	for _, w := range h.Work {
 		for _, hd := range w.Notify {
 			if !slices.Contains(h.Handlers, hd) {
-				h.fault(errors.New(w.Task.String() + " notifies a handler that is not declared on this host"))
+				h.AddError(errors.New(w.Task.String() + " notifies a handler that is not declared on this host"))
 			}
 		}
 	}

@@ -15,23 +15,54 @@ type Host struct {
 	Handlers []*Handler // in the order of declaration
 	Rolling  *Rolling   // see [Host.RollingUpdate]
 
-	play     *Play // nil if the host is not part of a play
-	faults   []error
+	play     *Play           // nil if the host is not part of a play
 	reported map[string]bool // the errors that the play has, by text
-	index    workIndex
-
-	flushes, messages int
-
-	tags   []string              // for the tasks that are being added
-	tagged map[string][][]string // by task name; see tagSets
+	draft
 }
 
-// Work is a task with its limits and the handlers to notify if it changes the
-// host.
+// draft is the state of a host while work is added to it.
+type draft struct {
+	building  bool // the roles of its stage are running
+	expanding bool // a function of [Host.After] is running
+	errs      []error
+	index     workIndex
+
+	// For the work that is being added:
+	tags    []string
+	section section
+	place   string // starts the position in the names of results
+	within  string // starts the names of conditions
+
+	conditions               []string
+	steps, flushes, messages int
+}
+
+// Work is a task with its limits and the handlers to notify if it changes the host. The
+// tasks of a block are listed like any others. [Host.After] and [Host.Barrier] appear as a
+// [Message].
 type Work struct {
 	Task   tasks.Task
 	Notify []*Handler
 	Limits Limits
+
+	tags    [][]string // see [Work.tagSets]
+	section section
+
+	// At most one of these is set.
+	options *options // from [Host.Task]
+	branch  *branch
+	barrier bool
+}
+
+// shared reports whether the work is from [Host.Do], and may stand for several calls.
+func (w Work) shared() bool { return w.options == nil && w.branch == nil && !w.barrier }
+
+func (w *Work) notify(handlers []*Handler) {
+	for _, hd := range handlers {
+		if !slices.Contains(w.Notify, hd) {
+			w.Notify = append(w.Notify, hd)
+		}
+	}
 }
 
 // validator is a task that can check its fields without a host.
@@ -39,60 +70,71 @@ type validator interface{ Validate() error }
 
 func newHost(in inventory.Host) *Host { return &Host{Host: in} }
 
-func (h *Host) fault(err error) { h.faults = append(h.faults, err) }
-
-// Fault is like [Play.Fault], and adds the host's name to the error.
-func (h *Host) Fault(err error) { h.fault(err) }
-
-// Do appends tasks, which run in order.
-func (h *Host) Do(ts ...tasks.Task) {
-	for _, t := range ts {
-		h.DoThen(t)
+// AddError is like [Play.AddError], and adds the host's name to the error.
+func (h *Host) AddError(err error) {
+	if err != nil {
+		h.errs = append(h.errs, err)
 	}
 }
 
-// DoThen appends a task that notifies the handlers if it changes the host. An
-// identical task is added only once, so two roles can require the same thing. A
-// different task with the same name fails the build.
+// Do appends tasks that describe the host's state, in order. An identical task is added
+// only once, so two roles can require the same thing. A different task with the same name
+// is a contradiction, and fails the build; for a sequence, use [Host.Task].
+func (h *Host) Do(ts ...tasks.Task) {
+	for _, t := range ts {
+		h.add(Work{Task: t})
+	}
+}
+
+// DoThen is like [Host.Do] for one task, which notifies the handlers if it changes the host.
 func (h *Host) DoThen(t tasks.Task, notify ...*Handler) {
 	h.add(Work{Task: t, Notify: notify})
 }
 
+// add appends work, unless the host has it already.
 func (h *Host) add(added Work) {
 	t := added.Task
-	if err := revealed(t); err != nil {
-		h.fault(err) // dropped later if the play has no secret
-	}
-	if v, ok := t.(validator); ok {
-		if err := v.Validate(); err != nil {
-			h.fault(fmt.Errorf("%s: %w", t, err))
-			return
-		}
-	}
-	if i := h.index.find(h.Work, t.String()); i >= 0 {
-		w := h.Work[i]
-		one, ok := unified(w.Task, t)
-		if !ok {
-			h.fault(fmt.Errorf("two different tasks are called %q", t))
-			return
-		}
-		if w.Limits != added.Limits {
-			h.fault(fmt.Errorf("%s is added twice with different limits", t))
-			return
-		}
-		h.Work[i].Task = one
-		h.setTagSets(t, append(h.tagSets(t), h.tags)...)
-		for _, n := range added.Notify {
-			if !slices.Contains(w.Notify, n) {
-				h.Work[i].Notify = append(h.Work[i].Notify, n)
-			}
-		}
+	if !h.accepts(t) {
 		return
 	}
-	if late, ok := t.(Late); ok {
-		added.Task = late.revealed(h.play)
+	i := h.index.find(h.Work, t.String())
+	if i < 0 || !h.Work[i].shared() || h.Work[i].section != h.section {
+		h.append(added)
+		return
 	}
-	h.setTagSets(t, h.tags)
-	added.Notify = slices.Clone(added.Notify)
-	h.Work = append(h.Work, added)
+	w := &h.Work[i]
+	one, ok := unified(w.Task, t)
+	switch {
+	case !ok:
+		h.AddError(fmt.Errorf("two different tasks are called %q; to run one after the other, add them with Task instead of Do", t))
+	case w.Limits != added.Limits:
+		h.AddError(fmt.Errorf("%s is added twice with different limits", t))
+	default:
+		w.Task = one
+		w.addTags(h.tags)
+		w.notify(added.Notify)
+	}
+}
+
+// accepts reports whether a task is valid, and records its errors.
+func (h *Host) accepts(t tasks.Task) bool {
+	h.AddError(revealed(t)) // dropped later if the play has no secret
+	if v, ok := t.(validator); ok {
+		if err := v.Validate(); err != nil {
+			h.AddError(fmt.Errorf("%s: %w", t, err))
+			return false
+		}
+	}
+	return true
+}
+
+func (h *Host) append(w Work) {
+	if deferred, ok := w.Task.(Deferred); ok {
+		w.Task = deferred.revealed(h.play)
+	}
+	if len(h.tags) > 0 {
+		w.tags = [][]string{h.tags}
+	}
+	w.Notify, w.section = slices.Clone(w.Notify), h.section
+	h.Work = append(h.Work, w)
 }

@@ -1,14 +1,12 @@
 package recipes
 
 import (
-	"fmt"
+	"errors"
 	"time"
-
-	"github.com/hrun-dev/hrun/tasks"
 )
 
-// Limits sets the timeout and the retries of a task. A zero field uses the
-// run's default.
+// Limits holds the timeout and the retries of a task, as [Step.Timeout] and [Step.Retry]
+// set them. A zero field uses the run's default.
 type Limits struct {
 	// Timeout limits each execution of the task's probe or apply script. On
 	// timeout, hrun kills the script's process group on the host, and the attempt
@@ -27,17 +25,7 @@ type Limits struct {
 
 func (l Limits) validate() error {
 	if l.Timeout < 0 || l.Tries < 0 || l.Pause < 0 {
-		return fmt.Errorf("limits %+v: values must not be negative", l)
+		return errors.New("timeout and retries: values must not be negative")
 	}
 	return nil
-}
-
-// DoWithin is like [Host.DoThen], with limits for this task. If two roles add
-// the same task, they must use the same limits.
-func (h *Host) DoWithin(l Limits, t tasks.Task, notify ...*Handler) {
-	if err := l.validate(); err != nil {
-		h.fault(fmt.Errorf("%s: %w", t, err))
-		return
-	}
-	h.add(Work{Task: t, Notify: notify, Limits: l})
 }

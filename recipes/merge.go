@@ -16,7 +16,7 @@ func (h *Host) merge() {
 	for i, w := range h.Work {
 		if len(kept) > 0 {
 			last := &kept[len(kept)-1]
-			if one, ok := h.merged(*last, w); ok {
+			if one, ok := merged(*last, w); ok {
 				if names == nil {
 					names = namesOf(kept, h.Work[i:])
 				}
@@ -24,7 +24,6 @@ func (h *Host) merge() {
 				if name == a || name == b || !names[name] { // otherwise it collides with a third task
 					names[a], names[b] = false, false
 					names[name] = true
-					h.setTagSets(one, h.tagSets(last.Task)...)
 					last.Task = one
 					continue
 				}
@@ -44,9 +43,10 @@ func namesOf(lists ...[]Work) map[string]bool {
 }
 
 // merged returns the combination of a and b, if they can be merged.
-func (h *Host) merged(a, b Work) (tasks.Task, bool) {
+func merged(a, b Work) (tasks.Task, bool) {
 	m, ok := a.Task.(tasks.Merger)
-	if !ok || a.Limits != b.Limits || !sameHandlers(a.Notify, b.Notify) || !slices.EqualFunc(h.tagSets(a.Task), h.tagSets(b.Task), slices.Equal) {
+	if !ok || !a.shared() || !b.shared() || a.section != b.section ||
+		a.Limits != b.Limits || !sameHandlers(a.Notify, b.Notify) || !slices.EqualFunc(a.tagSets(), b.tagSets(), slices.Equal) {
 		return nil, false
 	}
 	return m.Merge(b.Task)

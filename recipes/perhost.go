@@ -97,7 +97,7 @@ func (v varied) buildUniform(p *Play, r Recipe) error {
 	}
 	for _, s := range p.Stages[before:] {
 		for _, h := range s.Hosts {
-			if !s.Survey && !v.shared(h.Host) && v.included[h.Name] && v.of[h.Name].Unset {
+			if !s.ReadOnly() && !v.shared(h.Host) && v.included[h.Name] && v.of[h.Name].Unset {
 				return fmt.Errorf("%s is not set for %s, which would get the parameters of other hosts; set them once, under \"all: vars: %[1]s:\"", v.variable, h.Name)
 			}
 		}

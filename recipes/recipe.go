@@ -1,15 +1,10 @@
-// Package recipes is hrun's DSL. A [Recipe] adds stages to a [Play], each
-// [Stage] assigns roles to hosts, and each [Role] adds tasks and handlers to a
-// [Host].
-//
-// A recipe is ordinary Go code. It first runs before hrun connects to any host,
-// and never does I/O on hosts itself.
 package recipes
 
 import (
 	"context"
 	"fmt"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/hashicorp/go-multierror"
@@ -67,6 +62,8 @@ type Play struct {
 
 	secretive atomic.Bool // a parameter or decoded variable holds a secret, possibly empty
 
+	expansion sync.Mutex // held while a function of [Host.After] runs
+
 	// A host identifies these by name alone. The keys are host and name.
 	handlers map[[2]string]*Handler
 	rollings map[[2]string]*Rolling
@@ -81,9 +78,13 @@ func (p *Play) Context() context.Context {
 	return p.ctx
 }
 
-// Fault records an error in the recipe. The build continues, and then fails
-// with all recorded errors.
-func (p *Play) Fault(err error) { p.faults = multierror.Append(p.faults, err) }
+// AddError records an error in the recipe, unless it is nil. The build continues, and
+// then fails with all recorded errors.
+func (p *Play) AddError(err error) {
+	if err != nil {
+		p.faults = multierror.Append(p.faults, err)
+	}
+}
 
 // nameOf returns a recipe's package name, followed by its type name unless that
 // is Recipe.
@@ -146,7 +147,7 @@ func (p *Play) build(rs []Recipe) error {
 
 // finish applies the recipe's defaults to a stage.
 func (p *Play) finish(s *Stage) {
-	if !s.Unreachable.Said() {
+	if !s.Unreachable.IsSet() {
 		s.Unreachable = p.Unreachable
 	}
 	p.declareTags(s.Tags)

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -16,8 +17,8 @@ import (
 //
 //	Before, the work, After, Gate
 //
-// unless it has nothing to change. An unfinished update is recorded on the host
-// (see [Debt]). If a run is interrupted, the next run finishes that host,
+// unless it has nothing to change. An unfinished update is recorded on the host.
+// If a run is interrupted, the next run finishes that host,
 // including After and Gate, before it starts another.
 type Rolling struct {
 	Name   string  // required, and unique on a host; hosts with the same name are in the same update
@@ -62,13 +63,10 @@ type Rolling struct {
 // and needs no extra round trip.
 func (h *Host) RollingUpdate(r *Rolling) {
 	if h.Rolling != nil && !h.Rolling.equal(r) {
-		h.fault(fmt.Errorf("the host is in two different rolling updates, %q and %q", h.Rolling.Name, r.Name))
+		h.AddError(fmt.Errorf("the host is in two different rolling updates, %q and %q", h.Rolling.Name, r.Name))
 	}
 	h.Rolling = r
 }
-
-// TakeTurns is another name for [Host.RollingUpdate].
-func (h *Host) TakeTurns(r *Rolling) { h.RollingUpdate(r) }
 
 // equal ignores the Make of deferred tasks, because no two functions are equal.
 func (r *Rolling) equal(other *Rolling) bool {
@@ -79,7 +77,7 @@ func (r Rolling) comparable() Rolling {
 	for _, list := range []*[]tasks.Task{&r.Before, &r.After, &r.Gate} {
 		*list = slices.Clone(*list)
 		for i, t := range *list {
-			if late, ok := t.(Late); ok {
+			if late, ok := t.(Deferred); ok {
 				late.Make = nil
 				(*list)[i] = late
 			}
@@ -97,7 +95,7 @@ func (r *Rolling) enclosing() []tasks.Task { return slices.Concat(r.Before, r.Af
 
 // validate checks the fields of r.
 func (r *Rolling) validate() error {
-	if r.Name == "" || len(fileName(gate(r))) > longest {
+	if r.Name == "" || len(program.UpdateMarker(r.Name).File()) > longest {
 		return fmt.Errorf("Rolling.Name must be 1 to about %d characters long", longest)
 	}
 	errs := []error{r.Serial.Validate(), checkMaxFail(r.MaxFail)}
@@ -132,17 +130,25 @@ func (h *Host) checkRollings() {
 	for _, of := range slices.Sorted(maps.Keys(h.rollings())) {
 		r := h.rollings()[of]
 		if err := r.validate(); err != nil {
-			h.fault(fmt.Errorf("%s: %w", of, err))
+			h.AddError(fmt.Errorf("%s: %w", of, err))
 			continue
 		}
 		if known[r.Name] != nil && !known[r.Name].equal(r) {
-			h.fault(fmt.Errorf("%s: two different rolling updates are called %q", of, r.Name))
+			h.AddError(fmt.Errorf("%s: two different rolling updates are called %q", of, r.Name))
 		}
 		known[r.Name] = r
 		if h.Rolling != nil && r != h.Rolling {
-			h.fault(fmt.Errorf("%s: cannot set Rolling, because the whole stage is already a rolling update", of))
+			h.AddError(fmt.Errorf("%s: cannot set Rolling, because the whole stage is already a rolling update", of))
 		}
 	}
+}
+
+// batches returns Serial, or its default.
+func (r *Rolling) batches() Batches {
+	if len(r.Serial) == 0 {
+		return Batches{Hosts(1)}
+	}
+	return r.Serial
 }
 
 // Rolls reports whether any host in the stage takes part in a rolling update.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"strconv"
 
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -25,16 +26,13 @@ type Stage struct {
 	// run.
 	MaxFail Size
 
-	// Survey makes the stage read-only; [Play.StageReadOnly] sets it. Each task is
-	// evaluated regardless of the others, and fails if it differs or cannot be
-	// evaluated. A pending handler or an unfinished rolling update also fails. All
-	// hosts are probed at once: Serial, rolling updates, Confirm and Creates have
-	// no effect.
+	// Required stops the run if the stage fails on all its hosts, whatever MaxFail is.
+	// [Play.On] sets it.
+	Required bool
+
+	// Survey makes the stage read-only.
 	//
-	// A host that fails here still takes part in later read-only stages. Its
-	// failure, and MaxFail, take effect before the next stage that can make
-	// changes: with Hosts(0), that stage starts only if every task was in sync. A
-	// play with only read-only stages locks no host.
+	// Deprecated: Use [Stage.ReadOnly] and [Stage.SetReadOnly].
 	Survey bool
 
 	Unreachable Unreachable // policy for unreachable hosts; the zero value uses the recipe's
@@ -62,22 +60,33 @@ type Stage struct {
 // Play returns the play that the stage belongs to, or nil if there is none.
 func (s *Stage) Play() *Play { return s.play }
 
+// On adds a stage that applies the roles, in order, to the hosts that match a pattern, such
+// as the name of a group. The pattern is the stage's name. If the stage fails on all its
+// hosts, the run stops. It is an error if no host matches.
+func (p *Play) On(pattern string, roles ...Role) error {
+	hosts, err := p.Inventory.Match(pattern)
+	if err != nil {
+		return err
+	}
+	p.Stage(pattern, hosts, roles...).Required = true
+	return nil
+}
+
 // Stage adds a stage that applies the roles, in order, to every host.
 func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage {
 	s := &Stage{Name: name, play: p}
-	seen := map[string]bool{}
+	seen, place := map[string]bool{}, "stage "+strconv.Itoa(len(p.Stages)+1)
 	for _, in := range hosts {
 		h := newHost(in)
-		h.play = p.playOf(in)
+		h.play, h.draft = p.playOf(in), draft{place: place, building: true}
 		if seen[in.Name] {
-			h.fault(errors.New("the host is listed twice in the stage"))
+			h.AddError(errors.New("the host is listed twice in the stage"))
 		}
 		seen[in.Name] = true
 		for _, r := range roles {
-			if err := r.On(h); err != nil {
-				h.fault(err)
-			}
+			h.AddError(r.On(h))
 		}
+		h.building = false
 		h.dropRolling()
 		h.merge()
 		h.play.checkHost(s, h)
@@ -91,16 +100,16 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 func (p *Play) checkHost(s *Stage, h *Host) {
 	h.checkHandlers()
 	p.know(h)
-	for _, err := range h.faults {
+	for _, err := range h.errs {
 		if text := err.Error(); !h.reported[text] {
 			if h.reported == nil {
 				h.reported = map[string]bool{}
 			}
 			h.reported[text] = true
-			p.Fault(fmt.Errorf("stage %s: host %s: %w", s.Name, h.Name, err))
+			p.AddError(fmt.Errorf("stage %s: host %s: %w", s.Name, h.Name, err))
 		}
 	}
-	h.faults, h.index = nil, workIndex{}
+	h.errs, h.index = nil, workIndex{}
 }
 
 // check validates a stage once all recipes are built. Any of them may have set its
@@ -110,8 +119,8 @@ func (p *Play) check(s *Stage) {
 		h.dropRolling()
 		p.checkHost(s, h)
 	}
-	if err := errors.Join(s.checkRolling(), s.checkDelegated(), s.checkCreates(), checkTags(s.Tags)); err != nil {
-		p.Fault(fmt.Errorf("stage %s: %w", s.Name, err))
+	if err := errors.Join(s.checkRolling(), s.checkCreates(), checkTags(s.Tags)); err != nil {
+		p.AddError(fmt.Errorf("stage %s: %w", s.Name, err))
 	}
 	p.checkRevealed(s)
 }
@@ -127,7 +136,7 @@ func (p *Play) know(h *Host) {
 		if known, ok := p.handlers[key]; !ok || known == hd {
 			p.handlers[key] = hd
 		} else if !reflect.DeepEqual(known.Action, hd.Action) {
-			h.fault(fmt.Errorf("another stage has a different handler called %q", hd.Name))
+			h.AddError(fmt.Errorf("another stage has a different handler called %q", hd.Name))
 		}
 	}
 	for _, r := range h.rollings() {
@@ -135,7 +144,7 @@ func (p *Play) know(h *Host) {
 		if known, ok := p.rollings[key]; !ok {
 			p.rollings[key] = r
 		} else if known != r && !known.equal(r) {
-			h.fault(fmt.Errorf("another stage has a different rolling update called %q", r.Name))
+			h.AddError(fmt.Errorf("another stage has a different rolling update called %q", r.Name))
 		}
 	}
 }
@@ -149,9 +158,17 @@ func (p *Play) StageOnce(name string, hosts []inventory.Host, roles ...Role) *St
 }
 
 // StageReadOnly adds a stage that never changes a host, not even in apply: a
-// task that differs fails instead. See [Stage.Survey] for details.
+// task that differs or cannot be evaluated fails instead, regardless of the others. So
+// does a pending handler or an unfinished rolling update. All hosts are probed at once:
+// Serial, rolling updates, barriers, Confirm and Creates have no effect, and no block is
+// rescued or rolled back.
+//
+// A host that fails here still takes part in later read-only stages. Its failure, and
+// MaxFail, take effect before the next stage that can make changes: with Hosts(0), that
+// stage starts only if every task was in sync. A play with only read-only stages locks no
+// host.
 func (p *Play) StageReadOnly(name string, hosts []inventory.Host, roles ...Role) *Stage {
 	s := p.Stage(name, hosts, roles...)
-	s.Survey = true
+	s.SetReadOnly(true)
 	return s
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -19,90 +18,62 @@ const (
 // Tagged returns a role that adds the tags to all tasks of r.
 func Tagged(r Role, tags ...string) Role {
 	return RoleFunc(func(h *Host) error {
-		defer h.Tag(tags...).enter()()
+		h.AddError(checkTags(tags))
+		defer h.tag(tags)()
 		return r.On(h)
 	})
 }
 
-// Tag returns a view of the host that tags the tasks added through it:
-//
-//	h.Tag("config").DoThen(conf, reload)
-func (h *Host) Tag(tags ...string) TaggedHost {
-	if err := checkTags(tags); err != nil {
-		h.fault(err)
-	}
-	return TaggedHost{h, tags}
+// tag applies the tags to everything that is added until leave is called.
+func (h *Host) tag(tags []string) (leave func()) {
+	outer := h.tags
+	h.tags = slices.Concat(outer, tags)
+	h.play.declareTags(tags)
+	return func() { h.tags = outer }
 }
 
-// TaggedHost adds tagged tasks to a host; see [Host.Tag].
-type TaggedHost struct {
-	host *Host
-	tags []string
-}
-
-// enter applies the tags to everything that is added until leave is called.
-func (t TaggedHost) enter() (leave func()) {
-	outer := t.host.tags
-	t.host.tags = slices.Concat(outer, t.tags)
-	if p := t.host.play; p != nil {
-		p.declareTags(t.tags)
-	}
-	return func() { t.host.tags = outer }
-}
-
-// Do is [Host.Do] with the tags.
-func (t TaggedHost) Do(ts ...tasks.Task) {
-	defer t.enter()()
-	t.host.Do(ts...)
-}
-
-// DoThen is [Host.DoThen] with the tags.
-func (t TaggedHost) DoThen(task tasks.Task, notify ...*Handler) {
-	t.DoWithin(Limits{}, task, notify...)
-}
-
-// DoOn is [Host.DoOn] with the tags.
-func (t TaggedHost) DoOn(other inventory.Host, task tasks.Task, notify ...*Handler) {
-	t.DoThen(Delegated{other, task}, notify...)
-}
-
-// DoWithin is [Host.DoWithin] with the tags.
-func (t TaggedHost) DoWithin(l Limits, task tasks.Task, notify ...*Handler) {
-	defer t.enter()()
-	t.host.DoWithin(l, task, notify...)
-}
-
-// TagsOf returns the sorted tags of one of the host's tasks, without those of the stage.
+// TagsOf returns the sorted tags of the host's tasks that have the name of t, without
+// those of the stage.
 func (h *Host) TagsOf(t tasks.Task) []string {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(h.tagSets(t)...))))
-}
-
-// tagSets returns the tags of each call that added the task. They are kept apart, so
-// that skipping one role does not take a shared task from another.
-func (h *Host) tagSets(t tasks.Task) [][]string {
-	if len(h.tagged) > 0 {
-		if sets, ok := h.tagged[t.String()]; ok {
-			return sets
+	var all Work
+	name := t.String()
+	for _, w := range h.Work {
+		if len(w.tags) > 0 && w.Task.String() == name {
+			all.tags = append(all.tags, w.tags...)
 		}
 	}
-	return [][]string{nil}
+	return all.Tags()
 }
 
-// setTagSets records the tags of a task. Untagged tasks cost no memory.
-func (h *Host) setTagSets(t tasks.Task, sets ...[]string) {
-	if len(slices.Concat(sets...)) == 0 {
-		return
+// Tags returns the sorted tags of the work, without those of the stage.
+func (w Work) Tags() []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(w.tags...))))
+}
+
+// tagSets returns the tags of each call that added the work. They are kept apart, so
+// that skipping one role does not take a shared task from another.
+func (w Work) tagSets() [][]string {
+	if w.tags == nil {
+		return [][]string{nil}
 	}
-	if h.tagged == nil {
-		h.tagged = map[string][][]string{}
+	return w.tags
+}
+
+// addTags records another call that added the work. Untagged work costs no memory.
+func (w *Work) addTags(tags []string) {
+	if w.tags != nil || len(tags) > 0 {
+		w.tags = slices.CompactFunc(append(w.tagSets(), tags), slices.Equal)
 	}
-	h.tagged[t.String()] = slices.CompactFunc(sets, slices.Equal)
 }
 
 // Tags returns the sorted tags of the play, including those that a filter left out.
 func (p *Play) Tags() []string { return slices.Clone(p.tags) }
 
+// declareTags does nothing if p is nil.
 func (p *Play) declareTags(tags []string) {
+	if p == nil {
+		return
+	}
 	for _, tag := range tags {
 		if i, found := slices.BinarySearch(p.tags, tag); !found {
 			p.tags = slices.Insert(p.tags, i, tag)

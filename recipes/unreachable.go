@@ -49,8 +49,8 @@ func AwaitBoot(d time.Duration) Unreachable { return Unreachable{kind: fails, wa
 // RetriesLogin reports whether a refused login or a wrong host key is retried.
 func (u Unreachable) RetriesLogin() bool { return u.wait > 0 && !u.boot }
 
-// Said reports whether the policy is set, that is, not the zero value.
-func (u Unreachable) Said() bool { return u.kind != unsettled }
+// IsSet reports whether the policy is set, that is, not the zero value.
+func (u Unreachable) IsSet() bool { return u.kind != unsettled }
 
 // Skips reports whether the policy is [SkipUnreachable].
 func (u Unreachable) Skips() bool { return u.kind == skips }

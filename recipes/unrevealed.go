@@ -36,7 +36,7 @@ func (p *Play) checkRevealed(s *Stage) {
 	for _, h := range s.Hosts {
 		check := func(what string, err error) {
 			if err != nil {
-				p.Fault(fmt.Errorf("stage %s: host %s: %s%w", s.Name, h.Name, what, err))
+				p.AddError(fmt.Errorf("stage %s: host %s: %s%w", s.Name, h.Name, what, err))
 			}
 		}
 		for _, hd := range h.Handlers {
@@ -52,9 +52,9 @@ func (p *Play) checkRevealed(s *Stage) {
 
 // revealed wraps Make so that it rejects a task that contains a secret's
 // placeholder. The play may be nil.
-func (l Late) revealed(p *Play) Late {
+func (l Deferred) revealed(p *Play) Deferred {
 	construct := l.Make
-	l.Make = func(said []Answer) (Made, error) {
+	l.Make = func(said []Answer) (Resolved, error) {
 		made, err := construct(said)
 		if err != nil || made.Task == nil {
 			return made, err

@@ -88,7 +88,7 @@ func (v varied) build(p *Play) error {
 	}
 	for _, b := range used {
 		if b.faults != nil {
-			p.Fault(b.faults)
+			p.AddError(b.faults)
 		}
 		for _, w := range b.warnings {
 			p.Warn("%s", w)
@@ -114,7 +114,7 @@ func (all builds) build(one *variant) *built {
 	b.err = p.buildRecipe(one.recipe)
 	b.stages, b.warnings, b.faults = p.Stages[len(stages):], p.Warnings, p.faults
 	for _, s := range b.stages {
-		if !s.Unreachable.Said() {
+		if !s.Unreachable.IsSet() {
 			s.Unreachable = p.Unreachable
 		}
 		for i, h := range s.Hosts {

@@ -13,10 +13,15 @@ type workIndex struct {
 	last      string // the name of the last one
 }
 
-// find returns the position of the first task with that name, or -1.
+// find returns the position of the last task with that name, or -1.
 func (x *workIndex) find(work []Work, name string) int {
 	if len(work) < indexFrom {
-		return slices.IndexFunc(work, func(w Work) bool { return w.Task.String() == name })
+		for i, w := range slices.Backward(work) {
+			if w.Task.String() == name {
+				return i
+			}
+		}
+		return -1
 	}
 	at := func(i int, name string) bool { return i >= 0 && i < len(work) && work[i].Task.String() == name }
 	if i, found := x.positions[name]; !at(x.size-1, x.last) || found && !at(i, name) {
@@ -24,9 +29,7 @@ func (x *workIndex) find(work []Work, name string) int {
 	}
 	for ; x.size < len(work); x.size++ {
 		x.last = work[x.size].Task.String()
-		if _, found := x.positions[x.last]; !found {
-			x.positions[x.last] = x.size
-		}
+		x.positions[x.last] = x.size
 	}
 	if i, found := x.positions[name]; found {
 		return i

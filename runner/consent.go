@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -29,7 +30,7 @@ var errNeedsConsent = errors.New("the play needs consent")
 func (j *Job) losses(hasWork func(*recipes.Stage) bool) []string {
 	var all []string
 	for _, s := range j.play.Stages {
-		if s.Confirm != "" && !s.Survey && !j.request.options.AllowDestroy && hasWork(s) {
+		if s.Confirm != "" && !s.ReadOnly() && !j.request.options.AllowDestroy && hasWork(s) {
 			all = append(all, Mask(s.Confirm, j.Secrets()...))
 		}
 	}
@@ -41,18 +42,31 @@ func (j *Job) hasHosts(s *recipes.Stage) bool {
 }
 
 // applyHarmless applies the job, unless the play needs consent, which may only show once
-// facts are known. It then returns errNeedsConsent, and reports no summary.
+// facts are known. It then returns errNeedsConsent, and reports no summary. If a script
+// has run by then, starting over might repeat it, so it asks for consent at once.
 func (j *Job) applyHarmless(ctx context.Context, out report.Reporter) (Result, error) {
-	var halted atomic.Bool
+	var halted, ran atomic.Bool
+	var granted []string
 	build := func(ctx context.Context, known recipes.Facts) (*recipes.Play, error) {
 		play, err := j.build(ctx, known)
-		if err == nil && j.losses(j.hasHosts) != nil {
-			halted.Store(true)
-			return nil, errNeedsConsent
+		if err != nil {
+			return nil, err
 		}
-		return play, err
+		losses := slices.DeleteFunc(j.losses(j.hasHosts), func(loss string) bool { return slices.Contains(granted, loss) })
+		switch {
+		case len(losses) == 0:
+			return play, nil
+		case ran.Load():
+			granted = append(granted, losses...)
+			return play, j.confirm(ctx, losses)
+		}
+		halted.Store(true)
+		return nil, errNeedsConsent
 	}
 	return j.run(ctx, jobPass{build: build}, report.Func(func(e report.Event) {
+		if e.Type == report.TypeTask && slices.ContainsFunc(e.Steps, func(s report.Step) bool { return s.Op == tasks.Run }) {
+			ran.Store(true)
+		}
 		if e.Kind != report.Done || !halted.Load() {
 			out.Report(e)
 		}
@@ -61,11 +75,11 @@ func (j *Job) applyHarmless(ctx context.Context, out report.Reporter) (Result, e
 
 // review checks all hosts, compares them with the plan if there is one, and gets consent to
 // what would be destroyed. It reports progress and failures, but leaves the rest to the run
-// that follows.
-func (j *Job) review(ctx context.Context, out report.Reporter, made *plan.Plan) (Result, error) {
+// that follows. It returns the tasks as a plan would have them.
+func (j *Job) review(ctx context.Context, out report.Reporter, made *plan.Plan) ([]plan.Task, Result, error) {
 	if j.request.options.Confirm == nil { // refuse before any host is contacted
 		if err := j.confirm(ctx, j.losses(j.hasHosts)); err != nil {
-			return Result{}, err
+			return nil, Result{}, err
 		}
 	}
 	var found plan.Recorder
@@ -89,13 +103,13 @@ func (j *Job) review(ctx context.Context, out report.Reporter, made *plan.Plan) 
 		if e := summary.Load(); e != nil {
 			err = newRunError(err, j.request.engine(ctx, true, nil, out).Resend(ctx, *e))
 		}
-		return result, err
+		return nil, result, err
 	}
 	seen := found.Tasks()
 	if made != nil {
 		seen = append(seen, made.Tasks...)
 	}
-	return result, j.confirm(ctx, j.losses(func(s *recipes.Stage) bool {
+	return found.Tasks(), result, j.confirm(ctx, j.losses(func(s *recipes.Stage) bool {
 		return slices.ContainsFunc(seen, func(t plan.Task) bool {
 			return t.Result != report.OK && (t.Stage == s.Name || strings.Contains(t.Stage, sh.Masked)) // a masked name may be any
 		})

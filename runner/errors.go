@@ -15,11 +15,16 @@ type (
 	LockedError = fault.LockedError
 	// StoppedError says that the work of Host was skipped because of other hosts.
 	StoppedError = fault.StoppedError
-	// UnmadeError says that Host does not exist, because Stage has not created it.
-	UnmadeError = fault.UnmadeError
+	// NotCreatedError says that Host does not exist, because Stage has not created it.
+	NotCreatedError = fault.NotCreatedError
 	// FactError says that the answer of Host for a fact cannot be parsed.
 	FactError = fault.FactError
 )
+
+// UnmadeError says that a host has not been created.
+//
+// Deprecated: Use [NotCreatedError].
+type UnmadeError = NotCreatedError
 
 // The causes of a [TaskError], besides what a task's Plan returns.
 type (

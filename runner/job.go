@@ -102,7 +102,7 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 	if result, err := j.applyHarmless(ctx, out); !errors.Is(err, errNeedsConsent) {
 		return result, err
 	}
-	if result, err := j.review(ctx, out, nil); err != nil {
+	if _, result, err := j.review(ctx, out, nil); err != nil {
 		return result, err
 	}
 	return j.run(ctx, jobPass{build: j.build}, out)
@@ -116,9 +116,11 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 	}
 	out := j.request.reporter(also)
 	made.Tasks = j.maskNames(made.Tasks)
-	if result, err := j.review(ctx, out, &made); err != nil {
+	found, result, err := j.review(ctx, out, &made)
+	if err != nil {
 		return result, err
 	}
+	made.Tasks = found // the same, and with the IDs that older plans lack
 	return j.run(ctx, jobPass{build: j.frozen(), planned: made.Approver()}, out)
 }
 

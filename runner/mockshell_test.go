@@ -170,7 +170,7 @@ var mockCommand = regexp.MustCompile(`^(_N=|_self; |_m "start lock|  _now; _unti
 
 // run recognizes the commands of a program, and prints their marks.
 func (s *mockShell) run(in *bufio.Scanner) {
-	var first, end int // of the chain
+	var first, links int // of the chain
 	var upload string
 	for !s.ended && in.Scan() {
 		s.host.at(s, "read")
@@ -204,16 +204,16 @@ func (s *mockShell) run(in *bufio.Scanner) {
 			s.script("run", word)
 		case "_st=":
 			first = -1
-			end, _ = strconv.Atoi(word)
+			links, _ = strconv.Atoi(word)
 		case `_m "stale`: // a shell reads the whole loop before it runs any of it
-			for i := first; i < end; i++ {
+			for i := first; i < first+links; i++ {
 				task := strconv.Itoa(i)
 				s.mark("start guard " + task)
 				s.script("apply", task)
 				s.host.on.Store(task, true)
 				s.script("probe", task)
 			}
-			s.mark(fmt.Sprint("stale ", end))
+			s.mark(fmt.Sprint("stale ", links))
 		case "_m done":
 			s.mark("done")
 		case "hrun_upload=$hrun_state":

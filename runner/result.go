@@ -77,7 +77,7 @@ func (r Result) names(match func(HostResult) bool) []string {
 
 // RunError lists what went wrong in a run. Its text is one line, and [errors.Is] and
 // [errors.As] look at every element. The errors of hosts are [*TaskError], [*HostError],
-// [*LockedError], [*StoppedError], [*UnmadeError] and [*FactError].
+// [*LockedError], [*StoppedError], [*NotCreatedError] and [*FactError].
 type RunError struct{ Errors []error }
 
 // newRunError returns nil if all errors are. It drops repeated ones, as those of a
@@ -160,7 +160,7 @@ func failedHost(err error) string {
 			return e.Host
 		case *StoppedError:
 			return e.Host
-		case *UnmadeError:
+		case *NotCreatedError:
 			return e.Host
 		case *FactError:
 			return e.Host

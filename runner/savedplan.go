@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -13,14 +14,17 @@ import (
 )
 
 // frozen returns a build that keeps the facts of the last one. It only learns those that
-// were unknown then, because their host had to be created first.
+// were unknown then, because their host had to be created first, and the results of tasks.
 func (j *Job) frozen() jobBuild {
 	then, kept := j.play, recipes.Facts{}
+	complete := len(then.Needs()) == 0
 	for host, all := range j.facts {
 		kept[host] = maps.Clone(all)
+		maps.DeleteFunc(kept[host], func(name, _ string) bool { return program.IsResult(name) })
+		complete = complete && len(kept[host]) == len(all)
 	}
 	return func(ctx context.Context, now recipes.Facts) (*recipes.Play, error) {
-		if len(then.Needs()) == 0 {
+		if complete {
 			return then, nil
 		}
 		for host, all := range now {

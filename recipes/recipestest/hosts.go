@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/simulation"
@@ -70,7 +71,12 @@ func (h *hosts) Exists(host string) bool {
 }
 
 func (h *hosts) Probe(t simulation.Task) (string, error) {
-	where := at{t.Host, t.Task.Probe()}
+	where, key := at{t.Host, t.Task.Probe()}, [2]string{t.Owner, t.Name}
+	if text, ok := h.world.unplaced[key]; ok {
+		h.memory.set(where, text)
+		h.world.set(where, text) // a check has its own copy
+		delete(h.world.unplaced, key)
+	}
 	if output, known := h.memory.get(where, t.Task.String()); known {
 		return output, nil
 	}
@@ -85,7 +91,8 @@ func (h *hosts) Probe(t simulation.Task) (string, error) {
 
 func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handler) error {
 	where, key := at{t.Host, t.Task.Probe()}, [2]string{t.Owner, t.Name}
-	if f, fails := h.world.fails[key]; fails {
+	if f, fails := h.world.fails[key]; fails && (f.id == "" || f.id == t.ID) {
+		h.world.fails[key] = failing{f.left, t.ID}
 		if f.left != nil {
 			h.Notify(t.Host, notify)
 			h.memory.set(where, *f.left)
@@ -96,7 +103,7 @@ func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handl
 	if sampler, ok := t.Task.(tasks.Sampler); ok {
 		_, after := sampler.Sample()
 		h.memory.done(where, t.Task.String(), after)
-	} else if len(h.world.then[key]) == 0 {
+	} else if len(h.world.then[key]) == 0 && !c.Always {
 		return noSample(t, "use World.Then to say what its probe prints once it is applied")
 	}
 	if c.Reboots > 0 {
@@ -108,18 +115,20 @@ func (h *hosts) Apply(t simulation.Task, c tasks.Change, notify []*recipes.Handl
 	return nil
 }
 
+func (h *hosts) Output(t simulation.Task) string { return h.world.outputs[[2]string{t.Owner, t.Name}] }
+
 // reboot satisfies the pending handlers that can tell that they are no longer needed.
 func (h *hosts) reboot(host string) {
-	for _, d := range h.world.handlers[host] {
-		if where := (at{host, d.Probe()}); h.memory.prints[where] == recipes.Owed && d.Handler.Action.Paid() != "" {
-			h.memory.set(where, recipes.PaidSince)
+	for _, m := range h.world.handlers[host] {
+		if where := (at{host, m.Probe()}); h.memory.prints[where] == Pending && m.Action.Paid() != "" {
+			h.memory.set(where, Satisfied)
 		}
 	}
 }
 
 func (h *hosts) Notify(host string, handlers []*recipes.Handler) {
 	for _, hd := range handlers {
-		h.memory.set(at{host, recipes.Debt{Handler: hd}.Probe()}, recipes.Owed)
+		h.memory.set(at{host, program.Marker{Name: hd.Name, Action: hd.Action}.Probe()}, Pending)
 	}
 }
 

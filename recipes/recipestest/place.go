@@ -2,65 +2,63 @@ package recipestest
 
 import (
 	"iter"
+	"slices"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// place is a task and the host that it runs on.
+// place is a step and a host that it is probed on.
 type place struct {
 	at
-	task     tasks.Task
-	of, name string // the host whose work it is, and what it is called there
+	step *program.Step
+	task tasks.Task // nil where the source of a deferred task runs
+	of   string     // the host whose work it is
 }
 
-func placeOf(host string, t tasks.Task) place {
-	p := place{at{host, t.Probe()}, t, host, t.String()}
-	if t, ok := t.(recipes.Delegated); ok {
-		p.at, p.task = at{t.Host.Name, t.Probe()}, t.Task
-	}
-	return p
-}
-
-// places returns where a task is probed. For a deferred task, that is every queried
+// places returns where a step is probed. For a deferred task, that is every queried
 // host, and its own host for Unless.
-func places(host string, t tasks.Task) []place {
-	late, ok := t.(recipes.Late)
-	if !ok {
-		return []place{placeOf(host, t)}
+func places(host string, s *program.Step) (all []place) {
+	task, on := s.Task, host
+	if s.On != nil {
+		on = s.On.Name
 	}
-	all := make([]place, len(late.From))
-	for i, in := range late.From {
-		all[i] = place{at{in.Name, late.Source}, t, host, late.Name}
+	if q := s.Query; q != nil {
+		task = q.Unless
+		for _, in := range q.From {
+			all = append(all, place{at{in.Name, q.Source}, s, nil, host})
+		}
 	}
-	if late.Unless != nil {
-		all = append(all, placeOf(host, late.Unless))
+	if task != nil {
+		all = append(all, place{at{on, task.Probe()}, s, task, host})
 	}
 	return all
 }
 
-// placesOf yields the play's tasks in order, and whether each one runs before or after
-// the work of a rolling update.
-func placesOf(play *recipes.Play) iter.Seq2[place, bool] {
-	return func(yield func(place, bool) bool) {
+// partsOf yields the parts of a play in order, each with its host.
+func partsOf(play *recipes.Play) iter.Seq2[string, *program.Part] {
+	return func(yield func(string, *program.Part) bool) {
 		for _, s := range play.Stages {
-			for _, seg := range s.Segments() {
+			for _, seg := range s.Program() {
 				for _, h := range s.Hosts {
-					part := seg.Of[h.Name]
-					if part == nil {
-						continue
-					}
-					for i, ws := range [][]recipes.Work{part.Work, part.Passed, part.Before, part.After, part.Gate} {
-						for _, w := range ws {
-							for _, p := range places(h.Name, w.Task) {
-								if !yield(p, i > 1) {
-									return
-								}
-							}
-						}
+					if part := seg.Parts[h.Name]; part != nil && !yield(h.Name, part) {
+						return
 					}
 				}
 			}
 		}
 	}
+}
+
+func stepsOf(p *program.Part) iter.Seq[*program.Step] {
+	return program.Walk(slices.Concat(p.Work, p.End, p.Before, p.After, p.Gate)...)
+}
+
+// name returns the name of the task itself, which is not that of a delegated step.
+func (p place) name() string {
+	if p.task == nil {
+		return p.step.Title
+	}
+	return p.task.String()
 }

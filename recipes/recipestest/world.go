@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -17,15 +18,19 @@ import (
 // its own probe; use [World.Then] for side effects. A host that a stage creates
 // exists once that stage has been applied.
 //
-// Naming a task that the host does not have fails the test. A World is not safe for
-// concurrent use.
+// Naming a task that the host does not have fails the test, unless [recipes.Host.After]
+// may add it. A World is not safe for concurrent use.
 type World struct {
 	t    testing.TB
 	play *recipes.Play
 	work map[[2]string][]place // by host and name
 
-	handlers map[string][]recipes.Debt // by host
-	creators map[string][]string       // by host: the stages that create it
+	handlers map[string][]program.Marker // by host
+	dynamic  map[string]bool             // hosts that may get tasks during a run
+	creators map[string][]string         // by host: the stages that create it
+
+	outputs  map[[2]string]string // of tasks that always run
+	unplaced map[[2]string]string // what probes print whose tasks have not been added yet
 
 	memory
 	then  map[[2]string][]func()
@@ -37,25 +42,30 @@ type World struct {
 
 // failing is an apply script that fails. left is the probe's output afterwards, if
 // known.
-type failing struct{ left *string }
+type failing struct {
+	left *string
+	id   string // of the step that has failed; others of that name do not
+}
+
+// What the probe of "handler NAME" prints; see [World.Prints].
+const (
+	Pending    = program.Pending
+	NotPending = program.NotPending
+	Satisfied  = program.Satisfied // pending, but no longer needed
+)
 
 // Simulate returns simulated hosts to which nothing has been applied yet.
 func Simulate(t testing.TB, play *recipes.Play) *World {
 	t.Helper()
 	w := &World{
 		t: t, play: play, work: map[[2]string][]place{}, memory: newMemory(),
-		handlers: map[string][]recipes.Debt{}, creators: map[string][]string{},
+		handlers: map[string][]program.Marker{}, dynamic: map[string]bool{},
+		outputs: map[[2]string]string{}, unplaced: map[[2]string]string{}, creators: map[string][]string{},
 		then: map[[2]string][]func(){}, fails: map[[2]string]failing{}, lived: map[string]bool{}, made: map[string]bool{},
 	}
-	for p, encloses := range placesOf(play) {
-		key := [2]string{p.of, p.name}
-		w.work[key] = append(w.work[key], p)
-		d, handler := p.task.(recipes.Debt)
-		if handler {
-			w.handlers[p.host] = append(w.handlers[p.host], d)
-		}
-		if handler || encloses {
-			w.shared[p.at] = true
+	for host, part := range partsOf(play) {
+		for s := range stepsOf(part) {
+			w.add(host, s, s.Marker != nil || slices.Contains(slices.Concat(part.Before, part.After, part.Gate), s))
 		}
 	}
 	for _, s := range play.Stages {
@@ -64,6 +74,19 @@ func Simulate(t testing.TB, play *recipes.Play) *World {
 		}
 	}
 	return w
+}
+
+// add records a step. Those that may undo each other share their probe's output.
+func (w *World) add(host string, s *program.Step, undoes bool) {
+	w.dynamic[host] = w.dynamic[host] || s.Kind == program.After
+	if s.Marker != nil {
+		w.handlers[host] = append(w.handlers[host], *s.Marker)
+	}
+	for _, p := range places(host, s) {
+		key := [2]string{host, s.Title}
+		w.work[key] = append(w.work[key], p)
+		w.shared[p.at] = w.shared[p.at] || undoes
+	}
 }
 
 // SimulateAfter returns simulated hosts to which an earlier play has been applied,
@@ -77,29 +100,56 @@ func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 			w.made[h.Name] = true
 		}
 	}
-	for done := range placesOf(earlier) {
-		w.lived[done.of] = true
-		sampler, ok := done.task.(tasks.Sampler)
-		if !ok {
-			continue
-		}
-		_, after := sampler.Sample()
-		for _, p := range w.work[[2]string{done.of, done.name}] {
-			w.done(p.at, p.task.String(), after)
+	for host, part := range partsOf(earlier) {
+		skipped := map[*program.Step]bool{}
+		for s := range stepsOf(part) {
+			w.lived[host] = true
+			if s.Block != nil {
+				for rescue := range program.Walk(s.Block.Rescue...) {
+					skipped[rescue] = true
+				}
+			}
+			if !skipped[s] {
+				w.applied(host, s)
+			}
 		}
 	}
 	return w
 }
 
+// applied lets the tasks with the name of an earlier play's step see what that has left.
+func (w *World) applied(host string, s *program.Step) {
+	for _, done := range places(host, s) {
+		if sampler, ok := done.task.(tasks.Sampler); ok {
+			_, after := sampler.Sample()
+			for _, p := range w.work[[2]string{host, s.Title}] {
+				w.done(p.at, p.name(), after)
+			}
+		}
+	}
+}
+
 // Prints sets what the task's probe prints on the host, until the task is applied.
-// For "handler NAME", the text is [recipes.Owed], [recipes.Free] or
-// [recipes.PaidSince]. For a deferred task of the host, it is what the source prints
+// For "handler NAME", the text is [Pending], [NotPending] or [Satisfied].
+// For a deferred task of the host, it is what the source prints
 // on all queried hosts (see [World.Answers]).
 func (w *World) Prints(host, task, text string) {
 	w.t.Helper()
-	for _, p := range w.find(host, task) {
+	found := w.find(host, task)
+	for _, p := range found {
 		w.set(p.at, text)
 	}
+	if len(found) == 0 {
+		w.unplaced[[2]string{host, task}] = text
+	}
+}
+
+// Outputs sets what a task that always runs, such as command.Run, prints on the host. For
+// one that only reads, use [World.Prints].
+func (w *World) Outputs(host, task, stdout string) {
+	w.t.Helper()
+	w.find(host, task)
+	w.outputs[[2]string{host, task}] = stdout
 }
 
 // Answers sets what the source of the host's deferred task prints on one queried
@@ -108,7 +158,7 @@ func (w *World) Answers(host, task, asked, text string) {
 	w.t.Helper()
 	found := false
 	for _, p := range w.find(host, task) {
-		if _, late := p.task.(recipes.Late); late && p.host == asked {
+		if p.task == nil && p.host == asked {
 			w.set(p.at, text)
 			found = true
 		}
@@ -127,7 +177,8 @@ func (w *World) Then(host, task string, f func()) {
 	w.then[key] = append(w.then[key], f)
 }
 
-// Fail makes the task fail in the next [World.Apply], without changing anything.
+// Fail makes the task fail in the next [World.Apply], without changing anything. Of
+// several tasks with that name, it fails the first one that is applied.
 func (w *World) Fail(host, task string) {
 	w.t.Helper()
 	w.find(host, task)
@@ -139,7 +190,7 @@ func (w *World) Fail(host, task string) {
 func (w *World) FailHalfway(host, task, text string) {
 	w.t.Helper()
 	w.find(host, task)
-	w.fails[[2]string{host, task}] = failing{&text}
+	w.fails[[2]string{host, task}] = failing{left: &text}
 }
 
 // Ranks sets what every [recipes.Rolling.Rank] prints on the host. The default is
@@ -147,12 +198,10 @@ func (w *World) FailHalfway(host, task, text string) {
 func (w *World) Ranks(host, word string) {
 	w.t.Helper()
 	found := false
-	for _, s := range w.play.Stages {
-		for _, seg := range s.Segments() {
-			if part := seg.Of[host]; part != nil && part.Rolling != nil {
-				w.set(at{host, part.Rolling.Rank}, word)
-				found = true
-			}
+	for of, part := range partsOf(w.play) {
+		if of == host && part.Batches != nil {
+			w.set(at{host, part.Rank}, word)
+			found = true
 		}
 	}
 	if !found {
@@ -167,8 +216,8 @@ func (w *World) Pending(host string) []string {
 	for _, s := range w.play.Stages {
 		for _, h := range s.Hosts {
 			for _, hd := range h.Handlers {
-				debt := recipes.Debt{Handler: hd}
-				if h.Name == host && !seen[hd.Name] && w.prints[at{host, debt.Probe()}] == recipes.Owed {
+				marker := program.Marker{Name: hd.Name, Action: hd.Action}
+				if h.Name == host && !seen[hd.Name] && w.prints[at{host, marker.Probe()}] == Pending {
 					pending = append(pending, hd.Name)
 				}
 				seen[hd.Name] = seen[hd.Name] || h.Name == host
@@ -182,7 +231,7 @@ func (w *World) Pending(host string) []string {
 func (w *World) find(host, task string) []place {
 	w.t.Helper()
 	found := w.work[[2]string{host, task}]
-	if len(found) == 0 {
+	if len(found) == 0 && !w.dynamic[host] {
 		var names []string
 		for key := range w.work {
 			if key[0] == host {

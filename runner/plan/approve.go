@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -15,28 +16,66 @@ import (
 // plan could not show. So diffs are compared by their added and removed lines,
 // without context.
 //
-// Tasks that the plan lacks, such as the gate of a rolling update, are approved. Use
-// the function only after [Plan.Compare] has found no difference. It is safe for
+// A task that the plan lacks is approved only below one that was waiting: work that
+// depends on an unknown result or fact. The steps around a rolling update are below its
+// marker, whose digest covers them. Plans before format 3 cannot tell, and approve all such
+// tasks unless they are applied through a runner.Job.
+//
+// Use the function only after [Plan.Compare] has found no difference. It is safe for
 // concurrent use.
 func (p Plan) Approver() func(planned report.Event) error {
-	all := indexed(p.Tasks)
+	all, open := indexed(p.Tasks), openWork(p.Tasks)
+	withoutIDs := !slices.ContainsFunc(p.Tasks, func(t Task) bool { return t.ID != "" })
 	return func(planned report.Event) error {
 		now := of(planned)
 		then := all[now.key()]
+		exact := slices.DeleteFunc(slices.Clone(then), func(t *Task) bool { return t.ID != now.ID })
+		switch {
+		case len(exact) > 0:
+			then = exact
+		case open.below(now) || withoutIDs && then == nil:
+			return nil
+		case then == nil:
+			return &StaleError{Differences: []Difference{{nil, &now}}, Underway: true}
+		}
 		for _, t := range then {
 			if t.Result == report.Waiting || t.same(now) || t.moved(t.alike(now)) {
 				return nil
 			}
 		}
-		if then == nil {
-			return nil
-		}
 		return &StaleError{Differences: []Difference{{then[0], &now}}, Underway: true}
 	}
 }
 
-// moved reports whether the change differs only in its diff context. Its scripts then
-// differ too.
+// open is the steps that unknown work may follow from, by host, stage and ID.
+type open map[[3]string]bool
+
+func openWork(tasks []Task) open {
+	o := open{}
+	for _, t := range tasks {
+		switch {
+		case t.Result != report.Waiting && t.Result != report.Planned || t.ID == "":
+		case t.ID == program.RestOfPlay:
+			o[[3]string{}] = true
+		case t.ID == program.RestOfHost:
+			o[[3]string{t.Host}] = true
+		default:
+			o[[3]string{t.Host, t.Stage, t.ID}] = true
+		}
+	}
+	return o
+}
+
+func (o open) below(t Task) bool {
+	for i, c := range t.ID {
+		if c == '.' && o[[3]string{t.Host, t.Stage, t.ID[:i]}] {
+			return true
+		}
+	}
+	return o[[3]string{}] || o[[3]string{t.Host}]
+}
+
+// moved reports whether the change differs only in its diff context, and so in its scripts.
 func (t Task) moved(now Task) bool {
 	if t.Result != now.Result || len(t.Steps) != len(now.Steps) || reflect.DeepEqual(t.Steps, now.Steps) {
 		return false

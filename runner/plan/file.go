@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -27,7 +28,8 @@ func (e *FormatError) Error() string {
 // files do not name, hold hrun's own scripts, which the next release does not
 // share. Those of versions 2 and 3 hold secrets that are masked now. Version 5
 // has the digests of version 4, and diffs that show the mode and owner of new files.
-const digests = 5
+// Version 6 adds the steps around a rolling update to the digest of its marker.
+const digests = 6
 
 // file is a plan as it is written.
 type file struct {
@@ -86,8 +88,8 @@ func ReadSigned(path string) (Plan, Signature, error) {
 		return Plan{}, Signature{}, fmt.Errorf("plan %s: %w", path, err)
 	}
 	for i := range p.Tasks {
-		p.Tasks[i].terse = p.Digests < digests
-		if p.Digests != digests && p.Digests != 4 {
+		p.Tasks[i].terse = p.Digests < 5
+		if p.Digests < 4 || p.Digests > digests || p.Digests < 6 && strings.HasPrefix(p.Tasks[i].Task, "turn at ") {
 			p.Tasks[i].Digest = ""
 		}
 	}

@@ -13,8 +13,8 @@ import (
 )
 
 // Format is the version of the file format that this package writes. It reads the
-// earlier ones, too: plans of format 1 have no signature.
-const Format = 2
+// earlier ones, too: plans of format 1 have no signature, and those before format 3 no IDs.
+const Format = 3
 
 // Plan is the result of a check, with the inputs needed to build the play again.
 type Plan struct {
@@ -52,6 +52,8 @@ type Task struct {
 	Why    string        `json:"why,omitempty"`    // of a Waiting task: what cannot be judged
 	Digest string        `json:"digest,omitempty"` // of what would be done, see [report.Event]
 
+	ID string `json:"id,omitempty"` // see [report.Event]
+
 	terse bool // from a plan that does not show the mode and owner of new files
 }
 
@@ -64,7 +66,7 @@ type Step struct {
 
 // of returns the task that an event tells of.
 func of(e report.Event) Task {
-	t := Task{Host: e.Host, Stage: e.Stage, Task: e.Task, Result: e.Result, Digest: e.Digest}
+	t := Task{Host: e.Host, Stage: e.Stage, Task: e.Task, Result: e.Result, Digest: e.Digest, ID: e.ID}
 	for _, s := range e.Steps {
 		t.Steps = append(t.Steps, Step{s.Field, s.Was, s.Want})
 	}

@@ -26,7 +26,7 @@ func TestSignature(t *testing.T) {
 	}
 	for name, altered := range map[string][]byte{
 		"another value":        bytes.Replace(text, []byte("toy"), []byte("boy"), 1),
-		"another order":        bytes.Replace(append([]byte(`{"hrun_plan": 2,`), text[1:]...), []byte("\n  \"hrun_plan\": 2,"), nil, 1),
+		"another order":        bytes.Replace(append([]byte(`{"hrun_plan": 3,`), text[1:]...), []byte("\n  \"hrun_plan\": 3,"), nil, 1),
 		"a later value":        bytes.Replace(text, []byte("\"\n}"), []byte("\",\n  \"recipes\": [\"boy\"]\n}"), 1),
 		"an earlier signature": bytes.Replace(text, []byte(`"hrun":`), []byte(`"mac": "0", "hrun":`), 1),
 	} {

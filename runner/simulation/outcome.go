@@ -15,7 +15,7 @@ func Outcome(e report.Event) string {
 	switch err := e.Err.(type) {
 	case *fault.StoppedError:
 		return "stopped: too many hosts have failed"
-	case *fault.UnmadeError:
+	case *fault.NotCreatedError:
 		if err.Failed {
 			why = "it was not created: stage " + err.Stage + " failed"
 		}

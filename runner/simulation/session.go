@@ -4,6 +4,8 @@ import (
 	"context"
 	"io/fs"
 
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
@@ -25,7 +27,7 @@ func (s *memorySession) Do(_ context.Context, b session.Batch, each func(session
 	probes := b.Probes
 	if len(b.Chain) > 0 {
 		done := s.chain(b, each)
-		each(session.Result{Kind: session.Stale, ID: probes[0].ID + done})
+		each(session.Result{Kind: session.Stale, ID: done})
 		probes = probes[done:]
 	}
 	for _, p := range probes {
@@ -39,7 +41,7 @@ func (s *memorySession) Do(_ context.Context, b session.Batch, each func(session
 		case session.Rank:
 			r.Stdout = s.hosts.Rank(s.host, script.Body)
 		case session.Notification:
-			s.hosts.Notify(s.host, script.Notify)
+			s.hosts.Notify(s.host, handlers(script.Notify))
 		}
 		each(r)
 	}
@@ -50,22 +52,45 @@ func (s *memorySession) Do(_ context.Context, b session.Batch, each func(session
 func (s *memorySession) chain(b session.Batch, each func(session.Result)) int {
 	for i, l := range b.Chain {
 		p := b.Probes[i]
-		if s.probe(p).Stdout != l.Seen {
+		if guard := s.probe(p); guard.Stdout != l.Seen || guard.Err != nil && l.Change.Empty() {
 			return i
 		}
 		if l.Change.Empty() {
 			continue
 		}
-		err := s.hosts.Apply(s.task(p), l.Change, l.Notify)
-		if each(session.Result{Kind: session.Applied, ID: l.ID, Err: err}); err != nil {
+		applied := s.apply(p, l)
+		each(applied)
+		if applied.Err != nil {
 			return len(b.Probes)
 		}
+		if l.Change.Always {
+			continue
+		}
 		after := s.probe(p)
-		if each(after); after.Stdout == l.Seen {
+		each(after)
+		if after.Stdout == l.Seen {
 			return len(b.Probes)
 		}
 	}
 	return len(b.Chain)
+}
+
+func (s *memorySession) apply(p session.Probe, l session.Link) session.Result {
+	r := session.Result{Kind: session.Applied, ID: l.ID, Err: s.hosts.Apply(s.task(p), l.Change, handlers(l.Notify))}
+	if r.Err != nil {
+		r.Status = 1
+	}
+	if printer, ok := s.hosts.(Printer); ok {
+		r.Stdout = printer.Output(s.task(p))
+	}
+	return r
+}
+
+func handlers(markers []program.Marker) (all []*recipes.Handler) {
+	for _, m := range markers {
+		all = append(all, &recipes.Handler{Name: m.Name, Action: m.Action})
+	}
+	return all
 }
 
 func (s *memorySession) probe(p session.Probe) session.Result {
@@ -74,7 +99,7 @@ func (s *memorySession) probe(p session.Probe) session.Result {
 }
 
 func (s *memorySession) task(p session.Probe) Task {
-	return Task{Host: s.host, Owner: p.Owner, Name: p.Name.String(), Task: p.Task}
+	return Task{Host: s.host, Owner: p.Owner, Name: p.Step.Title, ID: p.Step.ID, Task: p.Task}
 }
 
 func (*memorySession) Prepare(context.Context, *session.Link, func(string)) error { return nil }

@@ -24,7 +24,7 @@ import (
 )
 
 // Hosts is the state of all simulated hosts. Its methods are called in the goroutine
-// that called [Run].
+// that called [Run] or, for hosts that may wait for each other, in a coroutine of it.
 type Hosts interface {
 	// Exists reports whether the host accepts connections.
 	Exists(host string) bool
@@ -49,28 +49,39 @@ type Hosts interface {
 	Assume(stage, host string, probable tasks.Change, err error) (tasks.Change, error)
 }
 
+// Printer is a [Hosts] whose apply scripts print something.
+type Printer interface {
+	// Output returns what the apply script of the task has just printed.
+	Output(Task) string
+}
+
 // Task is a task on a host.
 type Task struct {
 	Host  string     // on which it runs
 	Owner string     // whose work it is; differs from Host if it is delegated
 	Name  string     // in events
 	Task  tasks.Task // neither delegated nor deferred
+	ID    string     // tells tasks of the same name apart; see [report.Event]
 }
 
 // Run checks or applies a play that needs no facts. Hosts work one after another, nothing
 // waits, and previews print nothing. Failures of hosts are events; the error is a panic
 // in a task, in hosts or in the reporter.
 func Run(ctx context.Context, play *recipes.Play, hosts Hosts, check bool, reporter report.Reporter) error {
+	return run(ctx, play, hosts, converge.Config{Check: check}, reporter)
+}
+
+func run(ctx context.Context, play *recipes.Play, hosts Hosts, cfg converge.Config, reporter report.Reporter) error {
 	events := &event.Emitter{Reporter: reporter}
 	events.Mask.AddStages(play.Stages)
 	events.Mask.FollowPlay(play)
 	if err := events.Mask.Err(); err != nil {
 		return err
 	}
-	fleet := converge.NewFleet(converge.Config{
-		Open:   func(h inventory.Host) converge.Session { return &memorySession{host: h.Name, hosts: hosts} },
-		Events: events, Timing: session.Timing{MaxPause: 1}, Check: check, Forks: 1, Sequential: true, Assume: hosts.Assume,
-	})
+	cfg.Open = func(h inventory.Host) converge.Session { return &memorySession{host: h.Name, hosts: hosts} }
+	cfg.Events, cfg.Timing, cfg.Assume = events, session.Timing{MaxPause: 1}, hosts.Assume
+	cfg.Forks, cfg.Sequential = 1, true
+	fleet := converge.NewFleet(cfg)
 	(&schedule.Scheduler{Fleet: fleet}).Run(ctx, play.Stages, nil)
 	for _, h := range fleet.Hosts() {
 		if e, ok := errors.AsType[*fault.PanicError](errors.Join(h.Outcome.Errors()...)); ok {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
-	"github.com/hrun-dev/hrun/tasks/internal/as"
+	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/tasks/internal/as"
+	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/tasks/internal/link"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -14,7 +14,7 @@ import (
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
-	"github.com/hrun-dev/hrun/tasks/internal/as"
+	"github.com/hrun-dev/hrun/internal/as"
 )
 
 // Checkout ensures that a directory holds a given version of a repository,

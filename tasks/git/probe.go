@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/tasks/file"
-	"github.com/hrun-dev/hrun/tasks/internal/as"
+	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/tasks/internal/link"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

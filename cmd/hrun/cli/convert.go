@@ -9,7 +9,6 @@ import (
 	"github.com/hrun-dev/hrun/runner"
 )
 
-
 // The commands cannot import this package, so they return the errors of package cmderr.
 // The public types are not aliases of those, because go doc would not show their fields.
 

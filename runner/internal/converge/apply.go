@@ -8,24 +8,27 @@ import (
 )
 
 // apply sends as many of the plans as it can in one chain, and returns how many are
-// done. The others have been probed again.
-func apply(ctx context.Context, h *Host, plans []plan) (done int, err error) {
+// done. The others have been probed again, and so have the items beyond.
+func apply(ctx context.Context, h *Host, plans []plan, beyond []*item) (done int, err error) {
 	h.events.Progress(plans[0].item.stage, h.Name, "probing", "")
 	defer idle(h, plans)
 	links, err := link(ctx, h, plans)
 	if err != nil {
 		return 0, err
 	}
-	first := plans[0].item.id
-	b := newBatch(h.items[first : first+len(plans)])
+	c := chain{host: h, plans: plans[:len(links)], position: map[int]int{}}
+	var items []*item
+	for i, p := range plans {
+		items, c.position[p.item.id] = append(items, p.item), i
+	}
+	b := newBatch(append(items, beyond...))
 	b.Chain = links
 	b.Printed = func(id int, line string) { h.items[id].progress(line) }
 	b.Applying = func(id int) {
 		h.applying.Store(h.items[id])
 		h.items[id].progress("")
 	}
-	h.cache.touched = h.fleet.changes.Add(1) // now, because the results may never arrive
-	c := chain{host: h, plans: plans, first: first}
+	h.seen.touch() // now, because the results may never arrive
 	if err := h.session.Do(ctx, b, c.handle); err != nil {
 		return 0, c.interrupted(ctx, err)
 	}
@@ -51,10 +54,17 @@ func idle(h *Host, plans []plan) {
 // anything that may turn out differently once the links before it are applied: a task
 // that cannot be planned even from the output that it expects, a change that is refused,
 // or an upload, which may take long.
+//
+// The host cannot tell that a change has had the wrong effect, so it would go on after it.
+// Where that matters (see [plan.exact]), such a change is the last one of its chain.
 func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err error) {
-	handlers := forecast{}
+	var handlers forecast
+	var unverified *plan // the last change that only hrun can verify
 	for i := range plans {
 		p, it := &plans[i], plans[i].item
+		if p.skipped && it.due(&handlers) {
+			*p = it.planTask()
+		}
 		seen := handlers.output(it)
 		if p.fixable() && p.change.Expected != "" {
 			seen = p.change.Expected
@@ -67,7 +77,10 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		if p.err != nil || i > 0 && p.change.Upload() != nil {
 			break
 		}
-		l := session.Link{ID: it.id, Seen: seen, Change: p.change, Notify: it.notify}
+		if unverified != nil && !p.change.Empty() && (p.exact() || unverified.exact()) {
+			break
+		}
+		l := session.Link{ID: it.id, Seen: seen, Change: p.change, User: it.step.User, Notify: it.notify}
 		if err = p.approve(seen); err == nil {
 			err = h.session.Prepare(ctx, &l, it.progress)
 		}
@@ -76,14 +89,25 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		} else if err != nil {
 			break
 		}
-		if links = append(links, l); !p.change.Empty() {
+		links = append(links, l)
+		if !p.change.Empty() {
 			handlers.add(it)
+			if !p.change.Always {
+				unverified = p
+			}
 		}
 		if p.change.Reboots > 0 {
 			break
 		}
 	}
 	return links, nil
+}
+
+// exact reports whether the change must neither follow nor precede one that has failed: it
+// cannot be undone or repeated, or the recipe reacts to failures here.
+func (p plan) exact() bool {
+	it := p.item
+	return p.change.Always || it.contained() || it.when != nil
 }
 
 // unlinked returns the error for a plan that was refused, or whose upload failed.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/terse"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -18,8 +18,7 @@ import (
 // Clearing a handler that is no longer needed takes no approval.
 func (p plan) approve(seen string) error {
 	h := p.item.host
-	_, handler := p.item.handler()
-	if h.fleet.cfg.Approve == nil || p.change.Empty() || handler && seen == recipes.PaidSince {
+	if h.fleet.cfg.Approve == nil || p.change.Empty() || p.item.silent() || p.item.marker() != nil && seen == program.Satisfied {
 		return nil
 	}
 	e := p.event(report.Planned)
@@ -47,8 +46,9 @@ func (p plan) digest() string {
 			texts = append(texts, s.Field, was, want)
 		}
 	}
-	if !hasSecrets(p.item.task) {
-		texts = append(texts, definition(p.item.task))
+	texts = append(texts, describe(p.item.step, p.item.task)...)
+	for _, s := range p.item.step.Covers { // a check cannot show them all
+		texts = append(append(texts, s.Title), describe(s, s.Task)...)
 	}
 	sum := sha256.New()
 	for _, text := range texts {
@@ -58,12 +58,19 @@ func (p plan) digest() string {
 	return hex.EncodeToString(sum.Sum(nil))
 }
 
-// hasSecrets ignores login passwords: one run may need them, and the next one not.
-func hasSecrets(task tasks.Task) bool {
+// describe returns the texts that say what a step does with its task, which may be nil.
+// Login passwords do not count as secrets: one run may need them, and the next one not.
+func describe(s *program.Step, task tasks.Task) (texts []string) {
 	work := any(task)
-	if d, ok := task.(recipes.Debt); ok {
-		work = d.Handler.Action
+	if s.Marker != nil {
+		work = s.Marker.Action
 	}
-	s, ok := work.(tasks.Secretive)
-	return ok && slices.ContainsFunc(s.Secrets(), func(secret sh.Secret) bool { return !secret.IsZero() })
+	holder, ok := work.(tasks.Secretive)
+	if !ok || !slices.ContainsFunc(holder.Secrets(), func(secret sh.Secret) bool { return !secret.IsZero() }) {
+		texts = append(texts, definition(work))
+	}
+	if s.User != "" {
+		texts = append(texts, "as "+s.User)
+	}
+	return texts
 }

@@ -13,35 +13,48 @@ import (
 
 // chain evaluates the results of a chain as they arrive. Indexes refer to plans.
 type chain struct {
-	host  *Host
-	plans []plan
-	first int // the ID of the first plan's item
+	host     *Host
+	plans    []plan      // of the links
+	position map[int]int // by the ID of an item
 
 	next    int            // the first plan without a result
-	remedy  session.Result // the last one
+	applied session.Result // of the last apply script
 	ended   bool           // further probes are new observations, not verifications
 	done    int            // how many plans were done by then
 	failure *failedTry     // the first one
 }
 
 func (c *chain) handle(r session.Result) {
-	h, i := c.host, r.ID-c.first
+	h := c.host
 	switch {
 	case r.Kind == session.Stale:
-		c.ended, c.done = true, i
+		c.ended, c.done = true, min(r.ID, len(c.plans))
 	case r.Kind == session.Applied:
-		h.cache.touched, c.remedy, c.plans[i].took = h.fleet.changes.Add(1), r, r.Took
-		if r.Err != nil {
-			c.fail(i, remedyError(c.plans[i].change, r))
-		}
+		c.ran(c.position[r.ID], r)
 	case r.Kind == session.Probed && !c.ended:
-		c.verify(i, r)
+		c.verify(c.position[r.ID], r)
 	case c.failure == nil: // a new observation, or a guard that timed out
-		c.plans[i].item.record(r, h.fleet.changes.Load())
+		h.seen.record(h.items[r.ID], r, h.seen.now())
 	}
 }
 
-func remedyError(change tasks.Change, r session.Result) error {
+// ran takes the result of an apply script.
+func (c *chain) ran(i int, r session.Result) {
+	p := &c.plans[i]
+	c.host.seen.touch()
+	c.applied, p.took, p.item.output = r, r.Took, nil
+	switch {
+	case r.Err != nil:
+		p.item.output = &r
+		c.fail(i, applyError(p.change, r))
+	case p.change.Always:
+		p.item.output = &r
+		c.finish(i)
+		p.reportChanged(p.change.Found)
+	}
+}
+
+func applyError(change tasks.Change, r session.Result) error {
 	if change.Reboots > 0 && !change.Waits && !r.TimedOut() {
 		return &fault.RebootError{Outcome: fault.NeverDown, Within: change.Reboots, Err: r.Err}
 	}
@@ -55,12 +68,12 @@ func (c *chain) verify(i int, r session.Result) {
 		return
 	}
 	p := c.plans[i]
-	p.item.record(r, c.host.fleet.changes.Load())
-	switch left := p.item.plan(); {
+	c.host.seen.record(p.item, r, c.host.seen.now())
+	switch left := p.item.planTask(); {
 	case left.err != nil:
 		c.fail(i, fmt.Errorf("after applying it: %w", left.err))
 	case !left.change.Empty():
-		c.fail(i, &fault.DriftError{Left: left.change, Stdout: fault.Tail(c.remedy.Stdout), Stderr: fault.Tail(c.remedy.Stderr)})
+		c.fail(i, &fault.DriftError{Left: left.change, Stdout: fault.Tail(c.applied.Stdout), Stderr: fault.Tail(c.applied.Stderr)})
 	default:
 		c.finish(i)
 		p.reportChanged(left.change.Found)
@@ -95,8 +108,11 @@ func (c *chain) reportUpTo(i int) {
 // interrupted handles a shell that ended before the chain did.
 func (c *chain) interrupted(ctx context.Context, err error) error {
 	lost, ok := errors.AsType[*fault.HostError](err)
+	if ok && lost.Lost && !c.ended && c.failure == nil && c.abandon() {
+		return &unrepeatable{lost}
+	}
 	if it := c.host.applying.Load(); it != nil && ok && lost.Lost && ctx.Err() == nil {
-		p := c.plans[it.id-c.first]
+		p := c.plans[c.position[it.id]]
 		it.started = cmp.Or(it.started, &p)
 		if p.change.Reboots > 0 {
 			return awaitReboot(ctx, p)
@@ -109,6 +125,20 @@ func (c *chain) interrupted(ctx context.Context, err error) error {
 		return c.failure
 	}
 	return err
+}
+
+// abandon gives up on the work that always runs and has no result, and reports whether
+// there is any. The host had the whole chain, so it may have run without a word of it arriving.
+func (c *chain) abandon() (some bool) {
+	for _, p := range c.plans {
+		if p.change.Always && !p.item.reported {
+			p.item.lastErr, some = errMayHaveRun, true
+		}
+	}
+	if it := c.host.applying.Load(); it != nil && it.lastErr == errMayHaveRun {
+		c.host.applying.Store(nil)
+	}
+	return some
 }
 
 // awaitReboot returns [errNewShell] once the host is back.

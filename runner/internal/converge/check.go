@@ -18,10 +18,12 @@ func check(ctx context.Context, h *Host, plans []plan) error {
 	}
 	for i, p := range plans {
 		it, result := p.item, report.Waiting
-		if _, ok := it.handler(); ok {
+		if it.marker() != nil || it.when != nil {
 			p = it.plan() // an earlier task may notify or flush it
 		}
 		switch {
+		case p.superseded():
+			p = plan{item: it, err: waitError{"it depends on the earlier change of", it.step.Title}}
 		case p.err != nil && !p.waiting():
 			return p.fail(p.err)
 		case p.err != nil:
@@ -49,7 +51,8 @@ func check(ctx context.Context, h *Host, plans []plan) error {
 func (it *item) expectChange() {
 	it.host.pending = true
 	it.host.fleet.planned.Store(true)
-	it.host.handlers.add(it)
+	it.host.forecast.add(it)
+	set(&it.host.forecast.titles, it.step.Title, true)
 }
 
 // postpone reports, in check mode, that the item waits for a planned change.
@@ -69,7 +72,7 @@ func preview(ctx context.Context, h *Host, plans []plan) (rejected []error, err 
 		for j, s := range p.change.Steps {
 			if s.Preview != "" && p.err == nil {
 				steps = append(steps, step{i, j})
-				scripts = append(scripts, session.Script{Purpose: session.Preview, Body: s.Preview, Timeout: h.fleet.cfg.TaskTimeout})
+				scripts = append(scripts, session.Script{Purpose: session.Preview, Body: s.Preview, User: p.item.step.User, Timeout: h.fleet.cfg.TaskTimeout})
 			}
 		}
 	}

@@ -26,7 +26,7 @@ type connection struct {
 	losses int                 // since the last task result
 
 	mu      sync.Mutex // hosts that query this one use the fields below, too
-	working bool
+	working int        // more than 1 if it works for another host while it waits itself
 	early   *earlyFailure
 }
 
@@ -76,10 +76,10 @@ func (c *connection) reach(ctx context.Context) error {
 	}
 }
 
-func (c *connection) setWorking(working bool) {
+func (c *connection) addWork(n int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.working = working
+	c.working += n
 }
 
 // recoverIfIdle replaces a broken shell for a host that queries this one. A host that
@@ -87,7 +87,7 @@ func (c *connection) setWorking(working bool) {
 func (c *connection) recoverIfIdle() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.working {
+	if c.working == 0 {
 		c.host.session.Recover()
 	}
 }

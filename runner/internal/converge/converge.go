@@ -2,6 +2,7 @@ package converge
 
 import (
 	"context"
+	"slices"
 
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 )
@@ -12,40 +13,49 @@ const maxStale = 5
 // converge probes and plans consecutive local items, and then checks or applies
 // them. If it is called again, it continues with those that have no result yet.
 func (h *Host) converge(ctx context.Context, items []*item) error {
-	for len(items) > 0 && items[0].reported {
-		items = items[1:]
+	for {
+		items = slices.DeleteFunc(slices.Clone(items), func(it *item) bool { return it.reported })
+		if len(items) == 0 {
+			return nil
+		}
+		if err := h.observe(ctx, items); err != nil {
+			return err
+		}
+		if err := h.convergeOnce(ctx, items, nil); err != nil {
+			return err
+		}
 	}
-	if err := h.observe(ctx, items); err != nil {
+}
+
+// convergeOnce checks the observed items, or applies as many as one chain allows. The chain
+// then probes the others again, and those beyond.
+func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
+	if err := ctx.Err(); err != nil {
 		return err
 	}
-	for stale := 0; len(items) > 0; {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		plans := planAll(items)
-		for len(plans) > 0 && plans[0].settled() {
-			plans[0].reportInSync()
-			items, plans = items[1:], plans[1:]
-		}
-		if len(plans) == 0 {
-			break
-		}
-		if err := admit(&plans[0]); err != nil {
-			return err
-		}
-		if h.fleet.cfg.Check {
-			return check(ctx, h, plans)
-		}
-		done, err := apply(ctx, h, plans)
-		if err != nil {
-			return err
-		}
-		if stale++; done > 0 {
-			items, stale = items[done:], 0
-		}
-		if stale == maxStale {
-			return plans[0].fail(&fault.UnstableError{})
-		}
+	plans := planAll(items)
+	for len(plans) > 0 && plans[0].settled() {
+		plans[0].reportInSync()
+		plans = plans[1:]
+	}
+	if len(plans) == 0 {
+		return nil
+	}
+	if err := admit(&plans[0]); err != nil {
+		return err
+	}
+	if h.fleet.cfg.Check {
+		return check(ctx, h, plans)
+	}
+	done, err := apply(ctx, h, plans, beyond)
+	first := plans[0].item
+	if err != nil || done > 0 {
+		first.stale = 0
+		return err
+	}
+	first.stale++
+	if first.stale == maxStale {
+		return plans[0].fail(&fault.UnstableError{})
 	}
 	return nil
 }

@@ -19,7 +19,7 @@ func (h *Host) Responds(ctx context.Context) bool {
 // MarkAbsent says, in check mode, that the stage would create the host. All its work
 // is then reported as waiting.
 func (h *Host) MarkAbsent(stage string) {
-	h.Outcome.absent = &fault.UnmadeError{Host: h.Name, Stage: stage}
+	h.Outcome.absent = &fault.NotCreatedError{Host: h.Name, Stage: stage}
 }
 
 // Disconnect forgets the connection and all observations, as is needed after the host

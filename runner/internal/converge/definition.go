@@ -8,25 +8,18 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/secret"
-	"github.com/hrun-dev/hrun/recipes"
-	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// definition returns the fields of a task as text: equal tasks have equal
+// definition returns the fields of a task or an action as text: equal tasks have equal
 // definitions. Secrets are left out.
 //
 // Unlike the scripts that a task makes of its fields, the definition is the
 // same in the next release of hrun: fields that are not set are left out, so
 // that new ones change nothing.
-func definition(task tasks.Task) string {
-	task = unwrap(task)
+func definition(work any) string {
 	d := definer{seen: map[uintptr]bool{}}
-	if handler, ok := task.(recipes.Debt); ok {
-		d.value(reflect.ValueOf(&handler.Handler.Action).Elem())
-	} else {
-		d.value(reflect.ValueOf(&task).Elem())
-	}
+	d.value(reflect.ValueOf(&work).Elem())
 	return d.String()
 }
 

@@ -32,13 +32,12 @@ func TestDefinition(t *testing.T) {
 	self.Self = self
 	by := map[string][]int{"b": {2, 3}, "a": nil, "c": {4}}
 	for want, task := range map[string]tasks.Task{
-		`thing {}`:                                      thing{Secret: sh.NewSecret("")},
-		`thing {Secret: }`:                              thing{Secret: sh.NewSecret("hunter2")},
-		`thing {Name:"a \"b\"" hidden:-1 }`:             thing{Name: `a "b"`, hidden: -1},
-		`thing {By:["a":[] "b":[2 3 ] "c":[4 ] ] }`:     thing{By: by},
-		`thing {Name:"x" Self:{Name:"x" Self: } }`:      *self,
-		`thing {Name:"made in the course of the run" }`: resolved{Task: thing{Name: "made in the course of the run"}, name: "other"},
-		`thing {Client: }`:                              thing{Client: &client{calls: 3}},
+		`thing {}`:                                  thing{Secret: sh.NewSecret("")},
+		`thing {Secret: }`:                          thing{Secret: sh.NewSecret("hunter2")},
+		`thing {Name:"a \"b\"" hidden:-1 }`:         thing{Name: `a "b"`, hidden: -1},
+		`thing {By:["a":[] "b":[2 3 ] "c":[4 ] ] }`: thing{By: by},
+		`thing {Name:"x" Self:{Name:"x" Self: } }`:  *self,
+		`thing {Client: }`:                          thing{Client: &client{calls: 3}},
 	} {
 		if got := definition(task); got != want {
 			t.Errorf("%s, want %s", got, want)

@@ -8,36 +8,98 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
-// delegate converges the task on the host that it is delegated to. Delegated work
-// never delegates, so holding that host's mutex cannot deadlock.
-func (it *item) delegate(ctx context.Context) error {
-	h, remote, d := it.host, it.remote, it.remote.host
-	d.delegation.Lock()
-	defer d.delegation.Unlock()
-	defer func() {
-		it.reported = it.reported || remote.reported
-		h.cache.touched = max(h.cache.touched, d.cache.touched)
-	}()
-	d.pending = h.pending
-	if err := remote.serve(ctx, d.observe); fault.Is[*fault.UnmadeError](err) {
-		it.postpone(err)
-		return nil
-	} else if err != nil {
-		return it.delegationError(ctx, err)
+// delegation links a delegated task on its owner to the item that does the work on the
+// other host. The owner may touch that item only in [item.visit].
+type delegation struct {
+	remote   *item // of a task that is added during the run: nil until the first visit
+	plan     plan  // from the last observation
+	outdated bool  // the task has to be probed again
+}
+
+func (h *Host) addDelegation(it *item) {
+	it.away = &delegation{}
+	h.pauses = h.pauses || it.step.Exclusive
+	if !it.dynamic {
+		it.addRemote()
 	}
-	differs := !remote.plan().inSync()
-	if differs && !h.fleet.cfg.Check {
-		if err := it.notifyNow(ctx); err != nil {
-			return err
+	it.lazy = true
+}
+
+// addRemote adds the task to the other host, which must not be at work.
+func (it *item) addRemote() {
+	d := it.host.fleet.Host(*it.step.On)
+	d.Lock.Cover(it.step.On.Connection.Scope)
+	remote := &item{step: it.step, scope: it.scope, task: it.task, host: d, owner: it.host}
+	remote.notify = nil // see notifyNow
+	d.list(remote)
+	it.away.remote = remote
+}
+
+// visit calls work while the other host does nothing else. Delegated work never
+// delegates, so holding that host's mutex cannot deadlock.
+func (it *item) visit(work func(remote *item) error) error {
+	h, away := it.host, it.away
+	if it.step.Exclusive {
+		_ = h.pause(pause{why: delegating}) // only barriers fail
+		defer h.pause(pause{why: delegated})
+	}
+	if away.remote == nil {
+		it.addRemote()
+		if lock := &away.remote.host.Lock; !it.independent {
+			lock.Require(true)
 		}
 	}
-	if err := remote.serve(ctx, d.converge); err != nil {
-		return it.delegationError(ctx, err)
+	remote, d := away.remote, away.remote.host
+	d.delegation.Lock()
+	defer d.delegation.Unlock()
+	if it.step.Query != nil && !remote.reported { // the owner has resolved it
+		remote.task, remote.changing, remote.revision = it.task, it.changing, it.revision
 	}
-	if differs && h.fleet.cfg.Check {
-		it.expectChange()
+	if away.outdated {
+		d.seen.drop(remote)
 	}
-	return nil
+	away.outdated = false
+	d.pending = h.pending || it.step.Exclusive && d.pending
+	defer h.seen.include(&d.seen)
+	return work(remote)
+}
+
+// delegate converges the task on the host that it is delegated to.
+func (it *item) delegate(ctx context.Context) error {
+	h := it.host
+	return it.visit(func(remote *item) error {
+		d := remote.host
+		defer func() {
+			if remote.reported {
+				it.verdict = remote.verdict
+			}
+		}()
+		err := remote.serve(ctx, d.observe)
+		switch {
+		case fault.Is[*fault.NotCreatedError](err):
+			it.postpone(err)
+			return nil
+		case err != nil:
+			return it.delegationError(ctx, err)
+		}
+		differs := !remote.plan().inSync()
+		if differs && !h.fleet.cfg.Check {
+			if err := it.notifyNow(ctx); err != nil {
+				return err
+			}
+		}
+		if err := remote.serve(ctx, d.converge); err != nil {
+			if differs && it.contained() { // the host goes on, and its markers have changed
+				h.seen.touch()
+			}
+			return it.delegationError(ctx, err)
+		}
+		if differs && h.fleet.cfg.Check {
+			it.verdict = remote.verdict
+			it.expectChange()
+		}
+		return nil
+	})
 }
 
 // serve calls work for a remote item. A failed task only concerns its owner; a failed
@@ -50,7 +112,7 @@ func (it *item) serve(ctx context.Context, work func(context.Context, []*item) e
 	case h.Failed():
 		return fmt.Errorf("it failed earlier: %v", fault.WithoutHost(h.Outcome.err))
 	}
-	h.cache.since = h.fleet.changes.Load()
+	h.seen.resume(h.seen.now())
 	err := h.conn.retry(ctx, func() error { return work(ctx, []*item{it}) })
 	if _, panicked := err.(*fault.PanicError); panicked || fault.Is[*fault.TaskError](err) || err == nil && ctx.Err() == nil {
 		return err
@@ -65,9 +127,10 @@ func (it *item) delegationError(ctx context.Context, err error) error {
 	if fault.Is[*fault.TaskError](err) || ctx.Err() != nil {
 		return err
 	}
-	err = fmt.Errorf("%s: %w", it.remote.host.Name, fault.WithoutHost(err))
-	if it.remote.reported { // the host was lost while applying it
-		return it.taskError(err)
+	remote := it.away.remote
+	err = fmt.Errorf("%s: %w", remote.host.Name, fault.WithoutHost(err))
+	if remote.reported { // the host was lost while applying it
+		return remote.failWith(err)
 	}
 	return it.fail(err)
 }
@@ -77,27 +140,22 @@ func (it *item) notifyNow(ctx context.Context) error {
 	if len(it.notify) == 0 {
 		return nil
 	}
-	results, err := it.host.run(ctx, session.Script{Purpose: session.Notification, Body: ":", Notify: it.notify, Timeout: it.host.fleet.cfg.TaskTimeout})
+	h := it.host
+	results, err := h.run(ctx, session.Script{Purpose: session.Notification, Body: ":", Notify: it.notify, Timeout: h.fleet.cfg.TaskTimeout})
 	if err == nil && results[0].Err != nil {
 		return it.fail(results[0].Err)
 	}
 	return err
 }
 
+// observeRemote probes and plans the task on the other host.
 func (it *item) observeRemote(ctx context.Context) error {
-	d := it.remote.host
-	d.delegation.Lock()
-	defer d.delegation.Unlock()
-	return it.remote.serve(ctx, d.observe)
-}
-
-func (it *item) remotePlan() plan {
-	it.remote.host.delegation.Lock()
-	defer it.remote.host.delegation.Unlock()
-	if it.remote.seen == nil { // that host has since been lost while serving another one
-		return plan{item: it, err: errLost}
-	}
-	p := it.remote.plan()
-	p.item = it
-	return p
+	return it.visit(func(remote *item) error {
+		if err := remote.serve(ctx, remote.host.observe); err != nil {
+			return err
+		}
+		it.away.plan = remote.plan()
+		it.away.plan.item = it
+		return nil
+	})
 }

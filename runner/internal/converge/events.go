@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
@@ -11,7 +12,10 @@ import (
 
 func (p plan) event(r report.Result) report.Event {
 	it := p.item
-	e := report.Event{Kind: report.Task, Stage: it.stage, Host: it.owner.Name, Task: it.task.String(), Result: r, Found: p.change.Found, Err: p.err, Took: p.took}
+	e := report.Event{
+		Kind: report.Task, Stage: it.stage, Host: it.owner.Name, ID: it.step.ID, Type: it.eventType(), Task: it.step.Title,
+		Result: r, Found: p.change.Found, Err: p.err, Took: p.took,
+	}
 	for i, s := range p.change.Steps {
 		e.Steps = append(e.Steps, report.Step{Field: s.Field, Was: s.Was, Want: s.Want, Op: s.Operation(), Summary: s.Summary})
 		if r == report.Planned && p.previews != nil {
@@ -21,16 +25,31 @@ func (p plan) event(r report.Result) report.Event {
 	return e
 }
 
-// report counts and emits the result of a task.
+func (it *item) eventType() report.Type {
+	switch {
+	case it.endsUpdate():
+		return report.TypeRollingUpdate
+	case it.marker() != nil:
+		return report.TypeHandler
+	}
+	return report.TypeTask
+}
+
+// report records, counts and emits the result of a task.
 func (p plan) report(r report.Result) {
 	it, h := p.item, p.item.host
-	it.reported, h.conn.losses = true, 0
+	it.verdict, h.conn.losses = p.verdict(r), 0
+	failed := r == report.Failed || r == report.Rescued
+	if !failed && (it.silent() || it.step.Kind == program.Barrier) {
+		return
+	}
 	it.owner.Outcome.count(r)
 	if p.change.Warning != "" {
 		h.events.Warn(p.change.Warning)
 	}
 	e := p.event(r)
-	if e.Tries = it.failures; r != report.Failed {
+	e.Tries = it.failures
+	if !failed {
 		e.Tries++
 	}
 	if h.fleet.cfg.Check {
@@ -38,6 +57,33 @@ func (p plan) report(r report.Result) {
 	}
 	explain(h, &e)
 	h.events.Emit(e)
+}
+
+// verdict returns what later steps may know of the task. [item.failWith] adds the error.
+func (p plan) verdict(r report.Result) verdict {
+	v, output := verdict{reported: true}, p.item.output
+	switch r {
+	case report.OK:
+		v.result = p.expected()
+		return v
+	case report.Skipped:
+		v.result.Skipped = true
+		return v
+	case report.Waiting:
+		v.differs, v.unknown = true, true
+	case report.Planned:
+		v.differs, v.unknown, v.result.Changed = true, p.change.Always, true
+	case report.Changed:
+		v.result.Changed = true
+	default:
+		if seen := p.item.seen; output == nil && seen != nil && seen.Err != nil {
+			output = seen
+		}
+	}
+	if output != nil && (r != report.Changed || output.Err == nil) {
+		v.result.Status, v.result.Stdout, v.result.Stderr = output.Status, output.Stdout, output.Stderr
+	}
+	return v
 }
 
 // explain adds the hint and the script output that belong to the event's error.
@@ -69,7 +115,8 @@ func (p plan) reportChanged(found string) {
 	if started := p.item.started; started != nil {
 		p.change = started.change
 	}
-	if p.change.Found = found; !p.item.reported {
+	p.change.Found = found
+	if !p.item.reported {
 		p.report(report.Changed)
 	}
 }
@@ -80,8 +127,19 @@ func (p plan) fail(err error) error {
 		p.change = tasks.Change{Found: p.change.Found}
 	}
 	p.err = err
-	p.report(report.Failed)
-	return p.item.taskError(err)
+	rescuable, result := !fault.Is[*fault.RefusedError](err) && !fault.Is[*fault.PanicError](err), report.Failed
+	if rescuable && p.item.rescued {
+		result = report.Rescued
+	}
+	p.report(result)
+	p.item.rescuable = rescuable
+	return p.item.failWith(err)
+}
+
+// failWith makes err the result of an item that is reported, and returns it as a task's error.
+func (it *item) failWith(err error) error {
+	it.result.Err, it.owner.lastFailed = it.taskError(err), it
+	return it.result.Err
 }
 
 // report and fail are for tasks that have no plan.
@@ -89,22 +147,22 @@ func (it *item) report(r report.Result, why error) { plan{item: it, err: why}.re
 func (it *item) fail(err error) error              { return plan{item: it}.fail(err) }
 
 func (it *item) taskError(err error) error {
-	return it.host.events.Mask.Error(&fault.TaskError{Host: it.owner.Name, Stage: it.stage, Task: it.task.String(), Err: err})
+	return it.host.events.Mask.Error(&fault.TaskError{Host: it.owner.Name, Stage: it.stage, Task: it.step.Title, Err: err})
 }
 
 func (it *item) progress(line string) {
-	it.host.events.Progress(it.stage, it.owner.Name, it.task.String(), line)
+	it.host.events.Progress(it.stage, it.owner.Name, it.step.Title, line)
 }
 
 func reportAll(items []*item, r report.Result, why error) {
-	for _, it := range items {
+	for _, it := range leaves(items) {
 		it.report(r, why)
 	}
 }
 
 // skip reports the items that have no result as skipped.
 func skip(lists ...[]*item) {
-	for _, it := range slices.Concat(lists...) {
+	for _, it := range leaves(slices.Concat(lists...)) {
 		switch o := &it.host.Outcome; {
 		case it.reported:
 		case o.heldBack():

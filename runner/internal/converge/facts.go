@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
@@ -69,16 +70,39 @@ func (h *Host) RejectFact(ctx context.Context, n recipes.Need) {
 	}
 }
 
-// PostponeFact reports a fact of an absent host as waiting.
+// PostponeFact reports a fact as waiting: one of an absent host, or an unknown result.
 func (h *Host) PostponeFact(n recipes.Need) {
 	h.fleet.planned.Store(true)
-	_ = reportFact(h, n, report.Waiting, h.Outcome.absent)
+	why := error(h.Outcome.absent)
+	if it := h.named[n.Name]; it != nil {
+		why = dependsOn(it.step.Title)
+	}
+	_ = reportFact(h, n, report.Waiting, why)
 }
+
+// AddResults adds the results of the host's steps to the facts, as far as they are known.
+// Call it between stages.
+func (h *Host) AddResults(facts recipes.Facts) {
+	for name, it := range h.named {
+		if !it.unknown && !it.dynamic {
+			facts.Add(h.Name, name, it.outcome().Fact())
+		}
+	}
+}
+
+// HasStep reports whether the host was given the step with that name. The host may be nil.
+func (h *Host) HasStep(name string) bool { return h != nil && h.named[name] != nil }
 
 // reportFact reports a fact as if it were a task, and returns that task's error.
 func reportFact(h *Host, n recipes.Need, r report.Result, why error) error {
 	h.Outcome.count(r)
-	e := report.Event{Kind: report.Task, Stage: factStage, Host: h.Name, Task: "fact " + n.Name, Result: r, Err: why}
+	e := report.Event{Kind: report.Task, Stage: factStage, Host: h.Name, ID: program.RestOfHost, Type: report.TypeFact, Task: "fact " + n.Name, Result: r, Err: why}
+	if n.All {
+		e.ID = program.RestOfPlay
+	}
+	if it := h.named[n.Name]; it != nil {
+		e.Task = "stages after " + it.step.Title
+	}
 	explain(h, &e)
 	h.events.Emit(e)
 	return h.events.Mask.Error(&fault.TaskError{Host: h.Name, Stage: factStage, Task: e.Task, Err: why})

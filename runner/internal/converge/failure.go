@@ -11,6 +11,7 @@ import (
 var (
 	errInterrupted = errors.New("interrupted; the change may be incomplete")
 	errLost        = errors.New("the connection broke; the change may be incomplete")
+	errMayHaveRun  = errors.New("the connection broke, so it is not known whether the script has run; hrun does not repeat it")
 )
 
 // Fail ends the host's work, and reports the error unless a task already has.
@@ -57,12 +58,12 @@ func (h *Host) failUnfinished(why error) (task string) {
 	if it := h.applying.Swap(nil); it != nil && !it.reported {
 		it.failures++
 		it.report(report.Failed, why)
-		task = it.task.String()
+		task = it.step.Title
 	}
 	for _, it := range h.items {
 		if it.lastErr != nil && !it.reported {
 			it.report(report.Failed, it.lastErr)
-			task = it.task.String()
+			task = it.step.Title
 		}
 	}
 	return task

@@ -3,8 +3,11 @@
 // (check.go). It retries tasks and records each host's outcome. When a host does
 // which [Part] of its work is up to package schedule.
 //
-// One goroutine at a time works on a host. Others may only query it (query.go) or
-// delegate a task to it (delegate.go).
+// A host's work is a stream (stream.go): what comes next may depend on results, so it is
+// worked out again after every round trip (outlook.go).
+//
+// One goroutine at a time works on a host. Others may only query it (query.go), or
+// delegate a task to it (delegate.go) while it is idle or paused (crew.go).
 package converge
 
 import (
@@ -14,6 +17,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -60,6 +64,10 @@ type Config struct {
 	// that may wait for each other. It is for simulated hosts.
 	Sequential bool
 
+	// NoLookahead probes and applies one task at a time. It is the reference for tests: the
+	// results are the same, and take more round trips.
+	NoLookahead bool
+
 	// Assume may supply the change of a task that would fail because it cannot be
 	// planned. It is for simulated hosts, which do not show side effects of changes.
 	Assume func(stage, host string, probable tasks.Change, err error) (tasks.Change, error)
@@ -68,6 +76,7 @@ type Config struct {
 // Fleet is the hosts of one run.
 type Fleet struct {
 	cfg     Config
+	mu      sync.RWMutex // for hosts
 	hosts   map[string]*Host
 	changes atomic.Int64 // counts apply scripts on all hosts; the clock that dates observations
 	planned atomic.Bool  // check mode: some host would change
@@ -76,8 +85,10 @@ type Fleet struct {
 // NewFleet returns a fleet without hosts.
 func NewFleet(cfg Config) *Fleet { return &Fleet{cfg: cfg, hosts: map[string]*Host{}} }
 
-// Host returns a host, and adds it if it is new. No host may be at work then.
+// Host returns a host, and adds it if it is new.
 func (f *Fleet) Host(in inventory.Host) *Host {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	if f.hosts[in.Name] == nil {
 		f.hosts[in.Name] = newHost(f, in)
 	}
@@ -85,9 +96,13 @@ func (f *Fleet) Host(in inventory.Host) *Host {
 }
 
 // Lookup returns the host of that name, or nil.
-func (f *Fleet) Lookup(name string) *Host { return f.hosts[name] }
+func (f *Fleet) Lookup(name string) *Host {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+	return f.hosts[name]
+}
 
-// Hosts returns all hosts, sorted by name.
+// Hosts returns all hosts, sorted by name. No host may be at work.
 func (f *Fleet) Hosts() []*Host {
 	return slices.SortedFunc(maps.Values(f.hosts), func(a, b *Host) int { return cmp.Compare(a.Name, b.Name) })
 }
@@ -125,19 +140,6 @@ const (
 	All   Width = -1
 )
 
-// Each calls work for every host, and waits. A panic fails only that host.
-func (f *Fleet) Each(w Width, hosts []*Host, work func(*Host)) {
-	began := f.changes.Load()
-	f.parallel(w, len(hosts), func(i int) {
-		h := hosts[i]
-		defer h.failOnPanic()
-		if h.cache.since = began; f.width(w) == 1 {
-			h.cache.since = f.changes.Load()
-		}
-		work(h)
-	})
-}
-
 func (f *Fleet) width(w Width) int {
 	if f.cfg.Sequential {
 		return 1
@@ -162,9 +164,15 @@ func (f *Fleet) parallel(w Width, n int, work func(int)) {
 // Barrier marks a point between stages. Until the next one, hosts that query each
 // other go by the state that they have now.
 func (f *Fleet) Barrier() {
+	f.snapshot()
+	for _, h := range f.hosts {
+		h.conn.policy = recipes.Unreachable{}
+	}
+}
+
+func (f *Fleet) snapshot() {
 	for _, h := range f.hosts {
 		h.atBarrier.failed, h.atBarrier.changing = h.Failed(), h.Outcome.changing()
-		h.conn.policy = recipes.Unreachable{}
 	}
 }
 

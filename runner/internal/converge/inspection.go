@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
@@ -14,8 +14,7 @@ import (
 // finding is the verdict on one task of a read-only stage.
 type finding struct {
 	item    *item
-	task    tasks.Task // before it was resolved, if it is deferred
-	current bool       // false if the task is to be probed, perhaps again
+	current bool // false if the task is to be probed, perhaps again
 	result  report.Result
 	plan    plan
 }
@@ -23,6 +22,7 @@ type finding struct {
 // inspection is one host's work in a read-only stage.
 type inspection struct {
 	part     *Part
+	items    []*item
 	findings []*finding
 }
 
@@ -34,19 +34,66 @@ func (p *Part) Inspect(ctx context.Context) {
 		p.postpone()
 		return
 	}
-	in := inspection{part: p}
-	for _, it := range p.work {
+	for _, it := range descendants(p.work) {
 		it.independent = true
-		in.findings = append(in.findings, &finding{item: it, task: it.task})
+	}
+	for items := p.work; len(items) > 0 && !h.Failed() && ctx.Err() == nil; {
+		items = inspect(ctx, p, leaves(items))
+	}
+}
+
+// inspect evaluates the tasks among the items, and returns the work of the branches.
+func inspect(ctx context.Context, p *Part, items []*item) (more []*item) {
+	h, in := p.Host, inspection{part: p}
+	for _, it := range items {
+		if !it.directs() {
+			in.items, in.findings = append(in.items, it), append(in.findings, &finding{item: it})
+		}
 	}
 	h.attempt(ctx, p.first(), func() error { return in.run(ctx) })
 	for _, f := range in.findings {
-		if f.result == report.Failed {
-			h.Outcome.findings = append(h.Outcome.findings, f.item.taskError(f.plan.err))
-		}
-		if f.result != "" {
+		switch {
+		case f.result == report.Failed:
+			h.note(f.plan)
+		case f.result != "":
 			f.plan.report(f.result)
 		}
+	}
+	for _, it := range items {
+		switch source := it.sourceIfBranch(); {
+		case !it.directs() || h.Failed() || ctx.Err() != nil:
+		case it.step.Kind == program.Barrier:
+			it.reported = true
+		case source != nil && source.unknown:
+			it.report(report.Waiting, dependsOn(source.step.Title))
+		case source != nil && source.result.Err != nil && !source.step.IgnoreFailure:
+			it.report(report.Skipped, nil)
+		case it.expand(source.outcome()).err != nil:
+			h.note(plan{item: it, err: it.expansion.err})
+		default:
+			it.take()
+			more = append(more, it.expansion.items...)
+		}
+	}
+	return more
+}
+
+func (it *item) sourceIfBranch() *item {
+	if it.step.Kind != program.After {
+		return nil
+	}
+	return it.source()
+}
+
+// note reports a task that has failed, and keeps that as a finding unless it is ignored.
+func (h *Host) note(p plan) {
+	it, result := p.item, report.Failed
+	if it.step.IgnoreFailure {
+		result = report.Rescued
+	}
+	p.report(result)
+	if err := it.failWith(p.err); result == report.Failed {
+		h.Outcome.findings = append(h.Outcome.findings, err)
 	}
 }
 
@@ -74,7 +121,7 @@ func (in inspection) run(ctx context.Context) error {
 		}
 		for _, f := range again {
 			f.item.invalidate()
-			f.item.task, f.current = f.task, false
+			f.item.task, f.current = f.item.step.Task, false
 			if f.item.deferred() {
 				f.item.revision++
 			}
@@ -86,7 +133,7 @@ func (in inspection) evaluate(ctx context.Context) error {
 	if err := in.resolve(ctx); err != nil {
 		return err
 	}
-	if err := in.part.Host.observe(ctx, in.part.work); err != nil {
+	if err := in.part.Host.observe(ctx, in.items); err != nil {
 		return err
 	}
 	for _, f := range in.findings {
@@ -94,18 +141,19 @@ func (in inspection) evaluate(ctx context.Context) error {
 			continue
 		}
 		var err error
-		if f.item.remote != nil {
-			if err = f.item.observeRemote(ctx); ctx.Err() != nil {
+		if f.item.away != nil && f.item.due(f.item.host.forecast) {
+			err = f.item.observeRemote(ctx)
+			if ctx.Err() != nil {
 				return ctx.Err()
 			}
 		}
 		switch {
 		case err == nil:
 			f.judge(f.item.plan())
-		case fault.Is[*fault.UnmadeError](err):
+		case fault.Is[*fault.NotCreatedError](err):
 			f.judge(plan{item: f.item, err: err})
 		default: // no planned change can fix this
-			f.reject(plan{item: f.item, err: fmt.Errorf("%s: %w", f.item.remote.host.Name, fault.WithoutHost(err))})
+			f.reject(plan{item: f.item, err: fmt.Errorf("%s: %w", f.item.step.On.Name, fault.WithoutHost(err))})
 		}
 	}
 	return nil
@@ -119,10 +167,14 @@ func (in inspection) resolve(ctx context.Context) error {
 		if f.current {
 			continue
 		}
-		if err := f.item.takeShortcut(ctx); err != nil {
+		needed, err := f.item.needed(ctx)
+		if err == nil {
+			err = f.item.takeShortcut(ctx)
+		}
+		if err != nil {
 			return err
 		}
-		if f.item.deferred() {
+		if needed && f.item.deferred() {
 			open, items = append(open, f), append(items, f.item)
 		}
 	}
@@ -142,12 +194,12 @@ func (in inspection) resolve(ctx context.Context) error {
 }
 
 func (f *finding) judge(p plan) {
-	switch _, handler := f.item.handler(); {
+	switch {
 	case p.err != nil:
-	case handler && f.item.seen.Stdout == recipes.PaidSince:
+	case f.item.marker() != nil && f.item.seen.Stdout == program.Satisfied:
 		p = plan{item: f.item}
 	case !p.change.Empty():
-		p.err = fault.Different(f.item.task, p.change)
+		p.err = fault.Different(f.item.step, p.change)
 	default:
 		p.err = p.tentative()
 	}

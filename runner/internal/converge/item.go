@@ -2,98 +2,206 @@ package converge
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
-	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// item is one task of a host, and what is known about it.
+// item is one step of a host, and what is known about it.
 type item struct {
-	id       int // its index in host.items
-	revision int // see [session.Probe]
-	stage    string
-	task     tasks.Task
-	notify   []*recipes.Handler
-	limits   recipes.Limits
-	lazy     bool // not worth probing ahead of time
+	step *program.Step
+	scope
+
+	id       int        // its index in host.items; only tasks and handlers are listed there
+	revision int        // see [session.Probe]
+	task     tasks.Task // that of the step or, once it is resolved, of its query
+	when     *item      // the marker that must be pending for the task to run; may be nil
+	changing string     // check mode: a host that the task was built from, and that has planned changes
 
 	independent bool // it is evaluated even if others fail, as in a read-only stage
 
-	// A delegated task is two items, one on each host.
-	host   *Host
-	owner  *Host // that results are reported for
-	remote *item // on the owner: the item that does the work
+	body, rescue, always []*item    // of a block
+	expansion            *expansion // of a branch; nil until it is expanded
 
-	seen        *session.Result // the last observation; nil if there is none
-	seenAt      int64           // see [cache]
-	unsupported error           // check mode: why the host can never run this handler
+	host  *Host
+	owner *Host       // that results are reported for
+	away  *delegation // on the owner of a delegated task
 
-	failures int   // failed tries
-	lastErr  error // of the last one
-	started  *plan // the first change that was started and did not complete
-	rebooted bool  // that change has rebooted the host
-	reported bool
+	seen        *session.Result // the last observation, or nil; only [observations] sets it
+	seenAt      int64
+	unsupported error // check mode: why the host can never run this handler
+
+	stale    int             // failed guards in a row
+	failures int             // failed tries
+	lastErr  error           // of the last one
+	started  *plan           // the first change that was started and did not complete
+	rebooted bool            // that change has rebooted the host
+	output   *session.Result // of its last apply script, if that failed or always runs
+
+	verdict
 }
 
-// add appends an item to the host's work, and adds the hosts that it uses to the
-// fleet.
-func (h *Host) add(stage string, w recipes.Work, lazy bool) *item {
-	it := &item{id: len(h.items), stage: stage, task: w.Task, notify: w.Notify, limits: w.Limits, lazy: lazy, host: h, owner: h}
-	h.items = append(h.items, it)
-	switch t := w.Task.(type) {
-	case recipes.Late:
-		it.lazy = lazy || t.Unless == nil
-		for _, from := range t.From {
-			h.fleet.Host(from)
+// scope is what an item inherits from the work around it.
+type scope struct {
+	stage   string
+	notify  []program.Marker
+	lazy    bool // not worth probing ahead of time
+	inBlock bool
+	rescued bool // a failure is ignored, or a block recovers from it
+	dynamic bool // it is added while hosts are at work
+}
+
+// verdict is how an item has turned out.
+type verdict struct {
+	reported  bool
+	differs   bool // check mode: it is planned or waiting
+	unknown   bool // check mode: its result depends on a change that is only planned
+	rescuable bool // if it has failed: the recipe may go on
+	result    program.Result
+}
+
+// add gives the host more steps.
+func (h *Host) add(steps []*program.Step, in scope) (items []*item) {
+	for _, s := range steps {
+		it := h.newItem(s, in)
+		items = append(items, it)
+		if s.If != nil {
+			in := in
+			in.notify = nil
+			it.when = h.newItem(s.If, in)
+			items = append(items, it.when)
 		}
-	case recipes.Delegated:
-		d := h.fleet.Host(t.Host)
-		d.Lock.Cover(t.Host.Connection.Scope)
-		it.lazy, it.remote = true, &item{id: len(d.items), stage: stage, task: t, limits: w.Limits, lazy: lazy, host: d, owner: h}
-		d.items = append(d.items, it.remote)
+	}
+	return items
+}
+
+func (h *Host) newItem(s *program.Step, in scope) *item {
+	it := &item{step: s, scope: in, task: s.Task, host: h, owner: h}
+	it.notify, it.rescued = slices.Concat(s.Notify, in.notify), in.rescued || s.IgnoreFailure
+	switch s.Kind {
+	case program.Try:
+		h.addBlock(it, in)
+	case program.After, program.Barrier:
+		h.pauses = true
+	default:
+		h.addTask(it)
 	}
 	return it
 }
 
-// deferred reports whether the task still has to be built from what hosts print.
-func (it *item) deferred() bool {
-	_, ok := it.task.(recipes.Late)
-	return ok
+func (h *Host) addBlock(it *item, in scope) {
+	b := it.step.Block
+	in.inBlock = true
+	body, rescue := in, in
+	body.rescued, rescue.lazy = in.rescued || b.Recovers, true
+	it.body, it.rescue, it.always = h.add(b.Body, body), h.add(b.Rescue, rescue), h.add(b.Always, in)
+	for _, marker := range conditions(it.rescue) {
+		marker.lazy = in.lazy
+	}
 }
+
+func (h *Host) addTask(it *item) {
+	h.list(it)
+	if name := it.step.Name; name != "" {
+		h.named[name] = it
+	}
+	if it.step.On != nil {
+		h.addDelegation(it)
+	}
+	if q := it.step.Query; q != nil {
+		it.lazy = it.lazy || q.Unless == nil || it.away != nil
+		if !it.dynamic {
+			for _, from := range q.From {
+				h.fleet.Host(from)
+			}
+		}
+	}
+}
+
+// list gives an item the ID by which the host's shell knows its probe.
+func (h *Host) list(it *item) {
+	it.id, h.items = len(h.items), append(h.items, it)
+}
+
+// directs reports whether the item only directs the flow, and has no task.
+func (it *item) directs() bool {
+	return it.step.Kind != program.Task && it.step.Kind != program.Handler
+}
+
+// deferred reports whether the task still has to be built from what hosts print.
+func (it *item) deferred() bool { return it.task == nil && it.step.Query != nil }
 
 // shortcut returns the Unless of a task that is still deferred, or nil.
 func (it *item) shortcut() tasks.Task {
-	late, _ := it.task.(recipes.Late)
-	return late.Unless
+	if !it.deferred() || it.step.On != nil {
+		return nil
+	}
+	return it.step.Query.Unless
 }
 
 // local reports whether the task can be probed on the item's host.
-func (it *item) local() bool { return it.remote == nil && !it.deferred() }
+func (it *item) local() bool { return it.task != nil && it.away == nil }
 
-func (it *item) handler() (recipes.Debt, bool) {
-	d, ok := it.task.(recipes.Debt)
-	return d, ok
-}
+// marker returns the marker whose work the item does, or nil.
+func (it *item) marker() *program.Marker { return it.step.Marker }
 
-// marker reports whether the item is the marker of a rolling update.
-func (it *item) marker() bool {
-	d, ok := it.handler()
-	return ok && d.IsTurn()
-}
+// endsUpdate reports whether the item is the marker of a rolling update.
+func (it *item) endsUpdate() bool { return it.marker() != nil && it.marker().IsUpdate() }
+
+// silent reports whether the item is hrun's own record of a condition, which users see
+// only if something is wrong with it.
+func (it *item) silent() bool { return it.marker() != nil && it.marker().IsCondition() }
+
+// contained reports whether the recipe has a say in what follows if the item fails.
+func (it *item) contained() bool { return it.inBlock || it.step.IgnoreFailure }
 
 func (it *item) timeout() time.Duration {
-	return cmp.Or(it.limits.Timeout, it.host.fleet.cfg.TaskTimeout)
+	return cmp.Or(it.step.Timeout, it.host.fleet.cfg.TaskTimeout)
 }
 
-func (it *item) tries() int { return max(cmp.Or(it.limits.Tries, it.host.fleet.cfg.Tries), 1) }
+func (it *item) tries() int { return max(cmp.Or(it.step.Attempts, it.host.fleet.cfg.Tries), 1) }
 
 // backoff returns the pause before the next try. It doubles up to a minute.
 func (it *item) backoff() time.Duration {
-	pause := cmp.Or(it.limits.Pause, time.Second)
+	pause := cmp.Or(it.step.Delay, time.Second)
 	for n := it.failures; n > 1 && pause < time.Minute; n-- {
 		pause = min(2*pause, time.Minute)
 	}
 	return pause
+}
+
+// leaves returns the steps that run if none fails, as far as results are known. A branch
+// stands for itself until then.
+func leaves(items []*item) (all []*item) {
+	for _, it := range items {
+		switch {
+		case it.step.Kind == program.Try:
+			all = slices.Concat(all, leaves(it.body), leaves(it.always))
+		case it.expansion != nil && it.expansion.taken:
+			all = append(all, leaves(it.expansion.items)...)
+		default:
+			all = append(all, it)
+		}
+	}
+	return all
+}
+
+// descendants returns the items with all that they contain, whether or not it will run.
+func descendants(items []*item) (all []*item) {
+	for _, it := range items {
+		all = append(append(all, it), descendants(slices.Concat(it.body, it.rescue, it.always))...)
+		if it.expansion != nil {
+			all = append(all, descendants(it.expansion.items)...)
+		}
+	}
+	return all
+}
+
+// conditions returns the markers of the conditional tasks in a rescue. They have to be
+// removed even if the rescue is not needed.
+func conditions(rescue []*item) []*item {
+	return slices.DeleteFunc(descendants(rescue), func(it *item) bool { return !it.silent() })
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -20,7 +20,7 @@ type leftover struct {
 // directory identifies a directory, also among several names of one machine.
 type directory struct{ boot, inode string }
 
-// parseLeftover parses the output of [recipes.Pending].
+// parseLeftover parses the output of [program.ListMarkers].
 func parseLeftover(output string) leftover {
 	lines := strings.Split(strings.TrimSuffix(output, "\n"), "\n")
 	if len(lines) < 2 {
@@ -39,8 +39,8 @@ func (f *Fleet) WarnOfLeftovers() {
 	}
 	known := map[file]bool{}
 	for _, h := range f.hosts {
-		for _, d := range h.Handlers() {
-			known[file{h.leftover.dir, d.File()}] = true
+		for _, m := range h.Markers() {
+			known[file{h.leftover.dir, m.File()}] = true
 		}
 	}
 	hosts := map[string][]string{} // by path
@@ -54,9 +54,9 @@ func (f *Fleet) WarnOfLeftovers() {
 		}
 	}
 	for _, path := range slices.Sorted(maps.Keys(hosts)) {
-		if handler := recipes.PendingHandler(path[strings.LastIndexByte(path, '/')+1:]); handler != "" {
+		if m, ok := program.MarkerOf(path[strings.LastIndexByte(path, '/')+1:]); ok {
 			f.cfg.Events.Warn(fmt.Sprintf("%s: %s is pending from an earlier run, but is not part of this one: apply the recipe that it belongs to, with all its tags and stages; if it was renamed or removed, do its work by hand and remove %s",
-				strings.Join(hosts[path], ", "), report.Event{Task: handler}.Title(), path))
+				strings.Join(hosts[path], ", "), report.Event{Task: m.String()}.Title(), path))
 		}
 	}
 }

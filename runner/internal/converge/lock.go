@@ -29,7 +29,8 @@ type Lock struct {
 
 // Cover extends the lock to work in a scope. The empty scope is the whole machine.
 func (l *Lock) Cover(scope string) {
-	if l.scope, l.whole = scope, l.whole || scope == ""; l.whole {
+	l.scope, l.whole = scope, l.whole || scope == ""
+	if l.whole {
 		l.scope = ""
 	}
 }
@@ -76,15 +77,14 @@ func (l *Lock) Unavailable() bool { return l.host.conn.early != nil }
 // Release gives up the lock, and the observations that were made under it.
 func (l *Lock) Release() {
 	l.host.session.Release()
-	l.host.invalidate()
-	l.host.cache.primed = false
+	l.host.seen.reset(l.host.items)
 }
 
 // Try takes the lock if it is free, and probes the host in the same round trip. First
 // is the host's first work. Errors other than a [Lock.Conflict] are left for the stage
 // to report.
 func (l *Lock) Try(ctx context.Context, first *Part) {
-	if !l.Held() || !l.host.cache.primed {
+	if !l.Held() || !l.host.seen.primed {
 		l.acquire(ctx, first, 0)
 	}
 }
@@ -96,7 +96,8 @@ func (l *Lock) Await(ctx context.Context, first *Part, deadline time.Time) {
 		if l.conflict != nil {
 			l.host.events.Progress(first.Stage, l.host.Name, "waiting for the lock", "held by "+l.conflict.Holder)
 		}
-		if l.acquire(ctx, first, min(left, lockSlice)); l.conflict == nil || left <= lockSlice {
+		l.acquire(ctx, first, min(left, lockSlice))
+		if l.conflict == nil || left <= lockSlice {
 			return
 		}
 	}
@@ -108,7 +109,7 @@ func (l *Lock) acquire(ctx context.Context, first *Part, wait time.Duration) {
 	l.setWait(wait)
 	defer l.setWait(LockGrace)
 	err := h.conn.retry(ctx, func() error {
-		err := h.observe(ctx, first.work)
+		err := h.observe(ctx, leaves(first.work))
 		if err == nil && !l.Held() { // there was nothing to probe
 			_, err = h.run(ctx)
 		}

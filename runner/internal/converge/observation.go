@@ -1,19 +1,18 @@
 package converge
 
 import (
-	"cmp"
-	"context"
-	"errors"
+	"sync/atomic"
 
-	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
-	"github.com/hrun-dev/hrun/tasks"
 )
 
-// cache says which observations of a host are still valid. Times are values of
-// [Fleet.changes]. A change anywhere invalidates earlier observations, unless it
+// observations decides which probe results of a host are still valid, and is the only one
+// to record or drop them. A change anywhere invalidates earlier observations, unless it
 // happened on another host that is working at the same time.
-type cache struct {
+//
+// Times are values of the clock, which counts the changes on all hosts.
+type observations struct {
+	clock   *atomic.Int64
 	primed  bool  // the probes of all stages were sent
 	since   int64 // when the hosts that are now working started
 	touched int64 // when this host was last changed, or another one on its behalf
@@ -23,107 +22,56 @@ type cache struct {
 // valid for the work that asked for it, whatever has changed since.
 const justTimedOut = -1
 
-// observe makes sure that the local items have valid observations. A host's first
-// round trip also carries the probes of all its later work, so that a run with
-// nothing to do needs no second one.
-func (h *Host) observe(ctx context.Context, wanted []*item) error {
-	now, first := h.fleet.changes.Load(), !h.cache.primed
-	h.cache.primed = true
-	due := unobserved(h, wanted, first, now)
-	if len(due) == 0 {
-		return nil
-	}
-	b := newBatch(due)
-	var checked []*item
-	if first {
-		b.Scripts, checked = handlerScripts(h)
-	}
-	h.events.Progress(due[0].stage, h.Name, "probing", "")
-	defer h.events.Progress("", h.Name, "", "") // the host may have to wait for others now
-	var timeout error
-	err := h.session.Do(ctx, b, func(r session.Result) {
-		switch {
-		case r.Kind != session.Ran:
-			h.items[r.ID].record(r, now)
-		case r.TimedOut():
-			timeout = r.Err
-		case r.ID == 0:
-			h.leftover = parseLeftover(r.Stdout)
-		case r.Err != nil:
-			checked[r.ID-1].unsupported = &tasks.FinalError{Err: errors.New(fault.Reason(r.Stderr))}
-		}
-	})
-	if first && err == nil {
-		h.leftover.dir.boot = h.session.Status().BootID
-	}
-	if timeout != nil {
-		return timeout
-	}
-	return err
+func (o *observations) now() int64 { return o.clock.Load() }
+
+// resume says that the host starts to work, together with others that started at that time.
+func (o *observations) resume(at int64) { o.since = at }
+
+// touch says that the host is being changed.
+func (o *observations) touch() { o.touched = o.clock.Add(1) }
+
+// include counts the changes of another host as this one's, since it has made them happen.
+func (o *observations) include(other *observations) { o.touched = max(o.touched, other.touched) }
+
+// prime reports whether this is the first round trip of a shell's lock.
+func (o *observations) prime() (first bool) {
+	first, o.primed = !o.primed, true
+	return first
 }
 
-// unobserved returns the wanted items that lack a valid observation and, with ahead,
-// all others that are worth probing ahead of time.
-func unobserved(h *Host, wanted []*item, ahead bool, now int64) (due []*item) {
-	isWanted := make([]bool, len(h.items))
-	for _, it := range wanted {
-		isWanted[it.id] = true
+// record stores the result of a probe that started at that time.
+func (o *observations) record(it *item, r session.Result, at int64) {
+	if r.TimedOut() {
+		at = justTimedOut
 	}
-	hung := hangs{}
-	for _, it := range h.items {
-		if it.seenAt == justTimedOut {
-			if it.seenAt = now; !isWanted[it.id] { // an earlier task may yet fix the cause
-				it.seen, it.lazy = nil, true
-			}
-		}
-		valid := it.seen != nil && it.seenAt >= max(h.cache.since, h.cache.touched) && it.seen.Err != errNotProbed
-		switch {
-		case !it.local() && it.shortcut() == nil:
-		case !isWanted[it.id]:
-			if ahead && !it.lazy && !it.reported {
-				due = append(due, it)
-			}
-		case valid && (!ahead || it.lazy || it.reported):
-			hung.note(it)
-		case hung.hopeless && !it.marker():
-			it.seen, it.seenAt = &session.Result{Kind: session.Probed, ID: it.id, Err: errNotProbed}, now
-		default:
-			due, hung.inARow = append(due, it), 0
-		}
-	}
-	return due
+	it.seen, it.seenAt = &r, at
 }
 
-// newBatch returns a batch with the probes of the items, which belong to one host.
-func newBatch(items []*item) session.Batch {
-	h := items[0].host
-	b := session.Batch{Probes: make([]session.Probe, len(items))}
-	for i, it := range items {
-		b.Probes[i] = session.Probe{ID: it.id, Revision: it.revision, Task: cmp.Or(it.shortcut(), unwrap(it.task)), Timeout: it.timeout(), Owner: it.owner.Name, Name: it.task}
+// settleTimeout dates a probe that has just timed out, if the work at hand needs it. Otherwise
+// an earlier task may yet fix the cause, so it is probed again, but only when it is needed.
+func (o *observations) settleTimeout(it *item, needed bool) {
+	if it.seenAt != justTimedOut {
+		return
 	}
-	b.Slow = func(id int) { h.events.Progress(h.items[id].stage, h.Name, "probing", h.items[id].task.String()) }
-	return b
-}
-
-func (it *item) record(r session.Result, at int64) {
-	if it.seen, it.seenAt = &r, at; r.TimedOut() {
-		it.seenAt = justTimedOut
+	it.seenAt = o.now()
+	if !needed {
+		it.seen, it.lazy = nil, true
 	}
 }
 
-// invalidate drops the task's observation, on whichever host it was made.
-func (it *item) invalidate() {
-	if it.remote != nil {
-		it = it.remote
-		it.host.delegation.Lock()
-		defer it.host.delegation.Unlock()
-	}
-	it.seen = nil
+func (o *observations) valid(it *item) bool {
+	return it.seen != nil && it.seenAt >= max(o.since, o.touched) && it.seen.Err != errNotProbed
 }
 
-// invalidate drops all observations of the host.
-func (h *Host) invalidate() {
-	for _, it := range h.items {
+func (o *observations) drop(items ...*item) {
+	for _, it := range items {
 		it.seen = nil
 	}
+}
+
+// reset drops the observations of all the host's items, and has the next round trip probe
+// them all again.
+func (o *observations) reset(items []*item) {
+	o.drop(items...)
+	o.primed = false
 }

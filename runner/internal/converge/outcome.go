@@ -10,11 +10,12 @@ import (
 // Outcome is how a host has fared so far.
 type Outcome struct {
 	counts    report.Counts
-	err       error              // why it does no more work
-	findings  []error            // failed tasks of read-only stages
-	unreached bool               // it was never reached, so nothing was started there
-	excused   bool               // and the recipe does without it
-	absent    *fault.UnmadeError // check mode: a stage would create it first
+	err       error                  // why it does no more work
+	findings  []error                // failed tasks of read-only stages
+	later     []error                // failures while it reacted to err
+	unreached bool                   // it was never reached, so nothing was started there
+	excused   bool                   // and the recipe does without it
+	absent    *fault.NotCreatedError // check mode: a stage would create it first
 }
 
 // Unreached reports whether the host failed before anything was started there.
@@ -31,15 +32,15 @@ func (o *Outcome) Absent() bool { return o.absent != nil }
 func (o *Outcome) Broken() bool { return o.err != nil && !o.excused && !o.heldBack() }
 
 func (o *Outcome) heldBack() bool {
-	return fault.Is[*fault.StoppedError](o.err) || fault.Is[*fault.UnmadeError](o.err)
+	return fault.Is[*fault.StoppedError](o.err) || fault.Is[*fault.NotCreatedError](o.err)
 }
 
 // Problems counts the host's own failures.
 func (o *Outcome) Problems() int {
 	if o.Broken() {
-		return len(o.findings) + 1
+		return len(o.findings) + len(o.later) + 1
 	}
-	return len(o.findings)
+	return len(o.findings) + len(o.later)
 }
 
 // Differences counts the tasks that were not in the desired state.
@@ -58,7 +59,7 @@ func (o *Outcome) Errors() []error {
 	case o.err == nil || slices.Contains(o.findings, o.err):
 		return o.findings
 	}
-	return append(slices.Clone(o.findings), o.err)
+	return slices.Concat(o.findings, []error{o.err}, o.later)
 }
 
 // HoldBack makes the host skip its remaining work, unless it has already failed.
@@ -87,6 +88,8 @@ func (o *Outcome) count(r report.Result) {
 		c.Waiting++
 	case report.Failed:
 		c.Failed++
+	case report.Rescued:
+		c.Rescued++
 	case report.Skipped:
 		c.Skipped++
 	}

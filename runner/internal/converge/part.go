@@ -5,11 +5,11 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Part is what one host does in one segment of a stage (see [recipes.Segment]): the
+// Part is what one host does in one segment of a stage (see [program.Segment]): the
 // unit of work that is scheduled. Its methods record failures in the host's outcome.
 type Part struct {
 	Host  *Host
@@ -26,23 +26,13 @@ type Part struct {
 // Add gives the host more work. All stages are added before the first one runs, so
 // that their probes share a round trip. The work of a standby is left out of that
 // trip, because another host will probably do it.
-func (h *Host) Add(stage string, of recipes.Part, standby bool) *Part {
-	add := func(work []recipes.Work, lazy bool) []*item {
-		items := make([]*item, len(work))
-		for i, w := range work {
-			items[i] = h.add(stage, w, lazy)
-		}
-		return items
-	}
-	p := &Part{
-		Host: h, Stage: stage,
+func (h *Host) Add(stage string, of program.Part, standby bool) *Part {
+	add := func(steps []*program.Step, lazy bool) []*item { return h.add(steps, scope{stage: stage, lazy: lazy}) }
+	return &Part{
+		Host: h, Stage: stage, rank: of.Rank,
 		before: add(of.Before, true), work: add(of.Work, standby), after: add(of.After, true),
-		gate: add(of.Gate, true), marker: add(of.Passed, standby),
+		gate: add(of.Gate, true), marker: add(of.End, standby),
 	}
-	if of.Rolling != nil {
-		p.rank = of.Rolling.Rank
-	}
-	return p
 }
 
 // Empty reports whether the host takes no part in the segment.
@@ -58,9 +48,9 @@ func (p *Part) first() *item {
 
 // Delegates returns the hosts that the part delegates tasks to.
 func (p *Part) Delegates() (hosts []*Host) {
-	for _, it := range slices.Concat(p.before, p.work, p.after, p.gate) {
-		if it.remote != nil {
-			hosts = append(hosts, it.remote.host)
+	for _, it := range descendants(slices.Concat(p.before, p.work, p.after, p.gate)) {
+		if it.away != nil && it.away.remote != nil {
+			hosts = append(hosts, it.away.remote.host)
 		}
 	}
 	return hosts
@@ -83,8 +73,10 @@ func (p *Part) Run(ctx context.Context) {
 
 // postpone reports the work of an absent host, which has no service to drain.
 func (p *Part) postpone() {
-	for _, it := range slices.Concat(p.work, p.marker) {
-		it.postpone(p.Host.Outcome.absent)
+	for _, it := range descendants(slices.Concat(p.work, p.marker)) {
+		if it.step.Kind != program.Try {
+			it.postpone(p.Host.Outcome.absent)
+		}
 	}
 }
 
@@ -97,10 +89,11 @@ var errNoResult = errors.New("the task has no result; this is a bug in hrun")
 // Audit fails a healthy host if any of the work has no result, and reports whether it
 // did. It keeps a bug in the engine from passing for success.
 func (p *Part) Audit() (failed bool) {
-	i := slices.IndexFunc(p.work, func(it *item) bool { return !it.reported })
+	work := leaves(p.work)
+	i := slices.IndexFunc(work, func(it *item) bool { return !it.reported })
 	if i < 0 || p.Host.Failed() {
 		return false
 	}
-	p.Host.Outcome.err = p.work[i].fail(errNoResult)
+	p.Host.Outcome.err = work[i].fail(errNoResult)
 	return true
 }

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -15,7 +15,7 @@ func TestWorkWithoutOutcomeHasFailed(t *testing.T) {
 	t.Parallel()
 	fleet := NewFleet(Config{Open: func(inventory.Host) Session { return nil }, Events: &event.Emitter{}, Forks: 1})
 	h := fleet.Host(inventory.Host{Name: "a"})
-	p := h.Add("s", recipes.Part{Work: []recipes.Work{{Task: thing{}}, {Task: thing{}}, {Task: thing{}}}}, false)
+	p := h.Add("s", program.Part{Work: []*program.Step{{Task: thing{}}, {Task: thing{}}, {Task: thing{}}}}, false)
 	p.work[0].report(report.OK, nil)
 	if !p.Audit() {
 		t.Error("the audit passed")

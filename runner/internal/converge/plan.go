@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -17,14 +18,25 @@ type plan struct {
 	err      error         // the state could not be read or planned from
 	took     time.Duration // of the apply script, once it has run
 	previews []string      // check mode: by step
+	skipped  bool          // the task's condition is not met
 }
 
 // plan plans the task from its last observation. It does no I/O.
 func (it *item) plan() plan {
-	if it.remote != nil {
-		return it.remotePlan()
+	switch {
+	case it.when != nil && it.when.seen != nil && it.when.seen.Err != nil:
+		return plan{item: it, err: it.when.seen.Err}
+	case !it.due(it.host.forecast):
+		return plan{item: it, skipped: true}
+	case it.away != nil:
+		return it.away.plan
 	}
-	if output := it.host.handlers.output(it); output != it.seen.Stdout && !it.seen.TimedOut() {
+	return it.planTask()
+}
+
+// planTask plans a local task, whatever its condition.
+func (it *item) planTask() plan {
+	if output := it.host.forecast.output(it); output != it.seen.Stdout && !it.seen.TimedOut() {
 		return it.planFrom(output)
 	}
 	if it.seen.Err != nil {
@@ -36,10 +48,15 @@ func (it *item) plan() plan {
 func (it *item) planFrom(output string) (p plan) {
 	p.item = it
 	defer fault.Recover(&p.err)
-	if p.change, p.err = it.task.Plan(output); p.err == nil {
-		if err := p.change.Validate(); err != nil {
-			p.err = fmt.Errorf("the task returned an invalid plan: %w", err)
-		}
+	p.change, p.err = it.task.Plan(output)
+	if p.err != nil {
+		return p
+	}
+	if err := p.change.Validate(); err != nil {
+		p.err = fmt.Errorf("the task returned an invalid plan: %w", err)
+	}
+	if p.change.Tentative == "" && it.changing != "" {
+		p.change.Tentative = "it depends on output from " + it.changing + ", which has pending changes"
 	}
 	return p
 }
@@ -62,14 +79,36 @@ func (p plan) inSync() bool { return p.err == nil && p.change.Empty() }
 // tentative returns, in check mode, why a task that is in sync may not stay so once
 // the planned changes are applied.
 func (p plan) tentative() error {
-	if p.inSync() && p.change.Tentative != "" && p.item.host.pending {
+	switch it := p.item; {
+	case !p.inSync() || !it.host.pending:
+		return nil
+	case p.change.Tentative != "":
 		return errors.New(p.change.Tentative)
+	case p.change.Waits && it.inBlock: // a health check
+		return errors.New("it has to hold after the changes above")
+	case p.skipped || it.when == nil:
+		return it.host.forecast.doubt(it)
 	}
 	return nil
 }
 
+// superseded reports, in check mode, whether an earlier step of the same name would change
+// what this one has observed.
+func (p plan) superseded() bool {
+	it := p.item
+	return it.step.Repeatable && it.host.forecast.titles[it.step.Title] && !p.skipped && !p.change.Always && (p.err == nil || p.fixable())
+}
+
 // settled reports whether the task is in sync and will stay so.
-func (p plan) settled() bool { return p.inSync() && p.tentative() == nil }
+func (p plan) settled() bool { return p.inSync() && p.tentative() == nil && !p.superseded() }
+
+// expected returns the result of a task that goes as planned.
+func (p plan) expected() program.Result {
+	if !p.change.Empty() || p.item.started != nil {
+		return program.Result{Changed: true}
+	}
+	return program.Result{Skipped: p.skipped, Stdout: p.change.Output}
+}
 
 // fixable reports whether the plan has an error that another change could fix.
 func (p plan) fixable() bool {

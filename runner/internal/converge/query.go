@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
@@ -17,31 +17,32 @@ var (
 	errFailedBefore = errors.New("it failed earlier")
 )
 
-// query is what deferred tasks need from one host.
-type query struct {
+// inquiry is what deferred tasks need from one host.
+type inquiry struct {
 	host     string
 	excluded bool                // by the run's limit
 	scripts  []session.Script    // not answered yet
-	answers  [][]*recipes.Answer // by script: tasks with the same source share it
+	answers  [][]*program.Answer // by script: tasks with the same source share it
 	redials  int
 }
 
 // ask runs the sources of deferred items, in one round trip per host and on all hosts
 // at once. It returns the answers by item; errors are answers, too.
-func ask(ctx context.Context, h *Host, items []*item) [][]recipes.Answer {
-	answers := make([][]recipes.Answer, len(items))
-	queries := map[string]*query{}
+func ask(ctx context.Context, h *Host, items []*item) [][]program.Answer {
+	answers := make([][]program.Answer, len(items))
+	queries := map[string]*inquiry{}
 	var names []string
 	for i, it := range items {
-		late := it.task.(recipes.Late)
-		answers[i] = make([]recipes.Answer, len(late.From))
-		for j, in := range late.From {
+		query := it.step.Query
+		answers[i] = make([]program.Answer, len(query.From))
+		for j, in := range query.From {
 			if queries[in.Name] == nil {
-				queries[in.Name], names = &query{host: in.Name, excluded: !h.fleet.Selected(in.Name), redials: 1}, append(names, in.Name)
+				h.fleet.Host(in)
+				queries[in.Name], names = &inquiry{host: in.Name, excluded: !h.fleet.Selected(in.Name), redials: 1}, append(names, in.Name)
 			}
 			q := queries[in.Name]
-			q.add(session.Script{Purpose: session.Query, Body: late.Source, Timeout: it.timeout()}, &answers[i][j])
-			if len(late.From) == 1 { // a task with several sources expects some to be down
+			q.add(session.Script{Purpose: session.Query, Body: query.Source, Timeout: it.timeout()}, &answers[i][j])
+			if len(query.From) == 1 { // a task with several sources expects some to be down
 				q.redials = redials
 			}
 		}
@@ -59,7 +60,7 @@ func ask(ctx context.Context, h *Host, items []*item) [][]recipes.Answer {
 	return answers
 }
 
-func (q *query) add(s session.Script, to *recipes.Answer) {
+func (q *inquiry) add(s session.Script, to *program.Answer) {
 	i := slices.IndexFunc(q.scripts, func(o session.Script) bool { return o.Body == s.Body && o.Timeout == s.Timeout })
 	if i < 0 {
 		i, q.scripts, q.answers = len(q.scripts), append(q.scripts, s), append(q.answers, nil)
@@ -68,8 +69,8 @@ func (q *query) add(s session.Script, to *recipes.Answer) {
 }
 
 // answer delivers the result of the first script, and removes that script.
-func (q *query) answer(output string, err error) {
-	a := recipes.Answer{Host: q.host, Printed: output, Excluded: q.excluded, Unasked: errors.Is(err, errNotSelected) || err == errFailedBefore}
+func (q *inquiry) answer(output string, err error) {
+	a := program.Answer{Host: q.host, Printed: output, Excluded: q.excluded, Unasked: errors.Is(err, errNotSelected) || err == errFailedBefore}
 	if err != nil {
 		a.Err = fmt.Errorf("asking %s: %w", q.host, err)
 	}
@@ -81,7 +82,7 @@ func (q *query) answer(output string, err error) {
 
 // send runs the scripts between two batches of the host's own work. After a timeout it
 // continues with a new shell. The error applies to all scripts that are left.
-func (q *query) send(ctx context.Context, asker *Host) (err error) {
+func (q *inquiry) send(ctx context.Context, asker *Host) (err error) {
 	defer fault.Recover(&err)
 	src := asker.fleet.Lookup(q.host)
 	switch {

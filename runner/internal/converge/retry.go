@@ -19,6 +19,11 @@ type failedTry struct {
 
 func (f *failedTry) Error() string { return f.err.Error() }
 
+// unrepeatable is a lost connection after which the work must not continue.
+type unrepeatable struct{ lost *fault.HostError }
+
+func (e *unrepeatable) Error() string { return e.lost.Error() }
+
 // errNewShell asks [connection.retry] to continue with a new shell.
 var errNewShell = errors.New("the shell is gone")
 
@@ -26,8 +31,8 @@ var errNewShell = errors.New("the shell is gone")
 // continue where it left off. A panic is returned as a [*fault.PanicError].
 func (c *connection) retry(ctx context.Context, work func() error) (err error) {
 	defer fault.Recover(&err)
-	c.setWorking(true)
-	defer c.setWorking(false)
+	c.addWork(1)
+	defer c.addWork(-1)
 	for err == nil {
 		if err = c.reach(ctx); err != nil || ctx.Err() != nil {
 			break
@@ -47,6 +52,8 @@ func (c *connection) resume(ctx context.Context, err error) error {
 	switch e := err.(type) {
 	case *failedTry:
 		return e.backOff(ctx)
+	case *unrepeatable:
+		return e.lost
 	case *fault.LockedError:
 		e.Lost = c.losses > 0
 	case *fault.HostError:
@@ -57,7 +64,7 @@ func (c *connection) resume(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
 	case err == errNewShell:
-		h.invalidate()
+		h.seen.drop(h.items...)
 		return nil
 	case err == session.ErrTimedOut: // a probe, whose observation now says so
 		return nil
@@ -68,7 +75,8 @@ func (c *connection) resume(ctx context.Context, err error) error {
 // resumeAfterLoss gives up if an apply script was running that has no tries left.
 func (c *connection) resumeAfterLoss(ctx context.Context, lost *fault.HostError) error {
 	h := c.host
-	if c.losses++; c.losses > maxLosses {
+	c.losses++
+	if c.losses > maxLosses {
 		return lost
 	}
 	if it := h.applying.Load(); it != nil {
@@ -81,7 +89,7 @@ func (c *connection) resumeAfterLoss(ctx context.Context, lost *fault.HostError)
 		}
 	}
 	h.events.Progress("", h.Name, "connecting", lost.Err.Error())
-	h.invalidate()
+	h.seen.drop(h.items...)
 	if c.losses > 1 && c.policy.Wait() > 0 { // a host that is shutting down may still accept logins
 		return h.fleet.cfg.Timing.Sleep(ctx, session.RedialPause)
 	}

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -21,9 +21,10 @@ type Update struct {
 	Changes bool // the work itself differs
 	Rank    int  // lower goes first
 
-	host  *Host
-	part  *Part
-	known []*item // the leading work that could be probed
+	host   *Host
+	part   *Part
+	known  []*item // the leading work that could be probed
+	passed []*item // the barriers and branches among it
 }
 
 // Update probes the part and ranks the host. It returns nil if the host has failed or
@@ -51,23 +52,80 @@ func (u *Update) due() bool { return (u.Changes || u.Resumed) && !u.host.Failed(
 // A task that cannot be probed yet counts as a change.
 func (u *Update) probe(ctx context.Context) error {
 	p := u.part
-	u.known = leading(p.work, func(it *item) bool {
-		if it.deferred() {
-			return it.resolve(ask(ctx, u.host, []*item{it})[0]) == nil
-		}
-		return it.remote == nil || it.observeRemote(ctx) == nil
-	})
+	u.known, u.passed = nil, nil
+	complete, err := u.collect(ctx, p.work)
+	if err != nil {
+		return err
+	}
 	if err := u.host.observe(ctx, slices.Concat(u.known, p.marker)); err != nil {
 		return err
 	}
-	u.Changes, u.Resumed = len(u.known) < len(p.work) || differ(u.known), differ(p.marker)
+	u.Changes, u.Resumed = !complete || differ(u.known), differ(p.marker)
 	if !u.due() {
-		for _, inSync := range planAll(p.work) {
+		for _, inSync := range planAll(u.known) {
 			inSync.report(report.OK)
+		}
+		for _, it := range u.passed {
+			if it.step.Kind == program.After {
+				it.take()
+			} else {
+				it.reported = true
+			}
 		}
 		reportAll(p.marker, report.OK, nil)
 	}
 	return nil
+}
+
+// collect adds the leading tasks that can be probed now to the known ones, and reports
+// whether those are all.
+func (u *Update) collect(ctx context.Context, items []*item) (complete bool, err error) {
+	for _, it := range items {
+		switch it.step.Kind {
+		case program.Barrier:
+			u.passed, complete = append(u.passed, it), true
+		case program.Try:
+			complete, err = u.collect(ctx, slices.Concat(it.body, conditions(it.rescue), it.always))
+		case program.After:
+			complete, err = u.collectBranch(ctx, it)
+		default:
+			complete, err = u.collectTask(ctx, it)
+		}
+		if !complete || err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+func (u *Update) collectTask(ctx context.Context, it *item) (known bool, err error) {
+	needed, err := it.needed(ctx)
+	switch {
+	case err != nil:
+		return false, err
+	case needed && it.deferred() && it.resolve(ask(ctx, u.host, []*item{it})[0]) != nil,
+		needed && it.away != nil && it.observeRemote(ctx) != nil:
+		return false, nil
+	}
+	u.known = append(u.known, it)
+	return true, nil
+}
+
+// collectBranch follows a branch only if all work before it is in sync.
+func (u *Update) collectBranch(ctx context.Context, it *item) (complete bool, err error) {
+	if err := u.host.observe(ctx, u.known); err != nil || differ(u.known) {
+		return false, err
+	}
+	source := it.source()
+	result := source.outcome()
+	if slices.Contains(u.known, source) {
+		result = source.plan().expected()
+	}
+	if source != nil && source.unknown || it.expand(result).err != nil {
+		return false, nil
+	}
+	u.passed = append(u.passed, it)
+	return u.collect(ctx, it.expansion.items)
 }
 
 func (u *Update) askRank(ctx context.Context) error {
@@ -109,7 +167,7 @@ func (u *Update) confirm(ctx context.Context) bool {
 			return err
 		}
 		for _, it := range u.known {
-			if p := it.plan(); p.err != nil {
+			if p := it.plan(); p.err != nil && !it.contained() {
 				return &failedTry{plan: p, err: p.err}
 			} else if !p.inSync() {
 				break
@@ -124,7 +182,8 @@ func (u *Update) confirm(ctx context.Context) bool {
 // untouched, so the host is put back into service.
 func (u *Update) drain(ctx context.Context) bool {
 	h, p := u.host, u.part
-	if h.do(ctx, p.before); !h.Failed() {
+	h.do(ctx, p.before)
+	if !h.Failed() {
 		return true
 	}
 	skip(p.before, p.work)
@@ -147,7 +206,8 @@ func (u *Update) finish(ctx context.Context) {
 	if h.Failed() {
 		return
 	}
-	if h.do(ctx, slices.Concat(p.after, p.gate)); h.Failed() {
+	h.do(ctx, slices.Concat(p.after, p.gate))
+	if h.Failed() {
 		skip(p.after, p.gate)
 	}
 	h.do(ctx, p.marker)
@@ -166,9 +226,8 @@ func (u *Update) Undrain(ctx context.Context) {
 // unless it is idle because an earlier update broke it.
 func (u *Update) StartIdle(ctx context.Context) {
 	if p := u.part; !u.Resumed && len(p.marker) > 0 {
-		marker, _ := p.marker[0].handler()
-		for _, it := range p.work {
-			it.notify = slices.DeleteFunc(slices.Clone(it.notify), func(hd *recipes.Handler) bool { return hd == marker.Handler })
+		for _, it := range descendants(p.work) {
+			it.notify = slices.DeleteFunc(it.notify, program.Marker.IsUpdate)
 		}
 	}
 	u.host.do(ctx, u.part.work)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
@@ -33,6 +34,7 @@ type builder struct {
 
 	awaited   map[string]string  // hosts that did not respond, and the stage that will create each
 	postponed map[[2]string]bool // facts that were reported as waiting, by host and name
+	results   []recipes.Need     // of tasks in the stages that run next
 }
 
 func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *builder {
@@ -40,7 +42,7 @@ func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *build
 }
 
 // next returns the stages that can run with the facts that are available, and those
-// that need facts of hosts that have yet to be created.
+// that need facts of hosts that have yet to be created, or results of earlier stages.
 func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err error) {
 	play, err := b.play(ctx)
 	if err != nil {
@@ -53,27 +55,54 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	}
 	end := len(play.Stages)
 	for _, n := range play.Needs() {
-		if creator, ok := b.awaited[n.Host.Name]; ok {
+		if program.IsResult(n.Name) {
+			if !b.postponed[[2]string{n.Host.Name, n.Name}] {
+				b.results, end = append(b.results, n), min(end, max(n.Before, len(b.done)))
+			}
+		} else if creator, ok := b.awaited[n.Host.Name]; ok {
 			if slices.ContainsFunc(play.Stages[min(n.Before, len(play.Stages)):], func(s *recipes.Stage) bool { return s.Name == creator }) {
 				return nil, nil, &TooEarlyError{n, creator}
 			}
 			end = min(end, n.Before)
 		}
 	}
-	if len(b.awaited)+len(b.postponed) == 0 {
+	if len(b.awaited)+len(b.postponed)+len(b.results) == 0 {
 		if err := play.CheckFilter(); err != nil {
 			return nil, nil, err
 		}
 	}
 	b.run.events.Warn(play.Warnings...)
+	b.results = slices.DeleteFunc(b.results, func(n recipes.Need) bool { return min(n.Before, len(play.Stages)) > end }) // its stage may not be among these
 	now, b.done = play.Stages[len(b.done):end], play.Stages[:end]
 	return now, play.Stages[end:], nil
 }
 
 // advance reports, once the stages from next have run, whether to call it again.
 func (b *builder) advance() bool {
-	defer clear(b.awaited)
-	return len(b.awaited) > 0
+	more := len(b.awaited)+len(b.results) > 0
+	if len(b.results) > 0 {
+		b.learnResults()
+	}
+	clear(b.awaited)
+	b.results = nil
+	return more
+}
+
+// learnResults turns all results so far into facts, so that one more build is enough.
+func (b *builder) learnResults() {
+	for _, h := range b.run.fleet.Hosts() {
+		h.AddResults(b.facts)
+	}
+	for _, n := range b.results {
+		switch _, known := b.facts.Fact(n.Host.Name, n.Name); {
+		case known:
+		case b.run.fleet.Lookup(n.Host.Name).HasStep(n.Name):
+			b.postponed[[2]string{n.Host.Name, n.Name}] = true
+			b.run.fleet.Lookup(n.Host.Name).PostponeFact(n)
+		default: // the run's limit or filter has left it out
+			b.facts.Add(n.Host.Name, n.Name, program.Result{Skipped: true}.Fact())
+		}
+	}
 }
 
 // play builds the play until it needs no more facts that can be gathered now.
@@ -99,7 +128,8 @@ func (b *builder) play(ctx context.Context) (*recipes.Play, error) {
 			return nil, fmt.Errorf("after %d rounds: %w", maxRounds, &recipes.NeedsError{Needs: needs})
 		}
 		b.prepareHosts(ctx, play, needs)
-		if b.run.gather(ctx, b.obtainable(play), b.facts, false, nil); ctx.Err() != nil {
+		b.run.gather(ctx, b.obtainable(play), b.facts, false, nil)
+		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
 	}
@@ -110,7 +140,7 @@ func (b *builder) obtainable(play *recipes.Play) []recipes.Need {
 	return slices.DeleteFunc(b.run.selected(play.Needs()), func(n recipes.Need) bool {
 		h := b.run.fleet.Lookup(n.Host.Name)
 		_, awaited := b.awaited[n.Host.Name]
-		return awaited || h != nil && (h.Failed() || h.Outcome.Absent())
+		return awaited || program.IsResult(n.Name) || h != nil && (h.Failed() || h.Outcome.Absent())
 	})
 }
 
@@ -119,12 +149,12 @@ func (b *builder) obtainable(play *recipes.Play) []recipes.Need {
 func (b *builder) prepareHosts(ctx context.Context, play *recipes.Play, needs []recipes.Need) {
 	policy, creator, changes := map[string]recipes.Unreachable{}, map[string]string{}, false
 	for i, s := range slices.Backward(play.Stages) {
-		changes = changes || !s.Survey
+		changes = changes || !s.ReadOnly()
 		for _, h := range s.Hosts {
 			policy[h.Name] = s.Unreachable
 		}
 		for _, h := range s.Creates {
-			if i >= len(b.done) && !s.Survey {
+			if i >= len(b.done) && !s.ReadOnly() {
 				creator[h.Name] = s.Name
 			}
 		}
@@ -132,7 +162,7 @@ func (b *builder) prepareHosts(ctx context.Context, play *recipes.Play, needs []
 	var mu sync.Mutex
 	hosts, _ := b.run.byHost(needs)
 	b.run.fleet.Each(converge.Forks, hosts, func(h *converge.Host) {
-		h.Enter(policy[h.Name])
+		h.Enter(policy[h.Name], nil)
 		h.Lock.Prefer(changes && b.run.fleet.Selected(h.Name))
 		if stage, ok := creator[h.Name]; ok && !h.Responds(ctx) {
 			mu.Lock()
@@ -149,7 +179,7 @@ func (b *builder) missing(play *recipes.Play) error {
 	for _, n := range play.Needs() {
 		h, key := b.run.fleet.Lookup(n.Host.Name), [2]string{n.Host.Name, n.Name}
 		switch _, awaited := b.awaited[n.Host.Name]; {
-		case awaited || b.postponed[key]:
+		case awaited || b.postponed[key] || program.IsResult(n.Name):
 		case h != nil && h.Outcome.Absent():
 			b.postponed[key] = true
 			h.PostponeFact(n)

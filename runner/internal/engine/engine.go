@@ -37,6 +37,8 @@ type Engine struct {
 	Audience fault.Audience
 	Timing   session.Timing
 
+	NoLookahead bool // see [converge.Config]
+
 	// Patient waits for callbacks that block, even after the run is canceled.
 	Patient bool
 }
@@ -50,7 +52,8 @@ func (e Engine) Apply(ctx context.Context, build func(recipes.Facts) (*recipes.P
 	err := r.follow(nil, nil)
 	for more := true; more && err == nil; more = b.advance() {
 		var now, later []*recipes.Stage
-		if now, later, err = b.next(ctx); err == nil {
+		now, later, err = b.next(ctx)
+		if err == nil {
 			r.stages(ctx, now, later)
 		}
 	}

@@ -42,7 +42,7 @@ func (e Engine) start(ctx context.Context) *run {
 	r.fleet = converge.NewFleet(converge.Config{
 		Open:   func(h inventory.Host) converge.Session { return r.sessions.Session(h) },
 		Events: r.events, Timing: e.Timing, Check: e.Check, Forks: cmp.Or(max(e.Forks, 0), 64), Tries: e.Tries,
-		TaskTimeout: e.TaskTimeout, FactTimeout: e.FactTimeout, Limit: e.Limit, Approve: e.Approve,
+		TaskTimeout: e.TaskTimeout, FactTimeout: e.FactTimeout, Limit: e.Limit, Approve: e.Approve, NoLookahead: e.NoLookahead,
 	})
 	r.scheduler = &schedule.Scheduler{Fleet: r.fleet, Serial: e.Serial, MaxFail: e.MaxFail, LockWait: e.LockWait}
 	return r
@@ -66,11 +66,26 @@ func (r *run) stages(ctx context.Context, now, later []*recipes.Stage) {
 	r.events.Mask.AddStages(now)
 	for _, s := range now {
 		// Users do not think of the control node when they write a limit.
-		if len(s.Hosts) == 1 && !s.Survey && s.Hosts[0].Connection.Scope != "" && !r.fleet.Selected(s.Hosts[0].Name) {
+		if len(s.Hosts) == 1 && !s.ReadOnly() && s.Hosts[0].Connection.Scope != "" && !r.fleet.Selected(s.Hosts[0].Name) {
 			r.events.Warn("stage " + s.Name + " is skipped: it runs on " + s.Hosts[0].Name + ", which is outside the limit")
 		}
 	}
+	r.warnOfUnlisted(now)
 	r.scheduler.Run(ctx, now, later)
+}
+
+// warnOfUnlisted names the hosts that a recipe has added itself, and that the limit leaves
+// out because no pattern can match them.
+func (r *run) warnOfUnlisted(stages []*recipes.Stage) {
+	for _, s := range stages {
+		for _, h := range s.Hosts {
+			if p := s.Play(); p != nil && p.Inventory != nil && h.Connection.Scope == "" && !r.fleet.Selected(h.Name) {
+				if _, listed := p.Inventory.Host(h.Name); !listed {
+					r.events.Warn(h.Name + " is skipped: it is not in the inventory, and so is outside the limit")
+				}
+			}
+		}
+	}
 }
 
 // finish reports the summary, and returns it with all errors. Err is what ended the run

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -41,10 +41,9 @@ type DifferentError struct {
 	rolling bool
 }
 
-// Different returns the error for a task that differs.
-func Different(t tasks.Task, c tasks.Change) *DifferentError {
-	handler, ok := t.(recipes.Debt)
-	return &DifferentError{Change: c, Owed: ok, rolling: ok && handler.IsTurn()}
+// Different returns the error for a step that differs.
+func Different(s *program.Step, c tasks.Change) *DifferentError {
+	return &DifferentError{Change: c, Owed: s.Marker != nil, rolling: s.Marker != nil && s.Marker.IsUpdate()}
 }
 
 // longestValue is the length in bytes up to which a message quotes a value.

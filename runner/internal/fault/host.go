@@ -133,9 +133,9 @@ func (e *StoppedError) masked(m Masker) error {
 
 func (e *StoppedError) severity() severity { return blocked }
 
-// UnmadeError says that a host does not exist, because the stage that creates it
+// NotCreatedError says that a host does not exist, because the stage that creates it
 // (see recipes.Stage.Creates) was only checked, or failed.
-type UnmadeError struct {
+type NotCreatedError struct {
 	Host, Stage string
 
 	// Failed says that the stage failed, and the host's tasks were skipped.
@@ -143,22 +143,22 @@ type UnmadeError struct {
 	Failed bool
 }
 
-func (e *UnmadeError) Error() string {
+func (e *NotCreatedError) Error() string {
 	if e.Failed {
 		return e.Host + " was not created: stage " + e.Stage + " failed"
 	}
 	return e.Host + " does not exist yet: stage " + e.Stage + " will create it"
 }
 
-func (e *UnmadeError) hint(Audience) string {
+func (e *NotCreatedError) hint(Audience) string {
 	if e.Failed {
 		return "fix the host that should have created it, and run again"
 	}
 	return ""
 }
 
-func (e *UnmadeError) masked(m Masker) error {
-	return &UnmadeError{Host: e.Host, Stage: m.Text(e.Stage), Failed: e.Failed}
+func (e *NotCreatedError) masked(m Masker) error {
+	return &NotCreatedError{Host: e.Host, Stage: m.Text(e.Stage), Failed: e.Failed}
 }
 
-func (e *UnmadeError) severity() severity { return blocked }
+func (e *NotCreatedError) severity() severity { return blocked }

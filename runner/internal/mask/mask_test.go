@@ -132,7 +132,7 @@ func TestMaskCoversEveryFieldOfAnError(t *testing.T) {
 		&fault.TaskError{Host: "h", Stage: s, Task: s, Err: drift},
 		&fault.HostError{Host: "h", Err: script},
 		&fault.StoppedError{Host: "h", Stage: s},
-		&fault.UnmadeError{Host: "h", Stage: s},
+		&fault.NotCreatedError{Host: "h", Stage: s},
 		&fault.LockedError{Host: "h", Holder: s},
 	} {
 		masked := m.Error(err)

@@ -29,7 +29,7 @@ func (st *stage) admitCreated(ctx context.Context, differed bool) {
 		}
 	case slices.ContainsFunc(st.workers(), (*converge.Host).Failed):
 		for _, h := range created {
-			h.Outcome.HoldBack(&fault.UnmadeError{Host: h.Name, Stage: st.spec.Name, Failed: true})
+			h.Outcome.HoldBack(&fault.NotCreatedError{Host: h.Name, Stage: st.spec.Name, Failed: true})
 		}
 	case !differed: // they exist, so one that does not respond is simply unreachable
 	case st.fleet.Check():

@@ -42,14 +42,22 @@ func (st *stage) countEarlierFailures() {
 
 // stopped reports whether no host may start any more work.
 func (st *stage) stopped() bool {
-	return st.scheduler.stopped || st.maxFail.Said() && st.maxFail.ExceededBy(int(st.failures.Load()), len(st.hosts))
+	return st.scheduler.stopped || st.lost || st.maxFail.IsSet() && st.maxFail.ExceededBy(int(st.failures.Load()), len(st.hosts))
 }
 
-// ruinedOn reports whether the stage has failed on all its workers, and nobody has said
-// what should happen then.
-func (st *stage) ruinedOn(workers []*converge.Host) bool {
-	return !st.maxFail.Said() && st.failures.Load() > 0 &&
-		!slices.ContainsFunc(workers, func(h *converge.Host) bool { return st.hasWork(h) && h.Outcome.Problems() == 0 })
+// stoppedError returns why a host must not start more work, or nil.
+func (st *stage) stoppedError(h *converge.Host) error {
+	if !st.stopped() {
+		return nil
+	}
+	return &fault.StoppedError{Host: h.Name, Stage: st.spec.Name, Locked: st.scheduler.lockedBy}
+}
+
+// failedOnAll reports whether some workers have work in the stage, and all those have
+// failed, in it or before it.
+func (st *stage) failedOnAll(workers []*converge.Host) bool {
+	workers = filter(workers, st.hasWork)
+	return len(workers) > 0 && !slices.ContainsFunc(workers, func(h *converge.Host) bool { return h.Outcome.Problems() == 0 })
 }
 
 func (st *stage) hasWork(h *converge.Host) bool {
@@ -59,7 +67,7 @@ func (st *stage) hasWork(h *converge.Host) bool {
 // warnOfRuined warns if the next stage is about to build on one that failed everywhere.
 // Ansible would stop here.
 func (s *Scheduler) warnOfRuined(next *stage) {
-	if len(s.ruined) == 0 || next.spec.Survey || next.stopped() ||
+	if len(s.ruined) == 0 || next.spec.ReadOnly() || next.stopped() ||
 		!slices.ContainsFunc(next.workers(), func(h *converge.Host) bool { return !h.Failed() && next.hasWork(h) }) {
 		return
 	}
@@ -75,7 +83,7 @@ func (s *Scheduler) warnOfRuined(next *stage) {
 func (st *stage) holdBack(ctx context.Context, seg segment, hosts ...*converge.Host) {
 	for _, h := range hosts {
 		if !seg.parts[h].Empty() && ctx.Err() == nil {
-			h.Outcome.HoldBack(&fault.StoppedError{Host: h.Name, Stage: st.spec.Name, Locked: st.scheduler.lockedBy})
+			h.Outcome.HoldBack(st.stoppedError(h))
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -25,7 +26,7 @@ func demandOf(stages []*stage) demand {
 	for _, st := range stages {
 		for _, h := range st.hosts {
 			for _, seg := range st.segments {
-				if part := seg.parts[h]; !st.spec.Survey && !part.Empty() {
+				if part := seg.parts[h]; !st.spec.ReadOnly() && !part.Empty() {
 					d.add(part, st.spec.Once && h != st.workers()[0])
 				}
 			}
@@ -40,7 +41,8 @@ func demandOf(stages []*stage) demand {
 }
 
 func (d demand) add(part *converge.Part, standby bool) {
-	if d.required[part.Host] = true; standby {
+	d.required[part.Host] = true
+	if standby {
 		return
 	}
 	if first := d.first[part.Host]; first == nil || first.Empty() {
@@ -97,10 +99,12 @@ func (s *Scheduler) lockInOrder(ctx context.Context, hosts []*converge.Host, d d
 		if started && slices.ContainsFunc(s.locked(), func(o *converge.Host) bool { return o.Lock.ID() > h.Lock.ID() }) {
 			until = time.Now().Add(converge.LockGrace)
 		}
-		if h.Lock.Await(ctx, d.first[h], until); h.Lock.Conflict() == nil || ctx.Err() != nil {
+		h.Lock.Await(ctx, d.first[h], until)
+		if h.Lock.Conflict() == nil || ctx.Err() != nil {
 			continue
 		}
-		if h.Fail(ctx, d.first[h].Stage, h.Lock.Conflict()); !started {
+		h.Fail(ctx, d.first[h].Stage, h.Lock.Conflict())
+		if !started {
 			s.stopped, s.lockedBy = true, h.Name
 			s.releaseAll()
 			return
@@ -139,19 +143,19 @@ func (s *Scheduler) unlock(stages []*stage, later []*recipes.Stage) {
 func rejectAliases(ctx context.Context, hosts []*converge.Host, d demand) {
 	type key struct{ machine, handler string }
 	type declaration struct {
-		host    *converge.Host
-		handler *recipes.Handler
+		host   *converge.Host
+		marker program.Marker
 	}
 	declared := map[key]declaration{}
 	for _, h := range filter(hosts, func(h *converge.Host) bool { return h.Lock.ID() != "" && !h.Failed() }) {
-		for _, hd := range h.Handlers() {
-			k := key{h.Lock.ID(), hd.Handler.Name}
-			if other, ok := declared[k]; ok && other.host != h && !reflect.DeepEqual(other.handler.Action, hd.Handler.Action) {
+		for _, m := range h.Markers() {
+			k := key{h.Lock.ID(), m.Name}
+			if other, ok := declared[k]; ok && other.host != h && !reflect.DeepEqual(other.marker.Action, m.Action) {
 				h.Fail(ctx, d.first[h].Stage, &fault.HostError{Host: h.Name, Err: fmt.Errorf(
 					"it is the same machine as %s, whose handler %q does something else: give one of the handlers another name, or one of the hosts its own hrun_state", other.host.Name, k.handler)})
 				break
 			}
-			declared[k] = declaration{h, hd.Handler}
+			declared[k] = declaration{h, m}
 		}
 	}
 }

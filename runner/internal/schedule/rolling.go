@@ -20,7 +20,8 @@ func (st *stage) roll(ctx context.Context, seg segment, hosts []*converge.Host) 
 	st.each(converge.All, idle, func(h *converge.Host) { updates[h].StartIdle(ctx) })
 	st.each(1, idle, func(h *converge.Host) { updates[h].FinishIdle(ctx) })
 	for _, batch := range st.split(seg.batches, serving) {
-		if st.stopIfDegraded(seg, hosts); st.stopped() {
+		st.stopIfDegraded(seg, hosts)
+		if st.stopped() {
 			st.each(converge.Forks, batch, func(h *converge.Host) { updates[h].Undrain(ctx) })
 			st.holdBack(ctx, seg, batch...)
 		} else {

@@ -48,7 +48,7 @@ func (s *Scheduler) Run(ctx context.Context, now, later []*recipes.Stage) {
 }
 
 func (s *Scheduler) runStage(ctx context.Context, st *stage) {
-	if !st.spec.Survey {
+	if !st.spec.ReadOnly() {
 		s.stopped = s.stopped || s.stopping
 		for _, h := range s.Fleet.Hosts() {
 			h.Outcome.EnforceFindings()
@@ -57,7 +57,7 @@ func (s *Scheduler) runStage(ctx context.Context, st *stage) {
 	s.Fleet.Barrier()
 	s.warnOfRuined(st)
 	st.run(ctx)
-	if st.spec.Survey {
+	if st.spec.ReadOnly() {
 		s.stopping = s.stopping || st.stopped()
 	} else {
 		s.stopped = st.stopped()

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
@@ -23,6 +24,7 @@ type stage struct {
 	creates  []inventory.Host
 
 	failures atomic.Int64
+	lost     bool // it is required, and has failed on all its hosts
 }
 
 func (st *stage) run(ctx context.Context) {
@@ -31,7 +33,8 @@ func (st *stage) run(ctx context.Context) {
 	// If the one host is unreachable, nothing was started, so the next one takes over.
 	for {
 		replaceable := st.spec.Once && len(hosts) > 0 && !hosts[0].Failed()
-		if st.runOn(ctx, hosts); !replaceable || !hosts[0].Outcome.Unreached() {
+		st.runOn(ctx, hosts)
+		if !replaceable || !hosts[0].Outcome.Unreached() {
 			break
 		}
 		hosts = st.workers()
@@ -43,7 +46,11 @@ func (st *stage) run(ctx context.Context) {
 			}
 		}
 	}
-	if ctx.Err() == nil && st.ruinedOn(hosts) {
+	switch {
+	case ctx.Err() != nil || !st.failedOnAll(hosts):
+	case st.spec.Required:
+		st.lost = true
+	case !st.maxFail.IsSet() && st.failures.Load() > 0:
 		st.scheduler.ruined = append(st.scheduler.ruined, st.spec.Name)
 	}
 	st.admitCreated(ctx, st.differences() > before)
@@ -61,7 +68,7 @@ func (st *stage) workers() []*converge.Host {
 
 func (st *stage) runOn(ctx context.Context, hosts []*converge.Host) {
 	for _, h := range hosts {
-		h.Enter(st.spec.Unreachable)
+		h.Enter(st.spec.Unreachable, func() error { return st.stoppedError(h) })
 	}
 	for _, batch := range st.split(st.batches, hosts) {
 		for _, seg := range st.segments {
@@ -79,7 +86,7 @@ func (st *stage) runOn(ctx context.Context, hosts []*converge.Host) {
 
 func (st *stage) runSegment(ctx context.Context, seg segment, hosts []*converge.Host) {
 	switch {
-	case st.spec.Survey && !st.scheduler.stopped: // one finding must not hide the others
+	case st.spec.ReadOnly() && !st.scheduler.stopped: // one finding must not hide the others
 		st.each(converge.Forks, hosts, func(h *converge.Host) { seg.parts[h].Inspect(ctx) })
 	case st.stopped():
 		st.holdBack(ctx, seg, hosts...)
@@ -97,7 +104,7 @@ func (st *stage) runSegment(ctx context.Context, seg segment, hosts []*converge.
 }
 
 // split returns the hosts in batches. Percentages refer to all hosts of the stage.
-func (st *stage) split(sizes recipes.Batches, hosts []*converge.Host) (batches [][]*converge.Host) {
+func (st *stage) split(sizes program.Batches, hosts []*converge.Host) (batches [][]*converge.Host) {
 	for len(hosts) > 0 {
 		n := min(sizes.Size(len(batches), len(st.hosts)), len(hosts))
 		batches, hosts = append(batches, hosts[:n]), hosts[n:]

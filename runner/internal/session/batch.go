@@ -3,10 +3,10 @@ package session
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
-	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/tasks"
@@ -16,10 +16,10 @@ import (
 // Batch is what a shell runs in one round trip: the probes or the chain, then the
 // scripts. An empty batch only makes a new shell take its lock.
 type Batch struct {
-	Probes []Probe // in the order of their IDs
+	Probes []Probe
 
-	// Chain, if not empty, applies changes to the first tasks of Probes, whose IDs
-	// must be consecutive. See [wire.Batch.Chain] for its results.
+	// Chain, if not empty, applies changes to the first tasks of Probes. See
+	// [wire.Batch.Chain] for its results.
 	Chain []Link
 
 	Scripts []Script
@@ -28,18 +28,21 @@ type Batch struct {
 	Applying func(id int)              // its apply script has started
 	Printed  func(id int, line string) // by its apply script; called from other goroutines
 	Slow     func(id int)              // its probe takes a while; called from other goroutines
+
+	timeouts map[int]time.Duration // by ID
 }
 
 // Probe asks for the state of a task.
 type Probe struct {
-	ID       int           // of the task on its host
-	Revision int           // changes if another task gets this ID; the shell caches probes
-	Task     tasks.Task    // neither delegated nor deferred
+	ID       int // of the task on its host
+	Revision int // changes if another task gets this ID; the shell caches probes
+	Task     tasks.Task
+	User     string        // that the probe runs as; empty means the shell's
 	Timeout  time.Duration // for each script of the task; 0 means none
 
 	// How events identify the task.
 	Owner string
-	Name  fmt.Stringer
+	Step  *program.Step
 }
 
 // Link applies a change if the task's probe still prints what it was planned from.
@@ -48,7 +51,8 @@ type Link struct {
 	ID     int
 	Seen   string
 	Change tasks.Change
-	Notify []*recipes.Handler // recorded as pending before the change starts
+	User   string           // that the change runs as; empty means the shell's
+	Notify []program.Marker // recorded as pending before the change starts
 
 	wire wire.Link
 }
@@ -57,8 +61,9 @@ type Link struct {
 type Script struct {
 	Purpose Purpose
 	Body    sh.Script
-	Timeout time.Duration      // 0 means none
-	Notify  []*recipes.Handler // recorded as pending before Body runs
+	Timeout time.Duration    // 0 means none
+	User    string           // that Body runs as; empty means the shell's
+	Notify  []program.Marker // recorded as pending before Body runs
 }
 
 // Purpose says what a script is for.
@@ -84,7 +89,7 @@ const (
 	Probed  = wire.Probed
 	Applied = wire.Applied
 	Guarded = wire.Guarded // only if the guard of a link timed out
-	Stale   = wire.Stale   // ends a chain; ID is the first task that was not done
+	Stale   = wire.Stale   // ends a chain; ID is the index in [Batch.Probes] of the first task that was not done
 	Ran     = wire.Ran     // ID is the index in [Batch.Scripts]
 )
 
@@ -106,9 +111,11 @@ func (r Result) TimedOut() bool { return fault.Is[*fault.TimeoutError](r.Err) }
 // probe that the shell has cached, and is updated.
 func (b *Batch) encode(defined map[int]int) *wire.Batch {
 	var out wire.Batch
+	b.timeouts = make(map[int]time.Duration, len(b.Probes))
 	for _, p := range b.Probes {
+		b.timeouts[p.ID] = p.Timeout
 		if revision, ok := defined[p.ID]; !ok || revision != p.Revision {
-			out.Define(p.ID, p.Task.Probe())
+			out.Define(p.ID, as.Task(p.User, p.Task.Probe()))
 		}
 	}
 	if len(b.Chain) > 0 {
@@ -116,11 +123,18 @@ func (b *Batch) encode(defined map[int]int) *wire.Batch {
 		for i, l := range b.Chain {
 			links[i] = l.wire
 		}
-		out.Chain(links, b.Probes[len(b.Probes)-1].ID+1)
+		var later []int
+		for _, p := range b.Probes[len(links):] {
+			later = append(later, p.ID)
+		}
+		out.Chain(links, later...)
 	} else {
 		probes := make([]wire.Probe, len(b.Probes))
 		for i, p := range b.Probes {
-			probes[i] = wire.Probe{Task: p.ID, Of: p.Task}
+			probes[i].Task = p.ID
+			if p.User == "" { // questions run as the shell's user
+				probes[i].Of = p.Task
+			}
 		}
 		out.Observe(probes)
 	}
@@ -129,7 +143,7 @@ func (b *Batch) encode(defined map[int]int) *wire.Batch {
 	}
 	sent := time.Now()
 	for i, s := range b.Scripts {
-		body := recipes.Owe(s.Notify, s.Body, "false")
+		body := program.MarkPending(s.Notify, as.Task(s.User, s.Body), "false")
 		if s.Purpose == Fact {
 			body = sh.Script(fmt.Sprintf("hrun_sent=%d.%09d\n", sent.Unix(), sent.Nanosecond())) + body
 		}
@@ -143,11 +157,10 @@ func (b *Batch) describe(k wire.Kind, id int) (what string, timeout time.Duratio
 	if k == Ran {
 		return b.Scripts[id].Purpose.String(), b.Scripts[id].Timeout
 	}
-	i, _ := slices.BinarySearchFunc(b.Probes, id, func(p Probe, id int) int { return p.ID - id })
 	if k == Applied {
-		return "remedy", b.Probes[i].Timeout
+		return "remedy", b.timeouts[id]
 	}
-	return "probe", b.Probes[i].Timeout
+	return "probe", b.timeouts[id]
 }
 
 var errCut = errors.New("the probe prints more than 16 MiB")

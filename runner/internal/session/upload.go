@@ -8,8 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
@@ -23,7 +24,7 @@ const uploadAbove = 1 << 20
 // Prepare must be called for every link of a chain. It uploads what the link needs,
 // and reports how far that is. Uploads that no chain uses are removed later.
 func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line string)) error {
-	l.wire = wire.Link{Task: l.ID, Guard: wire.Guard(l.Seen)}
+	l.wire = wire.Link{Task: l.ID, Guard: wire.Guard(l.Seen), Always: l.Change.Always}
 	if l.Change.Empty() {
 		return nil
 	}
@@ -38,13 +39,17 @@ func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line strin
 			return err
 		}
 	}
-	remedy := recipes.Owe(l.Notify, l.Change.Script(), l.wire.Unchanged())
-	if len(remedy) < uploadAbove {
-		l.wire.Remedy = remedy
+	unchanged := l.wire.Unchanged()
+	if l.Change.Always { // no probe can tell
+		unchanged = "false"
+	}
+	script := program.MarkPending(l.Notify, as.Task(l.User, l.Change.Script()), unchanged)
+	if len(script) < uploadAbove {
+		l.wire.Script = script
 		return nil
 	}
 	var err error
-	l.wire.Staged, err = s.upload(ctx, "the apply script", strings.NewReader(string(wire.Staged(remedy))))
+	l.wire.Staged, err = s.upload(ctx, "the apply script", strings.NewReader(string(wire.Staged(script))))
 	return err
 }
 

@@ -166,29 +166,29 @@ func (a *answers) opening(o Options) error {
 }
 
 // chain takes what [Batch.Chain] leads to.
-func (a *answers) chain(links []Link, end int) error {
-	stale := links[len(links)-1].Task + 1
-	for _, l := range links {
+func (a *answers) chain(links []Link, tasks []int) error {
+	stale, end := len(links), len(tasks)
+	for i, l := range links {
 		if err := a.start(script{Guarded, l.Task}); err != nil {
 			return err
 		}
-		if differs, err := a.next(fmt.Sprintf("stale %d", l.Task)); err != nil {
+		if differs, err := a.next(fmt.Sprintf("stale %d", i)); err != nil {
 			return err
 		} else if differs {
-			stale = l.Task
+			stale = i
 			break
 		}
 		if l.idle() {
 			continue
 		}
 		status, err := a.script(script{Applied, l.Task})
-		if err == nil && status == 0 {
+		if err == nil && status == 0 && !l.Always {
 			status, err = a.script(script{Probed, l.Task})
 		}
 		if err != nil {
 			return err
 		}
-		if again := (script{Guarded, l.Task}); status == 0 { // see _v
+		if again := (script{Guarded, l.Task}); status == 0 && !l.Always { // see _v
 			if ok, err := a.next(again.start()); err != nil {
 				return err
 			} else if ok {
@@ -210,8 +210,8 @@ func (a *answers) chain(links []Link, end int) error {
 		return err
 	}
 	a.each(Result{Kind: Stale, Task: stale})
-	for i := stale; i < end; i++ {
-		if _, err := a.script(script{Probed, i}); err != nil {
+	for _, task := range tasks[stale:] {
+		if _, err := a.script(script{Probed, task}); err != nil {
 			return err
 		}
 	}

@@ -13,13 +13,14 @@ import (
 type Link struct {
 	Task   int
 	Guard  string // see [Guard]
-	Remedy sh.Script
+	Script sh.Script
 	Staged string // absolute path of a file on the host that holds [Staged] of the apply script instead
 	Upload string // absolute path of a file on the host that the apply script finds in $hrun_upload
+	Always bool   // the apply script's exit status decides, and no probe follows it
 }
 
 // idle reports whether the link only guards the links after it.
-func (l Link) idle() bool { return l.Remedy == "" && l.Staged == "" }
+func (l Link) idle() bool { return l.Script == "" && l.Staged == "" }
 
 // Unchanged returns a condition for use in the apply script. It succeeds if the probe's
 // output has not changed since planning.
@@ -34,38 +35,47 @@ func Guard(stdout string) string {
 // Staged returns the content of the file for [Link.Staged]. The script deletes itself
 // first, so an interruption leaves nothing behind; the shell keeps reading the open
 // file.
-func Staged(remedy sh.Script) sh.Script { return `rm -f "$hrun_staged"` + "\n" + remedy }
+func Staged(apply sh.Script) sh.Script { return `rm -f "$hrun_staged"` + "\n" + apply }
 
 // Chain runs the links in order. It stops before the first link whose guard fails, or
 // after the first link that fails. A link fails if its apply script or probe exits
 // non-zero, or if the probe's output does not change.
 //
-// Unless a link failed, Chain then probes the tasks from the first unapplied one up to
-// end. A Stale result gives that task's index, or end if a link failed.
+// Unless a link failed, Chain then probes the tasks of the links that it has not reached,
+// and the later tasks. A Stale result gives the position of the first of them, counting
+// the links and then the later tasks; if a link failed, it is the number of both.
 //
 // The files of all links are removed. An upload is removed as soon as its apply script
 // ends, because writing the next mark may kill the shell if the reader is gone.
-func (b *Batch) Chain(links []Link, end int) {
-	b.steps = append(b.steps, func(a *answers) error { return a.chain(links, end) })
-	fmt.Fprintf(&b.b, "_st=%d; while :; do\n", links[len(links)-1].Task+1)
+func (b *Batch) Chain(links []Link, later ...int) {
+	var all []int
 	for _, l := range links {
+		all = append(all, l.Task)
+	}
+	all = append(all, later...)
+	b.steps = append(b.steps, func(a *answers) error { return a.chain(links, all) })
+	fmt.Fprintf(&b.b, "_st=%d; while :; do\n", len(links))
+	for i, l := range links {
 		guarded, applied, probed := script{Guarded, l.Task}, script{Applied, l.Task}, script{Probed, l.Task}
 		b.runs(guarded)
 		fmt.Fprintf(&b.b, "_m '%s'\n", guarded.start())
-		fmt.Fprintf(&b.b, "_g \"$_P%d\" %s || { _st=%d; break; }\n", l.Task, l.Guard, l.Task)
+		fmt.Fprintf(&b.b, "_g \"$_P%d\" %s || { _st=%d; break; }\n", l.Task, l.Guard, i)
 		if l.idle() {
 			continue
 		}
-		remedy := l.Remedy
+		apply := l.Script
 		if l.Staged != "" {
-			remedy = "hrun_staged=" + sh.Word(l.Staged) + "\n. " + `"$hrun_staged"`
+			apply = "hrun_staged=" + sh.Word(l.Staged) + "\n. " + `"$hrun_staged"`
 		}
 		if l.Upload != "" {
-			remedy = "hrun_upload=" + sh.Word(l.Upload) + "\ntrap " + `'rm -f "$hrun_upload"' 0` + "\n" + remedy
+			apply = "hrun_upload=" + sh.Word(l.Upload) + "\ntrap " + `'rm -f "$hrun_upload"' 0` + "\n" + apply
 		}
 		b.runs(applied)
-		fmt.Fprintf(&b.b, "_r '%s' %s; ", applied, sh.Quote(string(remedy)))
-		fmt.Fprintf(&b.b, "[ $_rc = 0 ] && _v '%s' \"$_P%d\" %s || { _st=%d; break; }\n", probed, l.Task, l.Guard, end)
+		fmt.Fprintf(&b.b, "_r '%s' %s; [ $_rc = 0 ] ", applied, sh.Quote(string(apply)))
+		if !l.Always {
+			fmt.Fprintf(&b.b, "&& _v '%s' \"$_P%d\" %s ", probed, l.Task, l.Guard)
+		}
+		fmt.Fprintf(&b.b, "|| { _st=%d; break; }\n", len(all))
 	}
 	b.b.WriteString("break; done\n")
 	for _, l := range links {
@@ -76,8 +86,8 @@ func (b *Batch) Chain(links []Link, end int) {
 		}
 	}
 	b.b.WriteString("_m \"stale $_st\"\n")
-	for i := links[0].Task; i < end; i++ {
-		s := script{Probed, i}
+	for i, task := range all {
+		s := script{Probed, task}
 		b.runs(s)
 		fmt.Fprintf(&b.b, "[ %d -lt $_st ] || ", i)
 		b.probe(s)

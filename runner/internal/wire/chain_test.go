@@ -15,7 +15,11 @@ import (
 func chain(t *testing.T, s *wire.Session, links []wire.Link, end int) string {
 	t.Helper()
 	var b wire.Batch
-	b.Chain(links, end)
+	var later []int
+	for task := len(links); task < end; task++ {
+		later = append(later, task)
+	}
+	b.Chain(links, later...)
 	var got []string
 	for _, r := range do(t, s, &b) {
 		got = append(got, fmt.Sprintf("%s %d %s", r.Kind, r.Task, strings.ReplaceAll(r.Stdout, "\n", " ")))
@@ -29,8 +33,8 @@ func TestChainStopsWhereAGuardFails(t *testing.T) {
 		dir := sh.Word(t.TempDir())
 		rs := probe(t, s, "ls "+dir, "ls "+dir+"; echo second", "echo third")
 		got := chain(t, s, []wire.Link{
-			{Task: 0, Guard: wire.Guard(rs[0].Stdout), Remedy: "touch " + dir + "/made"},
-			{Task: 1, Guard: wire.Guard(rs[1].Stdout), Remedy: "touch " + dir + "/never"},
+			{Task: 0, Guard: wire.Guard(rs[0].Stdout), Script: "touch " + dir + "/made"},
+			{Task: 1, Guard: wire.Guard(rs[1].Stdout), Script: "touch " + dir + "/never"},
 			{Task: 2, Guard: wire.Guard(rs[2].Stdout)},
 		}, 3)
 		if want := "apply 0 |probe 0 made |stale 1 |probe 1 made second |probe 2 third "; got != want {
@@ -58,8 +62,8 @@ func TestChainStopsWhereALinkFails(t *testing.T) {
 				cd := "cd " + sh.Word(t.TempDir()) + " && "
 				rs := probe(t, s, cd+"if [ -e made ]; then cat made; else echo none; fi", cd+"if [ -e other ]; then echo here; fi", "echo third")
 				got := chain(t, s, []wire.Link{
-					{Task: 0, Guard: wire.Guard(rs[0].Stdout), Remedy: cd + c.remedy},
-					{Task: 1, Guard: wire.Guard(rs[1].Stdout), Remedy: cd + "touch other"},
+					{Task: 0, Guard: wire.Guard(rs[0].Stdout), Script: cd + c.remedy},
+					{Task: 1, Guard: wire.Guard(rs[1].Stdout), Script: cd + "touch other"},
 				}, 3)
 				if got != c.want {
 					t.Errorf("%q", got)
@@ -77,7 +81,7 @@ func TestChainPassesOnWhatAProbePrints(t *testing.T) {
 		body := "printf 'a\\0b\\377\\n\\n'; head -c 300000 /dev/zero; printf 'no newline'; echo words >&2"
 		rs := probe(t, s, "cd "+dir+"; if [ -e made ]; then "+sh.Script(body)+"; fi")
 		var b wire.Batch
-		b.Chain([]wire.Link{{Task: 0, Guard: wire.Guard(rs[0].Stdout), Remedy: "touch " + dir + "/made"}}, 1)
+		b.Chain([]wire.Link{{Task: 0, Guard: wire.Guard(rs[0].Stdout), Script: "touch " + dir + "/made"}})
 		r := do(t, s, &b)[1]
 		if want := "a\x00b\xff\n\n" + strings.Repeat("\x00", 300000) + "no newline"; r.Stdout != want || r.Stderr != "words\n" || r.Status != 0 {
 			t.Errorf("status %d, %d bytes: %.60q, %q", r.Status, len(r.Stdout), r.Stdout, r.Stderr)
@@ -101,7 +105,7 @@ func TestStagedRemedyRemovesItsFile(t *testing.T) {
 		long := "ls " + sh.Word(dir) + "\n: " + sh.Script(strings.Repeat("x", 2<<20)) + "\ntouch " + sh.Word(filepath.Join(dir, "done")) + "\necho end"
 		rs := probe(t, s, "ls "+sh.Word(dir))
 		got := chain(t, s, []wire.Link{
-			{Task: 0, Guard: wire.Guard(rs[0].Stdout), Remedy: "touch " + sh.Word(filepath.Join(dir, "first"))},
+			{Task: 0, Guard: wire.Guard(rs[0].Stdout), Script: "touch " + sh.Word(filepath.Join(dir, "first"))},
 		}, 1)
 		if want := "apply 0 |probe 0 first |stale 1 "; got != want {
 			t.Fatalf("%q", got)
@@ -142,8 +146,8 @@ func TestUploadIsRemovedByItsRemedy(t *testing.T) {
 			cd := "cd " + sh.Word(dir) + " && "
 			rs := probe(t, s, cd+"if [ -e used ]; then echo used; fi", cd+"ls")
 			got := chain(t, s, []wire.Link{
-				{Task: 0, Guard: wire.Guard(rs[0].Stdout), Remedy: cd + "{ " + remedy + "\n}", Upload: upload},
-				{Task: 1, Guard: wire.Guard("used\n"), Remedy: "echo alone"},
+				{Task: 0, Guard: wire.Guard(rs[0].Stdout), Script: cd + "{ " + remedy + "\n}", Upload: upload},
+				{Task: 1, Guard: wire.Guard("used\n"), Script: "echo alone"},
 			}, 2)
 			want := "apply 0 |probe 0 used |apply 1 alone |probe 1 used |stale 2 "
 			if name == "failed" {

@@ -50,7 +50,7 @@ func TestAnswersOutOfOrderEndTheSession(t *testing.T) {
 		b.Run(7, "true")
 	}
 	chain := func(b *wire.Batch) {
-		b.Chain([]wire.Link{{Task: 3, Guard: "a", Remedy: "true"}, {Task: 4, Guard: "b"}}, 6)
+		b.Chain([]wire.Link{{Task: 3, Guard: "a", Script: "true"}, {Task: 4, Guard: "b"}}, 5)
 	}
 	const right = "hello 5, start probe 0, end probe 0 0, start run 7, end run 7 3, "
 	const guarded = "hello 5, start guard 3, start apply 3, end apply 3 0, start probe 3, end probe 3 0, start guard 4, "
@@ -80,15 +80,15 @@ func TestAnswersOutOfOrderEndTheSession(t *testing.T) {
 		{scripts, "me", "hello 5, start lock, end probe 0 ", false, ""},
 		{scripts, "me", "hello 5, start lock, end lock ", false, ""},
 		{scripts, "me", "hello 5, start lock, end lock 0, " + strings.TrimPrefix(right, "hello 5, ") + "done", true, "probe 0=0 run 7=3"},
-		{chain, "", guarded + "stale 5, start probe 5, end probe 5 0, done", true, "apply 3=0 probe 3=0 stale 5=0 probe 5=0"},
-		{chain, "", guarded + "stale 4, start probe 4, end probe 4 0, start probe 5, end probe 5 0, done", true, "apply 3=0 probe 3=0 stale 4=0 probe 4=0 probe 5=0"},
-		{chain, "", "hello 5, start guard 3, start apply 3, end apply 3 1, stale 6, done", true, "apply 3=1 stale 6=0"},
-		{chain, "", "hello 5, start guard 3, start apply 3, end apply 3 0, start probe 3, end probe 3 0, stale 6, done", true, "apply 3=0 probe 3=0 stale 6=0"},
-		{chain, "", "hello 5, start guard 3, stale 99", false, ""},
-		{chain, "", "hello 5, start guard 3, stale 6, done", false, ""},
-		{chain, "", "hello 5, start guard 3, start apply 3, end apply 3 1, stale 3", false, "apply 3=1"},
+		{chain, "", guarded + "stale 2, start probe 5, end probe 5 0, done", true, "apply 3=0 probe 3=0 stale 2=0 probe 5=0"},
+		{chain, "", guarded + "stale 1, start probe 4, end probe 4 0, start probe 5, end probe 5 0, done", true, "apply 3=0 probe 3=0 stale 1=0 probe 4=0 probe 5=0"},
+		{chain, "", "hello 5, start guard 3, start apply 3, end apply 3 1, stale 3, done", true, "apply 3=1 stale 3=0"},
+		{chain, "", "hello 5, start guard 3, start apply 3, end apply 3 0, start probe 3, end probe 3 0, stale 3, done", true, "apply 3=0 probe 3=0 stale 3=0"},
+		{chain, "", "hello 5, start guard 3, stale 96", false, ""},
+		{chain, "", "hello 5, start guard 3, stale 3, done", false, ""},
+		{chain, "", "hello 5, start guard 3, start apply 3, end apply 3 1, stale 0", false, "apply 3=1"},
 		{chain, "", "hello 5, start guard 4, start apply 4", false, ""},
-		{chain, "", guarded + "stale 5, done", false, "apply 3=0 probe 3=0 stale 5=0"},
+		{chain, "", guarded + "stale 2, done", false, "apply 3=0 probe 3=0 stale 2=0"},
 	} {
 		s := wire.New(answering(marks(c.says), marks(c.says)), wire.Options{Owner: c.owner})
 		var b wire.Batch

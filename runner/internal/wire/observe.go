@@ -15,8 +15,8 @@ import (
 
 // Probe is a task to observe.
 type Probe struct {
-	Task int // the number that its probe was given to [Batch.Define] with
-	Of   tasks.Task
+	Task int        // the number that its probe was given to [Batch.Define] with
+	Of   tasks.Task // nil if its probe has to run
 }
 
 const (

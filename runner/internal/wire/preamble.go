@@ -9,7 +9,7 @@ import (
 
 // Options say how a session starts.
 type Options struct {
-	State string // directory for debts and the lock; empty means the default of the user
+	State string // directory for pending handlers and the lock; empty means the default of the user
 	Owner string // who takes the lock, for others to read; empty takes no lock
 	Run   string // the run, one line: its sessions share the lock; empty means Owner
 

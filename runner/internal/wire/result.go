@@ -13,7 +13,7 @@ const (
 	Probed  Kind = "probe"
 	Applied Kind = "apply"
 	Ran     Kind = "run"
-	Stale   Kind = "stale" // of a chain: Task is the first task not done
+	Stale   Kind = "stale" // of a chain: Task is the position of the first task not done
 	Guarded Kind = "guard" // of a chain: the probe before an apply script; it only starts, and has no result
 )
 

@@ -27,7 +27,7 @@ func TestOutputThatIsCutFailsOnlyProbes(t *testing.T) {
 	}
 	var b wire.Batch
 	b.Define(0, "echo before")
-	b.Chain([]wire.Link{{Task: 0, Guard: wire.Guard(first[0].Stdout), Remedy: print}}, 1)
+	b.Chain([]wire.Link{{Task: 0, Guard: wire.Guard(first[0].Stdout), Script: print}})
 	if applied := do(t, s, &b)[0]; applied.Kind != wire.Applied || applied.Status != 0 || !applied.Cut {
 		t.Errorf("remedy: kind %s, status %d, cut %t", applied.Kind, applied.Status, applied.Cut)
 	}

@@ -99,7 +99,7 @@ func atATime(r *recipes.Rolling) recipes.Batches {
 func workOf(h *recipes.Host) string {
 	var b strings.Builder
 	for _, w := range h.Work {
-		fmt.Fprintf(&b, "    %s%s", report.Event{Task: w.Task.String()}.Title(), tagSuffix(h.TagsOf(w.Task)))
+		fmt.Fprintf(&b, "    %s%s", report.Event{Task: w.Task.String()}.Title(), tagSuffix(w.Tags()))
 		for i, n := range w.Notify {
 			separator := ", "
 			if i == 0 {
@@ -110,7 +110,7 @@ func workOf(h *recipes.Host) string {
 		b.WriteByte('\n')
 	}
 	for _, n := range h.Handlers {
-		fmt.Fprintf(&b, "    %s", recipes.Debt{Handler: n})
+		fmt.Fprintf(&b, "    handler %s", n.Name)
 		if n.Rolling != nil {
 			fmt.Fprintf(&b, " (rolling update, %s)", atATime(n.Rolling))
 		}

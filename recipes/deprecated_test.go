@@ -16,10 +16,6 @@ func TestSynonyms(t *testing.T) {
 	if got, want := recipes.ControlNode(inv), recipes.Operator(inv); !reflect.DeepEqual(got, want) {
 		t.Errorf("ControlNode = %v, Operator = %v", got, want)
 	}
-	// Saved plans depend on the names of task types.
-	if got := reflect.TypeFor[recipes.Deferred]().String(); got != "recipes.Late" {
-		t.Errorf("Deferred is %s, want recipes.Late", got)
-	}
 
 	rolling := &recipes.Rolling{Name: "web"}
 	var a, b recipes.Host

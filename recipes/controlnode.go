@@ -21,15 +21,12 @@ func ControlNode(inv *inventory.Inventory) inventory.Host {
 			return Scoped(inv, h)
 		}
 	}
-	operator := inventory.Host{Name: "localhost", Connection: inventory.Connection{Kind: inventory.Local}}
-	if _, taken := inv.Host(operator.Name); taken {
-		operator.Name = "operator"
+	local := inventory.Host{Name: "localhost", Connection: inventory.Connection{Kind: inventory.Local}}
+	if _, taken := inv.Host(local.Name); taken {
+		local.Name = "operator"
 	}
-	return Scoped(inv, operator)
+	return Scoped(inv, local)
 }
-
-// Operator is another name for [ControlNode].
-func Operator(inv *inventory.Inventory) inventory.Host { return ControlNode(inv) }
 
 // Scoped returns h with a narrower lock, for tasks that run on h on behalf of
 // the inventory's hosts and do not manage h itself. The lock excludes runs for

@@ -9,11 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Deferred is a task that is built during the run from the output of hosts. It
-// is the same type as [Late], which documents the fields.
-type Deferred = Late
-
-// Late (also called [Deferred]) is a task that is built during the run from the
+// Deferred is a task that is built during the run from the
 // output of one or more hosts. Use it to fetch a value that another host has
 // created, such as a join token, or to compare hosts, such as to find the one
 // with the VIP. The hosts are queried when the task is reached, so all earlier
@@ -28,14 +24,14 @@ type Deferred = Late
 // yet (see [Stage.Creates]).
 //
 // For a typed value from a single host, see Use in package recipes/facts.
-type Late struct {
+type Deferred struct {
 	Name   string           // unique among the tasks of the host
 	From   []inventory.Host // hosts to query, in parallel; they need not be in the play or within its limit
 	Source sh.Script        // read-only script that prints the input for Make
 
 	// Make builds the task from one answer per host, in the order of From. It must
 	// be pure: the same answers must give the same result.
-	Make func([]Answer) (Made, error)
+	Make func([]Answer) (Resolved, error)
 
 	// Unless optionally saves the round trips of the query in a read-only stage. It
 	// is probed with the host's other tasks. If it is in sync, so is the deferred
@@ -64,23 +60,23 @@ type Answer struct {
 	Excluded bool
 }
 
-// Made is the result of building a [Deferred] task: the task, and the secrets
+// Resolved is the result of building a [Deferred] task: the task, and the secrets
 // in the answers. The secrets are masked even if Make returns an error.
-type Made struct {
+type Resolved struct {
 	Task    tasks.Task
 	Secrets []sh.Secret
 }
 
-var _ tasks.Task = Late{}
+var _ tasks.Task = Deferred{}
 
 // Validate returns an error if a field is unset, or if From has an unnamed or
 // duplicate host.
-func (l Late) Validate() error {
-	if l.Name == "" || len(l.From) == 0 || l.Source == "" || l.Make == nil {
+func (d Deferred) Validate() error {
+	if d.Name == "" || len(d.From) == 0 || d.Source == "" || d.Make == nil {
 		return errors.New("a deferred task needs Name, From, Source and Make")
 	}
 	seen := map[string]bool{}
-	for _, h := range l.From {
+	for _, h := range d.From {
 		if h.Name == "" || seen[h.Name] {
 			return fmt.Errorf("a deferred task has an unnamed or duplicate host %q in From", h.Name)
 		}
@@ -89,12 +85,12 @@ func (l Late) Validate() error {
 	return nil
 }
 
-func (l Late) String() string { return l.Name }
+func (d Deferred) String() string { return d.Name }
 
 // Probe returns a script that fails, because the task has not been built yet.
-func (l Late) Probe() sh.Script { return "echo 'the deferred task is not built yet' >&2; exit 1" }
+func (d Deferred) Probe() sh.Script { return "echo 'the deferred task is not built yet' >&2; exit 1" }
 
-var errNotMade = errors.New("the deferred task has not been built yet")
+var errNotResolved = errors.New("the deferred task has not been built yet")
 
 // Plan returns an error, because the task has not been built yet.
-func (l Late) Plan(string) (tasks.Change, error) { return tasks.Change{}, errNotMade }
+func (d Deferred) Plan(string) (tasks.Change, error) { return tasks.Change{}, errNotResolved }

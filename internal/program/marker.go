@@ -1,0 +1,179 @@
+package program
+
+import (
+	"fmt"
+	"net/url"
+	"strings"
+
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Marker records on a host that some work is pending: a handler, the end of a rolling
+// update, or a task that runs if another has changed. A change writes its markers before it
+// starts (see [MarkPending]), and each is removed only after its work. So if a run is
+// interrupted in between, the next run does that work.
+//
+// As a task, a marker is in sync if it is not pending.
+//
+// The markers are files in $hrun_state/owed. Each holds the boot ID and the uptime at
+// which the change finished, or "-" while the change is in progress.
+type Marker struct {
+	Name   string
+	Action tasks.Action
+}
+
+var _ tasks.Sampler = Marker{}
+
+// What the probe of a marker prints.
+const (
+	Pending    = "owed\n"
+	NotPending = "none\n"
+	Satisfied  = "paid\n" // pending, but no longer needed; see [tasks.Action]
+)
+
+// UpdatePrefix starts the name of a rolling update's marker, and of no handler.
+const UpdatePrefix = "gate of "
+
+// UpdateMarker returns the marker of an unfinished rolling update.
+func UpdateMarker(name string) Marker { return Marker{UpdatePrefix + name, endOfUpdate{}} }
+
+// ConditionMarker returns the marker of a task that runs if another one has changed.
+func ConditionMarker(task string) Marker { return Marker{"condition of " + task, condition{}} }
+
+type (
+	noAction    struct{}
+	endOfUpdate struct{ noAction }
+	condition   struct{ noAction }
+)
+
+func (noAction) Do() sh.Script   { return ":" }
+func (noAction) Paid() sh.Script { return "" }
+
+// IsUpdate reports whether m is from [UpdateMarker].
+func (m Marker) IsUpdate() bool { return m.Action == endOfUpdate{} }
+
+// IsCondition reports whether m is from [ConditionMarker].
+func (m Marker) IsCondition() bool { return m.Action == condition{} }
+
+// String returns "handler NAME", or "turn at NAME" for a rolling update. Saved plans hold
+// these names.
+func (m Marker) String() string {
+	if m.IsUpdate() {
+		return "turn at " + strings.TrimPrefix(m.Name, UpdatePrefix)
+	}
+	return "handler " + m.Name
+}
+
+// Probe prints [Pending], [NotPending] or [Satisfied].
+func (m Marker) Probe() sh.Script {
+	paid := m.Action.Paid()
+	if paid == "" {
+		paid = "false"
+	}
+	return `debt="$hrun_state"/owed/` + sh.Word(m.File()) + `
+if [ ! -e "$debt" ]; then
+  for dir in "$hrun_state" "$hrun_state"/owed; do
+    if [ -d "$dir" ] && [ ! -x "$dir" ]; then echo "cannot look into $dir" >&2; exit 2; fi
+  done
+  echo none; exit 0
+fi
+read -r owed_boot owed_at <"$debt" || owed_at=- # cut short by a crash
+( ` + paid + `
+)
+case $? in 0) echo paid ;; 1) echo owed ;; *) exit 2 ;; esac`
+}
+
+// Question implements [tasks.Questioner]. It is answered if the marker is not pending.
+func (m Marker) Question() tasks.Question {
+	return tasks.Question{Probe: m.Probe(), Answer: `[ ! -e "$hrun_state"/owed/` + sh.Word(m.File()) + ` ] || return
+for dir in "$hrun_state" "$hrun_state"/owed; do [ ! -d "$dir" ] || [ -x "$dir" ] || return; done
+echo none`}
+}
+
+// Sample simulates a host on which the marker is not pending.
+func (Marker) Sample() (before, after string) { return NotPending, NotPending }
+
+// Plan runs a pending action and removes the marker. If the action is no longer needed,
+// it only removes the marker. Saved plans hold the texts of these steps.
+func (m Marker) Plan(got string) (c tasks.Change, err error) {
+	remove := `rm -f "$hrun_state"/owed/` + sh.Word(m.File())
+	switch {
+	case got == NotPending:
+	case got == Satisfied:
+		c.Steps = []tasks.Step{{Field: "debt", Was: "paid since by itself", Want: "none", Op: tasks.Remove, Do: remove}}
+	case got != Pending:
+		return c, fmt.Errorf("probe printed %q", got)
+	case m.IsUpdate():
+		c.Steps = []tasks.Step{{Field: "state", Was: "begun", Want: "ended", Op: tasks.Remove, Do: remove}}
+	default:
+		c.Steps = []tasks.Step{{Field: "debt", Was: "owed", Want: "none", Op: tasks.Run, Do: sh.Lines(sh.Subshell(m.Action.Do()), remove)}}
+		if r, ok := m.Action.(tasks.Rebooter); ok {
+			c.Reboots = r.Reboots()
+		}
+	}
+	return c, nil
+}
+
+// File returns the name of the marker's file. The prefix sets it apart from temporary files.
+func (m Marker) File() string { return "to-" + url.QueryEscape(m.Name) }
+
+// MarkerOf returns the marker that has a file, without the action of a handler. It
+// returns false if the file name is invalid.
+func MarkerOf(file string) (Marker, bool) {
+	name, err := url.QueryUnescape(strings.TrimPrefix(file, "to-"))
+	if update, ok := strings.CutPrefix(name, UpdatePrefix); ok {
+		return UpdateMarker(update), true
+	}
+	return Marker{Name: name}, err == nil
+}
+
+// ListMarkers prints an identifier of the host's marker directory, its path, and the
+// file names, one per line. It prints nothing if no marker has ever been pending.
+const ListMarkers sh.Script = `cd "$hrun_state"/owed 2>/dev/null || exit 0
+stat -c %d:%i . 2>/dev/null || pwd
+pwd
+for hrun_debt in to-*; do if [ -e "$hrun_debt" ]; then echo "$hrun_debt"; fi; done`
+
+// now prints the uptime in hundredths of a second, as the start time of its own
+// subshell (proc_pid_stat(5), field 22). Unlike /proc/uptime, that clock is the
+// same inside and outside a container.
+const now = `read -r hrun_stat </proc/self/stat && set -- ${hrun_stat##*") "} && echo "${20}"`
+
+// MarkPending wraps the script of a change so that it writes the markers. They are synced
+// before the change, and timestamped after it, so a service that starts during the change
+// still needs its restart.
+//
+// A failed change may have had a partial effect, so its markers stay. The new ones are
+// removed only if the script unchanged then succeeds.
+func MarkPending(markers []Marker, change, unchanged sh.Script) sh.Script {
+	if len(markers) == 0 || change == "" {
+		return change
+	}
+	names := make([]string, len(markers))
+	for i, m := range markers {
+		names[i] = sh.Quote(m.File())
+	}
+	list := sh.Script(strings.Join(names, " "))
+	return sh.Lines(
+		`mkdir -p "$hrun_state"/owed`,
+		`read -r hrun_boot </proc/sys/kernel/random/boot_id`,
+		`set --`,
+		sh.Group(`for hrun_debt in `+list+`; do
+  [ -e "$hrun_state"/owed/"$hrun_debt" ] || set -- "$@" "$hrun_state"/owed/"$hrun_debt"
+  printf '%s -\n' "$hrun_boot" >"$hrun_state"/owed/.new &&
+  mv -f "$hrun_state"/owed/.new "$hrun_state"/owed/"$hrun_debt" || exit 1
+done`),
+		`sync "$hrun_state"/owed`,
+		sh.Group(sh.Subshell(change)+` || {
+  hrun_failed=$?
+  if [ $# -gt 0 ] && `+sh.Subshell(unchanged)+` >/dev/null 2>&1; then rm -f "$@"; fi
+  exit $hrun_failed
+}`),
+		`hrun_at=$(`+now+`)`,
+		sh.Group(`for hrun_debt in `+list+`; do
+  printf '%s %s\n' "$hrun_boot" "$hrun_at" >"$hrun_state"/owed/.new &&
+  mv -f "$hrun_state"/owed/.new "$hrun_state"/owed/"$hrun_debt" || exit 1
+done`),
+	)
+}

@@ -1,0 +1,47 @@
+package program
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+)
+
+// Result is how a step has turned out; recipes.Result documents the fields.
+type Result struct {
+	Changed, Skipped bool
+	Err              error
+	Status           int
+	Stdout, Stderr   string
+}
+
+const resultOf = "result of "
+
+// ResultName returns a [Step.Name]. Place must be unique among the host's steps in the play.
+func ResultName(title, place string) string { return resultOf + title + " (" + place + ")" }
+
+// IsResult reports whether a fact is the result of a step. A play that depends on one is
+// built again once it is known, as for any other fact.
+func IsResult(fact string) bool { return strings.HasPrefix(fact, resultOf) }
+
+const factFormat = "%t %t %d %q %q %q"
+
+// Fact returns the result as the text of a fact. Of Err, it keeps only the message.
+func (r Result) Fact() string {
+	message := ""
+	if r.Err != nil {
+		message = r.Err.Error()
+	}
+	return fmt.Sprintf(factFormat, r.Changed, r.Skipped, r.Status, r.Stdout, r.Stderr, message)
+}
+
+// ParseResult is the inverse of [Result.Fact].
+func ParseResult(fact string) (r Result, err error) {
+	var message string
+	if _, err := fmt.Sscanf(fact, factFormat, &r.Changed, &r.Skipped, &r.Status, &r.Stdout, &r.Stderr, &message); err != nil {
+		return Result{}, fmt.Errorf("not the result of a task: %w", err)
+	}
+	if message != "" {
+		r.Err = errors.New(message)
+	}
+	return r, nil
+}

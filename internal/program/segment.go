@@ -1,0 +1,64 @@
+package program
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Segment is a part of a stage that every host finishes before any host starts the
+// next part. A stage without rolling handlers is one segment.
+type Segment struct {
+	Rolling bool
+	Parts   map[string]*Part // by host
+}
+
+// Part is one host's work in a segment.
+type Part struct {
+	Work []*Step
+
+	// These fields are set only in a rolling update; see recipes.Rolling.
+	Before, After, Gate []*Step
+	End                 []*Step // the marker of the unfinished update; empty if there is only Work
+	Rank                sh.Script
+	Batches             Batches
+	MaxFail             Limit
+}
+
+// Batches says how many of all hosts a batch holds. Batches are counted from 0.
+type Batches interface{ Size(batch, all int) int }
+
+// Limit says whether n of all hosts are too many.
+type Limit interface{ ExceededBy(n, all int) bool }
+
+// Flatten returns one segment with all that a read-only stage evaluates: tasks and
+// pending handlers, but not the steps around a rolling update.
+func Flatten(segments []Segment) Segment {
+	parts := map[string]*Part{}
+	for _, seg := range segments {
+		for host, part := range seg.Parts {
+			parts[host] = cmp.Or(parts[host], &Part{})
+			parts[host].Work = slices.Concat(parts[host].Work, part.Work, part.End)
+		}
+	}
+	return Segment{Parts: parts}
+}
+
+// Walk yields the steps in order, each followed by those that it contains.
+func Walk(steps ...*Step) iter.Seq[*Step] {
+	return func(yield func(*Step) bool) { walk(steps, yield) }
+}
+
+func walk(steps []*Step, yield func(*Step) bool) bool {
+	for _, s := range steps {
+		if !yield(s) || s.If != nil && !yield(s.If) {
+			return false
+		}
+		if b := s.Block; b != nil && !walk(slices.Concat(b.Body, b.Rescue, b.Always), yield) {
+			return false
+		}
+	}
+	return true
+}

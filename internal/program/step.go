@@ -1,0 +1,110 @@
+// Package program is the engine's model of a stage. Package recipes lowers a stage into
+// it once; from then on, the engine goes by a step's ID and kind, and never by the Go
+// type or the name of a task.
+package program
+
+import (
+	"time"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Step is one unit of a host's work.
+type Step struct {
+	// ID is the step's position among the host's steps in its stage, such as "4". The
+	// steps that only exist if step 4 turns out a certain way are "4.1", "4.2" and so on.
+	ID    string
+	Kind  Kind
+	Title string // in events
+	Name  string // by which a [Branch] or the play asks for the result; may be empty
+
+	// Task is probed, planned and applied. It is nil for a deferred task, which Query
+	// builds, and for the kinds that only direct the flow.
+	Task  tasks.Task
+	Query *Query
+
+	Notify []Marker // recorded as pending before a change starts
+	If     *Step    // the task runs only if this marker is pending, and is followed by it
+
+	Timeout, Delay time.Duration // 0 means the run's default
+	Attempts       int           // 0 means the run's default
+	User           string        // that the task's scripts run as; empty means the shell's
+	IgnoreFailure  bool
+
+	On *inventory.Host // runs the task instead of its owner; may be nil
+
+	// Exclusive means that On may be at work itself, so the task has to wait until all
+	// hosts have paused or finished.
+	Exclusive bool
+
+	// Repeatable means that an earlier step may have the same title, and so manage the
+	// same thing.
+	Repeatable bool
+
+	Marker *Marker // of a Handler
+	Covers []*Step // of the marker of a rolling update: the steps around the work
+	Block  *Block  // of a Try
+	Branch *Branch // of an After
+}
+
+// The IDs of facts that check mode cannot get. They stand for the work that the recipe
+// would add once it knows them.
+const (
+	RestOfHost = "host"
+	RestOfPlay = "play"
+)
+
+// Kind is the type of a step.
+type Kind int
+
+// The kinds of step.
+const (
+	Task    Kind = iota
+	Handler      // does the work of a pending marker, and removes it
+	Try
+	After
+	Barrier // waits for the other hosts that have one with the same title
+)
+
+// Block is work that reacts to its own failure.
+type Block struct {
+	Body, Rescue, Always []*Step
+
+	// Recovers means that the host goes on if Rescue succeeds. Otherwise Rescue is a
+	// rollback, and the failure stands.
+	Recovers bool
+}
+
+// Branch is work that depends on the result of an earlier step.
+type Branch struct {
+	Of, OfTitle string // the name and the title of that step
+
+	// Expand is pure: the engine also calls it with results that it only expects.
+	Expand func(Result) (Expansion, error)
+}
+
+// Expansion is what a [Branch] stands for. Its secrets are valid even with an error.
+type Expansion struct {
+	Steps    []*Step
+	Secrets  []sh.Secret
+	Warnings []string
+}
+
+// Query builds a task from what hosts print when the run reaches it.
+type Query struct {
+	From   []inventory.Host
+	Source sh.Script
+	Unless tasks.Task // read-only stages: if it is in sync, no host is asked; may be nil
+
+	// Resolve returns a valid task. The secrets are valid even with an error.
+	Resolve func([]Answer) (tasks.Task, []sh.Secret, error)
+}
+
+// Answer is one host's output for a [Query]; recipes.Answer documents the fields.
+type Answer struct {
+	Host, Printed     string
+	Err               error
+	Unasked, Excluded bool
+}

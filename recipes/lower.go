@@ -1,0 +1,192 @@
+package recipes
+
+import (
+	"errors"
+	"slices"
+	"strconv"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Program returns the stage's work in the form that the engine runs. It is for hrun's own
+// packages: the types of its result are internal, and may change.
+func (s *Stage) Program() []program.Segment {
+	segments := s.segments()
+	lowered := make([]program.Segment, len(segments))
+	for i, seg := range segments {
+		lowered[i] = program.Segment{Rolling: seg.Name != "", Parts: map[string]*program.Part{}}
+	}
+	working := map[string]bool{}
+	for _, h := range s.Hosts {
+		working[h.Name] = true
+	}
+	for _, h := range s.Hosts {
+		l := lowering{stage: s, host: h, working: working}
+		for i, seg := range segments {
+			if part := seg.Of[h.Name]; part != nil {
+				lowered[i].Parts[h.Name] = l.part(part)
+			}
+		}
+	}
+	return lowered
+}
+
+// lowering turns one host's work into steps.
+type lowering struct {
+	stage   *Stage
+	host    *Host
+	working map[string]bool // the hosts of the stage
+
+	prefix  string // of the IDs
+	count   int
+	dynamic bool // the work is added during the run
+}
+
+// below returns the lowering for the work that depends on a step.
+func (l lowering) below(s *program.Step) *lowering {
+	l.prefix, l.count = s.ID+".", 0
+	return &l
+}
+
+func (l *lowering) part(of *part) *program.Part {
+	p := &program.Part{Work: l.steps(of.Work), End: l.steps(of.Passed)}
+	if r := of.Rolling; r != nil {
+		p.Rank, p.Batches, p.MaxFail = r.Rank, r.batches(), r.MaxFail
+	}
+	for _, end := range p.End {
+		around := l.below(end)
+		p.Before, p.After, p.Gate = around.steps(of.Before), around.steps(of.After), around.steps(of.Gate)
+		end.Covers = slices.Concat(p.Before, p.After, p.Gate)
+	}
+	return p
+}
+
+// steps lowers a list of work, and nests what belongs to blocks.
+func (l *lowering) steps(work []Work) (top []*program.Step) {
+	blocks := map[*block]*program.Block{}
+	var list func(section) *[]*program.Step
+	list = func(in section) *[]*program.Step {
+		if in.block == nil {
+			return &top
+		}
+		b := blocks[in.block]
+		if b == nil {
+			b = &program.Block{Recovers: in.block.recovers}
+			blocks[in.block] = b
+			outer := list(in.block.outer)
+			*outer = append(*outer, &program.Step{Kind: program.Try, Title: "block", Block: b})
+		}
+		return [...]*[]*program.Step{body: &b.Body, rescue: &b.Rescue, always: &b.Always}[in.part]
+	}
+	var named map[string]bool // the titles of the steps from Host.Task
+	for _, w := range work {
+		s := l.step(w)
+		if w.options != nil || w.section.block != nil {
+			if named == nil {
+				named = map[string]bool{}
+			}
+			named[s.Title] = true
+		}
+		s.Repeatable = s.Kind == program.Task && (l.dynamic || named[s.Title])
+		to := list(w.section)
+		*to = append(*to, s)
+	}
+	return top
+}
+
+func (l *lowering) nextID() string {
+	l.count++
+	return l.prefix + strconv.Itoa(l.count)
+}
+
+func (l *lowering) step(w Work) *program.Step {
+	s := &program.Step{
+		ID: l.nextID(), Title: w.Task.String(), Notify: markers(w.Notify),
+		Timeout: w.Limits.Timeout, Attempts: w.Limits.Tries, Delay: w.Limits.Pause,
+	}
+	switch t := w.Task.(type) {
+	case handlerTask:
+		s.Kind, s.Task, s.Marker = program.Handler, t, new(t.Handler.marker())
+	case Delegated:
+		s.Task = t.Task
+		l.delegate(s, t.Host)
+	case Deferred:
+		s.Query = &program.Query{From: t.From, Source: t.Source, Unless: t.Unless, Resolve: t.resolve}
+	default:
+		s.Task = t
+	}
+	switch {
+	case w.barrier:
+		s.Kind, s.Task = program.Barrier, nil
+	case w.branch != nil:
+		s.Kind, s.Task, s.Branch = program.After, nil, l.branch(s, w.branch)
+	case w.options != nil:
+		l.options(s, w.options)
+	}
+	return s
+}
+
+func (l *lowering) options(s *program.Step, o *options) {
+	s.Name, s.User, s.IgnoreFailure = o.name, o.user, o.ignoreFailure
+	if o.on != nil {
+		s.Title = delegatedTitle(o.on.Name, s.Title)
+		l.delegate(s, *o.on)
+	}
+	for _, condition := range o.triggers {
+		s.Notify = append(s.Notify, program.ConditionMarker(condition))
+	}
+	if o.condition != "" {
+		m := program.ConditionMarker(o.condition)
+		s.If = &program.Step{ID: s.ID, Kind: program.Handler, Title: m.Name, Task: m, Marker: &m}
+	}
+}
+
+func (l *lowering) delegate(s *program.Step, to inventory.Host) {
+	if to.Name != l.host.Name {
+		s.On, s.Exclusive = &to, l.dynamic || l.working[to.Name]
+	}
+}
+
+func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
+	inner := *l.below(s)
+	inner.dynamic = true
+	return &program.Branch{Of: b.of.options.name, OfTitle: b.of.title, Expand: func(r program.Result) (program.Expansion, error) {
+		l := inner
+		work, e, err := l.host.expand(b, Result(r), l.stage.Tags)
+		if err == nil {
+			e.Steps = l.steps(work)
+		}
+		return e, err
+	}}
+}
+
+func markers(handlers []*Handler) (all []program.Marker) {
+	for _, hd := range handlers {
+		all = append(all, hd.marker())
+	}
+	return all
+}
+
+// resolve builds and validates the task.
+func (d Deferred) resolve(answers []program.Answer) (tasks.Task, []sh.Secret, error) {
+	converted := make([]Answer, len(answers))
+	for i, a := range answers {
+		converted[i] = Answer(a)
+	}
+	r, err := d.Make(converted)
+	if err != nil {
+		return nil, r.Secrets, err
+	}
+	switch t := r.Task.(type) {
+	case nil:
+		err = errors.New("the Make function returned no task")
+	case Delegated, Deferred, handlerTask:
+		err = errors.New("the Make function must not return a delegated task, a deferred task or a handler")
+	case validator:
+		err = t.Validate()
+	}
+	return r.Task, r.Secrets, err
+}

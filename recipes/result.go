@@ -1,0 +1,121 @@
+package recipes
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/program"
+)
+
+// Result is how a task has turned out. The zero value is a task that was in sync.
+type Result struct {
+	Changed bool  // the task has changed the host or, in check mode, would
+	Skipped bool  // it has not run: its condition was not met, or the run did not reach or select it
+	Err     error // why it failed; see [Step.IgnoreFailure] and [Host.Try]
+
+	// The output is that of a task that always runs or only reads, such as command.Run and
+	// command.Read, or else that of a script that failed. At most 16 MiB of each stream are
+	// kept, and known secrets are masked in Stderr. Pass new secrets to [Host.Conceal].
+	Status         int
+	Stdout, Stderr string
+}
+
+// After appends work that depends on the result of an earlier step of the host. When the
+// run gets here, it calls then, and does what that adds to h. An error fails the host
+// like a task.
+//
+// The function must be pure: hrun also calls it with results that it only expects, to save
+// round trips, and calls one at a time. It may notify the host's handlers, but not declare
+// new ones or ask for new facts. In check mode, the work is reported as waiting if the
+// result depends on a change that has not been made.
+//
+// A result belongs to one run. For work that must follow a change even after a crash, use
+// [Step.IfChanged] or a handler.
+func (h *Host) After(s Step, then func(h *Host, r Result) error) {
+	switch {
+	case s.host == nil || then == nil:
+		h.AddError(errors.New("After needs a step and a function"))
+	case s.host.Name != h.Name:
+		h.AddError(fmt.Errorf("After: %s is a task of %s; for the result of another host, use Play.Result in a later stage", s.title, s.host.Name))
+	default:
+		h.steps++
+		b := &branch{of: s, then: then, tags: h.tags, place: fmt.Sprintf("%s, task %d", h.place, h.steps), within: h.within}
+		h.append(Work{Task: Message{Name: "tasks after " + s.title}, branch: b})
+	}
+}
+
+// branch is a call of [Host.After].
+type branch struct {
+	of            Step
+	then          func(*Host, Result) error
+	tags          []string
+	place, within string
+}
+
+// Result returns the result of a step of an earlier stage, on any host, or false if that
+// stage has not run yet. The recipe should then return nil: hrun runs the stages so far, and
+// builds the play again. Later stages can so depend on the result, and work on hosts that
+// the inventory does not have, such as a machine whose address a command has printed.
+//
+// Err keeps only the failure's message. In check mode, the rest of the recipe is reported
+// as waiting if the result depends on a change that has not been made.
+func (p *Play) Result(s Step) (r Result, known bool) {
+	if s.host == nil || s.host.building {
+		p.AddError(errors.New("Play.Result needs a step of an earlier stage; within a stage, use Host.After"))
+		return Result{}, false
+	}
+	fact, known := p.known.Fact(s.host.Name, s.options.name)
+	if !known {
+		p.need(Need{Host: s.host.Host, Name: s.options.name, All: true})
+		return Result{}, false
+	}
+	parsed, err := program.ParseResult(fact)
+	if err != nil {
+		p.AddError(fmt.Errorf("fact %s: %w", s.options.name, err))
+	}
+	return Result(parsed), err == nil
+}
+
+// expand returns the work that a branch adds for a result, and leaves the host and its
+// play as they were, but for new secrets. The function gets the same Host as the role, so
+// that it cannot add to another one by mistake.
+func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e program.Expansion, err error) {
+	p := h.play
+	p.expansion.Lock()
+	defer p.expansion.Unlock()
+	state, outer, handlers, rolling := h.draft, h.Work, h.Handlers, h.Rolling
+	faults, needs, warnings, secrets := p.faults, p.asked.needs, p.Warnings, len(p.Concealed())
+	defer func() {
+		e.Secrets, e.Warnings = slices.Clone(p.Concealed()[secrets:]), p.Warnings
+		h.draft, h.Work, h.Handlers, h.Rolling = state, outer, handlers, rolling
+		p.faults, p.asked.needs, p.Warnings = faults, needs, warnings
+	}()
+	h.draft = draft{expanding: true, tags: b.tags, place: b.place, within: b.within + "after " + b.of.title + ": "}
+	h.Work, h.Handlers = nil, slices.Clone(handlers)
+	p.faults, p.asked.needs, p.Warnings = nil, nil, nil
+
+	h.AddError(b.then(h, r))
+	h.dropRolling()
+	h.merge()
+	h.checkHandlers()
+	switch {
+	case len(h.Handlers) > len(handlers) || h.Rolling != rolling:
+		h.AddError(errors.New("declare handlers and rolling updates outside After, so that the next run finds them after a crash"))
+	case len(p.asked.needs) > 0:
+		h.AddError(fmt.Errorf("the fact %s is not known: ask for it outside After", p.asked.needs[0]))
+	}
+	work = slices.DeleteFunc(slices.Clone(h.Work), func(w Work) bool { return !p.filter.keeps(w, stageTags) })
+	return work, e, h.expansionError(append(h.errs, p.faults.ErrorOrNil()), outer)
+}
+
+// expansionError joins the errors of an expansion. As in the build, a secret's placeholder
+// is ordinary text if neither the new work nor the rest of the play has a secret.
+func (h *Host) expansionError(errs []error, outer []Work) error {
+	placeholder := func(err error) bool { return errors.As(err, new(*UnrevealedError)) }
+	h.Work = slices.Concat(outer, h.Work)
+	if slices.ContainsFunc(errs, placeholder) && !h.play.hasSecret() {
+		errs = slices.DeleteFunc(errs, placeholder)
+	}
+	return errors.Join(errs...)
+}

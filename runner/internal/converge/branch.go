@@ -1,0 +1,109 @@
+package converge
+
+import (
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// expansion is the work that a branch stands for, given one result.
+type expansion struct {
+	result   program.Result
+	items    []*item
+	warnings []string
+	err      error
+	taken    bool // see [item.take]
+}
+
+// source returns the item whose result the branch needs, or nil if the run has left it out.
+func (it *item) source() *item { return it.host.named[it.step.Branch.Of] }
+
+// outcome returns the result of an item that has run or never will. The item may be nil.
+func (it *item) outcome() program.Result {
+	if it == nil || !it.reported {
+		return program.Result{Skipped: true}
+	}
+	return it.result
+}
+
+// take says that the run has reached the branch, and that its expansion is that of the
+// real result.
+func (it *item) take() {
+	if e := it.expansion; !e.taken {
+		e.taken = true
+		it.host.events.Warn(e.warnings...)
+	}
+}
+
+// expand returns the branch's work for a result, which may be one that is only expected.
+// Work for another result is dropped; none of it has run.
+func (it *item) expand(r program.Result) *expansion {
+	if e := it.expansion; e != nil {
+		if e.result == r {
+			return e
+		}
+		for _, dropped := range descendants(e.items) {
+			dropped.lazy = true
+			it.host.seen.drop(dropped)
+			delete(it.host.named, dropped.step.Name)
+		}
+	}
+	var made program.Expansion
+	e := &expansion{result: r}
+	e.err = fault.Protect(func() (err error) {
+		made, err = it.step.Branch.Expand(r)
+		return err
+	})
+	mask := &it.host.events.Mask
+	mask.Add(made.Secrets...)
+	in := it.scope
+	in.dynamic, in.lazy = true, false
+	e.items, e.warnings = it.host.add(made.Steps, in), made.Warnings
+	for _, added := range descendants(e.items) {
+		if added.independent = it.independent; added.task != nil {
+			mask.AddTask(added.task)
+		}
+	}
+	it.expansion = e
+	return e
+}
+
+// waitError is why check mode cannot tell what a step will do.
+type waitError struct{ why, step string }
+
+func (e waitError) Error() string { return e.why + " " + e.step }
+
+func dependsOn(title string) error { return waitError{"it depends on the result of", title} }
+
+// settleBranch reports a branch that has no work to show: its function has failed, or
+// check mode does not know the result.
+func (it *item) settleBranch() error {
+	if source := it.source(); source == nil || !source.unknown {
+		return it.fail(it.expansion.err)
+	}
+	why := dependsOn(it.step.Branch.OfTitle)
+	it.postpone(why)
+	it.host.forecast.mayNotifyAll(it, why)
+	return nil
+}
+
+// settleBlock reports, in check mode, that a block's rescue waits for the changes that
+// might fail.
+func (it *item) settleBlock() {
+	it.reported = true
+	for _, risky := range leaves(it.body) {
+		if risky.differs && !risky.silent() {
+			postponeRescue(it.rescue, waitError{"it runs only if the block fails, from", risky.step.Title})
+			return
+		}
+	}
+}
+
+func postponeRescue(rescue []*item, why error) {
+	for _, it := range descendants(rescue) {
+		if it.step.Kind != program.Try && it.step.Kind != program.Barrier {
+			it.report(report.Waiting, why)
+			it.host.forecast.mayRun(it, why)
+		}
+	}
+}

@@ -1,0 +1,130 @@
+package converge
+
+import (
+	"errors"
+	"iter"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/program"
+)
+
+// worker is a host's share of one call of [Fleet.Each]. If the host may have to wait for
+// others, the work is a coroutine, so that it waits without holding a fork.
+type worker struct {
+	host *Host
+	work func()
+
+	resume func() (pause, bool)
+	yield  func(pause) bool
+	paused pause // the zero value if it has finished
+	err    error // for the barrier that it leaves
+}
+
+// pause is why a host has stopped in the middle of its work.
+type pause struct {
+	why     reason
+	barrier string
+	ahead   []string // the barriers that follow
+}
+
+type reason int
+
+const (
+	finished   reason = iota
+	delegating        // it needs a host that may be at work
+	delegated         // it has used that host, and must not go on before the others that need one
+	atBarrier
+)
+
+// Each calls work for every host, and waits. A panic fails only that host.
+func (f *Fleet) Each(w Width, hosts []*Host, work func(*Host)) {
+	crew := make([]*worker, len(hosts))
+	for i, h := range hosts {
+		crew[i] = &worker{host: h, work: func() {
+			defer h.failOnPanic()
+			work(h)
+		}}
+	}
+	for due := crew; len(due) > 0; due = f.release(crew) {
+		began := f.changes.Load()
+		f.parallel(w, len(due), func(i int) {
+			since := began
+			if f.width(w) == 1 {
+				since = f.changes.Load()
+			}
+			due[i].host.seen.resume(since)
+			due[i].run()
+		})
+		crew = slices.DeleteFunc(crew, func(k *worker) bool { return k.paused.why == finished })
+	}
+}
+
+// run continues the work until it pauses or ends.
+func (k *worker) run() {
+	if !k.host.pauses {
+		k.work()
+		return
+	}
+	if k.resume == nil {
+		k.resume, _ = iter.Pull(func(yield func(pause) bool) { // Each runs it to its end, so it needs no stop
+			k.host.worker, k.yield = k, yield
+			k.work()
+		})
+	}
+	k.paused, _ = k.resume()
+}
+
+// release returns the workers that go on next. All of them are paused.
+func (f *Fleet) release(crew []*worker) []*worker {
+	those := func(match func(pause) bool) []*worker {
+		return slices.DeleteFunc(slices.Clone(crew), func(k *worker) bool { return !match(k.paused) })
+	}
+	// One at a time, because the owner of one task may be the delegate of another.
+	if i := slices.IndexFunc(crew, func(k *worker) bool { return k.paused.why == delegating }); i >= 0 {
+		return []*worker{crew[i]}
+	}
+	if due := those(func(p pause) bool { return p.why == delegated }); len(due) > 0 || len(crew) == 0 {
+		return due
+	}
+	f.snapshot()
+	awaited := map[string]bool{}
+	for _, k := range crew {
+		for _, barrier := range k.paused.ahead {
+			awaited[barrier] = true
+		}
+	}
+	if due := those(func(p pause) bool { return !awaited[p.barrier] }); len(due) > 0 {
+		return due
+	}
+	for _, k := range crew {
+		k.err = errBarrierOrder
+	}
+	return slices.Clone(crew)
+}
+
+var errBarrierOrder = errors.New("the hosts wait for each other, because they have their barriers in different orders")
+
+// pause returns when [Fleet.release] lets the host go on.
+func (h *Host) pause(p pause) error {
+	k := h.worker
+	k.yield(p)
+	err := k.err
+	k.err = nil
+	return err
+}
+
+// meet waits at a barrier, which is one of the items.
+func (h *Host) meet(barrier *item, items []*item) error {
+	p := pause{why: atBarrier, barrier: barrier.step.Title}
+	for _, it := range leaves(items) {
+		if it.step.Kind == program.Barrier && !it.reported && it.step.Title != p.barrier {
+			p.ahead = append(p.ahead, it.step.Title)
+		}
+	}
+	if err := h.pause(p); err != nil {
+		return barrier.fail(err)
+	}
+	h.pending = h.pending || h.fleet.planned.Load()
+	barrier.reported, barrier.result.Err = true, h.stopped()
+	return nil
+}

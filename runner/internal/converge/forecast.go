@@ -1,0 +1,90 @@
+package converge
+
+import (
+	"cmp"
+
+	"github.com/hrun-dev/hrun/internal/program"
+)
+
+// forecast says what the planned changes of a host mean for its later steps. It goes by
+// the names of markers, as the host does, so that it holds across stages and flushes. The
+// zero value has no changes.
+type forecast struct {
+	pending map[string]bool  // whether a marker will be pending; absent if that stays as it is
+	maybe   map[string]error // check mode: why a marker may become pending
+	titles  map[string]bool  // check mode: the tasks that would change
+}
+
+func set[V any](m *map[string]V, key string, value V) {
+	if *m == nil {
+		*m = map[string]V{}
+	}
+	(*m)[key] = value
+}
+
+// add accounts for the change of an item.
+func (f *forecast) add(it *item) {
+	for _, m := range it.notify {
+		if it.waits() && m.IsCondition() {
+			set(&f.maybe, m.Name, dependsOn(it.step.Title))
+		} else {
+			set(&f.pending, m.Name, true)
+		}
+	}
+	if m := it.marker(); m != nil {
+		set(&f.pending, m.Name, false)
+		delete(f.maybe, m.Name)
+	}
+}
+
+// waits reports, in check mode, whether it is open if the item will change anything.
+func (it *item) waits() bool { return it.unknown && !it.result.Changed }
+
+// mayRun accounts for an item that runs only if something fails.
+func (f *forecast) mayRun(it *item, why error) {
+	for _, m := range it.notify {
+		set(&f.maybe, m.Name, why)
+	}
+	switch {
+	case it.marker() != nil && f.maybe[it.marker().Name] == why:
+		delete(f.maybe, it.marker().Name)
+	case it.step.Kind == program.After:
+		f.mayNotifyAll(it, why)
+	}
+}
+
+// mayNotifyAll accounts for a branch whose work is not known.
+func (f *forecast) mayNotifyAll(branch *item, why error) {
+	for _, it := range branch.host.items {
+		if m := it.marker(); m != nil && it.stage == branch.stage && !m.IsCondition() && !m.IsUpdate() {
+			set(&f.maybe, m.Name, cmp.Or(f.maybe[m.Name], why))
+		}
+	}
+}
+
+// output returns what the item's probe will print by then.
+func (f *forecast) output(it *item) string {
+	if m := it.marker(); m != nil {
+		switch pending, known := f.pending[m.Name]; {
+		case pending:
+			return program.Pending
+		case known:
+			return program.NotPending
+		}
+	}
+	return it.seen.Stdout
+}
+
+// doubt returns why a handler or a conditional task with nothing to do may yet run.
+func (f *forecast) doubt(it *item) error {
+	if m := cmp.Or(it.when, it).marker(); m != nil {
+		return f.maybe[m.Name]
+	}
+	return nil
+}
+
+// due reports whether the task's condition will be met. Until its marker is observed, it
+// is taken to be.
+func (it *item) due(f *forecast) bool {
+	return it.when == nil || it.when.seen == nil || f.output(it.when) != program.NotPending
+}

@@ -1,0 +1,115 @@
+package converge
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// observe makes sure that the local items have valid observations.
+func (h *Host) observe(ctx context.Context, wanted []*item) error {
+	_, err := h.observeAhead(ctx, wanted, nil)
+	return err
+}
+
+// observeAhead is like observe. If that takes a round trip, it reports true, and the trip
+// also probes the later items. A host's first one carries the probes of all its later work,
+// so that a run with nothing to do needs no second one.
+func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed bool, err error) {
+	now, first := h.seen.now(), h.seen.prime()
+	due := h.unobserved(wanted, later, first && !h.fleet.cfg.NoLookahead)
+	if len(due) == 0 {
+		return false, nil
+	}
+	b := newBatch(due)
+	var checked []*item
+	if first {
+		b.Scripts, checked = handlerScripts(h)
+	}
+	h.events.Progress(due[0].stage, h.Name, "probing", "")
+	defer h.events.Progress("", h.Name, "", "") // the host may have to wait for others now
+	var timeout error
+	err = h.session.Do(ctx, b, func(r session.Result) {
+		switch {
+		case r.Kind != session.Ran:
+			h.seen.record(h.items[r.ID], r, now)
+		case r.TimedOut():
+			timeout = r.Err
+		case r.ID == 0:
+			h.leftover = parseLeftover(r.Stdout)
+		case r.Err != nil:
+			checked[r.ID-1].unsupported = &tasks.FinalError{Err: errors.New(fault.Reason(r.Stderr))}
+		}
+	})
+	if first && err == nil {
+		h.leftover.dir.boot = h.session.Status().BootID
+	}
+	return true, cmp.Or(timeout, err)
+}
+
+// unobserved returns the wanted items that lack a valid observation. If there are any, it
+// adds the later ones that lack one. With all, it adds all that are worth probing early.
+func (h *Host) unobserved(wanted, later []*item, all bool) (due []*item) {
+	isWanted := make([]bool, len(h.items))
+	for _, it := range wanted {
+		if !it.directs() {
+			isWanted[it.id] = true
+		}
+		if it.when != nil {
+			isWanted[it.when.id] = true
+		}
+	}
+	hung := hangs{}
+	for _, it := range h.items {
+		h.seen.settleTimeout(it, isWanted[it.id])
+		switch {
+		case !it.local() && it.shortcut() == nil:
+		case !isWanted[it.id]:
+			if all && !it.lazy && !it.reported {
+				due = append(due, it)
+			}
+		case h.seen.valid(it) && (!all || it.lazy || it.reported):
+			hung.note(it)
+		case hung.hopeless && !it.endsUpdate():
+			h.seen.record(it, session.Result{Kind: session.Probed, ID: it.id, Err: errNotProbed}, h.seen.now())
+		default:
+			due, hung.inARow = append(due, it), 0
+		}
+	}
+	if len(due) == 0 || all {
+		return due
+	}
+	for _, it := range later {
+		if !isWanted[it.id] && !it.lazy && !h.seen.valid(it) {
+			due = append(due, it)
+		}
+	}
+	return due
+}
+
+// newBatch returns a batch with the probes of the items, which belong to one host.
+func newBatch(items []*item) session.Batch {
+	h := items[0].host
+	b := session.Batch{Probes: make([]session.Probe, len(items))}
+	for i, it := range items {
+		b.Probes[i] = session.Probe{
+			ID: it.id, Revision: it.revision, Task: cmp.Or(it.shortcut(), it.task), User: it.step.User,
+			Timeout: it.timeout(), Owner: it.owner.Name, Step: it.step,
+		}
+	}
+	listed := h.items // which may have grown by the time that a timer fires
+	b.Slow = func(id int) { h.events.Progress(listed[id].stage, h.Name, "probing", listed[id].step.Title) }
+	return b
+}
+
+// invalidate drops the task's observation, on whichever host it was made.
+func (it *item) invalidate() {
+	if it.away != nil {
+		it.away.outdated = true
+	}
+	it.host.seen.drop(it)
+}

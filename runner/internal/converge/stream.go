@@ -1,0 +1,137 @@
+package converge
+
+import (
+	"context"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+)
+
+// do runs the items, unless the host has failed. A failure that the recipe does not handle
+// fails the host.
+func (h *Host) do(ctx context.Context, items []*item) {
+	for len(items) > 0 && !h.Failed() && ctx.Err() == nil {
+		var last *outlook
+		h.lastFailed = nil
+		err := h.conn.retry(ctx, func() (err error) {
+			last, err = h.follow(ctx, items)
+			return err
+		})
+		if _, ok := err.(*fault.PanicError); ok {
+			err = blame(items).fail(err)
+		}
+		switch failed := h.lastFailed; {
+		case err == nil && ctx.Err() == nil:
+			h.conclude(ctx, last.failed)
+			return
+		case ctx.Err() != nil || !fault.Is[*fault.TaskError](err) || failed == nil || !failed.contained():
+			h.look(items) // takes the branches that the last chain has passed
+			h.Fail(ctx, items[0].stage, err)
+		}
+	}
+}
+
+// blame returns the item that a panic outside any task is reported for.
+func blame(items []*item) *item {
+	for _, it := range leaves(items) {
+		if !it.reported {
+			return it
+		}
+	}
+	return items[0]
+}
+
+// follow does the items until none is left, and returns the final outlook. If it is called
+// again after an error, it continues with those that have no result yet.
+func (h *Host) follow(ctx context.Context, items []*item) (*outlook, error) {
+	for {
+		o := h.look(items)
+		skip(o.skipped)
+		if o.next == nil || h.Failed() { // it may have been lost while it worked for another host
+			return o, nil
+		}
+		if err := ctx.Err(); err != nil {
+			return o, err
+		}
+		if err := h.advance(ctx, o, items); err != nil {
+			return o, err
+		}
+	}
+}
+
+// advance makes some progress with the next step, according to its kind.
+func (h *Host) advance(ctx context.Context, o *outlook, all []*item) error {
+	it := o.next
+	switch it.step.Kind {
+	case program.Try:
+		it.settleBlock()
+		return nil
+	case program.After:
+		return it.settleBranch()
+	case program.Barrier:
+		return h.meet(it, all)
+	}
+	if it.local() {
+		if probed, err := h.observeAhead(ctx, o.chain, o.beyond); err != nil || probed && o.open != nil {
+			return err // what was found may change the outlook
+		}
+		return h.convergeOnce(ctx, o.chain, o.beyond)
+	}
+	switch needed, err := it.needed(ctx); {
+	case err != nil:
+		return err
+	case !needed:
+		return h.convergeOnce(ctx, []*item{it}, nil)
+	case it.deferred():
+		return resolveAll(ctx, h, leading(o.chain, (*item).deferred))
+	}
+	return it.delegate(ctx)
+}
+
+// needed reports whether a task is to run, as far as its condition goes.
+func (it *item) needed(ctx context.Context) (bool, error) {
+	if it.when == nil {
+		return true, nil
+	}
+	err := it.host.observe(ctx, []*item{it.when})
+	return err == nil && it.when.seen.Err == nil && it.due(it.host.forecast), err
+}
+
+// conclude fails the host for the failures that its blocks have passed on.
+func (h *Host) conclude(ctx context.Context, failed []*item) {
+	if len(failed) == 0 || h.Failed() {
+		return
+	}
+	if first := failed[0].result.Err; fault.Is[*fault.StoppedError](first) {
+		h.Outcome.HoldBack(first)
+	} else {
+		h.Fail(ctx, failed[0].stage, first)
+	}
+	for _, it := range failed[1:] {
+		h.Outcome.later = append(h.Outcome.later, it.result.Err)
+	}
+}
+
+// attempt calls work, with retries, unless the host has failed. Its error fails the
+// host; a panic is blamed on the item.
+func (h *Host) attempt(ctx context.Context, first *item, work func() error) {
+	if h.Failed() || ctx.Err() != nil {
+		return
+	}
+	err := h.conn.retry(ctx, work)
+	if _, ok := err.(*fault.PanicError); ok {
+		err = blame([]*item{first}).fail(err)
+	}
+	if err != nil || ctx.Err() != nil {
+		h.Fail(ctx, first.stage, err)
+	}
+}
+
+// leading returns the longest prefix whose items all match.
+func leading(items []*item, match func(*item) bool) []*item {
+	n := 0
+	for n < len(items) && match(items[n]) {
+		n++
+	}
+	return items[:n]
+}
