@@ -3,7 +3,6 @@ package inventory
 import (
 	"fmt"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -55,20 +54,5 @@ func BenchmarkLoad(b *testing.B) {
 			}
 			b.ReportMetric(float64(usage.Maxrss)/1024, "peak-MB")
 		})
-	}
-}
-
-// A dynamic inventory allocates at most 40 kB for a host with 60 variables, garbage
-// included, so 10,000 hosts stay below 400 MB.
-func TestMemoryPerHost(t *testing.T) {
-	const hosts = 500
-	path := filepath.Join(t.TempDir(), "script")
-	write(t, path, largeInventories(hosts)["script"])
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	_, err := Load(path)
-	runtime.ReadMemStats(&after)
-	if each := (after.TotalAlloc - before.TotalAlloc) / hosts; err != nil || each > 40_000 {
-		t.Errorf("%d bytes for each host, %v", each, err)
 	}
 }

@@ -17,12 +17,12 @@ func TestWhatCannotBeDelegated(t *testing.T) {
 		hosts []inventory.Host
 		on    func(*recipes.Host)
 	}{
-		"the task is already delegated": {[]inventory.Host{web}, func(h *recipes.Host) { h.DoOn(inventory.Host{Name: "other"}, out) }},
+		"the task is already delegated": {[]inventory.Host{web}, func(h *recipes.Host) { h.Do(recipes.Delegated{Host: inventory.Host{Name: "other"}, Task: out}) }},
 		"-> lb: no task to delegate": {[]inventory.Host{web}, func(h *recipes.Host) {
 			h.Handler("x", bell{}).Rolling = &recipes.Rolling{Name: "r", After: []tasks.Task{recipes.Delegated{Host: lb}}}
 		}},
-		"a deferred task cannot be delegated": {[]inventory.Host{web}, func(h *recipes.Host) { h.DoOn(lb, recipes.Late{Name: "late"}) }},
-		"the text is bad":                     {[]inventory.Host{web}, func(h *recipes.Host) { h.DoOn(lb, note{Name: "x", Bad: true}) }},
+		"a deferred task cannot be delegated": {[]inventory.Host{web}, func(h *recipes.Host) { h.Do(recipes.Delegated{Host: lb, Task: recipes.Deferred{Name: "late"}}) }},
+		"the text is bad":                     {[]inventory.Host{web}, func(h *recipes.Host) { h.Do(recipes.Delegated{Host: lb, Task: note{Name: "x", Bad: true}}) }},
 	} {
 		_, err := recipes.Build(nil, nil, recipeFunc(func(p *recipes.Play) error {
 			p.Stage("s", c.hosts, recipes.RoleFunc(func(h *recipes.Host) error { c.on(h); return nil }))
@@ -34,9 +34,9 @@ func TestWhatCannotBeDelegated(t *testing.T) {
 	}
 }
 
-func ExampleHost_DoOn() {
+func ExampleDelegated() {
 	h := &recipes.Host{Host: inventory.Host{Name: "web01"}}
-	h.DoOn(inventory.Host{Name: "lb01"}, note{Name: "web01 drained"})
+	h.Do(recipes.Delegated{Host: inventory.Host{Name: "lb01"}, Task: note{Name: "web01 drained"}})
 	fmt.Println(h.Name, h.Work[0].Task)
 	// Output: web01 -> lb01: note web01 drained
 }

@@ -21,9 +21,9 @@ func (taggedSite) Build(p *recipes.Play) error {
 	}
 	web := recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(task("shared"))
-		h.Tag("config").DoThen(task("conf"), h.Handler("reload", command.Action{Script: ":"}))
+		withTags(h, "config").DoThen(task("conf"), h.Handler("reload", command.Action{Script: ":"}))
 		h.Flush()
-		h.Tag(recipes.Never, "reset").Do(task("wipe"))
+		withTags(h, recipes.Never, "reset").Do(task("wipe"))
 		return nil
 	})
 	hosts := p.Inventory.Hosts()
@@ -107,7 +107,7 @@ func (r oneRole) Build(p *recipes.Play) error {
 func TestOnlyTasksWithEqualTagsAreMerged(t *testing.T) {
 	set := func(names ...string) packages.Set { return packages.Set{Names: names} }
 	_, got := selection(t, recipes.Filter{Tags: []string{"web"}}, oneRole(func(h *recipes.Host) {
-		h.Tag("web").Do(set("curl"), set("nginx"))
+		withTags(h, "web").Do(set("curl"), set("nginx"))
 		h.Do(set("vim"))
 	}))
 	if want := set("curl", "nginx").String(); got != want {
@@ -126,7 +126,7 @@ func TestFilterKeepsRollingUpdatesWhole(t *testing.T) {
 				} else {
 					restart.Rolling = update
 				}
-				h.Tag(h.Name).DoThen(recipes.Message{Name: "conf"}, restart)
+				withTags(h, h.Name).DoThen(recipes.Message{Name: "conf"}, restart)
 			}))
 			if err != nil {
 				t.Fatal(err)
@@ -148,8 +148,8 @@ func TestFilterKeepsHostsThatHadNoTasks(t *testing.T) {
 
 func TestInvalidTagsAndActionsFailTheBuild(t *testing.T) {
 	for want, role := range map[string]oneRole{
-		"must be one word":    func(h *recipes.Host) { h.Tag("a,b") },
-		"is reserved":         func(h *recipes.Host) { h.Tag("all") },
+		"must be one word":    func(h *recipes.Host) { withTags(h, "a,b") },
+		"is reserved":         func(h *recipes.Host) { withTags(h, "all") },
 		"the script is empty": func(h *recipes.Host) { h.Handler("x", command.Action{}) },
 	} {
 		if _, err := recipes.Build(recipestest.Inventory(t, "[web]\nweb1\n"), nil, role); err == nil || !strings.Contains(err.Error(), want) {

@@ -33,7 +33,7 @@ func (s Server) On(h *recipes.Host) error {
 		After:  []tasks.Task{file.Absent{Path: "/var/www/drained"}},
 		Gate:   []tasks.Task{wait.For(condition.HTTP{URL: "http://localhost/"}, time.Minute)},
 	}
-	h.DoWithin(recipes.Limits{Timeout: 10 * time.Minute, Tries: 3}, packages.Set{Names: []string{"nginx-light"}})
+	h.Task(packages.Set{Names: []string{"nginx-light"}}).Timeout(10*time.Minute).Retry(3, 0)
 	h.DoThen(file.Content{Path: "/etc/nginx/conf.d/site.conf", Body: "# " + machine.Debian + "\n" + s.Page}, restart)
 	h.Do(systemd.Running("nginx"))
 	return nil
@@ -117,14 +117,14 @@ func (v Verified) Build(p *recipes.Play) error {
 	if len(hosts) == 1 {
 		p.Warn("%s is the only server: when it is down, so is the site", hosts[0].Name)
 	}
-	p.Stage("together", []inventory.Host{recipes.Operator(p.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
-		h.Do(recipes.Late{Name: "one token for all", From: hosts, Source: "sha256sum </etc/join/token", Make: func(said []recipes.Answer) (recipes.Made, error) {
-			return recipes.Made{Task: Alike{Said: said}}, nil
+	p.Stage("together", []inventory.Host{recipes.ControlNode(p.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(recipes.Deferred{Name: "one token for all", From: hosts, Source: "sha256sum </etc/join/token", Make: func(said []recipes.Answer) (recipes.Resolved, error) {
+			return recipes.Resolved{Task: Alike{Said: said}}, nil
 		}})
 		return nil
 	}))
 	for _, s := range p.Stages[from:] {
-		s.Survey = true
+		s.SetReadOnly(true)
 	}
 	return nil
 }
@@ -200,7 +200,7 @@ func ExamplePlay_Warn() {
 	}
 	fmt.Println(play.Warnings)
 	for _, stage := range play.Stages {
-		fmt.Println(stage.Name, stage.Survey, len(stage.Hosts))
+		fmt.Println(stage.Name, stage.ReadOnly(), len(stage.Hosts))
 	}
 	// Output:
 	// [web1 is the only server: when it is down, so is the site]

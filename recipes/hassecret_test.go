@@ -34,8 +34,8 @@ func (w written) Build(p *recipes.Play) error {
 		}
 		h.DoThen(file.Content{Path: "/doc", Body: "Logs have (secret) in place of a password.\n"}, h.Handler("tell", saying{"echo '(secret)'"}))
 		h.Do(command.Command{Name: "log", Creates: "/x", Script: "echo '(secret)'"})
-		h.Do(recipes.Late{Name: "late", From: []inventory.Host{h.Host}, Source: "cat /doc", Make: func([]recipes.Answer) (recipes.Made, error) {
-			return recipes.Made{Task: file.Content{Path: "/late", Body: "(secret)"}}, nil
+		h.Do(recipes.Deferred{Name: "late", From: []inventory.Host{h.Host}, Source: "cat /doc", Make: func([]recipes.Answer) (recipes.Resolved, error) {
+			return recipes.Resolved{Task: file.Content{Path: "/late", Body: "(secret)"}}, nil
 		}})
 		if w.More != nil {
 			w.More(h)
@@ -69,7 +69,7 @@ func TestWordIsTextInPlayWithoutSecrets(t *testing.T) {
 	if len(work) != 3 {
 		t.Fatalf("the host has %d tasks", len(work))
 	}
-	if made, err := work[2].Task.(recipes.Late).Make(nil); err != nil || made.Task == nil {
+	if made, err := work[2].Task.(recipes.Deferred).Make(nil); err != nil || made.Task == nil {
 		t.Errorf("the late task: %v, %v", made, err)
 	}
 
@@ -92,7 +92,7 @@ func TestWordIsTextInPlayWithoutSecrets(t *testing.T) {
 			h.Do(file.Secret{Path: "/key", Body: secret})
 		}}},
 		"the gate of a turn": {variables, written{More: func(h *recipes.Host) {
-			h.TakeTurns(&recipes.Rolling{Name: "web", Gate: []tasks.Task{file.Secret{Path: "/key", Body: secret}}})
+			h.RollingUpdate(&recipes.Rolling{Name: "web", Gate: []tasks.Task{file.Secret{Path: "/key", Body: secret}}})
 		}}},
 		"a variable that a role decodes": {variables, written{More: func(h *recipes.Host) {
 			var text sh.Secret
@@ -118,10 +118,10 @@ func TestVariablesAreDecodedInLateTasks(t *testing.T) {
 		t.Fatal(err)
 	}
 	play, err := recipes.BuildKnowing(recipes.Facts{"web1": {"word": "(secret)\n"}, "web2": {"word": "(secret)\n"}}, inv, nil, written{More: func(h *recipes.Host) {
-		h.Do(recipes.Late{Name: "decoding", From: []inventory.Host{h.Host}, Source: "cat /doc", Make: func([]recipes.Answer) (recipes.Made, error) {
+		h.Do(recipes.Deferred{Name: "decoding", From: []inventory.Host{h.Host}, Source: "cat /doc", Make: func([]recipes.Answer) (recipes.Resolved, error) {
 			var text sh.Secret
 			err := h.Decode("text", &text)
-			return recipes.Made{Task: file.Content{Path: "/late", Body: "(secret)"}}, err
+			return recipes.Resolved{Task: file.Content{Path: "/late", Body: "(secret)"}}, err
 		}})
 	}})
 	if err != nil {
@@ -130,7 +130,7 @@ func TestVariablesAreDecodedInLateTasks(t *testing.T) {
 	var all sync.WaitGroup
 	for _, h := range play.Stages[0].Hosts {
 		all.Go(func() {
-			if _, err := h.Work[3].Task.(recipes.Late).Make(nil); !errors.As(err, new(*recipes.UnrevealedError)) {
+			if _, err := h.Work[3].Task.(recipes.Deferred).Make(nil); !errors.As(err, new(*recipes.UnrevealedError)) {
 				t.Errorf("%s: the secret that was decoded is not known: %v", h.Name, err)
 			}
 		})

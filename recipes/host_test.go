@@ -153,7 +153,7 @@ func TestSegmentsFollowTheOrderOfTheHandlers(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []string
-	for _, seg := range s.Segments() {
+	for _, seg := range segments(s) {
 		line := seg.Name + ":"
 		for _, w := range seg.Of["a"].Work {
 			line += " " + w.Task.String() + ","

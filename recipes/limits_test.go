@@ -15,9 +15,9 @@ func TestLimits(t *testing.T) {
 		want string // part of the fault; empty if there is none
 		role func(h *recipes.Host)
 	}{
-		{"", func(h *recipes.Host) { h.DoWithin(five, x); h.DoWithin(five, x, h.Handler("ring", bell{})) }},
-		{"note x is added twice with different limits", func(h *recipes.Host) { h.DoWithin(five, x); h.Do(x) }},
-		{"values must not be negative", func(h *recipes.Host) { h.DoWithin(recipes.Limits{Timeout: -time.Second}, x) }},
+		{"", func(h *recipes.Host) { doWithin(h, five, x); doWithin(h, five, x, h.Handler("ring", bell{})) }},
+		{"note x is added twice with different limits", func(h *recipes.Host) { doWithin(h, five, x); h.Do(x) }},
+		{"values must not be negative", func(h *recipes.Host) { doWithin(h, recipes.Limits{Timeout: -time.Second}, x) }},
 	} {
 		p, err := recipes.Build(&inventory.Inventory{}, nil, recipeFunc(func(p *recipes.Play) error {
 			p.Stage("s", []inventory.Host{{Name: "a"}}, recipes.RoleFunc(func(h *recipes.Host) error { c.role(h); return nil }))

@@ -39,9 +39,9 @@ func TestNeighboursThatCanBeOneBecomeOne(t *testing.T) {
 			h.Do(goods{"buy", "d"})
 		}, "buy a b -> ring knock|buy c -> ring|buy d"},
 		"other limits": {func(h *recipes.Host) {
-			h.DoWithin(recipes.Limits{Tries: 2}, goods{"buy", "a"})
-			h.DoWithin(recipes.Limits{Tries: 2}, goods{"buy", "b"})
-			h.DoWithin(recipes.Limits{Tries: 3}, goods{"buy", "c"})
+			doWithin(h, recipes.Limits{Tries: 2}, goods{"buy", "a"})
+			doWithin(h, recipes.Limits{Tries: 2}, goods{"buy", "b"})
+			doWithin(h, recipes.Limits{Tries: 3}, goods{"buy", "c"})
 		}, "buy a b|buy c"},
 		"a flush between": {func(h *recipes.Host) {
 			ring := h.Handler("ring", bell{"1"})

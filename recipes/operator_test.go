@@ -18,7 +18,7 @@ func TestOperator(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := recipes.Operator(inv); got.Name != want || got.Connection.Kind != inventory.Local {
+		if got := recipes.ControlNode(inv); got.Name != want || got.Connection.Kind != inventory.Local {
 			t.Errorf("%s: %s, %q", want, got.Name, got.Connection.Kind)
 		}
 	}

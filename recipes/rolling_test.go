@@ -28,31 +28,31 @@ func TestTurnsThatMakeNoSense(t *testing.T) {
 	}{
 		"stage s: a and b must be in the same rolling update": {on: func(h *recipes.Host) {
 			if h.Name == "a" {
-				h.TakeTurns(turns("x"))
+				h.RollingUpdate(turns("x"))
 			}
 		}},
-		"a and b must be in the same rolling update": {on: func(h *recipes.Host) { h.TakeTurns(turns(h.Name)) }},
+		"a and b must be in the same rolling update": {on: func(h *recipes.Host) { h.RollingUpdate(turns(h.Name)) }},
 		`host a: handler "ring": cannot set Rolling, because the whole stage is already`: {on: func(h *recipes.Host) {
-			h.TakeTurns(turns("x"))
+			h.RollingUpdate(turns("x"))
 			h.Handler("ring", bell{}).Rolling = turns("y")
 		}},
 		`host a: the host is in two different rolling updates, "x" and "y"`: {on: func(h *recipes.Host) {
-			h.TakeTurns(turns("x"))
-			h.TakeTurns(turns("x"))
-			h.TakeTurns(turns("y"))
+			h.RollingUpdate(turns("x"))
+			h.RollingUpdate(turns("x"))
+			h.RollingUpdate(turns("y"))
 		}},
 		"a stage cannot have both Serial and a rolling update; use Rolling.Serial": {
-			on:   func(h *recipes.Host) { h.TakeTurns(turns("x")) },
+			on:   func(h *recipes.Host) { h.RollingUpdate(turns("x")) },
 			then: func(s *recipes.Stage) { s.Serial = recipes.Batches{recipes.Hosts(1)} },
 		},
 		"stage s: invalid batch size 0: must be at least 1": {then: func(s *recipes.Stage) { s.Serial = recipes.Batches{recipes.Hosts(0)} }},
 		"stage s: MaxFail 101 %":                            {then: func(s *recipes.Stage) { s.MaxFail = recipes.Percent(101) }},
 		`rolling update "x": invalid batch size 0 %`: {on: func(h *recipes.Host) {
-			h.TakeTurns(&recipes.Rolling{Name: "x", Serial: recipes.Batches{recipes.Percent(0)}})
+			h.RollingUpdate(&recipes.Rolling{Name: "x", Serial: recipes.Batches{recipes.Percent(0)}})
 		}},
-		`rolling update "x": MaxFail -1`: {on: func(h *recipes.Host) { h.TakeTurns(&recipes.Rolling{Name: "x", MaxFail: recipes.Hosts(-1)}) }},
+		`rolling update "x": MaxFail -1`: {on: func(h *recipes.Host) { h.RollingUpdate(&recipes.Rolling{Name: "x", MaxFail: recipes.Hosts(-1)}) }},
 		`rolling update "x": note n: the text`: {on: func(h *recipes.Host) {
-			h.TakeTurns(&recipes.Rolling{Name: "x", After: []tasks.Task{note{Name: "n", Bad: true}}})
+			h.RollingUpdate(&recipes.Rolling{Name: "x", After: []tasks.Task{note{Name: "n", Bad: true}}})
 		}},
 	} {
 		if c.on == nil {
@@ -66,13 +66,13 @@ func TestTurnsThatMakeNoSense(t *testing.T) {
 
 func TestTurnsAtAWholeStageAreOneSegment(t *testing.T) {
 	p, err := staged(func(h *recipes.Host) {
-		h.TakeTurns(&recipes.Rolling{Name: "x", Before: []tasks.Task{note{Name: "out"}}, After: []tasks.Task{note{Name: "in"}}, Gate: []tasks.Task{note{Name: "well"}}})
+		h.RollingUpdate(&recipes.Rolling{Name: "x", Before: []tasks.Task{note{Name: "out"}}, After: []tasks.Task{note{Name: "in"}}, Gate: []tasks.Task{note{Name: "well"}}})
 		h.DoThen(note{Name: "conf"}, h.Handler("ring", bell{}))
 	}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	segments := p.Stages[0].Segments()
+	segments := segments(p.Stages[0])
 	if len(segments) != 1 || segments[0].Name != "x" {
 		t.Fatalf("%+v", segments)
 	}

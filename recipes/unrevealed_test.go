@@ -191,7 +191,7 @@ func TestSecretPrintedElsewhereIsRefused(t *testing.T) {
 	for name, work := range map[string]func(*recipes.Host, sh.Secret){
 		"handler log in: logged in: its script": func(h *recipes.Host, s sh.Secret) { h.Handler("log in", login{s}) },
 		"file /drained: Body": func(h *recipes.Host, s sh.Secret) {
-			h.TakeTurns(&recipes.Rolling{Name: "web", Before: []tasks.Task{file.Content{Path: "/drained", Body: s.String()}}})
+			h.RollingUpdate(&recipes.Rolling{Name: "web", Before: []tasks.Task{file.Content{Path: "/drained", Body: s.String()}}})
 			h.Do(remark{"x"})
 		},
 		"fact token: its probe": func(h *recipes.Host, s sh.Secret) { h.Fact("token", sh.Cmd("login", s.String())) },
@@ -205,14 +205,14 @@ func TestSecretPrintedElsewhereIsRefused(t *testing.T) {
 func TestSecretPrintedIntoLateTaskIsRefused(t *testing.T) {
 	token := sh.NewSecret("join-me-22")
 	play, err := buildCredentialed(t, func(h *recipes.Host, _ sh.Secret) {
-		h.Do(recipes.Late{Name: "joined", From: []inventory.Host{h.Host}, Source: "cat /token", Make: func(said []recipes.Answer) (recipes.Made, error) {
-			return recipes.Made{Task: file.Content{Path: "/x", Body: said[0].Printed + token.String()}, Secrets: []sh.Secret{token}}, nil
+		h.Do(recipes.Deferred{Name: "joined", From: []inventory.Host{h.Host}, Source: "cat /token", Make: func(said []recipes.Answer) (recipes.Resolved, error) {
+			return recipes.Resolved{Task: file.Content{Path: "/x", Body: said[0].Printed + token.String()}, Secrets: []sh.Secret{token}}, nil
 		}})
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	made, err := play.Stages[0].Hosts[0].Work[0].Task.(recipes.Late).Make([]recipes.Answer{{Host: "web1"}})
+	made, err := play.Stages[0].Hosts[0].Work[0].Task.(recipes.Deferred).Make([]recipes.Answer{{Host: "web1"}})
 	if !errors.As(err, new(*recipes.UnrevealedError)) || len(made.Secrets) != 1 {
 		t.Errorf("made %v, %v", made, err)
 	}

@@ -14,8 +14,8 @@ import (
 
 // holder makes a task that is in sync if exactly one of the hosts holds the
 // address, and keeps what they have said.
-func (l *lab) holder(source sh.Script, said *string) recipes.Late {
-	return recipes.Late{Name: "one holder", From: l.host, Source: source, Make: func(answers []recipes.Answer) (recipes.Made, error) {
+func (l *lab) holder(source sh.Script, said *string) recipes.Deferred {
+	return recipes.Deferred{Name: "one holder", From: l.host, Source: source, Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
 		*said = ""
 		holders := 0
 		for _, a := range answers {
@@ -32,9 +32,9 @@ func (l *lab) holder(source sh.Script, said *string) recipes.Late {
 			}
 		}
 		if holders != 1 {
-			return recipes.Made{}, fmt.Errorf("%d hosts hold it", holders)
+			return recipes.Resolved{}, fmt.Errorf("%d hosts hold it", holders)
 		}
-		return recipes.Made{Task: cell{Path: l.path("a", "x"), Want: "absent"}}, nil
+		return recipes.Resolved{Task: cell{Path: l.path("a", "x"), Want: "absent"}}, nil
 	}}
 }
 
@@ -54,7 +54,7 @@ func TestTaskIsMadeOfWhatSeveralHostsSay(t *testing.T) {
 			h.Do(l.holder(l.each(), &said))
 			return nil
 		}))
-		st.Survey = survey
+		st.SetReadOnly(survey)
 		rec, _, err := l.run(false, st)
 		want := "a: no\nb: holds\nc: asking c: probe exited with status 1: cat: "
 		if err != nil || rec.results() != "one holder=ok" || !strings.HasPrefix(said, want) {
@@ -93,13 +93,13 @@ func TestSharedSourceIsAskedOnce(t *testing.T) {
 	source := sh.Script("echo x >>" + sh.Word(count) + "; [ \"${hrun_state##*-}\" != b ] || echo holds")
 	var first, second, other string
 	st := (&recipes.Play{}).Stage("s", l.host[:1], recipes.RoleFunc(func(h *recipes.Host) error {
-		for name, late := range map[string]recipes.Late{"one": l.holder(source, &first), "two": l.holder("exit 3", &other), "three": l.holder(source, &second)} {
+		for name, late := range map[string]recipes.Deferred{"one": l.holder(source, &first), "two": l.holder("exit 3", &other), "three": l.holder(source, &second)} {
 			late.Name = name
 			h.Do(late)
 		}
 		return nil
 	}))
-	st.Survey = true
+	st.SetReadOnly(true)
 	rec, _, err := l.run(false, st)
 	if err == nil || first != "a: \nb: holds\n" || second != first || !strings.HasPrefix(other, "a: asking a: probe exited with status 3") {
 		t.Errorf("%v %s: %q, %q, %q", err, rec.results(), first, other, second)
@@ -126,7 +126,7 @@ func TestWhatSeveralHostsSayIsNotTrustedInCheck(t *testing.T) {
 		p.Stage("s", l.host[:1], recipes.RoleFunc(func(h *recipes.Host) error {
 			h.Do(l.holder(l.each(), &said))
 			return nil
-		})).Survey = true
+		})).SetReadOnly(true)
 		rec, _, err := l.run(true, p.Stages...)
 		why := "output from " + l.host[i].Name + ", which has pending changes"
 		if e := rec.find("one holder"); err != nil || e.Result != "waiting" || !strings.Contains(e.Err.Error(), why) {
@@ -144,10 +144,10 @@ func TestHostThatAnswersIsReachedAnew(t *testing.T) {
 	late := l.holder("if [ \"${hrun_state##*-}\" = b ] && [ ! -e "+once+" ]; then : >"+once+"; kill -9 $$; fi; [ \"${hrun_state##*-}\" != b ] || echo holds", &said)
 	late.From = []inventory.Host{l.host[1]}
 	st := (&recipes.Play{}).Stage("s", l.host[:1], recipes.RoleFunc(func(h *recipes.Host) error {
-		h.DoWithin(recipes.Limits{Tries: 2, Pause: time.Millisecond}, late)
+		h.Task(late).Retry(2, time.Millisecond)
 		return nil
 	}))
-	st.Survey = true
+	st.SetReadOnly(true)
 	if rec, _, err := l.run(false, st); err != nil || rec.find("one holder").Tries != 2 {
 		t.Errorf("%v: %s: %s", err, rec.results(), said)
 	}
@@ -156,11 +156,11 @@ func TestHostThatAnswersIsReachedAnew(t *testing.T) {
 func TestMistakesOfLateTasks(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a", "b")
-	good := recipes.Late{Name: "late", From: l.host, Source: "true", Make: unmade}
+	good := recipes.Deferred{Name: "late", From: l.host, Source: "true", Make: unmade}
 	if err := good.Validate(); err != nil {
 		t.Error(err)
 	}
-	for want, late := range map[string]recipes.Late{
+	for want, late := range map[string]recipes.Deferred{
 		"needs Name, From":              {Name: "late", Source: "true", Make: unmade},
 		`unnamed or duplicate host ""`:  {Name: "late", From: []inventory.Host{{}}, Source: "true", Make: unmade},
 		`unnamed or duplicate host "a"`: {Name: "late", From: []inventory.Host{l.host[0], l.host[0]}, Source: "true", Make: unmade},

@@ -110,7 +110,7 @@ func TestDigestOfADelegatedTask(t *testing.T) {
 		other.Connection.Password = password
 		p := &recipes.Play{}
 		rec, _, err := l.run(true, p.Stage("s", l.host[:1], recipes.RoleFunc(func(h *recipes.Host) error {
-			h.DoOn(other, cell{Path: "/nonexistent/x", Want: "1", Do: do})
+			h.Task(cell{Path: "/nonexistent/x", Want: "1", Do: do}).On(other)
 			return nil
 		})))
 		if err != nil {

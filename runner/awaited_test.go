@@ -114,10 +114,10 @@ func TestFirstShellThatEndsBeforeItsFirstWord(t *testing.T) {
 			st.Unreachable = policy
 			rec, err := m.on(st, func(report.Event) {})
 			want := "cell x=skipped"
-			if policy.Said() {
+			if policy.IsSet() {
 				want = "cell x=changed"
 			}
-			if got := rec.results(); (err == nil) != policy.Said() || got != want {
+			if got := rec.results(); (err == nil) != policy.IsSet() || got != want {
 				t.Errorf("%v: %s", err, got)
 			}
 		})

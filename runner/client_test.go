@@ -109,8 +109,8 @@ func TestClientResultsByHost(t *testing.T) {
 func TestClientErrorsAreOneMaskedLine(t *testing.T) {
 	c := runner.New(clientHosts(t, "a"), runner.Options{Conceal: []sh.Secret{sh.NewSecret("correct-horse")}})
 	_, err := c.Check(t.Context(), recipe(func(p *recipes.Play) error {
-		p.Fault(errors.New("two\n\tlines"))
-		p.Fault(fmt.Errorf("correct-horse: %w", io.EOF))
+		p.AddError(errors.New("two\n\tlines"))
+		p.AddError(fmt.Errorf("correct-horse: %w", io.EOF))
 		return nil
 	}))
 	if !errors.Is(err, io.EOF) || err.Error() != "two lines; (secret): EOF" {

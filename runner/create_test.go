@@ -92,7 +92,7 @@ func TestMachinesThatAreNotMadeYetAreWaitedFor(t *testing.T) {
 		t.Errorf("%+v, %d attempts", sum.Hosts, m.dials.Load())
 	}
 	e := rec.find("handler restart")
-	var unmade *runner.UnmadeError
+	var unmade *runner.NotCreatedError
 	if !errors.As(e.Err, &unmade) || unmade.Failed || !strings.HasSuffix(e.Err.Error(), " does not exist yet: stage machines will create it") {
 		t.Errorf("%+v", e)
 	}
@@ -159,7 +159,7 @@ func TestMachinesThatCouldNotBeMadeAreSkipped(t *testing.T) {
 	m.work(p).Unreachable = recipes.AwaitUnreachable(time.Hour)
 	sum, err := m.apply(t.Context(), runner.Options{Dialers: via(m), Reporter: rec}, playOf(p.Stages...))
 	var task *runner.TaskError
-	var unmade *runner.UnmadeError
+	var unmade *runner.NotCreatedError
 	if !errors.As(err, &task) || !errors.As(err, &unmade) || m.dials.Load() > 0 {
 		t.Errorf("%v, %d attempts", err, m.dials.Load())
 	}
@@ -197,9 +197,9 @@ func TestWhatNeedsAMachineThatIsNotMadeWaits(t *testing.T) {
 	m.write("maker", "other", "made")
 	build := func(p *recipes.Play) {
 		p.Stage("needs", m.host[2:], recipes.RoleFunc(func(h *recipes.Host) error {
-			h.DoOn(m.host[1], cell{Path: m.path("a", "delegated"), Want: "1"})
-			h.Do(recipes.Late{Name: "late", From: m.host[1:2], Source: "cat " + "x", Make: func([]recipes.Answer) (recipes.Made, error) {
-				return recipes.Made{Task: cell{Path: m.path("a", "late"), Want: "1"}}, nil
+			h.Task(cell{Path: m.path("a", "delegated"), Want: "1"}).On(m.host[1])
+			h.Do(recipes.Deferred{Name: "late", From: m.host[1:2], Source: "cat " + "x", Make: func([]recipes.Answer) (recipes.Resolved, error) {
+				return recipes.Resolved{Task: cell{Path: m.path("a", "late"), Want: "1"}}, nil
 			}})
 			return nil
 		}))

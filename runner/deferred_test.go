@@ -207,7 +207,7 @@ func TestLateTaskIsATaskOfItsHost(t *testing.T) {
 	for want, task := range map[string]tasks.Task{
 		"returned no task":                 nil,
 		"must not return a delegated task": recipes.Delegated{Host: l.host[1], Task: cell{Path: l.path("b", "x"), Want: "1"}},
-		"a deferred task":                  recipes.Late{Name: "later"},
+		"a deferred task":                  recipes.Deferred{Name: "later"},
 	} {
 		_, _, err := l.runRecipe(false, func(p *recipes.Play) error {
 			p.Stage("s", p.Inventory.Hosts()[:1], recipes.RoleFunc(func(h *recipes.Host) error {

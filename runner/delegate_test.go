@@ -106,7 +106,7 @@ func TestDelegatedTaskThatFails(t *testing.T) {
 			l := newBalanced(t)
 			st := l.stage(func(h *recipes.Host) {
 				if h.Name == "web1" {
-					h.DoOn(l.host[2], named{"bad", cell{Path: l.path("lb", "bad"), Want: "1", Do: c.do}})
+					h.Task(named{"bad", cell{Path: l.path("lb", "bad"), Want: "1", Do: c.do}}).On(l.host[2])
 				}
 				h.Do(cell{Path: l.path(h.Name, "after"), Want: "1"})
 			})
@@ -176,7 +176,7 @@ func TestDrainedElsewhereIsOwedHere(t *testing.T) {
 	l := newBalanced(t)
 	st := func(do sh.Script) *recipes.Stage {
 		return l.stage(func(h *recipes.Host) {
-			h.TakeTurns(&recipes.Rolling{Name: "web", Before: []tasks.Task{l.server(h.Name, "down")}, After: []tasks.Task{l.server(h.Name, "up")}})
+			h.RollingUpdate(&recipes.Rolling{Name: "web", Before: []tasks.Task{l.server(h.Name, "down")}, After: []tasks.Task{l.server(h.Name, "up")}})
 			h.Do(cell{Path: l.path(h.Name, "conf"), Want: "1", Do: do})
 		})
 	}

@@ -12,7 +12,7 @@ func TestDelegatedTasksWithNothingToDoCostOneTrip(t *testing.T) {
 	st := l.stage(func(h *recipes.Host) {
 		h.Do(l.server(h.Name, "up"), cell{Path: l.path(h.Name, "x"), Want: "absent"})
 		for _, name := range []string{"one", "two"} {
-			h.DoOn(l.host[2], called{name + " of " + h.Name, cell{Path: l.path("lb", name+h.Name), Want: "absent"}})
+			h.Task(called{name + " of " + h.Name, cell{Path: l.path("lb", name+h.Name), Want: "absent"}}).On(l.host[2])
 		}
 	})
 	_, sum, err := l.run(false, st)

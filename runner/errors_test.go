@@ -37,7 +37,7 @@ func TestEventsOfAClientHintAtOptions(t *testing.T) {
 	c := runner.New(clientHosts(t, "a"), runner.Options{Reporter: rec})
 	_, _ = c.Apply(t.Context(), recipe(func(p *recipes.Play) error {
 		p.Stage("s", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
-			h.DoWithin(recipes.Limits{Timeout: 50 * time.Millisecond}, cell{Path: h.Connection.State + "/x", Want: "y", Do: "sleep 600"})
+			h.Task(cell{Path: h.Connection.State + "/x", Want: "y", Do: "sleep 600"}).Timeout(50 * time.Millisecond)
 			return nil
 		}))
 		return nil

@@ -23,7 +23,7 @@ func TestWhatNothingCuresFailsInCheck(t *testing.T) {
 		l := newLab(t, "a")
 		conf, never := cell{Path: l.path("a", "conf"), Want: "1"}, unfit{cell{Path: l.path("a", "unit")}}
 		first, second := l.stage("files", func(h *recipes.Host) { h.Do(conf) }), l.stage("units", func(h *recipes.Host) { h.Do(never) })
-		second.Survey = survey
+		second.SetReadOnly(survey)
 		rec, _, err := l.run(true, first, second)
 		if final := (*tasks.FinalError)(nil); !errors.As(err, &final) {
 			t.Errorf("survey %v: error is %v", survey, err)

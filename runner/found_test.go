@@ -53,17 +53,17 @@ func TestWhatWasFoundIsTold(t *testing.T) {
 				case "itself", "turns":
 					h.Do(f)
 				case "delegated":
-					h.DoOn(l.host[1], f)
+					h.Task(f).On(l.host[1])
 				default:
-					h.Do(recipes.Late{Name: "late", From: l.host, Source: "true", Make: func([]recipes.Answer) (recipes.Made, error) {
-						return recipes.Made{Task: f}, nil
+					h.Do(recipes.Deferred{Name: "late", From: l.host, Source: "true", Make: func([]recipes.Answer) (recipes.Resolved, error) {
+						return recipes.Resolved{Task: f}, nil
 					}})
 				}
 				return nil
 			}))
-			st.Survey = c.survey
+			st.SetReadOnly(c.survey)
 			if way == "turns" {
-				st.Hosts[0].TakeTurns(&recipes.Rolling{Name: "r"})
+				st.Hosts[0].RollingUpdate(&recipes.Rolling{Name: "r"})
 			}
 			rec, _, _ := l.run(c.check, st)
 			if e := rec.events[0]; string(e.Result) != c.result || e.Found != c.found || e.Result == "failed" && c.wrong != "" && len(e.Steps) > 0 {

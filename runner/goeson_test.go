@@ -31,7 +31,7 @@ func TestWarningIfARunGoesOnAfterAStageFailedEverywhere(t *testing.T) {
 		"the command":        {"a", "ac", "a", nil, runner.Options{CommandLine: true}, warning + "use --max-fail-percentage 0"},
 		"within the limit":   {"ab", "c", "a", nil, runner.Options{Limit: "a,c"}, warning + "set Options.MaxFail"},
 		"it runs once":       {"ab", "b", "a", func(s *recipes.Stage) { s.Once = true }, runner.Options{}, warning + "set Options.MaxFail"},
-		"it is read-only":    {"a", "c", "a", func(s *recipes.Stage) { s.Survey = true }, runner.Options{}, warning + "set Options.MaxFail"},
+		"it is read-only":    {"a", "c", "a", func(s *recipes.Stage) { s.SetReadOnly(true) }, runner.Options{}, warning + "set Options.MaxFail"},
 		"one is left":        {"ab", "c", "a", nil, runner.Options{}, ""},
 		"nobody goes on":     {"ab", "ab", "ab", nil, runner.Options{}, ""},
 		"the stage stops":    {"a", "c", "a", func(s *recipes.Stage) { s.MaxFail = recipes.Hosts(0) }, runner.Options{}, ""},

@@ -50,14 +50,14 @@ func TestAnswersSayWhoIsOutsideTheLimit(t *testing.T) {
 	opts := runner.Options{Limit: "!a"}
 	_, err := l.apply(t.Context(), opts, func(p *recipes.Play) error {
 		p.Stage("ask", l.host[1:2], recipes.RoleFunc(func(h *recipes.Host) error {
-			h.Do(recipes.Deferred{Name: "excluded", From: l.host, Source: ":", Make: func(answers []recipes.Answer) (recipes.Made, error) {
+			h.Do(recipes.Deferred{Name: "excluded", From: l.host, Source: ":", Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
 				var excluded string
 				for _, a := range answers {
 					if a.Excluded {
 						excluded += a.Host
 					}
 				}
-				return recipes.Made{Task: cell{Path: l.path("b", "excluded"), Want: excluded}}, nil
+				return recipes.Resolved{Task: cell{Path: l.path("b", "excluded"), Want: excluded}}, nil
 			}})
 			return nil
 		}))

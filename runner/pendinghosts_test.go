@@ -90,7 +90,7 @@ func TestFactsOfMachinesThatCannotBeMade(t *testing.T) {
 	})
 	_, sum, err := m.runRecipe(false, whole)
 	var task *runner.TaskError
-	var unmade *runner.UnmadeError
+	var unmade *runner.NotCreatedError
 	var needs *recipes.NeedsError
 	if !errors.As(err, &task) || !errors.As(err, &unmade) || !errors.As(err, &needs) || m.dials.Load() != 1 {
 		t.Errorf("%v, %d attempts, %+v", err, m.dials.Load(), sum.Hosts)

@@ -87,7 +87,7 @@ func (x *trial) stage() *recipes.Stage {
 			"[ $(cat "+sh.Word(drained)+") = yes ]", "echo no >"+sh.Word(x.path(name, "healthy")),
 		))})
 		if x.whole {
-			h.TakeTurns(rolling)
+			h.RollingUpdate(rolling)
 		} else {
 			restart.Rolling = rolling
 		}
@@ -96,7 +96,7 @@ func (x *trial) stage() *recipes.Stage {
 			h.Flush()
 		}
 		h.DoThen(x.cell("more", name, x.path(name, "more"), "1"), restart)
-		h.DoOn(x.host[3], called{"register " + name, x.cell("register", name, x.path("lb", "registered-"+name), "1")}, reload)
+		h.Task(called{"register " + name, x.cell("register", name, x.path("lb", "registered-"+name), "1")}).On(x.host[3]).Notify(reload)
 		return nil
 	}))
 }

@@ -33,7 +33,7 @@ func TestSurveyFindsWhatIsOwed(t *testing.T) {
 		}
 		before := l.tree()
 		st := stage(action{})
-		st.Survey = true
+		st.SetReadOnly(true)
 		rec, _, err := l.run(false, st)
 		var different *runner.DifferentError
 		if got := rec.results(); got != want || l.tree() != before || (paid == "") != (errors.As(err, &different) && different.Owed) {
@@ -53,7 +53,7 @@ func TestSurveyFindsATurnThatWasCutShort(t *testing.T) {
 		}
 		log, before := f.read("a", "log"), f.tree()
 		st := stage("1")
-		st.Survey = true
+		st.SetReadOnly(true)
 		rec, _, err := f.run(false, st)
 		if !strings.Contains(rec.on("a"), "turn at farm=failed") || err == nil || !strings.Contains(err.Error(), "started this rolling update and did not finish it") {
 			t.Errorf("%v: %s", err, rec.on("a"))

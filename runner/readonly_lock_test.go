@@ -39,7 +39,7 @@ func TestSurveysTakeNoLock(t *testing.T) {
 					h.Do(cell{Path: l.path(h.Name, "x"), Want: colour})
 					return nil
 				})
-				p.Stage("survey", l.host, build).Survey = true
+				p.Stage("survey", l.host, build).SetReadOnly(true)
 				if work {
 					p.Stage("work", l.host[:1], recipes.RoleFunc(func(h *recipes.Host) error {
 						h.Do(cell{Path: l.path(h.Name, "y"), Want: "1"})

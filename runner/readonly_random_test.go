@@ -37,7 +37,7 @@ func TestSurveyNeverChangesAnything(t *testing.T) {
 		}
 		for range 2 {
 			st := x.stage()
-			st.Survey = true
+			st.SetReadOnly(true)
 			before := x.tree()
 			rec, sum, err := x.run(false, st)
 			if x.tree() != before {

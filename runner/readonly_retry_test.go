@@ -40,16 +40,16 @@ func TestSurveyTriesAgain(t *testing.T) {
 		limits := recipes.Limits{Tries: tries, Pause: time.Millisecond}
 		st := l.survey("s", func(h *recipes.Host) {
 			h.Do(cell{Path: l.path("a", "good"), Want: "absent"})
-			h.DoWithin(limits, settlingAfter{cell{Path: l.path("a", "x"), Want: "1"}, "2", log})
-			h.DoWithin(limits, recipes.Late{
+			h.Task(settlingAfter{cell{Path: l.path("a", "x"), Want: "1"}, "2", log}).Timeout(limits.Timeout).Retry(limits.Tries, limits.Pause)
+			h.Task(recipes.Deferred{
 				Name: "made", From: l.host, Source: "echo x >>" + asked + "; wc -l <" + asked,
-				Make: func(said []recipes.Answer) (recipes.Made, error) {
+				Make: func(said []recipes.Answer) (recipes.Resolved, error) {
 					if n := strings.TrimSpace(said[0].Printed); n != "3" {
-						return recipes.Made{Task: cell{Path: l.path("a", "never"), Want: n}}, nil
+						return recipes.Resolved{Task: cell{Path: l.path("a", "never"), Want: n}}, nil
 					}
-					return recipes.Made{Task: cell{Path: l.path("a", "never"), Want: "absent"}}, nil
+					return recipes.Resolved{Task: cell{Path: l.path("a", "never"), Want: "absent"}}, nil
 				},
-			})
+			}).Timeout(limits.Timeout).Retry(limits.Tries, limits.Pause)
 		})
 		rec, sum, err := l.run(false, st)
 		if got := rec.results(); got != want || (err == nil) != (tries == 3) || rec.find("cell x").Tries != tries || rec.find("made").Tries != tries {
@@ -68,7 +68,7 @@ func TestSurveyGoesOnAfterWhatHangs(t *testing.T) {
 	st := l.survey("s", func(h *recipes.Host) {
 		h.Do(
 			hanging{},
-			recipes.Late{Name: "made", From: l.host, Source: hangs, Make: unmade},
+			recipes.Deferred{Name: "made", From: l.host, Source: hangs, Make: unmade},
 			cell{Path: l.path("a", "x"), Want: "absent"},
 		)
 	})
@@ -89,16 +89,16 @@ func TestQuestionThatHangsIsOneOfSeveral(t *testing.T) {
 				l := newLab(t, "a", "b")
 				st := (&recipes.Play{}).Stage("s", l.host[:1], recipes.RoleFunc(func(h *recipes.Host) error {
 					for i, source := range []sh.Script{"echo absent", hangs, "echo absent"} {
-						h.Do(recipes.Late{Name: "made" + strconv.Itoa(i), From: l.host[from : from+1], Source: source, Make: func(said []recipes.Answer) (recipes.Made, error) {
+						h.Do(recipes.Deferred{Name: "made" + strconv.Itoa(i), From: l.host[from : from+1], Source: source, Make: func(said []recipes.Answer) (recipes.Resolved, error) {
 							if said[0].Unasked {
 								t.Error("nobody was asked")
 							}
-							return recipes.Made{Task: cell{Path: l.path("a", "x"), Want: strings.TrimSpace(said[0].Printed)}}, said[0].Err
+							return recipes.Resolved{Task: cell{Path: l.path("a", "x"), Want: strings.TrimSpace(said[0].Printed)}}, said[0].Err
 						}})
 					}
 					return nil
 				}))
-				st.Survey = survey
+				st.SetReadOnly(survey)
 				rec := &record{}
 				_, err := l.apply(t.Context(), hurried(rec), playOf(st))
 				want := map[bool]string{true: "made0=ok made1=failed made2=ok", false: "made0=ok made1=failed made2=skipped"}[survey]
@@ -117,7 +117,7 @@ func TestQuestionHasTheLimitOfItsTask(t *testing.T) {
 	for from := range 2 {
 		l := newLab(t, "a", "b")
 		st := (&recipes.Play{}).Stage("s", l.host[:1], recipes.RoleFunc(func(h *recipes.Host) error {
-			h.DoWithin(recipes.Limits{Timeout: time.Second}, recipes.Late{Name: "made", From: l.host[from : from+1], Source: hangs, Make: unmade})
+			h.Task(recipes.Deferred{Name: "made", From: l.host[from : from+1], Source: hangs, Make: unmade}).Timeout(time.Second)
 			return nil
 		}))
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -141,7 +141,7 @@ func TestSurveyGoesOnAfterALoss(t *testing.T) {
 	m := newMachine(t)
 	m.write("a", "x", "1\n")
 	st := m.stage("s", func(h *recipes.Host) { h.Do(m.slow(), cell{Path: m.path("a", "y"), Want: "1"}) })
-	st.Survey = true
+	st.SetReadOnly(true)
 	rec, err := m.on(st, once(probing, func() { m.cut(1) }))
 	if got := rec.results(); err == nil || got != "cell x=ok cell y=failed" {
 		t.Errorf("%v: %s", err, got)
@@ -154,10 +154,10 @@ func TestSurveyOfAHostThatIsLost(t *testing.T) {
 	t.Parallel()
 	m := newMachine(t)
 	st := m.stage("s", func(h *recipes.Host) {
-		h.DoWithin(recipes.Limits{Tries: 2, Pause: time.Millisecond}, cell{Path: m.path("a", "x"), Want: "1"})
+		h.Task(cell{Path: m.path("a", "x"), Want: "1"}).Retry(2, time.Millisecond)
 		h.Do(cell{Path: m.path("a", "y"), Want: "absent"})
 	})
-	st.Survey = true
+	st.SetReadOnly(true)
 	trying := func(e report.Event) bool { return strings.Contains(e.Line, "next try in") }
 	rec, err := m.on(st, once(trying, func() { m.cut(100) }))
 	var lost *runner.HostError
@@ -172,7 +172,7 @@ func TestSurveyThatIsInterrupted(t *testing.T) {
 	l := newLab(t, "a")
 	st := l.survey("s", func(h *recipes.Host) {
 		h.Do(cell{Path: l.path("a", "good"), Want: "absent"})
-		h.DoWithin(recipes.Limits{Tries: 1000, Pause: time.Hour}, cell{Path: l.path("a", "x"), Want: "1"})
+		h.Task(cell{Path: l.path("a", "x"), Want: "1"}).Retry(1000, time.Hour)
 	})
 	ctx, cancel := context.WithCancel(t.Context())
 	rec := &record{}

@@ -12,7 +12,7 @@ import (
 // survey makes a stage of all hosts that only looks.
 func (l *lab) survey(name string, build func(h *recipes.Host)) *recipes.Stage {
 	s := l.stage(name, build)
-	s.Survey = true
+	s.SetReadOnly(true)
 	return s
 }
 
@@ -133,13 +133,13 @@ func TestSurveyOfDelegatedTasks(t *testing.T) {
 	l.write("lb", "of b", "1\n")
 	build := func(h *recipes.Host) {
 		if h.Name != "lb" {
-			h.DoOn(l.host[2], cell{Path: l.path("lb", "of "+h.Name), Want: "1"})
+			h.Task(cell{Path: l.path("lb", "of "+h.Name), Want: "1"}).On(l.host[2])
 			h.Do(cell{Path: l.path(h.Name, "x"), Want: "absent"})
 		}
 	}
 	p := &recipes.Play{}
 	st := p.Stage("s", l.host[:2], recipes.RoleFunc(func(h *recipes.Host) error { build(h); return nil }))
-	st.Survey = true
+	st.SetReadOnly(true)
 	before := l.tree()
 	rec, sum, err := l.run(false, st)
 	var task *runner.TaskError

@@ -58,7 +58,7 @@ func TestRunGoesOnAfterALossInARemedyThatMayBeTriedAgain(t *testing.T) {
 			x := sh.Word(m.path("a", "x"))
 			do := "echo $$ >>" + sh.Word(m.path("a", "begun")) + "; if [ $(wc -l <" + sh.Word(m.path("a", "begun")) + ") = 1 ]; then echo half >&2; sleep 600; echo late >" + x + "; fi; echo 1 >" + x
 			st := m.stage("s", func(h *recipes.Host) {
-				h.DoWithin(recipes.Limits{Tries: tries, Pause: time.Millisecond}, cell{Path: m.path("a", "x"), Want: "1", Do: do})
+				h.Task(cell{Path: m.path("a", "x"), Want: "1", Do: do}).Retry(tries, time.Millisecond)
 				h.Do(cell{Path: m.path("a", "y"), Want: "1"})
 			})
 			began := time.Now()

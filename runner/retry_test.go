@@ -52,7 +52,7 @@ func TestTaskIsTriedAgain(t *testing.T) {
 			do := l.times("a", "3", sh.Script(strings.ReplaceAll(string(c.fails), "$x", sh.Quote(x))), "echo 1 >"+sh.Word(x))
 			rec, sum, err := l.run(false, l.stage("s", func(h *recipes.Host) {
 				h.Do(cell{Path: l.path("a", "before"), Want: "1"})
-				h.DoWithin(limits, cell{Path: x, Want: "1", Do: do})
+				h.Task(cell{Path: x, Want: "1", Do: do}).Timeout(limits.Timeout).Retry(limits.Tries, limits.Pause)
 				h.Do(cell{Path: l.path("a", "after"), Want: "1"})
 			}))
 			if got := rec.results(); got != c.results || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
@@ -78,7 +78,7 @@ func TestProbeIsTriedAgain(t *testing.T) {
 		l := newLab(t, "a")
 		task := restless{Look: l.times("a", "2", fails, "echo peace")}
 		rec, _, err := l.run(c.check, l.stage("s", func(h *recipes.Host) {
-			h.DoWithin(recipes.Limits{Tries: 2, Pause: time.Millisecond, Timeout: c.limit}, task)
+			h.Task(task).Timeout(c.limit).Retry(2, time.Millisecond)
 			h.Do(cell{Path: l.path("a", "x"), Want: "absent"})
 		}))
 		if got := rec.results(); err != nil || got != "restless=ok cell x=ok" {
@@ -95,7 +95,7 @@ func TestProbeThatHangsFailsItsTaskAlone(t *testing.T) {
 	st := func(limit time.Duration) *recipes.Stage {
 		return l.stage("s", func(h *recipes.Host) {
 			h.Do(cell{Path: l.path("a", "before"), Want: "1"})
-			h.DoWithin(recipes.Limits{Timeout: limit}, look)
+			h.Task(look).Timeout(limit)
 			h.Do(cell{Path: l.path("a", "after"), Want: "1"})
 		})
 	}
@@ -119,7 +119,7 @@ func TestPlanThatCannotJudgeIsNotTriedAgain(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	rec, _, err := l.run(false, l.stage("s", func(h *recipes.Host) {
-		h.DoWithin(recipes.Limits{Tries: 5, Pause: time.Hour}, cell{Path: l.path("a", "x"), Want: "1", Needs: l.path("a", "nothing")})
+		h.Task(cell{Path: l.path("a", "x"), Want: "1", Needs: l.path("a", "nothing")}).Retry(5, time.Hour)
 	}))
 	if e := rec.find("cell x"); err == nil || e.Tries != 1 {
 		t.Errorf("%v %+v", err, e)
@@ -140,7 +140,7 @@ func TestNextTryIsAnnouncedAndMayBeInterrupted(t *testing.T) {
 		}
 	}))}
 	st := l.stage("s", func(h *recipes.Host) {
-		h.DoWithin(recipes.Limits{Pause: time.Hour}, cell{Path: l.path("a", "x"), Want: "1", Do: "echo full >&2; exit 1"})
+		h.Task(cell{Path: l.path("a", "x"), Want: "1", Do: "echo full >&2; exit 1"}).Retry(0, time.Hour)
 	})
 	_, err := l.apply(ctx, opts, playOf(st))
 	if !errors.Is(err, context.Canceled) || rec.results() != "cell x=failed" {
@@ -157,7 +157,7 @@ func TestProbeThatHangsIsAskedOnceWhileOthersWork(t *testing.T) {
 	l := newLab(t, "a", "b")
 	_, err := l.apply(t.Context(), runner.Options{Dialers: via(far{})}, playOf(l.stage("s", func(h *recipes.Host) {
 		if h.Name == "a" {
-			h.DoWithin(recipes.Limits{Timeout: 300 * time.Millisecond}, restless{Look: "echo x >>" + sh.Word(l.path("a", "asked")) + "; sleep 600"})
+			h.Task(restless{Look: "echo x >>" + sh.Word(l.path("a", "asked")) + "; sleep 600"}).Timeout(300 * time.Millisecond)
 			return
 		}
 		for i := range 60 { // is busy for much longer than the probe may take

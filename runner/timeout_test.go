@@ -90,7 +90,7 @@ func TestValueThatHangsFailsItsTask(t *testing.T) {
 		rec := &record{}
 		st := l.stage("s", func(h *recipes.Host) {
 			if h.Name == "a" {
-				h.Do(recipes.Late{Name: "made", From: []inventory.Host{l.host[from]}, Source: hangs, Make: unmade})
+				h.Do(recipes.Deferred{Name: "made", From: []inventory.Host{l.host[from]}, Source: hangs, Make: unmade})
 			}
 		})
 		_, err := l.apply(t.Context(), hurried(rec), playOf(st))
@@ -109,4 +109,4 @@ func TestExecKeepsWhatWasPrintedInTime(t *testing.T) {
 	}
 }
 
-func unmade(said []recipes.Answer) (recipes.Made, error) { return recipes.Made{}, said[0].Err }
+func unmade(said []recipes.Answer) (recipes.Resolved, error) { return recipes.Resolved{}, said[0].Err }

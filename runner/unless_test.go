@@ -19,10 +19,10 @@ func TestDeferredTaskQueriesOnlyIfUnlessDiffers(t *testing.T) {
 			hosts := p.Inventory.Hosts()
 			for _, stage := range []string{"first", "second"} {
 				p.StageReadOnly(stage, hosts[:1], recipes.RoleFunc(func(h *recipes.Host) error {
-					h.DoWithin(recipes.Limits{Tries: 2, Pause: time.Millisecond}, recipes.Late{
+					h.Task(recipes.Deferred{
 						Name: "compared", From: hosts, Source: "echo", Unless: made{Path: flag},
-						Make: func([]recipes.Answer) (recipes.Made, error) { return recipes.Made{}, queried },
-					})
+						Make: func([]recipes.Answer) (recipes.Resolved, error) { return recipes.Resolved{}, queried },
+					}).Retry(2, time.Millisecond)
 					return nil
 				}))
 			}

@@ -15,12 +15,12 @@ func TestProbeOfATurnIsTriedAgain(t *testing.T) {
 	for _, where := range []string{"a", "lb"} {
 		l := newLab(t, "a", "lb")
 		st := (&recipes.Play{}).Stage("s", l.host[:1], recipes.RoleFunc(func(h *recipes.Host) error {
-			h.TakeTurns(&recipes.Rolling{Name: "r", Before: []tasks.Task{cell{Path: l.path("a", "drained"), Want: "yes"}}})
+			h.RollingUpdate(&recipes.Rolling{Name: "r", Before: []tasks.Task{cell{Path: l.path("a", "drained"), Want: "yes"}}})
 			var look tasks.Task = restless{Look: l.times("a", "2", "exit 3", "echo peace")}
 			if where == "lb" {
 				look = recipes.Delegated{Host: l.host[1], Task: look}
 			}
-			h.DoWithin(recipes.Limits{Tries: 2, Pause: time.Millisecond}, look)
+			h.Task(look).Retry(2, time.Millisecond)
 			return nil
 		}))
 		rec, sum, err := l.run(false, st)
@@ -36,7 +36,7 @@ func TestTentativeTaskOfATurnWaits(t *testing.T) {
 	l := newLab(t, "a")
 	first := l.stage("first", func(h *recipes.Host) { h.Do(cell{Path: l.path("a", "package"), Want: "1"}) })
 	second := l.stage("second", func(h *recipes.Host) {
-		h.TakeTurns(&recipes.Rolling{Name: "r", After: []tasks.Task{cell{Path: l.path("a", "back"), Want: "1"}}})
+		h.RollingUpdate(&recipes.Rolling{Name: "r", After: []tasks.Task{cell{Path: l.path("a", "back"), Want: "1"}}})
 		h.Do(perhaps{})
 	})
 	rec, _, err := l.run(true, first, second)

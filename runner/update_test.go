@@ -73,7 +73,7 @@ func (f farm) handlers(value string) *recipes.Stage {
 
 func (f farm) whole(value string) *recipes.Stage {
 	return f.stage("s", func(h *recipes.Host) {
-		h.TakeTurns(f.rolling(h.Name))
+		h.RollingUpdate(f.rolling(h.Name))
 		h.Do(f.cell(h.Name, "work", "conf", value))
 	})
 }
@@ -259,7 +259,7 @@ func TestNobodyIsDrainedForWhatCannotBeJudged(t *testing.T) {
 	t.Parallel()
 	f := newFarm(t)
 	st := f.stage("s", func(h *recipes.Host) {
-		h.TakeTurns(f.rolling(h.Name))
+		h.RollingUpdate(f.rolling(h.Name))
 		h.Do(cell{Path: f.path(h.Name, "conf"), Want: "1", Needs: f.path(h.Name, "missing")})
 	})
 	if _, sum, err := f.run(false, st); err == nil || sum.Hosts["a"].Failed != 1 || f.read("a", "drained") != "no\n" {

@@ -47,8 +47,8 @@ func (p Participants) On(h *recipes.Host) error {
 	h.Do(recipes.Deferred{
 		Name: p.String(), From: from, Source: p.source(),
 		Unless: unchanged{Want: want, Removed: named(p.Removed, h.Name)},
-		Make: func(answers []recipes.Answer) (recipes.Made, error) {
-			return recipes.Made{Task: health.Verdict{Name: p.String(), Faults: p.judge(want, answers)}}, nil
+		Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
+			return recipes.Resolved{Task: health.Verdict{Name: p.String(), Faults: p.judge(want, answers)}}, nil
 		},
 	})
 	return nil

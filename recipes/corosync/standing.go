@@ -6,14 +6,15 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // pendingHandler is pending only while corosync runs with its old settings.
-func pendingHandler(name string) recipes.Debt {
-	return recipes.Debt{Handler: &recipes.Handler{Name: name, Action: entering("")}}
+func pendingHandler(name string) program.Marker {
+	return program.Marker{Name: name, Action: entering("")}
 }
 
 func marked(handler string) sh.Script {

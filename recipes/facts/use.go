@@ -21,7 +21,7 @@ func Use[T any](h *recipes.Host, fact Fact[T], from inventory.Host, name string,
 		Name:   name,
 		From:   []inventory.Host{from},
 		Source: fact.Probe,
-		Make: func(answers []recipes.Answer) (made recipes.Made, err error) {
+		Make: func(answers []recipes.Answer) (made recipes.Resolved, err error) {
 			if err := answers[0].Err; err != nil {
 				return made, err
 			}

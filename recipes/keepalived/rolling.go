@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -33,7 +34,7 @@ func (r Router) Gate() []tasks.Task {
 func (r Router) held(reload *recipes.Handler) loaded {
 	return loaded{
 		Until:  wait.Until{Name: "this router holds " + r.addresses(), Holds: r.holds(), Within: patience},
-		reload: recipes.Debt{Handler: reload}.Probe(),
+		reload: program.Marker{Name: reload.Name, Action: reload.Action}.Probe(),
 	}
 }
 

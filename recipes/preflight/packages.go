@@ -14,7 +14,7 @@ func Packages(stages []*recipes.Stage) {
 	checked := map[string]bool{}
 	for i, s := range stages {
 		for _, h := range s.Hosts {
-			if !s.Survey || checked[h.Name] {
+			if !s.ReadOnly() || checked[h.Name] {
 				continue
 			}
 			checked[h.Name] = true

@@ -46,7 +46,8 @@ func (n Node) On(h *recipes.Host) error {
 // changed. An unreachable host does not stop the others.
 func First(p *recipes.Play, hosts []inventory.Host, roles ...recipes.Role) *recipes.Stage {
 	s := p.Stage("preflight", hosts, roles...)
-	s.Survey, s.MaxFail, s.Unreachable = true, recipes.Hosts(0), recipes.PassUnreachable()
+	s.SetReadOnly(true)
+	s.MaxFail, s.Unreachable = recipes.Hosts(0), recipes.PassUnreachable()
 	s.Tags = []string{recipes.Always}
 	return s
 }

@@ -140,11 +140,11 @@ case $here in *" "` + sh.Word(u.Address.String()) + `/*) echo ours; exit 0 ;; es
 // replaces Peers on a link where the nodes have no addresses to be recognized by.
 func (u Unclaimed) unlessHeldBy(nodes []inventory.Host) recipes.Deferred {
 	here := health.Look{Name: u.String(), Script: u.ours() + "exit 1"}
-	return recipes.Deferred{Name: u.String(), From: nodes, Source: u.ours(), Unless: here, Make: func(answers []recipes.Answer) (recipes.Made, error) {
+	return recipes.Deferred{Name: u.String(), From: nodes, Source: u.ours(), Unless: here, Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
 		if slices.ContainsFunc(answers, func(a recipes.Answer) bool { return a.Printed == "ours\n" }) {
-			return recipes.Made{Task: health.Verdict{Name: u.String()}}, nil
+			return recipes.Resolved{Task: health.Verdict{Name: u.String()}}, nil
 		}
-		return recipes.Made{Task: u}, nil
+		return recipes.Resolved{Task: u}, nil
 	}}
 }
 

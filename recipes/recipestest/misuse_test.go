@@ -71,7 +71,7 @@ func TestMisuseEndsTheTest(t *testing.T) {
 			alone(t, func(h *recipes.Host) { h.Fact("kernel", "uname -r") })
 		},
 		"fault": func(t testing.TB) {
-			alone(t, func(h *recipes.Host) { h.Fault(fmt.Errorf("a fault")) })
+			alone(t, func(h *recipes.Host) { h.AddError(fmt.Errorf("a fault")) })
 		},
 		"inventory": func(t testing.TB) { recipestest.Inventory(t, "all: [") },
 	} {
@@ -118,12 +118,12 @@ func TestLateTask(t *testing.T) {
 		hosts := p.Inventory.Hosts()
 		p.Stage("first", hosts[:1], recipes.RoleFunc(func(h *recipes.Host) error { h.Do(file.Directory{Path: "/token"}); return nil }))
 		p.Stage("others", hosts[1:], recipes.RoleFunc(func(h *recipes.Host) error {
-			h.Do(recipes.Late{Name: "joined", From: hosts[:1], Source: "cat /token/text", Make: func(said []recipes.Answer) (recipes.Made, error) {
+			h.Do(recipes.Deferred{Name: "joined", From: hosts[:1], Source: "cat /token/text", Make: func(said []recipes.Answer) (recipes.Resolved, error) {
 				if said[0].Err != nil {
-					return recipes.Made{}, said[0].Err
+					return recipes.Resolved{}, said[0].Err
 				}
 				token := said[0].Printed
-				return recipes.Made{Task: file.Content{Path: "/joined", Body: token}, Secrets: []sh.Secret{sh.NewSecret(token)}}, nil
+				return recipes.Resolved{Task: file.Content{Path: "/joined", Body: token}, Secrets: []sh.Secret{sh.NewSecret(token)}}, nil
 			}})
 			return nil
 		}))

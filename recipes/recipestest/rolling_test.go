@@ -17,7 +17,7 @@ func TestDrainedHostIsUndrainedAlthoughAnotherFails(t *testing.T) {
 	world := recipestest.Simulate(t, recipestest.Build(t, recipestest.Inventory(t, "all: {hosts: {a: {}, b: {}}}"), recipe(func(p *recipes.Play) error {
 		p.Stage("base", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error { h.Do(base); return nil }))
 		p.Stage("update", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
-			h.TakeTurns(rolling)
+			h.RollingUpdate(rolling)
 			h.Do(file.Directory{Path: "/release"})
 			return nil
 		}))

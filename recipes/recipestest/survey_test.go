@@ -19,9 +19,10 @@ func surveyed(t testing.TB, maxFail recipes.Size) *recipes.Play {
 	}
 	return recipestest.Build(t, recipestest.Inventory(t, "all: {hosts: {a: {}, b: {}}}"), recipe(func(p *recipes.Play) error {
 		before := p.Stage("before", p.Inventory.Hosts(), has("/before"))
-		before.Survey, before.MaxFail = true, maxFail
+		before.SetReadOnly(true)
+		before.MaxFail = maxFail
 		p.Stage("work", p.Inventory.Hosts(), has("/work"))
-		p.Stage("after", p.Inventory.Hosts(), has("/work")).Survey = true
+		p.Stage("after", p.Inventory.Hosts(), has("/work")).SetReadOnly(true)
 		return nil
 	}))
 }
@@ -55,9 +56,9 @@ func TestAnswersOfSeveralHosts(t *testing.T) {
 	play := recipestest.Build(t, recipestest.Inventory(t, "all: {hosts: {a: {}, b: {}}}"), recipe(func(p *recipes.Play) error {
 		hosts := p.Inventory.Hosts()
 		p.Stage("s", hosts[:1], recipes.RoleFunc(func(h *recipes.Host) error {
-			h.Do(recipes.Late{Name: "one leader", From: hosts, Source: "cat /leader", Make: leads})
+			h.Do(recipes.Deferred{Name: "one leader", From: hosts, Source: "cat /leader", Make: leads})
 			return nil
-		})).Survey = true
+		})).SetReadOnly(true)
 		return nil
 	}))
 	world := recipestest.Simulate(t, play)
@@ -82,18 +83,18 @@ func TestAnswersOfSeveralHosts(t *testing.T) {
 }
 
 // leads makes a task that is in sync if one host leads.
-func leads(said []recipes.Answer) (recipes.Made, error) {
+func leads(said []recipes.Answer) (recipes.Resolved, error) {
 	var leaders []string
 	for _, a := range said {
 		if a.Err != nil {
-			return recipes.Made{}, a.Err
+			return recipes.Resolved{}, a.Err
 		}
 		if a.Printed == "me\n" {
 			leaders = append(leaders, a.Host)
 		}
 	}
 	if len(leaders) != 1 {
-		return recipes.Made{}, errors.New("the leaders are " + strings.Join(leaders, " "))
+		return recipes.Resolved{}, errors.New("the leaders are " + strings.Join(leaders, " "))
 	}
-	return recipes.Made{Task: file.Absent{Path: "/x"}}, nil
+	return recipes.Resolved{Task: file.Absent{Path: "/x"}}, nil
 }

@@ -35,12 +35,12 @@ func (a agreement) On(h *recipes.Host) error {
 		texts[n.Host] = text
 	}
 	unless := settled{Config: sh.NewSecret(texts[h.Name]), Roster: a.recipe.roster(a.routers)}
-	h.Do(recipes.Deferred{Name: agreementTask, Unless: unless, From: a.asked, Source: standingSource(), Make: func(answers []recipes.Answer) (recipes.Made, error) {
+	h.Do(recipes.Deferred{Name: agreementTask, Unless: unless, From: a.asked, Source: standingSource(), Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
 		s := survey{recipe: a.recipe}
 		for _, n := range a.asked {
 			s.addresses = append(s.addresses, n.Address.Addr().String())
 		}
-		var made recipes.Made
+		var made recipes.Resolved
 		for _, answer := range answers {
 			text, stays := texts[answer.Host]
 			m := member{Answer: answer, standing: parseStanding(answer.Printed), stays: stays}

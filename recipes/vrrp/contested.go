@@ -55,7 +55,7 @@ const reloadedTask = "all routers run with the same settings"
 // reconcile adds the stages that remove the lists, unless a router has missed the change.
 func (r Recipe) reconcile(p *recipes.Play, nodes []inventory.Host, routers []keepalived.Named) {
 	reloaded := recipes.Deferred{Name: reloadedTask, Unless: file.Absent{Path: liveness.ContestedPath}, From: nodes, Source: standingSource()}
-	reloaded.Make = func(answers []recipes.Answer) (made recipes.Made, err error) {
+	reloaded.Make = func(answers []recipes.Answer) (made recipes.Resolved, err error) {
 		var behind []string
 		for i, a := range answers {
 			is, want := parseStanding(a.Printed), parseConfig(r.contested(routers[i]).Config.Reveal())
@@ -69,7 +69,7 @@ func (r Recipe) reconcile(p *recipes.Play, nodes []inventory.Host, routers []kee
 				"fix any other failure, and apply the recipe "+strings.TrimSuffix("vrrp@"+r.Instance, "@")+" to this cluster again")
 			return made, faults
 		}
-		return recipes.Made{Task: health.Verdict{Name: reloadedTask}}, nil
+		return recipes.Resolved{Task: health.Verdict{Name: reloadedTask}}, nil
 	}
 	p.StageReadOnly("agreement", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(reloaded)

@@ -25,7 +25,7 @@ func (r Recipe) holders(p *recipes.Play, nodes []inventory.Host, routers []keepa
 		for _, a := range r.VIPs() {
 			one := health.VRRPHolders(a.VIP).Of(nodes)
 			one.Unless = usual(a.VIP.Addr(), h.Name == top.Host)
-			h.DoWithin(patience, one)
+			h.Task(one).Timeout(patience.Timeout).Retry(patience.Tries, patience.Pause)
 		}
 		return nil
 	})).Tags = []string{recipes.Always}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -36,7 +36,7 @@ const configSource sh.Script = `echo configured
 
 // standingSource prints the input of parseStanding.
 func standingSource() sh.Script {
-	reload := recipes.Debt{Handler: &recipes.Handler{Name: keepalived.Reload}}.File()
+	reload := program.Marker{Name: keepalived.Reload}.File()
 	return `if [ -r ` + configPath + ` ]; then
 	` + configSource + `
 	if systemctl is-active --quiet keepalived; then echo runs; fi

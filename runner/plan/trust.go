@@ -10,9 +10,9 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/hrun-dev/hrun/internal/fileowner"
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/owner"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/printable"
 	"github.com/hrun-dev/hrun/inventory"
@@ -58,7 +58,7 @@ type Trust struct {
 // The error is an [*UntrustedError], or that of load. The latter wraps a [*StaleError] if
 // an inventory that has changed since the plan was saved tries to run a program.
 func (t Trust) Load(ctx context.Context, p Plan, s Signature, load func(context.Context) (*inventory.Inventory, error)) (*inventory.Inventory, error) {
-	watch, err := t.verify(ctx, p, s, owner.Trusted)
+	watch, err := t.verify(ctx, p, s, func(uid uint32) bool { return fileowner.Trusted(int(uid)) })
 	if err != nil {
 		return nil, err
 	}

@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
-	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 

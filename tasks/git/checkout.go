@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
-	"github.com/hrun-dev/hrun/internal/as"
 )
 
 // Checkout ensures that a directory holds a given version of a repository,

@@ -5,8 +5,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/internal/link"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/marked"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )

@@ -52,15 +52,15 @@ func (r hooked) Build(p *recipes.Play) error {
 		case "concealed":
 			h.Conceal(sh.NewSecret(hook))
 		case "skipped":
-			h.Tag("slow").Do(task)
+			h.Task(task).Tags("slow")
 		case "composed":
 			h.Do(holder("Bearer " + hook))
 		case "deferred":
-			h.Do(recipes.Deferred{Name: "later", From: []inventory.Host{h.Host}, Source: ":", Make: func([]recipes.Answer) (recipes.Made, error) {
-				return recipes.Made{Task: task}, nil
+			h.Do(recipes.Deferred{Name: "later", From: []inventory.Host{h.Host}, Source: ":", Make: func([]recipes.Answer) (recipes.Resolved, error) {
+				return recipes.Resolved{Task: task}, nil
 			}})
 		}
-		h.Tag("slow").Do() // the tag exists in any case
+		_ = recipes.Tagged(recipes.RoleFunc(func(*recipes.Host) error { return nil }), "slow").On(h) // the tag exists in any case
 		return nil
 	}))
 	return nil

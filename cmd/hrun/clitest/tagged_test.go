@@ -35,6 +35,6 @@ func (r tagged) On(h *recipes.Host) error {
 		Script: `echo "$WORD" >>rebuilt`, Directory: r.Dir, SecretEnvironment: map[string]sh.Secret{"WORD": r.Password},
 	})
 	h.Do(file.Content{Path: r.Dir + "/page"})
-	h.Tag("config").DoThen(file.Content{Path: r.Dir + "/conf"}, rebuild)
+	h.Task(file.Content{Path: r.Dir + "/conf"}).Notify(rebuild).Tags("config")
 	return nil
 }

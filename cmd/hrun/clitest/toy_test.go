@@ -99,7 +99,8 @@ func (t toy) Build(p *recipes.Play) error {
 		}
 		return nil
 	}))
-	files.Confirm, files.Survey = t.Confirm, t.Survey
+	files.Confirm = t.Confirm
+	files.SetReadOnly(t.Survey)
 	if t.Warn != "" {
 		p.Warn("%s", t.Warn)
 	}
@@ -118,7 +119,7 @@ func (t toy) Build(p *recipes.Play) error {
 				h.Do(line{path: t.Dir + "/" + f.Name, text: f.Text})
 			}
 			return nil
-		})).Survey = true
+		})).SetReadOnly(true)
 	}
 	if !t.Coloured {
 		return nil

@@ -32,8 +32,8 @@ func TestLooksBeforeAndAfter(t *testing.T) {
 	var looks []string
 	for _, s := range play.Stages {
 		before, after := strings.HasPrefix(s.Name, "before: "), strings.HasPrefix(s.Name, "after: ")
-		if s.Survey != (before || after) {
-			t.Errorf("stage %s is a survey: %v", s.Name, s.Survey)
+		if s.ReadOnly() != (before || after) {
+			t.Errorf("stage %s is a survey: %v", s.Name, s.ReadOnly())
 		}
 		if before {
 			looks = append(looks, s.Name)

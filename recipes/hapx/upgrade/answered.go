@@ -28,9 +28,9 @@ func (e *OutageError) Hint() string {
 
 // measured evaluates the client's log so far.
 func (t turns) measured(node string) tasks.Task {
-	return recipes.Late{
+	return recipes.Deferred{
 		Name: "clients are answered during the turn of " + node, From: []inventory.Host{t.client}, Source: t.asking.Log(),
-		Make: func(answers []recipes.Answer) (made recipes.Made, err error) {
+		Make: func(answers []recipes.Answer) (made recipes.Resolved, err error) {
 			if err := answers[0].Err; err != nil {
 				return made, err
 			}

@@ -81,7 +81,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	}))
 	lists.MaxFail = recipes.Hosts(0)
 	p.Stage("upgrade", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
-		h.TakeTurns(t.of(h.Name))
+		h.RollingUpdate(t.of(h.Name))
 		// Packages restart their own services, but not after a library upgrade.
 		restarts := []*recipes.Handler{h.Handler(restartCorosync, systemd.Restart("corosync")), pacemaker.Restart(h)}
 		h.DoThen(newSoftware(r.Upgrade, h.Name), restarts...)

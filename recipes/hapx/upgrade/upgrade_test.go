@@ -45,7 +45,7 @@ func simulated(t *testing.T) *recipestest.World {
 		world.Prints(node, "clients are answered during the turn of "+node, answers)
 		world.Then(node, node+" in standby", func() { world.Prints(node, drained, "not yet\n") })
 		world.Then(node, software, func() { world.Prints(node, formed, "not yet\n") })
-		world.Then(node, "handler restart upgraded corosync", func() { world.Prints(node, "handler restart pacemaker", recipes.PaidSince) })
+		world.Then(node, "handler restart upgraded corosync", func() { world.Prints(node, "handler restart pacemaker", recipestest.Satisfied) })
 	}
 	return world
 }

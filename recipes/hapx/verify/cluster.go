@@ -31,7 +31,7 @@ func (r Recipe) cluster(p *recipes.Play, nodes []inventory.Host) error {
 		}.Of(nodes))
 	}
 	own = append(own, r.Pacemaker.Proxy.ID)
-	p.Stage("cluster", []inventory.Host{recipes.Operator(p.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
+	p.Stage("cluster", []inventory.Host{recipes.ControlNode(p.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(
 			quorum(nodes),
 			running(nodes, r.IDs(p.Inventory)),

@@ -38,7 +38,7 @@ func Example() {
 		if described = described && stage.Name != "machines"; described {
 			continue // those of hapx
 		}
-		fmt.Printf("--- %s of %s, changes nothing: %v\n", stage.Name, stage.Hosts[0].Name, stage.Survey)
+		fmt.Printf("--- %s of %s, changes nothing: %v\n", stage.Name, stage.Hosts[0].Name, stage.ReadOnly())
 		fmt.Print(recipestest.Outline(stage.Hosts[0]))
 	}
 	// Output:

@@ -17,7 +17,7 @@ func (r Recipe) fencing(p *recipes.Play, nodes []inventory.Host) error {
 	if !r.Pacemaker.Fences() {
 		return nil
 	}
-	p.Stage("fencing", []inventory.Host{recipes.Operator(p.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
+	p.Stage("fencing", []inventory.Host{recipes.ControlNode(p.Inventory)}, recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(health.Together("every node can be fenced", nodes, fencers(nodes), func(said []health.Said) (string, health.Faults) {
 			return judgeFencing(said, nodes)
 		}))

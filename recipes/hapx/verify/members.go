@@ -14,7 +14,7 @@ import (
 
 // oneCluster detects a network partition, in which each side elects its own
 // coordinator.
-func oneCluster(nodes []inventory.Host) recipes.Late {
+func oneCluster(nodes []inventory.Host) recipes.Deferred {
 	return health.Together("all nodes are in one cluster", nodes, look, judgeSides)
 }
 
@@ -58,7 +58,7 @@ func (s state) side() string {
 }
 
 // members checks the state of each node.
-func members(nodes []inventory.Host) recipes.Late {
+func members(nodes []inventory.Host) recipes.Deferred {
 	var names []string
 	for _, n := range nodes {
 		names = append(names, n.Name)
@@ -115,7 +115,7 @@ func judgeMember(n crmmon.Node, faults *health.Faults) {
 }
 
 // settings checks for properties that disable the whole cluster.
-func settings(nodes []inventory.Host) recipes.Late {
+func settings(nodes []inventory.Host) recipes.Deferred {
 	return health.Alike("the cluster is allowed to work", nodes, look, ofState(judgeSettings))
 }
 

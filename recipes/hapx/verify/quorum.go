@@ -15,7 +15,7 @@ import (
 
 // quorum checks the votes. corosync-quorumtool(8) exits 2 without quorum. The date
 // is removed so that the output is stable.
-func quorum(nodes []inventory.Host) recipes.Late {
+func quorum(nodes []inventory.Host) recipes.Deferred {
 	const source sh.Script = `votes=$(timeout 10 corosync-quorumtool -s 2>&1)
 case $? in
 0|2) printf '%s\n' "$votes" | sed '/^Date:/d'; timeout 10 corosync-cmapctl nodelist.node. || exit ;;

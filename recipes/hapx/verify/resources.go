@@ -18,7 +18,7 @@ import (
 
 // resources checks that the recipe's resources all run on one node. Other
 // resources need only be free of errors.
-func resources(nodes []inventory.Host, own []string) recipes.Late {
+func resources(nodes []inventory.Host, own []string) recipes.Deferred {
 	return health.Alike("resources", nodes, look, ofState(func(s state) (string, health.Faults) { return s.judgeResources(own) }))
 }
 
@@ -91,7 +91,7 @@ func judgeResource(r crmmon.Resource, ours, idle bool, faults *health.Faults) {
 
 // failures checks for uncleared failed actions. One that a monitor found and pacemaker
 // has repaired is only mentioned, as long as it bans the resource from no node.
-func failures(nodes []inventory.Host) recipes.Late {
+func failures(nodes []inventory.Host) recipes.Deferred {
 	return health.Alike("no action has failed", nodes, look, ofState(judgeFailures))
 }
 
@@ -143,7 +143,7 @@ func (s state) recovered(id string, f crmmon.Failure) bool {
 
 // leftByHand checks for the permanent constraints that "crm resource move" and
 // "ban" leave behind.
-func leftByHand(nodes []inventory.Host) recipes.Late {
+func leftByHand(nodes []inventory.Host) recipes.Deferred {
 	const source sh.Script = `said=$(timeout 20 cibadmin --query --scope constraints)
 case $? in 0) printf '%s\n' "$said" ;; 102) ;; *) exit 1 ;; esac`
 	return health.Alike("no resource was moved by hand", nodes, source, judgeConstraints)

@@ -15,7 +15,7 @@ import (
 
 // running compares the running corosync's nodes and ids with the inventory, since
 // it may not have loaded its current file.
-func running(nodes []inventory.Host, ids map[string]int) recipes.Late {
+func running(nodes []inventory.Host, ids map[string]int) recipes.Deferred {
 	const source sh.Script = `timeout 10 corosync-cmapctl nodelist.node. 2>&1 || echo "silent $?"`
 	return health.Alike("corosync runs with the nodes that are described", nodes, source, func(text string) (string, health.Faults, bool) {
 		found, faults := judgeNodes(text, ids)

@@ -29,8 +29,8 @@ func pair(t *testing.T) *inventory.Inventory {
 func TestEveryStageIsASurvey(t *testing.T) {
 	play := recipestest.Build(t, pair(t), verify.Recipe{})
 	for _, s := range play.Stages {
-		if !s.Survey || s.Once {
-			t.Errorf("stage %s: a survey: %v, of one node: %v", s.Name, s.Survey, s.Once)
+		if !s.ReadOnly() || s.Once {
+			t.Errorf("stage %s: a survey: %v, of one node: %v", s.Name, s.ReadOnly(), s.Once)
 		}
 		for _, h := range s.Hosts {
 			for _, w := range h.Work {

@@ -63,15 +63,16 @@ func (c Check) Before(p *recipes.Play) {
 		h.Do(check)
 		return nil
 	}))
-	s.Survey, s.MaxFail, s.Unreachable = true, recipes.Hosts(0), recipes.PassUnreachable()
+	s.SetReadOnly(true)
+	s.MaxFail, s.Unreachable = recipes.Hosts(0), recipes.PassUnreachable()
 	s.Tags = []string{recipes.Always}
 }
 
 func (c Check) deferred(judge func(cluster) health.Verdict) recipes.Deferred {
-	return recipes.Deferred{Name: Task, From: c.nodes, Source: source(c.VIP), Make: func(answers []recipes.Answer) (recipes.Made, error) {
+	return recipes.Deferred{Name: Task, From: c.nodes, Source: source(c.VIP), Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
 		v := judge(c.assemble(answers))
 		v.Name = Task
-		return recipes.Made{Task: v}, nil
+		return recipes.Resolved{Task: v}, nil
 	}}
 }
 

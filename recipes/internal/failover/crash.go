@@ -26,7 +26,7 @@ func (b build) crash() error {
 		}
 		start = append(start, ts...)
 	}
-	b.stage(what+": can be started again", hypervisor, do(start...)).Survey = true
+	b.stage(what+": can be started again", hypervisor, do(start...)).SetReadOnly(true)
 	b.watch(what)
 	b.stage(what, hypervisor, do(b.guarded(), b.crashed()))
 	b.stage(what+": moved", b.asks(), do(b.answered(what)))
@@ -47,7 +47,7 @@ func (b build) started() guard.Undone {
 }
 
 // guarded installs the guard that restarts the machine even if the run dies.
-func (b build) guarded() recipes.Late {
+func (b build) guarded() recipes.Deferred {
 	return b.ofActive("guard of the active machine", func(machine string, h vm.Hypervisor) (tasks.Task, error) {
 		start, err := h.StartScript(machine)
 		return guard.Guarded{
@@ -57,7 +57,7 @@ func (b build) guarded() recipes.Late {
 	})
 }
 
-func (b build) crashed() recipes.Late {
+func (b build) crashed() recipes.Deferred {
 	return b.ofActive("crash of the active machine", func(machine string, h vm.Hypervisor) (tasks.Task, error) {
 		return h.Crash(machine)
 	})
@@ -65,12 +65,12 @@ func (b build) crashed() recipes.Late {
 
 // ofActive builds a hypervisor task for the machine that was active when
 // monitoring began.
-func (b build) ofActive(name string, task func(machine string, h vm.Hypervisor) (tasks.Task, error)) recipes.Late {
-	return recipes.Late{
+func (b build) ofActive(name string, task func(machine string, h vm.Hypervisor) (tasks.Task, error)) recipes.Deferred {
+	return recipes.Deferred{
 		Name: name, From: b.Nodes,
 		Source: sh.Subshell(b.holding(false).First()) + `
 case $? in 0) echo active ;; 1) echo passive ;; *) exit 2 ;; esac`,
-		Make: func(answers []recipes.Answer) (made recipes.Made, err error) {
+		Make: func(answers []recipes.Answer) (made recipes.Resolved, err error) {
 			machine, err := active(answers)
 			if err != nil {
 				return made, err

@@ -127,7 +127,8 @@ func (b build) well(when string) error {
 	from := len(b.play.Stages)
 	err := b.Well(b.play)
 	for _, s := range b.play.Stages[from:] {
-		s.Name, s.Survey, s.MaxFail = when+": "+s.Name, true, recipes.Hosts(0)
+		s.SetReadOnly(true)
+		s.Name, s.MaxFail = when+": "+s.Name, recipes.Hosts(0)
 	}
 	return err
 }

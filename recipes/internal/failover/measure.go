@@ -17,12 +17,12 @@ const seen = "hrun: seen\n"
 
 // measure evaluates the logs so far.
 func (b build) measure(what string, bound time.Duration) {
-	late := recipes.Late{
+	late := recipes.Deferred{
 		Name: "outage by " + what,
 		From: append(b.asks(), b.Nodes...),
 		Source: sh.Subshell(b.asking().Log()) + " && echo " + sh.Word(strings.TrimSpace(seen)) + " &&\n" +
 			sh.Subshell(b.holding(true).Log()),
-		Make: func(answers []recipes.Answer) (made recipes.Made, err error) {
+		Make: func(answers []recipes.Answer) (made recipes.Resolved, err error) {
 			made.Task, err = b.outcome(what, bound, answers)
 			return made, err
 		},

@@ -13,7 +13,7 @@ import (
 // membership. judge evaluates one host's output, and reports whether that host has
 // a view at all. Shared results are reported once; others are prefixed with host
 // names.
-func Alike(name string, from []inventory.Host, source sh.Script, judge func(text string) (found string, faults Faults, sees bool)) recipes.Late {
+func Alike(name string, from []inventory.Host, source sh.Script, judge func(text string) (found string, faults Faults, sees bool)) recipes.Deferred {
 	return Together(name, from, source, func(said []Said) (string, Faults) {
 		var found, faults views
 		remedies := map[string]string{}

@@ -62,16 +62,16 @@ func (c Client) explained(r request) tasks.Task {
 echo holds
 nic=${shown#*: }
 ` + link.ShowWords(`"${nic%% *}"`)
-	return recipes.Deferred{Name: r.String(), Unless: r, From: c.Nodes, Source: source, Make: func(answers []recipes.Answer) (recipes.Made, error) {
+	return recipes.Deferred{Name: r.String(), Unless: r, From: c.Nodes, Source: source, Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
 		made := request{r.That, "no reachable node holds " + c.VIP.String() + ": fix the findings about the nodes first"}
 		for _, a := range answers {
 			if down := link.Parse(a.Host, a.Printed); len(down) > 0 {
 				made.Remedy = down[0].String() + ", which holds the VIP; " + down[0].Remedy()
 			} else if a.Printed != "" {
-				return recipes.Made{Task: r}, nil
+				return recipes.Resolved{Task: r}, nil
 			}
 		}
-		return recipes.Made{Task: made}, nil
+		return recipes.Resolved{Task: made}, nil
 	}}
 }
 
@@ -131,7 +131,7 @@ func Prober(inv *inventory.Inventory, nodes []inventory.Host, given string) (inv
 	if given != "" {
 		return inventory.Host{}, fmt.Errorf("from: there is no host %q in the inventory", given)
 	}
-	return recipes.Operator(inv), nil
+	return recipes.ControlNode(inv), nil
 }
 
 // bastion returns the name of the last hop to all nodes, or "".

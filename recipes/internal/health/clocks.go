@@ -13,7 +13,7 @@ import (
 // Clocks checks that the nodes' clocks differ by at most within, which must be at
 // least 1 s, the precision of the measurement. Skew makes logs hard to correlate,
 // and certificates valid on only some nodes.
-func Clocks(nodes []inventory.Host, within time.Duration) recipes.Late {
+func Clocks(nodes []inventory.Host, within time.Duration) recipes.Deferred {
 	return Together("the nodes' clocks are together", nodes, `printf '%s\n' "$hrun_ahead"`, func(said []Said) (string, Faults) {
 		var faults Faults
 		var first, last int

@@ -37,7 +37,7 @@ func VRRPHolders(vip netip.Prefix) Holders {
 }
 
 // Of returns the check for the given nodes.
-func (h Holders) Of(nodes []inventory.Host) recipes.Late {
+func (h Holders) Of(nodes []inventory.Host) recipes.Deferred {
 	return Together("exactly one node holds "+h.Address.Addr().String(), nodes, h.source(), func(said []Said) (string, Faults) {
 		return h.judge(said, Others(nodes, said))
 	})

@@ -13,7 +13,7 @@ const Patience = 2 * time.Minute
 // Survey makes stages read-only, and gives a timeout to each task that has none.
 func Survey(stages []*recipes.Stage) {
 	for _, s := range stages {
-		s.Survey = true
+		s.SetReadOnly(true)
 		for _, h := range s.Hosts {
 			for i := range h.Work {
 				if limits := &h.Work[i].Limits; limits.Timeout == 0 {

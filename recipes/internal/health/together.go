@@ -19,10 +19,10 @@ type Said struct{ Host, Text string }
 //
 // Unreachable hosts (see [recipes.Answer]) are reported elsewhere and only named
 // here, unless no host was reached. A script that fails or times out is a fault.
-func Together(name string, from []inventory.Host, source sh.Script, judge func([]Said) (string, Faults)) recipes.Late {
-	return recipes.Late{Name: name, From: from, Source: told(source), Make: func(answers []recipes.Answer) (recipes.Made, error) {
+func Together(name string, from []inventory.Host, source sh.Script, judge func([]Said) (string, Faults)) recipes.Deferred {
+	return recipes.Deferred{Name: name, From: from, Source: told(source), Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
 		found, faults := judged(answers, judge)
-		return recipes.Made{Task: Verdict{Name: name, Found: found, Faults: faults}}, nil
+		return recipes.Resolved{Task: Verdict{Name: name, Found: found, Faults: faults}}, nil
 	}}
 }
 

@@ -18,7 +18,7 @@ var nodes = []inventory.Host{{Name: "a"}, {Name: "b"}, {Name: "c"}}
 
 // outcome judges what the nodes a, b and c have said; "-" is one that was
 // not asked, "?" one that did not answer. It returns what was found, and behind " ! " what is wrong.
-func outcome(t *testing.T, l recipes.Late, said ...string) string {
+func outcome(t *testing.T, l recipes.Deferred, said ...string) string {
 	t.Helper()
 	if err := l.Validate(); err != nil {
 		t.Fatal(err)
@@ -45,7 +45,7 @@ func outcome(t *testing.T, l recipes.Late, said ...string) string {
 	return change.Found
 }
 
-func check(t *testing.T, l recipes.Late, want string, said ...string) {
+func check(t *testing.T, l recipes.Deferred, want string, said ...string) {
 	t.Helper()
 	if got := outcome(t, l, said...); got != want {
 		t.Errorf("%q\n got %s\nwant %s", said, got, want)

@@ -39,7 +39,7 @@ func inPlay(p *recipes.Play, n inventory.Host, instance string) string {
 	}
 	for _, s := range p.Stages {
 		label, ok := strings.CutSuffix(s.Name, "nodes")
-		if ok && !s.Survey && strings.TrimSuffix(label, ": ") != instance && slices.ContainsFunc(s.Hosts, proxies) {
+		if ok && !s.ReadOnly() && strings.TrimSuffix(label, ": ") != instance && slices.ContainsFunc(s.Hosts, proxies) {
 			return "another cluster in this run"
 		}
 	}

@@ -52,7 +52,7 @@ func (Up) Sample() (before, after string) { return "", "" }
 // The first of nics is that of the main VIP.
 func Somewhere(host string, nics []string, nodes []inventory.Host) recipes.Deferred {
 	here := Up{Host: host, NICs: nics}
-	return recipes.Deferred{Name: SomewhereTask, Unless: here, From: nodes, Source: here.Probe(), Make: func(answers []recipes.Answer) (recipes.Made, error) {
+	return recipes.Deferred{Name: SomewhereTask, Unless: here, From: nodes, Source: here.Probe(), Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
 		v := verdict{Nowhere: true}
 		for _, a := range answers {
 			// The preflight check of the interface reports a missing one.
@@ -64,7 +64,7 @@ func Somewhere(host string, nics []string, nodes []inventory.Host) recipes.Defer
 				v.Nowhere = false
 			}
 		}
-		return recipes.Made{Task: v}, nil
+		return recipes.Resolved{Task: v}, nil
 	}}
 }
 

@@ -8,7 +8,7 @@ package maintenance
 import (
 	"strings"
 
-	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -27,7 +27,7 @@ const LastHandler = "leave maintenance mode"
 // marker returns the file that shows that [LastHandler] is pending, relative to hrun's
 // state directory.
 func marker() string {
-	return "owed/" + recipes.Debt{Handler: &recipes.Handler{Name: LastHandler}}.File()
+	return "owed/" + program.Marker{Name: LastHandler}.File()
 }
 
 // Unfinished returns the condition that a change is unfinished, whether or not

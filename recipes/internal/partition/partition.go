@@ -37,15 +37,16 @@ func (c Check) Stage(p *recipes.Play, name string) {
 		all.Nodes = append(all.Nodes, n.Name)
 	}
 	s := p.StageOnce(name, c.Nodes, recipes.RoleFunc(func(h *recipes.Host) error {
-		h.DoWithin(recipes.Limits{Tries: c.Tries}, recipes.Deferred{
+		h.Task(recipes.Deferred{
 			Name: Task, Unless: all, From: c.Nodes, Source: source,
-			Make: func(answers []recipes.Answer) (recipes.Made, error) {
+			Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
 				warning, faults := c.judge(answers)
-				return recipes.Made{Task: health.Verdict{Name: Task, Faults: faults, Warning: warning}}, nil
+				return recipes.Resolved{Task: health.Verdict{Name: Task, Faults: faults, Warning: warning}}, nil
 			},
-		})
+		}).Retry(c.Tries, 0)
 		return nil
 	}))
-	s.Survey, s.MaxFail, s.Unreachable = true, recipes.Hosts(0), recipes.PassUnreachable()
+	s.SetReadOnly(true)
+	s.MaxFail, s.Unreachable = recipes.Hosts(0), recipes.PassUnreachable()
 	s.Tags = []string{recipes.Always}
 }

@@ -71,14 +71,14 @@ func (g Guard) Stage(p *recipes.Play) {
 }
 
 // decision restores this node's files if any node has refused the new ones.
-func (g Guard) decision(reload *recipes.Handler) recipes.Late {
+func (g Guard) decision(reload *recipes.Handler) recipes.Deferred {
 	s := g.store()
-	return recipes.Late{Name: restoring{}.String(), From: g.Nodes, Source: s.refusal(), Make: func(answers []recipes.Answer) (recipes.Made, error) {
+	return recipes.Deferred{Name: restoring{}.String(), From: g.Nodes, Source: s.refusal(), Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
 		r := restoring{Store: s, Reload: reload, Revive: g.Revive}
 		for _, a := range answers {
 			switch sum, _, _ := strings.Cut(strings.TrimSpace(a.Printed), "\n"); {
 			case a.Err != nil && !a.Unasked:
-				return recipes.Made{}, a.Err
+				return recipes.Resolved{}, a.Err
 			case sum != "":
 				r.RefusedBy, r.Good = append(r.RefusedBy, a.Host), sum
 			case a.Excluded:
@@ -87,7 +87,7 @@ func (g Guard) decision(reload *recipes.Handler) recipes.Late {
 				r.Hold = failed
 			}
 		}
-		return recipes.Made{Task: r}, nil
+		return recipes.Resolved{Task: r}, nil
 	}}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/tasks"
@@ -124,9 +125,9 @@ func (r restoring) Plan(got string) (c tasks.Change, err error) {
 		c.Differ("keep the copy", cmp.Or(strings.TrimSpace(strings.TrimPrefix(got, "kept")), none), cmp.Or(r.Hold, none), do)
 		return c, nil
 	}
-	reload, err := recipes.Debt{Handler: r.Reload}.Plan(recipes.Owed)
+	reload, err := program.Marker{Name: r.Reload.Name, Action: r.Reload.Action}.Plan(program.Pending)
 	c.Differ("files", "refused by "+strings.Join(r.RefusedBy, ", "), "previous", sh.Lines(
-		sh.Subshell(recipes.Owe([]*recipes.Handler{r.Reload}, r.Store.restore(r.Good), "false")),
+		sh.Subshell(program.MarkPending([]program.Marker{{Name: r.Reload.Name}}, r.Store.restore(r.Good), "false")),
 		reload.Script(),
 		sh.Subshell("! grep -qs 'haproxy has exited' "+record+" || "+sh.Group(r.Revive)+"\n:"),
 		sh.Group(r.Store.drop()),
@@ -159,7 +160,7 @@ func (p postponing) Probe() sh.Script { return "cat " + p.Store.note(hold) + " 2
 // Plan makes the handler pending again.
 func (p postponing) Plan(got string) (c tasks.Change, err error) {
 	if strings.TrimSpace(got) == failed {
-		c.Differ("state", failed, "left to the next run", recipes.Owe([]*recipes.Handler{{Name: settling}}, "rm -f "+p.Store.note(hold), "false"))
+		c.Differ("state", failed, "left to the next run", program.MarkPending([]program.Marker{{Name: settling}}, "rm -f "+p.Store.note(hold), "false"))
 	}
 	return c, nil
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -94,15 +95,15 @@ func TestCopyStaysUntilAllNodesTakePart(t *testing.T) {
 		other recipes.Answer
 		debt  string
 	}{
-		{recipes.Answer{Unasked: true, Err: os.ErrClosed}, recipes.Owed},
-		{recipes.Answer{Excluded: true}, recipes.Free},
-		{recipes.Answer{Excluded: true, Unasked: true, Err: os.ErrClosed}, recipes.Free},
+		{recipes.Answer{Unasked: true, Err: os.ErrClosed}, program.Pending},
+		{recipes.Answer{Excluded: true}, program.NotPending},
+		{recipes.Answer{Excluded: true, Unasked: true, Err: os.ErrClosed}, program.NotPending},
 	} {
 		n := newNode(t)
 		n.install("new")
 		n.decide(c.other, recipes.Answer{})
 		n.has("new new new", true)
-		if got := n.run(recipes.Debt{Handler: &recipes.Handler{Name: settling, Action: drop{n.s}}}.Probe()); got != c.debt {
+		if got := n.run(program.Marker{Name: settling, Action: drop{n.s}}.Probe()); got != c.debt {
 			t.Errorf("%+v: the handler is %q", c.other, got)
 		}
 		n.decide(recipes.Answer{}, recipes.Answer{})

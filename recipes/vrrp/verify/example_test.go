@@ -33,7 +33,7 @@ func Example() {
 		return
 	}
 	for _, stage := range play.Stages {
-		fmt.Printf("--- %s of %s, changes nothing: %v\n", stage.Name, stage.Hosts[0].Name, stage.Survey)
+		fmt.Printf("--- %s of %s, changes nothing: %v\n", stage.Name, stage.Hosts[0].Name, stage.ReadOnly())
 		if stage.Name != "nodes" { // those of vrrp
 			fmt.Print(recipestest.Outline(stage.Hosts[0]))
 		}

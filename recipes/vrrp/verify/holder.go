@@ -30,7 +30,7 @@ type member struct {
 }
 
 // holder checks which nodes hold the VIP, and which advertisements they receive.
-func (r Recipe) holder(nodes []inventory.Host, routers []keepalived.Named) recipes.Late {
+func (r Recipe) holder(nodes []inventory.Host, routers []keepalived.Named) recipes.Deferred {
 	vip := r.VIP.Addr()
 	return health.Together("exactly one node holds "+vip.String(), nodes, r.look(), func(said []health.Said) (string, health.Faults) {
 		p := pool{recipe: r, own: map[netip.Addr]string{}, others: health.Others(nodes, said)}

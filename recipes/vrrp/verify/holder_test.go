@@ -25,20 +25,20 @@ all:
 `
 
 // holder returns the question who holds the address.
-func holder(t *testing.T, r vrrp.Recipe) recipes.Late {
+func holder(t *testing.T, r vrrp.Recipe) recipes.Deferred {
 	t.Helper()
 	play := recipestest.Build(t, recipestest.Inventory(t, pair), verify.Recipe{Recipe: r})
 	for _, s := range play.Stages {
 		for _, h := range s.Hosts {
 			for _, w := range h.Work {
-				if late, is := w.Task.(recipes.Late); is && late.Name == "exactly one node holds 192.168.1.100" {
+				if late, is := w.Task.(recipes.Deferred); is && late.Name == "exactly one node holds 192.168.1.100" {
 					return late
 				}
 			}
 		}
 	}
 	t.Fatal("nobody asks who holds the address")
-	return recipes.Late{}
+	return recipes.Deferred{}
 }
 
 // What the two nodes see is judged together: who holds the address, and who
@@ -93,7 +93,7 @@ func TestHolder(t *testing.T) {
 }
 
 // answer has the two nodes say this; "-" is one that was not asked.
-func answer(t *testing.T, l recipes.Late, said ...string) recipes.Made {
+func answer(t *testing.T, l recipes.Deferred, said ...string) recipes.Resolved {
 	t.Helper()
 	var answers []recipes.Answer
 	for i, host := range []string{"lb1", "lb2"} {

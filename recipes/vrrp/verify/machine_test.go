@@ -83,8 +83,8 @@ func TestEveryStageIsABoundedSurvey(t *testing.T) {
 	for _, s := range recipestest.Build(t, recipestest.Inventory(t, pair), verify.Recipe{}).Stages {
 		for _, h := range s.Hosts {
 			for _, w := range h.Work {
-				if !s.Survey || w.Limits.Timeout <= 0 {
-					t.Errorf("stage %s: %s: %s: survey %v, limit %v", s.Name, h.Name, w.Task, s.Survey, w.Limits.Timeout)
+				if !s.ReadOnly() || w.Limits.Timeout <= 0 {
+					t.Errorf("stage %s: %s: %s: survey %v, limit %v", s.Name, h.Name, w.Task, s.ReadOnly(), w.Limits.Timeout)
 				}
 			}
 		}

@@ -64,7 +64,7 @@ func (r Recipe) Health(p *recipes.Play) error {
 	}
 	from := len(p.Stages)
 	p.Stage("machines", nodes, r.machine(routers))
-	p.Stage("router", []inventory.Host{recipes.Operator(p.Inventory)}, r.router(nodes, routers))
+	p.Stage("router", []inventory.Host{recipes.ControlNode(p.Inventory)}, r.router(nodes, routers))
 	p.Stage("service", []inventory.Host{prober}, r.service(nodes))
 	health.Survey(p.Stages[from:])
 	return nil

@@ -48,7 +48,7 @@ func (m *Mask) work(work any) {
 	switch w := work.(type) {
 	case recipes.Delegated:
 		m.AddHost(w.Host)
-	case recipes.Late:
+	case recipes.Deferred:
 		for _, h := range w.From {
 			m.AddHost(h)
 		}

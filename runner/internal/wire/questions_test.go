@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/hostname"
@@ -144,7 +144,7 @@ echo 'ann:!$6$salt$hash:1:0:9:7:::' >shadow; chmod 600 shadow`)
 func TestPendingHandlersAreAnsweredAsProbed(t *testing.T) {
 	var all []tasks.Task
 	for _, name := range []string{"a", "it's */b", "c", "pending"} {
-		all = append(all, recipes.Debt{Handler: &recipes.Handler{Name: name, Action: systemd.Reload("x")}})
+		all = append(all, program.Marker{Name: name, Action: systemd.Reload("x")})
 	}
 	onSystems(t, func(t *testing.T, sys system) {
 		dir := prepared(t, "mkdir -m 700 owed; echo boot - >owed/to-pending")

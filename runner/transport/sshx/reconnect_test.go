@@ -138,7 +138,7 @@ type triedTwice struct{ work command.Command }
 
 func (r triedTwice) Build(p *recipes.Play) error {
 	p.Stage("s", p.Inventory.Hosts(), recipes.RoleFunc(func(h *recipes.Host) error {
-		h.DoWithin(recipes.Limits{Tries: 2, Pause: time.Millisecond}, r.work)
+		h.Task(r.work).Retry(2, time.Millisecond)
 		return nil
 	}))
 	return nil

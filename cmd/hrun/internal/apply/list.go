@@ -71,9 +71,9 @@ func printTasks(in *invocation.Invocation, play *recipes.Play, limit func(string
 // turns returns a suffix that describes how a stage is scheduled.
 func turns(s *recipes.Stage) string {
 	switch {
-	case s.Survey && s.Once:
+	case s.ReadOnly() && s.Once:
 		return " (read-only, on one host)"
-	case s.Survey:
+	case s.ReadOnly():
 		return " (read-only)"
 	case s.Once:
 		return " (on one host)"

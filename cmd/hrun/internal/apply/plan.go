@@ -40,7 +40,7 @@ and may make any change that they need. The file is only written if every
 host was reached and no task failed.
 
 The file contains no secrets and nothing from which to guess one, so apply
-cannot tell whether a secret has changed. Saving a plan creates any missing
+writes the current value of each secret. Saving a plan creates any missing
 secrets that the recipes need, so that apply uses the same values. It also
 creates the secret "plan-key", which signs the file.
 
