@@ -42,7 +42,7 @@ func dailyWalks() []walk {
 			before: []string{"../README.md#install", "../README.md#your-first-recipe"},
 			pages:  []string{"running.md", "ci.md", "ansible.md", "secrets.md"},
 		},
-		{name: "go", pages: []string{"recipes.md", "writing-tasks.md", "library.md"}},
+		{name: "go", pages: []string{"recipes.md", "deploy.md", "writing-tasks.md", "library.md"}},
 		{name: "hosts", pages: []string{"inventory.md", "ssh.md", "ssh-ca.md", "machines.md", "proxy.md", "layouts.md", "cluster-changes.md"}},
 		{name: "clone", before: []string{"install.md"}, pages: []string{"tasks.md", "design.md", "dependencies.md", "contributing.md"}},
 	}
