@@ -13,8 +13,8 @@ type Block struct {
 }
 
 type block struct {
-	outer             section
-	rescued, recovers bool
+	outer               section
+	hasRescue, recovers bool
 }
 
 // section says where work belongs. The zero value is outside any block.
@@ -56,10 +56,10 @@ func (b Block) Rollback(work RoleFunc) Block { return b.onFailure(work, false) }
 func (b Block) Always(work RoleFunc) Block { return b.add(always, work) }
 
 func (b Block) onFailure(work RoleFunc, recovers bool) Block {
-	if b.block.rescued {
+	if b.block.hasRescue {
 		b.host.AddError(errors.New("a block has either one Rescue or one Rollback; nest blocks for more"))
 	}
-	b.block.rescued, b.block.recovers = true, recovers
+	b.block.hasRescue, b.block.recovers = true, recovers
 	return b.add(rescue, work)
 }
 

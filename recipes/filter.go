@@ -99,8 +99,9 @@ func (f Filter) trimStage(s *Stage, incomplete map[string]bool) {
 // others. A handler that no task notifies follows the stage.
 func (f Filter) trimTasks(h *Host, stageTags []string) []*Handler {
 	wanted := map[*Handler]bool{}
+	keeps := f.selector(h.Work, stageTags)
 	h.Work = slices.DeleteFunc(h.Work, func(w Work) bool {
-		keep, notified := f.keeps(w, stageTags), w.Notify
+		keep, notified := keeps(w), w.Notify
 		if keep && w.branch != nil { // it may notify any
 			notified = h.Handlers
 		}
@@ -115,7 +116,30 @@ func (f Filter) trimTasks(h *Host, stageTags []string) []*Handler {
 	})
 }
 
-// keeps reports whether the work stays. Flushes and barriers follow the other work.
+// selector returns a function that reports which of the work stays. Unless it is skipped by
+// its own tags, work stays with what it reacts to: Rescue and Always with their block, and
+// After with its task.
+func (f Filter) selector(all []Work, stageTags []string) func(Work) bool {
+	blocks, steps := map[*block]bool{}, map[*options]bool{}
+	keeps := func(w Work) bool {
+		follows := w.branch != nil && steps[w.branch.of.options]
+		for s := w.section; s.block != nil; s = s.block.outer {
+			follows = follows || s.part != body && blocks[s.block]
+		}
+		return f.keeps(w, stageTags) || follows && Filter{SkipTags: f.SkipTags}.keeps(w, stageTags)
+	}
+	for _, w := range all {
+		if isTask(w) && keeps(w) {
+			steps[w.options] = true
+			for s := w.section; s.block != nil; s = s.block.outer {
+				blocks[s.block] = blocks[s.block] || s.part == body
+			}
+		}
+	}
+	return keeps
+}
+
+// keeps reports whether the work stays by its own tags. Flushes and barriers follow the other work.
 func (f Filter) keeps(w Work, stageTags []string) bool {
 	return !isTask(w) || slices.ContainsFunc(w.tagSets(), func(tags []string) bool { return f.selects(slices.Concat(stageTags, tags)) })
 }

@@ -65,8 +65,9 @@ type Play struct {
 	expansion sync.Mutex // held while a function of [Host.After] runs
 
 	// A host identifies these by name alone. The keys are host and name.
-	handlers map[[2]string]*Handler
-	rollings map[[2]string]*Rolling
+	handlers   map[[2]string]*Handler
+	rollings   map[[2]string]*Rolling
+	conditions map[[2]string]string // the place of the stage
 }
 
 // Context returns the context of the run, for a recipe that waits for something on the

@@ -58,7 +58,8 @@ type branch struct {
 // builds the play again. Later stages can so depend on the result, and work on hosts that
 // the inventory does not have, such as a machine whose address a command has printed.
 //
-// Err keeps only the failure's message. In check mode, the rest of the recipe is reported
+// Err keeps only the failure's message. Unlike with [Host.After], the task's output shows
+// as progress, so it must not be a new secret. In check mode, the rest of the recipe is reported
 // as waiting if the result depends on a change that has not been made.
 func (p *Play) Result(s Step) (r Result, known bool) {
 	if s.host == nil || s.host.building {
@@ -105,7 +106,8 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	case len(p.asked.needs) > 0:
 		h.AddError(fmt.Errorf("the fact %s is not known: ask for it outside After", p.asked.needs[0]))
 	}
-	work = slices.DeleteFunc(slices.Clone(h.Work), func(w Work) bool { return !p.filter.keeps(w, stageTags) })
+	keeps := p.filter.selector(h.Work, stageTags)
+	work = slices.DeleteFunc(slices.Clone(h.Work), func(w Work) bool { return !keeps(w) })
 	return work, e, h.expansionError(append(h.errs, p.faults.ErrorOrNil()), outer)
 }
 

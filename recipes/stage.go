@@ -78,7 +78,7 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 	seen, place := map[string]bool{}, "stage "+strconv.Itoa(len(p.Stages)+1)
 	for _, in := range hosts {
 		h := newHost(in)
-		h.play, h.draft = p.playOf(in), draft{place: place, building: true}
+		h.play, h.draft = p.playOf(in), draft{place: place, within: name + ": ", building: true}
 		if seen[in.Name] {
 			h.AddError(errors.New("the host is listed twice in the stage"))
 		}
@@ -130,6 +130,7 @@ func (p *Play) check(s *Stage) {
 func (p *Play) know(h *Host) {
 	if p.handlers == nil {
 		p.handlers, p.rollings = map[[2]string]*Handler{}, map[[2]string]*Rolling{}
+		p.conditions = map[[2]string]string{}
 	}
 	for _, hd := range h.Handlers {
 		key := [2]string{h.Name, hd.Name}
@@ -138,6 +139,13 @@ func (p *Play) know(h *Host) {
 		} else if !reflect.DeepEqual(known.Action, hd.Action) {
 			h.AddError(fmt.Errorf("another stage has a different handler called %q", hd.Name))
 		}
+	}
+	for _, name := range h.conditions {
+		key := [2]string{h.Name, name}
+		if place, ok := p.conditions[key]; ok && place != h.place {
+			h.AddError(fmt.Errorf("%s: an earlier stage of this name has a task of this name with IfChanged; rename one", name))
+		}
+		p.conditions[key] = h.place
 	}
 	for _, r := range h.rollings() {
 		key := [2]string{h.Name, r.Name}

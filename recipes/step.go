@@ -135,7 +135,7 @@ func (s Step) IgnoreFailure() Step {
 
 // IfChanged runs the task only if one of the earlier steps of its host and stage has
 // changed the host. Like a handler, the task is recorded as pending before that change
-// starts, and stays so until it has succeeded: after a crash or a failure, the next run
+// starts, and stays so until it has succeeded or its failure is ignored: after a crash or a failure, the next run
 // does it, although the other steps have nothing left to change.
 func (s Step) IfChanged(earlier ...Step) Step {
 	return s.edit(func(w *Work) error {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -42,35 +43,59 @@ func (j *Job) hasHosts(s *recipes.Stage) bool {
 }
 
 // applyHarmless applies the job, unless the play needs consent, which may only show once
-// facts are known. It then returns errNeedsConsent, and reports no summary. If a script
-// has run by then, starting over might repeat it, so it asks for consent at once.
+// facts are known. It then returns errNeedsConsent, and reports no summary. If starting over
+// might repeat a script or lose a result, it asks for consent at once instead.
 func (j *Job) applyHarmless(ctx context.Context, out report.Reporter) (Result, error) {
 	var halted, ran atomic.Bool
-	var granted []string
+	asking := j.askLate(j.build, nil)
 	build := func(ctx context.Context, known recipes.Facts) (*recipes.Play, error) {
+		if ran.Load() || hasResults(known) {
+			return asking(ctx, known)
+		}
 		play, err := j.build(ctx, known)
-		if err != nil {
-			return nil, err
+		if err == nil && j.losses(j.hasHosts) != nil {
+			halted.Store(true)
+			return nil, errNeedsConsent
 		}
-		losses := slices.DeleteFunc(j.losses(j.hasHosts), func(loss string) bool { return slices.Contains(granted, loss) })
-		switch {
-		case len(losses) == 0:
-			return play, nil
-		case ran.Load():
-			granted = append(granted, losses...)
-			return play, j.confirm(ctx, losses)
-		}
-		halted.Store(true)
-		return nil, errNeedsConsent
+		return play, err
 	}
 	return j.run(ctx, jobPass{build: build}, report.Func(func(e report.Event) {
-		if e.Type == report.TypeTask && slices.ContainsFunc(e.Steps, func(s report.Step) bool { return s.Op == tasks.Run }) {
+		runs := func(s report.Step) bool { return s.Op == tasks.Run }
+		if e.Type == report.TypeTask && (e.Result == report.Failed || slices.ContainsFunc(e.Steps, runs)) {
 			ran.Store(true)
 		}
 		if e.Kind != report.Done || !halted.Load() {
 			out.Report(e)
 		}
 	}))
+}
+
+// askLate returns a build that gets consent to the losses that only show during the run,
+// because their stages depend on a result or on a new host.
+func (j *Job) askLate(build jobBuild, reviewed []string) jobBuild {
+	return func(ctx context.Context, known recipes.Facts) (*recipes.Play, error) {
+		play, err := build(ctx, known)
+		if err != nil {
+			return nil, err
+		}
+		losses := slices.DeleteFunc(j.losses(j.hasHosts), func(loss string) bool { return slices.Contains(reviewed, loss) })
+		if len(losses) == 0 {
+			return play, nil
+		}
+		reviewed = append(reviewed, losses...)
+		return play, j.confirm(ctx, losses)
+	}
+}
+
+func hasResults(known recipes.Facts) bool {
+	for _, facts := range known {
+		for name := range facts {
+			if program.IsResult(name) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // review checks all hosts, compares them with the plan if there is one, and gets consent to

@@ -105,7 +105,7 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 	if _, result, err := j.review(ctx, out, nil); err != nil {
 		return result, err
 	}
-	return j.run(ctx, jobPass{build: j.build}, out)
+	return j.run(ctx, jobPass{build: j.askLate(j.build, j.losses(j.hasHosts))}, out)
 }
 
 // ApplyPlan makes the changes of a plan, of which it uses the tasks. It checks all hosts
@@ -121,7 +121,7 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 		return result, err
 	}
 	made.Tasks = found // the same, and with the IDs that older plans lack
-	return j.run(ctx, jobPass{build: j.frozen(), planned: made.Approver()}, out)
+	return j.run(ctx, jobPass{build: j.askLate(j.frozen(), j.losses(j.hasHosts)), planned: made.Approver()}, out)
 }
 
 func (j *Job) readyToApply(ctx context.Context) error {

@@ -17,11 +17,10 @@ import (
 // were unknown then, because their host had to be created first, and the results of tasks.
 func (j *Job) frozen() jobBuild {
 	then, kept := j.play, recipes.Facts{}
-	complete := len(then.Needs()) == 0
+	complete := len(then.Needs()) == 0 && !hasResults(j.facts)
 	for host, all := range j.facts {
 		kept[host] = maps.Clone(all)
 		maps.DeleteFunc(kept[host], func(name, _ string) bool { return program.IsResult(name) })
-		complete = complete && len(kept[host]) == len(all)
 	}
 	return func(ctx context.Context, now recipes.Facts) (*recipes.Play, error) {
 		if complete {

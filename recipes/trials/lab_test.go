@@ -27,6 +27,7 @@ func TestMain(m *testing.M) {
 			cli.Of("faulty", "a task that cannot succeed", faulty{}),
 			cli.Of("everything", "a task of nearly every kind", everything{}),
 			cli.Of("service", "a service that tells what it has read", service{}),
+			cli.Of("deploy", "a release with a rollback", deploy{}),
 		))
 	}
 	os.Exit(m.Run())
@@ -52,4 +53,5 @@ func TestLabTasks(t *testing.T) {
 	t.Run("faults are reported", l.faultsAreReported)
 	t.Run("every task", l.everyTask)
 	t.Run("killed at any moment", l.killedAtAnyMoment)
+	t.Run("killed deploy", l.killedDeploy)
 }

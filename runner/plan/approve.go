@@ -35,7 +35,7 @@ func (p Plan) Approver() func(planned report.Event) error {
 			then = exact
 		case open.below(now) || withoutIDs && then == nil:
 			return nil
-		case then == nil:
+		case !withoutIDs:
 			return &StaleError{Differences: []Difference{{nil, &now}}, Underway: true}
 		}
 		for _, t := range then {

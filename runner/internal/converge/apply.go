@@ -56,7 +56,7 @@ func idle(h *Host, plans []plan) {
 // or an upload, which may take long.
 //
 // The host cannot tell that a change has had the wrong effect, so it would go on after it.
-// Where that matters (see [plan.exact]), such a change is the last one of its chain.
+// Where that matters (see [plan.needsOrder]), such a change is the last one of its chain.
 func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err error) {
 	var handlers forecast
 	var unverified *plan // the last change that only hrun can verify
@@ -77,7 +77,7 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		if p.err != nil || i > 0 && p.change.Upload() != nil {
 			break
 		}
-		if unverified != nil && !p.change.Empty() && (p.exact() || unverified.exact()) {
+		if unverified != nil && !p.change.Empty() && (p.needsOrder() || unverified.needsOrder()) {
 			break
 		}
 		l := session.Link{ID: it.id, Seen: seen, Change: p.change, User: it.step.User, Notify: it.notify}
@@ -103,9 +103,9 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 	return links, nil
 }
 
-// exact reports whether the change must neither follow nor precede one that has failed: it
+// needsOrder reports whether the change must neither follow nor precede one that has failed: it
 // cannot be undone or repeated, or the recipe reacts to failures here.
-func (p plan) exact() bool {
+func (p plan) needsOrder() bool {
 	it := p.item
 	return p.change.Always || it.contained() || it.when != nil
 }

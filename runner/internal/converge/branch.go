@@ -93,7 +93,7 @@ func (it *item) settleBlock() {
 	it.reported = true
 	for _, risky := range leaves(it.body) {
 		if risky.differs && !risky.silent() {
-			postponeRescue(it.rescue, waitError{"it runs only if the block fails, from", risky.step.Title})
+			postponeRescue(it.rescue, waitError{"it runs only after a failure at or after", risky.step.Title})
 			return
 		}
 	}

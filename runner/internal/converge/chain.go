@@ -107,6 +107,9 @@ func (c *chain) reportUpTo(i int) {
 
 // interrupted handles a shell that ended before the chain did.
 func (c *chain) interrupted(ctx context.Context, err error) error {
+	if it := c.host.applying.Load(); it != nil && c.failure == nil {
+		c.reportUpTo(c.position[it.id]) // their guards have held, and the change may depend on their results
+	}
 	lost, ok := errors.AsType[*fault.HostError](err)
 	if ok && lost.Lost && !c.ended && c.failure == nil && c.abandon() {
 		return &unrepeatable{lost}
@@ -128,7 +131,7 @@ func (c *chain) interrupted(ctx context.Context, err error) error {
 }
 
 // abandon gives up on the work that always runs and has no result, and reports whether
-// there is any. The host had the whole chain, so it may have run without a word of it arriving.
+// there is any. The host had the whole chain, so it may have run although no output arrived.
 func (c *chain) abandon() (some bool) {
 	for _, p := range c.plans {
 		if p.change.Always && !p.item.reported {

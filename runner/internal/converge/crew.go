@@ -17,7 +17,9 @@ type worker struct {
 	resume func() (pause, bool)
 	yield  func(pause) bool
 	paused pause // the zero value if it has finished
-	err    error // for the barrier that it leaves
+
+	// For the barrier that it leaves:
+	err, stop error
 }
 
 // pause is why a host has stopped in the middle of its work.
@@ -88,7 +90,14 @@ func (f *Fleet) release(crew []*worker) []*worker {
 	}
 	f.snapshot()
 	awaited := map[string]bool{}
+	failing := 0
 	for _, k := range crew {
+		if k.host.Outcome.counts.Failed > 0 { // it is in a rollback, and has not been counted yet
+			failing++
+		}
+	}
+	for _, k := range crew {
+		k.host.pending, k.stop = k.host.pending || f.planned.Load(), k.host.stopped(failing)
 		for _, barrier := range k.paused.ahead {
 			awaited[barrier] = true
 		}
@@ -124,7 +133,9 @@ func (h *Host) meet(barrier *item, items []*item) error {
 	if err := h.pause(p); err != nil {
 		return barrier.fail(err)
 	}
-	h.pending = h.pending || h.fleet.planned.Load()
-	barrier.reported, barrier.result.Err = true, h.stopped()
+	barrier.reported = true
+	if !barrier.cleansUp {
+		barrier.result.Err = h.worker.stop
+	}
 	return nil
 }

@@ -58,7 +58,7 @@ func (it *item) visit(work func(remote *item) error) error {
 	if away.outdated {
 		d.seen.drop(remote)
 	}
-	away.outdated = false
+	away.outdated, remote.quiet = false, it.quiet
 	d.pending = h.pending || it.step.Exclusive && d.pending
 	defer h.seen.include(&d.seen)
 	return work(remote)

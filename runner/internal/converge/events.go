@@ -72,7 +72,7 @@ func (p plan) verdict(r report.Result) verdict {
 	case report.Waiting:
 		v.differs, v.unknown = true, true
 	case report.Planned:
-		v.differs, v.unknown, v.result.Changed = true, p.change.Always, true
+		v.differs, v.unknown, v.result.Changed = true, p.change.Always || p.item.step.IgnoreFailure, true
 	case report.Changed:
 		v.result.Changed = true
 	default:
@@ -128,7 +128,7 @@ func (p plan) fail(err error) error {
 	}
 	p.err = err
 	rescuable, result := !fault.Is[*fault.RefusedError](err) && !fault.Is[*fault.PanicError](err), report.Failed
-	if rescuable && p.item.rescued {
+	if rescuable && p.item.handled {
 		result = report.Rescued
 	}
 	p.report(result)
@@ -151,6 +151,9 @@ func (it *item) taskError(err error) error {
 }
 
 func (it *item) progress(line string) {
+	if it.quiet {
+		line = ""
+	}
 	it.host.events.Progress(it.stage, it.owner.Name, it.step.Title, line)
 }
 

@@ -58,11 +58,13 @@ func (h *Host) failUnfinished(why error) (task string) {
 	if it := h.applying.Swap(nil); it != nil && !it.reported {
 		it.failures++
 		it.report(report.Failed, why)
+		it.result.Err = it.taskError(why)
 		task = it.step.Title
 	}
 	for _, it := range h.items {
 		if it.lastErr != nil && !it.reported {
 			it.report(report.Failed, it.lastErr)
+			it.result.Err = it.taskError(it.lastErr)
 			task = it.step.Title
 		}
 	}

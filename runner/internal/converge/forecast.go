@@ -25,7 +25,7 @@ func set[V any](m *map[string]V, key string, value V) {
 // add accounts for the change of an item.
 func (f *forecast) add(it *item) {
 	for _, m := range it.notify {
-		if it.waits() && m.IsCondition() {
+		if it.mayChange() && m.IsCondition() {
 			set(&f.maybe, m.Name, dependsOn(it.step.Title))
 		} else {
 			set(&f.pending, m.Name, true)
@@ -37,8 +37,8 @@ func (f *forecast) add(it *item) {
 	}
 }
 
-// waits reports, in check mode, whether it is open if the item will change anything.
-func (it *item) waits() bool { return it.unknown && !it.result.Changed }
+// mayChange reports whether check mode cannot tell if the item will change anything.
+func (it *item) mayChange() bool { return it.unknown && !it.result.Changed }
 
 // mayRun accounts for an item that runs only if something fails.
 func (f *forecast) mayRun(it *item, why error) {

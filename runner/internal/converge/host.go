@@ -31,9 +31,9 @@ type Host struct {
 	lastFailed *item
 	leftover   leftover
 
-	pauses  bool         // it may have to wait for others in the middle of its work
-	worker  *worker      // if so, while it is at work
-	stopped func() error // see [Host.Enter]
+	pauses  bool                    // it may have to wait for others in the middle of its work
+	worker  *worker                 // if so, while it is at work
+	stopped func(failing int) error // see [Host.Enter]
 
 	// In check mode:
 	pending  bool      // an earlier change is only planned
@@ -55,8 +55,8 @@ func (h *Host) Failed() bool { return h.Outcome.err != nil }
 
 // Enter prepares the host for a stage, or for gathering facts. The policy applies
 // until the next [Fleet.Barrier]. Stopped returns why the host must not go on past a
-// barrier within the stage, or nil.
-func (h *Host) Enter(policy recipes.Unreachable, stopped func() error) {
+// barrier within the stage, or nil, given the number of hosts that are about to fail.
+func (h *Host) Enter(policy recipes.Unreachable, stopped func(failing int) error) {
 	h.conn.policy, h.pending, h.stopped = policy, h.fleet.planned.Load(), stopped
 }
 

@@ -21,6 +21,7 @@ type item struct {
 	when     *item      // the marker that must be pending for the task to run; may be nil
 	changing string     // check mode: a host that the task was built from, and that has planned changes
 
+	quiet       bool // a branch reads its output, and may only then declare it secret
 	independent bool // it is evaluated even if others fail, as in a read-only stage
 
 	body, rescue, always []*item    // of a block
@@ -46,12 +47,13 @@ type item struct {
 
 // scope is what an item inherits from the work around it.
 type scope struct {
-	stage   string
-	notify  []program.Marker
-	lazy    bool // not worth probing ahead of time
-	inBlock bool
-	rescued bool // a failure is ignored, or a block recovers from it
-	dynamic bool // it is added while hosts are at work
+	stage    string
+	notify   []program.Marker
+	lazy     bool // not worth probing ahead of time
+	inBlock  bool
+	handled  bool // a failure is ignored, or a block recovers from it
+	cleansUp bool // it is in the Rescue or Always of a block
+	dynamic  bool // it is added while hosts are at work
 }
 
 // verdict is how an item has turned out.
@@ -80,11 +82,16 @@ func (h *Host) add(steps []*program.Step, in scope) (items []*item) {
 
 func (h *Host) newItem(s *program.Step, in scope) *item {
 	it := &item{step: s, scope: in, task: s.Task, host: h, owner: h}
-	it.notify, it.rescued = slices.Concat(s.Notify, in.notify), in.rescued || s.IgnoreFailure
+	it.notify, it.handled = slices.Concat(s.Notify, in.notify), in.handled || s.IgnoreFailure
 	switch s.Kind {
 	case program.Try:
 		h.addBlock(it, in)
-	case program.After, program.Barrier:
+	case program.After:
+		h.pauses = true
+		if source := it.source(); source != nil {
+			source.quiet = true
+		}
+	case program.Barrier:
 		h.pauses = true
 	default:
 		h.addTask(it)
@@ -95,9 +102,10 @@ func (h *Host) newItem(s *program.Step, in scope) *item {
 func (h *Host) addBlock(it *item, in scope) {
 	b := it.step.Block
 	in.inBlock = true
-	body, rescue := in, in
-	body.rescued, rescue.lazy = in.rescued || b.Recovers, true
-	it.body, it.rescue, it.always = h.add(b.Body, body), h.add(b.Rescue, rescue), h.add(b.Always, in)
+	body, rescue, always := in, in, in
+	body.handled = in.handled || b.Recovers
+	rescue.lazy, rescue.cleansUp, always.cleansUp = true, true, true
+	it.body, it.rescue, it.always = h.add(b.Body, body), h.add(b.Rescue, rescue), h.add(b.Always, always)
 	for _, marker := range conditions(it.rescue) {
 		marker.lazy = in.lazy
 	}

@@ -103,7 +103,9 @@ func (f *failedTry) backOff(ctx context.Context) error {
 	if f.started && it.started == nil {
 		it.started = &f.plan
 	}
-	if it.failures >= it.tries() || !retriable(f.err) || ctx.Err() != nil {
+	timeout, _ := errors.AsType[*fault.TimeoutError](f.err)
+	overlaps := timeout != nil && timeout.Running && f.plan.change.Always
+	if it.failures >= it.tries() || overlaps || !retriable(f.err) || ctx.Err() != nil {
 		return f.plan.fail(f.err)
 	}
 	it.progress(fmt.Sprintf("failed, next try in %s: %v", it.backoff(), it.host.events.Mask.Error(f.err)))

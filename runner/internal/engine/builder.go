@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -13,6 +14,9 @@ import (
 
 // maxRounds is how often the answers of hosts may lead to new questions.
 const maxRounds = 8
+
+// maxIdle is how often in a row a play may grow by stages that do nothing.
+const maxIdle = 100
 
 // TooEarlyError says that a play needs a fact of a host in order to create that host.
 // Nothing that depends on the fact was done.
@@ -32,9 +36,10 @@ type builder struct {
 	facts recipes.Facts
 	done  []*recipes.Stage // that next has returned so far
 
-	awaited   map[string]string  // hosts that did not respond, and the stage that will create each
-	postponed map[[2]string]bool // facts that were reported as waiting, by host and name
-	results   []recipes.Need     // of tasks in the stages that run next
+	awaited        map[string]string  // hosts that did not respond, and the stage that will create each
+	postponed      map[[2]string]bool // facts that were reported as waiting, by host and name
+	results        []recipes.Need     // of tasks in the stages that run next
+	idle, reported int                // how often in a row the new stages did nothing, and the tasks with a result by then
 }
 
 func newBuilder(r *run, build func(recipes.Facts) (*recipes.Play, error)) *builder {
@@ -47,6 +52,9 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	play, err := b.play(ctx)
 	if err != nil {
 		return nil, nil, err
+	}
+	if b.idle > maxIdle {
+		return nil, nil, errors.New("the recipe keeps adding stages for results of tasks that do not run: check Result.Err and Result.Skipped")
 	}
 	for i, s := range b.done {
 		if i >= len(play.Stages) || play.Stages[i].Name != s.Name {
@@ -74,12 +82,15 @@ func (b *builder) next(ctx context.Context) (now, later []*recipes.Stage, err er
 	b.run.events.Warn(play.Warnings...)
 	b.results = slices.DeleteFunc(b.results, func(n recipes.Need) bool { return min(n.Before, len(play.Stages)) > end }) // its stage may not be among these
 	now, b.done = play.Stages[len(b.done):end], play.Stages[:end]
+	if len(now) > 0 {
+		b.idle++
+	}
 	return now, play.Stages[end:], nil
 }
 
 // advance reports, once the stages from next have run, whether to call it again.
-func (b *builder) advance() bool {
-	more := len(b.awaited)+len(b.results) > 0
+func (b *builder) advance(ctx context.Context) bool {
+	more := len(b.awaited) > 0 || len(b.results) > 0 && ctx.Err() == nil
 	if len(b.results) > 0 {
 		b.learnResults()
 	}
@@ -90,6 +101,13 @@ func (b *builder) advance() bool {
 
 // learnResults turns all results so far into facts, so that one more build is enough.
 func (b *builder) learnResults() {
+	reported := 0
+	for _, c := range b.run.fleet.Counts() {
+		reported += c.OK + c.Changed + c.Planned + c.Rescued
+	}
+	if reported > b.reported {
+		b.idle, b.reported = 0, reported
+	}
 	for _, h := range b.run.fleet.Hosts() {
 		h.AddResults(b.facts)
 	}

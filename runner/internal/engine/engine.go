@@ -50,7 +50,7 @@ func (e Engine) Apply(ctx context.Context, build func(recipes.Facts) (*recipes.P
 	defer r.close()
 	b := newBuilder(r, build)
 	err := r.follow(nil, nil)
-	for more := true; more && err == nil; more = b.advance() {
+	for more := true; more && err == nil; more = b.advance(ctx) {
 		var now, later []*recipes.Stage
 		now, later, err = b.next(ctx)
 		if err == nil {

@@ -42,12 +42,13 @@ func (st *stage) countEarlierFailures() {
 
 // stopped reports whether no host may start any more work.
 func (st *stage) stopped() bool {
-	return st.scheduler.stopped || st.lost || st.maxFail.IsSet() && st.maxFail.ExceededBy(int(st.failures.Load()), len(st.hosts))
+	return st.scheduler.stopped || st.requiredFailed || st.maxFail.IsSet() && st.maxFail.ExceededBy(int(st.failures.Load()), len(st.hosts))
 }
 
-// stoppedError returns why a host must not start more work, or nil.
-func (st *stage) stoppedError(h *converge.Host) error {
-	if !st.stopped() {
+// stoppedError returns why a host must not start more work, or nil. Failing is the number
+// of hosts whose failure is certain, but not counted yet.
+func (st *stage) stoppedError(h *converge.Host, failing int) error {
+	if !st.stopped() && !(st.maxFail.IsSet() && st.maxFail.ExceededBy(int(st.failures.Load())+failing, len(st.hosts))) {
 		return nil
 	}
 	return &fault.StoppedError{Host: h.Name, Stage: st.spec.Name, Locked: st.scheduler.lockedBy}
@@ -83,7 +84,7 @@ func (s *Scheduler) warnOfRuined(next *stage) {
 func (st *stage) holdBack(ctx context.Context, seg segment, hosts ...*converge.Host) {
 	for _, h := range hosts {
 		if !seg.parts[h].Empty() && ctx.Err() == nil {
-			h.Outcome.HoldBack(st.stoppedError(h))
+			h.Outcome.HoldBack(st.stoppedError(h, 0))
 		}
 	}
 }

@@ -23,8 +23,8 @@ type stage struct {
 	maxFail  recipes.Size // with the zero value, failures never stop the stage
 	creates  []inventory.Host
 
-	failures atomic.Int64
-	lost     bool // it is required, and has failed on all its hosts
+	failures       atomic.Int64
+	requiredFailed bool // it is required, and has failed on all its hosts
 }
 
 func (st *stage) run(ctx context.Context) {
@@ -49,7 +49,7 @@ func (st *stage) run(ctx context.Context) {
 	switch {
 	case ctx.Err() != nil || !st.failedOnAll(hosts):
 	case st.spec.Required:
-		st.lost = true
+		st.requiredFailed = true
 	case !st.maxFail.IsSet() && st.failures.Load() > 0:
 		st.scheduler.ruined = append(st.scheduler.ruined, st.spec.Name)
 	}
@@ -68,7 +68,7 @@ func (st *stage) workers() []*converge.Host {
 
 func (st *stage) runOn(ctx context.Context, hosts []*converge.Host) {
 	for _, h := range hosts {
-		h.Enter(st.spec.Unreachable, func() error { return st.stoppedError(h) })
+		h.Enter(st.spec.Unreachable, func(failing int) error { return st.stoppedError(h, failing) })
 	}
 	for _, batch := range st.split(st.batches, hosts) {
 		for _, seg := range st.segments {
