@@ -14,9 +14,8 @@ import (
 
 // noSamples are the tasks that cannot say what their probes print, and why.
 var noSamples = map[string]string{
-	"recipes.Late":      "there is no task yet",
+	"recipes.Deferred":  "there is no task yet",
 	"recipes.Delegated": "it says what its task says, if that can",
-	"converge.resolved": "no recipe can have it",
 }
 
 // Recipes are tested on hosts of the imagination, which print what the tasks

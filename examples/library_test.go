@@ -3,6 +3,7 @@ package examples_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -41,6 +42,17 @@ func applyReviewed(ctx context.Context, job *runner.Job, review func(plan.Plan) 
 	}
 	_, err := job.ApplyPlan(ctx, made)
 	return err
+}
+
+func openPlan(ctx context.Context, path string) (plan.Plan, *inventory.Inventory, error) {
+	saved, signature, err := plan.ReadSigned(path)
+	if err != nil {
+		return saved, nil, err
+	}
+	inv, err := plan.Trust{}.Load(ctx, saved, signature, func(ctx context.Context) (*inventory.Inventory, error) {
+		return inventory.Sources{Context: ctx, Extra: saved.Extra}.Load(saved.Inventory...)
+	})
+	return saved, inv, err
 }
 
 func withDocker(inv *inventory.Inventory) *runner.Client {
@@ -86,5 +98,12 @@ func TestLibraryManual(t *testing.T) {
 	}
 	if err != nil || string(read(t, dir+"/note")) != "second" {
 		t.Errorf("the plan was not applied: %v", err)
+	}
+	unsigned := plan.Plan{Inventory: []string{dir + "/hosts"}}
+	if err := unsigned.Write(dir + "/plan"); err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := openPlan(t.Context(), dir+"/plan"); !errors.As(err, new(*plan.UntrustedError)) {
+		t.Errorf("an unsigned plan: %v", err)
 	}
 }
