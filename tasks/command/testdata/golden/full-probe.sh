@@ -2,18 +2,17 @@ h=~app
 case $h in "~"*) echo 'no user'; exit ;; esac
 if [ ! -d '/srv/it'\''s app' ]; then echo 'no directory'; exit; fi
 (
-(
-h=~app
+( h=~app
 case $h in "~"*) echo 'there is no user app' >&2; exit 2
 exit ;; esac
 export HOME="$h" USER=app LOGNAME=app
-as() { sh; }
+as() { sh -c "$1"; }
 if [ "$(id -un)" != app ]; then
 	ids=$(id app) && uid=${ids#uid=} gid=${ids#*gid=} setpriv=$(command -v setpriv) || setpriv=
 	if [ -n "$setpriv" ] && [ ! -L "$setpriv" ]; then
-		as() { setpriv --reuid="${uid%%[!0-9]*}" --regid="${gid%%[!0-9]*}" --init-groups sh; }
+		as() { setpriv --reuid="${uid%%[!0-9]*}" --regid="${gid%%[!0-9]*}" --init-groups sh -c "$1"; }
 	else
-		as() { su -s /bin/sh app -c 'exec sh'; }
+		as() { su -s /bin/sh app -c "$1"; }
 	fi
 fi
 printf %s '{ cd /
@@ -24,7 +23,7 @@ export C=hunter2
 seed --check
 exit
 } </dev/null
-' | { as
+' | { as 'exec sh'
 }
 )
 ) >&2
