@@ -48,18 +48,17 @@ else
 fi
 fi
 ) &&
-(
-h=~app
+( h=~app
 case $h in "~"*) echo 'no user'
 exit ;; esac
 export HOME="$h" USER=app LOGNAME=app
-as() { sh; }
+as() { sh -c "$1"; }
 if [ "$(id -un)" != app ]; then
 	ids=$(id app) && uid=${ids#uid=} gid=${ids#*gid=} setpriv=$(command -v setpriv) || setpriv=
 	if [ -n "$setpriv" ] && [ ! -L "$setpriv" ]; then
-		as() { setpriv --reuid="${uid%%[!0-9]*}" --regid="${gid%%[!0-9]*}" --init-groups sh; }
+		as() { setpriv --reuid="${uid%%[!0-9]*}" --regid="${gid%%[!0-9]*}" --init-groups sh -c "$1"; }
 	else
-		as() { su -s /bin/sh app -c 'exec sh'; }
+		as() { su -s /bin/sh app -c "$1"; }
 	fi
 fi
 printf %s '{ cd /
@@ -134,6 +133,6 @@ fi'\'') || exit
 [ -z "$l" ] || printf '\''%s\n'\'' "$l" | awk '\''told[$1]++ < 10'\''
 exit
 } </dev/null
-' | { as
+' | { as 'exec sh'
 }
 )
