@@ -28,6 +28,7 @@ func TestMain(m *testing.M) {
 			cli.Of("everything", "a task of nearly every kind", everything{}),
 			cli.Of("service", "a service that tells what it has read", service{}),
 			cli.Of("deploy", "a release with a rollback", deploy{}),
+			cli.Of("users", "tasks of other users", users{}),
 		))
 	}
 	os.Exit(m.Run())
@@ -54,4 +55,5 @@ func TestLabTasks(t *testing.T) {
 	t.Run("every task", l.everyTask)
 	t.Run("killed at any moment", l.killedAtAnyMoment)
 	t.Run("killed deploy", l.killedDeploy)
+	t.Run("other users through sudo", l.otherUsersThroughSudo)
 }
