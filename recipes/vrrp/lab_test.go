@@ -42,11 +42,13 @@ func (l pairOf) held(t *testing.T, when, nodes string) {
 func (l pairOf) moves(t *testing.T, when, node string) {
 	t.Helper()
 	l.held(t, when, node)
+	// After a split, a client's ARP entry may name the other node until the holder's next
+	// gratuitous ARP. Those attempts print the entry.
 	const greeting = `for i in 1 2 3 4 5 6 7; do
 	timeout 2 bash -c 'exec 3<>/dev/tcp/192.168.1.100/6443 && read -r said <&3 && echo "$said"' 2>&1 && break
 	ip neigh show to 192.168.1.100 >&2
 done`
-	if said := l.On(t, "busybox", greeting); said != "hello\n" {
+	if said := l.On(t, "busybox", greeting); !strings.HasSuffix("\n"+said, "\nhello\n") {
 		t.Errorf("%s: behind the VIP there is %q", when, said)
 	}
 }
