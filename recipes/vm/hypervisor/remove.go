@@ -41,7 +41,8 @@ done`, "lab", u.Lab)
 // Plan removes the namespaces, including stale namespace files.
 func (u Unplugged) Plan(got string) (c tasks.Change, err error) {
 	for _, ns := range strings.Fields(got) {
-		c.Differ("namespace "+ns, "present", "absent", With(`[ "$(stat -f -c %T "/run/netns/$ns")" != nsfs ] || umount "/run/netns/$ns" || exit
+		// Lazily, as "ip netns delete" does: any process may have the file open for a moment.
+		c.Differ("namespace "+ns, "present", "absent", With(`[ "$(stat -f -c %T "/run/netns/$ns")" != nsfs ] || umount -l "/run/netns/$ns" || exit
 rm -f "/run/netns/$ns"`, "ns", ns))
 	}
 	return c, nil
