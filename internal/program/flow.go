@@ -32,6 +32,8 @@ type Flow struct {
 	Outline []Listed // for --list-tasks
 
 	Filter Filter // set when the stage is lowered
+
+	Sharing Sharing // nil if its hosts share nothing
 }
 
 // Listed is a task that a flow is known to have.
@@ -113,6 +115,13 @@ type Driver interface {
 	// open a new one for that long. With 0, it does so once, and only to keep the host's lock.
 	Login(inventory.Host)
 	Reconnect(within time.Duration) error
+
+	// Shared reports whether the run has other workers, and Elsewhere whether one of them has
+	// the host. Publish sends them a message; see [Sharing.Receive]. They get it once all
+	// hosts of the batch are in Wait or have finished, and before any goes on.
+	Shared() bool
+	Elsewhere(host string) bool
+	Publish(message []byte)
 
 	Warn(warning string)
 	Conceal(secret string)

@@ -1,0 +1,18 @@
+package program
+
+import "github.com/hrun-dev/hrun/inventory"
+
+// Sharing lets the hosts of a [Flow] run on different workers. Each worker builds the flow,
+// and runs it only for its own hosts.
+type Sharing interface {
+	// Digest identifies all that the flow reads on the control node, wherever that is stored.
+	Digest() (string, error)
+
+	// Distributable returns why the flow cannot run on workers, or nil. Queue returns the task
+	// queue of a host, and several says whether the run has more than one.
+	Distributable(queue func(inventory.Host) string, several bool) error
+
+	// Receive gets a message that a host of another worker has passed to [Driver.Publish].
+	// No host is at work meanwhile. The driver stands for that host, and cannot do steps.
+	Receive(d Driver, message []byte) error
+}
