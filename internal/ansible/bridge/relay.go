@@ -13,6 +13,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/login"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -97,6 +98,8 @@ func (r relay) must(task relayed) (string, error) {
 	return e.stdout, err
 }
 
+var tempLabel = lazyregexp.New(`ansible-tmp-[\d.-]+=`)
+
 // answer answers a worker's question about the host.
 func (r relay) answer(m message) (fields, error) {
 	switch m.Op {
@@ -111,6 +114,11 @@ func (r relay) answer(m message) (fields, error) {
 		script = sh.Feed(m.Data, sh.Subshell(script))
 	}
 	e, err := r.run(relayed{Script: script})
+	// Ansible finds its temporary directory by a random label. A worker that takes over a run gets
+	// the output of an earlier process, and has to go on in that one's directory.
+	if label := tempLabel().FindString(m.Text); label != "" {
+		e.stdout = tempLabel().ReplaceAllLiteralString(e.stdout, label)
+	}
 	return fields{"status": e.status, "data": []byte(e.stdout), "stderr": []byte(e.stderr)}, err
 }
 

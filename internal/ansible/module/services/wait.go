@@ -95,7 +95,7 @@ func waitFor(c *module.Call) (module.Result, error) {
 		err = c.Sleep(seconds(timeout))
 	case pattern != "" && a.read != nil:
 		a.name = "search string " + pattern + " in " + strings.TrimPrefix(a.name, "file ")
-		o, err = search(c, a, re, result, every, start.Add(seconds(timeout)))
+		o, err = search(c, a, re, result, every, seconds(timeout-delay))
 	default:
 		o, err = c.Do(wait.Until{
 			Name: strings.Join(strings.Fields(a.name), " "), Holds: a.holds,
@@ -116,9 +116,11 @@ func waitFor(c *module.Call) (module.Result, error) {
 }
 
 // search reads until the text matches, and adds the groups to the result. It takes a round
-// trip for each attempt, because the host does not know Python's regular expressions.
-func search(c *module.Call, a awaited, re *pyregexp.Regexp, result module.Result, every int, deadline time.Time) (module.Outcome, error) {
+// trip for each attempt, because the host does not know Python's regular expressions. It goes
+// by the times of those, so that a worker that takes over a run makes as many.
+func search(c *module.Call, a awaited, re *pyregexp.Regexp, result module.Result, every int, within time.Duration) (module.Outcome, error) {
 	const there = "there\n"
+	var start time.Time
 	for patient := false; ; patient = true {
 		o, err := c.Do(work{Name: "for " + a.name, Verb: "wait", Script: sh.Subshell(a.read(patient)) + " 2>/dev/null && " + sh.Cmd("printf", "%s", there) + "\nexit 0"})
 		if err != nil || o.Planned {
@@ -134,7 +136,8 @@ func search(c *module.Call, a awaited, re *pyregexp.Regexp, result module.Result
 				return o, nil
 			}
 		}
-		if !time.Now().Before(deadline) {
+		now := cmp.Or(o.End, time.Now())
+		if start = cmp.Or(start, o.Start, now); now.Sub(start) >= within {
 			return o, errTimeout
 		}
 		if err := c.Sleep(seconds(every)); err != nil {
