@@ -36,9 +36,11 @@ func newPreflight(run *interp.Run) *preflight {
 }
 
 // add returns a play's flow, which reports to the preflight once a stage adopts it.
-func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.Host, flow program.Flow) program.Flow {
+func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.Host, play *interp.Play) program.Flow {
+	flow := play.Flow()
 	f.plays = append(f.plays, tree)
 	flow.Adopted = func(flow *program.Flow, selected bool) {
+		play.Adopt(flow.Filter, selected)
 		f.filter, f.walker.Selects = flow.Filter, flow.Filter.Selects
 		if selected {
 			includes := program.Selection(p.Context())

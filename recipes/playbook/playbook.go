@@ -74,7 +74,7 @@ func (b Playbook) Build(p *recipes.Play) error {
 		if err != nil && i == 0 { // the hosts of a later play may depend on an earlier one
 			return err
 		}
-		s := p.Stage(play.Name, hosts, work{checks.add(p, tree, hosts, play.Flow())})
+		s := p.Stage(play.Name, hosts, work{checks.add(p, tree, hosts, play)})
 		if s.Serial, err = batches(play.Serial); err != nil {
 			return tree.Serial.Place.Errorf("%w", err)
 		}

@@ -26,15 +26,15 @@ type Role struct {
 // In reads the role, for use in the stages of p. If that fails, so does the build. The role
 // cannot be part of a read-only stage or a rolling update.
 func (r Role) In(p *recipes.Play) recipes.Role {
-	w, err := r.load(p)
+	role, err := r.load(p)
 	if err != nil {
 		p.AddError(fmt.Errorf("role %s: %w", r.Name, err))
 		return recipes.RoleFunc(func(*recipes.Host) error { return nil })
 	}
-	return recipes.RoleFunc(w.On)
+	return role
 }
 
-func (r Role) load(p *recipes.Play) (work, error) {
+func (r Role) load(p *recipes.Play) (recipes.RoleFunc, error) {
 	run := Playbook{RolesPath: r.RolesPath, CollectionsPath: r.CollectionsPath, LegacyValues: r.LegacyValues}.start(p)
 	tree := &project.Play{Dir: cmp.Or(r.Dir, ".")}
 	run.Bridge().Add(tree.Dir, true)
@@ -43,19 +43,23 @@ func (r Role) load(p *recipes.Play) (work, error) {
 	}
 	included, err := run.Loader.Role(r.Name, project.RoleOptions{}, project.Origin{Play: tree})
 	if err != nil {
-		return work{}, err
+		return nil, err
 	}
 	params, err := value.ParseYAML([]byte(cmp.Or(r.Vars, "{}")), value.Place{File: "Vars"})
 	if err != nil {
-		return work{}, err
+		return nil, err
 	}
 	if params.Kind != value.Mapping {
-		return work{}, fmt.Errorf("the variables must be a mapping, not %s", params.Kind)
+		return nil, fmt.Errorf("the variables must be a mapping, not %s", params.Kind)
 	}
 	tree.Roles, tree.Handlers, tree.Public = included.Tasks, included.Handlers, included.Public
 	play, err := run.Play(tree)
 	if err != nil {
-		return work{}, err
+		return nil, err
 	}
-	return work{play.Role(params)}, nil
+	w := work{play.Role(params)}
+	return func(h *recipes.Host) error {
+		play.Assign(h.Name)
+		return w.On(h)
+	}, nil
 }

@@ -152,6 +152,8 @@ func pause(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 		c.message = "would pause for " + length.String()
 	case timed:
 		err = classify(c.driver.Sleep(length, c.title(), cmp.Or(args.String("prompt"), "pausing for "+length.String())))
+	case c.onWorker(): // its time is omitted
+		err = invalidError{errPause(c.task.Place)}
 	default:
 		if answer, err = c.run.ask(cmp.Or(args.String("prompt"), "Press enter to continue"), !echo); err == errNoTerminal {
 			c.run.warn(c.task.Place.String() + ": not pausing, because " + err.Error())
@@ -202,7 +204,9 @@ func meta(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	case "end_play", "end_batch":
 		c.then = func(w *walker) error {
 			if w.ahead == nil {
-				w.batch.end(what == "end_play")
+				if w.batch.end(what == "end_play"); w.driver.Shared() {
+					w.publish(w.run.message(sentEnd).flags(what == "end_play"))
+				}
 			}
 			return errEndHost
 		}
@@ -232,7 +236,7 @@ func addHost(c *call, args *module.Args, given *jinja.Dict) (module.Result, erro
 	if args.Err() != nil || c.ahead != nil {
 		return nil, args.Err()
 	}
-	changed, err := c.run.vars.AddHost(name, groups, variables)
+	changed, err := c.changeInventory(&addition{host: name, groups: groups, variables: variables})
 	return module.Result{"changed": changed, "add_host": map[string]any{"host_name": name, "groups": groups, "host_vars": variables}}, err
 }
 
@@ -242,7 +246,7 @@ func groupBy(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	if args.Err() != nil || c.ahead != nil {
 		return nil, args.Err()
 	}
-	changed, err := c.run.vars.GroupBy(c.host, group, parents)
+	changed, err := c.changeInventory(&addition{host: c.host, group: group, groups: parents})
 	return module.Result{"changed": changed, "add_group": group, "parent_groups": parents}, err
 }
 

@@ -13,6 +13,7 @@ type batch struct {
 	play     *Play
 	selected func(host string) bool
 	rank     map[string]int
+	spans    bool // other workers have some of its hosts
 
 	mu        sync.Mutex
 	failed    map[string]bool
@@ -25,6 +26,9 @@ type batch struct {
 
 	deciding  sync.Mutex
 	decisions map[string]bool
+
+	adding    sync.Mutex
+	additions map[string][]*addition // by the ID of their call; see [call.changeInventory]
 }
 
 // hostLists are the values of ansible_play_hosts_all, ansible_play_hosts and ansible_play_batch.
@@ -32,6 +36,7 @@ type hostLists struct{ all, healthy, batch []any }
 
 // shared is a task that runs once for the batch.
 type shared struct {
+	key     string
 	leader  string
 	arrived map[string]bool
 	outcome *outcome // nil until the leader has finished
@@ -50,6 +55,7 @@ func (p *Play) batchOf(d program.Driver) *batch {
 		for i, host := range b.Hosts {
 			b.rank[host] = i
 		}
+		b.spans = d.Shared() && slices.ContainsFunc(b.Hosts, d.Elsewhere)
 		p.observeBatch()
 		b.ended, p.batches[d.Batch()] = p.ended, b
 	}
@@ -92,6 +98,12 @@ func (w *walker) countFailure(err error) {
 	if err == w.stopped {
 		return
 	}
+	if w.noteFailure(); w.driver.Shared() {
+		w.publish(w.run.message(sentFailure))
+	}
+}
+
+func (w *walker) noteFailure() {
 	b := w.batch
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -157,7 +169,7 @@ func (b *batch) arrive(key, host string) *shared {
 	defer b.mu.Unlock()
 	s := b.shared[key]
 	if s == nil {
-		s = &shared{leader: host, arrived: map[string]bool{}}
+		s = &shared{key: key, leader: host, arrived: map[string]bool{}}
 		b.shared[key] = s
 	}
 	if s.arrived[host] = true; s.outcome == nil && b.rank[host] < b.rank[s.leader] {

@@ -108,7 +108,7 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 		return nil, &program.Waiting{Why: fmt.Errorf("it fails before the changes above: %w", err)}
 	}
 	if c.planned = c.changes; c.planned && t.Target.Local && !isFalse(c.task.ChangedWhen) {
-		c.run.localPending.Store(true)
+		c.pend(&c.run.localPending)
 	}
 	return result, err
 }

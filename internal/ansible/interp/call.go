@@ -341,7 +341,7 @@ func (c *call) mayDirect(v program.Verdict) {
 }
 
 func (c *call) mayAddHosts(v program.Verdict) {
-	c.run.hostsPending.Store(true)
+	c.pend(&c.run.hostsPending)
 	v.ID, v.Title = program.RestOfPlay, "hosts of later plays"
 	_ = c.driver.Report(v) // only a failure is an error
 }

@@ -60,7 +60,7 @@ func (h *host) do(to *target, ts []tasks.Task) (o module.Outcome, err error) {
 		c.changes, c.planned = c.changes || o.Changed, c.planned || o.Planned && !s.DryRun
 		c.unrun = c.unrun || o.Planned && s.DryRun && s.Task.Probe() == ""
 		if to.local && (o.Planned && !s.DryRun && !s.Harmless || isUnknown(err)) {
-			c.run.localPending.Store(true)
+			c.pend(&c.run.localPending)
 		}
 		if o.Change.Warning != "" {
 			c.warnings = append(c.warnings, o.Change.Warning)

@@ -56,6 +56,9 @@ func (c *call) invoke() (*jinja.Dict, error) {
 func (c *call) mayFail() bool { return c.scope.keywords.IgnoreErrors != nil && c.ahead == nil }
 
 func (c *call) dispatch() (module.Result, error) {
+	if err := c.refusal(); err != nil {
+		return nil, err
+	}
 	k := keywords{view: c.view}
 	action := k.title(c.task.Action, c.task.Place)
 	if c.gathersOtherwise() {
@@ -141,7 +144,9 @@ func (c *call) define(e effect) {
 	case delegate == c.host: // and no other host, even if the task runs once for all
 		c.affect(e)
 	case c.ahead == nil:
-		c.run.affect(delegate, e)
+		if c.run.affect(delegate, e); c.driver.Shared() {
+			c.publish(c.run.message(sentVariables).text(delegate).effects(e))
+		}
 	}
 }
 

@@ -37,16 +37,21 @@ type Play struct {
 	namesakes map[string]int // see [Play.countHandlers]
 	prompted  func() ([]value.Node, error)
 
-	mu      sync.Mutex
-	hosts   []string
-	batches map[*program.Batch]*batch
-	ended   bool // by end_play
+	// See [Play.Adopt].
+	selects func(tags []string) bool
+	left    bool
+
+	mu       sync.Mutex
+	hosts    []string
+	assigned []string // see [Play.Assign]
+	batches  map[*program.Batch]*batch
+	ended    bool // by end_play
 }
 
 // Play adds a play to the run.
 func (r *Run) Play(tree *project.Play) (*Play, error) {
-	r.plays++
-	p := &Play{run: r, tree: tree, number: r.plays, batches: map[*program.Batch]*batch{}}
+	p := &Play{run: r, tree: tree, number: len(r.plays) + 1, batches: map[*program.Batch]*batch{}}
+	r.plays = append(r.plays, p)
 	p.namesakes = map[string]int{}
 	p.countHandlers(tree.Handlers)
 	p.prompted = sync.OnceValues(p.prompt)
@@ -169,7 +174,7 @@ func (p *Play) match() ([]string, error) {
 
 // Flow returns the work of any of the play's hosts.
 func (p *Play) Flow() program.Flow {
-	return program.Flow{Name: "play " + p.Name, Run: p.start, First: p.first, Roster: p.recruit}
+	return program.Flow{Name: "play " + p.Name, Run: p.start, First: p.first, Roster: p.recruit, Sharing: p}
 }
 
 // first returns the steps that gather a host's facts, if they will run as the shell's user.
@@ -207,15 +212,19 @@ func (p *Play) start(ctx context.Context, d program.Driver) error {
 	})
 	w.source = p.run.source() // before any include is read
 	w.state = p.run.vars.State(w.host)
+	if d.Shared() {
+		w.join()
+		defer w.publishEdits()
+	}
 	err := w.play(p.scope())
 	if err == errEndHost {
 		err = nil
 	}
-	p.run.with(w.host, func(*hostState) {
-		if w.started {
-			p.run.startedIn = cmp.Or(p.run.startedIn, p.number)
+	if w.started && p.run.options.StartAt != "" {
+		if w.noteStart(); d.Shared() {
+			w.publish(p.run.message(sentStart))
 		}
-	})
+	}
 	if err != nil {
 		w.countFailure(err)
 	}
@@ -223,6 +232,11 @@ func (p *Play) start(ctx context.Context, d program.Driver) error {
 		return f.err
 	}
 	return err
+}
+
+// noteStart records that the host has reached Options.StartAt, so that later plays run whole.
+func (w *walker) noteStart() {
+	w.run.with(w.host, func(*hostState) { w.run.startedIn = cmp.Or(w.run.startedIn, w.number) })
 }
 
 func (w *walker) play(sc *scope) error {

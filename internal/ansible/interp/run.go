@@ -9,6 +9,9 @@
 //
 // In check mode, what only a change would show is a [jinja.Unknown]. A task that reads one is
 // reported as waiting, and what it would define is unknown in turn.
+//
+// On the workers of a distributed run, hosts publish what others can observe (sharing.go), and
+// what cannot mean the same there is refused (distributable.go).
 package interp
 
 import (
@@ -29,6 +32,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -63,13 +67,21 @@ type Run struct {
 	bridge  *bridge.Bridge
 	modules map[string]module.Module
 	actions map[string]action
-	plays   int // that Play has returned
+	plays   []*Play // that Play has returned
 
 	handlers map[string]int // by name: how many plays have a handler of their own with it
 	source   func() string  // see [program.Verdict.Source]
 
 	// Check mode: a change of the control node, or of the inventory, is only planned.
 	localPending, hostsPending atomic.Bool
+
+	// For a run on workers; see sharing.go.
+	worker      bool
+	files       func() (projectFiles, error)
+	searched    sync.Once
+	crossReads  bool        // see [Run.readsHostVars]
+	unpublished atomic.Bool // hosts keep their variables to their own worker
+	greeted     atomic.Bool
 
 	muted  atomic.Bool // warnings are dropped
 	asking sync.Mutex  // held while the user is asked
@@ -93,13 +105,14 @@ type hostState struct {
 func New(o Options) *Run {
 	r := &Run{options: o, modules: map[string]module.Module{}, actions: map[string]action{}, hosts: map[string]*hostState{}, stepping: o.Step, sources: map[string]bool{}, handlers: map[string]int{}}
 	r.observeLoad()
-	r.source = sync.OnceValue(r.digestSources)
+	r.source, r.files = sync.OnceValue(r.digestSources), sync.OnceValues(r.scanFiles)
+	r.worker = o.Context != nil && remote.WorkerOf(o.Context) != nil
 	r.bridge = newBridge(o)
 	r.bridge.Limit = r.taskTimeout
 	r.vars = vars.New(vars.Options{
 		Context: o.Context, Inventory: o.Inventory, Localhost: o.Localhost, Bridge: r.bridge,
 		FlushCache: o.FlushCache, Legacy: o.LegacyValues, ListDifferences: o.ListDifferences, Warn: r.warn, Conceal: r.conceal,
-		Check: func() bool { d := r.engine(); return d == nil || d.Check() },
+		Check: func() bool { d := r.engine(); return d == nil || d.Check() }, Visible: r.checkVisible, Creatable: r.checkCreatable,
 	})
 	r.concealCallerSecrets()
 	r.Loader = r.NewLoader(r.warn)
@@ -116,10 +129,25 @@ func New(o Options) *Run {
 
 // NewLoader returns a loader with the run's settings and an empty cache. Warn may be nil.
 func (r *Run) NewLoader(warn func(string)) *project.Loader {
+	return r.newLoader(r.readSource, warn, r.bridge.Add)
+}
+
+// quietLoader returns a loader that leaves no trace in the run. Note, which may be nil, gets
+// the path of each file.
+func (r *Run) quietLoader(note func(path string)) *project.Loader {
+	return r.newLoader(func(path string) (value.Node, error) {
+		if note != nil {
+			note(path)
+		}
+		return r.vars.ReadYAML(path)
+	}, nil, nil)
+}
+
+func (r *Run) newLoader(read func(string) (value.Node, error), warn func(string), entered func(string, bool)) *project.Loader {
 	return project.NewLoader(project.Options{
 		RolesPath: r.options.RolesPath, CollectionsPath: r.options.CollectionsPath, Defaults: r.options.Settings.Keywords,
 		PrivateVars: r.options.Settings.PrivateRoleVars != nil && *r.options.Settings.PrivateRoleVars,
-		Read:        r.readSource, Warn: warn, Entered: r.bridge.Add,
+		Read:        read, Warn: warn, Entered: entered,
 		Expand: func(template value.Node, around []value.Node) (string, error) {
 			return r.vars.View("", vars.State{}, vars.Scope{Play: around}).Text(template)
 		},
@@ -184,6 +212,14 @@ func (r *Run) affect(host string, e effect) (s vars.State) {
 	})
 	r.vars.CacheFacts(host)
 	return s
+}
+
+func (r *Run) affectAll(hosts []string, effects []effect) {
+	for _, host := range hosts {
+		for _, e := range effects {
+			r.affect(host, e)
+		}
+	}
 }
 
 func (r *Run) readSource(path string) (value.Node, error) {

@@ -37,7 +37,9 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	}
 	var once *shared
 	if w.runsOnce(t, sc, &k) && w.ahead == nil {
-		once = w.batch.arrive(sc.id()+" "+t.Place.String(), w.host)
+		if once = w.batch.arrive(w.taskKey(t, sc), w.host); w.driver.Shared() {
+			w.publish(w.run.message(sentArrival).text(once.key))
+		}
 	}
 	if err := w.wait(sc, once != nil); err != nil {
 		return err
@@ -89,9 +91,11 @@ func metaAction(t *project.Task) string {
 
 // failTogether sends all hosts to the rescue if the task has failed on one of them.
 func (w *walker) failTogether(t *project.Task, sc *scope, o *outcome) {
-	key := sc.id() + " " + t.Place.String()
+	key := w.taskKey(t, sc)
 	if o.err != nil {
-		w.batch.firstFailure(key, o.err)
+		if w.batch.firstFailure(key, o.err); w.batch.spans {
+			w.publish(w.run.message(sentRescue).text(key))
+		}
 	} else if o.fatal = w.wait(sc.below(0), true); o.fatal == nil {
 		o.err = w.batch.firstFailure(key, nil)
 	}
@@ -136,15 +140,13 @@ func (w *walker) throttle(sc *scope, n int) error {
 // share gives what a task that runs once has defined to the hosts that do not come to it, such
 // as those outside its include.
 func (w *walker) share(once *shared, t *project.Task, sc *scope) {
-	absent := w.batch.absent(once)
-	if len(absent) == 0 || t.Module == "meta" {
-		return
+	var effects []effect
+	if absent := w.batch.absent(once); len(absent) > 0 && t.Module != "meta" {
+		effects = extend(once.outcome.effects, w.registered(t, sc, nil, once.outcome.result)...)
+		w.run.affectAll(absent, effects)
 	}
-	effects := extend(once.outcome.effects, w.registered(t, sc, nil, once.outcome.result)...)
-	for _, host := range absent {
-		for _, e := range effects {
-			w.run.affect(host, e)
-		}
+	if w.driver.Shared() && (w.batch.spans || len(effects) > 0) {
+		w.publish(w.run.message(sentOutcome).text(once.key).outcome(once.outcome).effects(effects...))
 	}
 }
 

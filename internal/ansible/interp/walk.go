@@ -38,6 +38,9 @@ type walker struct {
 	installs string // check mode: the last task that may install software
 	stopped  error  // why it must not go on, as the driver has said
 
+	exposed bool        // other workers get the host's variables
+	edits   []vars.Edit // that they have yet to get
+
 	rest  []func(*walker) error // see [walker.expect]
 	ahead *lookahead            // nil in the real walk
 }
@@ -145,6 +148,7 @@ func (w *walker) wait(sc *scope, must bool) error {
 		}
 		return w.ahead.advance()
 	}
+	w.publishEdits()
 	position := sc.position
 	if w.free && !must {
 		position = nil
@@ -164,7 +168,7 @@ func (w *walker) wait(sc *scope, must bool) error {
 func (w *walker) affect(e effect) {
 	if w.ahead != nil {
 		w.state = e(w.state)
-	} else {
-		w.state = w.run.affect(w.host, e)
+	} else if w.state = w.run.affect(w.host, e); w.exposed {
+		w.edits = vars.Record(w.edits, e)
 	}
 }

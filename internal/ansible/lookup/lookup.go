@@ -32,7 +32,8 @@ type Context interface {
 	Dir() string    // of the playbook
 	Conceal(string) // masks a secret in all output
 	Context() context.Context
-	Check() bool // nothing may be written
+	Check() bool      // nothing may be written
+	Creatable() error // why a new password cannot be stored
 }
 
 type traits int

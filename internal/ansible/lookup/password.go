@@ -118,6 +118,9 @@ func stored(c Context, path string, fresh credential) (credential, error) {
 	if complete || err != nil {
 		return got, err
 	}
+	if err := c.Creatable(); err != nil {
+		return got, fmt.Errorf("%s is missing or incomplete, and %w", path, err)
+	}
 	if c.Check() {
 		return got, jinja.Unknown{Cause: "the password lookup, which has yet to write " + path}
 	}

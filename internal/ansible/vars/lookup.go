@@ -105,6 +105,13 @@ func (s *surroundings) Conceal(secret string)                  { s.run.secrets.a
 func (s *surroundings) Context() context.Context               { return s.run.options.Context }
 func (s *surroundings) Check() bool                            { return s.run.options.Check != nil && s.run.options.Check() }
 
+func (s *surroundings) Creatable() error {
+	if s.run.options.Creatable == nil {
+		return nil
+	}
+	return s.run.options.Creatable()
+}
+
 func (s *surroundings) Hosts(pattern string) ([]string, error) {
 	hosts, _, err := s.run.roster.Match(pattern)
 	return hosts, err

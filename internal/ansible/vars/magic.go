@@ -29,7 +29,7 @@ func (v *View) magic(name string) (any, error) {
 		return jinja.Omit{}, nil
 	case "vars":
 		return variables{v}, nil
-	case "hostvars":
+	case HostVars:
 		return hostVars{v.evaluation}, nil
 	case "groups":
 		return groups{v.run.roster}, nil
@@ -149,7 +149,10 @@ func (g groups) Get(key any) (any, error) {
 	return jinja.Undefined{}, nil
 }
 
-// hostVars is the variable hostvars.
+// HostVars is the name of the only variable that shows other hosts.
+const HostVars = "hostvars"
+
+// hostVars is that variable.
 type hostVars struct{ of *evaluation }
 
 func (h hostVars) Keys() ([]any, error) { return h.of.run.roster.Names(), nil }
@@ -159,6 +162,11 @@ func (h hostVars) Get(key any) (any, error) {
 	host, listed := h.of.run.roster.Host(name)
 	if !listed && !roster.IsLocal(name) {
 		return jinja.Undefined{}, nil
+	}
+	if visible := h.of.run.options.Visible; visible != nil {
+		if err := visible(host.Name); err != nil {
+			return nil, err
+		}
 	}
 	return variables{h.of.other(host)}, nil
 }

@@ -35,6 +35,11 @@ type Options struct {
 	ListDifferences bool        // warn of each expression whose value depends on Legacy
 	Check           func() bool // whether lookups must not change the control node; may be nil
 
+	// Visible returns why hostvars cannot show a host, and Creatable why a lookup cannot store a
+	// new password. Both may be nil.
+	Visible   func(host string) error
+	Creatable func() error
+
 	Bridge *bridge.Bridge // runs plugins in Python; may be nil
 
 	Warn    func(string) // gets each warning once

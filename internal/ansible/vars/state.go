@@ -17,6 +17,8 @@ type State struct {
 	unknown  string // the step that may have defined any name
 	replaced string // the step that may have included any variable
 	connects bool   // included or set may have a connection variable
+
+	edits *[]Edit // if not nil, changes are only listed here; see [Record]
 }
 
 // inclusion is a variable from include_vars, after those that it replaces or merges with.
@@ -27,6 +29,9 @@ type inclusion struct {
 
 // WithFacts adds a module's ansible_facts.
 func (s State) WithFacts(facts *jinja.Dict) State {
+	if s.edits != nil {
+		return s.record(Edit{Kind: EditFacts, Value: facts})
+	}
 	for key, v := range facts.All {
 		if name, ok := key.(string); ok {
 			s.facts = s.facts.with(name, v)
@@ -37,6 +42,9 @@ func (s State) WithFacts(facts *jinja.Dict) State {
 
 // WithoutFacts removes the facts. It keeps what set_fact has set.
 func (s State) WithoutFacts() State {
+	if s.edits != nil {
+		return s.record(Edit{Kind: EditWithoutFacts})
+	}
 	s.facts = nil
 	return s
 }
@@ -49,6 +57,9 @@ func (s State) Gathered() bool {
 
 // WithIncluded adds the variables of include_vars, which are evaluated when they are used.
 func (s State) WithIncluded(mapping value.Node) State {
+	if s.edits != nil {
+		return s.record(Edit{Kind: EditIncluded, Value: mapping})
+	}
 	for _, e := range mapping.Pairs {
 		in := &inclusion{node: e.Value}
 		if e.Value.Kind == value.Mapping {
@@ -61,6 +72,9 @@ func (s State) WithIncluded(mapping value.Node) State {
 
 // WithSet adds a final value, as set_fact and register do. It may be or hold [jinja.Unknown].
 func (s State) WithSet(name string, v any) State {
+	if s.edits != nil {
+		return s.record(Edit{Kind: EditSet, Name: name, Value: v})
+	}
 	s.set, s.connects = s.set.with(name, v), s.connects || value.IsConnectionVariable(name)
 	return s
 }
@@ -68,6 +82,9 @@ func (s State) WithSet(name string, v any) State {
 // WithUnknownNames makes every undefined name unknown, because a step that may define any
 // name is waiting.
 func (s State) WithUnknownNames(cause string) State {
+	if s.edits != nil {
+		return s.record(Edit{Kind: EditUnknownNames, Name: cause})
+	}
 	if s.unknown == "" {
 		s.unknown = cause
 	}
@@ -77,6 +94,9 @@ func (s State) WithUnknownNames(cause string) State {
 // WithUnknownFile is like [State.WithUnknownNames] for an include_vars. The variables that it
 // would override are unknown, too.
 func (s State) WithUnknownFile(cause string) State {
+	if s.edits != nil {
+		return s.record(Edit{Kind: EditUnknownFile, Name: cause})
+	}
 	s.replaced = cause
 	return s.WithUnknownNames(cause)
 }
@@ -84,6 +104,9 @@ func (s State) WithUnknownFile(cause string) State {
 // WithUnknownTasks is like [State.WithUnknownFile] for tasks that may do anything. The facts, and
 // what is already set, are unknown too.
 func (s State) WithUnknownTasks(cause string) State {
+	if s.edits != nil {
+		return s.record(Edit{Kind: EditUnknownTasks, Name: cause})
+	}
 	for _, all := range []**tree[any]{&s.set, &s.facts} {
 		for _, name := range (*all).names(nil) {
 			if !value.IsConnectionVariable(name) {

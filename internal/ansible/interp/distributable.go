@@ -1,0 +1,262 @@
+package interp
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// spread says how far a run on workers is distributed.
+type spread struct {
+	several bool // the run has more than one queue
+	spans   bool // so have the hosts of the play
+}
+
+// Adopt tells the play whether the run selects it, and which of its tasks.
+func (p *Play) Adopt(filter program.Filter, selected bool) {
+	p.selects, p.left = filter.Selects, !selected
+}
+
+// Assign notes that a stage gives the play of [Play.Role] to a host.
+func (p *Play) Assign(host string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.assigned = append(p.assigned, host)
+}
+
+// Distributable returns all that would mean something else on workers, as far as that is known
+// before the run. The rest fails when a host gets to it; see [call.refusal].
+func (p *Play) Distributable(queue func(inventory.Host) string, several bool) error {
+	hosts := p.candidates()
+	if p.left || len(hosts) == 0 {
+		return nil
+	}
+	d := &placement{Play: p, hosts: hosts, spread: spread{several: several}}
+	d.queue = func(host string) string { return queue(p.run.vars.Host(host)) }
+	for _, host := range hosts {
+		q := d.queue(host)
+		if d.queues = append(d.queues, q); q != d.queues[0] {
+			d.spans = true
+		}
+	}
+	d.checkPlay()
+	p.survey(p.run.quietLoader(nil), func(v sighting) {
+		if v.selected && v.task.Block == nil {
+			d.add(p.refusal(v.task, v.scope, d.spread))
+			d.add(d.checkDelegates(v.task, v.scope))
+		}
+	})
+	return errors.Join(d.faults...)
+}
+
+// candidates returns the selected hosts that may run the play.
+func (p *Play) candidates() []string {
+	hosts := slices.Concat(p.hosts, p.assigned)
+	if len(hosts) == 0 && p.tree.Hosts != nil && p.number > 1 && (p.tree.Hosts.HasTemplate() || p.followsAdditions()) {
+		for _, h := range p.run.options.Inventory.Hosts() {
+			hosts = append(hosts, h.Name)
+		}
+	}
+	if ctx := p.run.options.Context; ctx != nil {
+		selected := program.Selection(ctx)
+		hosts = slices.DeleteFunc(hosts, func(host string) bool { return !selected(host) })
+	}
+	return hosts
+}
+
+// followsAdditions reports whether an earlier play may add hosts or groups.
+func (p *Play) followsAdditions() (may bool) {
+	loader := p.run.quietLoader(nil)
+	for _, earlier := range p.run.plays[:p.number-1] {
+		earlier.survey(loader, func(v sighting) { may = may || v.opaque || v.task.Module == "add_host" || v.task.Module == "group_by" })
+	}
+	return may
+}
+
+// placement is a play whose hosts are divided among queues.
+type placement struct {
+	*Play
+	spread
+	hosts, queues []string // in the same order
+	queue         func(host string) string
+	faults        []error
+}
+
+func (d *placement) add(err error) {
+	if err != nil && !slices.ContainsFunc(d.faults, func(other error) bool { return other.Error() == err.Error() }) {
+		d.faults = append(d.faults, err)
+	}
+}
+
+func (d *placement) checkPlay() {
+	o, t := d.run.options, d.tree
+	if o.Step {
+		d.add(t.Place.Errorf("--step cannot be used on workers, which have no terminal; use --start-at-task or --tags"))
+	}
+	if o.Settings.FactCache.Enabled && !o.FlushCache {
+		d.add(t.Place.Errorf("the fact cache cannot be used on workers, because each has its own; set ANSIBLE_CACHE_PLUGIN=memory for the client and all workers"))
+	}
+	for _, q := range t.Prompts {
+		if _, given, _ := d.run.vars.View("", vars.State{}, vars.Scope{}).Var(q.Name); !given {
+			d.add(q.Place.Errorf("vars_prompt cannot ask for %s on workers, which have no terminal; set it with -e", q.Name))
+		}
+	}
+	for i, n := range []*value.Node{t.Hosts, t.Order, t.Serial, t.MaxFailPercentage} {
+		keyword, w := [...]string{"hosts", "order", "serial", "max_fail_percentage"}[i], d.foresee("")
+		k := keywords{view: w.variables(d.scope(), nil)}
+		if v := k.value(n); !w.ahead.certain {
+			d.add(n.Place.Errorf("%s depends on a random value, the clock or a lookup, so workers may disagree on it; pass the value with -e", keyword))
+		} else if keyword == "order" && v == "shuffle" {
+			d.add(n.Place.Errorf("order: shuffle cannot be used on workers, because each would choose its own order; use inventory or sorted"))
+		}
+	}
+	if d.spans && d.free && t.MaxFailPercentage != nil {
+		d.add(errFree(t.MaxFailPercentage.Place, "max_fail_percentage"))
+	}
+}
+
+// foresee returns a walker that evaluates templates without effects. It is no longer certain
+// after one whose value may differ the next time.
+func (p *Play) foresee(host string) *walker {
+	w := &walker{Play: p, host: host, public: p.tree.Public, ahead: &lookahead{}}
+	_ = w.readVarsFiles(p.scope()) // the play reports what is wrong with them
+	w.ahead.certain = true
+	return w
+}
+
+func errFree(at value.Place, what string) error {
+	return at.Errorf("%s needs the linear strategy if the hosts are in several queues, because workers meet only between its tasks; use strategy: linear", what)
+}
+
+// refusal returns why a task cannot run on workers, whatever its host.
+func (p *Play) refusal(t *project.Task, sc *scope, s spread) error {
+	action := ""
+	if t.Module == "meta" {
+		action = metaAction(t)
+	}
+	switch fatal := sc.keywords.AnyErrorsFatal; {
+	case t.Module == "pause" && !hasArgument(t, "seconds", "minutes"):
+		return errPause(t.Place)
+	case s.several && action == "clear_host_errors":
+		return t.Place.Errorf("clear_host_errors cannot be used with several queues; use a block with rescue, or ignore_errors")
+	case s.several && action == "refresh_inventory":
+		return t.Place.Errorf("refresh_inventory cannot be used with several queues, because workers may read different inventories; use add_host, or start a second run")
+	case s.spans && p.free && (action == "end_play" || action == "end_batch"):
+		return errFree(t.Place, action)
+	case s.spans && p.free && fatal != nil && !isFalse([]value.Node{*fatal}):
+		return errFree(fatal.Place, "any_errors_fatal")
+	}
+	return nil
+}
+
+func errPause(at value.Place) error {
+	return at.Errorf("pause cannot wait for input on workers, which have no terminal; give it seconds or minutes, or split the playbook into two runs")
+}
+
+// hasArgument reports whether a task has one of the arguments, or a template of all that may.
+func hasArgument(t *project.Task, names ...string) bool {
+	return slices.ContainsFunc(t.Args, func(args value.Node) bool {
+		return args.IsTemplate() || slices.ContainsFunc(args.Pairs, func(e value.Entry) bool { return slices.Contains(names, e.Key) })
+	})
+}
+
+// checkDelegates returns why a task's delegate may be out of reach for one of the hosts.
+func (d *placement) checkDelegates(t *project.Task, sc *scope) error {
+	to := sc.keywords.DelegateTo
+	if to == nil || !d.several || t.Module == "meta" || !d.connects(t) && !delegatesFacts(sc) {
+		return nil
+	}
+	for i, host := range d.hosts {
+		names := []string{to.Text}
+		if to.HasTemplate() {
+			var known bool
+			if names, known = d.foresee(host).delegates(t, sc); !known {
+				return to.Place.Errorf("the delegate of %s is not known before the run, and may be in another queue; "+
+					"name it in an inventory variable, or move the task to a play for that host", host)
+			}
+		}
+		for _, name := range names {
+			if name == "" || name == host {
+				continue
+			}
+			if err := d.delegationRefusal(t, sc, d.spread, host, name, d.queue(name) != d.queues[i]); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// delegates returns a task's delegate for each item, and whether that is certain.
+func (w *walker) delegates(t *project.Task, sc *scope) (names []string, known bool) {
+	k := keywords{view: w.variables(sc, nil)}
+	if name := k.text(sc.keywords.DelegateTo); t.Loop == nil {
+		return []string{name}, k.err == nil && w.ahead.certain
+	}
+	k.err = nil
+	l := &loop{name: cmp.Or(k.text(t.Loop.Var), "item"), index: k.text(t.Loop.IndexVar)}
+	certain := w.ahead.certain
+	items, err := itemsOf(t, k.view)
+	if l.items = items; err != nil || !w.ahead.certain { // the delegate need not depend on them
+		l.items, w.ahead.certain = []any{jinja.Unknown{}}, certain
+	}
+	for i := range l.items {
+		k.view = w.variables(sc, l.locals(i))
+		names = append(names, k.text(sc.keywords.DelegateTo))
+	}
+	return names, k.err == nil && w.ahead.certain
+}
+
+// connects reports whether a task may need a connection.
+func (p *Play) connects(t *project.Task) bool { return p.run.actions[t.Module].run == nil }
+
+// delegatesFacts reports whether several hosts may set the facts of a delegate at once.
+func delegatesFacts(sc *scope) bool {
+	once, facts := false, sc.keywords.DelegateFacts
+	if n := sc.keywords.RunOnce; n != nil {
+		once, _ = value.ParseBool(n.Text)
+	}
+	return !once && facts != nil && !isFalse([]value.Node{*facts})
+}
+
+// delegationRefusal returns why a host cannot delegate a task to another. Apart says that they
+// are in different queues. The control node is each host's own worker.
+func (p *Play) delegationRefusal(t *project.Task, sc *scope, s spread, host, delegate string, apart bool) error {
+	local := roster.IsLocal(delegate)
+	switch {
+	case apart && !local && p.connects(t):
+		return sc.keywords.DelegateTo.Place.Errorf("%s cannot delegate to %s, which is in another queue; give both the same %s, or move the task to a play for %[2]s",
+			host, delegate, remote.QueueVariable)
+	case s.spans && (apart || local) && delegatesFacts(sc):
+		return sc.keywords.DelegateFacts.Place.Errorf("with delegate_facts, hosts of several queues would set the facts of %s at once; add run_once: true", delegate)
+	}
+	return nil
+}
+
+// onWorker reports whether a durable engine runs the host, even as its only worker.
+func (w *walker) onWorker() bool { return w.driver != nil && (w.run.worker || w.driver.Shared()) }
+
+// refusal is [Play.Distributable] for a call that the run has come to.
+func (c *call) refusal() error {
+	if !c.onWorker() {
+		return nil
+	}
+	s := spread{several: c.driver.Shared(), spans: c.batch.spans}
+	err := c.Play.refusal(c.task, c.scope, s)
+	if to := c.scope.delegate; err == nil && s.several && to != "" && to != c.host && c.task.Module != "meta" {
+		err = c.delegationRefusal(c.task, c.scope, s, c.host, to, c.driver.Elsewhere(to))
+	}
+	if err != nil {
+		return invalidError{err}
+	}
+	return nil
+}

@@ -1,0 +1,276 @@
+package interp
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// In a run on several workers, each has its own Run, Play and batch. A host publishes whatever
+// it does to them that another host can observe, and the other workers repeat that. They get it
+// before the next task, which is as early as a host can rely on it in one process.
+
+// The kinds of messages. Journals store these numbers.
+const (
+	sentGreeting  = iota + 1 // gives a worker without hosts a driver
+	sentVariables            // of the sender, or of its delegate
+	sentFailure              // see [walker.countFailure]
+	sentRescue               // see [walker.failTogether]
+	sentArrival              // at a task that runs once
+	sentOutcome              // of such a task
+	sentEnd                  // of the batch or the play
+	sentStart                // the sender has reached Options.StartAt
+	sentPending              // see [walker.pend]
+	sentAddition             // see [call.changeInventory]
+	sentCommit               // of the additions of a call
+)
+
+var _ program.Sharing = (*Play)(nil)
+
+// Receive repeats what a host of another worker has done.
+func (p *Play) Receive(d program.Driver, message []byte) error {
+	r := p.run
+	r.mu.Lock()
+	r.driver = cmp.Or(r.driver, d)
+	r.mu.Unlock()
+	w := &walker{Play: p, driver: d, host: d.Host(), batch: p.batchOf(d)}
+	kind, m := r.open(message)
+	repeat := w.read(kind, m)
+	if repeat == nil || len(m.data) > 0 {
+		m.fail(errDamaged)
+	}
+	if m.err == nil {
+		repeat()
+	}
+	return m.err
+}
+
+// read returns what a message from the walker's host does, or nil for an unknown kind.
+func (w *walker) read(kind int, m *decoder) func() {
+	switch r, b := w.run, w.batch; kind {
+	case sentGreeting:
+		return func() {}
+	case sentVariables:
+		host, effects := m.text(), m.effects()
+		return func() { r.affectAll([]string{host}, effects) }
+	case sentFailure:
+		return w.noteFailure
+	case sentRescue:
+		key := m.text()
+		return func() { b.firstFailure(key, fmt.Errorf("the task has failed on %s", w.host)) }
+	case sentArrival:
+		key := m.text()
+		return func() { b.arrive(key, w.host) }
+	case sentOutcome:
+		key, o, given := m.text(), m.outcome(), m.effects()
+		return func() {
+			once := b.arrive(key, w.host)
+			once.outcome = o
+			if len(given) > 0 {
+				r.affectAll(b.absent(once), given)
+			}
+		}
+	case sentEnd:
+		var play bool
+		m.flags(&play)
+		return func() { b.end(play) }
+	case sentStart:
+		return w.noteStart
+	case sentPending:
+		var local, hosts bool
+		m.flags(&local, &hosts)
+		return func() {
+			r.localPending.CompareAndSwap(false, local)
+			r.hostsPending.CompareAndSwap(false, hosts)
+		}
+	case sentAddition:
+		id, a := m.text(), &addition{by: w.host, host: m.text(), groups: m.texts(), group: m.text()}
+		a.variables, _ = m.value().(*jinja.Dict)
+		return func() { b.propose(id, a) }
+	case sentCommit:
+		id := m.text()
+		return func() { b.commit(id) }
+	}
+	return nil
+}
+
+func (w *walker) publish(m *encoder) { w.driver.Publish(m.data) }
+
+// join prepares a host's walk in a run with other workers.
+func (w *walker) join() {
+	r := w.run
+	if w.exposed = r.readsHostVars(); !w.exposed {
+		r.unpublished.Store(true)
+	}
+	w.exposed = w.exposed || roster.IsLocal(w.host) // every worker delegates to it
+	if r.greeted.CompareAndSwap(false, true) {
+		w.publish(r.message(sentGreeting))
+	}
+}
+
+// publishEdits sends the changes to the host's variables since the last call. A task often
+// registers its result several times.
+func (w *walker) publishEdits() {
+	if len(w.edits) > 0 {
+		w.publish(w.run.message(sentVariables).text(w.host).edits(w.edits))
+		w.edits = nil
+	}
+}
+
+// readsHostVars reports whether a host may read the variables of another.
+func (r *Run) readsHostVars() bool {
+	r.searched.Do(func() {
+		files, err := r.files()
+		r.crossReads = err != nil || files.hostVars || r.inventoryReadsHostVars()
+	})
+	return r.crossReads
+}
+
+func (r *Run) inventoryReadsHostVars() bool {
+	type definition struct {
+		name string
+		at   value.Place
+	}
+	all, seen := roster.Unwrap(r.options.Inventory.Roster(r.options.Localhost)), map[definition]bool{}
+	for _, h := range append(r.options.Inventory.Hosts(), r.vars.Host("localhost")) {
+		for name := range h.Vars {
+			n, _ := all.Variable(&h, name)
+			if d := (definition{name, n.Place}); n.Kind < value.List || !seen[d] { // a group's collection may be large
+				if n.Kind >= value.List && n.Place.Line > 0 {
+					seen[d] = true
+				}
+				if namesHostVars(n) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
+// checkVisible refuses to show a host whose variables are out of date, because nothing
+// suggested that they would be read.
+func (r *Run) checkVisible(host string) error {
+	if !r.unpublished.Load() || roster.IsLocal(host) || !r.engine().Elsewhere(host) {
+		return nil
+	}
+	return fmt.Errorf("%s is on another worker, and workers share variables only if the project mentions hostvars; add that word to the playbook, for example in a comment", host)
+}
+
+// checkCreatable refuses to create a password, because each worker would choose its own.
+func (r *Run) checkCreatable() error {
+	if d := r.engine(); d == nil || !d.Shared() {
+		return nil
+	}
+	return errors.New("each worker would generate a different password; put the file on all workers first, or use ansible-vault")
+}
+
+// pend sets Run.localPending or Run.hostsPending.
+func (w *walker) pend(flag *atomic.Bool) {
+	if r := w.run; !flag.Swap(true) && w.driver.Shared() {
+		w.publish(r.message(sentPending).flags(flag == &r.localPending, flag == &r.hostsPending))
+	}
+}
+
+// outcome writes what [walker.follow] reads of an outcome.
+func (e *encoder) outcome(o *outcome) *encoder {
+	waits, _ := errors.AsType[jinja.Unknown](o.waits)
+	return e.flags(o.skipped, o.err != nil || o.fatal != nil, o.waits != nil).text(waits.Cause).value(o.result).effects(o.effects...)
+}
+
+func (d *decoder) outcome() *outcome {
+	var failed, waits bool
+	o := &outcome{}
+	d.flags(&o.skipped, &failed, &waits)
+	if cause := d.text(); waits {
+		o.waits = jinja.Unknown{Cause: cause}
+	}
+	if failed {
+		o.err = errors.New("it has failed on another worker")
+	}
+	o.result, _ = d.value().(jinja.Mapping)
+	o.effects = d.effects()
+	return o
+}
+
+// taskKey identifies a task in a batch. Hosts may include different files at one position. The
+// file's directory differs between workers, so that is left out.
+func (w *walker) taskKey(t *project.Task, sc *scope) string {
+	if !w.driver.Shared() {
+		return sc.id() + " " + t.Place.String()
+	}
+	return fmt.Sprintf("%s %s:%d", sc.id(), portable(t.Place.File, w.tree.Dir, sc.role()), t.Place.Line)
+}
+
+// addition is a call of add_host or group_by.
+type addition struct {
+	by        string
+	host      string
+	groups    []string    // of the host, or the parents of group
+	group     string      // of group_by
+	variables *jinja.Dict // nil for group_by
+
+	changed bool
+	err     error
+}
+
+func (a *addition) apply(to *vars.Run) {
+	if a.variables != nil {
+		a.changed, a.err = to.AddHost(a.host, a.groups, a.variables)
+	} else {
+		a.changed, a.err = to.GroupBy(a.host, a.group, a.groups)
+	}
+}
+
+// changeInventory makes an addition. The order of additions decides that of groups, and so of
+// the hosts of later plays. Workers therefore collect them first, and make them in the order of
+// the batch.
+func (c *call) changeInventory(a *addition) (changed bool, err error) {
+	if !c.driver.Shared() {
+		a.apply(c.run.vars)
+		return a.changed, a.err
+	}
+	a.by = c.host
+	c.batch.propose(c.id, a)
+	c.publish(c.run.message(sentAddition).text(c.id).text(a.host).texts(a.groups).text(a.group).value(a.variables))
+	at := c.scope.below(-2, len(c.batch.Hosts), c.index) // after any throttle, and before the hosts that follow this one
+	at.cleansUp = true
+	if err := c.wait(at, true); err != nil {
+		return false, fatalError{err}
+	}
+	if c.batch.commit(c.id) {
+		c.publish(c.run.message(sentCommit).text(c.id))
+	}
+	return a.changed, a.err
+}
+
+func (b *batch) propose(id string, a *addition) {
+	b.adding.Lock()
+	defer b.adding.Unlock()
+	if b.additions == nil {
+		b.additions = map[string][]*addition{}
+	}
+	b.additions[id] = append(b.additions[id], a)
+}
+
+// commit makes the additions of a call, and reports whether any were left.
+func (b *batch) commit(id string) bool {
+	b.adding.Lock()
+	defer b.adding.Unlock()
+	all := b.additions[id]
+	delete(b.additions, id)
+	slices.SortStableFunc(all, func(x, y *addition) int { return b.rank[x.by] - b.rank[y.by] })
+	for _, a := range all {
+		a.apply(b.play.run.vars)
+	}
+	return len(all) > 0
+}

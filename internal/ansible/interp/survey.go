@@ -1,0 +1,95 @@
+package interp
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+)
+
+// sighting is a task that a play may run, as it is known before the run.
+type sighting struct {
+	task     *project.Task
+	scope    *scope // with the task's own keywords
+	selected bool   // by the run's tags
+	opaque   bool   // it includes something that cannot be read yet
+}
+
+// survey visits a play's tasks and handlers, and those of the includes with constant names.
+type survey struct {
+	play   *Play
+	loader *project.Loader
+	visit  func(sighting)
+	visits int
+}
+
+func (p *Play) survey(loader *project.Loader, visit func(sighting)) {
+	s, t := &survey{play: p, loader: loader, visit: visit}, p.tree
+	s.tasks(slices.Concat(t.PreTasks, t.Roles, t.Tasks, t.PostTasks), p.scope(), true)
+	s.handlers(t.Handlers, p.scope(), true)
+}
+
+func (s *survey) handlers(tasks []*project.Task, outer *scope, selected bool) {
+	sc := *outer
+	sc.handler = true
+	s.tasks(tasks, &sc, selected)
+}
+
+func (s *survey) tasks(tasks []*project.Task, outer *scope, selected bool) {
+	for _, t := range tasks {
+		if s.visits++; s.visits > project.MaxTasks { // includes can multiply
+			return
+		}
+		sc := outer.enterBlock(t)
+		v := sighting{task: t, scope: sc, selected: selected && s.selects(sc)}
+		if t.Block != nil {
+			s.visit(v)
+			s.tasks(slices.Concat(t.Block.Tasks, t.Block.Rescue, t.Block.Always), sc, selected)
+		} else if t.Module == "include_tasks" || t.Module == "include_role" {
+			s.include(v, outer)
+		} else {
+			s.visit(v)
+		}
+	}
+}
+
+func (s *survey) selects(sc *scope) bool {
+	if sc.handler || s.play.selects == nil {
+		return true
+	}
+	var tags []string
+	for _, tag := range sc.keywords.Tags {
+		if tag.IsTemplate() {
+			return true
+		}
+		tags = append(tags, tag.Text)
+	}
+	return s.play.selects(tags)
+}
+
+func (s *survey) include(v sighting, outer *scope) {
+	t := v.task
+	if slices.Contains(outer.guessed, t.Place) { // a recursion adds nothing
+		return
+	}
+	from := (&call{walker: &walker{Play: s.play}, task: t, scope: v.scope}).origin()
+	options, constant := t.RoleOptions()
+	var included *project.Included
+	switch name := t.Target(); { // an earlier task may yet write what fails to load
+	case !constant || name.IsTemplate():
+	case t.Module == "include_role":
+		included, _ = s.loader.Role(name.Text, options, from)
+	default:
+		included, _ = s.loader.Tasks(name.Text, from)
+	}
+	v.opaque = included == nil
+	if s.visit(v); v.opaque {
+		return
+	}
+	sc := outer.below()
+	if t.Apply != nil {
+		sc = sc.enter(t.Apply)
+	}
+	sc.params, sc.guessed = extendBy(sc.params, t.Vars), extend(sc.guessed, t.Place)
+	s.tasks(included.Tasks, sc, v.selected)
+	s.handlers(included.Handlers, sc, v.selected)
+}

@@ -1,0 +1,97 @@
+package vars
+
+import (
+	"fmt"
+
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// Edit is one call of a method that changes a [State], as data that another process can repeat.
+type Edit struct {
+	Kind  EditKind
+	Name  string // of the variable, or the cause of what is unknown
+	Value any
+}
+
+// EditKind is the method of an [Edit]. Journals store these numbers.
+type EditKind byte
+
+// The kinds, each named after its method.
+const (
+	EditSet EditKind = iota + 1
+	EditFacts
+	EditWithoutFacts
+	EditIncluded
+	EditUnknownNames
+	EditUnknownFile
+	EditUnknownTasks
+)
+
+// Record appends the edits that a change makes to any state. The change must not read the
+// state. Of two values for one name, only the later one is kept.
+func Record(edits []Edit, change func(State) State) []Edit {
+	change(State{edits: &edits})
+	return edits
+}
+
+func (s State) record(e Edit) State {
+	all := *s.edits
+	for i, earlier := range all {
+		if e.Kind == EditSet && earlier.Kind == EditSet && earlier.Name == e.Name {
+			all = append(all[:i], all[i+1:]...)
+			break
+		}
+	}
+	*s.edits = append(all, e)
+	return s
+}
+
+// Change returns the change that the edit stands for.
+func (e Edit) Change() (func(State) State, error) {
+	facts, isDict := e.Value.(*jinja.Dict)
+	node, isNode := e.Value.(value.Node)
+	switch {
+	case e.Kind == EditSet:
+		return func(s State) State { return s.WithSet(e.Name, e.Value) }, nil
+	case e.Kind == EditFacts && isDict:
+		return func(s State) State { return s.WithFacts(facts) }, nil
+	case e.Kind == EditWithoutFacts:
+		return State.WithoutFacts, nil
+	case e.Kind == EditIncluded && isNode:
+		return func(s State) State { return s.WithIncluded(node) }, nil
+	case e.Kind == EditUnknownNames:
+		return func(s State) State { return s.WithUnknownNames(e.Name) }, nil
+	case e.Kind == EditUnknownFile:
+		return func(s State) State { return s.WithUnknownFile(e.Name) }, nil
+	case e.Kind == EditUnknownTasks:
+		return func(s State) State { return s.WithUnknownTasks(e.Name) }, nil
+	}
+	return nil, fmt.Errorf("invalid edit of kind %d", e.Kind)
+}
+
+// Origin is what a run remembers about a text, since a final value does not say where it is from.
+type Origin struct {
+	Secrets   []string // in it
+	Decrypted bool     // it is a !vault value
+	Authored  bool     // it may become an expression
+}
+
+// Origin returns what the run knows of a text.
+func (r *Run) Origin(text string) Origin {
+	_, authored := r.authored.get(text)
+	return Origin{Secrets: r.secrets.within(text), Decrypted: r.isDecrypted(text), Authored: authored}
+}
+
+// Adopt records what another process knows of a text.
+func (r *Run) Adopt(text string, o Origin) {
+	for _, secret := range o.Secrets {
+		r.secrets.add(secret)
+	}
+	if o.Decrypted {
+		r.decrypted.add(text, true)
+	}
+	if o.Authored {
+		r.authored.add(text, true)
+	}
+}
