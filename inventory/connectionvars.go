@@ -278,7 +278,7 @@ func (r *variableReader) acceptedWarnings() {
 
 // misspelt rejects unknown hrun_ variables. Unknown Ansible variables are allowed.
 func (r *variableReader) misspelt() {
-	known := []string{"hrun_via", "hrun_address", "hrun_ssh_ca", "hrun_state", warning.Variable}
+	known := []string{"hrun_via", "hrun_address", "hrun_ssh_ca", "hrun_state", "hrun_queue", warning.Variable}
 	var unknown []string
 	for name := range r.host.Vars {
 		if strings.HasPrefix(name, "hrun_") && !slices.Contains(known, name) {

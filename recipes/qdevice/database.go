@@ -38,12 +38,13 @@ type database struct {
 	Nick      string // of the certificate
 	Trust     string // in the authority
 
-	Authority   *x509.Certificate
-	Certificate *x509.Certificate // which would be written
-	Bundle      sh.Secret         // that, with its key
+	Authority *x509.Certificate
 
-	Now   time.Time
-	Least time.Time // until when a certificate must count, to stay
+	// These depend on the clock, so the workers of a distributed run need not agree on them.
+	Certificate *x509.Certificate `digest:"-"` // which would be written
+	Bundle      sh.Secret         `digest:"-"` // that, with its key
+	Now         time.Time         `digest:"-"`
+	Least       time.Time         `digest:"-"` // until when a certificate must count, to stay
 }
 
 var (

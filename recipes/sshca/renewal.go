@@ -16,12 +16,13 @@ import (
 
 // renewal keeps a certificate in a file: the one in its body, or an equivalent
 // one that is not about to expire. The time is a field, so that Plan is pure
-// and does not depend on the host's clock.
+// and does not depend on the host's clock. The workers of a distributed run need
+// not agree on it.
 type renewal struct {
-	file.Content // its body is the replacement certificate
+	file.Content `digest:"-"` // its body is the replacement certificate
 
-	Now   time.Time
-	Least time.Time // a certificate that expires earlier is replaced
+	Now   time.Time `digest:"-"`
+	Least time.Time `digest:"-"` // a certificate that expires earlier is replaced
 }
 
 var (
