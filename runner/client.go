@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
@@ -31,6 +32,9 @@ func New(inv *inventory.Inventory, options Options) *Client {
 // Apply brings the hosts to the state that the recipes describe. The result is valid even
 // if there is an error.
 func (c *Client) Apply(ctx context.Context, rs ...recipes.Recipe) (Result, error) {
+	if client := remote.ClientOf(ctx); client != nil && client.Attached != nil {
+		return follow(ctx, client.Attached, client.Request, nil, c.options.Reporter)
+	}
 	job, err := c.Prepare(ctx, rs...)
 	if err != nil {
 		return Result{}, err

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/plan"
@@ -59,6 +60,11 @@ func (c *Client) job(ctx context.Context, preview bool, rs []recipes.Recipe) (*J
 	if err != nil {
 		return nil, err
 	}
+	if w := remote.WorkerOf(ctx); w != nil {
+		if err := q.joinAsWorker(w); err != nil {
+			return nil, err
+		}
+	}
 	q.options.TaskTimeout = cmp.Or(q.options.TaskTimeout, time.Hour)
 	j := &Job{request: q, recipes: rs, preview: preview, cleanups: &program.Cleanups{}, oldCAs: q.secrets.UnencryptedCAs(q.inv)}
 	defer j.warnOfNewCAs()
@@ -100,7 +106,10 @@ func (j *Job) Secrets() []sh.Secret {
 // Check finds what Apply would change. A [plan.Recorder] among the reporters keeps that
 // for [Job.ApplyPlan].
 func (j *Job) Check(ctx context.Context, also ...report.Reporter) (Result, error) {
-	if err := j.request.prepareLogins(ctx, j.knownLogins(ctx)); err != nil {
+	if w := remote.WorkerOf(ctx); w != nil {
+		return Result{Check: true}, j.serve(ctx, w)
+	}
+	if err := j.prepareLogins(ctx); err != nil {
 		return Result{Check: true}, err
 	}
 	return j.run(ctx, jobPass{check: true, build: j.build}, j.request.reporter(also))
@@ -109,10 +118,16 @@ func (j *Job) Check(ctx context.Context, also ...report.Reporter) (Result, error
 // Apply brings the hosts to the state that the recipes describe. A play that destroys
 // data needs consent: see Options.Confirm.
 func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error) {
+	if w := remote.WorkerOf(ctx); w != nil {
+		return Result{}, j.serve(ctx, w)
+	}
 	if err := j.readyToApply(ctx); err != nil {
 		return Result{}, err
 	}
 	out := j.request.reporter(also)
+	if remote.ClientOf(ctx) != nil {
+		return j.applyDistributed(ctx, out)
+	}
 	if result, err := j.applyHarmless(ctx, out); !errors.Is(err, errNeedsConsent) {
 		return result, err
 	}
@@ -125,6 +140,9 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 // ApplyPlan makes the changes of a plan, of which it uses the tasks. It checks all hosts
 // first, and changes nothing if one differs from the plan: that is a [*plan.StaleError].
 func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Reporter) (Result, error) {
+	if remote.ClientOf(ctx) != nil || remote.WorkerOf(ctx) != nil {
+		return Result{}, j.request.abort(errDistributedPlan)
+	}
 	if err := j.readyToApply(ctx); err != nil {
 		return Result{}, err
 	}
@@ -142,6 +160,13 @@ func (j *Job) readyToApply(ctx context.Context) error {
 	if j.preview {
 		return j.request.abort(errors.New("a preview cannot be applied, because its secrets are not stored: use Prepare"))
 	}
+	return j.prepareLogins(ctx)
+}
+
+func (j *Job) prepareLogins(ctx context.Context) error {
+	if remote.ClientOf(ctx) != nil { // only the workers log in
+		return nil
+	}
 	return j.request.prepareLogins(ctx, j.knownLogins(ctx))
 }
 
@@ -157,6 +182,9 @@ type jobPass struct {
 
 // run hands the job to the engine.
 func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Result, error) {
+	if remote.ClientOf(ctx) != nil { // for a check; see [Job.applyDistributed]
+		return j.distribute(ctx, pass.check, nil, out)
+	}
 	defer j.cleanups.Run()
 	var warnings inbox[string]
 	engine := j.request.engine(ctx, pass.check, j.approver(pass.planned), report.Func(func(e report.Event) {

@@ -13,6 +13,9 @@ func apply(ctx context.Context, h *Host, plans []plan, beyond []*item) (done int
 	h.events.Progress(plans[0].item.stage, h.Name, "probing", "")
 	defer idle(h, plans)
 	links, err := link(ctx, h, plans)
+	if err == nil {
+		err = announce(ctx, plans, links)
+	}
 	if err != nil {
 		return 0, err
 	}
@@ -82,7 +85,7 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		if seen != it.seen.Stdout {
 			*p = it.planFrom(seen)
 		}
-		if p.err != nil || i > 0 && p.change.Upload() != nil {
+		if p.err != nil || i > 0 && (p.change.Upload() != nil || p.inDoubt()) {
 			break
 		}
 		if unverified != nil && !p.change.Empty() && (p.needsOrder() || unverified.needsOrder()) {

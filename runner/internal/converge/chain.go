@@ -43,6 +43,7 @@ func (c *chain) handle(r session.Result) {
 	case c.failure == nil || c.then && c.ended: // a new observation, or a guard that timed out
 		h.seen.record(h.items[r.ID], r, h.seen.now())
 	}
+	c.plans[0].item.owner.save(r.Kind == session.Applied)
 }
 
 // ran takes the result of an apply script.

@@ -41,6 +41,12 @@ type earlyFailure struct {
 func (e *earlyFailure) Error() string { return e.err.Error() }
 func (e *earlyFailure) Unwrap() error { return e.err }
 
+func (c *connection) failedEarly() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.early != nil
+}
+
 func (c *connection) connect(ctx context.Context, attempts int) error {
 	c.mu.Lock()
 	early := c.early
@@ -66,7 +72,7 @@ func (c *connection) reach(ctx context.Context) error {
 		rejected := errors.Is(err, transport.ErrLoginRefused) || fault.Is[*transport.HostKeyError](err)
 		if left <= 0 || errors.Is(err, fs.ErrNotExist) || rejected && !c.policy.RetriesLogin() {
 			early, ok := err.(*earlyFailure)
-			h.Outcome.unreached = !h.session.Status().Responded && !(ok && early.reached)
+			h.Outcome.unreached = !h.session.Status().Responded && !(ok && early.reached) && !(h.recovered() && h.mirror.past.trips > 0)
 			return err
 		}
 		h.events.Progress("", h.Name, "connecting", fmt.Sprintf("attempt %d failed, trying for %s more: %v", attempt, left.Round(time.Second), fault.WithoutHost(err)))

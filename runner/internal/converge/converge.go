@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -33,6 +34,9 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
+	for _, it := range items {
+		it.intended()
+	}
 	plans := planAll(items)
 	for len(plans) > 0 && plans[0].settled() {
 		plans[0].reportInSync()
@@ -41,7 +45,7 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 	if len(plans) == 0 {
 		return nil
 	}
-	if err := admit(&plans[0]); err != nil {
+	if err := cmp.Or(abandonInDoubt(plans), admit(&plans[0])); err != nil {
 		return err
 	}
 	if h.fleet.cfg.Check {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/journal"
 )
 
 // worker is a host's share of one call of [Fleet.Each]. If the host may have to wait for
@@ -21,6 +22,14 @@ type worker struct {
 
 	// For the barrier that it leaves:
 	err, stop error
+
+	failed bool // in this job, if anybody watches
+
+	// In the current round of a distributed run:
+	mirrored bool            // its work is not done here
+	recorded *journal.Status // of an earlier worker that has done its work; may be nil
+
+	passed map[string]error // the barriers that it has left with an earlier worker, and its stop there
 }
 
 // pause is why a host has stopped in the middle of its work.
@@ -41,28 +50,94 @@ const (
 	atBarrier
 )
 
-// Each calls work for every host, and waits. A panic fails only that host.
-func (f *Fleet) Each(w Width, hosts []*Host, work func(*Host)) {
+// Each is one job: it calls work for every host, and waits. A panic fails only that host. In a
+// distributed run, every worker must start the same jobs. Work is then called only for the
+// worker's own hosts, so it must leave its result in the host, or in [Results].
+func (f *Fleet) Each(w Width, hosts []*Host, work func(*Host)) { f.Watch(w, hosts, work, nil) }
+
+// Watch is like Each, and calls failed, from any goroutine, for each host that fails in the job.
+func (f *Fleet) Watch(w Width, hosts []*Host, work func(*Host), failed func(h *Host, unreached bool)) {
+	if f.peers == nil || w != 1 {
+		f.job(w, hosts, work, failed, f.peers)
+		return
+	}
+	for _, hosts := range inQueues(hosts) {
+		f.job(w, hosts, work, failed, f.peers)
+	}
+}
+
+// Tend is like Each for housekeeping that the other workers need not know of. It calls work for
+// their hosts, too, which have no connection here.
+func (f *Fleet) Tend(w Width, hosts []*Host, work func(*Host)) { f.job(w, hosts, work, nil, nil) }
+
+// InOrder is like Each for work that neither pauses nor takes long. Each worker does its hosts
+// in order.
+func (f *Fleet) InOrder(hosts []*Host, work func(*Host), failed func(h *Host, unreached bool)) {
+	run := func(crew []*worker) {
+		for _, k := range crew {
+			k.work()
+			k.publish()
+		}
+	}
+	if crew := newCrew(hosts, work, failed); f.peers == nil {
+		run(crew)
+	} else if len(crew) > 0 {
+		f.peers.job++
+		f.peers.meet("", crew, failed, run)
+	}
+}
+
+func newCrew(hosts []*Host, work func(*Host), failed func(*Host, bool)) []*worker {
 	crew, batch := make([]*worker, len(hosts)), &program.Batch{Size: len(hosts)}
 	for i, h := range hosts {
 		if h.probes != nil && !h.Failed() {
 			batch.Hosts = append(batch.Hosts, h.Name)
 		}
-		crew[i] = &worker{host: h, batch: batch, work: func() {
+		k := &worker{host: h, batch: batch}
+		k.work = func() {
+			if failed != nil {
+				before := h.Outcome.Problems()
+				defer func() {
+					if k.failed = h.Outcome.Problems() > before; k.failed && k.recorded == nil {
+						failed(h, h.Outcome.unreached)
+					}
+				}()
+			}
 			defer h.failOnPanic()
 			work(h)
-		}}
+		}
+		crew[i] = k
+	}
+	return crew
+}
+
+// job runs the hosts in rounds, between which all of them are paused. Others may be nil.
+func (f *Fleet) job(w Width, hosts []*Host, work func(*Host), failed func(*Host, bool), others *peers) {
+	crew := newCrew(hosts, work, failed)
+	round := func(due []*worker) {
+		for ; len(due) > 0; due = delegations(crew) {
+			began := f.changes.Load()
+			f.parallel(w, len(due), func(i int) {
+				since := began
+				if f.width(w) == 1 {
+					since = f.changes.Load()
+				}
+				due[i].host.seen.resume(since)
+				if due[i].run(); others != nil {
+					due[i].publish()
+				}
+			})
+		}
+	}
+	if others != nil && len(crew) > 0 {
+		others.job++
 	}
 	for due := crew; len(due) > 0; due = f.release(crew) {
-		began := f.changes.Load()
-		f.parallel(w, len(due), func(i int) {
-			since := began
-			if f.width(w) == 1 {
-				since = f.changes.Load()
-			}
-			due[i].host.seen.resume(since)
-			due[i].run()
-		})
+		if others == nil {
+			round(due)
+		} else {
+			others.meet("", due, failed, round)
+		}
 		crew = slices.DeleteFunc(crew, func(k *worker) bool { return k.paused.why == finished })
 	}
 }
@@ -82,17 +157,28 @@ func (k *worker) run() {
 	k.paused, _ = k.resume()
 }
 
-// release returns the workers that go on next. All of them are paused.
-func (f *Fleet) release(crew []*worker) []*worker {
-	those := func(match func(pause) bool) []*worker {
-		return slices.DeleteFunc(slices.Clone(crew), func(k *worker) bool { return !match(k.paused) })
+func those(crew []*worker, match func(pause) bool) (due []*worker) {
+	for _, k := range crew {
+		if match(k.paused) {
+			due = append(due, k)
+		}
 	}
+	return due
+}
+
+// delegations returns the workers that go on next because of a delegated task, if any.
+func delegations(crew []*worker) []*worker {
 	// One at a time, because the owner of one task may be the delegate of another.
 	if i := slices.IndexFunc(crew, func(k *worker) bool { return k.paused.why == delegating }); i >= 0 {
 		return []*worker{crew[i]}
 	}
-	if due := those(func(p pause) bool { return p.why == delegated }); len(due) > 0 || len(crew) == 0 {
-		return due
+	return those(crew, func(p pause) bool { return p.why == delegated })
+}
+
+// release returns the workers that go on next. All of them wait for others.
+func (f *Fleet) release(crew []*worker) []*worker {
+	if len(crew) == 0 {
+		return nil
 	}
 	if due := earliest(crew); len(due) > 0 {
 		return due
@@ -111,7 +197,7 @@ func (f *Fleet) release(crew []*worker) []*worker {
 			awaited[barrier] = true
 		}
 	}
-	if due := those(func(p pause) bool { return !awaited[p.barrier] }); len(due) > 0 {
+	if due := those(crew, func(p pause) bool { return !awaited[p.barrier] }); len(due) > 0 {
 		return due
 	}
 	for _, k := range crew {
@@ -156,7 +242,9 @@ func (h *Host) meet(barrier *item, items []*item) error {
 			p.ahead = append(p.ahead, it.step.Title)
 		}
 	}
-	if err := h.pause(p); err != nil {
+	if stop, passed := h.worker.passed[p.barrier]; passed {
+		h.worker.stop = stop
+	} else if err := h.pause(p); err != nil {
 		return barrier.fail(err)
 	}
 	barrier.reported = true

@@ -41,7 +41,7 @@ func (it *item) resolve(answers []program.Answer) error {
 		}
 	}
 	task, secrets, err := q.Resolve(answers)
-	mask.Add(secrets...)
+	it.host.fleet.conceal(secrets...)
 	if err != nil {
 		return err
 	}

@@ -32,6 +32,9 @@ func (it *item) addRemote() {
 	d.Lock.Cover(it.step.On.Connection.Scope)
 	remote := &item{step: it.step, scope: it.scope, task: it.task, host: d, owner: it.host, held: it.held}
 	remote.notify = nil // see notifyNow
+	if !it.dynamic && !remote.lazy {
+		d.eager = true
+	}
 	if d.list(remote); it.held != nil {
 		d.visits++
 		remote.revision = d.visits
@@ -48,12 +51,16 @@ func (it *item) visit(work func(remote *item) error) error {
 		defer h.pause(pause{why: delegated})
 	}
 	if away.remote == nil {
+		if err := h.fleet.Host(*it.step.On).outOfReach(); err != nil {
+			return err
+		}
 		it.addRemote()
 		if lock := &away.remote.host.Lock; !it.independent {
 			lock.Require(true)
 		}
 	}
 	remote, d := away.remote, away.remote.host
+	d.noteVisit()
 	d.delegation.Lock()
 	defer d.delegation.Unlock()
 	if it.held != nil {
@@ -78,6 +85,9 @@ func (it *item) visit(work func(remote *item) error) error {
 // delegate converges the task on the host that it is delegated to.
 func (it *item) delegate(ctx context.Context) error {
 	h := it.host
+	if err := h.fleet.Host(*it.step.On).outOfReach(); err != nil {
+		return it.fail(err)
+	}
 	return it.visit(func(remote *item) error {
 		d := remote.host
 		defer func() {

@@ -54,7 +54,11 @@ func (it *item) eventType() report.Type {
 // report records, counts and emits the result of a task.
 func (p plan) report(r report.Result) {
 	it, h := p.item, p.item.host
+	if it.restored {
+		return
+	}
 	it.verdict, h.conn.losses = p.verdict(r), 0
+	it.remember()
 	failed := r == report.Failed || r == report.Rescued
 	if !failed && (it.silent() || it.step.Kind == program.Barrier) {
 		return

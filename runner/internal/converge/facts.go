@@ -80,18 +80,18 @@ func (h *Host) PostponeFact(n recipes.Need) {
 	_ = reportFact(h, n, report.Waiting, why)
 }
 
-// AddResults adds the results of the host's steps to the facts, as far as they are known.
-// Call it between stages.
-func (h *Host) AddResults(facts recipes.Facts) {
+// StepResults returns the results of the host's named steps as facts, and the names of those
+// that have no result for the play. Call it between stages.
+func (h *Host) StepResults() (known map[string]string, unknown []string) {
 	for name, it := range h.named {
-		if !it.unknown && !it.dynamic {
-			facts.Add(h.Name, name, it.outcome().Fact())
+		if it.unknown || it.dynamic {
+			unknown = append(unknown, name)
+		} else {
+			set(&known, name, it.outcome().Fact())
 		}
 	}
+	return known, unknown
 }
-
-// HasStep reports whether the host was given the step with that name. The host may be nil.
-func (h *Host) HasStep(name string) bool { return h != nil && h.named[name] != nil }
 
 // reportFact reports a fact as if it were a task, and returns that task's error.
 func reportFact(h *Host, n recipes.Need, r report.Result, why error) error {

@@ -7,7 +7,8 @@
 // worked out again after every round trip (outlook.go).
 //
 // One goroutine at a time works on a host. Others may only query it (query.go), or
-// delegate a task to it (delegate.go) while it is idle or paused (crew.go).
+// delegate a task to it (delegate.go) while it is idle or paused (crew.go). In a distributed
+// run, some hosts work in other processes (peers.go).
 package converge
 
 import (
@@ -65,6 +66,8 @@ type Config struct {
 	LimitText   string // the pattern that Limit matches, for playbooks
 	Approve     func(planned report.Event) error
 
+	Peers *Peers // nil unless the run is distributed
+
 	// Sequential does all work in the caller's goroutine, even that of hosts
 	// that may wait for each other. It is for simulated hosts.
 	Sequential bool
@@ -88,10 +91,17 @@ type Fleet struct {
 	planned atomic.Bool  // check mode: some host would change
 	halted  atomic.Bool  // a flow has stopped the run
 	pardons sync.Map     // see [program.Driver.Pardon]
+	peers   *peers       // nil unless the run is distributed
 }
 
 // NewFleet returns a fleet without hosts.
-func NewFleet(cfg Config) *Fleet { return &Fleet{cfg: cfg, hosts: map[string]*Host{}} }
+func NewFleet(cfg Config) *Fleet {
+	f := &Fleet{cfg: cfg, hosts: map[string]*Host{}}
+	if cfg.Peers != nil {
+		f.peers = newPeers(f, *cfg.Peers)
+	}
+	return f
+}
 
 // Host returns a host, and adds it if it is new.
 func (f *Fleet) Host(in inventory.Host) *Host {
@@ -208,9 +218,7 @@ func (f *Fleet) snapshot() {
 func (f *Fleet) Counts() map[string]report.Counts {
 	all := make(map[string]report.Counts, len(f.hosts))
 	for name, h := range f.hosts {
-		c := h.Outcome.counts
-		c.Trips = h.session.Status().Trips
-		all[name] = c
+		all[name] = h.counts()
 	}
 	return all
 }
@@ -218,7 +226,7 @@ func (f *Fleet) Counts() map[string]report.Counts {
 // Close disconnects all hosts, and drops the secrets that were cached for the run.
 func (f *Fleet) Close() {
 	hosts := f.Hosts()
-	f.Each(All, hosts, func(h *Host) { h.session.Close() })
+	f.Tend(All, hosts, func(h *Host) { h.session.Close() })
 	for _, h := range hosts {
 		inventory.EndRun(h.inventory)
 	}

@@ -31,7 +31,10 @@ func (h *Host) addFlow(it *item) {
 	if h.pauses = true; h.probes == nil {
 		h.probes = map[probeKey]int{}
 	}
-	if it.lazy || program.FlowOf(it.step).First == nil {
+	if h.mirror != nil {
+		set(&h.mirror.flows, it.journalKey(), it)
+	}
+	if it.lazy || program.FlowOf(it.step).First == nil || h.Elsewhere() {
 		return
 	}
 	for _, s := range program.FlowOf(it.step).First(h.Name) {
@@ -54,7 +57,7 @@ func (h *Host) runFlow(ctx context.Context, it *item) {
 	if program.FlowOf(it.step).Roster == nil { // other work follows
 		defer h.redirect(h.inventory)
 	}
-	err := fault.Protect(func() error { return program.FlowOf(it.step).Run(ctx, d) })
+	err := fault.Protect(func() error { return program.FlowOf(it.step).Run(ctx, d.forFlow()) })
 	d.reportRest(err != nil)
 	if unreachable, ok := errors.AsType[*program.Unreachable](err); ok {
 		err = unreachable.Err
@@ -88,7 +91,7 @@ func (d *driver) Mask(text string) string   { return d.host.events.Mask.Text(tex
 func (d *driver) Stop()                     { d.host.fleet.halted.Store(true) }
 func (d *driver) Resume()                   { d.host.fleet.halted.Store(false) }
 func (d *driver) Warn(warning string)       { d.host.events.Warn(warning) }
-func (d *driver) Conceal(secret string)     { d.host.events.Mask.Add(sh.NewSecret(secret)) }
+func (d *driver) Conceal(secret string)     { d.host.fleet.conceal(sh.NewSecret(secret)) }
 func (d *driver) Login(in inventory.Host)   { d.host.redirect(in) }
 
 func (d *driver) TaskTimeout() time.Duration { return d.host.fleet.cfg.TaskTimeout }
@@ -225,7 +228,7 @@ func (d *driver) Wait(position []int) error {
 
 func (d *driver) Reconnect(within time.Duration) error {
 	h := d.host
-	locked := h.Lock.Held()
+	locked := h.Lock.held()
 	h.Disconnect()
 	h.conn.early = nil
 	if within == 0 && !locked {

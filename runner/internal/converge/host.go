@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -30,6 +31,7 @@ type Host struct {
 	seen       observations
 	applying   atomic.Pointer[item] // whose apply script is running
 	lastFailed *item
+	eager      bool // a stage has given it a task that is worth probing ahead of time
 	noSeries   bool // a series of files has timed out, so each file gets its own time
 	leftover   leftover
 	pendingIn  map[string][]inventory.Host // flows: the accounts that have a marker, by its file
@@ -46,13 +48,28 @@ type Host struct {
 	delegation sync.Mutex // held while the host works for another one
 	visits     int        // by the steps of other hosts' flows
 	atBarrier  struct{ failed, changing bool }
+
+	mirror *mirror // nil unless the run is distributed
 }
 
 func newHost(f *Fleet, in inventory.Host) *Host {
 	h := &Host{Name: in.Name, fleet: f, events: f.cfg.Events, inventory: in, session: f.cfg.Open(in), forecast: &forecast{}, named: map[string]*item{}}
 	h.conn.host, h.seen.clock = h, &f.changes
 	h.Lock = Lock{host: h, scope: in.Connection.Scope}
+	if f.peers != nil {
+		f.peers.join(h)
+	}
 	return h
+}
+
+func (h *Host) counts() report.Counts {
+	c := h.Outcome.counts
+	if m := h.mirror; m == nil || !h.Elsewhere() && h.fleet.peers.caughtUp {
+		if c.Trips = h.session.Status().Trips; h.recovered() {
+			c.Trips += m.past.trips
+		}
+	}
+	return c
 }
 
 // Failed reports whether the host does no more work in this run.

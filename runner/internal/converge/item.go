@@ -22,6 +22,7 @@ type item struct {
 	changing string     // check mode: a host that the task was built from, and that has planned changes
 
 	quiet       bool // a branch reads its output, and may only then declare it secret
+	restored    bool // it has its verdict from an earlier worker
 	independent bool // it is evaluated even if others fail, as in a read-only stage
 
 	body, rescue, always []*item    // of a block
@@ -104,6 +105,7 @@ func (h *Host) newItem(s *program.Step, in scope) *item {
 	default:
 		h.addTask(it)
 	}
+	it.restore()
 	return it
 }
 
@@ -135,6 +137,7 @@ func (h *Host) addTask(it *item) {
 			}
 		}
 	}
+	h.eager = h.eager || !it.lazy && !it.dynamic
 }
 
 // list gives an item the ID by which the host's shell knows its probe.

@@ -45,6 +45,9 @@ func (f *Fleet) WarnOfLeftovers() {
 	}
 	hosts := map[string][]string{} // by path
 	for _, h := range f.Hosts() {
+		if h.recovered() { // it was probed in the middle of this run
+			continue
+		}
 		for _, name := range h.leftover.files {
 			if at := (file{h.leftover.dir, name}); !known[at] && (h.probes == nil || !h.Failed()) { // a flow may have ended early
 				known[at] = true

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/journal"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
@@ -64,17 +65,32 @@ func (l *Lock) setWait(wait time.Duration) {
 func (l *Lock) Required() bool { return l.required }
 
 // Held reports whether the run has the lock.
-func (l *Lock) Held() bool { return l.host.session.Status().Locked }
+func (l *Lock) Held() bool { return l.published().Held }
+
+func (l *Lock) held() bool { return l.host.session.Status().Locked }
+
+func (l *Lock) current() journal.Lock {
+	s := l.host.session.Status()
+	return journal.Lock{Held: s.Locked, ID: s.LockID, Unavailable: l.host.conn.failedEarly()}
+}
+
+// published returns the state that the scheduler goes by, which is the same on all workers.
+func (l *Lock) published() journal.Lock {
+	if m := l.host.mirror; m != nil {
+		return m.lock
+	}
+	return l.current()
+}
 
 // ID is the same in all runs and for all names of a machine. It is empty until the
 // host has tried its lock.
-func (l *Lock) ID() string { return l.host.session.Status().LockID }
+func (l *Lock) ID() string { return l.published().ID }
 
 // Conflict says which other run held the lock at the last attempt; it may be nil.
 func (l *Lock) Conflict() *fault.LockedError { return l.conflict }
 
 // Unavailable reports whether the last attempt did not get a working shell.
-func (l *Lock) Unavailable() bool { return l.host.conn.early != nil }
+func (l *Lock) Unavailable() bool { return l.published().Unavailable }
 
 // Release gives up the lock, and the observations that were made under it.
 func (l *Lock) Release() {
@@ -82,11 +98,20 @@ func (l *Lock) Release() {
 	l.host.seen.reset(l.host.items)
 }
 
+// ReleaseAll gives up the locks that the run holds. No host may be at work.
+func (f *Fleet) ReleaseAll() {
+	f.Tend(All, slices.DeleteFunc(f.Hosts(), func(h *Host) bool { return !h.Lock.Held() }), func(h *Host) {
+		if h.Lock.Release(); h.mirror != nil {
+			h.mirror.lock.Held = false
+		}
+	})
+}
+
 // Try takes the lock if it is free, and probes the host in the same round trip. First
 // is the host's first work. Errors other than a [Lock.Conflict] are left for the stage
 // to report.
 func (l *Lock) Try(ctx context.Context, first *Part) {
-	if !l.Held() || !l.host.seen.primed {
+	if !l.held() || !l.host.seen.primed {
 		l.acquire(ctx, first, 0)
 	}
 }
@@ -112,7 +137,7 @@ func (l *Lock) acquire(ctx context.Context, first *Part, wait time.Duration) {
 	defer l.setWait(LockGrace)
 	err := h.conn.retry(ctx, func() error {
 		err := h.observe(ctx, leaves(first.work))
-		if err == nil && !l.Held() { // there was nothing to probe
+		if err == nil && !l.held() { // there was nothing to probe
 			_, err = h.run(ctx)
 		}
 		return err
@@ -130,9 +155,7 @@ func (l *Lock) acquire(ctx context.Context, first *Part, wait time.Duration) {
 }
 
 // OnDemand reports whether the host has work only if other hosts change.
-func (h *Host) OnDemand() bool {
-	return h.probes == nil && !slices.ContainsFunc(h.items, func(it *item) bool { return !it.lazy })
-}
+func (h *Host) OnDemand() bool { return h.probes == nil && !h.eager }
 
 // Differs reports whether any task that was probed on the host has work to do.
 func (h *Host) Differs() bool {

@@ -86,14 +86,14 @@ func (p *Part) Skip() { skip(p.work, p.marker) }
 
 var errNoResult = errors.New("the task has no result; this is a bug in hrun")
 
-// Audit fails a healthy host if any of the work has no result, and reports whether it
-// did. It keeps a bug in the engine from passing for success.
-func (p *Part) Audit() (failed bool) {
+// Audit fails a healthy host if any of the work has no result. It keeps a bug in the engine
+// from passing for success.
+func (p *Part) Audit() {
 	work := leaves(p.work)
-	i := slices.IndexFunc(work, func(it *item) bool { return !it.reported })
-	if i < 0 || p.Host.Failed() {
-		return false
+	i := slices.IndexFunc(work, func(it *item) bool {
+		return !it.reported && !(it.step.Kind == program.Barrier && p.Host.recovered()) // the journal has no barriers
+	})
+	if i >= 0 && !p.Host.Failed() {
+		p.Host.Outcome.err = work[i].fail(errNoResult)
 	}
-	p.Host.Outcome.err = work[i].fail(errNoResult)
-	return true
 }

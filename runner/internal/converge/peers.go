@@ -1,5 +1,208 @@
 package converge
 
-func (d *driver) Shared() bool          { return false }
-func (d *driver) Elsewhere(string) bool { return false }
-func (d *driver) Publish([]byte)        {}
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/journal"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Peers makes a fleet one of several that do a run together, each on its own worker. Every
+// fleet has all hosts, and is told to do the same. It does the work of its own hosts, and
+// mirrors the others (mirror.go). After a takeover, it first catches up (recovery.go).
+type Peers struct {
+	Context context.Context // of the run
+	Abort   func(error)     // cancels it
+	Log     *journal.Log
+
+	Queue   string
+	Several bool // the run has other queues
+
+	// QueueOf returns the queue that does a host's own work, and whether every worker has
+	// its own host of that name to delegate to.
+	QueueOf func(inventory.Host) (queue string, everywhere bool)
+
+	// Lookup finds a host that only other workers know to be part of the run.
+	Lookup func(name string) (inventory.Host, bool)
+}
+
+// peers is the state of a fleet that has [Peers].
+type peers struct {
+	Peers
+	fleet *Fleet
+
+	job, round int  // so far
+	caughtUp   bool // with the earlier workers of the queue
+	past       map[string]*past
+
+	mu        sync.Mutex
+	unknown   map[string]*journal.Status // the latest of hosts that are not in the fleet yet
+	delegates map[*Host]bool             // that have worked for other hosts in this round
+	concealed map[string]bool
+}
+
+func newPeers(f *Fleet, p Peers) *peers {
+	return &peers{
+		Peers: p, fleet: f, past: pastOf(p.Log.Past.Progress),
+		unknown: map[string]*journal.Status{}, delegates: map[*Host]bool{}, concealed: map[string]bool{},
+	}
+}
+
+// Agree aborts the run unless all workers have built a play with this digest, and returns the
+// error of its context. The fleet must have peers.
+func (f *Fleet) Agree(digest string) error {
+	p := f.peers
+	p.job++
+	p.meet(digest, nil, nil, func([]*worker) {})
+	return p.Context.Err()
+}
+
+// meet is one round of a job. It has work called with those of the workers that are this
+// fleet's to run, and then gives the rest the state that their own fleets have published.
+// Failed, which may be nil, is told of the hosts that fail there, as soon as they do.
+func (p *peers) meet(digest string, due []*worker, failed func(h *Host, unreached bool), work func([]*worker)) {
+	p.round++
+	f, earlier := p.fleet, p.Log.Earlier(p.round)
+	note := func(s *journal.Status) {
+		if h := f.Lookup(s.Host); s.Failed && h != nil && failed != nil {
+			failed(h, s.Outcome.Unreached)
+		}
+	}
+	var theirs []*journal.Status
+	var arrivals map[string]journal.Arrival
+	var err error
+	var listening sync.WaitGroup
+	changes, sleeps := f.changes.Load(), f.sleeps.Load()
+	own := p.recover(due, earlier, note)
+	listening.Go(func() {
+		arrivals, err = p.Log.Listen(p.Context, p.round,
+			func(s *journal.Status) { theirs = append(theirs, s); note(s) },
+			func(q journal.Question) { listening.Go(func() { p.reply(q) }) })
+	})
+	work(own)
+	mine := journal.Arrival{Job: p.job, Digest: digest, Planned: f.planned.Load(), Halted: f.halted.Load()}
+	mine.Aged = f.sleeps.Load() > sleeps
+	mine.Changed = f.changes.Load()-changes > f.sleeps.Load()-sleeps
+	p.arrive(mine, earlier)
+	if listening.Wait(); err == nil && p.Context.Err() == nil {
+		err = p.adopt(mine, arrivals, due, theirs)
+	}
+	if err != nil {
+		p.Abort(err)
+	}
+	if p.Context.Err() != nil { // the others are on their own from here
+		for _, k := range due {
+			if k.mirrored {
+				k.paused = pause{}
+			}
+		}
+	}
+}
+
+// arrive publishes what the round has left to say, unless an earlier worker has.
+func (p *peers) arrive(mine journal.Arrival, earlier journal.Earlier) {
+	for h := range p.delegates {
+		if !h.Elsewhere() {
+			p.Log.Publish(p.round, h.status(true), nil)
+		}
+	}
+	clear(p.delegates)
+	switch was := earlier.Arrival; {
+	case was != nil && was.Digest != mine.Digest:
+		p.Abort(errors.New("the worker that takes over builds another play than the one that has started the run"))
+	case was != nil:
+		p.learn(*was)
+	case p.Context.Err() == nil:
+		p.Log.Arrive(p.round, mine)
+	}
+}
+
+// adopt takes in what the other workers have published in a round.
+func (p *peers) adopt(mine journal.Arrival, arrivals map[string]journal.Arrival, due []*worker, theirs []*journal.Status) error {
+	for queue, a := range arrivals {
+		if a.Job != mine.Job || a.Digest != mine.Digest {
+			return &DisagreementError{Queues: slices.Sorted(slices.Values([]string{queue, p.Queue}))}
+		}
+		p.learn(a)
+	}
+	p.maskSecrets()
+	worked := p.mirrorAll(theirs)
+	for _, k := range due {
+		if h := k.host; h.Elsewhere() && worked[h.Name] == nil {
+			return &DisagreementError{Queues: slices.Sorted(slices.Values([]string{h.mirror.queue, p.Queue}))}
+		} else if h.Elsewhere() {
+			if err := k.follow(worked[h.Name]); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (p *peers) learn(a journal.Arrival) {
+	f := p.fleet
+	if a.Changed || a.Aged {
+		f.changes.Add(1)
+	}
+	if a.Aged && !a.Changed {
+		f.sleeps.Add(1)
+	}
+	if a.Planned {
+		f.planned.Store(true)
+	}
+	if a.Halted {
+		f.halted.Store(true)
+	}
+}
+
+// DisagreementError says that two workers have come to different plays in mid-run.
+type DisagreementError struct{ Queues []string }
+
+func (e *DisagreementError) Error() string {
+	return fmt.Sprintf("the workers of queues %s and %s have built different plays from the same facts", e.Queues[0], e.Queues[1])
+}
+
+// Hint implements [tasks.Hinter].
+func (*DisagreementError) Hint() string {
+	return "a recipe must depend only on the inventory, facts and secrets; check for random values, the time, and files that differ between the workers"
+}
+
+// conceal masks secrets that only this worker learns of.
+func (f *Fleet) conceal(secrets ...sh.Secret) {
+	f.cfg.Events.Mask.Add(secrets...)
+	p := f.peers
+	if p == nil {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, s := range secrets {
+		if !p.concealed[s.Reveal()] {
+			p.concealed[s.Reveal()] = true
+			p.Log.Conceal(s.Reveal())
+		}
+	}
+}
+
+func (p *peers) maskSecrets() {
+	for _, secret := range p.Log.Secrets() {
+		p.fleet.cfg.Events.Mask.Add(sh.NewSecret(secret))
+	}
+}
+
+// inQueues splits the hosts wherever the queue changes.
+func inQueues(hosts []*Host) (runs [][]*Host) {
+	for len(hosts) > 0 {
+		n := slices.IndexFunc(hosts, func(h *Host) bool { return h.mirror.queue != hosts[0].mirror.queue })
+		if n < 0 {
+			n = len(hosts)
+		}
+		runs, hosts = append(runs, hosts[:n]), hosts[n:]
+	}
+	return runs
+}

@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 var (
@@ -41,7 +43,7 @@ func ask(ctx context.Context, h *Host, items []*item) [][]program.Answer {
 				queries[in.Name], names = &inquiry{host: in.Name, excluded: !h.fleet.Selected(in.Name), redials: 1}, append(names, in.Name)
 			}
 			q := queries[in.Name]
-			q.add(session.Script{Purpose: session.Query, Body: query.Source, Timeout: it.timeout()}, &answers[i][j])
+			q.add(queryScript(query.Source, it.timeout()), &answers[i][j])
 			if len(query.From) == 1 { // a task with several sources expects some to be down
 				q.redials = redials
 			}
@@ -50,14 +52,20 @@ func ask(ctx context.Context, h *Host, items []*item) [][]program.Answer {
 	h.fleet.Announce(names)
 	h.events.Progress(items[0].stage, h.Name, "asking hosts", strings.Join(names, ", "))
 	defer h.events.Progress("", h.Name, "", "")
-	h.fleet.parallel(Forks, len(names), func(i int) {
-		q := queries[names[i]]
-		err := q.send(ctx, h)
-		for len(q.scripts) > 0 {
-			q.answer("", err)
-		}
-	})
+	h.fleet.parallel(Forks, len(names), func(i int) { queries[names[i]].run(ctx, h.fleet, h) })
 	return answers
+}
+
+func queryScript(source sh.Script, timeout time.Duration) session.Script {
+	return session.Script{Purpose: session.Query, Body: source, Timeout: timeout}
+}
+
+// run delivers all answers. The asker is nil if it is a host of another worker.
+func (q *inquiry) run(ctx context.Context, f *Fleet, asker *Host) {
+	err := q.send(ctx, f.Lookup(q.host), asker)
+	for len(q.scripts) > 0 {
+		q.answer("", err)
+	}
 }
 
 func (q *inquiry) add(s session.Script, to *program.Answer) {
@@ -70,10 +78,15 @@ func (q *inquiry) add(s session.Script, to *program.Answer) {
 
 // answer delivers the result of the first script, and removes that script.
 func (q *inquiry) answer(output string, err error) {
-	a := program.Answer{Host: q.host, Printed: output, Excluded: q.excluded, Unasked: errors.Is(err, errNotSelected) || err == errFailedBefore}
+	a := program.Answer{Printed: output, Unasked: errors.Is(err, errNotSelected) || err == errFailedBefore}
 	if err != nil {
 		a.Err = fmt.Errorf("asking %s: %w", q.host, err)
 	}
+	q.deliver(a)
+}
+
+func (q *inquiry) deliver(a program.Answer) {
+	a.Host, a.Excluded = q.host, q.excluded
 	for _, to := range q.answers[0] {
 		*to = a
 	}
@@ -82,14 +95,15 @@ func (q *inquiry) answer(output string, err error) {
 
 // send runs the scripts between two batches of the host's own work. After a timeout it
 // continues with a new shell. The error applies to all scripts that are left.
-func (q *inquiry) send(ctx context.Context, asker *Host) (err error) {
+func (q *inquiry) send(ctx context.Context, src, asker *Host) (err error) {
 	defer fault.Recover(&err)
-	src := asker.fleet.Lookup(q.host)
 	switch {
 	case src != asker && src.atBarrier.failed:
 		return errFailedBefore
 	case src.Outcome.absent != nil:
 		return src.Outcome.absent
+	case src.Elsewhere():
+		return q.forward(ctx, src.fleet.peers)
 	}
 	for first := true; len(q.scripts) > 0 && ctx.Err() == nil; first = false {
 		if src != asker {

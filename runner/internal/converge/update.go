@@ -46,6 +46,12 @@ func (p *Part) Update(ctx context.Context) *Update {
 	return u
 }
 
+// Of returns the update, which may have been ranked by another worker, for doing the part.
+func (u *Update) Of(p *Part) *Update {
+	u.host, u.part = p.Host, p
+	return u
+}
+
 func (u *Update) due() bool { return (u.Changes || u.Resumed) && !u.host.Failed() }
 
 // probe finds out what the host has to do, and reports the tasks if that is nothing.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
@@ -108,19 +107,37 @@ func (b *builder) learnResults() {
 	if reported > b.reported {
 		b.idle, b.reported = 0, reported
 	}
-	for _, h := range b.run.fleet.Hosts() {
-		h.AddResults(b.facts)
+	type results struct {
+		Known   map[string]string
+		Unknown []string
 	}
+	var found converge.Results[results]
+	hosts := b.run.working(b.done)
+	b.run.fleet.InOrder(hosts, func(h *converge.Host) {
+		known, unknown := h.StepResults()
+		found.Set(h, results{known, unknown})
+	}, nil)
+	unknown := map[[2]string]bool{}
+	for _, h := range hosts {
+		r := found.Of(h)
+		for name, fact := range r.Known {
+			b.facts.Add(h.Name, name, fact)
+		}
+		for _, name := range r.Unknown {
+			unknown[[2]string{h.Name, name}] = true
+		}
+	}
+	var waiting []recipes.Need
 	for _, n := range b.results {
 		switch _, known := b.facts.Fact(n.Host.Name, n.Name); {
 		case known:
-		case b.run.fleet.Lookup(n.Host.Name).HasStep(n.Name):
-			b.postponed[[2]string{n.Host.Name, n.Name}] = true
-			b.run.fleet.Lookup(n.Host.Name).PostponeFact(n)
+		case unknown[[2]string{n.Host.Name, n.Name}]:
+			b.postponed[[2]string{n.Host.Name, n.Name}], waiting = true, append(waiting, n)
 		default: // the run's limit or filter has left it out
 			b.facts.Add(n.Host.Name, n.Name, program.Result{Skipped: true}.Fact())
 		}
 	}
+	b.run.settle(waiting, (*converge.Host).PostponeFact)
 }
 
 // play builds the play until it needs no more facts that can be gathered now.
@@ -133,11 +150,11 @@ func (b *builder) play(ctx context.Context) (*recipes.Play, error) {
 		if err := b.run.follow([]*recipes.Play{play}, hostsOf(play.Stages)); err != nil {
 			return nil, err
 		}
-		for _, n := range play.Needs() {
-			if n.Refused != nil {
-				b.run.fleet.Host(n.Host).RejectFact(ctx, n)
-			}
+		if err := b.run.agree(play); err != nil {
+			return nil, err
 		}
+		refused := slices.DeleteFunc(slices.Clone(play.Needs()), func(n recipes.Need) bool { return n.Refused == nil })
+		b.run.settle(refused, func(h *converge.Host, n recipes.Need) { h.RejectFact(ctx, n) })
 		needs := b.obtainable(play)
 		switch {
 		case len(needs) == 0:
@@ -177,35 +194,36 @@ func (b *builder) prepareHosts(ctx context.Context, play *recipes.Play, needs []
 			}
 		}
 	}
-	var mu sync.Mutex
 	hosts, _ := b.run.byHost(needs)
-	b.run.fleet.Each(converge.Forks, hosts, func(h *converge.Host) {
+	for _, h := range hosts {
 		h.Enter(policy[h.Name], nil)
 		h.Lock.Prefer(changes && b.run.fleet.Selected(h.Name))
-		if stage, ok := creator[h.Name]; ok && !h.Responds(ctx) {
-			mu.Lock()
-			defer mu.Unlock()
-			b.awaited[h.Name] = stage
+	}
+	hosts = slices.DeleteFunc(hosts, func(h *converge.Host) bool { _, ok := creator[h.Name]; return !ok })
+	var silent converge.Results[bool]
+	b.run.fleet.Each(converge.Forks, hosts, func(h *converge.Host) { silent.Set(h, !h.Responds(ctx)) })
+	for _, h := range hosts {
+		if silent.Of(h) {
+			b.awaited[h.Name] = creator[h.Name]
 		}
-	})
+	}
 }
 
 // missing returns an error if the whole play depends on facts that cannot be had. If
 // only a host's own work does, that host already has an error, or is waiting.
 func (b *builder) missing(play *recipes.Play) error {
-	var needs []recipes.Need
+	var needs, waiting []recipes.Need
 	for _, n := range play.Needs() {
 		h, key := b.run.fleet.Lookup(n.Host.Name), [2]string{n.Host.Name, n.Name}
 		switch _, awaited := b.awaited[n.Host.Name]; {
 		case awaited || b.postponed[key] || program.IsResult(n.Name):
 		case h != nil && h.Outcome.Absent():
-			b.postponed[key] = true
-			h.PostponeFact(n)
+			b.postponed[key], waiting = true, append(waiting, n)
 		case n.All:
 			needs = append(needs, n)
 		}
 	}
-	if len(needs) == 0 {
+	if b.run.settle(waiting, (*converge.Host).PostponeFact); len(needs) == 0 {
 		return nil
 	}
 	return &recipes.NeedsError{Needs: needs}

@@ -45,6 +45,8 @@ type Engine struct {
 
 	// Patient waits for callbacks that block, even after the run is canceled.
 	Patient bool
+
+	share *share // set by [Engine.Serve]
 }
 
 // Apply builds a play and runs it. If the play needs facts, Apply gathers them and

@@ -3,8 +3,8 @@ package engine
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
-	"sync"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -30,7 +30,7 @@ func (e Engine) Gather(ctx context.Context, needs []recipes.Need, each func(host
 
 // gather adds the answers of the hosts to facts. See [converge.Host.Gather] for independent.
 func (r *run) gather(ctx context.Context, needs []recipes.Need, facts recipes.Facts, independent bool, each func(string, recipes.Facts)) {
-	var mu sync.Mutex
+	var answers converge.Results[map[string]string]
 	hosts, of := r.byHost(needs)
 	names := make([]string, len(hosts))
 	for i, h := range hosts {
@@ -39,15 +39,15 @@ func (r *run) gather(ctx context.Context, needs []recipes.Need, facts recipes.Fa
 	r.fleet.Announce(names)
 	r.fleet.Each(converge.Forks, hosts, func(h *converge.Host) {
 		gathered := h.Gather(ctx, of[h], independent)
-		mu.Lock()
-		for name, output := range gathered[h.Name] {
-			facts.Add(h.Name, name, output)
-		}
-		mu.Unlock()
-		if each != nil {
+		if answers.Set(h, maps.Clone(gathered[h.Name])); each != nil {
 			r.results.Call(func() { each(h.Name, gathered) })
 		}
 	})
+	for _, h := range hosts {
+		for name, output := range answers.Of(h) {
+			facts.Add(h.Name, name, output)
+		}
+	}
 }
 
 // byHost groups the needs, and adds their hosts to the run.
@@ -62,6 +62,16 @@ func (r *run) byHost(needs []recipes.Need) (hosts []*converge.Host, of map[*conv
 		of[h] = append(of[h], n)
 	}
 	return hosts, of
+}
+
+// settle calls work for each of the needs, on the worker of its host.
+func (r *run) settle(needs []recipes.Need, work func(*converge.Host, recipes.Need)) {
+	hosts, of := r.byHost(needs)
+	r.fleet.InOrder(hosts, func(h *converge.Host) {
+		for _, n := range of[h] {
+			work(h, n)
+		}
+	}, nil)
 }
 
 // selected returns the needs of hosts within the run's limit, and those of the whole play.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -39,13 +40,18 @@ func (e Engine) start(ctx context.Context) *run {
 	if e.Secrets != nil {
 		r.events.Mask.Follow(e.Secrets)
 	}
-	r.sessions = session.NewManager(session.Config{
-		Dialer: e.Dialer, Events: r.events, Timing: e.Timing, DialTimeout: cmp.Or(max(e.DialTimeout, 0), DefaultDialTimeout),
-	})
+	shells := session.Config{Dialer: e.Dialer, Events: r.events, Timing: e.Timing, DialTimeout: cmp.Or(max(e.DialTimeout, 0), DefaultDialTimeout)}
+	var peers *converge.Peers
+	if e.share != nil {
+		peers = &e.share.peers
+		shells.ID, shells.Succeeds = peers.Log.ID, peers.Log.Past.Workers
+	}
+	r.sessions = session.NewManager(shells)
 	r.fleet = converge.NewFleet(converge.Config{
 		Open:   func(h inventory.Host) converge.Session { return r.sessions.Session(h) },
 		Events: r.events, Timing: e.Timing, Check: e.Check, Forks: cmp.Or(max(e.Forks, 0), 64), Tries: e.Tries, LockWait: e.LockWait,
 		TaskTimeout: e.TaskTimeout, FactTimeout: e.FactTimeout, Limit: e.Limit, LimitText: e.LimitText, Approve: e.Approve, NoLookahead: e.NoLookahead,
+		Peers: peers,
 	})
 	r.scheduler = &schedule.Scheduler{Fleet: r.fleet, Serial: e.Serial, MaxFail: e.MaxFail, LockWait: e.LockWait}
 	return r
@@ -98,6 +104,7 @@ func (r *run) finish(ctx context.Context, stages []*recipes.Stage, err error) (r
 		Check: r.engine.Check, Elapsed: time.Since(r.started), Hosts: r.fleet.Counts(), Failed: err != nil, Interrupted: ctx.Err() != nil,
 		ReadOnly: len(stages) > 0 && !slices.ContainsFunc(stages, func(s *recipes.Stage) bool { return !s.ReadOnly() }),
 	}
+	maps.DeleteFunc(summary.Hosts, func(name string, _ report.Counts) bool { return r.fleet.Lookup(name).Elsewhere() })
 	r.events.Emit(report.Event{Kind: report.Done, Summary: &summary})
 	return summary, errors.Join(err, r.events.Err())
 }
@@ -112,12 +119,25 @@ func (r *run) failures(ctx context.Context, stages []*recipes.Stage) error {
 	var all *multierror.Error
 	for _, h := range distinct(append(hosts, r.fleet.Hosts()...)) {
 		for _, err := range h.Outcome.Errors() {
-			if !errors.Is(err, ctx.Err()) {
+			if !errors.Is(err, ctx.Err()) && !h.Elsewhere() {
 				all = multierror.Append(all, r.events.Mask.Error(err))
 			}
 		}
 	}
+	if r.engine.share != nil { // the client knows better why it was canceled
+		return all.ErrorOrNil()
+	}
 	return errors.Join(fault.Canceled(ctx), all.ErrorOrNil())
+}
+
+// working returns the hosts that have work in the stages, each once.
+func (r *run) working(stages []*recipes.Stage) (hosts []*converge.Host) {
+	for _, in := range hostsOf(stages) {
+		if r.fleet.Selected(in.Name) {
+			hosts = append(hosts, r.fleet.Lookup(in.Name))
+		}
+	}
+	return distinct(hosts)
 }
 
 func (r *run) close() {

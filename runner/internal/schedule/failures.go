@@ -11,21 +11,12 @@ import (
 
 // each calls work for every host, and counts those that fail in it.
 func (st *stage) each(w converge.Width, hosts []*converge.Host, work func(*converge.Host)) {
-	st.fleet.Each(w, hosts, func(h *converge.Host) {
-		before, returned := h.Outcome.Problems(), false
-		defer func() {
-			if !returned || h.Outcome.Problems() > before { // a panic fails the host, too
-				st.countFailure(h)
-			}
-		}()
-		work(h)
-		returned = true
-	})
+	st.fleet.Watch(w, hosts, work, st.countFailure)
 }
 
-func (st *stage) countFailure(h *converge.Host) {
+func (st *stage) countFailure(h *converge.Host, unreached bool) {
 	st.scheduler.counted.Store(h, true)
-	if !h.Outcome.Unreached() || !st.spec.Unreachable.Passes() {
+	if !unreached || !st.spec.Unreachable.Passes() {
 		st.failures.Add(1)
 	}
 }
@@ -35,7 +26,7 @@ func (st *stage) countFailure(h *converge.Host) {
 func (st *stage) countEarlierFailures() {
 	for _, h := range st.hosts {
 		if _, counted := st.scheduler.counted.Load(h); !counted && h.Outcome.Broken() {
-			st.countFailure(h)
+			st.countFailure(h, h.Outcome.Unreached())
 		}
 	}
 }

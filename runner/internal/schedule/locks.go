@@ -60,7 +60,7 @@ func (d demand) add(part *converge.Part, standby bool) {
 func (s *Scheduler) lock(ctx context.Context, stages []*stage) {
 	d := demandOf(stages)
 	s.Fleet.Barrier()
-	s.Fleet.Each(converge.Forks, s.Fleet.Hosts(), func(h *converge.Host) { h.Lock.Require(d.required[h]) })
+	s.Fleet.Tend(converge.Forks, s.Fleet.Hosts(), func(h *converge.Host) { h.Lock.Require(d.required[h]) })
 	if s.Fleet.Check() {
 		return
 	}
@@ -72,13 +72,19 @@ func (s *Scheduler) lock(ctx context.Context, stages []*stage) {
 	regular := filter(hosts, func(h *converge.Host) bool { return !h.OnDemand() })
 	onDemand := filter(hosts, (*converge.Host).OnDemand)
 	conflict := try(regular)
-	if len(onDemand) > 0 && (conflict || slices.ContainsFunc(regular, (*converge.Host).Differs)) {
+	if len(onDemand) > 0 && (conflict || s.anyDiffers(regular)) {
 		conflict = try(onDemand) || conflict
 	}
 	if conflict && ctx.Err() == nil {
 		s.lockInOrder(ctx, hosts, d)
 	}
-	rejectAliases(ctx, hosts, d)
+	s.rejectAliases(ctx, hosts, d)
+}
+
+func (s *Scheduler) anyDiffers(hosts []*converge.Host) bool {
+	var differs converge.Results[bool]
+	s.Fleet.InOrder(hosts, func(h *converge.Host) { differs.Set(h, h.Differs()) }, nil)
+	return slices.ContainsFunc(hosts, differs.Of)
 }
 
 // lockInOrder releases all locks and takes them one by one, in an order that all runs
@@ -89,7 +95,7 @@ func (s *Scheduler) lock(ctx context.Context, stages []*stage) {
 func (s *Scheduler) lockInOrder(ctx context.Context, hosts []*converge.Host, d demand) {
 	started := s.Fleet.Changed()
 	if !started {
-		s.releaseAll()
+		s.Fleet.ReleaseAll()
 	}
 	hosts = filter(hosts, func(h *converge.Host) bool { return !h.Failed() && !h.Lock.Unavailable() && !h.Lock.Held() })
 	slices.SortStableFunc(hosts, func(a, b *converge.Host) int { return cmp.Compare(a.Lock.ID(), b.Lock.ID()) })
@@ -99,14 +105,14 @@ func (s *Scheduler) lockInOrder(ctx context.Context, hosts []*converge.Host, d d
 		if started && slices.ContainsFunc(s.locked(), func(o *converge.Host) bool { return o.Lock.ID() > h.Lock.ID() }) {
 			until = time.Now().Add(converge.LockGrace)
 		}
-		h.Lock.Await(ctx, d.first[h], until)
-		if h.Lock.Conflict() == nil || ctx.Err() != nil {
-			continue
-		}
-		h.Fail(ctx, d.first[h].Stage, h.Lock.Conflict())
-		if !started {
+		s.Fleet.InOrder([]*converge.Host{h}, func(h *converge.Host) {
+			if h.Lock.Await(ctx, d.first[h], until); h.Lock.Conflict() != nil && ctx.Err() == nil {
+				h.Fail(ctx, d.first[h].Stage, h.Lock.Conflict())
+			}
+		}, nil)
+		if h.Lock.Conflict() != nil && ctx.Err() == nil && !started {
 			s.stopped, s.lockedBy = true, h.Name
-			s.releaseAll()
+			s.Fleet.ReleaseAll()
 			return
 		}
 	}
@@ -114,10 +120,6 @@ func (s *Scheduler) lockInOrder(ctx context.Context, hosts []*converge.Host, d d
 
 func (s *Scheduler) locked() []*converge.Host {
 	return filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return h.Lock.Held() })
-}
-
-func (s *Scheduler) releaseAll() {
-	s.Fleet.Each(converge.All, s.locked(), func(h *converge.Host) { h.Lock.Release() })
 }
 
 // unlock releases the locks that the remaining stages do not need.
@@ -135,29 +137,34 @@ func (s *Scheduler) unlock(stages []*stage, later []*recipes.Stage) {
 	}
 	// A standby that takes over may also need more locks, for its delegates.
 	changed := filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return h.Lock.Required() != required[h] })
-	s.Fleet.Each(converge.Forks, changed, func(h *converge.Host) { h.Lock.Require(required[h]) })
+	s.Fleet.Tend(converge.Forks, changed, func(h *converge.Host) { h.Lock.Require(required[h]) })
 }
 
 // rejectAliases fails a host that is the same machine as another one and has a
 // different handler of the same name: the machine could not tell the two apart.
-func rejectAliases(ctx context.Context, hosts []*converge.Host, d demand) {
+func (s *Scheduler) rejectAliases(ctx context.Context, hosts []*converge.Host, d demand) {
 	type key struct{ machine, handler string }
 	type declaration struct {
 		host   *converge.Host
 		marker program.Marker
 	}
+	names := map[string]int{} // by machine
+	hosts = filter(hosts, func(h *converge.Host) bool { return h.Lock.ID() != "" && !h.Failed() })
+	for _, h := range hosts {
+		names[h.Lock.ID()]++
+	}
 	declared := map[key]declaration{}
-	for _, h := range filter(hosts, func(h *converge.Host) bool { return h.Lock.ID() != "" && !h.Failed() }) {
+	s.Fleet.InOrder(filter(hosts, func(h *converge.Host) bool { return names[h.Lock.ID()] > 1 }), func(h *converge.Host) {
 		for _, m := range h.Markers() {
 			k := key{h.Lock.ID(), m.Name}
 			if other, ok := declared[k]; ok && other.host != h && !reflect.DeepEqual(other.marker.Action, m.Action) {
 				h.Fail(ctx, d.first[h].Stage, &fault.HostError{Host: h.Name, Err: fmt.Errorf(
 					"it is the same machine as %s, whose handler %q does something else: give one of the handlers another name, or one of the hosts its own hrun_state", other.host.Name, k.handler)})
-				break
+				return
 			}
 			declared[k] = declaration{h, m}
 		}
-	}
+	}, nil)
 }
 
 func filter(hosts []*converge.Host, keep func(*converge.Host) bool) []*converge.Host {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/hrun-dev/hrun/runner/internal/converge"
 )
@@ -36,20 +35,17 @@ func (st *stage) roll(ctx context.Context, seg segment, hosts []*converge.Host) 
 // rank returns the hosts that have something to do, those in service in the order of
 // their updates.
 func (st *stage) rank(ctx context.Context, seg segment, hosts []*converge.Host) (updates map[*converge.Host]*converge.Update, idle, serving []*converge.Host) {
-	var mu sync.Mutex
+	var found converge.Results[*converge.Update]
+	st.each(converge.Forks, hosts, func(h *converge.Host) { found.Set(h, seg.parts[h].Update(ctx)) })
 	updates = map[*converge.Host]*converge.Update{}
-	st.each(converge.Forks, hosts, func(h *converge.Host) {
-		u := seg.parts[h].Update(ctx)
-		mu.Lock()
-		defer mu.Unlock()
-		updates[h] = u
-	})
 	for _, h := range hosts {
-		switch u := updates[h]; {
-		case u == nil:
-		case u.Idle:
+		u := found.Of(h)
+		if u == nil {
+			continue
+		}
+		if updates[h] = u.Of(seg.parts[h]); u.Idle {
 			idle = append(idle, h)
-		default:
+		} else {
 			serving = append(serving, h)
 		}
 	}

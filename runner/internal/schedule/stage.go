@@ -45,13 +45,11 @@ func (st *stage) run(ctx context.Context) {
 		}
 		hosts = st.workers()
 	}
-	for _, h := range hosts {
+	st.fleet.InOrder(filter(hosts, func(h *converge.Host) bool { return h.Failed() || ctx.Err() != nil }), func(h *converge.Host) {
 		for _, seg := range st.segments {
-			if h.Failed() || ctx.Err() != nil {
-				seg.parts[h].Skip()
-			}
+			seg.parts[h].Skip()
 		}
-	}
+	}, nil)
 	if ctx.Err() == nil {
 		st.fleet.Readmit()
 	}
@@ -84,13 +82,13 @@ func (st *stage) runOn(ctx context.Context, hosts []*converge.Host) {
 			st.runSegment(ctx, seg, batch)
 		}
 	}
-	for _, h := range hosts {
+	st.fleet.InOrder(hosts, func(h *converge.Host) {
 		for _, seg := range st.segments {
-			if ctx.Err() == nil && seg.parts[h].Audit() {
-				st.countFailure(h)
+			if ctx.Err() == nil {
+				seg.parts[h].Audit()
 			}
 		}
-	}
+	}, st.countFailure)
 }
 
 func (st *stage) runSegment(ctx context.Context, seg segment, hosts []*converge.Host) {
@@ -103,7 +101,7 @@ func (st *stage) runSegment(ctx context.Context, seg segment, hosts []*converge.
 		st.roll(ctx, seg, hosts)
 	default:
 		st.each(converge.Forks, hosts, func(h *converge.Host) {
-			if st.stopped() {
+			if st.stopped() && !h.Resumes() {
 				st.holdBack(ctx, seg, h)
 			} else {
 				seg.parts[h].Run(ctx)

@@ -46,7 +46,8 @@ func (s *Session) shellOptions() wire.Options {
 }
 
 // canRetry reports whether a new shell can get past the lock, and prepares for it:
-// the lock is optional, or its holder is this run or a dead run of this control node.
+// the lock is optional, or its holder is this run, one that it succeeds, or a dead run of this
+// control node.
 func (s *Session) canRetry(e *wire.LockedError) bool {
 	l := &s.lock
 	if l.want.Optional {
@@ -58,7 +59,7 @@ func (s *Session) canRetry(e *wire.LockedError) bool {
 		return true
 	}
 	for _, run := range e.Runs {
-		if _, presence, _ := strings.Cut(run, " "); !slices.Contains(l.evicted, run) && isOver(presence) {
+		if id, presence, _ := strings.Cut(run, " "); !slices.Contains(l.evicted, run) && (slices.Contains(s.cfg.Succeeds, id) || isOver(presence)) {
 			l.evict, l.evicted = run, append(l.evicted, run)
 			s.cfg.Events.Progress("", s.host.Name, "taking over the lock", "from a dead run: "+e.Holder)
 			return true

@@ -5,6 +5,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -24,6 +25,11 @@ type Config struct {
 	Events      *event.Emitter
 	DialTimeout time.Duration // for the whole route to a host; required
 	Timing      Timing
+
+	// ID names the run in the locks, as one word; empty means a random one. Succeeds lists
+	// the runs that this one takes over from: their shells are killed if they hold a lock.
+	ID       string
+	Succeeds []string
 }
 
 // Timing shortens waits for tests and simulations. The zero value changes nothing.
@@ -61,7 +67,7 @@ type Manager struct {
 func NewManager(cfg Config) *Manager {
 	cfg.Dialer = guardedDialer{cfg.Dialer}
 	p := newPresence()
-	return &Manager{cfg: cfg, owner: owner(), id: rand.Text() + " " + p.String(), presence: p, within: enclosingRuns()}
+	return &Manager{cfg: cfg, owner: owner(), id: cmp.Or(cfg.ID, rand.Text()) + " " + p.String(), presence: p, within: enclosingRuns()}
 }
 
 // Session returns a session that is not connected yet.

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner"
@@ -87,6 +88,9 @@ not exist, pass -i and repeat each -e.
 		Args: flags.AtLeastOne("missing recipe name; \"hrun recipes\" lists them"),
 	}
 	cmd.RunE = invocation.Action(func(ctx context.Context, in *invocation.Invocation, args []string) error {
+		if remote.ClientOf(ctx) != nil || remote.WorkerOf(ctx) != nil {
+			return applyDistributed(ctx, in, f, args, cmd.Flags())
+		}
 		file, err := planAmong(args)
 		switch {
 		case err != nil:
@@ -195,7 +199,7 @@ func (w *work) run(ctx context.Context, f *applyFlags, also ...report.Reporter) 
 	defer func() { err = errors.Join(err, w.out.Close()) }()
 	var result runner.Result
 	switch {
-	case f.check:
+	case f.check, remote.WorkerOf(ctx) != nil: // a worker does what its client asks for, in one pass
 		result, err = w.Check(ctx, append(also, w.out)...)
 	case f.assertIdempotent:
 		result, err = applyAndCheck(ctx, w.Job, w.out)

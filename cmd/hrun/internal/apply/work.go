@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
@@ -81,7 +82,7 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 		shown.Tasks = 0 // a play finds its tasks as it runs
 	}
 	w.out.Open = func() output.Reporter { return f.output.Reporter(ctx, in, shown) }
-	if f.listing() {
+	if f.listing() || remote.WorkerOf(ctx) != nil { // the client keeps the record
 		return w, nil
 	}
 	return w, w.record(ctx, in, f)

@@ -1,0 +1,56 @@
+package apply
+
+import (
+	"context"
+	"errors"
+
+	"github.com/spf13/pflag"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/recording"
+	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report/human"
+)
+
+// applyDistributed is the command for the client or a worker of a distributed run.
+func applyDistributed(ctx context.Context, in *invocation.Invocation, f *applyFlags, args []string, given *pflag.FlagSet) error {
+	if c := remote.ClientOf(ctx); c != nil && c.Attached != nil {
+		return unlessDetached(attach(ctx, in, f))
+	}
+	if file, err := planAmong(args); err != nil {
+		return err
+	} else if file != "" {
+		return cmderr.Usagef("a saved plan cannot be applied by workers; apply its recipes instead")
+	}
+	for _, prompts := range []string{"ask-pass", "ask-become-pass", "ask-vault-pass", "step"} {
+		if given.Changed(prompts) {
+			return cmderr.Usagef("--%s cannot be used with workers, which have no terminal", prompts)
+		}
+	}
+	return unlessDetached(applyRecipes(ctx, in, f, args))
+}
+
+func unlessDetached(err error) error {
+	if errors.Is(err, remote.ErrDetached) {
+		return nil
+	}
+	return err
+}
+
+// attach shows a run that was started earlier, perhaps on another machine.
+func attach(ctx context.Context, in *invocation.Invocation, f *applyFlags) (err error) {
+	out := &output.Display{WithName: in.WithName, Open: func() output.Reporter { return f.output.Reporter(ctx, in, human.Options{Diff: f.diff}) }}
+	if f.output.Reports() {
+		if out.Also, err = f.output.Record(ctx, in, recording.Options{Check: f.check, Diff: f.diff}); err != nil {
+			return err
+		}
+	}
+	result, err := runner.New(nil, runner.Options{Reporter: out}).Apply(ctx)
+	if hosts := result.Pending(); err == nil && hosts != nil && f.exitCode {
+		err = &cmderr.PendingError{Hosts: hosts}
+	}
+	return errors.Join(err, out.Close())
+}

@@ -1,0 +1,140 @@
+// Package remotetest is a durable engine in memory, whose workers are goroutines.
+package remotetest
+
+import (
+	"context"
+	"errors"
+	"io"
+	"sync"
+
+	"github.com/hrun-dev/hrun/internal/remote"
+)
+
+// Engine starts runs.
+type Engine struct {
+	// Work is a worker: it runs the command with the context. Its error is the queue's failure.
+	Work func(ctx context.Context, queue string) error
+
+	// Dies, if not nil, is asked before a queue's n-th page is stored, counting from 0. If it
+	// returns true, the worker dies instead, and another one takes over.
+	Dies func(queue string, n int) bool
+
+	workers sync.WaitGroup
+}
+
+// Client returns a context for a command whose runs go to the engine.
+func (e *Engine) Client(ctx context.Context) context.Context {
+	return remote.WithClient(ctx, &remote.Client{Start: func(_ context.Context, req remote.Request) (remote.Run, error) {
+		return e.Start(req).Reader(), nil
+	}})
+}
+
+// Wait returns once all workers have.
+func (e *Engine) Wait() { e.workers.Wait() }
+
+// Start starts a run.
+func (e *Engine) Start(req remote.Request) *Run {
+	r := &Run{open: len(req.Queues), news: make(chan struct{})}
+	r.ctx, r.cancel = context.WithCancel(context.Background())
+	for _, queue := range req.Queues {
+		e.workers.Go(func() {
+			for pages, dead := 0, true; dead; {
+				ctx, stop := context.WithCancel(r.ctx)
+				w := &worker{reader: reader{run: r}, engine: e, queue: queue, pages: &pages, stop: stop}
+				err := e.Work(remote.WithWorker(ctx, &remote.Worker{Queue: queue, Request: req, Journal: w}), queue)
+				if stop(); w.dead {
+					continue
+				}
+				last := remote.Page{Queue: queue, Last: true}
+				if dead = false; err != nil {
+					last.Failure = err.Error()
+				}
+				r.add(last)
+			}
+		})
+	}
+	return r
+}
+
+// Run is the journal of a run.
+type Run struct {
+	ctx    context.Context
+	cancel context.CancelFunc
+
+	mu    sync.Mutex
+	pages []remote.Page
+	open  int // queues
+	news  chan struct{}
+}
+
+// Reader returns a client's access to the run.
+func (r *Run) Reader() remote.Run { return &reader{run: r} }
+
+// Pages returns the journal so far.
+func (r *Run) Pages() []remote.Page {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.pages
+}
+
+func (r *Run) add(p remote.Page) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.pages = append(r.pages, p); p.Last {
+		r.open--
+	}
+	close(r.news)
+	r.news = make(chan struct{})
+}
+
+type reader struct {
+	run  *Run
+	next int
+}
+
+func (r *reader) Cancel(context.Context) error {
+	r.run.cancel()
+	return nil
+}
+
+func (r *reader) Next(ctx context.Context) (remote.Page, error) {
+	for {
+		r.run.mu.Lock()
+		pages, open, news := r.run.pages, r.run.open, r.run.news
+		r.run.mu.Unlock()
+		if r.next < len(pages) {
+			r.next++
+			return pages[r.next-1], nil
+		}
+		if open == 0 {
+			return remote.Page{}, io.EOF
+		}
+		select {
+		case <-news:
+		case <-ctx.Done():
+			return remote.Page{}, ctx.Err()
+		}
+	}
+}
+
+type worker struct {
+	reader
+	engine *Engine
+	queue  string
+	pages  *int // that the queue's workers have tried to store
+	stop   func()
+	dead   bool
+}
+
+func (w *worker) Append(_ context.Context, data []byte) error {
+	if !w.dead && w.engine.Dies != nil {
+		w.dead = w.engine.Dies(w.queue, *w.pages)
+		*w.pages++
+	}
+	if w.dead {
+		w.stop()
+		return errors.New("the worker has died")
+	}
+	w.run.add(remote.Page{Queue: w.queue, Data: data})
+	return nil
+}

@@ -1,0 +1,110 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/runner/internal/engine"
+	"github.com/hrun-dev/hrun/runner/internal/journal"
+	"github.com/hrun-dev/hrun/runner/internal/spread"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// A context from package remote makes a job the client or a worker of a distributed run.
+
+// distribute hands a run to workers, and follows it. Consented has the losses that the user
+// has agreed to; a worker refuses any other.
+func (j *Job) distribute(ctx context.Context, check bool, consented []string, out report.Reporter) (Result, error) {
+	defer j.cleanups.Run()
+	req, err := j.describe(check, consented)
+	var run remote.Run
+	if err == nil {
+		run, err = remote.ClientOf(ctx).Start(ctx, req)
+	}
+	if j.warnOfNewCAs(); err != nil {
+		return Result{Check: check}, j.request.abort(err)
+	}
+	return follow(ctx, run, req, j.request.warnings, out)
+}
+
+// describe returns the request for the job's play, or why that cannot be distributed.
+func (j *Job) describe(check bool, consented []string) (req remote.Request, err error) {
+	if req.Queues, err = spread.Queues(j.play, j.Includes); err != nil {
+		return req, err
+	}
+	if err := spread.Check(j.play, j.Includes, req.Queues); err != nil {
+		return req, err
+	}
+	digest, err := spread.Digest(j.play, j.Includes)
+	if err != nil {
+		return req, err
+	}
+	req.Data, err = journal.Request{Check: check, Digest: digest, Secrets: j.request.usedSecrets(), Consented: consented}.Marshal()
+	return req, err
+}
+
+// applyDistributed is [Job.Apply] for a client. It can only ask about the losses that show
+// before any fact is known.
+func (j *Job) applyDistributed(ctx context.Context, out report.Reporter) (Result, error) {
+	losses := j.losses(j.hasHosts)
+	if losses != nil {
+		if _, result, err := j.review(ctx, out, nil); err != nil {
+			return result, err
+		}
+	}
+	return j.distribute(ctx, false, losses, out)
+}
+
+var errDistributedPlan = errors.New("a saved plan cannot be applied by workers: apply it with hrun, or apply its recipes instead")
+
+// follow reports a run that has been started, and returns its outcome.
+func follow(ctx context.Context, run remote.Run, req remote.Request, warnings []string, out report.Reporter) (Result, error) {
+	asked, err := journal.ParseRequest(req.Data)
+	if err != nil {
+		return Result{}, newRunError(err)
+	}
+	warnings = slices.Clone(warnings)
+	summary, err := journal.Follow(ctx, run, req.Queues, asked.Check, report.Func(func(e report.Event) {
+		if e.Kind == report.Warning {
+			warnings = append(warnings, e.Warning)
+		}
+		out.Report(e)
+	}))
+	return newResult(summary, warnings, err), newRunError(err)
+}
+
+// joinAsWorker prepares the request for building the client's play.
+func (q *request) joinAsWorker(w *remote.Worker) error {
+	asked, err := journal.ParseRequest(w.Request.Data)
+	if err != nil {
+		return q.abort(err)
+	}
+	q.adoptSecrets(asked.Secrets)
+	return nil
+}
+
+// serve does a worker's share of the run that the client has asked for, whether that is a
+// check or not. Its outcome goes to the client.
+func (j *Job) serve(ctx context.Context, w *remote.Worker) error {
+	defer j.cleanups.Run()
+	asked, err := journal.ParseRequest(w.Request.Data)
+	if err != nil {
+		return newRunError(err)
+	}
+	inv := j.request.inventory(ctx)
+	own := slices.DeleteFunc(j.knownLogins(ctx), func(name string) bool {
+		h, _ := inv.Host(name)
+		queue, _ := engine.QueueOf(h, w.Request.Queues)
+		return queue != w.Queue
+	})
+	if err := j.request.prepareLogins(ctx, own); err != nil {
+		return err
+	}
+	build := jobBuild(j.build)
+	if !asked.Check {
+		build = j.askLate(build, asked.Consented)
+	}
+	return newRunError(j.request.engine(ctx, asked.Check, j.approver(nil), nil).Serve(ctx, w, asked.Digest, inv, build))
+}

@@ -1,0 +1,280 @@
+package converge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/journal"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+)
+
+// A worker that takes over a queue runs the play from its start. As long as the journal has
+// the statuses of its hosts, it mirrors them like those of other workers. Only flows run
+// again, to rebuild their variables, and the journal answers their calls (replay.go).
+//
+// Where the statuses end, it does the work itself. Steps with a verdict are done. A change is
+// recorded as an intent before it is sent, so one with an intent and no verdict may have been
+// made: it is probed again, unless it always runs.
+
+// past is what earlier workers have done on a host.
+type past struct {
+	latest   journal.Progress
+	verdicts map[journal.Key]journal.Verdict
+	intents  map[journal.Key]journal.Intent
+	calls    []recordedCall // that the host's flows have not made again yet
+	trips    int
+}
+
+type recordedCall struct {
+	journal.Call
+	job     int
+	pending bool
+}
+
+func pastOf(progress []journal.Progress) map[string]*past {
+	all := map[string]*past{}
+	for _, p := range progress {
+		if all[p.Host] == nil {
+			all[p.Host] = &past{}
+		}
+		h := all[p.Host]
+		h.latest = p
+		if len(p.Intents) > 0 {
+			h.intents = nil
+		}
+		for _, in := range p.Intents {
+			set(&h.intents, in.Key, in)
+		}
+		for _, v := range p.Verdicts {
+			set(&h.verdicts, v.Key, v)
+			delete(h.intents, v.Key)
+		}
+		if c := p.Call; c != nil {
+			h.calls = append(h.calls, recordedCall{*c, p.Job, p.Pending})
+			if c.Method == callDo {
+				delete(h.intents, c.Key)
+			}
+		}
+	}
+	return all
+}
+
+// recovered reports whether an earlier worker has done work on the host.
+func (h *Host) recovered() bool { return h.mirror != nil && h.mirror.past != nil }
+
+// Resumes reports whether an earlier worker has begun the host's work in the current job.
+func (h *Host) Resumes() bool { return h.mirror != nil && h.mirror.begunIn == h.fleet.peers.job }
+
+// recover applies what earlier workers have published in this round, and returns the workers
+// that are to run. Note gets the statuses of the others.
+func (p *peers) recover(due []*worker, earlier journal.Earlier, note func(*journal.Status)) (run []*worker) {
+	p.maskSecrets()
+	worked := p.mirrorAll(earlier.Statuses)
+	for _, k := range due {
+		h, s := k.host, worked[k.host.Name]
+		if h.mirror.result = nil; s != nil {
+			note(s)
+		}
+		replays := k.resume != nil || h.recovered() && len(h.mirror.past.calls) > 0 && h.mirror.past.calls[0].job == p.job
+		if replays || s != nil || h.recovered() && h.mirror.past.latest.Job == p.job {
+			h.mirror.begunIn = p.job
+		}
+		if k.mirrored && k.paused.why == atBarrier {
+			set(&k.passed, k.paused.barrier, k.stop)
+		}
+		k.recorded, k.mirrored = s, h.Elsewhere() || s != nil && !replays
+		switch {
+		case !k.mirrored && s == nil && earlier.Arrival != nil:
+			k.mirrored = true
+			p.Abort(errDiverged(h))
+		case !k.mirrored:
+			run = append(run, k)
+		case s != nil:
+			_ = k.follow(s) // only messages fail
+		}
+	}
+	if earlier.Arrival == nil && !p.caughtUp {
+		p.caughtUp = true
+		p.takeOver(worked)
+	}
+	return run
+}
+
+func errDiverged(h *Host) error {
+	return fmt.Errorf("the run cannot be resumed, because the work of %s takes another path than before its worker was lost: run it again", h.Name)
+}
+
+// caughtUp ends a round of a flow that has only been replayed.
+func (k *worker) caughtUp() {
+	h, p, was := k.host, k.host.fleet.peers, pauseOf(k.recorded.Pause)
+	p.Log.Forget(h.Name)
+	h.mirrorStatus(k.recorded)
+	h.mirror.messages, h.mirror.unsaved = nil, nil
+	if was.why != k.paused.why || !slices.Equal(was.position, k.paused.position) {
+		p.Abort(errDiverged(h))
+	}
+}
+
+// takeOver continues where the earlier workers have stopped. It takes their locks, which stops
+// their scripts. Done has the hosts whose work in this round is over.
+func (p *peers) takeOver(done map[string]*journal.Status) {
+	f := p.fleet
+	var locked []*Host
+	for _, h := range f.Hosts() {
+		if h.Elsewhere() {
+			continue
+		}
+		if was := h.mirror.past; was != nil && was.latest.Job == p.job && done[h.Name] == nil {
+			h.Outcome.counts, h.Outcome.discounted, h.pending = was.latest.Counts, was.latest.Discounted, h.pending || was.latest.Pending
+			if h.pending {
+				f.planned.Store(true)
+			}
+			if len(was.intents) > 0 || h.Outcome.counts.Changed > 0 {
+				f.changes.Add(1)
+			}
+		}
+		if h.Outcome.counts.Trips > 0 && h.mirror.past == nil {
+			h.mirror.past = &past{}
+		}
+		if h.recovered() {
+			h.mirror.past.trips = h.Outcome.counts.Trips
+		}
+		if h.mirror.lock.Held && h.Lock.required && !h.Failed() {
+			locked = append(locked, h)
+		}
+	}
+	f.Tend(Forks, locked, func(h *Host) { h.relock(p.Context) })
+}
+
+// relock takes the lock again. If that fails, the host's next work fails for the same reason.
+func (h *Host) relock(ctx context.Context) {
+	defer func(policy recipes.Unreachable) {
+		h.conn.policy, h.Outcome.unreached, h.conn.losses = policy, false, 0
+	}(h.conn.policy)
+	var rebooting time.Duration
+	if h.recovered() {
+		for _, in := range h.mirror.past.intents {
+			rebooting = max(rebooting, in.Reboots)
+		}
+	}
+	if rebooting > 0 {
+		h.conn.policy = recipes.AwaitUnreachable(rebooting)
+	}
+	_ = h.conn.retry(ctx, func() error {
+		_, err := h.run(ctx)
+		return err
+	})
+}
+
+// restore gives a new item the verdict that it had with an earlier worker.
+func (it *item) restore() {
+	h := it.host
+	if !h.recovered() || it.step.Kind == program.Stream {
+		return
+	}
+	v, ok := h.mirror.past.verdicts[it.journalKey()]
+	if !ok {
+		if source := it.sourceIfBranch(); source != nil && source.restored && !source.unknown && it.expand(source.outcome()).err == nil {
+			it.take()
+		}
+		return
+	}
+	it.restored, it.verdict = true, verdict{reported: true, differs: v.Differs, unknown: v.Unknown, rescuable: v.Rescuable, result: program.Result{
+		Changed: v.Changed, Skipped: v.Skipped, Err: v.Err.Unpack(), Status: v.Status, Stdout: v.Stdout, Stderr: v.Stderr,
+	}}
+	if it.differs {
+		h.forecast.add(it)
+		set(&h.forecast.titles, it.subject(), true)
+	}
+}
+
+// intended reports whether an earlier worker may have started the item's change. If so, the
+// item counts as changed even if it is found to be in sync.
+func (it *item) intended() bool {
+	if !it.owner.recovered() {
+		return false
+	}
+	in, ok := it.owner.mirror.past.intents[it.journalKey()]
+	if ok && it.started == nil {
+		it.started = new(it.planFrom(in.Seen))
+	}
+	return ok
+}
+
+// inDoubt reports whether the change always runs, and an earlier worker may have run it. A handler is
+// pending until it is known to have run, so it does run again.
+func (p plan) inDoubt() bool { return p.change.Always && !p.item.step.Handles && p.item.intended() }
+
+var (
+	errWorkerLost  = errors.New("its worker was lost during a command")
+	errOutcomeLost = errors.New("the worker was lost, so it is not known whether the script has run; hrun does not repeat it")
+)
+
+// abandonInDoubt returns the error that ends the host's work, if the first plan is in doubt.
+func abandonInDoubt(plans []plan) error {
+	if !plans[0].inDoubt() {
+		return nil
+	}
+	for _, p := range plans {
+		if p.inDoubt() {
+			p.item.lastErr = errOutcomeLost
+		}
+	}
+	return &unrepeatable{&fault.HostError{Host: plans[0].item.host.Name, Lost: true, Err: errWorkerLost}}
+}
+
+// remember notes that an item has its verdict, for the host's next progress.
+func (it *item) remember() {
+	if m := it.owner.mirror; m != nil && it.held == nil {
+		m.unsaved = append(m.unsaved, it)
+	}
+}
+
+// progress returns what the host has done since the last call.
+func (h *Host) progress() journal.Progress {
+	p, m := h.fleet.peers, h.mirror
+	progress := journal.Progress{Host: h.Name, Job: p.job, Counts: h.Outcome.counts, Discounted: h.Outcome.discounted, Pending: h.pending}
+	for _, it := range m.unsaved {
+		r := it.result
+		progress.Verdicts = append(progress.Verdicts, journal.Verdict{
+			Key: it.journalKey(), Differs: it.differs, Unknown: it.unknown, Rescuable: it.rescuable,
+			Changed: r.Changed, Skipped: r.Skipped, Err: p.Log.Pack(r.Err), Status: r.Status, Stdout: r.Stdout, Stderr: r.Stderr,
+		})
+	}
+	m.unsaved = nil
+	return progress
+}
+
+// save records the host's new verdicts. Those that cannot be found out again are urgent.
+func (h *Host) save(urgent bool) {
+	if h.mirror != nil && len(h.mirror.unsaved) > 0 {
+		h.fleet.peers.Log.Save(h.progress(), urgent)
+	}
+}
+
+// announce returns once the changes of a chain are stored as intents.
+func announce(ctx context.Context, plans []plan, links []session.Link) error {
+	owner := plans[0].item.owner
+	if owner.mirror == nil {
+		return nil
+	}
+	progress := owner.progress()
+	for i, l := range links {
+		if !l.Change.Empty() {
+			progress.Intents = append(progress.Intents, journal.Intent{Key: plans[i].item.journalKey(), Seen: l.Seen, Reboots: l.Change.Reboots})
+		}
+	}
+	log := owner.fleet.peers.Log
+	log.Save(progress, false)
+	if err := log.Commit(ctx); err != nil {
+		<-ctx.Done() // a log that fails cancels the run
+		return ctx.Err()
+	}
+	return nil
+}

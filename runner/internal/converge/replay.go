@@ -1,0 +1,154 @@
+package converge
+
+import (
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/journal"
+)
+
+// recorder is the driver of a flow in a distributed run. It records the answer to each call
+// that involves the host. After a takeover, it gives the recorded answers until none is left.
+type recorder struct{ *driver }
+
+// The values of [journal.Call.Method].
+const (
+	callStart     = "start"
+	callDo        = "do"
+	callReport    = "report"
+	callWait      = "wait"
+	callSleep     = "sleep"
+	callClaim     = "claim"
+	callMark      = "mark"
+	callReconnect = "reconnect"
+)
+
+// forFlow returns the driver that the flow gets.
+func (d *driver) forFlow() program.Driver {
+	if d.host.mirror == nil {
+		return d
+	}
+	r := recorder{d}
+	_, _ = r.call(callStart, "", func(*journal.Call) error { return nil }) // the next call fails, too
+	return r
+}
+
+// call returns the next recorded answer, or else has live answer, and records that.
+func (r recorder) call(method, id string, live func(*journal.Call) error) (c journal.Call, err error) {
+	h, p := r.host, r.host.fleet.peers
+	key := journal.Key{Stage: r.flow.stage, ID: id}
+	if h.recovered() && len(h.mirror.past.calls) > 0 {
+		past := h.mirror.past
+		was := past.calls[0]
+		if past.calls = past.calls[1:]; was.Method == method && was.Key == key && r.ctx.Err() == nil {
+			h.pending = was.pending
+			return was.Call, errorOf(was.Call)
+		}
+		p.Abort(errDiverged(h))
+		return c, r.ctx.Err()
+	}
+	if h.worker.recorded != nil {
+		p.Abort(errDiverged(h))
+		return c, r.ctx.Err()
+	}
+	c.Method, c.Key = method, key
+	err = live(&c)
+	cause := err
+	switch e := err.(type) {
+	case *program.Failure:
+		c.ErrKind, c.Timeout, cause = "failure", e.Timeout, e.Err
+	case *program.Waiting:
+		c.ErrKind, cause = "waiting", e.Why
+	case *program.Unreachable:
+		c.ErrKind, cause = "unreachable", e.Err
+	}
+	c.Err = p.Log.Pack(cause)
+	progress := h.progress()
+	progress.Call = new(c)
+	p.Log.Save(progress, !c.End.IsZero())
+	return c, err
+}
+
+func errorOf(c journal.Call) error {
+	err := c.Err.Unpack()
+	switch c.ErrKind {
+	case "failure":
+		return &program.Failure{Err: err, Timeout: c.Timeout}
+	case "waiting":
+		return &program.Waiting{Why: err}
+	case "unreachable":
+		return &program.Unreachable{Err: err}
+	}
+	return err
+}
+
+func (r recorder) simply(method string, live func() error) error {
+	_, err := r.call(method, "", func(*journal.Call) error { return live() })
+	return err
+}
+
+func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcome, err error) {
+	replayed := true
+	c, err := r.call(callDo, s.ID, func(c *journal.Call) (err error) {
+		replayed = false
+		o, err = r.driver.Do(s, ahead)
+		c.Changed, c.Planned, c.Before, c.After = o.Changed, o.Planned, o.Before, o.After
+		c.Status, c.Stdout, c.Stderr, c.Start, c.End = o.Status, o.Stdout, o.Stderr, o.Start, o.End
+		return err
+	})
+	if !replayed {
+		return o, err
+	}
+	r.host.events.Mask.AddTask(s.Task)
+	o = program.Outcome{
+		Changed: c.Changed, Planned: c.Planned, Before: c.Before, After: c.After,
+		Status: c.Status, Stdout: c.Stdout, Stderr: c.Stderr, Start: c.Start, End: c.End,
+	}
+	_ = fault.Protect(func() error { // a plan is pure, so it need not be stored
+		if change, err := s.Task.Plan(c.Before); err == nil {
+			o.Change = change
+		}
+		return nil
+	})
+	return o, err
+}
+
+func (r recorder) Report(v program.Verdict) error {
+	c, err := r.call(callReport, v.ID, func(c *journal.Call) error {
+		err := r.driver.Report(v)
+		c.Changed, c.Unknown = r.result.Changed, r.flow.unknown
+		return err
+	})
+	r.result.Changed, r.flow.unknown = c.Changed, c.Unknown
+	return err
+}
+
+// Wait pauses in a replay, too, since that is where the rounds end.
+func (r recorder) Wait(position []int) error {
+	err := r.driver.Wait(position)
+	return r.simply(callWait, func() error { return err })
+}
+
+func (r recorder) Claim(handler string) bool {
+	c, _ := r.call(callClaim, handler, func(c *journal.Call) error { // the next call fails, too
+		c.Changed = r.driver.Claim(handler)
+		return nil
+	})
+	return c.Changed
+}
+
+func (r recorder) Mark(pending bool, handlers ...string) error {
+	if len(handlers) == 0 {
+		return nil
+	}
+	return r.simply(callMark, func() error { return r.driver.Mark(pending, handlers...) })
+}
+
+func (r recorder) Sleep(pause time.Duration, title, why string) error {
+	return r.simply(callSleep, func() error { return r.driver.Sleep(pause, title, why) })
+}
+
+func (r recorder) Reconnect(within time.Duration) error {
+	return r.simply(callReconnect, func() error { return r.driver.Reconnect(within) })
+}

@@ -1,0 +1,124 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/journal"
+	"github.com/hrun-dev/hrun/runner/internal/spread"
+	"github.com/hrun-dev/hrun/runner/transport"
+)
+
+// share is a worker's part in a distributed run.
+type share struct {
+	peers  converge.Peers
+	queues []string
+	digest string // that the next play must have; empty after the first
+}
+
+// Serve is like [Engine.Apply] for one worker of a distributed run. The client has built the
+// play with that digest. Events and the outcome go to the journal; the error says that they
+// could not.
+func (e Engine) Serve(ctx context.Context, w *remote.Worker, digest string, inv *inventory.Inventory, build func(context.Context, recipes.Facts) (*recipes.Play, error)) error {
+	log, err := journal.Open(ctx, w, e.Audience)
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+	if log.Past.Ended {
+		return nil
+	}
+	run, cancel := log.Guard(ctx)
+	defer cancel(nil)
+	queues := w.Request.Queues
+	e.share = &share{queues: queues, digest: digest, peers: converge.Peers{
+		Context: run, Abort: func(why error) { cancel(&abortedError{why}) }, Log: log, Queue: w.Queue, Several: len(queues) > 1, Lookup: inv.Host,
+		QueueOf: func(h inventory.Host) (string, bool) { return QueueOf(h, queues) },
+	}}
+	e.Dialer, e.Reporter, e.Patient = withinQueues{e.Dialer, queues}, log, true
+	summary, err := e.Apply(run, func(known recipes.Facts) (*recipes.Play, error) { return build(ctx, known) })
+	ending := journal.Ending{Summary: &summary}
+	if run.Err() != nil && errors.Is(err, run.Err()) { // before any host was contacted
+		err, summary.Interrupted = nil, true
+	}
+	if aborted, ok := context.Cause(run).(*abortedError); ok {
+		if ending.Aborted = true; !fault.Is[*journal.LeftError](aborted.why) {
+			err = errors.Join(aborted.why, err)
+		}
+	}
+	ending.Err = log.Pack(err)
+	return log.End(ending)
+}
+
+// abortedError is the cause of a run that cannot go on in step with the other workers.
+type abortedError struct{ why error }
+
+func (e *abortedError) Error() string { return e.why.Error() }
+
+// agree returns an error unless the play can be distributed, and all workers have built it.
+func (r *run) agree(play *recipes.Play) error {
+	s := r.engine.share
+	if s == nil {
+		return nil
+	}
+	if err := spread.Check(play, r.fleet.Selected, s.queues); err != nil {
+		return err
+	}
+	digest, err := spread.Digest(play, r.fleet.Selected)
+	switch {
+	case err != nil:
+		return err
+	case s.digest != "" && s.digest != digest:
+		return &otherPlayError{s.peers.Queue}
+	}
+	s.digest = ""
+	return r.fleet.Agree(digest)
+}
+
+// otherPlayError says that a worker has built another play than the client.
+type otherPlayError struct{ queue string }
+
+func (e *otherPlayError) Error() string {
+	return "the worker of queue " + e.queue + " refuses the run, because it builds a different play; nothing was changed"
+}
+
+func (*otherPlayError) Hint() string {
+	return "give the worker the same program, inventory, playbooks and files as the client"
+}
+
+// withinQueues refuses hosts that have joined the run with a queue that has no worker in it.
+type withinQueues struct {
+	transport.Dialer
+	queues []string
+}
+
+func (d withinQueues) Dial(ctx context.Context, h inventory.Host) (transport.Conn, error) {
+	switch queue, err := spread.Queue(h); {
+	case err != nil:
+		return nil, err
+	case queue != "" && !slices.Contains(d.queues, queue):
+		return nil, fmt.Errorf("it is in task queue %s, which had no host when the run started", queue)
+	}
+	return d.Dialer.Dial(ctx, h)
+}
+
+func (d withinQueues) Route(ctx context.Context, h inventory.Host) transport.Route {
+	return transport.RouteOf(ctx, d.Dialer, h)
+}
+
+// QueueOf returns the one of a run's queues that does a host's work, and whether the host is a
+// control node. The first queue has those, and the hosts that it will fail for lack of their queue.
+func QueueOf(h inventory.Host, queues []string) (queue string, controlNode bool) {
+	queue, err := spread.Queue(h)
+	if !slices.Contains(queues, queue) {
+		return queues[0], queue == "" && err == nil
+	}
+	return queue, false
+}

@@ -1,0 +1,73 @@
+package journal_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+func TestWorkersDoWhatOneProcessDoes(t *testing.T) {
+	for _, sc := range scenarios() {
+		t.Run(sc.name, func(t *testing.T) {
+			t.Parallel()
+			alone, spread := newLab(t), newLab(t)
+			one, two := sc.setup(alone), sc.setup(spread)
+			for i, check := range []bool{true, false} {
+				one.check, two.check = check, check
+				want, got := alone.run(t.Context(), one), spread.run(spread.engine(two).Client(t.Context()), two)
+				if diff := cmp.Diff(want, got) + cmp.Diff(alone.files(), spread.files()); diff != "" {
+					t.Fatalf("run %d (-one process +workers):\n%s", i+1, diff)
+				}
+				if files := fmt.Sprint(spread.files()); i == 1 && !got.mentions(sc.shows) && !strings.Contains(files, sc.shows) {
+					t.Fatalf("no sign of %q in %+v\n%s", sc.shows, got, files)
+				}
+			}
+		})
+	}
+}
+
+// takeOver runs a scenario in which workers die, and compares it with an undisturbed run. It
+// reports whether any has died.
+func takeOver(t *testing.T, sc scenario, check bool, dies func(queue string, page int) bool) bool {
+	t.Helper()
+	alone, spread := newLab(t), newLab(t)
+	one, two := sc.setup(alone), sc.setup(spread)
+	one.check, two.check = check, check
+	var died atomic.Bool
+	e := spread.engine(two)
+	e.Dies = func(queue string, page int) bool {
+		dead := dies(queue, page)
+		died.CompareAndSwap(false, dead)
+		return dead
+	}
+	want, got := alone.run(t.Context(), one), spread.run(e.Client(t.Context()), two)
+	for _, h := range spread.hosts {
+		if log := spread.words(h.Name, "log"); len(slices.Compact(slices.Sorted(slices.Values(log)))) < len(log) {
+			t.Errorf("%s has run a command twice: %v", h.Name, log)
+		}
+	}
+	if got.mentions("not known whether the script has run") {
+		if got.Status != 2 {
+			t.Errorf("exit status %d after a lost outcome: %+v", got.Status, got)
+		}
+	} else if diff := cmp.Diff(want, got) + cmp.Diff(alone.files(), spread.files()); diff != "" {
+		t.Errorf("(-undisturbed +taken over):\n%s", diff)
+	}
+	return died.Load()
+}
+
+// Each worker stores a few pages at most, so the run goes through many takeovers.
+func TestWorkersThatKeepDyingFinishTheRun(t *testing.T) {
+	for i, sc := range scenarios() {
+		t.Run(sc.name, func(t *testing.T) {
+			t.Parallel()
+			if !takeOver(t, sc, false, func(_ string, page int) bool { return (page+i)%5 == 4 }) {
+				t.Error("no worker has died")
+			}
+		})
+	}
+}
