@@ -1,0 +1,176 @@
+package journal_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// await returns once a file exists.
+func (l *lab) await(names ...string) {
+	for !l.exists(names...) && l.t.Context().Err() == nil {
+		time.Sleep(10 * time.Millisecond)
+	}
+}
+
+func (l *lab) exists(names ...string) bool {
+	_, err := os.Stat(l.path(names...))
+	return err == nil
+}
+
+// held returns a run that configures all hosts, and then has a command on b1 create the file
+// "started" and wait for the file "go".
+func (l *lab) held() setup {
+	return stages(func(p *recipes.Play) {
+		p.Stage("s", l.hosts, role(func(h *recipes.Host) {
+			if l.configure(h, nil); h.Name == "b1" {
+				h.Do(command.Run{Name: "hold", Script: sh.Lines(
+					"echo hold >>"+sh.Word(l.path("b1", "log")), "echo >"+sh.Word(l.path("started")),
+					"until [ -e "+sh.Word(l.path("go"))+" ]; do echo waiting; sleep 0.05; done", "echo >"+sh.Word(l.path("finished")),
+				)})
+			}
+		}))
+	})
+}
+
+func TestALostCommandIsReportedAndNotRepeated(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	s := l.held()
+	e := l.engine(s)
+	var died atomic.Bool
+	e.Dies = func(queue string, _ int) bool { return queue == "b" && l.exists("started") && !died.Swap(true) }
+	got := l.run(e.Client(t.Context()), s)
+	if !got.mentions("command hold failed the worker was lost, so it is not known whether the script has run") || got.Status != 2 {
+		t.Errorf("got %+v", got)
+	}
+	if log := l.words("b1", "log"); len(log) != 1 {
+		t.Errorf("the command has run %d times", len(log))
+	}
+	for _, host := range []string{"a1", "a2", "b2"} {
+		if !l.exists(host, "restarted") {
+			t.Errorf("the handler of %s has not run", host)
+		}
+	}
+	if l.files()["/state/b1/owed/to-restart"] != "pending" {
+		t.Errorf("the handler of b1 is not pending: %v", l.files())
+	}
+}
+
+func TestCancelStopsTheScripts(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	s := l.held()
+	e := l.engine(s)
+	ctx, cancel := context.WithCancel(t.Context())
+	go func() { l.await("started"); cancel() }()
+	got := l.run(e.Client(ctx), s)
+	if !slices.Contains(got.Errors, "context canceled") || got.Counts["b1"].Failed != 1 {
+		t.Errorf("got %+v", got)
+	}
+	l.write("", "go")
+	if again := l.run(t.Context(), stages(func(p *recipes.Play) { // it would not get the lock from a script that runs
+		p.Stage("s", l.hosts, role(func(h *recipes.Host) { l.configure(h, nil) }))
+	})); again.Status != 0 || l.exists("finished") || !l.exists("b1", "restarted") {
+		t.Errorf("the next run: %+v, with %v", again, l.files())
+	}
+}
+
+func TestADetachedRunKeepsItsLocksAndCanBeAttached(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	s := l.held()
+	e := l.engine(s)
+	attached := &remote.Client{}
+	ctx, detach := context.WithCancelCause(t.Context())
+	go func() { l.await("started"); detach(remote.ErrDetached) }()
+	_, err := l.client(s, "", nil).Apply(remote.WithClient(ctx, &remote.Client{Start: func(_ context.Context, req remote.Request) (remote.Run, error) {
+		run := e.Start(req)
+		attached.Attached, attached.Request = run.Reader(), req
+		return run.Reader(), nil
+	}}), s.recipe)
+	if !errors.Is(err, remote.ErrDetached) {
+		t.Fatalf("got %v", err)
+	}
+
+	rival := stages(func(p *recipes.Play) {
+		p.Stage("rival", l.hosts, role(func(h *recipes.Host) { h.Do(word{l.path(h.Name, "rival"), "yes"}) }))
+	})
+	got := l.run(l.engine(rival).Client(t.Context()), rival)
+	if !got.mentions("another run holds the lock") || got.Status != 2 || strings.Contains(fmt.Sprint(l.files()), "rival") {
+		t.Errorf("a second run: %+v, with %v", got, l.files())
+	}
+
+	l.write("", "go")
+	got = l.run(remote.WithClient(t.Context(), attached), setup{})
+	if got.Status != 0 || got.Counts["b1"].Changed != 3 || len(got.Events["b1"]) != 3 {
+		t.Errorf("attached: %+v", got)
+	}
+}
+
+func TestAWorkerRefusesAnotherPlay(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	want := func(text string) setup {
+		return stages(func(p *recipes.Play) {
+			p.Stage("s", l.hosts, role(func(h *recipes.Host) { h.Do(word{l.path(h.Name, "conf"), text}) }))
+		})
+	}
+	for name, b := range map[string]func(context.Context) error{
+		"the worker of queue b refuses the run, because it builds a different play; nothing was changed": func(ctx context.Context) error {
+			_, err := l.client(setup{}, "b", nil).Apply(ctx, want("old").recipe)
+			return err
+		},
+		"the worker of queue b: no such inventory": func(context.Context) error { return errors.New("no such inventory\n") },
+	} {
+		e := l.engine(want("new"))
+		a := e.Work
+		e.Work = func(ctx context.Context, queue string) error {
+			if queue == "b" {
+				return b(ctx)
+			}
+			return a(ctx, queue)
+		}
+		if got := l.run(e.Client(t.Context()), want("new")); !slices.Equal(got.Errors, []string{name}) || got.Status != 1 || len(l.files()) > 0 {
+			t.Errorf("got %+v, with %v", got, l.files())
+		}
+	}
+}
+
+func TestDelegationToAnotherQueueIsRefusedBeforeTheRun(t *testing.T) {
+	l := newLab(t)
+	got := l.run(remote.WithClient(t.Context(), &remote.Client{}), stages(func(p *recipes.Play) { // which cannot start a run
+		p.Stage("s", l.hosts[:1], role(func(h *recipes.Host) { h.Task(word{l.path("b1", "conf"), "new"}).On(l.hosts[1]) }))
+	}))
+	if !got.mentions("it is delegated from task queue a to b1, which is in queue b") || got.Status != 1 {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestTheClientAsksForConsent(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	s := stages(func(p *recipes.Play) {
+		p.Stage("s", l.hosts, role(func(h *recipes.Host) { h.Do(word{l.path(h.Name, "data"), "gone"}) })).Confirm = "removes the data"
+	})
+	e := l.engine(s)
+	for _, answer := range []error{errors.New("no"), nil} {
+		var asked []string
+		s.options.Confirm = func(_ context.Context, losses []string) error { asked = losses; return answer }
+		got := l.run(e.Client(t.Context()), s)
+		if done := len(l.files()) == len(l.hosts); done != (answer == nil) || done != (got.Status == 0) || !slices.Equal(asked, []string{"removes the data"}) {
+			t.Errorf("asked %q, answered %v: %+v, with %v", asked, answer, got, l.files())
+		}
+	}
+}
