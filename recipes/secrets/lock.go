@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/hrun-dev/hrun/internal/handover"
 )
 
 // lock takes a shared lock on the directory, or an exclusive one for writing.
@@ -49,6 +51,9 @@ func awaitLock(ctx context.Context, dir string, how int) error {
 
 // writing creates the directory if needed, and runs f under its exclusive lock.
 func (s *Store) writing(f func() error) error {
+	if err := handover.Of(s).MayWrite(); err != nil {
+		return err
+	}
 	if err := makeDir(s.dir); err != nil {
 		return err
 	}

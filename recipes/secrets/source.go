@@ -5,6 +5,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/hrun-dev/hrun/internal/handover"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -26,6 +27,9 @@ var _ Source = (*Store)(nil)
 func (s *Store) Read(ctx context.Context, name string) (sh.Secret, error) {
 	if err := awaitLock(ctx, s.dir, unix.LOCK_SH); err != nil {
 		return sh.Secret{}, err
+	}
+	if handover.Bypassed(ctx) {
+		return s.stored(name)
 	}
 	return s.Get(name)
 }

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/handover"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -37,11 +38,15 @@ type Store struct {
 
 	dir    string
 	dryRun bool
+	hook
 
 	mu    sync.Mutex
 	made  map[string]sh.Secret // generated in a dry run
 	known secret.Set           // every secret that it has returned
 }
+
+// hook has the secrets that a distributed run shares.
+type hook = handover.Hook
 
 var _ recipes.Secrets = (*Store)(nil)
 
@@ -54,7 +59,9 @@ func New(dir string, dryRun bool) *Store {
 // DryRun returns a store for the same directory and identity, in which missing secrets are
 // generated in memory and not saved. What it returns is also in the [Store.Known] of s.
 func (s *Store) DryRun() *Store {
-	return &Store{Identity: s.Identity, Person: s.Person, dir: s.dir, dryRun: true, known: secret.Set{Outer: &s.known}, made: map[string]sh.Secret{}}
+	dry := &Store{Identity: s.Identity, Person: s.Person, dir: s.dir, dryRun: true, known: secret.Set{Outer: &s.known}, made: map[string]sh.Secret{}}
+	handover.Attach(dry, handover.Of(s))
+	return dry
 }
 
 // Beside returns the secrets directory for an inventory in dir.
@@ -68,6 +75,17 @@ func (s *Store) Secret(name string, size int) (sh.Secret, error) {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return secret, err
 	}
+	ledger := handover.Of(s)
+	if err := ledger.MayCreate(name); err != nil {
+		return sh.Secret{}, err
+	}
+	if secret, err = s.create(name, size); err == nil {
+		ledger.Note(name, secret.Reveal())
+	}
+	return secret, err
+}
+
+func (s *Store) create(name string, size int) (secret sh.Secret, err error) {
 	if size <= 0 {
 		return sh.Secret{}, fmt.Errorf("secret %s: invalid size of %d bytes", filepath.Join(s.dir, fileName(name)), size)
 	}
@@ -99,6 +117,18 @@ func (s *Store) Secret(name string, size int) (sh.Secret, error) {
 // Get returns the secret of that name. The error wraps [fs.ErrNotExist] if
 // there is none.
 func (s *Store) Get(name string) (secret sh.Secret, err error) {
+	ledger := handover.Of(s)
+	if given, ok := ledger.Given(name); ok {
+		s.known.Add(given)
+		return sh.NewSecret(given), nil
+	}
+	if secret, err = s.stored(name); err == nil {
+		ledger.Note(name, secret.Reveal())
+	}
+	return secret, err
+}
+
+func (s *Store) stored(name string) (secret sh.Secret, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err := checkName(name); err != nil {

@@ -2,6 +2,8 @@ package access
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"slices"
 
 	"golang.org/x/crypto/ssh"
@@ -9,11 +11,16 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/recipes/sshca"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// CA returns the key of an SSH CA. It never creates one: no host would trust it.
+// CA returns the key of an SSH CA. It never creates one: no host would trust it. A worker
+// logs in with its own, and only without one with the CA that the client's recipes have used.
 func (s *Secrets) CA(ctx context.Context, name string) (ssh.Signer, error) {
-	secret, err := s.Read(ctx, name)
+	secret, err := s.own(ctx, name)
+	if given, ok := s.ledger.Given(name); ok && (errors.Is(err, fs.ErrNotExist) || errors.Is(err, errNoSource)) {
+		secret, err = sh.NewSecret(given), nil
+	}
 	if err != nil {
 		return nil, err
 	}

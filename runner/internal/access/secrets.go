@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/handover"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/secrets"
@@ -23,6 +24,7 @@ var errNoSource = errors.New("the inventory has no directory for a secret store,
 type Secrets struct {
 	source secrets.Source // may be nil
 	dryRun bool
+	ledger *handover.Ledger
 
 	asking  sync.Mutex // held while the source is asked, so that it is asked once
 	stored  map[string]sh.Secret
@@ -34,11 +36,12 @@ type Secrets struct {
 // NewSecrets returns a view that knows the given secrets from the start, and adds all
 // that it knows to masked. In a dry run, a missing secret gets a random value that is not stored.
 func NewSecrets(source secrets.Source, dryRun bool, known []sh.Secret, masked *secret.Set) *Secrets {
-	s := &Secrets{source: source, dryRun: dryRun, stored: map[string]sh.Secret{}, created: map[string]sh.Secret{}}
+	s := &Secrets{source: source, dryRun: dryRun, ledger: &handover.Ledger{}, stored: map[string]sh.Secret{}, created: map[string]sh.Secret{}}
 	s.known.Outer = masked
 	s.learn(known...)
 	if store, ok := source.(*secrets.Store); ok {
 		s.learn(store.Known()...) // which includes its identity
+		handover.Attach(store, s.ledger)
 	}
 	return s
 }
@@ -67,10 +70,22 @@ func (s *Secrets) once(cache map[string]sh.Secret, name string, ask func() (sh.S
 
 // Read returns a secret that exists.
 func (s *Secrets) Read(ctx context.Context, name string) (sh.Secret, error) {
+	if given, ok := s.ledger.Given(name); ok {
+		return sh.NewSecret(given), nil
+	}
+	secret, err := s.own(ctx, name)
+	if err == nil {
+		s.ledger.Note(name, secret.Reveal())
+	}
+	return secret, err
+}
+
+// own reads a secret for this machine alone: a client does not hand it to its workers.
+func (s *Secrets) own(ctx context.Context, name string) (sh.Secret, error) {
 	if s.source == nil {
 		return sh.Secret{}, fmt.Errorf("secret %q: %w", name, errNoSource)
 	}
-	return s.once(s.stored, name, func() (sh.Secret, error) { return s.source.Read(ctx, name) })
+	return s.once(s.stored, name, func() (sh.Secret, error) { return s.source.Read(handover.Bypass(ctx), name) })
 }
 
 // ReadAll learns every secret of a store, because a command may print a file that a recipe
@@ -84,7 +99,7 @@ func (s *Secrets) ReadAll(ctx context.Context) {
 	entries, _ := store.List()
 	for _, e := range entries {
 		if !e.Encrypted || !locked {
-			_, _ = s.Read(ctx, e.Name) // what cannot be read cannot be masked
+			_, _ = s.own(ctx, e.Name) // what cannot be read cannot be masked
 		}
 	}
 }
@@ -95,7 +110,11 @@ func (s *Secrets) ForRecipes(ctx context.Context) recipes.Secrets {
 		if secret, err := s.Read(ctx, name); !errors.Is(err, fs.ErrNotExist) {
 			return secret, err
 		}
-		return s.once(s.created, name, func() (sh.Secret, error) { return s.create(ctx, name, size) })
+		secret, err := s.once(s.created, name, func() (sh.Secret, error) { return s.create(ctx, name, size) })
+		if err == nil {
+			s.ledger.Note(name, secret.Reveal())
+		}
+		return secret, err
 	})
 }
 
@@ -105,6 +124,9 @@ func (s *Secrets) create(ctx context.Context, name string, size int) (sh.Secret,
 		return sh.Secret{}, fmt.Errorf("secret %q does not exist, and cannot be created with %d bytes", name, size)
 	case !s.dryRun:
 		return s.source.Create(ctx, name, size)
+	}
+	if err := s.ledger.MayCreate(name); err != nil {
+		return sh.Secret{}, err
 	}
 	value := make([]byte, size)
 	_, _ = rand.Read(value) // never fails
