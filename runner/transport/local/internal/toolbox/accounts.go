@@ -51,7 +51,7 @@ func ownerIDs(owner string) (uid, gid int, err error) {
 	return uid, gid, nil
 }
 
-// getent passwd|group KEY
+// getent passwd|group|hosts|ahosts KEY
 //
 // macOS keeps its accounts in a directory service, not in /etc. Go's library reveals neither
 // the members of a group nor the shell of another user.
@@ -65,6 +65,8 @@ func getent(args []string) error {
 	}
 	var entry []string
 	switch args[0] {
+	case "hosts", "ahosts":
+		return printHosts(keys[0], args[0] == "ahosts")
 	case "passwd":
 		if u, err := find(keys[0], user.Lookup, user.LookupId); err == nil {
 			entry = []string{u.Username, "x", u.Uid, u.Gid, u.Name, u.HomeDir, ""}

@@ -47,6 +47,7 @@ c'; echo y >./-x; chown 4711:4712 empty; cat file ./-x a* link; readlink link`)
 		`echo text >f; head -c 0 f; echo $?; head -c 0 gone; echo $?`,
 		`setsid /bin/sh -c '[ "$(cut -d" " -f6 /proc/$$/stat)" = $$ ] && exit 4'; echo $?; setsid gone; echo $?`,
 		`getent passwd 0 | cut -d: -f1,3,4,6; getent passwd daemon | cut -d: -f3; getent group -- daemon | cut -d: -f1,3; getent group no-such-group; echo $?`,
+		`set -- $(getent ahosts 127.0.0.1); echo "$1 $2"; set -- $(getent hosts -- "$1"); echo "$1 $2"; case $(getent ahosts localhost) in *'127.0.0.1 '*) echo found ;; esac`,
 	} {
 		want, got := shell(t, t.TempDir(), system, script), shell(t, t.TempDir(), box+":"+others, script)
 		if got != want || want == "" {
