@@ -53,7 +53,7 @@ func TestOneSectionOfARecipe(t *testing.T) {
 	for name, want := range map[string]string{
 		"proxy.servers.name":   "\n  proxy.servers[].name  string",
 		"proxy.servers[].name": "\n  proxy.servers[].name  string",
-		"proxy.chekc":          `recipe hapx: there is no parameter "proxy.chekc" (did you mean "proxy.check"?)`,
+		"proxy.chekc":          `recipe hapx: unknown parameter "proxy.chekc" (did you mean "proxy.check"?)`,
 		"prxy.check":           `(did you mean "proxy"?)`,
 		"check":                `(did you mean "proxy.check"`,
 		"proxy.check.zzzzzz":   "; proxy.check has ",

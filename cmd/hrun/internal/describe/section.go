@@ -25,7 +25,7 @@ func section(r catalog.Recipe, all []parameter.Parameter, name string) ([]parame
 			return found, nil
 		}
 	}
-	return nil, &cmderr.SourceError{Path: r.Name, Why: fmt.Sprintf("there is no parameter %q%s", name, suggest(all, short))}
+	return nil, &cmderr.SourceError{Path: r.Name, Why: fmt.Sprintf("unknown parameter %q%s", name, suggest(all, short))}
 }
 
 // suggest returns the end of the message about an unknown name.

@@ -34,7 +34,7 @@ func (f *logFlags) list(in *invocation.Invocation, store history.Store, runs ite
 	case store.Off:
 		_ = in.Note("the history is off; see HRUN_HISTORY")
 	case store.Dir == "":
-		_ = in.Note("runs are not recorded, because there is no home directory; set XDG_STATE_HOME")
+		_ = in.Note("runs are not recorded without a home directory; set HOME or XDG_STATE_HOME")
 	case n == 0:
 		_ = in.Note("%s", f.nothing())
 	}

@@ -157,7 +157,7 @@ func (f *logFlags) find(in *invocation.Invocation, name string, files []history.
 	case err == nil:
 		return nil, fmt.Errorf(`%s is not a plan file from "hrun plan"`, name)
 	}
-	return nil, fmt.Errorf(`there is no run or plan file %q; "hrun log" lists the runs`, name)
+	return nil, fmt.Errorf(`%q matches no run or plan file; "hrun log" lists the runs`, name)
 }
 
 func (f *logFlags) nothing() string {
