@@ -79,9 +79,16 @@ func (s *Selection) Exec(ctx context.Context, command sh.Script, each func(ExecR
 	return newRunError(err)
 }
 
-// Dial connects to one of the hosts as a run does, for work that needs a shell's own streams.
-// It takes no lock, and what passes through the connection is not masked. The context bounds
-// the login only. The caller must close the connection.
+// Dial connects to one of the selected hosts, with the bastion, keys and dialers that a run
+// would use. It is for work that needs a shell's own streams, such as piping a backup; for a
+// plain command, use [Selection.Exec]. The caller must close the connection.
+//
+// It takes no lock, so a run may change the host meanwhile, and [transport.Conn.Upload] is
+// not safe to call. What passes through the connection is neither masked nor reported.
+//
+// The context and Options.DialTimeout bound the login only. A host outside the selection is
+// an [*inventory.NoMatchError]; any other error is that of the host's passwords or of its
+// dialer, masked. Unlike those of the other methods, neither is a [*RunError].
 func (s *Selection) Dial(ctx context.Context, host string) (transport.Conn, error) {
 	q := s.request
 	i := slices.Index(s.names, host)
