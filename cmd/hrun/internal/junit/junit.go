@@ -106,7 +106,10 @@ func describe(e record.Entry) (words, diffs string) {
 	var all []string
 	for _, s := range e.Steps {
 		said, complete := transcript.Step(e.Event, s)
-		if all = append(all, said); !complete {
+		if said != "" {
+			all = append(all, said)
+		}
+		if !complete {
 			diffs += cmp.Or(s.Diff(), s.Field+": "+s.Was+" -> "+s.Want+"\n")
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // OfPlan returns the check that a saved plan was made from. A plan has no durations, and does
@@ -17,7 +18,7 @@ func OfPlan(p plan.Plan, policy Policy) (*Run, error) {
 	for _, t := range p.Tasks {
 		e := report.Event{Kind: report.Task, Time: p.Made, Host: t.Host, Stage: t.Stage, Task: t.Task, ID: t.ID, Result: t.Result}
 		for _, s := range t.Steps {
-			e.Steps = append(e.Steps, report.Step{Field: s.Field, Was: s.Was, Want: s.Want})
+			e.Steps = append(e.Steps, stepOf(s))
 		}
 		if t.Why != "" {
 			e.Err = errors.New(t.Why)
@@ -39,6 +40,15 @@ func OfPlan(p plan.Plan, policy Policy) (*Run, error) {
 		byStage(run.Entries)
 	}
 	return run, err
+}
+
+// stepOf restores the words for a command, which a plan does not keep.
+func stepOf(s plan.Step) report.Step {
+	step := report.Step{Field: s.Field, Was: s.Was, Want: s.Want}
+	if step == (report.Step{Field: "command", Was: "due", Want: "done"}) {
+		step.Op, step.Summary = tasks.Run, tasks.Summary{Planned: "would run", Done: "ran", Complete: true}
+	}
+	return step
 }
 
 func planCommand(p plan.Plan) []string {

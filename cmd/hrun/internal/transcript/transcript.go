@@ -51,7 +51,8 @@ func Hosts(names []string) string {
 }
 
 // Step puts a step of a task into words, such as "content +2 -1", and reports whether its diff
-// would add nothing.
+// would add nothing. A task that has failed has no words, as on the terminal: it neither would
+// make the change nor has made it.
 func Step(e report.Event, s report.Step) (words string, complete bool) {
 	bare := report.Event{Kind: report.Task, Host: "host", Task: e.Task, Type: e.Type, Result: report.Planned}
 	if e.Result == report.Changed || e.Result == report.OK {
@@ -61,7 +62,9 @@ func Step(e report.Event, s report.Step) (words string, complete bool) {
 	start, _ := replay(false, bare)
 	bare.Steps = []report.Step{s}
 	line, _ := replay(false, bare)
-	words = strings.TrimSpace(strings.TrimPrefix(line, start))
+	if e.Result != report.Failed && e.Result != report.Rescued {
+		words = strings.TrimSpace(strings.TrimPrefix(line, start))
+	}
 	if strings.Contains(s.Was, "\n") || strings.Contains(s.Want, "\n") {
 		return words, false
 	}

@@ -36,6 +36,9 @@ func TestStep(t *testing.T) {
 		if words, complete := Step(report.Event{Task: "file /x", Result: report.Changed}, c.step); words != c.words || complete != c.complete {
 			t.Errorf("%+v: got %q, %t", c.step, words, complete)
 		}
+		if words, complete := Step(report.Event{Task: "file /x", Result: report.Failed}, c.step); words != "" || complete != c.complete {
+			t.Errorf("%+v has failed: got %q, %t", c.step, words, complete)
+		}
 	}
 }
 
