@@ -168,7 +168,7 @@ func TestSettingsWithoutEffect(t *testing.T) {
 	for i, w := range said {
 		said[i], _, _ = strings.Cut(w, " has no effect")
 	}
-	if want := []string{"ANSIBLE_SKIP_TAGS: skip", "vars_plugins: " + ansiblecfg.NoVarsPlugins, "hosts:2: ansible_ssh_pkcs11_provider"}; !slices.Equal(said, want) {
+	if want := []string{"ANSIBLE_SKIP_TAGS: skip", "vars_plugins: " + ansiblecfg.NoVarsPlugins + " [ansible-difference]", "hosts:2: ansible_ssh_pkcs11_provider"}; !slices.Equal(said, want) {
 		t.Errorf("got %q, want %q", said, want)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // The names of connection variables with their aliases; see [variableReader.lookup].
@@ -89,12 +90,12 @@ func intendedVariable(name string) string {
 func variableWarning(name string, n value.Node) string {
 	if ignored, ok := ansiblecfg.IgnoredVariables[name]; ok {
 		if ignored.Matters(n.Text) {
-			return name + " has no effect: " + ignored.Instead
+			return warning.IgnoredSetting.Label(name + " has no effect: " + ignored.Instead)
 		}
 		return ""
 	}
 	if near := intendedVariable(name); near != "" {
-		return "unknown connection variable " + name + spelling.Suggestion(near)
+		return warning.UnusedVariable.Label("unknown connection variable " + name + spelling.Suggestion(near))
 	}
 	return ""
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // all is the group that holds every host.
@@ -58,8 +59,8 @@ func newDraft() *draft {
 
 func (d *draft) fault(err error) { d.faults = multierror.Append(d.faults, err) }
 
-func (d *draft) warn(at value.Place, format string, args ...any) {
-	d.env.from.warn(at, format, args...)
+func (d *draft) warn(name warning.Name, at value.Place, format string, args ...any) {
+	d.env.from.warn(name, at, format, args...)
 }
 
 // canceled reports whether the caller has given up, so that the result no longer matters.
@@ -104,7 +105,7 @@ func (d *draft) addHosts(group, pattern string, at value.Place) []string {
 			}
 			d.hostOrder = append(d.hostOrder, name)
 		} else if before, _ := d.hosts[name].inline.Get("ansible_port"); port != 0 && !d.scripted && !before.Same(portNode(port, at)) {
-			d.warn(at, "%s gets port %d; with Ansible, only the first line that names a host can set its port like this", name, port)
+			d.warn(warning.AnsibleDifference, at, "%s gets port %d; with Ansible, only the first line that names a host can set its port like this", name, port)
 		}
 		if g := d.group(group); group == all || group == ungrouped {
 			if !d.scripted || d.listed != nil { // a script's hostvars do not list hosts
@@ -149,7 +150,7 @@ func (d *draft) addChild(parent, child string, at value.Place) {
 		return
 	}
 	if child == ungrouped && parent != ungrouped {
-		d.warn(at, "ignoring group %q as a child of %q: it only contains hosts without a group", child, parent)
+		d.warn(warning.IgnoredInventory, at, "ignoring group %q as a child of %q: it only contains hosts without a group", child, parent)
 		return
 	}
 	if child == all || parent == ungrouped {

@@ -34,7 +34,7 @@ func TestConfigurationInADirectory(t *testing.T) {
 	write(t, "hosts/web", "[web]\nh1\n")
 	write(t, "hosts/more.ini", "[db]\nh2\n")
 	write(t, "hosts/script.ini", "# of script.py\n[cache]\npath=/srv/cache\nmax_age = 300\nregions: all\n")
-	want := []string{"hosts/script.ini: skipped: the file has settings but no hosts"}
+	want := []string{"hosts/script.ini: skipped: the file has settings but no hosts [ignored-inventory]"}
 	if got := warnings(t); !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}

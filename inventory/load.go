@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Load reads inventory files, directories, and host lists such as "host1,host2,". A file
@@ -136,7 +137,7 @@ func (d *draft) readFormat(data []byte, at value.Place, named bool) error {
 		d.readGroups(data, at)
 	case ext == ".ini" && !named && configures(data):
 		d.sources = slices.DeleteFunc(d.sources, func(source string) bool { return source == at.File })
-		d.warn(at, "skipped: the file has settings but no hosts")
+		d.warn(warning.IgnoredInventory, at, "skipped: the file has settings but no hosts")
 	default:
 		d.usePlugin("ini", at.File)
 		d.readINI(data, at)
@@ -165,7 +166,7 @@ func looksLikeYAML(data []byte) bool {
 // usePlugin warns if Ansible would not read an inventory, because its format is disabled.
 func (d *draft) usePlugin(plugin, source string) {
 	if at, disabled := d.env.from.Config.defaults.Disables(plugin); disabled {
-		d.warn(at, "enable_plugins has no effect: hrun reads %s, although %s is not listed", source, plugin)
+		d.warn(warning.IgnoredSetting, at, "enable_plugins has no effect: hrun reads %s, although %s is not listed", source, plugin)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Decode strictly decodes a host variable into the value that into points to. If the
@@ -72,7 +73,7 @@ func (inv *Inventory) Parameters(recipe string, into any) error {
 		return inv.covers(recipe, first, uniform.ParameterGroups())
 	}
 	if i := slices.IndexFunc(inv.hosts, func(h Host) bool { return !h.has(recipe) }); i >= 0 && !grouped {
-		inv.env.from.warn(first.Vars[recipe].node.Place, "%s is not set for %s, but the recipe uses this value for all its hosts", recipe, inv.hosts[i].Name)
+		inv.env.from.warn(warning.PartialParameters, first.Vars[recipe].node.Place, "%s is not set for %s, but the recipe uses this value for all its hosts", recipe, inv.hosts[i].Name)
 	}
 	return nil
 }

@@ -47,7 +47,7 @@ func TestParametersThatOnlySomeHostsHave(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := inv.Parameters("r", new(int)); err != nil || said != "hosts:1: r is not set for b, but the recipe uses this value for all its hosts" {
+	if err := inv.Parameters("r", new(int)); err != nil || said != "hosts:1: r is not set for b, but the recipe uses this value for all its hosts [partial-parameters]" {
 		t.Errorf("%v, %q", err, said)
 	}
 }

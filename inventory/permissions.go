@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/fileowner"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // readText returns the text of a file, and remembers whether other users can change it.
@@ -27,7 +28,7 @@ func (d *draft) warnOfExposed() {
 	if n := len(d.exposed) - 1; n > 0 {
 		others = fmt.Sprintf(" (and %d more)", n)
 	}
-	d.warn(value.Place{File: d.exposed[0] + others}, "%s", fileowner.Exposure(d.exposed[0]))
+	d.warn(warning.FilePermissions, value.Place{File: d.exposed[0] + others}, "%s", fileowner.Exposure(d.exposed[0]))
 }
 
 // planted reports whether another user has put a file into a directory that everyone can
@@ -39,7 +40,7 @@ func (d *draft) planted(path string) bool {
 		return false
 	}
 	if dir, err := os.Stat(filepath.Dir(path)); err == nil && dir.Mode()&os.ModeSticky != 0 {
-		d.warn(value.Place{File: path}, "ignored, because it belongs to %s and every user can write to its directory", fileowner.Name(uid))
+		d.warn(warning.FilePermissions, value.Place{File: path}, "ignored, because it belongs to %s and every user can write to its directory", fileowner.Name(uid))
 	} else {
 		d.fault(value.Place{File: path}.Errorf("it belongs to %s and every user can write to its directory; if you trust it, fix this with chmod o-w %s", fileowner.Name(uid), filepath.Dir(path)))
 	}

@@ -29,9 +29,9 @@ func TestWarnOfFilesThatOthersCanChange(t *testing.T) {
 	}
 	expect()
 	set("group_vars/all.yml", 0o646)
-	expect("group_vars/all.yml: other users can edit it to run commands as you (mode 0646); fix this with chmod go-w")
+	expect("group_vars/all.yml: other users can edit it to run commands as you (mode 0646); fix this with chmod go-w [file-permissions]")
 	set("hosts", 0o666)
-	expect("hosts (and 1 more): other users can edit it to run commands as you (mode 0666); fix this with chmod go-w")
+	expect("hosts (and 1 more): other users can edit it to run commands as you (mode 0666); fix this with chmod go-w [file-permissions]")
 }
 
 // Only root can give files away.
@@ -58,11 +58,11 @@ func TestWarnOfFilesOfOthers(t *testing.T) {
 		mode      os.FileMode
 		want      []string
 	}{
-		"another user's":              {want: []string{"hosts: it belongs to user 64321, who can edit it to run commands as you; fix this with chown"}, mode: 0o644},
+		"another user's":              {want: []string{"hosts: it belongs to user 64321, who can edit it to run commands as you; fix this with chown [file-permissions]"}, mode: 0o644},
 		"the user behind sudo":        {sudo: uid, mode: 0o644},
 		"a checkout in a container":   {directory: uid, mode: 0o644},
 		"for a group of the user":     {directory: uid, group: uid, mode: 0o664},
-		"for a group of more members": {directory: uid, group: 100, mode: 0o664, want: []string{"hosts: other users can edit it to run commands as you (mode 0664); fix this with chmod go-w"}},
+		"for a group of more members": {directory: uid, group: 100, mode: 0o664, want: []string{"hosts: other users can edit it to run commands as you (mode 0664); fix this with chmod go-w [file-permissions]"}},
 	} {
 		t.Setenv("SUDO_UID", strconv.Itoa(c.sudo))
 		own(".", c.directory, 0)

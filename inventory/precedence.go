@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // precedence finds variables that Ansible would resolve differently: it lets group_vars
@@ -67,6 +68,6 @@ func (p *precedence) warn(h *draftHost, groups []string) {
 			continue
 		}
 		p.told[between] = true
-		p.draft.warn(ours.Place, "%s of group %s overrides %s, because that group is closer to the host; Ansible would use the value from group_vars", name, of, theirs.Place)
+		p.draft.warn(warning.AnsibleDifference, ours.Place, "%s of group %s overrides %s, because that group is closer to the host; Ansible would use the value from group_vars", name, of, theirs.Place)
 	}
 }

@@ -24,7 +24,7 @@ func TestWarnOfPrecedence(t *testing.T) {
 	write(t, "group_vars/all.yml", "user: alice\nsame: 1\n")
 	write(t, "group_vars/site.yml", "user: bob\nweaker: file\n")
 	write(t, "group_vars/web.yml", "both: file\n")
-	want := []string{"hosts:9: user of group web overrides group_vars/site.yml:1, because that group is closer to the host; Ansible would use the value from group_vars"}
+	want := []string{"hosts:9: user of group web overrides group_vars/site.yml:1, because that group is closer to the host; Ansible would use the value from group_vars [ansible-difference]"}
 	if got := warnings(t); !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
@@ -47,7 +47,7 @@ func TestUngroupedIsNoChild(t *testing.T) {
 			t.Errorf("%s: %v, %v, want %s", group, namesOf(hosts), err, want)
 		}
 	}
-	want := []string{`hosts:5: ignoring group "ungrouped" as a child of "site": it only contains hosts without a group`}
+	want := []string{`hosts:5: ignoring group "ungrouped" as a child of "site": it only contains hosts without a group [ignored-inventory]`}
 	if got := warnings(t); !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}
@@ -58,7 +58,7 @@ func TestUngroupedIsNoChild(t *testing.T) {
 func TestWarnOfPorts(t *testing.T) {
 	t.Chdir(t.TempDir())
 	write(t, "hosts", "[web]\nw1\nw2:22\n[db]\nw1:2222\nw2:22\n")
-	want := []string{"hosts:5: w1 gets port 2222; with Ansible, only the first line that names a host can set its port like this"}
+	want := []string{"hosts:5: w1 gets port 2222; with Ansible, only the first line that names a host can set its port like this [ansible-difference]"}
 	if got := warnings(t); !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}
@@ -74,7 +74,7 @@ func TestWarnOfVarsInTheWorkingDirectory(t *testing.T) {
 	var got []string
 	from := Sources{Warn: func(warning string) { got = append(got, warning) }}
 	for source, want := range map[string][]string{
-		"hosts": nil, "./hosts": nil, "h,": nil, "prod": {"group_vars: ignored, because it is not next to the inventory; Ansible would read it and give it precedence"},
+		"hosts": nil, "./hosts": nil, "h,": nil, "prod": {"group_vars: ignored, because it is not next to the inventory; Ansible would read it and give it precedence [ansible-difference]"},
 	} {
 		got = nil
 		if _, err := from.Load(source); err != nil || !slices.Equal(got, want) {

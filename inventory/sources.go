@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Sources configures how to read values that an inventory references but does not
@@ -41,7 +42,7 @@ type Sources struct {
 	Secret func(name string) (string, error)
 
 	// Warn receives warnings about likely mistakes and differences from Ansible. Each starts
-	// with a file and line. It may be nil.
+	// with a file and line, and ends with the name of its kind in brackets. It may be nil.
 	Warn func(warning string)
 
 	// VaultPasswords returns the ansible-vault passwords. It is called once, on first use,
@@ -65,9 +66,9 @@ type Sources struct {
 	User string
 }
 
-func (s Sources) warn(at value.Place, format string, args ...any) {
+func (s Sources) warn(name warning.Name, at value.Place, format string, args ...any) {
 	if s.Warn != nil {
-		s.Warn(at.Errorf(format, args...).Error())
+		s.Warn(name.Label(at.Errorf(format, args...).Error()))
 	}
 }
 

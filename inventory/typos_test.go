@@ -27,12 +27,12 @@ ansible_root: /srv
 possible_host: h
 `)
 	want := []string{
-		`hosts:7: unknown connection variable ANSIBLE_PORT (did you mean "ansible_port"?)`,
-		`hosts:6: unknown connection variable ansible-user (did you mean "ansible_user"?)`,
-		`hosts:2: unknown connection variable ansible_conection (did you mean "ansible_connection"?)`,
-		`group_vars/all.yml:2: unknown connection variable ansible_hots (did you mean "ansible_host"?)`,
-		`hosts:8: unknown connection variable ansible_pass (did you mean "ansible_password"?)`,
-		`hosts:5: unknown connection variable ansible_ssh_usr (did you mean "ansible_ssh_user"?)`,
+		`hosts:7: unknown connection variable ANSIBLE_PORT (did you mean "ansible_port"?) [unused-variable]`,
+		`hosts:6: unknown connection variable ansible-user (did you mean "ansible_user"?) [unused-variable]`,
+		`hosts:2: unknown connection variable ansible_conection (did you mean "ansible_connection"?) [unused-variable]`,
+		`group_vars/all.yml:2: unknown connection variable ansible_hots (did you mean "ansible_host"?) [unused-variable]`,
+		`hosts:8: unknown connection variable ansible_pass (did you mean "ansible_password"?) [unused-variable]`,
+		`hosts:5: unknown connection variable ansible_ssh_usr (did you mean "ansible_ssh_user"?) [unused-variable]`,
 	}
 	if got := warnings(t); !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
@@ -47,7 +47,7 @@ possible_host: h
 	if _, err := inv.WithExtra("ansible_usr=root"); err != nil {
 		t.Fatal(err)
 	}
-	if want := []string{`-e: unknown connection variable ansible_usr (did you mean "ansible_user"?)`}; !slices.Equal(said, want) {
+	if want := []string{`-e: unknown connection variable ansible_usr (did you mean "ansible_user"?) [unused-variable]`}; !slices.Equal(said, want) {
 		t.Errorf("of the command line: %q", said)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/fileowner"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // readVarsDirs reads group_vars and host_vars next to an inventory or, with play, next to
@@ -20,7 +21,7 @@ import (
 func (d *draft) readVarsDirs(base string, play bool) {
 	d.env.origin.dirs = append(slices.Clip(d.env.origin.dirs), varsDir{base, play})
 	if dir := filepath.Join(base, "vars_plugins"); ansiblecfg.HasPlugins(dir) {
-		d.warn(value.Place{File: dir}, "%s", ansiblecfg.NoVarsPlugins)
+		d.warn(warning.AnsibleDifference, value.Place{File: dir}, "%s", ansiblecfg.NoVarsPlugins)
 	}
 	if dir := filepath.Join(base, "group_vars"); !isAbsent(dir) && !d.planted(dir) {
 		for _, name := range d.order {
@@ -51,7 +52,7 @@ func (d *draft) readPlayDirs(read []string) {
 		switch {
 		case len(found) == 0, slices.ContainsFunc(read, func(other string) bool { return sameFile(dir, other) }):
 		case fileowner.WorldWritable(dir):
-			d.warn(value.Place{File: strings.Join(found, ", ")}, fileowner.IgnoredInPublic)
+			d.warn(warning.FilePermissions, value.Place{File: strings.Join(found, ", ")}, fileowner.IgnoredInPublic)
 		default:
 			d.readVarsDirs(dir, true)
 			read = []string{dir}
@@ -83,7 +84,7 @@ func (d *draft) warnOfVarsDir(dir string, bases []string, known func(name string
 	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
 		return known(e.Name()) || known(strings.TrimSuffix(e.Name(), filepath.Ext(e.Name())))
 	}) {
-		d.warn(value.Place{File: dir}, "ignored, because it is not next to the inventory; Ansible would read it and give it precedence")
+		d.warn(warning.AnsibleDifference, value.Place{File: dir}, "ignored, because it is not next to the inventory; Ansible would read it and give it precedence")
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // readGroups reads an inventory in Ansible's YAML format: groups by name, each
@@ -67,7 +68,7 @@ func (d *draft) readGroup(group value.Entry) {
 			}
 		default:
 			if d.scripted && spelling.Nearest(section.Key, sections) == "" { // users cannot always fix a script's output
-				d.warn(section.Place, "group %q: %q is ignored; a group has hosts, vars and children", group.Key, section.Key)
+				d.warn(warning.IgnoredInventory, section.Place, "group %q: %q is ignored; a group has hosts, vars and children", group.Key, section.Key)
 				continue
 			}
 			key := secret.WithoutValue(section.Key)

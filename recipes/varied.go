@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/go-multierror"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -157,7 +158,7 @@ func (all builds) relevant(each []*built) ([]*built, error) {
 		case needed || !b.Unset && !errors.Is(b.err, inventory.ErrRequired):
 			return nil, b.fault(b.err)
 		case !b.Unset:
-			all.play.Warn("%s gets no tasks: %v", b.Origin, b.err)
+			all.play.Warn("%s", warning.PartialParameters.Labelf("%s gets no tasks: %v", b.Origin, b.err))
 		}
 	}
 	switch {
@@ -198,7 +199,7 @@ func (all builds) checkUnset(stages []*Stage) error {
 		}
 	}
 	if left != nil {
-		all.play.Warn("%s is not set for %s, and the recipe's defaults give them no tasks; to share a value, set it under \"all: vars: %[1]s:\"", all.variable, strings.Join(left, ", "))
+		all.play.Warn("%s", warning.PartialParameters.Labelf("%s is not set for %s, and the recipe's defaults give them no tasks; to share a value, set it under \"all: vars: %[1]s:\"", all.variable, strings.Join(left, ", ")))
 	}
 	return nil
 }

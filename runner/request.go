@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/oneoff"
 	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/secrets"
@@ -140,7 +141,11 @@ func (q *request) ssh(ctx context.Context) *sshx.Dialer {
 	return &sshx.Dialer{
 		Inventory: o.Bastion, Signers: o.Signers, HostKeys: o.HostKeys, Operator: o.Actor, Config: q.sshConfig,
 		Authority: func(name string) (ssh.Signer, error) { return q.secrets.CA(ctx, name) },
-		Warn:      func(warning string) { q.warn(errors.New(q.mask.Text(warning))) },
+		Warn: func(text string) {
+			if !q.accepts("", warning.SSHSetup) {
+				q.warn(errors.New(q.mask.Text(text)))
+			}
+		},
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Config holds the settings that hrun understands. Paths are absolute, and what is
@@ -58,9 +59,9 @@ type Reader struct {
 	Warn    func(warning string) // may be nil
 }
 
-func (r Reader) warn(at value.Place, format string, args ...any) {
+func (r Reader) warn(name warning.Name, at value.Place, format string, args ...any) {
 	if r.Warn != nil {
-		r.Warn(at.Errorf(format, args...).Error())
+		r.Warn(name.Label(at.Errorf(format, args...).Error()))
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 const configName = "ansible.cfg"
@@ -34,13 +35,13 @@ func (r Reader) Find() string {
 		if path := readable(named); path != "" {
 			return path
 		}
-		r.warn(value.Place{File: "ANSIBLE_CONFIG"}, "ignored, because %s cannot be read", named)
+		r.warn(warning.IgnoredSetting, value.Place{File: "ANSIBLE_CONFIG"}, "ignored, because %s cannot be read", named)
 	}
 	if path := readable(configName); path != "" {
 		if !fileowner.WorldWritable(".") {
 			return path
 		}
-		r.warn(value.Place{File: configName}, "%s, or name the file in ANSIBLE_CONFIG", fileowner.IgnoredInPublic)
+		r.warn(warning.FilePermissions, value.Place{File: configName}, "%s, or name the file in ANSIBLE_CONFIG", fileowner.IgnoredInPublic)
 	}
 	return cmp.Or(readable("~/.ansible.cfg"), readable("/etc/ansible/ansible.cfg"))
 }
@@ -60,7 +61,7 @@ func (r Reader) readConfigFile(file string) (map[configKey]value.Node, error) {
 		return nil, err
 	}
 	if why := fileowner.Exposure(file); why != "" {
-		r.warn(value.Place{File: file}, "%s", why)
+		r.warn(warning.FilePermissions, value.Place{File: file}, "%s", why)
 	}
 	written := map[configKey]value.Node{}
 	var key configKey

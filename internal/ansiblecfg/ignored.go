@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // ignoredSetting is a setting that decides which hosts, user or values Ansible works with, and
@@ -82,7 +83,7 @@ func (r Reader) warnOfIgnored(written map[configKey]value.Node, settings []ignor
 	for _, u := range settings {
 		n, key, ok := option{sections: u.sections, key: u.key, variables: u.variables}.find(written, r.Getenv)
 		if ok && (u.matters == nil || u.matters(n)) {
-			r.warn(n.Place, "%s has no effect: %s", key, u.instead)
+			r.warn(warning.IgnoredSetting, n.Place, "%s has no effect: %s", key, u.instead)
 		}
 	}
 }

@@ -1,7 +1,7 @@
 // Package warning names the built-in warnings, so that an inventory can accept them.
 //
-// Recipes and tasks pass warnings as plain text, so the name travels at the end of that text,
-// in brackets. The runner takes it off again.
+// Warnings are passed around as plain text, so the name travels at the end of that text, in
+// brackets. The runner and the command take it off again.
 package warning
 
 import (
@@ -20,6 +20,8 @@ type Name string
 
 // The names; docs/warnings.md explains each.
 const (
+	AnsibleDifference    Name = "ansible-difference"
+	AnsibleVersion       Name = "ansible-version"
 	BastionKey           Name = "bastion-key"
 	CAExpiry             Name = "ca-expiry"
 	ClusterOverride      Name = "cluster-override"
@@ -27,29 +29,40 @@ const (
 	DatabaseEncoding     Name = "database-encoding"
 	DecimalMode          Name = "decimal-mode"
 	DefaultStatsPassword Name = "default-stats-password"
+	DuplicateKey         Name = "duplicate-key"
 	ExperimentalProvider Name = "experimental-provider"
+	FactCache            Name = "fact-cache"
 	FenceRace            Name = "fence-race"
 	FencingOff           Name = "fencing-off"
+	FilePermissions      Name = "file-permissions"
 	FirewalldClients     Name = "firewalld-clients"
 	FirewalldConflict    Name = "firewalld-conflict"
 	GitOverHTTP          Name = "git-over-http"
 	HAProxyDuplicateName Name = "haproxy-duplicate-name"
 	HAProxyFragments     Name = "haproxy-fragments"
+	IgnoredInventory     Name = "ignored-inventory"
+	IgnoredSetting       Name = "ignored-setting"
 	LeftoverHandler      Name = "leftover-handler"
 	LinkDown             Name = "link-down"
 	MaintenanceMode      Name = "maintenance-mode"
+	MissingHandler       Name = "missing-handler"
 	NameResolution       Name = "name-resolution"
 	NoCrashTest          Name = "no-crash-test"
+	NoMatch              Name = "no-match"
 	NoStandby            Name = "no-standby"
 	OutsideLimit         Name = "outside-limit"
 	PackageLists         Name = "package-lists"
 	PartialCluster       Name = "partial-cluster"
+	PartialParameters    Name = "partial-parameters"
 	PasswordlessSudo     Name = "passwordless-sudo"
+	PlaybookCheck        Name = "playbook-check"
+	PlaybookTask         Name = "playbook-task"
 	RepositoryEnabled    Name = "repository-enabled"
 	SecretPlaceholder    Name = "secret-placeholder"
 	ServiceInterruption  Name = "service-interruption"
 	SharedRouterID       Name = "shared-router-id"
 	SplitBrain           Name = "split-brain"
+	SSHSetup             Name = "ssh-setup"
 	StageFailed          Name = "stage-failed"
 	SysctlAtBoot         Name = "sysctl-at-boot"
 	UnencryptedCA        Name = "unencrypted-ca"
@@ -58,17 +71,20 @@ const (
 	UnkilledScript       Name = "unkilled-script"
 	UnreachableAccount   Name = "unreachable-account"
 	UnusedCASetting      Name = "unused-ca-setting"
+	UnusedVariable       Name = "unused-variable"
 )
 
 // Names returns all names, sorted.
 func Names() []Name {
 	return []Name{
-		BastionKey, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode, DefaultStatsPassword, ExperimentalProvider,
-		FenceRace, FencingOff, FirewalldClients, FirewalldConflict, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments,
-		LeftoverHandler, LinkDown, MaintenanceMode, NameResolution, NoCrashTest, NoStandby, OutsideLimit, PackageLists,
-		PartialCluster, PasswordlessSudo, RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID,
-		SplitBrain, StageFailed, SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript,
-		UnreachableAccount, UnusedCASetting,
+		AnsibleDifference, AnsibleVersion, BastionKey, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
+		DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
+		FirewalldClients, FirewalldConflict, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, IgnoredInventory,
+		IgnoredSetting, LeftoverHandler, LinkDown, MaintenanceMode, MissingHandler, NameResolution, NoCrashTest, NoMatch,
+		NoStandby, OutsideLimit, PackageLists, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
+		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
+		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnreachableAccount, UnusedCASetting,
+		UnusedVariable,
 	}
 }
 
@@ -82,6 +98,14 @@ func (n Name) Label(text string) string {
 
 // Labelf is like Label, and formats the text.
 func (n Name) Labelf(format string, args ...any) string { return n.Label(fmt.Sprintf(format, args...)) }
+
+// Fallback labels a warning, unless it already has a name.
+func (n Name) Fallback(text string) string {
+	if _, own := Split(text); own != "" {
+		return text
+	}
+	return n.Label(text)
+}
 
 // Split undoes [Name.Label]. The name is empty if the warning has none.
 func Split(labeled string) (text string, name Name) {

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 )
@@ -65,7 +66,7 @@ func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.H
 // report returns what is certain to fail, and warns of what may.
 func (f *preflight) report(p *recipes.Play, startAt string) error {
 	hostless := !slices.ContainsFunc(f.plays, func(tree *project.Play) bool { return len(f.hosts[tree]) > 0 })
-	warning, err := lint.Report(lint.Checker{
+	doubts, err := lint.Report(lint.Checker{
 		Walker: f.walker, Modules: interp.Modules(), Lookup: lookup.Exists, Bridge: f.bridge,
 		BecomeMethods: []string{"sudo", "su", "doas"}, Connections: []string{"ssh", "local", "smart", "paramiko", "paramiko_ssh", "docker", "podman"},
 		// Without any hosts, this can only be a check of the syntax.
@@ -74,12 +75,12 @@ func (f *preflight) report(p *recipes.Play, startAt string) error {
 			return slices.ContainsFunc(f.hosts[tree], func(h inventory.Host) bool { return h.Connection.Kind == inventory.Local })
 		},
 	}.Check(f.plays))
-	if warning != "" {
-		p.Warn("%s", warning)
+	if doubts != "" {
+		p.Warn("%s", warning.PlaybookCheck.Label(doubts))
 	}
 	for _, tag := range f.filter.Tags {
 		if !f.opaque && !slices.Contains(f.tags, tag) && !slices.Contains([]string{"all", "tagged", "untagged", recipes.Always, recipes.Never}, tag) {
-			p.Warn("no task of the playbook has the tag %q%s", tag, spelling.Suggestion(spelling.Nearest(tag, f.tags)))
+			p.Warn("%s", warning.NoMatch.Labelf("no task of the playbook has the tag %q%s", tag, spelling.Suggestion(spelling.Nearest(tag, f.tags))))
 		}
 	}
 	if startAt != "" && !f.opaque && !slices.ContainsFunc(f.names, func(name string) bool {

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // The walker knows which handlers are notified. The host also has a marker for each, written
@@ -139,7 +140,7 @@ func (c *call) notified(k *keywords) (all []int, missing error) {
 	}
 	if missing != nil && c.run.options.Settings.MissingHandlersWarn {
 		if c.ahead == nil && !c.hidden() {
-			c.run.warn(missing.Error())
+			c.run.warn(warning.MissingHandler.Label(missing.Error()))
 		}
 		return all, nil
 	}
@@ -252,7 +253,7 @@ func (w *walker) runHandler(i int, at *scope) error {
 		return err
 	}
 	if left := sc.carryover; left != nil && left.undefined != nil {
-		w.driver.Warn(fmt.Sprintf("an earlier run left the handler %q pending, but this run lacks a value for it, so it stays pending; pass the value with -e (%v)",
+		w.driver.Warn(warning.LeftoverHandler.Labelf("an earlier run left the handler %q pending, but this run lacks a value for it, so it stays pending; pass the value with -e (%v)",
 			sc.qualified(handlerName(h.task)), left.undefined))
 		return nil
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -62,8 +63,8 @@ func (h *host) do(to *target, ts []tasks.Task) (o module.Outcome, err error) {
 		if to.local && (o.Planned && !s.DryRun && !s.Harmless || isUnknown(err)) {
 			c.pend(&c.run.localPending)
 		}
-		if o.Change.Warning != "" {
-			c.warnings = append(c.warnings, o.Change.Warning)
+		if text, _ := warning.Split(o.Change.Warning); text != "" {
+			c.warnings = append(c.warnings, text)
 		}
 		c.marked = c.marked || len(s.Notify) > 0 && (err != nil || o.Changed && !o.Planned)
 		if err != nil {

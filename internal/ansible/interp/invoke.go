@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // invoke runs the module once. The result is never nil.
@@ -94,7 +95,7 @@ func (c *call) dispatch() (module.Result, error) {
 	}
 	for _, param := range m.NoEffect {
 		if args.Has(param) && c.ahead == nil {
-			c.run.warn(fmt.Sprintf("the argument %s of %s has no effect in hrun", param, m.Names[0]))
+			c.run.warn(warning.IgnoredSetting.Labelf("the argument %s of %s has no effect in hrun", param, m.Names[0]))
 		}
 	}
 	var result module.Result

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -16,6 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -143,7 +143,7 @@ func (p *Play) match() ([]string, error) {
 	k := keywords{view: p.view()}
 	pattern, order := strings.Join(k.strings(p.tree.Hosts), ","), k.text(p.tree.Order)
 	if _, unknown := errors.AsType[jinja.Unknown](k.err); unknown {
-		p.run.warn(fmt.Sprintf("%s: the hosts of this play are not checked: %v", p.tree.Place, k.err))
+		p.run.warn(warning.PlaybookCheck.Labelf("%s: the hosts of this play are not checked: %v", p.tree.Place, k.err))
 		return nil, nil
 	} else if k.err != nil {
 		return nil, k.err
@@ -155,7 +155,7 @@ func (p *Play) match() ([]string, error) {
 		return nil, p.tree.Place.Errorf("%w", err)
 	}
 	if len(names) == 0 && p.run.engine() != nil && !p.run.hostsPending.Load() {
-		p.run.warn(fmt.Sprintf("%s: no host matches %q, so the play is skipped", p.tree.Place, pattern))
+		p.run.warn(warning.NoMatch.Labelf("%s: no host matches %q, so the play is skipped", p.tree.Place, pattern))
 	}
 	switch names = slices.Clone(names); order {
 	case "", "inventory", "reverse_inventory":

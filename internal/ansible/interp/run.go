@@ -34,6 +34,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -176,13 +177,14 @@ func (r *Run) engine() program.Driver {
 	return r.driver
 }
 
-func (r *Run) warn(warning string) {
+func (r *Run) warn(text string) {
+	text = warning.PlaybookTask.Fallback(text)
 	switch d := r.engine(); {
 	case r.muted.Load():
 	case d != nil:
-		d.Warn(warning)
+		d.Warn(text)
 	default:
-		r.options.Warn(warning)
+		r.options.Warn(text)
 	}
 }
 

@@ -1,11 +1,11 @@
 package project
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // ShortName returns the name of a module without its collection, if hrun may have the
@@ -44,7 +44,7 @@ func (ld *load) call(t *Task, action value.Entry, args value.Node) bool {
 	}
 	for i, n := range t.Args {
 		if isCommand(t.Module) && has(n, "warn") {
-			ld.warn(fmt.Sprintf("%s: Ansible has removed the argument warn, and it has no effect", get(n, "warn").Place))
+			ld.warn(warning.AnsibleVersion.Labelf("%s: Ansible has removed the argument warn, and it has no effect", get(n, "warn").Place))
 			t.Args[i] = without(n, "warn")
 		}
 	}

@@ -1,11 +1,11 @@
 package project
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // ownArgs merges the arguments of an import or an include, leaving out templates of them.
@@ -151,7 +151,7 @@ func (ld *load) dynamic(t *Task, keywords value.Node, s scope) {
 // oldInclude translates include, which is static where it can be, takes variables as
 // arguments, and always passes its keywords on.
 func (ld *load) oldInclude(t *Task, written value.Node, s scope) *Task {
-	ld.warn(fmt.Sprintf("%s: Ansible has removed include; use import_tasks or include_tasks", t.Place))
+	ld.warn(warning.AnsibleVersion.Labelf("%s: Ansible has removed include; use import_tasks or include_tasks", t.Place))
 	args := ownArgs(t)
 	file := get(args, FreeForm)
 	if file.Kind == value.Null {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // fields maps the keywords of a mapping to where their values go. A **value.Node takes the
@@ -92,7 +93,7 @@ func (ld *load) common(k *Keywords, s *scope) fields {
 		"collections":     func(e value.Entry) { s.collections = slices.Concat(texts(e.Value), s.collections) },
 		"debugger": func(e value.Entry) {
 			if e.Value.Text != "never" {
-				ld.warn(fmt.Sprintf("%s: debugger has no effect", e.Place))
+				ld.warn(warning.IgnoredSetting.Labelf("%s: debugger has no effect", e.Place))
 			}
 		},
 		"become": ld.boolean(&k.Become), "become_user": &k.BecomeUser, "become_method": &k.BecomeMethod,

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // The limits of one playbook, or of one dynamic include.
@@ -337,5 +338,5 @@ func (l *Loader) parse(path string) (value.Node, error) {
 	if data = input.Text(data); strings.HasPrefix(string(data), value.VaultHeader) {
 		return value.Node{}, fmt.Errorf("%s: %w", name, value.ErrNoVaultPassword)
 	}
-	return value.ParseLenientYAML(data, value.Place{File: name, Base: filepath.Dir(path)}, l.warn)
+	return value.ParseLenientYAML(data, value.Place{File: name, Base: filepath.Dir(path)}, func(text string) { l.warn(warning.DuplicateKey.Label(text)) })
 }

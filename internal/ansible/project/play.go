@@ -1,7 +1,6 @@
 package project
 
 import (
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -9,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // playbook returns the plays of a file. Outer has the keywords of the imports that lead to it.
@@ -66,7 +66,7 @@ func importsPlaybook(e value.Entry) bool {
 
 func (ld *load) importPlaybook(n value.Node, e value.Entry, dir string, outer Keywords) []*Play {
 	if ShortName(e.Key) == "include" {
-		ld.warn(fmt.Sprintf("%s: Ansible has removed include; use import_playbook", e.Place))
+		ld.warn(warning.AnsibleVersion.Labelf("%s: Ansible has removed include; use import_playbook", e.Place))
 	}
 	var k Keywords
 	s := scope{play: &Play{Dir: dir}, into: &Included{}}
@@ -75,7 +75,7 @@ func (ld *load) importPlaybook(n value.Node, e value.Entry, dir string, outer Ke
 	ld.only("import_playbook", n, f)
 	for _, other := range without(n, e.Key, "name", "when", "tags", "vars").Pairs {
 		if f[other.Key] != nil {
-			ld.warn(fmt.Sprintf("%s: %s has no effect on import_playbook, as in Ansible", other.Place, other.Key))
+			ld.warn(warning.IgnoredSetting.Labelf("%s: %s has no effect on import_playbook, as in Ansible", other.Place, other.Key))
 		}
 	}
 	k.inherit(outer)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // taskFile returns the tasks of a file. The path is "" if it was not found.
@@ -68,7 +69,7 @@ func (ld *load) task(n value.Node, s scope) *Task {
 	if t.Module == "import_tasks" || t.Module == "import_role" {
 		for _, key := range []string{"register", "changed_when", "failed_when", "until", "retries", "delay", "async", "poll", "listen"} {
 			if has(n, key) {
-				ld.warn(fmt.Sprintf("%s: %s has no effect on %s, as in Ansible", get(n, key).Place, key, t.Module))
+				ld.warn(warning.IgnoredSetting.Labelf("%s: %s has no effect on %s, as in Ansible", get(n, key).Place, key, t.Module))
 			}
 		}
 	}

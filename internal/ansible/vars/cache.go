@@ -12,6 +12,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // factCache keeps facts between runs, in a JSON file for each host. A fault of it is only a
@@ -95,7 +96,7 @@ func (r *Run) CacheFacts(host string) {
 	r.cache.faults = nil
 	r.cache.mu.Unlock()
 	for _, fault := range faults {
-		r.warn(fault)
+		r.warn(warning.FactCache.Label(fault))
 	}
 }
 

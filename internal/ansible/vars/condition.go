@@ -6,6 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Condition evaluates when, until and the like. All items of a list must hold.
@@ -19,7 +20,7 @@ func (v *View) Condition(n value.Node) (bool, error) {
 		return true, nil
 	}
 	if n.Kind == value.Null && n.Form == value.AsWritten || n.Kind == value.Text && strings.TrimSpace(n.Text) == "" {
-		v.warn(n.Place, "an empty condition is true here, but an error in Ansible 2.19 and later")
+		v.warn(warning.AnsibleVersion, n.Place, "an empty condition is true here, but an error in Ansible 2.19 and later")
 		return true, nil
 	}
 	got, err := v.expression(n)
@@ -28,7 +29,7 @@ func (v *View) Condition(n value.Node) (bool, error) {
 	}
 	holds, err := jinja.Truth(got)
 	if _, ok := got.(bool); !ok && err == nil && !v.legacy {
-		v.warn(n.Place, "this condition is %s, which is an error in Ansible 2.19 and later; compare it, or add | bool", describe(got))
+		v.warn(warning.AnsibleVersion, n.Place, "this condition is %s, which is an error in Ansible 2.19 and later; compare it, or add | bool", describe(got))
 	}
 	return holds, located(n.Place, err)
 }

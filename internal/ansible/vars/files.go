@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/source"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // maxFile limits the files that are read into memory, in bytes.
@@ -51,7 +52,8 @@ func (r *Run) ReadYAML(path string) (value.Node, error) {
 	if err != nil {
 		return value.Node{}, err
 	}
-	root, err := value.ParseLenientYAML(input.Text(content), value.Place{File: path, Base: filepath.Dir(path), Sealed: decrypted}, r.warn)
+	duplicate := func(text string) { r.warn(warning.DuplicateKey.Label(text)) }
+	root, err := value.ParseLenientYAML(input.Text(content), value.Place{File: path, Base: filepath.Dir(path), Sealed: decrypted}, duplicate)
 	if err != nil {
 		return value.Node{}, err
 	}

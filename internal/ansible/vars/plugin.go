@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/source"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // plugin returns the filter or the test in Python that a name stands for, or nil.
@@ -174,4 +175,4 @@ func (s PluginScope) SearchPath() []string {
 }
 
 // Warn shows a warning once in a run.
-func (s PluginScope) Warn(warning string) { s.View.warn(s.Place, "%s", warning) }
+func (s PluginScope) Warn(text string) { s.View.warn(warning.PlaybookTask, s.Place, "%s", text) }

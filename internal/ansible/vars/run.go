@@ -10,7 +10,6 @@ package vars
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"os/exec"
 	"strings"
 	"sync"
@@ -21,6 +20,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/source"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -97,7 +97,7 @@ func (r *Run) Confined() bool { return r.resolver.Confined }
 func (r *Run) Match(pattern string) ([]string, error) {
 	hosts, unmatched, err := r.roster.Match(pattern)
 	for _, part := range unmatched {
-		r.warn(fmt.Sprintf("the pattern %q matches no host, and is ignored", part))
+		r.warn(warning.NoMatch.Labelf("the pattern %q matches no host, and is ignored", part))
 	}
 	return hosts, err
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // isTemplate is stricter than an inventory: a delimiter that is not closed is an error, and
@@ -62,7 +63,7 @@ func (v *View) environment(at value.Place) jinja.Environment {
 		Conceal:   v.run.secrets.add,
 		Decrypted: v.run.isDecrypted,
 		Load:      v.loader(""),
-		Warn:      func(warning string) { v.warn(at, "%s", warning) },
+		Warn:      func(text string) { v.warn(warning.PlaybookTask, at, "%s", text) },
 		Volatile:  v.volatile,
 	}
 }
@@ -128,9 +129,9 @@ func (v *View) compare(at value.Place, got any, err error, run func(jinja.Enviro
 		now, before = before, now
 	}
 	if now == before {
-		v.warn(at, "this has another value in Ansible 2.19 and later than in 2.18")
+		v.warn(warning.AnsibleVersion, at, "this has another value in Ansible 2.19 and later than in 2.18")
 	} else {
-		v.warn(at, "this is %s in Ansible 2.19 and later, but %s in 2.18", now, before)
+		v.warn(warning.AnsibleVersion, at, "this is %s in Ansible 2.19 and later, but %s in 2.18", now, before)
 	}
 }
 

@@ -281,7 +281,7 @@ func TestDifferences(t *testing.T) {
 			v := w.play(vars.State{}, "n: 4710\nnext: '{{ n + 1 }}'\nsame: 'x{{ n }}'\ndice: 'x{{ 99999 | random }}'\nrun: \"{{ lookup('pipe', 'echo x >>ran; echo y') }}\"")
 			values(t, v, "[next | int, same, dice | first, run]", "[4711, 'x4710', 'x', 'y']")
 		}
-		if want := []string{"play.yml:2: this is a number in Ansible 2.19 and later, but text in 2.18"}; !slices.Equal(w.warnings, want) {
+		if want := []string{"play.yml:2: this is a number in Ansible 2.19 and later, but text in 2.18 [ansible-version]"}; !slices.Equal(w.warnings, want) {
 			t.Errorf("warnings: %q", w.warnings)
 		}
 		if ran, _ := os.ReadFile(w.dir + "/ran"); string(ran) != "x\nx\n" {

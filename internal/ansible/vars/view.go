@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -97,9 +98,9 @@ func (v *View) volatile() {
 	}
 }
 
-func (v *View) warn(at value.Place, format string, args ...any) {
+func (v *View) warn(name warning.Name, at value.Place, format string, args ...any) {
 	if !v.quiet {
-		v.run.warn(at.Errorf(format, args...).Error())
+		v.run.warn(name.Label(at.Errorf(format, args...).Error()))
 	}
 }
 
@@ -161,7 +162,7 @@ func (v *View) Terms(n value.Node) ([]any, error) {
 func (v *View) spelled(at value.Place, got any) any {
 	if text, ok := asText(got); ok {
 		if parsed, ok := jinja.Literal(text); ok {
-			v.warn(at, "this is text that spells %s; Ansible 2.19 and later do not convert it", describe(parsed))
+			v.warn(warning.AnsibleVersion, at, "this is text that spells %s; Ansible 2.19 and later do not convert it", describe(parsed))
 			return parsed
 		}
 	}

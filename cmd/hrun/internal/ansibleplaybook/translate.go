@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/callback"
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 func (c commandLine) lists() callback.Lists {
@@ -62,7 +63,7 @@ func (c commandLine) environment(ctx context.Context, getenv func(string) string
 func (c commandLine) warnings() (all []string) {
 	for _, program := range []string{"sftp", "scp"} {
 		if c.last(program+"-extra-args") != "" {
-			all = append(all, "--"+program+"-extra-args has no effect, since hrun does not run "+program)
+			all = append(all, warning.IgnoredSetting.Label("--"+program+"-extra-args has no effect, since hrun does not run "+program))
 		}
 	}
 	return all

@@ -40,6 +40,15 @@ func TestModulePathAddsToTheConfiguredOne(t *testing.T) {
 	p.expect("ANSIBLE_LIBRARY=configured ansible-playbook -i hosts -M given modules.yml", 0, "ok=2 ")
 }
 
+func TestWarningsShowNoNameButCanBeAccepted(t *testing.T) {
+	p := newProject(t)
+	const line = "ansible-playbook -i hosts local.yml --syntax-check --scp-extra-args=-O"
+	p.expect(line, 0, "does not run scp\n")
+	if out := p.expect(line+" -e hrun_accept_warnings=ignored-setting", 0); strings.Contains(out, "scp") {
+		t.Errorf("the warning is still there:\n%s", out)
+	}
+}
+
 func TestNothingIsIgnoredSilently(t *testing.T) {
 	p := newProject(t)
 	p.expect("ANSIBLE_STDOUT_CALLBACK=awx_display ANSIBLE_CALLBACKS_ENABLED=timer ansible-playbook local.yml --scp-extra-args=-O --sftp-extra-args=-q", 0,

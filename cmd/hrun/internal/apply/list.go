@@ -63,7 +63,9 @@ func printTasks(in *invocation.Invocation, play *recipes.Play, limit func(string
 		}
 	}
 	for _, w := range play.Warnings {
-		fmt.Fprintf(&b, "# warning: %s\n", w)
+		if !in.Accepts(w) {
+			fmt.Fprintf(&b, "# warning: %s\n", w)
+		}
 	}
 	for _, n := range play.Needs() {
 		fmt.Fprintf(&b, "# incomplete until a run gathers the fact %s\n", n)

@@ -3,11 +3,11 @@ package catalog
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/parameter"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -33,9 +33,9 @@ func (c Catalog) Unused(inv *inventory.Inventory, names []string) (warnings []st
 		switch instance := strings.HasPrefix(suggestion, name+"_"); {
 		case other && !instance: // one command line may serve several recipes
 		case suggestion != "":
-			warnings = append(warnings, fmt.Sprintf("%s: %s is not used; did you mean %s?", v.Source, name, suggestion))
+			warnings = append(warnings, warning.UnusedVariable.Labelf("%s: %s is not used; did you mean %s?", v.Source, name, suggestion))
 		case v.Source == "-e":
-			warnings = append(warnings, fmt.Sprintf("-e: %s is not used", name))
+			warnings = append(warnings, warning.UnusedVariable.Labelf("-e: %s is not used", name))
 		}
 	}
 	return warnings

@@ -4,7 +4,6 @@ package console
 
 import (
 	"bufio"
-	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -29,17 +28,13 @@ type Console struct {
 	lines    *bufio.Reader // wraps Stdin, for piped answers
 	secrets  secret.Set    // values to mask
 	deferred []func()      // print messages when the command ends
+	warnings warnings
 }
 
 // Note prints a message to stderr.
 func (c *Console) Note(format string, args ...any) error {
 	_, err := fmt.Fprintf(c.Stderr, "%s: %s\n", c.Name, human.Clean(c.WithName(fmt.Sprintf(format, args...))))
 	return err
-}
-
-// Warn prints a warning to stderr.
-func (c *Console) Warn(warning string) {
-	c.printError(cmp.Or(c.WarningPrefix, "warning: ") + human.Clean(c.WithName(c.Masked(warning))))
 }
 
 // printError prints a message on standard error, fitted to its terminal. The message
@@ -61,8 +56,9 @@ func (c *Console) PrintList(names []string) error {
 // Defer postpones a message until the command ends, so that it does not scroll away.
 func (c *Console) Defer(print func()) { c.deferred = append(c.deferred, print) }
 
-// Flush prints the deferred messages.
+// Flush prints the deferred messages, and the warnings that still wait for an inventory.
 func (c *Console) Flush() {
+	c.Accept(nil)
 	for _, print := range c.deferred {
 		print()
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/console"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -78,10 +79,13 @@ func (f *Inventory) Load(ctx context.Context, in *invocation.Invocation) (*inven
 		return nil, err
 	}
 	in.Mask(console.SecretsOf(inv))
-	if len(f.Extra) == 0 || !in.Config.OwnInventory(f.Files) {
-		return inv, nil
+	if len(f.Extra) > 0 && in.Config.OwnInventory(f.Files) {
+		if inv, err = inv.WithExtra(f.Extra...); err != nil {
+			return nil, err
+		}
 	}
-	return inv.WithExtra(f.Extra...)
+	in.Accept(func(name warning.Name) bool { return warning.Accepted(name, inv.Hosts()...) })
+	return inv, nil
 }
 
 // MayPrompt reports whether a vault password may yet be read from standard input. The

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	ansible "github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // playbookDirs returns the directories of the playbooks and of those that they import.
@@ -30,7 +31,7 @@ func (f *Inventory) playbookDirs(in *invocation.Invocation) (dirs []string) {
 		}
 	}
 	if len(withVars) > 1 {
-		in.Warn("the group_vars and host_vars in " + strings.Join(withVars, ", ") + " apply to all plays, and the later directory wins; Ansible gives each play only those beside its playbook")
+		in.Warn(warning.AnsibleDifference.Label("the group_vars and host_vars in " + strings.Join(withVars, ", ") + " apply to all plays, and the later directory wins; Ansible gives each play only those beside its playbook"))
 	}
 	return dirs
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -116,7 +117,7 @@ func (s symlink) Plan(got string) (c tasks.Change, err error) {
 		adjusted, settles = adjust(target, s.Attributes, s.Times)
 		c.Steps = append(c.Steps, adjusted.Steps...)
 	default:
-		c.Warning, target.IDs = danglingWarning, nil
+		c.Warning, target.IDs = warning.PlaybookTask.Label(danglingWarning), nil
 	}
 	c = conclude(s, c, settles)
 	switch {

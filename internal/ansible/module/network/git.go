@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/web"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -225,7 +226,7 @@ func (g checkout) Plan(got string) (c tasks.Change, err error) {
 	}
 	c = unverified(step)
 	if g.Depth > 0 && !g.shallow(t) {
-		c.Warning = "git ignores depth for a version that is neither a branch nor a tag, unless refspec is given"
+		c.Warning = warning.PlaybookTask.Label("git ignores depth for a version that is neither a branch nor a tag, unless refspec is given")
 	}
 	return c, nil
 }
