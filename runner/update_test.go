@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -152,6 +153,27 @@ func TestTurnIsForeseen(t *testing.T) {
 		}
 		if rec, sum, err := f.run(true, stage("1")); err != nil || strings.Contains(rec.results(), "drain") || sum.Hosts["a"].Trips != 1 {
 			t.Errorf("%v %s", err, rec.results())
+		}
+	})
+}
+
+// The end of a rolling update counts as ok, so without this a run that only finishes one
+// would seem to have done nothing.
+func TestOnlyAResumedUpdateSaysSo(t *testing.T) {
+	t.Parallel()
+	eachKind(t, func(t *testing.T, f farm, stage func(string) *recipes.Stage) {
+		f.write("b", "die-after-undrain", "")
+		for run, want := range []string{"", "b: resumed from an earlier run\n", ""} {
+			rec, sum, err := f.run(false, stage("1"))
+			got := ""
+			for _, e := range rec.events {
+				if e.Type == report.TypeRollingUpdate && e.Found != "" {
+					got += e.Host + ": " + e.Found + "\n"
+				}
+			}
+			if got != want || (err != nil) != (run == 0) {
+				t.Errorf("run %d: got %q, want %q: %v %+v", run, got, want, err, sum.Hosts)
+			}
 		}
 	})
 }

@@ -1,10 +1,8 @@
 package file
 
 import (
-	"fmt"
-	"strings"
-
 	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -15,11 +13,6 @@ func (b body) created(shown string) tasks.Summary {
 	if b.owner != "" {
 		details = "mode " + octal(b.mode) + ", owner " + b.owner
 	}
-	switch n := strings.Count(strings.TrimSuffix(shown, "\n"), "\n") + 1; {
-	case n > 1:
-		details = fmt.Sprintf("%d lines, %s", n, details)
-	case strings.HasSuffix(shown, "\n"):
-		details = "1 line, " + details
-	}
-	return tasks.Summary{Planned: "would create (" + details + ")", Done: "created (" + details + ")"}
+	planned, done := newfile.Summary(shown, details)
+	return tasks.Summary{Planned: planned, Done: done}
 }

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"path"
 
+	"github.com/hrun-dev/hrun/internal/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 )
 
@@ -82,9 +83,13 @@ func (t Tree) Plan(got string) (c tasks.Change, err error) {
 			return tasks.Change{}, err
 		}
 		c.Warning = cmp.Or(c.Warning, steps.Warning)
+		name := named(e.Name)
+		if e.kind() == "directory" {
+			name += "/"
+		}
 		for _, s := range steps.Steps {
 			s.Field = named(e.Name) + " " + s.Field
-			s.Summary = tasks.Summary{} // it does not name the entry
+			s.Summary.Planned, s.Summary.Done = newfile.Named(s.Summary.Planned, name), newfile.Named(s.Summary.Done, name)
 			c.Steps = append(c.Steps, s)
 		}
 	}

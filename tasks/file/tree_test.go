@@ -210,3 +210,21 @@ func TestEntries(t *testing.T) {
 		t.Errorf("large: %v", err)
 	}
 }
+
+func TestNewEntriesShowTheirModeAndOwner(t *testing.T) {
+	tree := file.Tree{Path: "/srv/site", Owner: "www:www", Entries: []file.Entry{{Name: "bin/run", Body: "a\nb\n", Mode: 0o750}}}
+	c, err := tree.Plan("absent\n")
+	var got []string
+	for _, s := range c.Steps {
+		got = append(got, s.Summary.Planned)
+	}
+	want := []string{
+		"would create (mode 755, owner www:www)",
+		"would create bin/ (mode 755, owner www:www)",
+		"would create bin/run (2 lines, mode 750, owner www:www)",
+		"", // the step of the unusual mode
+	}
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v", got, err)
+	}
+}

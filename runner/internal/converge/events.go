@@ -97,13 +97,16 @@ func (p plan) discount(e *report.Event) {
 		e.Result == report.Changed && (obsolete || it.endsUpdate() || p.change.Waits && len(it.step.Notify) == 0):
 		e.Result = report.OK
 		it.owner.Outcome.discounted++
+		if it.resumed { // it may be all that the run does
+			e.Found = "resumed from an earlier run"
+		}
 	}
 }
 
 // account returns the user that the item's scripts run as, or "" if that is not known.
 func (it *item) account() string {
 	switch c := it.host.inventory.Connection; {
-	case it.held != nil || it.away != nil:
+	case it.away != nil:
 		return ""
 	case it.step.User != "":
 		return it.step.User

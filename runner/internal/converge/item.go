@@ -24,6 +24,7 @@ type item struct {
 	quiet       bool // a branch reads its output, and may only then declare it secret
 	restored    bool // it has its verdict from an earlier worker
 	independent bool // it is evaluated even if others fail, as in a read-only stage
+	resumed     bool // it ends a rolling update that an earlier run began
 
 	body, rescue, always []*item    // of a block
 	expansion            *expansion // of a branch; nil until it is expanded

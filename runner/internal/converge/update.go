@@ -216,6 +216,9 @@ func (u *Update) finish(ctx context.Context) {
 	if h.Failed() {
 		skip(p.after, p.gate)
 	}
+	for _, it := range p.marker {
+		it.resumed = u.Resumed
+	}
 	h.do(ctx, p.marker)
 }
 

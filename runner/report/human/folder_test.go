@@ -110,6 +110,18 @@ func TestRollingUpdateIsShownHostByHost(t *testing.T) {
 	})
 }
 
+func TestOnlyAResumedRollingUpdateHasALine(t *testing.T) {
+	withLog(t, func(r *Reporter, expect func(...string)) {
+		e := changed("w1", "turn at proxy", report.Step{Field: "state", Was: "begun", Want: "ended"})
+		e.Type, e.Result = report.TypeRollingUpdate, report.OK
+		r.Report(e)
+		expect()
+		e.Host, e.Found = "w2", "resumed from an earlier run"
+		r.Report(e)
+		expect("  ok       w2      rolling update proxy  finished, resumed from an earlier run")
+	})
+}
+
 func TestOnlyTheTypeEndsARollingUpdate(t *testing.T) {
 	withLog(t, func(r *Reporter, expect func(...string)) {
 		e := changed("w1", "rolling update log")

@@ -16,7 +16,7 @@ func (r *Reporter) summary(e report.Event) string {
 	}
 	var words []string
 	for i, s := range e.Steps {
-		told := s.Field == "mode" && s.Was == "none" && i > 0 && strings.Contains(e.Steps[i-1].Summary.Done, "mode ")
+		told := i > 0 && repeats(s, e.Steps[i-1])
 		if text, _ := describe(e, s); e.Result != report.Rescued && !told {
 			words = append(words, text)
 		}
@@ -38,6 +38,13 @@ func (r *Reporter) summary(e report.Event) string {
 		text += fmt.Sprintf(" (%s)", took)
 	}
 	return strings.TrimSpace(cleanLine(text))
+}
+
+// repeats reports whether a step only has the attributes of a new file, which the summary of
+// the step before it includes.
+func repeats(s, before report.Step) bool {
+	field := s.Field[strings.LastIndexByte(s.Field, ' ')+1:] // in a tree, it follows the file's name
+	return (field == "mode" || field == "attributes") && s.Was == "none" && strings.Contains(before.Summary.Done, "mode ")
 }
 
 // longest is the longest value, in bytes, that a summary includes.
@@ -107,7 +114,7 @@ func verb(e report.Event, op tasks.Op) string {
 }
 
 func tense(e report.Event, planned, done string) string {
-	if e.Result == report.Changed || e.Result == report.OK && e.Took > 0 {
+	if e.Result == report.Changed || e.Result == report.OK && (e.Took > 0 || endsUpdate(e)) {
 		return done
 	}
 	return planned

@@ -29,7 +29,7 @@ func (r *Reporter) task(e report.Event) string {
 	}
 	shared := r.folder.add(row{key: digestOf(visible...), event: e, summary: summary}, time.Now())
 	// Folding a rolling update would suggest that its hosts were drained together.
-	rolled := e.Result == report.Changed && endsUpdate(e)
+	rolled := endsUpdate(e) && (e.Result == report.Changed || e.Result == report.OK && len(e.Steps) > 0)
 	if rolled || len(shared.hosts) >= len(r.options.Hosts) || r.options.Verbose || r.options.Whole || r.urgent || r.ended {
 		return r.rows(r.folder.takeHost(e.Host))
 	}

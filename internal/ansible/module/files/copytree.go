@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -126,7 +127,8 @@ func (p part) Plan(got string) (tasks.Change, error) {
 	c, err := p.Task.Plan(got)
 	if f, _, unreadable := hostfile.Parse(got); unreadable == nil {
 		for i, s := range c.Steps {
-			c.Steps[i].Field, c.Steps[i].Summary = f.Path+" "+s.Field, tasks.Summary{}
+			c.Steps[i].Field = f.Path + " " + s.Field
+			c.Steps[i].Summary = tasks.Summary{Planned: newfile.Named(s.Summary.Planned, f.Path), Done: newfile.Named(s.Summary.Done, f.Path)}
 		}
 	}
 	return c, err

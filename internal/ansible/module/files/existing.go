@@ -6,6 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -44,12 +45,14 @@ func (e existing) Plan(got string) (c tasks.Change, err error) {
 			sh.Cmd("touch", s.At), module.If(finish != "", sh.Group(sh.Group(finish)+" || ! "+sh.Cmd("rm", "-f", s.At))),
 		))
 		c = conclude(e, c, !e.Times.current() && e.Attributes.Mode.Settles(0o644, false))
+		c.Steps[0].Summary = created("", e.Attributes)
+		c.Steps[0].Summary.Complete = true
 		if s.Orphan {
 			return orphaned(c, got, failf("cannot touch the file: directory %s does not exist", path.Dir(f.Path)).with("path", f.Path))
 		}
 		return c, e.Attributes.Unknown(f)
 	case f.Dangling && e.State == "" && e.Follow:
-		return tasks.Change{Warning: danglingWarning}, nil
+		return tasks.Change{Warning: warning.PlaybookTask.Label(danglingWarning)}, nil
 	case !s.Exists(), e.State == "file" && (s.Kind == hostfile.Directory || s.Kind == hostfile.Link):
 		return c, failf("the state of %s is %s, but state=file needs an existing file", f.Path, s.Kind).about(f).with("state", string(s.Kind))
 	}

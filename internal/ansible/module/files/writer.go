@@ -12,8 +12,11 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/newfile"
 	"github.com/hrun-dev/hrun/internal/shellwords"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -89,7 +92,7 @@ func (w writer) plan(probe func() sh.Script, f hostfile.File, b body) (c tasks.C
 		}
 		if uid, gid := f.Heir(); uid != old.UID && a.Owner == "" || gid != old.GID && a.Group == "" {
 			mode &^= 0o6000 // they would now grant the rights of another account
-			c.Warning = fmt.Sprintf("%s will no longer belong to %s:%s, because only root could keep that", f.Path, old.User, old.Group)
+			c.Warning = warning.PlaybookTask.Labelf("%s will no longer belong to %s:%s, because only root could keep that", f.Path, old.User, old.Group)
 		}
 	} else if a.String() != "" {
 		c.Add(tasks.Step{Op: first.Op, Field: "attributes", Was: "none", Want: a.String(), Do: ":"})
@@ -98,7 +101,9 @@ func (w writer) plan(probe func() sh.Script, f hostfile.File, b body) (c tasks.C
 	if err != nil {
 		return c, false, err
 	}
-	first.Was, first.Want = b.diff(f)
+	if first.Was, first.Want = b.diff(f); !old.Exists() {
+		first.Summary = created(first.Want, a)
+	}
 	first.Preview, first.Upload = replace.Preview, replace.Upload
 	first.Do = sh.Lines(
 		module.If(w.Parents && !old.Exists(), makeDirectories(path.Dir(old.At), w.Directories)),
@@ -111,6 +116,22 @@ func (w writer) plan(probe func() sh.Script, f hostfile.File, b body) (c tasks.C
 		c.Write = write
 	}
 	return c, a.Mode.Settles(mode, false), nil
+}
+
+// created sums up a new file, with its mode and owner even if the task leaves them out.
+func created(shown string, a fileattr.Attributes) tasks.Summary {
+	owner := as.DefaultOwner
+	if a.Owner != "" {
+		owner = "owner " + a.Owners()
+	} else if a.Group != "" {
+		owner += ", group " + a.Group
+	}
+	details := fmt.Sprintf("mode %o, %s", a.Mode.Apply(0o644, false), owner)
+	if a.Flags != "" {
+		details += ", attributes " + a.Flags
+	}
+	planned, done := newfile.Summary(shown, details)
+	return tasks.Summary{Planned: planned, Done: done}
 }
 
 // oldFile describes a file that is absent, or regular with a known text or digest.
