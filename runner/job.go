@@ -106,9 +106,6 @@ func (j *Job) Secrets() []sh.Secret {
 // Check finds what Apply would change. A [plan.Recorder] among the reporters keeps that
 // for [Job.ApplyPlan].
 func (j *Job) Check(ctx context.Context, also ...report.Reporter) (Result, error) {
-	if w := remote.WorkerOf(ctx); w != nil {
-		return Result{Check: true}, j.serve(ctx, w)
-	}
 	if err := j.prepareLogins(ctx); err != nil {
 		return Result{Check: true}, err
 	}

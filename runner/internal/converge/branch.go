@@ -55,7 +55,7 @@ func (it *item) expand(r program.Result) *expansion {
 		return err
 	})
 	mask := &it.host.events.Mask
-	mask.Add(made.Secrets...)
+	it.host.fleet.conceal(made.Secrets...)
 	in := it.scope
 	in.dynamic, in.lazy = true, false
 	e.items, e.warnings = it.host.add(made.Steps, in), made.Warnings

@@ -72,7 +72,7 @@ func (c *connection) reach(ctx context.Context) error {
 		rejected := errors.Is(err, transport.ErrLoginRefused) || fault.Is[*transport.HostKeyError](err)
 		if left <= 0 || errors.Is(err, fs.ErrNotExist) || rejected && !c.policy.RetriesLogin() {
 			early, ok := err.(*earlyFailure)
-			h.Outcome.unreached = !h.session.Status().Responded && !(ok && early.reached) && !(h.recovered() && h.mirror.past.trips > 0)
+			h.Outcome.unreached = !h.session.Status().Responded && !(ok && early.reached) && !h.reachedEarlier()
 			return err
 		}
 		h.events.Progress("", h.Name, "connecting", fmt.Sprintf("attempt %d failed, trying for %s more: %v", attempt, left.Round(time.Second), fault.WithoutHost(err)))

@@ -9,9 +9,9 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/journal"
 )
 
-// worker is a host's share of one call of [Fleet.Each]. If the host may have to wait for
+// member is a host's share of one call of [Fleet.Each]. If the host may have to wait for
 // others, the work is a coroutine, so that it waits without holding a fork.
-type worker struct {
+type member struct {
 	host  *Host
 	work  func()
 	batch *program.Batch
@@ -28,6 +28,7 @@ type worker struct {
 	// In the current round of a distributed run:
 	mirrored bool            // its work is not done here
 	recorded *journal.Status // of an earlier worker that has done its work; may be nil
+	latest   *journal.Status // of the host in that round, perhaps as a delegate
 
 	passed map[string]error // the barriers that it has left with an earlier worker, and its stop there
 }
@@ -66,14 +67,14 @@ func (f *Fleet) Watch(w Width, hosts []*Host, work func(*Host), failed func(h *H
 	}
 }
 
-// Tend is like Each for housekeeping that the other workers need not know of. It calls work for
+// Locally is like Each for housekeeping that the other workers need not know of. It calls work for
 // their hosts, too, which have no connection here.
-func (f *Fleet) Tend(w Width, hosts []*Host, work func(*Host)) { f.job(w, hosts, work, nil, nil) }
+func (f *Fleet) Locally(w Width, hosts []*Host, work func(*Host)) { f.job(w, hosts, work, nil, nil) }
 
 // InOrder is like Each for work that neither pauses nor takes long. Each worker does its hosts
 // in order.
 func (f *Fleet) InOrder(hosts []*Host, work func(*Host), failed func(h *Host, unreached bool)) {
-	run := func(crew []*worker) {
+	run := func(crew []*member) {
 		for _, k := range crew {
 			k.work()
 			k.publish()
@@ -83,17 +84,17 @@ func (f *Fleet) InOrder(hosts []*Host, work func(*Host), failed func(h *Host, un
 		run(crew)
 	} else if len(crew) > 0 {
 		f.peers.job++
-		f.peers.meet("", crew, failed, run)
+		f.peers.exchange("", crew, failed, run)
 	}
 }
 
-func newCrew(hosts []*Host, work func(*Host), failed func(*Host, bool)) []*worker {
-	crew, batch := make([]*worker, len(hosts)), &program.Batch{Size: len(hosts)}
+func newCrew(hosts []*Host, work func(*Host), failed func(*Host, bool)) []*member {
+	crew, batch := make([]*member, len(hosts)), &program.Batch{Size: len(hosts)}
 	for i, h := range hosts {
 		if h.probes != nil && !h.Failed() {
 			batch.Hosts = append(batch.Hosts, h.Name)
 		}
-		k := &worker{host: h, batch: batch}
+		k := &member{host: h, batch: batch}
 		k.work = func() {
 			if failed != nil {
 				before := h.Outcome.Problems()
@@ -114,7 +115,7 @@ func newCrew(hosts []*Host, work func(*Host), failed func(*Host, bool)) []*worke
 // job runs the hosts in rounds, between which all of them are paused. Others may be nil.
 func (f *Fleet) job(w Width, hosts []*Host, work func(*Host), failed func(*Host, bool), others *peers) {
 	crew := newCrew(hosts, work, failed)
-	round := func(due []*worker) {
+	round := func(due []*member) {
 		for ; len(due) > 0; due = delegations(crew) {
 			began := f.changes.Load()
 			f.parallel(w, len(due), func(i int) {
@@ -136,28 +137,29 @@ func (f *Fleet) job(w Width, hosts []*Host, work func(*Host), failed func(*Host,
 		if others == nil {
 			round(due)
 		} else {
-			others.meet("", due, failed, round)
+			others.exchange("", due, failed, round)
 		}
-		crew = slices.DeleteFunc(crew, func(k *worker) bool { return k.paused.why == finished })
+		crew = slices.DeleteFunc(crew, func(k *member) bool { return k.paused.why == finished })
 	}
 }
 
 // run continues the work until it pauses or ends.
-func (k *worker) run() {
+func (k *member) run() {
 	if !k.host.pauses {
 		k.work()
 		return
 	}
 	if k.resume == nil {
 		k.resume, _ = iter.Pull(func(yield func(pause) bool) { // Each runs it to its end, so it needs no stop
-			k.host.worker, k.yield = k, yield
+			k.yield = yield
 			k.work()
 		})
 	}
+	k.host.member = k
 	k.paused, _ = k.resume()
 }
 
-func those(crew []*worker, match func(pause) bool) (due []*worker) {
+func paused(crew []*member, match func(pause) bool) (due []*member) {
 	for _, k := range crew {
 		if match(k.paused) {
 			due = append(due, k)
@@ -166,17 +168,17 @@ func those(crew []*worker, match func(pause) bool) (due []*worker) {
 	return due
 }
 
-// delegations returns the workers that go on next because of a delegated task, if any.
-func delegations(crew []*worker) []*worker {
+// delegations returns the members that go on next because of a delegated task, if any.
+func delegations(crew []*member) []*member {
 	// One at a time, because the owner of one task may be the delegate of another.
-	if i := slices.IndexFunc(crew, func(k *worker) bool { return k.paused.why == delegating }); i >= 0 {
-		return []*worker{crew[i]}
+	if i := slices.IndexFunc(crew, func(k *member) bool { return k.paused.why == delegating }); i >= 0 {
+		return []*member{crew[i]}
 	}
-	return those(crew, func(p pause) bool { return p.why == delegated })
+	return paused(crew, func(p pause) bool { return p.why == delegated })
 }
 
-// release returns the workers that go on next. All of them wait for others.
-func (f *Fleet) release(crew []*worker) []*worker {
+// release returns the members that go on next. All of them wait for others.
+func (f *Fleet) release(crew []*member) []*member {
 	if len(crew) == 0 {
 		return nil
 	}
@@ -197,7 +199,7 @@ func (f *Fleet) release(crew []*worker) []*worker {
 			awaited[barrier] = true
 		}
 	}
-	if due := those(crew, func(p pause) bool { return !awaited[p.barrier] }); len(due) > 0 {
+	if due := paused(crew, func(p pause) bool { return !awaited[p.barrier] }); len(due) > 0 {
 		return due
 	}
 	for _, k := range crew {
@@ -206,8 +208,8 @@ func (f *Fleet) release(crew []*worker) []*worker {
 	return slices.Clone(crew)
 }
 
-// earliest returns the workers whose flows are least advanced.
-func earliest(crew []*worker) (due []*worker) {
+// earliest returns the members whose flows are least advanced.
+func earliest(crew []*member) (due []*member) {
 	for _, k := range crew {
 		if k.paused.why != inStep {
 			continue
@@ -227,7 +229,7 @@ var errBarrierOrder = errors.New("the hosts wait for each other, because they ha
 
 // pause returns when [Fleet.release] lets the host go on.
 func (h *Host) pause(p pause) error {
-	k := h.worker
+	k := h.member
 	k.yield(p)
 	err := k.err
 	k.err = nil
@@ -242,14 +244,14 @@ func (h *Host) meet(barrier *item, items []*item) error {
 			p.ahead = append(p.ahead, it.step.Title)
 		}
 	}
-	if stop, passed := h.worker.passed[p.barrier]; passed {
-		h.worker.stop = stop
+	if stop, passed := h.member.passed[p.barrier]; passed {
+		h.member.stop = stop
 	} else if err := h.pause(p); err != nil {
 		return barrier.fail(err)
 	}
 	barrier.reported = true
 	if !barrier.cleansUp {
-		barrier.result.Err = h.worker.stop
+		barrier.result.Err = h.member.stop
 	}
 	return nil
 }

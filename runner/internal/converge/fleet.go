@@ -226,7 +226,7 @@ func (f *Fleet) Counts() map[string]report.Counts {
 // Close disconnects all hosts, and drops the secrets that were cached for the run.
 func (f *Fleet) Close() {
 	hosts := f.Hosts()
-	f.Tend(All, hosts, func(h *Host) { h.session.Close() })
+	f.Locally(All, hosts, func(h *Host) { h.session.Close() })
 	for _, h := range hosts {
 		inventory.EndRun(h.inventory)
 	}

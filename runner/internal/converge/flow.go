@@ -80,7 +80,7 @@ func (h *Host) runFlow(ctx context.Context, it *item) {
 }
 
 func (d *driver) Host() string              { return d.host.Name }
-func (d *driver) Batch() *program.Batch     { return d.host.worker.batch }
+func (d *driver) Batch() *program.Batch     { return d.host.member.batch }
 func (d *driver) Selected(host string) bool { return d.host.fleet.Selected(host) }
 func (d *driver) Limit() string             { return d.host.fleet.cfg.LimitText }
 func (d *driver) Forks() int                { return d.host.fleet.cfg.Forks }
@@ -215,15 +215,15 @@ func (d *driver) Sleep(pause time.Duration, title, why string) error {
 
 func (d *driver) Wait(position []int) error {
 	h := d.host
-	if len(h.worker.batch.Hosts) > 1 && position != nil {
+	if len(h.member.batch.Hosts) > 1 && position != nil {
 		_ = h.pause(pause{why: inStep, position: position}) // only barriers fail
 	} else {
-		h.worker.stop = h.stopped(0)
+		h.member.stop = h.stopped(0)
 	}
 	if err := d.ctx.Err(); err != nil {
 		return err
 	}
-	return h.worker.stop
+	return h.member.stop
 }
 
 func (d *driver) Reconnect(within time.Duration) error {

@@ -38,7 +38,7 @@ type Host struct {
 	unclaimed  map[string]bool             // flows: the markers of earlier runs, in any account
 
 	pauses  bool                    // it may have to wait for others in the middle of its work
-	worker  *worker                 // if so, while it is at work
+	member  *member                 // if so, while it is at work
 	stopped func(failing int) error // see [Host.Enter]
 
 	// In check mode:

@@ -118,7 +118,7 @@ func (h *Host) addBlock(it *item, in scope) {
 	rescue.lazy, rescue.cleansUp, always.cleansUp = true, true, true
 	it.body, it.rescue, it.always = h.add(b.Body, body), h.add(b.Rescue, rescue), h.add(b.Always, always)
 	for _, marker := range conditions(it.rescue) {
-		marker.lazy = in.lazy
+		marker.lazy, h.eager = in.lazy, h.eager || !in.lazy && !in.dynamic
 	}
 }
 

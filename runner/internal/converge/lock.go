@@ -100,7 +100,7 @@ func (l *Lock) Release() {
 
 // ReleaseAll gives up the locks that the run holds. No host may be at work.
 func (f *Fleet) ReleaseAll() {
-	f.Tend(All, slices.DeleteFunc(f.Hosts(), func(h *Host) bool { return !h.Lock.Held() }), func(h *Host) {
+	f.Locally(All, slices.DeleteFunc(f.Hosts(), func(h *Host) bool { return !h.Lock.Held() }), func(h *Host) {
 		if h.Lock.Release(); h.mirror != nil {
 			h.mirror.lock.Held = false
 		}

@@ -60,7 +60,7 @@ func (h *Host) noteVisit() {
 }
 
 // status returns the host's state for the other workers. It is what this one goes by, too.
-func (h *Host) status(aside bool) journal.Status {
+func (h *Host) status(delegate bool) journal.Status {
 	h.delegation.Lock()
 	defer h.delegation.Unlock()
 	log, o := h.fleet.peers.Log, &h.Outcome
@@ -70,7 +70,7 @@ func (h *Host) status(aside bool) journal.Status {
 		}
 		return packed
 	}
-	s := journal.Status{Host: h.Name, Aside: aside, Outcome: journal.Outcome{
+	s := journal.Status{Host: h.Name, Delegate: delegate, Outcome: journal.Outcome{
 		Counts: h.counts(), Discounted: o.discounted, Err: log.Pack(o.err), Findings: all(o.findings), Later: all(o.later),
 		Unreached: o.unreached, Excused: o.excused,
 	}}
@@ -85,13 +85,13 @@ func (h *Host) status(aside bool) journal.Status {
 }
 
 // publish tells the other workers that the host has paused or finished.
-func (k *worker) publish() {
+func (k *member) publish() {
 	h, p := k.host, k.host.fleet.peers
 	if h.mirror == nil || k.paused.why == delegating || k.paused.why == delegated {
 		return
 	}
 	if k.recorded != nil {
-		k.caughtUp()
+		k.endReplay()
 		return
 	}
 	s, m := h.status(false), h.mirror
@@ -107,20 +107,24 @@ func (k *worker) publish() {
 	p.Log.Publish(p.round, s, progress)
 }
 
-// mirrorAll applies statuses in order, and returns those of hosts that had work of their own.
-func (p *peers) mirrorAll(statuses []*journal.Status) map[string]*journal.Status {
+// ownWork returns, by host, the statuses that end a host's own work in a round.
+func ownWork(statuses []*journal.Status) map[string]*journal.Status {
 	worked := map[string]*journal.Status{}
 	for _, s := range statuses {
-		if h := p.fleet.Lookup(s.Host); h != nil {
-			h.mirrorStatus(s)
-		} else {
-			p.unknown[s.Host] = s
-		}
-		if !s.Aside {
+		if !s.Delegate {
 			worked[s.Host] = s
 		}
 	}
 	return worked
+}
+
+// mirror gives a host a status, now or once it joins the fleet.
+func (p *peers) mirror(s *journal.Status) {
+	if h := p.fleet.Lookup(s.Host); h != nil {
+		h.mirrorStatus(s)
+	} else {
+		p.unknown[s.Host] = s
+	}
 }
 
 func (h *Host) mirrorStatus(s *journal.Status) {
@@ -142,14 +146,14 @@ func (h *Host) mirrorStatus(s *journal.Status) {
 	h.Lock.conflict, _ = errors.AsType[*fault.LockedError](s.Lock.Conflict.Unpack())
 }
 
-// follow puts the worker of a mirrored host where its status says.
-func (k *worker) follow(s *journal.Status) error {
+// follow puts the member of a mirrored host where its status says.
+func (k *member) follow(s *journal.Status) error {
 	h := k.host
 	k.paused, h.mirror.result = pauseOf(s.Pause), s.Result
 	if !h.Elsewhere() {
 		return nil
 	}
-	h.worker = k
+	h.member = k
 	for _, m := range s.Messages {
 		it := h.mirror.flows[m.Flow]
 		if it == nil { // it is in a branch, which only the host's own worker expands
@@ -208,7 +212,7 @@ func (r *Results[T]) Set(h *Host, v T) {
 	if h.mirror != nil {
 		var b bytes.Buffer
 		if err := gob.NewEncoder(&b).Encode(struct{ Value T }{v}); err != nil {
-			panic(err) // T is of no use
+			panic(err) // T cannot be encoded, which is a bug
 		}
 		h.mirror.result = b.Bytes()
 	}
@@ -231,8 +235,8 @@ func (r *Results[T]) Of(h *Host) T {
 }
 
 // forward has the worker of the inquiry's host run its scripts.
-func (q *inquiry) forward(ctx context.Context, p *peers) error {
-	question := journal.Question{Host: q.host, Redials: q.redials}
+func (q *inquiry) forward(ctx context.Context, src *Host) error {
+	p, question := src.fleet.peers, journal.Question{Queue: src.mirror.queue, Host: q.host, Redials: q.redials}
 	for _, s := range q.scripts {
 		question.Scripts = append(question.Scripts, journal.Script{Body: string(s.Body), Timeout: s.Timeout})
 	}
@@ -245,14 +249,13 @@ func (q *inquiry) forward(ctx context.Context, p *peers) error {
 
 // reply answers a question of another worker, if the host is one of this worker's.
 func (p *peers) reply(question journal.Question) {
-	src := p.fleet.Lookup(question.Host)
-	if in, known := p.Lookup(question.Host); src == nil && known {
-		src = p.fleet.Host(in)
-	}
-	if src == nil || src.Elsewhere() {
+	if question.Queue != p.Queue {
 		return
 	}
-	q := &inquiry{host: src.Name, redials: question.Redials}
+	if in, known := p.Lookup(question.Host); known {
+		p.fleet.Host(in)
+	}
+	q := &inquiry{host: question.Host, redials: question.Redials}
 	answers := make([]program.Answer, len(question.Scripts))
 	for i, s := range question.Scripts { // which are distinct
 		q.add(queryScript(sh.Script(s.Body), s.Timeout), &answers[i])

@@ -91,7 +91,7 @@ var errNoResult = errors.New("the task has no result; this is a bug in hrun")
 func (p *Part) Audit() {
 	work := leaves(p.work)
 	i := slices.IndexFunc(work, func(it *item) bool {
-		return !it.reported && !(it.step.Kind == program.Barrier && p.Host.recovered()) // the journal has no barriers
+		return !it.reported && !(it.directs() && p.Host.recovered()) // the journal has only tasks
 	})
 	if i >= 0 && !p.Host.Failed() {
 		p.Host.Outcome.err = work[i].fail(errNoResult)

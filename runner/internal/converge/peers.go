@@ -39,17 +39,17 @@ type peers struct {
 	job, round int  // so far
 	caughtUp   bool // with the earlier workers of the queue
 	past       map[string]*past
+	concealed  sync.Map // the secrets that the others have been told of
 
 	mu        sync.Mutex
 	unknown   map[string]*journal.Status // the latest of hosts that are not in the fleet yet
 	delegates map[*Host]bool             // that have worked for other hosts in this round
-	concealed map[string]bool
 }
 
 func newPeers(f *Fleet, p Peers) *peers {
 	return &peers{
 		Peers: p, fleet: f, past: pastOf(p.Log.Past.Progress),
-		unknown: map[string]*journal.Status{}, delegates: map[*Host]bool{}, concealed: map[string]bool{},
+		unknown: map[string]*journal.Status{}, delegates: map[*Host]bool{},
 	}
 }
 
@@ -58,18 +58,21 @@ func newPeers(f *Fleet, p Peers) *peers {
 func (f *Fleet) Agree(digest string) error {
 	p := f.peers
 	p.job++
-	p.meet(digest, nil, nil, func([]*worker) {})
+	p.exchange(digest, nil, nil, func([]*member) {})
 	return p.Context.Err()
 }
 
-// meet is one round of a job. It has work called with those of the workers that are this
+// exchange is one round of a job. It has work called with the members that are this
 // fleet's to run, and then gives the rest the state that their own fleets have published.
 // Failed, which may be nil, is told of the hosts that fail there, as soon as they do.
-func (p *peers) meet(digest string, due []*worker, failed func(h *Host, unreached bool), work func([]*worker)) {
+func (p *peers) exchange(digest string, due []*member, failed func(h *Host, unreached bool), work func([]*member)) {
 	p.round++
 	f, earlier := p.fleet, p.Log.Earlier(p.round)
 	note := func(s *journal.Status) {
-		if h := f.Lookup(s.Host); s.Failed && h != nil && failed != nil {
+		if !s.Failed || failed == nil {
+			return
+		}
+		if h := f.Lookup(s.Host); h != nil {
 			failed(h, s.Outcome.Unreached)
 		}
 	}
@@ -78,7 +81,7 @@ func (p *peers) meet(digest string, due []*worker, failed func(h *Host, unreache
 	var err error
 	var listening sync.WaitGroup
 	changes, sleeps := f.changes.Load(), f.sleeps.Load()
-	own := p.recover(due, earlier, note)
+	own := p.catchUp(due, earlier, note)
 	listening.Go(func() {
 		arrivals, err = p.Log.Listen(p.Context, p.round,
 			func(s *journal.Status) { theirs = append(theirs, s); note(s) },
@@ -86,7 +89,7 @@ func (p *peers) meet(digest string, due []*worker, failed func(h *Host, unreache
 	})
 	work(own)
 	mine := journal.Arrival{Job: p.job, Digest: digest, Planned: f.planned.Load(), Halted: f.halted.Load()}
-	mine.Aged = f.sleeps.Load() > sleeps
+	mine.Slept = f.sleeps.Load() > sleeps
 	mine.Changed = f.changes.Load()-changes > f.sleeps.Load()-sleeps
 	p.arrive(mine, earlier)
 	if listening.Wait(); err == nil && p.Context.Err() == nil {
@@ -123,7 +126,7 @@ func (p *peers) arrive(mine journal.Arrival, earlier journal.Earlier) {
 }
 
 // adopt takes in what the other workers have published in a round.
-func (p *peers) adopt(mine journal.Arrival, arrivals map[string]journal.Arrival, due []*worker, theirs []*journal.Status) error {
+func (p *peers) adopt(mine journal.Arrival, arrivals map[string]journal.Arrival, due []*member, theirs []*journal.Status) error {
 	for queue, a := range arrivals {
 		if a.Job != mine.Job || a.Digest != mine.Digest {
 			return &DisagreementError{Queues: slices.Sorted(slices.Values([]string{queue, p.Queue}))}
@@ -131,7 +134,10 @@ func (p *peers) adopt(mine journal.Arrival, arrivals map[string]journal.Arrival,
 		p.learn(a)
 	}
 	p.maskSecrets()
-	worked := p.mirrorAll(theirs)
+	for _, s := range theirs {
+		p.mirror(s)
+	}
+	worked := ownWork(theirs)
 	for _, k := range due {
 		if h := k.host; h.Elsewhere() && worked[h.Name] == nil {
 			return &DisagreementError{Queues: slices.Sorted(slices.Values([]string{h.mirror.queue, p.Queue}))}
@@ -146,10 +152,10 @@ func (p *peers) adopt(mine journal.Arrival, arrivals map[string]journal.Arrival,
 
 func (p *peers) learn(a journal.Arrival) {
 	f := p.fleet
-	if a.Changed || a.Aged {
+	if a.Changed || a.Slept {
 		f.changes.Add(1)
 	}
-	if a.Aged && !a.Changed {
+	if a.Slept && !a.Changed {
 		f.sleeps.Add(1)
 	}
 	if a.Planned {
@@ -179,11 +185,8 @@ func (f *Fleet) conceal(secrets ...sh.Secret) {
 	if p == nil {
 		return
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
 	for _, s := range secrets {
-		if !p.concealed[s.Reveal()] {
-			p.concealed[s.Reveal()] = true
+		if _, known := p.concealed.LoadOrStore(s.Reveal(), true); !known {
 			p.Log.Conceal(s.Reveal())
 		}
 	}

@@ -98,12 +98,14 @@ func (q *inquiry) deliver(a program.Answer) {
 func (q *inquiry) send(ctx context.Context, src, asker *Host) (err error) {
 	defer fault.Recover(&err)
 	switch {
+	case src == nil:
+		return errors.New("it is not in the inventory, so its own worker cannot find it")
 	case src != asker && src.atBarrier.failed:
 		return errFailedBefore
 	case src.Outcome.absent != nil:
 		return src.Outcome.absent
-	case src.Elsewhere():
-		return q.forward(ctx, src.fleet.peers)
+	case src.Elsewhere() && asker != nil:
+		return q.forward(ctx, src)
 	}
 	for first := true; len(q.scripts) > 0 && ctx.Err() == nil; first = false {
 		if src != asker {

@@ -1,9 +1,11 @@
 package converge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -29,6 +31,7 @@ type past struct {
 	intents  map[journal.Key]journal.Intent
 	calls    []recordedCall // that the host's flows have not made again yet
 	trips    int
+	changed  bool // they may have changed the host
 }
 
 type recordedCall struct {
@@ -46,7 +49,7 @@ func pastOf(progress []journal.Progress) map[string]*past {
 		h := all[p.Host]
 		h.latest = p
 		if len(p.Intents) > 0 {
-			h.intents = nil
+			h.intents, h.changed = nil, true
 		}
 		for _, in := range p.Intents {
 			set(&h.intents, in.Key, in)
@@ -71,17 +74,29 @@ func (h *Host) recovered() bool { return h.mirror != nil && h.mirror.past != nil
 // Resumes reports whether an earlier worker has begun the host's work in the current job.
 func (h *Host) Resumes() bool { return h.mirror != nil && h.mirror.begunIn == h.fleet.peers.job }
 
-// recover applies what earlier workers have published in this round, and returns the workers
-// that are to run. Note gets the statuses of the others.
-func (p *peers) recover(due []*worker, earlier journal.Earlier, note func(*journal.Status)) (run []*worker) {
+// catchUp applies what earlier workers have published in this round, and returns those of the
+// crew that are to run. Note gets the published statuses of the hosts' own work.
+func (p *peers) catchUp(due []*member, earlier journal.Earlier, note func(*journal.Status)) (run []*member) {
 	p.maskSecrets()
-	worked := p.mirrorAll(earlier.Statuses)
+	replaying := map[string]*member{}
 	for _, k := range due {
-		h, s := k.host, worked[k.host.Name]
+		if h := k.host; k.resume != nil || h.recovered() && len(h.mirror.past.calls) > 0 && h.mirror.past.calls[0].job == p.job {
+			replaying[h.Name] = k
+		}
+	}
+	worked := ownWork(earlier.Statuses)
+	for _, s := range earlier.Statuses {
+		if k := replaying[s.Host]; k != nil && worked[s.Host] != nil { // a host that has failed would not replay its flow
+			k.latest = s
+		} else {
+			p.mirror(s)
+		}
+	}
+	for _, k := range due {
+		h, s, replays := k.host, worked[k.host.Name], replaying[k.host.Name] != nil
 		if h.mirror.result = nil; s != nil {
 			note(s)
 		}
-		replays := k.resume != nil || h.recovered() && len(h.mirror.past.calls) > 0 && h.mirror.past.calls[0].job == p.job
 		if replays || s != nil || h.recovered() && h.mirror.past.latest.Job == p.job {
 			h.mirror.begunIn = p.job
 		}
@@ -110,11 +125,11 @@ func errDiverged(h *Host) error {
 	return fmt.Errorf("the run cannot be resumed, because the work of %s takes another path than before its worker was lost: run it again", h.Name)
 }
 
-// caughtUp ends a round of a flow that has only been replayed.
-func (k *worker) caughtUp() {
+// endReplay ends a round of a flow that has only been replayed.
+func (k *member) endReplay() {
 	h, p, was := k.host, k.host.fleet.peers, pauseOf(k.recorded.Pause)
 	p.Log.Forget(h.Name)
-	h.mirrorStatus(k.recorded)
+	h.mirrorStatus(k.latest)
 	h.mirror.messages, h.mirror.unsaved = nil, nil
 	if was.why != k.paused.why || !slices.Equal(was.position, k.paused.position) {
 		p.Abort(errDiverged(h))
@@ -130,26 +145,42 @@ func (p *peers) takeOver(done map[string]*journal.Status) {
 		if h.Elsewhere() {
 			continue
 		}
-		if was := h.mirror.past; was != nil && was.latest.Job == p.job && done[h.Name] == nil {
-			h.Outcome.counts, h.Outcome.discounted, h.pending = was.latest.Counts, was.latest.Discounted, h.pending || was.latest.Pending
-			if h.pending {
-				f.planned.Store(true)
-			}
-			if len(was.intents) > 0 || h.Outcome.counts.Changed > 0 {
-				f.changes.Add(1)
-			}
-		}
-		if h.Outcome.counts.Trips > 0 && h.mirror.past == nil {
-			h.mirror.past = &past{}
-		}
-		if h.recovered() {
-			h.mirror.past.trips = h.Outcome.counts.Trips
+		h.recoverCounts(done[h.Name])
+		if h.recovered() && h.mirror.past.changed {
+			f.changes.Add(1)
 		}
 		if h.mirror.lock.Held && h.Lock.required && !h.Failed() {
 			locked = append(locked, h)
 		}
 	}
-	f.Tend(Forks, locked, func(h *Host) { h.relock(p.Context) })
+	f.Locally(Forks, locked, func(h *Host) { h.relock(p.Context) })
+}
+
+// recoverCounts has the host go on from its last record. Done is its status in the current
+// round, or nil.
+func (h *Host) recoverCounts(done *journal.Status) {
+	trips := h.Outcome.counts.Trips
+	if done != nil {
+		trips = done.Outcome.Counts.Trips
+	}
+	if !h.recovered() && trips == 0 {
+		return
+	}
+	h.mirror.past = cmp.Or(h.mirror.past, &past{})
+	was := h.mirror.past
+	was.trips = trips
+	if was.latest.Pending {
+		h.fleet.planned.Store(true)
+	}
+	if was.latest.Job == h.fleet.peers.job && done == nil {
+		h.Outcome.counts, h.Outcome.discounted = was.latest.Counts, was.latest.Discounted
+		h.pending = h.pending || was.latest.Pending
+	}
+}
+
+// reachedEarlier reports whether an earlier worker has been on the host.
+func (h *Host) reachedEarlier() bool {
+	return h.recovered() && (h.mirror.past.trips > 0 || h.mirror.past.changed)
 }
 
 // relock takes the lock again. If that fails, the host's next work fails for the same reason.
@@ -201,7 +232,7 @@ func (it *item) intended() bool {
 		return false
 	}
 	in, ok := it.owner.mirror.past.intents[it.journalKey()]
-	if ok && it.started == nil {
+	if ok && it.started == nil && it.task != nil {
 		it.started = new(it.planFrom(in.Seen))
 	}
 	return ok
@@ -242,6 +273,7 @@ func (h *Host) progress() journal.Progress {
 	progress := journal.Progress{Host: h.Name, Job: p.job, Counts: h.Outcome.counts, Discounted: h.Outcome.discounted, Pending: h.pending}
 	for _, it := range m.unsaved {
 		r := it.result
+		h.settleIntent(it.journalKey())
 		progress.Verdicts = append(progress.Verdicts, journal.Verdict{
 			Key: it.journalKey(), Differs: it.differs, Unknown: it.unknown, Rescuable: it.rescuable,
 			Changed: r.Changed, Skipped: r.Skipped, Err: p.Log.Pack(r.Err), Status: r.Status, Stdout: r.Stdout, Stderr: r.Stderr,
@@ -249,6 +281,13 @@ func (h *Host) progress() journal.Progress {
 	}
 	m.unsaved = nil
 	return progress
+}
+
+// settleIntent drops an intent of an earlier worker, once the step has a result.
+func (h *Host) settleIntent(key journal.Key) {
+	if h.recovered() {
+		delete(h.mirror.past.intents, key)
+	}
 }
 
 // save records the host's new verdicts. Those that cannot be found out again are urgent.
@@ -265,6 +304,9 @@ func announce(ctx context.Context, plans []plan, links []session.Link) error {
 		return nil
 	}
 	progress := owner.progress()
+	if owner.recovered() { // these are still open
+		progress.Intents = slices.Collect(maps.Values(owner.mirror.past.intents))
+	}
 	for i, l := range links {
 		if !l.Change.Empty() {
 			progress.Intents = append(progress.Intents, journal.Intent{Key: plans[i].item.journalKey(), Seen: l.Seen, Reboots: l.Change.Reboots})

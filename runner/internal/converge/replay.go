@@ -34,7 +34,7 @@ func (d *driver) forFlow() program.Driver {
 	return r
 }
 
-// call returns the next recorded answer, or else has live answer, and records that.
+// call returns the next recorded answer, or else calls live and records its answer.
 func (r recorder) call(method, id string, live func(*journal.Call) error) (c journal.Call, err error) {
 	h, p := r.host, r.host.fleet.peers
 	key := journal.Key{Stage: r.flow.stage, ID: id}
@@ -48,7 +48,7 @@ func (r recorder) call(method, id string, live func(*journal.Call) error) (c jou
 		p.Abort(errDiverged(h))
 		return c, r.ctx.Err()
 	}
-	if h.worker.recorded != nil {
+	if h.member.recorded != nil {
 		p.Abort(errDiverged(h))
 		return c, r.ctx.Err()
 	}
@@ -63,7 +63,9 @@ func (r recorder) call(method, id string, live func(*journal.Call) error) (c jou
 	case *program.Unreachable:
 		c.ErrKind, cause = "unreachable", e.Err
 	}
-	c.Err = p.Log.Pack(cause)
+	if c.Err = p.Log.Pack(cause); method == callDo {
+		h.settleIntent(key)
+	}
 	progress := h.progress()
 	progress.Call = new(c)
 	p.Log.Save(progress, !c.End.IsZero())
@@ -83,7 +85,7 @@ func errorOf(c journal.Call) error {
 	return err
 }
 
-func (r recorder) simply(method string, live func() error) error {
+func (r recorder) callForError(method string, live func() error) error {
 	_, err := r.call(method, "", func(*journal.Call) error { return live() })
 	return err
 }
@@ -127,7 +129,7 @@ func (r recorder) Report(v program.Verdict) error {
 // Wait pauses in a replay, too, since that is where the rounds end.
 func (r recorder) Wait(position []int) error {
 	err := r.driver.Wait(position)
-	return r.simply(callWait, func() error { return err })
+	return r.callForError(callWait, func() error { return err })
 }
 
 func (r recorder) Claim(handler string) bool {
@@ -142,13 +144,13 @@ func (r recorder) Mark(pending bool, handlers ...string) error {
 	if len(handlers) == 0 {
 		return nil
 	}
-	return r.simply(callMark, func() error { return r.driver.Mark(pending, handlers...) })
+	return r.callForError(callMark, func() error { return r.driver.Mark(pending, handlers...) })
 }
 
 func (r recorder) Sleep(pause time.Duration, title, why string) error {
-	return r.simply(callSleep, func() error { return r.driver.Sleep(pause, title, why) })
+	return r.callForError(callSleep, func() error { return r.driver.Sleep(pause, title, why) })
 }
 
 func (r recorder) Reconnect(within time.Duration) error {
-	return r.simply(callReconnect, func() error { return r.driver.Reconnect(within) })
+	return r.callForError(callReconnect, func() error { return r.driver.Reconnect(within) })
 }

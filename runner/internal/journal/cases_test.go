@@ -51,6 +51,8 @@ func scenarios() []scenario {
 								h.Do(word{l.path(h.Name, "printed"), strings.TrimSpace(r.Stdout)})
 								return nil
 							})
+						} else {
+							h.Do(word{l.path(h.Name, "unchanged"), "yes"})
 						}
 						return nil
 					})
@@ -160,6 +162,28 @@ func scenarios() []scenario {
     - {name: second, shell: "echo second-{{ first.stdout.count('new') }} >>{{ home }}/log", when: not before.stat.exists}
   handlers:
     - {name: restart, shell: "echo yes >{{ home }}/restarted"}
+`, "site.yml")
+			return setup{recipe: playbook.Playbook{Files: []string{l.path("site.yml")}}}
+		}},
+		{"playbook in step", "/b2/seen:4", func(l *lab) setup {
+			l.write(`- hosts: all
+  gather_facts: false
+  tasks:
+    - {name: one, copy: {dest: "{{ home }}/one", content: "1"}}
+    - {name: two, copy: {dest: "{{ home }}/two", content: "2"}}
+    - {name: count, find: {paths: "{{ home }}/..", patterns: two, recurse: true}, register: found}
+    - {name: note, copy: {dest: "{{ home }}/seen", content: "{{ found.matched }}"}}
+- hosts: all
+  gather_facts: false
+  serial: 2
+  strategy: free
+  tasks:
+    - {set_fact: {mark: "{{ inventory_hostname }}"}}
+    - {fail: {}, when: inventory_hostname == 'a1'}
+- hosts: a2
+  gather_facts: false
+  tasks:
+    - {name: of a failed host, copy: {dest: "{{ home }}/mark", content: "{{ hostvars.a1.mark }}"}}
 `, "site.yml")
 			return setup{recipe: playbook.Playbook{Files: []string{l.path("site.yml")}}}
 		}},

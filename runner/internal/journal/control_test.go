@@ -174,3 +174,55 @@ func TestTheClientAsksForConsent(t *testing.T) {
 		}
 	}
 }
+
+func TestAHostThatWasLostWithItsWorkerIsNotReplaced(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	s := stages(func(p *recipes.Play) {
+		p.StageOnce("init", l.hosts, role(func(h *recipes.Host) {
+			h.Do(command.Run{Name: "init", Script: "echo init >>" + sh.Word(l.path(h.Name, "log"))})
+		}))
+	})
+	e := l.engine(s)
+	e.Dies = func(queue string, _ int) bool {
+		if queue != "a" || l.down != "" || !l.exists("a1", "log") {
+			return false
+		}
+		l.down = "a1"
+		return true
+	}
+	work := e.Work
+	b := l.client(s, "b", nil)
+	e.Work = func(ctx context.Context, queue string) (err error) {
+		if queue == "a" {
+			return work(ctx, queue)
+		}
+		_, err = b.Apply(ctx, s.recipe)
+		return err
+	}
+	l.run(e.Client(t.Context()), s)
+	if got := l.files(); len(got) != 1 || got["/a1/log"] != "init" {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestASecretOfOneWorkerIsMaskedByAll(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	l.write("correct-horse", "a1", "token")
+	s := stages(func(p *recipes.Play) {
+		var read recipes.Step
+		p.Stage("read", l.hosts[:1], role(func(h *recipes.Host) {
+			read = h.Task(command.Read{Name: "token", Script: "cat " + sh.Word(l.path("a1", "token"))})
+			h.After(read, func(h *recipes.Host, r recipes.Result) error { h.Conceal(sh.NewSecret(r.Stdout)); return nil })
+		}))
+		if r, known := p.Result(read); known {
+			p.Stage("use", l.hosts[1:2], role(func(h *recipes.Host) {
+				h.Do(command.Run{Name: "leak", Script: "echo " + sh.Word(r.Stdout) + " >&2; exit 1"})
+			}))
+		}
+	})
+	if got := l.run(l.engine(s).Client(t.Context()), s); got.mentions("correct-horse") || !got.mentions("status 1: "+sh.Masked) {
+		t.Errorf("got %+v", got)
+	}
+}

@@ -82,7 +82,7 @@ func marshal[T any](v T) ([]byte, error) {
 
 func unmarshal[T any](data []byte) (v T, err error) {
 	if len(data) == 0 || data[0] != version {
-		return v, errors.New("the run was written by a newer version of hrun: use the same version for the client and all workers")
+		return v, errors.New("the run was written by another version of hrun: use the same version for the client and all workers")
 	}
 	if err := gob.NewDecoder(bytes.NewReader(data[1:])).Decode(&v); err != nil {
 		return v, fmt.Errorf("reading the run's journal: %w", err)

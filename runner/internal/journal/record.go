@@ -23,7 +23,7 @@ type Status struct {
 	Outcome Outcome
 	Lock    Lock
 
-	Aside    bool      // it has only worked for another host, so the fields below are not set
+	Delegate bool      // it has only worked for another host, so the fields below are not set
 	Failed   bool      // in this work
 	Pause    Pause     // the zero value if the work is finished
 	Result   []byte    // of the work, if it has one
@@ -69,16 +69,16 @@ type Arrival struct {
 	Job     int    // the number of the job that the round belongs to
 	Digest  string // of the play, if the round is for comparing that
 	Changed bool   // the worker has changed a host in this round
-	Aged    bool   // or may have, by waiting
+	Slept   bool   // or may have, by waiting
 	Planned bool   // check mode: some host would change
 	Halted  bool   // a flow has stopped the run
 }
 
 // Question asks a host of another worker for the input of a deferred task.
 type Question struct {
-	ID, Host string
-	Scripts  []Script
-	Redials  int
+	ID, Queue, Host string
+	Scripts         []Script
+	Redials         int
 }
 
 // Script is a read-only script of a [Question].

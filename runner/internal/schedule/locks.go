@@ -60,7 +60,7 @@ func (d demand) add(part *converge.Part, standby bool) {
 func (s *Scheduler) lock(ctx context.Context, stages []*stage) {
 	d := demandOf(stages)
 	s.Fleet.Barrier()
-	s.Fleet.Tend(converge.Forks, s.Fleet.Hosts(), func(h *converge.Host) { h.Lock.Require(d.required[h]) })
+	s.Fleet.Locally(converge.Forks, s.Fleet.Hosts(), func(h *converge.Host) { h.Lock.Require(d.required[h]) })
 	if s.Fleet.Check() {
 		return
 	}
@@ -137,7 +137,7 @@ func (s *Scheduler) unlock(stages []*stage, later []*recipes.Stage) {
 	}
 	// A standby that takes over may also need more locks, for its delegates.
 	changed := filter(s.Fleet.Hosts(), func(h *converge.Host) bool { return h.Lock.Required() != required[h] })
-	s.Fleet.Tend(converge.Forks, changed, func(h *converge.Host) { h.Lock.Require(required[h]) })
+	s.Fleet.Locally(converge.Forks, changed, func(h *converge.Host) { h.Lock.Require(required[h]) })
 }
 
 // rejectAliases fails a host that is the same machine as another one and has a

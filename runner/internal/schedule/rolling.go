@@ -17,7 +17,9 @@ func (st *stage) roll(ctx context.Context, seg segment, hosts []*converge.Host) 
 		idle = nil
 	}
 	st.each(converge.All, idle, func(h *converge.Host) { updates[h].StartIdle(ctx) })
-	st.each(1, idle, func(h *converge.Host) { updates[h].FinishIdle(ctx) })
+	finish := func(h *converge.Host) { updates[h].FinishIdle(ctx) }
+	st.fleet.InOrder(filter(idle, func(h *converge.Host) bool { return !updates[h].Resumed }), finish, st.countFailure)
+	st.each(1, filter(idle, func(h *converge.Host) bool { return updates[h].Resumed }), finish)
 	for _, batch := range st.split(seg.batches, serving) {
 		st.stopIfDegraded(seg, hosts)
 		if st.stopped() {

@@ -199,7 +199,9 @@ func (w *work) run(ctx context.Context, f *applyFlags, also ...report.Reporter) 
 	defer func() { err = errors.Join(err, w.out.Close()) }()
 	var result runner.Result
 	switch {
-	case f.check, remote.WorkerOf(ctx) != nil: // a worker does what its client asks for, in one pass
+	case remote.WorkerOf(ctx) != nil: // one pass, which is a check if the client asks for that
+		_, err = w.Apply(ctx)
+	case f.check:
 		result, err = w.Check(ctx, append(also, w.out)...)
 	case f.assertIdempotent:
 		result, err = applyAndCheck(ctx, w.Job, w.out)
