@@ -202,11 +202,11 @@ func TestBuiltInRecipesHaveOneDigestEverywhere(t *testing.T) {
 }
 
 func BenchmarkLargePlay(b *testing.B) {
-	body := strings.Repeat("x", 64<<10)
-	p := build(b, "[web]\nweb[1:100000]\n[web:vars]\nhrun_queue=east", recipe(func(p play) {
+	body := strings.Repeat("x", 2<<10)
+	p := build(b, "[web]\na[1:50000]\nb[1:50000]\n[web:vars]\nhrun_queue=east", recipe(func(p play) {
 		var work []tasks.Task
 		for i := range 20 {
-			work = append(work, file.Content{Path: fmt.Sprint("/etc/file", i), Body: body[:64<<(i%11)]})
+			work = append(work, file.Content{Path: fmt.Sprint("/etc/file", i), Body: body[:16<<(i%8)]})
 		}
 		p.on("all", func(h *recipes.Host) { h.Do(work...) })
 	}))
