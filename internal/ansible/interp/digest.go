@@ -198,20 +198,28 @@ func (s *scan) named(p *Play, sc *scope, kind string, n value.Node) {
 	if first, _, _ := strings.Cut(pattern, "/"); strings.Trim(first, "*~") == "" {
 		return
 	}
-	for i, dir := range (&walker{Play: p}).layers(sc, nil).Search {
+	for _, dir := range (&walker{Play: p}).layers(sc, nil).Search {
 		for _, dir := range []string{filepath.Join(dir, kind), dir} {
-			label := fmt.Sprint("named ", i)
-			if pattern == name {
-				s.add(label+"/"+name, filepath.Join(dir, name))
-			} else if s.first(pattern, dir) {
-				found, _ := filepath.Glob(filepath.Join(dir, pattern)) // a bad pattern finds nothing
-				for _, path := range found {
-					if info, err := os.Stat(path); err == nil && !info.IsDir() && !isClutter(info.Name()) {
-						relative, _ := filepath.Rel(dir, path)
-						s.add(label+"/"+relative, path)
-					}
-				}
+			if pattern != name {
+				s.matches(dir, pattern)
+			} else if path := paths.FirstExisting([]string{filepath.Join(dir, name)}); path != "" {
+				s.add("named/"+name, path)
+				return
 			}
+		}
+	}
+}
+
+// matches adds the files that match a pattern, but no directories, which may be large.
+func (s *scan) matches(dir, pattern string) {
+	if !s.first(pattern, dir) {
+		return
+	}
+	found, _ := filepath.Glob(filepath.Join(dir, pattern)) // a bad pattern finds nothing
+	for _, path := range found {
+		if info, err := os.Stat(path); err == nil && !info.IsDir() && !isClutter(info.Name()) {
+			relative, _ := filepath.Rel(dir, path)
+			s.add("named/"+relative, path)
 		}
 	}
 }

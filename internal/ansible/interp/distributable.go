@@ -231,7 +231,7 @@ func delegatesFacts(sc *scope) bool {
 // delegationRefusal returns why a host cannot delegate a task to another. Apart says that they
 // are in different queues. The control node is each host's own worker.
 func (p *Play) delegationRefusal(t *project.Task, sc *scope, s spread, host, delegate string, apart bool) error {
-	local := roster.IsLocal(delegate)
+	local := p.run.isControlNode(delegate)
 	switch {
 	case apart && !local && p.connects(t):
 		return sc.keywords.DelegateTo.Place.Errorf("%s cannot delegate to %s, which is in another queue; give both the same %s, or move the task to a play for %[2]s",
@@ -240,6 +240,13 @@ func (p *Play) delegationRefusal(t *project.Task, sc *scope, s spread, host, del
 		return sc.keywords.DelegateFacts.Place.Errorf("with delegate_facts, hosts of several queues would set the facts of %s at once; add run_once: true", delegate)
 	}
 	return nil
+}
+
+// isControlNode reports whether a host stands for whichever worker uses it.
+func (r *Run) isControlNode(name string) bool {
+	h := r.vars.Host(name)
+	_, placed := h.Vars[remote.QueueVariable]
+	return h.Connection.Kind == inventory.Local && (!placed || roster.IsLocal(name))
 }
 
 // onWorker reports whether a durable engine runs the host, even as its only worker.

@@ -82,7 +82,6 @@ type Run struct {
 	searched    sync.Once
 	crossReads  bool        // see [Run.readsHostVars]
 	unpublished atomic.Bool // hosts keep their variables to their own worker
-	greeted     atomic.Bool
 
 	muted  atomic.Bool // warnings are dropped
 	asking sync.Mutex  // held while the user is asked

@@ -18,6 +18,9 @@ import (
 // In a run on several workers, each has its own Run, Play and batch. A host publishes whatever
 // it does to them that another host can observe, and the other workers repeat that. They get it
 // before the next task, which is as early as a host can rely on it in one process.
+//
+// What a host publishes must not depend on which host of its worker is faster: after a takeover,
+// the messages of some hosts come from the earlier worker, and those of the rest from the new one.
 
 // The kinds of messages. Journals store these numbers.
 const (
@@ -111,8 +114,8 @@ func (w *walker) join() {
 	if w.exposed = r.readsHostVars(); !w.exposed {
 		r.unpublished.Store(true)
 	}
-	w.exposed = w.exposed || roster.IsLocal(w.host) // every worker delegates to it
-	if r.greeted.CompareAndSwap(false, true) {
+	w.exposed = w.exposed || r.isControlNode(w.host) // every worker delegates to it
+	if w.batch.rank[w.host] == 0 {
 		w.publish(r.message(sentGreeting))
 	}
 }
@@ -160,7 +163,7 @@ func (r *Run) inventoryReadsHostVars() bool {
 // checkVisible refuses to show a host whose variables are out of date, because nothing
 // suggested that they would be read.
 func (r *Run) checkVisible(host string) error {
-	if !r.unpublished.Load() || roster.IsLocal(host) || !r.engine().Elsewhere(host) {
+	if !r.unpublished.Load() || r.isControlNode(host) || !r.engine().Elsewhere(host) {
 		return nil
 	}
 	return fmt.Errorf("%s is on another worker, and workers share variables only if the project mentions hostvars; add that word to the playbook, for example in a comment", host)
@@ -176,7 +179,9 @@ func (r *Run) checkCreatable() error {
 
 // pend sets Run.localPending or Run.hostsPending.
 func (w *walker) pend(flag *atomic.Bool) {
-	if r := w.run; !flag.Swap(true) && w.driver.Shared() {
+	flag.Store(true)
+	if r := w.run; w.driver.Shared() && !slices.Contains(w.pended, flag) {
+		w.pended = append(w.pended, flag)
 		w.publish(r.message(sentPending).flags(flag == &r.localPending, flag == &r.hostsPending))
 	}
 }
@@ -232,10 +237,10 @@ func (a *addition) apply(to *vars.Run) {
 }
 
 // changeInventory makes an addition. The order of additions decides that of groups, and so of
-// the hosts of later plays. Workers therefore collect them first, and make them in the order of
-// the batch.
+// the hosts of later plays. Workers, and those that take over from them, therefore collect them
+// first, and make them in the order of the batch.
 func (c *call) changeInventory(a *addition) (changed bool, err error) {
-	if !c.driver.Shared() {
+	if !c.onWorker() {
 		a.apply(c.run.vars)
 		return a.changed, a.err
 	}
@@ -247,9 +252,8 @@ func (c *call) changeInventory(a *addition) (changed bool, err error) {
 	if err := c.wait(at, true); err != nil {
 		return false, fatalError{err}
 	}
-	if c.batch.commit(c.id) {
-		c.publish(c.run.message(sentCommit).text(c.id))
-	}
+	c.batch.commit(c.id)
+	c.publish(c.run.message(sentCommit).text(c.id))
 	return a.changed, a.err
 }
 
@@ -262,8 +266,8 @@ func (b *batch) propose(id string, a *addition) {
 	b.additions[id] = append(b.additions[id], a)
 }
 
-// commit makes the additions of a call, and reports whether any were left.
-func (b *batch) commit(id string) bool {
+// commit makes the additions of a call, unless another host has.
+func (b *batch) commit(id string) {
 	b.adding.Lock()
 	defer b.adding.Unlock()
 	all := b.additions[id]
@@ -272,5 +276,4 @@ func (b *batch) commit(id string) bool {
 	for _, a := range all {
 		a.apply(b.play.run.vars)
 	}
-	return len(all) > 0
 }
