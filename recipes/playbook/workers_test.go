@@ -1,0 +1,327 @@
+package playbook_test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// fleet is a project for the hosts a1, b1, a2 and b2, whose queue is their first letter. The
+// client and each worker have their own checkout.
+type fleet struct {
+	*lab
+	check  bool
+	recipe func(checkout string) recipes.Recipe
+}
+
+func newFleet(t *testing.T, files map[string]string) *fleet {
+	f := &fleet{lab: newLab(t, "a1")}
+	var hosts string
+	for _, host := range []string{"a1", "b1", "a2", "b2"} {
+		hosts += fmt.Sprintf("%s ansible_connection=local hrun_queue=%.1[1]s dir=%[2]s hrun_state=%[2]s/state\n", host, filepath.Join(f.dir, "hosts.d", host))
+	}
+	for _, checkout := range []string{"client", "a", "b"} {
+		f.write(checkout+"/hosts", hosts+"[all:vars]\nroot="+filepath.Join(f.dir, "hosts.d")+"\n")
+		f.write(checkout+"/host_vars/localhost.yml", `hrun_state: "{{ playbook_dir }}/state"`)
+		for name, text := range files {
+			f.write(checkout+"/"+name, text)
+		}
+	}
+	f.recipe = func(checkout string) recipes.Recipe {
+		return playbook.Playbook{Files: []string{filepath.Join(checkout, "site.yml")}}
+	}
+	return f
+}
+
+func (f *fleet) runIn(ctx context.Context, checkout string, reporter func(report.Event)) (runner.Result, error) {
+	dir := filepath.Join(f.dir, checkout)
+	inv, err := inventory.Load(filepath.Join(dir, "hosts"))
+	if err != nil {
+		return runner.Result{}, err
+	}
+	client := runner.New(inv, runner.Options{Reporter: report.Func(reporter)})
+	if f.check {
+		return client.Check(ctx, f.recipe(dir))
+	}
+	return client.Apply(ctx, f.recipe(dir))
+}
+
+// transcript runs the project on fresh hosts, and returns each host's tasks and counts. Without
+// an engine, it does so in one process.
+func (f *fleet) transcript(engine *remotetest.Engine) (string, error) {
+	if err := os.RemoveAll(filepath.Join(f.dir, "hosts.d")); err != nil {
+		f.Fatal(err)
+	}
+	for _, host := range []string{"a1", "b1", "a2", "b2"} {
+		f.write("hosts.d/"+host+"/log", "")
+	}
+	ctx := f.Context()
+	if engine != nil {
+		engine.Work = func(ctx context.Context, queue string) error {
+			_, err := f.runIn(ctx, queue, func(report.Event) {})
+			return err
+		}
+		ctx = engine.Client(ctx)
+		defer engine.Wait()
+	}
+	tasks := map[string][]string{}
+	result, err := f.runIn(ctx, "client", func(e report.Event) {
+		if e.Kind == report.Task {
+			tasks[e.Host] = append(tasks[e.Host], e.Task+"="+string(e.Result))
+		}
+	})
+	var lines []string
+	for host, r := range result.Hosts {
+		if host == "localhost" { // each worker has its own
+			continue
+		}
+		r.Trips = 0 // a takeover costs some
+		lines = append(lines, fmt.Sprintf("%s: %s; %+v, error %t", host, strings.Join(tasks[host], ", "), r.Counts, r.Err != nil))
+	}
+	slices.Sort(lines)
+	return strings.Join(lines, "\n"), err
+}
+
+// agree requires the same run in one process and on workers, with these parts in its transcript.
+func (f *fleet) agree(engine *remotetest.Engine, parts ...string) {
+	f.Helper()
+	want, wantErr := f.transcript(nil)
+	for _, part := range parts {
+		if !strings.Contains(want, part) {
+			f.Errorf("one process lacks %q:\n%s\n%v", part, want, wantErr)
+		}
+	}
+	if got, err := f.transcript(engine); got != want || (err == nil) != (wantErr == nil) {
+		f.Errorf("on workers:\n%s\n%v\n\nin one process:\n%s\n%v", got, err, want, wantErr)
+	}
+}
+
+// site returns a playbook whose plays gather no facts, and in which "say: X" is a task named X.
+func site(text string) string {
+	text = strings.ReplaceAll("\n"+strings.TrimSpace(text), "\n- hosts:", "\n- gather_facts: false\n  hosts:")
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		if indent, said, ok := strings.Cut(line, "- say: "); ok {
+			lines[i] = fmt.Sprintf("%s- debug:\n%[1]s  name: %q", indent, said)
+		}
+	}
+	return strings.Join(lines, "\n") + "\n"
+}
+
+func TestPlaybooksMeanTheSameOnWorkers(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		site     string
+		files    map[string]string
+		want     []string
+		check    bool
+		commands bool // a takeover may find that the outcome of one is lost
+	}{
+		"hostvars": {site: `
+- hosts: all
+  tasks:
+  - setup: {gather_subset: "!all"}
+  - set_fact: {own: {z: "{{ inventory_hostname }}", 1: [true, 1.5]}}
+  - include_vars: lazy.yml
+  - {shell: printf '\377x', register: raw}
+  - say: saw {{ hostvars.b1.own }} {{ hostvars.a2.lazy }} {{ hostvars.b2.raw.stdout == raw.stdout }} {{ hostvars.b1.ansible_system == ansible_system }}
+  - meta: clear_facts
+  - say: saw {{ hostvars.b1.ansible_system is defined }}
+- hosts: "{{ hostvars.b2.own.z }}"
+  tasks:
+  - say: chosen`,
+			files: map[string]string{"vars/lazy.yml": `lazy: "of {{ own.z }}"`}, commands: true,
+			want: []string{`{'z': 'b1', 1: [True, 1.5]} of a2 True True=ok, saw False=ok, chosen=ok`}},
+		"run_once": {site: `
+- hosts: all
+  tasks:
+  - {fail: , when: inventory_hostname == 'a1'}
+  - {set_fact: {leader: "{{ inventory_hostname }}"}, run_once: true, register: result}
+  - say: led by {{ leader }} {{ result.ansible_facts }}
+  - {include_tasks: once.yml, when: inventory_hostname == 'b2'}
+  - say: absent {{ inside }}
+  - {set_fact: {kept: 1}, run_once: true, delegate_to: a2, delegate_facts: true}
+  - say: delegated {{ kept is defined }}
+  - {fail: , run_once: true}`,
+			files: map[string]string{"once.yml": `- {set_fact: {inside: "{{ inventory_hostname }}"}, run_once: true}`},
+			want:  []string{"a2: led by b1 {'leader': 'b1'}=ok, absent b2=ok, delegated True=ok, fail=failed"}},
+		"play hosts": {site: `
+- hosts: all
+  tasks:
+  - {fail: , when: inventory_hostname == 'b1'}
+  - say: batch {{ ansible_play_batch }}
+- hosts: a1
+  tasks: [fail: ]
+  serial: 1
+- hosts: all
+  tasks:
+  - say: never`,
+			want: []string{"a2: batch ['a1', 'a2', 'b2']=ok, play all=skipped"}},
+		"any_errors_fatal": {site: `
+- hosts: all
+  any_errors_fatal: true
+  tasks:
+  - block: [{fail: , when: inventory_hostname == 'b2'}]
+    rescue:
+    - say: rescued
+  - {fail: , when: inventory_hostname == 'b1'}
+  - say: never`,
+			want: []string{"a1: rescued=ok;"}},
+		"max_fail_percentage": {site: `
+- hosts: all
+  max_fail_percentage: 30
+  tasks:
+  - {fail: , when: inventory_hostname == 'a1'}
+  - say: one
+  - {fail: , when: inventory_hostname == 'b1'}
+  - say: two`,
+			want: []string{"a2: one=ok;"}},
+		"serial": {site: `
+- hosts: all
+  serial: [1, 2]
+  tasks:
+  - say: saw {{ ansible_play_batch }} of {{ ansible_play_hosts }}
+  - {fail: , when: inventory_hostname == 'b1'}
+  - {meta: end_batch, when: inventory_hostname == 'a2'}
+  - say: end`,
+			want: []string{"['b2'] of ['a1', 'a2', 'b2']=ok, end=ok"}},
+		"end_play": {site: `
+- hosts: all
+  serial: 3
+  tasks:
+  - say: first
+  - meta: end_play
+  - say: never
+- hosts: all
+  tasks:
+  - say: next`,
+			want: []string{"b1: first=ok, next=ok", "b2: next=ok"}},
+		"group_by and add_host": {site: `
+- hosts: all
+  tasks:
+  - group_by: {key: "n{{ inventory_hostname[1] }}"}
+  - say: saw {{ groups.n1 }}
+- hosts: b1
+  tasks:
+  - add_host: {name: new, groups: n2, ansible_connection: local, hrun_queue: a, hrun_state: "{{ root }}/new", color: red}
+- hosts: n2
+  tasks:
+  - say: saw {{ ansible_play_hosts }} {{ color | default('plain') }}`,
+			want: []string{`['a1', 'b1']=ok`, `new: saw ['a2', 'b2', 'new'] red=ok`}},
+		"handlers and throttle": {site: `
+- hosts: all
+  tasks:
+  - {shell: "echo {{ inventory_hostname }} >>{{ root }}/order", throttle: 1}
+  - {copy: {content: x, dest: "{{ dir }}/file"}, notify: restart, when: "inventory_hostname != 'a1'"}
+  - {command: "cat {{ root }}/order", delegate_to: localhost, register: order}
+  - say: order {{ order.stdout_lines }}
+  handlers:
+  - {name: restart, command: "true", run_once: true}`,
+			commands: true, want: []string{"b1: shell=changed, copy=changed, command=changed, order ['a1', 'b1', 'a2', 'b2']=ok, restart=changed"}},
+		"check mode": {site: `
+- hosts: b1
+  tasks:
+  - {command: date, register: now}
+  - {copy: {content: x, dest: "{{ root }}/made"}, delegate_to: localhost}
+  - {group_by: {key: "{{ now.stdout }}"}}
+- hosts: all
+  tasks:
+  - {name: unknown, debug: {var: hostvars.b1.now.stdout}}
+  - {name: known, debug: {var: hostvars.b1.now.changed}}
+  - {name: missing, copy: {src: "{{ root }}/made", dest: "{{ dir }}/copy"}}
+  - {command: date, register: once, run_once: true}
+  - {name: shared, debug: {var: once.rc}}`,
+			check: true, want: []string{"a2: unknown=waiting, known=ok, missing=waiting, shared=waiting"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			files := map[string]string{"site.yml": site(c.site)}
+			for name, text := range c.files {
+				files[name] = text
+			}
+			f := newFleet(t, files)
+			f.check = c.check
+			if f.agree(&remotetest.Engine{}, c.want...); !c.commands && !t.Failed() {
+				f.agree(&remotetest.Engine{Dies: func(queue string, n int) bool { return n%4 == map[string]int{"a": 1, "b": 3}[queue] }})
+			}
+		})
+	}
+}
+
+// In one process, the first host to get there creates a group.
+func TestWorkersAgreeOnTheOrderOfNewGroups(t *testing.T) {
+	f := newFleet(t, map[string]string{"site.yml": site(`
+- hosts: b1,a1,b2,a2
+  tasks:
+  - group_by: {key: "of_{{ inventory_hostname }}", parents: parent}
+- hosts: parent
+  serial: 2
+  tasks:
+  - say: batch {{ ansible_play_batch }}`)})
+	got, err := f.transcript(&remotetest.Engine{})
+	if err != nil || strings.Count(got, "batch ['b1', 'a1']") != 2 || strings.Count(got, "batch ['b2', 'a2']") != 2 {
+		t.Errorf("%s\n%v", got, err)
+	}
+}
+
+func TestStartAtTaskOnWorkers(t *testing.T) {
+	f := newFleet(t, map[string]string{"site.yml": site("- hosts: b1\n  tasks:\n  - say: before\n  - say: here\n- hosts: all\n  tasks:\n  - say: after")})
+	f.recipe = func(checkout string) recipes.Recipe {
+		return playbook.Playbook{Files: []string{filepath.Join(checkout, "site.yml")}, StartAt: "here"}
+	}
+	f.agree(&remotetest.Engine{}, "a1: after=ok", "b1: here=ok, after=ok")
+}
+
+func TestRoleOfARecipeOnWorkers(t *testing.T) {
+	f := newFleet(t, map[string]string{"roles/r/tasks/main.yml": site(`
+- set_fact: {own: "{{ inventory_hostname }}"}
+- {set_fact: {leader: "{{ own }}"}, run_once: true}
+- say: saw {{ leader }} {{ hostvars.b2.own }}`)})
+	f.recipe = func(checkout string) recipes.Recipe {
+		return recipe(func(p *recipes.Play) error { return p.On("all", playbook.Role{Name: "r", Dir: checkout}.In(p)) })
+	}
+	f.agree(&remotetest.Engine{}, "r : saw a1 b2=ok")
+}
+
+func TestWorkersRefuseBeforeAnyChange(t *testing.T) {
+	f := newFleet(t, map[string]string{"site.yml": site(`
+- hosts: all
+  tasks:
+  - shell: echo ran >{{ dir }}/log
+  - {ping: , delegate_to: b1}`)})
+	_, err := f.transcript(&remotetest.Engine{})
+	if err == nil || !strings.Contains(err.Error(), "site.yml:6: a1 cannot delegate to b1") || f.read("hosts.d/a1/log") != "" {
+		t.Errorf("the error is %v, and the log %q", err, f.read("hosts.d/a1/log"))
+	}
+}
+
+func TestWorkersRefuseWhatOnlyTheRunShows(t *testing.T) {
+	t.Parallel()
+	for task, want := range map[string]string{
+		"pause: {prompt: sure}":          "pause cannot wait for input",
+		`pause: {seconds: "{{ omit }}"}`: "pause cannot wait for input",
+		"meta: clear_host_errors":        "clear_host_errors cannot be used",
+		"meta: refresh_inventory":        "refresh_inventory cannot be used",
+		"{ping: , delegate_to: b1}":      "a1 cannot delegate to b1",
+		"{set_fact: {x: 1}, delegate_to: localhost, delegate_facts: true}": "would set the facts of localhost at once",
+		`debug: {msg: "{{ vars['host' ~ 'vars'].b1.dir }}"}`:               "b1 is on another worker",
+		`debug: {msg: "{{ lookup('password', root ~ '/password') }}"}`:     "each worker would generate a different password",
+	} {
+		t.Run(want, func(t *testing.T) {
+			f := newFleet(t, map[string]string{"site.yml": site("- hosts: all\n  tasks: [include_tasks: \"{{ 'late' }}.yml\"]"), "late.yml": "- " + task})
+			if got, err := f.transcript(&remotetest.Engine{}); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "late.yml:1") {
+				t.Errorf("%s\n%v", got, err)
+			}
+		})
+	}
+}
