@@ -31,8 +31,8 @@ func (h *Host) addFlow(it *item) {
 	if h.pauses = true; h.probes == nil {
 		h.probes = map[probeKey]int{}
 	}
-	if h.mirror != nil {
-		set(&h.mirror.flows, it.journalKey(), it)
+	if m := h.mirror; m != nil {
+		set(&m.flows, it.journalKey(), append(m.flows[it.journalKey()], it))
 	}
 	if it.lazy || program.FlowOf(it.step).First == nil || h.Elsewhere() {
 		return

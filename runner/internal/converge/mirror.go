@@ -6,6 +6,7 @@ import (
 	"encoding/gob"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -19,13 +20,13 @@ type mirror struct {
 	queue      string
 	everywhere bool // see [Peers.QueueOf]
 
-	lock     journal.Lock          // as it was last published; all schedulers go by this
-	result   []byte                // of its latest work; see [Results]
-	flows    map[journal.Key]*item // that messages can be for
-	messages []journal.Message     // not published yet
-	unsaved  []*item               // reported since its last progress
-	begunIn  int                   // see [Host.Resumes]
-	past     *past                 // nil unless an earlier worker has worked on it
+	lock     journal.Lock            // as it was last published; all schedulers go by this
+	result   []byte                  // of its latest work; see [Results]
+	flows    map[journal.Key][]*item // that messages can be for; plays may have the same name
+	messages []journal.Message       // not published yet
+	unsaved  []*item                 // reported since its last progress
+	begunIn  int                     // see [Host.Resumes]
+	past     *past                   // nil unless an earlier worker has worked on it
 }
 
 // join sets up a new host. The fleet's mutex is held.
@@ -155,10 +156,11 @@ func (k *member) follow(s *journal.Status) error {
 	}
 	h.member = k
 	for _, m := range s.Messages {
-		it := h.mirror.flows[m.Flow]
-		if it == nil { // it is in a branch, which only the host's own worker expands
+		namesakes := h.mirror.flows[m.Flow]
+		if m.Nth >= len(namesakes) { // it is in a branch, which only the host's own worker expands
 			continue
 		}
+		it := namesakes[m.Nth]
 		d := &driver{ctx: h.fleet.peers.Context, host: h, flow: it}
 		if err := fault.Protect(func() error { return program.FlowOf(it.step).Sharing.Receive(d, m.Data) }); err != nil {
 			return err
@@ -196,7 +198,8 @@ func (d *driver) Elsewhere(host string) bool {
 
 func (d *driver) Publish(message []byte) {
 	if m := d.host.mirror; d.Shared() {
-		m.messages = append(m.messages, journal.Message{Flow: d.flow.journalKey(), Data: message})
+		key := d.flow.journalKey()
+		m.messages = append(m.messages, journal.Message{Flow: key, Nth: slices.Index(m.flows[key], d.flow), Data: message})
 	}
 }
 

@@ -58,6 +58,7 @@ type Pause struct {
 // Message is for the copies of a flow on other workers.
 type Message struct {
 	Flow Key
+	Nth  int // among the host's flows with that key
 	Data []byte
 }
 
