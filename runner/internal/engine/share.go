@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
@@ -117,8 +118,9 @@ func (d withinQueues) Route(ctx context.Context, h inventory.Host) transport.Rou
 // control node. The first queue has those, and the hosts that it will fail for lack of their queue.
 func QueueOf(h inventory.Host, queues []string) (queue string, controlNode bool) {
 	queue, err := spread.Queue(h)
+	localhost := roster.IsLocal(h.Name) && h.Connection.Kind == inventory.Local // it inherits the queue of the group all
 	if !slices.Contains(queues, queue) {
-		return queues[0], queue == "" && err == nil
+		return queues[0], (queue == "" || localhost) && err == nil
 	}
-	return queue, false
+	return queue, localhost
 }
