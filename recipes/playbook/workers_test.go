@@ -32,7 +32,7 @@ func newFleet(t *testing.T, files map[string]string) *fleet {
 		hosts += fmt.Sprintf("%s ansible_connection=local hrun_queue=%.1[1]s dir=%[2]s hrun_state=%[2]s/state\n", host, filepath.Join(f.dir, "hosts.d", host))
 	}
 	for _, checkout := range []string{"client", "a", "b"} {
-		f.write(checkout+"/hosts", hosts+"[all:vars]\nroot="+filepath.Join(f.dir, "hosts.d")+"\n")
+		f.write(checkout+"/hosts", hosts+"[all:vars]\nhrun_queue=a\nroot="+filepath.Join(f.dir, "hosts.d")+"\n")
 		f.write(checkout+"/host_vars/localhost.yml", `hrun_state: "{{ playbook_dir }}/state"`)
 		for name, text := range files {
 			f.write(checkout+"/"+name, text)
@@ -51,7 +51,7 @@ func (f *fleet) runIn(ctx context.Context, checkout string, reporter func(report
 		return runner.Result{}, err
 	}
 	client := runner.New(inv, runner.Options{Reporter: report.Func(reporter)})
-	if f.check {
+	if f.check && checkout == "client" { // a worker does what the request says
 		return client.Check(ctx, f.recipe(dir))
 	}
 	return client.Apply(ctx, f.recipe(dir))
