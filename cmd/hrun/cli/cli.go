@@ -18,6 +18,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/command"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/cmd/internal/identity"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner"
@@ -155,7 +156,9 @@ func (p *Program) invokeWith(status func(error) int, cmd *cobra.Command, step fu
 	if ctx == nil {
 		ctx = context.Background() // as in cobra
 	}
-	in := invocation.New(ctx, p.config(), cmd)
+	config := p.config()
+	config.Identity = cmp.Or(config.Identity, identity.Of(ctx))
+	in := invocation.New(ctx, config, cmd)
 	exit := func(err error) error {
 		if err = in.Exit(err, status); err == nil {
 			return nil

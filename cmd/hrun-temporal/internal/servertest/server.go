@@ -34,6 +34,7 @@ type Server struct {
 	t       testing.TB
 	options Options
 	port    string
+	log     string
 	cmd     *exec.Cmd
 	exited  chan struct{}
 	front   net.Listener
@@ -47,6 +48,7 @@ func Start(t testing.TB, o Options) *Server {
 	}
 	s := &Server{t: t, options: o, port: FreePort(t), Database: filepath.Join(t.TempDir(), "temporal.db")}
 	s.Address = net.JoinHostPort(o.IP, s.port)
+	s.log = filepath.Join(filepath.Dir(s.Database), "server.log")
 	t.Cleanup(s.Kill)
 	s.Restart()
 	return s
@@ -70,7 +72,10 @@ func (s *Server) Kill() {
 		s.front.Close()
 	}
 	if s.cmd != nil {
-		_ = s.cmd.Process.Kill() // it may have exited
+		if s.cmd.Process.Kill() != nil {
+			said, _ := os.ReadFile(s.log)
+			s.t.Errorf("the Temporal server has exited by itself:\n%s", said)
+		}
 		<-s.exited
 	}
 	s.cmd, s.front = nil, nil
@@ -81,7 +86,7 @@ func (s *Server) Kill() {
 func (s *Server) Restart() {
 	s.t.Helper()
 	s.Kill()
-	log, err := os.Create(filepath.Join(filepath.Dir(s.Database), "server.log"))
+	log, err := os.Create(s.log)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -89,6 +94,7 @@ func (s *Server) Restart() {
 	cmd := exec.Command(Program(s.t), append([]string{
 		"server", "start-dev", "--headless", "--ip", loopback, "--port", s.port, "--db-filename", s.Database,
 		"--dynamic-config-value", "frontend.enableServerVersionCheck=false", // which calls home
+		"--sqlite-pragma", "journal_mode=WAL", "--sqlite-pragma", "synchronous=NORMAL", // loses nothing to SIGKILL
 	}, s.options.Args...)...)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}

@@ -1,0 +1,94 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"log"
+	"strings"
+	"sync"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/connect"
+	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/seal"
+	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/worker"
+	"github.com/hrun-dev/hrun/internal/remote"
+)
+
+func (p program) workerCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "worker",
+		Short: "Work on the hosts of one queue, for every run",
+		Long: `Work on the hosts of one queue, for every run. Start it in a copy of the
+project's directory, on a machine that can log in to those hosts. A second
+worker for a queue takes over if the first one dies.
+
+Anyone who has the key and can reach the server may run any apply command
+here, as this user.
+
+On SIGINT or SIGTERM, the worker stops its scripts and leaves its runs to
+another worker, or to itself after a restart.`,
+		Args: takes(""),
+	}
+	server := addServer(cmd)
+	queue := cmd.Flags().String("queue", remote.DefaultQueue, "serve the hosts whose "+remote.QueueVariable+" is this `name`")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if *queue == "" {
+			return usage(cmd, "--queue is empty")
+		}
+		options, key, err := server.settings(cmd)
+		if err != nil {
+			return err
+		}
+		conn, err := connect.Await(cmd.Context(), options, key, notifier(cmd, log.LstdFlags))
+		if cmd.Context().Err() != nil {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		defer conn.Close()
+		return worker.Serve(cmd.Context(), conn, *queue, p.unattended)
+	}
+	return cmd
+}
+
+// unattended runs the apply command without a terminal. Its error is its stderr.
+func (p program) unattended(ctx context.Context, args []string) error {
+	stderr := &lockedText{}
+	p.Stdin, p.Stdout, p.Stderr = strings.NewReader(""), io.Discard, stderr
+	if err := p.apply(ctx, args); err != nil {
+		return errors.New(cmp.Or(stderr.String(), err.Error()))
+	}
+	return nil
+}
+
+type lockedText struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (t *lockedText) Write(p []byte) (int, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.text.Write(p)
+}
+
+func (t *lockedText) String() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.text.String()
+}
+
+func keygenCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "keygen FILE",
+		Short: "Create the key that clients and workers share",
+		Long: `Create the key that clients and workers share. It encrypts command lines,
+results and errors before they reach the server. Anyone who has it can read
+all runs, and run any apply command on the workers. FILE must not exist.`,
+		Args: takes("file name"),
+		RunE: func(_ *cobra.Command, args []string) error { return seal.Generate(args[0]) },
+	}
+}

@@ -1,0 +1,77 @@
+package journal
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"go.temporal.io/api/common/v1"
+	"go.temporal.io/api/history/v1"
+	"go.temporal.io/api/serviceerror"
+	"go.temporal.io/api/workflowservice/v1"
+)
+
+// events reads the histories of all runs of a workflow, in order.
+type events struct {
+	run     *Run
+	runID   string
+	token   []byte
+	fetched []*history.HistoryEvent
+	closed  bool // nothing follows what was fetched
+}
+
+// next waits for the next event, and returns io.EOF after the last.
+func (h *events) next(ctx context.Context) (*history.HistoryEvent, error) {
+	for len(h.fetched) == 0 {
+		if h.closed {
+			return nil, io.EOF
+		}
+		if err := h.run.persist(ctx, h.fetch); err != nil {
+			return nil, err
+		}
+	}
+	e := h.fetched[0]
+	h.fetched = h.fetched[1:]
+	if continued := e.GetWorkflowExecutionContinuedAsNewEventAttributes(); continued != nil {
+		*h = events{run: h.run, runID: continued.NewExecutionRunId}
+	}
+	return e, nil
+}
+
+func (h *events) fetch(ctx context.Context) error {
+	conn := h.run.conn
+	got, err := conn.WorkflowService().GetWorkflowExecutionHistory(ctx, &workflowservice.GetWorkflowExecutionHistoryRequest{
+		Namespace: conn.Namespace, Execution: &common.WorkflowExecution{WorkflowId: h.run.ID, RunId: h.runID},
+		NextPageToken: h.token, WaitNewEvent: true, SkipArchival: true,
+	})
+	if err == nil {
+		h.fetched, h.token, h.closed = got.GetHistory().GetEvents(), got.NextPageToken, len(got.NextPageToken) == 0
+	}
+	return err
+}
+
+// persist repeats a call until the server has accepted it, or has refused it for good. Even
+// credentials may start to work again, and a run should outlast that.
+func (r *Run) persist(ctx context.Context, call func(context.Context) error) error {
+	const patience = 10 // attempts before the user is told, which take about four seconds
+	for attempt := 1; ; attempt++ {
+		limited, cancel := context.WithTimeout(ctx, time.Minute) // longer than a long poll
+		err := call(limited)
+		cancel()
+		switch {
+		case err == nil:
+			return nil
+		case ctx.Err() != nil:
+			return context.Cause(ctx)
+		case is[*serviceerror.NotFound](err), is[*serviceerror.InvalidArgument](err):
+			return fmt.Errorf("run %s: %w", r.ID, err)
+		case attempt == patience:
+			r.conn.Notify("run %s: waiting for the Temporal server: %v", r.ID, err)
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(min(10*time.Millisecond<<min(attempt-1, patience), time.Second)):
+		}
+	}
+}

@@ -1,0 +1,56 @@
+package worker
+
+import (
+	"context"
+
+	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/journal"
+	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
+	"github.com/hrun-dev/hrun/internal/remote"
+)
+
+// maxFailure is how many bytes of an error are stored.
+const maxFailure = 128 << 10
+
+// Apply runs the apply command with the arguments that follow its name. Its context has a
+// [remote.Worker].
+type Apply func(ctx context.Context, args []string) error
+
+// session is a queue's share of a run. It outlives activities, and with it the hosts' locks.
+type session struct {
+	run     *journal.Run
+	queue   string
+	journal *journal.Writer
+
+	done chan struct{}
+	end  *supervisor.End // once done; nil if the work is left to another worker
+}
+
+func (s *session) work(apply Apply, notify func(string, ...any)) {
+	defer close(s.done)
+	err := s.journal.AwaitTurn()
+	if err == nil {
+		notify("run %s: started", s.run.ID)
+		// The context is not derived from the journal's, but canceled after it. A command that
+		// could still record its interruption would end the run.
+		ctx, cancel := context.WithCancelCause(context.Background())
+		go func() { cancel(s.journal.AwaitCancel()) }()
+		err = apply(remote.WithWorker(ctx, &remote.Worker{Queue: s.queue, Request: s.run.Request, Journal: s.journal}), s.run.Args)
+	}
+	switch stopped := context.Cause(s.journal.Context()); stopped {
+	case errShutdown, journal.ErrReplaced, journal.ErrEnded:
+		notify("run %s: stopped: %v", s.run.ID, stopped)
+		return
+	case nil:
+	default: // no other worker would get further
+		err = stopped
+	}
+	failure, outcome := "", "finished"
+	if err != nil {
+		failure, outcome = err.Error(), "failed" // the text is for the client, which has the key
+	}
+	if len(failure) > maxFailure {
+		failure = failure[:maxFailure] + "...\n"
+	}
+	notify("run %s: %s", s.run.ID, outcome)
+	s.end = new(s.run.End(s.queue, failure))
+}
