@@ -60,6 +60,15 @@ func TestLayers(t *testing.T) {
 	}
 }
 
+// Only those who build cmd/hrun-temporal, a module of its own, download Temporal.
+func TestTemporalIsNotRequired(t *testing.T) {
+	for _, file := range []string{"go.mod", "go.sum"} {
+		if text, err := os.ReadFile(file); err != nil || strings.Contains(string(text), "temporal") {
+			t.Errorf("%s mentions Temporal, or cannot be read: %v", file, err)
+		}
+	}
+}
+
 // ignorant says what a package may not import itself, although those below it do.
 var ignorant = []struct{ pkg, never, why string }{
 	{"runner", "runner/internal/schedule", "the public API knows nothing of stages"},

@@ -29,11 +29,23 @@ func settings() map[string]string {
 	return map[string]string{"CGO_ENABLED": "0", "GOFLAGS": os.Getenv("GOFLAGS") + " -trimpath"}
 }
 
+// temporal is the directory of the nested module with hrun-temporal.
+const temporal = "cmd/hrun-temporal"
+
 // Build makes the static binary bin/hrun.
-func Build() error {
+func Build() error { return build("cmd/hrun", binary) }
+
+// Temporal makes the static binary bin/hrun-temporal, which distributes runs over workers.
+func Temporal() error { return build(temporal, "bin/hrun-temporal") }
+
+func build(dir, output string) error {
+	output, err := filepath.Abs(output)
+	if err != nil {
+		return err
+	}
 	// Version stamping fails if git does not trust the checkout's owner.
 	trusted := exec.Command("git", "status", "--porcelain").Run() == nil
-	return sh.RunWithV(settings(), "go", "build", fmt.Sprintf("-buildvcs=%t", trusted), "-o", binary, "./cmd/hrun")
+	return sh.RunWithV(settings(), "go", "build", "-C", dir, fmt.Sprintf("-buildvcs=%t", trusted), "-o", output)
 }
 
 // Release tags this commit and builds bin/VERSION, both signed with an SSH key.
@@ -65,8 +77,11 @@ func Lint() error {
 	if unformatted != "" {
 		return fmt.Errorf("not formatted by gofmt:\n%s", unformatted)
 	}
-	if err := sh.RunWithV(settings(), "go", "vet", "-tags", "lab,soak,mage", "./..."); err != nil {
-		return err
+	modules := []string{".", temporal}
+	for _, dir := range modules {
+		if err := sh.RunWithV(settings(), "go", "vet", "-C", dir, "-tags", "lab,soak,mage", "./..."); err != nil {
+			return err
+		}
 	}
 	if err := vetForMac(); err != nil {
 		return err
@@ -74,7 +89,21 @@ func Lint() error {
 	if err := sh.RunWithV(settings(), "go", "run", "./cmd/internal/api", "deprecated"); err != nil {
 		return err
 	}
-	return sh.RunWithV(settings(), "go", "tool", "staticcheck", "-tags", "lab,soak", "./...")
+	staticcheck, err := sh.OutputWith(settings(), "go", "tool", "-n", "staticcheck") // only this module requires it
+	if err != nil {
+		return err
+	}
+	for _, dir := range modules {
+		cmd := exec.Command(staticcheck, "-tags", "lab,soak", "./...")
+		cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = dir, os.Environ(), os.Stdout, os.Stderr
+		for name, value := range settings() {
+			cmd.Env = append(cmd.Env, name+"="+value)
+		}
+		if err := cmd.Run(); err != nil {
+			return fmt.Errorf("staticcheck in %s: %w", dir, err)
+		}
+	}
+	return nil
 }
 
 // vetForMac vets the command and all that it imports. Their tests need Linux, and vet cannot

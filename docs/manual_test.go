@@ -70,6 +70,7 @@ func exemptions() []exemption {
 		{`^reference/\w+.md: (go run ./cmd/hrun |all:)`, "cmd/hrun/reference_test.go runs the command and decodes the parameters"},
 		{`: go tool mage cluster:stats`, "runs until it is interrupted; the lab tests of recipes/hapx run it"},
 		{`^performance.md: go tool mage bench`, "is a benchmark, and needs an idle machine for several minutes"},
+		{`^distributed.md: `, "TestManual in cmd/hrun-temporal runs it, with a Temporal server"},
 		{`^contributing.md: go test ./docs`, "is this test"},
 		{`^install.md: go install `, "needs the public repository; TestSoakGoInstall runs it with a server of its own"},
 		{`^install.md: (echo|ssh-keygen|git -c) `, "TestReleaseVerifiesAsDocumented runs it on a release"},

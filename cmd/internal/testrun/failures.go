@@ -6,6 +6,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"path"
 	"slices"
 	"strings"
 
@@ -69,7 +70,12 @@ func repetition(of failure, tests []string) string {
 	if strings.Contains(of.flags, "-race") {
 		command.WriteString("CGO_ENABLED=1 ")
 	}
-	command.WriteString("go test -count=1" + of.flags)
+	command.WriteString("go test")
+	if within, ok := strings.CutPrefix(of.pkg+"/", nested+"/"); ok {
+		command.WriteString(" -C " + nested)
+		of.pkg = path.Clean(within)
+	}
+	command.WriteString(" -count=1" + of.flags)
 	if !slices.Contains(tests, "") {
 		command.WriteString(" -run " + sh.Quote("^("+strings.Join(tests, "|")+")$"))
 	}

@@ -41,7 +41,7 @@ func newResults(out io.Writer) *results {
 // goTest runs "go test" and adds what it reports. What is tested begins a line that
 // says how long it took.
 func (r *results) goTest(what string, args ...string) error {
-	cmd := exec.Command("go", append([]string{"test", "-json"}, args...)...)
+	cmd := exec.Command("go", slices.Concat([]string{"test"}, args, []string{"-json"})...) // -C must come first
 	// The settings are those of the binary, so that no package is compiled twice. Tests
 	// that build programs inherit them.
 	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0", "GOFLAGS="+os.Getenv("GOFLAGS")+" -trimpath")

@@ -186,8 +186,10 @@ func (s *source) labs(withSoak bool) []string {
 }
 
 // arguments returns the packages as "go test" takes them. It begins with the first: those
-// that take longest are not left for the end, when nothing else runs beside them.
+// that take longest are not left for the end, when nothing else runs beside them. It leaves
+// out the nested module.
 func arguments(packages []string) []string {
+	packages = slices.DeleteFunc(packages, func(pkg string) bool { return strings.HasPrefix(pkg+"/", nested+"/") })
 	longest := []string{
 		"runner", "runner/internal/wire", "tasks/packages", "cmd/hrun/clitest", "recipes/vm/virtualbox", "tasks/guard", "tasks/outage",
 		"recipes/trials/cluster", "recipes/hapx", "recipes/vrrp", "recipes/vm", "recipes/trials",

@@ -204,3 +204,30 @@ To repeat them, as root:
 		t.Errorf("the command printed:\n%s", again)
 	}
 }
+
+func TestNestedModule(t *testing.T) {
+	inModule(t, map[string]string{
+		"p/plain_test.go":             plainTests,
+		nested + "/go.mod":            "module " + module + "/" + nested + "\n",
+		nested + "/q/failing_test.go": "package q\nimport \"testing\"\nfunc TestGood(t *testing.T) {}\nfunc TestBad(t *testing.T) { t.Fail() }\n",
+	})
+	s, err := read(".")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if racing, others := s.packages(); !slices.Equal(append(racing, others...), []string{"./p"}) {
+		t.Errorf("the packages of the root module are %q and %q", racing, others)
+	}
+	var out strings.Builder
+	r := newResults(&out)
+	if r.goTest("Nested", "-C", nested, "-vet=off", "./...") == nil {
+		t.Error("the failure was not noticed")
+	}
+	if missing := r.missing(s.tests, false); slices.Contains(missing, nested+"/q.TestGood") || !slices.Contains(missing, nested+"/q.TestBad") {
+		t.Errorf("missing %q", missing)
+	}
+	r.printFailures(&out)
+	if want := "go test -C " + nested + " -count=1 -run '^(TestBad)$' ./q\n"; !strings.Contains(out.String(), want) {
+		t.Errorf("%q is not in:\n%s", want, out.String())
+	}
+}
