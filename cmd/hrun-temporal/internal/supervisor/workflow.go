@@ -1,7 +1,7 @@
 // Package supervisor is the workflow of a run. It keeps one worker alive for each queue, and
 // its history is the run's journal. It has no key, and never looks into a page.
 //
-// Runs outlive releases, so a change must still replay the history in the journal package's
+// Runs outlive releases, so a change must still replay the histories in contracttest's
 // test data.
 package supervisor
 

@@ -1,0 +1,134 @@
+package temporalcli_test
+
+import (
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/servertest"
+)
+
+func TestWithoutAServer(t *testing.T) {
+	t.Parallel()
+	nowhere := "127.0.0.1:" + servertest.FreePort(t)
+	keyless := newMachine(t).with("TEMPORAL_ADDRESS=" + nowhere)
+	m := keyless.project("eu")
+	keyless.start("worker").expect(64, "no key: pass --key-file")
+	for line, want := range map[string]string{
+		"atach":                               `"attach"`,
+		"attach":                              "missing run ID",
+		"cancel a b":                          `unexpected argument "b"`,
+		"worker --qeue eu":                    "did you mean --queue",
+		"runs -n 0":                           "at least 1",
+		"apply":                               "missing recipe",
+		"apply wipe --id a/b":                 "--id must",
+		"apply wipe --failover 1s":            "at least 3s",
+		"apply wipe --detach --report r.html": "--report cannot",
+		"apply wipe --detach --assert-idempotent": "--assert-idempotent cannot",
+	} {
+		m.start(line).expect(64, want)
+	}
+	m.start("--help").expect(0, "hrun-temporal attach rollout", "  keygen ")
+	m.start("apply --help").expect(0, "--detach", "--limit", "Exit codes")
+	m.start("keygen key").expect(1, "file exists")
+	m.start("runs --key-file hosts.yaml").expect(1, "does not hold a key")
+	m.start("--id apply apply wipe -i hosts.yaml --list-hosts").expect(0, "eu1")
+	m.start("apply wipe -i hosts.yaml --yes").expect(1, "cannot connect to Temporal at "+nowhere)
+	m.start("worker").await("trying again").signal(syscall.SIGTERM).expect(0)
+}
+
+const playbook = `
+- hosts: all
+  gather_facts: false
+  tasks:
+    - name: Record the environment
+      shell: env > {{ inventory_hostname }}.env; echo {{ word | default('') }}; exit {{ status | default(0) }}
+      args: {chdir: "{{ playbook_dir }}"}
+    - name: Wait for the gate
+      shell: echo $$ > {{ gate }}.{{ inventory_hostname }}; until [ -e {{ gate }} ]; do sleep 0.1; done
+      args: {chdir: "{{ playbook_dir }}"}
+      when: gate is defined
+`
+
+func TestCommands(t *testing.T) {
+	t.Parallel()
+	server := servertest.Start(t, servertest.Options{})
+	m := newMachine(t).with("TEMPORAL_ADDRESS="+server.Address).project("eu", "us")
+	m.write("site.yml", playbook)
+	const identity = "AGE-SECRET-KEY-1OFTHEWORKER"
+	eu, us := m.with("HRUN_AGE_IDENTITY="+identity).start("worker --queue eu"), m.start("worker --queue us")
+	eu.await("serves queue eu")
+	us.await("serves queue us")
+	elsewhere := m
+	elsewhere.dir = t.TempDir()
+	const apply = "apply site.yml -i hosts.yaml "
+	// atGate returns the process of a script that waits.
+	atGate := func(gate string) (pid int) {
+		m.until(func() bool {
+			pid, _ = strconv.Atoi(strings.TrimSpace(m.read(gate + ".eu1")))
+			return pid > 0 && m.read(gate+".us1") != ""
+		})
+		return pid
+	}
+	gone := func(pid int) { m.until(func() bool { return syscall.Kill(pid, 0) != nil }) }
+
+	const word = "correct-horse"
+	m.start(apply+"--id failing -e status=7 -e word="+word+" --report original.html").expect(2, "Run ID: failing\n", "eu1", "us1", word)
+	eu.await("run failing: started")
+	if env := m.read("eu1.env"); !strings.Contains(env, "TEMPORAL_ADDRESS") || strings.Contains(env, identity) {
+		t.Errorf("the script has the environment\n%s", env)
+	}
+	elsewhere.start("attach failing -o json --report mine.html").expect(2, `"eu1"`, word)
+	if m.read("original.html") == "" || elsewhere.read("mine.html") == "" || elsewhere.read("original.html") != "" {
+		t.Error("the reports are not where they were asked for")
+	}
+	m.start(apply+"--id failing").expect(1, "there already is a run failing")
+	m.start("attach unknown").expect(1, "there is no run unknown")
+
+	client := m.start(apply + "--id left -e gate=first")
+	atGate("first")
+	client.signal(syscall.SIGHUP).expect(0)
+	elsewhere.start("attach left").await("Record the environment").signal(syscall.SIGINT).expect(0)
+	attached := elsewhere.start("attach left")
+	m.write("first", "")
+	attached.expect(0, "Wait for the gate")
+
+	client = m.start(apply + "-e gate=second")
+	script := atGate("second")
+	client.signal(syscall.SIGINT).expect(130, "interrupted")
+	gone(script)
+
+	m.start(apply + "--detach --id stopped -e gate=third").expect(0)
+	script = atGate("third")
+	elsewhere.start("cancel stopped").expect(0, "has ended")
+	gone(script)
+
+	// The check that comes first is followed, and only the real run is left alone.
+	m.start("apply wipe -i hosts.yaml --detach --id refused").expect(1, "Run ID: refused.check\n", "removes the data")
+	m.start("apply wipe -i hosts.yaml --detach --id wipe --yes").expect(0, "Run ID: wipe\n")
+	elsewhere.start("attach wipe").expect(0)
+	if m.read("eu1.wiped")+m.read("us1.wiped") != "gone\ngone\n" {
+		t.Error("the detached run has not written its files")
+	}
+	m.until(func() bool {
+		return strings.Contains(m.start("runs").expect(0, "left", "completed", "eu,us"), "canceled")
+	})
+	eu.signal(syscall.SIGTERM).expect(0, "run wipe: finished")
+
+	server.Kill()
+	files, _ := filepath.Glob(server.Database + "*")
+	var stored string
+	for _, file := range files {
+		data, err := os.ReadFile(file)
+		m.must(err)
+		stored += string(data)
+	}
+	for text, want := range map[string]bool{"hrun-eu": true, word: false, "site.yml": false, "Record the environment": false} {
+		if strings.Contains(stored, text) != want {
+			t.Errorf("the database has %q: %t", text, !want)
+		}
+	}
+}
