@@ -107,7 +107,7 @@ func TestCommands(t *testing.T) {
 	gone(script)
 
 	// The check that comes first is followed, and only the real run is left alone.
-	m.start("apply wipe -i hosts.yaml --detach --id refused").expect(1, "Run ID: refused.check\n", "removes the data")
+	m.start("apply wipe -i hosts.yaml --detach").expect(64, "removes the data")
 	m.start("apply wipe -i hosts.yaml --detach --id wipe --yes").expect(0, "Run ID: wipe\n")
 	elsewhere.start("attach wipe").expect(0)
 	if m.read("eu1.wiped")+m.read("us1.wiped") != "gone\ngone\n" {

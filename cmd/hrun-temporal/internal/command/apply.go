@@ -38,6 +38,8 @@ Workers run the same command line in their own directory.
 			return usage(cmd, "--failover must be at least 3s")
 		case s.detach && flags.Changed("report"):
 			return usage(cmd, "--report cannot be used with --detach; pass it to the attach command")
+		case s.detach && flags.Changed("assert-idempotent"):
+			return usage(cmd, "--assert-idempotent cannot be used with --detach, because the client starts the second run")
 		case !flags.Changed("id"):
 			s.id = time.Now().UTC().Format("20060102-150405-") + strings.ToLower(rand.Text()[:6])
 		case !regexp.MustCompile(`^[A-Za-z0-9][\w.-]{0,199}$`).MatchString(s.id):
@@ -66,8 +68,9 @@ type starter struct {
 	detach   bool
 	dial     func(context.Context) (*connect.Conn, error) // not needed by --list-hosts and the like
 
-	conn *connect.Conn
-	runs []*runs.Run
+	conn    *connect.Conn
+	runs    []*runs.Run
+	started int // runs other than a preview
 }
 
 func (s *starter) start(ctx context.Context, request remote.Request) (_ remote.Run, err error) {
@@ -77,8 +80,10 @@ func (s *starter) start(ctx context.Context, request remote.Request) (_ remote.R
 		}
 	}
 	id := s.id
-	if len(s.runs) > 0 {
-		id = fmt.Sprintf("%s.%d", id, len(s.runs)+1)
+	if remote.IsPreview(ctx) {
+		id += ".check"
+	} else if s.started++; s.started > 1 {
+		id += fmt.Sprint(".", s.started)
 	}
 	run, err := runs.Start(ctx, s.conn, journal.Spec{ID: id, Args: s.args, Request: request, Failover: s.failover, Limits: supervisor.DefaultLimits()})
 	if err != nil {
@@ -86,7 +91,7 @@ func (s *starter) start(ctx context.Context, request remote.Request) (_ remote.R
 	}
 	s.runs = append(s.runs, run)
 	s.conn.Notify("Run ID: %s", id)
-	if s.detach && run.AwaitWorkers(ctx) == nil {
+	if s.detach && !remote.IsPreview(ctx) && run.AwaitWorkers(ctx) == nil {
 		return nil, remote.ErrDetached
 	}
 	return run, nil // despite --detach, the command cancels it, or shows why a queue has no worker

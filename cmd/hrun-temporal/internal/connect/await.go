@@ -11,15 +11,14 @@ import (
 	"go.temporal.io/api/serviceerror"
 	"go.temporal.io/sdk/client"
 	"go.temporal.io/sdk/log"
-	"google.golang.org/grpc/codes"
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/seal"
 )
 
 // Await is [Dial] for a service. It waits for a server that is unavailable, and reports such
-// trouble then and later.
+// trouble until ctx is done.
 func Await(ctx context.Context, o client.Options, key *seal.Key, notify func(string, ...any)) (*Conn, error) {
-	trouble := &troubleLog{Logger: log.NewStructuredLogger(slog.New(slog.DiscardHandler)), notify: notify}
+	trouble := &troubleLog{Logger: log.NewStructuredLogger(slog.New(slog.DiscardHandler)), ctx: ctx, notify: notify}
 	o.Logger = trouble
 	for {
 		conn, err := Dial(ctx, o, key, notify)
@@ -39,6 +38,7 @@ func Await(ctx context.Context, o client.Options, key *seal.Key, notify func(str
 // The others are about activities that fail by design.
 type troubleLog struct {
 	log.Logger
+	ctx    context.Context
 	notify func(string, ...any)
 
 	mu   sync.Mutex
@@ -50,7 +50,7 @@ func (l *troubleLog) Warn(message string, pairs ...any) {
 		return
 	}
 	for _, value := range pairs {
-		if err, ok := value.(error); ok && serviceerror.ToStatus(err).Code() != codes.Canceled && !errors.Is(err, context.Canceled) {
+		if err, ok := value.(error); ok && l.ctx.Err() == nil { // stopping makes polls fail
 			l.report("Temporal: %s: %v", strings.ToLower(strings.TrimSuffix(message, ".")), err)
 		}
 	}

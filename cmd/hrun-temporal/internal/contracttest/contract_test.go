@@ -127,15 +127,17 @@ func order(f *fixture) {
 	})
 }
 
-// Pages of any size stay below the limits at which Temporal warns.
+// A page that exceeds the limits of a payload and of a history arrives whole.
 func large(f *fixture) {
-	huge := make([]byte, 11<<20)
+	huge := make([]byte, 5<<19)
 	rand.Read(huge)
 	want := []string{"", string(huge[:256<<10]), string(huge), secret}
 	f.serve("a", func(ctx context.Context, w *remote.Worker) error {
 		return errors.Join(writes(want...)(ctx, w), errors.New(secret+strings.Repeat("!", 3<<20)))
 	})
-	run := f.start(spec(patient, "a"))
+	s := spec(patient, "a")
+	s.Limits.Bytes = 1 << 20
+	run := f.start(s)
 	for i := range want {
 		if page := f.next(run); page.Last || string(page.Data) != want[i] {
 			f.Fatalf("page %d has %d bytes, want %d", i, len(page.Data), len(want[i]))
@@ -145,7 +147,7 @@ func large(f *fixture) {
 		f.Errorf("the last page is %.80s", describe(last))
 	}
 	for _, h := range f.histories(run) {
-		if size := proto.Size(h); size > 5<<20 {
+		if size := proto.Size(h); size > s.Limits.Bytes+512<<10 {
 			f.Errorf("a history has %d bytes", size)
 		}
 		for _, e := range h.Events {

@@ -110,7 +110,7 @@ func (q *Queue) schedule(ctx workflow.Context, period time.Duration) workflow.Fu
 	run := workflow.GetInfo(ctx).FirstRunID
 	o := workflow.ActivityOptions{ScheduleToStartTimeout: period, RetryPolicy: &temporal.RetryPolicy{MaximumAttempts: 1}}
 	if !q.vacant() {
-		o.TaskQueue, o.HeartbeatTimeout, o.StartToCloseTimeout = q.Session.Worker, period, 24*time.Hour
+		o.TaskQueue, o.HeartbeatTimeout, o.StartToCloseTimeout = q.Session.Worker, period, 365*24*time.Hour
 		return workflow.ExecuteActivity(workflow.WithActivityOptions(ctx, o), HoldActivity, Hold{run, q.Name, q.Session.Number})
 	}
 	o.TaskQueue, o.StartToCloseTimeout = Named(q.Name), period

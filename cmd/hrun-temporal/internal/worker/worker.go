@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"go.temporal.io/api/serviceerror"
 	"go.temporal.io/sdk/activity"
 	"go.temporal.io/sdk/temporal"
 	sdk "go.temporal.io/sdk/worker"
@@ -48,7 +49,6 @@ func Serve(ctx context.Context, conn *connect.Conn, queue string, apply Apply) e
 	options := sdk.Options{
 		DisableWorkflowWorker: true, OnFatalError: func(err error) { fatal <- err },
 		MaxConcurrentActivityTaskPollers: 1,               // the polls of a machine that has died swallow tasks
-		MaxHeartbeatThrottleInterval:     time.Nanosecond, // hold sets the pace
 		WorkerStopTimeout:                5 * time.Second, // for hold to say that the session is gone
 	}
 	workflows := supervisor.NewWorker(conn.Client, options.OnFatalError)
@@ -125,12 +125,19 @@ func (w *worker) hold(ctx context.Context, key supervisor.Hold) (*supervisor.End
 	if s == nil {
 		return nil, gone
 	}
-	beat := time.NewTicker(activity.GetInfo(ctx).HeartbeatTimeout / 4)
+	info := activity.GetInfo(ctx)
+	beat := time.NewTicker(info.HeartbeatTimeout / 4)
 	defer beat.Stop()
 	for {
 		select {
 		case <-beat.C:
-			activity.RecordHeartbeat(ctx)
+			// activity.RecordHeartbeat would send fewer, and end the activity if one is slow.
+			limited, cancel := context.WithTimeout(ctx, info.HeartbeatTimeout/2)
+			err := w.conn.RecordActivityHeartbeat(limited, info.TaskToken)
+			cancel()
+			if _, over := errors.AsType[*serviceerror.NotFound](err); over {
+				return nil, err
+			}
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		case <-s.done:
