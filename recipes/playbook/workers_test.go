@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -324,4 +325,45 @@ func TestWorkersRefuseWhatOnlyTheRunShows(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestTakeoverRebuildsResultsWithoutRunningAnythingAgain(t *testing.T) {
+	f := newFleet(t, map[string]string{
+		"action_plugins/scratch.py": `from ansible.plugins.action import ActionBase
+
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        path = self._make_tmp_path()
+        self._low_level_execute_command("echo %s >>%s/log" % (path, task_vars["dir"]))
+        return {"path": path}
+`,
+		"site.yml": site(`
+- hosts: a1,b1
+  vars: {ansible_remote_tmp: "{{ dir }}/tmp"}
+  tasks:
+  - {scratch: , register: made, when: inventory_hostname == 'b1'}
+  - {wait_for: {path: "{{ dir }}/log", search_regex: never, timeout: 1}, register: waited, ignore_errors: true}
+  - {copy: {content: x, dest: "{{ dir }}/late"}}
+  - {copy: {content: "{{ made.path | default('') }} {{ waited.failed }}", dest: "{{ dir }}/result"}}`),
+	})
+	died := false
+	got, err := f.transcript(&remotetest.Engine{Dies: func(queue string, _ int) bool {
+		if queue != "b" || died {
+			return false
+		}
+		died = f.read("hosts.d/b1/late") != ""
+		return died
+	}})
+	if log := f.read("hosts.d/b1/log"); err != nil || !died || !filepath.IsAbs(log) || f.read("hosts.d/b1/result") != log+" True" {
+		t.Errorf("died: %t; the plugin has logged %q, and the result is %q\n%s\n%v", died, log, f.read("hosts.d/b1/result"), got, err)
+	}
+}
+
+func TestSecretsOfOneWorkerAreMaskedOnTheOthers(t *testing.T) {
+	f := newFleet(t, map[string]string{"site.yml": site(`
+- hosts: all
+  tasks:
+  - {set_fact: {token: "{{ lookup('password', '/dev/null') }}"}, run_once: true}
+  - say: saw {{ token }} and {{ token | b64encode if inventory_hostname == 'b1' else token }}`)})
+	f.agree(&remotetest.Engine{}, "b1: saw "+secret.Placeholder+" and "+secret.Placeholder+"=ok")
 }
