@@ -8,6 +8,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/creack/pty"
+
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/servertest"
 )
 
@@ -107,8 +109,15 @@ func TestCommands(t *testing.T) {
 	gone(script)
 
 	// The check that comes first is followed, and only the real run is left alone.
-	m.start("apply wipe -i hosts.yaml --detach").expect(64, "removes the data")
-	m.start("apply wipe -i hosts.yaml --detach --id wipe --yes").expect(0, "Run ID: wipe\n")
+	keyboard, terminal, err := pty.Open()
+	m.must(err)
+	defer keyboard.Close()
+	defer terminal.Close()
+	_, err = keyboard.WriteString("yes\n")
+	m.must(err)
+	asked := m
+	asked.stdin = terminal
+	asked.start("apply wipe -i hosts.yaml --detach --id wipe").expect(0, "Run ID: wipe.check\n", "Continue?", "Run ID: wipe\n")
 	elsewhere.start("attach wipe").expect(0)
 	if m.read("eu1.wiped")+m.read("us1.wiped") != "gone\ngone\n" {
 		t.Error("the detached run has not written its files")

@@ -3,6 +3,7 @@ package temporalcli_test
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -45,11 +46,12 @@ type machine struct {
 	*testing.T
 	dir, program string
 	env          []string
+	stdin        io.Reader
 }
 
 func newMachine(t *testing.T) machine {
 	home := t.TempDir()
-	m := machine{t, t.TempDir(), filepath.Join(home, name), []string{"HOME=" + home, "PATH=" + home + ":" + os.Getenv("PATH"), "HRUN_HISTORY=off"}}
+	m := machine{t, t.TempDir(), filepath.Join(home, name), []string{"HOME=" + home, "PATH=" + home + ":" + os.Getenv("PATH"), "HRUN_HISTORY=off"}, nil}
 	self, err := os.Executable()
 	m.must(err)
 	m.must(os.Symlink(self, m.program))
@@ -108,7 +110,7 @@ func (m machine) exec(program string, args ...string) process {
 	defer log.Close()
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	p := process{exec.CommandContext(ctx, program, args...), m, log.Name()}
-	p.Dir, p.Env, p.Stdout, p.Stderr = m.dir, m.env, log, log
+	p.Dir, p.Env, p.Stdin, p.Stdout, p.Stderr = m.dir, m.env, m.stdin, log, log
 	p.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	m.must(p.Start())
 	m.Cleanup(func() {

@@ -393,3 +393,27 @@ func TestServerRestart(t *testing.T) {
 	server.Restart()
 	f.expect(f.rest(run), "a:after a:end()")
 }
+
+// BenchmarkBarrier measures how long two workers take to read a page of each other.
+func BenchmarkBarrier(b *testing.B) {
+	f := newFixture(b, servertest.Start(b, servertest.Options{}).Address, "default")
+	start, done := map[string]chan bool{"a": make(chan bool), "b": make(chan bool)}, make(chan error, 2)
+	for queue, rounds := range start {
+		f.serve(queue, func(ctx context.Context, w *remote.Worker) error {
+			for range rounds {
+				err := w.Journal.Append(ctx, make([]byte, 1000))
+				_, first := w.Journal.Next(ctx)
+				_, second := w.Journal.Next(ctx)
+				done <- errors.Join(err, first, second)
+			}
+			return nil
+		})
+		defer close(rounds)
+	}
+	f.must(f.start(spec(patient, "a", "b")).AwaitWorkers(f.ctx))
+	for b.Loop() {
+		start["a"] <- true
+		start["b"] <- true
+		f.must(errors.Join(<-done, <-done))
+	}
+}

@@ -30,7 +30,7 @@ import (
 // A fixture is one test's view of a server. Tests that kill workers have a namespace of their
 // own, because every worker executes the workflows of its namespace.
 type fixture struct {
-	*testing.T
+	testing.TB
 	ctx                context.Context
 	address, namespace string
 	key                *seal.Key
@@ -38,10 +38,10 @@ type fixture struct {
 	intercept          grpc.UnaryClientInterceptor // of the next connections
 }
 
-func newFixture(t *testing.T, address, namespace string) *fixture {
+func newFixture(t testing.TB, address, namespace string) *fixture {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	t.Cleanup(cancel)
-	f := &fixture{T: t, ctx: ctx, address: address, namespace: namespace}
+	f := &fixture{TB: t, ctx: ctx, address: address, namespace: namespace}
 	f.key = f.newKey()
 	f.client = f.connect(f.key)
 	return f
