@@ -72,6 +72,7 @@ const (
 	UnreachableAccount   Name = "unreachable-account"
 	UnusedCASetting      Name = "unused-ca-setting"
 	UnusedVariable       Name = "unused-variable"
+	WorkerLost           Name = "worker-lost"
 )
 
 // Names returns all names, sorted.
@@ -84,7 +85,7 @@ func Names() []Name {
 		NoStandby, OutsideLimit, PackageLists, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnreachableAccount, UnusedCASetting,
-		UnusedVariable,
+		UnusedVariable, WorkerLost,
 	}
 }
 

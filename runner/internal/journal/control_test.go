@@ -52,7 +52,7 @@ func TestALostCommandIsReportedAndNotRepeated(t *testing.T) {
 	var died atomic.Bool
 	e.Dies = func(queue string, _ int) bool { return queue == "b" && l.exists("started") && !died.Swap(true) }
 	got := l.run(e.Client(t.Context()), s)
-	if !got.mentions("command hold failed the worker was lost, so it is not known whether the script has run") || got.Status != 2 {
+	if !got.mentions("command hold failed the worker was lost, so it is not known whether the script has run") || got.Status != 2 || got.Lost != 1 {
 		t.Errorf("got %+v", got)
 	}
 	if log := l.words("b1", "log"); len(log) != 1 {

@@ -119,6 +119,7 @@ type outcome struct {
 	Counts map[string]report.Counts
 	Errors []string
 	Status int
+	Lost   int // workers, as warnings say
 }
 
 // setup is a run, apart from its engine.
@@ -151,7 +152,9 @@ func (l *lab) run(ctx context.Context, s setup) outcome {
 	c := l.client(s, "", report.Func(func(e report.Event) {
 		mu.Lock()
 		defer mu.Unlock()
-		if e.Kind != report.Progress {
+		if e.WarningName == "worker-lost" {
+			o.Lost++
+		} else if e.Kind != report.Progress {
 			text := fmt.Sprintf("%s %s: %s %s %v %s", e.Kind, e.Stage, e.Task, e.Result, e.Err, e.Warning)
 			o.Events[e.Host] = append(o.Events[e.Host], strings.ReplaceAll(text, l.dir, ""))
 		}

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -40,9 +42,13 @@ type Log struct {
 	mu       sync.Mutex
 	open     *draft
 	held     map[string][]event // by host; see [Log.Report]
-	activity map[string]event   // the latest progress event of each host
+	activity map[activity]event // the latest of each
 	rounds   rounds
 }
+
+// activity identifies progress events that replace each other: those of a host that say nothing
+// more, or the lines of one of its tasks.
+type activity struct{ host, task string }
 
 // Past is what the dead workers of a queue have left to their successor.
 type Past struct {
@@ -58,7 +64,7 @@ var errReplaced = errors.New("another worker has taken over the run")
 func Open(ctx context.Context, w *remote.Worker, audience fault.Audience) (*Log, error) {
 	l := &Log{
 		ID: rand.Text(), queue: w.Queue, others: len(w.Request.Queues) - 1, journal: w.Journal, audience: audience,
-		urgent: make(chan struct{}, 1), open: newDraft(), held: map[string][]event{}, activity: map[string]event{}, rounds: newRounds(),
+		urgent: make(chan struct{}, 1), open: newDraft(), held: map[string][]event{}, activity: map[activity]event{}, rounds: newRounds(),
 	}
 	l.ctx, l.fail = context.WithCancelCause(context.WithoutCancel(ctx))
 	l.running.Go(func() { l.fail(l.write()) })
@@ -179,10 +185,9 @@ func (l *Log) take(urgent, activityDue bool) *draft {
 	case <-l.urgent:
 	default:
 	}
-	for _, e := range l.activity {
-		d.events = append(d.events, e)
-	}
-	clear(l.activity)
+	d.events = slices.AppendSeq(d.events, maps.Values(l.activity))
+	slices.SortStableFunc(d.events, func(a, b event) int { return a.Event.Time.Compare(b.Event.Time) })
+	l.activity = map[activity]event{}
 	l.open = newDraft()
 	return d
 }
@@ -223,7 +228,11 @@ func (l *Log) Report(e report.Event) {
 	switch e.Kind {
 	case report.Done:
 	case report.Progress:
-		l.activity[e.Host] = stored
+		key := activity{host: e.Host}
+		if e.Line != "" {
+			key.task = e.Task
+		}
+		l.activity[key] = stored
 	case report.Task, report.Host:
 		l.held[e.Host] = append(l.held[e.Host], stored)
 	default:
