@@ -34,7 +34,9 @@ func TestWithoutAServer(t *testing.T) {
 		m.start(line).expect(64, want)
 	}
 	m.start("--help").expect(0, "hrun-temporal attach rollout", "  keygen ")
-	m.start("apply --help").expect(0, "--detach", "--limit", "Exit codes")
+	if help := m.start("apply --help").expect(0, "--detach", "--limit", "Exit codes"); strings.Contains(help, "PLANFILE") || strings.Contains(help, "plan-key") {
+		t.Errorf("the help offers saved plans:\n%s", help)
+	}
 	m.start("keygen key").expect(1, "file exists")
 	m.start("runs --key-file hosts.yaml").expect(1, "does not hold a key")
 	m.start("--id apply apply wipe -i hosts.yaml --list-hosts").expect(0, "eu1")

@@ -26,7 +26,8 @@ func (p program) distribute(cmd *cobra.Command) {
 run. If the terminal closes or this process is killed, the run goes on.
 Workers run the same command line in their own directory.
 
-` + cmd.Long
+` + regexp.MustCompile(`(?m)^(Given a file from|Plans are signed)(.+\n)+\n`).ReplaceAllString(cmd.Long, "")
+	cmd.Use, _, _ = strings.Cut(cmd.Use, " | ") // workers apply no saved plans
 	server, s := addServer(cmd), &starter{}
 	cmd.Flags().BoolVar(&s.detach, "detach", false, "exit as soon as every queue has a worker")
 	cmd.Flags().StringVar(&s.id, "id", "", "`name` of the run, which must be new (default: the time and a random suffix)")
