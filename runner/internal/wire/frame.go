@@ -22,6 +22,9 @@ const maxBody = 16 << 20
 // kept, because it holds the shell's fatal error.
 const maxStray = 16 << 10
 
+// maxChunk is the length in bytes beyond which a line is passed on in parts.
+const maxChunk = 64 << 10
+
 // frames reads marked output. A mark is a line that holds the nonce and a
 // text; the newline before it belongs to the mark, so that a body that does
 // not end in one is told from a body that does.
@@ -41,7 +44,7 @@ func (f *frames) run(parts chan<- part) {
 	after := ""
 	atLineStart := true
 	for {
-		chunk, err := f.in.ReadSlice('\n')
+		chunk, err := f.next()
 		if atLineStart && bytes.HasPrefix(chunk, f.mark) && err == nil {
 			after = string(bytes.TrimSuffix(chunk[len(f.mark):], []byte("\n")))
 			p.mark = after
@@ -67,6 +70,22 @@ func (f *frames) run(parts chan<- part) {
 			p.last = true
 			parts <- p
 			return
+		}
+	}
+}
+
+// next returns a line, or its next [maxChunk] bytes and [bufio.ErrBufferFull]. Only long lines
+// take that much memory, because a run keeps the outputs of all its hosts open.
+func (f *frames) next() ([]byte, error) {
+	var long []byte
+	for {
+		chunk, err := f.in.ReadSlice('\n')
+		full := errors.Is(err, bufio.ErrBufferFull)
+		if long == nil && !full {
+			return chunk, err
+		}
+		if long = append(long, chunk...); !full || len(long) >= maxChunk {
+			return long, err
 		}
 	}
 }

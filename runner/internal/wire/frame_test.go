@@ -47,3 +47,15 @@ func TestCutBodyIsABeginning(t *testing.T) {
 		t.Error("the next body counts as cut, too")
 	}
 }
+
+// Secrets are masked line by line, so the size of the buffer must not split a line.
+func TestLinesAreWholeUpToALimit(t *testing.T) {
+	in := slices.Concat(bytes.Repeat([]byte("x"), maxChunk-1), []byte("\n"), bytes.Repeat([]byte("y"), maxChunk+7))
+	var got []int
+	f := &frames{in: bufio.NewReader(bytes.NewReader(in)), mark: []byte("NONCE ")}
+	f.line = func(_ string, line []byte) { got = append(got, len(line)) }
+	f.run(make(chan part, 1))
+	if want := []int{maxChunk, maxChunk, 7}; !slices.Equal(got, want) {
+		t.Errorf("lines of %v bytes, want %v", got, want)
+	}
+}

@@ -16,7 +16,7 @@ const drain = 2 * time.Second
 func (s *Session) listen() {
 	var reading sync.WaitGroup
 	read := func(from io.Reader, to chan<- part) {
-		f := &frames{in: bufio.NewReaderSize(from, 64<<10), mark: []byte(s.nonce + " "), moved: s.activity.moved}
+		f := &frames{in: bufio.NewReader(from), mark: []byte(s.nonce + " "), moved: s.activity.moved}
 		if s.Progress != nil {
 			f.line = s.progress
 		}
