@@ -180,7 +180,7 @@ func runTests(args ...string) error {
 // caches.
 func asRoot(command []string) ([]string, error) {
 	root := []string{
-		"sudo", "env", "PATH=" + os.Getenv("PATH"),
+		"sudo", "env", "PATH=" + os.Getenv("PATH"), "HRUN_TEMPORAL_SERVER=" + os.Getenv("HRUN_TEMPORAL_SERVER"),
 		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=safe.directory", "GIT_CONFIG_VALUE_0=*", // the checkout is this user's
 	}
 	for _, name := range []string{"GOFLAGS", "GOPROXY", "GOSUMDB", "GOPRIVATE", "GONOSUMDB", "GOTOOLCHAIN"} {

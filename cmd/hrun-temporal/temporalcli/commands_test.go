@@ -89,7 +89,7 @@ func TestCommands(t *testing.T) {
 	if m.read("original.html") == "" || elsewhere.read("mine.html") == "" || elsewhere.read("original.html") != "" {
 		t.Error("the reports are not where they were asked for")
 	}
-	m.start(apply+"--id failing").expect(1, "there already is a run failing")
+	m.start(apply+"--id failing").expect(1, "run failing already exists")
 	m.start("attach unknown").expect(1, "there is no run unknown")
 
 	client := m.start(apply + "--id left -e gate=first")
@@ -138,7 +138,7 @@ func TestCommands(t *testing.T) {
 		stored += string(data)
 	}
 	for text, want := range map[string]bool{"hrun-eu": true, word: false, "site.yml": false, "Record the environment": false} {
-		if strings.Contains(stored, text) != want {
+		if servertest.Holds([]byte(stored), text) != want {
 			t.Errorf("the database has %q: %t", text, !want)
 		}
 	}

@@ -86,7 +86,10 @@ func (s *starter) start(ctx context.Context, request remote.Request) (_ remote.R
 	} else if s.started++; s.started > 1 {
 		id += fmt.Sprint(".", s.started)
 	}
-	run, err := runs.Start(ctx, s.conn, journal.Spec{ID: id, Args: s.args, Request: request, Failover: s.failover, Limits: supervisor.DefaultLimits()})
+	run, err := runs.Start(ctx, s.conn, journal.Spec{
+		ID: id, Args: s.args, Request: request, Failover: s.failover, Limits: supervisor.DefaultLimits(),
+		Replaces: remote.IsPreview(ctx), // the user may have declined the last time
+	})
 	if err != nil {
 		return nil, err
 	}

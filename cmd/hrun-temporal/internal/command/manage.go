@@ -48,7 +48,8 @@ func cancelCommand() *cobra.Command {
 		Use:   "cancel ID",
 		Short: "Cancel a run, and wait until it has stopped",
 		Long: `Cancel a run, and wait until it has stopped. Its workers stop the scripts on
-the hosts and release the locks. It does not wait for a worker that is dead.`,
+the hosts and release the locks. It does not wait for a worker that is lost;
+it then fails, because that worker's scripts may still be running.`,
 		Args: takes("run ID"),
 	}
 	cmd.RunE = addServer(cmd).withRun(func(cmd *cobra.Command, run *runs.Run) error {

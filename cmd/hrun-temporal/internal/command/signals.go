@@ -16,13 +16,13 @@ import (
 // respected, and a closed stdout ends nothing.
 func withSignals(parent context.Context) (ctx context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(parent)
-	first, nobody := make(chan os.Signal, 1), make(chan os.Signal, 1)
+	first, ignored := make(chan os.Signal, 1), make(chan os.Signal, 1)
 	if !signal.Ignored(syscall.SIGHUP) {
 		signal.Notify(first, syscall.SIGHUP)
-		signal.Notify(nobody, syscall.SIGHUP)
+		signal.Notify(ignored, syscall.SIGHUP)
 	}
 	signal.Notify(first, syscall.SIGINT, syscall.SIGTERM)
-	signal.Notify(nobody, syscall.SIGPIPE)
+	signal.Notify(ignored, syscall.SIGPIPE)
 	go func() {
 		defer signal.Stop(first)
 		select {
@@ -32,7 +32,7 @@ func withSignals(parent context.Context) (ctx context.Context, stop func()) {
 		}
 	}()
 	return ctx, func() {
-		signal.Stop(nobody)
+		signal.Stop(ignored)
 		cancel(nil)
 	}
 }

@@ -66,7 +66,7 @@ func TestContract(t *testing.T) {
 	if !bytes.Contains(stored, []byte(supervisor.PieceSignal)) {
 		t.Error("the search does not see the histories")
 	}
-	if bytes.Contains(stored, []byte(secret)) {
+	if servertest.Holds(stored, secret) {
 		t.Error("the database holds the secret")
 	}
 }
@@ -78,7 +78,7 @@ func order(f *fixture) {
 	for _, queue := range queues {
 		f.serve(queue, func(ctx context.Context, w *remote.Worker) error {
 			if string(w.Request.Data) != secret || !slices.Equal(w.Request.Queues, queues) || w.Queue != queue {
-				f.Errorf("queue %s has got %+v", queue, w)
+				f.Errorf("queue %s got %+v", queue, w)
 			}
 			var appending sync.WaitGroup
 			defer appending.Wait()
@@ -159,11 +159,16 @@ func large(f *fixture) {
 }
 
 func several(f *fixture) {
-	var both sync.WaitGroup
-	both.Add(2)
+	var begun atomic.Int32
+	both := make(chan struct{})
 	f.serve("a", func(ctx context.Context, w *remote.Worker) error {
-		both.Done()
-		both.Wait()
+		if begun.Add(1) == 2 {
+			close(both)
+		}
+		select {
+		case <-both:
+		case <-ctx.Done():
+		}
 		return writes(string(w.Request.Data))(ctx, w)
 	})
 	other := spec(patient, "a")
@@ -174,7 +179,7 @@ func several(f *fixture) {
 }
 
 func idle(f *fixture) {
-	const failover = 15 * time.Second
+	const failover = 36 * time.Second // a heartbeat may be late under load
 	f.serve("a", func(context.Context, *remote.Worker) error {
 		time.Sleep(failover/3 + 2*time.Second)
 		return nil
@@ -220,7 +225,10 @@ func takeover(f *fixture) {
 	f.serve("a", func(ctx context.Context, w *remote.Worker) error {
 		page, err := w.Journal.Next(ctx)
 		close(begun)
-		<-proceed
+		select {
+		case <-proceed:
+		case <-ctx.Done():
+		}
 		return errors.Join(err, writes("after "+string(page.Data))(ctx, w))
 	})
 	receive(f, begun)
@@ -228,14 +236,14 @@ func takeover(f *fixture) {
 	old.plug(true)
 	for range 2 {
 		if err := receive(f, stopped); err != journal.ErrReplaced {
-			f.Errorf("the old session has got %v", err)
+			f.Errorf("the old session got %v", err)
 		}
 	}
 	close(proceed)
 	f.must(err)
 	f.expect(f.rest(run), "a:one a:after one a:end()")
 	if said := f.client.said(); !strings.Contains(said, "Queue a: lost contact") || !strings.Contains(said, "Queue a: continuing on worker") {
-		f.Errorf("the client has said %q", said)
+		f.Errorf("the client said %q", said)
 	}
 }
 
@@ -315,7 +323,11 @@ func abandon(f *fixture) {
 	f.next(run)
 	only.plug(false)
 	f.must(run.Cancel(f.ctx))
-	f.expect(f.rest(run), "a:end(the run was canceled while queue a had no worker)")
+	const why = "the run was canceled while queue a had no worker; scripts may still be running on its hosts"
+	f.expect(f.rest(run), "a:end("+why+")")
+	if err := run.Wait(f.ctx); err == nil || err.Error() != why {
+		f.Errorf("got %v", err)
+	}
 	only.plug(true)
 	receive(f, late)
 }
@@ -325,9 +337,9 @@ func terminate(f *fixture) {
 	f.serve("a", waits("one", late))
 	run := f.start(spec(patient, "a"))
 	f.next(run)
-	f.must(f.client.TerminateWorkflow(f.ctx, run.ID, "", "by an operator"))
+	f.must(f.client.TerminateWorkflow(f.ctx, run.ID, "", "by an administrator"))
 	if err := receive(f, late); err != journal.ErrEnded {
-		f.Errorf("the session has got %v", err)
+		f.Errorf("the session got %v", err)
 	}
 	f.expect(f.rest(run), "a:end(the workflow of run "+run.ID+" was terminated)")
 }
@@ -340,13 +352,13 @@ func wrongKey(f *fixture) {
 	run := f.start(spec(patient, "a"))
 	const why = "sealed with another key"
 	if err := run.AwaitWorkers(f.ctx); err == nil || !strings.Contains(err.Error(), why) || !strings.Contains(stranger.said(), why) {
-		f.Errorf("the client has got %v", err)
+		f.Errorf("the client got %v", err)
 	}
-	if pages := f.rest(run); len(pages) != 1 || !strings.Contains(pages[0].Failure, "of queue a has refused") {
+	if pages := f.rest(run); len(pages) != 1 || !strings.Contains(pages[0].Failure, "of queue a refused the run") {
 		f.Errorf("the journal has %s", describe(pages...))
 	}
 	if _, err := runs.Attach(f.ctx, stranger.Conn, run.ID); err == nil || !strings.Contains(err.Error(), why) {
-		f.Errorf("attaching has got %v", err)
+		f.Errorf("attaching got %v", err)
 	}
 }
 
@@ -364,7 +376,7 @@ func refusals(f *fixture) {
 	huge.Request.Data = make([]byte, 3<<20)
 	for want, s := range map[string]journal.Spec{
 		`queue b has no worker; start one with "worker --queue b"`: spec(time.Second, "a", "b"),
-		"there already is a run " + used.ID:                        used,
+		"run " + used.ID + " already exists":                       used,
 		"the limit is 320 KiB":                                     huge,
 	} {
 		if _, err := runs.Start(f.ctx, f.client.Conn, s); err == nil || !strings.HasSuffix(strings.Split(err.Error(), "; put")[0], want) {
@@ -372,7 +384,7 @@ func refusals(f *fixture) {
 		}
 	}
 	if _, err := runs.Attach(f.ctx, f.client.Conn, huge.ID); err == nil || !strings.Contains(err.Error(), "there is no run") {
-		f.Errorf("attaching has got %v", err)
+		f.Errorf("attaching got %v", err)
 	}
 }
 

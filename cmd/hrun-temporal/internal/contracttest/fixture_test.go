@@ -149,7 +149,7 @@ func (f *fixture) serveWith(key *seal.Key, queue string, c command) *node {
 	n.stop = func() { cancel(); serving.Wait() }
 	f.Cleanup(func() { n.plug(true); n.stop() })
 	f.until(func() bool {
-		known, err := f.client.DescribeTaskQueue(f.ctx, supervisor.Named(queue), enums.TASK_QUEUE_TYPE_ACTIVITY)
+		known, err := f.client.DescribeTaskQueue(f.ctx, supervisor.TaskQueueOf(queue), enums.TASK_QUEUE_TYPE_ACTIVITY)
 		return err == nil && len(known.Pollers) > 0 && strings.Contains(n.said(), "serves queue")
 	})
 	return n
@@ -265,8 +265,8 @@ func writes(pages ...string) command {
 	}
 }
 
-// waits returns a command that appends a page, waits to be stopped, and sends what a further
-// page then comes to.
+// waits returns a command that appends a page, waits to be stopped, and sends the result of
+// one more Append.
 func waits(page string, late chan<- error) command {
 	return func(ctx context.Context, w *remote.Worker) error {
 		_ = writes(page)(ctx, w) // the test reads it

@@ -27,7 +27,7 @@ func (h *events) next(ctx context.Context) (*history.HistoryEvent, error) {
 		if h.closed {
 			return nil, io.EOF
 		}
-		if err := h.run.persist(ctx, h.fetch); err != nil {
+		if err := h.run.retry(ctx, h.fetch); err != nil {
 			return nil, err
 		}
 	}
@@ -51,9 +51,9 @@ func (h *events) fetch(ctx context.Context) error {
 	return err
 }
 
-// persist repeats a call until the server has accepted it, or has refused it for good. Even
+// retry repeats a call until the server has accepted it, or has refused it for good. Even
 // credentials may start to work again, and a run should outlast that.
-func (r *Run) persist(ctx context.Context, call func(context.Context) error) error {
+func (r *Run) retry(ctx context.Context, call func(context.Context) error) error {
 	const patience = 10 // attempts before the user is told, which take about four seconds
 	for attempt := 1; ; attempt++ {
 		limited, cancel := context.WithTimeout(ctx, time.Minute) // longer than a long poll

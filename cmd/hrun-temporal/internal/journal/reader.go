@@ -44,6 +44,9 @@ type Reader struct {
 	// OnWorker, if set, is called when a queue gets a worker, and with "" when it loses one.
 	OnWorker func(queue, worker string)
 
+	// GaveUp has the reasons so far why the workflow has ended queues without their workers.
+	GaveUp []error
+
 	run    *Run
 	events events
 	pages  []remote.Page // complete, and not yet returned
@@ -165,7 +168,8 @@ func (r *Reader) started(e *history.WorkflowExecutionStartedEventAttributes) err
 	var s supervisor.State
 	err := decode(e.Input, &s)
 	for _, q := range s.Queues {
-		if q.GaveUp != "" {
+		if known := r.queues[q.Name]; q.GaveUp != "" && known != nil && !known.ended {
+			r.GaveUp = append(r.GaveUp, errors.New(q.GaveUp))
 			r.end(q.Name, q.GaveUp)
 		}
 	}
@@ -198,6 +202,7 @@ func (r *Reader) signaled(id int64, e *history.WorkflowExecutionSignaledEventAtt
 	if err != nil {
 		return fmt.Errorf("a piece was %w", err)
 	}
+	r.notifyWorker(p.Queue, q.session.Worker) // it may have been away
 	if continues {
 		data = append(q.data, data...)
 	}
@@ -229,7 +234,7 @@ func (r *Reader) completed(e *history.ActivityTaskCompletedEventAttributes) erro
 		if q := r.queues[a.queue]; session != q.session {
 			*q = queue{session: session, ended: q.ended}
 		}
-		r.tell(a.queue, session.Worker)
+		r.notifyWorker(a.queue, session.Worker)
 	case supervisor.HoldActivity:
 		var end supervisor.End
 		if err := decode(e.Result, &end); err != nil {
@@ -246,11 +251,11 @@ func (r *Reader) completed(e *history.ActivityTaskCompletedEventAttributes) erro
 
 func (r *Reader) lost(scheduled int64) {
 	if a := r.activities[scheduled]; a.name == supervisor.HoldActivity {
-		r.tell(a.queue, "")
+		r.notifyWorker(a.queue, "")
 	}
 }
 
-func (r *Reader) tell(queue, worker string) {
+func (r *Reader) notifyWorker(queue, worker string) {
 	if r.OnWorker != nil {
 		r.OnWorker(queue, worker)
 	}

@@ -61,9 +61,10 @@ type Spec struct {
 	Request  remote.Request
 	Failover time.Duration
 	Limits   supervisor.Limits
+	Replaces bool // an earlier run with the ID, if that has ended
 }
 
-// Start starts a run. Its ID must be new.
+// Start starts a run. Its ID must be new, unless it replaces another.
 func Start(ctx context.Context, conn *connect.Conn, spec Spec) (*Run, error) {
 	r := request{rand.Text(), time.Now().UTC(), spec.Args, spec.Request.Queues, spec.Request.Data}
 	text, err := json.Marshal(r)
@@ -77,13 +78,17 @@ func Start(ctx context.Context, conn *connect.Conn, spec Spec) (*Run, error) {
 	for _, name := range r.Queues {
 		state.Queues = append(state.Queues, supervisor.Queue{Name: name})
 	}
+	reuse := enums.WORKFLOW_ID_REUSE_POLICY_REJECT_DUPLICATE
+	if spec.Replaces {
+		reuse = enums.WORKFLOW_ID_REUSE_POLICY_ALLOW_DUPLICATE
+	}
 	started, err := conn.ExecuteWorkflow(ctx, client.StartWorkflowOptions{
 		ID: spec.ID, TaskQueue: supervisor.TaskQueue,
-		WorkflowIDReusePolicy: enums.WORKFLOW_ID_REUSE_POLICY_REJECT_DUPLICATE, WorkflowExecutionErrorWhenAlreadyStarted: true,
+		WorkflowIDReusePolicy: reuse, WorkflowExecutionErrorWhenAlreadyStarted: true,
 		WorkflowTaskTimeout: min(max(spec.Failover/3, 3*time.Second), 10*time.Second), // no page shows while a dead worker has the task
 	}, supervisor.WorkflowType, state)
 	if is[*serviceerror.WorkflowExecutionAlreadyStarted](err) {
-		return nil, fmt.Errorf("there already is a run %s", spec.ID)
+		return nil, fmt.Errorf("run %s already exists", spec.ID)
 	} else if err != nil {
 		return nil, fmt.Errorf("cannot start run %s: %w", spec.ID, err)
 	}

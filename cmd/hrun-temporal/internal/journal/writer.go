@@ -136,7 +136,7 @@ func (w *Writer) send(ctx context.Context, p piece, data []byte) error {
 		return err
 	}
 	signal := w.run.encode(p, data)
-	if err := w.run.persist(ctx, func(ctx context.Context) error {
+	if err := w.run.retry(ctx, func(ctx context.Context) error {
 		return w.run.conn.SignalWorkflow(ctx, w.run.ID, "", supervisor.PieceSignal, signal)
 	}); err != nil {
 		return err

@@ -55,7 +55,7 @@ func checkWorkers(ctx context.Context, conn *connect.Conn, spec journal.Spec) (m
 	deadline := time.Now().Add(min(spec.Failover, 10*time.Second))
 	for _, queue := range spec.Request.Queues {
 		for ; ; time.Sleep(100 * time.Millisecond) {
-			known, err := conn.DescribeTaskQueue(ctx, supervisor.Named(queue), enums.TASK_QUEUE_TYPE_ACTIVITY)
+			known, err := conn.DescribeTaskQueue(ctx, supervisor.TaskQueueOf(queue), enums.TASK_QUEUE_TYPE_ACTIVITY)
 			if _, slow := errors.AsType[*serviceerror.DeadlineExceeded](err); slow && ctx.Err() == nil {
 				break
 			} else if err != nil {
@@ -133,11 +133,11 @@ func (r *Run) Cancel(ctx context.Context) error {
 	return nil
 }
 
-// Wait skips to the end of the journal.
+// Wait skips to the end of the journal. It fails if a queue has ended without its worker.
 func (r *Run) Wait(ctx context.Context) error {
 	for {
 		if _, err := r.Next(ctx); err == io.EOF {
-			return nil
+			return errors.Join(r.reader.GaveUp...)
 		} else if err != nil {
 			return err
 		}

@@ -10,7 +10,7 @@ const (
 	WorkflowType = "hrun.Run"
 	TaskQueue    = "hrun" // of the workflow; all workers poll it
 
-	// ClaimActivity takes a [Claim] on the queue's [Named] task queue, and returns a [Session].
+	// ClaimActivity takes a [Claim] on the queue's task queue (see [TaskQueueOf]), and returns a [Session].
 	// From its completion on, only the pieces of that session count.
 	ClaimActivity = "hrun.Claim"
 
@@ -28,8 +28,8 @@ const (
 	Gone    = "Gone"    // the worker no longer has the session
 )
 
-// Named returns the task queue that the workers of a queue poll.
-func Named(queue string) string { return "hrun-" + queue }
+// TaskQueueOf returns the task queue that the workers of a queue poll.
+func TaskQueueOf(queue string) string { return "hrun-" + queue }
 
 // State is the input of the workflow, and all that it keeps when it continues as new.
 type State struct {

@@ -44,6 +44,7 @@ func Workflow(cancelable workflow.Context, s State) error {
 	ctx, _ := workflow.NewDisconnectedContext(cancelable) // workers read of a cancellation in the history
 	pieces, bytes := workflow.GetSignalChannel(ctx, PieceSignal), 0
 	pending := make([]workflow.Future, len(s.Queues)) // one activity for each queue that has not ended
+	scheduled := make([]time.Time, len(s.Queues))
 	ready := func(f workflow.Future) bool { return f != nil && f.IsReady() }
 	for {
 		for piece := (converter.RawValue{}); pieces.ReceiveAsync(&piece); {
@@ -61,7 +62,10 @@ func Workflow(cancelable workflow.Context, s State) error {
 				pending[i] = nil
 			}
 			if s.Canceled && q.vacant() && !q.Ended {
-				q.giveUp(fmt.Sprintf("the run was canceled while queue %s had no worker", q.Name))
+				q.abandon()
+			}
+			if pending[i] != nil && !q.vacant() && workflow.Now(ctx).Sub(scheduled[i]) > 2*s.Failover/periods {
+				q.Misses = 0 // or the hold would have timed out
 			}
 			gaveUp = gaveUp || q.GaveUp != ""
 		}
@@ -75,7 +79,7 @@ func Workflow(cancelable workflow.Context, s State) error {
 		}
 		for i := range s.Queues {
 			if q := &s.Queues[i]; pending[i] == nil && !q.Ended {
-				pending[i] = q.schedule(ctx, s.Failover/periods)
+				pending[i], scheduled[i] = q.schedule(ctx, s.Failover/periods), workflow.Now(ctx)
 			}
 		}
 		if err := workflow.Await(ctx, func() bool {
@@ -105,6 +109,15 @@ func (q *Queue) vacant() bool { return q.Lost || !q.begun() }
 
 func (q *Queue) giveUp(reason string) { q.Ended, q.Failed, q.GaveUp = true, true, reason }
 
+// abandon ends a queue of a canceled run that has no worker.
+func (q *Queue) abandon() {
+	reason := fmt.Sprintf("the run was canceled while queue %s had no worker", q.Name)
+	if q.begun() {
+		reason += "; scripts may still be running on its hosts"
+	}
+	q.giveUp(reason)
+}
+
 // schedule starts the queue's next activity.
 func (q *Queue) schedule(ctx workflow.Context, period time.Duration) workflow.Future {
 	run := workflow.GetInfo(ctx).FirstRunID
@@ -113,7 +126,7 @@ func (q *Queue) schedule(ctx workflow.Context, period time.Duration) workflow.Fu
 		o.TaskQueue, o.HeartbeatTimeout, o.StartToCloseTimeout = q.Session.Worker, period, 365*24*time.Hour
 		return workflow.ExecuteActivity(workflow.WithActivityOptions(ctx, o), HoldActivity, Hold{run, q.Name, q.Session.Number})
 	}
-	o.TaskQueue, o.StartToCloseTimeout = Named(q.Name), period
+	o.TaskQueue, o.StartToCloseTimeout = TaskQueueOf(q.Name), period
 	if q.begun() { // hosts may be half done, so wait for a replacement however long it takes
 		o.ScheduleToStartTimeout, o.RetryPolicy = 0, &temporal.RetryPolicy{MaximumInterval: max(period, time.Second)}
 	}

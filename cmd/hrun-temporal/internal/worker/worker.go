@@ -52,7 +52,7 @@ func Serve(ctx context.Context, conn *connect.Conn, queue string, apply Apply) e
 		WorkerStopTimeout:                5 * time.Second, // for hold to say that the session is gone
 	}
 	workflows := supervisor.NewWorker(conn.Client, options.OnFatalError)
-	holds, claims := sdk.New(conn.Client, w.name, options), sdk.New(conn.Client, supervisor.Named(queue), options)
+	holds, claims := sdk.New(conn.Client, w.name, options), sdk.New(conn.Client, supervisor.TaskQueueOf(queue), options)
 	holds.RegisterActivityWithOptions(w.hold, activity.RegisterOptions{Name: supervisor.HoldActivity})
 	claims.RegisterActivityWithOptions(w.claim, activity.RegisterOptions{Name: supervisor.ClaimActivity})
 	for _, poller := range []sdk.Worker{workflows, holds} {
@@ -80,10 +80,14 @@ func Serve(ctx context.Context, conn *connect.Conn, queue string, apply Apply) e
 
 // claim implements [supervisor.ClaimActivity].
 func (w *worker) claim(ctx context.Context, c supervisor.Claim) (supervisor.Session, error) {
+	key := supervisor.Hold{Run: c.Run, Queue: w.queue, Number: c.Current.Number}
+	if c.Current.Worker == w.name && w.session(key) != nil && w.ctx.Err() == nil {
+		return c.Current, nil
+	}
 	run, err := journal.Open(ctx, w.conn, activity.GetInfo(ctx).WorkflowExecution.ID, c.Run)
 	if _, ok := errors.AsType[*journal.UnreadableError](err); ok {
 		w.conn.Notify("refused: %v", err)
-		return supervisor.Session{}, temporal.NewApplicationError(fmt.Sprintf("worker %s of queue %s has refused: %v", w.name, w.queue, err), supervisor.Refused)
+		return supervisor.Session{}, temporal.NewApplicationError(fmt.Sprintf("worker %s of queue %s refused the run: %v", w.name, w.queue, err), supervisor.Refused)
 	} else if err != nil {
 		return supervisor.Session{}, err
 	}
@@ -91,10 +95,6 @@ func (w *worker) claim(ctx context.Context, c supervisor.Claim) (supervisor.Sess
 	defer w.mu.Unlock()
 	if err := context.Cause(w.ctx); err != nil {
 		return supervisor.Session{}, err
-	}
-	key := supervisor.Hold{Run: c.Run, Queue: w.queue, Number: c.Current.Number}
-	if c.Current.Worker == w.name && w.sessions[key] != nil {
-		return c.Current, nil
 	}
 	key.Number = c.Number
 	id := supervisor.Session{Number: c.Number, Worker: w.name}
@@ -110,6 +110,12 @@ func (w *worker) claim(ctx context.Context, c supervisor.Claim) (supervisor.Sess
 	return id, nil
 }
 
+func (w *worker) session(key supervisor.Hold) *session {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.sessions[key]
+}
+
 func (w *worker) forget(key supervisor.Hold) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -118,9 +124,7 @@ func (w *worker) forget(key supervisor.Hold) {
 
 // hold implements [supervisor.HoldActivity]. The session does not depend on it.
 func (w *worker) hold(ctx context.Context, key supervisor.Hold) (*supervisor.End, error) {
-	w.mu.Lock()
-	s := w.sessions[key]
-	w.mu.Unlock()
+	s := w.session(key)
 	gone := temporal.NewApplicationError("the session has stopped", supervisor.Gone)
 	if s == nil {
 		return nil, gone

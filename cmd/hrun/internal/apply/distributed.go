@@ -30,7 +30,11 @@ func applyDistributed(ctx context.Context, in *invocation.Invocation, f *applyFl
 			return cmderr.Usagef("--%s cannot be used with workers, which have no terminal", prompts)
 		}
 	}
-	return unlessDetached(applyRecipes(ctx, in, f, args))
+	err := applyRecipes(ctx, in, f, args)
+	if f.assertIdempotent && errors.Is(err, remote.ErrDetached) {
+		return errors.New("detached from the run, so --assert-idempotent has not checked it")
+	}
+	return unlessDetached(err)
 }
 
 func unlessDetached(err error) error {
