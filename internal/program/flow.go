@@ -123,6 +123,10 @@ type Driver interface {
 	Elsewhere(host string) bool
 	Publish(message []byte)
 
+	// Record stores a value that the flow could not compute again, and returns it. For a worker
+	// that takes over, it returns the value that the earlier worker has stored.
+	Record(id string, value []byte) (_ []byte, replayed bool, _ error)
+
 	Warn(warning string)
 	Conceal(secret string)
 	Mask(text string) string

@@ -12,6 +12,9 @@ type Sharing interface {
 	// queue of a host, and several says whether the run has more than one.
 	Distributable(queue func(inventory.Host) string, several bool) error
 
+	// HostsMayChange reports whether earlier stages may alter what [Flow.Roster] returns.
+	HostsMayChange() bool
+
 	// Receive gets a message that a host of another worker has passed to [Driver.Publish].
 	// No host is at work meanwhile. The driver stands for that host, and cannot do steps.
 	Receive(d Driver, message []byte) error

@@ -359,6 +359,34 @@ class ActionModule(ActionBase):
 	}
 }
 
+func TestTakeoverKeepsValuesThatCannotBeComputedAgain(t *testing.T) {
+	f := newFleet(t, map[string]string{"site.yml": site(`
+- hosts: a1,b1
+  vars: {lazy: "{{ 999999999 | random }}"}
+  tasks:
+  - set_fact: {release: "{{ lookup('pipe', 'echo $$') }} {{ now().isoformat() }}", token: "{{ lookup('password', '/dev/null') }}"}
+  - {set_fact: {number: "{{ lazy }}"}, when: lazy != -1}
+  - {set_fact: {last: "{{ item }}"}, loop: ["{{ lazy }}"]}
+  - {file: {path: "{{ dir }}/{{ lazy }}", state: directory}, register: {made: _task.result.path, drawn: lazy}}
+  - {debug: {var: lazy}, register: shown}
+  - copy: {content: "{{ release }} {{ token }} {{ number }} {{ last }} {{ made }} {{ drawn }} {{ shown.lazy }}", dest: "{{ dir }}/before"}
+  - copy: {content: x, dest: "{{ dir }}/late"}
+  - copy: {content: "{{ release }} {{ token }} {{ number }} {{ last }} {{ made }} {{ drawn }} {{ shown.lazy }}", dest: "{{ dir }}/after"}
+  - say: saw {{ token }}`)})
+	died := false
+	got, err := f.transcript(&remotetest.Engine{Dies: func(queue string, _ int) bool {
+		if queue != "b" || died {
+			return false
+		}
+		died = f.read("hosts.d/b1/late") != ""
+		return died
+	}})
+	before, after := f.read("hosts.d/b1/before"), f.read("hosts.d/b1/after")
+	if err != nil || !died || before == "" || before != after || strings.Count(got, "saw "+secret.Placeholder+"=ok") != 2 {
+		t.Errorf("died: %t; before %q, after %q\n%s\n%v", died, before, after, got, err)
+	}
+}
+
 func TestSecretsOfOneWorkerAreMaskedOnTheOthers(t *testing.T) {
 	f := newFleet(t, map[string]string{"site.yml": site(`
 - hosts: all

@@ -23,6 +23,16 @@ type renewal struct {
 
 	Now   time.Time `digest:"-"`
 	Least time.Time `digest:"-"` // a certificate that expires earlier is replaced
+
+	terms terms `definition:"-"` // saved plans have them in the body
+}
+
+// terms are the parts of a renewal that do not depend on the clock. Workers must agree on them.
+type terms struct {
+	file        file.Content // without a body
+	certificate Certificate  // without dates and a serial number
+	valid       time.Duration
+	authority   string // its fingerprint
 }
 
 var (
@@ -36,13 +46,13 @@ var (
 func newRenewal(f file.Content, l Login) (renewal, error) {
 	unit := l.Valid / 24
 	issued := l.Now.UTC().Truncate(unit)
+	c := Certificate{Key: l.Key.Public, Identity: l.Identity, Users: l.Users, Sources: l.Sources}
+	fixed := terms{file: f, certificate: c, valid: l.Valid, authority: ssh.FingerprintSHA256(l.Authority.signer.PublicKey())}
+	c.From, c.Until, c.Serial = issued.Add(-unit), issued.Add(l.Valid), uint64(issued.Unix())
 	var err error
-	f.Body, err = l.Authority.Certify(Certificate{
-		Key: l.Key.Public, Identity: l.Identity, Users: l.Users, Sources: l.Sources,
-		From: issued.Add(-unit), Until: issued.Add(l.Valid), Serial: uint64(issued.Unix()),
-	})
+	f.Body, err = l.Authority.Certify(c)
 	next := l.Now.UTC().Add(unit - 1).Truncate(unit) // rounded up, so that no renewal is late
-	return renewal{Content: f, Now: issued, Least: next.Add(l.Valid / 3)}, err
+	return renewal{Content: f, Now: issued, Least: next.Add(l.Valid / 3), terms: fixed}, err
 }
 
 func (r renewal) String() string { return "certificate " + r.Path }

@@ -80,7 +80,13 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 		return nil, bridge.Expect(h)
 	}
 	if given == nil {
-		given = c.arguments(&k, m, nil)
+		var err error
+		if given = c.arguments(&k, m, nil); k.err == nil {
+			given, err = recorded(c, "arguments", given)
+		}
+		if err != nil {
+			return nil, err
+		}
 	}
 	t, err := c.bridgedTask(&k, action, given)
 	if err != nil {
@@ -108,7 +114,7 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 		return nil, &program.Waiting{Why: fmt.Errorf("it fails before the changes above: %w", err)}
 	}
 	if c.planned = c.changes; c.planned && t.Target.Local && !isFalse(c.task.ChangedWhen) {
-		c.pend(&c.run.localPending)
+		c.setPending(&c.run.localPending)
 	}
 	return result, err
 }

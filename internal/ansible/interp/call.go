@@ -23,6 +23,7 @@ type call struct {
 	task         *project.Task
 	outer, scope *scope // without and with the task's own keywords
 	view         *vars.View
+	unrepeatable *bool // the view has evaluated such a value; see [call.newView]
 	id           string
 
 	item   *any // nil outside a loop
@@ -130,7 +131,7 @@ func (c *call) execute() *outcome {
 		if err := c.driver.Sleep(delay, c.title(), fmt.Sprintf("attempt %d of %d has failed", attempt, retries+1)); err != nil {
 			return &outcome{fatal: err}
 		}
-		c.view = c.variables(c.scope, c.locals)
+		c.newView()
 	}
 }
 
@@ -341,7 +342,7 @@ func (c *call) mayDirect(v program.Verdict) {
 }
 
 func (c *call) mayAddHosts(v program.Verdict) {
-	c.pend(&c.run.hostsPending)
+	c.setPending(&c.run.hostsPending)
 	v.ID, v.Title = program.RestOfPlay, "hosts of later plays"
 	_ = c.driver.Report(v) // only a failure is an error
 }

@@ -13,10 +13,13 @@ func (c *call) chooseDelegate() {
 	if name == "" || k.err != nil {
 		return
 	}
+	if name, k.err = recorded(c, "delegate", name); k.err != nil {
+		return
+	}
 	sc := *c.scope
 	sc.delegate, sc.keywords.DelegateTo = name, new(vars.Written(name).At(sc.keywords.DelegateTo.Place))
 	c.scope = &sc
-	c.view = c.variables(c.scope, c.locals)
+	c.newView()
 }
 
 // delegatedVars returns the value of ansible_delegated_vars: the task's variables as the

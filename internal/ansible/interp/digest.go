@@ -21,9 +21,9 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// Digest identifies the files of all plays of the run, wherever they are checked out. A playbook
-// may lie in a large directory, so only the conventional subdirectories count, and the files
-// that tasks name.
+// Digest identifies the inventory, the settings and the files of all plays of the run, wherever
+// they are checked out. A playbook may lie in a large directory, so only the conventional
+// subdirectories count, and the files that tasks name.
 func (p *Play) Digest() (string, error) {
 	files, err := p.run.files()
 	return files.digest, err
@@ -45,7 +45,7 @@ func contentDirs() []string {
 
 // isClutter reports whether tools leave a file or a directory of that name in a checkout.
 func isClutter(name string) bool {
-	return slices.Contains([]string{".git", ".hg", ".svn", ".hrun", ".ansible", ".cache", ".DS_Store", "__pycache__"}, name) ||
+	return slices.Contains([]string{".git", ".hg", ".svn", ".hrun", ".ansible", ".cache", ".DS_Store", ".galaxy_install_info", "__pycache__"}, name) ||
 		slices.Contains([]string{".retry", ".pyc", ".swp"}, filepath.Ext(name)) || strings.HasSuffix(name, "~")
 }
 
@@ -78,6 +78,8 @@ func (r *Run) scanFiles() (projectFiles, error) {
 			s.below(fmt.Sprint("inventory ", i), dir, "group_vars", "host_vars")
 		}
 	}
+	s.inventory()
+	s.settings()
 	for setting, dirs := range r.options.Settings.PluginPaths {
 		for _, dir := range dirs {
 			s.add(setting, dir)
@@ -104,6 +106,61 @@ func portable(path, playDir string, role *project.Role) string {
 	return filepath.Base(path)
 }
 
+// inventory adds the groups, and the hosts' variables except those for logging in, which each
+// worker may set for itself.
+func (s *scan) inventory() {
+	o := s.run.options
+	all, login := roster.Unwrap(o.Inventory.Roster(o.Localhost)), map[string]bool{}
+	for _, name := range all.Settings() {
+		for _, alias := range all.Aliases(name) {
+			login[alias] = true
+		}
+	}
+	for _, group := range all.Groups() {
+		members, _ := all.Members(fmt.Sprint(group))
+		s.entries[fmt.Sprintf("group %q %q", group, members)] = true
+	}
+	type collection struct {
+		items *value.Node
+		pairs *value.Entry
+		size  int
+	}
+	sums := map[collection]string{} // many hosts share those of a group, which may be large
+	for _, h := range o.Inventory.Hosts() {
+		sum := sha256.New()
+		for _, name := range slices.Sorted(maps.Keys(h.Vars)) {
+			if login[name] {
+				continue
+			}
+			n, _ := all.Variable(&h, name)
+			key := collection{size: len(n.Items) + len(n.Pairs)}
+			if len(n.Items) > 0 {
+				key.items = &n.Items[0]
+			} else if len(n.Pairs) > 0 {
+				key.pairs = &n.Pairs[0]
+			}
+			if key.size == 0 || sums[key] == "" {
+				sums[key] = fingerprint(n)
+			}
+			_, _ = fmt.Fprintf(sum, "%q %s", name, sums[key]) // never fails
+		}
+		s.entries[fmt.Sprintf("host %q %x", h.Name, sum.Sum(nil))] = true
+	}
+}
+
+// settings adds those of ansible.cfg that change what a playbook means.
+func (s *scan) settings() {
+	o := s.run.options
+	_, config := roster.Unwrap(o.Inventory.Roster(o.Localhost)).Config()
+	set, private := o.Settings, "unset"
+	if set.PrivateRoleVars != nil {
+		private = fmt.Sprint(*set.PrivateRoleVars)
+	}
+	flags := []bool{config.Merge, config.Native, o.LegacyValues, o.ForceHandlers, set.NoInjectedFacts, set.SmartGathering, set.MissingHandlersWarn}
+	keywords := fingerprint(value.Node{Kind: value.Mapping, Pairs: set.Keywords})
+	s.entries[fmt.Sprintf("settings %t %s %q %q %s", flags, private, set.Managed, set.FactModules, keywords)] = true
+}
+
 func (s *scan) play(p *Play, loader *project.Loader) {
 	label, dir := fmt.Sprint("play ", p.number), p.tree.Dir
 	if p.tree.Hosts != nil { // the directory of a Go recipe has other things
@@ -115,9 +172,15 @@ func (s *scan) play(p *Play, loader *project.Loader) {
 	for _, n := range p.tree.VarsFiles {
 		s.named(p, p.scope(), "vars", n)
 	}
-	p.survey(loader, func(v sighting) {
+	s.lookups(p, p.scope(), extendBy(nil, p.tree.Vars)...)
+	p.survey(loader, func(v foundTask) {
 		t := v.task
+		s.lookups(p, v.scope, extendBy(t.Args, t.Vars)...)
+		if t.Loop != nil {
+			s.lookups(p, v.scope, t.Loop.Items)
+		}
 		if t.Role != nil {
+			s.lookups(p, v.scope, extendBy(extendBy(nil, t.Role.Defaults), t.Role.Vars)...)
 			s.below("role "+filepath.Base(t.Role.Name), t.Role.Dir, contentDirs()...)
 		}
 		if v.opaque { // it may lead to any role
@@ -185,7 +248,28 @@ var (
 	firstWord  = lazyregexp.New(`(\{\{.*?\}\}|\S)+`)
 	projectDir = lazyregexp.New(`^\{\{\s*(playbook_dir|role_path)\s*\}\}/`)
 	expression = lazyregexp.New(`\{\{.*?\}\}`)
+	fileLookup = lazyregexp.New(`\b(?:lookup|query|q)\(\s*['"](?:ansible\.builtin\.)?(file|template|password)['"]\s*,\s*['"]([^'"]+)['"]\s*[,)]`)
 )
+
+// lookups adds the files that lookups in the nodes name with a constant.
+func (s *scan) lookups(p *Play, sc *scope, nodes ...value.Node) {
+	for _, n := range nodes {
+		for _, match := range fileLookup().FindAllStringSubmatch(n.Text, -1) {
+			kind, name := "files", match[2]
+			switch match[1] {
+			case "template":
+				kind = "templates"
+			case "password": // its options follow
+				name = firstWord().FindString(name)
+			}
+			s.named(p, sc, kind, value.Node{Text: name})
+		}
+		s.lookups(p, sc, n.Items...)
+		for _, e := range n.Pairs {
+			s.lookups(p, sc, e.Value)
+		}
+	}
+}
 
 // named adds the files that a relative name, or a list of names, may stand for. An expression in
 // it matches anything, unless it could be a whole path.
@@ -287,10 +371,15 @@ func (s *scan) sum(path string, size int64) (string, error) {
 
 // node adds a part of the playbook that has no file.
 func (s *scan) node(n value.Node) {
+	s.entries[fingerprint(n)] = true
+	s.hostVars = s.hostVars || namesHostVars(n)
+}
+
+// fingerprint hashes a node without its place.
+func fingerprint(n value.Node) string {
 	sum := sha256.New()
 	n.At(value.Place{}).Fingerprint(sum)
-	s.entries[fmt.Sprintf("%x", sum.Sum(nil))] = true
-	s.hostVars = s.hostVars || namesHostVars(n)
+	return fmt.Sprintf("%x", sum.Sum(nil))
 }
 
 func namesHostVars(n value.Node) bool {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"sync"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -15,15 +16,15 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// spread says how far a run on workers is distributed.
-type spread struct {
+// distribution says how far a run on workers is distributed.
+type distribution struct {
 	several bool // the run has more than one queue
 	spans   bool // so have the hosts of the play
 }
 
 // Adopt tells the play whether the run selects it, and which of its tasks.
 func (p *Play) Adopt(filter program.Filter, selected bool) {
-	p.selects, p.left = filter.Selects, !selected
+	p.selects, p.skipped = filter.Selects, !selected
 }
 
 // Assign notes that a stage gives the play of [Play.Role] to a host.
@@ -37,11 +38,12 @@ func (p *Play) Assign(host string) {
 // before the run. The rest fails when a host gets to it; see [call.refusal].
 func (p *Play) Distributable(queue func(inventory.Host) string, several bool) error {
 	hosts := p.candidates()
-	if p.left || len(hosts) == 0 {
+	if p.skipped || len(hosts) == 0 {
 		return nil
 	}
-	d := &placement{Play: p, hosts: hosts, spread: spread{several: several}}
+	d := &placement{Play: p, hosts: hosts, distribution: distribution{several: several}}
 	d.queue = func(host string) string { return queue(p.run.vars.Host(host)) }
+	d.addsHosts = sync.OnceValue(func() bool { return p.run.mayAddHostsIn(p.number) })
 	for _, host := range hosts {
 		q := d.queue(host)
 		if d.queues = append(d.queues, q); q != d.queues[0] {
@@ -49,9 +51,9 @@ func (p *Play) Distributable(queue func(inventory.Host) string, several bool) er
 		}
 	}
 	d.checkPlay()
-	p.survey(p.run.quietLoader(nil), func(v sighting) {
+	p.survey(p.run.quietLoader(nil), func(v foundTask) {
 		if v.selected && v.task.Block == nil {
-			d.add(p.refusal(v.task, v.scope, d.spread))
+			d.add(p.refusal(v.task, v.scope, d.distribution))
 			d.add(d.checkDelegates(v.task, v.scope))
 		}
 	})
@@ -61,7 +63,7 @@ func (p *Play) Distributable(queue func(inventory.Host) string, several bool) er
 // candidates returns the selected hosts that may run the play.
 func (p *Play) candidates() []string {
 	hosts := slices.Concat(p.hosts, p.assigned)
-	if len(hosts) == 0 && p.tree.Hosts != nil && p.number > 1 && (p.tree.Hosts.HasTemplate() || p.followsAdditions()) {
+	if len(hosts) == 0 && p.HostsMayChange() {
 		for _, h := range p.run.options.Inventory.Hosts() {
 			hosts = append(hosts, h.Name)
 		}
@@ -73,11 +75,16 @@ func (p *Play) candidates() []string {
 	return hosts
 }
 
-// followsAdditions reports whether an earlier play may add hosts or groups.
-func (p *Play) followsAdditions() (may bool) {
-	loader := p.run.quietLoader(nil)
-	for _, earlier := range p.run.plays[:p.number-1] {
-		earlier.survey(loader, func(v sighting) { may = may || v.opaque || v.task.Module == "add_host" || v.task.Module == "group_by" })
+// HostsMayChange reports whether an earlier play may decide which hosts this one gets.
+func (p *Play) HostsMayChange() bool {
+	return p.tree.Hosts != nil && p.number > 1 && (p.tree.Hosts.HasTemplate() || p.run.mayAddHostsIn(p.number-1))
+}
+
+// mayAddHostsIn reports whether one of the first n plays may add hosts or groups.
+func (r *Run) mayAddHostsIn(n int) (may bool) {
+	loader := r.quietLoader(nil)
+	for _, p := range r.plays[:n] {
+		p.survey(loader, func(v foundTask) { may = may || v.opaque || v.task.Module == "add_host" || v.task.Module == "group_by" })
 	}
 	return may
 }
@@ -85,9 +92,10 @@ func (p *Play) followsAdditions() (may bool) {
 // placement is a play whose hosts are divided among queues.
 type placement struct {
 	*Play
-	spread
+	distribution
 	hosts, queues []string // in the same order
 	queue         func(host string) string
+	addsHosts     func() bool // this play or an earlier one may
 	faults        []error
 }
 
@@ -111,7 +119,7 @@ func (d *placement) checkPlay() {
 		}
 	}
 	for i, n := range []*value.Node{t.Hosts, t.Order, t.Serial, t.MaxFailPercentage} {
-		keyword, w := [...]string{"hosts", "order", "serial", "max_fail_percentage"}[i], d.foresee("")
+		keyword, w := [...]string{"hosts", "order", "serial", "max_fail_percentage"}[i], d.previewWalker("")
 		k := keywords{view: w.variables(d.scope(), nil)}
 		if v := k.value(n); !w.ahead.certain {
 			d.add(n.Place.Errorf("%s depends on a random value, the clock or a lookup, so workers may disagree on it; pass the value with -e", keyword))
@@ -124,9 +132,9 @@ func (d *placement) checkPlay() {
 	}
 }
 
-// foresee returns a walker that evaluates templates without effects. It is no longer certain
+// previewWalker returns a walker that evaluates templates without effects. It is no longer certain
 // after one whose value may differ the next time.
-func (p *Play) foresee(host string) *walker {
+func (p *Play) previewWalker(host string) *walker {
 	w := &walker{Play: p, host: host, public: p.tree.Public, ahead: &lookahead{}}
 	_ = w.readVarsFiles(p.scope()) // the play reports what is wrong with them
 	w.ahead.certain = true
@@ -138,7 +146,7 @@ func errFree(at value.Place, what string) error {
 }
 
 // refusal returns why a task cannot run on workers, whatever its host.
-func (p *Play) refusal(t *project.Task, sc *scope, s spread) error {
+func (p *Play) refusal(t *project.Task, sc *scope, s distribution) error {
 	action := ""
 	if t.Module == "meta" {
 		action = metaAction(t)
@@ -172,14 +180,20 @@ func hasArgument(t *project.Task, names ...string) bool {
 // checkDelegates returns why a task's delegate may be out of reach for one of the hosts.
 func (d *placement) checkDelegates(t *project.Task, sc *scope) error {
 	to := sc.keywords.DelegateTo
-	if to == nil || !d.several || t.Module == "meta" || !d.connects(t) && !delegatesFacts(sc) {
+	if to == nil || t.Module == "meta" || !d.connects(t) && !delegatesFacts(sc) {
 		return nil
 	}
-	for i, host := range d.hosts {
+	hosts := d.hosts
+	if runsOnceForSure(sc) && len(d.Play.hosts) > 0 && len(d.Serial) == 0 && !d.free {
+		hosts = hosts[:1] // another one runs it only if this one fails
+	}
+	for i, host := range hosts {
 		names := []string{to.Text}
 		if to.HasTemplate() {
 			var known bool
-			if names, known = d.foresee(host).delegates(t, sc); !known {
+			if names, known = d.previewWalker(host).delegates(t, sc); !known && !d.several {
+				continue
+			} else if !known {
 				return to.Place.Errorf("the delegate of %s is not known before the run, and may be in another queue; "+
 					"name it in an inventory variable, or move the task to a play for that host", host)
 			}
@@ -188,7 +202,9 @@ func (d *placement) checkDelegates(t *project.Task, sc *scope) error {
 			if name == "" || name == host {
 				continue
 			}
-			if err := d.delegationRefusal(t, sc, d.spread, host, name, d.queue(name) != d.queues[i]); err != nil {
+			_, listed := d.run.options.Inventory.Host(name)
+			apart := d.queue(name) != d.queues[i] && (listed || !d.addsHosts()) // add_host may give it any queue
+			if err := d.delegationRefusal(t, sc, d.distribution, host, name, apart); err != nil {
 				return err
 			}
 		}
@@ -221,16 +237,21 @@ func (p *Play) connects(t *project.Task) bool { return p.run.actions[t.Module].r
 
 // delegatesFacts reports whether several hosts may set the facts of a delegate at once.
 func delegatesFacts(sc *scope) bool {
-	once, facts := false, sc.keywords.DelegateFacts
+	facts := sc.keywords.DelegateFacts
+	return !runsOnceForSure(sc) && facts != nil && !isFalse([]value.Node{*facts})
+}
+
+// runsOnceForSure reports whether run_once is true, and not a template.
+func runsOnceForSure(sc *scope) (once bool) {
 	if n := sc.keywords.RunOnce; n != nil {
 		once, _ = value.ParseBool(n.Text)
 	}
-	return !once && facts != nil && !isFalse([]value.Node{*facts})
+	return once
 }
 
 // delegationRefusal returns why a host cannot delegate a task to another. Apart says that they
 // are in different queues. The control node is each host's own worker.
-func (p *Play) delegationRefusal(t *project.Task, sc *scope, s spread, host, delegate string, apart bool) error {
+func (p *Play) delegationRefusal(t *project.Task, sc *scope, s distribution, host, delegate string, apart bool) error {
 	local := p.run.isControlNode(delegate)
 	switch {
 	case apart && !local && p.connects(t):
@@ -257,7 +278,7 @@ func (c *call) refusal() error {
 	if !c.onWorker() {
 		return nil
 	}
-	s := spread{several: c.driver.Shared(), spans: c.batch.spans}
+	s := distribution{several: c.driver.Shared(), spans: c.batch.spans}
 	err := c.Play.refusal(c.task, c.scope, s)
 	if to := c.scope.delegate; err == nil && s.several && to != "" && to != c.host && c.task.Module != "meta" {
 		err = c.delegationRefusal(c.task, c.scope, s, c.host, to, c.driver.Elsewhere(to))

@@ -115,6 +115,10 @@ func TestDistributable(t *testing.T) {
 		{play: `hosts: a, tasks: [{ping: , delegate_to: "{{ item }}", loop: "{{ later }}"}]`, want: "the delegate of a1 is not known before the run"},
 		{play: `hosts: a, tasks: [{ping: , delegate_to: "{{ groups.a | random }}"}]`, want: "the delegate of a1 is not known"},
 		{play: `hosts: a, tasks: [{ping: , delegate_to: "{{ lookup('pipe', 'echo a1') }}"}]`, want: "the delegate of a1 is not known"},
+		{play: `hosts: all, tasks: [{ping: , delegate_to: "{{ groups.a[1] }}", run_once: true}]`},
+		{play: `hosts: all, tasks: [{ping: , delegate_to: "{{ groups.b[0] }}", run_once: true}]`, want: "a1 cannot delegate to b1"},
+		{play: `hosts: all, serial: 2, tasks: [{ping: , delegate_to: "{{ groups.a[1] }}", run_once: true}]`, want: "b1 cannot delegate to a2"},
+		{play: "hosts: a, tasks: [add_host: {name: new, hrun_queue: a}, {ping: , delegate_to: new}]"},
 		{play: "hosts: all, tasks: [group_by: {key: g}]}\n- {hosts: g, tasks: [{ping: , delegate_to: a1}]", want: "site.yml:2: b1 cannot delegate to a1"},
 		{play: "hosts: all, tasks: [{set_fact: {x: 1}, delegate_to: localhost, delegate_facts: true}]", want: "would set the facts of localhost at once"},
 		{play: "hosts: all, tasks: [{set_fact: {x: 1}, delegate_to: b1, delegate_facts: true, run_once: true}]"},
@@ -127,6 +131,37 @@ func TestDistributable(t *testing.T) {
 				t.Errorf("%s, with several queues %t:\ngot  %q\nwant %q", c.play, several, got, c.want)
 			}
 		}
+	}
+}
+
+func TestDelegateOutsideTheOnlyQueueIsRefused(t *testing.T) {
+	c := newCheckout(t, files{"site.yml": "- {hosts: a, tasks: [{ping: , delegate_to: b1}]}"})
+	err := c.run.plays[0].Distributable(func(h inventory.Host) string { return h.Name[:1] }, false)
+	if err == nil || !strings.Contains(err.Error(), "a1 cannot delegate to b1") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestDigestOfInventoryAndSettings(t *testing.T) {
+	const hosts = "[a]\na1 version=1 list=[1]\na2 list=[2]\n[b]\na2\n"
+	digest := func(old, changed string, adjust ...func(*Options)) string {
+		sum, err := newCheckout(t, files{"inventory/hosts": strings.Replace(hosts, old, changed, 1)}, adjust...).run.plays[0].Digest()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return sum
+	}
+	want := digest("", "")
+	for old, changed := range map[string]string{"version=1": "version=2", "[2]": "[3]", "[b]": "[c]", "[b]\na2": "[b]\na1"} {
+		if digest(old, changed) == want {
+			t.Errorf("%q and %q have the same digest", old, changed)
+		}
+	}
+	if digest("[a]\na1", "\n[a]\na1 ansible_user=me ansible_password=hunter2 ansible_become_password=hunter3 ansible_ssh_private_key_file=/key hrun_state=/state") != want {
+		t.Error("the digest depends on a login, or on a line number")
+	}
+	if digest("", "", func(o *Options) { o.Settings.NoInjectedFacts = true }) == want {
+		t.Error("the digest does not depend on the settings")
 	}
 }
 
@@ -161,6 +196,7 @@ func TestDigest(t *testing.T) {
   - copy: {src: there, dest: /srv, remote_src: true}
   - template: {src: "{{ playbook_dir }}/conf/{{ env }}.j2", dest: /etc/x}
   - script: bin/run.sh --now
+  - debug: {msg: "{{ lookup('file', 'keys/a.pub') }} {{ lookup('template', 'motd.j2') }} {{ lookup('password', 'secrets/db length=9') }}"}
 - import_playbook: more/play.yml
 `,
 		"more/play.yml": "- hosts: a\n", "steps/one.yml": "- ping:\n", "settings.yml": "a: 1\n", "roles/web/tasks/main.yml": "- ping:\n",
@@ -182,7 +218,7 @@ func TestDigest(t *testing.T) {
 		return sum
 	}
 	want := digest("")
-	for _, name := range strings.Fields(`site.yml more/play.yml more/templates/a.j2 steps/one.yml Debian.tasks.yml settings.yml dist/deep/app conf/prod.j2 bin/run.sh
+	for _, name := range strings.Fields(`site.yml more/play.yml more/templates/a.j2 steps/one.yml Debian.tasks.yml settings.yml dist/deep/app conf/prod.j2 bin/run.sh keys/a.pub motd.j2 secrets/db
 		roles/web/tasks/main.yml roles/web/templates/a.j2 roles/web/files/a roles/web/vars/Debian.yml roles/web/defaults/main.yml roles/web/library/m.py
 		roles/web/filter_plugins/f.py roles/other/tasks/main.yml files/a library/m.py group_vars/all.yml host_vars/a1/x.yml inventory/group_vars/a.yml inventory/host_vars/b1.yml`) {
 		if digest(name) == want {
@@ -190,7 +226,7 @@ func TestDigest(t *testing.T) {
 		}
 	}
 	for _, name := range strings.Fields(`notes.txt Downloads/film there site.retry .git/HEAD .hrun/history files/.git/HEAD files/a~
-		roles/web/.git/HEAD roles/web/library/__pycache__/m.pyc roles/web/molecule/default/molecule.yml`) {
+		roles/web/.git/HEAD roles/web/meta/.galaxy_install_info roles/web/library/__pycache__/m.pyc roles/web/molecule/default/molecule.yml`) {
 		if digest(name) != want {
 			t.Errorf("the digest depends on %s, or on the directory or a time", name)
 		}

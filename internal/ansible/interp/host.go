@@ -61,7 +61,7 @@ func (h *host) do(to *target, ts []tasks.Task) (o module.Outcome, err error) {
 		c.changes, c.planned = c.changes || o.Changed, c.planned || o.Planned && !s.DryRun
 		c.unrun = c.unrun || o.Planned && s.DryRun && s.Task.Probe() == ""
 		if to.local && (o.Planned && !s.DryRun && !s.Harmless || isUnknown(err)) {
-			c.pend(&c.run.localPending)
+			c.setPending(&c.run.localPending)
 		}
 		if text, _ := warning.Split(o.Change.Warning); text != "" {
 			c.warnings = append(c.warnings, text)

@@ -102,7 +102,7 @@ func (c *call) mayInclude(o *outcome) {
 			c.handlers[i].maybe = cmp.Or[error](h.maybe, unknown)
 		}
 		c.mayAddHosts(program.Verdict{Waits: unknown, Source: c.source})
-		c.pend(&c.run.localPending)
+		c.setPending(&c.run.localPending)
 		return
 	}
 	o.then = append(o.then, func(w *walker) error {

@@ -21,7 +21,8 @@ type loop struct {
 
 // loop calls the task's module once, or once for each item. Invalid is the error of a keyword.
 func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome {
-	c := call{walker: w, task: t, outer: outer, scope: sc, view: w.variables(sc, nil), id: sc.id(), early: invalid}
+	c := call{walker: w, task: t, outer: outer, scope: sc, id: sc.id(), early: invalid}
+	c.newView()
 	if t.Loop == nil && invalid == nil {
 		c.chooseDelegate()
 		return c.execute()
@@ -38,6 +39,10 @@ func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome
 	}
 	if c.early = cmp.Or(c.early, k.err); c.early != nil {
 		return c.refuse(l.name, l.index, "ansible_loop")
+	}
+	var err error
+	if l.items, err = recorded(&c, "items", l.items); err != nil {
+		return c.settle(nil, err, 0)
 	}
 	return l.run(w, 0, nil)
 }
@@ -99,7 +104,8 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 		c.walker, c.index, c.id, c.locals = w, i, fmt.Sprintf("%s[%d]", c.id, i), l.locals(i)
 		c.scope = new(*sc)
 		c.scope.progress = progress{loops: true, done: slices.Clip(results)}
-		c.view, c.item = w.variables(c.scope, c.locals), &l.items[i]
+		c.item = &l.items[i]
+		c.newView()
 		c.chooseDelegate()
 		k := keywords{view: c.view}
 		if t.Loop.Pause != nil || len(t.Loop.BreakWhen) > 0 {

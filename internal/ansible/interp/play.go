@@ -39,7 +39,7 @@ type Play struct {
 
 	// See [Play.Adopt].
 	selects func(tags []string) bool
-	left    bool
+	skipped bool
 
 	mu       sync.Mutex
 	hosts    []string

@@ -32,9 +32,10 @@ const (
 	sentOutcome              // of such a task
 	sentEnd                  // of the batch or the play
 	sentStart                // the sender has reached Options.StartAt
-	sentPending              // see [walker.pend]
+	sentPending              // see [walker.setPending]
 	sentAddition             // see [call.changeInventory]
 	sentCommit               // of the additions of a call
+	sentValue                // only to the next worker of the queue; see [recorded]
 )
 
 var _ program.Sharing = (*Play)(nil)
@@ -177,11 +178,11 @@ func (r *Run) checkCreatable() error {
 	return errors.New("each worker would generate a different password; put the file on all workers first, or use ansible-vault")
 }
 
-// pend sets Run.localPending or Run.hostsPending.
-func (w *walker) pend(flag *atomic.Bool) {
+// setPending sets Run.localPending or Run.hostsPending.
+func (w *walker) setPending(flag *atomic.Bool) {
 	flag.Store(true)
-	if r := w.run; w.driver.Shared() && !slices.Contains(w.pended, flag) {
-		w.pended = append(w.pended, flag)
+	if r := w.run; w.driver.Shared() && !slices.Contains(w.announced, flag) {
+		w.announced = append(w.announced, flag)
 		w.publish(r.message(sentPending).flags(flag == &r.localPending, flag == &r.hostsPending))
 	}
 }

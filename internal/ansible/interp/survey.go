@@ -6,8 +6,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 )
 
-// sighting is a task that a play may run, as it is known before the run.
-type sighting struct {
+// foundTask is a task that a play may run, as it is known before the run.
+type foundTask struct {
 	task     *project.Task
 	scope    *scope // with the task's own keywords
 	selected bool   // by the run's tags
@@ -18,11 +18,11 @@ type sighting struct {
 type survey struct {
 	play   *Play
 	loader *project.Loader
-	visit  func(sighting)
+	visit  func(foundTask)
 	visits int
 }
 
-func (p *Play) survey(loader *project.Loader, visit func(sighting)) {
+func (p *Play) survey(loader *project.Loader, visit func(foundTask)) {
 	s, t := &survey{play: p, loader: loader, visit: visit}, p.tree
 	s.tasks(slices.Concat(t.PreTasks, t.Roles, t.Tasks, t.PostTasks), p.scope(), true)
 	s.handlers(t.Handlers, p.scope(), true)
@@ -40,7 +40,7 @@ func (s *survey) tasks(tasks []*project.Task, outer *scope, selected bool) {
 			return
 		}
 		sc := outer.enterBlock(t)
-		v := sighting{task: t, scope: sc, selected: selected && s.selects(sc)}
+		v := foundTask{task: t, scope: sc, selected: selected && s.selects(sc)}
 		if t.Block != nil {
 			s.visit(v)
 			s.tasks(slices.Concat(t.Block.Tasks, t.Block.Rescue, t.Block.Always), sc, selected)
@@ -66,7 +66,7 @@ func (s *survey) selects(sc *scope) bool {
 	return s.play.selects(tags)
 }
 
-func (s *survey) include(v sighting, outer *scope) {
+func (s *survey) include(v foundTask, outer *scope) {
 	t := v.task
 	if slices.Contains(outer.guessed, t.Place) { // a recursion adds nothing
 		return

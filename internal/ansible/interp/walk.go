@@ -39,9 +39,9 @@ type walker struct {
 	installs string // check mode: the last task that may install software
 	stopped  error  // why it must not go on, as the driver has said
 
-	exposed bool           // other workers get the host's variables
-	edits   []vars.Edit    // that they have yet to get
-	pended  []*atomic.Bool // that they have been told of; see [walker.pend]
+	exposed   bool           // other workers get the host's variables
+	edits     []vars.Edit    // that they have yet to get
+	announced []*atomic.Bool // that they have been told of; see [walker.setPending]
 
 	rest  []func(*walker) error // see [walker.expect]
 	ahead *lookahead            // nil in the real walk

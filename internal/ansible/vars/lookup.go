@@ -39,6 +39,10 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 	if err != nil {
 		return nil, err
 	}
+	findsPaths := strings.HasSuffix(plugin, "first_found") || strings.HasSuffix(plugin, "fileglob") || strings.HasSuffix(plugin, "filetree")
+	if !findsPaths && (bridged || lookup.Outside(plugin) || !lookup.Pure(plugin)) {
+		v.unrepeatable()
+	}
 	run := func() ([]any, error) {
 		if bridged {
 			return v.bridgedLookup(at, plugin, terms, options)

@@ -64,7 +64,7 @@ func (v *View) environment(at value.Place) jinja.Environment {
 		Decrypted: v.run.isDecrypted,
 		Load:      v.loader(""),
 		Warn:      func(text string) { v.warn(warning.PlaybookTask, at, "%s", text) },
-		Volatile:  v.volatile,
+		Volatile:  func() { v.volatile(); v.unrepeatable() },
 	}
 }
 

@@ -31,6 +31,10 @@ type Scope struct {
 	// Volatile is called when a value is unknown or may differ the next time, as one from a
 	// file on the control node may. It may be nil.
 	Volatile func()
+
+	// Unrepeatable is called when a value comes from the clock, a random number, or a lookup
+	// that reads more than the paths of the project's files. It may be nil.
+	Unrepeatable func()
 }
 
 // View evaluates templates for one task on one host. It computes each variable once, on first
@@ -94,6 +98,12 @@ func (v *View) fresh() *View {
 
 func (v *View) volatile() {
 	if tell := v.root.scope.Volatile; tell != nil {
+		tell()
+	}
+}
+
+func (v *View) unrepeatable() {
+	if tell := v.root.scope.Unrepeatable; tell != nil {
 		tell()
 	}
 }

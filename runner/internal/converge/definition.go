@@ -12,7 +12,7 @@ import (
 )
 
 // definition returns the fields of a task or an action as text: equal tasks have equal
-// definitions. Secrets are left out.
+// definitions. Secrets are left out, and so are fields with the tag `definition:"-"`.
 //
 // Unlike the scripts that a task makes of its fields, the definition is the
 // same in the next release of hrun: fields that are not set are left out, so
@@ -51,7 +51,7 @@ func (d *definer) value(v reflect.Value) {
 		}
 		d.WriteString("{")
 		for field, f := range v.Fields() {
-			if !secret.HasLock(f.Type()) && !f.IsZero() {
+			if !secret.HasLock(f.Type()) && !f.IsZero() && field.Tag.Get("definition") != "-" {
 				d.WriteString(field.Name + ":")
 				d.value(f)
 				d.WriteString(" ")

@@ -117,7 +117,7 @@ func (p *peers) arrive(mine journal.Arrival, earlier journal.Earlier) {
 	clear(p.delegates)
 	switch was := earlier.Arrival; {
 	case was != nil && was.Digest != mine.Digest:
-		p.Abort(errors.New("the worker that takes over builds another play than the one that has started the run"))
+		p.Abort(errors.New("the run cannot be resumed, because the worker that takes over builds a different play from the one that started it: run it again"))
 	case was != nil:
 		p.learn(*was)
 	case p.Context.Err() == nil:

@@ -22,6 +22,7 @@ const (
 	callClaim     = "claim"
 	callMark      = "mark"
 	callReconnect = "reconnect"
+	callRecord    = "record"
 )
 
 // forFlow returns the driver that the flow gets.
@@ -153,4 +154,14 @@ func (r recorder) Sleep(pause time.Duration, title, why string) error {
 
 func (r recorder) Reconnect(within time.Duration) error {
 	return r.callForError(callReconnect, func() error { return r.driver.Reconnect(within) })
+}
+
+// Record need not wait for the journal: no change is sent before all earlier records are stored.
+func (r recorder) Record(id string, value []byte) ([]byte, bool, error) {
+	replayed := true
+	c, err := r.call(callRecord, id, func(c *journal.Call) error {
+		c.Value, replayed = value, false
+		return nil
+	})
+	return c.Value, replayed, err
 }

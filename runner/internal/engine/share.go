@@ -77,16 +77,22 @@ func (r *run) agree(play *recipes.Play) error {
 	case err != nil:
 		return err
 	case s.digest != "" && s.digest != digest:
-		return &otherPlayError{s.peers.Queue}
+		return &otherPlayError{s.peers.Queue, s.peers.Log.Past.Begun}
 	}
 	s.digest = ""
 	return r.fleet.Agree(digest)
 }
 
-// otherPlayError says that a worker has built another play than the client.
-type otherPlayError struct{ queue string }
+// otherPlayError says that a worker has built a different play from the client.
+type otherPlayError struct {
+	queue string
+	begun bool // an earlier worker of the queue has taken part in the run
+}
 
 func (e *otherPlayError) Error() string {
+	if e.begun {
+		return "the run cannot be resumed, because the worker that takes over queue " + e.queue + " builds a different play from the client's: run it again"
+	}
 	return "the worker of queue " + e.queue + " refuses the run, because it builds a different play; nothing was changed"
 }
 

@@ -148,6 +148,33 @@ func TestAWorkerRefusesAnotherPlay(t *testing.T) {
 	}
 }
 
+func TestASuccessorWithAnotherPlayDoesNotDenyChanges(t *testing.T) {
+	t.Parallel()
+	l := newLab(t)
+	want := func(text string) setup {
+		return stages(func(p *recipes.Play) {
+			p.Stage("s", l.hosts, role(func(h *recipes.Host) { h.Do(word{l.path(h.Name, "conf"), text}) }))
+		})
+	}
+	var died atomic.Bool
+	e := l.engine(want("new"))
+	first := e.Work
+	e.Dies = func(queue string, _ int) bool {
+		_, err := os.Stat(l.path("b1", "conf"))
+		return queue == "b" && err == nil && !died.Swap(true)
+	}
+	e.Work = func(ctx context.Context, queue string) error {
+		if queue != "b" || !died.Load() {
+			return first(ctx, queue)
+		}
+		_, err := l.client(setup{}, "b", nil).Apply(ctx, want("old").recipe)
+		return err
+	}
+	if got := l.run(e.Client(t.Context()), want("new")); !got.mentions("the run cannot be resumed") || got.mentions("nothing was changed") {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestDelegationToAnotherQueueIsRefusedBeforeTheRun(t *testing.T) {
 	l := newLab(t)
 	got := l.run(remote.WithClient(t.Context(), &remote.Client{}), stages(func(p *recipes.Play) { // which cannot start a run

@@ -54,6 +54,7 @@ type activity struct{ host, task string }
 type Past struct {
 	Workers  []string // their IDs
 	Progress []Progress
+	Begun    bool // they have finished a round, so any worker may have changed its hosts
 	Ended    bool // one of them has finished the run
 }
 
@@ -76,6 +77,7 @@ func Open(ctx context.Context, w *remote.Worker, audience fault.Audience) (*Log,
 			return nil, err
 		}
 	}
+	l.Past.Begun = l.rounds.begun
 	l.running.Go(func() {
 		for l.ctx.Err() == nil {
 			if _, err := l.read(false); err != nil {

@@ -144,6 +144,7 @@ type Call struct {
 	Status                    int
 	Stdout, Stderr            string
 	Start, End                time.Time
+	Value                     []byte // that the flow has recorded
 
 	Err     *fault.Portable
 	ErrKind string // the type of package program that wraps Err, if any

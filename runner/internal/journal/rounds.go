@@ -11,6 +11,7 @@ type rounds struct {
 	byNumber map[int]*round
 	ended    []string         // the other queues that are done
 	replies  map[string]Reply // to this worker's questions, and those that earlier ones have given
+	begun    bool             // a worker of this queue has arrived
 	asked    int
 	secrets  []string
 	news     chan struct{} // closed, and replaced, with each page
@@ -50,7 +51,7 @@ func (rs *rounds) add(queue string, own bool, records []shared, ends bool) {
 			earlier := &rs.at(s.Round).earlier
 			earlier.Statuses = append(earlier.Statuses, s.Status)
 		case own && s.Arrival != nil:
-			rs.at(s.Round).earlier.Arrival = s.Arrival
+			rs.at(s.Round).earlier.Arrival, rs.begun = s.Arrival, true
 		case own:
 		case s.Arrival != nil:
 			rs.at(s.Round).arrivals[queue] = *s.Arrival

@@ -11,6 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"golang.org/x/crypto/ssh"
+
 	"github.com/hrun-dev/hrun/examples"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
@@ -21,6 +23,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/hapx/upgrade"
 	"github.com/hrun-dev/hrun/recipes/hapx/verify"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/recipes/sshca"
 	"github.com/hrun-dev/hrun/recipes/vm"
 	"github.com/hrun-dev/hrun/recipes/vrrp"
 	vrrpfailover "github.com/hrun-dev/hrun/recipes/vrrp/failover"
@@ -111,6 +114,22 @@ func TestDigestTellsWorkApart(t *testing.T) {
 		if seen[sum] = i; digest(t, build(t, regions, r), nil) != sum {
 			t.Errorf("recipe %d has two digests", i)
 		}
+	}
+}
+
+func TestDigestOfACertificateHasItsTermsButNoDates(t *testing.T) {
+	t.Parallel()
+	ca, err := sshca.NewCA(sh.NewSecret(strings.Repeat("k", 32)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	sum := func(user string, year int) string {
+		l := sshca.Login{Directory: "/root/.ssh", Authority: ca, Users: []string{user}, Now: time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC)}
+		l.Key.Public, l.Key.Private = string(ssh.MarshalAuthorizedKey(ca.Signer().PublicKey())), sh.NewSecret("private key")
+		return digest(t, build(t, regions, recipe(func(p play) { p.on("east1", func(h *recipes.Host) { p.AddError(l.On(h)) }) })), nil)
+	}
+	if want := sum("a", 2030); sum("a", 2031) != want || sum("b", 2030) == want {
+		t.Error("the digest must depend on the users, and not on the time")
 	}
 }
 

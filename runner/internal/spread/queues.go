@@ -51,8 +51,10 @@ func Queues(play *recipes.Play, selected func(host string) bool) ([]string, erro
 		return nil
 	}
 	w.stage = func(s *recipes.Stage, late *program.Step) {
-		// An earlier stage may decide which hosts a play of a playbook gets.
-		w.inventory = w.inventory || late != nil && s != play.Stages[0]
+		if late != nil && s != play.Stages[0] && !w.inventory {
+			sharing := program.FlowOf(late).Sharing
+			w.inventory = sharing == nil || sharing.HostsMayChange()
+		}
 	}
 	w.inventory = len(w.needs()) > 0
 	if err := w.run(); err != nil {

@@ -128,7 +128,10 @@ func TestQueuesOfAPlay(t *testing.T) {
 		"own fact":     {recipe(func(p play) { p.on("east1", func(h *recipes.Host) { h.Fact("a", "true") }) }), "", "default east west"},
 		"fact outside": {recipe(func(p play) { p.on("all", func(h *recipes.Host) { h.Fact("a", "true") }) }), "east1", "east"},
 		"one play":     {plays(t, "- hosts: east1\n"), "", "east"},
-		"two plays":    {plays(t, "- hosts: east1\n- hosts: east2\n"), "east1 east2 west1", "east west"},
+		"two plays":    {plays(t, "- hosts: east1\n- hosts: east2\n"), "", "east"},
+		"two queues":   {plays(t, "- hosts: east1\n- hosts: west1\n"), "", "east west"},
+		"template":     {plays(t, "- hosts: east1\n- hosts: \"{{ 'east2' }}\"\n"), "east1 east2 west1", "east west"},
+		"group_by":     {plays(t, "- {hosts: east1, tasks: [group_by: {key: g}]}\n- hosts: g\n"), "east1 east2 west1", "east west"},
 	} {
 		got, err := Queues(build(t, regions, c.recipe), func(host string) bool { return c.limit == "" || strings.Contains(c.limit, host) })
 		if err != nil || strings.Join(got, " ") != c.want {
