@@ -64,10 +64,11 @@ func (l *lab) words(names ...string) []string {
 	return strings.Fields(string(text))
 }
 
-// files returns the content of the hosts' files and their pending handlers, by path.
+// files returns the content of the hosts' files and their pending handlers, by path. It omits
+// the temporary files of killed scripts.
 func (l *lab) files() map[string]string {
 	all := map[string]string{}
-	for _, pattern := range []string{"[ab][12]/*", "order", "state/*/owed/to-*"} {
+	for _, pattern := range []string{"[ab][12]/[a-z]*", "order", "state/*/owed/to-*"} {
 		paths, _ := filepath.Glob(l.path(pattern))
 		for _, path := range paths {
 			name := strings.TrimPrefix(path, l.dir)
