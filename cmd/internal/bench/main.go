@@ -57,6 +57,8 @@ func benchmarks() []benchmark {
 		{"hapx", hapx},
 		{"playbook", playbook},
 		{"simulated", simulated},
+		{"temporal/simulated", temporal("simulated")},
+		{"temporal/ssh", temporal("ssh")},
 	}
 }
 
