@@ -36,6 +36,8 @@ type Page struct {
 	// or why the engine has given up on the queue.
 	Last    bool
 	Failure string
+
+	Canceled bool // in a last page: the run was canceled before
 }
 
 // Reader reads a journal from its first page. It is not safe for concurrent use.
@@ -89,6 +91,12 @@ type Client struct {
 // ErrDetached says that the client has left a run that goes on. The command then prints no
 // error, and exits with status 0.
 var ErrDetached = errors.New("detached from the run")
+
+// A client's error includes these, so that its exit code does not deny changes.
+var (
+	ErrCanceled   = errors.New("the run was canceled") // by someone else
+	ErrIncomplete = errors.New("the run has ended early, and hosts may have been changed: run it again")
+)
 
 type (
 	workerKey struct{}

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"syscall"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
@@ -35,6 +37,10 @@ func exitStatus(err error) int {
 		return 0
 	case errors.As(err, &interrupted):
 		return 128 + int(interrupted.Signal) // shell convention
+	case errors.Is(err, remote.ErrCanceled):
+		return 128 + int(syscall.SIGINT)
+	case errors.Is(err, remote.ErrIncomplete):
+		return 2
 	case errors.As(err, &given):
 		return given.Status
 	case cmderr.Is[*UsageError](err):

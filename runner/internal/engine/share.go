@@ -54,6 +54,7 @@ func (e Engine) Serve(ctx context.Context, w *remote.Worker, digest string, inv 
 			err = errors.Join(aborted.why, err)
 		}
 	}
+	ending.Aborted = ending.Aborted || fault.Is[*otherPlayError](err)
 	ending.Err = log.Pack(err)
 	return log.End(ending)
 }

@@ -170,7 +170,7 @@ func TestASuccessorWithAnotherPlayDoesNotDenyChanges(t *testing.T) {
 		_, err := l.client(setup{}, "b", nil).Apply(ctx, want("old").recipe)
 		return err
 	}
-	if got := l.run(e.Client(t.Context()), want("new")); !got.mentions("the run cannot be resumed") || got.mentions("nothing was changed") {
+	if got := l.run(e.Client(t.Context()), want("new")); !got.mentions("the run cannot be resumed") || !got.mentions(remote.ErrIncomplete.Error()) || got.mentions("nothing was changed") {
 		t.Errorf("got %+v", got)
 	}
 }

@@ -51,6 +51,8 @@ type follower struct {
 	warned   map[string]bool   // every worker finds the same problems in the play
 	endings  map[string]Ending // by queue
 	failures map[string]error  // of the workers that have left without an ending
+	canceled bool              // before such a worker has left
+	begun    bool              // some worker has done work on a host
 	first    time.Time         // of an event
 	last     time.Time
 }
@@ -60,6 +62,7 @@ func (f *follower) read(next remote.Page) error {
 		return nil
 	}
 	if next.Last {
+		f.canceled = f.canceled || next.Canceled
 		f.endings[next.Queue], f.failures[next.Queue] = Ending{}, workerError(next.Queue, next.Failure)
 		return nil
 	}
@@ -67,6 +70,7 @@ func (f *follower) read(next remote.Page) error {
 	if err != nil {
 		return err
 	}
+	f.begun = f.begun || len(p.Progress) > 0
 	events, err := expand[event](p.Events)
 	for _, stored := range events {
 		e := stored.Event
@@ -97,7 +101,7 @@ func workerError(queue, failure string) error {
 
 // finish combines the endings of the workers, and reports the summary if any has one.
 func (f *follower) finish(ctx context.Context, queues []string, check bool) (report.Summary, error) {
-	sum := report.Summary{Check: check, Hosts: map[string]report.Counts{}, Elapsed: f.last.Sub(f.first)}
+	sum := report.Summary{Check: check, Hosts: map[string]report.Counts{}, Elapsed: f.last.Sub(f.first), Interrupted: f.canceled}
 	var errs, aborted []error
 	for _, queue := range queues {
 		e, ended := f.endings[queue]
@@ -123,6 +127,9 @@ func (f *follower) finish(ctx context.Context, queues []string, check bool) (rep
 	if err == nil {
 		err = errors.Join(aborted...)
 	}
+	if f.begun && !check && !sum.Interrupted && (len(f.failures) > 0 || len(aborted) > 0 || len(f.endings) < len(queues)) {
+		err = errors.Join(err, remote.ErrIncomplete)
+	}
 	if sum.Failed = err != nil; len(sum.Hosts) > 0 {
 		f.out.Report(report.Event{Kind: report.Done, Time: time.Now(), Summary: &sum})
 	}
@@ -133,5 +140,5 @@ func canceled(ctx context.Context) error {
 	if err := fault.Canceled(ctx); err != nil {
 		return err
 	}
-	return errors.New("the run was canceled")
+	return remote.ErrCanceled
 }

@@ -155,7 +155,7 @@ type Call struct {
 type Ending struct {
 	Summary *report.Summary // of its own hosts; nil if it has not got as far as contacting any
 	Err     *fault.Portable
-	Aborted bool // because another worker has ended early
+	Aborted bool // it could not go on in step with the other workers
 }
 
 // shared is a record for all workers. One of its pointers or Secret is set.

@@ -264,6 +264,6 @@ func (r *Reader) notifyWorker(queue, worker string) {
 func (r *Reader) end(name, failure string) {
 	if q := r.queues[name]; q != nil && !q.ended {
 		q.ended, q.data = true, nil
-		r.pages = append(r.pages, remote.Page{Queue: name, Last: true, Failure: failure})
+		r.pages = append(r.pages, remote.Page{Queue: name, Last: true, Failure: failure, Canceled: r.canceled})
 	}
 }

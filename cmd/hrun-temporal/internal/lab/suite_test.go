@@ -177,7 +177,7 @@ func (l *lab) testCancel(t *testing.T) {
 		awaitStart(t, "slow", l.hosts...)
 		if how == "command" {
 			l.client.start(t, temporal, "cancel", how).exits(0)
-			if !p.exits(1).printed("the run was canceled") {
+			if !p.exits(130).printed("the run was canceled") {
 				t.Error("the client does not say that the run was canceled")
 			}
 		} else {

@@ -70,7 +70,8 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 	}
 	w.draft = w.Play()
 	in.Mask(w.Secrets)
-	if !f.listing() || len(w.Play().Needs()) == 0 && len(f.inventory.Playbooks) == 0 { // roles may read more once they have their facts
+	// Roles may read more once they have their facts, which a list and a client never see.
+	if !f.listing() && remote.ClientOf(ctx) == nil || len(w.Play().Needs()) == 0 && len(f.inventory.Playbooks) == 0 {
 		in.Defer(func() {
 			for _, warning := range in.Config.Catalog.Unused(inv, compiled) {
 				in.Warn(warning)
