@@ -38,6 +38,8 @@ type Store struct {
 
 	dir    string
 	dryRun bool
+
+	//lint:ignore U1000 package handover calls its unexported method
 	hook
 
 	mu    sync.Mutex
@@ -46,6 +48,8 @@ type Store struct {
 }
 
 // hook has the secrets that a distributed run shares.
+//
+//lint:ignore U1000 it is embedded
 type hook = handover.Hook
 
 var _ recipes.Secrets = (*Store)(nil)
