@@ -48,12 +48,12 @@ func (t *trial) histories(id string) (h histories) {
 	c, err := client.DialContext(t.ctx, client.Options{HostPort: t.server.Address, Logger: log.NewStructuredLogger(slog.New(slog.DiscardHandler))})
 	must(err)
 	defer c.Close()
-	latest, err := c.DescribeWorkflowExecution(t.ctx, id, "")
+	latest, err := c.DescribeWorkflow(t.ctx, id, "")
 	must(err)
-	for run := latest.WorkflowExecutionInfo.FirstRunId; run != ""; h.count++ {
-		described, err := c.DescribeWorkflowExecution(t.ctx, id, run)
+	for run := latest.RawResponse.WorkflowExecutionInfo.FirstRunId; run != ""; h.count++ {
+		described, err := c.DescribeWorkflow(t.ctx, id, run)
 		must(err)
-		info := described.WorkflowExecutionInfo
+		info := described.RawResponse.WorkflowExecutionInfo
 		h.events, h.bytes = max(h.events, float64(info.HistoryLength)), max(h.bytes, float64(info.HistorySizeBytes))
 		for events := c.GetWorkflowHistory(t.ctx, id, run, false, enums.HISTORY_EVENT_FILTER_TYPE_ALL_EVENT); events.HasNext(); {
 			e, err := events.Next()

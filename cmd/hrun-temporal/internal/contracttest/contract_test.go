@@ -272,9 +272,9 @@ func comeback(f *fixture) {
 	f.next(run)
 	only.plug(false)
 	f.until(func() bool {
-		d, err := f.client.DescribeWorkflowExecution(f.ctx, run.ID, "")
+		d, err := f.client.DescribeWorkflow(f.ctx, run.ID, "")
 		f.must(err)
-		return len(d.PendingActivities) == 1 && d.PendingActivities[0].ActivityType.Name == supervisor.ClaimActivity
+		return len(d.RawResponse.PendingActivities) == 1 && d.RawResponse.PendingActivities[0].ActivityType.Name == supervisor.ClaimActivity
 	})
 	close(proceed)
 	only.plug(true)
@@ -288,9 +288,9 @@ func shutdown(f *fixture) {
 	f.next(run)
 	f.serve("a", writes("two"))
 	f.until(func() bool { // until then, the worker could not say that it is leaving
-		d, err := f.client.DescribeWorkflowExecution(f.ctx, run.ID, "")
+		d, err := f.client.DescribeWorkflow(f.ctx, run.ID, "")
 		f.must(err)
-		return len(d.PendingActivities) == 1 && d.PendingActivities[0].State == enums.PENDING_ACTIVITY_STATE_STARTED
+		return len(d.RawResponse.PendingActivities) == 1 && d.RawResponse.PendingActivities[0].State == enums.PENDING_ACTIVITY_STATE_STARTED
 	})
 	old.stop()
 	if receive(f, late) == nil {
