@@ -39,6 +39,8 @@ type setting struct{ Path, Want string }
 func (s setting) String() string   { return "setting " + s.Path }
 func (s setting) Probe() sh.Script { return "cat " + sh.Word(s.Path) }
 
+func (s setting) Sample() (before, after string) { return "", s.Want }
+
 func (s setting) Plan(got string) (c tasks.Change, err error) {
 	c.Differ("value", got, s.Want, "printf %s "+sh.Word(s.Want)+" >"+sh.Word(s.Path))
 	return c, nil
