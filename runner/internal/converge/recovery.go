@@ -283,9 +283,10 @@ func (h *Host) progress() journal.Progress {
 	return progress
 }
 
-// settleIntent drops an intent of an earlier worker, once the step has a result.
+// settleIntent drops an intent of an earlier worker, once the step has a result. That of a
+// canceled step does not show that its script has stopped.
 func (h *Host) settleIntent(key journal.Key) {
-	if h.recovered() {
+	if h.recovered() && h.fleet.peers.Context.Err() == nil {
 		delete(h.mirror.past.intents, key)
 	}
 }
@@ -309,7 +310,9 @@ func announce(ctx context.Context, plans []plan, links []session.Link) error {
 	}
 	for i, l := range links {
 		if !l.Change.Empty() {
-			progress.Intents = append(progress.Intents, journal.Intent{Key: plans[i].item.journalKey(), Seen: l.Seen, Reboots: l.Change.Reboots})
+			progress.Intents = append(progress.Intents, journal.Intent{
+				Key: plans[i].item.journalKey(), Seen: l.Seen, Reboots: l.Change.Reboots, Account: accountOf(plans[i].item.host.inventory),
+			})
 		}
 	}
 	log := owner.fleet.peers.Log

@@ -54,6 +54,10 @@ type Engine struct {
 func (e Engine) Apply(ctx context.Context, build func(recipes.Facts) (*recipes.Play, error)) (report.Summary, error) {
 	r := e.start(ctx)
 	defer r.close()
+	return r.apply(ctx, build)
+}
+
+func (r *run) apply(ctx context.Context, build func(recipes.Facts) (*recipes.Play, error)) (report.Summary, error) {
 	b := newBuilder(r, build)
 	err := r.follow(nil, nil)
 	for more := true; more && err == nil; more = b.advance(ctx) {
@@ -64,7 +68,7 @@ func (e Engine) Apply(ctx context.Context, build func(recipes.Facts) (*recipes.P
 		}
 	}
 	if err != nil && len(r.fleet.Hosts()) == 0 { // nothing was contacted, so there is no summary
-		return report.Summary{Check: e.Check}, cmp.Or(r.events.Mask.Err(), r.events.Mask.Error(err))
+		return report.Summary{Check: r.engine.Check}, cmp.Or(r.events.Mask.Err(), r.events.Mask.Error(err))
 	}
 	return r.finish(ctx, b.done, err)
 }

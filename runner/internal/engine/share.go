@@ -26,7 +26,7 @@ type share struct {
 
 // Serve is like [Engine.Apply] for one worker of a distributed run. The client has built the
 // play with that digest. Events and the outcome go to the journal; the error says that they
-// could not.
+// could not, or that scripts of an earlier worker may still be running.
 func (e Engine) Serve(ctx context.Context, w *remote.Worker, digest string, inv *inventory.Inventory, build func(context.Context, recipes.Facts) (*recipes.Play, error)) error {
 	log, err := journal.Open(ctx, w, e.Audience)
 	if err != nil {
@@ -44,7 +44,12 @@ func (e Engine) Serve(ctx context.Context, w *remote.Worker, digest string, inv 
 		QueueOf: func(h inventory.Host) (string, bool) { return QueueOf(h, queues) },
 	}}
 	e.Dialer, e.Reporter, e.Patient = withinQueues{e.Dialer, queues}, log, true
-	summary, err := e.Apply(run, func(known recipes.Facts) (*recipes.Play, error) { return build(ctx, known) })
+	r := e.start(run)
+	summary, err := r.apply(run, func(known recipes.Facts) (*recipes.Play, error) { return build(ctx, known) })
+	cleanup, stop := log.Guard(context.WithoutCancel(ctx))
+	defer stop(nil)
+	orphans := r.fleet.StopOrphans(cleanup)
+	r.close()
 	ending := journal.Ending{Summary: &summary}
 	if run.Err() != nil && errors.Is(err, run.Err()) { // before any host was contacted
 		err, summary.Interrupted = nil, true
@@ -55,8 +60,8 @@ func (e Engine) Serve(ctx context.Context, w *remote.Worker, digest string, inv 
 		}
 	}
 	ending.Aborted = ending.Aborted || fault.Is[*otherPlayError](err)
-	ending.Err = log.Pack(err)
-	return log.End(ending)
+	ending.Err = log.Pack(errors.Join(err, orphans))
+	return errors.Join(log.End(ending), orphans)
 }
 
 // abortedError is the cause of a run that cannot go on in step with the other workers.

@@ -13,6 +13,7 @@ package journal
 import (
 	"time"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -132,6 +133,14 @@ type Intent struct {
 	Key     Key
 	Seen    string // the output of the probe that it was planned from
 	Reboots time.Duration
+	Account Account
+}
+
+// Account is where a script runs. It has no credentials, since each worker has its own.
+type Account struct {
+	Host, Address, User, State string
+	Port                       int
+	Become                     inventory.Become
 }
 
 // Call is what the engine has answered when a flow has called it.

@@ -197,6 +197,7 @@ func (f *applyFlags) listing() bool { return f.listHosts || f.listTasks || f.lis
 // run checks or applies the job, and reports it.
 func (w *work) run(ctx context.Context, f *applyFlags, also ...report.Reporter) (err error) {
 	defer func() { err = errors.Join(err, w.out.Close()) }()
+	w.draft = nil // the job builds its play again, and both may be large
 	var result runner.Result
 	switch {
 	case remote.WorkerOf(ctx) != nil: // one pass, which is a check if the client asks for that

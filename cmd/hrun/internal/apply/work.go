@@ -19,7 +19,7 @@ import (
 // work is a job with its inputs and its display.
 type work struct {
 	*runner.Job               // nil if playbooks without hosts are only listed
-	draft       *recipes.Play // as it was first built
+	draft       *recipes.Play // as it was first built; nil once the job runs
 	names       []string      // of the recipes, without the playbooks
 	inv         *inventory.Inventory
 	recipes     []recipes.Recipe
