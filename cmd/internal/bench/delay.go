@@ -7,6 +7,8 @@ import (
 	"io"
 	"net"
 	"time"
+
+	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
 )
 
 // farAway is the round-trip time of the slow link.
@@ -17,7 +19,7 @@ func over(roundTrip time.Duration) string {
 	if roundTrip == 0 {
 		return ""
 	}
-	return ", " + grouped(int(roundTrip.Milliseconds())) + " ms round trip"
+	return ", " + table.Grouped(int(roundTrip.Milliseconds())) + " ms round trip"
 }
 
 // delay returns the address of a proxy that adds the round-trip time, or the address

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/hrun-dev/hrun/cmd/internal/bench/sandbox"
+	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
 	"github.com/hrun-dev/hrun/cmd/internal/bench/workload"
 )
 
@@ -42,7 +43,7 @@ func (t *trial) rsyncFiles(flag string, count int, before workload.State) *conte
 }
 
 // processes counts what changed files add to a run in which they are in sync.
-func processes(t *trial) []row {
+func processes(t *trial) []table.Row {
 	count := func(files int, before workload.State) (sandbox.Processes, *contender) {
 		c := t.hrunFiles(fmt.Sprint(files, " ", before), 1, files, before)
 		p, err := c.hosts.hosts[0].Count(func() error { t.runOnce(c); return nil })
@@ -51,45 +52,45 @@ func processes(t *trial) []row {
 		}
 		return p, c
 	}
-	each := func(name string, files int, goal float64) row {
+	each := func(name string, files int, goal float64) table.Row {
 		base, first := count(files, workload.InSync)
 		all, second := count(files, workload.Changed)
 		forks, execs := float64(all.Forks()-base.Forks())/float64(files), float64(all.Execs()-base.Execs())/float64(files)
-		r := row{name: name, hrun: fmt.Sprintf("%.3g forks, %.3g execs", forks, execs)}
+		r := table.Row{Name: name, Hrun: fmt.Sprintf("%.3g forks, %.3g execs", forks, execs)}
 		stopped := first.stopped+second.stopped > 0
 		if stopped {
-			r.hrun = "stopped"
+			r.Hrun = "stopped"
 		}
-		r.goal = verdict(fmt.Sprintf("at most %g forks", goal), !stopped && forks <= goal)
+		r.Goal = table.Verdict(fmt.Sprintf("at most %g forks", goal), !stopped && forks <= goal)
 		return r
 	}
 	series := t.size(100, 5)
-	return []row{
+	return []table.Row{
 		each(fmt.Sprintf("processes for each of %d changed files", series), series, 2),
 		each("processes for a single changed file", 1, 12),
 	}
 }
 
-func newFiles(t *trial) []row { return growth(t, "new files", workload.New, "--fsync", 3) }
+func newFiles(t *trial) []table.Row { return growth(t, "new files", workload.New, "--fsync", 3) }
 
-func filesInSync(t *trial) []row {
+func filesInSync(t *trial) []table.Row {
 	return growth(t, "files in sync", workload.InSync, "--checksum", 0)
 }
 
 // growth compares hrun with rsync, and with itself on ten times as many files.
-func growth(t *trial, what string, before workload.State, rsyncFlag string, goal float64) []row {
+func growth(t *trial, what string, before workload.State, rsyncFlag string, goal float64) []table.Row {
 	n := t.size(1000, 2)
-	few := t.hrunFiles(grouped(n)+" files", 1, n, before)
-	many := t.hrunFiles(grouped(10*n)+" files", 1, 10*n, before)
+	few := t.hrunFiles(table.Grouped(n)+" files", 1, n, before)
+	many := t.hrunFiles(table.Grouped(10*n)+" files", 1, 10*n, before)
 	rsync := t.rsyncFiles(rsyncFlag, n, before)
 	t.race(few, rsync, many)
-	return []row{
-		slower(grouped(n)+" "+what, few.wall(), rsync.wall(), goal),
-		slower(grouped(10*n)+" "+what, many.wall(), few.wall(), 12),
+	return []table.Row{
+		slower(table.Grouped(n)+" "+what, few.wall(), rsync.wall(), goal),
+		slower(table.Grouped(10*n)+" "+what, many.wall(), few.wall(), 12),
 	}
 }
 
-func fleet(t *trial) []row {
+func fleet(t *trial) []table.Row {
 	const files = 11
 	n := t.size(20, 2)
 	changed := t.hrunFiles("changed", n, files, workload.Changed)
@@ -97,7 +98,7 @@ func fleet(t *trial) []row {
 	ssh := t.onFiles("parallel `ssh` with `stat` and `sha256sum`", n, files, workload.InSync)
 	ssh.command = []string{"sh", "-c", fmt.Sprintf(`seq %d | xargs -P 0 -I N ssh -F "$0" hostN "stat $1/* && sha256sum $1/*"`, n), ssh.hosts.sshConfig, filesDir}
 	t.race(inSync, ssh, changed)
-	return []row{
+	return []table.Row{
 		slower(fmt.Sprintf("%d hosts with %d files in sync", n, files), inSync.wall(), ssh.wall(), 0),
 		slower(fmt.Sprintf("%d hosts with %d changed files", n, files), changed.wall(), inSync.wall(), 2.5),
 	}

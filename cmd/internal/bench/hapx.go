@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
@@ -19,7 +20,7 @@ var hapxProbes string
 
 // hapx creates the example's lab, and compares a run on both nodes with one ssh command
 // that probes one node.
-func hapx(t *trial) []row {
+func hapx(t *trial) []table.Row {
 	slot, err := labtest.Reserve()
 	must(err)
 	t.cleanup(func() error { slot.Release(); return nil })
@@ -44,7 +45,7 @@ func hapx(t *trial) []row {
 	keys, err := os.ReadFile(known)
 	must(err)
 
-	compare := func(roundTrip time.Duration, goal float64) row {
+	compare := func(roundTrip time.Duration, goal float64) table.Row {
 		_, port, err := net.SplitHostPort(t.delay("127.0.0.1:"+slot.Port, roundTrip))
 		must(err)
 		must(os.WriteFile(known, []byte(strings.ReplaceAll(string(keys), "]:"+slot.Port, "]:"+port)), 0o600))
@@ -68,5 +69,5 @@ Host *
 		t.race(hrun, ssh)
 		return slower("`hapx` on two nodes, nothing to do"+over(roundTrip), hrun.wall(), ssh.wall(), goal)
 	}
-	return []row{compare(0, 0.8), compare(farAway, 0)}
+	return []table.Row{compare(0, 0.8), compare(farAway, 0)}
 }

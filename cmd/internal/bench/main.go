@@ -22,6 +22,8 @@ import (
 	"regexp"
 	"syscall"
 	"time"
+
+	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
 )
 
 func main() {
@@ -43,7 +45,7 @@ func main() {
 // A benchmark is a case that yields one or more rows.
 type benchmark struct {
 	name string
-	run  func(*trial) []row
+	run  func(*trial) []table.Row
 }
 
 func benchmarks() []benchmark {
@@ -74,7 +76,7 @@ func run(ctx context.Context, pattern string, s settings) error {
 		return err
 	}
 	var names []string
-	var rows []row
+	var rows []table.Row
 	var errs []error
 	for _, b := range benchmarks() {
 		names = append(names, b.name)
@@ -85,13 +87,13 @@ func run(ctx context.Context, pattern string, s settings) error {
 		got, err := try(ctx, s, b.run)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", b.name, err))
-			got = append(got, row{name: b.name, hrun: "failed"})
+			got = append(got, table.Row{Name: b.name, Hrun: "failed"})
 		}
 		rows = append(rows, got...)
 	}
 	if rows == nil {
 		return fmt.Errorf("%q matches none of the cases %v", pattern, names)
 	}
-	fmt.Print(markdown(rows))
+	fmt.Print(table.Markdown(rows))
 	return errors.Join(errs...)
 }

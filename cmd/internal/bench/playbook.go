@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
 	"github.com/hrun-dev/hrun/cmd/internal/bench/workload"
 )
 
@@ -21,7 +22,7 @@ type tool struct {
 	goal    float64  // how many times as fast hrun's first run should be, or 0
 }
 
-func playbook(t *trial) []row {
+func playbook(t *trial) []table.Row {
 	file, err := workload.WriteSite(t.dir)
 	must(err)
 	tools := append([]tool{{name: "hrun", command: []string{t.hrun, "apply"}}}, t.ansibles()...)
@@ -41,7 +42,7 @@ func playbook(t *trial) []row {
 	}
 	t.race(again...)
 
-	var firstRows, againRows []row
+	var firstRows, againRows []table.Row
 	for i := 1; i < len(tools); i++ {
 		firstRows = append(firstRows, faster("playbook, first run", first[0].wall(), first[i].wall(), tools[i].goal))
 		againRows = append(againRows, faster("playbook, nothing to do", again[0].wall(), again[i].wall(), 0))

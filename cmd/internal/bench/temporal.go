@@ -7,11 +7,13 @@ import (
 	"os/exec"
 	"strings"
 	"syscall"
+
+	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
 )
 
 // temporal returns a case of the benchmark in the nested module. It has no time limit.
-func temporal(name string) func(*trial) []row {
-	return func(t *trial) (rows []row) {
+func temporal(name string) func(*trial) []table.Row {
+	return func(t *trial) (rows []table.Row) {
 		program := t.path("bench")
 		build := exec.CommandContext(t.ctx, "go", "build", "-C", "cmd/hrun-temporal", "-trimpath", "-buildvcs=false", "-o", program, "./internal/bench")
 		build.Stderr = os.Stderr
@@ -26,7 +28,7 @@ func temporal(name string) func(*trial) []row {
 		must(err)
 		for _, line := range strings.Split(strings.TrimSpace(string(out)), "\n")[2:] { // after the header
 			cells := strings.Split(strings.Trim(line, "| "), " | ")
-			rows = append(rows, row{cells[0], cells[1], cells[2], cells[3], cells[4]})
+			rows = append(rows, table.Row{Name: cells[0], Hrun: cells[1], Other: cells[2], Ratio: cells[3], Goal: cells[4]})
 		}
 		return rows
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/cmd/internal/bench/sandbox"
+	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
 )
 
 // settings are the flags that apply to all cases.
@@ -49,7 +50,7 @@ func must(err error) {
 	}
 }
 
-func try(ctx context.Context, s settings, run func(*trial) []row) (rows []row, err error) {
+func try(ctx context.Context, s settings, run func(*trial) []table.Row) (rows []table.Row, err error) {
 	t := &trial{settings: s, ctx: ctx}
 	defer func() {
 		for _, cleanup := range slices.Backward(t.cleanups) {

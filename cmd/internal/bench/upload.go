@@ -8,10 +8,12 @@ import (
 	"io"
 	"os"
 	"time"
+
+	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
 )
 
-func upload(roundTrip time.Duration) func(*trial) []row {
-	return func(t *trial) []row {
+func upload(roundTrip time.Duration) func(*trial) []table.Row {
+	return func(t *trial) []table.Row {
 		const to = "/srv/blob"
 		mebibytes, from := t.size(100, 2), t.path("blob")
 		f, err := os.Create(from)
@@ -32,6 +34,6 @@ func upload(roundTrip time.Duration) func(*trial) []row {
 		hrun.command = []string{t.self, "apply", "upload", "-i", hrun.hosts.inventory, "-e", "upload.from=" + from, "-e", "upload.to=" + to}
 		sftp.command = []string{"sftp", "-F", sftp.hosts.sshConfig, "-b", t.write("batch", "put blob "+to+"\n"), "host1"}
 		t.race(hrun, sftp)
-		return []row{slower(fmt.Sprintf("%d MiB upload%s", mebibytes, over(roundTrip)), hrun.wall(), sftp.wall(), 2)}
+		return []table.Row{slower(fmt.Sprintf("%d MiB upload%s", mebibytes, over(roundTrip)), hrun.wall(), sftp.wall(), 2)}
 	}
 }

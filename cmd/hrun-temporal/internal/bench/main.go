@@ -21,6 +21,8 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+
+	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
 )
 
 // settings are the flags.
@@ -62,17 +64,21 @@ func run(ctx context.Context, pattern string, s settings) error {
 	if err != nil {
 		return err
 	}
-	var t table
-	defer func() { fmt.Print(t) }() // also the rows before a failure
+	var rows []table.Row
+	defer func() { // also the rows before a failure
+		if rows != nil {
+			fmt.Print(table.Markdown(rows))
+		}
+	}()
 	if selected.MatchString("simulated") {
-		if err := simulated(ctx, s, &t); err != nil {
+		if err := simulated(ctx, s, &rows); err != nil {
 			return err
 		}
 	}
 	if selected.MatchString("ssh") {
-		return try(ctx, s, func(r *trial) { r.overhead(&t) })
+		return try(ctx, s, func(r *trial) { r.overhead(&rows) })
 	}
-	if t == nil {
+	if rows == nil {
 		return fmt.Errorf(`%q matches neither "simulated" nor "ssh"`, pattern)
 	}
 	return nil

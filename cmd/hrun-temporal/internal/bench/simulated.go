@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"log"
 	"strings"
+
+	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
 )
 
 const queues = 4
@@ -23,28 +25,28 @@ type figure struct {
 	limit  float64 // Temporal's, or 0
 }
 
-func simulated(ctx context.Context, s settings, t *table) error {
+func simulated(ctx context.Context, s settings, rows *[]table.Row) error {
 	var before []figure
 	for i, hosts := range s.simulated {
-		log.Printf("%s simulated hosts", grouped(hosts))
+		log.Printf("%s simulated hosts", table.Grouped(hosts))
 		var figures []figure
 		if err := try(ctx, s, func(t *trial) { figures = t.simulate(hosts) }); err != nil {
 			return err
 		}
 		for j, f := range figures {
-			r := row{name: fmt.Sprintf("Temporal, %s simulated hosts, %s", grouped(hosts), f.name), hrun: f.unit(f.value)}
-			if log.Printf("  %s: %s", f.name, r.hrun); i > 0 {
+			r := table.Row{Name: fmt.Sprintf("Temporal, %s simulated hosts, %s", table.Grouped(hosts), f.name), Hrun: f.unit(f.value)}
+			if log.Printf("  %s: %s", f.name, r.Hrun); i > 0 {
 				ratio, goal := f.value/before[j].value, slack*float64(hosts)/float64(s.simulated[i-1])
-				r.other, r.ratio = grouped(s.simulated[i-1])+" hosts: "+f.unit(before[j].value), fmt.Sprintf("%.1f times", ratio)
+				r.Other, r.Ratio = table.Grouped(s.simulated[i-1])+" hosts: "+f.unit(before[j].value), fmt.Sprintf("%.1f times", ratio)
 				if f.linear {
-					r.goal = verdict(fmt.Sprintf("at most %.3g times", goal), ratio <= goal)
+					r.Goal = table.Verdict(fmt.Sprintf("at most %.3g times", goal), ratio <= goal)
 				}
 			}
 			if f.limit > 0 {
-				r.goal = verdict("at most "+f.unit(f.limit), f.value <= f.limit)
+				r.Goal = table.Verdict("at most "+f.unit(f.limit), f.value <= f.limit)
 			}
 			if i > 0 || len(s.simulated) == 1 {
-				*t = append(*t, r)
+				*rows = append(*rows, r)
 			}
 		}
 		before = figures
@@ -92,3 +94,11 @@ func (t *trial) simulate(hosts int) []figure {
 		{name: "histories", unit: count, value: h.count},
 	}
 }
+
+// unit formats a measurement.
+type unit func(float64) string
+
+func seconds(s float64) string   { return fmt.Sprintf("%.1f s", s) }
+func megabytes(b float64) string { return table.Grouped(int(b/1e6+0.5)) + " MB" }
+func kilobytes(b float64) string { return table.Grouped(int(b/1e3+0.5)) + " kB" }
+func count(n float64) string     { return table.Grouped(int(n)) }

@@ -10,14 +10,15 @@ import (
 	"syscall"
 
 	"github.com/hrun-dev/hrun/cmd/internal/bench/sandbox"
+	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
 	"github.com/hrun-dev/hrun/cmd/internal/bench/workload"
 	"github.com/hrun-dev/hrun/internal/remote"
 )
 
 // overhead compares the engines on the same SSH hosts, in turn. The worker is already running.
-func (t *trial) overhead(out *table) {
+func (t *trial) overhead(out *[]table.Row) {
 	const goal = 1.3
-	log.Printf("%s SSH hosts", grouped(t.ssh))
+	log.Printf("%s SSH hosts", table.Grouped(t.ssh))
 	var hosts []*sandbox.Host
 	for range t.ssh {
 		must(t.ctx.Err())
@@ -51,10 +52,10 @@ func (t *trial) overhead(out *table) {
 			alone, spread = append(alone, apply(inProcess, c.before)), append(spread, apply(temporal, c.before))
 			ratios = append(ratios, spread[i]/alone[i])
 		}
-		*out = append(*out, row{
-			fmt.Sprintf("Temporal, %s hosts with %d %s", grouped(t.ssh), files.Count, c.name),
-			seconds(median(spread)), "in one process: " + seconds(median(alone)),
-			fmt.Sprintf("%.2f times", median(ratios)), verdict(fmt.Sprintf("at most %g times", goal), median(ratios) <= goal),
+		*out = append(*out, table.Row{
+			Name: fmt.Sprintf("Temporal, %s hosts with %d %s", table.Grouped(t.ssh), files.Count, c.name),
+			Hrun: seconds(median(spread)), Other: "in one process: " + seconds(median(alone)),
+			Ratio: fmt.Sprintf("%.2f times", median(ratios)), Goal: table.Verdict(fmt.Sprintf("at most %g times", goal), median(ratios) <= goal),
 		})
 	}
 }

@@ -5,6 +5,8 @@ package main
 import (
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
 )
 
 func TestTable(t *testing.T) {
@@ -17,7 +19,7 @@ func TestTable(t *testing.T) {
 	}
 	quick, slow := took("quick", 900, 400, 100, 600), took("slow", 25_000)
 	stopped := (&contender{name: "stuck", stopped: time.Minute}).wall()
-	got := markdown([]row{
+	got := table.Markdown([]table.Row{
 		slower("a", quick, slow, 3), slower("b", slow, quick, 3), slower("c", stopped, quick, 3),
 		faster("d", quick, slow, 10), faster("e", quick, stopped, 0),
 	})
