@@ -19,11 +19,15 @@ import (
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/inventory"
 )
 
 // Digest identifies the inventory, the settings and the files of all plays of the run, wherever
 // they are checked out. A playbook may lie in a large directory, so only the conventional
 // subdirectories count, and the files that tasks name.
+//
+// A worker that takes over needs the same digest, so a file that a lookup names is left out if
+// the run may write it.
 func (p *Play) Digest() (string, error) {
 	files, err := p.run.files()
 	return files.digest, err
@@ -59,10 +63,16 @@ type scan struct {
 	open     []string // the directories that it is in, without links
 	hostVars bool
 	err      error
+
+	files  map[string][]string // by absolute path: its entries, until it is known that they count
+	lookup string              // the plugin whose file is being added
+	read   map[string]string   // by absolute path: the plugin that reads it
+	writes bool                // a task may write on the control node
 }
 
 func (r *Run) scanFiles() (projectFiles, error) {
 	s := &scan{run: r, top: paths.Abs(r.plays[0].tree.Dir), sums: map[string]string{}, entries: map[string]bool{}, visited: map[[2]string]bool{}}
+	s.files, s.read = map[string][]string{}, map[string]string{}
 	r.mu.Lock()
 	sources := slices.Collect(maps.Keys(r.sources))
 	r.mu.Unlock()
@@ -72,6 +82,7 @@ func (r *Run) scanFiles() (projectFiles, error) {
 	}
 	for _, path := range sources {
 		s.add(portable(path, s.top, nil), path)
+		delete(s.read, paths.Abs(path))
 	}
 	for i, source := range roster.Unwrap(r.options.Inventory.Roster(r.options.Localhost)).Sources() {
 		if dir := paths.FirstDir([]string{source}); dir != "" {
@@ -88,9 +99,39 @@ func (r *Run) scanFiles() (projectFiles, error) {
 	if inline := r.caller().Play; inline != nil {
 		s.node(*inline)
 	}
+	for path, entries := range s.files {
+		if !s.mayChange(path) {
+			for _, entry := range entries {
+				s.entries[entry] = true
+			}
+		}
+	}
 	sum := sha256.Sum256([]byte(strings.Join(slices.Sorted(maps.Keys(s.entries)), "\n")))
 	return projectFiles{digest: fmt.Sprintf("%x", sum), hostVars: s.hostVars}, s.err
 }
+
+// mayChange reports whether a lookup reads a file that the run may write. The password lookup
+// writes its own file, but only in a run with one queue; several have to agree on it.
+func (s *scan) mayChange(path string) bool {
+	if s.read[path] == "password" {
+		return !s.run.several
+	}
+	return s.read[path] != "" && s.writes
+}
+
+// mayWriteLocally reports whether a task may write on the control node, although its host is
+// another machine.
+func (p *Play) mayWriteLocally(v foundTask) bool {
+	if t := v.task; v.opaque || t.Module == "fetch" || t.Module == "synchronize" {
+		return true
+	} else if t.Block != nil || !p.connects(t) {
+		return false
+	}
+	to, how := v.scope.keywords.DelegateTo, v.scope.keywords.Connection
+	return to != nil && (to.HasTemplate() || p.run.isLocal(to.Text)) || how != nil && (how.HasTemplate() || project.ShortName(how.Text) == "local")
+}
+
+func (r *Run) isLocal(host string) bool { return r.vars.Host(host).Connection.Kind == inventory.Local }
 
 // portable names a file without the place of the checkout. The role may be nil.
 func portable(path, playDir string, role *project.Role) string {
@@ -173,8 +214,10 @@ func (s *scan) play(p *Play, loader *project.Loader) {
 		s.named(p, p.scope(), "vars", n)
 	}
 	s.lookups(p, p.scope(), extendBy(nil, p.tree.Vars)...)
-	p.survey(loader, func(v foundTask) {
+	s.writes = s.writes || slices.ContainsFunc(slices.Concat(p.hosts, p.assigned), s.run.isLocal)
+	p.forEachTask(loader, func(v foundTask) {
 		t := v.task
+		s.writes = s.writes || p.mayWriteLocally(v)
 		s.lookups(p, v.scope, extendBy(t.Args, t.Vars)...)
 		if t.Loop != nil {
 			s.lookups(p, v.scope, t.Loop.Items)
@@ -262,7 +305,9 @@ func (s *scan) lookups(p *Play, sc *scope, nodes ...value.Node) {
 			case "password": // its options follow
 				name = firstWord().FindString(name)
 			}
+			s.lookup = match[1]
 			s.named(p, sc, kind, value.Node{Text: name})
+			s.lookup = ""
 		}
 		s.lookups(p, sc, n.Items...)
 		for _, e := range n.Pairs {
@@ -323,7 +368,10 @@ func (s *scan) first(label, path string) bool {
 
 // add adds a file or all files in a directory, if that exists. It follows links.
 func (s *scan) add(label, path string) {
-	if path = paths.Abs(path); !s.first(label, path) {
+	if path = paths.Abs(path); s.lookup != "" && s.read[path] != "password" {
+		s.read[path] = s.lookup
+	}
+	if !s.first(label, path) {
 		return
 	}
 	switch info, err := os.Stat(path); {
@@ -335,7 +383,7 @@ func (s *scan) add(label, path string) {
 			s.sums[path], err = s.sum(path, info.Size())
 			s.err = errors.Join(s.err, err)
 		}
-		s.entries[fmt.Sprintf("%q %s", label, s.sums[path])] = true
+		s.files[path] = append(s.files[path], fmt.Sprintf("%q %s", label, s.sums[path]))
 	case info.IsDir() && !slices.Contains(s.open, paths.Real(path)):
 		entries, err := os.ReadDir(path)
 		s.open, s.err = append(s.open, paths.Real(path)), errors.Join(s.err, err)

@@ -37,6 +37,7 @@ func (p *Play) Assign(host string) {
 // Distributable returns all that would mean something else on workers, as far as that is known
 // before the run. The rest fails when a host gets to it; see [call.refusal].
 func (p *Play) Distributable(queue func(inventory.Host) string, several bool) error {
+	p.run.several = several
 	hosts := p.candidates()
 	if p.skipped || len(hosts) == 0 {
 		return nil
@@ -51,7 +52,7 @@ func (p *Play) Distributable(queue func(inventory.Host) string, several bool) er
 		}
 	}
 	d.checkPlay()
-	p.survey(p.run.quietLoader(nil), func(v foundTask) {
+	p.forEachTask(p.run.quietLoader(nil), func(v foundTask) {
 		if v.selected && v.task.Block == nil {
 			d.add(p.refusal(v.task, v.scope, d.distribution))
 			d.add(d.checkDelegates(v.task, v.scope))
@@ -84,7 +85,7 @@ func (p *Play) HostsMayChange() bool {
 func (r *Run) mayAddHostsIn(n int) (may bool) {
 	loader := r.quietLoader(nil)
 	for _, p := range r.plays[:n] {
-		p.survey(loader, func(v foundTask) { may = may || v.opaque || v.task.Module == "add_host" || v.task.Module == "group_by" })
+		p.forEachTask(loader, func(v foundTask) { may = may || v.opaque || v.task.Module == "add_host" || v.task.Module == "group_by" })
 	}
 	return may
 }

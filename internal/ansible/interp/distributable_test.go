@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -196,7 +197,6 @@ func TestDigest(t *testing.T) {
   - copy: {src: there, dest: /srv, remote_src: true}
   - template: {src: "{{ playbook_dir }}/conf/{{ env }}.j2", dest: /etc/x}
   - script: bin/run.sh --now
-  - debug: {msg: "{{ lookup('file', 'keys/a.pub') }} {{ lookup('template', 'motd.j2') }} {{ lookup('password', 'secrets/db length=9') }}"}
 - import_playbook: more/play.yml
 `,
 		"more/play.yml": "- hosts: a\n", "steps/one.yml": "- ping:\n", "settings.yml": "a: 1\n", "roles/web/tasks/main.yml": "- ping:\n",
@@ -218,7 +218,7 @@ func TestDigest(t *testing.T) {
 		return sum
 	}
 	want := digest("")
-	for _, name := range strings.Fields(`site.yml more/play.yml more/templates/a.j2 steps/one.yml Debian.tasks.yml settings.yml dist/deep/app conf/prod.j2 bin/run.sh keys/a.pub motd.j2 secrets/db
+	for _, name := range strings.Fields(`site.yml more/play.yml more/templates/a.j2 steps/one.yml Debian.tasks.yml settings.yml dist/deep/app conf/prod.j2 bin/run.sh
 		roles/web/tasks/main.yml roles/web/templates/a.j2 roles/web/files/a roles/web/vars/Debian.yml roles/web/defaults/main.yml roles/web/library/m.py
 		roles/web/filter_plugins/f.py roles/other/tasks/main.yml files/a library/m.py group_vars/all.yml host_vars/a1/x.yml inventory/group_vars/a.yml inventory/host_vars/b1.yml`) {
 		if digest(name) == want {
@@ -229,6 +229,41 @@ func TestDigest(t *testing.T) {
 		roles/web/.git/HEAD roles/web/meta/.galaxy_install_info roles/web/library/__pycache__/m.pyc roles/web/molecule/default/molecule.yml`) {
 		if digest(name) != want {
 			t.Errorf("the digest depends on %s, or on the directory or a time", name)
+		}
+	}
+}
+
+func TestDigestHasTheFilesOfLookupsUnlessTheRunMayWriteThem(t *testing.T) {
+	const reads = `debug: {msg: "{{ lookup('file', 'key') }} {{ lookup('template', 'motd') }} {{ lookup('password', 'db length=9') }} {{ lookup('file', 'site.yml') }}"}`
+	for _, c := range []struct {
+		hosts, task string
+		several     bool
+		want        string
+	}{
+		{"all", "ping: ", true, "key files/key motd db files/other site.yml"},
+		{"all", "ping: ", false, "key files/key motd files/other site.yml"},
+		{"all", "{ping: , delegate_to: a1}, {debug: , delegate_to: localhost}", true, "key files/key motd db files/other site.yml"},
+		{"all", "fetch: {src: /a, dest: b}", true, "db files/other site.yml"},
+		{"all", "local_action: command make", true, "db files/other site.yml"},
+		{"all", "{block: [command: make], connection: local}", true, "db files/other site.yml"},
+		{"all", `include_tasks: "{{ any }}"`, true, "db files/other site.yml"},
+		{"localhost", "command: make", true, "db files/other site.yml"},
+	} {
+		digest := func(name string) string {
+			content := files{"site.yml": "- {hosts: " + c.hosts + ", tasks: [" + c.task + ", " + reads + "]}\n"}
+			content[name] += "# changed\n"
+			checkout := newCheckout(t, content)
+			checkout.refusals(c.several)
+			sum, err := checkout.run.plays[0].Digest()
+			if err != nil {
+				t.Fatal(err)
+			}
+			return sum
+		}
+		unchanged := digest("notes")
+		counted := slices.DeleteFunc(strings.Fields("key files/key motd db files/other site.yml"), func(name string) bool { return digest(name) == unchanged })
+		if got := strings.Join(counted, " "); got != c.want {
+			t.Errorf("%+v: the digest depends on %s", c, got)
 		}
 	}
 }

@@ -78,6 +78,7 @@ type Run struct {
 
 	// For a run on workers; see sharing.go.
 	worker      bool
+	several     bool // the run has more than one queue, as [Play.Distributable] was told
 	files       func() (projectFiles, error)
 	searched    sync.Once
 	crossReads  bool        // see [Run.readsHostVars]

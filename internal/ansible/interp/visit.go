@@ -14,27 +14,28 @@ type foundTask struct {
 	opaque   bool   // it includes something that cannot be read yet
 }
 
-// survey visits a play's tasks and handlers, and those of the includes with constant names.
-type survey struct {
+// visitor is the state of [Play.forEachTask].
+type visitor struct {
 	play   *Play
 	loader *project.Loader
 	visit  func(foundTask)
 	visits int
 }
 
-func (p *Play) survey(loader *project.Loader, visit func(foundTask)) {
-	s, t := &survey{play: p, loader: loader, visit: visit}, p.tree
+// forEachTask visits the play's tasks and handlers, and those of the includes with constant names.
+func (p *Play) forEachTask(loader *project.Loader, visit func(foundTask)) {
+	s, t := &visitor{play: p, loader: loader, visit: visit}, p.tree
 	s.tasks(slices.Concat(t.PreTasks, t.Roles, t.Tasks, t.PostTasks), p.scope(), true)
 	s.handlers(t.Handlers, p.scope(), true)
 }
 
-func (s *survey) handlers(tasks []*project.Task, outer *scope, selected bool) {
+func (s *visitor) handlers(tasks []*project.Task, outer *scope, selected bool) {
 	sc := *outer
 	sc.handler = true
 	s.tasks(tasks, &sc, selected)
 }
 
-func (s *survey) tasks(tasks []*project.Task, outer *scope, selected bool) {
+func (s *visitor) tasks(tasks []*project.Task, outer *scope, selected bool) {
 	for _, t := range tasks {
 		if s.visits++; s.visits > project.MaxTasks { // includes can multiply
 			return
@@ -52,7 +53,7 @@ func (s *survey) tasks(tasks []*project.Task, outer *scope, selected bool) {
 	}
 }
 
-func (s *survey) selects(sc *scope) bool {
+func (s *visitor) selects(sc *scope) bool {
 	if sc.handler || s.play.selects == nil {
 		return true
 	}
@@ -66,7 +67,7 @@ func (s *survey) selects(sc *scope) bool {
 	return s.play.selects(tags)
 }
 
-func (s *survey) include(v foundTask, outer *scope) {
+func (s *visitor) include(v foundTask, outer *scope) {
 	t := v.task
 	if slices.Contains(outer.guessed, t.Place) { // a recursion adds nothing
 		return
