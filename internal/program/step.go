@@ -59,6 +59,7 @@ type Step struct {
 	Bridged  bool   // it is one of the scripts of a bridged module: not shown, and Source stands for its digest
 	Optional bool   // if On cannot be reached, that fails neither host
 	Handles  bool   // it belongs to a handler
+	Guarded  bool   // if it always runs, its probe still tells whether an interrupted try has to be repeated
 	Chains   bool   // if it always runs, it may share a round trip with others; see [Certain]
 
 	// Similar may be a task whose probe, if it was sent ahead of time, can show that this one

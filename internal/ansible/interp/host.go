@@ -71,11 +71,31 @@ func (h *host) do(to *target, ts []tasks.Task) (o module.Outcome, err error) {
 			c.failedStep = true
 			return o, classify(err)
 		}
+		if s.Guarded && o.Changed && o.Start.IsZero() && o.After != o.Before {
+			if err := c.withoutOutput(); err != nil {
+				return o, err
+			}
+		}
 		if c.installs != "" && !s.DryRun && c.run.modules[c.task.Module].Shipped && o.Planned && creates(o.Change) {
 			return o, &program.Waiting{Why: fmt.Errorf("it is created unless %s does that", c.installs)}
 		}
 	}
 	return o, nil
+}
+
+var errOutputLost = errors.New("the worker was lost during the command; it has had its effect, but its exit status and output are not known, and the playbook needs them")
+
+// withoutOutput accounts for a command that a lost worker has started, and whose guard now finds
+// it done. If the playbook can read the result, the host stops, as for any lost outcome.
+func (c *call) withoutOutput() error {
+	t := c.task
+	if t.Register == nil && len(t.Until) == 0 && isConstant(t.ChangedWhen) && isConstant(t.FailedWhen) {
+		c.message = "the worker was lost during the command; it has had its effect, but its output is not known"
+		return nil
+	}
+	return fatalError{c.driver.Report(program.Verdict{
+		ID: c.id, Title: c.title(), Handler: c.scope.handler, Hidden: c.hidden(), Place: t.Place.String(), Err: c.locate(errOutputLost),
+	})}
 }
 
 // creates reports whether a change makes something that does not exist.
@@ -193,6 +213,9 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		}
 		if similar, ok := t.(module.Similar); ok {
 			s.Similar = wrap(similar.Similar())
+		}
+		if g, ok := t.(module.Guarded); ok {
+			s.Guarded = g.Guarded()
 		}
 		c.steps++
 		steps = append(steps, &s)

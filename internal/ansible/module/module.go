@@ -118,6 +118,9 @@ type Host interface {
 // Similar is a task that can tell that it is in sync from the probe of another one.
 type Similar interface{ Similar() tasks.Task }
 
+// Guarded is a task that always runs, unless its probe finds that there is no need.
+type Guarded interface{ Guarded() bool }
+
 // Call is one call of a module.
 type Call struct {
 	Host

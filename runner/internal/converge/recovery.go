@@ -239,8 +239,10 @@ func (it *item) intended() bool {
 }
 
 // inDoubt reports whether the change always runs, and an earlier worker may have run it. A handler is
-// pending until it is known to have run, so it does run again.
-func (p plan) inDoubt() bool { return p.change.Always && !p.item.step.Handles && p.item.intended() }
+// pending until it is known to have run, so it does run again. So does a step whose guard asks for it.
+func (p plan) inDoubt() bool {
+	return p.change.Always && !p.item.step.Handles && !p.item.step.Guarded && p.item.intended()
+}
 
 var (
 	errWorkerLost  = errors.New("its worker was lost during a command")

@@ -26,10 +26,10 @@ type trial struct {
 	rivals  []*process
 }
 
-// forEachTrial tests a recipe and two playbooks. Each has a change with a handler, the step
+// forEachTrial tests a recipe and three playbooks. Each has a change with a handler, the step
 // "slow", and the step "last". No step may overlap another on its host.
 func forEachTrial(t *testing.T, test func(*testing.T, *trial)) {
-	for _, c := range []struct{ program, always string }{{"slow", "n1 s1"}, {"slow.yml", everywhere}, {"probed.yml", ""}} {
+	for _, c := range []struct{ program, always string }{{"slow", "n1 s1"}, {"slow.yml", everywhere}, {"probed.yml", ""}, {"guarded.yml", ""}} {
 		t.Run(c.program, func(t *testing.T) {
 			l := newLab(t)
 			r := &trial{lab: l, t: t, program: c.program, always: c.always, release: l.hold(t, "slow")}

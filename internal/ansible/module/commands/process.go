@@ -134,6 +134,9 @@ func (p process) verdict() sh.Script {
 	return "hrun_found=$(" + p.Guard + ") || exit\n"
 }
 
+// Guarded reports whether the process has creates or removes.
+func (p process) Guarded() bool { return p.Guard != "" }
+
 func (p process) Sample() (before, after string) {
 	switch {
 	case p.ReadOnly:
