@@ -31,9 +31,11 @@ func timeFilters() map[string]filterFunc {
 			return datetime{Time: must(pytime.Strptime(str(v), c.text("format", "%Y-%m-%d %H:%M:%S")))}
 		},
 		"strftime": func(v any, c *call) any {
-			t := time.Now()
+			var t time.Time
 			if second := c.optional("second", nil); second != nil {
 				t = time.UnixMicro(truncate(math.Round(1e6 * as[float64](toFloat(defined(second), second)))))
+			} else {
+				t = c.clock()
 			}
 			if c.flag("utc") {
 				t = t.UTC()
@@ -45,7 +47,7 @@ func timeFilters() map[string]filterFunc {
 
 // now is the function of that name.
 func now(c *call) any {
-	t := time.Now()
+	t := c.clock()
 	if c.flag("utc") {
 		t = t.UTC()
 	}

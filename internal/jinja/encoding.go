@@ -122,7 +122,12 @@ func passwordHash(v any, c *call) any {
 	if ctx == nil {
 		ctx = context.Background()
 	}
-	return must(pwhash.Hash(ctx, as[string](v), o))
+	password := as[string](v)
+	hash := func() (string, error) { return pwhash.Hash(ctx, password, o) }
+	if o.Salt != "" {
+		return must(hash())
+	}
+	return recorded(c, "password_hash", hash)
 }
 
 // toUUID returns a UUID of version 5.

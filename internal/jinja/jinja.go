@@ -54,6 +54,10 @@ type Environment struct {
 	// Volatile is called when a value comes from random numbers or the clock. It may be nil.
 	Volatile func()
 
+	// Record, if not nil, is asked for each reading of the clock and each random value. It calls
+	// compute, or returns what that has returned in an earlier evaluation.
+	Record func(name string, compute func() (any, error)) (any, error)
+
 	// Legacy selects the values of Ansible 2.18 and earlier.
 	Legacy bool
 

@@ -3,15 +3,20 @@ package jinja
 import (
 	"cmp"
 	"math/big"
-	"slices"
+	"strconv"
 
 	"github.com/hrun-dev/hrun/internal/jinja/pyrandom"
 )
 
-func generatorFor(seed any) *pyrandom.Generator {
-	if seed == nil {
-		return &pyrandom.Generator{}
+// draw returns what f makes of a generator. Without a seed, that differs each time.
+func draw[T any](c *call, name string, seed any, f func(*pyrandom.Generator) T) T {
+	if seed != nil {
+		return f(generatorFor(seed))
 	}
+	return recorded(c, name, func() (T, error) { return f(&pyrandom.Generator{}), nil })
+}
+
+func generatorFor(seed any) *pyrandom.Generator {
 	if i, ok := numeric(seed).(int64); ok {
 		return pyrandom.FromInteger(big.NewInt(i))
 	}
@@ -19,20 +24,23 @@ func generatorFor(seed any) *pyrandom.Generator {
 }
 
 func randomFilter(v any, c *call) any {
-	start, step, g := c.number("start", 0), c.number("step", 0), generatorFor(c.optional("seed", nil))
+	start, step, seed := c.number("start", 0), c.number("step", 0), c.optional("seed", nil)
+	below := func(n int64) int64 {
+		return draw(c, "random "+strconv.FormatInt(n, 10), seed, func(g *pyrandom.Generator) int64 { return g.Below(n) })
+	}
 	if end, ok := v.(int64); ok {
 		step = cmp.Or(step, 1)
 		choices := -as[int64](operate("//", operate("-", start, end), step))
 		if choices < 1 {
 			panic(failf("the range is empty"))
 		}
-		return start + step*g.Below(choices)
+		return start + step*below(choices)
 	}
 	all := items(v)
 	if len(all) == 0 || start != 0 || step != 0 {
 		panic(failf("expected a number, or a list with items and no start or step"))
 	}
-	return all[g.Below(int64(len(all)))]
+	return all[below(int64(len(all)))]
 }
 
 func shuffleFilter(v any, c *call) any {
@@ -43,7 +51,14 @@ func shuffleFilter(v any, c *call) any {
 	if !is[string](defined(v)) && !isCollection(v) {
 		return v
 	}
-	all := slices.Clone(items(v))
-	generatorFor(seed).Shuffle(all)
-	return all
+	all := items(v)
+	order := draw(c, "shuffle "+strconv.Itoa(len(all)), seed, func(g *pyrandom.Generator) []any {
+		order := make([]any, len(all))
+		for i := range order {
+			order[i] = int64(i)
+		}
+		g.Shuffle(order)
+		return order
+	})
+	return mapped(order, func(i any) any { return all[as[int64](i)] })
 }

@@ -75,7 +75,8 @@ func vaultEncrypted(v any, c *call) bool {
 }
 
 func vaultFilter(v any, c *call) any {
-	password, salt, id := as[string](c.required("secret")), str(c.optional("salt", rand.Text())), c.text("vault_id", "filter_default")
+	random := recorded(c, "salt", func() (string, error) { return rand.Text(), nil })
+	password, salt, id := as[string](c.required("secret")), str(c.optional("salt", random)), c.text("vault_id", "filter_default")
 	if c.flag("wrap_object") || salt == "" {
 		panic(failf("wrap_object and an empty salt are not supported"))
 	}

@@ -123,9 +123,10 @@ type Driver interface {
 	Elsewhere(host string) bool
 	Publish(message []byte)
 
-	// Record stores a value that the flow could not compute again, and returns it. For a worker
-	// that takes over, it returns the value that the earlier worker has stored.
-	Record(id string, value []byte) (_ []byte, replayed bool, _ error)
+	// Record calls compute for a value that may differ the next time, and stores it. While a
+	// worker that takes over replays the flow, it returns the stored value instead. The values
+	// of one ID come back in the order in which they were stored. Nil is not stored.
+	Record(id string, compute func() []byte) (value []byte, replayed bool, _ error)
 
 	Warn(warning string)
 	Conceal(secret string)

@@ -346,16 +346,9 @@ class ActionModule(ActionBase):
   - {copy: {content: x, dest: "{{ dir }}/late"}}
   - {copy: {content: "{{ made.path | default('') }} {{ waited.failed }}", dest: "{{ dir }}/result"}}`),
 	})
-	died := false
-	got, err := f.transcript(&remotetest.Engine{Dies: func(queue string, _ int) bool {
-		if queue != "b" || died {
-			return false
-		}
-		died = f.read("hosts.d/b1/late") != ""
-		return died
-	}})
-	if log := f.read("hosts.d/b1/log"); err != nil || !died || !filepath.IsAbs(log) || f.read("hosts.d/b1/result") != log+" True" {
-		t.Errorf("died: %t; the plugin has logged %q, and the result is %q\n%s\n%v", died, log, f.read("hosts.d/b1/result"), got, err)
+	got, err := f.takeOver("late")
+	if log := f.read("hosts.d/b1/log"); err != nil || !filepath.IsAbs(log) || f.read("hosts.d/b1/result") != log+" True" {
+		t.Errorf("the plugin has logged %q, and the result is %q\n%s\n%v", log, f.read("hosts.d/b1/result"), got, err)
 	}
 }
 
@@ -373,17 +366,10 @@ func TestTakeoverKeepsValuesThatCannotBeComputedAgain(t *testing.T) {
   - copy: {content: x, dest: "{{ dir }}/late"}
   - copy: {content: "{{ release }} {{ token }} {{ number }} {{ last }} {{ made }} {{ drawn }} {{ shown.lazy }}", dest: "{{ dir }}/after"}
   - say: saw {{ token }}`)})
-	died := false
-	got, err := f.transcript(&remotetest.Engine{Dies: func(queue string, _ int) bool {
-		if queue != "b" || died {
-			return false
-		}
-		died = f.read("hosts.d/b1/late") != ""
-		return died
-	}})
+	got, err := f.takeOver("late")
 	before, after := f.read("hosts.d/b1/before"), f.read("hosts.d/b1/after")
-	if err != nil || !died || before == "" || before != after || strings.Count(got, "saw "+secret.Placeholder+"=ok") != 2 {
-		t.Errorf("died: %t; before %q, after %q\n%s\n%v", died, before, after, got, err)
+	if err != nil || before == "" || before != after || strings.Count(got, "saw "+secret.Placeholder+"=ok") != 2 {
+		t.Errorf("before %q, after %q\n%s\n%v", before, after, got, err)
 	}
 }
 

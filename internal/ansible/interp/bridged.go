@@ -80,13 +80,7 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 		return nil, bridge.Expect(h)
 	}
 	if given == nil {
-		var err error
-		if given = c.arguments(&k, m, nil); k.err == nil {
-			given, err = recorded(c, "arguments", given)
-		}
-		if err != nil {
-			return nil, err
-		}
+		given = c.arguments(&k, m, nil)
 	}
 	t, err := c.bridgedTask(&k, action, given)
 	if err != nil {

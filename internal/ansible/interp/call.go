@@ -23,7 +23,6 @@ type call struct {
 	task         *project.Task
 	outer, scope *scope // without and with the task's own keywords
 	view         *vars.View
-	unrepeatable *bool // the view has evaluated such a value; see [call.newView]
 	id           string
 
 	item   *any // nil outside a loop
@@ -56,6 +55,9 @@ type try struct {
 	target   *target
 	bridged  *program.Bridged // nil if hrun implements the module
 }
+
+// newView gives the call a view that has evaluated nothing yet.
+func (c *call) newView() { c.view = c.variables(c.scope, c.locals) }
 
 // hidden reports whether the call has no_log, or may have.
 func (c *call) hidden() bool {

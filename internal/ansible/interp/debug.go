@@ -52,11 +52,6 @@ func debug(c *call, args *module.Args, _ *jinja.Dict) (result module.Result, err
 		v = "<<Omit>>"
 		c.warn(name + " is omit, and could not be omitted")
 	}
-	if c.task.Register != nil {
-		if v, err = recorded(c, "value", v); err != nil {
-			return nil, err
-		}
-	}
 	text, err := show(v)
 	c.message = name + ": " + text
 	return module.Result{name: v}, err

@@ -13,9 +13,6 @@ func (c *call) chooseDelegate() {
 	if name == "" || k.err != nil {
 		return
 	}
-	if name, k.err = recorded(c, "delegate", name); k.err != nil {
-		return
-	}
 	sc := *c.scope
 	sc.delegate, sc.keywords.DelegateTo = name, new(vars.Written(name).At(sc.keywords.DelegateTo.Place))
 	c.scope = &sc

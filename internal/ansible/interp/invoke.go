@@ -82,10 +82,6 @@ func (c *call) dispatch() (module.Result, error) {
 		}
 		return nil, invalidError{k.err}
 	}
-	given, err := recorded(c, "arguments", given)
-	if err != nil {
-		return nil, err
-	}
 	args, err := a.bind(m, given)
 	if err != nil && c.bridgesArguments(action, m, given) {
 		return c.dispatchBridged(action, given)

@@ -40,10 +40,6 @@ func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome
 	if c.early = cmp.Or(c.early, k.err); c.early != nil {
 		return c.refuse(l.name, l.index, "ansible_loop")
 	}
-	var err error
-	if l.items, err = recorded(&c, "items", l.items); err != nil {
-		return c.settle(nil, err, 0)
-	}
 	return l.run(w, 0, nil)
 }
 

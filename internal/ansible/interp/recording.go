@@ -1,37 +1,71 @@
 package interp
 
-import "fmt"
+import (
+	"errors"
+	"fmt"
+	"io/fs"
 
-// A worker that takes over evaluates all templates again. What a call has made of the clock, a
-// random number or a lookup is therefore recorded, and the successor goes on with that. This
-// covers the arguments, the items of a loop, the delegate, and the expressions of register.
+	"github.com/hrun-dev/hrun/internal/jinja"
+)
 
-// newView gives the call a view that has evaluated nothing yet.
-func (c *call) newView() {
-	layers, unrepeatable := c.layers(c.scope, c.locals), new(bool)
-	layers.Unrepeatable = func() { *unrepeatable = true }
-	c.view, c.unrepeatable = c.run.vars.View(c.host, c.state, layers), unrepeatable
-}
+// A worker that takes over evaluates all templates again. Each reading of the clock, random
+// number and answer of a lookup is therefore recorded. The successor gets the same values, so it
+// takes the same path, and runs no lookup a second time.
 
-// recorded returns v, which is from the call's view, or what an earlier worker had in its place.
-func recorded[T any](c *call, what string, v T) (T, error) {
-	if c.unrepeatable == nil || !*c.unrepeatable || c.ahead != nil || !c.onWorker() {
-		return v, nil
-	}
-	data, replayed, err := c.driver.Record(c.id+" "+what, c.run.message(sentValue).value(v).data)
+// recorded implements [vars.Scope.Record] for the task with that ID.
+func (w *walker) recorded(id, name string, compute func() (any, error)) (v any, failed error) {
+	data, replayed, err := w.driver.Record(id+" "+name, func() []byte {
+		if v, failed = compute(); failed != nil && w.ctx.Err() != nil { // it was only interrupted
+			return nil
+		}
+		return w.run.message(sentValue).answer(v, failed).data
+	})
 	if err != nil {
-		return v, fatalError{err}
+		return nil, fatalError{err}
 	} else if !replayed {
-		return v, nil
+		return v, failed
 	}
-	kind, m := c.run.open(data)
-	decoded := m.value()
-	was, ok := decoded.(T)
-	if !ok && decoded != nil || kind != sentValue {
+	kind, m := w.run.open(data)
+	if v, failed = m.answer(); kind != sentValue {
 		m.fail(errDamaged)
 	}
 	if m.err != nil {
-		return v, fatalError{c.locate(fmt.Errorf("the run cannot be resumed without the recorded %s: %w", what, m.err))}
+		return nil, fatalError{fmt.Errorf("the run cannot be resumed without a recorded value: %w", m.err)}
 	}
-	return was, nil
+	return v, failed
+}
+
+// recordedError has the text of an error, and as much of its cause as decides a play's path.
+type recordedError struct {
+	text  string
+	cause error
+}
+
+func (e *recordedError) Error() string { return e.text }
+func (e *recordedError) Unwrap() error { return e.cause }
+
+// answer writes a value, or else an error.
+func (e *encoder) answer(v any, err error) *encoder {
+	if e.flags(err != nil, errors.Is(err, fs.ErrNotExist)); err == nil {
+		return e.value(v)
+	}
+	var cause any
+	if unknown, ok := errors.AsType[jinja.Unknown](err); ok {
+		cause = unknown
+	} else if undefined, ok := errors.AsType[jinja.Undefined](err); ok {
+		cause = undefined
+	}
+	return e.traced(err.Error()).value(cause)
+}
+
+func (d *decoder) answer() (any, error) {
+	var failed, missing bool
+	if d.flags(&failed, &missing); !failed {
+		return d.value(), nil
+	}
+	err := &recordedError{text: d.traced()}
+	if err.cause, _ = d.value().(error); err.cause == nil && missing {
+		err.cause = fs.ErrNotExist
+	}
+	return nil, err
 }

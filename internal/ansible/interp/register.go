@@ -34,15 +34,7 @@ func (w *walker) registered(t *project.Task, sc *scope, locals *jinja.Dict, resu
 	}
 	p := &projections{expressions: *t.Register, values: map[string]any{}}
 	sc.projections = p
-	p.evaluate = func(name string, expression value.Node) (any, error) {
-		c := &call{walker: w, task: t, scope: sc, locals: locals, id: sc.id()}
-		c.newView()
-		v, err := c.view.Expression(expression)
-		if err != nil {
-			return nil, err
-		}
-		return recorded(c, "variable "+name, v)
-	}
+	p.evaluate = func(expression value.Node) (any, error) { return w.variables(sc, locals).Expression(expression) }
 	for _, e := range t.Register.Pairs {
 		v, _ := p.get(e.Key)
 		set(e.Key, v)
@@ -53,7 +45,7 @@ func (w *walker) registered(t *project.Task, sc *scope, locals *jinja.Dict, resu
 // projections are the values of a register that is a mapping. They may use each other.
 type projections struct {
 	expressions value.Node
-	evaluate    func(name string, expression value.Node) (any, error)
+	evaluate    func(expression value.Node) (any, error)
 	values      map[string]any
 }
 
@@ -67,7 +59,7 @@ func (p *projections) get(name string) (any, bool) {
 		return v, ok && v != p
 	}
 	p.values[name] = p // it is being evaluated
-	v, err := p.evaluate(name, expression)
+	v, err := p.evaluate(expression)
 	if unknown, ok := errors.AsType[jinja.Unknown](err); ok {
 		v = unknown
 	} else if err != nil {

@@ -158,6 +158,8 @@ func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 	l := vars.Scope{Params: sc.params, Locals: withLocals(sc.locals, locals), Magic: magic{w, sc, locals}, Delegate: sc.delegate, Ahead: w.ahead != nil}
 	if w.ahead != nil {
 		l.Volatile = w.unsure
+	} else if w.onWorker() {
+		l.Record = func(name string, compute func() (any, error)) (any, error) { return w.recorded(sc.id(), name, compute) }
 	}
 	if w.tree.Vars != nil {
 		l.Play = append(l.Play, *w.tree.Vars)

@@ -35,7 +35,7 @@ const (
 	sentPending              // see [walker.setPending]
 	sentAddition             // see [call.changeInventory]
 	sentCommit               // of the additions of a call
-	sentValue                // only to the next worker of the queue; see [recorded]
+	sentValue                // only to the next worker of the queue; see [walker.recorded]
 )
 
 var _ program.Sharing = (*Play)(nil)

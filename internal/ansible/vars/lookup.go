@@ -39,23 +39,12 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 	if err != nil {
 		return nil, err
 	}
-	findsPaths := strings.HasSuffix(plugin, "first_found") || strings.HasSuffix(plugin, "fileglob") || strings.HasSuffix(plugin, "filetree")
-	if !findsPaths && (bridged || lookup.Outside(plugin) || !lookup.Pure(plugin)) {
-		v.unrepeatable()
-	}
 	run := func() ([]any, error) {
-		if bridged {
-			return v.bridgedLookup(at, plugin, terms, options)
+		q := request{at: at, plugin: plugin, terms: terms, options: options, bridged: bridged}
+		if v.recorder() != nil && (bridged || lookup.Outside(plugin) || !lookup.Pure(plugin)) {
+			return v.recordedLookup(q)
 		}
-		c := &surroundings{View: v}
-		found, err := lookup.Run(c, plugin, terms, options)
-		if errors.Is(err, lookup.ErrUnknownSetting) && v.hasAnsible() {
-			if v.ahead {
-				return nil, jinja.Unknown{Cause: "the lookup " + plugin}
-			}
-			return v.bridgedLookup(at, plugin, terms, options)
-		}
-		return found, cmp.Or(c.err, err)
+		return (&surroundings{View: v}).answer(q)
 	}
 	if lookup.Pure(plugin) && !bridged {
 		return run()
@@ -85,6 +74,30 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 	return found, err
 }
 
+// request is a call of a lookup plugin, with final terms.
+type request struct {
+	at      value.Place
+	plugin  string
+	terms   []any
+	options *jinja.Dict
+	bridged bool
+}
+
+// answer runs the plugin.
+func (s *surroundings) answer(q request) ([]any, error) {
+	if q.bridged {
+		return s.bridgedLookup(q.at, q.plugin, q.terms, q.options)
+	}
+	found, err := lookup.Run(s, q.plugin, q.terms, q.options)
+	if errors.Is(err, lookup.ErrUnknownSetting) && s.hasAnsible() {
+		if s.ahead {
+			return nil, jinja.Unknown{Cause: "the lookup " + q.plugin}
+		}
+		return s.bridgedLookup(q.at, q.plugin, q.terms, q.options)
+	}
+	return found, cmp.Or(s.err, err)
+}
+
 // once runs a lookup for a connection variable. Every task needs those, and they often ask a
 // password manager.
 func (r *Run) once(key string, ahead bool, run func() ([]any, error)) ([]any, error) {
@@ -101,13 +114,18 @@ func (r *Run) once(key string, ahead bool, run func() ([]any, error)) ([]any, er
 // surroundings is a view as a lookup plugin sees it.
 type surroundings struct {
 	*View
-	err error // of a method that cannot return one
+	err       error // of a method that cannot return one
+	concealed []any
 }
 
 func (s *surroundings) Read(path string) ([]byte, bool, error) { return s.run.Read(path) }
-func (s *surroundings) Conceal(secret string)                  { s.run.secrets.add(secret) }
 func (s *surroundings) Context() context.Context               { return s.run.options.Context }
 func (s *surroundings) Check() bool                            { return s.run.options.Check != nil && s.run.options.Check() }
+
+func (s *surroundings) Conceal(secret string) {
+	s.run.secrets.add(secret)
+	s.concealed = append(s.concealed, secret)
+}
 
 func (s *surroundings) Creatable() error {
 	if s.run.options.Creatable == nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
@@ -39,7 +40,12 @@ func (v *View) plugin(at value.Place, name string, isTest, builtin bool) (jinja.
 		if v.ahead {
 			return nil, jinja.Unknown{Cause: "the " + string(k) + " " + name}
 		}
-		return v.bridged(at, bridge.Evaluation{Kind: k, Name: name, Subject: subject, Positional: positional, Named: named})
+		e := bridge.Evaluation{Kind: k, Name: name, Subject: subject, Positional: positional, Named: named}
+		if record := v.recorder(); record != nil && strings.Contains(name, "random") { // such as random_mac
+			v.read.data = true
+			return record(name, func() (any, error) { return v.unrecorded().bridged(at, e) })
+		}
+		return v.bridged(at, e)
 	}, nil
 }
 

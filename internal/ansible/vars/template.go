@@ -64,7 +64,8 @@ func (v *View) environment(at value.Place) jinja.Environment {
 		Decrypted: v.run.isDecrypted,
 		Load:      v.loader(""),
 		Warn:      func(text string) { v.warn(warning.PlaybookTask, at, "%s", text) },
-		Volatile:  func() { v.volatile(); v.unrepeatable() },
+		Volatile:  v.volatile,
+		Record:    v.recorder(),
 	}
 }
 

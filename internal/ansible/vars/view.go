@@ -32,9 +32,10 @@ type Scope struct {
 	// file on the control node may. It may be nil.
 	Volatile func()
 
-	// Unrepeatable is called when a value comes from the clock, a random number, or a lookup
-	// that reads more than the paths of the project's files. It may be nil.
-	Unrepeatable func()
+	// Record is asked for each value from the clock, a random number or a lookup that may differ
+	// the next time. It calls compute, or returns what that has returned for the same name in an
+	// earlier evaluation. It may be nil.
+	Record func(name string, compute func() (any, error)) (any, error)
 }
 
 // View evaluates templates for one task on one host. It computes each variable once, on first
@@ -98,12 +99,6 @@ func (v *View) fresh() *View {
 
 func (v *View) volatile() {
 	if tell := v.root.scope.Volatile; tell != nil {
-		tell()
-	}
-}
-
-func (v *View) unrepeatable() {
-	if tell := v.root.scope.Unrepeatable; tell != nil {
 		tell()
 	}
 }

@@ -98,8 +98,10 @@ func (d *driver) TaskTimeout() time.Duration { return d.host.fleet.cfg.TaskTimeo
 
 func (d *driver) Pardon(host string, pardoned bool) { d.host.fleet.pardons.Store(host, pardoned) }
 
-// Record has nobody to keep a value for; see [recorder].
-func (d *driver) Record(_ string, value []byte) ([]byte, bool, error) { return value, false, nil }
+// Record stores nothing, because a run in one process is never taken over; see [recorder].
+func (d *driver) Record(_ string, compute func() []byte) ([]byte, bool, error) {
+	return compute(), false, nil
+}
 
 func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, error) {
 	h, it := d.host, d.flow.child(s)

@@ -29,7 +29,8 @@ type past struct {
 	latest   journal.Progress
 	verdicts map[journal.Key]journal.Verdict
 	intents  map[journal.Key]journal.Intent
-	calls    []recordedCall // that the host's flows have not made again yet
+	calls    []recordedCall           // that the host's flows have not made again yet
+	values   map[journal.Key][][]byte // that they have not asked for again yet
 	trips    int
 	changed  bool // they may have changed the host
 }
@@ -58,7 +59,9 @@ func pastOf(progress []journal.Progress) map[string]*past {
 			set(&h.verdicts, v.Key, v)
 			delete(h.intents, v.Key)
 		}
-		if c := p.Call; c != nil {
+		if c := p.Call; c != nil && c.Method == callValue {
+			set(&h.values, c.Key, append(h.values[c.Key], c.Value))
+		} else if c != nil {
 			h.calls = append(h.calls, recordedCall{*c, p.Job, p.Pending})
 			if c.Method == callDo {
 				delete(h.intents, c.Key)

@@ -22,7 +22,7 @@ const (
 	callClaim     = "claim"
 	callMark      = "mark"
 	callReconnect = "reconnect"
-	callRecord    = "record"
+	callValue     = "value"
 )
 
 // forFlow returns the driver that the flow gets.
@@ -157,11 +157,25 @@ func (r recorder) Reconnect(within time.Duration) error {
 }
 
 // Record need not wait for the journal: no change is sent before all earlier records are stored.
-func (r recorder) Record(id string, value []byte) ([]byte, bool, error) {
-	replayed := true
-	c, err := r.call(callRecord, id, func(c *journal.Call) error {
-		c.Value, replayed = value, false
-		return nil
-	})
-	return c.Value, replayed, err
+// Values are kept apart from the other calls, since a flow evaluates lazily, and so may ask for
+// them in another order.
+func (r recorder) Record(id string, compute func() []byte) ([]byte, bool, error) {
+	h, p := r.host, r.host.fleet.peers
+	key := journal.Key{Stage: r.flow.stage, ID: id}
+	if h.recovered() && len(h.mirror.past.values[key]) > 0 {
+		values := h.mirror.past.values[key]
+		h.mirror.past.values[key] = values[1:]
+		return values[0], true, nil
+	}
+	if h.recovered() && len(h.mirror.past.calls) > 0 || h.member.recorded != nil {
+		p.Abort(errDiverged(h))
+		return nil, false, r.ctx.Err()
+	}
+	value := compute()
+	if value != nil {
+		progress := h.progress()
+		progress.Call = &journal.Call{Method: callValue, Key: key, Value: value}
+		p.Log.Save(progress, false)
+	}
+	return value, false, nil
 }

@@ -1,0 +1,74 @@
+package vars
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/jinja"
+)
+
+// recorder returns [Scope.Record], or nil if the view's values are not recorded. Those of
+// connection variables are not, because each worker has its own credentials.
+func (v *View) recorder() func(string, func() (any, error)) (any, error) {
+	if v.ahead || v.login {
+		return nil
+	}
+	return v.root.scope.Record
+}
+
+// unrecorded returns a view in which to compute a value that is recorded as a whole. A replay
+// skips that, so it must leave no computed variables behind.
+func (v *View) unrecorded() *View {
+	inner := v.fresh()
+	inner.scope.Record = nil
+	return inner
+}
+
+// recordedLookup runs a lookup, unless its answer has been recorded. The project may have been
+// in another directory then.
+func (v *View) recordedLookup(q request) ([]any, error) {
+	s := &surroundings{View: v.unrecorded()}
+	dir := s.Dir()
+	terms, _ := jinja.String(q.terms) // first_found accepts undefined terms, which cannot be printed
+	name := fmt.Sprintf("%s %.8x", q.plugin, sha256.Sum256([]byte(strings.ReplaceAll(terms, dir, ""))))
+	got, err := v.recorder()(name, func() (any, error) {
+		found, err := s.answer(q)
+		return []any{found, s.concealed, dir}, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	parts := got.([]any)
+	found, concealed, earlier := parts[0].([]any), parts[1].([]any), parts[2].(string)
+	for _, secret := range concealed {
+		v.run.secrets.add(secret.(string))
+	}
+	if earlier != dir && findsPaths(q.plugin) {
+		found = moved(found, earlier, dir).([]any)
+	}
+	return found, nil
+}
+
+func findsPaths(plugin string) bool {
+	return strings.HasSuffix(plugin, "first_found") || strings.HasSuffix(plugin, "fileglob") || strings.HasSuffix(plugin, "filetree")
+}
+
+// moved changes the directory of the paths in a value, in place.
+func moved(v any, from, to string) any {
+	switch v := v.(type) {
+	case string:
+		if strings.HasPrefix(v+"/", from+"/") {
+			return to + v[len(from):]
+		}
+	case []any:
+		for i, item := range v {
+			v[i] = moved(item, from, to)
+		}
+	case *jinja.Dict:
+		for key, item := range v.All {
+			v.Set(key, moved(item, from, to))
+		}
+	}
+	return v
+}
