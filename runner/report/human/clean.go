@@ -33,7 +33,7 @@ func Clean(s string) string {
 
 // cleanLine is [Clean] for text that must stay on one line.
 func cleanLine(s string) string {
-	return strings.NewReplacer("\n", `\n`, "\t", " ").Replace(Clean(s))
+	return strings.ReplaceAll(strings.ReplaceAll(Clean(s), "\n", `\n`), "\t", " ")
 }
 
 // lines cleans text and splits it into lines, dropping trailing empty ones.
