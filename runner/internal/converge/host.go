@@ -66,11 +66,14 @@ func (h *Host) counts() report.Counts {
 	c := h.Outcome.counts
 	if m := h.mirror; m == nil || !h.Elsewhere() && h.fleet.peers.caughtUp {
 		if c.Trips = h.session.Status().Trips; h.recovered() {
-			c.Trips += m.past.trips
+			c.Trips += m.trips
 		}
 	}
 	return c
 }
+
+// Login returns how the host connects at present.
+func (h *Host) Login() inventory.Host { return h.inventory }
 
 // Failed reports whether the host does no more work in this run.
 func (h *Host) Failed() bool { return h.Outcome.err != nil }

@@ -26,12 +26,13 @@ type mirror struct {
 	messages []journal.Message       // not published yet
 	unsaved  []*item                 // reported since its last progress
 	begunIn  int                     // see [Host.Resumes]
-	past     *past                   // nil unless an earlier worker has worked on it
+	past     *journal.HostPast       // nil unless an earlier worker has worked on it
+	trips    int                     // of earlier workers
 }
 
 // join sets up a new host. The fleet's mutex is held.
 func (p *peers) join(h *Host) {
-	h.mirror = &mirror{past: p.past[h.Name]}
+	h.mirror = &mirror{past: p.Log.Past.Hosts[h.Name]}
 	h.mirror.queue, h.mirror.everywhere = p.QueueOf(h.inventory)
 	p.mu.Lock()
 	defer p.mu.Unlock()

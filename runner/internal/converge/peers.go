@@ -36,9 +36,8 @@ type peers struct {
 	Peers
 	fleet *Fleet
 
-	job, round int  // so far
-	caughtUp   bool // with the earlier workers of the queue
-	past       map[string]*past
+	job, round int      // so far
+	caughtUp   bool     // with the earlier workers of the queue
 	concealed  sync.Map // the secrets that the others have been told of
 
 	mu        sync.Mutex
@@ -47,10 +46,7 @@ type peers struct {
 }
 
 func newPeers(f *Fleet, p Peers) *peers {
-	return &peers{
-		Peers: p, fleet: f, past: pastOf(p.Log.Past.Progress),
-		unknown: map[string]*journal.Status{}, delegates: map[*Host]bool{},
-	}
+	return &peers{Peers: p, fleet: f, unknown: map[string]*journal.Status{}, delegates: map[*Host]bool{}}
 }
 
 // Agree aborts the run unless all workers have built a play with this digest, and returns the

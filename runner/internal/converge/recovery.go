@@ -24,53 +24,6 @@ import (
 // recorded as an intent before it is sent, so one with an intent and no verdict may have been
 // made: it is probed again, unless it always runs.
 
-// past is what earlier workers have done on a host.
-type past struct {
-	latest   journal.Progress
-	verdicts map[journal.Key]journal.Verdict
-	intents  map[journal.Key]journal.Intent
-	calls    []recordedCall           // that the host's flows have not made again yet
-	values   map[journal.Key][][]byte // that they have not asked for again yet
-	trips    int
-	changed  bool // they may have changed the host
-}
-
-type recordedCall struct {
-	journal.Call
-	job     int
-	pending bool
-}
-
-func pastOf(progress []journal.Progress) map[string]*past {
-	all := map[string]*past{}
-	for _, p := range progress {
-		if all[p.Host] == nil {
-			all[p.Host] = &past{}
-		}
-		h := all[p.Host]
-		h.latest = p
-		if len(p.Intents) > 0 {
-			h.intents, h.changed = nil, true
-		}
-		for _, in := range p.Intents {
-			set(&h.intents, in.Key, in)
-		}
-		for _, v := range p.Verdicts {
-			set(&h.verdicts, v.Key, v)
-			delete(h.intents, v.Key)
-		}
-		if c := p.Call; c != nil && c.Method == callValue {
-			set(&h.values, c.Key, append(h.values[c.Key], c.Value))
-		} else if c != nil {
-			h.calls = append(h.calls, recordedCall{*c, p.Job, p.Pending})
-			if c.Method == callDo {
-				delete(h.intents, c.Key)
-			}
-		}
-	}
-	return all
-}
-
 // recovered reports whether an earlier worker has done work on the host.
 func (h *Host) recovered() bool { return h.mirror != nil && h.mirror.past != nil }
 
@@ -83,7 +36,7 @@ func (p *peers) catchUp(due []*member, earlier journal.Earlier, note func(*journ
 	p.maskSecrets()
 	replaying := map[string]*member{}
 	for _, k := range due {
-		if h := k.host; k.resume != nil || h.recovered() && len(h.mirror.past.calls) > 0 && h.mirror.past.calls[0].job == p.job {
+		if h := k.host; k.resume != nil || h.recovered() && len(h.mirror.past.Calls) > 0 && h.mirror.past.Calls[0].Job == p.job {
 			replaying[h.Name] = k
 		}
 	}
@@ -100,7 +53,7 @@ func (p *peers) catchUp(due []*member, earlier journal.Earlier, note func(*journ
 		if h.mirror.result = nil; s != nil {
 			note(s)
 		}
-		if replays || s != nil || h.recovered() && h.mirror.past.latest.Job == p.job {
+		if replays || s != nil || h.recovered() && h.mirror.past.Latest.Job == p.job {
 			h.mirror.begunIn = p.job
 		}
 		if k.mirrored && k.paused.why == atBarrier {
@@ -149,7 +102,7 @@ func (p *peers) takeOver(done map[string]*journal.Status) {
 			continue
 		}
 		h.recoverCounts(done[h.Name])
-		if h.recovered() && h.mirror.past.changed {
+		if h.recovered() && h.mirror.past.Changed {
 			f.changes.Add(1)
 		}
 		if h.mirror.lock.Held && h.Lock.required && !h.Failed() {
@@ -169,21 +122,21 @@ func (h *Host) recoverCounts(done *journal.Status) {
 	if !h.recovered() && trips == 0 {
 		return
 	}
-	h.mirror.past = cmp.Or(h.mirror.past, &past{})
+	h.mirror.past = cmp.Or(h.mirror.past, &journal.HostPast{})
 	was := h.mirror.past
-	was.trips = trips
-	if was.latest.Pending {
+	h.mirror.trips = trips
+	if was.Latest.Pending {
 		h.fleet.planned.Store(true)
 	}
-	if was.latest.Job == h.fleet.peers.job && done == nil {
-		h.Outcome.counts, h.Outcome.discounted = was.latest.Counts, was.latest.Discounted
-		h.pending = h.pending || was.latest.Pending
+	if was.Latest.Job == h.fleet.peers.job && done == nil {
+		h.Outcome.counts, h.Outcome.discounted = was.Latest.Counts, was.Latest.Discounted
+		h.pending = h.pending || was.Latest.Pending
 	}
 }
 
 // reachedEarlier reports whether an earlier worker has been on the host.
 func (h *Host) reachedEarlier() bool {
-	return h.recovered() && (h.mirror.past.trips > 0 || h.mirror.past.changed)
+	return h.recovered() && (h.mirror.trips > 0 || h.mirror.past.Changed)
 }
 
 // relock takes the lock again. If that fails, the host's next work fails for the same reason.
@@ -193,7 +146,7 @@ func (h *Host) relock(ctx context.Context) {
 	}(h.conn.policy)
 	var rebooting time.Duration
 	if h.recovered() {
-		for _, in := range h.mirror.past.intents {
+		for _, in := range h.mirror.past.Intents {
 			rebooting = max(rebooting, in.Reboots)
 		}
 	}
@@ -212,7 +165,7 @@ func (it *item) restore() {
 	if !h.recovered() || it.step.Kind == program.Stream {
 		return
 	}
-	v, ok := h.mirror.past.verdicts[it.journalKey()]
+	v, ok := h.mirror.past.Verdicts[it.journalKey()]
 	if !ok {
 		if source := it.sourceIfBranch(); source != nil && source.restored && !source.unknown && it.expand(source.outcome()).err == nil {
 			it.take()
@@ -234,7 +187,7 @@ func (it *item) intended() bool {
 	if !it.owner.recovered() {
 		return false
 	}
-	in, ok := it.owner.mirror.past.intents[it.journalKey()]
+	in, ok := it.owner.mirror.past.Intents[it.journalKey()]
 	if ok && it.started == nil && it.task != nil {
 		it.started = new(it.planFrom(in.Seen))
 	}
@@ -292,7 +245,7 @@ func (h *Host) progress() journal.Progress {
 // canceled step does not show that its script has stopped.
 func (h *Host) settleIntent(key journal.Key) {
 	if h.recovered() && h.fleet.peers.Context.Err() == nil {
-		delete(h.mirror.past.intents, key)
+		delete(h.mirror.past.Intents, key)
 	}
 }
 
@@ -311,12 +264,12 @@ func announce(ctx context.Context, plans []plan, links []session.Link) error {
 	}
 	progress := owner.progress()
 	if owner.recovered() { // these are still open
-		progress.Intents = slices.Collect(maps.Values(owner.mirror.past.intents))
+		progress.Intents = slices.Collect(maps.Values(owner.mirror.past.Intents))
 	}
 	for i, l := range links {
 		if !l.Change.Empty() {
 			progress.Intents = append(progress.Intents, journal.Intent{
-				Key: plans[i].item.journalKey(), Seen: l.Seen, Reboots: l.Change.Reboots, Account: accountOf(plans[i].item.host.inventory),
+				Key: plans[i].item.journalKey(), Seen: l.Seen, Reboots: l.Change.Reboots, Account: journal.AccountOf(plans[i].item.host.inventory),
 			})
 		}
 	}

@@ -12,26 +12,13 @@ import (
 // that involves the host. After a takeover, it gives the recorded answers until none is left.
 type recorder struct{ *driver }
 
-// The values of [journal.Call.Method].
-const (
-	callStart     = "start"
-	callDo        = "do"
-	callReport    = "report"
-	callWait      = "wait"
-	callSleep     = "sleep"
-	callClaim     = "claim"
-	callMark      = "mark"
-	callReconnect = "reconnect"
-	callValue     = "value"
-)
-
 // forFlow returns the driver that the flow gets.
 func (d *driver) forFlow() program.Driver {
 	if d.host.mirror == nil {
 		return d
 	}
 	r := recorder{d}
-	_, _ = r.call(callStart, "", func(*journal.Call) error { return nil }) // the next call fails, too
+	_, _ = r.call(journal.CallStart, "", func(*journal.Call) error { return nil }) // the next call fails, too
 	return r
 }
 
@@ -39,11 +26,11 @@ func (d *driver) forFlow() program.Driver {
 func (r recorder) call(method, id string, live func(*journal.Call) error) (c journal.Call, err error) {
 	h, p := r.host, r.host.fleet.peers
 	key := journal.Key{Stage: r.flow.stage, ID: id}
-	if h.recovered() && len(h.mirror.past.calls) > 0 {
+	if h.recovered() && len(h.mirror.past.Calls) > 0 {
 		past := h.mirror.past
-		was := past.calls[0]
-		if past.calls = past.calls[1:]; was.Method == method && was.Key == key && r.ctx.Err() == nil {
-			h.pending = was.pending
+		was := past.Calls[0]
+		if past.Calls = past.Calls[1:]; was.Method == method && was.Key == key && r.ctx.Err() == nil {
+			h.pending = was.Pending
 			return was.Call, errorOf(was.Call)
 		}
 		p.Abort(errDiverged(h))
@@ -64,7 +51,7 @@ func (r recorder) call(method, id string, live func(*journal.Call) error) (c jou
 	case *program.Unreachable:
 		c.ErrKind, cause = "unreachable", e.Err
 	}
-	if c.Err = p.Log.Pack(cause); method == callDo {
+	if c.Err = p.Log.Pack(cause); method == journal.CallDo {
 		h.settleIntent(key)
 	}
 	progress := h.progress()
@@ -93,7 +80,7 @@ func (r recorder) callForError(method string, live func() error) error {
 
 func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcome, err error) {
 	replayed := true
-	c, err := r.call(callDo, s.ID, func(c *journal.Call) (err error) {
+	c, err := r.call(journal.CallDo, s.ID, func(c *journal.Call) (err error) {
 		replayed = false
 		o, err = r.driver.Do(s, ahead)
 		c.Changed, c.Planned, c.Before, c.After = o.Changed, o.Planned, o.Before, o.After
@@ -118,7 +105,7 @@ func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcom
 }
 
 func (r recorder) Report(v program.Verdict) error {
-	c, err := r.call(callReport, v.ID, func(c *journal.Call) error {
+	c, err := r.call(journal.CallReport, v.ID, func(c *journal.Call) error {
 		err := r.driver.Report(v)
 		c.Changed, c.Unknown = r.result.Changed, r.flow.unknown
 		return err
@@ -130,11 +117,11 @@ func (r recorder) Report(v program.Verdict) error {
 // Wait pauses in a replay, too, since that is where the rounds end.
 func (r recorder) Wait(position []int) error {
 	err := r.driver.Wait(position)
-	return r.callForError(callWait, func() error { return err })
+	return r.callForError(journal.CallWait, func() error { return err })
 }
 
 func (r recorder) Claim(handler string) bool {
-	c, _ := r.call(callClaim, handler, func(c *journal.Call) error { // the next call fails, too
+	c, _ := r.call(journal.CallClaim, handler, func(c *journal.Call) error { // the next call fails, too
 		c.Changed = r.driver.Claim(handler)
 		return nil
 	})
@@ -145,15 +132,15 @@ func (r recorder) Mark(pending bool, handlers ...string) error {
 	if len(handlers) == 0 {
 		return nil
 	}
-	return r.callForError(callMark, func() error { return r.driver.Mark(pending, handlers...) })
+	return r.callForError(journal.CallMark, func() error { return r.driver.Mark(pending, handlers...) })
 }
 
 func (r recorder) Sleep(pause time.Duration, title, why string) error {
-	return r.callForError(callSleep, func() error { return r.driver.Sleep(pause, title, why) })
+	return r.callForError(journal.CallSleep, func() error { return r.driver.Sleep(pause, title, why) })
 }
 
 func (r recorder) Reconnect(within time.Duration) error {
-	return r.callForError(callReconnect, func() error { return r.driver.Reconnect(within) })
+	return r.callForError(journal.CallReconnect, func() error { return r.driver.Reconnect(within) })
 }
 
 // Record need not wait for the journal: no change is sent before all earlier records are stored.
@@ -162,19 +149,19 @@ func (r recorder) Reconnect(within time.Duration) error {
 func (r recorder) Record(id string, compute func() []byte) ([]byte, bool, error) {
 	h, p := r.host, r.host.fleet.peers
 	key := journal.Key{Stage: r.flow.stage, ID: id}
-	if h.recovered() && len(h.mirror.past.values[key]) > 0 {
-		values := h.mirror.past.values[key]
-		h.mirror.past.values[key] = values[1:]
+	if h.recovered() && len(h.mirror.past.Values[key]) > 0 {
+		values := h.mirror.past.Values[key]
+		h.mirror.past.Values[key] = values[1:]
 		return values[0], true, nil
 	}
-	if h.recovered() && len(h.mirror.past.calls) > 0 || h.member.recorded != nil {
+	if h.recovered() && len(h.mirror.past.Calls) > 0 || h.member.recorded != nil {
 		p.Abort(errDiverged(h))
 		return nil, false, r.ctx.Err()
 	}
 	value := compute()
 	if value != nil {
 		progress := h.progress()
-		progress.Call = &journal.Call{Method: callValue, Key: key, Value: value}
+		progress.Call = &journal.Call{Method: journal.CallValue, Key: key, Value: value}
 		p.Log.Save(progress, false)
 	}
 	return value, false, nil

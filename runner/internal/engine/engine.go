@@ -109,6 +109,8 @@ func (e Engine) Resend(ctx context.Context, earlier report.Event) error {
 	return r.events.Err()
 }
 
+func (e Engine) forks() int { return cmp.Or(max(e.Forks, 0), 64) }
+
 // impatience returns the channel for [event.Callback.Canceled].
 func (e Engine) impatience(ctx context.Context) <-chan struct{} {
 	if e.Patient {

@@ -52,7 +52,7 @@ func (e Engine) start(ctx context.Context) *run {
 	r.sessions = session.NewManager(shells)
 	r.fleet = converge.NewFleet(converge.Config{
 		Open:   func(h inventory.Host) converge.Session { return r.sessions.Session(h) },
-		Events: r.events, Timing: e.Timing, Check: e.Check, Forks: cmp.Or(max(e.Forks, 0), 64), Tries: e.Tries, LockWait: e.LockWait,
+		Events: r.events, Timing: e.Timing, Check: e.Check, Forks: e.forks(), Tries: e.Tries, LockWait: e.LockWait,
 		TaskTimeout: e.TaskTimeout, FactTimeout: e.FactTimeout, Limit: e.Limit, LimitText: e.LimitText, Approve: e.Approve, NoLookahead: e.NoLookahead,
 		Peers: peers,
 	})

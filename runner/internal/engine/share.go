@@ -48,7 +48,7 @@ func (e Engine) Serve(ctx context.Context, w *remote.Worker, digest string, inv 
 	summary, err := r.apply(run, func(known recipes.Facts) (*recipes.Play, error) { return build(ctx, known) })
 	cleanup, stop := log.Guard(context.WithoutCancel(ctx))
 	defer stop(nil)
-	orphans := r.fleet.StopOrphans(cleanup)
+	orphans := r.stopOrphans(cleanup)
 	r.close()
 	ending := journal.Ending{Summary: &summary}
 	if run.Err() != nil && errors.Is(err, run.Err()) { // before any host was contacted

@@ -50,21 +50,13 @@ type Log struct {
 // more, or the lines of one of its tasks.
 type activity struct{ host, task string }
 
-// Past is what the dead workers of a queue have left to their successor.
-type Past struct {
-	Workers  []string // their IDs
-	Progress []Progress
-	Begun    bool // they have finished a round, so any worker may have changed its hosts
-	Ended    bool // one of them has finished the run
-}
-
 var errReplaced = errors.New("another worker has taken over the run")
 
 // Open takes up a queue, and reads the journal so far. The log outlives the context, so that
 // a canceled run can report its end; it must be closed.
 func Open(ctx context.Context, w *remote.Worker, audience fault.Audience) (*Log, error) {
 	l := &Log{
-		ID: rand.Text(), queue: w.Queue, others: len(w.Request.Queues) - 1, journal: w.Journal, audience: audience,
+		ID: rand.Text(), Past: Past{Hosts: map[string]*HostPast{}}, queue: w.Queue, others: len(w.Request.Queues) - 1, journal: w.Journal, audience: audience,
 		urgent: make(chan struct{}, 1), open: newDraft(), held: map[string][]event{}, activity: map[activity]event{}, rounds: newRounds(),
 	}
 	l.ctx, l.fail = context.WithCancelCause(context.WithoutCancel(ctx))
@@ -134,15 +126,6 @@ func (l *Log) read(past bool) (bool, error) {
 	defer l.mu.Unlock()
 	l.rounds.add(next.Queue, own, records, p.Ending != nil)
 	return past, err
-}
-
-func (past *Past) add(p page) error {
-	if n := len(past.Workers); n == 0 || past.Workers[n-1] != p.Worker {
-		past.Workers = append(past.Workers, p.Worker)
-	}
-	progress, err := expand[Progress](p.Progress)
-	past.Progress, past.Ended = append(past.Progress, progress...), past.Ended || p.Ending != nil
-	return err
 }
 
 // write stores one page after the other. Whatever is added meanwhile shares the next one.

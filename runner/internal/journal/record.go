@@ -1,7 +1,7 @@
 // Package journal is what the workers of a distributed run write to each other, to their
 // successors and to the client: the records (record.go), their encoding as pages (page.go),
-// a worker's side (log.go, rounds.go) and the client's (follow.go). Package remote has the
-// outline, and says how pages are stored.
+// a worker's side (log.go, rounds.go, past.go) and the client's (follow.go). Package remote has
+// the outline, and says how pages are stored.
 //
 // Workers advance in rounds. In each, a worker does some work on its own hosts, writes a
 // [Status] for each of them and then an [Arrival], and waits for the arrivals of the others.
@@ -143,6 +143,21 @@ type Account struct {
 	Become                     inventory.Become
 }
 
+// AccountOf returns the account that a host connects to.
+func AccountOf(h inventory.Host) Account {
+	c := h.Connection
+	c.Become.Password = ""
+	return Account{Host: h.Name, Address: c.Address, Port: c.Port, User: c.User, State: c.State, Become: c.Become}
+}
+
+// Of returns the host, with its own credentials, as it connects to the account.
+func (a Account) Of(h inventory.Host) inventory.Host {
+	c := &h.Connection
+	a.Become.Password = c.Become.Password
+	c.Address, c.Port, c.User, c.State, c.Become = a.Address, a.Port, a.User, a.State, a.Become
+	return h
+}
+
 // Call is what the engine has answered when a flow has called it.
 type Call struct {
 	Method string
@@ -159,6 +174,19 @@ type Call struct {
 	ErrKind string // the type of package program that wraps Err, if any
 	Timeout time.Duration
 }
+
+// The values of [Call.Method].
+const (
+	CallStart     = "start"
+	CallDo        = "do"
+	CallReport    = "report"
+	CallWait      = "wait"
+	CallSleep     = "sleep"
+	CallClaim     = "claim"
+	CallMark      = "mark"
+	CallReconnect = "reconnect"
+	CallValue     = "value"
+)
 
 // Ending is the last record of a worker.
 type Ending struct {

@@ -1,0 +1,64 @@
+package journal
+
+// Past is what the dead workers of a queue have left to their successor.
+type Past struct {
+	Workers []string // their IDs
+	Hosts   map[string]*HostPast
+	Begun   bool // they have finished a round, so any worker may have changed its hosts
+	Ended   bool // one of them has finished the run
+}
+
+// HostPast is the sum of a host's progress. The successor removes what it has used.
+type HostPast struct {
+	Latest   Progress
+	Verdicts map[Key]Verdict
+	Intents  map[Key]Intent // that have no result
+	Calls    []PastCall     // in order, without those for Values
+	Values   map[Key][][]byte
+	Changed  bool // they may have changed the host
+}
+
+// PastCall is a call with the fields of its [Progress].
+type PastCall struct {
+	Call
+	Job     int
+	Pending bool
+}
+
+func (past *Past) add(p page) error {
+	if n := len(past.Workers); n == 0 || past.Workers[n-1] != p.Worker {
+		past.Workers = append(past.Workers, p.Worker)
+	}
+	past.Ended = past.Ended || p.Ending != nil
+	list, err := expand[Progress](p.Progress)
+	for _, progress := range list {
+		if past.Hosts[progress.Host] == nil {
+			past.Hosts[progress.Host] = &HostPast{Verdicts: map[Key]Verdict{}, Values: map[Key][][]byte{}}
+		}
+		past.Hosts[progress.Host].add(progress)
+	}
+	return err
+}
+
+func (h *HostPast) add(p Progress) {
+	h.Latest = p
+	if len(p.Intents) > 0 {
+		h.Intents, h.Changed = map[Key]Intent{}, true
+	}
+	for _, in := range p.Intents {
+		h.Intents[in.Key] = in
+	}
+	for _, v := range p.Verdicts {
+		h.Verdicts[v.Key] = v
+		delete(h.Intents, v.Key)
+	}
+	switch c := p.Call; {
+	case c == nil:
+	case c.Method == CallValue:
+		h.Values[c.Key] = append(h.Values[c.Key], c.Value)
+	default:
+		if h.Calls = append(h.Calls, PastCall{*c, p.Job, p.Pending}); c.Method == CallDo {
+			delete(h.Intents, c.Key)
+		}
+	}
+}
