@@ -34,11 +34,7 @@ func (l *lab) testSecrets(t *testing.T) {
 	l.apply(t, temporal, "login", "--diff", "--id", "the-last-run", "-e", "login.given="+given).exits(0)
 	l.expectFiles(t, on(everywhere, "secrets", stored+" "+given+" "+printed))
 
-	var database string
-	files, _ := filepath.Glob(l.server.Database + "*") // with the write-ahead log
-	for _, path := range files {
-		database += read(path)
-	}
+	database := string(l.server.Contents())
 	for _, public := range []string{l.north.queue, "the-last-run"} {
 		if !reveals(database, public) {
 			t.Errorf("the search does not find %q, which is stored in clear", public)

@@ -74,7 +74,7 @@ func (s *Server) Kill() {
 	if s.cmd != nil {
 		if s.cmd.Process.Kill() != nil {
 			said, _ := os.ReadFile(s.log)
-			s.t.Errorf("the Temporal server has exited by itself:\n%s", said)
+			s.t.Errorf("the Temporal server exited unexpectedly:\n%s", said)
 		}
 		<-s.exited
 	}

@@ -1,5 +1,5 @@
 // The Temporal server that tests build if they find no other. It is in a module of its own,
-// so that nobody else downloads it.
+// so that only the tests download it.
 module github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/servertest/tools
 
 go 1.26.0
