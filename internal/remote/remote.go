@@ -24,6 +24,10 @@ const (
 type Request struct {
 	Queues []string // sorted
 	Data   []byte   // holds secrets, and may be of any size
+
+	// Secrets are those that the inventory names and the client has read, by name. A worker
+	// needs them for the parameters of its recipes, before it looks into Data.
+	Secrets map[string][]byte
 }
 
 // Page is an entry of a journal.
@@ -36,6 +40,7 @@ type Page struct {
 	// or why the engine has given up on the queue.
 	Last    bool
 	Failure string
+	GaveUp  bool // Failure is from the engine
 
 	Canceled bool // in a last page: the run was canceled before
 }
@@ -79,7 +84,7 @@ type Run interface {
 type Client struct {
 	// Start starts a run. It may be called more than once: for the check that comes before
 	// a question about destructive changes, and for that of --assert-idempotent. It returns
-	// [ErrDetached] if nobody wants to follow the run.
+	// [ErrDetached] if the user does not want to follow the run.
 	Start func(context.Context, Request) (Run, error)
 
 	// Attached, if not nil, is a run that was started earlier, with Request. The command then
@@ -96,6 +101,7 @@ var ErrDetached = errors.New("detached from the run")
 var (
 	ErrCanceled   = errors.New("the run was canceled") // by someone else
 	ErrIncomplete = errors.New("the run has ended early, and hosts may have been changed: run it again")
+	ErrUnobserved = errors.New("the run may still be changing hosts: attach to it for its outcome")
 )
 
 type (

@@ -1,8 +1,6 @@
 package temporalcli_test
 
 import (
-	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
@@ -20,24 +18,30 @@ func TestWithoutAServer(t *testing.T) {
 	m := keyless.project("eu")
 	keyless.start("worker").expect(64, "no key: pass --key-file")
 	for line, want := range map[string]string{
-		"atach":                               `"attach"`,
-		"attach":                              "missing run ID",
-		"cancel a b":                          `unexpected argument "b"`,
-		"worker --qeue eu":                    "did you mean --queue",
-		"runs -n 0":                           "at least 1",
-		"apply":                               "missing recipe",
-		"apply wipe --id a/b":                 "--id must",
-		"apply wipe --failover 1s":            "at least 3s",
-		"apply wipe --detach --report r.html": "--report cannot",
-		"apply wipe --detach --assert-idempotent": "--assert-idempotent cannot",
+		"atach":            `"attach"`,
+		"attach":           "missing run ID",
+		"cancel a b":       `unexpected argument "b"`,
+		"worker --qeue eu": "did you mean --queue",
+		"runs -n 0":        "at least 1",
+		"apply":            "missing recipe",
+		"apply wipe -i hosts.yaml --vault-id prompt": "cannot prompt",
+		"apply wipe --id a/b":                        "--id must",
+		"apply wipe --failover 1s":                   "at least 3s",
+		"apply wipe --detach --report r.html":        "--report cannot",
+		"apply wipe --detach --assert-idempotent":    "--assert-idempotent cannot",
 	} {
 		m.start(line).expect(64, want)
 	}
 	m.start("--help").expect(0, "hrun-temporal attach rollout", "  keygen ")
-	if help := m.start("apply --help").expect(0, "--detach", "--limit", "Exit codes"); strings.Contains(help, "PLANFILE") || strings.Contains(help, "plan-key") {
-		t.Errorf("the help offers saved plans:\n%s", help)
+	help := m.start("apply --help").expect(0, "--detach", "--limit", "is an Ansible playbook", "Exit codes")
+	for _, refused := range []string{"PLANFILE", "plan-key", "--unsigned", "--step", "--ask-"} {
+		if strings.Contains(help, refused) {
+			t.Errorf("the help offers %s:\n%s", refused, help)
+		}
 	}
-	m.start("keygen key").expect(1, "file exists")
+	m.start("keygen key").expect(1, "key already exists")
+	m.start("runs --key-file missing").expect(1, "cannot read the key file")
+	m.start("runs --address http://"+nowhere).expect(1, "must be host:port")
 	m.start("runs --key-file hosts.yaml").expect(1, "does not hold a key")
 	m.start("--id apply apply wipe -i hosts.yaml --list-hosts").expect(0, "eu1")
 	m.start("apply wipe -i hosts.yaml --yes").expect(1, "cannot connect to Temporal at "+nowhere)
@@ -90,7 +94,16 @@ func TestCommands(t *testing.T) {
 		t.Error("the reports are not where they were asked for")
 	}
 	m.start(apply+"--id failing").expect(1, "run failing already exists")
-	m.start("attach unknown").expect(1, "there is no run unknown")
+	lost := elsewhere.start("worker --queue lost").await("serves queue lost")
+	m.write("lost.ini", "far ansible_connection=local hrun_queue=lost hrun_state="+m.path("lost.state"))
+	m.start("apply site.yml -i lost.ini").expect(1, "the worker of queue lost: inventory: ", "looks for the project in "+elsewhere.dir)
+	elsewhere.write("lost.ini", m.read("lost.ini"))
+	elsewhere.write("site.yml", strings.ReplaceAll(playbook, "Record", "Save"))
+	m.start("apply site.yml -i lost.ini").expect(1, "builds a different play", "hint: give the worker the same")
+	lost.signal(syscall.SIGKILL)
+	m.start("apply site.yml -i lost.ini --failover 3s --id dead").expect(1, name+": no worker has taken queue lost")
+	m.start("cancel dead").expect(0)
+	m.start("attach unknown").expect(1, "run unknown not found")
 
 	client := m.start(apply + "--id left -e gate=first")
 	atGate("first")
@@ -129,17 +142,11 @@ func TestCommands(t *testing.T) {
 	})
 	eu.signal(syscall.SIGTERM).expect(0, "run wipe: finished")
 
-	server.Kill()
-	files, _ := filepath.Glob(server.Database + "*")
-	var stored string
-	for _, file := range files {
-		data, err := os.ReadFile(file)
-		m.must(err)
-		stored += string(data)
-	}
-	for text, want := range map[string]bool{"hrun-eu": true, word: false, "site.yml": false, "Record the environment": false} {
-		if servertest.Holds([]byte(stored), text) != want {
-			t.Errorf("the database has %q: %t", text, !want)
+	// The last two are only in the journal's pages, which are compressed.
+	stored := server.Contents()
+	for text, want := range map[string]bool{"hrun-eu": true, word: false, "site.yml": false, "Record the environment": false, "eu1.wiped": false} {
+		if servertest.Holds(stored, text) != want {
+			t.Errorf("the server has %q: %t", text, !want)
 		}
 	}
 }

@@ -160,6 +160,9 @@ func (p *Program) invokeWith(status func(error) int, cmd *cobra.Command, step fu
 	config.Identity = cmp.Or(config.Identity, identity.Of(ctx))
 	in := invocation.New(ctx, config, cmd)
 	exit := func(err error) error {
+		if err != nil && in.MayHaveChanged() {
+			err = &afterChanges{err}
+		}
 		if err = in.Exit(err, status); err == nil {
 			return nil
 		}

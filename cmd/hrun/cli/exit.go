@@ -25,9 +25,24 @@ func (e *ExitError) Error() string { return fmt.Sprintf("exit status %d", e.Stat
 // Unwrap returns the cause, whose text may hold secrets.
 func (e *ExitError) Unwrap() error { return e.Err }
 
-// exitStatus maps an error, which may wrap those of many hosts, to an exit status. The
-// first matching case wins. [cmderr.ExitCodes] documents the result.
+// afterChanges marks the error of a command that has changed hosts, or has tried to.
+type afterChanges struct{ error }
+
+func (e *afterChanges) Unwrap() []error { return []error{e.error} }
+
+// exitStatus maps an error, which may wrap those of many hosts, to an exit status.
+// [cmderr.ExitCodes] documents the result.
 func exitStatus(err error) int {
+	status := statusOfCause(err)
+	deniesChanges := status == 1 || status == 5 || status == 64
+	if deniesChanges && cmderr.Is[*afterChanges](err) {
+		return 2
+	}
+	return status
+}
+
+// statusOfCause returns the status of the first matching case.
+func statusOfCause(err error) int {
 	onlyOutput := !slices.ContainsFunc(cmderr.Flatten(err), func(e error) bool { return !cmderr.Is[*ReportError](public(e)) })
 	err = public(err)
 	var interrupted *SignalError
@@ -39,7 +54,7 @@ func exitStatus(err error) int {
 		return 128 + int(interrupted.Signal) // shell convention
 	case errors.Is(err, remote.ErrCanceled):
 		return 128 + int(syscall.SIGINT)
-	case errors.Is(err, remote.ErrIncomplete):
+	case errors.Is(err, remote.ErrIncomplete), errors.Is(err, remote.ErrUnobserved):
 		return 2
 	case errors.As(err, &given):
 		return given.Status

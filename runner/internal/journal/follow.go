@@ -27,7 +27,7 @@ func Follow(ctx context.Context, run remote.Run, queues []string, check bool, ou
 			stop(fmt.Errorf("the run could not be canceled, and may go on: %w", err))
 		}
 	})()
-	f := follower{out: out, warned: map[string]bool{}, endings: map[string]Ending{}, failures: map[string]error{}}
+	f := follower{out: out, warned: map[string]bool{}, workers: map[string]bool{}, endings: map[string]Ending{}, failures: map[string]error{}}
 	for len(f.endings) < len(queues) {
 		next, err := run.Next(reading)
 		if err == io.EOF {
@@ -40,6 +40,9 @@ func Follow(ctx context.Context, run remote.Run, queues []string, check bool, ou
 			err = f.read(next)
 		}
 		if err != nil {
+			if !check {
+				err = errors.Join(err, remote.ErrUnobserved)
+			}
 			return report.Summary{Check: check}, err
 		}
 	}
@@ -49,6 +52,7 @@ func Follow(ctx context.Context, run remote.Run, queues []string, check bool, ou
 type follower struct {
 	out      report.Reporter
 	warned   map[string]bool   // every worker finds the same problems in the play
+	workers  map[string]bool   // that have written a page
 	endings  map[string]Ending // by queue
 	failures map[string]error  // of the workers that have left without an ending
 	canceled bool              // before such a worker has left
@@ -64,13 +68,16 @@ func (f *follower) read(next remote.Page) error {
 	if next.Last {
 		f.canceled = f.canceled || next.Canceled
 		f.endings[next.Queue], f.failures[next.Queue] = Ending{}, workerError(next.Queue, next.Failure)
+		if next.GaveUp {
+			f.failures[next.Queue] = errors.New(next.Failure)
+		}
 		return nil
 	}
 	p, err := unmarshal[page](next.Data)
 	if err != nil {
 		return err
 	}
-	f.begun = f.begun || len(p.Progress) > 0
+	f.workers[p.Worker], f.begun = true, f.begun || len(p.Progress) > 0
 	events, err := expand[event](p.Events)
 	for _, stored := range events {
 		e := stored.Event
@@ -127,7 +134,10 @@ func (f *follower) finish(ctx context.Context, queues []string, check bool) (rep
 	if err == nil {
 		err = errors.Join(aborted...)
 	}
-	if f.begun && !check && !sum.Interrupted && (len(f.failures) > 0 || len(aborted) > 0 || len(f.endings) < len(queues)) {
+	// A worker that has died or left may have made changes that no event shows.
+	left := len(f.failures) > 0 || len(aborted) > 0 || len(f.endings) < len(queues)
+	successorFailed := len(f.workers) > len(queues) && fault.ExitCode(err) == 1
+	if f.begun && !check && !sum.Interrupted && (left || successorFailed) {
 		err = errors.Join(err, remote.ErrIncomplete)
 	}
 	if sum.Failed = err != nil; len(sum.Hosts) > 0 {

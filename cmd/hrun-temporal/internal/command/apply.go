@@ -16,18 +16,27 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/journal"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/runs"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
+	"github.com/hrun-dev/hrun/cmd/internal/helptext"
 	"github.com/hrun-dev/hrun/internal/remote"
 )
 
 // distribute makes hrun's apply command a client.
 func (p program) distribute(cmd *cobra.Command) {
+	cmd.Use = "apply RECIPE|PLAYBOOK... -i INVENTORY"
+	if p.Inventory != nil {
+		cmd.Use = "apply RECIPE|PLAYBOOK..."
+	}
 	cmd.Short = "Apply recipes or playbooks through the workers"
-	cmd.Long = `Start a run on the workers, print its ID, and show it. Ctrl-C cancels the
-run. If the terminal closes or this process is killed, the run goes on.
-Workers run the same command line in their own directory.
+	cmd.Long = `Start a run on the workers, print its ID, and show it. Workers run the same
+command line in their own directory, so use relative paths.
 
-` + regexp.MustCompile(`(?m)^(Given a file from|Plans are signed)(.+\n)+\n`).ReplaceAllString(cmd.Long, "")
-	cmd.Use, _, _ = strings.Cut(cmd.Use, " | ") // workers apply no saved plans
+Ctrl-C and SIGTERM cancel the run. If the terminal closes (SIGHUP), the command
+detaches and exits with 0. The run also goes on if this process is killed.
+
+` + helptext.Apply + "\n\n" + helptext.ExitCodes
+	for _, refused := range []string{"unsigned", "step", "ask-pass", "ask-become-pass", "ask-vault-pass"} {
+		cmd.Flags().Lookup(refused).Hidden = true
+	}
 	server, s := addServer(cmd), &starter{}
 	cmd.Flags().BoolVar(&s.detach, "detach", false, "exit as soon as every queue has a worker")
 	cmd.Flags().StringVar(&s.id, "id", "", "`name` of the run, which must be new (default: the time and a random suffix)")

@@ -23,7 +23,10 @@ func (p program) attachCommand(apply *cobra.Command) *cobra.Command {
 		Short: "Show a run from its start, and follow it to its end",
 		Long: `Show a run from its start, and follow it to its end. The run may have ended
 already. The output and the exit code are those of its apply command, and no
-project files are needed. Ctrl-C only detaches.`,
+project files are needed. Ctrl-C only detaches.
+
+If the run cannot be found or opened, the exit code is 1, which then says
+nothing about the hosts.`,
 		Args: takes("run ID"),
 	}
 	server := addServer(cmd)

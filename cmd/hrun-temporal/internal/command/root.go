@@ -59,8 +59,9 @@ The server, the namespace, TLS and an API key are set as for the temporal
 command: with TEMPORAL_ADDRESS, TEMPORAL_NAMESPACE, TEMPORAL_TLS_*,
 TEMPORAL_API_KEY, or a profile in temporal.toml.`
 	root.Example = strings.ReplaceAll(`  hrun keygen temporal.key
-  hrun worker --queue eu --key-file temporal.key
-  hrun apply site.yml -i hosts.yaml --key-file temporal.key
+  export HRUN_TEMPORAL_KEY_FILE=$PWD/temporal.key
+  hrun worker --queue eu
+  hrun apply site.yml -i hosts.yaml
   hrun apply site.yml -i hosts.yaml --detach --id rollout
   hrun attach rollout
   hrun cancel rollout`, "hrun", p.Name)

@@ -3,9 +3,10 @@ package command
 import (
 	"cmp"
 	"context"
-	"errors"
+	"fmt"
 	"io"
 	"log"
+	"os"
 	"strings"
 	"sync"
 
@@ -54,14 +55,22 @@ another worker, or to itself after a restart.`,
 	return cmd
 }
 
-// unattended runs the apply command without a terminal. Its error is its stderr.
+// unattended runs the apply command without a terminal. Its error is its stderr, and
+// says where it ran, because the usual cause is a missing file.
 func (p program) unattended(ctx context.Context, args []string) error {
 	stderr := &lockedText{}
 	p.Stdin, p.Stdout, p.Stderr = strings.NewReader(""), io.Discard, stderr
-	if err := p.apply(ctx, args); err != nil {
-		return errors.New(cmp.Or(stderr.String(), err.Error()))
+	err := p.apply(ctx, args)
+	if err == nil {
+		return nil
 	}
-	return nil
+	var text string
+	for line := range strings.Lines(cmp.Or(stderr.String(), err.Error()+"\n")) {
+		text += strings.TrimPrefix(line, p.Name+": ") // the client adds its own
+	}
+	host, _ := os.Hostname() // only for people to read
+	dir, _ := os.Getwd()
+	return fmt.Errorf("%sthat worker runs on %s, and looks for the project in %s", text, host, dir)
 }
 
 type lockedText struct {

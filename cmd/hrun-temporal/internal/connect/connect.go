@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"strings"
 	"time"
 
 	"go.temporal.io/sdk/client"
@@ -35,6 +36,9 @@ func Options(address string) (client.Options, error) {
 		return o, fmt.Errorf("cannot read the settings for Temporal: %w", err)
 	}
 	o.HostPort = cmp.Or(address, o.HostPort, client.DefaultHostPort)
+	if strings.HasPrefix(o.HostPort, "http://") || strings.HasPrefix(o.HostPort, "https://") {
+		return o, fmt.Errorf("the address of Temporal must be host:port, such as %s, not the URL %s", client.DefaultHostPort, o.HostPort)
+	}
 	o.Namespace = cmp.Or(o.Namespace, client.DefaultNamespace)
 	o.Logger = log.NewStructuredLogger(slog.New(slog.DiscardHandler))
 	// A worker must be back soon after the server is, or it is replaced.

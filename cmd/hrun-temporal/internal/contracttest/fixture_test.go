@@ -162,7 +162,8 @@ const patient, hasty = time.Minute, 6 * time.Second
 
 func spec(failover time.Duration, queues ...string) journal.Spec {
 	return journal.Spec{
-		ID: rand.Text(), Args: []string{"site.yml", "-e", secret}, Request: remote.Request{Queues: queues, Data: []byte(secret)},
+		ID: rand.Text(), Args: []string{"site.yml", "-e", secret},
+		Request:  remote.Request{Queues: queues, Data: []byte(secret), Secrets: map[string][]byte{"name": []byte(secret)}},
 		Failover: failover, Limits: supervisor.DefaultLimits(),
 	}
 }

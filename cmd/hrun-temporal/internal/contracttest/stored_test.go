@@ -57,6 +57,9 @@ func TestStoredRuns(t *testing.T) {
 		run, err := runs.Attach(f.ctx, &connect.Conn{Client: storedClient{service: storedService{runs: server}}, Key: key, Notify: t.Logf}, "sample")
 		f.must(err)
 		f.expect(f.rest(run), "a:one a:two b:three b:end(the run was canceled while queue b had no worker) a:last a:end(stopped)")
+		if run.Wait(f.ctx) == nil {
+			t.Error("queue b has lost its worker, but the run has ended cleanly")
+		}
 		if string(run.Request.Data) != secret || len(run.Args) != 3 {
 			t.Errorf("the run is %+v", run.Run)
 		}

@@ -44,8 +44,9 @@ type Reader struct {
 	// OnWorker, if set, is called when a queue gets a worker, and with "" when it loses one.
 	OnWorker func(queue, worker string)
 
-	// GaveUp has the reasons so far why the workflow has ended queues without their workers.
-	GaveUp []error
+	// Abandoned has an error for each queue that the workflow has ended after losing its
+	// worker, whose scripts may still be running.
+	Abandoned []error
 
 	run    *Run
 	events events
@@ -157,7 +158,7 @@ func (r *Reader) apply(e *history.HistoryEvent) (err error) {
 	}
 	if e == nil {
 		for _, name := range r.run.Request.Queues {
-			r.end(name, fmt.Sprintf("the workflow of run %s was terminated", r.run.ID))
+			r.end(remote.Page{Queue: name, GaveUp: true, Failure: fmt.Sprintf("the workflow of run %s was terminated", r.run.ID)})
 		}
 	}
 	return nil
@@ -169,8 +170,10 @@ func (r *Reader) started(e *history.WorkflowExecutionStartedEventAttributes) err
 	err := decode(e.Input, &s)
 	for _, q := range s.Queues {
 		if known := r.queues[q.Name]; q.GaveUp != "" && known != nil && !known.ended {
-			r.GaveUp = append(r.GaveUp, errors.New(q.GaveUp))
-			r.end(q.Name, q.GaveUp)
+			if q.Session != (supervisor.Session{}) {
+				r.Abandoned = append(r.Abandoned, errors.New(q.GaveUp))
+			}
+			r.end(remote.Page{Queue: q.Name, GaveUp: true, Failure: q.GaveUp})
 		}
 	}
 	return err
@@ -244,7 +247,7 @@ func (r *Reader) completed(e *history.ActivityTaskCompletedEventAttributes) erro
 		if err != nil {
 			return fmt.Errorf("the end of queue %s was %w", a.queue, err)
 		}
-		r.end(a.queue, string(failure))
+		r.end(remote.Page{Queue: a.queue, Failure: string(failure)})
 	}
 	return nil
 }
@@ -261,9 +264,10 @@ func (r *Reader) notifyWorker(queue, worker string) {
 	}
 }
 
-func (r *Reader) end(name, failure string) {
-	if q := r.queues[name]; q != nil && !q.ended {
+func (r *Reader) end(last remote.Page) {
+	if q := r.queues[last.Queue]; q != nil && !q.ended {
 		q.ended, q.data = true, nil
-		r.pages = append(r.pages, remote.Page{Queue: name, Last: true, Failure: failure, Canceled: r.canceled})
+		last.Last, last.Canceled = true, r.canceled
+		r.pages = append(r.pages, last)
 	}
 }

@@ -23,6 +23,7 @@ import (
 	"go.temporal.io/sdk/converter"
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/connect"
+	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/seal"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
 	"github.com/hrun-dev/hrun/internal/remote"
 )
@@ -52,6 +53,8 @@ type request struct {
 	Args   []string  `json:"args"`
 	Queues []string  `json:"queues"`
 	Data   []byte    `json:"data"`
+
+	Secrets map[string][]byte `json:"secrets,omitempty"`
 }
 
 // Spec describes a run to start.
@@ -66,7 +69,7 @@ type Spec struct {
 
 // Start starts a run. Its ID must be new, unless it replaces another.
 func Start(ctx context.Context, conn *connect.Conn, spec Spec) (*Run, error) {
-	r := request{rand.Text(), time.Now().UTC(), spec.Args, spec.Request.Queues, spec.Request.Data}
+	r := request{rand.Text(), time.Now().UTC(), spec.Args, spec.Request.Queues, spec.Request.Data, spec.Request.Secrets}
 	text, err := json.Marshal(r)
 	if err != nil {
 		return nil, err
@@ -88,7 +91,9 @@ func Start(ctx context.Context, conn *connect.Conn, spec Spec) (*Run, error) {
 		WorkflowTaskTimeout: min(max(spec.Failover/3, 3*time.Second), 10*time.Second), // no page shows while a dead worker has the task
 	}, supervisor.WorkflowType, state)
 	if is[*serviceerror.WorkflowExecutionAlreadyStarted](err) {
-		return nil, fmt.Errorf("run %s already exists", spec.ID)
+		return nil, fmt.Errorf("run %s already exists; attach to it, or choose another --id", spec.ID)
+	} else if is[*serviceerror.Unavailable](err) || is[*serviceerror.DeadlineExceeded](err) || errors.Is(err, context.DeadlineExceeded) {
+		return nil, fmt.Errorf("the server has not confirmed the start of run %s: %w; %w", spec.ID, err, remote.ErrUnobserved)
 	} else if err != nil {
 		return nil, fmt.Errorf("cannot start run %s: %w", spec.ID, err)
 	}
@@ -104,7 +109,7 @@ func (e *UnreadableError) Unwrap() error { return e.error }
 func Open(ctx context.Context, conn *connect.Conn, id, runID string) (*Run, error) {
 	started, err := startOf(ctx, conn, id, runID)
 	if is[*serviceerror.NotFound](err) {
-		return nil, &UnreadableError{fmt.Errorf("there is no run %s in namespace %s", id, conn.Namespace)}
+		return nil, &UnreadableError{fmt.Errorf("run %s not found in namespace %s; the runs command lists the latest", id, conn.Namespace)}
 	}
 	first := started.GetFirstExecutionRunId()
 	if started.GetContinuedExecutionRunId() != "" {
@@ -124,7 +129,7 @@ func Open(ctx context.Context, conn *connect.Conn, id, runID string) (*Run, erro
 
 func newRun(conn *connect.Conn, id, first string, s supervisor.State, r request) *Run {
 	return &Run{
-		ID: id, First: first, Args: r.Args, Request: remote.Request{Queues: r.Queues, Data: r.Data}, Started: r.Time, Failover: s.Failover,
+		ID: id, First: first, Args: r.Args, Request: remote.Request{Queues: r.Queues, Data: r.Data, Secrets: r.Secrets}, Started: r.Time, Failover: s.Failover,
 		conn: conn, limits: s.Limits, salt: r.Salt,
 	}
 }
@@ -154,6 +159,9 @@ func openRequest(conn *connect.Conn, id string, started *history.WorkflowExecuti
 	}
 	text, err := conn.Key.Open(requestLabel(id), s.Request)
 	if err != nil {
+		if errors.Is(err, seal.ErrKey) {
+			err = fmt.Errorf("%w; clients and workers need the same key", err)
+		}
 		return s, r, fmt.Errorf("it was %w", err)
 	}
 	return s, r, json.Unmarshal(text, &r)

@@ -16,7 +16,7 @@ const maxPiece = 256 << 10
 // The reasons why a writer stops in a run that is intact.
 var (
 	ErrReplaced = errors.New("another worker has taken over")
-	ErrEnded    = errors.New("the run no longer waits for this queue")
+	ErrEnded    = errors.New("the run has ended for this queue")
 )
 
 // Writer implements [remote.Journal] for one session. It reads ahead of Next, because only

@@ -37,7 +37,7 @@ func Start(ctx context.Context, conn *connect.Conn, spec journal.Spec) (*Run, er
 	if err := checkWorkers(ctx, conn, spec); err != nil {
 		return nil, err
 	}
-	// A run whose start was interrupted might go on with nobody knowing of it.
+	// An interrupted request might start a run without the user being told.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 30*time.Second)
 	defer cancel()
 	started, err := journal.Start(ctx, conn, spec)
@@ -104,8 +104,8 @@ func (r *Run) note(queue, worker string) {
 	}
 }
 
-// assist executes workflows in this process. If all workers are dead, nobody else gives up
-// on their queues.
+// assist executes workflows in this process. If all workers are dead, no other process can
+// give up on their queues.
 func (r *Run) assist() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -133,11 +133,11 @@ func (r *Run) Cancel(ctx context.Context) error {
 	return nil
 }
 
-// Wait skips to the end of the journal. It fails if a queue has ended without its worker.
+// Wait skips to the end of the journal. It fails if a queue has ended after losing its worker.
 func (r *Run) Wait(ctx context.Context) error {
 	for {
 		if _, err := r.Next(ctx); err == io.EOF {
-			return errors.Join(r.reader.GaveUp...)
+			return errors.Join(r.reader.Abandoned...)
 		} else if err != nil {
 			return err
 		}

@@ -8,6 +8,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"strings"
 
@@ -30,8 +31,10 @@ func Generate(path string) error {
 	secret := make([]byte, chacha20poly1305.KeySize)
 	rand.Read(secret)
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return err
+	if errors.Is(err, fs.ErrExist) {
+		return fmt.Errorf("%s already exists; remove it first if no run needs its key", path)
+	} else if err != nil {
+		return fmt.Errorf("cannot create the key file: %w", err)
 	}
 	_, err = fmt.Fprintln(f, keyPrefix+base64.RawURLEncoding.EncodeToString(secret))
 	if err = errors.Join(err, f.Close()); err != nil {
@@ -45,7 +48,7 @@ func Generate(path string) error {
 func Load(path string) (*Key, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("cannot read the key file: %w", err)
 	}
 	encoded, ok := strings.CutPrefix(strings.TrimSpace(strings.TrimPrefix(string(text), "\ufeff")), keyPrefix)
 	secret, undecodable := base64.RawURLEncoding.DecodeString(encoded)

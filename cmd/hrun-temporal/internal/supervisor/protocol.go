@@ -47,7 +47,7 @@ type Queue struct {
 	Session Session `json:"session,omitzero"`
 	Claims  int     `json:"claims,omitempty"`
 	Misses  int     `json:"misses,omitempty"` // activities in a row that no worker has picked up
-	Lost    bool    `json:"lost,omitempty"`   // the session's worker is no longer waited for
+	Lost    bool    `json:"lost,omitempty"`   // the session's worker is presumed dead
 	Ended   bool    `json:"ended,omitempty"`
 	Failed  bool    `json:"failed,omitempty"`
 	GaveUp  string  `json:"gave_up,omitempty"` // why the workflow has ended the queue itself

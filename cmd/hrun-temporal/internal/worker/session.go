@@ -46,7 +46,7 @@ func (s *session) work(apply Apply, notify func(string, ...any)) {
 	}
 	failure, outcome := "", "finished"
 	if err != nil {
-		failure, outcome = err.Error(), "failed" // the text is for the client, which has the key
+		failure, outcome = err.Error(), "failed; the attach command shows why" // the text is only for those who have the key
 	}
 	if len(failure) > maxFailure {
 		failure = failure[:maxFailure] + "...\n"

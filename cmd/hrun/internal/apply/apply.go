@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/cmd/internal/helptext"
 	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -60,16 +61,7 @@ func command(compiles bool, f *applyFlags) *cobra.Command {
 		Long: `Bring the hosts of an inventory to the state that the recipes describe. Run
 "hrun recipes" to list the recipes.` + own + `
 
-A name that ends in .yml or .yaml is an Ansible playbook, and so is
-NAMESPACE.COLLECTION.NAME. Playbooks need no inventory to run on localhost.
-
---check prints what would change, and changes nothing. --assert-idempotent
-follows a run that made changes with a check, which must find nothing to do;
-the recap counts anything that it finds as planned. That includes a command
-that runs every time.
-
-If a recipe would destroy data, apply asks for confirmation before it starts.
-Without a terminal, you must pass --yes.
+` + helptext.Apply + `
 
 Given a file from "hrun plan -o", apply runs that plan with its original
 inventory and parameters. It checks all hosts first, and changes nothing if

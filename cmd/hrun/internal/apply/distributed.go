@@ -18,7 +18,7 @@ import (
 // applyDistributed is the command for the client or a worker of a distributed run.
 func applyDistributed(ctx context.Context, in *invocation.Invocation, f *applyFlags, args []string, given *pflag.FlagSet) error {
 	if c := remote.ClientOf(ctx); c != nil && c.Attached != nil {
-		return unlessDetached(attach(ctx, in, f))
+		return clientError(attach(ctx, in, f))
 	}
 	if file, err := planAmong(args); err != nil {
 		return err
@@ -30,23 +30,31 @@ func applyDistributed(ctx context.Context, in *invocation.Invocation, f *applyFl
 			return cmderr.Usagef("--%s cannot be used with workers, which have no terminal", prompts)
 		}
 	}
-	err := applyRecipes(ctx, in, f, args)
+	err := applyRecipes(f.inventory.ShareSecrets(ctx), in, f, args)
 	if f.assertIdempotent && errors.Is(err, remote.ErrDetached) {
-		return errors.New("detached from the run, so --assert-idempotent has not checked it")
+		return errors.Join(errors.New("detached from the run, so --assert-idempotent has not checked it"), remote.ErrUnobserved)
 	}
-	return unlessDetached(err)
+	return clientError(err)
 }
 
-func unlessDetached(err error) error {
+// clientError returns nil after detaching. It adds the hints that the report has not shown,
+// because their errors belong to no host.
+func clientError(err error) error {
 	if errors.Is(err, remote.ErrDetached) {
 		return nil
+	}
+	for _, e := range cmderr.Flatten(err) {
+		if hint := runner.Hint(e); hint != "" && runner.ExitCode(e) == 1 && !cmderr.Reported(e) {
+			return errors.Join(err, errors.New("hint: "+hint))
+		}
 	}
 	return err
 }
 
 // attach shows a run that was started earlier, perhaps on another machine.
 func attach(ctx context.Context, in *invocation.Invocation, f *applyFlags) (err error) {
-	out := &output.Display{WithName: in.WithName, Open: func() output.Reporter { return f.output.Reporter(ctx, in, human.Options{Diff: f.diff}) }}
+	out := &output.Display{WithName: in.WithName, Observe: in.Observe}
+	out.Open = func() output.Reporter { return f.output.Reporter(ctx, in, human.Options{Diff: f.diff}) }
 	if f.output.Reports() {
 		if out.Also, err = f.output.Record(ctx, in, recording.Options{Check: f.check, Diff: f.diff}); err != nil {
 			return err

@@ -42,7 +42,10 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 	if err != nil {
 		return nil, err
 	}
-	w := &work{inv: inv, names: compiled, out: &output.Display{WithName: in.WithName}}
+	if remote.ClientOf(ctx) != nil && !f.listing() && f.inventory.MayPrompt() {
+		return nil, cmderr.Usagef("workers cannot prompt for a vault password; use --vault-password-file, with a file that each worker has")
+	}
+	w := &work{inv: inv, names: compiled, out: &output.Display{WithName: in.WithName, Observe: in.Observe}}
 	o.Limit, o.Tries, o.Serial, o.MaxFail = f.limit, 1+int(f.retries), f.serial.Batches, f.maxFail.Size
 	o.LockWait, o.FactTimeout, o.TaskTimeout = f.lockWait, f.factTimeout, cmp.Or(f.taskTimeout, -1)
 	o.Filter, o.AllowDestroy, o.Confirm = f.filter, f.yes, confirm(in, w.out)

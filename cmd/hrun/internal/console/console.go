@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"golang.org/x/term"
@@ -20,6 +21,8 @@ type Console struct {
 	Name           string // what users type to get hrun's commands
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer
+
+	Commands []string // those of hrun's that the program has; nil means all
 
 	WarningPrefix, ErrorPrefix string // empty means "warning: ", and the name
 
@@ -67,13 +70,14 @@ func (c *Console) Flush() {
 
 var commandInText = lazyregexp.New(`\bhrun\s(apply|certificate|doc|exec|facts|init|inventory|log|plan|recipes|secret|ssh|vault)\b`)
 
-// WithName puts the program's name into the commands that a text suggests.
+// WithName puts the program's name into the commands that a text suggests, if it has them.
 func (c *Console) WithName(text string) string {
 	var b strings.Builder
 	done := 0
 	for _, at := range commandInText().FindAllStringIndex(text, -1) {
 		end := at[0] + len("hrun")
-		if !strings.HasSuffix(text[:end], c.Name) { // a name such as my-hrun is already there
+		has := c.Commands == nil || slices.Contains(c.Commands, text[end+1:at[1]])
+		if has && !strings.HasSuffix(text[:end], c.Name) { // a name such as my-hrun is already there
 			b.WriteString(text[done:at[0]] + c.Name)
 			done = end
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/console"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/handover"
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
@@ -42,6 +43,9 @@ type Inventory struct {
 	answers passwords         // set by AskAsAnsible
 
 	readVault func() ([]inventory.Password, error) // set by Load; reads them only once
+
+	shared *handover.Ledger     // set by ShareSecrets
+	loaded *inventory.Inventory // set by Load
 }
 
 // Register adds the flags to a command.
@@ -69,8 +73,7 @@ func (f *Inventory) Load(ctx context.Context, in *invocation.Invocation) (*inven
 		Prompt:         func(question string) (string, error) { return in.AskVariable(ctx, question) },
 		VaultPasswords: f.readVault,
 		Secret: func(name string) (string, error) {
-			secret, err := source.Read(ctx, name)
-			return secret.Reveal(), err
+			return f.readSecret(ctx, source, name)
 		},
 		Warn: in.Warn, Config: *f.config, PlayDirs: f.playDirs(in), Extra: f.Extra, User: f.given("user"),
 	}
@@ -85,6 +88,7 @@ func (f *Inventory) Load(ctx context.Context, in *invocation.Invocation) (*inven
 		}
 	}
 	in.Accept(func(name warning.Name) bool { return warning.Accepted(name, inv.Hosts()...) })
+	f.loaded = inv
 	return inv, nil
 }
 

@@ -6,11 +6,13 @@ import (
 	"context"
 	"io"
 	"strings"
+	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/console"
+	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner"
@@ -50,6 +52,7 @@ type Invocation struct {
 
 	person  *secrets.Person // prompts for the identity's passphrase; may be nil
 	started bool
+	changed atomic.Bool
 	words   []string // of the command line, after the name
 	atExit  func(error, func(error) int) error
 }
@@ -57,6 +60,9 @@ type Invocation struct {
 // New returns an invocation with the streams of the command. Its prompts end with ctx.
 func New(ctx context.Context, config Config, cmd *cobra.Command) *Invocation {
 	c := &console.Console{Name: config.Name, Stdin: cmd.InOrStdin(), Stdout: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr()}
+	if remote.ClientOf(ctx) != nil || remote.WorkerOf(ctx) != nil {
+		c.Commands = []string{"apply", "recipes"}
+	}
 	return &Invocation{Console: c, Config: config, person: &secrets.Person{
 		Ask:  func(question string) (string, error) { return c.AskPassphrase(ctx, question) },
 		Tell: func(message string) { _ = c.Note("%s", message) },

@@ -12,6 +12,7 @@ type Display struct {
 	Open     func() Reporter
 	WithName func(hint string) string // puts the program's name into a hint
 	Also     report.Reporter          // gets every event too; may be nil
+	Observe  func(report.Event)       // likewise
 
 	mu  sync.Mutex
 	out Reporter
@@ -30,6 +31,9 @@ func (d *Display) Report(e report.Event) {
 		d.out = d.Open()
 	}
 	e.Hint = d.WithName(e.Hint)
+	if d.Observe != nil {
+		d.Observe(e)
+	}
 	if d.Also != nil {
 		d.Also.Report(e) // first, since a terminal may block
 	}
