@@ -34,8 +34,7 @@ func (e *afterChanges) Unwrap() []error { return []error{e.error} }
 // [cmderr.ExitCodes] documents the result.
 func exitStatus(err error) int {
 	status := statusOfCause(err)
-	deniesChanges := status == 1 || status == 5 || status == 64
-	if deniesChanges && cmderr.Is[*afterChanges](err) {
+	if status == 1 && cmderr.Is[*afterChanges](err) { // 1 promises that nothing was changed
 		return 2
 	}
 	return status

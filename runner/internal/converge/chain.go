@@ -145,12 +145,16 @@ func (c *chain) interrupted(ctx context.Context, err error) error {
 // there is any. The host had the whole chain, so it may have run although no output arrived.
 // If hrun has killed the shell, it has seen which of a flow's later commands have started.
 func (c *chain) abandon(killed bool) (some bool) {
+	why := errMayHaveRun
+	if killed {
+		why = errInterrupted
+	}
 	for _, p := range c.plans {
 		if p.change.Always && !p.item.reported && !(killed && p.item.early) {
-			p.item.lastErr, some = errMayHaveRun, true
+			p.item.lastErr, some = why, true
 		}
 	}
-	if it := c.host.applying.Load(); it != nil && it.lastErr == errMayHaveRun {
+	if it := c.host.applying.Load(); it != nil && it.lastErr == why {
 		c.host.applying.Store(nil)
 	}
 	return some

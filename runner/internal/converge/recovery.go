@@ -266,11 +266,12 @@ func announce(ctx context.Context, plans []plan, links []session.Link) error {
 	if owner.recovered() { // these are still open
 		progress.Intents = slices.Collect(maps.Values(owner.mirror.past.Intents))
 	}
+	target := plans[0].item.host
+	listed, _ := owner.fleet.peers.Lookup(target.Name)
+	account := journal.AccountOf(target.inventory, listed)
 	for i, l := range links {
 		if !l.Change.Empty() {
-			progress.Intents = append(progress.Intents, journal.Intent{
-				Key: plans[i].item.journalKey(), Seen: l.Seen, Reboots: l.Change.Reboots, Account: journal.AccountOf(plans[i].item.host.inventory),
-			})
+			progress.Intents = append(progress.Intents, journal.Intent{Key: plans[i].item.journalKey(), Seen: l.Seen, Reboots: l.Change.Reboots, Account: account})
 		}
 	}
 	log := owner.fleet.peers.Log

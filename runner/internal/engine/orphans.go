@@ -44,16 +44,19 @@ func (r *run) stopOrphans(ctx context.Context) error {
 // evict takes the lock of an account, which kills the shells of earlier workers there.
 func (r *run) evict(ctx context.Context, a journal.Account) error {
 	in, known := r.engine.share.peers.Lookup(a.Host)
-	if h := r.fleet.Lookup(a.Host); h != nil {
+	if h := r.fleet.Lookup(a.Host); !known && h != nil {
 		in = h.Login()
-	} else if !known {
+	} else if !known && a.Machine == "" {
 		return errors.New("the host is not in the inventory")
 	}
-	s := r.sessions.Session(a.Of(in))
+	in, err := a.Of(in)
+	if err != nil {
+		return err
+	}
+	s := r.sessions.Session(in)
 	defer s.Close()
-	s.SetLock(session.Lock{Take: true, Scope: in.Connection.Scope})
-	err := s.Connect(ctx, 1)
-	if err == nil {
+	s.SetLock(session.Lock{Take: true, Scope: a.Scope})
+	if err = s.Connect(ctx, 1); err == nil {
 		err = s.Do(ctx, session.Batch{}, func(session.Result) {})
 	}
 	if fault.Is[*fault.LockedError](err) { // by another run, so those shells are gone

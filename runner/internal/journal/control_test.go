@@ -76,7 +76,7 @@ func TestCancelStopsTheScripts(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { l.await("started"); cancel() }()
 	got := l.run(e.Client(ctx), s)
-	if !slices.Contains(got.Errors, "context canceled") || got.Counts["b1"].Failed != 1 {
+	if !slices.Contains(got.Errors, "context canceled") || got.Counts["b1"].Failed != 1 || !got.mentions("command hold failed interrupted") {
 		t.Errorf("got %+v", got)
 	}
 	l.write("", "go")

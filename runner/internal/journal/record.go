@@ -13,7 +13,6 @@ package journal
 import (
 	"time"
 
-	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -134,28 +133,6 @@ type Intent struct {
 	Seen    string // the output of the probe that it was planned from
 	Reboots time.Duration
 	Account Account
-}
-
-// Account is where a script runs. It has no credentials, since each worker has its own.
-type Account struct {
-	Host, Address, User, State string
-	Port                       int
-	Become                     inventory.Become
-}
-
-// AccountOf returns the account that a host connects to.
-func AccountOf(h inventory.Host) Account {
-	c := h.Connection
-	c.Become.Password = ""
-	return Account{Host: h.Name, Address: c.Address, Port: c.Port, User: c.User, State: c.State, Become: c.Become}
-}
-
-// Of returns the host, with its own credentials, as it connects to the account.
-func (a Account) Of(h inventory.Host) inventory.Host {
-	c := &h.Connection
-	a.Become.Password = c.Become.Password
-	c.Address, c.Port, c.User, c.State, c.Become = a.Address, a.Port, a.User, a.State, a.Become
-	return h
 }
 
 // Call is what the engine has answered when a flow has called it.

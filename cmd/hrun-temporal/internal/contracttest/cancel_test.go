@@ -18,6 +18,7 @@ func cancel(f *fixture) {
 		f.Errorf("the workflow is %s", status)
 	}
 	f.must(run.Cancel(f.ctx))
+	f.must(run.Wait(f.ctx))
 }
 
 // A run can be canceled when all of its workers are dead.
@@ -35,6 +36,22 @@ func abandon(f *fixture) {
 	}
 	only.plug(true)
 	receive(f, late)
+}
+
+// A successor that is canceled before it has joined the run stops no scripts.
+func cancelTakeover(f *fixture) {
+	late := make(chan error, 2)
+	first := f.serve("a", waits("one", late))
+	run := f.start(spec(patient, "a"))
+	f.next(run)
+	first.stop()
+	f.serve("a", waits("two", late))
+	f.next(run)
+	f.must(run.Cancel(f.ctx))
+	const why = "scripts may still be running in queue a, because the worker that took it over has failed: context canceled"
+	if err := run.Wait(f.ctx); err == nil || err.Error() != why {
+		f.Errorf("got %v", err)
+	}
 }
 
 // Nothing can be running in a queue that has never had a worker.

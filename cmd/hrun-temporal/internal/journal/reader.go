@@ -44,8 +44,8 @@ type Reader struct {
 	// OnWorker, if set, is called when a queue gets a worker, and with "" when it loses one.
 	OnWorker func(queue, worker string)
 
-	// Abandoned has an error for each queue that the workflow has ended after losing its
-	// worker, whose scripts may still be running.
+	// Abandoned has an error for each queue whose lost worker may have left scripts running:
+	// it has had no successor, or that one has failed.
 	Abandoned []error
 
 	run    *Run
@@ -66,6 +66,7 @@ type queue struct {
 	last    piece  // the latest that counted
 	data    []byte // of an incomplete page
 	ended   bool
+	resumed bool // the session is not its first
 }
 
 type activity struct{ name, queue string }
@@ -235,7 +236,7 @@ func (r *Reader) completed(e *history.ActivityTaskCompletedEventAttributes) erro
 			return err
 		}
 		if q := r.queues[a.queue]; session != q.session {
-			*q = queue{session: session, ended: q.ended}
+			*q = queue{session: session, ended: q.ended, resumed: q.session != supervisor.Session{}}
 		}
 		r.notifyWorker(a.queue, session.Worker)
 	case supervisor.HoldActivity:
@@ -246,6 +247,9 @@ func (r *Reader) completed(e *history.ActivityTaskCompletedEventAttributes) erro
 		failure, err := r.run.conn.Key.Open(r.run.endLabel(a.queue), end.Failure)
 		if err != nil {
 			return fmt.Errorf("the end of queue %s was %w", a.queue, err)
+		}
+		if end.Failed && r.queues[a.queue].resumed {
+			r.Abandoned = append(r.Abandoned, fmt.Errorf("scripts may still be running in queue %s, because the worker that took it over has failed: %s", a.queue, failure))
 		}
 		r.end(remote.Page{Queue: a.queue, Failure: string(failure)})
 	}
