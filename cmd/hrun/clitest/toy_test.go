@@ -32,6 +32,7 @@ type toy struct {
 	Confirm  string        // what the files destroy; empty for nothing
 	Colour   string        // name of a file whose line is a fact, and put into another file; empty for none
 	Machine  string        // name of a host that a stage makes, and that has the files; empty for none
+	Late     bool          // a destructive stage that is only known after a change
 	Coloured bool          // a stage that destroys that colour, where it is known
 	Survey   bool          // the files are only looked at
 	After    []toyFile     // to have in a stage that only looks, after the others
@@ -120,6 +121,19 @@ func (t toy) Build(p *recipes.Play) error {
 			}
 			return nil
 		})).SetReadOnly(true)
+	}
+	if t.Late {
+		var first recipes.Step
+		p.Stage("first", hosts[:1], recipes.RoleFunc(func(h *recipes.Host) error {
+			first = h.Task(line{path: t.Dir + "/first", text: "first"})
+			return nil
+		}))
+		if _, known := p.Result(first); known {
+			p.Stage("late", hosts[:1], recipes.RoleFunc(func(h *recipes.Host) error {
+				h.Do(line{path: t.Dir + "/late", text: "late"})
+				return nil
+			})).Confirm = "removes the rest"
+		}
 	}
 	if !t.Coloured {
 		return nil

@@ -116,7 +116,7 @@ func (d withinQueues) Dial(ctx context.Context, h inventory.Host) (transport.Con
 	switch queue, err := spread.Queue(h); {
 	case err != nil:
 		return nil, err
-	case queue != "" && !slices.Contains(d.queues, queue):
+	case queue != "" && !slices.Contains(d.queues, queue) && !isLocalhost(h):
 		return nil, fmt.Errorf("it is in task queue %s, which had no host when the run started", queue)
 	}
 	return d.Dialer.Dial(ctx, h)
@@ -130,9 +130,15 @@ func (d withinQueues) Route(ctx context.Context, h inventory.Host) transport.Rou
 // control node. The first queue has those, and the hosts that it will fail for lack of their queue.
 func QueueOf(h inventory.Host, queues []string) (queue string, controlNode bool) {
 	queue, err := spread.Queue(h)
-	localhost := roster.IsLocal(h.Name) && h.Connection.Kind == inventory.Local // it inherits the queue of the group all
+	localhost := isLocalhost(h)
 	if !slices.Contains(queues, queue) {
 		return queues[0], (queue == "" || localhost) && err == nil
 	}
 	return queue, localhost
+}
+
+// isLocalhost reports whether the host is the worker itself, although it may inherit a queue
+// from the group all.
+func isLocalhost(h inventory.Host) bool {
+	return roster.IsLocal(h.Name) && h.Connection.Kind == inventory.Local
 }
