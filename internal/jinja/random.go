@@ -3,6 +3,7 @@ package jinja
 import (
 	"cmp"
 	"math/big"
+	"slices"
 	"strconv"
 
 	"github.com/hrun-dev/hrun/internal/jinja/pyrandom"
@@ -14,6 +15,13 @@ func draw[T any](c *call, name string, seed any, f func(*pyrandom.Generator) T) 
 		return f(generatorFor(seed))
 	}
 	return recorded(c, name, func() (T, error) { return f(&pyrandom.Generator{}), nil })
+}
+
+// recordsItems reports whether a draw from a list is recorded as items instead of positions. That
+// holds even if the list has changed by the time of a replay, as a list of hosts may. Only
+// strings are sure to come back as they were.
+func recordsItems(c *call, seed any, all []any) bool {
+	return seed == nil && c.env.Record != nil && !slices.ContainsFunc(all, func(item any) bool { return !is[string](plain(item)) })
 }
 
 func generatorFor(seed any) *pyrandom.Generator {
@@ -40,6 +48,9 @@ func randomFilter(v any, c *call) any {
 	if len(all) == 0 || start != 0 || step != 0 {
 		panic(failf("expected a number, or a list with items and no start or step"))
 	}
+	if recordsItems(c, seed, all) {
+		return draw(c, "random item", nil, func(g *pyrandom.Generator) []any { return []any{all[g.Below(int64(len(all)))]} })[0]
+	}
 	return all[below(int64(len(all)))]
 }
 
@@ -52,6 +63,13 @@ func shuffleFilter(v any, c *call) any {
 		return v
 	}
 	all := items(v)
+	if recordsItems(c, seed, all) {
+		return draw(c, "shuffled items", nil, func(g *pyrandom.Generator) []any {
+			shuffled := append([]any{}, all...)
+			g.Shuffle(shuffled)
+			return shuffled
+		})
+	}
 	order := draw(c, "shuffle "+strconv.Itoa(len(all)), seed, func(g *pyrandom.Generator) []any {
 		order := make([]any, len(all))
 		for i := range order {

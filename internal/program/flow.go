@@ -125,8 +125,9 @@ type Driver interface {
 
 	// Record calls compute for a value that may differ the next time, and stores it. While a
 	// worker that takes over replays the flow, it returns the stored value instead. The values
-	// of one ID come back in the order in which they were stored. Nil is not stored.
-	Record(id string, compute func() []byte) (value []byte, replayed bool, _ error)
+	// of one ID come back in the order in which they were stored. Nil is not stored. If a
+	// replay lacks the value, the run ends, unless it is optional; then it is replayed as nil.
+	Record(id string, optional bool, compute func() []byte) (value []byte, replayed bool, _ error)
 
 	Warn(warning string)
 	Conceal(secret string)

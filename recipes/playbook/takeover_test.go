@@ -1,6 +1,7 @@
 package playbook_test
 
 import (
+	"crypto/rand"
 	"os"
 	"path/filepath"
 	"strings"
@@ -30,6 +31,15 @@ func (f *fleet) takeOver(file string, meanwhile ...func()) (string, error) {
 		f.Fatalf("no worker has died:\n%s\n%v", got, err)
 	}
 	return got, err
+}
+
+// mover returns a function after which new workers have their playbook in the checkout "moved".
+func (f *fleet) mover() func() {
+	moved, recipe := filepath.Join(f.dir, "moved"), f.recipe
+	if err := os.CopyFS(moved, os.DirFS(filepath.Join(f.dir, "b"))); err != nil {
+		f.Fatal(err)
+	}
+	return func() { f.recipe = func(string) recipes.Recipe { return recipe(moved) } }
 }
 
 func TestTakeoverRunsNoLookupAgain(t *testing.T) {
@@ -88,11 +98,8 @@ func TestTakeoverFindsFilesInItsOwnCheckout(t *testing.T) {
   - set_fact: {first: "{{ lookup('first_found', playbook_dir ~ '/files/one') }}", tree: "{{ query('filetree', 'files') }}"}
   - copy: {content: x, dest: "{{ dir }}/late"}
   - copy: {content: "{{ first }} {{ tree[0].src }}", dest: "{{ dir }}/paths"}`)})
-	moved, recipe := filepath.Join(f.dir, "moved"), f.recipe
-	if err := os.CopyFS(moved, os.DirFS(filepath.Join(f.dir, "b"))); err != nil {
-		t.Fatal(err)
-	}
-	got, err := f.takeOver("late", func() { f.recipe = func(string) recipes.Recipe { return recipe(moved) } })
+	moved := filepath.Join(f.dir, "moved")
+	got, err := f.takeOver("late", f.mover())
 	if paths := f.read("hosts.d/b1/paths"); err != nil || paths != moved+"/files/one "+moved+"/files/one" {
 		t.Errorf("the paths are %q\n%s\n%v", paths, got, err)
 	}
@@ -128,7 +135,7 @@ func TestTakeoverLetsCreatesAndRemovesDecide(t *testing.T) {
 		"removed":               {removed, finished, "ran", ""},
 		"cut short":             {cutShort, finished, "ran ran", ""},
 		"cut short, registered": {cutShort + ", register: r", "shell=changed, saw said=ok, restart=changed;", "ran ran", ""},
-		"created, registered":   {done + ", register: r, ignore_errors: true", failed, "ran", "exit status and output are not known"},
+		"created, registered":   {done + ", register: r, ignore_errors: true", failed, "ran", "may not have finished"},
 		"created, judged":       {done + ", failed_when: _task.result.stdout != ''", failed, "ran", "exit status and output are not known"},
 		"no guard":              {`shell: "echo ran >>{{ dir }}/log"`, failed, "ran", "lost during a command"},
 	} {
@@ -144,6 +151,86 @@ func TestTakeoverLetsCreatesAndRemovesDecide(t *testing.T) {
 			got, err := f.takeOver("log")
 			if log := f.read("hosts.d/b1/log"); !strings.Contains(got, c.want) || log != c.log || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
 				t.Errorf("the log is %q\n%s\n%v", log, got, err)
+			}
+		})
+	}
+}
+
+func TestTakeoverOfAGuardedCommandBetweenOthers(t *testing.T) {
+	f := newFleet(t, map[string]string{"site.yml": site(`
+- hosts: b1
+  tasks:
+  - {name: guarded, shell: "echo first >>{{ dir }}/order", args: {creates: "{{ dir }}/made"}}
+  - {name: before, shell: "echo before >>{{ dir }}/order"}
+  - {name: cut short, shell: "test -s log && touch made; echo ran >>log", args: {chdir: "{{ dir }}", creates: made}}
+  - {name: after, shell: "echo after >>{{ dir }}/order"}`)})
+	got, err := f.takeOver("log")
+	if order, log := f.read("hosts.d/b1/order"), f.read("hosts.d/b1/log"); err != nil || order != "first before after" || log != "ran ran" {
+		t.Errorf("the order is %q, and the log %q\n%s\n%v", order, log, got, err)
+	}
+}
+
+func TestTheJournalHasALargeAnswerOnce(t *testing.T) {
+	var big strings.Builder
+	for big.Len() < 50_000 {
+		big.WriteString(rand.Text()) // which does not compress well
+	}
+	f := newFleet(t, map[string]string{"files/big": big.String(), "site.yml": site(`
+- hosts: b1
+  vars: {big: "{{ lookup('file', 'big') }}"}
+  tasks:
+  - {debug: , loop: "{{ range(40) }}", when: big == ''}
+  - set_fact: {kept: "{{ big }}"}
+  - copy: {content: x, dest: "{{ dir }}/late"}
+  - copy: {content: "{{ kept == big }}", dest: "{{ dir }}/same"}`)})
+	got, err := f.takeOver("late")
+	size := 0
+	for _, page := range f.run.Pages() {
+		size += len(page.Data)
+	}
+	if same := f.read("hosts.d/b1/same"); err != nil || same != "True" || size > 4*big.Len() {
+		t.Errorf("the journal has %d bytes, and the comparison is %q\n%s\n%v", size, same, got, err)
+	}
+}
+
+// The list stands for one such as ansible_play_hosts, which a replay may see at another moment.
+func TestTakeoverKeepsAChoiceFromAListThatHasChanged(t *testing.T) {
+	f := newFleet(t, map[string]string{"site.yml": site(`
+- hosts: b1
+  vars: {names: "{{ range(30 if (dir ~ '/late') is file else 20) | map('string') | list }}"}
+  tasks:
+  - set_fact: {chosen: "{{ names | random }} {{ names | shuffle | join(',') }} {{ lookup('random_choice', *names) }}"}
+  - copy: {content: "{{ chosen }}", dest: "{{ dir }}/before"}
+  - copy: {content: x, dest: "{{ dir }}/late"}
+  - copy: {content: "{{ chosen }}", dest: "{{ dir }}/after"}`)})
+	got, err := f.takeOver("late")
+	if before, after := f.read("hosts.d/b1/before"), f.read("hosts.d/b1/after"); err != nil || before != after {
+		t.Errorf("before %q, after %q\n%s\n%v", before, after, got, err)
+	}
+}
+
+func TestTakeoverRepeatsOnlyHarmlessLookupsWhoseTermsHaveMoved(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ lookup, want, calls, err string }{
+		"file":             {"'file', path ~ '/text'", "text", "", ""},
+		"pipe":             {"'pipe', 'echo call >>' ~ dir ~ '/calls; echo ' ~ path", "", "call", "cannot be resumed"},
+		"pipe in template": {"'template', path ~ '/t.j2'", "", "call", "cannot be resumed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFleet(t, map[string]string{"site.yml": site(`
+- hosts: b1
+  vars: {path: "{{ playbook_dir | dirname }}/{{ playbook_dir | basename | upper }}-shared"}
+  tasks:
+  - set_fact: {got: "{{ lookup(` + c.lookup + `) }}"}
+  - copy: {content: x, dest: "{{ dir }}/late"}
+  - copy: {content: "{{ got }}", dest: "{{ dir }}/after"}`)})
+			for _, dir := range []string{"B-shared", "MOVED-shared"} {
+				f.write(dir+"/text", "text")
+				f.write(dir+"/t.j2", "{{ lookup('pipe', 'echo call >>' ~ dir ~ '/calls') }}")
+			}
+			got, err := f.takeOver("late", f.mover())
+			if after, calls := f.read("hosts.d/b1/after"), f.read("hosts.d/b1/calls"); after != c.want || calls != c.calls || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
+				t.Errorf("after %q, calls %q\n%s\n%v", after, calls, got, err)
 			}
 		})
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/internal/remote/remotetest"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
@@ -24,6 +25,7 @@ type fleet struct {
 	*lab
 	check  bool
 	recipe func(checkout string) recipes.Recipe
+	run    *remotetest.Run // the latest on workers
 }
 
 func newFleet(t *testing.T, files map[string]string) *fleet {
@@ -47,7 +49,7 @@ func newFleet(t *testing.T, files map[string]string) *fleet {
 
 func (f *fleet) runIn(ctx context.Context, checkout string, reporter func(report.Event)) (runner.Result, error) {
 	dir := filepath.Join(f.dir, checkout)
-	inv, err := inventory.Load(filepath.Join(dir, "hosts"))
+	inv, err := inventory.Sources{PlayDirs: []string{dir}}.Load(filepath.Join(dir, "hosts")) // or playbook_dir is this package
 	if err != nil {
 		return runner.Result{}, err
 	}
@@ -73,7 +75,10 @@ func (f *fleet) transcript(engine *remotetest.Engine) (string, error) {
 			_, err := f.runIn(ctx, queue, func(report.Event) {})
 			return err
 		}
-		ctx = engine.Client(ctx)
+		ctx = remote.WithClient(ctx, &remote.Client{Start: func(_ context.Context, req remote.Request) (remote.Run, error) {
+			f.run = engine.Start(req)
+			return f.run.Reader(), nil
+		}})
 		defer engine.Wait()
 	}
 	tasks := map[string][]string{}
@@ -272,6 +277,25 @@ func TestWorkersAgreeOnTheOrderOfNewGroups(t *testing.T) {
 	got, err := f.transcript(&remotetest.Engine{})
 	if err != nil || strings.Count(got, "batch ['b1', 'a1']") != 2 || strings.Count(got, "batch ['b2', 'a2']") != 2 {
 		t.Errorf("%s\n%v", got, err)
+	}
+}
+
+func TestLookupsInHostvarsSeeTheRunOnWorkers(t *testing.T) {
+	f := newFleet(t, map[string]string{
+		"templates/t.j2":     "{{ inventory_hostname }} {{ ansible_check_mode }} {{ playbook_dir is abs }}",
+		"group_vars/all.yml": `rendered: "{{ lookup('template', 't.j2') }}"`,
+		"site.yml":           site("- hosts: b1\n  tasks:\n  - debug: {var: hostvars.b2.rendered}\n  - say: saw {{ hostvars.b2.rendered }}"),
+	})
+	f.agree(&remotetest.Engine{}, "saw b2 False True=ok")
+}
+
+func TestEachWorkerLocksLocalhostInItsCheckout(t *testing.T) {
+	f := newFleet(t, map[string]string{"site.yml": site("- hosts: a1\n  tasks:\n  - {command: date, delegate_to: localhost}")})
+	if got, err := f.transcript(&remotetest.Engine{}); err != nil {
+		t.Fatalf("%s\n%v", got, err)
+	}
+	if _, err := os.Stat(filepath.Join(f.dir, "a/state/lock")); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -83,14 +83,16 @@ func (h *host) do(to *target, ts []tasks.Task) (o module.Outcome, err error) {
 	return o, nil
 }
 
-var errOutputLost = errors.New("the worker was lost during the command; it has had its effect, but its exit status and output are not known, and the playbook needs them")
+const guardSatisfied = "the worker was lost during the command; its creates or removes is satisfied, but it may not have finished"
 
-// withoutOutput accounts for a command that a lost worker has started, and whose guard now finds
-// it done. If the playbook can read the result, the host stops, as for any lost outcome.
+var errOutputLost = errors.New(guardSatisfied + "; its exit status and output are not known, and the playbook needs them")
+
+// withoutOutput accounts for a command that a lost worker has started, and whose guard is now
+// satisfied. If the playbook can read the result, the host stops, as for any lost outcome.
 func (c *call) withoutOutput() error {
 	t := c.task
 	if t.Register == nil && len(t.Until) == 0 && isConstant(t.ChangedWhen) && isConstant(t.FailedWhen) {
-		c.message = "the worker was lost during the command; it has had its effect, but its output is not known"
+		c.message = guardSatisfied
 		return nil
 	}
 	return fatalError{c.driver.Report(program.Verdict{

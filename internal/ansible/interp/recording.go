@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 )
 
@@ -13,8 +14,8 @@ import (
 // takes the same path, and runs no lookup a second time.
 
 // recorded implements [vars.Scope.Record] for the task with that ID.
-func (w *walker) recorded(id, name string, compute func() (any, error)) (v any, failed error) {
-	data, replayed, err := w.driver.Record(id+" "+name, func() []byte {
+func (w *walker) recorded(id, name string, optional bool, compute func() (any, error)) (v any, failed error) {
+	data, replayed, err := w.driver.Record(id+" "+name, optional, func() []byte {
 		if v, failed = compute(); failed != nil && w.ctx.Err() != nil { // it was only interrupted
 			return nil
 		}
@@ -24,6 +25,8 @@ func (w *walker) recorded(id, name string, compute func() (any, error)) (v any, 
 		return nil, fatalError{err}
 	} else if !replayed {
 		return v, failed
+	} else if data == nil && optional {
+		return nil, vars.ErrNotRecorded
 	}
 	kind, m := w.run.open(data)
 	if v, failed = m.answer(); kind != sentValue {

@@ -159,7 +159,9 @@ func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 	if w.ahead != nil {
 		l.Volatile = w.unsure
 	} else if w.onWorker() {
-		l.Record = func(name string, compute func() (any, error)) (any, error) { return w.recorded(sc.id(), name, compute) }
+		l.Record = func(name string, optional bool, compute func() (any, error)) (any, error) {
+			return w.recorded(sc.id(), name, optional, compute)
+		}
 	}
 	if w.tree.Vars != nil {
 		l.Play = append(l.Play, *w.tree.Vars)

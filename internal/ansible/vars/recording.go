@@ -2,41 +2,53 @@ package vars
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/lookup"
 	"github.com/hrun-dev/hrun/internal/jinja"
 )
 
-// recorder returns [Scope.Record], or nil if the view's values are not recorded. Those of
-// connection variables are not, because each worker has its own credentials.
+// ErrNotRecorded says that a replay lacks an optional value; see [Scope.Record].
+var ErrNotRecorded = errors.New("the value has not been recorded")
+
+// recorder returns [Scope.Record] for required values, or nil if the view's values are not
+// recorded. Those of connection variables are not, because each worker has its own credentials.
 func (v *View) recorder() func(string, func() (any, error)) (any, error) {
-	if v.ahead || v.login {
+	record := v.root.scope.Record
+	if record == nil || v.ahead || v.login {
 		return nil
 	}
-	return v.root.scope.Record
+	return func(name string, compute func() (any, error)) (any, error) { return record(name, false, compute) }
 }
 
 // unrecorded returns a view in which to compute a value that is recorded as a whole. A replay
 // skips that, so it must leave no computed variables behind.
 func (v *View) unrecorded() *View {
 	inner := v.fresh()
-	inner.scope.Record = nil
+	inner.root.scope.Record = nil
 	return inner
 }
 
 // recordedLookup runs a lookup, unless its answer has been recorded. The project may have been
-// in another directory then.
+// in another directory then. If the terms differ for another reason, a lookup without effects
+// runs again.
 func (v *View) recordedLookup(q request) ([]any, error) {
 	s := &surroundings{View: v.unrecorded()}
 	dir := s.Dir()
 	terms, _ := jinja.String(q.terms) // first_found accepts undefined terms, which cannot be printed
+	if strings.HasSuffix(q.plugin, "random_choice") {
+		terms = "" // a replay may see another ansible_play_hosts
+	}
 	name := fmt.Sprintf("%s %.8x", q.plugin, sha256.Sum256([]byte(strings.ReplaceAll(terms, dir, ""))))
-	got, err := v.recorder()(name, func() (any, error) {
+	got, err := v.root.scope.Record(name, lookup.Pure(q.plugin) && !q.bridged, func() (any, error) {
 		found, err := s.answer(q)
 		return []any{found, s.concealed, dir}, err
 	})
-	if err != nil {
+	if errors.Is(err, ErrNotRecorded) { // in a view that records, so that a template repeats no effect
+		return (&surroundings{View: v}).answer(q)
+	} else if err != nil {
 		return nil, err
 	}
 	parts := got.([]any)

@@ -34,8 +34,9 @@ type Scope struct {
 
 	// Record is asked for each value from the clock, a random number or a lookup that may differ
 	// the next time. It calls compute, or returns what that has returned for the same name in an
-	// earlier evaluation. It may be nil.
-	Record func(name string, compute func() (any, error)) (any, error)
+	// earlier evaluation. If a replay lacks an optional value, the error is [ErrNotRecorded].
+	// It may be nil.
+	Record func(name string, optional bool, compute func() (any, error)) (any, error)
 }
 
 // View evaluates templates for one task on one host. It computes each variable once, on first
@@ -93,6 +94,10 @@ func (r *Run) View(host string, st State, sc Scope) *View {
 // fresh returns a view of the same variables that has computed nothing yet.
 func (v *View) fresh() *View {
 	c := &View{host: v.host, state: v.state, scope: v.scope, foreign: v.foreign, keywords: v.keywords}
+	if v.foreign { // it takes the variables of the run from the task's own view
+		c.evaluation = v.root.fresh().evaluation
+		return c
+	}
 	c.evaluation = &evaluation{run: v.run, root: c, legacy: v.legacy, quiet: v.quiet, ahead: v.ahead, second: v.second, login: v.login, depth: v.depth, answers: v.answers}
 	return c
 }

@@ -30,9 +30,11 @@ func (d *driver) chainAfter(p plan) *commandChain {
 	return &commandChain{open: !d.Check() && p.chains()}
 }
 
-// chains reports whether the plan is a command whose exit status is all that matters.
+// chains reports whether the plan is a command whose exit status is all that matters. A guarded one
+// runs alone on a worker: a takeover can finish it, but would be in doubt about the rest of its chain.
 func (p plan) chains() bool {
-	return p.err == nil && p.change.Always && p.item.step.Chains && !p.item.step.DryRun && p.item.tries() == 1
+	return p.err == nil && p.change.Always && p.item.step.Chains && !p.item.step.DryRun && p.item.tries() == 1 &&
+		(!p.item.step.Guarded || p.item.owner.mirror == nil)
 }
 
 // add reports whether the plan of the flow's next step has joined the chain. If not, no

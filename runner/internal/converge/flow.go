@@ -99,7 +99,7 @@ func (d *driver) TaskTimeout() time.Duration { return d.host.fleet.cfg.TaskTimeo
 func (d *driver) Pardon(host string, pardoned bool) { d.host.fleet.pardons.Store(host, pardoned) }
 
 // Record stores nothing, because a run in one process is never taken over; see [recorder].
-func (d *driver) Record(_ string, compute func() []byte) ([]byte, bool, error) {
+func (d *driver) Record(_ string, _ bool, compute func() []byte) ([]byte, bool, error) {
 	return compute(), false, nil
 }
 

@@ -25,6 +25,7 @@ type mirror struct {
 	flows    map[journal.Key][]*item // that messages can be for; plays may have the same name
 	messages []journal.Message       // not published yet
 	unsaved  []*item                 // reported since its last progress
+	values   journal.Values          // that its flows have recorded
 	begunIn  int                     // see [Host.Resumes]
 	past     *journal.HostPast       // nil unless an earlier worker has worked on it
 	trips    int                     // of earlier workers

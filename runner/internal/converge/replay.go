@@ -146,7 +146,7 @@ func (r recorder) Reconnect(within time.Duration) error {
 // Record need not wait for the journal: no change is sent before all earlier records are stored.
 // Values are kept apart from the other calls, since a flow evaluates lazily, and so may ask for
 // them in another order.
-func (r recorder) Record(id string, compute func() []byte) ([]byte, bool, error) {
+func (r recorder) Record(id string, optional bool, compute func() []byte) ([]byte, bool, error) {
 	h, p := r.host, r.host.fleet.peers
 	key := journal.Key{Stage: r.flow.stage, ID: id}
 	if h.recovered() && len(h.mirror.past.Values[key]) > 0 {
@@ -155,13 +155,16 @@ func (r recorder) Record(id string, compute func() []byte) ([]byte, bool, error)
 		return values[0], true, nil
 	}
 	if h.recovered() && len(h.mirror.past.Calls) > 0 || h.member.recorded != nil {
+		if optional {
+			return nil, true, nil
+		}
 		p.Abort(errDiverged(h))
 		return nil, false, r.ctx.Err()
 	}
 	value := compute()
 	if value != nil {
 		progress := h.progress()
-		progress.Call = &journal.Call{Method: journal.CallValue, Key: key, Value: value}
+		progress.Call = h.mirror.values.Call(key, value)
 		p.Log.Save(progress, false)
 	}
 	return value, false, nil

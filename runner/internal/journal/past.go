@@ -1,5 +1,7 @@
 package journal
 
+import "crypto/sha256"
+
 // Past is what the dead workers of a queue have left to their successor.
 type Past struct {
 	Workers []string // their IDs
@@ -16,6 +18,36 @@ type HostPast struct {
 	Calls    []PastCall     // in order, without those for Values
 	Values   map[Key][][]byte
 	Changed  bool // they may have changed the host
+
+	large map[string][]byte // the large values, by their sum
+}
+
+// Values turns the values of one host into calls. A loop may read the same file for each item, so
+// a large value is stored only once. The zero value has seen none.
+type Values struct{ stored map[string]bool }
+
+// Call returns the record of a value. The calls must be saved in order.
+func (v *Values) Call(key Key, value []byte) *Call {
+	if sum, large := sumOf(value); large {
+		if v.stored[sum] {
+			return &Call{Method: CallValue, Key: key, SameAs: sum}
+		}
+		if v.stored == nil {
+			v.stored = map[string]bool{}
+		}
+		v.stored[sum] = true
+	}
+	return &Call{Method: CallValue, Key: key, Value: value}
+}
+
+// sumOf returns the sum of a value that is large enough to be referred to. Stored journals rely
+// on the limit, so it must never rise.
+func sumOf(value []byte) (_ string, large bool) {
+	if len(value) < 256 {
+		return "", false
+	}
+	sum := sha256.Sum256(value)
+	return string(sum[:]), true
 }
 
 // PastCall is a call with the fields of its [Progress].
@@ -33,7 +65,7 @@ func (past *Past) add(p page) error {
 	list, err := expand[Progress](p.Progress)
 	for _, progress := range list {
 		if past.Hosts[progress.Host] == nil {
-			past.Hosts[progress.Host] = &HostPast{Verdicts: map[Key]Verdict{}, Values: map[Key][][]byte{}}
+			past.Hosts[progress.Host] = &HostPast{Verdicts: map[Key]Verdict{}, Values: map[Key][][]byte{}, large: map[string][]byte{}}
 		}
 		past.Hosts[progress.Host].add(progress)
 	}
@@ -54,7 +86,12 @@ func (h *HostPast) add(p Progress) {
 	}
 	switch c := p.Call; {
 	case c == nil:
+	case c.SameAs != "":
+		h.Values[c.Key] = append(h.Values[c.Key], h.large[c.SameAs])
 	case c.Method == CallValue:
+		if sum, large := sumOf(c.Value); large {
+			h.large[sum] = c.Value
+		}
 		h.Values[c.Key] = append(h.Values[c.Key], c.Value)
 	default:
 		if h.Calls = append(h.Calls, PastCall{*c, p.Job, p.Pending}); c.Method == CallDo {

@@ -146,6 +146,7 @@ type Call struct {
 	Stdout, Stderr            string
 	Start, End                time.Time
 	Value                     []byte // that the flow has recorded
+	SameAs                    string // replaces Value: the SHA-256 of an earlier one of the host
 
 	Err     *fault.Portable
 	ErrKind string // the type of package program that wraps Err, if any
