@@ -247,3 +247,29 @@ func TestSecretsOfTheInventoryAreHandedOver(t *testing.T) {
 		t.Errorf("the client has sent %q", sent)
 	}
 }
+
+func TestWorkersAreNotAskedForWhatNeedsATerminal(t *testing.T) {
+	for _, flag := range []string{"--step", "--ask-pass", "--ask-become-pass", "--ask-vault-pass", "--vault-id=prompt"} {
+		f := newFleet(t, "")
+		f.args = []string{flag}
+		if status, out := f.apply(f.Client(t.Context()), f.client); status != 64 || !strings.Contains(out, "workers") || f.workers.Load() > 0 {
+			t.Errorf("%s: exit status %d:\n%s", flag, status, out)
+		}
+	}
+}
+
+func TestASavedPlanIsNotGivenToWorkers(t *testing.T) {
+	f := newFleet(t, "")
+	var out strings.Builder
+	run := func(ctx context.Context, args ...string) int {
+		p := cli.Program{Args: args, Stdout: &out, Stderr: &out, Recipes: []cli.Recipe{cli.Of("site", "", site{fleet: f})}}
+		return p.Run(ctx)
+	}
+	saved := f.client + "/the.plan"
+	if run(t.Context(), "plan", "site", "-i", f.client+"/hosts.yaml", "-o", saved) != 0 {
+		t.Fatal(out.String())
+	}
+	if status := run(f.Client(t.Context()), "apply", saved); status != 64 || !strings.Contains(out.String(), "a saved plan cannot be applied by workers") || f.written() != "" {
+		t.Errorf("exit status %d:\n%s", status, &out)
+	}
+}

@@ -34,7 +34,8 @@ func (e *afterChanges) Unwrap() []error { return []error{e.error} }
 // [cmderr.ExitCodes] documents the result.
 func exitStatus(err error) int {
 	status := statusOfCause(err)
-	if status == 1 && cmderr.Is[*afterChanges](err) { // 1 promises that nothing was changed
+	deniesChanges := status == 1 || status == 5 || status == 64 // as docs/ci.md promises
+	if deniesChanges && cmderr.Is[*afterChanges](err) {
 		return 2
 	}
 	return status

@@ -44,9 +44,16 @@ func (r *run) stopOrphans(ctx context.Context) error {
 // evict takes the lock of an account, which kills the shells of earlier workers there.
 func (r *run) evict(ctx context.Context, a journal.Account) error {
 	in, known := r.engine.share.peers.Lookup(a.Host)
-	if h := r.fleet.Lookup(a.Host); !known && h != nil {
+	switch h := r.fleet.Lookup(a.Host); {
+	case h != nil && known: // a recipe may have added keys or a bastion, and a play may have left the listed login
+		listed := in.Connection
 		in = h.Login()
-	} else if !known && a.Machine == "" {
+		c := &in.Connection
+		c.Address, c.User, c.Port = listed.Address, listed.User, listed.Port
+		c.Become.Password = cmp.Or(c.Become.Password, listed.Become.Password)
+	case h != nil:
+		in = h.Login()
+	case !known && a.Machine == "":
 		return errors.New("the host is not in the inventory")
 	}
 	in, err := a.Of(in)

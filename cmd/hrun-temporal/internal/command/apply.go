@@ -31,7 +31,7 @@ func (p program) distribute(cmd *cobra.Command) {
 command line in their own directory, so use relative paths.
 
 Ctrl-C and SIGTERM cancel the run. If the terminal closes (SIGHUP), the command
-detaches and exits with 0. The run also goes on if this process is killed.
+only detaches. The run also goes on if this process is killed.
 
 ` + helptext.Apply + "\n\n" + helptext.ExitCodes
 	for _, refused := range []string{"unsigned", "step", "ask-pass", "ask-become-pass", "ask-vault-pass"} {

@@ -53,7 +53,7 @@ func clientError(err error) error {
 
 // attach shows a run that was started earlier, perhaps on another machine.
 func attach(ctx context.Context, in *invocation.Invocation, f *applyFlags) (err error) {
-	out := &output.Display{WithName: in.WithName, Observe: in.Observe}
+	out := newDisplay(in, f.check)
 	out.Open = func() output.Reporter { return f.output.Reporter(ctx, in, human.Options{Diff: f.diff}) }
 	if f.output.Reports() {
 		if out.Also, err = f.output.Record(ctx, in, recording.Options{Check: f.check, Diff: f.diff}); err != nil {

@@ -45,7 +45,7 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 	if remote.ClientOf(ctx) != nil && !f.listing() && f.inventory.MayPrompt() {
 		return nil, cmderr.Usagef("workers cannot prompt for a vault password; use --vault-password-file, with a file that each worker has")
 	}
-	w := &work{inv: inv, names: compiled, out: &output.Display{WithName: in.WithName, Observe: in.Observe}}
+	w := &work{inv: inv, names: compiled, out: newDisplay(in, f.check)}
 	o.Limit, o.Tries, o.Serial, o.MaxFail = f.limit, 1+int(f.retries), f.serial.Batches, f.maxFail.Size
 	o.LockWait, o.FactTimeout, o.TaskTimeout = f.lockWait, f.factTimeout, cmp.Or(f.taskTimeout, -1)
 	o.Filter, o.AllowDestroy, o.Confirm = f.filter, f.yes, confirm(in, w.out)
@@ -90,6 +90,16 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 		return w, nil
 	}
 	return w, w.record(ctx, in, f)
+}
+
+// newDisplay returns a display that is not open yet. Unless the command only checks, its events
+// decide whether the exit code may deny changes.
+func newDisplay(in *invocation.Invocation, check bool) *output.Display {
+	out := &output.Display{WithName: in.WithName}
+	if !check {
+		out.Observe = in.Observe
+	}
+	return out
 }
 
 // Draft builds the named recipes without facts, passwords or connections.
