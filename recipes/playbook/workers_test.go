@@ -290,7 +290,7 @@ func TestLookupsInHostvarsSeeTheRunOnWorkers(t *testing.T) {
 }
 
 func TestEachWorkerLocksLocalhostInItsCheckout(t *testing.T) {
-	f := newFleet(t, map[string]string{"site.yml": site("- hosts: a1\n  tasks:\n  - {command: date, delegate_to: localhost}")})
+	f := newFleet(t, map[string]string{"site.yml": site("- hosts: a1\n  tasks:\n  - fetch: {src: '{{ dir }}/log', dest: fetched}")})
 	if got, err := f.transcript(&remotetest.Engine{}); err != nil {
 		t.Fatalf("%s\n%v", got, err)
 	}

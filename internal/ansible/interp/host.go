@@ -71,7 +71,7 @@ func (h *host) do(to *target, ts []tasks.Task) (o module.Outcome, err error) {
 			c.failedStep = true
 			return o, classify(err)
 		}
-		if s.Guarded && o.Changed && o.Start.IsZero() && o.After != o.Before {
+		if s.Guarded && o.Changed && !o.Planned && o.Start.IsZero() && o.After != o.Before {
 			if err := c.withoutOutput(); err != nil {
 				return o, err
 			}
