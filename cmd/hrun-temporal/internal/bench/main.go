@@ -3,7 +3,7 @@
 // Command bench measures runs on a real Temporal server, and prints a Markdown table. It needs
 // an idle machine, and root for the case "ssh". Run it in the directory of its module:
 //
-//	go run ./internal/bench [-run PATTERN] [-simulated 10000,100000] [-ssh 500] [-rounds 5]
+//	go run ./internal/bench [-run PATTERN] [-simulated 10000,100000] [-ssh 500] [-rounds 3]
 //
 // Each simulated host has five tasks, of which one changes, and GOGC is 25 unless it is set.
 // Progress goes to standard error. A missed goal is not an error; a run that fails or leaves
@@ -39,7 +39,7 @@ func main() {
 	pattern := flag.String("run", "", `run only the cases, "simulated" and "ssh", that match this regular expression`)
 	sizes := flag.String("simulated", "10000,100000", "numbers of simulated hosts; each is compared with the one before")
 	flag.IntVar(&s.ssh, "ssh", 500, "number of SSH hosts")
-	flag.IntVar(&s.rounds, "rounds", 5, "runs of each engine on the SSH hosts")
+	flag.IntVar(&s.rounds, "rounds", 3, "runs of each engine on the SSH hosts")
 	flag.StringVar(&s.profiles, "profiles", "", "write CPU and heap profiles of each process to this directory, an absolute path")
 	flag.Parse()
 	for size := range strings.SplitSeq(*sizes, ",") {

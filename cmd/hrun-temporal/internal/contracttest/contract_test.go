@@ -14,7 +14,7 @@ func TestContract(t *testing.T) {
 	cases := map[string]func(*fixture){
 		"order": order, "large": large, "several": several, "idle": idle, "takeover": takeover, "return": comeback, "shutdown": shutdown,
 		"cancel": cancel, "abandon": abandon, "terminate": terminate, "key": wrongKey, "absent": absent, "refusals": refusals,
-		"unclaimed": unclaimed, "unconfirmed": unconfirmed, "cancel-takeover": cancelTakeover,
+		"unclaimed": unclaimed, "unconfirmed": unconfirmed, "cancel-takeover": cancelTakeover, "tokens": tokens,
 	}
 	args := []string{ // or the server would spend most of its time loading task queues
 		"--dynamic-config-value", "matching.numTaskqueueReadPartitions=1", "--dynamic-config-value", "matching.numTaskqueueWritePartitions=1",

@@ -236,7 +236,12 @@ func describe(pages ...remote.Page) string {
 func (f *fixture) histories(run *runs.Run) (all []*history.History) {
 	f.Helper()
 	for id := run.First; id != ""; {
-		h, events := &history.History{}, f.client.GetWorkflowHistory(f.ctx, run.ID, id, true, 0)
+		// A long poll for all events may fail now and then; one for the last event does not.
+		for end := f.client.GetWorkflowHistory(f.ctx, run.ID, id, true, enums.HISTORY_EVENT_FILTER_TYPE_CLOSE_EVENT); end.HasNext(); {
+			_, err := end.Next()
+			f.must(err)
+		}
+		h, events := &history.History{}, f.client.GetWorkflowHistory(f.ctx, run.ID, id, false, 0)
 		for events.HasNext() {
 			e, err := events.Next()
 			f.must(err)
