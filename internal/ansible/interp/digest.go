@@ -15,11 +15,9 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/inventory"
 )
 
 // Digest identifies the inventory, the settings and the files of all plays of the run, wherever
@@ -110,29 +108,6 @@ func (r *Run) scanFiles() (projectFiles, error) {
 	return projectFiles{digest: fmt.Sprintf("%x", sum), hostVars: s.hostVars}, s.err
 }
 
-// mayChange reports whether a lookup reads a file that the run may write. The password lookup
-// writes its own file, but only in a run with one queue; several have to agree on it.
-func (s *scan) mayChange(path string) bool {
-	if s.read[path] == "password" {
-		return !s.run.several
-	}
-	return s.read[path] != "" && s.writes
-}
-
-// mayWriteLocally reports whether a task may write on the control node, although its host is
-// another machine.
-func (p *Play) mayWriteLocally(v foundTask) bool {
-	if t := v.task; v.opaque || t.Module == "fetch" || t.Module == "synchronize" {
-		return true
-	} else if t.Block != nil || !p.connects(t) {
-		return false
-	}
-	to, how := v.scope.keywords.DelegateTo, v.scope.keywords.Connection
-	return to != nil && (to.HasTemplate() || p.run.isLocal(to.Text)) || how != nil && (how.HasTemplate() || project.ShortName(how.Text) == "local")
-}
-
-func (r *Run) isLocal(host string) bool { return r.vars.Host(host).Connection.Kind == inventory.Local }
-
 // portable names a file without the place of the checkout. The role may be nil.
 func portable(path, playDir string, role *project.Role) string {
 	path = paths.Abs(path)
@@ -200,157 +175,6 @@ func (s *scan) settings() {
 	flags := []bool{config.Merge, config.Native, o.LegacyValues, o.ForceHandlers, set.NoInjectedFacts, set.SmartGathering, set.MissingHandlersWarn}
 	keywords := fingerprint(value.Node{Kind: value.Mapping, Pairs: set.Keywords})
 	s.entries[fmt.Sprintf("settings %t %s %q %q %s", flags, private, set.Managed, set.FactModules, keywords)] = true
-}
-
-func (s *scan) play(p *Play, loader *project.Loader) {
-	label, dir := fmt.Sprint("play ", p.number), p.tree.Dir
-	if p.tree.Hosts != nil { // the directory of a Go recipe has other things
-		s.below(label, dir, append(contentDirs(), "group_vars", "host_vars", "collections")...)
-	}
-	for _, n := range p.params {
-		s.node(n)
-	}
-	for _, n := range p.tree.VarsFiles {
-		s.named(p, p.scope(), "vars", n)
-	}
-	s.lookups(p, p.scope(), extendBy(nil, p.tree.Vars)...)
-	s.writes = s.writes || slices.ContainsFunc(slices.Concat(p.hosts, p.assigned), s.run.isLocal)
-	p.forEachTask(loader, func(v foundTask) {
-		t := v.task
-		s.writes = s.writes || p.mayWriteLocally(v)
-		s.lookups(p, v.scope, extendBy(t.Args, t.Vars)...)
-		if t.Loop != nil {
-			s.lookups(p, v.scope, t.Loop.Items)
-		}
-		if t.Role != nil {
-			s.lookups(p, v.scope, extendBy(extendBy(nil, t.Role.Defaults), t.Role.Vars)...)
-			s.below("role "+filepath.Base(t.Role.Name), t.Role.Dir, contentDirs()...)
-		}
-		if v.opaque { // it may lead to any role
-			s.hostVars = s.hostVars || t.Module == "include_role"
-			s.roles(label, filepath.Join(dir, "roles"))
-		}
-		if t.Block == nil {
-			s.task(p, t, v.scope)
-		}
-	})
-}
-
-func (s *scan) roles(label, dir string) {
-	if !s.first(label, dir) {
-		return
-	}
-	entries, _ := os.ReadDir(dir) // most playbooks have none
-	for _, e := range entries {
-		if !isClutter(e.Name()) {
-			s.below("role "+e.Name(), filepath.Join(dir, e.Name()), contentDirs()...)
-		}
-	}
-}
-
-// task adds the files that a task names, and its module if that is not hrun's.
-func (s *scan) task(p *Play, t *project.Task, sc *scope) {
-	kind, keys := "files", []string{"src"}
-	switch t.Module {
-	case "copy", "unarchive", "assemble":
-	case "template":
-		kind = "templates"
-	case "script":
-		keys = []string{"cmd", project.FreeForm}
-	case "include_vars":
-		kind, keys = "vars", []string{"file", "dir", project.FreeForm}
-	case "include_tasks":
-		kind, keys = "tasks", []string{"file", project.FreeForm}
-	default:
-		if _, native := s.run.modules[t.Module]; !native {
-			if file, _ := s.run.bridge.Custom(t.Action, t.Collections); file != "" {
-				s.add("module "+t.Action, file)
-			}
-		}
-		return
-	}
-	for _, args := range t.Args {
-		if there, ok := args.Get("remote_src"); ok && !isFalse([]value.Node{there}) {
-			return
-		}
-	}
-	for _, args := range t.Args {
-		for _, key := range keys {
-			n, ok := args.Get(key)
-			if t.Module == "script" {
-				n.Text = firstWord().FindString(n.Text)
-			}
-			if ok {
-				s.named(p, sc, kind, n)
-			}
-		}
-	}
-}
-
-var (
-	firstWord  = lazyregexp.New(`(\{\{.*?\}\}|\S)+`)
-	projectDir = lazyregexp.New(`^\{\{\s*(playbook_dir|role_path)\s*\}\}/`)
-	expression = lazyregexp.New(`\{\{.*?\}\}`)
-	fileLookup = lazyregexp.New(`\b(?:lookup|query|q)\(\s*['"](?:ansible\.builtin\.)?(file|template|password)['"]\s*,\s*['"]([^'"]+)['"]\s*[,)]`)
-)
-
-// lookups adds the files that lookups in the nodes name with a constant.
-func (s *scan) lookups(p *Play, sc *scope, nodes ...value.Node) {
-	for _, n := range nodes {
-		for _, match := range fileLookup().FindAllStringSubmatch(n.Text, -1) {
-			kind, name := "files", match[2]
-			switch match[1] {
-			case "template":
-				kind = "templates"
-			case "password": // its options follow
-				name = firstWord().FindString(name)
-			}
-			s.lookup = match[1]
-			s.named(p, sc, kind, value.Node{Text: name})
-			s.lookup = ""
-		}
-		s.lookups(p, sc, n.Items...)
-		for _, e := range n.Pairs {
-			s.lookups(p, sc, e.Value)
-		}
-	}
-}
-
-// named adds the files that a relative name, or a list of names, may stand for. An expression in
-// it matches anything, unless it could be a whole path.
-func (s *scan) named(p *Play, sc *scope, kind string, n value.Node) {
-	for _, item := range n.Items {
-		s.named(p, sc, kind, item)
-	}
-	name := projectDir().ReplaceAllString(strings.TrimSpace(n.Text), "")
-	pattern := expression().ReplaceAllString(name, "*")
-	if first, _, _ := strings.Cut(pattern, "/"); strings.Trim(first, "*~") == "" {
-		return
-	}
-	for _, dir := range (&walker{Play: p}).layers(sc, nil).Search {
-		for _, dir := range []string{filepath.Join(dir, kind), dir} {
-			if pattern != name {
-				s.matches(dir, pattern)
-			} else if path := paths.FirstExisting([]string{filepath.Join(dir, name)}); path != "" {
-				s.add("named/"+name, path)
-				return
-			}
-		}
-	}
-}
-
-// matches adds the files that match a pattern, but no directories, which may be large.
-func (s *scan) matches(dir, pattern string) {
-	if !s.first(pattern, dir) {
-		return
-	}
-	found, _ := filepath.Glob(filepath.Join(dir, pattern)) // a bad pattern finds nothing
-	for _, path := range found {
-		if info, err := os.Stat(path); err == nil && !info.IsDir() && !isClutter(info.Name()) {
-			relative, _ := filepath.Rel(dir, path)
-			s.add("named/"+relative, path)
-		}
-	}
 }
 
 func (s *scan) below(label, dir string, names ...string) {

@@ -118,7 +118,7 @@ type Host interface {
 // Similar is a task that can tell that it is in sync from the probe of another one.
 type Similar interface{ Similar() tasks.Task }
 
-// Guarded is a task that always runs, unless its probe finds that there is no need.
+// Guarded is implemented by commands that a condition such as creates may skip.
 type Guarded interface{ Guarded() bool }
 
 // Call is one call of a module.

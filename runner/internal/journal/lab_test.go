@@ -84,7 +84,7 @@ func (l *lab) files() map[string]string {
 type word struct{ Path, Want string }
 
 func (w word) String() string   { return "word " + filepath.Base(w.Path) }
-func (w word) Probe() sh.Script { return "cat " + sh.Word(w.Path) + " 2>/dev/null || true" }
+func (w word) Probe() sh.Script { return "[ ! -e " + sh.Word(w.Path) + " ] || cat " + sh.Word(w.Path) }
 
 func (w word) Plan(got string) (c tasks.Change, err error) {
 	c.Differ("word", strings.TrimSpace(got), w.Want, "echo "+sh.Word(w.Want)+" >"+sh.Word(w.Path))
