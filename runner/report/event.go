@@ -40,6 +40,11 @@ type Event struct {
 	// result and its steps are the module's own word, also in check mode.
 	Bridged bool
 
+	// Opaque is set in check mode for a task that will or may run, and whose effects cannot be
+	// known: a command, or a bridged module. Provisional is set for a task that follows one on
+	// its machine, or follows a change of packages. Its result holds unless that alters its subject.
+	Opaque, Provisional bool
+
 	Locked      bool     // Host events: it is Unreachable because another run holds its lock
 	Warning     string   // Warning events: a risk in the configuration
 	WarningName string   // Warning events: by which an inventory can accept it; may be empty

@@ -1,0 +1,86 @@
+// Package effect is the vocabulary in which tasks say what they read and alter. Check mode
+// uses it to tell which planned changes matter to which later tasks.
+//
+// Package tasks exports the declarations. The rest is for built-in tasks: further kinds of
+// resource, and the [Model] with which a task is planned from a state that is only forecast.
+package effect
+
+import "slices"
+
+// Kind is a class of things on a host. Any text may be one.
+type Kind string
+
+// The kinds that package tasks exports and documents.
+const (
+	Path     Kind = "path"
+	Tree     Kind = "tree"
+	User     Kind = "user"
+	Group    Kind = "group"
+	Unit     Kind = "unit"
+	Package  Kind = "package"
+	Anything Kind = "anything"
+)
+
+// The kinds that only built-in tasks use. They have no names.
+const (
+	// PackageLists is what a package manager knows of its repositories. Altering it matters
+	// only to tasks that name it, and not even to those that read [Anything].
+	PackageLists Kind = "package lists"
+
+	// Installation is what new packages bring along. The forecast alters it for every task that
+	// may install a [Package]. A task reads it if it would create something, such as a
+	// directory or an account, that a package may create first.
+	Installation Kind = "installation"
+
+	// Command is what planned commands alter without naming it. The forecast alters it for
+	// every planned task that alters [Anything]. A task reads it if it returns a value.
+	Command Kind = "command"
+)
+
+// Resource is one thing on a host.
+type Resource struct {
+	Kind Kind
+	Name string // empty stands for all of the kind
+}
+
+// Of returns the resources of this kind with those names. It leaves out empty ones.
+func (k Kind) Of(names ...string) (all []Resource) {
+	for _, name := range names {
+		if name != "" {
+			all = append(all, Resource{k, name})
+		}
+	}
+	return all
+}
+
+// All returns the one resource that stands for all of this kind.
+func (k Kind) All() []Resource { return []Resource{{Kind: k}} }
+
+// Effects are what a task depends on, and what it may change.
+type Effects struct {
+	Reads, Alters []Resource
+
+	model   Model
+	modeled []Resource
+}
+
+// Manages returns the effects of a task that reads and alters the same resources.
+func Manages(resources ...[]Resource) Effects {
+	all := slices.Concat(resources...)
+	return Effects{Reads: all, Alters: slices.Clone(all)}
+}
+
+// WithModel returns the effects with a model, which accounts for all their present resources.
+// Those that are added later are mere declarations.
+func WithModel(e Effects, m Model) Effects {
+	e.model, e.modeled = m, slices.Concat(e.Reads, e.Alters)
+	return e
+}
+
+// ModelOf returns the model, or nil, and the effects that it does not account for.
+func ModelOf(e Effects) (Model, Effects) {
+	rest := func(all []Resource) []Resource {
+		return slices.DeleteFunc(slices.Clone(all), func(r Resource) bool { return slices.Contains(e.modeled, r) })
+	}
+	return e.model, Effects{Reads: rest(e.Reads), Alters: rest(e.Alters)}
+}
