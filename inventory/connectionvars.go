@@ -54,6 +54,7 @@ func connect(h *Host) []error {
 	if v, ok := r.find("hrun_address"); ok {
 		r.check(v, decode.Into(v.node, &h.Address))
 	}
+	r.boolean(new(bool), "hrun_check_commands") // only validated here; playbooks read it
 	r.acceptedWarnings()
 	r.misspelt()
 	h.unsupported = r.unsupported
@@ -278,7 +279,7 @@ func (r *variableReader) acceptedWarnings() {
 
 // misspelt rejects unknown hrun_ variables. Unknown Ansible variables are allowed.
 func (r *variableReader) misspelt() {
-	known := []string{"hrun_via", "hrun_address", "hrun_ssh_ca", "hrun_state", "hrun_queue", warning.Variable}
+	known := []string{"hrun_via", "hrun_address", "hrun_ssh_ca", "hrun_state", "hrun_queue", "hrun_check_commands", warning.Variable}
 	var unknown []string
 	for name := range r.host.Vars {
 		if strings.HasPrefix(name, "hrun_") && !slices.Contains(known, name) {

@@ -21,8 +21,8 @@ import (
 )
 
 // Job is a set of recipes that have been built for an inventory. It lets a program look at
-// the play before running it, and run it several times with the same secrets. A Job is not
-// safe for concurrent use.
+// the play before running it, and run it several times with the same secrets and the same
+// answers to vars_prompt. A Job is not safe for concurrent use.
 //
 // The methods that run it take reporters, which get the events besides Options.Reporter.
 type Job struct {
@@ -36,6 +36,7 @@ type Job struct {
 	facts recipes.Facts // that it was built with
 
 	cleanups *program.Cleanups // of its plays
+	answers  program.Answers   // to their prompts
 
 	// Playbooks are slow to read. So the first run takes the play of Prepare, if it has only
 	// playbooks and the context is this one.
@@ -134,14 +135,18 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 	return j.run(ctx, jobPass{build: j.askLate(j.build, j.losses(j.hasHosts))}, out)
 }
 
-// ApplyPlan makes the changes of a plan, of which it uses the tasks. It checks all hosts
-// first, and changes nothing if one differs from the plan: that is a [*plan.StaleError].
+// ApplyPlan makes the changes of a plan, of which it uses the tasks and CheckCommands. It
+// checks all hosts first, and changes nothing if one differs from the plan: that is a
+// [*plan.StaleError].
 func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Reporter) (Result, error) {
 	if remote.ClientOf(ctx) != nil || remote.WorkerOf(ctx) != nil {
 		return Result{}, j.request.abort(errDistributedPlan)
 	}
 	if err := j.readyToApply(ctx); err != nil {
 		return Result{}, err
+	}
+	if made.CheckCommands {
+		ctx = program.WithCheckCommands(ctx)
 	}
 	out := j.request.reporter(also)
 	made.Tasks = j.maskNames(made.Tasks)
@@ -206,7 +211,8 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 			e.Value, err = j.request.mask.Text(e.Value), e
 		}
 	}()
-	play, err = j.request.options.Filter.Build(program.WithSelection(j.cleanups.In(ctx), j.request.includes), known, j.request.inventory(ctx), j.request.playSecrets(ctx), j.recipes...)
+	building := program.WithSelection(j.answers.In(j.cleanups.In(ctx)), j.request.includes)
+	play, err = j.request.options.Filter.Build(building, known, j.request.inventory(ctx), j.request.playSecrets(ctx), j.recipes...)
 	if err == nil {
 		j.play, j.facts = play, known
 		j.request.mask.AddStages(play.Stages)

@@ -15,17 +15,14 @@ import (
 
 // frozen returns a build that keeps the facts of the last one. It only learns those that
 // were unknown then, because their host had to be created first, and the results of tasks.
+// It never returns the last play itself, whose playbooks hold the variables of their run.
 func (j *Job) frozen() jobBuild {
-	then, kept := j.play, recipes.Facts{}
-	complete := len(then.Needs()) == 0 && !hasResults(j.facts)
+	kept := recipes.Facts{}
 	for host, all := range j.facts {
 		kept[host] = maps.Clone(all)
 		maps.DeleteFunc(kept[host], func(name, _ string) bool { return program.IsResult(name) })
 	}
 	return func(ctx context.Context, now recipes.Facts) (*recipes.Play, error) {
-		if complete {
-			return then, nil
-		}
 		for host, all := range now {
 			for name, printed := range all {
 				if _, known := kept.Fact(host, name); !known {

@@ -37,6 +37,11 @@ type Playbook struct {
 	Step          bool   // ask before each task
 	FlushCache    bool   // start without the facts that earlier runs have cached
 
+	// CheckCommands makes a check run the commands that have "changed_when: false", and use
+	// their output. Set it only if none of them writes. The inventory variable
+	// hrun_check_commands does the same for single hosts.
+	CheckCommands bool
+
 	// LegacyValues gives templates the values of ansible-core 2.18 and earlier, where
 	// "{{ 1 + 1 }}" is text. ListDifferences warns of each expression for which that matters.
 	LegacyValues, ListDifferences bool
@@ -108,6 +113,7 @@ func (b Playbook) start(p *recipes.Play) *interp.Run {
 		RolesPath: b.RolesPath, CollectionsPath: b.CollectionsPath, Settings: settings, FlushCache: b.FlushCache,
 		StartAt: b.StartAt, ForceHandlers: b.ForceHandlers, Step: b.Step, Ask: b.Ask,
 		LegacyValues: b.LegacyValues, ListDifferences: b.ListDifferences, Diff: b.Diff, Verbosity: b.Verbosity,
+		CheckCommands: b.CheckCommands || program.CheckCommands(p.Context()), FirstStage: len(p.Stages),
 		Warn:    func(warning string) { p.Warn("%s", warning) },
 		Conceal: func(secret string) { p.Conceal(sh.NewSecret(secret)) },
 	})

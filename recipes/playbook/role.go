@@ -19,8 +19,8 @@ type Role struct {
 	Become bool   // run its tasks as root, unless they say otherwise
 
 	// These are as in [Playbook].
-	RolesPath, CollectionsPath []string
-	LegacyValues               bool
+	RolesPath, CollectionsPath  []string
+	LegacyValues, CheckCommands bool
 }
 
 // In reads the role, for use in the stages of p. If that fails, so does the build. The role
@@ -35,7 +35,9 @@ func (r Role) In(p *recipes.Play) recipes.Role {
 }
 
 func (r Role) load(p *recipes.Play) (recipes.RoleFunc, error) {
-	run := Playbook{RolesPath: r.RolesPath, CollectionsPath: r.CollectionsPath, LegacyValues: r.LegacyValues}.start(p)
+	run := Playbook{
+		RolesPath: r.RolesPath, CollectionsPath: r.CollectionsPath, LegacyValues: r.LegacyValues, CheckCommands: r.CheckCommands,
+	}.start(p)
 	tree := &project.Play{Dir: cmp.Or(r.Dir, ".")}
 	run.Bridge().Add(tree.Dir, true)
 	if tree.Name = r.Name; r.Become {

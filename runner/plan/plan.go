@@ -34,6 +34,10 @@ type Plan struct {
 	SkipTags []string `json:"skip_tags,omitempty"`
 	Stages   []string `json:"stages,omitempty"`
 
+	// CheckCommands says that the check ran the commands that have "changed_when: false". The
+	// check that precedes applying the plan then runs them too.
+	CheckCommands bool `json:"check_commands,omitempty"`
+
 	// Files are the files of the inventory and of variables that were read, each
 	// with its [Digest].
 	Files map[string]string `json:"files,omitempty"`

@@ -45,6 +45,10 @@ type Event struct {
 	// its machine, or follows a change of packages. Its result holds unless that alters its subject.
 	Opaque, Provisional bool
 
+	// Ran is set in check mode for a command that was run on request, because its task has
+	// "changed_when: false".
+	Ran bool
+
 	Locked      bool     // Host events: it is Unreachable because another run holds its lock
 	Warning     string   // Warning events: a risk in the configuration
 	WarningName string   // Warning events: by which an inventory can accept it; may be empty

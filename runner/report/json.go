@@ -83,6 +83,10 @@ type task struct {
 	Source string `json:"source,omitempty"`
 
 	Bridged bool `json:"bridged,omitempty"` // the result is the word of a module that hrun does not implement
+
+	Opaque      bool `json:"opaque,omitempty"`
+	Provisional bool `json:"provisional,omitempty"`
+	Ran         bool `json:"ran,omitempty"`
 }
 
 // step is one difference. Diff is set for multi-line values, and Expect if the task
@@ -100,6 +104,7 @@ func newTask(e Event) task {
 	t := task{
 		head: newHead(e), Stage: e.Stage, Host: e.Host, Task: e.Task, ID: e.ID, Type: e.Type, Source: e.Source, Result: e.Result, Found: e.Found, Digest: e.Digest,
 		Error: text(e.Err), Stdout: e.Stdout, Stderr: e.Stderr, Hint: e.Hint, TookMS: e.Took.Milliseconds(), Bridged: e.Bridged,
+		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran,
 	}
 	if e.Tries > 1 {
 		t.Tries = e.Tries

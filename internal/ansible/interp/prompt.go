@@ -2,6 +2,7 @@ package interp
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -47,14 +49,21 @@ func (p *Play) answer(q project.Prompt, k *keywords) (any, error) {
 	if fallback != "" && !private {
 		question += " [" + fallback + "]"
 	}
-	answer, err := p.run.ask(question, private)
+	key := fmt.Sprintf("%d %d %s %s", p.run.options.FirstStage, p.number, q.Name, question)
+	answer, err := program.AskOnce(cmp.Or(p.run.options.Context, context.Background()), key, func() (string, error) {
+		answer, err := p.run.ask(question, private)
+		if err != nil || !k.bool(q.Confirm, false) {
+			return answer, err
+		}
+		again, err := p.run.ask("confirm "+question, private)
+		if err == nil && again != answer {
+			err = errors.New("the two answers differ")
+		}
+		return answer, err
+	})
 	switch {
 	case err == errNoTerminal && q.Default == nil:
 		return nil, fmt.Errorf("%w; set it with -e", err)
-	case err == nil && k.bool(q.Confirm, false):
-		if again, err := p.run.ask("confirm "+question, private); err != nil || again != answer {
-			return nil, cmp.Or(err, errors.New("the two answers differ"))
-		}
 	case err != nil && err != errNoTerminal:
 		return nil, err
 	}

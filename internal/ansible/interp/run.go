@@ -50,10 +50,11 @@ type Options struct {
 
 	StartAt                       string
 	ForceHandlers, Diff, Step     bool
-	FlushCache                    bool
+	FlushCache, CheckCommands     bool
 	LegacyValues, ListDifferences bool
 	Verbosity                     int
 	Ask                           func(question string, private bool) (string, error)
+	FirstStage                    int // tells its prompts from those of the job's other runs
 
 	// These serve until the first host starts, and the engine takes over.
 	Warn, Conceal func(string)

@@ -59,6 +59,7 @@ type Reporter struct {
 	met      []report.Event // new host keys
 	answers  answers
 	problems problems
+	notes    notes
 
 	// Already printed.
 	warnings   []string
@@ -100,6 +101,7 @@ func (r *Reporter) Report(e report.Event) {
 		text = r.flush()
 	}
 	r.live.note(e)
+	r.notes.add(e)
 	text += r.release(e)
 	switch {
 	case r.hold(e):
@@ -117,7 +119,7 @@ func (r *Reporter) Report(e report.Event) {
 		if r.options.BeforeRecap != nil {
 			r.options.BeforeRecap()
 		}
-		text = r.sections(r.howToAccept(), r.recap(e.Summary), r.explanations(), r.conclusion(e.Summary))
+		text = r.sections(r.howToAccept(), r.recap(e.Summary), r.explanations(), r.remarks(), r.conclusion(e.Summary))
 	}
 	if r.urgent && !r.ended {
 		text += r.announce(time.Now())

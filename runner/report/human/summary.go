@@ -31,6 +31,9 @@ func (r *Reporter) summary(e report.Event) string {
 	if e.Bridged {
 		text += " (bridged)"
 	}
+	if e.Ran {
+		text += " (ran)"
+	}
 	if e.Tries > 1 {
 		text += fmt.Sprintf(" (%d tries)", e.Tries)
 	}

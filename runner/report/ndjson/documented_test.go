@@ -33,6 +33,7 @@ func TestEveryKeyIsDocumented(t *testing.T) {
 	for _, kind := range []report.Kind{report.Task, report.Host, report.Progress, report.Warning, report.NewHostKey, report.Done} {
 		r.write(report.Event{
 			Kind: kind, Stage: "x", Task: "x", ID: "1", Type: report.TypeTask, Found: "x", Digest: "x", Err: io.EOF, Hint: "x", Stdout: "x", Stderr: "x", Tries: 2, Line: "x",
+			Opaque: true, Provisional: true, Ran: true,
 			Steps: []report.Step{{Want: "x\n", Expect: "x", Op: tasks.Run}}, Summary: &report.Summary{Hosts: map[string]report.Counts{"": {Locked: true, Rescued: 1}}},
 		})
 	}

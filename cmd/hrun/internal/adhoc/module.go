@@ -27,6 +27,7 @@ func (f *execFlags) registerModule(cmd *cobra.Command) {
 	fs.StringVarP(&f.module, "module-name", "m", "", "run this Ansible `module` (default with -a: command)")
 	fs.StringVarP(&f.arguments, "args", "a", "", "the module's `arguments`: KEY=VALUE pairs, free-form text or a JSON object")
 	fs.BoolVarP(&f.check, "check", "C", false, "modules: print what would change, without changing anything")
+	fs.BoolVar(&f.checkCommands, "check-commands", false, `modules: with --check, run an included role's commands that have "changed_when: false"`)
 	fs.BoolVarP(&f.diff, "diff", "D", false, "modules: show full diffs")
 	fs.BoolVar(&f.exitCode, "exit-code", false, "modules: with --check, exit 3 if changes are pending")
 	fs.DurationVar(&f.lockWait, "lock-wait", 0, "modules: how long to wait for a host that another run has locked (default: do not wait)")
@@ -52,7 +53,7 @@ func runModule(ctx context.Context, in *invocation.Invocation, f *execFlags, pat
 	o.Limit, o.LockWait, o.TaskTimeout = f.limit, f.lockWait, cmp.Or(f.taskTimeout, -1)
 	out := &results{in: in, module: project.ShortName(f.module), json: f.output.JSON()}
 	ctx = observe.With(interp.WithCaller(ctx, interp.Caller{Play: &play}), out)
-	book := playbook.Playbook{Files: []string{f.module}, Diff: f.diff, Verbosity: f.output.Verbosity()}
+	book := playbook.Playbook{Files: []string{f.module}, Diff: f.diff, Verbosity: f.output.Verbosity(), CheckCommands: f.checkCommands}
 	if in.OnTerminal() {
 		book.Ask = func(question string, private bool) (string, error) {
 			if private {
@@ -109,6 +110,8 @@ func (f *execFlags) play(pattern string) (value.Node, error) {
 		return value.Node{}, cmderr.Usagef("-m takes the name of one module, and -a its arguments; \"hrun doc\" lists the modules")
 	case f.exitCode && !f.check:
 		return value.Node{}, cmderr.Usagef("--exit-code requires --check")
+	case f.checkCommands && !f.check:
+		return value.Node{}, cmderr.Usagef("--check-commands requires --check")
 	case f.lockWait < 0:
 		return value.Node{}, cmderr.Usagef("--lock-wait %s is negative", f.lockWait)
 	case strings.TrimSpace(pattern) == "":

@@ -29,6 +29,7 @@ type applyFlags struct {
 	limit            string
 	filter           recipes.Filter
 	check, diff      bool
+	checkCommands    bool
 	exitCode         bool
 	assertIdempotent bool
 	listHosts        bool
@@ -134,6 +135,8 @@ func (f *applyFlags) validate() error {
 		return cmderr.Usagef("--syntax-check cannot be combined with a list or with --output json")
 	case f.exitCode && !f.check:
 		return cmderr.Usagef("--exit-code requires --check; use --assert-idempotent to test a run that makes changes")
+	case f.checkCommands && !f.check && !f.assertIdempotent:
+		return cmderr.Usagef("--check-commands requires --check or --assert-idempotent")
 	case f.output.JSON() && (f.listHosts || f.listTasks):
 		return cmderr.Usagef("--list-hosts and --list-tasks print text; remove --output json")
 	case f.listing() && f.output.Reports():
@@ -166,6 +169,7 @@ func applyRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags,
 			return err
 		}
 	}
+	ctx = f.building(ctx)
 	w, err := prepare(ctx, in, f, names, f.check || f.listing())
 	if err != nil {
 		return err

@@ -81,6 +81,7 @@ func planRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, 
 		f.inventory.Watch.File = read.Add
 		ctx, byName = maskByName(ctx, in, names, f.inventory.Extra)
 	}
+	ctx = f.building(ctx)
 	w, err := prepare(ctx, in, f, names, file == "")
 	if err != nil {
 		return err
@@ -88,7 +89,7 @@ func planRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, 
 	saved := plan.Plan{
 		Hrun: gotool.Version(), Made: time.Now().UTC().Truncate(time.Second), Recipes: savedNames(in.Config.Catalog, names, f.inventory.Files),
 		Limit: limitOf(w, f.limit), Hosts: hostNames(w),
-		Tags: f.filter.Tags, SkipTags: f.filter.SkipTags, Stages: f.filter.Stages,
+		Tags: f.filter.Tags, SkipTags: f.filter.SkipTags, Stages: f.filter.Stages, CheckCommands: f.checkCommands,
 	}
 	var found plan.Recorder
 	err = w.run(ctx, f, &found)

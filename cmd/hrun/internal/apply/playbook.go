@@ -23,6 +23,16 @@ func addPlaybookFlags(cmd *cobra.Command, f *applyFlags) {
 	fs.BoolVar(&f.playbook.LegacyValues, "legacy-values", false, "playbooks: give templates the values of ansible-core 2.18 and earlier")
 	fs.BoolVar(&f.playbook.ListDifferences, "list-differences", false, "playbooks: warn of each expression whose value depends on --legacy-values")
 	fs.BoolVar(&f.playbook.FlushCache, "flush-cache", false, "playbooks: start without the facts that earlier runs have cached")
+	fs.BoolVar(&f.checkCommands, "check-commands", false, `playbooks: in a check, run the commands that have "changed_when: false"`)
+}
+
+// building returns the context for the job. It carries --check-commands, so that the flag also
+// reaches the Ansible roles within recipes.
+func (f *applyFlags) building(ctx context.Context) context.Context {
+	if f.checkCommands {
+		return program.WithCheckCommands(ctx)
+	}
+	return ctx
 }
 
 // checkPlaybookFlags refuses flags that would have no effect, or not on everything named.

@@ -64,6 +64,9 @@ type event struct {
 	Stderr      string        `json:"stderr,omitempty"`
 	Tries       int           `json:"tries,omitempty"`
 	Bridged     bool          `json:"bridged,omitempty"`
+	Opaque      bool          `json:"opaque,omitempty"`
+	Provisional bool          `json:"provisional,omitempty"`
+	Ran         bool          `json:"ran,omitempty"`
 	Locked      bool          `json:"locked,omitempty"`
 	Warning     string        `json:"warning,omitempty"`
 	WarningName string        `json:"warning_name,omitempty"`
@@ -144,6 +147,7 @@ func store(e Entry) event {
 		Kind: e.Kind, Stage: e.Stage, Task: e.Task, ID: e.ID, Type: e.Type, Result: e.Result, Found: e.Found, Hint: e.Hint, Stdout: e.Stdout,
 		Stderr: e.Stderr, Tries: e.Tries, Bridged: e.Bridged, Locked: e.Locked, Warning: e.Warning, HostKey: (*hostKey)(e.HostKey),
 		Source: e.Source, WarningName: e.WarningName, Status: e.Status, Withheld: e.Withheld, TooLarge: e.TooLarge,
+		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran,
 	}
 	if e.Err != nil {
 		s.Error, s.OfHost = strings.CutPrefix(e.Err.Error(), e.Host+": ")
@@ -159,7 +163,7 @@ func (s event) load() Entry {
 	e := Entry{Status: s.Status, Withheld: s.Withheld, TooLarge: s.TooLarge, Event: report.Event{
 		Kind: s.Kind, Stage: s.Stage, Task: s.Task, ID: s.ID, Type: s.Type, Result: s.Result, Found: s.Found, Hint: s.Hint, Stdout: s.Stdout,
 		Stderr: s.Stderr, Tries: s.Tries, Bridged: s.Bridged, Locked: s.Locked, Warning: s.Warning, HostKey: (*report.HostKey)(s.HostKey),
-		Source: s.Source, WarningName: s.WarningName,
+		Source: s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran,
 	}}
 	if s.Error != "" {
 		e.Err = errors.New(s.Error)

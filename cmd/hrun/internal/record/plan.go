@@ -65,6 +65,9 @@ func planCommand(p plan.Plan) []string {
 	add("--tags", p.Tags...)
 	add("--skip-tags", p.SkipTags...)
 	add("--stage", p.Stages...)
+	if p.CheckCommands {
+		words = append(words, "--check-commands")
+	}
 	add("-e", p.Extra...)
 	for _, name := range p.Withheld {
 		add("-e", name+"=(secret)")

@@ -135,7 +135,7 @@ func (r *Recorder) add(e Entry) {
 		t := r.tally(e.Event, at)
 		switch _, ran := h.started.end(e.Event); {
 		case ran:
-		case e.Result == report.OK && e.Found == "" && !e.Bridged:
+		case e.Result == report.OK && e.Found == "" && !e.Bridged && !e.Opaque && !e.Ran:
 			t.OK++
 			return
 		case e.Result == report.Skipped && e.Err != nil && !h.heldUp:
