@@ -13,6 +13,9 @@ const mark = "at "
 // Tell prints the resolved path.
 const Tell sh.Script = `printf '` + mark + `%s\n' "$at"`
 
+// Told returns what [Tell] prints.
+func Told(at string) string { return mark + at + "\n" }
+
 // Cut splits the resolved path from the rest of the probe output. It defaults
 // to path.
 func Cut(path, got string) (at, rest string) {

@@ -96,10 +96,15 @@ func (e Entry) Plan(got string) (tasks.Change, error) {
 	if err := e.Validate(); err != nil {
 		return tasks.Change{}, err
 	}
-	c, err := e.text().Plan(got, func(old string) (string, error) { return text.DropBOM(old, e.rewrite), nil })
+	c, err := e.text().Plan(got, e.edit)
 	writable.Need(&c, e.text().Path)
 	return c, err
 }
+
+// Effects implements [tasks.Declarer].
+func (e Entry) Effects(string) tasks.Effects { return e.text().Effects(e.edit) }
+
+func (e Entry) edit(old string) (string, error) { return text.DropBOM(old, e.rewrite), nil }
 
 // Sample shows an empty table, and one with the entry.
 func (e Entry) Sample() (before, after string) {

@@ -129,7 +129,7 @@ func (v Value) Plan(got string) (c tasks.Change, err error) {
 	default:
 		return c, fmt.Errorf("probe of %s printed %q, want a value", v.Key, head)
 	}
-	kept, err := v.text().Plan(rest, func(old string) (string, error) { return text.DropBOM(old, v.rewrite), nil })
+	kept, err := v.text().Plan(rest, v.edit)
 	if err != nil {
 		return c, err
 	}
@@ -140,6 +140,8 @@ func (v Value) Plan(got string) (c tasks.Change, err error) {
 	err = v.planFormer(&c, former)
 	return c, err
 }
+
+func (v Value) edit(old string) (string, error) { return text.DropBOM(old, v.rewrite), nil }
 
 // Sample shows a parameter that is 0, or 1 if 0 is wanted, and no file.
 func (v Value) Sample() (before, after string) {

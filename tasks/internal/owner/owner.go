@@ -4,6 +4,7 @@ package owner
 import (
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -20,7 +21,7 @@ func Look(owner string) sh.Script {
 	user, group, _ := strings.Cut(owner, ":")
 	var look []sh.Script
 	for _, x := range []struct{ name, option, none string }{{user, "-user", noUser}, {group, "-group", noGroup}} {
-		if x.name != "root" && strings.Trim(x.name, "0123456789") != "" {
+		if named(x.name) {
 			look = append(look, "{ "+sh.Cmd("find", "/", "-prune", x.option, x.name)+" >/dev/null 2>&1 || "+sh.Cmd("echo", x.none+x.name)+"; }")
 		}
 	}
@@ -38,3 +39,29 @@ func Unknown(got string) (user, group, rest string) {
 	}
 	return user, group, got
 }
+
+// Lacking is the reverse of [Unknown]: it returns what Look prints about unknown names.
+func Lacking(user, group string) (lines string) {
+	if user != "" {
+		lines = noUser + user + "\n"
+	}
+	if group != "" {
+		lines += noGroup + group + "\n"
+	}
+	return lines
+}
+
+// Accounts returns the parts of "user:group" that Look looks up.
+func Accounts(owner string) (all []effect.Resource) {
+	user, group, _ := strings.Cut(owner, ":")
+	if named(user) {
+		all = effect.User.Of(user)
+	}
+	if named(group) {
+		all = append(all, effect.Group.Of(group)...)
+	}
+	return all
+}
+
+// named reports whether an account may not exist.
+func named(name string) bool { return name != "root" && strings.Trim(name, "0123456789") != "" }

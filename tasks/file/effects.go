@@ -1,0 +1,94 @@
+package file
+
+import (
+	"path"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+func (b body) effects() tasks.Effects {
+	return model{view{path: b.path, owner: b.owner, more: b.printBody}, b.change}.effects()
+}
+
+// Effects implements [tasks.Declarer].
+func (f Content) Effects(string) tasks.Effects { return f.body().effects() }
+
+// Effects implements [tasks.Declarer].
+func (f Secret) Effects(string) tasks.Effects { return f.body().effects() }
+
+// Effects implements [tasks.Declarer].
+func (u Upload) Effects(string) tasks.Effects { return u.body().effects() }
+
+// Effects implements [tasks.Declarer].
+func (d Download) Effects(string) tasks.Effects { return d.body().effects() }
+
+// Effects is for a task that implements [tasks.Declarer], has the same probe, and passes the
+// same function to [Text.Plan]. Check mode then plans it from the text that earlier tasks will
+// leave, and later tasks from its own.
+func (x Text) Effects(rewrite func(old string) (string, error)) tasks.Effects {
+	return x.effects(func(got string) (tasks.Change, error) { return x.Plan(got, rewrite) })
+}
+
+func (x Text) effects(plan func(got string) (tasks.Change, error)) tasks.Effects {
+	change := func(f effect.File, s effect.State) error { return edited(f, s, plan) }
+	return model{view{path: x.Path, follows: effect.Regular, more: printText}, change}.effects()
+}
+
+// Effects implements [tasks.Declarer].
+func (l Line) Effects(string) tasks.Effects { return l.text().effects(l.Plan) }
+
+// Effects implements [tasks.Declarer].
+func (b Block) Effects(string) tasks.Effects { return b.text().effects(b.Plan) }
+
+// Effects implements [tasks.Declarer].
+func (r Replace) Effects(string) tasks.Effects { return r.text().effects(r.Plan) }
+
+// Effects implements [tasks.Declarer].
+func (s Settings) Effects(string) tasks.Effects { return s.text().effects(s.Plan) }
+
+// Effects implements [tasks.Declarer].
+func (d Directory) Effects(got string) tasks.Effects {
+	m := model{view{path: d.Path, owner: d.Owner, follows: effect.Directory, parents: d.Parents}, d.change}
+	return creating(got, m.effects())
+}
+
+// Effects implements [tasks.Declarer].
+func (t Tree) Effects(got string) tasks.Effects {
+	v := view{path: t.Path, owner: t.Owner, follows: effect.Directory, deep: t.Purge, more: t.printEmpty}
+	if !t.Purge {
+		for _, e := range t.Entries {
+			for name := e.Name; name != "." && name != "/"; name = path.Dir(name) {
+				v.entries = append(v.entries, path.Join(t.Path, name))
+			}
+		}
+	}
+	return creating(got, model{v, t.change}.effects())
+}
+
+// creating makes a task wait for planned packages if its directory is absent, because they
+// may create it first.
+func creating(got string, e tasks.Effects) tasks.Effects {
+	if strings.HasPrefix(got, "absent\n") {
+		e.Reads = append(e.Reads, effect.Installation.All()...)
+	}
+	return e
+}
+
+// Effects implements [tasks.Declarer].
+func (a Absent) Effects(string) tasks.Effects {
+	return model{view{path: a.Path, deep: true, more: printFullness}, a.change}.effects()
+}
+
+// Effects implements [tasks.Declarer].
+func (l Link) Effects(string) tasks.Effects { return model{view{path: l.Path}, l.change}.effects() }
+
+// Effects implements [tasks.Declarer].
+func (a Attributes) Effects(string) tasks.Effects {
+	v := view{path: a.Path, owner: a.Owner}
+	if a.Recursive {
+		v.deep, v.more = true, a.printOwners
+	}
+	return model{v, a.change}.effects()
+}

@@ -1,0 +1,269 @@
+package file
+
+import (
+	"cmp"
+	"io/fs"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// model is the [effect.Model] of every task in this package.
+type model struct {
+	view
+
+	// change makes the task's change to f, the file that the view finds.
+	change func(f effect.File, s effect.State) error
+}
+
+// Apply implements [effect.Model].
+func (m model) Apply(got string, s effect.State) error {
+	f, err := m.target(got, s)
+	if err != nil {
+		return err
+	}
+	return m.change(f, s)
+}
+
+func (m model) effects() tasks.Effects {
+	return effect.WithModel(tasks.Effects{Reads: m.reads(), Alters: m.subject()}, m)
+}
+
+// The mode bits that the kernel treats specially.
+const (
+	setUID       = 0o4000
+	setGID       = 0o2000
+	groupExecute = 0o010
+)
+
+// bits returns the mode as stat(2) has it.
+func bits(m fs.FileMode) uint32 {
+	n, _ := strconv.ParseUint(octal(m), 8, 32)
+	return uint32(n)
+}
+
+func attributes(mode uint32, owner string) effect.Attributes {
+	user, group, _ := strings.Cut(owner, ":")
+	return effect.Attributes{Mode: mode, Owner: user, Group: group}
+}
+
+// inheriting returns the attributes of something new in the place of f. Without an owner, it has
+// that of the file that it replaces, or the group of a set-group-ID directory.
+func inheriting(f effect.File, mode uint32, owner string, s effect.State) (effect.Attributes, error) {
+	switch {
+	case f.Orphan || f.Blocked:
+		return effect.Attributes{}, effect.ErrUnpredictable
+	case owner != "":
+		return attributes(mode, owner), nil
+	case f.Type == effect.Regular:
+		return effect.Attributes{Mode: mode, Owner: f.User, Group: f.Group}, nil
+	}
+	parent, err := s.Stat(path.Dir(f.Path))
+	if parent.Mode&setGID != 0 {
+		return effect.Attributes{Mode: mode, Group: parent.Group}, err
+	}
+	return effect.Attributes{Mode: mode}, err
+}
+
+// write replaces f with a regular file.
+func write(f effect.File, c effect.Content, mode uint32, owner string, s effect.State) error {
+	if f.Type == effect.Directory || f.Type == effect.Special {
+		return effect.ErrUnpredictable
+	}
+	a, err := inheriting(f, mode, owner, s)
+	if err != nil {
+		return err
+	}
+	return s.Write(f.Path, c, a)
+}
+
+func (b body) change(f effect.File, s effect.State) error {
+	if f.Type == effect.Regular {
+		old, err := s.Content(f)
+		if err != nil {
+			return err
+		}
+		if old.SHA256 == b.source.digest() {
+			return s.Set(f.Path, attributes(bits(b.mode), b.owner))
+		}
+	}
+	if text, known := b.source.text(); known {
+		return write(f, effect.Text(text), bits(b.mode), b.owner, s)
+	}
+	if u := b.source.upload(); u != nil {
+		return write(f, effect.Content{Size: u.Size, SHA256: u.SHA256}, bits(b.mode), b.owner, s)
+	}
+	return effect.ErrUnpredictable // the size of a download is not known
+}
+
+// edited makes the change that plan, the Plan of a task that is built on [Text], makes of f.
+func edited(f effect.File, s effect.State, plan func(got string) (tasks.Change, error)) error {
+	got, err := view{path: f.Path, more: printText}.print("", s)
+	if err != nil {
+		return err
+	}
+	c, err := plan(got)
+	switch {
+	case err != nil:
+		return effect.ErrUnpredictable
+	case c.Empty():
+		return nil
+	case f.Type == effect.Absent:
+		f.Mode = 0o644
+	}
+	return write(f, effect.Text(c.Steps[0].Want), f.Mode, "", s)
+}
+
+func (d Directory) change(f effect.File, s effect.State) error {
+	mode := bits(d.body().mode)
+	switch {
+	case f.Type == effect.Directory:
+		return s.Set(f.Path, attributes(mode, d.Owner))
+	case f.Type != effect.Absent:
+		return effect.ErrUnpredictable
+	case f.Orphan && d.Parents:
+		if err := makeParent(path.Dir(d.Path), s); err != nil {
+			return err
+		}
+		f.Orphan = false
+	}
+	a, err := inheriting(f, mode, d.Owner, s)
+	if err != nil {
+		return err
+	}
+	return s.Mkdir(f.Path, a)
+}
+
+// makeParent does what mkdir -p does to a missing directory.
+func makeParent(dir string, s effect.State) error {
+	f, err := s.Lstat(dir)
+	switch {
+	case err != nil:
+		return err
+	case f.Type != effect.Absent:
+		return effect.ErrUnpredictable // a link that leads nowhere
+	case f.Orphan:
+		if err := makeParent(path.Dir(dir), s); err != nil {
+			return err
+		}
+		f.Orphan = false
+	}
+	a, err := inheriting(f, 0o755, "", s)
+	if err != nil {
+		return err
+	}
+	if a.Group != "" {
+		a.Mode |= setGID
+	}
+	return s.Mkdir(f.Path, a)
+}
+
+func (a Absent) change(f effect.File, s effect.State) error {
+	if f.Type == effect.Absent {
+		return nil
+	}
+	return s.Remove(f.Path)
+}
+
+func (l Link) change(f effect.File, s effect.State) error {
+	switch {
+	case f.Type == effect.Link && f.Target == l.Target:
+		return nil
+	case f.Type == effect.Regular && l.Force:
+		f.Type = effect.Absent // the link inherits nothing
+	case f.Type != effect.Link && f.Type != effect.Absent:
+		return effect.ErrUnpredictable
+	}
+	a, err := inheriting(f, 0, "", s)
+	if err != nil {
+		return err
+	}
+	return s.Symlink(f.Path, l.Target, a)
+}
+
+func (a Attributes) change(f effect.File, s effect.State) error {
+	if f.Type != effect.Regular && f.Type != effect.Directory {
+		return effect.ErrUnpredictable
+	}
+	if a.Recursive && f.Type == effect.Directory {
+		below, err := s.Below(f.Path)
+		if err != nil {
+			return err
+		}
+		for _, entry := range below {
+			if err := s.Set(entry.Path, attributes(a.modeOnceOwned(entry), a.Owner)); err != nil {
+				return err
+			}
+		}
+	}
+	return s.Set(f.Path, attributes(cmp.Or(bits(a.Mode), a.modeOnceOwned(f)), a.Owner))
+}
+
+// modeOnceOwned returns the mode that chown(2) leaves.
+func (a Attributes) modeOnceOwned(f effect.File) uint32 {
+	switch {
+	case a.Owner == "" || f.Type == effect.Directory || stateOf(f).owned(a.Owner):
+		return f.Mode
+	case f.Mode&groupExecute != 0:
+		return f.Mode &^ (setUID | setGID)
+	}
+	return f.Mode &^ setUID
+}
+
+func (t Tree) change(root effect.File, s effect.State) error {
+	entries, err := complete(t.Entries)
+	if err != nil {
+		return effect.ErrUnpredictable
+	}
+	if err := t.root().change(root, s); err != nil {
+		return err
+	}
+	for _, e := range entries {
+		f, err := s.Lstat(path.Join(root.Path, e.Name))
+		if err != nil {
+			return err
+		}
+		switch e.kind() {
+		case "directory":
+			err = Directory{Mode: e.permissions(), Owner: t.Owner}.change(f, s)
+		case "link":
+			err = Link{Target: e.Target, Force: true}.change(f, s)
+		default:
+			err = body{source: Source{Text: e.Body}, mode: e.permissions(), owner: t.Owner}.change(f, s)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if !t.Purge {
+		return nil
+	}
+	return removeOthers(root.Path, entries, s)
+}
+
+// removeOthers removes all below a directory that is not among the entries.
+func removeOthers(dir string, entries []Entry, s effect.State) error {
+	below, err := s.Below(dir)
+	if err != nil {
+		return err
+	}
+	kept := func(p string) bool {
+		_, found := slices.BinarySearchFunc(entries, strings.TrimPrefix(p, dir+"/"), func(e Entry, name string) int {
+			return cmp.Compare(e.Name, name)
+		})
+		return found || p == dir
+	}
+	for _, f := range below {
+		if kept(f.Path) || !kept(path.Dir(f.Path)) {
+			continue
+		}
+		if err := s.Remove(f.Path); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,34 @@
+package openssh
+
+import (
+	"cmp"
+	"path"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// Effects implements [tasks.Declarer].
+func (a AuthorizedKeys) Effects(string) tasks.Effects { return a.file().effects() }
+
+// Effects implements [tasks.Declarer].
+func (h KnownHost) Effects(string) tasks.Effects {
+	if h.User != "" {
+		return h.file().effects()
+	}
+	return effect.Manages(tasks.Path.Of(h.text().Path, h.text().Path+"2"))
+}
+
+// effects assumes the usual home directory, because only the host knows the real one. Tasks for
+// one user still find each other, as they assume the same.
+func (d dotFile) effects() tasks.Effects {
+	home := cmp.Or(d.home, "/home/"+d.user)
+	if d.home == "" && d.user == "root" {
+		home = "/root"
+	}
+	p := home + "/.ssh/" + d.name
+	e := effect.Manages(tasks.Path.Of(path.Dir(p), p, p+"2"))
+	e.Reads = slices.Concat(e.Reads, tasks.Path.Of(home), tasks.User.Of(d.user))
+	return e
+}
