@@ -133,6 +133,8 @@ func (a account) modify(c *tasks.Change, now state) {
 	a.Home.plan(c, a, now)
 }
 
+const noGroups = "(none)"
+
 // join plans the supplementary groups.
 func (a account) join(c *tasks.Change, now state) {
 	var names []string
@@ -145,7 +147,7 @@ func (a account) join(c *tasks.Change, now state) {
 		do, names = a.usermod("-a", "-G", strings.Join(names, ",")), append(names, now.member...)
 	}
 	list := func(names []string) string {
-		return cmp.Or(strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ","), "(none)")
+		return cmp.Or(strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ","), noGroups)
 	}
 	c.Add(tasks.Step{Op: tasks.Update, Field: "groups", Was: list(now.member), Want: list(names), Do: do})
 }

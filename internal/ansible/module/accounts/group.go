@@ -28,9 +28,7 @@ func manageGroup(c *module.Call) (module.Result, error) {
 	g.New.define(c, "gid_max", number(c, "gid_max"))
 	o, err := c.Do(g)
 	result := module.Result{"name": g.Name, "state": state}
-	before, _ := parse(o.Before)
-	reads, alters := g.links(before)
-	if err := c.Foresee(o, err, reads, alters); err != nil {
+	if err != nil {
 		return failed(result, o, err)
 	}
 	now, err := parse(o.After)

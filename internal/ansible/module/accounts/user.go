@@ -14,10 +14,8 @@ func manageUser(c *module.Call) (module.Result, error) {
 	force, remove := c.Bool("force", false), c.Bool("remove", false)
 	result := module.Result{"name": a.Name, "state": state}
 	if state == "absent" {
-		r := removal{Name: a.Name, Force: force, Home: remove, Local: a.Local}
-		o, err := c.Do(r)
-		before, _ := parse(o.Before)
-		if err := c.Foresee(o, err, nil, r.links(before)); err != nil {
+		o, err := c.Do(removal{Name: a.Name, Force: force, Home: remove, Local: a.Local})
+		if err != nil {
 			return failed(result, o, err)
 		}
 		if o.Changed {
@@ -26,11 +24,10 @@ func manageUser(c *module.Call) (module.Result, error) {
 		return result, nil
 	}
 	o, err := c.Do(a)
-	before, _ := parse(o.Before)
-	reads, alters := a.links(before)
-	if err := c.Foresee(o, err, reads, alters); err != nil {
+	if err != nil {
 		return failed(result, o, err)
 	}
+	before, _ := parse(o.Before)
 	if before.exists {
 		result["append"], result["move_home"] = a.Append, a.Home.Move
 	} else {
@@ -61,7 +58,9 @@ func (a account) predict(result module.Result, before state) {
 		result["uid"], result["comment"], result["home"], result["shell"] = integer(before.uid), before.comment, before.home, before.shell
 		result["group"] = integer(before.gid)
 	}
-	if g, ok := before.group(a.Group); ok {
+	if g, ok := before.group(a.Group); g.gid == unnumbered {
+		delete(result, "group")
+	} else if ok {
 		result["group"] = integer(g.gid)
 	}
 	if a.UID != "" {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -39,10 +40,12 @@ func optionalInt(c *module.Call, name string) *int {
 // query is a task that reads from a server. Its failure is an error of Plan, so that check
 // mode waits for a server that is only planned.
 type query struct {
-	Name     string
-	Script   sh.Script
-	Volatile bool // planned changes may well alter the answer
+	Name   string
+	Script sh.Script
+	Reads  []effect.Resource
 }
+
+func (q query) Effects(string) effect.Effects { return effect.Effects{Reads: q.Reads} }
 
 func (q query) String() string { return q.Name }
 
@@ -54,7 +57,7 @@ func (q query) Plan(got string) (c tasks.Change, err error) {
 	if _, problem, failed := strings.Cut(got, "\x00"); failed {
 		return c, errors.New(strings.Join(strings.Fields(problem), " "))
 	}
-	if c.Output = strings.TrimSuffix(got, "ok\n"); q.Volatile || c.Output == "" {
+	if c.Output = strings.TrimSuffix(got, "ok\n"); c.Output == "" {
 		c.Tentative = "the answer depends on the server's state"
 	}
 	return c, nil

@@ -131,7 +131,10 @@ func mysqlUser(c *module.Call) (module.Result, error) {
 // mysqlHosts returns the hosts of a user's accounts, with localhost last: it may be the login's.
 func mysqlHosts(c *module.Call, u mysql.User) ([]string, error) {
 	sql := fmt.Sprintf("SELECT host FROM mysql.user WHERE HEX(user) = '%X' ORDER BY host = 'localhost', host", u.Name)
-	return query{Name: "mysql accounts of " + u.Name, Script: u.Login.Command("mysql", "--batch", "--skip-column-names", "--raw", "-e", sql)}.lines(c)
+	return query{
+		Name: "mysql accounts of " + u.Name, Script: u.Login.Command("mysql", "--batch", "--skip-column-names", "--raw", "-e", sql),
+		Reads: u.Effects("").Reads[0].Kind.All(),
+	}.lines(c)
 }
 
 // mysqlPrivileges translates priv: "db.*:SELECT,INSERT/db.table:ALL", or a mapping like it.

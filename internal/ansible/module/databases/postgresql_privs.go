@@ -118,10 +118,11 @@ func grantees(c *module.Call, l postgresql.Login, roles []string) ([]string, err
 
 func existingRoles(c *module.Call, l postgresql.Login, roles []string) ([]string, error) {
 	quoted := make([]string, len(roles))
+	var reads []tasks.Resource
 	for i, role := range roles {
-		quoted[i] = pgLiteral(role)
+		quoted[i], reads = pgLiteral(role), append(reads, postgresql.Role{Name: role}.Effects("").Reads...)
 	}
-	return query{Name: "postgresql roles " + strings.Join(roles, ", "), Volatile: len(roles) > 1, Script: l.Script(
+	return query{Name: "postgresql roles " + strings.Join(roles, ", "), Reads: reads, Script: l.Script(
 		"SELECT r FROM unnest(ARRAY[" + strings.Join(quoted, ", ") + "]) r WHERE upper(r) = 'PUBLIC' OR r IN (SELECT rolname FROM pg_roles) ORDER BY r",
 	)}.lines(c)
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -32,6 +33,8 @@ type reading struct {
 	Title     string
 	Script    sh.Script
 	Tentative string // see [tasks.Change]
+	Reads     []effect.Resource
+	Local     string // the directory of the local facts, if it prints them
 }
 
 func (r reading) String() string               { return r.Title }

@@ -60,9 +60,6 @@ func getent(c *module.Call) (module.Result, error) {
 		separator = ":"
 	}
 	o, err := c.Do(e)
-	if slices.Contains([]string{"passwd", "shadow", "group", "gshadow"}, e.Database) {
-		err = c.Foresee(o, err, []string{"entry " + e.Key}, nil)
-	}
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -32,7 +33,10 @@ var (
 )
 
 func serviceFacts(c *module.Call) (module.Result, error) {
-	o, err := c.Do(reading{Title: "service facts", Script: listServices, Tentative: "an earlier task may install, start or stop services"})
+	o, err := c.Do(reading{
+		Title: "service facts", Script: listServices, Tentative: "an earlier task may install, start or stop services",
+		Reads: append(effect.Unit.All(), effect.Tree.Of("/etc/systemd/system", "/lib/systemd/system", "/usr/lib/systemd/system", "/etc/init.d")...),
+	})
 	if err != nil {
 		return nil, err
 	}

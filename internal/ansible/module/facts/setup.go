@@ -10,6 +10,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/login"
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/spelling"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -127,11 +129,14 @@ func setup(c *module.Call) (module.Result, error) {
 	if v, _, err := c.Var("ansible_python_interpreter"); err == nil {
 		python, _ = v.(string)
 	}
+	directory := cmp.Or(c.String("fact_path"), "/etc/ansible/facts.d")
 	task := reading{Title: "facts", Script: probe(chosen, sh.Script("limit="+strconv.Itoa(max(1, c.Int("gather_timeout", 10))))+
-		" python="+sh.Word(python)+" local_facts="+login.Word(cmp.Or(c.String("fact_path"), "/etc/ansible/facts.d")))}
+		" python="+sh.Word(python)+" local_facts="+login.Word(directory))}
 	filters := slices.DeleteFunc(c.Strings("filter"), func(pattern string) bool { return pattern == "" })
 	if slices.ContainsFunc(filters, func(pattern string) bool { return strings.Contains(pattern, "local") }) {
-		task.Tentative = "an earlier task may add local facts"
+		task.Tentative, task.Reads = "an earlier task may add local facts", effect.Tree.Of(directory)
+	} else if slices.ContainsFunc(chosen, func(s subset) bool { return s.names == "local" }) {
+		task.Local = directory
 	}
 	o, err := c.Do(task)
 	if err != nil {
@@ -140,6 +145,9 @@ func setup(c *module.Call) (module.Result, error) {
 	r, found := parseReport(o.After), object{}
 	for _, s := range chosen {
 		s.parse(r, found)
+	}
+	if _, stale := r.text[outdated]; stale {
+		found["local"] = jinja.Unknown{Cause: "the change in " + directory}
 	}
 	facts := object{"gather_subset": words, "module_setup": true}
 	for name, v := range found {

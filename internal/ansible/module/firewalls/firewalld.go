@@ -48,18 +48,8 @@ func runFirewalld(c *module.Call) (module.Result, error) {
 	if state == "present" || state == "absent" {
 		c.Invalid("the states present and absent are only for zones; use enabled or disabled")
 	}
-	// A setting may be named again with another scope, and an interface with another zone.
-	var things []string
-	for _, scope := range []firewalld.Scope{firewalld.Permanent, firewalld.Runtime} {
-		if one := s; s.Scope == scope || s.Scope == firewalld.Both {
-			if one.Scope = scope; s.Kind == firewalld.Interface {
-				one.Zone = ""
-			}
-			things = append(things, one.String())
-		}
-	}
-	o, err := c.Do(s)
-	return nil, c.Foresee(o, err, append(things, "firewalld without "+s.Zone), things)
+	_, err := c.Do(s)
+	return nil, err
 }
 
 func manageZone(c *module.Call, s firewalld.Setting) error {
@@ -73,10 +63,7 @@ func manageZone(c *module.Call, s firewalld.Setting) error {
 	} else {
 		z.Absent = s.Absent
 	}
-	o, err := c.Do(z)
-	if z.Absent {
-		return c.Foresee(o, err, nil, []string{"firewalld without " + z.Name})
-	}
+	_, err := c.Do(z)
 	return err
 }
 

@@ -9,7 +9,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/command"
 )
 
 func runIptables(c *module.Call) (module.Result, error) {
@@ -30,7 +29,7 @@ func runIptables(c *module.Call) (module.Result, error) {
 		words = ruleWords(c, program)
 		switch {
 		case flush:
-			all = append(all, command.Run{Name: strings.TrimSpace(in.String()) + " flush", Script: in.command("-F")})
+			all = append(all, in.flush())
 		case policy != "":
 			all = append(all, chain{place: in, Policy: policy})
 		case words == nil && manage:
@@ -48,15 +47,7 @@ func runIptables(c *module.Call) (module.Result, error) {
 	if err := c.Err(); err != nil {
 		return nil, err
 	}
-	o, err := c.Do(all...)
-	reads, alters := []string{"iptables flush " + table + " ", "iptables flush " + table + " " + name}, []string(nil)
-	switch {
-	case flush:
-		reads, alters = nil, reads[1:]
-	case words == nil: // a flush leaves chains and policies alone
-		reads = nil
-	}
-	err = c.Foresee(o, err, reads, alters)
+	_, err := c.Do(all...)
 	return module.Result{
 		"ip_version": version, "table": table, "chain": c.Value("chain"), "flush": flush,
 		"rule": strings.Join(words, " "), "state": state, "chain_management": manage,

@@ -45,31 +45,20 @@ func runUFW(c *module.Call) (module.Result, error) {
 
 	// A task that waits does not keep the others from being probed.
 	var first error
-	do := func(wanted bool, t tasks.Task, things ...string) {
-		if wanted && !installer.Failed(first) {
-			o, err := c.Do(t)
-			if err = c.Foresee(o, err, append(things, "ufw reset"), things); first == nil || installer.Failed(err) {
-				first = err
-			}
+	do := func(wanted bool, t tasks.Task) {
+		if !wanted || installer.Failed(first) {
+			return
+		}
+		_, err := c.Do(t)
+		if first == nil || installer.Failed(err) {
+			first = err
 		}
 	}
-	connections := r // another action or comment replaces the rule
-	connections.Action, connections.Log = "", false
-	do(state == "reset", command.Run{Name: "ufw reset", Script: "ufw --force reset"}, "ufw reset")
-	do(c.Has("rule"), r, connections.String())
-	do(f != ufw.Firewall{}, f, settings(f)...)
-	do(state == "reloaded", command.Run{Name: "ufw reload", Script: "ufw reload"})
+	do(state == "reset", ufwReset())
+	do(c.Has("rule"), r)
+	do(f != ufw.Firewall{}, Firewall(f))
+	do(state == "reloaded", work{Run: command.Run{Name: "ufw reload", Script: "ufw reload"}})
 	return nil, first
-}
-
-// settings names those that the task manages.
-func settings(f ufw.Firewall) (names []string) {
-	for _, one := range []ufw.Firewall{{Enabled: f.Enabled}, {Incoming: f.Incoming}, {Outgoing: f.Outgoing}, {Routed: f.Routed}, {Logging: f.Logging}} {
-		if one != (ufw.Firewall{}) {
-			names = append(names, one.String())
-		}
-	}
-	return names
 }
 
 func ufwRule(c *module.Call, direction string) ufw.Rule {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/packages"
 )
@@ -27,11 +28,13 @@ func through(m packages.Manager) func(*module.Call) (module.Result, error) {
 		set := packages.Set{Manager: m, Recommends: !c.Bool("disable_recommends", true), Purge: m == packages.APK || c.Bool("remove_nosave", false)}
 		var all []tasks.Task
 		if c.Bool("update_cache", false) {
-			all = append(all, map[packages.Manager]installer.Work{
+			update := map[packages.Manager]installer.Work{
 				packages.APK:    {Title: "apk update", Do: "apk update"},
 				packages.Zypper: {Title: "zypper refresh", Do: "zypper --non-interactive refresh"},
 				packages.Pacman: {Title: "pacman --sync --refresh", Do: "pacman --sync --refresh"},
-			}[m])
+			}[m]
+			update.Alters = effect.PackageLists.All()
+			all = append(all, update)
 		} else if m != packages.Zypper { // which refreshes by itself
 			set.CacheAge = 10 * 365 * 24 * time.Hour
 		}

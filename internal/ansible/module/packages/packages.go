@@ -24,10 +24,8 @@ func Modules() []module.Module {
 	all := slices.Concat(apt.Modules(), dnf.Modules(), others(), pip.Modules(), npm.Modules())
 	var managers []module.Module
 	params := []string{"use"}
-	installs := []string{"name", "package", "pkg", "deb"}
-	for i, m := range all {
+	for _, m := range all {
 		if slices.Contains([]string{"apt", "dnf", "apk", "zypper", "pacman"}, m.Names[0]) {
-			all[i].Installs = slices.DeleteFunc(slices.Clone(installs), func(name string) bool { return m.Param(name) != name })
 			managers = append(managers, m)
 			params = append(params, strings.Fields(strings.Join(m.Params, " "))...)
 		}
@@ -35,7 +33,7 @@ func Modules() []module.Module {
 	slices.Sort(params)
 	params = slices.Compact(params)
 	noEffect := []string{"install_repoquery", "auto_install_module_deps"}
-	return append(all, module.Module{Names: []string{"package"}, Params: params, NoEffect: noEffect, Installs: installs, Run: func(c *module.Call) (module.Result, error) {
+	return append(all, module.Module{Names: []string{"package"}, Params: params, NoEffect: noEffect, Run: func(c *module.Call) (module.Result, error) {
 		return delegate(c, managers, params)
 	}})
 }

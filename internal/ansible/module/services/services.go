@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -138,6 +139,9 @@ func manage(c *module.Call, manager string) (module.Result, error) {
 		return nil, err
 	}
 	result["changed"], result["status"] = o.Changed, properties(o.Before)
+	if strings.Contains(o.Before, "\n"+forecastMark) {
+		result["status"] = jinja.Unknown{Cause: "the earlier change to " + s.Name}
+	}
 	if s.Enabled != "" {
 		result["enabled"] = s.Enabled == on
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
@@ -67,7 +68,7 @@ func apt(c *module.Call) (module.Result, error) {
 		}
 	}
 	if clean {
-		out, err := c.Do(installer.Work{Title: "apt-get clean", Do: o.locked("apt-get clean")})
+		out, err := c.Do(installer.Work{Title: "apt-get clean", Do: o.locked("apt-get clean"), Alters: effect.Tree.Of(downloads)})
 		if err != nil || alone {
 			return withMessage(installer.Output(out, err)), err
 		}

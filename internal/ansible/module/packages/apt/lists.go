@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
+	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -37,12 +38,22 @@ const stamp sh.Script = `stamp=/var/lib/apt/periodic/update-success-stamp
 
 func (lists) String() string { return "lists of packages" }
 
-// Probe prints the time of the last update and "new", or nothing if the lists are too old.
+// An update is expected to bring nothing new if the last one is less than an hour old, and apt's
+// configuration is older than that. The probe then prints one of these.
+const (
+	current = "current\n"
+	stamped = "current, with a hook that stamps every update\n" // so each counts as a change
+)
+
+// Probe prints the time of the last update and "new" if the lists are still valid.
 func (l lists) Probe() sh.Script {
-	if l.Valid <= 0 {
-		return ""
+	script := stamp + "[ -e $stamp ] || exit 0\n"
+	if l.Valid > 0 {
+		script += sh.Script(fmt.Sprintf(`find -H $stamp -maxdepth 0 -newermt '%d seconds ago' -printf '%%Ts new\n' | grep . && exit`, l.Valid)) + "\n"
 	}
-	return stamp + sh.Script(fmt.Sprintf(`[ ! -e $stamp ] || find -H $stamp -maxdepth 0 -newermt '%d seconds ago' -printf '%%Ts new\n'`, l.Valid))
+	return script + `set -- /var/lib/apt/lists/*_Packages*
+[ -e "$1" ] && [ -n "$(find -H $stamp -maxdepth 0 -mmin -60)" ] && [ -z "$(find /etc/apt -newer $stamp 2>/dev/null)" ] || exit 0
+if [ -d $stamp ]; then printf %s ` + sh.Word(current) + "; else printf %s " + sh.Word(stamped) + "; fi"
 }
 
 func (l lists) Sample() (before, after string) {
@@ -55,7 +66,7 @@ func (l lists) Sample() (before, after string) {
 // Plan updates old lists, and prints their time and whether apt has changed them. If it has
 // not, their time stays, so they are touched to make them last.
 func (l lists) Plan(got string) (tasks.Change, error) {
-	if got != "" {
+	if strings.HasSuffix(got, " new\n") {
 		return tasks.Change{Output: got}, nil
 	}
 	return installer.Work{Title: "apt-get update", Do: stamp + `before=$(stat -L -c %y $stamp 2>/dev/null)
@@ -71,7 +82,9 @@ func (l lists) converge(c *module.Call) (module.Result, error) {
 	case err != nil:
 		return report(o, err), err
 	case o.Planned:
-		return module.Result{"cache_updated": true}, nil
+		return module.Result{"changed": o.Before != current, "cache_updated": o.Before != current}, nil
+	case o.Stdout == justUpdated:
+		return module.Result{"changed": false, "cache_updated": false, "cache_update_time": jinja.Unknown{Cause: "apt-get update"}}, nil
 	}
 	when, verdict, _ := strings.Cut(strings.TrimSpace(o.Stdout), " ")
 	seconds, err := strconv.Atoi(when)

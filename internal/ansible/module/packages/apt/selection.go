@@ -202,9 +202,6 @@ func (s selection) installation(is status, specs []spec) tasks.Change {
 		arguments = " --fix-broken" + arguments
 	}
 	c := s.transaction(d, "install", arguments, guards)
-	if c.Empty() && s.State == latest {
-		c.Tentative = "a planned change may update the package lists"
-	}
 	if manual != nil {
 		c.Steps = append(c.Steps, tasks.Step{
 			Op: tasks.Update, Field: marked, Was: strings.Join(manual, " ") + " automatic", Want: strings.Join(manual, " ") + " manual",

@@ -55,7 +55,7 @@ func (s simulated) Plan(got string) (tasks.Change, error) {
 		}
 	}
 	if d.Empty() {
-		return tasks.Change{Output: out, Tentative: "a planned change may alter what apt-get " + s.Verb + " does"}, nil
+		return tasks.Change{Output: out}, nil
 	}
 	return d.Change(s.Options.unattended(s.Options.aptGet(s.Verb) + installer.Words(s.Arguments))), nil
 }

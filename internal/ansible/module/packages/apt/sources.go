@@ -109,7 +109,8 @@ func (s source) entry(codename string) (line, file string) {
 	return line, sourcesDirectory + name
 }
 
-func (s source) Plan(got string) (c tasks.Change, err error) {
+// parseSources returns the code name, and the text of each file by its path.
+func parseSources(got string) (codename string, files map[string]string) {
 	codename, rest, _ := strings.Cut(got, "\n")
 	files, file := map[string]string{}, ""
 	for line := range strings.Lines(rest) {
@@ -119,6 +120,11 @@ func (s source) Plan(got string) (c tasks.Change, err error) {
 			file = strings.TrimSuffix(line, "\n")
 		}
 	}
+	return codename, files
+}
+
+func (s source) Plan(got string) (c tasks.Change, err error) {
+	codename, files := parseSources(got)
 	line, target := s.entry(codename)
 	if path.Dir(target)+"/" != sourcesDirectory && target != "/etc/apt/sources.list" {
 		return c, &tasks.FinalError{Err: fmt.Errorf("apt does not read sources from %s", target)}
@@ -182,10 +188,14 @@ func (s source) edit(files map[string]string, want, target string) map[string]st
 	return edited
 }
 
+func ppaKeyFile(owner, name string) string {
+	return "/etc/apt/trusted.gpg.d/" + punctuation().ReplaceAllString("ppa_"+owner+"_"+name, "_") + ".asc"
+}
+
 // ppaKey returns the step that asks Launchpad for an archive's key, and trusts it.
 func (s source) ppaKey(owner, name string) tasks.Step {
 	api := "https://api.launchpad.net/1.0/~" + owner + "/+archive/ubuntu/" + name
-	file := "/etc/apt/trusted.gpg.d/" + punctuation().ReplaceAllString("ppa_"+owner+"_"+name, "_") + ".asc"
+	file := ppaKeyFile(owner, name)
 	return tasks.Step{Op: tasks.Create, Field: "key", Was: "absent", Want: file, Do: installer.Scratch + installer.Locate(api, "archive", s.Verify) + ` || exit
 id=$(sed -n 's/.*"signing_key_fingerprint": *"\([0-9A-F]*\)".*/\1/p' "$to")
 [ -n "$id" ] || { echo 'Launchpad has no key for this archive' >&2; exit 1; }

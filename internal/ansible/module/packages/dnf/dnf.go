@@ -85,7 +85,7 @@ func dnf(c *module.Call) (module.Result, error) {
 		}
 		return result, err
 	}
-	if err != nil || o.Planned {
+	if err != nil || o.Planned && !t.onlyRefreshes() { // which changes no package
 		return nil, err
 	}
 	results, message := append([]string{}, reported().FindAllString(o.Stdout, -1)...), ""

@@ -211,13 +211,13 @@ func (t transaction) Plan(got string) (c tasks.Change, err error) {
 	switch {
 	case !d.Empty():
 		return d.Change(do), nil
-	case change != nil || upgrade != nil || t.Autoremove || t.Refresh && len(t.Specs) == 0:
+	case change != nil || upgrade != nil || t.Autoremove || t.onlyRefreshes():
 		return installer.Work{Title: "dnf", Do: do}.Plan("")
-	case t.State == latest:
-		c.Tentative = "a planned change may add a repository"
 	}
 	return c, nil
 }
+
+func (t transaction) onlyRefreshes() bool { return t.Refresh && len(t.Specs) == 0 && !t.Autoremove }
 
 // script runs dnf, and then prints "Installed: PACKAGE" and the like for what has changed.
 func (t transaction) script(change, upgrade []string) sh.Script {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -38,7 +39,12 @@ func (d Difference) Change(do sh.Script) tasks.Change {
 type Work struct {
 	Title string // the command, as it is shown
 	Do    sh.Script
+
+	Alters []effect.Resource `definition:"-"`
 }
+
+// Effects implements [tasks.Declarer].
+func (w Work) Effects(string) effect.Effects { return effect.Effects{Alters: w.Alters} }
 
 func (w Work) String() string { return w.Title }
 
@@ -56,13 +62,16 @@ func (w Work) Plan(string) (tasks.Change, error) {
 	}}}, nil
 }
 
-// Read is a task that only runs a probe.
+// Read is a task that only runs a probe, whose output no planned change affects.
 type Read struct {
 	Title  string
 	Script sh.Script
 }
 
 func (r Read) String() string { return r.Title }
+
+// Effects is empty.
+func (Read) Effects(string) effect.Effects { return effect.Effects{} }
 
 // Probe returns the script.
 func (r Read) Probe() sh.Script { return r.Script }

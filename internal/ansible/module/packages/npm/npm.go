@@ -51,7 +51,7 @@ func npm(c *module.Call) (module.Result, error) {
 		return nil, c.Err()
 	}
 	if c.Bool("ci", false) {
-		_, err := c.Do(installer.Work{Title: "npm ci", Do: r.run("ci")})
+		_, err := c.Do(installer.Work{Title: "npm ci", Do: r.run("ci"), Alters: r.Effects("").Alters})
 		return nil, err
 	}
 	_, err := c.Do(r)
@@ -158,9 +158,5 @@ func (r request) Plan(got string) (tasks.Change, error) {
 			steps = append(steps, sh.Subshell(r.run("update", name)))
 		}
 	}
-	c := d.Change(sh.Lines(steps...))
-	if c.Empty() && r.Name == "" {
-		c.Tentative = "a planned change may alter package.json"
-	}
-	return c, nil
+	return d.Change(sh.Lines(steps...)), nil
 }

@@ -131,9 +131,6 @@ func (r request) Plan(got string) (tasks.Change, error) {
 	}
 	switch state {
 	case readable, opaque, toCreate:
-		if c.Empty() && r.File != "" {
-			c.Tentative = "a planned change may alter " + r.File
-		}
 		return c, nil
 	case noPip:
 		return c, fmt.Errorf("cannot find %s: pip needs to be installed", cmp.Or(r.Environment.Executable, "pip3"))

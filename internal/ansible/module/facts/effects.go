@@ -1,0 +1,52 @@
+package facts
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module/accounts"
+	"github.com/hrun-dev/hrun/internal/effect"
+)
+
+func (r reading) Effects(string) effect.Effects {
+	if !path.IsAbs(r.Local) {
+		return effect.Effects{Reads: r.Reads}
+	}
+	e := effect.WithModel(effect.Effects{Reads: effect.Tree.Of(r.Local)}, localFacts(r.Local))
+	e.Reads = append(e.Reads, r.Reads...)
+	return e
+}
+
+// localFacts is the model of setup, and names the directory of the local facts. A change there
+// makes only those unknown. If the task waited, it would take all other facts along.
+type localFacts string
+
+// outdated names the section that says so.
+const outdated = "outdated local facts"
+
+func (dir localFacts) Predict(got string, s effect.State) (string, error) {
+	if altered, err := s.Alters(effect.Resource{Kind: effect.Tree, Name: string(dir)}); got != "" && (altered || err != nil) {
+		got += "\n\x1e" + outdated + "\n"
+	}
+	return got, nil
+}
+
+func (localFacts) Apply(string, effect.State) error { return nil }
+
+func (e entries) Effects(string) effect.Effects {
+	named := func(kind effect.Kind) []effect.Resource { return []effect.Resource{{Kind: kind, Name: e.Key}} }
+	switch e.Database {
+	case "passwd", "shadow", "initgroups":
+		return effect.Effects{Reads: named(effect.User)}
+	case "group", "gshadow":
+		members := named(accounts.Members)
+		if strings.Trim(e.Key, "0123456789") == "" {
+			members = accounts.Members.All()
+		}
+		return effect.Effects{Reads: slices.Concat(named(effect.Group), members)}
+	case "hosts", "ahosts", "ahostsv4", "ahostsv6":
+		return effect.Effects{Reads: effect.Path.Of("/etc/hosts", "/etc/resolv.conf", "/etc/nsswitch.conf")}
+	}
+	return effect.Effects{Reads: effect.Path.Of("/etc/" + e.Database)}
+}

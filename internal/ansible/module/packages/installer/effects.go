@@ -1,0 +1,27 @@
+package installer
+
+import (
+	"path"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+)
+
+// Unnamed stands for packages that a task installs or upgrades without naming them. It matters to
+// the tasks that read versions or all packages, but not to one that only needs a package installed.
+func Unnamed() []effect.Resource { return effect.Package.Of("(unnamed)") }
+
+// Files returns what a task reads that opens these paths or URLs. Only the host can resolve a
+// path that is relative or has variables, so any change may concern that.
+func Files(sources ...string) (all []effect.Resource) {
+	for _, source := range sources {
+		switch {
+		case source == "" || IsURL(source):
+		case path.IsAbs(source) && !strings.Contains(source, "$"):
+			all = append(all, effect.Path.Of(source)...)
+		default:
+			all = append(all, effect.Anything.All()...)
+		}
+	}
+	return all
+}

@@ -1,0 +1,111 @@
+package services
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+)
+
+// definitions returns the files that may define the service. The first is the place of a mask.
+func (s service) definitions() (files []string) {
+	directories := []string{"/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"}
+	if s.Scope != "system" {
+		directories = []string{"/etc/systemd/user", "/usr/lib/systemd/user"}
+	}
+	names := []string{s.unit()}
+	if template, instance, ok := strings.Cut(s.unit(), "@"); ok {
+		names = append(names, template+"@"+path.Ext(instance))
+	}
+	for _, directory := range directories {
+		for _, name := range names {
+			files = append(files, path.Join(directory, name))
+		}
+	}
+	return append(files, "/etc/init.d/"+strings.TrimSuffix(s.Name, ".service"))
+}
+
+// resource names the unit as systemd does, so that a task finds it under any alias.
+func (s service) resource(got string) effect.Resource {
+	name := values(got)["Id"]
+	if name == "" {
+		name = s.unit()
+	}
+	if s.Scope != "system" {
+		name = s.Scope + " " + name
+	}
+	return effect.Resource{Kind: effect.Unit, Name: name}
+}
+
+func (s service) Effects(got string) effect.Effects {
+	files := s.definitions()
+	e := effect.Manages([]effect.Resource{s.resource(got)})
+	e.Reads = append(e.Reads, effect.Path.Of(files...)...)
+	if e = effect.WithModel(e, s); s.Masked != "" {
+		e.Alters = append(e.Alters, effect.Tree.Of(files[0])...)
+	}
+	return e
+}
+
+// forecastMark is a line of a predicted output. Its other properties may be out of date.
+const forecastMark = "forecast=yes\n"
+
+// Predict appends the properties that earlier tasks change. The later of two lines counts.
+func (s service) Predict(got string, state effect.State) (string, error) {
+	p := values(got)
+	for _, file := range s.definitions() {
+		if altered, err := state.Alters(effect.Resource{Kind: effect.Path, Name: file}); err == nil && !altered {
+			continue
+		}
+		// An edit leaves a unit running and enabled. A file that comes or goes may not.
+		f, err := state.Lstat(file)
+		if err != nil {
+			return "", err
+		}
+		if f.Type != effect.Regular || p["LoadState"] != "loaded" {
+			return "", effect.ErrUnpredictable
+		}
+	}
+	changes, planned, err := state.Value(s.resource(got))
+	if planned {
+		got += changes
+	}
+	return got, err
+}
+
+func (s service) Apply(got string, state effect.State) error {
+	p := values(got)
+	c, err := s.Plan(got)
+	if err != nil || !strings.HasPrefix(got, systemd+"\n") || p["LoadState"] != "loaded" {
+		return effect.ErrUnpredictable
+	}
+	active, file := p["ActiveState"], p["UnitFileState"]
+	for _, step := range c.Steps {
+		lasts := p["Type"] != "oneshot" || p["RemainAfterExit"] == "yes"
+		switch {
+		case step.Field == "boot" && slices.Contains([]string{"enabled", "disabled"}, file):
+			file = step.Want
+		case step.Field != "state" || s.NoBlock || !lasts:
+			return effect.ErrUnpredictable
+		case step.Want == stopped:
+			active = "inactive"
+		default:
+			active = "active"
+		}
+	}
+	state.SetValue(s.resource(got), forecastMark+"ActiveState="+active+"\nUnitFileState="+file+"\n")
+	return nil
+}
+
+// Effects is empty: systemd reads new unit files on demand, and a reload starts and stops nothing.
+func (work) Effects(string) effect.Effects { return effect.Effects{} }
+
+func (initSystem) Effects(string) effect.Effects { return effect.Effects{} }
+
+func (b boot) Effects(string) effect.Effects {
+	if b.Ends == "" {
+		return effect.Effects{}
+	}
+	return effect.Effects{Alters: effect.Anything.All()}
+}
