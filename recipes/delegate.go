@@ -3,6 +3,7 @@ package recipes
 import (
 	"errors"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -43,6 +44,12 @@ func (d Delegated) Probe() sh.Script { return d.Task.Probe() }
 
 // Plan returns the plan of the wrapped task.
 func (d Delegated) Plan(got string) (tasks.Change, error) { return d.Task.Plan(got) }
+
+// Effects returns the effects of the wrapped task, which concern the other host.
+func (d Delegated) Effects(got string) tasks.Effects {
+	e, _ := effect.Of(d.Task, got)
+	return e
+}
 
 // Secrets returns the secrets of the wrapped task.
 func (d Delegated) Secrets() []sh.Secret {

@@ -108,6 +108,7 @@ func (m Marker) Plan(got string) (c tasks.Change, err error) {
 		c.Steps = []tasks.Step{{Field: "state", Was: "begun", Want: "ended", Op: tasks.Remove, Do: remove}}
 	default:
 		c.Steps = []tasks.Step{{Field: "debt", Was: "owed", Want: "none", Op: tasks.Run, Do: sh.Lines(sh.Subshell(m.Action.Do()), remove)}}
+		c.Steps[0].Preview = m.idle()
 		if r, ok := m.Action.(tasks.Rebooter); ok {
 			c.Reboots = r.Reboots()
 		}

@@ -75,10 +75,8 @@ func (c change) Question() tasks.Question { return c.text().Question() }
 func (c change) Plan(got string) (tasks.Change, error) {
 	var was configuration
 	plan, err := c.text().Plan(got, func(old string) (string, error) {
-		if was = parse(old); old == "" || classify(was, parse(c.Body)) != c.Kind {
-			return old, nil
-		}
-		return c.Body, nil
+		was = parse(old)
+		return c.rewrite(old)
 	})
 	if missing := new(file.MissingError); errors.As(err, &missing) {
 		return tasks.Change{}, nil
@@ -88,6 +86,16 @@ func (c change) Plan(got string) (tasks.Change, error) {
 	}
 	return plan, err
 }
+
+func (c change) rewrite(old string) (string, error) {
+	if old == "" || classify(parse(old), parse(c.Body)) != c.Kind {
+		return old, nil
+	}
+	return c.Body, nil
+}
+
+// Effects lets check mode see that the later tasks for the file have nothing left to do.
+func (c change) Effects(string) tasks.Effects { return c.text().Effects(c.rewrite) }
 
 // Sample is a host that already has the file.
 func (c change) Sample() (before, after string) {

@@ -22,6 +22,10 @@ func (k keyNotice) Plan(got string) (notice tasks.Change, _ error) {
 	return notice, nil
 }
 
+// Effects are none, because the task only warns. Those of the embedded task would make the key's
+// own task wait.
+func (keyNotice) Effects(string) tasks.Effects { return tasks.Effects{} }
+
 // Sample is a host that already has the key.
 func (k keyNotice) Sample() (before, after string) {
 	_, after = k.Secret.Sample()

@@ -4,6 +4,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -89,6 +90,17 @@ func (b bySystem) Plan(got string) (tasks.Change, error) {
 		c.Expected = "rpm\n" + c.Expected
 	}
 	return c, err
+}
+
+// Effects are those of the host's task.
+func (b bySystem) Effects(got string) tasks.Effects {
+	task := b.Debian
+	rest, rpm := strings.CutPrefix(got, "rpm\n")
+	if rpm {
+		task = b.RPM
+	}
+	e, _ := effect.Of(task, rest)
+	return effect.Section(strings.TrimSuffix(got, rest), e)
 }
 
 // Sample is a Debian host.

@@ -5,6 +5,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes/internal/mask"
@@ -68,6 +69,12 @@ func (c configuration) Question() tasks.Question {
 	q := c.content().Question()
 	q.Probe, q.Answer = c.Probe(), c.probeFragments()+"set -f\n"+q.Answer
 	return q
+}
+
+// Effects implements [tasks.Declarer].
+func (c configuration) Effects(got string) tasks.Effects {
+	rest := strings.TrimPrefix(got, "fragments\n")
+	return effect.Section(strings.TrimSuffix(got, rest), c.content().Effects(rest))
 }
 
 // Secrets returns the stats page password.

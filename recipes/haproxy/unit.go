@@ -5,6 +5,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -56,6 +57,9 @@ func (m mountPoint) Probe() sh.Script {
 func (m mountPoint) Question() tasks.Question {
 	return tasks.Question{Probe: m.Probe(), Answer: m.Probe()}
 }
+
+// Effects implements [tasks.Declarer].
+func (m mountPoint) Effects(string) tasks.Effects { return effect.Manages(tasks.Path.Of(string(m))) }
 
 // Plan creates the file and its directory.
 func (m mountPoint) Plan(got string) (c tasks.Change, err error) {

@@ -40,12 +40,12 @@ func TestLabDriftIsSeenExactlyAndCuredExactly(t *testing.T) {
 			t.Logf("%s: %s: %s: %s -> %s %s %s", e.Host, e.Task, s.Field, s.Was, s.Want, s.Diff, s.Expect)
 		}
 	}
-	if n := len(seen); n != 10 { // two files, each with a reload and two steps to drop its rollback copy; the unit, the cluster's configuration
-		t.Errorf("check foresees %d tasks, want 10", n)
+	if n := len(seen); n != 5 { // two files, the reload on the active node, the unit, the cluster's configuration
+		t.Errorf("check foresees %d tasks, want 5", n)
 	}
 
 	es, code = cluster.Events(t, "hapx")
-	if changed := labtest.Worked(es); code != 0 || !sameSet(changed, seen) {
+	if changed := labtest.With(es, "changed"); code != 0 || !sameSet(changed, seen) {
 		t.Errorf("apply: exit %d, changed %q, foreseen %q", code, changed, seen)
 	}
 	if now := cluster.On(t, active, "pidof corosync; pidof pacemakerd"); now != pids {
@@ -62,6 +62,22 @@ func TestLabDriftIsSeenExactlyAndCuredExactly(t *testing.T) {
 	}
 	if out, code := cluster.apply(t, "-C", "--exit-code"); code != 0 {
 		t.Errorf("afterwards check exits %d:\n%s", code, out)
+	}
+}
+
+// The passive node runs no haproxy to reload, and the rollback copy is hrun's own business.
+func TestLabEditOnThePassiveNodeIsOneChange(t *testing.T) {
+	_, passive := cluster.active(t)
+	cluster.On(t, passive, "sed -i 's/timeout connect 4s/timeout connect 9s/' /etc/haproxy/haproxy.cfg")
+	want := []string{passive + ": file /etc/haproxy/haproxy.cfg"}
+
+	es, _ := cluster.Events(t, "hapx", "-C")
+	if seen := labtest.With(es, "planned", "waiting", "failed"); !slices.Equal(seen, want) {
+		t.Errorf("check foresees %q, want %q", seen, want)
+	}
+	es, code := cluster.Events(t, "hapx")
+	if changed := labtest.With(es, "changed"); code != 0 || !slices.Equal(changed, want) {
+		t.Errorf("apply: exit %d, changed %q, want %q", code, changed, want)
 	}
 }
 

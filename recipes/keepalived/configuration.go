@@ -48,6 +48,9 @@ func (c configuration) Probe() sh.Script { return c.content().Probe() }
 // Question implements [tasks.Questioner].
 func (c configuration) Question() tasks.Question { return c.content().Question() }
 
+// Effects delegates to the wrapped task.
+func (c configuration) Effects(got string) tasks.Effects { return c.content().Effects(got) }
+
 // Secrets returns the password.
 func (c configuration) Secrets() []sh.Secret {
 	if c.Auth.IsZero() {

@@ -3,6 +3,7 @@ package qdevice
 import (
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -38,6 +39,14 @@ func (o options) Plan(got string) (tasks.Change, error) {
 		return o.line("sysconfig").Plan(rest)
 	}
 	return o.line("default").Plan(got)
+}
+
+// Effects implements [tasks.Declarer].
+func (o options) Effects(got string) tasks.Effects {
+	if rest, ok := strings.CutPrefix(got, "sysconfig\n"); ok {
+		return effect.Section("sysconfig\n", o.line("sysconfig").Effects(rest))
+	}
+	return o.line("default").Effects(got)
 }
 
 // Sample is a Debian host.

@@ -63,6 +63,8 @@ func openWork(tasks []Task) open {
 	o := open{steps: map[[3]string]bool{}, waiting: map[[3]string]bool{}}
 	for _, t := range tasks {
 		switch {
+		case t.Result == report.OK && t.Digest != "" && strings.HasPrefix(t.Task, "turn at "): // an update of hrun's own records
+			o.steps[[3]string{t.Host, t.Stage, t.ID}] = true
 		case t.Result != report.Waiting && t.Result != report.Planned || t.ID == "":
 		case t.ID == program.RestOfPlay || t.ID == program.RestOfHost:
 			o.facts = append(o.facts, t)

@@ -44,6 +44,9 @@ func (s software) Validate() error { return s.Upgraded.Validate() }
 // Probe delegates to the wrapped task.
 func (s software) Probe() sh.Script { return s.Upgraded.Probe() }
 
+// Effects delegates to the wrapped task.
+func (s software) Effects(got string) tasks.Effects { return s.Upgraded.Effects(got) }
+
 // Plan delegates to the wrapped task.
 func (s software) Plan(got string) (tasks.Change, error) {
 	c, err := s.Upgraded.Plan(got)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
@@ -28,6 +29,12 @@ func (k keeping) Plan(got string) (tasks.Change, error) {
 		c.Steps[i].Do = k.Store.keep() + "\n" + sh.Subshell(step.Do) + ` || { hrun_status=$?; [ -z "$hrun_kept" ] || ` + sh.Group(k.Store.drop()) + `; exit $hrun_status; }`
 	}
 	return c, err
+}
+
+// Effects delegates to the wrapped task.
+func (k keeping) Effects(got string) tasks.Effects {
+	e, _ := effect.Of(k.Task, got)
+	return e
 }
 
 // Question delegates to the wrapped task.
@@ -74,9 +81,18 @@ exit 1`
 // running succeeds if haproxy runs here, because a reload also succeeds where it does
 // not. Only a running one needs a reload for a change that is in progress.
 func (r recording) running() sh.Script {
-	return sh.Subshell(`read -r owed_boot </proc/sys/kernel/random/boot_id; owed_at=-
-`+sh.Subshell(cmp.Or(r.Paid(), "false"))+`
-[ $? = 1 ]`) + " >/dev/null 2>&1"
+	return sh.Subshell(r.paidAtOnce()+"\n[ $? = 1 ]") + " >/dev/null 2>&1"
+}
+
+// paidAtOnce is Paid for a change that is in progress.
+func (r recording) paidAtOnce() sh.Script {
+	return "read -r owed_boot </proc/sys/kernel/random/boot_id; owed_at=-\n" + sh.Subshell(cmp.Or(r.Paid(), "false"))
+}
+
+// Idle implements [program.Idler]. If planned changes start haproxy, they do so after it has
+// its new files.
+func (r recording) Idle() sh.Script {
+	return "if " + r.paidAtOnce() + " >/dev/null 2>&1; then echo 'haproxy does not run here, so there is nothing to reload'; fi"
 }
 
 // Fits delegates to the wrapped action.
@@ -99,6 +115,9 @@ type restoring struct {
 }
 
 func (restoring) String() string { return "rollback of haproxy's files" }
+
+// Housekeeping is true unless it restores the files; see [program.IsHousekeeping].
+func (r restoring) Housekeeping() bool { return len(r.RefusedBy) == 0 }
 
 // Reasons to hold the previous files.
 const (
@@ -148,11 +167,17 @@ func (d drop) Do() sh.Script {
 
 func (d drop) Paid() sh.Script { return "! " + d.Store.kept() }
 
+// Housekeeping is true; see [program.IsHousekeeping].
+func (drop) Housekeeping() bool { return true }
+
 // postponing leaves the decision to the next run if a node has failed. It does not for a
 // node outside the limit, because every run with that limit would then report a change.
 type postponing struct{ Store store }
 
 func (postponing) String() string { return "decision on haproxy's rollback copy" }
+
+// Housekeeping is true; see [program.IsHousekeeping].
+func (postponing) Housekeeping() bool { return true }
 
 // Probe prints why the previous files are held, or nothing.
 func (p postponing) Probe() sh.Script { return "cat " + p.Store.note(hold) + " 2>/dev/null || :" }

@@ -40,7 +40,7 @@ func (c *cluster) foreseen(t *testing.T) (tasks []string) {
 			t.Errorf("%s: %s waits without a reason", e.Host, e.Task)
 		}
 	}
-	waiting, tasks := labtest.With(es, "waiting"), labtest.With(es, "planned", "waiting")
+	waiting, tasks := labtest.With(es, "waiting"), append(labtest.With(es, "planned", "waiting"), labtest.Worked(es)...)
 	if failed := labtest.With(es, "failed"); len(waiting) == 0 || len(failed) != 0 {
 		t.Errorf("waiting %q, failed %q", waiting, failed)
 	}

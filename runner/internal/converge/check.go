@@ -20,6 +20,9 @@ func check(ctx context.Context, h *Host, plans []plan) error {
 		it, result := p.item, report.Waiting
 		if it.marker() != nil || it.when != nil {
 			p = it.plan() // an earlier task may notify or flush it
+			if it.marker() != nil && len(p.change.Steps) == len(plans[i].previews) {
+				p.previews = plans[i].previews
+			}
 		}
 		switch {
 		case p.superseded():

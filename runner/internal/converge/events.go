@@ -86,14 +86,15 @@ func (p plan) report(r report.Result) {
 }
 
 // discount makes a result ok if its steps leave the host as it is: they have waited for
-// something, or only clear hrun's record of a rolling update or of a handler that is no
+// something, or only maintain hrun's own records, such as that of a handler that is no
 // longer needed. The event keeps the steps.
 func (p plan) discount(e *report.Event) {
 	it := p.item
 	obsolete := it.marker() != nil && p.from == program.Satisfied
 	switch {
 	case it.held != nil: // the flow decides
-	case e.Result == report.Planned && obsolete,
+	case e.Result == report.Planned && (obsolete || it.housekeeping() || p.needless()),
+		e.Result == report.Changed && it.housekeeping(),
 		e.Result == report.Changed && (obsolete || it.endsUpdate() || p.change.Waits && len(it.step.Notify) == 0):
 		e.Result = report.OK
 		it.owner.Outcome.discounted++

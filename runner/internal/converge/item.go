@@ -25,6 +25,7 @@ type item struct {
 	restored    bool // it has its verdict from an earlier worker
 	independent bool // it is evaluated even if others fail, as in a read-only stage
 	resumed     bool // it ends a rolling update that an earlier run began
+	tidies      bool // it ends a rolling update whose work is all housekeeping
 
 	body, rescue, always []*item    // of a block
 	expansion            *expansion // of a branch; nil until it is expanded

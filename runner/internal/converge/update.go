@@ -260,11 +260,17 @@ var (
 func (u *Update) check(ctx context.Context) {
 	h, p := u.host, u.part
 	mayServe := u.Idle && h.pending && !u.Resumed // once the planned changes are applied
-	drains := u.Changes && !u.Idle
+	drains, idle := u.Changes && !u.Idle, u.Idle
+	if p.housekeeping() && !u.Resumed { // it is no change either way, but a saved plan must allow its steps
+		mayServe, idle = false, false
+		for _, it := range p.marker {
+			it.tidies = true
+		}
+	}
 	if drains {
 		h.do(ctx, p.before)
 	}
-	if u.Idle {
+	if idle {
 		u.StartIdle(ctx)
 	} else {
 		h.do(ctx, p.work)
@@ -275,7 +281,7 @@ func (u *Update) check(ctx context.Context) {
 	case mayServe:
 		reportAll(p.marker, report.Waiting, errIfServing)
 		return
-	case drains: // After undoes Before, which has not run
+	case drains && !p.housekeeping(): // After undoes Before, which has not run
 		reportAll(p.after, report.Waiting, errAfterWork)
 	case u.Resumed:
 		h.do(ctx, p.after)
