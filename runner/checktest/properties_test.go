@@ -1,0 +1,145 @@
+package checktest_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// property is a promise of check mode.
+type property string
+
+const (
+	changesNothing property = "check changes nothing"
+	failsAsApply   property = "check fails only where apply does"
+	okHolds        property = "what is ok does not change"
+	plannedHolds   property = "what is planned changes"
+	listsAll       property = "what changes was listed"
+	planApplies    property = "a saved plan applies to its end"
+	planEqual      property = "a saved plan leaves what apply leaves"
+	stateIsKnown   property = "the state of files does not wait"
+	namesCause     property = "what waits names an earlier task"
+)
+
+// violations says, for each property that does not hold, how it is broken.
+type violations map[property][]string
+
+func (v violations) add(p property, format string, args ...any) {
+	v[p] = append(v[p], fmt.Sprintf(format, args...))
+}
+
+func judge(s scenario, tr trial) violations {
+	v := violations{}
+	for _, line := range difference(tr.before, tr.check.state) {
+		v.add(changesNothing, "%s", line)
+	}
+	v.compareResults(tr.check, tr.apply)
+	v.inspectWaits(tr.check.tasks, s.stateOnly)
+	switch {
+	case tr.saved == nil:
+	case tr.saved.err != nil:
+		v.add(planApplies, "%v", tr.saved.err)
+	default:
+		for _, line := range difference(tr.apply.state, tr.saved.state) {
+			v.add(planEqual, "%s", line)
+		}
+	}
+	return v
+}
+
+func (v violations) compareResults(check, apply run) {
+	if check.err != nil && apply.err == nil {
+		v.add(failsAsApply, "%v", check.err)
+	}
+	for _, said := range check.tasks {
+		did, reached := find(apply.tasks, said)
+		switch {
+		case failed(said) && (did.Result == report.OK || did.Result == report.Changed):
+			v.add(failsAsApply, "%s, but apply: %s", show(said), did.Result)
+		case said.Result == report.OK && did.Result == report.Changed:
+			v.add(okHolds, "%s", show(said))
+		case said.Result == report.Planned && did.Result == report.OK:
+			v.add(plannedHolds, "%s", show(said))
+		case said.Result == report.Planned && !reached && !slices.ContainsFunc(apply.tasks, failed):
+			v.add(plannedHolds, "%s, but apply leaves it out", show(said))
+		}
+	}
+	for _, did := range apply.tasks {
+		said, listed := find(check.tasks, did)
+		listed = listed && said.Result != report.Skipped
+		if did.Result == report.Changed && !listed && !slices.ContainsFunc(check.tasks, func(e report.Event) bool { return covers(e, did) }) {
+			v.add(listsAll, "%s", show(did))
+		}
+	}
+}
+
+func (v violations) inspectWaits(check []report.Event, stateOnly bool) {
+	for i, e := range check {
+		if e.Result != report.Waiting {
+			continue
+		}
+		if stateOnly && !slices.ContainsFunc(check[:i], failed) {
+			v.add(stateIsKnown, "%s", show(e))
+		}
+		// Hosts report side by side, so the order of events only tells for one host.
+		earlier := slices.Concat(check[:i], slices.DeleteFunc(slices.Clone(check[i:]), func(o report.Event) bool {
+			return o.Host == e.Host || o.Stage != e.Stage
+		}))
+		if !slices.ContainsFunc(earlier, func(o report.Event) bool { return names(e.Err, o) }) {
+			v.add(namesCause, "%s", show(e))
+		}
+	}
+}
+
+// find returns the event for the same task as e.
+func find(events []report.Event, e report.Event) (report.Event, bool) {
+	i := slices.IndexFunc(events, func(o report.Event) bool { return o.Host == e.Host && o.Stage == e.Stage && o.ID == e.ID })
+	if i < 0 {
+		return report.Event{}, false
+	}
+	return events[i], true
+}
+
+// covers reports whether a task is waiting, and another is below it or one of its items.
+func covers(waiting, e report.Event) bool {
+	return waiting.Result == report.Waiting && waiting.Host == e.Host && waiting.Stage == e.Stage &&
+		(strings.HasPrefix(e.ID, waiting.ID+".") || strings.HasPrefix(e.ID, waiting.ID+"["))
+}
+
+// names reports whether a reason has the title of a task, with or without its item or its delegate.
+func names(reason error, e report.Event) bool {
+	title, _, _ := strings.Cut(e.Title(), " (item=")
+	if strings.HasPrefix(title, "-> ") {
+		_, title, _ = strings.Cut(title, ": ")
+	}
+	return reason != nil && strings.Contains(reason.Error(), title)
+}
+
+func failed(e report.Event) bool { return e.Result == report.Failed || e.Result == report.Rescued }
+
+func show(e report.Event) string {
+	line := fmt.Sprintf("%s %s: %s", e.Host, e.Title(), e.Result)
+	if e.Provisional {
+		line += " (provisional)"
+	}
+	if e.Err != nil {
+		line += ": " + e.Err.Error()
+	}
+	return line
+}
+
+// difference returns the lines that only one of two states has.
+func difference(want, got []string) (lines []string) {
+	only := func(sign string, in, other []string) {
+		for _, line := range in {
+			if !slices.Contains(other, line) {
+				lines = append(lines, sign+strings.TrimSpace(line))
+			}
+		}
+	}
+	only("- ", want, got)
+	only("+ ", got, want)
+	return lines
+}
