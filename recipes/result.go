@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Result is how a task has turned out. The zero value is a task that was in sync.
@@ -30,6 +31,9 @@ type Result struct {
 // new ones or ask for new facts. In check mode, the work is reported as waiting if the
 // result depends on a change that has not been made.
 //
+// A step of an earlier stage that runs once has the result of the host that ran it, which is
+// passed on as by [Play.Result].
+//
 // A result belongs to one run. For work that must follow a change even after a crash, use
 // [Step.IfChanged] or a handler.
 func (h *Host) After(s Step, then func(h *Host, r Result) error) {
@@ -41,7 +45,25 @@ func (h *Host) After(s Step, then func(h *Host, r Result) error) {
 	default:
 		h.steps++
 		b := &branch{of: s, then: then, tags: h.tags, place: fmt.Sprintf("%s, task %d", h.place, h.steps), within: h.within}
+		if h.play != nil && h.play.onceStage(s) != nil {
+			b.then = h.play.withSharedResult(s, then)
+		}
 		h.append(Work{Task: Message{Name: "tasks after " + s.title}, branch: b, caller: program.CallSite()})
+	}
+}
+
+// withSharedResult returns a function for [Host.After] that gives then the result of the host
+// that has run a step of a once-only stage.
+func (p *Play) withSharedResult(s Step, then func(*Host, Result) error) func(*Host, Result) error {
+	shared, known := p.Result(s)
+	return func(h *Host, own Result) error {
+		switch {
+		case !own.Skipped:
+			return then(h, own)
+		case known:
+			return then(h, shared)
+		}
+		return nil // check mode reports the result as waiting
 	}
 }
 
@@ -58,6 +80,10 @@ type branch struct {
 // builds the play again. Later stages can so depend on the result, and work on hosts that
 // the inventory does not have, such as a machine whose address a command has printed.
 //
+// Any step of a stage that runs once has the result of the host that ran it. A step is Skipped
+// if its host had failed or was unreachable, and also, with a warning, if the run's limit or
+// filter leaves it out.
+//
 // Err keeps only the failure's message. Unlike with [Host.After], the task's output shows
 // as progress, so it must not be a new secret. In check mode, the rest of the recipe is reported
 // as waiting if the result depends on a change that has not been made.
@@ -66,16 +92,36 @@ func (p *Play) Result(s Step) (r Result, known bool) {
 		p.AddError(errors.New("Play.Result needs a step of an earlier stage; within a stage, use Host.After"))
 		return Result{}, false
 	}
-	fact, known := p.known.Fact(s.host.Name, s.options.name)
-	if !known {
-		p.need(Need{Host: s.host.Host, Name: s.options.name, All: true})
-		return Result{}, false
+	hosts, includes, selected := []*Host{s.host}, func(string) bool { return true }, false
+	if stage := p.onceStage(s); stage != nil {
+		hosts, includes = stage.Hosts, program.Selection(p.Context())
 	}
-	parsed, err := program.ParseResult(fact)
-	if err != nil {
-		p.AddError(fmt.Errorf("fact %s: %w", s.options.name, err))
+	for _, h := range hosts {
+		step, has := s.counterpart(h)
+		if !has || !includes(h.Name) {
+			continue
+		}
+		fact, known := p.known.Fact(h.Name, step.options.name)
+		if !known {
+			p.need(Need{Host: h.Host, Name: step.options.name, All: true})
+			return Result{}, false
+		}
+		if fact == program.FilteredOut { // on the other hosts too
+			break
+		}
+		parsed, err := program.ParseResult(fact)
+		if err != nil {
+			p.AddError(fmt.Errorf("fact %s: %w", step.options.name, err))
+		}
+		selected = selected || fact != program.OutsideLimit
+		if !parsed.Skipped {
+			return Result(parsed), err == nil
+		}
 	}
-	return Result(parsed), err == nil
+	if !selected {
+		p.Warn("%s", warning.UnselectedResult.Labelf("the recipe gets an empty result for %s, which this run leaves out", s.title))
+	}
+	return Result{Skipped: true}, true
 }
 
 // expand returns the work that a branch adds for a result, and leaves the host and its

@@ -120,7 +120,7 @@ func (j *Job) review(ctx context.Context, out report.Reporter, made *plan.Plan) 
 		}
 	}))
 	if err == nil && made != nil {
-		if differences := made.Compare(found.Tasks()); differences != nil {
+		if differences := j.compare(*made, found.Tasks()); differences != nil {
 			err = newRunError(&plan.StaleError{Differences: differences})
 		}
 	}

@@ -137,7 +137,8 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 
 // ApplyPlan makes the changes of a plan, of which it uses the tasks and CheckCommands. It
 // checks all hosts first, and changes nothing if one differs from the plan: that is a
-// [*plan.StaleError].
+// [*plan.StaleError]. If the run then misses planned tasks, and the plan has no reason for that,
+// the error is a [*plan.UnreachedError].
 func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Reporter) (Result, error) {
 	if remote.ClientOf(ctx) != nil || remote.WorkerOf(ctx) != nil {
 		return Result{}, j.request.abort(errDistributedPlan)
@@ -155,7 +156,7 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 		return result, err
 	}
 	made.Tasks = found // the same, and with the IDs that older plans lack
-	return j.run(ctx, jobPass{build: j.askLate(j.frozen(), j.losses(j.hasHosts)), planned: made.Approver()}, out)
+	return j.runPlan(ctx, made, out)
 }
 
 func (j *Job) readyToApply(ctx context.Context) error {

@@ -57,6 +57,16 @@ func (r Result) Pending() []string {
 	return r.names(func(h HostResult) bool { return h.Planned+h.Waiting > 0 })
 }
 
+// Drift tells whether a check has found the hosts in sync, has planned a change, or could not
+// tell. It is "" for any other run. It only knows of errors that belong to a host.
+func (r Result) Drift() report.Drift {
+	s := report.Summary{Check: r.Check, Hosts: map[string]report.Counts{}}
+	for name, h := range r.Hosts {
+		s.Hosts[name], s.Failed = h.Counts, s.Failed || h.Err != nil
+	}
+	return s.Drift()
+}
+
 // Failed returns the sorted names of the hosts that have an error.
 func (r Result) Failed() []string {
 	return r.names(func(h HostResult) bool { return h.Err != nil })

@@ -34,6 +34,8 @@ type Flow struct {
 	Filter Filter // set when the stage is lowered
 
 	Sharing Sharing // nil if its hosts share nothing
+
+	Source func() string // returns [Verdict.Source]; may be nil
 }
 
 // Listed is a task that a flow is known to have.

@@ -25,6 +25,12 @@ func IsResult(fact string) bool { return strings.HasPrefix(fact, resultOf) }
 
 const factFormat = "%t %t %d %q %q %q"
 
+// The facts of a step that the run leaves out. They parse as skipped.
+const (
+	OutsideLimit = `false true 0 "" "" "" limit`
+	FilteredOut  = `false true 0 "" "" "" filter`
+)
+
 // Fact returns the result as the text of a fact. Of Err, it keeps only the message.
 func (r Result) Fact() string {
 	message := ""

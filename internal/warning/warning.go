@@ -70,6 +70,8 @@ const (
 	UnitTriggered        Name = "unit-triggered"
 	UnkilledScript       Name = "unkilled-script"
 	UnreachableAccount   Name = "unreachable-account"
+	UnreachedTask        Name = "unreached-task"
+	UnselectedResult     Name = "unselected-result"
 	UnusedCASetting      Name = "unused-ca-setting"
 	UnusedVariable       Name = "unused-variable"
 	WorkerLost           Name = "worker-lost"
@@ -84,8 +86,8 @@ func Names() []Name {
 		IgnoredSetting, LeftoverHandler, LinkDown, MaintenanceMode, MissingHandler, NameResolution, NoCrashTest, NoMatch,
 		NoStandby, OutsideLimit, PackageLists, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
-		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnreachableAccount, UnusedCASetting,
-		UnusedVariable, WorkerLost,
+		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnreachableAccount, UnreachedTask,
+		UnselectedResult, UnusedCASetting, UnusedVariable, WorkerLost,
 	}
 }
 

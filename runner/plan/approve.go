@@ -10,7 +10,7 @@ import (
 )
 
 // Approver returns a function that approves the planned changes, and those of tasks
-// that were waiting. Any other change is a [*StaleError].
+// that were waiting or provisional. Any other change is a [*StaleError].
 //
 // If two tasks edit one file, the second one sees the first one's lines, which the
 // plan could not show. So diffs are compared by their added and removed lines,
@@ -21,6 +21,9 @@ import (
 // their names; see [Task.After]. The steps around a rolling update are below its marker,
 // whose digest covers them. Plans before format 3 cannot tell, and approve all such
 // tasks unless they are applied through a runner.Job.
+//
+// On a host with an opaque or a provisional task, results may lead to tasks and handlers that
+// the check did not see. These are approved too, except in the stages before that task.
 //
 // Use the function only after [Plan.Compare] has found no difference. It is safe for
 // concurrent use.
@@ -34,7 +37,7 @@ func (p Plan) Approver() func(planned report.Event) error {
 		switch {
 		case len(exact) > 0:
 			then = exact
-		case open.below(now) || withoutIDs && then == nil:
+		case open.below(now) || open.afterOpaque(now) || withoutIDs && then == nil:
 			return nil
 		case !withoutIDs:
 			return &StaleError{Differences: []Difference{{nil, &now}}, Underway: true}
@@ -44,7 +47,7 @@ func (p Plan) Approver() func(planned report.Event) error {
 			if t.Result == report.OK && t.Digest != "" { // a playbook says that it is no change
 				now.Result = report.OK
 			}
-			if t.Result == report.Waiting || t.same(now) || t.moved(t.alike(now)) {
+			if t.Result == report.Waiting || t.Provisional || t.same(now) || t.moved(t.alike(now)) {
 				return nil
 			}
 		}
@@ -57,11 +60,16 @@ type open struct {
 	steps   map[[3]string]bool // by host, stage and ID
 	waiting map[[3]string]bool // those of them whose name may turn out otherwise
 	facts   []Task
+
+	opaque  map[string]bool    // the hosts with an opaque or a provisional task
+	settled map[[2]string]bool // by host and stage: it ends before the first such task
 }
 
 func openWork(tasks []Task) open {
-	o := open{steps: map[[3]string]bool{}, waiting: map[[3]string]bool{}}
+	o := open{steps: map[[3]string]bool{}, waiting: map[[3]string]bool{}, opaque: map[string]bool{}, settled: map[[2]string]bool{}}
 	for _, t := range tasks {
+		o.opaque[t.Host] = o.opaque[t.Host] || t.Opaque || t.Provisional
+		o.settled[[2]string{t.Host, t.Stage}] = !o.opaque[t.Host]
 		switch {
 		case t.Result == report.OK && t.Digest != "" && strings.HasPrefix(t.Task, "turn at "): // an update of hrun's own records
 			o.steps[[3]string{t.Host, t.Stage, t.ID}] = true
@@ -74,6 +82,10 @@ func openWork(tasks []Task) open {
 		}
 	}
 	return o
+}
+
+func (o open) afterOpaque(t Task) bool {
+	return o.opaque[t.Host] && !o.settled[[2]string{t.Host, t.Stage}]
 }
 
 func (o open) below(t Task) bool {

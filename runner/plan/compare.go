@@ -141,6 +141,9 @@ func indexed(tasks []Task) index {
 
 // Compare returns the tasks that no longer match the plan, in the plan's order,
 // followed by new tasks. It ignores the reason why a task is waiting.
+//
+// Today's check may judge the tasks of a plan before format 4 more exactly. Those count as
+// differences here; a runner.Job accepts the ones that are safe.
 func (p Plan) Compare(now []Task) []Difference {
 	var ds []Difference
 	left := indexed(now)
@@ -164,6 +167,7 @@ func (p Plan) Compare(now []Task) []Difference {
 func (t Task) same(now Task) bool {
 	t, now = t.current(), t.alike(now).current()
 	t.Why, now.Why, now.ID, now.After = "", "", t.ID, t.After
+	now.Opaque, now.Provisional = t.Opaque, t.Provisional // they follow from the other tasks, and only a check sets them
 	if t.Digest == "" {
 		now.Digest = ""
 		if slices.EqualFunc(t.Steps, now.Steps, Step.shown) {

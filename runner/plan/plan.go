@@ -13,8 +13,9 @@ import (
 )
 
 // Format is the version of the file format that this package writes. It reads the
-// earlier ones, too: plans of format 1 have no signature, and those before format 3 no IDs.
-const Format = 3
+// earlier ones, too: plans of format 1 have no signature, those before format 3 no IDs, and
+// those before format 4 no opaque or provisional tasks.
+const Format = 4
 
 // Plan is the result of a check, with the inputs needed to build the play again.
 type Plan struct {
@@ -58,6 +59,10 @@ type Task struct {
 
 	ID string `json:"id,omitempty"` // see [report.Event]
 
+	// See [report.Event]. A provisional task may do whatever turns out to be needed.
+	Opaque      bool `json:"opaque,omitempty"`
+	Provisional bool `json:"provisional,omitempty"`
+
 	// After is set for a fact or a result that is Waiting. It lists the stages that were
 	// checked before it was needed, whose work therefore does not depend on it.
 	After []string `json:"after,omitempty"`
@@ -75,6 +80,7 @@ type Step struct {
 // of returns the task that an event tells of.
 func of(e report.Event) Task {
 	t := Task{Host: e.Host, Stage: e.Stage, Task: e.Task, Result: e.Result, Digest: e.Digest, ID: e.ID}
+	t.Opaque, t.Provisional = e.Opaque, e.Provisional
 	if e.Bridged { // its diff is only known once it has run, too late to refuse it
 		e.Steps = nil
 	}

@@ -161,6 +161,7 @@ type summary struct {
 	Check     bool              `json:"check"`
 	ElapsedMS int64             `json:"elapsed_ms"`
 	Hosts     map[string]counts `json:"hosts"`
+	Drift     Drift             `json:"drift,omitempty"`
 }
 
 type counts struct {
@@ -181,7 +182,7 @@ func newSummary(e Event) summary {
 	if e.Summary == nil {
 		return s
 	}
-	s.Check, s.ElapsedMS = e.Summary.Check, e.Summary.Elapsed.Milliseconds()
+	s.Check, s.ElapsedMS, s.Drift = e.Summary.Check, e.Summary.Elapsed.Milliseconds(), e.Summary.Drift()
 	for name, c := range e.Summary.Hosts {
 		s.Hosts[name] = counts(c)
 	}

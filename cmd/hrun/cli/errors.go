@@ -20,6 +20,10 @@ func (e *UsageError) Unwrap() error { return e.Err }
 type PendingError struct {
 	Hosts  []string
 	Second bool // found by the second pass of --assert-idempotent
+
+	// Unknown is set by --detailed-exit-code if no change is planned, but the hosts could not be
+	// checked completely.
+	Unknown bool
 }
 
 func (e *PendingError) Error() string { return (*cmderr.PendingError)(e).Error() }

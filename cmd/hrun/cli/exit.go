@@ -46,6 +46,7 @@ func statusOfCause(err error) int {
 	onlyOutput := !slices.ContainsFunc(cmderr.Flatten(err), func(e error) bool { return !cmderr.Is[*ReportError](public(e)) })
 	err = public(err)
 	var interrupted *SignalError
+	var pending *PendingError
 	var given *cmderr.StatusError
 	switch {
 	case err == nil:
@@ -64,7 +65,9 @@ func statusOfCause(err error) int {
 		return 2
 	case runner.ExitCode(err) != 1:
 		return runner.ExitCode(err)
-	case cmderr.Is[*PendingError](err), cmderr.Is[*plan.StaleError](err), cmderr.Is[*UntrustedError](err):
+	case errors.As(err, &pending) && pending.Unknown:
+		return 6
+	case pending != nil, cmderr.Is[*plan.StaleError](err), cmderr.Is[*plan.UnreachedError](err), cmderr.Is[*UntrustedError](err):
 		return 3
 	case cmderr.Is[*inventory.NoMatchError](err), cmderr.Is[*UnknownRecipeError](err), cmderr.Is[*PathRecipeError](err), cmderr.Is[*NoHostError](err),
 		cmderr.Is[*cmderr.SourceError](err), cmderr.Is[*recipes.FilterError](err):

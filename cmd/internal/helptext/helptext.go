@@ -21,9 +21,12 @@ const ExitCodes = `Exit codes:
     2  a task or command failed on a host, another run holds its lock, or a
        run ended early and may have made changes
     3  changes are pending (--check --exit-code), a second run would make
-       changes (--assert-idempotent), or a saved plan is stale or untrusted
+       changes (--assert-idempotent), or a saved plan is stale or untrusted,
+       or its run did not reach a planned task
     4  a required host was unreachable, and no task failed
     5  a host pattern, tag, stage or recipe name matches nothing
+    6  nothing is planned, but some tasks or hosts could not be checked
+       (--check --detailed-exit-code)
    64  invalid command line
    74  the run succeeded, but its output could not be written (full disk or
        closed pipe)

@@ -174,7 +174,7 @@ func (p *Play) match() ([]string, error) {
 
 // Flow returns the work of any of the play's hosts.
 func (p *Play) Flow() program.Flow {
-	return program.Flow{Name: "play " + p.Name, Run: p.start, First: p.first, Roster: p.recruit, Sharing: p}
+	return program.Flow{Name: "play " + p.Name, Run: p.start, First: p.first, Roster: p.recruit, Sharing: p, Source: p.run.source}
 }
 
 // first returns the steps that gather a host's facts, if they will run as the shell's user.

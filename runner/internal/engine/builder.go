@@ -133,8 +133,10 @@ func (b *builder) learnResults() {
 		case known:
 		case unknown[[2]string{n.Host.Name, n.Name}]:
 			b.postponed[[2]string{n.Host.Name, n.Name}], waiting = true, append(waiting, n)
-		default: // the run's limit or filter has left it out
-			b.facts.Add(n.Host.Name, n.Name, program.Result{Skipped: true}.Fact())
+		case b.run.fleet.Selected(n.Host.Name):
+			b.facts.Add(n.Host.Name, n.Name, program.FilteredOut)
+		default:
+			b.facts.Add(n.Host.Name, n.Name, program.OutsideLimit)
 		}
 	}
 	b.run.settle(waiting, (*converge.Host).PostponeFact)

@@ -119,7 +119,7 @@ func (r *Reporter) Report(e report.Event) {
 		if r.options.BeforeRecap != nil {
 			r.options.BeforeRecap()
 		}
-		text = r.sections(r.howToAccept(), r.recap(e.Summary), r.explanations(), r.remarks(), r.conclusion(e.Summary))
+		text = r.sections(r.howToAccept(), r.recap(e.Summary), r.explanations(), r.remarks(e.Summary), r.conclusion(e.Summary))
 	}
 	if r.urgent && !r.ended {
 		text += r.announce(time.Now())

@@ -5,24 +5,57 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // notes is what a reader must know about a check, besides its results.
 type notes struct {
 	ran []string // the distinct titles of the commands that it has run
+
+	commands, bridged bool // it has opaque tasks of these kinds
+	unrun             bool // it has left out a command that does not count as a change
 }
 
 func (n *notes) add(e report.Event) {
-	if e.Ran && !slices.Contains(n.ran, e.Title()) {
+	runs := func(s report.Step) bool { return s.Op == tasks.Run }
+	switch {
+	case e.Ran && !slices.Contains(n.ran, e.Title()):
 		n.ran = append(n.ran, e.Title())
+	case !e.Ran && e.Type == report.TypeTask && e.Result == report.OK && slices.ContainsFunc(e.Steps, runs):
+		n.unrun = true
 	}
+	n.commands, n.bridged = n.commands || e.Opaque && !e.Bridged, n.bridged || e.Opaque && e.Bridged
 }
 
 // remarks returns the notes, a paragraph for each.
-func (r *Reporter) remarks() string {
-	if len(r.notes.ran) == 0 {
-		return ""
+func (r *Reporter) remarks(s *report.Summary) (text string) {
+	n := r.notes
+	add := func(note string) { text += r.paragraph("", "  ", r.styles.quiet, cleanLine(note)) }
+	if len(n.ran) > 0 {
+		add("The check ran " + plural(len(n.ran), "command") + ": " + strings.Join(n.ran, "; "))
 	}
-	text := "The check ran " + plural(len(r.notes.ran), "command") + ": " + strings.Join(r.notes.ran, "; ")
-	return r.paragraph("", "  ", r.styles.quiet, cleanLine(text))
+	var opaque []string
+	if n.commands {
+		opaque = append(opaque, "commands")
+	}
+	if n.bridged {
+		opaque = append(opaque, "bridged modules")
+	}
+	if opaque != nil {
+		what := strings.Join(opaque, " and ")
+		add("What " + what + " will alter cannot be known. Tasks after them may do more than shown, even in a saved plan.")
+	}
+	if n.unrun && s != nil && inconclusive(s) {
+		add(`Commands with "changed_when: false" were not run. If they only read, pass --check-commands to use their output.`)
+	}
+	return text
+}
+
+// inconclusive reports whether a check has found no change, but has tasks that are waiting.
+func inconclusive(s *report.Summary) bool {
+	waiting := false
+	for _, c := range s.Hosts {
+		waiting = waiting || c.Waiting > 0
+	}
+	return waiting && s.Drift() == report.DriftUnknown
 }

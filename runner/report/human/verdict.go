@@ -52,6 +52,8 @@ func (r *Reporter) conclusion(s *report.Summary) string {
 	case broken && failing+held+away == 0:
 		text = strings.TrimSuffix("Stopped by an error: "+text, ": ")
 	case broken:
+	case inconclusive(s):
+		text = "Could not tell whether anything would change: " + text
 	case quiet && s.ReadOnly:
 		text = strings.TrimSuffix("All checks passed, "+text, ", ")
 	case quiet:

@@ -51,7 +51,7 @@ more
 
 b  waiting=6
 
-6 tasks waiting. 1 host, 6 tasks, 0.0 s
+Could not tell whether anything would change: 6 tasks waiting. 1 host, 6 tasks, 0.0 s
 `
 	if got := show(human.Options{}); got != want {
 		t.Error(got)

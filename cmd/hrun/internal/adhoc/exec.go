@@ -30,10 +30,11 @@ type execFlags struct {
 
 	stdin, noStdin, raw bool
 
-	module, arguments     string
-	check, diff, exitCode bool
-	checkCommands         bool
-	lockWait              time.Duration
+	module, arguments string
+	check, diff       bool
+	exitCode          flags.ExitCode
+	checkCommands     bool
+	lockWait          time.Duration
 }
 
 // ExecCommand returns "hrun exec".
@@ -86,7 +87,7 @@ arguments may use templates and variables. "hrun doc" lists the modules.
 		case cmd.ArgsLenAtDash() != 1 || len(args) < 2:
 			return cmderr.Usagef("usage: hrun exec PATTERN -i INVENTORY -- COMMAND..., or -m MODULE instead of the command")
 		}
-		for _, name := range []string{"check", "check-commands", "diff", "exit-code", "lock-wait"} {
+		for _, name := range []string{"check", "check-commands", "diff", "exit-code", "detailed-exit-code", "lock-wait"} {
 			if given(name) {
 				return cmderr.Usagef("--%s is only for a module (-m); a command after -- always runs", name)
 			}

@@ -29,7 +29,7 @@ func (f *execFlags) registerModule(cmd *cobra.Command) {
 	fs.BoolVarP(&f.check, "check", "C", false, "modules: print what would change, without changing anything")
 	fs.BoolVar(&f.checkCommands, "check-commands", false, `modules: with --check, run an included role's commands that have "changed_when: false"`)
 	fs.BoolVarP(&f.diff, "diff", "D", false, "modules: show full diffs")
-	fs.BoolVar(&f.exitCode, "exit-code", false, "modules: with --check, exit 3 if changes are pending")
+	f.exitCode.Register(cmd, "modules: with --check, ")
 	fs.DurationVar(&f.lockWait, "lock-wait", 0, "modules: how long to wait for a host that another run has locked (default: do not wait)")
 	_ = cmd.RegisterFlagCompletionFunc("module-name", func(*cobra.Command, []string, string) (names []string, _ cobra.ShellCompDirective) {
 		for _, m := range interp.Modules() {
@@ -95,8 +95,8 @@ func runModule(ctx context.Context, in *invocation.Invocation, f *execFlags, pat
 		run = job.Check
 	}
 	result, err := run(ctx, recorded, out)
-	if hosts := result.Pending(); err == nil && hosts != nil && f.exitCode {
-		err = &cmderr.PendingError{Hosts: hosts}
+	if err == nil {
+		err = f.exitCode.Err(result)
 	}
 	err = errors.Join(err, out.close())
 	guard.after()
@@ -108,8 +108,8 @@ func (f *execFlags) play(pattern string) (value.Node, error) {
 	switch {
 	case len(strings.Fields(f.module)) != 1:
 		return value.Node{}, cmderr.Usagef("-m takes the name of one module, and -a its arguments; \"hrun doc\" lists the modules")
-	case f.exitCode && !f.check:
-		return value.Node{}, cmderr.Usagef("--exit-code requires --check")
+	case f.exitCode.Given() != "" && !f.check:
+		return value.Node{}, cmderr.Usagef("%s requires --check", f.exitCode.Given())
 	case f.checkCommands && !f.check:
 		return value.Node{}, cmderr.Usagef("--check-commands requires --check")
 	case f.lockWait < 0:

@@ -30,7 +30,7 @@ type applyFlags struct {
 	filter           recipes.Filter
 	check, diff      bool
 	checkCommands    bool
-	exitCode         bool
+	exitCode         flags.ExitCode
 	assertIdempotent bool
 	listHosts        bool
 	listTasks        bool
@@ -68,7 +68,8 @@ Given a file from "hrun plan -o", apply runs that plan with its original
 inventory and parameters. It checks all hosts first, and changes nothing if
 any has drifted. Each change is compared with the plan again just before it
 is applied. Tasks that were waiting could not be planned, and may make any
-change that they need.
+change that they need. So may tasks that follow a command, a bridged module
+or a change of packages.
 
 Plans are signed with the inventory's secret "plan-key", and rejected if
 they were altered. Pass -i if the inventory has moved. If the secret does
@@ -98,7 +99,7 @@ not exist, pass -i and repeat each -e.
 	fs.StringVarP(&f.limit, "limit", "l", "", "only run on hosts that match this `pattern`")
 	fs.BoolVarP(&f.check, "check", "C", false, "print what would change, without changing anything")
 	fs.BoolVarP(&f.diff, "diff", "D", false, "show full diffs")
-	fs.BoolVar(&f.exitCode, "exit-code", false, "with --check, exit 3 if changes are pending")
+	f.exitCode.Register(cmd, "with --check, ")
 	fs.BoolVar(&f.assertIdempotent, "assert-idempotent", false, "exit 3 if a second run would change something")
 	fs.BoolVar(&f.listHosts, "list-hosts", false, "list the hosts of the run, without connecting")
 	fs.BoolVar(&f.listTasks, "list-tasks", false, "list stages, hosts, tasks and handlers, without connecting")
@@ -133,8 +134,8 @@ func (f *applyFlags) validate() error {
 		return cmderr.Usagef("--list-tags cannot be combined with another list or with --output json")
 	case f.syntaxCheck && (f.listHosts || f.listTasks || f.listTags || f.output.JSON()):
 		return cmderr.Usagef("--syntax-check cannot be combined with a list or with --output json")
-	case f.exitCode && !f.check:
-		return cmderr.Usagef("--exit-code requires --check; use --assert-idempotent to test a run that makes changes")
+	case f.exitCode.Given() != "" && !f.check:
+		return cmderr.Usagef("%s requires --check; use --assert-idempotent to test a run that makes changes", f.exitCode.Given())
 	case f.checkCommands && !f.check && !f.assertIdempotent:
 		return cmderr.Usagef("--check-commands requires --check or --assert-idempotent")
 	case f.output.JSON() && (f.listHosts || f.listTasks):
@@ -205,8 +206,11 @@ func (w *work) run(ctx context.Context, f *applyFlags, also ...report.Reporter) 
 	default:
 		result, err = w.Apply(ctx, w.out)
 	}
-	if hosts := result.Pending(); err == nil && hosts != nil && (f.exitCode || f.assertIdempotent) {
-		return &cmderr.PendingError{Hosts: hosts, Second: f.assertIdempotent}
+	if err != nil {
+		return err
 	}
-	return err
+	if hosts := result.Pending(); hosts != nil && f.assertIdempotent {
+		return &cmderr.PendingError{Hosts: hosts, Second: true}
+	}
+	return f.exitCode.Err(result)
 }

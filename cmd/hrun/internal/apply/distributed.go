@@ -61,8 +61,8 @@ func attach(ctx context.Context, in *invocation.Invocation, f *applyFlags) (err 
 		}
 	}
 	result, err := runner.New(nil, runner.Options{Reporter: out}).Apply(ctx)
-	if hosts := result.Pending(); err == nil && hosts != nil && f.exitCode {
-		err = &cmderr.PendingError{Hosts: hosts}
+	if err == nil {
+		err = f.exitCode.Err(result)
 	}
 	return errors.Join(err, out.Close())
 }

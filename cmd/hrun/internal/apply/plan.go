@@ -35,8 +35,9 @@ func PlanCommand() *cobra.Command {
 changed.
 
 With -o, save the plan to a file. "hrun apply PLANFILE" makes exactly those
-changes, or none. The exception is waiting tasks, which cannot be planned
-and may make any change that they need. The file is only written if every
+changes, or none. The exceptions are waiting tasks, which cannot be planned,
+and tasks that follow a command, a bridged module or a change of packages.
+They may make any change that they need. The file is only written if every
 host was reached and no task failed.
 
 The file contains no secrets and nothing from which to guess one, so apply
@@ -56,7 +57,7 @@ creates the secret "plan-key", which signs the file.
 	fs := cmd.Flags()
 	fs.StringVarP(&f.limit, "limit", "l", "", "only run on hosts that match this `pattern`")
 	fs.StringVarP(&out, "out", "o", "", "write the plan to this `file`")
-	fs.BoolVar(&f.exitCode, "exit-code", false, "exit 3 if changes are pending")
+	f.exitCode.Register(cmd, "")
 	addPlaybookFlags(cmd, &f)
 	addFilter(cmd, &f.filter)
 	f.connection.Register(cmd)

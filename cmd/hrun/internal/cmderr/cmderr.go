@@ -20,9 +20,16 @@ func (e *UsageError) Unwrap() error { return e.Err }
 type PendingError struct {
 	Hosts  []string
 	Second bool // found by the second pass of --assert-idempotent
+
+	// Unknown is set by --detailed-exit-code if no change is planned, but the hosts could not be
+	// checked completely.
+	Unknown bool
 }
 
 func (e *PendingError) Error() string {
+	if e.Unknown {
+		return "could not tell whether changes are pending on " + strings.Join(e.Hosts, ", ")
+	}
 	if e.Second {
 		return "a second run would change something on " + strings.Join(e.Hosts, ", ")
 	}

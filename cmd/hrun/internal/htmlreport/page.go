@@ -81,8 +81,9 @@ func newPage(run *record.Run) page {
 	default:
 		p.Tone = failed
 	}
-	var failures []report.Event
+	var events, failures []report.Event
 	for _, e := range run.Entries {
+		events = append(events, e.Event)
 		switch {
 		case e.Kind == report.Warning && !slices.Contains(p.Warnings, e.Warning):
 			p.Warnings = append(p.Warnings, e.Warning)
@@ -90,6 +91,9 @@ func newPage(run *record.Run) page {
 			e.Steps = slices.DeleteFunc(slices.Clone(e.Steps), func(s report.Step) bool { return s.Op == tasks.Run }) // a script has no diff
 			failures = append(failures, e.Event)
 		}
+	}
+	if run.Summary != nil && run.Check {
+		p.Notes = append(p.Notes, transcript.Remarks(events, *run.Summary)...)
 	}
 	p.Notes = append(p.Notes, record.WithheldNotes(run.Entries)...)
 	var heldUp []problem

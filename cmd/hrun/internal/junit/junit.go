@@ -116,6 +116,9 @@ func describe(e record.Entry) (words, diffs string) {
 	if e.Found != "" {
 		all = append(all, e.Found)
 	}
+	if e.Ran {
+		all = append(all, "ran in check mode")
+	}
 	words = strings.Join(all, ", ")
 	if e.Result == report.Changed || e.Result == report.Planned {
 		words = strings.TrimSuffix(string(e.Result)+": "+words, ": ")

@@ -22,6 +22,7 @@ type runObject struct {
 	Inventory  []string     `json:"inventory,omitempty"`
 	Check      bool         `json:"check"`
 	Result     string       `json:"result"`
+	Drift      report.Drift `json:"drift,omitempty"`
 	ExitCode   int          `json:"exit_code"`
 	ElapsedMS  int64        `json:"elapsed_ms"`
 	Hosts      []string     `json:"hosts"`
@@ -49,6 +50,9 @@ func writeRun(w io.Writer, run *record.Run) error {
 	}
 	if run.State != record.Ended {
 		o.ExitCode = -1
+	}
+	if run.Summary != nil {
+		o.Drift = run.Summary.Drift()
 	}
 	for _, e := range run.Unfinished {
 		o.Unfinished = append(o.Unfinished, unfinished{e.Stage, e.Host, e.Task})

@@ -31,6 +31,24 @@ func Verdict(s report.Summary) (verdict, size string) {
 	return verdict, size
 }
 
+// Remarks returns the sentences that precede the verdict of a check, such as which commands it
+// has run.
+func Remarks(events []report.Event, s report.Summary) []string {
+	done := report.Event{Kind: report.Done, Summary: &s}
+	events = slices.DeleteFunc(slices.Clone(events), func(e report.Event) bool {
+		return e.Kind != report.Task || e.Result == report.Failed || e.Result == report.Skipped
+	})
+	bare, _ := replay(false, done)
+	text, _ := replay(false, append(events, done)...)
+	recap, verdict, ok := strings.Cut(bare, "\n\n")
+	start := strings.LastIndex(text, recap)
+	if !ok || start < 0 {
+		return nil
+	}
+	between := strings.TrimSuffix(text[start+len(recap):], verdict)
+	return strings.FieldsFunc(between, func(r rune) bool { return r == '\n' })
+}
+
 // Hosts abbreviates names without losing any, such as "db, web[01-03,07]".
 func Hosts(names []string) string {
 	if len(names) == 1 {

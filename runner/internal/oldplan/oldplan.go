@@ -1,0 +1,111 @@
+// Package oldplan compares a plan of formats 1 to 3 with a check of today.
+//
+// The check that made such a plan knew less. Many tasks that it saved as waiting can now be
+// judged, and some that it judged are now known to depend on an earlier change. The plan still
+// holds if the hosts need nothing that it does not approve.
+package oldplan
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/runner/plan"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// Is reports whether the plan has one of these formats. One that was never saved has none.
+func Is(p plan.Plan) bool { return p.Format >= 1 && p.Format <= 3 }
+
+// Sources has, for every stage, the digests of the playbooks and roles that its tasks come from.
+// A plan has one as the digest of each of their waiting tasks.
+type Sources map[string][]string
+
+// Compare is [plan.Plan.Compare] for an old plan.
+func Compare(p plan.Plan, now []plan.Task, sources Sources) (differences []plan.Difference) {
+	c := comparison{
+		approve: p.Approver(), sources: sources,
+		unedited: map[string]bool{}, waited: map[[2]string]bool{}, changing: map[string]bool{},
+	}
+	for _, t := range p.Tasks {
+		if t.Result == report.Waiting {
+			c.unedited[t.Digest], c.waited[[2]string{t.Host, t.Stage}] = true, true
+		}
+		c.withIDs = c.withIDs || t.ID != ""
+	}
+	for _, d := range pair(p.Tasks, now) {
+		if !c.holds(d.Then, d.Now) {
+			differences = append(differences, d)
+		}
+		if d.Then != nil && d.Then.Result != report.OK {
+			c.changing[d.Then.Host] = true
+		}
+	}
+	return differences
+}
+
+type comparison struct {
+	approve  func(report.Event) error
+	sources  Sources
+	withIDs  bool
+	unedited map[string]bool    // has the sources that the plan is known to be made from
+	waited   map[[2]string]bool // by host and stage: the plan has a waiting task there
+	changing map[string]bool    // by host: the plan has work before the task at hand
+}
+
+// holds reports whether the plan allows for a task as it is now. Either may be nil.
+func (c comparison) holds(then, now *plan.Task) bool {
+	switch {
+	case then == nil:
+		return c.approves(*now) && (c.withIDs || c.waited[[2]string{now.Host, now.Stage}])
+	case now != nil && plan.Plan{Tasks: []plan.Task{*then}}.Compare([]plan.Task{*now}) == nil:
+		return true
+	case then.Result == report.Waiting: // it may do anything, but only as it was written then
+		sources, found := c.sources[then.Stage]
+		unedited := found && (sources == nil || slices.Contains(sources, then.Digest))
+		return unedited || then.Digest == "" || now != nil && now.Digest == then.Digest
+	case now == nil || then.Result != report.Planned || !c.changing[then.Host]:
+		return false
+	case now.Result == report.Waiting: // its change was approved, and only its diff is in doubt
+		return now.Digest != "" && (now.Digest == then.Digest || c.unedited[now.Digest])
+	}
+	return now.Result == report.Planned && c.approves(*now) // the diff may now show an earlier task's lines
+}
+
+func (c comparison) approves(t plan.Task) bool {
+	e := report.Event{Host: t.Host, Stage: t.Stage, Task: t.Task, ID: t.ID, Result: report.Planned, Digest: t.Digest}
+	for _, s := range t.Steps {
+		e.Steps = append(e.Steps, report.Step{Field: s.Field, Was: s.Was, Want: s.Want})
+	}
+	return c.approve(e) == nil
+}
+
+// pair returns the tasks of the plan in order, each with what it is now, followed by the new
+// ones. New tasks may come between two of the same name, so IDs are matched first.
+func pair(then, now []plan.Task) []plan.Difference {
+	pairs, taken := make([]plan.Difference, len(then)), make([]bool, len(now))
+	for _, byID := range []bool{true, false} {
+		key := func(t plan.Task) [4]string {
+			if !byID {
+				t.ID = ""
+			}
+			return [4]string{t.Host, t.Stage, t.Task, t.ID}
+		}
+		free := map[[4]string][]int{}
+		for i, t := range now {
+			if !taken[i] {
+				free[key(t)] = append(free[key(t)], i)
+			}
+		}
+		for i, t := range then {
+			pairs[i].Then = &then[i]
+			if found := free[key(t)]; pairs[i].Now == nil && len(found) > 0 {
+				pairs[i].Now, taken[found[0]], free[key(t)] = &now[found[0]], true, found[1:]
+			}
+		}
+	}
+	for i := range now {
+		if !taken[i] {
+			pairs = append(pairs, plan.Difference{Now: &now[i]})
+		}
+	}
+	return pairs
+}

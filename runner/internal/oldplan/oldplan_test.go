@@ -1,0 +1,55 @@
+package oldplan
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/runner/plan"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// tasksOf reads tasks of the form "ID TITLE RESULT [DIGEST [WAS WANT]]", separated by semicolons.
+// In a diff, a comma ends a line.
+func tasksOf(text string) (all []plan.Task) {
+	for task := range strings.SplitSeq(text, ";") {
+		f := append(strings.Fields(strings.ReplaceAll(task, ",", "\x00")), "")
+		t := plan.Task{Host: "web", Stage: "site", ID: strings.Trim(f[0], "-"), Task: f[1], Result: report.Result(f[2]), Digest: f[3]}
+		if len(f) > 5 {
+			t.Steps = []plan.Step{{Field: "content", Was: strings.ReplaceAll(f[4], "\x00", "\n"), Want: strings.ReplaceAll(f[5], "\x00", "\n")}}
+		}
+		all = append(all, t)
+	}
+	return all
+}
+
+func TestCompare(t *testing.T) {
+	const first = "1 copy planned d1;"
+	for name, c := range map[string]struct {
+		then, now string
+		holds     bool
+	}{
+		"waiting is ok":                {first + "2 line waiting src", first + "2 line ok", true},
+		"waiting is planned":           {first + "2 line waiting src", first + "2 line planned d2", true},
+		"waiting is skipped":           {first + "2 line waiting src; 3 end ok", first + "3 end ok", true},
+		"waiting is a loop":            {first + "2 line waiting src", first + "2[0] line(a) planned d2; 2[1] line(b) ok", true},
+		"an include has a namesake":    {first + "2 include waiting src; 3 line ok", first + "2.1 line planned d2; 3 line ok", true},
+		"waiting was edited":           {first + "2 line waiting other", first + "2 line planned d2", false},
+		"a new task":                   {first + "2 line waiting src", first + "2 line ok; 3 more planned d3", false},
+		"a task is gone":               {first + "2 line planned d2", "1 copy planned d1", false},
+		"ok is planned":                {first + "2 line ok", first + "2 line planned d2", false},
+		"ok is waiting":                {first + "2 line ok; 3 end waiting src", first + "2 line waiting src; 3 end waiting src", false},
+		"planned is ok":                {first + "2 line planned d2", first + "2 line ok", false},
+		"planned is waiting":           {first + "2 line planned d2; 3 end waiting src", first + "2 line waiting src; 3 end ok", true},
+		"planned may have been edited": {first + "2 line planned d2", first + "2 line waiting src", false},
+		"a diff has an earlier line":   {first + "2 line planned d2 a, a,c,", first + "2 line planned d3 a,b, a,b,c,", true},
+		"a diff has drifted":           {"2 line planned d2 a, a,c,", "2 line planned d3 a,b, a,b,c,", false},
+		"a diff has another line":      {first + "2 line planned d2 a, a,c,", first + "2 line planned d3 a, a,d,", false},
+		"no IDs, after waiting":        {"- unit waiting", "1 unit planned d1; 2 restart planned d2", true},
+		"no IDs, without waiting":      {"- unit planned d1", "1 unit planned d1; 2 restart planned d2", false},
+	} {
+		differences := Compare(plan.Plan{Format: 3, Tasks: tasksOf(c.then)}, tasksOf(c.now), Sources{"site": {"src"}})
+		if (differences == nil) != c.holds {
+			t.Errorf("%s: %v", name, &plan.StaleError{Differences: differences})
+		}
+	}
+}
