@@ -96,6 +96,13 @@ type Driver interface {
 	// Sleep drops the steps that are not reported yet, and all observations, and waits.
 	Sleep(d time.Duration, title, why string) error
 
+	// Expire drops the observations of all hosts, because something other than a step may have
+	// changed them. It may be called at any time, on behalf of any host.
+	Expire()
+
+	// Reviewed reports whether each change needs approval, such as that of a saved plan.
+	Reviewed() bool
+
 	// Wait returns once no other host of the batch is at an earlier position, or at once if
 	// that is nil.
 	Wait(position []int) error

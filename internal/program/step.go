@@ -62,6 +62,8 @@ type Step struct {
 	Guarded  bool   // if it always runs, its probe still tells whether an interrupted try has to be repeated
 	Chains   bool   // if it always runs, it may share a round trip with others; see [Certain]
 
+	probing Probing // see [ProbingOf]
+
 	// Similar may be a task whose probe, if it was sent ahead of time, can show that this one
 	// is in sync.
 	Similar tasks.Task

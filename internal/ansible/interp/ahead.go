@@ -19,15 +19,19 @@ const maxAhead = 4096
 type lookahead struct {
 	peek    program.Peek
 	visited int
+	ended   bool
 	guessed bool // a condition of the current task is only assumed to hold
 
 	certain bool    // see certainty.go
 	from    *target // of the command that it has started at, if it is certain
 }
 
+// end stops the lookahead at the next task, because the real walk will drop all observations there.
+func (l *lookahead) end() { l.ended = true }
+
 func (l *lookahead) advance() error {
 	l.guessed = false
-	if l.visited++; l.visited > maxAhead {
+	if l.visited++; l.visited > maxAhead || l.ended {
 		return program.ErrEnough
 	}
 	return nil
@@ -56,9 +60,9 @@ func (w *walker) lookAhead(peek program.Peek, first func(*walker) error) {
 }
 
 // guess runs a module without the arguments that the lookahead does not know. Most probes
-// depend on few of them.
+// depend on few of them. The real walk will refuse a call whose other arguments have an error.
 func (c *call) guess(m module.Module) {
-	if len(m.Secret) > 0 { // it may log in somewhere
+	if len(m.Secret) > 0 || c.ahead.ended { // it may log in somewhere
 		return
 	}
 	given := &jinja.Dict{}
@@ -66,6 +70,9 @@ func (c *call) guess(m module.Module) {
 		for _, e := range args.Pairs {
 			k := keywords{view: c.view}
 			k.merge(given, value.Node{Kind: value.Mapping, Place: args.Place, Pairs: []value.Entry{e}}, nil)
+			if k.err != nil && !isUnknown(k.err) || m.Accepts(e.Key) != nil {
+				return
+			}
 		}
 	}
 	if args, err := m.Bind(given); err == nil {

@@ -55,7 +55,7 @@ func (h *host) do(to *target, ts []tasks.Task) (o module.Outcome, err error) {
 		return h.peek(c.walker, steps)
 	}
 	for i, s := range steps {
-		o, err = c.driver.Do(s, func(changing bool, peek program.Peek) {
+		o, err = c.attempt(to, s, func(changing bool, peek program.Peek) {
 			c.lookAhead(peek, func(a *walker) error { return h.assume(a, to, steps[i+1:], changing) })
 		})
 		c.changes, c.planned = c.changes || o.Changed, c.planned || o.Planned && !s.DryRun
@@ -115,6 +115,9 @@ func classify(err error) error {
 // peek is do for a lookahead. It names all steps, even if the outcome of one is not known.
 func (h *host) peek(a *walker, steps []*program.Step) (o module.Outcome, first error) {
 	for _, s := range steps {
+		if a.ahead.ended || program.ProbingOf(s).Awaits {
+			return o, fatalError{program.ErrEnough}
+		}
 		if s.On != nil || h.readOnly {
 			a.unsure()
 			return o, &program.Waiting{Why: errors.New("it is not probed ahead of time")}
@@ -216,6 +219,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		if similar, ok := t.(module.Similar); ok {
 			s.Similar = wrap(similar.Similar())
 		}
+		program.SetProbing(&s, h.probing(t))
 		if g, ok := t.(module.Guarded); ok {
 			s.Guarded = g.Guarded()
 		}
@@ -235,9 +239,14 @@ func (h *host) Reconnect(within time.Duration) error {
 	} else if to.Host.Name != c.host {
 		return invalidError{errors.New("waiting for the connection cannot be delegated")}
 	}
-	if _, err := c.locateTarget(); err != nil && !errors.As(err, new(*program.Unreachable)) {
+	to, err := c.locateTarget()
+	if err != nil && !errors.As(err, new(*program.Unreachable)) {
 		return err
 	}
+	if err == nil && c.driver.Pending() {
+		return c.tryLogin(to)
+	}
+	defer c.driver.Expire()
 	return classify(c.driver.Reconnect(within))
 }
 

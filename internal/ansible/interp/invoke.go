@@ -108,6 +108,7 @@ func (c *call) dispatch() (module.Result, error) {
 	if request.DryRun = k.bool(c.scope.keywords.CheckMode, false); !request.DryRun && c.ahead == nil && c.driver.Check() {
 		request.Forecast = forecast{c}
 	}
+	request.Direct = !request.DryRun && c.driver != nil && !c.driver.Check() && !c.driver.Reviewed()
 	request.Defaults = func(other module.Module) (*jinja.Dict, error) {
 		defaults := &jinja.Dict{}
 		for _, n := range c.defaults(&k, other) {

@@ -22,6 +22,7 @@ func (r *Run) ask(question string, private bool) (string, error) {
 	}
 	r.asking.Lock()
 	defer r.asking.Unlock()
+	defer r.expire() // the user may change a host before answering
 	return r.options.Ask(question, private)
 }
 

@@ -99,6 +99,7 @@ type Run struct {
 // hostState is what a host keeps from one play to the next, besides its variables.
 type hostState struct {
 	failed  bool
+	logins  logins               // check mode
 	shell   inventory.Connection // of its latest task; see login.go
 	altered map[string]string    // see [forecast]
 }
@@ -114,6 +115,7 @@ func New(o Options) *Run {
 	r.vars = vars.New(vars.Options{
 		Context: o.Context, Inventory: o.Inventory, Localhost: o.Localhost, Bridge: r.bridge,
 		FlushCache: o.FlushCache, Legacy: o.LegacyValues, ListDifferences: o.ListDifferences, Warn: r.warn, Conceal: r.conceal,
+		Acted: r.expire,
 		Check: func() bool { d := r.engine(); return d == nil || d.Check() }, Visible: r.checkVisible, Creatable: r.checkCreatable,
 	})
 	r.concealCallerSecrets()

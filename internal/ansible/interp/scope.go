@@ -157,7 +157,7 @@ func (w *walker) variables(sc *scope, locals *jinja.Dict) *vars.View {
 func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 	l := vars.Scope{Params: sc.params, Locals: withLocals(sc.locals, locals), Magic: magic{w, sc, locals}, Delegate: sc.delegate, Ahead: w.ahead != nil}
 	if w.ahead != nil {
-		l.Volatile = w.unsure
+		l.Volatile, l.Acts = w.unsure, w.ahead.end
 	} else if w.onWorker() {
 		l.Record = func(name string, optional bool, compute func() (any, error)) (any, error) {
 			return w.recorded(sc.id(), name, optional, compute)

@@ -34,6 +34,7 @@ type Context interface {
 	Context() context.Context
 	Check() bool      // nothing may be written
 	Creatable() error // why a new password cannot be stored
+	Acted()           // a file has been written
 }
 
 type traits int
@@ -41,6 +42,7 @@ type traits int
 const (
 	outside traits = 1 << iota // reads the control node
 	impure                     // has effects or a cost, or differs each time
+	acts                       // may change anything, whenever it runs
 )
 
 type plugin struct {
@@ -59,9 +61,9 @@ var plugins = map[string]plugin{
 	"first_found": {ofNames(firstFound), outside},
 	"ini":         {eachText(ini), outside},
 	"csvfile":     {csvfile, outside},
-	"pipe":        {eachText(pipe), outside | impure},
-	"lines":       {eachText(lines), outside | impure},
-	"url":         {eachText(fetch), outside | impure},
+	"pipe":        {eachText(pipe), outside | impure | acts},
+	"lines":       {eachText(lines), outside | impure | acts},
+	"url":         {eachText(fetch), outside | impure | acts},
 	"password":    {eachText(password), outside | impure},
 
 	"vars":                {ofNames(eachText(variable)), 0},
@@ -99,6 +101,10 @@ func Outside(plugin string) bool { return plugins[shortName(plugin)].traits&outs
 
 // Pure is false for a plugin with effects or a cost, which must not run ahead of time.
 func Pure(plugin string) bool { return plugins[shortName(plugin)].traits&impure == 0 }
+
+// Acts reports whether a plugin runs a command or sends a request, whose effects are not known.
+// Other plugins call [Context.Acted] if they have any.
+func Acts(plugin string) bool { return plugins[shortName(plugin)].traits&acts != 0 }
 
 // Run returns what a plugin finds for the terms. The options may be nil; the caller handles
 // wantlist and errors. The error may wrap a [jinja.Undefined] or a [jinja.Unknown].

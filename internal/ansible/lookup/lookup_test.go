@@ -60,6 +60,7 @@ func (t *task) Hosts(pattern string) ([]string, error) { return []string{"<" + p
 func (t *task) Dir() string                            { return t.dir }
 func (t *task) Conceal(s string)                       { t.concealed = append(t.concealed, s) }
 func (t *task) Context() context.Context               { return context.Background() }
+func (t *task) Acted()                                 {}
 func (t *task) Creatable() error                       { return nil }
 func (t *task) Check() bool                            { return t.check }
 

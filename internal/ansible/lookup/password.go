@@ -128,6 +128,7 @@ func stored(c Context, path string, fresh credential) (credential, error) {
 		return got, err
 	}
 	path = pypath.Real(path)
+	defer c.Acted()
 	dir, err := lockDir(filepath.Dir(path))
 	if err != nil {
 		return got, err

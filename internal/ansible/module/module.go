@@ -36,6 +36,12 @@ type Module struct {
 	// Shipped says that a package may bring along what it creates, such as a directory.
 	Shipped bool
 
+	// Reports says that its purpose is to return what it reads, so each call gets its own answer.
+	Reports bool
+
+	// Server may be a parameter that names the machine that its probes talk to; see [Outbound].
+	Server string
+
 	// Chains says that it has one task, which always runs, and that it succeeds if that does.
 	// Such calls may share a round trip.
 	Chains bool
@@ -133,6 +139,10 @@ type Call struct {
 	// Diff asks for the texts of the result key "diff": the task runs in diff mode, and its
 	// result is registered. The diffs that hrun shows do not depend on it.
 	Diff bool
+
+	// Direct says that the call's changes are made, and not compared with those of a check. A task
+	// may then find out by doing its work whether that was needed.
+	Direct bool
 
 	// DryRun is set for a task with check_mode: true. The engine runs no previews for it.
 	DryRun bool

@@ -10,7 +10,7 @@ import (
 
 // validation returns the call that checks the arguments of an entry point, if it has a spec.
 func (ld *load) validation(r *Role, meta value.Node, entry string) []*Task {
-	if file := firstFile(variants(filepath.Join(r.Dir, "meta", "argument_specs"))); file != "" {
+	if file := ld.firstFile(variants(filepath.Join(r.Dir, "meta", "argument_specs"))); file != "" {
 		meta = ld.read(file)
 	}
 	spec := get(get(meta, "argument_specs"), entry)
@@ -46,7 +46,7 @@ func (ld *load) playValidation(play value.Node, playbook string, s scope) []*Tas
 	if extension := filepath.Ext(playbook); slices.Contains(variants(""), extension) {
 		playbook = strings.TrimSuffix(playbook, extension)
 	}
-	file := firstFile(variants(playbook + ".meta"))
+	file := ld.firstFile(variants(playbook + ".meta"))
 	if file == "" {
 		ld.fail(at, "validate_argspec needs the file %s", ld.Shown(playbook+".meta.yml"))
 		return nil

@@ -164,7 +164,7 @@ func (ld *load) oldInclude(t *Task, written value.Node, s scope) *Task {
 		t.Vars = overlay(&vars, t.Vars)
 	}
 	t.Args = []value.Node{mapping(t.Place, value.Pair(file.Place, FreeForm, file))}
-	exists := firstFile(taskPaths(file.Text, t.Place.File, true, s)) != ""
+	exists := ld.firstFile(taskPaths(file.Text, t.Place.File, true, s)) != ""
 	if exists && t.Loop == nil && !isFalse(get(written, "static").Text) && !s.handlers {
 		t.Module = "import_tasks"
 		return ld.importTasks(t, s)

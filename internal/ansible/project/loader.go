@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hrun-dev/hrun/internal/filestamp"
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -51,8 +52,8 @@ type Options struct {
 	Warn func(string)
 }
 
-// Loader reads each file once, and returns the same pointers for the same arguments. It is
-// safe for concurrent use.
+// Loader reads each file once, and returns the same pointers for the same arguments, unless a
+// file of a dynamic include has changed since. It is safe for concurrent use.
 type Loader struct {
 	o          Options
 	workingDir string
@@ -62,13 +63,13 @@ type Loader struct {
 	results map[request]*result
 	warned  map[string]bool
 
-	collections map[[3]string]string // directories, by name and those of the playbooks
+	collections map[[3]string][]string // where they may be, by name and the directories of the playbooks
 }
 
 type parsed struct {
-	info os.FileInfo // nil if there was no such file
-	root value.Node
-	err  error
+	stamp filestamp.Stamp
+	root  value.Node
+	err   error
 }
 
 // request identifies the arguments of a call.
@@ -85,8 +86,8 @@ type result struct {
 	plays    []*Play
 	included *Included
 	err      error
-	expanded bool                   // it depends on variables
-	read     map[string]os.FileInfo // the files of an included task list, which an earlier task may write
+	expanded bool    // it depends on variables
+	sources  sources // of a dynamic include, which an earlier task may change
 }
 
 // NewLoader returns a loader that has read nothing yet.
@@ -102,7 +103,7 @@ func NewLoader(o Options) *Loader {
 	}
 	return &Loader{
 		o: o, workingDir: paths.Abs("."),
-		files: map[string]parsed{}, results: map[request]*result{}, warned: map[string]bool{}, collections: map[[3]string]string{},
+		files: map[string]parsed{}, results: map[request]*result{}, warned: map[string]bool{}, collections: map[[3]string][]string{},
 	}
 }
 
@@ -205,8 +206,8 @@ func (l *Loader) once(key request, vars []value.Node, read func(*load, *result))
 	if read(ld, r); len(ld.errs) > 0 {
 		r = &result{err: errors.Join(ld.errs...)}
 	}
-	if key.kind == "tasks" {
-		r.read = ld.seen
+	if key.kind != "playbook" {
+		r.sources = ld.sources
 	}
 	if l.results[key], r.expanded = r, ld.expanded; r.expanded {
 		l.results[withVars()] = r
@@ -216,28 +217,13 @@ func (l *Loader) once(key request, vars []value.Node, read func(*load, *result))
 
 // current reports whether loading it again would give the same. A failure may be a file that
 // an earlier task has created since.
-func (r *result) current() bool {
-	for path, info := range r.read {
-		if !unchanged(path, info) {
-			return false
-		}
-	}
-	return r.err == nil
-}
-
-func unchanged(path string, was os.FileInfo) bool {
-	is, err := os.Stat(path)
-	if err != nil || was == nil {
-		return err != nil && was == nil
-	}
-	return os.SameFile(is, was) && is.Size() == was.Size() && is.ModTime().Equal(was.ModTime())
-}
+func (r *result) current() bool { return r.err == nil && r.sources.current() }
 
 // load is one call of the loader.
 type load struct {
 	*Loader
-	topDir   string                 // of the playbook that imports the others
-	seen     map[string]os.FileInfo // the files that it has read
+	sources
+	topDir   string // of the playbook that imports the others
 	errs     []error
 	open     []string // the files and dependencies that are being expanded, outermost first
 	size     int      // counts toward MaxTasks
@@ -245,7 +231,7 @@ type load struct {
 	stopped  bool // by a limit
 }
 
-func (l *Loader) begin() *load { return &load{Loader: l, seen: map[string]os.FileInfo{}} }
+func (l *Loader) begin() *load { return &load{Loader: l, sources: newSources()} }
 
 // fail records an error, once even if its file is imported many times.
 func (ld *load) fail(at value.Place, format string, args ...any) {
@@ -307,19 +293,20 @@ func (l *Loader) Shown(path string) string {
 // read returns the content of a file, or null after an error.
 func (ld *load) read(path string) value.Node {
 	root, err := ld.file(path)
-	if ld.seen[path] = ld.files[path].info; err != nil {
+	if err != nil {
 		ld.fail(value.Place{}, "%w", err)
 	}
 	return root
 }
 
-func (l *Loader) file(path string) (value.Node, error) {
-	f, ok := l.files[path]
-	if !ok || !unchanged(path, f.info) {
-		f.info, _ = os.Stat(path) // parse reports the error
-		f.root, f.err = l.parse(path)
-		l.files[path] = f
+func (ld *load) file(path string) (value.Node, error) {
+	f, ok := ld.files[path]
+	if !ok || !f.stamp.Current() {
+		f.stamp = filestamp.Take(path)
+		f.root, f.err = ld.parse(path)
+		ld.files[path] = f
 	}
+	ld.stamps[path] = f.stamp
 	return f.root, f.err
 }
 

@@ -13,7 +13,7 @@ import (
 
 // playbook returns the plays of a file. Outer has the keywords of the imports that lead to it.
 func (ld *load) playbook(path string, at value.Place, outer Keywords) (plays []*Play) {
-	if !isFile(path) {
+	if !ld.isFile(path) {
 		ld.notFound(at, "the playbook %s does not exist%s", ld.Shown(path), nearestFile(path))
 		return nil
 	}
@@ -44,7 +44,7 @@ func (l *Loader) Dirs(file string) (dirs []string) {
 	ld, seen := l.begin(), map[string]bool{}
 	var follow func(path string)
 	follow = func(path string) {
-		if seen[paths.Real(path)] || !isFile(path) {
+		if seen[paths.Real(path)] || !ld.isFile(path) {
 			return
 		}
 		seen[paths.Real(path)] = true

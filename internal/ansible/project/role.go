@@ -3,7 +3,6 @@ package project
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -143,7 +142,7 @@ func (ld *load) roleFile(r *Role, kind, name string, at value.Place) string {
 		names = append([]string{base}, names...)
 	}
 	for _, path := range names {
-		if isFile(path) || isDir(path) && (kind == "vars" || kind == "defaults") {
+		if ld.isFile(path) || ld.isDir(path) && (kind == "vars" || kind == "defaults") {
 			return path
 		}
 	}
@@ -182,7 +181,7 @@ func (ld *load) roleVars(r *Role, kind, name string, at value.Place) *value.Node
 
 // varsIn returns the variables of a file, or of a directory's files in the order of their names.
 func (ld *load) varsIn(path string, at value.Place) (all *value.Node) {
-	if !isDir(path) {
+	if !ld.isDir(path) {
 		if vars := ld.mappingIn(path, "a file of variables"); vars.Kind == value.Mapping {
 			return &vars
 		}
@@ -192,7 +191,7 @@ func (ld *load) varsIn(path string, at value.Place) (all *value.Node) {
 		return nil
 	}
 	defer ld.leave()
-	entries, err := os.ReadDir(path)
+	entries, err := ld.readDir(path)
 	if err != nil {
 		ld.fail(at, "%w", err)
 	}

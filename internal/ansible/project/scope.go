@@ -109,7 +109,7 @@ func (ld *load) varsFile(names value.Node, dir string, vars []value.Node) *value
 		if err != nil {
 			return nil
 		}
-		if path := firstFile(candidates(name, filepath.Join(dir, "vars"), dir)); path != "" {
+		if path := ld.firstFile(candidates(name, filepath.Join(dir, "vars"), dir)); path != "" {
 			if root, err := ld.file(path); err == nil && root.Kind == value.Mapping {
 				return &root
 			}

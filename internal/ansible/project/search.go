@@ -44,16 +44,6 @@ func absolute(name, dir string) string {
 	return paths.Abs(name)
 }
 
-func isDir(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.IsDir()
-}
-
-func isFile(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && !info.IsDir()
-}
-
 // candidates returns the different paths that a name has in the directories.
 func candidates(name string, dirs ...string) (all []string) {
 	for _, dir := range dirs {
@@ -62,20 +52,6 @@ func candidates(name string, dirs ...string) (all []string) {
 		}
 	}
 	return all
-}
-
-func firstFile(paths []string) string {
-	if i := slices.IndexFunc(paths, isFile); i >= 0 {
-		return paths[i]
-	}
-	return ""
-}
-
-func firstDir(paths []string) string {
-	if i := slices.IndexFunc(paths, isDir); i >= 0 {
-		return paths[i]
-	}
-	return ""
 }
 
 // nearestFile suggests a similar name beside the first of the missing paths that has one.
@@ -112,7 +88,7 @@ func (ld *load) searched(paths []string) string {
 // findTasks returns the path of a file of tasks that another file names, or "" after an error.
 func (ld *load) findTasks(name string, at value.Place, from string, static bool, s scope) string {
 	tried := taskPaths(name, from, static, s)
-	path := firstFile(tried)
+	path := ld.firstFile(tried)
 	if path == "" {
 		ld.notFound(at, "the file %s was not found%s; tried %s", name, nearestFile(tried...), ld.searched(tried))
 	}
@@ -140,10 +116,10 @@ func taskPaths(name, from string, static bool, s scope) []string {
 // findPlaybook returns the path of a playbook, which need not exist.
 func (ld *load) findPlaybook(name, dir string) string {
 	path := absolute(name, dir)
-	if collection, rest := splitCollection(name); collection != "" && !isFile(path) {
+	if collection, rest := splitCollection(name); collection != "" && !ld.isFile(path) {
 		if home := ld.findCollection(collection, dir); home != "" {
 			base := filepath.Join(home, "playbooks", strings.ReplaceAll(rest, ".", "/"))
-			return cmp.Or(firstFile(append(variants(base), filepath.Join(home, "playbooks", rest))), base+".yml")
+			return cmp.Or(ld.firstFile(append(variants(base), filepath.Join(home, "playbooks", rest))), base+".yml")
 		}
 	}
 	return path
@@ -189,12 +165,10 @@ func (ld *load) collectionRoots(dir string) (roots []string) {
 // findCollection returns the directory of a collection, or "".
 func (ld *load) findCollection(collection, playDir string) string {
 	key := [3]string{collection, playDir, ld.topDir}
-	dir, known := ld.collections[key]
-	if !known {
-		dir = firstDir(candidates(strings.Replace(collection, ".", "/", 1), ld.collectionRoots(playDir)...))
-		ld.collections[key] = dir
+	if ld.collections[key] == nil {
+		ld.collections[key] = candidates(strings.Replace(collection, ".", "/", 1), ld.collectionRoots(playDir)...)
 	}
-	return dir
+	return ld.firstDir(ld.collections[key])
 }
 
 // collectionRole returns the directory and the collection of a role, or "" if it is in none.
@@ -205,7 +179,7 @@ func (ld *load) collectionRole(name string, s scope) (dir, collection string) {
 	}
 	for _, collection := range collections {
 		if home := ld.findCollection(collection, s.play.Dir); home != "" && name != "" && !strings.Contains(name, "/") {
-			if dir := filepath.Join(home, "roles", strings.ReplaceAll(name, ".", "/")); isDir(dir) {
+			if dir := filepath.Join(home, "roles", strings.ReplaceAll(name, ".", "/")); ld.isDir(dir) {
 				return dir, collection
 			}
 		}
@@ -223,10 +197,10 @@ func (ld *load) findRole(name string, at value.Place, s scope) *Role {
 		dirs = append(dirs, filepath.Dir(s.role.Dir))
 	}
 	tried := candidates(name, append(dirs, s.play.Dir)...)
-	if dir := firstDir(tried); dir != "" && name != "" {
+	if dir := ld.firstDir(tried); dir != "" && name != "" {
 		return &Role{Name: name, Dir: dir}
 	}
-	if dir := absolute(os.ExpandEnv(name), ld.workingDir); isDir(dir) && os.ExpandEnv(name) != "" {
+	if dir := absolute(os.ExpandEnv(name), ld.workingDir); ld.isDir(dir) && os.ExpandEnv(name) != "" {
 		return &Role{Name: filepath.Base(dir), Dir: dir}
 	}
 	if collection, rest := splitCollection(name); collection != "" {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/filestamp"
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/source"
@@ -37,17 +38,17 @@ func (r *Run) Read(path string) (content []byte, decrypted bool, err error) {
 
 // document is a parsed file, and the file as it was then.
 type document struct {
-	root value.Node
-	info fs.FileInfo
+	root  value.Node
+	stamp filestamp.Stamp
 }
 
 // ReadYAML returns a YAML or JSON file. It is parsed again only if it has changed, as when a
 // task has written it. The values of an encrypted file are concealed.
 func (r *Run) ReadYAML(path string) (value.Node, error) {
-	info, _ := os.Stat(path) // Read reports the error
-	if d, ok := r.files.get(path); ok && info != nil && os.SameFile(info, d.info) && info.Size() == d.info.Size() && info.ModTime().Equal(d.info.ModTime()) {
+	if d, ok := r.files.get(path); ok && d.stamp.Current() {
 		return d.root, nil
 	}
+	stamp := filestamp.Take(path)
 	content, decrypted, err := r.Read(path)
 	if err != nil {
 		return value.Node{}, err
@@ -60,9 +61,7 @@ func (r *Run) ReadYAML(path string) (value.Node, error) {
 	for _, e := range root.Pairs {
 		r.secrets.addSealed(e.Key, e.Value)
 	}
-	if info != nil {
-		r.files.set(path, document{root, info})
-	}
+	r.files.set(path, document{root, stamp})
 	return root, nil
 }
 

@@ -65,6 +65,9 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 	case v.login:
 		return v.run.once(key, v.ahead, run)
 	case v.ahead:
+		if tell := v.root.scope.Acts; tell != nil && (bridged || lookup.Acts(plugin)) {
+			tell()
+		}
 		return nil, jinja.Unknown{Cause: "the lookup " + plugin}
 	}
 	found, err := run()
@@ -85,6 +88,9 @@ type request struct {
 
 // answer runs the plugin.
 func (s *surroundings) answer(q request) ([]any, error) {
+	if q.bridged || lookup.Acts(q.plugin) {
+		defer s.Acted()
+	}
 	if q.bridged {
 		return s.bridgedLookup(q.at, q.plugin, q.terms, q.options)
 	}
@@ -125,6 +131,12 @@ func (s *surroundings) Check() bool                            { return s.run.op
 func (s *surroundings) Conceal(secret string) {
 	s.run.secrets.add(secret)
 	s.concealed = append(s.concealed, secret)
+}
+
+func (s *surroundings) Acted() {
+	if s.run.options.Acted != nil {
+		s.run.options.Acted()
+	}
 }
 
 func (s *surroundings) Creatable() error {

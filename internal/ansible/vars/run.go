@@ -40,6 +40,9 @@ type Options struct {
 	Visible   func(host string) error
 	Creatable func() error
 
+	// Acted is called after a lookup that may have changed the control node or a host. It may be nil.
+	Acted func()
+
 	Bridge *bridge.Bridge // runs plugins in Python; may be nil
 
 	Warn    func(string) // gets each warning once

@@ -32,6 +32,9 @@ type Scope struct {
 	// file on the control node may. It may be nil.
 	Volatile func()
 
+	// Acts is called when a walk ahead skips a lookup that will lead to [Options.Acted]. It may be nil.
+	Acts func()
+
 	// Record is asked for each value from the clock, a random number or a lookup that may differ
 	// the next time. It calls compute, or returns what that has returned for the same name in an
 	// earlier evaluation. If a replay lacks an optional value, the error is [ErrNotRecorded].

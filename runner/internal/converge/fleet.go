@@ -88,6 +88,7 @@ type Fleet struct {
 	hosts   map[string]*Host
 	changes atomic.Int64 // counts apply scripts on all hosts; the clock that dates observations
 	sleeps  atomic.Int64 // how often that clock was advanced without a change
+	expired atomic.Int64 // see [Fleet.expire]
 	planned atomic.Bool  // check mode: some host would change
 	halted  atomic.Bool  // a flow has stopped the run
 	pardons sync.Map     // see [program.Driver.Pardon]

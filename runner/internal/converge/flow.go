@@ -29,7 +29,7 @@ type driver struct {
 
 func (h *Host) addFlow(it *item) {
 	if h.pauses = true; h.probes == nil {
-		h.probes = map[probeKey]int{}
+		h.probes = map[probeKey][]int{}
 	}
 	if m := h.mirror; m != nil {
 		set(&m.flows, it.journalKey(), append(m.flows[it.journalKey()], it))
@@ -38,7 +38,7 @@ func (h *Host) addFlow(it *item) {
 		return
 	}
 	for _, s := range program.FlowOf(it.step).First(h.Name) {
-		if first := it.child(s); h.holder(first) == nil {
+		if first := it.child(s); h.holder(first, 0) == nil {
 			h.hold(first)
 		}
 	}
@@ -94,6 +94,9 @@ func (d *driver) Warn(warning string)       { d.host.events.Warn(warning) }
 func (d *driver) Conceal(secret string)     { d.host.fleet.conceal(sh.NewSecret(secret)) }
 func (d *driver) Login(in inventory.Host)   { d.host.redirect(in) }
 
+func (d *driver) Expire()        { d.host.fleet.expire() }
+func (d *driver) Reviewed() bool { return d.host.fleet.cfg.Approve != nil }
+
 func (d *driver) TaskTimeout() time.Duration { return d.host.fleet.cfg.TaskTimeout }
 
 func (d *driver) Pardon(host string, pardoned bool) { d.host.fleet.pardons.Store(host, pardoned) }
@@ -115,12 +118,14 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 	got, chained := &held{}, len(d.done)
 	it.held = got
 	var err error
+	ahead, finish := d.prepareProbe(it, ahead)
 	if s.On != nil {
 		err = d.delegate(it)
 	} else {
 		h.hold(it)
 		err = d.converge(it, ahead)
 	}
+	finish()
 	if it.held = nil; it.reported && it.result.Err == nil && len(d.done) > chained && fault.Is[*fault.TaskError](err) {
 		err = nil // a later command of the chain has failed
 	}

@@ -25,9 +25,9 @@ type Host struct {
 	session   Session
 	conn      connection
 
-	items      []*item          // the tasks and handlers of all stages, indexed by ID
-	named      map[string]*item // by the name of their result
-	probes     map[probeKey]int // the IDs of the steps of flows; nil if the host has no flow
+	items      []*item            // the tasks and handlers of all stages, indexed by ID
+	named      map[string]*item   // by the name of their result
+	probes     map[probeKey][]int // the IDs of the steps of flows; nil if the host has no flow
 	seen       observations
 	applying   atomic.Pointer[item] // whose apply script is running
 	lastFailed *item
@@ -54,7 +54,7 @@ type Host struct {
 
 func newHost(f *Fleet, in inventory.Host) *Host {
 	h := &Host{Name: in.Name, fleet: f, events: f.cfg.Events, inventory: in, session: f.cfg.Open(in), forecast: &forecast{}, named: map[string]*item{}}
-	h.conn.host, h.seen.clock = h, &f.changes
+	h.conn.host, h.seen.clock, h.seen.expired = h, &f.changes, &f.expired
 	h.Lock = Lock{host: h, scope: in.Connection.Scope}
 	if f.peers != nil {
 		f.peers.join(h)

@@ -13,14 +13,18 @@ import (
 // Times are values of the clock, which counts the changes on all hosts.
 type observations struct {
 	clock   *atomic.Int64
-	primed  bool  // the probes of all stages were sent
-	since   int64 // when the hosts that are now working started
-	touched int64 // when this host was last changed, or another one on its behalf
+	expired *atomic.Int64 // when any host may have changed by other means
+	primed  bool          // the probes of all stages were sent
+	since   int64         // when the hosts that are now working started
+	touched int64         // when this host was last changed, or another one on its behalf
 }
 
 // justTimedOut is the time of an observation whose probe has just timed out. It is
 // valid for the work that asked for it, whatever has changed since.
 const justTimedOut = -1
+
+// spent is the time of an observation that only serves to predict the next one.
+const spent = -2
 
 func (o *observations) now() int64 { return o.clock.Load() }
 
@@ -60,8 +64,11 @@ func (o *observations) settleTimeout(it *item, needed bool) {
 }
 
 func (o *observations) valid(it *item) bool {
-	return it.seen != nil && it.seenAt >= max(o.since, o.touched) && it.seen.Err != errNotProbed
+	return it.seen != nil && it.seenAt >= max(o.since, o.touched, o.expired.Load()) && it.seen.Err != errNotProbed
 }
+
+// spend keeps any further step from using the item's observation.
+func (o *observations) spend(it *item) { it.seenAt = spent }
 
 func (o *observations) drop(items ...*item) {
 	for _, it := range items {
@@ -74,4 +81,13 @@ func (o *observations) drop(items ...*item) {
 func (o *observations) reset(items []*item) {
 	o.drop(items...)
 	o.primed = false
+}
+
+// expire invalidates the observations of all hosts, including those that are at work.
+func (f *Fleet) expire() {
+	f.sleeps.Add(1)
+	now := f.changes.Add(1)
+	for was := f.expired.Load(); was < now && !f.expired.CompareAndSwap(was, now); {
+		was = f.expired.Load()
+	}
 }

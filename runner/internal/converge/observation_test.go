@@ -25,8 +25,8 @@ func TestWhatInvalidatesAnObservation(t *testing.T) {
 		"a timeout that the work needs":   {func(own, _ *observations, it *item) { timeOut(own, it); own.settleTimeout(it, true) }, true},
 		"a timeout of a probe sent early": {func(own, _ *observations, it *item) { timeOut(own, it); own.settleTimeout(it, false) }, false},
 	} {
-		var clock atomic.Int64
-		own, other, it := &observations{clock: &clock}, &observations{clock: &clock}, &item{}
+		var clock, expired atomic.Int64
+		own, other, it := &observations{clock: &clock, expired: &expired}, &observations{clock: &clock, expired: &expired}, &item{}
 		own.record(it, session.Result{}, own.now())
 		c.then(own, other, it)
 		if own.valid(it) != c.valid {

@@ -14,34 +14,67 @@ import (
 // text of its probe, so a wrong guess costs time and nothing else. Commands are never guessed:
 // see commands.go.
 
+// probeKey finds the items that hold the observations of a probe. A state has one. A value has a
+// queue with one for each step that is expected, so that they still share a round trip.
 type probeKey struct {
 	user  string
 	probe sh.Script
+	value bool
 }
 
 func (it *item) probeKey() probeKey {
 	if it.key == nil {
-		it.key = &probeKey{it.step.User, it.task.Probe()}
+		it.key = &probeKey{it.step.User, it.task.Probe(), program.ProbingOf(it.step).Value}
 	}
 	return *it.key
 }
 
-// holder returns the listed item that has the same probe, or nil.
-func (h *Host) holder(it *item) *item {
-	if id, ok := h.probes[it.probeKey()]; ok {
-		return h.items[id]
+// holder returns the listed item that has the same probe, or nil. Turn is its place in the queue.
+func (h *Host) holder(it *item, turn int) *item {
+	if ids := h.probes[it.probeKey()]; turn < len(ids) {
+		return h.items[ids[turn]]
 	}
 	return nil
 }
 
 // hold lists the item. It takes the place and the observation of one with the same probe.
 func (h *Host) hold(it *item) {
-	if old := h.holder(it); old != nil {
+	if old := h.holder(it, 0); old != nil {
 		it.id, it.seen, it.seenAt, h.items[old.id] = old.id, old.seen, old.seenAt, it
 		return
 	}
+	h.enqueue(it)
+}
+
+func (h *Host) enqueue(it *item) {
 	h.list(it)
-	h.probes[it.probeKey()] = it.id
+	h.probes[it.probeKey()] = append(h.probes[it.probeKey()], it.id)
+}
+
+// spend moves a held value to the end of its queue. The same probe may be held as a state too,
+// as that of facts is, which must not give a later step an earlier answer.
+func (h *Host) spend(it *item) {
+	key := it.probeKey()
+	h.seen.spend(it)
+	h.probes[key] = append(h.probes[key][1:], it.id)
+	key.value = false
+	for _, id := range h.probes[key] {
+		h.seen.spend(h.items[id])
+	}
+}
+
+// prepareProbe sees to it that a step that is due leaves no outdated answers behind. It returns
+// the lookahead to use, and a function to call once the step is done.
+func (d *driver) prepareProbe(it *item, ahead program.Lookahead) (program.Lookahead, func()) {
+	switch how, local := program.ProbingOf(it.step), it.step.On == nil; {
+	case how.Awaits && local && len(d.Batch().Hosts) <= 1: // the probes that share its trip run after it
+		d.Expire()
+	case how.Awaits:
+		return nil, d.Expire
+	case how.Value && local:
+		return ahead, func() { d.host.spend(it) }
+	}
+	return ahead, func() {}
 }
 
 // window limits how many steps are probed ahead. Every change makes those probes useless,
@@ -91,15 +124,23 @@ func (d *driver) inSyncBySimilar(it *item) bool {
 	if it.step.Similar == nil || h.seen.valid(it) || h.pending {
 		return false
 	}
-	id, ok := h.probes[probeKey{it.step.User, it.step.Similar.Probe()}]
-	if !ok || !h.seen.valid(h.items[id]) || h.items[id].seen.Err != nil {
+	similar := h.holder(d.flow.child(standIn(it.step)), 0)
+	if similar == nil || !h.seen.valid(similar) || similar.seen.Err != nil {
 		return false
 	}
-	p := it.planFrom(h.items[id].seen.Stdout)
+	p := it.planFrom(similar.seen.Stdout)
 	if p.inSync() {
 		p.reportInSync()
 	}
 	return p.inSync()
+}
+
+// standIn returns a step for the similar task of another.
+func standIn(s *program.Step) *program.Step {
+	similar := *s
+	similar.Task, similar.Similar = s.Similar, nil
+	program.SetProbing(&similar, program.Probing{})
+	return &similar
 }
 
 // afterChange fills the chain that applies a plan, and returns the items to probe after it.
@@ -131,6 +172,7 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 		return nil
 	}
 	left, listed := d.window.next(), map[int]bool{current.id: true}
+	turns := map[probeKey]int{current.probeKey(): 1}
 	pastCommand := false
 	predict := func(it *item, how program.Confidence) (program.Outcome, error) {
 		o, p, err := d.predict(it, how, chain)
@@ -144,19 +186,31 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 			if left--; left < 0 {
 				return program.Outcome{}, program.ErrEnough
 			}
+			if program.ProbingOf(s).Outbound {
+				chain.open = false
+				if s.Similar == nil {
+					return program.Outcome{}, &program.Waiting{Why: errNotObserved}
+				}
+				s = standIn(s)
+			}
 			it := d.flow.child(s)
 			if it.probeKey().probe == "" {
 				it.seen = &session.Result{}
 				return predict(it, how)
 			}
-			holder := h.holder(it)
+			turn := 0
+			if program.ProbingOf(s).Value {
+				turn = turns[it.probeKey()]
+				turns[it.probeKey()]++
+			}
+			holder := h.holder(it, turn)
 			if pastCommand && holder != nil && holder.seen != nil && !listed[holder.id] {
 				return program.Outcome{}, program.ErrEnough
 			}
 			if holder == nil {
 				h.events.Mask.AddTask(s.Task)
 				holder, it.reported = it, true
-				h.hold(it)
+				h.enqueue(it)
 			}
 			if !listed[holder.id] && !holder.lazy && (changing || !h.seen.valid(holder)) {
 				due, listed[holder.id] = append(due, holder), true

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
 // Batch is what a shell runs in one round trip: the probes or the chain, then the
@@ -161,7 +162,8 @@ func (b *Batch) encode(defined map[int]int) *wire.Batch {
 func questions(of []Probe) []wire.Probe {
 	probes := make([]wire.Probe, len(of))
 	for i, p := range of {
-		probes[i].Task = p.ID
+		_, until := p.Task.(wait.Until)
+		probes[i] = wire.Probe{Task: p.ID, Awaits: until || p.Step != nil && program.ProbingOf(p.Step).Awaits}
 		if p.User == "" { // questions run as the shell's user
 			probes[i].Of = p.Task
 		}

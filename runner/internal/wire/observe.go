@@ -17,6 +17,9 @@ import (
 type Probe struct {
 	Task int        // the number that its probe was given to [Batch.Define] with
 	Of   tasks.Task // nil if its probe has to run
+
+	// Awaits means that the task waits for something, so the later ones must not be answered first.
+	Awaits bool
 }
 
 const (
@@ -96,6 +99,22 @@ func (b *Batch) Observe(probes []Probe) {
 // observe writes the program of [Batch.Observe]. It puts prefix(i) before the part for each
 // probe, and returns a function that takes the results from an index on.
 func (b *Batch) observe(probes []Probe, prefix func(i int) string) func(a *answers, from int) error {
+	n := slices.IndexFunc(probes, func(p Probe) bool { return p.Awaits }) + 1
+	if n == 0 || n == len(probes) {
+		return b.observeTogether(probes, prefix)
+	}
+	first := b.observeTogether(probes[:n], prefix)
+	rest := b.observe(probes[n:], func(i int) string { return prefix(n + i) })
+	return func(a *answers, from int) error {
+		if err := first(a, min(from, n)); err != nil {
+			return err
+		}
+		return rest(a, max(from-n, 0))
+	}
+}
+
+// observeTogether is like observe, and asks all questions before it runs any probe.
+func (b *Batch) observeTogether(probes []Probe, prefix func(i int) string) func(a *answers, from int) error {
 	scripts := make([]script, len(probes))
 	for i, p := range probes {
 		scripts[i] = script{Probed, p.Task}

@@ -13,7 +13,8 @@ import (
 
 func postgresqlModules() []module.Module {
 	define := func(name string, run func(*module.Call) (module.Result, error), own string) module.Module {
-		return module.Module{Names: []string{name}, Run: run, Secret: []string{"login_password", "password"}, Params: params(own + `,
+		secret := []string{"login_password", "password"}
+		return module.Module{Names: []string{name}, Run: run, Secret: secret, Server: "login_host", Params: params(own + `,
 			login_host host, login_port port, login_unix_socket unix_socket, login_user login, login_password,
 			ssl_mode, ca_cert ssl_rootcert, ssl_cert, ssl_key, connect_params, session_role, trust_input`)}
 	}

@@ -47,7 +47,7 @@ func download(c *module.Call, b body) (string, error) {
 }
 
 func slurpModule() module.Module {
-	return module.Module{Names: []string{"slurp"}, Params: []string{"src path"}, Run: runSlurp}
+	return module.Module{Names: []string{"slurp"}, Params: []string{"src path"}, Reports: true, Run: runSlurp}
 }
 
 func runSlurp(c *module.Call) (module.Result, error) {

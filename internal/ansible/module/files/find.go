@@ -16,7 +16,7 @@ import (
 )
 
 func findModule() module.Module {
-	return module.Module{Names: []string{"find"}, Run: runFind, Params: []string{
+	return module.Module{Names: []string{"find"}, Reports: true, Run: runFind, Params: []string{
 		"paths name path", "patterns pattern", "excludes exclude", "use_regex", "contains", "read_whole_file", "encoding", "file_type",
 		"age", "age_stamp", "size", "recurse", "depth", "hidden", "follow", "mode", "exact_mode", "limit",
 		"get_checksum", "checksum_algorithm checksum checksum_algo",

@@ -10,7 +10,7 @@ import (
 )
 
 func statModule() module.Module {
-	return module.Module{Names: []string{"stat"}, Run: runStat, Params: []string{
+	return module.Module{Names: []string{"stat"}, Reports: true, Run: runStat, Params: []string{
 		"path dest name", "follow", "get_checksum", "checksum_algorithm checksum checksum_algo", "get_md5",
 		"get_mime mime mime_type mime-type", "get_attributes attr attributes", "get_selinux_context",
 	}}

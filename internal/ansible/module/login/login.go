@@ -3,9 +3,11 @@
 package login
 
 import (
+	"path"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -82,4 +84,13 @@ func expand(text string, quote func(string) string) sh.Script {
 		text = text[at[1]:]
 	}
 	return sh.Script(word)
+}
+
+// Resources returns the path or the tree that an argument names. If only the host knows where that
+// is, it may be any path.
+func Resources(kind effect.Kind, name string) []effect.Resource {
+	if name != "" && (!path.IsAbs(name) || variable().MatchString(name)) {
+		return effect.Path.All()
+	}
+	return kind.Of(name)
 }

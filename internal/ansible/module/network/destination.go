@@ -24,7 +24,7 @@ type destination struct {
 func (d destination) locate(r web.Request) sh.Script {
 	return "dest=" + login.Word(d.Path) + ` into=
 case $dest in /*) ;; *) dest=${PWD%/}/$dest ;; esac
-if [ -d "$dest" ]; then into=${dest%/}/; dest=$into` + sh.Word(r.FileName()) + `; fi
+if [ -d "$dest" ]; then into=${dest%/}/; dest=${into}` + sh.Word(r.FileName()) + `; fi
 rename() {
 	[ -n "$into" ] || return 0
 	name=$(header content-disposition | sed -n -e 's/.*[; ]filename="\([^"]*\)".*/\1/p' -e t -e 's/.*[; ]filename=\([^; ]*\).*/\1/p')
@@ -64,15 +64,30 @@ fi
 `
 }
 
+// leaves reports whether a response has left a file as it was, with the right attributes. That
+// saves the round trip of [destination.finish].
+func (d destination) leaves(f hostfile.File, r web.Response) bool {
+	if r.Fields["dest"] != f.Path || r.Fields["new"] != r.Fields["old"] || !f.Final.Exists() {
+		return false
+	}
+	c, _ := d.Plan(f)
+	return c.Empty()
+}
+
 // finish gives the file that a response names its attributes, describes it in the result,
 // and reports whether it has changed in any way.
 func (d destination) finish(c *module.Call, r web.Response, result module.Result) (changed bool, err error) {
 	// The name may come from the server, so it must not be expanded.
 	file := hostfile.Path{Name: "/", Below: strings.TrimPrefix(r.Fields["dest"], "/")}
 	o, err := c.Do(fileattr.Set{Path: file, Attributes: d.Attributes})
-	if size, err := strconv.Atoi(r.Fields["size"]); err == nil { // a look withholds that of a large new file
-		result["size"] = size
-	}
+	describeSize(result, r)
 	fileattr.Describe(result, o)
 	return o.Changed || r.Fields["new"] != r.Fields["old"], err
+}
+
+// describeSize adds the size of a response to a result. A look withholds that of a large new file.
+func describeSize(result module.Result, r web.Response) {
+	if size, err := strconv.Atoi(r.Fields["size"]); err == nil {
+		result["size"] = size
+	}
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/web"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -31,6 +30,7 @@ func getURL(c *module.Call) (module.Result, error) {
 		Into: destination{Path: c.String("dest"), Attributes: fileattr.Read(c.Args), Backup: c.Bool("backup", false)},
 	}
 	d.readChecksum(c)
+	d.Direct = c.Direct
 	start := time.Now()
 	o, err := c.Do(d)
 	result := module.Result{"url": d.Request.URL, "dest": d.Into.Path}
@@ -61,6 +61,9 @@ func getURL(c *module.Call) (module.Result, error) {
 	switch {
 	case err != nil:
 		return fail(err.Error())
+	case r.Fields[matches] != "":
+		delete(result, "status_code")
+		result["msg"] = "file already exists"
 	case r.Fields["unlisted"] != "":
 		return fail(fmt.Sprintf("%s lists no checksum for %s", d.List.Shown(), d.Request.FileName()))
 	case r.Fields["wanted"] != "":
@@ -76,6 +79,11 @@ func getURL(c *module.Call) (module.Result, error) {
 			result[key] = r.Fields[field]
 		}
 	}
+	if f, _, err := hostfile.Parse(look); err == nil && d.Into.leaves(f, r) {
+		describeSize(result, r)
+		f.Final.Describe(result)
+		return result, nil
+	}
 	result["changed"], err = d.Into.finish(c, r, result)
 	return result, err
 }
@@ -83,11 +91,11 @@ func getURL(c *module.Call) (module.Result, error) {
 // askHead completes the result of a download with check_mode: true, which tests that the
 // server has the file.
 func (d download) askHead(c *module.Call, result module.Result) error {
-	o, err := c.Do(command.Read{Name: "HEAD " + d.Request.Shown(), Script: d.head() + "report"})
+	o, err := c.Do(module.Request{Name: "HEAD " + d.Request.Shown(), Script: d.head() + "report"})
 	if err != nil {
 		return err
 	}
-	r, err := web.ParseResponse(o.Stdout)
+	r, err := web.ParseResponse(o.Before)
 	result["status_code"], result["msg"] = r.Code, r.Message()
 	if err == nil && r.Code != 200 {
 		result["changed"], err = false, errors.New(r.Message())
@@ -128,6 +136,10 @@ type download struct {
 	Algorithm string      // empty without a checksum
 	Sum       string      // or else
 	List      web.Request // has it
+
+	// Direct leaves it to the download to find out whether the file is up to date, so that the
+	// server gets one request. Otherwise the probe asks, so that a check can tell.
+	Direct bool
 }
 
 // The first line of a download's probe.
@@ -180,19 +192,44 @@ func (d download) conditional() sh.Script {
 	return module.If(!d.Force && d.Algorithm == "", `if [ -z "$into" ] && [ -f "$dest" ]; then modified "$dest"; fi`+"\n")
 }
 
-// Probe prints its verdict, and then looks at the file. It asks the server only about a file
-// that may be there already, and stops after about 1 MiB, because a probe may run many times.
+// hasSum tests whether $dest has the checksum in $sum.
+func (d download) hasSum() sh.Script {
+	return `[ -f "$dest" ] && [ -n "$sum" ] && [ "$(digest ` + sh.Word(d.Algorithm) + ` "$dest")" = "$sum" ]`
+}
+
+func (d download) Outbound() bool { return !d.Direct }
+
+// Similar returns the download whose probe shows, without a request, that the file has its checksum.
+func (d download) Similar() tasks.Task {
+	d.Direct = true
+	return d
+}
+
+// Probe prints its verdict, and then looks at the file.
 func (d download) Probe() sh.Script {
-	has := `[ -f "$dest" ] && [ -n "$sum" ] && [ "$(digest ` + sh.Word(d.Algorithm) + ` "$dest")" = "$sum" ]`
 	look := d.Into.Look(hostfile.Path{})
 	look.Follow = true
+	rest := d.ask()
+	if d.Direct {
+		rest = module.If(d.Sum == "", `[ ! -f "$dest" ] || verdict=`+unsure+"\n")
+	}
 	return login.Directory + web.Helpers + d.Into.locate(d.Request) + `judge() {
 verdict=` + due + "\n" +
 		module.If(d.Temporary != "", "[ -d "+login.Word(d.Temporary)+" ] || { verdict="+sh.Word(noScratch)+"; return; }\n") +
 		`[ -f "$dest" ] || [ -n "$into" ] || return 0
-` + module.If(d.Sum != "" && !d.Force, d.expect()+"if "+has+"; then verdict="+matches+"; return; fi\n"+`[ -n "$into" ] || return 0`+"\n") +
-		web.Scratch("") + "trap '' XFSZ; ulimit -f 2048\n" + d.expect() +
-		module.If(d.Algorithm != "", "if "+has+"; then verdict="+matches+"; return; fi\n") +
+` + module.If(d.Sum != "", d.expect()+"if "+d.hasSum()+"; then verdict="+matches+"; return; fi\n"+`[ -n "$into" ] || return 0`+"\n") +
+		rest + `}
+judge
+echo "$verdict"
+` + sh.Subshell(look.ProbeAt(`"$dest"`))
+}
+
+// ask gets the verdict on a file that may be there already from the server. It stops after about
+// 1 MiB, because a probe may run many times.
+func (d download) ask() sh.Script {
+	has := d.hasSum()
+	return web.Scratch("") + "trap '' XFSZ; ulimit -f 2048\n" + d.expect() +
+		module.If(d.List.URL != "", "if "+has+"; then verdict="+matches+"; return; fi\n") +
 		d.conditional() + d.Request.Fetch() + `case $(header '') in '' | 200) rename ;; esac
 [ -f "$dest" ] || return 0
 ` + module.If(d.Algorithm != "", `if `+has+`; then verdict=`+matches+`; elif [ -z "$sum" ]; then verdict=`+unsure+"; fi\nreturn\n") + `case $code in
@@ -201,10 +238,7 @@ verdict=` + due + "\n" +
 	[ "$sum" != "$(digest sha1 "$t/body")" ] || verdict="` + same + ` $sum $(digest md5 "$dest" 2>/dev/null || echo none)" ;;
 *) verdict=` + unsure + ` ;;
 esac
-}
-judge
-echo "$verdict"
-` + sh.Subshell(look.ProbeAt(`"$dest"`))
+`
 }
 
 func (d download) Sample() (before, after string) {
@@ -257,12 +291,14 @@ func (d download) head() sh.Script {
 
 // script downloads, and reports the response.
 func (d download) script() sh.Script {
-	parent := sh.Script(`"$(dirname -- "$dest")"`)
+	// A file that exists is probably up to date, and then its directory should keep its time.
+	parent := sh.Script(`"$(if [ -f "$dest" ]; then printf %s "${TMPDIR:-/var/tmp}"; else dirname -- "$dest"; fi)"`)
 	if d.Temporary != "" {
 		parent = login.Word(d.Temporary)
 	}
 	return login.Directory + web.Helpers + d.Into.locate(d.Request) + web.Scratch(parent) + d.expect() +
-		module.If(d.List.URL != "", `[ -n "$sum" ] || { report; [ "$code" != 200 ] || echo unlisted yes; exit 0; }`+"\n") +
+		module.If(d.List.URL != "", `[ -n "$sum" ] || { report; [ "$code" != 200 ] || echo unlisted yes; exit 0; }
+if `+d.hasSum()+`; then report; printf '`+matches+` yes\ndest %s\n' "$dest"; exit 0; fi`+"\n") +
 		d.conditional() + d.Request.Fetch() + `report
 case $code in 200) ;; 304) [ ! -f "$dest" ] || printf 'dest %s\n' "$dest"; exit 0 ;; *) exit 0 ;; esac
 ` + module.If(d.Algorithm != "", `got=$(digest `+sh.Word(d.Algorithm)+` "$t/body") || exit

@@ -25,6 +25,7 @@ type checkout struct {
 	SSHOptions, KeyFile                             string
 	Verify                                          bool
 	Signers                                         []string // fingerprints; empty allows any
+	Offline                                         bool     // the probe does not ask the remote, and reports it as unreachable if that matters
 }
 
 var (
@@ -118,6 +119,7 @@ type repository struct {
 	has                         map[string]bool   // the lines that are one word
 	refs                        map[string]string // of the remote, with tags resolved to commits
 	head, branch, local, gitDir string            // local is what the version means in the repository
+	dest                        string            // absolute
 	remoteBranch                string            // where the remote's HEAD points
 	errors                      []string          // of asking the remote
 }
@@ -136,6 +138,8 @@ func parseRepository(got string) repository {
 			}
 		case "unreachable":
 			r.errors = append(r.errors, value)
+		case "dest":
+			r.dest = value
 		case "head":
 			r.head = value
 		case "branch":
@@ -189,6 +193,15 @@ func (g checkout) target(r repository) target {
 }
 
 func (g checkout) String() string { return strings.TrimSpace("git " + g.Dest) }
+
+func (g checkout) Outbound() bool { return !g.Offline }
+
+// Similar returns the checkout that can be probed ahead of time. That is enough for one that is
+// at its commit, or is not to be updated.
+func (g checkout) Similar() tasks.Task {
+	g.Offline = true
+	return g
+}
 
 func (g checkout) Sample() (before, after string) {
 	commit := strings.Repeat("0", 40)

@@ -34,6 +34,9 @@ const unfinished sh.Script = "hrun.unfinished"
 // pinned reports whether the version can only be a commit.
 func (g checkout) pinned() bool { return len(g.Version) >= 40 && abbreviated().MatchString(g.Version) }
 
+// notAsked ends an offline probe.
+const notAsked sh.Script = "echo 'unreachable it was not asked'; exit 0\n"
+
 // Probe prints the lines that [parseRepository] reads. It asks the remote only about the
 // references that matter, and not at all if the repository has the commit that is wanted.
 func (g checkout) Probe() sh.Script {
@@ -49,7 +52,8 @@ func (g checkout) Probe() sh.Script {
 		g.SSHOptions += " -o 'UserKnownHostsFile=/dev/null ~/.ssh/known_hosts'"
 	}
 	g.SSHOptions += " -o UpdateHostKeys=no"
-	return g.prepare() + `command -v "$program" >/dev/null || { echo no-git; exit; }
+	return g.prepare() + `printf 'dest %s\n' "$dest"
+command -v "$program" >/dev/null || { echo no-git; exit; }
 [ ! -e "$gitdir" ] || echo gitdir-taken
 exists= own= branch= empty=
 if [ -n "$dest" ] && [ ` + config + ` ]; then
@@ -63,10 +67,10 @@ if [ -n "$dest" ] && [ ` + config + ` ]; then
 	if [ -z "$empty" ] && branch=$(g symbolic-ref -q HEAD); then echo "branch ${branch#refs/heads/}"; fi
 ` + module.If(g.GitDir != "", `	[ "$at" = "$(cd -P "$gitdir" 2>/dev/null && pwd)" ] || printf 'relocate\ngitdir %s\n' "$at"`+"\n") +
 		module.If(g.Archive != "", `	[ -f "$archive" ] && [ "$(`+g.archive()+` | sha256sum)" = "$(sha256sum <"$archive")" ] || echo unarchived`+"\n") +
-		module.If(!g.Update, `	[ -n "$unfinished" ] || exit 0`+"\n") + g.probeUpdate() + `
+		module.If(!g.Update, `	[ -n "$unfinished" ] || exit 0`+"\n") + module.If(g.Offline && g.TrackSubmodules, notAsked) + g.probeUpdate() + `
 elif [ -e "$dest" ] && [ -n "$(ls -A "$dest")" ]; then echo occupied
 fi
-` + module.If(g.pinned() && !g.Bare, `[ -z "$own" ] || exit 0`+"\n") +
+` + module.If(g.pinned() && !g.Bare, `[ -z "$own" ] || exit 0`+"\n") + module.If(g.Offline, notAsked) +
 		`refs=$(g ls-remote --symref -- "$repo" ` + patterns + ` 2>&1) || { printf '%s\n' "${refs:-git failed}" | sed '/^$/d; s/^/unreachable /'; exit 0; }
 printf '%s\n' "$refs" | awk -F '\t' -v only=` + module.If(g.Version == "HEAD" && !g.Bare, `"${branch:-none}"`) + ` 'NF != 2 { next }
 	/^ref: / && $2 == "HEAD" { first = substr($1, 6) }

@@ -182,6 +182,8 @@ const (
 
 func (e exchange) String() string { return e.Request.Method + " " + e.Request.Shown() }
 
+func (e exchange) Outbound() bool { return e.ReadOnly }
+
 func (e exchange) Probe() sh.Script {
 	s := module.If(e.Creates != "", "if [ -e "+login.Word(e.Creates)+" ]; then echo created; exit; fi\n") +
 		module.If(e.Removes != "", "if [ ! -e "+login.Word(e.Removes)+" ]; then echo removed; exit; fi\n") +

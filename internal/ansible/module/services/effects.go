@@ -98,8 +98,13 @@ func (s service) Apply(got string, state effect.State) error {
 	return nil
 }
 
-// Effects is empty: systemd reads new unit files on demand, and a reload starts and stops nothing.
-func (work) Effects(string) effect.Effects { return effect.Effects{} }
+// Effects is empty for a reload: systemd reads new unit files on demand, and starts and stops nothing.
+func (w work) Effects(string) effect.Effects {
+	if w.Verb == waiting {
+		return awaitedEffects(w.String(), w.Path)
+	}
+	return effect.Effects{}
+}
 
 func (initSystem) Effects(string) effect.Effects { return effect.Effects{} }
 

@@ -11,7 +11,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
-	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
 const bootID = "/proc/sys/kernel/random/boot_id"
@@ -49,7 +48,7 @@ func reboot(c *module.Call) (module.Result, error) {
 	err = c.Sleep(seconds(settle))
 	if test != "" && err == nil {
 		// Until gives up on a missing command, but a file system may yet be mounted.
-		_, err = c.Do(wait.Until{Name: "test_command succeeds", Holds: sh.Cmd("sh", "-c", test) + " || exit 1", Within: seconds(timeout)})
+		_, err = c.Do(Until{Name: "test_command succeeds", Holds: sh.Cmd("sh", "-c", test) + " || exit 1", Within: seconds(timeout)})
 	}
 	return module.Result{"changed": true, "rebooted": true, "elapsed": since(start)}, err
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/pyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
-	"github.com/hrun-dev/hrun/tasks/wait"
 )
 
 func seconds(n int) time.Duration { return time.Duration(n) * time.Second }
@@ -97,8 +96,8 @@ func waitFor(c *module.Call) (module.Result, error) {
 		a.name = "search string " + pattern + " in " + strings.TrimPrefix(a.name, "file ")
 		o, err = search(c, a, re, result, every, seconds(timeout-delay))
 	default:
-		o, err = c.Do(wait.Until{
-			Name: strings.Join(strings.Fields(a.name), " "), Holds: a.holds,
+		o, err = c.Do(Until{
+			Name: strings.Join(strings.Fields(a.name), " "), Holds: a.holds, Path: c.String("path"),
 			Within: seconds(max(timeout-delay, 1)), Every: max(seconds(every), 100*time.Millisecond),
 		})
 		if err != nil && o.Status == 1 && strings.Contains(o.Stderr, "timed out after ") {
@@ -122,7 +121,8 @@ func search(c *module.Call, a awaited, re *pyregexp.Regexp, result module.Result
 	const there = "there\n"
 	var start time.Time
 	for patient := false; ; patient = true {
-		o, err := c.Do(work{Name: "for " + a.name, Verb: "wait", Script: sh.Subshell(a.read(patient)) + " 2>/dev/null && " + sh.Cmd("printf", "%s", there) + "\nexit 0"})
+		script := sh.Subshell(a.read(patient)) + " 2>/dev/null && " + sh.Cmd("printf", "%s", there) + "\nexit 0"
+		o, err := c.Do(work{Name: "for " + a.name, Verb: waiting, Script: script, Path: c.String("path")})
 		if err != nil || o.Planned {
 			return o, err
 		}

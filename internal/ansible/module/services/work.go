@@ -5,11 +5,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
+// waiting is the verb of an attempt to read what wait_for searches.
+const waiting = "wait"
+
 // work is a task without a state.
 type work struct {
 	Name   string
 	Verb   string // what it would do
 	Script sh.Script
+
+	Path string `definition:"-"` // that it waits for; may be empty
 }
 
 func (w work) String() string               { return w.Verb + " " + w.Name }

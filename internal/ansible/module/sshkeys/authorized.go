@@ -35,7 +35,7 @@ func authorizedKey(c *module.Call) (module.Result, error) {
 		"user": a.User, "key": a.Keys.Text, "state": state, "path": c.Value("path"), "manage_dir": a.Directory, "follow": a.Follow,
 		"key_options": c.Value("key_options"), "comment": c.Value("comment"), "exclusive": a.Keys.Exclusive, "validate_certs": !a.Insecure,
 	}
-	o, err := c.Do(a)
+	o, err := c.DoFetching(a)
 	if err == nil {
 		result["keyfile"] = readKeyFile(o.Before).path
 	}
@@ -69,6 +69,17 @@ func (a authorization) download() sh.Script {
 keys=$( ` + d.Print() + ` ) || { ` + sh.Cmd("echo", "cannot download the key from "+web.Public(d.URL)) + ` >&2; return 1; }
 printf '%s\n' "$keys" | sed 's/^/source /'
 `
+}
+
+func (a authorization) Outbound() bool {
+	return url().MatchString(a.Keys.Text) && web.IsRemote(a.Keys.Text)
+}
+
+func (a authorization) Having(got string) tasks.Task {
+	if f := readKeyFile(got); f.lacks != "nocurl" && !url().MatchString(f.source) { // a server must not name a local file
+		a.Keys.Text = f.source
+	}
+	return a
 }
 
 // look is the body of a function. It starts no process in the usual case. If there is a link

@@ -95,3 +95,6 @@ func (r Request) FileName() string {
 	p := r.parsed().EscapedPath()
 	return cmp.Or(p[strings.LastIndexByte(p, '/')+1:], "index.html")
 }
+
+// IsRemote reports whether a URL is that of a server, and not of a file on the host.
+func IsRemote(address string) bool { return !strings.HasPrefix(strings.TrimSpace(address), "file:") }

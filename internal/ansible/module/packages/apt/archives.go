@@ -17,6 +17,7 @@ import (
 type archives struct {
 	Sources []string // paths or URLs
 	Options options
+	Copies  installer.Copies
 }
 
 func (a archives) String() string {
@@ -25,7 +26,7 @@ func (a archives) String() string {
 
 // locate sets $to to the file of a source.
 func (a archives) locate(i int) sh.Script {
-	return installer.Locate(a.Sources[i], fmt.Sprint(i, ".download"), true)
+	return installer.Locate(a.Copies.Of(a.Sources[i]), fmt.Sprint(i, ".download"), true)
 }
 
 // Probe prints "NAME:ARCHITECTURE|VERSION|STATE|INSTALLED VERSION" for each source.
@@ -96,6 +97,13 @@ needed=$(printf '%s\n' "$said" | ` + sh.Cmd("awk", "-v", "own= "+strings.Join(ow
 }
 
 func (a archives) converge(c *module.Call) (module.Result, error) {
-	o, err := c.Do(a)
-	return report(o, err), err
+	o, err := installer.WithCopies(c, a.Sources, ".deb", true, func(copies installer.Copies) (module.Outcome, error) {
+		a.Copies = copies
+		return c.Do(a)
+	})
+	result := report(o, err)
+	if err != nil && c.Direct { // the download does not count
+		result["changed"] = false
+	}
+	return result, err
 }

@@ -41,10 +41,10 @@ func aptKey(c *module.Call) (module.Result, error) {
 	if k.Lookup = k.ID != "" && source != "" && !k.Absent; k.ID == "" {
 		k.Source = source
 	}
-	o, err := c.Do(k)
+	o, err := c.DoFetching(k)
 	if err == nil && k.Lookup && !holds(parseKeyrings(o.Before), k.ID) {
 		k.Lookup, k.Source = false, source
-		o, err = c.Do(k)
+		o, err = c.DoFetching(k)
 	}
 	if err != nil {
 		return nil, err
@@ -94,7 +94,8 @@ type trustedKey struct {
 	Data, Source   string
 	Keyring        string // empty means all of apt's
 	Absent, Verify bool
-	Lookup         bool // only print the keyrings
+	Lookup         bool   // only print the keyrings
+	Fetched        string // what the probe has printed of Source
 }
 
 const mainKeyring = "/etc/apt/trusted.gpg"
@@ -115,6 +116,9 @@ func (k trustedKey) Probe() sh.Script {
 	script := "for file in " + files + `; do
 	[ ! -f "$file" ] || { echo "keyring $file" && base64 <"$file"; } || exit
 done`
+	if k.Fetched != "" {
+		return script + "\nprintf %s " + sh.Word(sourceFollows+k.Fetched)
+	}
 	if k.Source != "" {
 		script += "\nprintf %s " + sh.Word(sourceFollows) + "\n" + installer.Content(k.Source, k.Verify)
 	}

@@ -73,7 +73,10 @@ func dnf(c *module.Call) (module.Result, error) {
 		t.Specs = append(t.Specs, name)
 	}
 
-	o, err := c.Do(t)
+	o, err := installer.WithCopies(c, t.Specs, ".rpm", t.Verify, func(copies installer.Copies) (module.Outcome, error) {
+		t.Copies = copies
+		return c.Do(t)
+	})
 	if o.Status > 0 {
 		failures := []string{}
 		for _, m := range noMatch().FindAllStringSubmatch(o.Stdout+o.Stderr, -1) {
@@ -84,6 +87,9 @@ func dnf(c *module.Call) (module.Result, error) {
 			result["msg"] = "some packages cannot be installed; failures lists them"
 		}
 		return result, err
+	}
+	if err != nil && c.Direct { // a download does not count
+		return module.Result{"changed": false}, err
 	}
 	if err != nil || o.Planned && !t.onlyRefreshes() { // which changes no package
 		return nil, err

@@ -22,7 +22,7 @@ func rpmKey(c *module.Call) (module.Result, error) {
 			c.Invalid("%q is not a fingerprint", text)
 		}
 	}
-	_, err := c.Do(k)
+	_, err := c.DoFetching(k)
 	return nil, err
 }
 
@@ -31,6 +31,7 @@ type signingKey struct {
 	Key            string // a path, a URL or an ID
 	Fingerprints   []string
 	Absent, Verify bool
+	Fetched        string // what the probe has printed of Key
 }
 
 const keyFollows = "key:\n"
@@ -39,6 +40,9 @@ func (k signingKey) String() string { return "rpm key " + web.Public(k.Key) }
 
 func (k signingKey) Probe() sh.Script {
 	script := repository.RPMKey{}.Probe()
+	if k.Fetched != "" {
+		return script + " || exit\nprintf %s " + sh.Word(keyFollows+k.Fetched)
+	}
 	if installer.KeyID(k.Key) == "" {
 		script += " || exit\nprintf %s " + sh.Word(keyFollows) + "\n" + installer.Content(k.Key, k.Verify)
 	}

@@ -11,6 +11,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
+	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -42,7 +44,11 @@ func yumRepository(c *module.Call) (module.Result, error) {
 	c.Require("name")
 	state := c.Choice("state", present, absent)
 	r := repoSection{ID: c.String("name")}
-	r.Path = path.Join(cmp.Or(c.String("reposdir"), "/etc/yum.repos.d"), cmp.Or(c.String("file"), r.ID)+".repo")
+	dir, err := repositoryDirectory(c)
+	if err != nil {
+		return nil, err
+	}
+	r.Path = path.Join(dir, cmp.Or(c.String("file"), r.ID)+".repo")
 	all, attributes := []tasks.Task{r}, fileattr.Read(c.Args)
 	if state == present {
 		if !c.Has("baseurl") && !c.Has("metalink") && !c.Has("mirrorlist") {
@@ -54,8 +60,19 @@ func yumRepository(c *module.Call) (module.Result, error) {
 			all = append(all, fileattr.Set{Path: hostfile.Path{Name: r.Path}, Attributes: attributes})
 		}
 	}
-	_, err := c.Do(all...)
+	_, err = c.Do(all...)
 	return module.Result{"repo": r.ID, "state": state}, err
+}
+
+// repositoryDirectory returns reposdir as an absolute path.
+func repositoryDirectory(c *module.Call) (string, error) {
+	dir := cmp.Or(c.String("reposdir"), "/etc/yum.repos.d")
+	if path.IsAbs(dir) {
+		return dir, nil
+	}
+	o, err := c.Do(installer.Read{Title: "directory " + dir, Script: login.Directory + "p=" + login.Word(dir) + `
+case $p in /*) printf %s "$p" ;; *) printf %s "$PWD/$p" ;; esac`})
+	return o.Before, err
 }
 
 func readRepository(c *module.Call) map[string]string {
@@ -88,6 +105,8 @@ type repoSection struct {
 func (r repoSection) String() string { return "repository " + r.ID }
 
 func (r repoSection) text() file.Text { return file.Text{Path: r.Path, Create: true} }
+
+func (r repoSection) Validate() error { return r.text().Validate() }
 
 func (r repoSection) Probe() sh.Script { return r.text().Probe() }
 

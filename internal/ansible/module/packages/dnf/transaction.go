@@ -25,6 +25,8 @@ type transaction struct {
 	Options, Solving, Filters []string // for all commands, for installing, and for upgrading
 
 	Refresh, UpdateOnly, Autoremove, Downgrade, DownloadOnly, Verify bool
+
+	Copies installer.Copies
 }
 
 func (t transaction) String() string {
@@ -71,7 +73,7 @@ func (t transaction) Probe() sh.Script {
 		n := sh.Script(fmt.Sprint(i))
 		switch {
 		case isFile(spec):
-			files += "if " + installer.Locate(spec, "package.rpm", t.Verify) + ` 2>/dev/null && has=$(` + t.rpm() + " -qp --qf " + sh.Word(rpmFormat) + ` "$to"); then
+			files += "if " + installer.Locate(t.Copies.Of(spec), "package.rpm", t.Verify) + ` 2>/dev/null && has=$(` + t.rpm() + " -qp --qf " + sh.Word(rpmFormat) + ` "$to"); then
 	echo "file|` + n + `|$has"; set -- "$@" "${has%%|*}"
 else echo "unreadable|` + n + "\"\nfi\n"
 		case !isGroup(spec):
@@ -245,7 +247,7 @@ func (t transaction) script(change, upgrade []string) sh.Script {
 			continue
 		}
 		file := sh.Script(fmt.Sprintf("file%d", i))
-		steps, words = append(steps, installer.Locate(spec, string(file)+".rpm", t.Verify), file+"=$to"), words+` "$`+file+`"`
+		steps, words = append(steps, installer.Locate(t.Copies.Of(spec), string(file)+".rpm", t.Verify), file+"=$to"), words+` "$`+file+`"`
 	}
 	switch {
 	case change != nil && t.State == absent:

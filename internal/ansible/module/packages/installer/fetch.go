@@ -61,3 +61,6 @@ func ContentOf(source, got string) ([]byte, error) {
 	}
 	return base64.StdEncoding.DecodeString(out)
 }
+
+// IsRemote reports whether a source is on a server.
+func IsRemote(source string) bool { return IsURL(source) && web.IsRemote(source) }

@@ -104,6 +104,9 @@ func (r request) Probe() sh.Script {
 	return script
 }
 
+// Outbound is true for latest, because npm then asks its registry.
+func (r request) Outbound() bool { return r.State == "latest" }
+
 func (r request) Sample() (before, after string) {
 	if r.Name == "" || r.State == "absent" {
 		return "{}\n", "{}\n"

@@ -1,0 +1,35 @@
+package network
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/web"
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+func TestWhatRequestsAlter(t *testing.T) {
+	get, post := web.Request{Method: "GET", URL: "http://server/app.tar"}, web.Request{Method: "POST", URL: "http://server/api"}
+	found := func(path string) string {
+		return unsure + "\n" + destination{}.Sample(hostfile.Path{Name: path}, hostfile.Regular)
+	}
+	for name, c := range map[string]struct {
+		task     tasks.Task
+		got      string
+		alters   []effect.Resource
+		complete bool
+	}{
+		"a file in a home":      {download{Request: get, Into: destination{Path: "~/app"}}, found("/root/app"), effect.Path.Of("/root/app"), true},
+		"the same, not probed":  {download{Request: get, Into: destination{Path: "~/app"}}, "", effect.Path.All(), true},
+		"a new directory":       {download{Request: get, Into: destination{Path: "/opt/"}}, "", effect.Path.Of("/opt/app.tar"), true},
+		"a response":            {exchange{Request: get, Into: destination{Path: "/opt/"}, Creates: "/done"}, "", effect.Path.Of("/opt/app.tar", "/done"), true},
+		"a request that writes": {exchange{Request: post}, "", effect.Undeclared.Of("POST http://server/api"), false},
+		"a checkout":            {checkout{Dest: "src"}, "dest /root/src\n", effect.Tree.Of("/root/src"), true},
+	} {
+		if e, complete := effect.Of(c.task, c.got); !slices.Equal(slices.Compact(e.Alters), c.alters) || complete != c.complete {
+			t.Errorf("%s: it alters %v; complete is %t", name, e.Alters, complete)
+		}
+	}
+}

@@ -1,0 +1,79 @@
+// Package filestamp tells whether a file has changed since it was read, mostly without reading it again.
+package filestamp
+
+import (
+	"crypto/sha256"
+	"io"
+	"os"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// tick is the coarsest resolution that the times of a file system may have.
+const tick = 2 * time.Second
+
+// Stamp is the state of a file or a directory, which need not exist.
+type Stamp struct {
+	path   string
+	status status
+
+	// A second change within the same tick would leave the status as it is, so a file that has
+	// changed recently is compared by its content.
+	recent bool
+	digest [sha256.Size]byte
+}
+
+// status includes the time of the last change of the inode, which no program can set.
+type status struct {
+	device, inode     uint64
+	kind              uint32 // 0 if there is no such file
+	size              int64
+	modified, changed unix.Timespec
+}
+
+// Take returns the stamp of a path. Call it before reading the file.
+func Take(path string) Stamp {
+	s := Stamp{path: path, status: statusOf(path)}
+	if s.recent = time.Since(time.Unix(s.status.changed.Unix())) < tick; s.recent {
+		s.digest = s.content()
+	}
+	return s
+}
+
+// Current reports whether the file is still as it was.
+func (s Stamp) Current() bool {
+	return statusOf(s.path) == s.status && (!s.recent || s.content() == s.digest)
+}
+
+func statusOf(path string) status {
+	var st unix.Stat_t
+	err := unix.Stat(path, &st)
+	for err == unix.EINTR {
+		err = unix.Stat(path, &st)
+	}
+	if err != nil {
+		return status{}
+	}
+	s := status{device: uint64(st.Dev), inode: st.Ino, kind: uint32(st.Mode) & unix.S_IFMT}
+	if s.kind == unix.S_IFREG || s.kind == unix.S_IFDIR { // a pipe can be read only once
+		s.size, s.modified, s.changed = st.Size, st.Mtim, st.Ctim
+	}
+	return s
+}
+
+// content returns the digest of a file's bytes or of a directory's names. Whoever reads the file
+// reports its errors.
+func (s Stamp) content() [sha256.Size]byte {
+	sum := sha256.New()
+	if s.status.kind == unix.S_IFDIR {
+		entries, _ := os.ReadDir(s.path)
+		for _, e := range entries {
+			_, _ = io.WriteString(sum, e.Name()+"/")
+		}
+	} else if f, err := os.Open(s.path); err == nil {
+		defer f.Close()
+		_, _ = io.CopyN(sum, f, s.status.size)
+	}
+	return [sha256.Size]byte(sum.Sum(nil))
+}

@@ -1,0 +1,48 @@
+package filestamp
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"golang.org/x/sys/unix"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestChangeWithinOneTick(t *testing.T) {
+	dir := t.TempDir()
+	file := filepath.Join(dir, "file")
+	must(t, os.WriteFile(file, []byte("old"), 0o644))
+	stamps := []Stamp{Take(file), Take(dir)}
+	for i := range stamps {
+		s := &stamps[i]
+		if s.recent, s.digest = true, s.content(); !s.Current() {
+			t.Errorf("%s has not changed yet", s.path)
+		}
+	}
+	must(t, os.WriteFile(file, []byte("new"), 0o644))
+	must(t, os.WriteFile(file+"2", nil, 0o644))
+	for _, s := range stamps {
+		if s.status = statusOf(s.path); s.Current() {
+			t.Errorf("the change of %s went unnoticed", s.path)
+		}
+	}
+}
+
+func TestMissingFileThatBecomesAPipe(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "file")
+	missing := Take(file)
+	if !missing.Current() {
+		t.Error("it is still missing")
+	}
+	must(t, unix.Mkfifo(file, 0o600))
+	if missing.Current() || !Take(file).Current() { // opening it would block
+		t.Error("the pipe is new, and has not changed since")
+	}
+}

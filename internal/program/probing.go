@@ -1,0 +1,22 @@
+package program
+
+// Probing says when the probe of a flow's step may be sent, and who may use its answer. By
+// default it may be sent ahead of time, and serves all steps with the same probe.
+type Probing struct {
+	// Outbound means that the probe sends a request to a server. It is never sent ahead of time.
+	Outbound bool
+
+	// Value means that the answer is handed to the playbook, and may differ without any change,
+	// as the time does. No two steps get the same answer.
+	Value bool
+
+	// Awaits means that the step waits for something to happen. It is probed when it is due, and
+	// no later step gets an older answer.
+	Awaits bool
+}
+
+// SetProbing says how a step is probed.
+func SetProbing(s *Step, p Probing) { s.probing = p }
+
+// ProbingOf returns how a step is probed. It is not a field, because programs can reach those.
+func ProbingOf(s *Step) Probing { return s.probing }
