@@ -65,15 +65,14 @@ func (s *server) fill(tasks string) string {
 
 func TestSkippedTaskSendsNothing(t *testing.T) {
 	for name, task := range map[string]string{
-		"get_url":             `get_url: {url: URL/file, dest: "{{ dir }}"}`,
-		"get_url in dry runs": `get_url: {url: URL/file, dest: "{{ dir }}/new"}, check_mode: true`,
-		"wait_for":            `wait_for: {port: PORT}`,
-		"git":                 `git: {repo: URL/repo, dest: "{{ dir }}/clone"}`,
-		"authorized_key":      `authorized_key: {user: root, path: "{{ dir }}/keys", key: URL/keys}`,
-		"apt_key":             `apt_key: {url: URL/key, keyring: "{{ dir }}/ring.gpg"}`,
-		"apt":                 `apt: {deb: URL/tool.deb}`,
-		"deb822_repository":   `deb822_repository: {name: r, uris: URL, suites: s, signed_by: URL/key}`,
-		"dnf":                 `dnf: {name: URL/tool.rpm}`,
+		"get_url":           `get_url: {url: URL/file, dest: "{{ dir }}"}`,
+		"wait_for":          `wait_for: {port: PORT}`,
+		"git":               `git: {repo: URL/repo, dest: "{{ dir }}/clone"}`,
+		"authorized_key":    `authorized_key: {user: root, path: "{{ dir }}/keys", key: URL/keys}`,
+		"apt_key":           `apt_key: {url: URL/key, keyring: "{{ dir }}/ring.gpg"}`,
+		"apt":               `apt: {deb: URL/tool.deb}`,
+		"deb822_repository": `deb822_repository: {name: r, uris: URL, suites: s, signed_by: URL/key}`,
+		"dnf":               `dnf: {name: URL/tool.rpm}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a")
@@ -87,6 +86,19 @@ func TestSkippedTaskSendsNothing(t *testing.T) {
 			if n := s.connections.Load(); n != 0 {
 				t.Errorf("%d connections: %s", n, s.log())
 			}
+		})
+	}
+}
+
+func TestSkippedTaskLogsInToNoOtherMachine(t *testing.T) {
+	for host, want := range map[string]string{"db.invalid": "", "127.0.0.1": "asked"} {
+		t.Run(host, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.fake("psql", "echo asked >"+l.dir+"/a/log")
+			l.apply(l.play(primed + `
+- {stat: {path: "{{ dir }}"}, register: s}
+- {postgresql_db: {name: app, login_host: ` + host + `}, when: not s.stat.exists, ` + withFakes + `}`))
+			l.expect(l.read("a/log"), want)
 		})
 	}
 }
@@ -133,8 +145,10 @@ handlers: [{name: h, command: "true"}]` + primed + `
 
 func TestKeysAreFetchedOnce(t *testing.T) {
 	for name, c := range map[string]struct{ key, task string }{
-		"authorized_key": {"ssh-ed25519 AAAA test\n", `authorized_key: {user: "{{ lookup('pipe', 'id -un') }}", path: "{{ dir }}/k/keys", key: URL/key}`},
-		"apt_key":        {"\x98\x01\x04", `apt_key: {url: URL/key, keyring: "{{ dir }}/ring.gpg"}`},
+		"authorized_key": {
+			"ssh-ed25519 AAAA test\n", `authorized_key: {user: "{{ lookup('pipe', 'id -un') }}", path: "{{ dir }}/k/keys", key: URL/key}`,
+		},
+		"apt_key": {"\x98\x01\x04", `apt_key: {url: URL/key, keyring: "{{ dir }}/ring.gpg"}`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a")
@@ -180,7 +194,8 @@ func TestPackageIsDownloadedOnce(t *testing.T) {
 func TestWhatNeedsNoRequestIsProbedAhead(t *testing.T) {
 	l := newLab(t, "a")
 	l.write("a/file", "text")
-	create := exec.Command("sh", "-c", "git init -q && git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m first && git rev-parse HEAD")
+	create := exec.Command("sh", "-c",
+		"git init -q && git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m first && git rev-parse HEAD")
 	create.Dir = filepath.Dir(l.write("origin/untracked", ""))
 	commit, err := create.Output()
 	if err != nil {

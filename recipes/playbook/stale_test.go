@@ -21,13 +21,15 @@ tasks:
 
 func TestRoleIsIncludedAsItIsNow(t *testing.T) {
 	for name, c := range map[string]struct{ change, want string }{
-		"tasks":              {"sed -i s/task/TASK/ roles/r/tasks/main.yml", "TASK default handler"},
-		"defaults":           {"echo 'word: other' >roles/r/defaults/main/a.yml", "task other handler"},
-		"more defaults":      {"echo 'word: other' >roles/r/defaults/main/b.yml", "task other handler"},
-		"new variables":      {"mkdir roles/r/vars; echo 'word: other' >roles/r/vars/main.yml", "task other handler"},
-		"handlers":           {"sed -i s/handler/HANDLER/ roles/r/handlers/main.yml", "task default HANDLER"},
-		"a new dependency":   {"mkdir roles/r/meta; echo 'dependencies: [d]' >roles/r/meta/main.yml", "dependency task default handler"},
-		"same size and time": {"f=roles/r/defaults/main/a.yml; cp -p $f old; echo 'word: DEFAULT' >$f; touch -r old $f", "task DEFAULT handler"},
+		"tasks":            {"sed -i s/task/TASK/ roles/r/tasks/main.yml", "TASK default handler"},
+		"defaults":         {"echo 'word: other' >roles/r/defaults/main/a.yml", "task other handler"},
+		"more defaults":    {"echo 'word: other' >roles/r/defaults/main/b.yml", "task other handler"},
+		"new variables":    {"mkdir roles/r/vars; echo 'word: other' >roles/r/vars/main.yml", "task other handler"},
+		"handlers":         {"sed -i s/handler/HANDLER/ roles/r/handlers/main.yml", "task default HANDLER"},
+		"a new dependency": {"mkdir roles/r/meta; echo 'dependencies: [d]' >roles/r/meta/main.yml", "dependency task default handler"},
+		"same size and time": {
+			"f=roles/r/defaults/main/a.yml; cp -p $f old; echo 'word: DEFAULT' >$f; touch -r old $f", "task DEFAULT handler",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a")
@@ -41,6 +43,17 @@ func TestRoleIsIncludedAsItIsNow(t *testing.T) {
 			l.expect(l.read("a/log"), c.want)
 		})
 	}
+}
+
+func TestModuleThatARoleGains(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("roles/r/tasks/main.yml", "[]")
+	l.write("new/tasks/main.yml", "- gained:")
+	l.write("new/library/gained", "#!/bin/sh\n# WANT_JSON\necho ran >"+l.dir+"/a/log; echo {}\n")
+	l.apply(l.play(primed + `
+- shell: cd {{ playbook_dir }} && cp -R new/* roles/r
+- include_role: {name: r}`))
+	l.expect(l.read("a/log"), "ran")
 }
 
 func TestRoleOfACollectionThatATaskInstalls(t *testing.T) {
@@ -71,9 +84,16 @@ func TestLookupWithEffectsEndsObservations(t *testing.T) {
 		"password": `lookup('password', playbook_dir ~ '/made')`,
 		"pipe":     `lookup('pipe', 'touch made')`,
 		"lines":    `lookup('lines', 'touch made')`,
+		"bridged":  `lookup('touch', playbook_dir ~ '/made')`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a", "b")
+			l.write("lookup_plugins/touch.py", `from ansible.plugins.lookup import LookupBase
+class LookupModule(LookupBase):
+    def run(self, terms, variables=None):
+        open(terms[0], "w").close()
+        return terms
+`)
 			l.apply(l.play(primed + `
 - {set_fact: {x: "{{ ` + lookup + ` }}"}, when: inventory_hostname == 'b'}
 - {name: remove, file: {path: "{{ playbook_dir }}/made", state: absent}, when: inventory_hostname == 'a'}`))
@@ -116,7 +136,7 @@ func TestPromptEndsObservations(t *testing.T) {
 	}
 }
 
-// The wait's own probe creates the file, as if that had appeared just in time.
+// The wait's own probe creates the files, as if they had appeared just in time.
 func TestNoAnswerIsOlderThanAWait(t *testing.T) {
 	for name, c := range map[string]struct {
 		hosts    []string
@@ -128,10 +148,10 @@ func TestNoAnswerIsOlderThanAWait(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, c.hosts...)
-			l.fake("timeout", ": >"+l.dir+"/late")
+			l.fake("timeout", "cd "+l.dir+" && touch late1 late2 late3 late4")
 			l.apply(l.play(primed + `
-- {wait_for: {path: "{{ playbook_dir }}/late"}, ` + withFakes + c.keywords + `}
-- {stat: {path: "{{ playbook_dir }}/late"}, loop: [1, 2, 3, 4, 5, 6], register: seen}
+- {wait_for: {path: "{{ playbook_dir }}/late1"}, ` + withFakes + c.keywords + `}
+- {stat: {path: "{{ playbook_dir }}/late{{ item }}"}, loop: [1, 2, 3, 4], register: seen}
 - assert: {that: "seen.results | map(attribute='stat.exists') is all"}`))
 		})
 	}

@@ -52,7 +52,7 @@ type Index struct {
 	mu        sync.RWMutex
 	owners    []string // the directories of playbooks and roles, in the order of loading
 	playbooks []string
-	own       map[Kind]map[string]string // see [Index.Own]; nil after a new owner
+	own       map[Kind]map[string]string // see [Index.Own]; nil after [Index.Add]
 	texts     sync.Map                   // of files, by path
 	homes     sync.Map                   // of collections, by name
 	groups    sync.Map                   // see [Index.Group]
@@ -76,11 +76,13 @@ func (x *Index) Add(dir string, playbook bool) {
 	defer x.mu.Unlock()
 	if dir = paths.Abs(dir); playbook && !slices.Contains(x.playbooks, dir) {
 		x.playbooks = append(x.playbooks, dir)
-		x.homes.Clear()
 	}
 	if !slices.Contains(x.owners, dir) {
-		x.owners, x.own = append(x.owners, dir), nil
+		x.owners = append(x.owners, dir)
 	}
+	x.own = nil // a role that is loaded again may have changed
+	x.homes.Clear()
+	x.texts.Clear()
 }
 
 // Owners returns the directories that were added, and those of playbooks among them.

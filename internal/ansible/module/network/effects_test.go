@@ -21,10 +21,14 @@ func TestWhatRequestsAlter(t *testing.T) {
 		alters   []effect.Resource
 		complete bool
 	}{
-		"a file in a home":      {download{Request: get, Into: destination{Path: "~/app"}}, found("/root/app"), effect.Path.Of("/root/app"), true},
-		"the same, not probed":  {download{Request: get, Into: destination{Path: "~/app"}}, "", effect.Path.All(), true},
-		"a new directory":       {download{Request: get, Into: destination{Path: "/opt/"}}, "", effect.Path.Of("/opt/app.tar"), true},
-		"a response":            {exchange{Request: get, Into: destination{Path: "/opt/"}, Creates: "/done"}, "", effect.Path.Of("/opt/app.tar", "/done"), true},
+		"a file in a home": {
+			download{Request: get, Into: destination{Path: "~/app"}}, found("/root/app"), effect.Path.Of("/root/app"), true,
+		},
+		"the same, not probed": {download{Request: get, Into: destination{Path: "~/app"}}, "", effect.Path.All(), true},
+		"a new directory":      {download{Request: get, Into: destination{Path: "/opt/"}}, "", effect.Path.Of("/opt/app.tar"), true},
+		"a response": {
+			exchange{Request: get, Into: destination{Path: "/opt/"}, Creates: "/done"}, "", effect.Path.Of("/opt/app.tar", "/done"), true,
+		},
 		"a request that writes": {exchange{Request: post}, "", effect.Undeclared.Of("POST http://server/api"), false},
 		"a checkout":            {checkout{Dest: "src"}, "dest /root/src\n", effect.Tree.Of("/root/src"), true},
 	} {

@@ -25,7 +25,8 @@ type checkout struct {
 	SSHOptions, KeyFile                             string
 	Verify                                          bool
 	Signers                                         []string // fingerprints; empty allows any
-	Offline                                         bool     // the probe does not ask the remote, and reports it as unreachable if that matters
+
+	Offline bool // the probe does not ask the remote, and reports it as unreachable if that matters
 }
 
 var (

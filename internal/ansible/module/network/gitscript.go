@@ -67,7 +67,8 @@ if [ -n "$dest" ] && [ ` + config + ` ]; then
 	if [ -z "$empty" ] && branch=$(g symbolic-ref -q HEAD); then echo "branch ${branch#refs/heads/}"; fi
 ` + module.If(g.GitDir != "", `	[ "$at" = "$(cd -P "$gitdir" 2>/dev/null && pwd)" ] || printf 'relocate\ngitdir %s\n' "$at"`+"\n") +
 		module.If(g.Archive != "", `	[ -f "$archive" ] && [ "$(`+g.archive()+` | sha256sum)" = "$(sha256sum <"$archive")" ] || echo unarchived`+"\n") +
-		module.If(!g.Update, `	[ -n "$unfinished" ] || exit 0`+"\n") + module.If(g.Offline && g.TrackSubmodules, notAsked) + g.probeUpdate() + `
+		module.If(!g.Update, `	[ -n "$unfinished" ] || exit 0`+"\n") +
+		module.If(g.Offline && g.TrackSubmodules, notAsked) + g.probeUpdate() + `
 elif [ -e "$dest" ] && [ -n "$(ls -A "$dest")" ]; then echo occupied
 fi
 ` + module.If(g.pinned() && !g.Bare, `[ -z "$own" ] || exit 0`+"\n") + module.If(g.Offline, notAsked) +

@@ -73,7 +73,8 @@ func (t transaction) Probe() sh.Script {
 		n := sh.Script(fmt.Sprint(i))
 		switch {
 		case isFile(spec):
-			files += "if " + installer.Locate(t.Copies.Of(spec), "package.rpm", t.Verify) + ` 2>/dev/null && has=$(` + t.rpm() + " -qp --qf " + sh.Word(rpmFormat) + ` "$to"); then
+			files += "if " + installer.Locate(t.Copies.Of(spec), "package.rpm", t.Verify) +
+				` 2>/dev/null && has=$(` + t.rpm() + " -qp --qf " + sh.Word(rpmFormat) + ` "$to"); then
 	echo "file|` + n + `|$has"; set -- "$@" "${has%%|*}"
 else echo "unreadable|` + n + "\"\nfi\n"
 		case !isGroup(spec):

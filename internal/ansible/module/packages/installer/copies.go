@@ -20,7 +20,9 @@ func (c Copies) Of(source string) string { return cmp.Or(c[source], source) }
 
 // WithCopies calls use, which converges a task that reads the sources in its probe, in its guard
 // and in its change. In a direct call, those on a server are downloaded once for all three.
-func WithCopies(c *module.Call, sources []string, suffix string, verify bool, use func(Copies) (module.Outcome, error)) (module.Outcome, error) {
+func WithCopies(
+	c *module.Call, sources []string, suffix string, verify bool, use func(Copies) (module.Outcome, error),
+) (module.Outcome, error) {
 	remote := slices.DeleteFunc(slices.Clone(sources), func(source string) bool { return !IsRemote(source) })
 	if !c.Direct || len(remote) == 0 {
 		return use(nil)
