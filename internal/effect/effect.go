@@ -21,21 +21,35 @@ const (
 	Anything Kind = "anything"
 )
 
-// The kinds that only built-in tasks use. They have no names.
+// The kinds that only built-in tasks use. Only [Mentioned] has names.
 const (
 	// PackageLists is what a package manager knows of its repositories. Altering it matters
 	// only to tasks that name it, and not even to those that read [Anything].
 	PackageLists Kind = "package lists"
+
+	// Mentioned is a [Tree] that a command names, and so may alter, unless its author says that
+	// it changes nothing.
+	Mentioned Kind = "mentioned"
 
 	// Installation is what new packages bring along. The forecast alters it for every task that
 	// may install a [Package]. A task reads it if it would create something, such as a
 	// directory or an account, that a package may create first.
 	Installation Kind = "installation"
 
+	// PackagedFiles is like Installation, for a task whose result is not known if a package comes first.
+	PackagedFiles Kind = "packaged files"
+
 	// Command is what planned commands alter without naming it. The forecast alters it for
 	// every planned task that alters [Anything]. A task reads it if it returns a value.
 	Command Kind = "command"
+
+	// SideEffects is all that tasks may create without naming it, even those that only wait: with
+	// a command, a package or a service. A task reads it if it reports that something is missing.
+	SideEffects Kind = "side effects"
 )
+
+// Wildcard stands for a part of a name that is not known.
+const Wildcard = "\uFFFD"
 
 // Resource is one thing on a host.
 type Resource struct {

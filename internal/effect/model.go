@@ -16,9 +16,11 @@ type Model interface {
 	// the prediction as it will of the real output, or a saved plan stops there.
 	Predict(got string, s State) (string, error)
 
-	// Apply makes the task's change in the state. Got is the result of Predict, or else the
-	// probe's output, which the planned changes may have made wrong. After an error, all that
-	// the task alters is unknown.
+	// Apply makes the task's change in the state, given the result of Predict. After an error, all
+	// that the task alters is unknown.
+	//
+	// It is also called if that is unknown anyway, and got is stale or empty. The state then only
+	// takes note of where a symbolic link may lead.
 	Apply(got string, s State) error
 }
 
@@ -28,9 +30,7 @@ var ErrUnpredictable = errors.New("the result cannot be predicted")
 
 // State is a machine as it will be once the planned changes are made. Paths must be absolute.
 // A method fails if the answer depends on a change whose result is not known.
-//
-// A change that makes no difference is ignored. If the task may or may not run, each other
-// change makes its subject unknown instead.
+// A change that makes no difference is ignored.
 type State interface {
 	// Lstat returns what is at a path, and Stat what a link there leads to.
 	Lstat(path string) (File, error)
@@ -110,6 +110,7 @@ type File struct {
 type Attributes struct {
 	Mode         uint32 // ignored for a link
 	Owner, Group string // names or numbers
+	Touched      bool   // something else about the file changes too, such as its times
 }
 
 // Content is what a regular file holds. Digests are hexadecimal; SHA1 and MD5 may be empty if

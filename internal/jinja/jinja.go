@@ -37,6 +37,10 @@ type Environment struct {
 	// error wraps [io/fs.ErrNotExist] if there is none of that name.
 	Load func(name string) (source, file string, err error)
 
+	// Unaltered returns an [Unknown] if a path of the control node, or with tree anything below it, is
+	// about to change. It may be nil.
+	Unaltered func(path string, tree bool) error
+
 	// Warn is told what current Ansible rejects, but older releases accept. It may be nil.
 	Warn func(string)
 

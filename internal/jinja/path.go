@@ -33,11 +33,12 @@ func pathFilters() map[string]filterFunc {
 			return must(filepath.Rel(c.absolute(c.text("start", ".")), c.absolute(as[string](v))))
 		},
 		"realpath": func(v any, c *call) any {
-			c.requireControlNode()
+			c.requirePath(as[string](v), false)
 			return pypath.Real(c.absolute(as[string](v)))
 		},
 		"fileglob": func(v any, c *call) any {
-			c.requireControlNode()
+			dir, _ := pypath.Split(as[string](v))
+			c.requirePath(dir, true)
 			return listOf(pypath.Files("", as[string](v)))
 		},
 		"expanduser": expandUser,
@@ -75,6 +76,14 @@ func (c *call) getenv(name string) (value string, set bool) {
 
 // requireControlNode fails where lookups may not read the control node.
 func (c *call) requireControlNode() { c.getenv("=") } // no variable can have this name
+
+// requirePath is like requireControlNode, and also fails if what is at the path is not known.
+func (c *call) requirePath(path string, tree bool) {
+	c.requireControlNode()
+	if c.env.Unaltered != nil {
+		check(c.env.Unaltered(path, tree))
+	}
+}
 
 func (c *call) absolute(path string) string {
 	if filepath.IsAbs(path) {
@@ -120,7 +129,7 @@ func expandVariables(v any, c *call) any {
 func fileTests() map[string]testFunc {
 	test := func(stat func(string) (fs.FileInfo, error), holds func(path string, info fs.FileInfo) bool) testFunc {
 		return func(v any, c *call) bool {
-			c.requireControlNode()
+			c.requirePath(as[string](v), false)
 			info, err := stat(as[string](v))
 			return err == nil && holds(str(v), info)
 		}
@@ -135,7 +144,8 @@ func fileTests() map[string]testFunc {
 		"file": test(os.Stat, ofType(0)), "directory": test(os.Stat, ofType(fs.ModeDir)), "link": test(os.Lstat, ofType(fs.ModeSymlink)),
 		"mount": test(os.Lstat, isMountPoint), "vaulted_file": test(os.Stat, isVaultedFile),
 		"same_file": func(v any, c *call) bool {
-			c.requireControlNode()
+			c.requirePath(as[string](v), false)
+			c.requirePath(as[string](c.required("f2")), false)
 			a, errA := os.Stat(as[string](v))
 			b, errB := os.Stat(as[string](c.required("f2")))
 			if errA != nil || errB != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -82,7 +83,16 @@ type Driver interface {
 	Forks() int
 	TaskTimeout() time.Duration // of the run, for one script; 0 means no limit
 	Check() bool
-	Pending() bool // check mode: an earlier change is only planned
+	Pending() bool   // check mode: an earlier change is only planned
+	Earlier() string // the title of the last such change
+
+	// Suppose tells a check that what a step alters is unknown from here on. The step is not probed;
+	// certain says that it will change the host all the same. Opaque is as in [Verdict].
+	Suppose(s *Step, certain bool) (opaque bool)
+
+	// AlteredLocally returns the title of a planned task that alters a resource of the control
+	// node, or "".
+	AlteredLocally(effect.Resource) (cause string)
 
 	// Do converges a task, and reports nothing until Report is called. The error is a
 	// [*Failure] or a [*Waiting] if the flow may go on. If Do needs a round trip, it calls
@@ -177,6 +187,7 @@ var ErrEnough = errors.New("enough of the work ahead is known")
 type Outcome struct {
 	Changed bool // it has changed the host or, if Planned, would
 	Planned bool // the change was not made, so After and the output are not known
+	Exact   bool // it is Planned, and the forecast has its whole result
 
 	// Before is the output of the probe that Change was planned from, and After that of the
 	// probe that verified the change. Without a change, or after one that always runs, they
@@ -219,12 +230,15 @@ type Verdict struct {
 	Handler   bool
 	Hidden    bool // see [Step.Hidden]
 
-	Changed  bool
-	Harmless bool  // check mode: it is known not to change the host, even if it waits
-	Waits    error // check mode: why it cannot be told
-	Err      error
-	Rescued  bool   // the flow goes on after Err
-	Place    string // of the task that has failed, as FILE:LINE; may be empty
+	Changed     bool
+	Opaque      bool  // check mode: it will or may run a script whose effects cannot be known
+	Contingent  bool  // check mode: it is ok, but stands for work that a saved plan has to allow
+	Provisional bool  // check mode: the tasks around it may turn out otherwise than they were reported
+	Ran         bool  // check mode: it has run a command, on request
+	Waits       error // check mode: why it cannot be told
+	Err         error
+	Rescued     bool   // the flow goes on after Err
+	Place       string // of the task that has failed, as FILE:LINE; may be empty
 
 	// Source identifies the text that the flow runs. It is the digest of a step that waits or
 	// is hidden, so that a saved plan does not approve what was edited since.

@@ -41,7 +41,7 @@ type Step struct {
 	Exclusive bool
 
 	// Repeatable means that an earlier step may have the same title, and so manage the
-	// same thing.
+	// same thing. The engine does not need it.
 	Repeatable bool
 
 	Marker *Marker // of a Handler
@@ -62,12 +62,20 @@ type Step struct {
 	Guarded  bool   // if it always runs, its probe still tells whether an interrupted try has to be repeated
 	Chains   bool   // if it always runs, it may share a round trip with others; see [Certain]
 
-	probing Probing // see [ProbingOf]
+	probing   Probing // see [ProbingOf]
+	undecided bool    // see [IsUndecided]
 
 	// Similar may be a task whose probe, if it was sent ahead of time, can show that this one
 	// is in sync.
 	Similar tasks.Task
 }
+
+// SetUndecided marks a step for [IsUndecided].
+func SetUndecided(s *Step) { s.undecided = true }
+
+// IsUndecided reports whether only the output of a step tells if it has changed anything. It is not
+// a field, because programs can reach those.
+func IsUndecided(s *Step) bool { return s.undecided }
 
 // The IDs of facts that check mode cannot get. They stand for the work that the recipe
 // would add once it knows them.

@@ -71,7 +71,7 @@ func openWork(tasks []Task) open {
 		o.opaque[t.Host] = o.opaque[t.Host] || t.Opaque || t.Provisional
 		o.settled[[2]string{t.Host, t.Stage}] = !o.opaque[t.Host]
 		switch {
-		case t.Result == report.OK && t.Digest != "" && strings.HasPrefix(t.Task, "turn at "): // an update of hrun's own records
+		case t.Result == report.OK && t.Digest != "": // it has work that does not count, or a rescue that is not expected to run
 			o.steps[[3]string{t.Host, t.Stage, t.ID}] = true
 		case t.Result != report.Waiting && t.Result != report.Planned || t.ID == "":
 		case t.ID == program.RestOfPlay || t.ID == program.RestOfHost:

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	effects "github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
@@ -87,6 +88,11 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 		return nil, err
 	}
 	h.limit, c.bridged = t.Timeout, &program.Bridged{Digest: c.digestOf(t)}
+	if named := pathsIn(given); len(named) > 0 && c.driver.Check() { // its own check cannot see planned changes
+		if _, err := h.Do(program.Declaration{Reads: effects.Tree.Of(named...)}); err != nil {
+			return nil, err
+		}
+	}
 	result, err := b.Run(c.ctx, t, h, bridgedScope{vars.PluginScope{View: c.view}, c})
 	if c.ctx.Err() != nil {
 		return nil, fatalError{c.ctx.Err()}
@@ -105,9 +111,13 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 	case result["skipped"] == true && err == nil:
 		return nil, &program.Waiting{Why: errors.New("the module cannot tell in check mode what it would do")}
 	case err != nil && (c.driver.Pending() || c.run.localPending.Load()):
-		return nil, &program.Waiting{Why: fmt.Errorf("it fails before the changes above: %w", err)}
+		return nil, c.mayBeFixed()
 	}
-	if c.planned = c.changes; c.planned && t.Target.Local && !isFalse(c.task.ChangedWhen) {
+	c.planned = c.changes
+	if c.planned {
+		c.fallible, c.opaque = true, c.supposeBridged(action, given, true)
+	}
+	if c.planned && t.Target.Local && !isFalse(c.task.ChangedWhen) {
 		c.setPending(&c.run.localPending)
 	}
 	return result, err

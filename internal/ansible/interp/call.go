@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // maxLabel is how many characters of an item its task's title shows.
@@ -41,12 +42,18 @@ type call struct {
 // try is what one run of the module has done.
 type try struct {
 	steps      int
+	reached    int  // of the steps, those that the engine has seen
 	changes    bool // a step has changed the host, or would
 	marked     bool // and has recorded the handlers as pending
 	planned    bool // it has not really run
 	secret     bool // an action plugin has asked for no_log
 	unrun      bool // check_mode has kept a command from running
+	opaque     bool // a bridged module would change the host
+	ran        bool // the check has run its command, on request
+	fallible   bool // a planned step may fail
 	failedStep bool // a step has failed, which may have withdrawn that record
+
+	plannedSteps []*program.Step
 
 	message  string
 	warnings []any
@@ -89,6 +96,9 @@ func (c *call) title() string {
 func (c *call) execute() *outcome {
 	k := keywords{view: c.view}
 	holds, because := k.all(c.scope.keywords.When)
+	if isUnknown(k.err) {
+		because = c.ruledOut(because, &k)
+	}
 	if !holds && k.err == nil {
 		return &outcome{skipped: true, result: jinja.DictOf(
 			"changed", false, "skipped", true, "skip_reason", "Conditional result was False", "false_condition", written(because))}
@@ -135,6 +145,22 @@ func (c *call) execute() *outcome {
 		}
 		c.newView()
 	}
+}
+
+// ruledOut looks past a condition that is not known. If a later one is false, the task is skipped either
+// way: it clears the error, and returns that condition.
+func (c *call) ruledOut(unknown *value.Node, k *keywords) *value.Node {
+	conditions, view, past := c.scope.keywords.When, c.quietView(), false
+	for i := range conditions {
+		if past {
+			if holds, err := view.Condition(conditions[i]); err == nil && !holds {
+				k.err = nil
+				return &conditions[i]
+			}
+		}
+		past = past || &conditions[i] == unknown
+	}
+	return unknown
 }
 
 // retries returns how often the task is run again, or -1 if it has no such keyword.
@@ -209,15 +235,18 @@ func (c *call) done(result *jinja.Dict, failed error) (bool, error) {
 		}
 	}
 	if !done && c.driver.Pending() {
-		return true, &program.Waiting{Why: errors.New("it has to succeed after the changes above")}
+		return true, c.mayBeFixed()
 	}
 	return done, nil
 }
+
+var errUndecided = errors.New("it would run, and only its result tells whether that is a change")
 
 // settle reports how the call has turned out, and notifies its handlers.
 func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	k := keywords{view: c.view}
 	v := program.Verdict{ID: c.id, Handler: c.scope.handler, Hidden: c.hidden(), Source: c.source, Message: c.message, Tries: attempts, Bridged: c.bridged}
+	v.Opaque, v.Ran = c.opaque, c.ran
 	o := &outcome{effects: c.effects, secret: c.secret}
 	switch {
 	case errors.As(err, new(*program.Unreachable)) && k.bool(c.scope.keywords.IgnoreUnreachable, false):
@@ -235,6 +264,9 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	changed, _ := result.Lookup("changed")
 	if unknown, ok := changed.(jinja.Unknown); ok {
 		o.waits, v.Changed = unknown, c.changes
+		if c.changes && c.ahead == nil {
+			v.Waits = errUndecided
+		}
 	} else {
 		o.changed, _ = jinja.Truth(changed)
 		v.Changed = o.changed
@@ -261,12 +293,11 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	if c.ahead != nil && (c.failed || o.waits != nil || !c.foreseeable(c.changes)) {
 		c.unsure()
 	}
-	if o.fatal = c.record(o); c.ahead != nil || !c.failed && (c.directs() || o.skipped && (c.steps == 0 || c.bridged != nil)) {
+	o.fatal = c.record(o)
+	if c.ahead != nil || !c.failed && (c.directs() || o.skipped && (c.steps == 0 || c.bridged != nil)) {
 		return o
 	}
-	if v.Title = c.title(); c.planned {
-		c.risky = v.Title
-	}
+	v.Title = c.title()
 	if reported := c.driver.Report(v); o.err != nil {
 		o.err = reported
 	}
@@ -296,7 +327,7 @@ func (c *call) postpone(v program.Verdict, why error) *outcome {
 		why = waiting.Why
 	}
 	result := &jinja.Dict{}
-	o := &outcome{waits: unknown, result: &partial{Dict: result, cause: c.title()}, effects: c.effects}
+	o := &outcome{waits: unknown, result: &partial{Dict: result, cause: c.title(), loops: c.task.Loop != nil && c.item == nil}, effects: c.effects}
 	if c.ahead != nil && !c.driver.Check() { // after a change, everything is probed again anyway
 		result.Set("changed", false)
 		o.waits = nil
@@ -305,13 +336,17 @@ func (c *call) postpone(v program.Verdict, why error) *outcome {
 		c.affect(forget)
 		o.effects = append(o.effects, forget)
 	}
-	if o.fatal = c.record(o); c.ahead == nil {
-		_, internal := c.run.actions[c.task.Module]
-		v.Title, v.Waits, v.Changed, v.Harmless = c.title(), why, c.changes, internal && !c.includes(c.task) || isFalse(c.task.ChangedWhen)
-		c.risky, o.err = v.Title, c.driver.Report(v)
-		c.mayDirect(v)
-		c.mayInclude(o)
+	o.fatal = c.record(o)
+	if c.ahead != nil {
+		return o
 	}
+	v.Title, v.Waits, v.Changed = c.title(), why, c.changes
+	v.Opaque = c.suppose()
+	if !c.scope.unreported {
+		o.err = c.driver.Report(v)
+	}
+	c.mayDirect(v)
+	c.mayInclude(o)
 	return o
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/login"
+	effects "github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/tasks"
@@ -82,6 +83,11 @@ func (e inEnvironment) Sample() (before, after string) {
 		return s.Sample()
 	}
 	return "", ""
+}
+
+func (e inEnvironment) Effects(got string) tasks.Effects {
+	declared, _ := effects.Of(e.Task, got)
+	return declared
 }
 
 func (e inEnvironment) Secrets() []sh.Secret {

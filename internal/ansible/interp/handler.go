@@ -78,6 +78,7 @@ func (w *walker) addHandlers(tasks []*project.Task, sc *scope) {
 		}
 		own := *sc
 		own.handler, own.rescuable, own.keywords.Notify = true, false, nil
+		own.unknown, own.unreported = nil, false
 		if i := slices.IndexFunc(w.handlers, func(h handler) bool { return h.task == t }); i >= 0 {
 			w.handlers[i].scope, w.handlers[i].group = &own, group
 		} else {
@@ -189,25 +190,34 @@ func (h handler) answers(notification, name string) bool {
 // if the host stops there.
 func (c *call) record(o *outcome) error {
 	var mark, unmark []string
-	changed, goesOn := o.changed && !c.failed, o.err == nil || c.scope.rescuable
+	var first []int
+	changed, goesOn, waits := o.changed && !c.failed, o.err == nil || c.scope.rescuable, o.waits
+	if changed && c.fallible && c.mayFail() && !isFalse(c.task.FailedWhen) { // a failure would notify nothing
+		changed, waits = false, jinja.Unknown{Cause: c.title()}
+	}
 	for _, i := range c.notify {
 		h := &c.handlers[i]
 		if c.ahead == nil && o.err == nil && c.driver.Claim(h.marker) {
 			h.notified = true
 		}
 		switch {
-		case o.waits != nil:
-			h.maybe = cmp.Or(h.maybe, o.waits)
+		case waits != nil && isFalse(c.task.ChangedWhen):
+		case waits != nil:
+			h.maybe = cmp.Or(h.maybe, waits)
 		case changed && !h.notified && (!c.marked || c.failedStep):
 			mark = append(mark, h.marker)
 		case !changed && !h.notified && c.marked && goesOn:
 			unmark = append(unmark, h.marker)
+		}
+		if changed && !h.notified {
+			first = append(first, i)
 		}
 		h.notified, h.fresh = h.notified || changed, h.fresh || changed
 	}
 	if c.ahead != nil {
 		return nil
 	}
+	c.leaveTrace(o, first)
 	return cmp.Or(c.driver.Mark(true, mark...), c.driver.Mark(false, unmark...))
 }
 
@@ -243,6 +253,7 @@ func (w *walker) runHandler(i int, at *scope) error {
 	}
 	sc := *h.scope
 	sc.position, sc.cleansUp, sc.rescuable = at.position, at.cleansUp, at.rescuable
+	sc.inBlock = at.inBlock
 	if !h.notified {
 		sc.doubt = &program.Waiting{Why: h.maybe}
 	} else if !h.fresh && h.maybe == nil {

@@ -59,6 +59,10 @@ func (h *host) do(to *target, ts []tasks.Task) (o module.Outcome, err error) {
 			c.lookAhead(peek, func(a *walker) error { return h.assume(a, to, steps[i+1:], changing) })
 		})
 		c.changes, c.planned = c.changes || o.Changed, c.planned || o.Planned && !s.DryRun
+		c.reached++
+		if o.Planned && !s.DryRun {
+			c.fallible, c.plannedSteps = c.fallible || !o.Exact, append(c.plannedSteps, s)
+		}
 		c.unrun = c.unrun || o.Planned && s.DryRun && s.Task.Probe() == ""
 		if to.local && (o.Planned && !s.DryRun && !s.Harmless || isUnknown(err)) {
 			c.setPending(&c.run.localPending)
@@ -75,9 +79,6 @@ func (h *host) do(to *target, ts []tasks.Task) (o module.Outcome, err error) {
 			if err := c.withoutOutput(); err != nil {
 				return o, err
 			}
-		}
-		if c.installs != "" && !s.DryRun && c.run.modules[c.task.Module].Shipped && o.Planned && creates(o.Change) {
-			return o, &program.Waiting{Why: fmt.Errorf("it is created unless %s does that", c.installs)}
 		}
 	}
 	return o, nil
@@ -99,9 +100,6 @@ func (c *call) withoutOutput() error {
 		ID: c.id, Title: c.title(), Handler: c.scope.handler, Hidden: c.hidden(), Place: t.Place.String(), Err: c.locate(errOutputLost),
 	})}
 }
-
-// creates reports whether a change makes something that does not exist.
-func creates(c tasks.Change) bool { return !c.Empty() && c.Steps[0].Operation() == tasks.Create }
 
 // classify marks an error of the driver as fatal, unless it concerns only the task.
 func classify(err error) error {
@@ -170,13 +168,16 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	c := h.call
 	k := keywords{view: c.view}
 	template := program.Step{
-		On: to.on, Exclusive: to.on != nil, User: to.user, Repeatable: true,
+		On: to.on, Exclusive: to.on != nil, User: to.user,
 		Hidden: c.hidden(), Source: c.source, Harmless: isFalse(c.task.ChangedWhen), DryRun: k.bool(c.scope.keywords.CheckMode, false),
 		Timeout: cmp.Or(k.seconds(c.scope.keywords.Timeout, 0), h.limit),
 	}
 	template.Optional = to.on != nil && k.bool(c.scope.keywords.IgnoreUnreachable, false)
 	template.Chains, template.Handles = c.chains(), c.scope.handler
 	template.Terse = !k.bool(c.scope.keywords.Diff, true)
+	if !isConstant(c.task.ChangedWhen) {
+		program.SetUndecided(&template)
+	}
 	k.checkTimeout(c.scope.keywords.Timeout)
 	exports := c.exports(&k)
 	if err := cmp.Or(h.args.Err(), k.err); err != nil {

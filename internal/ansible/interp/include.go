@@ -9,9 +9,9 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	effects "github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // maxIncludes is how deep dynamic includes may nest. Playbooks use recursion for loops.
@@ -24,6 +24,9 @@ func includeTasks(c *call, args *module.Args, _ *jinja.Dict) (module.Result, err
 	file := strings.TrimSpace(args.String("file"))
 	included, err := c.run.Loader.Tasks(file, c.origin())
 	if err != nil {
+		return nil, err
+	}
+	if err := c.view.Unaltered(effects.Path, included.File); err != nil {
 		return nil, err
 	}
 	c.observeInclude(included.File)
@@ -43,6 +46,13 @@ func includeRole(c *call, args *module.Args, _ *jinja.Dict) (module.Result, erro
 	included, err := c.run.Loader.Role(args.String("name"), options, c.origin())
 	if err != nil {
 		return nil, err
+	}
+	for _, t := range included.Tasks {
+		if t.Role != nil {
+			if err := c.view.Unaltered(effects.Tree, t.Role.Dir); err != nil {
+				return nil, err
+			}
+		}
 	}
 	private := c.run.options.Settings.PrivateRoleVars
 	c.observeInclude(args.String("name"))
@@ -92,8 +102,7 @@ func (c *call) mayInclude(o *outcome) {
 	}
 	unknown := jinja.Unknown{Cause: c.title()}
 	guess := *c
-	guess.outer = c.outer.enter(&project.Keywords{Place: c.outer.keywords.Place})
-	guess.outer.keywords.When = append([]value.Node{vars.Written(unknown).At(c.task.Place)}, c.outer.keywords.When...)
+	guess.outer = c.outer.enter(&project.Keywords{Place: c.outer.keywords.Place}).onlyIf(unknown, c.task.Place)
 	guess.outer.guessed = extend(c.outer.guessed, c.task.Place)
 	if _, err := guess.dispatch(); err != nil {
 		c.affect(func(s vars.State) vars.State { return s.WithUnknownTasks(unknown.Cause) })
@@ -103,6 +112,7 @@ func (c *call) mayInclude(o *outcome) {
 		}
 		c.mayAddHosts(program.Verdict{Waits: unknown, Source: c.source})
 		c.setPending(&c.run.localPending)
+		c.supposeTask(program.Declaration{Alters: effects.Anything.All()}, false, false)
 		return
 	}
 	o.then = append(o.then, func(w *walker) error {

@@ -21,7 +21,7 @@ import (
 func (c *call) invoke() (*jinja.Dict, error) {
 	raw, err := c.dispatch()
 	if errors.Is(err, fs.ErrNotExist) && c.run.localPending.Load() { // an earlier task may create it
-		err = &program.Waiting{Why: err}
+		err = c.mayBeFixed()
 	}
 	if c.unrun && err == nil {
 		raw = module.Result{"changed": false, "skipped": true, "msg": "the command does not run in check mode"}
@@ -52,6 +52,11 @@ func (c *call) invoke() (*jinja.Dict, error) {
 	return result, err
 }
 
+// mayBeFixed returns the error of a call that fails at present, but perhaps not after the planned changes.
+func (c *call) mayBeFixed() error {
+	return &program.Waiting{Why: errors.New("it may depend on the earlier change of " + c.driver.Earlier())}
+}
+
 // mayFail reports whether the play goes on if the task fails, so that a check cannot assume
 // that it has succeeded.
 func (c *call) mayFail() bool { return c.scope.keywords.IgnoreErrors != nil && c.ahead == nil }
@@ -75,7 +80,7 @@ func (c *call) dispatch() (module.Result, error) {
 	a := c.run.actions[name]
 	given := c.arguments(&k, m, a.raw)
 	limit, poll := k.seconds(c.task.Async, 0), k.number(c.task.Poll, 1)
-	readOnly := c.driver != nil && c.driver.Check() && isFalse(c.task.ChangedWhen) && !k.bool(c.scope.keywords.CheckMode, true)
+	readOnly, requested := c.onlyReads(&k, m)
 	if k.err != nil {
 		if c.ahead != nil && a.run == nil && isUnknown(k.err) {
 			c.guess(m)
@@ -105,9 +110,7 @@ func (c *call) dispatch() (module.Result, error) {
 		request.Expect = h.probeAhead
 	}
 	request.Diff = c.task.Register != nil && k.bool(c.scope.keywords.Diff, c.run.options.Diff)
-	if request.DryRun = k.bool(c.scope.keywords.CheckMode, false); !request.DryRun && c.ahead == nil && c.driver.Check() {
-		request.Forecast = forecast{c}
-	}
+	request.DryRun = k.bool(c.scope.keywords.CheckMode, false)
 	request.Direct = !request.DryRun && c.driver != nil && !c.driver.Check() && !c.driver.Reviewed()
 	request.Defaults = func(other module.Module) (*jinja.Dict, error) {
 		defaults := &jinja.Dict{}
@@ -127,13 +130,29 @@ func (c *call) dispatch() (module.Result, error) {
 	default:
 		result, err = m.Run(request)
 	}
-	if slices.ContainsFunc(m.Installs, args.Has) && c.ahead == nil && c.driver.Check() && (c.changes || isUnknown(err)) {
-		c.installs = c.title()
-	}
+	c.ran = request.Ran && requested
 	if args.Err() != nil {
 		return nil, args.Err()
 	}
 	return result, err
+}
+
+// onlyReads reports whether a check may run the call's command, and whether that is only because the
+// user has asked for it.
+func (c *call) onlyReads(k *keywords, m module.Module) (yes, requested bool) {
+	switch {
+	case c.driver == nil || !c.driver.Check() || !isFalse(c.task.ChangedWhen):
+		return false, false
+	case !k.bool(c.scope.keywords.CheckMode, true):
+		return true, false
+	case !m.Command || k.bool(c.scope.keywords.CheckMode, false):
+		return false, false
+	}
+	setting, _, err := c.view.Var("hrun_check_commands")
+	k.err = cmp.Or(k.err, err)
+	on, _ := module.Bool(setting)
+	requested = on || c.run.options.CheckCommands
+	return requested, requested
 }
 
 // define changes the variables of the host or, with delegate_facts, of its delegate.

@@ -163,6 +163,9 @@ func (o *outcome) summary(results []any, failed bool) jinja.Mapping {
 	if unknown, ok := errors.AsType[jinja.Unknown](o.waits); ok && !o.changed {
 		d.Set("changed", unknown)
 	}
+	if unknown, ok := errors.AsType[jinja.Unknown](o.waits); ok && !slices.ContainsFunc(results, isReached) {
+		d.Set("skipped", unknown)
+	}
 	switch {
 	case failed:
 		d.Set("failed", true)
@@ -180,6 +183,12 @@ func (o *outcome) summary(results []any, failed bool) jinja.Mapping {
 		}
 	}
 	return d
+}
+
+// isReached reports whether an item is known not to be skipped.
+func isReached(result any) bool {
+	skipped, err := result.(jinja.Mapping).Get("skipped")
+	return err == nil && skipped != true
 }
 
 // locals returns the variables of the i-th item.

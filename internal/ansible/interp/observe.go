@@ -67,7 +67,7 @@ func (p *Play) observeBatch() {
 // observedLoop is [walker.loop], between the observer's Start and Result.
 func (w *walker) observedLoop(t *project.Task, outer, sc *scope, invalid error) *outcome {
 	watcher := w.watcher()
-	if watcher == nil {
+	if watcher == nil || sc.unreported {
 		return w.loop(t, outer, sc, invalid)
 	}
 	c := &call{walker: w, task: t, scope: sc, view: w.variables(sc, nil)}

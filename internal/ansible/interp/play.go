@@ -301,9 +301,13 @@ func (w *walker) readVarsFiles(sc *scope) (err error) {
 		var found string
 		var missing error
 		for _, name := range k.strings(&entry) {
-			if found, missing = k.view.Find("vars", name); missing == nil {
+			if found, missing = k.view.Find("vars", name); missing == nil || isUnknown(missing) {
 				break
 			}
+		}
+		if unknown, ok := errors.AsType[jinja.Unknown](missing); ok {
+			w.affect(func(s vars.State) vars.State { return s.WithUnknownFile(unknown.Cause) })
+			continue
 		}
 		if k.err != nil || missing != nil {
 			err = cmp.Or(err, k.err, entry.Place.Errorf("%w", missing))

@@ -22,9 +22,14 @@ func (w *walker) registered(t *project.Task, sc *scope, locals *jinja.Dict, resu
 	set := func(name string, v any) {
 		effects = append(effects, func(s vars.State) vars.State { return s.WithSet(name, v) })
 	}
-	if t.Register == nil || result == nil {
+	switch cause := sc.unreached(); {
+	case t.Register == nil || result == nil:
 		return nil
-	} else if t.Register.Kind != value.Mapping {
+	case t.Register.Kind == value.Mapping:
+	case cause != nil && locals == nil: // it may not even be defined
+		set(t.Register.Text, *cause)
+		return effects
+	default:
 		set(t.Register.Text, result)
 		return effects
 	}

@@ -18,6 +18,7 @@ import (
 type partial struct {
 	*jinja.Dict
 	cause string
+	loops bool // it is that of a whole loop
 }
 
 func (p *partial) Keys() ([]any, error) { return nil, jinja.Unknown{Cause: p.cause} }
@@ -27,7 +28,7 @@ func (p *partial) Get(key any) (any, error) {
 	if v, ok := p.Lookup(name); ok {
 		return v, nil
 	}
-	if _, reached := p.Lookup("changed"); name == "results" || name == "unreachable" || reached && name == "skipped" {
+	if _, reached := p.Lookup("changed"); name == "results" && !p.loops || name == "unreachable" || reached && name == "skipped" {
 		return jinja.Undefined{}, nil
 	}
 	return nil, jinja.Unknown{Cause: p.cause}

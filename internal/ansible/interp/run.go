@@ -98,10 +98,9 @@ type Run struct {
 
 // hostState is what a host keeps from one play to the next, besides its variables.
 type hostState struct {
-	failed  bool
-	logins  logins               // check mode
-	shell   inventory.Connection // of its latest task; see login.go
-	altered map[string]string    // see [forecast]
+	failed bool
+	logins logins               // check mode
+	shell  inventory.Connection // of its latest task; see login.go
 }
 
 // New returns a run without plays.

@@ -31,7 +31,12 @@ type scope struct {
 	rescuable bool // a block around it has a rescue
 	cleansUp  bool // it runs even if the run has stopped
 	handler   bool
-	doubt     error // check mode: why it may not be reached
+	inBlock   bool // a block around it has a rescue or always
+
+	// In check mode:
+	doubt      error          // why a handler may not be notified
+	unknown    *jinja.Unknown // whether the include or the rescue around it is reached; nil if it is
+	unreported bool           // it is in a rescue that is reported as a whole
 
 	carryover *carryover // nil unless it is in a handler that is a carryover
 }
@@ -126,6 +131,22 @@ func withLocals(locals, more *jinja.Dict) *jinja.Dict {
 	return both
 }
 
+// unreached returns, in check mode, why the scope may not be reached at all, or nil.
+func (sc *scope) unreached() *jinja.Unknown {
+	if sc.doubt != nil {
+		return &jinja.Unknown{Cause: sc.keywords.Name}
+	}
+	return sc.unknown
+}
+
+// onlyIf returns a copy of the scope that may or may not be reached.
+func (sc *scope) onlyIf(unknown jinja.Unknown, at value.Place) *scope {
+	inner := *sc
+	inner.unknown = &unknown
+	inner.keywords.When = append([]value.Node{vars.Written(unknown).At(at)}, sc.keywords.When...)
+	return &inner
+}
+
 // role returns the innermost role, or nil.
 func (sc *scope) role() *project.Role {
 	if len(sc.roles) == 0 {
@@ -162,6 +183,9 @@ func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 		l.Record = func(name string, optional bool, compute func() (any, error)) (any, error) {
 			return w.recorded(sc.id(), name, optional, compute)
 		}
+	}
+	if w.ahead == nil && w.driver != nil && w.driver.Check() {
+		l.Altered = w.driver.AlteredLocally
 	}
 	if w.tree.Vars != nil {
 		l.Play = append(l.Play, *w.tree.Vars)

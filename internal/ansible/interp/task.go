@@ -47,7 +47,7 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	if err := w.throttle(sc, int(k.number(sc.keywords.Throttle, 0))); err != nil {
 		return err
 	}
-	if w.run.options.Step && w.ahead == nil && t.Module != "meta" {
+	if w.run.options.Step && w.ahead == nil && !sc.unreported && t.Module != "meta" {
 		if yes, err := w.confirmed(sc, titleOf(t, sc, k.view)); !yes {
 			return err
 		}

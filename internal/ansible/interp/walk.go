@@ -3,7 +3,6 @@ package interp
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"sync/atomic"
 
@@ -32,12 +31,11 @@ type walker struct {
 	finished       []string        // the keys of the roles that have run
 	handlers       []handler
 
-	started  bool   // it has reached Options.StartAt
-	executed int    // tasks that were not skipped
-	risky    string // check mode: the last task that would change the host or run on it
-	doubt    error  // check mode: why the play may have ended for the host
-	installs string // check mode: the last task that may install software
-	stopped  error  // why it must not go on, as the driver has said
+	started  bool    // it has reached Options.StartAt
+	executed int     // tasks that were not skipped
+	trail    []trace // check mode: the calls in the blocks that it is in
+	doubt    error   // check mode: why the play may have ended for the host
+	stopped  error   // why it must not go on, as the driver has said
 
 	exposed   bool           // other workers get the host's variables
 	edits     []vars.Edit    // that they have yet to get
@@ -106,25 +104,30 @@ func (w *walker) role(t *project.Task, sc *scope) error {
 func (w *walker) block(b *project.Block, sc *scope) error {
 	body, rescue, always := sc.below(1), sc.below(2), sc.below(3)
 	body.rescuable = sc.rescuable || len(b.Rescue) > 0
-	risky, executed := w.risky, w.executed
-	w.risky = ""
+	body.inBlock, rescue.inBlock = true, true
+	start, executed := len(w.trail), w.executed
 
 	done := w.expect(func(a *walker) error { return a.list(b.Always, always, 0) })
 	err := w.list(b.Tasks, body, 0)
+	trail := slices.Clone(w.trail[start:])
+	risk, names := w.afterRisk(trail)
 	if f, failed := err.(*failure); failed && len(b.Rescue) > 0 {
 		w.affect(func(s vars.State) vars.State {
 			return s.WithSet("ansible_failed_task", f.task).WithSet("ansible_failed_result", f.result)
 		})
+		w.forget(names, risk)
 		err = w.list(b.Rescue, rescue, 0)
-	} else if err == nil && len(b.Rescue) > 0 && w.risky != "" {
-		err = w.driver.Report(program.Verdict{
-			ID: rescue.id(), Title: sc.qualified("rescue"), Harmless: true, Source: w.source,
-			Waits: fmt.Errorf("it runs only if %s or an earlier task of its block fails", w.risky),
-		})
+	} else if err == nil && len(b.Rescue) > 0 {
+		w.forget(names, risk)
+		err = w.mayRescue(b, rescue, trail, risk)
 	}
 	done()
-	if w.risky == "" {
-		w.risky = risky
+	if len(b.Rescue) > 0 {
+		risk, names = w.afterRisk(w.trail[start+len(trail):])
+	}
+	always = always.withUnknown(names, risk)
+	if !sc.inBlock {
+		w.trail = nil
 	}
 
 	if _, failed := err.(*failure); err != nil && !failed && (err != w.stopped || w.executed == executed) {

@@ -30,11 +30,12 @@ type Module struct {
 	// Secret lists the parameters whose values are masked.
 	Secret []string
 
-	// Installs lists the parameters that name packages, whose files no plan shows.
-	Installs []string
+	// Dest may name the parameter below which it writes. Check mode goes by that while it cannot
+	// tell the module's tasks, as for an archive that is not there yet.
+	Dest string
 
-	// Shipped says that a package may bring along what it creates, such as a directory.
-	Shipped bool
+	// Command says that it runs a command of the author's, which a check may be asked to run.
+	Command bool
 
 	// Reports says that its purpose is to return what it reads, so each call gets its own answer.
 	Reports bool
@@ -132,8 +133,8 @@ type Call struct {
 	Host
 	*Args
 
-	// ReadOnly is set in check mode for a task with check_mode: false and
-	// changed_when: false. Its author says that it only reads, so a command may run as a probe.
+	// ReadOnly is set in check mode for a task with changed_when: false, if it also has
+	// check_mode: false or the user has asked for it. It is said to only read, so a command may run as a probe.
 	ReadOnly bool
 
 	// Diff asks for the texts of the result key "diff": the task runs in diff mode, and its
@@ -147,8 +148,8 @@ type Call struct {
 	// DryRun is set for a task with check_mode: true. The engine runs no previews for it.
 	DryRun bool
 
-	// Forecast is nil unless the run is a check; see [Call.Foresee].
-	Forecast Forecast
+	// Ran is set by a module that has run a command because of ReadOnly.
+	Ran bool
 
 	// Async is the task's time limit if it has the keyword async and poll: 0, and so is to be
 	// started in the background. Only modules that list [Background] among their Params get it.

@@ -10,8 +10,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/filestamp"
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/source"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -89,6 +91,9 @@ func (v *View) Find(kind, name string) (string, error) {
 		}
 	}
 	for _, path := range tried {
+		if err := v.Unaltered(effect.Tree, path); err != nil {
+			return "", err
+		}
 		if _, err := os.Stat(path); err == nil {
 			return filepath.Abs(path)
 		} else if errors.Is(err, fs.ErrPermission) {
@@ -96,6 +101,19 @@ func (v *View) Find(kind, name string) (string, error) {
 		}
 	}
 	return "", notFound{name, slices.Compact(tried)}
+}
+
+// Unaltered returns a [jinja.Unknown] if a planned change alters a path or a tree of the control node.
+func (v *View) Unaltered(kind effect.Kind, path string) error {
+	altered := v.root.scope.Altered
+	if altered == nil {
+		return nil
+	}
+	path, _ = filepath.Abs(path) // without a working directory, reading it fails too
+	if cause := altered(effect.Resource{Kind: kind, Name: path}); cause != "" {
+		return jinja.Unknown{Cause: cause}
+	}
+	return nil
 }
 
 func (v *View) search() []string {

@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -62,10 +63,16 @@ func (v *View) environment(at value.Place) jinja.Environment {
 		Derived:   v.run.secrets.derive,
 		Conceal:   v.run.secrets.add,
 		Decrypted: v.run.isDecrypted,
-		Load:      v.loader(""),
-		Warn:      func(text string) { v.warn(warning.PlaybookTask, at, "%s", text) },
-		Volatile:  v.volatile,
-		Record:    v.recorder(),
+		Unaltered: func(path string, tree bool) error {
+			if tree {
+				return v.Unaltered(effect.Tree, path)
+			}
+			return v.Unaltered(effect.Path, path)
+		},
+		Load:     v.loader(""),
+		Warn:     func(text string) { v.warn(warning.PlaybookTask, at, "%s", text) },
+		Volatile: v.volatile,
+		Record:   v.recorder(),
 	}
 }
 

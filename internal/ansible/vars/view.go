@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -34,6 +35,10 @@ type Scope struct {
 
 	// Acts is called when a walk ahead skips a lookup that will lead to [Options.Acted]. It may be nil.
 	Acts func()
+
+	// Altered returns, in check mode, the planned task that alters a resource of the control node, or
+	// "". It may be nil.
+	Altered func(effect.Resource) string
 
 	// Record is asked for each value from the clock, a random number or a lookup that may differ
 	// the next time. It calls compute, or returns what that has returned for the same name in an

@@ -68,7 +68,7 @@ func idle(h *Host, plans []plan) {
 // The host cannot tell that a change has had the wrong effect, so it would go on after it.
 // Where that matters (see [plan.needsOrder]), such a change is the last one of its chain.
 func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err error) {
-	var handlers forecast
+	var handlers markerForecast
 	var unverified *plan // the last change that only hrun can verify
 	var written map[string]bool
 	for i := range plans {

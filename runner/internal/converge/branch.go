@@ -68,13 +68,6 @@ func (it *item) expand(r program.Result) *expansion {
 	return e
 }
 
-// waitError is why check mode cannot tell what a step will do.
-type waitError struct{ why, step string }
-
-func (e waitError) Error() string { return e.why + " " + e.step }
-
-func dependsOn(title string) error { return waitError{"it depends on the result of", title} }
-
 // settleBranch reports a branch that has no work to show: its function has failed, or
 // check mode does not know the result.
 func (it *item) settleBranch() error {
@@ -83,7 +76,7 @@ func (it *item) settleBranch() error {
 	}
 	why := dependsOn(it.step.Branch.OfTitle)
 	it.postpone(why)
-	it.host.forecast.mayNotifyAll(it, why)
+	it.host.markers.mayNotifyAll(it, why)
 	return nil
 }
 
@@ -93,9 +86,16 @@ func (it *item) settleBlock() {
 	it.reported = true
 	for _, risky := range leaves(it.body) {
 		if risky.differs && !risky.silent() {
-			postponeRescue(it.rescue, waitError{"it runs only after a failure at or after", risky.step.Title})
-			return
+			postponeRescue(it.rescue, waitError{why: "it runs only after a failure at or after", step: risky.step.Title})
+			break
 		}
+	}
+	failing := false // a failure would leave the rest of the body undone
+	for _, step := range leaves(it.body) {
+		if failing && step.differs && !step.directs() {
+			step.suppose()
+		}
+		failing = failing || step.unknown && !step.step.IgnoreFailure
 	}
 }
 
@@ -103,7 +103,8 @@ func postponeRescue(rescue []*item, why error) {
 	for _, it := range descendants(rescue) {
 		if it.step.Kind != program.Try && it.step.Kind != program.Barrier {
 			it.report(report.Waiting, why)
-			it.host.forecast.mayRun(it, why)
+			it.host.markers.mayRun(it, why)
+			it.suppose()
 		}
 	}
 }

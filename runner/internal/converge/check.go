@@ -9,95 +9,110 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
-// check reports what apply would do, and changes nothing. A task that cannot be
-// planned before an earlier change is applied is reported as waiting.
+// check reports what apply would do, and changes nothing. Each task is planned from what the
+// changes before it will leave, or else reported as waiting.
 func check(ctx context.Context, h *Host, plans []plan) error {
-	rejected, err := preview(ctx, h, plans)
-	if err != nil {
+	if err := preview(ctx, h, plans); err != nil {
 		return err
 	}
-	for i, p := range plans {
-		it, result := p.item, report.Waiting
-		if it.marker() != nil || it.when != nil {
-			p = it.plan() // an earlier task may notify or flush it
-			if it.marker() != nil && len(p.change.Steps) == len(plans[i].previews) {
-				p.previews = plans[i].previews
+	for _, first := range plans {
+		p, err := first.item.consult(ctx)
+		if err != nil {
+			return err
+		}
+		if p.from == first.from && first.err == nil && len(p.change.Steps) == len(first.previews) {
+			p.previews, p.rejected = first.previews, first.rejected
+		} else {
+			again := []plan{p}
+			if err := preview(ctx, h, again); err != nil {
+				return err
 			}
+			p = again[0]
 		}
-		switch {
-		case p.superseded():
-			p = plan{item: it, err: waitError{"it depends on the earlier change of", it.subject()}}
-		case p.err != nil && !p.waiting():
-			return p.fail(p.err)
-		case p.err != nil:
-		case p.tentative() != nil:
-			p.err = p.tentative()
-		case p.change.Empty():
-			p.report(report.OK)
-			continue
-		case it.unsupported != nil:
-			return p.fail(it.unsupported)
-		case rejected[i] != nil && !h.pending:
-			return p.fail(rejected[i])
-		case rejected[i] != nil:
-			p.err = rejected[i]
-		default:
-			result = report.Planned
-		}
-		if p.report(result); !p.harmless() {
-			it.expectChange()
+		if err := p.check(ctx); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// harmless reports whether apply would leave the host as it is, although it has work to do.
-func (p plan) harmless() bool {
-	s := p.item.step
-	return s.DryRun || s.Harmless && (p.change.Always || p.change.Empty())
+// check reports one task, and adds its change to the forecast.
+func (p plan) check(ctx context.Context) error {
+	it := p.item
+	switch {
+	case p.err != nil:
+	case p.tentative() != nil:
+		p.err, p.predicted = p.tentative(), false
+		return p.conclude(ctx, report.Waiting)
+	case p.change.Empty():
+		p.report(report.OK)
+		return nil
+	case it.unsupported != nil:
+		return p.fail(it.unsupported)
+	case p.rejected == nil:
+		return p.conclude(ctx, report.Planned)
+	default:
+		rejected := p
+		rejected.err, rejected.predicted = p.rejected, false // a validator may read anything
+		if rejected = rejected.excused(); !rejected.waiting() {
+			return p.fail(p.rejected)
+		}
+		p = rejected
+	}
+	if !p.waiting() {
+		return p.fail(p.err)
+	}
+	return p.conclude(ctx, report.Waiting)
 }
 
-// expectChange tells the rest of a check that the item's change is only planned.
-func (it *item) expectChange() {
-	it.host.pending = true
-	it.host.fleet.planned.Store(true)
-	it.host.forecast.add(it)
-	set(&it.host.forecast.titles, it.subject(), true)
+// conclude reports a task as planned or waiting. The forecast comes first, so that both are
+// repeated if the connection breaks while it reads the host.
+func (p plan) conclude(ctx context.Context, result report.Result) error {
+	it := p.item
+	p.provisional = new(it.host.forecast().Provisional())
+	if it.away != nil {
+		it.suppose()
+	} else if err := p.record(ctx, result == report.Planned); err != nil {
+		return err
+	}
+	p.report(result)
+	it.host.markers.add(it)
+	return nil
 }
 
 // postpone reports, in check mode, that the item waits for a planned change.
 func (it *item) postpone(why error) {
 	it.report(report.Waiting, why)
-	it.expectChange()
+	it.suppose()
+	it.host.markPending()
+	it.host.markers.add(it)
 }
 
-// preview runs the previews of all planned steps in one round trip, and stores their
-// output in the plans. It returns, by plan, why the host would reject the change.
-func preview(ctx context.Context, h *Host, plans []plan) (rejected []error, err error) {
+// preview runs the previews of all planned steps in one round trip. It stores their output in the
+// plans, and why the host would reject a change.
+func preview(ctx context.Context, h *Host, plans []plan) error {
 	type step struct{ plan, index int }
 	var steps []step
 	var scripts []session.Script
 	for i, p := range plans {
 		plans[i].previews = make([]string, len(p.change.Steps))
 		for j, s := range p.change.Steps {
-			if s.Preview != "" && p.err == nil {
+			if s.Preview != "" && p.err == nil && !p.item.step.DryRun {
 				steps = append(steps, step{i, j})
 				scripts = append(scripts, session.Script{Purpose: session.Preview, Body: s.Preview, User: p.item.step.User, Timeout: h.fleet.cfg.TaskTimeout})
 			}
 		}
 	}
-	rejected = make([]error, len(plans))
 	if len(scripts) == 0 {
-		return rejected, nil
+		return nil
 	}
 	results, err := h.run(ctx, scripts...)
 	for _, r := range results {
-		s := steps[r.ID]
+		p := &plans[steps[r.ID].plan]
 		if r.TimedOut() {
-			return nil, plans[s.plan].fail(r.Err)
+			return p.fail(r.Err)
 		}
-		plans[s.plan].previews[s.index] = strings.TrimSpace(r.Stdout)
-		rejected[s.plan] = cmp.Or(rejected[s.plan], r.Err)
+		p.previews[steps[r.ID].index], p.rejected = strings.TrimSpace(r.Stdout), cmp.Or(p.rejected, r.Err)
 	}
-	return rejected, err
+	return err
 }

@@ -38,9 +38,17 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 		it.intended()
 	}
 	plans := planAll(items)
-	for len(plans) > 0 && plans[0].settled() {
+	for ; len(plans) > 0; plans = plans[1:] {
+		if h.fleet.cfg.Check && !h.forecast().Empty() {
+			var err error
+			if plans[0], err = plans[0].item.consult(ctx); err != nil {
+				return err
+			}
+		}
+		if !plans[0].settled() {
+			break
+		}
 		plans[0].reportInSync()
-		plans = plans[1:]
 	}
 	if len(plans) == 0 {
 		return nil
@@ -68,11 +76,11 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 // it is done, so it has nothing left to wait for.
 func admit(p *plan) error {
 	it := p.item
-	if assume := it.host.fleet.cfg.Assume; assume != nil && p.fixable() && !it.host.pending {
+	if assume := it.host.fleet.cfg.Assume; assume != nil && p.fixable() && !p.waiting() {
 		p.change, p.err = assume(it.stage, it.owner.Name, p.change, p.err)
 	}
 	switch {
-	case p.err != nil && !it.host.pending:
+	case p.err != nil && !p.waiting() && !it.host.pending:
 		return &failedTry{plan: *p, err: p.err}
 	case it.rebooted && p.change.Reboots > 0:
 		return &failedTry{plan: *p, err: &fault.DriftError{Left: p.change}}

@@ -128,6 +128,7 @@ func (f *Fleet) job(w Width, hosts []*Host, work func(*Host), failed func(*Host,
 					due[i].publish()
 				}
 			})
+			f.machines.commit()
 		}
 	}
 	if others != nil && len(crew) > 0 {

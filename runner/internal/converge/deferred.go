@@ -24,10 +24,11 @@ func resolveAll(ctx context.Context, h *Host, items []*item) error {
 		if err := h.converge(ctx, items[:i]); err != nil { // they come first, and may be the fix
 			return err
 		}
-		if !h.pending {
+		p := plan{item: it, err: err}.excused()
+		if !p.waiting() {
 			return it.fail(err)
 		}
-		it.postpone(err)
+		it.postpone(p.err)
 	}
 	return nil
 }

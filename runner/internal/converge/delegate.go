@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -78,6 +79,7 @@ func (it *item) visit(work func(remote *item) error) error {
 	}
 	away.outdated, remote.quiet = false, it.quiet
 	d.pending = h.pending || it.step.Exclusive && d.pending
+	d.forecasts.last = cmp.Or(d.forecasts.last, h.forecasts.last)
 	defer h.seen.include(&d.seen)
 	return work(remote)
 }
@@ -104,7 +106,7 @@ func (it *item) delegate(ctx context.Context) error {
 			return it.delegationError(ctx, err)
 		}
 		p := remote.plan()
-		differs, harmless := !p.inSync(), p.harmless()
+		differs := !p.inSync()
 		if it.step.DryRun && differs && p.err == nil {
 			p.report(report.Planned)
 			return nil
@@ -121,8 +123,11 @@ func (it *item) delegate(ctx context.Context) error {
 			return it.delegationError(ctx, err)
 		}
 		if differs && h.fleet.cfg.Check {
-			if it.verdict = remote.verdict; !harmless {
-				it.expectChange()
+			it.verdict = remote.verdict
+			h.markers.add(it)
+			if remote.pends || len(it.notify) > 0 {
+				h.forecasts.last = it.step.Title
+				h.markPending()
 			}
 		}
 		return nil

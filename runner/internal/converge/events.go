@@ -74,7 +74,8 @@ func (p plan) report(r report.Result) {
 		e.Tries++
 	}
 	if h.fleet.cfg.Check {
-		e.Digest = p.digest()
+		e.Digest, e.Provisional = p.digest(), *cmp.Or(p.provisional, new(h.forecast().Provisional()))
+		e.Opaque = (r == report.Planned || r == report.Waiting) && p.opaque()
 	}
 	p.discount(&e)
 	if explain(h, &e); it.held != nil {
@@ -156,6 +157,9 @@ func (p plan) verdict(r report.Result) verdict {
 
 // explain adds the hint and the script output that belong to the event's error.
 func explain(h *Host, e *report.Event) {
+	if fault.Is[waitError](e.Err) {
+		return
+	}
 	e.Hint = h.events.Hint(e.Err)
 	if c := h.inventory.Connection; e.Hint == "" && !c.Become.Enabled && cmp.Or(c.Container.User, c.User) != "root" {
 		e.Hint = fault.LoginUserHint(e.Err, h.events.Audience)

@@ -93,6 +93,8 @@ type Fleet struct {
 	halted  atomic.Bool  // a flow has stopped the run
 	pardons sync.Map     // see [program.Driver.Pardon]
 	peers   *peers       // nil unless the run is distributed
+
+	machines machines // check mode
 }
 
 // NewFleet returns a fleet without hosts.

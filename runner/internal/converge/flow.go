@@ -188,7 +188,7 @@ func (d *driver) converge(it *item, ahead program.Lookahead) error {
 				return err
 			}
 			p := it.plan()
-			if it.step.DryRun && p.err == nil && !p.change.Empty() {
+			if it.step.DryRun && !d.Check() && p.err == nil && !p.change.Empty() {
 				p.report(report.Planned)
 				break
 			}

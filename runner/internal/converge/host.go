@@ -42,8 +42,9 @@ type Host struct {
 	stopped func(failing int) error // see [Host.Enter]
 
 	// In check mode:
-	pending  bool      // an earlier change is only planned
-	forecast *forecast // the effect of those changes
+	pending   bool // an earlier change is only planned, on this host or on one that it has waited for
+	markers   *markerForecast
+	forecasts hostForecasts
 
 	delegation sync.Mutex // held while the host works for another one
 	visits     int        // by the steps of other hosts' flows
@@ -53,7 +54,7 @@ type Host struct {
 }
 
 func newHost(f *Fleet, in inventory.Host) *Host {
-	h := &Host{Name: in.Name, fleet: f, events: f.cfg.Events, inventory: in, session: f.cfg.Open(in), forecast: &forecast{}, named: map[string]*item{}}
+	h := &Host{Name: in.Name, fleet: f, events: f.cfg.Events, inventory: in, session: f.cfg.Open(in), markers: &markerForecast{}, named: map[string]*item{}}
 	h.conn.host, h.seen.clock, h.seen.expired = h, &f.changes, &f.expired
 	h.Lock = Lock{host: h, scope: in.Connection.Scope}
 	if f.peers != nil {

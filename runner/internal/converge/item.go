@@ -37,6 +37,9 @@ type item struct {
 	seen        *session.Result // the last observation, or nil; only [observations] sets it
 	seenAt      int64
 	unsupported error // check mode: why the host can never run this handler
+	expected    bool  // check mode: see [Host.expectedFiles]
+	exact       bool  // check mode: the forecast has the whole result of its change
+	pends       bool  // check mode: its change makes the host pending
 
 	stale    int             // failed guards in a row
 	declines int             // see [chain.noteDeclined]

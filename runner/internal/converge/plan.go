@@ -1,7 +1,6 @@
 package converge
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -13,13 +12,19 @@ import (
 
 // plan is what a task would change, given one observation.
 type plan struct {
-	item     *item
-	from     string // the probe's output
-	change   tasks.Change
-	err      error         // the state could not be read or planned from
-	took     time.Duration // of the apply script, once it has run
-	previews []string      // check mode: by step
-	skipped  bool          // the task's condition is not met
+	item    *item
+	from    string // the probe's output
+	change  tasks.Change
+	err     error         // the state could not be read or planned from
+	took    time.Duration // of the apply script, once it has run
+	skipped bool          // the task's condition is not met
+
+	// In check mode:
+	previews    []string // by step
+	rejected    error    // by a preview
+	predicted   bool     // from is what the probe will print when the run gets here
+	inSyncNow   bool     // it waits, but has nothing to do at present
+	provisional *bool    // see [report.Event]; nil means as the forecast says now
 }
 
 // plan plans the task from its last observation. It does no I/O.
@@ -27,17 +32,17 @@ func (it *item) plan() plan {
 	switch {
 	case it.when != nil && it.when.seen != nil && it.when.seen.Err != nil:
 		return plan{item: it, err: it.when.seen.Err}
-	case !it.due(it.host.forecast):
+	case !it.due(it.host.markers):
 		return plan{item: it, skipped: true}
 	case it.away != nil:
 		return it.away.plan
 	}
-	return it.planTask()
+	return it.planTask().foresee()
 }
 
-// planTask plans a local task, whatever its condition.
+// planTask plans a local task, whatever its condition and the forecast.
 func (it *item) planTask() plan {
-	if output := it.host.forecast.output(it); output != it.seen.Stdout && !it.seen.TimedOut() {
+	if output := it.host.markers.output(it); output != it.seen.Stdout && !it.seen.TimedOut() {
 		return it.planFrom(output)
 	}
 	if it.seen.Err != nil {
@@ -57,7 +62,7 @@ func (it *item) planFrom(output string) (p plan) {
 		p.err = fmt.Errorf("the task returned an invalid plan: %w", err)
 	}
 	if p.change.Tentative == "" && it.changing != "" {
-		p.change.Tentative = "it depends on output from " + it.changing + ", which has pending changes"
+		p.change.Tentative = "it was built from the output of " + it.changing
 	}
 	return p
 }
@@ -77,31 +82,22 @@ func differ(items []*item) bool {
 
 func (p plan) inSync() bool { return p.err == nil && p.change.Empty() }
 
-// tentative returns, in check mode, why a task that is in sync may not stay so once
-// the planned changes are applied.
+// tentative returns, in check mode, why a task that is in sync may yet have work to do because of
+// its place in the recipe.
 func (p plan) tentative() error {
 	switch it := p.item; {
 	case !p.inSync() || !it.host.pending:
 		return nil
-	case p.change.Tentative != "":
-		return errors.New(p.change.Tentative)
 	case p.change.Waits && it.inBlock: // a health check
-		return errors.New("it has to hold after the changes above")
+		return waitError{why: "it has to hold after", step: "the changes above"}
 	case p.skipped || it.when == nil:
-		return it.host.forecast.doubt(it)
+		return it.host.markers.doubt(it)
 	}
 	return nil
 }
 
-// superseded reports, in check mode, whether an earlier step of the same name would change
-// what this one has observed.
-func (p plan) superseded() bool {
-	it := p.item
-	return it.step.Repeatable && it.host.forecast.titles[it.subject()] && !p.skipped && !p.change.Always && (p.err == nil || p.fixable())
-}
-
 // settled reports whether the task is in sync and will stay so.
-func (p plan) settled() bool { return p.inSync() && p.tentative() == nil && !p.superseded() }
+func (p plan) settled() bool { return p.inSync() && p.tentative() == nil }
 
 // expected returns the result of a task that goes as planned.
 func (p plan) expected() program.Result {
@@ -114,15 +110,4 @@ func (p plan) expected() program.Result {
 // fixable reports whether the plan has an error that another change could fix.
 func (p plan) fixable() bool {
 	return p.err != nil && !fault.Is[*fault.PanicError](p.err) && !fault.Is[*tasks.FinalError](p.err)
-}
-
-// waiting reports, in check mode, whether such a change is planned.
-func (p plan) waiting() bool { return p.fixable() && p.item.host.pending }
-
-// subject returns the name of what the item manages. The title of a flow's step is free text.
-func (it *item) subject() string {
-	if it.held != nil {
-		return it.task.String()
-	}
-	return it.step.Title
 }

@@ -121,7 +121,7 @@ func (d *driver) observe(it *item, ahead program.Lookahead) error {
 // of a similar task shows it.
 func (d *driver) inSyncBySimilar(it *item) bool {
 	h := d.host
-	if it.step.Similar == nil || h.seen.valid(it) || h.pending {
+	if it.step.Similar == nil || h.seen.valid(it) || d.Check() && (h.pending || !h.forecast().Empty()) {
 		return false
 	}
 	similar := h.holder(d.flow.child(standIn(it.step)), 0)

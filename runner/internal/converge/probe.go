@@ -12,8 +12,10 @@ import (
 
 // observe makes sure that the local items have valid observations.
 func (h *Host) observe(ctx context.Context, wanted []*item) error {
-	_, err := h.observeAhead(ctx, wanted, nil)
-	return err
+	if _, err := h.observeAhead(ctx, wanted, nil); err != nil {
+		return err
+	}
+	return h.consultAll(ctx, wanted)
 }
 
 // observeAhead is like observe. If that takes a round trip, it reports true, and the trip

@@ -176,8 +176,8 @@ func (it *item) restore() {
 		Changed: v.Changed, Skipped: v.Skipped, Err: v.Err.Unpack(), Status: v.Status, Stdout: v.Stdout, Stderr: v.Stderr,
 	}}
 	if it.differs {
-		h.forecast.add(it)
-		set(&h.forecast.titles, it.subject(), true)
+		h.markers.add(it)
+		it.assume(v.Changed)
 	}
 }
 

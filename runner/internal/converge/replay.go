@@ -6,6 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/journal"
+	"github.com/hrun-dev/hrun/runner/internal/session"
 )
 
 // recorder is the driver of a flow in a distributed run. It records the answer to each call
@@ -83,7 +84,7 @@ func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcom
 	c, err := r.call(journal.CallDo, s.ID, func(c *journal.Call) (err error) {
 		replayed = false
 		o, err = r.driver.Do(s, ahead)
-		c.Changed, c.Planned, c.Before, c.After = o.Changed, o.Planned, o.Before, o.After
+		c.Changed, c.Planned, c.Unknown, c.Before, c.After = o.Changed, o.Planned, o.Planned && !o.Exact, o.Before, o.After
 		c.Status, c.Stdout, c.Stderr, c.Start, c.End = o.Status, o.Stdout, o.Stderr, o.Start, o.End
 		return err
 	})
@@ -92,8 +93,13 @@ func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcom
 	}
 	r.host.events.Mask.AddTask(s.Task)
 	o = program.Outcome{
-		Changed: c.Changed, Planned: c.Planned, Before: c.Before, After: c.After,
+		Changed: c.Changed, Planned: c.Planned, Exact: c.Planned && !c.Unknown, Before: c.Before, After: c.After,
 		Status: c.Status, Stdout: c.Stdout, Stderr: c.Stderr, Start: c.Start, End: c.End,
+	}
+	if _, waits := err.(*program.Waiting); r.Check() && !s.DryRun && (c.Planned || waits) { // the forecast was lost with the worker
+		it := r.flow.child(s)
+		it.seen = &session.Result{Stdout: c.Before}
+		it.assume(c.Planned)
 	}
 	_ = fault.Protect(func() error { // a plan is pure, so it need not be stored
 		if change, err := s.Task.Plan(c.Before); err == nil {

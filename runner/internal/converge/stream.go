@@ -106,7 +106,7 @@ func (it *item) needed(ctx context.Context) (bool, error) {
 		return true, nil
 	}
 	err := it.host.observe(ctx, []*item{it.when})
-	return err == nil && it.when.seen.Err == nil && it.due(it.host.forecast), err
+	return err == nil && it.when.seen.Err == nil && it.due(it.host.markers), err
 }
 
 // conclude fails the host for the failures that its blocks have passed on.

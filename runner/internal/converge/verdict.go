@@ -19,7 +19,7 @@ type held struct {
 
 // outcome returns what a flow learns from a plan that is in sync, or is only planned.
 func (p plan) outcome(planned bool) program.Outcome {
-	o := program.Outcome{Changed: planned, Planned: planned, Before: p.from, Change: p.change}
+	o := program.Outcome{Changed: planned, Planned: planned, Exact: planned && p.item.exact, Before: p.from, Change: p.change}
 	if !planned {
 		o.After, o.Stdout = p.from, p.change.Output
 	}
@@ -61,15 +61,18 @@ func (d *driver) Report(v program.Verdict) error {
 		}
 		last.Source = v.Place
 		explain(h, last)
+	case v.Contingent:
+		last.Digest = v.Source
 	case v.Waits != nil:
-		last.Result, last.Err, last.Digest, d.flow.unknown = report.Waiting, v.Waits, v.Source, true
+		if last.Result != report.Planned || last.Digest == "" { // a command is known, whether or not it changes anything
+			last.Digest = v.Source
+		}
+		last.Result, last.Err, last.ID, d.flow.unknown = report.Waiting, v.Waits, v.ID, true
 		if v.Bridged != nil {
 			last.Digest = v.Bridged.Digest
 		}
-		if h.pending = h.pending || !v.Harmless; !v.Harmless {
-			h.fleet.planned.Store(true)
-		}
 	}
+	last.Opaque, last.Provisional, last.Ran = last.Opaque || v.Opaque, last.Provisional || v.Provisional, v.Ran
 	for i, e := range events {
 		if e.Type = report.TypeTask; v.Handler {
 			e.Type = report.TypeHandler
@@ -96,6 +99,8 @@ func (d *driver) Report(v program.Verdict) error {
 // they count as changes.
 func (d *driver) events(v program.Verdict) (events []report.Event) {
 	one := report.Event{Kind: report.Task, Stage: d.flow.stage, Host: d.host.Name, ID: v.ID, Task: v.Title, Result: report.OK}
+	one.Provisional = d.Check() && (len(d.held) == 0 && d.host.forecast().Provisional() ||
+		slices.ContainsFunc(d.held, func(step held) bool { return step.event.Provisional }))
 	if v.Bridged != nil {
 		return []report.Event{d.bridged(one, v)}
 	}
@@ -111,7 +116,7 @@ func (d *driver) events(v program.Verdict) (events []report.Event) {
 		switch {
 		case e.Result == report.Waiting || e.Result == report.Planned && v.Changed:
 		case e.Result == report.Planned:
-			e.Result, e.Found = report.OK, "this does not count as a change"
+			e.Result, e.Found, e.Opaque = report.OK, "this does not count as a change", false
 		case v.Changed:
 			e.Result = report.Changed
 		default:
@@ -149,10 +154,8 @@ func (d *driver) bridged(e report.Event, v program.Verdict) report.Event {
 	if !v.Changed {
 		return e
 	}
-	if e.Result = report.Changed; d.Check() {
-		e.Result, d.host.pending = report.Planned, true
-		d.host.fleet.planned.Store(true)
-	} else if dry {
+	e.Result = report.Changed
+	if d.Check() || dry {
 		e.Result = report.Planned
 	}
 	for _, s := range v.Bridged.Steps {

@@ -21,10 +21,10 @@ func Modules() []module.Module {
 		"stdin", "stdin_add_newline", "strip_empty_ends", "expand_argument_vars", "warn",
 	}
 	return []module.Module{
-		{Names: []string{"command"}, Params: params, Run: command, Chains: true},
-		{Names: []string{"shell"}, Params: params, Run: shell, Chains: true},
-		{Names: []string{"raw"}, Params: []string{module.FreeForm, "executable"}, Run: raw, Chains: true},
-		{Names: []string{"script"}, Params: []string{module.FreeForm, "cmd", "chdir", "creates", "removes", "executable", "decrypt"}, Run: script},
+		{Names: []string{"command"}, Params: params, Run: command, Command: true, Chains: true},
+		{Names: []string{"shell"}, Params: params, Run: shell, Command: true, Chains: true},
+		{Names: []string{"raw"}, Params: []string{module.FreeForm, "executable"}, Run: raw, Command: true, Chains: true},
+		{Names: []string{"script"}, Params: []string{module.FreeForm, "cmd", "chdir", "creates", "removes", "executable", "decrypt"}, Run: script, Command: true},
 		{Names: []string{"async_status"}, Params: []string{"jid", "mode"}, Run: asyncStatus},
 	}
 }
@@ -92,6 +92,10 @@ func execute(c *module.Call, words sh.Script, r report) (module.Result, error) {
 	}
 	r.Creates, r.Removes, r.Strip = c.String("creates"), c.String("removes"), c.Bool("strip_empty_ends", true)
 	p := process{Title: r.title(), Directory: c.String("chdir"), Script: launch(words)}
+	p.Declared = declared{Line: join(r.Argv), Creates: r.Creates, Removes: r.Removes}
+	if r.Shell {
+		p.Declared.Line = r.title()
+	}
 	p.Guard = guard(p.Directory, login.Glob(r.Creates), login.Glob(r.Removes))
 	if input := c.String("stdin"); input != "" {
 		if c.Bool("stdin_add_newline", true) {
@@ -121,7 +125,8 @@ func raw(c *module.Call) (module.Result, error) {
 	if name := c.String("executable"); name != "" {
 		program = sh.Word(name)
 	}
-	return plain(process{Title: text, Script: login.StoredEnvironment + "exec " + program + " -c " + sh.Word(text)}.run(c))
+	p := process{Title: text, Script: login.StoredEnvironment + "exec " + program + " -c " + sh.Word(text), Declared: declared{Line: text}}
+	return plain(p.run(c))
 }
 
 func script(c *module.Call) (module.Result, error) {
@@ -134,6 +139,7 @@ func script(c *module.Call) (module.Result, error) {
 		c.Invalid("chdir %s is relative; give an absolute path", p.Directory)
 	}
 	creates, removes := c.String("creates"), c.String("removes")
+	p.Declared = declared{Line: "script" + arguments, Creates: creates, Removes: removes}
 	p.Guard = guard("", optional(creates), optional(removes))
 	path, err := c.Find("files", name)
 	if err != nil {

@@ -21,6 +21,8 @@ type process struct {
 	Guard     sh.Script // see [guard]; empty means that it is always due
 	Script    sh.Script
 	ReadOnly  bool // Script runs in the probe
+
+	Declared declared `definition:"-"`
 }
 
 // What a guard prints.
@@ -161,7 +163,7 @@ func (p process) Plan(got string) (tasks.Change, error) {
 	case found != due && p.Probe() != "":
 		return tasks.Change{}, fmt.Errorf("probe printed %q, want %s, %s or %s", found, due, created, removed)
 	case p.ReadOnly:
-		return tasks.Change{Tentative: "a planned change may alter its output"}, nil
+		return tasks.Change{}, nil
 	}
 	return always(p.piped()), nil
 }
@@ -188,6 +190,7 @@ func (p process) run(c *module.Call) (*ending, error) {
 	o, err := c.Do(p)
 	e := &ending{Found: due, Status: o.Status, Stdout: o.Stdout, Stderr: o.Stderr, Start: cmp.Or(o.Start, start), End: cmp.Or(o.End, time.Now())}
 	found, rest, _ := strings.Cut(o.Before, "\n")
+	c.Ran = p.ReadOnly && found == due
 	switch {
 	case o.Planned, err != nil && o.Status <= 0 && found != noDirectory:
 		return nil, err

@@ -11,11 +11,12 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/pyregexp"
 )
 
 func assembleModule() module.Module {
-	return module.Module{Names: []string{"assemble"}, Run: runAssemble, Params: fileattr.Params(
+	return module.Module{Names: []string{"assemble"}, Run: runAssemble, Dest: "dest", Params: fileattr.Params(
 		"src", "dest", "delimiter", "regexp", "ignore_hidden", "remote_src", "backup", "validate", "decrypt",
 	)}
 }
@@ -73,7 +74,7 @@ func runAssemble(c *module.Call) (module.Result, error) {
 // remoteFragments returns the files of the directory src, by name.
 func remoteFragments(c *module.Call) (map[string]body, error) {
 	src := pathArg(c, "src")
-	o, err := c.Do(reading{Name: "fragments in " + src.Name, Script: hostfile.Look{Path: src, Follow: true}.Probe() + `[ -d "$p" ] || exit 0
+	o, err := c.Do(reading{Name: "fragments in " + src.Name, Of: effect.Tree.Of(src.Name), Script: hostfile.Look{Path: src, Follow: true}.Probe() + `[ -d "$p" ] || exit 0
 cd "$p" && [ -r . ] && echo || exit
 for n in * .*; do if [ -f "$n" ]; then ` + bundled + `; fi; done`})
 	if err != nil {

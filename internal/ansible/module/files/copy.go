@@ -14,7 +14,7 @@ import (
 )
 
 func copyModule() module.Module {
-	return module.Module{Names: []string{"copy"}, Run: runCopy, Params: fileattr.Params(
+	return module.Module{Names: []string{"copy"}, Run: runCopy, Dest: "dest", Params: fileattr.Params(
 		"src", "content", "dest", "backup", "force thirsty", "validate", "directory_mode", "remote_src", "follow", "local_follow", "checksum", "decrypt",
 	)}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -115,6 +116,11 @@ func parts(all []tasks.Task) []tasks.Task {
 
 func (p part) Question() tasks.Question       { return tasks.QuestionOf(p.Task) }
 func (p part) Sample() (before, after string) { return p.Task.(tasks.Sampler).Sample() }
+
+func (p part) Effects(got string) effect.Effects {
+	e, _ := effect.Of(p.Task, got)
+	return e
+}
 
 func (p part) Secrets() []sh.Secret {
 	if s, ok := p.Task.(tasks.Secretive); ok {

@@ -11,7 +11,7 @@ import (
 )
 
 func fileModule() module.Module {
-	return module.Module{Names: []string{"file"}, Run: runFile, Shipped: true, Params: fileattr.Params(
+	return module.Module{Names: []string{"file"}, Run: runFile, Params: fileattr.Params(
 		"path dest name", "state", "src", "force", "follow", "recurse", "_original_basename", "_diff_peek",
 		"modification_time", "modification_time_format", "access_time", "access_time_format",
 	)}

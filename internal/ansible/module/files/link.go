@@ -62,18 +62,22 @@ func (s symlink) Question() tasks.Question {
 	return link.Question(s.Probe(), "t="+s.Target.Word()+` && [ -n "$l" ] && [ "$l" = "$t" ]`)
 }
 
-func (s symlink) Plan(got string) (c tasks.Change, err error) {
+// parse returns the link, where it is to point, whether it is a directory with entries, and the target.
+func (s symlink) parse(got string) (f hostfile.File, want string, full bool, target hostfile.File, err error) {
 	f, rest, err := hostfile.Parse(got)
+	if err != nil || rest == "" {
+		return f, f.Target, false, hostfile.File{Final: hostfile.Status{Kind: hostfile.Regular}}, err
+	}
+	want, rest = cutLine(rest[1:])
+	entries, rest := cutLine(rest)
+	target, _, err = hostfile.Parse(rest)
+	return f, want, entries != "", target, err
+}
+
+func (s symlink) Plan(got string) (c tasks.Change, err error) {
+	f, want, full, target, err := s.parse(got)
 	if err != nil {
 		return c, err
-	}
-	want, full, target := f.Target, "", hostfile.File{Final: hostfile.Status{Kind: hostfile.Regular}}
-	if rest != "" {
-		want, rest = cutLine(rest[1:])
-		full, rest = cutLine(rest)
-		if target, _, err = hostfile.Parse(rest); err != nil {
-			return c, err
-		}
 	}
 	refuse := func(format string, args ...any) (tasks.Change, error) {
 		return c, failf(format, args...).about(f).with("src", want)
@@ -85,7 +89,7 @@ func (s symlink) Plan(got string) (c tasks.Change, err error) {
 		return refuse("a new symbolic link needs src, the path it points to")
 	case f.Exists() && f.Kind != hostfile.Link && !s.Force && target.Final.Exists():
 		return refuse("refusing to convert from %s to symlink for %s", f.State(), f.Path)
-	case full != "" && s.Force:
+	case full && s.Force:
 		return refuse("directory %s is not empty, so a link cannot take its place", f.Path)
 	}
 	settles := true
@@ -146,9 +150,15 @@ type hardLink struct {
 
 func (h hardLink) String() string { return "hard link " + h.Path.String() }
 
-func (h hardLink) Probe() sh.Script {
-	link, source := h.Times.look(h.Attributes.Look(h.Path)), h.Times.look(h.Attributes.Look(h.Source))
+// looks returns those at the new name and at the file.
+func (h hardLink) looks() (link, source hostfile.Look) {
+	link, source = h.Times.look(h.Attributes.Look(h.Path)), h.Times.look(h.Attributes.Look(h.Source))
 	link.Into = h.Into
+	return link, source
+}
+
+func (h hardLink) Probe() sh.Script {
+	link, source := h.looks()
 	return sh.Lines(sh.Subshell(link.Probe()), sh.Subshell(source.Probe()))
 }
 

@@ -12,8 +12,6 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
-	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Modules returns the modules of this package.
@@ -75,39 +73,6 @@ func looked(o module.Outcome) (before, after hostfile.File, known bool) {
 	before, _, _ = hostfile.Parse(o.Before) // Plan has accepted both
 	after, _, err := hostfile.Parse(hostfile.After(o))
 	return before, after, err == nil
-}
-
-// reading is a task that only prints something.
-type reading struct {
-	Name   string
-	Script sh.Script
-	Ask    tasks.Question
-}
-
-func readingOf(name string, l hostfile.Look) reading {
-	return reading{Name: name, Script: l.Probe(), Ask: l.Question(l.Probe(), "")}
-}
-
-func (r reading) String() string                 { return r.Name }
-func (r reading) Probe() sh.Script               { return r.Script }
-func (r reading) Question() tasks.Question       { return r.Ask }
-func (r reading) Sample() (before, after string) { return "", "" }
-
-func (r reading) Plan(string) (tasks.Change, error) {
-	return tasks.Change{Tentative: "a planned change may alter what it reads"}, nil
-}
-
-// doer is Do or DoLocal.
-type doer func(...tasks.Task) (module.Outcome, error)
-
-// look returns what is at a path.
-func (do doer) look(l hostfile.Look) (hostfile.File, error) {
-	o, err := do(readingOf("read "+l.Path.String(), l))
-	if err != nil {
-		return hostfile.File{}, err
-	}
-	f, _, err := hostfile.Parse(o.After)
-	return f, err
 }
 
 func cutLine(text string) (line, rest string) {

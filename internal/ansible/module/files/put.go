@@ -54,8 +54,11 @@ func (p put) Probe() sh.Script {
 	if !p.remote() {
 		return p.look().Probe()
 	}
-	source := hostfile.Look{Path: p.From, Follow: true, Sums: []string{"md5", "sha1", "sha256"}, Preview: true}
-	return sh.Lines(sh.Subshell(p.look().Probe()), sh.Subshell(source.Probe()))
+	return sh.Lines(sh.Subshell(p.look().Probe()), sh.Subshell(p.source().Probe()))
+}
+
+func (p put) source() hostfile.Look {
+	return hostfile.Look{Path: p.From, Follow: true, Sums: []string{"md5", "sha1", "sha256"}, Preview: true}
 }
 
 // Similar implements [module.Similar]: without a preview, the probe is the same for any content.

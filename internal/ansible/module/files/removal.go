@@ -10,11 +10,10 @@ import (
 // removal is the task that removes a path.
 type removal struct{ Path hostfile.Path }
 
-func (r removal) String() string   { return "absent " + r.Path.String() }
-func (r removal) Probe() sh.Script { return hostfile.Look{Path: r.Path, Parents: true}.Probe() }
-func (r removal) Question() tasks.Question {
-	return hostfile.Look{Path: r.Path, Parents: true}.Question(r.Probe(), "")
-}
+func (r removal) String() string           { return "absent " + r.Path.String() }
+func (r removal) look() hostfile.Look      { return hostfile.Look{Path: r.Path, Parents: true} }
+func (r removal) Probe() sh.Script         { return r.look().Probe() }
+func (r removal) Question() tasks.Question { return r.look().Question(r.Probe(), "") }
 
 func (r removal) Plan(got string) (c tasks.Change, err error) {
 	f, _, err := hostfile.Parse(got)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -83,7 +84,7 @@ echo
 
 // peek says what is at a path and whether a diff could show it, and changes nothing.
 func peek(c *module.Call, p hostfile.Path) (module.Result, error) {
-	o, err := c.Do(reading{Name: "read " + p.String(), Script: hostfile.Look{Path: p}.Probe() + `echo
+	o, err := c.Do(reading{Name: "read " + p.String(), Of: effect.Path.Of(p.String()), Script: hostfile.Look{Path: p}.Probe() + `echo
 [ ! -f "$p" ] || [ "$(head -c 8192 "$p" | tr -dc '\000' | wc -c)" -eq 0 ] || echo binary`})
 	if err != nil {
 		return nil, err

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -18,7 +19,7 @@ import (
 func synchronizeModule() module.Module {
 	// These tune rsync and its connection. Files are compared by digest, and travel over hrun's own.
 	tuning := []string{"checksum", "compress", "partial", "delay_updates", "rsync_timeout", "use_ssh_args", "ssh_connection_multiplexing", "set_remote_user", "verify_host"}
-	return module.Module{Names: []string{"synchronize"}, Run: runSynchronize, NoEffect: tuning, Params: append([]string{
+	return module.Module{Names: []string{"synchronize"}, Run: runSynchronize, Dest: "dest", NoEffect: tuning, Params: append([]string{
 		"src", "dest", "mode", "archive", "recursive", "dirs", "links", "copy_links", "perms", "times", "owner", "group",
 		"delete", "existing_only", "rsync_opts", "rsync_path",
 	}, tuning...)}
@@ -69,7 +70,7 @@ func runSynchronize(c *module.Call) (module.Result, error) {
 
 // source returns what is to be copied, by its names in dest.
 func (m mirror) source(src hostfile.Path) (items []item, single bool, err error) {
-	o, err := m.from(reading{Name: "list " + src.String(), Script: listTree(src, m.copyLinks, true)})
+	o, err := m.from(listing("list "+src.String(), src, listTree(src, m.copyLinks, true)))
 	if err != nil {
 		return nil, false, err
 	}
@@ -120,7 +121,7 @@ func (m mirror) receiver(items []item) (dest hostfile.File, there map[string]ite
 		lookups[sh.Cmd("printf", "user %s:", it.Owner.User)+`; echo "$(`+sh.Cmd("id", "-u", "--", it.Owner.User)+` 2>/dev/null)"`] = true
 		lookups[sh.Cmd("printf", "group %s:", it.Owner.Group)+`; echo "$(`+sh.Cmd("getent", "group", "--", it.Owner.Group)+` 2>/dev/null | cut -d: -f3)"`] = true
 	}
-	o, err := m.to(reading{Name: "compare " + m.dest.String(), Script: `if [ "$(id -u)" = 0 ]; then
+	o, err := m.to(reading{Name: "compare " + m.dest.String(), Of: effect.Tree.Of(m.dest.String()), Script: `if [ "$(id -u)" = 0 ]; then
 ` + sh.Lines(append(slices.Sorted(maps.Keys(lookups)), "echo root:")...) + "\nfi\necho\n" + listNames(hostfile.Look{Path: m.dest}, names, true)})
 	if err != nil {
 		return dest, nil, nil, err
@@ -231,7 +232,7 @@ func (m mirror) plan(src hostfile.Path) (all []tasks.Task, changes []string, err
 // make way for a file or a link. What is excluded stays, and so do the directories above it.
 func (m mirror) extraneous(wanted map[string]item) (names []string, err error) {
 	root := below(m.dest, m.top)
-	o, err := m.to(reading{Name: "list " + root.String(), Script: listTree(root, false, false)})
+	o, err := m.to(listing("list "+root.String(), root, listTree(root, false, false)))
 	if err != nil {
 		return nil, err
 	}

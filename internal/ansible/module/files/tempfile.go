@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/ansible/module/login"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -46,6 +47,9 @@ type temporary struct {
 func (t temporary) String() string                 { return "temporary " + t.Prefix + "*" + t.Suffix }
 func (t temporary) Probe() sh.Script               { return "" }
 func (t temporary) Sample() (before, after string) { return "", "" }
+
+// Effects is empty, since no other task knows the new name.
+func (temporary) Effects(string) effect.Effects { return effect.Effects{} }
 
 func (t temporary) Plan(string) (tasks.Change, error) {
 	kind, create := "file", sh.Script(`(set -C; true >"$t")`)

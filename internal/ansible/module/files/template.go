@@ -16,7 +16,7 @@ func syntaxParams() []string {
 }
 
 func templateModule() module.Module {
-	return module.Module{Names: []string{"template"}, Run: runTemplate, NoEffect: []string{"decrypt"}, Params: fileattr.Params(append(syntaxParams(),
+	return module.Module{Names: []string{"template"}, Run: runTemplate, Dest: "dest", NoEffect: []string{"decrypt"}, Params: fileattr.Params(append(syntaxParams(),
 		"src", "dest", "backup", "force thirsty", "validate", "directory_mode", "follow", "decrypt", "remote_src",
 		"trim_blocks", "lstrip_blocks", "newline_sequence", "output_encoding",
 	)...)}

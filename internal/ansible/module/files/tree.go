@@ -200,7 +200,7 @@ func parseSums(out string) map[string]string {
 
 // items returns a tree of a host that is to be copied.
 func (do doer) items(root hostfile.Path, follow bool) ([]item, error) {
-	o, err := do(reading{Name: "list " + root.String(), Script: listTree(root, follow, true)})
+	o, err := do(listing("list "+root.String(), root, listTree(root, follow, true)))
 	if err != nil {
 		return nil, err
 	}

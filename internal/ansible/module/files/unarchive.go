@@ -2,6 +2,7 @@ package files
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -10,12 +11,14 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/ansible/module/web"
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func unarchiveModule() module.Module {
-	return module.Module{Names: []string{"unarchive"}, Run: runUnarchive, NoEffect: []string{"io_buffer_size"}, Params: []string{
+	return module.Module{Names: []string{"unarchive"}, Run: runUnarchive, Dest: "dest", NoEffect: []string{"io_buffer_size"}, Params: []string{
 		"src", "dest", "remote_src", "copy", "creates", "list_files", "include", "exclude", "extra_opts", "keep_newer",
 		"validate_certs", "decrypt", "io_buffer_size", "mode", "owner", "group", "unsafe_writes",
 	}}
@@ -73,7 +76,7 @@ func runUnarchive(c *module.Call) (module.Result, error) {
 // members already. So a local archive is uploaded only if something differs.
 func unarchive(c *module.Call, where doer, u unpack, src hostfile.Path) (module.Result, error) {
 	const unknown = "%q is not an archive that tar or unzip can read"
-	o, err := where(reading{Name: "list " + src.String(), Script: u.Selection.list(src)})
+	o, err := where(reading{Name: "list " + src.String(), Script: u.Selection.list(src), Of: effect.Path.Of(src.String())})
 	if err != nil {
 		if o.Status == 127 {
 			return module.Result{"msg": fmt.Sprintf("a program needed to read %s is missing; install it: %s", src, o.Stderr)}, err
@@ -135,7 +138,7 @@ printf %s "$private"`})
 	case err != nil:
 		return module.Result{"changed": false}, err
 	case o.Planned:
-		return module.Result{"dest": u.Dest.Name}, nil
+		return nil, &program.Waiting{Why: errors.New("the archive has to be downloaded first")}
 	}
 	result, err := unarchive(c, c.Do, u, hostfile.Path{Below: o.Stdout + "/archive"})
 	_, removed := c.Do(chore{Name: "remove the archive", Script: sh.Lines(sh.Cmd("rm", "-f", "--", o.Stdout+"/archive"), sh.Cmd("rmdir", "--", o.Stdout))})
@@ -151,6 +154,8 @@ type chore struct {
 func (c chore) String() string                 { return c.Name }
 func (c chore) Probe() sh.Script               { return "" }
 func (c chore) Sample() (before, after string) { return "", "" }
+
+func (chore) Effects(string) effect.Effects { return effect.Effects{} }
 
 func (c chore) Plan(string) (tasks.Change, error) {
 	return tasks.Change{Always: true, Steps: []tasks.Step{{Op: tasks.Run, Field: "run", Want: c.Name, Do: c.Script}}}, nil

@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -62,6 +63,18 @@ if [ -n "$links" ]; then
 else
 	for n; do [ ! -f "$n" ] || printf '%s\0' "$n"; done | xargs -0 -r cat
 fi | sha256sum`
+}
+
+// Effects names the top of each tree in the archive, since other files may share the directory.
+func (u unpack) Effects(got string) effect.Effects {
+	dest := hostfile.Look{Path: u.Dest}.Resources(effect.Path, got)
+	var tops []string
+	for _, m := range u.members() {
+		if !strings.Contains(m.Name, "/") && len(dest) > 0 {
+			tops = append(tops, hostfile.Join(dest[0].Name, m.Name))
+		}
+	}
+	return effect.Manages(effect.Tree.Of(tops...))
 }
 
 func (u unpack) Plan(got string) (c tasks.Change, err error) {

@@ -85,13 +85,12 @@ func (w writer) plan(probe func() sh.Script, f hostfile.File, b body) (c tasks.C
 		first.Op = tasks.Update
 	}
 	if old.Kind == hostfile.Regular {
-		mode = old.Mode
+		mode = w.inheritedMode(f)
 		c, _ = a.Plan(f)
 		for i := range c.Steps {
 			c.Steps[i].Do = ":" // the first step sets them
 		}
-		if uid, gid := f.Heir(); uid != old.UID && a.Owner == "" || gid != old.GID && a.Group == "" {
-			mode &^= 0o6000 // they would now grant the rights of another account
+		if w.losesOwner(f) {
 			c.Warning = warning.PlaybookTask.Labelf("%s will no longer belong to %s:%s, because only root could keep that", f.Path, old.User, old.Group)
 		}
 	} else if a.String() != "" {
@@ -116,6 +115,20 @@ func (w writer) plan(probe func() sh.Script, f hostfile.File, b body) (c tasks.C
 		c.Write = write
 	}
 	return c, a.Mode.Settles(mode, false), nil
+}
+
+// losesOwner reports whether the replacement of a regular file cannot keep its owner or group.
+func (w writer) losesOwner(f hostfile.File) bool {
+	uid, gid := f.Heir()
+	return uid != f.Final.UID && w.Attributes.Owner == "" || gid != f.Final.GID && w.Attributes.Group == ""
+}
+
+// inheritedMode returns the mode that the replacement of a regular file starts with.
+func (w writer) inheritedMode(f hostfile.File) uint32 {
+	if w.losesOwner(f) {
+		return f.Final.Mode &^ 0o6000 // they would now grant the rights of another account
+	}
+	return f.Final.Mode
 }
 
 // created sums up a new file, with its mode and owner even if the task leaves them out.

@@ -6,13 +6,12 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// forecast says what the planned changes of a host mean for its later steps. It goes by
-// the names of markers, as the host does, so that it holds across stages and flushes. The
+// markerForecast says what the planned changes of a host mean for its handlers and conditions. It
+// goes by the names of markers, as the host does, so that it holds across stages and flushes. The
 // zero value has no changes.
-type forecast struct {
+type markerForecast struct {
 	pending map[string]bool  // whether a marker will be pending; absent if that stays as it is
 	maybe   map[string]error // check mode: why a marker may become pending
-	titles  map[string]bool  // check mode: the tasks that would change
 }
 
 func set[K comparable, V any](m *map[K]V, key K, value V) {
@@ -23,7 +22,7 @@ func set[K comparable, V any](m *map[K]V, key K, value V) {
 }
 
 // add accounts for the change of an item.
-func (f *forecast) add(it *item) {
+func (f *markerForecast) add(it *item) {
 	for _, m := range it.notify {
 		if it.mayChange() && m.IsCondition() {
 			set(&f.maybe, m.Name, dependsOn(it.step.Title))
@@ -41,7 +40,7 @@ func (f *forecast) add(it *item) {
 func (it *item) mayChange() bool { return it.unknown && !it.result.Changed }
 
 // mayRun accounts for an item that runs only if something fails.
-func (f *forecast) mayRun(it *item, why error) {
+func (f *markerForecast) mayRun(it *item, why error) {
 	for _, m := range it.notify {
 		set(&f.maybe, m.Name, why)
 	}
@@ -54,7 +53,7 @@ func (f *forecast) mayRun(it *item, why error) {
 }
 
 // mayNotifyAll accounts for a branch whose work is not known.
-func (f *forecast) mayNotifyAll(branch *item, why error) {
+func (f *markerForecast) mayNotifyAll(branch *item, why error) {
 	for _, it := range branch.host.items {
 		if m := it.marker(); m != nil && it.stage == branch.stage && !m.IsCondition() && !m.IsUpdate() {
 			set(&f.maybe, m.Name, cmp.Or(f.maybe[m.Name], why))
@@ -63,7 +62,7 @@ func (f *forecast) mayNotifyAll(branch *item, why error) {
 }
 
 // output returns what the item's probe will print by then.
-func (f *forecast) output(it *item) string {
+func (f *markerForecast) output(it *item) string {
 	if m := it.marker(); m != nil {
 		switch pending, known := f.pending[m.Name]; {
 		case pending:
@@ -76,7 +75,7 @@ func (f *forecast) output(it *item) string {
 }
 
 // doubt returns why a handler or a conditional task with nothing to do may yet run.
-func (f *forecast) doubt(it *item) error {
+func (f *markerForecast) doubt(it *item) error {
 	if m := cmp.Or(it.when, it).marker(); m != nil {
 		return f.maybe[m.Name]
 	}
@@ -85,6 +84,6 @@ func (f *forecast) doubt(it *item) error {
 
 // due reports whether the task's condition will be met. Until its marker is observed, it
 // is taken to be.
-func (it *item) due(f *forecast) bool {
+func (it *item) due(f *markerForecast) bool {
 	return it.when == nil || it.when.seen == nil || f.output(it.when) != program.NotPending
 }

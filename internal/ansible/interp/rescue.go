@@ -1,0 +1,110 @@
+package interp
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// A check assumes that what it plans succeeds. That is safe as long as a failure ends the play. After
+// a block it does not, so whatever follows a task that may fail there may not have happened, and
+// the rescue may have.
+
+// trace is what a call in a block has done to a check.
+type trace struct {
+	risk     string          // its title, if it may fail
+	steps    []*program.Step // that are planned
+	names    []string        // of the variables that it has set
+	notified []int           // the handlers that it was the first to notify
+}
+
+// leaveTrace records the outcome of a call, and the handlers that it was the first to notify.
+func (c *call) leaveTrace(o *outcome, notified []int) {
+	if !c.scope.inBlock || c.ahead != nil || !c.driver.Check() {
+		return
+	}
+	t := trace{steps: c.plannedSteps, notified: notified}
+	if c.task.Register != nil && c.task.Register.Kind != value.Mapping {
+		t.names = append(t.names, c.task.Register.Text)
+	}
+	if facts, _ := o.result.Get("ansible_facts"); c.task.Module == "set_fact" {
+		if d, ok := facts.(*jinja.Dict); ok {
+			for name := range d.All {
+				t.names = append(t.names, fmt.Sprint(name))
+			}
+		}
+	}
+	if k := (keywords{view: c.view}); (c.fallible || o.waits != nil) && !isFalse(c.task.FailedWhen) && !k.bool(c.scope.keywords.IgnoreErrors, false) {
+		t.risk = c.title()
+	}
+	c.trail = append(c.trail, t)
+}
+
+// afterRisk makes the results of a block's calls unknown, from the first that may fail. It returns
+// the title of the last such call, or "", and the variables that may not have been set.
+func (w *walker) afterRisk(trail []trace) (risk string, names []string) {
+	for _, t := range trail {
+		if risk != "" {
+			names = append(names, t.names...)
+			for _, s := range t.steps {
+				w.driver.Suppose(s, false)
+			}
+		}
+		if t.risk != "" {
+			risk = t.risk
+		}
+	}
+	return risk, names
+}
+
+// forget makes variables unknown.
+func (w *walker) forget(names []string, cause string) {
+	for _, name := range names {
+		w.affect(func(s vars.State) vars.State { return s.WithSet(name, jinja.Unknown{Cause: cause}) })
+	}
+}
+
+// mayRescue accounts for a rescue that runs if a planned task fails. Its tasks are not reported one by
+// one. Without a risk it is ok, but still reported, so that a saved plan allows it.
+func (w *walker) mayRescue(b *project.Block, sc *scope, trail []trace, risk string) error {
+	v := program.Verdict{ID: sc.id(), Title: sc.qualified("rescue"), Source: w.source}
+	if risk != "" {
+		v.Waits, v.Provisional = fmt.Errorf("it runs only if %s or an earlier task of its block fails", risk), true
+	} else if slices.ContainsFunc(trail, func(t trace) bool { return len(t.steps) > 0 }) {
+		v.Message, v.Contingent = "it runs only if a planned change fails", true
+	} else {
+		return nil
+	}
+	if !sc.unreported {
+		_ = w.driver.Report(v) // only a failure is an error
+	}
+	if risk == "" {
+		return nil
+	}
+	unknown := jinja.Unknown{Cause: risk}
+	for _, t := range trail[slices.IndexFunc(trail, func(t trace) bool { return t.risk != "" }):] {
+		for _, i := range t.notified {
+			w.handlers[i].notified, w.handlers[i].maybe = false, unknown
+		}
+	}
+	guess := sc.onlyIf(unknown, sc.keywords.Place)
+	guess.unreported = true
+	return w.list(b.Rescue, guess, 0)
+}
+
+// withUnknown returns a copy of the scope in which some variables are not known.
+func (sc *scope) withUnknown(names []string, cause string) *scope {
+	inner, unknown := *sc, &jinja.Dict{}
+	for _, name := range names {
+		unknown.Set(name, jinja.Unknown{Cause: cause})
+	}
+	if len(names) > 0 {
+		inner.locals = withLocals(sc.locals, unknown)
+	}
+	return &inner
+}

@@ -1,0 +1,202 @@
+package interp
+
+import (
+	"cmp"
+	"errors"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	effects "github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// A task that waits may still change the host. To learn what it may alter, and so leave all else
+// known, its module runs on a host that only collects tasks. Each part of an argument that is not
+// known is a wildcard.
+
+// suppose adds what a waiting call may alter to the forecast, besides the steps that it has done. It
+// reports whether that includes a command.
+func (c *call) suppose() (opaque bool) {
+	guess := *c
+	guess.try, guess.view = try{}, c.quietView()
+	k := keywords{view: guess.view}
+	action := k.title(c.task.Action, c.task.Place)
+	m := c.run.modules[project.ShortName(action)]
+	if c.bridged != nil || c.bridges(action) {
+		all, _ := guess.sketchArguments(module.Module{Names: []string{project.ShortName(action)}})
+		return c.supposeBridged(action, all, false)
+	} else if m.Run == nil {
+		return false
+	}
+	all, known := guess.sketchArguments(m)
+	var steps []supposedStep
+	for _, given := range []*jinja.Dict{all, known} {
+		if args, err := m.Bind(given); err == nil && len(steps) == 0 {
+			steps = guess.collect(m, args)
+		}
+	}
+	alters := func(s supposedStep) bool {
+		e, _ := effects.Of(s.task, "")
+		return len(e.Alters) > 0
+	}
+	dest, _ := all.Lookup(m.Dest)
+	switch name, _ := dest.(string); {
+	case slices.ContainsFunc(steps, alters):
+	case name != "":
+		return c.supposeTask(program.Declaration{Alters: effects.Tree.Of(name)}, false, false)
+	case len(steps) == 0 && c.steps == 0:
+		return c.supposeTask(program.Declaration{Alters: effects.Path.All()}, false, false)
+	}
+	for _, s := range steps[min(c.reached, len(steps)):] {
+		opaque = c.supposeTask(s.task, s.local, false) || opaque
+	}
+	return opaque
+}
+
+// quietView returns a view that warns of nothing, and runs no lookup with effects.
+func (c *call) quietView() *vars.View {
+	layers := c.layers(c.scope, c.locals)
+	layers.Ahead, layers.Record = true, nil
+	return c.run.vars.View(c.host, c.state, layers)
+}
+
+// supposeBridged takes a module that hrun does not know for a command that names its arguments.
+func (c *call) supposeBridged(action string, given *jinja.Dict, certain bool) (opaque bool) {
+	if strings.HasSuffix(action, "_facts") || strings.HasSuffix(action, "_info") {
+		return false
+	}
+	return c.supposeTask(program.Declaration{Alters: append(effects.Mentioned.Of(pathsIn(given)...), effects.Anything.All()...)}, false, certain)
+}
+
+// pathsIn returns the arguments by which modules usually name what they work on, if they are absolute paths.
+func pathsIn(given *jinja.Dict) (paths []string) {
+	for _, name := range []string{"path", "dest", "name"} {
+		v, _ := given.Lookup(name)
+		if text, ok := v.(string); ok && path.IsAbs(text) {
+			paths = append(paths, text)
+		}
+	}
+	return paths
+}
+
+// supposeTask hands the engine a task of the call, on the control node if local is set.
+func (c *call) supposeTask(t tasks.Task, local, certain bool) (opaque bool) {
+	guess := *c
+	guess.view = c.quietView()
+	k := keywords{view: guess.view}
+	s := &program.Step{ID: c.id, Title: c.title(), Task: t, Harmless: isFalse(c.task.ChangedWhen), DryRun: k.bool(c.scope.keywords.CheckMode, false)}
+	switch l, err := guess.connection(); {
+	case local:
+		s.On = &c.run.options.Localhost
+	case err != nil && c.scope.keywords.DelegateTo != nil: // it is not known where
+		s.Task = program.Declaration{Alters: effects.Path.All()}
+	case err == nil && (l.Host.Name != c.host || l.Host.Connection.Kind == inventory.Local):
+		s.On = &l.Host
+	}
+	return c.driver.Suppose(s, certain)
+}
+
+// sketchArguments returns the arguments with wildcards, and those that need none.
+func (c *call) sketchArguments(m module.Module) (all, known *jinja.Dict) {
+	all, known = &jinja.Dict{}, &jinja.Dict{}
+	for _, args := range slices.Concat(c.defaults(&keywords{view: c.view}, m), c.task.Args) {
+		if args.Kind != value.Mapping {
+			(&keywords{view: c.view}).merge(known, args, nil)
+		}
+		for _, e := range args.Pairs {
+			k := keywords{view: c.view}
+			k.merge(known, value.Node{Kind: value.Mapping, Place: args.Place, Pairs: []value.Entry{e}}, nil)
+			if all.Delete(e.Key); k.err != nil {
+				all.Set(e.Key, sketch(c.view, e.Value))
+			}
+		}
+	}
+	return withLocals(all, known), known
+}
+
+var substitution = lazyregexp.New(`(?s)\{\{.*?\}\}`)
+
+// sketch evaluates as much of a value as is known.
+func sketch(view *vars.View, n value.Node) any {
+	if v, err := view.Value(n); err == nil {
+		return v
+	}
+	if n.Kind == value.List {
+		items := make([]any, len(n.Items))
+		for i, item := range n.Items {
+			items[i] = sketch(view, item)
+		}
+		return items
+	}
+	text, _, statement := strings.Cut(n.Text, "{%")
+	text = substitution().ReplaceAllStringFunc(text, func(part string) string {
+		known, err := view.Text(value.Node{Place: n.Place, Kind: value.Text, Text: part})
+		if err != nil {
+			return effects.Wildcard
+		}
+		return known
+	})
+	if statement || text == "" {
+		text += effects.Wildcard
+	}
+	return text
+}
+
+type supposedStep struct {
+	task  tasks.Task
+	local bool
+}
+
+// collect returns the tasks that a module asks for if each of them is planned.
+func (c *call) collect(m module.Module, args *module.Args) (steps []supposedStep) {
+	h := &collector{host: &host{call: c, args: args}}
+	defer func() {
+		_ = recover() // a module need not cope with outcomes that say nothing
+		steps = h.steps
+	}()
+	_, _ = m.Run(&module.Call{Host: h, Args: args})
+	return nil
+}
+
+// collector is a [module.Host] that does nothing.
+type collector struct {
+	*host
+	steps []supposedStep
+	calls int
+}
+
+// maxCalls ends a module that polls.
+const maxCalls = 32
+
+var errCollected = errors.New("the tasks of the call are known")
+
+func (h *collector) add(ts []tasks.Task, local bool) (module.Outcome, error) {
+	if h.calls++; h.calls > maxCalls || h.args.Err() != nil {
+		return module.Outcome{}, errCollected
+	}
+	for _, t := range ts {
+		h.steps = append(h.steps, supposedStep{t, local})
+	}
+	return module.Outcome{Changed: true, Planned: true}, nil
+}
+
+func (h *collector) Do(ts ...tasks.Task) (module.Outcome, error)      { return h.add(ts, false) }
+func (h *collector) DoLocal(ts ...tasks.Task) (module.Outcome, error) { return h.add(ts, true) }
+func (*collector) Reconnect(time.Duration) error                      { return errCollected }
+func (*collector) Sleep(time.Duration) error                          { return errCollected }
+func (*collector) Warn(string)                                        {}
+
+func (h *collector) Render(path string, options map[string]any) (string, error) {
+	text, _ := h.call.view.Render(path, options)
+	return cmp.Or(text, effects.Wildcard), nil
+}

@@ -1,0 +1,61 @@
+package commands
+
+import (
+	"path"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/footprint"
+)
+
+// declared is what a process is known to touch. It is no part of a saved plan.
+type declared struct {
+	Line             string // the command as a shell script
+	Creates, Removes string // patterns
+}
+
+// Effects implements [tasks.Declarer]. Only its guard decides whether a command runs, but all that
+// it reads decides its output.
+func (p process) Effects(got string) effect.Effects {
+	script := footprint.In(p.Directory, p.Declared.Line)
+	found, _, _ := strings.Cut(got, "\n")
+	var e effect.Effects
+	for _, pattern := range []string{p.Declared.Creates, p.Declared.Removes} {
+		if pattern == "" {
+			continue
+		}
+		guarded := p.guarded(pattern)
+		if e.Reads = append(e.Reads, guarded); guarded.Kind == effect.Path {
+			e.Alters = append(e.Alters, effect.Mentioned.Of(guarded.Name)...)
+		}
+	}
+	if p.Declared.Creates != "" && found == due {
+		e.Reads = append(e.Reads, effect.Installation.All()...)
+	}
+	if !p.ReadOnly {
+		e.Alters = append(e.Alters, script.Alters...)
+		return e
+	}
+	if e.Alters = nil; found == due {
+		e.Reads = append(e.Reads, script.Reads...)
+	}
+	if found == due && !strings.HasSuffix(got, "\n0") { // what it lacks may yet be created
+		e.Reads = append(e.Reads, effect.SideEffects.All()...)
+	}
+	return e
+}
+
+// guarded returns what a pattern of creates or removes depends on.
+func (p process) guarded(pattern string) effect.Resource {
+	if !strings.ContainsAny(pattern[:1], "/~$") {
+		pattern = path.Join(p.Directory, pattern)
+	}
+	at := strings.IndexAny(pattern, "*?[$")
+	switch {
+	case !path.IsAbs(pattern): // only the host knows where that is
+		return effect.Resource{Kind: effect.Anything}
+	case at >= 0:
+		return effect.Resource{Kind: effect.Tree, Name: path.Dir(pattern[:at])}
+	}
+	return effect.Resource{Kind: effect.Path, Name: pattern}
+}

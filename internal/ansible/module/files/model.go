@@ -1,0 +1,102 @@
+package files
+
+import (
+	"cmp"
+	"path"
+	"strconv"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/effect"
+)
+
+// The tasks that write a regular file are their own [effect.Model]. Each Apply follows the cases
+// of its Plan.
+
+// unlessPackaged adds that a package may bring a missing file, with content that is not known.
+func unlessPackaged(e effect.Effects, got string) effect.Effects {
+	if hostfile.Missing(got) {
+		e.Reads = append(e.Reads, effect.PackagedFiles.All()...)
+	}
+	return e
+}
+
+func (p put) Effects(got string) effect.Effects {
+	e := p.look().Effects(effect.Path, got, nil)
+	if p.remote() {
+		_, rest, _ := hostfile.Parse(got)
+		e.Reads = append(e.Reads, p.source().Resources(effect.Path, rest)...)
+	}
+	if p.Keep {
+		return unlessPackaged(effect.WithModel(e, p), got)
+	}
+	return effect.WithModel(e, p)
+}
+
+func (p put) Predict(got string, s effect.State) (string, error) {
+	dest, rest, err := p.look().Predict(got, s)
+	if err != nil || !p.remote() {
+		return dest + rest, err
+	}
+	source, err := p.source().PredictAll(rest, s)
+	return dest + source, err
+}
+
+func (p put) Apply(got string, s effect.State) error {
+	f, p, err := p.parse(got)
+	if err != nil {
+		return err
+	}
+	if f.Dangling {
+		f.Final = f.Status
+	}
+	if f.Final.Kind == hostfile.Regular && f.Sums["sha256"] == p.Body.SHA256 {
+		return p.Writer.Attributes.Change(s, f.Final, false)
+	}
+	if f.Final.Kind != hostfile.Regular {
+		p.Writer.Attributes.Mode = cmp.Or(p.Writer.Attributes.Mode, p.NewMode)
+	}
+	b := p.Body
+	c := effect.Content{Text: b.Text, HasText: b.HasText, Size: b.Size, SHA256: b.SHA256, SHA1: b.SHA1, MD5: b.MD5}
+	return p.Writer.apply(s, f, c)
+}
+
+// apply is the counterpart of [writer.plan].
+func (w writer) apply(s effect.State, f hostfile.File, c effect.Content) error {
+	old, a := f.Final, w.Attributes.OfNewFile()
+	if old.Kind == hostfile.Regular {
+		uid, gid := f.Heir()
+		a.Mode = w.Attributes.Mode.Apply(w.inheritedMode(f), false)
+		a.Owner, a.Group = cmp.Or(a.Owner, strconv.Itoa(uid)), cmp.Or(a.Group, strconv.Itoa(gid))
+	}
+	if w.Parents && !old.Exists() {
+		if err := w.Directories.MakeDirectory(s, path.Dir(old.At), w.Directories); err != nil {
+			return err
+		}
+	}
+	return s.Write(old.At, c, a)
+}
+
+func (r rewrite) Effects(got string) effect.Effects {
+	return unlessPackaged(r.look().Effects(effect.Path, got, r), got)
+}
+
+func (r rewrite) Predict(got string, s effect.State) (string, error) {
+	return r.look().PredictAll(got, s)
+}
+
+func (r rewrite) Apply(got string, s effect.State) error {
+	f, _, err := hostfile.Parse(got)
+	if err != nil || !f.Final.Exists() && r.Optional {
+		return err
+	}
+	e, err := r.edit(f)
+	switch {
+	case err != nil || !e.changed && !f.Final.Exists():
+		return err
+	case !e.changed:
+		return r.Writer.Attributes.Change(s, f.Final, false)
+	case r.ReplaceLink:
+		f.Final.At = f.At
+	}
+	return r.Writer.apply(s, f, effect.Text(e.data))
+}

@@ -1,0 +1,72 @@
+package files
+
+import (
+	"path"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// reading is a task that only prints something.
+type reading struct {
+	Name   string
+	Script sh.Script
+	Ask    tasks.Question
+
+	// Of is what it reads. It is empty if an earlier reading of the call has covered that.
+	Of []effect.Resource
+}
+
+func readingOf(name string, l hostfile.Look) reading {
+	return reading{Name: name, Script: l.Probe(), Ask: l.Question(l.Probe(), ""), Of: effect.Path.Of(l.Path.String())}
+}
+
+// listing returns a reading of a directory and all that is in it.
+func listing(name string, dir hostfile.Path, script sh.Script) reading {
+	return reading{Name: name, Script: script, Of: effect.Tree.Of(dir.String())}
+}
+
+func (r reading) String() string                  { return r.Name }
+func (r reading) Probe() sh.Script                { return r.Script }
+func (r reading) Question() tasks.Question        { return r.Ask }
+func (r reading) Sample() (before, after string)  { return "", "" }
+func (reading) Plan(string) (tasks.Change, error) { return tasks.Change{}, nil }
+
+// Effects says that no value is trusted after a command, and that more may turn up where little was found.
+func (r reading) Effects(got string) effect.Effects {
+	reads := slices.Clone(r.Of)
+	f, _, err := hostfile.Parse(got)
+	for i, of := range r.Of {
+		switch {
+		case path.IsAbs(of.Name):
+		case err == nil:
+			reads[i].Name = f.At
+		default: // only the host knows where that is
+			reads[i] = effect.Resource{Kind: effect.Anything}
+		}
+		if of.Kind == effect.Tree {
+			reads = append(reads, effect.Installation.All()...)
+		}
+	}
+	if len(r.Of) > 0 && (got == "" || hostfile.Missing(got)) {
+		reads = append(reads, effect.SideEffects.All()...)
+	}
+	return effect.Effects{Reads: append(reads, effect.Command.All()...)}
+}
+
+// doer is Do or DoLocal.
+type doer func(...tasks.Task) (module.Outcome, error)
+
+// look returns what is at a path.
+func (do doer) look(l hostfile.Look) (hostfile.File, error) {
+	o, err := do(readingOf("read "+l.Path.String(), l))
+	if err != nil {
+		return hostfile.File{}, err
+	}
+	f, _, err := hostfile.Parse(o.After)
+	return f, err
+}

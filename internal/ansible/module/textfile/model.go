@@ -1,0 +1,41 @@
+package textfile
+
+import (
+	"cmp"
+	"path"
+	"strconv"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
+	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/effect"
+)
+
+// Effects implements [tasks.Declarer].
+func (e Edit) Effects(got string) effect.Effects { return e.look().Effects(effect.Path, got, e) }
+
+// Predict implements [effect.Model].
+func (e Edit) Predict(got string, s effect.State) (string, error) { return e.look().PredictAll(got, s) }
+
+// Apply implements [effect.Model].
+func (e Edit) Apply(got string, s effect.State) error {
+	f, _, err := hostfile.Parse(got)
+	if err != nil {
+		return err
+	}
+	old := f.Final
+	text, err := e.Editor.Edit(f.Text)
+	switch {
+	case err != nil || text == f.Text:
+		return err
+	case e.Prune && text == "":
+		return s.Remove(old.At)
+	case old.Exists():
+		kept := effect.Attributes{Mode: cmp.Or(old.Mode&0o777, 0o600), Owner: strconv.Itoa(old.UID), Group: strconv.Itoa(old.GID)}
+		return s.Write(old.At, effect.Text(text), kept)
+	}
+	var usual fileattr.Attributes
+	if err := usual.MakeDirectory(s, path.Dir(old.At), usual); err != nil {
+		return err
+	}
+	return s.Write(old.At, effect.Text(text), usual.OfNewFile())
+}

@@ -1,0 +1,207 @@
+// Package footprint finds the paths that a shell script names. Nothing can tell all that a script
+// does, but check mode should at least not trust a file that a planned command spells out.
+package footprint
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+)
+
+// Of is [In] for a script whose working directory is not known.
+func Of(script string) effect.Effects { return In("", script) }
+
+// In returns the effects of a script that starts in a directory.
+//
+// It always alters [effect.Anything]. It also alters the files that it redirects output to or passes
+// to a program such as rm, and as [effect.Mentioned] those that it passes to unknown programs.
+// It reads all that it names, and [effect.Anything] unless it runs only well-known tools.
+func In(dir, script string) effect.Effects {
+	f := finder{dir: dir}
+	f.script(script, maxNesting)
+	e := effect.Effects{Reads: append(f.reads, effect.Resource{Kind: effect.Command}, effect.Resource{Kind: effect.Installation})}
+	if e.Alters = append(f.alters, effect.Resource{Kind: effect.Anything}); f.opaque {
+		e.Reads = append(e.Reads, effect.Resource{Kind: effect.Anything})
+	}
+	return e
+}
+
+// maxNesting is how deep the scripts of sh -c are followed.
+const maxNesting = 3
+
+type finder struct {
+	dir           string
+	reads, alters []effect.Resource
+	opaque        bool
+}
+
+func (f *finder) script(text string, depth int) {
+	file, err := syntax.NewParser().Parse(strings.NewReader(text), "")
+	if err != nil || depth == 0 {
+		f.unknown(strings.Fields(text))
+		return
+	}
+	syntax.Walk(file, func(n syntax.Node) bool {
+		switch n := n.(type) {
+		case *syntax.CallExpr:
+			f.call(words(n.Args), depth)
+		case *syntax.Assign:
+			f.unknownIfPaths(words([]*syntax.Word{n.Value}))
+		case *syntax.WordIter:
+			f.unknownIfPaths(words(n.Items))
+		case *syntax.TestClause:
+			f.opaque = true
+		case *syntax.Redirect:
+			f.redirect(n)
+		}
+		return true
+	})
+}
+
+func (f *finder) redirect(r *syntax.Redirect) {
+	switch r.Op {
+	case syntax.RdrOut, syntax.AppOut, syntax.RdrClob, syntax.RdrAll, syntax.AppAll, syntax.RdrInOut:
+		f.write(effect.Path, words([]*syntax.Word{r.Word}))
+	case syntax.RdrIn:
+		f.read(words([]*syntax.Word{r.Word}))
+	}
+}
+
+func (f *finder) call(argv []string, depth int) {
+	if len(argv) == 0 {
+		return
+	}
+	program, args := path.Base(argv[0]), argv[1:]
+	operands := slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return strings.HasPrefix(arg, "-") })
+	has := func(prefixes ...string) bool {
+		return slices.ContainsFunc(args, func(arg string) bool {
+			return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(arg, prefix) })
+		})
+	}
+	switch program {
+	case "echo", "printf", "true", "false", ":", "set", "exit", "sleep", "date", "uname", "basename", "dirname", "tr":
+	case "cd":
+		f.dir = strings.Join(f.resolve(operands), effect.Wildcard)
+	case "id", "groups":
+		f.reads = slices.Concat(f.reads, effect.User.All(), effect.Group.All())
+	case "cat", "grep", "egrep", "fgrep", "head", "tail", "wc", "cut", "sort", "uniq", "test", "[", "ls", "stat", "readlink", "cmp", "diff",
+		"md5sum", "sha1sum", "sha256sum", "sha512sum", "awk":
+		f.read(operands)
+	case "find":
+		if has("-exec", "-delete", "-ok", "-fprint") {
+			f.unknown(args)
+		}
+		f.read(operands)
+	case "sed":
+		if has("-i", "--in-place") {
+			f.write(effect.Path, operands[min(1, len(operands)):])
+		}
+		f.read(operands)
+	case "cp", "install", "ln":
+		if f.read(operands); has("-t", "--target", "-d") || program == "ln" {
+			f.write(effect.Tree, operands)
+		} else {
+			f.write(effect.Tree, operands[max(len(operands)-1, 0):])
+		}
+	case "chmod", "chown", "chgrp":
+		if files := operands[max(0, min(1, len(operands)-1)):]; has("-R", "--recursive", "-hR") {
+			f.write(effect.Tree, files)
+		} else {
+			f.write(effect.Path, files)
+		}
+	case "mkdir", "touch", "tee", "truncate", "shred":
+		f.write(effect.Path, operands)
+	case "rm", "rmdir", "mv", "unlink":
+		f.write(effect.Tree, operands)
+	case "sh", "bash", "dash":
+		if i := slices.Index(args, "-c"); i >= 0 && i+1 < len(args) {
+			f.script(args[i+1], depth-1)
+			f.unknownIfPaths(args[i+2:])
+			return
+		}
+		fallthrough
+	default:
+		f.read(argv[:1])
+		f.unknown(args)
+	}
+}
+
+func (f *finder) read(names []string) {
+	for _, name := range f.resolve(names) {
+		if known, _, cut := strings.Cut(name, effect.Wildcard); cut {
+			name = path.Dir(known)
+		}
+		f.reads = append(f.reads, effect.Resource{Kind: effect.Tree, Name: name})
+	}
+	f.opaque = f.opaque || slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, effect.Wildcard) })
+}
+
+func (f *finder) write(kind effect.Kind, names []string) {
+	f.read(names)
+	f.alters = append(f.alters, kind.Of(f.resolve(names)...)...)
+}
+
+// unknown takes the arguments of a program that may do anything with the paths among them.
+func (f *finder) unknown(args []string) {
+	f.unknownIfPaths(args)
+	f.opaque = true
+}
+
+func (f *finder) unknownIfPaths(args []string) {
+	for _, arg := range args {
+		for word := range strings.FieldsFuncSeq(arg, func(r rune) bool { return strings.ContainsRune("=,;'\" \t\n", r) }) {
+			if path.IsAbs(word) && !strings.HasPrefix(word, "//") || strings.HasPrefix(word, "./") {
+				f.read([]string{word})
+				f.alters = append(f.alters, effect.Mentioned.Of(f.resolve([]string{word})...)...)
+			}
+		}
+	}
+}
+
+// resolve returns the names that lead to files, as absolute paths.
+func (f *finder) resolve(names []string) (paths []string) {
+	for _, name := range names {
+		if name != "" && !path.IsAbs(name) && !strings.HasPrefix(name, effect.Wildcard) && name[0] != '~' && path.IsAbs(f.dir) {
+			name = f.dir + "/" + name
+		}
+		if path.IsAbs(name) && !strings.HasPrefix(name, "/dev/") {
+			paths = append(paths, name)
+		}
+	}
+	return paths
+}
+
+// words returns the texts of words, with a wildcard for each part that the shell expands.
+func words(all []*syntax.Word) (texts []string) {
+	for _, w := range all {
+		if w != nil {
+			texts = append(texts, text(w.Parts, false))
+		}
+	}
+	return texts
+}
+
+func text(parts []syntax.WordPart, quoted bool) string {
+	var b strings.Builder
+	for _, part := range parts {
+		switch part := part.(type) {
+		case *syntax.SglQuoted:
+			b.WriteString(part.Value)
+		case *syntax.DblQuoted:
+			b.WriteString(text(part.Parts, true))
+		case *syntax.Lit:
+			if at := strings.IndexAny(part.Value, "*?[{"); at >= 0 && !quoted && part.Value != "[" {
+				b.WriteString(part.Value[:at] + effect.Wildcard)
+			} else {
+				b.WriteString(strings.ReplaceAll(part.Value, `\`, ""))
+			}
+		default:
+			b.WriteString(effect.Wildcard)
+		}
+	}
+	return b.String()
+}

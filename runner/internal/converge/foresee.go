@@ -1,0 +1,237 @@
+package converge
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/forecast"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// A probe cannot see the changes that a check has only planned. So each plan of a check is compared
+// with the forecast: it holds, or is made again from the predicted output, or the task waits.
+
+// waitError is why check mode cannot tell what a step will do.
+type waitError struct {
+	why, step string
+	now       error // what the step fails with at present; may be nil
+}
+
+func (e waitError) Error() string { return e.why + " " + e.step }
+func (e waitError) Unwrap() error { return e.now }
+
+func dependsOn(title string) error { return waitError{why: "it depends on the result of", step: title} }
+
+const (
+	overlaps   = "it depends on the earlier change of"
+	mayOverlap = "it may depend on the earlier change of"
+)
+
+// consult returns the item's plan in check mode, and reads what the forecast needs for that.
+func (it *item) consult(ctx context.Context) (p plan, err error) {
+	if !it.local() || it.host.forecast().Empty() {
+		return it.plan(), nil
+	}
+	err = it.online(ctx, func() { p = it.plan() })
+	return p, err
+}
+
+// consultAll prepares for [item.plan], which reads nothing.
+func (h *Host) consultAll(ctx context.Context, items []*item) error {
+	if !h.fleet.cfg.Check {
+		return nil
+	}
+	for _, it := range items {
+		if it.local() && it.seen != nil {
+			if _, err := it.consult(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// foresee returns what becomes of a plan once the planned changes are made.
+func (p plan) foresee() plan {
+	it, h := p.item, p.item.host
+	if !h.fleet.cfg.Check || h.forecast().Empty() && !h.pending {
+		p.predicted = true
+		return p
+	}
+	if it.marker() != nil { // see [markerForecast]
+		return p.excused()
+	}
+	view, got := it.view(), p.from
+	e := it.effects(got)
+	model, rest := effect.ModelOf(e)
+	var cause string
+	if model != nil && it.seen.Err == nil {
+		p, cause = p.predict(model, view)
+	}
+	if p.predicted {
+		_, rest = effect.ModelOf(it.effects(p.from))
+	} else {
+		rest = e
+	}
+	ifInstalled := func(r effect.Resource) bool { return r.Kind == effect.Installation }
+	cause = cmp.Or(cause, view.Cause(slices.DeleteFunc(slices.Clone(rest.Reads), ifInstalled)))
+	switch runs := p.err == nil && p.change.Always && model == nil && !it.step.Guarded; {
+	case runs || p.err != nil && !p.fixable() && (cause == "" || !fault.Is[*tasks.FinalError](p.err) || model == nil):
+		return p
+	case cause != "":
+		return plan{item: it, from: p.from, err: waitError{overlaps, cause, p.err}}
+	case p.err != nil:
+		return p.excused()
+	}
+	if cause = view.Cause(rest.Reads); cause != "" { // its result is the same, whichever of the two comes first
+		return plan{item: it, from: p.from, predicted: p.predicted, inSyncNow: p.change.Empty(), err: waitError{why: mayOverlap, step: cause}}
+	}
+	if why := p.whyTentative(e); why != nil {
+		p.err, p.inSyncNow = why, true
+	}
+	return p
+}
+
+// predict returns the plan that the task will make, or else the cause of what is not known.
+func (p plan) predict(model effect.Model, view *forecast.View) (_ plan, cause string) {
+	var output string
+	err := fault.Protect(func() (err error) {
+		output, err = model.Predict(p.from, view)
+		return err
+	})
+	if unknown, ok := errors.AsType[*forecast.UnknownError](err); ok {
+		return p, unknown.Cause
+	}
+	if err == nil && output != p.from {
+		p = p.item.planFrom(output)
+	}
+	p.predicted = err == nil
+	return p, ""
+}
+
+// whyTentative returns why a task that is in sync only because something is missing may not stay so, or nil.
+func (p plan) whyTentative(e effect.Effects) error {
+	it, h := p.item, p.item.host
+	switch {
+	case !p.change.Empty() || p.change.Tentative == "":
+	case it.changing != "" && h.pending:
+		return waitError{why: "it depends on output from", step: it.changing + ", which has pending changes"}
+	case h.forecast().MayCreate() != "":
+		return waitError{why: mayOverlap, step: h.forecast().MayCreate()}
+	case h.pending && has(e.Reads, effect.Undeclared):
+		return waitError{why: mayOverlap, step: h.lastChange()}
+	}
+	return nil
+}
+
+func has(resources []effect.Resource, kind effect.Kind) bool {
+	return slices.ContainsFunc(resources, func(r effect.Resource) bool { return r.Kind == kind })
+}
+
+// excused returns the plan as waiting if a planned change may fix its error. That error is not shown,
+// since its advice would be wrong.
+func (p plan) excused() plan {
+	it, h := p.item, p.item.host
+	if !h.fleet.cfg.Check || !p.fixable() || p.waiting() {
+		return p
+	}
+	var cause string
+	if !p.predicted && it.local() {
+		cause = it.view().CauseOnTheWay(it.effects(p.from).Reads)
+	}
+	if cause != "" {
+		p.err = waitError{overlaps, cause, p.err}
+		return p
+	}
+	switch cause = h.forecast().MayFix(); {
+	case cause != "":
+	case p.predicted && h.fleet.peers == nil: // all changes to what it reads are accounted for
+		cause = h.fleet.machines.sideEffects
+	case h.pending || !h.forecast().Empty():
+		cause = h.lastChange()
+	}
+	if cause != "" {
+		p.err = waitError{mayOverlap, cause, p.err}
+	}
+	return p
+}
+
+// waiting reports whether the plan's error is that check mode cannot tell what the task will do.
+func (p plan) waiting() bool {
+	return fault.Is[waitError](p.err) || p.item.host.pending && fault.Is[*fault.NotCreatedError](p.err)
+}
+
+// lastChange names the planned task that is most likely to matter to the host.
+func (h *Host) lastChange() string {
+	return cmp.Or(h.forecasts.last, h.fleet.machines.last, "another host")
+}
+
+// harmless reports whether the plan's work does not count as a change of the host.
+func (p plan) harmless() bool { return p.item.step.DryRun || p.item.step.Harmless }
+
+// opaque reports whether the plan runs a script whose effects cannot be known.
+func (p plan) opaque() bool {
+	return !p.harmless() && has(p.item.effects(p.from).Alters, effect.Anything)
+}
+
+// record adds the change of a task that is planned, or else waiting, to the forecast.
+func (p plan) record(ctx context.Context, planned bool) error {
+	it := p.item
+	if it.step.DryRun {
+		return nil
+	}
+	c := forecast.Change{
+		Effects: it.effects(p.from), Got: p.from, Harmless: it.step.Harmless, InSync: p.inSyncNow,
+		Predicted: p.predicted && it.changing == "" && (planned || errors.Unwrap(p.err) == nil),
+		Certain:   planned && !(program.IsUndecided(it.step) && p.opaque()),
+	}
+	if !planned && !c.InSync && it.seen != nil {
+		c.InSync = it.planTask().inSync()
+	}
+	return it.online(ctx, func() { it.addToForecast(it.view(), c) })
+}
+
+// suppose adds a task that may or may not run to the forecast, without contacting the host.
+func (it *item) suppose() { it.assume(false) }
+
+// assume is like suppose. Certain says that the task will change the host.
+func (it *item) assume(certain bool) {
+	got := ""
+	if it.seen != nil && it.seen.Err == nil && it.away == nil {
+		got = it.seen.Stdout
+	}
+	view := it.view()
+	if on := it.step.On; on != nil && it.owner == it.host {
+		view = it.host.viewOf(*on, it.step.Title)
+	}
+	it.addToForecast(view, forecast.Change{Effects: it.effects(got), Got: got, Certain: certain, Harmless: it.step.Harmless})
+}
+
+// addToForecast records a change, and tells the rest of the check that one is pending.
+func (it *item) addToForecast(view *forecast.View, c forecast.Change) {
+	h := it.host
+	if it.silent() || it.endsUpdate() { // hrun's own records
+		c.Effects = effect.Effects{}
+	}
+	var s forecast.Summary
+	_ = fault.Protect(func() error { s = view.Record(c); return nil }) // Plan has not panicked, so a model should not
+	it.exact = s.Exact
+	if len(c.Effects.Alters) > 0 {
+		h.noteChange(it.step.Title)
+	}
+	if s.Alters || len(it.notify) > 0 || it.marker() != nil {
+		it.pends = true
+		h.markPending()
+	}
+}
+
+// markPending says that the host has a change that is only planned.
+func (h *Host) markPending() {
+	h.pending = true
+	h.fleet.planned.Store(true)
+}

@@ -1,0 +1,185 @@
+package converge
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/forecast"
+	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// In check mode, each machine has a forecast. A host is mostly one machine, but a playbook may run
+// some of its tasks on the control node, and several hosts may be names of the same one.
+
+// machines is what the hosts of a check share.
+type machines struct {
+	mu     sync.Mutex
+	byName map[string]*forecast.Machine
+	dirty  []*Host // that have recorded a change since the last commit
+
+	// As of the last commit, each a title and a host:
+	last        string // the last planned change
+	sideEffects string // the last one that may create anything
+}
+
+// hostForecasts is a host's part of the forecasts.
+type hostForecasts struct {
+	byMachine map[string]*forecast.Forecast
+	disks     map[diskKey]*forecast.Disk
+	remote    string // its machine, unless it connects locally
+	last      string // the title of its last planned change
+	dirty     bool
+}
+
+type diskKey struct {
+	machine, login, become, user string
+	becomes                      bool
+}
+
+const controlNode = "control node"
+
+// machineOf names the machine that a host connects to.
+func machineOf(in inventory.Host) string {
+	c := in.Connection
+	if c.Kind == inventory.Local {
+		return controlNode
+	}
+	return fmt.Sprint(c.Kind, cmp.Or(c.Address, in.Name), c.Port, c.Via, c.Alias, c.HostKeyAlias, c.SSHOptions)
+}
+
+// machine names the machine that the host works on at present. It stays the same if a play moves the SSH port.
+func (h *Host) machine() string {
+	if h.inventory.Connection.Kind == inventory.Local {
+		return controlNode
+	}
+	if h.forecasts.remote == "" {
+		h.forecasts.remote = machineOf(h.inventory)
+	}
+	return h.forecasts.remote
+}
+
+// forecastOf returns what the host expects of a machine.
+func (h *Host) forecastOf(machine string) *forecast.Forecast {
+	f := h.forecasts.byMachine[machine]
+	if f == nil {
+		all := &h.fleet.machines
+		all.mu.Lock()
+		defer all.mu.Unlock()
+		if all.byName[machine] == nil {
+			set(&all.byName, machine, &forecast.Machine{})
+		}
+		f = forecast.New(all.byName[machine])
+		set(&h.forecasts.byMachine, machine, f)
+	}
+	return f
+}
+
+func (h *Host) forecast() *forecast.Forecast { return h.forecastOf(h.machine()) }
+
+// noteChange says that the host has added the change of a task to a forecast.
+func (h *Host) noteChange(title string) {
+	h.forecasts.last = title
+	if h.forecasts.dirty {
+		return
+	}
+	all := &h.fleet.machines
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	h.forecasts.dirty, all.dirty = true, append(all.dirty, h)
+}
+
+// commit lets the hosts see each other's planned changes. None may be at work.
+func (m *machines) commit() {
+	slices.SortFunc(m.dirty, func(a, b *Host) int { return cmp.Compare(a.Name, b.Name) })
+	for _, h := range m.dirty {
+		if cause := h.forecast().MayFix(); cause != "" {
+			m.sideEffects = cause + " on " + h.Name
+		}
+		m.last, h.forecasts.dirty = h.forecasts.last+" on "+h.Name, false
+		for _, f := range h.forecasts.byMachine {
+			f.Commit()
+		}
+	}
+	m.dirty = nil
+}
+
+func (it *item) diskKey() diskKey {
+	c := it.host.inventory.Connection
+	return diskKey{it.host.machine(), cmp.Or(c.Container.User, c.User), c.Become.User, it.step.User, c.Become.Enabled}
+}
+
+// disk returns the item's machine as its account sees it.
+func (it *item) disk() *forecast.Disk {
+	h, key := it.host, it.diskKey()
+	if h.forecasts.disks[key] == nil {
+		set(&h.forecasts.disks, key, &forecast.Disk{Expected: func() []effect.Resource { return h.expectedFiles(key.user) }})
+	}
+	return h.forecasts.disks[key]
+}
+
+// view returns the forecast for the item, which must not be delegated. Outside [item.online], it
+// has only those files of the host that were read before.
+func (it *item) view() *forecast.View { return it.host.forecast().For(it.step.Title, it.disk()) }
+
+// expectedFiles returns the resources of the tasks that have been probed since the last call.
+func (h *Host) expectedFiles(user string) (all []effect.Resource) {
+	for _, it := range h.items {
+		if it.expected || !it.local() || it.seen == nil || it.seen.Err != nil || it.step.User != user {
+			continue
+		}
+		it.expected = true
+		e := it.effects(it.seen.Stdout)
+		all = append(append(all, e.Reads...), e.Alters...)
+	}
+	return all
+}
+
+// effects returns what the item's task declares. One that panics may do anything.
+func (it *item) effects(got string) (e effect.Effects) {
+	if it.task == nil || fault.Protect(func() error { e, _ = effect.Of(it.task, got); return nil }) != nil {
+		return effect.Manages(effect.Undeclared.Of(it.step.Title))
+	}
+	return e
+}
+
+// online calls work, during which the item's view may read the host.
+func (it *item) online(ctx context.Context, work func()) (err error) {
+	h, disk := it.host, it.disk()
+	disk.Run = func(script sh.Script) (string, bool) {
+		if err != nil {
+			return "", false
+		}
+		var results []session.Result
+		results, err = h.run(ctx, session.Script{Purpose: session.Preview, Body: script, User: it.step.User, Timeout: it.timeout()})
+		if err == nil && results[0].TimedOut() {
+			h.session.Recover()
+			err = errNewShell
+		}
+		if err != nil {
+			return "", false
+		}
+		return results[0].Stdout, results[0].Err == nil
+	}
+	defer func() { disk.Run = nil }()
+	work()
+	if err != nil && err != errNewShell { // what was not read may be read after all
+		delete(h.forecasts.disks, it.diskKey())
+	}
+	return err
+}
+
+// viewOf returns the forecast of a machine that the host has no shell on.
+func (h *Host) viewOf(other inventory.Host, title string) *forecast.View {
+	machine, disk := machineOf(other), &forecast.Disk{}
+	if machine == controlNode {
+		disk = forecast.ControlNode()
+	}
+	return h.forecastOf(machine).For(title, disk)
+}

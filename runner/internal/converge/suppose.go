@@ -1,0 +1,49 @@
+package converge
+
+import (
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+)
+
+// The calls by which a flow adds to the forecast, and asks it.
+
+func (d *driver) Suppose(s *program.Step, certain bool) (opaque bool) {
+	h, it := d.host, d.flow.child(s)
+	if s.DryRun {
+		return false
+	}
+	record := func() { it.assume(certain) }
+	if !h.seen.primed || s.On != nil || h.recovered() && len(h.mirror.past.Calls) > 0 {
+		record()
+	} else if err := it.online(d.ctx, record); fault.Is[*fault.HostError](err) {
+		h.session.Recover() // the next step connects again
+	}
+	return plan{item: it}.opaque()
+}
+
+func (d *driver) Earlier() string { return d.host.lastChange() }
+
+func (d *driver) AlteredLocally(r effect.Resource) (cause string) {
+	h := d.host
+	if !d.Check() || h.forecastOf(controlNode).Empty() {
+		return ""
+	}
+	local := inventory.Host{Connection: inventory.Connection{Kind: inventory.Local}}
+	return h.viewOf(local, "").Cause([]effect.Resource{r})
+}
+
+// AlteredLocally keeps its answers for a takeover, which has only a rough forecast.
+func (r recorder) AlteredLocally(resource effect.Resource) (cause string) {
+	if !r.Check() {
+		return ""
+	}
+	answer, _, _ := r.Record("altered "+string(resource.Kind)+" "+resource.Name, true, func() []byte {
+		if cause := r.driver.AlteredLocally(resource); cause != "" {
+			return []byte(cause)
+		}
+		return nil
+	})
+	return string(answer)
+}

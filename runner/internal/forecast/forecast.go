@@ -1,0 +1,121 @@
+// Package forecast keeps track, in check mode, of what the planned changes will do to a machine.
+//
+// A forecast is a layer of changes over the machine as it is, which is read on demand (disk.go).
+// A change whose result is known puts that into the layer (state.go). Any other change marks what
+// it alters as unknown (doubt.go). A [View] looks at both for one task, and resolves paths as the
+// kernel will (walk.go).
+//
+// Several hosts may be one machine. Each has a layer of its own while it works, and they see each
+// other's changes only after [Forecast.Commit]. So a check does not depend on which host is faster.
+package forecast
+
+import (
+	"maps"
+	"strings"
+	"sync/atomic"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+)
+
+// Machine holds the changes that its hosts have committed. The zero value has none.
+type Machine struct {
+	shared layer
+	serial atomic.Int64 // for made-up inodes and account numbers
+}
+
+// Forecast is what one host expects of a machine. It is not safe for concurrent use.
+type Forecast struct {
+	machine *Machine
+	own     layer
+	titles  map[string]string // the causes of [effect.Undeclared] resources, which mean nothing to other hosts
+}
+
+// New returns a forecast without changes of its own.
+func New(m *Machine) *Forecast { return &Forecast{machine: m} }
+
+// Empty reports whether no change is planned.
+func (f *Forecast) Empty() bool {
+	return f.own.empty() && f.machine.shared.empty() && len(f.titles) == 0
+}
+
+// Commit shares the host's changes with the machine's other hosts. None of them may be at work.
+func (f *Forecast) Commit() {
+	shared := &f.machine.shared
+	for path, e := range f.own.entries {
+		if e.cleared {
+			shared.clear(path)
+		}
+	}
+	merge(&shared.entries, f.own.entries)
+	merge(&shared.nodes, f.own.nodes)
+	merge(&shared.marks, f.own.marks)
+	merge(&shared.kinds, f.own.kinds)
+	f.own = layer{}
+}
+
+// layer is a set of changes.
+type layer struct {
+	entries map[string]entry         // by path, without links above it
+	nodes   map[string]node          // by the key of an entry
+	marks   map[effect.Resource]mark // all but files
+	kinds   map[effect.Kind]string   // the cause of the last mark of each kind
+}
+
+// entry is a name in a directory that a change creates, replaces or removes.
+type entry struct {
+	cause   string // the title of the task
+	key     string // of its node; empty if it is absent
+	cleared bool   // what was below it is gone
+
+	unknown bool     // it may be anything; key is what it was before
+	targets []string // where it may lead, if it is an unknown link
+}
+
+// node is a file, which may have several names.
+type node struct {
+	effect.File
+	content *effect.Content // nil if it is still that of the file on disk, at Path
+	cause   string          // empty if it is as on disk
+	unknown bool            // its attributes and content; a directory can still be entered
+}
+
+// mark is a resource that a change alters.
+type mark struct {
+	cause string
+	value string
+	known bool
+	id    int // of an account that is created
+}
+
+func (l *layer) empty() bool { return len(l.entries)+len(l.nodes)+len(l.marks) == 0 }
+
+// clear drops what the layer has below a directory.
+func (l *layer) clear(dir string) {
+	maps.DeleteFunc(l.entries, func(path string, _ entry) bool { return inside(path, dir) })
+}
+
+// inside reports whether a clean path is below a directory.
+func inside(path, dir string) bool {
+	rest, ok := strings.CutPrefix(path, dir)
+	return ok && rest != "" && (dir == "/" || rest[0] == '/')
+}
+
+func put[K comparable, V any](m *map[K]V, key K, value V) {
+	if *m == nil {
+		*m = map[K]V{}
+	}
+	(*m)[key] = value
+}
+
+func merge[K comparable, V any](into *map[K]V, from map[K]V) {
+	for key, value := range from {
+		put(into, key, value)
+	}
+}
+
+// UnknownError says that an answer depends on a change whose result is not known.
+type UnknownError struct {
+	Cause string // the title of that task
+}
+
+func (e *UnknownError) Error() string { return "it depends on the earlier change of " + e.Cause }
