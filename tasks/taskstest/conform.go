@@ -77,8 +77,8 @@ func Files(bodies map[string]string) func(testing.TB, string) {
 // Conform checks the runner's assumptions for every case on every supported
 // shell. Scripts must be POSIX shell. The probe must exit 0 and print the same
 // bytes each time, even on a read-only host. Probes and previews must not
-// change the host. Plan must be pure and not panic on garbage. Every step must
-// have an apply script and an Op that fits its values. Nothing may differ after
+// change the host. Plan and Effects must be pure and not panic on garbage. Every
+// step must have an apply script and an Op that fits its values. Nothing may differ after
 // apply, unless the change always runs. Secrets must not appear in output or
 // process arguments. If the task has a [tasks.Question], its answer must match
 // the probe before and after apply.

@@ -128,3 +128,20 @@ func TestConformStandIns(t *testing.T) {
 		Commands: map[string]string{"toyctl": `case $1 in show) ` + good + ` ;; make) ` + create + ` ;; esac`},
 	})
 }
+
+// fickle declares another resource each time.
+type fickle struct {
+	toy
+	calls *atomic.Int64
+}
+
+func (f fickle) Effects(string) tasks.Effects {
+	return tasks.Effects{Reads: tasks.User.Of(fmt.Sprint(f.calls.Add(1)))}
+}
+
+func TestEffectsMustBePure(t *testing.T) {
+	task := fickle{toy{probe: good, do: create}, new(atomic.Int64)}
+	if said := faults(t, Case{Task: func(string) tasks.Task { return task }}); !strings.Contains(said, "Effects is not pure") {
+		t.Errorf("Conform says %q", said)
+	}
+}

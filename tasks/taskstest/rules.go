@@ -46,8 +46,22 @@ func planned(t testing.TB, task tasks.Task, got string) (tasks.Change, error) {
 	}
 	for _, nonsense := range []string{"", "\n", " ", "nonsense", "a b c d\ne", got[:len(got)/2], got + got} {
 		_, _ = task.Plan(nonsense)
+		declared(t, task, nonsense)
 	}
+	declared(t, task, got)
 	return change, err
+}
+
+// declared checks that Effects, if the task has it, is deterministic and does not panic.
+func declared(t testing.TB, task tasks.Task, got string) {
+	t.Helper()
+	d, ok := task.(tasks.Declarer)
+	if !ok {
+		return
+	}
+	if e, again := d.Effects(got), d.Effects(got); !slices.Equal(e.Reads, again.Reads) || !slices.Equal(e.Alters, again.Alters) {
+		t.Errorf("Effects is not pure: it reads %v and alters %v, then %v and %v", e.Reads, e.Alters, again.Reads, again.Alters)
+	}
 }
 
 // described checks a step's Op and Summary.
