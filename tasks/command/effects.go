@@ -1,17 +1,28 @@
 package command
 
 import (
-	"slices"
+	"cmp"
 
+	"github.com/hrun-dev/hrun/internal/footprint"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Effects implements [tasks.Declarer]. The script may alter anything.
+// Effects implements [tasks.Declarer]. The script may alter anything, and certainly the paths
+// that it names.
 func (c Command) Effects(string) tasks.Effects {
-	return tasks.Effects{Reads: tasks.Path.Of(c.path()), Alters: slices.Concat(tasks.Anything.All(), tasks.Tree.Of(c.path()))}
+	e := tasks.Effects{Reads: tasks.Path.Of(c.path()), Alters: append(c.footprint(c.Script).Alters, tasks.Tree.Of(c.path())...)}
+	if c.Unless != "" {
+		e.Reads = c.footprint(c.Unless).Reads
+	}
+	return e
 }
 
-// Effects implements [tasks.Declarer]. The script may alter anything.
+func (c Command) footprint(script sh.Script) tasks.Effects {
+	return footprint.In(cmp.Or(c.Directory, "/"), string(script))
+}
+
+// Effects implements [tasks.Declarer], as for a [Command].
 func (r Run) Effects(got string) tasks.Effects { return r.command().Effects(got) }
 
 // Effects implements [tasks.Declarer]. The script may read anything.
