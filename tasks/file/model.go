@@ -51,35 +51,19 @@ func attributes(mode uint32, owner string) effect.Attributes {
 	return effect.Attributes{Mode: mode, Owner: user, Group: group}
 }
 
-// inheriting returns the attributes of something new in the place of f. Without an owner, it has
-// that of the file that it replaces, or the group of a set-group-ID directory.
-func inheriting(f effect.File, mode uint32, owner string, s effect.State) (effect.Attributes, error) {
+// write replaces f with a regular file. Without an owner, that keeps the old one.
+func write(f effect.File, c effect.Content, mode uint32, owner string, s effect.State) error {
 	switch {
-	case f.Orphan || f.Blocked:
-		return effect.Attributes{}, effect.ErrUnpredictable
-	case owner != "":
-		return attributes(mode, owner), nil
-	case f.Type == effect.Regular:
-		return effect.Attributes{Mode: mode, Owner: f.User, Group: f.Group}, nil
+	case f.Type == effect.Directory || f.Type == effect.Special || parentless(f):
+		return effect.ErrUnpredictable
+	case f.Type == effect.Regular && owner == "":
+		owner = f.User + ":" + f.Group
 	}
-	parent, err := s.Stat(path.Dir(f.Path))
-	if parent.Mode&setGID != 0 {
-		return effect.Attributes{Mode: mode, Group: parent.Group}, err
-	}
-	return effect.Attributes{Mode: mode}, err
+	return s.Write(f.Path, c, attributes(mode, owner))
 }
 
-// write replaces f with a regular file.
-func write(f effect.File, c effect.Content, mode uint32, owner string, s effect.State) error {
-	if f.Type == effect.Directory || f.Type == effect.Special {
-		return effect.ErrUnpredictable
-	}
-	a, err := inheriting(f, mode, owner, s)
-	if err != nil {
-		return err
-	}
-	return s.Write(f.Path, c, a)
-}
+// parentless reports whether nothing can be created in the place of f.
+func parentless(f effect.File) bool { return f.Orphan || f.Blocked }
 
 func (b body) change(f effect.File, s effect.State) error {
 	if f.Type == effect.Regular {
@@ -123,19 +107,14 @@ func (d Directory) change(f effect.File, s effect.State) error {
 	switch {
 	case f.Type == effect.Directory:
 		return s.Set(f.Path, attributes(mode, d.Owner))
-	case f.Type != effect.Absent:
+	case f.Type != effect.Absent || f.Blocked || f.Orphan && !d.Parents:
 		return effect.ErrUnpredictable
-	case f.Orphan && d.Parents:
+	case f.Orphan:
 		if err := makeParent(path.Dir(d.Path), s); err != nil {
 			return err
 		}
-		f.Orphan = false
 	}
-	a, err := inheriting(f, mode, d.Owner, s)
-	if err != nil {
-		return err
-	}
-	return s.Mkdir(f.Path, a)
+	return s.Mkdir(f.Path, attributes(mode, d.Owner))
 }
 
 // makeParent does what mkdir -p does to a missing directory.
@@ -150,16 +129,12 @@ func makeParent(dir string, s effect.State) error {
 		if err := makeParent(path.Dir(dir), s); err != nil {
 			return err
 		}
-		f.Orphan = false
 	}
-	a, err := inheriting(f, 0o755, "", s)
+	above, err := s.Stat(path.Dir(dir))
 	if err != nil {
 		return err
 	}
-	if a.Group != "" {
-		a.Mode |= setGID
-	}
-	return s.Mkdir(f.Path, a)
+	return s.Mkdir(f.Path, effect.Attributes{Mode: 0o755 | above.Mode&setGID})
 }
 
 func (a Absent) change(f effect.File, s effect.State) error {
@@ -173,16 +148,10 @@ func (l Link) change(f effect.File, s effect.State) error {
 	switch {
 	case f.Type == effect.Link && f.Target == l.Target:
 		return nil
-	case f.Type == effect.Regular && l.Force:
-		f.Type = effect.Absent // the link inherits nothing
-	case f.Type != effect.Link && f.Type != effect.Absent:
-		return effect.ErrUnpredictable
+	case f.Type == effect.Link, f.Type == effect.Absent && !parentless(f), f.Type == effect.Regular && l.Force:
+		return s.Symlink(f.Path, l.Target, effect.Attributes{})
 	}
-	a, err := inheriting(f, 0, "", s)
-	if err != nil {
-		return err
-	}
-	return s.Symlink(f.Path, l.Target, a)
+	return effect.ErrUnpredictable
 }
 
 func (a Attributes) change(f effect.File, s effect.State) error {

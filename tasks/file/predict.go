@@ -3,6 +3,7 @@ package file
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -134,11 +135,20 @@ func (v view) target(got string, s effect.State) (effect.File, error) {
 
 // stateOf returns what [parse] makes of a file or directory.
 func stateOf(f effect.File) state {
-	s := state{kind: "file", mode: fmt.Sprintf("%o", f.Mode), ids: fmt.Sprintf("%d:%d", f.UID, f.GID), owner: f.User + ":" + f.Group}
+	s := state{kind: "file", mode: fmt.Sprintf("%o", f.Mode), ids: fmt.Sprintf("%d:%d", f.UID, f.GID)}
+	s.owner = statName(f.User, f.UID) + ":" + statName(f.Group, f.GID)
 	if f.Type == effect.Directory {
 		s.kind = "directory"
 	}
 	return s
+}
+
+// statName returns the name of an account as stat(1) prints it.
+func statName(name string, id int) string {
+	if name == strconv.Itoa(id) {
+		return "UNKNOWN"
+	}
+	return name
 }
 
 // printBody returns what [body.probe] prints about a file's content.
