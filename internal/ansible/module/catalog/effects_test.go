@@ -1,0 +1,93 @@
+package catalog
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// undeclared lists the modules whose outcome may depend on other hosts, so that they have to wait
+// for a change on any.
+var undeclared = []string{"uri", "wait_for"}
+
+// TestEveryTaskDeclaresItsEffects calls each module with a fixed series of arbitrary arguments.
+func TestEveryTaskDeclaresItsEffects(t *testing.T) {
+	for _, m := range Modules() {
+		if slices.Contains(undeclared, m.Names[0]) {
+			continue
+		}
+		random, complete := rand.New(rand.NewPCG(1, 2)), map[string]bool{}
+		for range 3000 {
+			args, err := m.Bind(arbitrary(m, random))
+			if err != nil {
+				continue
+			}
+			_, _ = m.Run(&module.Call{Host: auditor{args: args, complete: complete}, Args: args})
+		}
+		for name, ok := range complete {
+			if !ok {
+				t.Errorf("%s uses the task %s, which declares nothing", m.Names[0], name)
+			}
+		}
+		if len(complete) == 0 && m.Names[0] != "wait_for_connection" { // which has no task
+			t.Errorf("the arguments never lead %s to a task", m.Names[0])
+		}
+	}
+}
+
+// arbitrary returns arguments that are often valid.
+func arbitrary(m module.Module, random *rand.Rand) *jinja.Dict {
+	choices := map[string][]any{
+		"state": {"present", "absent", "directory", "touch", "link", "latest", "started", "enabled", "reset", "mounted", "disabled"},
+		"repo":  {"deb http://a b c"}, "selection": {"hold"}, "use": {"apt", "dnf"}, "url": {"http://a"},
+		"key": {"a ssh-ed25519 AAAA"}, "limit_type": {"soft"}, "limit_item": {"core"}, "type": {"auth"}, "control": {"required"},
+	}
+	given, share := &jinja.Dict{}, random.Float64()
+	for _, p := range m.Params {
+		name := strings.Fields(p)[0]
+		values, ok := choices[name]
+		if !ok {
+			values = []any{true, false, "1", "1", "/a", "a"}
+		}
+		if name != module.Background && random.Float64() < share {
+			given.Set(name, values[random.IntN(len(values))])
+		}
+	}
+	return given
+}
+
+// auditor is a host that notes, by their types, whether all tasks declare their effects.
+type auditor struct {
+	offline
+	args     *module.Args
+	complete map[string]bool
+}
+
+func (a auditor) DoLocal(all ...tasks.Task) (module.Outcome, error) { return a.Do(all...) }
+
+func (a auditor) Do(all ...tasks.Task) (module.Outcome, error) {
+	for _, task := range all {
+		if v, ok := task.(interface{ Validate() error }); a.args.Err() != nil || ok && v.Validate() != nil {
+			break
+		}
+		outputs := []string{""}
+		if s, ok := task.(tasks.Sampler); ok {
+			before, after := s.Sample()
+			outputs = append(outputs, before, after)
+		}
+		for _, got := range outputs {
+			_, ok := effect.Of(task, got)
+			name := fmt.Sprintf("%T", task)
+			earlier, seen := a.complete[name]
+			a.complete[name] = ok && (earlier || !seen)
+		}
+	}
+	return module.Outcome{}, errOffline
+}
