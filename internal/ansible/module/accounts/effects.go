@@ -45,6 +45,11 @@ func (a account) keyFiles(now state) []effect.Resource {
 	return effect.Path.Of(file, file+".pub")
 }
 
+// needsHome reports whether the plan depends on the home's existence.
+func (a account) needsHome(now state) bool {
+	return now.exists && (a.Home.Create || a.Home.Move || a.Key.File != "")
+}
+
 // ownGroup reports whether useradd(8) adds a group of the user's name.
 func (a account) ownGroup(now state) bool {
 	_, taken := now.group(a.Name)
@@ -59,7 +64,7 @@ func (a account) Effects(got string) effect.Effects {
 	if a.ownGroup(now) {
 		e.Reads, e.Alters = append(e.Reads, effect.Group.Of(a.Name)...), append(e.Alters, effect.Group.Of(a.Name)...)
 	}
-	if now.exists && (a.Home.Create || a.Home.Move) {
+	if a.needsHome(now) {
 		e.Reads = append(e.Reads, effect.Path.Of(home)...)
 	}
 	e = effect.WithModel(e, a)
@@ -152,7 +157,7 @@ func withMemberships(got string, groups []string) string {
 // sameHome fails if a planned change creates or removes the home of a user that exists.
 func (a account) sameHome(now state, s effect.State) error {
 	home := a.directory(now)
-	if !now.exists || !a.Home.Create && !a.Home.Move || !path.IsAbs(home) {
+	if !a.needsHome(now) || !path.IsAbs(home) {
 		return nil
 	}
 	if altered, err := s.Alters(effect.Resource{Kind: effect.Path, Name: home}); err == nil && !altered {

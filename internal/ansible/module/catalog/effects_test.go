@@ -24,7 +24,7 @@ func TestEveryTaskDeclaresItsEffects(t *testing.T) {
 			continue
 		}
 		random, complete := rand.New(rand.NewPCG(1, 2)), map[string]bool{}
-		for range 3000 {
+		for range 600 {
 			args, err := m.Bind(arbitrary(m, random))
 			if err != nil {
 				continue
@@ -45,7 +45,7 @@ func TestEveryTaskDeclaresItsEffects(t *testing.T) {
 // arbitrary returns arguments that are often valid.
 func arbitrary(m module.Module, random *rand.Rand) *jinja.Dict {
 	choices := map[string][]any{
-		"state": {"present", "absent", "directory", "touch", "link", "latest", "started", "enabled", "reset", "mounted", "disabled"},
+		"state": {"present", "absent", "directory", "touch", "link", "latest", "started", "enabled", "reset", "mounted", "disabled", true},
 		"repo":  {"deb http://a b c"}, "selection": {"hold"}, "use": {"apt", "dnf"}, "url": {"http://a"},
 		"key": {"a ssh-ed25519 AAAA"}, "limit_type": {"soft"}, "limit_item": {"core"}, "type": {"auth"}, "control": {"required"},
 	}

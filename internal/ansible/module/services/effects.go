@@ -54,6 +54,9 @@ const forecastMark = "forecast=yes\n"
 // Predict appends the properties that earlier tasks change. The later of two lines counts.
 func (s service) Predict(got string, state effect.State) (string, error) {
 	p := values(got)
+	if p["LoadState"] == "not-found" { // a generator may make the unit from any file
+		return "", effect.ErrUnpredictable
+	}
 	for _, file := range s.definitions() {
 		if altered, err := state.Alters(effect.Resource{Kind: effect.Path, Name: file}); err == nil && !altered {
 			continue

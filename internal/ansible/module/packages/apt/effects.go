@@ -50,7 +50,7 @@ func (s selection) Effects(got string) effect.Effects {
 	if c, _ := s.Plan(got); s.State == absent || !c.Empty() && c.Steps[0].Field != marked {
 		e.Reads = append(e.Reads, effect.Installation.All()...)
 	}
-	return e
+	return installer.Conditional(e)
 }
 
 func (a archives) Effects(got string) effect.Effects {
@@ -64,7 +64,7 @@ func (a archives) Effects(got string) effect.Effects {
 		}
 	}
 	e.Reads = append(e.Reads, installer.Files(a.Sources...)...)
-	return e
+	return installer.Conditional(e)
 }
 
 func (s simulated) Effects(got string) effect.Effects {
@@ -80,7 +80,7 @@ func (s simulated) Effects(got string) effect.Effects {
 			e.Alters = append(e.Alters, effect.Package.Of(spec{Name: m[2]}.bare())...)
 		}
 	}
-	return e
+	return installer.Conditional(e)
 }
 
 func (m mark) Effects(string) effect.Effects {

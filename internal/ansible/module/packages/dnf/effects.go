@@ -43,7 +43,7 @@ func (t transaction) Effects(got string) (e effect.Effects) {
 	case t.State == latest:
 		e.Reads = slices.Concat(e.Reads, effect.PackageLists.All(), effect.Tree.Of("/etc/yum.repos.d"))
 	}
-	return e
+	return installer.Conditional(e)
 }
 
 func (k signingKey) Effects(got string) effect.Effects {

@@ -25,3 +25,14 @@ func Files(sources ...string) (all []effect.Resource) {
 	}
 	return all
 }
+
+// Conditional returns the effects of a task whose change is a [Difference]. Check mode plans other
+// work that always runs whatever it reads, but a transaction depends on what is installed by then.
+func Conditional(e effect.Effects) effect.Effects { return effect.WithModel(e, unpredictable{}) }
+
+type unpredictable struct{}
+
+func (unpredictable) Predict(string, effect.State) (string, error) {
+	return "", effect.ErrUnpredictable
+}
+func (unpredictable) Apply(string, effect.State) error { return effect.ErrUnpredictable }

@@ -14,7 +14,7 @@ const global effect.Kind = "global npm package"
 func (r request) Effects(string) effect.Effects {
 	if r.Path == "" {
 		own := []effect.Resource{{Kind: global, Name: r.Name}}
-		return effect.Effects{Reads: own, Alters: slices.Concat(own, effect.Installation.All())}
+		return installer.Conditional(effect.Effects{Reads: own, Alters: slices.Concat(own, effect.Installation.All())})
 	}
 	modules, manifest := path.Join(r.Path, "node_modules"), path.Join(r.Path, "package.json")
 	e := effect.Effects{
@@ -24,5 +24,5 @@ func (r request) Effects(string) effect.Effects {
 	if r.Name != "" {
 		e.Alters = append(e.Alters, effect.Path.Of(manifest)...)
 	}
-	return e
+	return installer.Conditional(e)
 }

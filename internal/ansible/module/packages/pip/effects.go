@@ -49,5 +49,8 @@ func (r request) Effects(got string) effect.Effects {
 	case installs: // the host's packages and pip's share their dependencies and directories
 		e.Reads, e.Alters = append(e.Reads, effect.Installation.All()...), append(e.Alters, effect.Installation.All()...)
 	}
-	return e
+	if !installs && !c.Empty() { // pip runs whatever the earlier tasks do
+		return e
+	}
+	return installer.Conditional(e)
 }
