@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -51,6 +52,7 @@ func newScratchSystem(t *testing.T) scratchSystem {
 	for name, text := range map[string]string{
 		"etc/login.defs": "USERGROUPS_ENAB yes\n", "etc/shadow": "root:*:1::::::\n", "home/.keep": "", "var/spool/cron/.keep": "",
 		"etc/systemd/system/web.service": "", "kernel/one": "0\n", "kernel/two": "0\n",
+		"var/cache/debconf/config.dat": "", "var/cache/debconf/templates.dat": "",
 		"etc/pam.d/login": "# PAM\nauth required pam_a.so\nauth required pam_b.so\n",
 	} {
 		debiantest.Write(t, s.host, name, text)
@@ -84,11 +86,7 @@ func (s scratchSystem) foresees(site playbook.Playbook, checked, applied string)
 	s.Helper()
 	made := s.saved(site)
 	s.expect(s.verdicts(), checked)
-	job, err := s.client().Prepare(s.Context(), site)
-	if err == nil {
-		_, err = job.ApplyPlan(s.Context(), made)
-	}
-	if err != nil {
+	if err := s.applyPlan(made, site); err != nil {
 		s.Fatalf("applying the plan: %v", err)
 	}
 	s.expect(s.verdicts(), applied)
@@ -185,6 +183,9 @@ func TestCheckOfPackages(t *testing.T) {
 	s := newScratchSystem(t)
 	debiantest.Publish(t, s.host,
 		debiantest.Package{Name: "lib", Version: "1"}, debiantest.Package{Name: "app", Version: "1", Control: "Depends: lib\n"})
+	if err := os.Chtimes(filepath.Join(s.host.Root, "var/lib/apt/lists"), time.Time{}, time.Unix(1, 0)); err != nil {
+		t.Fatal(err)
+	}
 	site := s.play(`
 tasks:
 - {name: update, apt: {update_cache: true, cache_valid_time: 3600}}

@@ -32,6 +32,9 @@ func (r request) Effects(got string) effect.Effects {
 		e.Reads, e.Alters = append(e.Reads, own...), append(e.Alters, own...)
 	}
 	c, err := r.Plan(got)
+	if r.onlyUpgrades(got, c) { // later versions hardly matter to other tasks, and usually there are none
+		return effect.Effects{}
+	}
 	installs := err != nil || !c.Empty() && c.Steps[0].Field == "packages"
 	if installs || r.State == "absent" {
 		e.Reads = append(e.Reads, dependencies.Of(place)...)
@@ -39,11 +42,10 @@ func (r request) Effects(got string) effect.Effects {
 	e.Reads = append(e.Reads, installer.Files(r.Environment.resolve(r.File, "/tmp"))...)
 	switch {
 	case venv != "":
-		// An upgrade in place leaves the virtualenv itself, which is all that this task reads of it.
 		e.Reads = append(e.Reads, effect.Path.Of(path.Join(venv, "bin/activate"))...)
 		if installs {
 			e.Alters = append(e.Alters, effect.Tree.Of(venv)...)
-		} else {
+		} else { // the virtualenv itself stays
 			e.Alters = append(e.Alters, effect.Tree.Of(path.Join(venv, "lib"))...)
 		}
 	case installs: // the host's packages and pip's share their dependencies and directories

@@ -63,6 +63,9 @@ func pip(c *module.Call) (module.Result, error) {
 	if o.Status > 0 {
 		result["msg"] = strings.TrimSpace(o.Stdout + "\n" + o.Stderr)
 	}
+	if err == nil && o.Planned && c.Expect == nil && r.onlyUpgrades(o.Before, o.Change) && r.upToDate(c) {
+		result["changed"] = false
+	}
 	if !installer.Ran(o, err) || strings.HasPrefix(o.Before, toCreate) {
 		return result, err
 	}
