@@ -215,10 +215,12 @@ func TestCheckPlansIndependentSources(t *testing.T) {
 tasks:
 - {name: a, apt_repository: {repo: "deb copy:/a ./", filename: a, update_cache: false}}
 - {name: b, apt_repository: {repo: "deb copy:/b ./", filename: b, update_cache: false}}
+- {name: c, yum_repository: {name: c, description: c, baseurl: "file:///c", reposdir: /opt, file: all, mode: "600"}}
+- {name: d, yum_repository: {name: d, description: d, baseurl: "file:///d", reposdir: /opt, file: all}}
 - {name: installed, apt: {name: base}}
 - {name: x, debconf: {name: base, question: base/x, vtype: string, value: a}}
 - {name: z, debconf: {name: base, question: base/z, vtype: string, value: a}}`),
-		"a=planned b=planned installed=ok x=planned z=planned")
+		"a=planned b=planned c=planned d=planned installed=ok x=planned z=planned")
 }
 
 func TestPlannedLocalFactsLeaveTheOthersKnown(t *testing.T) {

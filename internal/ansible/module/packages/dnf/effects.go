@@ -65,5 +65,10 @@ func (k signingKey) Effects(got string) effect.Effects {
 }
 
 func (r repoSection) Effects(string) effect.Effects {
-	return effect.Effects{Reads: effect.Path.Of(r.Path), Alters: append(effect.Path.Of(r.Path), effect.PackageLists.All()...)}
+	e := effect.Manages(effect.Path.Of(r.Path))
+	if r.Options != nil { // a removal may take the file along
+		e = r.text().Effects(r.edit)
+	}
+	e.Alters = append(e.Alters, effect.PackageLists.All()...)
+	return e
 }

@@ -119,22 +119,28 @@ func (r repoSection) Sample() (before, after string) {
 	return "absent\n", r.text().Prints(format([]section{{r.ID, r.Options}}))
 }
 
+// edit returns the new text of the file.
+func (r repoSection) edit(old string) (string, error) {
+	sections, err := parseSections(old)
+	i := slices.IndexFunc(sections, func(s section) bool { return s.id == r.ID })
+	switch {
+	case err != nil, i < 0 && r.Options == nil, i >= 0 && r.Options != nil && maps.Equal(sections[i].options, r.Options):
+		return old, err
+	case i >= 0:
+		sections = slices.Delete(sections, i, i+1)
+	}
+	if r.Options != nil {
+		sections = append(sections, section{r.ID, r.Options})
+	}
+	return format(sections), nil
+}
+
 func (r repoSection) Plan(got string) (tasks.Change, error) {
 	emptied := false
 	c, err := r.text().Plan(got, func(old string) (string, error) {
-		sections, err := parseSections(old)
-		i := slices.IndexFunc(sections, func(s section) bool { return s.id == r.ID })
-		switch {
-		case err != nil, i < 0 && r.Options == nil, i >= 0 && r.Options != nil && maps.Equal(sections[i].options, r.Options):
-			return old, err
-		case i >= 0:
-			sections = slices.Delete(sections, i, i+1)
-		}
-		if r.Options != nil {
-			sections = append(sections, section{r.ID, r.Options})
-		}
-		emptied = len(sections) == 0
-		return format(sections), nil
+		text, err := r.edit(old)
+		emptied = text == ""
+		return text, err
 	})
 	if emptied && !c.Empty() {
 		c.Steps = []tasks.Step{{Op: tasks.Remove, Field: "content", Was: c.Steps[0].Was, Want: "absent", Do: sh.Cmd("rm", "--", r.Path)}}
