@@ -52,6 +52,7 @@ func newScratchSystem(t *testing.T) scratchSystem {
 	for name, text := range map[string]string{
 		"etc/login.defs": "USERGROUPS_ENAB yes\n", "etc/shadow": "root:*:1::::::\n", "home/.keep": "", "var/spool/cron/.keep": "",
 		"etc/systemd/system/web.service": "", "kernel/one": "0\n", "kernel/two": "0\n",
+		"kernel/three": "0\n", "etc/sysctl.conf": "three=3\n",
 		"var/cache/debconf/config.dat": "", "var/cache/debconf/templates.dat": "",
 		"etc/pam.d/login": "# PAM\nauth required pam_a.so\nauth required pam_b.so\n",
 	} {
@@ -146,10 +147,11 @@ tasks:
 - {name: one, sysctl: {name: one, value: "1", sysctl_set: true}}
 - {name: two, sysctl: {name: two, value: "2"}}
 - {name: two again, sysctl: {name: two, value: "2"}}
+- {name: only in the file, sysctl: {name: three, value: "3"}}
 - {name: core, pam_limits: {domain: a, limit_type: soft, limit_item: core, value: "0", dest: /opt/limits}}
 - {name: nproc, pam_limits: {domain: a, limit_type: soft, limit_item: nproc, value: "9", dest: /opt/limits}}`)
 	s.exactly(site, "job a=planned job b=planned job a again=ok file a=planned file b=planned key a=planned key b=planned key a again=ok "+
-		"one=planned two=planned two again=ok core=planned nproc=planned")
+		"one=planned two=planned two again=ok only in the file=ok core=planned nproc=planned")
 	s.clean(site)
 }
 
@@ -174,9 +176,12 @@ tasks:
 - {name: status, debug: {var: both.status.ActiveState}}
 - {name: restart, systemd: {name: web, state: restarted}}
 - {name: add, copy: {dest: /etc/systemd/system/db.service, content: new}}
-- {name: new unit, systemd: {name: db, state: started}}`),
-		"edit=planned reload=ok enable=planned start=planned both=ok status=waiting restart=planned add=planned new unit=waiting",
-		"edit=changed reload=ok enable=changed start=changed both=ok status=ok restart=changed add=changed new unit=changed")
+- {name: new unit, systemd: {name: db, state: started, daemon_reload: true}, register: db}
+- {name: its result, debug: {var: db.changed}}`),
+		"edit=planned reload=ok enable=planned start=planned both=ok status=waiting restart=planned "+
+			"add=planned new unit=waiting its result=waiting",
+		"edit=changed reload=ok enable=changed start=changed both=ok status=ok restart=changed "+
+			"add=changed new unit=changed its result=ok")
 }
 
 func TestCheckOfPackages(t *testing.T) {

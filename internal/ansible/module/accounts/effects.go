@@ -56,13 +56,25 @@ func (a account) ownGroup(now state) bool {
 	return !now.exists && a.Group == "" && !taken
 }
 
+// groups returns those that the plan depends on.
+func (a account) groups(now state) []string {
+	all := slices.Clone(a.wanted())
+	if a.ownGroup(now) {
+		all = append(all, a.Name)
+	}
+	if a.SetGroups {
+		all = append(all, now.member...)
+	}
+	return all
+}
+
 func (a account) Effects(got string) effect.Effects {
 	now, _ := parse(got)
 	home, renumbers := a.directory(now), a.UID != "" && a.UID != now.uid
 	e := effect.Manages(effect.User.Of(a.Name))
-	e.Reads = append(e.Reads, effect.Group.Of(a.wanted()...)...)
+	e.Reads = append(e.Reads, effect.Group.Of(a.groups(now)...)...)
 	if a.ownGroup(now) {
-		e.Reads, e.Alters = append(e.Reads, effect.Group.Of(a.Name)...), append(e.Alters, effect.Group.Of(a.Name)...)
+		e.Alters = append(e.Alters, effect.Group.Of(a.Name)...)
 	}
 	if a.needsHome(now) {
 		e.Reads = append(e.Reads, effect.Path.Of(home)...)
@@ -71,9 +83,6 @@ func (a account) Effects(got string) effect.Effects {
 
 	e.Reads = slices.Concat(e.Reads, effect.User.Of(a.UID), a.keyFiles(now))
 	e.Alters = slices.Concat(e.Alters, accountFiles(), Members.Of(a.Groups...), primaries.Of(a.Group))
-	if a.SetGroups {
-		e.Reads = append(e.Reads, effect.Group.Of(now.member...)...)
-	}
 	if a.SetGroups && !a.Append {
 		e.Alters = append(e.Alters, Members.Of(now.member...)...)
 	}
@@ -127,11 +136,7 @@ func (a account) Predict(got string, s effect.State) (string, error) {
 	case planned:
 		got = withMemberships(got, strings.Fields(strings.ReplaceAll(names, ",", " ")))
 	}
-	groups := a.wanted()
-	if a.ownGroup(now) {
-		groups = append(slices.Clone(groups), a.Name)
-	}
-	for _, name := range groups {
+	for _, name := range a.groups(now) {
 		value, planned, err := s.Value(effect.Resource{Kind: effect.Group, Name: name})
 		switch {
 		case err != nil:

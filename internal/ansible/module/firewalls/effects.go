@@ -71,7 +71,7 @@ func (f Firewall) Effects(got string) effect.Effects {
 		}
 	}
 	m.files = ufw.Firewall(f).Effects(got).Reads
-	e := effect.Manages(m.own, settings.Of(anySetting))
+	e := effect.Manages(m.own)
 	e.Reads = append(e.Reads, m.files...)
 	e = effect.WithModel(e, m)
 	for _, file := range m.files {

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
+	"github.com/hrun-dev/hrun/internal/effect"
 )
 
 // stamp starts the second line of a file that has been edited. The host adds the time.
@@ -37,9 +38,10 @@ func pamd(c *module.Call) (module.Result, error) {
 	case strings.ContainsAny(e.New.Module, " \t\n#"):
 		c.Invalid("%q is not the path of a module", e.New.Module)
 	}
+	file := hostfile.Join(cmp.Or(c.String("path"), "/etc/pam.d"), c.String("name"))
 	o, err := c.Do(textfile.Edit{
-		Path: hostfile.Join(cmp.Or(c.String("path"), "/etc/pam.d"), c.String("name")), Editor: e, Required: true, Backup: c.Bool("backup", false),
-		Then: `now=$(date +%Y-%m-%dT%H:%M:%S.%6N) && sed -i "2s/\$/ - $now/" "$p"`,
+		Path: file, Editor: e, Required: true, Backup: c.Bool("backup", false),
+		Then: `now=$(date +%Y-%m-%dT%H:%M:%S.%6N) && sed -i "2s/\$/ - $now/" "$p"`, Besides: effect.Tree.Of(file),
 	})
 	if err != nil {
 		return nil, err

@@ -136,7 +136,7 @@ func manage(c *module.Call, manager string) (module.Result, error) {
 	}
 	o, err := c.Do(append(all, s)...)
 	if err != nil {
-		return nil, err
+		return module.Result{"changed": false}, err // a reload of systemd does not count
 	}
 	result["changed"], result["status"] = o.Changed, properties(o.Before)
 	if strings.Contains(o.Before, "\n"+forecastMark) {

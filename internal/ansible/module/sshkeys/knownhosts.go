@@ -12,6 +12,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
+	"github.com/hrun-dev/hrun/internal/effect"
 )
 
 var errOtherHost = errors.New("key is for another host: its first field does not match name")
@@ -32,6 +33,7 @@ func knownHosts(c *module.Call) (module.Result, error) {
 	edit := textfile.Edit{Path: cmp.Or(c.String("path"), "~/.ssh/known_hosts"), Editor: k}
 	if k.Keys == "" {
 		edit.First = `rm -f "$p.old" && ln "$p" "$p.old"` // as ssh-keygen -R does
+		edit.Besides = effect.Path.Of(edit.Path + ".old")
 	}
 	o, err := c.Do(edit)
 	before, after := textfile.Files(o)

@@ -1,6 +1,7 @@
 package system
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -14,7 +15,9 @@ const (
 	modules    effect.Kind = "kernel module"
 	bootLines  effect.Kind = "kernel module at boot"
 	parameters effect.Kind = "kernel parameter" // by their paths
+	reloads    effect.Kind = "sysctl reload"    // by the file
 	mounts     effect.Kind = "mount"
+	rehearsals effect.Kind = "mount from a new entry"
 	policy     effect.Kind = "selinux mode"
 )
 
@@ -90,7 +93,8 @@ func (p parameter) resource() effect.Resource {
 }
 
 func (p parameter) Effects(got string) effect.Effects {
-	e := effect.WithModel(effect.Manages([]effect.Resource{p.resource()}), p)
+	own := []effect.Resource{p.resource()}
+	e := effect.WithModel(effect.Effects{Reads: slices.Concat(own, reloads.Of(p.File)), Alters: own}, p)
 	if got == "unknown\n" {
 		e.Reads = append(e.Reads, modules.All()...)
 	}
@@ -98,15 +102,43 @@ func (p parameter) Effects(got string) effect.Effects {
 }
 
 func (p parameter) Predict(got string, s effect.State) (string, error) {
-	value, planned, err := s.Value(p.resource())
-	if err != nil || !planned {
-		return got, err
-	}
-	// The kernel may refuse the value or spell it otherwise, and then the task sets it again.
-	if c, _ := p.Plan(got); c.Always && value == p.Value {
+	if got == "unknown\n" {
 		return got, nil
 	}
+	set, _, err := s.Value(p.resource())
+	if err != nil {
+		return "", err
+	}
+	reloaded, err := p.reloaded(s)
+	value := cmp.Or(set, reloaded)
+	if err != nil || value == "" {
+		return got, err
+	}
+	// The kernel may refuse a value, or spell it in its own way.
+	p.Value = value
+	if c, _ := p.Plan(got); c.Always || reloaded != "" && reloaded != value {
+		return "", effect.ErrUnpredictable
+	}
 	return "is " + value + "\n", nil
+}
+
+// reloaded returns the value that a planned reload of the file sets, or "".
+func (p parameter) reloaded(s effect.State) (string, error) {
+	if planned, err := s.Alters(effect.Resource{Kind: reloads, Name: p.File}); err != nil || !planned {
+		return "", err
+	}
+	if !path.IsAbs(p.File) {
+		return "", effect.ErrUnpredictable
+	}
+	f, err := s.Stat(p.File)
+	if err != nil || f.Type != effect.Regular {
+		return "", err
+	}
+	content, err := s.Content(f)
+	if err == nil && !content.HasText {
+		err = effect.ErrUnpredictable
+	}
+	return valueIn(content.Text, p.Name), err
 }
 
 func (p parameter) Apply(_ string, s effect.State) error {
@@ -125,7 +157,7 @@ func (p mountPoint) Effects(got string) effect.Effects {
 	if p.State == "remounted" || got == "mounted\n" && p.State != "unmounted" {
 		return effect.Manages(own)
 	}
-	return effect.Effects{Reads: own, Alters: p.covered()}
+	return effect.Effects{Reads: append(own, rehearsals.Of(p.Entry.Point)...), Alters: p.covered()}
 }
 
 func (b boolean) Effects(got string) effect.Effects {

@@ -38,11 +38,12 @@ func mount(c *module.Call) (module.Result, error) {
 	all := []tasks.Task{edit}
 	switch state {
 	case "mounted": // the entry goes last, so that the next run tries again
-		edit.First = p.rehearse()
+		edit.First, edit.Besides = p.rehearse(), rehearsals.Of(e.Point)
 		all = []tasks.Task{edit, p}
 	case "absent": // likewise
 		edit.First = p.prelude() + `! mounted || umount "$point"`
 		edit.Then = p.prelude() + `[ ! -d "$point" ] || rmdir "$point"`
+		edit.Besides = p.covered()
 		all = []tasks.Task{edit}
 	case "ephemeral", "remounted", "unmounted":
 		all = []tasks.Task{p}

@@ -33,13 +33,15 @@ func sysctl(c *module.Call) (module.Result, error) {
 	edit := textfile.Edit{Path: cmp.Or(c.String("sysctl_file"), "/etc/sysctl.conf"), Editor: s}
 	if reload {
 		edit.Then = "p=" + hostfile.Path{Name: edit.Path}.Word() + "\n" + strictly(program+` -p "$p"`)
+		edit.Besides = reloads.Of(edit.Path)
 	}
 	all := []tasks.Task{edit}
 	if c.Bool("sysctl_set", false) && !s.Absent { // first, so that a rejected value does not get into the file
-		all = []tasks.Task{parameter{Name: s.Name, Value: s.Value, Set: strictly(program + " -w " + sh.Word(s.Name+"="+s.Value)), Optional: true, Lenient: lenient}, edit}
+		set := strictly(program + " -w " + sh.Word(s.Name+"="+s.Value))
+		all = []tasks.Task{parameter{Name: s.Name, Value: s.Value, Set: set, Optional: true, Lenient: lenient, File: edit.Path}, edit}
 	}
 	if reload && !s.Absent {
-		all = append(all, parameter{Name: s.Name, Value: s.Value, Set: edit.Then, Optional: lenient, Lenient: lenient})
+		all = append(all, parameter{Name: s.Name, Value: s.Value, Set: edit.Then, Optional: lenient, Lenient: lenient, File: edit.Path})
 	}
 	_, err := c.Do(all...)
 	return nil, err
@@ -97,12 +99,24 @@ func (s setting) Edit(old string) (string, error) {
 	return textfile.Join(lines), nil
 }
 
+// valueIn returns the value that a sysctl.conf(5) file gives a name, or "".
+func valueIn(text, name string) (value string) {
+	for _, line := range textfile.Lines(text) {
+		if key, v, ok := strings.Cut(line, "="); ok && strings.TrimSpace(key) == name {
+			value = strings.TrimSpace(v)
+		}
+	}
+	return value
+}
+
 // parameter is a task that sets a parameter of the running kernel.
 type parameter struct {
 	Name, Value string
 	Set         sh.Script
 	Optional    bool // the kernel need not have it
 	Lenient     bool // the kernel need not take the value
+
+	File string `definition:"-"` // whose reload may set it too
 }
 
 func (p parameter) String() string { return "sysctl " + p.Name }

@@ -11,7 +11,11 @@ import (
 )
 
 // Effects implements [tasks.Declarer].
-func (e Edit) Effects(got string) effect.Effects { return e.look().Effects(effect.Path, got, e) }
+func (e Edit) Effects(got string) effect.Effects {
+	all := e.look().Effects(effect.Path, got, e)
+	all.Alters = append(all.Alters, e.Besides...)
+	return all
+}
 
 // Predict implements [effect.Model].
 func (e Edit) Predict(got string, s effect.State) (string, error) { return e.look().PredictAll(got, s) }

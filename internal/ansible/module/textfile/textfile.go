@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -35,6 +36,7 @@ type Edit struct {
 
 	// First and Then run before and after a change, with the file's path in $p.
 	First, Then sh.Script
+	Besides     []effect.Resource `definition:"-"` // what those alter
 }
 
 func (e Edit) String() string { return "file " + e.Path }

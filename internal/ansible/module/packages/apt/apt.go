@@ -108,6 +108,8 @@ func apt(c *module.Call) (module.Result, error) {
 	maps.Copy(result, cache)
 	if restored.Changed {
 		result["changed"] = true
+	} else if err != nil { // an update of the lists does not count
+		result["changed"] = false
 	}
 	if out, _ := result["stdout"].(string); c.Diff && summary().MatchString(out) {
 		result["diff"] = map[string]any{"prepared": summary().FindStringSubmatch(out)[1]}

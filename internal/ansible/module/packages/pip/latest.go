@@ -19,7 +19,7 @@ func (r request) onlyUpgrades(got string, c tasks.Change) bool {
 func (r request) upToDate(c *module.Call) bool {
 	script := r.Environment.prepare(readable) + `"$@"` + installer.Words(r.arguments()) +
 		" --dry-run --no-cache-dir --disable-pip-version-check --retries 0"
-	o, err := c.Do(module.Request{Name: "pip upgrades", Script: installer.Attempt("export PYTHONDONTWRITEBYTECODE=1\n" + script)})
+	o, err := c.Do(installer.Read{Title: "pip upgrades", Script: installer.Attempt("export PYTHONDONTWRITEBYTECODE=1\n" + script)})
 	out, failure := installer.Attempted(o.Before)
 	return err == nil && failure == nil && strings.Contains(out, "already satisfied") && !strings.Contains(out, "Would install")
 }
