@@ -256,6 +256,9 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 		fatal, _ := errors.AsType[fatalError](err)
 		return &outcome{fatal: fatal.error}
 	case isUnknown(err) && (c.ahead != nil || c.driver.Check()):
+		if changed, _ := result.Lookup("changed"); changed == false { // its earlier steps do not count
+			c.changes = false
+		}
 		return c.postpone(v, err)
 	case c.strands(err):
 		c.unsure()

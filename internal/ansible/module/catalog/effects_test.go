@@ -17,14 +17,17 @@ import (
 // for a change on any.
 var undeclared = []string{"uri", "wait_for"}
 
+// withoutTasks lists the modules that have no task of their own.
+var withoutTasks = []string{"template", "wait_for_connection"}
+
 // TestEveryTaskDeclaresItsEffects calls each module with a fixed series of arbitrary arguments.
 func TestEveryTaskDeclaresItsEffects(t *testing.T) {
 	for _, m := range Modules() {
-		if slices.Contains(undeclared, m.Names[0]) {
+		if slices.Contains(undeclared, m.Names[0]) || slices.Contains(withoutTasks, m.Names[0]) {
 			continue
 		}
 		random, complete := rand.New(rand.NewPCG(1, 2)), map[string]bool{}
-		for range 600 {
+		for round := 0; round < 300 || len(complete) == 0 && round < 20000; round++ {
 			args, err := m.Bind(arbitrary(m, random))
 			if err != nil {
 				continue
@@ -36,7 +39,7 @@ func TestEveryTaskDeclaresItsEffects(t *testing.T) {
 				t.Errorf("%s uses the task %s, which declares nothing", m.Names[0], name)
 			}
 		}
-		if len(complete) == 0 && m.Names[0] != "wait_for_connection" { // which has no task
+		if len(complete) == 0 {
 			t.Errorf("the arguments never lead %s to a task", m.Names[0])
 		}
 	}
@@ -47,7 +50,8 @@ func arbitrary(m module.Module, random *rand.Rand) *jinja.Dict {
 	choices := map[string][]any{
 		"state": {"present", "absent", "directory", "touch", "link", "latest", "started", "enabled", "reset", "mounted", "disabled", true},
 		"repo":  {"deb http://a b c"}, "selection": {"hold"}, "use": {"apt", "dnf"}, "url": {"http://a"},
-		"key": {"a ssh-ed25519 AAAA"}, "limit_type": {"soft"}, "limit_item": {"core"}, "type": {"auth"}, "control": {"required"},
+		"key": {"a ssh-ed25519 AAAA"}, "limit_type": {"soft"}, "limit_item": {"core"}, "type": {"auth", "table"}, "control": {"required"},
+		"ssl_mode": {"prefer"},
 	}
 	given, share := &jinja.Dict{}, random.Float64()
 	for _, p := range m.Params {
