@@ -23,7 +23,8 @@ type scratchSystem struct {
 }
 
 const enterRoot = `mount --bind /usr "$0/usr" && mount -o remount,bind,ro "$0/usr" && mount --bind "$0/fakes" "$0/usr/local/sbin" &&
-mount --rbind /proc "$0/proc" && mount --rbind /dev "$0/dev" && mount --bind "$0/kernel" "$0/proc/sys" && TMPDIR=/tmp exec chroot "$0" "$@"`
+mount --rbind /proc "$0/proc" && mount --rbind /dev "$0/dev" && mount --bind "$0/kernel" "$0/proc/sys" &&
+TMPDIR=/tmp exec chroot "$0" "$@"`
 
 const (
 	fakeCrontab = `user=root; if [ "$1" = -u ]; then user=$2; shift 2; fi
@@ -44,7 +45,8 @@ stop) rm /run/$unit.active ;;
 enable) : >/run/$unit.enabled ;;
 esac`
 
-	fakeSysctl = `if [ "$1" = -w ]; then echo "$2"; else cat "$2"; fi | while IFS== read -r name value; do echo "$value" >/proc/sys/$name; done`
+	fakeSysctl = `if [ "$1" = -w ]; then echo "$2"; else cat "$2"; fi |
+while IFS== read -r name value; do echo "$value" >/proc/sys/$name; done`
 )
 
 func newScratchSystem(t *testing.T) scratchSystem {
@@ -226,6 +228,17 @@ tasks:
 - {name: x, debconf: {name: base, question: base/x, vtype: string, value: a}}
 - {name: z, debconf: {name: base, question: base/z, vtype: string, value: a}}`),
 		"a=planned b=planned c=planned d=planned installed=ok x=planned z=planned")
+}
+
+func TestCheckOfWorkThatAnEarlierStepDoes(t *testing.T) {
+	l := newLab(t, "a")
+	l.check(l.play(`
+tasks:
+- {name: lists, dnf: {update_cache: true}}
+- {name: mount, mount: {path: "{{ dir }}/data", src: none, fstype: tmpfs, state: mounted, fstab: "{{ dir }}/fstab"}}
+- {name: below, copy: {dest: "{{ dir }}/data/a", content: a}}
+- {name: beside, copy: {dest: "{{ dir }}/a", content: a}}`))
+	l.expect(l.results(), "lists=ok mount=planned mount=waiting below=waiting beside=planned")
 }
 
 func TestPlannedLocalFactsLeaveTheOthersKnown(t *testing.T) {

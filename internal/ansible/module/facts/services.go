@@ -33,9 +33,10 @@ var (
 )
 
 func serviceFacts(c *module.Call) (module.Result, error) {
+	definitions := effect.Tree.Of("/etc/systemd/system", "/lib/systemd/system", "/usr/lib/systemd/system", "/etc/init.d")
 	o, err := c.Do(reading{
 		Title: "service facts", Script: listServices, Tentative: "an earlier task may install, start or stop services",
-		Reads: append(effect.Unit.All(), effect.Tree.Of("/etc/systemd/system", "/lib/systemd/system", "/usr/lib/systemd/system", "/etc/init.d")...),
+		Reads: append(effect.Unit.All(), definitions...),
 	})
 	if err != nil {
 		return nil, err

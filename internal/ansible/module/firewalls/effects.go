@@ -41,7 +41,8 @@ func (p place) flush() work {
 
 func ufwReset() work {
 	everyRule := ufw.Rule{}.Effects("").Reads[0].Kind.All()
-	return work{command.Run{Name: "ufw reset", Script: "ufw --force reset"}, slices.Concat(everyRule, settings.All(), effect.Tree.Of("/etc/ufw"))}
+	alters := slices.Concat(everyRule, settings.All(), effect.Tree.Of("/etc/ufw"))
+	return work{command.Run{Name: "ufw reset", Script: "ufw --force reset"}, alters}
 }
 
 // Firewall is a [ufw.Firewall] that does not wait for changes to the other settings, although they
@@ -65,7 +66,9 @@ func (f Firewall) Sample() (before, after string) { return ufw.Firewall(f).Sampl
 // Effects implements [tasks.Declarer].
 func (f Firewall) Effects(got string) effect.Effects {
 	var m ufwSettings
-	for _, one := range []ufw.Firewall{{Enabled: f.Enabled}, {Incoming: f.Incoming}, {Outgoing: f.Outgoing}, {Routed: f.Routed}, {Logging: f.Logging}} {
+	for _, one := range []ufw.Firewall{
+		{Enabled: f.Enabled}, {Incoming: f.Incoming}, {Outgoing: f.Outgoing}, {Routed: f.Routed}, {Logging: f.Logging},
+	} {
 		if one != (ufw.Firewall{}) {
 			m.own = append(m.own, settings.Of(one.String())...)
 		}

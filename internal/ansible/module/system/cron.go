@@ -213,7 +213,8 @@ func (t crontab) Probe() sh.Script {
 	if t.File != "" {
 		return t.file().Probe()
 	}
-	return module.If(t.User == "", `echo "of $(id -un 2>/dev/null)"`+"\n") + "u=\n" + t.command() + `command -v crontab >/dev/null || { echo nocrontab; exit; }
+	owner := module.If(t.User == "", `echo "of $(id -un 2>/dev/null)"`+"\n")
+	return owner + "u=\n" + t.command() + `command -v crontab >/dev/null || { echo nocrontab; exit; }
 if text=$(tab -l 2>/dev/null && echo .); then printf 'text\n%s' "${text%.}"; exit; fi
 [ -z "$u" ] || id -- "$u" >/dev/null 2>&1 || { echo nouser; exit; }
 said=$(tab -l 2>&1)

@@ -97,7 +97,8 @@ func (a answer) Effects(string) effect.Effects {
 	if a.Question == "" {
 		return effect.Effects{Reads: own}
 	}
-	return effect.Effects{Reads: append(effect.Package.Of(a.Package), own...), Alters: append(effect.Tree.Of(path.Clean(debconfDatabase)), own...)}
+	files := effect.Tree.Of(path.Clean(debconfDatabase))
+	return effect.Effects{Reads: append(effect.Package.Of(a.Package), own...), Alters: append(files, own...)}
 }
 
 func (download) Effects(string) effect.Effects { return effect.Effects{} }

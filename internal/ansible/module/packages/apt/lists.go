@@ -49,7 +49,8 @@ const (
 func (l lists) Probe() sh.Script {
 	script := stamp + "[ -e $stamp ] || exit 0\n"
 	if l.Valid > 0 {
-		script += sh.Script(fmt.Sprintf(`find -H $stamp -maxdepth 0 -newermt '%d seconds ago' -printf '%%Ts new\n' | grep . && exit`, l.Valid)) + "\n"
+		script += sh.Script(fmt.Sprintf(`find -H $stamp -maxdepth 0 -newermt '%d seconds ago' -printf '%%Ts new\n'`, l.Valid))
+		script += " | grep . && exit\n"
 	}
 	return script + `set -- /var/lib/apt/lists/*_Packages*
 [ -e "$1" ] && [ -n "$(find -H $stamp -maxdepth 0 -mmin -60)" ] && [ -z "$(find /etc/apt -newer $stamp 2>/dev/null)" ] || exit 0

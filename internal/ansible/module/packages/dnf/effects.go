@@ -29,7 +29,8 @@ func (t transaction) Effects(got string) (e effect.Effects) {
 		case isGroup(spec) || strings.ContainsAny(spec, "*?["):
 			e.Alters = append(e.Alters, installer.Unnamed()...)
 		default:
-			e.Reads, e.Alters = append(e.Reads, effect.Package.Of(stems(spec)...)...), append(e.Alters, effect.Package.Of(stems(spec)...)...)
+			own := effect.Package.Of(stems(spec)...)
+			e.Reads, e.Alters = append(e.Reads, own...), append(e.Alters, own...)
 		}
 	}
 	if t.Autoremove {
