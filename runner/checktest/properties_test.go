@@ -36,7 +36,7 @@ func judge(s scenario, tr trial) violations {
 		v.add(changesNothing, "%s", line)
 	}
 	v.compareResults(tr.check, tr.apply)
-	v.inspectWaits(tr.check.tasks, s.stateOnly)
+	v.inspectWaits(s, tr.check.tasks)
 	switch {
 	case tr.saved == nil:
 	case tr.saved.err != nil:
@@ -75,18 +75,21 @@ func (v violations) compareResults(check, apply run) {
 	}
 }
 
-func (v violations) inspectWaits(check []report.Event, stateOnly bool) {
+func (v violations) inspectWaits(s scenario, check []report.Event) {
 	for i, e := range check {
 		if e.Result != report.Waiting {
 			continue
 		}
-		if stateOnly && !slices.ContainsFunc(check[:i], failed) {
+		if s.stateOnly && !slices.ContainsFunc(check[:i], failed) {
 			v.add(stateIsKnown, "%s", show(e))
 		}
 		// Hosts report side by side, so the order of events only tells for one host.
 		earlier := slices.Concat(check[:i], slices.DeleteFunc(slices.Clone(check[i:]), func(o report.Event) bool {
 			return o.Host == e.Host || o.Stage != e.Stage
 		}))
+		for _, name := range s.rescuersBefore(e.Task) { // check reports the rescue of a playbook as a whole
+			earlier = append(earlier, report.Event{Task: name})
+		}
 		if !slices.ContainsFunc(earlier, func(o report.Event) bool { return names(e.Err, o) }) {
 			v.add(namesCause, "%s", show(e))
 		}

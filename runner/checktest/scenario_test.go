@@ -2,6 +2,7 @@ package checktest_test
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -37,6 +38,27 @@ type step struct {
 type option struct{ key, value string }
 
 func (s *step) set(key, value string) { s.options = append(s.options, option{key, value}) }
+
+// rescuersBefore returns the names of a playbook's tasks that are in a rescue, up to the task with a title.
+func (s scenario) rescuersBefore(title string) (names []string) {
+	reached := false
+	var walk func(steps []step, rescuing bool)
+	walk = func(steps []step, rescuing bool) {
+		for _, st := range steps {
+			reached = reached || strings.HasPrefix(title, st.name)
+			if rescuing && !reached && st.action != "" {
+				names = append(names, st.name)
+			}
+			walk(st.block, rescuing)
+			walk(st.rescue, true)
+			walk(st.always, rescuing)
+		}
+	}
+	for _, st := range s.stages {
+		walk(st.steps, false)
+	}
+	return names
+}
 
 // shrink returns a scenario that still fails, and from which no single part can be removed.
 func shrink(s scenario, fails func(scenario) bool) scenario {
