@@ -119,8 +119,11 @@ func (j *Job) review(ctx context.Context, out report.Reporter, made *plan.Plan) 
 			out.Report(e)
 		}
 	}))
+	seen := found.Tasks()
 	if err == nil && made != nil {
-		if differences := j.compare(*made, found.Tasks()); differences != nil {
+		var differences []plan.Difference
+		seen, differences = j.compare(*made, seen)
+		if differences != nil {
 			err = newRunError(&plan.StaleError{Differences: differences})
 		}
 	}
@@ -131,7 +134,6 @@ func (j *Job) review(ctx context.Context, out report.Reporter, made *plan.Plan) 
 		}
 		return nil, result, err
 	}
-	seen := found.Tasks() // a plan has the same, or the run would have ended
 	return seen, result, j.confirm(ctx, j.losses(func(s *recipes.Stage) bool {
 		return slices.ContainsFunc(seen, func(t plan.Task) bool {
 			return t.Result != report.OK && (t.Stage == s.Name || strings.Contains(t.Stage, sh.Masked)) || // a masked name may be any

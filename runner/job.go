@@ -155,7 +155,7 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 	if err != nil {
 		return result, err
 	}
-	made.Tasks = found // the same, and with the IDs that older plans lack
+	made.Tasks = found // the same, and with what older plans lack
 	return j.runPlan(ctx, made, out)
 }
 

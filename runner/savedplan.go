@@ -17,10 +17,10 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// compare returns how a check differs from a plan.
-func (j *Job) compare(made plan.Plan, found []plan.Task) []plan.Difference {
+// compare returns how a check differs from a plan, and the tasks that the run is to be held to.
+func (j *Job) compare(made plan.Plan, found []plan.Task) ([]plan.Task, []plan.Difference) {
 	if !oldplan.Is(made) {
-		return made.Compare(found)
+		return found, made.Compare(found)
 	}
 	sources, secrets := oldplan.Sources{}, j.Secrets()
 	for _, s := range j.play.Stages {

@@ -47,7 +47,7 @@ func (p Plan) Approver() func(planned report.Event) error {
 			if t.Result == report.OK && t.Digest != "" { // a playbook says that it is no change
 				now.Result = report.OK
 			}
-			if t.Result == report.Waiting || t.Provisional || t.same(now) || t.moved(t.alike(now)) {
+			if t.Result == report.Waiting || t.Provisional || t.Ran || t.same(now) || t.moved(t.alike(now)) {
 				return nil
 			}
 		}

@@ -63,6 +63,8 @@ type Task struct {
 	Opaque      bool `json:"opaque,omitempty"`
 	Provisional bool `json:"provisional,omitempty"`
 
+	Ran bool `json:"ran,omitempty"` // the check has run its command, so the run may too
+
 	// After is set for a fact or a result that is Waiting. It lists the stages that were
 	// checked before it was needed, whose work therefore does not depend on it.
 	After []string `json:"after,omitempty"`
@@ -80,7 +82,7 @@ type Step struct {
 // of returns the task that an event tells of.
 func of(e report.Event) Task {
 	t := Task{Host: e.Host, Stage: e.Stage, Task: e.Task, Result: e.Result, Digest: e.Digest, ID: e.ID}
-	t.Opaque, t.Provisional = e.Opaque, e.Provisional
+	t.Opaque, t.Provisional, t.Ran = e.Opaque, e.Provisional, e.Ran
 	if e.Bridged { // its diff is only known once it has run, too late to refuse it
 		e.Steps = nil
 	}

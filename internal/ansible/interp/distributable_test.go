@@ -164,6 +164,9 @@ func TestDigestOfInventoryAndSettings(t *testing.T) {
 	if digest("", "", func(o *Options) { o.Settings.NoInjectedFacts = true }) == want {
 		t.Error("the digest does not depend on the settings")
 	}
+	if digest("", "", func(o *Options) { o.CheckCommands = true }) == want {
+		t.Error("the digest does not depend on whether a check runs commands")
+	}
 }
 
 func TestOptionsDecideWhatIsDistributable(t *testing.T) {

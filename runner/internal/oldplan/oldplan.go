@@ -19,8 +19,9 @@ func Is(p plan.Plan) bool { return p.Format >= 1 && p.Format <= 3 }
 // A plan has one as the digest of each of their waiting tasks.
 type Sources map[string][]string
 
-// Compare is [plan.Plan.Compare] for an old plan.
-func Compare(p plan.Plan, now []plan.Task, sources Sources) (differences []plan.Difference) {
+// Compare is [plan.Plan.Compare] for an old plan. It also returns the tasks that the run is to be
+// held to.
+func Compare(p plan.Plan, now []plan.Task, sources Sources) (approved []plan.Task, differences []plan.Difference) {
 	c := comparison{
 		approve: p.Approver(), sources: sources,
 		unedited: map[string]bool{}, waited: map[[2]string]bool{}, changing: map[string]bool{},
@@ -31,15 +32,28 @@ func Compare(p plan.Plan, now []plan.Task, sources Sources) (differences []plan.
 		}
 		c.withIDs = c.withIDs || t.ID != ""
 	}
-	for _, d := range pair(p.Tasks, now) {
-		if !c.holds(d.Then, d.Now) {
+	approved = slices.Clone(now)
+	for _, d := range pair(p.Tasks, approved) {
+		switch {
+		case c.holds(d.Then, d.Now):
+		case d.Then != nil && d.Now != nil && d.Now.Result == report.Waiting && isCommand(*d.Then) && c.changing[d.Then.Host]:
+			// No earlier change can alter what it shows, so it is compared just before it runs.
+			id := d.Now.ID
+			*d.Now = *d.Then
+			d.Now.ID, d.Now.Opaque = id, true
+		default:
 			differences = append(differences, d)
 		}
 		if d.Then != nil && d.Then.Result != report.OK {
 			c.changing[d.Then.Host] = true
 		}
 	}
-	return differences
+	return approved, differences
+}
+
+// isCommand reports whether a task is planned to do nothing but run a command.
+func isCommand(t plan.Task) bool {
+	return t.Result == report.Planned && len(t.Steps) == 1 && t.Steps[0].Field == "command"
 }
 
 type comparison struct {

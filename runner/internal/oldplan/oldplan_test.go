@@ -47,9 +47,28 @@ func TestCompare(t *testing.T) {
 		"no IDs, after waiting":        {"- unit waiting", "1 unit planned d1; 2 restart planned d2", true},
 		"no IDs, without waiting":      {"- unit planned d1", "1 unit planned d1; 2 restart planned d2", false},
 	} {
-		differences := Compare(plan.Plan{Format: 3, Tasks: tasksOf(c.then)}, tasksOf(c.now), Sources{"site": {"src"}})
+		_, differences := Compare(plan.Plan{Format: 3, Tasks: tasksOf(c.then)}, tasksOf(c.now), Sources{"site": {"src"}})
 		if (differences == nil) != c.holds {
 			t.Errorf("%s: %v", name, &plan.StaleError{Differences: differences})
+		}
+	}
+}
+
+func TestCommandThatNowWaitsIsHeldToThePlan(t *testing.T) {
+	then := tasksOf("- copy planned d1; - drain planned d2")
+	then[1].Steps = []plan.Step{{Field: "command", Was: "due", Want: "done"}}
+	approved, differences := Compare(plan.Plan{Format: 2, Tasks: then}, tasksOf("1 copy planned d1; 2 drain waiting"), Sources{"site": nil})
+	if differences != nil {
+		t.Fatal(&plan.StaleError{Differences: differences})
+	}
+	approve := plan.Plan{Tasks: approved}.Approver()
+	for digest, want := range map[string]bool{"d2": true, "edited": false} {
+		err := approve(report.Event{
+			Host: "web", Stage: "site", ID: "2", Task: "drain", Result: report.Planned, Digest: digest,
+			Steps: []report.Step{{Field: "command", Was: "due", Want: "done"}},
+		})
+		if (err == nil) != want {
+			t.Errorf("%s: %v", digest, err)
 		}
 	}
 }

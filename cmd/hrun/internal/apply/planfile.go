@@ -124,6 +124,7 @@ func applyPlan(ctx context.Context, in *invocation.Invocation, f *applyFlags, fi
 		ctx, _ = maskByName(ctx, in, names, extra)
 		printHeader(in, f, saved)
 		f.filter.Tags, f.filter.SkipTags, f.filter.Stages = saved.Tags, saved.SkipTags, saved.Stages
+		f.playbook.Diff = true // as when the plan was made: it decides what some modules read and return
 		f.limit, f.inventory.Extra = saved.Limit, slices.Concat(saved.Extra, extra)
 		if w, err = prepare(ctx, in, f, names, false); err != nil {
 			return nil, err

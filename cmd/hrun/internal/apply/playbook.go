@@ -76,7 +76,7 @@ func (w *work) decode(ctx context.Context, in *invocation.Invocation, f *applyFl
 		return nil, err
 	}
 	b := f.playbook
-	b.Diff, b.Verbosity = f.diff, f.output.Verbosity()
+	b.Diff, b.Verbosity = b.Diff || f.diff, f.output.Verbosity()
 	if in.OnTerminal() && !f.listing() {
 		b.Ask = func(question string, private bool) (string, error) { return w.ask(ctx, in, question, private) }
 	}

@@ -17,7 +17,7 @@ func OfPlan(p plan.Plan, policy Policy) (*Run, error) {
 	totals := map[string]*Host{}
 	for _, t := range p.Tasks {
 		e := report.Event{Kind: report.Task, Time: p.Made, Host: t.Host, Stage: t.Stage, Task: t.Task, ID: t.ID, Result: t.Result}
-		e.Opaque, e.Provisional = t.Opaque, t.Provisional
+		e.Opaque, e.Provisional, e.Ran = t.Opaque, t.Provisional, t.Ran
 		for _, s := range t.Steps {
 			e.Steps = append(e.Steps, stepOf(s))
 		}
