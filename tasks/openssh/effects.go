@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks"
@@ -13,11 +14,16 @@ import (
 func (a AuthorizedKeys) Effects(string) tasks.Effects { return a.file().effects() }
 
 // Effects implements [tasks.Declarer].
-func (h KnownHost) Effects(string) tasks.Effects {
+func (h KnownHost) Effects(got string) tasks.Effects {
 	if h.User != "" {
 		return h.file().effects()
 	}
-	return effect.Manages(tasks.Path.Of(h.text().Path, h.text().Path+"2"))
+	if strings.HasPrefix(got, second) || strings.HasPrefix(got, linked) {
+		return effect.Manages(tasks.Path.Of(h.text().Path, h.text().Path+"2"))
+	}
+	e := h.text().Effects(func(old string) (string, error) { return h.rewrite(old), nil })
+	e.Reads = append(e.Reads, tasks.Path.Of(h.text().Path+"2")...)
+	return e
 }
 
 // effects assumes the usual home directory, because only the host knows the real one. Tasks for

@@ -31,17 +31,13 @@ func (s Set) resources() (all []tasks.Resource) {
 }
 
 // Effects implements [tasks.Declarer].
-func (s Set) Effects(got string) tasks.Effects {
+func (s Set) Effects(string) tasks.Effects {
 	e := effect.Manages(s.resources())
 	if len(s.Latest) > 0 {
 		e.Reads = append(e.Reads, offers()...)
 	}
-	if len(s.Names)+len(s.Latest) == 0 {
-		return e
-	}
-	e.Alters = append(e.Alters, effect.PackageLists.All()...) // it refreshes old ones
-	if c, err := s.Plan(got); err == nil && !c.Empty() {      // other packages may bring these along
-		e.Reads = append(e.Reads, effect.Installation.All()...)
+	if len(s.Names)+len(s.Latest) > 0 {
+		e.Alters = append(e.Alters, effect.PackageLists.All()...) // it refreshes old ones
 	}
 	return e
 }

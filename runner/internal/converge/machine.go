@@ -146,6 +146,9 @@ func (it *item) effects(got string) (e effect.Effects) {
 	if it.task == nil || fault.Protect(func() error { e, _ = effect.Of(it.task, got); return nil }) != nil {
 		return effect.Manages(effect.Undeclared.Of(it.step.Title))
 	}
+	if model, _ := effect.ModelOf(e); model != nil && it.host.fleet.cfg.Assume != nil { // a simulated host has no files to plan from
+		return effect.Manages(effect.Undeclared.Of(it.task.String()))
+	}
 	return e
 }
 
