@@ -131,7 +131,7 @@ func TestLateTask(t *testing.T) {
 	}))
 	world := recipestest.Simulate(t, play)
 	world.Then("a", "directory /token", func() { world.Prints("b", "joined", "t0ken\n") })
-	if got := world.Check(); !strings.Contains(got, "  b\n    joined, waiting: asking a: its output is unknown") {
+	if got := world.Check(); !strings.Contains(got, "  b\n    joined, waiting: it may depend on the earlier change of directory /token on a") {
 		t.Error(got)
 	}
 	if got := world.Apply(); !strings.Contains(got, "  b\n    joined\n      content: absent -> (secret)\n") {

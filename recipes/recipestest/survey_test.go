@@ -40,7 +40,7 @@ func TestSurveys(t *testing.T) {
 			t.Errorf("%s", got)
 		}
 		world.Prints("a", "file /before", there)
-		want := "stage after\n  a\n    file /work, waiting: it differs from the recipe\n"
+		want := "stage after\n  a\n    file /work, waiting: it depends on the earlier change of file /work\n"
 		if got := world.Check(); !strings.Contains(got, want) || strings.Contains(got, "stage before") {
 			t.Error(got)
 		}
