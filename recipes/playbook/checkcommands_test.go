@@ -1,0 +1,38 @@
+package playbook_test
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/remote/remotetest"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+)
+
+func TestCheckCommandsReachRolesWithinRecipes(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("roles/web/tasks/main.yml", `- {shell: "echo read >>{{ dir }}/log", changed_when: false}`)
+	on := func(r playbook.Role) recipe { return func(p *recipes.Play) error { return p.On("all", r.In(p)) } }
+	l.check(on(playbook.Role{Name: "web", Dir: l.dir}))
+	l.expect(l.read("a/log"), "")
+	l.check(on(playbook.Role{Name: "web", Dir: l.dir, CheckCommands: true}))
+	l.expect(l.read("a/log"), "read")
+	if _, err := l.client().Check(program.WithCheckCommands(t.Context()), on(playbook.Role{Name: "web", Dir: l.dir})); err != nil {
+		t.Fatal(err)
+	}
+	l.expect(l.read("a/log"), "read read")
+}
+
+func TestCheckCommandsReachWorkers(t *testing.T) {
+	f := newFleet(t, map[string]string{"site.yml": site(`
+- hosts: all
+  tasks:
+  - {command: "echo {{ inventory_hostname }}", changed_when: false, register: out}
+  - say: saw {{ hostvars.b2.out.stdout }}`)})
+	f.check = true
+	f.recipe = func(checkout string) recipes.Recipe {
+		return playbook.Playbook{Files: []string{filepath.Join(checkout, "site.yml")}, CheckCommands: true}
+	}
+	f.agree(&remotetest.Engine{}, "a1: command=ok, saw b2=ok")
+}
