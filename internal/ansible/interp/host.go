@@ -64,7 +64,7 @@ func (h *host) do(to *target, ts []tasks.Task) (o module.Outcome, err error) {
 			c.fallible, c.plannedSteps = c.fallible || !o.Exact, append(c.plannedSteps, s)
 		}
 		c.unrun = c.unrun || o.Planned && s.DryRun && s.Task.Probe() == ""
-		if to.local && (o.Planned && !s.DryRun && !s.Harmless || isUnknown(err)) {
+		if to.local && (o.Planned && (!o.Exact || c.driver.Shared()) && !s.DryRun && !s.Harmless || isUnknown(err)) {
 			c.setPending(&c.run.localPending)
 		}
 		if text, _ := warning.Split(o.Change.Warning); text != "" {

@@ -1,9 +1,12 @@
 package converge
 
 import (
+	"slices"
+
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // expansion is the work that a branch stands for, given one result.
@@ -81,14 +84,14 @@ func (it *item) settleBranch() error {
 }
 
 // settleBlock reports, in check mode, that a block's rescue waits for the changes that
-// might fail.
+// might fail. Those whose result is known are expected to succeed.
 func (it *item) settleBlock() {
 	it.reported = true
-	for _, risky := range leaves(it.body) {
-		if risky.differs && !risky.silent() {
-			postponeRescue(it.rescue, waitError{why: "it runs only after a failure at or after", step: risky.step.Title})
-			break
-		}
+	changes := slices.DeleteFunc(leaves(it.body), func(step *item) bool { return !step.differs || step.silent() })
+	if i := slices.IndexFunc(changes, func(step *item) bool { return !step.exact || step.unknown }); i >= 0 {
+		postponeRescue(it.rescue, waitError{why: "it runs only after a failure at or after", step: changes[i].step.Title})
+	} else if len(changes) > 0 {
+		allowRescue(it.rescue)
 	}
 	failing := false // a failure would leave the rest of the body undone
 	for _, step := range leaves(it.body) {
@@ -105,6 +108,16 @@ func postponeRescue(rescue []*item, why error) {
 			it.report(report.Waiting, why)
 			it.host.markers.mayRun(it, why)
 			it.suppose()
+		}
+	}
+}
+
+// allowRescue reports a rescue that is not expected to run, so that a saved plan still allows it.
+func allowRescue(rescue []*item) {
+	for _, it := range descendants(rescue) {
+		if it.step.Kind != program.Try && it.step.Kind != program.Barrier && !it.silent() {
+			p := plan{item: it, skipped: true, provisional: new(true), change: tasks.Change{Found: "it runs only if a planned change fails"}}
+			p.report(report.OK)
 		}
 	}
 }

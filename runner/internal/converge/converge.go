@@ -39,7 +39,7 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 	}
 	plans := planAll(items)
 	for ; len(plans) > 0; plans = plans[1:] {
-		if h.fleet.cfg.Check && !h.forecast().Empty() {
+		if h.fleet.cfg.Check && !plans[0].item.forecast().Empty() {
 			var err error
 			if plans[0], err = plans[0].item.consult(ctx); err != nil {
 				return err

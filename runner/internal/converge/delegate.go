@@ -1,7 +1,6 @@
 package converge
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
@@ -79,7 +78,6 @@ func (it *item) visit(work func(remote *item) error) error {
 	}
 	away.outdated, remote.quiet = false, it.quiet
 	d.pending = h.pending || it.step.Exclusive && d.pending
-	d.forecasts.last = cmp.Or(d.forecasts.last, h.forecasts.last)
 	defer h.seen.include(&d.seen)
 	return work(remote)
 }
@@ -126,7 +124,6 @@ func (it *item) delegate(ctx context.Context) error {
 			it.verdict = remote.verdict
 			h.markers.add(it)
 			if remote.pends || len(it.notify) > 0 {
-				h.forecasts.last = it.step.Title
 				h.markPending()
 			}
 		}

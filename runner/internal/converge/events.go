@@ -74,7 +74,7 @@ func (p plan) report(r report.Result) {
 		e.Tries++
 	}
 	if h.fleet.cfg.Check {
-		e.Digest, e.Provisional = p.digest(), *cmp.Or(p.provisional, new(h.forecast().Provisional()))
+		e.Digest, e.Provisional = p.digest(), *cmp.Or(p.provisional, new(it.forecast().Provisional()))
 		e.Opaque = (r == report.Planned || r == report.Waiting) && p.opaque()
 	}
 	p.discount(&e)

@@ -34,7 +34,7 @@ const (
 
 // consult returns the item's plan in check mode, and reads what the forecast needs for that.
 func (it *item) consult(ctx context.Context) (p plan, err error) {
-	if !it.local() || it.host.forecast().Empty() {
+	if !it.local() || it.forecast().Empty() {
 		return it.plan(), nil
 	}
 	err = it.online(ctx, func() { p = it.plan() })
@@ -59,7 +59,7 @@ func (h *Host) consultAll(ctx context.Context, items []*item) error {
 // foresee returns what becomes of a plan once the planned changes are made.
 func (p plan) foresee() plan {
 	it, h := p.item, p.item.host
-	if !h.fleet.cfg.Check || h.forecast().Empty() && !h.pending {
+	if !h.fleet.cfg.Check || it.forecast().Empty() && !h.pending {
 		p.predicted = true
 		return p
 	}
@@ -121,10 +121,10 @@ func (p plan) whyTentative(e effect.Effects) error {
 	case !p.change.Empty() || p.change.Tentative == "":
 	case it.changing != "" && h.pending:
 		return waitError{why: "it depends on output from", step: it.changing + ", which has pending changes"}
-	case h.forecast().MayCreate() != "":
-		return waitError{why: mayOverlap, step: h.forecast().MayCreate()}
+	case it.forecast().MayCreate() != "":
+		return waitError{why: mayOverlap, step: it.forecast().MayCreate()}
 	case h.pending && has(e.Reads, effect.Undeclared):
-		return waitError{why: mayOverlap, step: h.lastChange()}
+		return waitError{why: mayOverlap, step: it.owner.lastChange()}
 	}
 	return nil
 }
@@ -148,12 +148,12 @@ func (p plan) excused() plan {
 		p.err = waitError{overlaps, cause, p.err}
 		return p
 	}
-	switch cause = h.forecast().MayFix(); {
+	switch cause = it.forecast().MayFix(); {
 	case cause != "":
 	case p.predicted && h.fleet.peers == nil: // all changes to what it reads are accounted for
 		cause = h.fleet.machines.sideEffects
-	case h.pending || !h.forecast().Empty():
-		cause = h.lastChange()
+	case h.pending || !it.forecast().Empty():
+		cause = it.owner.lastChange()
 	}
 	if cause != "" {
 		p.err = waitError{mayOverlap, cause, p.err}
@@ -222,7 +222,7 @@ func (it *item) addToForecast(view *forecast.View, c forecast.Change) {
 	_ = fault.Protect(func() error { s = view.Record(c); return nil }) // Plan has not panicked, so a model should not
 	it.exact = s.Exact
 	if len(c.Effects.Alters) > 0 {
-		h.noteChange(it.step.Title)
+		it.owner.noteChange(it.step.Title)
 	}
 	if s.Alters || len(it.notify) > 0 || it.marker() != nil {
 		it.pends = true

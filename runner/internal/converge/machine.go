@@ -83,6 +83,10 @@ func (h *Host) forecastOf(machine string) *forecast.Forecast {
 
 func (h *Host) forecast() *forecast.Forecast { return h.forecastOf(h.machine()) }
 
+// forecast returns that of the machine that the item runs on. For a delegated task it is the owner's,
+// so that it does not depend on the order in which hosts come to the delegate.
+func (it *item) forecast() *forecast.Forecast { return it.owner.forecastOf(it.host.machine()) }
+
 // noteChange says that the host has added the change of a task to a forecast.
 func (h *Host) noteChange(title string) {
 	h.forecasts.last = title
@@ -126,7 +130,7 @@ func (it *item) disk() *forecast.Disk {
 
 // view returns the forecast for the item, which must not be delegated. Outside [item.online], it
 // has only those files of the host that were read before.
-func (it *item) view() *forecast.View { return it.host.forecast().For(it.step.Title, it.disk()) }
+func (it *item) view() *forecast.View { return it.forecast().For(it.step.Title, it.disk()) }
 
 // expectedFiles returns the resources of the tasks that have been probed since the last call.
 func (h *Host) expectedFiles(user string) (all []effect.Resource) {
@@ -141,15 +145,34 @@ func (h *Host) expectedFiles(user string) (all []effect.Resource) {
 	return all
 }
 
-// effects returns what the item's task declares. One that panics may do anything.
+// effects returns what the item's task declares. Work that is not known, or panics, may alter any path.
 func (it *item) effects(got string) (e effect.Effects) {
 	if it.task == nil || fault.Protect(func() error { e, _ = effect.Of(it.task, got); return nil }) != nil {
-		return effect.Manages(effect.Undeclared.Of(it.step.Title))
+		return effect.Effects{Alters: effect.Path.All()}
 	}
 	if model, _ := effect.ModelOf(e); model != nil && it.host.fleet.cfg.Assume != nil { // a simulated host has no files to plan from
-		return effect.Manages(effect.Undeclared.Of(it.task.String()))
+		e = effect.Manages(effect.Undeclared.Of(it.task.String()))
 	}
+	host := it.host.Name
+	if it.step.On != nil {
+		host = it.step.On.Name
+	}
+	e.Reads, e.Alters = ofHost(host, e.Reads), ofHost(host, e.Alters)
 	return e
+}
+
+// ofHost qualifies the names of undeclared resources, which mean nothing to other hosts of the machine.
+func ofHost(host string, resources []effect.Resource) []effect.Resource {
+	if !has(resources, effect.Undeclared) {
+		return resources
+	}
+	resources = slices.Clone(resources)
+	for i, r := range resources {
+		if r.Kind == effect.Undeclared {
+			resources[i].Name = host + ": " + r.Name
+		}
+	}
+	return resources
 }
 
 // online calls work, during which the item's view may read the host.

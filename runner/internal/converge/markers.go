@@ -24,7 +24,7 @@ func set[K comparable, V any](m *map[K]V, key K, value V) {
 // add accounts for the change of an item.
 func (f *markerForecast) add(it *item) {
 	for _, m := range it.notify {
-		if it.mayChange() && m.IsCondition() {
+		if it.mayChange() && !m.IsUpdate() {
 			set(&f.maybe, m.Name, dependsOn(it.step.Title))
 		} else {
 			set(&f.pending, m.Name, true)

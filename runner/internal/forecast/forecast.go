@@ -27,16 +27,13 @@ type Machine struct {
 type Forecast struct {
 	machine *Machine
 	own     layer
-	titles  map[string]string // the causes of [effect.Undeclared] resources, which mean nothing to other hosts
 }
 
 // New returns a forecast without changes of its own.
 func New(m *Machine) *Forecast { return &Forecast{machine: m} }
 
 // Empty reports whether no change is planned.
-func (f *Forecast) Empty() bool {
-	return f.own.empty() && f.machine.shared.empty() && len(f.titles) == 0
-}
+func (f *Forecast) Empty() bool { return f.own.empty() && f.machine.shared.empty() }
 
 // Commit shares the host's changes with the machine's other hosts. None of them may be at work.
 func (f *Forecast) Commit() {

@@ -105,9 +105,6 @@ func (v *View) causeInside(dir string) string {
 
 // markOf returns the last change to a resource that is not a file. Its cause is empty if there is none.
 func (f *Forecast) markOf(r effect.Resource) mark {
-	if r.Kind == effect.Undeclared {
-		return mark{cause: f.titles[r.Name]}
-	}
 	r = canonical(r)
 	for _, l := range []*layer{&f.own, &f.machine.shared} {
 		all, anyOfKind := l.marks[effect.Resource{Kind: r.Kind}]
@@ -125,10 +122,6 @@ func (f *Forecast) markOf(r effect.Resource) mark {
 }
 
 func (f *Forecast) mark(r effect.Resource, m mark) {
-	if r.Kind == effect.Undeclared {
-		put(&f.titles, r.Name, m.cause)
-		return
-	}
 	put(&f.own.marks, canonical(r), m)
 	put(&f.own.kinds, canonical(r).Kind, m.cause)
 }

@@ -2,6 +2,8 @@
 package reach
 
 import (
+	"strings"
+
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -35,6 +37,7 @@ func (t *Tracker) Report(e report.Event) {
 		return
 	}
 	at := place{e.Host, e.Stage, e.Task, e.ID}
+	t.reached[place{e.Host, e.Stage, e.Task, taskOf(e.ID)}] = true
 	if t.listed[at] {
 		t.reached[at] = true
 	} else {
@@ -75,5 +78,12 @@ func (t *Tracker) Missed() (explained, unexplained []plan.Task) {
 }
 
 func (t *Tracker) hasResult(at place) bool {
-	return t.reached[at] || t.reached[place{at.host, at.stage, "", at.id}] || t.reached[place{at.host, at.stage, at.title, ""}]
+	return t.reached[at] || t.reached[place{at.host, at.stage, at.title, taskOf(at.id)}] ||
+		t.reached[place{at.host, at.stage, "", at.id}] || t.reached[place{at.host, at.stage, at.title, ""}]
+}
+
+// taskOf returns the ID of the task that a step belongs to. A step that is in sync has no event of its own.
+func taskOf(id string) string {
+	task, _, _ := strings.Cut(id, "[#")
+	return task
 }

@@ -17,7 +17,7 @@ type reading struct {
 	Script sh.Script
 	Ask    tasks.Question
 
-	// Of is what it reads. It is empty if an earlier reading of the call has covered that.
+	// Of is what it reads. It is empty if another task of the call covers that.
 	Of []effect.Resource
 }
 
@@ -38,6 +38,9 @@ func (reading) Plan(string) (tasks.Change, error) { return tasks.Change{}, nil }
 
 // Effects says that no value is trusted after a command, and that more may turn up where little was found.
 func (r reading) Effects(got string) effect.Effects {
+	if len(r.Of) == 0 {
+		return effect.Effects{}
+	}
 	reads := slices.Clone(r.Of)
 	f, _, err := hostfile.Parse(got)
 	for i, of := range r.Of {
@@ -52,7 +55,7 @@ func (r reading) Effects(got string) effect.Effects {
 			reads = append(reads, effect.Installation.All()...)
 		}
 	}
-	if len(r.Of) > 0 && (got == "" || hostfile.Missing(got)) {
+	if got == "" || hostfile.Missing(got) {
 		reads = append(reads, effect.SideEffects.All()...)
 	}
 	return effect.Effects{Reads: append(reads, effect.Command.All()...)}
