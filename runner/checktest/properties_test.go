@@ -53,7 +53,8 @@ func (v violations) compareResults(check, apply run) {
 	if check.err != nil && apply.err == nil {
 		v.add(failsAsApply, "%v", check.err)
 	}
-	for _, said := range check.tasks {
+	for _, part := range check.tasks {
+		said, _ := find(check.tasks, part)
 		did, reached := find(apply.tasks, said)
 		switch {
 		case failed(said) && (did.Result == report.OK || did.Result == report.Changed):
@@ -96,13 +97,17 @@ func (v violations) inspectWaits(s scenario, check []report.Event) {
 	}
 }
 
-// find returns the event for the same task as e.
+// find returns the event for the same task as e. If the task has several parts, such as a reload and
+// a start, it is the one that matters most.
 func find(events []report.Event, e report.Event) (report.Event, bool) {
-	i := slices.IndexFunc(events, func(o report.Event) bool { return o.Host == e.Host && o.Stage == e.Stage && o.ID == e.ID })
-	if i < 0 {
+	parts := slices.DeleteFunc(slices.Clone(events), func(o report.Event) bool {
+		return o.Host != e.Host || o.Stage != e.Stage || o.ID != e.ID
+	})
+	if len(parts) == 0 {
 		return report.Event{}, false
 	}
-	return events[i], true
+	rank := []report.Result{report.OK, report.Waiting, report.Rescued, report.Failed, report.Planned, report.Changed}
+	return slices.MaxFunc(parts, func(a, b report.Event) int { return slices.Index(rank, a.Result) - slices.Index(rank, b.Result) }), true
 }
 
 // covers reports whether a task is waiting, and another is below it or one of its items.
