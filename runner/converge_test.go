@@ -53,7 +53,7 @@ func TestWhatCannotBeJudgedWaitsInCheckAndIsDoneInApply(t *testing.T) {
 	if got := rec.results(); err != nil || got != "cell pkg=planned cell unit=waiting cell other=planned" {
 		t.Fatalf("check: %v %s", err, got)
 	}
-	if e := rec.find("cell unit"); e.Err == nil || e.Err.Error() != "pkg is missing" {
+	if e := rec.find("cell unit"); e.Err == nil || e.Err.Error() != "it may depend on the earlier change of cell pkg" {
 		t.Errorf("waiting without its reason: %v", e.Err)
 	}
 	rec, _, err = l.run(false, st())

@@ -10,9 +10,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// What waits for a directory is shown in check all the same, and a file whose
-// directory nobody makes fails without saying what would have been.
-func TestWaitingTasksTellWhatTheyWillDo(t *testing.T) {
+// A file in a planned directory is planned, and one whose directory no task makes fails without
+// saying what would have been.
+func TestFileInAPlannedDirectoryIsPlanned(t *testing.T) {
 	t.Parallel()
 	l := newLab(t, "a")
 	conf := file.Content{Path: l.path("a", "etc/conf"), Body: "new\n"}
@@ -22,7 +22,7 @@ func TestWaitingTasksTellWhatTheyWillDo(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := rec.find(conf.String())
-	if e.Result != "waiting" || e.Err == nil || len(e.Steps) != 1 || e.Steps[0].Want != "new\n" {
+	if e.Result != "planned" || e.Err != nil || len(e.Steps) != 1 || e.Steps[0].Want != "new\n" {
 		t.Errorf("check tells %s, %v, %+v", e.Result, e.Err, e.Steps)
 	}
 	alone := l.stage("alone", func(h *recipes.Host) { h.Do(conf) })

@@ -21,7 +21,7 @@ const (
 	Anything Kind = "anything"
 )
 
-// The kinds that only built-in tasks use. Only [Mentioned] has names.
+// The kinds that only built-in tasks use. Only [Mentioned] and [Packaged] have names.
 const (
 	// PackageLists is what a package manager knows of its repositories. Altering it matters
 	// only to tasks that name it, and not even to those that read [Anything].
@@ -36,8 +36,12 @@ const (
 	// directory or an account, that a package may create first.
 	Installation Kind = "installation"
 
-	// PackagedFiles is like Installation, for a task whose result is not known if a package comes first.
-	PackagedFiles Kind = "packaged files"
+	// Packaged is a missing file, by its path, that a task would create unless a package brings it.
+	// That is expected only of a package whose name shows in the path.
+	Packaged Kind = "packaged"
+
+	// Removal is altered by a task that alters packages, but installs none.
+	Removal Kind = "removal"
 
 	// Command is what planned commands alter without naming it. The forecast alters it for
 	// every planned task that alters [Anything]. A task reads it if it returns a value.

@@ -23,9 +23,12 @@ func Of(script string) effect.Effects { return In("", script) }
 func In(dir, script string) effect.Effects {
 	f := finder{dir: dir}
 	f.script(script, maxNesting)
-	e := effect.Effects{Reads: append(f.reads, effect.Resource{Kind: effect.Command}, effect.Resource{Kind: effect.Installation})}
-	if e.Alters = append(f.alters, effect.Resource{Kind: effect.Anything}); f.opaque {
-		e.Reads = append(e.Reads, effect.Resource{Kind: effect.Anything})
+	e := effect.Effects{Reads: append(f.reads, effect.Command.All()...), Alters: append(f.alters, effect.Anything.All()...)}
+	if f.opaque {
+		e.Reads = append(e.Reads, effect.Anything.All()...)
+	}
+	if f.lists {
+		e.Reads = append(e.Reads, effect.Installation.All()...)
 	}
 	return e
 }
@@ -37,6 +40,7 @@ type finder struct {
 	dir           string
 	reads, alters []effect.Resource
 	opaque        bool
+	lists         bool // it looks at things that a new package adds to, such as a directory or the accounts
 }
 
 func (f *finder) script(text string, depth int) {
@@ -82,6 +86,8 @@ func (f *finder) call(argv []string, depth int) {
 			return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(arg, prefix) })
 		})
 	}
+	f.lists = f.lists || slices.Contains([]string{"ls", "find", "test", "[", "id", "groups"}, program) ||
+		strings.HasSuffix(program, "grep") && slices.ContainsFunc(args, isRecursive)
 	switch program {
 	case "echo", "printf", "true", "false", ":", "set", "exit", "sleep", "date", "uname", "basename", "dirname", "tr":
 	case "cd":
@@ -130,11 +136,17 @@ func (f *finder) call(argv []string, depth int) {
 	}
 }
 
+func isRecursive(arg string) bool {
+	return strings.HasPrefix(arg, "-") && strings.ContainsAny(arg, "rR")
+}
+
 func (f *finder) read(names []string) {
 	for _, name := range f.resolve(names) {
 		if known, _, cut := strings.Cut(name, effect.Wildcard); cut {
-			name = path.Dir(known)
+			name, f.lists = path.Dir(known), true
 		}
+		f.lists = f.lists || slices.Contains([]string{"/etc/passwd", "/etc/shadow", "/etc/group", "/etc/gshadow"}, name) ||
+			strings.HasPrefix(name, "/var/lib/")
 		f.reads = append(f.reads, effect.Resource{Kind: effect.Tree, Name: name})
 	}
 	f.opaque = f.opaque || slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, effect.Wildcard) })

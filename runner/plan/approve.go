@@ -61,13 +61,18 @@ type open struct {
 	waiting map[[3]string]bool // those of them whose name may turn out otherwise
 	facts   []Task
 
+	stages  map[string]bool    // that the plan lists
 	opaque  map[string]bool    // the hosts with an opaque or a provisional task
 	settled map[[2]string]bool // by host and stage: it ends before the first such task
 }
 
 func openWork(tasks []Task) open {
-	o := open{steps: map[[3]string]bool{}, waiting: map[[3]string]bool{}, opaque: map[string]bool{}, settled: map[[2]string]bool{}}
+	o := open{
+		steps: map[[3]string]bool{}, waiting: map[[3]string]bool{},
+		stages: map[string]bool{}, opaque: map[string]bool{}, settled: map[[2]string]bool{},
+	}
 	for _, t := range tasks {
+		o.stages[t.Stage] = true
 		o.opaque[t.Host] = o.opaque[t.Host] || t.Opaque || t.Provisional
 		o.settled[[2]string{t.Host, t.Stage}] = !o.opaque[t.Host]
 		switch {
@@ -85,7 +90,8 @@ func openWork(tasks []Task) open {
 }
 
 func (o open) afterOpaque(t Task) bool {
-	return o.opaque[t.Host] && !o.settled[[2]string{t.Host, t.Stage}]
+	conditional := strings.Contains(t.ID, ".") || !o.stages[t.Stage] // a recipe's own tasks are always listed
+	return conditional && o.opaque[t.Host] && !o.settled[[2]string{t.Host, t.Stage}]
 }
 
 func (o open) below(t Task) bool {

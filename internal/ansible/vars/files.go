@@ -91,7 +91,7 @@ func (v *View) Find(kind, name string) (string, error) {
 		}
 	}
 	for _, path := range tried {
-		if err := v.Unaltered(effect.Tree, path); err != nil {
+		if err := v.Unaltered(effect.Tree, path); err != nil && path != "/" { // lookups ask for that to learn if they may read
 			return "", err
 		}
 		if _, err := os.Stat(path); err == nil {

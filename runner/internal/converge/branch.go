@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -79,8 +80,28 @@ func (it *item) settleBranch() error {
 	}
 	why := dependsOn(it.step.Branch.OfTitle)
 	it.postpone(why)
+	it.supposeBranch()
 	it.host.markers.mayNotifyAll(it, why)
 	return nil
+}
+
+// supposeBranch adds the work that the usual results would lead to to the forecast.
+func (it *item) supposeBranch() {
+	for _, r := range []program.Result{{Changed: true}, {}, {Err: errors.New("it has failed"), Status: 1}} {
+		var made program.Expansion
+		_ = fault.Protect(func() (err error) { // the real result may well do
+			made, err = it.step.Branch.Expand(r)
+			return err
+		})
+		it.host.fleet.conceal(made.Secrets...)
+		for s := range program.Walk(made.Steps...) {
+			if s.Task != nil && s.Marker == nil {
+				step := *s
+				step.Title = it.step.Title
+				(&item{step: &step, task: s.Task, host: it.host, owner: it.owner}).suppose()
+			}
+		}
+	}
 }
 
 // settleBlock reports, in check mode, that a block's rescue waits for the changes that

@@ -151,7 +151,7 @@ func (p plan) excused() plan {
 	switch cause = it.forecast().MayFix(); {
 	case cause != "":
 	case p.predicted && h.fleet.peers == nil: // all changes to what it reads are accounted for
-		cause = h.fleet.machines.sideEffects
+		cause = h.fleet.machines.sideEffects.String()
 	case h.pending || !it.forecast().Empty():
 		cause = it.owner.lastChange()
 	}
@@ -168,7 +168,7 @@ func (p plan) waiting() bool {
 
 // lastChange names the planned task that is most likely to matter to the host.
 func (h *Host) lastChange() string {
-	return cmp.Or(h.forecasts.last, h.fleet.machines.last, "another host")
+	return cmp.Or(h.forecasts.last, h.fleet.machines.last.String(), "another host")
 }
 
 // harmless reports whether the plan's work does not count as a change of the host.

@@ -24,9 +24,20 @@ type machines struct {
 	byName map[string]*forecast.Machine
 	dirty  []*Host // that have recorded a change since the last commit
 
-	// As of the last commit, each a title and a host:
-	last        string // the last planned change
-	sideEffects string // the last one that may create anything
+	// As of the last commit:
+	last        change // the last planned change
+	sideEffects change // the last one that may create anything
+	fresh       bool   // last is from the current round of a distributed run
+}
+
+// change names a planned task. The zero value names none.
+type change struct{ title, host string }
+
+func (c change) String() string {
+	if c.host == "" {
+		return ""
+	}
+	return c.title + " on " + c.host
 }
 
 // hostForecasts is a host's part of the forecasts.
@@ -104,14 +115,21 @@ func (m *machines) commit() {
 	slices.SortFunc(m.dirty, func(a, b *Host) int { return cmp.Compare(a.Name, b.Name) })
 	for _, h := range m.dirty {
 		if cause := h.forecast().MayFix(); cause != "" {
-			m.sideEffects = cause + " on " + h.Name
+			m.sideEffects = change{cause, h.Name}
 		}
-		m.last, h.forecasts.dirty = h.forecasts.last+" on "+h.Name, false
+		m.last, m.fresh, h.forecasts.dirty = change{h.forecasts.last, h.Name}, true, false
 		for _, f := range h.forecasts.byMachine {
 			f.Commit()
 		}
 	}
 	m.dirty = nil
+}
+
+// learn takes the last change of another worker in the same round, as commit would have.
+func (m *machines) learn(c change) {
+	if c.host != "" && (!m.fresh || c.host > m.last.host) {
+		m.last, m.fresh = c, true
+	}
 }
 
 func (it *item) diskKey() diskKey {

@@ -77,6 +77,7 @@ func (p *peers) exchange(digest string, due []*member, failed func(h *Host, unre
 	var err error
 	var listening sync.WaitGroup
 	changes, sleeps := f.changes.Load(), f.sleeps.Load()
+	f.machines.fresh = false
 	own := p.catchUp(due, earlier, note)
 	listening.Go(func() {
 		arrivals, err = p.Log.Listen(p.Context, p.round,
@@ -85,6 +86,9 @@ func (p *peers) exchange(digest string, due []*member, failed func(h *Host, unre
 	})
 	work(own)
 	mine := journal.Arrival{Job: p.job, Digest: digest, Planned: f.planned.Load(), Halted: f.halted.Load()}
+	if last := f.machines.last; f.machines.fresh {
+		mine.PlannedTask, mine.PlannedHost = f.cfg.Events.Mask.Text(last.title), last.host
+	}
 	mine.Slept = f.sleeps.Load() > sleeps
 	mine.Changed = f.changes.Load()-changes > f.sleeps.Load()-sleeps
 	p.arrive(mine, earlier)
@@ -157,6 +161,7 @@ func (p *peers) learn(a journal.Arrival) {
 	if a.Planned {
 		f.planned.Store(true)
 	}
+	f.machines.learn(change{a.PlannedTask, a.PlannedHost})
 	if a.Halted {
 		f.halted.Store(true)
 	}

@@ -115,6 +115,8 @@ func (d *driver) events(v program.Verdict) (events []report.Event) {
 		}
 		switch {
 		case e.Result == report.Waiting || e.Result == report.Planned && v.Changed:
+		case e.Result == report.Planned && v.Waits != nil && !v.Changed: // the task as a whole waits
+			continue
 		case e.Result == report.Planned:
 			e.Result, e.Found, e.Opaque = report.OK, "this does not count as a change", false
 		case v.Changed:

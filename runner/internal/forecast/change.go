@@ -2,6 +2,8 @@ package forecast
 
 import (
 	"slices"
+	"strings"
+	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/effect"
 )
@@ -53,15 +55,17 @@ func (v *View) Record(c Change) (s Summary) {
 		return s
 	}
 	s.Alters = slices.ContainsFunc(c.Effects.Alters, func(r effect.Resource) bool { return r.Kind != effect.PackageLists })
-	command, installs, undeclared := alters(effect.Anything), alters(effect.Package) && !c.InSync, alters(effect.Undeclared)
+	command, installs, undeclared := alters(effect.Anything), alters(effect.Package) && !alters(effect.Removal) && !c.InSync, alters(effect.Undeclared)
+	if installs {
+		v.install(c.Effects.Alters)
+	}
 	for kind, altered := range map[effect.Kind]bool{
-		effect.Anything:      c.Certain && s.Alters || installs,
-		effect.Command:       c.Certain && (command || undeclared),
-		effect.Installation:  installs,
-		effect.PackagedFiles: installs,
-		effect.SideEffects:   command || undeclared || installs || !bounded || c.Certain && alters(effect.Unit),
-		provisional:          command || alters(effect.Package) || !bounded,
-		started:              c.Certain && alters(effect.Unit),
+		effect.Anything:     c.Certain && s.Alters || installs,
+		effect.Command:      c.Certain && (command || undeclared),
+		effect.Installation: installs,
+		effect.SideEffects:  command || undeclared || installs || !bounded || c.Certain && alters(effect.Unit),
+		provisional:         command || alters(effect.Package) || !bounded,
+		started:             c.Certain && alters(effect.Unit),
 	} {
 		if altered {
 			v.mark(effect.Resource{Kind: kind}, mark{cause: v.title})
@@ -91,4 +95,43 @@ func (f *Forecast) first(kinds ...effect.Kind) string {
 		}
 	}
 	return ""
+}
+
+// install notes the names of the packages among the resources.
+func (v *View) install(resources []effect.Resource) {
+	for _, r := range resources {
+		if r.Kind == effect.Package {
+			v.mark(effect.Resource{Kind: effect.Packaged, Name: r.Name}, mark{cause: v.title})
+		}
+	}
+}
+
+// packager returns the title of a task that installs a package with a word of the path in its name, or "".
+func (f *Forecast) packager(path string) string {
+	var causes []string
+	for _, l := range []*layer{&f.own, &f.machine.shared} {
+		for r, m := range l.marks {
+			if r.Kind == effect.Packaged && (r.Name == "" || slices.ContainsFunc(words(r.Name), func(word string) bool {
+				return slices.ContainsFunc(words(path), func(part string) bool { return akin(word, part) })
+			})) {
+				causes = append(causes, m.cause)
+			}
+		}
+	}
+	if len(causes) == 0 {
+		return ""
+	}
+	return slices.Min(causes)
+}
+
+func words(name string) []string {
+	return strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return !unicode.IsLetter(r) })
+}
+
+// akin reports whether two words are the same, or a longer one is part of the other, as "ssh" is of "openssh".
+func akin(a, b string) bool {
+	if a == "lib" || b == "lib" || a == "d" {
+		return false
+	}
+	return a == b || min(len(a), len(b)) >= 3 && (strings.Contains(a, b) || strings.Contains(b, a))
 }

@@ -42,7 +42,9 @@ func (v *View) firstCause(reads []effect.Resource, onTheWay bool) string {
 func (v *View) Alters(r effect.Resource) (bool, error) { return v.cause(r, true) != "", nil }
 
 func (v *View) cause(r effect.Resource, onTheWay bool) string {
-	if !isFile(r) {
+	if r.Kind == effect.Packaged {
+		return v.packager(r.Name)
+	} else if !isFile(r) {
 		return v.markOf(r).cause
 	}
 	if !v.altersFiles() {

@@ -73,6 +73,9 @@ type Arrival struct {
 	Slept   bool   // or may have, by waiting
 	Planned bool   // check mode: some host would change
 	Halted  bool   // a flow has stopped the run
+
+	// The last change that a check has planned in the round, if any.
+	PlannedTask, PlannedHost string `json:",omitempty"`
 }
 
 // Question asks a host of another worker for the input of a deferred task.
