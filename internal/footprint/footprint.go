@@ -87,15 +87,20 @@ func (f *finder) call(argv []string, depth int) {
 		})
 	}
 	f.lists = f.lists || slices.Contains([]string{"ls", "find", "test", "[", "id", "groups"}, program) ||
-		strings.HasSuffix(program, "grep") && slices.ContainsFunc(args, isRecursive)
+		strings.HasSuffix(program, "grep") && (hasOption(args, "rR") || has("--recursive"))
 	switch program {
 	case "echo", "printf", "true", "false", ":", "set", "exit", "sleep", "date", "uname", "basename", "dirname", "tr":
 	case "cd":
 		f.dir = strings.Join(f.resolve(operands), effect.Wildcard)
 	case "id", "groups":
 		f.reads = slices.Concat(f.reads, effect.User.All(), effect.Group.All())
-	case "cat", "grep", "egrep", "fgrep", "head", "tail", "wc", "cut", "sort", "uniq", "test", "[", "ls", "stat", "readlink", "cmp", "diff",
+	case "cat", "grep", "egrep", "fgrep", "head", "tail", "wc", "cut", "uniq", "test", "[", "ls", "stat", "readlink", "cmp", "diff",
 		"md5sum", "sha1sum", "sha256sum", "sha512sum", "awk":
+		f.read(operands)
+	case "sort":
+		if hasOption(args, "o") {
+			f.write(effect.Path, operands)
+		}
 		f.read(operands)
 	case "find":
 		if has("-exec", "-delete", "-ok", "-fprint") {
@@ -103,22 +108,26 @@ func (f *finder) call(argv []string, depth int) {
 		}
 		f.read(operands)
 	case "sed":
-		if has("-i", "--in-place") {
+		if hasOption(args, "i") || has("--in-place") {
 			f.write(effect.Path, operands[min(1, len(operands)):])
 		}
 		f.read(operands)
 	case "cp", "install", "ln":
-		if f.read(operands); has("-t", "--target", "-d") || program == "ln" {
+		f.read(operands)
+		if has("-t", "--target", "-d") || program == "ln" {
 			f.write(effect.Tree, operands)
 		} else {
 			f.write(effect.Tree, operands[max(len(operands)-1, 0):])
 		}
 	case "chmod", "chown", "chgrp":
-		if files := operands[max(0, min(1, len(operands)-1)):]; has("-R", "--recursive", "-hR") {
-			f.write(effect.Tree, files)
-		} else {
-			f.write(effect.Path, files)
+		kind := effect.Path
+		if hasOption(args, "R") || has("--recursive") {
+			kind = effect.Tree
 		}
+		if len(operands) > 1 && !strings.Contains(operands[0], "/") { // the mode or the owner
+			operands = operands[1:]
+		}
+		f.write(kind, operands)
 	case "mkdir", "touch", "tee", "truncate", "shred":
 		f.write(effect.Path, operands)
 	case "rm", "rmdir", "mv", "unlink":
@@ -136,8 +145,11 @@ func (f *finder) call(argv []string, depth int) {
 	}
 }
 
-func isRecursive(arg string) bool {
-	return strings.HasPrefix(arg, "-") && strings.ContainsAny(arg, "rR")
+// hasOption reports whether one of the letters is among the short options.
+func hasOption(args []string, letters string) bool {
+	return slices.ContainsFunc(args, func(arg string) bool {
+		return strings.HasPrefix(arg, "-") && !strings.HasPrefix(arg, "--") && strings.ContainsAny(arg, letters)
+	})
 }
 
 func (f *finder) read(names []string) {

@@ -145,9 +145,10 @@ func fileTests() map[string]testFunc {
 		"mount": test(os.Lstat, isMountPoint), "vaulted_file": test(os.Stat, isVaultedFile),
 		"same_file": func(v any, c *call) bool {
 			c.requirePath(as[string](v), false)
-			c.requirePath(as[string](c.required("f2")), false)
+			other := as[string](c.required("f2"))
+			c.requirePath(other, false)
 			a, errA := os.Stat(as[string](v))
-			b, errB := os.Stat(as[string](c.required("f2")))
+			b, errB := os.Stat(other)
 			if errA != nil || errB != nil {
 				panic(failf("one of the files cannot be found"))
 			}

@@ -31,7 +31,7 @@ func TestCheckMakesNothingUp(t *testing.T) {
 	l := newLab(t, "a")
 	l.write("more.yml", `- {name: included, shell: "echo included >>{{ dir }}/log"}`)
 	l.check(l.play(dependent))
-	l.expect(l.results(), "read=ok empty=ok conf=planned if changed=planned inside=waiting run=planned "+
+	l.expect(l.results(), "read=ok empty=ok conf=planned if changed=planned inside=planned run=waiting "+
 		"derive=waiting each=waiting default=waiting more=waiting included=waiting restart=waiting")
 	l.expect(l.read("a/log")+l.read("a/conf"), "")
 }

@@ -77,8 +77,12 @@ func creating(got string, e tasks.Effects) tasks.Effects {
 }
 
 // Effects implements [tasks.Declarer].
-func (a Absent) Effects(string) tasks.Effects {
-	return model{view{path: a.Path, deep: true, more: printFullness}, a.change}.effects()
+func (a Absent) Effects(got string) tasks.Effects {
+	e := model{view{path: a.Path, deep: true, more: printFullness}, a.change}.effects()
+	if got == "absent\n" || got == "missing\n" {
+		e.Reads = append(e.Reads, effect.Installation.All()...)
+	}
+	return e
 }
 
 // Effects implements [tasks.Declarer].

@@ -21,4 +21,6 @@ func (m Module) Effects(string) tasks.Effects {
 }
 
 // Effects implements [tasks.Declarer].
-func (k RPMKey) Effects(string) tasks.Effects { return effect.Manages(tasks.Kind("rpm key").Of(k.String())) }
+func (k RPMKey) Effects(string) tasks.Effects {
+	return effect.Manages(tasks.Kind("rpm key").Of(k.String()))
+}

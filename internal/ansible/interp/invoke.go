@@ -33,7 +33,7 @@ func (c *call) invoke() (*jinja.Dict, error) {
 	if _, set := raw["changed"]; !set {
 		result.Set("changed", c.changes)
 	}
-	if _, set := raw["failed"]; !set && !(c.planned && c.mayFail()) {
+	if _, set := raw["failed"]; !set && !(c.fallible && c.mayFail()) {
 		result.Set("failed", err != nil)
 	}
 	if _, set := raw["msg"]; !set && err != nil {

@@ -185,6 +185,7 @@ func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 		}
 	}
 	if w.ahead == nil && w.driver != nil && w.driver.Check() {
+		l.Ahead = sc.unknown != nil // apply may never run these lookups
 		l.Altered = w.driver.AlteredLocally
 	}
 	if w.tree.Vars != nil {

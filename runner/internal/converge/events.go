@@ -141,7 +141,7 @@ func (p plan) verdict(r report.Result) verdict {
 	case report.Waiting:
 		v.differs, v.unknown = true, true
 	case report.Planned:
-		v.differs, v.unknown, v.result.Changed = true, p.change.Always || p.item.step.IgnoreFailure, true
+		v.differs, v.unknown, v.result.Changed = true, p.change.Always || p.item.step.IgnoreFailure && !p.item.exact, true
 	case report.Changed:
 		v.result.Changed = true
 	default:

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -187,13 +188,20 @@ func (p plan) record(ctx context.Context, planned bool) error {
 	}
 	c := forecast.Change{
 		Effects: it.effects(p.from), Got: p.from, Harmless: it.step.Harmless, InSync: p.inSyncNow,
-		Predicted: p.predicted && it.changing == "" && (planned || errors.Unwrap(p.err) == nil),
+		Predicted: p.predicted && it.changing == "" && !p.hidesContent() && (planned || errors.Unwrap(p.err) == nil),
 		Certain:   planned && !(program.IsUndecided(it.step) && p.opaque()),
 	}
 	if !planned && !c.InSync && it.seen != nil {
 		c.InSync = it.planTask().inSync()
 	}
 	return it.online(ctx, func() { it.addToForecast(it.view(), c) })
+}
+
+// hidesContent reports whether the plan writes content that must not show, as it would in the diff
+// of a later task that is planned from it.
+func (p plan) hidesContent() bool {
+	writes := func(s tasks.Step) bool { return strings.HasSuffix(s.Field, "content") }
+	return (p.item.step.Hidden || p.item.step.Terse) && slices.ContainsFunc(p.change.Steps, writes)
 }
 
 // suppose adds a task that may or may not run to the forecast, without contacting the host.
@@ -225,7 +233,7 @@ func (it *item) addToForecast(view *forecast.View, c forecast.Change) {
 		it.owner.noteChange(it.step.Title)
 	}
 	if s.Alters || len(it.notify) > 0 || it.marker() != nil {
-		it.pends = true
+		it.pends, it.owner.forecasts.last = true, it.step.Title
 		h.markPending()
 	}
 }

@@ -62,7 +62,7 @@ func machineOf(in inventory.Host) string {
 	if c.Kind == inventory.Local {
 		return controlNode
 	}
-	return fmt.Sprint(c.Kind, cmp.Or(c.Address, in.Name), c.Port, c.Via, c.Alias, c.HostKeyAlias, c.SSHOptions)
+	return fmt.Sprintf("%v %q %d %q %q %q %q", c.Kind, cmp.Or(c.Address, in.Name), cmp.Or(c.Port, 22), c.Via, c.Alias, c.HostKeyAlias, c.SSHOptions)
 }
 
 // machine names the machine that the host works on at present. It stays the same if a play moves the SSH port.

@@ -17,7 +17,7 @@ type View struct {
 	disk  *Disk
 	title string // of the task
 
-	doubting bool // see [View.Doubt]
+	doubting bool // only the targets of links are noted; see [effect.Model]
 }
 
 // For returns the view of a task, over the disk as its account sees it.
@@ -61,7 +61,7 @@ func (v *View) cause(r effect.Resource, onTheWay bool) string {
 			return cause
 		}
 	}
-	if r.Kind == effect.Tree {
+	if r.Kind == effect.Tree && (at.Type == effect.Directory || at.hidden) {
 		return v.causeInside(at.Path)
 	}
 	return ""

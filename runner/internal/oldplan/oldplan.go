@@ -33,15 +33,18 @@ func Compare(p plan.Plan, now []plan.Task, sources Sources) (approved []plan.Tas
 		c.withIDs = c.withIDs || t.ID != ""
 	}
 	approved = slices.Clone(now)
+	for i := range approved { // whoever approved the plan was not told of these
+		approved[i].Opaque, approved[i].Provisional = false, false
+	}
 	for _, d := range pair(p.Tasks, approved) {
-		switch {
-		case c.holds(d.Then, d.Now):
-		case d.Then != nil && d.Now != nil && d.Now.Result == report.Waiting && isCommand(*d.Then) && c.changing[d.Then.Host]:
-			// No earlier change can alter what it shows, so it is compared just before it runs.
+		nowWaits := d.Then != nil && d.Now != nil && d.Then.Result != report.Waiting && d.Now.Result == report.Waiting
+		switch holds := c.holds(d.Then, d.Now); {
+		case nowWaits && (holds || isCommand(*d.Then) && c.changing[d.Then.Host]):
+			// The plan shows its change, so it is compared with that just before it runs.
 			id := d.Now.ID
 			*d.Now = *d.Then
-			d.Now.ID, d.Now.Opaque = id, true
-		default:
+			d.Now.ID = id
+		case !holds:
 			differences = append(differences, d)
 		}
 		if d.Then != nil && d.Then.Result != report.OK {

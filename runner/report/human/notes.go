@@ -13,6 +13,7 @@ type notes struct {
 	ran []string // the distinct titles of the commands that it has run
 
 	commands, bridged bool // it has opaque tasks of these kinds
+	provisional       bool // some tasks follow a change whose effects are not all known
 	unrun             bool // it has left out a command that does not count as a change
 }
 
@@ -24,6 +25,7 @@ func (n *notes) add(e report.Event) {
 	case !e.Ran && e.Type == report.TypeTask && e.Result == report.OK && slices.ContainsFunc(e.Steps, runs):
 		n.unrun = true
 	}
+	n.provisional = n.provisional || e.Provisional
 	n.commands, n.bridged = n.commands || e.Opaque && !e.Bridged, n.bridged || e.Opaque && e.Bridged
 }
 
@@ -44,6 +46,8 @@ func (r *Reporter) remarks(s *report.Summary) (text string) {
 	if opaque != nil {
 		what := strings.Join(opaque, " and ")
 		add("What " + what + " will alter cannot be known. Tasks after them may do more than shown, even in a saved plan.")
+	} else if n.provisional && s != nil && s.Check {
+		add("Not all effects of these changes are known, such as what a package brings. Later tasks may do more than shown, even in a saved plan.")
 	}
 	if n.unrun && s != nil && inconclusive(s) {
 		add(`Commands with "changed_when: false" were not run. If they only read, pass --check-commands to use their output.`)

@@ -9,7 +9,8 @@ import (
 
 // Every flag of apply says either how a plan is carried out, or what is done.
 func TestFlagsWithPlan(t *testing.T) {
-	what := []string{"limit", "check", "exit-code", "assert-idempotent", "list-hosts", "list-tasks", "list-tags", "tags", "skip-tags", "stage", "start-at-task", "step", "syntax-check"}
+	what := []string{"limit", "check", "check-commands", "exit-code", "detailed-exit-code",
+		"assert-idempotent", "list-hosts", "list-tasks", "list-tags", "tags", "skip-tags", "stage", "start-at-task", "step", "syntax-check"}
 	var all []string
 	Command(false).Flags().VisitAll(func(f *pflag.Flag) { all = append(all, f.Name) })
 	given := slices.Sorted(slices.Values(slices.Concat(what, withPlan)))

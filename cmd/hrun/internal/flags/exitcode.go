@@ -18,7 +18,7 @@ type ExitCode struct{ plain, detailed bool }
 func (f *ExitCode) Register(cmd *cobra.Command, when string) {
 	fs := cmd.Flags()
 	fs.BoolVar(&f.plain, "exit-code", false, when+"exit 3 if changes are pending")
-	fs.BoolVar(&f.detailed, "detailed-exit-code", false, when+"exit 3 if changes are planned, and 6 if hrun could not tell")
+	fs.BoolVar(&f.detailed, "detailed-exit-code", false, when+"exit 3 if changes are planned, and 6 if the check could not tell")
 }
 
 // Given returns the flag that is in effect, or "".

@@ -2,6 +2,7 @@ package files
 
 import (
 	"cmp"
+	"fmt"
 	"path"
 	"strconv"
 
@@ -70,6 +71,13 @@ func (w writer) apply(s effect.State, f hostfile.File, c effect.Content) error {
 	}
 	if w.Parents && !old.Exists() {
 		if err := w.Directories.MakeDirectory(s, path.Dir(old.At), w.Directories); err != nil {
+			return err
+		}
+	}
+	if w.Backup && old.Kind == hostfile.Regular { // its real name is not known, but a listing needs its attributes
+		uid, gid := f.Heir()
+		kept := effect.Attributes{Mode: old.Mode, Owner: strconv.Itoa(uid), Group: strconv.Itoa(gid)}
+		if err := s.Write(fmt.Sprintf("%s.%s~", old.At, old.Inode), effect.Content{Size: old.Size}, kept); err != nil {
 			return err
 		}
 	}

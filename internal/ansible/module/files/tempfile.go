@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
@@ -48,8 +49,10 @@ func (t temporary) String() string                 { return "temporary " + t.Pre
 func (t temporary) Probe() sh.Script               { return "" }
 func (t temporary) Sample() (before, after string) { return "", "" }
 
-// Effects is empty, since no other task knows the new name.
-func (temporary) Effects(string) effect.Effects { return effect.Effects{} }
+// Effects has a placeholder for the new name, which only a listing of the directory can find.
+func (t temporary) Effects(string) effect.Effects {
+	return effect.Effects{Alters: effect.Path.Of(hostfile.Join(cmp.Or(t.In.Name, "/tmp"), t.Prefix+"XXXXXXXX"+t.Suffix))}
+}
 
 func (t temporary) Plan(string) (tasks.Change, error) {
 	kind, create := "file", sh.Script(`(set -C; true >"$t")`)

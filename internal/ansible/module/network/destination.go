@@ -52,12 +52,12 @@ printf 'dest %s\nsrc %s\nnew %s\nold %s\nsize %s\nmd5 %s\n' "$dest" "$t/body" "$
 if [ "$new" != "$old" ]; then
 	stage=$(mktemp -d "$(dirname -- "$dest")/.hrun.XXXXXX" 2>/dev/null) ||
 		{ printf 'Could not replace %s: its directory is missing or not writable\n' "$dest" >&2; exit 1; }
-	mv "$t/body" "$stage/file" || exit
 	if [ -f "$dest" ]; then
+		cat "$t/body" >"$stage/file" || exit # a new file, so that it gets the directory's ACL and label
 		chown "$(stat -Lc %u:%g -- "$dest")" "$stage/file" 2>/dev/null
 		chmod "$(stat -Lc %a -- "$dest")" "$stage/file" && ` + sh.Subshell(sh.Lines(`cd "$stage"`, kept.Give("file", hostfile.Regular))) + ` || exit
 ` + module.If(d.Backup, hostfile.BackUp(`"$dest"`)+` && printf 'backup %s\n' "$backup" || exit
-`) + `	else ` + sh.Subshell(sh.Lines(`cd "$stage"`, fresh.Give("file", hostfile.Regular))) + ` || exit
+`) + `	else mv "$t/body" "$stage/file" && ` + sh.Subshell(sh.Lines(`cd "$stage"`, fresh.Give("file", hostfile.Regular))) + ` || exit
 	fi
 	mv -fT -- "$stage/file" "$dest" || exit
 fi

@@ -1,0 +1,93 @@
+package playbook_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestCheckPlansFromEarlierChanges(t *testing.T) {
+	for name, c := range map[string]struct{ tasks, want string }{
+		"one file": {`
+- {name: base, copy: {content: "[s]\na=1\n", dest: "{{ dir }}/old/f"}}
+- {name: line, lineinfile: {path: "{{ dir }}/old/f", line: kept}}
+- {name: same, lineinfile: {path: "{{ dir }}/old/f", line: a=1}}
+- {name: option, ini_file: {path: "{{ dir }}/old/f", section: s, option: b, value: "2"}}`,
+			"base=planned line=planned same=ok option=planned"},
+		"refilled directory": {`
+- {name: remove, file: {path: "{{ dir }}/old", state: absent}}
+- {name: make, file: {path: "{{ dir }}/old", state: directory}}
+- {name: fill, copy: {content: "kept\n", dest: "{{ dir }}/old/f"}}`,
+			"remove=planned make=planned fill=planned"},
+		"planned link": {`
+- {name: link, file: {path: "{{ dir }}/l", src: old/f, state: link}}
+- {name: through, lineinfile: {path: "{{ dir }}/l", line: new}}
+- {name: target, lineinfile: {path: "{{ dir }}/old/f", line: new}}`,
+			"link=planned through=planned target=ok"},
+		"backup": {`
+- {name: close, file: {path: "{{ dir }}/old", mode: "0700"}}
+- {name: write, copy: {content: new, dest: "{{ dir }}/old/f", mode: "0600", backup: true}}
+- {name: all, file: {path: "{{ dir }}/old", recurse: true, mode: "u=rwX,go="}}`,
+			"close=planned write=planned all=planned"},
+		"command that names a file": {`
+- {name: run, shell: "echo new >{{ dir }}/old/f"}
+- {name: named, lineinfile: {path: "{{ dir }}/old/f", line: kept}}
+- {name: other, file: {path: "{{ dir }}/old", state: directory}}`,
+			"run=planned named=waiting other=ok"},
+		"task that only waits": {`
+- {name: read, command: echo 1, changed_when: false, register: version}
+- {name: maybe, file: {path: "{{ dir }}/old/f", state: absent}, when: version.stdout == '2'}
+- {name: unrelated, file: {path: "{{ dir }}/none", state: absent}}
+- {name: related, lineinfile: {path: "{{ dir }}/old/f", line: kept}}
+- {name: ruled out, fail: {}, when: [version.stdout == '1', false]}`,
+			"read=ok maybe=waiting unrelated=ok related=waiting"},
+		"results of a waiting loop": {`
+- {name: list, command: echo x, register: names}
+- {name: look, stat: {path: "{{ dir }}/{{ item }}"}, loop: "{{ names.stdout_lines }}", register: looks}
+- {name: use, debug: {}, loop: "{{ looks.results | default([]) }}"}`,
+			"list=planned look=waiting use=waiting"},
+		"source on the control node": {`
+- {name: write, copy: {content: new, dest: "{{ dir }}/old/f"}, delegate_to: localhost}
+- {name: send, copy: {src: "{{ dir }}/old/f", dest: "{{ dir }}/sent"}}`,
+			"write=planned send=waiting"},
+		"temporary file": {`
+- {name: make, tempfile: {path: "{{ dir }}/old"}}
+- {name: find, find: {paths: "{{ dir }}/old"}}`,
+			"make=planned find=waiting"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.write("a/old/f", "kept\n")
+			site := l.play("\ntasks:" + c.tasks)
+			l.check(site)
+			l.expect(l.results(), c.want)
+			l.planAndApply(site)
+		})
+	}
+}
+
+func TestHiddenContentStaysOutOfLaterDiffs(t *testing.T) {
+	for _, keyword := range []string{"no_log: true", "diff: false"} {
+		l := newLab(t, "a")
+		l.check(l.play(`
+tasks:
+- {name: write, copy: {content: "swordfish\nb\n", dest: "{{ dir }}/f"}, ` + keyword + `}
+- {name: edit, lineinfile: {path: "{{ dir }}/f", line: more}}`))
+		l.expect(l.results(), "write=planned edit=waiting")
+		if shown := fmt.Sprint(l.events); strings.Contains(shown, "swordfish") {
+			t.Errorf("with %s, the events show the content: %s", keyword, shown)
+		}
+	}
+}
+
+func TestCheckRunsNoLookupOfARescue(t *testing.T) {
+	l := newLab(t, "a")
+	l.check(l.play(`
+tasks:
+- block:
+  - {name: run, command: "true"}
+  rescue:
+  - {name: undo, debug: {}, with_lines: "echo ran | tee {{ dir }}/marker"}`))
+	l.expect(l.results(), "run=planned rescue=waiting")
+	l.expect(l.read("a/marker"), "")
+}
