@@ -68,15 +68,17 @@ func TestCheckPlansFromEarlierChanges(t *testing.T) {
 
 func TestHiddenContentStaysOutOfLaterDiffs(t *testing.T) {
 	for _, keyword := range []string{"no_log: true", "diff: false"} {
-		l := newLab(t, "a")
-		l.check(l.play(`
+		t.Run(keyword, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.check(l.play(`
 tasks:
 - {name: write, copy: {content: "swordfish\nb\n", dest: "{{ dir }}/f"}, ` + keyword + `}
 - {name: edit, lineinfile: {path: "{{ dir }}/f", line: more}}`))
-		l.expect(l.results(), "write=planned edit=waiting")
-		if shown := fmt.Sprint(l.events); strings.Contains(shown, "swordfish") {
-			t.Errorf("with %s, the events show the content: %s", keyword, shown)
-		}
+			l.expect(l.results(), "write=planned edit=waiting")
+			if shown := fmt.Sprint(l.events); strings.Contains(shown, "swordfish") {
+				t.Errorf("the events show the content: %s", shown)
+			}
+		})
 	}
 }
 

@@ -181,7 +181,7 @@ tasks:
 - {name: new unit, systemd: {name: db, state: started, daemon_reload: true}, register: db}
 - {name: its result, debug: {var: db.changed}}`),
 		"edit=planned reload=ok enable=planned start=planned both=ok status=waiting restart=planned "+
-			"add=planned new unit=ok new unit=waiting its result=waiting",
+			"add=planned new unit=waiting its result=waiting",
 		"edit=changed reload=ok enable=changed start=changed both=ok status=ok restart=changed "+
 			"add=changed new unit=changed its result=ok")
 }
@@ -210,7 +210,7 @@ tasks:
 - {name: facts, package_facts: {}}`)
 	s.foresees(site,
 		"update=planned valid=ok installed=ok early=ok app=planned dependency=waiting still installed=ok its user=waiting "+
-			"latest=waiting again=planned upgrade=ok upgrade=waiting unused=waiting facts=waiting",
+			"latest=waiting again=planned upgrade=waiting unused=waiting facts=waiting",
 		"update=changed valid=ok installed=ok early=ok app=changed dependency=ok still installed=ok its user=changed "+
 			"latest=ok again=ok upgrade=ok unused=ok facts=ok")
 	s.clean(site)

@@ -22,7 +22,8 @@ func TestApproverLeavesRoomAfterACommand(t *testing.T) {
 		{"a", "second", "2", "command", "other", false},
 		{"a", "second", "1", "before", "other", false},
 		{"a", "second", "3", "after", "other", true},
-		{"a", "second", "4", "new", "other", true},
+		{"a", "second", "4.1", "new", "other", true},
+		{"a", "second", "4", "new", "other", false}, // the recipe has another task
 		{"a", "third", "1", "new", "other", true},
 		{"a", "first", "2", "new", "other", false},
 		{"b", "second", "3", "after", "other", false},

@@ -46,8 +46,12 @@ func (s selection) Effects(got string) effect.Effects {
 	for _, p := range matched {
 		e.Alters = append(e.Alters, effect.Package.Of(p.bare())...)
 	}
-	if s.State == absent { // another transaction may bring a package along as a dependency
-		e.Reads, e.Alters = append(e.Reads, effect.Installation.All()...), append(e.Alters, effect.Removal.All()...)
+	// Another transaction may bring a package along as a dependency.
+	if c, _ := s.Plan(got); s.State == absent || !c.Empty() && c.Steps[0].Field != marked {
+		e.Reads = append(e.Reads, effect.Installation.All()...)
+	}
+	if s.State == absent {
+		e.Alters = append(e.Alters, effect.Removal.All()...)
 	}
 	return installer.Conditional(e)
 }
