@@ -157,6 +157,9 @@ func (l *lab) run(ctx context.Context, s setup) outcome {
 			o.Lost++
 		} else if e.Kind != report.Progress {
 			text := fmt.Sprintf("%s %s: %s %s %v %s", e.Kind, e.Stage, e.Task, e.Result, e.Err, e.Warning)
+			if e.Result == report.Waiting { // in one process the hosts are one machine, so the reason names none
+				text = strings.Replace(text, " on a1 ", " ", 1)
+			}
 			o.Events[e.Host] = append(o.Events[e.Host], strings.ReplaceAll(text, l.dir, ""))
 		}
 	}))
