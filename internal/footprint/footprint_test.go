@@ -12,7 +12,7 @@ func TestWhatAScriptAlters(t *testing.T) {
 	for script, want := range map[string]string{
 		"cat /etc/a | grep x":            "",
 		"echo x >>/etc/a 2>/dev/null":    "path /etc/a",
-		"rm -rf build /srv/app/*.log":    "tree /work/build, tree /srv/app/" + effect.Wildcard,
+		"rm -rf build /srv/app/*.log":    "tree /home/app/build, tree /srv/app/" + effect.Wildcard,
 		"cp /etc/a /etc/b":               "tree /etc/b",
 		"sed -Ei s/a/b/ /etc/a":          "path /etc/a",
 		"sort -o /etc/a":                 "path /etc/a",
@@ -24,7 +24,7 @@ func TestWhatAScriptAlters(t *testing.T) {
 		"tool /etc/a )":                  "mentioned /etc/a",
 	} {
 		var got []string
-		for _, r := range In("/work", script).Alters {
+		for _, r := range In("/home/app", script).Alters {
 			if r.Kind != effect.Anything {
 				got = append(got, string(r.Kind)+" "+r.Name)
 			}

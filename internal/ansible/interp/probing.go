@@ -25,7 +25,7 @@ func (h *host) probing(t tasks.Task) (p program.Probing) {
 
 // isOtherMachine reports whether the address of a server may be anything but the host itself.
 func isOtherMachine(address string) bool {
-	ip, _ := netip.ParseAddr(address) // a name is no loopback address
+	ip, _ := netip.ParseAddr(address) // a host name does not count as loopback
 	return address != "" && address != "localhost" && !strings.HasPrefix(address, "/") && !ip.IsLoopback()
 }
 

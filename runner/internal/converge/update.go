@@ -261,7 +261,7 @@ func (u *Update) check(ctx context.Context) {
 	h, p := u.host, u.part
 	mayServe := u.Idle && h.pending && !u.Resumed // once the planned changes are applied
 	drains, idle := u.Changes && !u.Idle, u.Idle
-	if p.housekeeping() && !u.Resumed { // it is no change either way, but a saved plan must allow its steps
+	if p.housekeeping() && !u.Resumed { // it never counts as a change, but a saved plan must allow its steps
 		mayServe, idle = false, false
 		for _, it := range p.marker {
 			it.tidies = true

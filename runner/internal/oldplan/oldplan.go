@@ -33,7 +33,7 @@ func Compare(p plan.Plan, now []plan.Task, sources Sources) (approved []plan.Tas
 		c.withIDs = c.withIDs || t.ID != ""
 	}
 	approved = slices.Clone(now)
-	for i := range approved { // whoever approved the plan was not told of these
+	for i := range approved { // an old plan did not show these flags to its reviewer
 		approved[i].Opaque, approved[i].Provisional = false, false
 	}
 	for _, d := range pair(p.Tasks, approved) {

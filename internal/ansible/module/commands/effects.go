@@ -8,7 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/footprint"
 )
 
-// declared is what a process is known to touch. It is no part of a saved plan.
+// declared is what a process is known to touch. Saved plans do not include it.
 type declared struct {
 	Line             string // the command as a shell script
 	Creates, Removes string // patterns
