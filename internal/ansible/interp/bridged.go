@@ -61,6 +61,20 @@ func (c *call) bridgesArguments(action string, m module.Module, given *jinja.Dic
 	return m.Run != nil
 }
 
+// handOver gives the bridge a call that hrun's own module has found that it cannot carry out.
+func (c *call) handOver(action string, given *jinja.Dict, why error) (module.Result, error) {
+	if c.changes && c.ahead == nil { // Ansible's module would report only the rest of the change
+		return nil, invalidError{why}
+	}
+	if err := c.run.bridge.Available(action, c.task.Collections); errors.Is(err, plugins.ErrUnknown) {
+		return nil, invalidError{why}
+	} else if err != nil {
+		return nil, invalidError{fmt.Errorf("%w; Ansible's own module %w", why, err)}
+	}
+	c.try = try{steps: c.steps, reached: c.reached}
+	return c.dispatchBridged(action, given)
+}
+
 // dispatchBridged runs the call's module through the bridge. Given is nil unless the arguments
 // have been evaluated.
 func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result, error) {

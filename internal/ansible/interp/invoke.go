@@ -132,7 +132,10 @@ func (c *call) dispatch() (module.Result, error) {
 	}
 	c.ran = request.Ran && requested
 	if args.Err() != nil {
-		return nil, args.Err()
+		result, err = nil, args.Err()
+	}
+	if module.IsUnsupported(err) && a.run == nil {
+		return c.handOver(action, given, err)
 	}
 	return result, err
 }
