@@ -63,6 +63,7 @@ type Step struct {
 	Chains   bool   // if it always runs, it may share a round trip with others; see [Certain]
 
 	probing   Probing // see [ProbingOf]
+	login     *Login  // see [LoginOf]
 	undecided bool    // see [IsUndecided]
 
 	// Similar may be a task whose probe, if it was sent ahead of time, can show that this one

@@ -172,6 +172,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		Hidden: c.hidden(), Source: c.source, Harmless: isFalse(c.task.ChangedWhen), DryRun: k.bool(c.scope.keywords.CheckMode, false),
 		Timeout: cmp.Or(k.seconds(c.scope.keywords.Timeout, 0), h.limit),
 	}
+	program.SetLogin(&template, &program.Login{})
 	template.Optional = to.on != nil && k.bool(c.scope.keywords.IgnoreUnreachable, false)
 	template.Chains, template.Handles = c.chains(), c.scope.handler
 	template.Terse = !k.bool(c.scope.keywords.Diff, true)

@@ -166,3 +166,8 @@ func (d *driver) Mark(pending bool, handlers ...string) error {
 		return results[0].Err
 	})
 }
+
+// preview returns a read-only script that runs as the item's own scripts do.
+func (it *item) preview(body sh.Script, timeout time.Duration) session.Script {
+	return session.Script{Purpose: session.Preview, Body: body, User: it.step.User, Login: program.LoginOf(it.step), Timeout: timeout}
+}

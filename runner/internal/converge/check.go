@@ -99,7 +99,7 @@ func preview(ctx context.Context, h *Host, plans []plan) error {
 		for j, s := range p.change.Steps {
 			if s.Preview != "" && p.err == nil && !p.item.step.DryRun {
 				steps = append(steps, step{i, j})
-				scripts = append(scripts, session.Script{Purpose: session.Preview, Body: s.Preview, User: p.item.step.User, Timeout: h.fleet.cfg.TaskTimeout})
+				scripts = append(scripts, p.item.preview(s.Preview, h.fleet.cfg.TaskTimeout))
 			}
 		}
 	}

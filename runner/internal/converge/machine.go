@@ -201,7 +201,7 @@ func (it *item) online(ctx context.Context, work func()) (err error) {
 			return "", false
 		}
 		var results []session.Result
-		results, err = h.run(ctx, session.Script{Purpose: session.Preview, Body: script, User: it.step.User, Timeout: it.timeout()})
+		results, err = h.run(ctx, it.preview(script, it.timeout()))
 		if err == nil && results[0].TimedOut() {
 			h.session.Recover()
 			err = errNewShell

@@ -57,6 +57,7 @@ type Link struct {
 	Seen   string
 	Change tasks.Change
 	User   string           // that the change runs as; empty means the shell's
+	Login  *program.Login   // of its step
 	Notify []program.Marker // recorded as pending before the change starts
 	Early  bool             // see [wire.Link.Early]
 
@@ -75,6 +76,7 @@ type Script struct {
 	Body    sh.Script
 	Timeout time.Duration    // 0 means none
 	User    string           // that Body runs as; empty means the shell's
+	Login   *program.Login   // of its step, if any
 	Notify  []program.Marker // recorded as pending before Body runs
 }
 
@@ -128,7 +130,7 @@ func (b *Batch) encode(defined map[int]int) *wire.Batch {
 	for _, p := range all {
 		b.timeouts[p.ID] = p.Timeout
 		if revision, ok := defined[p.ID]; !ok || revision != p.Revision {
-			out.Define(p.ID, as.Task(p.User, p.Task.Probe()))
+			out.Define(p.ID, asUser(p.User, program.LoginOf(p.Step), p.Task.Probe()))
 		}
 	}
 	out.Holds(max(len(defined), len(all)))
@@ -136,7 +138,7 @@ func (b *Batch) encode(defined map[int]int) *wire.Batch {
 		links, probes := make([]wire.Link, len(b.Chain)), questions(b.Probes)
 		for i, l := range b.Chain {
 			links[i] = l.wire
-			links[i].Of = probes[i].Of
+			links[i].Of, links[i].Login = probes[i].Of, probes[i].Login
 		}
 		out.Chain(links, probes[len(links):]...)
 	} else {
@@ -150,7 +152,7 @@ func (b *Batch) encode(defined map[int]int) *wire.Batch {
 	}
 	sent := time.Now()
 	for i, s := range b.Scripts {
-		body := program.MarkPending(s.Notify, as.Task(s.User, s.Body), "false")
+		body := program.MarkPending(s.Notify, asUser(s.User, s.Login, s.Body), "false")
 		if s.Purpose == Fact {
 			body = sh.Script(fmt.Sprintf("hrun_sent=%d.%09d\n", sent.Unix(), sent.Nanosecond())) + body
 		}
@@ -159,11 +161,20 @@ func (b *Batch) encode(defined map[int]int) *wire.Batch {
 	return &out
 }
 
+// asUser returns a script of a step as the shell runs it.
+func asUser(user string, login *program.Login, script sh.Script) sh.Script {
+	if login != nil && script != "" {
+		script = wire.LoginUmask + script
+	}
+	return as.Task(user, script)
+}
+
 func questions(of []Probe) []wire.Probe {
 	probes := make([]wire.Probe, len(of))
 	for i, p := range of {
 		_, until := p.Task.(wait.Until)
 		probes[i] = wire.Probe{Task: p.ID, Awaits: until || p.Step != nil && program.ProbingOf(p.Step).Awaits}
+		probes[i].Login = program.LoginOf(p.Step) != nil
 		if p.User == "" { // questions run as the shell's user
 			probes[i].Of = p.Task
 		}

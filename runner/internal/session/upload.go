@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -48,7 +47,7 @@ func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line strin
 	if l.Change.Always { // no probe can tell
 		unchanged = "false"
 	}
-	script := program.MarkPending(l.Notify, as.Task(l.User, l.Change.Script()), unchanged)
+	script := program.MarkPending(l.Notify, asUser(l.User, l.Login, l.Change.Script()), unchanged)
 	if len(script) < uploadAbove {
 		l.wire.Script = script
 		return nil

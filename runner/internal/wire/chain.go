@@ -16,6 +16,7 @@ import (
 type Link struct {
 	Task   int
 	Of     tasks.Task // see [Probe.Of]
+	Login  bool       // see [Probe.Login]
 	Guard  string     // see [Guard]
 	Seen   string     // what Guard is made from; if it is empty, the link is not guarded together with others
 	Script sh.Script
@@ -216,7 +217,7 @@ func (c *chain) probeAgain(first int, probes []Probe) func(a *answers, stale int
 func probesOf(links []Link) []Probe {
 	probes := make([]Probe, len(links))
 	for i, l := range links {
-		probes[i] = Probe{Task: l.Task, Of: l.Of}
+		probes[i] = Probe{Task: l.Task, Of: l.Of, Login: l.Login}
 	}
 	return probes
 }

@@ -20,6 +20,8 @@ type Probe struct {
 
 	// Awaits means that the task waits for something, so the later ones must not be answered first.
 	Awaits bool
+
+	Login bool // its question is asked with [LoginUmask]
 }
 
 const (
@@ -79,7 +81,7 @@ _ask() {
 //	_q QUERY SUBJECT...      run a query
 //	_a TASK ANSWER POSITION  run an answer, then print "TAG TASK STATUS"
 //	_c TASK ANSWER POSITION  run an answer, and print it as one field; see [confirming]
-const answering = `_q() { _s=$1; shift; unset IFS; set +f; eval "$_s"; }
+const answering = `_q() { _s=$1; shift; unset IFS; set +f; umask 022; eval "$_s"; }
 _a() { _q "$2" "$3"; printf '\n%s %s %s\n' "$_tag" "$1" $?; }
 _c() { printf '%s %s ' "$_tag" "$1"; _q "$2" "$3"; printf ' %s %s\036' $? "$_tag"; }
 `
@@ -154,6 +156,9 @@ func questionsOf(probes []Probe) []question {
 	var all []question
 	for _, p := range probes {
 		if q := tasks.QuestionOf(p.Of); q.Answer != "" {
+			if p.Login {
+				q.Query, q.Answer = LoginUmask+q.Query, LoginUmask+q.Answer
+			}
 			all = append(all, question{p.Task, q})
 		}
 	}

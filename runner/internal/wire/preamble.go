@@ -32,7 +32,7 @@ type Options struct {
 // preamble defines the functions that batches use. It must not read standard input.
 // Before anything can block, it records how many seconds the host's clock is ahead of
 // the control node's; the offset is unknown on hosts without date +%s. It also keeps
-// the login's directory, LC_ALL and PATH for the commands of playbooks. After sudo,
+// the login's directory, LC_ALL, PATH and umask for the tasks of playbooks. After sudo,
 // LC_ALL=C is the transport's and not the login's. On a control node without /proc, the local
 // transport sets hrun_tools to a directory of substitutes, followed by a colon.
 //
@@ -50,7 +50,7 @@ type Options struct {
 // another user. If that fails, sha256sum sees empty input, so a matching digest is
 // confirmed by probing again, as a guard.
 const preamble = `_N=%s
-hrun_login=$PWD hrun_locale=${LC_ALL-} hrun_path=$PATH
+hrun_login=$PWD hrun_locale=${LC_ALL-} hrun_path=$PATH hrun_umask=$(umask)
 case ${SUDO_USER:+sudo}$hrun_locale in sudoC) hrun_locale= ;; esac
 LC_ALL=C PATH=${hrun_tools-}` + as.SystemPath + `:$PATH
 export LC_ALL PATH
