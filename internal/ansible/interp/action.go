@@ -25,29 +25,6 @@ type action struct {
 	once bool     // it runs on the first host, for all
 }
 
-func actions() []action {
-	named := func(name string, params ...string) module.Module {
-		return module.Module{Names: []string{name}, Params: params}
-	}
-	return []action{
-		{Module: named("set_fact", "cacheable", module.Any), run: setFact},
-		{Module: named("set_stats", "data", "per_host", "aggregate"), run: setStats},
-		{Module: named("debug", "msg", "var", "verbosity"), run: debug, raw: []string{"var"}},
-		{Module: named("assert", "that", "fail_msg msg", "success_msg", "quiet"), run: assert, raw: []string{"that"}},
-		{Module: named("fail", "msg"), run: fail},
-		{Module: named("pause", "seconds", "minutes", "prompt", "echo"), run: pause, once: true},
-		{Module: named("meta", module.FreeForm), run: meta},
-		{Module: named("add_host", "name host hostname", "groups group groupname", module.Any), run: addHost, once: true},
-		{Module: named("group_by", "key", "parents"), run: groupBy},
-		{Module: named("include_tasks", "file "+module.FreeForm), run: includeTasks},
-		{Module: named("include_role", "name role", "tasks_from", "vars_from", "defaults_from", "handlers_from",
-			"allow_duplicates", "public", "rolespec_validate"), run: includeRole},
-		{Module: named("include_vars", "file "+module.FreeForm, "dir", "name", "depth", "files_matching", "ignore_files",
-			"extensions", "ignore_unknown_extensions", "hash_behaviour"), run: includeVars},
-		{Module: named("validate_argument_spec", "argument_spec", "provided_arguments", "validate_args_context"), run: validateArguments},
-	}
-}
-
 func (*walker) includes(t *project.Task) bool {
 	return t.Module == "include_tasks" || t.Module == "include_role"
 }
@@ -229,7 +206,7 @@ func addHost(c *call, args *module.Args, given *jinja.Dict) (module.Result, erro
 		variables.Set("ansible_ssh_port", int64(port))
 	}
 	for key, v := range given.All {
-		if param := c.run.modules["add_host"].Param(fmt.Sprint(key)); param != "name" && param != "groups" {
+		if p, _ := c.run.modules["add_host"].Param(fmt.Sprint(key)); p.Name != "name" && p.Name != "groups" {
 			variables.Set(key, v)
 		}
 	}

@@ -62,7 +62,7 @@ func (w *walker) lookAhead(peek program.Peek, first func(*walker) error) {
 // guess runs a module without the arguments that the lookahead does not know. Most probes
 // depend on few of them. The real walk will refuse a call whose other arguments have an error.
 func (c *call) guess(m module.Module) {
-	if len(m.Secret) > 0 || c.ahead.ended { // it may log in somewhere
+	if slices.ContainsFunc(m.Params, func(p module.Param) bool { return p.Secret }) || c.ahead.ended { // it may log in somewhere
 		return
 	}
 	given := &jinja.Dict{}

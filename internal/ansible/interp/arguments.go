@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/spelling"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -61,9 +59,9 @@ func (k *keywords) arguments(n value.Node) *jinja.Dict {
 // any other one is a mistake.
 func (a action) bind(m module.Module, given *jinja.Dict) (*module.Args, error) {
 	for key := range given.All {
-		if name := fmt.Sprint(key); a.run != nil && name != module.FreeForm && m.Param(name) == "" {
-			nearest := spelling.Nearest(name, strings.Fields(strings.Join(m.Params, " ")))
-			return nil, fmt.Errorf("%q is not a valid option of %s%s", name, m.Names[0], spelling.Suggestion(nearest))
+		name := fmt.Sprint(key)
+		if _, ok := m.Param(name); a.run != nil && name != module.FreeForm && !ok {
+			return nil, fmt.Errorf("%q is not a valid option of %s%s", name, m.Names[0], m.Suggestion(name))
 		}
 	}
 	return m.Bind(given)

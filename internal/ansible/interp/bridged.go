@@ -88,7 +88,7 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 	if c.run.vars.Confined() && b.Standalone(action, c.task.Collections) == "" { // Ansible would act on its variables
 		return nil, invalidError{fmt.Errorf("the module %s needs ansible-core: %w", action, source.ErrConfined)}
 	}
-	m := module.Module{Names: []string{name}, Params: []string{module.Any}}
+	m := module.Module{Names: []string{name}, Params: []module.Param{{Name: module.Any}}}
 	h := &host{call: c}
 	h.args, _ = m.Bind(nil)
 	if c.unsure(); c.ahead != nil {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
@@ -93,14 +92,19 @@ func (c *call) dispatch() (module.Result, error) {
 	} else if err != nil {
 		return nil, invalidError{err}
 	}
-	for _, param := range m.Secret {
-		if secret := args.String(param); secret != "" {
-			c.run.conceal(secret)
+	for _, p := range m.Params {
+		if p.Secret && args.String(p.Name) != "" {
+			c.run.conceal(args.String(p.Name))
 		}
 	}
-	for _, param := range m.NoEffect {
-		if args.Has(param) && c.ahead == nil {
-			c.run.warn(warning.IgnoredSetting.Labelf("the argument %s of %s has no effect in hrun", param, m.Names[0]))
+	if err := args.Err(); module.IsUnsupported(err) && a.run == nil {
+		return c.handOver(action, given, err)
+	} else if err != nil {
+		return nil, err
+	}
+	for _, p := range m.Params {
+		if p.NoEffect && args.Has(p.Name) && c.ahead == nil {
+			c.run.warn(warning.IgnoredSetting.Labelf("the argument %s of %s has no effect in hrun", p.Name, m.Names[0]))
 		}
 	}
 	var result module.Result
@@ -119,10 +123,11 @@ func (c *call) dispatch() (module.Result, error) {
 		}
 		return defaults, k.err
 	}
+	_, background := m.Param(module.Background)
 	switch {
 	case a.run != nil:
 		result, err = a.run(c, args, given)
-	case limit > 0 && poll == 0 && !slices.Contains(m.Params, module.Background):
+	case limit > 0 && poll == 0 && !background:
 		return nil, invalidError{fmt.Errorf("%s cannot run in the background; remove poll: 0", name)}
 	case limit > 0 && poll == 0:
 		request.Async = limit

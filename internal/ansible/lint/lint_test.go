@@ -97,7 +97,10 @@ func TestCheck(t *testing.T) {
 	findings := Checker{
 		Walker: w,
 		Modules: []module.Module{
-			{Names: []string{"ping"}, Params: []string{"data"}}, {Names: []string{"template"}, Params: []string{"src"}}, {Names: []string{"set_fact"}, Params: []string{module.Any}}, {Names: []string{"meta"}, Params: []string{module.FreeForm}},
+			{Names: []string{"ping"}, Params: []module.Param{{Name: "data"}}},
+			{Names: []string{"template"}, Params: []module.Param{{Name: "src"}}},
+			{Names: []string{"set_fact"}, Params: []module.Param{{Name: module.Any}}},
+			{Names: []string{"meta"}, Params: []module.Param{{Name: module.FreeForm}}},
 		},
 		Lookup:        func(name string) bool { return name == "env" },
 		BecomeMethods: []string{"sudo"}, Connections: []string{"ssh"},

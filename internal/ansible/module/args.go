@@ -9,62 +9,20 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/spelling"
 )
 
 // Args are the evaluated arguments of a call, by the names of their parameters. The methods
-// convert as Ansible does, and treat null as not given. After an invalid value they return
-// the zero value, and [Args.Err] and every task of the call fail.
+// convert as Ansible does, and return the parameter's default for null or an argument that is not
+// given. After an invalid value they return the zero value, and [Args.Err] and every task of the call fail.
 type Args struct {
-	Observe func(Read) // for the documentation; may be nil
-
-	values map[string]any
-	err    error
+	module    Module
+	values    map[string]any
+	violation error // of the schema
+	err       error // that the module has found
 }
 
-// Read is a module's use of a parameter as more than text.
-type Read struct {
-	Name, Type string
-	Default    any // nil if there is none
-	Choices    []string
-	Required   bool
-}
-
-func (a *Args) observe(r Read) {
-	if a.Observe != nil {
-		a.Observe(r)
-	}
-}
-
-// Bind returns the arguments, or an error for one that the module does not implement.
-func (m Module) Bind(given *jinja.Dict) (*Args, error) {
-	a := &Args{values: map[string]any{}}
-	for key, v := range given.All {
-		name := fmt.Sprint(key)
-		if err := m.Accepts(name); err != nil {
-			return nil, err
-		}
-		if v != (jinja.Omit{}) {
-			a.values[m.Param(name)] = v
-		}
-	}
-	return a, nil
-}
-
-// Accepts returns an error if the module does not implement an argument.
-func (m Module) Accepts(name string) error {
-	switch {
-	case m.Param(name) != "" && name != Background:
-		return nil
-	case name == FreeForm:
-		return fmt.Errorf("%s does not support raw params, only arguments of the form key=value", m.Names[0])
-	}
-	nearest := spelling.Nearest(name, strings.Fields(strings.Join(m.Params, " ")))
-	return fmt.Errorf("%s does not support the argument %q%s", m.Names[0], name, spelling.Suggestion(nearest))
-}
-
-// Err returns the first error in the arguments that were read.
-func (a *Args) Err() error { return a.err }
+// Err returns the first error in the arguments.
+func (a *Args) Err() error { return cmp.Or(a.violation, a.err) }
 
 // Invalid records an error in the arguments.
 func (a *Args) Invalid(format string, args ...any) {
@@ -79,13 +37,16 @@ func (a *Args) Value(name string) any {
 	return a.values[name]
 }
 
-// Inherit takes the arguments that are not given from defaults.
-func (a *Args) Inherit(defaults *Args) {
-	for name, v := range defaults.values {
-		if !a.Has(name) {
-			a.values[name] = v
-		}
+func (a *Args) param(name string) Param {
+	p, _ := a.module.Param(name)
+	return p
+}
+
+func (a *Args) orDefault(name string) any {
+	if a.Has(name) {
+		return a.Value(name)
 	}
+	return jinja.FromGo(a.param(name).Default)
 }
 
 // Empty reports whether there are no arguments.
@@ -94,25 +55,18 @@ func (a *Args) Empty() bool { return len(a.values) == 0 }
 // Has reports whether an argument is given.
 func (a *Args) Has(name string) bool { return a.values[name] != nil }
 
-// Require records an error unless all the arguments are given.
+// Require records an error unless all the arguments are given. It is for conditions that no [Rule] expresses.
 func (a *Args) Require(names ...string) {
-	for _, name := range names {
-		a.observe(Read{Name: name, Required: true})
-	}
-	if missing := slices.DeleteFunc(slices.Clone(names), a.Has); len(missing) > 0 {
-		a.Invalid("missing required arguments: %s", strings.Join(missing, ", "))
+	if missing := a.missing(names); len(missing) > 0 {
+		a.err = cmp.Or(a.err, errMissing(missing))
 	}
 }
 
 // Exclusive records an error if more than one of the arguments is given.
-func (a *Args) Exclusive(names ...string) {
-	if len(names)-len(slices.DeleteFunc(slices.Clone(names), a.Has)) > 1 {
-		a.Invalid("parameters are mutually exclusive: %s", strings.Join(names, "|"))
-	}
-}
+func (a *Args) Exclusive(names ...string) { a.err = cmp.Or(a.err, Exclusive(names...).Check(a)) }
 
 // String returns an argument as text, or "".
-func (a *Args) String(name string) string { return a.text(name, a.Value(name)) }
+func (a *Args) String(name string) string { return a.text(name, a.orDefault(name)) }
 
 func (a *Args) text(name string, v any) string {
 	if v == nil {
@@ -127,33 +81,23 @@ func (a *Args) text(name string, v any) string {
 
 // Choice returns one of the choices. The first is the default, and may be "".
 func (a *Args) Choice(name string, choices ...string) string {
-	a.observe(Read{Name: name, Type: "choice", Default: choices[0], Choices: choices})
 	if !a.Has(name) {
 		return choices[0]
 	}
-	text := a.String(name)
-	if b, ok := a.Value(name).(bool); ok { // YAML has read yes or on
-		for _, choice := range choices {
-			if meant, ok := Bool(choice); ok && meant == b {
-				return choice
-			}
-		}
-	}
-	if !slices.Contains(choices, text) {
-		a.Invalid("%s is %q, but must be one of: %s", name, text, strings.TrimPrefix(strings.Join(choices, ", "), ", "))
-		return ""
-	}
-	return text
+	p := a.param(name)
+	p.Choices = slices.DeleteFunc(slices.Clone(choices), func(choice string) bool { return choice == "" })
+	choice, err := p.choose(a.Value(name), a.String(name))
+	a.err = cmp.Or(a.err, err)
+	return choice
 }
 
 // Bool returns a boolean argument.
 func (a *Args) Bool(name string, fallback bool) bool {
-	a.observe(Read{Name: name, Type: "boolean", Default: fallback})
 	if !a.Has(name) {
 		return fallback
 	}
 	b, ok := Bool(a.Value(name))
-	if !ok {
+	if !ok && !a.param(name).Lenient {
 		a.Invalid("%s must be true or false, not %q", name, a.String(name))
 	}
 	return b
@@ -172,22 +116,36 @@ func Bool(v any) (b, ok bool) {
 
 // Int returns an integer argument.
 func (a *Args) Int(name string, fallback int) int {
-	a.observe(Read{Name: name, Type: "integer", Default: fallback})
 	if !a.Has(name) {
 		return fallback
 	}
-	n, err := strconv.ParseFloat(strings.TrimSpace(a.String(name)), 64)
-	if err != nil || n != math.Trunc(n) || math.Abs(n) > 1<<53 {
-		a.Invalid("%s must be an integer, not %q", name, a.String(name))
+	switch v := a.Value(name).(type) {
+	case int64:
+		return int(v)
+	case bool: // which Python takes for a number
+		if v {
+			return 1
+		}
 		return 0
 	}
-	return int(n)
+	n, err := strconv.ParseFloat(strings.ReplaceAll(strings.TrimSpace(a.String(name)), "_", ""), 64)
+	if _, isFloat := a.Value(name).(float64); isFloat && a.param(name).Lenient {
+		n = math.Trunc(n)
+	}
+	switch {
+	case err != nil || n != math.Trunc(n) || math.IsInf(n, 0):
+		a.Invalid("%s must be an integer, not %q", name, a.String(name))
+	case math.Abs(n) > 1<<53:
+		a.Unsupported("%s is too large for hrun", name)
+	default:
+		return int(n)
+	}
+	return 0
 }
 
 // List returns a list argument. Text is split at commas, and another scalar is one item.
 func (a *Args) List(name string) []any {
-	a.observe(Read{Name: name, Type: "list"})
-	switch v := a.Value(name).(type) {
+	switch v := a.orDefault(name).(type) {
 	case nil:
 		return nil
 	case []any:
@@ -213,10 +171,17 @@ func (a *Args) Strings(name string) (all []string) {
 
 // Dict returns a mapping argument, or nil.
 func (a *Args) Dict(name string) *jinja.Dict {
-	a.observe(Read{Name: name, Type: "mapping"})
-	d, ok := a.Value(name).(*jinja.Dict)
-	if !ok && a.Has(name) {
-		a.Invalid("%s must be a mapping", name)
+	switch v := a.Value(name).(type) {
+	case nil:
+		return nil
+	case *jinja.Dict:
+		return v
+	case string:
+		if strings.HasPrefix(v, "{") || strings.Contains(v, "=") {
+			a.Unsupported("%s must be a mapping for hrun, and not the text of one", name)
+			return nil
+		}
 	}
-	return d
+	a.Invalid("%s must be a mapping", name)
+	return nil
 }

@@ -4,8 +4,6 @@
 package module
 
 import (
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -19,16 +17,14 @@ type Module struct {
 	// Names has its name, followed by aliases, without their collection.
 	Names []string
 
-	// Params lists the arguments that it implements; others are refused. Each is a name,
-	// followed by its aliases, with spaces between them. Free-form text is [FreeForm].
-	Params []string
+	// Params declares the arguments that it implements; others go to the bridge, or are refused.
+	Params []Param
 
-	// NoEffect lists the parameters that are accepted although their value changes nothing.
-	// The interpreter warns if one is given.
-	NoEffect []string
+	// Rules are the conditions on several arguments.
+	Rules []Rule
 
-	// Secret lists the parameters whose values are masked.
-	Secret []string
+	// Missing may replace the error for missing required arguments, where playbooks test for Ansible's words.
+	Missing string
 
 	// Dest may name the parameter below which it writes. Check mode goes by that while it cannot
 	// tell the module's tasks, as for an archive that is not there yet.
@@ -51,25 +47,6 @@ type Module struct {
 	// touch the host and the control node only through the call, and return their errors
 	// unchanged. It may return a result with an error, such as a command's output.
 	Run func(*Call) (Result, error)
-}
-
-// FreeForm is the parameter that receives free-form text, such as a command line.
-const FreeForm = "_raw_params"
-
-// Any, among the Params, stands for all other names, as in set_fact.
-const Any = "*"
-
-// Param returns the parameter that has a name or an alias, or "".
-func (m Module) Param(name string) string {
-	for _, p := range m.Params {
-		if names := strings.Fields(p); slices.Contains(names, name) {
-			return names[0]
-		}
-	}
-	if slices.Contains(m.Params, Any) {
-		return name
-	}
-	return ""
 }
 
 // Result is what register stores. Its values are those of package jinja, or Go values
@@ -175,9 +152,6 @@ func (c *Call) DefaultsFor(m Module) (*Args, error) {
 	}
 	return m.Bind(given)
 }
-
-// Background, among the Params, says that a module honors [Call.Async].
-const Background = "_async"
 
 // If returns the script if the condition holds, and otherwise nothing.
 func If(condition bool, s sh.Script) sh.Script {

@@ -1,6 +1,5 @@
 // Package moduledoc describes the modules for "hrun doc". Summaries and examples are in
-// modules.yaml. The parameters come from the modules themselves, and so do their types,
-// defaults and choices, as far as a module shows them when it reads its arguments.
+// modules.yaml. The parameters come from the schemas of the modules.
 package moduledoc
 
 import (
@@ -23,7 +22,7 @@ var written string
 type entry struct {
 	Summary, Example string
 
-	// Params describes the parameters that the module's own reading does not explain. The entry
+	// Params describes the values of the parameters for which the type says too little. The entry
 	// "common" has those that mean the same in all modules.
 	Params map[string]string
 	Only   bool // no other parameters are shown
@@ -63,9 +62,9 @@ func All() (all []Doc, err error) {
 // imports returns what is written like a module, but resolved when a playbook is read.
 func imports() []module.Module {
 	return []module.Module{
-		{Names: []string{"import_playbook"}, Params: []string{module.FreeForm}},
-		{Names: []string{"import_tasks"}, Params: []string{"file " + module.FreeForm}},
-		{Names: []string{"import_role"}, Params: []string{"name role", "tasks_from", "vars_from", "defaults_from", "handlers_from", "allow_duplicates", "rolespec_validate"}},
+		{Names: []string{"import_playbook"}, Params: []module.Param{{Name: module.FreeForm}}},
+		{Names: []string{"import_tasks"}, Params: []module.Param{{Name: "file", Aliases: []string{module.FreeForm}, Required: true}}},
+		{Names: []string{"import_role"}, Params: interp.RoleParams()},
 	}
 }
 
@@ -74,32 +73,61 @@ type Param struct{ Name, Text string }
 
 // Params returns the module's parameters, the required ones first and then by name.
 func (d Doc) Params() (all []Param) {
-	uses := d.observe()
-	for _, declared := range d.module.Params {
-		names := strings.Fields(declared)
-		name, u := names[0], uses[names[0]]
-		own, noted := d.entry.Params[name]
-		if d.entry.Only && !noted || name != module.FreeForm && strings.HasPrefix(name, "_") {
-			continue
+	params := slices.Clone(d.module.Params)
+	late := func(p module.Param) string { return fmt.Sprint(!p.Required && p.Name != module.FreeForm) }
+	slices.SortFunc(params, func(a, b module.Param) int { return strings.Compare(late(a)+title(a), late(b)+title(b)) })
+	for _, p := range params {
+		_, noted := d.entry.Params[p.Name]
+		if (noted || !d.entry.Only) && (p.Name == module.FreeForm || !strings.HasPrefix(p.Name, "_")) {
+			all = append(all, Param{title(p), d.describe(p)})
 		}
-		text := cmp.Or(own, u.String(), d.common[name], "string")
-		if u.required && !strings.Contains(text, "required") {
-			text += "; required"
-		}
-		if slices.Contains(d.module.NoEffect, name) {
-			text = "has no effect in hrun"
-		}
-		if slices.Contains(d.module.Secret, name) {
-			text += "; masked"
-		}
-		if aliases := slices.DeleteFunc(names[1:], func(alias string) bool { return alias == module.FreeForm }); len(aliases) > 0 {
-			text += "; also named " + strings.Join(aliases, ", ")
-		}
-		all = append(all, Param{cmp.Or(map[string]string{module.FreeForm: "(free-form)", module.Any: "(any other)"}[name], name), text})
 	}
-	optional := func(p Param) string {
-		return fmt.Sprint(!strings.Contains(p.Text, "; required") && p.Name != "(free-form)")
-	}
-	slices.SortFunc(all, func(a, b Param) int { return strings.Compare(optional(a)+a.Name, optional(b)+b.Name) })
 	return all
+}
+
+// Rules returns the conditions on several arguments, as sentences.
+func (d Doc) Rules() (all []string) {
+	for _, r := range d.module.Rules {
+		all = append(all, r.Text)
+	}
+	return all
+}
+
+func title(p module.Param) string {
+	return cmp.Or(map[string]string{module.FreeForm: "(free-form)", module.Any: "(any other)"}[p.Name], p.Name)
+}
+
+func (d Doc) describe(p module.Param) string {
+	values := p.Type.String()
+	switch {
+	case p.NoEffect:
+		values = "has no effect in hrun"
+	case d.entry.Params[p.Name] != "":
+		values = d.entry.Params[p.Name]
+	case p.Choices != nil && p.Type == module.List:
+		values = "list of " + strings.Join(p.Choices, ", ")
+	case p.Choices != nil:
+		values = "one of " + strings.Join(p.Choices, ", ")
+	case p.Type != module.Boolean:
+		values = cmp.Or(d.common[p.Name], values)
+	}
+	parts := []string{values}
+	if p.Bridged != nil {
+		parts = append(parts, "with ansible-core also "+strings.Join(p.Bridged, ", "))
+	}
+	if text := fmt.Sprint(p.Default); strings.Contains(text, " ") {
+		parts = append(parts, fmt.Sprintf("default %q", text))
+	} else if p.Default != nil {
+		parts = append(parts, "default "+text)
+	}
+	if p.Required {
+		parts = append(parts, "required")
+	}
+	if p.Secret {
+		parts = append(parts, "masked")
+	}
+	if aliases := slices.DeleteFunc(slices.Clone(p.Aliases), func(alias string) bool { return alias == module.FreeForm }); len(aliases) > 0 {
+		parts = append(parts, "also named "+strings.Join(aliases, ", "))
+	}
+	return strings.Join(parts, "; ")
 }

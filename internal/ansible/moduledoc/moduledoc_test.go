@@ -1,14 +1,15 @@
 package moduledoc
 
 import (
-	"errors"
 	"slices"
 	"strings"
 	"testing"
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 func docs(t *testing.T) []Doc {
@@ -20,6 +21,43 @@ func docs(t *testing.T) []Doc {
 	return all
 }
 
+// exampleError returns how the example violates the module's schema. Templates stay as they are.
+func exampleError(d Doc) error {
+	root, err := value.ParseYAML([]byte(d.Example), value.Place{})
+	if err != nil {
+		return err
+	}
+	given := root.Items[0].Pairs[0].Value
+	if given.Kind != value.Mapping {
+		if given, err = project.ParseFreeForm(d.Names[0], given.Text, value.Place{}); err != nil {
+			return err
+		}
+	}
+	args, err := d.module.Bind(plain(given).(*jinja.Dict))
+	if err != nil {
+		return err
+	}
+	return args.Err()
+}
+
+func plain(n value.Node) any {
+	switch n.Kind {
+	case value.Mapping:
+		d := &jinja.Dict{}
+		for _, e := range n.Pairs {
+			d.Set(e.Key, plain(e.Value))
+		}
+		return d
+	case value.List:
+		items := []any{}
+		for _, item := range n.Items {
+			items = append(items, plain(item))
+		}
+		return items
+	}
+	return n.Text
+}
+
 func TestEveryModuleHasASummaryAndAValidExample(t *testing.T) {
 	for _, d := range docs(t) {
 		name := d.Names[0]
@@ -29,15 +67,11 @@ func TestEveryModuleHasASummaryAndAValidExample(t *testing.T) {
 		if d.entry.Example == "" && len(d.module.Params) > 0 {
 			t.Errorf("%s needs an example in modules.yaml", name)
 		}
-		given, err := d.arguments()
-		if err == nil {
-			err = d.call(given, func(module.Read) {})
-		}
-		if err != nil && !errors.Is(err, errOffline) {
+		if err := exampleError(d); err != nil {
 			t.Errorf("the example of %s: %v", name, err)
 		}
 		for param := range d.entry.Params {
-			if d.module.Param(param) != param {
+			if p, ok := d.module.Param(param); !ok || p.Name != param {
 				t.Errorf("%s has no parameter %s", name, param)
 			}
 		}
@@ -65,12 +99,8 @@ func TestInvalidArgumentsAreNoticed(t *testing.T) {
 	d := all[slices.IndexFunc(all, func(d Doc) bool { return d.Names[0] == "user" })]
 	for _, example := range []string{"- user: name=a state=gone", "- user: name=a color=red", "- user: state=absent"} {
 		d.Example = example
-		given, err := d.arguments()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := d.call(given, nil); err == nil || errors.Is(err, errOffline) {
-			t.Errorf("%s: %v", example, err)
+		if exampleError(d) == nil {
+			t.Errorf("%s is accepted", example)
 		}
 	}
 }

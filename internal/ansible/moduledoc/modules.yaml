@@ -1,21 +1,14 @@
 # An example is the block below the module's name, or the text behind it. The params describe
-# what the module's own reading of its arguments does not show; see observe.go.
+# the values for which the module's schema says too little.
 
 common:
   params:
-    allow_duplicates: boolean; default true
-    backup: boolean; default false
-    decrypt: boolean; default true
     defaults_from: string; default main
     directory_mode: octal, such as "0755", or symbolic
-    force_basic_auth: boolean; default false
     handlers_from: string; default main
-    http_agent: string; default ansible-httpget
     mode: octal, such as "0644", or symbolic, such as u=rw,g=r
-    rolespec_validate: boolean; default true
     tasks_from: string; default main
     validate: a command that checks the new file, with %s for its path
-    validate_certs: boolean; default true
     vars_from: string; default main
     warn: has no effect in hrun
 
@@ -26,8 +19,6 @@ add_host:
     groups: new_web
     ansible_user: debian
   params:
-    name: string; required
-    groups: list
     "*": a variable of the new host
 
 alternatives:
@@ -71,9 +62,6 @@ assemble:
   example: |
     src: /etc/app/conf.d
     dest: /etc/app/app.conf
-  params:
-    src: string; required
-    dest: string; required
 
 assert:
   summary: Fail unless all conditions hold
@@ -81,8 +69,7 @@ assert:
     that: ansible_facts.memtotal_mb >= 2048
     fail_msg: the database needs 2 GiB
   params:
-    that: a condition, or a list of them; required
-    quiet: boolean; default false
+    that: a condition, or a list of them
 
 async_status:
   summary: Ask how a background task is doing
@@ -102,10 +89,6 @@ blockinfile:
     block: |
       192.0.2.11 db1
       192.0.2.12 db2
-  params:
-    marker: "string; default \"# {mark} ANSIBLE MANAGED BLOCK\""
-    marker_begin: string; default BEGIN
-    marker_end: string; default END
 
 command:
   summary: Run a program, without a shell
@@ -123,11 +106,7 @@ copy:
     dest: /etc/motd
     mode: "0644"
   params:
-    force: boolean; default true
-    follow: boolean; default false
-    local_follow: boolean; default true
-    backup: boolean; default false
-    dest: string; required
+    local_follow: boolean; default true, or false with remote_src
 
 cron:
   summary: Keep a job or a variable in a crontab
@@ -136,12 +115,6 @@ cron:
     hour: "3"
     minute: "15"
     job: /usr/local/bin/backup
-  params:
-    minute: "string; default *"
-    hour: "string; default *"
-    day: "string; default *"
-    month: "string; default *"
-    weekday: "string; default *"
 
 deb822_repository:
   summary: Write an apt source in the deb822 format
@@ -165,21 +138,13 @@ debug:
   example: |
     var: ansible_facts.distribution
   params:
-    msg: "any value; default \"Hello world!\""
     var: an expression, without braces
-    verbosity: integer; default 0
 
 dnf:
   summary: Install, upgrade or remove packages on Fedora and RHEL
   example: |
     name: [nginx, htop]
     state: present
-  params:
-    conf_file: string
-    releasever: string
-    disable_excludes: string
-    best: boolean
-    nobest: boolean
 
 dpkg_selections:
   summary: Hold a Debian package at its version, or release it
@@ -197,12 +162,6 @@ fetch:
   example: |
     src: /var/log/app.log
     dest: logs/
-  params:
-    dest: string; required
-    flat: boolean; default false
-    fail_on_missing: boolean; default true
-    validate_checksum: boolean; default true
-    src: string; required
 
 file:
   summary: Create or remove a directory or a link, or set attributes
@@ -248,10 +207,6 @@ git:
     repo: https://example.com/app.git
     dest: /srv/app
     version: v1.2.0
-  params:
-    version: string; default HEAD
-    remote: string; default origin
-    executable: string; default git
 
 group:
   summary: Create or remove a group of users
@@ -264,7 +219,6 @@ group_by:
   example: |
     key: os_{{ ansible_facts.distribution }}
   params:
-    key: string; required
     parents: list; default all
 
 hostname:
@@ -282,15 +236,11 @@ import_role:
   summary: Insert a role when the playbook is read
   example: |
     name: nginx
-  params:
-    name: string; required
 
 import_tasks:
   summary: Insert a file of tasks when the playbook is read
   example: |
     file: install.yml
-  params:
-    file: string; required
 
 include_role:
   summary: Run a role that is chosen during the run
@@ -298,26 +248,21 @@ include_role:
     name: nginx
     tasks_from: reload
   params:
-    name: string; required
     public: boolean; default false
 
 include_tasks:
   summary: Run a file of tasks that is chosen during the run
   example: |
     file: "{{ ansible_facts.os_family }}.yml"
-  params:
-    file: string; required
 
 include_vars:
   summary: Load variables from a file or a directory
   example: |
     file: "{{ ansible_facts.os_family }}.yml"
   params:
-    depth: integer; default 0, which is no limit
+    depth: integer, with 0 for no limit
     ignore_files: list
     extensions: list; default yaml, yml, json
-    ignore_unknown_extensions: boolean; default false
-    hash_behaviour: one of replace, merge
 
 ini_file:
   summary: Set or remove an option in an INI file
@@ -344,8 +289,6 @@ known_hosts:
   example: |
     name: old.example.com
     state: absent
-  params:
-    path: "string; default ~/.ssh/known_hosts"
 
 lineinfile:
   summary: Keep one line in a file, or remove matching lines
@@ -380,9 +323,6 @@ mount:
     fstype: ext4
     state: mounted
   params:
-    opts: string; default defaults
-    dump: string; default 0
-    passno: string; default 0
     fstab: string; default /etc/fstab
 
 mysql_db:
@@ -390,13 +330,6 @@ mysql_db:
   example: |
     name: shop
     encoding: utf8mb4
-  params:
-    force: boolean; default false
-    hex_blob: boolean; default false
-    quick: boolean; default true
-    single_transaction: boolean; default false
-    skip_lock_tables: boolean; default false
-    ignore_tables: list
 
 mysql_user:
   summary: Keep a MySQL or MariaDB account and its privileges
@@ -406,15 +339,12 @@ mysql_user:
     priv: shop.*:ALL
   params:
     host: string; default localhost
-    tls_requires: mapping
 
 npm:
   summary: Install or remove Node.js packages
   example: |
     name: pm2
     global: true
-  params:
-    executable: string; default npm
 
 openssh_keypair:
   summary: Generate an SSH key pair on the host
@@ -456,8 +386,6 @@ pam_limits:
     limit_type: soft
     limit_item: nofile
     value: "65536"
-  params:
-    dest: string; default /etc/security/limits.conf
 
 pamd:
   summary: Change a rule of a PAM service
@@ -468,24 +396,16 @@ pamd:
     module_path: pam_pwquality.so
     module_arguments: minlen=14
     state: args_present
-  params:
-    path: string; default /etc/pam.d
 
 pause:
   summary: Wait for some time, or for the user
   example: |
     seconds: 30
-  params:
-    seconds: integer
-    minutes: integer
-    echo: boolean; default true
 
 ping:
   summary: Check that hrun can log in and run a script
   example: |
     data: pong
-  params:
-    data: string; default pong
 
 pip:
   summary: Install or remove Python packages
@@ -493,33 +413,24 @@ pip:
     name: gunicorn
     virtualenv: /srv/app/venv
     virtualenv_command: python3 -m venv
-  params:
-    virtualenv_command: string; default virtualenv
 
 postgresql_db:
   summary: Create, drop, dump or restore a PostgreSQL database
   example: |
     name: shop
     owner: shop
-  params:
-    login_user: string; default postgres
 
 postgresql_ext:
   summary: Add an extension to a PostgreSQL database, or drop it
   example: |
     login_db: shop
     name: pg_trgm
-  params:
-    login_user: string; default postgres
-    version: string; default latest
 
 postgresql_membership:
   summary: Make PostgreSQL roles members of other roles
   example: |
     groups: readers
     target_roles: [ann, bob]
-  params:
-    login_user: string; default postgres
 
 postgresql_privs:
   summary: Grant or revoke privileges in PostgreSQL
@@ -528,47 +439,35 @@ postgresql_privs:
     roles: readers
     objs: ALL_IN_SCHEMA
     privs: SELECT
-  params:
-    login_user: string; default postgres
 
 postgresql_query:
   summary: Run SQL in PostgreSQL
   example: |
     login_db: shop
     query: SELECT count(*) FROM orders
-  params:
-    login_user: string; default postgres
-    positional_args: list
-    named_args: mapping
 
 postgresql_schema:
   summary: Create or drop a schema in PostgreSQL
   example: |
     login_db: shop
     name: reports
-  params:
-    login_user: string; default postgres
 
 postgresql_user:
   summary: Create, change or drop a PostgreSQL role
   example: |
     name: shop
     password: "{{ shop_password }}"
-  params:
-    login_user: string; default postgres
 
 raw:
   summary: Run a line in the host's shell, as it is
   example: uptime
   params:
-    _raw_params: the line; required
+    _raw_params: the line
 
 reboot:
   summary: Reboot the host, and wait until it is back
   example: |
     reboot_timeout: 900
-  params:
-    msg: "string; default \"Reboot initiated by hrun\""
 
 replace:
   summary: Replace every match of a regular expression in a file
@@ -602,8 +501,6 @@ selinux:
   example: |
     state: enforcing
     policy: targeted
-  params:
-    configfile: string; default /etc/selinux/config
 
 service:
   summary: Start, stop or enable a service, whatever the init system
@@ -623,17 +520,12 @@ set_fact:
   example: |
     app_url: https://{{ inventory_hostname }}:8443
   params:
-    cacheable: boolean; default false
     "*": a variable to set
 
 set_stats:
   summary: Return statistics in the task's result
   example: |
     data: {deployed: 1}
-  params:
-    data: mapping; required
-    per_host: boolean; default false
-    aggregate: boolean; default true
 
 setup:
   summary: Gather facts about the host
@@ -641,7 +533,6 @@ setup:
     gather_subset: [network]
     filter: ansible_default_ipv4
   params:
-    fact_path: string; default /etc/ansible/facts.d
     filter: list of patterns
     gather_subset: list; default all
 
@@ -677,8 +568,6 @@ sysctl:
   example: |
     name: net.ipv4.ip_forward
     value: "1"
-  params:
-    sysctl_file: string; default /etc/sysctl.conf
 
 systemd:
   summary: Start, stop, enable or mask a systemd unit
@@ -703,8 +592,6 @@ tempfile:
   example: |
     state: directory
     suffix: .build
-  params:
-    prefix: string; default ansible.
 
 template:
   summary: Render a Jinja template into a file on the host
@@ -713,10 +600,6 @@ template:
     dest: /etc/nginx/nginx.conf
     validate: nginx -t -c %s
   params:
-    force: boolean; default true
-    follow: boolean; default false
-    trim_blocks: boolean; default true
-    lstrip_blocks: boolean; default false
     newline_sequence: "one of \\n, \\r, \\r\\n; default \\n"
     output_encoding: string; default utf-8
     block_start_string: "string; default {%"
@@ -725,8 +608,6 @@ template:
     variable_end_string: "string; default }}"
     comment_start_string: "string; default {#"
     comment_end_string: "string; default #}"
-    src: string; required
-    dest: string; required
 
 timezone:
   summary: Set the time zone
@@ -739,8 +620,6 @@ ufw:
     rule: allow
     port: "443"
     proto: tcp
-  params:
-    rule: one of allow, deny, reject, limit
 
 unarchive:
   summary: Unpack a tar or zip archive on the host
@@ -748,10 +627,6 @@ unarchive:
     src: /usr/src/app-1.2.tar.gz
     dest: /opt
     remote_src: true
-  params:
-    list_files: boolean; default false
-    src: string; required
-    dest: string; required
 
 uri:
   summary: Send an HTTP request from the host
@@ -759,8 +634,6 @@ uri:
     url: http://localhost:8080/health
     status_code: [200, 204]
   params:
-    method: string; default GET
-    status_code: list; default 200
     body: string, or any value with body_format
 
 user:
@@ -771,27 +644,19 @@ user:
     append: true
     shell: /bin/bash
   params:
-    ssh_key_type: string; default rsa
     ssh_key_file: string; default .ssh/id_TYPE
-    password_lock: boolean
 
 validate_argument_spec:
   summary: Check variables against the specification of a role's arguments
   example: |
     argument_spec:
       port: {type: int, required: true}
-  params:
-    argument_spec: mapping; required
-    provided_arguments: mapping
 
 wait_for:
   summary: Wait for a port, a file or a text in one
   example: |
     port: 5432
     timeout: 60
-  params:
-    host: string; default 127.0.0.1
-    active_connection_states: list
 
 wait_for_connection:
   summary: Wait until hrun can log in
@@ -805,8 +670,6 @@ yum_repository:
     description: Example packages
     baseurl: https://example.com/rpm/
     gpgcheck: true
-  params:
-    description: string; needed unless state is absent
 
 zypper:
   summary: Install or remove packages on SUSE

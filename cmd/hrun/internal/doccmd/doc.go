@@ -149,6 +149,9 @@ func modulePage(m moduledoc.Doc) string {
 		lines := wrap(p.Text, strings.Repeat(" ", column+4))
 		text += fmt.Sprintf("  %-*s  %s", column, p.Name, strings.TrimLeft(lines, " "))
 	}
+	if rules := m.Rules(); rules != nil {
+		text += "\n" + wrap(strings.Join(rules, " "), "  ")
+	}
 	return text + "\nExample:\n" + indent(m.Example, "  ")
 }
 

@@ -13,22 +13,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/user"
 )
 
-// Modules returns the modules of this package.
-func Modules() []module.Module {
-	return []module.Module{
-		{Names: []string{"user"}, Run: manageUser, Secret: []string{"password", "ssh_key_passphrase"}, Params: []string{
-			"name user", "state", "uid", "non_unique", "uid_min", "uid_max", "system", "local", "seuser",
-			"group", "groups", "append", "comment", "shell", "force", "remove",
-			"home", "create_home createhome", "move_home", "skeleton", "umask",
-			"password", "update_password", "password_lock", "expires",
-			"password_expire_min", "password_expire_max", "password_expire_warn", "password_expire_account_disable",
-			"generate_ssh_key", "ssh_key_bits", "ssh_key_type", "ssh_key_file", "ssh_key_comment", "ssh_key_passphrase",
-			"hidden", "login_class", "authorization", "profile", "role", // these do nothing on Linux
-		}, NoEffect: []string{"hidden", "login_class", "authorization", "profile", "role"}},
-		{Names: []string{"group"}, Run: manageGroup, Params: []string{"name", "state", "gid", "non_unique", "gid_min", "gid_max", "system", "local", "force"}},
-	}
-}
-
 // name returns the name of the user or group.
 func name(c *module.Call) string {
 	c.Require("name")

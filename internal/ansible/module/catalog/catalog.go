@@ -24,7 +24,7 @@ import (
 // Modules returns the modules that work on hosts. The interpreter has those that only
 // direct a play, such as set_fact.
 func Modules() []module.Module {
-	all := slices.Concat(
+	return slices.Concat(
 		accounts.Modules(),
 		commands.Modules(),
 		databases.Modules(),
@@ -40,10 +40,4 @@ func Modules() []module.Module {
 		sshkeys.Modules(),
 		system.Modules(),
 	)
-	for i, m := range all {
-		if slices.Contains(m.Params, "unsafe_writes") { // common to the modules that write files
-			all[i].NoEffect = append(m.NoEffect, "unsafe_writes")
-		}
-	}
-	return all
 }

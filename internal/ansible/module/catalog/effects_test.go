@@ -1,11 +1,12 @@
 package catalog
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -47,21 +48,26 @@ func TestEveryTaskDeclaresItsEffects(t *testing.T) {
 
 // arbitrary returns arguments that are often valid.
 func arbitrary(m module.Module, random *rand.Rand) *jinja.Dict {
-	choices := map[string][]any{
-		"state": {"present", "absent", "directory", "touch", "link", "latest", "started", "enabled", "reset", "mounted", "disabled", true},
-		"repo":  {"deb http://a b c"}, "selection": {"hold"}, "use": {"apt", "dnf"}, "url": {"http://a"},
-		"key": {"a ssh-ed25519 AAAA"}, "limit_type": {"soft"}, "limit_item": {"core"}, "type": {"auth", "table"}, "control": {"required"},
-		"ssl_mode": {"prefer"},
+	examples := map[string][]any{
+		"repo": {"deb http://a b c"}, "use": {"apt", "dnf"}, "url": {"http://a"}, "key": {"a ssh-ed25519 AAAA"}, "control": {"required"},
 	}
 	given, share := &jinja.Dict{}, random.Float64()
 	for _, p := range m.Params {
-		name := strings.Fields(p)[0]
-		values, ok := choices[name]
-		if !ok {
+		values, ok := examples[p.Name]
+		switch {
+		case p.Choices != nil:
+			values = jinja.FromGo(p.Choices).([]any)
+		case p.Type == module.Boolean:
+			values = []any{true, false}
+		case p.Type == module.Integer:
+			values = []any{"1"}
+		case p.Type == module.Mapping:
+			values = []any{&jinja.Dict{}}
+		case !ok:
 			values = []any{true, false, "1", "1", "/a", "a"}
 		}
-		if name != module.Background && random.Float64() < share {
-			given.Set(name, values[random.IntN(len(values))])
+		if p.Name != module.Background && (p.Required || random.Float64() < share) {
+			given.Set(p.Name, values[random.IntN(len(values))])
 		}
 	}
 	return given
@@ -95,3 +101,19 @@ func (a auditor) Do(all ...tasks.Task) (module.Outcome, error) {
 	}
 	return module.Outcome{}, errOffline
 }
+
+// offline is a host on which nothing runs.
+type offline struct{ module.Host }
+
+var errOffline = errors.New("offline")
+
+func (offline) Do(...tasks.Task) (module.Outcome, error)      { return module.Outcome{}, errOffline }
+func (offline) DoLocal(...tasks.Task) (module.Outcome, error) { return module.Outcome{}, errOffline }
+func (offline) Reconnect(time.Duration) error                 { return errOffline }
+func (offline) Sleep(time.Duration) error                     { return errOffline }
+func (offline) Find(_, name string) (string, error)           { return "/nonexistent/" + name, nil }
+func (offline) Read(string) ([]byte, bool, error)             { return nil, true, nil }
+func (offline) Render(string, map[string]any) (string, error) { return "", nil }
+func (offline) Var(string) (any, bool, error)                 { return nil, false, nil }
+func (offline) Conceal(string)                                {}
+func (offline) Warn(string)                                   {}

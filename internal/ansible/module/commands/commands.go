@@ -14,21 +14,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Modules returns the modules of this package.
-func Modules() []module.Module {
-	params := []string{
-		module.FreeForm, module.Background, "cmd", "argv", "chdir", "creates", "removes", "executable",
-		"stdin", "stdin_add_newline", "strip_empty_ends", "expand_argument_vars", "warn",
-	}
-	return []module.Module{
-		{Names: []string{"command"}, Params: params, Run: command, Command: true, Chains: true},
-		{Names: []string{"shell"}, Params: params, Run: shell, Command: true, Chains: true},
-		{Names: []string{"raw"}, Params: []string{module.FreeForm, "executable"}, Run: raw, Command: true, Chains: true},
-		{Names: []string{"script"}, Params: []string{module.FreeForm, "cmd", "chdir", "creates", "removes", "executable", "decrypt"}, Run: script, Command: true},
-		{Names: []string{"async_status"}, Params: []string{"jid", "mode"}, Run: asyncStatus},
-	}
-}
-
 var errNoCommand = errors.New("no command given: write it after the module's name, or set cmd or argv")
 
 // line returns the command line, in either form.

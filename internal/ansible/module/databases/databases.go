@@ -12,9 +12,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Modules returns the modules of this package.
-func Modules() []module.Module { return slices.Concat(postgresqlModules(), mysqlModules()) }
-
 // params splits a list of parameters at its commas.
 func params(list string) []string {
 	names := strings.Split(list, ",")

@@ -13,20 +13,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-func mysqlModules() []module.Module {
-	const connection = `, login_host, login_port, login_unix_socket, login_user, login_password, config_file, check_implicit_admin`
-	return []module.Module{{
-		Names: []string{"mysql_db"}, Run: mysqlDB, Server: "login_host", Secret: []string{"login_password"},
-		Params: params(`name db, state, encoding, collation, target, force, single_transaction, quick, hex_blob,
-			skip_lock_tables, ignore_tables, dump_extra_args` + connection),
-	}, {
-		Names: []string{"mysql_user"}, Run: mysqlUser, Secret: []string{"login_password", "password", "plugin_auth_string", "plugin_hash_string"},
-		Server: "login_host",
-		Params: params(`name user, host, host_all, state, password, encrypted, update_password, plugin, plugin_auth_string,
-			plugin_hash_string, priv, append_privs, subtract_privs, column_case_sensitive, tls_requires` + connection),
-	}}
-}
-
 // mysqlLogin leaves the defaults to the client, which uses the socket for localhost.
 func mysqlLogin(c *module.Call) mysql.Login {
 	l := mysql.Login{

@@ -11,28 +11,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-func postgresqlModules() []module.Module {
-	define := func(name string, run func(*module.Call) (module.Result, error), own string) module.Module {
-		secret := []string{"login_password", "password"}
-		return module.Module{Names: []string{name}, Run: run, Secret: secret, Server: "login_host", Params: params(own + `,
-			login_host host, login_port port, login_unix_socket unix_socket, login_user login, login_password,
-			ssl_mode, ca_cert ssl_rootcert, ssl_cert, ssl_key, connect_params, session_role, trust_input`)}
-	}
-	return []module.Module{
-		define("postgresql_db", postgresqlDB, `name db, state, owner, template, encoding, lc_collate, lc_ctype,
-			tablespace, conn_limit, comment, force, maintenance_db, target, target_opts, dump_extra_args`),
-		define("postgresql_user", postgresqlUser, `name user, state, password, encrypted, no_password_changes, role_attr_flags,
-			conn_limit, expires, comment, login_db db, priv, groups, fail_on_user fail_on_role`),
-		define("postgresql_privs", postgresqlPrivs, `login_db db database, state, privs priv, type, objs obj, schema, roles role,
-			fail_on_role, target_roles, grant_option admin_option, password`),
-		define("postgresql_membership", postgresqlMembership, `login_db db, state, groups group source_role source_roles,
-			target_roles target_role users user, fail_on_role`),
-		define("postgresql_ext", postgresqlExt, `login_db db, name ext, state, schema, cascade, version`),
-		define("postgresql_query", postgresqlQuery, `login_db db, query, positional_args, named_args, autocommit, search_path`),
-		define("postgresql_schema", postgresqlSchema, `login_db db database, name schema, state, owner, cascade_drop`),
-	}
-}
-
 func postgresqlLogin(c *module.Call) postgresql.Login {
 	l := postgresql.Login{
 		Host: c.String("login_host"), Database: cmp.Or(c.String("login_db"), c.String("maintenance_db")),

@@ -14,20 +14,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Modules returns the modules of this package.
-func Modules() []module.Module {
-	return []module.Module{
-		{
-			Names: []string{"setup", "gather_facts"}, Params: []string{"gather_subset", "gather_timeout", "filter", "fact_path", "parallel"},
-			NoEffect: []string{"parallel"}, Reports: true, Run: setup,
-		},
-		{Names: []string{"ping"}, Params: []string{"data"}, Run: ping},
-		{Names: []string{"getent"}, Params: []string{"database", "key", "service", "split", "fail_key"}, Reports: true, Run: getent},
-		{Names: []string{"package_facts"}, Params: []string{"manager", "strategy"}, Reports: true, Run: packageFacts},
-		{Names: []string{"service_facts"}, Reports: true, Run: serviceFacts},
-	}
-}
-
 // object is a mapping in a result.
 type object = map[string]any
 

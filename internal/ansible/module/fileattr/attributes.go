@@ -19,12 +19,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Params returns the common parameters, followed by the module's own. unsafe_writes needs
-// no code: a file that is a mount point is always written in place.
-func Params(own ...string) []string {
-	return append([]string{"mode", "owner", "group", "attributes attr", "seuser", "serole", "setype", "selevel", "unsafe_writes"}, own...)
-}
-
 // Attributes are what a file should have. Empty fields are left alone.
 type Attributes struct {
 	Mode         Mode

@@ -9,17 +9,10 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/pyregexp"
 )
-
-func assembleModule() module.Module {
-	return module.Module{Names: []string{"assemble"}, Run: runAssemble, Dest: "dest", Params: fileattr.Params(
-		"src", "dest", "delimiter", "regexp", "ignore_hidden", "remote_src", "backup", "validate", "decrypt",
-	)}
-}
 
 func runAssemble(c *module.Call) (module.Result, error) {
 	if !c.Has("src") || !c.Has("dest") {

@@ -13,12 +13,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 )
 
-func copyModule() module.Module {
-	return module.Module{Names: []string{"copy"}, Run: runCopy, Dest: "dest", Params: fileattr.Params(
-		"src", "content", "dest", "backup", "force thirsty", "validate", "directory_mode", "remote_src", "follow", "local_follow", "checksum", "decrypt",
-	)}
-}
-
 // putOf reads the arguments that copy and template share.
 func putOf(c *module.Call) put {
 	a := fileattr.ReadWithoutMode(c.Args)

@@ -10,10 +10,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 )
 
-func editorParams(own ...string) []string {
-	return fileattr.Params(append(own, "path dest destfile name", "backup", "validate", "encoding")...)
-}
-
 // rewriteOf reads the arguments that the editing modules share.
 func rewriteOf(c *module.Call, create bool, missing string) rewrite {
 	c.Require("path")
@@ -28,12 +24,6 @@ func optional(c *module.Call, name string) edit.Optional {
 }
 
 func absentArg(c *module.Call) bool { return c.Choice("state", "present", "absent") == "absent" }
-
-func lineModule() module.Module {
-	return module.Module{Names: []string{"lineinfile"}, Run: runLine, Params: editorParams(
-		"state", "line value", "regexp regex", "search_string", "insertafter", "insertbefore", "backrefs", "firstmatch", "create",
-	)}
-}
 
 func runLine(c *module.Call) (module.Result, error) {
 	c.Exclusive("insertbefore", "insertafter")
@@ -71,12 +61,6 @@ func runLine(c *module.Call) (module.Result, error) {
 	return result, nil
 }
 
-func blockModule() module.Module {
-	return module.Module{Names: []string{"blockinfile"}, Run: runBlock, Params: editorParams(
-		"state", "block content", "marker", "marker_begin", "marker_end", "insertafter", "insertbefore", "create", "append_newline", "prepend_newline",
-	)}
-}
-
 func runBlock(c *module.Call) (module.Result, error) {
 	c.Exclusive("insertbefore", "insertafter")
 	r := rewriteOf(c, false, "%s does not exist")
@@ -107,10 +91,6 @@ func runBlock(c *module.Call) (module.Result, error) {
 	return result, nil
 }
 
-func replaceModule() module.Module {
-	return module.Module{Names: []string{"replace"}, Run: runReplace, Params: editorParams("regexp", "replace", "after", "before")}
-}
-
 func runReplace(c *module.Call) (module.Result, error) {
 	c.Require("path", "regexp")
 	r := rewriteOf(c, false, "%s does not exist")
@@ -127,13 +107,6 @@ func runReplace(c *module.Call) (module.Result, error) {
 		result["diff"] = map[string]any{"before": w.old, "after": w.Text, "before_header": w.before.Path, "after_header": w.before.Path}
 	}
 	return result, nil
-}
-
-func iniModule() module.Module {
-	return module.Module{Names: []string{"ini_file"}, Run: runINI, Params: fileattr.Params(
-		"path dest", "section", "section_has_values", "option", "value", "values", "backup", "state", "exclusive",
-		"no_extra_spaces", "ignore_spaces", "allow_no_value", "modify_inactive_option", "create", "follow",
-	)}
 }
 
 func runINI(c *module.Call) (module.Result, error) {
@@ -156,12 +129,10 @@ func runINI(c *module.Call) (module.Result, error) {
 			c.Invalid("section_has_values must be a list of mappings")
 			break
 		}
-		args, err := module.Module{Names: []string{"section_has_values"}, Params: []string{"option", "value", "values"}}.Bind(condition)
+		args, err := sectionCondition().Bind(condition)
 		if err != nil {
 			return nil, err
 		}
-		args.Require("option")
-		args.Exclusive("value", "values")
 		setting := edit.Setting{Option: args.String("option"), Values: args.Strings("values")}
 		if args.Has("value") {
 			setting.Values = []string{args.String("value")}

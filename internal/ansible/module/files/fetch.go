@@ -46,10 +46,6 @@ func download(c *module.Call, b body) (string, error) {
 	return text.String(), nil
 }
 
-func slurpModule() module.Module {
-	return module.Module{Names: []string{"slurp"}, Params: []string{"src path"}, Reports: true, Run: runSlurp}
-}
-
 func runSlurp(c *module.Call) (module.Result, error) {
 	c.Require("src")
 	f, err := source(c, pathArg(c, "src"))
@@ -70,10 +66,6 @@ func runSlurp(c *module.Call) (module.Result, error) {
 		return nil, err
 	}
 	return module.Result{"content": base64.StdEncoding.EncodeToString([]byte(text)), "encoding": "base64", "source": f.Path}, nil
-}
-
-func fetchModule() module.Module {
-	return module.Module{Names: []string{"fetch"}, Params: []string{"src", "dest", "flat", "fail_on_missing", "validate_checksum"}, Run: runFetch}
 }
 
 func runFetch(c *module.Call) (module.Result, error) {

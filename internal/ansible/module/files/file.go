@@ -10,13 +10,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-func fileModule() module.Module {
-	return module.Module{Names: []string{"file"}, Run: runFile, Params: fileattr.Params(
-		"path dest name", "state", "src", "force", "follow", "recurse", "_original_basename", "_diff_peek",
-		"modification_time", "modification_time_format", "access_time", "access_time_format",
-	)}
-}
-
 func runFile(c *module.Call) (module.Result, error) {
 	c.Require("path")
 	p, src, a := pathArg(c, "path"), pathArg(c, "src"), fileattr.Read(c.Args)

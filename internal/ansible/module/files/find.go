@@ -16,14 +16,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-func findModule() module.Module {
-	return module.Module{Names: []string{"find"}, Reports: true, Run: runFind, Params: []string{
-		"paths name path", "patterns pattern", "excludes exclude", "use_regex", "contains", "read_whole_file", "encoding", "file_type",
-		"age", "age_stamp", "size", "recurse", "depth", "hidden", "follow", "mode", "exact_mode", "limit",
-		"get_checksum", "checksum_algorithm checksum checksum_algo",
-	}}
-}
-
 func runFind(c *module.Call) (module.Result, error) {
 	c.Require("paths")
 	want, paths, limit := criteriaOf(c), c.Strings("paths"), c.Int("limit", 0)

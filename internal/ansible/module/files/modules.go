@@ -14,16 +14,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 )
 
-// Modules returns the modules of this package.
-func Modules() []module.Module {
-	return []module.Module{
-		fileModule(), copyModule(), templateModule(),
-		lineModule(), blockModule(), replaceModule(), iniModule(),
-		statModule(), slurpModule(), findModule(), tempfileModule(), fetchModule(),
-		unarchiveModule(), synchronizeModule(), assembleModule(),
-	}
-}
-
 // failure is an error in the words that playbooks test for, with further keys for the result.
 type failure struct {
 	msg  string

@@ -10,13 +10,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-func statModule() module.Module {
-	return module.Module{Names: []string{"stat"}, Reports: true, Run: runStat, Params: []string{
-		"path dest name", "follow", "get_checksum", "checksum_algorithm checksum checksum_algo", "get_md5",
-		"get_mime mime mime_type mime-type", "get_attributes attr attributes", "get_selinux_context",
-	}}
-}
-
 func algorithmArg(c *module.Call) string {
 	return c.Choice("checksum_algorithm", "sha1", "md5", "sha224", "sha256", "sha384", "sha512")
 }

@@ -16,15 +16,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-func synchronizeModule() module.Module {
-	// These tune rsync and its connection. Files are compared by digest, and travel over hrun's own.
-	tuning := []string{"checksum", "compress", "partial", "delay_updates", "rsync_timeout", "use_ssh_args", "ssh_connection_multiplexing", "set_remote_user", "verify_host"}
-	return module.Module{Names: []string{"synchronize"}, Run: runSynchronize, Dest: "dest", NoEffect: tuning, Params: append([]string{
-		"src", "dest", "mode", "archive", "recursive", "dirs", "links", "copy_links", "perms", "times", "owner", "group",
-		"delete", "existing_only", "rsync_opts", "rsync_path",
-	}, tuning...)}
-}
-
 // mirror is one call of synchronize.
 type mirror struct {
 	rsyncOptions

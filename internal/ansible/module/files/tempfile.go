@@ -13,10 +13,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-func tempfileModule() module.Module {
-	return module.Module{Names: []string{"tempfile"}, Params: []string{"state", "path", "prefix", "suffix"}, Run: runTempfile}
-}
-
 func runTempfile(c *module.Call) (module.Result, error) {
 	t := temporary{In: pathArg(c, "path"), Prefix: "ansible.", Suffix: c.String("suffix"), Directory: c.Choice("state", "file", "directory") == "directory"}
 	if c.Has("prefix") {

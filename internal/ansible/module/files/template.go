@@ -6,20 +6,12 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 )
 
 func syntaxParams() []string {
 	return []string{
 		"block_start_string", "block_end_string", "variable_start_string", "variable_end_string", "comment_start_string", "comment_end_string",
 	}
-}
-
-func templateModule() module.Module {
-	return module.Module{Names: []string{"template"}, Run: runTemplate, Dest: "dest", NoEffect: []string{"decrypt"}, Params: fileattr.Params(append(syntaxParams(),
-		"src", "dest", "backup", "force thirsty", "validate", "directory_mode", "follow", "decrypt", "remote_src",
-		"trim_blocks", "lstrip_blocks", "newline_sequence", "output_encoding",
-	)...)}
 }
 
 func runTemplate(c *module.Call) (module.Result, error) {

@@ -17,13 +17,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-func unarchiveModule() module.Module {
-	return module.Module{Names: []string{"unarchive"}, Run: runUnarchive, Dest: "dest", NoEffect: []string{"io_buffer_size"}, Params: []string{
-		"src", "dest", "remote_src", "copy", "creates", "list_files", "include", "exclude", "extra_opts", "keep_newer",
-		"validate_certs", "decrypt", "io_buffer_size", "mode", "owner", "group", "unsafe_writes",
-	}}
-}
-
 func runUnarchive(c *module.Call) (module.Result, error) {
 	c.Exclusive("copy", "remote_src")
 	c.Exclusive("include", "exclude")

@@ -16,14 +16,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/openssl"
 )
 
-// Modules returns the modules of this package.
-func Modules() []module.Module {
-	return []module.Module{{
-		Names: []string{"openssl_privatekey"}, Run: privateKey,
-		Params: []string{"path", "state", "type", "size", "curve", "mode", "owner", "group"},
-	}}
-}
-
 func privateKey(c *module.Call) (module.Result, error) {
 	c.Require("path")
 	kind, size := c.Choice("type", "RSA", "ECC", "Ed25519"), c.Int("size", 4096)

@@ -11,16 +11,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/packages"
 )
 
-// others returns the modules for apk, zypper and pacman, with the arguments that a
-// [packages.Set] can express.
-func others() []module.Module {
-	return []module.Module{
-		{Names: []string{"apk"}, Params: []string{"name", "state", "update_cache"}, Run: through(packages.APK)},
-		{Names: []string{"zypper"}, Params: []string{"name pkg", "state", "update_cache refresh", "disable_recommends"}, Run: through(packages.Zypper)},
-		{Names: []string{"pacman"}, Params: []string{"name package pkg", "state", "update_cache", "upgrade", "remove_nosave"}, Run: through(packages.Pacman)},
-	}
-}
-
 func through(m packages.Manager) func(*module.Call) (module.Result, error) {
 	return func(c *module.Call) (module.Result, error) {
 		names := installer.Names(c, "name")

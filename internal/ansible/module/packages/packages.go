@@ -9,37 +9,14 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/apt"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/dnf"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/npm"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/pip"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/packages"
 )
 
-// Modules returns the modules of this package and those below it.
-func Modules() []module.Module {
-	all := slices.Concat(apt.Modules(), dnf.Modules(), others(), pip.Modules(), npm.Modules())
-	var managers []module.Module
-	params := []string{"use"}
-	for _, m := range all {
-		if slices.Contains([]string{"apt", "dnf", "apk", "zypper", "pacman"}, m.Names[0]) {
-			managers = append(managers, m)
-			params = append(params, strings.Fields(strings.Join(m.Params, " "))...)
-		}
-	}
-	slices.Sort(params)
-	params = slices.Compact(params)
-	noEffect := []string{"install_repoquery", "auto_install_module_deps"}
-	return append(all, module.Module{Names: []string{"package"}, Params: params, NoEffect: noEffect, Run: func(c *module.Call) (module.Result, error) {
-		return delegate(c, managers, params)
-	}})
-}
-
 // delegate passes the arguments on to the module of the host's package manager.
-func delegate(c *module.Call, managers []module.Module, params []string) (module.Result, error) {
+func delegate(c *module.Call, managers []module.Module, params []module.Param) (module.Result, error) {
 	name, err := manager(c)
 	if err != nil {
 		return nil, err
@@ -49,9 +26,9 @@ func delegate(c *module.Call, managers []module.Module, params []string) (module
 		return nil, fmt.Errorf("the package manager %q is not supported: use apt, dnf, apk, zypper or pacman", name)
 	}
 	given := &jinja.Dict{}
-	for _, param := range params {
-		if param != "use" && c.Has(param) {
-			given.Set(param, c.Value(param))
+	for _, p := range params {
+		if p.Name != "use" && c.Has(p.Name) {
+			given.Set(p.Name, c.Value(p.Name))
 		}
 	}
 	inner := *c

@@ -11,40 +11,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Modules returns the modules of this package.
-func Modules() []module.Module {
-	return []module.Module{
-		// Ansible passes the arguments of service on to the module for the host's init system.
-		{Names: []string{"service"}, Params: append([]string{"arguments args", "pattern", "runlevel", "sleep", "use"}, systemdModule().Params...), Run: anyService},
-		systemdModule(), sysvinitModule(),
-		{Names: []string{"reboot"}, Run: reboot, NoEffect: []string{"connect_timeout"}, Params: []string{
-			"boot_time_command", "connect_timeout connect_timeout_sec", "msg", "post_reboot_delay", "pre_reboot_delay",
-			"reboot_command", "reboot_timeout reboot_timeout_sec", "search_paths", "test_command",
-		}},
-		{Names: []string{"wait_for"}, Run: waitFor, Params: []string{
-			"active_connection_states", "connect_timeout", "delay", "exclude_hosts", "host", "msg", "path", "port", "search_regex", "sleep", "state", "timeout",
-		}},
-		{Names: []string{"wait_for_connection"}, Params: []string{"connect_timeout", "delay", "sleep", "timeout"}, NoEffect: []string{"connect_timeout", "sleep"}, Run: waitForConnection},
-	}
-}
-
-func systemdModule() module.Module {
-	return module.Module{
-		Names:  []string{"systemd", "systemd_service"},
-		Params: []string{"name service unit", "state", "enabled", "masked", "force", "scope", "no_block", "daemon_reload daemon-reload", "daemon_reexec daemon-reexec"},
-		Run:    func(c *module.Call) (module.Result, error) { return manage(c, systemd) },
-	}
-}
-
-func sysvinitModule() module.Module {
-	return module.Module{
-		Names:    []string{"sysvinit"},
-		Params:   []string{"name service", "state", "enabled", "arguments args", "pattern", "runlevels", "sleep", "daemonize"},
-		NoEffect: []string{"daemonize"}, // init scripts always run in a session of their own
-		Run:      func(c *module.Call) (module.Result, error) { return manage(c, sysv) },
-	}
-}
-
 func anyService(c *module.Call) (module.Result, error) {
 	use := strings.ToLower(c.String("use"))
 	manager := map[string]string{"systemd": systemd, "systemd_service": systemd, "sysvinit": sysv}[use[strings.LastIndexByte(use, '.')+1:]]

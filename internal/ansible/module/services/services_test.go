@@ -127,7 +127,7 @@ func TestRebootCommand(t *testing.T) {
 		"reboot -f\n":          {"search_paths": h.Root + "/small", "reboot_command": "reboot -f"},
 		`Unable to find command "shutdown" in search paths: ` + h.Root + "\n": {"search_paths": h.Root},
 	} {
-		bound, err := module.Module{Params: []string{"search_paths", "msg", "reboot_command"}}.Bind(jinja.FromGo(given).(*jinja.Dict))
+		bound, err := rebootModule().Bind(jinja.FromGo(given).(*jinja.Dict))
 		if err != nil {
 			t.Fatal(err)
 		}

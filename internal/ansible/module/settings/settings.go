@@ -9,16 +9,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/alternatives"
 )
 
-// Modules returns the modules of this package.
-func Modules() []module.Module {
-	return []module.Module{
-		{Names: []string{"hostname"}, Params: []string{"name", "use"}, Run: setHostname},
-		{Names: []string{"timezone"}, Params: []string{"name", "hwclock rtc"}, Run: setTimezone},
-		{Names: []string{"locale_gen"}, Params: []string{"name", "state"}, Run: localeGen},
-		{Names: []string{"alternatives"}, Params: []string{"name", "path", "link", "priority", "state", "subcommands slaves"}, Run: setAlternative},
-	}
-}
-
 func setAlternative(c *module.Call) (module.Result, error) {
 	c.Require("name", "path")
 	a := alternatives.Choice{Name: c.String("name"), Path: c.String("path"), Link: c.String("link")}

@@ -4,23 +4,8 @@ package sshkeys
 import (
 	"strconv"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
-
-// Modules returns the modules of this package.
-func Modules() []module.Module {
-	return []module.Module{
-		{Names: []string{"authorized_key"}, Run: authorizedKey, Params: []string{
-			"user", "key", "state", "path", "manage_dir", "key_options", "exclusive", "comment", "validate_certs", "follow",
-		}},
-		{Names: []string{"known_hosts"}, Run: knownHosts, Params: []string{"name host", "key", "path", "hash_host", "state"}},
-		{Names: []string{"openssh_keypair"}, Run: opensshKeypair, Secret: []string{"passphrase"}, Params: fileattr.Params(
-			"path", "state", "type", "size", "comment", "passphrase", "force", "regenerate", "backend", "private_key_format",
-		)},
-	}
-}
 
 // CheckLinks defines check_links, which fails if an absolute path leads through a link by
 // which a user would make root read or write something that is not that user's.

@@ -14,28 +14,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
-// Modules returns the modules of this package.
-func Modules() []module.Module {
-	return []module.Module{
-		{Names: []string{"apt"}, Run: apt, NoEffect: []string{"auto_install_module_deps"}, Params: []string{
-			"name package pkg", "state", "deb", "upgrade", "purge", "autoremove", "autoclean", "clean",
-			"update_cache update-cache", "cache_valid_time", "update_cache_retries", "update_cache_retry_max_delay",
-			"default_release default-release", "install_recommends install-recommends", "dpkg_options", "only_upgrade",
-			"allow_downgrade allow-downgrade allow_downgrades allow-downgrades", "allow_unauthenticated allow-unauthenticated",
-			"allow_change_held_packages", "fail_on_autoremove", "force", "force_apt_get", "policy_rc_d", "lock_timeout",
-			"auto_install_module_deps",
-		}},
-		{Names: []string{"apt_repository"}, Run: aptRepository, Params: []string{
-			"repo", "state", "filename", "mode", "codename", "validate_certs", "install_python_apt",
-			"update_cache update-cache", "update_cache_retries", "update_cache_retry_max_delay",
-		}},
-		{Names: []string{"deb822_repository"}, Run: deb822Repository, Params: strings.Fields(deb822Fields + " state mode install_python_debian")},
-		{Names: []string{"apt_key"}, Run: aptKey, Params: []string{"id", "state", "data", "file", "url", "keyserver", "keyring", "validate_certs"}},
-		{Names: []string{"dpkg_selections"}, Run: dpkgSelections, Params: []string{"name", "selection"}},
-		{Names: []string{"debconf"}, Run: debconf, Params: []string{"name pkg", "question selection setting", "vtype", "value answer", "unseen"}},
-	}
-}
-
 func apt(c *module.Call) (module.Result, error) {
 	c.Exclusive("deb", "name", "upgrade")
 	o := readOptions(c)

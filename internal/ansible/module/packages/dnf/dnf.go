@@ -11,21 +11,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
-// Modules returns the modules of this package.
-func Modules() []module.Module {
-	return []module.Module{
-		{Names: []string{"dnf", "yum", "dnf5", "dnf4"}, Run: dnf, NoEffect: []string{"install_repoquery", "auto_install_module_deps"}, Params: []string{
-			"name pkg", "state", "update_cache expire-cache", "update_only", "autoremove", "allow_downgrade", "allowerasing",
-			"enablerepo", "disablerepo", "enable_plugin", "disable_plugin", "exclude", "disable_excludes", "disable_gpg_check",
-			"best", "nobest", "skip_broken", "security", "bugfix", "install_weak_deps", "cacheonly", "download_only", "download_dir",
-			"conf_file", "installroot", "releasever", "sslverify", "validate_certs", "lock_timeout", "use_backend",
-			"install_repoquery", "auto_install_module_deps",
-		}},
-		{Names: []string{"yum_repository"}, Run: yumRepository, Params: repositoryParams(), Secret: []string{"password", "proxy_password"}},
-		{Names: []string{"rpm_key"}, Run: rpmKey, Params: []string{"key", "state", "fingerprint", "validate_certs"}},
-	}
-}
-
 const (
 	present = "present"
 	absent  = "absent"

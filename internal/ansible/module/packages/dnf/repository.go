@@ -29,17 +29,6 @@ const (
 		"proxy_username retries sslcacert sslclientcert sslclientkey throttle timeout ui_repoid_vars username"
 )
 
-func repositoryParams() []string {
-	aliases := map[string]string{
-		"sslverify": " validate_certs", "exclude": " excludepkgs", "sslcacert": " ca_cert", "sslclientcert": " client_cert", "sslclientkey": " client_key",
-	}
-	params := fileattr.Params("name", "description", "file", "reposdir", "state")
-	for name := range strings.FieldsSeq(switches + " " + lineLists + " " + wordLists + " " + texts) {
-		params = append(params, name+aliases[name])
-	}
-	return params
-}
-
 func yumRepository(c *module.Call) (module.Result, error) {
 	c.Require("name")
 	state := c.Choice("state", present, absent)

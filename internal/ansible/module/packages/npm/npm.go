@@ -18,14 +18,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Modules returns the modules of this package.
-func Modules() []module.Module {
-	return []module.Module{{Names: []string{"npm"}, Run: npm, Params: []string{
-		"name", "version", "path", "state", "global", "executable", "registry", "ci", "production",
-		"ignore_scripts", "unsafe_perm", "no_optional", "no_bin_links", "force",
-	}}}
-}
-
 func npm(c *module.Call) (module.Result, error) {
 	r := request{
 		Name: c.String("name"), Version: c.String("version"), State: c.Choice("state", "present", "absent", "latest"),

@@ -17,14 +17,6 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Modules returns the modules of this package.
-func Modules() []module.Module {
-	return []module.Module{{Names: []string{"pip"}, Run: pip, Params: []string{
-		"name", "version", "requirements", "state", "extra_args", "editable", "chdir", "executable", "umask", "break_system_packages",
-		"virtualenv", "virtualenv_command", "virtualenv_python", "virtualenv_site_packages",
-	}}}
-}
-
 var checkout = lazyregexp.New(`(svn|git|hg|bzr)\+`)
 
 func pip(c *module.Call) (module.Result, error) {
