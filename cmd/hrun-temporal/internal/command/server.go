@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"go.temporal.io/sdk/client"
@@ -37,10 +39,19 @@ func (s *server) settings(cmd *cobra.Command) (o client.Options, key *seal.Key, 
 		return o, nil, err
 	}
 	o, err = connect.Options(s.address)
-	for _, name := range []string{"TEMPORAL_API_KEY", "TEMPORAL_TLS_CLIENT_KEY_DATA"} {
-		_ = os.Unsetenv(name) // fails only for names that cannot be set either
-	}
+	forgetCredentials()
 	return o, key, err
+}
+
+// forgetCredentials unsets those of Temporal's variables that can hold a credential. Any header may.
+func forgetCredentials() {
+	credentials := []string{"TEMPORAL_API_KEY", "TEMPORAL_TLS_CLIENT_KEY_DATA", "TEMPORAL_CODEC_AUTH"}
+	for _, entry := range os.Environ() {
+		name, _, _ := strings.Cut(entry, "=")
+		if slices.Contains(credentials, name) || strings.HasPrefix(name, "TEMPORAL_GRPC_META_") {
+			_ = os.Unsetenv(name) // fails only for names that cannot be set either
+		}
+	}
 }
 
 func (s *server) dial(cmd *cobra.Command) (*connect.Conn, error) {
