@@ -177,6 +177,7 @@ func (w *walker) variables(sc *scope, locals *jinja.Dict) *vars.View {
 
 func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 	l := vars.Scope{Params: sc.params, Locals: withLocals(sc.locals, locals), Magic: magic{w, sc, locals}, Delegate: sc.delegate, Ahead: w.ahead != nil}
+	l.NoLog = sc.keywords.NoLog
 	if w.ahead != nil {
 		l.Volatile, l.Acts = w.unsure, w.ahead.end
 	} else if w.onWorker() {

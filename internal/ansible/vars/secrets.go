@@ -1,6 +1,9 @@
 package vars
 
 import (
+	"fmt"
+	"math/big"
+	"slices"
 	"strings"
 	"sync"
 
@@ -67,28 +70,60 @@ func (s *secrets) derive(from string, args []any, result any) {
 	for _, secret := range found {
 		public = strings.ReplaceAll(public, secret, "\x00")
 	}
-	parts, isList := jinja.List(result)
-	if !isList {
-		parts = []any{result}
-	}
-next:
-	for _, part := range parts {
-		text, ok := asText(part)
-		if !ok || strings.Contains(public, text) || len(text) < longSecret && strings.Contains(from, text) {
-			continue // masking a short piece would garble all output, and so reveal it
+	given := map[string]bool{}
+	eachScalar(args, 0, func(text string, _ bool) { given[text] = true })
+	eachScalar(result, 0, func(text string, isText bool) {
+		switch {
+		case given[text] || isPublic(text, public) || !isText && !strings.Contains(from, text):
+		case len(text) < longSecret && strings.Contains(from, text): // masking it would garble all output, and so reveal it
+		case slices.ContainsFunc(found, func(secret string) bool { return !strings.Contains(text, secret) }):
+			s.add(text)
 		}
-		for _, arg := range args {
-			if given, ok := asText(arg); ok && given == text {
-				continue next
-			}
-		}
-		for _, secret := range found {
-			if !strings.Contains(text, secret) {
-				s.add(text)
-				break
-			}
+	})
+}
+
+// isPublic reports whether all words of a text are in another. A parser may have changed the
+// white space between them.
+func isPublic(text, public string) bool {
+	for word := range strings.FieldsSeq(text) {
+		if !strings.Contains(public, word) {
+			return false
 		}
 	}
+	return true
+}
+
+// eachScalar calls f for the texts and numbers in a value. As in an encrypted file, keys are not secret.
+func eachScalar(v any, depth int, f func(text string, isText bool)) {
+	if text, ok := asText(v); ok {
+		f(text, true)
+		return
+	}
+	items, _ := jinja.List(v)
+	switch v := v.(type) {
+	case int64, float64, *big.Int:
+		f(fmt.Sprint(v), false)
+	case *jinja.Dict:
+		for _, item := range v.All {
+			items = append(items, item)
+		}
+	}
+	for i := 0; i < len(items) && depth < value.MaxDepth; i++ {
+		eachScalar(items[i], depth+1, f)
+	}
+}
+
+// hidden reports whether the task has no_log, or may have.
+func (v *View) hidden() bool {
+	keyword := v.root.scope.NoLog
+	if keyword == nil {
+		return false
+	}
+	silent := v.root.fresh()
+	silent.quiet, silent.ahead = true, true
+	text, err := silent.Text(*keyword)
+	on, ok := value.ParseBool(text)
+	return err != nil || on || !ok && text != ""
 }
 
 // within returns the secrets in a text.

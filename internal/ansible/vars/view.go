@@ -23,6 +23,8 @@ type Scope struct {
 
 	Delegate string // has the connection variables that the host lacks; may be empty
 
+	NoLog *value.Node // the keyword; may be nil
+
 	Search []string // directories for [View.Find], nearest first; the last is the playbook's
 
 	// Ahead says that the walk only looks ahead. Lookups with effects are then unknown, and
@@ -117,6 +119,9 @@ func (v *View) volatile() {
 }
 
 func (v *View) warn(name warning.Name, at value.Place, format string, args ...any) {
+	if !v.quiet && name == warning.PlaybookTask && v.hidden() { // a plugin may quote its arguments
+		format, args = "a template has a warning, which is hidden because the task has no_log", nil
+	}
 	if !v.quiet {
 		v.run.warn(name.Label(at.Errorf(format, args...).Error()))
 	}
