@@ -44,24 +44,55 @@ func Text(text string) string { return Tail(text, 0) }
 // Tail is like [Text], but returns only the line that has the byte at offset from, and those after
 // it. Earlier lines are only searched for the start of a private key or a block, which is fast.
 func Tail(text string, from int) string {
-	return lines(text, strings.LastIndexByte(text[:from], '\n')+1, func(string) string { return secret.Placeholder })
+	return lines(text, strings.LastIndexByte(text[:from], '\n')+1, same)
 }
+
+func same(string) string { return secret.Placeholder }
 
 // Sides is like [Text] for both sides of a diff. A line that differs still does.
 func Sides(was, want string) (string, string) {
 	if !suspect(was) {
 		return was, Text(want)
 	}
+	return lines(was, 0, against(want)), Text(want)
+}
+
+// against returns the placeholders for the lines that a text replaces.
+func against(want string) func(line string) string {
 	kept := map[string]bool{}
 	for line := range strings.Lines(want) {
 		kept[line] = true
 	}
-	return lines(was, 0, func(line string) string {
+	return func(line string) string {
 		if kept[line] {
 			return secret.Placeholder
 		}
 		return "(another secret)"
-	}), Text(want)
+	}
+}
+
+// Keys is like [Sides], but hides only private keys.
+func Keys(was, want string) (string, string) {
+	if strings.Contains(was, "PRIVATE KEY") {
+		was = keys(was, against(want))
+	}
+	if strings.Contains(want, "PRIVATE KEY") {
+		want = keys(want, same)
+	}
+	return was, want
+}
+
+func keys(text string, placeholder func(line string) string) string {
+	var open span
+	var b strings.Builder
+	for line := range strings.Lines(text) {
+		body := strings.TrimRight(line, "\r\n")
+		if at, spanned := open.nextOfKey(body); spanned && at < len(body) {
+			line = body[:at] + placeholder(line) + line[len(body):]
+		}
+		b.WriteString(line)
+	}
+	return b.String()
 }
 
 // Args is like [Text] for the words of a command.
@@ -114,6 +145,20 @@ func (s *span) next(line string) (secretAt int, ok bool) {
 		return indent, true
 	}
 	s.block = 0
+	if at, ok := s.nextOfKey(line); ok {
+		return at, true
+	}
+	if strings.Contains(line, " |") || strings.Contains(line, " >") {
+		if m := blockStart().FindStringSubmatch(line); m != nil && IsName(m[2]) {
+			s.block = len(m[1]) + 1
+			return len(line), true
+		}
+	}
+	return 0, false
+}
+
+// nextOfKey is like next for private keys alone.
+func (s *span) nextOfKey(line string) (secretAt int, ok bool) {
 	switch begin := strings.Index(line, "-----BEGIN "); {
 	case s.key:
 		if s.key = !strings.Contains(line, "-----END "); s.key {
@@ -125,11 +170,6 @@ func (s *span) next(line string) (secretAt int, ok bool) {
 			return begin, true
 		}
 		return len(line), true
-	case strings.Contains(line, " |") || strings.Contains(line, " >"):
-		if m := blockStart().FindStringSubmatch(line); m != nil && IsName(m[2]) {
-			s.block = len(m[1]) + 1
-			return len(line), true
-		}
 	}
 	return 0, false
 }

@@ -45,7 +45,7 @@ func (e *StaleError) Error() string {
 		if of == nil {
 			of = d.Now
 		}
-		fmt.Fprintf(&b, "\n  %s: %s: %s\n    planned then: %s\n    planned now:  %s", of.Host, of.Stage, report.Event{Task: of.Task}.Title(), d.Then.text(), d.Now.text())
+		fmt.Fprintf(&b, "\n  %s: %s: %s\n    planned then: %s\n    planned now:  %s", of.Host, of.Stage, report.Event{Task: storedName(of.Task)}.Title(), d.Then.text(), d.Now.text())
 	}
 	return b.String()
 }
@@ -68,6 +68,7 @@ func (t *Task) text() string {
 	if t == nil {
 		return "no such task"
 	}
+	t = new(t.stored())
 	s := string(t.Result)
 	for i, step := range t.Steps {
 		s += []string{"; ", ", "}[min(i, 1)] + step.text()
@@ -116,7 +117,7 @@ func brief(s string) string {
 // each host.
 type key struct{ host, stage, task string }
 
-func (t Task) key() key { return key{t.Host, t.Stage, t.Task} }
+func (t Task) key() key { return key{t.Host, t.Stage, storedName(t.Task)} }
 
 // index is tasks by key; a play may have several of one key.
 type index map[key][]*Task
@@ -166,6 +167,7 @@ func (p Plan) Compare(now []Task) []Difference {
 // is compared by what is shown.
 func (t Task) same(now Task) bool {
 	t, now = t.current(), t.alike(now).current()
+	t.Task, now.Task = storedName(t.Task), storedName(now.Task)
 	t.Why, now.Why, now.ID, now.After = "", "", t.ID, t.After
 	now.Opaque, now.Provisional = t.Opaque, t.Provisional // they follow from the other tasks, and only a check sets them
 	if t.Digest == "" {
@@ -173,6 +175,8 @@ func (t Task) same(now Task) bool {
 		if slices.EqualFunc(t.Steps, now.Steps, Step.shown) {
 			t.Steps = now.Steps
 		}
+	} else if slices.EqualFunc(t.Steps, now.Steps, Step.covers) { // the digests tell whether the rest is the same
+		t.Steps = now.Steps
 	}
 	return reflect.DeepEqual(t, now)
 }

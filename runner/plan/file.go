@@ -96,13 +96,13 @@ func ReadSigned(path string) (Plan, Signature, error) {
 	return p.Plan, signatureOf(text, p.MAC), nil
 }
 
-// Write atomically writes the plan, unsigned, to a file with mode 0600.
+// Write atomically writes the plan, unsigned, to a file with mode 0600. It masks what looks like
+// a secret in its tasks, such as a private key.
 func (p Plan) Write(path string) error { return p.WriteSigned(path, sh.Secret{}) }
 
 // WriteSigned is like [Plan.Write], and signs the plan unless the key is empty.
 func (p Plan) WriteSigned(path string, key sh.Secret) (err error) {
-	p.Format = Format
-	text, err := json.MarshalIndent(file{Plan: p, Digests: digests}, "", "  ")
+	text, err := json.MarshalIndent(file{Plan: p.stored(), Digests: digests}, "", "  ")
 	if err != nil {
 		return fmt.Errorf("writing a plan: %w", err)
 	}

@@ -3,7 +3,8 @@
 //
 // A plan holds no secrets, and nothing to guess them from: it consists of masked
 // events and of digests that leave secrets out (see [report.Event]). As a
-// consequence, a plan does not notice that a secret has changed.
+// consequence, a plan does not notice that a secret has changed. What only looks
+// like a secret is masked in the file, but counts for the digests.
 package plan
 
 import (

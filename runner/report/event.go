@@ -36,6 +36,10 @@ type Event struct {
 	// It may be empty.
 	Source string
 
+	// Playbook is set in Task events of a playbook or an Ansible role. Their authors expect the
+	// content of files to be shown only on request.
+	Playbook bool
+
 	// Bridged is set in Task events for a module of a playbook that hrun does not implement. Its
 	// result and its steps are the module's own word, also in check mode.
 	Bridged bool

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -31,8 +32,8 @@ func (p plan) event(r report.Result) report.Event {
 			named := strings.NewReplacer(as.DefaultOwner, "owner "+it.account())
 			own.Planned, own.Done = named.Replace(own.Planned), named.Replace(own.Done)
 		}
-		if it.step.Terse && strings.Contains(s.Was+s.Want, "\n") {
-			e.Steps[i].Was, e.Steps[i].Want = "(not shown)", "(changed)"
+		if it.step.Terse && outlet.IsContent(s.Field, s.Was, s.Want) {
+			e.Steps[i].Was, e.Steps[i].Want = outlet.NotShown, outlet.Changed
 		}
 		if r == report.Planned && p.previews != nil {
 			e.Steps[i].Expect = p.previews[i]

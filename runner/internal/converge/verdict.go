@@ -74,6 +74,7 @@ func (d *driver) Report(v program.Verdict) error {
 	}
 	last.Opaque, last.Provisional, last.Ran = last.Opaque || v.Opaque, last.Provisional || v.Provisional, v.Ran
 	for i, e := range events {
+		e.Playbook = true
 		if e.Type = report.TypeTask; v.Handler {
 			e.Type = report.TypeHandler
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/extravars"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -22,7 +23,7 @@ func (w *work) assignments(in *invocation.Invocation, byName *secretNames, extra
 	if err != nil {
 		return nil, nil, err
 	}
-	known := in.Known()
+	known, policy := in.Known(), outlet.Plan.Policy(outlet.Request{})
 	sets := make([]extravars.Leaves, len(extra))
 	private := map[string]bool{} // paths; a value that another -e overrides is a secret, too
 	for i, assignment := range extra {
@@ -35,7 +36,7 @@ func (w *work) assignments(in *invocation.Invocation, byName *secretNames, extra
 		for path, value := range sets[i] {
 			keys := strings.Split(path, extravars.Separator)
 			private[path] = private[path] || value != "" && (secretAt(types[keys[0]], keys[1:]) || byName.has(keys, value)) ||
-				reveals(value, known) || partOfSecret(value, known)
+				reveals(value, known) || partOfSecret(value, known) || policy.Text(value) != value
 		}
 	}
 	var omitted []string

@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 )
@@ -52,6 +53,6 @@ func (p *Playbooks) Selection(s *recipes.Stage) (hosts []string, filter program.
 
 // Run checks or applies what Prepare has built.
 func (p *Playbooks) Run(ctx context.Context, out output.Reporter) error {
-	p.work.out.Open = func() output.Reporter { return out }
+	p.work.out.Open = func() output.Reporter { return p.flags.output.Hiding(out, outlet.Callback, p.flags.diff) }
 	return p.work.run(ctx, &p.flags)
 }

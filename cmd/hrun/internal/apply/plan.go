@@ -17,6 +17,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/gotool"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -41,9 +42,10 @@ They may make any change that they need. The file is only written if every
 host was reached and no task failed.
 
 The file contains no secrets and nothing from which to guess one, so apply
-writes the current value of each secret. Saving a plan creates any missing
-secrets that the recipes need, so that apply uses the same values. It also
-creates the secret "plan-key", which signs the file.
+writes the current value of each secret. What only looks like a secret, such
+as a private key in a plain file, is masked but compared by a digest. Saving
+a plan creates any missing secrets that the recipes need, so that apply uses
+the same values. It also creates the secret "plan-key", which signs the file.
 
 ` + cmderr.ExitCodes,
 		Example: `  hrun plan hapx -i hosts.yaml -o monday.plan
@@ -106,6 +108,7 @@ func planRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, 
 	}
 	f.inventory.SaveProject(&saved)
 	saved.Tasks = found.Tasks()
+	hideValues(saved.Tasks, f.output.Policy(outlet.Plan, true))
 	key, unsigned := in.Secrets(f.inventory.Files).Create(ctx, plan.KeyName, keySize)
 	if unsigned != nil {
 		in.Warn(fmt.Sprintf("the plan is not signed, and \"hrun apply\" may refuse it: %v", unsigned))
@@ -126,6 +129,15 @@ func planRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, 
 		_, _ = fmt.Fprintf(in.Stdout, "\nsaved to %s; to apply it: %s %s\n", file, in.Name, sh.Cmd("apply", again...)) // the plan is saved either way
 	}
 	return err
+}
+
+// hideValues masks the secrets of the command line, which package plan does not know.
+func hideValues(tasks []plan.Task, policy outlet.Policy) {
+	for _, t := range tasks {
+		for i, s := range t.Steps {
+			t.Steps[i].Was, t.Steps[i].Want = policy.Sides(s.Was, s.Want)
+		}
+	}
 }
 
 // hostNames returns the names of all hosts of the inventory.

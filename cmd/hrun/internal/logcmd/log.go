@@ -20,6 +20,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
 	"github.com/hrun-dev/hrun/internal/hostglob"
+	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -139,8 +140,12 @@ func (f *logFlags) find(in *invocation.Invocation, name string, files []history.
 		if err != nil {
 			return nil, err
 		}
-		f.diff = true // as "hrun plan" showed it
-		return record.OfPlan(saved, record.Policy{Diffs: true, Verbatim: f.output.Page() == ""})
+		f.diff = true         // as "hrun plan" showed it
+		to := outlet.Terminal // JSON hides more as it is printed
+		if f.output.Page() != "" {
+			to = outlet.Page
+		}
+		return record.OfPlan(saved, record.Policy(to.Policy(outlet.Request{Diff: true})))
 	}
 	if name == "last" {
 		for run := range f.selected(in, files, match) {

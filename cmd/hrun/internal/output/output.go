@@ -12,6 +12,8 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/report/human"
 	"github.com/hrun-dev/hrun/runner/report/ndjson"
@@ -23,6 +25,7 @@ type Flags struct {
 	verbose int
 	noColor bool
 	report  reportFile
+	secrets *secret.Set // of the command line, once the run is recorded
 }
 
 // Register adds the flags to a command.
@@ -66,7 +69,7 @@ func WriteError(out interface{ Err() error }) error {
 // when ctx is canceled.
 func (f *Flags) Reporter(ctx context.Context, in *invocation.Invocation, o human.Options) Reporter {
 	if f.JSON() {
-		return jsonReporter{ndjson.New(in.Stdout)}
+		return f.Hiding(jsonReporter{ndjson.New(in.Stdout)}, outlet.JSON, o.Diff)
 	}
 	o.BeforeRecap = func() {
 		in.Concluded = true
@@ -77,7 +80,7 @@ func (f *Flags) Reporter(ctx context.Context, in *invocation.Invocation, o human
 		r.Interrupt()
 		r.Note("stopping the running tasks; press Ctrl-C again to exit immediately")
 	})
-	return humanReporter{r, stop}
+	return f.Hiding(humanReporter{r, stop}, outlet.Terminal, o.Diff)
 }
 
 // human fills in the options that depend on the flags and the terminal.
@@ -121,18 +124,19 @@ type AdHoc interface {
 
 // AdHoc returns the reporter that the flags select for exec and facts.
 func (f *Flags) AdHoc(in *invocation.Invocation, hosts []string) AdHoc {
-	if f.JSON() {
-		return jsonReporter{ndjson.New(in.Stdout)}
-	}
-	return human.New(in.Stdout, f.human(in, human.Options{Hosts: hosts, Whole: true}))
+	return f.adHoc(in, human.Options{Hosts: hosts, Whole: true})
 }
 
 // Module is like AdHoc for a module, whose changes have diffs.
 func (f *Flags) Module(in *invocation.Invocation, hosts []string, diff bool) AdHoc {
+	return f.adHoc(in, human.Options{Hosts: hosts, Whole: true, Diff: diff})
+}
+
+func (f *Flags) adHoc(in *invocation.Invocation, o human.Options) AdHoc {
 	if f.JSON() {
-		return f.AdHoc(in, hosts)
+		return f.hidingAdHoc(jsonReporter{ndjson.New(in.Stdout)}, o.Diff)
 	}
-	return human.New(in.Stdout, f.human(in, human.Options{Hosts: hosts, Whole: true, Diff: diff}))
+	return f.hidingAdHoc(human.New(in.Stdout, f.human(in, o)), o.Diff)
 }
 
 // format is the value of --output.

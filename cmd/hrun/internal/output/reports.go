@@ -15,7 +15,6 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/recording"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/report/human"
-	"github.com/hrun-dev/hrun/runner/report/ndjson"
 )
 
 // RegisterReports adds --output junit and --report to a command that runs something. Call it
@@ -45,7 +44,11 @@ func (f *Flags) Reports() bool { return f.JUnit() || f.report != "" }
 // opening a reporter.
 func (f *Flags) Record(ctx context.Context, in *invocation.Invocation, o recording.Options) (*recording.Recording, error) {
 	o.Page, o.JUnit = f.Page(), f.JUnit()
-	return recording.Begin(ctx, in, o)
+	r, err := recording.Begin(ctx, in, o)
+	if err == nil {
+		f.secrets = r.Secrets
+	}
+	return r, err
 }
 
 // Recorded returns a reporter that also passes its results to a recording. Raw output is not
@@ -110,8 +113,5 @@ func (f *reportFile) Set(s string) error {
 // Past returns the reporter that the flags select for a recorded run. Unlike AdHoc, it lets hosts
 // share their lines.
 func (f *Flags) Past(in *invocation.Invocation, hosts []string, diff bool) AdHoc {
-	if f.JSON() {
-		return jsonReporter{ndjson.New(in.Stdout)}
-	}
-	return human.New(in.Stdout, f.human(in, human.Options{Hosts: hosts, Diff: diff}))
+	return f.adHoc(in, human.Options{Hosts: hosts, Diff: diff})
 }

@@ -63,6 +63,7 @@ type event struct {
 	Stdout      string        `json:"stdout,omitempty"`
 	Stderr      string        `json:"stderr,omitempty"`
 	Tries       int           `json:"tries,omitempty"`
+	Playbook    bool          `json:"playbook,omitempty"`
 	Bridged     bool          `json:"bridged,omitempty"`
 	Opaque      bool          `json:"opaque,omitempty"`
 	Provisional bool          `json:"provisional,omitempty"`
@@ -146,7 +147,8 @@ func store(e Entry) event {
 	s := event{
 		Kind: e.Kind, Stage: e.Stage, Task: e.Task, ID: e.ID, Type: e.Type, Result: e.Result, Found: e.Found, Hint: e.Hint, Stdout: e.Stdout,
 		Stderr: e.Stderr, Tries: e.Tries, Bridged: e.Bridged, Locked: e.Locked, Warning: e.Warning, HostKey: (*hostKey)(e.HostKey),
-		Source: e.Source, WarningName: e.WarningName, Status: e.Status, Withheld: e.Withheld, TooLarge: e.TooLarge,
+		Playbook: e.Playbook,
+		Source:   e.Source, WarningName: e.WarningName, Status: e.Status, Withheld: e.Withheld, TooLarge: e.TooLarge,
 		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran,
 	}
 	if e.Err != nil {
@@ -163,7 +165,8 @@ func (s event) load() Entry {
 	e := Entry{Status: s.Status, Withheld: s.Withheld, TooLarge: s.TooLarge, Event: report.Event{
 		Kind: s.Kind, Stage: s.Stage, Task: s.Task, ID: s.ID, Type: s.Type, Result: s.Result, Found: s.Found, Hint: s.Hint, Stdout: s.Stdout,
 		Stderr: s.Stderr, Tries: s.Tries, Bridged: s.Bridged, Locked: s.Locked, Warning: s.Warning, HostKey: (*report.HostKey)(s.HostKey),
-		Source: s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran,
+		Playbook: s.Playbook,
+		Source:   s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran,
 	}}
 	if s.Error != "" {
 		e.Err = errors.New(s.Error)

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/redact"
+	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/transcript"
-	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -30,23 +30,11 @@ func WithheldNotes(entries []Entry) (notes []string) {
 	return notes
 }
 
-// Policy says how much of a run is kept. Files and output may hold secrets that hrun does not
-// know, so the zero value keeps neither. All that is kept goes through package redact.
-type Policy struct {
-	Diffs   bool        // otherwise only a summary, such as "content +2 -1"
-	Output  bool        // of exec; otherwise only the last lines of a command that failed
-	Secrets *secret.Set // to mask besides those that the run has masked; may be nil
-
-	Verbatim bool // everything is kept as it is, for what only goes to the terminal
-}
+// Policy applies the policy of an outlet to what is kept of a run.
+type Policy outlet.Policy
 
 // Text returns the text without secrets.
-func (p Policy) Text(s string) string {
-	if p.Secrets != nil {
-		s = p.Secrets.Text(s)
-	}
-	return redact.Text(s)
-}
+func (p Policy) Text(s string) string { return outlet.Policy(p).Text(s) }
 
 // Redacted returns the entry as a recorder would keep it.
 func (p Policy) Redacted(e Entry) Entry {
@@ -65,6 +53,10 @@ func (p Policy) apply(e Entry) event {
 	steps := e.Steps
 	e.Steps = nil
 	for _, s := range steps {
+		if e.Playbook && !p.Diffs && outlet.IsContent(s.Field, s.Was, s.Want) && !strings.Contains(s.Was+s.Want, "\n") {
+			s.Was, s.Want = outlet.WithoutContent(s.Was, s.Want) // its summary would quote it
+			e.Withheld = true
+		}
 		if large := max(len(s.Was), len(s.Want)) > maxText; large || !p.Diffs {
 			if words, complete := transcript.Step(e.Event, s); !complete {
 				s.Op, e.Withheld = tasks.Step{Op: s.Op, Was: s.Was, Want: s.Want}.Operation(), true
@@ -75,7 +67,7 @@ func (p Policy) apply(e Entry) event {
 		e.Steps = append(e.Steps, p.step(s))
 	}
 	s := store(e)
-	s.Error = report.Excerpt(p.errorText(s.Error, cmp.Or(s.Stage, s.Task)))
+	s.Error = report.Excerpt(outlet.Policy(p).Error(s.Error, cmp.Or(s.Stage, s.Task)))
 	for _, text := range []*string{&s.Stage, &s.Task, &s.Found, &s.Hint, &s.Warning} {
 		*text = report.Excerpt(p.Text(*text))
 	}
@@ -88,15 +80,6 @@ func (p Policy) apply(e Entry) event {
 	return s
 }
 
-// errorText is like Text for an error that may start with the name of its stage or task. A stage
-// named "secrets" must not make the rest look like the value of a setting.
-func (p Policy) errorText(text, name string) string {
-	if rest, ok := strings.CutPrefix(text, name+": "); ok && !strings.Contains(name, "\n") {
-		return p.Text(name) + p.Text(": "+rest)
-	}
-	return p.Text(text)
-}
-
 // withoutOutput drops the output of a command that has succeeded, unless it is to be kept.
 func (p Policy) withoutOutput(e Entry) Entry {
 	if e.Kind == Exec && !p.Output && !e.Failed() && len(e.Stdout)+len(e.Stderr) > 0 {
@@ -106,10 +89,7 @@ func (p Policy) withoutOutput(e Entry) Entry {
 }
 
 func (p Policy) step(s report.Step) report.Step {
-	if p.Secrets != nil && len(p.Secrets.All()) > 0 {
-		s.Was, s.Want = p.Secrets.Sides(s.Was, s.Want)
-	}
-	s.Was, s.Want = onlyHunks(redact.Sides(s.Was, s.Want))
+	s.Was, s.Want = onlyHunks(outlet.Policy(p).Sides(s.Was, s.Want))
 	for _, text := range []*string{&s.Field, &s.Expect, &s.Summary.Planned, &s.Summary.Done} {
 		*text = p.Text(*text)
 	}

@@ -19,6 +19,8 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/junit"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
+	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -39,6 +41,8 @@ type Options struct {
 
 // Recording is a [report.Reporter]. It is safe for concurrent use.
 type Recording struct {
+	Secrets *secret.Set // the values of -e that outlets take for secrets
+
 	in    *invocation.Invocation
 	head  record.Head
 	sinks []sink
@@ -60,7 +64,8 @@ type sink interface {
 // Begin starts a recording, which ends with the invocation. It fails only if the page cannot be
 // written. ctx tells whether the run was interrupted.
 func Begin(ctx context.Context, in *invocation.Invocation, o Options) (*Recording, error) {
-	r := &Recording{in: in, pagePath: o.Page}
+	command, inventory, secrets := masked(in, o)
+	r := &Recording{Secrets: secrets, in: in, pagePath: o.Page}
 	store, err := history.Open(in.Config.Getenv)
 	if err != nil {
 		in.Warn(err.Error())
@@ -69,7 +74,7 @@ func Begin(ctx context.Context, in *invocation.Invocation, o Options) (*Recordin
 	if !recorded && o.Page == "" && !o.JUnit {
 		return r, nil
 	}
-	command, inventory, secrets := masked(in, o)
+	asked := outlet.Request{Diff: o.Diff, Page: o.Page != "", Full: store.Full, Secrets: secrets}
 	dir, _ := os.Getwd() // it may be gone
 	r.head = record.Head{
 		Format: record.Format, Hrun: gotool.Version(), Started: time.Now(), User: in.Actor(), Dir: dir, Command: command, Inventory: inventory, Check: o.Check,
@@ -78,16 +83,16 @@ func Begin(ctx context.Context, in *invocation.Invocation, o Options) (*Recordin
 		if err := htmlreport.Check(o.Page); err != nil {
 			return nil, cmderr.Usagef("--report: %w", err)
 		}
-		r.page = record.NewRecorder(r.head.Started, o.Hosts, record.Policy{Diffs: true, Output: true, Secrets: secrets})
+		r.page = record.NewRecorder(r.head.Started, o.Hosts, record.Policy(outlet.Page.Policy(asked)))
 		r.sinks = append(r.sinks, r.page)
 	}
 	if o.JUnit {
-		r.junit, r.stdout, in.Stdout = junit.New(record.Policy{Diffs: o.Diff, Output: true, Secrets: secrets}), in.Stdout, in.Stderr
+		r.junit, r.stdout, in.Stdout = junit.New(record.Policy(outlet.JUnit.Policy(asked))), in.Stdout, in.Stderr
 		r.sinks = append(r.sinks, r.junit)
 	}
 	if recorded {
 		r.head.ID = history.NewID()
-		policy := record.Policy{Diffs: o.Diff || o.Page != "" || store.Full, Output: store.Full, Secrets: secrets}
+		policy := record.Policy(outlet.History.Policy(asked))
 		r.journal = store.Begin(r.head, record.NewRecorder(r.head.Started, o.Hosts, policy))
 		r.sinks = append(r.sinks, r.journal)
 	}

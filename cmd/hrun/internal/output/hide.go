@@ -1,0 +1,81 @@
+package output
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// Hiding returns a reporter that passes on only what an outlet may show.
+func (f *Flags) Hiding(out Reporter, o outlet.Outlet, diff bool) Reporter {
+	return hiding{out, o, f.Policy(o, diff)}
+}
+
+// Policy returns what an outlet shows of the run that is being recorded.
+func (f *Flags) Policy(o outlet.Outlet, diff bool) outlet.Policy {
+	return o.Policy(outlet.Request{Diff: diff, Secrets: f.secrets})
+}
+
+// hidingAdHoc is like Hiding. It leaves facts and the output of commands alone, since they are
+// what the user has asked for.
+func (f *Flags) hidingAdHoc(out AdHoc, diff bool) AdHoc {
+	return hidingAdHoc{out, f.Hiding(out, f.outlet(), diff)}
+}
+
+func (f *Flags) outlet() outlet.Outlet {
+	if f.JSON() {
+		return outlet.JSON
+	}
+	return outlet.Terminal
+}
+
+type hiding struct {
+	Reporter
+	outlet outlet.Outlet
+	policy outlet.Policy
+}
+
+func (h hiding) Report(e report.Event) {
+	if e.Kind == report.Progress { // only a terminal shows it
+		h.Reporter.Report(e)
+		return
+	}
+	if e.Err != nil {
+		if text := h.policy.Error(e.Err.Error(), cmp.Or(e.Stage, e.Task)); text != e.Err.Error() {
+			e.Err = errors.New(text)
+		}
+	}
+	for _, text := range []*string{&e.Stage, &e.Task, &e.Found, &e.Hint, &e.Warning, &e.Stdout, &e.Stderr} {
+		*text = h.policy.Text(*text)
+	}
+	e.Steps = slices.Clone(e.Steps)
+	for i, s := range e.Steps {
+		if e.Playbook && h.withholds(s) {
+			s.Op = tasks.Step{Op: s.Op, Was: s.Was, Want: s.Want}.Operation()
+			s.Was, s.Want = outlet.WithoutContent(s.Was, s.Want)
+		}
+		s.Was, s.Want = h.policy.Sides(s.Was, s.Want)
+		s.Field, s.Expect = h.policy.Text(s.Field), h.policy.Text(s.Expect)
+		e.Steps[i] = s
+	}
+	h.Reporter.Report(e)
+}
+
+// withholds reports whether a step of a playbook loses its values. The terminal needs those of
+// several lines, which it only counts.
+func (h hiding) withholds(s report.Step) bool {
+	counted := h.outlet == outlet.Terminal && (strings.Contains(s.Was, "\n") || strings.Contains(s.Want, "\n"))
+	return !h.policy.Diffs && !counted && outlet.IsContent(s.Field, s.Was, s.Want)
+}
+
+type hidingAdHoc struct {
+	AdHoc
+	events report.Reporter
+}
+
+func (h hidingAdHoc) Report(e report.Event) { h.events.Report(e) }

@@ -1,0 +1,115 @@
+// Package outlet decides what each output of a run hides, besides the secrets that the run itself
+// masks. Files and the output of programs may hold secrets that hrun does not know.
+//
+// The journal of a distributed run is no outlet: it is encrypted, and its client has the usual ones.
+package outlet
+
+import (
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/redact"
+	"github.com/hrun-dev/hrun/internal/secret"
+)
+
+// Outlet is a place where the results of a run end up.
+type Outlet int
+
+// The outlets.
+const (
+	Terminal Outlet = iota
+	Callback        // the output under the name ansible-playbook
+	JSON
+	Plan
+	JUnit
+	Page // the HTML report
+	History
+)
+
+// Request is what the user has asked of a run.
+type Request struct {
+	Diff bool // --diff
+	Page bool // --report
+	Full bool // HRUN_HISTORY=full
+
+	Secrets *secret.Set // values of -e whose names suggest a secret; may be nil
+}
+
+// Policy says what an outlet shows. The zero value shows the least.
+type Policy struct {
+	Diffs   bool        // the content of files; otherwise a summary, such as "content +2 -1"
+	Output  bool        // of exec; otherwise only the last lines of a command that failed
+	Secrets *secret.Set // to mask besides those that the run has masked; may be nil
+
+	// Verbatim is for an outlet that its user reads at once. Of what only looks like a secret, it
+	// hides no more than the private keys in diffs.
+	Verbatim bool
+}
+
+// Policy returns what the outlet shows of a run.
+func (o Outlet) Policy(r Request) Policy {
+	switch o {
+	case Terminal:
+		return Policy{Diffs: r.Diff, Output: true, Verbatim: true}
+	case Callback: // each task has its own keyword diff
+		return Policy{Diffs: true, Output: true, Verbatim: true}
+	case JSON, JUnit:
+		return Policy{Diffs: r.Diff, Output: true, Secrets: r.Secrets}
+	case Plan, Page:
+		return Policy{Diffs: true, Output: true, Secrets: r.Secrets}
+	}
+	return Policy{Diffs: r.Diff || r.Page || r.Full, Output: r.Full, Secrets: r.Secrets}
+}
+
+// Text returns the text without secrets.
+func (p Policy) Text(s string) string {
+	if p.Verbatim {
+		return s
+	}
+	if p.Secrets != nil {
+		s = p.Secrets.Text(s)
+	}
+	return redact.Text(s)
+}
+
+// Error is like Text for an error that may start with the name of its stage or task. A stage
+// named "secrets" must not make the rest look like the value of a setting.
+func (p Policy) Error(text, name string) string {
+	if rest, ok := strings.CutPrefix(text, name+": "); ok && !strings.Contains(name, "\n") {
+		return p.Text(name) + p.Text(": "+rest)
+	}
+	return p.Text(text)
+}
+
+// Sides is like Text for both sides of a diff. A line that differs still does.
+func (p Policy) Sides(was, want string) (string, string) {
+	if p.Verbatim {
+		return redact.Keys(was, want)
+	}
+	if p.Secrets != nil && len(p.Secrets.All()) > 0 {
+		was, want = p.Secrets.Sides(was, want)
+	}
+	return redact.Sides(was, want)
+}
+
+// IsContent reports whether a step compares texts, rather than attributes such as a mode. In a
+// tree, the field starts with the name of a file.
+func IsContent(field, was, want string) bool {
+	return field == "content" || strings.HasSuffix(field, " content") || strings.Contains(was, "\n") || strings.Contains(want, "\n")
+}
+
+// What stands for the sides of such a step, if they are left out.
+const (
+	NotShown = "(not shown)"
+	Changed  = "(changed)"
+)
+
+// WithoutContent leaves out both sides, but still tells whether the text is new, or is removed.
+func WithoutContent(was, want string) (string, string) {
+	if was != "absent" {
+		was = NotShown
+	}
+	if want != "absent" {
+		want = Changed
+	}
+	return was, want
+}
