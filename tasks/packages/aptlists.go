@@ -3,6 +3,7 @@ package packages
 import (
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -23,7 +24,7 @@ esac`
 // nothing changed.
 func oldLists(age time.Duration) sh.Script {
 	return `[ ! -d /var/lib/apt/lists ] ||
-	[ -z "$(find /var/lib/apt/lists -maxdepth 0 -mmin -` + minutes(age) + `)" ] ||
+	[ -z "$(find /var/lib/apt/lists -maxdepth 0 -mmin -` + pkglists.Minutes(age) + `)" ] ||
 	[ -n "$(find /etc/apt -newer /var/lib/apt/lists '(' -name '*.list' -o -name '*.sources' -o -name sources.list.d ')')" ]`
 }
 

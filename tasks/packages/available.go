@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -97,7 +98,7 @@ fresh() {
 // dnfOffered is like [aptOffered].
 func dnfOffered() sh.Script {
 	const query = `-q repoquery --qf '%{name}\n' $missing`
-	return `cached() { ` + dnf{}.ask(query) + `; }
+	return `cached() { ` + pkglists.AskDNF(query) + `; }
 fresh() {
 	dnf -y "--setopt=cachedir=$lists" "--setopt=system_cachedir=$lists" "--setopt=logdir=$lists" "--setopt=persistdir=$lists" "$@" ` + query + `
 }`

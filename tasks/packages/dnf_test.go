@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
@@ -165,13 +166,13 @@ func TestDnfOldLists(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if r := h.Run(dnf{}.oldLists(time.Hour)); r.Status > 1 || (r.Status == 0) != c.old {
+		if r := h.Run(pkglists.OldDNF(time.Hour)); r.Status > 1 || (r.Status == 0) != c.old {
 			t.Errorf("%s: %+v", c.name, r)
 		}
 	}
 	debiantest.Write(t, h, "etc/yum.repos.d/all.repo", "[off]\nenabled=0\n")
 	debiantest.Write(t, h, "etc/yum.repos.d/new.repo", "")
-	if r := h.Run("rm -r /var/cache\n" + dnf{}.oldLists(time.Hour)); r.Status != 1 {
+	if r := h.Run("rm -r /var/cache\n" + pkglists.OldDNF(time.Hour)); r.Status != 1 {
 		t.Errorf("no repository is in use: %+v", r)
 	}
 }

@@ -3,6 +3,7 @@ package packages
 import (
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -16,15 +17,12 @@ func (o DNFOptions) spare() sh.Script {
 for pattern in ` + words(o.Repositories) + `; do
 	for spare_file in /etc/yum.repos.d/*.repo; do
 		[ -f "$spare_file" ] || continue
-		for id in $(awk '/^\[/ { id = substr($0, 2, index($0, "]") - 2) } ` + disabledLine + ` { print id }' "$spare_file"); do
+		for id in $(awk '/^\[/ { id = substr($0, 2, index($0, "]") - 2) } ` + pkglists.DisabledLine + ` { print id }' "$spare_file"); do
 			case $id in $pattern) spare=$id; break 3 ;; esac
 		done
 	done
 done`
 }
-
-// disabledLine matches the line that disables a repository, in awk.
-const disabledLine sh.Script = `/^enabled *= *(0|[Nn]o|[Ff]alse|[Oo]ff)/`
 
 // enable enables the spare repository if it has one of the packages and no enabled
 // repository does. It is tried first, because an enabled repository that cannot be

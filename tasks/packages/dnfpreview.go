@@ -1,6 +1,9 @@
 package packages
 
-import "github.com/hrun-dev/hrun/tasks/sh"
+import (
+	"github.com/hrun-dev/hrun/internal/pkglists"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
 
 // dnfTable converts dnf's transaction table to one "verb name version
 // architecture" line per package. Rows with long names wrap. Replaced packages
@@ -30,7 +33,7 @@ $1 == "replacing" {
 func (d dnf) preview(s Set, c changes) sh.Script {
 	var show []sh.Script
 	announce := func(arguments, instead sh.Script) {
-		show = append(show, c.sideEffects(d.ask("--assumeno "+arguments), `sed -n 's/^Error: //p'`, dnfTable, instead))
+		show = append(show, c.sideEffects(pkglists.AskDNF("--assumeno "+arguments), `sed -n 's/^Error: //p'`, dnfTable, instead))
 	}
 	if len(s.DNF.Repositories) > 0 && len(c.missing) > 0 {
 		show = append(show, s.DNF.previewEnable(c.missing))
@@ -48,14 +51,14 @@ func (d dnf) preview(s Set, c changes) sh.Script {
 // installs the replacement even if the package itself is available.
 func (d dnf) instead() sh.Script {
 	return `others() {
-	` + d.ask(`-q repoquery --qf '%{name}\n' "--what$1" "$name"`) + ` | sed '/^lists old$/d' | sort -u | xargs
+	` + pkglists.AskDNF(`-q repoquery --qf '%{name}\n' "--what$1" "$name"`) + ` | sed '/^lists old$/d' | sort -u | xargs
 }
 provide=$(others provides)
 case " $provide " in
 *" $name "*|'  ')
 	replace=$(others obsoletes)
 	[ -z "$replace" ] || echo "use its replacement: $replace"
-	[ -n "$(` + enabled(dnfRepositories) + `)" ] || echo "dnf has no enabled repository" ;;
+	[ -n "$(` + pkglists.Enabled(pkglists.DNFRepositories) + `)" ] || echo "dnf has no enabled repository" ;;
 *) echo "use a package that provides it: $provide" ;;
 esac`
 }

@@ -3,6 +3,7 @@ package packages
 import (
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -10,11 +11,10 @@ import (
 // change, like aptProbe. Multi-version packages, such as kernels, keep their
 // old version.
 func (u Upgraded) dnfProbe() sh.Script {
-	var d dnf
-	ask := `said=$(` + d.ask("--assumeno "+u.dnfVerb()) + `) || exit
+	ask := `said=$(` + pkglists.AskDNF("--assumeno "+u.dnfVerb()) + `) || exit
 `
 	if u.Autoremove {
-		ask += `more=$(` + d.ask("--assumeno autoremove") + `) || exit
+		ask += `more=$(` + pkglists.AskDNF("--assumeno autoremove") + `) || exit
 said=$said$(printf '\n%s' "$more")
 `
 	}
@@ -24,7 +24,7 @@ $1 == "has" { one[$2 "." $4] = any[$2] = $3; next }
 $1 == "upgrades" && was == "" { was = any[$2] }
 $1 == "removes" { was = $3; now = "" }
 was != now { print $2 "|" was "|" now }' | sort -u`) + `
-if case $said in *'lists old'*) ;; *) ` + d.oldLists(u.age()) + ` ;; esac; then echo 'lists old'; fi`
+if case $said in *'lists old'*) ;; *) ` + pkglists.OldDNF(u.age()) + ` ;; esac; then echo 'lists old'; fi`
 }
 
 // dnfLook sets $names to the packages built from Sources, if any.
@@ -53,7 +53,7 @@ func (u Upgraded) dnfUpgrade() sh.Script {
 	var d dnf
 	do := []sh.Script{
 		d.await(u.LockTimeout),
-		sh.Group("refresh=\nif " + d.oldLists(u.age()) + "; then refresh=--refresh; fi"),
+		sh.Group("refresh=\nif " + pkglists.OldDNF(u.age()) + "; then refresh=--refresh; fi"),
 		sh.Group(u.dnfLook() + u.named(d.change(d.run(u.age())+" $refresh "+u.dnfVerb()))),
 	}
 	if u.Autoremove {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -36,7 +37,7 @@ func (l Lists) age() time.Duration { return Set{CacheAge: l.CacheAge}.age() }
 func (l Lists) Probe() sh.Script {
 	return ask(
 		branch{APT, "if " + oldLists(l.age()) + "; then echo old; else echo new; fi"},
-		branch{DNF, "if " + dnf{}.oldLists(l.age()) + "; then echo 'old dnf'; else echo new; fi"},
+		branch{DNF, "if " + pkglists.OldDNF(l.age()) + "; then echo 'old dnf'; else echo new; fi"},
 	)
 }
 

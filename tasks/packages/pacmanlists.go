@@ -3,6 +3,7 @@ package packages
 import (
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -23,7 +24,7 @@ if ` + oldPacmanLists(s.age()) + `; then echo 'lists old'; fi`
 // repository's last change.
 func oldPacmanLists(age time.Duration) sh.Script {
 	return `[ ! -d /var/lib/pacman/sync ] ||
-	[ -z "$(find /var/lib/pacman/sync -maxdepth 0 -mmin -` + minutes(age) + `)" ] ||
+	[ -z "$(find /var/lib/pacman/sync -maxdepth 0 -mmin -` + pkglists.Minutes(age) + `)" ] ||
 	[ -n "$(find /etc/pacman.conf /etc/pacman.d -name gnupg -prune -o -type f -newer /var/lib/pacman/sync -print)" ]`
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -26,7 +27,7 @@ func (z zypper) transaction(s Set, c changes) sh.Script {
 	}
 	verb, args := z.change(s, c)
 	change := sh.Cmd("zypper", append([]string{"--quiet", "--non-interactive", "--no-refresh", verb}, args...)...)
-	return sh.Lines(append(do, keepFiles(sh.Accept(change+" >&2", zypperDone...)))...)
+	return sh.Lines(append(do, keepFiles(sh.Accept(change+" >&2", pkglists.ZypperDone...)))...)
 }
 
 func awaitZypper(timeout time.Duration) sh.Script {
@@ -35,10 +36,6 @@ func awaitZypper(timeout time.Duration) sh.Script {
 		"export ZYPP_LOCK_TIMEOUT="+sh.Script(seconds(timeout)), // in case another process takes the lock first
 	)
 }
-
-// zypperDone lists the zypper(8) exit statuses that mean success, including
-// "restart needed" and "repository skipped".
-var zypperDone = []int{0, 102, 103, 106}
 
 // change returns zypper's arguments. Dependents of removed packages are removed
 // too, unless another package can satisfy them.

@@ -1,6 +1,9 @@
 package packages
 
-import "github.com/hrun-dev/hrun/tasks/sh"
+import (
+	"github.com/hrun-dev/hrun/internal/pkglists"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
 
 // zypperProbe is the zypper branch of [Upgraded.Probe].
 func (u Upgraded) zypperProbe() sh.Script {
@@ -12,7 +15,7 @@ printf '%s\n' "$plan" | ` + sh.Cmd("awk", xml+`/^to-/ { removes = /^to-remove/ }
 	if (removes) { was = now; now = "" }
 	if (was != now) print attribute("name") "|" was "|" now
 }`) + ` | sort -u
-if ` + oldZypperLists(u.age()) + `; then echo 'lists old'; fi`
+if ` + pkglists.OldZypper(u.age()) + `; then echo 'lists old'; fi`
 }
 
 // zypperVerb allows vendor changes only in a distribution upgrade, as on
@@ -25,7 +28,7 @@ func (u Upgraded) zypperVerb() []string {
 func (u Upgraded) zypperUpgrade() sh.Script {
 	return sh.Lines(
 		awaitZypper(u.LockTimeout),
-		sh.Group("if "+oldZypperLists(u.age())+"; then\n"+fetchZypper+"\nfi"),
-		keepFiles(sh.Accept(sh.Cmd("zypper", append([]string{"--quiet", "--non-interactive", "--no-refresh"}, u.zypperVerb()...)...)+" >&2", zypperDone...)),
+		sh.Group("if "+pkglists.OldZypper(u.age())+"; then\n"+fetchZypper+"\nfi"),
+		keepFiles(sh.Accept(sh.Cmd("zypper", append([]string{"--quiet", "--non-interactive", "--no-refresh"}, u.zypperVerb()...)...)+" >&2", pkglists.ZypperDone...)),
 	)
 }

@@ -1,52 +1,143 @@
 package packages
 
 import (
+	"cmp"
+	"fmt"
+	"regexp"
 	"slices"
-	"time"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
+	"github.com/hrun-dev/hrun/internal/ansible/module/web"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/packages"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-func through(m packages.Manager) func(*module.Call) (module.Result, error) {
-	return func(c *module.Call) (module.Result, error) {
-		names := installer.Names(c, "name")
-		state := c.Choice("state", "present", "installed", "latest", "absent", "removed")
-		set := packages.Set{Manager: m, Recommends: !c.Bool("disable_recommends", true), Purge: m == packages.APK || c.Bool("remove_nosave", false)}
-		var all []tasks.Task
-		if c.Bool("update_cache", false) {
-			update := map[packages.Manager]installer.Work{
-				packages.APK:    {Title: "apk update", Do: "apk update"},
-				packages.Zypper: {Title: "zypper refresh", Do: "zypper --non-interactive refresh"},
-				packages.Pacman: {Title: "pacman --sync --refresh", Do: "pacman --sync --refresh"},
-			}[m]
-			update.Alters = effect.PackageLists.All()
-			all = append(all, update)
-		} else if m != packages.Zypper { // which refreshes by itself
-			set.CacheAge = 10 * 365 * 24 * time.Hour
+const (
+	present = "present"
+	absent  = "absent"
+	latest  = "latest"
+)
+
+// wish is what a call asks of apk, zypper or pacman.
+type wish struct {
+	Names   []string
+	State   string
+	Refresh bool // the lists first
+}
+
+func readWish(c *module.Call, state string) wish {
+	names := slices.DeleteFunc(installer.Names(c, "name"), func(name string) bool { return name == "" })
+	state = cmp.Or(map[string]string{"installed": present, "removed": absent}[state], state)
+	return wish{Names: names, State: state, Refresh: c.Bool("update_cache", false)}
+}
+
+func (w wish) String() string {
+	return web.Public(strings.Join(append([]string{"packages", w.State}, w.Names...), " "))
+}
+
+// Sample simulates a host where there is nothing to do.
+func (wish) Sample() (before, after string) { return "", "" }
+
+// finding is a line of a probe's output: a package that has to change, or may have to.
+type finding struct {
+	name, was, want string // want is empty if only the package manager can tell
+	argument        string // for the package manager
+}
+
+// report defines the shell function with which a probe prints a [finding].
+const report sh.Script = `report() { printf '%s\t%s\t%s\t%s\n' "$1" "$2" "$3" "${4-$1}"; }
+`
+
+func parseFindings(got string) (all []finding, err error) {
+	for line := range strings.Lines(got) {
+		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+		if len(f) != 4 {
+			return nil, fmt.Errorf("the probe printed %q, want a package and its state", line)
 		}
-		switch upgrade := c.Bool("upgrade", false); {
-		case upgrade && len(names) > 0:
-			c.Exclusive("name", "upgrade")
-		case upgrade || m == packages.Zypper && state == "latest" && slices.Equal(names, []string{"*"}):
-			all = append(all, packages.Upgraded{CacheAge: set.CacheAge})
-		case len(names) == 0:
-			_, err := c.Do(all...)
-			return nil, err
-		case state == "latest":
-			set.Latest = names
-			all = append(all, set)
-		case state == "absent" || state == "removed":
-			set.Absent = names
-			all = append(all, set)
-		default:
-			set.Names = names
-			all = append(all, set)
-		}
-		o, err := c.Do(all...)
-		return module.Result{"changed": err == nil && o.Changed}, err
+		all = append(all, finding{f[0], f[1], f[2], f[3]})
 	}
+	return all, nil
+}
+
+// plan returns the change that runs a package manager, unless the probe has found nothing. The
+// script gets the arguments of the findings.
+func plan(got, program string, always bool, script func(arguments []string) sh.Script) (tasks.Change, error) {
+	all, err := parseFindings(got)
+	if err != nil {
+		return tasks.Change{}, err
+	}
+	var d installer.Difference
+	var arguments []string
+	for _, f := range all {
+		if arguments = append(arguments, f.argument); f.want != "" {
+			d.Add(f.name, f.was, f.want)
+		}
+	}
+	switch {
+	case !d.Empty():
+		return d.Change(script(arguments)), nil
+	case all != nil || always:
+		return installer.Work{Title: program, Do: script(arguments)}.Plan("")
+	}
+	return tasks.Change{}, nil
+}
+
+// effects returns those of a transaction whose probe has printed got.
+func (w wish) effects(got string, repositories ...string) (e effect.Effects) {
+	all, _ := parseFindings(got)
+	e.Reads = effect.Package.Of(w.Names...)
+	for _, f := range all {
+		e.Reads = append(e.Reads, effect.Package.Of(f.name)...)
+	}
+	e.Alters = slices.Clone(e.Reads)
+	if w.State == latest || slices.ContainsFunc(w.Names, func(name string) bool { return !plainName().MatchString(name) }) {
+		e.Reads = slices.Concat(e.Reads, effect.Package.All(), effect.PackageLists.All(), effect.Tree.Of(repositories...))
+		e.Alters = append(e.Alters, installer.Unnamed()...)
+	}
+	if all != nil || w.State == absent { // another transaction may bring a package along as a dependency
+		e.Reads = append(e.Reads, effect.Installation.All()...)
+	}
+	if w.State == absent {
+		e.Alters = append(e.Alters, effect.Removal.All()...)
+	}
+	if w.Refresh && all == nil { // a refresh is all that is planned
+		e.Alters = nil
+	}
+	if w.Refresh {
+		e.Alters = append(e.Alters, effect.PackageLists.All()...)
+	}
+	return installer.Conditional(e)
+}
+
+var plainName = lazyregexp.New(`^\w[\w+.-]*$`)
+
+// refresh returns the task that updates the lists.
+func refresh(title string, do sh.Script) installer.Work {
+	return installer.Work{Title: title, Do: do, Alters: effect.PackageLists.All()}
+}
+
+// output returns the result keys for what a package manager has printed. The message of a failure has
+// all of its standard error, whose last line is seldom the cause.
+func output(o module.Outcome, err error) module.Result {
+	result := installer.Output(o, err)
+	if o.Status > 0 {
+		result["msg"] = cmp.Or(strings.TrimSpace(o.Stderr), err.Error())
+	} else if err == nil && !o.Changed {
+		result = module.Result{}
+	}
+	result["changed"] = err == nil && o.Changed
+	return result
+}
+
+// matches returns the first group of each match.
+func matches(pattern *regexp.Regexp, text string) []string {
+	found := []string{}
+	for _, m := range pattern.FindAllStringSubmatch(text, -1) {
+		found = append(found, m[1])
+	}
+	return found
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/dnf"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/npm"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/pip"
-	"github.com/hrun-dev/hrun/tasks/packages"
 )
 
 // Modules returns the modules of this package and those below it.
@@ -48,7 +47,7 @@ func packageModule(managers []module.Module) module.Module {
 
 func apkModule() module.Module {
 	return module.Module{
-		Names: []string{"apk"}, Run: through(packages.APK),
+		Names: []string{"apk"}, Run: apk,
 		Params: []module.Param{
 			{Name: "name", Type: module.List},
 			{Name: "state", Default: "present", Choices: []string{"present", "installed", "latest", "absent", "removed"}},
@@ -59,13 +58,12 @@ func apkModule() module.Module {
 
 func zypperModule() module.Module {
 	return module.Module{
-		Names: []string{"zypper"}, Run: through(packages.Zypper),
+		Names: []string{"zypper"}, Run: zypper,
 		Params: []module.Param{
 			{Name: "name", Aliases: []string{"pkg"}, Type: module.List, Required: true},
 			{
 				Name: "state", Default: "present",
-				Choices: []string{"present", "installed", "latest", "absent", "removed"},
-				Bridged: []string{"dist-upgrade"},
+				Choices: []string{"present", "installed", "latest", "absent", "removed", "dist-upgrade"},
 			},
 			{Name: "update_cache", Aliases: []string{"refresh"}, Type: module.Boolean, Default: false},
 			{Name: "disable_recommends", Type: module.Boolean, Default: true},
@@ -75,7 +73,7 @@ func zypperModule() module.Module {
 
 func pacmanModule() module.Module {
 	return module.Module{
-		Names: []string{"pacman"}, Run: through(packages.Pacman),
+		Names: []string{"pacman"}, Run: pacman,
 		Params: []module.Param{
 			{Name: "name", Aliases: []string{"pkg", "package"}, Type: module.List},
 			{Name: "state", Default: "present", Choices: []string{"present", "installed", "latest", "absent", "removed"}},

@@ -3,7 +3,9 @@
 package dnf
 
 import (
+	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
@@ -26,16 +28,12 @@ func dnf(c *module.Call) (module.Result, error) {
 		Root: strings.TrimSuffix(c.String("installroot"), "/"), Options: readOptions(c), LockTimeout: c.Int("lock_timeout", 30),
 		Refresh: c.Bool("update_cache", false), UpdateOnly: c.Bool("update_only", false), Autoremove: c.Bool("autoremove", false),
 		Downgrade: c.Bool("allow_downgrade", false), Verify: c.Bool("validate_certs", true),
-		DownloadOnly: c.Bool("download_only", false), Directory: c.String("download_dir"),
+		DownloadOnly: c.Bool("download_only", false), Directory: c.String("download_dir"), Erase: c.Bool("allowerasing", false),
+		Settings: readSettings(c),
 	}
 	for _, flag := range []string{"security", "bugfix"} {
 		if c.Bool(flag, false) {
 			t.Filters = append(t.Filters, "--"+flag)
-		}
-	}
-	for _, flag := range []string{"allowerasing", "skip_broken"} {
-		if c.Bool(flag, false) {
-			t.Solving = append(t.Solving, "--"+strings.ReplaceAll(flag, "_", "-"))
 		}
 	}
 	switch state := c.Choice("state", "", present, "installed", absent, "removed", latest); {
@@ -49,7 +47,13 @@ func dnf(c *module.Call) (module.Result, error) {
 	if t.DownloadOnly && (t.State == absent || t.Autoremove) {
 		c.Invalid("download_only cannot be combined with state: absent or autoremove, which remove packages")
 	}
+	if t.Autoremove && t.State != absent {
+		c.Invalid("autoremove goes alone, or with state: absent")
+	}
 	for _, name := range list(c, "name") {
+		if isFile(name) && t.State == absent {
+			c.Invalid("a file or a URL cannot be removed: give the name of the package")
+		}
 		if m := comparison().FindStringSubmatch(name); m != nil {
 			name = strings.Join(m[1:], " ")
 		} else if name[0] == '-' || strings.ContainsAny(name, " \t\n") && name[0] != '@' && !isFile(name) {
@@ -67,7 +71,7 @@ func dnf(c *module.Call) (module.Result, error) {
 		for _, m := range noMatch().FindAllStringSubmatch(o.Stdout+o.Stderr, -1) {
 			failures = append(failures, "No package "+m[1]+" available.")
 		}
-		result := module.Result{"changed": false, "rc": 1, "results": []string{}, "failures": failures}
+		result := module.Result{"changed": false, "rc": 1, "results": []string{}, "failures": failures, "msg": complaint(o.Stderr, err)}
 		if len(failures) > 0 {
 			result["msg"] = "some packages cannot be installed; failures lists them"
 		}
@@ -79,16 +83,51 @@ func dnf(c *module.Call) (module.Result, error) {
 	if err != nil || o.Planned && !t.onlyRefreshes() { // which changes no package
 		return nil, err
 	}
-	results, message := append([]string{}, reported().FindAllString(o.Stdout, -1)...), ""
-	if len(results) == 0 {
+	packages := reported().FindAllString(o.Stdout, -1)
+	changed, message := packages != nil || strings.Contains(o.Stdout, ": module "), ""
+	if !changed {
 		message = "Nothing to do"
 	}
-	return module.Result{"changed": len(results) > 0, "rc": 0, "results": results, "msg": message}, nil
+	results := append(append([]string{}, t.remarks(o)...), packages...)
+	return module.Result{"changed": changed, "rc": 0, "results": results, "msg": message}, nil
+}
+
+// remarks returns the results that concern modules, and the packages that update_only leaves out.
+func (t transaction) remarks(o module.Outcome) (all []string) {
+	is, _ := parse(strings.Split(o.Before, upgradesFollow)[0]) // Plan has read it
+	for i, spec := range t.Specs {
+		name, _, _ := strings.Cut(strings.ReplaceAll(spec[1:], "/", ":"), ":")
+		enabled := " module " + name + " enabled "
+		was, now := strings.Contains(o.Stdout, "Removed:"+enabled), strings.Contains(o.Stdout, "Installed:"+enabled)
+		switch {
+		case isGroup(spec) && now && !was:
+			all = append(all, "Module "+spec[1:]+" installed.")
+		case isGroup(spec) && was && !now:
+			all = append(all, "Module "+spec[1:]+" removed.")
+		case t.UpdateOnly && t.State != absent && !isGroup(spec) && !isFile(spec) && t.match(is, spec) < 0 && !is.provided[strconv.Itoa(i)]:
+			all = append(all, "Packages providing "+spec+" not installed due to update_only specified")
+		}
+	}
+	return all
+}
+
+// complaint returns dnf's error without the advice that follows it, which is about its command line.
+func complaint(stderr string, err error) string {
+	if at := errorStart().FindStringIndex(stderr); at != nil {
+		stderr = stderr[at[0]:]
+	}
+	if at := advice().FindStringIndex(stderr); at != nil {
+		stderr = stderr[:at[0]]
+	}
+	return cmp.Or(strings.TrimSpace(stderr), err.Error())
 }
 
 var (
 	noMatch  = lazyregexp.New(`(?m)^No match for argument: (.*)$`)
 	reported = lazyregexp.New(`(?m)^(Installed|Removed|Downloaded): \S+$`)
+
+	errorStart = lazyregexp.New(`(?m)^(Package .* is not signed|Public key for |Error:|Failed to resolve|Transaction failed)`)
+	advice     = lazyregexp.New(`(?m)^(\(try to add |You can try to add )`)
 )
 
 // list returns a list argument, whose items may be lists with commas again.
@@ -119,8 +158,6 @@ func readOptions(c *module.Call) (options []string) {
 	}
 	add(c.Bool("disable_gpg_check", false), "--nogpgcheck")
 	add(c.Bool("cacheonly", false), "--cacheonly")
-	add(!c.Bool("install_weak_deps", true), "--setopt=install_weak_deps=False")
-	add(!c.Bool("sslverify", true), "--setopt=*.sslverify=False")
 	add(c.Bool("best", false) || !c.Bool("nobest", true), "--setopt=best=True")
 	add(!c.Bool("best", true) || c.Bool("nobest", false), "--setopt=best=False")
 	return options

@@ -26,7 +26,7 @@ func (t transaction) Effects(got string) (e effect.Effects) {
 		switch {
 		case isFile(spec):
 			e.Reads, e.Alters = append(e.Reads, installer.Files(spec)...), append(e.Alters, installer.Unnamed()...)
-		case isGroup(spec) || strings.ContainsAny(spec, "*?["):
+		case isGroup(spec) || wild(spec):
 			e.Alters = append(e.Alters, installer.Unnamed()...)
 		default:
 			own := effect.Package.Of(stems(spec)...)
@@ -41,7 +41,7 @@ func (t transaction) Effects(got string) (e effect.Effects) {
 		e.Reads = nil
 	case !c.Empty() || t.State == absent: // another transaction may bring a package along as a dependency
 		e.Reads = append(e.Reads, effect.Installation.All()...)
-	case t.State == latest:
+	case t.State == latest || strings.Contains(got, "settled|"):
 		e.Reads = slices.Concat(e.Reads, effect.PackageLists.All(), effect.Tree.Of("/etc/yum.repos.d"))
 	}
 	return installer.Conditional(e)

@@ -93,3 +93,5 @@ func isFile(spec string) bool {
 	return strings.HasSuffix(spec, ".rpm") || strings.Contains(spec, "://")
 }
 func isGroup(spec string) bool { return strings.HasPrefix(spec, "@") }
+func isPath(spec string) bool  { return strings.HasPrefix(spec, "/") }
+func wild(spec string) bool    { return strings.ContainsAny(spec, "*?[") }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/internal/ansible/module/web"
@@ -22,9 +21,10 @@ type transaction struct {
 	Directory   string // for downloads
 	LockTimeout int    // in seconds
 
-	Options, Solving, Filters []string // for all commands, for installing, and for upgrading
+	Settings         settings
+	Options, Filters []string // for all commands, and for upgrading
 
-	Refresh, UpdateOnly, Autoremove, Downgrade, DownloadOnly, Verify bool
+	Refresh, UpdateOnly, Autoremove, Downgrade, DownloadOnly, Erase, Verify bool
 
 	Copies installer.Copies
 }
@@ -49,8 +49,8 @@ func (t transaction) listed() sh.Script {
 func (t transaction) upgrades() tasks.Task {
 	set := packages.Set{Latest: t.Specs, Manager: packages.DNF}
 	switch {
-	case t.State != latest || t.Refresh || t.Root != "" || len(t.Options) > 0:
-	case slices.Equal(t.Specs, []string{"*"}):
+	case t.State != latest || t.Refresh || t.Root != "" || len(t.Options) > 0 || t.Settings != usualSettings():
+	case t.upgradesAll():
 		return packages.Upgraded{}
 	case set.Validate() == nil:
 		return set
@@ -61,7 +61,8 @@ func (t transaction) upgrades() tasks.Task {
 const upgradesFollow = "upgrades:\n"
 
 // Probe prints the installed packages that the specs may mean. For the spec at position N it
-// adds "provided|N" if another package provides it, and "file|N|..." or "unreadable|N" for a file.
+// adds "provided|N" if another package provides it, "settled|N" if only dnf's lists show that it
+// needs no change, and "file|N|..." or "unreadable|N" for a file.
 func (t transaction) Probe() sh.Script {
 	var script sh.Script
 	var patterns []string
@@ -79,9 +80,7 @@ func (t transaction) Probe() sh.Script {
 else echo "unreadable|` + n + "\"\nfi\n"
 		case !isGroup(spec):
 			patterns = append(patterns, stems(spec)...)
-			if (t.State != absent || strings.HasPrefix(spec, "/")) && !comparison().MatchString(spec) {
-				others += named(spec) + " || if " + t.rpm() + " -q --whatprovides " + sh.Word(spec) + " >/dev/null 2>&1; then echo 'provided|" + n + "'; fi\n"
-			}
+			others += t.inquiry(spec, n)
 		}
 	}
 	if files == "" && patterns == nil {
@@ -101,6 +100,11 @@ func named(name string) sh.Script {
 	return "case \"\n$rpm_found\" in *" + sh.Word("\n"+name+"|") + "*) ;; *) false ;; esac"
 }
 
+// unprovided tests whether $rpm_providers, which answers for many names, has no provider of one.
+func unprovided(name string) sh.Script {
+	return "case \"$rpm_providers\n\" in *" + sh.Word("no package provides "+name+"\n") + "*) ;; *) false ;; esac"
+}
+
 var plainName = lazyregexp.New(`^\w[\w+-]*$`)
 
 // Question lists the packages of all transactions at once, if they only have plain names.
@@ -113,6 +117,8 @@ func (t transaction) Question() tasks.Question {
 		}
 		if patterns = append(patterns, stems(spec)...); t.State != absent {
 			complete = append(complete, named(spec))
+		} else {
+			complete = append(complete, sh.Group(named(spec)+" || "+unprovided(spec)))
 		}
 	}
 	if patterns == nil {
@@ -121,6 +127,7 @@ func (t transaction) Question() tasks.Question {
 	subject := strings.Join(patterns, " ")
 	return tasks.Question{Probe: t.Probe(), Subject: subject, Query: "IFS=' '; set -- $*\n" + t.listed() + ` || return
 rpm_listed=$rpm_found
+rpm_providers=$(` + t.rpm() + ` -q --whatprovides "$@" 2>/dev/null)
 rpm_lines() {
 	rpm_found= IFS='
 '
@@ -133,7 +140,7 @@ rpm_lines() {
 func (t transaction) Sample() (before, after string) {
 	for i := range t.Specs {
 		if t.State != absent && t.Probe() != "" {
-			after += fmt.Sprintf("provided|%d\n", i)
+			after += fmt.Sprintf("provided|%d\nsettled|%[1]d\n", i)
 		}
 	}
 	return "", after
@@ -141,13 +148,13 @@ func (t transaction) Sample() (before, after string) {
 
 // findings are what the probe has printed. The keys are positions of specs.
 type findings struct {
-	installed            []rpm
-	files                map[string]rpm
-	provided, unreadable map[string]bool
+	installed                     []rpm
+	files                         map[string]rpm
+	provided, settled, unreadable map[string]bool
 }
 
 func parse(got string) (findings, error) {
-	is := findings{files: map[string]rpm{}, provided: map[string]bool{}, unreadable: map[string]bool{}}
+	is := findings{files: map[string]rpm{}, provided: map[string]bool{}, settled: map[string]bool{}, unreadable: map[string]bool{}}
 	for line := range strings.Lines(got) {
 		switch f := strings.Split(strings.TrimSuffix(line, "\n"), "|"); {
 		case len(f) == 5:
@@ -156,6 +163,8 @@ func parse(got string) (findings, error) {
 			is.files[f[1]] = rpm{f[2], f[3], f[4], f[5], f[6]}
 		case len(f) == 2 && f[0] == "provided":
 			is.provided[f[1]] = true
+		case len(f) == 2 && f[0] == "settled":
+			is.settled[f[1]] = true
 		case len(f) == 2 && f[0] == "unreadable":
 			is.unreadable[f[1]] = true
 		default:
@@ -171,103 +180,71 @@ func (t transaction) Plan(got string) (c tasks.Change, err error) {
 	if err != nil {
 		return c, err
 	}
-	current := t.State != latest
+	current := t.State != latest && !t.UpdateOnly
 	if asked {
 		left, err := t.upgrades().Plan(offers)
 		current = err == nil && left.Empty()
 	}
 	var d installer.Difference
-	var change, upgrade []string
+	var w work
 	for i, given := range t.Specs {
 		n, spec := fmt.Sprint(i), given
 		if is.unreadable[n] {
 			return c, fmt.Errorf("cannot read the package %s", web.Public(spec))
 		}
 		if p, ok := is.files[n]; ok {
-			if spec = p.name + "-" + p.epoch + ":" + p.version + "-" + p.release + "." + p.architecture; t.State == absent {
-				given = spec
-			}
+			spec = p.name + "-" + p.epoch + ":" + p.version + "-" + p.release + "." + p.architecture
 		}
-		at := slices.IndexFunc(is.installed, func(p rpm) bool { return p.is(spec) || t.State != absent && !t.Downgrade && p.supersedes(spec) })
-		has := at >= 0 || is.provided[n]
+		at := t.match(is, spec)
+		has, virtual := at >= 0 || is.provided[n], at < 0 && is.provided[n] && !isPath(spec)
 		switch {
 		case isGroup(spec) || t.DownloadOnly:
-			change = append(change, given)
+			w.change = append(w.change, given)
 			if t.State == latest && isGroup(spec) {
-				upgrade = append(upgrade, given)
+				w.upgrade = append(w.upgrade, given)
 			}
-		case t.State == absent && has:
+		case t.State == absent && virtual && !is.settled[n]:
+			w.virtual = append(w.virtual, given)
+		case t.State == absent && has && !virtual:
 			was := "installed"
 			if at >= 0 {
 				was = is.installed[at].String()
 			}
 			d.Add(spec, was, "not-installed")
-			change = append(change, given)
-		case t.State != absent && !has && !(t.UpdateOnly && t.State == latest):
+			w.change = append(w.change, given)
+		case t.State == absent, !has && t.UpdateOnly:
+		case !has:
 			d.Add(spec, "not-installed", "installed")
-			change = append(change, given)
-		case has && !current && !isFile(given):
-			upgrade = append(upgrade, given)
+			w.change = append(w.change, given)
+		default:
+			if open := !is.settled[n] && !t.UpdateOnly && !t.upgradesAll(); open && wild(spec) {
+				w.change = append(w.change, given)
+			} else if open && virtual {
+				w.virtual = append(w.virtual, given)
+			}
+			if !current && !isFile(given) {
+				w.upgrade = append(w.upgrade, given)
+			}
 		}
 	}
-	do := t.script(change, upgrade)
-	switch {
+	switch do := t.script(w); {
 	case !d.Empty():
 		return d.Change(do), nil
-	case change != nil || upgrade != nil || t.Autoremove || t.onlyRefreshes():
+	case w.change != nil || w.virtual != nil || w.upgrade != nil || t.Autoremove || t.onlyRefreshes():
 		return installer.Work{Title: "dnf", Do: do}.Plan("")
 	}
 	return c, nil
 }
 
-func (t transaction) onlyRefreshes() bool { return t.Refresh && len(t.Specs) == 0 && !t.Autoremove }
-
-// script runs dnf, and then prints "Installed: PACKAGE" and the like for what has changed.
-func (t transaction) script(change, upgrade []string) sh.Script {
-	dnf := `"$dnf" -y` + installer.Words(t.Options)
-	if t.Root != "" {
-		dnf += " " + sh.Word("--installroot="+t.Root)
-	}
-	state := t.rpm() + ` -qa --qf '%{NAME}-%{VERSION}-%{RELEASE}.%{ARCH}\n' | sed '/^gpg-pubkey-/d'`
-	verb, install := "Installed", installer.Words(t.Solving)
-	if t.DownloadOnly {
-		verb, install, state = "Downloaded", install+" --downloadonly", sh.Cmd("find", t.Root+"/var/cache")
-		if t.Directory != "" {
-			install, state = install+" "+sh.Word("--destdir="+t.Directory), sh.Cmd("find", t.Directory)
-		}
-		state += ` -name '*.rpm' 2>/dev/null | sed 's|.*/||'`
-	}
-	var steps []sh.Script
-	if t.Refresh {
-		steps = append(steps, dnf+" clean expire-cache", dnf+" makecache")
-	}
-	var words sh.Script
-	for i, spec := range change {
-		if !isFile(spec) {
-			words += " " + sh.Word(spec)
-			continue
-		}
-		file := sh.Script(fmt.Sprintf("file%d", i))
-		steps, words = append(steps, installer.Locate(t.Copies.Of(spec), string(file)+".rpm", t.Verify), file+"=$to"), words+` "$`+file+`"`
-	}
-	switch {
-	case change != nil && t.State == absent:
-		steps = append(steps, dnf+sh.Script(fmt.Sprintf(" --setopt=clean_requirements_on_remove=%t remove", t.Autoremove))+words)
-	case change != nil:
-		steps = append(steps, dnf+" install"+install+words)
-	}
-	if upgrade != nil {
-		names := slices.DeleteFunc(slices.Clone(upgrade), func(spec string) bool { return spec == "*" })
-		steps = append(steps, dnf+" upgrade"+install+installer.Words(t.Filters)+installer.Words(names))
-	}
-	if t.Autoremove {
-		steps = append(steps, dnf+" autoremove")
-	}
-	return sh.Group(packages.Await([]string{t.Root + "/var/lib/rpm/.rpm.lock", t.Root + "/usr/lib/sysimage/rpm/.rpm.lock"}, time.Duration(max(t.LockTimeout, 1))*time.Second)) + `
-dnf=$(command -v dnf || command -v dnf5 || command -v yum) || { echo 'this host has neither dnf nor yum' >&2; exit 1; }
-` + installer.Scratch + state + ` | sort >"$scratch/before"
-` + sh.Lines(steps...) + ` || exit
-` + state + ` | sort >"$scratch/after"
-comm -13 "$scratch/before" "$scratch/after" | sed 's/^/` + sh.Script(verb) + `: /'
-comm -23 "$scratch/before" "$scratch/after" | sed 's/^/Removed: /'`
+// match returns the position of an installed package that satisfies a spec, or -1.
+func (t transaction) match(is findings, spec string) int {
+	return slices.IndexFunc(is.installed, func(p rpm) bool {
+		return p.is(spec) || t.State != absent && !t.Downgrade && p.supersedes(spec)
+	})
 }
+
+func (t transaction) upgradesAll() bool {
+	return t.State == latest && slices.Equal(t.Specs, []string{"*"})
+}
+
+func (t transaction) onlyRefreshes() bool { return t.Refresh && len(t.Specs) == 0 && !t.Autoremove }

@@ -1,0 +1,107 @@
+package dnf
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
+	"github.com/hrun-dev/hrun/tasks/packages"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// work has the specs that dnf is to install or remove, and to upgrade. A virtual one is provided by
+// an installed package of another name.
+type work struct{ change, virtual, upgrade []string }
+
+// script runs dnf, and then prints "Installed: PACKAGE" and the like for what has changed.
+func (t transaction) script(w work) sh.Script {
+	verb, state := t.state()
+	var steps []sh.Script
+	if t.Root != "" {
+		steps = append(steps, sh.Group("[ -d "+sh.Word(t.Root)+" ] || { echo 'installroot must be a directory' >&2; false; }"))
+	}
+	if t.Refresh {
+		steps = append(steps, "run clean expire-cache", "run makecache")
+	}
+	if t.State == absent {
+		steps = append(steps, t.removal(w)...)
+	} else {
+		steps = append(steps, t.installation(w)...)
+	}
+	locks := []string{t.Root + "/var/lib/rpm/.rpm.lock", t.Root + "/usr/lib/sysimage/rpm/.rpm.lock"}
+	return sh.Group(packages.Await(locks, time.Duration(max(t.LockTimeout, 1))*time.Second)) + "\n" + findDNF + `if dnf5
+then run() { "$dnf" -y` + t.options(true) + ` "$@"; }
+else run() { "$dnf" -y` + t.options(false) + ` "$@"; }
+fi
+set --
+` + installer.Scratch + state + ` | sort >"$scratch/before"
+` + sh.Group(sh.Lines(append(steps, ":")...)) + ` || exit
+` + state + ` | sort >"$scratch/after"
+comm -13 "$scratch/before" "$scratch/after" | sed 's/^/` + verb + `: /'
+comm -23 "$scratch/before" "$scratch/after" | sed 's/^/Removed: /'`
+}
+
+// state returns a script that lists what dnf may change, and the word for a new line of it.
+func (t transaction) state() (verb, list sh.Script) {
+	if t.DownloadOnly {
+		dir := t.Root + "/var/cache"
+		if t.Directory != "" {
+			dir = t.Directory
+		}
+		return "Downloaded", sh.Cmd("find", dir) + ` -name '*.rpm' 2>/dev/null | sed 's|.*/||'`
+	}
+	return "Installed", sh.Group(t.rpm() + ` -qa --qf '%{NAME}-%{VERSION}-%{RELEASE}.%{ARCH}\n' | sed '/^gpg-pubkey-/d'
+cat ` + sh.Word(t.Root+"/etc/dnf/modules.d") + `/*.module 2>/dev/null | awk -F ' *= *' '{ has[$1] = $2 }
+$1 == "state" && $2 != "" { print "module", has["name"], $2, has["stream"], has["profiles"] }'`)
+}
+
+func (t transaction) installation(w work) (steps []sh.Script) {
+	options := module.If(t.Erase, " --allowerasing") + module.If(t.DownloadOnly, " --downloadonly")
+	if t.DownloadOnly && t.Directory != "" {
+		steps = append(steps, sh.Group("destination=\ndnf5 || destination="+sh.Word("--destdir="+t.Directory)))
+		options += ` ${destination:+"$destination"}`
+	}
+	for i, spec := range w.change {
+		if isFile(spec) {
+			steps = append(steps, installer.Locate(t.Copies.Of(spec), fmt.Sprintf("file%d.rpm", i), t.Verify), `set -- "$@" "$to"`)
+		} else {
+			steps = append(steps, `set -- "$@" `+sh.Word(spec))
+		}
+	}
+	for _, spec := range w.virtual { // install would upgrade the provider
+		steps = append(steps, "listed=$(run -q repoquery "+sh.Word(spec)+")", sh.Group(`[ -z "$listed" ] || set -- "$@" `+sh.Word(spec)))
+	}
+	if w.change != nil || w.virtual != nil {
+		steps = append(steps, sh.Group(`[ $# = 0 ] || run install`+options+` "$@"`))
+	}
+	upgrade := "run upgrade" + options + installer.Words(t.Filters) + module.If(!t.upgradesAll(), installer.Words(w.upgrade))
+	switch {
+	case w.upgrade == nil:
+	case t.State == latest:
+		steps = append(steps, upgrade)
+	default: // only the module for dnf 4 takes update_only for a wish to upgrade
+		steps = append(steps, sh.Group("dnf5 || "+upgrade))
+	}
+	return steps
+}
+
+func (t transaction) removal(w work) (steps []sh.Script) {
+	var resets []sh.Script
+	for _, spec := range w.change {
+		if isGroup(spec) { // a module's stream stays enabled unless it is reset
+			name := sh.Word(spec[1:])
+			resets = append(resets, "if ! dnf5 && run -q module list "+name+" >/dev/null 2>&1; then run module reset "+name+"; fi")
+		}
+	}
+	// The command of dnf 4 would remove the provider even if a repository has a package of that name,
+	// and that of dnf 5 may not look for providers.
+	for _, spec := range w.virtual {
+		providers := "$(" + t.rpm() + ` -qa --qf '%{NAME}\n' ` + sh.Word("providename="+spec) + ")"
+		steps = append(steps, "listed=$(dnf5 || run -q repoquery "+sh.Word(spec)+")", sh.Group(`[ -n "$listed" ] || set -- "$@" `+providers))
+	}
+	if w.change != nil || w.virtual != nil {
+		steps = append(steps, `set -- "$@"`+installer.Words(w.change), sh.Group(`[ $# = 0 ] || run remove "$@"`))
+	}
+	return append(append(steps, resets...), module.If(t.Autoremove, "run autoremove"))
+}
