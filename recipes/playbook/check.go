@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansible/bridge"
 	"github.com/hrun-dev/hrun/internal/ansible/interp"
 	"github.com/hrun-dev/hrun/internal/ansible/lint"
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
@@ -22,7 +21,7 @@ import (
 // preflight reads plays before any host is contacted.
 type preflight struct {
 	walker lint.Walker
-	bridge *bridge.Bridge
+	run    *interp.Run
 	filter program.Filter
 	plays  []*project.Play
 	hosts  map[*project.Play][]inventory.Host // that the run selects
@@ -33,7 +32,7 @@ type preflight struct {
 
 // newPreflight uses a loader of its own, because a task may yet write what is included.
 func newPreflight(run *interp.Run) *preflight {
-	return &preflight{walker: lint.Walker{Loader: run.NewLoader(nil)}, bridge: run.Bridge(), hosts: map[*project.Play][]inventory.Host{}}
+	return &preflight{walker: lint.Walker{Loader: run.NewLoader(nil)}, run: run, hosts: map[*project.Play][]inventory.Host{}}
 }
 
 // add returns a play's flow, which reports to the preflight once a stage adopts it.
@@ -67,7 +66,8 @@ func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.H
 func (f *preflight) report(p *recipes.Play, startAt string) error {
 	hostless := !slices.ContainsFunc(f.plays, func(tree *project.Play) bool { return len(f.hosts[tree]) > 0 })
 	doubts, err := lint.Report(lint.Checker{
-		Walker: f.walker, Modules: interp.Modules(), Lookup: lookup.Exists, Bridge: f.bridge,
+		Walker: f.walker, Modules: interp.Modules(), Lookup: lookup.Exists, Bridge: f.run.Bridge(),
+		Constant: f.run.Constant, Listing: program.Listing(p.Context()),
 		BecomeMethods: []string{"sudo", "su", "doas"}, Connections: []string{"ssh", "local", "smart", "paramiko", "paramiko_ssh", "docker", "podman"},
 		// Without any hosts, this can only be a check of the syntax.
 		Runs: func(tree *project.Play) bool { return startAt == "" && (hostless || len(f.hosts[tree]) > 0) },
@@ -75,8 +75,8 @@ func (f *preflight) report(p *recipes.Play, startAt string) error {
 			return slices.ContainsFunc(f.hosts[tree], func(h inventory.Host) bool { return h.Connection.Kind == inventory.Local })
 		},
 	}.Check(f.plays))
-	if doubts != "" {
-		p.Warn("%s", warning.PlaybookCheck.Label(doubts))
+	for _, doubt := range doubts {
+		p.Warn("%s", warning.PlaybookCheck.Label(doubt))
 	}
 	for _, tag := range f.filter.Tags {
 		if !f.opaque && !slices.Contains(f.tags, tag) && !slices.Contains([]string{"all", "tagged", "untagged", recipes.Always, recipes.Never}, tag) {

@@ -11,6 +11,11 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
+// Constant returns the value of an argument that has no templates.
+func (r *Run) Constant(n value.Node) (any, error) {
+	return r.vars.View("", vars.State{}, vars.Scope{Ahead: true}).Value(n)
+}
+
 // arguments evaluates the task's arguments over the defaults of its module. The values of
 // the parameters in raw stay as they are written, as a [value.Node].
 func (c *call) arguments(k *keywords, m module.Module, raw []string) *jinja.Dict {

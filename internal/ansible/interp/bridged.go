@@ -58,7 +58,7 @@ func (c *call) bridgesArguments(action string, m module.Module, given *jinja.Dic
 			return false
 		}
 	}
-	return m.Run != nil
+	return true
 }
 
 // handOver gives the bridge a call that hrun's own module has found that it cannot carry out.
@@ -66,10 +66,8 @@ func (c *call) handOver(action string, given *jinja.Dict, why error) (module.Res
 	if c.changes && c.ahead == nil { // Ansible's module would report only the rest of the change
 		return nil, invalidError{why}
 	}
-	if err := c.run.bridge.Available(action, c.task.Collections); errors.Is(err, plugins.ErrUnknown) {
-		return nil, invalidError{why}
-	} else if err != nil {
-		return nil, invalidError{fmt.Errorf("%w; Ansible's own module %w", why, err)}
+	if err := c.run.bridge.TakesOver(action, c.task.Collections, why); err != nil {
+		return nil, invalidError{err}
 	}
 	c.try = try{steps: c.steps, reached: c.reached}
 	return c.dispatchBridged(action, given)

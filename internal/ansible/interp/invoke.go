@@ -87,10 +87,14 @@ func (c *call) dispatch() (module.Result, error) {
 		return nil, invalidError{k.err}
 	}
 	args, err := a.bind(m, given)
-	if err != nil && c.bridgesArguments(action, m, given) {
-		return c.dispatchBridged(action, given)
-	} else if err != nil {
+	switch {
+	case err == nil:
+	case m.Run == nil:
 		return nil, invalidError{err}
+	case c.bridgesArguments(action, m, given):
+		return c.dispatchBridged(action, given)
+	default:
+		return nil, invalidError{c.run.bridge.Advise(action, c.task.Collections, err)}
 	}
 	for _, p := range m.Params {
 		if p.Secret && args.String(p.Name) != "" {

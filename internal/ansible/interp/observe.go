@@ -21,7 +21,31 @@ func (w *walker) watcher() observe.Observer {
 }
 
 func (p *Play) observed() observe.Play {
-	return observe.Play{Number: p.number, Name: p.Name, Tree: p.tree, Tags: p.listedTags}
+	return observe.Play{Number: p.number, Name: p.Name, Tree: p.tree, Tags: p.listedTags, Patterns: p.listedPatterns}
+}
+
+func (p *Play) listedPatterns() (patterns []string) {
+	written := p.tree.Hosts
+	if written == nil {
+		return nil
+	}
+	k := keywords{view: p.view()}
+	for _, n := range append([]value.Node{*written}, written.Items...) {
+		switch evaluated, err := k.view.Value(n); {
+		case n.Kind == value.List:
+		case err != nil:
+			patterns = append(patterns, n.Text)
+		default:
+			items, isList := jinja.List(evaluated)
+			if !isList {
+				items = []any{evaluated}
+			}
+			for _, item := range items {
+				patterns = append(patterns, k.print(item))
+			}
+		}
+	}
+	return patterns
 }
 
 func (p *Play) listedTags(tag value.Node) []string {

@@ -1,5 +1,5 @@
-// Package lint reads plays before any host is contacted: it finds what hrun does not
-// support, and lists tasks and tags.
+// Package lint reads plays before any host is contacted: it finds invalid arguments and what
+// hrun does not support, and lists tasks and tags.
 package lint
 
 import (
@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansiblecore"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -33,6 +34,12 @@ type Checker struct {
 
 	Modules []module.Module
 	Lookup  func(name string) bool // reports whether a lookup plugin exists
+
+	// Constant evaluates a node without templates. If it is nil, the values of arguments are not checked.
+	Constant func(value.Node) (any, error)
+
+	// Listing says that nothing will run. As in Ansible, only an unknown module is certain then.
+	Listing bool
 
 	Bridge *bridge.Bridge // runs what hrun does not implement; may be nil
 
@@ -62,8 +69,8 @@ func (c Checker) Check(plays []*project.Play) []Finding {
 	return k.findings
 }
 
-// Report returns the certain findings as an error, and one warning about the others, or "".
-func Report(findings []Finding) (warning string, err error) {
+// Report returns the certain findings as an error, and a warning for each problem among the others.
+func Report(findings []Finding) (warnings []string, err error) {
 	var errs []error
 	var problems []string
 	places := map[string][]value.Place{}
@@ -77,16 +84,19 @@ func Report(findings []Finding) (warning string, err error) {
 		}
 		places[f.Problem] = append(places[f.Problem], f.Place)
 	}
+	advice, advised := ansiblecore.ErrMissing.Error(), false
 	for _, problem := range problems {
-		warning += fmt.Sprintf("; %s: %s", places[problem][0], problem)
+		warning := fmt.Sprintf("the run fails if it reaches one of these: %s: %s", places[problem][0], problem)
+		if advised {
+			warning = strings.Replace(warning, advice, "needs ansible-core", 1)
+		}
+		advised = advised || strings.Contains(problem, advice)
 		if more := len(places[problem]) - 1; more > 0 {
 			warning += fmt.Sprintf(" (and %d more)", more)
 		}
+		warnings = append(warnings, warning)
 	}
-	if warning != "" {
-		warning = "the run fails if it reaches one of these:" + warning[1:]
-	}
-	return warning, errors.Join(errs...)
+	return warnings, errors.Join(errs...)
 }
 
 type check struct {
@@ -103,7 +113,10 @@ type check struct {
 }
 
 func (k *check) add(at value.Place, certain bool, format string, args ...any) {
-	f := Finding{Place: at, Problem: fmt.Sprintf(format, args...)}
+	k.record(Finding{Place: at, Problem: fmt.Sprintf(format, args...)}, certain && !k.Listing)
+}
+
+func (k *check) record(f Finding, certain bool) {
 	i, known := k.index[f]
 	if !known {
 		i, k.index[f], k.findings = len(k.findings), len(k.findings), append(k.findings, f)
@@ -156,7 +169,7 @@ func (k *check) choice(what string, n *value.Node, supported []string) {
 
 func (k *check) call(v Visit) {
 	certain := v.Certain()
-	k.module(v.Task, certain)
+	k.module(v, certain)
 	k.keywords(v.Keywords, certain)
 	if v.Apply != nil {
 		k.keywords(*v.Apply, false)
@@ -185,25 +198,17 @@ func (k *check) call(v Visit) {
 	}
 }
 
-func (k *check) module(t *project.Task, certain bool) {
+func (k *check) module(v Visit, certain bool) {
+	t := v.Task
 	if jinja.IsTemplate(t.Module) || t.Module == "include_tasks" || t.Module == "include_role" {
 		return
 	}
 	m, ok := k.modules[t.Module]
 	if !ok || k.Bridge != nil && k.Bridge.Replaces(t.Action, t.Collections) {
-		if problem := k.moduleProblem(t); problem != "" {
-			k.add(t.Place, certain, "%s", problem)
+		if problem := k.moduleProblem(t, certain); problem != "" {
+			k.record(Finding{Place: t.Place, Problem: problem}, certain)
 		}
 		return
 	}
-	for _, args := range t.Args {
-		for _, e := range args.Pairs {
-			if jinja.IsTemplate(e.Key) {
-				continue
-			}
-			if err := m.Accepts(e.Key); err != nil && (k.Bridge == nil || m.Run == nil || !k.Bridge.Documents(t.Action, t.Collections, e.Key)) {
-				k.add(e.Place, certain && !e.Value.IsTemplate(), "%v", err) // a template may give omit
-			}
-		}
-	}
+	k.arguments(v, m, certain)
 }

@@ -131,12 +131,13 @@ func TestCheck(t *testing.T) {
 
 func TestReport(t *testing.T) {
 	at := func(line int) value.Place { return value.Place{File: "a.yml", Line: line} }
-	warning, err := Report([]Finding{{at(1), "x", false}, {at(2), "y", true}, {at(3), "x", false}, {at(4), "z", false}})
-	if want := "the run fails if it reaches one of these: a.yml:1: x (and 1 more); a.yml:4: z"; warning != want || fmt.Sprint(err) != "a.yml:2: y" {
-		t.Errorf("got %q and %v", warning, err)
+	warnings, err := Report([]Finding{{at(1), "x", false}, {at(2), "y", true}, {at(3), "x", false}, {at(4), "z", false}})
+	const lead = "the run fails if it reaches one of these: "
+	if want := []string{lead + "a.yml:1: x (and 1 more)", lead + "a.yml:4: z"}; !slices.Equal(warnings, want) || fmt.Sprint(err) != "a.yml:2: y" {
+		t.Errorf("got %q and %v", warnings, err)
 	}
-	if warning, err := Report(nil); warning != "" || err != nil {
-		t.Errorf("without findings, got %q and %v", warning, err)
+	if warnings, err := Report(nil); warnings != nil || err != nil {
+		t.Errorf("without findings, got %q and %v", warnings, err)
 	}
 }
 

@@ -12,8 +12,9 @@ import (
 	"github.com/hrun-dev/hrun/internal/spelling"
 )
 
-// moduleProblem says why the bridge cannot run a task's module, or returns "".
-func (k *check) moduleProblem(t *project.Task) string {
+// moduleProblem says why the bridge cannot run a task's module, or returns "". Only an error
+// names the task, so that one warning stands for all uses of a module.
+func (k *check) moduleProblem(t *project.Task, certain bool) string {
 	err := plugins.ErrUnknown
 	if k.Bridge != nil {
 		err = k.Bridge.Available(t.Action, t.Collections)
@@ -22,7 +23,7 @@ func (k *check) moduleProblem(t *project.Task) string {
 		return ""
 	}
 	problem := "the module " + t.Action
-	if t.Name != "" && errors.Is(err, ansiblecore.ErrMissing) {
+	if certain && t.Name != "" && errors.Is(err, ansiblecore.ErrMissing) {
 		problem += fmt.Sprintf(" of the task %q", t.Name)
 	}
 	if _, native := k.modules[t.Module]; native || errors.As(err, new(*plugins.MissingCollection)) {

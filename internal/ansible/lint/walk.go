@@ -23,6 +23,9 @@ type Visit struct {
 	Handler  bool
 	Selected bool // by the run's tags, as are the includes around it
 
+	Defaults []value.Node // its own and inherited module_defaults, the outermost first
+	Hidden   bool         // it may have no_log
+
 	// Reached is set if nothing but its own condition or loop can keep it from running, and if
 	// its failure would be the host's.
 	Reached bool
@@ -62,11 +65,11 @@ type walk struct {
 
 // frame is what a task inherits.
 type frame struct {
-	role                       *project.Role
-	tags                       []string
-	vars                       []value.Node
-	includes                   []value.Place // that lead here
-	handler, selected, certain bool
+	role                               *project.Role
+	tags                               []string
+	vars, defaults                     []value.Node
+	includes                           []value.Place // that lead here
+	handler, selected, certain, hidden bool
 }
 
 func (f frame) with(k project.Keywords) frame {
@@ -77,6 +80,7 @@ func (f frame) with(k project.Keywords) frame {
 	if k.Vars != nil {
 		f.vars = append(slices.Clip(f.vars), *k.Vars)
 	}
+	f.defaults, f.hidden = slices.Concat(f.defaults, k.ModuleDefaults), f.hidden || mayBeTrue(k.NoLog)
 	f.certain = f.certain && len(k.When) == 0 && !mayBeTrue(k.IgnoreErrors) && !slices.ContainsFunc(k.Tags, value.Node.IsTemplate)
 	return f
 }
@@ -99,6 +103,7 @@ func (k *walk) tasks(tasks []*project.Task, outer frame) {
 		f := outer.with(unconditional)
 		v := Visit{Task: t, In: f.role, AllTags: slices.Compact(slices.Sorted(slices.Values(f.tags))), Handler: f.handler}
 		v.Selected = f.selected && (f.handler || k.Selects == nil || k.Selects(v.AllTags))
+		v.Defaults, v.Hidden = f.defaults, f.hidden
 		v.Reached = f.certain && v.Selected && !k.mayEnd
 		switch {
 		case t.Block != nil:

@@ -177,8 +177,12 @@ func (a *Args) Dict(name string) *jinja.Dict {
 	case *jinja.Dict:
 		return v
 	case string:
-		if strings.HasPrefix(v, "{") || strings.Contains(v, "=") {
-			a.Unsupported("%s must be a mapping for hrun, and not the text of one", name)
+		spelled, _ := jinja.Literal(v)
+		if d, ok := spelled.(*jinja.Dict); ok {
+			return d
+		}
+		if !strings.HasPrefix(v, "{") && strings.Contains(v, "=") {
+			a.Unsupported("hrun does not read the mapping %s in the form key=value", name)
 			return nil
 		}
 	}

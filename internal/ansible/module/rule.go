@@ -71,18 +71,6 @@ func RequiredIf(name string, value any, others ...string) Rule {
 	}}
 }
 
-// Saying returns the rule with another error, for words that playbooks test for.
-func (r Rule) Saying(message string) Rule {
-	check := r.Check
-	r.Check = func(a *Args) error {
-		if check(a) != nil {
-			return errors.New(message)
-		}
-		return nil
-	}
-	return r
-}
-
 func (a *Args) missing(names []string) []string { return slices.DeleteFunc(slices.Clone(names), a.Has) }
 
 func errMissing(names []string) error {

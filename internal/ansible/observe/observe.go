@@ -49,6 +49,9 @@ type Play struct {
 	// Tags evaluates a tag that is a template, as far as the play's variables allow without a
 	// host. It returns any other as it is written.
 	Tags func(value.Node) []string
+
+	// Patterns returns the keyword hosts, evaluated in the same way.
+	Patterns func() []string
 }
 
 // Task is a task on one host.

@@ -23,6 +23,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report/human"
 )
@@ -56,6 +57,9 @@ func Run(ctx context.Context, in *invocation.Invocation, args []string) (status 
 	}
 	out := callback.New(display(in, line, settings, log))
 	ctx = observe.With(ctx, out)
+	if line.lists() != (callback.Lists{}) {
+		ctx = program.WithListing(ctx)
+	}
 	switch err := books.Prepare(ctx, line.playbooks, settings.Verbosity); {
 	case cmderr.Is[*runner.NoHostError](err):
 		out.SkipAll()
@@ -143,7 +147,7 @@ func version(ctx context.Context, in *invocation.Invocation) string {
 	if config, _ := reader.Read(file); config != nil { // a run reports its errors
 		legacy = config.Defaults.Playbook.LegacyValues
 	}
-	program, _ := os.Executable()
+	executable, _ := os.Executable()
 	return fmt.Sprintf("%s [core %s]\n  implementation = hrun %s, not Ansible\n  config file = %s\n  executable location = %s\n",
-		Name, vars.Release(legacy), gotool.Version(), cmp.Or(file, "None"), program)
+		Name, vars.Release(legacy), gotool.Version(), cmp.Or(file, "None"), executable)
 }

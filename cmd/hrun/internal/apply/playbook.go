@@ -29,6 +29,9 @@ func addPlaybookFlags(cmd *cobra.Command, f *applyFlags) {
 // building returns the context for the job. It carries --check-commands, so that the flag also
 // reaches the Ansible roles within recipes.
 func (f *applyFlags) building(ctx context.Context) context.Context {
+	if f.listHosts || f.listTasks || f.listTags {
+		return program.WithListing(ctx)
+	}
 	if f.checkCommands {
 		return program.WithCheckCommands(ctx)
 	}

@@ -35,12 +35,7 @@ func (r *Run) List(playbooks []string, selected []Selection, lists Lists) {
 }
 
 func listPlay(b *strings.Builder, n int, p observe.Play, s Selection, lists Lists) {
-	var patterns []string
-	if hosts := p.Tree.Hosts; hosts != nil && hosts.Kind == value.List {
-		patterns = texts(hosts.Items)
-	} else if hosts != nil {
-		patterns = []string{hosts.Text}
-	}
+	patterns := p.Patterns()
 	pattern, own := strings.Join(patterns, ","), withTags(p, nil, p.Tree.Tags)
 	if p.Tree.Name == "" {
 		p.Name = pattern
@@ -77,6 +72,8 @@ func walk(p observe.Play, tasks []*project.Task, role string, outer []string, vi
 			walk(p, t.Block.Tasks, strings.TrimPrefix(t.Role.Collection+"."+t.Role.Name, ".")+" : ", tags, visit)
 		case t.Block != nil:
 			walk(p, t.Block.Tasks, role, tags, visit)
+		case t.Name != "" && t.Module == "include_role":
+			visit(t.Name, tags)
 		case t.Name != "":
 			visit(role+t.Name, tags)
 		default:
@@ -93,11 +90,4 @@ func withTags(p observe.Play, tags []string, more []value.Node) []string {
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
-}
-
-func texts(nodes []value.Node) (all []string) {
-	for _, n := range nodes {
-		all = append(all, n.Text)
-	}
-	return all
 }

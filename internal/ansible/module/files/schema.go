@@ -1,6 +1,8 @@
 package files
 
 import (
+	"errors"
+
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 )
@@ -51,7 +53,15 @@ func copyModule() module.Module {
 			{Name: "checksum"},
 			{Name: "decrypt", Type: module.Boolean, Default: true, Lenient: true},
 		}),
-		Rules: []module.Rule{module.OneOf("src", "content").Saying("src or content is required")},
+		Rules: []module.Rule{{Text: "Give either src or content.", Params: []string{"src", "content"}, Check: func(a *module.Args) error {
+			switch src := a.String("src"); { // an empty one counts as none
+			case src == "" && !a.Has("content"):
+				return errors.New("src or content is required")
+			case src != "" && a.Has("content"):
+				return errors.New("content and src are mutually exclusive: give only one")
+			}
+			return nil
+		}}},
 	}
 }
 
