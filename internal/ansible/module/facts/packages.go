@@ -1,7 +1,6 @@
 package facts
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -65,7 +64,7 @@ func packageFacts(c *module.Call) (module.Result, error) {
 		name = strings.ToLower(strings.TrimSpace(name))
 		named := slices.DeleteFunc(databases(), func(d database) bool { return name != "auto" && !slices.Contains(d.names, name) })
 		if len(named) == 0 {
-			return nil, fmt.Errorf("the package manager %q is not supported; use auto, apt, rpm, apk or pacman", name)
+			return nil, module.Unsupportedf("the package manager %q is not supported; hrun has auto, apt, rpm, apk and pacman", name)
 		}
 		for _, d := range named {
 			if !slices.ContainsFunc(chosen, func(other database) bool { return other.program == d.program }) {

@@ -28,7 +28,7 @@ const registered = "IANA "
 func encodingArg(c *module.Call, name string) charset {
 	set := charsetNamed(c.String(name))
 	if set == unknownCharset {
-		c.Invalid("%s: unknown encoding %q: use a name such as utf-8, utf-16, latin-1, cp1252 or shift_jis", name, c.String(name))
+		c.Unsupported("%s: unknown encoding %q: hrun takes names such as utf-8, utf-16, latin-1, cp1252 or shift_jis", name, c.String(name))
 		return ""
 	}
 	return set

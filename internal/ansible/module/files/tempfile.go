@@ -19,7 +19,7 @@ func runTempfile(c *module.Call) (module.Result, error) {
 		t.Prefix = c.String("prefix")
 	}
 	if strings.ContainsAny(t.Prefix+t.Suffix, "/\n") {
-		c.Invalid("prefix and suffix must be parts of a file name")
+		c.Unsupported("hrun takes only parts of a file name for prefix and suffix")
 	}
 	o, err := c.Do(t)
 	if err != nil {

@@ -30,7 +30,7 @@ func runTemplate(c *module.Call) (module.Result, error) {
 		}
 	}
 	if c.Bool("remote_src", false) {
-		c.Invalid("a template is read on the control node: remove remote_src")
+		c.Unsupported("a template is read on the control node: remove remote_src")
 	}
 	switch {
 	case c.Err() != nil:

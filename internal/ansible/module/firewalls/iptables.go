@@ -35,7 +35,7 @@ func runIptables(c *module.Call) (module.Result, error) {
 		case words == nil && manage:
 			all = append(all, chain{place: in, Absent: state == "absent"})
 		case words == nil:
-			c.Invalid("the task describes no rule; to create or delete a chain, set chain_management")
+			c.Unsupported("the task describes no rule; to create or delete a chain, set chain_management")
 		default:
 			r := rule{place: in, Words: words, Absent: state == "absent", Insert: c.Choice("action", "append", "insert") == "insert", Number: c.String("rule_num")}
 			if manage && !r.Absent {

@@ -161,7 +161,7 @@ func (d *download) readChecksum(c *module.Call) {
 	case !ok:
 		c.Invalid("write checksum as ALGORITHM:DIGEST or ALGORITHM:URL")
 	case !slices.Contains(strings.Fields("md5 sha1 sha224 sha256 sha384 sha512 sha3_224 sha3_256 sha3_384 sha3_512"), d.Algorithm):
-		c.Invalid("the algorithm of checksum must be md5, sha1, or one of SHA-2 or SHA-3 such as sha256 or sha3_256, not %q", algorithm)
+		c.Unsupported("hrun has the checksum algorithms md5, sha1, SHA-2 and SHA-3, such as sha256 or sha3_256, but not %q", algorithm)
 	case strings.Contains(sum, "://"):
 		d.List = requestTo(c, d.Request, sum)
 	default:

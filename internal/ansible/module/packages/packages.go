@@ -23,7 +23,7 @@ func delegate(c *module.Call, managers []module.Module, params []module.Param) (
 	}
 	i := slices.IndexFunc(managers, func(m module.Module) bool { return slices.Contains(m.Names, name[strings.LastIndexByte(name, '.')+1:]) })
 	if i < 0 {
-		return nil, fmt.Errorf("the package manager %q is not supported: use apt, dnf, apk, zypper or pacman", name)
+		return nil, module.Unsupportedf("the package manager %q is not supported; hrun has apt, dnf, apk, zypper and pacman", name)
 	}
 	given := &jinja.Dict{}
 	for _, p := range params {

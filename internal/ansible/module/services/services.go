@@ -80,6 +80,8 @@ func manage(c *module.Call, manager string) (module.Result, error) {
 	switch {
 	case wanted && s.Name == "":
 		c.Invalid("missing required arguments: name")
+	case !wanted && manager == "" && s.Name != "" && len(all) == 0: // Ansible reports the status if the host has systemd
+		c.Unsupported("nothing to do: set state, enabled, masked, daemon_reload or daemon_reexec")
 	case !wanted && !c.Has("daemon_reload") && !c.Has("daemon_reexec") && s.Name == "", !wanted && manager != systemd && len(all) == 0:
 		c.Invalid("nothing to do: set state, enabled, masked, daemon_reload or daemon_reexec")
 	case strings.ContainsAny(s.Name, "*?["):

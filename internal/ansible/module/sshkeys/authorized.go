@@ -160,7 +160,7 @@ func (a authorization) Plan(got string) (c tasks.Change, err error) {
 	text, err := keys.Edit(f.text)
 	switch {
 	case f.lacks == "nocurl":
-		return c, fmt.Errorf("the host needs curl or wget to get the keys from %s", web.Public(a.Keys.Text))
+		return c, module.Unsupportedf("the host needs curl or wget to get the keys from %s", web.Public(a.Keys.Text))
 	case err != nil:
 		return c, &tasks.FinalError{Err: err}
 	case f.lacks == "nouser":

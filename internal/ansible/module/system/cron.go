@@ -94,7 +94,7 @@ func readCronEntry(c *module.Call) cronEntry {
 	case e.Variable && strings.Contains(e.Name, " "):
 		c.Invalid("a variable's name must not contain spaces")
 	case strings.Contains(e.Name, "\n") || !e.Absent && strings.Contains(e.Line, "\n"):
-		c.Invalid("a job and its name must not contain line breaks")
+		c.Unsupported("hrun writes no job or name with line breaks")
 	}
 	return e
 }

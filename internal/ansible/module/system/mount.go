@@ -27,7 +27,7 @@ func mount(c *module.Call) (module.Result, error) {
 		Dump: cmp.Or(c.String("dump"), "0"), Pass: cmp.Or(c.String("passno"), "0"), Absent: strings.HasPrefix(state, "absent"),
 	}
 	if e.Point == "" || strings.ContainsAny(e.Point[:1], "-~$") {
-		c.Invalid("path must be the absolute path of the mount point, not %q", e.Point)
+		c.Unsupported("hrun needs the absolute path of the mount point, not %q", e.Point)
 	}
 	boot := "yes"
 	if !c.Bool("boot", true) && state != "ephemeral" && !slices.Contains(strings.Split(e.Options, ","), "noauto") {

@@ -38,7 +38,7 @@ func debconf(c *module.Call) (module.Result, error) {
 		c.Conceal(a.Value)
 	}
 	if a.Value = strings.TrimSpace(a.Value); strings.Contains(a.Value, "\n") || strings.ContainsAny(a.Package+a.Question, " \t\n|") {
-		c.Invalid("name and question must each be one word, and value one line")
+		c.Unsupported("hrun needs one word each for name and question, and one line for value")
 	}
 	o, err := c.Do(a)
 	if err != nil {

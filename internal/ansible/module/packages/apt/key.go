@@ -35,7 +35,7 @@ func aptKey(c *module.Call) (module.Result, error) {
 		c.Invalid("one of id, data, file and url is required")
 	}
 	if k.Keyring != "" && !strings.HasPrefix(k.Keyring, "/") {
-		c.Invalid("keyring must be an absolute path")
+		c.Unsupported("hrun needs an absolute path for keyring")
 	}
 	// With an ID, the source is only read if the key is missing.
 	if k.Lookup = k.ID != "" && source != "" && !k.Absent; k.ID == "" {

@@ -45,14 +45,14 @@ func dnf(c *module.Call) (module.Result, error) {
 		t.State = present
 	}
 	if t.DownloadOnly && (t.State == absent || t.Autoremove) {
-		c.Invalid("download_only cannot be combined with state: absent or autoremove, which remove packages")
+		c.Unsupported("in hrun, download_only cannot be combined with state: absent or autoremove, which remove packages")
 	}
 	if t.Autoremove && t.State != absent {
 		c.Invalid("autoremove goes alone, or with state: absent")
 	}
 	for _, name := range list(c, "name") {
 		if isFile(name) && t.State == absent {
-			c.Invalid("a file or a URL cannot be removed: give the name of the package")
+			c.Unsupported("hrun removes a package only by its name, and not by a file or a URL")
 		}
 		if m := comparison().FindStringSubmatch(name); m != nil {
 			name = strings.Join(m[1:], " ")
