@@ -17,14 +17,14 @@ func modules() string {
 	for _, m := range all {
 		var arguments []string
 		for _, param := range m.Params {
-			switch name := strings.Fields(param)[0]; name {
+			switch param.Name {
 			case ansible.Background:
 			case ansible.FreeForm:
 				arguments = append(arguments, "free-form text")
 			case ansible.Any:
 				arguments = append(arguments, "any variable")
 			default:
-				arguments = append(arguments, code(name))
+				arguments = append(arguments, code(param.Name))
 			}
 		}
 		table += row(codes(m.Names), strings.Join(arguments, ", "))
