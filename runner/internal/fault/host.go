@@ -50,7 +50,7 @@ func WithoutHost(err error) error {
 func becomeHint(e *transport.BecomeError, a Audience) string {
 	given := a.Setting("-K, --become-password-file", "Connection.Become.Password") + " or ansible_become_password"
 	password, without := "the sudo password", ", or allow the user NOPASSWD in sudoers"
-	allow, terminal := "add the login user to sudoers on the host", "remove requiretty for the login user from sudoers on the host"
+	allow, terminal := "add the login user to sudoers on the host", "install script(1) from util-linux on the host, or remove requiretty from its sudoers"
 	switch e.Method {
 	case "su":
 		password, without = "the password of "+e.User, ""

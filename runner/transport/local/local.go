@@ -51,6 +51,7 @@ var errClosed = errors.New("local: the connection is closed")
 type conn struct {
 	prefix []string // see [Prefix]
 	become inventory.Become
+	memory become.Memory
 	tools  toolbox.Box // empty on Linux
 
 	uploads transport.Uploads
@@ -64,16 +65,18 @@ type conn struct {
 
 // Shell starts sh in a session of its own.
 func (c *conn) Shell(ctx context.Context) (*transport.Shell, error) {
-	shell, err := become.Shell(ctx, c.become, func(words []string) (*transport.Shell, error) {
-		if err := context.Cause(ctx); err != nil {
-			return nil, err
-		}
-		return c.start(slices.Concat(c.prefix, words))
-	})
+	shell, err := become.Shell(ctx, c.become, &c.memory, c.startBehindPrefix)
 	if err == nil && c.tools != "" {
 		_, _ = io.WriteString(shell.Stdin, c.tools.Prologue()) // the next write fails, too
 	}
 	return shell, err
+}
+
+func (c *conn) startBehindPrefix(ctx context.Context, words []string) (*transport.Shell, error) {
+	if err := context.Cause(ctx); err != nil {
+		return nil, err
+	}
+	return c.start(slices.Concat(c.prefix, words))
 }
 
 func (c *conn) start(words []string) (*transport.Shell, error) {

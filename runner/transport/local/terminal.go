@@ -25,9 +25,9 @@ func (c *conn) Session(ctx context.Context, s oneoff.Session) (*transport.Shell,
 		b = inventory.Become{}
 	}
 	if s.Terminal == nil {
-		return become.Shell(ctx, b, func(words []string) (*transport.Shell, error) { return c.start(slices.Concat(c.prefix, words)) })
+		return become.Shell(ctx, b, &c.memory, c.startBehindPrefix)
 	}
-	return become.OnTerminal(ctx, b, s.Terminal.Script, func(words []string) (*transport.Shell, error) {
+	return become.OnTerminal(ctx, b, s.Terminal.Script, func(_ context.Context, words []string) (*transport.Shell, error) {
 		return startOnTerminal(slices.Concat(c.prefix, words), *s.Terminal)
 	})
 }

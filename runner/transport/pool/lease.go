@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
@@ -89,6 +90,16 @@ func (l *lease) Arrived() {
 	if c, ok := l.login.conn.(interface{ Arrived() }); ok {
 		c.Arrived()
 	}
+}
+
+// Becoming returns a connection that shares this login, or nil if the transport has none.
+func (l *lease) Becoming(b inventory.Become) transport.Conn {
+	if c, ok := l.login.conn.(interface {
+		Becoming(inventory.Become) transport.Conn
+	}); ok {
+		return c.Becoming(b)
+	}
+	return nil
 }
 
 // Close ends the run's shells, and returns the connection to the pool if they do end.

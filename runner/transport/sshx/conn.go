@@ -17,16 +17,17 @@ type conn struct {
 	client   *client
 	uploader *upload.Uploader
 	become   inventory.Become
+	memory   become.Memory
+	borrowed bool // the client is that of another conn
 }
 
 // Shell starts sh on the host.
 func (c *conn) Shell(ctx context.Context) (*transport.Shell, error) {
-	start := func(words []string) (*transport.Shell, error) { return c.client.start(ctx, words) }
 	contact := c.client.contact
 	if contact.hostKey.Trusted() || !contact.sudoPassword {
-		return become.Shell(ctx, c.become, start)
+		return become.Shell(ctx, c.become, &c.memory, c.client.start)
 	}
-	shell, err := become.ShellWithout(ctx, c.become, start)
+	shell, err := become.ShellWithout(ctx, c.become, &c.memory, c.client.start)
 	if errors.Is(err, become.ErrAsked) {
 		refusal := contact.hostKey.Refusal()
 		return nil, &transport.UnreachableError{Host: contact.host, Hop: contact.host, Err: fmt.Errorf("%w: %w", err, refusal), Hint: contact.hint(refusal)}
@@ -41,6 +42,15 @@ func (c *conn) Shell(ctx context.Context) (*transport.Shell, error) {
 	return shell, nil
 }
 
+// Becoming returns a connection that shares this login, and must not be used for uploads. It returns
+// nil if the host may not get the password.
+func (c *conn) Becoming(b inventory.Become) transport.Conn {
+	if b.Password != "" && !c.client.contact.hostKey.Trusted() {
+		return nil
+	}
+	return &conn{client: c.client, become: b, borrowed: true}
+}
+
 // Upload stores body in a file below /tmp, by SFTP.
 func (c *conn) Upload(ctx context.Context, body io.Reader) (string, error) {
 	return c.uploader.Upload(ctx, body)
@@ -51,4 +61,9 @@ func (c *conn) Upload(ctx context.Context, body io.Reader) (string, error) {
 func (c *conn) Arrived() { _, _, _ = c.client.SendRequest("keepalive@openssh.com", true, nil) }
 
 // Close ends the connection.
-func (c *conn) Close() error { return c.client.Close() }
+func (c *conn) Close() error {
+	if c.borrowed {
+		return nil
+	}
+	return c.client.Close()
+}

@@ -39,7 +39,7 @@ func (c *conn) Session(ctx context.Context, s oneoff.Session) (*transport.Shell,
 	case s.Terminal.Script == "" && !b.Enabled:
 		return c.client.terminal(ctx, *s.Terminal, nil)
 	}
-	return become.OnTerminal(ctx, b, s.Terminal.Script, func(words []string) (*transport.Shell, error) {
+	return become.OnTerminal(ctx, b, s.Terminal.Script, func(ctx context.Context, words []string) (*transport.Shell, error) {
 		return c.client.terminal(ctx, *s.Terminal, words)
 	})
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
-// errTerminal says that the program reads its password only from a terminal.
+// errTerminal says that the program only works on a terminal.
 var errTerminal = errors.New("a terminal is needed")
 
 // attended answers the program until the shell is ready, it refuses or the context ends.
@@ -44,9 +44,10 @@ func (s *attempt) attended(ctx context.Context, inner *transport.Shell) (*transp
 		return fail(ErrAsked)
 	case talk.asked > 0 && s.password == "":
 		return fail(s.refused(transport.PasswordNeeded, said))
-	case s.terminal && at == ready && talk.asked == 0: // the typist would take a line of the program
+	case s.typed() && at == ready && talk.asked == 0: // the typist would take a line of the program
 		return fail(s.refused(transport.BecomeFailed, "it has not asked for the password that it needed before"))
-	case s.method != "" && s.password != "" && !s.terminal && at == asking && classify(said) == transport.PasswordNeeded:
+	case s.method != "" && s.password != "" && !s.terminal && at == asking && classify(said) == transport.PasswordNeeded,
+		s.lacksTerminal(at, said):
 		return fail(errTerminal)
 	}
 	return &transport.Shell{
@@ -94,6 +95,11 @@ func (c *conversation) run(stdout *markReader, stderr *pump) {
 	if _, err := io.WriteString(c.stdin, c.question()); err != nil {
 		return // the end of the output says why
 	}
+	c.listen(stdout, stderr)
+}
+
+// listen is [conversation.run] after the question.
+func (c *conversation) listen(stdout *markReader, stderr *pump) {
 	settled, prompts := make(chan struct{}), make(chan struct{}, 2)
 	go func() {
 		defer close(settled)
@@ -152,7 +158,7 @@ func (c *conversation) hear(chunk string) (prompts int) {
 			c.said, prompts = c.said[:at[0]], 1
 		}
 	}
-	if c.terminal { // in case it echoes
+	if c.typed() { // in case it echoes
 		c.said = strings.ReplaceAll(c.said, c.password+"\r\n", "")
 	}
 	if len(c.said) > 2*maxNoise {

@@ -19,7 +19,7 @@ import (
 )
 
 // Start starts a command, given as its words.
-type Start func(words []string) (*transport.Shell, error)
+type Start func(ctx context.Context, words []string) (*transport.Shell, error)
 
 // Shell starts sh as the user that b names, or as the login user if b is not
 // enabled. If the method's program can be told not to ask for a password and b has
@@ -30,8 +30,8 @@ type Start func(words []string) (*transport.Shell, error)
 // A login shell may start another program instead of the command, from one of
 // its own files or because the server says so. If that is a shell, it is asked
 // who it is before it gets any of the caller's program.
-func Shell(ctx context.Context, b inventory.Become, start Start) (*transport.Shell, error) {
-	return shell(ctx, b, start, false)
+func Shell(ctx context.Context, b inventory.Become, m *Memory, start Start) (*transport.Shell, error) {
+	return shell(ctx, b, m, start, false)
 }
 
 // ErrAsked says that the method wants a password that the host must not get.
@@ -39,22 +39,23 @@ var ErrAsked = errors.New("the become method asks for a password")
 
 // ShellWithout is [Shell] for a host that must not get the password of b, which
 // has one. It returns [ErrAsked] if it is asked for.
-func ShellWithout(ctx context.Context, b inventory.Become, start Start) (*transport.Shell, error) {
-	return shell(ctx, b, start, true)
+func ShellWithout(ctx context.Context, b inventory.Become, m *Memory, start Start) (*transport.Shell, error) {
+	return shell(ctx, b, m, start, true)
 }
 
-func shell(ctx context.Context, b inventory.Become, start Start, withheld bool) (*transport.Shell, error) {
+func shell(ctx context.Context, b inventory.Become, m *Memory, start Start, withheld bool) (*transport.Shell, error) {
 	if !b.Enabled {
-		return start([]string{"sh"})
+		return start(ctx, []string{"sh"})
 	}
 	s, err := newAttempt(b, withheld)
 	if err != nil {
 		return nil, err
 	}
+	s.memory, s.terminal = m, s.method == "" && m.requiresTerminal.Load()
 	shell, err := s.run(ctx, start)
 	if err == errTerminal {
 		s.terminal = true
-		if !typable(s.password) {
+		if s.typed() && !typable(s.password) {
 			return nil, errors.New("become: the password contains a control character, which a terminal would not pass on")
 		}
 		return s.run(ctx, start)
@@ -68,8 +69,9 @@ type attempt struct {
 	exe, flags []string
 	user       string
 	password   string
-	withheld   bool   // the host must not get the password
-	terminal   bool   // the program gets one to ask for the password
+	withheld   bool // the host must not get the password
+	terminal   bool // the program gets one, to ask for the password or because of requiretty
+	memory     *Memory
 	nonce      string // makes the marks of this call unlike any other output
 }
 
@@ -92,15 +94,21 @@ func newAttempt(b inventory.Become, withheld bool) (*attempt, error) {
 
 func (s *attempt) name() string { return cmp.Or(s.method, "sudo") }
 
+// typed reports whether the password goes through the terminal. sudo reads it from its input.
+func (s *attempt) typed() bool { return s.terminal && s.method != "" }
+
 func (s *attempt) run(ctx context.Context, start Start) (*transport.Shell, error) {
-	inner, err := start(s.words())
+	inner, err := start(ctx, s.words())
 	if err != nil {
 		return nil, err
 	}
-	if s.password == "" && s.method != "su" { // su would take the first line for a password
-		return s.unattended(inner), nil
+	switch {
+	case s.password != "" || s.method == "su": // su would take the first line for a password
+		return s.attended(ctx, inner)
+	case s.method == "" && !s.terminal:
+		return s.tentatively(inner, start), nil
 	}
-	return s.attended(ctx, inner)
+	return s.unattended(inner), nil
 }
 
 func (s *attempt) refused(why transport.BecomeReason, stderr string) error {

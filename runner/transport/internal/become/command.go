@@ -17,9 +17,12 @@ func (s *attempt) words() []string {
 		script += s.mark(asking) + " >&2; " // nothing before it is a prompt
 	}
 	command := s.command()
-	if s.terminal {
+	switch {
+	case s.typed():
 		script, command = script+typist, inTerminal(command)
-	} else {
+	case s.terminal:
+		script, command = script+withScript+`exec "$@" </dev/null >&2`, inTerminal(command)
+	default:
 		script += `exec "$@"`
 	}
 	return slices.Concat([]string{"sh", "-c", script, "sh", s.user, "env", "LC_ALL=C"}, command)
@@ -69,10 +72,12 @@ func interactive(flags []string) (kept []string) {
 // typist runs script(1), and types one line of the input into its terminal: the password.
 // What the terminal shows goes to standard error. head runs in the background, so that it
 // is not waited for if there is no prompt.
-const typist = `command -v script >/dev/null || { echo a tty is required >&2; exit 1; }; ` +
-	`exec 3<&0 4>&1 5>&2; { head -n 1 <&3 2>/dev/null 4>&- 5>&- & } | "$@" >&2`
+const typist = withScript + `{ head -n 1 <&3 2>/dev/null 4>&- 5>&- & } | "$@" >&2`
 
-// inTerminal returns the arguments of env(1) for [typist]. The command gets a controlling
+// withScript makes sure of script(1), and saves the three streams for [inTerminal].
+const withScript = `command -v script >/dev/null || { echo a tty is required >&2; exit 1; }; exec 3<&0 4>&1 5>&2; `
+
+// inTerminal returns the arguments of env(1) that run script(1). The command gets a controlling
 // terminal but keeps the three streams, so the shell's bytes pass unchanged. Its words are
 // variables, which need no quoting.
 func inTerminal(command []string) []string {

@@ -1,6 +1,7 @@
 package become_test
 
 import (
+	"context"
 	"errors"
 	"io"
 	"os/exec"
@@ -18,7 +19,7 @@ import (
 // returns what a shell printed that was to be the user's.
 func instead(t *testing.T, b inventory.Become, program string) (stdout string, err error) {
 	t.Helper()
-	s, err := become.Shell(t.Context(), b, func([]string) (*transport.Shell, error) {
+	s, err := become.Shell(t.Context(), b, &become.Memory{}, func(context.Context, []string) (*transport.Shell, error) {
 		cmd := exec.Command("sh", "-c", program)
 		stdin, inErr := cmd.StdinPipe()
 		out, toOut := io.Pipe()

@@ -24,7 +24,7 @@ const loginShell = `exec "${SHELL:-$(command -v bash || echo sh)}" -l`
 // prompt ends up in the error. Without a password, prompts are left to the person at the terminal.
 func OnTerminal(ctx context.Context, b inventory.Become, script string, start Start) (*transport.Shell, error) {
 	if !b.Enabled {
-		return start([]string{"sh", "-c", cmp.Or(script, loginShell)})
+		return start(ctx, []string{"sh", "-c", cmp.Or(script, loginShell)})
 	}
 	s, err := newAttempt(b, false)
 	if err != nil {
@@ -33,7 +33,7 @@ func OnTerminal(ctx context.Context, b inventory.Become, script string, start St
 	if s.method != "" || !typable(s.password) {
 		s.password = ""
 	}
-	shell, err := start(s.terminalWords(script))
+	shell, err := start(ctx, s.terminalWords(script))
 	if err != nil || s.password == "" {
 		return shell, err
 	}

@@ -25,7 +25,7 @@ func (s stalledScreen) Read([]byte) (int, error) {
 func TestUnansweredPromptIsInTheError(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	_, err := OnTerminal(ctx, inventory.Become{Enabled: true, Password: "hunter2"}, "", func([]string) (*transport.Shell, error) {
+	_, err := OnTerminal(ctx, inventory.Become{Enabled: true, Password: "hunter2"}, "", func(context.Context, []string) (*transport.Shell, error) {
 		screen := io.MultiReader(strings.NewReader("hunter2\r\nVerification code: "), stalledScreen{cancel, t.Context().Done()})
 		return &transport.Shell{Stdout: screen, Close: func() error { return nil }}, nil
 	})
