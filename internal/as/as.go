@@ -56,7 +56,7 @@ if [ -n "$hrun_upload" ]; then trap 'rm -f "$hrun_upload"' 0; trap 'exit 143' HU
 	return sh.Subshell("export hrun_state\n" + define(user, missing, sudo) + `if [ -n "$hrun_upload" ]; then
 	hrun_upload=$(as 'f=$(mktemp /var/tmp/hrun.XXXXXX) && { cat >"$f" && echo "$f" || ! rm -f "$f"; }' <"$hrun_upload") || exit
 fi
-{ echo "hrun_ahead=$hrun_ahead hrun_umask=$hrun_umask hrun_upload=$hrun_upload"; printf %s ` + sh.Word(string(inner)) + `; } | as 'exec sh'`)
+{ echo "hrun_ahead=$hrun_ahead hrun_upload=$hrun_upload"; printf %s ` + sh.Word(string(inner)) + `; } | as 'exec sh'`)
 }
 
 func compound(script sh.Script) sh.Script { return "{ cd /\n" + script + "\nexit\n} </dev/null\n" }

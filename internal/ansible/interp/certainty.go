@@ -65,5 +65,5 @@ func isConstant(conditions []value.Node) bool {
 
 // sameShell reports whether a step of the lookahead would run in the shell that is open now.
 func (l *lookahead) sameShell(to *target) bool {
-	return l.from != nil && reflect.DeepEqual(l.from.shell, to.shell)
+	return l.from != nil && reflect.DeepEqual(l.from.shell, to.shell) && l.from.login == to.login
 }

@@ -23,6 +23,11 @@ func (c *call) chooseDelegate() {
 // delegate has them, except for inventory_hostname.
 func (m magic) delegatedVars() *jinja.Dict {
 	w, name := m.walker, m.scope.delegate
-	layers := w.layers(m.scope, withLocals(m.locals, jinja.DictOf("inventory_hostname", w.host)))
-	return jinja.DictOf(name, w.run.vars.View(name, w.run.vars.State(name), layers).All())
+	return jinja.DictOf(name, w.run.vars.View(name, w.run.vars.State(name), w.delegateLayers(m.scope, m.locals)).All())
+}
+
+// delegateLayers returns the layers for a view of the delegate, in which inventory_hostname stays
+// that of the task's own host.
+func (w *walker) delegateLayers(sc *scope, locals *jinja.Dict) vars.Scope {
+	return w.layers(sc, withLocals(locals, jinja.DictOf("inventory_hostname", w.host)))
 }

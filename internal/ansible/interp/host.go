@@ -168,11 +168,11 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	c := h.call
 	k := keywords{view: c.view}
 	template := program.Step{
-		On: to.on, Exclusive: to.on != nil, User: to.user,
+		On: to.on, Exclusive: to.on != nil, User: to.login.Become.User,
 		Hidden: c.hidden(), Source: c.source, Harmless: isFalse(c.task.ChangedWhen), DryRun: k.bool(c.scope.keywords.CheckMode, false),
 		Timeout: cmp.Or(k.seconds(c.scope.keywords.Timeout, 0), h.limit),
 	}
-	program.SetLogin(&template, &program.Login{})
+	program.SetLogin(&template, &to.login)
 	template.Optional = to.on != nil && k.bool(c.scope.keywords.IgnoreUnreachable, false)
 	template.Chains, template.Handles = c.chains(), c.scope.handler
 	template.Terse = !k.bool(c.scope.keywords.Diff, true)
@@ -188,6 +188,9 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		for _, i := range c.notify {
 			template.Notify = append(template.Notify, program.Marker{Name: c.handlers[i].marker})
 		}
+	}
+	if to.login.Become.Enabled && len(template.Notify) > 0 { // its handlers are recorded before the chain starts
+		template.Chains = false
 	}
 	directory, err := filepath.Abs(c.tree.Dir)
 	if err != nil {
@@ -266,7 +269,7 @@ func (h *host) Conceal(secret string)                  { h.call.run.conceal(secr
 func (h *host) Var(name string) (any, bool, error) {
 	c := h.call
 	if to := c.scope.delegate; to != "" && to != c.host && strings.HasPrefix(name, "ansible_") {
-		return c.run.vars.View(to, c.run.vars.State(to), c.layers(c.scope, c.locals)).Var(name)
+		return c.run.vars.View(to, c.run.vars.State(to), c.delegateLayers(c.scope, c.locals)).Var(name)
 	}
 	return c.view.Var(name)
 }

@@ -14,37 +14,36 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// A task runs in a shell of its account, as in Ansible. The engine keeps the shells of a login
-// open, with their locks. A shell of root acts for other users, since a lookahead ends at each
-// switch. No other shell does: it could not kill their scripts.
+// A task runs in a shell of its account, as in Ansible. The engine keeps the shells of the login
+// user and of root open, with their locks. Any other user gets a new shell for each round trip.
 
 // target is where, and as whom, a call runs.
 type target struct {
 	on    *inventory.Host // nil unless it is delegated
-	user  string          // empty for the shell's
-	local bool            // it is the control node
+	login program.Login
+	local bool // it is the control node
 	shell inventory.Connection
 }
 
 // login returns how a host is reached in a scope.
 func (w *walker) login(name string, sc *scope, k *keywords, layers vars.Scope) (vars.Login, error) {
-	own := &sc.keywords
+	own, there := &sc.keywords, k
+	if name != w.host {
+		there = &keywords{view: w.run.vars.View(name, w.run.vars.State(name), layers)}
+	}
 	written := vars.LoginKeywords{
-		Connection: k.text(own.Connection), RemoteUser: k.text(own.RemoteUser), Port: int(k.number(own.Port, 0)),
+		Connection: k.text(own.Connection), Port: int(k.number(own.Port, 0)),
 		BecomeUser: k.text(own.BecomeUser), BecomeMethod: k.text(own.BecomeMethod),
 		BecomeExe: k.text(own.BecomeExe), BecomeFlags: k.text(own.BecomeFlags),
 	}
 	if k.value(own.Become) != nil {
 		written.Become = new(k.bool(own.Become, false))
 	}
-	if k.err != nil {
-		return vars.Login{}, k.err
+	written.RemoteUser = there.text(own.RemoteUser) // Ansible evaluates only this keyword for the delegate
+	if err := cmp.Or(k.err, there.err); err != nil {
+		return vars.Login{}, err
 	}
-	view := k.view
-	if name != w.host {
-		view = w.run.vars.View(name, w.run.vars.State(name), layers)
-	}
-	l, err := view.Login(written)
+	l, err := there.view.Login(written)
 	if c := &l.Host.Connection; c.Kind == inventory.Local && c.State == "" { // all names of the control node share a lock
 		c.Scope = w.run.options.Localhost.Connection.Scope
 	}
@@ -58,30 +57,40 @@ func isRoot(h inventory.Host) bool {
 	return h.Connection.Kind == inventory.Local && os.Geteuid() == 0 || h.Connection.Kind != inventory.Local && userOf(h.Connection) == "root"
 }
 
-// shellOf returns the shell for a login, and the user that its scripts switch to, if any.
+// shellOf returns the shell for a login, and how its scripts get to their user from there.
 // Current is the shell that the host has.
-func shellOf(l vars.Login, current inventory.Connection) (shell inventory.Host, user string) {
+func shellOf(l vars.Login, current inventory.Connection) (shell inventory.Host, login program.Login) {
 	shell, b := l.Host, l.Host.Connection.Become
 	c := &shell.Connection
 	c.Become = inventory.Become{}
-	plain := b.Exe == "" && !slices.ContainsFunc(strings.Fields(b.Flags), func(flag string) bool { return flag == "-" || strings.Trim(flag, "HSn") != "-" })
-	switch root := current.Become; {
-	case !l.Become:
-		return shell, ""
-	case isRoot(shell) && (plain || l.BecomeUser == ""):
-		return shell, l.BecomeUser
+	setsHome := b.Flags == "" && cmp.Or(b.Method, "sudo") == "sudo" // -H is among Ansible's default flags
+	switch {
+	case !l.Become || needsNoMethod(l):
+		return shell, login
 	case l.BecomeUser == "":
-	case plain && root.Enabled && root.User == "" && sameConnection(*c, withoutBecome(current)):
-		c.Become = root
-		return shell, l.BecomeUser
-	case plain && b.Method == "" && !hasBecomePassword(l.Host) && userOf(*c) == "" && (c.Kind == inventory.Docker || c.Kind == inventory.Podman):
-		// The default user of a container is mostly root, and then it may have no sudo.
-		return shell, l.BecomeUser
-	default:
-		c.State = "" // it is the login user's or root's
+		c.Become, c.Become.User, login.RootHome = b, "", setsHome
+		return shell, login
+	case current.Become.User == "" && sameConnection(*c, withoutBecome(current)):
+		c.Become = current.Become // either shell will do, and a lookahead ends at each switch
 	}
-	c.Become, c.Become.User = b, l.BecomeUser
-	return shell, ""
+	// The default user of a container is mostly root, and then it may have no sudo.
+	mayBeRoot := isRoot(shell) || userOf(*c) == "" && (c.Kind == inventory.Docker || c.Kind == inventory.Podman)
+	login.MayUseSu = mayBeRoot && b.Exe == "" && !slices.ContainsFunc(strings.Fields(b.Flags), func(flag string) bool {
+		return flag == "-" || strings.Trim(flag, "HSn") != "-"
+	})
+	if b.User = l.BecomeUser; setsHome {
+		b.Flags = "-H"
+	}
+	login.Become = b
+	return shell, login
+}
+
+// needsNoMethod reports whether a task becomes the user that it logs in as.
+func needsNoMethod(l vars.Login) bool {
+	if l.BecomeUser == "" {
+		return isRoot(l.Host)
+	}
+	return l.Host.Connection.Kind != inventory.Local && l.BecomeUser == userOf(l.Host.Connection)
 }
 
 func withoutBecome(c inventory.Connection) inventory.Connection {
@@ -91,16 +100,8 @@ func withoutBecome(c inventory.Connection) inventory.Connection {
 
 func sameConnection(a, b inventory.Connection) bool { return reflect.DeepEqual(a, b) }
 
-// hasBecomePassword also counts one that is yet to be read from its source.
-func hasBecomePassword(h inventory.Host) bool {
-	return h.Connection.Become.Password != "" || slices.ContainsFunc([]string{"ansible_become_password", "ansible_become_pass", "ansible_sudo_pass"},
-		func(name string) bool { _, set := h.Vars[name]; return set })
-}
-
-// firstShell returns the shell that a play starts with. That of a user other than root would
-// take a lock that no other run asks for.
+// firstShell returns the shell that a play starts with.
 func firstShell(l vars.Login) inventory.Host {
-	l.Become = l.Become && l.BecomeUser == ""
 	shell, _ := shellOf(l, inventory.Connection{})
 	return shell
 }
@@ -135,13 +136,13 @@ func (c *call) connection() (vars.Login, error) {
 	k := &keywords{view: c.view}
 	name, layers := cmp.Or(k.text(c.scope.keywords.DelegateTo), c.host), vars.Scope{}
 	if name != c.host {
-		layers = c.layers(c.scope, c.locals)
+		layers = c.delegateLayers(c.scope, c.locals)
 	}
 	l, err := c.login(name, c.scope, k, layers)
 	switch {
 	case err != nil || !l.Become:
-	case !slices.Contains([]string{"", "sudo", "su", "doas"}, l.BecomeMethod) && !isRoot(l.Host):
-		err = fmt.Errorf("the become method %s is not supported, unless the login user is root; use sudo, su or doas", l.BecomeMethod)
+	case !slices.Contains([]string{"", "sudo", "su", "doas"}, l.BecomeMethod) && !needsNoMethod(l):
+		err = fmt.Errorf("the become method %s is not supported; use sudo, su or doas", l.BecomeMethod)
 	default:
 		err = as.Check(l.BecomeUser)
 	}
@@ -165,7 +166,7 @@ func (c *call) locateTarget() (*target, error) {
 		return to, nil
 	}
 	var shell inventory.Host
-	c.run.with(l.Host.Name, func(h *hostState) { shell, to.user = shellOf(l, h.shell) })
+	c.run.with(l.Host.Name, func(h *hostState) { shell, to.login = shellOf(l, h.shell) })
 	if to.shell = shell.Connection; l.Host.Name != c.host {
 		to.on = &shell
 	} else if err := c.useShell(shell); err != nil {

@@ -171,3 +171,12 @@ func (d *driver) Mark(pending bool, handlers ...string) error {
 func (it *item) preview(body sh.Script, timeout time.Duration) session.Script {
 	return session.Script{Purpose: session.Preview, Body: body, User: it.step.User, Login: program.LoginOf(it.step), Timeout: timeout}
 }
+
+// connectsAs returns the host as it connects for the item's scripts.
+func (it *item) connectsAs() inventory.Host {
+	in := it.host.inventory
+	if login := program.LoginOf(it.step); login != nil && login.Become.Enabled {
+		in.Connection.Become, in.Connection.State = login.Become, ""
+	}
+	return in
+}

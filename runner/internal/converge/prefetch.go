@@ -18,13 +18,17 @@ import (
 // queue with one for each step that is expected, so that they still share a round trip.
 type probeKey struct {
 	user  string
+	login program.Login
 	probe sh.Script
 	value bool
 }
 
 func (it *item) probeKey() probeKey {
 	if it.key == nil {
-		it.key = &probeKey{it.step.User, it.task.Probe(), program.ProbingOf(it.step).Value}
+		it.key = &probeKey{user: it.step.User, probe: it.task.Probe(), value: program.ProbingOf(it.step).Value}
+		if login := program.LoginOf(it.step); login != nil {
+			it.key.login = *login
+		}
 	}
 	return *it.key
 }

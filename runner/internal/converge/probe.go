@@ -35,6 +35,7 @@ func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed 
 	var checked []*item
 	if first {
 		b.Scripts, checked = handlerScripts(h)
+		b.Watch = h.probes != nil
 	}
 	h.events.Progress(stage, h.Name, "probing", "")
 	defer h.events.Progress("", h.Name, "", "") // the host may have to wait for others now

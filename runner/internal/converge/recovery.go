@@ -268,7 +268,7 @@ func announce(ctx context.Context, plans []plan, links []session.Link) error {
 	}
 	target := plans[0].item.host
 	listed, _ := owner.fleet.peers.Lookup(target.Name)
-	account := journal.AccountOf(target.inventory, listed)
+	account := journal.AccountOf(plans[0].item.connectsAs(), listed)
 	for i, l := range links {
 		if !l.Change.Empty() {
 			progress.Intents = append(progress.Intents, journal.Intent{Key: plans[i].item.journalKey(), Seen: l.Seen, Reboots: l.Change.Reboots, Account: account})

@@ -61,6 +61,9 @@ func (r *run) evict(ctx context.Context, a journal.Account) error {
 		return err
 	}
 	s := r.sessions.Session(in)
+	if a.Become.Enabled && a.Become.User != "" && a.State == "" { // its lock may be outside its home
+		s = r.sessions.Guest(in)
+	}
 	defer s.Close()
 	s.SetLock(session.Lock{Take: true, Scope: a.Scope})
 	if err = s.Connect(ctx, 1); err == nil {

@@ -29,6 +29,9 @@ type Batch struct {
 
 	Scripts []Script
 
+	// Watch means that this or a later batch has steps with a [program.Login].
+	Watch bool
+
 	// These may be nil. They get the ID of a task, and must not call the session.
 	Applying func(id int)              // its apply script has started
 	Printed  func(id int, line string) // by its apply script; called from other goroutines
@@ -98,6 +101,9 @@ func (p Purpose) String() string {
 	return [...]string{Command: "script", Fact: "probe", Query: "probe", Preview: "preview", Rank: "rank", Notification: "recording the pending handlers"}[p]
 }
 
+// Kind says what a result is of.
+type Kind = wire.Kind
+
 // The kinds of result.
 const (
 	Probed  = wire.Probed
@@ -121,16 +127,15 @@ type Result struct {
 // TimedOut reports whether the script exceeded its timeout.
 func (r Result) TimedOut() bool { return fault.Is[*fault.TimeoutError](r.Err) }
 
-// encode returns the batch as a shell program. Defined holds the revision of each
+// encode writes the batch as a shell program. Defined holds the revision of each
 // probe that the shell has cached, and is updated.
-func (b *Batch) encode(defined map[int]int) *wire.Batch {
-	var out wire.Batch
+func (b *Batch) encode(out *wire.Batch, defined map[int]int) {
 	b.timeouts = make(map[int]time.Duration, len(b.Probes))
 	all := slices.Concat(b.Probes, b.Then)
 	for _, p := range all {
 		b.timeouts[p.ID] = p.Timeout
 		if revision, ok := defined[p.ID]; !ok || revision != p.Revision {
-			out.Define(p.ID, asUser(p.User, program.LoginOf(p.Step), p.Task.Probe()))
+			out.Define(p.ID, asUser(p.User, p.login(), p.Task.Probe()))
 		}
 	}
 	out.Holds(max(len(defined), len(all)))
@@ -138,13 +143,17 @@ func (b *Batch) encode(defined map[int]int) *wire.Batch {
 		links, probes := make([]wire.Link, len(b.Chain)), questions(b.Probes)
 		for i, l := range b.Chain {
 			links[i] = l.wire
-			links[i].Of, links[i].Login = probes[i].Of, probes[i].Login
+			links[i].Of, links[i].Prologue = probes[i].Of, probes[i].Prologue
+			links[i].Fresh = i > 0 && l.Login != nil && !b.Chain[i-1].Change.Empty()
 		}
 		out.Chain(links, probes[len(links):]...)
 	} else {
 		out.Observe(questions(b.Probes))
 	}
 	if len(b.Then) > 0 {
+		if b.needsLogin() {
+			out.Fresh()
+		}
 		out.Observe(questions(b.Then))
 	}
 	for _, p := range all { // last, because a task may panic
@@ -158,28 +167,33 @@ func (b *Batch) encode(defined map[int]int) *wire.Batch {
 		}
 		out.Run(i, body)
 	}
-	return &out
 }
 
-// asUser returns a script of a step as the shell runs it.
+// asUser returns a script of a step as the shell runs it. With a login, that is a shell of the user.
 func asUser(user string, login *program.Login, script sh.Script) sh.Script {
-	if login != nil && script != "" {
-		script = wire.LoginUmask + script
+	if login == nil {
+		return as.Task(user, script)
 	}
-	return as.Task(user, script)
+	if script == "" {
+		return ""
+	}
+	return wire.Prologue(login) + script
 }
 
 func questions(of []Probe) []wire.Probe {
 	probes := make([]wire.Probe, len(of))
 	for i, p := range of {
-		_, until := p.Task.(wait.Until)
-		probes[i] = wire.Probe{Task: p.ID, Awaits: until || p.Step != nil && program.ProbingOf(p.Step).Awaits}
-		probes[i].Login = program.LoginOf(p.Step) != nil
-		if p.User == "" { // questions run as the shell's user
+		probes[i] = wire.Probe{Task: p.ID, Awaits: p.awaits(), Prologue: wire.Prologue(p.login())}
+		if p.User == "" || p.login() != nil { // questions run as the shell's user
 			probes[i].Of = p.Task
 		}
 	}
 	return probes
+}
+
+func (p Probe) awaits() bool {
+	_, until := p.Task.(wait.Until)
+	return until || p.Step != nil && program.ProbingOf(p.Step).Awaits
 }
 
 // describe returns what errors call a script of the batch, and its timeout.

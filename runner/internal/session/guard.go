@@ -115,6 +115,24 @@ func arrival(conn transport.Conn) func(limit time.Duration) {
 	}
 }
 
+// becoming returns a connection that shares the login of conn, but starts its shells as another
+// user. It returns nil if the transport does not support that.
+func becoming(conn transport.Conn, b inventory.Become) transport.Conn {
+	c, _ := conn.(guardedConn)
+	shares, ok := c.Conn.(interface {
+		Becoming(inventory.Become) transport.Conn
+	})
+	if !ok {
+		return nil
+	}
+	other := shares.Becoming(b)
+	if other == nil {
+		return nil
+	}
+	open, closed := context.WithCancel(c.open)
+	return guardedConn{other, open, closed}
+}
+
 // guardedShell is a shell that is given up if one of its outputs cannot be read.
 type guardedShell struct {
 	of     *transport.Shell

@@ -31,7 +31,7 @@ func (s *Session) SetLock(l Lock) {
 }
 
 func (s *Session) shellOptions() wire.Options {
-	o, l := wire.Options{State: s.host.Connection.State}, &s.lock
+	o, l := wire.Options{State: s.host.Connection.State, Guest: s.isGuest}, &s.lock
 	if !l.want.Take {
 		return o
 	}

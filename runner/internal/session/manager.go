@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/user"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -59,8 +60,9 @@ type Manager struct {
 	owner    string // for people
 	id       string // for other runs; it ends with the presence
 	presence presence
-	within   []string // see [enclosingRuns]
-	machines sync.Map // lock ID to *sync.Mutex
+	within   []string     // see [enclosingRuns]
+	chains   atomic.Int64 // that have ended, on all hosts
+	machines sync.Map     // lock ID to *sync.Mutex
 }
 
 // NewManager returns a manager, which must be closed after its sessions.
@@ -73,6 +75,13 @@ func NewManager(cfg Config) *Manager {
 // Session returns a session that is not connected yet.
 func (m *Manager) Session(host inventory.Host) *Session {
 	return &Session{manager: m, cfg: &m.cfg, account: m.account(host), lock: lockState{want: Lock{Scope: host.Connection.Scope}}}
+}
+
+// Guest is like Session, for the account of a playbook's become_user. Its shell runs one batch.
+func (m *Manager) Guest(host inventory.Host) *Session {
+	s := m.Session(host)
+	s.isGuest = true
+	return s
 }
 
 func (m *Manager) account(host inventory.Host) account {

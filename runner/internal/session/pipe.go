@@ -14,7 +14,6 @@ import (
 
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/stall"
-	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -76,7 +75,7 @@ func (u *uploader) pipe(ctx context.Context, conn transport.Conn, body io.Reader
 	}
 	name, mark := "upload-"+rand.Text(), rand.Text()+" "
 	out := bufio.NewReader(shell.Stdout)
-	_, err = fmt.Fprintf(shell.Stdin, receiver, wire.StateDirectory(u.state), sweep, name, mark)
+	_, err = fmt.Fprintf(shell.Stdin, receiver, u.options.StateDirectory(), sweep, name, mark)
 	if err == nil {
 		path, err = marked(out, mark)
 	}

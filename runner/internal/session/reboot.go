@@ -71,7 +71,7 @@ func (s *Session) bootID(ctx context.Context) (string, error) {
 	}
 	ctx, cancel := fault.Within(ctx, startFactor*s.cfg.DialTimeout)
 	defer cancel()
-	boot, err := once(ctx, raw, s.host.Connection.State, &wire.Batch{})
+	boot, err := once(ctx, raw, wire.Options{State: s.host.Connection.State}, &wire.Batch{})
 	if err == nil && boot == "" {
 		err = errors.New("the host does not report its boot ID")
 	}

@@ -31,9 +31,39 @@ func (s *Session) Do(ctx context.Context, b Batch, each func(Result)) error {
 	machine := s.manager.machine(s.lock.id)
 	machine.Lock()
 	defer machine.Unlock()
+	shares, ordered := s.split(b)
+	var err error
+	if ordered || len(shares) == 1 {
+		err = s.doInOrder(ctx, shares, each)
+	} else {
+		err = s.doTogether(ctx, shares, each)
+	}
+	if lost, ok := errors.AsType[*fault.HostError](err); ok && lost.Lost && s.shell != nil && s.shell.broken == nil {
+		s.shell.broken = lost.Err // a guest has noticed it first
+	}
+	return err
+}
+
+// do runs a batch in the session's own shell.
+func (s *Session) do(ctx context.Context, b Batch, each func(Result)) error {
 	for ctx.Err() == nil {
-		err := s.shell.run(ctx, s.host.Name, &b, each)
+		if s.shell.login.stale(&b) {
+			retire, err := s.renew(ctx)
+			defer retire()
+			if err != nil {
+				return err
+			}
+			b.Watch = true
+		}
+		began := false
+		err := s.shell.run(ctx, s.host.Name, &b, &s.manager.chains, func(r Result) { began = true; each(r) })
 		s.lock.id = cmp.Or(s.shell.wire.Lock(), s.lock.id)
+		if err == wire.ErrOutdated {
+			s.shell.broken, s.shell.login.outdated, err = nil, true, nil
+			if !began {
+				continue
+			}
+		}
 		if err == nil {
 			if len(b.Chain) > 0 {
 				s.uploads.unused = nil // the chain has removed them

@@ -33,6 +33,10 @@ type account struct {
 	shell   *shell         // nil if none is open
 	past    history
 	uploads uploader
+	guests  []*guest
+
+	isGuest bool
+	shares  transport.Conn // of a guest: the connection whose login it uses, if the transport can
 }
 
 // history is what remains of closed shells.
@@ -109,6 +113,7 @@ func (s *Session) connect(ctx context.Context, attempts int) error {
 		return &fault.HostError{Host: s.host.Name, Err: err}
 	}
 	s.shell = newShell(s.cfg, s.conn, wire.New(raw, s.shellOptions()), s.lock.want)
+	s.shell.guest = s.isGuest
 	return nil
 }
 
@@ -117,8 +122,9 @@ func (s *Session) open(ctx context.Context) (*transport.Shell, error) {
 	if s.conn != nil {
 		ctx, cancel := fault.Within(ctx, s.cfg.DialTimeout)
 		defer cancel()
-		if raw, err := s.conn.Shell(ctx); err == nil {
-			return raw, nil
+		raw, err := s.conn.Shell(ctx)
+		if err == nil || s.isGuest && fault.Is[*transport.BecomeError](err) {
+			return raw, err
 		}
 		s.disconnect()
 	}
@@ -126,19 +132,9 @@ func (s *Session) open(ctx context.Context) (*transport.Shell, error) {
 }
 
 func (s *Session) dial(ctx context.Context) (*transport.Shell, error) {
-	ctx, cancel := fault.Within(ctx, s.cfg.DialTimeout+transport.RouteOf(ctx, s.cfg.Dialer, s.host).Timeout)
+	ctx, cancel := s.dialTime(ctx)
 	defer cancel()
-	host, err := s.host.WithPasswords()
-	if err != nil {
-		return nil, err
-	}
-	host.Connection.Scope = s.lock.want.Scope
-	s.cfg.Events.Mask.AddHost(host)
-	ctx = transport.WithNewHostKeys(ctx, func(k transport.NewHostKey) {
-		key := &report.HostKey{Name: k.Name, Type: k.Type, Fingerprint: k.Fingerprint, File: k.File}
-		s.cfg.Events.Emit(report.Event{Kind: report.NewHostKey, Host: k.Host, HostKey: key})
-	})
-	conn, err := s.cfg.Dialer.Dial(ctx, host)
+	conn, err := s.logIn(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -149,6 +145,28 @@ func (s *Session) dial(ctx context.Context) (*transport.Shell, error) {
 	}
 	s.conn = conn
 	return raw, nil
+}
+
+func (s *Session) dialTime(ctx context.Context) (context.Context, context.CancelFunc) {
+	return fault.Within(ctx, s.cfg.DialTimeout+transport.RouteOf(ctx, s.cfg.Dialer, s.host).Timeout)
+}
+
+// logIn returns a new connection.
+func (s *Session) logIn(ctx context.Context) (transport.Conn, error) {
+	host, err := s.host.WithPasswords()
+	if err != nil {
+		return nil, err
+	}
+	host.Connection.Scope = s.lock.want.Scope
+	s.cfg.Events.Mask.AddHost(host)
+	if conn := becoming(s.shares, host.Connection.Become); conn != nil {
+		return conn, nil
+	}
+	ctx = transport.WithNewHostKeys(ctx, func(k transport.NewHostKey) {
+		key := &report.HostKey{Name: k.Name, Type: k.Type, Fingerprint: k.Fingerprint, File: k.File}
+		s.cfg.Events.Emit(report.Event{Kind: report.NewHostKey, Host: k.Host, HostKey: key})
+	})
+	return s.cfg.Dialer.Dial(ctx, host)
 }
 
 // Recover closes the shell if it is broken, so that Connect opens a new one.
@@ -201,6 +219,7 @@ func (s *Session) closeShell() {
 
 func (s *Session) disconnect() {
 	s.closeShell()
+	s.closeGuests()
 	if s.conn != nil {
 		_ = s.conn.Close()
 		s.conn = nil

@@ -21,7 +21,9 @@ type shell struct {
 	wire    *wire.Session
 	lock    Lock        // that it takes with its first batch
 	defined map[int]int // see [Batch.encode]
-	broken  error       // why it cannot run another batch
+	login   freshness
+	guest   bool
+	broken  error // why it cannot run another batch
 	watch   atomic.Pointer[watchdog]
 }
 
@@ -40,8 +42,14 @@ func newShell(cfg *Config, conn transport.Conn, w *wire.Session, lock Lock) *she
 var errAbandoned = errors.New("an earlier batch was abandoned")
 
 // run sends the batch and passes on its results.
-func (s *shell) run(ctx context.Context, host string, b *Batch, each func(Result)) error {
-	program := b.encode(s.defined)
+func (s *shell) run(ctx context.Context, host string, b *Batch, chains *atomic.Int64, each func(Result)) error {
+	program := &wire.Batch{}
+	before := chains.Load()
+	if len(b.Chain) > 0 {
+		defer chains.Add(1)
+	}
+	s.login.begin(b, program, s.guest, before)
+	b.encode(program, s.defined)
 	w := newWatchdog(ctx, s, host, b)
 	defer w.stop()
 	s.watch.Store(w)
@@ -52,6 +60,9 @@ func (s *shell) run(ctx context.Context, host string, b *Batch, each func(Result
 			each(b.result(r))
 		}
 	})
+	if s.broken == nil {
+		s.login.end(b, before)
+	}
 	if Stalled(s.broken) {
 		s.abandon()
 	}
@@ -126,8 +137,8 @@ exit
 
 // once runs one batch in a shell that takes no lock, closes that shell, and returns
 // the host's boot ID.
-func once(ctx context.Context, raw *transport.Shell, state string, b *wire.Batch) (boot string, err error) {
-	w := wire.New(raw, wire.Options{State: state})
+func once(ctx context.Context, raw *transport.Shell, o wire.Options, b *wire.Batch) (boot string, err error) {
+	w := wire.New(raw, o)
 	defer func() { _ = w.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = raw.Close() })()
 	err = w.Do(b, func(wire.Result) {})

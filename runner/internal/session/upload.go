@@ -39,7 +39,7 @@ func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line strin
 			return fmt.Errorf("upload: %w", err)
 		}
 		defer func() { _ = src.file.Close() }()
-		if l.wire.Upload, err = s.upload(ctx, u.Path, src); err != nil {
+		if l.wire.Upload, err = s.upload(ctx, l.Login, u.Path, src); err != nil {
 			return err
 		}
 	}
@@ -47,23 +47,33 @@ func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line strin
 	if l.Change.Always { // no probe can tell
 		unchanged = "false"
 	}
-	script := program.MarkPending(l.Notify, asUser(l.User, l.Login, l.Change.Script()), unchanged)
+	notify := l.Notify
+	if l.Login != nil && l.Login.Become.Enabled { // see [Session.splitChain]
+		notify = nil
+	}
+	script := program.MarkPending(notify, asUser(l.User, l.Login, l.Change.Script()), unchanged)
 	if len(script) < uploadAbove {
 		l.wire.Script = script
 		return nil
 	}
 	var err error
-	l.wire.Staged, err = s.upload(ctx, "the apply script", strings.NewReader(string(wire.Staged(script))))
+	l.wire.Staged, err = s.upload(ctx, l.Login, "the apply script", strings.NewReader(string(wire.Staged(script))))
 	return err
 }
 
-func (s *Session) upload(ctx context.Context, what string, body io.Reader) (string, error) {
+func (s *Session) upload(ctx context.Context, login *program.Login, what string, body io.Reader) (string, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.conn == nil {
 		return "", &fault.UploadError{What: what, Err: errNoConnection}
 	}
-	path, err := s.uploads.store(ctx, s.conn, body)
+	var path string
+	var err error
+	if g := s.guestFor(login); g != nil {
+		path, err = g.store(ctx, s.account, body)
+	} else {
+		path, err = s.uploads.store(ctx, s.conn, body)
+	}
 	if err != nil {
 		return "", &fault.UploadError{What: what, Err: err}
 	}
@@ -72,17 +82,17 @@ func (s *Session) upload(ctx context.Context, what string, body io.Reader) (stri
 
 // uploader stores files on one host, and keeps track of them until they are used.
 type uploader struct {
-	state  string        // the host's state directory
-	stall  time.Duration // see [Timing]
-	noSFTP bool          // use [uploader.pipe]
-	swept  bool          // files that killed runs had piped are removed
-	unused []string
+	options wire.Options  // of its shells
+	stall   time.Duration // see [Timing]
+	noSFTP  bool          // use [uploader.pipe]
+	swept   bool          // files that killed runs had piped are removed
+	unused  []string
 }
 
 func newUploader(c inventory.Connection, stall time.Duration) uploader {
 	// SFTP writes as the login user, whose files only root can take over safely.
 	otherUser := c.Become.Enabled && c.Become.User != "" && c.Become.User != "root"
-	return uploader{state: c.State, stall: stall, noSFTP: otherUser}
+	return uploader{options: wire.Options{State: c.State}, stall: stall, noSFTP: otherUser}
 }
 
 // store writes body to a new file that only the shell's user and root can read.
@@ -115,6 +125,6 @@ func (u *uploader) remove(conn transport.Conn, paths ...string) {
 	if raw, err := conn.Shell(ctx); err == nil {
 		var b wire.Batch
 		b.Run(0, sh.Cmd("rm", append([]string{"-f"}, paths...)...))
-		_, _ = once(ctx, raw, u.state, &b)
+		_, _ = once(ctx, raw, u.options, &b)
 	}
 }

@@ -14,15 +14,15 @@ import (
 // Link is one task in a chain. Its apply script runs only if the probe still prints the
 // output that the script was planned from.
 type Link struct {
-	Task   int
-	Of     tasks.Task // see [Probe.Of]
-	Login  bool       // see [Probe.Login]
-	Guard  string     // see [Guard]
-	Seen   string     // what Guard is made from; if it is empty, the link is not guarded together with others
-	Script sh.Script
-	Staged string // absolute path of a file on the host that holds [Staged] of the apply script instead
-	Upload string // absolute path of a file on the host that the apply script finds in $hrun_upload
-	Always bool   // the apply script's exit status decides, and no probe follows it
+	Task     int
+	Of       tasks.Task // see [Probe.Of]
+	Prologue sh.Script  // see [Probe.Prologue]
+	Guard    string     // see [Guard]
+	Seen     string     // what Guard is made from; if it is empty, the link is not guarded together with others
+	Script   sh.Script
+	Staged   string // absolute path of a file on the host that holds [Staged] of the apply script instead
+	Upload   string // absolute path of a file on the host that the apply script finds in $hrun_upload
+	Always   bool   // the apply script's exit status decides, and no probe follows it
 
 	// Write, if not nil, is the change in place of a script, and Notify its pending handlers. It is
 	// guarded and applied together with those of the neighboring links; see package [series].
@@ -32,6 +32,8 @@ type Link struct {
 	// Early means that the results of the links before it are not shown until the chain ends. Its
 	// guard fails once the chain has taken [earlySeconds].
 	Early bool
+
+	Fresh bool // its guard fails if the shell's login is outdated; see [Batch.Watch]
 }
 
 const earlySeconds = 3
@@ -217,7 +219,7 @@ func (c *chain) probeAgain(first int, probes []Probe) func(a *answers, stale int
 func probesOf(links []Link) []Probe {
 	probes := make([]Probe, len(links))
 	for i, l := range links {
-		probes[i] = Probe{Task: l.Task, Of: l.Of, Login: l.Login}
+		probes[i] = Probe{Task: l.Task, Of: l.Of, Prologue: l.Prologue}
 	}
 	return probes
 }

@@ -94,6 +94,9 @@ func (c *chain) guard(i int, unless string) {
 	if l.Early {
 		c.b.WriteString(`_uptime; [ "$_s" -le $_until ] && `)
 	}
+	if l.Fresh {
+		c.b.WriteString("_fresh && ")
+	}
 	fmt.Fprintf(&c.b, "{ %s%s; } || %s\n", unless, l.Unchanged(), stop(i))
 	c.parts = append(c.parts, func(a *answers) (int, error) {
 		if err := a.start(guarded); err != nil {

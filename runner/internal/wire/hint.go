@@ -1,7 +1,12 @@
 package wire
 
+import "strings"
+
 // Hint suggests a fix.
 func (e *NoLockError) Hint() string {
+	if strings.Contains(e.Stderr, "must run Linux") {
+		return "if the host does run Linux, mount /proc or install flock"
+	}
 	if e.Missing == "" {
 		return "check the state directory on the host, or choose another one with hrun_state"
 	}

@@ -127,7 +127,7 @@ _announced() {
   return 1
 }
 _announce() {
-  [ /proc/$$/fd/"$1" -ef "$2" ] || { echo "the lock needs flock or /proc" >&2; return 3; }
+  [ /proc/$$/fd/"$1" -ef "$2" ] || { echo "the host has neither flock nor /proc; hosts must run Linux" >&2; return 3; }
   true >"$2.$$" || return 3
   for _s in "$2".[0-9]*; do [ -e /proc/"${_s##*.}" ] || rm -f "$_s"; done
   if ! _announced "$@"; then _line >"$2" || { _full; return 3; }; return 0; fi

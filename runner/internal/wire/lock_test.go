@@ -207,7 +207,7 @@ func TestLockWithoutFlockNeedsProc(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
-	if err := take(open(t, wire.Options{State: t.TempDir(), Owner: "me"})); err == nil || !strings.Contains(err.Error(), "needs flock or /proc") {
+	if err := take(open(t, wire.Options{State: t.TempDir(), Owner: "me"})); err == nil || !strings.Contains(err.Error(), "must run Linux") {
 		t.Error(err)
 	}
 }

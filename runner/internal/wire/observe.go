@@ -21,7 +21,7 @@ type Probe struct {
 	// Awaits means that the task waits for something, so the later ones must not be answered first.
 	Awaits bool
 
-	Login bool // its question is asked with [LoginUmask]
+	Prologue sh.Script // of its question; see [Prologue]
 }
 
 const (
@@ -156,9 +156,7 @@ func questionsOf(probes []Probe) []question {
 	var all []question
 	for _, p := range probes {
 		if q := tasks.QuestionOf(p.Of); q.Answer != "" {
-			if p.Login {
-				q.Query, q.Answer = LoginUmask+q.Query, LoginUmask+q.Answer
-			}
+			q.Query, q.Answer = p.Prologue+q.Query, p.Prologue+q.Answer
 			all = append(all, question{p.Task, q})
 		}
 	}

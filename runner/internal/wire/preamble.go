@@ -11,6 +11,7 @@ import (
 // Options say how a session starts.
 type Options struct {
 	State string // directory for pending handlers and the lock; empty means the default of the user
+	Guest bool   // the shell serves one batch for the shell of another user; see [guestState]
 	Owner string // who takes the lock, for others to read; empty takes no lock
 	Run   string // the run, one line: its sessions share the lock; empty means Owner
 
@@ -83,30 +84,39 @@ _self; _m "hello $_pgid $_s"
 const marking = `_m() { printf '\n%s %s\n' "$_N" "$1"; printf '\n%s %s\n' "$_N" "$1" >&2; }
 `
 
-// StateDirectory returns the script that sets hrun_state to the directory that
-// Options.State means.
-func StateDirectory(state string) sh.Script {
-	if state != "" {
-		return "hrun_state=" + sh.Word(state)
+// StateDirectory returns the script that sets hrun_state.
+func (o Options) StateDirectory() sh.Script {
+	switch {
+	case o.State != "":
+		return "hrun_state=" + sh.Word(o.State)
+	case o.Guest:
+		return "hrun_state=\n" + as.DefaultState + guestState
 	}
 	return "hrun_state=\n" + as.DefaultState + homeless
 }
 
-// homeless gives a private directory to a user who cannot write to HOME, such as nobody. It is
-// created before it is tested, since another user could put one there in between. A directory
+// homeless gives a private directory to a user who cannot write to HOME, such as nobody. A directory
 // that has become read-only is kept, since it may have pending handlers.
 const homeless = `
 if [ "$hrun_state" != /var/lib/hrun ] && [ ! -w "$HOME" ] && [ ! -w "$hrun_state" ] && [ ! -O "$hrun_state" ]; then
-  for _s in /var/tmp /tmp; do
+` + privateState + `
+fi`
+
+// privateState uses a directory outside the home. It is created before it is tested, since another
+// user could put one there in between.
+const privateState = `  for _s in /var/tmp /tmp; do
     _s=$_s/hrun-state-$(id -u)
     mkdir -m 700 "$_s" 2>/dev/null
     if [ -d "$_s" ] && [ ! -L "$_s" ] && [ -O "$_s" ]; then hrun_state=$_s; break; fi
-  done
-fi`
+  done`
 
 // program is written at the given time.
 func (o Options) program(nonce string, at time.Time) string {
-	program := fmt.Sprintf(preamble, nonce, at.Unix(), marking, StateDirectory(o.State))
+	state := o.StateDirectory()
+	if o.Guest && o.Owner == "" { // a check leaves no directory behind
+		state = "hrun_state=\n" + as.DefaultState
+	}
+	program := fmt.Sprintf(preamble, nonce, at.Unix(), marking, state)
 	if o.Owner != "" {
 		program += lockProgram(o)
 	}

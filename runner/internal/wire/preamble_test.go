@@ -18,7 +18,7 @@ func TestStateStaysInAReadOnlyHome(t *testing.T) {
 	cmd := exec.Command("unshare", "-m", "sh", "-c", `mount -o bind,ro "$HOME" "$HOME" || exit
 id() { echo 1234; }
 mkdir() { echo mkdir "$@"; }
-`+string(wire.StateDirectory(""))+"\necho \"$hrun_state\"")
+`+string(wire.Options{}.StateDirectory())+"\necho \"$hrun_state\"")
 	cmd.Env = []string{"HOME=" + home, "PATH=" + os.Getenv("PATH")}
 	if got, err := cmd.CombinedOutput(); err != nil || string(got) != state+"\n" {
 		t.Errorf("%q, %v; want %s", got, err, state)

@@ -24,11 +24,7 @@ func (c *chain) series(first int) int {
 	guarded := script{Guarded, links[0].Task}
 	c.runs(guarded)
 	fmt.Fprintf(&c.b, "_m '%s'\n", guarded.start())
-	body := series.Script(files)
-	if links[0].Login {
-		body = LoginUmask + body
-	}
-	c.runSeries(body, len(files))
+	c.runSeries(links[0].Prologue+series.Script(files), len(files))
 	fmt.Fprintf(&c.b, "_rc=$? _ok=1 _s=; _m \"end series $_rc\"\ncase $_rc in 0) ;; %d) %s ;; *) %s ;; esac\n", series.Declined, stop(first), stop(c.failed))
 	verified := c.observe(probesOf(links), func(int) string { return "_ok=$((_ok && !_rc)); " })
 	fmt.Fprintf(&c.b, "[ $((_ok && !_rc)) = 1 ] || %s\n", stop(c.failed))

@@ -81,7 +81,7 @@ func (s *Session) Greeted() bool {
 }
 
 // Do sends the batch and calls each with every result as it comes. The error
-// is a [*LockedError], a [*NoLockError], an [*EndedError], a [*DisorderError] or a
+// is a [*LockedError], [ErrOutdated], a [*NoLockError], an [*EndedError], a [*DisorderError] or a
 // [*fault.StalledError]; the session is then over. Without an error, each script that
 // the batch runs has had one result, in the order of the batch.
 func (s *Session) Do(b *Batch, each func(Result)) error {
@@ -89,6 +89,9 @@ func (s *Session) Do(b *Batch, each func(Result)) error {
 	s.once.Do(s.listen)
 	if s.Trips == 0 {
 		program = s.options.program(s.nonce, time.Now()) + program
+	}
+	if s.options.Guest {
+		program += "exit\n"
 	}
 	s.Trips++
 	s.batch.Store(b)
@@ -146,6 +149,18 @@ func (s *Session) ended(stdout, stderr []byte) error {
 		return &EndedError{Err: err, Stood: s.Greeted()}
 	}
 	return &EndedError{Err: err, Stood: s.Greeted(), Stdout: string(stdout), Stderr: string(stderr)}
+}
+
+// Finish lets an idle shell exit, waits for that no longer than the limit, and closes it. Unlike a
+// hangup, this spares the programs that its scripts have left running.
+func (s *Session) Finish(limit time.Duration) {
+	go discard(s.out)
+	go discard(s.err)
+	overdue := time.AfterFunc(limit, func() { _ = s.shell.Close() })
+	defer overdue.Stop()
+	_ = s.shell.Stdin.Close()
+	_ = s.shell.Wait()
+	_ = s.shell.Close()
 }
 
 // Close ends the shell and the goroutines that read from it.

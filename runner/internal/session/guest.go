@@ -1,0 +1,140 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/transport"
+)
+
+// guest does a session's work as the become_user of some tasks. Each batch gets a new shell from the
+// login user and the become method, and that shell has exited when the batch is over. So it is never
+// outdated, and nothing of hrun's runs as that user while another task alters or removes the account.
+type guest struct {
+	*Session
+	login program.Login
+}
+
+// guestFor returns the guest for a login, or nil if its scripts run in the session's own shell.
+func (s *Session) guestFor(l *program.Login) *guest {
+	if l == nil || !l.Become.Enabled {
+		return nil
+	}
+	if i := slices.IndexFunc(s.guests, func(g *guest) bool { return g.login == *l }); i >= 0 {
+		return s.guests[i]
+	}
+	g := &guest{Session: &Session{manager: s.manager, cfg: s.cfg}, login: *l}
+	g.become(s.account, l.Become)
+	s.guests = append(s.guests, g)
+	return g
+}
+
+// become says how the guest gets its shells, given the account that it works for.
+func (g *guest) become(of account, b inventory.Become) {
+	host := of.host
+	host.Connection.Become, host.Connection.State = b, "" // that directory is the login user's or root's
+	g.close()
+	g.account = g.manager.account(host)
+	g.isGuest, g.shares = true, of.conn
+	g.uploads.options.Guest, g.uploads.noSFTP = true, true
+}
+
+func (s *Session) closeGuests() {
+	for _, g := range s.guests {
+		g.close()
+	}
+	s.guests = nil
+}
+
+// try calls work, which needs a new shell. If the host lacks the method's program and the login
+// allows it, work is repeated with su, which asks root for no password.
+func (g *guest) try(of account, work func() error) error {
+	err := work()
+	refused, ok := errors.AsType[*transport.BecomeError](err)
+	if !ok || !g.login.MayUseSu || g.host.Connection.Become != g.login.Become || !isMissing(refused) {
+		return err
+	}
+	g.become(of, inventory.Become{Enabled: true, User: g.login.Become.User, Method: "su", Flags: "-s /bin/sh"})
+	again := work()
+	if !fault.Is[*transport.BecomeError](again) {
+		return again
+	}
+	g.become(of, g.login.Become)
+	if su, _ := errors.AsType[*transport.BecomeError](again); su.Reason == transport.BecomeFailed && !isMissing(su) {
+		return again // such as a user who does not exist
+	}
+	return err
+}
+
+// isMissing reports whether env(1) has not found the method's program.
+func isMissing(e *transport.BecomeError) bool {
+	return slices.ContainsFunc(strings.Split(e.Stderr, "\n"), func(line string) bool {
+		return strings.HasPrefix(line, "env: ") && strings.Contains(line, cmp.Or(e.Method, "sudo"))
+	})
+}
+
+// run runs a batch for a session. A refusal of the become method fails its tasks and not the host,
+// since an earlier task may yet create the user.
+func (g *guest) run(ctx context.Context, of *Session, b Batch, each func(Result)) error {
+	err := g.try(of.account, func() error {
+		g.lock.want = of.lock.want
+		if err := g.connect(ctx, 1); err != nil {
+			return err
+		}
+		err := g.do(ctx, b, each)
+		if err == nil {
+			g.shell.wire.Finish(grace)
+		}
+		if g.closeShell(); err == nil {
+			g.past.group = 0 // it has left nothing to kill
+		}
+		return err
+	})
+	if refused, ok := errors.AsType[*transport.BecomeError](err); ok {
+		b.refuse(refused, each)
+		return nil
+	}
+	if lost, ok := errors.AsType[*fault.HostError](err); ok && g.shares != nil && g.conn == nil {
+		lost.Lost = true
+	}
+	return err
+}
+
+// store uploads a file that only the guest's user can read.
+func (g *guest) store(ctx context.Context, of account, body io.Reader) (path string, err error) {
+	err = g.try(of, func() (err error) {
+		if g.conn == nil {
+			ctx, cancel := g.dialTime(ctx)
+			defer cancel()
+			if g.conn, err = g.logIn(ctx); err != nil {
+				return err
+			}
+		}
+		path, err = g.uploads.store(ctx, g.conn, body)
+		return err
+	})
+	return path, err
+}
+
+// refuse fails all tasks of a batch that has not run.
+func (b *Batch) refuse(why error, each func(Result)) {
+	fail := func(kind Kind, id int) { each(Result{Kind: kind, ID: id, Status: 1, Stderr: why.Error(), Err: why}) }
+	if len(b.Chain) > 0 {
+		fail(Applied, b.Chain[0].ID)
+		each(Result{Kind: Stale, ID: len(b.Probes)})
+		return
+	}
+	for _, p := range b.Probes {
+		fail(Probed, p.ID)
+	}
+	for i := range b.Scripts {
+		fail(Ran, i)
+	}
+}

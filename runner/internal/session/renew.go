@@ -1,0 +1,72 @@
+package session
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/wire"
+)
+
+// A shell keeps the limits, groups and variables that it started with, but the tasks of a playbook
+// expect those of a new login. So the shell watches the files that decide them, and is replaced
+// once one has changed.
+
+// freshness is what is known of the login of a shell.
+type freshness struct {
+	watched  bool      // see [wire.Batch.Watch]
+	changed  bool      // the shell has applied changes
+	checked  time.Time // when a batch with a check last ended
+	chains   int64     // see [Manager.chains]; at that check
+	outdated bool      // it has said so, and takes no more batches
+}
+
+// recently is for how long a check holds if the run makes no other change. It is short, since a
+// background job may make one.
+const recently = 100 * time.Millisecond
+
+// needsLogin reports whether any script of the batch expects a new login.
+func (b *Batch) needsLogin() bool {
+	return slices.ContainsFunc(b.Probes, func(p Probe) bool { return p.login() != nil }) ||
+		slices.ContainsFunc(b.Scripts, func(s Script) bool { return s.Login != nil })
+}
+
+func (p Probe) login() *program.Login { return program.LoginOf(p.Step) }
+
+// begin writes the start of a batch's program.
+// Chains is how many the run has sent to any host.
+func (f *freshness) begin(b *Batch, out *wire.Batch, guest bool, chains int64) {
+	switch {
+	case guest && len(b.Chain) < 2 && len(b.Then) == 0: // nothing in its only batch follows a change
+	case f.watched && b.needsLogin() && chains > 0 && (chains != f.chains || time.Since(f.checked) > recently):
+		out.Fresh()
+	case !f.watched && (b.Watch || b.needsLogin()):
+		out.Watch()
+		f.watched = true
+	}
+	f.changed = f.changed || len(b.Chain) > 0
+}
+
+// end takes note of a batch that has succeeded, if it has checked the login after its chain. Chains is
+// as for [freshness.begin].
+func (f *freshness) end(b *Batch, chains int64) {
+	if len(b.Then) > 0 && b.needsLogin() {
+		f.checked, f.chains = time.Now(), chains+1
+	}
+}
+
+// stale reports whether the shell must be replaced before it runs the batch.
+func (f freshness) stale(b *Batch) bool {
+	return f.outdated || f.changed && !f.watched && (b.Watch || b.needsLogin())
+}
+
+// renew opens a new shell. It returns a function that ends the old one, which keeps the lock until
+// the new one has joined it.
+func (s *Session) renew(ctx context.Context) (retire func(), err error) {
+	old := s.shell.wire
+	s.shell = nil
+	s.past.trips += old.Trips
+	s.past.responded, s.past.group, s.past.boot = true, 0, old.Boot()
+	return func() { go old.Finish(grace) }, s.connect(ctx, 1)
+}
