@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -30,7 +31,7 @@ func Record(t *testing.T, cases []Case, update bool) {
 		record := func(t *testing.T, release, dir, program string) {
 			got := cs.workspace(t, c, release, dir).ansible(t, program)
 			if write {
-				must(t, os.WriteFile(c.recordingFile(), []byte(heading+got.String()), 0o644))
+				c.write(t, got)
 				write = false
 			}
 			if diff := udiff.Unified("recorded", release, readRecording(t, c).ran().String(), got.ran().String()); diff != "" {
@@ -75,10 +76,14 @@ func (w workspace) ansible(t testing.TB, program string) (r recording) {
 	must(t, os.WriteFile(w.path("plugins/recorder.py"), recorder, 0o644))
 	words := []string{
 		"RECORDER_FILE=" + w.path("results"), "ANSIBLE_CALLBACK_PLUGINS=" + w.path("plugins"), "ANSIBLE_HOME=" + w.path("state"),
-		"ANSIBLE_PIPELINING=1", "ANSIBLE_DEPRECATION_WARNINGS=0", "ANSIBLE_DISPLAY_SKIPPED_HOSTS=0",
+		fmt.Sprint("ANSIBLE_PIPELINING=", !w.c.hardened), // requiretty rules it out
+		"ANSIBLE_DEPRECATION_WARNINGS=0", "ANSIBLE_DISPLAY_SKIPPED_HOSTS=0",
 	}
 	if !w.c.Container { // for these, Ansible ignores HOME
 		words = append(words, "ANSIBLE_REMOTE_TEMP="+w.path("state/tmp"), "ANSIBLE_ASYNC_DIR="+w.path("state/async"))
+	}
+	for name, value := range w.c.settings() {
+		words = append(words, name+"="+value)
 	}
 	words = append(words, program)
 	for _, file := range w.inventories() {
@@ -92,7 +97,7 @@ func (w workspace) ansible(t testing.TB, program string) (r recording) {
 		w.startRun(t, i+1)
 		must(t, os.WriteFile(w.path("results"), nil, 0o644))
 		out, err := w.command(t.Context(), words...).CombinedOutput()
-		if (err != nil) != w.c.fails {
+		if (err != nil) != w.c.fails && !w.c.moved {
 			t.Fatalf("run %d ended with the error %v, and the option fails is %t:\n%s", i+1, err, w.c.fails, out)
 		}
 		if strings.Contains(string(out), "Failure using method") {

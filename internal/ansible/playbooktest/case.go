@@ -29,6 +29,8 @@ type Case struct {
 	current, old, legacy bool
 	installed, available []string
 	alone                bool
+	hardened             bool
+	moved                bool // to a hardened host; see [Hardened]
 	differences          []difference
 }
 
@@ -84,7 +86,7 @@ func readCase(path string) (Case, error) {
 	if c.old = c.old || c.legacy; c.current && c.old {
 		return c, errors.New("the option current excludes old and legacy")
 	}
-	c.Container = c.Container || c.alone || len(c.installed)+len(c.available) > 0
+	c.Container = c.Container || c.alone || c.hardened || len(c.installed)+len(c.available) > 0
 	return c, nil
 }
 
@@ -92,7 +94,7 @@ func (c *Case) set(option string) error {
 	name, rest, _ := strings.Cut(option, " ")
 	switches := map[string]*bool{
 		"fails": &c.fails, "check": &c.check, "twice": &c.twice, "current": &c.current, "old": &c.old, "legacy": &c.legacy,
-		"container": &c.Container, "alone": &c.alone, "soak": &c.Soak,
+		"container": &c.Container, "alone": &c.alone, "soak": &c.Soak, "hardened": &c.hardened,
 	}
 	lists := map[string]*[]string{"hosts": &c.hosts, "installed": &c.installed, "available": &c.available}
 	switch {
@@ -137,6 +139,14 @@ func (f *flags) add(line string) error {
 	return err
 }
 
+// packages returns those that the case's container has installed.
+func (c Case) packages() []string {
+	if c.hardened {
+		return slices.Concat(c.installed, hardenedPackages)
+	}
+	return c.installed
+}
+
 // runs returns how often the case is applied.
 func (c Case) runs() int {
 	if c.twice {
@@ -146,6 +156,9 @@ func (c Case) runs() int {
 }
 
 func (c Case) recordingFile() string {
+	if c.moved && exists(c.hardenedRecordingFile()) {
+		return c.hardenedRecordingFile()
+	}
 	return filepath.Join(filepath.Dir(c.path), c.Name+".recorded")
 }
 
@@ -181,7 +194,7 @@ func each(t *testing.T, cases []Case, with []string, test func(*testing.T, Case,
 	debian := &debian{packages: slices.Clone(with)}
 	for _, c := range cases {
 		areas = append(areas, c.Area)
-		debian.packages = slices.Concat(debian.packages, c.installed, c.available)
+		debian.packages = slices.Concat(debian.packages, c.packages(), c.available)
 	}
 	for _, area := range slices.Compact(areas) {
 		t.Run(area, func(t *testing.T) {

@@ -26,7 +26,7 @@ func (cs *containers) workspace(t testing.TB, c Case, user, tools string) worksp
 	if !c.Container {
 		return newWorkspace(t, c, machine{})
 	}
-	layers := cs.debian.layers(t, slices.Concat(cs.with, c.installed))
+	layers := cs.debian.layers(t, slices.Concat(cs.with, c.packages()))
 	m, running := cs.running[user+layers]
 	switch {
 	case c.alone:
@@ -34,6 +34,9 @@ func (cs *containers) workspace(t testing.TB, c Case, user, tools string) worksp
 	case !running:
 		m = cs.boot(t, cs.area, layers, tools)
 		cs.running[user+layers] = m
+	}
+	if c.hardened && (c.alone || !running) {
+		m.harden(t)
 	}
 	w := newWorkspace(t, c, m)
 	if len(c.available) > 0 {

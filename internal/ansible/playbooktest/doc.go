@@ -10,6 +10,11 @@
 //	go test -tags lab -run TestLabPlaybooks/AREA/NAME                 # ... in a container
 //	go test -tags lab,soak -run TestSoakPlaybooks/AREA/NAME           # ... a soak case
 //
+// Some cases run a second time on a hardened host (see [Hardened]):
+//
+//	go test -tags lab,soak -run TestSoakHardenedRecordings/AREA/NAME -update
+//	go test -tags lab -run TestLabHardenedPlaybooks/AREA/NAME
+//
 // Lines of the form "# test: OPTION", at the top of the playbook or the archive, set options:
 //
 //	hosts a b c      the hosts; by default "one", or those of the case's file "inventory"
@@ -25,6 +30,8 @@
 //	installed PKG... a container with these packages, less what they recommend
 //	available PKG... a container in which apt can install these packages
 //	alone            a container that no other case shares
+//	hardened         a container that is reached over SSH as ops, with umask 027, PAM limits,
+//	                 secure_path, requiretty and noexec on /tmp; see hardened.go
 //	soak             too slow for every day
 //	differs TASK => STATUS because REASON
 //	                 hrun reports another status on purpose: ok, changed, failed, rescued or

@@ -54,8 +54,12 @@ func (w workspace) recipe(t testing.TB) recipes.Recipe {
 func (w workspace) client(t testing.TB, events *[]report.Event) *runner.Client {
 	t.Helper()
 	dialer := local.Prefix(func(inventory.Host) []string { return w.prefix() })
+	dialers := transport.ByKind{inventory.Local: dialer, inventory.SSH: dialer}
+	if w.c.hardened {
+		dialers[inventory.SSH] = w.machine.dialer()
+	}
 	return runner.New(w.inventory(t), runner.Options{
-		Dialers:     transport.ByKind{inventory.Local: dialer, inventory.SSH: dialer},
+		Dialers:     dialers,
 		Limit:       w.c.flags.limit,
 		Filter:      recipes.Filter{Tags: w.c.flags.tags, SkipTags: w.c.flags.skipTags},
 		CommandLine: true, // no event arrives after the run has returned

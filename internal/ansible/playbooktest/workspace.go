@@ -64,7 +64,7 @@ func exists(path string) bool {
 
 func (w workspace) path(name string) string { return filepath.Join(w.root, name) }
 
-// startRun writes the inventory that makes all hosts local. Runs count from 1.
+// startRun writes the inventory that puts all hosts on the machine. Runs count from 1.
 func (w workspace) startRun(t testing.TB, number int) {
 	t.Helper()
 	names := w.c.hosts
@@ -75,11 +75,18 @@ func (w workspace) startRun(t testing.TB, number int) {
 	for _, name := range names {
 		hosts = append(hosts, fmt.Sprintf("%q: {}", name))
 	}
-	vars, err := json.Marshal(map[string]any{
+	values := map[string]any{
 		"ansible_connection": "local", "ansible_python_interpreter": "/usr/bin/python3",
 		"hrun_state": w.path("state/{{ inventory_hostname }}"),
 		"dir":        w.path("work/{{ inventory_hostname }}"), "shared": w.path("work/shared"), "run": number,
-	})
+	}
+	if w.c.hardened {
+		values["ansible_connection"] = "ssh"
+		if !w.c.moved { // its accounts cannot share a directory
+			delete(values, "hrun_state")
+		}
+	}
+	vars, err := json.Marshal(values)
 	must(t, err)
 	text := fmt.Sprintf("all:\n  hosts: {%s}\n  vars: %s\n", strings.Join(hosts, ", "), vars)
 	must(t, os.WriteFile(w.path("hosts.yml"), []byte(text), 0o644))
@@ -106,7 +113,7 @@ func (w workspace) playbooks() (paths []string) {
 
 func (w workspace) config(t testing.TB) inventory.Config {
 	t.Helper()
-	config, err := inventory.Sources{}.ReadConfig(w.path("project/ansible.cfg"), func(string) string { return "" })
+	config, err := inventory.Sources{}.ReadConfig(w.path("project/ansible.cfg"), func(name string) string { return w.c.settings()[name] })
 	must(t, err)
 	return config
 }
