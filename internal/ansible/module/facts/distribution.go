@@ -3,7 +3,6 @@ package facts
 import (
 	"cmp"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
@@ -12,8 +11,7 @@ import (
 func distributionSubset() subset {
 	return subset{
 		names: "distribution distribution_version distribution_major_version distribution_release os_family", minimal: true, parse: distribution,
-		files: "/etc/os-release /usr/lib/os-release /etc/debian_version /etc/redhat-release /etc/alpine-release",
-		paths: "/etc/arch-release",
+		files: releaseFiles, paths: "/etc/arch-release", links: baseProduct,
 	}
 }
 
@@ -28,80 +26,54 @@ var (
 )
 
 func distribution(r *report, facts object) {
-	os := osRelease(r)
-	id, like := os["ID"], append([]string{os["ID"]}, strings.Fields(os["ID_LIKE"])...)
-	name := cmp.Or(os["NAME"], "OtherLinux")
+	os, from := osRelease(r), originOf(r)
 	if system := field(r.get("uname"), 0); system != "" && system != "Linux" {
-		name, os["VERSION_ID"] = system, cmp.Or(os["VERSION_ID"], field(r.get("uname"), 2))
+		from, os["VERSION_ID"] = origin{name: system}, cmp.Or(os["VERSION_ID"], field(r.get("uname"), 2))
 	}
-	version := cmp.Or(os["VERSION_ID"], "NA")
+	id, version := os["ID"], cmp.Or(os["VERSION_ID"], "NA")
 	release, named := os["VERSION_CODENAME"]
 	if !named {
-		release = "NA"
-		if m := parenthesized().FindStringSubmatch(os["VERSION"] + r.get("/etc/redhat-release")); m != nil && id != "ol" {
+		release = cmp.Or(os["UBUNTU_CODENAME"], "NA")
+		if m := parenthesized().FindStringSubmatch(os["VERSION"] + r.get("/etc/redhat-release")); m != nil && id != "ol" && release == "NA" {
 			release = m[1]
 		}
 	}
 	debian := pointRelease().FindStringSubmatch(r.get("/etc/debian_version"))
-	switch id {
-	case "debian", "raspbian":
-		if name = "Debian"; debian != nil {
-			facts["distribution_minor_version"] = debian[1]
-		}
-		if id == "debian" && (debian != nil || version == "NA") {
-			version = cmp.Or(r.get("/etc/debian_version"), version)
-		}
-	case "kali", "devuan", "parrot", "alpine", "fedora", "rocky", "gentoo":
-		name = strings.ToUpper(id[:1]) + id[1:]
-		version = cmp.Or(r.get("/etc/alpine-release"), version)
-	case "rhel":
-		name = "RedHat"
-	case "ol":
-		name = "OracleLinux"
-	case "centos":
-		if name = "CentOS"; strings.Contains(os["NAME"], "Stream") {
-			release = "Stream"
-		} else {
-			version = cmp.Or(pointRelease().FindString(r.get("/etc/redhat-release")), version)
-		}
-	case "amzn":
-		_, minor, _ := strings.Cut(version, ".")
-		name, release, facts["distribution_minor_version"] = "Amazon", "NA", cmp.Or(minor, "NA")
-	case "sles", "sles_sap", "sled", "opensuse-leap", "opensuse-tumbleweed":
-		_, release, _ = strings.Cut(version, ".") // the service pack
-		if strings.HasPrefix(id, "sle") {
-			release = cmp.Or(release, "0")
-		}
+	if id == "debian" && (debian != nil || version == "NA") {
+		version = cmp.Or(r.get("/etc/debian_version"), version)
 	}
-	family := name
-	for _, f := range [][]string{{"Debian", "debian", "ubuntu"}, {"RedHat", "rhel", "fedora", "centos"}, {"Suse", "suse", "opensuse"}, {"Archlinux", "arch"}, {"Alpine", "alpine"}, {"Gentoo", "gentoo"}} {
-		if slices.ContainsFunc(f[1:], func(id string) bool { return slices.Contains(like, id) }) {
-			family = f[0]
-		}
-	}
-	if r.paths["/etc/arch-release"] || id == "arch" {
-		name, family = "Archlinux", "Archlinux"
-	}
-	facts["distribution"], facts["distribution_version"], facts["distribution_release"], facts["os_family"] = name, version, release, family
-	facts["distribution_major_version"], _, _ = strings.Cut(version, ".")
-	variety, file := either(family == "Suse", "SUSE", family), "/etc/os-release"
 	switch {
-	case id == "ol":
-		variety, file = name, "/etc/oracle-release"
-	case release == "Stream":
-		variety, file = name, "/etc/centos-release"
-	case id == "amzn":
-		variety = name
-	case family == "RedHat":
-		file = "/etc/redhat-release"
-	case family == "Alpine":
-		file = "/etc/alpine-release"
-	case family == "Archlinux":
-		file = "/etc/arch-release"
-	case id == "pop" || family != "Debian" && family != "Suse":
-		variety = "NA"
+	case from.name == "Debian" && debian != nil:
+		facts["distribution_minor_version"] = debian[1]
+	case from.name == "Alpine":
+		version = r.get("/etc/alpine-release")
+	case from.name == "CentOS" && from.variety == "CentOS":
+		release = "Stream"
+	case id == "centos":
+		version = cmp.Or(pointRelease().FindString(r.get("/etc/redhat-release")), version)
+	case from.name == "Amazon":
+		_, minor, _ := strings.Cut(version, ".")
+		release, facts["distribution_minor_version"] = "NA", cmp.Or(minor, "NA")
+	case from.variety == "SUSE":
+		_, pack, _ := strings.Cut(version, ".")
+		if text := strings.ToLower(r.get(osReleaseFile)); strings.Contains(text, "open") {
+			release = pack
+		} else if strings.Contains(text, "enterprise") {
+			release = cmp.Or(pack, "0")
+		}
 	}
-	facts["distribution_file_variety"], facts["distribution_file_path"], facts["distribution_file_parsed"] = variety, file, true
+	facts["distribution"], facts["os_family"] = from.name, familyOf(from.name)
+	facts["distribution_version"], facts["distribution_release"] = version, release
+	facts["distribution_major_version"], _, _ = strings.Cut(version, ".")
+	if from.file != "" {
+		facts["distribution_file_variety"], facts["distribution_file_path"] = from.variety, from.file
+	}
+	if from.file != "" && from.file != "/etc/arch-release" {
+		facts["distribution_file_parsed"] = true
+	}
+	if from.search != "" {
+		facts["distribution_file_search_string"] = from.search
+	}
 }
 
 // lsbSubset runs lsb_release only where its answer is not in a file: on Debian it starts a
@@ -150,6 +122,7 @@ func packageManagers() [][3]string {
 		{"/usr/bin/dnf5", "dnf5", "RedHat"}, {"/usr/bin/yum", "yum", "RedHat"},
 		{"/usr/bin/zypper", "zypper", "Suse"}, {"/sbin/apk", "apk", "Alpine"}, {"/usr/bin/pacman", "pacman", "Archlinux"},
 		{"/usr/bin/emerge", "portage", "Gentoo"}, {"/bin/opkg", "opkg"}, {"/usr/bin/xbps-install", "xbps"}, {"/usr/sbin/pkg", "pkgng"},
+		{"/usr/sbin/urpmi", "urpmi"}, {"/usr/bin/swupd", "swupd"},
 	}
 }
 
@@ -159,13 +132,16 @@ func packageManagerSubset() subset {
 		s.paths += " " + m[0]
 	}
 	s.parse = func(r *report, facts object) {
-		name := ""
+		name := either(facts["os_family"] == "Debian", "apt", "")
 		for _, own := range []bool{true, false} {
 			for _, m := range packageManagers() {
 				if name == "" && r.paths[m[0]] && (!own || m[2] == facts["os_family"]) {
 					name = either(path.Base(r.links[m[0]]) == "dnf5", "dnf5", m[1])
 				}
 			}
+		}
+		if name == "apt" && facts["os_family"] == "Altlinux" {
+			name = "apt_rpm"
 		}
 		facts["pkg_mgr"] = cmp.Or(name, "unknown")
 	}
@@ -175,7 +151,8 @@ func packageManagerSubset() subset {
 func serviceManagerSubset() subset {
 	return subset{
 		names: "service_mgr", minimal: true, needs: "platform distribution", parse: serviceManager,
-		files: "/proc/1/comm", paths: "/run/systemd/system /sbin/openrc /etc/init.d", links: "/sbin/init",
+		files: "/proc/1/comm", paths: "/run/systemd/system /sbin/openrc /etc/init /etc/init.d /etc/dinit.d", links: "/sbin/init",
+		programs: "systemctl initctl",
 	}
 }
 
@@ -184,16 +161,22 @@ func serviceManager(r *report, facts object) {
 	switch {
 	case name == "procd":
 		name = "openwrt_init"
+	case name == "svscan":
+		name = "svc"
 	case name != "" && name != "init" && !strings.HasSuffix(name, "sh"): // a shell is a container's
 		name = either(name == "openrc-init" || name == "runit-init", strings.TrimSuffix(name, "-init"), name)
-	case r.paths["/run/systemd/system"]:
+	case r.paths["/run/systemd/system"] && r.has("systemctl"):
 		name = "systemd"
+	case r.paths["/etc/init"] && r.has("initctl"):
+		name = "upstart"
 	case r.paths["/sbin/openrc"]:
 		name = "openrc"
-	case path.Base(r.links["/sbin/init"]) == "systemd":
+	case path.Base(r.links["/sbin/init"]) == "systemd" && r.has("systemctl"):
 		name = "systemd"
+	case r.paths["/etc/init.d"]:
+		name = "sysvinit"
 	default:
-		name = either(r.paths["/etc/init.d"], "sysvinit", "service")
+		name = either(r.paths["/etc/dinit.d"], "dinit", "service")
 	}
 	facts["service_mgr"] = name
 }

@@ -5,6 +5,7 @@ package facts
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -93,6 +94,9 @@ func parseReport(output string) *report {
 
 // get returns a section or a file, without surrounding white space.
 func (r *report) get(name string) string { return strings.TrimSpace(r.text[name]) }
+
+// has reports whether the host has one of the programs that the script asks about.
+func (r *report) has(program string) bool { return slices.Contains(lines(r.get("programs")), program) }
 
 // lines returns the lines that are not empty.
 func lines(text string) []string {

@@ -2,33 +2,43 @@ package facts
 
 import (
 	"cmp"
-	"encoding/binary"
-	"encoding/hex"
 	"maps"
-	"math/bits"
 	"net"
 	"net/netip"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
 const devicesDir = "/sys/class/net/"
 
+const interfaceFiles = `address mtu type flags operstate speed bridge/bridge_id bridge/stp_state bonding/slaves bonding/mode
+bonding/miimon bonding/lacp_rate bonding/primary bonding/all_slaves_active bonding_slave/perm_hwaddr`
+
+// networkSubset takes the routes to the addresses that Ansible asks about for the default ones.
+// "ip route get" only consults the kernel's tables, and sends nothing.
 func networkSubset() subset {
 	s := subset{
-		names: "network interfaces default_ipv4 default_ipv6 all_ipv4_addresses all_ipv6_addresses", needs: "platform distribution", parse: network,
+		names: "network interfaces default_ipv4 default_ipv6 all_ipv4_addresses all_ipv6_addresses",
+		needs: "platform distribution", parse: network, programs: "ip",
 		paths: devicesDir + "*/brif/*", links: devicesDir + "*/device " + devicesDir + "*/device/driver/module",
-		script: `section addresses
-if ip -o address show; then
-	section source; ip -4 route show default
-else
-	section files; grep -sH '' /proc/net/fib_trie /proc/net/if_inet6 /proc/net/route
+		script: `if has ip; then
+	section addresses; ip -o address show
+	section route4; ip -4 route get 8.8.8.8
+	section route6; ip -6 route get 2404:6800:400a:800::1012
+	section local4; ip -4 route show table local
+	section local6; ip -6 route show table local
+	has ethtool && for p in ` + devicesDir + `*/mtu; do
+		p=${p%/mtu}; p=${p##*/}
+		section "features $p"; ethtool -k "$p"
+		section "timestamping $p"; ethtool -T "$p"
+	done
 fi
-section files; grep -sHE '^([^[:space:]]+[[:space:]]+00000000|0{32} 0[01] )' /proc/self/net/route /proc/self/net/ipv6_route
 `}
-	for _, file := range strings.Fields("address mtu type flags operstate speed bridge/bridge_id bridge/stp_state bonding/slaves bonding/mode bonding/miimon bonding/lacp_rate bonding_slave/perm_hwaddr") {
+	for _, file := range strings.Fields(interfaceFiles) {
 		s.files += " " + devicesDir + "*/" + file
 	}
 	return s
@@ -39,6 +49,7 @@ type address struct {
 	netip.Prefix
 	device, label    string
 	broadcast, scope string
+	secondary        bool
 }
 
 func (a address) facts() object {
@@ -51,40 +62,63 @@ func (a address) facts() object {
 	return all
 }
 
+// network gives no facts without ip(8), as Ansible does. Roles take that for a sign of a container.
 func network(r *report, facts object) {
+	if !r.has("ip") {
+		return
+	}
 	all, addresses := interfaces(r), addressesOf(r)
+	add := func(name, key string, a address) {
+		list, _ := all[name][key].([]object)
+		all[name][key] = append(list, a.facts())
+	}
 	var v4, v6 []string
 	for _, a := range addresses {
 		if !a.Addr().IsLoopback() {
 			list := either(a.Addr().Is4(), &v4, &v6)
 			*list = append(*list, a.Addr().String())
 		}
-		name := strings.ReplaceAll(a.label, ":", "_")
-		if name == "" {
-			continue
+		for _, name := range []string{a.device, a.label} {
+			if all[name] == nil {
+				all[name] = object{}
+			}
 		}
-		if all[name] == nil {
-			all[name] = object{}
-		}
-		if key := either(a.Addr().Is4(), "ipv4_secondaries", "ipv6"); a.Addr().Is4() && all[name]["ipv4"] == nil {
-			all[name]["ipv4"] = a.facts()
-		} else {
-			list, _ := all[name][key].([]object)
-			all[name][key] = append(list, a.facts())
-		}
-	}
-	for name, device := range all {
-		if _, taken := facts[name]; !taken { // an interface may have any name
-			facts[name] = device
+		switch {
+		case a.Addr().Is6():
+			add(a.device, "ipv6", a)
+		case !a.secondary && (a.label != a.device || all[a.label]["ipv4"] == nil):
+			all[a.label]["ipv4"] = a.facts()
+		default:
+			if add(a.label, "ipv4_secondaries", a); a.label != a.device {
+				add(a.device, "ipv4_secondaries", a)
+			}
 		}
 	}
-	facts["interfaces"], facts["all_ipv4_addresses"], facts["all_ipv6_addresses"] = slices.Sorted(maps.Keys(all)), v4, v6
-	facts["default_ipv4"] = outgoing(routes4(r.get("/proc/self/net/route")), addresses, all, after(r.get("source"), "src"))
-	facts["default_ipv6"] = outgoing(routes6(r.get("/proc/self/net/ipv6_route")), addresses, all, "")
+	var names []string
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		key := strings.ReplaceAll(name, ":", "_")
+		if _, taken := facts[key]; !taken { // an interface may have any name
+			facts[key] = all[name]
+		}
+		names = append(names, key)
+	}
+	facts["interfaces"], facts["all_ipv4_addresses"], facts["all_ipv6_addresses"] = names, v4, v6
+	facts["default_ipv4"], facts["default_ipv6"] = outgoing(r.get("route4"), addresses, all), outgoing(r.get("route6"), addresses, all)
+	facts["locally_reachable_ips"] = object{"ipv4": localRoutes(r.get("local4")), "ipv6": localRoutes(r.get("local6"))}
+}
+
+func localRoutes(table string) (all []string) {
+	for _, line := range lines(table) {
+		if to := field(line, 1); field(line, 0) == "local" && !slices.Contains(all, to) {
+			all = append(all, to)
+		}
+	}
+	return all
 }
 
 func interfaces(r *report) map[string]object {
 	all := map[string]object{}
+	kinds := map[string]string{"1": "ether", "32": "infiniband", "512": "ppp", "772": "loopback", "65534": "tunnel"}
 	for _, file := range r.order {
 		dir, ok := strings.CutSuffix(file, "mtu")
 		if !ok || !strings.HasPrefix(dir, devicesDir) {
@@ -92,8 +126,10 @@ func interfaces(r *report) map[string]object {
 		}
 		name := path.Base(dir)
 		flags, _ := strconv.ParseUint(r.get(dir+"flags"), 0, 32)
-		kind := map[string]string{"1": "ether", "32": "infiniband", "512": "ppp", "772": "loopback", "65534": "tunnel"}[r.get(dir+"type")]
-		d := object{"device": name, "mtu": number(r.get(file)), "active": r.get(dir+"operstate") != "down", "promisc": flags&0x100 != 0, "type": cmp.Or(kind, "unknown")}
+		d := object{
+			"device": name, "mtu": number(r.get(file)), "active": r.get(dir+"operstate") != "down", "promisc": flags&0x100 != 0,
+			"type": cmp.Or(kinds[r.get(dir+"type")], "unknown"),
+		}
 		if mac := r.get(dir + "address"); mac != "" && mac != "00:00:00:00:00:00" {
 			d["macaddress"] = mac
 		}
@@ -115,6 +151,10 @@ func interfaces(r *report) map[string]object {
 			d["type"], d["mode"], d["slaves"] = "bonding", field(mode, 0), strings.Fields(r.get(dir+"bonding/slaves"))
 			d["miimon"], d["lacp_rate"] = r.get(dir+"bonding/miimon"), field(r.get(dir+"bonding/lacp_rate"), 0)
 		}
+		if primary := r.get(dir + "bonding/primary"); primary != "" {
+			d["primary"], d["all_slaves_active"] = primary, r.get(dir+"bonding/all_slaves_active") == "1"
+		}
+		offloads(r.get("features "+name), r.get("timestamping "+name), d)
 		all[name] = d
 	}
 	for _, p := range slices.Sorted(maps.Keys(r.paths)) {
@@ -124,6 +164,37 @@ func interfaces(r *report) map[string]object {
 		}
 	}
 	return all
+}
+
+var (
+	timestampKinds   = lazyregexp.New(`SOF_TIMESTAMPING_(\w+)`)
+	timestampFilters = lazyregexp.New(`HWTSTAMP_FILTER_(\w+)`)
+	hardwareClock    = lazyregexp.New(`PTP Hardware Clock: (\d+)`)
+)
+
+// offloads adds what ethtool has printed about a device.
+func offloads(features, timestamping string, device object) {
+	if features != "" {
+		all := object{}
+		for name, state := range settings(features, ": ") {
+			all[strings.ReplaceAll(name, "-", "_")] = state
+		}
+		device["features"] = all
+	}
+	if timestamping == "" {
+		return
+	}
+	names := func(matches [][]string) (all []string) {
+		for _, m := range matches {
+			all = append(all, strings.ToLower(m[1]))
+		}
+		return all
+	}
+	device["timestamping"] = names(timestampKinds().FindAllStringSubmatch(timestamping, -1))
+	device["hw_timestamp_filters"] = names(timestampFilters().FindAllStringSubmatch(timestamping, -1))
+	if m := hardwareClock().FindStringSubmatch(timestamping); m != nil {
+		device["phc_index"] = number(m[1])
+	}
 }
 
 // after returns the word that follows another one in the first line of a text, or "".
@@ -139,141 +210,47 @@ func addressesOf(r *report) (all []address) {
 	for _, line := range lines(r.get("addresses")) {
 		line, _, _ = strings.Cut(line, `\`)
 		w := strings.Fields(line)
-		if len(w) < 4 {
+		if len(w) < 6 {
 			continue
 		}
 		if !strings.Contains(w[3], "/") { // it has a peer
-			w[3] += either(w[2] == "inet", "/32", "/128")
+			_, bits, _ := strings.Cut(w[5], "/")
+			w[3] += "/" + either(w[2] == "inet", "32", cmp.Or(bits, "128"))
 		}
 		if p, err := netip.ParsePrefix(w[3]); err == nil {
-			all = append(all, address{p, w[1], either(p.Addr().Is4(), w[len(w)-1], w[1]), after(line, "brd"), after(line, "scope")})
+			all = append(all, address{
+				Prefix: p, device: w[1], label: either(p.Addr().Is4(), w[len(w)-1], w[1]), scope: after(line, "scope"),
+				broadcast: either(w[4] == "brd", w[5], ""), // Ansible misses one that follows a metric
+				secondary: slices.Contains(w[4:len(w)-1], "secondary"),
+			})
 		}
 	}
-	return append(all, kernelAddresses(r)...)
+	return all
 }
 
-// kernelAddresses reads the addresses of a host without ip(8). The kernel lists those of IPv4
-// without their interface, which is taken to be that of the route to their network.
-func kernelAddresses(r *report) (all []address) {
-	routes, trie := routes4(r.get("/proc/net/route")), r.get("/proc/net/fib_trie")
-	var last netip.Addr
-	seen := map[netip.Addr]bool{}
-	for _, line := range lines(trie) {
-		if field(line, 0) == "|--" {
-			last, _ = netip.ParseAddr(field(line, 1))
+// outgoing describes a route from "ip route get", and the address that it uses.
+func outgoing(route string, addresses []address, devices map[string]object) object {
+	all := object{}
+	if _, err := netip.ParseAddr(field(route, 0)); err != nil { // such as "unreachable"
+		return all
+	}
+	for key, word := range map[string]string{"interface": "dev", "address": "src", "gateway": "via"} {
+		if v := after(route, word); v != "" && (word != "via" || v != field(route, 0)) {
+			all[key] = v
 		}
-		if strings.TrimSpace(line) != "/32 host LOCAL" || seen[last] {
+	}
+	for _, a := range addresses {
+		if a.Addr().String() != all["address"] {
 			continue
 		}
-		seen[last] = true
-		a, longest := address{Prefix: netip.PrefixFrom(last, 32)}, 0
-		for _, route := range append(routes, route{to: netip.MustParsePrefix("127.0.0.0/8"), device: "lo"}) {
-			if route.to.Contains(last) && !route.gateway.IsValid() && route.to.Bits() > longest {
-				longest = route.to.Bits()
-				a = address{Prefix: netip.PrefixFrom(last, longest), device: route.device, label: route.device}
-			}
+		device := devices[a.device]
+		maps.Copy(all, a.facts())
+		all["macaddress"], all["mtu"], all["type"] = device["macaddress"], device["mtu"], device["type"]
+		if all["macaddress"] == nil {
+			all["macaddress"] = either(all["type"] == "loopback", "00:00:00:00:00:00", "")
 		}
-		if !last.IsLoopback() && a.Bits() < 31 {
-			a.broadcast = net.IP(binary.BigEndian.AppendUint32(nil, binary.BigEndian.Uint32(last.AsSlice())|(1<<(32-a.Bits())-1))).String()
-		}
-		all = append(all, a)
-	}
-	for _, line := range lines(r.get("/proc/net/if_inet6")) {
-		scope := map[string]string{"10": "host", "20": "link", "40": "site"}[field(line, 3)]
-		if p := netip.PrefixFrom(hexAddress(field(line, 0)), int(hexNumber(field(line, 2)))); p.IsValid() {
-			all = append(all, address{Prefix: p, device: field(line, 5), label: field(line, 5), scope: cmp.Or(scope, "global")})
-		}
-	}
-	return all
-}
-
-// route is an entry of the main routing table.
-type route struct {
-	to      netip.Prefix
-	gateway netip.Addr // not valid for a network that is attached
-	device  string
-	metric  uint64
-}
-
-const routeRejects = 0x200
-
-func hexNumber(text string) uint64 {
-	n, _ := strconv.ParseUint(text, 16, 64)
-	return n
-}
-
-// hexAddress reads an address from /proc/net, where those of IPv4 are little-endian.
-func hexAddress(text string) netip.Addr {
-	raw, _ := hex.DecodeString(text)
-	if len(raw) == 4 {
-		slices.Reverse(raw)
-	}
-	a, _ := netip.AddrFromSlice(raw)
-	return a
-}
-
-func gatewayOf(text string) netip.Addr {
-	return either(strings.Trim(text, "0") == "", netip.Addr{}, hexAddress(text))
-}
-
-func routes4(table string) (all []route) {
-	for _, line := range lines(table) {
-		if w := strings.Fields(line); len(w) >= 8 && hexNumber(w[3])&routeRejects == 0 {
-			all = append(all, route{netip.PrefixFrom(hexAddress(w[1]), bits.OnesCount64(hexNumber(w[7]))), gatewayOf(w[2]), w[0], uint64(number(w[6]))})
-		}
-	}
-	return all
-}
-
-func routes6(table string) (all []route) {
-	for _, line := range lines(table) {
-		if w := strings.Fields(line); len(w) == 10 && hexNumber(w[8])&routeRejects == 0 {
-			all = append(all, route{netip.PrefixFrom(hexAddress(w[0]), int(hexNumber(w[1]))), gatewayOf(w[4]), w[9], hexNumber(w[5])})
-		}
-	}
-	return all
-}
-
-// outgoing describes the default route and the address that it uses: its source, if it names
-// one, or else as the kernel chooses. A VPN's route for half of all addresses counts as well.
-func outgoing(routes []route, addresses []address, devices map[string]object, source string) object {
-	routes = slices.DeleteFunc(routes, func(r route) bool { return !r.to.IsValid() || r.to.Bits() > 1 })
-	if len(routes) == 0 {
-		return object{}
-	}
-	best := slices.MinFunc(routes, func(a, b route) int { return cmp.Or(b.to.Bits()-a.to.Bits(), cmp.Compare(a.metric, b.metric)) })
-	all := object{"interface": best.device}
-	if best.gateway.IsValid() {
-		all["gateway"] = best.gateway.String()
-	}
-	rank := func(a address) int {
-		switch {
-		case a.Addr().BitLen() != best.to.Addr().BitLen() || a.Addr().IsLoopback():
-			return 0
-		case a.Addr().String() == source && best.to.Bits() == 0:
-			return 6
-		case a.device != best.device:
-			return either(a.Addr().IsLinkLocalUnicast(), 0, 2)
-		case a.Addr().Is4():
-			return either(a.Contains(best.gateway), 5, 4)
-		}
-		return either(a.Addr().IsLinkLocalUnicast(), 1, either(a.Addr().IsPrivate(), 3, 4))
-	}
-	var chosen address
-	for _, a := range addresses {
-		if rank(a) > rank(chosen) {
-			chosen = a
-		}
-	}
-	if chosen.IsValid() {
-		maps.Copy(all, chosen.facts())
-	}
-	if chosen.Addr().Is4() {
-		all["alias"] = chosen.label
-	}
-	for _, key := range []string{"macaddress", "mtu", "type"} {
-		if v, ok := devices[best.device][key]; ok {
-			all[key] = v
+		if a.Addr().Is4() {
+			all["alias"] = a.label
 		}
 	}
 	return all

@@ -22,8 +22,10 @@ type subset struct {
 	names   string // its own, and those of facts that stand for it
 	minimal bool
 	needs   string // other subsets
+	prefix  string // of its facts, unless that is "ansible_"
 
 	files, paths, links string // shell patterns
+	programs            string // for [report.has]
 	script              sh.Script
 	parse               func(r *report, facts object)
 }
@@ -32,49 +34,46 @@ type subset struct {
 func subsets() []subset {
 	return slices.Concat(systemSubsets(), []subset{distributionSubset(), lsbSubset(), packageManagerSubset(),
 		serviceManagerSubset(), localSubset(), hardwareSubset(), networkSubset(), virtualSubset(),
-	}, initiatorSubsets())
+	}, initiatorSubsets(), foreignSubsets())
 }
 
-// missingSubset reports whether Ansible has a subset whose facts hrun does not gather.
-func missingSubset(name string) bool {
-	return slices.Contains([]string{"facter", "ohai", "caps", "system_capabilities", "system_capabilities_enforced"}, strings.TrimSpace(name))
-}
-
-// choose returns the subsets that gather_subset selects.
+// choose returns the subsets that gather_subset selects. As in Ansible, one is gathered as long as
+// any of its names is selected, so "!mounts" excludes nothing.
 func choose(words []string) ([]subset, error) {
 	all := subsets()
-	find := func(name string) int {
-		return slices.IndexFunc(all, func(s subset) bool { return slices.Contains(strings.Fields(s.names), name) })
+	var known, minimal []string
+	aliases := map[string][]string{}
+	for _, s := range all {
+		names := strings.Fields(s.names)
+		known, aliases[names[0]] = append(known, names...), names[1:]
+		if s.minimal {
+			minimal = append(minimal, names[0])
+		}
 	}
-	wanted, named, excluded := make([]bool, len(all)), make([]bool, len(all)), make([]bool, len(all))
-	for _, word := range append([]string{"min"}, words...) {
-		name, not := strings.CutPrefix(strings.TrimSpace(word), "!")
-		at := find(name)
-		if at < 0 && !not && name != "all" && name != "min" && !missingSubset(name) {
-			var known []string
-			for _, s := range all {
-				known = append(known, strings.Fields(s.names)...)
-			}
+	wanted, named, excluded := slices.Clone(minimal), []string{}, []string{}
+	for _, word := range words {
+		switch name, not := strings.CutPrefix(strings.TrimSpace(word), "!"); {
+		case not && name == "min":
+			excluded = append(excluded, minimal...)
+		case not && name == "all":
+			excluded = append(excluded, slices.DeleteFunc(slices.Clone(known), func(name string) bool { return slices.Contains(minimal, name) })...)
+		case not:
+			excluded = append(append(excluded, name), aliases[name]...)
+		case name == "all":
+			wanted = known
+		case slices.Contains(known, name):
+			named = append(named, name)
+		case name != "min":
 			return nil, fmt.Errorf("gather_subset: there is no subset %q%s", name, spelling.Suggestion(spelling.Nearest(name, known)))
 		}
-		for i, s := range all {
-			switch {
-			case not:
-				excluded[i] = excluded[i] || i == at || name == "min" && s.minimal || name == "all" && !s.minimal
-			case i == at:
-				named[i] = true
-			default:
-				wanted[i] = wanted[i] || name == "all" || name == "min" && s.minimal
-			}
-		}
+	}
+	selected := func(name string) bool {
+		return slices.Contains(named, name) || slices.Contains(wanted, name) && !slices.Contains(excluded, name)
 	}
 	var chosen []subset
-	for i, s := range slices.Backward(all) {
-		if named[i] || wanted[i] && !excluded[i] {
-			chosen = append(chosen, s)
-			for _, name := range strings.Fields(s.needs) {
-				named[find(name)] = true
-			}
+	for _, s := range slices.Backward(all) {
+		if slices.ContainsFunc(strings.Fields(s.names), selected) {
+			chosen, named = append(chosen, s), append(named, strings.Fields(s.needs)...)
 		}
 	}
 	slices.Reverse(chosen)
@@ -84,11 +83,11 @@ func choose(words []string) ([]subset, error) {
 // probe returns the script for some subsets. Whatever a host lacks or hides is left out, as
 // Ansible does, but the tools that read files must work.
 func probe(chosen []subset, variables sh.Script) sh.Script {
-	var files, paths, links []string
-	var scripts sh.Script
+	var files, paths, links, programs []string
+	scripts := pythonScript
 	for _, s := range chosen {
 		files, paths, links = append(files, strings.Fields(s.files)...), append(paths, strings.Fields(s.paths)...), append(links, strings.Fields(s.links)...)
-		scripts += s.script
+		programs, scripts = append(programs, strings.Fields(s.programs)...), scripts+s.script
 	}
 	list := func(all []string) sh.Script {
 		slices.Sort(all)
@@ -108,6 +107,9 @@ if has timeout; then limited() { timeout -s KILL "$limit" "$@"; }; else limited(
 	if len(links) > 0 {
 		script += "section links\nQUOTING_STYLE=literal ls -ldn " + list(links) + "\n"
 	}
+	if len(programs) > 0 {
+		script += "section programs\nfor p in " + list(programs) + "; do has \"$p\" && echo \"$p\"; done\n"
+	}
 	return script + scripts + "section end"
 }
 
@@ -119,11 +121,6 @@ func setup(c *module.Call) (module.Result, error) {
 	chosen, err := choose(words)
 	if err != nil {
 		return nil, err
-	}
-	for _, word := range words {
-		if missingSubset(word) {
-			c.Warn("setup does not gather the subset " + word)
-		}
 	}
 	var python string
 	if v, _, err := c.Var("ansible_python_interpreter"); err == nil {
@@ -142,16 +139,10 @@ func setup(c *module.Call) (module.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	r, found := parseReport(o.After), object{}
-	for _, s := range chosen {
-		s.parse(r, found)
-	}
+	facts, r := object{"gather_subset": words, "module_setup": true}, parseReport(o.After)
+	describe(r, chosen, facts)
 	if _, stale := r.text[outdated]; stale {
-		found["local"] = jinja.Unknown{Cause: "the change in " + directory}
-	}
-	facts := object{"gather_subset": words, "module_setup": true}
-	for name, v := range found {
-		facts["ansible_"+strings.ReplaceAll(name, "-", "_")] = v
+		facts["ansible_local"] = jinja.Unknown{Cause: "the change in " + directory}
 	}
 	for name := range facts {
 		if len(filters) > 0 && !slices.ContainsFunc(filters, func(pattern string) bool { return matches(pattern, name) || matches("ansible_"+pattern, name) }) {
@@ -162,6 +153,23 @@ func setup(c *module.Call) (module.Result, error) {
 		facts["discovered_interpreter_python"] = executable
 	}
 	return module.Result{"ansible_facts": facts}, nil
+}
+
+// describe adds the facts of the subsets, under their full names.
+func describe(r *report, chosen []subset, facts object) {
+	byPrefix := map[string]object{}
+	for _, s := range chosen {
+		prefix := cmp.Or(s.prefix, "ansible_")
+		if byPrefix[prefix] == nil {
+			byPrefix[prefix] = object{}
+		}
+		s.parse(r, byPrefix[prefix])
+	}
+	for prefix, found := range byPrefix {
+		for name, v := range found {
+			facts[prefix+strings.ReplaceAll(name, "-", "_")] = v
+		}
+	}
 }
 
 func matches(pattern, name string) bool {

@@ -17,9 +17,10 @@ import (
 const (
 	storageFiles = `/sys/block/*/size /sys/block/*/removable /sys/block/*/dm/name /sys/block/*/device/vendor /sys/block/*/device/model
 /sys/block/*/queue/rotational /sys/block/*/queue/scheduler /sys/block/*/queue/logical_block_size /sys/block/*/queue/discard_granularity
+/sys/block/*/queue/discard_max_hw_bytes /sys/block/*/device/serial /sys/block/*/device/sas_address /sys/block/*/device/sas_device_handle
 /sys/block/*/*/start /sys/block/*/*[0-9]/size`
 	storagePaths = "/sys/block/*/holders/* /sys/block/*/*[0-9]/holders/*"
-	storageLinks = "/dev/disk/by-uuid/* /dev/disk/by-id/* /dev/disk/by-label/* /dev/mapper/*"
+	storageLinks = "/dev/disk/by-uuid/* /dev/disk/by-id/* /dev/disk/by-label/* /dev/mapper/* /sys/block/*"
 )
 
 // mountScript measures network file systems apart from the others, since they may hang.
@@ -28,11 +29,20 @@ section binds; grep -E '^[^ ]+ [^ ]+ [^ ]+ /[^ ]' /proc/self/mountinfo
 section sizes
 (IFS='
 '; set -f; set --
-measure() { [ $# = 0 ] || limited stat -f -c '%S %b %a %c %d %n' "$@"; }
+measure() { [ $# = 0 ] || limited stat -f -c '%S %b %a %c %d %s %n' "$@"; }
 for p in $(awk '$1 ~ /^\/|:\// { gsub(/\\040/, " ", $2); if ($1 ~ /^\/[^\/]/) print $2; else far = far $2 "\n" } END { printf "-\n%s", far }' /proc/self/mounts); do
 	if [ "$p" = - ]; then measure "$@"; set --; else set -- "$@" "$p"; fi
 done
 measure "$@")
+`
+
+// diskScript asks the programs that Ansible asks, where they are installed.
+const diskScript sh.Script = `if has lsblk; then section uuids; limited lsblk --list --noheadings --paths --output NAME,UUID --exclude 2; fi
+if has lspci; then section pci; limited lspci -D; fi
+has sg_inq && for p in /sys/block/*/device; do
+	p=${p%/device}; p=${p##*/}
+	section "inquiry $p"; limited sg_inq "/dev/$p"
+done
 `
 
 // aliases has the other names of block devices: by kind, and then by device.
@@ -64,25 +74,56 @@ func storage(r *report, facts object) {
 	facts["device_links"], facts["devices"], facts["mounts"] = names, devices(r, names), mounts(r, names)
 }
 
-var chosenScheduler = lazyregexp.New(`\[(.*)\]`)
+var (
+	chosenScheduler = lazyregexp.New(`\[(.*)\]`)
+	serialNumber    = lazyregexp.New(`(?:Unit serial|Serial) number:\s+(\w+)`)
+	pciAddress      = lazyregexp.New(`.*/([0-9a-f]{4}:[0-9a-f]{2}:[01][0-9a-f]\.[0-7])/`)
+)
+
+// identify adds what tells a disk from others of its model.
+func identify(r *report, dir string, names aliases, disk object) {
+	for _, key := range []string{"vendor", "model", "sas_address", "sas_device_handle"} {
+		disk[key] = jinja.OrNone(r.get(dir + "/device/" + key))
+	}
+	if m := serialNumber().FindStringSubmatch(r.get("inquiry " + path.Base(dir))); m != nil {
+		disk["serial"] = m[1]
+	} else if serial := r.get(dir + "/device/serial"); serial != "" && !r.has("sg_inq") {
+		disk["serial"] = serial
+	}
+	for _, id := range names["ids"][path.Base(dir)] {
+		if wwn, ok := strings.CutPrefix(id, "wwn-"); ok {
+			disk["wwn"] = wwn
+		}
+	}
+	disk["host"] = ""
+	if m := pciAddress().FindStringSubmatch(r.links[dir]); m != nil {
+		disk["host"] = settings(r.get("pci"), " ")[m[1]]
+	}
+}
 
 func devices(r *report, names aliases) object {
 	all := object{}
 	describe := func(dir string) object {
-		name, sectors := path.Base(dir), number(r.get(dir+"/size"))
+		name, size := path.Base(dir), 512*number(r.get(dir+"/size"))
+		sectors := size / max(512, number(r.get(dir+"/queue/logical_block_size")))
 		var holders []string
 		for _, holder := range names["masters"][name] {
-			holders = append(holders, cmp.Or(r.get("/sys/block/"+holder+"/dm/name"), holder))
+			if strings.HasPrefix(holder, "dm-") {
+				holders = append(holders, cmp.Or(r.get("/sys/block/"+holder+"/dm/name"), holder))
+			}
 		}
-		return object{"sectors": sectors, "size": humanSize(sectors * 512), "links": names.of(name), "holders": holders}
+		return object{"sectors": sectors, "size": humanSize(size), "links": names.of(name), "holders": holders}
 	}
 	for _, file := range r.order {
 		if dir := path.Dir(file); path.Dir(dir) == "/sys/block" && path.Base(file) == "size" {
 			d := describe(dir)
-			d["vendor"], d["model"], d["partitions"] = jinja.OrNone(r.get(dir+"/device/vendor")), jinja.OrNone(r.get(dir+"/device/model")), object{}
+			identify(r, dir, names, d)
 			d["removable"], d["rotational"] = r.get(dir+"/removable"), r.get(dir+"/queue/rotational")
 			d["sectorsize"], d["support_discard"] = r.get(dir+"/queue/logical_block_size"), r.get(dir+"/queue/discard_granularity")
-			d["virtual"], d["scheduler_mode"] = 1, ""
+			d["virtual"], d["scheduler_mode"], d["partitions"] = 1, "", object{}
+			if r.get(dir+"/queue/discard_max_hw_bytes") == "0" {
+				d["support_discard"] = "0"
+			}
 			if m := chosenScheduler().FindStringSubmatch(r.get(dir + "/queue/scheduler")); m != nil {
 				d["scheduler_mode"] = m[1]
 			}
@@ -120,13 +161,14 @@ func unescape(text string) string {
 func mounts(r *report, names aliases) []object {
 	sizes, bound := map[string][]string{}, map[string]bool{}
 	for _, line := range lines(r.get("sizes")) {
-		if w := strings.SplitN(line, " ", 6); len(w) == 6 {
-			sizes[w[5]] = w
+		if w := strings.SplitN(line, " ", 7); len(w) == 7 {
+			sizes[w[6]] = w
 		}
 	}
 	for _, line := range lines(r.get("binds")) {
-		bound[field(line, 4)] = true
+		bound[field(line, 4)] = r.has("findmnt")
 	}
+	uuids := settings(r.get("uuids"), " ")
 	var all []object
 	position := map[string]int{}
 	for _, line := range lines(r.get("mounts")) {
@@ -135,14 +177,18 @@ func mounts(r *report, names aliases) []object {
 			continue
 		}
 		device, point := unescape(w[0]), unescape(w[1])
+		uuid := uuids[device]
+		if uuid == "" && r.has("udevadm") {
+			uuid = names.uuid(path.Base(cmp.Or(r.links[device], device)))
+		}
 		m := object{
 			"device": device, "mount": point, "fstype": w[2], "options": unescape(w[3]) + either(bound[w[1]], ",bind", ""),
-			"dump": number(w[4]), "passno": number(w[5]), "uuid": cmp.Or(names.uuid(path.Base(cmp.Or(r.links[device], device))), "N/A"),
+			"dump": number(w[4]), "passno": number(w[5]), "uuid": cmp.Or(uuid, "N/A"),
 		}
 		if s := sizes[point]; s != nil {
 			block, blocks, available, inodes, free := number(s[0]), number(s[1]), number(s[2]), number(s[3]), number(s[4])
 			maps.Copy(m, object{
-				"block_size": block, "block_total": blocks, "block_available": available, "block_used": blocks - available,
+				"block_size": number(s[5]), "block_total": blocks, "block_available": available, "block_used": blocks - available,
 				"inode_total": inodes, "inode_available": free, "inode_used": inodes - free,
 				"size_total": block * blocks, "size_available": block * available,
 			})
@@ -165,7 +211,10 @@ func initiatorSubsets() []subset {
 		},
 	}, {
 		names: "nvme", files: "/etc/nvme/hostnqn",
-		parse: func(r *report, facts object) { facts["hostnqn"] = r.get("/etc/nvme/hostnqn") },
+		parse: func(r *report, facts object) {
+			names := slices.DeleteFunc(lines(r.get("/etc/nvme/hostnqn")), func(line string) bool { return !strings.HasPrefix(line, "nqn.") })
+			facts["hostnqn"] = cmp.Or(names...)
+		},
 	}, {
 		names: "fibre_channel_wwn", files: "/sys/class/fc_host/*/port_name",
 		parse: func(r *report, facts object) {

@@ -10,17 +10,16 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/shellwords"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// systemSubsets returns the small subsets about the system and the login.
-func systemSubsets() []subset {
-	return []subset{{
-		names: "python python_version", minimal: true, parse: python,
-		script: `section python
+// pythonScript describes the interpreter that Ansible would choose. Its discovery prefers the latest release.
+const pythonScript sh.Script = `section python
 case $python in /*' '* | auto*) python= ;; esac
-for p in "$python" /usr/bin/python3 python3 /usr/libexec/platform-python python; do
-	[ -n "$p" ] && has "$p" || continue
+set -- "$python"
+for p in 14 13 12 11 10 9; do set -- "$@" "/usr/local/bin/python3.$p" "/usr/bin/python3.$p"; done
+for p in "$@" /usr/bin/python3 python3 /usr/libexec/platform-python python; do
+	case $p in /*) [ -x "$p" ] ;; ?*) has "$p" ;; *) false ;; esac || continue
 	limited "$p" -ES -c 'import sys
 try:
     import _ssl
@@ -30,8 +29,19 @@ kind = sys.implementation.name if hasattr(sys, "implementation") else sys.subver
 print(" ".join(map(str, list(sys.version_info) + [kind, bool(_ssl), sys.executable])))'
 	break
 done
-`}, {
-		names: "platform system kernel kernel_version machine architecture machine_id", minimal: true, parse: platform,
+`
+
+const selinuxLibrary = "/lib*/libselinux.so.1 /usr/lib*/libselinux.so.1 /lib/*-linux-*/libselinux.so.1 /usr/lib/*-linux-*/libselinux.so.1"
+
+// systemSubsets returns the small subsets about the system and the login.
+func systemSubsets() []subset {
+	return []subset{{
+		names: "python", minimal: true, parse: python,
+	}, {
+		names: "caps system_capabilities system_capabilities_enforced", minimal: true, parse: capabilities,
+		script: "if has capsh; then section caps; capsh --print; fi\n",
+	}, {
+		names: "platform system kernel kernel_version machine architecture machine_id python_version", minimal: true, parse: platform,
 		files: "/var/lib/dbus/machine-id /etc/machine-id /proc/sys/kernel/version",
 		script: `section uname
 set -f; set -- $(uname -snrvm); set +f; echo "$*"
@@ -67,13 +77,18 @@ limited getent passwd "$uid" || grep "^[^:]*:[^:]*:$uid:" /etc/passwd
 		},
 	}, {
 		names: "selinux", minimal: true, parse: selinux,
-		files: "/sys/fs/selinux/enforce /sys/fs/selinux/policyvers /etc/selinux/config",
+		files: "/sys/fs/selinux/enforce /sys/fs/selinux/policyvers /etc/selinux/config", paths: selinuxLibrary,
 	}, {
 		names:   "ssh_pub_keys ssh_host_pub_keys ssh_host_key_dsa_public ssh_host_key_rsa_public ssh_host_key_ecdsa_public ssh_host_key_ed25519_public",
-		minimal: true, files: "/etc/ssh/ssh_host_*_key.pub", parse: hostKeys,
+		minimal: true, files: "/etc/ssh/ssh_host_*_key.pub /etc/openssh/ssh_host_*_key.pub /etc/ssh_host_*_key.pub", parse: hostKeys,
 	}, {
-		names: "chroot is_chroot", script: "section chroot; [ -e /proc/1/root/. ] && ! [ / -ef /proc/1/root/. ] && echo yes\n",
-		parse: func(r *report, facts object) { facts["is_chroot"] = r.get("chroot") == "yes" },
+		names: "chroot is_chroot", parse: chroot,
+		script: `section chroot
+if [ -n "${debian_chroot-}" ]; then echo yes
+elif [ -e /proc/1/root/. ]; then [ / -ef /proc/1/root/. ] || echo yes
+else ls -di /; stat -f -c %T /
+fi
+`,
 	}, {
 		names: "loadavg", files: "/proc/loadavg", parse: load,
 	}, {
@@ -94,12 +109,35 @@ func python(r *report, facts object) {
 	if len(w) < 8 {
 		return
 	}
-	facts["python_version"] = strings.Join(w[:3], ".")
 	facts["python"] = object{
 		"version":      object{"major": number(w[0]), "minor": number(w[1]), "micro": number(w[2]), "releaselevel": w[3], "serial": number(w[4])},
 		"version_info": []any{number(w[0]), number(w[1]), number(w[2]), w[3], number(w[4])},
 		"type":         w[5], "has_sslcontext": w[6] == "True", "executable": w[7],
 	}
+}
+
+// capabilities cuts the output of capsh where Ansible does, which leaves little of it with a current libcap.
+func capabilities(r *report, facts object) {
+	current, ok := settings(r.get("caps"), ":")["Current"]
+	if !ok {
+		facts["system_capabilities"], facts["system_capabilities_enforced"] = "N/A", "N/A"
+		return
+	}
+	var all []string
+	if parts := strings.Split(current, "="); current != "=ep" && len(parts) > 1 {
+		for name := range strings.SplitSeq(parts[1], ",") {
+			all = append(all, strings.TrimSpace(name))
+		}
+	}
+	facts["system_capabilities"], facts["system_capabilities_enforced"] = all, either(current == "=ep", "False", "True")
+}
+
+// chroot compares the root directory with that of init. Only root can see that; for others, it
+// must have the first inode of its file system.
+func chroot(r *report, facts object) {
+	seen := r.get("chroot")
+	first := cmp.Or(map[string]string{"btrfs": "256", "xfs": "128"}[field(seen, 2)], "2")
+	facts["is_chroot"] = seen == "yes" || strings.HasSuffix(field(seen, 1), "/") && field(seen, 0) != first
 }
 
 var intel32 = lazyregexp.New(`^i[3-6]86$`)
@@ -112,6 +150,9 @@ func platform(r *report, facts object) {
 	node, machine := w[1], w[len(w)-1]
 	facts["system"], facts["nodename"], facts["kernel"], facts["machine"] = w[0], node, w[2], machine
 	facts["kernel_version"] = cmp.Or(r.get("/proc/sys/kernel/version"), strings.Join(w[3:len(w)-1], " "))
+	if version := strings.Fields(r.get("python")); len(version) > 3 {
+		facts["python_version"] = strings.Join(version[:3], ".")
+	}
 	facts["hostname"], _, _ = strings.Cut(node, ".")
 	name := qualified(r, node)
 	facts["fqdn"] = name
@@ -194,9 +235,12 @@ func dateTime(r *report, facts object) {
 	facts["date_time"] = all
 }
 
+// kernelWord matches a word as Ansible reads it: quotes stay, and count only at its start.
+var kernelWord = lazyregexp.New(`"[^"]*"|'[^']*'|\S+`)
+
 func commandLine(r *report, facts object) {
-	words, err := shellwords.Split(r.get("/proc/cmdline"), false)
-	if err != nil || len(words) == 0 {
+	words := kernelWord().FindAllString(r.get("/proc/cmdline"), -1)
+	if len(words) == 0 {
 		return
 	}
 	last, all := object{}, object{}
@@ -223,14 +267,16 @@ func resolver(r *report, facts object) {
 			servers, _ := dns["nameservers"].([]string)
 			dns["nameservers"] = append(servers, w[1:]...)
 		case "domain":
-			dns["domain"] = field(line, 1)
+			if len(w) > 1 {
+				dns["domain"] = w[1]
+			}
 		case "search", "sortlist":
 			dns[w[0]] = w[1:]
 		case "options":
 			options := object{}
 			for _, option := range w[1:] {
-				name, v, ok := strings.Cut(option, ":")
-				options[name] = either[any](ok, v, true)
+				name, v, _ := strings.Cut(option, ":")
+				options[name] = either[any](v != "", v, true)
 			}
 			dns["options"] = options
 		}
@@ -239,8 +285,15 @@ func resolver(r *report, facts object) {
 }
 
 func selinux(r *report, facts object) {
-	facts["selinux_python_present"] = true // roles take it to mean that the rest can be trusted
 	enforce := r.get("/sys/fs/selinux/enforce")
+	present := enforce != ""
+	for path := range r.paths {
+		present = present || strings.HasSuffix(path, "/libselinux.so.1")
+	}
+	if facts["selinux_python_present"] = present; !present {
+		facts["selinux"] = object{"status": "Missing selinux Python library"}
+		return
+	}
 	if enforce == "" || !r.paths["/etc/selinux/config"] {
 		facts["selinux"] = object{"status": "disabled"}
 		return
@@ -254,7 +307,8 @@ func selinux(r *report, facts object) {
 
 func hostKeys(r *report, facts object) {
 	for _, kind := range []string{"dsa", "rsa", "ecdsa", "ed25519"} {
-		if key := r.get("/etc/ssh/ssh_host_" + kind + "_key.pub"); key != "" {
+		file := "/ssh_host_" + kind + "_key.pub"
+		if key := cmp.Or(r.get("/etc/ssh"+file), r.get("/etc/openssh"+file), r.get("/etc"+file)); key != "" {
 			facts["ssh_host_key_"+kind+"_public"], facts["ssh_host_key_"+kind+"_public_keytype"] = field(key, 1), field(key, 0)
 		}
 	}
