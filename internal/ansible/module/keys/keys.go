@@ -44,7 +44,8 @@ func privateKey(c *module.Call) (module.Result, error) {
 		}
 		k.Mode = fs.FileMode(mode)
 	}
-	_, err := c.Do(k)
+	o, err := c.Do(k)
+	addFingerprint(result, o.After)
 	if err == nil && c.String("owner")+c.String("group") != "" {
 		err = giveAway(c)
 	}
