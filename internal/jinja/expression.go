@@ -124,6 +124,7 @@ func (e *evaluation) item(of, key any, source string) any {
 		}
 	}
 	if isMissing(v) {
+		e.env.noteAbsent(of, key)
 		return Undefined{Reason: source + " is undefined"}
 	}
 	return v
@@ -174,6 +175,7 @@ func (e *evaluation) comparison(n *syntax.Comparison, s *scope) bool {
 		a, b := left, right
 		if operator == "in" || operator == "not in" {
 			a, b = e.members(n.Operands[i:], a, b)
+			e.env.noteAbsent(b, a)
 		}
 		if !holds(operator, a, b) {
 			return false

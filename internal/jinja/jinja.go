@@ -48,6 +48,9 @@ type Environment struct {
 	// text, so that what is made of a secret can be masked too. It may be nil.
 	Derived func(subject string, arguments []any, result any)
 
+	// Absent is told of each key that an expression looks for in a Dict, and does not find. It may be nil.
+	Absent func(of *Dict, key string)
+
 	// Conceal is told what the filter unvault decrypts. It may be nil.
 	Conceal func(secret string)
 

@@ -46,8 +46,8 @@ func listFilters() map[string]filterFunc {
 		"map":        func(v any, c *call) any { return mapFilter(v, c) },
 		"select":     func(v any, c *call) any { return selectFilter(v, getter(nil), true, c) },
 		"reject":     func(v any, c *call) any { return selectFilter(v, getter(nil), false, c) },
-		"selectattr": func(v any, c *call) any { return selectFilter(v, getter(c.required("attribute")), true, c) },
-		"rejectattr": func(v any, c *call) any { return selectFilter(v, getter(c.required("attribute")), false, c) },
+		"selectattr": func(v any, c *call) any { return selectFilter(v, c.getter(c.required("attribute")), true, c) },
+		"rejectattr": func(v any, c *call) any { return selectFilter(v, c.getter(c.required("attribute")), false, c) },
 	}
 }
 
@@ -195,7 +195,7 @@ func sliceFilter(v any, c *call) any {
 }
 
 func groupBy(v any, c *call) any {
-	read := withDefault(getter(c.required("attribute")), c.optional("default", nil))
+	read := withDefault(c.getter(c.required("attribute")), c.optional("default", nil))
 	key, groups := caseKey(read, c.flag("case_sensitive")), []any{}
 	for rest := sorted(items(v), false, key); len(rest) > 0; {
 		size := 1
@@ -237,7 +237,7 @@ func mapFilter(v any, c *call) []any {
 		name, args := as[string](c.required("filter")), c.forward()
 		return mapped(itemsIfTrue(v), func(item any) any { return applyFilter(name, item, args()) })
 	}
-	read := withDefault(getter(c.required("attribute")), c.keyword("default", nil))
+	read := withDefault(c.getter(c.required("attribute")), c.keyword("default", nil))
 	return mapped(itemsIfTrue(v), read)
 }
 

@@ -152,8 +152,10 @@ func (e *evaluation) readMapping(name string, m Mapping, c *call) any {
 	case "items":
 		return e.view(mapped(keysOf(m), func(key any) any { return Tuple{key, liveValue(m, key)} }))
 	case "get":
-		value, fallback := liveValue(m, c.required("key")), c.optional("default", nil)
+		key := c.required("key")
+		value, fallback := liveValue(m, key), c.optional("default", nil)
 		if isMissing(value) {
+			e.env.noteAbsent(m, key)
 			return fallback
 		}
 		return value

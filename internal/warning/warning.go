@@ -46,6 +46,7 @@ const (
 	LinkDown             Name = "link-down"
 	MaintenanceMode      Name = "maintenance-mode"
 	MissingHandler       Name = "missing-handler"
+	MissingValue         Name = "missing-value"
 	NameResolution       Name = "name-resolution"
 	NoCrashTest          Name = "no-crash-test"
 	NoMatch              Name = "no-match"
@@ -83,8 +84,8 @@ func Names() []Name {
 		AnsibleDifference, AnsibleVersion, BastionKey, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
 		DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, IgnoredInventory,
-		IgnoredSetting, LeftoverHandler, LinkDown, MaintenanceMode, MissingHandler, NameResolution, NoCrashTest, NoMatch,
-		NoStandby, OutsideLimit, PackageLists, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
+		IgnoredSetting, LeftoverHandler, LinkDown, MaintenanceMode, MissingHandler, MissingValue, NameResolution, NoCrashTest,
+		NoMatch, NoStandby, OutsideLimit, PackageLists, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,
 		SysctlAtBoot, UnencryptedCA, UnfencedNode, UnitTriggered, UnkilledScript, UnreachableAccount, UnreachedTask,
 		UnselectedResult, UnusedCASetting, UnusedVariable, WorkerLost,

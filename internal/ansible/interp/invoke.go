@@ -44,6 +44,11 @@ func (c *call) invoke() (*jinja.Dict, error) {
 	c.addDeprecations(result)
 	addCause(result, err)
 	addLines(result)
+	if err != nil {
+		c.run.vars.NoteResult("a failed task", result, []string{"exception"})
+	} else if c.bridged == nil {
+		c.run.vars.NoteResult(c.task.Module, result, c.run.modules[c.task.Module].Lacks)
+	}
 	found, _ := result.Lookup("ansible_facts")
 	if facts, ok := found.(*jinja.Dict); ok && err == nil && (c.run.actions[c.task.Module].run == nil || c.bridged != nil) {
 		c.define(func(s vars.State) vars.State { return s.WithFacts(facts) })

@@ -23,6 +23,10 @@ type Module struct {
 	// Rules are the conditions on several arguments.
 	Rules []Rule
 
+	// Lacks lists the keys that Ansible's result has and this one may not, such as "diff" or
+	// "extract_results.cmd". An expression that looks for one in vain gets a warning.
+	Lacks []string
+
 	// Missing may replace the error for missing required arguments, where playbooks test for Ansible's words.
 	Missing string
 

@@ -59,7 +59,7 @@ func (v *View) magic(name string) (any, error) {
 func (v *View) hostMagic(name string) (any, error) {
 	switch h := v.host; name {
 	case "ansible_facts":
-		return facts{v.state}, nil
+		return facts{v.state, v}, nil
 	case "inventory_hostname":
 		return h.Name, nil
 	case "inventory_hostname_short":

@@ -59,6 +59,7 @@ type Run struct {
 	settings   []string // the connection variables
 	python     func() string
 	secrets    secrets
+	gaps       gaps
 	cache      factCache
 
 	states    table[string, State]

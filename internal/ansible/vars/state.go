@@ -152,7 +152,10 @@ func isPluginSetting(name string) bool {
 }
 
 // facts is the variable ansible_facts, whose keys lack the prefix.
-type facts struct{ State }
+type facts struct {
+	State
+	view *View
+}
 
 const factPrefix = "ansible_"
 
@@ -182,6 +185,8 @@ func (f facts) Get(key any) (any, error) {
 			return known(v)
 		}
 	}
+	f.view.noteMissing(wanted, true)
+	f.view.noteMissing(factPrefix+wanted, true)
 	return known(f.missing())
 }
 

@@ -61,6 +61,7 @@ func (v *View) environment(at value.Place) jinja.Environment {
 			return v.plugin(at, name, isTest, builtin)
 		},
 		Derived:   v.run.secrets.derive,
+		Absent:    func(of *jinja.Dict, key string) { v.noteAbsent(at, of, key) },
 		Conceal:   v.run.secrets.add,
 		Decrypted: v.run.isDecrypted,
 		Unaltered: func(path string, tree bool) error {
@@ -93,7 +94,10 @@ func (v *View) template(n value.Node) (any, error) {
 
 // execute runs a template, and lists it if its value depends on the mode.
 func (v *View) execute(at value.Place, run func(jinja.Environment) (any, error)) (any, error) {
+	outer := v.at
+	v.at = &at
 	got, err := run(v.environment(at))
+	v.at = outer
 	if isUnknown(err) { // the caller may drop the error
 		v.volatile()
 	}

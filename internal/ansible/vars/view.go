@@ -76,6 +76,7 @@ type evaluation struct {
 	vouches bool     // see [View.vouching]
 	unsafe  []string // the texts tagged !unsafe that it has read, if it vouches
 
+	at      *value.Place // of the template that is running; may be nil
 	read    provenance
 	depth   int
 	lent    int // how many templates have returned a collection
@@ -228,6 +229,7 @@ func (v *View) variable(name string) (any, error) {
 	if got, err = v.connectionVariable(name); err != nil || !isMissing(got) {
 		return got, err
 	}
+	v.noteMissing(name, false)
 	return known(v.state.missing())
 }
 

@@ -256,6 +256,7 @@ func fetchModule() module.Module {
 func unarchiveModule() module.Module {
 	return module.Module{
 		Names: []string{"unarchive"}, Run: runUnarchive, Dest: "dest", Missing: "both src and dest are required",
+		Lacks: []string{"extract_results.cmd", "extract_results.out", "extract_results.err"},
 		Params: []module.Param{
 			{Name: "src", Type: module.Path, Required: true},
 			{Name: "dest", Type: module.Path, Required: true},

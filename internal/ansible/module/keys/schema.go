@@ -10,6 +10,7 @@ func Modules() []module.Module {
 func privateKeyModule() module.Module {
 	return module.Module{
 		Names: []string{"openssl_privatekey"}, Run: privateKey,
+		Lacks: []string{"diff"},
 		Params: []module.Param{
 			{Name: "path", Type: module.Path, Required: true},
 			{Name: "state", Default: "present", Choices: []string{"present", "absent"}},

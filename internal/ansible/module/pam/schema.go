@@ -39,6 +39,7 @@ func pamdModule() module.Module {
 func limitsModule() module.Module {
 	return module.Module{
 		Names: []string{"pam_limits"}, Run: limits,
+		Lacks: []string{"diff"},
 		Params: []module.Param{
 			{Name: "domain", Required: true},
 			{Name: "limit_type", Required: true, Choices: []string{"soft", "hard", "-"}},

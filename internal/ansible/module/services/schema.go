@@ -82,6 +82,7 @@ func rebootModule() module.Module {
 func waitForModule() module.Module {
 	return module.Module{
 		Names: []string{"wait_for"}, Run: waitFor,
+		Lacks: []string{"uid", "gid", "owner", "group", "mode", "size"},
 		Params: []module.Param{
 			{Name: "active_connection_states", Type: module.List},
 			{Name: "connect_timeout", Type: module.Integer, Default: 5},

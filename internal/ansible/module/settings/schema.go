@@ -47,6 +47,7 @@ func localeGenModule() module.Module {
 func alternativesModule() module.Module {
 	return module.Module{
 		Names: []string{"alternatives"}, Run: setAlternative,
+		Lacks: []string{"diff", "msg"},
 		Params: []module.Param{
 			{Name: "name", Required: true},
 			{Name: "path", Type: module.Path, Required: true},

@@ -125,6 +125,7 @@ func dpkgSelectionsModule() module.Module {
 func debconfModule() module.Module {
 	return module.Module{
 		Names: []string{"debconf"}, Run: debconf,
+		Lacks: []string{"diff"},
 		Params: []module.Param{
 			{Name: "name", Aliases: []string{"pkg"}, Required: true},
 			{Name: "question", Aliases: []string{"selection", "setting"}},
