@@ -114,7 +114,11 @@ func (d *driver) observe(it *item, ahead program.Lookahead) error {
 	}
 	h.events.Progress(it.stage, h.Name, "probing", "")
 	defer h.events.Progress("", h.Name, "", "")
-	return h.session.Do(d.ctx, newBatch(append([]*item{it}, d.expect(it, ahead, false, &commandChain{})...)), func(r session.Result) {
+	b := newBatch(append([]*item{it}, d.expect(it, ahead, false, &commandChain{})...))
+	for i := range b.Probes {
+		b.Probes[i].Ahead = i > 0
+	}
+	return h.session.Do(d.ctx, b, func(r session.Result) {
 		if h.seen.record(h.items[r.ID], r, now); r.ID != it.id {
 			h.seen.settleTimeout(h.items[r.ID], false)
 		}

@@ -48,6 +48,8 @@ type Probe struct {
 	User     string        // that the probe runs as; empty means the shell's
 	Timeout  time.Duration // for each script of the task; 0 means none
 
+	Ahead bool // the task is not due yet, so the probe may be left out
+
 	// How events identify the task.
 	Owner string
 	Step  *program.Step

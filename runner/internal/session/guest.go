@@ -19,7 +19,8 @@ import (
 // outdated, and nothing of hrun's runs as that user while another task alters or removes the account.
 type guest struct {
 	*Session
-	login program.Login
+	login   program.Login
+	refused bool // the last time; hosts lock an account after a few wrong passwords
 }
 
 // guestFor returns the guest for a login, or nil if its scripts run in the session's own shell.
@@ -97,7 +98,8 @@ func (g *guest) run(ctx context.Context, of *Session, b Batch, each func(Result)
 		}
 		return err
 	})
-	if refused, ok := errors.AsType[*transport.BecomeError](err); ok {
+	refused, _ := errors.AsType[*transport.BecomeError](err)
+	if g.refused = refused != nil; g.refused {
 		b.refuse(refused, each)
 		return nil
 	}

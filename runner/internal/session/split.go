@@ -34,6 +34,9 @@ func (s *Session) split(b Batch) (shares []share, ordered bool) {
 	for _, p := range b.Probes {
 		g := s.guestFor(p.login())
 		i := slices.IndexFunc(shares, func(other share) bool { return other.guest == g })
+		if i < 0 && p.Ahead && g != nil && g.refused {
+			continue
+		}
 		if i < 0 {
 			i, shares = len(shares), append(shares, share{guest: g, Batch: empty})
 		}

@@ -1,0 +1,110 @@
+package playbook_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/transport"
+	"github.com/hrun-dev/hrun/runner/transport/local"
+)
+
+// logsIn has each shell start with a script, in which $dir is the directory of host a.
+func (l *lab) logsIn(script string) {
+	words := []string{"sh", "-c", "dir=$1; shift; " + script + `; exec "$@"`, "sh", filepath.Join(l.dir, "a")}
+	l.options.Dialers = transport.ByKind{inventory.Local: local.Prefix(func(inventory.Host) []string { return words })}
+}
+
+// sudo replaces the real one with a script.
+func (l *lab) sudo(script string) {
+	if err := os.Chmod(l.write("a/bin/sudo", "#!/bin/sh\n"+script), 0o755); err != nil {
+		l.Fatal(err)
+	}
+	l.logsIn("export dir PATH=$dir/bin:$PATH")
+}
+
+func TestTasksHaveTheUmaskOfTheLogin(t *testing.T) {
+	l := newLab(t, "a")
+	l.logsIn("umask 027")
+	l.apply(l.play("\ntasks: [shell: 'umask >{{ dir }}/log']"))
+	l.expect(l.read("a/log"), "0027")
+}
+
+func TestShellIsRenewedOnlyIfItsLoginChanges(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("a/.bashrc", `[ ! -f ~/more ] || . "$HOME/more"`+"\n")
+	l.logsIn(`export HOME=$dir; echo login >>$dir/log; . $dir/.bashrc`)
+	l.apply(l.play(`
+tasks:
+- copy: {content: x, dest: "{{ dir }}/unrelated"}
+- shell: echo "before${COLOR-}" >>~/log
+- shell: echo export COLOR=red >~/more
+- shell: echo "$COLOR" >>~/log
+- copy: {content: export COLOR=blue, dest: "{{ dir }}/more"}
+- setup: {gather_subset: env}
+- shell: echo {{ ansible_facts.env.COLOR }} >>~/log
+- {name: the lock is still held, shell: "! flock -n ~/state/lock true"}`))
+	l.expect(strings.Join(strings.Fields(l.read("a/log")), " "), "login before login red login blue")
+}
+
+func TestOtherUsersShareTheRoundTripOfTheProbes(t *testing.T) {
+	l := newLab(t, "a")
+	l.sudo(`echo "$4" >>$dir/log; user=$4; shift 5; exec setpriv --reuid "$user" "$@"`)
+	var tasks strings.Builder
+	for _, path := range []string{"/usr", "/var", "/etc"} {
+		for _, user := range []string{"root", "bin", "sys"} {
+			fmt.Fprintf(&tasks, "\n- {file: {path: %s, state: directory}, become: true, become_user: %s}", path, user)
+		}
+	}
+	if a := l.apply(l.play("\ntasks:" + tasks.String())).Hosts["a"]; a.OK != 9 || a.Trips != 2 { // the lock, and the probes
+		t.Errorf("got %+v", a)
+	}
+	if log := l.read("a/log"); strings.Count(log, "bin") != 1 || strings.Count(log, "sys") != 1 {
+		t.Errorf("sudo was called for %q", log)
+	}
+}
+
+// Hosts lock an account after a few wrong passwords.
+func TestRefusedUserIsNotProbedAheadAgain(t *testing.T) {
+	l := newLab(t, "a")
+	l.sudo(`echo refused >>$dir/log; echo "Sorry, try again." >&2; exit 1`)
+	l.fails("the password is wrong", l.play(`
+tasks:
+- include_tasks: `+l.write("round.yml", `
+- {copy: {content: x, dest: "{{ dir }}/{{ item }}"}, register: made}
+- {stat: {path: "{{ made.dest }}"}, register: found}
+- {stat: {path: "{{ found.stat.path }}.old"}}`)+`
+  loop: [1, 2, 3, 4]
+- {file: {path: /usr, state: directory}, become: true, become_user: bin}
+- {file: {path: /var, state: directory}, become: true, become_user: bin}`))
+	if log := l.read("a/log"); strings.Count(log, "refused") > 2 { // once ahead, and once when it is due
+		t.Errorf("sudo has logged %q", log)
+	}
+}
+
+func TestRootNeedsNoSudo(t *testing.T) {
+	l := newLab(t, "a")
+	bin := filepath.Dir(l.write("a/bin/empty", ""))
+	for dir := bin; dir != filepath.Clean(os.TempDir()); dir = filepath.Dir(dir) { // the other user needs sh
+		if err := os.Chmod(dir, 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, name := range []string{"sh", "env", "id", "su"} {
+		path, err := exec.LookPath(name)
+		if err == nil {
+			err = os.Symlink(path, filepath.Join(bin, name))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	l.logsIn("PATH=$dir/bin")
+	l.apply(l.play(`
+tasks: [{shell: '[ "$(/usr/bin/id -un)" = bin ]', become: true, become_user: bin}]`))
+	l.fails("sudo", l.play("\ntasks: [{command: id, become: true, become_user: bin, become_flags: -i}]"))
+}
