@@ -165,7 +165,11 @@ func (l *lowering) branch(s *program.Step, b *branch) *program.Branch {
 	inner.dynamic = true
 	return &program.Branch{Of: b.of.options.name, OfTitle: b.of.title, Expand: func(r program.Result) (program.Expansion, error) {
 		l := inner
-		work, e, err := l.host.expand(b, Result(r), l.stage.Tags)
+		result, err := resultOf(b.of, r)
+		if err != nil {
+			return program.Expansion{}, err
+		}
+		work, e, err := l.host.expand(b, result, l.stage.Tags)
 		if err == nil {
 			e.Steps = l.steps(work)
 		}

@@ -16,10 +16,19 @@ type Result struct {
 	Err     error // why it failed; see [Step.IgnoreFailure] and [Host.Try]
 
 	// The output is that of a task that always runs or only reads, such as command.Run and
-	// command.Read, or else that of a script that failed. At most 16 MiB of each stream are
-	// kept, and known secrets are masked in Stderr. Pass new secrets to [Host.Conceal].
+	// command.Read, or else that of a script that failed. It is an error to ask for a result
+	// with more than 16 MiB in a stream. Known secrets are masked in Stderr; pass new ones to
+	// [Host.Conceal].
 	Status         int
 	Stdout, Stderr string
+}
+
+// resultOf returns a step's result, unless its output is incomplete.
+func resultOf(s Step, r program.Result) (Result, error) {
+	if r.Cut {
+		return Result{}, fmt.Errorf("%s has printed more than 16 MiB, so its result is incomplete; write the output to a file", s.title)
+	}
+	return Result{Changed: r.Changed, Skipped: r.Skipped, Err: r.Err, Status: r.Status, Stdout: r.Stdout, Stderr: r.Stderr}, nil
 }
 
 // After appends work that depends on the result of an earlier step of the host. When the
@@ -115,7 +124,11 @@ func (p *Play) Result(s Step) (r Result, known bool) {
 		}
 		selected = selected || fact != program.OutsideLimit
 		if !parsed.Skipped {
-			return Result(parsed), err == nil
+			result, cut := resultOf(s, parsed)
+			if cut != nil {
+				p.AddError(cut)
+			}
+			return result, err == nil && cut == nil
 		}
 	}
 	if !selected {

@@ -199,6 +199,7 @@ type Outcome struct {
 	// is [tasks.Change.Output] for a task that is in sync.
 	Status         int
 	Stdout, Stderr string
+	Cut            bool // one of them is only its beginning
 
 	Start, End time.Time // of the apply script; zero if there was none
 }

@@ -13,6 +13,10 @@ type Probing struct {
 	// Awaits means that the step waits for something to happen. It is probed when it is due, and
 	// no later step gets an older answer.
 	Awaits bool
+
+	// Paired means that the step's scripts run on the control node, and reach the host through
+	// [RemoteShell]. A change must be one that always runs.
+	Paired bool
 }
 
 // SetProbing says how a step is probed.

@@ -12,6 +12,7 @@ type Result struct {
 	Err              error
 	Status           int
 	Stdout, Stderr   string
+	Cut              bool // an output is only its beginning
 }
 
 const resultOf = "result of "
@@ -23,7 +24,10 @@ func ResultName(title, place string) string { return resultOf + title + " (" + p
 // built again once it is known, as for any other fact.
 func IsResult(fact string) bool { return strings.HasPrefix(fact, resultOf) }
 
-const factFormat = "%t %t %d %q %q %q"
+const (
+	factFormat = "%t %t %d %q %q %q"
+	cutSuffix  = " cut"
+)
 
 // The facts of a step that the run leaves out. They parse as skipped.
 const (
@@ -37,7 +41,11 @@ func (r Result) Fact() string {
 	if r.Err != nil {
 		message = r.Err.Error()
 	}
-	return fmt.Sprintf(factFormat, r.Changed, r.Skipped, r.Status, r.Stdout, r.Stderr, message)
+	fact := fmt.Sprintf(factFormat, r.Changed, r.Skipped, r.Status, r.Stdout, r.Stderr, message)
+	if r.Cut {
+		fact += cutSuffix
+	}
+	return fact
 }
 
 // ParseResult is the inverse of [Result.Fact].
@@ -46,6 +54,7 @@ func ParseResult(fact string) (r Result, err error) {
 	if _, err := fmt.Sscanf(fact, factFormat, &r.Changed, &r.Skipped, &r.Status, &r.Stdout, &r.Stderr, &message); err != nil {
 		return Result{}, fmt.Errorf("not the result of a task: %w", err)
 	}
+	r.Cut = strings.HasSuffix(fact, cutSuffix)
 	if message != "" {
 		r.Err = errors.New(message)
 	}

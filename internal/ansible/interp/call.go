@@ -51,6 +51,7 @@ type try struct {
 	opaque     bool // a bridged module would change the host
 	ran        bool // the check has run its command, on request
 	fallible   bool // a planned step may fail
+	asLogin    bool // see [host.Reroute]
 	failedStep bool // a step has failed, which may have withdrawn that record
 
 	plannedSteps []*program.Step

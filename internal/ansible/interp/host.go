@@ -71,9 +71,12 @@ func (h *host) do(to *target, ts []tasks.Task) (o module.Outcome, err error) {
 			c.warnings = append(c.warnings, text)
 		}
 		c.marked = c.marked || len(s.Notify) > 0 && (err != nil || o.Changed && !o.Planned)
+		if err = classify(err); o.Cut && !isFatal(err) {
+			o, err = c.refuseCut(o, err)
+		}
 		if err != nil {
 			c.failedStep = true
-			return o, classify(err)
+			return o, err
 		}
 		if s.Guarded && o.Changed && !o.Planned && o.Start.IsZero() && o.After != o.Before {
 			if err := c.withoutOutput(); err != nil {
@@ -92,7 +95,7 @@ var errOutputLost = errors.New(guardSatisfied + "; its exit status and output ar
 // satisfied. If the playbook can read the result, the host stops, as for any lost outcome.
 func (c *call) withoutOutput() error {
 	t := c.task
-	if t.Register == nil && len(t.Until) == 0 && isConstant(t.ChangedWhen) && isConstant(t.FailedWhen) {
+	if !c.readsResult() {
 		c.message = guardSatisfied
 		return nil
 	}

@@ -3,7 +3,6 @@ package interp
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"io/fs"
 	"strings"
 
@@ -78,9 +77,6 @@ func (c *call) dispatch() (module.Result, error) {
 	}
 	name := project.ShortName(action)
 	m := c.run.modules[name]
-	if name == "synchronize" && c.scope.keywords.DelegateTo != nil { // the delegate would be its source, not its target
-		return nil, invalidError{errors.New("synchronize cannot be delegated; to copy within a host, use copy with remote_src")}
-	}
 	a := c.run.actions[name]
 	given := c.arguments(&k, m, a.raw)
 	limit, poll := k.seconds(c.task.Async, 0), k.number(c.task.Poll, 1)
@@ -123,6 +119,7 @@ func (c *call) dispatch() (module.Result, error) {
 		request.Expect = h.probeAhead
 	}
 	request.Diff = c.task.Register != nil && k.bool(c.scope.keywords.Diff, c.run.options.Diff)
+	request.Kept = c.readsResult()
 	request.DryRun = k.bool(c.scope.keywords.CheckMode, false)
 	request.Direct = !request.DryRun && c.driver != nil && !c.driver.Check() && !c.driver.Reviewed()
 	request.Defaults = func(other module.Module) (*jinja.Dict, error) {
@@ -137,7 +134,7 @@ func (c *call) dispatch() (module.Result, error) {
 	case a.run != nil:
 		result, err = a.run(c, args, given)
 	case limit > 0 && poll == 0 && !background:
-		return nil, invalidError{fmt.Errorf("%s cannot run in the background; remove poll: 0", name)}
+		return c.startBridgedJob(action, given)
 	case limit > 0 && poll == 0:
 		request.Async = limit
 		fallthrough

@@ -140,6 +140,10 @@ func (c *call) withOutcome(r observe.Result, o *outcome, result jinja.Mapping) o
 	known, _ := result.(*jinja.Dict)
 	if p, ok := result.(*partial); ok {
 		known = p.Dict
+		r.Skipped = r.Skipped || !o.changed && slices.Contains([]string{"uri", "async_status"}, c.task.Module)
+	}
+	if strings.HasPrefix(c.task.Module, "wait_for") && c.driver.Check() { // a check never waits
+		r.Skipped = true
 	}
 	switch {
 	case known == nil:

@@ -19,6 +19,9 @@ func (h *host) probing(t tasks.Task) (p program.Probing) {
 	}
 	p.Outbound = p.Outbound || m.Server != "" && c.bridged == nil && isOtherMachine(h.args.String(m.Server))
 	p.Value = h.readOnly || m.Reports && c.task != c.gather
+	if pair, ok := t.(module.Paired); ok && pair.Paired() {
+		p.Paired, p.Outbound = true, true
+	}
 	_, p.Awaits = t.(module.Wait)
 	return p
 }

@@ -211,4 +211,5 @@ func (k *check) module(v Visit, certain bool) {
 		return
 	}
 	k.arguments(v, m, certain)
+	k.background(v, m, certain)
 }

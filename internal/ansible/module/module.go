@@ -122,6 +122,9 @@ type Call struct {
 	// result is registered. The diffs that hrun shows do not depend on it.
 	Diff bool
 
+	// Kept says that the playbook can read the result, so it is worth a probe of its own.
+	Kept bool
+
 	// Direct says that the call's changes are made, and not compared with those of a check. A task
 	// may then find out by doing its work whether that was needed.
 	Direct bool

@@ -152,6 +152,7 @@ func (p plan) verdict(r report.Result) verdict {
 	}
 	if output != nil && (r != report.Changed || output.Err == nil) {
 		v.result.Status, v.result.Stdout, v.result.Stderr = output.Status, output.Stdout, output.Stderr
+		v.result.Cut = output.Cut
 	}
 	return v
 }

@@ -173,7 +173,7 @@ func (it *item) restore() {
 		return
 	}
 	it.restored, it.verdict = true, verdict{reported: true, differs: v.Differs, unknown: v.Unknown, rescuable: v.Rescuable, result: program.Result{
-		Changed: v.Changed, Skipped: v.Skipped, Err: v.Err.Unpack(), Status: v.Status, Stdout: v.Stdout, Stderr: v.Stderr,
+		Changed: v.Changed, Skipped: v.Skipped, Err: v.Err.Unpack(), Status: v.Status, Stdout: v.Stdout, Stderr: v.Stderr, Cut: v.Cut,
 	}}
 	if it.differs {
 		h.markers.add(it)
@@ -234,7 +234,7 @@ func (h *Host) progress() journal.Progress {
 		h.settleIntent(it.journalKey())
 		progress.Verdicts = append(progress.Verdicts, journal.Verdict{
 			Key: it.journalKey(), Differs: it.differs, Unknown: it.unknown, Rescuable: it.rescuable,
-			Changed: r.Changed, Skipped: r.Skipped, Err: p.Log.Pack(r.Err), Status: r.Status, Stdout: r.Stdout, Stderr: r.Stderr,
+			Changed: r.Changed, Skipped: r.Skipped, Err: p.Log.Pack(r.Err), Status: r.Status, Stdout: r.Stdout, Stderr: r.Stderr, Cut: r.Cut,
 		})
 	}
 	m.unsaved = nil

@@ -85,7 +85,7 @@ func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcom
 		replayed = false
 		o, err = r.driver.Do(s, ahead)
 		c.Changed, c.Planned, c.Unknown, c.Before, c.After = o.Changed, o.Planned, o.Planned && !o.Exact, o.Before, o.After
-		c.Status, c.Stdout, c.Stderr, c.Start, c.End = o.Status, o.Stdout, o.Stderr, o.Start, o.End
+		c.Status, c.Stdout, c.Stderr, c.Cut, c.Start, c.End = o.Status, o.Stdout, o.Stderr, o.Cut, o.Start, o.End
 		return err
 	})
 	if !replayed {
@@ -94,7 +94,7 @@ func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcom
 	r.host.events.Mask.AddTask(s.Task)
 	o = program.Outcome{
 		Changed: c.Changed, Planned: c.Planned, Exact: c.Planned && !c.Unknown, Before: c.Before, After: c.After,
-		Status: c.Status, Stdout: c.Stdout, Stderr: c.Stderr, Start: c.Start, End: c.End,
+		Status: c.Status, Stdout: c.Stdout, Stderr: c.Stderr, Cut: c.Cut, Start: c.Start, End: c.End,
 	}
 	if _, waits := err.(*program.Waiting); r.Check() && !s.DryRun && (c.Planned || waits) { // the forecast was lost with the worker
 		it := r.flow.child(s)

@@ -33,7 +33,7 @@ func (p plan) hold(e report.Event) {
 	if e.Result == report.Changed && it.seen != nil {
 		o.Changed, o.After = true, it.seen.Stdout
 	}
-	o.Status, o.Stdout, o.Stderr = it.result.Status, it.result.Stdout, it.result.Stderr
+	o.Status, o.Stdout, o.Stderr, o.Cut = it.result.Status, it.result.Stdout, it.result.Stderr, it.result.Cut
 	if p.took > 0 {
 		o.End = time.Now()
 		o.Start = o.End.Add(-p.took)

@@ -127,6 +127,7 @@ type Verdict struct {
 	Changed, Skipped            bool
 	Status                      int
 	Stdout, Stderr              string
+	Cut                         bool
 	Err                         *fault.Portable
 }
 
@@ -147,6 +148,7 @@ type Call struct {
 	Before, After             string
 	Status                    int
 	Stdout, Stderr            string
+	Cut                       bool
 	Start, End                time.Time
 	Value                     []byte // that the flow has recorded
 	SameAs                    string // replaces Value: the SHA-256 of an earlier one of the host

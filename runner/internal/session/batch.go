@@ -212,6 +212,7 @@ func (b *Batch) describe(k wire.Kind, id int) (what string, timeout time.Duratio
 var errCut = errors.New("the probe prints more than 16 MiB")
 
 func (b *Batch) result(w wire.Result) Result {
+	w = b.exposeMissing(w)
 	r := Result{Kind: w.Kind, ID: w.Task, Status: w.Status, Stdout: w.Stdout, Stderr: w.Stderr, Cut: w.Cut, Took: w.Took}
 	switch {
 	case r.Status != 0:

@@ -56,7 +56,7 @@ func (s *Session) do(ctx context.Context, b Batch, each func(Result)) error {
 			b.Watch = true
 		}
 		began := false
-		err := s.shell.run(ctx, s.host.Name, &b, &s.manager.chains, func(r Result) { began = true; each(r) })
+		err := s.shell.dispatch(ctx, s.host.Name, &b, &s.manager.chains, func(r Result) { began = true; each(r) })
 		s.lock.id = cmp.Or(s.shell.wire.Lock(), s.lock.id)
 		if err == wire.ErrOutdated {
 			s.shell.broken, s.shell.login.outdated, err = nil, true, nil

@@ -104,6 +104,7 @@ func execute(c *module.Call, words sh.Script, r report) (module.Result, error) {
 
 func raw(c *module.Call) (module.Result, error) {
 	c.Require(module.FreeForm)
+	c.WarnUndeclared()
 	text := c.String(module.FreeForm)
 	// sudo sets SHELL to that of the other user, which may refuse logins.
 	program := sh.Script(`"$(if [ -z "$SUDO_USER" ] && [ -x "$SHELL" ]; then echo "$SHELL"; else echo /bin/sh; fi)"`)

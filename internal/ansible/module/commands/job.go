@@ -41,12 +41,12 @@ hrun_boot=; { read -r hrun_boot </proc/sys/kernel/random/boot_id; } 2>/dev/null
 
 // supervisor runs a job in a process group of its own, and records how it ends. Both
 // scripts are piped, so that neither shows in a process list. The text is part of the
-// digests of saved plans, so it must not change.
+// digests of saved plans.
 func supervisor(p process, limit time.Duration) sh.Script {
 	return `{ f=$hrun_job; unset hrun_job
 ` + procgroup.Signal + `(umask 077; : >"$f.out"; : >"$f.err"; : >"$f.new")
 start=$(date +%s.%N)
-` + "printf %s " + sh.Word("{ "+string(p.started())+"\nexit\n} </dev/null\n") + ` | setsid sh >>"$f.out" 2>>"$f.err" &
+` + "printf %s " + sh.Word("{ "+string(piped(p.started()))+"\nexit\n} </dev/null\n") + ` | setsid sh >>"$f.out" 2>>"$f.err" &
 job=$!
 { sleep ` + sh.Script(strconv.Itoa(int(math.Ceil(limit.Seconds())))) + ` && : >"$f.late" && signal_group KILL $job; } &
 wait $job
@@ -83,7 +83,7 @@ printf %s "$hrun_job"`
 	if err != nil || o.Planned {
 		return nil, err
 	}
-	file := strings.TrimSuffix(o.Stdout, padding)
+	file := printed(o.Stdout)
 	return module.Result{"ansible_job_id": path.Base(file), "results_file": file, "started": true, "finished": false}, nil
 }
 
@@ -109,7 +109,7 @@ if [ -f "$f" ]; then ` + action + "; fi"})
 	if err != nil || o.Planned {
 		return module.Result{"changed": false}, err
 	}
-	file, rest, _ := strings.Cut(strings.TrimSuffix(o.Stdout, padding), "\n")
+	file, rest, _ := strings.Cut(printed(o.Stdout), "\n")
 	boot, job, _ := strings.Cut(rest, "\n")
 	result := module.Result{"changed": false, "ansible_job_id": id, "results_file": file, "started": true, "finished": true, "stdout": "", "stderr": ""}
 	switch {
@@ -148,7 +148,7 @@ func readJob(job, boot string) (module.Result, error) {
 	if _, err := fmt.Sscan(lines[4], &status, &start, &end, &size); err != nil || size < 0 || size > len(lines[5]) {
 		return nil, errors.New("the output of the job is incomplete")
 	}
-	e := ending{Found: due, Stdout: lines[5][:size], Stderr: lines[5][size:], Start: instant(start), End: instant(end)}
+	e := ending{Found: due, Stdout: printed(lines[5][:size]), Stderr: printed(lines[5][size:]), Start: instant(start), End: instant(end)}
 	if status == "late" {
 		return module.Result{"stdout": e.Stdout, "stderr": e.Stderr, "msg": "Timeout exceeded"}, errors.New("the job was killed at its time limit")
 	}

@@ -89,24 +89,8 @@ func (p process) started() sh.Script {
 	return enter(p.Directory, complain(cannotEnter)+"; exit 1") + p.Script
 }
 
-// padding follows the outputs of a process.
-const padding = "\n\n"
-
-// piped runs the script with pipes of its own, which end when it exits. So a daemon that
-// it leaves behind can neither hold up the task nor write into the output of later ones,
-// and /dev/stderr works for any user. Both outputs get [padding].
-//
-// busybox sed reads a line ahead, and keeps NUL bytes only in what it prints by default.
-func (p process) piped() sh.Script {
-	return `hrun_relay() { LC_ALL=C PATH=$PATH:/usr/bin:/bin sed "/^hrun-end-$$\$/{s/.*//;q;}"; }
-{ hrun_status=$( { { {
-	( exec 2>&4 3>&- 4>&- 6>&-
-` + login.Complete(p.started()) + `
-	)
-	echo $? >&3; printf '\nhrun-end-%s\n\n' $$; printf '\nhrun-end-%s\n\n' $$ >&4
-} 2>/dev/null | hrun_relay >&6; } 4>&1 | hrun_relay >&2; } 3>&1 ); } 6>&1
-exit "${hrun_status:-1}"`
-}
+// piped is the script with pipes of its own.
+func (p process) piped() sh.Script { return piped(login.Complete(p.started())) }
 
 func (p process) String() string {
 	first, _, more := strings.Cut(strings.TrimSpace(p.Title), "\n")
@@ -203,6 +187,6 @@ func (p process) run(c *module.Call) (*ending, error) {
 		}
 		e.Stdout, e.Stderr = rest[:nul], rest[nul+1:last]
 	}
-	e.Stdout, e.Stderr = strings.TrimSuffix(e.Stdout, padding), strings.TrimSuffix(e.Stderr, padding)
+	e.Stdout, e.Stderr = printed(e.Stdout), printed(e.Stderr)
 	return e, err
 }

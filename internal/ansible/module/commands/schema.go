@@ -33,6 +33,7 @@ func rawModule() module.Module {
 		Params: []module.Param{
 			{Name: module.FreeForm, Required: true},
 			{Name: "executable"},
+			{Name: module.Any, NoEffect: true},
 		},
 	}
 }

@@ -52,10 +52,11 @@ func (s selection) list(archive hostfile.Path) sh.Script {
 	s.Options = listingOptions(s.Options)
 	return hostfile.Look{Path: archive, Follow: true}.Probe() + `case $s in 'is 8'*) ;; *) exit 0 ;; esac
 a=$p
-unset TAR_OPTIONS UNZIP UNZIPOPT
+unset TAR_OPTIONS UNZIP UNZIPOPT ZIPINFO ZIPINFOOPT
 [ -s "$a" ] || exit 0
 set -- $(od -An -N4 -tx1 "$a")
 case $1$2$3$4 in 504b0[357]*) z=zip ;; 1f8b*) z=-z ;; 425a68*) z=-j ;; fd377a58) z=-J ;; 28b52ffd) z=--zstd ;; *) z= ;; esac
+case $z in zip) ` + module.Needs("unzip") + `;; *) ` + module.Needs("tar") + `;; esac
 printf '\n%s\n' "$z"
 if [ "$z" = zip ]; then
 	` + s.unzip("-p") + ` 2>/dev/null | sha256sum

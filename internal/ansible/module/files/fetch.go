@@ -69,6 +69,7 @@ func runSlurp(c *module.Call) (module.Result, error) {
 }
 
 func runFetch(c *module.Call) (module.Result, error) {
+	c.WarnUndeclared()
 	flat, required, validate := c.Bool("flat", false), c.Bool("fail_on_missing", true), c.Bool("validate_checksum", true)
 	if !c.Has("src") || !c.Has("dest") {
 		return failed(failf("src and dest are required"))

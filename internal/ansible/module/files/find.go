@@ -30,7 +30,7 @@ func runFind(c *module.Call) (module.Result, error) {
 	} else if depth > 0 {
 		counted++ // Ansible examines what lies just beyond the depth
 	}
-	script := module.If(c.Has("age"), `echo "now $(date +%s.%N)//"`+"\n")
+	script := module.Needs("find", "stat", "tr", "wc") + module.If(c.Has("age"), `echo "now $(date +%s.%N)//"`+"\n")
 	for _, p := range paths {
 		script += search(hostfile.Path{Name: p}, depth, counted, c.Bool("follow", false), want.prefilter)
 	}

@@ -17,11 +17,14 @@ import (
 type rsyncOptions struct {
 	recursive, dirs, links, copyLinks, perms, times, owner, group bool
 	delete, deleteFirst, existing, ignoreExisting                 bool
+	filtered                                                      bool // rsync would obey the files named [filterFile]
 
 	rules             []rsyncRule
 	chown             fileattr.Attributes
 	fileMode, dirMode fileattr.Mode
 }
+
+const needsRsync = "needs rsync on both the host and the control node; install it"
 
 type rsyncRule struct {
 	include, directories bool
@@ -33,11 +36,14 @@ func rsyncOptionsOf(c *module.Call) rsyncOptions {
 	o := rsyncOptions{
 		recursive: c.Bool("recursive", all), links: c.Bool("links", all), perms: c.Bool("perms", all), times: c.Bool("times", all),
 		owner: c.Bool("owner", all), group: c.Bool("group", all), dirs: c.Bool("dirs", false), copyLinks: c.Bool("copy_links", false),
-		delete: c.Bool("delete", false), existing: c.Bool("existing_only", false),
+		delete: c.Bool("delete", false), existing: c.Bool("existing_only", false), filtered: c.Bool("delay_updates", true),
 	}
-	for _, option := range c.Strings("rsync_opts") {
-		name, value, _ := strings.Cut(option, "=")
-		switch value = strings.Trim(value, `"'`); name {
+	for words := rsyncWords(c); len(words) > 0; words = words[1:] {
+		name, value, joined := strings.Cut(words[0], "=")
+		if !joined && len(words) > 1 && slices.Contains([]string{"--exclude", "--include", "--chown", "--chmod"}, name) {
+			words, value = words[1:], words[1]
+		}
+		switch name {
 		case "--exclude", "--include":
 			o.rules = append(o.rules, ruleOf(c, name == "--include", value))
 		case "--chown":
@@ -50,13 +56,13 @@ func rsyncOptionsOf(c *module.Call) rsyncOptions {
 			o.delete, o.deleteFirst = true, true
 		case "--ignore-existing":
 			o.ignoreExisting = true
-		case "", "--no-motd", "--checksum", "-c", "--omit-dir-times", "-O", "--verbose", "-v", "--quiet", "-q", "--progress", "--stats", "--compress", "-z":
+		case "--no-motd", "--checksum", "-c", "--omit-dir-times", "-O", "--verbose", "-v", "--quiet", "-q", "--progress", "--stats", "--compress", "-z":
 		default:
-			c.Invalid("rsync_opts: %s is not supported, because hrun copies the files itself; it knows --exclude=, --include=, --chown=, --chmod=, --delete and --ignore-existing", option)
+			c.Invalid("rsync_opts: %s %s", name, needsRsync)
 		}
 	}
-	if strings.Contains(c.String("rsync_path"), " ") {
-		c.Invalid("rsync_path cannot run a command, because hrun copies the files itself; use become in place of sudo")
+	if c.Has("link_dest") {
+		c.Invalid("link_dest %s", needsRsync)
 	}
 	return o
 }
@@ -83,6 +89,9 @@ func (o *rsyncOptions) chmod(c *module.Call, clauses string) {
 }
 
 func ruleOf(c *module.Call, include bool, glob string) rsyncRule {
+	if glob == "!" || strings.HasPrefix(glob, "+ ") || strings.HasPrefix(glob, "- ") {
+		c.Invalid("rsync_opts: the rule %q %s", glob, needsRsync)
+	}
 	r := rsyncRule{include: include}
 	glob, all := strings.CutSuffix(glob, "/***")
 	glob, r.directories = strings.CutSuffix(glob, "/")

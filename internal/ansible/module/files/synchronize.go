@@ -16,7 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// mirror is one call of synchronize.
+// mirror is a call of synchronize that hrun carries out itself, because an end has no rsync.
 type mirror struct {
 	rsyncOptions
 	c        *module.Call
@@ -26,12 +26,11 @@ type mirror struct {
 	top      string // the source's name in dest, or "." for its contents
 }
 
-func runSynchronize(c *module.Call) (module.Result, error) {
-	c.Require("src", "dest")
+func runMirror(c *module.Call) (module.Result, error) {
 	m := mirror{rsyncOptions: rsyncOptionsOf(c), c: c, pull: c.Choice("mode", "push", "pull") == "pull", from: c.DoLocal, to: c.Do, dest: pathArg(c, "dest")}
 	src := pathArg(c, "src")
-	if strings.Contains(src.Name+m.dest.Name, "://") {
-		c.Invalid("an rsync daemon is not supported, because hrun copies the files itself")
+	if strings.Contains(src.Name+m.dest.Name, ":") {
+		c.Invalid("a path on another machine %s", needsRsync)
 	}
 	if m.top = path.Base(src.Name); strings.HasSuffix(src.Name, "/") || m.top == ".." {
 		m.top = "."
@@ -56,7 +55,9 @@ func runSynchronize(c *module.Call) (module.Result, error) {
 	if err != nil {
 		return failed(err)
 	}
-	return module.Result{"rc": 0, "msg": strings.Join(append(changes, ""), "\n"), "stdout_lines": changes}, nil
+	command := rsyncCommandOf(c)
+	command.program, command.src, command.dest = "rsync", src.String(), m.dest.String()
+	return module.Result{"rc": 0, "cmd": command.String(), "msg": strings.Join(append(changes, ""), "\n"), "stdout_lines": changes}, nil
 }
 
 // source returns what is to be copied, by its names in dest.
@@ -83,7 +84,7 @@ func (m mirror) source(src hostfile.Path) (items []item, single bool, err error)
 	if err != nil || root.Final.Kind != hostfile.Directory {
 		return nil, false, cmp.Or(err, error(failf("%s: No such file or directory", root.Path).with("rc", 23)))
 	}
-	if err := checkTree(all); err != nil {
+	if err := cmp.Or(checkTree(all), m.refuseFilters(src.String(), all)); err != nil {
 		return nil, false, err
 	}
 	for _, it := range all {
@@ -131,6 +132,9 @@ func (m mirror) receiver(items []item) (dest hostfile.File, there map[string]ite
 
 // plan returns a task for each item that may differ, and their names.
 func (m mirror) plan(src hostfile.Path) (all []tasks.Task, changes []string, err error) {
+	if err := m.refuseFiltersAbove(m.from, src); err != nil {
+		return nil, nil, err
+	}
 	items, single, err := m.source(src)
 	if err != nil || len(items) == 0 {
 		return nil, nil, err
@@ -223,11 +227,15 @@ func (m mirror) plan(src hostfile.Path) (all []tasks.Task, changes []string, err
 // make way for a file or a link. What is excluded stays, and so do the directories above it.
 func (m mirror) extraneous(wanted map[string]item) (names []string, err error) {
 	root := below(m.dest, m.top)
+	if err := m.refuseFiltersAbove(m.to, root); err != nil {
+		return nil, err
+	}
 	o, err := m.to(listing("list "+root.String(), root, listTree(root, false, false)))
 	if err != nil {
 		return nil, err
 	}
 	_, all, err := parseTree(o.After)
+	err = cmp.Or(err, m.refuseFilters(root.String(), all))
 	kept := map[string]bool{m.top: true}
 	for i := range all {
 		all[i].Name = path.Join(m.top, all[i].Name)

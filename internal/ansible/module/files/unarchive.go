@@ -102,6 +102,9 @@ func unarchive(c *module.Call, where doer, u unpack, src hostfile.Path) (module.
 	if o, err = c.Do(u); err != nil {
 		return failed(err)
 	}
+	if o.Before == presetOptions {
+		return nil, module.Unsupportedf("hrun cannot tell what TAR_OPTIONS or UNZIP make of the archive; use extra_opts")
+	}
 	before, after, known := looked(o)
 	handlers := map[string]string{"zip": "Zip", "": "Tar", "-z": "Tgz", "-j": "TarBzip", "-J": "TarXz", "--zstd": "TarZstd"}
 	result := module.Result{"changed": o.Changed, "src": f.Path, "dest": before.Path, "handler": handlers[u.Manifest.Format] + "Archive"}

@@ -45,6 +45,10 @@ func (u unpack) members() []member {
 	return all
 }
 
+// presetOptions is what the probe prints if the environment has options for tar or unzip. The listing
+// was made without them, since they may write.
+const presetOptions = "preset"
+
 func (u unpack) Probe() sh.Script {
 	var names []string
 	contents := []string{"--"}
@@ -55,7 +59,8 @@ func (u unpack) Probe() sh.Script {
 		}
 	}
 	// A zip file stores the target of a link as its content. The unzip of busybox prints none.
-	return listNames(owners(u.Attributes).Look(u.Dest), names, false) + sh.Cmd("set", contents...) + `
+	return `[ -z "` + cmp.Or(module.If(zip, "$UNZIP$UNZIPOPT"), "$TAR_OPTIONS") + `" ] || { printf ` + presetOptions + `; exit; }
+` + listNames(owners(u.Attributes).Look(u.Dest), names, false) + sh.Cmd("set", contents...) + `
 links=
 ` + module.If(zip, `for n; do [ ! -L "$n" ] || links=1; done`) + `
 if [ -n "$links" ]; then
@@ -78,6 +83,9 @@ func (u unpack) Effects(got string) effect.Effects {
 }
 
 func (u unpack) Plan(got string) (c tasks.Change, err error) {
+	if got == presetOptions {
+		return c, nil
+	}
 	dest, items, err := parseTree(got)
 	if err != nil {
 		return c, err
@@ -156,12 +164,20 @@ func (u unpack) matches(m member, it item) bool {
 	case !m.HasMode:
 		return true
 	case it.Kind != m.Kind:
-		return it.Kind == hostfile.Link && m.Kind == hostfile.Directory && u.Manifest.Format == "zip"
+		return it.Kind == hostfile.Link && m.Kind == hostfile.Directory && u.keepsLinks()
 	case m.Kind == hostfile.Link:
 		return m.Target == "" || m.Target == it.Target
 	}
 	mode := it.Mode & 0o777 // only root extracts a mode without the umask
 	return u.Attributes.Mode != "" || mode == m.Mode&0o777 || mode == m.Mode&0o755 || m.Kind == hostfile.Directory && u.Manifest.Format == "zip"
+}
+
+// keepsLinks reports whether a link stays where the archive has a directory. It then has to lead to
+// one, or the members below it would be missing.
+func (u unpack) keepsLinks() bool {
+	return u.Manifest.Format == "zip" || slices.ContainsFunc(u.Selection.Options, func(option string) bool {
+		return option == "--keep-directory-symlink" || option == "-h" || option == "--dereference"
+	})
 }
 
 var understood = lazyregexp.New(`^(--(strip|transform|xform|exclude|wildcards|no-same-owner|show-)|[^-])`)

@@ -11,7 +11,8 @@ import (
 // of an application are stored apart, but are one rule.
 const countRules = `awk '{ sub(/ comment=.*/, "") }
 /^### tuple / { if (NF > 10) $5 = $6 = $8 = ""; if (!seen[FILENAME, $0]++) n[FILENAME ~ /6/]++ }
-END { print n[0] + 0, n[1] + 0 }' /etc/ufw/user.rules /etc/ufw/user6.rules 2>/dev/null || echo 0 0`
+END { print n[0] + 0, n[1] + 0 }' /etc/ufw/user.rules /etc/ufw/user6.rules 2>/dev/null ||
+	{ [ $? != 127 ] || { echo 'awk: not found; install it' >&2; exit 127; }; echo 0 0; }`
 
 // position returns the number that a new rule of ufw gets, or 0 to append it.
 func position(c *module.Call) (int, error) {

@@ -23,7 +23,7 @@ import (
 
 var (
 	methodForm = lazyregexp.New(`^[A-Z]+$`)
-	jsonType   = lazyregexp.New(`(?i)[/+]json *(;|,|$)`)
+	jsonType   = lazyregexp.New(`(?i)[/+](json|javascript) *(;|,|$)`)
 	latinType  = lazyregexp.New(`(?i)charset="?(iso-8859-1|latin-?1)\b`)
 )
 
@@ -216,7 +216,8 @@ func (e exchange) script() sh.Script {
 	s := web.Helpers + web.Scratch("") + "since=\n" +
 		module.If(saves, e.Into.locate(e.Request)+module.If(!e.Force, `if [ -z "$into" ] && [ -f "$dest" ]; then modified "$dest"; fi`+"\n")) +
 		e.Request.Fetch() + "report\n" +
-		`if ` + module.If(e.Content, "true || ") + `header content-type | grep -qi '[/+]json'; then ln "$t/body" "$t/shown" || cp "$t/body" "$t/shown" || exit; fi` + "\n"
+		`if ` + module.If(e.Content, "true || ") + `header content-type | grep -Eqi '[/+](json|javascript)'; then
+	ln "$t/body" "$t/shown" || cp "$t/body" "$t/shown" || exit; fi` + "\n"
 	if saves {
 		s += `case ` + sh.Word(" "+strings.Join(e.Statuses, " ")+" ") + ` in *" $code "*)
 	case $code in -1) ;; 304) printf 'dest %s\n' "$dest" ;; *) rename

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
@@ -98,6 +99,9 @@ func (e *engine) converge(task tasks.Task) (o module.Outcome, err error) {
 	}
 	h := e.on
 	probe := h.Run(task.Probe())
+	if said := program.MissingProgram(probe.Stderr); said != "" && probe.Status == 0 {
+		probe.Status, probe.Stderr = 127, said
+	}
 	if err := probe.Err(); err != nil {
 		return module.Outcome{Status: probe.Status, Stdout: probe.Stdout, Stderr: probe.Stderr}, err
 	}

@@ -75,12 +75,13 @@ func (s service) observeScript(got string) observed {
 // detached runs an init script with the arguments, so that its daemon keeps neither the
 // session nor its output.
 func (s service) detached(command sh.Script) sh.Script {
-	return sh.Subshell(`log=$(mktemp) || exit
+	return sh.Subshell(`out=$(mktemp) && log=$(mktemp) || exit
 session=$(command -v setsid)
-( ` + login.Environment + `$session /bin/sh -c ` + sh.Word(string(command)+" "+s.Arguments) + ` ) >"$log" 2>&1
+( ` + login.Environment + `$session /bin/sh -c ` + sh.Word(string(command)+" "+s.Arguments) + ` ) >"$out" 2>"$log"
 rc=$?
+if [ $rc = 0 ]; then cat "$out"; else cat "$out" >&2; fi
 cat "$log" >&2
-rm -f "$log"
+rm -f "$out" "$log"
 exit $rc`)
 }
 

@@ -35,12 +35,14 @@ func (p port) look(closed bool) sh.Script {
 
 // read prints what the server sends. A server rarely closes the connection, so unless it is
 // patient it only takes the first packet, which usually has the whole greeting.
-func (p port) read(patient bool) sh.Script {
+func (p port) read(patient bool, _ int) sh.Script {
 	timeout, number, take := strconv.Itoa(p.timeout), strconv.Itoa(p.number), "dd bs=65536 count=1"
 	if patient {
 		take = "dd bs=65536 count=200"
 	}
-	return `if command -v bash >/dev/null; then ` + sh.Cmd("timeout", timeout, "bash", "-c", "exec "+take+` <"/dev/tcp/$1/$2"`, "bash", p.host, number) + `
+	return module.Needs("timeout", "dd") + `command -v bash >/dev/null || { ` + module.Needs("nc") + `}
+exec 2>/dev/null
+if command -v bash >/dev/null; then ` + sh.Cmd("timeout", timeout, "bash", "-c", "exec "+take+` <"/dev/tcp/$1/$2"`, "bash", p.host, number) + `
 else ` + sh.Cmd("timeout", timeout, "nc", p.host, number) + `
 fi
 case $? in 0 | 124 | 143) ;; *) exit 1 ;; esac`
@@ -61,9 +63,10 @@ func (p port) drained(c *module.Call) sh.Script {
 		}
 		states += fmt.Sprintf(" %02X", i+1)
 	}
-	return `set -- /proc/net/tcp
+	here, ignored := addresses([]string{p.host}), addresses(c.Strings("exclude_hosts"))
+	return module.Needs("awk") + module.If(strings.Contains(string(here+ignored), "getent"), module.Needs("getent")) + `set -- /proc/net/tcp
 [ ! -e /proc/net/tcp6 ] || set -- "$@" /proc/net/tcp6
-awk -v here=` + addresses([]string{p.host}) + ` -v ignored=` + addresses(c.Strings("exclude_hosts")) +
+awk -v here=` + here + ` -v ignored=` + ignored +
 		" " + sh.Cmd("-v", "states="+states, "-v", fmt.Sprintf("port=%04X", p.number)) + ` '
 function digit(s, i) { return index("0123456789ABCDEF", substr(s, i, 1)) - 1 }
 function octet(s, i) { return digit(s, i) * 16 + digit(s, i + 1) }

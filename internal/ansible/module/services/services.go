@@ -102,11 +102,24 @@ func manage(c *module.Call, manager string) (module.Result, error) {
 		_, err := c.Do(all...)
 		return result, err
 	}
+	if c.Kept && len(all) > 0 { // the status is that after a reload
+		if _, err := c.Do(all...); err != nil {
+			return module.Result{"changed": false}, err
+		}
+		all = nil
+	}
+	full, err := s.fullStatus(c)
+	if err != nil {
+		return module.Result{"changed": false}, err
+	}
 	o, err := c.Do(append(all, s)...)
 	if err != nil {
 		return module.Result{"changed": false}, err // a reload of systemd does not count
 	}
-	result["changed"], result["status"] = o.Changed, properties(o.Before)
+	result["changed"], result["status"] = o.Changed, allProperties(properties(o.Before), full)
+	if manager == sysv {
+		result["status"] = s.scriptStatus(o)
+	}
 	if strings.Contains(o.Before, "\n"+forecastMark) {
 		result["status"] = jinja.Unknown{Cause: "the earlier change to " + s.Name}
 	}

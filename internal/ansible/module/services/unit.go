@@ -11,7 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// shown are the properties in the result's status. They stay the same until the unit starts,
+// shown are the properties in a service's probe. They stay the same until the unit starts,
 // stops or is changed. Others would make every probe differ: counters such as its memory, and
 // sets such as Requires and Names, whose order changes whenever systemd loads an unused unit.
 const shown = "Id,Description,LoadState,LoadError,ActiveState,SubState,UnitFileState,UnitFilePreset,NeedDaemonReload," +

@@ -3,7 +3,6 @@ package services
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"strings"
 	"time"
 
@@ -33,7 +32,7 @@ func waitForConnection(c *module.Call) (module.Result, error) {
 type awaited struct {
 	name  string    // follows "Timeout when waiting for"
 	holds sh.Script // exits with 0 once it is there
-	read  func(patient bool) sh.Script
+	read  func(patient bool, offset int) sh.Script
 }
 
 func readAwaited(c *module.Call, state string) awaited {
@@ -53,8 +52,7 @@ func readAwaited(c *module.Call, state string) awaited {
 	case path != "" && gone:
 		return awaited{name: path + " to be absent", holds: login.Directory + "[ ! -e " + login.Word(path) + " ]"}
 	case path != "":
-		// The engine keeps 16 MiB of a script's output.
-		read := func(bool) sh.Script { return login.Directory + "tail -c 16000000 <" + login.Word(path) }
+		read := func(_ bool, offset int) sh.Script { return readPiece(path, offset) }
 		return awaited{name: "file " + path, holds: login.Directory + "[ -e " + login.Word(path) + " ]", read: read}
 	case state == "drained":
 		return awaited{name: p.String() + " to drain", holds: p.drained(c)}
@@ -112,38 +110,6 @@ func waitFor(c *module.Call) (module.Result, error) {
 	}
 	result["elapsed"] = since(start)
 	return result, nil
-}
-
-// search reads until the text matches, and adds the groups to the result. It takes a round
-// trip for each attempt, because the host does not know Python's regular expressions. It goes
-// by the times of those, so that a worker that takes over a run makes as many.
-func search(c *module.Call, a awaited, re *pyregexp.Regexp, result module.Result, every int, within time.Duration) (module.Outcome, error) {
-	const there = "there\n"
-	var start time.Time
-	for patient := false; ; patient = true {
-		script := sh.Subshell(a.read(patient)) + " 2>/dev/null && " + sh.Cmd("printf", "%s", there) + "\nexit 0"
-		o, err := c.Do(work{Name: "for " + a.name, Verb: waiting, Script: script, Path: c.String("path")})
-		if err != nil || o.Planned {
-			return o, err
-		}
-		if text, ok := strings.CutSuffix(o.Stdout, there); ok {
-			m, err := re.Search(text)
-			if err != nil {
-				return o, fmt.Errorf("search_regex: %w", err)
-			}
-			if m != nil {
-				result["match_groups"], result["match_groupdict"] = groups(re, m)
-				return o, nil
-			}
-		}
-		now := cmp.Or(o.End, time.Now())
-		if start = cmp.Or(start, o.Start, now); now.Sub(start) >= within {
-			return o, errTimeout
-		}
-		if err := c.Sleep(seconds(every)); err != nil {
-			return o, err
-		}
-	}
 }
 
 func groups(re *pyregexp.Regexp, m *pyregexp.Match) (all []any, named *jinja.Dict) {

@@ -41,7 +41,7 @@ modified() { since=$(date -u -r "$1" '+%a, %d %b %Y %H:%M:%S GMT'); }
 // The script follows redirects itself, so that curl and wget treat methods and credentials
 // alike. Both get the address and the headers from a pipe or a file, never as arguments.
 func (r Request) Fetch() sh.Script {
-	s := `: >"$t/head"; : >"$t/error"; url=` + sh.Word(r.URL) + r.suffix + "\n"
+	s := module.Needs("awk", "cat", "sed", "grep") + `: >"$t/head"; : >"$t/error"; url=` + sh.Word(r.URL) + r.suffix + "\n"
 	u := r.parsed()
 	if u.Scheme == "file" {
 		return s + `if cat <` + sh.Word(u.Path) + ` >"$t/body"; then code=200; else code=-1; fi 2>"$t/error"` + "\n"
@@ -55,11 +55,11 @@ func (r Request) Fetch() sh.Script {
 		s += "data=\n"
 	}
 	origin := sh.Word(u.Scheme + "://" + u.Host)
-	return s + r.netrc() + "hops=0 method=" + sh.Word(r.Method) + `
+	return s + r.netrc() + proxySettings + "hops=0 method=" + sh.Word(r.Method) + `
 while :; do
 	case $url/ in ` + origin + `[/?]* | ` + sh.Word("https://"+u.Hostname()) + `[/?]*) trusted=yes ;; *) trusted= ;; esac
 	: >"$t/body"; : >"$t/last"
-	if command -v curl >/dev/null; then ` + r.curl() + `
+` + chooseProxy + `	if command -v curl >/dev/null; then ` + r.curl() + `
 	elif wget --version >/dev/null 2>&1; then ` + r.wget() + `
 	elif command -v wget >/dev/null; then ` + r.busybox() + `
 	` + module.If(r.contentOnly, "elif [ -x "+aptHelper+" ]; then "+r.apt()+"\n") + `else echo 'the host needs curl or wget' >&2; exit 1

@@ -69,6 +69,7 @@ func (r Request) wget() sh.Script {
 ` + r.settings(func(h Header) string { return "header = " + h.Name + ": " + h.Value }, credentials) + `	} >"$t/config"
 	printf '%s\n' "$url" >"$t/url"; : >>"$t/jar"
 	set -- -e netrc=off; [ -z "$netrc" ] || [ -z "$trusted" ] || set -- --auth-no-challenge
+	set -- "$@" ${SSL_CERT_FILE:+"--ca-certificate=$SSL_CERT_FILE"} ${SSL_CERT_DIR:+"--ca-directory=$SSL_CERT_DIR"}
 	HOME=$t wget --config="$t/config" "$@" -S -t 1 --max-redirect=0 --content-on-error --no-http-keep-alive --no-hsts ` + sh.Cmd("-T", strconv.Itoa(r.Timeout), "-U", r.Agent) +
 		module.If(!r.Proxy, " --no-proxy") + module.If(!r.Verify, " --no-check-certificate") +
 		path("--ca-certificate", r.CA) + path("--certificate", r.Certificate) + path("--private-key", r.Key) +
@@ -108,7 +109,9 @@ func (r Request) apt() sh.Script {
 	entry := "machine " + u.Scheme + "://" + u.Host + " login " + r.User + " password " + r.Password
 	return `
 	rm "$t/body"; ` + module.If(r.User != "", sh.Cmd("printf", `%s\n`, entry)) + ` >"$t/auth"
-	if ` + aptHelper + ` -qq -o APT::Sandbox::User=root -o Acquire::Retries=0` + module.If(r.User != "", ` -o "Dir::Etc::netrc=$t/auth"`) +
+	[ -z "$proxy" ] && via=DIRECT || via=
+	if ` + aptHelper + ` -o "Acquire::http::Proxy=$via" -o "Acquire::https::Proxy=$via" \
+		-qq -o APT::Sandbox::User=root -o Acquire::Retries=0` + module.If(r.User != "", ` -o "Dir::Etc::netrc=$t/auth"`) +
 		module.If(!r.Verify, " -o Acquire::https::Verify-Peer=false -o Acquire::https::Verify-Host=false") + ` download-file "$url" "$t/body" >"$t/error" 2>&1
 	then echo 'HTTP/1.1 200 OK'
 	else sed -n 's/^E: .*  \([45][0-9][0-9]\)  \([^[]*[^[ ]\).*/HTTP\/1.1 \1 \2/p' "$t/error" | grep .
