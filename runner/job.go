@@ -149,6 +149,9 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 	if made.CheckCommands {
 		ctx = program.WithCheckCommands(ctx)
 	}
+	if !made.Made.IsZero() {
+		ctx = program.WithPlanAge(ctx, max(time.Since(made.Made), 0))
+	}
 	out := j.request.reporter(also)
 	made.Tasks = j.maskNames(made.Tasks)
 	found, result, err := j.review(ctx, out, &made)

@@ -1,6 +1,8 @@
 package playbook_test
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"testing"
 
@@ -35,4 +37,16 @@ func TestCheckCommandsReachWorkers(t *testing.T) {
 		return playbook.Playbook{Files: []string{filepath.Join(checkout, "site.yml")}, CheckCommands: true}
 	}
 	f.agree(&remotetest.Engine{}, "a1: command=ok, saw b2=ok")
+}
+
+func TestSavedPlanApprovesWhatItsCheckHasRun(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer server.Close()
+	l := newLab(t, "a")
+	l.planAndApply(l.play(`
+tasks:
+- {name: read, command: echo 1, changed_when: false, check_mode: false}
+- {name: ask, uri: {url: "` + server.URL + `"}, changed_when: false, check_mode: false}
+- {name: write, copy: {dest: "{{ dir }}/log", content: done}}`))
+	l.expect(l.results(), "read=ok ask=ok write=changed")
 }

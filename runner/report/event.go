@@ -49,8 +49,8 @@ type Event struct {
 	// its machine, or follows a change of packages. Its result holds unless that alters its subject.
 	Opaque, Provisional bool
 
-	// Ran is set in check mode for a command that was run on request, because its task has
-	// "changed_when: false".
+	// Ran is set in check mode for a command that was run, or a request that was sent, because its
+	// task has changed_when: false.
 	Ran bool
 
 	Locked      bool     // Host events: it is Unreachable because another run holds its lock

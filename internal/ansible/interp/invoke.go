@@ -80,7 +80,7 @@ func (c *call) dispatch() (module.Result, error) {
 	a := c.run.actions[name]
 	given := c.arguments(&k, m, a.raw)
 	limit, poll := k.seconds(c.task.Async, 0), k.number(c.task.Poll, 1)
-	readOnly, requested := c.onlyReads(&k, m)
+	readOnly := c.onlyReads(&k, m)
 	if k.err != nil {
 		if c.ahead != nil && a.run == nil && isUnknown(k.err) {
 			c.guess(m)
@@ -122,6 +122,7 @@ func (c *call) dispatch() (module.Result, error) {
 	request.Kept = c.readsResult()
 	request.DryRun = k.bool(c.scope.keywords.CheckMode, false)
 	request.Direct = !request.DryRun && c.driver != nil && !c.driver.Check() && !c.driver.Reviewed()
+	request.PlanAge = c.run.options.PlanAge
 	request.Defaults = func(other module.Module) (*jinja.Dict, error) {
 		defaults := &jinja.Dict{}
 		for _, n := range c.defaults(&k, other) {
@@ -141,7 +142,7 @@ func (c *call) dispatch() (module.Result, error) {
 	default:
 		result, err = m.Run(request)
 	}
-	c.ran = request.Ran && requested
+	c.ran = request.Ran
 	if args.Err() != nil {
 		result, err = nil, args.Err()
 	}
@@ -151,22 +152,20 @@ func (c *call) dispatch() (module.Result, error) {
 	return result, err
 }
 
-// onlyReads reports whether a check may run the call's command, and whether that is only because the
-// user has asked for it.
-func (c *call) onlyReads(k *keywords, m module.Module) (yes, requested bool) {
+// onlyReads reports whether a check may run the call's command.
+func (c *call) onlyReads(k *keywords, m module.Module) bool {
 	switch {
 	case c.driver == nil || !c.driver.Check() || !isFalse(c.task.ChangedWhen):
-		return false, false
+		return false
 	case !k.bool(c.scope.keywords.CheckMode, true):
-		return true, false
+		return true
 	case !m.Command || k.bool(c.scope.keywords.CheckMode, false):
-		return false, false
+		return false
 	}
 	setting, _, err := c.view.Var("hrun_check_commands")
 	k.err = cmp.Or(k.err, err)
 	on, _ := module.Bool(setting)
-	requested = on || c.run.options.CheckCommands
-	return requested, requested
+	return on || c.run.options.CheckCommands
 }
 
 // define changes the variables of the host or, with delegate_facts, of its delegate.

@@ -24,6 +24,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
@@ -53,6 +54,7 @@ type Options struct {
 	FlushCache, CheckCommands     bool
 	LegacyValues, ListDifferences bool
 	Verbosity                     int
+	PlanAge                       time.Duration // of the saved plan that is applied, or 0
 	Ask                           func(question string, private bool) (string, error)
 	FirstStage                    int // tells its prompts from those of the job's other runs
 

@@ -129,10 +129,14 @@ type Call struct {
 	// may then find out by doing its work whether that was needed.
 	Direct bool
 
+	// PlanAge is that of the saved plan that is being applied, or 0. Limits on the age of something on
+	// the host are extended by it, so that time alone does not outdate a plan.
+	PlanAge time.Duration
+
 	// DryRun is set for a task with check_mode: true. The engine runs no previews for it.
 	DryRun bool
 
-	// Ran is set by a module that has run a command because of ReadOnly.
+	// Ran is set by a module that has run a command, or sent a request, because of ReadOnly.
 	Ran bool
 
 	// Async is the task's time limit if it has the keyword async and poll: 0, and so is to be

@@ -33,6 +33,7 @@ func uri(c *module.Call) (module.Result, error) {
 		Into: destination{Path: c.String("dest"), Attributes: fileattr.Read(c.Args)}, Statuses: []string{"200"}, Force: c.Bool("force", false),
 	}
 	e.ReadOnly = c.ReadOnly && e.Into.Path == ""
+	c.Ran = e.ReadOnly
 	if e.Request.Method = strings.ToUpper(cmp.Or(c.String("method"), "GET")); !methodForm().MatchString(e.Request.Method) {
 		c.Invalid("method must consist of letters only, such as GET or PUT")
 	}

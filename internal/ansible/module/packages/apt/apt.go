@@ -32,7 +32,7 @@ func apt(c *module.Call) (module.Result, error) {
 	specs := parseSpecs(c, names)
 	clean, autoclean := c.Bool("clean", false), c.Bool("autoclean", false)
 	alone := len(names) == 0 && upgrade == "no" && c.String("deb") == ""
-	lists := lists{Valid: c.Int("cache_valid_time", 0), Update: readUpdate(c, o.LockTimeout)}
+	lists := lists{Valid: c.Int("cache_valid_time", 0), Update: readUpdate(c, o.LockTimeout), Grace: int(c.PlanAge.Seconds())}
 	refresh := c.Bool("update_cache", false) || lists.Valid != 0
 	if err := c.Err(); err != nil {
 		return nil, err

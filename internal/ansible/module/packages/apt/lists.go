@@ -29,6 +29,8 @@ done`, c.Int("update_cache_retries", 5), max(c.Int("update_cache_retry_max_delay
 type lists struct {
 	Valid  int // for how many seconds
 	Update sh.Script
+
+	Grace int `definition:"-"` // seconds by which they may be older; see [module.Call.PlanAge]
 }
 
 // stamp sets $stamp to the file whose time is that of the last update.
@@ -49,11 +51,12 @@ const (
 func (l lists) Probe() sh.Script {
 	script := stamp + "[ -e $stamp ] || exit 0\n"
 	if l.Valid > 0 {
-		script += sh.Script(fmt.Sprintf(`find -H $stamp -maxdepth 0 -newermt '%d seconds ago' -printf '%%Ts new\n'`, l.Valid))
+		script += sh.Script(fmt.Sprintf(`find -H $stamp -maxdepth 0 -newermt '%d seconds ago' -printf '%%Ts new\n'`, l.Valid+l.Grace))
 		script += " | grep . && exit\n"
 	}
+	minutes := sh.Script(strconv.Itoa(60 + l.Grace/60))
 	return script + `set -- /var/lib/apt/lists/*_Packages*
-[ -e "$1" ] && [ -n "$(find -H $stamp -maxdepth 0 -mmin -60)" ] && [ -z "$(find /etc/apt -newer $stamp 2>/dev/null)" ] || exit 0
+[ -e "$1" ] && [ -n "$(find -H $stamp -maxdepth 0 -mmin -` + minutes + `)" ] && [ -z "$(find /etc/apt -newer $stamp 2>/dev/null)" ] || exit 0
 if [ -d $stamp ]; then printf %s ` + sh.Word(current) + "; else printf %s " + sh.Word(stamped) + "; fi"
 }
 

@@ -1,0 +1,20 @@
+package program
+
+import (
+	"context"
+	"time"
+)
+
+type planAgeKey struct{}
+
+// WithPlanAge returns a context for building a play that applies a saved plan of that age. What was
+// recent enough when the plan was made, such as package lists, then still is.
+func WithPlanAge(ctx context.Context, age time.Duration) context.Context {
+	return context.WithValue(ctx, planAgeKey{}, age)
+}
+
+// PlanAge returns the age that [WithPlanAge] has set, or 0.
+func PlanAge(ctx context.Context) time.Duration {
+	age, _ := ctx.Value(planAgeKey{}).(time.Duration)
+	return age
+}
