@@ -21,7 +21,7 @@ const (
 	Anything Kind = "anything"
 )
 
-// The kinds that only built-in tasks use. Only [Mentioned] and [Packaged] have names.
+// The kinds that only built-in tasks use. Only [Mentioned], [Matching] and [Packaged] have names.
 const (
 	// PackageLists is what a package manager knows of its repositories. Altering it matters
 	// only to tasks that name it, and not even to those that read [Anything].
@@ -31,9 +31,12 @@ const (
 	// it changes nothing.
 	Mentioned Kind = "mentioned"
 
-	// Installation is what new packages bring along. The forecast alters it for every task that
-	// may install a [Package]. A task reads it if it would create something, such as a
-	// directory or an account, that a package may create first.
+	// Matching is a [Tree] of which a task reads only the files whose names match a pattern. Its name
+	// is the directory, joined with a pattern of [path.Match].
+	Matching Kind = "matching"
+
+	// Installation is what new packages bring along; see [Manifest]. A task reads it if a package
+	// may create one of its other reads first, such as a directory or an account.
 	Installation Kind = "installation"
 
 	// Packaged is a missing file, by its path, that a task would create unless a package brings it.
@@ -47,13 +50,17 @@ const (
 	// every planned task that alters [Anything]. A task reads it if it returns a value.
 	Command Kind = "command"
 
-	// SideEffects is all that tasks may create without naming it, even those that only wait: with
-	// a command, a package or a service. A task reads it if it reports that something is missing.
+	// SideEffects is all that tasks may create without naming it: with a command, a package or a
+	// service. A task reads it if it reports that one of its other reads is missing.
 	SideEffects Kind = "side effects"
 )
 
 // Wildcard stands for a part of a name that is not known.
 const Wildcard = "\uFFFD"
+
+// Unnamed is the name of the packages that a task installs or upgrades without naming them. It matters
+// to the tasks that read versions or all packages, but not to one that only needs a package installed.
+const Unnamed = "(unnamed)"
 
 // Resource is one thing on a host.
 type Resource struct {
@@ -80,6 +87,8 @@ type Effects struct {
 
 	model   Model
 	modeled []Resource
+
+	manifest *Manifest
 }
 
 // Manages returns the effects of a task that reads and alters the same resources.

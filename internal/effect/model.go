@@ -51,6 +51,10 @@ type State interface {
 	// is made up. For any other name, planned is false.
 	Account(kind Kind, name string) (id int, planned bool, err error)
 
+	// Packages returns the packages that planned changes may install or upgrade, each with the title
+	// of its task. It fails if one may remove packages, or has no [Manifest].
+	Packages() (map[string]string, error)
+
 	// Value returns what a planned change has stored with SetValue, if any has.
 	Value(Resource) (value string, planned bool, err error)
 

@@ -49,8 +49,18 @@ func (f *finder) script(text string, depth int) {
 		f.unknown(strings.Fields(text))
 		return
 	}
-	syntax.Walk(file, func(n syntax.Node) bool {
+	f.walk(file, depth)
+}
+
+func (f *finder) walk(root syntax.Node, depth int) {
+	defer func(dir string) { f.dir = dir }(f.dir) // a cd ends with its shell
+	syntax.Walk(root, func(n syntax.Node) bool {
 		switch n := n.(type) {
+		case *syntax.Subshell, *syntax.CmdSubst:
+			if n != root {
+				f.walk(n, depth)
+				return false
+			}
 		case *syntax.CallExpr:
 			f.call(words(n.Args), depth)
 		case *syntax.Assign:
@@ -92,10 +102,16 @@ func (f *finder) call(argv []string, depth int) {
 	case "echo", "printf", "true", "false", ":", "set", "exit", "sleep", "date", "uname", "basename", "dirname", "tr":
 	case "cd":
 		f.dir = strings.Join(f.resolve(operands), effect.Wildcard)
+	case "getent":
+		f.reads, f.lists = slices.Concat(f.reads, effect.User.All(), effect.Group.All()), true
+		f.opaque = f.opaque || len(operands) == 0 || !slices.Contains([]string{"passwd", "group"}, operands[0])
 	case "id", "groups":
 		f.reads = slices.Concat(f.reads, effect.User.All(), effect.Group.All())
 	case "cat", "grep", "egrep", "fgrep", "head", "tail", "wc", "cut", "uniq", "test", "[", "ls", "stat", "readlink", "cmp", "diff",
 		"md5sum", "sha1sum", "sha256sum", "sha512sum", "awk":
+		if takesPattern := strings.HasSuffix(program, "grep") || program == "awk"; takesPattern && len(operands) > 0 && !hasOption(args, "ef") {
+			operands = operands[1:]
+		}
 		f.read(operands)
 	case "sort":
 		if hasOption(args, "o") {
@@ -140,9 +156,33 @@ func (f *finder) call(argv []string, depth int) {
 		}
 		fallthrough
 	default:
+		if asksVersion(program, args) {
+			f.version(argv[0])
+			return
+		}
 		f.read(argv[:1])
 		f.unknown(args)
+		if path.IsAbs(f.dir) { // as make and tar do
+			f.alters = append(f.alters, effect.Mentioned.Of(f.dir)...)
+		}
 	}
+}
+
+// asksVersion reports whether a program is only asked for its version. To most, -v means verbose.
+func asksVersion(program string, args []string) bool {
+	return len(args) == 1 && (slices.Contains([]string{"--version", "-version", "-V"}, args[0]) ||
+		args[0] == "-v" && slices.Contains([]string{"apache2", "haproxy", "httpd", "nginx", "node", "php", "ruby"}, program))
+}
+
+// version takes a program that prints its version, which only a new file or package changes.
+func (f *finder) version(program string) {
+	f.read([]string{program})
+	if !strings.Contains(program, "/") {
+		for _, dir := range []string{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", effect.Wildcard} {
+			f.reads = append(f.reads, effect.Path.Of(dir+"/"+program)...)
+		}
+	}
+	f.reads, f.lists = append(f.reads, effect.Package.All()...), true
 }
 
 // hasOption reports whether one of the letters is among the short options.
@@ -154,7 +194,7 @@ func hasOption(args []string, letters string) bool {
 
 func (f *finder) read(names []string) {
 	for _, name := range f.resolve(names) {
-		if known, _, cut := strings.Cut(name, effect.Wildcard); cut {
+		if known, _, cut := strings.Cut(name, effect.Wildcard); cut && path.IsAbs(name) {
 			name, f.lists = path.Dir(known), true
 		}
 		f.lists = f.lists || slices.Contains([]string{"/etc/passwd", "/etc/shadow", "/etc/group", "/etc/gshadow"}, name) ||
@@ -178,7 +218,7 @@ func (f *finder) unknown(args []string) {
 func (f *finder) unknownIfPaths(args []string) {
 	for _, arg := range args {
 		for word := range strings.FieldsFuncSeq(arg, func(r rune) bool { return strings.ContainsRune("=,;'\" \t\n", r) }) {
-			if path.IsAbs(word) && !strings.HasPrefix(word, "//") || strings.HasPrefix(word, "./") {
+			if path.IsAbs(word) && !strings.HasPrefix(word, "//") || strings.HasPrefix(word, "./") || strings.HasPrefix(word, "~/") {
 				f.read([]string{word})
 				f.alters = append(f.alters, effect.Mentioned.Of(f.resolve([]string{word})...)...)
 			}
@@ -186,13 +226,13 @@ func (f *finder) unknownIfPaths(args []string) {
 	}
 }
 
-// resolve returns the names that lead to files, as absolute paths.
+// resolve returns the names that lead to files. They are absolute if the directory is known.
 func (f *finder) resolve(names []string) (paths []string) {
 	for _, name := range names {
-		if name != "" && !path.IsAbs(name) && !strings.HasPrefix(name, effect.Wildcard) && name[0] != '~' && path.IsAbs(f.dir) {
+		if name != "" && f.dir != "" && !path.IsAbs(name) && !strings.HasPrefix(name, effect.Wildcard) && name[0] != '~' {
 			name = f.dir + "/" + name
 		}
-		if path.IsAbs(name) && !strings.HasPrefix(name, "/dev/") {
+		if name != "" && !strings.HasPrefix(name, "/dev/") {
 			paths = append(paths, name)
 		}
 	}

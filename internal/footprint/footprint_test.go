@@ -20,7 +20,9 @@ func TestWhatAScriptAlters(t *testing.T) {
 		"chown -R app:app /srv/app":      "tree /srv/app",
 		"cd /srv && touch a":             "path /srv/a",
 		`sh -c 'echo x >"/etc/a b"'`:     "path /etc/a b",
-		"/usr/bin/tool --out=/etc/a now": "mentioned /etc/a",
+		"/usr/bin/tool --out=/etc/a now": "mentioned /etc/a, mentioned /home/app",
+		"(cd /srv; touch a); touch b":    "path /srv/a, path /home/app/b",
+		"touch ~/a":                      "path ~/a",
 		"tool /etc/a )":                  "mentioned /etc/a",
 	} {
 		var got []string
@@ -36,7 +38,10 @@ func TestWhatAScriptAlters(t *testing.T) {
 }
 
 func TestOnlyUnknownProgramsReadAnything(t *testing.T) {
-	for script, want := range map[string]bool{"grep x /etc/a | wc -l": false, "nginx -T": true, `cat "$file"`: true, "echo $(tool)": true} {
+	for script, want := range map[string]bool{
+		"grep x /etc/a | wc -l": false, "nginx -T": true, "nginx -v": false, "sestatus -v": true,
+		"getent passwd": false, "getent hosts": true, `cat "$file"`: true, "echo $(tool)": true,
+	} {
 		if got := slices.Contains(Of(script).Reads, effect.Resource{Kind: effect.Anything}); got != want {
 			t.Errorf("%s reads anything: %t, want %t", script, got, want)
 		}

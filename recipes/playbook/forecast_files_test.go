@@ -41,6 +41,34 @@ func TestCheckPlansFromEarlierChanges(t *testing.T) {
 - {name: related, lineinfile: {path: "{{ dir }}/old/f", line: kept}}
 - {name: ruled out, fail: {}, when: [version.stdout == '1', false]}`,
 			"read=ok maybe=waiting unrelated=ok related=waiting"},
+		"relative paths": {`
+- {name: run, shell: "cd \"$D\" && rm -f old/f", environment: {D: "{{ dir }}"}}
+- {name: named, lineinfile: {path: "{{ dir }}/old/f", line: kept, create: true}}
+- {name: other, file: {path: "{{ dir }}/old", state: directory}}`,
+			"run=planned named=waiting other=ok"},
+		"program in a directory": {`
+- {name: run, command: env true, args: {chdir: "{{ dir }}/old"}}
+- {name: inside, lineinfile: {path: "{{ dir }}/old/f", line: kept}}`,
+			"run=planned inside=waiting"},
+		"command that only waits": {`
+- {name: read, command: echo 1, changed_when: false, register: version}
+- {name: maybe, shell: "touch $TOOL", environment: {TOOL: "{{ dir }}/tool"}, when: version.stdout == '1'}
+- {name: look, stat: {path: "{{ dir }}/tool"}, register: tool}
+- {name: insist, assert: {that: tool.stat.exists}}`,
+			"read=ok maybe=waiting look=ok insist=waiting"},
+		"search by name": {`
+- {name: edit, lineinfile: {path: "{{ dir }}/old/f", line: new}}
+- {name: others, find: {paths: "{{ dir }}/old", patterns: "*.key"}}
+- {name: same, find: {paths: "{{ dir }}/old", patterns: "f*"}}
+- {name: add, copy: {dest: "{{ dir }}/old/a.key", content: a}}
+- {name: again, find: {paths: "{{ dir }}/old", patterns: "*.key"}}`,
+			"edit=planned others=ok same=waiting add=planned again=waiting"},
+		"version of a program": {`
+- {name: edit, lineinfile: {path: "{{ dir }}/old/f", line: new}}
+- {name: version, command: env --version, changed_when: false, check_mode: false}
+- {name: replace, copy: {dest: "{{ dir }}/old/env", content: a}}
+- {name: again, command: env --version, changed_when: false, check_mode: false}`,
+			"edit=planned version=ok replace=planned again=waiting"},
 		"results of a waiting loop": {`
 - {name: list, command: echo x, register: names}
 - {name: look, stat: {path: "{{ dir }}/{{ item }}"}, loop: "{{ names.stdout_lines }}", register: looks}

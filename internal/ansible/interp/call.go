@@ -49,7 +49,7 @@ type try struct {
 	secret     bool // an action plugin has asked for no_log
 	unrun      bool // check_mode has kept a command from running
 	opaque     bool // a bridged module would change the host
-	ran        bool // the check has run its command, on request
+	ran        bool // the check has run its command
 	fallible   bool // a planned step may fail
 	asLogin    bool // see [host.Reroute]
 	failedStep bool // a step has failed, which may have withdrawn that record
@@ -261,6 +261,8 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 			c.changes = false
 		}
 		return c.postpone(v, err)
+	case c.mayBeMistaken(err):
+		return c.postpone(v, &program.Waiting{Why: errors.New("it may depend on the earlier change of " + c.driver.Assumed())})
 	case c.strands(err):
 		c.unsure()
 		return &outcome{skipped: true, result: jinja.DictOf("changed", false, "skipped", true)}

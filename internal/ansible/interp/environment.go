@@ -87,7 +87,7 @@ func (e inEnvironment) Sample() (before, after string) {
 
 func (e inEnvironment) Effects(got string) tasks.Effects {
 	declared, _ := effects.Of(e.Task, got)
-	return declared
+	return effects.After(string(login.Complete(e.exports)), declared)
 }
 
 func (e inEnvironment) Secrets() []sh.Secret {

@@ -75,12 +75,12 @@ func (p plan) foresee() plan {
 		p, cause = p.predict(model, view)
 	}
 	if p.predicted {
-		_, rest = effect.ModelOf(it.effects(p.from))
+		e = it.effects(p.from)
+		_, rest = effect.ModelOf(e)
 	} else {
 		rest = e
 	}
-	ifInstalled := func(r effect.Resource) bool { return r.Kind == effect.Installation }
-	cause = cmp.Or(cause, view.Cause(slices.DeleteFunc(slices.Clone(rest.Reads), ifInstalled)))
+	cause = cmp.Or(cause, view.Cause(rest.Reads))
 	switch runs := p.err == nil && p.change.Always && model == nil && !it.step.Guarded; {
 	case runs || p.err != nil && !p.fixable() && (cause == "" || !fault.Is[*tasks.FinalError](p.err) || model == nil):
 		return p
@@ -89,7 +89,13 @@ func (p plan) foresee() plan {
 	case p.err != nil:
 		return p.excused()
 	}
-	if cause = view.Cause(rest.Reads); cause != "" { // its result is the same, whichever of the two comes first
+	if has(e.Reads, effect.SideEffects) {
+		cause = view.MayCreate(e.Reads)
+		it.owner.forecasts.assumed = cmp.Or(it.forecast().SideEffects(), it.owner.forecasts.assumed)
+	} else if has(e.Reads, effect.Installation) {
+		cause = view.MayBring(e.Reads)
+	}
+	if cause != "" { // its result is the same, whichever of the two comes first
 		return plan{item: it, from: p.from, predicted: p.predicted, inSyncNow: p.change.Empty(), err: waitError{why: mayOverlap, step: cause}}
 	}
 	if why := p.whyTentative(e); why != nil {
@@ -118,12 +124,14 @@ func (p plan) predict(model effect.Model, view *forecast.View) (_ plan, cause st
 // whyTentative returns why a task that is in sync only because something is missing may not stay so, or nil.
 func (p plan) whyTentative(e effect.Effects) error {
 	it, h := p.item, p.item.host
-	switch {
-	case !p.change.Empty() || p.change.Tentative == "":
+	if !p.change.Empty() || p.change.Tentative == "" {
+		return nil
+	}
+	switch cause := it.view().MayCreate(e.Reads); {
 	case it.changing != "" && h.pending:
 		return waitError{why: "it depends on output from", step: it.changing + ", which has pending changes"}
-	case it.forecast().MayCreate() != "":
-		return waitError{why: mayOverlap, step: it.forecast().MayCreate()}
+	case cause != "":
+		return waitError{why: mayOverlap, step: cause}
 	case h.pending && has(e.Reads, effect.Undeclared):
 		return waitError{why: mayOverlap, step: it.owner.lastChange()}
 	}
@@ -149,7 +157,11 @@ func (p plan) excused() plan {
 		p.err = waitError{overlaps, cause, p.err}
 		return p
 	}
-	switch cause = it.forecast().MayFix(); {
+	cause = it.forecast().MayFix()
+	if p.predicted && it.local() && it.forecast().SideEffects() == "" { // a model's task fails only over what it reads
+		cause = it.view().MayBring(it.effects(p.from).Reads)
+	}
+	switch {
 	case cause != "":
 	case p.predicted && h.fleet.peers == nil: // all changes to what it reads are accounted for
 		cause = h.fleet.machines.sideEffects.String()

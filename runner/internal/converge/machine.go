@@ -46,6 +46,7 @@ type hostForecasts struct {
 	disks     map[diskKey]*forecast.Disk
 	remote    string // its machine, unless it connects locally
 	last      string // the title of its last planned change
+	assumed   string // see [driver.Assumed]
 	dirty     bool
 }
 

@@ -2,8 +2,6 @@ package forecast
 
 import (
 	"slices"
-	"strings"
-	"unicode"
 
 	"github.com/hrun-dev/hrun/internal/effect"
 )
@@ -56,14 +54,14 @@ func (v *View) Record(c Change) (s Summary) {
 	}
 	s.Alters = slices.ContainsFunc(c.Effects.Alters, func(r effect.Resource) bool { return r.Kind != effect.PackageLists })
 	command, installs, undeclared := alters(effect.Anything), alters(effect.Package) && !alters(effect.Removal) && !c.InSync, alters(effect.Undeclared)
-	if installs {
-		v.install(c.Effects.Alters)
+	if installs || alters(effect.Installation) {
+		v.install(c.Effects)
 	}
 	for kind, altered := range map[effect.Kind]bool{
 		effect.Anything:     c.Certain && s.Alters || installs,
 		effect.Command:      c.Certain && (command || undeclared),
 		effect.Installation: installs,
-		effect.SideEffects:  command || undeclared || installs || !bounded || c.Certain && alters(effect.Unit),
+		effect.SideEffects:  command || undeclared || !bounded || c.Certain && alters(effect.Unit),
 		provisional:         command || alters(effect.Package) || !bounded,
 		started:             c.Certain && alters(effect.Unit),
 	} {
@@ -82,10 +80,11 @@ func (f *Forecast) Provisional() bool {
 	return f.markOf(effect.Resource{Kind: provisional}).cause != ""
 }
 
-// MayCreate returns the title of a planned task that may create anything along the way, or "".
-func (f *Forecast) MayCreate() string { return f.first(effect.Installation, effect.Command, started) }
+// SideEffects returns the title of the last task that may create things without naming them, even if
+// it only waits, or "". That leaves out installations.
+func (f *Forecast) SideEffects() string { return f.first(effect.SideEffects) }
 
-// MayFix is like MayCreate, but includes the tasks that only wait.
+// MayFix is like SideEffects, but includes installations.
 func (f *Forecast) MayFix() string { return f.first(effect.Installation, effect.SideEffects) }
 
 func (f *Forecast) first(kinds ...effect.Kind) string {
@@ -95,43 +94,4 @@ func (f *Forecast) first(kinds ...effect.Kind) string {
 		}
 	}
 	return ""
-}
-
-// install notes the names of the packages among the resources.
-func (v *View) install(resources []effect.Resource) {
-	for _, r := range resources {
-		if r.Kind == effect.Package {
-			v.mark(effect.Resource{Kind: effect.Packaged, Name: r.Name}, mark{cause: v.title})
-		}
-	}
-}
-
-// packager returns the title of a task that installs a package with a word of the path in its name, or "".
-func (f *Forecast) packager(path string) string {
-	var causes []string
-	for _, l := range []*layer{&f.own, &f.machine.shared} {
-		for r, m := range l.marks {
-			if r.Kind == effect.Packaged && (r.Name == "" || slices.ContainsFunc(words(r.Name), func(word string) bool {
-				return slices.ContainsFunc(words(path), func(part string) bool { return akin(word, part) })
-			})) {
-				causes = append(causes, m.cause)
-			}
-		}
-	}
-	if len(causes) == 0 {
-		return ""
-	}
-	return slices.Min(causes)
-}
-
-func words(name string) []string {
-	return strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return !unicode.IsLetter(r) })
-}
-
-// akin reports whether two words are the same, or a longer one is part of the other, as "ssh" is of "openssh".
-func akin(a, b string) bool {
-	if a == "lib" || b == "lib" || a == "d" {
-		return false
-	}
-	return a == b || min(len(a), len(b)) >= 3 && (strings.Contains(a, b) || strings.Contains(b, a))
 }

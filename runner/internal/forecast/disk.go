@@ -117,7 +117,7 @@ func (d *Disk) expect() {
 		if r.Kind == effect.Mentioned {
 			r.Kind = effect.Tree
 		}
-		if isFile(r) && !strings.Contains(r.Name, effect.Wildcard) {
+		if isFile(r) {
 			d.expected = append(d.expected, r.Name)
 		}
 	}

@@ -13,22 +13,24 @@ func (v *View) doubt(r effect.Resource) bool {
 	if r.Kind == effect.Mentioned {
 		r.Kind = effect.Tree
 	}
-	if !isFile(r) {
-		if r.Kind == effect.Path || r.Kind == effect.Tree {
-			return false
-		}
+	if r.Kind != effect.Path && r.Kind != effect.Tree {
 		v.mark(r, mark{cause: v.title, id: v.markOf(r).id})
 		return true
 	}
 	known, _, cut := strings.Cut(r.Name, effect.Wildcard)
+	tree := cut || r.Kind == effect.Tree
 	if cut {
-		r = effect.Resource{Kind: effect.Tree, Name: path.Dir(known)}
+		known = path.Dir(known)
 	}
-	if r.Kind == effect.Tree && isShared(r.Name) {
-		return false
+	if path.IsAbs(known) && !(tree && isShared(known)) {
+		v.doubtFile(known, tree, maxLinks)
+		return true
 	}
-	v.doubtFile(r.Name, r.Kind == effect.Tree, maxLinks)
-	return true
+	if p, ok := patternOf(r.Name); ok && !isFile(r) {
+		p.cause = v.title
+		v.own.patterns = append(v.own.patterns, p)
+	}
+	return false
 }
 
 // isShared reports whether a directory holds the files of many programs. A task that names it adds

@@ -3,7 +3,7 @@
 // A forecast is a layer of changes over the machine as it is, which is read on demand (disk.go).
 // A change whose result is known puts that into the layer (state.go). Any other change marks what
 // it alters as unknown (doubt.go). A [View] looks at both for one task, and resolves paths as the
-// kernel will (walk.go).
+// kernel will (walk.go). What new packages bring is looked up when a task asks (installation.go).
 //
 // Several hosts may be one machine. Each has a layer of its own while it works, and they see each
 // other's changes only after [Forecast.Commit]. So a check does not depend on which host is faster.
@@ -27,6 +27,7 @@ type Machine struct {
 type Forecast struct {
 	machine *Machine
 	own     layer
+	answers map[string]answer // by the script of a manifest
 }
 
 // New returns a forecast without changes of its own.
@@ -47,6 +48,8 @@ func (f *Forecast) Commit() {
 	merge(&shared.nodes, f.own.nodes)
 	merge(&shared.marks, f.own.marks)
 	merge(&shared.kinds, f.own.kinds)
+	shared.patterns = append(shared.patterns, f.own.patterns...)
+	shared.installations = append(shared.installations, f.own.installations...)
 	f.own = layer{}
 }
 
@@ -56,6 +59,9 @@ type layer struct {
 	nodes   map[string]node          // by the key of an entry
 	marks   map[effect.Resource]mark // all but files
 	kinds   map[effect.Kind]string   // the cause of the last mark of each kind
+
+	patterns      []pattern // of unknown paths
+	installations []installation
 }
 
 // entry is a name in a directory that a change creates, replaces or removes.
@@ -84,7 +90,7 @@ type mark struct {
 	id    int // of an account that is created
 }
 
-func (l *layer) empty() bool { return len(l.entries)+len(l.nodes)+len(l.marks) == 0 }
+func (l *layer) empty() bool { return len(l.entries)+len(l.nodes)+len(l.marks)+len(l.patterns) == 0 }
 
 // clear drops what the layer has below a directory.
 func (l *layer) clear(dir string) {

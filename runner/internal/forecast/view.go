@@ -3,7 +3,6 @@ package forecast
 import (
 	"cmp"
 	"errors"
-	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -42,13 +41,19 @@ func (v *View) firstCause(reads []effect.Resource, onTheWay bool) string {
 func (v *View) Alters(r effect.Resource) (bool, error) { return v.cause(r, true) != "", nil }
 
 func (v *View) cause(r effect.Resource, onTheWay bool) string {
-	if r.Kind == effect.Packaged {
-		return v.packager(r.Name)
-	} else if !isFile(r) {
-		return v.markOf(r).cause
-	}
-	if !v.altersFiles() {
+	switch {
+	case r.Kind == effect.Installation || r.Kind == effect.SideEffects: // see [View.MayBring] and [View.MayCreate]
 		return ""
+	case r.Kind == effect.Packaged:
+		return v.packager(r.Name)
+	case r.Kind == effect.Matching:
+		return v.causeOfMatching(path.Dir(r.Name), path.Base(r.Name), onTheWay)
+	case r.Kind != effect.Path && r.Kind != effect.Tree:
+		return v.markOf(r).cause
+	case !v.altersFiles():
+		return ""
+	case !isFile(r):
+		return v.causeOfPattern(r.Name)
 	}
 	var at place
 	for _, follow := range []bool{false, true} {
@@ -62,47 +67,42 @@ func (v *View) cause(r effect.Resource, onTheWay bool) string {
 		}
 	}
 	if r.Kind == effect.Tree && (at.Type == effect.Directory || at.hidden) {
-		return v.causeInside(at.Path)
+		return v.firstChange(func(name string) bool { return inside(name, at.Path) })
 	}
 	return ""
 }
 
+// causeOfMatching is like the cause of a tree, but leaves out edits to files whose names do not match.
+func (v *View) causeOfMatching(dir, pattern string, onTheWay bool) string {
+	whole := v.cause(effect.Resource{Kind: effect.Tree, Name: dir}, onTheWay)
+	if whole == "" || !path.IsAbs(dir) || v.cause(effect.Resource{Kind: effect.Path, Name: dir}, onTheWay) != "" {
+		return whole
+	}
+	top, _ := v.walk(dir, true)
+	return v.firstChange(func(name string) bool {
+		if !inside(name, top.Path) {
+			return false
+		}
+		at, err := v.walk(name, false)
+		matches, _ := path.Match(pattern, path.Base(name))
+		return matches || err != nil || at.Type != effect.Regular || !v.existsNow(name, false)
+	})
+}
+
 // isFile reports whether the walk can find a resource.
 func isFile(r effect.Resource) bool {
-	return (r.Kind == effect.Path || r.Kind == effect.Tree) && path.IsAbs(r.Name)
+	return (r.Kind == effect.Path || r.Kind == effect.Tree) && path.IsAbs(r.Name) && !strings.Contains(r.Name, effect.Wildcard)
 }
 
 func (f *Forecast) altersFiles() bool {
 	own, shared := &f.own, &f.machine.shared
-	return len(own.entries)+len(own.nodes)+len(shared.entries)+len(shared.nodes) > 0
+	return len(own.entries)+len(own.nodes)+len(own.patterns)+len(shared.entries)+len(shared.nodes)+len(shared.patterns) > 0
 }
 
 // existsNow reports whether something is, or may be, at a path before any change.
 func (v *View) existsNow(name string, follow bool) bool {
 	at, _ := New(&Machine{}).For("", v.disk).walk(name, follow)
 	return at.Type != effect.Absent || at.hidden
-}
-
-// causeInside returns the cause of a change below a directory, or "". It is that of the first path,
-// so that every run names the same task.
-func (v *View) causeInside(dir string) string {
-	causes := map[string]string{}
-	for _, l := range []*layer{&v.machine.shared, &v.own} {
-		for _, n := range l.nodes {
-			if inside(n.Path, dir) {
-				causes[n.Path] = n.cause
-			}
-		}
-		for name, e := range l.entries {
-			if inside(name, dir) {
-				causes[name] = e.cause
-			}
-		}
-	}
-	if len(causes) == 0 {
-		return ""
-	}
-	return causes[slices.Min(slices.Collect(maps.Keys(causes)))]
 }
 
 // markOf returns the last change to a resource that is not a file. Its cause is empty if there is none.

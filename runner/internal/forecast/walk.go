@@ -112,7 +112,11 @@ func (v *View) child(dir place, name, rest string) place {
 	} else if ok {
 		at.unknown, at.cause = true, n.cause
 	}
-	if at.Path = full; at.Type == effect.Absent && !at.hidden {
+	if cause := v.causeByPattern(full); cause != "" && at.doubt == nil {
+		at.doubt = &entry{cause: cause, key: at.key, unknown: true}
+	}
+	at.Path = full
+	if at.Type == effect.Absent && !at.hidden {
 		at.Blocked = dir.Blocked || dir.Type != effect.Directory && dir.Type != effect.Absent
 		at.Orphan = dir.Type != effect.Directory
 	}

@@ -35,18 +35,34 @@ func (dir localFacts) Predict(got string, s effect.State) (string, error) {
 func (localFacts) Apply(string, effect.State) error { return nil }
 
 func (e entries) Effects(string) effect.Effects {
+	return effect.WithModel(effect.Effects{Reads: e.reads()}, e)
+}
+
+// Predict only tells that the answer stays, so that a missing key is a failure after unrelated changes too.
+func (e entries) Predict(got string, s effect.State) (string, error) {
+	for _, r := range e.reads() {
+		if altered, err := s.Alters(r); altered || err != nil {
+			return "", effect.ErrUnpredictable
+		}
+	}
+	return got, nil
+}
+
+func (entries) Apply(string, effect.State) error { return nil }
+
+func (e entries) reads() []effect.Resource {
 	named := func(kind effect.Kind) []effect.Resource { return []effect.Resource{{Kind: kind, Name: e.Key}} }
 	switch e.Database {
 	case "passwd", "shadow", "initgroups":
-		return effect.Effects{Reads: named(effect.User)}
+		return named(effect.User)
 	case "group", "gshadow":
 		members := named(accounts.Members)
 		if strings.Trim(e.Key, "0123456789") == "" {
 			members = accounts.Members.All()
 		}
-		return effect.Effects{Reads: slices.Concat(named(effect.Group), members)}
+		return slices.Concat(named(effect.Group), members)
 	case "hosts", "ahosts", "ahostsv4", "ahostsv6":
-		return effect.Effects{Reads: effect.Path.Of("/etc/hosts", "/etc/resolv.conf", "/etc/nsswitch.conf")}
+		return effect.Path.Of("/etc/hosts", "/etc/resolv.conf", "/etc/nsswitch.conf")
 	}
-	return effect.Effects{Reads: effect.Path.Of("/etc/" + e.Database)}
+	return effect.Path.Of("/etc/" + e.Database)
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -78,7 +77,7 @@ func packageFacts(c *module.Call) (module.Result, error) {
 		script += "if has " + sh.Word(d.program) + " && list=$(" + d.list + `) && [ -n "$list" ]; then section ` + sh.Word(d.names[0]) + `; printf '%s\n' "$list"; ` + stop + "; fi\n"
 	}
 	script += `[ -n "$found" ] || { echo 'no supported package manager lists any package' >&2; exit 1; }`
-	o, err := c.Do(reading{Title: "package facts", Script: script, Reads: append(effect.Package.All(), effect.Command.All()...)})
+	o, err := c.Do(packageList{script})
 	if err != nil {
 		return nil, err
 	}
@@ -91,5 +90,5 @@ func packageFacts(c *module.Call) (module.Result, error) {
 			}
 		}
 	}
-	return module.Result{"ansible_facts": object{"packages": all}}, nil
+	return module.Result{"ansible_facts": object{"packages": withoutUncertain(all, r.get(uncertain))}}, nil
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/ansible/module/login"
-	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -34,7 +33,7 @@ func runFind(c *module.Call) (module.Result, error) {
 	for _, p := range paths {
 		script += search(hostfile.Path{Name: p}, depth, counted, c.Bool("follow", false), want.prefilter)
 	}
-	o, err := c.Do(reading{Name: "find in " + strings.Join(paths, ", "), Script: script + ":", Of: effect.Tree.Of(paths...)})
+	o, err := c.Do(reading{Name: "find in " + strings.Join(paths, ", "), Script: script + ":", Of: searchedFor(c, paths)})
 	if err != nil {
 		return nil, err
 	}

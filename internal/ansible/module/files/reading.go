@@ -3,6 +3,7 @@ package files
 import (
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
@@ -30,6 +31,20 @@ func listing(name string, dir hostfile.Path, script sh.Script) reading {
 	return reading{Name: name, Script: script, Of: effect.Tree.Of(dir.String())}
 }
 
+// searchedFor returns what a call of find reads.
+func searchedFor(c *module.Call, dirs []string) (all []effect.Resource) {
+	patterns := c.Strings("patterns")
+	if len(patterns) == 0 || c.Bool("use_regex", false) || strings.ContainsAny(strings.Join(patterns, ""), `[\/`) {
+		return effect.Tree.Of(dirs...)
+	}
+	for _, dir := range dirs {
+		for _, pattern := range patterns {
+			all = append(all, effect.Matching.Of(dir+"/"+pattern)...)
+		}
+	}
+	return all
+}
+
 func (r reading) String() string                  { return r.Name }
 func (r reading) Probe() sh.Script                { return r.Script }
 func (r reading) Question() tasks.Question        { return r.Ask }
@@ -51,7 +66,7 @@ func (r reading) Effects(got string) effect.Effects {
 		default: // only the host knows where that is
 			reads[i] = effect.Resource{Kind: effect.Anything}
 		}
-		if of.Kind == effect.Tree {
+		if of.Kind != effect.Path {
 			reads = append(reads, effect.Installation.All()...)
 		}
 	}

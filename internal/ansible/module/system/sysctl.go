@@ -36,11 +36,12 @@ func sysctl(c *module.Call) (module.Result, error) {
 		edit.Besides = reloads.Of(edit.Path)
 	}
 	all := []tasks.Task{edit}
-	if c.Bool("sysctl_set", false) && !s.Absent { // first, so that a rejected value does not get into the file
+	live := c.Bool("sysctl_set", false)
+	if live && !s.Absent { // first, so that a rejected value does not get into the file
 		set := strictly(program + " -w " + sh.Word(s.Name+"="+s.Value))
 		all = []tasks.Task{parameter{Name: s.Name, Value: s.Value, Set: set, Optional: true, Lenient: lenient, File: edit.Path}, edit}
 	}
-	if reload && !s.Absent {
+	if reload && !s.Absent && !(live && lenient) { // then the value is set, or may stay as it is
 		all = append(all, parameter{Name: s.Name, Value: s.Value, Set: edit.Then, Optional: lenient, Lenient: lenient, File: edit.Path})
 	}
 	_, err := c.Do(all...)

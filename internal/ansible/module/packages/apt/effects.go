@@ -16,6 +16,7 @@ const (
 	sourceLine effect.Kind = "apt source"
 	signingKey effect.Kind = "apt key"           // by its short ID
 	hold       effect.Kind = "package selection" // by the package
+	manual     effect.Kind = "manual package"    // one that autoremove keeps
 	question   effect.Kind = "debconf question"
 )
 
@@ -47,13 +48,26 @@ func (s selection) Effects(got string) effect.Effects {
 		e.Alters = append(e.Alters, effect.Package.Of(p.bare())...)
 	}
 	// Another transaction may bring a package along as a dependency.
-	if c, _ := s.Plan(got); s.State == absent || !c.Empty() && c.Steps[0].Field != marked {
+	c, _ := s.Plan(got)
+	onlyMarks := !c.Empty() && c.Steps[0].Field == marked
+	if s.State == absent || !c.Empty() && !onlyMarks {
 		e.Reads = append(e.Reads, effect.Installation.All()...)
+	}
+	if onlyMarks && !slices.ContainsFunc(s.Specs, s.needsLists) {
+		e.Alters = manual.Of(s.names(all)...)
 	}
 	if s.State == absent {
 		e.Alters = append(e.Alters, effect.Removal.All()...)
 	}
-	return installer.Conditional(e)
+	var words []string
+	for _, p := range s.Specs {
+		if p.Op == "=" {
+			words = append(words, p.String())
+		} else {
+			words = append(words, p.Name)
+		}
+	}
+	return effect.WithManifest(installer.Conditional(e), s.Options.manifest("install", " --"+installer.Words(words)))
 }
 
 func (a archives) Effects(got string) effect.Effects {
@@ -74,7 +88,7 @@ func (s simulated) Effects(got string) effect.Effects {
 	if s.Verb == "autoclean" {
 		return effect.Effects{Reads: effect.PackageLists.All(), Alters: effect.Tree.Of(downloads)}
 	}
-	e := effect.Effects{Reads: append(effect.Package.All(), hold.All()...), Alters: installer.Unnamed()}
+	e := effect.Effects{Reads: slices.Concat(effect.Package.All(), hold.All(), manual.All()), Alters: installer.Unnamed()}
 	if s.Verb != "autoremove" {
 		e.Reads = append(e.Reads, candidates()...)
 	}
@@ -83,7 +97,7 @@ func (s simulated) Effects(got string) effect.Effects {
 			e.Alters = append(e.Alters, effect.Package.Of(spec{Name: m[2]}.bare())...)
 		}
 	}
-	return installer.Conditional(e)
+	return effect.WithManifest(installer.Conditional(e), s.Options.manifest(s.Verb, installer.Words(s.Arguments)))
 }
 
 func (m mark) Effects(string) effect.Effects {

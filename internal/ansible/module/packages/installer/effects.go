@@ -7,9 +7,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/effect"
 )
 
-// Unnamed stands for packages that a task installs or upgrades without naming them. It matters to
-// the tasks that read versions or all packages, but not to one that only needs a package installed.
-func Unnamed() []effect.Resource { return effect.Package.Of("(unnamed)") }
+// Unnamed returns the package [effect.Unnamed].
+func Unnamed() []effect.Resource { return effect.Package.Of(effect.Unnamed) }
 
 // Files returns what a task reads that opens these paths or URLs. Only the host can resolve a
 // path that is relative or has variables, so any change may concern that.

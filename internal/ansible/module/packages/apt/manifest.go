@@ -1,0 +1,45 @@
+package apt
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// maxDownload is how many bytes of packages a check fetches to list the files of one installation.
+const maxDownload = "67108864"
+
+// manifest returns how to find out what a command of apt-get installs, going by the present lists.
+// The lists do not name a package's files, so the packages are downloaded to a temporary directory.
+func (o options) manifest(verb string, arguments sh.Script) effect.Manifest {
+	simulate := "simulated=$(" + o.simulate(verb) + arguments + " 2>/dev/null) || exit\n"
+	each := func(program string) sh.Script {
+		return `printf '%s\n' "$simulated" | ` + sh.Cmd("awk", `$1 == "Inst" { `+program+` }`)
+	}
+	download := "apt-get -qq -o Acquire::Retries=0 -o Acquire::http::Timeout=10 -o Acquire::https::Timeout=10" + readOnly + " download"
+	return effect.Manifest{
+		Packages: string(simulate + each(`sub(/:.*/, "", $2); print $2`)),
+		Contents: string(simulate + "set -- $(" + each(`print $2 "=" substr($3 ~ /^[(]/ ? $3 : $4, 2)`) + `)
+dir=$(mktemp -d) || exit
+trap 'rm -rf "$dir"' EXIT
+trap exit HUP INT TERM
+cd "$dir" && ` + download + ` --print-uris "$@" | awk '{ size += $3 } END { exit !NR || size > ` + maxDownload + ` }' &&
+	` + download + ` "$@" >/dev/null 2>&1 || exit
+for deb in *.deb; do
+	files=$(dpkg-deb --fsys-tarfile "$deb" | tar -tf -) || exit
+	case $files in */sysusers.d/*) : >"$deb.users" ;; esac
+	printf '%s\n' "$files" | sed -n 's,/$,,; /^[.]\/usr\/share\//d; s,^[.]/,/,p'
+done
+echo
+for deb in *.deb; do
+	[ ! -e "$deb.users" ] || dpkg-deb --fsys-tarfile "$deb" | tar -xOf - --wildcards '*/sysusers.d/*' | sed '/^#/d; s/^/systemd-sysusers /'
+	dpkg-deb --control "$deb" "$deb.d" || exit
+	for script in "$deb.d/preinst" "$deb.d/config" "$deb.d/postinst"; do
+		[ ! -e "$script" ] || sed '/^[[:space:]]*#/d' "$script" || exit
+	done
+done`),
+		Sources: slices.Concat(
+			effect.Path.Of("/etc/apt/sources.list", "/etc/apt/preferences"), effect.Tree.Of("/etc/apt/sources.list.d", "/etc/apt/preferences.d")),
+	}
+}
