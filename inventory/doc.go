@@ -12,7 +12,7 @@
 //
 // It deliberately differs from Ansible in these ways:
 //   - The group_vars of an inventory do not override a closer group in the inventory
-//     itself: group_vars/all does not override [web:vars].
+//     itself: group_vars/all does not override [web:vars]. For playbooks, it does.
 //   - Values under [group:vars] are strings, as Ansible documents. Only enclosing
 //     quotes and a comment after a Python literal are removed.
 //   - Problems that Ansible only warns about are errors, such as an unknown group

@@ -12,6 +12,7 @@ import (
 func (d *draft) declared() []Host {
 	depths, merge := d.depths(), d.env.from.Config.defaults.Merge
 	precedence := d.newPrecedence()
+	d.env.origin.disputed = map[string]value.Layer{}
 	direct := map[string][]string{}
 	owners := map[string]*owner{"": {used: d.env.used}}
 	for _, name := range d.order {
@@ -38,7 +39,10 @@ func (d *draft) declared() []Host {
 		h := d.hosts[name]
 		vars := make(Vars, len(h.inline))
 		ordered := d.weakestFirst(groups, depths)
-		precedence.warn(h, ordered)
+		if precedence.matters(ordered) {
+			precedence.warn(h, ordered)
+			d.env.origin.disputed[name] = slices.Concat(h.inline, h.files)
+		}
 		d.addGroups(vars, ordered, owners)
 		vars.add(h.inline, merge, owners[""])
 		vars.add(h.files, merge, owners[""])
@@ -55,6 +59,20 @@ func (d *draft) addGroups(vars Vars, ordered []string, owners map[string]*owner)
 	merge := d.env.from.Config.defaults.Merge
 	for _, g := range ordered {
 		vars.add(d.groups[g].inline, merge, owners[g])
+		vars.add(d.groups[g].files, merge, owners[g])
+	}
+	for _, g := range ordered {
+		vars.add(d.groups[g].play, merge, owners[g])
+	}
+}
+
+// addGroupsAsAnsible is like addGroups, but all group_vars override all groups of the inventory.
+func (d *draft) addGroupsAsAnsible(vars Vars, ordered []string, owners map[string]*owner) {
+	merge := d.env.from.Config.defaults.Merge
+	for _, g := range ordered {
+		vars.add(d.groups[g].inline, merge, owners[g])
+	}
+	for _, g := range ordered {
 		vars.add(d.groups[g].files, merge, owners[g])
 	}
 	for _, g := range ordered {

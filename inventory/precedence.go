@@ -7,8 +7,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/warning"
 )
 
-// precedence finds variables that Ansible would resolve differently: it lets group_vars
-// override inline variables, even those of a closer group.
+// precedence finds variables that Ansible and playbooks resolve differently from Go recipes: they
+// let group_vars override inline variables, even those of a closer group.
 type precedence struct {
 	draft    *draft
 	disputed []string // group variables that are set both inline and in group_vars
@@ -23,9 +23,6 @@ type conflict struct {
 
 func (d *draft) newPrecedence() *precedence {
 	p := &precedence{draft: d, told: map[conflict]bool{}}
-	if d.env.from.Warn == nil {
-		return p
-	}
 	inFiles := map[string]bool{}
 	for _, g := range d.groups {
 		for _, e := range g.files {
@@ -41,6 +38,23 @@ func (d *draft) newPrecedence() *precedence {
 	}
 	slices.Sort(p.disputed)
 	return p
+}
+
+// matters reports whether the order can change a variable of a host with these groups.
+func (p *precedence) matters(groups []string) bool {
+	return slices.ContainsFunc(p.disputed, func(name string) bool {
+		inFile := false
+		for _, group := range groups {
+			g := p.draft.groups[group]
+			if _, inline := g.inline.Get(name); inline && inFile {
+				return true
+			}
+			if _, set := g.files.Get(name); set {
+				inFile = true
+			}
+		}
+		return false
+	})
 }
 
 // warn reports conflicts among a host's groups, given in order of increasing precedence.
@@ -68,6 +82,7 @@ func (p *precedence) warn(h *draftHost, groups []string) {
 			continue
 		}
 		p.told[between] = true
-		p.draft.warn(warning.AnsibleDifference, ours.Place, "%s of group %s overrides %s, because that group is closer to the host; Ansible would use the value from group_vars", name, of, theirs.Place)
+		p.draft.warn(warning.AnsibleDifference, ours.Place, "for Go recipes, %s of group %s overrides %s, because that group is closer "+
+			"to the host; playbooks use the value from group_vars, as Ansible does", name, of, theirs.Place)
 	}
 }

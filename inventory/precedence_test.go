@@ -24,7 +24,8 @@ func TestWarnOfPrecedence(t *testing.T) {
 	write(t, "group_vars/all.yml", "user: alice\nsame: 1\n")
 	write(t, "group_vars/site.yml", "user: bob\nweaker: file\n")
 	write(t, "group_vars/web.yml", "both: file\n")
-	want := []string{"hosts:9: user of group web overrides group_vars/site.yml:1, because that group is closer to the host; Ansible would use the value from group_vars [ansible-difference]"}
+	want := []string{"hosts:9: for Go recipes, user of group web overrides group_vars/site.yml:1, because that group is closer " +
+		"to the host; playbooks use the value from group_vars, as Ansible does [ansible-difference]"}
 	if got := warnings(t); !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}

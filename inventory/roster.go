@@ -23,6 +23,7 @@ func (inv *Inventory) Roster(local Host) roster.Handle[Host] {
 func newRoster(inv *Inventory, local Host) *liveRoster {
 	r := &liveRoster{env: inv.env, local: local}
 	r.inv, r.hosts, r.others, r.members, r.fixed = inv, map[string]*Host{}, map[string]*Host{}, map[string][]any{}, map[string]int{}
+	r.settled = map[string]bool{}
 	order := inv.env.order.tree
 	r.index = Inventory{env: inv.env, byName: maps.Clone(inv.byName), tree: groupTree{
 		names: slices.Clone(order.names), hosts: map[string][]string{}, children: map[string][]string{},
@@ -60,6 +61,7 @@ type rosterState struct {
 	names   []string
 	hosts   map[string]*Host
 	others  map[string]*Host // that are not listed
+	settled map[string]bool  // see settle
 	members map[string][]any // a cache
 	fixed   map[string]int   // how many hosts of a group keep their position; see Group
 }
@@ -132,14 +134,19 @@ func (r *liveRoster) localName() string {
 
 func (r *liveRoster) Host(name string) (*Host, bool) {
 	r.mu.RLock()
-	h, other := r.hosts[name], r.others[name]
+	h, other, unsettled := r.hosts[name], r.others[name], r.unsettled(name)
 	r.mu.RUnlock()
-	if h != nil || other != nil {
+	if !unsettled && (h != nil || other != nil) {
 		return cmp.Or(h, other), h != nil
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.hosts[name] != nil {
+		r.settle(name)
+		return r.hosts[name], true
+	}
 	if roster.IsLocal(name) && r.hosts[r.localName()] != nil {
+		r.settle(r.localName())
 		return r.hosts[r.localName()], false
 	}
 	if r.others[name] == nil {
@@ -191,6 +198,7 @@ func (r *liveRoster) Add(name string, groups []string, vars value.Layer) (change
 		_, err := r.Add(name, groups, vars)
 		return err
 	})
+	r.settle(name)
 	old, known := r.hosts[name]
 	var h Host
 	if known {
@@ -278,6 +286,7 @@ func (r *liveRoster) Group(host, group string, parents []string) (changed bool, 
 		clear(r.members)
 	}
 	for _, name := range affected {
+		r.settle(name)
 		h, err := r.rebuilt(*r.hosts[name], nil)
 		if err != nil {
 			return false, err

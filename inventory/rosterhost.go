@@ -18,6 +18,10 @@ type origin struct {
 	groups map[string]*draftGroup
 	dirs   []varsDir // in the order in which they were read
 	extras []extra
+
+	// disputed has the own variables of each host to which a playbook gives other values than a
+	// Go recipe; see [precedence].
+	disputed map[string]value.Layer
 }
 
 // varsDir is a directory with group_vars and host_vars.
@@ -49,6 +53,33 @@ func (r *liveRoster) newHost(name string, local bool) (Host, error) {
 	return h, err
 }
 
+// unsettled reports whether a listed host still has the variables that Go recipes see.
+func (r *liveRoster) unsettled(name string) bool {
+	_, disputed := r.inv.env.origin.disputed[name]
+	return disputed && !r.settled[name]
+}
+
+// settle gives a listed host the variables that it has in Ansible. That waits until the host is
+// needed, because many rosters only serve to look up one.
+func (r *liveRoster) settle(name string) {
+	if !r.unsettled(name) {
+		return
+	}
+	r.settled[name] = true
+	own, old := r.inv.env.origin.disputed[name], *r.hosts[name]
+	old.Vars = maps.Clone(old.Vars)
+	for _, e := range own { // with hash_behaviour = merge, they have parts of their groups' values
+		if e.Value.Kind == value.Mapping {
+			delete(old.Vars, e.Key)
+		}
+	}
+	h, err := r.rebuilt(old, own)
+	if err != nil { // it fails when it is used
+		h.unsupported = append(slices.Clip(h.unsupported), unsupportedSetting{"ansible_connection", err})
+	}
+	r.hosts[name] = &h
+}
+
 // rebuilt returns a host with more variables of its own, and with those of its groups and
 // their ancestors.
 func (r *liveRoster) rebuilt(old Host, own value.Layer) (Host, error) {
@@ -70,7 +101,7 @@ func (r *liveRoster) rebuilt(old Host, own value.Layer) (Host, error) {
 		for _, g := range ordered {
 			owners[g] = &owner{group: g, used: env.used}
 		}
-		r.layers.addGroups(h.Vars, ordered, owners)
+		r.layers.addGroupsAsAnsible(h.Vars, ordered, owners)
 	}
 	for name, v := range old.Vars {
 		if v.owner == nil || v.owner.group == "" {

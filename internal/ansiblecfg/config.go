@@ -166,8 +166,11 @@ func (o option) find(written map[configKey]value.Node, getenv func(string) strin
 		}
 	}
 	for name := range strings.FieldsSeq(o.variables) {
-		if val := getenv("ANSIBLE_" + name); val != "" {
-			n, key = value.Node{Place: value.Place{File: "ANSIBLE_" + name}, Text: val}, o.key
+		if !strings.HasPrefix(name, "HRUN_") {
+			name = "ANSIBLE_" + name
+		}
+		if val := getenv(name); val != "" {
+			n, key = value.Node{Place: value.Place{File: name}, Text: val}, o.key
 		}
 	}
 	n.Text = configUnquote(n.Text)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -18,6 +19,7 @@ type Playbook struct {
 	Managed                    string      // the format of ansible_managed; empty means the default
 	NoInjectedFacts            bool        // facts are only in ansible_facts
 	LegacyValues               bool        // templates have the values of Ansible 2.18
+	AnsibleVersion             string      // that hrun claims to be, as three numbers; empty means that of its values
 	SmartGathering             bool        // a host that has facts does not gather them again
 	MissingHandlersWarn        bool        // notifying one is no error
 	PrivateRoleVars            *bool       // nil if it is not set, which include_role tells from false
@@ -74,7 +76,8 @@ func (p *Playbook) options() []option {
 			p.NoInjectedFacts = !inject
 			return err
 		}},
-		{"hrun", "legacy_values", "", store(&p.LegacyValues, configBool)},
+		{"hrun", "legacy_values", "HRUN_LEGACY_VALUES", store(&p.LegacyValues, configBool)},
+		{"hrun", "ansible_version", "HRUN_ANSIBLE_VERSION", store(&p.AnsibleVersion, configRelease)},
 	}
 }
 
@@ -141,6 +144,19 @@ func configGathering(n value.Node) (bool, error) {
 		return false, fmt.Errorf("%q is not implicit, explicit or smart", n.Text)
 	}
 	return n.Text != "explicit", nil
+}
+
+var release = lazyregexp.New(`^\d{1,9}\.\d{1,9}(\.\d{1,9})?$`)
+
+// configRelease returns the three numbers of a release.
+func configRelease(n value.Node) (string, error) {
+	switch m := release().FindStringSubmatch(n.Text); {
+	case m == nil:
+		return "", fmt.Errorf("%q is not a release of ansible-core, such as 2.18.6", n.Text)
+	case m[1] == "":
+		return n.Text + ".0", nil
+	}
+	return n.Text, nil
 }
 
 // configStrategy drops Mitogen, which only makes a strategy faster.

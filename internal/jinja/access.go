@@ -31,10 +31,7 @@ func item(v, key any) any {
 	case string, []any, Tuple:
 		key = groupField(v, key)
 		if i, ok := numeric(key).(int64); ok {
-			all, ok := sequence(v)
-			if !ok {
-				all = items(v)
-			}
+			all := lazyItems(v)
 			if n := int64(len(all)); i >= -n && i < n {
 				found = known(all[(i+n)%n])
 			}
@@ -90,7 +87,7 @@ func slice(v, start, stop, stride any) any {
 	n, step := int64(len(text)), int64(1)
 	bytewise := stride == nil && text != "" && utf8.RuneCountInString(text) == len(text)
 	if !bytewise {
-		all = items(v)
+		all = lazyItems(v)
 		n = int64(len(all))
 	}
 	if stride != nil {

@@ -51,7 +51,7 @@ func truncate(f float64) int64 {
 	return int64(f)
 }
 
-func isNumber(v any) bool { return is[int64](numeric(v)) || is[float64](v) }
+func isNumber(v any) bool { return isInteger(v) || is[float64](v) }
 
 // float returns the float that is nearest to a number.
 func float(v any) float64 {
@@ -60,48 +60,19 @@ func float(v any) float64 {
 		return float64(n)
 	case float64:
 		return n
-	case longInteger:
-		return finite(parseFloat(string(n)))
+	case BigInt:
+		return nearestFloat(new(big.Rat).SetInt(n.Int()))
 	}
 	panic(mismatchf("expected a number, not %s", describe(v)))
 }
 
 // exact returns a number other than NaN with all its digits.
 func exact(v any) *big.Float {
-	switch n := numeric(v).(type) {
-	case int64:
-		return new(big.Float).SetInt64(n)
-	case longInteger:
-		i, _ := new(big.Int).SetString(string(n), 10)
-		return new(big.Float).SetInt(i)
+	if isInteger(v) {
+		return new(big.Float).SetInt(wide(v))
 	}
 	return big.NewFloat(float(v))
 }
-
-// longInteger holds the digits of an integer in JSON that needs more than 64 bits, so that
-// one such counter does not make a whole document unreadable. It can be compared and written,
-// and leaves a template as text.
-type longInteger string
-
-// maxDigits is Python's limit for the text of an integer.
-const maxDigits = 4300
-
-func (longInteger) attribute(string) any { return Undefined{} }
-func (longInteger) describe() string     { return "an integer beyond 64 bits" }
-
-// anyInteger reads decimal digits.
-func anyInteger(digits string) any {
-	if i, err := strconv.ParseInt(digits, 10, 64); err == nil {
-		return i
-	}
-	if len(digits) > maxDigits {
-		check(ErrRange)
-	}
-	return longInteger(digits)
-}
-
-// isQuantity is like isNumber, but includes a longInteger.
-func isQuantity(v any) bool { return isNumber(v) || is[longInteger](v) }
 
 func negate(v any) any {
 	if f, ok := v.(float64); ok {
@@ -122,16 +93,14 @@ func operate(operator string, a, b any) any {
 		return percent(format, []any{b})
 	}
 	a, b = defined(a), defined(b)
-	i, aInteger := numeric(a).(int64)
-	j, bInteger := numeric(b).(int64)
+	aInteger, bInteger := isInteger(a), isInteger(b)
 	switch numbers := isNumber(a) && isNumber(b); {
 	case numbers && !truth(b) && (operator == "/" || operator == "//" || operator == "%"):
 		panic(failf("division by zero"))
-	case aInteger && bInteger && operator != "/" && (operator != "**" || j >= 0):
-		return operateOnIntegers(operator, i, j)
-	case aInteger && bInteger && operator == "/" && i != 0: // rounded once
-		quotient, _ := big.NewRat(i, j).Float64()
-		return quotient
+	case aInteger && bInteger && operator != "/" && (operator != "**" || compare(b, int64(0)) >= 0):
+		return operateOnIntegers(operator, a, b)
+	case aInteger && bInteger && operator == "/" && truth(a):
+		return nearestFloat(new(big.Rat).SetFrac(wide(a), wide(b)))
 	case numbers:
 		return operateOnFloats(operator, float(a), float(b))
 	case is[object](a) || is[object](b):
@@ -141,11 +110,13 @@ func operate(operator string, a, b any) any {
 	case operator == "+" && is[string](a) && is[string](b):
 		return str(a) + str(b)
 	case operator == "+" && describe(a) == describe(b):
-		return like(a, slices.Concat(items(a), items(b)))
+		return like(a, slices.Concat(lazyItems(a), lazyItems(b)))
+	case operator == "+" && (is[string](a) && isNumber(b) || isNumber(a) && is[string](b)):
+		panic(mismatchf(`cannot apply + to %s and %s; convert the text with "| int" to add them, or join them with ~`, describe(a), describe(b)))
 	case operator == "*" && aInteger:
-		return repeat(b, i)
+		return repeat(b, as[int64](numeric(a)))
 	case operator == "*" && bInteger:
-		return repeat(a, j)
+		return repeat(a, as[int64](numeric(b)))
 	}
 	panic(mismatchf("cannot apply %s to %s and %s", operator, describe(a), describe(b)))
 }
@@ -158,39 +129,6 @@ func repeat(v any, times int64) any {
 	all := items(v)
 	reserve(times, len(all)*valueBytes)
 	return like(v, slices.Repeat(all, int(max(times, 0))))
-}
-
-func operateOnIntegers(operator string, i, j int64) int64 {
-	if sum := i + j; operator == "+" && sum > i == (j > 0) {
-		return sum
-	}
-	a, b := big.NewInt(i), big.NewInt(j)
-	switch operator {
-	case "+":
-		a.Add(a, b)
-	case "-":
-		a.Sub(a, b)
-	case "*":
-		a.Mul(a, b)
-	case "**":
-		if j > 64 && (i < -1 || i > 1) {
-			check(ErrRange)
-		}
-		a.Exp(a, b, nil)
-	default: // Python rounds quotients down
-		rest := i % j
-		if a.Quo(a, b); rest != 0 && rest < 0 != (j < 0) {
-			a.Sub(a, big.NewInt(1))
-			rest += j
-		}
-		if operator == "%" {
-			return rest
-		}
-	}
-	if !a.IsInt64() {
-		check(ErrRange)
-	}
-	return a.Int64()
 }
 
 func operateOnFloats(operator string, a, b float64) float64 {
@@ -226,23 +164,23 @@ func power(x, y float64) float64 {
 		return rough
 	}
 	const bits = 192
-	wide := func(f float64) *big.Float { return new(big.Float).SetPrec(bits).SetFloat64(math.Abs(f)) }
+	precise := func(f float64) *big.Float { return new(big.Float).SetPrec(bits).SetFloat64(math.Abs(f)) }
 	whole, fraction := math.Modf(math.Abs(y))
-	result := wide(1)
-	for square := wide(x); whole > 0; whole = math.Floor(whole / 2) {
+	result := precise(1)
+	for square := precise(x); whole > 0; whole = math.Floor(whole / 2) {
 		if math.Mod(whole, 2) == 1 {
 			result.Mul(result, square)
 		}
 		square.Mul(square, square)
 	}
-	for root, i := wide(x), 0; fraction > 0 && i < bits; i++ {
+	for root, i := precise(x), 0; fraction > 0 && i < bits; i++ {
 		if root.Sqrt(root); fraction >= 0.5 {
 			result.Mul(result, root)
 		}
 		_, fraction = math.Modf(2 * fraction)
 	}
 	if y < 0 {
-		result.Quo(wide(1), result)
+		result.Quo(precise(1), result)
 	}
 	f, _ := result.Float64()
 	return math.Copysign(f, rough)

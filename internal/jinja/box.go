@@ -77,7 +77,7 @@ func (e *evaluation) unbox(v any) any {
 // live returns the boxed items.
 func (l *list) live() []any {
 	if !l.open {
-		l.items, l.open = mapped(l.items, box), true
+		l.items, l.open = mapped(forced(l.items), box), true
 	}
 	return l.items
 }

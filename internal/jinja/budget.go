@@ -45,6 +45,16 @@ func (b *Budget) Spend(bytes int) error {
 	return b.interrupted()
 }
 
+// output accounts for one piece of output. Only its own bytes count towards the size of the
+// result, so that the limit does not depend on how many pieces there are.
+func (b *Budget) output(bytes int) {
+	b.spent, b.created = b.spent+bytes, b.created+valueBytes
+	if b.spent > maxBytes || b.created > maxCreated {
+		check(errTooLarge)
+	}
+	check(b.interrupted())
+}
+
 // labor accounts for the work of the evaluator.
 func (b *Budget) labor(n int) {
 	if b.work += n; b.work > maxWork {
@@ -100,6 +110,8 @@ func contents(v any) (text int, inner []any) {
 		return len(v), nil
 	case Text:
 		return len(v), nil
+	case BigInt:
+		return len(v.magnitude), nil
 	case *Dict:
 		return 0, v.values
 	case *table:
@@ -107,7 +119,7 @@ func contents(v any) (text int, inner []any) {
 	case *list:
 		return 0, v.items
 	}
-	inner, _ = sequence(v)
+	inner, _ = lazySequence(v)
 	return 0, inner
 }
 

@@ -56,8 +56,8 @@ func toQueried(v any) any {
 	switch v := defined(v).(type) {
 	case nil, bool, int64, float64, string:
 		return v
-	case longInteger:
-		return json.Number(v)
+	case BigInt:
+		return json.Number(repr(v))
 	case Mapping:
 		return queried{v}
 	case []any, Tuple, view:
@@ -72,7 +72,7 @@ func fromQueried(v any, b *Budget) any {
 	case nil, bool, int64, float64, string:
 		return v
 	case json.Number:
-		return longInteger(v)
+		return anyInteger(string(v), 10)
 	case queried:
 		return v.Mapping
 	case []any:
@@ -89,7 +89,10 @@ func fromQueried(v any, b *Budget) any {
 
 func addressFilters() map[string]filterFunc {
 	usable := func(direction int64) filterFunc {
-		return func(v any, c *call) any { return addressOf(v).Usable(direction * wholeNumber(c.required("offset"))) }
+		return func(v any, c *call) any {
+			offset := wholeNumber(c.required("offset"))
+			return addressOf(v).Usable(offset.Mul(offset, big.NewInt(direction)))
+		}
 	}
 	within := func(usable bool) filterFunc {
 		return func(v any, c *call) any { return addressOf(v).Contains(addressOf(c.required("test")), usable) }
@@ -128,7 +131,7 @@ func addressOf(v any) ipaddr.Value {
 }
 
 // wholeNumber also takes text that spells one.
-func wholeNumber(v any) int64 { return as[int64](toInt(defined(v), v)) }
+func wholeNumber(v any) *big.Int { return wide(toInt(defined(v), v)) }
 
 // queryFilter answers a query for an address of that version, or of any for 0. Of a list, it
 // returns the answers that are true.
@@ -142,7 +145,7 @@ func queryFilter(version int) filterFunc {
 			}
 			result := must(a.Query(query))
 			if n, ok := result.(*big.Int); ok {
-				return anyInteger(n.String())
+				return Integer(n)
 			}
 			return result
 		}
@@ -164,10 +167,10 @@ func wrapAddresses(v any, c *call) any {
 }
 
 func subnetFilter(v any, c *call) any {
-	var index *int64
+	var index *big.Int
 	query := str(c.optional("query", ""))
 	if given := c.optional("index", nil); given != nil {
-		index = new(wholeNumber(given))
+		index = wholeNumber(given)
 	}
 	if a, ok := ipaddr.Parse(str(v)); ok {
 		return must(a.Subnet(query, index))

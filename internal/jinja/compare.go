@@ -8,7 +8,7 @@ import (
 
 // holds applies a comparison operator.
 func holds(operator string, a, b any) bool {
-	if (isNaN(a) || isNaN(b)) && isQuantity(a) && isQuantity(b) && !strings.HasSuffix(operator, "in") {
+	if (isNaN(a) || isNaN(b)) && isNumber(a) && isNumber(b) && !strings.HasSuffix(operator, "in") {
 		return operator == "!=" || operator == "ne"
 	}
 	switch operator {
@@ -46,9 +46,6 @@ func equal(a, b any) bool {
 	if isNumber(a) && isNumber(b) {
 		return SameKey(a, b)
 	}
-	if isQuantity(a) && isQuantity(b) {
-		return !isNaN(a) && !isNaN(b) && compare(a, b) == 0
-	}
 	if order, ok := compareTimes(a, b); ok {
 		return order == 0
 	}
@@ -72,7 +69,7 @@ func compare(a, b any) int {
 	switch {
 	case is[int64](a) && is[int64](b):
 		return cmp.Compare(a.(int64), b.(int64))
-	case isQuantity(a) && isQuantity(b):
+	case isNumber(a) && isNumber(b):
 		if isNaN(a) || isNaN(b) {
 			return 0
 		}

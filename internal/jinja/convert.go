@@ -2,11 +2,10 @@ package jinja
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"math"
+	"math/big"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 
@@ -14,8 +13,9 @@ import (
 )
 
 var (
-	decimalInteger = lazyregexp.New(`^[-+]?` + digits + `$`)
-	decimalFloat   = lazyregexp.New(`^[-+]?(?:(?:` + digits + `(?:\.(?:` + digits + `)?)?|\.` + digits + `)(?:` + exponent + `)?|(?i:inf|infinity|nan))$`)
+	decimalInteger  = lazyregexp.New(`^[-+]?` + digits + `$`)
+	strayUnderscore = lazyregexp.New(`^[-+]?_|__|_$`)
+	decimalFloat    = lazyregexp.New(`^[-+]?(?:(?:` + digits + `(?:\.(?:` + digits + `)?)?|\.` + digits + `)(?:` + exponent + `)?|(?i:inf|infinity|nan))$`)
 )
 
 // numberFilters convert to and from numbers, and compute with them.
@@ -62,12 +62,11 @@ func intFilter(v any, c *call) any {
 	fallback, base := c.optional("default", int64(0)), c.number("base", 10)
 	if s, ok := textOf(defined(v)); ok && base != 10 {
 		s = strings.ToLower(strings.TrimSpace(s))
-		if prefix := map[int64]string{2: "0b", 8: "0o", 16: "0x"}[base]; strings.HasPrefix(strings.TrimLeft(s, "+-"), prefix) {
-			s = strings.Replace(s, prefix, "", 1)
+		prefix := map[int64]string{2: "0b", 8: "0o", 16: "0x"}[base]
+		if prefix != "" && strings.HasPrefix(strings.TrimLeft(s, "+-"), prefix) {
+			s = strings.Replace(strings.Replace(s, prefix+"_", prefix, 1), prefix, "", 1)
 		}
-		if i, err := strconv.ParseInt(strings.ReplaceAll(s, "_", ""), int(base), 64); errors.Is(err, strconv.ErrRange) {
-			check(ErrRange)
-		} else if err == nil && (base != 0 || !decimalInteger().MatchString(s)) {
+		if i, ok := ParseInteger(s, int(base)); ok && !strayUnderscore().MatchString(s) && (base != 0 || !decimalInteger().MatchString(s)) {
 			return i
 		}
 	}
@@ -76,13 +75,13 @@ func intFilter(v any, c *call) any {
 
 func toInt(v, fallback any) any {
 	if s, _ := textOf(v); decimalInteger().MatchString(strings.TrimSpace(s)) {
-		return parseInt(strings.TrimSpace(s), 10)
+		return anyInteger(strings.TrimSpace(s), 10)
 	}
-	if i, ok := numeric(v).(int64); ok {
-		return i
+	if isInteger(v) {
+		return numeric(v)
 	}
 	if f, ok := toFloat(v, nil).(float64); ok && isFinite(f) {
-		return truncate(f)
+		return wholePart(f)
 	}
 	return fallback
 }
@@ -90,7 +89,7 @@ func toInt(v, fallback any) any {
 func toFloat(v, fallback any) any {
 	s, _ := textOf(v)
 	switch s = strings.TrimSpace(s); {
-	case isQuantity(v):
+	case isNumber(v):
 		return float(v)
 	case decimalFloat().MatchString(s):
 		return parseFloat(s)
@@ -100,41 +99,59 @@ func toFloat(v, fallback any) any {
 	return fallback
 }
 
+// maxPrecision is beyond the digits of any float.
+const maxPrecision = 1100
+
 func round(v any, precision int64, method string) any {
-	if precision < -15 || precision > 15 {
-		panic(failf("only precisions from -15 to 15 are supported"))
+	f := 0.0
+	if v = numeric(defined(v)); !isInteger(v) {
+		f = float(v)
 	}
-	switch scale := math.Pow10(int(precision)); method {
-	case "common":
-		i, whole := numeric(v).(int64)
-		if unit := math.Pow10(int(-precision)); precision < 0 && whole {
-			return roundInteger(i, int64(unit))
-		} else if precision < 0 {
-			return math.RoundToEven(float(v)/unit) * unit
-		} else if whole {
-			return i
-		}
-		return parseFloat(strconv.FormatFloat(float(v), 'f', int(precision), 64))
-	case "ceil":
-		return float(truncate(math.Ceil(float(v)*scale))) / scale
-	case "floor":
-		return float(truncate(math.Floor(float(v)*scale))) / scale
+	if precision < -maxPrecision || precision > maxPrecision {
+		panic(failf("only precisions from %d to %d are supported", -maxPrecision, maxPrecision))
 	}
-	panic(failf("the method must be common, ceil or floor"))
+	switch {
+	case method == "ceil":
+		return roundScaled(v, precision, math.Ceil)
+	case method == "floor":
+		return roundScaled(v, precision, math.Floor)
+	case method != "common":
+		panic(failf("the method must be common, ceil or floor"))
+	case isInteger(v):
+		return Integer(roundToEven(new(big.Rat).SetInt(wide(v)), precision).Num())
+	case !isFinite(f):
+		return f
+	}
+	return math.Copysign(nearestFloat(roundToEven(new(big.Rat).SetFloat64(f), precision)), f)
 }
 
-// roundInteger returns the nearest multiple of a unit, or of two the even one.
-func roundInteger(i, unit int64) int64 {
-	times, rest := operateOnIntegers("//", i, unit), operateOnIntegers("%", i, unit)
-	if 2*rest > unit || 2*rest == unit && times%2 != 0 {
-		times++
+// roundScaled takes the same steps as Jinja, so that it has the same errors of rounding.
+func roundScaled(v any, precision int64, toWhole func(float64) float64) any {
+	scale := operate("**", int64(10), precision)
+	scaled := operate("*", v, scale)
+	if f, ok := scaled.(float64); ok {
+		scaled = wholePart(toWhole(f))
 	}
-	return operateOnIntegers("*", times, unit)
+	return operate("/", scaled, scale)
+}
+
+// roundToEven returns the nearest number with that many decimals, or of two the even one.
+func roundToEven(r *big.Rat, precision int64) *big.Rat {
+	scale := new(big.Rat).SetInt(wide(operate("**", int64(10), max(precision, -precision))))
+	if precision < 0 {
+		scale.Inv(scale)
+	}
+	r.Mul(r, scale)
+	whole, rest := divideDown(r.Num(), r.Denom())
+	if side := rest.Lsh(rest, 1).Cmp(r.Denom()); side > 0 || side == 0 && whole.Bit(0) == 1 {
+		whole.Add(whole, big.NewInt(1))
+	}
+	return r.Quo(r.SetInt(whole), scale)
 }
 
 // operand returns a number that pow, log or root is given.
 func operand(v any) float64 {
-	if !isQuantity(defined(v)) {
+	if !isNumber(defined(v)) {
 		panic(mismatchf("it needs a number, not %s", describe(v)))
 	}
 	return float(v)
@@ -169,7 +186,7 @@ const unitLetters = "BKMGTPEZY"
 var sizeSyntax = lazyregexp.New(`^\s*(\d*\.?\d+)\s*([A-Za-z]*)\s*$`)
 
 func humanReadable(v any, c *call) any {
-	if !isQuantity(defined(v)) {
+	if !isNumber(defined(v)) {
 		panic(mismatchf("failed on bad input: expected a number, not %s", describe(v)))
 	}
 	size, isBits, unit := float(v), c.flag("isbits"), c.text("unit", "")
@@ -202,7 +219,7 @@ func humanToBytes(v any, c *call) any {
 	if power < 0 || len(unit) > 1 && unit[1] != symbol && !strings.Contains(strings.ToLower(unit), word) {
 		panic(failf("expected a unit such as M or M%c", symbol))
 	}
-	return truncate(math.RoundToEven(math.Ldexp(parseFloat(m[1]), 10*power)))
+	return wholePart(math.RoundToEven(math.Ldexp(parseFloat(m[1]), 10*power)))
 }
 
 func fileSize(v any, c *call) any {

@@ -86,7 +86,7 @@ func (w jsonWriter) value(v any, margin string) string {
 		return w.quote(v)
 	case datetime:
 		return w.quote(v.iso("T", "auto"))
-	case bool, int64, longInteger:
+	case bool, int64, BigInt:
 		return strings.ToLower(repr(v))
 	case float64:
 		if isFinite(v) {
@@ -148,7 +148,7 @@ func readJSON(d *json.Decoder) any {
 		if strings.ContainsAny(t.String(), ".eE") {
 			return parseFloat(t.String())
 		}
-		return anyInteger(t.String())
+		return anyInteger(t.String(), 10)
 	case json.Delim:
 		var all []any
 		for d.More() {
@@ -188,8 +188,8 @@ func yamlValue(v any, sortKeys bool) any {
 	switch v := defined(known(v)).(type) {
 	case nil, bool, int64, float64, string:
 		return v
-	case longInteger:
-		return pyyaml.Digits(v)
+	case BigInt:
+		return pyyaml.Digits(repr(v))
 	case datetime:
 		return pyyaml.Timestamp(str(v))
 	case []any, Tuple, view:
@@ -233,6 +233,8 @@ func valueOfYAML(v any) any {
 	switch v := v.(type) {
 	case []any:
 		return mapped(v, valueOfYAML)
+	case pyyaml.Digits:
+		return anyInteger(string(v), 0)
 	case pyyaml.Map:
 		d := &Dict{}
 		for _, p := range v {

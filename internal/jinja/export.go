@@ -2,6 +2,7 @@ package jinja
 
 import (
 	"maps"
+	"math/big"
 	"reflect"
 	"slices"
 )
@@ -54,7 +55,7 @@ func ToJSON(v any) (text string, err error) {
 	return text, err
 }
 
-// FromJSON returns what the filter from_json does. Integers beyond 64 bits are text.
+// FromJSON returns what the filter from_json does.
 func FromJSON(text string) (v any, err error) {
 	err = try(func() { v = exporter{}.value(fromJSON(text)) })
 	return v, err
@@ -71,8 +72,8 @@ func Equal(a, b any) (same bool) {
 	return try(func() { same = equal(a, b) }) == nil && same
 }
 
-// List returns the items of a list or a tuple.
-func List(v any) ([]any, bool) { return sequence(v) }
+// List returns the items of a list or a tuple. Unless the list is final, they may be [Deferred].
+func List(v any) ([]any, bool) { return lazySequence(v) }
 
 // FromGo converts Go's integers, strings, slices and maps with string keys, which it sorts,
 // to the values of this package. It returns everything else unchanged.
@@ -85,7 +86,7 @@ func FromGo(v any) any {
 	case r.CanInt():
 		return r.Int()
 	case r.CanUint():
-		return int64(r.Uint())
+		return Integer(new(big.Int).SetUint64(r.Uint()))
 	case r.Kind() == reflect.String:
 		return r.String()
 	case r.Kind() == reflect.Slice:

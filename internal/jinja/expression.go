@@ -1,6 +1,7 @@
 package jinja
 
 import (
+	"math/big"
 	"slices"
 	"strings"
 
@@ -50,6 +51,9 @@ func (e *evaluation) compute(x syntax.Expr, s *scope) any {
 	case *syntax.Constant:
 		if n.Embedded {
 			return e.embedded(n, s)
+		}
+		if i, ok := n.Value.(*big.Int); ok {
+			return Integer(i)
 		}
 		return n.Value
 	case *syntax.Name:
@@ -115,8 +119,8 @@ func (e *evaluation) item(of, key any, source string) any {
 	if isMissing(v) {
 		v = item(of, key)
 	}
-	if isMissing(v) && is[string](key) {
-		if other, ok := e.reread(of); ok {
+	if isMissing(v) && is[string](key) && is[string](of) {
+		if other, ok := e.reread(nil, nil, of); ok {
 			if v = item(other, key); !isMissing(v) {
 				e.warnReread(of)
 				v = e.box(v)
@@ -138,7 +142,7 @@ func (e *evaluation) slice(n *syntax.Slice, s *scope) any {
 			bounds[i] = e.value(x, s)
 		}
 	}
-	return e.made(e.tolerate(n.Of, of, func(of any) any { return slice(of, bounds[0], bounds[1], bounds[2]) }))
+	return e.made(e.tolerate(n.Of, s, of, func(of any) any { return slice(of, bounds[0], bounds[1], bounds[2]) }))
 }
 
 func unary(operator string, v any) any {
@@ -162,7 +166,7 @@ func (e *evaluation) binary(n *syntax.Binary, s *scope) any {
 	right := e.value(n.Right, s)
 	left, e.line = e.unbox(left), n.Line
 	if n.Operator == "+" && is[string](plain(left)) != is[string](plain(right)) {
-		left, right = e.addends(n, left, right)
+		left, right = e.addends(n, s, left, right)
 	}
 	return e.made(operate(n.Operator, left, right))
 }
@@ -174,7 +178,7 @@ func (e *evaluation) comparison(n *syntax.Comparison, s *scope) bool {
 		e.line = n.Line
 		a, b := left, right
 		if operator == "in" || operator == "not in" {
-			a, b = e.members(n.Operands[i:], a, b)
+			a, b = e.members(n.Operands[i:], s, a, b)
 			e.env.noteAbsent(b, a)
 		}
 		if !holds(operator, a, b) {
@@ -225,10 +229,10 @@ func (e *evaluation) filter(n *syntax.Filter, s *scope) any {
 	c := e.unboxed(e.arguments(&n.Arguments, s))
 	subject, e.line = e.unbox(subject), n.Line
 	if n.Test {
-		return e.tolerate(n.Subject, subject, func(v any) any { return applyTest(n.Written, v, new(*c)) })
+		return e.tolerate(n.Subject, s, subject, func(v any) any { return applyTest(n.Written, v, new(*c)) })
 	}
 	v := e.propagate(func() any {
-		return e.tolerate(n.Subject, subject, func(v any) any { return applyFilter(n.Written, v, new(*c)) })
+		return e.tolerate(n.Subject, s, subject, func(v any) any { return applyFilter(n.Written, v, new(*c)) })
 	})
 	if t, ok := v.(*table); ok && n.Name == "combine" { // roles use it to make a copy
 		return t.clone()

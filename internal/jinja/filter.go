@@ -92,7 +92,7 @@ func (c *call) tolerate(warning string) {
 // collection reads text as the list or mapping that it spells. Before Ansible 2.19, the
 // variable that holds the text would have been one.
 func (c *call) collection(v any) any {
-	if text, ok := v.(string); ok && c.isCurrent() {
+	if text, ok := v.(string); ok && c.isCurrent() && Rereadable(v) && c.env.Printed != nil && c.env.Printed("", v) {
 		if parsed, ok := Literal(text); ok {
 			c.tolerate("a filter takes text as the list or mapping that it spells, which Ansible no longer does; add from_yaml")
 			return parsed
@@ -186,7 +186,7 @@ func pythonType(v any) string {
 		return "NoneType"
 	case bool:
 		return "bool"
-	case int64, longInteger:
+	case int64, BigInt:
 		return "int"
 	case float64:
 		return "float"

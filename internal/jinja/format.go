@@ -3,6 +3,7 @@ package jinja
 import (
 	"cmp"
 	"math"
+	"math/big"
 	"regexp"
 	"strconv"
 	"strings"
@@ -96,7 +97,7 @@ func (l layout) convert(v any, flags string) string {
 		if text, ok := plain(v).(string); ok && utf8.RuneCountInString(text) == 1 {
 			return l.pad("", text)
 		}
-		return l.integer(as[int64](v))
+		return l.integer(wide(v))
 	}
 	if l.align == ">" && strings.Contains(flags, "0") {
 		l.fill, l.align = "0", "="
@@ -109,11 +110,11 @@ func (l layout) convert(v any, flags string) string {
 	switch l.verb {
 	case "d", "i", "u":
 		if l.verb = "d"; is[float64](v) {
-			v = truncate(float(v))
+			v = wholePart(float(v))
 		}
 		fallthrough
 	case "o", "x", "X":
-		return l.integer(as[int64](numeric(v)))
+		return l.integer(wide(v))
 	case "e", "E", "f", "F", "g", "G":
 		return l.float(float(v))
 	}
@@ -184,10 +185,10 @@ func formatValue(v any, spec string) string {
 	if l.align == "" && m[5] != "" {
 		l.align = "="
 	}
-	i, whole := numeric(v).(int64)
+	whole := isInteger(v)
 	switch {
 	case whole && strings.Contains("bcdnoxX", l.verb) && l.precision < 0:
-		return l.integer(i)
+		return l.integer(wide(v))
 	case isNumber(v) && strings.Contains("eEfFgG%", l.verb) && (l.verb != "" || !whole):
 		return l.float(float(v))
 	}
@@ -201,14 +202,14 @@ func (l layout) text(s string) string {
 	return l.pad("", s)
 }
 
-func (l layout) integer(i int64) string {
+func (l layout) integer(i *big.Int) string {
 	base, prefix := 10, ""
 	switch l.verb {
 	case "c":
-		if i < 0 || i > utf8.MaxRune {
+		if i.Sign() < 0 || i.Cmp(big.NewInt(utf8.MaxRune)) > 0 {
 			panic(failf("the number is not a character"))
 		}
-		return l.pad("", string(rune(i)))
+		return l.pad("", string(rune(i.Int64())))
 	case "b":
 		base = 2
 	case "o":
@@ -219,14 +220,14 @@ func (l layout) integer(i int64) string {
 	if l.alternate && base != 10 {
 		prefix = "0" + l.verb
 	}
-	body := justify("rjust", strings.TrimPrefix(strconv.FormatInt(i, base), "-"), l.precision, "0")
+	body := justify("rjust", strings.TrimPrefix(digitsOf(i, base), "-"), l.precision, "0")
 	if l.verb == "X" {
 		body = strings.ToUpper(body)
 	}
 	if base != 10 {
-		return l.number(i < 0, prefix, body, "", 4)
+		return l.number(i.Sign() < 0, prefix, body, "", 4)
 	}
-	return l.number(i < 0, "", body, "", 3)
+	return l.number(i.Sign() < 0, "", body, "", 3)
 }
 
 func (l layout) float(f float64) string {

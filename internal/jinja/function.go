@@ -52,7 +52,7 @@ func (e *evaluation) callee(x syntax.Expr, s *scope) any {
 		if is[Undefined](of) || is[object](of) {
 			return e.attribute(n, of)
 		}
-		if other, ok := e.reread(of); ok && hasMethod(other, n.Name) && (is[string](of) || isStored(n.Of)) {
+		if other, ok := e.reread(n.Of, s, of); ok && hasMethod(other, n.Name) {
 			e.warnReread(of)
 			return &method{e.box(other), n.Name}
 		}

@@ -3,9 +3,10 @@
 // [Parse] a template once, and evaluate it in any number of environments. Errors quote the
 // template but never a value, because values may be secret.
 //
-// A value is nil, a bool, an int64, a float64, a string, a [Text], a []any, a [Tuple], a
-// [Mapping], [Omit], [Undefined] or [Unknown]. Values are never modified: a template that
-// calls append or update changes a copy, which lasts until the template ends.
+// A value is nil, a bool, an int64, a [BigInt], a float64, a string, a [Text], a []any, a [Tuple],
+// a [Mapping], [Omit], [Undefined] or [Unknown]. An item of a list may also be [Deferred]. Values
+// are never modified: a template that calls append or update changes a copy, which lasts until
+// the template ends.
 package jinja
 
 import (
@@ -43,6 +44,11 @@ type Environment struct {
 
 	// Warn is told what current Ansible rejects, but older releases accept. It may be nil.
 	Warn func(string)
+
+	// Printed reports whether a value that is read from a variable is the result of a template, and
+	// so was text in older releases, or the collection that it spells. The name is empty if the
+	// variable is not known. It may be nil.
+	Printed func(variable string, v any) bool
 
 	// Derived is told the subject, the arguments and the result of each filter and method of
 	// text, so that what is made of a secret can be masked too. It may be nil.
@@ -111,8 +117,9 @@ func (env Environment) Evaluate(template string) (any, error) {
 }
 
 // Value returns the value of a template or an expression. As in current Ansible, a template
-// that outputs one value has that value, and any other is text. With Legacy, it is as for
-// [Environment.Evaluate], except that {{ name }} keeps a number or none.
+// that outputs one value has that value, one that outputs nothing is none, and any other is
+// text. With Legacy, it is as for [Environment.Evaluate], except that {{ name }} keeps a number
+// or none.
 //
 // The error wraps an [Undefined] if the template needs a value that does not exist, and is
 // an [Unknown] if it has read one. The result holds neither.
@@ -128,7 +135,7 @@ func (env Environment) Value(t *Template) (any, error) {
 // Render returns the text of a template, for a file. Errors are as for [Environment.Value].
 func (env Environment) Render(t *Template) (string, error) {
 	env.Native = false
-	v, err := env.evaluate(t, func(e *evaluation) any { return t.withNewlines(e.text(e.out)) })
+	v, err := env.evaluate(t, (*evaluation).content)
 	text, _ := v.(string)
 	return text, err
 }

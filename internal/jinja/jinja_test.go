@@ -144,7 +144,7 @@ func TestErrors(t *testing.T) {
 		"{% if port %}":                                     "invalid template: {% endif %} is missing",
 		"{% include name %}":                                "other templates cannot be loaded here",
 		"a{{ omit }}":                                       "omit cannot be part of text",
-		"{{ 2 ** 63 }}":                                     ErrRange.Error(),
+		"{{ 10 ** 4300 }}":                                  ErrRange.Error(),
 		"{{ name * 10 ** 12 }}":                             errTooLarge.Error(),
 		"{{ range(10 ** 12) }}":                             "range(): " + errTooLarge.Error(),
 		strings.Repeat("{% set name = [name, name] %}", 60): errTooLarge.Error(),

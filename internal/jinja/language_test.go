@@ -91,7 +91,7 @@ func TestValue(t *testing.T) {
 		"[{{ port }}]":                      `'[8080]'`,
 		"{{ nothing }}":                     `None`,
 		"a{{ nothing }}{{ omit }}b":         `'ab'`,
-		"{% if not port %}a{% endif %}\n":   `''`,
+		"{% if not port %}a{% endif %}\n":   `None`,
 		"{{ 'a' if false }}":                `''`,
 		"{{ (1, (2,)) }}":                   `[1, [2]]`,
 		"x{{ db.items() }} {{ [omit, 1] }}": `"x[['port', 5432], ['host', 'db1']] [1]"`,
@@ -164,6 +164,7 @@ func TestTolerance(t *testing.T) {
 		"\n{{ [lookup('broken', errors='warn')] }}":   {`'\n[None]'`, "line 2 of the template: a lookup failed: it broke"},
 	} {
 		env, warnings := playbook()
+		env.Printed = func(string, any) bool { return true }
 		if got, err := valueOf(env, source); got != want[0] || err != nil || len(*warnings) != 1 || !strings.Contains((*warnings)[0], want[1]) {
 			t.Errorf("%s: %s, %v, %q; want %q", source, got, err, *warnings, want)
 		}

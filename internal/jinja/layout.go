@@ -37,8 +37,8 @@ var (
 
 func titleFilter(s string) string {
 	return titleWord().ReplaceAllStringFunc(s, func(word string) string {
-		first, size := utf8.DecodeRuneInString(word)
-		return string(unicode.ToUpper(first)) + strings.ToLower(word[size:])
+		_, size := utf8.DecodeRuneInString(word)
+		return upper(word[:size]) + lower(word[size:])
 	})
 }
 

@@ -11,8 +11,8 @@ import (
 func sequenceFilters() map[string]filterFunc {
 	return map[string]filterFunc{
 		"length": lengthFilter, "count": lengthFilter, "random": randomFilter, "shuffle": shuffleFilter,
-		"first": func(v any, _ *call) any { return known(pick(items(v), 0)) },
-		"last":  func(v any, _ *call) any { return known(pick(items(v), -1)) },
+		"first": func(v any, _ *call) any { return pick(lazyItems(v), 0) },
+		"last":  func(v any, _ *call) any { return pick(lazyItems(v), -1) },
 		"reverse": func(v any, _ *call) any {
 			if !is[string](plain(v)) {
 				v = items(v)
@@ -25,7 +25,7 @@ func sequenceFilters() map[string]filterFunc {
 
 func listFilters() map[string]filterFunc {
 	return map[string]filterFunc{
-		"list": func(v any, _ *call) any { return slices.Clone(items(v)) },
+		"list": func(v any, _ *call) any { return slices.Clone(lazyItems(v)) },
 		"join": func(v any, c *call) any {
 			return join(str(c.optional("d", "")), mapped(mapped(items(v), getter(c.optional("attribute", nil))), str))
 		},
@@ -64,10 +64,7 @@ func lengthFilter(v any, _ *call) any {
 	if s, ok := plain(v).(string); ok {
 		return int64(utf8.RuneCountInString(s))
 	}
-	if all, ok := sequence(v); ok {
-		return int64(len(all))
-	}
-	return int64(len(items(v)))
+	return int64(len(lazyItems(v)))
 }
 
 func filtered(all []any, keep func(any) bool) (kept []any) {
@@ -137,7 +134,7 @@ func sorted(all []any, reverse bool, key func(any) any) []any {
 }
 
 func isCollection(v any) bool {
-	_, ok := sequence(v)
+	_, ok := lazySequence(v)
 	return ok || is[Mapping](v)
 }
 

@@ -58,7 +58,7 @@ func fromLiteral(l pyliteral.Literal) any {
 	case pyliteral.Bool:
 		return l.Text == "true"
 	case pyliteral.Int:
-		return parseInt(l.Text, 0)
+		return anyInteger(l.Text, 0)
 	case pyliteral.Float:
 		return parseFloat(l.Text)
 	case pyliteral.String:

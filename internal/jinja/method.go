@@ -39,7 +39,7 @@ func methodsOf(v any) []string {
 		return listMethods
 	case Tuple:
 		return tupleMethods
-	case bool, int64, float64:
+	case bool, int64, BigInt, float64:
 		return numberMethods
 	case Mapping:
 		return mappingMethods

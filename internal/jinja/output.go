@@ -7,32 +7,47 @@ import (
 
 // emit outputs the value of an expression.
 func (e *evaluation) emit(v any) {
-	check(e.env.Budget.Spend(e.env.Budget.measure(v) - valueBytes))
+	e.env.Budget.output(e.env.Budget.measure(v) - valueBytes)
 	if isBlank(v) {
 		v = ""
 	}
-	e.out = append(e.out, exporter{legacy: e.env.Legacy}.value(v))
+	e.out = append(e.out, exporter{legacy: e.env.Legacy, keepDeferred: true}.value(v))
 }
 
 // capture returns the value of what f outputs.
 func (e *evaluation) capture(f func()) any {
-	start, muted := len(e.out), e.muted
+	start, muted, spent := len(e.out), e.muted, e.env.Budget.spent
 	e.muted = false
 	f()
 	v := e.combine(e.out[start:], !e.isFile)
 	e.out, e.muted = e.out[:start], muted
-	return e.box(v)
+	e.env.Budget.spent = spent // the value counts again if it is output
+	e.notePrinted(v)
+	return e.made(v)
 }
 
 // result returns the value of the whole template.
 func (e *evaluation) result() any {
 	v := e.combine(e.out, true)
 	if text, ok := plain(v).(string); ok {
-		if whole := e.main.withNewlines(text); whole != text && (e.env.Legacy || len(e.out) > 0) {
+		if whole := e.main.withNewlines(text); whole != text {
 			return whole
 		}
 	}
 	return v
+}
+
+// content returns the text of the whole template. Current Ansible only restores the newlines at
+// the end of a template whose value is text.
+func (e *evaluation) content() any {
+	if e.env.Legacy {
+		return e.main.withNewlines(e.text(e.out))
+	}
+	v := e.result()
+	if is[Omit](v) {
+		panic(failf("the whole template is omit"))
+	}
+	return e.text([]any{v})
 }
 
 // combine turns output into a value. Older releases of Ansible parse the text of a variable.
@@ -40,9 +55,11 @@ func (e *evaluation) combine(parts []any, parse bool) any {
 	if e.env.Legacy && parse {
 		return e.combineLegacy(parts)
 	}
-	if !e.env.Legacy && len(parts) > 0 {
-		first := max(slices.IndexFunc(parts, isSomething), 0)
-		if !slices.ContainsFunc(parts[first+1:], isSomething) && (parts[first] != nil || len(parts) == 1) {
+	if !e.env.Legacy {
+		switch first := slices.IndexFunc(parts, isSomething); {
+		case first < 0:
+			return nil
+		case !slices.ContainsFunc(parts[first+1:], isSomething):
 			return parts[first]
 		}
 	}
@@ -99,7 +116,7 @@ func (e *evaluation) text(parts []any) string {
 func withoutOmit(v any) any {
 	switch v := v.(type) {
 	case []any:
-		return mapped(slices.DeleteFunc(slices.Clone(v), is[Omit]), withoutOmit)
+		return mapped(slices.DeleteFunc(slices.Clone(forced(v)), is[Omit]), withoutOmit)
 	case *Dict:
 		d := &Dict{}
 		for key, value := range v.All {
@@ -117,6 +134,7 @@ func withoutOmit(v any) any {
 type exporter struct {
 	legacy        bool // keep tuples
 	keepUndefined bool
+	keepDeferred  bool
 }
 
 func (x exporter) value(v any) any {
@@ -129,7 +147,11 @@ func (x exporter) value(v any) any {
 
 func (x exporter) convert(v any) (_ any, changed bool) {
 	switch t := v.(type) {
-	case nil, string, int64, bool, float64, Text, Omit:
+	case nil, string, int64, BigInt, bool, float64, Text, Omit:
+	case Deferred:
+		if !x.keepDeferred {
+			return x.value(known(t)), true
+		}
 	case []any:
 		if all, changed := x.each(t); changed {
 			return all, true

@@ -49,6 +49,9 @@ func pathFilters() map[string]filterFunc {
 func pathJoin(v any, _ *call) any {
 	joined, ok := plain(v).(string)
 	if !ok {
+		if len(sequenceOf(v)) == 0 {
+			panic(failf("the list is empty"))
+		}
 		for _, part := range sequenceOf(v) {
 			joined = pypath.Join(joined, as[string](part))
 		}

@@ -1,6 +1,7 @@
 package jinja
 
-// Plugin is a filter or a test from outside this package. It gets no undefined value.
+// Plugin is a filter or a test from outside this package. Its arguments are defined, but their
+// parts may be lazy or undefined.
 type Plugin func(subject any, positional []any, named *Dict) (any, error)
 
 // NoPlugin is the error for a filter or a test that this package does not have.
@@ -22,11 +23,15 @@ func (c *call) plugin(name string, isTest, builtin bool) filterFunc {
 		return nil
 	}
 	return func(v any, c *call) any {
-		x, named := exporter{legacy: c.env.Legacy}, &Dict{}
-		for _, key := range c.names {
-			named.set(key, x.value(c.keyword(key, nil)))
+		x, named := exporter{legacy: c.env.Legacy, keepUndefined: !c.env.Legacy, keepDeferred: true}, &Dict{}
+		export := func(v any) any {
+			defined(v)
+			return x.value(v)
 		}
-		return must(p(x.value(v), mapped(c.rest(), x.value), named))
+		for _, key := range c.names {
+			named.set(key, export(c.keyword(key, nil)))
+		}
+		return must(p(export(v), mapped(c.rest(), export), named))
 	}
 }
 

@@ -43,8 +43,8 @@ func repr(v any) string {
 		return strconv.FormatInt(v, 10)
 	case float64:
 		return FormatFloat(v)
-	case longInteger:
-		return string(v)
+	case BigInt:
+		return digitsOf(v.Int(), 10)
 	case string:
 		return quote(v)
 	case []any:

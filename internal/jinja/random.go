@@ -1,8 +1,6 @@
 package jinja
 
 import (
-	"cmp"
-	"math/big"
 	"slices"
 	"strconv"
 
@@ -25,33 +23,38 @@ func recordsItems(c *call, seed any, all []any) bool {
 }
 
 func generatorFor(seed any) *pyrandom.Generator {
-	if i, ok := numeric(seed).(int64); ok {
-		return pyrandom.FromInteger(big.NewInt(i))
+	if isInteger(seed) {
+		return pyrandom.FromInteger(wide(seed))
 	}
 	return pyrandom.FromText(as[string](seed))
 }
 
 func randomFilter(v any, c *call) any {
-	start, step, seed := c.number("start", 0), c.number("step", 0), c.optional("seed", nil)
-	below := func(n int64) int64 {
-		return draw(c, "random "+strconv.FormatInt(n, 10), seed, func(g *pyrandom.Generator) int64 { return g.Below(n) })
+	start, step, seed := c.optional("start", nil), c.optional("step", nil), c.optional("seed", nil)
+	below := func(n any) any {
+		return draw(c, "random "+str(n), seed, func(g *pyrandom.Generator) any { return Integer(g.BigBelow(wide(n))) })
 	}
-	if end, ok := v.(int64); ok {
-		step = cmp.Or(step, 1)
-		choices := -as[int64](operate("//", operate("-", start, end), step))
-		if choices < 1 {
+	if isInteger(v) {
+		if !truth(start) {
+			start = int64(0)
+		}
+		if !truth(step) {
+			step = int64(1)
+		}
+		choices := negate(operateOnIntegers("//", operateOnIntegers("-", start, v), step))
+		if compare(choices, int64(1)) < 0 {
 			panic(failf("the range is empty"))
 		}
-		return start + step*below(choices)
+		return operateOnIntegers("+", start, operateOnIntegers("*", step, below(choices)))
 	}
 	all := items(v)
-	if len(all) == 0 || start != 0 || step != 0 {
+	if len(all) == 0 || truth(start) || truth(step) {
 		panic(failf("expected a number, or a list with items and no start or step"))
 	}
 	if recordsItems(c, seed, all) {
 		return draw(c, "random item", nil, func(g *pyrandom.Generator) []any { return []any{all[g.Below(int64(len(all)))]} })[0]
 	}
-	return all[below(int64(len(all)))]
+	return all[as[int64](below(int64(len(all))))]
 }
 
 func shuffleFilter(v any, c *call) any {

@@ -18,7 +18,9 @@ func TestRender(t *testing.T) {
 		Syntax
 	}{
 		{source: "", want: ""},
-		{source: "{{ port }}\n", want: "8080\n"},
+		{source: "{{ name }}\n", want: "web01.example.org\n"},
+		{source: "{{ port }}\n", want: "8080"},
+		{source: "{% if not port %}a{% endif %}\n", want: ""},
 		{source: "{{ nothing }}\n\n", want: "\n\n"},
 		{source: `{"a": {{ names | to_json }}, "b": true}`, want: `{"a": ["b", "a", "C"], "b": true}`},
 		{source: `{{ "a\tb\"" }}`, want: "a\tb\""},
@@ -56,6 +58,7 @@ func TestRender(t *testing.T) {
 
 func TestRenderErrors(t *testing.T) {
 	const wide = "{% for i in range(10 ** 6) %}"
+	const convert = `; convert the text with "| int" to add them, or join them with ~`
 	for source, want := range map[string]string{
 		"a\r\n\r\n{{ nmae }}":                                  `main.j2:3: 'nmae' is undefined (did you mean "name"?)`,
 		"#jinja2: trim_blocks: True\n{{ [\n1,\nprot.a] }}":     `main.j2:4: 'prot' is undefined (did you mean "port"?)`,
@@ -69,7 +72,7 @@ func TestRenderErrors(t *testing.T) {
 		"{{ secret.startwith('a') }}":                          `main.j2:1: secret.startwith is undefined: text has no such method (did you mean "startswith"?)`,
 		"{{ odd.items }}":                                      "main.j2:1: items is a Python method; call it, or write ['items'] for an existing key",
 		"{{ namespace }}":                                      "main.j2:1: namespace is not set, and is also the name of a function",
-		"{{ secret + 1 }}":                                     "main.j2:1: cannot apply + to text and an integer",
+		"{{ secret + 1 }}":                                     "main.j2:1: cannot apply + to text and an integer" + convert,
 		"{{ secret() }}":                                       "main.j2:1: text cannot be called",
 		"{{ db.pop(secret) }}":                                 "main.j2:1: method pop of a mapping: the mapping has no such key",
 		"{{ lookup('broken') }}":                               "main.j2:1: lookup(): it broke",

@@ -25,6 +25,8 @@ type evaluation struct {
 	first [4]any // spares short templates an allocation
 	muted bool   // after extends
 
+	printed map[any]bool // the values of macros and blocks that older releases would have reread
+
 	mutable bool           // lists and mappings are in boxes
 	copies  map[string]any // of the variables, if mutable
 	loaded  map[string]*Template
@@ -53,7 +55,7 @@ func (e *evaluation) execute(statement syntax.Statement, s *scope) *syntax.Jump 
 	switch n := statement.(type) {
 	case *syntax.Data:
 		if !e.muted {
-			check(e.env.Budget.Spend(len(n.Text.(string))))
+			e.env.Budget.output(len(n.Text.(string)))
 			e.out = append(e.out, n.Text)
 		}
 	case *syntax.Output:

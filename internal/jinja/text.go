@@ -272,15 +272,20 @@ func expandTabs(s string, size int64) string {
 func isCased(r rune) bool { return unicode.IsUpper(r) || unicode.IsLower(r) || unicode.IsTitle(r) }
 
 func titleCase(s string) string {
+	var out strings.Builder
 	inWord := false
-	return strings.Map(func(r rune) rune {
-		change := unicode.ToTitle
-		if inWord {
-			change = unicode.ToLower
+	for _, r := range s {
+		switch {
+		case inWord:
+			out.WriteRune(unicode.ToLower(r))
+		case r == 'ß':
+			out.WriteString("Ss")
+		default:
+			out.WriteRune(unicode.ToTitle(r))
 		}
 		inWord = isCased(r)
-		return change(r)
-	}, s)
+	}
+	return out.String()
 }
 
 // classify calls a method such as isdigit.

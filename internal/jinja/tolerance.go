@@ -3,54 +3,96 @@ package jinja
 import (
 	"cmp"
 	"errors"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja/syntax"
 )
 
-// Up to 2.18, Ansible turned the number that a template computed into text, and the text
-// that spelled a list or a mapping into one. Roles rely on both, so where today's value
-// cannot work, the older one is tried with a warning.
+// Up to 2.18, Ansible turned the number or the none that a template computed into text, and
+// the text that spelled a list or a mapping into one. Roles rely on both, so where today's value
+// cannot work, the older one is tried with a warning. A value that no template has printed was
+// the same in all releases, and gets no second try.
 
-// reread returns the value that older releases would have had in place of v.
-func (e *evaluation) reread(v any) (any, bool) {
-	if !e.env.Legacy {
-		switch v := v.(type) {
-		case int64, float64:
-			return str(v), true
-		case string:
-			return Literal(v)
-		}
-	}
-	return nil, false
-}
-
-func (e *evaluation) warnReread(v any) {
-	if is[string](v) {
-		e.warn("text is used as the list or mapping that it spells; current Ansible needs from_yaml here")
-	} else {
-		e.warn(`a number is used as text; current Ansible needs "| string" here`)
-	}
-}
-
-// isStored reports whether an expression reads a value that another template may have made.
-func isStored(x syntax.Expr) bool {
-	switch x := x.(type) {
-	case *syntax.Name, *syntax.Attribute, *syntax.Item:
+// Rereadable reports whether older releases had another type in place of a template's result.
+func Rereadable(v any) bool {
+	switch v := v.(type) {
+	case nil, int64, BigInt, float64:
 		return true
-	case *syntax.Filter:
-		return x.Name == "default" || x.Name == "d"
+	case string:
+		return strings.HasPrefix(v, "[") || strings.HasPrefix(v, "{")
 	}
 	return false
 }
 
+// notePrinted remembers the value of a macro or a block. In a file, its text was never parsed.
+func (e *evaluation) notePrinted(v any) {
+	if e.env.Legacy || !Rereadable(v) || e.isFile && is[string](v) {
+		return
+	}
+	if e.printed == nil {
+		e.printed = map[any]bool{}
+	}
+	e.printed[v] = true
+}
+
+// isPrinted reports whether v, the value of x, is the result of a template. A nil x stands for
+// any expression.
+func (e *evaluation) isPrinted(x syntax.Expr, s *scope, v any) bool {
+	switch x := x.(type) {
+	case nil:
+		return e.printed[v] || e.env.Printed != nil && e.env.Printed("", v)
+	case *syntax.Name:
+		if local, ok := s.local(x.Name); ok || isGlobal(x.Name) {
+			return !is[*loop](local) && e.isPrinted(nil, s, v)
+		}
+		return e.env.Printed != nil && e.env.Printed(x.Name, v)
+	case *syntax.Attribute:
+		return e.isPrinted(x.Of, s, v)
+	case *syntax.Item:
+		return e.isPrinted(x.Of, s, v)
+	case *syntax.Call:
+		return e.isPrinted(x.Function, s, v)
+	case *syntax.Capture:
+		return true
+	case *syntax.Filter:
+		return (x.Name == "default" || x.Name == "d") &&
+			(e.isPrinted(x.Subject, s, v) || len(x.Positional) > 0 && e.isPrinted(x.Positional[0], s, v))
+	}
+	return false
+}
+
+// reread returns the value that older releases would have had in place of v, the value of x.
+func (e *evaluation) reread(x syntax.Expr, s *scope, v any) (any, bool) {
+	switch {
+	case e.env.Legacy || !Rereadable(v) || !e.isPrinted(x, s, v):
+		return nil, false
+	case v == nil:
+		return "", true
+	case is[string](v):
+		return Literal(v.(string))
+	}
+	return str(v), true
+}
+
+func (e *evaluation) warnReread(v any) {
+	switch v.(type) {
+	case nil:
+		e.warn(`a template that prints nothing is used as text; in current Ansible it is none, and needs "| default('', true)" here`)
+	case string:
+		e.warn("text is used as the list or mapping that it spells; current Ansible needs from_yaml here")
+	default:
+		e.warn(`a number is used as text; current Ansible needs "| string" here, or "| int" on the text to compute with it`)
+	}
+}
+
 // tolerate returns f(v), where v is the value of x. If its type is wrong, it tries again.
-func (e *evaluation) tolerate(x syntax.Expr, v any, f func(any) any) (result any) {
-	if e.env.Legacy || !is[string](v) && !(isNumber(v) && isStored(x)) {
+func (e *evaluation) tolerate(x syntax.Expr, s *scope, v any, f func(any) any) (result any) {
+	if e.env.Legacy || !Rereadable(v) {
 		return f(v)
 	}
 	err := try(func() { result = f(v) })
 	if err != nil && errors.As(err, new(mismatch)) {
-		if other, ok := e.reread(v); ok && try(func() { result = f(other) }) == nil {
+		if other, ok := e.reread(x, s, v); ok && try(func() { result = f(other) }) == nil {
 			e.warnReread(v)
 			return result
 		}
@@ -62,7 +104,7 @@ func (e *evaluation) tolerate(x syntax.Expr, v any, f func(any) any) (result any
 // collection returns the list or mapping that v spells, or else v.
 func (e *evaluation) collection(v any) any {
 	if is[string](v) {
-		if other, ok := e.reread(v); ok {
+		if other, ok := e.reread(nil, nil, v); ok {
 			e.warnReread(v)
 			return e.box(other)
 		}
@@ -70,10 +112,10 @@ func (e *evaluation) collection(v any) any {
 	return v
 }
 
-// asText returns the number that x has read as text, and any other value unchanged.
-func (e *evaluation) asText(x syntax.Expr, v any) any {
-	if isNumber(v) && isStored(x) {
-		if text, ok := e.reread(v); ok {
+// asText returns the number or the none that x has read as text, and any other value unchanged.
+func (e *evaluation) asText(x syntax.Expr, s *scope, v any) any {
+	if !is[string](v) {
+		if text, ok := e.reread(x, s, v); ok {
 			e.warnReread(v)
 			return text
 		}
@@ -82,20 +124,23 @@ func (e *evaluation) asText(x syntax.Expr, v any) any {
 }
 
 // addends adapts the operands of +, exactly one of which is text.
-func (e *evaluation) addends(n *syntax.Binary, left, right any) (any, any) {
+func (e *evaluation) addends(n *syntax.Binary, s *scope, left, right any) (any, any) {
 	if is[[]any](left) || is[[]any](right) {
 		return e.unbox(e.collection(left)), e.unbox(e.collection(right))
 	}
-	return e.asText(n.Left, left), e.asText(n.Right, right)
+	return e.asText(n.Left, s, left), e.asText(n.Right, s, right)
 }
 
 // members adapts the operands of "in".
-func (e *evaluation) members(operands []syntax.Expr, member, container any) (any, any) {
+func (e *evaluation) members(operands []syntax.Expr, s *scope, member, container any) (any, any) {
 	if !is[string](plain(member)) {
 		container = e.unbox(e.collection(container))
 	}
-	if is[string](plain(member)) || is[string](plain(container)) {
-		return e.asText(operands[0], member), e.asText(operands[1], container)
+	switch {
+	case is[string](plain(container)):
+		member = e.asText(operands[0], s, member)
+	case is[string](plain(member)):
+		container = e.asText(operands[1], s, container)
 	}
 	return member, container
 }

@@ -99,11 +99,11 @@ func hashKey(key any) any {
 		return key
 	}
 	switch k := numeric(defined(key)).(type) {
-	case nil, string, int64, longInteger:
+	case nil, string, int64, BigInt:
 		return k
 	case float64:
-		if k == math.Trunc(k) && math.Abs(k) < 1<<63 {
-			return int64(k)
+		if k == math.Trunc(k) && isFinite(k) {
+			return wholePart(k)
 		}
 		return k
 	}
@@ -128,10 +128,13 @@ func get(m Mapping, key any) any {
 	return known(value)
 }
 
-// known ends the evaluation if a value is [Unknown].
+// known evaluates a [Deferred], and ends the evaluation if a value is [Unknown].
 func known(v any) any {
-	if unknown, ok := v.(Unknown); ok {
-		check(unknown)
+	switch v := v.(type) {
+	case Unknown:
+		check(v)
+	case Deferred:
+		return known(must(v.Value()))
 	}
 	return v
 }
@@ -205,7 +208,14 @@ func numeric(v any) any {
 	return v
 }
 
+// sequence returns the items of a list, a tuple or a view.
 func sequence(v any) ([]any, bool) {
+	all, ok := lazySequence(v)
+	return forced(all), ok
+}
+
+// lazySequence is like sequence, but items may be [Deferred].
+func lazySequence(v any) ([]any, bool) {
 	switch v := v.(type) {
 	case []any:
 		return v, true
@@ -263,7 +273,7 @@ func truth(v any) bool {
 		return len(v.items) > 0
 	case timedelta:
 		return v != 0
-	case Omit, object:
+	case Omit, BigInt, object:
 		return true
 	case int64:
 		return v != 0
@@ -286,6 +296,8 @@ func describe(v any) string {
 		return "a boolean"
 	case int64:
 		return "an integer"
+	case BigInt:
+		return "an integer beyond 64 bits"
 	case float64:
 		return "a float"
 	case string:

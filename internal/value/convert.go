@@ -32,8 +32,11 @@ func (n Node) Plain(name string, mask bool) any {
 		if json.Valid([]byte(digits)) {
 			return json.Number(digits)
 		}
-		if i, err := strconv.ParseInt(digits, 0, 64); err == nil {
-			return i // 0644, 0x1f
+		switch i, _ := jinja.ParseInteger(digits, 0); i := i.(type) { // 0644, 0x1f
+		case int64:
+			return i
+		case jinja.BigInt:
+			return json.Number(i.String())
 		}
 		if f, err := strconv.ParseFloat(digits, 64); err == nil && !math.IsInf(f, 0) && !math.IsNaN(f) {
 			return f // 1. and .5
@@ -68,7 +71,7 @@ func (n Node) Python() (any, error) {
 	case n.Kind != Number:
 		return n.Plain("", false), nil
 	}
-	if i, err := strconv.ParseInt(n.Digits(), 0, 64); err == nil {
+	if i, ok := jinja.ParseInteger(n.Text, 0); ok {
 		return i, nil
 	}
 	f, err := strconv.ParseFloat(n.Digits(), 64)

@@ -23,7 +23,7 @@ func TestSoakPluginsInEachRelease(t *testing.T) {
 		for name, test := range map[string]func(*lab){
 			"kinds": pluginsOfEveryKind, "check": checkOfBridgedModules, "deaths": deathsOfTheBridge, "background": bridgedJob,
 			"untrusted": untrustedValues, "limit": limitOfTheRun, "interrupt": interruptedPlugin, "rare": rareRoutes,
-			"imports": importsOfAModule,
+			"imports": importsOfAModule, "lazy": lazyArguments,
 		} {
 			t.Run(release+"/"+name, func(t *testing.T) {
 				t.Setenv("PATH", bin+":"+os.Getenv("PATH"))

@@ -3,12 +3,15 @@ package bridge
 import (
 	"cmp"
 	"context"
+	"errors"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/jinja"
 )
 
-// Evaluation is one call of a filter, a test or a lookup. Its values are final.
+// Evaluation is one call of a filter, a test or a lookup. Its values are final, but for parts
+// that are [Lazy].
 type Evaluation struct {
 	Kind       plugins.Kind
 	Name       string
@@ -20,9 +23,10 @@ type Evaluation struct {
 // Evaluate returns the value of a call, which is a list for a lookup. The error may be a
 // [jinja.Undefined], or a [jinja.Unknown] that the plugin has read.
 func (b *Bridge) Evaluate(ctx context.Context, e Evaluation, scope Scope) (_ any, err error) {
-	request := fields{"op": e.Kind, "name": e.Name}
+	request, codec := fields{"op": e.Kind, "name": e.Name}, b.codec
+	codec.lazy = new([]Lazy)
 	for part, v := range map[string]any{"subject": e.Subject, "positional": append([]any{}, e.Positional...), "named": cmp.Or(e.Named, &jinja.Dict{})} {
-		if request[part], err = b.codec.encode(v); err != nil {
+		if request[part], err = codec.encode(v); err != nil {
 			return nil, err
 		}
 	}
@@ -38,11 +42,28 @@ func (b *Bridge) Evaluate(ctx context.Context, e Evaluation, scope Scope) (_ any
 		}
 		defer b.giveBack(w)
 	}
-	reply, err := w.do(ctx, b.Limit(), request, scope, nil)
+	var unreadable error // the last lazy value that could not be computed
+	reply, err := w.do(ctx, b.Limit(), request, scope, func(m message) (fields, error) {
+		if m.Op != "lazy" || m.Number < 0 || m.Number >= len(*codec.lazy) {
+			return nil, w.died()
+		}
+		v, err := (*codec.lazy)[m.Number]()
+		if errors.As(err, new(jinja.Unknown)) {
+			return nil, err
+		} else if err != nil {
+			unreadable = err
+			return nil, refusal{err}
+		}
+		encoded, err := codec.encode(v)
+		return fields{"value": encoded}, err
+	})
+	if unreadable != nil && strings.Contains(reply.Error, unreadable.Error()) { // Python has lost its type
+		return nil, unreadable
+	}
 	if err != nil {
 		return nil, err
 	}
-	return b.codec.decode(reply.Value, true)
+	return codec.decode(reply.Value, true)
 }
 
 // Overrides reports whether the project has its own filter or test of a name that hrun

@@ -8,14 +8,21 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 )
 
-const pairsKey = "__hrun_pairs__" // the only key of a mapping whose keys are not all text
+const (
+	pairsKey = "__hrun_pairs__" // the only key of a mapping whose keys are not all text
+	lazyKey  = "__hrun_lazy__"  // the only key of a mapping that stands for a [Lazy]
+)
+
+// Lazy is a part of an argument of an [Evaluation], which is computed if the plugin reads it.
+type Lazy func() (any, error)
 
 // codec converts values to and from their JSON form.
 type codec struct {
-	omit string // stands for omit while a filter or a lookup runs; random, so that no host can print it
+	omit string  // stands for omit while a filter or a lookup runs; random, so that no host can print it
+	lazy *[]Lazy // those that an evaluation has sent, by their number; nil in any other request
 }
 
-func newCodec() codec { return codec{"__omit_place_holder__" + rand.Text()} }
+func newCodec() codec { return codec{omit: "__omit_place_holder__" + rand.Text()} }
 
 // encode returns a final value as JSON, with the keys of mappings in order.
 func (c codec) encode(v any) (json.RawMessage, error) {
@@ -31,6 +38,9 @@ func (c codec) toWire(v any) (_ any, err error) {
 	switch v := v.(type) {
 	case jinja.Omit:
 		return c.omit, nil
+	case Lazy:
+		*c.lazy = append(*c.lazy, v)
+		return jinja.DictOf(lazyKey, int64(len(*c.lazy)-1)), nil
 	case jinja.Undefined:
 		return nil, v
 	case *jinja.Dict:
@@ -41,7 +51,7 @@ func (c codec) toWire(v any) (_ any, err error) {
 			}
 			_, isText := key.(string)
 			object.Set(key, item)
-			pairs, textual = append(pairs, []any{key, item}), textual && isText && key != pairsKey
+			pairs, textual = append(pairs, []any{key, item}), textual && isText && key != pairsKey && key != lazyKey
 		}
 		if textual {
 			return object, nil

@@ -44,6 +44,7 @@ func (w *worker) abort() {
 type message struct {
 	Op            string
 	Path          []string
+	Number        int
 	Text          string
 	Data          []byte
 	Local, Remote string
@@ -69,8 +70,8 @@ func timedOut(limit time.Duration) error {
 	return &program.Failure{Err: fmt.Errorf("timed out after %s", limit), Timeout: limit}
 }
 
-// do sends a request, and answers the worker's questions until it is done. Those about the
-// host go to relay, which may be nil. Limit is how long the worker may take for each message,
+// do sends a request, and answers the worker's questions until it is done. Those that the
+// scope cannot answer go to relay, which may be nil. Limit is how long the worker may take for each message,
 // or 0.
 func (w *worker) do(ctx context.Context, limit time.Duration, request fields, scope Scope, relay func(message) (fields, error)) (message, error) {
 	w.spent = true

@@ -79,6 +79,7 @@ func assert(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 		}
 		return module.Result{"msg": orElse(args.Value("success_msg"), "All assertions passed")}, nil
 	}
+	c.view.ExplainVersion(because.Place)
 	result := module.Result{"assertion": written(because), "evaluated_to": false, "msg": orElse(args.Value("fail_msg"), "Assertion failed")}
 	if args.Has("fail_msg") {
 		return result, errors.New(args.String("fail_msg"))
@@ -93,7 +94,8 @@ func orElse(v, fallback any) any {
 	return v
 }
 
-func fail(_ *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
+func fail(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	const fallback = "Failed as requested from task"
+	c.view.ExplainVersion(c.task.Place)
 	return module.Result{"msg": orElse(args.Value("msg"), fallback)}, errors.New(cmp.Or(args.String("msg"), fallback))
 }

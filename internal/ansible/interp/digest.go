@@ -175,6 +175,9 @@ func (s *scan) settings() {
 	flags := []bool{config.Merge, config.Native, o.LegacyValues, o.ForceHandlers, set.NoInjectedFacts, set.SmartGathering, set.MissingHandlersWarn}
 	keywords := fingerprint(value.Node{Kind: value.Mapping, Pairs: set.Keywords})
 	s.entries[fmt.Sprintf("settings %t %s %q %q %s", flags, private, set.Managed, set.FactModules, keywords)] = true
+	if set.AnsibleVersion != "" {
+		s.entries["version "+set.AnsibleVersion] = true
+	}
 	if o.CheckCommands {
 		s.entries["check commands"] = true
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"math/big"
 
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -32,6 +33,7 @@ const (
 	tagUndefined
 	tagUnknown
 	tagNode
+	tagBigInt
 )
 
 // encoder writes a message.
@@ -92,6 +94,10 @@ func (e *encoder) value(v any) *encoder {
 	case int64:
 		e.data = binary.AppendVarint(e.number(tagInteger).data, v)
 		return e
+	case jinja.BigInt:
+		return e.number(tagBigInt).text(v.Int().Text(16))
+	case jinja.Deferred:
+		return e.value(valueOr(v.Value()))
 	case float64:
 		e.data = binary.AppendUvarint(e.number(tagFloat).data, math.Float64bits(v))
 		return e
@@ -117,7 +123,7 @@ func (e *encoder) value(v any) *encoder {
 		return e.mapping(v)
 	}
 	switch converted := jinja.FromGo(v).(type) { // as a module may leave it inside a Dict
-	case int64, string, []any, *jinja.Dict:
+	case int64, jinja.BigInt, string, []any, *jinja.Dict:
 		return e.value(converted)
 	}
 	return e.value(valueOr(jinja.String(v)))
@@ -274,6 +280,10 @@ func (d *decoder) value() any {
 	case tagInteger:
 		zigzag := d.unsigned()
 		return int64(zigzag>>1) ^ -int64(zigzag&1)
+	case tagBigInt:
+		if i, ok := new(big.Int).SetString(d.text(), 16); ok {
+			return jinja.Integer(i)
+		}
 	case tagFloat:
 		return math.Float64frombits(d.unsigned())
 	case tagString:
@@ -320,7 +330,7 @@ func (d *decoder) pairs() *jinja.Dict {
 	all := &jinja.Dict{}
 	for range d.count() {
 		switch key := d.value(); key.(type) {
-		case nil, bool, int64, float64, string, jinja.Text:
+		case nil, bool, int64, jinja.BigInt, float64, string, jinja.Text:
 			all.Set(key, d.value())
 		default:
 			d.fail(errDamaged)

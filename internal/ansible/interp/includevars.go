@@ -23,7 +23,7 @@ func includeVars(c *call, args *module.Args, _ *jinja.Dict) (module.Result, erro
 	}
 	for _, name := range []string{"ignore_files", "extensions"} {
 		switch args.Value(name).(type) {
-		case bool, int64, float64, jinja.Mapping:
+		case bool, int64, jinja.BigInt, float64, jinja.Mapping:
 			return nil, fmt.Errorf("the %s option must be a list", name)
 		}
 	}

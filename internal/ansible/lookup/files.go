@@ -66,11 +66,31 @@ func template(c Context, name string, o *options) ([]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	text, err := c.Render(path, o.given, vars)
+	v, err := c.Render(path, o.given, vars)
 	if decrypted && err == nil {
+		concealAll(c, v)
+	}
+	return []any{v}, err
+}
+
+// concealAll masks the texts and numbers in a final value.
+func concealAll(c Context, v any) {
+	if items, ok := jinja.List(v); ok {
+		for _, item := range items {
+			concealAll(c, item)
+		}
+		return
+	}
+	switch v := v.(type) {
+	case nil, bool:
+	case *jinja.Dict:
+		for _, item := range v.All {
+			concealAll(c, item)
+		}
+	default:
+		text, _ := jinja.String(v)
 		c.Conceal(strings.TrimSpace(text))
 	}
-	return []any{text}, err
 }
 
 // fileglob only expands wildcards in the last part of a pattern, as Ansible does.

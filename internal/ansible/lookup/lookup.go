@@ -22,12 +22,12 @@ type Context interface {
 	// Read returns a file, and whether it was encrypted with ansible-vault.
 	Read(path string) (content []byte, decrypted bool, err error)
 
-	// Render returns the text of a template file. The options are named like those of the
+	// Render returns the value of a template file. The options are named like those of the
 	// template module; vars, which may be nil, are additional variables.
-	Render(path string, options map[string]any, vars *jinja.Dict) (string, error)
+	Render(path string, options map[string]any, vars *jinja.Dict) (any, error)
 
 	Var(name string) (any, bool, error)
-	VarNames() []string
+	VarNames(containing string) []string
 	Hosts(pattern string) ([]string, error)
 	Dir() string    // of the playbook
 	Conceal(string) // masks a secret in all output
@@ -173,7 +173,7 @@ func ofNames(run func(Context, []any, *options) ([]any, error)) func(Context, []
 	return func(c Context, terms []any, o *options) ([]any, error) {
 		for _, term := range spread(terms) {
 			switch term.(type) {
-			case bool, int64, float64:
+			case bool, int64, jinja.BigInt, float64:
 				return nil, fmt.Errorf("expected a name, not '%s'; put it in quotes", jinja.TypeName(term))
 			}
 		}

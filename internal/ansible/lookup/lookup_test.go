@@ -43,7 +43,7 @@ func (t *task) Read(path string) ([]byte, bool, error) {
 	return content, strings.HasSuffix(path, ".vault"), err
 }
 
-func (t *task) Render(path string, options map[string]any, vars *jinja.Dict) (string, error) {
+func (t *task) Render(path string, options map[string]any, vars *jinja.Dict) (any, error) {
 	x, _ := vars.Lookup("x")
 	return fmt.Sprint(filepath.Base(path), options, x), nil
 }
@@ -55,7 +55,7 @@ func (t *task) Var(name string) (any, bool, error) {
 	return int64(8080), name == "port", nil
 }
 
-func (t *task) VarNames() []string                     { return []string{"port", "ports"} }
+func (t *task) VarNames(string) []string               { return []string{"port", "ports"} }
 func (t *task) Hosts(pattern string) ([]string, error) { return []string{"<" + pattern + ">"}, nil }
 func (t *task) Dir() string                            { return t.dir }
 func (t *task) Conceal(s string)                       { t.concealed = append(t.concealed, s) }

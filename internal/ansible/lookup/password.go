@@ -76,6 +76,8 @@ func newCredential(o *options) (fresh credential, err error) {
 	}
 	if seed, ok := o.given["seed"].(int64); ok {
 		g = pyrandom.FromInteger(big.NewInt(seed))
+	} else if seed, ok := o.given["seed"].(jinja.BigInt); ok {
+		g = pyrandom.FromInteger(seed.Int())
 	} else if o.given["seed"] != nil {
 		g = pyrandom.FromText(o.text("seed", ""))
 	}

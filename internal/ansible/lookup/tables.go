@@ -15,26 +15,20 @@ import (
 // readTable returns the file that the options name, and a function to pass the values that
 // are taken from it through.
 func readTable(c Context, o *options, fallback string) (text string, taken func(string) string, err error) {
-	text, decrypted, err := read(c, o.text("file", fallback))
-	switch strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(o.text("encoding", "utf8"))) {
-	case "utf8", "ascii":
-	case "utf8sig":
-		text = strings.TrimPrefix(text, "\ufeff")
-	case "latin1", "iso88591":
-		runes := make([]rune, len(text))
-		for i := range runes {
-			runes[i] = rune(text[i])
-		}
-		text = string(runes)
-	default:
-		err = errors.New("only the encodings utf-8, utf-8-sig, ascii and latin-1 are supported")
+	name := o.text("file", fallback)
+	text, decrypted, err := read(c, name)
+	if err != nil {
+		return "", nil, err
+	}
+	if text, err = decode(text, o.text("encoding", "utf-8")); err != nil {
+		return "", nil, fmt.Errorf("%s: %w", name, err)
 	}
 	return text, func(s string) string {
 		if decrypted {
 			c.Conceal(s)
 		}
 		return s
-	}, err
+	}, nil
 }
 
 func csvfile(c Context, terms []any, o *options) ([]any, error) {

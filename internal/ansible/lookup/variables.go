@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/pyregexp"
 	"github.com/hrun-dev/hrun/internal/secret"
 )
@@ -39,7 +40,7 @@ func varnames(c Context, pattern string, _ *options) (all []any, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range c.VarNames() {
+	for _, name := range c.VarNames(requiredText(pattern)) {
 		if m, err := re.Search(name); err != nil {
 			return nil, err
 		} else if m != nil {
@@ -47,6 +48,19 @@ func varnames(c Context, pattern string, _ *options) (all []any, err error) {
 		}
 	}
 	return all, nil
+}
+
+// leadingName finds the literal text at the start of a pattern, and a quantifier after it.
+var leadingName = lazyregexp.New(`^\^?(?:\.[*+])?(\w+)([?*{]?)`)
+
+// requiredText returns text that each match of a pattern contains, so that few of thousands of
+// names need to be searched.
+func requiredText(pattern string) string {
+	m := leadingName().FindStringSubmatch(pattern)
+	if m == nil || strings.Contains(pattern, "|") || strings.Contains(pattern, "(?") {
+		return ""
+	}
+	return m[1][:len(m[1])-len(m[2])]
 }
 
 func hostnames(c Context, terms []any, _ *options) ([]any, error) {

@@ -33,6 +33,8 @@ func plain(v any, mask func(string) string, depth int) any {
 		return v
 	case int64:
 		return number(strconv.FormatInt(v, 10))
+	case jinja.BigInt:
+		return number(v.String())
 	case float64:
 		if !math.IsInf(v, 0) && !math.IsNaN(v) {
 			return number(jinja.FormatFloat(v))

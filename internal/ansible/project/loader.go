@@ -263,7 +263,7 @@ func (ld *load) enter(path string, at value.Place) bool {
 		}
 		ld.fail(at, "imports or role dependencies form a cycle: %s", strings.Join(cycle, " -> "))
 		ld.stopped = true // every other path into the cycle would report it again
-	} else if len(ld.open) >= MaxDepth {
+	} else if len(ld.open) > MaxDepth { // the first one is not nested
 		ld.fail(at, "imports and role dependencies are nested deeper than the limit of %d levels", MaxDepth)
 		ld.stopped = true
 	}

@@ -238,7 +238,7 @@ func TestLimits(t *testing.T) {
 		return all + fmt.Sprintf("-- %d.yml --\n", length) + strings.Repeat("-\n- block:\n", times*times)
 	}
 	for want, archive := range map[string]string{
-		"deeper than the limit of 100 levels":      chain(MaxDepth, 1),
+		"deeper than the limit of 100 levels":      chain(MaxDepth+1, 1),
 		"exceeds the limit of 200000 tasks":        chain(9, 20),
 		"site.yml exceeds the limit of 16 MiB":     "-- site.yml --\n" + strings.Repeat("#", MaxFileSize),
 		"stopped after 50 errors":                  "-- site.yml --\n" + strings.Repeat("- 1\n", 60),

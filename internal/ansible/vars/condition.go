@@ -111,7 +111,11 @@ func (v *View) splice(n value.Node, template string) (string, error) {
 	}
 	text, isText := asText(got)
 	switch got.(type) {
-	case bool, int64, float64:
+	case nil:
+		if !isWhole(template) { // such as an if that prints nothing
+			return "", nil
+		}
+	case bool, int64, jinja.BigInt, float64:
 		return jinja.String(got)
 	}
 	if !isText && isWhole(template) {

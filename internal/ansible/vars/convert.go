@@ -25,6 +25,9 @@ func (v *View) scalar(n value.Node, of naming) (any, error) {
 	sealed := of.name != "" && n.IsSealed(of.name)
 	if isTemplate(n) && !of.final {
 		got, err := v.template(n)
+		if err == nil {
+			v.notePrinted(of.name, n.Text, got)
+		}
 		if text, ok := asText(got); ok && sealed && !isWhole(n.Text) {
 			v.run.secrets.add(text)
 		}
@@ -53,8 +56,7 @@ func (n naming) explain(at value.Place, err error) error {
 	return located(at, err)
 }
 
-// typed returns a scalar with the type that it has in Ansible. Dates remain text, and so do
-// integers that need more than 64 bits.
+// typed returns a scalar with the type that it has in Ansible. Dates remain text.
 func typed(n value.Node) (any, error) {
 	if err := pending(n); err != nil {
 		return nil, err
@@ -136,6 +138,9 @@ func (v *View) argument(n value.Node, how finishing, keys bool) (any, error) {
 		if err != nil {
 			return nil, err
 		}
+		if name, ok := key.(string); ok && keys {
+			v.keepPrinted(name, e.Value, got)
+		}
 		if how.keeps(got) {
 			all.Set(key, got)
 		}
@@ -144,8 +149,11 @@ func (v *View) argument(n value.Node, how finishing, keys bool) (any, error) {
 }
 
 func isInteger(v any) bool {
-	_, ok := v.(int64)
-	return ok
+	switch v.(type) {
+	case int64, jinja.BigInt:
+		return true
+	}
+	return false
 }
 
 // textOf prints a value. Null and omit are "".
@@ -159,6 +167,10 @@ func textOf(v any) (string, error) {
 // finishing says what may remain in a final value.
 type finishing struct {
 	keepOmit, keepUndefined bool
+
+	// onDemand, if set, leaves each part that fails or has effects as a [bridge.Lazy], and also the
+	// variables of hosts, of which a plugin rarely needs more than a few.
+	onDemand *evaluation
 
 	budget *jinja.Budget // parts that are shared can grow exponentially
 	depth  int
@@ -183,9 +195,18 @@ func (f finishing) finish(v any) (any, error) {
 	if err := f.budget.Spend(0); err != nil {
 		return nil, err
 	}
+	if f.onDemand != nil {
+		return f.finishOnDemand(v)
+	}
 	switch v := v.(type) {
 	case jinja.Unknown:
 		return nil, v
+	case jinja.Deferred:
+		item, err := v.Value()
+		if err != nil {
+			return nil, err
+		}
+		return f.finish(item)
 	case jinja.Undefined:
 		if !f.keepUndefined {
 			return nil, v
@@ -249,6 +270,8 @@ func Written(v any) value.Node {
 	case int, int64, float64:
 		n, _ := value.FromGo(v)
 		return n
+	case jinja.BigInt:
+		return value.Node{Kind: value.Number, Text: v.String()}
 	case jinja.Text:
 		return value.Node{Kind: value.Verbatim, Form: value.FinalText, Text: string(v)}
 	case jinja.Mapping:

@@ -44,7 +44,7 @@ func TestHostsAndGroups(t *testing.T) {
 	w.Publish("b", vars.State{}.WithFacts(jinja.DictOf("ansible_x", "1")))
 	values(t, w.View("a.test", vars.State{}.WithSet("mine", true), vars.Scope{Play: []value.Node{parse("play: 1")}}),
 		"[level, own, above, group_names, inventory_hostname_short]", "['os', 1, True, ['os', 'top', 'web'], 'a']",
-		"[hostvars.n.fresh, hostvars.n.file, hostvars.n.level, hostvars.n.data, hostvars.n.me]", "[True, True, 'web', '{{ x }}', 'n']",
+		"[hostvars.n.fresh, hostvars.n.file, hostvars.n.level, hostvars.n.data, hostvars.n.me]", "[True, True, 'all', '{{ x }}', 'n']",
 		"[hostvars.b.ansible_x, hostvars.b.ansible_facts.x, hostvars.b.play is defined, hostvars[inventory_hostname].mine]", "['1', '1', False, True]",
 		"[hostvars.localhost.level, hostvars.localhost.group_names, 'localhost' in groups.all, hostvars.zz is defined]", "['all', [], False, False]",
 		"hostvars | list", "['192.0.2.1', 'a.test', 'b', 'n']", "hostvars['192.0.2.1'].inventory_hostname_short", "'192.0.2.1'",

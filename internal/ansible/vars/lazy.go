@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/secret"
@@ -51,7 +52,9 @@ func (e *evaluation) remember(m *memo, key any, name string, compute func() (any
 	e.depth++
 	o.value, o.err = compute()
 	e.depth--
-	o.done = true
+	if o.done = true; o.err != nil && e.wary { // it is tried again if it is needed
+		delete(m.outcomes, key)
+	}
 	if e.lent != lent && key != any("vars") && key != any("hostvars") {
 		m.cyclic = m.cyclic || reaches(o.value, m, map[any]bool{})
 	}
@@ -64,6 +67,8 @@ func reaches(from any, m *memo, seen map[any]bool) bool {
 	switch from := from.(type) {
 	case *mapping:
 		inner = &from.memo
+	case jinja.Deferred:
+		return reaches(from.Of, m, seen)
 	case variables:
 		inner = &from.view.memo
 	case hostVars:
@@ -100,7 +105,8 @@ func reaches(from any, m *memo, seen map[any]bool) bool {
 }
 
 // lazy returns the value of a variable or of a part of one. The keys of mappings are evaluated
-// when they are read. A template that needs something undefined is [jinja.Undefined].
+// when they are read, and so are the items of lists that fail or have effects. A template that
+// needs something undefined is [jinja.Undefined].
 func (v *View) lazy(n value.Node, of naming) (any, error) {
 	n = n.Typed()
 	if n.Place.File == "" || n.Place.Generated {
@@ -118,7 +124,7 @@ func (v *View) lazy(n value.Node, of naming) (any, error) {
 	list := make([]any, len(n.Items))
 	for i, item := range n.Items {
 		var err error
-		if list[i], err = v.lazy(item, of); err != nil {
+		if list[i], err = v.item(item, i, of); err != nil {
 			return nil, err
 		}
 	}
@@ -126,6 +132,31 @@ func (v *View) lazy(n value.Node, of naming) (any, error) {
 		return jinja.Tuple(list), nil
 	}
 	return list, nil
+}
+
+// item returns an item of a list. Older releases evaluate all of a list.
+func (v *View) item(n value.Node, index int, of naming) (any, error) {
+	if v.legacy {
+		return v.lazy(n, of)
+	}
+	if got, err := v.warily(func() (any, error) { return v.lazy(n, of) }); err == nil {
+		return got, nil
+	}
+	key := strconv.Itoa(index)
+	return jinja.Deferred{Of: &mapping{view: v, pairs: []value.Entry{{Key: key, Value: n}}, of: of}, Key: key}, nil
+}
+
+// errDeferred ends a wary evaluation. Nothing in a template catches it.
+var errDeferred = jinja.Unknown{Cause: "a lookup or a plugin"}
+
+// warily computes a value that may not be needed. That fails in place of running a lookup with
+// effects or a plugin in Python, and no error is remembered.
+func (e *evaluation) warily(compute func() (any, error)) (any, error) {
+	wary := e.wary
+	e.wary = true
+	got, err := compute()
+	e.wary = wary
+	return got, err
 }
 
 // mapping is a mapping in a variable, whose values are evaluated on first use.

@@ -47,7 +47,14 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 		return (&surroundings{View: v}).answer(q)
 	}
 	if lookup.Pure(plugin) && !bridged {
-		return run()
+		found, err := run()
+		if len(found) == 1 && strings.HasSuffix(plugin, "template") {
+			v.notePrinted("", "", found[0])
+		}
+		return found, err
+	}
+	if v.wary {
+		return nil, errDeferred
 	}
 	if at.Generated { // whoever can tag a machine in a cloud can write this template
 		return nil, fmt.Errorf("a value from a dynamic inventory may not use the lookup %s", plugin)
@@ -157,19 +164,25 @@ func (s *surroundings) Dir() string {
 	return cmp.Or(whole, dir)
 }
 
-func (s *surroundings) VarNames() (names []string) {
-	all, err := s.names()
-	s.err = errors.Join(s.err, err)
-	for _, name := range all {
-		names = append(names, name.(string))
+// Var is like [View.Var], but the error names what the value of a variable lacks.
+func (s *surroundings) Var(name string) (any, bool, error) {
+	got, _ := s.variable(name)
+	if u, ok := got.(jinja.Undefined); ok && !isMissing(u) {
+		return nil, false, u
 	}
+	return s.View.Var(name)
+}
+
+func (s *surroundings) VarNames(containing string) []string {
+	names, err := s.names(containing)
+	s.err = errors.Join(s.err, err)
 	return names
 }
 
-func (s *surroundings) Render(path string, options map[string]any, vars *jinja.Dict) (string, error) {
+func (s *surroundings) Render(path string, options map[string]any, vars *jinja.Dict) (any, error) {
 	all := map[string]any{}
 	if maps.Copy(all, options); vars != nil {
 		all["template_vars"] = vars
 	}
-	return s.View.Render(path, all)
+	return s.evaluateFile(path, all)
 }

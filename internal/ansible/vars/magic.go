@@ -34,7 +34,7 @@ func (v *View) magic(name string) (any, error) {
 	case "groups":
 		return groups{v.run.roster}, nil
 	case "ansible_version":
-		return version(v.run.options.Legacy), nil
+		return version(v.run.release()), nil
 	case "ansible_playbook_python":
 		return v.run.python(), nil
 	case "ansible_config_file":
@@ -119,21 +119,6 @@ func (v *View) magicNames() (names []string, err error) {
 		}
 	}
 	return names, err
-}
-
-// Release returns the release of ansible-core whose values templates have, such as "2.20.0".
-func Release(legacy bool) string {
-	full, _ := version(legacy).Lookup("full")
-	return full.(string)
-}
-
-func version(legacy bool) *jinja.Dict {
-	minor := int64(20)
-	if legacy {
-		minor = 18
-	}
-	full := fmt.Sprintf("2.%d.0", minor)
-	return jinja.DictOf("string", full, "full", full, "major", int64(2), "minor", minor, "revision", int64(0))
 }
 
 // groups is the variable of that name.

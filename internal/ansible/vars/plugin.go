@@ -40,6 +40,9 @@ func (v *View) plugin(at value.Place, name string, isTest, builtin bool) (jinja.
 		if v.ahead {
 			return nil, jinja.Unknown{Cause: "the " + string(k) + " " + name}
 		}
+		if v.wary {
+			return nil, errDeferred
+		}
 		e := bridge.Evaluation{Kind: k, Name: name, Subject: subject, Positional: positional, Named: named}
 		if record := v.recorder(); record != nil && strings.Contains(name, "random") { // such as random_mac
 			v.read.data = true
@@ -91,7 +94,7 @@ func (v *View) bridged(at value.Place, e bridge.Evaluation) (any, error) {
 		return nil, errors.New("a value from a dynamic inventory may not use a plugin in Python")
 	}
 	v.read.data = true
-	all, err := v.finish([]any{e.Subject, e.Positional, cmp.Or(e.Named, &jinja.Dict{})}, finishing{keepOmit: true})
+	all, err := v.finish([]any{e.Subject, e.Positional, cmp.Or(e.Named, &jinja.Dict{})}, finishing{keepOmit: true, onDemand: v.evaluation})
 	if err != nil {
 		return nil, err
 	}
@@ -180,5 +183,9 @@ func (s PluginScope) SearchPath() []string {
 	return dirs
 }
 
-// Warn shows a warning once in a run.
-func (s PluginScope) Warn(text string) { s.View.warn(warning.PlaybookTask, s.Place, "%s", text) }
+// Warn shows a warning once in a run, with the first place that has caused it.
+func (s PluginScope) Warn(text string) {
+	if !s.View.quiet && s.View.run.warned.add(text, true) {
+		s.View.warn(warning.PlaybookTask, s.Place, "%s", text)
+	}
+}

@@ -1,8 +1,6 @@
 package vars
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -19,25 +17,45 @@ import (
 // that concern the syntax. In addition, "src" and "dest" become template_path and
 // template_destpath, and "template_vars" is a mapping of more variables.
 func (v *View) Render(path string, options map[string]any) (string, error) {
+	got, err := v.templateFile(path, options, func(env jinja.Environment, t *jinja.Template) (any, error) { return env.Render(t) })
+	text, _ := got.(string)
+	return text, err
+}
+
+// evaluateFile is like [View.Render], but returns the template's final value, as its lookup does.
+func (v *View) evaluateFile(path string, options map[string]any) (any, error) {
+	if convert, given := options["convert_data"]; given && v.legacy {
+		if on, _ := value.ParseBool(fmt.Sprint(convert)); !on {
+			return v.Render(path, options)
+		}
+	}
+	got, err := v.templateFile(path, options, jinja.Environment.Value)
+	if err != nil {
+		return nil, err
+	}
+	return v.finish(got, finishing{})
+}
+
+func (v *View) templateFile(path string, options map[string]any, run func(jinja.Environment, *jinja.Template) (any, error)) (any, error) {
 	syntax, err := syntaxOf(path, options)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	content, _, err := v.run.Read(path)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	t, err := v.run.parse(templateKey{source: string(content), syntax: syntax})
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	if v.depth >= value.MaxDepth {
-		return "", fmt.Errorf("%s: templates render each other more than %d levels deep", path, value.MaxDepth)
+		return nil, fmt.Errorf("%s: templates render each other more than %d levels deep", path, value.MaxDepth)
 	}
 	inner := v.fresh()
 	inner.depth++
 	v.read.data = true
-	inner.scope.Magic = templateVariables{v, path, options}
+	inner.scope.Magic = templateVariables{v, inner, path, options}
 	if more, ok := options["template_vars"].(*jinja.Dict); ok {
 		inner.scope.Locals = &jinja.Dict{}
 		for _, d := range []*jinja.Dict{v.scope.Locals, more} {
@@ -46,12 +64,10 @@ func (v *View) Render(path string, options map[string]any) (string, error) {
 			}
 		}
 	}
-	got, err := inner.execute(value.Place{File: path}, func(env jinja.Environment) (any, error) {
+	return inner.execute(value.Place{File: path}, func(env jinja.Environment) (any, error) {
 		env.Load = inner.loader(filepath.Dir(path))
-		return env.Render(t)
+		return run(env, t)
 	})
-	text, _ := got.(string)
-	return text, err
 }
 
 func syntaxOf(path string, options map[string]any) (jinja.Syntax, error) {
@@ -99,9 +115,9 @@ func (v *View) loader(dir string) func(string) (source, file string, err error) 
 
 // templateVariables adds the variables of a template file to the interpreter's.
 type templateVariables struct {
-	outer   *View
-	path    string
-	options map[string]any
+	outer, inner *View // of the task, and of the template
+	path         string
+	options      map[string]any
 }
 
 func (t templateVariables) Keys() ([]any, error) {
@@ -147,33 +163,3 @@ func (t templateVariables) Get(key any) (any, error) {
 
 // timestamp is how Python prints a time.
 const timestamp = "2006-01-02 15:04:05.000000"
-
-// managed returns ansible_managed. Its setting may refer to the template's file, and to the
-// time of its last change.
-func (t templateVariables) managed() (any, error) {
-	format := cmp.Or(t.outer.run.config.Playbook.Managed, "Ansible managed")
-	if strings.Contains(format, "{{") {
-		return nil, errors.New("the setting ansible_managed cannot be a template; define a variable of that name instead")
-	}
-	if info, err := os.Stat(t.path); err == nil && strings.Contains(format, "%") {
-		known := jinja.FromGo(map[string]any{"format": format, "time": info.ModTime().Unix()}).(jinja.Mapping)
-		strftime, err := t.outer.run.parse(templateKey{source: "{{ format | strftime(time) }}"})
-		if err == nil {
-			format, err = jinja.Environment{Variables: known}.Render(strftime)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("the setting ansible_managed: %w", err)
-		}
-	}
-	var fields []string
-	for field, variable := range map[string]string{"{file}": "template_path", "{uid}": "template_uid", "{host}": "template_host"} {
-		if strings.Contains(format, field) {
-			v, err := t.Get(variable)
-			if err != nil {
-				return nil, err
-			}
-			fields = append(fields, field, fmt.Sprint(v))
-		}
-	}
-	return strings.NewReplacer(fields...).Replace(format), nil
-}

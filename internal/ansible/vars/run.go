@@ -68,6 +68,7 @@ type Run struct {
 	authored  table[string, bool] // texts in loops and arguments that hold nothing from a host
 	templates table[templateKey, parsed]
 	constants table[identity, any] // nil for a collection that needs evaluation
+	printed   table[keeper, map[any]bool]
 	files     table[string, document]
 	logins    table[loginKey, Login]
 	answers   table[string, func() ([]any, error)] // of the lookups in connection variables

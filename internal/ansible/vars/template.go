@@ -60,6 +60,7 @@ func (v *View) environment(at value.Place) jinja.Environment {
 		Plugin: func(name string, isTest, builtin bool) (jinja.Plugin, error) {
 			return v.plugin(at, name, isTest, builtin)
 		},
+		Printed:   v.isPrinted,
 		Derived:   v.run.secrets.derive,
 		Absent:    func(of *jinja.Dict, key string) { v.noteAbsent(at, of, key) },
 		Conceal:   v.run.secrets.add,

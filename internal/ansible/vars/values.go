@@ -51,7 +51,7 @@ func describe(v any) string {
 		return "null"
 	case bool:
 		return "true or false"
-	case int64, float64:
+	case int64, jinja.BigInt, float64:
 		return "a number"
 	case string, jinja.Text:
 		return "text"

@@ -3,6 +3,7 @@ package vars
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -71,10 +72,13 @@ type evaluation struct {
 	quiet  bool // warns of nothing
 	ahead  bool // runs no lookup with effects
 	second bool // repeats another evaluation in the other mode
+	wary   bool // see [View.warily]
 	login  bool // is for connection variables, whose lookups run once
 
 	vouches bool     // see [View.vouching]
 	unsafe  []string // the texts tagged !unsafe that it has read, if it vouches
+
+	printed map[printout]bool
 
 	at      *value.Place // of the template that is running; may be nil
 	read    provenance
@@ -109,7 +113,10 @@ func (v *View) fresh() *View {
 		c.evaluation = v.root.fresh().evaluation
 		return c
 	}
-	c.evaluation = &evaluation{run: v.run, root: c, legacy: v.legacy, quiet: v.quiet, ahead: v.ahead, second: v.second, login: v.login, depth: v.depth, answers: v.answers}
+	c.evaluation = &evaluation{
+		run: v.run, root: c, legacy: v.legacy, quiet: v.quiet, ahead: v.ahead, second: v.second,
+		login: v.login, wary: v.wary, depth: v.depth, answers: v.answers,
+	}
 	return c
 }
 
@@ -154,11 +161,12 @@ func (v *View) list(n value.Node) ([]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	list, ok := jinja.List(v.spelled(n.Place, got))
+	list, ok := jinja.List(v.spelled(n, got))
 	if !ok {
 		return nil, n.Place.Errorf("expected a list, not %s", describe(got))
 	}
 	v.vouch(list...)
+	v.keepPrinted("", n, list)
 	return list, nil
 }
 
@@ -173,20 +181,21 @@ func (v *View) Terms(n value.Node) ([]any, error) {
 	if u, ok := got.(jinja.Undefined); ok {
 		return nil, u
 	}
-	got = v.spelled(n.Place, got)
+	got = v.spelled(n, got)
 	terms, ok := jinja.List(got)
 	if !ok {
 		terms = []any{got}
 	}
 	v.vouch(terms...)
+	v.keepPrinted("", n, terms)
 	return terms, nil
 }
 
 // spelled returns the list or mapping that a template has written as text, or else its value.
-func (v *View) spelled(at value.Place, got any) any {
-	if text, ok := asText(got); ok {
+func (v *View) spelled(n value.Node, got any) any {
+	if text, ok := got.(string); ok && isTemplate(n) && jinja.Rereadable(text) {
 		if parsed, ok := jinja.Literal(text); ok {
-			v.warn(warning.AnsibleVersion, at, "this is text that spells %s; Ansible 2.19 and later do not convert it", describe(parsed))
+			v.warn(warning.AnsibleVersion, n.Place, "this is text that spells %s; Ansible 2.19 and later do not convert it", describe(parsed))
 			return parsed
 		}
 	}
@@ -316,30 +325,39 @@ func (v *View) evaluate(name string, d declaration) (got any, err error) {
 	return got, err
 }
 
-// names returns the names of all variables.
-func (v *View) names() ([]any, error) {
+// names returns the sorted names of the variables that contain a text, which may be empty.
+func (v *View) names(containing string) (names []string, err error) {
 	if v.state.unknown != "" {
 		return nil, jinja.Unknown{Cause: v.state.unknown}
 	}
 	v.read.data = true
-	names := v.state.set.names(v.state.included.names(v.host.Vars.Names()))
-	for _, name := range v.state.facts.names(nil) {
-		if _, ok := v.run.injected(v.state, name); ok {
+	add := func(name string) {
+		if strings.Contains(name, containing) {
 			names = append(names, name)
 		}
 	}
+	magic, err := v.magicNames()
+	for _, name := range v.state.set.names(v.state.included.names(magic)) {
+		add(name)
+	}
+	for name := range v.host.Vars {
+		add(name)
+	}
+	for _, name := range v.state.facts.names(nil) {
+		if _, ok := v.run.injected(v.state, name); ok {
+			add(name)
+		}
+	}
 	for _, mapping := range slices.Concat(v.scope.Defaults, v.scope.Play, v.scope.Params) {
-		for _, e := range mapping.Pairs {
-			names = append(names, e.Key)
+		for i := range mapping.Pairs {
+			add(mapping.Pairs[i].Key)
 		}
 	}
 	for key := range v.scope.Locals.All {
-		names = append(names, fmt.Sprint(key))
+		add(fmt.Sprint(key))
 	}
-	magic, err := v.magicNames()
-	names = append(names, magic...)
 	slices.Sort(names)
-	return listOf(slices.Compact(names)), err
+	return slices.Compact(names), err
 }
 
 // variables is a view as a mapping.
@@ -354,5 +372,6 @@ func (m variables) Keys() ([]any, error) {
 	if m.view.memo.cyclic {
 		return nil, errContainsItself
 	}
-	return m.view.names()
+	names, err := m.view.names("")
+	return listOf(names), err
 }

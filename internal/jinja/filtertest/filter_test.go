@@ -80,7 +80,7 @@ func TestTolerance(t *testing.T) {
 		{"'::1' | ipaddr('version'), {'a': 1} | json_query('a')", "6, 1", false},
 	} {
 		env, warned := playbook(variables), false
-		env.Warn = func(string) { warned = true }
+		env.Warn, env.Printed = func(string) { warned = true }, func(string, any) bool { return true }
 		if got, err := evaluate(env, test.expression); got != test.want || warned != test.warns {
 			t.Errorf("%s: %s, %v, warned: %t", test.expression, got, err, warned)
 		}
@@ -123,8 +123,8 @@ func TestLimits(t *testing.T) {
 	for _, expression := range []string{
 		"range(30) | permutations", "range(60) | combinations(30)", "[1, 2] | product(repeat=64)", "[1] | slice(2 ** 40)", "[1] | batch(2 ** 40, 0)",
 		"'a' | center(2 ** 40)", "'a' | comment(prefix_count=2 ** 40)", "('a' * 1000) | regex_replace('', 'b' * 1000000)", "'&a [*a]' | from_yaml",
-		"range(99) | batch(9) | to_json(indent=10 ** 7)", "range(9999) | batch(9) | to_json(indent=30000)", "'18446744073709551615' | from_json | int",
-		"[2 ** 62, 2 ** 62] | json_query('sum(@)')", "1e30 | json_query('floor(@)')", "('a' * 2 ** 20) | json_query('join(@, [@, @]) | ' * 30 ~ '@')",
+		"range(99) | batch(9) | to_json(indent=10 ** 7)", "range(9999) | batch(9) | to_json(indent=30000)", "2 ** (2 ** 40)", "(10 ** 5000) | string",
+		"('a' * 2 ** 20) | json_query('join(@, [@, @]) | ' * 30 ~ '@')",
 	} {
 		if got, err := evaluate(playbook(nil), expression); got != "error" {
 			t.Errorf("%s: %.80s, %v", expression, got, err)

@@ -19,9 +19,12 @@ type Value struct {
 	text      string
 }
 
+// maxText limits what is read as a number, which takes quadratic time.
+const maxText = 128
+
 // Parse reads an address or a number, optionally with a prefix length or a mask.
 func Parse(s string) (v Value, ok bool) {
-	if len(s) > 128 { // reading a number takes quadratic time
+	if len(s) > maxText {
 		return v, false
 	}
 	text, length, hasLength := strings.Cut(s, "/")
@@ -137,14 +140,14 @@ func (v Value) Contains(other Value, usable bool) bool {
 }
 
 // Add returns the address that is n further.
-func (v Value) Add(n int64) (string, bool) {
-	sum := add(v.addr(), big.NewInt(n))
+func (v Value) Add(n *big.Int) (string, bool) {
+	sum := add(v.addr(), n)
 	return sum.String(), sum.IsValid()
 }
 
 // Usable returns the address that is n further, or nil if no host can have it.
-func (v Value) Usable(n int64) any {
-	sum := add(v.addr(), big.NewInt(n))
+func (v Value) Usable(n *big.Int) any {
+	sum := add(v.addr(), n)
 	if first, last := v.usable(); v.hostBits() == 0 || sum.Less(first) || last.Less(sum) {
 		return nil
 	}
@@ -152,7 +155,7 @@ func (v Value) Usable(n int64) any {
 }
 
 // Host returns an address of the network, or false. Negative numbers count from the end.
-func (v Value) Host(n int64) any {
+func (v Value) Host(n *big.Int) any {
 	if addr, ok := v.nth(n, 0); ok {
 		return addr.String()
 	}
@@ -160,9 +163,9 @@ func (v Value) Host(n int64) any {
 }
 
 // nth returns the start of a block of addresses, each of which has that many host bits.
-func (v Value) nth(n int64, hostBits int) (netip.Addr, bool) {
-	offset := new(big.Int).Lsh(big.NewInt(n), uint(hostBits))
-	if n < 0 {
+func (v Value) nth(n *big.Int, hostBits int) (netip.Addr, bool) {
+	offset := new(big.Int).Lsh(n, uint(hostBits))
+	if n.Sign() < 0 {
 		offset.Add(offset, v.size())
 	}
 	addr := add(v.first(), offset)

@@ -6,13 +6,12 @@ import (
 	"math/big"
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 )
 
 // Query answers one of the queries of the filter ipaddr.
 func (v Value) Query(query string) (any, error) {
-	if n, err := strconv.ParseInt(query, 10, 64); err == nil {
+	if n, ok := new(big.Int).SetString(query[:min(len(query), maxText)], 10); ok {
 		if v.hostBits() == 0 {
 			return v.text, nil
 		}
@@ -160,9 +159,9 @@ func (v Value) neighbor(query string) (any, error) {
 	case "range_usable":
 		return either(several, first.String()+"-"+last.String(), nil), nil
 	case "next_usable":
-		return v.Usable(1), nil
+		return v.Usable(big.NewInt(1)), nil
 	case "previous_usable":
-		return v.Usable(-1), nil
+		return v.Usable(big.NewInt(-1)), nil
 	case "peer":
 		if first.Next() != last || v.addr() != first && v.addr() != last {
 			return nil, errors.New("the address is not one end of a point-to-point network")

@@ -10,7 +10,7 @@ import (
 
 // Subnet is the filter ipsubnet. The query is empty, a prefix length, or a network in which
 // to find the position of this one. The index may be nil.
-func (v Value) Subnet(query string, index *int64) (any, error) {
+func (v Value) Subnet(query string, index *big.Int) (any, error) {
 	length, err := strconv.Atoi(query)
 	width := v.addr().BitLen()
 	switch {
@@ -28,9 +28,12 @@ func (v Value) Subnet(query string, index *int64) (any, error) {
 	case v.hostBits() == 0 && index == nil:
 		return netip.PrefixFrom(v.addr(), length).Masked().String(), nil
 	case v.hostBits() == 0: // one of the networks around the address, from the largest on
-		n := int(*index) + length
-		if *index < 0 {
-			n = int(*index) + width
+		if index.CmpAbs(big.NewInt(int64(width))) > 0 {
+			return false, nil
+		}
+		n := int(index.Int64()) + length
+		if index.Sign() < 0 {
+			n += width - length
 		}
 		return either(n >= length && n < width, netip.PrefixFrom(v.addr(), n).Masked().String(), false), nil
 	case length < v.prefix.Bits():
@@ -38,7 +41,7 @@ func (v Value) Subnet(query string, index *int64) (any, error) {
 	case index == nil:
 		return power(length - v.prefix.Bits()).String(), nil
 	}
-	addr, ok := v.nth(*index, width-length)
+	addr, ok := v.nth(index, width-length)
 	return either(ok, netip.PrefixFrom(addr, length).String(), false), nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"math/big"
 	"slices"
 	"strconv"
 	"strings"
@@ -34,10 +35,10 @@ func as[T any](v any) T {
 var functions = map[string]function{
 	"abs":         unary(abs),
 	"avg":         unary(average),
-	"ceil":        unary(func(v any) int64 { return rounded(v, math.Ceil) }),
+	"ceil":        unary(func(v any) any { return rounded(v, math.Ceil) }),
 	"contains":    binary(contains),
 	"ends_with":   binary(strings.HasSuffix),
-	"floor":       unary(func(v any) int64 { return rounded(v, math.Floor) }),
+	"floor":       unary(func(v any) any { return rounded(v, math.Floor) }),
 	"join":        binary(join),
 	"keys":        unary(func(o Object) any { return each(o.Names(), func(name string) any { return name }) }),
 	"length":      unary(length),
@@ -71,37 +72,35 @@ func call(name string, args []expression) expression {
 	return func(v any) any { return f.run(each(args, func(e expression) any { return e(v) })) }
 }
 
-func rounded(v any, round func(float64) float64) int64 {
-	if i, ok := v.(int64); ok {
-		return i
+func rounded(v any, round func(float64) float64) any {
+	if _, whole := integer(v); whole {
+		return v
 	}
 	f := round(float(v))
-	if !(math.Abs(f) < 1<<63) { // or NaN
-		panic(errRange)
+	if math.IsInf(f, 0) || math.IsNaN(f) {
+		panic(fault("a number is not finite"))
 	}
-	return int64(f)
+	i, _ := big.NewFloat(f).Int(nil)
+	return narrowed(i)
 }
 
-const errRange = fault("a number is too large")
-
 func abs(v any) any {
-	if i, ok := v.(int64); ok {
-		return max(i, -i)
+	if i, whole := integer(v); whole {
+		return narrowed(i.Abs(i))
 	}
 	return math.Abs(float(v))
 }
 
 func sum(all []any) any {
-	whole, total, exact := int64(0), 0.0, true
+	whole, total, exact := new(big.Int), 0.0, true
 	for _, v := range all {
-		i, ok := v.(int64)
-		whole, total, exact = whole+i, total+float(v), exact && ok
-	}
-	if exact && math.Abs(total) >= 1<<63 {
-		panic(errRange)
+		i, ok := integer(v)
+		if total, exact = total+float(v), exact && ok; exact {
+			whole.Add(whole, i)
+		}
 	}
 	if exact {
-		return whole
+		return narrowed(whole)
 	}
 	return total
 }

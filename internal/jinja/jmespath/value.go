@@ -3,6 +3,7 @@ package jmespath
 import (
 	"cmp"
 	"encoding/json"
+	"math/big"
 	"slices"
 	"strings"
 )
@@ -193,11 +194,30 @@ func float(v any) float64 {
 	return as[float64](v)
 }
 
+// integer returns a copy of an integer of any size, if the value is one.
+func integer(v any) (*big.Int, bool) {
+	switch v := v.(type) {
+	case int64:
+		return big.NewInt(v), true
+	case json.Number:
+		return new(big.Int).SetString(string(v), 10)
+	}
+	return nil, false
+}
+
+// narrowed is the opposite of integer.
+func narrowed(i *big.Int) any {
+	if i.IsInt64() {
+		return i.Int64()
+	}
+	return json.Number(i.String())
+}
+
 // order compares two numbers or two strings.
 func order(a, b any) int {
-	if i, ok := a.(int64); ok {
-		if j, ok := b.(int64); ok {
-			return cmp.Compare(i, j)
+	if i, ok := integer(a); ok {
+		if j, ok := integer(b); ok {
+			return i.Cmp(j)
 		}
 	}
 	if s, ok := a.(string); ok {

@@ -8,7 +8,6 @@ import (
 	"crypto/sha512"
 	"encoding/binary"
 	"math/big"
-	"math/bits"
 	"slices"
 )
 
@@ -82,14 +81,17 @@ func (g *Generator) word() uint32 {
 }
 
 // Below returns a number from 0 to n-1. n must be positive.
-func (g *Generator) Below(n int64) int64 {
-	width := bits.Len64(uint64(n))
+func (g *Generator) Below(n int64) int64 { return g.BigBelow(big.NewInt(n)).Int64() }
+
+// BigBelow is like [Generator.Below] for a number of any size.
+func (g *Generator) BigBelow(n *big.Int) *big.Int {
+	width := n.BitLen()
+	drawn, r := make([]byte, (width+31)/32*4), new(big.Int)
 	for {
-		r := int64(g.word() >> max(0, 32-width))
-		if width > 32 {
-			r |= int64(g.word()>>(64-width)) << 32
+		for i := 0; i < len(drawn); i += 4 { // the lowest word first
+			binary.BigEndian.PutUint32(drawn[len(drawn)-4-i:], g.word()>>max(0, 8*i+32-width))
 		}
-		if r < n {
+		if r.SetBytes(drawn).Cmp(n) < 0 {
 			return r
 		}
 	}

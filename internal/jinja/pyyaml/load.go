@@ -2,7 +2,7 @@
 // template writes ends up in files, so every byte must be Ansible's, and the Go library
 // indents, quotes and folds differently.
 //
-// A value is nil, a bool, an int64, a float64, a string, a []any or a [Map].
+// A value is nil, a bool, an int64, [Digits], a float64, a string, a []any or a [Map].
 package pyyaml
 
 import (
@@ -138,7 +138,11 @@ func resolve(s string) (any, error) {
 	case integer().MatchString(s) && strings.Contains(s, ":"):
 		return int64(sexagesimal(digits)), nil
 	case integer().MatchString(s):
-		return strconv.ParseInt(digits, 0, 64)
+		i, err := strconv.ParseInt(digits, 0, 64)
+		if errors.Is(err, strconv.ErrRange) {
+			return Digits(digits), nil
+		}
+		return i, err
 	case !float().MatchString(s):
 		return s, nil
 	case strings.Contains(s, ":"):

@@ -1,6 +1,7 @@
 package syntax
 
 import (
+	"math/big"
 	"strconv"
 	"strings"
 	"unicode"
@@ -272,12 +273,26 @@ func (l *lexer) number() {
 		value, err = strconv.ParseFloat(strings.ReplaceAll(text, "_", ""), 64)
 	} else {
 		text = integerSyntax().FindString(l.rest())
-		value, err = strconv.ParseInt(strings.ReplaceAll(text, "_", ""), 0, 64)
+		value, err = integer(strings.ReplaceAll(text, "_", ""))
 	}
 	if err != nil {
 		panic(&Error{Pos: l.pos(), Err: ErrRange})
 	}
 	l.emit(valueToken, len(text), value)
+}
+
+// maxDigits is Python's limit for the text of an integer.
+const maxDigits = 4300
+
+// integer returns an int64, or a *big.Int if that is too small.
+func integer(digits string) (any, error) {
+	i, err := strconv.ParseInt(digits, 0, 64)
+	if err != nil && len(digits) <= maxDigits {
+		if wide, ok := new(big.Int).SetString(digits, 0); ok {
+			return wide, nil
+		}
+	}
+	return i, err
 }
 
 func (l *lexer) text(literal bool) {

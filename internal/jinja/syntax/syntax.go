@@ -14,7 +14,7 @@ const (
 	maxTokens  = 1_000_000
 )
 
-// ErrRange is the error for a number that does not fit into 64 bits.
+// ErrRange is the error for a number that is too large for its use.
 var ErrRange = errors.New("a number is too large")
 
 // Options say how a template is written. The zero value has the defaults of Ansible's

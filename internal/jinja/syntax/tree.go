@@ -124,7 +124,7 @@ type (
 )
 
 type (
-	// Constant is nil, a bool, an int64, a float64 or a string.
+	// Constant is nil, a bool, an int64, a *big.Int, a float64 or a string.
 	Constant struct {
 		Pos
 		Value any

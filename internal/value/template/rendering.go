@@ -79,6 +79,8 @@ func (r *Rendering) node(val any) (value.Node, error) {
 		n.Kind, n.Text = value.Boolean, strconv.FormatBool(v)
 	case int64:
 		n.Kind, n.Text = value.Number, strconv.FormatInt(v, 10)
+	case jinja.BigInt:
+		n.Kind, n.Text = value.Number, v.String()
 	case float64:
 		n.Kind, n.Text = value.Number, jinja.FormatFloat(v)
 	case string:

@@ -143,11 +143,11 @@ func finish(out *callback.Run, err error) (int, error) {
 // version starts with the line that programs look for: the release whose playbooks hrun runs.
 func version(ctx context.Context, in *invocation.Invocation) string {
 	reader := ansiblecfg.Reader{Context: ctx, Getenv: in.Config.Getenv}
-	file, legacy := reader.Find(), false
+	file, settings := reader.Find(), ansiblecfg.Playbook{}
 	if config, _ := reader.Read(file); config != nil { // a run reports its errors
-		legacy = config.Defaults.Playbook.LegacyValues
+		settings = config.Defaults.Playbook
 	}
 	executable, _ := os.Executable()
 	return fmt.Sprintf("%s [core %s]\n  implementation = hrun %s, not Ansible\n  config file = %s\n  executable location = %s\n",
-		Name, vars.Release(legacy), gotool.Version(), cmp.Or(file, "None"), executable)
+		Name, vars.Release(settings), gotool.Version(), cmp.Or(file, "None"), executable)
 }

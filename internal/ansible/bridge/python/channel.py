@@ -10,6 +10,9 @@ class Channel:
     def __init__(self, connected_socket):
         self._file = connected_socket.makefile("rwb")
 
+    def __deepcopy__(self, _memo):
+        return self  # newer releases copy their templar along with an argument
+
     def send(self, **message):
         self._file.write(json.dumps(message).encode() + b"\n")
         self._file.flush()

@@ -3,7 +3,8 @@
 hrun starts one server for a run, and has it fork a worker for each conversation:
 
     channel     messages between a worker and hrun
-    values      their JSON form, and variables that are fetched on demand
+    lazy        arguments whose parts are fetched on demand
+    values      the JSON form of values, and variables that are fetched on demand
     runtime     ansible-core itself: its loaders, and what differs between releases
     connection  a connection plugin that relays to hrun's connection
     action      runs a task: an action plugin or a module
@@ -18,7 +19,7 @@ def start(setup):
     package = sys.modules["hrun_bridge"] = types.ModuleType("hrun_bridge")
     package.__path__ = []
     package.settings = setup["settings"]
-    for name in ("channel", "values", "runtime", "connection", "action", "templating", "server"):
+    for name in ("channel", "lazy", "values", "runtime", "connection", "action", "templating", "server"):
         part = sys.modules["hrun_bridge." + name] = types.ModuleType("hrun_bridge." + name)
         setattr(package, name, part)
         exec(compile(setup["parts"][name], "<hrun bridge: %s>" % name, "exec"), part.__dict__)

@@ -8,6 +8,7 @@ import tempfile
 from collections.abc import Mapping
 
 from hrun_bridge import settings
+from hrun_bridge.lazy import LazyDict, LazyList
 from hrun_bridge.values import Variables
 
 if settings["package"] and os.path.dirname(settings["package"]) not in sys.path:
@@ -101,7 +102,10 @@ def evaluate(templar, expression, names):
     if TAGS_TRUST:
         return templar.evaluate_expression(trusted(expression), local_variables=names)
     kept = []  # a template's own value would be text
-    templar.available_variables.update(names, hrun_keep=kept.append)
+    for name, value in names.items():  # the templar would read all of a variable, but not of what a function returns
+        templar.available_variables[name] = lambda value=value: value
+        expression = expression.replace(name, name + "()")
+    templar.available_variables["hrun_keep"] = kept.append
     templar.template("{{ hrun_keep(%s) }}" % expression, convert_data=False)
     return kept[0]
 
@@ -125,9 +129,13 @@ def _teach_templar():
         bits = importlib.import_module("ansible._internal._templating._jinja_bits")
         lazy = importlib.import_module("ansible._internal._templating._lazy_containers")
         flatten, lazify = bits._flatten_and_lazify_vars, lazy._AnsibleLazyTemplateMixin._try_create
-        lazy.register_known_types(Variables)
+        lazy.register_known_types(Variables, LazyDict, LazyList)
     except (ImportError, AttributeError):
         return False
+
+    with contextlib.suppress(AttributeError):  # without this, a plugin that returns one causes a warning
+        bits._FINALIZE_FAST_PATH_EXACT_MAPPING_TYPES |= {LazyDict}
+        bits._FINALIZE_FAST_PATH_EXACT_ITERABLE_TYPES |= {LazyList}
 
     class Layer(Mapping):
         def __init__(self, inner):

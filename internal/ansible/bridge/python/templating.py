@@ -21,7 +21,7 @@ def run(channel, request):
         raise AnsibleError("this is not the name of a plugin")
     loader = runtime.data_loader(channel, request["basedir"])
     templar = runtime.template.Templar(loader=loader, variables=runtime.variables(channel))
-    names = {"hrun_" + part: from_wire(request[part]) for part in ("subject", "positional", "named")}
+    names = {"hrun_" + part: from_wire(request[part], channel) for part in ("subject", "positional", "named")}
     try:
         return {"value": to_wire(runtime.evaluate(templar, EXPRESSIONS[request["op"]] % request["name"], names))}
     finally:

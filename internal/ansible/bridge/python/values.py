@@ -3,15 +3,17 @@ import copy
 from collections.abc import Iterable, Mapping
 
 from hrun_bridge.channel import Refused
+from hrun_bridge.lazy import LazyDict, LazyList, Pending
 
 PAIRS = "__hrun_pairs__"  # a mapping with keys that are not text
+LAZY = "__hrun_lazy__"  # the number under which hrun evaluates a value
 
 
 def to_wire(value):
     if value is None or isinstance(value, bool):
         return value
     if isinstance(value, int):
-        return int(value) if abs(value) < 2**63 else str(value)
+        return int(value)
     if isinstance(value, float):
         return float(value)
     if isinstance(value, bytes):
@@ -27,18 +29,31 @@ def to_wire(value):
     return str(value)  # such as a date, a vault value or a network
 
 
-def from_wire(value):
+def from_wire(value, channel=None):
     """Returns a value that Ansible will not take for a template, whatever it looks like."""
     from hrun_bridge import runtime
 
     if isinstance(value, str):
         return runtime.final(value)
     if isinstance(value, list):
-        return [from_wire(item) for item in value]
+        items = [from_wire(item, channel) for item in value]
+        return LazyList(items) if any(isinstance(item, Pending) for item in items) else items
     if isinstance(value, dict):
+        if channel and list(value) == [LAZY]:
+            return Pending(lambda: _fetch(channel, value[LAZY]))
         pairs = value[PAIRS] if list(value) == [PAIRS] else value.items()
-        return {from_wire(key): from_wire(item) for key, item in pairs}
+        items = {from_wire(key): from_wire(item, channel) for key, item in pairs}
+        return LazyDict(items) if any(isinstance(item, Pending) for item in items.values()) else items
     return value
+
+
+def _fetch(channel, number):
+    from ansible.errors import AnsibleUndefinedVariable
+
+    try:
+        return from_wire(channel.ask("lazy", number=number)["value"], channel)
+    except Refused as error:
+        raise AnsibleUndefinedVariable(str(error)) from None
 
 
 class Variables(dict):

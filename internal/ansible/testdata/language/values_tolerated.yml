@@ -21,7 +21,7 @@
     - {name: also in for, debug: {msg: "{% for x in like_a_list %}<{{ x }}>{% endfor %}"}}
     - {name: a number that was text, debug: {msg: "{{ 'port ' + sum }}"}}
     - {name: a bare range, debug: {msg: "<{{ item }}>"}, loop: "{{ range(2) }}"}
-    - {name: no output is an empty text, assert: {that: silent == ''}}
+    - {name: no output is an empty text, assert: {that: silent | length == 0}}
     - {name: omit in an item, debug: {msg: "{{ item.msg }}"}, loop: [{msg: "{{ omit }}"}]}
     - {name: the word yes, set_fact: flag=yes}
     - {name: is a boolean, assert: {that: [flag is sameas true, not 'maybe' | bool]}}
