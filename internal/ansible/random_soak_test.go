@@ -72,7 +72,7 @@ find /home /srv/home -printf '%p %m %U:%G\n' | sort`,
 	}}
 }
 
-// draw returns arguments that the module's schema allows.
+// draw returns arguments that hrun does not bridge. It refuses a few of them, and so must Ansible.
 func (f family) draw(m module.Module, random *rand.Rand) map[string]any {
 	for {
 		args := map[string]any{}
@@ -92,7 +92,11 @@ func (f family) draw(m module.Module, random *rand.Rand) map[string]any {
 				args[p.Name] = values[random.IntN(len(values))]
 			}
 		}
-		if bound, err := m.Bind(jinja.FromGo(args).(*jinja.Dict)); err == nil && bound.Err() == nil {
+		bound, err := m.Bind(jinja.FromGo(args).(*jinja.Dict))
+		if err == nil {
+			err = m.Rehearse(bound)
+		}
+		if err == nil || !module.IsUnsupported(err) && random.IntN(20) == 0 {
 			return args
 		}
 	}

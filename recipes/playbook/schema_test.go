@@ -23,6 +23,7 @@ func TestInvalidConstantsAreRefusedBeforeTheRun(t *testing.T) {
 		`copy: {content: "{{ dir }}"}`:                                                  "dest is required",
 		`copy: {dest: "{{ dir }}/x"}`:                                                   "src or content is required",
 		`copy: {dest: "{{ dir }}/x", src: a, content: b}`:                               "mutually exclusive",
+		`copy: {dest: "{{ dir }}/x", src: a, remote_src: true, decrypt: false}`:         "decrypt cannot be combined",
 		`lineinfile: {dest: "{{ dir }}/x", line: a, insertafter: b, insertbefore: c}`:   "mutually exclusive: insertbefore|insertafter",
 		`mount: {path: "{{ dir }}/x", state: mounted, src: none}`:                       "fstype, which state=mounted needs",
 		`wait_for: {path: "{{ dir }}", timeout: soon}`:                                  `timeout must be an integer, not "soon"`,

@@ -123,6 +123,9 @@ func runINI(c *module.Call) (module.Result, error) {
 	if !ini.Absent && !ini.Bare && len(ini.Values) == 0 {
 		return failed(cmp.Or(c.Err(), error(failf("the option has no value: set value or values, or allow_no_value"))))
 	}
+	if ini.Section == "" && ini.Option == "" {
+		c.Unsupported("hrun needs a section or an option")
+	}
 	for _, v := range c.List("section_has_values") {
 		condition, ok := v.(*jinja.Dict)
 		if !ok {

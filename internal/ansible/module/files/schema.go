@@ -61,6 +61,11 @@ func copyModule() module.Module {
 				return errors.New("content and src are mutually exclusive: give only one")
 			}
 			return nil
+		}}, {Text: "decrypt is only for a local src.", Params: []string{"remote_src", "decrypt"}, Check: func(a *module.Args) error {
+			if remote, _ := module.Bool(a.Value("remote_src")); remote && a.Has("decrypt") {
+				return errors.New("decrypt cannot be combined with remote_src")
+			}
+			return nil
 		}}},
 	}
 }

@@ -89,7 +89,7 @@ func readCronEntry(c *module.Call) cronEntry {
 	switch {
 	case !e.Absent && !c.Has("job"):
 		c.Invalid("job is required unless state is absent")
-	case !e.Variable && e.After+e.Before != "":
+	case !e.Absent && !e.Variable && e.After+e.Before != "":
 		c.Invalid("insertafter and insertbefore place variables, so they need env=true")
 	case e.Variable && strings.Contains(e.Name, " "):
 		c.Invalid("a variable's name must not contain spaces")
