@@ -13,7 +13,9 @@ func TestReasonOfAFailure(t *testing.T) {
 	t.Parallel()
 	for stderr, want := range map[string]string{
 		"first\nlast\n": "last",
-		"W: old lists\nE: Unable to locate package x\nGet:1 lists\n": "E: Unable to locate package x",
+		"W: old lists\nE: Unable to locate package x\nGet:1 lists\n":                            "E: Unable to locate package x",
+		"ERROR:  no column a\nLINE 1: select a\n               ^\n":                             "ERROR:  no column a",
+		"No match for argument: x\nYou can try to add to command line:\n  --skip-unavailable\n": "No match for argument: x",
 		"": "",
 	} {
 		if got := Reason(stderr); got != want {

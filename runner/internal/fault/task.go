@@ -80,11 +80,15 @@ func LoginUserHint(err error, a Audience) string {
 }
 
 // Reason returns the line of a program's standard error that best explains its
-// failure: the first one that apt marks as an error, or else the last one.
+// failure: the first one that apt or PostgreSQL marks as an error, or else the
+// last one before dnf's advice.
 func Reason(stderr string) string {
+	for _, advice := range []string{"\n(try to add ", "\nYou can try to add to command line"} {
+		stderr, _, _ = strings.Cut(stderr, advice)
+	}
 	lines := strings.Split(strings.TrimSpace(stderr), "\n")
 	for _, line := range lines {
-		if strings.HasPrefix(line, "E: ") {
+		if strings.HasPrefix(line, "E: ") || strings.HasPrefix(line, "ERROR:  ") {
 			return line
 		}
 	}

@@ -2,6 +2,7 @@ package packages
 
 import (
 	"cmp"
+	"fmt"
 	"html"
 	"slices"
 	"strings"
@@ -45,6 +46,8 @@ func zypper(c *module.Call) (module.Result, error) {
 	result := output(o, err)
 	if problems := matches(zypperProblem(), o.Stdout); o.Status > 0 && len(problems) > 0 {
 		result["msg"] = html.UnescapeString(strings.Join(problems, "\n"))
+		first, _, _ := strings.Cut(problems[0], "\n")
+		err = fmt.Errorf("%w: %s", err, html.UnescapeString(first)) // its standard error is empty
 	}
 	switch {
 	case o.Planned && o.Before == "": // only the lists would change
