@@ -31,6 +31,10 @@ type Login struct {
 	// TryRoot first tries root without a password, as a new server allows. That costs each
 	// script another run of the client.
 	TryRoot bool
+
+	// Unverified accepts a server without TLS or with any certificate, as MariaDB's client did
+	// before version 11.4, unless the option file has an option for TLS.
+	Unverified bool
 }
 
 func (l Login) validate() error {
@@ -76,15 +80,19 @@ func (l Login) command(program string, args []string) sh.Script {
 	for _, arg := range append(l.arguments(), args...) {
 		words += " " + sh.Word(arg)
 	}
-	if l.Password.IsZero() && l.OptionFile == "" {
-		return run + words
-	}
-	// The client reads ~/.my.cnf last, so it is hidden, and comes before the password instead.
 	name := cmp.Or(l.OptionFile, "~/.my.cnf")
 	file := sh.Word(name)
 	if rest, ok := strings.CutPrefix(name, "~/"); ok {
 		file = `"$HOME"/` + sh.Word(rest)
 	}
+	if l.Unverified {
+		words = " $(! command -v mariadb >/dev/null || grep -qsE '^[[:space:]]*(ssl|tls)' " + file +
+			" || echo --skip-ssl-verify-server-cert)" + words
+	}
+	if l.Password.IsZero() && l.OptionFile == "" {
+		return run + words
+	}
+	// The client reads ~/.my.cnf last, so it is hidden, and comes before the password instead.
 	options := "if [ -e " + file + " ]; then cat " + file + "; fi"
 	if !l.Password.IsZero() {
 		escaped := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\r", `\r`).Replace(l.Password.Reveal())

@@ -33,13 +33,25 @@ type Login struct {
 	// Parameters are further connection parameters of libpq, such as sslmode. They are
 	// visible in the host's process list.
 	Parameters map[string]string
+
+	// Defaults are variables of libpq, such as PGPORT, for a task whose environment lacks them.
+	// The other fields take precedence.
+	Defaults map[string]string
 }
 
-var parameter = lazyregexp.New(`^[a-z_]+$`)
+var (
+	parameter = lazyregexp.New(`^[a-z_]+$`)
+	variable  = lazyregexp.New(`^PG[A-Z_]+$`)
+)
 
 func (l Login) validate() error {
 	if l.Port < 0 || l.Port > 65535 {
 		return fmt.Errorf("%d is not a valid port", l.Port)
+	}
+	for _, name := range slices.Sorted(maps.Keys(l.Defaults)) {
+		if !variable().MatchString(name) {
+			return fmt.Errorf("%q is not a variable of libpq", name)
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(l.Parameters)) {
 		if !parameter().MatchString(name) {
@@ -105,6 +117,11 @@ func (l Login) command(program string, args ...string) sh.Script {
 		}
 	}
 	command := sh.Cmd(program, append([]string{"-w", "-d", strings.Join(words, " ")}, args...)...)
+	for _, name := range slices.Sorted(maps.Keys(l.Defaults)) {
+		if variable().MatchString(name) {
+			command = sh.Script(name+"=${"+name+":-") + sh.Word(l.Defaults[name]) + "} " + command
+		}
+	}
 	if l.Password.IsZero() {
 		return command
 	}
@@ -115,8 +132,12 @@ func (l Login) command(program string, args ...string) sh.Script {
 const marker = "state "
 
 // probe prints the value of an SQL expression as JSON.
-func (l Login) probe(expression string) sh.Script {
-	return ask.Probe(l.Script("BEGIN READ ONLY; SELECT '"+marker+"' || coalesce(to_jsonb("+expression+")::text, 'null'); COMMIT;"), "psql")
+func (l Login) probe(expression string) sh.Script { return l.probeAfter("", expression) }
+
+// probeAfter is like probe, for an expression with variables of psql that the preamble sets.
+func (l Login) probeAfter(preamble, expression string) sh.Script {
+	query := "SELECT '" + marker + "' || coalesce(to_jsonb(" + expression + ")::text, 'null')"
+	return ask.Probe(l.Script("BEGIN READ ONLY; "+preamble+query+"; COMMIT;"), "psql")
 }
 
 // decode reads the output of a probe.

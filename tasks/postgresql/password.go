@@ -11,6 +11,8 @@ import (
 	"strings"
 	"unicode"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
@@ -51,7 +53,21 @@ func (r Role) matches(stored string) bool {
 	}
 	rounds, _ := strconv.Atoi(m[1]) // a few digits
 	salt, err := base64.StdEncoding.DecodeString(m[2])
-	return err == nil && stored == scramVerifier(password, salt, rounds)
+	return err == nil && (stored == scramVerifier(password, salt, rounds) || stored == scramVerifier(prepared(password), salt, rounds))
+}
+
+// prepared returns a password as SASLprep maps and normalizes it (RFC 4013). The server hashes that,
+// unless it has a character that the RFC prohibits.
+func prepared(password string) string {
+	return norm.NFKC.String(strings.Map(func(r rune) rune {
+		switch {
+		case unicode.Is(unicode.Zs, r) || r == 0x200B:
+			return ' '
+		case strings.ContainsRune("\u00AD\u034F\u1806\u180B\u180C\u180D\u200C\u200D\u2060\uFEFF", r) || 0xFE00 <= r && r <= 0xFE0F:
+			return -1
+		}
+		return r
+	}, password))
 }
 
 func md5Verifier(password, role string) string {

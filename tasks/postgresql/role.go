@@ -19,11 +19,14 @@ type Role struct {
 
 	// Password is a password, or a SCRAM or MD5 verifier as pg_authid has it. An ASCII
 	// password is hashed on the control node as password_encryption says, so it cannot reach
-	// the server's log. Any other must be in Unicode's normal form NFKC, as typed text usually
-	// is. An MD5 verifier of the right password is replaced if the server has moved on to
-	// SCRAM. Comparing passwords takes a superuser.
+	// the server's log. An MD5 verifier of the right password is replaced if the server has
+	// moved on to SCRAM. Comparing passwords takes a superuser.
 	Password     sh.Secret
 	KeepPassword bool // only a new role gets Password
+
+	// ResetPassword sets Password in every run if the login may not compare it, as on a
+	// managed server. Without it, that is an error.
+	ResetPassword bool
 
 	// Attributes are SUPERUSER, CREATEDB, CREATEROLE, INHERIT, LOGIN, REPLICATION and
 	// BYPASSRLS, each optionally with the prefix NO. A new role has LOGIN by default.
@@ -49,6 +52,7 @@ type roleState struct {
 	Expires    string // the server's spelling of the desired time
 	Encryption string
 	Cluster    string // unique to the server
+	Hidden     bool   `json:",omitempty"` // the login may not read verifiers
 }
 
 type foundRole struct {
@@ -92,9 +96,10 @@ func (r Role) comparesPassword() bool { return !r.Password.IsZero() && !r.KeepPa
 
 // Probe prints the properties of the role, with its verifier if that is to be compared.
 func (r Role) Probe() sh.Script {
-	catalog, expires := "pg_roles", "NULL"
+	preamble, catalog, expires := "", "pg_roles", "NULL"
 	if r.comparesPassword() {
-		catalog = "pg_authid"
+		preamble = "SELECT CASE WHEN has_table_privilege('pg_authid', 'SELECT') THEN 'pg_authid' ELSE 'pg_roles' END AS catalog \\gset\n"
+		catalog = ":catalog"
 	}
 	if r.Expires != "" {
 		expires = literal(r.Expires) + "::timestamptz::text"
@@ -105,17 +110,18 @@ func (r Role) Probe() sh.Script {
     'INHERIT', rolinherit, 'LOGIN', rolcanlogin, 'REPLICATION', rolreplication, 'BYPASSRLS', rolbypassrls))
   FROM ` + catalog + ` WHERE rolname = ` + literal(r.Name) + `),
 'expires', ` + expires + `,
+'hidden', NOT has_table_privilege('pg_authid', 'SELECT'),
 'encryption', current_setting('password_encryption'),
 'cluster', (pg_control_system()).system_identifier::text)`
 	if r.Name != r.Login.User || !r.comparesPassword() || r.Login.Password.IsZero() {
-		return r.Login.probe(query)
+		return r.Login.probeAfter(preamble, query)
 	}
 	// Once the login's own password is changed, only the new one works.
 	renewed := r.Login
 	renewed.Password = r.Password
-	return "got=$" + sh.Subshell(r.Login.probe(query)) + `
+	return "got=$" + sh.Subshell(r.Login.probeAfter(preamble, query)) + `
 case $got in failed*) ;; *) printf '%s\n' "$got"; exit ;; esac
-` + renewed.probe(query)
+` + renewed.probeAfter(preamble, query)
 }
 
 // Plan creates, alters or drops the role. The diff shows no password.
@@ -125,8 +131,6 @@ func (r Role) Plan(got string) (c tasks.Change, err error) {
 	}
 	s, err := decode[roleState](got)
 	switch {
-	case err != nil && strings.Contains(err.Error(), "pg_authid"):
-		return c, fmt.Errorf("%w; only a superuser can compare passwords, so set the password only when the role is created", err)
 	case err != nil:
 		return c, err
 	case r.Absent && s.Found == nil:
@@ -135,6 +139,8 @@ func (r Role) Plan(got string) (c tasks.Change, err error) {
 		c.Differ("role", "present", "absent", r.Login.Script("DROP ROLE "+identifier(r.Name)))
 	case s.Found == nil:
 		c = r.create(s)
+	case r.comparesPassword() && s.Hidden && !r.ResetPassword:
+		return c, errors.New("only a superuser can read pg_authid to compare passwords; set the password only when the role is created")
 	default:
 		c = r.alter(s)
 	}
@@ -160,6 +166,7 @@ func (r Role) create(s roleState) (c tasks.Change) {
 	if !r.Password.IsZero() {
 		add("PASSWORD "+literal(r.verifier(s, "")), "with a password")
 	}
+	c.Always = r.comparesPassword() && s.Hidden // no probe can verify it
 	c.Differ("role", "absent", want, r.Login.Script(terse+sql))
 	return c
 }
@@ -187,6 +194,9 @@ func (r Role) alter(s roleState) (c tasks.Change) {
 	switch old := s.Found.Verifier; {
 	case old == "":
 		c.Differ("password", "absent", "present", alter("PASSWORD "+literal(r.verifier(s, old))))
+	case s.Hidden:
+		c.Differ("password", "(unknown)", "(new)", alter("PASSWORD "+literal(r.verifier(s, old))))
+		c.Always = true
 	case !r.matches(old):
 		c.Differ("password", "(old)", "(new)", alter("PASSWORD "+literal(r.verifier(s, old))))
 	case md5Form().MatchString(old) && s.Encryption != "md5" && !isVerifier(r.Password.Reveal()):

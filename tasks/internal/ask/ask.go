@@ -5,6 +5,7 @@ package ask
 import (
 	"errors"
 	"fmt"
+	"os/exec"
 	"strings"
 
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -41,7 +42,13 @@ func Answer(got, program string) (string, error) {
 		return "", errors.New(strings.Join(strings.Fields(message), " "))
 	}
 	if got == missing {
-		return "", fmt.Errorf("%s is not installed", program)
+		return "", missingError(program)
 	}
 	return "", fmt.Errorf("%s gave no answer", program)
 }
+
+// missingError names a program that is not installed. It matches [exec.ErrNotFound].
+type missingError string
+
+func (e missingError) Error() string      { return string(e) + " is not installed" }
+func (missingError) Is(target error) bool { return target == exec.ErrNotFound }

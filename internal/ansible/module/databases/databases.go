@@ -38,6 +38,7 @@ func optionalInt(c *module.Call, name string) *int {
 // mode waits for a server that is only planned.
 type query struct {
 	Name   string
+	Client string `definition:"-"` // the program that Script needs
 	Script sh.Script
 	Reads  []effect.Resource
 }
@@ -47,10 +48,13 @@ func (q query) Effects(string) effect.Effects { return effect.Effects{Reads: q.R
 func (q query) String() string { return q.Name }
 
 func (q query) Probe() sh.Script {
-	return "{ problem=$(" + sh.Group(q.Script) + ` 2>&1 >&3) && echo ok || printf '\000%s' "$problem"; } 3>&1`
+	return lacks(q.Client) + "{ problem=$(" + sh.Group(q.Script) + ` 2>&1 >&3) && echo ok || printf '\000%s' "$problem"; } 3>&1`
 }
 
 func (q query) Plan(got string) (c tasks.Change, err error) {
+	if got == missing {
+		return c, missingError(q.Client)
+	}
 	if _, problem, failed := strings.Cut(got, "\x00"); failed {
 		return c, errors.New(strings.Join(strings.Fields(problem), " "))
 	}
@@ -64,7 +68,7 @@ func (query) Sample() (before, after string) { return "ok\n", "ok\n" }
 
 // lines returns the lines that a query prints.
 func (q query) lines(c *module.Call) ([]string, error) {
-	o, err := c.Do(q)
+	o, err := do(c, q)
 	if err != nil || o.Stdout == "" {
 		return nil, err
 	}

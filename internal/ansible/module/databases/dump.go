@@ -1,6 +1,7 @@
 package databases
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"strings"
@@ -67,31 +68,51 @@ func options(c *module.Call, name string) []string {
 	return words
 }
 
-// postgresqlTransfer returns the task for state: dump or state: restore.
-func postgresqlTransfer(c *module.Call, l postgresql.Login, state string) tasks.Task {
-	c.Require("target")
-	file, args := dumpFile(c.String("target")), options(c, "target_opts")
+// postgresqlTransfer carries out state: dump or state: restore.
+func postgresqlTransfer(c *module.Call, l postgresql.Login, state string) (module.Result, error) {
+	file, args := dumpFile(cmp.Or(c.String("target"), l.Database+".sql")), options(c, "target_opts")
 	format := map[string]string{".tar": "--format=tar", ".pgc": "--format=custom", ".dir": "--format=directory"}[path.Ext(string(file))]
 	if format != "" {
 		args = append(args, format)
 	}
-	dump := l.Command("pg_dump", append(options(c, "dump_extra_args"), args...)...)
+	program := "psql"
+	if state == "dump" {
+		program, args = "pg_dump", append(options(c, "dump_extra_args"), args...)
+	} else if format != "" {
+		program = "pg_restore"
+	}
+	client := l.Command(program, args...)
 	task := command.Run{Name: "postgresql " + state + " of " + l.Database}
 	switch {
 	case state == "dump" && format == "--format=directory":
-		task.Script = file.locate() + dump + ` -f "$file"`
+		task.Script = file.locate() + client + ` -f "$file"`
 	case state == "dump":
-		task.Script = file.write(dump)
+		task.Script = file.write(client)
 	case format != "":
-		task.Script = file.locate() + l.Command("pg_restore", args...) + ` "$file"`
+		task.Script = file.locate() + client + ` "$file"`
 	default:
 		task.Script = file.read(l.Command("psql", append(args, "-X")...))
 	}
-	return task
+	o, err := c.Do(task)
+	warnOfErrors(c, o, "set target_opts: --set ON_ERROR_STOP=1 to stop at the first error")
+	result, line := module.Result{"db": l.Database}, commandLine(program, append(args, l.Database), state, file)
+	if o.Status > 0 {
+		result["rc"], result["stdout"], result["cmd"], result["msg"] = o.Status, o.Stdout, line, cmp.Or(o.Stderr, err.Error())
+	} else if err == nil && !o.Planned {
+		result["rc"], result["stderr"], result["cmd"], result["msg"] = 0, o.Stderr, line, o.Stdout
+	}
+	return history{line}.in(result, "executed_commands", err)
 }
 
-// mysqlTransfer returns the task for state: dump or state: import.
-func mysqlTransfer(c *module.Call, l mysql.Login, state string, names []string, everything bool) tasks.Task {
+// commandLine describes a transfer for a result, without its login.
+func commandLine(program string, args []string, state string, file dumpFile) string {
+	redirection := map[bool]string{true: " > ", false: " < "}[state == "dump"]
+	return string(sh.Cmd(program, args...)) + redirection + sh.Quote(string(file))
+}
+
+// mysqlTransfer returns the task for state: dump or state: import, and its command line.
+func mysqlTransfer(c *module.Call, l mysql.Login, state string, names []string, everything bool) (tasks.Task, string) {
+	l.Unverified = false // Ansible runs the same programs, with their defaults
 	var args []string
 	flag := func(on bool, option string) {
 		if on {
@@ -106,7 +127,7 @@ func mysqlTransfer(c *module.Call, l mysql.Login, state string, names []string, 
 			args = append(args, "--one-database", "--", names[0])
 		}
 		task.Script = file.read(l.Command("mysql", args...))
-		return task
+		return task, commandLine("mysql", args, state, file)
 	}
 	flag(c.Bool("single_transaction", false), "--single-transaction")
 	flag(c.Bool("quick", true), "--quick")
@@ -121,5 +142,5 @@ func mysqlTransfer(c *module.Call, l mysql.Login, state string, names []string, 
 		args = append(append(args, "--"), names...)
 	}
 	task.Script = file.write(l.Command("mysqldump", args...))
-	return task
+	return task, commandLine("mysqldump", args, state, file)
 }

@@ -13,15 +13,16 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// mysqlLogin leaves the defaults to the client, which uses the socket for localhost.
+// mysqlLogin names the server, since Ansible takes neither host nor port from an option file. For
+// localhost, the client uses the socket.
 func mysqlLogin(c *module.Call) mysql.Login {
 	l := mysql.Login{
-		Host: c.String("login_host"), Socket: c.String("login_unix_socket"), User: c.String("login_user"),
+		Host: cmp.Or(c.String("login_host"), "localhost"), Socket: c.String("login_unix_socket"), User: c.String("login_user"),
 		Password: sh.NewSecret(c.String("login_password")), OptionFile: c.String("config_file"),
-		TryRoot: c.Bool("check_implicit_admin", false),
+		TryRoot: c.Bool("check_implicit_admin", false), Unverified: true,
 	}
-	if port := optionalInt(c, "login_port"); port != nil && (*port != 3306 || l.Host != "" && l.Host != "localhost") {
-		l.Port = *port
+	if port := *cmp.Or(optionalInt(c, "login_port"), new(3306)); port != 3306 || l.Host != "localhost" {
+		l.Port = port
 	}
 	if c.Has("config_file") && l.OptionFile == "" {
 		l.OptionFile = "/dev/null"
@@ -35,7 +36,7 @@ func mysqlDB(c *module.Call) (module.Result, error) {
 	everything, transfers := slices.Equal(names, []string{"all"}), state == "import" || state == "dump"
 	switch {
 	case len(names) == 0:
-		c.Invalid("no database is named")
+		return module.Result{"db": []string{}, "db_list": []string{}}, c.Err()
 	case everything && !transfers:
 		c.Invalid("the name all is only for state: import and state: dump")
 	case state == "import" && len(names) > 1:
@@ -52,12 +53,27 @@ func mysqlDB(c *module.Call) (module.Result, error) {
 			all = append(all, mysql.Database{Name: name, CharacterSet: c.String("encoding"), Collation: c.String("collation"), Absent: state == "absent", Login: l})
 		}
 	}
-	if transfers {
-		all = append(all, mysqlTransfer(c, l, state, names, everything))
+	var h history
+	outcomes, err := doEach(c, all...)
+	for i, o := range outcomes {
+		name := "`" + strings.ReplaceAll(names[i], "`", "``") + "`"
+		h.add(o.Changed && state == "absent", "DROP DATABASE", name)
+		h.add(o.Changed && state != "absent", "CREATE DATABASE", name,
+			clause("CHARACTER SET", c.String("encoding"), pgText), clause("COLLATE", c.String("collation"), pgText))
 	}
-	o, err := c.Do(all...)
-	warnOfErrors(c, o, "remove force to stop at the first error")
-	return module.Result{"db": strings.Join(names, " "), "db_list": names}, err
+	result := module.Result{"db": strings.Join(names, " "), "db_list": names}
+	if transfers && err == nil {
+		transfer, line := mysqlTransfer(c, l, state, names, everything)
+		var o module.Outcome
+		o, err = c.Do(transfer)
+		warnOfErrors(c, o, "remove force to stop at the first error")
+		if h.add(true, line); o.Status > 0 {
+			result["msg"] = cmp.Or(o.Stderr, err.Error())
+		} else if err == nil && !o.Planned {
+			result["msg"] = o.Stdout
+		}
+	}
+	return h.in(result, "executed_commands", err)
 }
 
 func mysqlUser(c *module.Call) (module.Result, error) {
@@ -82,6 +98,16 @@ func mysqlUser(c *module.Call) (module.Result, error) {
 	if c.Has("password") && u.Password.IsZero() && u.Hash.IsZero() && !u.Absent {
 		c.Warn("the empty password is ignored: an existing account keeps its password, and a new one has none")
 	}
+	switch known := u.Plugin == "mysql_native_password" || u.Plugin == "caching_sha2_password"; {
+	case u.Absent:
+		u.Password = sh.Secret{}
+	case c.String("password") != "" && u.Plugin != "" && u.Plugin != "mysql_native_password":
+		c.Unsupported("hrun cannot combine password with the plugin %s; use plugin_auth_string", u.Plugin)
+	case c.String("password") == "" && u.Plugin == "": // Ansible ignores the strings of no plugin
+		u.Password, u.Hash = sh.Secret{}, sh.Secret{}
+	case !u.Password.IsZero() && u.Plugin != "" && !known:
+		c.Unsupported("hrun cannot compare the passwords of the plugin %s", u.Plugin)
+	}
 	privileges := mysqlPrivileges(c)
 	switch add, subtract := c.Bool("append_privs", false), c.Bool("subtract_privs", false); {
 	case add && subtract:
@@ -96,8 +122,10 @@ func mysqlUser(c *module.Call) (module.Result, error) {
 	if c.Bool("host_all", false) {
 		hosts, err := mysqlHosts(c, u)
 		switch {
-		case err != nil, hosts == nil && u.Absent:
+		case err != nil:
 			return result, err
+		case hosts == nil && u.Absent:
+			return userResult(u, nil), nil
 		case hosts == nil:
 			return result, fmt.Errorf("the user %s does not exist, and cannot be created with host_all", u.Name)
 		}
@@ -106,21 +134,47 @@ func mysqlUser(c *module.Call) (module.Result, error) {
 			all = append(all, u)
 		}
 	}
-	o, err := c.Do(all...)
-	if !u.Absent {
-		result["password_changed"] = slices.ContainsFunc(o.Change.Steps, func(s tasks.Step) bool {
-			return s.Field == "password" || s.Field == "plugin" || s.Field == "user" && u.Password.Len()+u.Hash.Len() > 0
-		})
+	outcomes, err := doEach(c, all...)
+	if err != nil {
+		return result, err
 	}
-	return result, err
+	return userResult(u, outcomes), nil
+}
+
+// userResult returns the result for the outcomes of a user's accounts.
+func userResult(u mysql.User, outcomes []module.Outcome) module.Result {
+	changed := func(field string) bool {
+		return slices.ContainsFunc(outcomes, func(o module.Outcome) bool { return changes(o, field) || field == "" && o.Changed })
+	}
+	result := module.Result{
+		"user": u.Name, "attributes": nil, "password_changed": !u.Absent && (changed("user") || changed("password") || changed("plugin")),
+	}
+	switch {
+	case u.Absent && changed("user"):
+		result["msg"] = "User deleted"
+	case u.Absent:
+		result["msg"] = "User doesn't exist"
+	case changed("user"):
+		result["msg"] = "User added"
+	case changed("requires"):
+		result["msg"] = "TLS requires updated"
+	case changed("password") || changed("plugin"):
+		result["msg"] = "Password updated (new style)"
+	case changed(""):
+		result["msg"] = "Privileges updated"
+	default:
+		result["msg"] = "User unchanged"
+	}
+	return result
 }
 
 // mysqlHosts returns the hosts of a user's accounts, with localhost last: it may be the login's.
 func mysqlHosts(c *module.Call, u mysql.User) ([]string, error) {
 	sql := fmt.Sprintf("SELECT host FROM mysql.user WHERE HEX(user) = '%X' ORDER BY host = 'localhost', host", u.Name)
 	return query{
-		Name: "mysql accounts of " + u.Name, Script: u.Login.Command("mysql", "--batch", "--skip-column-names", "--raw", "-e", sql),
-		Reads: u.Effects("").Reads[0].Kind.All(),
+		Name: "mysql accounts of " + u.Name, Client: "mysql",
+		Script: u.Login.Command("mysql", "--batch", "--skip-column-names", "--raw", "-e", sql),
+		Reads:  u.Effects("").Reads[0].Kind.All(),
 	}.lines(c)
 }
 

@@ -3,9 +3,11 @@ package databases
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/postgresql"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -20,7 +22,10 @@ func postgresqlLogin(c *module.Call) postgresql.Login {
 			"sslrootcert": c.String("ca_cert"), "sslcert": c.String("ssl_cert"), "sslkey": c.String("ssl_key"),
 		},
 	}
-	l.Port = *cmp.Or(optionalInt(c, "login_port"), new(5432))
+	l.Port, l.Defaults = *cmp.Or(optionalInt(c, "login_port"), new(0)), map[string]string{"PGPORT": "5432", "PGUSER": "postgres"}
+	if c.String("login_user") == "" {
+		l.Parameters["user"] = ""
+	}
 	if socket := c.String("login_unix_socket"); socket != "" && (l.Host == "" || l.Host == "localhost") {
 		l.Host = socket
 	}
@@ -55,26 +60,97 @@ func comment(c *module.Call, l postgresql.Login, kind, name, description string)
 	}}
 }
 
+// history has the statements that Ansible would report for what a call has changed.
+type history []string
+
+func (h *history) add(happened bool, words ...string) {
+	if happened {
+		*h = append(*h, strings.Join(slices.DeleteFunc(words, func(word string) bool { return word == "" }), " "))
+	}
+}
+
+// addComment takes the outcomes of all tasks, of which a comment is the second.
+func (h *history) addComment(c *module.Call, outcomes []module.Outcome, kind, name string) {
+	h.add(c.Has("comment") && outcomes[1].Changed, "COMMENT ON", kind, pgIdentifier(name), "IS", pgText(c.String("comment")))
+}
+
+// in stores the history in a result, unless an error leaves it unknown.
+func (h history) in(result module.Result, key string, err error) (module.Result, error) {
+	if err == nil {
+		result[key] = append([]string{}, h...)
+	}
+	return result, err
+}
+
+// clause returns a keyword with its value, or "" if that is empty.
+func clause(keyword, value string, quote func(string) string) string {
+	if value == "" {
+		return ""
+	}
+	return keyword + " " + quote(value)
+}
+
+func when(condition bool, text string) string {
+	if condition {
+		return text
+	}
+	return ""
+}
+
 func postgresqlDB(c *module.Call) (module.Result, error) {
 	c.Require("name")
-	state := c.Choice("state", "present", "absent", "dump", "restore")
+	state := c.Choice("state", "present", "absent", "dump", "restore", "rename")
 	d := postgresql.Database{
 		Name: c.String("name"), Owner: c.String("owner"), Template: c.String("template"), Tablespace: c.String("tablespace"),
 		Encoding: c.String("encoding"), Collate: c.String("lc_collate"), CType: c.String("lc_ctype"),
 		ConnectionLimit: optionalInt(c, "conn_limit"), Force: c.Bool("force", false),
 		Absent: state == "absent", Login: postgresqlLogin(c),
 	}
-	all := []tasks.Task{d}
+	var h history
+	result, name := module.Result{"db": d.Name}, pgIdentifier(d.Name)
 	switch state {
 	case "dump", "restore":
 		d.Login.Database = d.Name
-		all[0] = postgresqlTransfer(c, d.Login, state)
-	case "present":
-		all = append(all, comment(c, d.Login, "database", d.Name, "shobj_description(oid, 'pg_database') FROM pg_database WHERE datname")...)
+		return postgresqlTransfer(c, d.Login, state)
+	case "rename":
+		s := renaming(c, d)
+		o, err := do(c, s)
+		h.add(o.Changed, s.SQL)
+		return h.in(result, "executed_commands", err)
+	case "absent":
+		o, err := do(c, d)
+		h.add(o.Changed, "DROP DATABASE", name, when(d.Force, "WITH (FORCE)"))
+		return h.in(result, "executed_commands", err)
 	}
-	o, err := c.Do(all...)
-	warnOfErrors(c, o, "set target_opts: --set ON_ERROR_STOP=1 to stop at the first error")
-	return module.Result{"db": d.Name}, err
+	owner, tablespace := clause("OWNER", d.Owner, pgIdentifier), clause("TABLESPACE", d.Tablespace, pgIdentifier)
+	limit, template := clause("CONNECTION LIMIT", c.String("conn_limit"), strings.TrimSpace), clause("TEMPLATE", d.Template, pgIdentifier)
+	if d.Template == "" && d.Encoding+d.Collate+d.CType != "" { // the task would take template0
+		d.Template = "template1"
+	}
+	const description = "shobj_description(oid, 'pg_database') FROM pg_database WHERE datname"
+	outcomes, err := doEach(c, append([]tasks.Task{d}, comment(c, d.Login, "database", d.Name, description)...)...)
+	o := outcomes[0]
+	h.add(changes(o, "database"), "CREATE DATABASE", name, owner, template, clause("ENCODING", d.Encoding, pgText),
+		clause("LC_COLLATE", d.Collate, pgText), clause("LC_CTYPE", d.CType, pgText), tablespace, limit)
+	h.add(changes(o, "owner"), "ALTER DATABASE", name, "OWNER TO", pgIdentifier(d.Owner))
+	h.add(changes(o, "connection limit"), "ALTER DATABASE", name, limit)
+	h.add(changes(o, "tablespace"), "ALTER DATABASE", name, "SET", tablespace)
+	h.addComment(c, outcomes, "DATABASE", d.Name)
+	return h.in(result, "executed_commands", err)
+}
+
+// renaming returns the task for state: rename, which fails if both names exist, or neither.
+func renaming(c *module.Call, d postgresql.Database) postgresql.Statement {
+	target := c.String("target")
+	if target == "" || target == d.Name || d.Name == cmp.Or(d.Login.Database, "postgres") {
+		c.Invalid("state: rename needs a target, and a name other than that and maintenance_db")
+	}
+	const exists = "EXISTS (SELECT FROM pg_database WHERE datname = "
+	return postgresql.Statement{
+		Name: "renaming of " + d.Name + " to " + target, Login: d.Login,
+		SQL:    "ALTER DATABASE " + pgIdentifier(d.Name) + " RENAME TO " + pgIdentifier(target),
+		Unless: "NOT " + exists + pgLiteral(d.Name) + ") AND " + exists + pgLiteral(target) + ")",
+	}
 }
 
 func postgresqlUser(c *module.Call) (module.Result, error) {
@@ -83,32 +159,51 @@ func postgresqlUser(c *module.Call) (module.Result, error) {
 	r := postgresql.Role{
 		Name: c.String("name"), Password: sh.NewSecret(c.String("password")), KeepPassword: c.Bool("no_password_changes", false),
 		Attributes: items(c, "role_attr_flags"), ConnectionLimit: optionalInt(c, "conn_limit"), Expires: c.String("expires"),
-		Absent: c.Choice("state", "present", "absent") == "absent", Login: postgresqlLogin(c),
+		Absent: c.Choice("state", "present", "absent") == "absent", Login: postgresqlLogin(c), ResetPassword: true,
 	}
-	result, name := module.Result{"user": r.Name}, pgLiteral(r.Name)
 	if r.Absent {
-		return result, removeRole(c, r, result)
+		return removeRole(c, r)
 	}
-	all := append([]tasks.Task{r}, comment(c, r.Login, "role", r.Name, "shobj_description(oid, 'pg_authid') FROM pg_roles WHERE rolname")...)
-	if c.Has("password") && r.Password.IsZero() && !r.KeepPassword {
-		all = append(all, postgresql.Statement{
-			Name: "role " + r.Name + " without a password", Login: r.Login,
-			SQL:    "ALTER ROLE " + pgIdentifier(r.Name) + " PASSWORD NULL",
-			Unless: "NOT EXISTS (SELECT FROM pg_authid WHERE rolpassword IS NOT NULL AND rolname = " + name + ")",
-		})
+	const description = "shobj_description(oid, 'pg_authid') FROM pg_roles WHERE rolname"
+	all := append([]tasks.Task{r}, comment(c, r.Login, "role", r.Name, description)...)
+	if r.KeepPassword {
+		all[0] = settledRole{r}
 	}
+	clears := c.Has("password") && r.Password.IsZero() && !r.KeepPassword
+	if clears {
+		all = append(all, noPassword{r.Name, r.Login})
+	}
+	cleared := len(all) - 1
 	if groups := items(c, "groups"); len(groups) > 0 {
 		all = append(all, postgresql.Grant{Roles: []string{r.Name}, On: postgresql.Roles, Objects: groups, Login: r.Login})
 	}
-	_, err := c.Do(append(all, userPrivileges(c, r)...)...)
-	return result, err
+	outcomes, err := doEach(c, append(all, userPrivileges(c, r)...)...)
+
+	const password = "WITH ENCRYPTED PASSWORD %(password)s" // Ansible reports its placeholders
+	var h history
+	o, name, flags := outcomes[0], pgIdentifier(r.Name), strings.ToUpper(strings.Join(r.Attributes, " "))
+	rest := strings.TrimSpace(when(r.Expires != "", "VALID UNTIL %(expires)s ") + clause("CONNECTION LIMIT", c.String("conn_limit"), strings.TrimSpace))
+	switch {
+	case changes(o, "role"):
+		h.add(true, "CREATE USER", name, when(!r.Password.IsZero(), password), rest)
+		h[0] += " " + flags
+	case changes(o, "password") || changes(o, "password encryption"):
+		h.add(true, "ALTER USER", name, password+" "+flags, rest)
+	case clears && outcomes[cleared].Changed:
+		h.add(true, "ALTER USER", name, "WITH PASSWORD NULL "+flags, rest)
+	default:
+		h.add(o.Changed, "ALTER USER", name, clause("WITH", flags, strings.TrimSpace), when(!r.KeepPassword, rest))
+	}
+	h.addComment(c, outcomes, "ROLE", r.Name)
+	return h.in(module.Result{"user": r.Name}, "queries", err)
 }
 
-func removeRole(c *module.Call, r postgresql.Role, result module.Result) error {
-	revoke, strict := userPrivileges(c, r), c.Bool("fail_on_user", true)
+func removeRole(c *module.Call, r postgresql.Role) (module.Result, error) {
+	var h history
+	result, revoke, strict := module.Result{"user": r.Name}, userPrivileges(c, r), c.Bool("fail_on_user", true)
 	if len(revoke) > 0 {
 		if found, err := existingRoles(c, r.Login, []string{r.Name}); err != nil || found == nil {
-			return err
+			return h.in(result, "queries", err)
 		}
 	}
 	var drop tasks.Task = r
@@ -119,11 +214,12 @@ func removeRole(c *module.Call, r postgresql.Role, result module.Result) error {
 				" AND NOT EXISTS (SELECT FROM pg_shdepend WHERE refclassid = 'pg_authid'::regclass AND refobjid = r.oid))",
 		}
 	}
-	o, err := c.Do(append(revoke, drop)...)
-	if o.Changed {
-		result["user_removed"] = true
+	o, err := do(c, append(revoke, drop)...)
+	if o.Changed || err == nil && !strict {
+		result["user_removed"] = o.Changed
 	}
-	return err
+	h.add(o.Changed, "DROP USER", pgIdentifier(r.Name))
+	return h.in(result, "queries", err)
 }
 
 // userPrivileges translates priv, as in "CONNECT/orders:SELECT,INSERT".
@@ -152,46 +248,71 @@ func postgresqlExt(c *module.Call) (module.Result, error) {
 	c.Require("name", "login_db")
 	name, version := c.String("name"), cmp.Or(c.String("version"), "latest")
 	s := postgresql.Statement{Name: "extension " + name, Login: postgresqlLogin(c)}
-	installed, cascade := "SELECT FROM pg_extension WHERE extname = "+pgLiteral(name), ""
-	if c.Bool("cascade", false) {
-		cascade = " CASCADE"
+	installed, cascade := "SELECT FROM pg_extension WHERE extname = "+pgLiteral(name), when(c.Bool("cascade", false), " CASCADE")
+	pinned, extension := when(version != "latest", version), "EXTENSION "+pgIdentifier(name)
+	options := when(c.String("schema") != "", " WITH SCHEMA "+pgIdentifier(c.String("schema"))) + when(pinned != "", " VERSION "+pgText(pinned))
+	update := "ALTER " + extension + " UPDATE" + when(pinned != "", " TO "+pgText(pinned))
+	absent := c.Choice("state", "present", "absent") == "absent"
+	switch {
+	case absent:
+		s.SQL, s.Unless = "DROP "+extension+cascade, "NOT "
+	case pinned != "":
+		installed += " AND extversion = " + pgLiteral(pinned)
+	case c.Has("version"):
+		installed += " AND extversion = (SELECT default_version FROM pg_available_extensions WHERE name = extname)"
 	}
-	if c.Choice("state", "present", "absent") == "absent" {
-		s.SQL, s.Unless = "DROP EXTENSION "+pgIdentifier(name)+cascade, "NOT EXISTS ("+installed+")"
-	} else {
-		create, update := "CREATE EXTENSION IF NOT EXISTS "+pgIdentifier(name), "ALTER EXTENSION "+pgIdentifier(name)+" UPDATE"
-		if schema := c.String("schema"); schema != "" {
-			create += " SCHEMA " + pgIdentifier(schema)
-		}
-		switch {
-		case version != "latest":
-			create, update = create+" VERSION "+pgLiteral(version), update+" TO "+pgLiteral(version)
-			installed += " AND extversion = " + pgLiteral(version)
-		case c.Has("version"):
-			installed += " AND extversion = (SELECT default_version FROM pg_available_extensions WHERE name = extname)"
-		}
-		s.SQL, s.Unless = create+cascade+";\n"+update, "EXISTS ("+installed+")"
+	s.SQL = cmp.Or(s.SQL, "CREATE EXTENSION IF NOT EXISTS "+pgIdentifier(name)+options+cascade+";\n"+update)
+	s.Unless += "EXISTS (" + installed + ")"
+	versions := query{Name: "versions of the postgresql extension " + name, Client: "psql", Reads: s.Effects("").Reads, Script: s.Login.Script(
+		"SELECT (SELECT extversion FROM pg_extension WHERE extname = " + pgLiteral(name) + "), " +
+			"(SELECT default_version FROM pg_available_extensions WHERE name = " + pgLiteral(name) + ")")}
+	outcomes, err := doEach(c, versions, s)
+	result := module.Result{"ext": name, "db": s.Login.Database}
+	if err != nil {
+		return result, err
 	}
-	_, err := c.Do(s)
-	return module.Result{"ext": name, "db": s.Login.Database}, err
+	var h history
+	was, usual, _ := strings.Cut(strings.TrimSpace(outcomes[0].Stdout), "|")
+	switch result["prev_version"], result["version"] = was, cmp.Or(pinned, usual); {
+	case !outcomes[1].Changed:
+		result["version"] = was
+	case absent:
+		result["version"], h = "", history{s.SQL}
+	case was == "":
+		h = history{"CREATE " + extension + options + cascade}
+	default:
+		h = history{update}
+	}
+	return h.in(result, "queries", nil)
 }
 
 func postgresqlSchema(c *module.Call) (module.Result, error) {
 	c.Require("name")
-	name := c.String("name")
-	s := postgresql.Statement{Name: "schema " + name, Login: postgresqlLogin(c)}
+	name, owner, l := c.String("name"), c.String("owner"), postgresqlLogin(c)
 	schema, found := pgIdentifier(name), "SELECT FROM pg_namespace WHERE nspname = "+pgLiteral(name)
-	switch owner := c.String("owner"); {
-	case c.Choice("state", "present", "absent") == "absent":
-		if s.SQL, s.Unless = "DROP SCHEMA "+schema, "NOT EXISTS ("+found+")"; c.Bool("cascade_drop", false) {
-			s.SQL += " CASCADE"
-		}
-	case owner == "":
-		s.SQL, s.Unless = "CREATE SCHEMA "+schema, "EXISTS ("+found+")"
-	default:
-		s.SQL = "BEGIN; CREATE SCHEMA IF NOT EXISTS " + schema + "; ALTER SCHEMA " + schema + " OWNER TO " + pgIdentifier(owner) + "; COMMIT"
-		s.Unless = "EXISTS (" + found + " AND pg_get_userbyid(nspowner) = " + pgLiteral(owner) + ")"
+	all := []postgresql.Statement{{
+		Name: "schema " + name, Login: l, Unless: "EXISTS (" + found + ")",
+		SQL: "CREATE SCHEMA " + schema + when(owner != "", " AUTHORIZATION "+pgIdentifier(owner)),
+	}}
+	if c.Choice("state", "present", "absent") == "absent" {
+		all[0].SQL, all[0].Unless = "DROP SCHEMA "+schema+when(c.Bool("cascade_drop", false), " CASCADE"), "NOT "+all[0].Unless
+	} else if owner != "" {
+		all = append(all, postgresql.Statement{
+			Name: "owner of the schema " + name, Login: l, SQL: "ALTER SCHEMA " + schema + " OWNER TO " + pgIdentifier(owner),
+			Unless: "NOT EXISTS (" + found + " AND pg_get_userbyid(nspowner) <> " + pgLiteral(owner) + ")",
+		})
 	}
-	_, err := c.Do(s)
-	return module.Result{"schema": name}, err
+	var h history
+	var waits error
+	for _, s := range all {
+		o, err := do(c, s)
+		if installer.Failed(err) {
+			return module.Result{"schema": name}, err
+		}
+		if waits = cmp.Or(waits, err); o.Changed { // a new schema has its owner
+			h.add(true, s.SQL)
+			break
+		}
+	}
+	return h.in(module.Result{"schema": name}, "queries", waits)
 }

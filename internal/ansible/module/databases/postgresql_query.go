@@ -1,6 +1,8 @@
 package databases
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -8,19 +10,26 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-var (
-	firstKeyword = lazyregexp.New(`^(?s:\s|\(|--[^\n]*|/\*.*?\*/)*(\w+)`)
-	modifying    = lazyregexp.New(`(?i)\b(INSERT\s+INTO|UPDATE\s.*\sSET|DELETE\s+FROM)\b`)
-	returning    = lazyregexp.New(`(?i)\bRETURNING\b`)
-	placeholder  = lazyregexp.New(`%(%|s|\(\w+\)s)`)
-	countedTag   = lazyregexp.New(`^(?:INSERT \d+|UPDATE|DELETE|MERGE|SELECT|COPY) (\d+)$`)
+// The texts that divide psql's output.
+const (
+	fieldEnd   = "\x1fhrun\x1f"
+	recordEnd  = "\x1ehrun\x1e"
+	null       = "\x1dhrun\x1d"
+	sectionEnd = "\x1chrun\x1c"
 )
 
-// separator ends the output of each query.
-const separator = "hrun: end of query"
+const psqlSettings = `\pset tuples_only off
+\pset fieldsep '` + fieldEnd + `'
+\pset recordsep '` + recordEnd + `'
+\pset null '` + null + `'
+\set SHOW_ALL_RESULTS off
+SET datestyle TO iso;
+`
 
 // postgresqlQuery never runs in check mode: even a SELECT can call a function that changes something.
 func postgresqlQuery(c *module.Call) (module.Result, error) {
@@ -29,95 +38,189 @@ func postgresqlQuery(c *module.Call) (module.Result, error) {
 	if _, text := c.Value("query").(string); !text {
 		queries = c.Strings("query")
 	}
-	script, transaction := "", !c.Bool("autocommit", false)
-	if transaction {
-		script = "BEGIN;\n"
+	script, begin, commit := psqlSettings, "'BEGIN', ", "COMMIT;"
+	if c.Bool("autocommit", false) {
+		begin, commit = "", ""
 	}
 	if path := items(c, "search_path"); len(path) > 0 {
-		script += "SET search_path TO " + strings.Join(path, ", ") + ";\n"
+		script += "SELECT " + pgLiteral("SET search_path TO "+strings.Join(path, ",")) + " \\gexec\n"
 	}
-	script += "\\set QUIET off\n"
-	verbs := make([]string, len(queries))
+	bound := make([]string, len(queries))
 	for i, q := range queries {
-		var sql string
-		queries[i] = bind(c, q)
-		sql, verbs[i] = returningJSON(queries[i])
-		script += sql + "\n;\n\\echo '" + separator + "'\n"
+		bound[i] = bind(c, q)
+		script, begin = script+exchange(c, begin, bound[i]), ""
 	}
-	if transaction {
-		script += "COMMIT;"
+	l := postgresqlLogin(c)
+	l.Database = cmp.Or(l.Database, l.User) // as in libpq
+	o, err := do(c, session{command.Run{Name: "postgresql query", Script: l.Script(script + commit)}})
+	if o.Status > 0 {
+		return module.Result{"msg": cmp.Or(serverError(o.Stderr), err.Error())}, err
 	}
-	o, err := c.Do(command.Run{Name: "postgresql query", Script: postgresqlLogin(c).Script(script)})
 	if err != nil || o.Planned {
 		return nil, err
 	}
-	outputs := strings.Split(o.Stdout, separator+"\n")
-	if len(outputs) <= len(queries) {
-		return nil, fmt.Errorf("psql has answered %d of %d queries; is a quote left open?", len(outputs)-1, len(queries))
+	sections := strings.Split(o.Stdout, sectionEnd+"\n")
+	if len(sections) != 2*len(queries)+1 {
+		return nil, fmt.Errorf("psql has answered %d of %d queries", len(sections)/2, len(queries))
 	}
-	result, changed, total, all := module.Result{"query_list": queries}, false, 0, []any{}
-	for i, q := range queries {
-		rows, status, err := readRows(strings.TrimSuffix(outputs[i], "\n"), verbs[i], q)
+	if commit != "" {
+		sections[0] = begun().ReplaceAllString(sections[0], "")
+	}
+	result, changed, total, all, times := module.Result{"query_list": queries}, false, 0, []any{}, []any{}
+	for i, q := range bound {
+		a, err := readAnswer(sections[2*i], sections[2*i+1], q)
 		if err != nil {
-			return nil, err
+			return module.Result{"changed": true}, err
 		}
-		count := -1
-		if m := countedTag().FindStringSubmatch(status); m != nil {
-			count, _ = strconv.Atoi(m[1]) // digits
-		} else if status == "SHOW" {
-			count = 1
-		}
-		changed = changed || count != 0 && status != "SHOW" && !strings.HasPrefix(status, "SELECT")
-		total, all = total+max(count, 0), append(all, rows)
-		result["query"], result["statusmessage"], result["query_result"] = q, status, rows
+		changed, total, all, times = changed || a.changed(), total+a.count, append(all, a.rows), append(times, a.milliseconds)
+		result["query"], result["statusmessage"], result["query_result"] = q, a.status, a.rows
 	}
-	result["changed"], result["rowcount"], result["query_all_results"] = changed, total, all
+	result["changed"], result["rowcount"], result["query_all_results"], result["execution_time_ms"] = changed, total, all, times
 	return result, nil
 }
 
-// returningJSON wraps a query that has rows, and returns its verb. Any other has none.
-func returningJSON(query string) (sql, verb string) {
-	m := firstKeyword().FindStringSubmatch(query)
-	if m == nil {
-		return query, ""
+// exchange returns the input with which psql answers a query, and then describes its columns. With
+// \gexec, the server gets the text as it is, and in one piece. A description executes nothing.
+func exchange(c *module.Call, begin, query string) string {
+	last := ""
+	for _, last = range statements(query) {
+		if copiesInput().MatchString(last) { // psql would take the rest of its input for the data
+			c.Invalid("a query cannot copy from STDIN")
+		}
 	}
-	switch verb = strings.ToUpper(m[1]); {
-	case verb == "SHOW":
-		return query, verb
-	case verb == "SELECT", verb == "VALUES", verb == "TABLE", verb == "WITH" && !modifying().MatchString(query):
-		verb = "SELECT"
-	case verb != "INSERT" && verb != "UPDATE" && verb != "DELETE", !returning().MatchString(query):
-		return query, ""
-	case verb == "INSERT":
-		verb = "INSERT 0"
+	if last == "" {
+		c.Invalid("the query is empty")
 	}
-	return "WITH hrun_rows AS (" + strings.TrimRight(query, "; \t\r\n") + "\n) SELECT coalesce(json_agg(hrun_rows), '[]') FROM hrun_rows", verb
+	return `\timing on
+\set QUIET off
+SELECT ` + begin + pgLiteral(query) + ` \gexec
+\set QUIET on
+\timing off
+\echo '` + sectionEnd + `'
+\set ON_ERROR_STOP off
+\set ON_ERROR_ROLLBACK on
+` + last + `
+\gdesc
+\set ON_ERROR_ROLLBACK off
+\set ON_ERROR_STOP on
+\echo '` + sectionEnd + "'\n"
 }
 
-// readRows returns the rows and the command tag in the output of a query.
-func readRows(output, verb, query string) (rows any, status string, err error) {
-	switch verb {
-	case "":
-		return &jinja.Dict{}, output[strings.LastIndex(output, "\n")+1:], nil
-	case "SHOW":
-		name := strings.Trim(query[len(firstKeyword().FindString(query)):], "; \t\r\n")
-		return []any{map[string]any{strings.ToLower(name): output}}, verb, nil
+var (
+	copiesInput = lazyregexp.New(`(?is)^COPY\b[^']*\bFROM\s+STDIN\b`)
+	begun       = lazyregexp.New(`^BEGIN\nTime: .*\n`)
+	timed       = lazyregexp.New(`(?:\n|^)Time: ([\d.,]+) ms.*\n(?:Time: .*\n)?$`)
+	errorStart  = lazyregexp.New(`(?m)^(?:psql:\S* )?((?:ERROR|FATAL|error): (?s:.*))`)
+	lastNumber  = lazyregexp.New(` (\d+)$`)
+	modifies    = lazyregexp.New(`^(INSERT|UPDATE|DELETE) `)
+	firstWord   = lazyregexp.New(`^\w*`)
+)
+
+// serverError returns an error with its details, without the notices before it.
+func serverError(stderr string) string {
+	if m := errorStart().FindStringSubmatch(stderr); m != nil {
+		stderr = m[1]
 	}
-	if rows, err = jinja.FromJSON(output); err != nil {
-		return nil, "", fmt.Errorf("reading the rows: %w; give several queries as a list", err)
-	}
-	list, _ := rows.([]any)
-	return rows, fmt.Sprint(verb, " ", len(list)), nil
+	return strings.TrimSpace(stderr)
 }
+
+// session is a run of psql.
+type session struct{ command.Run }
+
+func (s session) Probe() sh.Script       { return lacks("psql") + s.Run.Probe() }
+func (session) Question() tasks.Question { return tasks.Question{} }
+
+func (s session) Plan(got string) (tasks.Change, error) {
+	if got == missing {
+		return tasks.Change{}, missingError("psql")
+	}
+	return s.Run.Plan(got)
+}
+
+// answer is what the server says to a query or, if that has several statements, to the last.
+type answer struct {
+	status       string // the command tag
+	rows         any
+	count        int
+	milliseconds float64
+}
+
+func (a answer) changed() bool {
+	reads := strings.Contains(a.status, "SELECT") || strings.Contains(a.status, "SHOW")
+	return !reads && (a.count > 0 || !modifies().MatchString(a.status))
+}
+
+// readAnswer reads the output of an [exchange]. A table has a heading and a footer, which a command
+// tag follows if the statement changes rows.
+func readAnswer(output, description, query string) (a answer, err error) {
+	if m := timed().FindStringSubmatch(output); m != nil {
+		output = strings.TrimSuffix(output, m[0])
+		a.milliseconds, _ = strconv.ParseFloat(strings.Replace(m[1], ",", ".", 1), 64) // digits
+	}
+	records := strings.Split(output, recordEnd)
+	if a.rows, a.status = (&jinja.Dict{}), output[strings.LastIndex(output, "\n")+1:]; len(records) == 1 {
+		if m := lastNumber().FindStringSubmatch(a.status); m != nil {
+			a.count, _ = strconv.Atoi(m[1]) // digits
+		}
+		return a, nil
+	}
+	a.count = len(records) - 2
+	if _, a.status, _ = strings.Cut(records[len(records)-1], "\n"); a.status == "" {
+		all := statements(query)
+		switch word := strings.ToUpper(firstWord().FindString(all[len(all)-1])); word {
+		case "SHOW", "EXPLAIN", "CALL":
+			a.status = word
+		case "FETCH":
+			a.status = fmt.Sprint(word, " ", a.count)
+		default:
+			a.status = fmt.Sprint("SELECT ", a.count)
+		}
+	}
+	if a.count > 0 {
+		a.rows, err = readRows(records[:len(records)-1], strings.Split(description, recordEnd))
+	}
+	return a, err
+}
+
+// readRows converts the records below a heading to the types in the description.
+func readRows(records, description []string) (rows []any, err error) {
+	var names []string
+	if records[0] != "" {
+		names = strings.Split(records[0], fieldEnd)
+	}
+	if names != nil && len(description) != len(names)+2 {
+		return nil, errors.New("the query has run, but the server cannot describe its columns; give its statements as a list")
+	}
+	for _, record := range records[1:] {
+		row, fields := &jinja.Dict{}, strings.Split(record, fieldEnd)
+		if names != nil && len(fields) != len(names) {
+			return nil, fmt.Errorf("psql has printed a row with %d of %d columns", len(fields), len(names))
+		}
+		for i, name := range names {
+			var value any
+			if _, kind, _ := strings.Cut(description[i+1], fieldEnd); fields[i] != null {
+				value = convert(kind, fields[i])
+			}
+			row.Set(name, value)
+		}
+		rows = append(rows, row)
+	}
+	return rows, nil
+}
+
+var placeholder = lazyregexp.New(`%(%|s|\([^)]+\)s)`)
 
 // bind replaces %s and %(name)s with the arguments, if there are any.
 func bind(c *module.Call, query string) string {
-	c.Exclusive("positional_args", "named_args")
-	positional, named := c.List("positional_args"), c.Dict("named_args")
-	if len(positional) == 0 && named == nil {
+	positional, named := c.List("positional_args"), cmp.Or(c.Dict("named_args"), &jinja.Dict{})
+	given := len(positional) > 0
+	for range named.All {
+		given = true
+	}
+	if !given {
 		return query
 	}
-	return placeholder().ReplaceAllStringFunc(query, func(p string) string {
+	query = placeholder().ReplaceAllStringFunc(query, func(p string) string {
 		var value any
 		var ok bool
 		switch {
@@ -125,7 +228,7 @@ func bind(c *module.Call, query string) string {
 			return "%"
 		case p == "%s" && len(positional) > 0:
 			value, positional, ok = positional[0], positional[1:], true
-		case named != nil:
+		default:
 			value, ok = named.Lookup(strings.Trim(p[:len(p)-1], "%()"))
 		}
 		if !ok {
@@ -133,32 +236,39 @@ func bind(c *module.Call, query string) string {
 		}
 		return pgValue(c, value)
 	})
+	if len(positional) > 0 {
+		c.Invalid("a query has fewer placeholders than positional_args has items")
+	}
+	return query
 }
 
 func pgValue(c *module.Call, value any) string {
-	switch v := value.(type) {
+	text, err := jinja.String(value)
+	if err != nil {
+		c.Invalid("%w", err)
+	}
+	switch value.(type) {
 	case nil:
 		return "NULL"
+	case bool:
+		return strings.ToLower(text)
 	case string, jinja.Text:
-		return pgLiteral(fmt.Sprint(v))
-	case []any:
-		// An array without a type, so that it takes that of its place.
-		quoted := make([]string, len(v))
-		for i, item := range v {
-			if quoted[i] = "NULL"; item != nil {
-				quoted[i] = `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(fmt.Sprint(item)) + `"`
-			}
-		}
-		return pgLiteral("{" + strings.Join(quoted, ",") + "}")
+		return pgText(text)
+	case []any: // Ansible makes an array of Python's spelling, so text keeps its quotes
+		return pgText("{" + strings.Trim(text, "[]") + "}")
+	case *jinja.Dict:
+		c.Invalid("the argument of a query cannot be a mapping; pass it through to_json")
 	}
-	text, err := jinja.ToJSON(value)
-	switch {
-	case err != nil:
-		c.Invalid("%w", err)
-	case strings.ContainsAny(text, `{["`):
-		return pgLiteral(text)
-	case strings.HasPrefix(text, "-"):
+	if strings.HasPrefix(text, "-") {
 		return " " + text // two minus signs would start a comment
 	}
 	return text
+}
+
+// pgText returns a literal as Ansible's driver spells it.
+func pgText(text string) string {
+	if strings.Contains(text, `\`) {
+		return " " + pgLiteral(text)
+	}
+	return pgLiteral(text)[1:]
 }

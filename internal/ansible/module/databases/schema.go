@@ -15,7 +15,7 @@ func postgresqlDBModule() module.Module {
 		Names: []string{"postgresql_db"}, Run: postgresqlDB, Server: "login_host",
 		Params: postgresqlParams([]module.Param{
 			{Name: "name", Aliases: []string{"db"}, Required: true},
-			{Name: "state", Default: "present", Choices: []string{"present", "absent", "dump", "restore"}, Bridged: []string{"rename"}},
+			{Name: "state", Default: "present", Choices: []string{"present", "absent", "dump", "restore", "rename"}},
 			{Name: "owner"},
 			{Name: "template"},
 			{Name: "encoding"},
@@ -85,7 +85,7 @@ func postgresqlMembershipModule() module.Module {
 		Names: []string{"postgresql_membership"}, Run: postgresqlMembership, Server: "login_host",
 		Params: postgresqlParams([]module.Param{
 			{Name: "login_db", Aliases: []string{"db"}},
-			{Name: "state", Default: "present", Choices: []string{"present", "absent"}, Bridged: []string{"exact"}},
+			{Name: "state", Default: "present", Choices: []string{"present", "absent", "exact"}},
 			{Name: "groups", Aliases: []string{"group", "source_role", "source_roles"}, Type: module.List, Required: true},
 			{Name: "target_roles", Aliases: []string{"target_role", "user", "users"}, Type: module.List, Required: true},
 			{Name: "fail_on_role", Type: module.Boolean, Default: true},

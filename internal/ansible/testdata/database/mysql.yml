@@ -22,6 +22,7 @@
       loop: [shop, [shop, blog], blog]
       register: r
     - *changes
+    - debug: {msg: "{{ r.results | map(attribute='executed_commands') | list | to_json }}"}
     - assert: {that: "r.results[1].db_list == ['shop', 'blog'] and r.results[1].db == 'shop blog'"}
     - command: mysql shop -e "CREATE TABLE t (a INT, b INT); INSERT INTO t VALUES (1, 2)"
     - name: users
@@ -48,6 +49,7 @@
       register: r
     - *changes
     - debug: {msg: "{{ r.results | map(attribute='password_changed') | map('int') | join }}"}
+    - debug: {msg: "{{ [0, 1, 8] | map('extract', r.results, 'msg') | join(', ') }}"}
     - shell: mysql -NBe "SHOW GRANTS FOR shop@localhost; SHOW GRANTS FOR shop@'%'" | sort
       register: grants
     - debug: {msg: "{{ grants.stdout }}"}
