@@ -89,6 +89,8 @@ func failed(result module.Result, o module.Outcome, err error) (module.Result, e
 		result["rc"], result["msg"] = o.Status, o.Stderr
 	case errors.As(err, &missing):
 		result["msg"] = missing.Error()
+	case errors.As(err, new(*user.ToolsError)): // Ansible can use BusyBox's programs
+		return nil, module.Unsupportedf("%v", err)
 	}
 	return result, err
 }

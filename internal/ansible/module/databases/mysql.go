@@ -108,6 +108,9 @@ func mysqlUser(c *module.Call) (module.Result, error) {
 	case !u.Password.IsZero() && u.Plugin != "" && !known:
 		c.Unsupported("hrun cannot compare the passwords of the plugin %s", u.Plugin)
 	}
+	if u.Name == "" && !u.Absent {
+		c.Unsupported("hrun can only remove the anonymous user")
+	}
 	privileges := mysqlPrivileges(c)
 	switch add, subtract := c.Bool("append_privs", false), c.Bool("subtract_privs", false); {
 	case add && subtract:

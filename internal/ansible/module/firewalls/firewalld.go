@@ -2,18 +2,23 @@ package firewalls
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/firewalld"
 )
 
 func runFirewalld(c *module.Call) (module.Result, error) {
 	c.Require("state")
-	c.Bool("offline", false) // a stopped firewalld always gets the permanent change
+	offline := c.Bool("offline", false)
+	if offline && !c.Bool("permanent", false) {
+		c.Invalid("offline needs permanent: true")
+	}
 	state := c.Choice("state", "", "enabled", "disabled", "present", "absent")
 	s := firewalld.Setting{
 		Zone: c.String("zone"), Absent: state == "disabled" || state == "absent",
@@ -42,14 +47,32 @@ func runFirewalld(c *module.Call) (module.Result, error) {
 			s.Values = []string{c.String(name)}
 		}
 	}
-	if s.Kind == "" {
+	var task tasks.Task = s
+	switch forZone := state == "present" || state == "absent"; {
+	case s.Kind == "" && (forZone || c.Has("target")):
 		return nil, manageZone(c, s)
-	}
-	if state == "present" || state == "absent" {
+	case s.Kind == "":
+		c.Warn("firewalld does nothing without a setting; to create or remove a zone, use the state present or absent")
+		return nil, c.Err()
+	case forZone:
 		c.Invalid("the states present and absent are only for zones; use enabled or disabled")
+	case len(s.Values) > 1:
+		c.Invalid("port_forward takes one item")
+	case s.Scope == firewalld.Both && !offline:
+		task = immediate{s}
 	}
-	_, err := c.Do(s)
+	_, err := c.Do(task)
 	return nil, err
+}
+
+// immediate is a setting that fails while firewalld is stopped, instead of waiting in its files.
+type immediate struct{ firewalld.Setting }
+
+func (s immediate) Plan(got string) (tasks.Change, error) {
+	if strings.Contains(got, "\n== offline\n") {
+		return tasks.Change{}, errors.New("firewalld is not running; start it, or set offline")
+	}
+	return s.Setting.Plan(got)
 }
 
 func manageZone(c *module.Call, s firewalld.Setting) error {

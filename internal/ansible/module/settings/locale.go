@@ -20,6 +20,9 @@ func localeGen(c *module.Call) (module.Result, error) {
 	if len(l.Names) == 0 {
 		return result, c.Err()
 	}
+	if err := l.Validate(); err != nil {
+		c.Unsupported("%w", err)
+	}
 	_, err := c.Do(l)
 	return result, err
 }

@@ -149,7 +149,7 @@ func (b atBoot) Plan(got string) (c tasks.Change, err error) {
 		return "p=" + sh.Word(directory+b.Name+".conf") + "\n" + sh.Cmd("mkdir", "-p", directory) + ` && stage=$(mktemp ` + sh.Word(directory+"../.hrun.XXXXXX") + `) || exit
 trap 'rm -f "$stage"' 0
 { [ ! -e "$p" ] || ` + sh.Cmd("sed", "-E", "/^#?"+pattern[1:]+"/d") + ` "$p" | awk 1; ` + sh.Cmd("printf", append([]string{`%s\n`}, lines...)...) + `; } >"$stage" &&
-chmod 644 "$stage" && mv -f "$stage" "$p" || exit
+chmod "$(stat -L -c %a "$p" 2>/dev/null || echo =rw)" "$stage" && mv -f "$stage" "$p" || exit
 if selinuxenabled 2>/dev/null; then restorecon "$p"; fi`
 	}
 	var want []string

@@ -122,7 +122,7 @@ func (download) Effects(string) effect.Effects { return effect.Effects{} }
 
 func (k trustedKey) Effects(got string) effect.Effects {
 	id, _, _ := k.wanted(got)
-	own, target := []effect.Resource{{Kind: signingKey, Name: id[max(len(id)-8, 0):]}}, cmp.Or(k.Keyring, mainKeyring)
+	own, target := []effect.Resource{{Kind: signingKey, Name: id[max(len(id)-8, 0):]}}, k.target(got, id)
 	e := effect.Effects{Reads: slices.Concat(own, effect.Path.Of(k.Keyring), installer.Files(k.Source))}
 	for _, ring := range parseKeyrings(got) {
 		if !holds([]keyring{ring}, id) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/internal/ansible/module/web"
 	"github.com/hrun-dev/hrun/internal/pgpkey"
@@ -42,7 +43,7 @@ func aptKey(c *module.Call) (module.Result, error) {
 		k.Source = source
 	}
 	o, err := c.DoFetching(k)
-	if err == nil && k.Lookup && !holds(parseKeyrings(o.Before), k.ID) {
+	if err == nil && k.Lookup && !holds(k.keyrings(o.Before), k.ID) {
 		k.Lookup, k.Source = false, source
 		o, err = c.DoFetching(k)
 	}
@@ -100,6 +101,24 @@ type trustedKey struct {
 
 const mainKeyring = "/etc/apt/trusted.gpg"
 
+// retired starts the probe's output if apt-key is gone. Such an apt may not read [mainKeyring].
+const retired = "no apt-key\n"
+
+// target returns the keyring that gets a key.
+func (k trustedKey) target(got, id string) string {
+	if k.Keyring == "" && strings.HasPrefix(got, retired) {
+		return mainKeyring + ".d/" + long(id) + ".gpg"
+	}
+	return cmp.Or(k.Keyring, mainKeyring)
+}
+
+// keyrings returns those in the probe's output in which a key counts, or from which it is to be removed.
+func (k trustedKey) keyrings(got string) []keyring {
+	return slices.DeleteFunc(parseKeyrings(got), func(r keyring) bool {
+		return r.path == mainKeyring && !k.Absent && strings.HasPrefix(got, retired)
+	})
+}
+
 func (k trustedKey) String() string {
 	return strings.TrimSpace("apt key " + cmp.Or(k.ID, web.Public(k.Source)))
 }
@@ -113,7 +132,7 @@ func (k trustedKey) Probe() sh.Script {
 	if k.Keyring != "" {
 		files = sh.Word(k.Keyring)
 	}
-	script := "for file in " + files + `; do
+	script := "command -v apt-key >/dev/null || printf " + sh.Word(retired) + "\nfor file in " + files + `; do
 	[ ! -f "$file" ] || { echo "keyring $file" && base64 <"$file"; } || exit
 done`
 	if k.Fetched != "" {
@@ -177,17 +196,19 @@ func (k trustedKey) wanted(got string) (id string, keys []pgpkey.Key, err error)
 }
 
 func (k trustedKey) Plan(got string) (c tasks.Change, err error) {
-	rings := parseKeyrings(got)
+	rings := k.keyrings(got)
 	id, keys, err := k.wanted(got)
 	switch {
 	case err != nil:
 		return c, err
+	case k.Keyring == mainKeyring && !k.Absent && strings.HasPrefix(got, retired):
+		return c, fmt.Errorf("this version of apt does not read %s; leave keyring out, or name a file in %[1]s.d", mainKeyring)
 	case k.Lookup || holds(rings, id) != k.Absent:
 		return c, nil
 	case k.Absent:
 		for _, ring := range rings {
 			if left := slices.DeleteFunc(slices.Clone(ring.keys), func(key pgpkey.Key) bool { return key.Has(id) }); len(left) < len(ring.keys) {
-				c.Add(tasks.Step{Op: tasks.Remove, Field: "key", Was: long(id) + " in " + ring.path, Want: "absent", Do: writeKeyring(ring.path, left)})
+				c.Add(tasks.Step{Op: tasks.Remove, Field: "key", Was: long(id) + " in " + ring.path, Want: "absent", Do: writeKeyring(ring.path, left, "")})
 			}
 		}
 		return c, nil
@@ -196,9 +217,9 @@ func (k trustedKey) Plan(got string) (c tasks.Change, err error) {
 	case !holds([]keyring{{keys: keys}}, id):
 		return c, fmt.Errorf("%s does not have the key %s", cmp.Or(web.Public(k.Source), "data"), id)
 	}
-	target := keyring{path: cmp.Or(k.Keyring, mainKeyring)}
+	target, mode := keyring{path: k.target(got, id)}, fileattr.Mode("0644") // whatever the umask is: apt does not verify as root
 	if i := slices.IndexFunc(rings, func(r keyring) bool { return r.path == target.path }); i >= 0 {
-		target = rings[i]
+		target, mode = rings[i], ""
 	}
 	if target.err != nil {
 		return c, fmt.Errorf("cannot add to %s: %w", target.path, target.err)
@@ -209,12 +230,14 @@ func (k trustedKey) Plan(got string) (c tasks.Change, err error) {
 		}
 		target.keys = append(slices.DeleteFunc(target.keys, func(old pgpkey.Key) bool { return old.Has(key.Fingerprints[0]) }), key)
 	}
-	c.Add(tasks.Step{Op: tasks.Create, Field: "key", Was: "absent", Want: long(id) + " in " + target.path, Do: writeKeyring(target.path, target.keys)})
+	c.Add(tasks.Step{
+		Op: tasks.Create, Field: "key", Was: "absent", Want: long(id) + " in " + target.path, Do: writeKeyring(target.path, target.keys, mode),
+	})
 	return c, nil
 }
 
 // writeKeyring uses the format that apt expects from the name.
-func writeKeyring(path string, keys []pgpkey.Key) sh.Script {
+func writeKeyring(path string, keys []pgpkey.Key, mode fileattr.Mode) sh.Script {
 	var content []byte
 	for _, key := range keys {
 		content = append(content, key.Packets...)
@@ -222,5 +245,5 @@ func writeKeyring(path string, keys []pgpkey.Key) sh.Script {
 	if strings.HasSuffix(path, ".asc") && content != nil {
 		content = []byte(pgpkey.Key{Packets: content}.Armor())
 	}
-	return write(path, content, "")
+	return write(path, content, mode)
 }

@@ -63,17 +63,23 @@ apt_complete` + installer.Words(s.names(all)))
 }
 
 // provided prints "provided|NAME" for those in $@ that an installed package provides, unless
-// the lists have a real package of that name.
-const provided sh.Script = `for name in $(dpkg-query -W -f '${db:Status-Status}, ${Provides}\n' | awk -F ', ' -v "asked= $* " '
+// the lists have a real package of that name, or apt-get would do something about it or fail.
+func (s selection) provided() sh.Script {
+	install := options{Release: s.Options.Release}.simulate("install") + module.If(s.State != latest, " --no-upgrade")
+	return `for name in $(dpkg-query -W -f '${db:Status-Status}, ${Provides}\n' | awk -F ', ' -v "asked= $* " '
 $1 == "installed" { for (i = 2; i <= NF; i++) { sub(/ .*/, "", $i); if ($i != "" && index(asked, " " $i " ") && !seen[$i]++) print $i } }'); do
-	case $(TMPDIR=/dev/shm apt-cache` + readOnly + ` policy -- "$name") in *'Candidate: (none)'*) echo "provided|$name" ;; esac
+	case $(TMPDIR=/dev/shm apt-cache` + readOnly + ` policy -- "$name") in *'Candidate: (none)'*) ;; *) continue ;; esac
+	said=$(` + install + ` -- "$name" 2>/dev/null) || continue
+	case $said in *'
+Inst '*) ;; *) echo "provided|$name" ;; esac
 done`
+}
 
 func (s selection) Probe() sh.Script {
 	script := "set --" + installer.Words(s.names(all)) + "\napt_found=$(" + listed + `) || exit
 [ -z "$apt_found" ] || printf '%s\n' "$apt_found"`
 	if s.State != absent {
-		script += "\n" + s.complete() + " || " + provided
+		script += "\n" + s.complete() + " || " + s.provided()
 	}
 	if names := s.names(s.needsLists); names != nil {
 		script += "\nset --" + installer.Words(names) + "\n" + offered(s.Options.Release)

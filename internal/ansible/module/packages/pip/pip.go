@@ -131,7 +131,7 @@ func readEnvironment(c *module.Call) environment {
 	python, venv := c.String("virtualenv_python"), path.Base(words[0]) == "pyvenv" || slices.Contains(words, "venv") || slices.Contains(words, "-mvenv")
 	switch {
 	case venv && python != "":
-		c.Warn("pip ignores virtualenv_python, because virtualenv_command uses venv")
+		e.Create = "echo 'virtualenv_python cannot be combined with venv; name the interpreter in virtualenv_command' >&2; false"
 	case python != "":
 		e.Create += " -p " + sh.Word(python)
 	case !venv:
