@@ -51,7 +51,8 @@ if ` + oldApkLists(s.age()) + `; then echo 'lists old'; fi`
 // oldApkLists returns a test for package lists older than age. Local
 // repositories have no cached lists.
 func oldApkLists(age time.Duration) sh.Script {
-	return `grep -qs '^[^#]*://' /etc/apk/repositories /etc/apk/repositories.d/*.list && [ -z "$(find -L /etc/apk /var/cache/apk -name 'APKINDEX.*' -mmin -` + pkglists.Minutes(age) + `)" ]`
+	return `grep -qs '^[^#]*://' /etc/apk/repositories /etc/apk/repositories.d/*.list && ` +
+		`[ -z "$(find -L /etc/apk /var/cache/apk -name 'APKINDEX.*' -mmin -` + pkglists.Minutes(age) + `)" ]`
 }
 
 // transaction checks that all packages are available before it changes
@@ -77,7 +78,8 @@ func (a apk) transaction(s Set, c changes) sh.Script {
 		do = append(do, sh.Cmd("apk", append(args, c.remove...)...)+" >&2")
 	}
 	for _, args := range a.additions(c) {
-		do = append(do, sh.Cmd("apk", slices.Concat([]string{"add"}, common, []string{"--cache-max-age", string(pkglists.Minutes(s.age()))}, args)...)+" >&2")
+		age := []string{"--cache-max-age", string(pkglists.Minutes(s.age()))}
+		do = append(do, sh.Cmd("apk", slices.Concat([]string{"add"}, common, age, args)...)+" >&2")
 	}
 	return sh.Lines(do...)
 }

@@ -10,7 +10,8 @@ import (
 
 // offers lists only available upgrades.
 func (d dnf) offers(s Set) sh.Script {
-	return `newest=$(` + pkglists.AskDNF(`-q repoquery --upgrades --latest-limit=1 --qf '%{name}|%{evr}\n%{name}:%{arch}|%{evr}\n%{name}.%{arch}|%{evr}\n' $(printf '%s\n' "$@" | tr : .)`) + `) &&
+	return `newest=$(` + pkglists.AskDNF(`-q repoquery --upgrades --latest-limit=1 `+
+		`--qf '%{name}|%{evr}\n%{name}:%{arch}|%{evr}\n%{name}.%{arch}|%{evr}\n' $(printf '%s\n' "$@" | tr : .)`) + `) &&
 { printf '%s\n' "$newest"; if ` + pkglists.OldDNF(s.age()) + `; then echo 'lists old'; fi; } | sed '/^$/d' | sort -u`
 }
 

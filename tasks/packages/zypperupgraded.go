@@ -29,6 +29,7 @@ func (u Upgraded) zypperUpgrade() sh.Script {
 	return sh.Lines(
 		awaitZypper(u.LockTimeout),
 		sh.Group("if "+pkglists.OldZypper(u.age())+"; then\n"+fetchZypper+"\nfi"),
-		keepFiles(sh.Accept(sh.Cmd("zypper", append([]string{"--quiet", "--non-interactive", "--no-refresh"}, u.zypperVerb()...)...)+" >&2", pkglists.ZypperDone...)),
+		keepFiles(sh.Accept(sh.Cmd("zypper", append([]string{"--quiet", "--non-interactive", "--no-refresh"}, u.zypperVerb()...)...)+" >&2",
+			pkglists.ZypperDone...)),
 	)
 }

@@ -121,7 +121,7 @@ func mysqlUser(c *module.Call) (module.Result, error) {
 	default:
 		u.Grants, u.Exact = privileges, privileges != nil && !add
 	}
-	result, all := module.Result{"user": u.Name}, []tasks.Task{u}
+	result, all := module.Result{"user": u.Name}, []tasks.Task{account(u)}
 	if c.Bool("host_all", false) {
 		hosts, err := mysqlHosts(c, u)
 		switch {
@@ -134,7 +134,7 @@ func mysqlUser(c *module.Call) (module.Result, error) {
 		}
 		all = nil
 		for _, u.Host = range hosts {
-			all = append(all, u)
+			all = append(all, account(u))
 		}
 	}
 	outcomes, err := doEach(c, all...)
@@ -142,6 +142,29 @@ func mysqlUser(c *module.Call) (module.Result, error) {
 		return result, err
 	}
 	return userResult(u, outcomes), nil
+}
+
+func account(u mysql.User) tasks.Task {
+	if u.Name == "root" && u.Exact {
+		return rootAccount{u}
+	}
+	return u
+}
+
+// rootAccount keeps its privileges on the databases and tables that priv does not name, as in Ansible.
+type rootAccount struct{ mysql.User }
+
+func (u rootAccount) Plan(got string) (tasks.Change, error) {
+	c, err := u.User.Plan(got)
+	bare := strings.NewReplacer("`", "", "privileges on ", "").Replace
+	named := []string{"*.*"}
+	for target := range u.Grants {
+		named = append(named, bare(target))
+	}
+	c.Steps = slices.DeleteFunc(c.Steps, func(s tasks.Step) bool {
+		return strings.HasPrefix(s.Field, "privileges on ") && s.Want == "none" && !slices.Contains(named, bare(s.Field))
+	})
+	return c, err
 }
 
 // userResult returns the result for the outcomes of a user's accounts.

@@ -182,7 +182,8 @@ func postgresqlUser(c *module.Call) (module.Result, error) {
 	const password = "WITH ENCRYPTED PASSWORD %(password)s" // Ansible reports its placeholders
 	var h history
 	o, name, flags := outcomes[0], pgIdentifier(r.Name), strings.ToUpper(strings.Join(r.Attributes, " "))
-	rest := strings.TrimSpace(when(r.Expires != "", "VALID UNTIL %(expires)s ") + clause("CONNECTION LIMIT", c.String("conn_limit"), strings.TrimSpace))
+	limit := clause("CONNECTION LIMIT", c.String("conn_limit"), strings.TrimSpace)
+	rest := strings.TrimSpace(when(r.Expires != "", "VALID UNTIL %(expires)s ") + limit)
 	switch {
 	case changes(o, "role"):
 		h.add(true, "CREATE USER", name, when(!r.Password.IsZero(), password), rest)
@@ -250,7 +251,8 @@ func postgresqlExt(c *module.Call) (module.Result, error) {
 	s := postgresql.Statement{Name: "extension " + name, Login: postgresqlLogin(c)}
 	installed, cascade := "SELECT FROM pg_extension WHERE extname = "+pgLiteral(name), when(c.Bool("cascade", false), " CASCADE")
 	pinned, extension := when(version != "latest", version), "EXTENSION "+pgIdentifier(name)
-	options := when(c.String("schema") != "", " WITH SCHEMA "+pgIdentifier(c.String("schema"))) + when(pinned != "", " VERSION "+pgText(pinned))
+	options := when(c.String("schema") != "", " WITH SCHEMA "+pgIdentifier(c.String("schema"))) +
+		when(pinned != "", " VERSION "+pgText(pinned))
 	update := "ALTER " + extension + " UPDATE" + when(pinned != "", " TO "+pgText(pinned))
 	absent := c.Choice("state", "present", "absent") == "absent"
 	switch {
@@ -263,9 +265,11 @@ func postgresqlExt(c *module.Call) (module.Result, error) {
 	}
 	s.SQL = cmp.Or(s.SQL, "CREATE EXTENSION IF NOT EXISTS "+pgIdentifier(name)+options+cascade+";\n"+update)
 	s.Unless += "EXISTS (" + installed + ")"
-	versions := query{Name: "versions of the postgresql extension " + name, Client: "psql", Reads: s.Effects("").Reads, Script: s.Login.Script(
-		"SELECT (SELECT extversion FROM pg_extension WHERE extname = " + pgLiteral(name) + "), " +
-			"(SELECT default_version FROM pg_available_extensions WHERE name = " + pgLiteral(name) + ")")}
+	versions := query{
+		Name: "versions of the postgresql extension " + name, Client: "psql", Reads: s.Effects("").Reads,
+		Script: s.Login.Script("SELECT (SELECT extversion FROM pg_extension WHERE extname = " + pgLiteral(name) + "), " +
+			"(SELECT default_version FROM pg_available_extensions WHERE name = " + pgLiteral(name) + ")"),
+	}
 	outcomes, err := doEach(c, versions, s)
 	result := module.Result{"ext": name, "db": s.Login.Database}
 	if err != nil {

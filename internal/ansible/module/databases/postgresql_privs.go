@@ -169,7 +169,9 @@ func postgresqlMembership(c *module.Call) (module.Result, error) {
 		for _, group := range had[member] {
 			if state == "exact" && !slices.Contains(groups, group) {
 				note(revoked, "REVOKE", "FROM", group, member)
-				surplus = append(surplus, postgresql.Grant{On: postgresql.Roles, Objects: []string{group}, Roles: []string{member}, Absent: true, Login: l})
+				surplus = append(surplus, postgresql.Grant{
+					On: postgresql.Roles, Objects: []string{group}, Roles: []string{member}, Absent: true, Login: l,
+				})
 			}
 		}
 	}

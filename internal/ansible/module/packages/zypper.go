@@ -108,7 +108,8 @@ func (r zypperRequest) command() []string {
 
 // Probe asks rpm about names, and zypper about all that rpm cannot decide. That needs recent lists.
 func (r zypperRequest) Probe() sh.Script {
-	script := report + login.Directory + `if [ -e /usr/sbin/transactional-update ] && [ ! -w / ]; then printf ` + sh.Word(transactional) + `; exit; fi
+	script := report + login.Directory + `if [ -e /usr/sbin/transactional-update ] && [ ! -w / ]
+then printf ` + sh.Word(transactional) + `; exit; fi
 installed=$(rpm --nodigest --nosignature -qa --qf ' %{NAME} ') || exit
 has() { case $installed in *" $1 "*) ;; *) false ;; esac; }
 provided() { rpm --nodigest --nosignature -q --whatprovides -- "$1" >/dev/null 2>&1; }

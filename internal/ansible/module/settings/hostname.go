@@ -58,7 +58,8 @@ else system=unknown; fi`)
 	if r.Use != "" {
 		system = "system=" + sh.Word(r.Use)
 	}
-	return system + "\nentry=$(" + sh.Cmd("getent", "hosts", r.name.Name) + " 2>/dev/null)\necho \"$system ${entry%%\n*}\"\n" + r.name.Probe()
+	return system + "\nentry=$(" + sh.Cmd("getent", "hosts", r.name.Name) +
+		" 2>/dev/null)\necho \"$system ${entry%%\n*}\"\n" + r.name.Probe()
 }
 
 // Plan leaves the running system's name alone where Ansible does: on Debian without systemd.

@@ -27,7 +27,7 @@
       register: r
     - &changes
       debug: {msg: "{{ r.results | map(attribute='changed') | map('int') | join }}"}
-    - debug: {msg: "{{ r.results | map(attribute='queries') | list | to_json }}"}
+    - debug: {msg: "{{ r.results[1:] | map(attribute='queries') | list | to_json }}"}
     - assert: {that: "r.results[1].user == 'shop'"}
     - name: databases
       community.postgresql.postgresql_db:

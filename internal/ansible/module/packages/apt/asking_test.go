@@ -11,7 +11,8 @@ func TestVirtualPackages(t *testing.T) {
 	h := debian(t)
 	const provides = "Provides: only, either\n"
 	debiantest.Publish(t, h.Host,
-		debiantest.Package{Name: "aa", Version: "1.0", Control: provides}, debiantest.Package{Name: "aa", Version: "2.0", Control: provides},
+		debiantest.Package{Name: "aa", Version: "1.0", Control: provides},
+		debiantest.Package{Name: "aa", Version: "2.0", Control: provides},
 		debiantest.Package{Name: "bb", Version: "1.0", Control: "Provides: either\n"},
 	)
 	h.Expect("apt", args{"name": "aa=1.0", "update_cache": true}, want{"changed": true})

@@ -208,7 +208,8 @@ func (k trustedKey) Plan(got string) (c tasks.Change, err error) {
 	case k.Absent:
 		for _, ring := range rings {
 			if left := slices.DeleteFunc(slices.Clone(ring.keys), func(key pgpkey.Key) bool { return key.Has(id) }); len(left) < len(ring.keys) {
-				c.Add(tasks.Step{Op: tasks.Remove, Field: "key", Was: long(id) + " in " + ring.path, Want: "absent", Do: writeKeyring(ring.path, left, "")})
+				write := writeKeyring(ring.path, left, "")
+				c.Add(tasks.Step{Op: tasks.Remove, Field: "key", Was: long(id) + " in " + ring.path, Want: "absent", Do: write})
 			}
 		}
 		return c, nil
@@ -231,7 +232,8 @@ func (k trustedKey) Plan(got string) (c tasks.Change, err error) {
 		target.keys = append(slices.DeleteFunc(target.keys, func(old pgpkey.Key) bool { return old.Has(key.Fingerprints[0]) }), key)
 	}
 	c.Add(tasks.Step{
-		Op: tasks.Create, Field: "key", Was: "absent", Want: long(id) + " in " + target.path, Do: writeKeyring(target.path, target.keys, mode),
+		Op: tasks.Create, Field: "key", Was: "absent", Want: long(id) + " in " + target.path,
+		Do: writeKeyring(target.path, target.keys, mode),
 	})
 	return c, nil
 }

@@ -36,7 +36,8 @@ func TestInstall(t *testing.T) {
 	h.Expect("dnf", args{"name": "aa-1.0"}, want{"changed": true, "results": []string{"Installed: aa-1.0-1.noarch"}})
 	h.Check = true // shows whether dnf would run
 	h.Expect("yum", args{"name": "aa"}, want{"changed": false, "msg": "Nothing to do"})
-	h.Expect("dnf", args{"name": []any{"aa.noarch, aa-0:1.0-1", "aa-1.*", "aa >= 0.9", "aa<2", "virtual", "/opt/aa", "aa-0.9"}}, want{"changed": false})
+	h.Expect("dnf", args{"name": []any{"aa.noarch, aa-0:1.0-1", "aa-1.*", "aa >= 0.9", "aa<2", "virtual", "/opt/aa", "aa-0.9"}},
+		want{"changed": false})
 	h.Expect("dnf", args{"name": "cc,aa-2.0", "state": "removed"}, want{"changed": false})
 	h.Expect("dnf", args{"name": "aa > 1.0"}, want{"changed": true, "results": nil})
 	h.Expect("dnf", args{"name": "aa cc"}, want{"failed": true})

@@ -98,7 +98,8 @@ func (t transaction) removal(w work) (steps []sh.Script) {
 	// and that of dnf 5 may not look for providers.
 	for _, spec := range w.virtual {
 		providers := "$(" + t.rpm() + ` -qa --qf '%{NAME}\n' ` + sh.Word("providename="+spec) + ")"
-		steps = append(steps, "listed=$(dnf5 || run -q repoquery "+sh.Word(spec)+")", sh.Group(`[ -n "$listed" ] || set -- "$@" `+providers))
+		steps = append(steps, "listed=$(dnf5 || run -q repoquery "+sh.Word(spec)+")",
+			sh.Group(`[ -n "$listed" ] || set -- "$@" `+providers))
 	}
 	if w.change != nil || w.virtual != nil {
 		steps = append(steps, `set -- "$@"`+installer.Words(w.change), sh.Group(`[ $# = 0 ] || run remove "$@"`))

@@ -26,7 +26,8 @@ func usualSettings() settings {
 }
 
 // findDNF sets $dnf to the program, and defines dnf5 to test for that version.
-const findDNF sh.Script = `dnf=$(command -v dnf || command -v dnf5 || command -v yum) || { echo 'this host has neither dnf nor yum' >&2; exit 1; }
+const findDNF sh.Script = `dnf=$(command -v dnf || command -v dnf5 || command -v yum) ||
+	{ echo 'this host has neither dnf nor yum' >&2; exit 1; }
 dnf5() { case $(readlink -f "$dnf") in */dnf5) ;; *) false ;; esac; }
 `
 
