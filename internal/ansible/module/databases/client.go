@@ -54,3 +54,12 @@ func doEach(c *module.Call, all ...tasks.Task) (outcomes []module.Outcome, first
 func changes(o module.Outcome, field string) bool {
 	return o.Changed && slices.ContainsFunc(o.Change.Steps, func(s tasks.Step) bool { return s.Field == field })
 }
+
+// original is a task whose plan another one amends. Embedded as an interface, it passes its effects on.
+type original interface {
+	tasks.Task
+	tasks.Declarer
+	tasks.Sampler
+	tasks.Secretive
+	Validate() error
+}

@@ -146,16 +146,19 @@ func mysqlUser(c *module.Call) (module.Result, error) {
 
 func account(u mysql.User) tasks.Task {
 	if u.Name == "root" && u.Exact {
-		return rootAccount{u}
+		return rootAccount{u, u.Grants}
 	}
 	return u
 }
 
 // rootAccount keeps its privileges on the databases and tables that priv does not name, as in Ansible.
-type rootAccount struct{ mysql.User }
+type rootAccount struct {
+	original
+	Grants map[string][]string
+}
 
 func (u rootAccount) Plan(got string) (tasks.Change, error) {
-	c, err := u.User.Plan(got)
+	c, err := u.original.Plan(got)
 	bare := strings.NewReplacer("`", "", "privileges on ", "").Replace
 	named := []string{"*.*"}
 	for target := range u.Grants {

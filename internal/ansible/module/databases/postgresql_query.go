@@ -125,16 +125,15 @@ func serverError(stderr string) string {
 }
 
 // session is a run of psql.
-type session struct{ command.Run }
+type session struct{ original }
 
-func (s session) Probe() sh.Script       { return lacks("psql") + s.Run.Probe() }
-func (session) Question() tasks.Question { return tasks.Question{} }
+func (s session) Probe() sh.Script { return lacks("psql") + s.original.Probe() }
 
 func (s session) Plan(got string) (tasks.Change, error) {
 	if got == missing {
 		return tasks.Change{}, missingError("psql")
 	}
-	return s.Run.Plan(got)
+	return s.original.Plan(got)
 }
 
 // answer is what the server says to a query or, if that has several statements, to the last.

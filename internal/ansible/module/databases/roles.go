@@ -10,10 +10,10 @@ import (
 )
 
 // settledRole is a role with no_password_changes. Once it exists, Ansible changes only its attributes.
-type settledRole struct{ postgresql.Role }
+type settledRole struct{ original }
 
 func (r settledRole) Plan(got string) (tasks.Change, error) {
-	c, err := r.Role.Plan(got)
+	c, err := r.original.Plan(got)
 	c.Steps = slices.DeleteFunc(c.Steps, func(s tasks.Step) bool { return s.Field == "expires" || s.Field == "connection limit" })
 	return c, err
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/firewalld"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 func runFirewalld(c *module.Call) (module.Result, error) {
@@ -66,7 +67,13 @@ func runFirewalld(c *module.Call) (module.Result, error) {
 }
 
 // immediate is a setting that fails while firewalld is stopped, instead of waiting in its files.
-type immediate struct{ firewalld.Setting }
+type immediate struct{ Setting firewalld.Setting }
+
+func (s immediate) String() string                   { return s.Setting.String() }
+func (s immediate) Validate() error                  { return s.Setting.Validate() }
+func (s immediate) Probe() sh.Script                 { return s.Setting.Probe() }
+func (s immediate) Sample() (before, after string)   { return s.Setting.Sample() }
+func (s immediate) Effects(got string) tasks.Effects { return s.Setting.Effects(got) }
 
 func (s immediate) Plan(got string) (tasks.Change, error) {
 	if strings.Contains(got, "\n== offline\n") {
