@@ -45,7 +45,8 @@ func (e *StaleError) Error() string {
 		if of == nil {
 			of = d.Now
 		}
-		fmt.Fprintf(&b, "\n  %s: %s: %s\n    planned then: %s\n    planned now:  %s", of.Host, of.Stage, report.Event{Task: storedName(of.Task)}.Title(), d.Then.text(), d.Now.text())
+		fmt.Fprintf(&b, "\n  %s: %s: %s", of.Host, of.Stage, report.Event{Task: storedName(of.Task)}.Title())
+		fmt.Fprintf(&b, "\n    planned then: %s\n    planned now:  %s", d.Then.text(), d.Now.text())
 	}
 	return b.String()
 }

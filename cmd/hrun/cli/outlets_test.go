@@ -100,7 +100,8 @@ func (p project) run(ctx context.Context, line string) (status int, output strin
 		env[name] = value
 	}
 	var stdout, stderr strings.Builder
-	program := cli.Program{Name: words[0], Args: words[1:], Stdout: &stdout, Stderr: &stderr, Getenv: func(name string) string { return env[name] }}
+	getenv := func(name string) string { return env[name] }
+	program := cli.Program{Name: words[0], Args: words[1:], Stdout: &stdout, Stderr: &stderr, Getenv: getenv}
 	return program.Run(ctx), stdout.String() + stderr.String()
 }
 
@@ -169,6 +170,17 @@ func TestOutlets(t *testing.T) {
 				t.Log(text)
 			}
 		})
+	}
+}
+
+func TestPlanOmitsAVariableThatLooksSecret(t *testing.T) {
+	p := newProject(t)
+	const variable = " -e database=postgres://app:GUESSED-5@db"
+	if status, out := p.run(t.Context(), "hrun plan SITE -o ./saved"+variable); status != 0 || strings.Contains(p.read("saved"), "GUESSED") {
+		t.Fatalf("exit code %d\n%s%s", status, out, p.read("saved"))
+	}
+	if status, out := p.run(t.Context(), "hrun apply ./saved --vault-password-file ./password"+variable); status != 0 {
+		t.Errorf("exit code %d\n%s", status, out)
 	}
 }
 

@@ -34,7 +34,8 @@ func distribution(r *report, facts object) {
 	release, named := os["VERSION_CODENAME"]
 	if !named {
 		release = cmp.Or(os["UBUNTU_CODENAME"], "NA")
-		if m := parenthesized().FindStringSubmatch(os["VERSION"] + r.get("/etc/redhat-release")); m != nil && id != "ol" && release == "NA" {
+		m := parenthesized().FindStringSubmatch(os["VERSION"] + r.get("/etc/redhat-release"))
+		if m != nil && id != "ol" && release == "NA" {
 			release = m[1]
 		}
 	}

@@ -161,7 +161,8 @@ func TestSetup(t *testing.T) {
 					t.Errorf("%s is %v", name, all["ansible_"+name])
 				}
 			}
-			filtered := asJSON(gather(h, scratchtest.Args{"filter": []string{"hostname", "ansible_node*"}, "gather_subset": "!min,platform"}))
+			few := scratchtest.Args{"filter": []string{"hostname", "ansible_node*"}, "gather_subset": "!min,platform"}
+			filtered := asJSON(gather(h, few))
 			delete(filtered.(object), "discovered_interpreter_python")
 			expect(t, object{"all": filtered}, `{"all": {"ansible_hostname": "web1", "ansible_nodename": "web1"}}`)
 		})
@@ -189,7 +190,8 @@ $ip -6 route add default via 2001:db8::1`
 				"ansible_default_ipv4": {"address": "192.0.2.5", "alias": "a-0", "broadcast": "192.0.2.255", "gateway": "192.0.2.1",
 					"netmask": "255.255.255.0", "network": "192.0.2.0", "prefix": "24", `+link+`},
 				"ansible_default_ipv6": {"address": "2001:db8::5", "gateway": "2001:db8::1", "prefix": "64", "scope": "global", `+link+`}}`)
-			expect(t, facts, `{"ansible_locally_reachable_ips/ipv4": ["127.0.0.0/8", "127.0.0.1", "192.0.2.5", "192.0.2.6", "203.0.113.8"]}`)
+			expect(t, facts, `{"ansible_locally_reachable_ips/ipv4":
+				["127.0.0.0/8", "127.0.0.1", "192.0.2.5", "192.0.2.6", "203.0.113.8"]}`)
 			expect(t, facts, `{"ansible_a_0_v/ipv4/prefix": "25", "ansible_all_ipv4_addresses": ["203.0.113.8", "192.0.2.5", "192.0.2.6"],
 				"ansible_a_0/ipv4_secondaries": [{"address": "192.0.2.6", "broadcast": "", "netmask": "255.255.255.0", "network": "192.0.2.0", "prefix": "24"}]}`)
 			if r := h.Run("/bin/ip route replace default via 192.0.2.1 src 192.0.2.6"); r.Err() != nil {
@@ -241,8 +243,10 @@ func TestParsers(t *testing.T) {
 			`{"iscsi_iqn": "iqn.x", "hostnqn": "", "fibre_channel_wwn": ["21"]}`},
 		{virtual, nil, nil, `{"virtualization_type": "NA", "virtualization_role": "NA", "virtualization_tech_guest": []}`},
 		{serviceManager, map[string]string{"/proc/1/comm": "init", "/sbin/openrc": "", "/etc/init.d": ""}, nil, `{"service_mgr": "openrc"}`},
-		{serviceManager, map[string]string{"/proc/1/comm": "bash", "programs": "systemctl"}, map[string]string{"/sbin/init": "../lib/systemd/systemd"}, `{"service_mgr": "systemd"}`},
-		{manager, map[string]string{"/etc/redhat-release": "Fedora", "/usr/bin/apt-get": "", "/usr/bin/dnf": ""}, map[string]string{"/usr/bin/dnf": "dnf5"}, `{"pkg_mgr": "dnf5"}`},
+		{serviceManager, map[string]string{"/proc/1/comm": "bash", "programs": "systemctl"},
+			map[string]string{"/sbin/init": "../lib/systemd/systemd"}, `{"service_mgr": "systemd"}`},
+		{manager, map[string]string{"/etc/redhat-release": "Fedora", "/usr/bin/apt-get": "", "/usr/bin/dnf": ""},
+			map[string]string{"/usr/bin/dnf": "dnf5"}, `{"pkg_mgr": "dnf5"}`},
 		{manager, map[string]string{"/etc/redhat-release": "CentOS", "/usr/bin/yum": ""}, nil, `{"pkg_mgr": "yum"}`},
 		{storage, map[string]string{"/sys/block/sda/size": "4194304", "/sys/block/sda/sda1/start": "2048", "/sys/block/sda/sda1/size": "2048",
 			"/sys/block/sda/sda1/holders/dm-0": "", "/sys/block/dm-0/dm/name": "vg-root", "programs": "udevadm",

@@ -37,7 +37,8 @@ func hardwareSubset() subset {
 		files: "/proc/meminfo /proc/uptime /proc/self/status /proc/sysinfo /sys/hypervisor/type " + dmi + "[bcps]*_* " + storageFiles,
 		paths: storagePaths + " /proc/xen", links: storageLinks, programs: "findmnt udevadm sg_inq",
 		script: `section cpus
-grep -E '^([pP]rocessor|vendor_id|Vendor|model name|cpu|physical id|cpu cores|siblings|# processors|max thread id)[[:space:]]*:' /proc/cpuinfo
+grep -E '^([pP]rocessor|vendor_id|Vendor|model name|cpu|physical id|cpu cores|siblings|# processors|max thread id)[[:space:]]*:' \
+	/proc/cpuinfo
 section flags; grep -m 1 -E '^flags' /proc/cpuinfo
 [ -e ` + dmi + `product_name ] || ! has dmidecode || for p in` + keywords + `; do
 	out=$(dmidecode -s "$p") || break

@@ -89,7 +89,8 @@ func network(r *report, facts object) {
 		case !a.secondary && (a.label != a.device || all[a.label]["ipv4"] == nil):
 			all[a.label]["ipv4"] = a.facts()
 		default:
-			if add(a.label, "ipv4_secondaries", a); a.label != a.device {
+			add(a.label, "ipv4_secondaries", a)
+			if a.label != a.device {
 				add(a.device, "ipv4_secondaries", a)
 			}
 		}

@@ -20,7 +20,8 @@ func TestFactsFromPrograms(t *testing.T) {
 	})
 	expect(t, gather(h, scratchtest.Args{}), `{
 		"ansible_system_capabilities": ["ep cap_sys_module", "cap_bpf-ep"], "ansible_system_capabilities_enforced": "True",
-		"ansible_lvm": {"lvs": {"root": {"size_g": "17.00", "vg": "vg0"}}, "pvs": {"/dev/sda2": {"size_g": "19.00", "free_g": "1.50", "vg": "vg0"}},
+		"ansible_lvm": {"lvs": {"root": {"size_g": "17.00", "vg": "vg0"}},
+			"pvs": {"/dev/sda2": {"size_g": "19.00", "free_g": "1.50", "vg": "vg0"}},
 			"vgs": {"vg0": {"size_g": "19.00", "free_g": "1.50", "num_lvs": "2", "num_pvs": "1", "lvs": {"root": {"size_g": "17.00"}}}}},
 		"ansible_lo/features": {"tx_checksumming": "on", "tx_checksum_ipv4": "off [fixed]"}, "ansible_lo/timestamping": ["software"],
 		"ansible_lo/hw_timestamp_filters": [], "ansible_lo/phc_index": 0, "facter_os/name": "x", "facter_a_b": 1, "ohai_platform": "x"}`)
@@ -50,14 +51,17 @@ func TestFactsOfOtherMachines(t *testing.T) {
 		"dmidecode": {files: map[string]string{"dmi chassis-type": "# SMBIOS\nRack", "dmi baseboard-manufacturer": "Acme"},
 			want: `{"ansible_form_factor": "Rack", "ansible_board_vendor": "Acme"}`},
 		"QEMU without firmware": {files: map[string]string{"emulation": "model name : QEMU Virtual CPU\nkvm 1 0"},
-			want: `{"ansible_virtualization_type": "kvm", "ansible_virtualization_role": "guest", "ansible_virtualization_tech_host": ["kvm"]}`},
+			want: `{"ansible_virtualization_type": "kvm", "ansible_virtualization_role": "guest",
+				"ansible_virtualization_tech_host": ["kvm"]}`},
 		"a disk": {
 			files: map[string]string{
 				"/sys/block/sda/size": "16", "/sys/block/sda/queue/logical_block_size": "4096", "/sys/block/sda/device/serial": "S1",
 				"/sys/block/sda/queue/discard_granularity": "512", "/sys/block/sda/queue/discard_max_hw_bytes": "0",
 				"pci": "0000:00:1f.2 SATA controller: Acme", "uuids": "/dev/sda  u1", "mounts": "/dev/sda / xfs rw 0 0",
 			},
-			links: map[string]string{"/sys/block/sda": "../devices/pci0000:00/0000:00:1f.2/ata1/block/sda", "/dev/disk/by-id/wwn-0x5": "../../sda"},
+			links: map[string]string{
+				"/sys/block/sda": "../devices/pci0000:00/0000:00:1f.2/ata1/block/sda", "/dev/disk/by-id/wwn-0x5": "../../sda",
+			},
 			want: `{"ansible_devices/sda/sectors": 2, "ansible_devices/sda/serial": "S1", "ansible_devices/sda/wwn": "0x5",
 				"ansible_devices/sda/support_discard": "0", "ansible_devices/sda/host": "SATA controller: Acme", "ansible_mounts": [
 				{"device": "/dev/sda", "mount": "/", "fstype": "xfs", "options": "rw", "dump": 0, "passno": 0, "uuid": "u1"}]}`,

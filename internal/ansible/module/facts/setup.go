@@ -56,7 +56,8 @@ func choose(words []string) ([]subset, error) {
 		case not && name == "min":
 			excluded = append(excluded, minimal...)
 		case not && name == "all":
-			excluded = append(excluded, slices.DeleteFunc(slices.Clone(known), func(name string) bool { return slices.Contains(minimal, name) })...)
+			others := slices.DeleteFunc(slices.Clone(known), func(name string) bool { return slices.Contains(minimal, name) })
+			excluded = append(excluded, others...)
 		case not:
 			excluded = append(append(excluded, name), aliases[name]...)
 		case name == "all":

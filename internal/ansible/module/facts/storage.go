@@ -212,8 +212,8 @@ func initiatorSubsets() []subset {
 	}, {
 		names: "nvme", files: "/etc/nvme/hostnqn",
 		parse: func(r *report, facts object) {
-			names := slices.DeleteFunc(lines(r.get("/etc/nvme/hostnqn")), func(line string) bool { return !strings.HasPrefix(line, "nqn.") })
-			facts["hostnqn"] = cmp.Or(names...)
+			other := func(line string) bool { return !strings.HasPrefix(line, "nqn.") }
+			facts["hostnqn"] = cmp.Or(slices.DeleteFunc(lines(r.get("/etc/nvme/hostnqn")), other)...)
 		},
 	}, {
 		names: "fibre_channel_wwn", files: "/sys/class/fc_host/*/port_name",

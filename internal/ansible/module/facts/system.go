@@ -290,7 +290,8 @@ func selinux(r *report, facts object) {
 	for path := range r.paths {
 		present = present || strings.HasSuffix(path, "/libselinux.so.1")
 	}
-	if facts["selinux_python_present"] = present; !present {
+	facts["selinux_python_present"] = present
+	if !present {
 		facts["selinux"] = object{"status": "Missing selinux Python library"}
 		return
 	}
