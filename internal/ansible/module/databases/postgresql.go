@@ -252,8 +252,8 @@ func postgresqlExt(c *module.Call) (module.Result, error) {
 	installed, cascade := "SELECT FROM pg_extension WHERE extname = "+pgLiteral(name), when(c.Bool("cascade", false), " CASCADE")
 	pinned, extension := when(version != "latest", version), "EXTENSION "+pgIdentifier(name)
 	options := when(c.String("schema") != "", " WITH SCHEMA "+pgIdentifier(c.String("schema"))) +
-		when(pinned != "", " VERSION "+pgText(pinned))
-	update := "ALTER " + extension + " UPDATE" + when(pinned != "", " TO "+pgText(pinned))
+		when(pinned != "", " VERSION "+safeText(pinned))
+	update := "ALTER " + extension + " UPDATE" + when(pinned != "", " TO "+safeText(pinned))
 	absent := c.Choice("state", "present", "absent") == "absent"
 	switch {
 	case absent:

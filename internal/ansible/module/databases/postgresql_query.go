@@ -47,8 +47,8 @@ func postgresqlQuery(c *module.Call) (module.Result, error) {
 	}
 	bound := make([]string, len(queries))
 	for i, q := range queries {
-		bound[i] = bind(c, q)
-		script, begin = script+exchange(c, begin, bound[i]), ""
+		bound[i] = bind(c, q, pgText)
+		script, begin = script+exchange(c, begin, bind(c, q, safeText)), ""
 	}
 	l := postgresqlLogin(c)
 	l.Database = cmp.Or(l.Database, l.User) // as in libpq
@@ -210,7 +210,7 @@ func readRows(records, description []string) (rows []any, err error) {
 var placeholder = lazyregexp.New(`%(%|s|\([^)]+\)s)`)
 
 // bind replaces %s and %(name)s with the arguments, if there are any.
-func bind(c *module.Call, query string) string {
+func bind(c *module.Call, query string, quote func(string) string) string {
 	positional, named := c.List("positional_args"), cmp.Or(c.Dict("named_args"), &jinja.Dict{})
 	given := len(positional) > 0
 	for range named.All {
@@ -233,7 +233,7 @@ func bind(c *module.Call, query string) string {
 		if !ok {
 			c.Invalid("the placeholder %s has no argument", p)
 		}
-		return pgValue(c, value)
+		return pgValue(c, value, quote)
 	})
 	if len(positional) > 0 {
 		c.Invalid("a query has fewer placeholders than positional_args has items")
@@ -241,7 +241,7 @@ func bind(c *module.Call, query string) string {
 	return query
 }
 
-func pgValue(c *module.Call, value any) string {
+func pgValue(c *module.Call, value any, quote func(string) string) string {
 	text, err := jinja.String(value)
 	if err != nil {
 		c.Invalid("%w", err)
@@ -252,9 +252,9 @@ func pgValue(c *module.Call, value any) string {
 	case bool:
 		return strings.ToLower(text)
 	case string, jinja.Text:
-		return pgText(text)
+		return quote(text)
 	case []any: // Ansible makes an array of Python's spelling, so text keeps its quotes
-		return pgText("{" + strings.Trim(text, "[]") + "}")
+		return quote("{" + strings.Trim(text, "[]") + "}")
 	case *jinja.Dict:
 		c.Invalid("the argument of a query cannot be a mapping; pass it through to_json")
 	}
@@ -264,10 +264,13 @@ func pgValue(c *module.Call, value any) string {
 	return text
 }
 
-// pgText returns a literal as Ansible's driver spells it.
-func pgText(text string) string {
+// pgText returns a literal as Ansible's driver spells it, for a result.
+func pgText(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
+
+// safeText is like pgText, but does not depend on standard_conforming_strings.
+func safeText(text string) string {
 	if strings.Contains(text, `\`) {
 		return " " + pgLiteral(text)
 	}
-	return pgLiteral(text)[1:]
+	return pgText(text)
 }
