@@ -55,6 +55,7 @@ func connect(h *Host) []error {
 		r.check(v, decode.Into(v.node, &h.Address))
 	}
 	r.boolean(new(bool), "hrun_check_commands") // only validated here; playbooks read it
+	r.boolean(new(bool), "hrun_refuse_foreign_links")
 	r.acceptedWarnings()
 	r.misspelt()
 	h.unsupported = r.unsupported
@@ -279,7 +280,10 @@ func (r *variableReader) acceptedWarnings() {
 
 // misspelt rejects unknown hrun_ variables. Unknown Ansible variables are allowed.
 func (r *variableReader) misspelt() {
-	known := []string{"hrun_via", "hrun_address", "hrun_ssh_ca", "hrun_state", "hrun_queue", "hrun_check_commands", warning.Variable}
+	known := []string{
+		"hrun_via", "hrun_address", "hrun_ssh_ca", "hrun_state", "hrun_queue", "hrun_check_commands", "hrun_refuse_foreign_links",
+		warning.Variable,
+	}
 	var unknown []string
 	for name := range r.host.Vars {
 		if strings.HasPrefix(name, "hrun_") && !slices.Contains(known, name) {

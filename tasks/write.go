@@ -20,9 +20,12 @@ type Write struct {
 	Mode  string // in octal, without leading zeros
 	Owner string // user:group, by name or ID; empty keeps the old owner, if there is one
 
-	// Private keeps the file from inheriting anything from the old one. Otherwise it gets its
-	// ACL, extended attributes and security context.
+	// Private keeps the file from inheriting the ACL and the extended attributes of the old one.
+	// Either way it gets its SELinux label or, if it is new, the one that the policy has.
 	Private bool
+
+	// NoDefaultACL leaves the change to the steps if the directory has a default ACL.
+	NoDefaultACL bool
 
 	Old OldFile
 }

@@ -6,6 +6,9 @@ package link
 
 import "github.com/hrun-dev/hrun/tasks/sh"
 
+// Trusted is the pattern, for a case command, of the IDs of the users whose links are trusted.
+const Trusted sh.Script = `0|"${SUDO_UID:-0}"|"$(id -u)"`
+
 // refuse prints the error for an untrusted link. path is expanded inside double
 // quotes.
 func refuse(path sh.Script) sh.Script {
@@ -71,7 +74,7 @@ if [ -n "$q" ] && [ -e ` + dir + ` ]; then
 		[ -n "$1" ] || return 0
 		way "${1%/*}"
 		[ -L "$1" ] || return 0
-		case $(stat -c %u "$1") in 0|"${SUDO_UID:-0}"|"$(id -u)") ;; *) ` + refuse(`$1`) + `; exit 2 ;; esac
+		case $(stat -c %u "$1") in ` + Trusted + `) ;; *) ` + refuse(`$1`) + `; exit 2 ;; esac
 		q=$(readlink "$1")
 		case $q in /*) way "$q" ;; *) way "${1%/*}/$q" ;; esac
 	}

@@ -15,19 +15,24 @@ import (
 // "../$n". They may also use the name "$n~". On exit, undo runs and both
 // temporary names are removed. undo must not contain single quotes.
 func Beside(p string, undo sh.Script, steps ...sh.Script) sh.Script {
+	return beside("n="+sh.Word(path.Base(p))+"\n"+Enter(path.Dir(p), ""), undo, steps...)
+}
+
+// beside is [Beside], given the script that sets $n and enters the private directory.
+func beside(start, undo sh.Script, steps ...sh.Script) sh.Script {
 	if undo != "" {
 		undo += "; "
 	}
 	return `(
-n=` + sh.Word(path.Base(p)) + `
-` + Enter(path.Dir(p), "") + `trap '` + undo + `rm -rf "./$n" "./$n~"; cd .. && rmdir "$t"' EXIT
+` + start + `trap '` + undo + `rm -rf "./$n" "./$n~"; cd .. && rmdir "$t"; ` + Forget + `' EXIT
 ` + sh.Lines(steps...) + `
 )`
 }
 
 // Enter returns the start of a subshell that creates a private directory "$t" in dir, and
 // changes to it. It leaves the real path of dir in $d. Until the caller sets another trap, the
-// directory is removed on exit, and then last runs, which must not contain single quotes.
+// directory is removed on exit, and then last runs, which must not contain single quotes. Another
+// trap must run [Forget].
 //
 // dir may belong to another user, who could swap in a link at any time. So the shell stays
 // inside the directory that it created, after verifying its owner and location. See
@@ -36,17 +41,17 @@ n=` + sh.Word(path.Base(p)) + `
 func Enter(dir string, last sh.Script) sh.Script {
 	return `umask 077
 cd -P ` + sh.Word(dir) + ` && { [ "$PWD" = ` + sh.Word(dir) + ` ] || ` + sh.Group(link.Enter(dir)) + `; } && d=$PWD || exit
-` + sweep + `
-t=$(mktemp -d ./.hrun.XXXXXX) || exit
-` + Trapped(`cd -P "$d" && rmdir "$t"; `+last) + `cd -P "$t" && { [ -O . ] 2>/dev/null || [ "$(stat -c %u .)" = "$(id -u)" ]; } && [ "$(pwd -P)" = "${d%/}/${t#./}" ] || { echo "another process is modifying $d" >&2; exit 1; }
-`
+` + private(last)
 }
 
-// sweep removes staging directories left by a crash. Those less than an hour
-// old may still be in use.
-const sweep = `for o in .hrun.??????; do
-	if [ -d "$o" ] && [ -n "$(find "$o" -maxdepth 0 -user "$(id -u)" -mmin +60)" ]; then rm -rf "./$o"; fi
-done`
+// private is the part of [Enter] that starts in "$d".
+func private(last sh.Script) sh.Script {
+	return sweep + "\n" + Note(`"$d"`) + `t=$(mktemp -d ./` + Template + `) || { ` + Forget + `; exit 1; }
+` + Trapped(`cd -P "$d" && rmdir "$t"; `+Forget+"; "+last) +
+		`cd -P "$t" && { [ -O . ] 2>/dev/null || [ "$(stat -c %u .)" = "$(id -u)" ]; } && [ "$(pwd -P)" = "${d%/}/${t#./}" ] ||
+	{ echo "another process is modifying $d" >&2; exit 1; }
+`
+}
 
 // Directory is like [Beside], but replaces a directory. The old one is removed
 // recursively, so nothing may be mounted in it. The optional keep script runs
@@ -63,6 +68,7 @@ func Directory(p string, keep sh.Script, steps ...sh.Script) sh.Script {
 		`if [ -d "../$n" ]; then exchanging=1 && mv -T "../$n" "./$n~"; fi`,
 		keep,
 		`mv -T "./$n" "../$n"`,
+		Relabel(`"../$n"`),
 		`sync ..`,
 	)...)
 }

@@ -37,6 +37,7 @@ const (
 	FilePermissions      Name = "file-permissions"
 	FirewalldClients     Name = "firewalld-clients"
 	FirewalldConflict    Name = "firewalld-conflict"
+	ForeignLink          Name = "foreign-link"
 	GitOverHTTP          Name = "git-over-http"
 	HAProxyDuplicateName Name = "haproxy-duplicate-name"
 	HAProxyFragments     Name = "haproxy-fragments"
@@ -83,7 +84,7 @@ func Names() []Name {
 	return []Name{
 		AnsibleDifference, AnsibleVersion, BastionKey, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
 		DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
-		FirewalldClients, FirewalldConflict, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, IgnoredInventory,
+		FirewalldClients, FirewalldConflict, ForeignLink, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, IgnoredInventory,
 		IgnoredSetting, LeftoverHandler, LinkDown, MaintenanceMode, MissingHandler, MissingValue, NameResolution, NoCrashTest,
 		NoMatch, NoStandby, OutsideLimit, PackageLists, PartialCluster, PartialParameters, PasswordlessSudo, PlaybookCheck, PlaybookTask,
 		RepositoryEnabled, SecretPlaceholder, ServiceInterruption, SharedRouterID, SplitBrain, SSHSetup, StageFailed,

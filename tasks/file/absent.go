@@ -84,7 +84,7 @@ func (a Absent) Plan(got string) (c tasks.Change, err error) {
 		c.Differ("path", "empty directory", "absent", a.remove("rmdir"))
 	case a.Recursive:
 		c.Add(tasks.Step{
-			Op: tasks.Remove, Field: "path", Was: "directory with content", Want: "absent", Do: a.clear(),
+			Op: tasks.Remove, Field: "path", Was: "directory with content", Want: "absent", Do: stage.Clear(a.Path),
 			Summary: tasks.Summary{Planned: "would remove recursively", Done: "removed recursively"},
 		})
 	default:
@@ -99,19 +99,4 @@ func (Absent) Sample() (before, after string) { return "absent\n", "absent\n" }
 // remove returns a script that runs command on the path.
 func (a Absent) remove(command string, options ...string) sh.Script {
 	return link.In(path.Dir(a.Path), sh.Cmd(command, append(options, "./"+path.Base(a.Path))...))
-}
-
-// clear checks for mounts first, because -xdev and similar options miss bind
-// mounts from the same file system. GNU rm works on open directories, so a link
-// cannot redirect it. busybox rm does not, so it is never asked to recurse.
-func (a Absent) clear() sh.Script {
-	name := "./" + path.Base(a.Path)
-	return link.In(path.Dir(a.Path), sh.Group(stage.Unmounted(a.Path)), `if rm --help 2>&1 | grep -q one-file-system; then
-	`+sh.Cmd("rm", "-rf", "--one-file-system", name)+`
-else
-`+sh.Lines(
-		sh.Cmd("find", name, "-xdev", "!", "-type", "d", "-exec", "rm", "-f", "{}", "+"),
-		sh.Cmd("find", name, "-xdev", "-depth", "-type", "d", "-exec", "rmdir", "{}", "+"),
-	)+`
-fi`)
 }

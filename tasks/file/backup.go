@@ -8,7 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// keep returns the [staged] step that backs up the old file, if requested; see
+// keep returns the step of a replacement that backs up the old file, if requested; see
 // the package documentation. It names the copy with link(2), which never
 // overwrites, so the task fails if another process takes the number first. A
 // secret's backup is readable only by the user who writes it.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/mode"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -97,7 +98,8 @@ func (d Directory) make(was state) (c tasks.Change, err error) {
 	switch was.kind {
 	case "absent":
 		// Keep the directory private until its owner and mode are set.
-		first := sh.Lines(d.makeParents(), link.In(path.Dir(d.Path), sh.Cmd("mkdir", "-m", "700", "./"+path.Base(d.Path))), inPlace(d.Path, chown, chmod))
+		mkdir := link.In(path.Dir(d.Path), sh.Cmd("mkdir", "-m", "700", "./"+path.Base(d.Path)))
+		first := sh.Lines(d.makeParents(), mkdir, inPlace(d.Path, stage.LabelDirectory(opened), chown, chmod))
 		summary := b.created("")
 		summary.Complete = true
 		c.Add(tasks.Step{Field: "directory", Was: "absent", Want: "present, mode " + withOwner(octal(b.mode), d.Owner), Do: first, Summary: summary})
@@ -115,7 +117,9 @@ func (d Directory) make(was state) (c tasks.Change, err error) {
 // makeParents differs from mkdir -p in that it follows only trusted links.
 func (d Directory) makeParents() (s sh.Script) {
 	for p := path.Dir(d.Path); d.Parents && p != "/"; p = path.Dir(p) {
-		s = sh.Lines(link.In(path.Dir(p), "umask 022", sh.Cmd("mkdir", "-p", "./"+path.Base(p))), s)
+		name := sh.Word("./" + path.Base(p))
+		create := sh.Lines("mkdir -p "+name, stage.LabelDirectory(name))
+		s = sh.Lines(link.In(path.Dir(p), "umask 022", sh.Group("[ -d "+name+" ] || "+sh.Group(create))), s)
 	}
 	return s
 }

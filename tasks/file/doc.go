@@ -5,8 +5,13 @@
 //
 // Files are replaced atomically, so a reader sees either the old or the new
 // content. The new file is staged next to the old one under a name that starts
-// with ".hrun.". It is removed if writing fails, but a crash may leave it
-// behind.
+// with ".hrun.". It is removed if writing fails, or by the next run if the
+// shell is killed. After a crash of the host it may stay until a write to the
+// same directory, an hour or more later.
+//
+// A file keeps its SELinux label and, unless it is a [Secret], its ACL and
+// extended attributes. A new file, directory or link gets the label that the
+// policy has for its path.
 //
 // The file is synced (fsync(2)) before the rename and its directory after it,
 // so a completed write survives a host crash.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -102,12 +103,9 @@ func (s Source) upload() *tasks.Upload {
 
 func (s Source) fill() sh.Script {
 	if s.File.Path != "" {
-		return `cat "$hrun_upload" >"./$n"`
+		return stage.Uploaded
 	}
-	return sh.Feed([]byte(s.Text), `cat >"./$n"`)
+	return stage.Text(s.Text)
 }
 
-// compare detects a failed writer, which a pipe would hide.
-func (s Source) compare() sh.Script {
-	return `case $(` + hash(s, `"./$n"`) + `) in ` + sh.Script(s.digest()) + `*) ;; *) echo 'incomplete write' >&2; exit 1 ;; esac`
-}
+func (s Source) compare() sh.Script { return stage.Complete(s.digest(), s.File.Size) }

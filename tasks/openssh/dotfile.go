@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/marked"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -244,16 +245,8 @@ func (d dotFile) planFile(now seen, text string) (c tasks.Change) {
 
 // write returns a script that replaces the file atomically.
 func write(text string) sh.Script {
-	return `umask 077
-cd "$d" && t=$(mktemp ./.hrun.XXXXXX) || exit
-trap 'rm -f "$t"' EXIT
-` + sh.Lines(
-		sh.Feed([]byte(text), `cat >"$t"`),
-		`case $(sha256sum <"$t") in `+sh.Script(fmt.Sprintf("%x", sha256.Sum256([]byte(text))))+`*) ;; *) echo 'incomplete write' >&2; exit 1 ;; esac`,
-		`sync "$t"`,
-		`mv -fT "$t" "$p"`,
-		`sync .`,
-	)
+	complete := stage.Complete(fmt.Sprintf("%x", sha256.Sum256([]byte(text))), 0)
+	return stage.File{Word: `"$p"`, Fill: stage.Text(text), Check: complete, Mode: "600", Inherit: stage.WhatIsAllowed}.Script()
 }
 
 // sample simulates an empty home directory, and then a file with this text.

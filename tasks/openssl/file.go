@@ -84,12 +84,8 @@ func (o output) read(got string) (sections map[string]string, c tasks.Change, er
 
 // write returns the script that replaces the file atomically. The steps create "./$n".
 func (o output) write(steps ...sh.Script) sh.Script {
-	chown := sh.Script(`if [ -f "../$n" ]; then chown "$(stat -c %u:%g "../$n")" "./$n"; fi`)
-	if o.attributes.Owner != "" {
-		chown = sh.Cmd("chown", o.attributes.Owner) + ` "./$n"`
-	}
-	return stage.Beside(o.attributes.Path, "", append(steps,
-		chown, sh.Cmd("chmod", mode.Octal(o.attributes.Mode))+` "./$n"`, `sync "./$n"`, `mv -T "./$n" "../$n"`, "sync ..")...)
+	a := o.attributes
+	return stage.File{Path: a.Path, Fill: sh.Lines(steps...), Mode: mode.Octal(a.Mode), Owner: a.Owner}.Script()
 }
 
 // sample returns the attributes of the file, before and after it is written.

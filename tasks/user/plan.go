@@ -129,6 +129,7 @@ func (u User) makeHome(now account) sh.Script {
 		`chown -hR "$owner" "./$n"`,
 		sh.Group(u.homeMode()),
 		`mv -T "./$n" "../$n"`,
+		stage.Relabel(`"../$n"`),
 	)
 }
 

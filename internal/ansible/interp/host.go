@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -60,6 +61,7 @@ func (h *host) do(to *target, ts []tasks.Task) (o module.Outcome, err error) {
 		})
 		c.changes, c.planned = c.changes || o.Changed, c.planned || o.Planned && !s.DryRun
 		c.reached++
+		c.warnOfForeignLinks(o)
 		if o.Planned && !s.DryRun {
 			c.fallible, c.plannedSteps = c.fallible || !o.Exact, append(c.plannedSteps, s)
 		}
@@ -184,6 +186,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	}
 	k.checkTimeout(c.scope.keywords.Timeout)
 	exports := c.exports(&k)
+	strict := h.refusesForeignLinks(&k)
 	if err := cmp.Or(h.args.Err(), k.err); err != nil {
 		return nil, invalidError{err}
 	}
@@ -202,6 +205,9 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	wrap := func(t tasks.Task) tasks.Task {
 		if to.local { // Ansible works in the playbook's directory there
 			t = inDirectory{inEnvironment{t, "hrun_login=" + sh.Word(directory) + "\n"}}
+		}
+		if strict { // a question has no answer if a link is on the way
+			t = inDirectory{inEnvironment{t, hostfile.RefuseForeignLinks}}
 		}
 		if exports != "" {
 			t = inEnvironment{t, exports}

@@ -49,6 +49,9 @@ func (a *Args) orDefault(name string) any {
 	return jinja.FromGo(a.param(name).Default)
 }
 
+// Replace gives an argument another value.
+func (a *Args) Replace(name string, v any) { a.values[name] = v }
+
 // Empty reports whether there are no arguments.
 func (a *Args) Empty() bool { return len(a.values) == 0 }
 

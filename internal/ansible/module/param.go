@@ -26,6 +26,10 @@ type Param struct {
 	Secret   bool // its value is masked
 	NoEffect bool // it is accepted with a warning, and changes nothing
 
+	// Full marks a path on the host that the module gets expanded and absolute, since it hands it
+	// to a program that starts elsewhere. Other paths are completed by the scripts that use them.
+	Full bool
+
 	// Lenient marks a parameter that Ansible converts without validating it: what is not a
 	// boolean is false, and a number loses its fraction.
 	Lenient bool

@@ -3,8 +3,10 @@ package converge
 import (
 	"cmp"
 	"context"
+	"errors"
 	"strings"
 
+	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -111,6 +113,9 @@ func preview(ctx context.Context, h *Host, plans []plan) error {
 		p := &plans[steps[r.ID].plan]
 		if r.TimedOut() {
 			return p.fail(r.Err)
+		}
+		if failed, ok := errors.AsType[*fault.ScriptError](r.Err); ok {
+			failed.Stdout = fault.Tail(r.Stdout)
 		}
 		p.previews[steps[r.ID].index], p.rejected = strings.TrimSpace(r.Stdout), cmp.Or(p.rejected, r.Err)
 	}

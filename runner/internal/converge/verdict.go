@@ -34,6 +34,9 @@ func (p plan) hold(e report.Event) {
 		o.Changed, o.After = true, it.seen.Stdout
 	}
 	o.Status, o.Stdout, o.Stderr, o.Cut = it.result.Status, it.result.Stdout, it.result.Stderr, it.result.Cut
+	if preview, ok := errors.AsType[*fault.ScriptError](p.rejected); ok && p.err == p.rejected && e.Result != report.Waiting {
+		o.Status, o.Stdout, o.Stderr = preview.Status, preview.Stdout, preview.Stderr
+	}
 	if p.took > 0 {
 		o.End = time.Now()
 		o.Start = o.End.Add(-p.took)

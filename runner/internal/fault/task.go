@@ -38,7 +38,7 @@ func (e *TaskError) severity() severity {
 type ScriptError struct {
 	What   string // "probe", "remedy", "preview" or "rank"
 	Status int    // exit status
-	Stdout string // of an apply script, the last 20 lines
+	Stdout string // of an apply script or a preview, the last 20 lines
 	Stderr string // complete
 }
 

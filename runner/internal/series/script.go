@@ -27,19 +27,24 @@ func Script(files []File) sh.Script {
 		renames += sh.Cmd("mv", "-fT", "./"+f.name(), "../"+f.name()) + " || " + decline + "\n"
 	}
 	unchanged := sh.Cmd("test", "-e", "./"+files[0].name())
+	prepare := sh.Lines(
+		"kinds", withoutDefaultACL(files), fill(files), inherit(files), attributes(files), label(files),
+		command("sync", staged(files)), "kinds", compare(files),
+	)
 	return `trap '` + decline + `' EXIT
 case $hrun_state in /*) ;; *) hrun_state=$PWD/$hrun_state ;; esac
-` + stage.Enter(path.Dir(files[0].Path), decline) + `trap '` + empty + `rmdir "../$t"; ` + decline + `' EXIT
+` + stage.Enter(path.Dir(files[0].Path), decline) + `trap '` + empty + `rmdir "../$t"; ` + stage.Forget + "; " + decline + `' EXIT
 trap 'exit 141' PIPE
 ` + defineKinds(files) + `
-` + sh.Lines("kinds", fill(files), inherit(files), attributes(files), command("sync", staged(files)), "kinds", compare(files)) + ` || exit
-trap 's=$?; ` + empty + `sync .. || s=1; rmdir "../$t"; exit $s' EXIT
+` + prepare + ` || exit
+trap 's=$?; ` + empty + `sync .. || s=1; rmdir "../$t"; ` + stage.Forget + `; exit $s' EXIT
 umask 022
 ` + files[0].Announce + `
 ` + sh.Group(program.MarkPending(files[0].Notify, renames, unchanged)) + ` || exit
 sync .. || exit
 trap - EXIT
-exec rmdir "../$t"`
+rmdir "../$t" || exit
+` + stage.Forget
 }
 
 // defineKinds defines the function "kinds", which fails unless the old files are regular, and
@@ -60,6 +65,23 @@ func defineKinds(files []File) sh.Script {
 		return "for n in" + words(names) + "; do [ " + test + ` "../$n" ] && [ ! -L "../$n" ] || return; done` + "\n"
 	}
 	return "kinds() {\n" + each(old, "-f") + each(absent, "! -e") + "}"
+}
+
+// withoutDefaultACL fails if the directory has a default ACL that a file must not simply inherit.
+func withoutDefaultACL(files []File) sh.Script {
+	if !slices.ContainsFunc(files, func(f File) bool { return f.NoDefaultACL }) {
+		return ""
+	}
+	return "! " + stage.HasDefaultACL
+}
+
+// label sets the SELinux labels.
+func label(files []File) sh.Script {
+	names := make([]string, len(files))
+	for i, f := range files {
+		names[i] = f.name()
+	}
+	return stage.LabelEach(words(names))
 }
 
 // fill writes the bodies with the shell's own printf. Each is the format, since only that can

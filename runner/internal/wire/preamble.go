@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -118,7 +119,7 @@ func (o Options) program(nonce string, at time.Time) string {
 	}
 	program := fmt.Sprintf(preamble, nonce, at.Unix(), marking, state)
 	if o.Owner != "" {
-		program += lockProgram(o)
+		program += lockProgram(o) + string(stage.Recover)
 	}
 	return program
 }

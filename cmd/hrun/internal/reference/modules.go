@@ -18,13 +18,14 @@ func modules() string {
 		var arguments []string
 		for _, param := range m.Params {
 			switch param.Name {
-			case ansible.Background:
 			case ansible.FreeForm:
 				arguments = append(arguments, "free-form text")
 			case ansible.Any:
 				arguments = append(arguments, "any variable")
 			default:
-				arguments = append(arguments, code(param.Name))
+				if !strings.HasPrefix(param.Name, "_") { // Ansible's internal arguments
+					arguments = append(arguments, code(param.Name))
+				}
 			}
 		}
 		table += row(codes(m.Names), strings.Join(arguments, ", "))

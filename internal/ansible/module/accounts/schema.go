@@ -30,7 +30,7 @@ func userModule() module.Module {
 			{Name: "home", Type: module.Path},
 			{Name: "create_home", Aliases: []string{"createhome"}, Type: module.Boolean, Default: true},
 			{Name: "move_home", Type: module.Boolean, Default: false},
-			{Name: "skeleton"},
+			{Name: "skeleton", Full: true},
 			{Name: "umask"},
 			{Name: "password", Secret: true},
 			{Name: "update_password", Default: "always", Choices: []string{"always", "on_create"}},

@@ -24,6 +24,9 @@ func mysqlLogin(c *module.Call) mysql.Login {
 	if port := *cmp.Or(optionalInt(c, "login_port"), new(3306)); port != 3306 || l.Host != "localhost" {
 		l.Port = port
 	}
+	if name := l.OptionFile; name != "" && name[0] != '/' && !strings.HasPrefix(name, "~/") || strings.Contains(name, "$") {
+		c.Unsupported("hrun takes only a config_file that starts with / or ~/, and has no variable")
+	}
 	if c.Has("config_file") && l.OptionFile == "" {
 		l.OptionFile = "/dev/null"
 	}

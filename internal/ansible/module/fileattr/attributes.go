@@ -15,6 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -84,9 +85,11 @@ func (a Attributes) Unknown(f hostfile.File) error {
 }
 
 // Resolved returns the attributes with the numbers that the look has found in place of
-// names. A number can have several names, of which stat(1) prints only one.
+// names, and the mode under its umask. A number can have several names, of which stat(1) prints
+// only one.
 func (a Attributes) Resolved(f hostfile.File) Attributes {
 	a.Owner, a.Group = cmp.Or(f.IDs["user"], a.Owner), cmp.Or(f.IDs["group"], a.Group)
+	a.Mode = a.Mode.Under(f.Umask)
 	return a
 }
 
@@ -106,6 +109,7 @@ func (a Attributes) Owners() string { return strings.TrimSuffix(a.Owner+":"+a.Gr
 // mode. settles is false if a second run would change the mode again.
 func (a Attributes) Plan(f hostfile.File) (c tasks.Change, settles bool) {
 	s := f.Final
+	a.Mode = a.Mode.Under(f.Umask)
 	user, group := a.Resolved(f).Owns(s)
 	if !user {
 		c.Differ("owner", s.User, a.Owner, sh.Cmd("chown", "-h", "--", a.Owner, s.At))
@@ -176,21 +180,15 @@ func (a Attributes) context(f hostfile.File) string {
 	return strings.Join(parts, ":")
 }
 
-// Give returns the script that sets the attributes of a path that has just been created with
-// the usual mode, or "".
+// Give returns the script that sets the attributes of a path that has just been created, or "". A
+// symbolic mode starts from what the umask, a default ACL or a set-group-ID parent has given it.
 func (a Attributes) Give(path string, kind hostfile.Kind) sh.Script {
 	var chown, chmod sh.Script
 	if a.Owners() != "" {
 		chown = sh.Cmd("chown", "-h", "--", a.Owners(), path)
 	}
-	switch {
-	case a.Mode == "" || kind == hostfile.Link:
-	case kind != hostfile.Directory:
-		chmod = Chmod(a.Mode.Apply(0o644, false), path)
-	case a.Mode.Apply(0o755, true) == a.Mode.Apply(0o2755, true):
-		chmod = Chmod(a.Mode.Apply(0o755, true), path)
-	default: // it may have inherited the set-group-ID bit
-		chmod = "if " + sh.Cmd("test", "-g", path) + "; then " + Chmod(a.Mode.Apply(0o2755, true), path) + "; else " + Chmod(a.Mode.Apply(0o755, true), path) + "; fi"
+	if mode := a.Mode.ForChmod(); mode != "" && kind != hostfile.Link {
+		chmod = sh.Cmd("chmod", "--", mode, path)
 	}
 	return sh.Lines(chown, chmod, a.Label(path))
 }
@@ -208,7 +206,7 @@ func (a Attributes) Label(path string) sh.Script {
 		}
 	}
 	if chcon != "" {
-		chcon = "if selinuxenabled 2>/dev/null; then chcon -h" + chcon + " " + sh.Word(path) + "; fi"
+		chcon = "if " + stage.SELinux + "; then chcon -h" + chcon + " " + sh.Word(path) + "; fi"
 	}
 	if a.Flags != "" {
 		chattr = sh.Cmd("chattr", a.Flags, path)

@@ -1,6 +1,7 @@
 package fileattr
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strconv"
@@ -41,7 +42,85 @@ func ParseMode(text string, number bool) (Mode, error) {
 	return Mode(text), nil
 }
 
-// Apply returns the permissions that a file with the old ones gets.
+// Under returns the mode with the classes that a umask implies for clauses such as "+x".
+func (m Mode) Under(umask uint32) Mode {
+	if m.numeric() {
+		return m
+	}
+	var clauses []string
+	for clause := range strings.SplitSeq(string(m), ",") {
+		if strings.IndexAny(clause, "-+=") != 0 {
+			clauses = append(clauses, clause)
+			continue
+		}
+		for _, a := range action().FindAllString(clause, -1) {
+			for i, who := range "ugo" {
+				clauses = append(clauses, string(who)+strings.Map(func(letter rune) rune {
+					if j := strings.IndexRune("rwx", letter); j >= 0 && umask&(0o400>>(3*i+j)) != 0 {
+						return -1
+					}
+					return letter
+				}, a))
+			}
+		}
+	}
+	return Mode(strings.Join(clauses, ","))
+}
+
+func (m Mode) numeric() bool { return m != "" && strings.Trim(string(m), "01234567") == "" }
+
+// OfNew returns the permissions that a new file or directory gets under a umask.
+func (m Mode) OfNew(umask uint32, directory bool) uint32 {
+	if directory {
+		return m.Under(umask).Apply(0o777&^umask, true)
+	}
+	return m.Under(umask).Apply(0o666&^umask, false)
+}
+
+// ForChmod returns the argument with which chmod(1) applies the mode to a file whose own mode is
+// not known. Unlike Ansible, chmod keeps a directory's set-group-ID bit in "g=rx", takes no "g=ur",
+// and lets the umask limit "+X".
+func (m Mode) ForChmod() string {
+	if m.numeric() {
+		return fmt.Sprintf("%05o", m.Apply(0, false))
+	}
+	var clauses []string
+	for clause := range strings.SplitSeq(string(m), ",") {
+		who := clause[:len(clause)-len(strings.TrimLeft(clause, "ugoa"))]
+		for _, a := range action().FindAllString(clause, -1) {
+			op, all := a[:1], cmp.Or(who, "a")
+			only := func(letters string) string {
+				return strings.Map(func(r rune) rune {
+					if strings.ContainsRune(letters, r) {
+						return r
+					}
+					return -1
+				}, a[1:])
+			}
+			copied := only("ugo")
+			if op == "=" {
+				first := copied[:min(len(copied), 1)]
+				clauses, copied, op = append(clauses, all+"-s", all+"="+first), copied[len(first):], "+"
+			}
+			for _, class := range copied {
+				clauses = append(clauses, all+op+string(class))
+			}
+			if letters := only("Xs"); letters != "" {
+				clauses = append(clauses, all+op+letters)
+			}
+			if only("t") != "" && strings.ContainsAny(all, "oa") { // busybox ignores "o+t"
+				clauses = append(clauses, "a"+op+"t")
+			}
+			if letters := only("rwx"); letters != "" {
+				clauses = append(clauses, who+op+letters)
+			}
+		}
+	}
+	return strings.Join(clauses, ",")
+}
+
+// Apply returns the permissions that a file with the old ones gets. Clauses that name no class
+// are taken as under the usual umask; see [Mode.Under].
 func (m Mode) Apply(old uint32, directory bool) uint32 {
 	if bits, err := strconv.ParseUint(string(m), 8, 32); err == nil {
 		return uint32(bits)

@@ -10,36 +10,37 @@ import (
 // The counterparts, in a forecast, of the scripts that set attributes.
 
 // Change is that of [Attributes.Plan]. Touched says that the file's times change too.
-func (a Attributes) Change(s effect.State, old hostfile.Status, touched bool) error {
+func (a Attributes) Change(s effect.State, old hostfile.Status, umask uint32, touched bool) error {
 	mode := old.Mode
 	if user, group := a.Owns(old); !user || !group {
 		mode = AfterChown(old)
 	}
 	return s.Set(old.At, effect.Attributes{
-		Mode: a.Mode.Apply(mode, old.Kind == hostfile.Directory), Owner: a.Owner, Group: a.Group,
+		Mode: a.Mode.Under(umask).Apply(mode, old.Kind == hostfile.Directory), Owner: a.Owner, Group: a.Group,
 		Touched: touched || a.Flags != "" || a.Context != [4]string{},
 	})
 }
 
 // OfNewFile is that of [Attributes.Give] for a regular file or a link.
-func (a Attributes) OfNewFile() effect.Attributes {
-	return effect.Attributes{Mode: a.Mode.Apply(0o644, false), Owner: a.Owner, Group: a.Group}
+func (a Attributes) OfNewFile(umask uint32) effect.Attributes {
+	return effect.Attributes{Mode: a.Mode.OfNew(umask, false), Owner: a.Owner, Group: a.Group}
 }
 
 // MakeDirectory creates a directory, and those above it with the attributes of parents, unless they exist.
-func (a Attributes) MakeDirectory(s effect.State, dir string, parents Attributes) error {
+func (a Attributes) MakeDirectory(s effect.State, dir string, parents Attributes, umask uint32) error {
 	f, err := s.Stat(dir)
 	if err != nil || f.Type == effect.Directory {
 		return err
 	}
-	if err := parents.MakeDirectory(s, path.Dir(dir), parents); err != nil {
+	if err := parents.MakeDirectory(s, path.Dir(dir), parents, umask); err != nil {
 		return err
 	}
 	above, err := s.Stat(path.Dir(dir))
 	if err != nil {
 		return err
 	}
-	return s.Mkdir(dir, effect.Attributes{Mode: a.Mode.Apply(0o755|above.Mode&0o2000, true), Owner: a.Owner, Group: a.Group})
+	mode := a.Mode.Under(umask).Apply(0o777&^umask|above.Mode&0o2000, true)
+	return s.Mkdir(dir, effect.Attributes{Mode: mode, Owner: a.Owner, Group: a.Group})
 }
 
 // Effects implements [tasks.Declarer].
@@ -56,5 +57,5 @@ func (s Set) Apply(got string, state effect.State) error {
 	if err != nil {
 		return err
 	}
-	return s.Change(state, f.Final, false)
+	return s.Change(state, f.Final, f.Umask, false)
 }

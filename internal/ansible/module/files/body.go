@@ -13,8 +13,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -89,19 +89,36 @@ func remoteBody(f hostfile.File) body {
 	}
 }
 
-func (b body) source() file.Source {
-	if name := b.Local + b.Remote; name != "" {
-		return file.Source{File: tasks.Upload{Path: name, Size: b.Size, SHA256: b.SHA256}}
+// inline reports whether the body is part of the script that writes it.
+func (b body) inline() bool { return b.Local == "" && b.Remote == "" }
+
+// upload returns the file that a step must upload for [body.fill], or nil.
+func (b body) upload() *tasks.Upload {
+	if b.Local == "" {
+		return nil
 	}
-	return file.Source{Text: b.Text}
+	return &tasks.Upload{Path: b.Local, Size: b.Size, SHA256: b.SHA256}
 }
 
-// uploading returns a step whose script finds the body at $hrun_upload.
-func (b body) uploading(s tasks.Step) tasks.Step {
-	if b.Remote != "" {
-		s.Upload, s.Do = nil, sh.Subshell("hrun_upload="+sh.Word(b.Remote)+"\n"+s.Do)
+// fill returns the [stage.File.Fill].
+func (b body) fill() sh.Script {
+	switch {
+	case b.Local != "":
+		return stage.Uploaded
+	case b.Remote != "":
+		return "cat " + sh.Word(b.Remote) + ` >"./$n"`
 	}
-	return s
+	return stage.Text(b.Text)
+}
+
+// cloning returns the script that gives "./$n" the times, ACL and extended attributes of the remote
+// file. As in Ansible, a file that is new gets no capabilities, which chown(2) clears.
+func (b body) cloning(isNew bool) sh.Script {
+	from := sh.Word(b.Remote)
+	return sh.Lines(
+		`{ cp --attributes-only --preserve=mode,timestamps,xattr `+from+` "./$n" 2>/dev/null || touch -r `+from+` "./$n"; }`,
+		module.If(isNew, `chown "$(id -u)" "./$n"`),
+	)
 }
 
 func (b body) printable() bool {

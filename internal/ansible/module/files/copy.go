@@ -109,12 +109,15 @@ func contentOf(c *module.Call) (string, error) {
 }
 
 func copyRemote(c *module.Call, p put, src hostfile.Path, follow bool) (module.Result, error) {
-	one := p.named(path.Base(src.Name))
+	one := p
+	if !strings.HasSuffix(src.Name, "/") {
+		one = p.named(path.Base(src.Name))
+	}
 	one.From = src
 	o, err := c.Do(one)
 	if err == nil {
-		if _, parsed, _ := one.parse(o.Before); parsed.tree() {
-			return copyRemoteTree(c, p, src, follow)
+		if dest, parsed, _ := one.parse(o.Before); parsed.tree() {
+			return copyRemoteTree(c, p, src, dest, follow)
 		}
 	}
 	return putResult(one, src.Name, false, o, err)
@@ -127,8 +130,8 @@ func doPut(c *module.Call, p put, src string) (module.Result, error) {
 
 func putResult(p put, src string, diff bool, o module.Outcome, err error) (module.Result, error) {
 	if err != nil {
-		if status, said, ok := rejected(o, err); ok {
-			return module.Result{"msg": "failed to validate", "exit_status": status, "stdout": "", "stderr": said}, err
+		if stdout, ok := rejected(o); ok {
+			return module.Result{"msg": "failed to validate", "exit_status": o.Status, "stdout": stdout, "stderr": o.Stderr}, err
 		}
 		return failed(err)
 	}

@@ -1,7 +1,6 @@
 package files
 
 import (
-	"cmp"
 	"path"
 	"path/filepath"
 	"slices"
@@ -62,42 +61,68 @@ func copyLocalTree(c *module.Call, p put, tree localTree, contents bool) (module
 	return module.Result{"dest": strings.TrimSuffix(p.Dest.Name, "/") + "/", "src": tree.Root}, nil
 }
 
-// copyRemoteTree copies a directory of the host. What it creates keeps its mode; the
-// argument mode concerns only the directory dest.
-func copyRemoteTree(c *module.Call, p put, src hostfile.Path, follow bool) (module.Result, error) {
-	if p.Checksum != "" {
+// copyRemoteTree copies a directory of the host. What it writes has the mode of its source. The
+// argument mode concerns only the target: dest, or the copy in it if dest is a directory already or
+// ends in a slash.
+func copyRemoteTree(c *module.Call, p put, src hostfile.Path, target hostfile.File, follow bool) (module.Result, error) {
+	slash := strings.HasSuffix(p.Dest.Name, "/")
+	top := path.Base(src.Name)
+	if strings.HasSuffix(src.Name, "/") {
+		top = ""
+	}
+	named := p.Dest
+	if top != "" && (slash || p.named(top).look().Entered(target)) {
+		named = below(p.Dest, top)
+	}
+	var all []tasks.Task
+	if slash && !target.Exists() {
+		all = append(all, directory{Path: p.Dest, Follow: true, Attributes: p.Writer.Directories, OnlyNew: true})
+	}
+	switch {
+	case p.Checksum != "":
 		return failed(failf("checksum is that of a file, but %s is a directory", src))
+	case p.Keep && (target.Exists() || slash && top == ""):
+		result := module.Result{"dest": target.Path, "src": src.Name, "msg": "file already exists", "changed": false}
+		if target.Describe(result); len(all) > 0 {
+			_, err := c.Do(all...)
+			return result, err
+		}
+		return result, nil
+	case target.Orphan && !slash:
+		// A task says so, since it waits if a planned change may create the directory.
+		all = append(all, existing{Path: hostfile.Path{Name: path.Dir(p.Dest.Name)}, State: "directory", Follow: true})
 	}
 	items, err := doer(c.Do).items(src, follow)
 	if err != nil {
 		return failed(err)
 	}
-	top := path.Base(src.Name)
-	if strings.HasSuffix(src.Name, "/") {
-		top = ""
+	a, fresh := owners(p.Writer.Attributes), !target.Exists() && (top != "" || !slash)
+	if top != "" && named == p.Dest {
+		all = append(all, directory{Path: p.Dest, Follow: true, OnlyNew: true})
 	}
-	a := owners(p.Writer.Attributes)
-	var all []tasks.Task
 	for _, it := range items {
 		dest, mode := below(p.Dest, path.Join(top, it.Name)), fileattr.Exactly(it.Mode)
 		switch it.Kind {
 		case hostfile.Regular:
 			all = append(all, put{
-				Dest: dest, Into: path.Base(it.Name), Body: it.Body, Keep: p.Keep, Follow: p.Follow, NewMode: mode,
-				Writer: writer{Attributes: a, Parents: true, Backup: p.Writer.Backup, Verify: p.Writer.Verify},
+				Dest: dest, Into: path.Base(it.Name), Body: it.Body, Follow: p.Follow, NewMode: mode, Remode: true,
+				Writer: writer{Attributes: a, Parents: true, Backup: p.Writer.Backup, Verify: p.Writer.Verify, Clone: fresh},
 			})
 		case hostfile.Link:
 			all = append(all, symlink{Path: dest, Target: hostfile.Path{Below: it.Target}, Force: true, Parents: true, Attributes: a})
 		case hostfile.Directory:
-			all = append(all, directory{Path: dest, Follow: true, Attributes: a, NewMode: cmp.Or(p.Writer.Directories.Mode, mode)})
+			all = append(all, directory{Path: dest, Follow: true, Attributes: a, NewMode: mode})
 		}
 	}
-	o, err := c.Do(append(parts(all), directory{Path: p.Dest, Follow: true, Attributes: p.Writer.Attributes})...)
+	o, err := c.Do(append(parts(all), directory{Path: named, Follow: true, Attributes: p.Writer.Attributes})...)
 	if err != nil {
 		return putResult(p, src.Name, false, o, err)
 	}
 	before, after, _ := looked(o)
 	result := module.Result{"dest": before.Path, "src": src.Name, "checksum": nil, "md5sum": nil}
+	if top == "" {
+		result["dest"] = strings.TrimSuffix(before.Path, "/") + string(module.If(target.Exists() || slash, "/"))
+	}
 	if after.Kind != "" {
 		after.Describe(result)
 	}

@@ -22,6 +22,7 @@ type directory struct {
 
 	NewMode fileattr.Mode // for the directory itself if it is new, unless the attributes have a mode
 	Replace bool          // remove a file or a link that is in the way
+	OnlyNew bool          `definition:"-"` // leave an existing directory alone
 }
 
 func (d directory) String() string { return "directory " + d.Path.String() }
@@ -53,8 +54,12 @@ func (d directory) Plan(got string) (c tasks.Change, err error) {
 		return c, err
 	}
 	s, a := f.Final, d.Attributes
-	settles := !d.Times.current() && a.Mode.Settles(0o755, true)
+	settles := !d.Times.current() && a.Mode.Under(f.Umask).Settles(0o777&^f.Umask, true)
 	switch {
+	case d.recurses() && rest == noFind:
+		return c, module.Unsupportedf("the host has no find(1), which recurse needs: install findutils")
+	case s.Kind == hostfile.Directory && d.OnlyNew:
+		return c, nil
 	case s.Kind == hostfile.Directory:
 		if c, settles = adjust(f, a, d.Times); d.recurses() {
 			steps, settled, err := d.below(f, rest)

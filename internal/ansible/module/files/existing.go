@@ -15,7 +15,7 @@ import (
 type existing struct {
 	Path       hostfile.Path
 	Into       string
-	State      string // "file" requires one, "touch" creates one, and "" accepts whatever exists
+	State      string // "file" and "directory" require one, "touch" creates one, and "" accepts whatever exists
 	Attributes fileattr.Attributes
 	Times      times
 	Follow     bool
@@ -44,13 +44,15 @@ func (e existing) Plan(got string) (c tasks.Change, err error) {
 		c.Differ("file", "absent", present(e.Attributes), sh.Lines(
 			sh.Cmd("touch", s.At), module.If(finish != "", sh.Group(sh.Group(finish)+" || ! "+sh.Cmd("rm", "-f", s.At))),
 		))
-		c = conclude(e, c, !e.Times.current() && e.Attributes.Mode.Settles(0o644, false))
-		c.Steps[0].Summary = created("", e.Attributes)
+		c = conclude(e, c, !e.Times.current() && e.Attributes.Mode.Under(f.Umask).Settles(0o666&^f.Umask, false))
+		c.Steps[0].Summary = created("", e.Attributes, e.Attributes.Mode.OfNew(f.Umask, false))
 		c.Steps[0].Summary.Complete = true
 		if s.Orphan {
 			return orphaned(c, got, failf("cannot touch the file: directory %s does not exist", path.Dir(f.Path)).with("path", f.Path))
 		}
 		return c, e.Attributes.Unknown(f)
+	case !s.Exists() && e.State == "directory":
+		return c, failf("directory %s does not exist; create it first", f.Path)
 	case f.Dangling && e.State == "" && e.Follow:
 		return tasks.Change{Warning: warning.PlaybookTask.Label(danglingWarning)}, nil
 	case !s.Exists(), e.State == "file" && (s.Kind == hostfile.Directory || s.Kind == hostfile.Link):

@@ -19,7 +19,7 @@ func runFile(c *module.Call) (module.Result, error) {
 		state = "directory"
 	}
 	if recurse && (a.Flags != "" || slices.Contains(a.Context[:], "_default")) {
-		c.Invalid("recurse is not supported with attributes, or with an SELinux context of _default")
+		c.Unsupported("recurse is not supported with attributes, or with an SELinux context of _default")
 	}
 	switch {
 	case c.Err() != nil:

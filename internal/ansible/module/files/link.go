@@ -3,13 +3,15 @@ package files
 import (
 	"cmp"
 	"path"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/link"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -87,6 +89,8 @@ func (s symlink) Plan(got string) (c tasks.Change, err error) {
 		return refuse(needsLinkState)
 	case want == "":
 		return refuse("a new symbolic link needs src, the path it points to")
+	case strings.ContainsAny(want, "\x00\n"):
+		return refuse("the target %q contains a newline or NUL", want)
 	case f.Exists() && f.Kind != hostfile.Link && !s.Force && target.Final.Exists():
 		return refuse("refusing to convert from %s to symlink for %s", f.State(), f.Path)
 	case full && s.Force:
@@ -94,13 +98,8 @@ func (s symlink) Plan(got string) (c tasks.Change, err error) {
 	}
 	settles := true
 	if f.Target != want {
-		place := file.Link{Path: f.At, Target: want}
-		absent, _ := place.Sample()
-		if c, err = place.Plan(absent); err != nil {
-			return c, err
-		}
+		c.Differ("link", "absent", "link to "+want, placeLink(f, want))
 		step := &c.Steps[0]
-		step.Do = sh.Lines(module.If(f.Kind == hostfile.Directory, sh.Cmd("rmdir", f.At)), step.Do)
 		if f.Exists() {
 			step.Op, step.Was = tasks.Update, string(f.Kind)
 		}
@@ -131,6 +130,16 @@ func (s symlink) Plan(got string) (c tasks.Change, err error) {
 		return orphaned(c, got, failf("cannot make the link: directory %s does not exist", path.Dir(f.Path)).with("path", f.Path))
 	}
 	return c, cmp.Or(s.Attributes.Unknown(f), s.Attributes.Unknown(target))
+}
+
+// placeLink returns the script that makes a link. One that replaces something is made under another
+// name and renamed, since ln -f would leave a moment without either.
+func placeLink(f hostfile.File, target string) sh.Script {
+	if f.Exists() && f.Kind != hostfile.Directory {
+		return stage.Beside(f.At, "", sh.Cmd("ln", "-s", "--", target)+` "./$n"`, stage.Rename)
+	}
+	name := sh.Word("./" + path.Base(f.At))
+	return link.In(path.Dir(f.At), module.If(f.Exists(), "rmdir "+name), sh.Cmd("ln", "-sn", "--", target)+" "+name)
 }
 
 func (s symlink) Sample() (before, after string) {

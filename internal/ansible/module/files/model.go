@@ -51,26 +51,23 @@ func (p put) Apply(got string, s effect.State) error {
 		f.Final = f.Status
 	}
 	if f.Final.Kind == hostfile.Regular && f.Sums["sha256"] == p.Body.SHA256 {
-		return p.Writer.Attributes.Change(s, f.Final, false)
-	}
-	if f.Final.Kind != hostfile.Regular {
-		p.Writer.Attributes.Mode = cmp.Or(p.Writer.Attributes.Mode, p.NewMode)
+		return p.Writer.Attributes.Change(s, f.Final, f.Umask, false)
 	}
 	b := p.Body
 	c := effect.Content{Text: b.Text, HasText: b.HasText, Size: b.Size, SHA256: b.SHA256, SHA1: b.SHA1, MD5: b.MD5}
-	return p.Writer.apply(s, f, c)
+	return p.writer(f).apply(s, f, c)
 }
 
 // apply is the counterpart of [writer.plan].
 func (w writer) apply(s effect.State, f hostfile.File, c effect.Content) error {
-	old, a := f.Final, w.Attributes.OfNewFile()
-	if old.Kind == hostfile.Regular {
+	old, a := f.Final, w.Attributes.OfNewFile(f.Umask)
+	a.Mode = w.mode(f)
+	if w.inherits(f) {
 		uid, gid := f.Heir()
-		a.Mode = w.Attributes.Mode.Apply(w.inheritedMode(f), false)
 		a.Owner, a.Group = cmp.Or(a.Owner, strconv.Itoa(uid)), cmp.Or(a.Group, strconv.Itoa(gid))
 	}
 	if w.Parents && !old.Exists() {
-		if err := w.Directories.MakeDirectory(s, path.Dir(old.At), w.Directories); err != nil {
+		if err := w.Directories.MakeDirectory(s, path.Dir(old.At), w.Directories, f.Umask); err != nil {
 			return err
 		}
 	}
@@ -102,7 +99,7 @@ func (r rewrite) Apply(got string, s effect.State) error {
 	case err != nil || !e.changed && !f.Final.Exists():
 		return err
 	case !e.changed:
-		return r.Writer.Attributes.Change(s, f.Final, false)
+		return r.Writer.Attributes.Change(s, f.Final, f.Umask, false)
 	case r.ReplaceLink:
 		f.Final.At = f.At
 	}

@@ -1,7 +1,7 @@
 // Package files implements the modules that manage files and directories.
 //
 // Its tasks look at paths through package hostfile, which takes them as Ansible does. They
-// replace files with the scripts of tasks/file, and so as safely as a Go recipe.
+// replace files through package stage, as the tasks of Go recipes do.
 package files
 
 import (

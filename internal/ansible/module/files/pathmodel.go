@@ -34,9 +34,9 @@ func (e existing) Apply(got string, s effect.State) error {
 	case err != nil:
 		return err
 	case !f.Final.Exists():
-		return s.Write(f.Final.At, effect.Text(""), e.Attributes.OfNewFile())
+		return s.Write(f.Final.At, effect.Text(""), e.Attributes.OfNewFile(f.Umask))
 	}
-	return e.Attributes.Change(s, f.Final, e.Times != times{})
+	return e.Attributes.Change(s, f.Final, f.Umask, e.Times != times{})
 }
 
 func (r removal) Effects(got string) effect.Effects {
@@ -67,7 +67,7 @@ func (d directory) Effects(got string) effect.Effects {
 
 func (d directory) Predict(got string, s effect.State) (string, error) {
 	look, listing, err := d.look().Predict(got, s)
-	if err != nil || !d.recurses() {
+	if err != nil || !d.recurses() || listing == noFind {
 		return look + listing, err
 	}
 	f, _, err := hostfile.Parse(look)
@@ -116,7 +116,7 @@ func (d directory) Apply(got string, s effect.State) error {
 	if f.Final.Kind != hostfile.Directory {
 		own := d.Attributes
 		own.Mode = cmp.Or(own.Mode, d.NewMode)
-		return cmp.Or(s.Remove(f.Final.At), own.MakeDirectory(s, f.Final.At, d.Attributes))
+		return cmp.Or(s.Remove(f.Final.At), own.MakeDirectory(s, f.Final.At, d.Attributes, f.Umask))
 	}
 	all := []hostfile.Status{f.Final}
 	if d.recurses() {
@@ -127,7 +127,7 @@ func (d directory) Apply(got string, s effect.State) error {
 		all = slices.Concat(all, inside)
 	}
 	for _, status := range all {
-		if err := d.Attributes.Change(s, status, d.Times != times{}); err != nil {
+		if err := d.Attributes.Change(s, status, f.Umask, d.Times != times{}); err != nil {
 			return err
 		}
 	}
@@ -189,15 +189,15 @@ func (l symlink) Apply(got string, s effect.State) error {
 	}
 	var own effect.Attributes
 	if !l.Follow {
-		own = l.Attributes.OfNewFile()
+		own = l.Attributes.OfNewFile(f.Umask)
 	}
 	if f.Target == want && !l.Follow && l.adjusts() {
-		return l.Attributes.Change(s, f.Status, l.Times != times{})
+		return l.Attributes.Change(s, f.Status, f.Umask, l.Times != times{})
 	}
 	if err := s.Symlink(f.At, want, own); err != nil || !l.Follow || !l.adjusts() || !target.Final.Exists() {
 		return err
 	}
-	return l.Attributes.Change(s, target.Final, l.Times != times{})
+	return l.Attributes.Change(s, target.Final, f.Umask, l.Times != times{})
 }
 
 func (h hardLink) Effects(got string) effect.Effects {
@@ -231,5 +231,5 @@ func (h hardLink) Apply(got string, s effect.State) error {
 	if h.Source.Name == "" {
 		source = f
 	}
-	return cmp.Or(s.Link(f.At, source.At), h.Attributes.Change(s, source.Status, h.Times != times{}))
+	return cmp.Or(s.Link(f.At, source.At), h.Attributes.Change(s, source.Status, f.Umask, h.Times != times{}))
 }

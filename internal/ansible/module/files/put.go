@@ -3,6 +3,7 @@ package files
 import (
 	"cmp"
 	"path"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
@@ -25,6 +26,7 @@ type put struct {
 	Checksum string        // the SHA-1 digest that the content must have
 
 	NewMode  fileattr.Mode // for a new file, unless the attributes have a mode
+	Remode   bool          `definition:"-"` // NewMode is also for a file whose content is replaced
 	Modified string        // the time to set on writing, for touch -d
 }
 
@@ -87,13 +89,24 @@ func (p put) parse(got string) (hostfile.File, put, error) {
 		return f, p, err
 	case !source.Final.Exists():
 		return f, p, failf("src %s not found", source.Path)
+	case source.Final.Kind == hostfile.Regular && strings.HasSuffix(source.Path, "/"):
+		return f, p, failf("src %s not found: it is not a directory", source.Path)
 	case source.Final.Kind == hostfile.Special:
 		return f, p, failf("src %s is not a regular file, so it cannot be copied", source.Path)
 	}
-	if p.Body = remoteBody(source); p.Preserve {
+	p.Body, p.Writer.Clone, p.Writer.SourceMode = remoteBody(source), true, source.Final.Mode
+	if p.Preserve {
 		p.Writer.Attributes.Mode = fileattr.Exactly(source.Final.Mode)
 	}
 	return f, p, nil
+}
+
+// writer returns the writer for a change of the content.
+func (p put) writer(f hostfile.File) writer {
+	if f.Final.Kind != hostfile.Regular || p.Remode {
+		p.Writer.Attributes.Mode = cmp.Or(p.Writer.Attributes.Mode, p.NewMode)
+	}
+	return p.Writer
 }
 
 // tree reports whether the remote source has turned out to be a directory, for which there
@@ -122,12 +135,7 @@ func (p put) Plan(got string) (c tasks.Change, err error) {
 	case old.Kind == hostfile.Regular && f.Sums["sha256"] == p.Body.SHA256:
 		c, settles = p.Writer.Attributes.Plan(f)
 	default:
-		if old.Kind != hostfile.Regular {
-			p.Writer.Attributes.Mode = cmp.Or(p.Writer.Attributes.Mode, p.NewMode)
-		}
-		if c, settles, err = p.Writer.plan(probe, f, p.Body); err != nil {
-			return c, err
-		}
+		c, settles = p.writer(f).plan(probe, f, p.Body)
 		c.Steps[0].Do = sh.Lines(c.Steps[0].Do, module.If(p.Modified != "", "TZ=UTC0 "+sh.Cmd("touch", "-d", p.Modified, old.At)))
 	}
 	if !settles {

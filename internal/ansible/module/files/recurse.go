@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -25,6 +26,9 @@ func (d directory) walk(expression func(followed bool) sh.Script) sh.Script {
 	)
 }
 
+// noFind takes the place of the listing on a host without find(1).
+const noFind = "\nno find\n"
+
 // listAttributes prints each combination of attributes that occurs below the directory once, so its
 // output does not grow with the tree.
 func (d directory) listAttributes() sh.Script {
@@ -35,8 +39,9 @@ func (d directory) listAttributes() sh.Script {
 	if l.Accessed {
 		format += "\naccessed %x"
 	}
-	return `case $s in 'is 4'*) ;; *) exit 0 ;; esac
-export format=` + sh.Word(format) + "\n" + module.If(l.Context, `if selinuxenabled 2>/dev/null; then format="$format
+	return `command -v find >/dev/null || { printf %s ` + sh.Word(noFind) + `; exit; }
+case $s in 'is 4'*) ;; *) exit 0 ;; esac
+` + module.If(d.Follow, hostfile.VetBelow) + `export format=` + sh.Word(format) + "\n" + module.If(l.Context, `if `+stage.SELinux+`; then format="$format
 context %C"; fi
 `) + "echo\n{ " + d.walk(func(followed bool) sh.Script {
 		return "-exec stat " + module.If(followed, "-L ") + `-c "$format" {} +`

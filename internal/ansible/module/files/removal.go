@@ -2,6 +2,7 @@ package files
 
 import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -36,13 +37,13 @@ func remove(at string, kind hostfile.Kind, target string) (tasks.Step, error) {
 	if kind != hostfile.Directory {
 		return tasks.Step{Op: tasks.Remove, Field: "path", Was: describe(kind, target), Want: "absent", Do: sh.Cmd("rm", "-f", at)}, nil
 	}
-	_, full := file.Directory{}.Sample()
-	c, err := file.Absent{Path: at, Recursive: true}.Plan(full)
-	if err != nil {
+	if err := (file.Absent{Path: at, Recursive: true}).Validate(); err != nil {
 		return tasks.Step{}, &tasks.FinalError{Err: err}
 	}
-	c.Steps[0].Was = "directory"
-	return c.Steps[0], nil
+	return tasks.Step{
+		Op: tasks.Remove, Field: "path", Was: "directory", Want: "absent", Do: stage.Clear(at),
+		Summary: tasks.Summary{Planned: "would remove recursively", Done: "removed recursively"},
+	}, nil
 }
 
 func (r removal) Sample() (before, after string) {

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
@@ -28,7 +29,7 @@ func (r rewrite) String() string { return r.Editor.String() + " in " + r.Path.St
 
 func (r rewrite) look() hostfile.Look {
 	l := r.Writer.look(r.Path)
-	l.Follow, l.Text = true, true
+	l.Follow, l.Text, l.Limit = true, true, hostfile.Editable
 	return l
 }
 
@@ -52,7 +53,7 @@ func (r rewrite) edit(f hostfile.File) (e edited, err error) {
 	}
 	e.changed = e.Text != e.old || e.Creates && !f.Final.Exists()
 	e.data, err = r.Encoding.encode(e.Text)
-	return e, err
+	return e, cmp.Or(err, f.CheckEditable(e.data))
 }
 
 func (r rewrite) Plan(got string) (c tasks.Change, err error) {
@@ -81,9 +82,7 @@ func (r rewrite) Plan(got string) (c tasks.Change, err error) {
 		if r.ReplaceLink {
 			f.Final.At = f.At
 		}
-		if c, settles, err = r.Writer.plan(r.Probe, f, bodyOf(e.data)); err != nil {
-			return c, err
-		}
+		c, settles = r.Writer.plan(r.Probe, f, bodyOf(e.data))
 		again, err := r.Editor.Edit(e.Text)
 		settles = settles && err == nil && again.Text == e.Text
 	case f.Final.Exists():
@@ -114,8 +113,8 @@ func (r rewrite) do(c *module.Call) (w rewritten, result module.Result, err erro
 		return w, nil, c.Err()
 	}
 	if w.outcome, err = c.Do(r); err != nil {
-		if status, said, ok := rejected(w.outcome, err); ok {
-			return w, module.Result{"msg": fmt.Sprintf("failed to validate: rc:%d error:%s", status, said)}, err
+		if _, ok := rejected(w.outcome); ok {
+			return w, module.Result{"msg": fmt.Sprintf("failed to validate: rc:%d error:%s", w.outcome.Status, w.outcome.Stderr)}, err
 		}
 		result, err = failed(err)
 		return w, result, err

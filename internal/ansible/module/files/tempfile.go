@@ -51,9 +51,10 @@ func (t temporary) Effects(string) effect.Effects {
 }
 
 func (t temporary) Plan(string) (tasks.Change, error) {
-	kind, create := "file", sh.Script(`(set -C; true >"$t")`)
+	// A default ACL would override a umask, so the mode is part of the system call.
+	kind, create := "file", sh.Script(`x=$(mktemp "$d/.XXXXXX") && mv -T "$x" "$t"`)
 	if t.Directory {
-		kind, create = "directory", `mkdir "$t"`
+		kind, create = "directory", `mkdir -m 700 "$t"`
 	}
 	do := login.Directory + "d=" + t.In.Word() + `
 d=${d:-${TMPDIR:-/tmp}}
@@ -61,7 +62,6 @@ case $d in /*) ;; *) d=$PWD/$d ;; esac
 [ -d "$d" ] || { printf 'No such file or directory: %s\n' "$d" >&2; exit 1; }
 set -- $(od -An -N4 -tx1 /dev/urandom) && [ $# = 4 ] || exit
 t=${d%/}/` + sh.Word(t.Prefix) + `$1$2$3$4` + sh.Word(t.Suffix) + `
-umask 077
 ` + create + " || exit\n" + hostfile.Look{}.ProbeAt("$t")
 	return tasks.Change{Always: true, Steps: []tasks.Step{{Op: tasks.Run, Field: "run", Want: "create a temporary " + kind, Do: do}}}, nil
 }

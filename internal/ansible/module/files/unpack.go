@@ -128,10 +128,7 @@ func (u unpack) Plan(got string) (c tasks.Change, err error) {
 		if links := linksOf(items); u.Manifest.Format == "zip" && !u.KeepNewer && len(links) > 0 { // the unzip of busybox does not replace them
 			step.Do = sh.Lines(in(forNames(links, "xargs -0 sh -c "+sh.Word(`for n; do [ -d "$n" ] || rm -f "$n"; done`)+" sh")), step.Do)
 		}
-		if u.Archive.Local != "" {
-			upload := u.Archive.source().File
-			step.Upload = &upload
-		}
+		step.Upload = u.Archive.upload()
 		c.Steps = append(c.Steps, step)
 	}
 	if len(strangers) > 0 {

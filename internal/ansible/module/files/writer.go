@@ -3,7 +3,6 @@ package files
 import (
 	"cmp"
 	"fmt"
-	"io/fs"
 	"path"
 	"slices"
 	"strconv"
@@ -13,60 +12,32 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/as"
-	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/newfile"
-	"github.com/hrun-dev/hrun/internal/shellwords"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // writer has the arguments of the modules that replace a file.
 type writer struct {
 	Attributes fileattr.Attributes
-	Verify     sh.Script
+	Verify     sh.Script // see [validatorArg]
 	Backup     bool
 
 	Parents     bool                // create missing directories
 	Directories fileattr.Attributes // of those
+
+	NoDefaultACL bool `definition:"-"` // see [stage.File]
+
+	// Clone gives the file the times, ACL and extended attributes of its source on the host. It takes
+	// nothing from a file that it replaces, and then starts with SourceMode.
+	Clone      bool   `definition:"-"`
+	SourceMode uint32 `definition:"-"`
 }
 
 func writerOf(c *module.Call, a fileattr.Attributes) writer {
-	w := writer{Attributes: a, Backup: c.Bool("backup", false)}
-	command := c.String("validate")
-	if command == "" {
-		return w
-	}
-	words, err := shellwords.Split(command, false)
-	switch {
-	case !strings.Contains(command, "%s"):
-		c.Invalid("validate must contain %%s: %s", command)
-	case err != nil:
-		c.Invalid("validate: %w", err)
-	}
-	var line sh.Script
-	for _, word := range words {
-		line += " "
-		for i, part := range strings.Split(word, "%s") {
-			line += module.If(i > 0, `"$1"`) + sh.Word(strings.ReplaceAll(part, "%%", "%"))
-		}
-	}
-	w.Verify = "validate() { env" + line + ` || { rc=$?; echo "failed to validate: rc:$rc"; return $rc; }; }; validate`
-	return w
-}
-
-var refusal = lazyregexp.New(`failed to validate: rc:(\d+)`)
-
-// rejected returns the validator's exit status and output, if it is why a task has failed.
-func rejected(o module.Outcome, err error) (status int, said string, ok bool) {
-	text := cmp.Or(o.Stderr, err.Error()) // check mode has only the error
-	at := refusal().FindStringSubmatchIndex(text)
-	if at == nil {
-		return 0, "", false
-	}
-	status, _ = strconv.Atoi(text[at[2]:at[3]])
-	return status, text[:at[0]], true
+	return writer{Attributes: a, Backup: c.Bool("backup", false), Verify: validatorArg(c), NoDefaultACL: true}
 }
 
 func (w writer) look(p hostfile.Path) hostfile.Look {
@@ -77,45 +48,53 @@ func (w writer) look(p hostfile.Path) hostfile.Look {
 
 // plan returns the steps that put the body at f.Final, with its attributes. settles is false
 // if a second run would change the mode again.
-func (w writer) plan(probe func() sh.Script, f hostfile.File, b body) (c tasks.Change, settles bool, err error) {
-	old, a := f.Final, w.Attributes
-	first := tasks.Step{Op: tasks.Create, Field: "content"}
-	mode := uint32(0o644)
+func (w writer) plan(probe func() sh.Script, f hostfile.File, b body) (c tasks.Change, settles bool) {
+	old, a, mode := f.Final, w.Attributes, w.mode(f)
+	first := tasks.Step{Op: tasks.Create, Field: "content", Upload: b.upload()}
 	if old.Exists() {
 		first.Op = tasks.Update
 	}
 	if old.Kind == hostfile.Regular {
-		mode = w.inheritedMode(f)
-		c, _ = a.Plan(f)
+		shown := a
+		if w.Clone {
+			shown.Mode = fileattr.Exactly(mode)
+		}
+		c, _ = shown.Plan(f)
 		for i := range c.Steps {
 			c.Steps[i].Do = ":" // the first step sets them
 		}
-		if w.losesOwner(f) {
+		if w.inherits(f) && w.losesOwner(f) {
 			c.Warning = warning.PlaybookTask.Labelf("%s will no longer belong to %s:%s, because only root could keep that", f.Path, old.User, old.Group)
 		}
 	} else if a.String() != "" {
 		c.Add(tasks.Step{Op: first.Op, Field: "attributes", Was: "none", Want: a.String(), Do: ":"})
 	}
-	replace, write, err := w.replace(f, b, a.Mode.Apply(mode, false))
-	if err != nil {
-		return c, false, err
-	}
 	if first.Was, first.Want = b.diff(f); !old.Exists() {
-		first.Summary = created(first.Want, a)
+		first.Summary = created(first.Want, a, mode)
 	}
-	first.Preview, first.Upload = replace.Preview, replace.Upload
+	file := w.file(f, b)
+	replace := file.Script()
 	first.Do = sh.Lines(
 		module.If(w.Parents && !old.Exists(), makeDirectories(path.Dir(old.At), w.Directories)),
 		module.If(w.Backup && old.Exists() && !f.Dangling, hostfile.BackUp(sh.Word(old.At))),
-		replace.Do, a.Label(old.At),
+		replace, a.Label(old.At),
 	)
-	c.Steps = slices.Insert(c.Steps, 0, first)
-	if write != nil && first.Do == replace.Do && f.Path == old.At && (!old.Exists() || old.Kind == hostfile.Regular) {
-		write.Probe, write.Steps, write.Old = probe(), slices.Clone(c.Steps), oldFile(f)
-		c.Write = write
+	if b.inline() {
+		first.Preview = file.Preview(b.Text)
 	}
-	return c, a.Mode.Settles(mode, false), nil
+	c.Steps = slices.Insert(c.Steps, 0, first)
+	plain := b.inline() && w.Verify == "" && file.Mode != "" && file.Inherit == stage.Everything && !file.OverLink
+	if plain && first.Do == replace && f.Path == old.At && (!old.Exists() || old.Kind == hostfile.Regular) {
+		c.Write = &tasks.Write{
+			Probe: probe(), Steps: slices.Clone(c.Steps), Path: old.At, Body: b.Text, Mode: file.Mode, Owner: file.Owner,
+			NoDefaultACL: file.NoDefaultACL && !old.Exists(), Old: oldFile(f),
+		}
+	}
+	return c, a.Mode.Under(f.Umask).Apply(mode, false) == mode
 }
+
+// inherits reports whether there is a file whose attributes the new one gets.
+func (w writer) inherits(f hostfile.File) bool { return f.Final.Kind == hostfile.Regular && !w.Clone }
 
 // losesOwner reports whether the replacement of a regular file cannot keep its owner or group.
 func (w writer) losesOwner(f hostfile.File) bool {
@@ -123,23 +102,29 @@ func (w writer) losesOwner(f hostfile.File) bool {
 	return uid != f.Final.UID && w.Attributes.Owner == "" || gid != f.Final.GID && w.Attributes.Group == ""
 }
 
-// inheritedMode returns the mode that the replacement of a regular file starts with.
-func (w writer) inheritedMode(f hostfile.File) uint32 {
-	if w.losesOwner(f) {
-		return f.Final.Mode &^ 0o6000 // they would now grant the rights of another account
+// mode returns the permissions that the file gets.
+func (w writer) mode(f hostfile.File) uint32 {
+	start := f.Final.Mode
+	switch {
+	case w.Clone && f.Final.Exists():
+		start = w.SourceMode
+	case !w.inherits(f):
+		return w.Attributes.Mode.OfNew(f.Umask, false)
+	case w.losesOwner(f):
+		start &^= 0o6000 // they would now grant the rights of another account
 	}
-	return f.Final.Mode
+	return w.Attributes.Mode.Under(f.Umask).Apply(start, false)
 }
 
 // created sums up a new file, with its mode and owner even if the task leaves them out.
-func created(shown string, a fileattr.Attributes) tasks.Summary {
+func created(shown string, a fileattr.Attributes, mode uint32) tasks.Summary {
 	owner := as.DefaultOwner
 	if a.Owner != "" {
 		owner = "owner " + a.Owners()
 	} else if a.Group != "" {
 		owner += ", group " + a.Group
 	}
-	details := fmt.Sprintf("mode %o, %s", a.Mode.Apply(0o644, false), owner)
+	details := fmt.Sprintf("mode %o, %s", mode, owner)
 	if a.Flags != "" {
 		details += ", attributes " + a.Flags
 	}
@@ -160,36 +145,28 @@ func oldFile(f hostfile.File) tasks.OldFile {
 	return tasks.OldFile{SHA256: sum, Mode: fmt.Sprintf("%o", old.Mode), IDs: fmt.Sprintf("%d:%d", old.UID, old.GID), Owner: old.User + ":" + old.Group}
 }
 
-// replace returns the step of a [file.Upload] that writes the file, and its write if it has one.
-func (w writer) replace(f hostfile.File, b body, mode uint32) (tasks.Step, *tasks.Write, error) {
+// file describes the replacement of f.Final.
+func (w writer) file(f hostfile.File, b body) stage.File {
 	old, a := f.Final, w.Attributes.Resolved(f)
-	replacesLink := f.Kind == hostfile.Link && f.At == old.At
-	if old.Kind == hostfile.Regular {
+	file := stage.File{
+		Path: old.At, Fill: b.fill(), Check: stage.Complete(b.SHA256, b.Size), Mode: fmt.Sprintf("%o", w.mode(f)),
+		Verify: validating(w.Verify, f.Umask), OverLink: f.Kind == hostfile.Link && f.At == old.At, NoDefaultACL: w.NoDefaultACL,
+	}
+	switch {
+	case w.Clone:
+		file.Inherit, file.NoDefaultACL, file.Fill = stage.Nothing, false, sh.Lines(file.Fill, b.cloning(!old.Exists()))
+	case w.inherits(f):
 		uid, gid := f.Heir()
-		if user, group := a.Owns(old); user && group && !replacesLink && uid == old.UID && gid == old.GID {
+		if user, group := a.Owns(old); user && group && !file.OverLink && uid == old.UID && gid == old.GID {
 			a.Owner, a.Group = "", "" // they are inherited
 		} else {
 			a.Owner, a.Group = cmp.Or(a.Owner, strconv.Itoa(uid)), cmp.Or(a.Group, strconv.Itoa(gid))
 		}
+	case a.Mode == "" && !w.NoDefaultACL:
+		file.Mode = ""
 	}
-	upload := file.Upload{Path: old.At, Source: b.source(), Mode: fs.FileMode(mode), Owner: a.Owners(), Verify: w.Verify}
-	var then sh.Script
-	if mode == 0 || upload.Validate() != nil {
-		// A Go recipe cannot ask for this, such as for a group without a user. The file is private
-		// until it has its attributes.
-		upload.Mode, upload.Owner = 0o600, ""
-		then = fileattr.Attributes{Owner: a.Owner, Group: a.Group, Mode: fileattr.Exactly(mode)}.Give(old.At, hostfile.Regular)
-	}
-	absent, _ := upload.Sample() // the script itself keeps what an old file has
-	c, err := upload.Plan(absent)
-	if err != nil {
-		return tasks.Step{}, nil, &tasks.FinalError{Err: err}
-	}
-	step := b.uploading(c.Steps[0])
-	if then != "" {
-		step.Do, c.Write = sh.Lines(step.Do, then), nil
-	}
-	return step, c.Write, nil
+	file.Owner = a.Owners()
+	return file
 }
 
 // makeDirectories returns a script like mkdir -p, which gives the attributes to the

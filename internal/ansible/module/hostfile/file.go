@@ -50,10 +50,16 @@ func (s Status) State() string {
 	return "file"
 }
 
+// UsualUmask stands in where no host has been asked, as in a sample.
+const UsualUmask = 0o022
+
 // File is the result of a [Look].
 type File struct {
 	Path   string // as it was written, but expanded
 	Status        // of the path itself
+
+	Umask   uint32 // of the task's scripts
+	Foreign []ForeignLink
 
 	Target   string // of a link
 	Dangling bool
@@ -93,7 +99,7 @@ func (f File) Heir() (uid, gid int) {
 
 // Parse reads the output of one look, and returns what follows it.
 func Parse(got string) (f File, rest string, err error) {
-	f = File{IDs: map[string]string{}, Sums: map[string]string{}}
+	f = File{Umask: UsualUmask, IDs: map[string]string{}, Sums: map[string]string{}}
 	bad := func(line string) (File, string, error) {
 		return File{}, "", fmt.Errorf("the probe printed %q, want the status of a file", line)
 	}
@@ -113,6 +119,15 @@ func Parse(got string) (f File, rest string, err error) {
 			if f.Final.At = path.Clean(value); word == "at" {
 				f.Status = f.Final
 			}
+		case "umask":
+			mask, err := strconv.ParseUint(value, 8, 9)
+			if err != nil {
+				return bad(line)
+			}
+			f.Umask = uint32(mask)
+		case "foreign":
+			owner, name, _ := strings.Cut(value, ":")
+			f.Foreign = append(f.Foreign, ForeignLink{Path: name, Owner: owner})
 		case "link":
 			f.Target = value
 		case "dangling":

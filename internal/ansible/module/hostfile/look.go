@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/checksum"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -63,7 +64,7 @@ locate() {
 d=${p%/*} n=${p##*/} s=absent
 until [ -z "$d" ] || [ -e "$d" ] || [ -L "$d" ]; do n=${d##*/}/$n d=${d%/*} s=$missing; done
 if [ ! -d "$d/" ]; then s=blocked
-elif cd -P "$d/" 2>/dev/null; then p=${PWD%/}/$n
+elif cd -P "$d/" 2>/dev/null; then p=${PWD%/}/$n; [ "${PWD%/}" = "$d" ] || vet "$d"
 else printf 'cannot search %s: Permission denied\n' "$d/" >&2; exit 1; fi
 oneline "$p"
 printf '%s %s\n' "$1" "$p"
@@ -80,7 +81,8 @@ if [ -f "$p" ] && [ "${z%% *}" -gt 65536 ] && [ -n "$(find "$p" -prune -mmin -1)
 const own sh.Script = `{ [ -O / ] || { [ -O "$p" ] && [ -G "$p" ]; }; }`
 
 // resolve follows the link $p, whose target is $l, although it may dangle.
-const resolve = `i=0
+const resolve = `vet "$p"
+i=0
 while [ -L "$p" ] && [ $((i += 1)) -le 40 ]; do
 l=$(readlink "$p") || exit
 case $l in /*) p=$l ;; *) p=${p%/*}/$l ;; esac
@@ -95,12 +97,12 @@ func (l Look) Probe() sh.Script { return l.ProbeAt(l.Path.Word()) }
 
 // ProbeAt is like Probe, with a shell word in place of Path.
 func (l Look) ProbeAt(word sh.Script) sh.Script {
-	s := locate + module.If(len(l.Sums) == 0 && !l.Text, busy) + `printf '%s\n' "$s"
+	s := vet + locate + module.If(len(l.Sums) == 0 && !l.Text, busy) + `printf '%s\n' "$s"
 }
 p=` + word + " l= missing=" + l.missing() + "\n"
 	s += "case $p in /*) ;; *) " + login.Directory + "esac\n"
 	s += module.If(l.Into != "", `[ ! -d "$p" ] || p=${p%/}/`+sh.Word(l.Into)+"\n")
-	s += `printf 'path %s\n' "$p"
+	s += `printf 'path %s\numask ' "$p"; umask
 case $p in '') p=/dev/null/none ;; /*) ;; *) p=$PWD/$p ;; esac
 while case $p in ?*/) ;; *) false ;; esac; do p=${p%/}; done
 locate at
@@ -141,7 +143,8 @@ func (l Look) details() sh.Script {
 	s := module.If(l.Modified, `stat -c 'modified %y' "$p" || exit`+"\n") +
 		module.If(l.Accessed, `stat -c 'accessed %x' "$p" || exit`+"\n") +
 		module.If(l.Flags, `x=$(lsattr -d "$p" 2>/dev/null); echo "flags ${x%% *}"`+"\n") +
-		module.If(l.Context, `if selinuxenabled 2>/dev/null; then stat -c 'context %C' "$p" || exit; echo "default $(matchpathcon -n "$p" 2>/dev/null)"; fi`+"\n")
+		module.If(l.Context, `if `+stage.SELinux+`; then
+stat -c 'context %C' "$p" || exit; echo "default $(matchpathcon -n "$p" 2>/dev/null)"; fi`+"\n")
 	return module.If(s != "", "case $s in is*)\n"+s+"esac\n")
 }
 

@@ -1,6 +1,7 @@
 // Package hostfile reads the state of paths on a host for the modules of playbooks. Unlike
 // tasks/file it takes paths as Ansible does: they may be relative to the login directory,
-// start with a tilde, hold variables, and lead through any symbolic link.
+// start with a tilde, hold variables, and lead through any symbolic link. Those of other
+// users are reported; see [ForeignLink].
 package hostfile
 
 import (

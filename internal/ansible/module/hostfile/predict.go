@@ -39,7 +39,7 @@ func (l Look) Predict(got string, s effect.State) (predicted, rest string, err e
 		return "", "", err
 	}
 	name := was.name()
-	if given, ok := strings.CutSuffix(name, "/"+l.Into); ok && l.Into != "" && l.entered(was) {
+	if given, ok := strings.CutSuffix(name, "/"+l.Into); ok && l.Into != "" && l.Entered(was) {
 		name = cmp.Or(given, "/")
 	}
 	f, altered, err := l.Forecast(name, was, s)
@@ -49,12 +49,13 @@ func (l Look) Predict(got string, s effect.State) (predicted, rest string, err e
 	return f.String(), rest, nil
 }
 
-// entered reports whether the probe has found a directory, and looked at Into.
-func (l Look) entered(was File) bool {
+// Entered reports whether the probe has found a directory, and looked at Into.
+func (l Look) Entered(was File) bool {
 	if name, plain := l.Path.plain(); plain {
 		return was.Path != name && was.Path != l.Path.String()
 	}
-	return path.Base(l.Path.String()) != l.Into
+	given := l.Path.String()
+	return was.Path == Join(given, l.Into) || path.Base(given) != l.Into && path.Base(was.Path) == l.Into
 }
 
 // Forecast returns what a look at an absolute path will find, and whether that may differ from what
@@ -76,7 +77,10 @@ func (l Look) Forecast(name string, was File, s effect.State) (f File, altered b
 		was.IDs = ids
 		return was, altered, nil
 	}
-	f = File{Path: name, IDs: ids, Account: was.Account, Backups: was.Backups}
+	f = File{Path: name, IDs: ids, Account: was.Account, Backups: was.Backups, Umask: was.Umask}
+	if was.Kind == "" {
+		f.Umask = UsualUmask
+	}
 	if l.Into != "" {
 		dir, err := s.Stat(name)
 		if err != nil {
@@ -89,6 +93,9 @@ func (l Look) Forecast(name string, was File, s effect.State) (f File, altered b
 	final, err := l.forecastStatus(&f, s)
 	if was.Kind != "" && f.Path == was.name() {
 		f.Path = was.Path
+	}
+	if f.Final.At == was.Final.At {
+		f.Foreign = was.Foreign
 	}
 	switch {
 	case err != nil || !f.Final.Exists():
@@ -223,7 +230,10 @@ func (l Look) forecastContent(f *File, final effect.File, was File, s effect.Sta
 // String returns a text from which [Parse] reads the file again.
 func (f File) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "path %s\nat %s\n%s\n", f.Path, f.At, f.Status.Line())
+	fmt.Fprintf(&b, "path %s\numask %04o\nat %s\n%s\n", f.Path, f.Umask, f.At, f.Status.Line())
+	for _, l := range f.Foreign {
+		fmt.Fprintf(&b, "foreign %s:%s\n", l.Owner, l.Path)
+	}
 	if f.Kind == Link {
 		fmt.Fprintf(&b, "link %s\n", f.Target)
 	}

@@ -49,7 +49,7 @@ look_head() {
 	n=$1 l=
 	eval "p=\$look_path$n s=\$look_state$n h=\$look_digest$n"
 	[ -n "$p" ] || return
-	printf 'path %s\nat %s\n' "$p$3" "$p"
+	printf 'path %s\numask ' "$p$3"; umask; printf 'at %s\n' "$p"
 	if [ -z "$s" ]; then
 		[ ! -L "$p" ] && [ ! -e "$p" ] || return
 		d=${p%/*} q=absent size=0

@@ -10,7 +10,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/files"
+	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/openssl"
@@ -19,7 +21,11 @@ import (
 func privateKey(c *module.Call) (module.Result, error) {
 	c.Require("path")
 	kind, size := c.Choice("type", "RSA", "ECC", "Ed25519"), c.Int("size", 4096)
-	k := openssl.PrivateKey{Path: path.Clean(c.String("path")), Type: openssl.KeyType(fmt.Sprint("rsa-", size))}
+	name, err := hostfile.Absolute(c, c.String("path"))
+	if err != nil {
+		return nil, err
+	}
+	k := openssl.PrivateKey{Path: path.Clean(name), Type: openssl.KeyType(fmt.Sprint("rsa-", size))}
 	result := module.Result{"filename": c.String("path"), "type": kind, "size": size}
 	if c.Choice("state", "present", "absent") == "absent" {
 		_, err := c.Do(file.Absent{Path: k.Path})
@@ -34,13 +40,9 @@ func privateKey(c *module.Call) (module.Result, error) {
 		k.Type, result["curve"] = openssl.KeyType("ecdsa-p"+strings.TrimSuffix(strings.TrimPrefix(curve, "secp"), "r1")), curve
 	}
 	if c.Has("mode") {
-		base := 10 // YAML has converted an octal number
-		if _, text := c.Value("mode").(string); text {
-			base = 8
-		}
-		mode, err := strconv.ParseUint(c.String("mode"), base, 9)
-		if err != nil {
-			c.Invalid("mode must be octal, such as '0640'")
+		mode, err := strconv.ParseUint(string(fileattr.ReadMode(c.Args, "mode")), 8, 9)
+		if err != nil || mode == 0 {
+			c.Unsupported("hrun implements only an octal mode from 0001 to 0777 for a private key")
 		}
 		k.Mode = fs.FileMode(mode)
 	}

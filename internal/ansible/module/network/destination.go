@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/ansible/module/web"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -41,25 +42,26 @@ digest() {
 // save replaces $dest with $t/body unless they are the same, and reports that. The file has
 // its owner and mode before it appears.
 func (d destination) save() sh.Script {
-	fresh := fileattr.Attributes{Mode: d.Mode, Owner: d.Owner, Group: d.Group}
-	kept := fresh
-	if strings.Trim(string(d.Mode), "01234567") != "" { // it is relative to the old mode, and comes later
-		kept.Mode = ""
+	file := stage.File{
+		Word: `"$dest"`, Owner: d.Owners(), Inherit: stage.WhatIsAllowed, NoDefaultACL: true,
+		// A body from elsewhere would not get the directory's group.
+		Fill: `if [ "${body%/*}/.." -ef .. ]; then mv "$body" "./$n"; else cat "$body" >"./$n"; fi`,
+	}
+	// A symbolic mode is applied to an old file later, since a second time may change it again.
+	if mode := d.Mode.ForChmod(); strings.Trim(mode, "01234567") == "" {
+		file.Mode = mode
+	} else {
+		file.Adjust = `{ [ -f "../$n" ] || (umask "$mask" && ` + sh.Cmd("chmod", "--", mode) + ` "./$n"); }`
 	}
 	return `new=$(digest sha1 "$t/body") old= || exit
 [ ! -f "$dest" ] || old=$(digest sha1 "$dest") || exit
 printf 'dest %s\nsrc %s\nnew %s\nold %s\nsize %s\nmd5 %s\n' "$dest" "$t/body" "$new" "$old" $(wc -c <"$t/body") "$(digest md5 "$t/body" 2>/dev/null)"
 if [ "$new" != "$old" ]; then
-	stage=$(mktemp -d "$(dirname -- "$dest")/.hrun.XXXXXX" 2>/dev/null) ||
+	[ -d "${dest%/*}/" ] && [ -w "${dest%/*}/" ] ||
 		{ printf 'Could not replace %s: its directory is missing or not writable\n' "$dest" >&2; exit 1; }
-	if [ -f "$dest" ]; then
-		cat "$t/body" >"$stage/file" || exit # a new file, so that it gets the directory's ACL and label
-		chown "$(stat -Lc %u:%g -- "$dest")" "$stage/file" 2>/dev/null
-		chmod "$(stat -Lc %a -- "$dest")" "$stage/file" && ` + sh.Subshell(sh.Lines(`cd "$stage"`, kept.Give("file", hostfile.Regular))) + ` || exit
-` + module.If(d.Backup, hostfile.BackUp(`"$dest"`)+` && printf 'backup %s\n' "$backup" || exit
-`) + `	else mv "$t/body" "$stage/file" && ` + sh.Subshell(sh.Lines(`cd "$stage"`, fresh.Give("file", hostfile.Regular))) + ` || exit
-	fi
-	mv -fT -- "$stage/file" "$dest" || exit
+	case $t in /*) body=$t/body ;; *) body=$PWD/$t/body ;; esac
+` + module.If(d.Backup, `	if [ -f "$dest" ]; then `+hostfile.BackUp(`"$dest"`)+` && printf 'backup %s\n' "$backup" || exit; fi
+`) + file.Script() + ` || exit
 fi
 `
 }

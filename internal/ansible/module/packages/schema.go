@@ -34,7 +34,7 @@ func packageModule(managers []module.Module) module.Module {
 			for _, name := range p.Names() {
 				i := slices.IndexFunc(m.Params, func(other module.Param) bool { return other.Name == name })
 				if i < 0 {
-					m.Params = append(m.Params, module.Param{Name: name, Type: p.Type, NoEffect: p.NoEffect})
+					m.Params = append(m.Params, module.Param{Name: name, Type: p.Type, NoEffect: p.NoEffect, Full: p.Full})
 				} else if m.Params[i].Type != p.Type {
 					m.Params[i].Type = module.Raw
 				}

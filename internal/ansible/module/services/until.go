@@ -32,14 +32,23 @@ func (Until) Awaits() {}
 // Validate checks the name, the condition and the times.
 func (u Until) Validate() error { return u.task().Validate() }
 
+// sharesLogin lets the condition, which has a shell of its own, find the login directory.
+const sharesLogin sh.Script = "export hrun_login\n"
+
 // Probe prints whether the condition holds.
-func (u Until) Probe() sh.Script { return u.task().Probe() }
+func (u Until) Probe() sh.Script { return sharesLogin + u.task().Probe() }
 
 // Sample simulates a condition that does not hold yet.
 func (u Until) Sample() (before, after string) { return u.task().Sample() }
 
 // Plan has a step unless the condition holds.
-func (u Until) Plan(got string) (tasks.Change, error) { return u.task().Plan(got) }
+func (u Until) Plan(got string) (tasks.Change, error) {
+	c, err := u.task().Plan(got)
+	for i := range c.Steps {
+		c.Steps[i].Do = sharesLogin + c.Steps[i].Do
+	}
+	return c, err
+}
 
 // Effects implements [tasks.Declarer].
 func (u Until) Effects(string) effect.Effects { return awaitedEffects(u.String(), u.Path) }

@@ -8,9 +8,11 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
 	"github.com/hrun-dev/hrun/internal/ansible/module/web"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/openssh"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -98,7 +100,7 @@ p=${home%/}/.ssh/authorized_keys` + "\n"
 	if a.Follow {
 		resolve = `"$(readlink -f "$p" || printf %s ` + resolve + `)"`
 	}
-	return s + `case $p in /*) ;; *) p=$PWD/$p ;; esac
+	return s + `case $p in /*) ;; *) p=$(` + login.Directory + `printf %s "${PWD%/}/")$p ;; esac
 printf 'path %s\n' "$p"
 d=$p; until [ -z "$d" ] || [ -L "$d" ]; do d=${d%/*}; done
 if [ -n "$d" ]; then
@@ -122,7 +124,7 @@ func (a authorization) Probe() sh.Script {
 }
 
 func (a authorization) Question() tasks.Question {
-	if a.download() != "" {
+	if a.download() != "" || a.Path != "" && !path.IsAbs(a.Path) { // a question does not know the login directory
 		return tasks.Question{}
 	}
 	return tasks.Question{Probe: a.Probe(), Answer: "links=\n" + a.look()}
@@ -169,10 +171,7 @@ func (a authorization) Plan(got string) (c tasks.Change, err error) {
 		return c, nil
 	}
 	at := path.Clean(cmp.Or(f.at, f.path))
-	write, err := textfile.Replace(at, text, 0o600)
-	if err != nil {
-		return c, err
-	}
+	write := textfile.Replace(at, text, "600")
 	step := tasks.Step{Op: tasks.Update, Field: "content", Was: f.text, Want: text, Do: sh.Lines(a.prepare(at), write, sh.Subshell(a.enter(at)+give+relabel))}
 	if !f.exists {
 		step.Op, step.Was = tasks.Create, "absent"
@@ -194,7 +193,7 @@ cd -P "$d" || exit
 
 const (
 	give    sh.Script = `chown -h "$owner" "$n" 2>/dev/null || [ "$(id -u)" != 0 ] || [ "$(stat -c %U: "$n")" = "$owner" ] || { echo "cannot give $d/$n to $owner" >&2; exit 1; }` + "\n"
-	relabel sh.Script = `if selinuxenabled 2>/dev/null; then restorecon . "$n"; fi`
+	relabel sh.Script = `if ` + stage.SELinux + `; then restorecon . "$n"; fi`
 )
 
 // prepare makes the directory, and gives the file its owner before it gets the keys, so that

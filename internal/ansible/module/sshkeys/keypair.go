@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -87,7 +88,7 @@ func (k keypair) Probe() sh.Script {
 		derive = "! " + derive + ` >/dev/null && copy=$(mktemp) && trap 'rm -f "$copy"' 0 && cat "$key" >"$copy" && ` +
 			sh.Feed([]byte(k.Passphrase.Reveal()+"\n"), `DISPLAY= SSH_ASKPASS_REQUIRE=never setsid ssh-keygen -y -f "$copy"`)
 	}
-	return "key=" + private.Path.Word() + `
+	return login.Directory + "key=" + private.Path.Word() + `
 if ! command -v ssh-keygen >/dev/null; then echo nokeygen
 elif [ ! -f "$key" ]; then echo absent
 elif [ ! -r "$key" ]; then printf 'cannot read %s\n' "$key" >&2; exit 1
@@ -191,7 +192,7 @@ func (k keypair) Plan(got string) (c tasks.Change, err error) {
 	case p.key == "":
 		err = errors.New("the key is broken or has another passphrase; to replace it, set regenerate to full_idempotence")
 	case was == want || k.Regenerate == "never":
-		c, err = k.repair(p)
+		c = k.repair(p)
 	case k.Regenerate == "fail":
 		err = fmt.Errorf("the key has the wrong type or size (%s); to replace it, set regenerate to partial_idempotence", was)
 	default:
@@ -204,10 +205,11 @@ func (k keypair) Plan(got string) (c tasks.Change, err error) {
 // they were.
 func (k keypair) give(at string, f hostfile.File, mode uint32) sh.Script {
 	a := fileattr.Attributes{Owner: k.Attributes.Owner, Group: k.Attributes.Group}
+	mode &^= f.Umask
 	if old := f.Final; old.Exists() {
 		mode, a.Owner, a.Group = old.Mode, cmp.Or(a.Owner, strconv.Itoa(old.UID)), cmp.Or(a.Group, strconv.Itoa(old.GID))
 	}
-	a.Mode = fileattr.Exactly(k.Attributes.Mode.Apply(mode, false))
+	a.Mode = fileattr.Exactly(k.Attributes.Mode.Under(f.Umask).Apply(mode, false))
 	return a.Give(at, hostfile.Regular)
 }
 
@@ -224,7 +226,7 @@ func (k keypair) generate(p pair, was, want string) (c tasks.Change) {
 }
 
 // repair keeps the private key.
-func (k keypair) repair(p pair) (tasks.Change, error) {
+func (k keypair) repair(p pair) tasks.Change {
 	c, _ := k.Attributes.Plan(p.private)
 	if p.listed == p.key && (!k.SetComment || p.comment == strings.TrimSpace(k.Comment)) {
 		public, _ := k.Attributes.Plan(p.public)
@@ -232,12 +234,12 @@ func (k keypair) repair(p pair) (tasks.Change, error) {
 			s.Field += " of the public key"
 			c.Add(s)
 		}
-		return c, nil
+		return c
 	}
 	text := strings.TrimSpace(string(p.key)+" "+k.Comment) + "\n"
-	write, err := textfile.Replace(p.public.Final.At, text, cmp.Or(p.public.Final.Mode, 0o644))
+	write := textfile.Replace(p.public.Final.At, text, "")
 	c.Differ("public key", cmp.Or(p.public.Text, "absent"), text, sh.Lines(write, k.give(p.public.Final.At, p.public, 0o644), k.Attributes.Label(p.public.Final.At)))
-	return c, err
+	return c
 }
 
 // Sample simulates a host without the key.

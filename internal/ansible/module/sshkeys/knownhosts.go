@@ -30,7 +30,7 @@ func knownHosts(c *module.Call) (module.Result, error) {
 	case len(keys) > 0 && !slices.ContainsFunc(keys, func(key hostKey) bool { return key.covers(k.Name) }):
 		return module.Result{"rc": 1}, errOtherHost
 	}
-	edit := textfile.Edit{Path: cmp.Or(c.String("path"), "~/.ssh/known_hosts"), Editor: k}
+	edit := textfile.Edit{Path: cmp.Or(c.String("path"), "~/.ssh/known_hosts"), Editor: k, ByUmask: true}
 	if k.Keys == "" {
 		edit.First = `rm -f "$p.old" && ln "$p" "$p.old"` // as ssh-keygen -R does
 		edit.Besides = effect.Path.Of(edit.Path + ".old")

@@ -4,6 +4,7 @@ package sshkeys
 import (
 	"strconv"
 
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -33,13 +34,13 @@ type Generator struct {
 	Prepare    sh.Script // runs on ./key and ./key.pub, before they are put in place
 }
 
-// stage is the directory in which the pair for $key is made. It lies beside the key, so that a
+// staging is the directory in which the pair for $key is made. It lies beside the key, so that a
 // rename puts the key in place, and it remains until then.
-const stage sh.Script = `"${key%/*}/.${key##*/}.hrun"`
+const staging sh.Script = `"${key%/*}/.${key##*/}.hrun"`
 
 // HasKey succeeds if either half of the pair at $key exists, unless that is only what an
 // interrupted [Generator.Script] has left.
-const HasKey = `{ [ -e "$key" ] || { [ -e "$key.pub" ] && [ ! -d ` + stage + ` ]; }; }`
+const HasKey = `{ [ -e "$key" ] || { [ -e "$key.pub" ] && [ ! -d ` + staging + ` ]; }; }`
 
 // Script writes the pair to $key and $public, which are absolute, for $owner if that is not
 // empty. The private key comes last and with its attributes, so after a crash there is either
@@ -57,7 +58,7 @@ func (g Generator) Script() sh.Script {
 		keygen = sh.Feed([]byte(phrase+phrase), "DISPLAY= SSH_ASKPASS_REQUIRE=never setsid "+keygen)
 	}
 	// The directory may be another user's, who could swap the stage until the shell is in it.
-	return sh.Subshell(`stage=` + stage + `
+	return sh.Subshell(`stage=` + staging + `
 if [ -d "$stage" ] && [ ! -L "$stage" ] && [ -O "$stage" ]; then :; else rm -rf "$stage" && mkdir -m 700 "$stage" || exit; fi
 cd -P "${key%/*}/" && beside=${PWD%/} && cd -P "$stage" || exit
 [ -O . ] && [ "$PWD" = "$beside/${stage##*/}" ] || { printf '%s has been replaced\n' "$stage" >&2; exit 1; }
@@ -67,5 +68,5 @@ trap 'exit 143' HUP TERM
 ` + keygen + ` >/dev/null || exit
 [ -z "$owner" ] || chown "$owner" key key.pub || exit
 ` + sh.Lines(g.Prepare, `sync key key.pub`, `mv -fT key.pub "$public"`, `mv -fT key "$key"`) + ` || exit
-if selinuxenabled 2>/dev/null; then restorecon "${key%/*}" "$key" "$public"; fi`)
+if ` + stage.SELinux + `; then restorecon "${key%/*}" "$key" "$public"; fi`)
 }

@@ -194,7 +194,7 @@ type crontab struct {
 func (t crontab) String() string { return "cron entry " + t.Entry.Name }
 
 func (t crontab) file() textfile.Edit {
-	return textfile.Edit{Path: t.File, Editor: t.Entry, Prune: !t.Entry.Variable}
+	return textfile.Edit{Path: t.File, Editor: t.Entry, Prune: !t.Entry.Variable, NewMode: 0o644}
 }
 
 // command defines "tab", which runs crontab(1). Only root may use -u, even for itself.

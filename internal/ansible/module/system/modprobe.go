@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/shellwords"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -146,11 +147,12 @@ func (b atBoot) Plan(got string) (c tasks.Change, err error) {
 	}
 	// The module's own file may hold other lines, which stay.
 	write := func(directory, pattern string, lines []string) sh.Script {
-		return "p=" + sh.Word(directory+b.Name+".conf") + "\n" + sh.Cmd("mkdir", "-p", directory) + ` && stage=$(mktemp ` + sh.Word(directory+"../.hrun.XXXXXX") + `) || exit
-trap 'rm -f "$stage"' 0
-{ [ ! -e "$p" ] || ` + sh.Cmd("sed", "-E", "/^#?"+pattern[1:]+"/d") + ` "$p" | awk 1; ` + sh.Cmd("printf", append([]string{`%s\n`}, lines...)...) + `; } >"$stage" &&
-chmod "$(stat -L -c %a "$p" 2>/dev/null || echo =rw)" "$stage" && mv -f "$stage" "$p" || exit
-if selinuxenabled 2>/dev/null; then restorecon "$p"; fi`
+		fill := `{ [ ! -e "$p" ] || ` + sh.Cmd("sed", "-E", "/^#?"+pattern[1:]+"/d") + ` "$p" | awk 1; ` +
+			sh.Cmd("printf", append([]string{`%s\n`}, lines...)...) + `; } >"./$n"`
+		return sh.Lines(
+			sh.Cmd("mkdir", "-p", directory), "p=$("+sh.Cmd("readlink", "-f", directory+b.Name+".conf")+")",
+			stage.File{Word: `"$p"`, Fill: fill}.Script(),
+		)
 	}
 	var want []string
 	switch {

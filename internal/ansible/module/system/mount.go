@@ -3,6 +3,7 @@ package system
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -28,6 +29,11 @@ func mount(c *module.Call) (module.Result, error) {
 	}
 	if e.Point == "" || strings.ContainsAny(e.Point[:1], "-~$") {
 		c.Unsupported("hrun needs the absolute path of the mount point, not %q", e.Point)
+	}
+	binds := slices.ContainsFunc(strings.Split(e.Options, ","), func(o string) bool { return o == "bind" || o == "rbind" || o == "loop" })
+	if !strings.HasSuffix(state, "_from_fstab") && state != "present" && e.Point != "none" && e.Point != "swap" &&
+		(!path.IsAbs(e.Point) || binds && e.Source != "" && !path.IsAbs(e.Source)) {
+		c.Unsupported("hrun mounts only with an absolute path, and an absolute src if that is a file or a directory")
 	}
 	boot := "yes"
 	if !c.Bool("boot", true) && state != "ephemeral" && !slices.Contains(strings.Split(e.Options, ","), "noauto") {

@@ -30,7 +30,7 @@ func sysctl(c *module.Call) (module.Result, error) {
 	if lenient {
 		program += " -e"
 	}
-	edit := textfile.Edit{Path: cmp.Or(c.String("sysctl_file"), "/etc/sysctl.conf"), Editor: s}
+	edit := textfile.Edit{Path: cmp.Or(c.String("sysctl_file"), "/etc/sysctl.conf"), Editor: s, ByUmask: true}
 	if reload {
 		edit.Then = "p=" + hostfile.Path{Name: edit.Path}.Word() + "\n" + strictly(program+` -p "$p"`)
 		edit.Besides = reloads.Of(edit.Path)

@@ -1,7 +1,6 @@
 package textfile
 
 import (
-	"cmp"
 	"path"
 	"strconv"
 
@@ -34,12 +33,12 @@ func (e Edit) Apply(got string, s effect.State) error {
 	case e.Prune && text == "":
 		return s.Remove(old.At)
 	case old.Exists():
-		kept := effect.Attributes{Mode: cmp.Or(old.Mode&0o777, 0o600), Owner: strconv.Itoa(old.UID), Group: strconv.Itoa(old.GID)}
+		kept := effect.Attributes{Mode: old.Mode, Owner: strconv.Itoa(old.UID), Group: strconv.Itoa(old.GID)}
 		return s.Write(old.At, effect.Text(text), kept)
 	}
 	var usual fileattr.Attributes
-	if err := usual.MakeDirectory(s, path.Dir(old.At), usual); err != nil {
+	if err := usual.MakeDirectory(s, path.Dir(old.At), usual, f.Umask); err != nil {
 		return err
 	}
-	return s.Write(old.At, effect.Text(text), usual.OfNewFile())
+	return s.Write(old.At, effect.Text(text), effect.Attributes{Mode: e.newMode(f)})
 }

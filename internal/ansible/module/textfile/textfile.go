@@ -3,8 +3,8 @@ package textfile
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
-	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -34,6 +35,11 @@ type Edit struct {
 	Prune    bool // remove the file if the edit leaves it empty
 	Backup   bool // see [Backup]
 
+	// A new file gets the mode that the kernel gives it, by the umask or a default ACL. With ByUmask,
+	// only the umask counts. NewMode takes the place of both, unless it is 0.
+	ByUmask bool   `definition:"-"`
+	NewMode uint32 `definition:"-"`
+
 	// First and Then run before and after a change, with the file's path in $p.
 	First, Then sh.Script
 	Besides     []effect.Resource `definition:"-"` // what those alter
@@ -42,7 +48,9 @@ type Edit struct {
 func (e Edit) String() string { return "file " + e.Path }
 
 func (e Edit) look() hostfile.Look {
-	return hostfile.Look{Path: hostfile.Path{Name: e.Path}, Follow: true, Text: true, Parents: e.Parents, Backups: e.Backup}
+	return hostfile.Look{
+		Path: hostfile.Path{Name: e.Path}, Follow: true, Text: true, Limit: hostfile.Editable, Parents: e.Parents, Backups: e.Backup,
+	}
 }
 
 // Probe prints the status and the text of the file.
@@ -64,6 +72,7 @@ func (e Edit) Plan(got string) (c tasks.Change, err error) {
 		return c, fmt.Errorf("%s does not exist", f.Path)
 	}
 	text, err := e.Editor.Edit(f.Text)
+	err = cmp.Or(f.CheckEditable(text), err)
 	if err != nil || text == f.Text {
 		if !f.Final.Exists() {
 			c.Tentative = f.Path + " does not exist"
@@ -71,10 +80,13 @@ func (e Edit) Plan(got string) (c tasks.Change, err error) {
 		return c, err
 	}
 	step := tasks.Step{Op: tasks.Update, Field: "content", Was: f.Text, Want: text}
-	mode, prepare := f.Final.Mode, sh.Script("")
+	mode, prepare := "", sh.Script("")
 	switch {
 	case !f.Final.Exists():
-		step.Op, step.Was, mode = tasks.Create, "absent", 0o644
+		step.Op, step.Was = tasks.Create, "absent"
+		if e.ByUmask || e.NewMode != 0 {
+			mode = fmt.Sprintf("%o", e.newMode(f))
+		}
 		if e.Parents {
 			prepare = sh.Cmd("mkdir", "-p", path.Dir(at))
 		}
@@ -83,8 +95,8 @@ func (e Edit) Plan(got string) (c tasks.Change, err error) {
 	}
 	if e.Prune && text == "" {
 		step.Op, step.Want, step.Do = tasks.Remove, "absent", `rm "$p"`
-	} else if step.Do, err = Replace(at, text, mode); err != nil {
-		return c, err
+	} else {
+		step.Do = Replace(at, text, mode)
 	}
 	for _, s := range []sh.Script{e.First, prepare, step.Do, e.Then} {
 		if s != "" {
@@ -99,6 +111,8 @@ func (e Edit) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
+func (e Edit) newMode(f hostfile.File) uint32 { return cmp.Or(e.NewMode, 0o666&^f.Umask) }
+
 // Sample simulates a file that does not exist yet.
 func (e Edit) Sample() (before, after string) {
 	p := hostfile.Path{Name: e.Path}
@@ -106,13 +120,11 @@ func (e Edit) Sample() (before, after string) {
 	return hostfile.Sample(p, 0, "", ""), hostfile.Sample(p, 0o100644, "", "") + "text\n" + text
 }
 
-// Replace returns the script that atomically writes a file and keeps its owner. There must
-// be no link above the path.
-func Replace(at, text string, mode uint32) (sh.Script, error) {
-	content := file.Content{Path: at, Body: text, Mode: fs.FileMode(cmp.Or(mode&0o777, 0o600))}
-	absent, _ := content.Sample()
-	c, err := content.Plan(absent)
-	return c.Script(), err
+// Replace returns the script that atomically writes a file and keeps its attributes, but for the
+// octal mode, if there is one. There must be no link above the path.
+func Replace(at, text, mode string) sh.Script {
+	complete := stage.Complete(fmt.Sprintf("%x", sha256.Sum256([]byte(text))), 0)
+	return stage.File{Path: at, Fill: stage.Text(text), Check: complete, Mode: mode}.Script()
 }
 
 // Files returns the file before and after an [Edit]. If that has failed or was only planned,

@@ -105,7 +105,7 @@ func aptKeyModule() module.Module {
 			{Name: "file", Type: module.Path},
 			{Name: "url"},
 			{Name: "keyserver"},
-			{Name: "keyring", Type: module.Path},
+			{Name: "keyring", Type: module.Path, Full: true},
 			{Name: "validate_certs", Type: module.Boolean, Default: true},
 		},
 		Rules: []module.Rule{module.Exclusive("data", "file", "keyserver", "url")},

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/internal/ansible/module/web"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -206,17 +207,14 @@ install -D -m 644 "$to" ` + sh.Word(file)}
 }
 
 // write replaces one of apt's files atomically, or removes it if there is no content. Without
-// a mode, a file keeps its own. apt ignores names that end in a tilde.
+// a mode, a file keeps its own.
 func write(file string, content []byte, mode fileattr.Mode) sh.Script {
 	if len(content) == 0 {
 		return sh.Cmd("rm", "-f", "--", file)
 	}
-	var chmod sh.Script
+	replace := stage.File{Word: `"$file"`, Fill: stage.Text(string(content)), Inherit: stage.WhatIsAllowed}
 	if mode != "" {
-		chmod = fileattr.Chmod(mode.Apply(0o644, false)) + ` "$new"`
+		replace.Adjust = `(umask "$mask" && ` + sh.Cmd("chmod", "--", mode.ForChmod()) + ` "./$n")`
 	}
-	return sh.Lines(
-		sh.Cmd("mkdir", "-p", "--", path.Dir(file)), "file=$("+sh.Cmd("readlink", "-f", "--", file)+")", `new=$file.hrun~`, `rm -f "$new"`,
-		`{ [ ! -e "$file" ] || cp -p "$file" "$new"; }`, `: >"$new"`, chmod, sh.Feed(content, `cat >"$new"`), `sync "$new"`, `mv -f "$new" "$file"`,
-	)
+	return sh.Lines(sh.Cmd("mkdir", "-p", "--", path.Dir(file)), "file=$("+sh.Cmd("readlink", "-f", "--", file)+")", replace.Script())
 }

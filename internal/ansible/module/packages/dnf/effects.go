@@ -65,11 +65,8 @@ func (k signingKey) Effects(got string) effect.Effects {
 	return effect.Effects{Reads: slices.Concat(own, source), Alters: slices.Concat(own, effect.PackageLists.All())}
 }
 
-func (r repoSection) Effects(string) effect.Effects {
-	e := effect.Manages(effect.Path.Of(r.Path))
-	if r.Options != nil { // a removal may take the file along
-		e = r.text().Effects(r.edit)
-	}
+func (r repoSection) Effects(got string) effect.Effects {
+	e := r.text().Effects(got)
 	e.Alters = append(e.Alters, effect.PackageLists.All()...)
 	return e
 }

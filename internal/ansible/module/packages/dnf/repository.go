@@ -4,17 +4,14 @@ import (
 	"cmp"
 	"errors"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
-	"github.com/hrun-dev/hrun/internal/ansible/module/login"
-	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
+	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -33,11 +30,7 @@ func yumRepository(c *module.Call) (module.Result, error) {
 	c.Require("name")
 	state := c.Choice("state", present, absent)
 	r := repoSection{ID: c.String("name")}
-	dir, err := repositoryDirectory(c)
-	if err != nil {
-		return nil, err
-	}
-	r.Path = path.Join(dir, cmp.Or(c.String("file"), r.ID)+".repo")
+	r.Path = hostfile.Join(cmp.Or(c.String("reposdir"), "/etc/yum.repos.d"), cmp.Or(c.String("file"), r.ID)+".repo")
 	all, attributes := []tasks.Task{r}, fileattr.Read(c.Args)
 	if state == present {
 		if !c.Has("baseurl") && !c.Has("metalink") && !c.Has("mirrorlist") {
@@ -49,19 +42,8 @@ func yumRepository(c *module.Call) (module.Result, error) {
 			all = append(all, fileattr.Set{Path: hostfile.Path{Name: r.Path}, Attributes: attributes})
 		}
 	}
-	_, err = c.Do(all...)
+	_, err := c.Do(all...)
 	return module.Result{"repo": r.ID, "state": state}, err
-}
-
-// repositoryDirectory returns reposdir as an absolute path.
-func repositoryDirectory(c *module.Call) (string, error) {
-	dir := cmp.Or(c.String("reposdir"), "/etc/yum.repos.d")
-	if path.IsAbs(dir) {
-		return dir, nil
-	}
-	o, err := c.Do(installer.Read{Title: "directory " + dir, Script: login.Directory + "p=" + login.Word(dir) + `
-case $p in /*) printf %s "$p" ;; *) printf %s "$PWD/$p" ;; esac`})
-	return o.Before, err
 }
 
 func readRepository(c *module.Call) map[string]string {
@@ -93,23 +75,16 @@ type repoSection struct {
 
 func (r repoSection) String() string { return "repository " + r.ID }
 
-func (r repoSection) text() file.Text { return file.Text{Path: r.Path, Create: true} }
-
-func (r repoSection) Validate() error { return r.text().Validate() }
+func (r repoSection) text() textfile.Edit { return textfile.Edit{Path: r.Path, Editor: r, Prune: true} }
 
 func (r repoSection) Probe() sh.Script { return r.text().Probe() }
 
 func (r repoSection) Question() tasks.Question { return r.text().Question() }
 
-func (r repoSection) Sample() (before, after string) {
-	if r.Options == nil {
-		return "absent\n", "absent\n"
-	}
-	return "absent\n", r.text().Prints(format([]section{{r.ID, r.Options}}))
-}
+func (r repoSection) Sample() (before, after string) { return r.text().Sample() }
 
-// edit returns the new text of the file.
-func (r repoSection) edit(old string) (string, error) {
+// Edit implements [textfile.Editor].
+func (r repoSection) Edit(old string) (string, error) {
 	sections, err := parseSections(old)
 	i := slices.IndexFunc(sections, func(s section) bool { return s.id == r.ID })
 	switch {
@@ -124,18 +99,7 @@ func (r repoSection) edit(old string) (string, error) {
 	return format(sections), nil
 }
 
-func (r repoSection) Plan(got string) (tasks.Change, error) {
-	emptied := false
-	c, err := r.text().Plan(got, func(old string) (string, error) {
-		text, err := r.edit(old)
-		emptied = text == ""
-		return text, err
-	})
-	if emptied && !c.Empty() {
-		c.Steps = []tasks.Step{{Op: tasks.Remove, Field: "content", Was: c.Steps[0].Was, Want: "absent", Do: sh.Cmd("rm", "--", r.Path)}}
-	}
-	return c, err
-}
+func (r repoSection) Plan(got string) (tasks.Change, error) { return r.text().Plan(got) }
 
 type section struct {
 	id      string

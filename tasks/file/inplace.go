@@ -4,26 +4,8 @@ import (
 	"path"
 
 	"github.com/hrun-dev/hrun/internal/link"
-	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
-
-// staged returns a script that runs the steps as described in [stage.Beside]
-// and renames the result to p. It then syncs the directory, so that the rename
-// survives a crash.
-//
-// A file that is a mount point, such as /etc/hosts in many containers, cannot
-// be replaced. It is written in place, so a crash may leave it incomplete.
-func staged(p string, steps ...sh.Script) sh.Script {
-	const owner, mode = `chown "$(stat -c %u:%g "./$n")" "../$n"`, `chmod "$(stat -c %a "./$n")" "../$n"`
-	rename := `{ mv -fT "./$n" "../$n" 2>/dev/null || if [ -f "../$n" ] && ` + stage.MountedAt(p) + `; then
-	cat "./$n" >"../$n" && ` + owner + ` && ` + mode + `
-else
-	mv -fT "./$n" "../$n"
-fi; } &&
-sync ..`
-	return stage.Beside(p, "", append(steps, rename)...)
-}
 
 // inPlace returns a script that runs commands on p, which they refer to as
 // [opened]. Another user with write access to the directory could swap in a

@@ -1,0 +1,31 @@
+package interp
+
+import (
+	"cmp"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/warning"
+)
+
+// refusesForeignLinks reports whether the call must not follow the symbolic links of other users.
+func (h *host) refusesForeignLinks(k *keywords) bool {
+	setting, _, err := h.call.view.Var("hrun_refuse_foreign_links")
+	k.err = cmp.Or(k.err, err)
+	on, valid := module.Bool(setting)
+	return on || !valid && setting != nil // a misspelled value must not turn a protection off
+}
+
+// warnOfForeignLinks warns of those that a task's probe has followed. Ansible does not, so the
+// warning is not part of the result.
+func (c *call) warnOfForeignLinks(o module.Outcome) {
+	for _, l := range hostfile.ForeignLinks(o.Before) {
+		name := l.Path
+		if c.hidden() {
+			name = "a path of the task"
+		}
+		c.run.warn(warning.ForeignLink.Labelf(
+			"%s: %s is a link that %s owns, who can point it at any file; set hrun_refuse_foreign_links to refuse such links",
+			c.task.Place, name, l.Owner))
+	}
+}
