@@ -104,7 +104,13 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 			"tasks/taskstest.TestConformFindsFaults",
 		},
 		"A file with a secret is private before it has any content.":                                                                  {"tasks/file.TestSecretIsNeverReadableByOthers"},
-		"Tasks follow symbolic links above their path only if root, the user that they run as, or the user behind sudo created them.": {"tasks/agreementtest.TestLinksOfOtherUsersAreNotFollowed"},
+
+		"The tasks of Go recipes follow symbolic links above their path only if root, the user that they run as, or the user behind sudo created them.": {
+			"tasks/agreementtest.TestLinksOfOtherUsersAreNotFollowed",
+		},
+		"Playbooks follow any link, as in Ansible. The modules that write, edit or remove files warn of another user's link (`foreign-link`), and fail there if `hrun_refuse_foreign_links` is true.": {
+			"recipes/playbook.TestForeignLinksAreReportedOrRefused",
+		},
 
 		"`ansible.cfg` is not picked up from a world-writable working directory. Neither are `group_vars` and `host_vars`, unless the inventory is there too.": {"inventory.TestConfigInWorldWritableDirectory"},
 
