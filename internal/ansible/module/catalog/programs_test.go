@@ -16,7 +16,8 @@ import (
 func spies(t *testing.T) (dir string) {
 	dir = t.TempDir()
 	spy := filepath.Join(t.TempDir(), "spy")
-	text := "#!/bin/sh\necho \"${0##*/}\" >>\"$USED\"\nfor d in /usr/bin /usr/sbin; do [ ! -x \"$d/${0##*/}\" ] || exec \"$d/${0##*/}\" \"$@\"; done\n"
+	text := "#!/bin/sh\necho \"${0##*/}\" >>\"$USED\"\n" +
+		"for d in /usr/bin /usr/sbin; do [ ! -x \"$d/${0##*/}\" ] || exec \"$d/${0##*/}\" \"$@\"; done\n"
 	if err := os.WriteFile(spy, []byte(text), 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +32,8 @@ func spies(t *testing.T) (dir string) {
 func TestMissingProgramIsNoAnswer(t *testing.T) {
 	h := scratchtest.New(t, "dash", catalog.Modules(), nil)
 	if err := h.Run(`cd "$ROOT" && mkdir -p d/e to && echo a=1 >d/f && ln -s f d/l && tar -czf a.tgz d && tar -C to -xf a.tgz &&
-git init -q r && git -C r -c user.name=a -c user.email=a@a commit -q --allow-empty -m a && git clone -q "file://$ROOT/r" c`).Err(); err != nil {
+git init -q r && git -C r -c user.name=a -c user.email=a@a commit -q --allow-empty -m a &&
+git clone -q "file://$ROOT/r" c`).Err(); err != nil {
 		t.Fatal(err)
 	}
 	bin, used := spies(t), filepath.Join(t.TempDir(), "used")

@@ -56,7 +56,8 @@ func rsyncOptionsOf(c *module.Call) rsyncOptions {
 			o.delete, o.deleteFirst = true, true
 		case "--ignore-existing":
 			o.ignoreExisting = true
-		case "--no-motd", "--checksum", "-c", "--omit-dir-times", "-O", "--verbose", "-v", "--quiet", "-q", "--progress", "--stats", "--compress", "-z":
+		case "--no-motd", "--checksum", "-c", "--omit-dir-times", "-O", "--verbose", "-v",
+			"--quiet", "-q", "--progress", "--stats", "--compress", "-z":
 		default:
 			c.Invalid("rsync_opts: %s %s", name, needsRsync)
 		}

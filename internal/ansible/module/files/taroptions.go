@@ -11,7 +11,9 @@ import (
 var (
 	selectingSwitch = lazyregexp.New(`^(--(no-)?(wildcards|wildcards-match-slash|anchored|ignore-case|recursion)|--exclude-(vcs|backups)|--show-(transformed|stored)-names|--ignore-zeros|--(gzip|gunzip|bzip2|xz|zstd|lzma|lzip|lzop|uncompress)|-[izjJZ])$`)
 	selectingOption = lazyregexp.New(`^(--strip(-[a-z]*)?|--transform|--xform|--exclude|--exclude-from|--add-file|-X)$`)
-	writingSwitch   = lazyregexp.New(`^(--(no-)?(same-owner|same-permissions|xattrs|acls|selinux)|--(preserve-permissions|numeric-owner|touch|overwrite|overwrite-dir|no-overwrite-dir|unlink-first|skip-old-files|keep-old-files|keep-newer-files|keep-directory-symlink|dereference|verbose)|-[hpomkUv])$`)
+	writingSwitch   = lazyregexp.New(`^(--(no-)?(same-owner|same-permissions|xattrs|acls|selinux)|` +
+		`--(preserve-permissions|numeric-owner|touch|overwrite|overwrite-dir|no-overwrite-dir|unlink-first|` +
+		`skip-old-files|keep-old-files|keep-newer-files|keep-directory-symlink|dereference|verbose)|-[hpomkUv])$`)
 )
 
 // listingOptions returns the options that a probe passes to tar(1), which include the names

@@ -42,7 +42,8 @@ func (p port) read(patient bool, _ int) sh.Script {
 	}
 	return module.Needs("timeout", "dd") + `command -v bash >/dev/null || { ` + module.Needs("nc") + `}
 exec 2>/dev/null
-if command -v bash >/dev/null; then ` + sh.Cmd("timeout", timeout, "bash", "-c", "exec "+take+` <"/dev/tcp/$1/$2"`, "bash", p.host, number) + `
+if command -v bash >/dev/null; then ` +
+		sh.Cmd("timeout", timeout, "bash", "-c", "exec "+take+` <"/dev/tcp/$1/$2"`, "bash", p.host, number) + `
 else ` + sh.Cmd("timeout", timeout, "nc", p.host, number) + `
 fi
 case $? in 0 | 124 | 143) ;; *) exit 1 ;; esac`

@@ -67,8 +67,9 @@ func (a authorization) download() sh.Script {
 		return ""
 	}
 	d := web.Download{URL: strings.TrimSpace(a.Keys.Text), Insecure: a.Insecure}
+	address := strings.ReplaceAll(web.Public(d.URL), "\n", " ") // an error shows only the last line
 	return d.Possible() + ` || { echo nocurl; return; }
-keys=$( ` + d.Print() + ` ) || { ` + sh.Cmd("echo", "cannot download the key from "+web.Public(d.URL)) + ` >&2; return 1; }
+keys=$( ` + d.Print() + ` ) || { ` + sh.Cmd("echo", "cannot download the key from "+address) + ` >&2; return 1; }
 printf '%s\n' "$keys" | sed 's/^/source /'
 `
 }
