@@ -192,8 +192,6 @@ func meta(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 			return nil, fatalError{program.ErrEnough}
 		}
 		return nil, classify(c.driver.Reconnect(0))
-	default:
-		return nil, invalidError{fmt.Errorf("meta has no action %q", what)}
 	}
 	return nil, nil
 }

@@ -1,6 +1,13 @@
 package interp
 
-import "github.com/hrun-dev/hrun/internal/ansible/module"
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/spelling"
+)
 
 func actions() []action {
 	named := func(name string, params ...module.Param) module.Module {
@@ -39,7 +46,7 @@ func actions() []action {
 			param{Name: "prompt"},
 			param{Name: "echo", Type: module.Boolean, Default: true},
 		), "seconds", "minutes")},
-		{run: meta, Module: named("meta", param{Name: module.FreeForm})},
+		{run: meta, Module: metaModule()},
 		{run: addHost, once: true, Module: named("add_host",
 			param{Name: "name", Aliases: []string{"host", "hostname"}, Required: true},
 			param{Name: "groups", Aliases: []string{"group", "groupname"}, Type: module.List},
@@ -67,6 +74,23 @@ func actions() []action {
 			param{Name: "provided_arguments", Type: module.Mapping},
 			param{Name: "validate_args_context", Type: module.Raw},
 		)},
+	}
+}
+
+func metaModule() module.Module {
+	known := []string{
+		"flush_handlers", "end_play", "end_batch", "end_host", "end_role", "clear_facts", "clear_host_errors",
+		"refresh_inventory", "reset_connection", "noop",
+	}
+	check := func(a *module.Args) error {
+		if what := strings.TrimSpace(a.String(module.FreeForm)); !slices.Contains(known, what) {
+			return invalidError{fmt.Errorf("meta has no action %q%s", what, spelling.Suggestion(spelling.Nearest(what, known)))}
+		}
+		return nil
+	}
+	return module.Module{
+		Names: []string{"meta"}, Params: []module.Param{{Name: module.FreeForm}},
+		Rules: []module.Rule{{Text: "The actions are " + strings.Join(known, ", ") + ".", Params: []string{module.FreeForm}, Check: check}},
 	}
 }
 

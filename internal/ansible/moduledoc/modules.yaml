@@ -307,7 +307,7 @@ meta:
   summary: "Direct the play: run its handlers, end it, and the like"
   example: flush_handlers
   params:
-    _raw_params: one of flush_handlers, end_play, end_batch, end_host, end_role, clear_facts, clear_host_errors, refresh_inventory, reset_connection, noop
+    _raw_params: the action
 
 modprobe:
   summary: Load or unload a kernel module
