@@ -231,7 +231,7 @@ func fileSize(v any, c *call) any {
 		return "1 Byte"
 	}
 	if size < base {
-		return fmt.Sprintf("%d Bytes", truncate(size))
+		return str(wholePart(size)) + " Bytes"
 	}
 	for size /= base; size >= base && len(letters) > 1; size /= base {
 		letters = letters[1:]

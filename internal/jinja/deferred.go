@@ -1,6 +1,11 @@
 package jinja
 
-import "slices"
+import (
+	"errors"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/jinja/syntax"
+)
 
 // Deferred is an item of a list that is not evaluated until it is read, because that fails or
 // has effects. Its value is that of a key in a mapping, which computes it once.
@@ -33,3 +38,26 @@ func lazyItems(v any) []any {
 	}
 	return items(v)
 }
+
+// alternative evaluates an argument of default or ternary. As in current Ansible, the failure of a
+// filter or a lookup in it only matters if the value is chosen.
+func (e *evaluation) alternative(x syntax.Expr, s *scope) (v any) {
+	if e.env.Legacy || !is[*syntax.Filter](x) && !is[*syntax.Call](x) {
+		return e.eval(x, s)
+	}
+	depth, template, written, muted := e.depth, e.template, len(e.out), e.muted
+	err := try(func() { v = e.eval(x, s) })
+	if !is[callError](err) || errors.As(err, new(Unknown)) {
+		check(err)
+		return v
+	}
+	check(e.env.Budget.interrupted())
+	e.depth, e.template, e.out, e.muted = depth, template, e.out[:written], muted
+	return Deferred{Of: failing{err}}
+}
+
+// failing is a mapping that cannot be read.
+type failing struct{ err error }
+
+func (f failing) Keys() ([]any, error) { return nil, f.err }
+func (f failing) Get(any) (any, error) { return nil, f.err }

@@ -220,13 +220,19 @@ func (e *evaluation) filter(n *syntax.Filter, s *scope) any {
 		return v
 	}
 	subject := e.eval(n.Subject, s)
+	var c *call
 	switch simple := n.Named == nil && n.Star == nil && n.StarStar == nil; {
 	case simple && n.Test && n.Positional == nil && (n.Name == "defined" || n.Name == "undefined"):
 		return is[Undefined](subject) == (n.Name == "undefined")
 	case simple && !n.Test && len(n.Positional) <= 2 && (n.Name == "default" || n.Name == "d"):
 		return e.fallback(n, subject, s)
+	case simple && !n.Test && builtinName(n.Name) == "ternary":
+		choices := mapped(n.Positional, func(x syntax.Expr) any { return e.alternative(x, s) })
+		c = &call{env: &e.env, positional: choices}
+	default:
+		c = e.arguments(&n.Arguments, s)
 	}
-	c := e.unboxed(e.arguments(&n.Arguments, s))
+	e.unboxed(c)
 	subject, e.line = e.unbox(subject), n.Line
 	if n.Test {
 		return e.tolerate(n.Subject, s, subject, func(v any) any { return applyTest(n.Written, v, new(*c)) })
@@ -244,11 +250,11 @@ func (e *evaluation) filter(n *syntax.Filter, s *scope) any {
 func (e *evaluation) fallback(n *syntax.Filter, subject any, s *scope) any {
 	given := [2]any{"", false}
 	for i, x := range n.Positional {
-		given[i] = e.eval(x, s)
+		given[i] = e.alternative(x, s)
 	}
 	omitted := is[Omit](subject) && !e.env.Legacy // current Ansible has dropped such a key by now
 	if ifFalse := truth(given[1]); is[Undefined](subject) || omitted || ifFalse && !truth(subject) {
-		return given[0]
+		return known(given[0])
 	}
 	return subject
 }

@@ -46,11 +46,20 @@ func isUndefined(err error) bool {
 	return errors.As(err, new(Undefined)) && !errors.As(err, new(Unknown))
 }
 
+// callError is the error of a filter, a test, a function or a method.
+type callError struct {
+	what string
+	err  error
+}
+
+func (c callError) Error() string { return c.what + ": " + c.err.Error() }
+func (c callError) Unwrap() error { return c.err }
+
 // explain prefixes the error with which f fails, unless that is about an undefined value.
 func explain(what string, f func() any) (value any) {
 	err := try(func() { value = f() })
 	if err != nil && !isUndefined(err) {
-		err = fmt.Errorf("%s: %w", what, err)
+		err = callError{what, err}
 	}
 	check(err)
 	return value

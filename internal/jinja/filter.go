@@ -163,11 +163,11 @@ func mandatoryFilter(v any, c *call) any {
 func ternaryFilter(v any, c *call) any {
 	switch yes, no, none := c.required("true_val"), c.required("false_val"), c.optional("none_val", nil); {
 	case v == nil && none != nil:
-		return none
+		return known(none)
 	case truth(v):
-		return yes
+		return known(yes)
 	default:
-		return no
+		return known(no)
 	}
 }
 

@@ -239,6 +239,9 @@ func mapFilter(v any, c *call) []any {
 }
 
 func selectFilter(v any, read func(any) any, want bool, c *call) []any {
+	if c.isCurrent() && slices.ContainsFunc(c.positional, is[Undefined]) && !truth(v) {
+		c.tolerate("a test for the items of an empty list is given an undefined value, which Ansible no longer accepts")
+	}
 	name, args := as[string](c.optional("", "truthy")), c.forward()
 	return filtered(itemsIfTrue(v), func(item any) bool { return applyTest(name, read(item), args()) == want })
 }

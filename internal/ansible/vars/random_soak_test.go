@@ -88,7 +88,8 @@ func readFile(t *testing.T, path string) string {
 	return string(content)
 }
 
-// A random expression has the value that it has in Ansible, or fails in both.
+// A random expression has the value that it has in Ansible, fails in both, or is tolerated with a
+// warning. A few may fail in hrun alone: Ansible overlooks a wrong type whose value is not used.
 func TestSoakRandomExpressions(t *testing.T) {
 	g := newGrammar(readFile(t, "testdata/random/grammar.txt"), soak.Random(t))
 	kinds := strings.Fields("<int> <float> <text> <text> <text> <bool> <bool> <ints> <texts> <list> <mapping>")
@@ -96,17 +97,24 @@ func TestSoakRandomExpressions(t *testing.T) {
 	for i := range templates {
 		templates[i] = "={{ [" + g.expression(kinds[i%len(kinds)], 1+i%3) + "] }}"
 	}
-	w, variables, failed := start(t, setup{}), readFile(t, "testdata/random/variables.yml"), 0
+	w, variables := start(t, setup{}), readFile(t, "testdata/random/variables.yml")
+	var failed, refused int
 	for i, want := range askAnsible(t, templates) {
-		got, err := w.play(vars.State{}, variables).Text(text(templates[i]))
+		n, warned := text(templates[i]), len(w.warnings)
+		n.Place.Line = i + 1 // a warning is given once for each place
+		got, err := w.play(vars.State{}, variables).Text(n)
 		switch {
 		case err != nil && want.Error != "":
 			failed++
-		case err != nil || want.Error != "" || got != want.Text:
-			t.Errorf("%s\n   hrun: %.200q, %v\nAnsible: %.200q, %.300s", templates[i], got, err, want.Text, want.Error)
+		case err != nil:
+			refused++
+			t.Logf("%s\n   hrun: %v\nAnsible: %.200q", templates[i], err, want.Text)
+		case want.Error != "" && len(w.warnings) > warned:
+		case want.Error != "" || got != want.Text:
+			t.Errorf("%s\n   hrun: %.200q\nAnsible: %.200q, %.300s", templates[i], got, want.Text, want.Error)
 		}
 	}
-	if failed > len(templates)/3 {
-		t.Errorf("%d of %d expressions fail in both, which shows little", failed, len(templates))
+	if failed > len(templates)/3 || refused > len(templates)/200 {
+		t.Errorf("of %d expressions, %d fail in both and %d in hrun alone", len(templates), failed, refused)
 	}
 }
