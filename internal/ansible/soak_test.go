@@ -18,3 +18,5 @@ func TestSoakRecordings(t *testing.T) {
 func TestSoakPlaybooks(t *testing.T) {
 	playbooktest.Replay(t, playbooktest.Load(t, "testdata", func(c playbooktest.Case) bool { return c.Soak }))
 }
+
+func TestSoakHardenedRecordings(t *testing.T) { playbooktest.Record(t, hardenedCases(t), *update) }
