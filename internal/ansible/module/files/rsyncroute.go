@@ -59,7 +59,7 @@ func (s *synchronization) locate(src, dest string) error {
 	port := s.c.Int("dest_port", 0)
 	otherLogin := !container && (port != 0 && port != cmp.Or(conn.Port, 22) || !s.c.Bool("set_remote_user", true))
 	s.do, s.delegated = s.c.Do, elsewhere || itself && !local
-	remote := s.onHost
+	var remote string
 	switch {
 	case itself || local && (r.Delegate == "" || r.DelegateLocal && loopback):
 		s.route = withinHost
