@@ -92,6 +92,21 @@ tasks:
 	l.expect(l.tree("a/dest")+" "+l.tree("a/made")+" "+l.tree("a/quiet"), "app=1 below/app=1 app=1")
 }
 
+func TestSynchronizeDoesWhatADryRunDoesNotList(t *testing.T) {
+	l := newRemoteLab(t)
+	l.write("src/app", "1")
+	l.apply(l.play(`
+tasks:
+- synchronize: {src: src/, dest: old}
+- synchronize: {src: src/, dest: snapshot, rsync_opts: [--exclude=app]}
+- synchronize: {src: src/, dest: snapshot, rsync_opts: [--link-dest=../old]}
+- synchronize: {src: src/, dest: empty, existing_only: true}`))
+	l.expect(l.tree("a/snapshot"), "app=1")
+	if _, err := os.Stat(filepath.Join(l.dir, "a/empty")); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestSynchronizeReportsFailures(t *testing.T) {
 	l := newRemoteLab(t)
 	l.write("src/app", "1")

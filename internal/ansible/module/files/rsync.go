@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -52,6 +53,9 @@ func runSynchronize(c *module.Call) (module.Result, error) {
 // dryRunFailed ends the output of a dry run whose failure is left for the real one to repeat.
 const dryRunFailed = "the dry run has failed\n"
 
+// createsDest matches rsync's note that it makes dest, for which it may list no item.
+var createsDest = lazyregexp.New(`(?m)^created (\d+ )?director`)
+
 func (s *synchronization) run() (module.Result, error) {
 	t := transfer{Dest: s.dest, Script: s.script(""), Pair: s.paired}
 	var foreseen string
@@ -66,7 +70,7 @@ func (s *synchronization) run() (module.Result, error) {
 			return s.failure(o), err
 		}
 		foreseen, t.Items, t.Digest = parseDryRun(o.After)
-		if len(t.Items) == 0 && !strings.HasSuffix(o.After, dryRunFailed) {
+		if len(t.Items) == 0 && !strings.HasSuffix(o.After, dryRunFailed) && !createsDest().MatchString(foreseen) {
 			return s.result(foreseen), nil
 		}
 	}

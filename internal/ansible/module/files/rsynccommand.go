@@ -73,7 +73,8 @@ var (
 
 	// With these, a dry run either hides what would change, or changes something itself.
 	opaqueOption = lazyregexp.New(
-		`^(-[a-dg-zA-Z]*[qM]|--(quiet|info|msgs2stderr|stderr|log-file|remove-s|remote-option|daemon|(only-write|write|read)-batch))`)
+		`^(-[a-dg-zA-Z]*[qM]|--(quiet|info|msgs2stderr|stderr|log-file|remove-s|remote-option|daemon|(only-write|write|read)-batch|` +
+			`(link|copy|compare)-dest))`)
 
 	plainServer = lazyregexp.New(`^\s*((\S*/)?(sudo|doas|nice|ionice)(\s+(-[ucn]\s+\w[\w.@-]*|-[\w=-]+))*\s+)*[\w./-]*rsync\s*$`)
 )
