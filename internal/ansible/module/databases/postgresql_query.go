@@ -51,7 +51,9 @@ func postgresqlQuery(c *module.Call) (module.Result, error) {
 		script, begin = script+exchange(c, begin, bind(c, q, safeText)), ""
 	}
 	l := postgresqlLogin(c)
-	l.Database = cmp.Or(l.Database, l.User) // as in libpq
+	if _, named := l.Parameters["dbname"]; !named && l.Database == "" { // libpq then goes by PGDATABASE, a service or the user
+		l.Parameters["dbname"] = ""
+	}
 	o, err := do(c, session{command.Run{Name: "postgresql query", Script: l.Script(script + commit)}})
 	if o.Status > 0 {
 		return module.Result{"msg": cmp.Or(serverError(o.Stderr), err.Error())}, err
@@ -112,6 +114,7 @@ var (
 	timed       = lazyregexp.New(`(?:\n|^)Time: ([\d.,]+) ms.*\n(?:Time: .*\n)?$`)
 	errorStart  = lazyregexp.New(`(?m)^(?:psql:\S* )?((?:ERROR|FATAL|error): (?s:.*))`)
 	lastNumber  = lazyregexp.New(` (\d+)$`)
+	digits      = lazyregexp.New(`\d+`)
 	modifies    = lazyregexp.New(`^(INSERT|UPDATE|DELETE) `)
 	firstWord   = lazyregexp.New(`^\w*`)
 )
@@ -127,11 +130,21 @@ func serverError(stderr string) string {
 // session is a run of psql.
 type session struct{ original }
 
-func (s session) Probe() sh.Script { return lacks("psql") + s.original.Probe() }
+// outdated is the probe's output for a psql without \gdesc. That would execute the statement that it
+// is to describe a second time.
+const outdated = "outdated\n"
+
+func (s session) Probe() sh.Script {
+	return lacks("psql") + `case $(psql --version) in *'(PostgreSQL) '[89].* | *'(PostgreSQL) 10.'*) echo outdated; exit ;; esac
+` + s.original.Probe()
+}
 
 func (s session) Plan(got string) (tasks.Change, error) {
-	if got == missing {
+	switch got {
+	case missing:
 		return tasks.Change{}, missingError("psql")
+	case outdated:
+		return tasks.Change{}, missingError("psql 11 or later")
 	}
 	return s.original.Plan(got)
 }
@@ -163,8 +176,12 @@ func readAnswer(output, description, query string) (a answer, err error) {
 		}
 		return a, nil
 	}
-	a.count = len(records) - 2
-	if _, a.status, _ = strings.Cut(records[len(records)-1], "\n"); a.status == "" {
+	footer, status, _ := strings.Cut(records[len(records)-1], "\n")
+	if records = records[:len(records)-1]; records[0] == "" { // psql only counts rows that have no columns
+		count, _ := strconv.Atoi(digits().FindString(footer))
+		records = make([]string, 1+count)
+	}
+	if a.count, a.status = len(records)-1, status; status == "" {
 		all := statements(query)
 		switch word := strings.ToUpper(firstWord().FindString(all[len(all)-1])); word {
 		case "SHOW", "EXPLAIN", "CALL":
@@ -176,7 +193,7 @@ func readAnswer(output, description, query string) (a answer, err error) {
 		}
 	}
 	if a.count > 0 {
-		a.rows, err = readRows(records[:len(records)-1], strings.Split(description, recordEnd))
+		a.rows, err = readRows(records, strings.Split(description, recordEnd))
 	}
 	return a, err
 }

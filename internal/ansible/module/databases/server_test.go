@@ -47,6 +47,7 @@ func TestQuery(t *testing.T) {
 		{"select 1 as a into u", "SELECT 1", `{}`},
 		{"delete from u returning a, ':PORT' as b", "DELETE 1", `[{"a": 1, "b": ":PORT"}]`},
 		{"select a from u", "SELECT 0", `{}`},
+		{"select from t", "SELECT 1", `[{}]`},
 		{"show timezone", "SHOW", `[{"TimeZone": "UTC"}]`},
 		{
 			`select 2.0::float8 a, 't' b, true c, null d, '' e, '90 min'::interval f, '-1 sec'::interval g, '{"a": [1]}'::jsonb h,
@@ -66,6 +67,18 @@ func TestQuery(t *testing.T) {
 		t.Errorf("the message is %q", message)
 	}
 	h.Expect("postgresql_query", args{"query": []any{"vacuum t", "table t"}, "autocommit": true}, want{"changed": true, "rowcount": 1})
+
+	h.Shell.Env = append(h.Shell.Env, "PGDATABASE=template1")
+	for db, name := range map[string]string{"": "template1", "postgres": "postgres"} {
+		h.Expect("postgresql_query", args{"query": "select where current_database() = '" + name + "'", "db": db}, want{"rowcount": 1})
+	}
+}
+
+func TestQueryLeavesAnOldClientToTheBridge(t *testing.T) {
+	h := scratchtest.New(t, "dash", Modules(), map[string]string{"psql": "echo 'psql (PostgreSQL) 10.23'"})
+	if _, err := h.Module("postgresql_query", args{"query": "select 1"}); !module.IsUnsupported(err) {
+		t.Errorf("got %v, want the bridge", err)
+	}
 }
 
 func TestRoles(t *testing.T) {
