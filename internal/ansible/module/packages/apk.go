@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
@@ -87,7 +88,7 @@ func (r apkRequest) Plan(got string) (tasks.Change, error) {
 	return plan(got, "apk", false, func(names []string) sh.Script {
 		words := " --" + installer.Words(names)
 		if r.State != absent {
-			return sh.Lines(awaitAPK(), "apk add"+module.If(strings.Contains(got, "\toutdated\t"), " --upgrade")+words)
+			return login.Directory + sh.Lines(awaitAPK(), "apk add"+module.If(strings.Contains(got, "\toutdated\t"), " --upgrade")+words)
 		}
 		// apk succeeds although it keeps a package that others need.
 		return sh.Lines(awaitAPK(), "apk del --purge"+words, "for name in"+installer.Words(names)+`; do

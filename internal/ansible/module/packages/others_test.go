@@ -105,4 +105,7 @@ esac`)
 	if got := h.Run("cat /opt/calls").Stdout; got != calls {
 		t.Errorf("apk was called with %q, want %q", got, calls)
 	}
+	h.Shell.Env = append(h.Shell.Env, "hrun_login=/opt")
+	h.Run(`printf '#!/bin/sh\npwd\n' >/opt/apk`)
+	h.Expect("apk", args{"name": "./tool.apk"}, want{"stdout": "/opt\n"})
 }

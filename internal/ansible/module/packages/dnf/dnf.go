@@ -85,7 +85,9 @@ func dnf(c *module.Call) (module.Result, error) {
 	}
 	packages := reported().FindAllString(o.Stdout, -1)
 	changed, message := packages != nil || strings.Contains(o.Stdout, ": module "), ""
-	if !changed {
+	if t.onlyRefreshes() {
+		message = "Cache updated"
+	} else if !changed {
 		message = "Nothing to do"
 	}
 	results := append(append([]string{}, t.remarks(o)...), packages...)

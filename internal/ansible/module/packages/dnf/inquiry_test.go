@@ -61,6 +61,13 @@ func TestOptionsOfDNF5(t *testing.T) {
 	}
 }
 
+func TestYum3AcceptsAProvider(t *testing.T) {
+	h := scratchtest.New(t, "dash", Modules(), map[string]string{
+		"rpm": ":", "readlink": "echo /usr/bin/yum", "dnf": "exit 1", "unshare": "exit 1",
+	})
+	h.Expect("yum", args{"name": "vim"}, did())
+}
+
 func TestComplaint(t *testing.T) {
 	for stderr, want := range map[string]string{
 		"Error: \n Problem: a needs b\n(try to add '--skip-broken' to skip)\n":                           "Error: \n Problem: a needs b",

@@ -69,8 +69,9 @@ func (t transaction) installation(w work) (steps []sh.Script) {
 			steps = append(steps, `set -- "$@" `+sh.Word(spec))
 		}
 	}
-	for _, spec := range w.virtual { // install would upgrade the provider
-		steps = append(steps, "listed=$(run -q repoquery "+sh.Word(spec)+")", sh.Group(`[ -z "$listed" ] || set -- "$@" `+sh.Word(spec)))
+	for _, spec := range w.virtual { // install would upgrade the provider; yum 3 has no repoquery
+		steps = append(steps, "listed=$(yum3 || run -q repoquery "+sh.Word(spec)+")",
+			sh.Group(`[ -z "$listed" ] || set -- "$@" `+sh.Word(spec)))
 	}
 	if w.change != nil || w.virtual != nil {
 		steps = append(steps, sh.Group(`[ $# = 0 ] || run install`+options+` "$@"`))
@@ -98,7 +99,7 @@ func (t transaction) removal(w work) (steps []sh.Script) {
 	// and that of dnf 5 may not look for providers.
 	for _, spec := range w.virtual {
 		providers := "$(" + t.rpm() + ` -qa --qf '%{NAME}\n' ` + sh.Word("providename="+spec) + ")"
-		steps = append(steps, "listed=$(dnf5 || run -q repoquery "+sh.Word(spec)+")",
+		steps = append(steps, "listed=$(dnf5 || yum3 || run -q repoquery "+sh.Word(spec)+")",
 			sh.Group(`[ -n "$listed" ] || set -- "$@" `+providers))
 	}
 	if w.change != nil || w.virtual != nil {
