@@ -35,6 +35,10 @@ type File struct {
 	Last   sh.Script // runs just before the rename
 
 	OverLink bool // the path is now a symbolic link
+
+	// ThroughLink has a file that replaces a symbolic link inherit from the link's target. It is
+	// for [WhatIsAllowed].
+	ThroughLink bool
 }
 
 // Inheritance says what a [File] takes from the one that it replaces.
@@ -56,6 +60,14 @@ const (
 
 // replacing succeeds if there is a file to inherit from.
 const replacing sh.Script = `[ -f "../$n" ] && [ ! -L "../$n" ]`
+
+// inherits is [replacing] for all attributes but the label.
+func (f File) inherits() sh.Script {
+	if f.ThroughLink {
+		return `[ -f "../$n" ]`
+	}
+	return replacing
+}
 
 // Script writes the candidate, sets its attributes, verifies it, and renames it. On any failure,
 // the old file is kept and the candidate is removed.
@@ -99,7 +111,7 @@ func (f File) dropDefaultACL() sh.Script {
 	if !f.NoDefaultACL {
 		return ""
 	}
-	return `if ! { ` + replacing + `; } && ` + HasDefaultACL + `; then
+	return `if ! { ` + f.inherits() + `; } && ` + HasDefaultACL + `; then
 	home=${SUDO_USER:+${hrun_login-}}
 	[ "$(stat -c %d .)" != "$(stat -Lc %d "${home:-$HOME}" 2>/dev/null)" ] || cp --attributes-only --preserve=mode /dev/null "./$n"
 fi`
@@ -109,12 +121,16 @@ fi`
 // may forbid writing, and a write clears capabilities and set-id bits. If cp(1) cannot copy
 // attributes alone, as in busybox, only owner and mode are kept.
 func (f File) inherit() sh.Script {
-	const owner, mode = `chown "$(stat -c %u:%g "../$n")" "./$n"`, `chmod "$(stat -c %a "../$n")" "./$n"`
+	stat := sh.Script("stat -c")
+	if f.ThroughLink {
+		stat = "stat -Lc"
+	}
+	owner, mode := `chown "$(`+stat+` %u:%g "../$n")" "./$n"`, `chmod "$(`+stat+` %a "../$n")" "./$n"`
 	switch {
 	case f.Inherit == Nothing, f.Inherit == OwnerAndLabel && f.Owner != "":
 		return ""
 	case f.Inherit == OwnerAndLabel:
-		return `if ` + replacing + `; then ` + owner + `; fi`
+		return `if ` + f.inherits() + `; then ` + owner + `; fi`
 	}
 	var instead, kept sh.Script
 	if f.Owner == "" || f.Inherit == WhatIsAllowed {
@@ -127,7 +143,7 @@ func (f File) inherit() sh.Script {
 		instead += mode + "; "
 	}
 	const all = `cp --attributes-only --preserve=all --no-preserve=timestamps "../$n" "./$n" 2>/dev/null`
-	return `if ` + replacing + `; then
+	return `if ` + f.inherits() + `; then
 	` + sh.Lines(`{ `+all+` && copied=yes || { copied=; `+instead+`}; }`, kept) + `
 fi`
 }
@@ -171,7 +187,7 @@ func (f File) ifNew(command sh.Script) sh.Script {
 	if f.Inherit == Nothing {
 		return command
 	}
-	return `{ ` + replacing + ` || ` + command + `; }`
+	return `{ ` + f.inherits() + ` || ` + command + `; }`
 }
 
 func (f File) label() sh.Script {

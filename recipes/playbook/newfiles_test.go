@@ -174,6 +174,17 @@ func TestReplacedFilesAndBackupsKeepTheirAttributes(t *testing.T) {
 	l.expect(l.read("url"), "x")
 }
 
+func TestDownloadOverALinkInheritsFromItsTarget(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("src", "new")
+	target, link := l.write("target", "old"), filepath.Join(l.dir, "link")
+	l.must(os.Chown(target, 1, 1), os.Chmod(target, 0o751), os.Symlink("target", link))
+	l.apply(l.play("\ntasks: [get_url: {url: 'file://{{ playbook_dir }}/src', dest: link, force: true}]"))
+	var s syscall.Stat_t
+	l.must(syscall.Lstat(link, &s))
+	l.expect(fmt.Sprintf("%s %s %d:%d %s", l.read("link"), l.modeOf("link"), s.Uid, s.Gid, l.read("target")), "new 751 1:1 old")
+}
+
 func TestRejectedFileHasTheValidatorsResult(t *testing.T) {
 	l := newLab(t, "a")
 	l.write("check.sh", "echo out; echo err >&2; exit 3")

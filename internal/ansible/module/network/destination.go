@@ -43,7 +43,7 @@ digest() {
 // its owner and mode before it appears.
 func (d destination) save() sh.Script {
 	file := stage.File{
-		Word: `"$dest"`, Owner: d.Owners(), Inherit: stage.WhatIsAllowed, NoDefaultACL: true,
+		Word: `"$dest"`, Owner: d.Owners(), Inherit: stage.WhatIsAllowed, ThroughLink: true, NoDefaultACL: true,
 		// A body from elsewhere would not get the directory's group.
 		Fill: `if [ "${body%/*}/.." -ef .. ]; then mv "$body" "./$n"; else cat "$body" >"./$n"; fi`,
 	}
