@@ -41,6 +41,7 @@ func TestForeignLinksAreReportedOrRefused(t *testing.T) {
 		"lineinfile: {path: home/dangling, line: x, create: true}",
 		"sysctl: {name: a.b, value: 1, sysctl_file: home/file, reload: false}",
 		"get_url: {url: 'file://{{ playbook_dir }}/hosts', dest: home/directory/new}",
+		"openssh_keypair: {path: home/directory/new, type: ed25519}",
 	} {
 		t.Run(task, func(t *testing.T) {
 			l := withForeignLinks(t)
@@ -54,6 +55,17 @@ func TestForeignLinksAreReportedOrRefused(t *testing.T) {
 				t.Errorf("the files are %q, with the warnings %q", state(), l.linkWarnings())
 			}
 		})
+	}
+}
+
+func TestRefusedLinksLeaveNothingBehind(t *testing.T) {
+	l := withForeignLinks(t)
+	for _, task := range []string{
+		"tempfile: {path: home/directory, prefix: new}",
+		"copy: {src: home/, dest: private/new, remote_src: true, local_follow: true}",
+	} {
+		l.fails("hrun_refuse_foreign_links", l.play("\nvars: {hrun_refuse_foreign_links: true}\ntasks:\n  - "+task))
+		l.expect(l.modeOf("private/new*"), "absent")
 	}
 }
 

@@ -56,10 +56,12 @@ func (t temporary) Plan(string) (tasks.Change, error) {
 	if t.Directory {
 		kind, create = "directory", `mkdir -m 700 "$t"`
 	}
+	vet := sh.Subshell(hostfile.Look{Follow: true}.ProbeAt("$d")) // it fails at a link that must not be followed
 	do := login.Directory + "d=" + t.In.Word() + `
 d=${d:-${TMPDIR:-/tmp}}
 case $d in /*) ;; *) d=$PWD/$d ;; esac
 [ -d "$d" ] || { printf 'No such file or directory: %s\n' "$d" >&2; exit 1; }
+` + vet + ` >/dev/null || exit
 set -- $(od -An -N4 -tx1 /dev/urandom) && [ $# = 4 ] || exit
 t=${d%/}/` + sh.Word(t.Prefix) + `$1$2$3$4` + sh.Word(t.Suffix) + `
 ` + create + " || exit\n" + hostfile.Look{}.ProbeAt("$t")

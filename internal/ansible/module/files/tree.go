@@ -109,7 +109,7 @@ func checkTree(all []item) error {
 func listTree(root hostfile.Path, follow, digests bool) sh.Script {
 	find, stat := "find "+module.If(follow, "-L ")+".", "stat "+module.If(follow, "-L ")
 	return hostfile.Look{Path: root, Follow: true}.Probe() + `case $s in 'is 4'*) ;; *) exit 0 ;; esac
-cd "$p" && echo || exit
+` + module.If(follow, hostfile.VetBelow) + `cd "$p" && echo || exit
 ` + sh.Lines(
 		find+" ! -type l -exec "+stat+"-c "+sh.Word(steadyFormat)+" {} +",
 		find+" -type l -exec stat -c "+sh.Word(steadyFormat)+" {} +",

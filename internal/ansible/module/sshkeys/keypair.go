@@ -94,7 +94,7 @@ elif [ ! -f "$key" ]; then echo absent
 elif [ ! -r "$key" ]; then printf 'cannot read %s\n' "$key" >&2; exit 1
 else ` + sh.Subshell(derive) + ` 2>/dev/null || echo unreadable
 fi
-` + sh.Lines(sh.Subshell(private.Probe()), public.Probe())
+` + sh.Lines(sh.Subshell(private.Probe()), sh.Group(public.Probe()))
 }
 
 // publicKey is "TYPE BASE64", or empty.
