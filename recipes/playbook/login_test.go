@@ -5,10 +5,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/local"
 )
@@ -107,4 +109,28 @@ func TestRootNeedsNoSudo(t *testing.T) {
 	l.apply(l.play(`
 tasks: [{shell: '[ "$(/usr/bin/id -un)" = bin ]', become: true, become_user: bin}]`))
 	l.fails("sudo", l.play("\ntasks: [{command: id, become: true, become_user: bin, become_flags: -i}]"))
+}
+
+func TestDelegateWithSettingsFromItsName(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("hosts", `
+web
+db
+[all:vars]
+ansible_host="{{ inventory_hostname }}.invalid"
+hrun_state="`+l.dir+`/{{ inventory_hostname }}"`)
+	l.load()
+	l.options.Dialers = transport.ByKind{inventory.SSH: local.Prefix(func(h inventory.Host) []string {
+		return []string{"env", "ADDRESS=" + h.Connection.Address}
+	})}
+	l.apply(l.plays(`
+- hosts: web
+  tasks: [{shell: "echo $ADDRESS >{{ playbook_dir }}/log", delegate_to: db}]`))
+	l.expect(l.read("log"), "web.invalid") // as in Ansible
+	if _, err := os.Stat(filepath.Join(l.dir, "db/lock")); err != nil {
+		t.Errorf("the delegate's own lock was not taken: %v", err)
+	}
+	if !slices.ContainsFunc(l.events, func(e report.Event) bool { return strings.Contains(e.Warning, "connects to its own host") }) {
+		t.Error("there is no warning")
+	}
 }

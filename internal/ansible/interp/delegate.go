@@ -3,6 +3,7 @@ package interp
 import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/inventory"
 )
 
 // chooseDelegate evaluates delegate_to once for the call, since it may be random. If that
@@ -30,4 +31,19 @@ func (m magic) delegatedVars() *jinja.Dict {
 // that of the task's own host.
 func (w *walker) delegateLayers(sc *scope, locals *jinja.Dict) vars.Scope {
 	return w.layers(sc, withLocals(locals, jinja.DictOf("inventory_hostname", w.host)))
+}
+
+// reviewDelegate deals with settings that the delegate derives from inventory_hostname, and that have
+// therefore become those of the task's own host. The state directory has the delegate's lock, so it
+// is restored. The address stays as in Ansible, where a playbook may rely on it.
+func (c *call) reviewDelegate(delegate *inventory.Host) {
+	got, own, listed := &delegate.Connection, c.run.vars.Host(c.host).Connection, c.run.vars.Host(delegate.Name).Connection
+	borrowed := func(got, own, listed string) bool { return got == own && got != listed && own != "" && listed != "" }
+	if borrowed(got.State, own.State, listed.State) {
+		got.State = listed.State
+	}
+	if c.ahead == nil && got.Kind != inventory.Local && borrowed(got.Address, own.Address, listed.Address) {
+		c.run.warn(c.task.Place.String() + ": the task is delegated to " + delegate.Name + ", but connects to its own host, as in Ansible; " +
+			"the delegate's ansible_host must not depend on inventory_hostname")
+	}
 }

@@ -162,6 +162,9 @@ func (c *call) locateTarget() (*target, error) {
 	if err != nil {
 		return nil, err
 	}
+	if l.Host.Name != c.host {
+		c.reviewDelegate(&l.Host)
+	}
 	to := &target{local: l.Host.Connection.Kind == inventory.Local}
 	if c.driver == nil { // see [Play.first]
 		return to, nil
