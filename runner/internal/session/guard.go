@@ -102,6 +102,13 @@ func (c guardedConn) Close() error {
 	return within(context.Background(), grace, c.Conn.Close)
 }
 
+// sameConn reports whether a and b are one connection. Either may be nil.
+func sameConn(a, b transport.Conn) bool {
+	x, _ := a.(guardedConn)
+	y, _ := b.(guardedConn)
+	return x.open == y.open
+}
+
 // arrival returns a function that waits, for a limited time, until the host has received
 // everything sent. It is nil if the transport does not support that.
 func arrival(conn transport.Conn) func(limit time.Duration) {

@@ -120,6 +120,7 @@ func (s *Session) doTogether(ctx context.Context, shares []share, each func(Resu
 		s.past.trips++
 	}
 	view := &Session{account: s.account, lock: s.lock} // the guests must not read what the own share alters
+	s.guests = nil                                     // nor may it close them while they work, as it does if it reconnects
 	slots := make(chan struct{}, maxShells-1)
 	var running sync.WaitGroup
 	for i, sh := range shares {
@@ -136,6 +137,9 @@ func (s *Session) doTogether(ctx context.Context, shares []share, each func(Resu
 		})
 	}
 	running.Wait()
+	if s.guests = view.guests; !sameConn(s.conn, view.conn) {
+		s.closeGuests()
+	}
 	for _, r := range slices.Concat(results...) {
 		each(r)
 	}
