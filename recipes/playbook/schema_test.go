@@ -30,6 +30,7 @@ func TestInvalidConstantsAreRefusedBeforeTheRun(t *testing.T) {
 		`uri: {url: "{{ dir }}", headers: [a]}`:                                         "headers must be a mapping",
 		`package: {name: "{{ dir }}", state: instaled}`:                                 `state is "instaled"`,
 		`deb822_repository: {name: "{{ dir }}", types: [deb, rpm]}`:                     `types is "rpm"`,
+		`lineinfile: {dest: "{{ dir }}/x", line: a, state: null}`:                       "state is null, but must be one of",
 		`meta: flush_handler`:                                                           `did you mean "flush_handlers"`,
 		`pause: {seconds: 1, minutes: 1}`:                                               "mutually exclusive",
 		`file: {path: /nonexistent/x, mode: u=xyz}`:                                     "mode is neither octal",

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Constant returns the value of an argument that has no templates.
@@ -58,6 +60,45 @@ func (k *keywords) arguments(n value.Node) *jinja.Dict {
 	}
 	k.err = cmp.Or(k.err, err)
 	return d
+}
+
+// tolerateEmpty returns the arguments with empty text for the templates that print nothing, as up
+// to Ansible 2.18, if only that makes the call valid. Otherwise they stay null.
+func (c *call) tolerateEmpty(m module.Module, given *jinja.Dict) *jinja.Dict {
+	var empty []string
+	for key, v := range given.All {
+		if name, ok := key.(string); ok && v == nil && c.view.PrintedNothing(name) {
+			empty = append(empty, name)
+		}
+	}
+	if len(empty) == 0 || !refuses(m, given) {
+		return given
+	}
+	older := &jinja.Dict{}
+	for key, v := range given.All {
+		older.Set(key, v)
+	}
+	for _, name := range empty {
+		older.Set(name, "")
+	}
+	if refuses(m, older) {
+		return given
+	}
+	if c.ahead == nil {
+		c.run.warn(warning.AnsibleVersion.Labelf(`%s: a template that prints nothing is used as text for %s; in Ansible 2.19 and later `+
+			`it is null, and needs "| default('', true)"`, c.task.Place, strings.Join(empty, ", ")))
+	}
+	return older
+}
+
+// refuses reports whether a call is invalid on every host.
+func refuses(m module.Module, given *jinja.Dict) bool {
+	args, err := m.Bind(given)
+	if err != nil { // the bridge may take it
+		return false
+	}
+	err = m.Rehearse(args)
+	return err != nil && !module.IsUnsupported(err)
 }
 
 // bind is like [module.Module.Bind]. An action has all the arguments that Ansible's has, so

@@ -87,6 +87,7 @@ func (c *call) dispatch() (module.Result, error) {
 		}
 		return nil, invalidError{k.err}
 	}
+	given = c.tolerateEmpty(m, given)
 	args, err := a.bind(m, given)
 	switch {
 	case err == nil:

@@ -49,13 +49,18 @@ func (a *Args) orDefault(name string) any {
 	return jinja.FromGo(a.param(name).Default)
 }
 
+func (a *Args) isNull(name string) bool {
+	v, written := a.values[name]
+	return written && v == nil
+}
+
 // Replace gives an argument another value.
 func (a *Args) Replace(name string, v any) { a.values[name] = v }
 
 // Empty reports whether there are no arguments.
 func (a *Args) Empty() bool { return len(a.values) == 0 }
 
-// Has reports whether an argument is given.
+// Has reports whether an argument is given, and is not null.
 func (a *Args) Has(name string) bool { return a.values[name] != nil }
 
 // Require records an error unless all the arguments are given. It is for conditions that no [Rule] expresses.
@@ -96,6 +101,9 @@ func (a *Args) Choice(name string, choices ...string) string {
 
 // Bool returns a boolean argument.
 func (a *Args) Bool(name string, fallback bool) bool {
+	if a.isNull(name) && a.param(name).Lenient {
+		return false
+	}
 	if !a.Has(name) {
 		return fallback
 	}

@@ -95,6 +95,18 @@ func (m Module) Suggestion(name string) string {
 	return spelling.Suggestion(spelling.Nearest(name, names))
 }
 
+// nullFault returns why null cannot stand for the parameter's default, or nil. Ansible refuses it as
+// a choice, and takes it for false or refuses it as a boolean, depending on the module and the release.
+func (p Param) nullFault() error {
+	switch {
+	case p.Default != nil && p.Choices != nil:
+		return fmt.Errorf("%s is null, but must be one of: %s", p.Name, strings.Join(slices.Concat(p.Choices, p.Bridged), ", "))
+	case p.Default == true && !p.Lenient:
+		return Unsupportedf("%s is null, and hrun needs true, false or omit", p.Name)
+	}
+	return nil
+}
+
 // choose returns the choice that a value stands for. The error is from [Unsupportedf] if only
 // Ansible has it.
 func (p Param) choose(v any, text string) (string, error) {

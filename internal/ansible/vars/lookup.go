@@ -22,7 +22,8 @@ func (v *View) Lookup(module, plugin string, terms []any) ([]any, error) {
 	if strings.HasSuffix(plugin, "first_found") {
 		options.Set("subdir", lookup.Subdir(module))
 	}
-	return v.query(value.Place{}, plugin, terms, options)
+	items, err := v.query(value.Place{}, plugin, terms, options)
+	return v.unomitted(items), err
 }
 
 // query runs a lookup plugin for a template at some place.

@@ -99,6 +99,10 @@ func (v *View) isPrinted(variable string, got any) bool {
 	return v.printed[printout{variable, got}] || v.isKeptIn(variable, got)
 }
 
+// PrintedNothing reports whether an argument that has just been evaluated to null was empty text in
+// older releases.
+func (v *View) PrintedNothing(argument string) bool { return v.isKept(argument, nil) }
+
 // isKeptIn reports whether a variable is a fact or an item in which a template has printed a value.
 func (v *View) isKeptIn(variable string, got any) bool {
 	if _, isLocal := v.scope.Locals.Lookup(variable); isLocal {

@@ -151,7 +151,7 @@ func (v *View) Text(n value.Node) (string, error) {
 	return text, located(n.Place, err)
 }
 
-// List returns the items of a loop. They keep what is omitted, for the task to drop it.
+// List returns the items of a loop. Their parts keep what is omitted, for the task to drop it.
 func (v *View) List(n value.Node) ([]any, error) {
 	return v.vouching().list(n)
 }
@@ -167,7 +167,15 @@ func (v *View) list(n value.Node) ([]any, error) {
 	}
 	v.vouch(list...)
 	v.keepPrinted("", n, list)
-	return list, nil
+	return v.unomitted(list), nil
+}
+
+// unomitted leaves out the items of a loop that are omit. Older releases run the task for them too.
+func (v *View) unomitted(items []any) []any {
+	if v.legacy || !slices.ContainsFunc(items, isOmit) {
+		return items
+	}
+	return slices.DeleteFunc(slices.Clone(items), isOmit)
 }
 
 // Terms returns the terms of with_NAME. They may hold [jinja.Undefined], which only some
