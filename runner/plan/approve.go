@@ -44,8 +44,9 @@ func (p Plan) Approver() func(planned report.Event) error {
 		}
 		for _, t := range then {
 			now := now
-			if t.Result == report.OK && t.Digest != "" { // a playbook says that it is no change
-				now.Result = report.OK
+			// A playbook says that it is no change, or the check expects it to fail and the run to go on.
+			if (t.Result == report.OK || t.Result == report.Rescued) && t.Digest != "" {
+				now.Result = t.Result
 			}
 			if t.Result == report.Waiting || t.Provisional || t.Ran || t.same(now) || t.moved(t.alike(now)) {
 				return nil

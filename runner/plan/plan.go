@@ -40,6 +40,10 @@ type Plan struct {
 	// check that precedes applying the plan then runs them too.
 	CheckCommands bool `json:"check_commands,omitempty"`
 
+	// Verbosity is the value that ansible_verbosity had. It decides which tasks a playbook has, so
+	// it must be the same when the plan is applied.
+	Verbosity int `json:"verbosity,omitempty"`
+
 	// Files are the files of the inventory and of variables that were read, each
 	// with its [Digest].
 	Files map[string]string `json:"files,omitempty"`
@@ -53,7 +57,7 @@ type Task struct {
 	Host   string        `json:"host"`
 	Stage  string        `json:"stage"`
 	Task   string        `json:"task"`
-	Result report.Result `json:"result"` // OK, Planned or Waiting
+	Result report.Result `json:"result"` // OK, Planned, Waiting or Rescued
 	Steps  []Step        `json:"steps,omitempty"`
 	Why    string        `json:"why,omitempty"`    // of a Waiting task: what cannot be judged
 	Digest string        `json:"digest,omitempty"` // of what would be done, see [report.Event]

@@ -73,7 +73,7 @@ func (c comparison) holds(then, now *plan.Task) bool {
 	switch {
 	case then == nil:
 		return c.approves(*now) && (c.withIDs || c.waited[[2]string{now.Host, now.Stage}])
-	case now != nil && plan.Plan{Tasks: []plan.Task{*then}}.Compare([]plan.Task{*now}) == nil:
+	case now != nil && same(*then, *now):
 		return true
 	case then.Result == report.Waiting: // it may do anything, but only as it was written then
 		sources, found := c.sources[then.Stage]
@@ -85,6 +85,12 @@ func (c comparison) holds(then, now *plan.Task) bool {
 		return now.Digest != "" && (now.Digest == then.Digest || c.unedited[now.Digest])
 	}
 	return now.Result == report.Planned && c.approves(*now) // the diff may now show an earlier task's lines
+}
+
+// same reports whether a task is as the plan has it, which does not say whether its check ran a command.
+func same(then, now plan.Task) bool {
+	then.Ran = now.Ran
+	return plan.Plan{Tasks: []plan.Task{then}}.Compare([]plan.Task{now}) == nil
 }
 
 func (c comparison) approves(t plan.Task) bool {

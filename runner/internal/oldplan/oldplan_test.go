@@ -54,6 +54,15 @@ func TestCompare(t *testing.T) {
 	}
 }
 
+func TestCommandThatBothChecksRunStaysApproved(t *testing.T) {
+	now := tasksOf("1 version ok")
+	now[0].Ran = true
+	approved, differences := Compare(plan.Plan{Format: 3, Tasks: tasksOf("1 version ok")}, now, Sources{"site": {"src"}})
+	if differences != nil || !approved[0].Ran {
+		t.Errorf("the run is held to %+v; the differences are %v", approved, differences)
+	}
+}
+
 func TestCommandThatNowWaitsIsHeldToThePlan(t *testing.T) {
 	then := tasksOf("- copy planned d1; - drain planned d2")
 	then[1].Steps = []plan.Step{{Field: "command", Was: "due", Want: "done"}}

@@ -45,6 +45,7 @@ type applyFlags struct {
 	maxFail          failures
 	syntaxCheck      bool
 	playbook         playbook.Playbook // without its files
+	planVerbosity    *int              // replaces that of the command line for playbooks; may be nil
 }
 
 // Command returns "hrun apply". compiles says that the program accepts directories as

@@ -93,6 +93,7 @@ func planRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, 
 		Hrun: gotool.Version(), Made: time.Now().UTC().Truncate(time.Second), Recipes: savedNames(in.Config.Catalog, names, f.inventory.Files),
 		Limit: limitOf(w, f.limit), Hosts: hostNames(w),
 		Tags: f.filter.Tags, SkipTags: f.filter.SkipTags, Stages: f.filter.Stages, CheckCommands: f.checkCommands,
+		Verbosity: f.output.Verbosity(),
 	}
 	var found plan.Recorder
 	err = w.run(ctx, f, &found)

@@ -125,6 +125,9 @@ func applyPlan(ctx context.Context, in *invocation.Invocation, f *applyFlags, fi
 		printHeader(in, f, saved)
 		f.filter.Tags, f.filter.SkipTags, f.filter.Stages = saved.Tags, saved.SkipTags, saved.Stages
 		f.playbook.Diff = true // as when the plan was made: it decides what some modules read and return
+		if saved.Format >= 4 { // earlier ones do not record it
+			f.planVerbosity = &saved.Verbosity
+		}
 		f.limit, f.inventory.Extra = saved.Limit, slices.Concat(saved.Extra, extra)
 		if w, err = prepare(ctx, in, f, names, false); err != nil {
 			return nil, err

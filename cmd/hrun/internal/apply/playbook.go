@@ -80,6 +80,9 @@ func (w *work) decode(ctx context.Context, in *invocation.Invocation, f *applyFl
 	}
 	b := f.playbook
 	b.Diff, b.Verbosity = b.Diff || f.diff, f.output.Verbosity()
+	if f.planVerbosity != nil {
+		b.Verbosity = *f.planVerbosity
+	}
 	if in.OnTerminal() && !f.listing() {
 		b.Ask = func(question string, private bool) (string, error) { return w.ask(ctx, in, question, private) }
 	}
