@@ -5,6 +5,7 @@ package effect
 // a host, and only if a later task depends on the answer.
 type Manifest struct {
 	// Packages prints the name of each package that would be installed or upgraded, one to a line.
+	// One that would be removed has a minus before its name.
 	Packages string
 
 	// Contents prints the absolute path of all that those packages ship, one to a line. After an

@@ -10,6 +10,7 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
 // Of is [In] for a script whose working directory is not known.
@@ -67,6 +68,7 @@ func (f *finder) walk(root syntax.Node, depth int) {
 			f.unknownIfPaths(words([]*syntax.Word{n.Value}))
 		case *syntax.WordIter:
 			f.unknownIfPaths(words(n.Items))
+			f.globs(words(n.Items))
 		case *syntax.TestClause:
 			f.opaque = true
 		case *syntax.Redirect:
@@ -96,10 +98,14 @@ func (f *finder) call(argv []string, depth int) {
 			return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(arg, prefix) })
 		})
 	}
-	f.lists = f.lists || slices.Contains([]string{"ls", "find", "test", "[", "id", "groups"}, program) ||
-		strings.HasSuffix(program, "grep") && (hasOption(args, "rR") || has("--recursive"))
+	walks := program == "ls" || program == "find" || strings.HasSuffix(program, "grep") && (hasOption(args, "rR") || has("--recursive"))
+	f.lists = f.lists || walks || slices.Contains([]string{"test", "[", "id", "groups"}, program)
 	switch program {
-	case "echo", "printf", "true", "false", ":", "set", "exit", "sleep", "date", "uname", "basename", "dirname", "tr":
+	case "true", "false", ":", "exit", "sleep", "date", "tr":
+	case "echo", "printf", "set", "basename", "dirname":
+		f.globs(operands)
+	case "uname":
+		f.opaque = f.opaque || hasOption(args, "an") || has("--all", "--nodename")
 	case "cd":
 		f.dir = strings.Join(f.resolve(operands), effect.Wildcard)
 	case "getent":
@@ -109,10 +115,15 @@ func (f *finder) call(argv []string, depth int) {
 		f.reads = slices.Concat(f.reads, effect.User.All(), effect.Group.All())
 	case "cat", "grep", "egrep", "fgrep", "head", "tail", "wc", "cut", "uniq", "test", "[", "ls", "stat", "readlink", "cmp", "diff",
 		"md5sum", "sha1sum", "sha256sum", "sha512sum", "awk":
-		if takesPattern := strings.HasSuffix(program, "grep") || program == "awk"; takesPattern && len(operands) > 0 && !hasOption(args, "ef") {
+		takesPattern := strings.HasSuffix(program, "grep") || program == "awk"
+		if takesPattern && len(operands) > 0 && !hasOption(args, "ef") && !has("--regexp", "--file=") {
 			operands = operands[1:]
 		}
+		if walks && len(operands) == 0 {
+			operands = []string{"."}
+		}
 		f.read(operands)
+		f.opaque = f.opaque || program == "awk" && slices.ContainsFunc(args, awkReadsMore().MatchString)
 	case "sort":
 		if hasOption(args, "o") {
 			f.write(effect.Path, operands)
@@ -121,6 +132,9 @@ func (f *finder) call(argv []string, depth int) {
 	case "find":
 		if has("-exec", "-delete", "-ok", "-fprint") {
 			f.unknown(args)
+		}
+		if len(args) == 0 || strings.HasPrefix(args[0], "-") {
+			operands = append(operands, ".")
 		}
 		f.read(operands)
 	case "sed":
@@ -168,6 +182,11 @@ func (f *finder) call(argv []string, depth int) {
 	}
 }
 
+var (
+	awkReadsMore = lazyregexp.New(`\b(getline|system)\b`)
+	variable     = lazyregexp.New(`\$([A-Z_][A-Z0-9_]*|\{\w+\})`)
+)
+
 // asksVersion reports whether a program is only asked for its version. To most, -v means verbose.
 func asksVersion(program string, args []string) bool {
 	return len(args) == 1 && (slices.Contains([]string{"--version", "-version", "-V"}, args[0]) ||
@@ -192,8 +211,25 @@ func hasOption(args []string, letters string) bool {
 	})
 }
 
+// globs takes words that are only text, unless the shell expands them to the files of a directory.
+func (f *finder) globs(args []string) {
+	for _, arg := range args {
+		if known, _, cut := strings.Cut(arg, effect.Wildcard); cut && strings.Contains(known, "/") && !strings.ContainsAny(known, " :=") {
+			f.read([]string{arg})
+		}
+	}
+}
+
+// isLive reports whether a file shows the state of the running system, which tasks alter without naming it.
+func isLive(name string) bool {
+	return slices.ContainsFunc([]string{
+		"/etc/mtab", "/proc/modules", "/proc/mounts", "/proc/net", "/proc/self", "/proc/swaps", "/proc/sys/kernel/hostname", "/sys/module",
+	}, func(live string) bool { return strings.HasPrefix(name+"/", live+"/") })
+}
+
 func (f *finder) read(names []string) {
 	for _, name := range f.resolve(names) {
+		f.opaque = f.opaque || isLive(name) || strings.HasPrefix(name, effect.Wildcard)
 		if known, _, cut := strings.Cut(name, effect.Wildcard); cut && path.IsAbs(name) {
 			name, f.lists = path.Dir(known), true
 		}
@@ -201,7 +237,6 @@ func (f *finder) read(names []string) {
 			strings.HasPrefix(name, "/var/lib/")
 		f.reads = append(f.reads, effect.Resource{Kind: effect.Tree, Name: name})
 	}
-	f.opaque = f.opaque || slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, effect.Wildcard) })
 }
 
 func (f *finder) write(kind effect.Kind, names []string) {
@@ -229,6 +264,7 @@ func (f *finder) unknownIfPaths(args []string) {
 // resolve returns the names that lead to files. They are absolute if the directory is known.
 func (f *finder) resolve(names []string) (paths []string) {
 	for _, name := range names {
+		name = variable().ReplaceAllLiteralString(name, effect.Wildcard) // the module command expands these even in quotes
 		if name != "" && f.dir != "" && !path.IsAbs(name) && !strings.HasPrefix(name, effect.Wildcard) && name[0] != '~' {
 			name = f.dir + "/" + name
 		}

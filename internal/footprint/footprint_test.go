@@ -41,9 +41,35 @@ func TestOnlyUnknownProgramsReadAnything(t *testing.T) {
 	for script, want := range map[string]bool{
 		"grep x /etc/a | wc -l": false, "nginx -T": true, "nginx -v": false, "sestatus -v": true,
 		"getent passwd": false, "getent hosts": true, `cat "$file"`: true, "echo $(tool)": true,
+		"cat '$HOME/a'": true, "sed -n '$p' /etc/a": false, "grep -q /srv /proc/mounts": true, "cat /proc/cpuinfo": false,
+		"uname -r": false, "uname -n": true, "awk '{ print $NF }' /etc/a": false, `awk '{ system($1) }' /etc/a`: true,
 	} {
 		if got := slices.Contains(Of(script).Reads, effect.Resource{Kind: effect.Anything}); got != want {
 			t.Errorf("%s reads anything: %t, want %t", script, got, want)
+		}
+	}
+}
+
+func TestWhatAScriptReads(t *testing.T) {
+	for script, want := range map[string]string{
+		"ls -l":                        "/home/app/.",
+		"ls /srv":                      "/srv",
+		"grep -r x":                    "/home/app/.",
+		"grep x":                       "",
+		"grep --regexp=x /etc/a":       "/etc/a",
+		"find -empty":                  "/home/app/.",
+		"echo /srv/*.log":              "/srv",
+		`echo "http://$host/ in $dir"`: "",
+		"for f in old/*; do :; done":   "/home/app/old",
+	} {
+		var got []string
+		for _, r := range In("/home/app", script).Reads {
+			if r.Kind == effect.Tree {
+				got = append(got, r.Name)
+			}
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("%s reads %q, want %q", script, got, want)
 		}
 	}
 }

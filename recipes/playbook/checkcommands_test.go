@@ -50,3 +50,25 @@ tasks:
 - {name: write, copy: {dest: "{{ dir }}/log", content: done}}`))
 	l.expect(l.results(), "read=ok ask=ok write=changed")
 }
+
+func TestCheckRunsNoCommandThatAPlannedChangeRulesOut(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("a/old", "")
+	site := l.play(`
+module_defaults: {shell: {chdir: "{{ dir }}"}}
+tasks:
+- {name: make, copy: {dest: "{{ dir }}/new", content: a}}
+- {name: remove, file: {path: "{{ dir }}/old", state: absent}}
+- {name: created, shell: echo created >>log creates=new, changed_when: false}
+- {name: removed, shell: echo removed >>log removes=old, changed_when: false}
+- {name: delegated, shell: echo delegated >>log creates=new, changed_when: false, delegate_to: localhost}
+- {name: due, shell: echo due >>log creates=none, changed_when: false}
+- {name: run, command: "true"}
+- {name: may be created, shell: echo maybe >>log creates=none, changed_when: false}
+- {name: done, shell: echo done >>log creates=log, changed_when: false}`)
+	site.CheckCommands = true
+	l.check(site)
+	l.expect(l.results(),
+		"make=planned remove=planned created=waiting removed=waiting delegated=waiting due=ok run=planned may be created=waiting done=ok")
+	l.expect(l.read("a/log"), "due")
+}

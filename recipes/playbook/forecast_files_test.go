@@ -2,6 +2,7 @@ package playbook_test
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 )
@@ -69,6 +70,18 @@ func TestCheckPlansFromEarlierChanges(t *testing.T) {
 - {name: replace, copy: {dest: "{{ dir }}/old/env", content: a}}
 - {name: again, command: env --version, changed_when: false, check_mode: false}`,
 			"edit=planned version=ok replace=planned again=waiting"},
+		"listing of the working directory": {`
+- {name: add, copy: {dest: "{{ dir }}/old/g", content: a}}
+- {name: list, command: ls, args: {chdir: "{{ dir }}/old"}, changed_when: false, check_mode: false}`,
+			"add=planned list=waiting"},
+		"change that is expected to fail": {`
+- {name: first, copy: {dest: "{{ dir }}/g", content: a}}
+- {name: ignored, copy: {dest: "{{ dir }}/h", content: a}, failed_when: true, ignore_errors: true}`,
+			"first=planned ignored=rescued"},
+		"rejected content": {`
+- block: [{name: write, copy: {dest: "{{ dir }}/g", content: a, validate: "false %s"}}]
+  rescue: [{name: undo, copy: {dest: "{{ dir }}/h", content: a}}]`,
+			"write=rescued undo=planned"},
 		"results of a waiting loop": {`
 - {name: list, command: echo x, register: names}
 - {name: look, stat: {path: "{{ dir }}/{{ item }}"}, loop: "{{ names.stdout_lines }}", register: looks}
@@ -92,6 +105,23 @@ func TestCheckPlansFromEarlierChanges(t *testing.T) {
 			l.planAndApply(site)
 		})
 	}
+}
+
+func TestCheckFollowsAHardLinkIntoATree(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("a/other/f", "")
+	if err := os.Link(l.write("a/old/f", ""), l.dir+"/a/hard"); err != nil {
+		t.Fatal(err)
+	}
+	site := l.play(`
+tasks:
+- {name: close, file: {path: "{{ dir }}/hard", mode: "0200"}}
+- {name: other, find: {paths: "{{ dir }}/other"}}
+- {name: search, find: {paths: "{{ dir }}/old", patterns: f}}
+- {name: open, file: {path: "{{ dir }}/old", recurse: true, mode: u+r}}`)
+	l.check(site)
+	l.expect(l.results(), "close=planned other=ok search=waiting open=planned")
+	l.planAndApply(site)
 }
 
 func TestHiddenContentStaysOutOfLaterDiffs(t *testing.T) {

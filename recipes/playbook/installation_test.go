@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 )
 
-// newPackagedSystem returns a host whose lists offer the package web, its dependency and another one.
+// newPackagedSystem returns a host whose lists offer the package web, its dependency, and two that conflict.
 func newPackagedSystem(t *testing.T) scratchSystem {
 	s := newScratchSystem(t)
 	debiantest.Publish(t, s.host,
@@ -17,6 +17,7 @@ func newPackagedSystem(t *testing.T) scratchSystem {
 			"postinst": "#!/bin/sh\n# not /etc/remark\necho root >/etc/aliases\nuseradd proxy\n",
 		}},
 		debiantest.Package{Name: "engine", Version: "1", Files: map[string]string{"etc/sites/default": "a\n"}},
+		debiantest.Package{Name: "rival", Version: "1", Control: "Conflicts: other\n"},
 		debiantest.Package{Name: "other", Version: "1"})
 	s.apply(s.play("\ntasks: [apt: {update_cache: true}]"))
 	return s
@@ -48,6 +49,40 @@ tasks:
 			"shipped=changed scripted=ok unrelated=ok unrelated too=ok own directory=changed optional=ok own group=changed its user=ok")
 	if left, _ := filepath.Glob(filepath.Join(s.host.Root, "tmp/tmp.*")); len(left) > 0 {
 		t.Errorf("the check has left %s", left)
+	}
+}
+
+func TestPackageFactsWaitForWhatAnInstallationRemoves(t *testing.T) {
+	s := newPackagedSystem(t)
+	s.apply(s.play("\ntasks: [apt: {name: other}]"))
+	s.foresees(s.play(`
+tasks:
+- {name: rival, apt: {name: rival}}
+- {name: facts, package_facts: {}}
+- {name: is gone, debug: {}, when: "'other' not in ansible_facts.packages"}`),
+		"rival=planned facts=waiting is gone=waiting", "rival=changed facts=ok is gone=ok")
+}
+
+func TestUncertainPackageHasNoDefault(t *testing.T) {
+	s := newPackagedSystem(t)
+	s.check(s.play(`
+tasks:
+- {name: web, apt: {name: web}}
+- {name: facts, package_facts: {}}
+- {name: default, debug: {msg: "{{ ansible_facts.packages.engine | default(0) }}"}}
+- {name: get, debug: {msg: "{{ packages.get('engine', 0) }}"}}
+- {name: count, debug: {msg: "{{ hostvars.a.ansible_facts.packages | length }}"}}
+- {name: select, debug: {msg: "{{ ['engine'] | select('in', ansible_facts.packages) }}"}}
+- {name: intersect, debug: {msg: "{{ ['engine'] | intersect(ansible_facts.packages) }}"}}`))
+	s.expect(s.verdicts(), "web=planned facts=ok default=waiting get=waiting count=waiting select=waiting intersect=waiting")
+}
+
+func TestTaskThatFailsAfterAStepCountsOnce(t *testing.T) {
+	s := newPackagedSystem(t)
+	site := s.play("\ntasks: [{apt: {name: missing, update_cache: true}, ignore_errors: true}]")
+	s.planAndApply(site)
+	if got := s.apply(site).Hosts["a"]; got.OK != 0 || got.Rescued != 1 {
+		t.Errorf("the counts are %+v, want one rescued task", got)
 	}
 }
 

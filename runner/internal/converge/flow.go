@@ -115,6 +115,9 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 		return d.conclude(done, *done.held, done.result.Err)
 	}
 	h.events.Mask.AddTask(s.Task)
+	if err := d.awaitGuard(it); err != nil {
+		return program.Outcome{}, err
+	}
 	got, chained := &held{}, len(d.done)
 	it.held = got
 	var err error

@@ -88,7 +88,8 @@ func (d *driver) Report(v program.Verdict) error {
 			e.Err = errHidden
 		}
 		d.result.Changed = d.result.Changed || e.Result == report.Changed || e.Result == report.Planned
-		if i == 0 || e.Result != events[i-1].Result { // the steps are one task
+		// The steps are one task, which is not also ok if it fails or waits.
+		if (i == 0 || e.Result != events[i-1].Result) && (e.Result != report.OK || last.Result == report.OK) {
 			h.Outcome.count(e.Result)
 		}
 		h.events.Emit(e)

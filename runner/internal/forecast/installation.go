@@ -53,11 +53,11 @@ func (v *View) Packages() (map[string]string, error) {
 		if in.manifest == nil {
 			return len(in.names) > 0 // pip and npm have none of the system's packages
 		}
-		names, known := v.ask(in.manifest.Packages)
-		for name := range strings.FieldsSeq(names) {
+		names, removes, known := v.transaction(in.manifest)
+		for _, name := range names {
 			causes[name] = in.cause
 		}
-		return !known
+		return removes || !known
 	}))
 	for _, l := range []*layer{&v.machine.shared, &v.own} {
 		for r, m := range l.marks {
@@ -129,11 +129,11 @@ func (v *View) mayWrite(reads []effect.Resource) string {
 
 // brings reports whether the packages of a manifest may create or replace a resource.
 func (v *View) brings(m *effect.Manifest, r effect.Resource) bool {
-	names, known := v.ask(m.Packages)
-	if !known || names == "" {
+	packages, _, known := v.transaction(m)
+	if !known || len(packages) == 0 {
 		return !known
 	}
-	packages, name := strings.Fields(names), canonical(r).Name
+	name := canonical(r).Name
 	ifContents := func(holds func(contents) bool) bool {
 		listing, known := v.ask(m.Contents)
 		return !known || holds(parseContents(listing))
@@ -164,6 +164,19 @@ func (v *View) brings(m *effect.Manifest, r effect.Resource) bool {
 		return isShared(at.Path) || startsLike(path.Base(at.Path), packages) || ifContents(func(c contents) bool { return c.mayAddTo(at.Path) })
 	}
 	return false
+}
+
+// transaction returns the packages that a manifest installs or upgrades, and whether it removes any.
+func (v *View) transaction(m *effect.Manifest) (names []string, removes, known bool) {
+	text, known := v.ask(m.Packages)
+	for name := range strings.FieldsSeq(text) {
+		if strings.HasPrefix(name, "-") {
+			removes = true
+		} else {
+			names = append(names, name)
+		}
+	}
+	return names, removes, known
 }
 
 // answer is the output of a manifest's script.

@@ -3,6 +3,7 @@ package forecast
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -67,7 +68,35 @@ func (v *View) cause(r effect.Resource, onTheWay bool) string {
 		}
 	}
 	if r.Kind == effect.Tree && (at.Type == effect.Directory || at.hidden) {
-		return v.firstChange(func(name string) bool { return inside(name, at.Path) })
+		if cause := v.firstChange(func(name string) bool { return inside(name, at.Path) }); cause != "" {
+			return cause
+		}
+		return v.causeByHardLink(at.Path)
+	}
+	return ""
+}
+
+// causeByHardLink returns the cause of a change to a file that has another name below a directory, or "".
+func (v *View) causeByHardLink(dir string) string {
+	causes := map[string]string{} // by inode
+	for _, l := range []*layer{&v.machine.shared, &v.own} {
+		for key, n := range l.nodes {
+			if key == n.Inode && !strings.HasPrefix(key, madeUpDevice) { // see [View.child]
+				causes[key] = n.cause
+			}
+		}
+	}
+	if len(causes) == 0 {
+		return ""
+	}
+	names, err := v.disk.list(dir)
+	if err != nil {
+		return causes[slices.Min(slices.Collect(maps.Keys(causes)))]
+	}
+	for _, name := range slices.Sorted(slices.Values(names)) {
+		if at, _ := v.walk(name, false); causes[at.key] != "" {
+			return causes[at.key]
+		}
 	}
 	return ""
 }
@@ -79,7 +108,7 @@ func (v *View) causeOfMatching(dir, pattern string, onTheWay bool) string {
 		return whole
 	}
 	top, _ := v.walk(dir, true)
-	return v.firstChange(func(name string) bool {
+	cause := v.firstChange(func(name string) bool {
 		if !inside(name, top.Path) {
 			return false
 		}
@@ -87,6 +116,10 @@ func (v *View) causeOfMatching(dir, pattern string, onTheWay bool) string {
 		matches, _ := path.Match(pattern, path.Base(name))
 		return matches || err != nil || at.Type != effect.Regular || !v.existsNow(name, false)
 	})
+	if cause == "" {
+		return v.causeByHardLink(top.Path)
+	}
+	return cause
 }
 
 // isFile reports whether the walk can find a resource.

@@ -14,13 +14,11 @@ const maxDownload = "67108864"
 // The lists do not name a package's files, so the packages are downloaded to a temporary directory.
 func (o options) manifest(verb string, arguments sh.Script) effect.Manifest {
 	simulate := "simulated=$(" + o.simulate(verb) + arguments + " 2>/dev/null) || exit\n"
-	each := func(program string) sh.Script {
-		return `printf '%s\n' "$simulated" | ` + sh.Cmd("awk", `$1 == "Inst" { `+program+` }`)
-	}
+	awk := func(program string) sh.Script { return `printf '%s\n' "$simulated" | ` + sh.Cmd("awk", program) }
 	download := "apt-get -qq -o Acquire::Retries=0 -o Acquire::http::Timeout=10 -o Acquire::https::Timeout=10" + readOnly + " download"
 	return effect.Manifest{
-		Packages: string(simulate + each(`sub(/:.*/, "", $2); print $2`)),
-		Contents: string(simulate + "set -- $(" + each(`print $2 "=" substr($3 ~ /^[(]/ ? $3 : $4, 2)`) + `)
+		Packages: string(simulate + awk(`{ sub(/:.*/, "", $2) } $1 == "Inst" { print $2 } $1 == "Remv" || $1 == "Purg" { print "-" $2 }`)),
+		Contents: string(simulate + "set -- $(" + awk(`$1 == "Inst" { print $2 "=" substr($3 ~ /^[(]/ ? $3 : $4, 2) }`) + `)
 dir=$(mktemp -d) || exit
 trap 'rm -rf "$dir"' EXIT
 trap exit HUP INT TERM

@@ -1,0 +1,56 @@
+package converge
+
+import (
+	"cmp"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/forecast"
+)
+
+// awaitGuard keeps a check from running a command whose creates or removes a planned change may
+// decide. Such a command is part of its probe, so the forecast has to be asked first. The error is
+// one of [driver.Do].
+func (d *driver) awaitGuard(it *item) error {
+	h, s := d.host, it.step
+	if !d.Check() || !s.Guarded || !program.ProbingOf(s).Value {
+		return nil
+	}
+	var cause string
+	var err error
+	guard := it.effects("").Reads
+	if s.On != nil {
+		cause = mayDecide(h.viewOf(*s.On, s.Title), guard)
+	} else if !it.forecast().Empty() {
+		err = h.conn.retry(d.ctx, func() error {
+			if err := d.prime(); err != nil {
+				return err
+			}
+			return it.online(d.ctx, func() { cause = mayDecide(it.view(), guard) })
+		})
+	}
+	switch {
+	case d.ctx.Err() != nil:
+		return d.ctx.Err()
+	case fault.Is[*fault.HostError](err):
+		return &program.Unreachable{Err: err}
+	case err == nil && cause != "":
+		return &program.Waiting{Why: waitError{why: overlaps, step: cause}}
+	}
+	return err
+}
+
+// mayDecide returns the title of a task that alters the paths of a guard, or may create one, or "".
+func mayDecide(view *forecast.View, guard []effect.Resource) string {
+	cause := view.Cause(guard)
+	for _, r := range guard {
+		if cause != "" || r.Kind != effect.Path {
+			continue
+		}
+		if f, _ := view.Lstat(r.Name); f.Type == effect.Absent { // or not known
+			cause = cmp.Or(view.Cause(effect.Command.All()), view.MayBring([]effect.Resource{r}))
+		}
+	}
+	return cause
+}
