@@ -134,3 +134,16 @@ hrun_state="`+l.dir+`/{{ inventory_hostname }}"`)
 		t.Error("there is no warning")
 	}
 }
+
+func TestRunEndsWellAfterWithdrawingItsLogin(t *testing.T) {
+	l := newLab(t, "a")
+	l.logsIn(`export HOME=$dir; [ ! -e $dir/.profile ] || exit 1`)
+	l.apply(l.play(`
+tasks: [{command: "true", notify: [withdraw, skipped]}]
+handlers:
+- {name: withdraw, lineinfile: {path: "{{ dir }}/.profile", line: exit, create: true}, register: result}
+- {name: skipped, file: {path: "{{ dir }}/never", state: directory}, when: result.msg == "never"}`))
+	if pending, _ := filepath.Glob(filepath.Join(l.dir, "a/state/owed/*")); len(pending) > 0 {
+		t.Errorf("handlers are pending: %q", pending)
+	}
+}

@@ -38,6 +38,7 @@ type Batch struct {
 	Slow     func(id int)              // its probe takes a while; called from other goroutines
 
 	timeouts map[int]time.Duration // by ID
+	outdated bool                  // the chain has changed the shell's login, so the results of Then are void
 }
 
 // Probe asks for the state of a task.
@@ -154,7 +155,7 @@ func (b *Batch) encode(out *wire.Batch, defined map[int]int) {
 	}
 	if len(b.Then) > 0 {
 		if b.needsLogin() {
-			out.Fresh()
+			out.Recheck(func() { b.outdated = true })
 		}
 		out.Observe(questions(b.Then))
 	}

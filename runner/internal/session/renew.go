@@ -50,8 +50,13 @@ func (f *freshness) begin(b *Batch, out *wire.Batch, guest bool, chains int64) {
 
 // end takes note of a batch that has succeeded, if it has checked the login after its chain. Chains is
 // as for [freshness.begin].
+//
+// A shell whose login the chain has changed is kept until a task needs a new one. It can still remove
+// the records of handlers, even if the change was to withdraw sudo.
 func (f *freshness) end(b *Batch, chains int64) {
-	if len(b.Then) > 0 && b.needsLogin() {
+	if b.outdated {
+		f.watched = false
+	} else if len(b.Then) > 0 && b.needsLogin() {
 		f.checked, f.chains = time.Now(), chains+1
 	}
 }

@@ -55,8 +55,8 @@ _fresh() { [ "$(_login)" = "$_was" ]; }
 _was=$(_login)
 `
 
-// Watch has the shell note what its login depends on. It must come before [Batch.Fresh] and
-// [Link.Fresh], in this batch or an earlier one.
+// Watch has the shell note what its login depends on. It must come before [Batch.Fresh],
+// [Batch.Recheck] and [Link.Fresh], in this batch or an earlier one.
 func (b *Batch) Watch() { b.define(watching) }
 
 // Fresh ends the batch with [ErrOutdated] if the shell's login is outdated. The shell then ignores
@@ -69,6 +69,19 @@ func (b *Batch) Fresh() {
 			return ErrOutdated
 		}
 		return err
+	})
+}
+
+// Recheck calls outdated if the shell's login is. Unlike [Batch.Fresh], it lets the batch go on, so
+// the shell remains usable for scripts that need no login.
+func (b *Batch) Recheck(outdated func()) {
+	b.b.WriteString("_fresh || _m outdated\n")
+	b.steps = append(b.steps, func(a *answers) error {
+		if is, err := a.next("outdated"); err != nil || !is {
+			return err
+		}
+		outdated()
+		return a.expect("outdated")
 	})
 }
 
