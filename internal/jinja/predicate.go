@@ -135,8 +135,10 @@ func sameAsTest(v any, c *call) bool {
 }
 
 func subset(a, b []any, c *call) bool {
-	if slices.ContainsFunc(slices.Concat(a, b), func(item any) bool { return is[[]any](item) || is[Mapping](item) }) {
-		panic(failf("lists and mappings cannot be the items of a set"))
+	for _, item := range slices.Concat(a, b) {
+		if is[[]any](defined(item)) || is[Mapping](item) {
+			panic(failf("lists and mappings cannot be the items of a set"))
+		}
 	}
 	has := membership(b, c)
 	return !slices.ContainsFunc(a, func(item any) bool { return !has(item) })
