@@ -51,7 +51,7 @@ func (d *definer) value(v reflect.Value) {
 		}
 		d.WriteString("{")
 		for field, f := range v.Fields() {
-			if !secret.HasLock(f.Type()) && !f.IsZero() && field.Tag.Get("definition") != "-" {
+			if !secret.HasLock(f.Type()) && isSet(field, f) {
 				d.WriteString(field.Name + ":")
 				d.value(f)
 				d.WriteString(" ")
@@ -82,4 +82,21 @@ func (d *definer) value(v reflect.Value) {
 	default:
 		_, _ = fmt.Fprintf(d, "%v", v) // a builder takes everything
 	}
+}
+
+// isSet reports whether a field counts and is not zero. A struct stays unset as long as only
+// fields that do not count are set in it.
+func isSet(field reflect.StructField, v reflect.Value) bool {
+	if field.Tag.Get("definition") == "-" {
+		return false
+	}
+	if v.Kind() != reflect.Struct {
+		return !v.IsZero()
+	}
+	for inner, f := range v.Fields() {
+		if isSet(inner, f) {
+			return true
+		}
+	}
+	return false
 }

@@ -15,6 +15,12 @@ type thing struct {
 	Self   *thing
 	Secret sh.Secret
 	Client *client
+	Part   part
+}
+
+type part struct {
+	Old   bool
+	Added bool `definition:"-"`
 }
 
 // client is shared by tasks.
@@ -37,6 +43,8 @@ func TestDefinition(t *testing.T) {
 		`thing {Name:"a \"b\"" hidden:-1 }`:         thing{Name: `a "b"`, hidden: -1},
 		`thing {By:["a":[] "b":[2 3 ] "c":[4 ] ] }`: thing{By: by},
 		`thing {Name:"x" Self:{Name:"x" Self: } }`:  *self,
+		`thing {Name:"x" }`:                         thing{Name: "x", Part: part{Added: true}},
+		`thing {Part:{Old:true } }`:                 thing{Part: part{Old: true, Added: true}},
 		`thing {Client: }`:                          thing{Client: &client{calls: 3}},
 	} {
 		if got := definition(task); got != want {
