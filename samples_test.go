@@ -18,10 +18,10 @@ var noSamples = map[string]string{
 	"recipes.Delegated": "it says what its task says, if that can",
 }
 
-// Recipes are tested on hosts of the imagination, which print what the tasks
-// say that their probes print. So every task must be able to say it.
+// Recipes are tested on simulated hosts, which print the samples of their tasks. So every task
+// needs one, of its own or from a type that it embeds.
 func TestEveryTaskIsASampler(t *testing.T) {
-	plans, samples := map[string]bool{}, map[string]bool{}
+	plans, samples, embeds := map[string]bool{}, map[string]bool{}, map[string][]string{}
 	err := filepath.WalkDir(".", func(file string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(file, ".go") || strings.HasSuffix(file, "_test.go") {
 			return err
@@ -30,12 +30,16 @@ func TestEveryTaskIsASampler(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		for _, d := range syntax.Decls {
+		pkg := filepath.Base(filepath.Dir(file)) + "."
+		for d := range ast.Preorder(syntax) {
+			if spec, ok := d.(*ast.TypeSpec); ok {
+				embeds[pkg+spec.Name.Name] = embedded(pkg, spec.Type)
+			}
 			f, ok := d.(*ast.FuncDecl)
 			if !ok || f.Recv == nil {
 				continue
 			}
-			name := filepath.Base(filepath.Dir(file)) + "." + receiver(f.Recv.List[0].Type)
+			name := pkg + receiver(f.Recv.List[0].Type)
 			switch {
 			case f.Name.Name == "Plan" && takesText(f.Type):
 				plans[name] = true
@@ -51,8 +55,12 @@ func TestEveryTaskIsASampler(t *testing.T) {
 	if len(plans) < 50 {
 		t.Errorf("only %d tasks were found", len(plans))
 	}
+	var hasSample func(name string) bool
+	hasSample = func(name string) bool {
+		return name == "tasks.Sampler" || samples[name] || slices.ContainsFunc(embeds[name], hasSample)
+	}
 	for name := range plans {
-		if why, excused := noSamples[name]; !samples[name] && !excused {
+		if why, excused := noSamples[name]; !hasSample(name) && !excused {
 			t.Errorf("%s has no Sample: see tasks.Sampler", name)
 		} else if samples[name] && excused {
 			t.Errorf("%s has a Sample now, although %s", name, why)
@@ -99,6 +107,27 @@ func hasKey(literal *ast.CompositeLit, key string) bool {
 }
 
 // receiver returns the name of a method's type.
+// embedded returns the types that a struct or an interface embeds. pkg ends in a dot.
+func embedded(pkg string, e ast.Expr) (names []string) {
+	var fields []*ast.Field
+	switch e := e.(type) {
+	case *ast.StructType:
+		fields = e.Fields.List
+	case *ast.InterfaceType:
+		fields = e.Methods.List
+	}
+	for _, f := range fields {
+		switch name := types.ExprString(f.Type); {
+		case f.Names != nil:
+		case strings.Contains(name, "."):
+			names = append(names, name)
+		default:
+			names = append(names, pkg+name)
+		}
+	}
+	return names
+}
+
 func receiver(e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.Ident:

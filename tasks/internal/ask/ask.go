@@ -5,7 +5,6 @@ package ask
 import (
 	"errors"
 	"fmt"
-	"os/exec"
 	"strings"
 
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -47,8 +46,10 @@ func Answer(got, program string) (string, error) {
 	return "", fmt.Errorf("%s gave no answer", program)
 }
 
-// missingError names a program that is not installed. It matches [exec.ErrNotFound].
+// missingError names a program that is not installed.
 type missingError string
 
-func (e missingError) Error() string      { return string(e) + " is not installed" }
-func (missingError) Is(target error) bool { return target == exec.ErrNotFound }
+func (e missingError) Error() string { return string(e) + " is not installed" }
+
+// MissingProgram lets callers outside tasks recognize the error.
+func (missingError) MissingProgram() {}

@@ -3,7 +3,6 @@ package databases
 import (
 	"cmp"
 	"errors"
-	"os/exec"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
@@ -23,14 +22,14 @@ func lacks(client string) sh.Script {
 
 type missingError string
 
-func (e missingError) Error() string      { return string(e) + " is not installed" }
-func (missingError) Is(target error) bool { return target == exec.ErrNotFound }
+func (e missingError) Error() string { return string(e) + " is not installed" }
+func (missingError) MissingProgram() {}
 
 // do is like [module.Host.Do]. Ansible needs a driver for Python and no client program, so a host
 // that lacks the client is left to the bridge.
 func do(c *module.Call, all ...tasks.Task) (module.Outcome, error) {
 	o, err := c.Do(all...)
-	if installer.Failed(err) && errors.Is(err, exec.ErrNotFound) {
+	if installer.Failed(err) && errors.As(err, new(interface{ MissingProgram() })) {
 		err = module.Unsupportedf("%v", err)
 	}
 	return o, err
