@@ -167,6 +167,7 @@ func (c *call) locateTarget() (*target, error) {
 	}
 	to := &target{local: l.Host.Connection.Kind == inventory.Local}
 	if c.driver == nil { // see [Play.first]
+		_, to.login = shellOf(l, inventory.Connection{})
 		return to, nil
 	}
 	var shell inventory.Host
