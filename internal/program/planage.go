@@ -18,3 +18,11 @@ func PlanAge(ctx context.Context) time.Duration {
 	age, _ := ctx.Value(planAgeKey{}).(time.Duration)
 	return age
 }
+
+type forPlanKey struct{}
+
+// WithPlan returns a context for building a play whose check is saved as a plan, or compared with one.
+func WithPlan(ctx context.Context) context.Context { return context.WithValue(ctx, forPlanKey{}, true) }
+
+// ForPlan reports whether the context comes from [WithPlan].
+func ForPlan(ctx context.Context) bool { return ctx.Value(forPlanKey{}) != nil }

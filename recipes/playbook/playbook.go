@@ -114,7 +114,7 @@ func (b Playbook) start(p *recipes.Play) *interp.Run {
 		StartAt: b.StartAt, ForceHandlers: b.ForceHandlers, Step: b.Step, Ask: b.Ask,
 		LegacyValues: b.LegacyValues, ListDifferences: b.ListDifferences, Diff: b.Diff, Verbosity: b.Verbosity,
 		CheckCommands: b.CheckCommands || program.CheckCommands(p.Context()), FirstStage: len(p.Stages),
-		PlanAge: program.PlanAge(p.Context()),
+		PlanAge: program.PlanAge(p.Context()), ForPlan: program.ForPlan(p.Context()),
 		Warn:    func(warning string) { p.Warn("%s", warning) },
 		Conceal: func(secret string) { p.Conceal(sh.NewSecret(secret)) },
 	})

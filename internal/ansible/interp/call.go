@@ -97,7 +97,9 @@ func (c *call) title() string {
 func (c *call) execute() *outcome {
 	k := keywords{view: c.view}
 	holds, because := k.all(c.scope.keywords.When)
-	if isUnknown(k.err) {
+	if err := c.differsInRun(); err != nil {
+		holds, because, k.err = false, nil, err
+	} else if isUnknown(k.err) {
 		because = c.ruledOut(because, &k)
 	}
 	if !holds && k.err == nil {

@@ -53,6 +53,7 @@ type Options struct {
 	ForceHandlers, Diff, Step     bool
 	FlushCache, CheckCommands     bool
 	LegacyValues, ListDifferences bool
+	ForPlan                       bool // see [program.WithPlan]
 	Verbosity                     int
 	PlanAge                       time.Duration // of the saved plan that is applied, or 0
 	Ask                           func(question string, private bool) (string, error)

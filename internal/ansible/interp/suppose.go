@@ -70,6 +70,23 @@ func (c *call) quietView() *vars.View {
 	return c.run.vars.View(c.host, c.state, layers)
 }
 
+// differsInRun returns why a plan cannot go by the call's conditions, if ansible_check_mode decides them.
+func (c *call) differsInRun() error {
+	conditions := c.scope.keywords.When
+	asks := func(n value.Node) bool { return strings.Contains(n.Text, "ansible_check_mode") }
+	if !c.run.options.ForPlan || !c.driver.Check() || !slices.ContainsFunc(conditions, asks) {
+		return nil
+	}
+	run := *c
+	run.locals = withLocals(c.locals, jinja.DictOf("ansible_check_mode", false))
+	now, then := keywords{view: c.quietView()}, keywords{view: run.quietView()}
+	holdsNow, _ := now.all(conditions)
+	if holdsThen, _ := then.all(conditions); now.err != nil || then.err == nil && holdsNow == holdsThen {
+		return nil
+	}
+	return &program.Waiting{Why: errors.New("its condition depends on ansible_check_mode")}
+}
+
 // supposeBridged takes a module that hrun does not know for a command that names its arguments.
 func (c *call) supposeBridged(action string, given *jinja.Dict, certain bool) (opaque bool) {
 	if strings.HasSuffix(action, "_facts") || strings.HasSuffix(action, "_info") {

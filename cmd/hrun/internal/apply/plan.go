@@ -18,6 +18,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -84,7 +85,7 @@ func planRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, 
 		f.inventory.Watch.File = read.Add
 		ctx, byName = maskByName(ctx, in, names, f.inventory.Extra)
 	}
-	ctx = f.building(ctx)
+	ctx = program.WithPlan(f.building(ctx))
 	w, err := prepare(ctx, in, f, names, file == "")
 	if err != nil {
 		return err

@@ -17,6 +17,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/printable"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/plan"
@@ -125,8 +126,8 @@ func applyPlan(ctx context.Context, in *invocation.Invocation, f *applyFlags, fi
 		printHeader(in, f, saved)
 		f.filter.Tags, f.filter.SkipTags, f.filter.Stages = saved.Tags, saved.SkipTags, saved.Stages
 		f.playbook.Diff = true // as when the plan was made: it decides what some modules read and return
-		if saved.Format >= 4 { // earlier ones do not record it
-			f.planVerbosity = &saved.Verbosity
+		if saved.Format >= 4 { // earlier ones were made without either
+			ctx, f.planVerbosity = program.WithPlan(ctx), &saved.Verbosity
 		}
 		f.limit, f.inventory.Extra = saved.Limit, slices.Concat(saved.Extra, extra)
 		if w, err = prepare(ctx, in, f, names, false); err != nil {
