@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -77,7 +78,7 @@ func (sc *scope) enter(own *project.Keywords) *scope {
 		RemoteUser: inherit(own.RemoteUser, outer.RemoteUser), Port: inherit(own.Port, outer.Port),
 		DelegateTo: inherit(own.DelegateTo, outer.DelegateTo), DelegateFacts: inherit(own.DelegateFacts, outer.DelegateFacts),
 		RunOnce: inherit(own.RunOnce, outer.RunOnce), Throttle: inherit(own.Throttle, outer.Throttle),
-		Timeout: inherit(own.Timeout, outer.Timeout), CheckMode: inherit(own.CheckMode, outer.CheckMode),
+		Timeout: inherit(own.Timeout, outer.Timeout), CheckMode: checkMode(own.CheckMode, outer.CheckMode),
 		Diff: inherit(own.Diff, outer.Diff), NoLog: inherit(own.NoLog, outer.NoLog),
 		IgnoreErrors: inherit(own.IgnoreErrors, outer.IgnoreErrors), IgnoreUnreachable: inherit(own.IgnoreUnreachable, outer.IgnoreUnreachable),
 		AnyErrorsFatal: inherit(own.AnyErrorsFatal, outer.AnyErrorsFatal),
@@ -96,6 +97,15 @@ func inherit(own, outer *value.Node) *value.Node {
 		return cmp.Or(own, outer)
 	}
 	return &value.Node{Place: own.Place, Kind: value.List, Form: value.Omitted, Items: []value.Node{*own, *outer}}
+}
+
+// checkMode is like inherit, but drops a keyword that only repeats the mode of the run. A check
+// would otherwise take the task for one that never changes anything.
+func checkMode(own, outer *value.Node) *value.Node {
+	if outer == nil && own != nil && strings.Join(strings.Fields(own.Text), "") == "{{ansible_check_mode}}" {
+		return nil
+	}
+	return inherit(own, outer)
 }
 
 // enterBlock is like enter, for a block, an import or a role.

@@ -73,8 +73,7 @@ func (c *call) quietView() *vars.View {
 // differsInRun returns why a plan cannot go by the call's conditions, if ansible_check_mode decides them.
 func (c *call) differsInRun() error {
 	conditions := c.scope.keywords.When
-	asks := func(n value.Node) bool { return strings.Contains(n.Text, "ansible_check_mode") }
-	if !c.run.options.ForPlan || !c.driver.Check() || !slices.ContainsFunc(conditions, asks) {
+	if len(conditions) == 0 || !c.run.options.ForPlan || !c.driver.Check() {
 		return nil
 	}
 	run := *c

@@ -2,7 +2,6 @@ package vars
 
 import (
 	"fmt"
-	"math/big"
 	"slices"
 	"strings"
 	"sync"
@@ -101,7 +100,7 @@ func eachScalar(v any, depth int, f func(text string, isText bool)) {
 	}
 	items, _ := jinja.List(v)
 	switch v := v.(type) {
-	case int64, float64, *big.Int:
+	case int64, float64, jinja.BigInt:
 		f(fmt.Sprint(v), false)
 	case *jinja.Dict:
 		for _, item := range v.All {

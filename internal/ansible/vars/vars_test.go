@@ -274,6 +274,15 @@ func TestSecrets(t *testing.T) {
 	}
 }
 
+func TestNumberOfAnySizeInASecretIsConcealed(t *testing.T) {
+	const number = "123456789012345678901234567890"
+	w := start(t, setup{})
+	values(t, w.play(vars.State{}, fmt.Sprintf("document: !vault %q", encrypted(`{"pin": `+number+`}`))), "(document | from_json).pin > 1", "True")
+	if !slices.Contains(w.secrets, number) {
+		t.Errorf("concealed %q", w.secrets)
+	}
+}
+
 func TestDifferences(t *testing.T) {
 	for _, legacy := range []bool{false, true} {
 		w := start(t, setup{options: vars.Options{ListDifferences: true, Legacy: legacy}})

@@ -87,6 +87,7 @@ var otherRules = map[string]string{
 	"postgresql_db.tablespace": "it is the name of a tablespace",
 	"script.chdir":             "a relative one is refused",
 	"pip.virtualenv_command":   "it is a command line, run like executable",
+	"synchronize.private_key":  "it is for the ssh that rsync starts",
 	"synchronize.src":          "it is on the control node",
 	"template.src":             "it is on the control node",
 	"user.home":                "useradd refuses a relative one",
