@@ -10,7 +10,7 @@ import (
 
 // refusesForeignLinks reports whether the call must not follow the symbolic links of other users.
 func (h *host) refusesForeignLinks(k *keywords) bool {
-	setting, _, err := h.call.view.Var("hrun_refuse_foreign_links")
+	setting, err := h.call.view.Setting("hrun_refuse_foreign_links")
 	k.err = cmp.Or(k.err, err)
 	on, valid := module.Bool(setting)
 	return on || !valid && setting != nil // a misspelled value must not turn a protection off

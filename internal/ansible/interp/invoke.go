@@ -163,7 +163,7 @@ func (c *call) onlyReads(k *keywords, m module.Module) bool {
 	case !m.Command || k.bool(c.scope.keywords.CheckMode, false):
 		return false
 	}
-	setting, _, err := c.view.Var("hrun_check_commands")
+	setting, err := c.view.Setting("hrun_check_commands")
 	k.err = cmp.Or(k.err, err)
 	on, _ := module.Bool(setting)
 	return on || c.run.options.CheckCommands

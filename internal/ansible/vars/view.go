@@ -220,6 +220,22 @@ func (v *View) Var(name string) (any, bool, error) {
 	return got, err == nil, err
 }
 
+// Setting returns a variable that configures hrun, or nil. Unlike for [View.Var], a check assumes
+// that no waiting task defines it, since all later tasks would have to wait.
+func (v *View) Setting(name string) (any, error) {
+	for d := range v.declarations(name) {
+		if _, unknown := d.final.(jinja.Unknown); unknown {
+			continue
+		}
+		got, err := v.evaluate(name, d)
+		if _, undefined := got.(jinja.Undefined); undefined || err != nil {
+			return nil, err
+		}
+		return v.finish(got, finishing{})
+	}
+	return nil, nil
+}
+
 // All returns the variables as a mapping, whose values are evaluated on first use.
 func (v *View) All() jinja.Mapping { return variables{v} }
 
