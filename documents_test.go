@@ -103,7 +103,7 @@ func TestSecurityClaimsHaveTests(t *testing.T) {
 		"Secrets never appear in `ps`, provided that `sh` has a built-in `printf`, as dash, bash and BusyBox do.": {
 			"tasks/taskstest.TestConformFindsFaults",
 		},
-		"A file with a secret is private before it has any content.":                                                                  {"tasks/file.TestSecretIsNeverReadableByOthers"},
+		"A file with a secret is private before it has any content.": {"tasks/file.TestSecretIsNeverReadableByOthers"},
 
 		"The tasks of Go recipes follow symbolic links above their path only if root, the user that they run as, or the user behind sudo created them.": {
 			"tasks/agreementtest.TestLinksOfOtherUsersAreNotFollowed",
