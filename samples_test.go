@@ -106,7 +106,6 @@ func hasKey(literal *ast.CompositeLit, key string) bool {
 	})
 }
 
-// receiver returns the name of a method's type.
 // embedded returns the types that a struct or an interface embeds. pkg ends in a dot.
 func embedded(pkg string, e ast.Expr) (names []string) {
 	var fields []*ast.Field
@@ -128,6 +127,7 @@ func embedded(pkg string, e ast.Expr) (names []string) {
 	return names
 }
 
+// receiver returns the name of a method's type.
 func receiver(e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.Ident:

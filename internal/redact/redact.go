@@ -169,7 +169,7 @@ func (s *span) nextOfKey(line string) (secretAt int, ok bool) {
 		if s.key = !strings.Contains(line, "-----END "); !s.key { // on one line, as in JSON
 			return begin, true
 		}
-		if _, rest, ok := strings.Cut(line[begin:], "KEY-----"); ok && strings.TrimSpace(rest) != "" { // cut short, as in a title
+		if _, rest, ok := strings.Cut(line[begin+len("-----BEGIN "):], "-----"); ok && strings.TrimSpace(rest) != "" { // cut short, as in a title
 			return len(line) - len(rest), true
 		}
 		return len(line), true

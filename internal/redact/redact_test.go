@@ -29,6 +29,7 @@ func TestText(t *testing.T) {
 		"root:$6$salt$0123456789abcdefgh:19000:0:::":         "root:(secret):19000:0:::",
 		"-----BEGIN EC PRIVATE KEY-----\nAA\n-----END X\nok": "-----BEGIN EC PRIVATE KEY-----\n(secret)\n-----END X\nok",
 		"(item=-----BEGIN PRIVATE KEY----- | AA…)":           "(item=-----BEGIN PRIVATE KEY-----(secret)",
+		"-----BEGIN PGP PRIVATE KEY BLOCK----- | AA…":        "-----BEGIN PGP PRIVATE KEY BLOCK-----(secret)",
 		`{"k": "-----BEGIN PRIVATE KEY-----\nAA\n-----END `:  `{"k": "(secret)`,
 	} {
 		if got := Text(text); got != want || Text(got) != want {

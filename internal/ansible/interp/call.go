@@ -97,10 +97,10 @@ func (c *call) title() string {
 func (c *call) execute() *outcome {
 	k := keywords{view: c.view}
 	holds, because := k.all(c.scope.keywords.When)
-	if err := c.differsInRun(); err != nil {
-		holds, because, k.err = false, nil, err
-	} else if isUnknown(k.err) {
+	if isUnknown(k.err) {
 		because = c.ruledOut(because, &k)
+	} else if k.err == nil {
+		k.err = c.differsInRun(holds)
 	}
 	if !holds && k.err == nil {
 		return &outcome{skipped: true, result: jinja.DictOf(

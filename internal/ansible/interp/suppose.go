@@ -70,20 +70,32 @@ func (c *call) quietView() *vars.View {
 	return c.run.vars.View(c.host, c.state, layers)
 }
 
-// differsInRun returns why a plan cannot go by the call's conditions, if ansible_check_mode decides them.
-func (c *call) differsInRun() error {
+// differsInRun returns why a plan cannot go by the call's conditions, if ansible_check_mode decides
+// them. Holds is their result in the check.
+func (c *call) differsInRun(holds bool) error {
+	const name = "ansible_check_mode"
 	conditions := c.scope.keywords.When
 	if len(conditions) == 0 || !c.run.options.ForPlan || !c.driver.Check() {
 		return nil
 	}
-	run := *c
-	run.locals = withLocals(c.locals, jinja.DictOf("ansible_check_mode", false))
-	now, then := keywords{view: c.quietView()}, keywords{view: run.quietView()}
-	holdsNow, _ := now.all(conditions)
-	if holdsThen, _ := then.all(conditions); now.err != nil || then.err == nil && holdsNow == holdsThen {
+	evaluate := func(mode any) (bool, error) {
+		other := *c
+		other.locals = withLocals(c.locals, jinja.DictOf(name, mode))
+		k := keywords{view: other.quietView()}
+		holds, _ := k.all(conditions)
+		return holds, k.err
+	}
+	// A lookup with effects may end the evaluation before it gets to the variable.
+	_, err := evaluate(jinja.Unknown{Cause: name})
+	unknown, stopped := errors.AsType[jinja.Unknown](err)
+	named := slices.ContainsFunc(conditions, func(n value.Node) bool { return strings.Contains(n.Text, name) })
+	if !stopped || unknown.Cause != name && !named {
 		return nil
 	}
-	return &program.Waiting{Why: errors.New("its condition depends on ansible_check_mode")}
+	if inRun, err := evaluate(false); err == nil && inRun == holds {
+		return nil
+	}
+	return &program.Waiting{Why: errors.New("its condition depends on " + name)}
 }
 
 // supposeBridged takes a module that hrun does not know for a command that names its arguments.
