@@ -8,8 +8,8 @@ import (
 )
 
 // File is the atomic replacement of a regular file, for Go tasks and modules alike. The new file
-// gets the old one's mode, owner, ACL, extended attributes and SELinux label. If there is no old
-// one, it gets the label that the policy has for its path.
+// inherits the mode, owner, ACL, extended attributes and SELinux label of the file it replaces.
+// If the path is new, the file is labeled according to the policy.
 type File struct {
 	// Path is absolute and clean, and only trusted links may lead to it. Word takes its place
 	// if only the host knows the absolute path. It is a shell word, and any link may lead to it.

@@ -44,7 +44,7 @@ func (p Plan) Approver() func(planned report.Event) error {
 		}
 		for _, t := range then {
 			now := now
-			// A playbook says that it is no change, or the check expects it to fail and the run to go on.
+			// The plan has this change under another result: it has changed_when: false, or its failure was rescued.
 			if (t.Result == report.OK || t.Result == report.Rescued) && t.Digest != "" {
 				now.Result = t.Result
 			}
