@@ -27,12 +27,14 @@ func Await(files []string, timeout time.Duration) sh.Script { return await(files
 // process is alive.
 //
 // The kernel lists locks by device and inode; the number of the device is not
-// always the one that stat shows, so the holder's open files decide.
+// always the one that stat shows, so the holder's open files decide. The
+// kernel skips an entry if an earlier lock goes away between two reads, so the list is
+// read in large pieces, and twice.
 func await(files []string, processes sh.Script, timeout time.Duration) sh.Script {
 	return `holder() {
 	for file in ` + words(files) + `; do
 		[ -e "$file" ] || continue
-		inode=$(stat -c %i "$file") || return
+		inode=$(stat -c %i "$file") && locks=$(cat /proc/locks /proc/locks) || return
 		while read -r _ kind _ _ pid where _; do
 			case $kind in POSIX|FLOCK) ;; *) continue ;; esac
 			case $where in *:"$inode") ;; *) continue ;; esac
@@ -42,7 +44,9 @@ func await(files []string, processes sh.Script, timeout time.Duration) sh.Script
 				echo "process $pid (${command% }), which holds $file"
 				return
 			done
-		done </proc/locks || return
+		done <<LOCKS || return
+$locks
+LOCKS
 	done
 ` + holders(processes) + "}\n" + untilReleased(timeout)
 }

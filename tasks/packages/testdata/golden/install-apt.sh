@@ -1,7 +1,7 @@
 { holder() {
 	for file in /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/apt/lists/lock /var/cache/apt/archives/lock; do
 		[ -e "$file" ] || continue
-		inode=$(stat -c %i "$file") || return
+		inode=$(stat -c %i "$file") && locks=$(cat /proc/locks /proc/locks) || return
 		while read -r _ kind _ _ pid where _; do
 			case $kind in POSIX|FLOCK) ;; *) continue ;; esac
 			case $where in *:"$inode") ;; *) continue ;; esac
@@ -11,7 +11,9 @@
 				echo "process $pid (${command% }), which holds $file"
 				return
 			done
-		done </proc/locks || return
+		done <<LOCKS || return
+$locks
+LOCKS
 	done
 }
 waited=0 told=
