@@ -236,11 +236,12 @@ func TestSlowSeriesIsWrittenFileByFile(t *testing.T) {
 	l.mustBeTidy()
 }
 
-// The host may finish a series that hrun has given up on, or no longer hears.
+// The host may finish a series that hrun has given up on, or no longer hears. Descriptor 3 keeps
+// the connection open until then, so that the next one does not overtake the series.
 func TestSeriesThatEndsUnseenCountsAsChanged(t *testing.T) {
 	t.Parallel()
 	l, play := newSeries(t)
-	opts := l.hooked("dash", `[ "$1 $3" != "sync ./two" ] || { trap '' PIPE; exec >/dev/null 2>&1; kill -9 $$; }`)
+	opts := l.hooked("dash", `[ "$1 $3" != "sync ./two" ] || { trap '' PIPE; exec 3>&2 >/dev/null 2>&1; kill -9 $$; sleep 0.2; }`)
 	if rec, err := l.report(t.Context(), opts, play); err != nil || l.outcomes(rec) != allChanged || l.written() != 3 {
 		t.Errorf("%s, %v", l.outcomes(rec), err)
 	}
