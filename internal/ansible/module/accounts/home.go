@@ -5,6 +5,7 @@ import (
 	"path"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -68,5 +69,5 @@ if [ -d "$skeleton" ]; then cp -a "$skeleton/." "$stage/home"; else mkdir "$stag
 chown -hR ` + sh.Word(user+":") + ` "$stage/home" &&
 chmod "$(printf %o $((0${mode:-777 & ~0$mask})))" "$stage/home" &&
 mv -T "$stage/home" "$home" || exit
-if selinuxenabled 2>/dev/null; then restorecon -R "$home"; fi`
+` + stage.Relabel(`"$home"`)
 }

@@ -1,6 +1,9 @@
 package accounts
 
-import "github.com/hrun-dev/hrun/tasks/sh"
+import (
+	"github.com/hrun-dev/hrun/internal/stage"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
 
 // A move of a home has a record until it is complete, because "usermod -m" changes the account
 // first and leaves no trace of the old directory. Its lines are the version, the old path and
@@ -41,6 +44,6 @@ if [ -n "$copied" ]; then
 	[ -d "$new" ] || { printf 'the copy of %s has gone; remove %s to keep the original\n' "$old" "$record" >&2; exit 1; }
 	rm -rf -- "$old" || [ -z "$(ls -A -- "$old")" ] || exit # a mount point stays
 fi
-if selinuxenabled 2>/dev/null; then restorecon -R "$new"; fi
+` + stage.Relabel(`"$new"`) + `
 rm "$record"`
 }
