@@ -196,3 +196,24 @@ tasks:
 	l.apply(play)
 	l.expect(l.modeOf("f"), "absent")
 }
+
+func TestValidatorRunsLikeACommand(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("note.sh", `echo "$2 $3 $4 ${LC_ALL-} $PATH" >"$1"`)
+	l.apply(l.play(`
+environment: {WORD: two words}
+tasks:
+  - command: sh note.sh command $WORD ~ $UNSET
+  - copy: {dest: f, content: x, validate: sh note.sh validator $WORD ~ $UNSET %s}
+  - {copy: {dest: g, content: x, validate: /bin/sh -n %s}, environment: {PATH: /nowhere}}`))
+	if got := l.read("validator"); got != l.read("command") || !strings.HasPrefix(got, "two words /") {
+		t.Errorf("the validator has %q, and a command %q", got, l.read("command"))
+	}
+}
+
+func TestRemovalIgnoresAttributes(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("f", "x")
+	l.apply(l.play("\ntasks: [file: {path: f, state: absent, mode: any, owner: 'a:b'}]"))
+	l.expect(l.modeOf("f"), "absent")
+}

@@ -82,6 +82,16 @@ tasks:
 	l.expect(l.bridged(), "constant, computed")
 }
 
+func TestNullInPlaceOfADefaultIsBridged(t *testing.T) {
+	l := newLab(t, "a")
+	l.apply(l.play(`
+tasks:
+- {name: default, ping: {data: null}}
+- {name: none, file: {path: "{{ dir }}", owner: null}}
+- {name: lenient, git: {repo: "{{ dir }}/none", dest: "{{ dir }}/clone", executable: null}, failed_when: false}`))
+	l.expect(l.bridged(), "default")
+}
+
 func TestWhatOnlyAnsibleHasNamesWhatToInstall(t *testing.T) {
 	bin := t.TempDir()
 	if err := os.Symlink("/bin/sh", bin+"/sh"); err != nil {

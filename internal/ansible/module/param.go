@@ -31,7 +31,7 @@ type Param struct {
 	Full bool
 
 	// Lenient marks a parameter that Ansible converts without validating it: what is not a
-	// boolean is false, and a number loses its fraction.
+	// boolean is false, a number loses its fraction, and null stands for any other default.
 	Lenient bool
 }
 
@@ -96,13 +96,16 @@ func (m Module) Suggestion(name string) string {
 }
 
 // nullFault returns why null cannot stand for the parameter's default, or nil. Ansible refuses it as
-// a choice, and takes it for false or refuses it as a boolean, depending on the module and the release.
+// a choice. Otherwise it takes it for false or for empty text, or refuses it, depending on the module
+// and the release.
 func (p Param) nullFault() error {
 	switch {
 	case p.Default != nil && p.Choices != nil:
 		return fmt.Errorf("%s is null, but must be one of: %s", p.Name, strings.Join(slices.Concat(p.Choices, p.Bridged), ", "))
 	case p.Default == true && !p.Lenient:
 		return Unsupportedf("%s is null, and hrun needs true, false or omit", p.Name)
+	case p.Default != nil && p.Default != "" && p.Type != Boolean && !p.Lenient:
+		return Unsupportedf("%s is null, and hrun needs a value or omit", p.Name)
 	}
 	return nil
 }

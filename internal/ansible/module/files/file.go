@@ -12,8 +12,12 @@ import (
 
 func runFile(c *module.Call) (module.Result, error) {
 	c.Require("path")
-	p, src, a := pathArg(c, "path"), pathArg(c, "src"), fileattr.Read(c.Args)
+	p, src := pathArg(c, "path"), pathArg(c, "src")
 	state := c.Choice("state", "", "absent", "directory", "file", "hard", "link", "touch")
+	var a fileattr.Attributes
+	if state != "absent" {
+		a = fileattr.Read(c.Args)
+	}
 	follow, force, recurse, times := c.Bool("follow", true), c.Bool("force", false), c.Bool("recurse", false), timesOf(c, state == "touch")
 	if state == "" && recurse {
 		state = "directory"

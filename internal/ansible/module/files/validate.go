@@ -28,7 +28,7 @@ func validatorArg(c *module.Call) sh.Script {
 	for _, word := range words {
 		line += " "
 		for i, part := range strings.Split(word, "%s") {
-			line += module.If(i > 0, `"$1"`) + sh.Word(strings.ReplaceAll(part, "%%", "%"))
+			line += module.If(i > 0, `"$1"`) + login.Word(strings.ReplaceAll(part, "%%", "%"))
 		}
 	}
 	return "validate() { " + line + ` || { rc=$?; echo "` + rejection + `$rc"; return $rc; }; }; validate`
@@ -38,12 +38,14 @@ func validatorArg(c *module.Call) sh.Script {
 // validator. The status and the rest of the output are then the validator's.
 const rejection = "failed to validate: rc:"
 
-// validating returns the script that runs a validator as a task's own command would run.
+// validating returns the script that runs a validator as a task's own command would run. The
+// login's PATH may lack env(1), so a function stands in for it.
 func validating(validator sh.Script, umask uint32) sh.Script {
 	if validator == "" {
 		return ""
 	}
-	return sh.Script(fmt.Sprintf("umask %03o\n", umask)) + login.Directory + `said=$(` + validator + ` "$candidate") && exit
+	return sh.Script(fmt.Sprintf("umask %03o\n", umask)) + login.Directory + `said=$(env() { (exec "$@"); }
+` + login.Environment + validator + ` "$candidate") && exit
 rc=$?
 printf '%s\n' "$said"
 exit $rc`

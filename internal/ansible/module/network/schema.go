@@ -68,7 +68,7 @@ func gitModule() module.Module {
 			{Name: "track_submodules", Type: module.Boolean, Default: false},
 			{Name: "separate_git_dir", Type: module.Path},
 			{Name: "umask", Type: module.Raw},
-			{Name: "executable", Type: module.Path, Default: "git"},
+			{Name: "executable", Type: module.Path, Default: "git", Lenient: true},
 			{Name: "archive", Type: module.Path},
 			{Name: "archive_prefix"},
 			{Name: "accept_hostkey", Type: module.Boolean, Default: false},

@@ -57,7 +57,7 @@ func mountModule() module.Module {
 			{Name: "path", Aliases: []string{"name"}, Type: module.Path, Required: true},
 			{Name: "src", Type: module.Path},
 			{Name: "fstype"},
-			{Name: "opts", Default: "defaults"},
+			{Name: "opts", Default: "defaults", Lenient: true},
 			{Name: "opts_no_log", Type: module.Boolean, Default: false},
 			{Name: "dump", Default: "0"},
 			{Name: "passno", Default: "0"},

@@ -16,7 +16,7 @@ func npmModule() module.Module {
 			{Name: "path", Type: module.Path},
 			{Name: "state", Default: "present", Choices: []string{"present", "absent", "latest"}},
 			{Name: "global", Type: module.Boolean, Default: false},
-			{Name: "executable", Type: module.Path, Default: "npm"},
+			{Name: "executable", Type: module.Path, Default: "npm", Lenient: true},
 			{Name: "registry"},
 			{Name: "ci", Type: module.Boolean, Default: false},
 			{Name: "production", Type: module.Boolean, Default: false},
