@@ -9,16 +9,17 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/playbooktest"
 )
 
-// hardenedCases are those whose modules create files or start programs.
-func hardenedCases(t *testing.T) []playbooktest.Case {
-	names := []string{
+// isQuick selects the cases whose modules create files or start programs. The soak tests have the others.
+func isQuick(c playbooktest.Case) bool {
+	return slices.Contains([]string{
 		"commands/async", "commands/command", "commands/shell_executable",
 		"files/converge", "files/copy", "files/corners", "files/edit", "files/file", "files/ini", "files/read", "files/results",
 		"system/accounts", "system/authorized_key", "system/known_hosts",
-	}
-	return playbooktest.Hardened(playbooktest.Load(t, "testdata", func(c playbooktest.Case) bool {
-		return slices.Contains(names, c.Area+"/"+c.Name)
-	}))
+	}, c.Area+"/"+c.Name)
 }
 
-func TestLabHardenedPlaybooks(t *testing.T) { playbooktest.Replay(t, hardenedCases(t)) }
+func hardenedCases(t *testing.T, keep func(playbooktest.Case) bool) []playbooktest.Case {
+	return playbooktest.Hardened(playbooktest.Load(t, "testdata", keep))
+}
+
+func TestLabHardenedPlaybooks(t *testing.T) { playbooktest.Replay(t, hardenedCases(t, isQuick)) }

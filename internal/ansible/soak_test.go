@@ -4,6 +4,7 @@ package ansible_test
 
 import (
 	"flag"
+	"slices"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/playbooktest"
@@ -19,4 +20,13 @@ func TestSoakPlaybooks(t *testing.T) {
 	playbooktest.Replay(t, playbooktest.Load(t, "testdata", func(c playbooktest.Case) bool { return c.Soak }))
 }
 
-func TestSoakHardenedRecordings(t *testing.T) { playbooktest.Record(t, hardenedCases(t), *update) }
+// The remaining cases must do on a hardened host what Ansible does on an ordinary one.
+func TestSoakHardenedRecordings(t *testing.T) {
+	others := []string{"files/archives", "network/git", "system/openssh_keypair"}
+	keep := func(c playbooktest.Case) bool { return isQuick(c) || slices.Contains(others, c.Area+"/"+c.Name) }
+	playbooktest.Record(t, hardenedCases(t, keep), *update)
+}
+
+func TestSoakHardenedPlaybooks(t *testing.T) {
+	playbooktest.Replay(t, hardenedCases(t, func(c playbooktest.Case) bool { return !isQuick(c) }))
+}

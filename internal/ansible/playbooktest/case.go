@@ -28,7 +28,8 @@ type Case struct {
 	fails, check, twice  bool
 	current, old, legacy bool
 	installed, available []string
-	alone                bool
+	uses                 []string
+	alone, local         bool
 	hardened             bool
 	moved                bool // to a hardened host; see [Hardened]
 	differences          []difference
@@ -94,9 +95,9 @@ func (c *Case) set(option string) error {
 	name, rest, _ := strings.Cut(option, " ")
 	switches := map[string]*bool{
 		"fails": &c.fails, "check": &c.check, "twice": &c.twice, "current": &c.current, "old": &c.old, "legacy": &c.legacy,
-		"container": &c.Container, "alone": &c.alone, "soak": &c.Soak, "hardened": &c.hardened,
+		"container": &c.Container, "alone": &c.alone, "soak": &c.Soak, "hardened": &c.hardened, "local": &c.local,
 	}
-	lists := map[string]*[]string{"hosts": &c.hosts, "installed": &c.installed, "available": &c.available}
+	lists := map[string]*[]string{"hosts": &c.hosts, "installed": &c.installed, "available": &c.available, "uses": &c.uses}
 	switch {
 	case switches[name] != nil && rest == "":
 		*switches[name] = true
@@ -142,7 +143,7 @@ func (f *flags) add(line string) error {
 // packages returns those that the case's container has installed.
 func (c Case) packages() []string {
 	if c.hardened {
-		return slices.Concat(c.installed, hardenedPackages)
+		return slices.Concat(c.installed, c.uses, hardenedPackages)
 	}
 	return c.installed
 }

@@ -10,10 +10,11 @@
 //	go test -tags lab -run TestLabPlaybooks/AREA/NAME                 # ... in a container
 //	go test -tags lab,soak -run TestSoakPlaybooks/AREA/NAME           # ... a soak case
 //
-// Some cases run a second time on a hardened host (see [Hardened]):
+// The cases run a second time on a hardened host (see [Hardened]):
 //
 //	go test -tags lab,soak -run TestSoakHardenedRecordings/AREA/NAME -update
-//	go test -tags lab -run TestLabHardenedPlaybooks/AREA/NAME
+//	go test -tags lab -run TestLabHardenedPlaybooks/AREA/NAME        # the quick ones
+//	go test -tags lab,soak -run TestSoakHardenedPlaybooks/AREA/NAME  # the others
 //
 // Lines of the form "# test: OPTION", at the top of the playbook or the archive, set options:
 //
@@ -32,6 +33,8 @@
 //	alone            a container that no other case shares
 //	hardened         a container that is reached over SSH as ops, with umask 027, PAM limits,
 //	                 secure_path, requiretty and noexec on /tmp; see hardened.go
+//	local            relies on a local connection, so it does not run again on a hardened host
+//	uses PKG...      packages that this machine has, and that the hardened host must get
 //	soak             too slow for every day
 //	differs TASK => STATUS because REASON
 //	                 hrun reports another status on purpose: ok, changed, failed, rescued or

@@ -41,9 +41,10 @@ mount -o remount,bind,noexec /tmp
 systemctl restart ssh`
 
 // Hardened returns the cases as they run on a hardened host, over SSH and with become. What Ansible
-// reports there is in NAME.hardened.recorded, unless it is the same as elsewhere.
+// reports there is in NAME.hardened.recorded, unless it is the same as elsewhere. Cases with
+// the option hardened or local are left out.
 func Hardened(cases []Case) []Case {
-	cases = slices.Clone(cases)
+	cases = slices.DeleteFunc(slices.Clone(cases), func(c Case) bool { return c.hardened || c.local })
 	for i := range cases {
 		c := &cases[i]
 		c.Container, c.hardened, c.moved, c.current = true, true, true, !c.old

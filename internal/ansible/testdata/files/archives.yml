@@ -1,3 +1,4 @@
+# test: uses zip unzip
 # test: current
 - hosts: all
   gather_facts: false

@@ -1,3 +1,4 @@
+# test: local
 # test: current
 - hosts: all
   gather_facts: false

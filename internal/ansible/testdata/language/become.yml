@@ -1,3 +1,4 @@
+# test: local
 # test: container
 # test: twice
 - hosts: all

@@ -1,3 +1,4 @@
+# test: uses git
 - hosts: all
   gather_facts: false
   vars:
