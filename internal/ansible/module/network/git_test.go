@@ -83,3 +83,23 @@ func TestGitFollowsANewDefaultBranch(t *testing.T) {
 		t.Errorf("the remote's HEAD is %q", got)
 	}
 }
+
+func TestGitClonesTheBranchesThatAnsibleDoes(t *testing.T) {
+	h := withOrigin(t)
+	output(t, h, "git -C origin branch next v1")
+	for dest, tt := range map[string]struct {
+		version  string
+		depth    int
+		branches string
+	}{
+		"tag":     {"v1", 0, "main\n"},
+		"branch":  {"next", 0, "main\nnext\n"},
+		"shallow": {"next", 1, "next\n"},
+	} {
+		h.Expect("git", args{"repo": h.Root + "/origin", "dest": dest, "version": tt.version, "depth": tt.depth, "recursive": false}, nil)
+		got := output(t, h, sh.Cmd("cd", dest)+" && cat file && git for-each-ref --format='%(refname:short)' refs/heads")
+		if got != "1\n"+tt.branches {
+			t.Errorf("%s has %q", dest, got)
+		}
+	}
+}

@@ -162,7 +162,8 @@ func (g checkout) depth(t target) sh.Script {
 func (g checkout) clone(t target) sh.Script {
 	s := "g -c advice.detachedHead=false clone -q -c " + unfinished + "=true" + g.depth(t) + module.If(g.SingleBranch, " --single-branch") +
 		module.If(g.Reference != "", " --reference "+login.Word(g.Reference)) + module.If(g.GitDir != "", ` --separate-git-dir "$gitdir"`)
-	if name := cmp.Or(t.branch, t.tag); name != "" && (!g.Bare || g.SingleBranch || g.Depth > 0) {
+	// As in Ansible, a full clone also has the remote's default branch as a local one.
+	if name := cmp.Or(t.branch, t.tag); name != "" && (g.SingleBranch || g.Depth > 0) {
 		s += " --branch " + sh.Word(name)
 	}
 	s += module.If(g.Bare, " --bare") + module.If(!g.Bare, " --origin "+sh.Word(g.Remote)) + ` -- "$repo" "$dest"`
