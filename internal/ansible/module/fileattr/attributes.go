@@ -217,11 +217,7 @@ func (a Attributes) Label(path string) sh.Script {
 // String describes the attributes of a new file for a diff.
 func (a Attributes) String() string {
 	var parts []string
-	mode := string(a.Mode)
-	if bits, err := strconv.ParseUint(mode, 8, 32); err == nil {
-		mode = hostfile.Octal(uint32(bits))
-	}
-	for _, part := range [][2]string{{"mode", mode}, {"owner", a.Owner}, {"group", a.Group}, {"attributes", a.Flags}} {
+	for _, part := range [][2]string{{"mode", a.Mode.Text()}, {"owner", a.Owner}, {"group", a.Group}, {"attributes", a.Flags}} {
 		if part[1] != "" {
 			parts = append(parts, part[0]+" "+part[1])
 		}

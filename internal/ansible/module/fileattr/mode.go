@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
@@ -65,6 +66,14 @@ func (m Mode) Under(umask uint32) Mode {
 		}
 	}
 	return Mode(strings.Join(clauses, ","))
+}
+
+// Text returns the mode as the output shows it.
+func (m Mode) Text() string {
+	if m.numeric() {
+		return hostfile.Octal(m.Apply(0, false))
+	}
+	return string(m)
 }
 
 func (m Mode) numeric() bool { return m != "" && strings.Trim(string(m), "01234567") == "" }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
+	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
@@ -125,9 +126,9 @@ func (o rsyncOptions) excluded(name string, directory bool) bool {
 
 // attributes returns those that an item gets, and the mode for a new one. ids has the
 // receiver's numbers for "user NAME" and "group NAME", and is nil unless the receiver is root.
-func (o rsyncOptions) attributes(it item, directory bool, ids map[string]string) (a fileattr.Attributes, fresh fileattr.Mode) {
+func (o rsyncOptions) attributes(it item, umask uint32, ids map[string]string) (a fileattr.Attributes, fresh fileattr.Mode) {
 	mode := o.fileMode.Apply(it.Mode, false)
-	if directory {
+	if it.Kind == hostfile.Directory {
 		mode = o.dirMode.Apply(it.Mode, true)
 	}
 	if o.perms {
@@ -139,5 +140,5 @@ func (o rsyncOptions) attributes(it item, directory bool, ids map[string]string)
 	if o.group && ids != nil {
 		a.Group = cmp.Or(o.chown.Group, ids["group "+it.Owner.Group], strconv.Itoa(it.Owner.GID))
 	}
-	return a, fileattr.Exactly(mode & 0o755)
+	return a, fileattr.Exactly(mode & 0o777 &^ umask)
 }

@@ -183,7 +183,7 @@ func (m mirror) plan(src hostfile.Path) (all []tasks.Task, changes []string, err
 		if it.Kind == hostfile.Directory && exists && old.Kind != it.Kind {
 			replaced = append(replaced, it.Name)
 		}
-		a, fresh := m.attributes(it, it.Kind == hostfile.Directory, ids)
+		a, fresh := m.attributes(it, dest.Umask, ids)
 		user, group := a.Owns(old.Owner)
 		same := old.Kind == it.Kind && old.Target == it.Target && old.Body.SHA256 == it.Body.SHA256
 		if same && user && group && (it.Kind == hostfile.Link || a.Mode.Apply(old.Mode, false) == old.Mode) || m.existing && !exists || m.ignoreExisting && exists {

@@ -3,7 +3,6 @@ package files
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -49,6 +48,9 @@ func (u unpack) members() []member {
 // was made without them, since they may write.
 const presetOptions = "preset"
 
+// unprivileged is a line before the digest if the probe does not run as root.
+const unprivileged = "unprivileged"
+
 func (u unpack) Probe() sh.Script {
 	var names []string
 	contents := []string{"--"}
@@ -61,6 +63,7 @@ func (u unpack) Probe() sh.Script {
 	// A zip file stores the target of a link as its content. The unzip of busybox prints none.
 	return `[ -z "` + cmp.Or(module.If(zip, "$UNZIP$UNZIPOPT"), "$TAR_OPTIONS") + `" ] || { printf ` + presetOptions + `; exit; }
 ` + listNames(owners(u.Attributes).Look(u.Dest), names, false) + sh.Cmd("set", contents...) + `
+[ "$(id -u)" = 0 ] || echo ` + unprivileged + `
 links=
 ` + module.If(zip, `for n; do [ ! -L "$n" ] || links=1; done`) + `
 if [ -n "$links" ]; then
@@ -93,34 +96,19 @@ func (u unpack) Plan(got string) (c tasks.Change, err error) {
 	if dest.Final.Kind != hostfile.Directory {
 		return c, failf("dest %s is not an existing directory; create it first", dest.Path)
 	}
-	a, there := u.Attributes.Resolved(dest), byName(items)
+	there, masked := byName(items), u.masked(!strings.Contains(got[strings.LastIndex(got, recordEnd):], unprivileged))
+	var umask uint32
+	if masked {
+		umask = dest.Umask
+	}
 	var differing []string
-	modes, settles := map[string]uint32{}, u.predictable()
 	for _, m := range u.members() {
-		if !u.matches(m, there[m.Name]) {
+		if !u.matches(m, there[m.Name], umask) {
 			differing = append(differing, m.Name)
 		}
 	}
 	if len(differing) == 0 && !u.KeepNewer && !strings.HasSuffix(got, u.Manifest.Digest+"\n") {
 		differing = []string{"the content of files"}
-	}
-	var strangers []string
-	for _, m := range u.members() {
-		it, directory := there[m.Name], m.Kind == hostfile.Directory
-		user, group := a.Owns(it.Owner)
-		given := len(differing) > 0 && a.Owners() != "" || !user || !group
-		if given {
-			strangers = append(strangers, "./"+m.Name)
-		}
-		mode := it.Mode
-		if len(differing) > 0 {
-			mode = m.Mode
-		}
-		want := a.Mode.Apply(mode, directory)
-		loses := given && want&0o6000 != 0 // chown(2) clears the set-id bits
-		if m.Kind != hostfile.Link && it.Kind != hostfile.Link && (loses || a.Mode != "" && (want != mode || len(differing) > 0)) {
-			modes["./"+m.Name], settles = want, settles && a.Mode.Settles(mode, directory)
-		}
 	}
 	in := func(s sh.Script) sh.Script { return sh.Lines(sh.Cmd("cd", dest.Final.At), s) }
 	if len(differing) > 0 {
@@ -131,15 +119,70 @@ func (u unpack) Plan(got string) (c tasks.Change, err error) {
 		step.Upload = u.Archive.upload()
 		c.Steps = append(c.Steps, step)
 	}
-	if len(strangers) > 0 {
-		c.Add(tasks.Step{Op: tasks.Update, Field: "owner of " + some(strangers), Was: "other", Want: u.Attributes.Owners(), Do: in(forNames(strangers, "xargs -0 "+sh.Cmd("chown", "-h", a.Owners())))})
+	steps, settles := u.attributes(u.Attributes.Resolved(dest), there, len(differing) > 0)
+	for _, step := range steps {
+		step.Do = in(step.Do)
+		c.Add(step)
 	}
-	for _, mode := range slices.Compact(slices.Sorted(maps.Values(modes))) {
-		names := slices.DeleteFunc(slices.Sorted(maps.Keys(modes)), func(name string) bool { return modes[name] != mode })
-		slices.Reverse(names) // a directory may lose the right to search it
-		c.Add(tasks.Step{Op: tasks.Update, Field: "mode of " + some(names), Was: "other", Want: hostfile.Octal(mode), Do: in(forNames(names, "xargs -0 "+fileattr.Chmod(mode)))})
-	}
+	// A default ACL takes the place of the umask.
+	settles = settles && u.predictable() && (!masked || len(differing) == 0 || u.Manifest.Format == "zip")
 	return conclude(u, c, settles), u.Attributes.Unknown(dest)
+}
+
+// attributes returns the steps that give the members their owner and mode. What an extraction leaves
+// depends on the user and the umask, so the steps start from what they find.
+func (u unpack) attributes(a fileattr.Attributes, there map[string]item, extracted bool) (steps []tasks.Step, settles bool) {
+	var strangers, unlike []string
+	settles = true
+	for _, m := range u.members() {
+		it, directory := there[m.Name], m.Kind == hostfile.Directory
+		user, group := a.Owns(it.Owner)
+		given := extracted && a.Owners() != "" || !user || !group
+		if given {
+			strangers = append(strangers, "./"+m.Name)
+		}
+		mode := it.Mode
+		if extracted {
+			mode = m.Mode
+		}
+		want := a.Mode.Apply(mode, directory)
+		loses := given && want&0o6000 != 0 // chown(2) clears the set-ID bits
+		if a.Mode != "" && m.Kind != hostfile.Link && it.Kind != hostfile.Link && (extracted || loses || want != mode) {
+			unlike, settles = append(unlike, "./"+m.Name), settles && a.Mode.Settles(mode, directory)
+		}
+	}
+	if len(strangers) > 0 { // a file that has the owner already keeps its set-ID bits
+		owned := module.If(a.Owner != "", sh.Cmd("-user", a.Owner)+" ") + module.If(a.Group != "", sh.Cmd("-group", a.Group)+" ")
+		find := `find "$@" -prune ! \( ` + owned + `\) -exec ` + sh.Cmd("chown", "-h", "--", a.Owners()) + " {} +"
+		steps = append(steps, tasks.Step{
+			Op: tasks.Update, Field: "owner of " + some(strangers), Was: "other", Want: u.Attributes.Owners(),
+			Do: forNames(strangers, "xargs -0 "+sh.Cmd("sh", "-c", string(find), "sh")),
+		})
+	}
+	if len(unlike) > 0 {
+		slices.Sort(unlike)
+		unlike = slices.Compact(unlike)
+		slices.Reverse(unlike) // a directory may lose the right to search it
+		steps = append(steps, tasks.Step{
+			Op: tasks.Update, Field: "mode of " + some(unlike), Was: "other", Want: u.Attributes.Mode.Text(),
+			Do: forNames(unlike, "xargs -0 "+sh.Cmd("chmod", "--", a.Mode.ForChmod())),
+		})
+	}
+	return steps, settles
+}
+
+// masked reports whether the umask may limit the modes of the members.
+func (u unpack) masked(root bool) bool {
+	masked := !root || u.Manifest.Format == "zip"
+	for _, option := range u.Selection.Options {
+		switch option {
+		case "--no-same-permissions":
+			masked = true
+		case "-p", "--same-permissions", "--preserve-permissions":
+			masked = false
+		}
+	}
+	return masked
 }
 
 func linksOf(items []item) (names []string) {
@@ -152,7 +195,7 @@ func linksOf(items []item) (names []string) {
 }
 
 // matches compares everything but the content and the desired attributes.
-func (u unpack) matches(m member, it item) bool {
+func (u unpack) matches(m member, it item, umask uint32) bool {
 	switch {
 	case it.Kind == "":
 		return false
@@ -165,8 +208,8 @@ func (u unpack) matches(m member, it item) bool {
 	case m.Kind == hostfile.Link:
 		return m.Target == "" || m.Target == it.Target
 	}
-	mode := it.Mode & 0o777 // only root extracts a mode without the umask
-	return u.Attributes.Mode != "" || mode == m.Mode&0o777 || mode == m.Mode&0o755 || m.Kind == hostfile.Directory && u.Manifest.Format == "zip"
+	mode, want := it.Mode&0o777, m.Mode&0o777
+	return u.Attributes.Mode != "" || mode == want || mode == want&^umask || m.Kind == hostfile.Directory && u.Manifest.Format == "zip"
 }
 
 // keepsLinks reports whether a link stays where the archive has a directory. It then has to lead to

@@ -1,0 +1,62 @@
+package files
+
+import (
+	"maps"
+	"testing"
+
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+)
+
+// umask replaces the umask that the shell gives later scripts.
+func (s scene) umask(mask string) {
+	s.Shell.Argv = append([]string{"/bin/sh", "-c", "sed 1s/022/" + mask + `/ | "$@"`, "sh"}, s.Shell.Argv...)
+}
+
+func TestUnarchiveLeavesTheModesThatTarGives(t *testing.T) {
+	for name, tt := range map[string]struct {
+		root bool
+		args args
+		want string // of top, which the archive only implies, top/file and top/program
+	}{
+		"a user":                   {want: "750 640 750"},
+		"a user, with -p":          {args: args{"extra_opts": "-p"}, want: "750 664 4775"},
+		"a user, a symbolic mode":  {args: args{"mode": "g+w"}, want: "770 660 770"},
+		"a user, a numeric mode":   {args: args{"mode": "0755"}, want: "755 755 755"},
+		"root":                     {root: true, want: "750 664 4775"},
+		"root, a symbolic mode":    {root: true, args: args{"mode": "go-w"}, want: "750 644 4755"},
+		"root, under the umask":    {root: true, args: args{"extra_opts": "--no-same-permissions"}, want: "750 640 750"},
+		"root, the same owner":     {root: true, args: args{"owner": "root", "group": "0"}, want: "750 664 4775"},
+		"root, another owner":      {root: true, args: args{"owner": "daemon"}, want: "750 664 775"},
+		"root, an owner and a bit": {root: true, args: args{"owner": "daemon", "mode": "u+s"}, want: "4750 4664 4775"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newScene(t, "dash", `mkdir top to && touch top/file top/program && chmod 664 top/file && chmod 4775 top/program &&
+tar cf a.tar top/file top/program && chmod 644 a.tar && chmod 777 to`)
+			s.umask("027")
+			if !tt.root {
+				s.drop()
+			}
+			a := args{"src": s.Root + "/a.tar", "dest": s.Root + "/to", "remote_src": true}
+			maps.Copy(a, tt.args)
+			s.Expect("unarchive", a, module.Result{"changed": true})
+			s.prints("cd to && stat -c %a top top/file top/program", tt.want)
+			s.Expect("unarchive", a, module.Result{"changed": false})
+		})
+	}
+}
+
+func TestUnarchiveRestoresAModeForRoot(t *testing.T) {
+	s := newScene(t, "dash", `mkdir to && touch file to/file && chmod 664 file && chmod 644 to/file && tar cf a.tar file`)
+	s.Expect("unarchive", args{"src": s.Root + "/a.tar", "dest": s.Root + "/to", "remote_src": true}, module.Result{"changed": true})
+	s.prints("stat -c %a to/file", "664")
+}
+
+func TestWithoutRsyncNewFilesFollowTheUmask(t *testing.T) {
+	for mask, want := range map[string]string{"027": "750 640", "002": "775 664"} {
+		s := newScene(t, "dash", `mkdir -p src/dir to && touch src/file && chmod 777 src/dir && chmod 666 src/file`)
+		s.umask(mask)
+		s.Expect("synchronize", args{"src": "src/", "dest": s.Root + "/to", "perms": false}, module.Result{"changed": true})
+		s.prints("stat -c %a to/dir to/file", want)
+	}
+}
