@@ -109,7 +109,8 @@ func (m Mode) ForChmod() string {
 			copied := only("ugo")
 			if op == "=" {
 				first := copied[:min(len(copied), 1)]
-				clauses, copied, op = append(clauses, all+"-s", all+"="+first), copied[len(first):], "+"
+				set := cmp.Or(first, only("X")) // X goes by the bits that "=" clears
+				clauses, copied, op = append(clauses, all+"-s", all+"="+set), copied[len(first):], "+"
 			}
 			for _, class := range copied {
 				clauses = append(clauses, all+op+string(class))
