@@ -12,7 +12,7 @@ import (
 // isQuick selects the cases whose modules create files or start programs. The soak tests have the others.
 func isQuick(c playbooktest.Case) bool {
 	return slices.Contains([]string{
-		"commands/async", "commands/command", "commands/shell_executable",
+		"commands/async", "commands/command", "commands/locale", "commands/shell_executable",
 		"files/converge", "files/copy", "files/corners", "files/edit", "files/file", "files/ini", "files/read", "files/results",
 		"system/accounts", "system/authorized_key", "system/known_hosts",
 	}, c.Area+"/"+c.Name)

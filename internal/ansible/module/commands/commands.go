@@ -111,7 +111,8 @@ func raw(c *module.Call) (module.Result, error) {
 	if name := c.String("executable"); name != "" {
 		program = sh.Word(name)
 	}
-	p := process{Title: text, Script: login.StoredEnvironment + "exec " + program + " -c " + sh.Word(text), Declared: declared{Line: text}}
+	p := process{Title: text, Declared: declared{Line: text}, Direct: true}
+	p.Script = login.StoredEnvironment + "exec " + program + " -c " + sh.Word(text)
 	return plain(p.run(c))
 }
 
@@ -120,7 +121,7 @@ func script(c *module.Call) (module.Result, error) {
 	if err != nil {
 		return nil, cmp.Or(c.Err(), err)
 	}
-	p := process{Title: strings.TrimSpace(name + arguments), Directory: c.String("chdir")}
+	p := process{Title: strings.TrimSpace(name + arguments), Directory: c.String("chdir"), Direct: true}
 	if p.Directory != "" && !strings.HasPrefix(p.Directory, "/") {
 		c.Invalid("chdir %s is relative; give an absolute path", p.Directory)
 	}

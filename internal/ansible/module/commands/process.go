@@ -23,6 +23,7 @@ type process struct {
 	ReadOnly  bool // Script runs in the probe
 
 	Declared declared `definition:"-"`
+	Direct   bool     `definition:"-"` // Ansible starts it without Python
 }
 
 // What a guard prints.
@@ -90,7 +91,13 @@ func (p process) started() sh.Script {
 }
 
 // piped is the script with pipes of its own.
-func (p process) piped() sh.Script { return piped(login.Complete(p.started())) }
+func (p process) piped() sh.Script {
+	script := login.Complete(p.started())
+	if !p.Direct {
+		script = login.UnderPython(script)
+	}
+	return piped(script)
+}
 
 func (p process) String() string {
 	first, _, more := strings.Cut(strings.TrimSpace(p.Title), "\n")

@@ -59,7 +59,8 @@ uid=$(id -u); echo "$uid $(id -g)"
 limited getent passwd "$uid" || grep "^[^:]*:[^:]*:$uid:" /etc/passwd
 `}, {
 		names: "env", minimal: true, parse: environment,
-		script: "section env\n(env=$(command -v env)\n" + login.Directory + login.Environment + "\"$env\" -0 || \"$env\")\n",
+		script: "section env\n(env=$(command -v env)\n" + login.Directory + login.Environment + login.PythonLocale +
+			"\"$env\" -0 || \"$env\")\n",
 	}, {
 		names: "date_time", minimal: true, parse: dateTime,
 		script: "section date; date '+%s %z %Z %N'\nsection zone; [ -n \"${TZ-}\" ] || tail -n 1 /etc/localtime\n",

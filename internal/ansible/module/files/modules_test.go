@@ -103,6 +103,12 @@ func TestRemoteDirectoryIsBackedUpAndValidated(t *testing.T) {
 	s.refuses("copy", a, "is a directory")
 }
 
+func TestLinkCopiedOntoItselfKeepsItsContent(t *testing.T) {
+	s := newScene(t, "dash", `echo text >f && ln -s f link`)
+	s.Expect("copy", args{"src": "link", "dest": "link", "remote_src": true}, module.Result{"changed": true})
+	s.prints("[ ! -L link ] && cat link f", "text text")
+}
+
 func TestSynchronizeClearsTheWayFirst(t *testing.T) {
 	s := newScene(t, "dash", `mkdir -p src outside to/file/d to/link && echo new >src/file && ln -s ../outside src/link && touch outside/x to/link/x to/file/d/x to/old`)
 	a := args{"src": "src/", "dest": s.Root + "/to", "delete": true}

@@ -45,7 +45,7 @@ func validating(validator sh.Script, umask uint32) sh.Script {
 		return ""
 	}
 	return sh.Script(fmt.Sprintf("umask %03o\n", umask)) + login.Directory + `said=$(env() { (exec "$@"); }
-` + login.Environment + validator + ` "$candidate") && exit
+` + login.Environment + login.PythonLocale + validator + ` "$candidate") && exit
 rc=$?
 printf '%s\n' "$said"
 exit $rc`

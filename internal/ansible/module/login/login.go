@@ -21,6 +21,13 @@ const Directory sh.Script = `cd "${hrun_login:-$HOME}" 2>/dev/null || cd "$HOME"
 const Environment = `PATH=${PATH#"${hrun_tools-}"}; unset hrun_tools
 ` + StoredEnvironment
 
+// PythonLocale follows [Environment] for a program that Ansible starts from Python. If there is no
+// locale, Python chooses UTF-8 for itself and its children (PEP 538).
+const PythonLocale sh.Script = `case ${LC_ALL:+set}${LC_CTYPE:-${LANG:-C}} in (C | POSIX)
+	if [ -d /usr/lib/locale/C.utf8 ] || [ -d /usr/lib/locale/C.UTF-8 ]; then export LC_CTYPE=C.UTF-8; fi
+esac
+`
+
 // These scripts go into the fields of tasks, and saved plans have digests of those, so their
 // text must never change. The task passes them through [Complete] before it runs them.
 const (
@@ -44,6 +51,11 @@ unset hrun_login hrun_locale hrun_path OLDPWD
 func Complete(stored sh.Script) sh.Script {
 	s := strings.ReplaceAll(string(stored), string(KeepTools), string(KeepTools)+"PATH=${hrun_tools-}$PATH\n")
 	return sh.Script(strings.ReplaceAll(s, string(StoredEnvironment), string(Environment)))
+}
+
+// UnderPython adds [PythonLocale] to a script that [Complete] has returned.
+func UnderPython(s sh.Script) sh.Script {
+	return sh.Script(strings.ReplaceAll(string(s), string(Environment), string(Environment+PythonLocale)))
 }
 
 var (
