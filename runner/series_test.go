@@ -237,7 +237,8 @@ func TestSlowSeriesIsWrittenFileByFile(t *testing.T) {
 }
 
 // The host may finish a series that hrun has given up on, or no longer hears. Descriptor 3 keeps
-// the connection open until then, so that the next one does not overtake the series.
+// the connection open until then, so that the next one does not overtake the series. Without it,
+// the delay would make that happen.
 func TestSeriesThatEndsUnseenCountsAsChanged(t *testing.T) {
 	t.Parallel()
 	l, play := newSeries(t)

@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/playbooktest"
 )
 
-// isQuick selects the cases whose modules create files or start programs. The soak tests have the others.
+// isQuick reports whether a case runs on the hardened host in the lab tests, and not only in the soak tests.
 func isQuick(c playbooktest.Case) bool {
 	return slices.Contains([]string{
 		"commands/async", "commands/command", "commands/locale", "commands/shell_executable",

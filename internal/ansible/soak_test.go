@@ -20,7 +20,7 @@ func TestSoakPlaybooks(t *testing.T) {
 	playbooktest.Replay(t, playbooktest.Load(t, "testdata", func(c playbooktest.Case) bool { return c.Soak }))
 }
 
-// The remaining cases must do on a hardened host what Ansible does on an ordinary one.
+// Only these cases are recorded on a hardened host. The others must match their ordinary recordings.
 func TestSoakHardenedRecordings(t *testing.T) {
 	others := []string{"files/archives", "network/git", "system/openssh_keypair"}
 	keep := func(c playbooktest.Case) bool { return isQuick(c) || slices.Contains(others, c.Area+"/"+c.Name) }

@@ -88,6 +88,7 @@ func TestNullInPlaceOfADefaultIsBridged(t *testing.T) {
 tasks:
 - {name: default, ping: {data: null}}
 - {name: none, file: {path: "{{ dir }}", owner: null}}
+- {name: raw, debug: {msg: null}, register: said, failed_when: said.msg is not none}
 - {name: lenient, git: {repo: "{{ dir }}/none", dest: "{{ dir }}/clone", executable: null}, failed_when: false}`))
 	l.expect(l.bridged(), "default")
 }

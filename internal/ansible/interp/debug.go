@@ -28,7 +28,7 @@ func debug(c *call, args *module.Args, _ *jinja.Dict) (result module.Result, err
 	}
 	if !ok {
 		message := args.Value("msg")
-		if !args.Has("msg") {
+		if !args.Has("msg") && !args.IsNull("msg") {
 			message = "Hello world!"
 		}
 		c.message, err = show(message)

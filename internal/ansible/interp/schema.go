@@ -62,7 +62,7 @@ func actions() []action {
 			param{Name: "file", Aliases: []string{module.FreeForm}},
 			param{Name: "dir"},
 			param{Name: "name"},
-			param{Name: "depth", Type: module.Integer, Default: 0},
+			param{Name: "depth", Type: module.Integer, Default: 0, Lenient: true},
 			param{Name: "files_matching"},
 			param{Name: "ignore_files", Type: module.Raw},
 			param{Name: "extensions", Type: module.Raw},

@@ -49,7 +49,8 @@ func (a *Args) orDefault(name string) any {
 	return jinja.FromGo(a.param(name).Default)
 }
 
-func (a *Args) isNull(name string) bool {
+// IsNull reports whether an argument is given as null.
+func (a *Args) IsNull(name string) bool {
 	v, written := a.values[name]
 	return written && v == nil
 }
@@ -101,7 +102,7 @@ func (a *Args) Choice(name string, choices ...string) string {
 
 // Bool returns a boolean argument.
 func (a *Args) Bool(name string, fallback bool) bool {
-	if a.isNull(name) && a.param(name).Lenient {
+	if a.IsNull(name) && a.param(name).Lenient {
 		return false
 	}
 	if !a.Has(name) {

@@ -59,7 +59,7 @@ func (a *Args) validate(known func(Param) bool) error {
 			faults = append(faults, a.fault(p))
 		case p.Required:
 			missing = append(missing, p.Name)
-		case a.isNull(p.Name):
+		case a.IsNull(p.Name):
 			faults = append(faults, p.nullFault())
 		}
 	}

@@ -31,7 +31,7 @@ type Param struct {
 	Full bool
 
 	// Lenient marks a parameter that Ansible converts without validating it: what is not a
-	// boolean is false, a number loses its fraction, and null stands for any other default.
+	// boolean is false, and a number loses its fraction. Null selects the default, unless that is a boolean.
 	Lenient bool
 }
 
@@ -104,7 +104,7 @@ func (p Param) nullFault() error {
 		return fmt.Errorf("%s is null, but must be one of: %s", p.Name, strings.Join(slices.Concat(p.Choices, p.Bridged), ", "))
 	case p.Default == true && !p.Lenient:
 		return Unsupportedf("%s is null, and hrun needs true, false or omit", p.Name)
-	case p.Default != nil && p.Default != "" && p.Type != Boolean && !p.Lenient:
+	case p.Default != nil && p.Default != "" && p.Type != Boolean && p.Type != Raw && !p.Lenient:
 		return Unsupportedf("%s is null, and hrun needs a value or omit", p.Name)
 	}
 	return nil

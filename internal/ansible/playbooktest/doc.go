@@ -10,7 +10,7 @@
 //	go test -tags lab -run TestLabPlaybooks/AREA/NAME                 # ... in a container
 //	go test -tags lab,soak -run TestSoakPlaybooks/AREA/NAME           # ... a soak case
 //
-// The cases run a second time on a hardened host (see [Hardened]):
+// Most cases run a second time on a hardened host (see [Hardened]):
 //
 //	go test -tags lab,soak -run TestSoakHardenedRecordings/AREA/NAME -update
 //	go test -tags lab -run TestLabHardenedPlaybooks/AREA/NAME        # the quick ones
@@ -34,7 +34,7 @@
 //	hardened         a container that is reached over SSH as ops, with umask 027, PAM limits,
 //	                 secure_path, requiretty and noexec on /tmp; see hardened.go
 //	local            relies on a local connection, so it does not run again on a hardened host
-//	uses PKG...      packages that this machine has, and that the hardened host must get
+//	uses PKG...      packages that the case needs, which the hardened host must install
 //	soak             too slow for every day
 //	differs TASK => STATUS because REASON
 //	                 hrun reports another status on purpose: ok, changed, failed, rescued or

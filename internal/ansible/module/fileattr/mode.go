@@ -88,7 +88,7 @@ func (m Mode) OfNew(umask uint32, directory bool) uint32 {
 
 // ForChmod returns the argument with which chmod(1) applies the mode to a file whose own mode is
 // not known. Unlike Ansible, chmod keeps a directory's set-group-ID bit in "g=rx", takes no "g=ur",
-// and lets the umask limit "+X".
+// and lets the umask limit "+X". The argument is empty if the mode has no effect.
 func (m Mode) ForChmod() string {
 	if m.numeric() {
 		return fmt.Sprintf("%05o", m.Apply(0, false))
@@ -107,10 +107,15 @@ func (m Mode) ForChmod() string {
 				}, a[1:])
 			}
 			copied := only("ugo")
-			if op == "=" {
+			if op == "=" && strings.ContainsAny(all, "oa") { // in busybox, "o=" keeps the sticky bit
+				clauses = append(clauses, "a-t")
+			}
+			switch {
+			case op == "=" && copied == "" && only("X") != "": // X depends on the execute bits, which "=" would clear first
+				clauses, op = append(clauses, all+"-rws"), "+"
+			case op == "=":
 				first := copied[:min(len(copied), 1)]
-				set := cmp.Or(first, only("X")) // X goes by the bits that "=" clears
-				clauses, copied, op = append(clauses, all+"-s", all+"="+set), copied[len(first):], "+"
+				clauses, copied, op = append(clauses, all+"-s", all+"="+first), copied[len(first):], "+"
 			}
 			for _, class := range copied {
 				clauses = append(clauses, all+op+string(class))

@@ -96,7 +96,8 @@ func (u unpack) Plan(got string) (c tasks.Change, err error) {
 	if dest.Final.Kind != hostfile.Directory {
 		return c, failf("dest %s is not an existing directory; create it first", dest.Path)
 	}
-	there, masked := byName(items), u.masked(!strings.Contains(got[strings.LastIndex(got, recordEnd):], unprivileged))
+	root := !strings.Contains(got[strings.LastIndex(got, recordEnd):], unprivileged)
+	there, masked := byName(items), u.masked(root)
 	var umask uint32
 	if masked {
 		umask = dest.Umask
@@ -124,7 +125,7 @@ func (u unpack) Plan(got string) (c tasks.Change, err error) {
 		step.Do = in(step.Do)
 		c.Add(step)
 	}
-	// A default ACL takes the place of the umask.
+	// Under a default ACL, tar's modes do not follow the umask, so they cannot be predicted.
 	settles = settles && u.predictable() && (!masked || len(differing) == 0 || u.Manifest.Format == "zip")
 	return conclude(u, c, settles), u.Attributes.Unknown(dest)
 }
@@ -151,7 +152,8 @@ func (u unpack) attributes(a fileattr.Attributes, there map[string]item, extract
 			unlike, settles = append(unlike, "./"+m.Name), settles && a.Mode.Settles(mode, directory)
 		}
 	}
-	if len(strangers) > 0 { // a file that has the owner already keeps its set-ID bits
+	if len(strangers) > 0 {
+		// chown(2) clears set-ID bits, so files that already have the owner are skipped.
 		owned := module.If(a.Owner != "", sh.Cmd("-user", a.Owner)+" ") + module.If(a.Group != "", sh.Cmd("-group", a.Group)+" ")
 		find := `find "$@" -prune ! \( ` + owned + `\) -exec ` + sh.Cmd("chown", "-h", "--", a.Owners()) + " {} +"
 		steps = append(steps, tasks.Step{
@@ -159,7 +161,7 @@ func (u unpack) attributes(a fileattr.Attributes, there map[string]item, extract
 			Do: forNames(strangers, "xargs -0 "+sh.Cmd("sh", "-c", string(find), "sh")),
 		})
 	}
-	if len(unlike) > 0 {
+	if len(unlike) > 0 && a.Mode.ForChmod() != "" {
 		slices.Sort(unlike)
 		unlike = slices.Compact(unlike)
 		slices.Reverse(unlike) // a directory may lose the right to search it

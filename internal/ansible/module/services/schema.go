@@ -17,7 +17,7 @@ func serviceModule() module.Module {
 			{Name: "arguments", Aliases: []string{"args"}},
 			{Name: "pattern"},
 			{Name: "runlevel"},
-			{Name: "sleep", Type: module.Integer, Default: 1},
+			{Name: "sleep", Type: module.Integer, Default: 1, Lenient: true},
 			{Name: "use"},
 		}, systemdModule().Params...),
 	}

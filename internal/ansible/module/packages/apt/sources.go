@@ -213,7 +213,7 @@ func write(file string, content []byte, mode fileattr.Mode) sh.Script {
 		return sh.Cmd("rm", "-f", "--", file)
 	}
 	replace := stage.File{Word: `"$file"`, Fill: stage.Text(string(content)), Inherit: stage.WhatIsAllowed}
-	if mode != "" {
+	if mode.ForChmod() != "" {
 		replace.Adjust = `(umask "$mask" && ` + sh.Cmd("chmod", "--", mode.ForChmod()) + ` "./$n")`
 	}
 	return sh.Lines(sh.Cmd("mkdir", "-p", "--", path.Dir(file)), "file=$("+sh.Cmd("readlink", "-f", "--", file)+")", replace.Script())
