@@ -22,7 +22,7 @@ func TestSoakPlaybooks(t *testing.T) {
 
 // Only these cases are recorded on a hardened host. The others must match their ordinary recordings.
 func TestSoakHardenedRecordings(t *testing.T) {
-	others := []string{"files/archives", "network/git", "system/openssh_keypair"}
+	others := []string{"files/archives", "network/git", "packages/sources", "system/openssh_keypair"}
 	keep := func(c playbooktest.Case) bool { return isQuick(c) || slices.Contains(others, c.Area+"/"+c.Name) }
 	playbooktest.Record(t, hardenedCases(t, keep), *update)
 }

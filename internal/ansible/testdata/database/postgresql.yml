@@ -5,6 +5,7 @@
   gather_facts: false
   become: true
   become_user: postgres
+  vars: {hrun_state: ""} # each account needs its own
   tasks:
     - name: users
       community.postgresql.postgresql_user:

@@ -5,6 +5,7 @@
   gather_facts: false
   become: true
   become_user: postgres
+  vars: {hrun_state: ""} # each account needs its own
   tasks:
     - community.postgresql.postgresql_db: {name: "{{ item }}"}
       loop: [notes, copy, archive]
