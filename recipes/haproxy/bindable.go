@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/proxyconf"
 	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -42,17 +43,17 @@ var (
 	_ tasks.Sampler    = bindable{}
 )
 
-func bindableOf(host string, sections []section, k vip.Kernel) bindable {
+func bindableOf(host string, sections []proxyconf.Section, k vip.Kernel) bindable {
 	b := bindable{Host: host, Kernel: k}
-	prefixed := slices.ContainsFunc(sections, func(s section) bool { return s.has("unix-bind") })
+	prefixed := slices.ContainsFunc(sections, func(s proxyconf.Section) bool { return s.Has("unix-bind") })
 	for _, s := range sections {
-		for _, line := range s.binds {
-			if slices.Contains(line.options, "namespace") {
+		for _, line := range s.Binds {
+			if slices.Contains(line.Options, "namespace") {
 				continue
 			}
-			for address := range strings.SplitSeq(line.addresses, ",") {
+			for address := range strings.SplitSeq(line.Addresses, ",") {
 				if socket := strings.TrimPrefix(address, "unix@"); path.IsAbs(socket) {
-					if !prefixed || s.kind == "global" {
+					if !prefixed || s.Kind == "global" {
 						b.addDirectory(path.Dir(socket))
 					}
 					continue
@@ -72,7 +73,7 @@ func (b *bindable) addDirectory(dir string) {
 	}
 }
 
-func (b *bindable) addAddress(address string, line bindLine) {
+func (b *bindable) addAddress(address string, line proxyconf.Bind) {
 	family, rest, found := strings.Cut(address, "@")
 	datagram := found && (strings.HasPrefix(family, "quic") || strings.HasPrefix(family, "udp"))
 	if datagram {
@@ -82,7 +83,7 @@ func (b *bindable) addAddress(address string, line bindLine) {
 	if len(listeners) == 0 {
 		return
 	}
-	if !datagram && !line.datagram {
+	if !datagram && !line.Datagram {
 		b.Listeners = append(b.Listeners, listeners...)
 	}
 	l := listeners[0]
@@ -94,7 +95,7 @@ func (b *bindable) addAddress(address string, line bindLine) {
 		}
 		own = a.String()
 	}
-	if !slices.Contains(line.options, "transparent") && !slices.Contains(b.Addresses, own) {
+	if !slices.Contains(line.Options, "transparent") && !slices.Contains(b.Addresses, own) {
 		b.Addresses = append(b.Addresses, own)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/go-multierror"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/recipes/internal/proxyconf"
 )
 
 // word is what haproxy takes as a name, and as an argument without quotes.
@@ -95,7 +96,7 @@ func (p Proxy) check() error {
 
 // checkListeners rejects generated sections that share an address. haproxy would
 // accept them, and hand each connection to either.
-func (p Proxy) checkListeners(sections []section, fault reporter) {
+func (p Proxy) checkListeners(sections []proxyconf.Section, fault reporter) {
 	if p.Config != "" {
 		return
 	}
@@ -109,7 +110,7 @@ func (p Proxy) checkListeners(sections []section, fault reporter) {
 	}
 }
 
-func (p Proxy) checkSections(sections []section, fault reporter) {
+func (p Proxy) checkSections(sections []proxyconf.Section, fault reporter) {
 	seen := map[string]bool{"stats": !p.NoStats}
 	for _, f := range p.frontends() {
 		fault.name("frontend", f.Name, seen)

@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes/internal/mask"
+	"github.com/hrun-dev/hrun/recipes/internal/proxyconf"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -46,7 +47,7 @@ func (c configuration) content() file.Content {
 		mode = 0o600 // the master process reads it as root
 	}
 	body := c.Body.Reveal()
-	return file.Content{Path: c.Path, Body: body, Mode: mode, Owner: c.Owner, Verify: verifyConfiguration(listeners(parse(body))), Backup: c.Backup}
+	return file.Content{Path: c.Path, Body: body, Mode: mode, Owner: c.Owner, Verify: verifyConfiguration(listeners(proxyconf.Parse(body))), Backup: c.Backup}
 }
 
 func (c configuration) String() string { return c.content().String() }

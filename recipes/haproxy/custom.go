@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes/internal/proxyconf"
 )
 
 // Extra holds free text for the generated haproxy.cfg. It follows the generated
@@ -51,8 +52,8 @@ func (p Proxy) Load(inv *inventory.Inventory) (Proxy, error) {
 // goes last, so that haproxy's messages have the original line numbers.
 func (p Proxy) custom() string {
 	text := strings.TrimSuffix(p.Config, "\n") + "\n"
-	for _, s := range parse(text) {
-		for _, args := range s.lines["stats"] {
+	for _, s := range proxyconf.Parse(text) {
+		for _, args := range s.Lines["stats"] {
 			if len(args) > 1 && args[0] == "socket" && strings.HasSuffix(args[1], p.Socket) { // also below /var
 				return text
 			}

@@ -54,8 +54,8 @@ func TestExtraReachesItsSection(t *testing.T) {
 	p := Proxy{Extra: Extra{"in global", "in defaults", "in resolvers", "in frontend", "in backend", "in listen", "peers p\nin peers"}}
 	var got []string
 	for _, s := range p.sections() {
-		got = append(got, s.kind)
-		expect(t, s.kind, fmt.Sprint(s.lines["in"]), "[["+s.kind+"]]")
+		got = append(got, s.Kind)
+		expect(t, s.Kind, fmt.Sprint(s.Lines["in"]), "[["+s.Kind+"]]")
 	}
 	expect(t, "sections", fmt.Sprint(got), "[global defaults resolvers frontend backend listen peers]")
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/hrun-dev/hrun/recipes/internal/proxyconf"
 )
 
 // Frontend accepts connections, and passes them to backends.
@@ -90,7 +92,7 @@ func (f Frontend) section() (s directives) {
 	return append(s, snippet(f.Extra)...)
 }
 
-func (f Frontend) check(p Proxy, sections []section, fault reporter) {
+func (f Frontend) check(p Proxy, sections []proxyconf.Section, fault reporter) {
 	if len(f.Bind) == 0 {
 		fault("bind is required")
 	}
@@ -119,7 +121,7 @@ func (f Frontend) check(p Proxy, sections []section, fault reporter) {
 		fault.oneLine(r.If)
 	}
 	for _, name := range f.targets() {
-		if !slices.ContainsFunc(sections, func(s section) bool { return s.isBackend() && s.name == name }) {
+		if !slices.ContainsFunc(sections, func(s proxyconf.Section) bool { return s.IsBackend() && s.Name == name }) {
 			fault("there is no backend %q", name)
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
+
+	"github.com/hrun-dev/hrun/recipes/internal/proxyconf"
 )
 
 // Listener is a TCP port on which haproxy accepts connections.
@@ -20,16 +22,16 @@ type Listener struct {
 // variables. If File is set, call [Proxy.Load] first.
 func (p Proxy) Listeners() []Listener { return listeners(p.sections()) }
 
-func listeners(sections []section) (all []Listener) {
+func listeners(sections []proxyconf.Section) (all []Listener) {
 	for _, s := range sections {
-		if s.kind != "frontend" && s.kind != "listen" {
+		if s.Kind != "frontend" && s.Kind != "listen" {
 			continue
 		}
-		stats := s.has("stats") && !s.has("server", "server-template", "default_backend", "use_backend")
-		for _, args := range s.lines["bind"] {
+		stats := s.Has("stats") && !s.Has("server", "server-template", "default_backend", "use_backend")
+		for _, args := range s.Lines["bind"] {
 			for address := range strings.SplitSeq(args[0], ",") {
 				for _, l := range parseBind(address) {
-					l.Frontend, l.Stats = s.name, stats
+					l.Frontend, l.Stats = s.Name, stats
 					all = append(all, l)
 				}
 			}

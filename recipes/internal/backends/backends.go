@@ -1,0 +1,153 @@
+// Package backends tells whether a node reaches the proxy's backend servers. It does not
+// ask haproxy, so it works on a passive node too.
+package backends
+
+import (
+	_ "embed"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hrun-dev/hrun/recipes/haproxy"
+	"github.com/hrun-dev/hrun/recipes/internal/proxyconf"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Server is a backend server that a node can try to connect to.
+type Server struct {
+	Backend, Name string
+	Host          string // an IP address or a name
+	Port          uint16
+	Nameservers   []netip.AddrPort // that resolve Host; if there are none, the node's resolver does
+}
+
+// Servers are the servers of all backends, in the order of the configuration.
+type Servers []Server
+
+// Of returns the proxy's servers, including those of snippets and of a custom
+// configuration. If File is set, call [haproxy.Proxy.Load] first.
+//
+// It omits those for which a plain connection would prove nothing: servers on loopback or
+// a Unix socket, disabled ones, those with a source address, a namespace or a SOCKS proxy,
+// and those whose address is known only at run time.
+func Of(p haproxy.Proxy) (all Servers) {
+	text, _ := p.Text() // the proxy's role reports the error
+	sections := proxyconf.Parse(text)
+	var defaults proxyconf.Section
+	for _, s := range sections {
+		if s.Kind == "defaults" {
+			defaults = s
+		}
+		if !s.IsBackend() || s.Has("source") || defaults.Has("source") {
+			continue
+		}
+		inherited := slices.Concat(slices.Concat(defaults.Lines["default-server"], s.Lines["default-server"])...)
+		lines := slices.Clone(s.Lines["server"])
+		for _, args := range s.Lines["server-template"] {
+			lines = append(lines, slices.Concat(args[:1], args[min(2, len(args)):]))
+		}
+		for _, args := range lines {
+			if len(args) < 2 {
+				continue
+			}
+			server, testable := serverAt(args[1], slices.Concat(inherited, args[2:]), sections)
+			if testable {
+				server.Backend, server.Name = s.Name, args[0]
+				all = append(all, server)
+			}
+		}
+	}
+	return all
+}
+
+func serverAt(address string, options []string, sections []proxyconf.Section) (s Server, testable bool) {
+	host, port, ok := split(address)
+	special := func(option string) bool {
+		return slices.Contains([]string{"disabled", "source", "namespace", "socks4"}, option)
+	}
+	if !ok || host == "localhost" || host[0] == '_' || slices.ContainsFunc(options, special) {
+		return s, false
+	}
+	s = Server{Host: host, Port: port}
+	if a, err := netip.ParseAddr(host); err == nil {
+		return s, !a.IsLoopback() && !a.IsUnspecified()
+	}
+	for i, option := range options {
+		if option == "resolvers" && i+1 < len(options) {
+			s.Nameservers = nameservers(options[i+1], sections)
+		}
+	}
+	return s, true
+}
+
+// split parses [FAMILY@]HOST:PORT. A port with a sign is relative to the client's.
+func split(address string) (host string, port uint16, ok bool) {
+	family, rest, found := strings.Cut(address, "@")
+	if found && (strings.HasPrefix(family, "ipv") || strings.HasPrefix(family, "tcp")) {
+		address = rest
+	}
+	colon := strings.LastIndexByte(address, ':')
+	n, err := strconv.ParseUint(address[colon+1:], 10, 16)
+	host = strings.Trim(address[:max(0, colon)], "[]")
+	return host, uint16(n), err == nil && n > 0 && host != "" && !strings.ContainsAny(host, "@$/*")
+}
+
+func nameservers(resolvers string, sections []proxyconf.Section) (all []netip.AddrPort) {
+	for _, s := range sections {
+		if s.Kind != "resolvers" || s.Name != resolvers {
+			continue
+		}
+		for _, args := range s.Lines["nameserver"] {
+			host, port, _ := split(strings.TrimPrefix(args[min(1, len(args)-1)], "udp@"))
+			if a, err := netip.ParseAddr(host); err == nil {
+				all = append(all, netip.AddrPortFrom(a, port))
+			}
+		}
+	}
+	return all
+}
+
+//go:embed reach.pl
+var reach string
+
+// command runs reach.pl, which allows each lookup and each connection that many seconds.
+func (all Servers) command(mode string, seconds int) sh.Script {
+	args := []string{"-e", reach, mode, strconv.Itoa(seconds)}
+	for _, s := range all {
+		words := []string{s.Host, strconv.Itoa(int(s.Port))}
+		for _, n := range s.Nameservers {
+			words = append(words, n.Addr().String(), strconv.Itoa(int(n.Port())))
+		}
+		args = append(args, strings.Join(words, " "))
+	}
+	return "LC_ALL=C " + sh.Cmd("perl", args...)
+}
+
+// Program returns the text of an executable that exits 1 if no server accepts a
+// connection, and otherwise 0: also if there are no servers, or if it cannot tell. It
+// prints nothing and needs no privileges. It returns as soon as one server accepts, and
+// within about five seconds if none does.
+func (all Servers) Program() string {
+	const heading = "#!/bin/sh\n# Written by hrun; changes are lost.\n#\n# Fails if this node reaches none of haproxy's backend servers.\n\n"
+	if len(all) == 0 {
+		return heading + "exit 0\n"
+	}
+	return heading + string(all.command("any", 2)) + " >/dev/null 2>&1\n[ $? != 200 ]\n"
+}
+
+// Survey returns a read-only script that tries all servers. See [Servers.Outcomes].
+func (all Servers) Survey() sh.Script { return all.command("all", 6) }
+
+// Outcomes reads what [Servers.Survey] has printed. For each server, it returns why the
+// node does not reach it, or "" if it does.
+func (all Servers) Outcomes(printed string) []string {
+	why := slices.Repeat([]string{"timed out"}, len(all))
+	for line := range strings.Lines(printed) {
+		number, reason, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if i, err := strconv.Atoi(number); err == nil && i >= 0 && i < len(why) {
+			why[i] = reason
+		}
+	}
+	return why
+}

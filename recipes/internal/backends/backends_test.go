@@ -1,0 +1,98 @@
+package backends
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes/haproxy"
+)
+
+func TestOf(t *testing.T) {
+	got := fmt.Sprint(Of(haproxy.Proxy{Config: `resolvers dns
+  nameserver a 192.0.2.53:53
+  nameserver b [2001:db8::53]:5353
+peers others
+  server peer 192.0.2.1:1024
+backend web
+  default-server resolvers dns
+  server four 192.0.2.2:80 check
+  server six ipv6@2001:db8::2:80
+  server named web.example:80
+  server-template many 3 pool.example:80
+  server-template srv 3 _http._tcp.example
+  server local 127.0.0.1:80
+  server socket unix@/run/web.sock
+  server off 192.0.2.3:80 disabled
+  server mapped 192.0.2.3:+1
+  server portless 192.0.2.3
+  server variable "${WEB}:80"
+listen db
+  server db db.example:5432
+backend transparent
+  source 0.0.0.0 usesrc clientip
+  server far 192.0.2.4:80
+`}))
+	const dns = "[192.0.2.53:53 [2001:db8::53]:5353]"
+	want := "[{web four 192.0.2.2 80 []} {web six 2001:db8::2 80 []} {web named web.example 80 " + dns + "} " +
+		"{web many pool.example 80 " + dns + "} {db db db.example 5432 []}]"
+	if got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+// nameserver resolves web.test to 127.0.0.1, by way of an alias.
+func nameserver(t *testing.T) []netip.AddrPort {
+	c, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Close() })
+	go func() {
+		for buffer := make([]byte, 512); ; {
+			n, from, err := c.ReadFrom(buffer)
+			if err != nil {
+				return
+			}
+			reply := slices.Clone(buffer[:n])
+			reply[2] |= 0x80
+			if strings.HasSuffix(string(reply), "\x03web\x04test\x00\x00\x01\x00\x01") {
+				reply[7] = 2
+				reply = append(reply, "\xc0\x0c\x00\x05\x00\x01\x00\x00\x00\x00\x00\x03\x01a\x00"...)
+				reply = append(reply, "\x01a\x00\x00\x01\x00\x01\x00\x00\x00\x00\x00\x04\x7f\x00\x00\x01"...)
+			}
+			_, _ = c.WriteTo(reply, from)
+		}
+	}()
+	return []netip.AddrPort{netip.MustParseAddrPort(c.LocalAddr().String())}
+}
+
+func TestReach(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	port, dns := netip.MustParseAddrPort(l.Addr().String()).Port(), nameserver(t)
+	all := Servers{
+		{Host: "127.0.0.2", Port: port},
+		{Host: "other.test", Port: port, Nameservers: dns},
+		{Host: "web.test", Port: port, Nameservers: dns},
+		{Host: "127.0.0.1", Port: port},
+	}
+	printed, err := exec.Command("sh", "-c", string(all.command("all", 60))).CombinedOutput()
+	want := []string{"connection refused", "its name does not resolve", "", ""}
+	if got := all.Outcomes(string(printed)); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v; want %q\n%s", got, err, want, printed)
+	}
+	for n, want := range []int{0, 1, 1, 0, 0} {
+		cmd := exec.Command("sh", "-c", strings.Replace(all[:n].Program(), " any 2 ", " any 60 ", 1))
+		if out, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != want || len(out) > 0 {
+			t.Errorf("with the first %d servers: %v, want exit status %d\n%s", n, cmd.ProcessState, want, out)
+		}
+	}
+}
