@@ -22,9 +22,9 @@ const (
 	VRRPVIP = "192.168.1.100/24"
 )
 
-// CheckVIPs rejects a VIP that is the address of another host of the inventory, or a
-// VIP of a cluster with other nodes in the inventory or the play. variable names this
-// cluster.
+// CheckVIPs rejects a VIP that the inventory gives to a host, as its address, for logins or
+// on a corosync link. It also rejects a VIP of a cluster with other nodes in the inventory
+// or the play. variable names this cluster.
 func CheckVIPs(p *recipes.Play, variable string, nodes []inventory.Host, vips []vip.Address) error {
 	isNode := func(name string) bool {
 		return slices.ContainsFunc(nodes, func(n inventory.Host) bool { return n.Name == name })
@@ -44,18 +44,23 @@ func CheckVIPs(p *recipes.Play, variable string, nodes []inventory.Host, vips []
 		}
 	}
 	for other, host := range clusters(p.Inventory) {
-		if other == variable {
-			continue
+		c := describe(other, host)
+		members, _ := p.Inventory.Group(c.group) // without a group, there is no cluster
+		if len(members) > 0 {
+			for address, node := range c.links {
+				owners[address] = "the address of host " + node + " in " + other + ".corosync.links"
+			}
 		}
-		group, theirs := describe(other, host)
-		members, _ := p.Inventory.Group(group) // without a group, there is no cluster
-		if len(members) > 0 && !slices.ContainsFunc(members, func(h inventory.Host) bool { return isNode(h.Name) }) {
-			for _, address := range theirs {
+		if other != variable && len(members) > 0 && !slices.ContainsFunc(members, func(h inventory.Host) bool { return isNode(h.Name) }) {
+			for _, address := range c.vips {
 				owners[address] = "a VIP of " + other
 			}
 		}
 	}
 	for _, h := range p.Inventory.Hosts() {
+		if login, err := netip.ParseAddr(h.Connection.Address); err == nil {
+			owners[login] = "the ansible_host of host " + h.Name
+		}
 		if h.Address.IsValid() && !isNode(h.Name) {
 			owners[h.Address.Addr()] = "the address of host " + h.Name
 		}
@@ -92,12 +97,22 @@ func clusters(inv *inventory.Inventory) iter.Seq2[string, inventory.Host] {
 	}
 }
 
-// describe returns a cluster's group and VIPs, or nothing if the variable is not a
+// description holds a cluster's nodes and addresses.
+type description struct {
+	group string
+	vips  []netip.Addr
+	links map[netip.Addr]string // to the names of their nodes
+}
+
+// describe returns nothing if the variable is not a
 // cluster, such as vrrp_priority, or is one whose own run fails.
-func describe(variable string, host inventory.Host) (group string, vips []netip.Addr) {
+func describe(variable string, host inventory.Host) (d description) {
 	var c struct {
 		Group, VIP string
 		Addresses  []struct{ VIP string }
+		Corosync   struct {
+			Links []struct{ Addresses map[string]string }
+		}
 	}
 	decode := func(v inventory.Value) bool {
 		text, err := v.MarshalJSON()
@@ -105,9 +120,9 @@ func describe(variable string, host inventory.Host) (group string, vips []netip.
 	}
 	if v, set := host.Vars[variable]; set {
 		// Evaluating may fetch the other cluster's secrets, so it is the last resort.
-		if !decode(v) || strings.Contains(fmt.Sprint(c.Group, c.VIP, c.Addresses), "{{") {
+		if !decode(v) || strings.Contains(fmt.Sprint(c.Group, c.VIP, c.Addresses, c.Corosync), "{{") {
 			if v, err := host.Evaluate(variable); err != nil || !decode(v) {
-				return "", nil
+				return d
 			}
 		}
 	}
@@ -117,9 +132,18 @@ func describe(variable string, host inventory.Host) (group string, vips []netip.
 	}
 	for _, text := range written {
 		if prefix, err := netip.ParsePrefix(text); err == nil {
-			vips = append(vips, prefix.Addr())
+			d.vips = append(d.vips, prefix.Addr())
+		}
+	}
+	d.links = map[netip.Addr]string{}
+	for _, l := range c.Corosync.Links {
+		for node, text := range l.Addresses {
+			if address, err := netip.ParseAddr(text); err == nil {
+				d.links[address] = node
+			}
 		}
 	}
 	recipe, name, _ := strings.Cut(variable, "_")
-	return cmp.Or(c.Group, name, recipe), vips
+	d.group = cmp.Or(c.Group, name, recipe)
+	return d
 }

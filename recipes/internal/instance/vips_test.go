@@ -17,7 +17,9 @@ const hosts = `all:
   children:
     hapx: {hosts: {a: {hrun_address: 192.168.4.21/27}, b: {hrun_address: 192.168.4.22/27}}}
     edge: {hosts: {c: {hrun_address: 192.168.4.23/27}, d: {hrun_address: 192.168.4.24/27}}, vars: {%s}}
-    others: {hosts: {e: {hrun_address: 192.168.4.30/27}}}
+    others: {hosts: {e: {hrun_address: 192.168.4.30/27, ansible_host: 192.168.4.29}}}
+    astride: {hosts: {b: {}, c: {}}}
+    wider: {hosts: {a: {}, b: {}, c: {}}}
   vars: {%s}
 `
 
@@ -25,7 +27,10 @@ func TestCheckVIPs(t *testing.T) {
 	key, vip := sh.NewSecret(strings.Repeat("k", 128)), netip.MustParsePrefix
 	main := hapx.Recipe{AuthKey: key}
 	edge := hapx.Recipe{Instance: "edge", AuthKey: key, VIP: vip("192.168.4.20/28")}
-	router := vrrp.Recipe{Group: "edge", Auth: sh.NewSecret("abc"), VIP: vip("192.168.4.20/27")}
+	on := func(group string) vrrp.Recipe {
+		return vrrp.Recipe{Group: group, Auth: sh.NewSecret("abc"), VIP: vip("192.168.4.20/27")}
+	}
+	router := on("edge")
 	for _, c := range []struct {
 		group, all string
 		recipes    []recipes.Recipe
@@ -40,6 +45,14 @@ func TestCheckVIPs(t *testing.T) {
 		{"", "", []recipes.Recipe{router}, "a VIP of hapx"},
 		{"", "hapx: {vip: 192.168.4.9/27}", []recipes.Recipe{main, edge}, "a VIP of the cluster of a"},
 		{"", "", []recipes.Recipe{hapx.Recipe{AuthKey: key, VIP: vip("192.168.4.30/27")}}, "the address of host e"},
+		{"", "", []recipes.Recipe{hapx.Recipe{AuthKey: key, VIP: vip("192.168.4.29/27")}}, "the ansible_host of host e"},
+		{"", "hapx: {corosync: {links: [{addresses: {b: 192.168.4.20}}]}}", []recipes.Recipe{main}, "host b in hapx.corosync.links"},
+		{"", "hapx: {vip: 192.168.4.9/27, corosync: {links: [{addresses: {b: 192.168.4.20}}]}}", []recipes.Recipe{router}, "corosync.links"},
+		{"", "vrrp: {group: astride, vip: 192.168.4.20/27}", []recipes.Recipe{main}, "host b is also a node of vrrp"},
+		{"", "", []recipes.Recipe{on("astride")}, "host b is also a node of hapx"},
+		{"", "", []recipes.Recipe{main, on("hapx")}, "host a is also a node of another cluster in this run"},
+		{"", "", []recipes.Recipe{on("hapx"), main}, "host a is also a node of another cluster in this run"},
+		{"", "", []recipes.Recipe{on("wider")}, ""},
 		{"", "hapx: {vip: 192.168.4.9/27}", []recipes.Recipe{edge, edge}, ""},
 		{"", "vrrp: {group: hapx, vip: 192.168.4.20/27}", []recipes.Recipe{main}, ""}, // alternatives
 		{"", "hapx_gone: {vip: 192.168.4.20/27}", []recipes.Recipe{main}, ""},
