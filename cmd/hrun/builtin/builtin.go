@@ -8,11 +8,13 @@ import (
 	"github.com/hrun-dev/hrun/recipes/busybox"
 	"github.com/hrun-dev/hrun/recipes/hapx"
 	hapxfailover "github.com/hrun-dev/hrun/recipes/hapx/failover"
+	hapxretire "github.com/hrun-dev/hrun/recipes/hapx/retire"
 	"github.com/hrun-dev/hrun/recipes/hapx/upgrade"
 	"github.com/hrun-dev/hrun/recipes/hapx/verify"
 	"github.com/hrun-dev/hrun/recipes/vm"
 	"github.com/hrun-dev/hrun/recipes/vrrp"
 	vrrpfailover "github.com/hrun-dev/hrun/recipes/vrrp/failover"
+	vrrpretire "github.com/hrun-dev/hrun/recipes/vrrp/retire"
 	vrrpverify "github.com/hrun-dev/hrun/recipes/vrrp/verify"
 )
 
@@ -27,6 +29,7 @@ func Recipes() []cli.Recipe {
 		cli.Of("hapx/verify", "check the health of a hapx cluster (read-only)", verify.Recipe{}.WithDefaults()),
 		cli.Of("hapx/failover", "test failover of a hapx cluster and measure the downtime", hapxfailover.Recipe{Recipe: timed}),
 		cli.Of("hapx/upgrade", "rolling package upgrade of a hapx cluster", upgrade.Recipe{Recipe: timed}),
+		cli.Of("hapx/retire", "stop a hapx cluster and remove it from its nodes", hapxretire.Recipe{}.WithDefaults()),
 		cli.Of("busybox", "a lab bastion with DNS, DHCP and SSH access to the machines", busybox.Recipe{}.WithDefaults()),
 		cli.Of("busybox/down", "remove the routes that busybox added to the control node", busybox.Down{}.WithDefaults()),
 		cli.Of("vm", "create machines with systemd-nspawn, QEMU or VirtualBox", vm.Recipe{}.WithDefaults()),
@@ -34,6 +37,7 @@ func Recipes() []cli.Recipe {
 		cli.Of("vrrp", "HAProxy on two or more nodes, with a VIP managed by keepalived", vrrp.Recipe{}.WithDefaults()),
 		cli.Of("vrrp/verify", "check the health of a vrrp cluster (read-only)", vrrpverify.Recipe{}.WithDefaults()),
 		cli.Of("vrrp/failover", "test failover of a vrrp cluster and measure the downtime", vrrpfailover.Recipe{}.WithDefaults()),
+		cli.Of("vrrp/retire", "stop a vrrp cluster and remove it from its nodes", vrrpretire.Recipe{}.WithDefaults()),
 	}
 	for i, r := range all {
 		parent, _, _ := strings.Cut(r.Name, "/")
