@@ -43,7 +43,7 @@ func dailyWalks() []walk {
 			pages:  []string{"running.md", "ci.md", "history.md", "ansible.md", "ansible-playbook.md", "ansible-plugins.md", "ansible-projects.md", "secrets.md"},
 		},
 		{name: "go", pages: []string{"recipes.md", "deploy.md", "writing-tasks.md", "library.md"}},
-		{name: "hosts", pages: []string{"inventory.md", "ssh.md", "ssh-ca.md", "machines.md", "proxy.md", "layouts.md", "cluster-changes.md"}},
+		{name: "hosts", pages: []string{"inventory.md", "ssh.md", "ssh-ca.md", "machines.md", "proxy.md", "layouts.md", "cluster-changes.md", "retiring.md"}},
 		{name: "clone", before: []string{"install.md"}, pages: []string{"tasks.md", "design.md", "dependencies.md", "contributing.md"}},
 	}
 }

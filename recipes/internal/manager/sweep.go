@@ -64,7 +64,7 @@ func (sweep) Plan(got string) (c tasks.Change, err error) {
 		case "running":
 			c.Differ(subject, "active", "inactive", stopUnit(subject))
 		case "enabled":
-			c.Differ(subject+" at boot", "enabled", "disabled", sh.Cmd("systemctl", "disable", subject))
+			c.Differ(subject+" at boot", "enabled", "disabled", sh.Cmd("systemctl", "disable", "--no-reload", subject))
 		case "unmanaged":
 			c.Differ("haproxy of pacemaker", "active", "inactive", killProxy)
 		case "present":
