@@ -227,7 +227,7 @@ func TestAgentMetaData(t *testing.T) {
 	if want := []string{"start", "stop", "monitor", "reload", "validate-all", "meta-data"}; !slices.Equal(actions, want) {
 		t.Errorf("actions are %q, want %q", actions, want)
 	}
-	if meta.Version != "1.1" || len(meta.Parameters) != 6 {
+	if meta.Version != "1.1" || len(meta.Parameters) != 7 {
 		t.Errorf("version %q, %d parameters", meta.Version, len(meta.Parameters))
 	}
 }

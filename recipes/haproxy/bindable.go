@@ -16,13 +16,18 @@ import (
 )
 
 // Bindable returns a read-only role that fails unless haproxy could open all its
-// sockets on the host, which "haproxy -c" does not check. Run it on all nodes before any
-// of them gets the configuration. k describes the VIPs, which count as present, and the
-// kernel parameters that the recipe is going to set.
+// sockets on the host, and has the memory for its connections; "haproxy -c" checks neither.
+// Run it on all nodes before any of them gets the configuration. k describes the VIPs,
+// which count as present, and the kernel parameters that the recipe is going to set.
 func (p Proxy) Bindable(k vip.Kernel) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
-		if p.WithDefaults().check() == nil { // otherwise On says why
-			h.Do(bindableOf(h.Name, p.sections(), k))
+		if p.WithDefaults().check() != nil { // On says why
+			return nil
+		}
+		sections := p.sections()
+		h.Do(bindableOf(h.Name, sections, k))
+		if limit := connectionLimit(sections); limit > anyNode {
+			h.Do(affordable{limit})
 		}
 		return nil
 	})

@@ -23,6 +23,7 @@ func ExampleProxy() {
 	// directory /etc/haproxy
 	// file /etc/haproxy/haproxy.cfg
 	// packages haproxy
+	// file /usr/local/sbin/proxy-state
 	// file /etc/tmpfiles.d/hrun-haproxy.conf
 	// directory /run/haproxy
 	// mount point /var/lib/haproxy/dev/log

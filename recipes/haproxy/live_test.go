@@ -36,7 +36,7 @@ type live struct {
 func start(t *testing.T, p Proxy) live {
 	t.Helper()
 	l := live{t, t.TempDir()}
-	p.NoResolvers = true
+	p.NoResolvers = p.Nameservers == nil
 	l.install(p)
 	t.Cleanup(func() { l.agent("stop") })
 	l.agent("start")
@@ -45,7 +45,7 @@ func start(t *testing.T, p Proxy) live {
 
 func (l live) reload(p Proxy) {
 	l.t.Helper()
-	p.NoResolvers = true
+	p.NoResolvers = p.Nameservers == nil
 	l.install(p)
 	l.agent("reload")
 }
@@ -79,8 +79,10 @@ func (l live) install(p Proxy) {
 
 func (l live) agent(action string) {
 	l.t.Helper()
+	saver, err := filepath.Abs("proxy-state")
+	must(l.t, err)
 	cmd := exec.Command("sh", "../../files/ocf/haproxy", action)
-	cmd.Env = append(os.Environ(), "OCF_RESOURCE_INSTANCE=test", "OCF_RESKEY_drain=0", "OCF_RESKEY_rundir=",
+	cmd.Env = append(os.Environ(), "OCF_RESOURCE_INSTANCE=test", "OCF_RESKEY_drain=0", "OCF_RESKEY_rundir=", "OCF_RESKEY_saver="+saver,
 		"OCF_RESKEY_config="+l.moved(configPath), "OCF_RESKEY_pidfile="+l.dir+"/pid")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		l.t.Fatalf("%s: %v\n%s", action, err, out)

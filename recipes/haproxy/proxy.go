@@ -135,7 +135,7 @@ func (p Proxy) on(h *recipes.Host, firewall recipes.Role) error {
 			return err
 		}
 	}
-	h.Do(packages.Set{Names: []string{"haproxy"}})
+	h.Do(packages.Set{Names: []string{"haproxy"}}, stateSaver())
 	switch p.ManagedBy {
 	case Pacemaker:
 		if err := installAgent(h, p.Backup); err != nil {

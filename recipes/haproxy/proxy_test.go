@@ -23,6 +23,7 @@ func TestTasks(t *testing.T) {
 	const head = `directory /etc/haproxy
 file /etc/haproxy/haproxy.cfg -> reload haproxy
 packages haproxy
+file /usr/local/sbin/proxy-state
 `
 	const unit = "file /etc/tmpfiles.d/hrun-haproxy.conf\ndirectory /run/haproxy\nmount point /var/lib/haproxy/dev/log\ndrop-in 10-hrun of haproxy.service\nunit haproxy\n"
 	for manager, tail := range map[Manager]string{

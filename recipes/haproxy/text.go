@@ -49,6 +49,8 @@ func (p Proxy) render() (string, error) {
 		Resolvers:      snippet(p.Extra.Resolvers),
 	}
 	v.Global.duration("hard-stop-after", cmp.Or(p.HardStopAfter, p.longestIdle()))
+	v.Global.addIf(p.keepsState(), "server-state-file", statePath)
+	v.Defaults.addIf(p.keepsState(), "load-server-state-from-file global")
 	v.Global = append(v.Global, snippet(p.Extra.Global)...)
 	if p.TunnelTimeout >= 0 {
 		v.Defaults.duration("timeout tunnel", cmp.Or(p.TunnelTimeout, p.longestIdle()))

@@ -27,10 +27,17 @@ const tmpfiles = "d " + runDir + " 2775 haproxy haproxy -\nz " + runDir + " 2775
 
 // unitSettings kills a frozen haproxy well before pacemaker takes the stop for failed;
 // a healthy one exits at once. It also provides /dev/log in the chroot, as only
-// Debian's unit does.
+// Debian's unit does. The servers' state must be saved before the signal to reload, so
+// the distribution's commands are repeated after that; the variables are Debian's and RHEL's.
 const unitSettings = `[Service]
 TimeoutStopSec=5
-BindReadOnlyPaths=-/dev/log:` + chrootLog + "\n"
+BindReadOnlyPaths=-/dev/log:` + chrootLog + `
+ExecStartPre=-` + saverPath + ` $CONFIG
+ExecReload=
+ExecReload=/bin/sh -c 'exec /usr/sbin/haproxy -Ws -c -q -f "$$CONFIG" $${CFGDIR:+-f "$$CFGDIR"} $$EXTRAOPTS $$OPTIONS'
+ExecReload=-` + saverPath + ` $CONFIG
+ExecReload=/bin/kill -USR2 $MAINPID
+`
 
 // prepareUnit provides what haproxy needs to run under systemd.
 func prepareUnit(h *recipes.Host) {

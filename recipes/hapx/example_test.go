@@ -88,6 +88,7 @@ func Example() {
 	// file /etc/haproxy/haproxy.cfg -> reload haproxy, drop haproxy's rollback copy
 	// firewalld rules
 	// packages haproxy
+	// file /usr/local/sbin/proxy-state
 	// directory /usr/lib/ocf
 	// directory /usr/lib/ocf/resource.d
 	// directory /usr/lib/ocf/resource.d/heartbeat

@@ -59,6 +59,7 @@ func Example() {
 	// file /etc/haproxy/haproxy.cfg -> reload haproxy, drop haproxy's rollback copy
 	// firewalld rules
 	// packages haproxy
+	// file /usr/local/sbin/proxy-state
 	// file /etc/tmpfiles.d/hrun-haproxy.conf
 	// directory /run/haproxy
 	// mount point /var/lib/haproxy/dev/log

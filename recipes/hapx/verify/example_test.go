@@ -64,5 +64,6 @@ func Example() {
 	// the nodes' clocks are together
 	// --- service of busybox, changes nothing: true
 	// expect that port 6443 of 192.168.4.20 is open
+	// passive nodes admit clients of 192.168.4.20
 	// expect that http://192.168.4.20:32700/ answers 200 to admin
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
+	"github.com/hrun-dev/hrun/recipes/internal/backends"
 	"github.com/hrun-dev/hrun/recipes/internal/crmmon"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
@@ -30,6 +31,7 @@ type Check struct {
 
 	nodes    []inventory.Host
 	proxy    string // its resource id
+	servers  backends.Servers
 	instance string // "" or "@NAME", as after a recipe on the command line
 }
 
@@ -41,14 +43,16 @@ func Of(nodes []inventory.Host, address netip.Addr, s pacemaker.Service, proxy h
 	ports := health.Ports(address, proxy)
 	return Check{
 		VIP:   maintenance.VIP{Resource: s.Address.ID, Ports: ports[:min(len(ports), enough)]},
-		nodes: nodes, proxy: s.Proxy.ID, instance: strings.TrimSuffix("@"+instance, "@"),
+		nodes: nodes, proxy: s.Proxy.ID, servers: backends.Of(proxy), instance: strings.TrimSuffix("@"+instance, "@"),
 	}
 }
 
 // Verify returns the check for a health report. It fails unless the service is up and
 // can fail over.
 func (c Check) Verify() recipes.Deferred {
-	return c.deferred(func(cl cluster) health.Verdict { return health.Verdict{Faults: cl.report()} })
+	check := c.deferred(func(cl cluster) health.Verdict { return health.Verdict{Faults: cl.report()} })
+	check.Source = c.reach() + check.Source
+	return check
 }
 
 // Before adds a read-only stage for a run that changes the cluster. It fails only if the

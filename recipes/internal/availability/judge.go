@@ -120,6 +120,8 @@ func (c cluster) report() (faults health.Faults) {
 		faults.Add(c.headline()+": "+why, "")
 	case !spare:
 		faults.Add(c.headline()+": no other node is online", "if the cluster is split, follow that finding; otherwise "+c.apply())
+	default:
+		return c.cutOff()
 	}
 	return faults
 }
@@ -182,7 +184,7 @@ func (c cluster) stuck() (health.Fault, bool) {
 func (c cluster) spare() bool {
 	able := 0
 	for _, n := range c.best.Nodes {
-		if n.Online && !n.Standby && !n.Maintenance && !slices.ContainsFunc(c.bans(), func(b crmmon.Ban) bool { return b.Node == n.Name }) {
+		if c.able(n.Name) {
 			able++
 		}
 	}
@@ -192,6 +194,12 @@ func (c cluster) spare() bool {
 		}
 	}
 	return able > 1 && !c.best.Options.Maintenance
+}
+
+// able reports whether pacemaker may run the service on a node.
+func (c cluster) able(name string) bool {
+	return slices.ContainsFunc(c.best.Nodes, func(n crmmon.Node) bool { return n.Name == name && n.Online && !n.Standby && !n.Maintenance }) &&
+		!slices.ContainsFunc(c.bans(), func(b crmmon.Ban) bool { return b.Node == name })
 }
 
 func (c cluster) own(resource string) bool { return resource == c.VIP.Resource || resource == c.proxy }

@@ -85,6 +85,11 @@ func TestJudge(t *testing.T) {
 		{"interrupted, not fenced", dead, seen(paused, byHrun, aOffline+` unclean="true"`), "the service is down", endOnB + " && stonith_admin --confirm a", "fails"},
 		{"fenced by a node without a link", dead, seen(aOffline, `<bans> => <bans><ban id="hrun-link-x" resource="haproxy-resource" node="b" weight="-INFINITY"/>`),
 			"the service is down: the interface of a VIP is down on b, and a is unreachable", "may have powered off its peer", ""},
+		{"passive node cut off", seen(serves, "backends: reached"), seen("backends: none"),
+			"the service cannot fail over: no backend server is reachable from b", "firewalls admit it", ""},
+		{"active node cut off", seen(serves, "backends: none"), seen("backends: reached"),
+			"the service is down: a holds the VIP, but reaches no backend server", "firewalls admit it", ""},
+		{name: "no backends yet", a: seen(serves, "backends: none"), b: seen("backends: none")},
 		{"haproxy gone", seen("held: yes"), seen(), "the service is down: haproxy does not run", "hapx@edge to this cluster", ""},
 		{"pacemaker stopped everywhere", recipes.Answer{Printed: "vip: 192.0.2.10\n"}, recipes.Answer{Printed: "vip: 192.0.2.10\n"}, "the service is down: no node holds 192.0.2.10", "hapx@edge to this cluster", ""},
 	} {

@@ -19,6 +19,7 @@ type Server struct {
 	Backend, Name string
 	Host          string // an IP address or a name
 	Port          uint16
+	CheckPort     uint16           // of the health check, if it has its own; it must accept connections too
 	Nameservers   []netip.AddrPort // that resolve Host; if there are none, the node's resolver does
 }
 
@@ -70,15 +71,25 @@ func serverAt(address string, options []string, sections []proxyconf.Section) (s
 		return s, false
 	}
 	s = Server{Host: host, Port: port}
+	n, err := strconv.ParseUint(value(options, "port"), 10, 16)
+	if err == nil && slices.Contains(options, "check") && value(options, "addr") == "" {
+		s.CheckPort = uint16(n)
+	}
 	if a, err := netip.ParseAddr(host); err == nil {
 		return s, !a.IsLoopback() && !a.IsUnspecified()
 	}
-	for i, option := range options {
-		if option == "resolvers" && i+1 < len(options) {
-			s.Nameservers = nameservers(options[i+1], sections)
+	s.Nameservers = nameservers(value(options, "resolvers"), sections)
+	return s, true
+}
+
+// value returns the argument of an option's last occurrence, or "".
+func value(options []string, name string) (last string) {
+	for i := 1; i < len(options); i++ {
+		if options[i-1] == name {
+			last = options[i]
 		}
 	}
-	return s, true
+	return last
 }
 
 // split parses [FAMILY@]HOST:PORT. A port with a sign is relative to the client's.
@@ -116,6 +127,9 @@ func (all Servers) command(mode string, seconds int) sh.Script {
 	args := []string{"-e", reach, mode, strconv.Itoa(seconds)}
 	for _, s := range all {
 		words := []string{s.Host, strconv.Itoa(int(s.Port))}
+		if s.CheckPort != 0 {
+			words[1] += "," + strconv.Itoa(int(s.CheckPort))
+		}
 		for _, n := range s.Nameservers {
 			words = append(words, n.Addr().String(), strconv.Itoa(int(n.Port())))
 		}
@@ -133,11 +147,26 @@ func (all Servers) Program() string {
 	if len(all) == 0 {
 		return heading + "exit 0\n"
 	}
-	return heading + string(all.command("any", 2)) + " >/dev/null 2>&1\n[ $? != 200 ]\n"
+	return heading + string(all.first(2)) + "\n"
+}
+
+// Reached returns a command like [Servers.Program], with more patience.
+func (all Servers) Reached() sh.Script { return sh.Group(all.first(patience)) }
+
+func (all Servers) first(seconds int) sh.Script {
+	return all.command("any", seconds) + " >/dev/null 2>&1\n[ $? != 200 ]"
+}
+
+// patience is for checks that run only once, in seconds. It covers two lost packets.
+const patience = 4
+
+// In returns the servers of one backend.
+func (all Servers) In(backend string) Servers {
+	return slices.DeleteFunc(slices.Clone(all), func(s Server) bool { return s.Backend != backend })
 }
 
 // Survey returns a read-only script that tries all servers. See [Servers.Outcomes].
-func (all Servers) Survey() sh.Script { return all.command("all", 6) }
+func (all Servers) Survey() sh.Script { return all.command("all", patience) }
 
 // Outcomes reads what [Servers.Survey] has printed. For each server, it returns why the
 // node does not reach it, or "" if it does.

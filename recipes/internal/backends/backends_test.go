@@ -20,7 +20,7 @@ peers others
   server peer 192.0.2.1:1024
 backend web
   default-server resolvers dns
-  server four 192.0.2.2:80 check
+  server four 192.0.2.2:80 check port 81
   server six ipv6@2001:db8::2:80
   server named web.example:80
   server-template many 3 pool.example:80
@@ -38,8 +38,8 @@ backend transparent
   server far 192.0.2.4:80
 `}))
 	const dns = "[192.0.2.53:53 [2001:db8::53]:5353]"
-	want := "[{web four 192.0.2.2 80 []} {web six 2001:db8::2 80 []} {web named web.example 80 " + dns + "} " +
-		"{web many pool.example 80 " + dns + "} {db db db.example 5432 []}]"
+	want := "[{web four 192.0.2.2 80 81 []} {web six 2001:db8::2 80 0 []} {web named web.example 80 0 " + dns + "} " +
+		"{web many pool.example 80 0 " + dns + "} {db db db.example 5432 0 []}]"
 	if got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
@@ -83,9 +83,10 @@ func TestReach(t *testing.T) {
 		{Host: "other.test", Port: port, Nameservers: dns},
 		{Host: "web.test", Port: port, Nameservers: dns},
 		{Host: "127.0.0.1", Port: port},
+		{Host: "127.0.0.1", Port: port, CheckPort: 1},
 	}
 	printed, err := exec.Command("sh", "-c", string(all.command("all", 60))).CombinedOutput()
-	want := []string{"connection refused", "its name does not resolve", "", ""}
+	want := []string{"connection refused", "its name does not resolve", "", "", "connection refused at port 1"}
 	if got := all.Outcomes(string(printed)); err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %q, %v; want %q\n%s", got, err, want, printed)
 	}

@@ -1,4 +1,4 @@
-# Arguments: any|all SECONDS "HOST PORT [NAMESERVER PORT]..."...
+# Arguments: any|all SECONDS "HOST PORT[,PORT] [NAMESERVER PORT]..."...
 #
 # Connects to the servers, and prints the index of each with the reason if that fails; one
 # that times out has no line. Exits 200 if none accepts. With "any", one success is enough.
@@ -55,7 +55,16 @@ sub resolve {
 
 # Returns why the server is not reached, or "".
 sub attempt {
-	my ($host, $port, @nameservers) = split " ", $_[0];
+	my ($host, $ports, @nameservers) = split " ", $_[0];
+	my ($port, $check) = split /,/, $ports;
+	my $why = knock($host, $port, @nameservers);
+	return $why if $why || !$check;
+	$why = knock($host, $check, @nameservers);
+	$why && "$why at port $check";
+}
+
+sub knock {
+	my ($host, $port, @nameservers) = @_;
 	alarm $patience unless @nameservers; # nothing else interrupts getaddrinfo
 	my @addresses = map lookup($_, $port, SOCK_STREAM), @nameservers ? resolve $host, @nameservers : $host;
 	alarm 0;

@@ -20,7 +20,7 @@ import (
 )
 
 // Client is a role for a host outside the cluster. It checks that the service
-// accepts connections and that the stats page responds. See [Prober].
+// accepts connections, that it would on another node, and that the stats page responds. See [Prober].
 type Client struct {
 	VIP   netip.Addr
 	Proxy haproxy.Proxy
@@ -41,6 +41,9 @@ func (c Client) On(h *recipes.Host) error {
 	for _, port := range ports {
 		h.Do(c.explained(request{expect.That{Condition: condition.Port{Host: c.VIP.String(), Number: port, Within: patience}},
 			"if the nodes are healthy, " + h.Name + " may have no route to the VIP: set verify.from to a host in the clients' network"}))
+	}
+	if len(c.Nodes) > 1 && len(ports) > 0 {
+		h.Do(admitted{VIP: c.VIP, Ports: ports}.of(c.Nodes))
 	}
 	if port, ok := Served(c.VIP, p.Stats.Bind); ok && !p.NoStats {
 		h.Do(expect.That{Condition: condition.HTTP{

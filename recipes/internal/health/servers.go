@@ -8,13 +8,14 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
+	"github.com/hrun-dev/hrun/recipes/internal/backends"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Servers checks that the local haproxy considers its backend servers up. It is
-// read-only, and passes if haproxy is not running. It needs only the perl of
-// Debian's base system.
+// read-only. If haproxy is not running, it connects to the servers itself. It needs
+// only the perl of Debian's base system.
 //
 // A TCP check passes even if a Kubernetes API server cannot answer. So if curl is
 // installed, such servers on port 6443 are also asked for /readyz.
@@ -27,6 +28,8 @@ type Servers struct {
 	Required string
 
 	Nameservers string // that haproxy asks for the servers' names, for people
+
+	Reach backends.Servers // to connect to where no haproxy runs
 }
 
 var (
@@ -36,8 +39,9 @@ var (
 
 // ServersOf returns a check for each backend of the proxy that has servers.
 func ServersOf(p haproxy.Proxy, required string) (checks []tasks.Task) {
+	socket, all := p.WithDefaults().Socket, backends.Of(p)
 	for _, name := range p.BackendNames() {
-		checks = append(checks, Servers{Socket: p.WithDefaults().Socket, Backend: name, Required: required, Nameservers: p.Asks()})
+		checks = append(checks, Servers{Socket: socket, Backend: name, Required: required, Nameservers: p.Asks(), Reach: all.In(name)})
 	}
 	return checks
 }
@@ -52,11 +56,19 @@ func (s Servers) Validate() error {
 
 func (s Servers) String() string { return "servers of " + s.Backend }
 
-// Probe prints "away" if no haproxy listens. Otherwise it prints "here" and each
-// server's name, state and last check result, separated by tabs. A haproxy in a
-// container is ignored. See "show stat" in haproxy's management guide.
+// Probe prints "away" if no haproxy listens, and then the survey of Reach. Otherwise it
+// prints "here" and each server's name, state and last check result, separated by tabs. A
+// haproxy in a container is ignored. See "show stat" in haproxy's management guide.
 func (s Servers) Probe() sh.Script {
-	return sh.Cmd("timeout", "10", "perl", "-MIO::Socket::UNIX", "-e", ask, s.Socket, s.Backend)
+	stat := sh.Cmd("timeout", "10", "perl", "-MIO::Socket::UNIX", "-e", ask, s.Socket, s.Backend)
+	if len(s.Reach) == 0 {
+		return stat
+	}
+	return "said=$(" + stat + `) || exit
+printf '%s\n' "$said"
+[ "$said" = away ] || exit 0
+survey=$(` + s.Reach.Survey() + `) || exit
+printf '%s\n' "$survey" | sort -n`
 }
 
 const ask = `my ($path, $backend) = @ARGV;
@@ -133,8 +145,7 @@ func (s Servers) Plan(got string) (c tasks.Change, err error) {
 	where, list, _ := strings.Cut(got, "\n")
 	switch where {
 	case "away":
-		c.Found = "haproxy does not run here"
-		return c, nil
+		return s.standby(list)
 	case "here":
 	default:
 		return c, fmt.Errorf("the probe printed %q, want away or here", got)
@@ -209,5 +220,11 @@ func (s Servers) judge(up, all int, states string) (faults Faults) {
 	return faults
 }
 
-// Sample simulates a host without a running haproxy.
-func (Servers) Sample() (before, after string) { return "away\n", "away\n" }
+// Sample simulates a host without a running haproxy, which reaches all servers.
+func (s Servers) Sample() (before, after string) {
+	printed := "away\n"
+	for i := range s.Reach {
+		printed += fmt.Sprintln(i)
+	}
+	return printed, printed
+}

@@ -61,7 +61,7 @@ func proxyFootprint() footprint {
 		helpers: []string{"proxy-watchdog.service"},
 		files: []string{
 			units + "proxy-watchdog.service", sbin + "proxy-watchdog", pending + "restart+proxy-watchdog",
-			units + "haproxy.service.d/*hrun*.conf", "/etc/tmpfiles.d/hrun-haproxy.conf",
+			units + "haproxy.service.d/*hrun*.conf", "/etc/tmpfiles.d/hrun-haproxy.conf", sbin + "proxy-state",
 			"/etc/haproxy/.previous", state + "haproxy-refused", pending + "reload+haproxy", pending + "*+haproxy%27s+*",
 		},
 		daemons: []string{"haproxy"},

@@ -71,6 +71,7 @@ func Example() {
 	// the nodes' clocks are together
 	// --- service of busybox, changes nothing: true
 	// expect that port 6443 of 192.168.1.100 is open
+	// passive nodes admit clients of 192.168.1.100
 	// expect that port 6443 of 192.168.1.9 is open
 	// expect that port 6443 of 192.168.1.10 is open
 }
