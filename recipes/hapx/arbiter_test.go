@@ -62,7 +62,7 @@ func TestArbitersClockIsLookedAtFirst(t *testing.T) {
 	look := func(clock time.Duration) string {
 		var seen []string
 		for _, s := range recipestest.Build(t, inv, hapx.Recipe{Arbiter: "busybox", Clock: clock}).Stages {
-			if !s.ReadOnly() {
+			if !s.ReadOnly() && s.Name != "cluster daemons" {
 				break
 			}
 			for _, h := range s.Hosts {

@@ -4,6 +4,8 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/availability"
+	"github.com/hrun-dev/hrun/recipes/internal/link"
+	"github.com/hrun-dev/hrun/recipes/internal/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/preflight"
 )
@@ -41,6 +43,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	}
 	r.warn(p, names)
 	available := availability.Of(nodes, r.VIP.Addr(), r.Pacemaker, r.Proxy, r.Instance)
+	r.awake(p, nodes)
 	available.Before(p)
 	first := len(p.Stages)
 	r.preflight(p, nodes, removed, member)
@@ -49,7 +52,8 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err := r.arbiter(p, nodes); err != nil {
 		return err
 	}
-	p.Stage("nodes", nodes, haproxy.RHEL{}, r.node(nodes), r.watch(), trust(trusted), r.apart(member), r.withoutArbiter(), member, r.proxyRole(nodes), pacemaker.Manager{Rolling: rolling}, pacemaker.Fencers(r.Pacemaker.Fencing))
+	p.Stage("nodes", nodes, haproxy.RHEL{}, r.node(nodes), r.watch(), trust(trusted), r.apart(member), r.withoutArbiter(), member, r.proxyRole(nodes), pacemaker.Manager{Rolling: rolling},
+		r.guard(), r.watchBackends(), link.Kept{NICs: link.Of(r.VIPs())}, pacemaker.Fencers(r.Pacemaker.Fencing))
 	r.resume(p, nodes)
 	r.rollback(nodes).Stage(p)
 	if err := r.resources(p, nodes); err != nil {
@@ -62,6 +66,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 		return err
 	}
 	r.serving(p, nodes)
+	partition.Holders{Nodes: nodes, Removed: removed, VIPs: r.VIPs()}.Stage(p)
 	r.vote(p, nodes)
 	preflight.Packages(p.Stages[first:])
 	return nil

@@ -37,9 +37,12 @@ func Example() {
 		}
 	}
 	// Output:
+	// --- cluster daemons
+	// no cluster daemon is frozen
 	// --- availability
 	// service availability
 	// --- preflight
+	// keepalived does not manage the nodes
 	// interface enp0s3.41
 	// a node can hold the VIPs
 	// address 192.168.4.20 is not a stranger's
@@ -97,6 +100,18 @@ func Example() {
 	// packages pacemaker crmsh
 	// agent IPaddr2
 	// unit pacemaker
+	// file /usr/local/sbin/hrun-guard -> restart hrun-guard
+	// directory /etc/systemd/system/corosync.service.d
+	// file /etc/systemd/system/corosync.service.d/hrun-guard.conf -> restart hrun-guard
+	// directory /etc/systemd/system/pacemaker.service.d
+	// file /etc/systemd/system/pacemaker.service.d/hrun-guard.conf -> restart hrun-guard
+	// file /etc/systemd/system/hrun-guard.service -> restart hrun-guard
+	// unit hrun-guard.service
+	// file /usr/local/sbin/hrun-reach
+	// file /usr/local/sbin/hrun-backends -> restart hrun-backends
+	// file /etc/systemd/system/hrun-backends.service -> restart hrun-backends
+	// unit hrun-backends.service
+	// systemd-networkd keeps the VIPs -> reload systemd-networkd
 	// then restart hrun-links
 	// then enter maintenance mode
 	// then restart corosync everywhere
@@ -106,6 +121,9 @@ func Example() {
 	// then leave maintenance mode
 	// then reload haproxy
 	// then drop haproxy's rollback copy
+	// then restart hrun-guard
+	// then restart hrun-backends
+	// then reload systemd-networkd
 	// --- maintenance mode
 	// no unfinished cluster change
 	// --- proxy
@@ -120,4 +138,6 @@ func Example() {
 	// --- service
 	// resources are started
 	// the interfaces of the VIPs are up
+	// --- holders
+	// exactly one node holds each VIP
 }

@@ -4,6 +4,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
+	"github.com/hrun-dev/hrun/recipes/internal/guard"
 	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
@@ -34,7 +35,8 @@ func (r Recipe) leave(p *recipes.Play, staying []string, removed []inventory.Hos
 	// The copy of the configuration goes last: it tells a resumed run that quorum is
 	// not needed.
 	s := p.Stage("leave", removed, only(pacemaker.Pause{Leaving: r.Removed}), corosync.Spared{Nodes: r.Removed, Unless: pacemaker.Passive},
-		pacemaker.Stopped{}, link.Unwatched{}, qdevice.Left{}, corosync.Left{}, pacemaker.Left{}, only(systemd.Off(maintenance.Unit)))
+		pacemaker.Stopped{}, link.Unwatched{}, qdevice.Left{}, corosync.Left{}, pacemaker.Left{}, guard.Gone{},
+		only(systemd.Off(maintenance.Unit)))
 	s.Serial = recipes.Batches{recipes.Hosts(1)}
 	s.Unreachable = recipes.SkipUnreachable()
 }

@@ -1,6 +1,7 @@
 package hapx
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -19,7 +20,7 @@ func (r Recipe) resources(p *recipes.Play, nodes []inventory.Host) error {
 	}
 	partition.Check{Nodes: nodes, VIPs: r.VIPs(), Tries: 6}.Stage(p, "membership")
 	service.NeedsQuorum = true
-	service.Locations = append(service.Locations, r.linkBans(service.Prune)...)
+	service.Locations = slices.Concat(service.Locations, r.linkBans(service.Prune), r.backendScores(service.Prune))
 	p.StageOnce("resources", nodes, pacemaker.Resources{Nodes: names(nodes), Forgotten: r.Removed, Configuration: service})
 	r.leftovers(p, nodes, service.Prune)
 	return nil

@@ -77,7 +77,10 @@ func (f Fencing) primitive() cib.Primitive {
 			params["pcmk_host_check"] = "static-list"
 		}
 	}
-	return cib.Primitive{ID: f.ID, Agent: "stonith:" + f.Agent, Params: params, Secrets: f.Secrets, Operations: []cib.Operation{monitoring}}
+	return cib.Primitive{
+		ID: f.ID, Agent: "stonith:" + f.Agent, Params: params, Secrets: f.Secrets,
+		Meta: expiring(cib.Values{}, failureTimeout), Operations: []cib.Operation{monitoring},
+	}
 }
 
 // names returns the nodes that the device is configured to fence, or false if the

@@ -2,6 +2,7 @@ package pacemaker
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/hrun-dev/hrun/tasks/cib"
 )
@@ -16,17 +17,26 @@ type Proxy struct {
 	Agent string
 
 	Monitor Monitor // health check of haproxy
+
+	// FailureTimeout is how long after its last failure on a node, such as a failed start,
+	// haproxy may run there again, in whole seconds; negative means never. Default 5m.
+	FailureTimeout time.Duration
 }
 
 // Primitive returns the resource.
 func (p Proxy) Primitive() cib.Primitive {
 	p = p.withDefaults()
-	return cib.Primitive{ID: p.ID, Agent: p.Agent, Operations: []cib.Operation{p.Monitor.operation()}}
+	return cib.Primitive{
+		ID: p.ID, Agent: p.Agent,
+		Meta:       expiring(cib.Values{}, p.FailureTimeout),
+		Operations: []cib.Operation{p.Monitor.operation()},
+	}
 }
 
 func (p Proxy) withDefaults() Proxy {
 	p.ID = cmp.Or(p.ID, "haproxy-resource")
 	p.Agent = cmp.Or(p.Agent, "ocf:heartbeat:haproxy")
+	p.FailureTimeout = cmp.Or(p.FailureTimeout, failureTimeout)
 	p.Monitor = p.Monitor.withDefaults()
 	return p
 }

@@ -89,7 +89,7 @@ func (s Service) Configuration() (cib.Configuration, error) {
 	if s.MaintenanceTimeout < time.Second || s.MaintenanceTimeout%time.Second != 0 {
 		return cib.Configuration{}, fmt.Errorf("maintenance timeout %v: want whole seconds, at least 1s", s.MaintenanceTimeout)
 	}
-	if err := checkFencing(s.Fencing, s.Nodes); err != nil {
+	if err := cmp.Or(checkExpiry(s.Address.FailureTimeout, s.Proxy.FailureTimeout), checkFencing(s.Fencing, s.Nodes)); err != nil {
 		return cib.Configuration{}, err
 	}
 	proxy := s.Proxy.Primitive()

@@ -35,9 +35,11 @@ func ExampleService() {
 	//   params cidr_netmask=27
 	//   params ip=192.168.4.20
 	//   params nic=enp0s3.41
+	//   meta failure-timeout=60s
 	//   meta migration-threshold=2
 	//   op monitor interval=20s timeout=60s on-fail=restart
 	// primitive haproxy-resource systemd:haproxy
+	//   meta failure-timeout=300s
 	//   op monitor interval=20s timeout=60s on-fail=restart
 	// colocation loc INFINITY: virtual-ip-resource haproxy-resource
 	// order ord Mandatory: virtual-ip-resource haproxy-resource

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 	"strconv"
+	"time"
 
 	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/cib"
@@ -19,6 +20,10 @@ type VirtualIP struct {
 
 	MigrationThreshold Score   // failures on a node before the VIP moves away, "0" for never; default "2"
 	Monitor            Monitor // health check of the VIP
+
+	// FailureTimeout is how long after its last failure on a node the VIP may run there
+	// again, in whole seconds; negative means never. Default 1m.
+	FailureTimeout time.Duration
 }
 
 // Primitive returns the resource. It fails if the address is missing or not a host
@@ -39,7 +44,7 @@ func (v VirtualIP) Primitive() (cib.Primitive, error) {
 		ID:         v.ID,
 		Agent:      "ocf:heartbeat:IPaddr2",
 		Params:     params,
-		Meta:       cib.Values{"migration-threshold": string(v.MigrationThreshold)},
+		Meta:       expiring(cib.Values{"migration-threshold": string(v.MigrationThreshold)}, v.FailureTimeout),
 		Operations: []cib.Operation{v.Monitor.operation()},
 	}, nil
 }
@@ -68,6 +73,7 @@ func (v VirtualIP) check() error {
 func (v VirtualIP) withDefaults() VirtualIP {
 	v.ID = cmp.Or(v.ID, "virtual-ip-resource")
 	v.MigrationThreshold = cmp.Or(v.MigrationThreshold, "2")
+	v.FailureTimeout = cmp.Or(v.FailureTimeout, time.Minute)
 	v.Monitor = v.Monitor.withDefaults()
 	return v
 }

@@ -39,7 +39,7 @@ func (r Recipe) arbiter(p *recipes.Play, nodes []inventory.Host) error {
 // corosync-qnetd-tool(8) lists.
 func connected(cluster string, nodes int) sh.Script {
 	return "nodes=" + sh.Script(strconv.Itoa(nodes)) + `
-said=$(timeout 10 corosync-qnetd-tool -l -c ` + sh.Word(cluster) + ` 2>&1) || { echo "corosync-qnetd does not answer: $said"; exit 1; }
+said=$(timeout 10 corosync-qnetd-tool -l -c ` + sh.Word(cluster) + ` 2>&1) || { echo "corosync-qnetd does not answer: ${said:-the query timed out}"; exit 1; }
 there=0 id= open=
 while read -r first second rest; do
 	case "$first $second" in

@@ -50,9 +50,10 @@ func judgeFencing(said []health.Said, nodes []inventory.Host) (found string, fau
 		for line := range strings.Lines(s.Text) {
 			f := strings.Fields(line)
 			switch {
-			case len(f) < 2:
+			case len(f) == 0:
 			case f[0] == "silent":
-				faults.Add(s.Host+": the cluster's fencer does not answer: "+oneLine(strings.Join(f[1:], " ")), "on that node, run: systemctl status pacemaker")
+				faults.Add(s.Host+": "+silent("the cluster's fencer", strings.Join(f[1:], " ")), revive)
+			case len(f) < 2:
 			case f[0] == "failed":
 				failed[f[1]] = true
 			case f[0] == "can":

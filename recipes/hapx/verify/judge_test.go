@@ -95,6 +95,12 @@ func TestNoCluster(t *testing.T) {
 	if want := "pacemaker does not answer: Not connected: error: Could not connect to launcher: Connection refused: crm_mon: Connection to cluster failed: Connection refused"; answers || faults.Error() != want {
 		t.Errorf("%v, %s", answers, faults.Error())
 	}
+	const orphan = `<pacemaker-result><status code="0" message="OK"><errors><error>Could not connect to the CIB</error></errors></status></pacemaker-result>`
+	for text, want := range map[string]string{orphan: "Could not connect to the CIB", "\n": "the query timed out"} {
+		if _, answers, faults := parse(text); answers || faults.Error() != "pacemaker does not answer: "+want {
+			t.Errorf("%q: %v, %v", text, answers, faults)
+		}
+	}
 	for _, text := range []string{"", "nonsense", "<pacemaker-result", "<other/>"} {
 		if _, answers, faults := parse(text); answers || len(faults) != 1 {
 			t.Errorf("%q: %v, %v", text, answers, faults)
@@ -114,7 +120,7 @@ func TestSplit(t *testing.T) {
 			" ! the cluster is split: hapx-node01 with the coordinator hapx-node01, with quorum, online: hapx-node01; hapx-node02 with the coordinator hapx-node02, with quorum, online: hapx-node02": {
 			{Host: "hapx-node01", Text: cut("hapx-node02", "hapx-node01")}, {Host: "hapx-node02", Text: cut("hapx-node01", "hapx-node02")},
 		},
-		"hapx-node01 with no coordinator, without quorum, online: hapx-node01 ! hapx-node02: cannot parse the output of crm_mon: EOF": {
+		"hapx-node01 with no coordinator, without quorum, online: hapx-node01 ! hapx-node02: pacemaker does not answer: the query timed out": {
 			{Host: "hapx-node01", Text: strings.Replace(cut("hapx-node02", "hapx-node01"), `current_dc present="true" version="2.1.5-a3f44794f94" name="hapx-node01" with_quorum="true"`, `current_dc present="false"`, 1)},
 			{Host: "hapx-node02", Text: ""},
 		},

@@ -44,8 +44,8 @@ printf '%s\n' "$links" "$names"`
 
 // Plan finds how many links are connected, or returns [health.Faults].
 func (Links) Plan(got string) (c tasks.Change, err error) {
-	if why, silent := strings.CutPrefix(got, "silent "); silent {
-		return c, health.Faults{{What: "corosync does not answer: " + oneLine(why), Remedy: "on this node, check journalctl -u corosync"}}
+	if why, failed := strings.CutPrefix(got, "silent "); failed {
+		return c, health.Faults{{What: silent("corosync", why), Remedy: revive}}
 	}
 	names := nodelist(got)
 	link, own, connected, all := "", "", 0, 0

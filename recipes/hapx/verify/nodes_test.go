@@ -26,7 +26,8 @@ func TestRunningNodes(t *testing.T) {
 		"c (id 4) is in corosync's node list, but is not a node in the inventory": {three, map[string]int{"a": 1, "b": 2}},
 		"d is missing from corosync's node list":                                  {three, map[string]int{"a": 1, "b": 2, "c": 4, "d": 5}},
 		"c has the id 4, want 3":                                                  {three, map[string]int{"a": 1, "b": 2, "c": 3}},
-		"corosync does not answer: Failed (-1) silent 1":                          {"Failed (-1)\nsilent 1\n", map[string]int{"a": 1}},
+		"corosync does not answer: Failed (-1)":                                   {"Failed (-1)\nsilent \n", map[string]int{"a": 1}},
+		"corosync does not answer: the query timed out":                           {"silent \n", map[string]int{"a": 1}},
 	} {
 		if _, faults := judgeNodes(c.text, c.ids); faults.Error() != want {
 			t.Errorf("%q, want %q", faults.Error(), want)

@@ -32,8 +32,8 @@ echo "Policy:$(timeout 20 crm_attribute --type crm_config --name no-quorum-polic
 const Danger = "two_node: either node keeps running alone, so both hold the VIP if the link between them fails"
 
 func judgeQuorum(text string) (found string, faults health.Faults) {
-	if why, silent := strings.CutPrefix(text, "silent "); silent {
-		faults.Add("corosync does not answer: "+oneLine(why), "on that node, check systemctl status corosync and journalctl -u corosync")
+	if why, failed := strings.CutPrefix(text, "silent "); failed {
+		faults.Add(silent("corosync", why), revive)
 		return "", faults
 	}
 	is := map[string]string{}

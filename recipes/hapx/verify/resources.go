@@ -145,7 +145,7 @@ func (s state) recovered(id string, f crmmon.Failure) bool {
 // "ban" leave behind.
 func leftByHand(nodes []inventory.Host) recipes.Deferred {
 	const source sh.Script = `said=$(timeout 20 cibadmin --query --scope constraints)
-case $? in 0) printf '%s\n' "$said" ;; 102) ;; *) exit 1 ;; esac`
+case $? in 0) printf '%s\n' "$said" ;; 102|124) ;; *) exit 1 ;; esac`
 	return health.Alike("no resource was moved by hand", nodes, source, judgeConstraints)
 }
 

@@ -16,7 +16,7 @@ import (
 // running compares the running corosync's nodes and ids with the inventory, since
 // it may not have loaded its current file.
 func running(nodes []inventory.Host, ids map[string]int) recipes.Deferred {
-	const source sh.Script = `timeout 10 corosync-cmapctl nodelist.node. 2>&1 || echo "silent $?"`
+	const source sh.Script = `timeout 10 corosync-cmapctl nodelist.node. 2>&1 || echo "silent "`
 	return health.Alike("corosync runs with the nodes that are described", nodes, source, func(text string) (string, health.Faults, bool) {
 		found, faults := judgeNodes(text, ids)
 		return found, faults, true
@@ -24,8 +24,8 @@ func running(nodes []inventory.Host, ids map[string]int) recipes.Deferred {
 }
 
 func judgeNodes(text string, ids map[string]int) (found string, faults health.Faults) {
-	if strings.Contains(text, "silent ") {
-		faults.Add("corosync does not answer: "+oneLine(text), "on that node, check journalctl -u corosync")
+	if why, _, failed := strings.Cut(text, "silent "); failed {
+		faults.Add(silent("corosync", why), revive)
 		return "", faults
 	}
 	const remedy = apply + ": it finishes the membership change, or reports why it cannot"

@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -14,26 +15,42 @@ type state struct{ crmmon.Status }
 
 // look prints the cluster state, without timestamps so that the output is stable.
 // Status 102 (CRM_EX_DISCONNECT) means that no cluster runs here, which the output
-// also shows.
+// also shows. Status 124 is that of timeout(1).
 const look sh.Script = `said=$(timeout 20 crm_mon -1 --output-as=xml)
-case $? in 0|102) ;; *) printf '%s\n' "$said"; exit 1 ;; esac
+case $? in 0|102) ;; 124) exit 0 ;; *) printf '%s\n' "$said"; exit 1 ;; esac
 printf '%s\n' "$said" | sed -e '/<pacemakerd /d' -e '/<last_update /d'`
 
 // parse reads the output of look. If pacemaker does not respond, it returns false
 // and a fault.
 func parse(text string) (s state, answers bool, faults health.Faults) {
+	if strings.TrimSpace(text) == "" {
+		faults.Add(silent("pacemaker", ""), revive)
+		return s, false, faults
+	}
 	status, err := crmmon.Parse(text)
 	if err != nil {
 		faults.Add(fmt.Sprintf("cannot parse the output of crm_mon: %v", err), "")
 		return s, false, faults
 	}
 	s = state{status}
-	if s.Exit.Code != 0 {
-		faults.Add("pacemaker does not answer: "+oneLine(strings.Join(append([]string{s.Exit.Message}, s.Exit.Errors...), ": ")),
-			"on that node, check systemctl status pacemaker and journalctl -u pacemaker")
+	// crm_mon 2.1.5 reports success if only pacemakerd answers.
+	if s.Exit.Code != 0 || len(s.Nodes) == 0 && len(s.Exit.Errors) > 0 {
+		why := s.Exit.Errors
+		if s.Exit.Code != 0 {
+			why = append([]string{s.Exit.Message}, why...)
+		}
+		faults.Add(silent("pacemaker", strings.Join(why, ": ")), revive)
 		return s, false, faults
 	}
 	return s, true, nil
+}
+
+// revive is the remedy for a daemon that is stopped or hangs.
+const revive = apply + "; journalctl -u corosync -u pacemaker -u hrun-guard on that node shows the cause"
+
+// silent words a failed query. A tool that says nothing has been ended by timeout(1).
+func silent(daemon, said string) string {
+	return daemon + " does not answer: " + cmp.Or(oneLine(said), "the query timed out")
 }
 
 // ofState adapts a judge to the output of look. Another check reports an

@@ -51,6 +51,8 @@ func judged(answers []recipes.Answer, judge func([]Said) (string, Faults)) (stri
 			faults.Add(fmt.Sprintf("%s: the check printed %q, want a status and a text", a.Host, a.Printed), "")
 		case status == "124": // by timeout(1)
 			faults.Add(a.Host+" could not be checked: the query timed out", "check the host for high load, or a hung disk or daemon")
+		case status != "0" && strings.TrimSpace(text) == "":
+			faults.Add(fmt.Sprintf("%s could not be checked: the query failed without a message (exit %s)", a.Host, status), "")
 		case status != "0":
 			faults.Add(fmt.Sprintf("%s could not be checked: %s (exit %s)", a.Host, strings.Join(strings.Fields(text), " "), status), "")
 		default:

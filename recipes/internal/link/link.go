@@ -1,5 +1,5 @@
 // Package link keeps VIPs off network interfaces that are down or have no carrier,
-// and reports such interfaces.
+// and off nodes that reach no backend server. It also reports such interfaces.
 package link
 
 import (

@@ -14,10 +14,7 @@ import (
 // "up" or "down".
 func Attribute(nic string) string { return "hrun-link-" + nic }
 
-const (
-	unit    = "hrun-links.service"
-	program = "/usr/local/sbin/hrun-links"
-)
+const linksService = "hrun-links"
 
 //go:embed hrun-links
 var watcher string
@@ -33,20 +30,27 @@ type Watch struct {
 
 // On installs and starts the watcher.
 func (w Watch) On(h *recipes.Host) error {
-	command := program
+	var args string
 	for _, nic := range w.NICs {
-		command += " " + nic + "=" + strings.Join(w.Resources[nic], ",")
+		args += " " + nic + "=" + strings.Join(w.Resources[nic], ",")
 	}
-	restart := h.Handler("restart hrun-links", restarted{})
-	h.DoThen(file.Content{Path: program, Body: watcher, Mode: 0o755, Owner: "root:root"}, restart)
+	install(h, linksService, "Report the state of the VIPs' interfaces to pacemaker", watcher, args)
+	return nil
+}
+
+// install runs a program as a service of the same name.
+func install(h *recipes.Host, name, description, body, args string) {
+	program, unit := "/usr/local/sbin/"+name, name+".service"
+	restart := h.Handler("restart "+name, restarted(unit))
+	h.DoThen(file.Content{Path: program, Body: body, Mode: 0o755, Owner: "root:root"}, restart)
 	// Unlike systemd.UnitFile, a plain file is probed without starting a process.
 	h.DoThen(file.Content{Path: "/etc/systemd/system/" + unit, Mode: 0o644, Owner: "root:root", Body: `# Written by hrun; changes are lost.
 [Unit]
-Description=Report the state of the VIPs' interfaces to pacemaker
+Description=` + description + `
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=` + command + `
+ExecStart=` + program + args + `
 Restart=always
 RestartSec=2
 
@@ -54,20 +58,22 @@ RestartSec=2
 WantedBy=multi-user.target
 `}, restart)
 	h.Do(systemd.Running(unit))
-	return nil
 }
 
-// restarted is the action that puts a new unit file or program into effect.
-type restarted struct{}
+// restarted is the action that puts a unit's new file or program into effect.
+type restarted string
 
-func (restarted) Do() sh.Script   { return "systemctl daemon-reload && systemctl restart " + unit }
+func (r restarted) Do() sh.Script {
+	return "systemctl daemon-reload && " + sh.Cmd("systemctl", "restart", string(r))
+}
+
 func (restarted) Paid() sh.Script { return "" }
 
 // Unwatched is the role of a node that has left the cluster.
 type Unwatched struct{}
 
-// On stops and disables the watcher.
+// On stops and disables the watchers.
 func (Unwatched) On(h *recipes.Host) error {
-	h.Do(systemd.Off(unit))
+	h.Do(systemd.Off(linksService+".service"), systemd.Off(BackendsAttribute+".service"))
 	return nil
 }

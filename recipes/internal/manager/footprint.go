@@ -38,9 +38,12 @@ func (m Manager) footprint() footprint {
 		}
 	}
 	return footprint{
-		helpers: []string{"hrun-links.service", maintenance.Unit + ".service"},
+		helpers: []string{"hrun-links.service", "hrun-backends.service", "hrun-guard.service", maintenance.Unit + ".service"},
 		files: []string{
 			units + "hrun-links.service", sbin + "hrun-links", pending + "restart+hrun-links",
+			units + "hrun-backends.service", sbin + "hrun-backends", sbin + "hrun-reach", pending + "restart+hrun-backends",
+			units + "hrun-guard.service", sbin + "hrun-guard", pending + "restart+hrun-guard", "/run/hrun-guard.units",
+			"/etc/systemd/network/*.d/hrun-vip.conf", pending + "reload+systemd-networkd",
 			units + maintenance.Unit + ".service", sbin + maintenance.Unit, pending + "restart+" + maintenance.Unit,
 			units + "corosync.service.d/*hrun*.conf", units + "corosync-qdevice.service.d/*hrun*.conf",
 			units + "pacemaker.service.d/*hrun*.conf",

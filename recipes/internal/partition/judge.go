@@ -14,24 +14,33 @@ const Remedy = "repair the link between the nodes (corosync-cfgtool -s on a node
 	"if two nodes hold a VIP meanwhile, run on the one that clients should not use: systemctl stop pacemaker corosync"
 
 func (c Check) judge(answers []recipes.Answer) (warning string, faults health.Faults) {
-	var views []view
+	var all, views []view // the latter of the nodes that run corosync
 	var unknown []string
 	for _, a := range answers {
 		if a.Err != nil {
 			unknown = append(unknown, a.Host)
-		} else if v := parse(a.Host, a.Printed); len(v.members) > 0 {
+			continue
+		}
+		v := parse(a.Host, a.Printed)
+		all = append(all, v)
+		if len(v.members) > 0 && !v.hangs {
 			views = append(views, v)
 		}
 	}
+	for _, v := range all {
+		if v.hangs {
+			faults.Add("corosync does not answer on "+v.host+": "+c.describe(all),
+				"unless "+v.host+" is merely overloaded, run there: systemctl kill --signal KILL corosync; then apply the recipe hapx to all nodes")
+		}
+	}
 	switch {
-	case len(views) == 0:
-		return "", nil
+	case len(views) == 0 || len(faults) > 0:
 	case !slices.ContainsFunc(views, views[0].apart):
-		return c.judgeMissing(views, unknown, len(views)+len(unknown) < len(answers))
+		return c.judgeMissing(views[0], all, unknown, len(views) < len(all))
 	case !c.explained(views):
-		faults.Add("the cluster is split: "+c.describe(views), Remedy)
+		faults.Add("the cluster is split: "+c.describe(all), Remedy)
 	case !c.Repairs:
-		faults.Add("the cluster is split: "+c.describe(views),
+		faults.Add("the cluster is split: "+c.describe(all),
 			"a change is unfinished, or the nodes' corosync keys or settings differ: apply the recipe hapx to all nodes of this cluster; if the split remains, check that UDP passes between them (port 5405 by default), and run on those that do not serve: systemctl restart corosync pacemaker")
 	}
 	return "", faults
@@ -60,8 +69,7 @@ func (c Check) changing(v view) bool {
 // judgeMissing decides whether the only visible partition may be changed, although
 // nodes that could not be queried may form another. stopped is true if corosync is
 // stopped on a reachable node.
-func (c Check) judgeMissing(views []view, unknown []string, stopped bool) (warning string, faults health.Faults) {
-	v := views[0]
+func (c Check) judgeMissing(v view, all []view, unknown []string, stopped bool) (warning string, faults health.Faults) {
 	var missing []string
 	for _, host := range unknown {
 		if slices.Contains(v.listed, host) && !slices.Contains(v.members, host) {
@@ -71,7 +79,7 @@ func (c Check) judgeMissing(views []view, unknown []string, stopped bool) (warni
 	if len(missing) == 0 {
 		return "", nil
 	}
-	what := fmt.Sprintf("the cluster may be split: %s; %s could not be checked", c.describe(views), strings.Join(missing, ", "))
+	what := fmt.Sprintf("the cluster may be split: %s; %s could not be checked", c.describe(all), strings.Join(missing, ", "))
 	// Starting a node or repairing the quorum device may restore quorum.
 	if v.has("Quorate") || stopped || v.has("Qdevice") {
 		return what, nil
@@ -84,6 +92,9 @@ func (c Check) judgeMissing(views []view, unknown []string, stopped bool) (warni
 func (c Check) describe(views []view) string {
 	var parts []string
 	for _, v := range views {
+		if len(v.members) == 0 || v.hangs {
+			continue
+		}
 		side := strings.Join(v.members, ", ") + " see each other"
 		if len(v.members) == 1 {
 			side = v.host + " sees only itself"
@@ -98,17 +109,11 @@ func (c Check) describe(views []view) string {
 		}
 	}
 	for _, a := range c.VIPs {
-		vip := a.VIP.Addr()
-		var holders []string
-		for _, v := range views {
-			if slices.Contains(v.addresses, vip) {
-				holders = append(holders, v.host)
-			}
+		names := holders(views, a.VIP.Addr())
+		if len(names) == 0 {
+			names = []string{"no node that was checked"}
 		}
-		if len(holders) == 0 {
-			holders = []string{"no node that was checked"}
-		}
-		parts = append(parts, fmt.Sprintf("%v is on %s", vip, strings.Join(holders, " and ")))
+		parts = append(parts, fmt.Sprintf("%v is on %s", a.VIP.Addr(), strings.Join(names, " and ")))
 	}
 	return strings.Join(parts, "; ")
 }

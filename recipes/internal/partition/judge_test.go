@@ -28,6 +28,7 @@ func TestJudge(t *testing.T) {
 	const (
 		unreachable, stopped = "unreachable", ""
 		holds                = "2: eth0    inet 192.0.2.9/24 scope global secondary eth0\n"
+		hung                 = "corosync does not answer on a: b, c see each other, with quorum; 192.0.2.9 is on a and c"
 		split                = "the cluster is split: a sees only itself, without quorum; b, c see each other, with quorum; 192.0.2.9 is on c"
 	)
 	all, alone, pair := sees("abc", "Quorate"), sees("a", ""), sees("bc", "Quorate")
@@ -47,6 +48,7 @@ func TestJudge(t *testing.T) {
 		"key and network":    {alone + "key 12ab  -\n", sees("b", ""), sees("c", ""), "the cluster is split", "the cluster is split"},
 		"one down":           {unreachable, pair, pair, "warning", "warning"},
 		"only the minority":  {alone, unreachable, unreachable, "the cluster may be split", "the cluster may be split"},
+		"hung":               {holds + "corosync hangs\n", pair, pair + holds, hung, hung},
 		"can regain quorum":  {alone, stopped, unreachable, "warning", "warning"},
 	} {
 		var answers []recipes.Answer

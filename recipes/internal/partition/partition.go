@@ -17,7 +17,7 @@ import (
 const Task = "the cluster is not split"
 
 // Check compares the nodes' views of the membership. A node that does not run
-// corosync is in no partition, and is no obstacle.
+// corosync is in no partition, and is no obstacle. One on which it hangs is.
 type Check struct {
 	Nodes []inventory.Host
 	VIPs  []vip.Address // to tell which nodes serve
@@ -33,18 +33,19 @@ type Check struct {
 // Stage adds the check as a read-only stage. If the first reachable node sees all
 // others, it needs no round trip of its own.
 func (c Check) Stage(p *recipes.Play, name string) {
-	var all whole
-	for _, n := range c.Nodes {
-		all.Nodes = append(all.Nodes, n.Name)
-	}
-	s := p.StageOnce(name, c.Nodes, recipes.RoleFunc(func(h *recipes.Host) error {
-		h.Task(recipes.Deferred{
-			Name: Task, Unless: all, From: c.Nodes, Source: source,
-			Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
-				doubt, faults := c.judge(answers)
-				return recipes.Resolved{Task: health.Verdict{Name: Task, Faults: faults, Warning: warning.PartialCluster.Label(doubt)}}, nil
-			},
-		}).Retry(c.Tries, 0)
+	once(p, name, c.Nodes, recipes.Deferred{
+		Name: Task, Unless: allOf(c.Nodes), From: c.Nodes, Source: source,
+		Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
+			doubt, faults := c.judge(answers)
+			return recipes.Resolved{Task: health.Verdict{Name: Task, Faults: faults, Warning: warning.PartialCluster.Label(doubt)}}, nil
+		},
+	}, c.Tries)
+}
+
+// once adds a read-only stage in which the first reachable node runs the check.
+func once(p *recipes.Play, name string, nodes []inventory.Host, check recipes.Deferred, tries int) {
+	s := p.StageOnce(name, nodes, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Task(check).Retry(tries, 0)
 		return nil
 	}))
 	s.SetReadOnly(true)

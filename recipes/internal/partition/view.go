@@ -9,26 +9,29 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// source prints a node's view, or nothing if corosync does not run there.
+const showAddresses sh.Script = "ip -o address show"
+
+// source prints a node's view, or only its addresses if corosync does not run there.
 // corosync-quorumtool exits 2 without quorum, and 1 without corosync. A key is
 // "not loaded" if an interrupted run has replaced it and still has to restart
 // corosync.
 const source sh.Script = `command -v corosync-quorumtool >/dev/null || exit 0
+` + showAddresses + ` || exit
 timeout 10 corosync-quorumtool -s
-case $? in 0|2) ;; 1) exit 0 ;; *) exit 1 ;; esac
+case $? in 0|2) ;; 1) exit 0 ;; 124) echo 'corosync hangs'; exit 0 ;; *) exit 1 ;; esac
 timeout 10 corosync-cmapctl totem. nodelist.node. || exit
 key=/etc/corosync/authkey
 if [ -e $key ]; then echo "key $(sha256sum <$key)"; fi
 set -- "$hrun_state"/owed/*corosync*
 if [ -e "$1" ] && [ $key -nt /run/corosync.pid ]; then echo 'key not loaded'; fi
-if ` + pacemaker.Passive + `; then echo 'pacemaker passive'; fi
-ip -o address show`
+if ` + pacemaker.Passive + `; then echo 'pacemaker passive'; fi`
 
 // view is the cluster as one node sees it.
 type view struct {
 	host    string
 	members []string // the nodes of its partition; none if corosync does not run
 	flags   []string // of votequorum, such as Quorate
+	hangs   bool     // corosync does not answer
 	passive bool     // see [pacemaker.Passive]
 
 	listed   []string     // the names in the running node list
@@ -46,6 +49,8 @@ func parse(host, text string) view {
 		case len(f) < 2:
 		case f[0] == "Flags:":
 			v.flags = f[1:]
+		case f[0] == "corosync":
+			v.hangs = true
 		case f[0] == "pacemaker":
 			v.passive = true
 		case f[0] == "key":

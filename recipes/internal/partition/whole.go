@@ -4,12 +4,20 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // whole is in sync if the host sees all nodes, which rules out a split.
 type whole struct{ Nodes []string }
+
+func allOf(nodes []inventory.Host) (all whole) {
+	for _, n := range nodes {
+		all.Nodes = append(all.Nodes, n.Name)
+	}
+	return all
+}
 
 func (whole) String() string { return "all nodes are members" }
 

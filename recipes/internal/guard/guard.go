@@ -1,0 +1,125 @@
+// Package guard makes a node give up its VIPs when corosync or pacemaker dies or hangs,
+// and rejoin the cluster when it can.
+//
+// systemd restarts the daemons, and runs the hooks that release the VIPs. Neither daemon
+// supports its watchdog, so a small service kills those that hang.
+package guard
+
+import (
+	_ "embed"
+	"fmt"
+	"time"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/systemd"
+)
+
+const (
+	unit        = "hrun-guard.service"
+	programPath = "/usr/local/sbin/hrun-guard"
+	units       = "/etc/systemd/system/"
+	written     = "# Written by hrun; changes are lost.\n"
+)
+
+var (
+	//go:embed processes.sh
+	processes string
+	//go:embed guard.sh
+	logic string
+)
+
+// Guard is the role of a cluster node. Put it after the roles that install corosync and
+// pacemaker. It restarts neither.
+type Guard struct {
+	Address, Proxy string        // resource ids of the main VIP and of haproxy
+	Extra          string        // what the ids of the other VIPs start with
+	Unit           bool          // pacemaker runs haproxy through systemd, not through its agent
+	Token          time.Duration // corosync's token timeout
+}
+
+// patience returns how many seconds a daemon may hang. After a token timeout, the other
+// nodes have given up on this one, and after another they take over.
+func (g Guard) patience() int { return max(6, int((2 * g.Token).Seconds())) }
+
+func (g Guard) program() string {
+	stop := "OCF_RESOURCE_INSTANCE=$proxy /usr/lib/ocf/resource.d/heartbeat/haproxy stop"
+	if g.Unit {
+		stop = "systemctl stop --no-block haproxy"
+	}
+	return fmt.Sprintf(`#!/bin/sh
+%s#
+# Releases the VIPs when corosync or pacemaker dies, and kills those that hang.
+
+address=%s proxy=%s extra=%s
+patience=%d
+cib=%s
+dependents=/run/hrun-guard.units
+stop_proxy() { %s; }
+
+%s
+%s`, written, sh.Quote(g.Address), sh.Quote(g.Proxy), sh.Quote(g.Extra), g.patience(), maintenance.CIB, stop, processes, logic)
+}
+
+const service = written + `[Unit]
+Description=Restart corosync and pacemaker if they hang
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=` + programPath + ` watch
+Restart=always
+RestartSec=2
+
+[Install]
+WantedBy=multi-user.target
+`
+
+// dropIn extends a daemon's unit.
+type dropIn struct{ daemon, service string }
+
+func dropIns() []dropIn {
+	return []dropIn{
+		{"corosync", "Restart=on-failure\nRestartSec=2\nExecStartPost=-" + programPath + " corosync-started\n" +
+			"ExecStopPost=-" + programPath + " corosync-stopped\n"},
+		{"pacemaker", "ExecStopPost=-" + programPath + " pacemaker-stopped\n"},
+	}
+}
+
+func (d dropIn) directory() string { return units + d.daemon + ".service.d" }
+func (d dropIn) path() string      { return d.directory() + "/hrun-guard.conf" }
+
+// On installs the hooks and starts the service. Unlike those of package systemd, plain
+// files are probed without starting a process.
+func (g Guard) On(h *recipes.Host) error {
+	restart := h.Handler("restart hrun-guard", restarted{})
+	h.DoThen(file.Content{Path: programPath, Body: g.program(), Mode: 0o755, Owner: "root:root"}, restart)
+	for _, d := range dropIns() {
+		body := written + "[Unit]\nStartLimitIntervalSec=0\n\n[Service]\n" + d.service
+		h.Do(file.Directory{Path: d.directory(), Mode: 0o755, Owner: "root:root"})
+		h.DoThen(file.Content{Path: d.path(), Body: body, Mode: 0o644, Owner: "root:root"}, restart)
+	}
+	h.DoThen(file.Content{Path: units + unit, Body: service, Mode: 0o644, Owner: "root:root"}, restart)
+	h.Do(systemd.Running(unit))
+	return nil
+}
+
+// restarted is the action that puts new units or a new program into effect.
+type restarted struct{}
+
+func (restarted) Do() sh.Script   { return "systemctl daemon-reload && systemctl restart " + unit }
+func (restarted) Paid() sh.Script { return "" }
+
+// Gone is the role of a node that has left the cluster. Put it after the roles that stop
+// corosync and pacemaker.
+type Gone struct{}
+
+// On stops the service, and removes the hooks.
+func (Gone) On(h *recipes.Host) error {
+	h.Do(systemd.Off(unit))
+	for _, d := range dropIns() {
+		h.Do(systemd.DropIn{Unit: d.daemon + ".service", Name: "hrun-guard", Absent: true})
+	}
+	return nil
+}

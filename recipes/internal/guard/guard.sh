@@ -1,0 +1,140 @@
+# configured sets $vips from this node's copy of the cluster configuration, since the
+# inventory may be ahead of it. It fails if there is no service, or if the service is
+# unmanaged: no other node takes over then.
+configured() {
+	vips= id=
+	[ -r "$cib" ] || return
+	while read -r line; do
+		value=${line#*' value="'} value=${value%%'"'*}
+		case $value in
+		[Tt][Rr][Uu][Ee] | [Oo][Nn] | [Yy] | [Yy][Ee][Ss] | 1) on=yes ;;
+		*) on=no ;;
+		esac
+		case $line in
+		'<primitive '*) id=${line#*' id="'} id=${id%%'"'*} ;;
+		'</primitive>' | '</rsc_defaults>') id= ;;
+		'<rsc_defaults>') id=$proxy ;;
+		*' name="maintenance-mode"'*) [ $on = no ] || return ;;
+		*' name="maintenance"'*) case $on,$id in yes,"$address" | yes,"$proxy") return 1 ;; esac ;;
+		*' name="is-managed"'*) case $on,$id in no,"$address" | no,"$proxy") return 1 ;; esac ;;
+		*' name="ip"'*) case $id in "$address" | "$extra"*) vips="$vips $value" ;; esac ;;
+		esac
+	done <"$cib"
+	[ -n "$vips" ]
+}
+
+# abandon REASON does what pacemaker no longer can. haproxy stops too: if pacemaker
+# found it on two nodes, it would stop both.
+abandon() {
+	daemons
+	for daemon in $found; do
+		case $daemon in *:pacemaker*) kill -s KILL "${daemon%:*}" 2>/dev/null ;; esac
+	done
+	configured || return 0
+	for vip in $vips; do
+		ip -o address show to "$vip" | while read -r _ nic _ prefix _; do
+			echo "$1: releasing $vip"
+			ip address del "$prefix" dev "$nic"
+		done
+	done
+	stop_proxy
+}
+
+# corosync_ended notes the units that depend on it, which systemd gives up on if
+# corosync does not start at the first attempt.
+corosync_ended() {
+	for unit in pacemaker corosync-qdevice; do
+		case $(timeout 10 systemctl show --value -p ActiveState $unit) in active | activating) echo $unit ;; esac
+	done >>"$dependents"
+	abandon "$1"
+}
+
+# stuck PID NAME succeeds once a daemon has hung for $patience seconds. One that waits
+# for a CPU does not hang. corosync has timers, so it also hangs if it never wakes up, or
+# works that long without a pause. Pacemaker finds such daemons of its own by itself.
+stuck() {
+	inspect "$1" || return
+	sleeps=
+	{ while read -r key value; do [ "$key" != voluntary_ctxt_switches: ] || sleeps=$value; done <"/proc/$1/status"; } 2>/dev/null
+	quiet=0 since=$cpu
+	for record in $before; do
+		case $record in "$1:$sleeps:"*) since=${record##*:} record=${record%:*} quiet=$((${record##*:} + interval)) ;; esac
+	done
+	if [ "$2" = corosync ]; then
+		[ "$state" != R ] || quiet=$((cpu - since - 1))
+	else
+		frozen "$1" || quiet=0
+	fi
+	now="$now $1:$sleeps:$quiet:$since"
+	[ "$quiet" -ge "$patience" ]
+}
+
+# thaw lets a frozen unit run its hooks, and start again.
+thaw() {
+	for unit in corosync pacemaker corosync-qdevice; do
+		for freezer in /sys/fs/cgroup /sys/fs/cgroup/unified; do
+			freezer=$freezer/system.slice/$unit.service/cgroup.freeze
+			{ read -r on <"$freezer"; } 2>/dev/null && [ "$on" = 1 ] || continue
+			timeout 10 systemctl thaw $unit 2>/dev/null
+			echo 0 >"$freezer"
+		done
+	done
+}
+
+# look kills the daemons that hang, so that systemd or pacemaker starts them again. The
+# other nodes take over once corosync or the controller is gone, and the controller ends
+# with the daemons that it needs. The hooks may come too late: a process that waits for
+# a disk does not die at once.
+look() {
+	daemons
+	before=$now now= hung=
+	for daemon in $found; do
+		if stuck "${daemon%:*}" "${daemon#*:}"; then hung="$hung $daemon"; fi
+	done
+	[ -n "$hung" ] || return 0
+	echo "hung for $patience s, and killed:$hung"
+	for daemon in $hung; do kill -s KILL "${daemon%:*}" 2>/dev/null; done
+	thaw
+	case "$hung " in
+	*':corosync '*) corosync_ended 'corosync hangs' ;;
+	*-contr* | *-based* | *-execd* | *-attrd* | *-fence*) abandon 'pacemaker hangs' ;;
+	esac
+	return 1
+}
+
+rejoin() {
+	[ -e "$dependents" ] || return 0
+	units=$(sort -u "$dependents")
+	rm -f "$dependents"
+	[ -z "$units" ] || systemctl start --no-block $units
+}
+
+now= interval=2
+case ${1-} in
+watch)
+	while sleep $interval; do look; done
+	;;
+once)
+	waited=0
+	while look && [ $((waited += interval)) -le $((patience + interval)) ]; do sleep $interval; done
+	;;
+corosync-started)
+	rejoin
+	;;
+corosync-stopped)
+	# In an orderly stop, pacemaker has gone first.
+	daemons
+	case $SERVICE_RESULT,$found in success,*:pacemaker*) ;; success,*) exit 0 ;; esac
+	corosync_ended 'corosync has died'
+	;;
+pacemaker-stopped)
+	# A new pacemakerd adopts the daemons that are left.
+	daemons
+	case ${EXIT_STATUS:-0},$found in 0,* | *:pacemaker-contr*) exit 0 ;; esac
+	abandon 'pacemaker has died'
+	;;
+*)
+	echo "usage: $0 watch|once|corosync-started|corosync-stopped|pacemaker-stopped" >&2
+	exit 2
+	;;
+esac

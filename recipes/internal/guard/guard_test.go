@@ -1,0 +1,130 @@
+package guard
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
+	"github.com/hrun-dev/hrun/tasks/taskstest"
+)
+
+const configuration = `<cib>
+  <nvpair id="m" name="maintenance-mode" value="false"/>
+  <primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2">
+    <nvpair id="a" name="ip" value="192.0.2.9"/>
+  </primitive>
+  <primitive class="ocf" id="proxy">
+    <nvpair name="is-managed" value="true" id="b"/>
+  </primitive>
+  <primitive id="extra-6">
+    <nvpair name="ip" value="2001:db8::9" id="c"/>
+  </primitive>
+  <primitive id="foreign">
+    <nvpair id="d" name="ip" value="192.0.2.7"/>
+    <nvpair id="e" name="maintenance" value="true"/>
+  </primitive>
+</cib>
+`
+
+// fakes replaces all that acts. A process is a directory, and "is" writes it: the last
+// digit of its id, its name, state, count of sleeps, and seconds of CPU time.
+const fakes = `is() {
+	mkdir -p proc/900000$1/ns && cp -P proc/self/ns/pid proc/900000$1/ns/
+	echo $2 >proc/900000$1/comm
+	echo "1 ($2) $3 1 1 1 0 0 0 0 0 0 0 $((${5:-0} * 100)) 0 0" >proc/900000$1/stat
+	echo "voluntary_ctxt_switches: ${4:-1}" >proc/900000$1/status
+}
+kill() { echo "kill $(cat proc/$3/comm)" >>calls; rm -r proc/$3; }
+ip() { case $* in *show*) echo "2: eth0 inet $5/24 scope global" ;; *) echo "del $3 $5" >>calls ;; esac; }
+systemctl() { case $* in 'show '*' pacemaker') echo active ;; show*) echo inactive ;; *) echo "$*" >>calls ;; esac; }
+timeout() { shift; "$@"; }
+sleep() { [ $((tick += 1)) -le 8 ] && eval "$each"; }
+mkdir -p proc/self/ns && touch pids calls && ln -s "$PWD/pids" proc/self/ns/pid
+tick=0
+`
+
+const (
+	released = "del 192.0.2.9/24 eth0\ndel 2001:db8::9/24 eth0\nstop --no-block haproxy\n"
+	stack    = "is 1 corosync S; is 2 pacemakerd S; is 3 pacemaker-contr S\n"
+)
+
+// run runs a script on a simulated node, and returns its output and what it did.
+func run(t *testing.T, cib, setup, script string, args ...string) (printed, calls string) {
+	t.Helper()
+	dir := t.TempDir()
+	taskstest.Files(map[string]string{"cib.xml": cib})(t, dir+"/")
+	script = strings.NewReplacer("/proc/", "proc/", "/sys/", "sys/", "/run/", "", maintenance.CIB, "cib.xml").Replace(script)
+	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", fakes + setup + "\n" + script, "hrun-guard"}, args...)...)
+	cmd.Dir = dir
+	out, _ := cmd.CombinedOutput() // systemd ignores the status
+	did, err := os.ReadFile(filepath.Join(dir, "calls"))
+	if err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	return string(out), string(did)
+}
+
+func program() string {
+	return Guard{Address: "vip", Proxy: "proxy", Extra: "extra-", Unit: true}.program()
+}
+
+func TestWatch(t *testing.T) {
+	const (
+		lively = "is 1 corosync S $tick; "
+		all    = "kill corosync\nkill pacemakerd\nkill pacemaker-contr\n" + released
+	)
+	for name, c := range map[string]struct{ each, want string }{
+		"healthy":            {lively, ""},
+		"waiting for a CPU":  {"is 1 corosync R 1 $((tick / 4))", ""},
+		"short pauses":       {"is 1 corosync T $((tick / 3))", ""},
+		"traced":             {lively + "is 3 pacemaker-contr t $tick", ""},
+		"in a container":     {lively + "is 4 corosync T; ln -sf ../comm proc/9000004/ns/pid", ""},
+		"corosync stopped":   {"[ $tick != 1 ] || is 1 corosync T", all},
+		"corosync deadlocks": {":", all},
+		"corosync spins":     {"[ ! -e proc/9000001 ] || is 1 corosync R 1 $((tick * 2))", all},
+		"pacemakerd stopped": {lively + "[ $tick != 1 ] || is 2 pacemakerd T", "kill pacemakerd\n"},
+		"controller frozen":  {lively + "[ $tick != 1 ] || echo get_signal >proc/9000003/wchan", "kill pacemaker-contr\nkill pacemakerd\n" + released},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if out, got := run(t, configuration, stack+"each='"+c.each+"'", program(), "watch"); got != c.want {
+				t.Errorf("did\n%swant\n%s%s", got, c.want, out)
+			}
+		})
+	}
+}
+
+func TestHooks(t *testing.T) {
+	const orphan, killed = "is 2 pacemakerd S\n", "kill pacemakerd\n"
+	for name, c := range map[string]struct{ hook, setup, old, now, want string }{
+		"corosync stops":       {"corosync-stopped", "SERVICE_RESULT=success", "", "", ""},
+		"corosync stops first": {"corosync-stopped", orphan + "SERVICE_RESULT=success", "", "", killed + released},
+		"corosync dies":        {"corosync-stopped", "SERVICE_RESULT=signal", "", "", released},
+		"in maintenance mode":  {"corosync-stopped", orphan + "SERVICE_RESULT=signal", `"false"`, `"On"`, killed},
+		"unmanaged":            {"corosync-stopped", orphan + "SERVICE_RESULT=signal", `"true" id="b"`, `"false"`, killed},
+		"no service yet":       {"corosync-stopped", "SERVICE_RESULT=signal", configuration, "", ""},
+		"corosync starts":      {"corosync-started", "", "", "", ""},
+		"corosync is back":     {"corosync-started", "printf 'pacemaker\npacemaker\n' >hrun-guard.units", "", "", "start --no-block pacemaker\n"},
+		"pacemaker stops":      {"pacemaker-stopped", "EXIT_STATUS=0", "", "", ""},
+		"only pacemakerd dies": {"pacemaker-stopped", "is 3 pacemaker-contr S; EXIT_STATUS=KILL", "", "", ""},
+		"pacemaker dies":       {"pacemaker-stopped", "is 3 pacemaker-contr Z; EXIT_STATUS=KILL", "", "", released},
+		"pacemaker gives up":   {"pacemaker-stopped", "EXIT_STATUS=100", "", "", released},
+	} {
+		if out, got := run(t, strings.Replace(configuration, c.old, c.now, 1), c.setup, program(), c.hook); got != c.want {
+			t.Errorf("%s: did\n%swant\n%s%s", name, got, c.want, out)
+		}
+	}
+}
+
+func TestAwake(t *testing.T) {
+	for state, want := range map[string]string{"S": "", "R": "", "T": "pacemaker-based\n"} {
+		got, _ := run(t, "", stack+fmt.Sprint("is 4 pacemaker-based ", state), string(Awake{}.Probe()))
+		if change, err := (Awake{}).Plan(got); got != want || err != nil || change.Empty() != (want == "") {
+			t.Errorf("%s: printed %q, %d steps, %v", state, got, len(change.Steps), err)
+		}
+	}
+}

@@ -1,0 +1,28 @@
+# daemons sets $found to PID:NAME for each of the cluster's daemons, except those in
+# containers. The kernel truncates the names.
+daemons() {
+	found=
+	for path in /proc/[0-9]*/comm; do
+		{ read -r name <"$path"; } 2>/dev/null || continue
+		case $name in
+		corosync | corosync-qdevic | pacemakerd | pacemaker-attrd | pacemaker-based | pacemaker-contr | pacemaker-execd | pacemaker-fence | pacemaker-sched)
+			pid=${path%/comm} pid=${pid##*/}
+			if [ "/proc/$pid/ns/pid" -ef /proc/self/ns/pid ] && inspect "$pid"; then found="$found $pid:$name"; fi
+			;;
+		esac
+	done
+}
+
+# inspect PID sets $state, and $cpu in seconds. It fails if the process has ended.
+inspect() {
+	{ read -r _ _ state _ _ _ _ _ _ _ _ _ _ user system _ <"/proc/$1/stat"; } 2>/dev/null || return
+	cpu=$(((user + system) / 100))
+	[ "$state" != Z ]
+}
+
+# frozen PID succeeds if a signal, a debugger or a freezer holds the inspected process.
+frozen() {
+	waits=
+	{ read -r waits <"/proc/$1/wchan"; } 2>/dev/null
+	case $state,$waits in [Tt],* | *freezer_trap* | *refrigerator* | *,get_signal*) ;; *) false ;; esac
+}

@@ -1,0 +1,46 @@
+package link
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/tasks/sh"
+	"github.com/hrun-dev/hrun/tasks/taskstest"
+)
+
+func TestKept(t *testing.T) {
+	for _, shell := range taskstest.Kinds() {
+		h := taskstest.NewHost(t, shell, map[string]string{"systemctl": "exit 0"})
+		uses := func(name string) string { return "ADMIN_STATE=configured\nNETWORK_FILE=" + h.Root + "/" + name + "\n" }
+		taskstest.Files(map[string]string{
+			"plain/ifindex": "2\n", "links/2": uses("a.network"), "a.network": "[Network]\n",
+			"twin/ifindex": "3\n", "links/3": uses("a.network"),
+			"chosen/ifindex": "4\n", "links/4": uses("b.network"), "b.network": "[Network]\nKeepConfiguration=no",
+			"unmanaged/ifindex": "5\n", "links/5": "ADMIN_STATE=unmanaged\n",
+		})(t, h.Root+"/")
+		paths := strings.NewReplacer("/sys/class/net", h.Root, netif, h.Root+"/", networks, h.Root+"/etc/", "/run/systemd/network", h.Root+"/run")
+		run := func(s sh.Script) taskstest.Result { return h.Run(sh.Script(paths.Replace(string(s)))) }
+
+		task := keeping{NICs: []string{"plain", "twin", "chosen", "unmanaged", "missing"}}
+		change, err := task.Plan(run(task.Probe()).Stdout)
+		if err != nil || len(change.Steps) != 1 || change.Steps[0].Field != networks+"a.network.d/"+keepName {
+			t.Fatalf("%s: %+v, %v", shell, change, err)
+		}
+		if r := run(change.Script() + "\n" + task.Probe()); r.Err() != nil || r.Stdout != "" {
+			t.Errorf("%s: afterwards %+v", shell, r)
+		}
+		for _, step := range []struct {
+			then    sh.Script
+			reloads bool
+		}{
+			{"touch -t 202001010000 " + netif + "state", true},
+			{"touch " + networks + "edited.network", false},
+			{"rm " + networks + "edited.network; mkdir " + netif + "leases; touch " + netif + "leases/4", true},
+			{"touch " + netif + "leases/2", false},
+		} {
+			if r := run(step.then + "\n" + reloaded{}.Paid()); (r.Status != 0) != step.reloads {
+				t.Errorf("%s: after %s: %+v", shell, step.then, r)
+			}
+		}
+	}
+}
