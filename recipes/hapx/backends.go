@@ -17,7 +17,9 @@ func (r Recipe) watchBackends() recipes.Role {
 // start with prefix.
 func (r Recipe) backendScores(prefix string) []cib.Location {
 	score := func(name, score, attribute, value string) cib.Location {
-		return cib.Location{ID: prefix + "backends-" + name, Score: score, Resource: r.Pacemaker.Proxy.ID, Attribute: attribute, Value: value}
+		return cib.Location{
+			ID: prefix + "backends-" + name, Score: score, Resource: r.Pacemaker.Proxy.ID, Attribute: attribute, Value: value,
+		}
 	}
 	all := []cib.Location{score("base", "200000", "#kind", "cluster"), score("isolated", "-100000", link.BackendsAttribute, "isolated")}
 	// This only guides a move that happens anyway, unless nothing else keeps the proxy in place.

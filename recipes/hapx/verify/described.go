@@ -40,6 +40,7 @@ func (r Recipe) described(p *recipes.Play) error {
 func aboutHealth(w recipes.Work) bool {
 	_, serving := w.Task.(pacemaker.Serving)
 	name := w.Task.String()
-	checks := []string{link.UpTask, link.SomewhereTask, partition.Task, partition.HoldersTask, availability.Task, corosync.Participants{}.String()}
+	checks := []string{link.UpTask, link.SomewhereTask, partition.Task, partition.HoldersTask,
+		availability.Task, corosync.Participants{}.String()}
 	return serving || slices.Contains(checks, name) || strings.HasPrefix(name, "wait until ")
 }

@@ -95,7 +95,8 @@ func TestNoCluster(t *testing.T) {
 	if want := "pacemaker does not answer: Not connected: error: Could not connect to launcher: Connection refused: crm_mon: Connection to cluster failed: Connection refused"; answers || faults.Error() != want {
 		t.Errorf("%v, %s", answers, faults.Error())
 	}
-	const orphan = `<pacemaker-result><status code="0" message="OK"><errors><error>Could not connect to the CIB</error></errors></status></pacemaker-result>`
+	const orphan = `<pacemaker-result><status code="0" message="OK">` +
+		`<errors><error>Could not connect to the CIB</error></errors></status></pacemaker-result>`
 	for text, want := range map[string]string{orphan: "Could not connect to the CIB", "\n": "the query timed out"} {
 		if _, answers, faults := parse(text); answers || faults.Error() != "pacemaker does not answer: "+want {
 			t.Errorf("%q: %v, %v", text, answers, faults)

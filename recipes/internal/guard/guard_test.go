@@ -87,7 +87,8 @@ func TestWatch(t *testing.T) {
 		"corosync deadlocks": {":", all},
 		"corosync spins":     {"[ ! -e proc/9000001 ] || is 1 corosync R 1 $((tick * 2))", all},
 		"pacemakerd stopped": {lively + "[ $tick != 1 ] || is 2 pacemakerd T", "kill pacemakerd\n"},
-		"controller frozen":  {lively + "[ $tick != 1 ] || echo get_signal >proc/9000003/wchan", "kill pacemaker-contr\nkill pacemakerd\n" + released},
+		"controller frozen": {lively + "[ $tick != 1 ] || echo get_signal >proc/9000003/wchan",
+			"kill pacemaker-contr\nkill pacemakerd\n" + released},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -108,7 +109,8 @@ func TestHooks(t *testing.T) {
 		"unmanaged":            {"corosync-stopped", orphan + "SERVICE_RESULT=signal", `"true" id="b"`, `"false"`, killed},
 		"no service yet":       {"corosync-stopped", "SERVICE_RESULT=signal", configuration, "", ""},
 		"corosync starts":      {"corosync-started", "", "", "", ""},
-		"corosync is back":     {"corosync-started", "printf 'pacemaker\npacemaker\n' >hrun-guard.units", "", "", "start --no-block pacemaker\n"},
+		"corosync is back": {"corosync-started", "printf 'pacemaker\npacemaker\n' >hrun-guard.units",
+			"", "", "start --no-block pacemaker\n"},
 		"pacemaker stops":      {"pacemaker-stopped", "EXIT_STATUS=0", "", "", ""},
 		"only pacemakerd dies": {"pacemaker-stopped", "is 3 pacemaker-contr S; EXIT_STATUS=KILL", "", "", ""},
 		"pacemaker dies":       {"pacemaker-stopped", "is 3 pacemaker-contr Z; EXIT_STATUS=KILL", "", "", released},

@@ -5,7 +5,8 @@ daemons() {
 	for path in /proc/[0-9]*/comm; do
 		{ read -r name <"$path"; } 2>/dev/null || continue
 		case $name in
-		corosync | corosync-qdevic | pacemakerd | pacemaker-attrd | pacemaker-based | pacemaker-contr | pacemaker-execd | pacemaker-fence | pacemaker-sched)
+		corosync | corosync-qdevic | pacemakerd | pacemaker-attrd | pacemaker-based | \
+			pacemaker-contr | pacemaker-execd | pacemaker-fence | pacemaker-sched)
 			pid=${path%/comm} pid=${pid##*/}
 			if [ "/proc/$pid/ns/pid" -ef /proc/self/ns/pid ] && inspect "$pid"; then found="$found $pid:$name"; fi
 			;;

@@ -18,7 +18,8 @@ func TestKept(t *testing.T) {
 			"chosen/ifindex": "4\n", "links/4": uses("b.network"), "b.network": "[Network]\nKeepConfiguration=no",
 			"unmanaged/ifindex": "5\n", "links/5": "ADMIN_STATE=unmanaged\n",
 		})(t, h.Root+"/")
-		paths := strings.NewReplacer("/sys/class/net", h.Root, netif, h.Root+"/", networks, h.Root+"/etc/", "/run/systemd/network", h.Root+"/run")
+		paths := strings.NewReplacer("/sys/class/net", h.Root, netif, h.Root+"/", networks, h.Root+"/etc/",
+			"/run/systemd/network", h.Root+"/run")
 		run := func(s sh.Script) taskstest.Result { return h.Run(sh.Script(paths.Replace(string(s)))) }
 
 		task := keeping{NICs: []string{"plain", "twin", "chosen", "unmanaged", "missing"}}

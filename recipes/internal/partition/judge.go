@@ -30,7 +30,8 @@ func (c Check) judge(answers []recipes.Answer) (warning string, faults health.Fa
 	for _, v := range all {
 		if v.hangs {
 			faults.Add("corosync does not answer on "+v.host+": "+c.describe(all),
-				"unless "+v.host+" is merely overloaded, run there: systemctl kill --signal KILL corosync; then apply the recipe hapx to all nodes")
+				"unless "+v.host+" is merely overloaded, run there: systemctl kill --signal KILL corosync; "+
+					"then apply the recipe hapx to all nodes")
 		}
 	}
 	switch {
