@@ -1,6 +1,8 @@
 package manager
 
 import (
+	"slices"
+
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
@@ -9,6 +11,7 @@ import (
 const (
 	units   = "/etc/systemd/system/"
 	sbin    = "/usr/local/sbin/"
+	scripts = "/usr/libexec/keepalived/"
 	state   = `"$hrun_state"/`
 	pending = state + "owed/to-"
 )
@@ -16,8 +19,9 @@ const (
 // footprint is what a recipe leaves on a node. Paths are shell patterns.
 type footprint struct {
 	// These are hrun's own, whoever has set up the daemons.
-	helpers []string // units
-	files   []string
+	timers   []string // each starts the service of its name
+	services []string // each runs the program of its name
+	files    []string
 
 	// These go only if hrun has set up the daemons.
 	daemons []string // units besides the manager's, in the order in which they stop
@@ -25,47 +29,65 @@ type footprint struct {
 	emptied []string // directories
 }
 
+// helpers returns the units of the timers and the services.
+func (f footprint) helpers() (all []string) {
+	for _, name := range f.timers {
+		all = append(all, name+".timer")
+	}
+	for _, name := range f.services {
+		all = append(all, name+".service")
+	}
+	return all
+}
+
+// paths returns the files, and those of the helpers.
+func (f footprint) paths() (all []string) {
+	for _, unit := range f.helpers() {
+		all = append(all, units+unit)
+	}
+	for _, name := range f.services {
+		all = append(all, sbin+name, pending+"restart+"+name)
+	}
+	return slices.Concat(all, f.files)
+}
+
 func (m Manager) footprint() footprint {
 	if m == Keepalived {
 		return footprint{
-			helpers: []string{"vrrp-health.timer", "vrrp-health.service"},
+			timers:   []string{"vrrp-health"},
+			services: []string{"vrrp-health", "vrrp-backends"},
 			files: []string{
-				units + "vrrp-health.timer", units + "vrrp-health.service", sbin + "vrrp-health",
-				units + "keepalived.service.d/*hrun*.conf", state + "vrrp-members.1", liveness.ContestedPath + "*",
-				liveness.CheckPath, "/usr/libexec/keepalived/vips-complete",
+				units + "keepalived.service.d/*hrun*.conf", state + "vrrp-members.1", liveness.ContestedPath + "*", liveness.CheckPath,
+				scripts + "vips-complete", scripts + "heartbeat", scripts + "backends-not", sbin + "vrrp-reaches-backend",
 			},
 			data: []string{pending + "reload+keepalived", pending + "gate+of+keepalived+*"},
 		}
 	}
 	return footprint{
-		helpers: []string{"hrun-links.service", "hrun-backends.service", "hrun-guard.service", maintenance.Unit + ".service"},
+		services: []string{"hrun-guard", "hrun-links", "hrun-backends", maintenance.Unit},
 		files: []string{
-			units + "hrun-links.service", sbin + "hrun-links", pending + "restart+hrun-links",
-			units + "hrun-backends.service", sbin + "hrun-backends", sbin + "hrun-reach", pending + "restart+hrun-backends",
-			units + "hrun-guard.service", sbin + "hrun-guard", pending + "restart+hrun-guard", "/run/hrun-guard.units",
-			"/etc/systemd/network/*.d/hrun-vip.conf", pending + "reload+systemd-networkd",
-			units + maintenance.Unit + ".service", sbin + maintenance.Unit, pending + "restart+" + maintenance.Unit,
-			units + "corosync.service.d/*hrun*.conf", units + "corosync-qdevice.service.d/*hrun*.conf",
-			units + "pacemaker.service.d/*hrun*.conf",
+			units + "corosync*.service.d/hrun-guard.conf", units + "pacemaker.service.d/hrun-guard.conf",
+			"/run/hrun-guard.*", sbin + "hrun-reach",
 		},
 		daemons: []string{"corosync-qdevice", "corosync"},
-		emptied: []string{"/var/lib/pacemaker/cib"},
 		data: []string{
 			haproxy.AgentPath, "/etc/corosync/authkey", "/etc/corosync/qdevice",
 			pending + "*+corosync", pending + "*+corosync+*", pending + "*+corosync-qdevice*", pending + "restart+pacemaker",
 			pending + "*+maintenance+mode", pending + "*+removed+nodes", pending + `gate+of+"$cluster"`, pending + `gate+of+"$cluster"+*`,
 		},
+		emptied: []string{"/var/lib/pacemaker/cib"},
 	}
 }
 
-// proxyFootprint is what both recipes add to haproxy. Its configuration is not part of it.
-func proxyFootprint() footprint {
+// sharedFootprint is what both recipes install. haproxy's configuration is not part of it.
+func sharedFootprint() footprint {
 	return footprint{
-		helpers: []string{"proxy-watchdog.service"},
+		services: []string{"proxy-watchdog"},
 		files: []string{
-			units + "proxy-watchdog.service", sbin + "proxy-watchdog", pending + "restart+proxy-watchdog",
-			units + "haproxy.service.d/*hrun*.conf", "/etc/tmpfiles.d/hrun-haproxy.conf", sbin + "proxy-state",
+			units + "haproxy.service.d/*hrun*.conf", "/etc/tmpfiles.d/hrun-haproxy.conf",
+			sbin + "proxy-state", "/run/haproxy/hrun-servers*",
 			"/etc/haproxy/.previous", state + "haproxy-refused", pending + "reload+haproxy", pending + "*+haproxy%27s+*",
+			"/etc/systemd/network/*.d/hrun-vip.conf", pending + "reload+systemd-networkd",
 		},
 		daemons: []string{"haproxy"},
 	}

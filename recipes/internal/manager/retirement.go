@@ -83,26 +83,26 @@ const otherResources = `$1 == "<primitive" && !/ class="stonith"| type="haproxy"
 // stop ends the helpers first, because they may start a daemon again.
 func (r Retirement) stop(h *recipes.Host) error {
 	h.Do(sweep{Name: string(r.Manager) + " is stopped", List: r.survey() + sh.Lines(
-		each("running", r.Manager.footprint().helpers),
+		each("running", r.Manager.footprint().helpers()),
 		when("ours", each("running", []string{string(r.Manager)})),
 	)})
 	return nil
 }
 
 func (r Retirement) retire(h *recipes.Host) error {
-	own, proxy := r.Manager.footprint(), proxyFootprint()
+	own, shared := r.Manager.footprint(), sharedFootprint()
 	daemons := append([]string{string(r.Manager)}, own.daemons...)
 	h.Do(
 		sweep{Name: "the service is stopped", List: r.survey() + sh.Lines(
 			when("ours", each("running", own.daemons)),
-			when("alone", each("running", slices.Concat(proxy.helpers, proxy.daemons)), "unmanaged"),
+			when("alone", each("running", slices.Concat(shared.helpers(), shared.daemons)), "unmanaged"),
 		)},
 		leftover.Gone{Own: h.Address.Addr(), History: r.survey() + `[ -n "$alone" ] || exit 0` + "\n" + r.history()},
 		sweep{Name: "nothing is left of " + r.Manager.recipe(), List: r.survey() + sh.Lines(
-			when("alone", each("enabled", slices.Concat(proxy.helpers, proxy.daemons)), each("present", proxy.files)),
+			when("alone", each("enabled", slices.Concat(shared.helpers(), shared.daemons)), each("present", shared.paths())),
 			when("ours", each("enabled", daemons), each("present", own.data), each("filled", own.emptied)),
-			each("enabled", own.helpers),
-			each("present", own.files),
+			each("enabled", own.helpers()),
+			each("present", own.paths()),
 			when("found", "echo reload"),
 			when("ours", each("present", []string{r.Manager.config()})),
 			when("alone", "[ ! -e /etc/hrun-firewall.nft ] || echo firewall"),
@@ -122,7 +122,7 @@ if ` + r.Manager.ours() + `; then
 	ours=yes
 	cluster=$(sed -n 's/^[[:space:]]*cluster_name: *//p' ` + sh.Word(r.Manager.config()) + `) || exit
 fi
-found=$ours$(` + each("present", r.Manager.footprint().files) + `)
+found=$ours$(` + each("present", r.Manager.footprint().paths()) + `)
 ` + r.Manager.rival().claim(r.VIPs, "exit") + `[ -n "$claim" ] || alone=$found
 `
 }
@@ -140,6 +140,6 @@ func each(function string, patterns []string) sh.Script {
 	return sh.Script(function + " " + strings.Join(patterns, " "))
 }
 
-func when(variable string, scripts ...sh.Script) sh.Script {
-	return `if [ -n "$` + sh.Script(variable) + `" ]; then` + "\n" + sh.Lines(scripts...) + "\nfi"
+func when(variable string, lines ...sh.Script) sh.Script {
+	return `if [ -n "$` + sh.Script(variable) + `" ]; then` + "\n" + sh.Lines(lines...) + "\nfi"
 }

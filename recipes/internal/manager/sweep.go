@@ -91,7 +91,7 @@ func stopUnit(unit string) sh.Script {
 // remove also removes a directory of drop-ins once it is empty.
 func remove(file string) sh.Script {
 	script := sh.Cmd("rm", "-rf", file)
-	if dir := path.Dir(file); strings.HasPrefix(dir, units) {
+	if dir := path.Dir(file); strings.HasPrefix(dir, "/etc/systemd/") && path.Ext(dir) == ".d" {
 		script += " && { " + sh.Cmd("rmdir", dir) + " 2>/dev/null || :; }"
 	}
 	return script
