@@ -15,27 +15,43 @@ import (
 // still a member, and hrun can reach it.
 const mainNIC, farNIC = "eth0", "eth1"
 
+const backend = "192.168.4.11"
+
 // fault is something that goes wrong with a node.
 type fault struct {
 	name   string
 	nic    string // the interface that it disconnects; mainNIC makes the node unreachable
 	repair string // matches the hints that ask for it to be undone
 	inject func(t *testing.T, c *cluster, node string) (undo func())
+	in     func(layout) bool // where it can occur; nil means everywhere
+	daemon *daemon           // the one that it strikes, if any
 }
 
 func faults() []fault {
 	const back, link = `bring .* back|start the missing|is up and|are up and|power .* on|fix the (unreachable|failed) host`, `repair the (link|network)|cable|carrier|ip link set \S+ up`
-	return []fault{
-		{"crash", mainNIC, back, crash},
-		{"crash", mainNIC, back, crash}, // twice as likely
-		{"frozen_node", mainNIC, back, freezeNode},
-		{"frozen_haproxy", "", "", freezeProxy},
-		{"link_down", mainNIC, back + "|" + link, linkDown(mainNIC)},
-		{"no_carrier", mainNIC, back + "|" + link, unplug(mainNIC)},
-		{"vip_link_down", farNIC, link, linkDown(farNIC)},
-		{"vip_no_carrier", farNIC, link, unplug(farNIC)},
-		{"full_disk", "", `\bspace\b`, fillDisk},
-	}
+	// The arbiter's daemon takes the place of two faults that resemble others.
+	noArbiter := func(l layout) bool { return !l.arbiter }
+	return append(daemonFaults(),
+		fault{name: "crash", nic: mainNIC, repair: back, inject: crash},
+		fault{name: "frozen_node", nic: mainNIC, repair: back, inject: freezeNode},
+		fault{name: "link_down", nic: mainNIC, repair: back + "|" + link, inject: linkDown(mainNIC), in: noArbiter},
+		fault{name: "no_carrier", nic: mainNIC, repair: back + "|" + link, inject: unplug(mainNIC)},
+		fault{name: "vip_link_down", nic: farNIC, repair: link, inject: linkDown(farNIC), in: noArbiter},
+		fault{name: "vip_no_carrier", nic: farNIC, repair: link, inject: unplug(farNIC)},
+		fault{name: "full_disk", repair: `\bspace\b`, inject: fillDisk},
+		fault{name: "deleted_vip", inject: deleteVIP},
+		fault{name: "no_backend", repair: `\b(routes?|firewalls?)\b`, inject: cutBackend},
+	)
+}
+
+// faults returns those that can occur in the layout.
+func (l layout) faults() []fault {
+	return slices.DeleteFunc(faults(), func(f fault) bool { return f.in != nil && !f.in(l) })
+}
+
+// needsActive reports whether the fault would find nothing to break on a passive node.
+func (f fault) needsActive(l layout) bool {
+	return f.name == "deleted_vip" || f.daemon != nil && f.daemon.name == "haproxy" && l.recipe == "hapx"
 }
 
 func crash(t *testing.T, c *cluster, node string) func() {
@@ -79,11 +95,18 @@ func (c *cluster) freeze(t *testing.T, node, state string) {
 	}
 }
 
-// freezeProxy stops the processes of haproxy, of which there may be none in the middle
-// of a change.
-func freezeProxy(t *testing.T, c *cluster, node string) func() {
-	c.Eventually(t, node, "pkill -STOP -x haproxy; [ $? -le 1 ]")
-	return func() { c.Eventually(t, node, "pkill -CONT -x haproxy; [ $? -le 1 ]") }
+// deleteVIP removes the main VIP, old or new, unless the change has been faster.
+func deleteVIP(t *testing.T, c *cluster, node string) func() {
+	for _, vip := range []string{firstVIP, movedVIP} {
+		c.ip(t, node, "-4 addr flush dev "+mainNIC+" to "+vip+"/32")
+	}
+	return func() {}
+}
+
+// cutBackend keeps one node from reaching the only backend.
+func cutBackend(t *testing.T, c *cluster, node string) func() {
+	c.ip(t, node, "route add unreachable "+backend)
+	return func() { c.ip(t, node, "route flush exact "+backend+"/32") } // a reboot may have removed it
 }
 
 func linkDown(nic string) func(*testing.T, *cluster, string) func() {

@@ -84,26 +84,34 @@ func (o *observer) twice() bool {
 	return false
 }
 
+// spells is for how long something was wrong.
+type spells struct{ total, longest time.Duration }
+
 // watch samples the cluster until the returned function is called, which returns for
 // how long the service was down, and for how long a VIP had two holders.
-func (o *observer) watch(ctx context.Context) (stop func() (down, twice time.Duration)) {
+func (o *observer) watch(ctx context.Context) (stop func() (down, twice spells)) {
 	ctx, cancel := context.WithCancel(ctx)
 	var samplers sync.WaitGroup
-	sum := func(total *time.Duration, every time.Duration, bad func() bool) {
+	sum := func(s *spells, every time.Duration, bad func() bool) {
 		samplers.Go(func() {
+			var current time.Duration
 			for ctx.Err() == nil {
 				began, is := time.Now(), bad()
 				time.Sleep(every)
-				if is {
-					*total += time.Since(began)
+				if !is {
+					current = 0
+					continue
 				}
+				took := time.Since(began)
+				current += took
+				s.total, s.longest = s.total+took, max(s.longest, current)
 			}
 		})
 	}
-	var down, twice time.Duration
+	var down, twice spells
 	sum(&down, time.Second, func() bool { return !o.trying.Load() && !o.serves() })
 	sum(&twice, 250*time.Millisecond, o.twice)
-	return func() (time.Duration, time.Duration) {
+	return func() (spells, spells) {
 		cancel()
 		samplers.Wait()
 		return down, twice

@@ -9,8 +9,10 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"testing"
 )
 
+// roundsPerLayout is enough for each fault to occur in each layout that can have it.
 const roundsPerLayout = 15
 
 // layout is a kind of cluster.
@@ -90,7 +92,7 @@ func (l layout) plan(random *rand.Rand) (rounds []round, err error) {
 	if given := os.Getenv("HRUN_ROUNDS"); given != "" {
 		return l.parse(given)
 	}
-	changes, kinds := deck(random, l.changes), deck(random, faults())
+	changes, kinds := deck(random, l.changes), deck(random, l.faults())
 	victims := deck(random, []string{"active", "active", "active", "passive", "passive"})
 	// In half of the rounds, the nodes do not end maintenance mode before the operator has to.
 	now, slow := settings{}, random.IntN(2) == 0
@@ -102,8 +104,8 @@ func (l layout) plan(random *rand.Rand) (rounds []round, err error) {
 		if r.victim == "passive" && len(l.nodes) > 2 && random.IntN(2) == 0 {
 			r.victim = "passive2"
 		}
-		if r.fault.name == "frozen_haproxy" && l.recipe == "hapx" {
-			r.victim = "active" // the others run none
+		if r.fault.needsActive(l) {
+			r.victim = "active"
 		}
 		r.before["far_vip"] = r.fault.nic == farNIC
 		r.before["slow_timer"] = l.recipe == "hapx" && slow == (i < roundsPerLayout/2)
@@ -127,7 +129,7 @@ func deck[T any](random *rand.Rand, cards []T) func() T {
 }
 
 // parse reads rounds such as "auth_key=on,40%,crash,active", separated by semicolons.
-// It leaves out those whose change belongs to another layout.
+// It leaves out those whose change or fault belongs to another layout.
 func (l layout) parse(text string) (rounds []round, err error) {
 	for i, one := range strings.Split(text, ";") {
 		fields := strings.Split(strings.TrimSpace(one), ",")
@@ -141,9 +143,17 @@ func (l layout) parse(text string) (rounds []round, err error) {
 		if !known || to != "on" && to != "off" || kind < 0 || !slices.Contains([]string{"active", "passive", "passive2"}, fields[3]) {
 			return nil, fmt.Errorf("HRUN_ROUNDS: %q has an unknown change, fault or node", one)
 		}
-		if f := faults()[kind]; slices.Contains(l.changes, change) {
+		if f := faults()[kind]; slices.Contains(l.changes, change) && (f.in == nil || f.in(l)) {
 			rounds = append(rounds, round{i + 1, settings{change: to == "off", "far_vip": f.nic == farNIC, "slow_timer": slow}, change, fields[1], f, fields[3]})
 		}
 	}
 	return rounds, nil
+}
+
+func TestSoakSeriesHasEveryFault(t *testing.T) {
+	for _, l := range layouts() {
+		if n := len(l.faults()); n > roundsPerLayout {
+			t.Errorf("%s has %d faults, but only %d rounds", l.name, n, roundsPerLayout)
+		}
+	}
 }

@@ -52,17 +52,21 @@ func (c *cluster) play(t *testing.T, r round, results *tally) {
 	func() {
 		stop := p.watch(t.Context())
 		defer func() { p.outage, p.doubled = stop() }()
-		p.breakDown()
+		awaitRecovery := p.breakDown()
+		awaitRecovery()
 		p.endure()
 		p.finish()
 	}()
+	if p.fault.daemon != nil && p.doubled.longest > releaseLimit {
+		p.fail("two nodes hold a VIP for too long after a daemon has failed")
+	}
 	p.failOver()
 	p.awaitGreen()
 	c.applied = inventory
 }
 
 // breakDown starts the change, kills hrun, and injects the fault.
-func (p *play) breakDown() {
+func (p *play) breakDown() (awaitRecovery func()) {
 	active := p.connected(p.observer.before[0])
 	last := func(e event) bool { return strings.Contains(e.Task, p.step) }
 	if percent, err := strconv.Atoi(strings.TrimSuffix(p.step, "%")); err == nil {
@@ -94,8 +98,10 @@ func (p *play) breakDown() {
 	if p.broken = broken; p.fault.nic != "" {
 		p.apart.Store(&broken)
 	}
+	awaitRecovery = p.expectRecovery()
 	p.undo, p.off = p.fault.inject(p.t, p.cluster, broken), p.fault.name == "crash"
 	p.note("%s on %s", p.fault.name, broken)
+	return awaitRecovery
 }
 
 // endure is the time with the fault. The cluster gets a chance to heal, and then an
@@ -280,9 +286,9 @@ func (p *play) diagnose() {
 		p.failures = append(p.failures, "the healthy cluster cannot be set up")
 		return
 	}
-	script := "journalctl -u keepalived -n 30 --no-pager"
+	script := "journalctl -u keepalived -u 'hrun*' -n 30 --no-pager"
 	if p.recipe == "hapx" {
-		script = "timeout 10 crm_mon -1rf; corosync-quorumtool -s | tail -n 12; journalctl -u pacemaker -u 'hrun*' --since -10m --no-pager | grep -v ' haproxy\\[' | tail -n 40"
+		script = "timeout 10 crm_mon -1rf; corosync-quorumtool -s | tail -n 12; journalctl -u corosync -u pacemaker -u 'hrun*' --since -10m --no-pager | grep -v ' haproxy\\[' | tail -n 40"
 	}
 	for _, node := range p.layout.nodes {
 		out, _ := p.Try(p.t, node, script) // the output says why

@@ -1,0 +1,79 @@
+//go:build soak
+
+package faults_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// releaseLimit is how long a node may keep a VIP that another has taken over, once a
+// daemon has failed.
+const releaseLimit = 30 * time.Second
+
+// daemon is a program that must come back by itself.
+type daemon struct {
+	name    string
+	pattern string // matches the names of all its processes
+	unit    string // empty for haproxy, which may come back on another node
+	in      func(layout) bool
+}
+
+// daemonFaults kills and freezes each daemon.
+func daemonFaults() (all []fault) {
+	hapx := func(l layout) bool { return l.recipe == "hapx" }
+	for _, d := range []daemon{
+		{"haproxy", "^haproxy$", "", nil},
+		{"corosync", "^corosync$", "corosync", hapx},
+		{"pacemaker", "^pacemaker", "pacemaker", hapx},
+		{"qdevice", "^corosync-qdevic", "corosync-qdevice", func(l layout) bool { return l.arbiter }},
+		{"keepalived", "^keepalived$", "keepalived", func(l layout) bool { return l.recipe == "vrrp" }},
+	} {
+		all = append(all,
+			fault{name: "killed_" + d.name, inject: d.signal(true), in: d.in, daemon: &d},
+			fault{name: "frozen_" + d.name, inject: d.signal(false), in: d.in, daemon: &d},
+		)
+	}
+	return all
+}
+
+// signal freezes or kills a daemon, which may have no process in the middle of a change.
+// Undoing it starts nothing: that is up to the node, or to the next apply.
+func (d daemon) signal(kill bool) func(*testing.T, *cluster, string) func() {
+	return func(t *testing.T, c *cluster, node string) func() {
+		send := func(name string) string { return "pkill -" + name + " '" + d.pattern + "'; [ $? -le 1 ]\n" }
+		script := send("STOP") // or a process could clean up after its killed parent
+		if kill {
+			script += send("KILL")
+		}
+		c.Eventually(t, node, script)
+		return func() { c.Eventually(t, node, send("CONT")) }
+	}
+}
+
+// expectRecovery looks at the broken node before the fault. The function that it returns
+// waits until the node has replaced the daemon, without hrun. Clients cannot tell, because
+// a node with a dead cluster daemon goes on serving.
+func (p *play) expectRecovery() (await func()) {
+	d := p.fault.daemon
+	if d == nil || d.unit == "" {
+		return func() {}
+	}
+	runs := "systemctl is-active --quiet " + d.unit + " && pgrep -r D,R,S '" + d.pattern + "'"
+	recovered := "! pgrep -r T '" + d.pattern + "'"
+	// The killed run's last script may still be stopping a node that leaves.
+	if ran := p.Eventually(p.t, p.broken, runs+" || :"); strings.TrimSpace(ran) != "" && !p.round.after()["node3_removed"] {
+		recovered += " && " + runs
+	}
+	return func() {
+		back := steady(settleLimit, func() bool {
+			_, err := p.Try(p.t, p.broken, recovered)
+			return err == nil
+		})
+		p.note("%s is back: %v", d.name, back)
+		if !back {
+			p.fail("a daemon does not come back by itself")
+		}
+	}
+}
