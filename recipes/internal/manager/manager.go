@@ -79,5 +79,6 @@ fi
 
 // dismiss is the remedy for a manager that hrun has not set up.
 func (m Manager) dismiss() string {
-	return "take haproxy and the VIPs out of its configuration, or if it has no other work, run on each node: systemctl disable --now " + string(m)
+	return "take haproxy and the VIPs out of its configuration, or if it has no other work, " +
+		"run on each node: systemctl disable --now " + string(m)
 }

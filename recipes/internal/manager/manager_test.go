@@ -30,7 +30,8 @@ func node(t *testing.T, active, boot string, files map[string]string) func(sh.Sc
 *) printf 'ActiveState=` + active + `\nUnitFileState=` + boot + `\n'; [ ` + active + ` != silent ] ;;
 esac`})
 	taskstest.Files(files)(t, h.Root)
-	inside := strings.NewReplacer("/etc/", h.Root+"/etc/", "/var/lib/", h.Root+"/var/lib/", "/usr/", h.Root+"/usr/", "/run/", h.Root+"/run/")
+	inside := strings.NewReplacer("/etc/", h.Root+"/etc/", "/var/lib/", h.Root+"/var/lib/",
+		"/usr/", h.Root+"/usr/", "/run/", h.Root+"/run/")
 	return func(script sh.Script) (string, error) {
 		r := h.Run(sh.Script(inside.Replace("hrun_state=/var/lib/hrun\n" + string(script))))
 		return strings.ReplaceAll(r.Stdout, h.Root, ""), r.Err()
@@ -114,8 +115,11 @@ func TestRetirementTakesOnlyItsOwn(t *testing.T) {
 			map[string]string{hapx: header + "  cluster_name: lb\n", watchdog: "", owed + "gate+of+lb+pause": "", owed + "gate+of+web": ""},
 			[]string{"corosync", "haproxy", watchdog, owed + "gate+of+lb+pause", hapx}, []string{owed + "gate+of+web"},
 		},
-		"beside its rival": {map[string]string{hapx: header, vrrp: header, watchdog: ""}, []string{hapx}, []string{"haproxy", watchdog, vrrp}},
-		"never set up":     {map[string]string{hapx: "totem {}\n", watchdog: ""}, nil, []string{"corosync", "haproxy", watchdog, hapx}},
+		"beside its rival": {
+			map[string]string{hapx: header, vrrp: header, watchdog: ""},
+			[]string{hapx}, []string{"haproxy", watchdog, vrrp},
+		},
+		"never set up": {map[string]string{hapx: "totem {}\n", watchdog: ""}, nil, []string{"corosync", "haproxy", watchdog, hapx}},
 	} {
 		got := planned(t, node(t, "active", "enabled", c.files), Retirement{Manager: Pacemaker}.retire)
 		for _, field := range append(c.goes, c.stays...) {

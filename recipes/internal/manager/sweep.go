@@ -45,7 +45,8 @@ unmanaged() {
 `
 
 // proxyRuns sets $master. A zombie has no executable.
-const proxyRuns sh.Script = `{ read -r master </run/haproxy.pid && grep -qx haproxy "/proc/$master/comm" && [ -e "/proc/$master/exe" ]; } 2>/dev/null`
+const proxyRuns sh.Script = `{ read -r master </run/haproxy.pid && grep -qx haproxy "/proc/$master/comm" &&
+	[ -e "/proc/$master/exe" ]; } 2>/dev/null`
 
 // killProxy includes the workers, which outlive their master if they are frozen.
 const killProxy = proxyRuns + ` || exit 0
