@@ -40,3 +40,30 @@ func TestDeferredTaskQueriesOnlyIfUnlessDiffers(t *testing.T) {
 		t.Errorf("with the flag: %d round trips, %v", trips, err)
 	}
 }
+
+// joint is an Unless that counts only if it is in sync on all hosts.
+type joint struct{ made }
+
+func (joint) Joint() {}
+
+func TestJointUnlessIsIgnoredUnderALimit(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a", "b")
+	l.write("a", "flag", "")
+	queried := errors.New("the hosts were queried")
+	for limit, want := range map[string]error{"": nil, "a": queried} {
+		_, err := l.apply(t.Context(), runner.Options{Limit: limit, Reporter: &record{}}, func(p *recipes.Play) error {
+			p.StageReadOnly("compare", l.host, recipes.RoleFunc(func(h *recipes.Host) error {
+				h.Do(recipes.Deferred{
+					Name: "compared", From: l.host, Source: "echo", Unless: joint{made{Path: l.path("a", "flag")}},
+					Make: func([]recipes.Answer) (recipes.Resolved, error) { return recipes.Resolved{}, queried },
+				})
+				return nil
+			}))
+			return nil
+		})
+		if !errors.Is(err, want) {
+			t.Errorf("with the limit %q: %v, want %v", limit, err, want)
+		}
+	}
+}

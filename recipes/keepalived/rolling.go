@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/supervise"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/wait"
@@ -77,8 +78,16 @@ done
 `
 }
 
+// holds does not insist on a router that reaches no backend. If no other does either, it
+// may still get the VIPs, so it is given the time of an election.
 func (r Router) holds() sh.Script {
-	return r.unlessLinkDown() + r.here() + `if [ $holds = yes ]; then exit 0; fi
+	return r.unlessLinkDown() + `for try in 1 2 3 4 5 6 7 last; do
+` + r.here() + `if [ $holds = yes ]; then exit 0; fi
+` + supervise.State + `
+[ "$backends" = ` + supervise.None + ` ] || break
+[ $try != last ] || exit 0
+sleep 1
+done
 echo "keepalived is $(systemctl is-active keepalived), and the router does not hold them; its journal may say why"
 exit 1`
 }

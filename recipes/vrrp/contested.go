@@ -1,10 +1,10 @@
 package vrrp
 
 import (
-	"fmt"
 	"maps"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -13,7 +13,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -42,7 +41,7 @@ func (r Recipe) contested(n keepalived.Named) contested {
 	return c
 }
 
-// contest is the role that precedes a change of the configuration.
+// contest is the role that precedes a change of the configuration, including that of haproxy.
 func (r Recipe) contest(n keepalived.Named) recipes.Role {
 	return recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(r.contested(n))
@@ -54,7 +53,8 @@ const reloadedTask = "all routers run with the same settings"
 
 // reconcile adds the stages that remove the lists, unless a router has missed the change.
 func (r Recipe) reconcile(p *recipes.Play, nodes []inventory.Host, routers []keepalived.Named) {
-	reloaded := recipes.Deferred{Name: reloadedTask, Unless: file.Absent{Path: liveness.ContestedPath}, From: nodes, Source: standingSource()}
+	uncontested := health.Look{Name: "no VIP is contested", Script: "[ ! -s " + liveness.ContestedPath + " ]"}
+	reloaded := recipes.Deferred{Name: reloadedTask, Unless: uncontested, From: nodes, Source: standingSource()}
 	reloaded.Make = func(answers []recipes.Answer) (made recipes.Resolved, err error) {
 		var behind []string
 		for i, a := range answers {
@@ -94,54 +94,102 @@ func (c contested) String() string {
 	return "the VIPs stay in place while shared settings change"
 }
 
-// Probe prints the configuration, and the list.
+// Probe prints the configuration, where haproxy listens, and the list.
 func (contested) Probe() sh.Script {
 	return `if [ -r ` + configPath + ` ]; then
 	` + configSource + `
 fi
+if [ -r ` + proxyPath + ` ]; then
+	while read -r word address rest; do [ "$word" != bind ] || printf 'bind %s\n' "$address"; done <` + proxyPath + `
+fi
 if [ -r ` + liveness.ContestedPath + ` ]; then
+	echo listed
 	while read -r line; do printf 'contested %s\n' "$line"; done <` + liveness.ContestedPath + `
 fi`
 }
+
+const proxyPath = "/etc/haproxy/haproxy.cfg"
 
 // Question implements [tasks.Questioner].
 func (c contested) Question() tasks.Question {
 	return tasks.Question{Probe: c.Probe(), Answer: c.Probe()}
 }
 
-// Plan lists the VIPs that both the old and the new settings have. With Over, it also
-// foresees the removal of a list that is yet to be written, as a saved plan requires.
+// Plan lists the VIPs that both the old and the new settings have, or all on a new node,
+// which cannot know the settings of the others. With Over, it also foresees the removal of
+// a list that is yet to be written, as a saved plan requires.
 func (c contested) Plan(got string) (change tasks.Change, err error) {
-	var listed, want []string
-	for line := range strings.Lines(got) {
-		if entry, ok := strings.CutPrefix(line, "contested "); ok {
-			listed = append(listed, strings.TrimSpace(entry))
-		}
-	}
-	if is := parseStanding(got); len(is.differences(parseConfig(c.Config.Reveal()))) > 0 {
-		for _, vip := range slices.Sorted(maps.Keys(c.Ports)) {
-			if slices.Contains(is.vips, vip) {
-				want = append(want, fmt.Sprint(vip, " ", c.Ports[vip]))
-			}
-		}
+	exists, listed := slices.Contains(strings.Split(got, "\n"), "listed"), prefixed("contested ", got)
+	is, vips := parseStanding(got), slices.Sorted(maps.Keys(c.Ports))
+	kept := slices.DeleteFunc(slices.Clone(vips), func(vip string) bool { return !slices.Contains(is.vips, vip) })
+	joins := len(kept) == 0 && !strings.Contains(got, "> # Written by hrun")
+	var want []string
+	switch {
+	case joins:
+		want = c.entries(vips, nil)
+	case len(is.differences(parseConfig(c.Config.Reveal()))) > 0:
+		want = c.entries(kept, prefixed("bind ", got))
 	}
 	switch {
-	case c.Over && len(listed)+len(want) > 0:
+	case c.Over && (exists || len(want) > 0):
 		change.Differ("change", "unfinished", "finished", sh.Cmd("rm", "-f", liveness.ContestedPath))
-	case !c.Over && len(want) > 0:
-		change.Differ("contested VIPs", strings.Join(listed, ", "), strings.Join(want, ", "), list(want))
+	case len(want) == 0 || joins && exists:
+	case joins:
+		// In a new cluster, nobody has the VIPs, and the election need not wait.
+		emptyIfFree := sh.Group(liveness.Yields + "\nyields || : >" + liveness.ContestedPath)
+		change.Differ("contested VIPs", "", "any in use", sh.Lines(sh.Cmd("mkdir", "-p", "-m", "755", path.Dir(configPath)), list(want), emptyIfFree))
+	default:
+		// A resumed run no longer finds the old ports in haproxy.cfg. keepalived needs two
+		// failed checks, 2 s apart, to withdraw a backup.
+		want = slices.Compact(slices.Sorted(slices.Values(slices.Concat(listed, want))))
+		change.Differ("contested VIPs", strings.Join(listed, ", "), strings.Join(want, ", "), list(want)+" && sleep 4")
 	}
 	return change, nil
 }
 
-// list writes the list durably, because the new configuration must not reach the disk
-// first. keepalived then needs two failed checks, 2 s apart, to withdraw a backup.
+// entries returns the lines of the list. Until the master has reloaded haproxy, it serves
+// the old ports, and its firewall may hide the new ones.
+func (c contested) entries(vips, binds []string) (all []string) {
+	const enough = 4
+	for _, vip := range vips {
+		ports := []string{strconv.Itoa(int(c.Ports[vip]))}
+		for _, bind := range binds {
+			colon := strings.LastIndexByte(bind, ':')
+			host, port := strings.Trim(bind[:max(colon, 0)], "[]"), bind[colon+1:]
+			_, err := strconv.ParseUint(port, 10, 16)
+			if err == nil && slices.Contains([]string{"", "*", "0.0.0.0", "::", vip}, host) && !slices.Contains(ports, port) {
+				ports = append(ports, port)
+			}
+		}
+		for _, port := range ports[:min(len(ports), enough)] {
+			all = append(all, vip+" "+port)
+		}
+	}
+	return all
+}
+
+// prefixed returns the rest of each line that starts with the prefix.
+func prefixed(prefix, text string) (all []string) {
+	for line := range strings.Lines(text) {
+		if rest, ok := strings.CutPrefix(line, prefix); ok {
+			all = append(all, strings.TrimSpace(rest))
+		}
+	}
+	return all
+}
+
+// list writes the list durably, because the new configuration must not reach the disk first.
 func list(entries []string) sh.Script {
 	const staged = liveness.ContestedPath + ".new"
 	return sh.Cmd("printf", append([]string{`%s\n`}, entries...)...) + " >" + staged + " && " +
 		sh.Cmd("chmod", "644", staged) + " && " + sh.Cmd("sync", staged) + " && " +
-		sh.Cmd("mv", staged, liveness.ContestedPath) + " && " + sh.Cmd("sync", path.Dir(staged)) + " && sleep 4"
+		sh.Cmd("mv", staged, liveness.ContestedPath) + " && " + sh.Cmd("sync", path.Dir(staged))
 }
 
 // Sample simulates a new node.
-func (contested) Sample() (before, after string) { return "", "" }
+func (c contested) Sample() (before, after string) {
+	if c.Over {
+		return "listed\n", "configured\n> " + strings.ReplaceAll(c.Config.Reveal(), "\n", "\n> ") + "\n"
+	}
+	return "", "listed\n"
+}

@@ -41,9 +41,10 @@ func TestContestedVIPs(t *testing.T) {
 		"main VIP":                {two, vrrp.Recipe{Addresses: extra, VIP: other}, "", "192.168.1.101 6443"},
 		"the only VIP":            {plain, vrrp.Recipe{VIP: other}, "", ""},
 		"a setting of one router": {plain, two, "", ""},
-		"new node":                {plain, plain, "blank", ""},
+		"new node":                {plain, plain, "blank", "any in use"},
+		"port and password":       {plain, vrrp.Recipe{Port: 8443, Auth: sh.NewSecret("second")}, "", "192.168.1.100 6443, 192.168.1.100 8443"},
 	} {
-		got, want := cluster{c.was, 2}.printed(t, "lb1", c.state), cluster{c.want, 2}
+		got, want := cluster{c.was, 2}.printed(t, "lb1", c.state)+"bind *:6443\nbind 192.168.1.9:80\n", cluster{c.want, 2}
 		before, _ := want.task(t, "the VIPs stay in place while shared settings change").Plan(got)
 		after, _ := want.task(t, "the router takes part in elections").Plan(got)
 		if lists := taskstest.Differences(before); (lists == "") != (c.listed == "") || !strings.HasSuffix(strings.TrimSpace(lists), c.listed) {
@@ -52,6 +53,15 @@ func TestContestedVIPs(t *testing.T) {
 		if removes := taskstest.Differences(after); (removes == "") != (c.listed == "") {
 			t.Errorf("%s: check foresees %q", name, removes)
 		}
+	}
+}
+
+// haproxy.cfg already has the new port when the run is resumed.
+func TestOldPortStaysListed(t *testing.T) {
+	got := cluster{n: 2}.printed(t, "lb1", "") + "bind *:8443\nlisted\ncontested 192.168.1.100 6443\ncontested 192.168.1.100 8443\n"
+	want := cluster{vrrp.Recipe{Port: 8443, Auth: sh.NewSecret("second")}, 2}
+	if change, err := want.task(t, "the VIPs stay in place while shared settings change").Plan(got); err != nil || !change.Empty() {
+		t.Errorf("%q, %v", taskstest.Differences(change), err)
 	}
 }
 

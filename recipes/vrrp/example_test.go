@@ -38,6 +38,7 @@ func Example() {
 	fmt.Println("the control plane is at", recipe.Endpoint())
 	// Output:
 	// --- preflight
+	// pacemaker does not manage the nodes
 	// interface eno1
 	// a node can hold the VIPs
 	// address 192.168.1.100 is not a stranger's
@@ -54,6 +55,7 @@ func Example() {
 	// hosts entry 192.168.1.10
 	// record of the members
 	// packages curl
+	// the VIPs stay in place while shared settings change
 	// haproxy is responsive
 	// directory /etc/haproxy
 	// file /etc/haproxy/haproxy.cfg -> reload haproxy, drop haproxy's rollback copy
@@ -68,15 +70,22 @@ func Example() {
 	// file /usr/local/sbin/proxy-watchdog -> restart proxy-watchdog
 	// unit file proxy-watchdog.service -> restart proxy-watchdog
 	// unit proxy-watchdog
-	// the VIPs stay in place while shared settings change
-	// packages procps
+	// file /usr/local/sbin/vrrp-reaches-backend
+	// file /usr/local/sbin/vrrp-backends -> restart vrrp-backends
+	// unit file vrrp-backends.service -> restart vrrp-backends
+	// unit vrrp-backends.service
+	// keepalived is responsive
 	// directory /usr/libexec
 	// directory /usr/libexec/keepalived
+	// file /usr/libexec/keepalived/heartbeat
+	// file /usr/libexec/keepalived/backends-not
+	// packages procps
 	// file /usr/libexec/keepalived/proxy-runs
 	// directory /etc/keepalived
 	// file /etc/keepalived/keepalived.conf -> reload keepalived
 	// packages keepalived
 	// unit keepalived
+	// drop-in 10-hrun of keepalived.service
 	// file /usr/local/sbin/vrrp-health
 	// unit file vrrp-health.service
 	// unit file vrrp-health.timer
@@ -86,6 +95,7 @@ func Example() {
 	// then reload haproxy
 	// then drop haproxy's rollback copy
 	// then restart proxy-watchdog
+	// then restart vrrp-backends
 	// then reload keepalived
 	// --- proxy
 	// reload of haproxy

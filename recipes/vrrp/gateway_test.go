@@ -36,7 +36,7 @@ func TestGateway(t *testing.T) {
 		t.Fatal(err)
 	}
 	const expected = "expect that the gateway 192.168.1.1 answers\n"
-	if got := recipestest.Outline(p.Stages[0].Hosts[0]); !strings.HasPrefix(got, expected) {
+	if got := recipestest.Outline(p.Stages[0].Hosts[0]); !strings.Contains(got, expected) {
 		t.Errorf("the preflight is\n%s", got)
 	}
 	if got := recipestest.Outline(p.Stages[1].Hosts[0]); !strings.HasPrefix(got, "packages iputils-ping\nping sockets for nobody\nSELinux module hrun_keepalived, if needed\n"+expected) {

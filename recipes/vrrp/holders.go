@@ -24,7 +24,7 @@ func (r Recipe) holders(p *recipes.Play, nodes []inventory.Host, routers []keepa
 		h.Do(link.Up{Host: h.Name, NICs: own.Interfaces()}, health.Spare{Router: health.Router{Look: health.TakesPart(own.Name), Host: h.Name}})
 		for _, a := range r.VIPs() {
 			one := health.VRRPHolders(a.VIP).Of(nodes)
-			one.Unless = usual(a.VIP.Addr(), h.Name == top.Host)
+			one.Unless = health.Share{Look: usual(a.VIP.Addr(), h.Name == top.Host)}
 			h.Task(one).Timeout(patience.Timeout).Retry(patience.Tries, patience.Pause)
 		}
 		return nil

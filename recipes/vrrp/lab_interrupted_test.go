@@ -3,8 +3,6 @@
 package vrrp_test
 
 import (
-	"net/netip"
-	"slices"
 	"testing"
 	"time"
 
@@ -24,13 +22,7 @@ func TestSoakInterruptedChange(t *testing.T) {
 	}
 	standsBack := func(t *testing.T) {
 		t.Helper()
-		for range 100 {
-			addresses, err := l.Addresses("lb2")
-			if err != nil || slices.Contains(addresses, netip.MustParsePrefix("192.168.1.100/24")) {
-				t.Fatalf("lb2 has %v: %v", addresses, err)
-			}
-			time.Sleep(100 * time.Millisecond)
-		}
+		l.stays(t, "lb1", 10*time.Second, "lb2")
 		l.held(t, "unfinished", "lb1")
 	}
 	finish := func(t *testing.T, change string) {

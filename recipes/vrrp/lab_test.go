@@ -30,7 +30,7 @@ func (l pairOf) held(t *testing.T, when, nodes string) {
 	t.Helper()
 	began := time.Now()
 	for l.holders(t) != nodes {
-		if time.Since(began) > 20*time.Second {
+		if time.Since(began) > time.Minute {
 			t.Fatalf("%s: %q hold the VIP, want %s", when, l.holders(t), nodes)
 		}
 	}

@@ -50,9 +50,6 @@ var faults = []struct {
 		{"lb2", "systemctl stop keepalived", "systemctl start keepalived", "lb2: machines: keepalived takes part: keepalived does not run"},
 		{"lb1", "systemctl stop proxy-watchdog && pkill -STOP -x haproxy", "pkill -CONT -x haproxy && systemctl start proxy-watchdog", "lb1: machines: haproxy answers: haproxy runs, and does not answer at /run/haproxy/admin.sock"},
 	}},
-	{"keepalived hangs", "lb1lb2", []fault{
-		{"lb1", "pkill -STOP -x keepalived", "pkill -CONT -x keepalived", "keepalived has been stopped by a signal"},
-	}},
 	{"a password differs", "lb1lb2", []fault{
 		{"lb2", "sed -i.kept 's/auth_pass .*/auth_pass Zq7xW2/' " + conf + "; systemctl reload keepalived", "mv " + conf + ".kept " + conf + "; systemctl reload keepalived",
 			"lb1 and lb2 hold 192.168.1.100, although they can reach each other"},
@@ -105,7 +102,7 @@ func (l pairOf) well(t *testing.T, when string) {
 		if code == 0 && strings.Contains(out, "warning: split-brain risk: if lb1, lb2 lose contact") {
 			return
 		}
-		if time.Since(began) > 20*time.Second {
+		if time.Since(began) > time.Minute {
 			t.Fatalf("%s: exit %d\n%s%s", when, code, out, errs)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/leftover"
+	"github.com/hrun-dev/hrun/recipes/internal/supervise"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/systemd"
@@ -44,7 +45,7 @@ func (r Recipe) leave(p *recipes.Play, removed []inventory.Host) {
 	s := p.Stage("leave", removed, r.health(), recipes.RoleFunc(func(h *recipes.Host) error {
 		h.Do(systemd.Off("keepalived"), leftover.Gone{Own: h.Address.Addr(), History: leftover.Keepalived(true)}, file.Absent{Path: configPath})
 		return nil
-	}))
+	}), supervise.Removed{})
 	s.MaxFail, s.Unreachable = recipes.Hosts(0), recipes.SkipUnreachable()
 }
 

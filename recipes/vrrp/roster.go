@@ -34,7 +34,7 @@ func (r roster) Question() tasks.Question { return tasks.Question{Probe: r.Probe
 
 // Plan replaces the record.
 func (r roster) Plan(got string) (c tasks.Change, err error) {
-	was := parseRoster(got)
+	was := prefixed("member ", got)
 	want := slices.DeleteFunc(slices.Concat(was, r.Nodes), func(name string) bool { return slices.Contains(r.Removed, name) })
 	want = slices.Compact(slices.Sorted(slices.Values(want)))
 	c.Differ("members", strings.Join(was, ", "), strings.Join(want, ", "), sh.Lines(
@@ -48,13 +48,4 @@ func (r roster) Plan(got string) (c tasks.Change, err error) {
 // Sample simulates a new node.
 func (r roster) Sample() (before, after string) {
 	return "", "member " + strings.Join(slices.Sorted(slices.Values(r.Nodes)), "\nmember ") + "\n"
-}
-
-func parseRoster(printed string) (names []string) {
-	for line := range strings.Lines(printed) {
-		if name, ok := strings.CutPrefix(line, "member "); ok {
-			names = append(names, strings.TrimSpace(name))
-		}
-	}
-	return names
 }

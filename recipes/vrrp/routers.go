@@ -5,11 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hashicorp/go-multierror"
 
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/backends"
+	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/recipes/internal/liveness"
+	"github.com/hrun-dev/hrun/recipes/internal/supervise"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/recipes/vip"
 )
@@ -70,7 +75,7 @@ func (r Recipe) Routers(nodes []inventory.Host) ([]keepalived.Named, error) {
 			router.ExtraWeight = lowest - highest - 1
 		}
 		router.Auth, router.VIPs = r.Auth, append(router.VIPs, r.VIP)
-		router.Scripts = append(r.tracked(), router.Scripts...)
+		router.Scripts = slices.Concat(r.tracked(), r.weighted(highest-lowest), router.Scripts)
 		top := all[i].Priority == highest
 		router.Preferred = top && !router.NoPreempt
 		state := cmp.Or(all[i].State, map[bool]string{true: "MASTER", false: "BACKUP"}[router.Preferred])
@@ -95,4 +100,36 @@ func (r Recipe) tracked() []keepalived.Script {
 		tracked = append(tracked, keepalived.Reaches(r.Gateway))
 	}
 	return tracked
+}
+
+// weighted returns the scripts that at most lower a node's priority, given the largest
+// difference between two priorities. A master that reloads with a new script keeps the
+// VIPs only if it has a weight, so even the heartbeat has one.
+func (r Recipe) weighted(gap int) []keepalived.Script {
+	const heaviest = 253
+	heartbeat := keepalived.Script{Name: supervise.ScriptPrefix + "heartbeat", Command: supervise.HeartbeatPath, Fall: 10, Rise: 1}
+	if gap >= heaviest { // no weight could move the VIPs
+		return []keepalived.Script{heartbeat}
+	}
+	// Backends count for more than the interfaces of all additional VIPs together.
+	heartbeat.Weight = -min((gap+1)*len(link.Of(r.VIPs())), heaviest)
+	lowers := func(name string, states ...string) keepalived.Script {
+		command := supervise.BackendsPath + " " + strings.Join(states, " ")
+		return keepalived.Script{Name: supervise.ScriptPrefix + name, Command: command, Rise: 1, Weight: heartbeat.Weight}
+	}
+	return []keepalived.Script{
+		heartbeat,
+		lowers("backends", supervise.Lost, supervise.None, supervise.Regained),
+		lowers("backends_standby", supervise.None, supervise.Regained),
+	}
+}
+
+// routerRole installs keepalived, and what watches over it.
+func (r Recipe) routerRole(routers []keepalived.Named) recipes.Role {
+	watcher := supervise.Backends{VIP: r.VIP.Addr(), Reach: backends.Of(r.Proxy).Program()}
+	supervised := supervise.Keepalived{Router: of(routers, unhurried)}
+	for _, a := range r.VIPs() {
+		supervised.VIPs = append(supervised.VIPs, a.VIP.Addr())
+	}
+	return recipes.RoleFunc(func(h *recipes.Host) error { return errors.Join(watcher.On(h), supervised.On(h)) })
 }

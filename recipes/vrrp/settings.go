@@ -55,7 +55,7 @@ func parseStanding(printed string) standing {
 	s := parseConfig(strings.Join(config, ""))
 	lines := strings.Split(printed, "\n")
 	s.configured, s.runs, s.pending = slices.Contains(lines, "configured"), slices.Contains(lines, "runs"), slices.Contains(lines, "pending")
-	s.members = parseRoster(printed)
+	s.members = prefixed("member ", printed)
 	return s
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/failover"
 	"github.com/hrun-dev/hrun/recipes/internal/instance"
+	"github.com/hrun-dev/hrun/recipes/internal/manager"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/recipes/preflight"
 	"github.com/hrun-dev/hrun/recipes/vip"
@@ -28,7 +29,7 @@ import (
 // A node can set host variables: vrrp_interface, to override NIC; vrrp_priority,
 // by default 101 for the first node, 100 for the next, and so on; and vrrp_state,
 // MASTER or BACKUP. The node with the highest priority is the MASTER and holds the
-// VIP.
+// VIP, unless it reaches no backend and another node does.
 //
 // VRRP has no quorum, so a network partition between healthy nodes causes
 // split-brain, and every run warns about it. Gateway helps only in some cases. To
@@ -148,11 +149,12 @@ func (r Recipe) Build(p *recipes.Play) error {
 	filter := firewall.Node{Parameters: r.Firewall, Nodes: nodes, Proxy: r.Proxy, VRRP: true, VIPNetworks: r.VIPNetworks}
 	from := len(p.Stages)
 	all := slices.Concat(nodes, removed)
-	preflight.First(p, nodes, of(routers, func(n keepalived.Named) recipes.Role { return r.fit(n, all) }), agreement{r, routers, all}, r.Proxy.Preflight(), r.Proxy.Bindable(r.kernel()), filter.Preflight())
+	sole := manager.Sole{Manager: manager.Keepalived, Group: r.GroupName(), Nodes: all, VIPs: r.VIPs()}
+	preflight.First(p, nodes, sole, of(routers, func(n keepalived.Named) recipes.Role { return r.fit(n, all) }),
+		agreement{r, routers, all}, r.Proxy.Preflight(), r.Proxy.Bindable(r.kernel()), filter.Preflight())
 	r.leave(p, removed)
-	p.Stage("nodes", nodes, r.gateway(), haproxy.RHEL{}, r.node(nodes, routers), r.trust(p), r.proxyRole(nodes, filter),
-		of(routers, r.contest), of(routers, unhurried),
-		r.health(), r.kubeadmOf(r.GroupName()))
+	p.Stage("nodes", nodes, r.gateway(), haproxy.RHEL{}, r.node(nodes, routers), r.trust(p), of(routers, r.contest),
+		r.proxyRole(nodes, filter), r.routerRole(routers), r.health(), r.kubeadmOf(r.GroupName()))
 	r.rollback(nodes).Stage(p)
 	r.reconcile(p, nodes, routers)
 	preferred(p, nodes, routers)

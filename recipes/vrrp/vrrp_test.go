@@ -119,8 +119,8 @@ func TestVariablesOfNodes(t *testing.T) {
 			}
 		}
 	}
-	if first := p.Stages[0].Hosts[1].Work[0].Task.String(); first != "interface enp2s0" {
-		t.Errorf("lb2 begins with %q", first)
+	if first := p.Stages[0].Hosts[1].Work[1].Task.String(); first != "interface enp2s0" {
+		t.Errorf("lb2 checks %q", first)
 	}
 }
 

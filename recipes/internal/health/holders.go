@@ -32,9 +32,17 @@ func VRRPHolders(vip netip.Prefix) Holders {
 	return Holders{
 		Address: vip,
 		Nowhere: "on the nodes, check journalctl -u keepalived: a node takes the VIPs only if all their interfaces are up and its scripts pass",
-		Twice:   "repair the network between the nodes, or allow VRRP (IP protocol 112) on it; if it drops multicast, set unicast: true. The recipe vrrp/verify shows who hears whom",
+		Twice: "the recipe vrrp/verify shows who hears whom. If they all do, restart keepalived on the node that should not hold the VIP. " +
+			"Otherwise repair the network between the nodes, or allow VRRP (IP protocol 112) on it; if it drops multicast, set unicast: true",
 	}
 }
+
+// Share is a node's part of a check that [Holders.Of] can use as its Unless: if it passes
+// on all nodes, they need not be compared. Under a limit, they always are.
+type Share struct{ Look }
+
+// Joint tells the runner that one node's result proves nothing.
+func (Share) Joint() {}
 
 // Of returns the check for the given nodes.
 func (h Holders) Of(nodes []inventory.Host) recipes.Deferred {

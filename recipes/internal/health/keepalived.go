@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes/internal/liveness"
+	"github.com/hrun-dev/hrun/recipes/internal/supervise"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -17,10 +18,8 @@ func TakesPart(name string) Look {
 		Name: "keepalived takes part",
 		Script: `systemctl is-active --quiet keepalived
 case $? in 0) ;; 3|4) echo 'keepalived does not run'; exit 1 ;; *) exit 2 ;; esac
-for process in /proc/[0-9]*; do
-	{ read -r id called how rest <"$process/stat"; } 2>/dev/null || continue
-	case $called,$how in '(keepalived),T') echo 'keepalived has been stopped by a signal: it receives no advertisements and cannot release the VIP'; exit 1 ;; esac
-done
+` + supervise.Frozen + `
+if frozen; then echo 'keepalived has been stopped by a signal: it receives no advertisements and cannot release the VIP'; exit 1; fi
 ` + liveness.Yields + `
 if yields; then echo 'a change is unfinished, so this node stays out of the election while another serves the VIPs'; exit 1; fi
 invocation=$(systemctl show --property=InvocationID --value keepalived) || exit 2
@@ -32,10 +31,10 @@ printf '%s\n' "$log" | ` + sh.Cmd("awk", "-v", "instance=("+name+")", lastState)
 
 // lastState is an awk program that judges keepalived's log. A router that starts in
 // FAULT says so in lower case, or only logs the failed script. A reload repeats the
-// results of the scripts that remain.
+// results of the scripts that remain. Backends have checks of their own.
 const lastState = `index($0, instance) == 1 && tolower($2 " " $4) == "entering state" { state = $3 }
 $1 == "Reloading" { split("", fails) }
-/^VRRP_Script[(]/ && $2 ~ /^(failed|timed_out|succeeded|considered)$/ {
+/^VRRP_Script[(]/ && !/^VRRP_Script[(]` + supervise.ScriptPrefix + `/ && $2 ~ /^(failed|timed_out|succeeded|considered)$/ {
 	script = substr($1, 13, length($1) - 13)
 	if (!seen[script]++) scripts[++count] = script
 	fails[script] = $2 != "succeeded" && $3 != "successful"

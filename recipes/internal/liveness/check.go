@@ -16,16 +16,18 @@ const CheckPath = "/usr/libexec/keepalived/proxy-runs"
 // its name carries the version.
 const ContestedPath = "/etc/keepalived/contested-vips.1"
 
-// Yields defines a function that succeeds if this node has no contested VIP, and a proxy
-// elsewhere accepts connections on one. It takes at most a second.
+// Yields defines a function that succeeds if this node has no contested VIP, and another
+// machine answers for one. A refused connection counts, because a new node does not know
+// the old port. It takes at most a second.
 const Yields sh.Script = `yields() {
 	[ -r ` + ContestedPath + ` ] && shown=$(ip -o addr show) || return
 	while read -r vip port; do
 		case $shown in *" $vip/"*) return 1 ;; esac
 	done <` + ContestedPath + `
-	[ -n "$(while read -r vip port; do
-		timeout 1 bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo served' "$vip" "$port" 2>/dev/null &
-	done <` + ContestedPath + `)" ]
+	answers=$(while read -r vip port; do
+		LC_ALL=C timeout 1 bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo accepted' "$vip" "$port" 2>&1 &
+	done <` + ContestedPath + `)
+	case $answers in *accepted*|*refused*) ;; *) return 1 ;; esac
 }`
 
 // The rule for contested VIPs is not a script of its own, because a master that reloads
@@ -36,7 +38,7 @@ const check = `#!/bin/sh
 # keepalived's check of haproxy: it fails if there is none, or if the current worker
 # is stopped. It needs no privileges, and a busy haproxy cannot delay it.
 #
-# During an unfinished change, it also fails while another node serves the VIPs.
+# During an unfinished change, it also fails while another node has the VIPs.
 
 ` + string(Yields) + `
 ! yields || exit 1

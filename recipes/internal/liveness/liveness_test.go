@@ -59,13 +59,14 @@ func TestYields(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer proxy.Close()
-	served, dead := fmt.Sprintln("127.0.0.1", proxy.Addr().(*net.TCPAddr).Port), "127.0.0.1 0\n"
+	served, dead := fmt.Sprintln("127.0.0.1", proxy.Addr().(*net.TCPAddr).Port), "127.0.0.1 no-such-port\n"
 	for name, c := range map[string]struct {
 		list, own string
 		want      bool
 	}{
 		"no change":           {"", "192.0.2.1", false},
 		"another node serves": {dead + served, "192.0.2.1", true},
+		"on another port":     {"127.0.0.1 0\n", "192.0.2.1", true},
 		"this node serves":    {served, "127.0.0.1", false},
 		"nobody serves":       {dead, "192.0.2.1", false},
 	} {

@@ -57,7 +57,8 @@ func stages(p *recipes.Play) []string {
 func TestStages(t *testing.T) {
 	const nodes = " of lb1 lb2"
 	well := func(when string) []string {
-		return []string{when + ": preflight" + nodes, when + ": nodes" + nodes, when + ": proxy" + nodes, when + ": agreement" + nodes, when + ": election" + nodes, when + ": preferred router of lb1", when + ": former VIPs" + nodes, when + ": machines" + nodes, when + ": router of here", when + ": service of busybox"}
+		return []string{when + ": availability of here",
+			when + ": preflight" + nodes, when + ": nodes" + nodes, when + ": proxy" + nodes, when + ": agreement" + nodes, when + ": election" + nodes, when + ": preferred router of lb1", when + ": former VIPs" + nodes, when + ": machines" + nodes, when + ": router of here", when + ": service of busybox"}
 	}
 	trial := func(what, by string) []string {
 		return []string{what + ": watched" + nodes, what + ": answers of busybox", what + by, what + ": moved of busybox"}

@@ -39,7 +39,10 @@ func Example() {
 		}
 	}
 	// Output:
+	// --- availability of localhost, changes nothing: true
+	// service availability
 	// --- preflight of lb1, changes nothing: true
+	// pacemaker does not manage the nodes
 	// expect that the gateway 192.168.1.1 answers
 	// interface eno1
 	// address 192.168.1.100 is not a stranger's

@@ -121,14 +121,14 @@ func (m *member) mayAdvertise(priority int) bool {
 	return priority <= m.Priority && priority >= m.LowestPriority()
 }
 
-// judgeHolder checks that the active node is the preferred one, and that the
-// others receive its advertisements.
+// judgeHolder checks that the active node is the preferred one, unless that reaches no
+// backend, and that the others receive its advertisements.
 func (p *pool) judgeHolder(m *member) {
 	vip := p.recipe.VIP.Addr()
 	if !m.runs {
 		p.faults.Add(fmt.Sprintf("%s holds %v, but keepalived is not running there: a takeover will cause split-brain", m.Host, vip), "on "+m.Host+", run: systemctl restart keepalived")
 	}
-	if m.Host != p.top.Host && !m.NoPreempt {
+	if m.Host != p.top.Host && !m.NoPreempt && !p.top.cutOff {
 		p.faults.Add(fmt.Sprintf("%s holds %v, which belongs to %s (priority %d): that node is unhealthy or cannot reach the others", m.Host, vip, p.top.Host, p.top.Priority),
 			"fix the findings about "+p.top.Host+"; if there are none, check journalctl -u keepalived there")
 	}

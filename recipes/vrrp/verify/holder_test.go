@@ -59,6 +59,7 @@ func TestHolder(t *testing.T) {
 		"cut":                 {here, there, "lb1 and lb2", []string{"lb1 and lb2 hold 192.168.1.100 and cannot reach each other (split-brain)"}},
 		"at odds":             {here + "hears 192.168.1.10 100\n", there + "hears 192.168.1.9 101\n", "lb1 and lb2", []string{"lb1 and lb2 hold 192.168.1.100, although they can reach each other: a setting such as the password differs, or one of them hangs (split-brain)"}},
 		"the second":          {"runs\nhears 192.168.1.10 100\n", there, "lb2", []string{"lb2 holds 192.168.1.100, which belongs to lb1 (priority 101): that node is unhealthy or cannot reach the others"}},
+		"no backend":          {"runs\ncut off\nhears 192.168.1.10 100\n", there, "lb2", nil},
 		"the first is silent": {"-", there, "lb2; not checked: lb1", []string{"lb2 holds 192.168.1.100, which belongs to lb1 (priority 101): that node is unhealthy or cannot reach the others"}},
 		"deaf":                {here, "runs\n", "lb1", []string{"lb2 receives no advertisements from lb1, and will claim 192.168.1.100 too"}},
 		"the other is off":    {here, "", "lb1", nil},
@@ -110,10 +111,11 @@ func answer(t *testing.T, l recipes.Deferred, said ...string) recipes.Resolved {
 	return made
 }
 
-// A script that fails takes its weight from the priority, and no more.
+// A script that fails takes its weight from the priority, and no more. Those of the recipe
+// itself weigh 6 together.
 func TestHolderThatAScriptWeakens(t *testing.T) {
 	weak := vrrp.Recipe{Router: keepalived.Router{Scripts: []keepalived.Script{{Name: "disk", Command: "/bin/true", Weight: -20}}}}
-	for priority, well := range map[string]bool{"101": true, "81": true, "80": false, "102": false} {
+	for priority, well := range map[string]bool{"101": true, "75": true, "74": false, "102": false} {
 		_, err := answer(t, holder(t, weak), "has 192.168.1.100/24 on eno1\nruns\n", "runs\nhears 192.168.1.9 "+priority+"\n").Task.Plan("")
 		if (err == nil) != well {
 			t.Errorf("%s: %v", priority, err)

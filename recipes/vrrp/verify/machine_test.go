@@ -37,6 +37,7 @@ func TestFit(t *testing.T) {
 		taskstest.Case{Name: "started in fault", Task: fit, Commands: host("0", "(VI_1): entering FAULT state due to script haproxy\n"), Refused: "is in the state FAULT"},
 		taskstest.Case{Name: "started with a failing script", Task: fit, Commands: host("0", "VRRP_Script(own) failed (exited with status 1)\n"), Refused: "the script own fails"},
 		taskstest.Case{Name: "failing script removed", Task: fit, Commands: host("0", failed+"Reloading\n"+began), InSync: true},
+		taskstest.Case{Name: "no backend", Task: fit, Commands: host("0", began+"VRRP_Script(hrun_backends) failed\n"), InSync: true},
 		taskstest.Case{Name: "stopped", Task: fit, Commands: host("3", ""), Refused: "keepalived does not run"},
 	)
 	taskstest.Golden(t, "fit-probe", verify.Fit("VI_1").Probe())

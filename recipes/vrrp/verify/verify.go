@@ -1,9 +1,9 @@
 // Package verify checks the health of vrrp nodes. It is read-only.
 //
-// It first checks for drift: any vrrp task that would make a change fails. It then
-// checks that only the expected node holds the VIP, that the others receive its
-// advertisements, that no other virtual router conflicts, that keepalived and
-// haproxy are healthy, and that clients get a response.
+// It first says whether the service is up and can fail over, and checks for drift: any
+// vrrp task that would make a change fails. It then checks that only the expected node
+// holds the VIP, that the others receive its advertisements, that no other virtual router
+// conflicts, that keepalived and haproxy are healthy, and that clients get a response.
 //
 // All findings are reported: a dead node does not hide problems on the others.
 package verify
@@ -32,11 +32,13 @@ func (r Recipe) WithDefaults() Recipe {
 // Build adds the stages of vrrp and of [Recipe.Health] as read-only stages.
 func (r Recipe) Build(p *recipes.Play) error {
 	from := len(p.Stages)
+	r.availability(p)
+	preflight := len(p.Stages)
 	if err := r.Recipe.Build(p); err != nil {
 		return err
 	}
 	p.Stages = p.Stages[:len(p.Stages)-2] // Health checks holders and daemons in more detail
-	for _, h := range p.Stages[from].Hosts {
+	for _, h := range p.Stages[preflight].Hosts {
 		h.Work = slices.DeleteFunc(h.Work, func(w recipes.Work) bool { return w.Task.String() == link.SomewhereTask })
 	}
 	health.Survey(p.Stages[from:])

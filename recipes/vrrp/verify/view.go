@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/recipes/internal/supervise"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -15,6 +16,7 @@ type view struct {
 	places []string                // where it has the VIP, as "192.168.1.100/24 on eno1"
 	own    map[string][]netip.Addr // its other addresses of IPv4, by interface
 	runs   bool                    // its keepalived
+	cutOff bool                    // from all backends
 	hears  []advertisement
 }
 
@@ -25,8 +27,8 @@ type advertisement struct {
 }
 
 // look returns the script that prints a view: "has" with the VIP's location,
-// "runs", "is" with a node address and its interface, and "hears" with an address
-// and a priority. keepalived advertises from its interface's first address, which
+// "runs", "cut off", "is" with a node address and its interface, and "hears" with an
+// address and a priority. keepalived advertises from its interface's first address, which
 // may differ from the inventory's.
 //
 // It listens for one interval plus half a second. A running backup that has
@@ -42,6 +44,8 @@ $shown
 SHOWN
 systemctl is-active --quiet keepalived
 case $? in 0) echo runs; [ -n "$shown" ] || patient=yes ;; 3|4) ;; *) echo 'systemctl does not say whether keepalived runs' >&2; exit 2 ;; esac
+` + supervise.State + `
+[ "$backends" != ` + supervise.None + ` ] || echo cut off
 `
 	if r.VIP.Addr().Is6() {
 		return script
@@ -104,6 +108,8 @@ func parse(text string) (v view, err error) {
 			v.own[nic] = append(v.own[nic], own)
 		case "runs":
 			v.runs = true
+		case "cut":
+			v.cutOff = true
 		case "hears":
 			from, priority, _ := strings.Cut(rest, " ")
 			a := advertisement{}

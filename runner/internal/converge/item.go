@@ -135,7 +135,7 @@ func (h *Host) addTask(it *item) {
 		h.addDelegation(it)
 	}
 	if q := it.step.Query; q != nil {
-		it.lazy = it.lazy || q.Unless == nil || it.away != nil
+		it.lazy = it.lazy || h.unless(q) == nil || it.away != nil
 		if !it.dynamic {
 			for _, from := range q.From {
 				h.fleet.Host(from)
@@ -163,7 +163,22 @@ func (it *item) shortcut() tasks.Task {
 	if !it.deferred() || it.step.On != nil {
 		return nil
 	}
-	return it.step.Query.Unless
+	return it.host.unless(it.step.Query)
+}
+
+// joint marks an Unless that proves nothing unless it is in sync on all queried hosts.
+type joint interface{ Joint() }
+
+// unless returns the query's Unless, or nil if that is joint and the limit leaves a host out.
+func (h *Host) unless(q *program.Query) tasks.Task {
+	if _, ok := q.Unless.(joint); ok {
+		for _, from := range q.From {
+			if !h.fleet.Selected(from.Name) {
+				return nil
+			}
+		}
+	}
+	return q.Unless
 }
 
 // local reports whether the task can be probed on the item's host.
