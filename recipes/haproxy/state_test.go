@@ -125,6 +125,17 @@ func TestReloadKeepsStatesButNotSettings(t *testing.T) {
 	}
 }
 
+func TestReloadEnablesAnUncheckedServer(t *testing.T) {
+	t.Parallel()
+	p := Proxy{Bind: unused(t), Backend: "b"}
+	p.Servers = append(p.Servers, origin(t, "blue"), origin(t, "green"))
+	p.Servers[0].Options, p.Servers[1].Options = "no-check", "no-check disabled"
+	l := start(t, p)
+	p.Servers[0].Options, p.Servers[1].Options = "no-check disabled", "no-check"
+	l.reloadFully(p)
+	eventually(t, "true", func() string { return fmt.Sprint(strings.Contains(answers(3, "http://"+p.Bind, nil), "green")) })
+}
+
 func TestSnippetsThatExcludeTheState(t *testing.T) {
 	for global, want := range map[string]bool{"nbthread 1": true, "zero-warning": false, "server-state-file /var/lib/mine": false} {
 		text, err := Proxy{Extra: Extra{Global: global}}.Text()

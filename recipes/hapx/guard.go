@@ -19,6 +19,6 @@ func (r Recipe) guard() guard.Guard {
 // which cannot judge a cluster that does not answer.
 func (r Recipe) awake(p *recipes.Play, nodes []inventory.Host) {
 	s := p.Stage("cluster daemons", nodes, only(guard.Awake{Guard: r.guard()}))
-	s.Unreachable = recipes.PassUnreachable()
+	s.MaxFail, s.Unreachable = recipes.Hosts(0), recipes.PassUnreachable()
 	s.Tags = []string{recipes.Always}
 }

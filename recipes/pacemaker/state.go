@@ -47,7 +47,7 @@ while read -r line; do
 		if has name "$name"; then resources=$(value resources_running); fi
 		;;
 	'<node '*) owner=${line#*\"} owner=${owner%%\"*} ;;
-	'<attribute name="hrun-link-'*' value="down"'*)
+	'<attribute name="hrun-link-'*' value="down"'*|'<attribute name="hrun-backends" value="isolated"'*)
 		case $able in *" $owner "*) able="${able%%" $owner "*} ${able#*" $owner "}" ;; esac
 		;;
 	'<resource '*)

@@ -82,6 +82,7 @@ type dropIn struct{ daemon, service string }
 func dropIns() []dropIn {
 	return []dropIn{
 		{"corosync", "Restart=on-failure\nRestartSec=2\nExecStartPost=-" + programPath + " corosync-started\n" +
+			"ExecStop=\nExecStop=-/usr/sbin/corosync-cfgtool -H --force\n" + // it fails after a clean exit, which must not cause a restart
 			"ExecStopPost=-" + programPath + " corosync-stopped\n"},
 		{"pacemaker", "ExecStopPost=-" + programPath + " pacemaker-stopped\n"},
 	}

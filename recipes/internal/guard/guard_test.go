@@ -35,6 +35,7 @@ const configuration = `<cib>
 const fakes = `is() {
 	mkdir -p proc/900000$1/ns && cp -P proc/self/ns/pid proc/900000$1/ns/
 	echo $2 >proc/900000$1/comm
+	echo 0::/system.slice/pacemaker.service >proc/900000$1/cgroup
 	echo "1 ($2) $3 1 1 1 0 0 0 0 0 0 0 $((${5:-0} * 100)) 0 0" >proc/900000$1/stat
 	echo "voluntary_ctxt_switches: ${4:-1}" >proc/900000$1/status
 }
@@ -83,6 +84,7 @@ func TestWatch(t *testing.T) {
 		"short pauses":       {"is 1 corosync T $((tick / 3))", ""},
 		"traced":             {lively + "is 3 pacemaker-contr t $tick", ""},
 		"in a container":     {lively + "is 4 corosync T; ln -sf ../comm proc/9000004/ns/pid", ""},
+		"a namesake":         {lively + "is 4 corosync S; echo 0::/user.slice >proc/9000004/cgroup", ""},
 		"corosync stopped":   {"[ $tick != 1 ] || is 1 corosync T", all},
 		"corosync deadlocks": {":", all},
 		"corosync spins":     {"[ ! -e proc/9000001 ] || is 1 corosync R 1 $((tick * 2))", all},

@@ -8,10 +8,21 @@ daemons() {
 		corosync | corosync-qdevic | pacemakerd | pacemaker-attrd | pacemaker-based | \
 			pacemaker-contr | pacemaker-execd | pacemaker-fence | pacemaker-sched)
 			pid=${path%/comm} pid=${pid##*/}
-			if [ "/proc/$pid/ns/pid" -ef /proc/self/ns/pid ] && inspect "$pid"; then found="$found $pid:$name"; fi
+			if [ "/proc/$pid/ns/pid" -ef /proc/self/ns/pid ] && supervised "$pid" && inspect "$pid"; then found="$found $pid:$name"; fi
 			;;
 		esac
 	done
+}
+
+# supervised PID succeeds if the process belongs to one of the daemons' units. Any script
+# can have a daemon's name, as /etc/init.d/corosync does.
+supervised() {
+	{ while read -r cgroup; do
+		case $cgroup in */system.slice/corosync.service | */system.slice/corosync-qdevice.service | */system.slice/pacemaker.service)
+			return 0
+		esac
+	done <"/proc/$1/cgroup"; } 2>/dev/null
+	return 1
 }
 
 # inspect PID sets $state, and $cpu in seconds. It fails if the process has ended.

@@ -38,6 +38,9 @@ func (s Sole) On(h *recipes.Host) error {
 	return nil
 }
 
+// Joint has the peers asked under a limit, where they do not probe themselves.
+func (settled) Joint() {}
+
 // judge ignores a peer that does not answer, because an unreachable node does not hold
 // up the others.
 func (s Sole) judge(self string, answers []recipes.Answer) (faults health.Faults, err error) {

@@ -8,6 +8,7 @@ import (
 	"path"
 
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/liveness"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -57,7 +58,8 @@ func dropIn(body string) systemd.DropIn {
 }
 
 // settings has no WatchdogSec, which would only apply from the next start: the heartbeat
-// arms the watchdog. The packaged KillMode may leave a frozen VRRP process behind.
+// arms the watchdog. The packaged KillMode may leave a frozen VRRP process behind. While the
+// routers may ignore each other, one that restarts waits until a peer has taken the VIPs.
 func (k Keepalived) settings() string {
 	text := `# Written by hrun; changes are lost.
 [Unit]
@@ -69,6 +71,7 @@ RestartSec=2
 NotifyAccess=all
 KillMode=mixed
 TimeoutStopSec=7
+ExecStartPre=/bin/sh -c '[ ! -s ` + liveness.ContestedPath + ` ] || sleep 12'
 `
 	for _, vip := range k.VIPs {
 		text += "ExecStopPost=-ip address flush to " + vip.String() + "\n"
