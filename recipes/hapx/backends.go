@@ -9,7 +9,7 @@ import (
 
 // watchBackends is the role that tells pacemaker whether a node reaches a backend server.
 func (r Recipe) watchBackends() recipes.Role {
-	return link.Backends{Check: backends.Of(r.Proxy).Program()}
+	return link.Backends{Check: backends.Watched(r.Proxy).Program()}
 }
 
 // backendScores moves the proxy off an isolated node, if another can run it. Pacemaker

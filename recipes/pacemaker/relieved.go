@@ -74,7 +74,8 @@ func (relieve) Plan(got string) (c tasks.Change, err error) {
 		c.Differ("node", state, "standby", sh.Lines(Leave(), drained.Script(), "timeout 100 crm_resource --wait --timeout=90s"))
 		return c, err
 	case "no successor":
-		err = errors.New("no remaining node can run the service: end the standby of one, or add the new nodes before you remove all old ones")
+		err = errors.New("no remaining node can run the service: end the standby of one, repair its links and its route to the backends, " +
+			"or add the new nodes before you remove all old ones")
 	case "unmanaged":
 		err = errors.New("this node runs resources that may not move, because of maintenance mode or an unmanaged resource: end that first; if an interrupted run left it on, apply without removing this node")
 	default:

@@ -70,6 +70,7 @@ func Example() {
 	// file /usr/local/sbin/proxy-watchdog -> restart proxy-watchdog
 	// unit file proxy-watchdog.service -> restart proxy-watchdog
 	// unit proxy-watchdog
+	// systemd-networkd keeps the VIPs -> reload systemd-networkd
 	// file /usr/local/sbin/vrrp-reaches-backend
 	// file /usr/local/sbin/vrrp-backends -> restart vrrp-backends
 	// unit file vrrp-backends.service -> restart vrrp-backends

@@ -52,6 +52,7 @@ func TestSoakSupervision(t *testing.T) {
 	t.Run("frozen without a watchdog", func(t *testing.T) {
 		l.On(t, "lb1", "echo '#!/bin/sh' >/usr/libexec/keepalived/heartbeat && systemctl restart keepalived")
 		l.held(t, "restarted", "lb1")
+		l.says(t, 2, "no heartbeat reaches systemd", "apply", "vrrp/verify")
 		l.On(t, "lb1", "kill -STOP "+main+" "+vrrp)
 		l.held(t, "frozen", "lb1lb2")
 		l.says(t, 2, "keepalived has been stopped by a signal", "apply", "vrrp/verify")

@@ -49,8 +49,8 @@ func (r Recipe) leave(p *recipes.Play, removed []inventory.Host) {
 	s.MaxFail, s.Unreachable = recipes.Hosts(0), recipes.SkipUnreachable()
 }
 
-// leftovers adds the stage that removes the VIPs that a crashed keepalived has left,
-// and no longer knows when it starts again.
+// leftovers adds the stage that removes the former VIPs that keepalived no longer knows,
+// as after it has crashed in the middle of a change.
 func leftovers(p *recipes.Play, nodes []inventory.Host, routers []keepalived.Named) {
 	p.Stage("former VIPs", nodes, of(routers, func(n keepalived.Named) recipes.Role {
 		return recipes.RoleFunc(func(h *recipes.Host) error {

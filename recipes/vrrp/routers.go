@@ -124,12 +124,20 @@ func (r Recipe) weighted(gap int) []keepalived.Script {
 	}
 }
 
+// nics returns the interfaces of a node's VIPs.
+func (r Recipe) nics(n inventory.Host) []string {
+	v, _ := r.own(n, 0) // Routers reports the error
+	return link.Of(vip.All(vip.Address{NIC: v.Interface}, r.Addresses))
+}
+
 // routerRole installs keepalived, and what watches over it.
 func (r Recipe) routerRole(routers []keepalived.Named) recipes.Role {
-	watcher := supervise.Backends{VIP: r.VIP.Addr(), Reach: backends.Of(r.Proxy).Program()}
+	watcher := supervise.Backends{VIP: r.VIP.Addr(), Reach: backends.Watched(r.Proxy).Program()}
 	supervised := supervise.Keepalived{Router: of(routers, unhurried)}
 	for _, a := range r.VIPs() {
 		supervised.VIPs = append(supervised.VIPs, a.VIP.Addr())
 	}
-	return recipes.RoleFunc(func(h *recipes.Host) error { return errors.Join(watcher.On(h), supervised.On(h)) })
+	return recipes.RoleFunc(func(h *recipes.Host) error {
+		return errors.Join(link.Kept{NICs: r.nics(h.Host)}.On(h), watcher.On(h), supervised.On(h))
+	})
 }

@@ -29,10 +29,19 @@ type Servers []Server
 // Of returns the proxy's servers, including those of snippets and of a custom
 // configuration. If File is set, call [haproxy.Proxy.Load] first.
 //
-// It omits those for which a plain connection would prove nothing: servers on loopback or
-// a Unix socket, disabled ones, those with a source address, a namespace or a SOCKS proxy,
-// and those whose address is known only at run time.
-func Of(p haproxy.Proxy) (all Servers) {
+// It omits disabled servers, and those for which a plain connection would prove nothing or
+// do harm; see [serverAt]. Unless such a server is only a backup, it omits the whole
+// backend, which may serve although all its other servers are down.
+func Of(p haproxy.Proxy) Servers { return of(p, false) }
+
+// Watched is like [Of], for a test that is repeated for ever. That connects only where
+// haproxy's own health checks do.
+func Watched(p haproxy.Proxy) Servers { return of(p, true) }
+
+func of(p haproxy.Proxy, onlyChecks bool) (all Servers) {
+	if p.NoReachTest {
+		return nil
+	}
 	text, _ := p.Text() // the proxy's role reports the error
 	sections := proxyconf.Parse(text)
 	var defaults proxyconf.Section
@@ -40,39 +49,69 @@ func Of(p haproxy.Proxy) (all Servers) {
 		if s.Kind == "defaults" {
 			defaults = s
 		}
-		if !s.IsBackend() || s.Has("source") || defaults.Has("source") {
-			continue
-		}
-		inherited := slices.Concat(slices.Concat(defaults.Lines["default-server"], s.Lines["default-server"])...)
-		lines := slices.Clone(s.Lines["server"])
-		for _, args := range s.Lines["server-template"] {
-			lines = append(lines, slices.Concat(args[:1], args[min(2, len(args)):]))
-		}
-		for _, args := range lines {
-			if len(args) < 2 {
-				continue
-			}
-			server, testable := serverAt(args[1], slices.Concat(inherited, args[2:]), sections)
-			if testable {
-				server.Backend, server.Name = s.Name, args[0]
-				all = append(all, server)
-			}
+		if s.IsBackend() && !s.Has("source") && !defaults.Has("source") {
+			all = append(all, serversOf(s, defaults, sections, onlyChecks)...)
 		}
 	}
 	return all
 }
 
+func serversOf(backend, defaults proxyconf.Section, sections []proxyconf.Section, onlyChecks bool) (all Servers) {
+	inherited := func(keyword string) []string {
+		return slices.Concat(slices.Concat(defaults.Lines[keyword], backend.Lines[keyword])...)
+	}
+	lines := slices.Clone(backend.Lines["server"])
+	for _, args := range backend.Lines["server-template"] {
+		lines = append(lines, slices.Concat(args[:1], args[min(2, len(args)):]))
+	}
+	for _, args := range lines {
+		options := slices.Concat(inherited("default-server"), args[min(2, len(args)):])
+		if len(args) < 2 || slices.Contains(options, "disabled") {
+			continue
+		}
+		server, testable := serverAt(args[1], options, sections)
+		// MySQL blocks a host after 100 connections that end without a login.
+		switch {
+		case slices.Contains(inherited("option"), "mysql-check"):
+			testable = false
+		case (onlyChecks || server.Port == mysqlPort) && server.CheckPort != 0:
+			server.Port, server.CheckPort = server.CheckPort, 0
+		case onlyChecks && (!checked(options) || value(options, "addr") != ""):
+			testable = false
+		}
+		switch {
+		case testable && server.Port != mysqlPort:
+			server.Backend, server.Name = backend.Name, args[0]
+			all = append(all, server)
+		case !slices.Contains(options, "backup"):
+			return nil
+		}
+	}
+	return all
+}
+
+const mysqlPort = 3306
+
+func checked(options []string) (on bool) {
+	for _, option := range options {
+		if option == "check" || option == "no-check" {
+			on = option == "check"
+		}
+	}
+	return on
+}
+
+// serverAt parses a server's line. It is not testable on loopback or a Unix socket, with a
+// source address, a namespace or a SOCKS proxy, or if its address is known only at run time.
 func serverAt(address string, options []string, sections []proxyconf.Section) (s Server, testable bool) {
 	host, port, ok := split(address)
-	special := func(option string) bool {
-		return slices.Contains([]string{"disabled", "source", "namespace", "socks4"}, option)
-	}
+	special := func(option string) bool { return slices.Contains([]string{"source", "namespace", "socks4"}, option) }
 	if !ok || host == "localhost" || host[0] == '_' || slices.ContainsFunc(options, special) {
 		return s, false
 	}
 	s = Server{Host: host, Port: port}
 	n, err := strconv.ParseUint(value(options, "port"), 10, 16)
-	if err == nil && slices.Contains(options, "check") && value(options, "addr") == "" {
+	if err == nil && checked(options) && value(options, "addr") == "" {
 		s.CheckPort = uint16(n)
 	}
 	if a, err := netip.ParseAddr(host); err == nil {

@@ -24,13 +24,16 @@ backend web
   server six ipv6@2001:db8::2:80
   server named web.example:80
   server-template many 3 pool.example:80
-  server-template srv 3 _http._tcp.example
-  server local 127.0.0.1:80
-  server socket unix@/run/web.sock
+  server-template srv 3 _http._tcp.example backup
+  server local 127.0.0.1:80 backup
+  server socket unix@/run/web.sock backup
   server off 192.0.2.3:80 disabled
-  server mapped 192.0.2.3:+1
-  server portless 192.0.2.3
-  server variable "${WEB}:80"
+  server mapped 192.0.2.3:+1 backup
+  server portless 192.0.2.3 backup
+  server variable "${WEB}:80" backup
+backend mostly-local
+  server app 127.0.0.1:8080
+  server sorry 192.0.2.9:80 backup
 listen db
   server db db.example:5432
 backend transparent
@@ -42,6 +45,34 @@ backend transparent
 		"{web many pool.example 80 0 " + dns + "} {db db db.example 5432 0 []}]"
 	if got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+func TestServersThatAreSpared(t *testing.T) {
+	ports := func(all Servers) (text string) {
+		for _, s := range all {
+			text += fmt.Sprint(s.Port, ",", s.CheckPort)
+		}
+		return text
+	}
+	for lines, want := range map[string][2]string{
+		"server a 192.0.2.1:80 check":                                  {"80,0", "80,0"},
+		"server a 192.0.2.1:22":                                        {"22,0", ""},
+		"default-server check\nserver a 192.0.2.1:22 no-check":         {"22,0", ""},
+		"server a 192.0.2.1:80 check port 81":                          {"80,81", "81,0"},
+		"server a 192.0.2.1:80 check addr 192.0.2.2":                   {"80,0", ""},
+		"server a 192.0.2.1:3306 check":                                {"", ""},
+		"server a 192.0.2.1:3306 check port 9200":                      {"9200,0", "9200,0"},
+		"option mysql-check user haproxy\nserver a 192.0.2.1:33 check": {"", ""},
+	} {
+		p := haproxy.Proxy{Config: "backend b\n" + lines}
+		if got := [2]string{ports(Of(p)), ports(Watched(p))}; got != want {
+			t.Errorf("%s: once and repeatedly %q, want %q", lines, got, want)
+		}
+		p.NoReachTest = true
+		if all := slices.Concat(Of(p), Watched(p)); len(all) > 0 {
+			t.Errorf("%s: %v although the test is off", lines, all)
+		}
 	}
 }
 
@@ -90,10 +121,17 @@ func TestReach(t *testing.T) {
 	if got := all.Outcomes(string(printed)); err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %q, %v; want %q\n%s", got, err, want, printed)
 	}
-	for n, want := range []int{0, 1, 1, 0, 0} {
-		cmd := exec.Command("sh", "-c", strings.Replace(all[:n].Program(), " any 2 ", " any 60 ", 1))
+	program := func(some Servers, want int) {
+		t.Helper()
+		cmd := exec.Command("sh", "-c", strings.Replace(some.Program(), " any 2 ", " any 60 ", 1))
 		if out, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != want || len(out) > 0 {
-			t.Errorf("with the first %d servers: %v, want exit status %d\n%s", n, cmd.ProcessState, want, out)
+			t.Errorf("with %v: %v, want exit status %d\n%s", some, cmd.ProcessState, want, out)
 		}
 	}
+	for n, want := range []int{0, 1, 1, 0, 0} {
+		program(all[:n], want)
+	}
+	unresolved := Server{Host: "no..name", Port: port} // the resolver rejects it without a query
+	program(Servers{unresolved}, 0)
+	program(Servers{unresolved, all[0]}, 1)
 }

@@ -1,7 +1,9 @@
 # Arguments: any|all SECONDS "HOST PORT[,PORT] [NAMESERVER PORT]..."...
 #
 # Connects to the servers, and prints the index of each with the reason if that fails; one
-# that times out has no line. Exits 200 if none accepts. With "any", one success is enough.
+# that times out may have no line. With "any", it exits at the first success, and with 200
+# if there are only failures. A failure of the node's resolver does not count then, because
+# a running haproxy no longer needs it.
 use Socket qw(:addrinfo AF_INET AF_INET6 SOCK_STREAM SOCK_DGRAM SOCK_NONBLOCK SOL_SOCKET SO_ERROR SO_LINGER inet_ntop);
 my ($mode, $patience, @servers) = @ARGV;
 
@@ -68,6 +70,7 @@ sub knock {
 	alarm $patience unless @nameservers; # nothing else interrupts getaddrinfo
 	my @addresses = map lookup($_, $port, SOCK_STREAM), @nameservers ? resolve $host, @nameservers : $host;
 	alarm 0;
+	exit if $mode eq "any" && !@addresses && !@nameservers;
 	my ($why, @sockets) = "its name does not resolve";
 	for my $to (@addresses) {
 		socket my $socket, $to->{family}, SOCK_STREAM | SOCK_NONBLOCK, 0 or $why = "$!", next;
@@ -79,13 +82,12 @@ sub knock {
 }
 
 pipe my $results, my $report or die "pipe: $!\n";
-my (@children, $reached);
+my (@children, $answered);
 sub collect {
 	sysread $results, my $lines, 65536 or return;
 	syswrite STDOUT, $lines;
-	$reached ||= $lines =~ /^\d+ $/m;
-	if ($reached && $mode eq "any") { kill KILL => @children; exit }
-	1;
+	if ($mode eq "any" && $lines =~ /^\d+ $/m) { kill KILL => @children; exit }
+	$answered = 1;
 }
 
 # The servers start a little apart, so that a healthy node usually makes one connection.
@@ -98,4 +100,4 @@ for my $index (0 .. $#servers) {
 }
 close $report;
 1 while collect;
-exit($reached || $mode eq "all" ? 0 : 200);
+exit($answered && $mode eq "any" ? 200 : 0);

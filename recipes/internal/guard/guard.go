@@ -56,7 +56,7 @@ func (g Guard) program() string {
 address=%s proxy=%s extra=%s
 patience=%d
 cib=%s
-dependents=/run/hrun-guard.units
+dependents=/run/hrun-guard.units released=/run/hrun-guard.released
 stop_proxy() { %s; }
 
 %s

@@ -40,13 +40,12 @@ abandon() {
 	stop_proxy
 }
 
-# corosync_ended notes the units that depend on it, which systemd gives up on if
+# note_dependents records the units that depend on corosync, which systemd gives up on if
 # corosync does not start at the first attempt.
-corosync_ended() {
+note_dependents() {
 	for unit in pacemaker corosync-qdevice; do
 		case $(timeout 10 systemctl show --value -p ActiveState $unit) in active | activating) echo $unit ;; esac
 	done >>"$dependents"
-	abandon "$1"
 }
 
 # stuck PID NAME succeeds once a daemon has hung for $patience seconds. One that waits
@@ -96,7 +95,7 @@ look() {
 	for daemon in $hung; do kill -s KILL "${daemon%:*}" 2>/dev/null; done
 	thaw
 	case "$hung " in
-	*':corosync '*) corosync_ended 'corosync hangs' ;;
+	*':corosync '*) note_dependents; abandon 'corosync hangs' ;;
 	*-contr* | *-based* | *-execd* | *-attrd* | *-fence*) abandon 'pacemaker hangs' ;;
 	esac
 	return 1
@@ -119,13 +118,18 @@ once)
 	while look && [ $((waited += interval)) -le $((patience + interval)) ]; do sleep $interval; done
 	;;
 corosync-started)
+	rm -f "$released"
 	rejoin
 	;;
 corosync-stopped)
 	# In an orderly stop, pacemaker has gone first.
 	daemons
 	case $SERVICE_RESULT,$found in success,*:pacemaker*) ;; success,*) exit 0 ;; esac
-	corosync_ended 'corosync has died'
+	note_dependents
+	# A start that fails again has nothing to release, and an administrator may be serving by hand.
+	[ ! -e "$released" ] || exit 0
+	abandon 'corosync has died'
+	: >"$released"
 	;;
 pacemaker-stopped)
 	# A new pacemakerd adopts the daemons that are left.

@@ -104,13 +104,14 @@ func TestWatch(t *testing.T) {
 func TestHooks(t *testing.T) {
 	const orphan, killed = "is 2 pacemakerd S\n", "kill pacemakerd\n"
 	for name, c := range map[string]struct{ hook, setup, old, now, want string }{
-		"corosync stops":       {"corosync-stopped", "SERVICE_RESULT=success", "", "", ""},
-		"corosync stops first": {"corosync-stopped", orphan + "SERVICE_RESULT=success", "", "", killed + released},
-		"corosync dies":        {"corosync-stopped", "SERVICE_RESULT=signal", "", "", released},
-		"in maintenance mode":  {"corosync-stopped", orphan + "SERVICE_RESULT=signal", `"false"`, `"On"`, killed},
-		"unmanaged":            {"corosync-stopped", orphan + "SERVICE_RESULT=signal", `"true" id="b"`, `"false"`, killed},
-		"no service yet":       {"corosync-stopped", "SERVICE_RESULT=signal", configuration, "", ""},
-		"corosync starts":      {"corosync-started", "", "", "", ""},
+		"corosync stops":        {"corosync-stopped", "SERVICE_RESULT=success", "", "", ""},
+		"corosync stops first":  {"corosync-stopped", orphan + "SERVICE_RESULT=success", "", "", killed + released},
+		"corosync dies":         {"corosync-stopped", "SERVICE_RESULT=signal", "", "", released},
+		"corosync cannot start": {"corosync-stopped", "SERVICE_RESULT=exit-code; touch hrun-guard.released", "", "", ""},
+		"in maintenance mode":   {"corosync-stopped", orphan + "SERVICE_RESULT=signal", `"false"`, `"On"`, killed},
+		"unmanaged":             {"corosync-stopped", orphan + "SERVICE_RESULT=signal", `"true" id="b"`, `"false"`, killed},
+		"no service yet":        {"corosync-stopped", "SERVICE_RESULT=signal", configuration, "", ""},
+		"corosync starts":       {"corosync-started", "", "", "", ""},
 		"corosync is back": {"corosync-started", "printf 'pacemaker\npacemaker\n' >hrun-guard.units",
 			"", "", "start --no-block pacemaker\n"},
 		"pacemaker stops":      {"pacemaker-stopped", "EXIT_STATUS=0", "", "", ""},
@@ -120,6 +121,26 @@ func TestHooks(t *testing.T) {
 	} {
 		if out, got := run(t, strings.Replace(configuration, c.old, c.now, 1), c.setup, program(), c.hook); got != c.want {
 			t.Errorf("%s: did\n%swant\n%s%s", name, got, c.want, out)
+		}
+	}
+}
+
+func TestReleaseOncePerDeath(t *testing.T) {
+	var script string
+	for _, hook := range []string{"stopped", "stopped", "started", "stopped"} {
+		script += "(set -- corosync-" + hook + "\n" + program() + ")\n"
+	}
+	want := released + "start --no-block pacemaker\n" + released
+	if out, got := run(t, configuration, "SERVICE_RESULT=signal", script); got != want {
+		t.Errorf("did\n%swant\n%s%s", got, want, out)
+	}
+}
+
+func TestOnce(t *testing.T) {
+	const lively = `each='is 1 corosync S $((tick + 1))'; `
+	for setup, want := range map[string]string{"": "", "is 2 pacemakerd T": "kill pacemakerd\n"} {
+		if out, got := run(t, configuration, stack+lively+setup, program(), "once"); got != want {
+			t.Errorf("%s: did\n%swant\n%s%s", setup, got, want, out)
 		}
 	}
 }

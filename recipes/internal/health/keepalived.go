@@ -34,7 +34,7 @@ printf '%s\n' "$log" | ` + sh.Cmd("awk", "-v", "instance=("+name+")", lastState)
 // results of the scripts that remain. Backends have checks of their own.
 const lastState = `index($0, instance) == 1 && tolower($2 " " $4) == "entering state" { state = $3 }
 $1 == "Reloading" { split("", fails) }
-/^VRRP_Script[(]/ && !/^VRRP_Script[(]` + supervise.ScriptPrefix + `/ && $2 ~ /^(failed|timed_out|succeeded|considered)$/ {
+/^VRRP_Script[(]/ && !/^VRRP_Script[(]` + supervise.ScriptPrefix + `backends/ && $2 ~ /^(failed|timed_out|succeeded|considered)$/ {
 	script = substr($1, 13, length($1) - 13)
 	if (!seen[script]++) scripts[++count] = script
 	fails[script] = $2 != "succeeded" && $3 != "successful"

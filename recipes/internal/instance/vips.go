@@ -104,8 +104,8 @@ type description struct {
 	links map[netip.Addr]string // to the names of their nodes
 }
 
-// describe returns nothing if the variable is not a
-// cluster, such as vrrp_priority, or is one whose own run fails.
+// describe reads the cluster in one of a host's variables. The description is empty if the
+// variable is not a cluster, such as vrrp_priority, or is one whose own run fails.
 func describe(variable string, host inventory.Host) (d description) {
 	var c struct {
 		Group, VIP string

@@ -18,16 +18,20 @@ const ContestedPath = "/etc/keepalived/contested-vips.1"
 
 // Yields defines a function that succeeds if this node has no contested VIP, and another
 // machine answers for one. A refused connection counts, because a new node does not know
-// the old port. It takes at most a second.
+// the old port, unless a gateway's firewall may have refused it.
+// It takes at most a second.
 const Yields sh.Script = `yields() {
 	[ -r ` + ContestedPath + ` ] && shown=$(ip -o addr show) || return
 	while read -r vip port; do
 		case $shown in *" $vip/"*) return 1 ;; esac
 	done <` + ContestedPath + `
 	answers=$(while read -r vip port; do
-		LC_ALL=C timeout 1 bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo accepted' "$vip" "$port" 2>&1 &
+		case $(LC_ALL=C timeout 1 bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo accepted' "$vip" "$port" 2>&1) in
+		*accepted*) echo held ;;
+		*refused*) case $(ip route get "$vip") in *" via "*) ;; *) echo held ;; esac ;;
+		esac &
 	done <` + ContestedPath + `)
-	case $answers in *accepted*|*refused*) ;; *) return 1 ;; esac
+	[ -n "$answers" ]
 }`
 
 // The rule for contested VIPs is not a script of its own, because a master that reloads

@@ -18,7 +18,7 @@ import (
 // inventory may already describe the cluster's successor.
 //
 // A node that the other manager claims keeps haproxy and its addresses, so a repeated
-// run cannot harm that successor.
+// run cannot harm that successor. So does one that left the cluster long ago.
 type Retirement struct {
 	Manager        Manager
 	Nodes, Removed []inventory.Host // the removed ones may be off
@@ -95,11 +95,11 @@ func (r Retirement) retire(h *recipes.Host) error {
 	h.Do(
 		sweep{Name: "the service is stopped", List: r.survey() + sh.Lines(
 			when("ours", each("running", own.daemons)),
-			when("alone", each("running", slices.Concat(shared.helpers(), shared.daemons)), "unmanaged"),
+			when("alone", each("running", shared.helpers()), when("ours", each("running", shared.daemons), "unmanaged")),
 		)},
 		leftover.Gone{Own: h.Address.Addr(), History: r.survey() + `[ -n "$alone" ] || exit 0` + "\n" + r.history()},
 		sweep{Name: "nothing is left of " + r.Manager.recipe(), List: r.survey() + sh.Lines(
-			when("alone", each("enabled", slices.Concat(shared.helpers(), shared.daemons)), each("present", shared.paths())),
+			when("alone", each("enabled", shared.helpers()), when("ours", each("enabled", shared.daemons)), each("present", shared.paths())),
 			when("ours", each("enabled", daemons), each("present", own.data), each("filled", own.emptied)),
 			each("enabled", own.helpers()),
 			each("present", own.paths()),

@@ -23,8 +23,8 @@ type Holders struct {
 }
 
 // Stage adds the check as a read-only stage. It belongs after the one in which each node
-// compares its own addresses with pacemaker's status. While all nodes are members, they
-// share that status, so the check needs no round trip of its own.
+// compares its own addresses with pacemaker's status. While all nodes are members and do
+// that, they share that status, so the check needs no round trip of its own.
 func (c Holders) Stage(p *recipes.Play) {
 	check := recipes.Deferred{
 		Name: HoldersTask, From: slices.Concat(c.Nodes, c.Removed), Source: showAddresses,
@@ -34,10 +34,16 @@ func (c Holders) Stage(p *recipes.Play) {
 		},
 	}
 	if len(c.Removed) == 0 {
-		check.Unless = allOf(c.Nodes)
+		check.Unless = agreeing{allOf(c.Nodes)}
 	}
 	once(p, "holders", c.Nodes, check, 3)
 }
+
+// agreeing is in sync if all nodes are members, and none is outside the run's limit.
+type agreeing struct{ whole }
+
+// Joint tells the runner that one node's result proves nothing.
+func (agreeing) Joint() {}
 
 func (c Holders) judge(answers []recipes.Answer) (faults health.Faults) {
 	var views []view

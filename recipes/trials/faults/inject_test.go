@@ -25,6 +25,7 @@ type fault struct {
 	inject func(t *testing.T, c *cluster, node string) (undo func())
 	in     func(layout) bool // where it can occur; nil means everywhere
 	daemon *daemon           // the one that it strikes, if any
+	heals  bool              // a healthy cluster recovers from it, although all daemons run
 }
 
 func faults() []fault {
@@ -39,8 +40,8 @@ func faults() []fault {
 		fault{name: "vip_link_down", nic: farNIC, repair: link, inject: linkDown(farNIC), in: noArbiter},
 		fault{name: "vip_no_carrier", nic: farNIC, repair: link, inject: unplug(farNIC)},
 		fault{name: "full_disk", repair: `\bspace\b`, inject: fillDisk},
-		fault{name: "deleted_vip", inject: deleteVIP},
-		fault{name: "no_backend", repair: `\b(routes?|firewalls?)\b`, inject: cutBackend},
+		fault{name: "deleted_vip", inject: deleteVIP, heals: true},
+		fault{name: "no_backend", repair: `\b(routes?|firewalls?)\b`, inject: cutBackend, heals: true},
 	)
 }
 

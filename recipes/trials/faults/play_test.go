@@ -60,6 +60,9 @@ func (c *cluster) play(t *testing.T, r round, results *tally) {
 	if p.fault.daemon != nil && p.doubled.longest > releaseLimit {
 		p.fail("two nodes hold a VIP for too long after a daemon has failed")
 	}
+	if p.fault.heals {
+		p.healUnaided()
+	}
 	p.failOver()
 	p.awaitGreen()
 	c.applied = inventory
@@ -201,6 +204,20 @@ func (p *play) finish() {
 	}
 }
 
+// healUnaided repeats the fault on the healthy cluster, which must then recover by itself.
+// During an unfinished change, it may have had no node to move to.
+func (p *play) healUnaided() {
+	active := p.connected(p.observer.after[0])
+	p.note("%s again, on %q", p.fault.name, active)
+	undo := p.fault.inject(p.t, p.cluster, active[0])
+	healed := steady(settleLimit, p.servesAll)
+	undo()
+	if !healed {
+		p.abort("a healthy cluster does not recover by itself")
+	}
+	p.awaitGreen()
+}
+
 // awaitGreen waits for verify to accept a cluster that has no fault and no unfinished
 // change.
 func (p *play) awaitGreen() {
@@ -286,7 +303,7 @@ func (p *play) diagnose() {
 		p.failures = append(p.failures, "the healthy cluster cannot be set up")
 		return
 	}
-	script := "journalctl -u keepalived -u 'hrun*' -n 30 --no-pager"
+	script := "journalctl -u keepalived -u 'vrrp*' -n 30 --no-pager"
 	if p.recipe == "hapx" {
 		script = "timeout 10 crm_mon -1rf; corosync-quorumtool -s | tail -n 12; journalctl -u corosync -u pacemaker -u 'hrun*' --since -10m --no-pager | grep -v ' haproxy\\[' | tail -n 40"
 	}

@@ -64,8 +64,9 @@ func (s site) vrrpChanges(t *testing.T) {
 	s.On(t, "lb2", "systemctl start keepalived")
 	s.Apply(t, "vrrp@web", "vrrp/verify@web", password)
 
-	// A keepalived that has crashed leaves its VIPs behind.
-	s.On(t, "lb1", "systemctl kill --signal=KILL keepalived")
+	// A VIP that keepalived has left behind.
+	s.On(t, "lb1", `held=$(ip -o address show to fd41::11 | awk '{ print $4, "dev", $2 }')
+systemctl stop keepalived && ip address add $held`)
 	s.addresses(t, "vrrp_web")
 	s.Apply(t, "vrrp@web", "vrrp/verify@web", password)
 	s.gone(t, "fd41::11", "lb1", "lb2")

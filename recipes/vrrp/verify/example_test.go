@@ -65,6 +65,7 @@ func Example() {
 	// the interfaces of the VIPs are up
 	// room on the file systems
 	// keepalived takes part
+	// systemd watches keepalived
 	// haproxy accepts its configuration
 	// haproxy answers
 	// servers of k8s-masters

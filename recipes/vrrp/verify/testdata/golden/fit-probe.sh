@@ -15,16 +15,19 @@ yields() {
 		case $shown in *" $vip/"*) return 1 ;; esac
 	done </etc/keepalived/contested-vips.1
 	answers=$(while read -r vip port; do
-		LC_ALL=C timeout 1 bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo accepted' "$vip" "$port" 2>&1 &
+		case $(LC_ALL=C timeout 1 bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo accepted' "$vip" "$port" 2>&1) in
+		*accepted*) echo held ;;
+		*refused*) case $(ip route get "$vip") in *" via "*) ;; *) echo held ;; esac ;;
+		esac &
 	done </etc/keepalived/contested-vips.1)
-	case $answers in *accepted*|*refused*) ;; *) return 1 ;; esac
+	[ -n "$answers" ]
 }
 if yields; then echo 'a change is unfinished, so this node stays out of the election while another serves the VIPs'; exit 1; fi
 invocation=$(systemctl show --property=InvocationID --value keepalived) || exit 2
 log=$(journalctl --quiet --output=cat "_SYSTEMD_INVOCATION_ID=$invocation") || exit 2
 printf '%s\n' "$log" | awk -v 'instance=(VI_1)' 'index($0, instance) == 1 && tolower($2 " " $4) == "entering state" { state = $3 }
 $1 == "Reloading" { split("", fails) }
-/^VRRP_Script[(]/ && !/^VRRP_Script[(]hrun_/ && $2 ~ /^(failed|timed_out|succeeded|considered)$/ {
+/^VRRP_Script[(]/ && !/^VRRP_Script[(]hrun_backends/ && $2 ~ /^(failed|timed_out|succeeded|considered)$/ {
 	script = substr($1, 13, length($1) - 13)
 	if (!seen[script]++) scripts[++count] = script
 	fails[script] = $2 != "succeeded" && $3 != "successful"
