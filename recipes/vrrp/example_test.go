@@ -95,6 +95,7 @@ func Example() {
 	// file /etc/kubernetes/kubeadm-endpoint.yaml
 	// then reload haproxy
 	// then drop haproxy's rollback copy
+	// then reload systemd-networkd
 	// then restart proxy-watchdog
 	// then restart vrrp-backends
 	// then reload keepalived

@@ -97,11 +97,14 @@ func (c cluster) report() (faults health.Faults) {
 		return health.Faults{f}
 	}
 	overrides, spare := c.overrides(), c.spare()
+	stranded := slices.IndexFunc(c.views, func(v view) bool { return v.has("held") && !v.answers() })
 	switch {
 	case c.some(view.interrupted):
 		faults.Add(c.headline()+": an unfinished change has left maintenance mode on", c.apply()+", which finishes the change")
 	case len(overrides) > 0 && (!spare || !c.up()):
 		faults.Add(c.headline()+": "+overrides[0].What, overrides[0].Remedy)
+	case stranded >= 0:
+		faults.Add(c.headline()+": "+c.views[stranded].host+" has the VIP, but its corosync or pacemaker does not answer", c.apply())
 	case !c.up() && !c.elsewhere() && c.some(func(v view) bool { return v.has("held") }):
 		faults.Add("the service is down: haproxy does not run on the node with "+c.best.facts["vip"], c.apply())
 	case !c.up() && !c.elsewhere() && len(c.unreachable) > 0 && c.linksDown():
