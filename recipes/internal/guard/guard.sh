@@ -52,18 +52,14 @@ note_dependents() {
 # for a CPU does not hang. corosync has timers, so it also hangs if it never wakes up, or
 # works that long without a pause. Pacemaker finds such daemons of its own by itself.
 stuck() {
-	inspect "$1" || return
+	inspect "$1" && { [ "$2" = corosync ] || frozen "$1"; } || return
 	sleeps=
 	{ while read -r key value; do [ "$key" != voluntary_ctxt_switches: ] || sleeps=$value; done <"/proc/$1/status"; } 2>/dev/null
 	quiet=0 since=$cpu
 	for record in $before; do
 		case $record in "$1:$sleeps:"*) since=${record##*:} record=${record%:*} quiet=$((${record##*:} + interval)) ;; esac
 	done
-	if [ "$2" = corosync ]; then
-		[ "$state" != R ] || quiet=$((cpu - since - 1))
-	else
-		frozen "$1" || quiet=0
-	fi
+	[ "$2,$state" != corosync,R ] || quiet=$((cpu - since - 1))
 	now="$now $1:$sleeps:$quiet:$since"
 	[ "$quiet" -ge "$patience" ]
 }

@@ -1,14 +1,16 @@
 # daemons sets $found to PID:NAME for each of the cluster's daemons, except those in
-# containers. The kernel truncates the names.
+# containers. The kernel truncates the names. The shell reads a byte at a time, so it
+# examines only the daemons that are new since the last call.
 daemons() {
-	found=
+	known="${found-} " found=
 	for path in /proc/[0-9]*/comm; do
 		{ read -r name <"$path"; } 2>/dev/null || continue
 		case $name in
 		corosync | corosync-qdevic | pacemakerd | pacemaker-attrd | pacemaker-based | \
 			pacemaker-contr | pacemaker-execd | pacemaker-fence | pacemaker-sched)
 			pid=${path%/comm} pid=${pid##*/}
-			if [ "/proc/$pid/ns/pid" -ef /proc/self/ns/pid ] && supervised "$pid" && inspect "$pid"; then found="$found $pid:$name"; fi
+			case $known in *" $pid:$name "*) ;; *) supervised "$pid" || continue ;; esac
+			if inspect "$pid"; then found="$found $pid:$name"; fi
 			;;
 		esac
 	done
@@ -17,6 +19,7 @@ daemons() {
 # supervised PID succeeds if the process belongs to one of the daemons' units. Any script
 # can have a daemon's name, as /etc/init.d/corosync does.
 supervised() {
+	[ "/proc/$1/ns/pid" -ef /proc/self/ns/pid ] || return
 	{ while read -r cgroup; do
 		case $cgroup in */system.slice/corosync.service | */system.slice/corosync-qdevice.service | */system.slice/pacemaker.service)
 			return 0
