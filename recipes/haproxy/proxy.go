@@ -57,7 +57,7 @@ type Proxy struct {
 	Mode           string // mode of the defaults section, "http" or "tcp"; default "http"
 	MaxConnections int    // limit on all concurrent connections; default: haproxy derives it from the open file limit
 
-	NoReachTest bool // do not test from each node whether it reaches the servers, which moves the VIPs and is part of verify; default false
+	NoReachTest bool // do not test whether each node reaches the servers, so that lost backends move no VIP and verify skips that check; default false
 
 	Stats   Stats // stats page settings
 	NoStats bool  // disable the stats page; default false

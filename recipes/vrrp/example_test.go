@@ -95,8 +95,8 @@ func Example() {
 	// file /etc/kubernetes/kubeadm-endpoint.yaml
 	// then reload haproxy
 	// then drop haproxy's rollback copy
-	// then reload systemd-networkd
 	// then restart proxy-watchdog
+	// then reload systemd-networkd
 	// then restart vrrp-backends
 	// then reload keepalived
 	// --- proxy

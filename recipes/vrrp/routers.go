@@ -138,6 +138,6 @@ func (r Recipe) routerRole(routers []keepalived.Named) recipes.Role {
 		supervised.VIPs = append(supervised.VIPs, a.VIP.Addr())
 	}
 	return recipes.RoleFunc(func(h *recipes.Host) error {
-		return errors.Join(link.Kept{NICs: r.nics(h.Host)}.On(h), watcher.On(h), supervised.On(h))
+		return errors.Join(link.Kept{NICs: r.nics(h.Host), Fragile: r.VIP.Addr()}.On(h), watcher.On(h), supervised.On(h))
 	})
 }

@@ -104,7 +104,11 @@ func (c cluster) report() (faults health.Faults) {
 	case len(overrides) > 0 && (!spare || !c.up()):
 		faults.Add(c.headline()+": "+overrides[0].What, overrides[0].Remedy)
 	case stranded >= 0:
-		faults.Add(c.headline()+": "+c.views[stranded].host+" has the VIP, but its corosync or pacemaker does not answer", c.apply())
+		headline := c.headline()
+		if c.best.answers() && c.best.has("held") {
+			headline = "two nodes hold the VIP"
+		}
+		faults.Add(headline+": "+c.views[stranded].host+" has "+c.best.facts["vip"]+", but its corosync or pacemaker does not answer", c.apply())
 	case !c.up() && !c.elsewhere() && c.some(func(v view) bool { return v.has("held") }):
 		faults.Add("the service is down: haproxy does not run on the node with "+c.best.facts["vip"], c.apply())
 	case !c.up() && !c.elsewhere() && len(c.unreachable) > 0 && c.linksDown():

@@ -12,7 +12,7 @@ func (c Check) reach() sh.Script {
 	if len(c.servers) == 0 {
 		return ""
 	}
-	return "if " + c.servers.Reached() + "; then echo 'backends: reached'; else echo 'backends: none'; fi\n"
+	return "if " + c.servers.Reached() + "; then echo 'backends: reached'; elif [ $? = 1 ]; then echo 'backends: none'; fi\n"
 }
 
 // cutOff reports that the node with the VIP, or every node that could take it, reaches no

@@ -34,8 +34,8 @@ type Servers []Server
 // backend, which may serve although all its other servers are down.
 func Of(p haproxy.Proxy) Servers { return of(p, false) }
 
-// Watched is like [Of], for a test that is repeated for ever. That connects only where
-// haproxy's own health checks do.
+// Watched is like [Of], but for the periodic test, which connects only where haproxy's
+// own health checks do.
 func Watched(p haproxy.Proxy) Servers { return of(p, true) }
 
 func of(p haproxy.Proxy, onlyChecks bool) (all Servers) {
@@ -70,7 +70,6 @@ func serversOf(backend, defaults proxyconf.Section, sections []proxyconf.Section
 			continue
 		}
 		server, testable := serverAt(args[1], options, sections)
-		// MySQL blocks a host after 100 connections that end without a login.
 		switch {
 		case slices.Contains(inherited("option"), "mysql-check"):
 			testable = false
@@ -90,6 +89,7 @@ func serversOf(backend, defaults proxyconf.Section, sections []proxyconf.Section
 	return all
 }
 
+// mysqlPort is spared, because MySQL blocks a host after 100 connections without a login.
 const mysqlPort = 3306
 
 func checked(options []string) (on bool) {
@@ -177,10 +177,10 @@ func (all Servers) command(mode string, seconds int) sh.Script {
 	return "LC_ALL=C " + sh.Cmd("perl", args...)
 }
 
-// Program returns the text of an executable that exits 1 if no server accepts a
-// connection, and otherwise 0: also if there are no servers, or if it cannot tell. It
-// prints nothing and needs no privileges. It returns as soon as one server accepts, and
-// within about five seconds if none does.
+// Program returns the text of an executable that exits 0 if a server accepts a connection
+// or there are none, 1 if none accepts, and 2 if it cannot tell. It prints nothing and
+// needs no privileges. It returns as soon as one server accepts, and within about five
+// seconds if none does.
 func (all Servers) Program() string {
 	const heading = "#!/bin/sh\n# Written by hrun; changes are lost.\n#\n# Fails if this node reaches none of haproxy's backend servers.\n\n"
 	if len(all) == 0 {
@@ -193,7 +193,7 @@ func (all Servers) Program() string {
 func (all Servers) Reached() sh.Script { return sh.Group(all.first(patience)) }
 
 func (all Servers) first(seconds int) sh.Script {
-	return all.command("any", seconds) + " >/dev/null 2>&1\n[ $? != 200 ]"
+	return all.command("any", seconds) + " >/dev/null 2>&1\ncase $? in 0) ;; 200) false ;; *) (exit 2) ;; esac"
 }
 
 // patience is for checks that run only once, in seconds. It covers two lost packets.

@@ -132,6 +132,6 @@ func TestReach(t *testing.T) {
 		program(all[:n], want)
 	}
 	unresolved := Server{Host: "no..name", Port: port} // the resolver rejects it without a query
-	program(Servers{unresolved}, 0)
+	program(Servers{unresolved}, 2)
 	program(Servers{unresolved, all[0]}, 1)
 }

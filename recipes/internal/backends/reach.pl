@@ -1,9 +1,9 @@
 # Arguments: any|all SECONDS "HOST PORT[,PORT] [NAMESERVER PORT]..."...
 #
 # Connects to the servers, and prints the index of each with the reason if that fails; one
-# that times out may have no line. With "any", it exits at the first success, and with 200
-# if there are only failures. A failure of the node's resolver does not count then, because
-# a running haproxy no longer needs it.
+# that times out may have no line. With "any", it exits 0 at the first success, 200 if there
+# are only failures, and otherwise 2. A failure of the node's resolver does not count then,
+# because a running haproxy no longer needs it.
 use Socket qw(:addrinfo AF_INET AF_INET6 SOCK_STREAM SOCK_DGRAM SOCK_NONBLOCK SOL_SOCKET SO_ERROR SO_LINGER inet_ntop);
 my ($mode, $patience, @servers) = @ARGV;
 
@@ -100,4 +100,4 @@ for my $index (0 .. $#servers) {
 }
 close $report;
 1 while collect;
-exit($answered && $mode eq "any" ? 200 : 0);
+exit($mode eq "all" ? 0 : $answered ? 200 : 2);

@@ -22,6 +22,9 @@ const (
 	programPath = "/usr/local/sbin/hrun-guard"
 	units       = "/etc/systemd/system/"
 	written     = "# Written by hrun; changes are lost.\n"
+
+	dependentsPath = "/run/hrun-guard.units"    // lists the units to start once corosync is back
+	releasedPath   = "/run/hrun-guard.released" // exists from corosync's death until it is back
 )
 
 var (
@@ -56,7 +59,7 @@ func (g Guard) program() string {
 address=%s proxy=%s extra=%s
 patience=%d
 cib=%s
-dependents=/run/hrun-guard.units released=/run/hrun-guard.released
+dependents=`+dependentsPath+` released=`+releasedPath+`
 stop_proxy() { %s; }
 
 %s
@@ -116,9 +119,9 @@ func (restarted) Paid() sh.Script { return "" }
 // corosync and pacemaker.
 type Gone struct{}
 
-// On stops the service, and removes the hooks.
+// On stops the service, and removes the hooks and their state.
 func (Gone) On(h *recipes.Host) error {
-	h.Do(systemd.Off(unit))
+	h.Do(systemd.Off(unit), file.Absent{Path: dependentsPath}, file.Absent{Path: releasedPath})
 	for _, d := range dropIns() {
 		h.Do(systemd.DropIn{Unit: d.daemon + ".service", Name: "hrun-guard", Absent: true})
 	}

@@ -1,6 +1,6 @@
 # daemons sets $found to PID:NAME for each of the cluster's daemons, except those in
-# containers. The kernel truncates the names. The shell reads a byte at a time, so it
-# examines only the daemons that are new since the last call.
+# containers. The kernel truncates the names. Reading /proc is slow in sh, so only new
+# PIDs are checked for their unit.
 daemons() {
 	known="${found-} " found=
 	for path in /proc/[0-9]*/comm; do

@@ -24,6 +24,7 @@ func (s Servers) standby(printed string) (c tasks.Change, err error) {
 		}
 	}
 	if len(names) == 0 {
+		c.Found += ", and the servers are not tested from this node"
 		return c, nil
 	}
 	var reasons views

@@ -8,8 +8,8 @@ import (
 )
 
 // BackendsAttribute is the pacemaker node attribute that [Backends] sets. It is "up" if
-// the node reaches a backend server, "isolated" if for a while only other nodes have, and
-// otherwise "down".
+// the node reaches a backend server, "isolated" if for a while only other nodes have, "unknown"
+// if the check cannot tell, and otherwise "down".
 const BackendsAttribute = "hrun-backends"
 
 const backendsCheck = "/usr/local/sbin/hrun-reach"

@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// A round is two digits: whether this node reaches a backend, and whether another does.
+// A round is two digits: whether this node reaches a backend (x if unknown), and whether another does.
 func TestBackendsWatcher(t *testing.T) {
-	const fakes = `check() { [ "${round%?}" = 1 ]; }
+	const fakes = `check() { case ${round%?} in 1) ;; 0) return 1 ;; *) return 2 ;; esac; }
 timeout() { case $* in *--query*) [ "${round#?}" = 0 ] || echo 'host="b" value="up"' ;; *) printf '%s ' "$6" >&3 ;; esac; }
 sleep() { read -r round; }
 exec 3>&1 >/dev/null
@@ -18,6 +18,7 @@ sleep
 		"11 01 01 01 01 01 11":    "up down down down isolated isolated up",
 		"01 01 00 00 00 01 01 11": "down down down down down down down up",
 		"01 01 01 11 01":          "down down down up down",
+		"01 01 01 x1 01":          "down down down unknown down",
 		"01 01 01 01 00":          "down down down isolated down",
 	} {
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", fakes+backendsWatcher, "hrun-backends", "check")

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"net/netip"
 	"path"
 	"slices"
 	"strings"
@@ -13,11 +14,17 @@ import (
 // Kept is the role that keeps systemd-networkd, and so netplan, from deleting the VIPs
 // when it reconfigures their interfaces. It does nothing for an interface that networkd
 // does not manage, or whose files already set KeepConfiguration.
-type Kept struct{ NICs []string }
+type Kept struct {
+	NICs []string
+
+	// Fragile is a VIP that its holder would lose in a reload of networkd, as keepalived's
+	// does. The drop-in then takes effect there at networkd's next reload.
+	Fragile netip.Addr
+}
 
 // On adds a drop-in to each interface's .network file.
 func (k Kept) On(h *recipes.Host) error {
-	h.DoThen(keeping(k), h.Handler("reload systemd-networkd", reloaded{}))
+	h.DoThen(keeping{k.NICs}, h.Handler("reload systemd-networkd", reloaded{k.Fragile}))
 	return nil
 }
 
@@ -82,14 +89,18 @@ func (keeping) Plan(got string) (c tasks.Change, err error) {
 func (keeping) Sample() (before, after string) { return "", "" }
 
 // reloaded is the action that makes networkd read the drop-ins.
-type reloaded struct{}
+type reloaded struct{ Fragile netip.Addr }
 
 func (reloaded) Do() sh.Script { return "networkctl reload" }
 
 // Paid leaves the drop-ins to networkd's next start or reload if one now could cut the
 // node off: it would drop a DHCP lease, or apply someone's unfinished edits.
-func (reloaded) Paid() sh.Script {
-	return managed + `systemctl is-active --quiet systemd-networkd || exit 0
+func (r reloaded) Paid() sh.Script {
+	var holds sh.Script
+	if r.Fragile.IsValid() {
+		holds = `[ -z "$(` + sh.Cmd("ip", "-o", "address", "show", "to", r.Fragile.String()) + `)" ] || exit 0` + "\n"
+	}
+	return managed + holds + `systemctl is-active --quiet systemd-networkd || exit 0
 for lease in ` + netif + `leases/*; do
 	if managed "${lease##*/}" && [ -e "` + networks + `${network##*/}.d/` + keepName + `" ]; then exit 0; fi
 done

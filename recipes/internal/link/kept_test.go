@@ -1,6 +1,7 @@
 package link
 
 import (
+	"net/netip"
 	"strings"
 	"testing"
 
@@ -10,7 +11,7 @@ import (
 
 func TestKept(t *testing.T) {
 	for _, shell := range taskstest.Kinds() {
-		h := taskstest.NewHost(t, shell, map[string]string{"systemctl": "exit 0"})
+		h := taskstest.NewHost(t, shell, map[string]string{"systemctl": "exit 0", "ip": `[ "$5" != 192.0.2.1 ] || echo held`})
 		uses := func(name string) string { return "ADMIN_STATE=configured\nNETWORK_FILE=" + h.Root + "/" + name + "\n" }
 		taskstest.Files(map[string]string{
 			"plain/ifindex": "2\n", "links/2": uses("a.network"), "a.network": "[Network]\n",
@@ -29,6 +30,12 @@ func TestKept(t *testing.T) {
 		}
 		if r := run(change.Script() + "\n" + task.Probe()); r.Err() != nil || r.Stdout != "" {
 			t.Errorf("%s: afterwards %+v", shell, r)
+		}
+		run("touch -t 202001010000 " + netif + "state")
+		for vip, reloads := range map[string]bool{"192.0.2.1": false, "192.0.2.2": true} {
+			if r := run(reloaded{netip.MustParseAddr(vip)}.Paid()); (r.Status != 0) != reloads {
+				t.Errorf("%s: with the VIP %s: %+v", shell, vip, r)
+			}
 		}
 		for _, step := range []struct {
 			then    sh.Script

@@ -67,6 +67,7 @@ func TestYields(t *testing.T) {
 		"no change":           {"", "192.0.2.1", false},
 		"another node serves": {dead + served, "192.0.2.1", true},
 		"on another port":     {"127.0.0.1 0\n", "192.0.2.1", true},
+		"a gateway refuses":   {"127.0.0.1 0\n", "192.0.2.1 via ", false},
 		"this node serves":    {served, "127.0.0.1", false},
 		"nobody serves":       {dead, "192.0.2.1", false},
 	} {

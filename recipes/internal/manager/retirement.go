@@ -18,7 +18,7 @@ import (
 // inventory may already describe the cluster's successor.
 //
 // A node that the other manager claims keeps haproxy and its addresses, so a repeated
-// run cannot harm that successor. So does one that left the cluster long ago.
+// run cannot harm that successor. A node that left the cluster long ago keeps haproxy too.
 type Retirement struct {
 	Manager        Manager
 	Nodes, Removed []inventory.Host // the removed ones may be off
@@ -92,14 +92,18 @@ func (r Retirement) stop(h *recipes.Host) error {
 func (r Retirement) retire(h *recipes.Host) error {
 	own, shared := r.Manager.footprint(), sharedFootprint()
 	daemons := append([]string{string(r.Manager)}, own.daemons...)
+	proxied := "found"
+	if slices.ContainsFunc(r.Removed, func(n inventory.Host) bool { return n.Name == h.Name }) {
+		proxied = "ours"
+	}
 	h.Do(
 		sweep{Name: "the service is stopped", List: r.survey() + sh.Lines(
 			when("ours", each("running", own.daemons)),
-			when("alone", each("running", shared.helpers()), when("ours", each("running", shared.daemons), "unmanaged")),
+			when("alone", each("running", shared.helpers()), when(proxied, each("running", shared.daemons), "unmanaged")),
 		)},
 		leftover.Gone{Own: h.Address.Addr(), History: r.survey() + `[ -n "$alone" ] || exit 0` + "\n" + r.history()},
 		sweep{Name: "nothing is left of " + r.Manager.recipe(), List: r.survey() + sh.Lines(
-			when("alone", each("enabled", shared.helpers()), when("ours", each("enabled", shared.daemons)), each("present", shared.paths())),
+			when("alone", each("enabled", shared.helpers()), when(proxied, each("enabled", shared.daemons)), each("present", shared.paths())),
 			when("ours", each("enabled", daemons), each("present", own.data), each("filled", own.emptied)),
 			each("enabled", own.helpers()),
 			each("present", own.paths()),

@@ -25,7 +25,7 @@ type fault struct {
 	inject func(t *testing.T, c *cluster, node string) (undo func())
 	in     func(layout) bool // where it can occur; nil means everywhere
 	daemon *daemon           // the one that it strikes, if any
-	heals  bool              // a healthy cluster recovers from it, although all daemons run
+	heals  bool              // a healthy cluster must recover from it unaided
 }
 
 func faults() []fault {

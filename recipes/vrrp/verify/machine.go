@@ -37,17 +37,17 @@ func (r Recipe) machine(routers []keepalived.Named) recipes.Role {
 }
 
 // watched checks that the heartbeat has armed systemd's watchdog, which takes a moment after
-// a start. Before version 245, systemd does not show that.
+// a start. Before version 246, systemd does not show that.
 func (r Recipe) watched() health.Look {
 	return health.Look{
 		Name: "systemd watches keepalived",
-		Script: `for try in 1 2 3 4 5 6; do
+		Script: `set -- $(systemctl --version)
+[ "$2" -ge 246 ] || exit 0
+for try in 1 2 3 4 5 6; do
 	[ $try = 1 ] || sleep 1
 	systemctl is-active --quiet keepalived || exit 0
 	case $(systemctl show --value -p WatchdogUSec keepalived) in 0 | infinity) ;; *) exit 0 ;; esac
 done
-set -- $(systemctl --version)
-[ "$2" -ge 245 ] || exit 0
 echo 'no heartbeat reaches systemd, so a keepalived that hangs would keep the VIPs'
 exit 1`,
 		Remedy: r.apply() + "; if this remains, check that perl is installed, and that SELinux lets keepalived notify systemd",

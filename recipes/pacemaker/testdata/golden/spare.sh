@@ -47,5 +47,5 @@ case $online in *" $name "*) ;; *) echo "this node ($name) is not online yet"; e
 for node in $able; do
 	[ "$node" = "$name" ] || exit 0
 done
-echo 'no other node is online and free to run resources, has its links up, and reaches a backend'
+echo 'no other node is online and free to run resources: each is offline or in standby, has a link down, or reaches no backend'
 exit 1
