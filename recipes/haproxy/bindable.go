@@ -189,7 +189,8 @@ func (b bindable) Plan(got string) (c tasks.Change, err error) {
 		default:
 			return c, fmt.Errorf("the probe printed %q", line)
 		}
-		if obstacles = append(obstacles, what); hint == "" {
+		obstacles = append(obstacles, what)
+		if hint == "" {
 			hint = remedy
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/availability"
 	"github.com/hrun-dev/hrun/recipes/internal/link"
-	"github.com/hrun-dev/hrun/recipes/internal/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/preflight"
 )
@@ -66,8 +65,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	if err := r.device(p, nodes, member); err != nil {
 		return err
 	}
-	r.serving(p, nodes)
-	partition.Holders{Nodes: nodes, Removed: removed, VIPs: r.VIPs()}.Stage(p)
+	r.serving(p, nodes, removed)
 	r.vote(p, nodes)
 	preflight.Packages(p.Stages[first:])
 	return nil

@@ -137,7 +137,8 @@ func Example() {
 	// no former VIP is left
 	// --- service
 	// resources are started
-	// the interfaces of the VIPs are up
 	// --- holders
 	// exactly one node holds each VIP
+	// --- interfaces
+	// the interfaces of the VIPs are up
 }

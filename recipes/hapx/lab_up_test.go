@@ -46,7 +46,7 @@ func TestLabSecondRunChangesNothing(t *testing.T) {
 		t.Errorf("exit %d, changed %v", code, changed)
 	}
 	for host, c := range es[len(es)-1].Hosts {
-		if c.Trips > 3 || c.OK == 0 {
+		if c.Trips != 1 || c.OK == 0 {
 			t.Errorf("%s: %d trips, %d ok", host, c.Trips, c.OK)
 		}
 	}

@@ -26,10 +26,10 @@ func (r Recipe) resources(p *recipes.Play, nodes []inventory.Host) error {
 	return nil
 }
 
-// serving adds the last stage, which succeeds only if the service runs and the VIPs'
-// interfaces are up. Fencing devices are optional,
-// because a degraded cluster may have no node to run them.
-func (r Recipe) serving(p *recipes.Play, nodes []inventory.Host) {
+// serving adds the last stages, which succeed only if the service runs, each VIP has one
+// holder, and their interfaces are up. Fencing devices are optional, because a degraded
+// cluster may have no node to run them.
+func (r Recipe) serving(p *recipes.Play, nodes, removed []inventory.Host) {
 	served := []pacemaker.Served{{ID: r.Pacemaker.Proxy.ID, Process: "haproxy"}}
 	for _, v := range r.VirtualIPs() {
 		served = append(served, pacemaker.Served{ID: v.ID, Address: v.Address.Addr(), NIC: v.NIC})
@@ -38,7 +38,13 @@ func (r Recipe) serving(p *recipes.Play, nodes []inventory.Host) {
 		served = append(served, pacemaker.Served{ID: f.ID, Optional: true})
 	}
 	p.Stage("service", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
-		h.Do(pacemaker.Serving{Node: h.Name, Resources: served}, link.Up{Host: h.Name, NICs: link.Of(r.VIPs())})
+		h.Do(pacemaker.Serving{Node: h.Name, Resources: served})
+		return nil
+	})).Tags = []string{recipes.Always}
+	partition.Holders{Nodes: nodes, Removed: removed, VIPs: r.VIPs()}.Stage(p)
+	// If the last stage were read-only, the nodes would be unlocked and probed again.
+	p.Stage("interfaces", nodes, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(link.Up{Host: h.Name, NICs: link.Of(r.VIPs())})
 		return nil
 	})).Tags = []string{recipes.Always}
 }

@@ -33,7 +33,8 @@ func (r Recipe) trusted(p *recipes.Play, nodes []inventory.Host) (map[string]str
 	}
 	all := map[string]string{}
 	for _, n := range nodes {
-		if all[n.Name] = given; given == "" {
+		all[n.Name] = given
+		if given == "" {
 			all[n.Name], err = sshca.Trusted(p.Secrets, n.Connection)
 		} else {
 			err = locksOut(p.Secrets, n, given)

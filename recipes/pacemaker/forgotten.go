@@ -74,5 +74,5 @@ func (f Forgotten) remove() sh.Script {
 	return sh.Cmd("timeout", "20", "crm_node", "--force", "--remove", f.Node)
 }
 
-// Sample is a host without a cluster.
+// Sample simulates a host without a cluster.
 func (Forgotten) Sample() (before, after string) { return "no cluster\n", "unknown\n" }

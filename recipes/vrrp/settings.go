@@ -72,7 +72,8 @@ func parseConfig(text string) standing {
 			block = f[0]
 		case block == "virtual_ipaddress", block == "virtual_ipaddress_excluded":
 			address, _, _ := strings.Cut(f[0], "/")
-			if s.vips = append(s.vips, address); block == "virtual_ipaddress" {
+			s.vips = append(s.vips, address)
+			if block == "virtual_ipaddress" {
 				s.shared["main VIP"] += address + " "
 			}
 		case block == "unicast_peer":

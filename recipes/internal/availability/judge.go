@@ -31,7 +31,8 @@ func (c Check) assemble(answers []recipes.Answer) cluster {
 	}
 	rank := func(v view) (n int) {
 		for _, good := range []bool{v.answers(), v.has("held"), !v.blocked()} {
-			if n *= 2; good {
+			n *= 2
+			if good {
 				n++
 			}
 		}

@@ -123,7 +123,8 @@ func (c *cluster) cannotStart(t *testing.T) {
 	expectFailure := func(want string) {
 		t.Helper()
 		out, errs, code := c.Run(t, "apply", "hapx")
-		if t.Log(out + errs); code != 2 || !strings.Contains(out+errs, want) {
+		t.Log(out + errs)
+		if code != 2 || !strings.Contains(out+errs, want) {
 			t.Errorf("exit %d, want 2 and %q", code, want)
 		}
 	}

@@ -123,7 +123,8 @@ func (o *observer) watch(ctx context.Context) (stop func() (down, twice spells))
 func steady(limit time.Duration, holds func() bool) bool {
 	for began, times := time.Now(), 0; ; time.Sleep(time.Second) {
 		if !holds() {
-			if times = 0; time.Since(began) > limit {
+			times = 0
+			if time.Since(began) > limit {
 				return false
 			}
 		} else if times++; times == 3 {

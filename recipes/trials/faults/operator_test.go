@@ -47,7 +47,8 @@ func (p *play) restore(last run) string {
 	}
 	p.fail("the hints do not restore the service, although a healthy node remains")
 	if slices.Contains(p.verify().advice(p.fault.repair), advice{verb: repair}) {
-		if p.repair(); steady(healLimit, p.serves) {
+		p.repair()
+		if steady(healLimit, p.serves) {
 			return "only by repairing the fault"
 		}
 	}

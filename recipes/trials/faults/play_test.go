@@ -98,7 +98,8 @@ func (p *play) breakDown() (awaitRecovery func()) {
 	}
 	others := slices.DeleteFunc(slices.Clone(p.layout.nodes), func(node string) bool { return node == active[0] })
 	broken := map[string]string{"active": active[0], "passive": others[0], "passive2": others[len(others)-1]}[p.victim]
-	if p.broken = broken; p.fault.nic != "" {
+	p.broken = broken
+	if p.fault.nic != "" {
 		p.apart.Store(&broken)
 	}
 	awaitRecovery = p.expectRecovery()
