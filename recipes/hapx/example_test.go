@@ -138,7 +138,7 @@ func Example() {
 	// --- service
 	// resources are started
 	// --- holders
-	// exactly one node holds each VIP
+	// each VIP has exactly one holder
 	// --- interfaces
 	// the interfaces of the VIPs are up
 }

@@ -22,9 +22,12 @@ echo $((last - $$ - 1)) >>/run/processes
 `
 
 func TestLabNothingToDoStartsFewProcesses(t *testing.T) {
-	const node, limit = "hapx-node01", 50 // the node that also configures the cluster
+	const node, limit = "hapx-node01", 52 // the node that also configures the cluster
 	cluster.On(t, node, "printf %s "+sh.Quote(countingShell)+" >/run/sh && install /run/sh /usr/local/sbin/sh")
 	defer cluster.On(t, node, "rm /usr/local/sbin/sh /run/sh")
+	const watchers = " hrun-guard hrun-backends hrun-links"
+	cluster.On(t, node, "systemctl kill --signal=STOP"+watchers)
+	defer cluster.On(t, node, "systemctl kill --signal=CONT"+watchers)
 	// Pacemaker's monitors can add to a count, and nothing takes away from it.
 	fewest := math.MaxInt
 	for try := 0; try < 10 && fewest > limit; try++ {

@@ -13,7 +13,7 @@ import (
 )
 
 // HoldersTask is the name of the check of [Holders] in a run's output.
-const HoldersTask = "exactly one node holds each VIP"
+const HoldersTask = "each VIP has exactly one holder"
 
 // Holders compares the addresses on the nodes' interfaces, whatever their daemons say.
 type Holders struct {
