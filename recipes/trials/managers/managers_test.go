@@ -95,7 +95,7 @@ func (c cluster) refuses(t *testing.T, want string, args ...string) {
 }
 
 // remains lists what a cluster could leave on a node, without knowing what hrun installs.
-const remains = `pgrep -l 'haproxy|corosync|pacemaker|keepalived|hrun-|proxy-'
+const remains = `ps -e -o comm= | grep -E 'haproxy|corosync|pacemaker|keepalived|hrun-|proxy-|vrrp-'
 systemctl list-unit-files --state=enabled --no-legend 'haproxy*' 'corosync*' 'pacemaker*' 'keepalived*'
 systemctl list-units --state=active,failed --no-legend 'hrun-*' 'proxy-*' 'vrrp-*'
 for path in $(find /etc/corosync /etc/keepalived /etc/systemd/system /etc/systemd/network /etc/systemd/networkd.conf.d /etc/tmpfiles.d \
