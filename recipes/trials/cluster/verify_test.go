@@ -52,6 +52,8 @@ func (c *cluster) names(t *testing.T) {
 	}
 	c.On(t, "busybox", "systemctl start dnsmasq")
 	c.await(t, 0, "3 of 3 up")
+	// The nodes tell pacemaker a few seconds later, which must not surprise the next part.
+	c.Eventually(t, first, `[ "$(cibadmin --query | grep -c 'name="hrun-backends" value="up"')" = 2 ] && crm_resource --wait`)
 }
 
 // healthy shows that nothing is found on a healthy cluster, that the danger in
