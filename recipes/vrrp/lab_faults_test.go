@@ -106,7 +106,9 @@ func TestSoakNewNode(t *testing.T) {
 	l.Apply(t, "busybox", "vrrp")
 	l.Edit(t, second, third)
 	change := []string{"vrrp", "--lock-wait", "1m", "-e", "vrrp.auth=other", "-e", "vrrp.port=8443"}
-	started := func(e labtest.Event) bool { return e.Host == "lb3" && e.Worked() && strings.HasSuffix(e.Task, " of keepalived.service") }
+	started := func(e labtest.Event) bool {
+		return e.Host == "lb3" && e.Worked() && strings.HasSuffix(e.Task, " of keepalived.service")
+	}
 	l.Interrupt(t, started, labtest.Kill(0), change...)
 	l.stays(t, "lb1", 15*time.Second, "lb1", "lb2", "lb3")
 	l.Apply(t, change...)
