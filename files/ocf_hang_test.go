@@ -1,7 +1,7 @@
 package files
 
 import (
-	"bufio"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -67,11 +67,25 @@ func (a *agent) dial(network, address, text string) net.Conn {
 	return conn
 }
 
-// occupy opens a connection, and keeps it once haproxy has answered on it.
-func (a *agent) occupy(network, address, text string) {
+// occupy opens n connections, and keeps them once haproxy has answered on all. Near its limit,
+// haproxy sometimes accepts no more until one ends, so a connection without an answer starts it over.
+func (a *agent) occupy(n int, network, address, text string) {
 	a.t.Helper()
-	_, err := bufio.NewReader(a.dial(network, address, text)).ReadByte()
-	must(a.t, err)
+	var open []net.Conn
+	for end := time.Now().Add(time.Minute); len(open) < n; {
+		conn := a.dial(network, address, text)
+		open = append(open, conn)
+		must(a.t, conn.SetReadDeadline(time.Now().Add(10*time.Second)))
+		_, err := conn.Read(make([]byte, 4096))
+		if !errors.Is(err, os.ErrDeadlineExceeded) || time.Now().After(end) {
+			must(a.t, err)
+			continue
+		}
+		for _, conn := range open {
+			must(a.t, conn.Close())
+		}
+		open = nil
+	}
 }
 
 const (
@@ -116,7 +130,7 @@ func TestAgentRepairsAroundServingWorker(t *testing.T) {
 	a.extend(patient)
 	a.want("start", success)
 	old := a.worker()
-	a.occupy("tcp", a.address(), request)
+	a.occupy(1, "tcp", a.address(), request)
 	a.want("reload", success)
 	current := a.worker()
 	freeze(t, old, a.pid())
@@ -138,9 +152,16 @@ func TestAgentFindsBlockedHaproxy(t *testing.T) {
 		"frontend test\n mode http\n timeout client 1m\n bind %[2]s\n http-request lua.block\n", a.dir, a.address()))
 	a.want("start", success)
 	a.dial("tcp", a.address(), request)
-	writer, err := os.OpenFile(fifo, os.O_WRONLY, 0) // once haproxy has opened it
-	must(t, err)
-	defer writer.Close()
+	for end := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+		writer, err := os.OpenFile(fifo, os.O_WRONLY|syscall.O_NONBLOCK, 0) // fails until haproxy has opened it
+		if err == nil {
+			defer writer.Close()
+			break
+		}
+		if time.Now().After(end) {
+			t.Fatal(err)
+		}
+	}
 	awaitState(t, a.worker(), "S")
 	if out := a.want("monitor", generic); !strings.Contains(out, "has not answered") {
 		t.Errorf("monitor said %q", out)
@@ -152,13 +173,9 @@ func TestAgentLeavesBusyHaproxyAlone(t *testing.T) {
 	a := newAgent(t)
 	a.extend(patient + "  maxconn 2\nglobal\n  maxconn 2\n  stats maxconn 2\n  stats timeout 10m\n")
 	a.want("start", success)
-	for range 2 {
-		a.occupy("tcp", a.address(), request)
-	}
+	a.occupy(2, "tcp", a.address(), request)
 	a.want("monitor", success)
-	for range 2 {
-		a.occupy("unix", filepath.Join(a.dir, "run", "admin.sock"), "prompt\n")
-	}
+	a.occupy(2, "unix", filepath.Join(a.dir, "run", "admin.sock"), "prompt\n")
 	for range 5 { // which fills the socket's queue, too
 		a.want("monitor", success)
 	}

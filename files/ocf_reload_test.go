@@ -50,7 +50,7 @@ func TestAgentReportsFailedReload(t *testing.T) {
 	if out := a.want("reload", generic); !strings.Contains(out, "[ALERT]") || !strings.Contains(out, "haproxy.cfg:11") {
 		t.Errorf("reload said %q", out)
 	}
-	a.occupy("unix", filepath.Join(a.dir, "run", "admin.sock"), "show version\n")
+	a.occupy(1, "unix", filepath.Join(a.dir, "run", "admin.sock"), "show version\n")
 	a.want("monitor", success)
 	a.awaitAnswer("one")
 	a.configure("three")
