@@ -15,6 +15,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/temporalcli"
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
@@ -26,6 +27,7 @@ func TestMain(m *testing.M) {
 	if filepath.Base(os.Args[0]) == name {
 		os.Exit(temporalcli.Main(cli.Of("wipe", "overwrite a file", wipe{})))
 	}
+	testenv.DefaultSignals()
 	os.Exit(m.Run())
 }
 

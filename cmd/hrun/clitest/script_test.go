@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"os/exec"
-	"os/signal"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
+	"github.com/hrun-dev/hrun/internal/testenv"
 )
 
 func TestMain(m *testing.M) {
@@ -45,7 +45,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestScripts(t *testing.T) {
-	signal.Notify(make(chan os.Signal, 1), unix.SIGHUP) // under nohup(1) what is started here would ignore it, too
+	testenv.DefaultSignals()
 	leaveTerminal()
 	testscript.Run(t, testscript.Params{
 		Dir:   "testdata",

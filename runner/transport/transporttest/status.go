@@ -3,11 +3,9 @@ package transporttest
 import (
 	"errors"
 	"fmt"
-	"os"
-	"os/signal"
-	"syscall"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
@@ -29,7 +27,7 @@ func tellsStatus(t *testing.T, s Subject) {
 // tellsSignal allows a transport to put a shell between, which tells a signal
 // as a status (POSIX, Shell Command Language, 2.8.2).
 func tellsSignal(t *testing.T, s Subject) {
-	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP) // under nohup(1) a host in this process would ignore it, too
+	testenv.DefaultSignals()
 	c := dial(t, s)
 	for name, number := range map[string]int{"TERM": 15, "KILL": 9, "HUP": 1} {
 		r := run(t, c, "kill -"+name+" $$\n")
