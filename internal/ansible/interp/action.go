@@ -181,7 +181,7 @@ func meta(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	case "end_play", "end_batch":
 		c.then = func(w *walker) error {
 			if w.ahead == nil {
-				if w.batch.end(what == "end_play"); w.driver.Shared() {
+				if w.batch.end(what == "end_play", w.at); w.driver.Shared() {
 					w.publish(w.run.message(sentEnd).flags(what == "end_play"))
 				}
 			}

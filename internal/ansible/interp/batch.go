@@ -18,6 +18,7 @@ type batch struct {
 	mu        sync.Mutex
 	failed    map[string]bool
 	ended     bool       // by end_batch
+	endedAt   []int      // see [batch.end]
 	exceeded  bool       // max_fail_percentage
 	clearings int        // by clear_host_errors
 	hostLists *hostLists // nil after a host has failed
@@ -148,19 +149,37 @@ func (b *batch) cleared() int {
 	return b.clearings
 }
 
-func (b *batch) end(play bool) {
+// end ends the batch, or the whole play. The hosts at the given position run alongside the
+// caller, so they notice only at their next one. With nil, all hosts notice at once.
+func (b *batch) end(play bool, at []int) {
 	b.mu.Lock()
-	b.ended = true
+	b.ended, b.endedAt = true, at
 	b.mu.Unlock()
 	b.play.mu.Lock()
 	b.play.ended = b.play.ended || play
 	b.play.mu.Unlock()
 }
 
-func (b *batch) hasEnded() bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.ended
+// hasEnded reports whether the batch has ended for the host. A worker that takes over must get
+// the same answer, whichever host is faster then.
+func (w *walker) hasEnded() (bool, error) {
+	ended := func() bool {
+		b := w.batch
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		return b.ended && (b.endedAt == nil || !slices.Equal(b.endedAt, w.at))
+	}
+	if !w.free {
+		return ended(), nil
+	}
+	// Under the free strategy, only timing decides.
+	recorded, _, err := w.driver.Record((&scope{position: w.at}).id()+" end", true, func() []byte {
+		if !ended() {
+			return nil
+		}
+		return w.run.message(sentValue).data
+	})
+	return recorded != nil, err
 }
 
 // arrive registers a host for a task that runs once. The first of those that arrive leads.

@@ -86,7 +86,7 @@ func (w *walker) read(kind int, m *decoder) func() {
 	case sentEnd:
 		var play bool
 		m.flags(&play)
-		return func() { b.end(play) }
+		return func() { b.end(play, nil) }
 	case sentStart:
 		return w.noteStart
 	case sentPending:

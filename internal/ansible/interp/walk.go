@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -32,6 +33,7 @@ type walker struct {
 	handlers       []handler
 
 	started  bool    // it has reached Options.StartAt
+	at       []int   // the position of its latest wait
 	executed int     // tasks that were not skipped
 	trail    []trace // check mode: the calls in the blocks that it is in
 	doubt    error   // check mode: why the play may have ended for the host
@@ -162,8 +164,9 @@ func (w *walker) wait(sc *scope, must bool) error {
 		w.stopped = err
 		return err
 	}
-	if w.batch.hasEnded() {
-		return errEndHost
+	w.at = sc.position
+	if ended, err := w.hasEnded(); ended || err != nil {
+		return cmp.Or(err, errEndHost)
 	}
 	w.state = w.run.vars.State(w.host) // another host may have delegated facts to it
 	return nil
