@@ -40,6 +40,26 @@ func TestLabClusterIsUp(t *testing.T) {
 	}
 }
 
+// The nodes share this machine's kernel.
+func TestLabNothingHasRealTimePriority(t *testing.T) {
+	for _, node := range []string{"hapx-node01", "hapx-node02"} {
+		if urgent := cluster.On(t, node, `ps -eLo class=,nice=,comm= | awk '$1 == "FF" || $1 == "RR" || $2 < 0'`); urgent != "" {
+			t.Errorf("%s has raised priorities:\n%s", node, urgent)
+		}
+		if out, err := cluster.Try(t, node, "chrt --rr 1 true"); err == nil || !strings.Contains(out, "not permitted") {
+			t.Errorf("%s: chrt: %v\n%s", node, err, out)
+		}
+		if group := cluster.On(t, node, "cat /proc/$(pgrep -x corosync)/cgroup"); !strings.Contains(group, "/system.slice/corosync.service") {
+			t.Errorf("%s: corosync has left its unit:\n%s", node, group)
+		}
+		// It only tries to leave under cgroup 2, which this machine may not use.
+		writable := `nsenter -m -t "$(pgrep -x corosync)" find /sys/fs/cgroup -maxdepth 2 -name cgroup.procs -writable`
+		if found := cluster.On(t, node, writable); found != "" {
+			t.Errorf("%s: corosync can move itself through\n%s", node, found)
+		}
+	}
+}
+
 func TestLabSecondRunChangesNothing(t *testing.T) {
 	es, code := cluster.Events(t, "hapx", "--assert-idempotent")
 	if changed := labtest.With(es, "changed", "failed"); code != 0 || len(changed) > 0 {

@@ -58,6 +58,7 @@ mount -t overlay hrun -o "lowerdir=$layers,upperdir=upper,workdir=work" root || 
 	join "$name" || exit
 	exec env --default-signal TERM=dumb SYSTEMD_NSPAWN_API_VFS_WRITABLE=network \
 		systemd-nspawn --quiet --register=no --keep-unit --boot --private-network --directory=root --machine="$name" --hostname=debian \
+		--drop-capability=CAP_SYS_NICE --rlimit=RLIMIT_RTPRIO=0 \
 		--resolv-conf=off --timezone=off --link-journal=no --bind-ro="$repository:/srv/repo" --bind="$shared" ${tools:+"--bind-ro=$tools"}
 ) </dev/null >log 2>&1 &
 tries=0
@@ -98,6 +99,6 @@ func (cs *containers) boot(t, owner testing.TB, layers, tools string) machine {
 	})
 	// What enters a container keeps its capabilities, and the kernel is this machine's.
 	return machine{shared: shared, enter: []string{
-		"nsenter", "-t", strings.TrimSpace(pid), "-a", "-r", "-w", "setpriv", "--bounding-set=-sys_module,-sys_time,-sys_rawio",
+		"nsenter", "-t", strings.TrimSpace(pid), "-a", "-r", "-w", "setpriv", "--bounding-set=-sys_module,-sys_nice,-sys_time,-sys_rawio",
 	}}
 }

@@ -20,6 +20,10 @@ import (
 //
 // The container can set the sysctls of its own network namespace. In return,
 // nspawn omits parts of /sys, such as the modules.
+//
+// It cannot raise priorities, because it shares the hypervisor's kernel, which a few
+// spinning real-time processes would starve. A corosync that is refused its priority moves
+// to the root cgroup, where its unit loses track of it, so it gets a read-only cgroup tree.
 func keeper(l lab.Lab, m lab.Machine) sh.Script {
 	dir := l.MachineDir(m.Name)
 	repository := imageOf(l).repository(nil).Dir()
@@ -27,7 +31,8 @@ func keeper(l lab.Lab, m lab.Machine) sh.Script {
 		"--directory="+path.Join(dir, "root"),
 		"--machine="+hypervisor.Namespace(l.Name, m.Name), "--hostname="+m.Name,
 		"--network-namespace-path=/run/netns/"+hypervisor.Namespace(l.Name, m.Name),
-		"--capability=CAP_NET_ADMIN,CAP_NET_RAW,CAP_SYS_NICE,CAP_IPC_LOCK",
+		"--capability=CAP_NET_ADMIN,CAP_NET_RAW,CAP_IPC_LOCK", "--drop-capability=CAP_SYS_NICE", "--rlimit=RLIMIT_RTPRIO=0",
+		"--bind-ro="+path.Join(dir, "corosync.conf")+":/run/systemd/system/corosync.service.d/container.conf",
 		"--bind-ro="+repository+":/srv/repo", "--bind-ro=/sys/module",
 		"--resolv-conf=off", "--timezone=off", "--link-journal=no")
 	return hypervisor.Assign("lab", l.Name, "machine", m.Name, "dir", dir, "image", imageOf(l).Root()) +
@@ -39,6 +44,7 @@ until mount -t overlay hrun -o "$overlay" "$dir/root"; do
 	[ "$tries" -le 50 ] || exit 1
 	sleep 0.1
 done
+printf '[Service]\nProtectControlGroups=yes\n' >"$dir/corosync.conf" && chmod 644 "$dir/corosync.conf" || exit
 ` + allFamilies + `while plug; do
 	TERM=dumb SYSTEMD_NSPAWN_API_VFS_WRITABLE=network ` + container + ` $families
 	status=$?

@@ -40,12 +40,13 @@ until mount -t overlay hrun -o "$overlay" "$dir/root"; do
 	[ "$tries" -le 50 ] || exit 1
 	sleep 0.1
 done
+printf '[Service]\nProtectControlGroups=yes\n' >"$dir/corosync.conf" && chmod 644 "$dir/corosync.conf" || exit
 case $(systemd-nspawn --help) in
 *--restrict-address-families*) families=--restrict-address-families= ;;
 *) families= ;;
 esac
 while plug; do
-	TERM=dumb SYSTEMD_NSPAWN_API_VFS_WRITABLE=network systemd-nspawn --quiet '--register=no' --keep-unit --boot '--directory=/labs/demo/machines/node01/root' '--machine=hrun-demo-node01' '--hostname=node01' '--network-namespace-path=/run/netns/hrun-demo-node01' '--capability=CAP_NET_ADMIN,CAP_NET_RAW,CAP_SYS_NICE,CAP_IPC_LOCK' '--bind-ro=/cache/images/bookworm-0dfdbeee1654/repository:/srv/repo' '--bind-ro=/sys/module' '--resolv-conf=off' '--timezone=off' '--link-journal=no' $families
+	TERM=dumb SYSTEMD_NSPAWN_API_VFS_WRITABLE=network systemd-nspawn --quiet '--register=no' --keep-unit --boot '--directory=/labs/demo/machines/node01/root' '--machine=hrun-demo-node01' '--hostname=node01' '--network-namespace-path=/run/netns/hrun-demo-node01' '--capability=CAP_NET_ADMIN,CAP_NET_RAW,CAP_IPC_LOCK' '--drop-capability=CAP_SYS_NICE' '--rlimit=RLIMIT_RTPRIO=0' '--bind-ro=/labs/demo/machines/node01/corosync.conf:/run/systemd/system/corosync.service.d/container.conf' '--bind-ro=/cache/images/bookworm-0dfdbeee1654/repository:/srv/repo' '--bind-ro=/sys/module' '--resolv-conf=off' '--timezone=off' '--link-journal=no' $families
 	status=$?
 	echo "hrun: the container ended with status $status"
 	[ "$status" = 133 ] || break
