@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/testenv"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
@@ -28,7 +29,7 @@ func TestMain(m *testing.M) {
 		_, _ = l.apply(context.Background(), runner.Options{Dialers: via(deaf{})}, playOf(pinned(l, "sleep 600")))
 		os.Exit(1)
 	}
-	os.Exit(m.Run())
+	testenv.Main(m)
 }
 
 // pinned makes a stage whose change owes a restart.

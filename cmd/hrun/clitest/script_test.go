@@ -26,7 +26,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv("HRUN_HISTORY") == "" { // only scripts, which have a home of their own, record their runs
 		_ = os.Setenv("HRUN_HISTORY", "off")
 	}
-	testscript.Main(m, map[string]func(){
+	testscript.Main(isolated{m}, map[string]func(){
 		"hrun": func() {
 			os.Exit(cli.Main(cli.Of("toy", "files in a directory", defaults), cli.Of("toy/again", "the same", defaults)))
 		},
@@ -44,9 +44,12 @@ func TestMain(m *testing.M) {
 	})
 }
 
+// isolated applies to the tests, but not to the commands that they start.
+type isolated struct{ *testing.M }
+
+func (m isolated) Run() int { return testenv.Run(m.M) }
+
 func TestScripts(t *testing.T) {
-	testenv.DefaultSignals()
-	leaveTerminal()
 	testscript.Run(t, testscript.Params{
 		Dir:   "testdata",
 		Setup: setup,
@@ -56,15 +59,6 @@ func TestScripts(t *testing.T) {
 			"await":  await,
 		},
 	})
-}
-
-// leaveTerminal keeps what is started here from asking on the terminal that the tests
-// were started from.
-func leaveTerminal() {
-	if tty, err := os.Open("/dev/tty"); err == nil {
-		_ = unix.IoctlSetInt(int(tty.Fd()), unix.TIOCNOTTY, 0)
-		_ = tty.Close()
-	}
 }
 
 // setup makes a home, the directory of the toy's files and that of the host's
