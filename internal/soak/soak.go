@@ -3,6 +3,7 @@
 package soak
 
 import (
+	"maps"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -43,3 +44,25 @@ func Sample[T any](t testing.TB, n int, cases ...T) []T {
 	Random(t).Shuffle(len(cases), func(i, j int) { cases[i], cases[j] = cases[j], cases[i] })
 	return cases[:Cases(n, len(cases))]
 }
+
+// Subset is like [Sample], but keeps the order of the cases.
+func Subset[T any](t testing.TB, n int, cases ...T) (chosen []T) {
+	t.Helper()
+	for _, i := range slices.Sorted(slices.Values(Random(t).Perm(len(cases))[:Cases(n, len(cases))])) {
+		chosen = append(chosen, cases[i])
+	}
+	return chosen
+}
+
+// Entries is like [Sample], for cases by name.
+func Entries[T any](t testing.TB, n int, cases map[string]T) map[string]T {
+	t.Helper()
+	chosen := map[string]T{}
+	for _, name := range Sample(t, n, slices.Sorted(maps.Keys(cases))...) {
+		chosen[name] = cases[name]
+	}
+	return chosen
+}
+
+// Progress prints a line at once, also under mage, which hides the log of a test that passes.
+func Progress(t testing.TB, line string) { t.Attr("progress", line) }

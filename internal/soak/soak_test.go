@@ -32,5 +32,11 @@ func TestSample(t *testing.T) {
 		if slices.Sort(got); len(slices.Compact(got)) != want {
 			t.Errorf("HRUN_SOAK=%s: %q, want %d different cases", soak, got, want)
 		}
+		if got := Subset(t, 2, "a", "b", "c", "d"); !slices.IsSorted(got) || len(slices.Compact(got)) != want {
+			t.Errorf("HRUN_SOAK=%s: %q, want %d different cases in order", soak, got, want)
+		}
+		if got := Entries(t, 2, map[string]int{"a": 1, "b": 2, "c": 3, "d": 4}); len(got) != want {
+			t.Errorf("HRUN_SOAK=%s: %v, want %d cases", soak, got, want)
+		}
 	}
 }

@@ -21,6 +21,7 @@ type cluster struct {
 	layout
 	*labtest.Lab // nil if there is none
 
+	series  context.Context // see [untilStopped]
 	binary  string
 	slot    *labtest.Slot
 	applied string // the inventory of a cluster that is healthy and converged; empty during a round
@@ -37,7 +38,7 @@ func (c *cluster) prepare(t *testing.T, s settings) {
 		c.create(t, s)
 	}
 	if c.describe(t, s) != was {
-		c.Apply(t, c.recipe)
+		c.mustApply(t, c.recipe)
 		labtest.Await(t, 2*time.Minute, "the cluster is healthy", func() (string, bool) {
 			verify := c.hrun(t, nil, c.recipe+"/verify")
 			return verify.String(), verify.code == 0
@@ -56,12 +57,12 @@ func (c *cluster) create(t *testing.T, s settings) {
 	}
 	c.Lab = labtest.Existing(c.slot.Name, filepath.Join(dir, "lab.yaml"), c.slot.Port, c.binary)
 	c.describe(t, s)
-	c.Apply(t, "vm/down", "--yes")
-	c.Apply(t, "vm")
+	c.mustApply(t, "vm/down", "--yes")
+	c.mustApply(t, "vm")
 	for _, node := range c.nodes {
 		c.giveDisk(t, node)
 	}
-	c.Apply(t, "vm", "busybox")
+	c.mustApply(t, "vm", "busybox")
 }
 
 // giveDisk stops a container, and moves its files from the hypervisor's file system to
@@ -85,7 +86,7 @@ func (c *cluster) remove(t *testing.T) {
 	if os.Getenv("HRUN_KEEP_LAB") != "" {
 		t.Logf("the lab is left in %s", c.Dir)
 	} else {
-		c.Apply(t, "vm/down", "--yes")
+		c.Apply(t, "vm/down", "--yes", "--lock-wait", "1m") // a killed run's last script may still be running
 		for _, node := range c.nodes {
 			local(t, "disk="+sh.Quote(c.disk(node))+`; ! mountpoint -q "$disk" || umount "$disk"`)
 		}

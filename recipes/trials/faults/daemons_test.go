@@ -67,7 +67,7 @@ func (p *play) expectRecovery() (await func()) {
 		recovered += " && " + runs
 	}
 	return func() {
-		back := steady(settleLimit, func() bool {
+		back := p.steady(settleLimit, func() bool {
 			_, err := p.Try(p.t, p.broken, recovered)
 			return err == nil
 		})

@@ -117,18 +117,3 @@ func (o *observer) watch(ctx context.Context) (stop func() (down, twice spells))
 		return down, twice
 	}
 }
-
-// steady reports whether a condition holds three times in a row, a second apart,
-// starting within the limit.
-func steady(limit time.Duration, holds func() bool) bool {
-	for began, times := time.Now(), 0; ; time.Sleep(time.Second) {
-		if !holds() {
-			times = 0
-			if time.Since(began) > limit {
-				return false
-			}
-		} else if times++; times == 3 {
-			return true
-		}
-	}
-}

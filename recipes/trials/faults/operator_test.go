@@ -16,7 +16,7 @@ const mostSteps = 6
 func (p *play) restore(last run) string {
 	var tried []advice
 	for range mostSteps {
-		if p.serves() && steady(0, p.serves) {
+		if p.serves() && p.steady(0, p.serves) {
 			break
 		}
 		fresh := func(r run) []advice {
@@ -35,20 +35,20 @@ func (p *play) restore(last run) string {
 		}
 		tried = append(tried, a)
 		last = p.follow(a)
-		if steady(hintLimit, p.serves) {
+		if p.steady(hintLimit, p.serves) {
 			if a.verb == apply {
 				return "by apply"
 			}
 			return "by a hint"
 		}
 	}
-	if steady(0, p.serves) {
+	if p.steady(0, p.serves) {
 		return "by itself, late"
 	}
 	p.fail("the hints do not restore the service, although a healthy node remains")
 	if slices.Contains(p.verify().advice(p.fault.repair), advice{verb: repair}) {
 		p.repair()
-		if steady(healLimit, p.serves) {
+		if p.steady(healLimit, p.serves) {
 			return "only by repairing the fault"
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/hrun-dev/hrun/internal/soak"
 )
 
 // These limits end a wait for something that may never happen.
@@ -37,13 +39,16 @@ type play struct {
 func (c *cluster) play(t *testing.T, r round, results *tally) {
 	p := &play{cluster: c, round: r, t: t, began: time.Now()}
 	defer func() {
+		if t.Failed() && c.series.Err() != nil { // an abandoned round does not count
+			return
+		}
 		if t.Failed() {
 			p.diagnose()
 		}
 		if len(p.journal) > 0 && (t.Failed() || p.healed != "by itself") {
 			t.Log("\n" + strings.Join(p.journal, "\n"))
 		}
-		t.Log(results.add(c.layout.name, r, p.result, t.Failed()))
+		soak.Progress(t, results.add(c.layout.name, r, p.result, t.Failed()))
 	}()
 	c.prepare(t, r.before)
 	p.began = time.Now()
@@ -112,7 +117,7 @@ func (p *play) breakDown() (awaitRecovery func()) {
 // operator runs verify and does what it says.
 func (p *play) endure() {
 	p.healed = "by itself"
-	served := steady(healLimit, p.serves)
+	served := p.steady(healLimit, p.serves)
 	verify := p.judge()
 	if !served {
 		p.healed = p.restore(verify)
@@ -130,7 +135,7 @@ func (p *play) endure() {
 	}
 	for _, a := range next {
 		if p.undo != nil && !slices.Contains(p.followed, a.String()) {
-			if last := p.follow(a); !steady(healLimit, p.serves) {
+			if last := p.follow(a); !p.steady(healLimit, p.serves) {
 				p.harmed = true
 				p.healed = p.restore(last)
 			}
@@ -151,7 +156,7 @@ func (p *play) judge() run {
 	verify := p.verify()
 	if verify.code == 0 {
 		p.verdicts = append(p.verdicts, "green")
-		if !steady(5*time.Second, p.servesAll) || p.twice() {
+		if !p.steady(5*time.Second, p.servesAll) || p.twice() {
 			p.abort("verify is green, but a VIP does not answer or has two holders")
 		}
 		p.failOver()
@@ -190,7 +195,7 @@ func (p *play) finish() {
 	}
 	p.awaitGreen()
 	p.verdicts = append(p.verdicts, "green")
-	if !steady(5*time.Second, p.servesAll) {
+	if !p.steady(5*time.Second, p.servesAll) {
 		p.abort("verify is green, but a VIP does not answer")
 	}
 	held := p.holders()
@@ -211,7 +216,7 @@ func (p *play) healUnaided() {
 	active := p.connected(p.observer.after[0])
 	p.note("%s again, on %q", p.fault.name, active)
 	undo := p.fault.inject(p.t, p.cluster, active[0])
-	healed := steady(settleLimit, p.servesAll)
+	healed := p.steady(settleLimit, p.servesAll)
 	undo()
 	if !healed {
 		p.abort("a healthy cluster does not recover by itself")
@@ -244,7 +249,7 @@ func (p *play) failOver() {
 	p.trying.Store(true)
 	defer p.trying.Store(false)
 	boot := crash(p.t, p.cluster, active[0])
-	if !steady(settleLimit, p.servesAll) {
+	if !p.steady(settleLimit, p.servesAll) {
 		p.abort("verify was green, but the service does not fail over")
 	}
 	if p.fault.nic == mainNIC {
@@ -267,7 +272,7 @@ func (p *play) verify() run { return p.do(p.recipe + "/verify") }
 
 func (p *play) apply() run {
 	r := p.do(p.recipe, "--lock-wait", "3m") // the killed run's last script may still be running
-	if r.code == 0 && p.twice() && !steady(10*time.Second, func() bool { return !p.twice() }) {
+	if r.code == 0 && p.twice() && !p.steady(10*time.Second, func() bool { return !p.twice() }) {
 		p.fail("two nodes hold a VIP after a successful apply")
 	}
 	return r
@@ -311,5 +316,21 @@ func (p *play) diagnose() {
 	for _, node := range p.layout.nodes {
 		out, _ := p.Try(p.t, node, script) // the output says why
 		p.note("%s:\n%s", node, out)
+	}
+}
+
+// steady reports whether a condition holds three times in a row, a second apart,
+// starting within the limit.
+func (p *play) steady(limit time.Duration, holds func() bool) bool {
+	for began, times := time.Now(), 0; ; time.Sleep(time.Second) {
+		p.checkStopped(p.t)
+		if !holds() {
+			times = 0
+			if time.Since(began) > limit {
+				return false
+			}
+		} else if times++; times == 3 {
+			return true
+		}
 	}
 }

@@ -33,7 +33,8 @@ type run struct {
 // is nil.
 func (c *cluster) hrun(t *testing.T, last func(event) bool, args ...string) (r run) {
 	t.Helper()
-	ctx, kill := context.WithTimeout(t.Context(), 10*time.Minute)
+	c.checkStopped(t)
+	ctx, kill := context.WithTimeout(c.series, 10*time.Minute)
 	defer kill()
 	cmd := c.Command(ctx, append([]string{"apply", "-o", "json"}, args...)...)
 	var stderr bytes.Buffer
@@ -61,11 +62,20 @@ func (c *cluster) hrun(t *testing.T, last func(event) bool, args ...string) (r r
 		}
 	}
 	_ = cmd.Wait() // the exit code says it all
+	c.checkStopped(t)
 	r.stderr, r.code = stderr.String(), cmd.ProcessState.ExitCode()
 	if ctx.Err() == context.DeadlineExceeded || r.code == 1 {
 		t.Fatalf("apply %s hangs or refuses its input: %s", strings.Join(args, " "), r)
 	}
 	return r
+}
+
+// mustApply is like [labtest.Lab.Apply], but ends when the series is stopped.
+func (c *cluster) mustApply(t *testing.T, args ...string) {
+	t.Helper()
+	if r := c.hrun(t, nil, args...); r.code != 0 {
+		t.Fatalf("apply %s: %s", strings.Join(args, " "), r)
+	}
 }
 
 // with returns the events that have one of the results.

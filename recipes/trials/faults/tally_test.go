@@ -8,7 +8,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"text/tabwriter"
 	"time"
 )
@@ -27,7 +26,6 @@ type result struct {
 
 // tally counts results by layout.
 type tally struct {
-	lock   sync.Mutex
 	counts map[string]map[string]int // by row and layout
 
 	doubled map[string]time.Duration // the longest time with two holders, by fault
@@ -37,8 +35,6 @@ type tally struct {
 
 // add counts a round, and returns its line for the log.
 func (y *tally) add(layout string, r round, got result, failed bool) string {
-	y.lock.Lock()
-	defer y.lock.Unlock()
 	count := func(row string, n int) {
 		if y.counts == nil {
 			y.counts = map[string]map[string]int{}
@@ -78,8 +74,8 @@ func (y *tally) add(layout string, r round, got result, failed bool) string {
 	if got.doubled.longest > y.longest {
 		y.longest, y.worst = got.doubled.longest, fmt.Sprintf(", in round %s/%s", layout, r)
 	}
-	return fmt.Sprintf("round %s/%s: killed after %q; healed %s; followed %q; outage %d s; two holders %d s; verify %q; wrong %q",
-		layout, r, got.killedAt, cmp.Or(got.healed, "?"), got.followed, seconds(got.outage.total), seconds(got.doubled.total), got.verdicts, got.failures)
+	return fmt.Sprintf("round %s/%s %s: killed after %q; healed %s; followed %q; outage %d s; two holders %d s; verify %q; wrong %q",
+		layout, r, map[bool]string{false: "passed", true: "FAILED"}[failed], got.killedAt, cmp.Or(got.healed, "?"), got.followed, seconds(got.outage.total), seconds(got.doubled.total), got.verdicts, got.failures)
 }
 
 // String returns the table of counts, and the longest time with two holders.
