@@ -10,9 +10,11 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/magefile/mage/mg"
 	"github.com/magefile/mage/sh"
@@ -24,9 +26,9 @@ import (
 const binary = "bin/hrun"
 
 // settings returns the environment of the go command. It is the same for all targets, so
-// that no package is compiled twice.
+// that no package is compiled twice. Collecting less garbage saves a fifth of the compiler's time.
 func settings() map[string]string {
-	return map[string]string{"CGO_ENABLED": "0", "GOFLAGS": os.Getenv("GOFLAGS") + " -trimpath"}
+	return map[string]string{"CGO_ENABLED": "0", "GOFLAGS": os.Getenv("GOFLAGS") + " -trimpath", "GOGC": "300"}
 }
 
 // temporal is the directory of the nested module with hrun-temporal.
@@ -133,54 +135,88 @@ func vetForMac() error {
 	return sh.RunWithV(env, "go", append([]string{"vet", "-overlay", overlay.Name()}, dirs...)...)
 }
 
+// Quick vets and tests the packages that differ from a commit, and those that import them
+// directly. -since=COMMIT defaults to HEAD. It needs no root.
+func Quick(since *string) error {
+	return attend(goRun("./cmd/internal/testrun", "quick", cmp.Or(given(since), "HEAD")))
+}
+
 // Test runs the package tests and the lab tests. The latter use a cluster of local
 // containers, and need root or sudo. It installs missing system packages, and prints the
-// time of each package and the slowest tests.
-func Test() error { return runTests() }
+// time of each package and the slowest tests. -run=packages or -run=labs selects one part.
+func Test(run *string) error { return runTests("test", given(run)) }
 
-// Soak runs the exhaustive version of Test, which takes hours. It tries all cases
-// instead of a sample, and also boots virtual machines and larger clusters.
-func Soak() error {
+// Soak lists the parts of the exhaustive tests, and -run=PART,... runs a selection. They try
+// all cases instead of a sample, and also boot virtual machines and larger clusters.
+func Soak(run *string) error {
+	if given(run) == "" {
+		return attend(goRun("./cmd/internal/testrun", "soak"))
+	}
 	if err := install("soak"); err != nil {
 		return err
 	}
-	return runTests("-soak")
+	return runTests("soak", *run)
 }
 
-// Bare tests the README's quick start on systems with only Go and git. It uses Debian 12
-// and 13 containers, as root and as a sudo user. It needs root and takes hours.
-func Bare() error {
-	if err := install("machines", "nspawn", "debian", "bookworm"); err != nil {
-		return err
+// Bare lists the systems with only Go and git on which it can try the README's two commands,
+// and -run=PART,... tries a selection. They are containers, so it needs root.
+func Bare(run *string) error {
+	if given(run) != "" {
+		if err := install("machines", "nspawn", "debian", "bookworm"); err != nil {
+			return err
+		}
 	}
-	return sh.RunV("go", "run", "./cmd/internal/bare", "cluster:up", "cluster:verify", "cluster:down", "test")
+	return attend(goRun("./cmd/internal/bare", given(run)))
+}
+
+func given(flag *string) string {
+	if flag == nil {
+		return ""
+	}
+	return *flag
+}
+
+// goRun returns the command that runs one of the module's tools.
+func goRun(args ...string) []string {
+	return append([]string{"env", "CGO_ENABLED=0", "GOGC=" + settings()["GOGC"], "go", "run", "-trimpath"}, args...)
+}
+
+// attend runs a command, and waits for it also after Ctrl-C. Mage would give it only five
+// seconds to remove its labs.
+func attend(command []string) error {
+	signal.Reset(os.Interrupt)
+	signal.Notify(make(chan os.Signal, 1), os.Interrupt)
+	defer signal.Reset(os.Interrupt)
+	return sh.RunV(command[0], command[1:]...)
 }
 
 // runTests passes the binary to the tests, so that no lab has to build its own.
 func runTests(args ...string) error {
-	if err := install("tests"); err != nil {
+	syscall.Umask(0o022) // tests run the binary as other users, too
+	// Installing takes one processor, and the binary the other. Both need these packages.
+	if err := sh.RunWithV(settings(), "go", "build", "-o", os.DevNull, "./cmd/internal/install"); err != nil {
 		return err
 	}
-	mg.Deps(Build)
+	mg.Deps(Build, func() error { return install("tests") })
 	path, err := filepath.Abs(binary)
 	if err != nil {
 		return err
 	}
-	command := slices.Concat([]string{"env", "HRUN_TEST_BINARY=" + path, "CGO_ENABLED=0", "go", "run", "-trimpath", "./cmd/internal/testrun"}, args)
+	command := slices.Concat([]string{"env", "HRUN_TEST_BINARY=" + path}, goRun("./cmd/internal/testrun"), args)
 	if os.Geteuid() != 0 {
 		fmt.Println("Running the tests with sudo, because they create containers and networks.")
 		if command, err = asRoot(command); err != nil {
 			return err
 		}
 	}
-	return sh.RunV(command[0], command[1:]...)
+	return attend(command)
 }
 
 // asRoot wraps a command in sudo, with this user's PATH and Go settings but root's
 // caches.
 func asRoot(command []string) ([]string, error) {
 	root := []string{
-		"sudo", "env", "PATH=" + os.Getenv("PATH"), "HRUN_TEMPORAL_SERVER=" + os.Getenv("HRUN_TEMPORAL_SERVER"),
+		"sudo", "env", "PATH=" + os.Getenv("PATH"), "HRUN_TEMPORAL_SERVER=" + os.Getenv("HRUN_TEMPORAL_SERVER"), "HRUN_SEED=" + os.Getenv("HRUN_SEED"),
 		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=safe.directory", "GIT_CONFIG_VALUE_0=*", // the checkout is this user's
 	}
 	for _, name := range []string{"GOFLAGS", "GOPROXY", "GOSUMDB", "GOPRIVATE", "GONOSUMDB", "GOTOOLCHAIN"} {

@@ -1,64 +1,78 @@
-// Command bare tries targets of mage on systems that have nothing but Go and
-// git: minimal containers of Debian 12 and 13, as root without sudo, and as a
-// user whose sudo asks for a password. It needs root, and prints how long each
-// target took:
+// Command bare tries targets of mage on systems that have nothing but Go and git: minimal
+// containers of Debian 12 and 13, as root without sudo, and as a user whose sudo asks for a
+// password. It lists its parts, or runs a selection, which needs root:
 //
-//	go run ./cmd/internal/bare cluster:up cluster:verify cluster:down
+//	go run ./cmd/internal/bare bookworm/root/cluster
 //
 // What it tries is the last commit. The containers share this machine's network.
 package main
 
 import (
+	"cmp"
+	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
-	"time"
+
+	"github.com/hrun-dev/hrun/cmd/internal/parts"
 )
 
+// table has a part for each release, account and job; its work is the arguments of mage. The
+// tests come in two halves, because such a system also has to build Temporal's server.
+const table = `
+bookworm/root/cluster   ~7   cluster:up cluster:verify cluster:down
+bookworm/root/packages  ~22  test -run=packages
+bookworm/root/labs      ~20  test -run=labs
+bookworm/user/cluster   ~7   cluster:up cluster:verify cluster:down
+bookworm/user/packages  ~23  test -run=packages
+bookworm/user/labs      ~21  test -run=labs
+trixie/root/cluster     ~7   cluster:up cluster:verify cluster:down
+trixie/root/packages    ~22  test -run=packages
+trixie/root/labs        ~20  test -run=labs
+trixie/user/cluster     ~7   cluster:up cluster:verify cluster:down
+trixie/user/packages    ~23  test -run=packages
+trixie/user/labs        ~21  test -run=labs
+`
+
 func main() {
-	suites := flag.String("suites", "bookworm,trixie", "releases of Debian")
-	accounts := flag.String("accounts", "root,user", "who runs the targets")
-	flag.Parse()
-	if err := run(strings.Split(*suites, ","), strings.Split(*accounts, ","), flag.Args()); err != nil {
+	ctx, stop := parts.UntilSignal()
+	err := run(ctx, strings.Join(os.Args[1:], ","))
+	if stop(); err != nil {
 		fmt.Fprintln(os.Stderr, "Error:", err)
 		os.Exit(1)
 	}
 }
 
-func run(suites, accounts, targets []string) error {
-	if len(targets) == 0 {
-		return errors.New("name the targets to try")
+func run(ctx context.Context, selection string) error {
+	all, err := parts.Parse(table)
+	if err != nil {
+		return err
+	}
+	if selection == "" {
+		return parts.List(os.Stdout, "bare", all)
+	}
+	selected, err := parts.Select(all, selection)
+	if err != nil {
+		return err
 	}
 	if os.Geteuid() != 0 {
 		return errors.New("containers need root")
 	}
-	var times []string
-	var failed error
-	for _, suite := range suites {
-		for _, account := range accounts {
-			s := system{suite: suite, account: account}
-			fmt.Printf("--- Debian %s as %s\n", suite, account)
-			if err := s.make(); err != nil {
-				return errors.Join(fmt.Errorf("making Debian %s: %w", suite, err), s.remove())
-			}
-			for _, target := range targets {
-				began := time.Now()
-				err := s.run("cd hrun && go tool mage "+target, os.Stdout)
-				result := "passed"
-				if err != nil {
-					result = "failed"
-					failed = errors.Join(failed, fmt.Errorf("%s on Debian %s as %s: %w", target, suite, account, err))
-				}
-				times = append(times, fmt.Sprintf("%-10s %-5s %-20s %s %5.0f s", suite, account, target, result, time.Since(began).Seconds()))
-			}
-			if err := s.remove(); err != nil {
-				return err
-			}
-		}
+	return parts.Run(ctx, os.Stdout, selected, try)
+}
+
+// try runs a part on a new system.
+func try(ctx context.Context, p parts.Part) (err error) {
+	name := strings.Split(p.Name, "/")
+	s := system{suite: name[0], account: name[1]}
+	defer func() { err = errors.Join(err, s.remove()) }()
+	if err := s.make(); err != nil {
+		return fmt.Errorf("making Debian %s: %w", s.suite, err)
 	}
-	fmt.Println(strings.Join(slices.Insert(times, 0, "---"), "\n"))
-	return failed
+	defer context.AfterFunc(ctx, s.halt)()
+	if err := s.run("cd hrun && go tool mage "+strings.Join(p.Work, " "), os.Stdout); err != nil {
+		return cmp.Or(context.Cause(ctx), err)
+	}
+	return nil
 }

@@ -150,11 +150,17 @@ func (s *system) run(command string, out io.Writer) error {
 	return cmd.Run()
 }
 
+// halt ends all processes of the system.
+func (s *system) halt() { _ = s.running.Process.Kill() } // it may have ended
+
 // remove ends and removes the system. What it mounted is gone with its mount namespace.
 func (s *system) remove() error {
 	if s.running != nil && s.running.Process != nil {
-		_ = s.running.Process.Kill()
+		s.halt()
 		_ = s.running.Wait()
+	}
+	if s.root == "" {
+		return nil
 	}
 	return errors.Join(os.RemoveAll(s.root+".apt"), exec.Command("rm", "-rf", "--one-file-system", s.root).Run())
 }

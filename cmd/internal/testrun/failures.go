@@ -6,7 +6,6 @@ import (
 	"io"
 	"maps"
 	"os"
-	"path"
 	"slices"
 	"strings"
 
@@ -20,19 +19,6 @@ type failure struct {
 	flags     string // of "go test", as far as they decide what is built
 }
 
-// buildFlags returns the arguments of "go test" that a repetition needs.
-func buildFlags(args []string) (flags string) {
-	for i, arg := range args {
-		switch arg {
-		case "-race":
-			flags += " -race"
-		case "-tags", "-timeout":
-			flags += " " + arg + " " + args[i+1]
-		}
-	}
-	return flags
-}
-
 // printFailures names what failed, and prints a command for each package that repeats it.
 func (r *results) printFailures(to io.Writer) {
 	if len(r.failed) == 0 {
@@ -42,10 +28,10 @@ func (r *results) printFailures(to io.Writer) {
 	tests := map[failure][]string{} // top-level, by package and flags
 	fmt.Fprintln(to, "\nFailed:")
 	for _, f := range r.failed {
-		within := func(o failure) bool {
+		inner := func(o failure) bool {
 			return o.pkg == f.pkg && o.flags == f.flags && o != f && (f.test == "" || strings.HasPrefix(o.test, f.test+"/"))
 		}
-		if slices.ContainsFunc(r.failed, within) { // that one says more
+		if slices.ContainsFunc(r.failed, inner) { // that one says more
 			continue
 		}
 		fmt.Fprintf(to, "    %s: %s\n", f.pkg, cmp.Or(f.test, "outside its tests"))
@@ -71,13 +57,13 @@ func repetition(of failure, tests []string) string {
 		command.WriteString("CGO_ENABLED=1 ")
 	}
 	command.WriteString("go test")
-	if within, ok := strings.CutPrefix(of.pkg+"/", nested+"/"); ok {
-		command.WriteString(" -C " + nested)
-		of.pkg = path.Clean(within)
+	dir, names := within([]string{of.pkg})
+	if dir != "." {
+		command.WriteString(" -C " + dir)
 	}
 	command.WriteString(" -count=1" + of.flags)
 	if !slices.Contains(tests, "") {
 		command.WriteString(" -run " + sh.Quote("^("+strings.Join(tests, "|")+")$"))
 	}
-	return command.String() + " " + strings.TrimSuffix("./"+of.pkg, "/.")
+	return command.String() + " " + names[0]
 }

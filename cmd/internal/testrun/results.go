@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"sync"
@@ -19,13 +18,17 @@ const slowest = 20
 
 // results collects test outcomes. Several "go test" runs may add to it concurrently.
 type results struct {
-	mu       sync.Mutex
-	out      io.Writer
-	passed   map[string]bool // by package and name, as in "recipes/vm.TestOf"
-	skipped  []string
-	failed   []failure
-	tests    []timing
-	packages []timing
+	mu        sync.Mutex
+	out       io.Writer
+	passed    map[string]bool // by package and name, as in "recipes/vm.TestOf"
+	skipped   []string
+	failed    []failure
+	durations []timing
+	packages  []timing
+
+	top        string         // the directory of the module
+	events     map[string]int // by package; see [results.watch]
+	stallLimit time.Duration
 }
 
 // timing is how long a test or a package took.
@@ -35,43 +38,8 @@ type timing struct {
 }
 
 func newResults(out io.Writer) *results {
-	return &results{out: out, passed: map[string]bool{}}
-}
-
-// goTest runs "go test" and adds what it reports. What is tested begins a line that
-// says how long it took.
-func (r *results) goTest(what string, args ...string) error {
-	cmd := exec.Command("go", slices.Concat([]string{"test"}, args, []string{"-json"})...) // -C must come first
-	// The settings are those of the binary, so that no package is compiled twice. Tests
-	// that build programs inherit them.
-	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0", "GOFLAGS="+os.Getenv("GOFLAGS")+" -trimpath")
-	cmd.Env = append(cmd.Env, "HRUN_HISTORY=off") // tests must not end up in the user's history
-	if slices.Contains(args, "-race") {
-		cmd.Env = append(cmd.Env, "CGO_ENABLED=1")
-	}
-	cmd.Stderr = os.Stderr
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		return err
-	}
-	began := time.Now()
-	if err := cmd.Start(); err != nil {
-		return err
-	}
-	reading := r.read(out, buildFlags(args))
-	err = cmd.Wait()
-	state := cmd.ProcessState
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	fmt.Fprintf(r.out, "%s took %.0f s, and %.0f s of the processors.\n", what,
-		time.Since(began).Seconds(), (state.UserTime() + state.SystemTime()).Seconds())
-	if err := cmp.Or(reading, err); err != nil {
-		return fmt.Errorf("go test: %w", err)
-	}
-	if len(r.skipped) > 0 {
-		return fmt.Errorf("skipped, which counts as failed: %s", strings.Join(r.skipped, ", "))
-	}
-	return nil
+	top, _ := os.Getwd() // the source cannot be read without it
+	return &results{out: out, passed: map[string]bool{}, top: top, events: map[string]int{}, stallLimit: stallLimit}
 }
 
 // read takes the events of "go test -json". It shows the output of packages and
@@ -97,8 +65,8 @@ func (r *results) event(line []byte, flags string, said map[failure]string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var e struct {
-		Action, Package, Test, Output string
-		Elapsed                       float64
+		Action, Package, Test, Output, Key, Value string
+		Elapsed                                   float64
 	}
 	if json.Unmarshal(line, &e) != nil {
 		fmt.Fprintf(r.out, "%s", line)
@@ -109,7 +77,12 @@ func (r *results) event(line []byte, flags string, said map[failure]string) {
 		pkg = strings.TrimPrefix(e.Package, module+"/")
 	}
 	test := failure{pkg, e.Test, flags}
+	r.events[pkg]++
 	switch e.Action {
+	case "attr":
+		if e.Key == "progress" { // see soak.Progress
+			fmt.Fprintln(r.out, e.Value)
+		}
 	case "build-output":
 		fmt.Fprint(r.out, e.Output)
 	case "output":
@@ -159,19 +132,22 @@ func (r *results) ended(action, pkg, test string, seconds float64) {
 		r.skipped = append(r.skipped, name)
 	}
 	if !strings.Contains(test, "/") {
-		r.tests = append(r.tests, timing{name, seconds})
+		r.durations = append(r.durations, timing{name, seconds})
 	}
 }
 
-// missing returns the tests that are in the source and have not passed.
-func (r *results) missing(tests []declaration, withSoak bool) []string {
+// requirePassed fails if one of the tests has not passed.
+func (r *results) requirePassed(tests []declaration) error {
 	var missing []string
 	for _, d := range tests {
-		if !r.passed[d.String()] && (d.kind != soak || withSoak) {
+		if !r.passed[d.String()] {
 			missing = append(missing, d.String())
 		}
 	}
-	return missing
+	if len(missing) > 0 {
+		return fmt.Errorf("in the source, but not run: %s", strings.Join(missing, ", "))
+	}
+	return nil
 }
 
 // summarize prints the time of each package, and the slowest tests.
@@ -185,6 +161,6 @@ func (r *results) summarize() {
 	}
 	slices.SortStableFunc(r.packages, bySeconds)
 	list("Packages:", r.packages)
-	slices.SortStableFunc(r.tests, bySeconds)
-	list("Slowest tests:", r.tests[:min(slowest, len(r.tests))])
+	slices.SortStableFunc(r.durations, bySeconds)
+	list("Slowest tests:", r.durations[:min(slowest, len(r.durations))])
 }

@@ -8,7 +8,6 @@ import (
 	"go/parser"
 	"go/token"
 	"io/fs"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,8 +17,10 @@ import (
 
 // source describes the tests declared in the module's Go files.
 type source struct {
-	tests  []declaration
-	racing map[string]bool // all packages; whether the race detector is of use
+	tests   []declaration
+	imports map[string]map[string]bool // of all packages, with their tests: the module's own, as directories
+
+	starts, guards, testsStart map[string]bool // see [source.racing]
 }
 
 // declaration is a test, fuzz test or example.
@@ -43,7 +44,7 @@ const (
 // read reads all Go files of the module at root, for whatever system and build
 // tags.
 func read(root string) (*source, error) {
-	s := &source{racing: map[string]bool{}}
+	s := &source{imports: map[string]map[string]bool{}, starts: map[string]bool{}, guards: map[string]bool{}, testsStart: map[string]bool{}}
 	err := filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -79,15 +80,22 @@ func (s *source) add(root, path string) error {
 		return err
 	}
 	pkg := filepath.ToSlash(dir)
-	if !strings.HasSuffix(path, "_test.go") {
-		if k == plain {
-			s.racing[pkg] = s.racing[pkg] || concurrent(file)
+	if s.imports[pkg] == nil {
+		s.imports[pkg] = map[string]bool{}
+	}
+	isTest := strings.HasSuffix(path, "_test.go")
+	for _, i := range file.Imports {
+		imported := strings.Trim(i.Path.Value, `"`)
+		if own, ok := strings.CutPrefix(imported, module+"/"); ok {
+			s.imports[pkg][own] = true
 		}
+		s.guards[pkg] = s.guards[pkg] || !isTest && (imported == "sync" || imported == "sync/atomic")
+	}
+	if !isTest {
+		s.starts[pkg] = s.starts[pkg] || startsGoroutines(file)
 		return nil
 	}
-	if k == plain {
-		s.racing[pkg] = s.racing[pkg] || false
-	}
+	s.testsStart[pkg] = s.testsStart[pkg] || k == plain && startsGoroutines(file)
 	for _, name := range testsOf(file) {
 		s.tests = append(s.tests, declaration{pkg, name, k})
 	}
@@ -109,13 +117,13 @@ func kindOf(path string) (kind, error) {
 	return lab, nil
 }
 
-// concurrent reports whether a file starts goroutines, or guards against others'.
-func concurrent(file *ast.File) (found bool) {
-	for _, i := range file.Imports {
-		if i.Path.Value == `"sync"` || i.Path.Value == `"sync/atomic"` {
-			return true
-		}
-	}
+// racing reports whether the race detector can find anything in the tests of a package: it starts
+// goroutines, or it guards against those of others and its tests start some.
+func (s *source) racing(pkg string) bool {
+	return s.starts[pkg] || s.guards[pkg] && s.testsStart[pkg]
+}
+
+func startsGoroutines(file *ast.File) (found bool) {
 	ast.Inspect(file, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.GoStmt:
@@ -161,37 +169,17 @@ func takes(f *ast.FuncDecl, prefix, parameter string) bool {
 	return ok && selector.Sel.Name == parameter
 }
 
-// packages returns those that the race detector is for, and all others, as arguments of
-// "go test".
-func (s *source) packages() (racing, others []string) {
-	for pkg, races := range s.racing {
-		if races {
-			racing = append(racing, pkg)
-		} else {
-			others = append(others, pkg)
-		}
-	}
-	return arguments(racing), arguments(others)
+// declared returns the tests of the given kinds.
+func (s *source) declared(kinds ...kind) []declaration {
+	return slices.DeleteFunc(slices.Clone(s.tests), func(d declaration) bool { return !slices.Contains(kinds, d.kind) })
 }
 
-// labs returns the packages that have tests against a real cluster, as arguments.
-func (s *source) labs(withSoak bool) []string {
-	tested := map[string]bool{}
-	for _, d := range s.tests {
-		if d.kind == lab || d.kind == soak && withSoak {
-			tested[d.pkg] = true
-		}
-	}
-	return arguments(slices.Collect(maps.Keys(tested)))
-}
-
-// arguments returns the packages as "go test" takes them. It begins with the first: those
-// that take longest are not left for the end, when nothing else runs beside them. It leaves
-// out the nested module.
-func arguments(packages []string) []string {
-	packages = slices.DeleteFunc(packages, func(pkg string) bool { return strings.HasPrefix(pkg+"/", nested+"/") })
+// packagesOf returns the packages of the tests. Those that take longest come first, so that they
+// are not left for the end, when nothing else runs beside them.
+func packagesOf(tests []declaration) (packages []string) {
 	longest := []string{
-		"runner", "runner/internal/wire", "tasks/packages", "cmd/hrun/clitest", "recipes/vm/virtualbox", "tasks/guard", "tasks/outage",
+		"runner", "recipes/playbook", "runner/internal/wire", "docs", "tasks/packages", "cmd/hrun/clitest", "files", "recipes/keepalived",
+		"recipes/vm/virtualbox", "tasks/guard", "tasks/outage",
 		"recipes/trials/cluster", "recipes/hapx", "recipes/vrrp", "recipes/vm", "recipes/trials",
 	}
 	place := func(pkg string) int {
@@ -200,9 +188,23 @@ func arguments(packages []string) []string {
 		}
 		return len(longest)
 	}
-	slices.SortFunc(packages, func(a, b string) int { return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(a, b)) })
-	for i := range packages {
-		packages[i] = "./" + packages[i]
+	for _, d := range tests {
+		packages = append(packages, d.pkg)
 	}
-	return packages
+	slices.SortFunc(packages, func(a, b string) int { return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(a, b)) })
+	return slices.Compact(packages)
+}
+
+func isNested(pkg string) bool { return strings.HasPrefix(pkg+"/", nested+"/") }
+
+// split returns the packages for which a condition is false, and those for which it is true.
+func split(packages []string, is func(string) bool) (no, yes []string) {
+	for _, pkg := range packages {
+		if is(pkg) {
+			yes = append(yes, pkg)
+		} else {
+			no = append(no, pkg)
+		}
+	}
+	return no, yes
 }

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -8,13 +10,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // inModule changes to a new module with the given files.
 func inModule(t *testing.T, files map[string]string) {
 	t.Helper()
 	dir := t.TempDir()
-	files["go.mod"] = "module " + module + "\n\ngo 1.24\n"
+	files["go.mod"] = "module " + module + "\n\ngo 1.26\n"
 	for name, text := range files {
 		path := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
@@ -62,6 +65,9 @@ func TestSource(t *testing.T) {
 		"c/soak_test.go":               test("soak", "TestSoakAll"),
 		"c/c.go":                       "package c\nfunc f() { go f() }\n",
 		"d/d.go":                       "package d\nimport \"sync\"\nvar m sync.Mutex\n",
+		"d/d_test.go":                  "package d\nfunc f() { go f() }\n",
+		"e/e.go":                       "package e\nimport \"sync\"\nvar once sync.Once\n",
+		"f/f_test.go":                  "package f\nfunc f() { go f() }\n",
 	})
 	s, err := read(".")
 	if err != nil {
@@ -80,15 +86,15 @@ func TestSource(t *testing.T) {
 			"..TestTop plain", "a/p.Example plain", "a/p.Example_silent plain", "a/p.FuzzBytes plain", "a/p.TestGood plain", "a/p.TestLabUp lab",
 			"b.TestLabMore lab", "b.TestLost lab", "c.TestSoakAll soak",
 		}},
-		{"labs", s.labs(false), []string{"./a/p", "./b"}},
-		{"labs of a soak test", s.labs(true), []string{"./a/p", "./b", "./c"}},
+		{"labs", packagesOf(s.declared(lab)), []string{"a/p", "b"}},
+		{"labs of a soak test", packagesOf(s.declared(lab, soak)), []string{"a/p", "b", "c"}},
 	} {
 		if !slices.Equal(c.got, c.want) {
 			t.Errorf("%s: got  %q\nwant %q", c.what, c.got, c.want)
 		}
 	}
-	racing, others := s.packages()
-	if !slices.Equal(racing, []string{"./c", "./d"}) || !slices.Equal(others, []string{"./.", "./a/p"}) {
+	others, racing := split([]string{".", "c", "d", "e", "f"}, s.racing)
+	if !slices.Equal(racing, []string{"c", "d"}) {
 		t.Errorf("with the race detector %q, without %q", racing, others)
 	}
 }
@@ -106,14 +112,11 @@ func TestResultsOfARealRun(t *testing.T) {
 	}
 	var out strings.Builder
 	r := newResults(&out)
-	if err := r.goTest("All", "-vet=off", "./..."); err != nil {
+	if err := r.goTest(t.Context(), job{what: "All", packages: []string{"p"}}); err != nil {
 		t.Fatalf("%v\n%s", err, out.String())
 	}
-	if got := r.missing(s.tests, false); !slices.Equal(got, []string{"p.TestLabUp"}) {
-		t.Errorf("missing %q, want only the lab's test", got)
-	}
-	if got := r.missing(s.tests, true); !slices.Equal(got, []string{"p.TestLabUp", "p.TestSoakAll"}) {
-		t.Errorf("missing %q in a soak test, want the lab's and its own", got)
+	if err := r.requirePassed(s.tests); err == nil || !strings.HasSuffix(err.Error(), "not run: p.TestLabUp, p.TestSoakAll") {
+		t.Errorf("got the error %v, want one about the tests with tags", err)
 	}
 	r.summarize()
 	for _, want := range []string{"ok  \t" + module + "/p", " s  p\n", " s  p.TestGood\n", "of the processors"} {
@@ -138,7 +141,7 @@ func TestFailedAndSkippedTestsAreErrors(t *testing.T) {
 			inModule(t, map[string]string{"p/p_test.go": "package p\nimport \"testing\"\nfunc TestIt(t *testing.T) {" + c.body + "}\n"})
 			var out strings.Builder
 			r := newResults(&out)
-			err := r.goTest("All", "-vet=off", "./...")
+			err := r.goTest(t.Context(), job{what: "All", packages: []string{"p"}})
 			if err == nil || !strings.Contains(err.Error(), c.reason) {
 				t.Errorf("got the error %v, want %q", err, c.reason)
 			}
@@ -179,7 +182,7 @@ func TestCrash(t *testing.T)   { println("last words"); os.Exit(3) }
 	t.Setenv("RAPID_SEED", "")
 	var out, end strings.Builder
 	r := newResults(&out)
-	if r.goTest("All", "-tags", "lab", "-vet=off", "./...") == nil || !strings.Contains(out.String(), "last words") {
+	if r.goTest(t.Context(), job{what: "All", packages: []string{"p", "q"}, tags: "lab"}) == nil || !strings.Contains(out.String(), "last words") {
 		t.Fatalf("the failures are not shown:\n%s", &out)
 	}
 	r.printFailures(&end)
@@ -215,19 +218,95 @@ func TestNestedModule(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if racing, others := s.packages(); !slices.Equal(append(racing, others...), []string{"./p"}) {
-		t.Errorf("the packages of the root module are %q and %q", racing, others)
+	if own, _ := split(packagesOf(s.tests), isNested); !slices.Equal(own, []string{"p"}) {
+		t.Errorf("the packages of the root module are %q", own)
 	}
 	var out strings.Builder
 	r := newResults(&out)
-	if r.goTest("Nested", "-C", nested, "-vet=off", "./...") == nil {
+	if r.goTest(t.Context(), job{what: "Nested", packages: []string{nested + "/q"}}) == nil {
 		t.Error("the failure was not noticed")
 	}
-	if missing := r.missing(s.tests, false); slices.Contains(missing, nested+"/q.TestGood") || !slices.Contains(missing, nested+"/q.TestBad") {
-		t.Errorf("missing %q", missing)
+	if !r.passed[nested+"/q.TestGood"] || r.passed[nested+"/q.TestBad"] {
+		t.Errorf("passed: %v", r.passed)
 	}
 	r.printFailures(&out)
 	if want := "go test -C " + nested + " -count=1 -run '^(TestBad)$' ./q\n"; !strings.Contains(out.String(), want) {
 		t.Errorf("%q is not in:\n%s", want, out.String())
+	}
+}
+
+func TestBlockedTestIsEndedWithItsStack(t *testing.T) {
+	inModule(t, map[string]string{"p/p_test.go": `package p
+
+import (
+	"testing"
+	"time"
+)
+
+func TestBlocked(t *testing.T) { time.Sleep(time.Minute) }
+`})
+	var out strings.Builder
+	r := newResults(&out)
+	r.stallLimit = time.Second
+	err := r.goTest(t.Context(), job{what: "All", packages: []string{"p"}})
+	if err == nil || !strings.Contains(out.String(), "p.test has been blocked for 1s") || !strings.Contains(out.String(), "quit") {
+		t.Errorf("got the error %v and\n%s", err, &out)
+	}
+}
+
+func TestBlockedMeansSilentAndIdle(t *testing.T) {
+	start := progress{at: time.Unix(0, 0), events: 1}
+	for _, c := range []struct {
+		now     progress
+		blocked bool
+	}{
+		{progress{time.Unix(100, 0), 1, 5 * time.Second}, true},
+		{progress{time.Unix(99, 0), 1, 0}, false},
+		{progress{time.Unix(100, 0), 2, 0}, false},
+		{progress{time.Unix(100, 0), 1, 6 * time.Second}, false},
+	} {
+		if latest := start; latest.blocked(c.now, 100*time.Second) != c.blocked {
+			t.Errorf("%+v: blocked is %t", c.now, !c.blocked)
+		}
+	}
+}
+
+// interrupter cancels a run once its output has the word.
+type interrupter struct {
+	strings.Builder
+	word   string
+	cancel func()
+}
+
+func (i *interrupter) Write(p []byte) (int, error) {
+	if strings.Contains(string(p), i.word) {
+		i.cancel()
+	}
+	return i.Builder.Write(p)
+}
+
+func TestInterruptedTestCleansUpAndReports(t *testing.T) {
+	inModule(t, map[string]string{"p/p_test.go": `package p
+
+import (
+	"os"
+	"os/signal"
+	"testing"
+)
+
+func TestSeries(t *testing.T) {
+	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt)
+	defer stop()
+	t.Attr("progress", "first round")
+	<-ctx.Done()
+	t.Attr("progress", "the counts")
+}
+`})
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	out := &interrupter{word: "first round", cancel: cancel}
+	err := newResults(out).goTest(ctx, job{what: "All", packages: []string{"p"}})
+	if !errors.Is(err, context.Canceled) || !strings.Contains(out.String(), "first round\nthe counts\n") {
+		t.Errorf("got the error %v and\n%s", err, out)
 	}
 }

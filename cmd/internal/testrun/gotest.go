@@ -1,0 +1,138 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// job is a run of "go test".
+type job struct {
+	what      string   // begins the line that says how long it took
+	packages  []string // directories of one module, relative to the top
+	tags      string   // only tests with tags may use machines
+	race      bool
+	run, skip string
+	lanes     int           // packages at a time; 0 means one for each processor
+	timeout   time.Duration // of each package; 0 means Go's default
+	flags     []string      // of the tests
+}
+
+// within returns the directory of the module that has the packages, and their names there.
+func within(packages []string) (dir string, names []string) {
+	dir = "."
+	for _, pkg := range packages {
+		if rest, ok := strings.CutPrefix(pkg+"/", nested+"/"); ok {
+			dir, pkg = nested, rest
+		}
+		names = append(names, strings.TrimRight("./"+strings.TrimPrefix(pkg+"/", "./"), "/"))
+	}
+	return dir, names
+}
+
+// buildFlags returns the arguments that a repetition needs, each after a space.
+func (j job) buildFlags() (flags string) {
+	if j.race {
+		flags += " -race"
+	}
+	if j.tags != "" {
+		flags += " -tags " + j.tags
+	}
+	if j.timeout != 0 {
+		flags += " -timeout " + j.timeout.Round(time.Second).String()
+	}
+	return flags
+}
+
+func (j job) arguments() []string {
+	dir, names := within(j.packages)
+	args := append([]string{"test", "-C", dir, "-json", "-vet=off"}, strings.Fields(j.buildFlags())...) // Lint vets
+	if j.race {                                                                                         // without inlining and debug information, this second build takes half as long
+		args = append(args, "-gcflags=all=-l -dwarf=false")
+	}
+	if j.run != "" {
+		args = append(args, "-run", j.run)
+	}
+	if j.skip != "" {
+		args = append(args, "-skip", j.skip)
+	}
+	if j.lanes != 0 {
+		args = append(args, fmt.Sprint("-p=", j.lanes))
+	}
+	return slices.Concat(args, names, j.flags)
+}
+
+// goCommand returns a go command in a session of its own, out of reach of the caller's terminal.
+// When ctx ends, the session gets SIGINT, and then time to remove its labs.
+func goCommand(ctx context.Context, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Stderr, cmd.SysProcAttr = os.Stderr, &syscall.SysProcAttr{Setsid: true}
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGINT) }
+	cmd.WaitDelay = 2 * time.Minute
+	return cmd
+}
+
+// goTest runs a job, and adds what it reports.
+func (r *results) goTest(ctx context.Context, j job) error {
+	if len(j.packages) == 0 {
+		return nil
+	}
+	cmd := goCommand(ctx, j.arguments()...)
+	if j.race {
+		cmd.Env = append(cmd.Environ(), "CGO_ENABLED=1")
+	}
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		return err
+	}
+	began := time.Now()
+	if err := cmd.Start(); err != nil {
+		return cmp.Or(context.Cause(ctx), err)
+	}
+	watching, stop := context.WithCancel(ctx)
+	defer stop()
+	if j.tags == "" { // the work of a lab is not done by its test's processes
+		go r.watch(watching, cmd.Process.Pid)
+	}
+	reading := r.read(out, j.buildFlags())
+	err = cmd.Wait()
+	r.took(j.what, began, cmd.ProcessState)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if err := cmp.Or(reading, err); err != nil {
+		return fmt.Errorf("go test: %w", cmp.Or(context.Cause(ctx), err))
+	}
+	if len(r.skipped) > 0 {
+		defer func() { r.skipped = nil }()
+		return fmt.Errorf("skipped, which counts as failed: %s", strings.Join(r.skipped, ", "))
+	}
+	return nil
+}
+
+// compile builds what the tests of a job without the race detector import. Go commands that run at the same time would each
+// compile what is not yet in the cache, and so would the tests that build programs.
+func (r *results) compile(ctx context.Context, j job) {
+	if len(j.packages) == 0 {
+		return
+	}
+	dir, names := within(j.packages)
+	cmd := goCommand(ctx, slices.Concat([]string{"list", "-C", dir, "-export", "-deps", "-test"}, names)...)
+	cmd.Stderr = nil
+	began := time.Now()
+	if cmd.Run() == nil { // or else the job reports why
+		r.took(j.what+": compiling", began, cmd.ProcessState)
+	}
+}
+
+func (r *results) took(what string, began time.Time, state *os.ProcessState) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	fmt.Fprintf(r.out, "%s took %.0f s, and %.0f s of the processors.\n", what,
+		time.Since(began).Seconds(), (state.UserTime() + state.SystemTime()).Seconds())
+}

@@ -1,0 +1,78 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path"
+	"slices"
+	"strings"
+)
+
+// quick vets and tests the packages that differ from a commit, and those that import them.
+func (s *suite) quick(ctx context.Context, commit string) error {
+	changed, err := changedFiles(ctx, commit)
+	if err != nil {
+		return err
+	}
+	touched := s.touched(changed)
+	if len(touched) == 0 {
+		fmt.Fprintf(s.out, "No package differs from %s.\n", commit)
+		return nil
+	}
+	fmt.Fprintln(s.out, "Testing", strings.Join(touched, " "))
+	if _, err := isolate(1); err != nil { // a new seed would defeat the cache
+		return err
+	}
+	var failed error
+	own, temporal := split(touched, isNested)
+	for _, packages := range [][]string{own, temporal} {
+		if len(packages) == 0 {
+			continue
+		}
+		dir, names := within(packages)
+		failed = errors.Join(failed, goCommand(ctx, append([]string{"vet", "-C", dir, "-tags", "lab,soak,mage"}, names...)...).Run())
+		tests := slices.DeleteFunc(s.declared(plain), func(d declaration) bool { return !slices.Contains(packages, d.pkg) })
+		failed = errors.Join(failed, s.goTest(ctx, job{what: "The tests", packages: packagesOf(tests)}))
+	}
+	return failed
+}
+
+// changedFiles returns the files that differ between a commit and the working tree, including
+// new and deleted ones.
+func changedFiles(ctx context.Context, commit string) (files []string, err error) {
+	for _, args := range [][]string{
+		{"diff", "-z", "--name-only", "--no-renames", "--end-of-options", commit, "--"},
+		{"ls-files", "-z", "--others", "--exclude-standard"},
+	} {
+		cmd := exec.CommandContext(ctx, "git", args...)
+		cmd.Stderr = os.Stderr
+		out, err := cmd.Output()
+		if err != nil {
+			return nil, fmt.Errorf("git %s: %w", args[0], err)
+		}
+		files = append(files, strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 })...)
+	}
+	return files, nil
+}
+
+// touched returns the packages that have the files, and those that import one whose code has
+// changed. A file that is no Go source belongs to the nearest package above it.
+func (s *source) touched(files []string) (packages []string) {
+	for _, file := range files {
+		pkg, onlyTests := path.Dir(file), strings.HasSuffix(file, "_test.go") || strings.Contains("/"+file, "/testdata/")
+		deleted := path.Ext(file) == ".go" && !onlyTests && s.imports[pkg] == nil
+		for !deleted && pkg != "." && s.imports[pkg] == nil {
+			pkg = path.Dir(pkg)
+		}
+		for other, imported := range s.imports {
+			if other == pkg || imported[pkg] && !onlyTests {
+				packages = append(packages, other)
+			}
+		}
+	}
+	slices.Sort(packages)
+	return slices.Compact(packages)
+}
