@@ -41,13 +41,19 @@ var layers = []struct{ pkg, never, why string }{
 }
 
 func TestLayers(t *testing.T) {
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-f", "{{.ImportPath}}{{range .Deps}} {{.}}{{end}}", "./...").Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
 	for _, l := range layers {
-		out, err := exec.CommandContext(t.Context(), "go", "list", "-f", "{{.ImportPath}}{{range .Deps}} {{.}}{{end}}", "./"+l.pkg).Output()
-		if err != nil {
-			t.Fatalf("go list %s: %v", l.pkg, err)
+		if _, err := os.Stat(strings.TrimSuffix(l.pkg, "/...")); err != nil {
+			t.Error(err)
 		}
 		for line := range strings.Lines(string(out)) {
 			pkg, deps, _ := strings.Cut(strings.TrimSpace(line), " ")
+			if top, below := strings.CutSuffix(module+l.pkg, "/..."); pkg != top && !(below && strings.HasPrefix(pkg, top+"/")) {
+				continue
+			}
 			if strings.HasSuffix(pkg, "test") {
 				continue // what tests are written with may do what tests do
 			}

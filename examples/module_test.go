@@ -16,7 +16,8 @@ import (
 // TestGoGet publishes the checkout to a module proxy in a directory, and uses it from another
 // module. Dependencies come from the module cache, so it needs no network.
 func TestGoGet(t *testing.T) {
-	hrun := module.Version{Path: "github.com/hrun-dev/hrun", Version: "v0.0.1"}
+	// The version is part of the key of the build cache, and other tests have built this one.
+	hrun := module.Version{Path: "github.com/hrun-dev/hrun", Version: "v0.0.0"}
 	var archive bytes.Buffer
 	if err := zip.CreateFromDir(&archive, hrun, ".."); err != nil {
 		t.Fatal(err)
@@ -26,7 +27,7 @@ func TestGoGet(t *testing.T) {
 	if err := os.CopyFS(dir, fstest.MapFS{
 		published + ".zip":  {Data: archive.Bytes()},
 		published + ".mod":  {Data: read(t, "../go.mod")},
-		published + ".info": {Data: []byte(`{"Version": "v0.0.1"}`)},
+		published + ".info": {Data: []byte(`{"Version": "v0.0.0"}`)},
 		"edge/go.mod":       {Data: []byte("module example.org/edge\n\ngo 1.26.0\n")},
 		"edge/main.go":      {Data: read(t, "testdata/edge.go")},
 	}); err != nil {

@@ -5,11 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
@@ -179,8 +182,10 @@ func mustNotShow(t *testing.T, out string) {
 
 func TestSecretsNeverShow(t *testing.T) {
 	t.Parallel()
-	for name := range secretsOfAllKinds() {
-		for _, end := range []string{"", "probe", "plan", "wrong", "refused", "remedy", "drift"} {
+	// Each kind of secret meets one way to end, and each way one kind; in a soak test, all meet.
+	ends := soak.Sample(t, 7, "", "probe", "plan", "wrong", "refused", "remedy", "drift")
+	for i, name := range slices.Sorted(maps.Keys(secretsOfAllKinds())) {
+		for _, end := range slices.Concat(ends[i%len(ends):], ends)[:soak.Cases(1, len(ends))] {
 			for _, check := range []bool{true, false} {
 				t.Run(fmt.Sprintf("%s/end=%s/check=%v", name, end, check), func(t *testing.T) {
 					t.Parallel()

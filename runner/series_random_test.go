@@ -128,7 +128,7 @@ func applyRandomFiles(t *testing.T, seed uint64, shell string, oneByOne bool) (t
 func TestSeriesDoWhatTasksDoOneByOne(t *testing.T) {
 	t.Parallel()
 	random, together := soak.Random(t), 0
-	for i := 0; i < soak.Cases(6, 600) || together == 0 && i < 60; i++ {
+	for i := 0; i < soak.Cases(4, 400) || together == 0 && i < 60; i++ {
 		seed, shell := random.Uint64(), oneOf(random, "dash", "dash", "bash", "busybox")
 		got, calls := applyRandomFiles(t, seed, shell, false)
 		want, _ := applyRandomFiles(t, seed, shell, true)

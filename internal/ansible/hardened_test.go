@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/playbooktest"
+	"github.com/hrun-dev/hrun/internal/soak"
 )
 
 // isQuick reports whether a case runs on the hardened host in the lab tests, and not only in the soak tests.
@@ -22,4 +23,6 @@ func hardenedCases(t *testing.T, keep func(playbooktest.Case) bool) []playbookte
 	return playbooktest.Hardened(playbooktest.Load(t, "testdata", keep))
 }
 
-func TestLabHardenedPlaybooks(t *testing.T) { playbooktest.Replay(t, hardenedCases(t, isQuick)) }
+func TestLabHardenedPlaybooks(t *testing.T) {
+	playbooktest.Replay(t, soak.Subset(t, 5, hardenedCases(t, isQuick)...))
+}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/simulation"
@@ -104,7 +105,7 @@ func TestChainsChangeNoResult(t *testing.T) {
 		`{meta: flush_handlers}`,
 		`{block: [{block: [{shell: "LOG; exit 1"}], always: [{shell: "LOG"}]}, {shell: "LOG"}], rescue: [{shell: "LOG"}]}`,
 	}
-	for seed := range uint64(12) {
+	for _, seed := range soak.Sample[uint64](t, 4, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			l, random, n := newLab(t, "a"), rand.New(rand.NewPCG(seed, 0)), 0
 			logging := func(text string) string {

@@ -38,7 +38,7 @@ func (l lab) killedAtAnyMoment(t *testing.T) {
 	t.Logf("a run takes %s", whole)
 	random := soak.Random(t)
 	moments := map[string]int{}
-	for i := range soak.Cases(3, 100) {
+	for i := range soak.Cases(2, 100) {
 		described := l.describe(t, 3+i)
 		moment, began := time.Duration(random.Float64()*float64(whole)), time.Now()
 		reached := l.killed(t, moment)

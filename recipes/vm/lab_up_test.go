@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -35,13 +36,15 @@ func TestLabImage(t *testing.T) {
 // One machine goes through all parts, in this order, because booting is expensive.
 func TestLabMachine(t *testing.T) {
 	b := newBench(t, "provider: nspawn", "provider: nspawn, networks: [{name: ring1, nic: enp0s8, addresses: {busybox: 10.0.0.1/24}}]")
-	for _, part := range []struct {
+	type part struct {
 		name string
 		test func(*testing.T)
-	}{
-		{"not made", b.notMade}, {"half made", b.halfMade}, {"as described", b.asDescribed}, {"rebooted", b.rebooted},
-		{"killed", b.killed}, {"crashed", b.crashed}, {"changed", b.changed}, {"neighbour", b.neighbour}, {"removed", b.removed},
-	} {
+	}
+	for _, part := range slices.Concat(
+		[]part{{"not made", b.notMade}, {"half made", b.halfMade}, {"as described", b.asDescribed}},
+		soak.Subset(t, 2, part{"rebooted", b.rebooted}, part{"killed", b.killed}, part{"crashed", b.crashed}, part{"changed", b.changed}, part{"neighbour", b.neighbour}),
+		[]part{{"removed", b.removed}},
+	) {
 		if !t.Run(part.name, part.test) {
 			break // the next one builds on it
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/recipes/vm/labtest"
 )
 
@@ -82,12 +83,12 @@ func TestLabVRRP(t *testing.T) {
 		"192.168.1.1:6443", "192.168.1.30:6001", "192.168.1.3:6443", "192.168.1.30:6003", "192.168.1.5:6443", "192.168.1.30:6001",
 		"check: {path:", "# check: {path:", "failover: {path:", "# failover: {path:")}
 	l.On(t, "busybox", serve("api1", "6001")+serve("api3", "6003"))
-	for _, part := range []struct {
+	type part struct {
 		name string
 		test func(*testing.T, pairOf)
-	}{
-		{"Refused", refused}, {"Moves", moves}, {"Split", split}, {"Verified", verified}, {"FailsOver", failsOver},
-	} {
+	}
+	later := soak.Subset(t, 1, part{"Split", split}, part{"Verified", verified}, part{"FailsOver", failsOver})
+	for _, part := range append([]part{{"Refused", refused}, {"Moves", moves}}, later...) {
 		if !t.Run(part.name, func(t *testing.T) { part.test(t, l) }) {
 			break // the next one builds on it
 		}

@@ -8,7 +8,7 @@ import (
 )
 
 func TestFileModules(t *testing.T) {
-	family{generate: filePlaybook, language: playbooks(), site: scratchSite, seeds: soak.Cases(8, 1000)}.test(t)
+	family{generate: filePlaybook, language: playbooks(), site: scratchSite, seeds: soak.Cases(4, 1000)}.test(t)
 }
 
 // fileModules generates the tasks of a playbook about files.

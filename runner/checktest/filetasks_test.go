@@ -13,7 +13,7 @@ import (
 )
 
 func TestFileTasks(t *testing.T) {
-	family{generate: fileRecipe, language: goRecipes(), site: scratchSite, seeds: soak.Cases(8, 1000)}.test(t)
+	family{generate: fileRecipe, language: goRecipes(), site: scratchSite, seeds: soak.Cases(4, 1000)}.test(t)
 }
 
 func fileRecipe(d dice, root string) scenario {

@@ -2,15 +2,18 @@ package simulation
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
 
+	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
@@ -130,7 +133,13 @@ func (s onShell) run(t *rapid.T, nodes []*node, check bool) (tr transcript) {
 }
 
 func TestLookaheadChangesNoResultOnRealShells(t *testing.T) {
-	t.Parallel()
+	// It is not parallel, because the flag applies to all tests.
+	checks := flag.Lookup("rapid.checks").Value
+	usual := checks.String()
+	defer func() { _ = checks.Set(usual) }()
+	if err := checks.Set(strconv.Itoa(soak.Cases(25, 300))); err != nil {
+		t.Fatal(err)
+	}
 	root := t.TempDir()
 	var trips, tripsWithout int
 	rapid.Check(t, func(t *rapid.T) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/tasks/cib"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -51,7 +52,7 @@ func TestFromNothing(t *testing.T) {
 // that person adds is left alone.
 func TestDrift(t *testing.T) {
 	t.Parallel()
-	for name, d := range map[string]struct{ change, shows string }{
+	for name, d := range soak.Entries(t, 4, map[string]struct{ change, shows string }{
 		"monitor interval": {
 			`cibadmin --modify --xml-text '<op id="haproxy-resource-monitor-20s" interval="33s"/>'`,
 			"-  op monitor interval=33s timeout=60s on-fail=restart\n+  op monitor interval=20s timeout=60s on-fail=restart\n",
@@ -89,7 +90,7 @@ func TestDrift(t *testing.T) {
 			`cibadmin --delete --xml-text '<rsc_order id="ord"/>' && cibadmin --modify --xml-text '<primitive id="haproxy-resource" type="nginx"/>'`,
 			"-primitive haproxy-resource systemd:nginx\n+primitive haproxy-resource systemd:haproxy\n+order ord Mandatory: virtual-ip-resource haproxy-resource\n",
 		},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := newCluster(t)

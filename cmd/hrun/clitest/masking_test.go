@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -16,10 +17,11 @@ import (
 func TestSecretsNeverShow(t *testing.T) {
 	l := newLeakInventory(t)
 	vault := "--vault-password-file=" + l.dir + "/vault-password"
-	for _, c := range []struct {
+	type ending struct {
 		end                 string
 		list, check, status int // exit statuses
-	}{
+	}
+	failures := soak.Subset(t, 3, []ending{
 		{"crash", 1, 1, 1},
 		{"build", 1, 1, 1},
 		{"late panic", 0, 2, 2},
@@ -28,8 +30,8 @@ func TestSecretsNeverShow(t *testing.T) {
 		{"plan", 0, 2, 2},
 		{"remedy", 0, 0, 2},
 		{"drift", 0, 0, 2},
-		{"", 0, 0, 0},
-	} {
+	}...)
+	for _, c := range append(failures, ending{}) {
 		breaks := c.end == "crash" || strings.HasSuffix(c.end, "panic")
 		l.inventory(t, c.end)
 		for _, args := range [][]string{

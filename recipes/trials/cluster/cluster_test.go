@@ -42,17 +42,26 @@ func TestLabCluster(t *testing.T) {
 	c := &cluster{Lab: labtest.Prepare(t, "../../../examples/hapx.yaml",
 		"      cluster: haproxy-cluster\n", "      cluster: haproxy-cluster\n"+arbiterLine,
 		"{user: admin, password: admin}", "{user: admin, password: admin}\n        resolver: {hold_valid: 1s, hold_failed: 2s}")}
+	withArbiter := []part{
+		{"link cut", c.cut}, {"arbiter away", c.arbiterDown},
+		{"certificates renewed", c.renewed}, {"another CA", c.replaced}, {"wrong certificate", c.wrongCertificate},
+	}
+	without := slices.Concat(
+		[]part{{"names", c.names}},
+		c.faults(),
+		[]part{
+			{"no quorum", c.noQuorum}, {"unreachable", c.unreachable}, {"split", c.split},
+			{"broken haproxy.cfg", func(t *testing.T) { c.givenUp(t, first, second) }},
+			{"failover checked", c.check}, {"failover too slow", c.tooSlow}, {"node in standby", c.standby},
+		},
+		c.interrupted(),
+		[]part{{"failover", c.failsOver}, {"failover with an arbiter", c.failsOverWithArbiter}},
+	)
 	parts := slices.Concat(
-		[]part{{"brought up", c.broughtUp}, {"link cut", c.cut}, {"arbiter away", c.arbiterDown}},
-		soak.Sample(t, 1, part{"certificates renewed", c.renewed}, part{"another CA", c.replaced}, part{"wrong certificate", c.wrongCertificate}),
-		[]part{{"without the arbiter", c.switchedOff}, {"names", c.names}, {"healthy", c.healthy}},
-		soak.Sample(t, 1, c.faults()...),
-		soak.Sample(t, 1,
-			part{"no quorum", c.noQuorum}, part{"unreachable", c.unreachable}, part{"split", c.split},
-			part{"broken haproxy.cfg", func(t *testing.T) { c.givenUp(t, first, second) }},
-			part{"failover checked", c.check}, part{"failover too slow", c.tooSlow}, part{"node in standby", c.standby}),
-		soak.Sample(t, 1, c.interrupted()...),
-		soak.Sample(t, 1, part{"failover", c.failsOver}, part{"failover with an arbiter", c.failsOverWithArbiter}),
+		[]part{{"brought up", c.broughtUp}},
+		soak.Subset(t, 1, withArbiter...),
+		[]part{{"without the arbiter", c.switchedOff}, {"healthy", c.healthy}},
+		soak.Subset(t, 2, without...),
 		[]part{{"converged", c.expectConverged}, {"removed", c.removed}},
 	)
 	for i, p := range parts {

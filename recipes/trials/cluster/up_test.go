@@ -41,7 +41,7 @@ func (c *cluster) broughtUp(t *testing.T) {
 	c.Apply(t, "vm", "--lock-wait", "5m")
 	foreseen := c.foreseen(t)
 	var changed []string
-	for range soak.Cases(2, 4) {
+	for range soak.Cases(1, 4) {
 		changed = append(changed, kill(1+random.IntN(12))...)
 	}
 	events, code := c.Events(t, all("--lock-wait", "5m")...)

@@ -8,10 +8,12 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/hrun-dev/hrun/internal/soak"
 )
 
 func TestWorkersDoWhatOneProcessDoes(t *testing.T) {
-	for _, sc := range scenarios() {
+	for _, sc := range soak.Subset(t, len(scenarios())/3, scenarios()...) {
 		t.Run(sc.name, func(t *testing.T) {
 			t.Parallel()
 			alone, spread := newLab(t), newLab(t)
@@ -63,7 +65,9 @@ func takeOver(t *testing.T, sc scenario, check bool, dies func(queue string, pag
 
 // Each worker stores a few pages at most, so the run goes through many takeovers.
 func TestWorkersThatKeepDyingFinishTheRun(t *testing.T) {
-	for i, sc := range scenarios() {
+	all := scenarios()
+	for _, sc := range soak.Subset(t, len(all)/3, all...) {
+		i := slices.IndexFunc(all, func(other scenario) bool { return other.name == sc.name })
 		t.Run(sc.name, func(t *testing.T) {
 			t.Parallel()
 			if !takeOver(t, sc, false, func(_ string, page int) bool { return (page+i)%5 == 4 }) {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
@@ -172,8 +173,8 @@ func (e *endless) Read(p []byte) (int, error) {
 // gives in the end, and must not fill the memory.
 func TestStrayOutputIsNotKept(t *testing.T) {
 	t.Parallel()
-	out := &endless{bytes.Repeat([]byte("Welcome!\n"), 1000), 100 << 20}
-	errs := &endless{bytes.Repeat([]byte("Welcome!\n"), 1000), 100 << 20}
+	out := &endless{bytes.Repeat([]byte("Welcome!\n"), 1000), soak.Cases(20, 100) << 20}
+	errs := &endless{bytes.Repeat([]byte("Welcome!\n"), 1000), soak.Cases(20, 100) << 20}
 	s := wire.New(&transport.Shell{
 		Stdin: hearing(make(chan string, 1)), Stdout: out, Stderr: errs,
 		Wait: func() error { return nil }, Close: func() error { return nil },

@@ -48,7 +48,7 @@ func TestPrivateKey(t *testing.T) {
 	w := newWorld(t)
 	w.outside["node:22"] = newServer(t, w.authorize).address
 	for _, passphrase := range []string{"", "geheim"} {
-		keygen(t, "-p", "-P", "", "-N", passphrase, "-f", w.keyFile)
+		keygen(t, "-p", "-a", "1", "-P", "", "-N", passphrase, "-f", w.keyFile)
 		text, err := os.ReadFile(w.keyFile)
 		if err != nil {
 			t.Fatal(err)
