@@ -31,6 +31,16 @@ func settings() map[string]string {
 	return map[string]string{"CGO_ENABLED": "0", "GOFLAGS": os.Getenv("GOFLAGS") + " -trimpath", "GOGC": "300"}
 }
 
+// testFlags returns GOFLAGS for tests and lint. Not optimizing halves the time to compile
+// Temporal's SDK, and the second copy of hrun that other modules get. It leaves bin/hrun as it is.
+func testFlags() string {
+	flags := os.Getenv("GOFLAGS")
+	for _, prefix := range []string{"github.com/hrun-dev", "go.temporal.io", "google.golang.org", "github.com/gogo", "github.com/grpc-ecosystem"} {
+		flags += " '-gcflags=" + prefix + "/...=-N -l -dwarf=false'"
+	}
+	return flags + " -gcflags=work="
+}
+
 // temporal is the directory of the nested module with hrun-temporal.
 const temporal = "cmd/hrun-temporal"
 
@@ -79,9 +89,10 @@ func Lint() error {
 	if unformatted != "" {
 		return fmt.Errorf("not formatted by gofmt:\n%s", unformatted)
 	}
-	modules := []string{".", temporal}
+	modules, env := []string{".", temporal}, settings()
+	env["GOFLAGS"] = testFlags() + " -trimpath"
 	for _, dir := range modules {
-		if err := sh.RunWithV(settings(), "go", "vet", "-C", dir, "-tags", "lab,soak,mage", "./..."); err != nil {
+		if err := sh.RunWithV(env, "go", "vet", "-C", dir, "-tags", "lab,soak,mage", "./..."); err != nil {
 			return err
 		}
 	}
@@ -98,7 +109,7 @@ func Lint() error {
 	for _, dir := range modules {
 		cmd := exec.Command(staticcheck, "-tags", "lab,soak", "./...")
 		cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = dir, os.Environ(), os.Stdout, os.Stderr
-		for name, value := range settings() {
+		for name, value := range env {
 			cmd.Env = append(cmd.Env, name+"="+value)
 		}
 		if err := cmd.Run(); err != nil {
@@ -178,7 +189,7 @@ func given(flag *string) string {
 
 // goRun returns the command that runs one of the module's tools.
 func goRun(args ...string) []string {
-	return append([]string{"env", "CGO_ENABLED=0", "GOGC=" + settings()["GOGC"], "go", "run", "-trimpath"}, args...)
+	return append([]string{"env", "CGO_ENABLED=0", "GOGC=" + settings()["GOGC"], "GOFLAGS=" + testFlags(), "go", "run", "-trimpath"}, args...)
 }
 
 // attend runs a command, and waits for it also after Ctrl-C. Mage would give it only five

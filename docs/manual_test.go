@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/soak"
 )
 
 // A walk is what a reader does in one shell. Each of its pages is a subtest, and
@@ -94,6 +96,9 @@ func TestManual(t *testing.T) {
 	for _, w := range dailyWalks() {
 		t.Run(w.name, func(t *testing.T) {
 			t.Parallel()
+			if w.name == "go" { // each of its pages links several programs
+				w.pages = soak.Subset(t, 1, w.pages...)
+			}
 			w.run(t, newShell(t, newHome(t, hrun), "unshare", "--net", "--pid", "--mount-proc", "--kill-child", "sh", hosts))
 		})
 	}

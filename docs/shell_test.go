@@ -69,9 +69,9 @@ func newShell(t *testing.T, home string, wrapper ...string) *shell {
 	modules := command(t, "go", "env", "GOMODCACHE")
 	cmd.Env = append(os.Environ(),
 		"HOME="+home, "PATH="+home+"/hrun/bin:"+os.Getenv("PATH"),
-		"XDG_CONFIG_HOME=", "XDG_STATE_HOME=", "HRUN_HISTORY=", "HRUN_HISTORY_KEEP=", "SSH_AUTH_SOCK=", "HRUN_AGE_IDENTITY=", "HRUN_PROVIDER=", "VISUAL=sed -i s/typed/edited/",
+		"XDG_CACHE_HOME=", "XDG_CONFIG_HOME=", "XDG_STATE_HOME=", "HRUN_HISTORY=", "HRUN_HISTORY_KEEP=", "SSH_AUTH_SOCK=", "HRUN_AGE_IDENTITY=", "HRUN_PROVIDER=", "VISUAL=sed -i s/typed/edited/",
 		"GOCACHE="+command(t, "go", "env", "GOCACHE"), "GOMODCACHE="+modules, "GOPROXY=file://"+modules+"/cache/download",
-		"GOSUMDB=off", "GOFLAGS=-trimpath -buildvcs=false -vet=off", "CGO_ENABLED=0",
+		"GOSUMDB=off", "GOFLAGS="+os.Getenv("GOFLAGS")+" -trimpath -buildvcs=false -vet=off", "CGO_ENABLED=0",
 	)
 	commands, err := cmd.StdinPipe()
 	must(t, err)

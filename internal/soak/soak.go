@@ -3,9 +3,12 @@
 package soak
 
 import (
+	"fmt"
+	"hash/crc32"
 	"maps"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"testing"
@@ -64,5 +67,22 @@ func Entries[T any](t testing.TB, n int, cases map[string]T) map[string]T {
 	return chosen
 }
 
+// InRotation returns all cases, except under "go tool mage test". That sets HRUN_TEST_ROTATION to
+// a random number, from which each package's tests get one of them.
+func InRotation[T any](cases ...T) []T {
+	n, err := strconv.ParseUint(os.Getenv("HRUN_TEST_ROTATION"), 10, 64)
+	if err != nil {
+		return cases
+	}
+	n += uint64(crc32.ChecksumIEEE([]byte(filepath.Base(os.Args[0]))))
+	return cases[n%uint64(len(cases)):][:1:1]
+}
+
 // Progress prints a line at once, also under mage, which hides the log of a test that passes.
-func Progress(t testing.TB, line string) { t.Attr("progress", line) }
+func Progress(t testing.TB, line string) {
+	if testing.Verbose() {
+		t.Attr("progress", line)
+	} else {
+		fmt.Println(line)
+	}
+}

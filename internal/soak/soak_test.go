@@ -40,3 +40,13 @@ func TestSample(t *testing.T) {
 		}
 	}
 }
+
+func TestInRotation(t *testing.T) {
+	of := func(rotation string) []string {
+		t.Setenv("HRUN_TEST_ROTATION", rotation)
+		return InRotation("a", "b")
+	}
+	if all, one, next := of(""), of("7"), of("8"); len(all) != 2 || len(one) != 1 || len(next) != 1 || one[0] == next[0] {
+		t.Errorf("got %q without a rotation, and then %q and %q", all, one, next)
+	}
+}

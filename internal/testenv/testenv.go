@@ -25,15 +25,12 @@ const personal = `^(LANG|LANGUAGE|LC_.*|TZ|TERM|COLORTERM|NO_COLOR|CLICOLOR.*|CO
 
 // Main is the TestMain of a package whose tests need [Isolate], so that they also pass under a
 // plain "go test".
-func Main(m *testing.M) { os.Exit(Run(m)) }
-
-// Run is like [Main], but returns the exit code.
-func Run(m *testing.M) int {
+func Main(m *testing.M) {
 	if err := Isolate(); err != nil {
 		fmt.Fprintln(os.Stderr, "cannot set up the environment of the tests:", err)
-		return 1
+		os.Exit(1)
 	}
-	return m.Run()
+	os.Exit(m.Run())
 }
 
 // Isolate gives this process, and the programs that it starts, umask 022, the locale C.UTF-8,

@@ -10,7 +10,7 @@ import (
 )
 
 const report = `umask; date +%Z; echo "$LANG $LC_ALL $ANSIBLE_FORKS $https_proxy"; ! [ -e ~/.ansible.cfg ] || echo shared; echo "$GOCACHE"
-for signal in HUP INT; do sh -c "kill -$signal \$\$" 2>/dev/null; echo $?; done 2>/dev/null`
+for signal in HUP INT; do sh -c "kill -s $signal \$\$" 2>/dev/null; echo $?; done 2>/dev/null`
 
 func TestMain(m *testing.M) {
 	if os.Getenv("HRUN_TEST_ISOLATE") == "" {

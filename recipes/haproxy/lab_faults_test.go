@@ -162,7 +162,8 @@ func (p proxies) busy(t *testing.T) {
 	p.On(t, node, background(`push @all, IO::Socket::INET->new("127.0.0.1:$_") || die $@ for (81) x 2, (82) x 19`))
 	p.Eventually(t, node, `perl -MIO::Socket -e '$s = IO::Socket::UNIX->new("/run/haproxy/admin.sock"); print $s "show info\n"; print <$s>' | grep CurrConns | tee /dev/stderr | grep -q ' 20$'`)
 	p.On(t, node, `systemd-run -q --unit=burner nice -n 15 taskset 1 timeout 60 sh -c 'while :; do :; done'
-for thread in /proc/$(pgrep -n -f '^/usr/sbin/haproxy')/task/*; do chrt -i -p 0 ${thread##*/} && taskset -p 1 ${thread##*/}; done`)
+owner='setpriv --reuid=haproxy --regid=haproxy --clear-groups' # root in a container may not reschedule another user's process
+for thread in /proc/$(pgrep -n -f '^/usr/sbin/haproxy')/task/*; do $owner chrt -i -p 0 ${thread##*/} && $owner taskset -p 1 ${thread##*/}; done`)
 	time.Sleep(25 * time.Second) // longer than the interval of any monitor
 	p.On(t, node, background(`for (1 .. 10) { push @all, IO::Socket::UNIX->new("/run/haproxy/admin.sock") || die $!; print {$all[-1]} "prompt\n" }`))
 	time.Sleep(45 * time.Second)

@@ -64,7 +64,7 @@ func TestLabStatsCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	var page []byte
-	labtest.Await(t, 5*time.Minute, "the browser starts", func() (string, bool) {
+	labtest.Await(t, 2*time.Minute, "the browser starts", func() (string, bool) {
 		page, _ = os.ReadFile(browser + ".url")
 		return "", len(page) > 0
 	})

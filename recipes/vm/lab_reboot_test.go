@@ -47,7 +47,7 @@ func (b *bench) rebooted(t *testing.T) {
 	b.must(t, "echo kept >data")
 	needed := file.Content{Path: "/run/reboot-required", Body: "*** System restart required ***\n"} // gone after a boot
 	got := b.apply(t, func(h *recipes.Host) error {
-		h.Do(needed, reboot.Host{Within: 3 * time.Minute}, file.Content{Path: "/root/after", Body: "x"})
+		h.Do(needed, reboot.Host{Within: 2 * time.Minute}, file.Content{Path: "/root/after", Body: "x"})
 		return nil
 	})
 	if want := "file /run/reboot-required=changed, reboot=changed, file /root/after=changed"; got != want {
@@ -58,7 +58,7 @@ func (b *bench) rebooted(t *testing.T) {
 		t.Error("it was not booted")
 	}
 	role := func(h *recipes.Host) error {
-		done := h.Handler("boot", reboot.Now{Within: 3 * time.Minute})
+		done := h.Handler("boot", reboot.Now{Within: 2 * time.Minute})
 		h.DoThen(file.Content{Path: "/etc/sysctl.d/90-lab.conf", Body: "# nothing\n"}, done)
 		h.Do(reboot.Host{})
 		return nil

@@ -12,6 +12,7 @@ import (
 // failsOver has the pair tried by the recipe: the VIP moves and comes back, and
 // all is as it was.
 func failsOver(t *testing.T, l pairOf) {
+	l.well(t, "at first")
 	events, code := l.Events(t, labtest.Failover("vrrp")...)
 	seen := 0
 	for _, e := range events {

@@ -11,7 +11,7 @@ import (
 
 func TestLabSystem(t *testing.T) {
 	containers := containerSite(t)
-	f := family{site: func(*testing.T) site { return containers }, shared: true, tags: " -tags lab", seeds: soak.Cases(1, 150)}
+	f := family{site: func(*testing.T) site { return containers }, shared: true, tags: " -tags lab", seeds: soak.Cases(2, 150)}
 	f.generate, f.language = systemPlaybook, playbooks()
 	t.Run("modules", f.test)
 	f.generate, f.language = systemRecipe, goRecipes()

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -21,7 +22,7 @@ type Host struct {
 
 // Kinds lists the kinds of host that [NewHost] makes and every task must work
 // on.
-func Kinds() []string { return []string{"dash", "busybox"} }
+func Kinds() []string { return soak.InRotation("dash", "busybox") }
 
 // NewHost creates a scratch host that is removed when the test ends. kind is
 // "dash" (with the local tools), "busybox" (shell and tools), or "ash" (the

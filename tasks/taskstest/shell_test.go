@@ -8,7 +8,7 @@ import (
 
 // What scripts may rely on: these are the runner's promises.
 func TestShellIsLikeTheRunners(t *testing.T) {
-	for _, kind := range append(Kinds(), "ash") {
+	for _, kind := range []string{"dash", "busybox", "ash"} {
 		h := NewHost(t, kind, map[string]string{"where": `echo "$PATH" | sed 's|.*:/usr/local/sbin|/usr/local/sbin|'`})
 		for script, want := range map[sh.Script]Result{
 			"where":                            {Stdout: basePath + "\n"},

@@ -144,6 +144,7 @@ func (p process) signal(s syscall.Signal) process {
 // expect waits for the process, and returns its output.
 func (p process) expect(status int, texts ...string) string {
 	p.m.Helper()
+	defer time.AfterFunc(90*time.Second, func() { _ = p.Process.Kill() }).Stop()
 	_ = p.Wait() // the status says more
 	out := p.output()
 	if p.ProcessState.ExitCode() != status || slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(out, text) }) {

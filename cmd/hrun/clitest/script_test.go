@@ -6,6 +6,7 @@ package clitest
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -47,7 +48,14 @@ func TestMain(m *testing.M) {
 // isolated applies to the tests, but not to the commands that they start.
 type isolated struct{ *testing.M }
 
-func (m isolated) Run() int { return testenv.Run(m.M) }
+func (m isolated) Run() int {
+	commands, _, _ := strings.Cut(os.Getenv("PATH"), ":") // they must still come before an installed hrun
+	if err := errors.Join(testenv.Isolate(), os.Setenv("PATH", commands+":"+os.Getenv("PATH"))); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return 1
+	}
+	return m.M.Run()
+}
 
 func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{

@@ -34,8 +34,9 @@ func TestOwnRecipes(t *testing.T) {
 				env.Setenv(name, values[i])
 			}
 			env.Setenv("CLONE", filepath.Dir(env.Getenv("GOMOD")))
-			env.Setenv("GOFLAGS", "-trimpath -vet=off")
+			env.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -trimpath -vet=off")
 			env.Setenv("CGO_ENABLED", "0")
+			env.Setenv("GOGC", os.Getenv("GOGC"))
 			return setup(env)
 		},
 	})

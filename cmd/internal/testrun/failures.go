@@ -19,11 +19,13 @@ type failure struct {
 	flags     string // of "go test", as far as they decide what is built
 }
 
-// printFailures names what failed, and prints a command for each package that repeats it.
-func (r *results) printFailures(to io.Writer) {
+// printFailures names what has failed since the last call, and prints the command that repeats
+// it. If none is given, it prints one for each package.
+func (r *results) printFailures(to io.Writer, command string) {
 	if len(r.failed) == 0 {
 		return
 	}
+	defer func() { r.failed = nil }()
 	slices.SortFunc(r.failed, func(a, b failure) int { return cmp.Or(cmp.Compare(a.pkg, b.pkg), cmp.Compare(a.test, b.test)) })
 	tests := map[failure][]string{} // top-level, by package and flags
 	fmt.Fprintln(to, "\nFailed:")
@@ -40,6 +42,10 @@ func (r *results) printFailures(to io.Writer) {
 		tests[key] = append(tests[key], top)
 	}
 	fmt.Fprintln(to, "\nTo repeat them, as root:")
+	if command != "" {
+		fmt.Fprintf(to, "    %s\n", command)
+		return
+	}
 	for _, key := range slices.SortedFunc(maps.Keys(tests), func(a, b failure) int { return cmp.Compare(a.pkg+a.flags, b.pkg+b.flags) }) {
 		fmt.Fprintf(to, "    %s\n", repetition(key, slices.Compact(tests[key])))
 	}

@@ -24,6 +24,9 @@ type job struct {
 	flags     []string      // of the tests
 }
 
+// cheaply halves the time of the second build that the race detector needs.
+const cheaply = "-gcflags=all=-l -dwarf=false"
+
 // within returns the directory of the module that has the packages, and their names there.
 func within(packages []string) (dir string, names []string) {
 	dir = "."
@@ -53,8 +56,8 @@ func (j job) buildFlags() (flags string) {
 func (j job) arguments() []string {
 	dir, names := within(j.packages)
 	args := append([]string{"test", "-C", dir, "-json", "-vet=off"}, strings.Fields(j.buildFlags())...) // Lint vets
-	if j.race {                                                                                         // without inlining and debug information, this second build takes half as long
-		args = append(args, "-gcflags=all=-l -dwarf=false")
+	if j.race {
+		args = append(args, cheaply)
 	}
 	if j.run != "" {
 		args = append(args, "-run", j.run)
@@ -78,15 +81,20 @@ func goCommand(ctx context.Context, args ...string) *exec.Cmd {
 	return cmd
 }
 
+func (j job) command(ctx context.Context, args ...string) *exec.Cmd {
+	cmd := goCommand(ctx, args...)
+	if j.race {
+		cmd.Env = append(cmd.Environ(), "CGO_ENABLED=1")
+	}
+	return cmd
+}
+
 // goTest runs a job, and adds what it reports.
 func (r *results) goTest(ctx context.Context, j job) error {
 	if len(j.packages) == 0 {
 		return nil
 	}
-	cmd := goCommand(ctx, j.arguments()...)
-	if j.race {
-		cmd.Env = append(cmd.Environ(), "CGO_ENABLED=1")
-	}
+	cmd := j.command(ctx, j.arguments()...)
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		return err
@@ -105,27 +113,38 @@ func (r *results) goTest(ctx context.Context, j job) error {
 	r.took(j.what, began, cmd.ProcessState)
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	skipped := r.skipped
+	r.skipped = nil
 	if err := cmp.Or(reading, err); err != nil {
 		return fmt.Errorf("go test: %w", cmp.Or(context.Cause(ctx), err))
 	}
-	if len(r.skipped) > 0 {
-		defer func() { r.skipped = nil }()
-		return fmt.Errorf("skipped, which counts as failed: %s", strings.Join(r.skipped, ", "))
+	if len(skipped) > 0 {
+		return fmt.Errorf("skipped, which counts as failed: %s", strings.Join(skipped, ", "))
 	}
 	return nil
 }
 
-// compile builds what the tests of a job without the race detector import. Go commands that run at the same time would each
-// compile what is not yet in the cache, and so would the tests that build programs.
+// compile builds what the tests of a job need, at the lowest priority. Go commands that run at
+// the same time would each compile what is not yet in the cache.
 func (r *results) compile(ctx context.Context, j job) {
 	if len(j.packages) == 0 {
 		return
 	}
 	dir, names := within(j.packages)
-	cmd := goCommand(ctx, slices.Concat([]string{"list", "-C", dir, "-export", "-deps", "-test"}, names)...)
-	cmd.Stderr = nil
+	args := []string{"list", "-C", dir, "-export", "-deps", "-test", "-tags=" + j.tags}
+	if j.race {
+		args = append(args, "-race", cheaply)
+	}
+	cmd := j.command(ctx, append(args, names...)...)
+	cmd.Stderr = nil // the job reports errors
 	began := time.Now()
-	if cmd.Run() == nil { // or else the job reports why
+	if cmd.Start() != nil {
+		return
+	}
+	// It may have ended, and not all kernels schedule by session.
+	_ = syscall.Setpriority(syscall.PRIO_PGRP, cmd.Process.Pid, 19)
+	_ = os.WriteFile(fmt.Sprintf("/proc/%d/autogroup", cmd.Process.Pid), []byte("19"), 0)
+	if cmd.Wait() == nil {
 		r.took(j.what+": compiling", began, cmd.ProcessState)
 	}
 }

@@ -22,6 +22,9 @@ func (s *suite) quick(ctx context.Context, commit string) error {
 		fmt.Fprintf(s.out, "No package differs from %s.\n", commit)
 		return nil
 	}
+	if slices.ContainsFunc(changed, func(file string) bool { return path.Base(file) == "go.mod" }) {
+		fmt.Fprintln(s.out, `go.mod has changed, which only "go tool mage test" covers.`)
+	}
 	fmt.Fprintln(s.out, "Testing", strings.Join(touched, " "))
 	if _, err := isolate(1); err != nil { // a new seed would defeat the cache
 		return err

@@ -10,46 +10,65 @@ import (
 // pool is a set of slow tests, of which a run of "test" tries only some. "soak" runs them all, and
 // so does "go test".
 type pool struct {
-	n       int
-	pattern string // for PACKAGE.TEST
+	n int
+
+	// Patterns for PACKAGE.TEST. With one, each test is a member; with several, each pattern is.
+	patterns []string
 }
 
 func pools() []pool {
+	of := func(n int, patterns ...string) pool { return pool{n, patterns} }
 	return []pool{
-		{8, `recipes/vm/virtualbox\..*`},
-		{3, `tasks/packages\.Test(Dnf(Life|Conforms|Refusals|ListsThatAreMissing|Upgraded|ShowsWhatComesAndGoes)|RealZypper|UpgradedConforms)`},
-		{1, `runner/transport/sshx\.TestConformance(OfOpenSSH|ThroughBastion.*)`},
-		{1, `tasks/git\.TestSubmodules.*`},
+		of(6, `recipes/vm/virtualbox\..*`),
+		of(2, `tasks/packages\.Test(Dnf(Life|Conforms|Refusals|ListsThatAreMissing|Upgraded|ShowsWhatComesAndGoes)|RealZypper|UpgradedConforms)`),
+		of(1, `runner/transport/sshx\.TestConformance(OfOpenSSH|ThroughBastion.*)`),
+		of(1, `tasks/git\.TestSubmodules.*`),
+		of(3, `recipes/playbook\.Test(.*Bridge.*|.*OfPlugins|PluginsOfEveryKind|AnyModuleRunsInTheBackground)`), // each starts ansible-core
 
-		{1, `recipes/hapx\.TestLab(ChangedCorosync.*|KilledBetween.*|NewKey.*|Upgrade)`},
-		{1, `recipes/trials/cluster\.TestLabCluster|recipes/trials\.TestLabTasks`},
+		of(1, `recipes/hapx\.TestLab(ChangedCorosync.*|KilledBetween.*|NewKey.*|Upgrade)`),
 		// Each of these boots machines of its own.
-		{2, `recipes/vm\.TestLab(GivenUserData|NeverBoots|RemoteHypervisor|HalfGone)|recipes/vm/qemu\.TestLabQemu(NeverBoots|Changed)`},
-		{2, `(recipes/(busybox|recipestest/containertest|trials/logins)|runner/(checktest|internal/wire))\.TestLab[A-Z].*`},
+		of(1, `recipes/vm\.TestLab(GivenUserData|NeverBoots|RemoteHypervisor|HalfGone)|recipes/vm/qemu\.TestLabQemu(NeverBoots|Changed)`),
+		of(1, `(recipes/(busybox|recipestest/containertest|trials/logins)|runner/(checktest|internal/wire))\.TestLab[A-Z].*`),
+		// Each of these takes about three minutes of a processor.
+		of(1, `recipes/trials/cluster\.TestLab.*`, `recipes/trials\.TestLab.*`, nested+`/.*`),
 	}
 }
 
-func (p pool) of(tests []declaration) []declaration {
-	pattern := regexp.MustCompile("^(" + p.pattern + ")$")
-	return slices.DeleteFunc(slices.Clone(tests), func(d declaration) bool { return !pattern.MatchString(d.String()) })
+func (p pool) members(tests []declaration) (members [][]declaration) {
+	for _, pattern := range p.patterns {
+		matches := regexp.MustCompile("^(" + pattern + ")$").MatchString
+		members = append(members, slices.DeleteFunc(slices.Clone(tests), func(d declaration) bool { return !matches(d.String()) }))
+	}
+	if len(members) == 1 {
+		return slices.Collect(slices.Chunk(members[0], 1))
+	}
+	return members
 }
 
-// sample returns the tests that a run tries, and a pattern for the others.
+// sample returns the tests that a run tries, and a pattern for the others in their packages.
 func sample(tests []declaration, pools []pool, random *rand.Rand) (chosen []declaration, skip string) {
-	namesakes := map[string]int{}
-	for _, d := range tests {
-		namesakes[d.name]++
-	}
-	var omitted []string
+	omitted := map[declaration]bool{}
 	for _, p := range pools {
-		members := p.of(tests)
+		members := p.members(tests)
 		for _, i := range random.Perm(len(members))[min(p.n, len(members)):] {
-			if name := members[i].name; namesakes[name] == 1 { // the pattern applies to all packages
-				omitted = append(omitted, name)
+			for _, d := range members[i] {
+				omitted[d] = true
 			}
 		}
 	}
-	return without(tests, omitted)
+	running, wanted := map[string]bool{}, map[string]bool{}
+	for _, d := range tests {
+		if !omitted[d] {
+			running[d.pkg], wanted[d.name] = true, true
+		}
+	}
+	var names []string
+	for _, d := range tests {
+		if running[d.pkg] && !wanted[d.name] { // the pattern applies to all packages, so a namesake keeps a test
+			names = append(names, d.name)
+		}
+	}
+	return without(slices.DeleteFunc(slices.Clone(tests), func(d declaration) bool { return !running[d.pkg] }), names)
 }
 
 // without returns the tests that have none of the names, and a pattern for those that have.

@@ -8,12 +8,15 @@ import (
 )
 
 func TestSamplesReachEveryTest(t *testing.T) {
-	tests := []declaration{{"a", "TestOne", plain}, {"a", "TestTwo", plain}, {"a", "TestSame", plain}, {"b", "TestSame", plain}, {"b", "TestOther", plain}}
+	tests := []declaration{
+		{"a", "TestOne", plain}, {"a", "TestTwo", plain}, {"a", "TestSame", plain}, {"b", "TestSame", plain}, {"b", "TestOther", plain},
+		{"c", "TestSame", plain}, {"c", "TestMore", plain}, {"d", "TestSame", plain},
+	}
 	runs := map[string]int{}
 	for seed := range uint64(30) {
-		chosen, skip := sample(tests, []pool{{1, `a\..*`}}, rand.New(rand.NewPCG(seed, 0)))
+		chosen, skip := sample(tests, []pool{{1, []string{`a\..*`}}, {1, []string{`c\..*`, `d\..*`}}}, rand.New(rand.NewPCG(seed, 0)))
 		for _, d := range tests {
-			if regexp.MustCompile(skip).MatchString(d.name) == slices.Contains(chosen, d) {
+			if slices.Contains(packagesOf(chosen), d.pkg) && regexp.MustCompile(skip).MatchString(d.name) == slices.Contains(chosen, d) {
 				t.Fatalf("seed %d: %s does not agree with %v", seed, skip, chosen)
 			}
 		}
@@ -24,6 +27,9 @@ func TestSamplesReachEveryTest(t *testing.T) {
 	if one, two := runs["a.TestOne"], runs["a.TestTwo"]; one == 0 || two == 0 || one+two > 30 || runs["b.TestSame"] != 30 || runs["b.TestOther"] != 30 {
 		t.Errorf("in 30 samples: %v", runs)
 	}
+	if c, d := runs["c.TestSame"], runs["d.TestSame"]; c == 0 || d == 0 || c+d != 30 || runs["c.TestMore"] != c {
+		t.Errorf("in 30 samples of whole packages: %v", runs)
+	}
 }
 
 func TestPoolsHaveMoreThanTheirSample(t *testing.T) {
@@ -32,8 +38,9 @@ func TestPoolsHaveMoreThanTheirSample(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, p := range pools() {
-		if members := p.of(s.declared(plain, lab)); len(members) <= p.n {
-			t.Errorf("%s has only %v", p.pattern, members)
+		members := p.members(s.declared(plain, lab))
+		if len(members) <= p.n || slices.ContainsFunc(members, func(m []declaration) bool { return len(m) == 0 }) {
+			t.Errorf("%s has only %v", p.patterns, members)
 		}
 	}
 }

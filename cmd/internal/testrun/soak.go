@@ -41,13 +41,14 @@ func (s *suite) soak(ctx context.Context, selection string) error {
 	return parts.Run(ctx, s.out, selected, func(ctx context.Context, p parts.Part) (failed error) {
 		jobs, tests := s.jobsOf(p, all)
 		clear(s.passed) // several parts may share a test
-		// Go's timeout comes first, because it shows where a test hangs.
+		// Tests learn the deadline from their timeout.
 		deadline, _ := ctx.Deadline()
 		for _, j := range jobs {
 			j.timeout = max(time.Until(deadline)-15*time.Second, time.Second)
 			failed = errors.Join(failed, s.goTest(ctx, j))
 		}
 		if failed != nil {
+			s.printFailures(s.out, fmt.Sprintf("HRUN_SEED=%d go tool mage soak -run=%s", seed, p.Name))
 			return failed
 		}
 		return s.requirePassed(tests)
@@ -134,7 +135,7 @@ func (s *source) jobsOf(p parts.Part, all []parts.Part) (jobs []job, tests []dec
 			if len(run) == 0 {
 				continue
 			}
-			j := job{what: fmt.Sprint(p.Name, ", without machines,"), race: s.racing(pkg), skip: strings.Join(skip, "|"), flags: flags}
+			j := job{what: fmt.Sprint(p.Name, ", without machines,"), race: s.starts[pkg] || s.guards[pkg] || isNested(pkg), skip: strings.Join(skip, "|"), flags: flags}
 			if tagged {
 				j.what, j.race, j.tags, j.run = fmt.Sprint(p.Name, ", with machines,"), false, "lab,soak", labTests
 			}

@@ -117,8 +117,8 @@ func kindOf(path string) (kind, error) {
 	return lab, nil
 }
 
-// racing reports whether the race detector can find anything in the tests of a package: it starts
-// goroutines, or it guards against those of others and its tests start some.
+// racing reports whether the race detector is likely to find a fault of a package in its own
+// tests: it starts goroutines, or it guards against those of others and its tests start some.
 func (s *source) racing(pkg string) bool {
 	return s.starts[pkg] || s.guards[pkg] && s.testsStart[pkg]
 }
@@ -180,7 +180,7 @@ func packagesOf(tests []declaration) (packages []string) {
 	longest := []string{
 		"runner", "recipes/playbook", "runner/internal/wire", "docs", "tasks/packages", "cmd/hrun/clitest", "files", "recipes/keepalived",
 		"recipes/vm/virtualbox", "tasks/guard", "tasks/outage",
-		"recipes/trials/cluster", "recipes/hapx", "recipes/vrrp", "recipes/vm", "recipes/trials",
+		"recipes/hapx", "recipes/trials/cluster", "recipes/vrrp", "recipes/trials", "recipes/vm",
 	}
 	place := func(pkg string) int {
 		if i := slices.Index(longest, pkg); i >= 0 {

@@ -8,6 +8,8 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -38,53 +40,81 @@ func (s *suite) test(ctx context.Context, part string) error {
 	all, skip := sample(s.declared(plain, lab), pools(), rand.New(rand.NewPCG(seed, 0)))
 	fmt.Fprintf(s.out, "The sample of HRUN_SEED=%d leaves %d slow tests to the soak tests.\n", seed, len(s.declared(plain, lab))-len(all))
 	s.tests = slices.DeleteFunc(all, func(d declaration) bool { return !slices.Contains(kinds, d.kind) })
+	if err := os.Setenv("HRUN_TEST_ROTATION", fmt.Sprint(seed)); err != nil { // see soak.InRotation
+		return err
+	}
 	defer s.summarize()
 
 	common := job{skip: skip, timeout: 15 * time.Minute}
-	err = s.testPackages(ctx, common)
-	if len(s.declared(lab)) > 0 && os.Geteuid() != 0 {
-		return errors.Join(err, errNotRoot)
-	}
-	if err := errors.Join(err, s.testLabs(ctx, common)); err != nil {
+	packages := s.packageJobs(common)
+	// Labs measure outages, so only the compiler runs beside them, with what they leave of the processors.
+	var compiling sync.WaitGroup
+	compiling.Go(func() {
+		for _, j := range packages {
+			s.compile(ctx, j)
+		}
+	})
+	err = s.testLabs(ctx, common)
+	compiling.Wait()
+	if err := errors.Join(err, s.together(ctx, packages...)); err != nil {
 		return err
 	}
 	return s.requirePassed(s.tests)
 }
 
-// testPackages runs the tests that have no tags, and meanwhile builds the image of the labs.
-func (s *suite) testPackages(ctx context.Context, common job) error {
-	var running errgroup.Group
-	if len(s.declared(lab)) > 0 && os.Geteuid() == 0 { // all labs would wait for it, and it takes only one processor
-		image := common.of("The image", []string{"recipes/vm"}, 1)
-		image.tags, image.run = "lab", "^TestLabImage$"
-		running.Go(func() error { return s.goTest(ctx, image) })
-	}
+// packageJobs returns the jobs for the tests that have no tags.
+func (s *suite) packageJobs(common job) []job {
 	own, temporal := split(packagesOf(s.declared(plain)), isNested)
-	// The tests of the command spend their time on vaults, which the race detector slows down
-	// tenfold. The soak tests use it there too.
-	others, racing := split(own, func(pkg string) bool { return s.racing(pkg) && pkg != "cmd/hrun/cli" })
+	others, racing := split(own, s.alwaysRacing)
 	// Tests also wait, so there are twice as many at work as there are processors.
 	jobs := []job{
+		common.of("Packages with goroutines", racing, 1),
+		common.of("All other packages", others, 2*runtime.NumCPU()),
 		common.of("Temporal", temporal, 1), // each package starts servers
-		common.of("Packages with goroutines", racing, runtime.NumCPU()),
-		common.of("All other packages", others, runtime.NumCPU()),
 	}
-	jobs[1].race = true
-	s.compile(ctx, jobs[0]) // as a dependency, hrun is also what the tests of other modules need
+	jobs[0].race = true
+	return jobs
+}
+
+// alwaysRacing reports whether "test" uses the race detector on a package. That takes a second
+// build of all that its tests import, so those with playbooks or clusters are left to "soak".
+// The simulation stands in for the tests of the runner.
+func (s *source) alwaysRacing(pkg string) bool {
+	if pkg == "runner/simulation" {
+		return true
+	}
+	large := pkg == "runner" || pkg == "runner/internal/journal" || pkg == "runner/internal/spread" || pkg == "internal/jinja" || strings.HasPrefix(pkg, "internal/ansible/")
+	return s.racing(pkg) && !large && (strings.HasPrefix(pkg, "runner/") || strings.HasPrefix(pkg, "internal/"))
+}
+
+// testLabs runs the tests that have the tag lab.
+func (s *suite) testLabs(ctx context.Context, common job) error {
+	own, temporal := split(packagesOf(s.declared(lab)), isNested)
+	if len(own) == 0 {
+		return nil
+	} else if os.Geteuid() != 0 {
+		return errNotRoot
+	}
+	common.tags, common.run = "lab", labTests
+	image := common.of("The image", []string{"recipes/vm"}, 1)
+	image.run = "^TestLabImage$"
+	// Labs often wait, so it takes more of them than there are processors.
+	labs := []job{common.of("The labs", own, 3), common.of("Temporal's labs", temporal, 1)}
+	var compiling sync.WaitGroup
+	compiling.Go(func() { s.compile(ctx, labs[0]) })
+	err := s.goTest(ctx, image) // all labs would wait for it, and it takes only one processor
+	if compiling.Wait(); err != nil {
+		return err
+	}
+	return s.together(ctx, labs...)
+}
+
+// together runs jobs at the same time.
+func (s *suite) together(ctx context.Context, jobs ...job) error {
+	var running errgroup.Group
 	for _, j := range jobs {
 		running.Go(func() error { return s.goTest(ctx, j) })
 	}
-	return running.Wait()
-}
-
-// testLabs runs the labs. They measure outages, so nothing else may run meanwhile. They often
-// wait, so it takes two to keep a processor busy.
-func (s *suite) testLabs(ctx context.Context, common job) error {
-	common.tags, common.run = "lab", labTests
-	own, temporal := split(packagesOf(s.declared(lab)), isNested)
-	var running errgroup.Group
-	running.Go(func() error { return s.goTest(ctx, common.of("The labs", own, 4)) })
-	running.Go(func() error { return s.goTest(ctx, common.of("Temporal's labs", temporal, 1)) })
 	return running.Wait()
 }
 

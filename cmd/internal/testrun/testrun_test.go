@@ -185,7 +185,7 @@ func TestCrash(t *testing.T)   { println("last words"); os.Exit(3) }
 	if r.goTest(t.Context(), job{what: "All", packages: []string{"p", "q"}, tags: "lab"}) == nil || !strings.Contains(out.String(), "last words") {
 		t.Fatalf("the failures are not shown:\n%s", &out)
 	}
-	r.printFailures(&end)
+	r.printFailures(&end, "")
 	const repeat = "HRUN_SEED=4711 go test -count=1 -tags lab -run '^(TestBad|TestCrash|TestSkipped)$' ./p"
 	want := `
 Failed:
@@ -229,7 +229,7 @@ func TestNestedModule(t *testing.T) {
 	if !r.passed[nested+"/q.TestGood"] || r.passed[nested+"/q.TestBad"] {
 		t.Errorf("passed: %v", r.passed)
 	}
-	r.printFailures(&out)
+	r.printFailures(&out, "")
 	if want := "go test -C " + nested + " -count=1 -run '^(TestBad)$' ./q\n"; !strings.Contains(out.String(), want) {
 		t.Errorf("%q is not in:\n%s", want, out.String())
 	}
@@ -247,9 +247,9 @@ func TestBlocked(t *testing.T) { time.Sleep(time.Minute) }
 `})
 	var out strings.Builder
 	r := newResults(&out)
-	r.stallLimit = time.Second
+	r.stallLimit = 4 * time.Second
 	err := r.goTest(t.Context(), job{what: "All", packages: []string{"p"}})
-	if err == nil || !strings.Contains(out.String(), "p.test has been blocked for 1s") || !strings.Contains(out.String(), "quit") {
+	if err == nil || !strings.Contains(out.String(), "p.test has been blocked for 4s") || !strings.Contains(out.String(), "SIGQUIT") {
 		t.Errorf("got the error %v and\n%s", err, &out)
 	}
 }
@@ -260,10 +260,11 @@ func TestBlockedMeansSilentAndIdle(t *testing.T) {
 		now     progress
 		blocked bool
 	}{
-		{progress{time.Unix(100, 0), 1, 5 * time.Second}, true},
-		{progress{time.Unix(99, 0), 1, 0}, false},
-		{progress{time.Unix(100, 0), 2, 0}, false},
-		{progress{time.Unix(100, 0), 1, 6 * time.Second}, false},
+		{progress{time.Unix(100, 0), 1, work{5 * time.Second, 1e6}}, true},
+		{progress{time.Unix(99, 0), 1, work{}}, false},
+		{progress{time.Unix(100, 0), 2, work{}}, false},
+		{progress{time.Unix(100, 0), 1, work{cpu: 6 * time.Second}}, false},
+		{progress{time.Unix(100, 0), 1, work{written: 2e6}}, false},
 	} {
 		if latest := start; latest.blocked(c.now, 100*time.Second) != c.blocked {
 			t.Errorf("%+v: blocked is %t", c.now, !c.blocked)

@@ -12,21 +12,28 @@ import (
 	"time"
 )
 
-// stallLimit is how long the tests of a package may be blocked. It is the deadline of every wait
-// that has no shorter one.
+// stallLimit is how long the tests of a package may be blocked, such as on a channel or
+// a pipe. Polling and the labs need deadlines of their own.
 const stallLimit = 110 * time.Second
 
 // progress is how far a test program has got at some time.
 type progress struct {
 	at     time.Time
-	events int           // that it has reported
-	cpu    time.Duration // with that of its descendants
+	events int // that it has reported
+	work
+}
+
+// work is what a process and its descendants have done.
+type work struct {
+	cpu     time.Duration
+	written int // bytes of files, as in a download
 }
 
 // blocked notes a new reading, and reports whether the program has been silent for the limit,
-// while using at most 5% of a processor. One that is merely slow on a busy machine gets more.
+// while using at most 5% of a processor and writing at most 1 MB. One that is merely slow, on a
+// busy machine or a slow network, does more.
 func (latest *progress) blocked(now progress, limit time.Duration) bool {
-	if latest.at.IsZero() || now.events != latest.events || now.cpu-latest.cpu > limit/20 {
+	if latest.at.IsZero() || now.events != latest.events || now.cpu-latest.cpu > limit/20 || now.written-latest.written > 1e6 {
 		*latest = now
 	}
 	return now.at.Sub(latest.at) >= limit
@@ -52,7 +59,7 @@ func (r *results) watch(ctx context.Context, goCommand int) {
 			pkg, _ := filepath.Rel(top, dir) // a test that has left its directory is judged by its work alone
 			latest[pid] = cmp.Or(latest[pid], &progress{})
 			r.mu.Lock()
-			if latest[pid].blocked(progress{time.Now(), r.events[pkg], all.cpu(pid)}, r.stallLimit) {
+			if latest[pid].blocked(progress{time.Now(), r.events[pkg], all.work(pid)}, r.stallLimit) {
 				fmt.Fprintf(r.out, "%s has been blocked for %v.\n", filepath.Base(program), r.stallLimit)
 				_ = syscall.Kill(pid, syscall.SIGQUIT) // it may just have ended
 				delete(latest, pid)
@@ -95,11 +102,14 @@ func processes() processTable {
 	return all
 }
 
-// cpu returns the processor time of a process and its descendants.
-func (all processTable) cpu(pid int) time.Duration {
-	total := all[pid].cpu
+func (all processTable) work(pid int) work {
+	total := work{cpu: all[pid].cpu}
+	counters, _ := os.ReadFile(fmt.Sprintf("/proc/%d/io", pid))
+	_, written, _ := strings.Cut(string(counters), "\nwrite_bytes:")
+	_, _ = fmt.Sscan(written, &total.written) // not all kernels count them
 	for _, child := range all[pid].children {
-		total += all.cpu(child)
+		more := all.work(child)
+		total.cpu, total.written = total.cpu+more.cpu, total.written+more.written
 	}
 	return total
 }

@@ -52,13 +52,20 @@ func (c *cluster) names(t *testing.T) {
 	}
 	c.On(t, "busybox", "systemctl start dnsmasq")
 	c.await(t, 0, "3 of 3 up")
-	// The nodes tell pacemaker a few seconds later, which must not surprise the next part.
+	c.awaitSettled(t)
+}
+
+// awaitSettled waits until the nodes have told pacemaker about their backends, which they do
+// every few seconds.
+func (c *cluster) awaitSettled(t *testing.T) {
+	t.Helper()
 	c.Eventually(t, first, `[ "$(cibadmin --query | grep -c 'name="hrun-backends" value="up"')" = 2 ] && crm_resource --wait`)
 }
 
 // healthy shows that nothing is found on a healthy cluster, that the danger in
 // what is described is named all the same, and that nothing is changed.
 func (c *cluster) healthy(t *testing.T) {
+	c.awaitSettled(t)
 	c.elect(t)
 	machines := []string{c.active, c.passive, "busybox"}
 	const state = "if command -v cibadmin; then cibadmin --query; systemctl show corosync pacemaker haproxy --property ActiveState,ActiveEnterTimestamp,UnitFileState; fi"

@@ -3,6 +3,7 @@ package labtest
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"os/exec"
@@ -15,7 +16,9 @@ import (
 // anyway.
 func (l *Lab) Interrupt(t testing.TB, moment func(Event) bool, end func(run *exec.Cmd), args ...string) (events []Event) {
 	t.Helper()
-	run := l.Command(t.Context(), append([]string{"apply", "-o", "json"}, args...)...)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	run := l.Command(ctx, append([]string{"apply", "-o", "json"}, args...)...)
 	var errs bytes.Buffer
 	run.Stderr = &errs
 	out, err := run.StdoutPipe()

@@ -24,7 +24,7 @@ func Await(t testing.TB, limit time.Duration, what string, holds func() (seen st
 // Eventually is like [Lab.On], but repeats the script until it succeeds.
 func (l *Lab) Eventually(t testing.TB, machine, script string) (out string) {
 	t.Helper()
-	Await(t, 3*time.Minute, machine+": "+script, func() (string, bool) {
+	Await(t, 2*time.Minute, machine+": "+script, func() (string, bool) {
 		var err error
 		out, err = l.Try(t, machine, script)
 		return out, err == nil

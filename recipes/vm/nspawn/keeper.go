@@ -21,9 +21,9 @@ import (
 // The container can set the sysctls of its own network namespace. In return,
 // nspawn omits parts of /sys, such as the modules.
 //
-// It cannot raise priorities, because it shares the hypervisor's kernel, which a few
-// spinning real-time processes would starve. A corosync that is refused its priority moves
-// to the root cgroup, where its unit loses track of it, so it gets a read-only cgroup tree.
+// It lacks the capability to raise priorities, because it shares the hypervisor's kernel, which
+// a few spinning real-time processes would starve. A corosync that is refused its priority
+// moves to the root cgroup, where its unit loses track of it, so it gets a read-only cgroup tree.
 func keeper(l lab.Lab, m lab.Machine) sh.Script {
 	dir := l.MachineDir(m.Name)
 	repository := imageOf(l).repository(nil).Dir()

@@ -20,7 +20,7 @@ import (
 )
 
 // patience is how long a guard may take to notice anything on a busy machine.
-const patience = 5 * time.Minute
+const patience = 2 * time.Minute
 
 // Run is a long-lived shell in its own process group, like the one that a run
 // uses.
