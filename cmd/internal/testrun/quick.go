@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	_ "embed"
 	"errors"
 	"fmt"
 	"os"
@@ -38,9 +39,40 @@ func (s *suite) quick(ctx context.Context, commit string) error {
 		dir, names := within(packages)
 		failed = errors.Join(failed, goCommand(ctx, append([]string{"vet", "-C", dir, "-tags", "lab,soak,mage"}, names...)...).Run())
 		tests := slices.DeleteFunc(s.declared(plain), func(d declaration) bool { return !slices.Contains(packages, d.pkg) })
-		failed = errors.Join(failed, s.goTest(ctx, job{what: "The tests", packages: packagesOf(tests)}))
+		var skip string
+		if names := needingRoot(tests); os.Geteuid() != 0 && len(names) > 0 {
+			fmt.Fprintln(s.out, "Leaving out what needs root:", strings.Join(names, " "))
+			tests, skip = without(tests, names)
+		}
+		failed = errors.Join(failed, s.goTest(ctx, job{what: "The tests", packages: packagesOf(tests), skip: skip}))
 	}
 	return failed
+}
+
+//go:embed root.txt
+var rootTable string
+
+// rootTests returns the tests in root.txt, as PACKAGE.TEST.
+func rootTests() (tests []string) {
+	for line := range strings.Lines(rootTable) {
+		if fields := strings.Fields(line); len(fields) > 0 && fields[0] != "#" {
+			for _, name := range fields[1:] {
+				tests = append(tests, fields[0]+".Test"+name)
+			}
+		}
+	}
+	return tests
+}
+
+// needingRoot returns the names of those tests that only root can run.
+func needingRoot(tests []declaration) (names []string) {
+	listed := rootTests()
+	for _, d := range tests {
+		if slices.Contains(listed, d.String()) {
+			names = append(names, d.name)
+		}
+	}
+	return names
 }
 
 // changedFiles returns the files that differ between a commit and the working tree, including

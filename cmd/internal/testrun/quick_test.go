@@ -39,3 +39,11 @@ git init -q && commit first && git mv moved there && commit second && echo >>edi
 		t.Errorf("got %q and the error %v, want %q", got, err, want)
 	}
 }
+
+func (s *source) rootTestsExist(t *testing.T) {
+	for _, name := range rootTests() {
+		if !slices.ContainsFunc(s.declared(plain), func(d declaration) bool { return d.String() == name }) {
+			t.Errorf("root.txt names %s, which does not exist", name)
+		}
+	}
+}

@@ -32,11 +32,7 @@ func TestSamplesReachEveryTest(t *testing.T) {
 	}
 }
 
-func TestPoolsHaveMoreThanTheirSample(t *testing.T) {
-	s, err := read("../../..")
-	if err != nil {
-		t.Fatal(err)
-	}
+func (s *source) poolsExceedTheirSamples(t *testing.T) {
 	for _, p := range pools() {
 		members := p.members(s.declared(plain, lab))
 		if len(members) <= p.n || slices.ContainsFunc(members, func(m []declaration) bool { return len(m) == 0 }) {

@@ -44,11 +44,7 @@ rest 1 ...`)
 	}
 }
 
-func TestTableOfPartsCoversTheSource(t *testing.T) {
-	s, err := read("../../..")
-	if err != nil {
-		t.Fatal(err)
-	}
+func (s *source) partsCoverAllTests(t *testing.T) {
 	all, err := parts.Parse(soakTable)
 	if err != nil {
 		t.Fatal(err)

@@ -99,6 +99,16 @@ func TestSource(t *testing.T) {
 	}
 }
 
+func TestTablesMatchTheSource(t *testing.T) {
+	s, err := read("../../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Run("parts", s.partsCoverAllTests)
+	t.Run("pools", s.poolsExceedTheirSamples)
+	t.Run("root", s.rootTestsExist)
+}
+
 // What "go test" runs is what has been found in the source.
 func TestResultsOfARealRun(t *testing.T) {
 	inModule(t, map[string]string{
