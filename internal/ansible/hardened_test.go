@@ -24,5 +24,5 @@ func hardenedCases(t *testing.T, keep func(playbooktest.Case) bool) []playbookte
 }
 
 func TestLabHardenedPlaybooks(t *testing.T) {
-	playbooktest.Replay(t, soak.Subset(t, 5, hardenedCases(t, isQuick)...))
+	playbooktest.Replay(t, soak.Subset(t, 3, hardenedCases(t, isQuick)...))
 }

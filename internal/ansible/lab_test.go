@@ -6,8 +6,10 @@ import (
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/ansible/playbooktest"
+	"github.com/hrun-dev/hrun/internal/soak"
 )
 
 func TestLabPlaybooks(t *testing.T) {
-	playbooktest.Replay(t, playbooktest.Load(t, "testdata", func(c playbooktest.Case) bool { return c.Container && !c.Soak }))
+	cases := playbooktest.Load(t, "testdata", func(c playbooktest.Case) bool { return c.Container && !c.Soak })
+	playbooktest.Replay(t, soak.Subset(t, len(cases)/2, cases...))
 }

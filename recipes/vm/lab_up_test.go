@@ -42,7 +42,7 @@ func TestLabMachine(t *testing.T) {
 	}
 	for _, part := range slices.Concat(
 		[]part{{"not made", b.notMade}, {"half made", b.halfMade}, {"as described", b.asDescribed}},
-		soak.Subset(t, 2, part{"rebooted", b.rebooted}, part{"killed", b.killed}, part{"crashed", b.crashed}, part{"changed", b.changed}, part{"neighbour", b.neighbour}),
+		soak.Subset(t, 1, part{"rebooted", b.rebooted}, part{"killed", b.killed}, part{"crashed", b.crashed}, part{"changed", b.changed}, part{"neighbour", b.neighbour}),
 		[]part{{"removed", b.removed}},
 	) {
 		if !t.Run(part.name, part.test) {

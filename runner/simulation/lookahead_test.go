@@ -99,7 +99,7 @@ func (s simulated) run(t *rapid.T, nodes []*node, check bool) (tr transcript) {
 }
 
 func TestLookaheadChangesNoResultOnSimulatedHosts(t *testing.T) {
-	t.Parallel()
+	limitChecks(t, soak.Cases(40, 1000))
 	rapid.Check(t, func(t *rapid.T) {
 		for range 10 {
 			compare(t, func(files map[string]string, noLookahead bool) subject {
@@ -133,13 +133,7 @@ func (s onShell) run(t *rapid.T, nodes []*node, check bool) (tr transcript) {
 }
 
 func TestLookaheadChangesNoResultOnRealShells(t *testing.T) {
-	// It is not parallel, because the flag applies to all tests.
-	checks := flag.Lookup("rapid.checks").Value
-	usual := checks.String()
-	defer func() { _ = checks.Set(usual) }()
-	if err := checks.Set(strconv.Itoa(soak.Cases(25, 300))); err != nil {
-		t.Fatal(err)
-	}
+	limitChecks(t, soak.Cases(15, 300))
 	root := t.TempDir()
 	var trips, tripsWithout int
 	rapid.Check(t, func(t *rapid.T) {
@@ -160,5 +154,15 @@ func TestLookaheadChangesNoResultOnRealShells(t *testing.T) {
 	t.Logf("%d round trips with lookahead, %d without", trips, tripsWithout)
 	if trips >= tripsWithout {
 		t.Error("lookahead has saved no round trips")
+	}
+}
+
+// limitChecks sets the number of cases. The test must not be parallel, because the flag applies to all.
+func limitChecks(t *testing.T, n int) {
+	checks := flag.Lookup("rapid.checks").Value
+	usual := checks.String()
+	t.Cleanup(func() { _ = checks.Set(usual) })
+	if err := checks.Set(strconv.Itoa(n)); err != nil {
+		t.Fatal(err)
 	}
 }

@@ -19,13 +19,15 @@ type pool struct {
 func pools() []pool {
 	of := func(n int, patterns ...string) pool { return pool{n, patterns} }
 	return []pool{
-		of(6, `recipes/vm/virtualbox\..*`),
+		of(4, `recipes/vm/virtualbox\..*`),
 		of(2, `tasks/packages\.Test(Dnf(Life|Conforms|Refusals|ListsThatAreMissing|Upgraded|ShowsWhatComesAndGoes)|RealZypper|UpgradedConforms)`),
 		of(1, `runner/transport/sshx\.TestConformance(OfOpenSSH|ThroughBastion.*)`),
+		of(1, `runner/transport/sshx\.Test(SameVerdictAsSSH.*|LoginsWithConfig)`),
 		of(1, `tasks/git\.TestSubmodules.*`),
 		of(3, `recipes/playbook\.Test(.*Bridge.*|.*OfPlugins|PluginsOfEveryKind|AnyModuleRunsInTheBackground)`), // each starts ansible-core
 
 		of(1, `recipes/hapx\.TestLab(ChangedCorosync.*|KilledBetween.*|NewKey.*|Upgrade)`),
+		of(2, `recipes/hapx\.TestLab(Stats.*|ForeignObjects.*|SecretsStayPrivate|RecipeFromAnotherModule|UnfitNodes.*)`),
 		// Each of these boots machines of its own.
 		of(1, `recipes/vm\.TestLab(GivenUserData|NeverBoots|RemoteHypervisor|HalfGone)|recipes/vm/qemu\.TestLabQemu(NeverBoots|Changed)`),
 		of(1, `(recipes/(busybox|recipestest/containertest|trials/logins)|runner/(checktest|internal/wire))\.TestLab[A-Z].*`),
