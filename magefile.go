@@ -198,7 +198,10 @@ func attend(command []string) error {
 	signal.Reset(os.Interrupt)
 	signal.Notify(make(chan os.Signal, 1), os.Interrupt)
 	defer signal.Reset(os.Interrupt)
-	return sh.RunV(command[0], command[1:]...)
+	if ran, err := sh.Exec(nil, os.Stdout, os.Stderr, command[0], command[1:]...); !ran || err == nil {
+		return err
+	}
+	return errors.New("the run has failed") // it has said why
 }
 
 // runTests passes the binary to the tests, so that no lab has to build its own.

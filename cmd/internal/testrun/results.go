@@ -88,7 +88,7 @@ func (r *results) event(line []byte, flags string, said map[failure]string) {
 	case "output":
 		if e.Test == "" {
 			fmt.Fprint(r.out, e.Output)
-		} else {
+		} else if !strings.HasPrefix(e.Output, "=== ATTR ") { // see above
 			said[test] += e.Output
 		}
 	case "pass", "fail", "skip":
