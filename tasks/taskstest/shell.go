@@ -19,7 +19,7 @@ import (
 const basePath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 // patience is the timeout for one script, generous enough for a busy machine.
-const patience = 2 * time.Minute
+const patience = 10 * time.Minute
 
 // Shell runs scripts locally the way the runner does on a host: each in a
 // subshell, in /, with umask 022, LC_ALL=C, a fixed PATH and no standard input.

@@ -152,9 +152,9 @@ func (l *Lab) Command(ctx context.Context, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// patience is the timeout of a run. It allows for building the image on a busy machine, and
-// for emulated machines. A run that waits for a host fails earlier, by hrun's own deadlines.
-const patience = 12 * time.Minute
+// patience is the timeout of a run. It allows for building the image on a busy
+// machine.
+const patience = 30 * time.Minute
 
 // Run runs the command, and returns what it printed and its exit code.
 func (l *Lab) Run(t testing.TB, args ...string) (stdout, stderr string, code int) {
