@@ -119,6 +119,6 @@ func agree(t *testing.T, r recipes.Recipe, want string) {
 func needRoot(t *testing.T) {
 	t.Helper()
 	if os.Geteuid() != 0 {
-		t.Skip("needs root")
+		t.Fatal("this test needs root")
 	}
 }
