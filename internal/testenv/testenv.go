@@ -1,4 +1,4 @@
-// Package testenv makes tests independent of whoever starts them.
+// Package testenv isolates tests from the caller's environment.
 package testenv
 
 import (

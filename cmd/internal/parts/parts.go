@@ -1,4 +1,4 @@
-// Package parts lists, selects and times the pieces of a long check.
+// Package parts lists, selects and times the parts of a long check.
 package parts
 
 import (
@@ -20,7 +20,7 @@ import (
 // Limit is how long a part may take.
 const Limit = 25 * time.Minute
 
-// Part is a piece of a check that can run by itself.
+// Part is an independently runnable section of a long check.
 type Part struct {
 	Name      string   // such as "faults/two"
 	Minutes   int      // that it takes on two cores

@@ -94,7 +94,7 @@ func changedFiles(ctx context.Context, commit string) (files []string, err error
 }
 
 // touched returns the packages that have the files, and those that import one whose code has
-// changed. A file that is no Go source belongs to the nearest package above it.
+// changed. Non-Go files belong to the nearest enclosing package.
 func (s *source) touched(files []string) (packages []string) {
 	for _, file := range files {
 		pkg, onlyTests := path.Dir(file), strings.HasSuffix(file, "_test.go") || strings.Contains("/"+file, "/testdata/")
