@@ -2,6 +2,7 @@ package clitest
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -31,7 +32,8 @@ func TestSecretsNeverShow(t *testing.T) {
 		{"remedy", 0, 0, 2},
 		{"drift", 0, 0, 2},
 	}...)
-	for _, c := range append(failures, ending{}) {
+	// A good run comes first: while earlier tasks are only planned, a check reports a failing one as waiting.
+	for _, c := range slices.Concat([]ending{{}}, failures, []ending{{}}) {
 		breaks := c.end == "crash" || strings.HasSuffix(c.end, "panic")
 		l.inventory(t, c.end)
 		for _, args := range [][]string{
