@@ -33,7 +33,7 @@ func (s *suite) test(ctx context.Context, part string) error {
 	default:
 		return fmt.Errorf("no part is named %q; use packages or labs", part)
 	}
-	seed, err := isolate(rand.Uint64())
+	seed, err := isolate(seedOfSource(ctx, "."))
 	if err != nil {
 		return err
 	}
