@@ -57,7 +57,7 @@ func (m Manager) footprint() footprint {
 			timers:   []string{"vrrp-health"},
 			services: []string{"vrrp-health", "vrrp-backends"},
 			files: []string{
-				units + "keepalived.service.d/*hrun*.conf", state + "vrrp-members.1", liveness.ContestedPath + "*", liveness.CheckPath,
+				units + "keepalived.service.d/10-hrun.conf", state + "vrrp-members.1", liveness.ContestedPath + "*", liveness.CheckPath,
 				scripts + "vips-complete", scripts + "heartbeat", scripts + "backends-not", sbin + "vrrp-reaches-backend",
 			},
 			data: []string{pending + "reload+keepalived", pending + "gate+of+keepalived+*"},
@@ -66,7 +66,7 @@ func (m Manager) footprint() footprint {
 	return footprint{
 		services: []string{"hrun-guard", "hrun-links", "hrun-backends", maintenance.Unit},
 		files: []string{
-			units + "corosync*.service.d/hrun-guard.conf", units + "pacemaker.service.d/hrun-guard.conf",
+			units + "corosync.service.d/hrun-guard.conf", units + "pacemaker.service.d/hrun-guard.conf",
 			"/run/hrun-guard.*", sbin + "hrun-reach",
 		},
 		daemons: []string{"corosync-qdevice", "corosync"},
@@ -84,7 +84,7 @@ func sharedFootprint() footprint {
 	return footprint{
 		services: []string{"proxy-watchdog"},
 		files: []string{
-			units + "haproxy.service.d/*hrun*.conf", "/etc/tmpfiles.d/hrun-haproxy.conf",
+			units + "haproxy.service.d/10-hrun.conf", "/etc/tmpfiles.d/hrun-haproxy.conf",
 			sbin + "proxy-state", "/run/haproxy/hrun-servers*",
 			"/etc/haproxy/.previous", state + "haproxy-refused", pending + "reload+haproxy", pending + "*+haproxy%27s+*",
 			"/etc/systemd/network/*.d/hrun-vip.conf", pending + "reload+systemd-networkd",

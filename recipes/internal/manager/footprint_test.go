@@ -87,6 +87,20 @@ func TestFootprintCoversTheRecipes(t *testing.T) {
 	}
 }
 
+func TestFootprintSparesOtherDropIns(t *testing.T) {
+	for _, m := range []manager.Manager{manager.Pacemaker, manager.Keepalived} {
+		_, removed := manager.Swept(m)
+		for _, dir := range []string{"system/haproxy.service", "system/keepalived.service", "system/corosync.service", "system/pacemaker.service", "network/eth0.network"} {
+			for _, name := range []string{"20-after-hrun.conf", "hrun.conf", "10-hrun-limits.conf", "10-hrun.conf.orig"} {
+				file := "/etc/systemd/" + dir + ".d/" + name
+				if slices.ContainsFunc(removed, func(pattern string) bool { return covers(pattern, file) }) {
+					t.Errorf("retiring %s removes %s", m, file)
+				}
+			}
+		}
+	}
+}
+
 func covers(pattern, file string) bool {
 	pattern = strings.NewReplacer(`"$hrun_state"`, "/state", `"$cluster"`, "lb").Replace(pattern)
 	matches, _ := path.Match(pattern, file) // a bad pattern covers nothing
