@@ -1,6 +1,7 @@
 package link
 
 import (
+	"fmt"
 	"net/netip"
 	"path"
 	"slices"
@@ -13,7 +14,8 @@ import (
 
 // Kept is the role that keeps systemd-networkd, and so netplan, from deleting the VIPs
 // when it reconfigures their interfaces. It does nothing for an interface that networkd
-// does not manage, or whose files already set KeepConfiguration.
+// does not manage, or that has a policy already: from KeepConfiguration, from the older
+// CriticalConnection, or because the root file system is on the network.
 type Kept struct {
 	NICs []string
 
@@ -33,6 +35,10 @@ const (
 	netif    = "/run/systemd/netif/"
 	keepName = "hrun-vip.conf"
 	keepBody = "# Written by hrun, so that the VIPs survive a reconfiguration.\n[Network]\nKeepConfiguration=static\n"
+
+	// unusedBody replaces a drop-in that would override another policy. The file stays, so that
+	// [reloaded] still spares the interface's DHCP lease.
+	unusedBody = "# Written by hrun, and unused: another setting decides which addresses are kept.\n"
 )
 
 // managed defines a function that sets $network to the file that networkd has applied to
@@ -56,16 +62,40 @@ var (
 
 func (keeping) String() string { return "systemd-networkd keeps the VIPs" }
 
-// Probe prints the names of the .network files that need the drop-in. It starts no process.
-func (k keeping) Probe() sh.Script {
-	return managed + "for nic in " + sh.Cmd(k.NICs[0], k.NICs[1:]...) + `; do
-	{ read -r index <"/sys/class/net/$nic/ifindex"; } 2>/dev/null && managed "$index" || continue
-	name=${network##*/}
-	for file in "$network" ` + networks + `"$name".d/*.conf /run/systemd/network/"$name".d/*.conf; do
+// policies defines two functions. decides succeeds if one of the files says which addresses
+// networkd keeps. remote succeeds if the root file system is on the network; it then keeps all.
+const policies sh.Script = `decides() {
+	for file; do
 		[ -r "$file" ] || continue
-		while read -r line || [ -n "$line" ]; do case $line in KeepConfiguration*) continue 3 ;; esac; done <"$file"
+		while IFS='= 	' read -r key value || [ -n "$key" ]; do
+			case $key=$value in KeepConfiguration=* | CriticalConnection=[1yYtT]* | CriticalConnection=[oO][nN]) return 0 ;; esac
+		done <"$file"
 	done
-	echo "$name"
+	return 1
+}
+remote() {
+	{ while read -r _ target kind _; do
+		case $target,$kind in /,nfs* | /,cifs | /,smb* | /,ceph | /,*glusterfs | /,lustre) return 0 ;; esac
+	done </proc/mounts
+	while read -r line; do case $line in *'TARGET=/ '*_netdev*) return 0 ;; esac; done </run/mount/utab; } 2>/dev/null
+	return 1
+}
+`
+
+// Probe prints "add NAME" for each .network file that needs the drop-in, and "yield NAME" for
+// each whose drop-in overrides another policy. It starts no process.
+func (k keeping) Probe() sh.Script {
+	return managed + policies + "for nic in " + sh.Cmd(k.NICs[0], k.NICs[1:]...) + `; do
+	{ read -r index <"/sys/class/net/$nic/ifindex"; } 2>/dev/null && managed "$index" || continue
+	name=${network##*/} ours=` + networks + `${network##*/}.d/` + keepName + ` decided=
+	for path in "$network" ` + networks + `"$name".d/*.conf /run/systemd/network/"$name".d/*.conf /usr/lib/systemd/network/"$name".d/*.conf; do
+		if [ "$path" != "$ours" ] && decides "$path"; then decided=yes; fi
+	done
+	if [ -n "$decided" ] || remote; then
+		! decides "$ours" || echo "yield $name"
+	else
+		decides "$ours" || echo "add $name"
+	fi
 done`
 }
 
@@ -76,11 +106,21 @@ func (k keeping) Question() tasks.Question {
 
 // Plan writes the drop-ins.
 func (keeping) Plan(got string) (c tasks.Change, err error) {
-	for _, name := range slices.Compact(slices.Sorted(strings.Lines(got))) {
-		dir := networks + strings.TrimSuffix(name, "\n") + ".d"
+	for _, line := range slices.Compact(slices.Sorted(strings.Lines(got))) {
+		verb, name, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " ")
+		dir := networks + name + ".d"
 		file := path.Join(dir, keepName)
-		write := "umask 022 && " + sh.Cmd("mkdir", "-p", dir) + " && " + sh.Cmd("printf", "%s", keepBody) + " >" + sh.Word(file)
-		c.Differ(file, "absent", "KeepConfiguration=static", write)
+		write := func(body string) sh.Script {
+			return "umask 022 && " + sh.Cmd("mkdir", "-p", dir) + " && " + sh.Cmd("printf", "%s", body) + " >" + sh.Word(file)
+		}
+		switch verb {
+		case "add":
+			c.Differ(file, "absent", "KeepConfiguration=static", write(keepBody))
+		case "yield":
+			c.Differ(file, "KeepConfiguration=static", "no setting", write(unusedBody))
+		default:
+			return tasks.Change{}, fmt.Errorf("the probe printed %q", line)
+		}
 	}
 	return c, nil
 }

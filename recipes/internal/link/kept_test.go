@@ -20,7 +20,7 @@ func TestKept(t *testing.T) {
 			"unmanaged/ifindex": "5\n", "links/5": "ADMIN_STATE=unmanaged\n",
 		})(t, h.Root+"/")
 		paths := strings.NewReplacer("/sys/class/net", h.Root, netif, h.Root+"/", networks, h.Root+"/etc/",
-			"/run/systemd/network", h.Root+"/run")
+			"/run/systemd/network", h.Root+"/run", "/proc/mounts", h.Root+"/mounts", "/run/mount/utab", h.Root+"/utab")
 		run := func(s sh.Script) taskstest.Result { return h.Run(sh.Script(paths.Replace(string(s)))) }
 
 		task := keeping{NICs: []string{"plain", "twin", "chosen", "unmanaged", "missing"}}
@@ -48,6 +48,38 @@ func TestKept(t *testing.T) {
 		} {
 			if r := run(step.then + "\n" + reloaded{}.Paid()); (r.Status != 0) != step.reloads {
 				t.Errorf("%s: after %s: %+v", shell, step.then, r)
+			}
+		}
+	}
+}
+
+func TestKeptYieldsToOtherPolicies(t *testing.T) {
+	for _, shell := range taskstest.Kinds() {
+		h := taskstest.NewHost(t, shell, nil)
+		taskstest.Files(map[string]string{"eth0/ifindex": "2\n", "links/2": "NETWORK_FILE=" + h.Root + "/a.network\n"})(t, h.Root+"/")
+		paths := strings.NewReplacer("/sys/class/net", h.Root, netif, h.Root+"/", networks, h.Root+"/etc/",
+			"/proc/mounts", h.Root+"/mounts", "/run/mount/utab", h.Root+"/utab")
+		run := func(s sh.Script) taskstest.Result { return h.Run(sh.Script(paths.Replace(string(s)))) }
+		task := keeping{NICs: []string{"eth0"}}
+		for _, c := range []struct{ network, mounts, utab, want string }{ // each starts from the previous one's result
+			{network: "[DHCP]\nCriticalConnection=true\n"},
+			{network: "[DHCP]\nCriticalConnection=false\n", want: "add"},
+			{network: "[DHCP]\r\n  CriticalConnection = yes\r\n", want: "yield"},
+			{network: "#KeepConfiguration=yes\n", mounts: "/dev/sda1 / ext4 rw 0 0\nnas:/home /home nfs4 rw 0 0\n", want: "add"},
+			{mounts: "nas:/lb1 / nfs4 rw 0 0\n", want: "yield"},
+			{utab: "SRC=/dev/sdb TARGET=/srv ROOT=/ OPTS=_netdev\n", want: "add"},
+			{utab: "SRC=/dev/sda TARGET=/ ROOT=/ OPTS=_netdev\n", want: "yield"},
+			{want: "add"},
+			{network: "[Network]\nKeepConfiguration=dhcp", want: "yield"},
+		} {
+			taskstest.Files(map[string]string{"a.network": c.network, "mounts": c.mounts, "utab": c.utab})(t, h.Root+"/")
+			got := run(task.Probe())
+			change, err := task.Plan(got.Stdout)
+			if verb, _, _ := strings.Cut(got.Stdout, " "); verb != c.want || err != nil || got.Err() != nil {
+				t.Fatalf("%s: %+v: %+v, %v", shell, c, got, err)
+			}
+			if r := run(change.Script() + "\n" + task.Probe()); r.Err() != nil || r.Stdout != "" {
+				t.Fatalf("%s: %+v: afterwards %+v", shell, c, r)
 			}
 		}
 	}
