@@ -136,6 +136,48 @@ func TestReloadEnablesAnUncheckedServer(t *testing.T) {
 	eventually(t, "true", func() string { return fmt.Sprint(strings.Contains(answers(3, "http://"+p.Bind, nil), "green")) })
 }
 
+// fixedAgent returns the options of an agent check that always gets the same answer.
+func fixedAgent(t *testing.T, answer string) string {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	t.Cleanup(func() { _ = l.Close() })
+	go func() {
+		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
+			fmt.Fprintln(c, answer)
+			_ = c.Close()
+		}
+	}()
+	return fmt.Sprint("agent-check agent-port ", l.Addr().(*net.TCPAddr).Port)
+}
+
+func TestReloadKeepsStatesOnlyWithTheirSources(t *testing.T) {
+	t.Parallel()
+	up, down := origin(t, "web").Address, unused(t)
+	fill := strings.NewReplacer("UP", up, "DOWN", down, "FAILS", fixedAgent(t, "down"), "DRAINS", fixedAgent(t, "0% drain"), "WEIGHS", fixedAgent(t, "100%"))
+	proxy := Proxy{Bind: unused(t), Servers: []Server{{Name: "main", Address: up, Options: "no-check"}}}
+	with := func(lines string) Proxy {
+		proxy.Extra.Sections = "backend b\n default-server no-check\n" + fill.Replace(strings.ReplaceAll(lines, "; ", "\n server "))
+		return proxy
+	}
+	l := start(t, with("; fixed DOWN check inter 100; broken DOWN check inter 100"+
+		"; a UP track fixed; b UP track b/a; c DOWN check inter 100; d UP; e UP track broken"+
+		"; failed UP FAILS agent-inter 100; replaced UP FAILS agent-inter 100; drained UP DRAINS agent-inter 100"))
+	eventually(t, "main no 1, fixed DOWN 1, broken DOWN 1, a DOWN 1, b DOWN 1, c DOWN 1, d no 1, e DOWN 1, "+
+		"failed DOWN 1, replaced DOWN 1, drained DRAIN 0", l.states)
+
+	// The intervals are so long that only the saved state can decide.
+	l.reloadFully(with("; fixed UP check inter 1h; broken DOWN check inter 1h" +
+		"; a UP track fixed; b UP track b/a; c DOWN track fixed; d UP track broken; e UP track broken" +
+		"; failed UP FAILS agent-inter 1h; replaced UP WEIGHS agent-inter 1h; drained UP"))
+	expect(t, "after a reload", l.states(), "main no 1, fixed UP 1, broken DOWN 1, a UP 1, b UP 1, c UP 1, d DOWN 1, e DOWN 1, "+
+		"failed DOWN 1, replaced no 1, drained no 1")
+
+	l.command("set server b/broken health up")
+	l.command("set server b/failed agent up")
+	expect(t, "after they have recovered", l.states(), "main no 1, fixed UP 1, broken UP 1, a UP 1, b UP 1, c UP 1, d UP 1, e UP 1, "+
+		"failed no 1, replaced no 1, drained no 1")
+}
+
 func TestSnippetsThatExcludeTheState(t *testing.T) {
 	for global, want := range map[string]bool{"nbthread 1": true, "zero-warning": false, "server-state-file /var/lib/mine": false} {
 		text, err := Proxy{Extra: Extra{Global: global}}.Text()
