@@ -161,21 +161,23 @@ func TestReloadKeepsStatesOnlyWithTheirSources(t *testing.T) {
 	}
 	l := start(t, with("; fixed DOWN check inter 100; broken DOWN check inter 100"+
 		"; a UP track fixed; b UP track b/a; c DOWN check inter 100; d UP; e UP track broken"+
-		"; failed UP FAILS agent-inter 100; replaced UP FAILS agent-inter 100; drained UP DRAINS agent-inter 100"))
+		"; failed UP FAILS agent-inter 100; replaced UP FAILS agent-inter 100; drained UP DRAINS agent-inter 100"+
+		"; named UP WEIGHS agent-addr localhost agent-inter 100"))
+	l.command("set server b/named state maint")
 	eventually(t, "main no 1, fixed DOWN 1, broken DOWN 1, a DOWN 1, b DOWN 1, c DOWN 1, d no 1, e DOWN 1, "+
-		"failed DOWN 1, replaced DOWN 1, drained DRAIN 0", l.states)
+		"failed DOWN 1, replaced DOWN 1, drained DRAIN 0, named MAINT 1", l.states)
 
 	// The intervals are so long that only the saved state can decide.
 	l.reloadFully(with("; fixed UP check inter 1h; broken DOWN check inter 1h" +
 		"; a UP track fixed; b UP track b/a; c DOWN track fixed; d UP track broken; e UP track broken" +
-		"; failed UP FAILS agent-inter 1h; replaced UP WEIGHS agent-inter 1h; drained UP"))
+		"; failed UP FAILS agent-inter 1h; replaced UP WEIGHS agent-inter 1h; drained UP; named UP WEIGHS agent-addr localhost agent-inter 1h"))
 	expect(t, "after a reload", l.states(), "main no 1, fixed UP 1, broken DOWN 1, a UP 1, b UP 1, c UP 1, d DOWN 1, e DOWN 1, "+
-		"failed DOWN 1, replaced no 1, drained no 1")
+		"failed DOWN 1, replaced no 1, drained no 1, named MAINT 1")
 
 	l.command("set server b/broken health up")
 	l.command("set server b/failed agent up")
 	expect(t, "after they have recovered", l.states(), "main no 1, fixed UP 1, broken UP 1, a UP 1, b UP 1, c UP 1, d UP 1, e UP 1, "+
-		"failed no 1, replaced no 1, drained no 1")
+		"failed no 1, replaced no 1, drained no 1, named MAINT 1")
 }
 
 func TestSnippetsThatExcludeTheState(t *testing.T) {
