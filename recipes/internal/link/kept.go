@@ -14,8 +14,8 @@ import (
 
 // Kept is the role that keeps systemd-networkd, and so netplan, from deleting the VIPs
 // when it reconfigures their interfaces. It does nothing for an interface that networkd
-// does not manage, or that has a policy already: from KeepConfiguration, from the older
-// CriticalConnection, or because the root file system is on the network.
+// does not manage, or that has a policy already, from KeepConfiguration or the older
+// CriticalConnection.
 type Kept struct {
 	NICs []string
 
@@ -34,7 +34,7 @@ const (
 	networks = "/etc/systemd/network/"
 	netif    = "/run/systemd/netif/"
 	keepName = "hrun-vip.conf"
-	keepBody = "# Written by hrun, so that the VIPs survive a reconfiguration.\n[Network]\nKeepConfiguration=static\n"
+	keepBody = "# Written by hrun, so that the VIPs survive a reconfiguration.\n[Network]\nKeepConfiguration="
 
 	// unusedBody replaces a drop-in that would override another policy. The file stays, so that
 	// [reloaded] still spares the interface's DHCP lease.
@@ -63,7 +63,8 @@ var (
 func (keeping) String() string { return "systemd-networkd keeps the VIPs" }
 
 // policies defines two functions. decides succeeds if one of the files says which addresses
-// networkd keeps. remote succeeds if the root file system is on the network; it then keeps all.
+// networkd keeps, and sets $value. remote succeeds if the root file system is on the network:
+// a recent networkd then keeps all addresses by default, so the drop-in must too.
 const policies sh.Script = `decides() {
 	for file; do
 		[ -r "$file" ] || continue
@@ -82,20 +83,18 @@ remote() {
 }
 `
 
-// Probe prints "add NAME" for each .network file that needs the drop-in, and "yield NAME" for
-// each whose drop-in overrides another policy. It starts no process.
+// Probe prints "HAS WANTED NAME" for each .network file whose drop-in has the wrong policy;
+// "none" stands for no setting. It starts no process.
 func (k keeping) Probe() sh.Script {
 	return managed + policies + "for nic in " + sh.Cmd(k.NICs[0], k.NICs[1:]...) + `; do
 	{ read -r index <"/sys/class/net/$nic/ifindex"; } 2>/dev/null && managed "$index" || continue
-	name=${network##*/} ours=` + networks + `${network##*/}.d/` + keepName + ` decided=
+	name=${network##*/} ours=` + networks + `${network##*/}.d/` + keepName + ` has=none wanted=static
+	if decides "$ours"; then has=$value; fi
+	if remote; then wanted=yes; fi
 	for path in "$network" ` + networks + `"$name".d/*.conf /run/systemd/network/"$name".d/*.conf /usr/lib/systemd/network/"$name".d/*.conf; do
-		if [ "$path" != "$ours" ] && decides "$path"; then decided=yes; fi
+		if [ "$path" != "$ours" ] && decides "$path"; then wanted=none; fi
 	done
-	if [ -n "$decided" ] || remote; then
-		! decides "$ours" || echo "yield $name"
-	else
-		decides "$ours" || echo "add $name"
-	fi
+	[ "$has" = $wanted ] || echo "${has:-none} $wanted $name"
 done`
 }
 
@@ -107,22 +106,26 @@ func (k keeping) Question() tasks.Question {
 // Plan writes the drop-ins.
 func (keeping) Plan(got string) (c tasks.Change, err error) {
 	for _, line := range slices.Compact(slices.Sorted(strings.Lines(got))) {
-		verb, name, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " ")
-		dir := networks + name + ".d"
-		file := path.Join(dir, keepName)
-		write := func(body string) sh.Script {
-			return "umask 022 && " + sh.Cmd("mkdir", "-p", dir) + " && " + sh.Cmd("printf", "%s", body) + " >" + sh.Word(file)
-		}
-		switch verb {
-		case "add":
-			c.Differ(file, "absent", "KeepConfiguration=static", write(keepBody))
-		case "yield":
-			c.Differ(file, "KeepConfiguration=static", "no setting", write(unusedBody))
-		default:
+		words := strings.SplitN(strings.TrimSuffix(line, "\n"), " ", 3)
+		if len(words) != 3 {
 			return tasks.Change{}, fmt.Errorf("the probe printed %q", line)
 		}
+		has, wanted, dir := words[0], words[1], networks+words[2]+".d"
+		file, body := path.Join(dir, keepName), keepBody+wanted+"\n"
+		if wanted == "none" {
+			body = unusedBody
+		}
+		write := "umask 022 && " + sh.Cmd("mkdir", "-p", dir) + " && " + sh.Cmd("printf", "%s", body) + " >" + sh.Word(file)
+		c.Differ(file, setting(has, "absent"), setting(wanted, "no setting"), write)
 	}
 	return c, nil
+}
+
+func setting(policy, ifNone string) string {
+	if policy == "none" {
+		return ifNone
+	}
+	return "KeepConfiguration=" + policy
 }
 
 // Sample simulates a host without networkd.

@@ -63,19 +63,19 @@ func TestKeptYieldsToOtherPolicies(t *testing.T) {
 		task := keeping{NICs: []string{"eth0"}}
 		for _, c := range []struct{ network, mounts, utab, want string }{ // each starts from the previous one's result
 			{network: "[DHCP]\nCriticalConnection=true\n"},
-			{network: "[DHCP]\nCriticalConnection=false\n", want: "add"},
-			{network: "[DHCP]\r\n  CriticalConnection = yes\r\n", want: "yield"},
-			{network: "#KeepConfiguration=yes\n", mounts: "/dev/sda1 / ext4 rw 0 0\nnas:/home /home nfs4 rw 0 0\n", want: "add"},
-			{mounts: "nas:/lb1 / nfs4 rw 0 0\n", want: "yield"},
-			{utab: "SRC=/dev/sdb TARGET=/srv ROOT=/ OPTS=_netdev\n", want: "add"},
-			{utab: "SRC=/dev/sda TARGET=/ ROOT=/ OPTS=_netdev\n", want: "yield"},
-			{want: "add"},
-			{network: "[Network]\nKeepConfiguration=dhcp", want: "yield"},
+			{network: "[DHCP]\nCriticalConnection=false\n", want: "static"},
+			{network: "[DHCP]\r\n  CriticalConnection = yes\r\n", want: "none"},
+			{network: "#KeepConfiguration=yes\n", mounts: "/dev/sda1 / ext4 rw 0 0\nnas:/home /home nfs4 rw 0 0\n", want: "static"},
+			{mounts: "nas:/lb1 / nfs4 rw 0 0\n", want: "yes"},
+			{utab: "SRC=/dev/sdb TARGET=/srv ROOT=/ OPTS=_netdev\n", want: "static"},
+			{utab: "SRC=/dev/sda TARGET=/ ROOT=/ OPTS=_netdev\n", want: "yes"},
+			{want: "static"},
+			{network: "[Network]\nKeepConfiguration=dhcp", want: "none"},
 		} {
 			taskstest.Files(map[string]string{"a.network": c.network, "mounts": c.mounts, "utab": c.utab})(t, h.Root+"/")
 			got := run(task.Probe())
 			change, err := task.Plan(got.Stdout)
-			if verb, _, _ := strings.Cut(got.Stdout, " "); verb != c.want || err != nil || got.Err() != nil {
+			if append(strings.Fields(got.Stdout), "", "")[1] != c.want || err != nil || got.Err() != nil {
 				t.Fatalf("%s: %+v: %+v, %v", shell, c, got, err)
 			}
 			if r := run(change.Script() + "\n" + task.Probe()); r.Err() != nil || r.Stdout != "" {
