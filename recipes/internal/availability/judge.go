@@ -50,6 +50,25 @@ func (c cluster) up() bool {
 	return c.some(func(v view) bool { return v.has("held") && v.has("proxy") })
 }
 
+// holders returns the nodes that have the VIP on an interface.
+func (c cluster) holders() (names []string) {
+	for _, v := range c.views {
+		if v.has("held") {
+			names = append(names, v.host)
+		}
+	}
+	return names
+}
+
+// splitBrain reports whether several nodes hold the VIP, and one of them has left the cluster.
+// Any node's word counts: the pacemaker of one whose corosync hangs still reports all as online.
+func (c cluster) splitBrain() bool {
+	holders := c.holders()
+	return len(holders) > 1 && c.some(func(v view) bool {
+		return v.answers() && slices.ContainsFunc(holders, func(name string) bool { return !v.online(name) })
+	})
+}
+
 // elsewhere reports whether the VIP is on a machine that could not be asked.
 func (c cluster) elsewhere() bool {
 	return !c.some(func(v view) bool { return v.has("held") }) && len(c.unreachable) > 0 &&
@@ -97,6 +116,7 @@ func (c cluster) report() (faults health.Faults) {
 	if f, stuck := c.stuck(); stuck {
 		return health.Faults{f}
 	}
+	const ifSplit = "if the cluster is split, follow that finding; otherwise "
 	overrides, spare := c.overrides(), c.spare()
 	stranded := slices.IndexFunc(c.views, func(v view) bool { return v.has("held") && !v.answers() })
 	switch {
@@ -117,6 +137,8 @@ func (c cluster) report() (faults health.Faults) {
 			"bring "+strings.Join(c.unreachable, " and ")+" back, or repair the link; with fencing, a node that loses its link may have powered off its peer")
 	case !c.up() && !c.elsewhere():
 		faults.Add("the service is down: no node holds "+c.best.facts["vip"], "the findings below give the cause; if there is none, "+c.apply())
+	case c.splitBrain():
+		faults.Add("more than one node holds the VIP (split-brain): "+strings.Join(c.holders(), " and ")+" have "+c.best.facts["vip"], ifSplit+c.apply())
 	case !spare && len(c.unreachable) > 0:
 		faults.Add(c.headline()+": "+c.missing(), "bring "+strings.Join(c.unreachable, " and ")+" back")
 	case !spare && len(c.bans()) > 0:
@@ -127,7 +149,7 @@ func (c cluster) report() (faults health.Faults) {
 		}
 		faults.Add(c.headline()+": "+why, "")
 	case !spare:
-		faults.Add(c.headline()+": no other node is online", "if the cluster is split, follow that finding; otherwise "+c.apply())
+		faults.Add(c.headline()+": no other node is online", ifSplit+c.apply())
 	default:
 		return c.cutOff()
 	}

@@ -92,6 +92,8 @@ func TestJudge(t *testing.T) {
 		{name: "no backends yet", a: seen(serves, "backends: none"), b: seen("backends: none")},
 		{"corosync hangs on a holder", recipes.Answer{Printed: "vip: 192.0.2.10\n" + serves}, seen(serves, aOffline),
 			"two nodes hold the VIP: a has 192.0.2.10, but its corosync", "hapx@edge to this cluster", ""},
+		{"corosync hangs on a holder whose pacemaker answers", seen(serves), seen(serves, aOffline),
+			"more than one node holds the VIP (split-brain): a and b have 192.0.2.10", "hapx@edge to this cluster", ""},
 		{"haproxy gone", seen("held: yes"), seen(), "the service is down: haproxy does not run", "hapx@edge to this cluster", ""},
 		{"pacemaker stopped everywhere", recipes.Answer{Printed: "vip: 192.0.2.10\n"}, recipes.Answer{Printed: "vip: 192.0.2.10\n"}, "the service is down: no node holds 192.0.2.10", "hapx@edge to this cluster", ""},
 	} {

@@ -44,7 +44,7 @@ func (a Awake) Question() tasks.Question { return tasks.Question{Probe: a.Probe(
 func (a Awake) Plan(got string) (c tasks.Change, err error) {
 	if names := strings.Fields(got); len(names) > 0 {
 		once := sh.Cmd("sh", "-c", a.Guard.program(), "hrun-guard", "once")
-		c.Differ(strings.Join(names, ", "), "frozen", "restarted", once+"\n"+restart)
+		c.Differ(strings.Join(names, ", "), "frozen", "responsive", once+"\n"+restart)
 	}
 	return c, nil
 }

@@ -48,7 +48,7 @@ func (r run) advice(repairs string) []advice {
 
 // urgent returns the advice of the errors and warnings that say the service is at stake.
 func (r run) urgent(repairs string) (all []advice) {
-	atStake := regexp.MustCompile(`the service (is down|may be down|cannot fail over)`)
+	atStake := regexp.MustCompile(`the service (is down|may be down|cannot fail over)|more than one node holds the VIP`)
 	for _, e := range r.events {
 		if atStake.MatchString(e.Error + e.Warning) {
 			for line := range strings.Lines(cmp.Or(e.Hint, e.Warning)) {
