@@ -76,6 +76,9 @@ func Example() {
 	// unit file vrrp-backends.service -> restart vrrp-backends
 	// unit vrrp-backends.service
 	// keepalived is responsive
+	// file /usr/local/sbin/vrrp-watchdog -> restart vrrp-watchdog
+	// unit file vrrp-watchdog.service -> restart vrrp-watchdog
+	// unit vrrp-watchdog.service
 	// directory /usr/libexec
 	// directory /usr/libexec/keepalived
 	// file /usr/libexec/keepalived/heartbeat
@@ -98,6 +101,7 @@ func Example() {
 	// then restart proxy-watchdog
 	// then reload systemd-networkd
 	// then restart vrrp-backends
+	// then restart vrrp-watchdog
 	// then reload keepalived
 	// --- proxy
 	// reload of haproxy

@@ -25,6 +25,16 @@ func (l pairOf) stays(t *testing.T, holder string, d time.Duration, nodes ...str
 	}
 }
 
+// stall freezes systemd and all services for 18 s, as a snapshot of a virtual machine does.
+const stall = `cat >/run/stall <<'END' && systemd-run -q --slice=stall sh /run/stall
+root=/sys/fs/cgroup; [ ! -d $root/unified ] || root=$root/unified
+freeze() { for group in system.slice init.scope; do echo $1 >$root/$group/cgroup.freeze || return; done; }
+sleep 2
+freeze 1 && sleep 18 && : >/run/stalled
+freeze 0
+END
+`
+
 func TestSoakSupervision(t *testing.T) {
 	l := pairOf{labtest.Start(t, "../../examples/vrrp.yaml")}
 	l.Apply(t, "busybox", "vrrp")
@@ -43,6 +53,29 @@ func TestSoakSupervision(t *testing.T) {
 			l.held(t, name, "lb1")
 		})
 	}
+	t.Run("the machines stall", func(t *testing.T) {
+		was := l.On(t, "lb1", "echo "+main)
+		for _, node := range []string{"lb2", "lb1"} {
+			l.On(t, node, stall)
+		}
+		l.stays(t, "lb1", 20*time.Second, "lb1")
+		l.held(t, "resumed", "lb1")
+		l.stays(t, "lb1", 15*time.Second, "lb1", "lb2")
+		if now := l.On(t, "lb1", "test -e /run/stalled && echo "+main); now != was {
+			t.Errorf("keepalived was process %s, and is %s", was, now)
+		}
+	})
+	t.Run("upgraded from the watchdog of systemd", func(t *testing.T) {
+		const timeout = "$(systemctl show --value -p WatchdogUSec keepalived)"
+		l.On(t, "lb1", "systemctl disable --now vrrp-watchdog && sed -i 's/USEC=0/USEC=15000000/' /usr/libexec/keepalived/heartbeat")
+		l.Eventually(t, "lb1", "[ "+timeout+" = 15s ]")
+		was := l.On(t, "lb1", "echo "+main)
+		l.Apply(t, "vrrp")
+		l.stays(t, "lb1", 25*time.Second, "lb1", "lb2")
+		if now := l.On(t, "lb1", "[ "+timeout+" != 15s ] && echo "+main); now != was {
+			t.Errorf("keepalived was process %s, and is %s", was, now)
+		}
+	})
 	t.Run("released without a restart", func(t *testing.T) {
 		l.On(t, "lb1", "mv "+conf+" /root/kept && kill -STOP "+main+" "+vrrp)
 		l.held(t, "keepalived cannot start", "lb2")
@@ -52,7 +85,7 @@ func TestSoakSupervision(t *testing.T) {
 	t.Run("frozen without a watchdog", func(t *testing.T) {
 		l.On(t, "lb1", "echo '#!/bin/sh' >/usr/libexec/keepalived/heartbeat && systemctl restart keepalived")
 		l.held(t, "restarted", "lb1")
-		l.says(t, 2, "no heartbeat reaches systemd", "apply", "vrrp/verify")
+		l.says(t, 2, "no heartbeat reaches vrrp-watchdog", "apply", "vrrp/verify")
 		l.On(t, "lb1", "kill -STOP "+main+" "+vrrp)
 		l.held(t, "frozen", "lb1lb2")
 		l.says(t, 2, "keepalived has been stopped by a signal", "apply", "vrrp/verify")

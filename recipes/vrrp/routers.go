@@ -133,7 +133,7 @@ func (r Recipe) nics(n inventory.Host) []string {
 // routerRole installs keepalived, and what watches over it.
 func (r Recipe) routerRole(routers []keepalived.Named) recipes.Role {
 	watcher := supervise.Backends{VIP: r.VIP.Addr(), Reach: backends.Watched(r.Proxy).Program()}
-	supervised := supervise.Keepalived{Router: of(routers, unhurried)}
+	supervised := supervise.Keepalived{Router: of(routers, unhurried), ScriptUser: r.Router.WithDefaults().ScriptUser}
 	for _, a := range r.VIPs() {
 		supervised.VIPs = append(supervised.VIPs, a.VIP.Addr())
 	}

@@ -55,7 +55,7 @@ func (m Manager) footprint() footprint {
 	if m == Keepalived {
 		return footprint{
 			timers:   []string{"vrrp-health"},
-			services: []string{"vrrp-health", "vrrp-backends"},
+			services: []string{"vrrp-health", "vrrp-backends", "vrrp-watchdog"},
 			files: []string{
 				units + "keepalived.service.d/10-hrun.conf", state + "vrrp-members.1", liveness.ContestedPath + "*", liveness.CheckPath,
 				scripts + "vips-complete", scripts + "heartbeat", scripts + "backends-not", sbin + "vrrp-reaches-backend",

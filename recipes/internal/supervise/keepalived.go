@@ -37,12 +37,15 @@ func program(path, body string) file.Content {
 type Keepalived struct {
 	Router recipes.Role // installs keepalived, which tracks [HeartbeatPath] and [BackendsPath]
 	VIPs   []netip.Addr
+
+	ScriptUser string // who runs those programs
 }
 
 // On resumes a frozen keepalived first, because it could not reload.
 func (k Keepalived) On(h *recipes.Host) error {
+	h.Do(responsive{})
+	k.watch(h)
 	h.Do(
-		responsive{},
 		file.Directory{Path: path.Dir(scriptDir), Mode: 0o755},
 		file.Directory{Path: scriptDir, Mode: 0o755, Owner: "root:root"},
 		program(HeartbeatPath, heartbeat),
@@ -57,9 +60,9 @@ func dropIn(body string) systemd.DropIn {
 	return systemd.DropIn{Unit: "keepalived.service", Name: "10-hrun", Body: body, Absent: body == ""}
 }
 
-// settings has no WatchdogSec, which would only apply from the next start: the heartbeat
-// arms the watchdog. The packaged KillMode may leave a frozen VRRP process behind. While the
-// routers may ignore each other, one that restarts waits until a peer has taken the VIPs.
+// settings has NotifyAccess only so that the heartbeat can disarm systemd's watchdog after an
+// upgrade. The packaged KillMode may leave a frozen VRRP process behind. While the routers may
+// ignore each other, one that restarts waits until a peer has taken the VIPs.
 func (k Keepalived) settings() string {
 	text := `# Written by hrun; changes are lost.
 [Unit]
@@ -76,7 +79,7 @@ ExecStartPre=/bin/sh -c '[ ! -s ` + liveness.ContestedPath + ` ] || sleep 12'
 	for _, vip := range k.VIPs {
 		text += "ExecStopPost=-ip address flush to " + vip.String() + "\n"
 	}
-	return text
+	return text + "ExecStopPost=-rm -f " + heartbeatsPath + "\n"
 }
 
 // Removed is the role of a node that has left the cluster. Stop keepalived first.
@@ -84,8 +87,11 @@ type Removed struct{}
 
 // On removes everything that [Keepalived] and [Backends] install.
 func (Removed) On(h *recipes.Host) error {
-	h.Do(systemd.Off(backendsUnit), systemd.UnitFile{Name: backendsUnit, Absent: true}, dropIn(""))
-	for _, path := range []string{watcherPath, reachPath, BackendsPath, HeartbeatPath} {
+	for _, unit := range []string{watchdogUnit, backendsUnit} {
+		h.Do(systemd.Off(unit), systemd.UnitFile{Name: unit, Absent: true})
+	}
+	h.Do(dropIn(""))
+	for _, path := range []string{watchdogPath, watcherPath, reachPath, BackendsPath, HeartbeatPath} {
 		h.Do(file.Absent{Path: path})
 	}
 	return nil

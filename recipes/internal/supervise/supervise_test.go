@@ -56,7 +56,31 @@ func TestBackendsCheck(t *testing.T) {
 	}
 }
 
-func TestHeartbeatArmsTheWatchdog(t *testing.T) {
+func TestWatchdog(t *testing.T) {
+	for name, c := range map[string]struct{ each, want string }{ // what happens in round $n, and the rounds of the kills
+		"healthy":          {`[ $((n % 2)) = 0 ] || echo $n >"$file"`, ""},
+		"slow":             {`[ $((n % 14)) = 0 ] || return 0; echo $n >"$file"`, ""},
+		"no heartbeat yet": {":", ""},
+		"hung":             {`[ $n -gt 5 ] || echo $n >"$file"`, "20\n"},
+		"stopped":          {`case $n in 1) echo 1 >"$file" ;; 5) rm "$file" ;; esac`, ""},
+		"on a full tmpfs":  {`if [ $n -le 5 ]; then echo $n; fi >"$file"`, ""},
+		"systemd is busy":  {`busy=16; [ $n != 1 ] || echo 1 >"$file"`, "16\n17\n"},
+		"hung, then again": {`case $n in 1 | 20) echo 1 >"$file" ;; esac`, "16\n35\n"},
+	} {
+		h := taskstest.NewHost(t, "dash", nil)
+		fakes := `n=0
+sleep() { [ $((n += 1)) -le 40 ] || exit 0; ` + c.each + `; }
+install() { : >"$file"; }
+systemctl() { echo $n >&2; [ $n != "${busy-}" ]; }
+`
+		r := h.Run(sh.Subshell(sh.Script(fakes) + sh.Cmd("set", "--", h.Root+"/heartbeats", "nobody") + "\n" + sh.Script(watchdog)))
+		if r.Stderr != c.want {
+			t.Errorf("%s: killed in rounds %q, want %q", name, r.Stderr, c.want)
+		}
+	}
+}
+
+func TestHeartbeatCountsAndDisarmsSystemd(t *testing.T) {
 	dir, err := os.MkdirTemp("", "notify") // short enough for a socket's path
 	if err != nil {
 		t.Fatal(err)
@@ -68,14 +92,14 @@ func TestHeartbeatArmsTheWatchdog(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer systemd.Close()
-	script := strings.NewReplacer("/run/systemd/notify", socket, "sleep 3", "", "alarm 10;", "").Replace(heartbeat)
-	if r := taskstest.NewHost(t, "dash", nil).Run(sh.Script(script) + "wait"); r.Status != 0 {
+	script := strings.NewReplacer(heartbeatsPath, dir+"/count", "/run/systemd/notify", socket, "sleep 3", "", "alarm 10;", "").Replace(heartbeat)
+	if r := taskstest.NewHost(t, "dash", nil).Run(sh.Script(script+script) + "wait; " + sh.Cmd("cat", dir+"/count")); r.Stdout != "2\n" {
 		t.Fatal(r)
 	}
 	_ = systemd.SetReadDeadline(time.Now().Add(time.Minute))
 	message := make([]byte, 100)
 	n, _, err := systemd.ReadFrom(message)
-	if got := string(message[:n]); err != nil || got != "WATCHDOG_USEC=15000000\nWATCHDOG=1" {
+	if got := string(message[:n]); err != nil || got != "WATCHDOG_USEC=0" {
 		t.Errorf("%q, %v", got, err)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/health"
 	"github.com/hrun-dev/hrun/recipes/internal/link"
+	"github.com/hrun-dev/hrun/recipes/internal/supervise"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/recipes/vrrp"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -36,21 +37,22 @@ func (r Recipe) machine(routers []keepalived.Named) recipes.Role {
 	})
 }
 
-// watched checks that the heartbeat has armed systemd's watchdog, which takes a moment after
-// a start. Before version 246, systemd does not show that.
+// watched checks that a watchdog gets keepalived's heartbeats, which takes a moment after
+// a start. On a node that an earlier build has set up, that is systemd's, which does not show
+// it before version 246.
 func (r Recipe) watched() health.Look {
 	return health.Look{
 		Name: "systemd watches keepalived",
 		Script: `set -- $(systemctl --version)
-[ "$2" -ge 246 ] || exit 0
-for try in 1 2 3 4 5 6; do
+[ "$2" -ge 246 ] || systemctl cat vrrp-watchdog >/dev/null 2>&1 || exit 0
+for try in 1 2 3 4 5 6 7 8; do
 	[ $try = 1 ] || sleep 1
-	systemctl is-active --quiet keepalived || exit 0
+	! ` + supervise.Beating + ` && systemctl is-active --quiet keepalived || exit 0
 	case $(systemctl show --value -p WatchdogUSec keepalived) in 0 | infinity) ;; *) exit 0 ;; esac
 done
-echo 'no heartbeat reaches systemd, so a keepalived that hangs would keep the VIPs'
+echo 'no heartbeat reaches vrrp-watchdog.service, so a keepalived that hangs would keep the VIPs'
 exit 1`,
-		Remedy: r.apply() + "; if this remains, check that perl is installed, and that SELinux lets keepalived notify systemd",
+		Remedy: r.apply() + "; if this remains, see journalctl -u vrrp-watchdog",
 	}
 }
 
