@@ -135,3 +135,42 @@ func TestReach(t *testing.T) {
 	program(Servers{unresolved}, 2)
 	program(Servers{unresolved, all[0]}, 1)
 }
+
+// A server would log a connection that ends before its TLS handshake, or its login.
+func TestServerSeesNoConnection(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	server := Servers{{Host: "127.0.0.1", Port: netip.MustParseAddrPort(l.Addr().String()).Port()}}
+	// The kernel completes the handshake if the program does not get the CPU for 200 ms.
+	for range 20 {
+		if out, err := exec.Command("sh", "-c", string(server.first(60))).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		if !queued(t, l) {
+			return
+		}
+	}
+	t.Error("the server has accepted each of the test's connections")
+}
+
+// queued empties the listener's queue, and reports whether it held a connection.
+func queued(t *testing.T, l net.Listener) (some bool) {
+	last, err := net.Dial("tcp", l.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer last.Close()
+	for ; ; some = true {
+		c, err := l.Accept()
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = c.Close()
+		if c.RemoteAddr().String() == last.LocalAddr().String() {
+			return some
+		}
+	}
+}

@@ -4,7 +4,7 @@
 # that times out may have no line. With "any", it exits 0 at the first success, 200 if there
 # are only failures, and otherwise 2. A failure of the node's resolver does not count then,
 # because a running haproxy no longer needs it.
-use Socket qw(:addrinfo AF_INET AF_INET6 SOCK_STREAM SOCK_DGRAM SOCK_NONBLOCK SOL_SOCKET SO_ERROR SO_LINGER inet_ntop);
+use Socket qw(:addrinfo AF_INET AF_INET6 SOCK_STREAM SOCK_DGRAM SOCK_NONBLOCK SOL_SOCKET SO_ERROR SO_LINGER IPPROTO_TCP TCP_QUICKACK inet_ntop);
 my ($mode, $patience, @servers) = @ARGV;
 
 sub lookup { my (undef, @found) = getaddrinfo $_[0], $_[1], {socktype => $_[2]}; @found }
@@ -74,7 +74,10 @@ sub knock {
 	my ($why, @sockets) = "its name does not resolve";
 	for my $to (@addresses) {
 		socket my $socket, $to->{family}, SOCK_STREAM | SOCK_NONBLOCK, 0 or $why = "$!", next;
-		setsockopt $socket, SOL_SOCKET, SO_LINGER, pack "ii", 1, 0; # reset, as the checks of haproxy do
+		# As in haproxy's plain checks, a reset takes the place of the handshake's last packet. The
+		# server's program never sees the connection, so it has no broken session to log or count.
+		setsockopt $socket, IPPROTO_TCP, TCP_QUICKACK, 0;
+		setsockopt $socket, SOL_SOCKET, SO_LINGER, pack "ii", 1, 0;
 		if (connect $socket, $to->{addr} or $!{EINPROGRESS}) { push @sockets, $socket } else { $why = "$!" }
 	}
 	$why = "timed out" if @sockets;
