@@ -9,10 +9,14 @@ import (
 // guard is the role that watches corosync and pacemaker.
 func (r Recipe) guard() guard.Guard {
 	service, _ := r.service().Configuration() // the stage that writes it reports the error
-	return guard.Guard{
+	g := guard.Guard{
 		Address: r.Pacemaker.Address.ID, Proxy: r.Pacemaker.Proxy.ID, Extra: service.Prune,
 		Unit: r.Pacemaker.Proxy.Agent == systemdAgent, Token: r.Corosync.Token,
 	}
+	for _, v := range r.VIPs() {
+		g.VIPs = append(g.VIPs, v.VIP.Addr())
+	}
+	return g
 }
 
 // awake adds the stage that replaces frozen daemons. It precedes even the preflight,

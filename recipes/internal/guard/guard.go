@@ -1,13 +1,19 @@
-// Package guard makes a node give up its VIPs when corosync or pacemaker dies or hangs,
+// Package guard makes a node hand over its VIPs when corosync or pacemaker dies or hangs,
 // and rejoin the cluster when it can.
 //
-// systemd restarts the daemons, and runs the hooks that release the VIPs. Neither daemon
-// supports its watchdog, so a small service kills those that hang.
+// systemd restarts the daemons, and runs the hooks. Neither daemon supports its watchdog,
+// so a small service kills those that hang.
+//
+// The node keeps a VIP until it hears on the link that another machine has it. Whether one
+// will take over depends on quorum, standby, maintenance mode, rules and failures, and any
+// record of those is out of date once pacemaker has died.
 package guard
 
 import (
 	_ "embed"
 	"fmt"
+	"net/netip"
+	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/recipes"
@@ -23,13 +29,17 @@ const (
 	units       = "/etc/systemd/system/"
 	written     = "# Written by hrun; changes are lost.\n"
 
-	dependentsPath = "/run/hrun-guard.units"    // lists the units to start once corosync is back
-	releasedPath   = "/run/hrun-guard.released" // exists from corosync's death until it is back
+	dependentsPath = "/run/hrun-guard.units"     // lists the units to start once corosync is back
+	unmanagedPath  = "/run/hrun-guard.unmanaged" // exists from a daemon's death until pacemaker has rejoined
 )
 
 var (
 	//go:embed processes.sh
 	processes string
+	//go:embed holder.pl
+	holder string
+	//go:embed vips.sh
+	vips string
 	//go:embed guard.sh
 	logic string
 )
@@ -37,6 +47,7 @@ var (
 // Guard is the role of a cluster node. Put it after the roles that install corosync and
 // pacemaker. It restarts neither.
 type Guard struct {
+	VIPs           []netip.Addr
 	Address, Proxy string        // resource ids of the main VIP and of haproxy
 	Extra          string        // what the ids of the other VIPs start with
 	Unit           bool          // pacemaker runs haproxy through systemd, not through its agent
@@ -47,23 +58,36 @@ type Guard struct {
 // nodes have given up on this one, and after another they take over.
 func (g Guard) patience() int { return max(6, int((2 * g.Token).Seconds())) }
 
+// handover returns how many seconds the daemons stay down while the node has a VIP. If it
+// rejoined during a takeover, pacemaker would find the service on two nodes, and restart it.
+// systemd allows a hook 90 seconds.
+func (g Guard) handover() int { return min(60, 2*g.patience()) }
+
 func (g Guard) program() string {
+	var addresses []string
+	for _, a := range g.VIPs {
+		addresses = append(addresses, a.String())
+	}
 	stop := "OCF_RESOURCE_INSTANCE=$proxy /usr/lib/ocf/resource.d/heartbeat/haproxy stop"
 	if g.Unit {
 		stop = "systemctl stop --no-block haproxy"
 	}
 	return fmt.Sprintf(`#!/bin/sh
 %s#
-# Releases the VIPs when corosync or pacemaker dies, and kills those that hang.
+# Hands over the VIPs when corosync or pacemaker dies, and kills those that hang.
 
+vips=%s
 address=%s proxy=%s extra=%s
-patience=%d
+patience=%d handover=%d
 cib=%s
-dependents=`+dependentsPath+` released=`+releasedPath+`
+dependents=`+dependentsPath+` unmanaged=`+unmanagedPath+`
 stop_proxy() { %s; }
+holder() { LC_ALL=C perl -e %s "$@"; }
 
 %s
-%s`, written, sh.Quote(g.Address), sh.Quote(g.Proxy), sh.Quote(g.Extra), g.patience(), maintenance.CIB, stop, processes, logic)
+%s
+%s`, written, sh.Quote(strings.Join(addresses, " ")), sh.Quote(g.Address), sh.Quote(g.Proxy), sh.Quote(g.Extra),
+		g.patience(), g.handover(), maintenance.CIB, stop, sh.Quote(holder), processes, vips, logic)
 }
 
 const service = written + `[Unit]
@@ -121,7 +145,7 @@ type Gone struct{}
 
 // On stops the service, and removes the hooks and their state.
 func (Gone) On(h *recipes.Host) error {
-	h.Do(systemd.Off(unit), file.Absent{Path: dependentsPath}, file.Absent{Path: releasedPath})
+	h.Do(systemd.Off(unit), file.Absent{Path: dependentsPath}, file.Absent{Path: unmanagedPath})
 	for _, d := range dropIns() {
 		h.Do(systemd.DropIn{Unit: d.daemon + ".service", Name: "hrun-guard", Absent: true})
 	}

@@ -1,43 +1,25 @@
-# configured sets $vips from this node's copy of the cluster configuration, since the
-# inventory may be ahead of it. It fails if there is no service, or if the service is
-# unmanaged: no other node takes over then.
-configured() {
-	vips= id=
-	[ -r "$cib" ] || return
-	while read -r line; do
-		value=${line#*' value="'} value=${value%%'"'*}
-		case $value in
-		[Tt][Rr][Uu][Ee] | [Oo][Nn] | [Yy] | [Yy][Ee][Ss] | 1) on=yes ;;
-		*) on=no ;;
-		esac
-		case $line in
-		'<primitive '*) id=${line#*' id="'} id=${id%%'"'*} ;;
-		'</primitive>' | '</rsc_defaults>') id= ;;
-		'<rsc_defaults>') id=$proxy ;;
-		*' name="maintenance-mode"'*) [ $on = no ] || return ;;
-		*' name="maintenance"'*) case $on,$id in yes,"$address" | yes,"$proxy") return 1 ;; esac ;;
-		*' name="is-managed"'*) case $on,$id in no,"$address" | no,"$proxy") return 1 ;; esac ;;
-		*' name="ip"'*) case $id in "$address" | "$extra"*) vips="$vips $value" ;; esac ;;
-		esac
-	done <"$cib"
-	[ -n "$vips" ]
-}
-
-# abandon REASON does what pacemaker no longer can. haproxy stops too: if pacemaker
-# found it on two nodes, it would stop both.
+# abandon ends what is left of pacemaker. The guard looks after the VIPs until it is back.
 abandon() {
 	daemons
 	for daemon in $found; do
 		case $daemon in *:pacemaker*) kill -s KILL "${daemon%:*}" 2>/dev/null ;; esac
 	done
-	configured || return 0
-	for vip in $vips; do
-		ip -o address show to "$vip" | while read -r _ nic _ prefix _; do
-			echo "$1: releasing $vip"
-			ip address del "$prefix" dev "$nic"
-		done
-	done
-	stop_proxy
+	touch "$unmanaged"
+}
+
+# joined succeeds if this node's pacemaker has found a coordinator, which decides from then on.
+joined() {
+	case $found in *:pacemaker-contr*) ;; *) return 1 ;; esac
+	case $(timeout 2 sh -c 'crmadmin --status "$(crm_node --name)"' 2>&1) in
+	*S_IDLE* | *S_NOT_DC* | *S_POLICY_ENGINE* | *S_TRANSITION_ENGINE*) ;;
+	*) false ;;
+	esac
+}
+
+# pause lets $interval seconds pass.
+pause() {
+	if [ -e "$unmanaged" ] && joined; then rm -f "$unmanaged"; fi
+	if [ -e "$unmanaged" ] && yield; then yield || :; else sleep $interval; fi
 }
 
 # note_dependents records the units that depend on corosync, which systemd gives up on if
@@ -91,8 +73,8 @@ look() {
 	for daemon in $hung; do kill -s KILL "${daemon%:*}" 2>/dev/null; done
 	thaw
 	case "$hung " in
-	*':corosync '*) note_dependents; abandon 'corosync hangs' ;;
-	*-contr* | *-based* | *-execd* | *-attrd* | *-fence*) abandon 'pacemaker hangs' ;;
+	*':corosync '*) note_dependents; abandon ;;
+	*-contr* | *-based* | *-execd* | *-attrd* | *-fence*) abandon ;;
 	esac
 	return 1
 }
@@ -107,14 +89,18 @@ rejoin() {
 now= interval=2
 case ${1-} in
 watch)
-	while sleep $interval; do look; done
+	while pause; do look; done
 	;;
 once)
 	waited=0
 	while look && [ $((waited += interval)) -le $((patience + interval)) ]; do sleep $interval; done
+	[ ! -e "$unmanaged" ] || hand_over
 	;;
 corosync-started)
-	rm -f "$released"
+	# One of two nodes would wait for its peer, and stop serving, although that has not taken over.
+	if [ -e "$unmanaged" ] && [ -n "$(held)" ]; then
+		timeout 10 corosync-cmapctl -s quorum.cancel_wait_for_all u8 1
+	fi
 	rejoin
 	;;
 corosync-stopped)
@@ -122,16 +108,15 @@ corosync-stopped)
 	daemons
 	case $SERVICE_RESULT,$found in success,*:pacemaker*) ;; success,*) exit 0 ;; esac
 	note_dependents
-	# A start that fails again has nothing to release, and an administrator may be serving by hand.
-	[ ! -e "$released" ] || exit 0
-	abandon 'corosync has died'
-	: >"$released"
+	abandon
+	hand_over
 	;;
 pacemaker-stopped)
 	# A new pacemakerd adopts the daemons that are left.
 	daemons
 	case ${EXIT_STATUS:-0},$found in 0,* | *:pacemaker-contr*) exit 0 ;; esac
-	abandon 'pacemaker has died'
+	abandon
+	hand_over
 	;;
 *)
 	echo "usage: $0 watch|once|corosync-started|corosync-stopped|pacemaker-stopped" >&2

@@ -2,6 +2,7 @@ package guard
 
 import (
 	"fmt"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,25 +14,21 @@ import (
 )
 
 const configuration = `<cib>
-  <nvpair id="m" name="maintenance-mode" value="false"/>
   <primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2">
     <nvpair id="a" name="ip" value="192.0.2.9"/>
-  </primitive>
-  <primitive class="ocf" id="proxy">
-    <nvpair name="is-managed" value="true" id="b"/>
   </primitive>
   <primitive id="extra-6">
     <nvpair name="ip" value="2001:db8::9" id="c"/>
   </primitive>
   <primitive id="foreign">
     <nvpair id="d" name="ip" value="192.0.2.7"/>
-    <nvpair id="e" name="maintenance" value="true"/>
   </primitive>
 </cib>
 `
 
 // fakes replaces all that acts. A process is a directory, and "is" writes it: the last
-// digit of its id, its name, state, count of sleeps, and seconds of CPU time.
+// digit of its id, its name, state, count of sleeps, and seconds of CPU time. The node has
+// all addresses until it deletes them, and another machine takes them if $taken succeeds.
 const fakes = `is() {
 	mkdir -p proc/900000$1/ns && cp -P proc/self/ns/pid proc/900000$1/ns/
 	echo $2 >proc/900000$1/comm
@@ -40,9 +37,10 @@ const fakes = `is() {
 	echo "voluntary_ctxt_switches: ${4:-1}" >proc/900000$1/status
 }
 kill() { echo "kill $(cat proc/$3/comm)" >>calls; rm -r proc/$3; }
-ip() { case $* in *show*) echo "2: eth0 inet $5/24 scope global" ;; *) echo "del $3 $5" >>calls ;; esac; }
+ip() { case $* in *show*) grep -q "del $5/" calls || echo "2: eth0 inet $5/24 scope global" ;; *) echo "del $3 $5" >>calls ;; esac; }
+perl() { echo >>asked; [ $(wc -l <asked) -le 40 ] || command kill $$; if eval "${taken-}"; then echo "$4 $5 02:00:00:00:00:02"; fi; }
 systemctl() { case $* in 'show '*' pacemaker') echo active ;; show*) echo inactive ;; *) echo "$*" >>calls ;; esac; }
-timeout() { shift; "$@"; }
+timeout() { shift; case $* in *crmadmin*) echo "${controller-S_PENDING}" ;; *cmapctl*) echo "$3" >>calls ;; *) "$@" ;; esac; }
 sleep() { [ $((tick += 1)) -le 8 ] && eval "$each"; }
 mkdir -p proc/self/ns && touch pids calls && ln -s "$PWD/pids" proc/self/ns/pid
 tick=0
@@ -70,7 +68,7 @@ func run(t *testing.T, cib, setup, script string, args ...string) (printed, call
 }
 
 func program() string {
-	return Guard{Address: "vip", Proxy: "proxy", Extra: "extra-", Unit: true}.program()
+	return Guard{VIPs: []netip.Addr{netip.MustParseAddr("192.0.2.9")}, Address: "vip", Proxy: "proxy", Extra: "extra-", Unit: true}.program()
 }
 
 func TestWatch(t *testing.T) {
@@ -79,16 +77,23 @@ func TestWatch(t *testing.T) {
 		all    = "kill corosync\nkill pacemakerd\nkill pacemaker-contr\n" + released
 	)
 	for name, c := range map[string]struct{ each, want string }{
-		"healthy":            {lively, ""},
-		"waiting for a CPU":  {"is 1 corosync R 1 $((tick / 4))", ""},
-		"short pauses":       {"is 1 corosync T $((tick / 3))", ""},
-		"traced":             {lively + "is 3 pacemaker-contr t $tick", ""},
-		"in a container":     {lively + "is 4 corosync T; ln -sf ../comm proc/9000004/ns/pid", ""},
-		"a namesake":         {lively + "is 4 corosync S; echo 0::/user.slice >proc/9000004/cgroup", ""},
-		"corosync stopped":   {"[ $tick != 1 ] || is 1 corosync T", all},
-		"corosync deadlocks": {":", all},
-		"corosync spins":     {"[ ! -e proc/9000001 ] || is 1 corosync R 1 $((tick * 2))", all},
-		"pacemakerd stopped": {lively + "[ $tick != 1 ] || is 2 pacemakerd T", "kill pacemakerd\n"},
+		"healthy":           {lively, ""},
+		"waiting for a CPU": {"is 1 corosync R 1 $((tick / 4))", ""},
+		"short pauses":      {"is 1 corosync T $((tick / 3))", ""},
+		"traced":            {lively + "is 3 pacemaker-contr t $tick", ""},
+		"in a container":    {lively + "is 4 corosync T; ln -sf ../comm proc/9000004/ns/pid", ""},
+		"a namesake":        {lively + "is 4 corosync S; echo 0::/user.slice >proc/9000004/cgroup", ""},
+		"in the root cgroup": {lively + "[ $tick != 1 ] || { is 4 corosync T; echo 0::/ >proc/9000004/cgroup; }",
+			"kill corosync\nkill pacemakerd\nkill pacemaker-contr\n" + released},
+		"a namesake with cgroup 1": {lively + `is 4 corosync S; printf "1:name=systemd:/user.slice\n0::/\n" >proc/9000004/cgroup`, ""},
+		"nobody takes over":        {"taken=false; [ $tick != 1 ] || is 1 corosync T", "kill corosync\nkill pacemakerd\nkill pacemaker-contr\n"},
+		"another takes over later": {`taken="[ \$(wc -l <asked) -ge 30 ]"; [ $tick != 1 ] || is 1 corosync T`, all},
+		"pacemaker is joining":     {lively + "touch hrun-guard.unmanaged", released},
+		"pacemaker has joined":     {lively + "touch hrun-guard.unmanaged; controller=S_NOT_DC", ""},
+		"corosync stopped":         {"[ $tick != 1 ] || is 1 corosync T", all},
+		"corosync deadlocks":       {":", all},
+		"corosync spins":           {"[ ! -e proc/9000001 ] || is 1 corosync R 1 $((tick * 2))", all},
+		"pacemakerd stopped":       {lively + "[ $tick != 1 ] || is 2 pacemakerd T", "kill pacemakerd\n"},
 		"controller frozen": {lively + "[ $tick != 1 ] || echo get_signal >proc/9000003/wchan",
 			"kill pacemaker-contr\nkill pacemakerd\n" + released},
 	} {
@@ -104,14 +109,15 @@ func TestWatch(t *testing.T) {
 func TestHooks(t *testing.T) {
 	const orphan, killed = "is 2 pacemakerd S\n", "kill pacemakerd\n"
 	for name, c := range map[string]struct{ hook, setup, old, now, want string }{
-		"corosync stops":        {"corosync-stopped", "SERVICE_RESULT=success", "", "", ""},
-		"corosync stops first":  {"corosync-stopped", orphan + "SERVICE_RESULT=success", "", "", killed + released},
-		"corosync dies":         {"corosync-stopped", "SERVICE_RESULT=signal", "", "", released},
-		"corosync cannot start": {"corosync-stopped", "SERVICE_RESULT=exit-code; touch hrun-guard.released", "", "", ""},
-		"in maintenance mode":   {"corosync-stopped", orphan + "SERVICE_RESULT=signal", `"false"`, `"On"`, killed},
-		"unmanaged":             {"corosync-stopped", orphan + "SERVICE_RESULT=signal", `"true" id="b"`, `"false"`, killed},
-		"no service yet":        {"corosync-stopped", "SERVICE_RESULT=signal", configuration, "", ""},
-		"corosync starts":       {"corosync-started", "", "", "", ""},
+		"corosync stops":         {"corosync-stopped", "SERVICE_RESULT=success", "", "", ""},
+		"corosync stops first":   {"corosync-stopped", orphan + "SERVICE_RESULT=success", "", "", killed + released},
+		"corosync dies":          {"corosync-stopped", "SERVICE_RESULT=signal", "", "", released},
+		"nobody takes over":      {"corosync-stopped", orphan + "SERVICE_RESULT=signal taken=false", "", "", killed},
+		"only one VIP is taken":  {"corosync-stopped", `SERVICE_RESULT=signal taken='[ $5 = 192.0.2.9/24 ]'`, "", "", "del 192.0.2.9/24 eth0\n"},
+		"cannot listen":          {"corosync-stopped", "SERVICE_RESULT=signal; perl() { return 127; }", "", "", ""},
+		"no saved configuration": {"corosync-stopped", "SERVICE_RESULT=signal", configuration, "", "del 192.0.2.9/24 eth0\nstop --no-block haproxy\n"},
+		"the last node is back":  {"corosync-started", "touch hrun-guard.unmanaged", "", "", "quorum.cancel_wait_for_all\n"},
+		"corosync starts":        {"corosync-started", "", "", "", ""},
 		"corosync is back": {"corosync-started", "printf 'pacemaker\npacemaker\n' >hrun-guard.units",
 			"", "", "start --no-block pacemaker\n"},
 		"pacemaker stops":      {"pacemaker-stopped", "EXIT_STATUS=0", "", "", ""},
@@ -125,12 +131,12 @@ func TestHooks(t *testing.T) {
 	}
 }
 
-func TestReleaseOncePerDeath(t *testing.T) {
+func TestRejoinAfterHandover(t *testing.T) {
 	var script string
-	for _, hook := range []string{"stopped", "stopped", "started", "stopped"} {
+	for _, hook := range []string{"stopped", "stopped", "started"} {
 		script += "(set -- corosync-" + hook + "\n" + program() + ")\n"
 	}
-	want := released + "start --no-block pacemaker\n" + released
+	want := released + "start --no-block pacemaker\n"
 	if out, got := run(t, configuration, "SERVICE_RESULT=signal", script); got != want {
 		t.Errorf("did\n%swant\n%s%s", got, want, out)
 	}

@@ -9,21 +9,24 @@ daemons() {
 		corosync | corosync-qdevic | pacemakerd | pacemaker-attrd | pacemaker-based | \
 			pacemaker-contr | pacemaker-execd | pacemaker-fence | pacemaker-sched)
 			pid=${path%/comm} pid=${pid##*/}
-			case $known in *" $pid:$name "*) ;; *) supervised "$pid" || continue ;; esac
+			case $known in *" $pid:$name "*) ;; *) supervised "$pid" "$name" || continue ;; esac
 			if inspect "$pid"; then found="$found $pid:$name"; fi
 			;;
 		esac
 	done
 }
 
-# supervised PID succeeds if the process belongs to one of the daemons' units. Any script
-# can have a daemon's name, as /etc/init.d/corosync does.
+# supervised PID NAME succeeds if the process belongs to one of the daemons' units. Any script
+# can have a daemon's name, as /etc/init.d/corosync does. corosync moves to the root cgroup
+# if it gets no real-time priority; with cgroup 2, that is its first and only line.
 supervised() {
 	[ "/proc/$1/ns/pid" -ef /proc/self/ns/pid ] || return
+	first=$2
 	{ while read -r cgroup; do
-		case $cgroup in */system.slice/corosync.service | */system.slice/corosync-qdevice.service | */system.slice/pacemaker.service)
+		case $first,$cgroup in corosync,0::/ | */system.slice/corosync.service | */system.slice/corosync-qdevice.service | */system.slice/pacemaker.service)
 			return 0
 		esac
+		first=
 	done <"/proc/$1/cgroup"; } 2>/dev/null
 	return 1
 }
