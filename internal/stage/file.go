@@ -2,6 +2,8 @@ package stage
 
 import (
 	"path"
+	"strconv"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/checksum"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -139,7 +141,11 @@ func (f File) inherit() sh.Script {
 	if f.Owner == "" && f.Inherit == Everything {
 		kept = sameOwner
 	}
-	if f.Mode == "" {
+	switch {
+	case f.Mode != "":
+	case f.Inherit == WhatIsAllowed: // without the owner, set-id bits would grant another account's rights
+		instead = `if ` + owner + ` 2>/dev/null; then ` + mode + `; else ` + mode + ` && chmod ug-s "./$n"; fi; `
+	default:
 		instead += mode + "; "
 	}
 	const all = `cp --attributes-only --preserve=all --no-preserve=timestamps "../$n" "./$n" 2>/dev/null`
@@ -157,11 +163,25 @@ const sameOwner sh.Script = `	{ { [ -n "$copied" ] && [ -O / ]; } 2>/dev/null ||
 		exit 1
 	}; }`
 
+// chown spares a file that has inherited the owner from [WhatIsAllowed]: chown(2) would clear its
+// set-id bits and capabilities.
 func (f File) chown() sh.Script {
 	if f.Owner == "" {
 		return ""
 	}
-	return sh.Cmd("chown", f.Owner) + ` "./$n"`
+	chown := sh.Cmd("chown", f.Owner) + ` "./$n"`
+	if f.Inherit != WhatIsAllowed {
+		return chown
+	}
+	formats := strings.Split(f.Owner, ":")
+	for i, name := range formats {
+		if _, err := strconv.Atoi(name); err == nil {
+			formats[i] = "%" + "ug"[i:i+1]
+		} else if name != "" {
+			formats[i] = "%" + "UG"[i:i+1]
+		}
+	}
+	return `{ [ "$(` + sh.Cmd("stat", "-c", strings.Join(formats, ":")) + ` "./$n")" = ` + sh.Word(f.Owner) + ` ] || ` + chown + `; }`
 }
 
 // create leaves the mode of a new file to the kernel, which knows the directory's default ACL.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest"
 )
 
@@ -129,6 +130,30 @@ func TestRecursiveOwnerLeavesCorrectEntriesAlone(t *testing.T) {
 		expectFile(t, h.Root+"/d/helper", 0o755|fs.ModeSetuid, 0, 0, "security.capability")
 		expectFile(t, h.Root+"/d/e/stray", 0o644, 0, 0)
 		expectFile(t, h.Root+"/d/e/other", 0o644, 0, 0)
+	})
+}
+
+func TestNewOwnerGetsNoSetIDBits(t *testing.T) {
+	each(t, func(t *testing.T, h *taskstest.Host) {
+		const owner = "root:root"
+		dir := h.Root + "/d"
+		for _, task := range []tasks.Task{
+			file.Content{Path: dir + "/f", Body: "new\n", Owner: owner, Backup: true},
+			file.Content{Path: dir + "/f", Body: "old\n", Owner: owner},
+			file.Secret{Path: dir + "/f", Body: sh.NewSecret("new"), Owner: owner, Backup: true},
+			file.Attributes{Path: dir + "/f", Owner: owner},
+			file.Attributes{Path: dir, Owner: owner, Recursive: true},
+			file.Tree{Path: dir, Owner: owner, Entries: []file.Entry{{Name: "f", Body: "new\n"}}},
+		} {
+			must(t, os.RemoveAll(dir))
+			write("d/f", "old\n", 0o755)(t, h.Root)
+			must(t, os.Chown(dir+"/f", 1, 1), os.Chmod(dir+"/f", 0o755|fs.ModeSetuid|fs.ModeSetgid))
+			_, r := h.Apply(task)
+			must(t, r.Err())
+			if r := h.Run(sh.Cmd("find", dir, "-perm", "/6000")); r.Err() != nil || r.Stdout != "" {
+				t.Errorf("%s leaves set-id bits on %q: %v", task, r.Stdout, r.Err())
+			}
+		}
 	})
 }
 

@@ -119,10 +119,7 @@ func (a Attributes) Plan(f hostfile.File) (c tasks.Change, settles bool) {
 	}
 	settles = true
 	if directory := s.Kind == hostfile.Directory; a.Mode != "" && s.Kind != hostfile.Link {
-		left := s.Mode
-		if !c.Empty() {
-			left = AfterChown(s)
-		}
+		left := a.Resolved(f).OnceOwned(s)
 		want := a.Mode.Apply(left, directory)
 		if want == s.Mode && want != left {
 			last := &c.Steps[len(c.Steps)-1]
@@ -150,6 +147,14 @@ func AfterChown(s hostfile.Status) uint32 {
 		return s.Mode &^ 0o6000
 	}
 	return s.Mode &^ 0o4000
+}
+
+// OnceOwned returns the mode that a file is left with once it has the owner and the group.
+func (a Attributes) OnceOwned(s hostfile.Status) uint32 {
+	if user, group := a.Owns(s); user && group {
+		return s.Mode
+	}
+	return AfterChown(s)
 }
 
 // Chmod returns the command that sets a mode. With fewer than five digits, chmod(1) keeps a

@@ -11,12 +11,8 @@ import (
 
 // Change is that of [Attributes.Plan]. Touched says that the file's times change too.
 func (a Attributes) Change(s effect.State, old hostfile.Status, umask uint32, touched bool) error {
-	mode := old.Mode
-	if user, group := a.Owns(old); !user || !group {
-		mode = AfterChown(old)
-	}
 	return s.Set(old.At, effect.Attributes{
-		Mode: a.Mode.Under(umask).Apply(mode, old.Kind == hostfile.Directory), Owner: a.Owner, Group: a.Group,
+		Mode: a.Mode.Under(umask).Apply(a.OnceOwned(old), old.Kind == hostfile.Directory), Owner: a.Owner, Group: a.Group,
 		Touched: touched || a.Flags != "" || a.Context != [4]string{},
 	})
 }

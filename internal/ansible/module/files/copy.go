@@ -116,11 +116,25 @@ func copyRemote(c *module.Call, p put, src hostfile.Path, follow bool) (module.R
 	one.From = src
 	o, err := c.Do(one)
 	if err == nil {
-		if dest, parsed, _ := one.parse(o.Before); parsed.tree() {
+		dest, parsed, _ := one.parse(o.Before)
+		if parsed.tree() {
 			return copyRemoteTree(c, p, src, dest, follow)
+		}
+		if wrote(o) && dest.Final.Exists() && p.Writer.Attributes.Mode == "" {
+			_, rest, _ := hostfile.Parse(o.Before)
+			source, _, _ := hostfile.Parse(rest)
+			p.warnOfSetID(c, source.Path, source.Final)
 		}
 	}
 	return putResult(one, src.Name, false, o, err)
+}
+
+// warnOfSetID warns if the copy of a file on the host lacks a bit that Ansible would leave it.
+func (p put) warnOfSetID(c *module.Call, name string, source hostfile.Status) {
+	preserved := p
+	if preserved.Preserve = true; p.cloneMode(source) != preserved.cloneMode(source) {
+		c.Warn("copy: " + name + " is not root's, so its copy gets no set-ID bits; to keep them, set mode to preserve")
+	}
 }
 
 func doPut(c *module.Call, p put, src string) (module.Result, error) {

@@ -104,8 +104,10 @@ func copyRemoteTree(c *module.Call, p put, src hostfile.Path, target hostfile.Fi
 		dest, mode := below(p.Dest, path.Join(top, it.Name)), fileattr.Exactly(it.Mode)
 		switch it.Kind {
 		case hostfile.Regular:
+			source := hostfile.Status{Mode: it.Mode, UID: it.Owner.UID, GID: it.Owner.GID}
+			p.warnOfSetID(c, path.Join(src.Name, it.Name), source)
 			all = append(all, put{
-				Dest: dest, Into: path.Base(it.Name), Body: it.Body, Follow: p.Follow, NewMode: mode, Remode: true,
+				Dest: dest, Into: path.Base(it.Name), Body: it.Body, Follow: p.Follow, NewMode: fileattr.Exactly(p.cloneMode(source)), Remode: true,
 				Writer: writer{Attributes: a, Parents: true, Backup: p.Writer.Backup, Verify: p.Writer.Verify, Clone: fresh},
 			})
 		case hostfile.Link:

@@ -6,6 +6,7 @@ import (
 	"path"
 	"strconv"
 
+	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/effect"
 )
@@ -74,6 +75,9 @@ func (w writer) apply(s effect.State, f hostfile.File, c effect.Content) error {
 	if w.Backup && old.Kind == hostfile.Regular { // its real name is not known, but a listing needs its attributes
 		uid, gid := f.Heir()
 		kept := effect.Attributes{Mode: old.Mode, Owner: strconv.Itoa(uid), Group: strconv.Itoa(gid)}
+		if old.UID != 0 || old.GID != 0 {
+			kept.Mode = fileattr.AfterChown(old)
+		}
 		if err := s.Write(fmt.Sprintf("%s.%s~", old.At, old.Inode), effect.Content{Size: old.Size}, kept); err != nil {
 			return err
 		}

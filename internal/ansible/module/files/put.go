@@ -94,11 +94,24 @@ func (p put) parse(got string) (hostfile.File, put, error) {
 	case source.Final.Kind == hostfile.Special:
 		return f, p, failf("src %s is not a regular file, so it cannot be copied", source.Path)
 	}
-	p.Body, p.Writer.Clone, p.Writer.SourceMode = remoteBody(source), true, source.Final.Mode
+	p.Body, p.Writer.Clone, p.Writer.SourceMode = remoteBody(source), true, p.cloneMode(source.Final)
 	if p.Preserve {
 		p.Writer.Attributes.Mode = fileattr.Exactly(source.Final.Mode)
 	}
 	return f, p, nil
+}
+
+// cloneMode returns the permissions that a copy takes from a file on the host. The copy starts as
+// root's, so a set-ID bit of another account would grant root's rights.
+func (p put) cloneMode(source hostfile.Status) uint32 {
+	mode := source.Mode
+	if source.UID != 0 && !p.Preserve {
+		mode &^= 0o4000
+	}
+	if source.GID != 0 && !p.Preserve {
+		mode &^= 0o2000
+	}
+	return p.Writer.Attributes.OnceOwned(hostfile.Status{Mode: mode, User: "root", Group: "root"})
 }
 
 // writer returns the writer for a change of the content.

@@ -22,6 +22,16 @@ func TestRemoteFileReplacesModeOwnerAndTime(t *testing.T) {
 	}
 }
 
+// Ansible would leave the first three setuid root.
+func TestRemoteCopyTakesNoSetIDBitsOfAnotherUser(t *testing.T) {
+	s := newScene(t, "dash", `mkdir app && echo x >app/f && chown 1:1 app/f && chmod 6755 app/f && touch a b c`)
+	s.Expect("copy", args{"src": "app/f", "dest": "a", "remote_src": true}, nil)
+	s.Expect("copy", args{"src": "app/f", "dest": "b", "remote_src": true, "owner": "root"}, nil)
+	s.Expect("copy", args{"src": "app/", "dest": "tree", "remote_src": true}, nil)
+	s.Expect("copy", args{"src": "app/f", "dest": "c", "remote_src": true, "mode": "preserve"}, nil)
+	s.prints(`stat -c %a:%u a b tree/f c`, "755:0 755:0 755:0 6755:0")
+}
+
 func TestRemoteDirectoryGetsTheAttributes(t *testing.T) {
 	const source = `mkdir -p app/sub opt && echo a >app/f && chmod 604 app/f`
 	for name, c := range map[string]struct {

@@ -104,7 +104,7 @@ func (w writer) losesOwner(f hostfile.File) bool {
 
 // mode returns the permissions that the file gets.
 func (w writer) mode(f hostfile.File) uint32 {
-	start := f.Final.Mode
+	start := w.Attributes.Resolved(f).OnceOwned(f.Final)
 	switch {
 	case w.Clone && f.Final.Exists():
 		start = w.SourceMode

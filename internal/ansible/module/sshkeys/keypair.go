@@ -207,7 +207,8 @@ func (k keypair) give(at string, f hostfile.File, mode uint32) sh.Script {
 	a := fileattr.Attributes{Owner: k.Attributes.Owner, Group: k.Attributes.Group}
 	mode &^= f.Umask
 	if old := f.Final; old.Exists() {
-		mode, a.Owner, a.Group = old.Mode, cmp.Or(a.Owner, strconv.Itoa(old.UID)), cmp.Or(a.Group, strconv.Itoa(old.GID))
+		mode = a.Resolved(f).OnceOwned(old)
+		a.Owner, a.Group = cmp.Or(a.Owner, strconv.Itoa(old.UID)), cmp.Or(a.Group, strconv.Itoa(old.GID))
 	}
 	a.Mode = fileattr.Exactly(k.Attributes.Mode.Under(f.Umask).Apply(mode, false))
 	return a.Give(at, hostfile.Regular)
