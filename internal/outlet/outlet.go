@@ -60,24 +60,41 @@ func (o Outlet) Policy(r Request) Policy {
 	return Policy{Diffs: r.Diff || r.Page || r.Full, Output: r.Full, Secrets: r.Secrets}
 }
 
-// Text returns the text without secrets.
-func (p Policy) Text(s string) string {
+// Text returns the content of a file or the output of a program without secrets.
+func (p Policy) Text(s string) string { return p.hide(s, redact.Text) }
+
+// Name is like Text for the name of a stage, which is not searched for settings.
+func (p Policy) Name(s string) string { return p.hide(s, redact.Name) }
+
+// Title is like Text for the name of a task. A playbook's author has chosen it, whereas a task in Go
+// may quote its data, such as a line.
+func (p Policy) Title(s string, playbook bool) string {
+	if playbook {
+		return p.hide(s, redact.Title)
+	}
+	return p.Message(s)
+}
+
+// Message is like Text for hrun's own words, such as a warning.
+func (p Policy) Message(s string) string { return p.hide(s, redact.Message) }
+
+// Error is like Message for an error, which may be only what a program has said. It may start with the
+// name of its stage or task: a stage named "secrets" must not make the rest look like a value.
+func (p Policy) Error(text, name string) string {
+	if strings.HasPrefix(text, name+": ") {
+		return p.Message(text)
+	}
+	return p.Text(p.Message(text))
+}
+
+func (p Policy) hide(s string, guess func(string) string) string {
 	if p.Verbatim {
 		return s
 	}
 	if p.Secrets != nil {
 		s = p.Secrets.Text(s)
 	}
-	return redact.Text(s)
-}
-
-// Error is like Text for an error that may start with the name of its stage or task. A stage
-// named "secrets" must not make the rest look like the value of a setting.
-func (p Policy) Error(text, name string) string {
-	if rest, ok := strings.CutPrefix(text, name+": "); ok && !strings.Contains(name, "\n") {
-		return p.Text(name) + p.Text(": "+rest)
-	}
-	return p.Text(text)
+	return guess(s)
 }
 
 // Sides is like Text for both sides of a diff. A line that differs still does.

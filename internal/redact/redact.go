@@ -18,21 +18,41 @@ const (
 	quoted = `"(?:[^"\\]|\\.)*"|'[^']*'`
 )
 
-// Each pattern finds a value. If it also finds a name, that must suggest a secret.
-var patterns = []func() *regexp.Regexp{
-	lazyregexp.New(`^[\s#;]*(?:export\s+)?` + name + `\s+=\s*(?P<value>\S.*?)\s*$`),                       // INI
-	lazyregexp.New(`^[\s#;-]*` + name + `(?::\s*|\s+)(?P<value>` + quoted + `|\S+)\s*(?:#.*)?$`),          // YAML, or a directive
-	lazyregexp.New(`^(?:[a-z]*passwd: .*|[\s#;-]*` + name + `:\s+(?P<value>[^\s#].*?)(?:\s+#.*)?\s*$)`),   // words in YAML, but no message of passwd(1)
-	lazyregexp.New(`<(?:\w+:)?` + name + `(?:\s[^<>]*)?>\s*(?P<value><!\[CDATA\[.*?\]\]>|[^\s<][^<]*)</`), // XML
-	lazyregexp.New(`["']` + name + `["']\s*(?::|=>|,)\s*(?P<value>` + quoted + `|[^\s,{}\[\]]+)`),         // JSON, PHP
-	lazyregexp.New(`[{,]\s*` + name + `:\s+(?P<value>` + quoted + `|[^\s,{}\[\]]+)`),                      // inline YAML
-	lazyregexp.New(name + `\s*=\s*(?P<value>` + quoted + `|[^\s"']+)`),
-	lazyregexp.New(`(?:^|\s)--` + name + `\s+(?P<value>` + quoted + `|[^\s-]\S*)`),
-	lazyregexp.New(`://[^\s/:@]*:(?P<value>[^\s/]+)@`),
-	lazyregexp.New(`(?i)\bauthorization["':\s]+(?:bearer|basic|token)\s+(?P<value>[^\s"']+)`),
-	lazyregexp.New(`(?P<value>\$(?:[156y]|2[aby]|gy|apr1|argon2\w+)\$[\w./$=,+]{16,})`), // crypt(5)
-	lazyregexp.New(`(?P<value>AGE-SECRET-KEY-\w+)`),
-}
+// A pattern finds a value. If it also finds a name, that must suggest a secret.
+type pattern = func() *regexp.Regexp
+
+var (
+	// assignments are whole lines that are unlikely to be prose.
+	assignments = []pattern{
+		lazyregexp.New(`^[\s#;]*(?:export\s+)?` + name + `\s+=\s*(?P<value>\S.*?)\s*$`),      // INI
+		lazyregexp.New(`^[\s#;-]*` + name + `:\s*(?P<value>` + quoted + `|\S+)\s*(?:#.*)?$`), // YAML
+	}
+
+	// phrases are whole lines that only a file or a program's output can be trusted to mean as a setting.
+	phrases = []pattern{
+		lazyregexp.New(`^[\s#;-]*` + name + `\s+(?P<value>` + quoted + `|\S+)\s*(?:#.*)?$`),                 // a directive
+		lazyregexp.New(`^(?:[a-z]*passwd: .*|[\s#;-]*` + name + `:\s+(?P<value>[^\s#].*?)(?:\s+#.*)?\s*$)`), // words in YAML, but no message of passwd(1)
+	}
+
+	// inline patterns match anywhere in a line.
+	inline = []pattern{
+		lazyregexp.New(`<(?:\w+:)?` + name + `(?:\s[^<>]*)?>\s*(?P<value><!\[CDATA\[.*?\]\]>|[^\s<][^<]*)</`), // XML
+		lazyregexp.New(`["']` + name + `["']\s*(?::|=>|,)\s*(?P<value>` + quoted + `|[^\s,{}\[\]]+)`),         // JSON, PHP
+		lazyregexp.New(`[{,]\s*` + name + `:\s+(?P<value>` + quoted + `|[^\s,{}\[\]]+)`),                      // inline YAML
+		lazyregexp.New(name + `\s*=\s*(?P<value>` + quoted + `|[^\s"']+)`),
+		lazyregexp.New(`(?:^|\s)--` + name + `\s+(?P<value>` + quoted + `|[^\s-]\S*)`),
+		lazyregexp.New(`(?i)\bauthorization["':\s]+(?:bearer|basic|token)\s+(?P<value>[^\s"']+)`),
+	}
+
+	// certain patterns go by the form of the value, and need no guess.
+	certain = []pattern{
+		lazyregexp.New(`://[^\s/:@]*:(?P<value>[^\s/]+)@`),
+		lazyregexp.New(`(?P<value>\$(?:[156y]|2[aby]|gy|apr1|argon2\w+)\$[\w./$=,+]{16,})`), // crypt(5)
+		lazyregexp.New(`(?P<value>AGE-SECRET-KEY-\w+)`),
+	}
+
+	patterns = slices.Concat(assignments, phrases, inline, certain)
+)
 
 // blockStart finds the key of a YAML block scalar.
 var blockStart = lazyregexp.New(`^(?P<indent>[\s-]*)["']?` + name + `["']?:\s+(?:[!&]\S+\s+)*[|>][\d+-]*\s*(?:#.*)?$`)
@@ -113,13 +133,6 @@ func isSecretOption(word string) bool {
 	return strings.HasPrefix(word, "--") && !strings.HasPrefix(word, "--ask-") && !strings.Contains(word, "=") && IsName(word[2:])
 }
 
-// IsName is like [secret.IsName], and also knows the names of options and of some settings.
-func IsName(name string) bool {
-	name = strings.ToLower(strings.NewReplacer("-", "_", ".", "_").Replace(name))
-	return secret.IsName(name) || strings.HasSuffix(name, "_pw") || strings.HasSuffix(name, "_pwd") || strings.HasSuffix(name, "access_key") ||
-		slices.Contains([]string{"requirepass", "masterauth", "privatekey", "presharedkey", "psk"}, name)
-}
-
 // suspect reports whether any pattern could match. Most text is spared the patterns.
 func suspect(text string) bool {
 	text = strings.ToLower(text)
@@ -194,13 +207,18 @@ func lines(text string, from int, placeholder func(line string) string) string {
 		case spanned && at < len(body):
 			body = body[:at] + placeholder(line)
 		case !spanned && suspect(body):
-			for _, p := range patterns {
-				body = hide(p(), body, placeholder(line))
-			}
+			body = hideAll(patterns, body, placeholder(line))
 		}
 		b.WriteString(body + end)
 	}
 	return b.String()
+}
+
+func hideAll(patterns []pattern, line, placeholder string) string {
+	for _, p := range patterns {
+		line = hide(p(), line, placeholder)
+	}
+	return line
 }
 
 func hide(p *regexp.Regexp, line, placeholder string) string {
@@ -209,7 +227,7 @@ func hide(p *regexp.Regexp, line, placeholder string) string {
 	for at := p.FindStringSubmatchIndex(line); at != nil && at[v] >= 0; at = p.FindStringSubmatchIndex(line) {
 		found, next := line[at[v]:at[v+1]], at[v+1]
 		switch {
-		case n >= 0 && !IsName(line[at[n]:at[n+1]]):
+		case n >= 0 && !isSecret(line[at[n]:at[n+1]], found):
 			next = at[v] // the value may hold an assignment
 			b.WriteString(line[:next])
 		case harmless(line[at[v]:], found):

@@ -28,10 +28,11 @@ import (
 // Use the function only after [Plan.Compare] has found no difference. It is safe for
 // concurrent use.
 func (p Plan) Approver() func(planned report.Event) error {
-	all, open := indexed(p.Tasks), openWork(p.Tasks)
+	all, names, open := indexed(p.Tasks), namesOf(p.Tasks), openWork(p.Tasks)
 	withoutIDs := !slices.ContainsFunc(p.Tasks, func(t Task) bool { return t.ID != "" })
 	return func(planned report.Event) error {
 		now := of(planned)
+		now.Task = names.of(now)
 		then := all[now.key()]
 		exact := slices.DeleteFunc(slices.Clone(then), func(t *Task) bool { return t.ID != now.ID })
 		switch {

@@ -45,7 +45,7 @@ func (e *StaleError) Error() string {
 		if of == nil {
 			of = d.Now
 		}
-		fmt.Fprintf(&b, "\n  %s: %s: %s", of.Host, of.Stage, report.Event{Task: storedName(of.Task)}.Title())
+		fmt.Fprintf(&b, "\n  %s: %s: %s", of.Host, of.Stage, report.Event{Task: of.stored().Task}.Title())
 		fmt.Fprintf(&b, "\n    planned then: %s\n    planned now:  %s", d.Then.text(), d.Now.text())
 	}
 	return b.String()
@@ -56,7 +56,7 @@ func (e *StaleError) Error() string {
 func (e *StaleError) done() bool {
 	done := false
 	for _, d := range e.Differences {
-		if d.Then == nil || d.Then.Result == report.OK || d.Now != nil && d.Now.Result != report.OK {
+		if d.Then == nil || d.Then.Result == report.OK || d.Then.inexact || d.Now != nil && d.Now.Result != report.OK {
 			return false
 		}
 		done = done || d.Now != nil
@@ -118,7 +118,7 @@ func brief(s string) string {
 // each host.
 type key struct{ host, stage, task string }
 
-func (t Task) key() key { return key{t.Host, t.Stage, storedName(t.Task)} }
+func (t Task) key() key { return key{t.Host, t.Stage, t.Task} }
 
 // index is tasks by key; a play may have several of one key.
 type index map[key][]*Task
@@ -148,6 +148,11 @@ func indexed(tasks []Task) index {
 // differences here; a runner.Job accepts the ones that are safe.
 func (p Plan) Compare(now []Task) []Difference {
 	var ds []Difference
+	now = slices.Clone(now)
+	names := namesOf(p.Tasks)
+	for i := range now {
+		now[i].Task = names.of(now[i])
+	}
 	left := indexed(now)
 	for i := range p.Tasks {
 		then := &p.Tasks[i]
@@ -168,8 +173,7 @@ func (p Plan) Compare(now []Task) []Difference {
 // is compared by what is shown.
 func (t Task) same(now Task) bool {
 	t, now = t.current(), t.alike(now).current()
-	t.Task, now.Task = storedName(t.Task), storedName(now.Task)
-	t.Why, now.Why, now.ID, now.After = "", "", t.ID, t.After
+	t.Why, now.Why, now.ID, now.After, now.notes = "", "", t.ID, t.After, t.notes
 	now.Opaque, now.Provisional = t.Opaque, t.Provisional // they follow from the other tasks, and only a check sets them
 	if t.Digest == "" {
 		now.Digest = ""
@@ -193,7 +197,7 @@ func (t Task) current() Task {
 
 // alike returns now with no more detail than the plan of t has.
 func (t Task) alike(now Task) Task {
-	if now.terse = t.terse; !t.terse {
+	if !t.terse {
 		return now
 	}
 	var steps []Step

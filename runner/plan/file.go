@@ -88,7 +88,7 @@ func ReadSigned(path string) (Plan, Signature, error) {
 		return Plan{}, Signature{}, fmt.Errorf("plan %s: %w", path, err)
 	}
 	for i := range p.Tasks {
-		p.Tasks[i].terse = p.Digests < 5
+		p.Tasks[i].terse, p.Tasks[i].inexact = p.Digests < 5, p.Format < 4
 		if p.Digests < 4 || p.Digests > digests || p.Digests < 6 && strings.HasPrefix(p.Tasks[i].Task, "turn at ") {
 			p.Tasks[i].Digest = ""
 		}

@@ -74,7 +74,14 @@ type Task struct {
 	// checked before it was needed, whose work therefore does not depend on it.
 	After []string `json:"after,omitempty"`
 
-	terse bool // from a plan that does not show the mode and owner of new files
+	notes
+}
+
+// notes is what a file does not say of a task.
+type notes struct {
+	terse    bool // it is from a plan that does not show the mode and owner of new files
+	inexact  bool // it is from a plan whose check did not consider the changes of earlier tasks
+	playbook bool // see [report.Event]
 }
 
 // Step is one difference as shown.
@@ -87,7 +94,7 @@ type Step struct {
 // of returns the task that an event tells of.
 func of(e report.Event) Task {
 	t := Task{Host: e.Host, Stage: e.Stage, Task: e.Task, Result: e.Result, Digest: e.Digest, ID: e.ID}
-	t.Opaque, t.Provisional, t.Ran = e.Opaque, e.Provisional, e.Ran
+	t.Opaque, t.Provisional, t.Ran, t.playbook = e.Opaque, e.Provisional, e.Ran, e.Playbook
 	if e.Bridged { // its diff is only known once it has run, too late to refuse it
 		e.Steps = nil
 	}

@@ -10,10 +10,10 @@ import (
 // covers that.
 func (t Task) stored() Task {
 	policy := outlet.Plan.Policy(outlet.Request{})
-	t.Why, t.Task = policy.Error(t.Why, t.Task), storedName(t.Task)
+	t.Why, t.Task = policy.Error(t.Why, t.Task), policy.Title(t.Task, t.playbook)
 	t.Steps = slices.Clone(t.Steps)
 	for i, s := range t.Steps {
-		t.Steps[i].Field = policy.Text(s.Field)
+		t.Steps[i].Field = policy.Message(s.Field)
 		t.Steps[i].Was, t.Steps[i].Want = policy.Sides(s.Was, s.Want)
 	}
 	return t
@@ -24,8 +24,6 @@ func (s Step) covers(now Step) bool {
 	withheld := now.Was == outlet.NotShown && now.Want == outlet.Changed
 	return shows(s.Field, now.Field) && (withheld || shows(s.Was, now.Was) && shows(s.Want, now.Want))
 }
-
-func storedName(task string) string { return outlet.Plan.Policy(outlet.Request{}).Text(task) }
 
 // stored returns the plan as a file has it.
 func (p Plan) stored() Plan {

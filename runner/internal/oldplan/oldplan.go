@@ -6,6 +6,7 @@
 package oldplan
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hrun-dev/hrun/runner/plan"
@@ -31,20 +32,20 @@ func Compare(p plan.Plan, now []plan.Task, sources Sources) (approved []plan.Tas
 			c.unedited[t.Digest], c.waited[[2]string{t.Host, t.Stage}] = true, true
 		}
 		c.withIDs = c.withIDs || t.ID != ""
+		c.changes = c.changes || t.Result != report.OK || t.Digest != ""
 	}
 	approved = slices.Clone(now)
 	for i := range approved { // an old plan did not show these flags to its reviewer
 		approved[i].Opaque, approved[i].Provisional = false, false
 	}
 	for _, d := range pair(p.Tasks, approved) {
-		nowWaits := d.Then != nil && d.Now != nil && d.Then.Result != report.Waiting && d.Now.Result == report.Waiting
-		switch holds := c.holds(d.Then, d.Now); {
-		case nowWaits && (holds || isCommand(*d.Then) && c.changing[d.Then.Host]):
-			// The plan shows its change, so it is compared with that just before it runs.
-			id := d.Now.ID
+		switch {
+		case c.changes && d.Then != nil && d.Now != nil && d.Then.Result != report.Waiting && d.Now.Result == report.Waiting:
+			// Only today's check is in doubt, so the task is compared with the plan just before it runs.
+			id := cmp.Or(d.Then.ID, d.Now.ID)
 			*d.Now = *d.Then
 			d.Now.ID = id
-		case !holds:
+		case !c.holds(d.Then, d.Now):
 			differences = append(differences, d)
 		}
 		if d.Then != nil && d.Then.Result != report.OK {
@@ -54,15 +55,11 @@ func Compare(p plan.Plan, now []plan.Task, sources Sources) (approved []plan.Tas
 	return approved, differences
 }
 
-// isCommand reports whether a task is planned to do nothing but run a command.
-func isCommand(t plan.Task) bool {
-	return t.Result == report.Planned && len(t.Steps) == 1 && t.Steps[0].Field == "command"
-}
-
 type comparison struct {
 	approve  func(report.Event) error
 	sources  Sources
 	withIDs  bool
+	changes  bool               // the plan has work for which a task could wait
 	unedited map[string]bool    // has the sources that the plan is known to be made from
 	waited   map[[2]string]bool // by host and stage: the plan has a waiting task there
 	changing map[string]bool    // by host: the plan has work before the task at hand
@@ -71,6 +68,8 @@ type comparison struct {
 // holds reports whether the plan allows for a task as it is now. Either may be nil.
 func (c comparison) holds(then, now *plan.Task) bool {
 	switch {
+	case then == nil && now.Result == report.Waiting && c.unedited[now.Digest] && c.waited[[2]string{now.Host, now.Stage}]:
+		return true // a handler or an item that follows from a waiting task, and that was not listed then
 	case then == nil:
 		return c.approves(*now) && (c.withIDs || c.waited[[2]string{now.Host, now.Stage}])
 	case now != nil && same(*then, *now):
@@ -81,8 +80,6 @@ func (c comparison) holds(then, now *plan.Task) bool {
 		return unedited || then.Digest == "" || now != nil && now.Digest == then.Digest
 	case now == nil || then.Result != report.Planned || !c.changing[then.Host]:
 		return false
-	case now.Result == report.Waiting: // its change was approved, and only its diff is in doubt
-		return now.Digest != "" && (now.Digest == then.Digest || c.unedited[now.Digest])
 	}
 	return now.Result == report.Planned && c.approves(*now) // the diff may now show an earlier task's lines
 }

@@ -28,24 +28,27 @@ func TestCompare(t *testing.T) {
 		then, now string
 		holds     bool
 	}{
-		"waiting is ok":                {first + "2 line waiting src", first + "2 line ok", true},
-		"waiting is planned":           {first + "2 line waiting src", first + "2 line planned d2", true},
-		"waiting is skipped":           {first + "2 line waiting src; 3 end ok", first + "3 end ok", true},
-		"waiting is a loop":            {first + "2 line waiting src", first + "2[0] line(a) planned d2; 2[1] line(b) ok", true},
-		"an include has a namesake":    {first + "2 include waiting src; 3 line ok", first + "2.1 line planned d2; 3 line ok", true},
-		"waiting was edited":           {first + "2 line waiting other", first + "2 line planned d2", false},
-		"a new task":                   {first + "2 line waiting src", first + "2 line ok; 3 more planned d3", false},
-		"a task is gone":               {first + "2 line planned d2", "1 copy planned d1", false},
-		"ok is planned":                {first + "2 line ok", first + "2 line planned d2", false},
-		"ok is waiting":                {first + "2 line ok; 3 end waiting src", first + "2 line waiting src; 3 end waiting src", false},
-		"planned is ok":                {first + "2 line planned d2", first + "2 line ok", false},
-		"planned is waiting":           {first + "2 line planned d2; 3 end waiting src", first + "2 line waiting src; 3 end ok", true},
-		"planned may have been edited": {first + "2 line planned d2", first + "2 line waiting src", false},
-		"a diff has an earlier line":   {first + "2 line planned d2 a, a,c,", first + "2 line planned d3 a,b, a,b,c,", true},
-		"a diff has drifted":           {"2 line planned d2 a, a,c,", "2 line planned d3 a,b, a,b,c,", false},
-		"a diff has another line":      {first + "2 line planned d2 a, a,c,", first + "2 line planned d3 a, a,d,", false},
-		"no IDs, after waiting":        {"- unit waiting", "1 unit planned d1; 2 restart planned d2", true},
-		"no IDs, without waiting":      {"- unit planned d1", "1 unit planned d1; 2 restart planned d2", false},
+		"waiting is ok":                 {first + "2 line waiting src", first + "2 line ok", true},
+		"waiting is planned":            {first + "2 line waiting src", first + "2 line planned d2", true},
+		"waiting is skipped":            {first + "2 line waiting src; 3 end ok", first + "3 end ok", true},
+		"waiting is a loop":             {first + "2 line waiting src", first + "2[0] line(a) planned d2; 2[1] line(b) ok", true},
+		"an include has a namesake":     {first + "2 include waiting src; 3 line ok", first + "2.1 line planned d2; 3 line ok", true},
+		"waiting was edited":            {first + "2 line waiting other", first + "2 line planned d2", false},
+		"a new task":                    {first + "2 line waiting src", first + "2 line ok; 3 more planned d3", false},
+		"a task is gone":                {first + "2 line planned d2", "1 copy planned d1", false},
+		"ok is planned":                 {first + "2 line ok", first + "2 line planned d2", false},
+		"ok is waiting":                 {first + "2 line ok; 3 end waiting src", first + "2 line waiting src; 3 end waiting src", true},
+		"ok waits for nothing planned":  {"2 line ok", "2 line waiting src", false},
+		"a handler now waits":           {first + "2 line waiting src", first + "2 line waiting src; 9 restart waiting src", true},
+		"a new task waits":              {first + "2 line ok", first + "2 line ok; 3 more waiting src", false},
+		"planned is ok":                 {first + "2 line planned d2", first + "2 line ok", false},
+		"planned is waiting":            {first + "2 line planned d2; 3 end waiting src", first + "2 line waiting src; 3 end ok", true},
+		"planned was edited, and waits": {first + "2 line planned d2; 3 end waiting other", first + "2 line waiting src; 3 end waiting src", false},
+		"a diff has an earlier line":    {first + "2 line planned d2 a, a,c,", first + "2 line planned d3 a,b, a,b,c,", true},
+		"a diff has drifted":            {"2 line planned d2 a, a,c,", "2 line planned d3 a,b, a,b,c,", false},
+		"a diff has another line":       {first + "2 line planned d2 a, a,c,", first + "2 line planned d3 a, a,d,", false},
+		"no IDs, after waiting":         {"- unit waiting", "1 unit planned d1; 2 restart planned d2", true},
+		"no IDs, without waiting":       {"- unit planned d1", "1 unit planned d1; 2 restart planned d2", false},
 	} {
 		_, differences := Compare(plan.Plan{Format: 3, Tasks: tasksOf(c.then)}, tasksOf(c.now), Sources{"site": {"src"}})
 		if (differences == nil) != c.holds {
@@ -79,5 +82,12 @@ func TestCommandThatNowWaitsIsHeldToThePlan(t *testing.T) {
 		if (err == nil) != want {
 			t.Errorf("%s: %v", digest, err)
 		}
+	}
+}
+
+func TestOkThatNowWaitsMayChangeNothing(t *testing.T) {
+	approved, _ := Compare(plan.Plan{Format: 3, Tasks: tasksOf("1 copy planned d1; 2 line ok")}, tasksOf("1 copy planned d1; 2 line waiting src"), nil)
+	if (plan.Plan{Tasks: approved}).Approver()(report.Event{Host: "web", Stage: "site", ID: "2", Task: "line", Result: report.Planned, Digest: "d2"}) == nil {
+		t.Error("a change is approved")
 	}
 }

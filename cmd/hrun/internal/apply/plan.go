@@ -123,10 +123,16 @@ func planRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, 
 	if failed := saved.WriteSigned(file, key); failed != nil {
 		return errors.Join(err, failed)
 	}
+	if saved.Withheld != nil {
+		in.Warn("the plan omits what may be a secret, so pass -e again when you apply it, for: " + strings.Join(saved.Withheld, ", "))
+	}
 	if !f.output.JSON() {
 		again := append([]string{file}, f.again()...)
 		for _, path := range f.inventory.Files {
 			again = append(again, "-i", path)
+		}
+		for _, name := range saved.Withheld {
+			again = append(again, "-e", name+"=...")
 		}
 		_, _ = fmt.Fprintf(in.Stdout, "\nsaved to %s; to apply it: %s %s\n", file, in.Name, sh.Cmd("apply", again...)) // the plan is saved either way
 	}

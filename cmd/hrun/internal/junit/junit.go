@@ -145,7 +145,7 @@ func (r *Report) Write(w io.Writer, head record.Head, now time.Time, how record.
 	if how.Status != 0 && (doc.Failures+doc.Errors == 0 || errs != nil && !how.Pending) {
 		errs = append(slices.Clone(errs), fmt.Sprintf("exit status %d", how.Status))
 		for i := range errs {
-			errs[i] = r.policy.Text(errs[i])
+			errs[i] = r.policy.Error(errs[i])
 		}
 		first, _, _ := strings.Cut(errs[0], "\n")
 		run.Error = &outcome{Type: "error", Message: text(first), Text: lines(errs...)}

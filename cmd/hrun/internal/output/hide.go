@@ -50,7 +50,9 @@ func (h hiding) Report(e report.Event) {
 			e.Err = errors.New(text)
 		}
 	}
-	for _, text := range []*string{&e.Stage, &e.Task, &e.Found, &e.Hint, &e.Warning, &e.Stdout, &e.Stderr} {
+	e.Stage, e.Task = h.policy.Name(e.Stage), h.policy.Title(e.Task, e.Playbook)
+	e.Hint, e.Warning = h.policy.Message(e.Hint), h.policy.Message(e.Warning)
+	for _, text := range []*string{&e.Found, &e.Stdout, &e.Stderr} {
 		*text = h.policy.Text(*text)
 	}
 	e.Steps = slices.Clone(e.Steps)
@@ -60,7 +62,7 @@ func (h hiding) Report(e report.Event) {
 			s.Was, s.Want = outlet.WithoutContent(s.Was, s.Want)
 		}
 		s.Was, s.Want = h.policy.Sides(s.Was, s.Want)
-		s.Field, s.Expect = h.policy.Text(s.Field), h.policy.Text(s.Expect)
+		s.Field, s.Expect = h.policy.Message(s.Field), h.policy.Text(s.Expect)
 		e.Steps[i] = s
 	}
 	h.Reporter.Report(e)

@@ -18,6 +18,7 @@ func OfPlan(p plan.Plan, policy Policy) (*Run, error) {
 	for _, t := range p.Tasks {
 		e := report.Event{Kind: report.Task, Time: p.Made, Host: t.Host, Stage: t.Stage, Task: t.Task, ID: t.ID, Result: t.Result}
 		e.Opaque, e.Provisional, e.Ran = t.Opaque, t.Provisional, t.Ran
+		e.Playbook = true // so that its name stays as the plan has it
 		for _, s := range t.Steps {
 			e.Steps = append(e.Steps, stepOf(s))
 		}

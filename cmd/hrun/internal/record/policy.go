@@ -33,8 +33,8 @@ func WithheldNotes(entries []Entry) (notes []string) {
 // Policy applies the policy of an outlet to what is kept of a run.
 type Policy outlet.Policy
 
-// Text returns the text without secrets.
-func (p Policy) Text(s string) string { return outlet.Policy(p).Text(s) }
+// Error returns the text of an error that has ended a run, without secrets.
+func (p Policy) Error(s string) string { return outlet.Policy(p).Error(s, "") }
 
 // Redacted returns the entry as a recorder would keep it.
 func (p Policy) Redacted(e Entry) Entry {
@@ -66,10 +66,11 @@ func (p Policy) apply(e Entry) event {
 		}
 		e.Steps = append(e.Steps, p.step(s))
 	}
-	s := store(e)
-	s.Error = report.Excerpt(outlet.Policy(p).Error(s.Error, cmp.Or(s.Stage, s.Task)))
-	for _, text := range []*string{&s.Stage, &s.Task, &s.Found, &s.Hint, &s.Warning} {
-		*text = report.Excerpt(p.Text(*text))
+	s, o := store(e), outlet.Policy(p)
+	s.Error, s.Stage, s.Task = o.Error(s.Error, cmp.Or(s.Stage, s.Task)), o.Name(s.Stage), o.Title(s.Task, s.Playbook)
+	s.Found, s.Hint, s.Warning = o.Text(s.Found), o.Message(s.Hint), o.Message(s.Warning)
+	for _, text := range []*string{&s.Error, &s.Stage, &s.Task, &s.Found, &s.Hint, &s.Warning} {
+		*text = report.Excerpt(*text)
 	}
 	for _, text := range []*string{&s.Stdout, &s.Stderr} {
 		var cut bool
@@ -89,9 +90,11 @@ func (p Policy) withoutOutput(e Entry) Entry {
 }
 
 func (p Policy) step(s report.Step) report.Step {
-	s.Was, s.Want = onlyHunks(outlet.Policy(p).Sides(s.Was, s.Want))
-	for _, text := range []*string{&s.Field, &s.Expect, &s.Summary.Planned, &s.Summary.Done} {
-		*text = p.Text(*text)
+	o := outlet.Policy(p)
+	s.Was, s.Want = onlyHunks(o.Sides(s.Was, s.Want))
+	s.Expect = o.Text(s.Expect)
+	for _, text := range []*string{&s.Field, &s.Summary.Planned, &s.Summary.Done} {
+		*text = o.Message(*text)
 	}
 	return s
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -79,7 +80,7 @@ func (r *Recorder) End(at time.Time, how Ending) {
 	last := r.end
 	last.Status, last.Stopped, last.Pending, last.Elapsed = how.Status, how.Interrupted, how.Pending, r.since(at)
 	for _, text := range how.Errors {
-		last.Errors = append(last.Errors, r.policy.Text(text))
+		last.Errors = append(last.Errors, r.policy.Error(text))
 	}
 	last.Spans = make([][2]int64, len(r.hosts))
 	for _, h := range r.hosts {
@@ -197,7 +198,8 @@ func (r *Recorder) tally(e report.Event, at int64) *tally {
 		if len(r.tallies) >= maxTallies {
 			return &tally{}
 		}
-		t = &tally{Stage: r.policy.Text(e.Stage), Task: r.policy.Text(e.Task), Type: e.Type, Span: [2]int64{at, at}}
+		o := outlet.Policy(r.policy)
+		t = &tally{Stage: o.Name(e.Stage), Task: o.Title(e.Task, e.Playbook), Type: e.Type, Span: [2]int64{at, at}}
 		r.tallies[key], r.end.Tasks = t, append(r.end.Tasks, t)
 	}
 	t.Span[1] = at
