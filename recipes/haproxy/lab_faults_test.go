@@ -34,6 +34,7 @@ func TestSoakProxyFaults(t *testing.T) {
 			p.Lab = labtest.Start(t, "../../examples/"+p.recipe+".yaml", c.edits...)
 			p.Apply(t, "busybox", p.recipe)
 			t.Run("Refused", p.refused)
+			t.Run("Tracked", p.tracked)
 			t.Run("Frozen", p.frozen)
 			t.Run("Busy", p.busy)
 		})
@@ -101,6 +102,18 @@ func (p proxies) refused(t *testing.T) {
 			t.Errorf("%s: the files were\n%s\nand are\n%s", c.text, before, after)
 		}
 		p.Eventually(t, "busybox", "curl -skf -m 2 "+p.url())
+	}
+	p.Apply(t, p.recipe)
+}
+
+// A server comes back with the one that it tracks, once a reload has corrected that one's port.
+func (p proxies) tracked(t *testing.T) {
+	for _, c := range []struct{ port, verdict string }{{"1", "!"}, {"22", ""}} {
+		undo := p.set(t, sections, "backend health\n mode tcp\n server sshd 127.0.0.1:"+c.port+" check inter 200\n"+
+			"listen login\n mode tcp\n bind :8022\n server sshd 127.0.0.1:22 track health/sshd")
+		p.Apply(t, p.recipe)
+		p.Eventually(t, p.active(t), c.verdict+" timeout 5 bash -c 'read -r greeting </dev/tcp/"+p.vip+"/8022'")
+		undo()
 	}
 	p.Apply(t, p.recipe)
 }
