@@ -144,7 +144,7 @@ func indexed(tasks []Task) index {
 // Compare returns the tasks that no longer match the plan, in the plan's order,
 // followed by new tasks. It ignores the reason why a task is waiting.
 //
-// Today's check may judge the tasks of a plan before format 4 more exactly. Those count as
+// Today's check may judge the tasks of a plan before format 5 more exactly. Those count as
 // differences here; a runner.Job accepts the ones that are safe.
 func (p Plan) Compare(now []Task) []Difference {
 	var ds []Difference

@@ -15,8 +15,9 @@ import (
 
 // Format is the version of the file format that this package writes. It reads the
 // earlier ones, too: plans of format 1 have no signature, those before format 3 no IDs, and
-// those before format 4 no opaque or provisional tasks.
-const Format = 4
+// those before format 4 no opaque or provisional tasks. Those before format 5 were made by
+// a check that took more results for certain.
+const Format = 5
 
 // Plan is the result of a check, with the inputs needed to build the play again.
 type Plan struct {

@@ -1,4 +1,4 @@
-// Package oldplan compares a plan of formats 1 to 3 with a check of today.
+// Package oldplan compares a plan of formats 1 to 4 with a check of today.
 //
 // The check that made such a plan knew less. Many tasks that it saved as waiting can now be
 // judged, and some that it judged are now known to depend on an earlier change. The plan still
@@ -8,13 +8,15 @@ package oldplan
 import (
 	"cmp"
 	"slices"
+	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // Is reports whether the plan has one of these formats. One that was never saved has none.
-func Is(p plan.Plan) bool { return p.Format >= 1 && p.Format <= 3 }
+func Is(p plan.Plan) bool { return p.Format >= 1 && p.Format <= 4 }
 
 // Sources has, for every stage, the digests of the playbooks and roles that its tasks come from.
 // A plan has one as the digest of each of their waiting tasks.
@@ -34,25 +36,84 @@ func Compare(p plan.Plan, now []plan.Task, sources Sources) (approved []plan.Tas
 		c.withIDs = c.withIDs || t.ID != ""
 		c.changes = c.changes || t.Result != report.OK || t.Digest != ""
 	}
-	approved = slices.Clone(now)
-	for i := range approved { // an old plan did not show these flags to its reviewer
-		approved[i].Opaque, approved[i].Provisional = false, false
+	now = slices.Clone(now)
+	pairs := pair(p.Tasks, now)
+	var doubts doubts
+	if c.changes {
+		doubts = doubtsIn(pairs)
 	}
-	for _, d := range pair(p.Tasks, approved) {
+	// Where only today's check is in doubt, the run is held to the plan, task by task.
+	instead := map[*plan.Task][]plan.Task{}
+	for _, d := range pairs {
+		if d.Now != nil {
+			d.Now.Opaque, d.Now.Provisional = shownFlags(p, d)
+		}
 		switch {
-		case c.changes && d.Then != nil && d.Now != nil && d.Then.Result != report.Waiting && d.Now.Result == report.Waiting:
-			// Only today's check is in doubt, so the task is compared with the plan just before it runs.
-			id := cmp.Or(d.Then.ID, d.Now.ID)
-			*d.Now = *d.Then
-			d.Now.ID = id
-		case !c.holds(d.Then, d.Now):
+		case doubts.has(d.Now) && d.Then != nil:
+			then := *d.Then
+			then.ID = cmp.Or(then.ID, d.Now.ID)
+			instead[d.Now] = append(instead[d.Now], then)
+		case d.Now == nil && doubts.hiding(*d.Then) != nil:
+			above := doubts.hiding(*d.Then)
+			instead[above] = append(instead[above], *d.Then)
+		case instead[d.Now] != nil, c.holds(d.Then, d.Now):
+		case doubts.has(d.Now) && len(instead) > 0: // a handler or a condition that follows from such a task
+			instead[d.Now] = nil
+		default:
 			differences = append(differences, d)
 		}
 		if d.Then != nil && d.Then.Result != report.OK {
 			c.changing[d.Then.Host] = true
 		}
 	}
+	for i := range now {
+		if planned, replaced := instead[&now[i]]; replaced {
+			approved = append(approved, planned...)
+		} else {
+			approved = append(approved, now[i])
+		}
+	}
 	return approved, differences
+}
+
+// shownFlags returns the freedom that the reviewer of the plan gave to a task, which may be less than
+// today's check asks for.
+func shownFlags(p plan.Plan, d plan.Difference) (opaque, provisional bool) {
+	switch {
+	case p.Format < 4 || d.Then == nil:
+		return false, false
+	case d.Then.Result == report.Waiting:
+		return d.Then.Opaque || d.Now.Opaque, d.Then.Provisional || d.Now.Provisional
+	}
+	return d.Then.Opaque, d.Then.Provisional
+}
+
+// doubts has, by host, the tasks that only today's check finds waiting.
+type doubts map[string][]*plan.Task
+
+func doubtsIn(pairs []plan.Difference) doubts {
+	all := doubts{}
+	for _, d := range pairs {
+		if d.Now != nil && d.Now.Result == report.Waiting && (d.Then == nil || d.Then.Result != report.Waiting) {
+			all[d.Now.Host] = append(all[d.Now.Host], d.Now)
+		}
+	}
+	return all
+}
+
+func (all doubts) has(now *plan.Task) bool { return now != nil && slices.Contains(all[now.Host], now) }
+
+// hiding returns the task that keeps today's check from seeing one of the plan, or nil. That is its loop
+// or its include, or a value on which the rest of the play depends.
+func (all doubts) hiding(then plan.Task) *plan.Task {
+	for _, t := range all[then.Host] {
+		below := t.Stage == then.Stage && (strings.HasPrefix(then.ID, t.ID+".") || strings.HasPrefix(then.ID, t.ID+"["))
+		rest := (t.ID == program.RestOfPlay || t.ID == program.RestOfHost) && !slices.Contains(t.After, then.Stage)
+		if t.ID != "" && (below || rest) {
+			return t
+		}
+	}
+	return nil
 }
 
 type comparison struct {

@@ -1,6 +1,7 @@
 package oldplan
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
@@ -41,6 +42,10 @@ func TestCompare(t *testing.T) {
 		"ok waits for nothing planned":  {"2 line ok", "2 line waiting src", false},
 		"a handler now waits":           {first + "2 line waiting src", first + "2 line waiting src; 9 restart waiting src", true},
 		"a new task waits":              {first + "2 line ok", first + "2 line ok; 3 more waiting src", false},
+		"a loop now waits":              {first + "2[0] line(a) planned d2; 2[1] line(b) ok", first + "2 line waiting src", true},
+		"an include now waits":          {first + "2.1 line planned d2", first + "2 include waiting src", true},
+		"a task beside it is gone":      {first + "2.1 line planned d2; 21 more planned d3", first + "2 include waiting src", false},
+		"ok now waits, and notifies":    {first + "2 line ok", first + "2 line waiting src; 9 restart waiting src", true},
 		"planned is ok":                 {first + "2 line planned d2", first + "2 line ok", false},
 		"planned is waiting":            {first + "2 line planned d2; 3 end waiting src", first + "2 line waiting src; 3 end ok", true},
 		"planned was edited, and waits": {first + "2 line planned d2; 3 end waiting other", first + "2 line waiting src; 3 end waiting src", false},
@@ -89,5 +94,25 @@ func TestOkThatNowWaitsMayChangeNothing(t *testing.T) {
 	approved, _ := Compare(plan.Plan{Format: 3, Tasks: tasksOf("1 copy planned d1; 2 line ok")}, tasksOf("1 copy planned d1; 2 line waiting src"), nil)
 	if (plan.Plan{Tasks: approved}).Approver()(report.Event{Host: "web", Stage: "site", ID: "2", Task: "line", Result: report.Planned, Digest: "d2"}) == nil {
 		t.Error("a change is approved")
+	}
+}
+
+func TestWhatNowWaitsIsHeldToThePlan(t *testing.T) {
+	then := tasksOf("1 copy planned d1; 2[0] line(a) planned d2; 2[1] line(b) ok")
+	now := tasksOf("1 copy planned d1; 2 line waiting src; 9 restart waiting src")
+	approved, differences := Compare(plan.Plan{Format: 4, Tasks: then}, now, Sources{"site": {"src"}})
+	if differences != nil || !reflect.DeepEqual(approved, then) {
+		t.Errorf("the run is held to %+v; the differences are %v", approved, differences)
+	}
+}
+
+func TestTasksKeepTheFreedomThatThePlanShowed(t *testing.T) {
+	then := tasksOf("1 copy planned d1; 2 line ok; 3 script planned d3; 4 pin ok; 5 read waiting src")
+	now := tasksOf("1 copy planned d1; 2 line ok; 3 script planned d3; 4 pin ok; 5 read ok")
+	then[2].Opaque, then[3].Provisional = true, true
+	now[1].Provisional, now[4].Provisional = true, true
+	approved, differences := Compare(plan.Plan{Format: 4, Tasks: then}, now, Sources{"site": {"src"}})
+	if differences != nil || approved[1].Provisional || !approved[2].Opaque || !approved[3].Provisional || !approved[4].Provisional {
+		t.Errorf("the run is held to %+v; the differences are %v", approved, differences)
 	}
 }
