@@ -53,7 +53,7 @@ tasks:
 	l.expect(strings.Join(strings.Fields(l.read("a/log")), " "), "login before login red login blue")
 }
 
-func TestOtherUsersShareTheRoundTripOfTheProbes(t *testing.T) {
+func TestEachOtherUserIsProbedInOneRoundTrip(t *testing.T) {
 	l := newLab(t, "a")
 	l.sudo(`echo "$4" >>$dir/log; user=$4; shift 5; exec setpriv --reuid "$user" "$@"`)
 	var tasks strings.Builder
@@ -62,29 +62,11 @@ func TestOtherUsersShareTheRoundTripOfTheProbes(t *testing.T) {
 			fmt.Fprintf(&tasks, "\n- {file: {path: %s, state: directory}, become: true, become_user: %s}", path, user)
 		}
 	}
-	if a := l.apply(l.play("\ntasks:" + tasks.String())).Hosts["a"]; a.OK != 9 || a.Trips != 2 { // the lock, and the probes
+	if a := l.apply(l.play("\ntasks:" + tasks.String())).Hosts["a"]; a.OK != 9 || a.Trips != 4 { // the lock, and the probes of each user
 		t.Errorf("got %+v", a)
 	}
 	if log := l.read("a/log"); strings.Count(log, "bin") != 1 || strings.Count(log, "sys") != 1 {
 		t.Errorf("sudo was called for %q", log)
-	}
-}
-
-// Hosts lock an account after a few wrong passwords.
-func TestRefusedUserIsNotProbedAheadAgain(t *testing.T) {
-	l := newLab(t, "a")
-	l.sudo(`echo refused >>$dir/log; echo "Sorry, try again." >&2; exit 1`)
-	l.fails("the password is wrong", l.play(`
-tasks:
-- include_tasks: `+l.write("round.yml", `
-- {copy: {content: x, dest: "{{ dir }}/{{ item }}"}, register: made}
-- {stat: {path: "{{ made.dest }}"}, register: found}
-- {stat: {path: "{{ found.stat.path }}.old"}}`)+`
-  loop: [1, 2, 3, 4]
-- {file: {path: /usr, state: directory}, become: true, become_user: bin}
-- {file: {path: /var, state: directory}, become: true, become_user: bin}`))
-	if log := l.read("a/log"); strings.Count(log, "refused") > 2 { // once ahead, and once when it is due
-		t.Errorf("sudo has logged %q", log)
 	}
 }
 

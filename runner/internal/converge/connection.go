@@ -65,7 +65,7 @@ func (c *connection) reach(ctx context.Context) error {
 	deadline := time.Now().Add(c.policy.Wait())
 	for attempt, pause := 1, time.Second; ; attempt, pause = attempt+1, min(2*pause, 30*time.Second) {
 		err := c.connect(ctx, redials)
-		if err == nil || ctx.Err() != nil || session.Stalled(err) || fault.Is[*transport.BecomeError](err) || fault.Is[*transport.UnknownHostError](err) {
+		if err == nil || ctx.Err() != nil || session.Stalled(err) || session.Refused(err) || fault.Is[*transport.UnknownHostError](err) {
 			return err
 		}
 		left := time.Until(deadline)

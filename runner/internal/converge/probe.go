@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/tasks"
@@ -31,6 +33,9 @@ func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed 
 	stage := ""
 	if len(due) > 0 {
 		b, stage = newBatch(due), due[0].stage
+	}
+	for i, it := range due {
+		b.Probes[i].Ahead = program.LoginOf(it.step) != nil && !slices.Contains(wanted, it)
 	}
 	var checked []*item
 	if first {

@@ -56,6 +56,11 @@ type Probe struct {
 	Step  *program.Step
 }
 
+// onlyAhead reports whether the batch has probes, and nothing that is due.
+func (b *Batch) onlyAhead() bool {
+	return len(b.Probes) > 0 && len(b.Chain)+len(b.Scripts) == 0 && !slices.ContainsFunc(b.Probes, func(p Probe) bool { return !p.Ahead })
+}
+
 // Link applies a change if the task's probe still prints what it was planned from.
 // A link with an empty change only guards those after it. See [Session.Prepare].
 type Link struct {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/password"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
@@ -19,15 +20,21 @@ import (
 // goroutines where the program cannot recover. And closing a shell or a connection ends
 // all calls that wait for it. A transport cannot promise that: sshd confirms the end of a
 // channel only once its program has exited, and no signal ends a process on a hung disk.
-type guardedDialer struct{ transport.Dialer }
+//
+// It also tells the transport which passwords the run must not send again.
+type guardedDialer struct {
+	transport.Dialer
+	refusals *password.Refusals
+}
 
 func (d guardedDialer) Dial(ctx context.Context, h inventory.Host) (conn transport.Conn, err error) {
-	err = fault.Protect(func() (err error) { conn, err = d.Dialer.Dial(ctx, h); return err })
+	login := d.refusals.Of(h) // a pool starts a shell to test its connection
+	err = fault.Protect(func() (err error) { conn, err = d.Dialer.Dial(password.With(ctx, login), h); return err })
 	if err != nil {
 		return nil, err
 	}
 	open, closed := context.WithCancel(context.Background())
-	return guardedConn{conn, open, closed}, nil
+	return guardedConn{conn, login, open, closed}, nil
 }
 
 func (d guardedDialer) Route(ctx context.Context, h inventory.Host) (route transport.Route) {
@@ -71,6 +78,7 @@ func within(ctx context.Context, limit time.Duration, f func() error) error {
 
 type guardedConn struct {
 	transport.Conn
+	login  password.Login
 	open   context.Context // ends with Close
 	closed context.CancelFunc
 }
@@ -80,7 +88,7 @@ func (c guardedConn) Shell(ctx context.Context) (*transport.Shell, error) {
 		return nil, errNoConnection
 	}
 	var shell *transport.Shell
-	err := fault.Protect(func() (err error) { shell, err = c.Conn.Shell(ctx); return err })
+	err := fault.Protect(func() (err error) { shell, err = c.Conn.Shell(password.With(ctx, c.login)); return err })
 	if err != nil {
 		return nil, err
 	}
@@ -137,7 +145,7 @@ func becoming(conn transport.Conn, b inventory.Become) transport.Conn {
 		return nil
 	}
 	open, closed := context.WithCancel(c.open)
-	return guardedConn{other, open, closed}
+	return guardedConn{other, c.login, open, closed}
 }
 
 // guardedShell is a shell that is given up if one of its outputs cannot be read.

@@ -19,8 +19,7 @@ import (
 // outdated, and nothing of hrun's runs as that user while another task alters or removes the account.
 type guest struct {
 	*Session
-	login   program.Login
-	refused bool // the last time; hosts lock an account after a few wrong passwords
+	login program.Login
 }
 
 // guestFor returns the guest for a login, or nil if its scripts run in the session's own shell.
@@ -64,7 +63,7 @@ func (g *guest) try(of account, work func() error) error {
 	}
 	g.become(of, inventory.Become{Enabled: true, User: g.login.Become.User, Method: "su", Flags: "-s /bin/sh"})
 	again := work()
-	if !fault.Is[*transport.BecomeError](again) {
+	if !Refused(again) {
 		return again
 	}
 	g.become(of, g.login.Become)
@@ -98,8 +97,7 @@ func (g *guest) run(ctx context.Context, of *Session, b Batch, each func(Result)
 		}
 		return err
 	})
-	refused, _ := errors.AsType[*transport.BecomeError](err)
-	if g.refused = refused != nil; g.refused {
+	if refused, ok := errors.AsType[*transport.BecomeError](err); ok {
 		b.refuse(refused, each)
 		return nil
 	}

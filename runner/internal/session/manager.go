@@ -17,6 +17,7 @@ import (
 
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/event"
+	"github.com/hrun-dev/hrun/runner/internal/password"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
@@ -67,7 +68,7 @@ type Manager struct {
 
 // NewManager returns a manager, which must be closed after its sessions.
 func NewManager(cfg Config) *Manager {
-	cfg.Dialer = guardedDialer{cfg.Dialer}
+	cfg.Dialer = guardedDialer{cfg.Dialer, &password.Refusals{}}
 	p := newPresence()
 	return &Manager{cfg: cfg, owner: owner(), id: cmp.Or(cfg.ID, rand.Text()) + " " + p.String(), presence: p, within: enclosingRuns()}
 }

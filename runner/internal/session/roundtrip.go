@@ -48,6 +48,9 @@ func (s *Session) Do(ctx context.Context, b Batch, each func(Result)) error {
 func (s *Session) do(ctx context.Context, b Batch, each func(Result)) error {
 	for ctx.Err() == nil {
 		if s.shell.login.stale(&b) {
+			if b.onlyAhead() { // see [Session.split]
+				return nil
+			}
 			retire, err := s.renew(ctx)
 			defer retire()
 			if err != nil {
@@ -96,7 +99,7 @@ func (s *Session) classify(err error) error {
 	case Garbled(err):
 		_ = s.conn.Close() // the host may never stop sending
 	}
-	lost := s.shell.wire.Greeted() || s.past.responded && !fault.Is[*transport.BecomeError](err)
+	lost := s.shell.wire.Greeted() || s.past.responded && !Refused(err)
 	return &fault.HostError{Host: s.host.Name, Lost: lost, Err: err}
 }
 
@@ -108,8 +111,12 @@ func Garbled(err error) bool { return fault.Is[*wire.DisorderError](err) }
 // not connect to it again, since each attempt would hold up the other hosts as long.
 func Stalled(err error) bool { return fault.Is[*fault.StalledError](err) }
 
+// Refused reports whether sudo, su or doas has not started a shell. Trying again at once would only
+// add to the host's log.
+func Refused(err error) bool { return fault.Is[*transport.BecomeError](err) }
+
 // Exited reports whether a shell ended for another reason than sudo, as it does on a
 // host that is shutting down or still booting.
 func Exited(err error) bool {
-	return fault.Is[*wire.EndedError](err) && !fault.Is[*transport.BecomeError](err)
+	return fault.Is[*wire.EndedError](err) && !Refused(err)
 }

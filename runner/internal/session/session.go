@@ -103,7 +103,7 @@ func (s *Session) connect(ctx context.Context, attempts int) error {
 	s.cfg.Events.Progress("", s.host.Name, "connecting", "")
 	defer s.cfg.Events.Progress("", s.host.Name, "", "")
 	raw, err := s.open(ctx)
-	for n := 1; err != nil && s.past.responded && n < attempts && s.cfg.Timing.Sleep(ctx, RedialPause) == nil; n++ {
+	for n := 1; err != nil && s.past.responded && n < attempts && !Refused(err) && s.cfg.Timing.Sleep(ctx, RedialPause) == nil; n++ {
 		raw, err = s.open(ctx)
 	}
 	switch {
@@ -123,7 +123,7 @@ func (s *Session) open(ctx context.Context) (*transport.Shell, error) {
 		ctx, cancel := fault.Within(ctx, s.cfg.DialTimeout)
 		defer cancel()
 		raw, err := s.conn.Shell(ctx)
-		if err == nil || s.isGuest && fault.Is[*transport.BecomeError](err) {
+		if err == nil || Refused(err) {
 			return raw, err
 		}
 		s.disconnect()

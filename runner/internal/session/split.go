@@ -11,9 +11,6 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 )
 
-// maxShells is how many shells probe one host at a time. sshd allows ten on a connection by default.
-const maxShells = 5
-
 // share is the part of a batch that runs as one user.
 type share struct {
 	guest *guest // nil for the session's own shell
@@ -22,7 +19,8 @@ type share struct {
 }
 
 // split divides a batch among the session's own shell and its guests. Unless ordered is true, the
-// shares may run at the same time.
+// shares may run at the same time. No guest gets a shell just to probe ahead: the host would log that,
+// and count a refusal, for tasks that may never run.
 func (s *Session) split(b Batch) (shares []share, ordered bool) {
 	if len(b.Chain) > 0 {
 		return s.splitChain(b), true
@@ -34,7 +32,7 @@ func (s *Session) split(b Batch) (shares []share, ordered bool) {
 	for _, p := range b.Probes {
 		g := s.guestFor(p.login())
 		i := slices.IndexFunc(shares, func(other share) bool { return other.guest == g })
-		if i < 0 && p.Ahead && g != nil && g.refused {
+		if i < 0 && p.Ahead && g != nil {
 			continue
 		}
 		if i < 0 {
@@ -121,7 +119,6 @@ func (s *Session) doTogether(ctx context.Context, shares []share, each func(Resu
 	}
 	view := &Session{account: s.account, lock: s.lock} // the guests must not read what the own share alters
 	s.guests = nil                                     // nor may it close them while they work, as it does if it reconnects
-	slots := make(chan struct{}, maxShells-1)
 	var running sync.WaitGroup
 	for i, sh := range shares {
 		keep := func(r Result) { results[i] = append(results[i], r) }
@@ -130,8 +127,6 @@ func (s *Session) doTogether(ctx context.Context, shares []share, each func(Resu
 				if i == own {
 					return s.do(ctx, sh.Batch, keep)
 				}
-				slots <- struct{}{}
-				defer func() { <-slots }()
 				return sh.guest.run(ctx, view, sh.Batch, keep)
 			})
 		})

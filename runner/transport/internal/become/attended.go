@@ -39,6 +39,9 @@ func (s *attempt) attended(ctx context.Context, inner *transport.Shell) (*transp
 		return fail(s.late(stdout.stage(), context.Cause(ctx)))
 	}
 	said, at := talk.said, stdout.stage()
+	if talk.asked == 1 && !s.withheld && s.password != "" && at == asking && classify(said) == transport.PasswordWrong {
+		s.noteWrong()
+	}
 	switch {
 	case talk.asked > 0 && s.withheld:
 		return fail(ErrAsked)
@@ -174,5 +177,6 @@ func (c *conversation) answer() {
 		_, _ = io.WriteString(c.stdin, c.password+"\n")
 		return
 	}
+	c.noteWrong()
 	_ = c.stdin.Close()
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/shellwords"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/password"
 	"github.com/hrun-dev/hrun/runner/transport"
 )
 
@@ -26,6 +27,8 @@ type Start func(ctx context.Context, words []string) (*transport.Shell, error)
 // none, it returns at once: all input is the shell's. Otherwise it waits until the
 // shell stands, so that the password can only ever reach that program. A refusal shows as
 // the end of the shell's output and a [*transport.BecomeError] from its Wait.
+//
+// A password that the host has refused is not sent again; see [password.With].
 //
 // A login shell may start another program instead of the command, from one of
 // its own files or because the server says so. If that is a shell, it is asked
@@ -51,6 +54,14 @@ func shell(ctx context.Context, b inventory.Become, m *Memory, start Start, with
 	if err != nil {
 		return nil, err
 	}
+	login := password.From(ctx)
+	s.noteWrong = func() { login.Refuse(b) }
+	if !withheld && login.Refused(b) {
+		if s.method == "su" { // it cannot be told not to ask, and counts a prompt without an answer
+			return nil, s.refused(transport.PasswordWrong, "")
+		}
+		s.password, s.knownWrong = "", true // a rule may need none
+	}
 	s.memory, s.terminal = m, s.method == "" && m.requiresTerminal.Load()
 	shell, err := s.run(ctx, start)
 	if err == errTerminal {
@@ -71,6 +82,8 @@ type attempt struct {
 	password   string
 	withheld   bool // the host must not get the password
 	terminal   bool // the program gets one, to ask for the password or because of requiretty
+	knownWrong bool // there is a password, but the host has refused it before
+	noteWrong  func()
 	memory     *Memory
 	nonce      string // makes the marks of this call unlike any other output
 }
@@ -112,6 +125,9 @@ func (s *attempt) run(ctx context.Context, start Start) (*transport.Shell, error
 }
 
 func (s *attempt) refused(why transport.BecomeReason, stderr string) error {
+	if why == transport.PasswordNeeded && s.knownWrong {
+		why = transport.PasswordWrong
+	}
 	return &transport.BecomeError{User: s.user, Reason: why, Stderr: stderr, Method: s.method}
 }
 
