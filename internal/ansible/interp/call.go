@@ -121,6 +121,11 @@ func (c *call) execute() *outcome {
 	for attempt := 1; ; attempt++ {
 		c.try = try{}
 		result, err := c.invoke()
+		if refused, ok := errors.AsType[refusedError](err); ok {
+			if result, err = refused.result(); refused.final() {
+				return c.settle(result, err, 0)
+			}
+		}
 		if isFatal(err) || isUnknown(err) {
 			return c.settle(result, err, 0)
 		}

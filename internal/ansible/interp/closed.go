@@ -61,7 +61,7 @@ func (c *call) attempt(to *target, s *program.Step, ahead program.Lookahead) (pr
 	if waiting := c.awaitsLogin(to); waiting != nil {
 		return o, waiting
 	}
-	return o, err
+	return o, asRefusal(err)
 }
 
 // tryLogin stands for waiting for the connection while changes are only planned.

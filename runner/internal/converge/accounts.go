@@ -115,7 +115,7 @@ func (d *driver) afterChain(items []*item) {
 func (d *driver) recordAtHome(markers []program.Marker) error {
 	h := d.host
 	h.notePending(h.inventory, markers)
-	if len(markers) == 0 || !session.SameLogin(d.home.Connection, h.inventory.Connection) {
+	if len(markers) == 0 || h.refuses(d.home) || !session.SameLogin(d.home.Connection, h.inventory.Connection) {
 		return nil
 	}
 	if markers = h.notePending(d.home, markers); len(markers) > 0 {
@@ -135,10 +135,14 @@ func (d *driver) runAs(in inventory.Host, script session.Script, purpose string)
 }
 
 func (d *driver) Mark(pending bool, handlers ...string) error {
-	h := d.host
 	if len(handlers) == 0 || d.Check() {
 		return nil
 	}
+	return d.host.inAnyAccount(func(bool) error { return d.mark(pending, handlers) })
+}
+
+func (d *driver) mark(pending bool, handlers []string) error {
+	h := d.host
 	script := session.Script{Purpose: session.Notification, Body: ":", Timeout: h.fleet.cfg.TaskTimeout}
 	for _, name := range handlers {
 		m := program.Marker{Name: name}
@@ -153,18 +157,26 @@ func (d *driver) Mark(pending bool, handlers ...string) error {
 				d.runAs(in, session.Script{Body: m.Remove()}, "remove the record of handler "+name)
 			}
 		}
-		delete(h.pendingIn, m.File())
 	}
 	if err := d.recordAtHome(script.Notify); err != nil {
 		return err
 	}
-	return h.conn.retry(d.ctx, func() error {
+	err := h.conn.retry(d.ctx, func() error {
 		results, err := h.run(d.ctx, script)
 		if err != nil {
 			return err
 		}
 		return results[0].Err
 	})
+	for _, name := range handlers {
+		switch file := (program.Marker{Name: name}).File(); {
+		case pending && accountRefused(err):
+			h.pendingIn[file] = slices.DeleteFunc(h.pendingIn[file], func(in inventory.Host) bool { return sameAccount(in, h.inventory) })
+		case !pending && !accountRefused(err):
+			delete(h.pendingIn, file)
+		}
+	}
+	return err
 }
 
 // preview returns a read-only script that runs as the item's own scripts do.

@@ -64,8 +64,11 @@ func (it *item) visit(work func(remote *item) error) error {
 	d.delegation.Lock()
 	defer d.delegation.Unlock()
 	if it.held != nil {
-		own := d.inventory
-		if d.redirect(*it.step.On); session.SameLogin(own.Connection, d.inventory.Connection) {
+		own, to := d.inventory, *it.step.On
+		if hasOwnShell(it.step) && d.refuses(to) {
+			to = asLogin(to)
+		}
+		if d.redirect(to); session.SameLogin(own.Connection, d.inventory.Connection) {
 			defer d.redirect(own) // both shells stay open
 		}
 		defer d.unlist(remote)
@@ -148,7 +151,7 @@ func (it *item) serve(ctx context.Context, work func(context.Context, []*item) e
 	if _, panicked := err.(*fault.PanicError); panicked || fault.Is[*fault.TaskError](err) || err == nil && ctx.Err() == nil {
 		return err
 	}
-	if it.step.Optional && fault.Is[*fault.HostError](err) && h.applying.Load() == nil {
+	if it.survives(err) && h.applying.Load() == nil {
 		h.Outcome.unreached = false
 		return err
 	}
@@ -156,10 +159,15 @@ func (it *item) serve(ctx context.Context, work func(context.Context, []*item) e
 	return h.Outcome.err
 }
 
+// survives reports whether the flow that has delegated the item expects an error of the other host.
+func (it *item) survives(err error) bool {
+	return it.step.Optional && fault.Is[*fault.HostError](err) || it.held != nil && accountRefused(err)
+}
+
 // delegationError fails the task. The result wraps no [*fault.HostError], which would
 // be mistaken for the owner's, unless the flow expects one.
 func (it *item) delegationError(ctx context.Context, err error) error {
-	if fault.Is[*fault.TaskError](err) || ctx.Err() != nil || it.step.Optional && fault.Is[*fault.HostError](err) {
+	if fault.Is[*fault.TaskError](err) || ctx.Err() != nil || it.survives(err) {
 		return err
 	}
 	remote := it.away.remote

@@ -115,19 +115,21 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 		return d.conclude(done, *done.held, done.result.Err)
 	}
 	h.events.Mask.AddTask(s.Task)
-	if err := d.awaitGuard(it); err != nil {
+	if err := h.inAccountOf(s, func(bool) error { return d.awaitGuard(it) }); err != nil {
 		return program.Outcome{}, err
 	}
 	got, chained := &held{}, len(d.done)
 	it.held = got
-	var err error
 	ahead, finish := d.prepareProbe(it, ahead)
-	if s.On != nil {
-		err = d.delegate(it)
-	} else {
-		h.hold(it)
-		err = d.converge(it, ahead)
-	}
+	err := h.inAccountOf(s, func(borrowed bool) error {
+		if s.On != nil {
+			return d.delegate(it)
+		}
+		if h.hold(it); borrowed { // the later steps expect the other account
+			ahead = nil
+		}
+		return d.converge(it, ahead)
+	})
 	finish()
 	if it.held = nil; it.reported && it.result.Err == nil && len(d.done) > chained && fault.Is[*fault.TaskError](err) {
 		err = nil // a later command of the chain has failed
@@ -139,6 +141,7 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 	case d.ctx.Err() != nil:
 		return program.Outcome{}, d.ctx.Err()
 	case fault.Is[*fault.HostError](err):
+		it.reported = it.reported || accountRefused(err) // or the next account would probe it
 		return program.Outcome{}, &program.Unreachable{Err: err}
 	case !it.reported:
 		return program.Outcome{}, err
@@ -250,8 +253,11 @@ func (d *driver) Reconnect(within time.Duration) error {
 	defer func(policy recipes.Unreachable) { h.conn.policy, h.Outcome.unreached = policy, false }(h.conn.policy)
 	h.conn.policy = recipes.AwaitUnreachable(within)
 	err := h.conn.retry(d.ctx, func() error { return h.observe(d.ctx, nil) })
-	if fault.Is[*fault.HostError](err) && within > 0 {
+	switch {
+	case fault.Is[*fault.HostError](err) && within > 0:
 		return &program.Failure{Err: fault.WithoutHost(err)}
+	case accountRefused(err): // the next step that needs it fails
+		return nil
 	}
 	return err
 }

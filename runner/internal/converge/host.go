@@ -36,6 +36,7 @@ type Host struct {
 	leftover   leftover
 	pendingIn  map[string][]inventory.Host // flows: the accounts that have a marker, by its file
 	unclaimed  map[string]bool             // flows: the markers of earlier runs, in any account
+	refused    []inventory.Host            // flows: see [Host.refuses]
 
 	pauses  bool                    // it may have to wait for others in the middle of its work
 	member  *member                 // if so, while it is at work

@@ -42,6 +42,7 @@ func (c *connection) retry(ctx context.Context, work func() error) (err error) {
 		}
 		err = c.resume(ctx, err)
 	}
+	c.host.noteRefusal(err)
 	return err
 }
 

@@ -69,6 +69,8 @@ func (s *Session) RunAs(ctx context.Context, host inventory.Host, script Script)
 		}
 		if err = other.Do(ctx, Batch{Scripts: []Script{script}}, func(r Result) { failed = r.Err }); err == nil {
 			return failed
+		} else if Refused(err) {
+			break
 		}
 	}
 	return err

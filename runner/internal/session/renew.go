@@ -2,11 +2,14 @@ package session
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/runner/transport"
 )
 
 // A shell keeps the limits, groups and variables that it started with, but the tasks of a playbook
@@ -73,5 +76,9 @@ func (s *Session) renew(ctx context.Context) (retire func(), err error) {
 	s.shell = nil
 	s.past.trips += old.Trips
 	s.past.responded, s.past.group, s.past.boot = true, 0, old.Boot()
-	return func() { go old.Finish(grace) }, s.connect(ctx, 1)
+	err = s.connect(ctx, 1)
+	if refused, ok := errors.AsType[*transport.BecomeError](err); ok { // the connection is not lost
+		err = &fault.HostError{Host: s.host.Name, Err: refused}
+	}
+	return func() { go old.Finish(grace) }, err
 }
