@@ -82,6 +82,8 @@ type Run interface {
 // Client makes "hrun apply" hand its work to workers, and show their journal. If its context
 // is canceled, it cancels the run and waits for the end, unless the cause is [ErrDetached].
 type Client struct {
+	ID string // of the run, by which one attaches to it
+
 	// Start starts a run. It may be called more than once: for the check that comes before
 	// a question about destructive changes, and for that of --assert-idempotent. It returns
 	// [ErrDetached] if the user does not want to follow the run.

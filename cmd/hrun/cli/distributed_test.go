@@ -70,9 +70,13 @@ func (s site) Build(p *recipes.Play) error {
 }
 
 func (f *fleet) apply(ctx context.Context, dir string) (int, string) {
+	return f.command(ctx, append([]string{"apply", "site", "-i", dir + "/hosts.yaml"}, f.args...)...)
+}
+
+func (f *fleet) command(ctx context.Context, args ...string) (int, string) {
 	var out strings.Builder
 	p := cli.Program{
-		Name: "corp", Args: append([]string{"apply", "site", "-i", dir + "/hosts.yaml"}, f.args...),
+		Name: "corp", Args: args, Getenv: func(name string) string { return map[string]string{"XDG_STATE_HOME": f.client}[name] },
 		Stdout: &out, Stderr: &out, Recipes: []cli.Recipe{cli.Of("site", "", site{fleet: f})},
 	}
 	return p.Run(ctx), out.String()
@@ -85,7 +89,7 @@ func (f *fleet) written() string {
 
 // starting returns the context of a client that calls start instead of the engine.
 func (f *fleet) starting(ctx context.Context, start func(remote.Request) (remote.Run, error)) context.Context {
-	return remote.WithClient(ctx, &remote.Client{Start: func(_ context.Context, r remote.Request) (remote.Run, error) { return start(r) }})
+	return remote.WithClient(ctx, &remote.Client{ID: "rollout", Start: func(_ context.Context, r remote.Request) (remote.Run, error) { return start(r) }})
 }
 
 var errFault = errors.New("injected fault")
@@ -120,6 +124,53 @@ func failAfterTheChange(p *recipes.Play, written recipes.Step) error {
 		return errFault
 	}
 	return nil
+}
+
+func TestHistoryOfAnUnknownOutcome(t *testing.T) {
+	detach := func(f *fleet) context.Context {
+		return f.starting(f.Context(), func(remote.Request) (remote.Run, error) { return nil, remote.ErrDetached })
+	}
+	const detached = `"result":"detached"`
+	for name, c := range map[string]struct {
+		prepare func(*fleet) context.Context
+		result  string
+	}{
+		"--detach":                   {detach, detached},
+		"the terminal closes":        {func(f *fleet) context.Context { return f.stopping(remote.ErrDetached) }, detached},
+		"the run cannot be canceled": {func(f *fleet) context.Context { return f.stopping(nil) }, detached},
+		"the journal cannot be read": {func(f *fleet) context.Context {
+			return f.losing(f.Context(), func(context.Context) error { return errFault })
+		}, detached},
+		"the client detaches before the second pass": {func(f *fleet) context.Context {
+			f.args = []string{"--assert-idempotent"}
+			return f.stopping(remote.ErrDetached)
+		}, detached},
+		"a change is not reported": {func(f *fleet) context.Context {
+			f.dieAfterTheChange()
+			f.build = func(*recipes.Play, recipes.Step) error { return map[int32]error{2: errFault}[f.workers.Load()] }
+			return f.Client(f.Context())
+		}, `"result":"failed"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFleet(t, "")
+			f.apply(c.prepare(f), f.client)
+			f.Wait()
+			_, listed := f.command(f.Context(), "log", "--host", "web", "--changed", "-o", "json")
+			_, shown := f.command(f.Context(), "log", "last")
+			if !strings.Contains(listed, c.result) || strings.Contains(strings.ToLower(shown), "no changes") {
+				t.Errorf("want %s:\n%s%s", c.result, listed, shown)
+			}
+			if c.result == detached && (!strings.Contains(listed, `"distributed":"rollout"`) || !strings.Contains(shown, "Outcome unknown")) {
+				t.Errorf("want the ID and no outcome:\n%s%s", listed, shown)
+			}
+		})
+	}
+	f := newFleet(t, "")
+	f.args = []string{"-o", "junit"}
+	if status, out := f.apply(detach(f), f.client); status != 0 || !strings.Contains(out, `skipped="1"`) {
+		t.Errorf("exit status %d:\n%s", status, out)
+	}
 }
 
 // Exit code 1 promises that nothing was changed.

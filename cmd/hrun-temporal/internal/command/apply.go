@@ -66,7 +66,7 @@ only detaches. The run also goes on if this process is killed.
 		name := index(p.Args, flags, cmd.Name()) // flags may precede it
 		args := without(slices.Concat(p.Args[:name], p.Args[min(name+1, len(p.Args)):]), flags, "address", "key-file", "detach", "id", "failover")
 		s.args = without(args, flags, "report") // that file belongs on this machine
-		return p.apply(remote.WithClient(detachingOn(cmd.Context(), syscall.SIGHUP), &remote.Client{Start: s.start}), args)
+		return p.apply(remote.WithClient(detachingOn(cmd.Context(), syscall.SIGHUP), &remote.Client{ID: s.id, Start: s.start}), args)
 	}
 }
 

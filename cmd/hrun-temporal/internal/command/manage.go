@@ -41,7 +41,7 @@ nothing about the hosts.`,
 			}
 		})
 		ctx := detachingOn(cmd.Context(), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
-		return p.apply(remote.WithClient(ctx, &remote.Client{Attached: run, Request: run.Request}), args)
+		return p.apply(remote.WithClient(ctx, &remote.Client{ID: run.ID, Attached: run, Request: run.Request}), args)
 	})
 	return cmd
 }

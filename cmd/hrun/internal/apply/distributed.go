@@ -18,7 +18,7 @@ import (
 // applyDistributed is the command for the client or a worker of a distributed run.
 func applyDistributed(ctx context.Context, in *invocation.Invocation, f *applyFlags, args []string, given *pflag.FlagSet) error {
 	if c := remote.ClientOf(ctx); c != nil && c.Attached != nil {
-		return clientError(attach(ctx, in, f))
+		return clientError(in, attach(ctx, in, f))
 	}
 	if file, err := planAmong(args); err != nil {
 		return err
@@ -34,13 +34,13 @@ func applyDistributed(ctx context.Context, in *invocation.Invocation, f *applyFl
 	if f.assertIdempotent && errors.Is(err, remote.ErrDetached) {
 		return errors.Join(errors.New("detached from the run, so --assert-idempotent has not checked it"), remote.ErrUnobserved)
 	}
-	return clientError(err)
+	return clientError(in, err)
 }
 
 // clientError returns nil after detaching. It adds the hints that the report has not shown,
 // because their errors belong to no host.
-func clientError(err error) error {
-	if errors.Is(err, remote.ErrDetached) {
+func clientError(in *invocation.Invocation, err error) error {
+	if in.Detached = errors.Is(err, remote.ErrDetached); in.Detached {
 		return nil
 	}
 	for _, e := range cmderr.Flatten(err) {

@@ -82,7 +82,7 @@ func (f File) Read() (*record.Run, error) {
 		run = &record.Run{Head: record.Head{ID: f.ID, Started: f.Started}, State: record.Killed}
 	case err != nil:
 		return nil, fmt.Errorf("cannot read %s: %w", f.path, err)
-	case run.State == record.Ended:
+	case run.State == record.Ended, run.Detached:
 	case strings.HasSuffix(f.path, partialSuffix):
 		run.State = record.Incomplete
 	case running:

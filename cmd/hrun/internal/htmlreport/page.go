@@ -76,7 +76,7 @@ func newPage(run *record.Run) page {
 		p.Tone = changed
 	case "pending":
 		p.Tone = planned
-	case string(record.Running), string(record.Incomplete):
+	case string(record.Running), string(record.Incomplete), string(record.Detached):
 		p.Tone = unknown
 	default:
 		p.Tone = failed

@@ -50,6 +50,9 @@ type Invocation struct {
 	*console.Console
 	Config Config
 
+	// Detached says that the command has left a distributed run on purpose, which is no error.
+	Detached bool
+
 	person  *secrets.Person // prompts for the identity's passphrase; may be nil
 	started bool
 	changed atomic.Bool

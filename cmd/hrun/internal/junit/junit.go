@@ -150,7 +150,10 @@ func (r *Report) Write(w io.Writer, head record.Head, now time.Time, how record.
 		first, _, _ := strings.Cut(errs[0], "\n")
 		run.Error = &outcome{Type: "error", Message: text(first), Text: lines(errs...)}
 	}
-	if run.Error != nil || run.Stderr != "" || len(doc.Suites) == 0 {
+	if how.Detached && run.Error == nil {
+		run.Skipped = &outcome{Type: "detached", Message: text("detached from run " + head.Distributed + ", whose outcome is unknown")}
+	}
+	if run.Error != nil || run.Skipped != nil || run.Stderr != "" || len(doc.Suites) == 0 {
 		doc.add("hrun", head.Started, []testCase{run})
 	}
 	return doc.write(w)

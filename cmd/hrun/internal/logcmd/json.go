@@ -11,26 +11,27 @@ import (
 
 // runObject is the JSON object of kind "run".
 type runObject struct {
-	V          int          `json:"v"`
-	Time       time.Time    `json:"time"`
-	Kind       string       `json:"kind"`
-	ID         string       `json:"id,omitempty"`
-	Hrun       string       `json:"hrun"`
-	User       string       `json:"user,omitempty"`
-	Dir        string       `json:"dir,omitempty"`
-	Command    []string     `json:"command"`
-	Inventory  []string     `json:"inventory,omitempty"`
-	Check      bool         `json:"check"`
-	Result     string       `json:"result"`
-	Drift      report.Drift `json:"drift,omitempty"`
-	ExitCode   int          `json:"exit_code"`
-	ElapsedMS  int64        `json:"elapsed_ms"`
-	Hosts      []string     `json:"hosts"`
-	Changed    []string     `json:"changed"`
-	Failed     []string     `json:"failed"`
-	Errors     []string     `json:"errors,omitempty"`
-	Unfinished []unfinished `json:"unfinished,omitempty"`
-	Omitted    int          `json:"omitted,omitempty"`
+	V           int          `json:"v"`
+	Time        time.Time    `json:"time"`
+	Kind        string       `json:"kind"`
+	ID          string       `json:"id,omitempty"`
+	Distributed string       `json:"distributed,omitempty"`
+	Hrun        string       `json:"hrun"`
+	User        string       `json:"user,omitempty"`
+	Dir         string       `json:"dir,omitempty"`
+	Command     []string     `json:"command"`
+	Inventory   []string     `json:"inventory,omitempty"`
+	Check       bool         `json:"check"`
+	Result      string       `json:"result"`
+	Drift       report.Drift `json:"drift,omitempty"`
+	ExitCode    int          `json:"exit_code"`
+	ElapsedMS   int64        `json:"elapsed_ms"`
+	Hosts       []string     `json:"hosts"`
+	Changed     []string     `json:"changed"`
+	Failed      []string     `json:"failed"`
+	Errors      []string     `json:"errors,omitempty"`
+	Unfinished  []unfinished `json:"unfinished,omitempty"`
+	Omitted     int          `json:"omitted,omitempty"`
 }
 
 type unfinished struct {
@@ -46,7 +47,7 @@ func writeRun(w io.Writer, run *record.Run) error {
 		Hosts:   run.HostNames(func(report.Counts) bool { return true }),
 		Changed: run.HostNames(func(c report.Counts) bool { return c.Changed > 0 }),
 		Failed:  run.HostNames(func(c report.Counts) bool { return c.Failed > 0 || c.Unreachable }),
-		Errors:  run.Errors, Omitted: run.Omitted,
+		Errors:  run.Errors, Omitted: run.Omitted, Distributed: run.Distributed,
 	}
 	if run.State != record.Ended {
 		o.ExitCode = -1

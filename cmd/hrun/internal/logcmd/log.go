@@ -128,7 +128,7 @@ func (f *logFlags) selected(in *invocation.Invocation, files []history.File, mat
 
 // mayHaveChanged reports whether a run made a change, started one, or ran a command.
 func mayHaveChanged(run *record.Run) bool {
-	return run.Total().Changed > 0 || !run.Check && (run.State != record.Ended || run.Interrupted || slices.ContainsFunc(run.Entries, func(e record.Entry) bool {
+	return run.Total().Changed > 0 || !run.Check && (run.State != record.Ended || run.Interrupted || run.Partial || slices.ContainsFunc(run.Entries, func(e record.Entry) bool {
 		return e.Kind == record.Exec || e.Result == report.Lost || (e.Result == report.Failed || e.Result == report.Rescued) && e.Steps != nil
 	}))
 }

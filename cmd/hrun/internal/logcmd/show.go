@@ -58,6 +58,7 @@ func header(run *record.Run) string {
 	line("run", run.ID)
 	line("command", run.CommandLine())
 	line("started", run.Started.Local().Format("2006-01-02 15:04:05 MST"))
+	line("attach ID", run.Distributed)
 	line("user", run.User)
 	line("directory", run.Dir)
 	line("inventory", run.Inventory...)

@@ -29,6 +29,8 @@ type Head struct {
 	Command   []string  `json:"command"` // with the program's name
 	Inventory []string  `json:"inventory,omitempty"`
 	Check     bool      `json:"check,omitempty"`
+
+	Distributed string `json:"distributed,omitempty"` // the ID of the run, if workers do it
 }
 
 // Batch is what has happened since the previous batch. Times are in milliseconds, and count
@@ -102,6 +104,8 @@ type end struct {
 	Elapsed int64    `json:"elapsed"`
 	Stopped bool     `json:"interrupted,omitempty"`
 	Pending bool     `json:"pending,omitempty"`
+	Left    bool     `json:"detached,omitempty"`
+	Partial bool     `json:"partial,omitempty"`
 	Errors  []string `json:"errors,omitempty"`
 	Omitted int      `json:"omitted,omitempty"` // results for which there was no room
 

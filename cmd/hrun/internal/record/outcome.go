@@ -60,6 +60,11 @@ func (r *Run) Caveats() (all []string) {
 		all = append(all, "The run is still in progress.")
 	case Incomplete:
 		all = append(all, "The rest of the run could not be recorded, so its outcome is unknown.")
+	case Detached:
+		all = append(all, "The client did not follow the run to its end, so its outcome is not recorded here. `hrun-temporal attach "+r.Distributed+"` shows it.")
+	}
+	if r.Partial {
+		all = append(all, "The run ended early. Workers may have made changes that are not shown.")
 	}
 	if r.Omitted > 0 {
 		all = append(all, "The run was too large to record in full. The counts include "+Plural(r.Omitted, "result")+" that cannot be shown.")
@@ -94,7 +99,7 @@ func (r *Run) Verdict() (verdict, size string) {
 	verdict, size = transcript.Verdict(s)
 	switch rest := strings.TrimPrefix(verdict, "Interrupted"); {
 	case r.State != Ended:
-		verdict = map[State]string{Killed: "Killed", Running: "Still running", Incomplete: "Outcome unknown"}[r.State] + rest
+		verdict = map[State]string{Killed: "Killed", Running: "Still running", Incomplete: "Outcome unknown", Detached: "Outcome unknown"}[r.State] + rest
 	case r.Result() == "ok" && slices.ContainsFunc(r.Entries, func(e Entry) bool { return e.Kind == Exec }):
 		verdict = "The command succeeded" // whether it changed anything is unknown
 	}

@@ -211,3 +211,14 @@ func TestTaskIsToldFromActivity(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+// Workers go on after their client is killed.
+func TestDistributedRunWithoutAnEnd(t *testing.T) {
+	run, err := Read(strings.NewReader(`{"hrun_record":1,"distributed":"rollout"}` + "\n" + `{"hosts":["web"]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if notes := strings.Join(run.Caveats(), " "); run.Result() != "detached" || !strings.Contains(notes, "attach rollout") {
+		t.Errorf("result %s: %s", run.Result(), notes)
+	}
+}

@@ -22,8 +22,10 @@ const (
 // Ending is how a command ended.
 type Ending struct {
 	Status      int      // exit status
-	Interrupted bool     // by a signal
+	Interrupted bool     // by a signal, or canceled by someone else
 	Pending     bool     // the status only says that changes are pending
+	Detached    bool     // it has left a distributed run that may go on
+	Partial     bool     // workers may have made changes that they have not reported
 	Errors      []string // that belong to no host
 }
 
@@ -79,6 +81,7 @@ func (r *Recorder) End(at time.Time, how Ending) {
 	defer r.mu.Unlock()
 	last := r.end
 	last.Status, last.Stopped, last.Pending, last.Elapsed = how.Status, how.Interrupted, how.Pending, r.since(at)
+	last.Left, last.Partial = how.Detached, how.Partial
 	for _, text := range how.Errors {
 		last.Errors = append(last.Errors, r.policy.Error(text))
 	}

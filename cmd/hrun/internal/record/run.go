@@ -40,6 +40,7 @@ const (
 	Running    State = "running"
 	Killed     State = "killed"
 	Incomplete State = "incomplete" // the rest could not be written
+	Detached   State = "detached"   // the client has left a distributed run, or was killed
 )
 
 // Entry is an event, or the result of a command.
@@ -93,7 +94,8 @@ func (e Entry) on(host string, inError bool) Entry {
 	return e
 }
 
-// Read reads a stored record, as far as it is intact. If it has no end, its state is Killed.
+// Read reads a stored record, as far as it is intact. If it has no end, its state is Killed
+// or Detached.
 func Read(stored io.Reader) (*Run, error) {
 	d := json.NewDecoder(stored)
 	var head Head
@@ -118,6 +120,9 @@ func Read(stored io.Reader) (*Run, error) {
 // Assemble returns the run that the batches of a recorder describe.
 func Assemble(head Head, batches ...Batch) (*Run, error) {
 	r := &Run{Head: head, State: Killed}
+	if head.Distributed != "" { // workers go on without their client
+		r.State = Detached
+	}
 	var all Batch
 	for _, b := range batches {
 		all = Batch{append(all.Hosts, b.Hosts...), append(all.Events, b.Events...), append(all.Seen, b.Seen...), b.End}
@@ -149,8 +154,9 @@ func Assemble(head Head, batches ...Batch) (*Run, error) {
 		}
 	}
 	if all.End != nil {
-		r.finish(all.End)
-		return r, nil
+		if r.finish(all.End); r.State == Ended {
+			return r, nil
+		}
 	}
 	for _, s := range slices.Concat(started...) {
 		r.Unfinished = append(r.Unfinished, s.value)
@@ -191,7 +197,7 @@ func (h *Host) note(e Entry, started *starts[Entry]) Entry {
 
 func (r *Run) finish(e *end) {
 	r.State, r.Elapsed, r.Omitted = Ended, milliseconds(e.Elapsed), e.Omitted
-	r.Ending = Ending{Status: e.Status, Interrupted: e.Stopped, Pending: e.Pending, Errors: e.Errors}
+	r.Ending = Ending{Status: e.Status, Interrupted: e.Stopped, Pending: e.Pending, Detached: e.Left, Partial: e.Partial, Errors: e.Errors}
 	for i, span := range e.Spans[:min(len(e.Spans), len(r.Hosts))] {
 		if span != [2]int64{} {
 			r.Hosts[i].From, r.Hosts[i].To = r.at(span[0]), r.at(span[1])
@@ -201,6 +207,10 @@ func (r *Run) finish(e *end) {
 		if t != nil {
 			r.Tasks = append(r.Tasks, Task{t.Stage, report.Event{Task: t.Task, Type: t.Type}.Title(), t.OK, t.Skipped, r.at(t.Span[0]), r.at(t.Span[1])})
 		}
+	}
+	if e.Left { // a summary would cover only what the client has seen
+		r.State = Detached
+		return
 	}
 	if e.Summary == nil {
 		return

@@ -20,6 +20,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/junit"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
 	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -78,6 +79,9 @@ func Begin(ctx context.Context, in *invocation.Invocation, o Options) (*Recordin
 	dir, _ := os.Getwd() // it may be gone
 	r.head = record.Head{
 		Format: record.Format, Hrun: gotool.Version(), Started: time.Now(), User: in.Actor(), Dir: dir, Command: command, Inventory: inventory, Check: o.Check,
+	}
+	if client := remote.ClientOf(ctx); client != nil {
+		r.head.Distributed = client.ID
 	}
 	if o.Page != "" {
 		if err := htmlreport.Check(o.Page); err != nil {
@@ -146,7 +150,8 @@ func (r *Recording) writeReports(now time.Time, how record.Ending) (err error) {
 func (r *Recording) ending(ctx context.Context, err error, status func(error) int) record.Ending {
 	const most = 20
 	all := cmderr.Flatten(err)
-	how := record.Ending{Status: status(err), Interrupted: err != nil && ctx.Err() != nil}
+	how := record.Ending{Status: status(err), Interrupted: err != nil && ctx.Err() != nil || errors.Is(err, remote.ErrCanceled)}
+	how.Detached, how.Partial = r.in.Detached || errors.Is(err, remote.ErrUnobserved), errors.Is(err, remote.ErrIncomplete)
 	how.Pending = err != nil && !slices.ContainsFunc(all, func(e error) bool { return !cmderr.Is[*cmderr.PendingError](e) })
 	for _, e := range all {
 		ofHosts := cmderr.Reported(e) || cmderr.Is[*runner.StoppedError](e) || cmderr.Is[*runner.NotCreatedError](e) || cmderr.Is[*cmderr.CommandError](e)
