@@ -129,10 +129,11 @@ type Driver interface {
 	// that it takes part in the next one.
 	Pardon(host string, pardoned bool)
 
-	// Claim reports whether an earlier run has left a handler pending. Mark records that
-	// handlers are pending, or no longer are.
-	Claim(handler string) bool
-	Mark(pending bool, handlers ...string) error
+	// Claim returns the records that earlier runs have left and that belong to a handler, each only
+	// once. Until then, their notes survive a step that writes the same record. Mark writes
+	// records, or removes them.
+	Claim(handler string, belongs func(Record) bool) []Record
+	Mark(pending bool, records ...Record) error
 
 	// Login says how to connect from now on. Reconnect closes the connection, and tries to
 	// open a new one for that long. With 0, it does so once, and only to keep the host's lock.

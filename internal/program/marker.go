@@ -3,6 +3,7 @@ package program
 import (
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/tasks"
@@ -17,10 +18,33 @@ import (
 // As a task, a marker is in sync if it is not pending.
 //
 // The markers are files in $hrun_state/owed. Each holds the boot ID and the uptime at
-// which the change finished, or "-" while the change is in progress.
+// which the change finished, or "-" while the change is in progress. Further lines are the
+// notes of a [Record].
 type Marker struct {
 	Name   string
 	Action tasks.Action
+
+	notes string // each ends with a newline
+}
+
+// Record is the marker of a flow's handler.
+type Record struct {
+	Name  string
+	Notes []string // lines that only the flow understands, one for each run that has notified it
+	Path  string   // on the host; set by [Driver.Claim]
+}
+
+// Marker returns the marker that writes the record.
+func (r Record) Marker() Marker { return WithNotes(Marker{Name: r.Name}, r.Notes) }
+
+// WithNotes puts notes before those of a marker, except for those that it has.
+func WithNotes(m Marker, notes []string) Marker {
+	for _, note := range slices.Backward(notes) {
+		if !strings.Contains("\n"+m.notes, "\n"+note+"\n") {
+			m.notes = note + "\n" + m.notes
+		}
+	}
+	return m
 }
 
 var _ tasks.Sampler = Marker{}
@@ -36,10 +60,14 @@ const (
 const UpdatePrefix = "gate of "
 
 // UpdateMarker returns the marker of an unfinished rolling update.
-func UpdateMarker(name string) Marker { return Marker{UpdatePrefix + name, endOfUpdate{}} }
+func UpdateMarker(name string) Marker {
+	return Marker{Name: UpdatePrefix + name, Action: endOfUpdate{}}
+}
 
 // ConditionMarker returns the marker of a task that runs if another one has changed.
-func ConditionMarker(task string) Marker { return Marker{"condition of " + task, condition{}} }
+func ConditionMarker(task string) Marker {
+	return Marker{Name: "condition of " + task, Action: condition{}}
+}
 
 type (
 	noAction    struct{}
@@ -139,6 +167,16 @@ stat -c %d:%i . 2>/dev/null || pwd
 pwd
 for hrun_debt in to-*; do if [ -e "$hrun_debt" ]; then echo "$hrun_debt"; fi; done`
 
+// ListRecords is like [ListMarkers], but each name is followed by its notes, which start with a space.
+const ListRecords sh.Script = `cd "$hrun_state"/owed 2>/dev/null || exit 0
+stat -c %d:%i . 2>/dev/null || pwd
+pwd
+for hrun_debt in to-*; do
+  [ -e "$hrun_debt" ] || continue
+  echo "$hrun_debt"
+  [ ! -r "$hrun_debt" ] || { read -r hrun_note; while read -r hrun_note; do printf ' %s\n' "$hrun_note"; done; } <"$hrun_debt"
+done`
+
 // now prints the uptime in hundredths of a second, as the start time of its own
 // subshell (proc_pid_stat(5), field 22). Unlike /proc/uptime, that clock is the
 // same inside and outside a container. Without /proc, it prints "-" for unknown.
@@ -159,13 +197,14 @@ func MarkPending(markers []Marker, change, unchanged sh.Script) sh.Script {
 		names[i] = sh.Quote(m.File())
 	}
 	list := sh.Script(strings.Join(names, " "))
+	define, write := notesOf(markers)
 	return sh.Lines(
-		`mkdir -p "$hrun_state"/owed`,
+		define+`mkdir -p "$hrun_state"/owed`,
 		`{ read -r hrun_boot </proc/sys/kernel/random/boot_id || hrun_boot=-; } 2>/dev/null`,
 		`set --`,
 		sh.Group(`for hrun_debt in `+list+`; do
   [ -e "$hrun_state"/owed/"$hrun_debt" ] || set -- "$@" "$hrun_state"/owed/"$hrun_debt"
-  printf '%s -\n' "$hrun_boot" >"$hrun_state"/owed/.new &&
+  `+write(`printf '%s -\n' "$hrun_boot"`)+` &&
   mv -f "$hrun_state"/owed/.new "$hrun_state"/owed/"$hrun_debt" || exit 1
 done`),
 		`sync "$hrun_state"/owed`,
@@ -176,8 +215,26 @@ done`),
 }`),
 		`hrun_at=$(`+now+`)`,
 		sh.Group(`for hrun_debt in `+list+`; do
-  printf '%s %s\n' "$hrun_boot" "$hrun_at" >"$hrun_state"/owed/.new &&
+  `+write(`printf '%s %s\n' "$hrun_boot" "$hrun_at"`)+` &&
   mv -f "$hrun_state"/owed/.new "$hrun_state"/owed/"$hrun_debt" || exit 1
 done`),
 	)
+}
+
+// notesOf returns the definitions that the markers' notes need, and a function that writes the
+// marker $hrun_debt to a temporary file, given the command that prints its first line. A file with
+// notes is private.
+func notesOf(markers []Marker) (define sh.Script, write func(first sh.Script) sh.Script) {
+	const temporary = `"$hrun_state"/owed/.new`
+	for _, m := range markers {
+		if m.notes != "" {
+			define += sh.Word(m.File()) + `) printf %s ` + sh.Word(m.notes) + " ;;\n"
+		}
+	}
+	if define == "" {
+		return "", func(first sh.Script) sh.Script { return first + " >" + temporary }
+	}
+	return "hrun_notes() { case $hrun_debt in\n" + define + "esac; }\n", func(first sh.Script) sh.Script {
+		return "(umask 077; { " + first + " && hrun_notes; } >" + temporary + ")"
+	}
 }

@@ -60,7 +60,7 @@ func TestPendingHandlerWithoutItsVariableDoesNotBlockLaterRuns(t *testing.T) {
 			body := `
 tasks:
 - {copy: {content: new, dest: "{{ dir }}/conf"}, notify: [remount, restart], register: conf}
-- {set_fact: {points: [shm]}, when: conf is changed}
+- {set_fact: {points: ["{{ 's' ~ 'hm' }}"]}, when: conf is changed}
 - {name: gate, command: "test -e {{ dir }}/fixed"}
 handlers:
 - {name: remount, ` + remount + `}
@@ -73,7 +73,9 @@ handlers:
 				}
 			}
 			l.expect(l.read("a/log"), "restart")
-			l.apply(l.play("\nvars: {points: [given]}" + body))
+			l.extra(`{"points": ["given"]}`)
+			l.apply(l.play(body))
+			l.extra()
 			if got := l.apply(l.play(body)).Warnings; len(got) > 0 {
 				t.Errorf("the handler is still pending: %q", got)
 			}

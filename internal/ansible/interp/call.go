@@ -36,6 +36,8 @@ type call struct {
 	missing error  // a name of notify that no handler has
 	failed  bool   // even if that is ignored
 
+	notifications map[int]notification // by handler; see [call.notification]
+
 	try
 }
 

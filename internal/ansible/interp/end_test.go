@@ -32,10 +32,11 @@ func (*pacer) Reviewed() bool               { return false }
 func (*pacer) Login(inventory.Host)         {}
 func (*pacer) Check() bool                  { return false }
 func (*pacer) Pending() bool                { return false }
-func (*pacer) Claim(string) bool            { return false }
-func (*pacer) Mark(bool, ...string) error   { return nil }
 func (*pacer) Report(program.Verdict) error { return nil }
 func (p *pacer) Wait(position []int) error  { p.pause(position); return nil }
+
+func (*pacer) Claim(string, func(program.Record) bool) []program.Record { return nil }
+func (*pacer) Mark(bool, ...program.Record) error                       { return nil }
 
 func (p *pacer) Record(id string, _ bool, compute func() []byte) ([]byte, bool, error) {
 	if id = p.host + " " + id; !p.replay {

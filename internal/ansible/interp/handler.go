@@ -14,8 +14,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/warning"
 )
 
-// The walker knows which handlers are notified. The host also has a marker for each, written
-// before the change, so that the next run finds it if this one fails.
+// The walker knows which handlers are notified. The host also has a record of each, written
+// before the change (notification.go), so that the next run finds it if this one fails (carryover.go).
 
 // maxPasses is how often handlers may notify earlier ones in one flush.
 const maxPasses = 100
@@ -25,46 +25,21 @@ type handler struct {
 	task   *project.Task
 	scope  *scope
 	group  int    // of two with one name, the first of the last group counts
-	marker string // its name on the host
+	marker string // its name on the host; see [notification]
+	usage  *usage // shared with lookaheads
 
-	notified bool
-	fresh    bool  // a change in this run has notified it, and not only an earlier run
-	maybe    error // check mode: why it may be notified
+	notifications
 }
 
-// carryover is a handler that only an earlier run has notified. It may need a variable that
-// is defined only along with the change, and would then fail every later run.
-type carryover struct {
-	task      *project.Task
-	begun     bool  // an item of its loop has run
-	undefined error // why it cannot run; nil if it can
-}
+// notifications say why a handler is due. Lookaheads share the lists, so they are copied to change them.
+type notifications struct {
+	notified  bool        // by a change in this run
+	maybe     error       // check mode: why it may be notified
+	inherited *jinja.Dict // the values of the carryovers that have notified it
 
-// strands reports whether the call is a [carryover] that fails for an undefined variable before
-// it has done anything, and does not ignore errors. If so, it records the error there.
-func (c *call) strands(err error) bool {
-	left := c.scope.carryover
-	if left == nil || left.task != c.task || left.begun || c.steps > 0 || isUnknown(err) || !errors.As(err, new(jinja.Undefined)) {
-		return false
-	}
-	if k := (keywords{view: c.view}); k.bool(c.scope.keywords.IgnoreErrors, false) {
-		return false
-	}
-	if c.ahead == nil {
-		left.undefined = c.locate(err)
-	}
-	return true
-}
-
-// endsCarryover records the outcome of an item of a [carryover], and reports whether the handler
-// stays pending. Then no other item may run, because every later run would repeat it.
-func (c *call) endsCarryover(o *outcome) bool {
-	left := c.scope.carryover
-	if left == nil || left.task != c.task || c.ahead != nil {
-		return false
-	}
-	left.begun = left.begun || !o.skipped
-	return left.undefined != nil
+	own      []notification // as they are on the host, one for each record
+	earlier  []earlierRun
+	stranded []earlierRun // this run cannot do them
 }
 
 // addHandlers adds handlers. Those of a role that is used again get its new variables.
@@ -78,11 +53,11 @@ func (w *walker) addHandlers(tasks []*project.Task, sc *scope) {
 		}
 		own := *sc
 		own.handler, own.rescuable, own.keywords.Notify = true, false, nil
-		own.unknown, own.unreported = nil, false
+		own.unknown, own.unreported, own.carryover = nil, false, nil
 		if i := slices.IndexFunc(w.handlers, func(h handler) bool { return h.task == t }); i >= 0 {
-			w.handlers[i].scope, w.handlers[i].group = &own, group
+			w.handlers[i].scope, w.handlers[i].group, w.handlers[i].usage = &own, group, &usage{}
 		} else {
-			w.handlers = append(w.handlers, handler{task: t, scope: &own, group: group, marker: w.markerOf(t, sc)})
+			w.handlers = append(w.handlers, handler{task: t, scope: &own, group: group, marker: w.markerOf(t, sc), usage: &usage{}})
 		}
 	}
 }
@@ -184,12 +159,12 @@ func (h handler) answers(notification, name string) bool {
 	return notification == name || r != nil && (notification == r.Name+" : "+name || notification == h.scope.qualified(name))
 }
 
-// record notifies the handlers of a call that has changed something, and brings the markers
+// record notifies the handlers of a call that has changed something, and brings the records
 // on the host in line with that. A handler that an earlier run has left pending is due from
 // the task that notifies it. A call that has failed notifies none, but leaves them pending
 // if the host stops there.
 func (c *call) record(o *outcome) error {
-	var mark, unmark []string
+	var mark, unmark []program.Record
 	var first []int
 	changed, goesOn, waits := o.changed && !c.failed, o.err == nil || c.scope.rescuable, o.waits
 	if changed && c.fallible && c.mayFail() && !isFalse(c.task.FailedWhen) { // a failure would notify nothing
@@ -197,22 +172,33 @@ func (c *call) record(o *outcome) error {
 	}
 	for _, i := range c.notify {
 		h := &c.handlers[i]
-		if c.ahead == nil && o.err == nil && c.driver.Claim(h.marker) {
-			h.notified = true
+		if c.ahead == nil && o.err == nil {
+			c.claim(i)
+		}
+		if changed && !h.notified {
+			first = append(first, i)
 		}
 		switch {
 		case waits != nil && isFalse(c.task.ChangedWhen):
 		case waits != nil:
 			h.maybe = cmp.Or(h.maybe, waits)
-		case changed && !h.notified && (!c.marked || c.failedStep):
-			mark = append(mark, h.marker)
-		case !changed && !h.notified && c.marked && goesOn:
-			unmark = append(unmark, h.marker)
+		case c.ahead != nil:
+		case changed:
+			n := c.notification(i)
+			if isNew := h.add(n); isNew && (!c.marked || c.failedStep) {
+				mark = append(mark, h.record(n.name, n.line()))
+			}
+		case c.marked && goesOn: // a step has written the record in vain
+			if r, needed := h.current(c.notification(i).name); !needed {
+				unmark = append(unmark, r)
+			} else if len(r.Notes) > 0 {
+				mark = append(mark, r)
+			}
 		}
-		if changed && !h.notified {
-			first = append(first, i)
+		if left := c.scope.carryover; changed && left != nil {
+			h.inherited = withLocals(h.inherited, left.values)
 		}
-		h.notified, h.fresh = h.notified || changed, h.fresh || changed
+		h.notified = h.notified || changed
 	}
 	if c.ahead != nil {
 		return nil
@@ -226,8 +212,8 @@ func (c *call) record(o *outcome) error {
 func (w *walker) flush(sc *scope, last bool) error {
 	w.unsure() // only the real walk knows what earlier runs have left pending
 	if last && w.ahead == nil && len(w.filter.Tags)+len(w.filter.SkipTags) == 0 && w.run.options.StartAt == "" {
-		for i, h := range w.handlers {
-			w.handlers[i].notified = w.driver.Claim(h.marker) || h.notified
+		for i := range w.handlers {
+			w.claim(i)
 		}
 	}
 	defer w.expect(func(a *walker) error { return a.flush(sc, false) })()
@@ -244,32 +230,46 @@ func (w *walker) flush(sc *scope, last bool) error {
 	return nil
 }
 
-func (h handler) due() bool { return h.notified || h.maybe != nil }
+func (h handler) due() bool { return h.notified || h.maybe != nil || len(h.earlier) > 0 }
 
+// runHandler runs a handler that is due: for each earlier run whose values differ, and then for this one.
 func (w *walker) runHandler(i int, at *scope) error {
 	h := w.handlers[i]
 	if !h.due() {
 		return nil
 	}
-	sc := *h.scope
-	sc.position, sc.cleansUp, sc.rescuable = at.position, at.cleansUp, at.rescuable
-	sc.inBlock = at.inBlock
-	if !h.notified {
-		sc.doubt = &program.Waiting{Why: h.maybe}
-	} else if !h.fresh && h.maybe == nil {
-		sc.carryover = &carryover{task: h.task}
+	w.handlers[i].notifications = notifications{stranded: h.stranded}
+	run := func(in, at *scope, left *carryover, values *jinja.Dict) error {
+		sc := *in
+		sc.position, sc.cleansUp, sc.rescuable, sc.inBlock = at.position, at.cleansUp, at.rescuable, at.inBlock
+		if sc.carryover, sc.locals = left, withLocals(sc.locals, values); left == nil && !h.notified {
+			sc.doubt = &program.Waiting{Why: h.maybe}
+		}
+		t := h.task
+		if left != nil && left.waived {
+			t = new(*t)
+			t.When, sc.keywords.When, left.task = nil, nil, t
+		}
+		return w.task(t, &sc)
 	}
-	w.handlers[i].notified, w.handlers[i].maybe = false, nil
-	if err := w.task(h.task, &sc); err != nil || w.ahead != nil {
-		return err
+	carried := w.carryovers(h)
+	today := h.notified || h.maybe != nil && !slices.ContainsFunc(carried, (*carryover).isPlain)
+	for n, left := range carried {
+		place, executed := at, w.executed
+		if today || n < len(carried)-1 {
+			place = at.below(0, n+1)
+		}
+		if left.lacks == nil {
+			if err := run(left.scope, place, left, left.values); err != nil {
+				return err
+			}
+		}
+		w.settleCarryover(i, left, w.executed > executed)
 	}
-	if left := sc.carryover; left != nil && left.undefined != nil {
-		w.driver.Warn(warning.LeftoverHandler.Labelf("an earlier run left the handler %q pending, but this run lacks a value for it, so it stays pending; pass the value with -e (%v)",
-			sc.qualified(handlerName(h.task)), left.undefined))
-		return nil
+	if today {
+		if err := run(h.scope, at, nil, h.inherited); err != nil {
+			return err
+		}
 	}
-	if slices.ContainsFunc(w.handlers, func(other handler) bool { return other.notified && other.marker == h.marker }) {
-		return nil
-	}
-	return w.driver.Mark(false, h.marker)
+	return w.clearRecords(i, h.notifications)
 }

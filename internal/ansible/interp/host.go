@@ -192,7 +192,9 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	}
 	if !template.Harmless && !template.DryRun {
 		for _, i := range c.notify {
-			template.Notify = append(template.Notify, program.Marker{Name: c.handlers[i].marker})
+			n := c.notification(i)
+			template.Notify = append(template.Notify, c.handlers[i].record(n.name, n.line()).Marker())
+			template.Chains = template.Chains && !n.varies // a lookahead would write another record
 		}
 	}
 	if to.login.Become.Enabled && len(template.Notify) > 0 { // its handlers are recorded before the chain starts

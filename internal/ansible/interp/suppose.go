@@ -63,12 +63,14 @@ func (c *call) suppose() (opaque bool) {
 	return opaque
 }
 
-// quietView returns a view that warns of nothing, and runs no lookup with effects.
-func (c *call) quietView() *vars.View {
-	layers := c.layers(c.scope, c.locals)
+// quietly returns a view that warns of nothing, and runs no lookup with effects.
+func (w *walker) quietly(sc *scope, locals *jinja.Dict) *vars.View {
+	layers := w.layers(sc, locals)
 	layers.Ahead, layers.Record = true, nil
-	return c.run.vars.View(c.host, c.state, layers)
+	return w.run.vars.View(w.host, w.state, layers)
 }
+
+func (c *call) quietView() *vars.View { return c.quietly(c.scope, c.locals) }
 
 // differsInRun returns why a plan cannot go by the call's conditions, if ansible_check_mode decides
 // them. Holds is their result in the check.

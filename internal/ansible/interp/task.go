@@ -191,7 +191,11 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 	if !o.skipped {
 		w.executed++
 	}
-	if w.register(t, sc, nil, o.result); o.err != nil && w.ahead == nil {
+	w.register(t, sc, nil, o.result)
+	if err := w.updateRecords(t, sc, o); err != nil && o.err == nil {
+		return err
+	}
+	if o.err != nil && w.ahead == nil {
 		return w.fail(t, sc, o)
 	}
 	for i, then := range o.then {

@@ -79,6 +79,9 @@ func (s State) WithSet(name string, v any) State {
 	return s
 }
 
+// Set returns a value that [State.WithSet] has added.
+func (s State) Set(name string) (any, bool) { return s.set.get(name) }
+
 // WithUnknownNames makes every undefined name unknown, because a step that may define any
 // name is waiting.
 func (s State) WithUnknownNames(cause string) State {

@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"maps"
 	"reflect"
 	"slices"
 	"time"
@@ -61,15 +62,24 @@ func sameAccount(a, b inventory.Host) bool { return reflect.DeepEqual(a.Connecti
 // has claimed yet can still be claimed.
 func (h *Host) found(l leftover) {
 	h.leftover = l
-	if h.unclaimed == nil {
-		h.unclaimed = map[string]bool{}
-	}
 	for _, file := range l.files {
 		if m, ok := program.MarkerOf(file); ok && len(h.notePending(h.inventory, []program.Marker{m})) > 0 {
-			h.unclaimed[file] = true
+			set(&h.unclaimed, file, program.Record{Name: m.Name, Notes: slices.Concat(h.unclaimed[file].Notes, l.notes[file]), Path: l.path + "/" + file})
 		}
 	}
-	h.leftover.files = slices.DeleteFunc(l.files, func(file string) bool { return !h.unclaimed[file] })
+	h.leftover.files = slices.DeleteFunc(l.files, func(file string) bool { _, ok := h.unclaimed[file]; return !ok })
+}
+
+// withUnclaimed returns markers that keep the notes of earlier runs when they are written.
+func (h *Host) withUnclaimed(markers []program.Marker) []program.Marker {
+	if len(h.unclaimed) == 0 {
+		return markers
+	}
+	markers = slices.Clone(markers)
+	for i, m := range markers {
+		markers[i] = program.WithNotes(m, h.unclaimed[m.File()].Notes)
+	}
+	return markers
 }
 
 // notePending notes that an account has markers, and returns those that it did not have.
@@ -86,12 +96,23 @@ func (h *Host) notePending(in inventory.Host, markers []program.Marker) (added [
 	return added
 }
 
-func (d *driver) Claim(handler string) bool {
-	h, file := d.host, program.Marker{Name: handler}.File()
-	pending := h.unclaimed[file]
+func (d *driver) Claim(_ string, belongs func(program.Record) bool) (claimed []program.Record) {
+	h := d.host
+	if len(h.unclaimed) == 0 {
+		return nil
+	}
+	for _, file := range slices.Sorted(maps.Keys(h.unclaimed)) {
+		if r := h.unclaimed[file]; belongs(r) {
+			claimed = append(claimed, r)
+			h.claim(file)
+		}
+	}
+	return claimed
+}
+
+func (h *Host) claim(file string) {
 	delete(h.unclaimed, file)
 	h.leftover.files = slices.DeleteFunc(h.leftover.files, func(other string) bool { return other == file })
-	return pending
 }
 
 // beforeChange is called before a plan is applied, which records its handlers in the current account.
@@ -119,7 +140,7 @@ func (d *driver) recordAtHome(markers []program.Marker) error {
 		return nil
 	}
 	if markers = h.notePending(d.home, markers); len(markers) > 0 {
-		d.runAs(d.home, session.Script{Body: ":", Notify: markers}, "record a pending handler")
+		d.runAs(d.home, session.Script{Body: ":", Notify: h.withUnclaimed(markers)}, "record a pending handler")
 	}
 	return d.ctx.Err()
 }
@@ -134,28 +155,31 @@ func (d *driver) runAs(in inventory.Host, script session.Script, purpose string)
 	}
 }
 
-func (d *driver) Mark(pending bool, handlers ...string) error {
-	if len(handlers) == 0 || d.Check() {
+func (d *driver) Mark(pending bool, records ...program.Record) error {
+	if len(records) == 0 || d.Check() {
 		return nil
 	}
-	return d.host.inAnyAccount(func(bool) error { return d.mark(pending, handlers) })
+	return d.host.inAnyAccount(func(bool) error { return d.mark(pending, records) })
 }
 
-func (d *driver) mark(pending bool, handlers []string) error {
+func (d *driver) mark(pending bool, records []program.Record) error {
 	h := d.host
 	script := session.Script{Purpose: session.Notification, Body: ":", Timeout: h.fleet.cfg.TaskTimeout}
-	for _, name := range handlers {
-		m := program.Marker{Name: name}
+	for _, r := range records {
+		m := r.Marker()
+		others := slices.DeleteFunc(slices.Clone(h.pendingIn[m.File()]), func(in inventory.Host) bool { return sameAccount(in, h.inventory) })
 		if pending {
-			script.Notify = append(script.Notify, m)
+			written := h.withUnclaimed([]program.Marker{m})
+			script.Notify = append(script.Notify, written...)
+			for _, in := range others {
+				d.runAs(in, session.Script{Body: ":", Notify: written}, "update the record of handler "+r.Name)
+			}
 			continue
 		}
 		script.Body = sh.Lines(script.Body, m.Remove())
-		d.Claim(name) // a new shell may have found it
-		for _, in := range h.pendingIn[m.File()] {
-			if !sameAccount(in, h.inventory) {
-				d.runAs(in, session.Script{Body: m.Remove()}, "remove the record of handler "+name)
-			}
+		h.claim(m.File()) // a new shell may have found it
+		for _, in := range others {
+			d.runAs(in, session.Script{Body: m.Remove()}, "remove the record of handler "+r.Name)
 		}
 	}
 	if err := d.recordAtHome(script.Notify); err != nil {
@@ -168,8 +192,8 @@ func (d *driver) mark(pending bool, handlers []string) error {
 		}
 		return results[0].Err
 	})
-	for _, name := range handlers {
-		switch file := (program.Marker{Name: name}).File(); {
+	for _, r := range records {
+		switch file := r.Marker().File(); {
 		case pending && accountRefused(err):
 			h.pendingIn[file] = slices.DeleteFunc(h.pendingIn[file], func(in inventory.Host) bool { return sameAccount(in, h.inventory) })
 		case !pending && !accountRefused(err):

@@ -92,7 +92,7 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		if unverified != nil && !p.change.Empty() && (p.needsOrder() || unverified.needsOrder()) {
 			break
 		}
-		l := session.Link{ID: it.id, Seen: seen, Change: p.change, User: it.step.User, Notify: it.notify, Early: it.early}
+		l := session.Link{ID: it.id, Seen: seen, Change: p.change, User: it.step.User, Notify: h.withUnclaimed(it.notify), Early: it.early}
 		l.Login = program.LoginOf(it.step)
 		if w := p.change.Write; w != nil {
 			if written[w.Path] {

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/event"
@@ -35,7 +36,7 @@ type Host struct {
 	noSeries   bool // a series of files has timed out, so each file gets its own time
 	leftover   leftover
 	pendingIn  map[string][]inventory.Host // flows: the accounts that have a marker, by its file
-	unclaimed  map[string]bool             // flows: the markers of earlier runs, in any account
+	unclaimed  map[string]program.Record   // flows: the markers of earlier runs in any account, by file
 	refused    []inventory.Host            // flows: see [Host.refuses]
 
 	pauses  bool                    // it may have to wait for others in the middle of its work

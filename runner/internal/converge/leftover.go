@@ -15,18 +15,27 @@ type leftover struct {
 	dir   directory
 	path  string
 	files []string
+	notes map[string][]string // by file
 }
 
 // directory identifies a directory, also among several names of one machine.
 type directory struct{ boot, inode string }
 
-// parseLeftover parses the output of [program.ListMarkers].
+// parseLeftover parses the output of [program.ListRecords].
 func parseLeftover(output string) leftover {
 	lines := strings.Split(strings.TrimSuffix(output, "\n"), "\n")
 	if len(lines) < 2 {
 		return leftover{}
 	}
-	return leftover{dir: directory{inode: lines[0]}, path: lines[1], files: lines[2:]}
+	l, file := leftover{dir: directory{inode: lines[0]}, path: lines[1]}, ""
+	for _, line := range lines[2:] {
+		if note, ok := strings.CutPrefix(line, " "); ok {
+			set(&l.notes, file, append(l.notes[file], note))
+		} else {
+			l.files, file = append(l.files, line), line
+		}
+	}
+	return l
 }
 
 // WarnOfLeftovers names the pending handlers that this run does not declare. They may

@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"encoding/json"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -126,19 +127,25 @@ func (r recorder) Wait(position []int) error {
 	return r.callForError(journal.CallWait, func() error { return err })
 }
 
-func (r recorder) Claim(handler string) bool {
-	c, _ := r.call(journal.CallClaim, handler, func(c *journal.Call) error { // the next call fails, too
-		c.Changed = r.driver.Claim(handler)
-		return nil
+func (r recorder) Claim(handler string, belongs func(program.Record) bool) (claimed []program.Record) {
+	c, _ := r.call(journal.CallClaim, handler, func(c *journal.Call) (err error) { // the next call fails, too
+		if claimed = r.driver.Claim(handler, belongs); len(claimed) > 0 {
+			c.Changed = true
+			c.Value, err = json.Marshal(claimed)
+		}
+		return err
 	})
-	return c.Changed
+	if c.Changed && claimed == nil && json.Unmarshal(c.Value, &claimed) != nil { // older journals have only the flag
+		return []program.Record{{Name: handler}}
+	}
+	return claimed
 }
 
-func (r recorder) Mark(pending bool, handlers ...string) error {
-	if len(handlers) == 0 {
+func (r recorder) Mark(pending bool, records ...program.Record) error {
+	if len(records) == 0 {
 		return nil
 	}
-	return r.callForError(journal.CallMark, func() error { return r.driver.Mark(pending, handlers...) })
+	return r.callForError(journal.CallMark, func() error { return r.driver.Mark(pending, records...) })
 }
 
 func (r recorder) Sleep(pause time.Duration, title, why string) error {

@@ -1,0 +1,237 @@
+// Package memento keeps enough of a value for a later run to restore it, in a form that may be
+// stored on a host.
+//
+// A memento has the value's shape, its booleans and its small numbers. Of a text it has only a short
+// digest, and of a secret nothing. The later run finds the text again among its own values, or among
+// those that the project spells out. So a memento reveals no text, and a host that edits one cannot
+// bring text of its own into a run.
+package memento
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"maps"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/secret"
+)
+
+const (
+	withheld  = "?" // in place of a digest
+	maxStatus = 255 // numbers up to this are kept, for the sake of rc
+	maxDepth  = 16
+)
+
+// Digest identifies a value by how it prints.
+func Digest(v any) string {
+	text, _ := jinja.String(v)
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:5])
+}
+
+// Keeper makes mementos.
+type Keeper struct {
+	Reads  func(key string) bool  // whether the value's user names a key
+	Secret func(text string) bool // besides those whose variable or key is named like one
+}
+
+// Keep returns the memento of a variable, which can be marshaled as JSON.
+func (k Keeper) Keep(name string, v any) any { return k.keep(v, secret.IsName(name), 0) }
+
+func (k Keeper) keep(v any, hidden bool, depth int) any {
+	if depth > maxDepth {
+		return withheld
+	}
+	if items, ok := jinja.List(v); ok {
+		kept := make([]any, len(items))
+		for i, item := range items {
+			kept[i] = k.keep(item, hidden, depth+1)
+		}
+		return kept
+	}
+	switch v := v.(type) {
+	case nil, bool:
+		return v
+	case jinja.Mapping:
+		return k.mapping(v, hidden, depth)
+	case string, jinja.Text, int64, float64:
+		if text, _ := jinja.String(v); hidden || k.Secret(text) {
+			return withheld
+		}
+		if n, ok := v.(int64); ok && n >= 0 && n <= maxStatus {
+			return n
+		}
+		return Digest(v)
+	}
+	return withheld
+}
+
+// mapping keeps the keys that are read. Of a task's result, it also keeps how that has turned out. If
+// another mapping has no such key, it is used as a whole.
+func (k Keeper) mapping(m jinja.Mapping, hidden bool, depth int) any {
+	keys, err := m.Keys()
+	if err != nil {
+		return withheld
+	}
+	kept := map[string]any{}
+	changed, _ := m.Get("changed")
+	_, isResult := changed.(bool)
+	for _, key := range keys {
+		name, _ := key.(string)
+		v, _ := m.Get(key)
+		switch {
+		case isResult && (name == "failed" || name == "skipped") && v != true:
+		case isResult && (name == "changed" || name == "failed" || name == "skipped"), k.Reads(name):
+			kept[name] = k.keep(v, hidden || secret.IsName(name), depth+1)
+		}
+	}
+	if len(kept) > 0 || len(keys) == 0 {
+		return kept
+	}
+	if text, _ := jinja.String(m); hidden || k.Secret(text) || slices.ContainsFunc(keys, isSecretKey) {
+		return withheld
+	}
+	return Digest(m)
+}
+
+func isSecretKey(key any) bool {
+	name, _ := key.(string)
+	return secret.IsName(name)
+}
+
+// Restorer turns mementos back into values.
+type Restorer struct {
+	Literals func(func(any)) // yields the texts and numbers that the project spells out
+
+	byDigest map[string]any
+}
+
+// Restore returns the value of a memento that has been through JSON. Now is what the variable has
+// today, or [jinja.Undefined]; it supplies what the memento lacks. A result counts as changed if it was in
+// either run. Differs says whether the value is not now, and complete whether all of it was found.
+func (r *Restorer) Restore(kept, now any) (v any, differs, complete bool) {
+	switch kept := kept.(type) {
+	case []any:
+		return r.list(kept, now, false)
+	case map[string]any:
+		return r.mapping(kept, now)
+	case float64:
+		return int64(kept), !jinja.Equal(int64(kept), now), true
+	case string:
+		_, undefined := now.(jinja.Undefined)
+		if !undefined && (kept == withheld || Digest(now) == kept) {
+			return now, false, true
+		}
+		v, found := r.find(kept)
+		_, unknown := now.(jinja.Unknown)
+		if !found {
+			return now, false, unknown
+		}
+		return v, true, true
+	}
+	return kept, !jinja.Equal(kept, now), true
+}
+
+func (r *Restorer) find(digest string) (any, bool) {
+	if r.byDigest == nil {
+		r.byDigest = map[string]any{Digest(""): ""}
+		r.Literals(func(v any) { r.byDigest[Digest(v)] = v })
+	}
+	v, ok := r.byDigest[digest]
+	return v, ok
+}
+
+// list restores items by their position. The results of a loop go on with those that the earlier
+// run has not reached.
+func (r *Restorer) list(kept []any, now any, results bool) (_ any, differs, complete bool) {
+	today, isList := jinja.List(now)
+	all := make([]any, len(kept))
+	differs, complete = !isList || len(today) > len(kept) && !results, true
+	for i := range kept {
+		var item any = jinja.Undefined{}
+		if i < len(today) {
+			item = today[i]
+		} else if unknown, ok := now.(jinja.Unknown); ok {
+			item = unknown
+		}
+		v, other, whole := r.Restore(kept[i], item)
+		all[i], differs, complete = v, differs || other, complete && whole
+	}
+	if results && len(today) > len(kept) {
+		all = append(all, today[len(kept):]...)
+	}
+	return all, differs, complete
+}
+
+func (r *Restorer) mapping(kept map[string]any, now any) (_ any, differs, complete bool) {
+	today, isMapping := now.(jinja.Mapping)
+	_, isResult := kept["changed"].(bool)
+	get := func(key string) any {
+		if !isMapping {
+			if unknown, ok := now.(jinja.Unknown); ok {
+				return unknown
+			}
+			return jinja.Undefined{}
+		}
+		v, err := today.Get(key)
+		if err != nil {
+			return jinja.Unknown{Cause: err.Error()}
+		}
+		return v
+	}
+	restored := overlay{over: &jinja.Dict{}, base: today}
+	differs, complete = !isMapping, true
+	for _, key := range slices.Sorted(maps.Keys(kept)) {
+		if _, undefined := get(key).(jinja.Undefined); isResult && key == "changed" && kept[key] == false && !undefined {
+			continue
+		}
+		v, other, whole := r.Restore(kept[key], get(key))
+		if items, ok := kept[key].([]any); ok && isResult && key == "results" {
+			v, other, whole = r.list(items, get(key), true)
+		}
+		restored.over.Set(key, v)
+		differs, complete = differs || other, complete && whole
+	}
+	if isResult && kept["skipped"] == nil && get("skipped") == true {
+		restored.over.Set("skipped", false)
+		differs = true
+	}
+	return restored.final(), differs, complete
+}
+
+// overlay is a mapping in which some keys are replaced. Base may be nil.
+type overlay struct {
+	over *jinja.Dict
+	base jinja.Mapping
+}
+
+// final returns a plain mapping, unless a check does not know all keys.
+func (o overlay) final() jinja.Mapping {
+	if o.base == nil {
+		return o.over
+	}
+	keys, err := o.base.Keys()
+	if err != nil {
+		return o
+	}
+	all := &jinja.Dict{}
+	for _, key := range keys {
+		v, _ := o.base.Get(key)
+		all.Set(key, v)
+	}
+	for key, v := range o.over.All {
+		all.Set(key, v)
+	}
+	return all
+}
+
+func (o overlay) Keys() ([]any, error) { return o.base.Keys() }
+
+func (o overlay) Get(key any) (any, error) {
+	name, _ := key.(string)
+	if v, ok := o.over.Lookup(name); ok {
+		return v, nil
+	}
+	return o.base.Get(key)
+}

@@ -1,0 +1,225 @@
+package playbook_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// extra sets the values of -e for the next runs.
+func (l *lab) extra(all ...string) {
+	l.Helper()
+	var err error
+	if l.inv, err = (inventory.Sources{Extra: all}).Load(filepath.Join(l.dir, "hosts")); err != nil {
+		l.Fatal(err)
+	}
+}
+
+// records returns the content of the host's records of pending handlers.
+func (l *lab) records() (text string) {
+	files, _ := filepath.Glob(filepath.Join(l.dir, "a/state/owed/to-*"))
+	for _, file := range files {
+		content, _ := os.ReadFile(file)
+		text += filepath.Base(file) + "\n" + string(content)
+	}
+	return text
+}
+
+const (
+	gate      = `{name: gate, command: "test -e {{ dir }}/fixed", changed_when: false}`
+	writeConf = `{copy: {content: x, dest: "{{ dir }}/conf"}, notify: restart, register: conf}`
+	writeBoth = `{copy: {content: x, dest: "{{ dir }}/{{ item }}"}, loop: [one, two], notify: restart, register: conf}`
+	logs      = `shell: "echo %s >>{{ dir }}/log"`
+)
+
+func echo(text string) string { return fmt.Sprintf(logs, text) }
+
+// instanceRole writes a role that fails for the instance two. The file of one is in sync.
+func instanceRole(l *lab, handler string) {
+	l.write("a/one", "x")
+	l.write("roles/instance/tasks/main.yml", `
+- {copy: {content: x, dest: "{{ dir }}/{{ inst }}"}, notify: "`+handler+`"}
+- {name: gate, command: "test {{ inst }} = one -o -e {{ dir }}/fixed", changed_when: false}
+- meta: flush_handlers`)
+	l.write("roles/instance/handlers/main.yml", `[{name: "`+handler+`", `+echo("{{ inst }}")+`}]`)
+}
+
+func TestPendingHandlerIsThatOfItsInstance(t *testing.T) {
+	for name, c := range map[string]struct{ handler, play string }{
+		"parameters": {"restart {{ inst }}", "roles: [{role: instance, inst: one}, {role: instance, inst: two}]"},
+		"vars":       {"restart {{ inst }}", "roles: [{role: instance, vars: {inst: one}}, {role: instance, vars: {inst: two}}]"},
+		"loop":       {"restart", "tasks: [{include_role: {name: instance}, loop: [one, two], loop_control: {loop_var: inst}}]"},
+		"set_fact":   {"restart", "tasks: [set_fact: {inst: one}, include_role: {name: instance}, set_fact: {inst: two}, include_role: {name: instance}]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			instanceRole(l, c.handler)
+			site := l.play("\n" + c.play)
+			l.fails("gate", site)
+			l.write("a/fixed", "")
+			l.expect(fmt.Sprint(l.apply(site).Warnings), "[]")
+			l.expect(l.read("a/log")+l.records(), "two")
+		})
+	}
+}
+
+func TestPendingHandlerHasTheValuesOfItsRun(t *testing.T) {
+	for name, c := range map[string]struct{ tasks, handlers, want string }{
+		"condition":       {writeConf, `{name: restart, when: conf is changed, ` + echo("ran") + `}`, "ran"},
+		"false condition": {writeConf, `{name: restart, when: conf is not changed, ` + echo("ran") + `}`, ""},
+		"variable":        {writeConf, `{name: restart, vars: {due: "{{ conf.changed }}"}, when: due, ` + echo("ran") + `}`, "ran"},
+		"other task":      {writeConf + `, {copy: {content: x, dest: "{{ dir }}/two"}, register: other}`, `{name: restart, when: other.changed, ` + echo("ran") + `}`, "ran"},
+		"flag":            {writeConf + `, {set_fact: {due: true}, when: conf.changed}`, `{name: restart, when: due | default(false), ` + echo("ran") + `}`, "ran"},
+		"output":          {`{shell: "test -e {{ dir }}/fixed || echo it is new", register: out, changed_when: out.stdout != '', notify: restart}`, `{name: restart, when: "'new' in out.stdout", ` + echo("ran") + `}`, "ran"},
+		"items":           {writeBoth, `{name: restart, loop: "{{ conf.results }}", when: item.changed, ` + echo("{{ item.item }}") + `}`, "two"},
+		"list":            {writeBoth + `, {set_fact: {due: "{{ conf.results | select('changed') | map(attribute='item') }}"}}`, `{name: restart, loop: "{{ due }}", ` + echo("{{ item }}") + `}`, "two"},
+		"include":         {writeConf, `{name: restart, include_tasks: restart.yml}`, "included"},
+		"chain":           {writeConf, `{name: restart, command: "true", notify: next}, {name: next, when: conf.changed, ` + echo("next") + `}`, "next"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			l.write("a/one", "x")
+			l.write("restart.yml", `[{when: conf is changed, `+echo("included")+`}]`)
+			site := l.play("\ntasks: [" + c.tasks + ", " + gate + "]\nhandlers: [" + c.handlers + "]")
+			l.fails("gate", site)
+			l.fails("gate", site)
+			l.write("a/fixed", "")
+			if l.check(site); name != "output" && strings.HasSuffix(l.results(), "=planned") != (c.want != "") {
+				t.Errorf("the check says %s", l.results())
+			}
+			l.expect(fmt.Sprint(l.apply(site).Warnings), "[]")
+			l.expect(l.read("a/log")+l.records(), c.want)
+		})
+	}
+}
+
+func TestPendingValuesSurviveTheDeathOfTheShell(t *testing.T) {
+	l := newLab(t, "a")
+	site := l.play(`
+tasks: [{shell: "touch {{ dir }}/done; kill -9 0", args: {creates: "{{ dir }}/done"}, notify: restart, register: conf}]
+handlers: [{name: restart, when: conf is changed, ` + echo("ran") + `}]`)
+	l.fails("a", site)
+	l.apply(site)
+	l.expect(l.read("a/log")+l.records(), "ran")
+}
+
+func TestPendingValuesOfSeveralRunsAddUp(t *testing.T) {
+	l := newLab(t, "a")
+	site := l.play("\ntasks: [" + writeBoth + ", " + gate + `]
+handlers: [{name: restart, loop: "{{ conf.results }}", when: item.changed, ` + echo("{{ item.item }}") + `}]`)
+	l.write("a/two", "x")
+	l.fails("gate", site)
+	l.write("a/two", "edited")
+	l.fails("gate", site)
+	l.write("a/fixed", "")
+	l.apply(site)
+	l.expect(l.read("a/log")+l.records(), "one two")
+}
+
+func TestPendingHandlerThatIsNotifiedAgainRunsOnce(t *testing.T) {
+	l := newLab(t, "a")
+	site := l.play("\ntasks: [" + writeConf + ", " + gate + "]\nhandlers: [{name: restart, when: conf.changed, " + echo("ran") + "}]")
+	l.fails("gate", site)
+	l.write("a/conf", "edited")
+	l.write("a/fixed", "")
+	l.apply(site)
+	l.expect(l.read("a/log")+l.records(), "ran")
+}
+
+func TestPendingHandlerAndExtraVariables(t *testing.T) {
+	const pending = "pending"
+	for name, c := range map[string]struct{ first, second, want string }{
+		"other instance":   {"inst=two", "inst=three", pending},
+		"default instance": {"inst=two", "unused=1", pending},
+		"given instance":   {"unused=1", "inst=two", pending},
+		"same instance":    {"inst=two", "inst=two", "two"},
+		"forbidden":        {"unused=1", "allowed=false", pending},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			site := l.play("\nvars: {inst: one, allowed: true}\ntasks: [" + writeConf + ", " + gate + "]\nhandlers: [{name: restart, when: allowed | bool, " + echo("{{ inst }}") + "}]")
+			l.extra(c.first)
+			l.fails("gate", site)
+			l.write("a/fixed", "")
+			l.extra(c.second)
+			warnings := fmt.Sprint(l.apply(site).Warnings)
+			if c.want != pending {
+				l.expect(l.read("a/log")+l.records()+warnings, c.want+"[]")
+				return
+			}
+			if l.expect(l.read("a/log"), ""); !strings.Contains(warnings, pending) {
+				t.Errorf("the warnings are %s", warnings)
+			}
+			l.extra(c.first)
+			if l.apply(site); l.read("a/log") == "" || l.records() != "" {
+				t.Errorf("the first values have not completed it: %s", l.records())
+			}
+		})
+	}
+}
+
+func TestPendingHandlerTakesTheProjectAsItIsNow(t *testing.T) {
+	l := newLab(t, "a")
+	body := "\ntasks: [" + writeConf + "]\nhandlers: [{name: restart, shell: 'test {{ unit }} = web && echo {{ unit }} >>{{ dir }}/log'}]"
+	l.fails("restart", l.play("\nvars: {unit: wbe}"+body))
+	l.apply(l.play("\nvars: {unit: web}" + body))
+	l.expect(l.read("a/log")+l.records(), "web")
+}
+
+func TestRecordHasNoTextAndNoTraceOfASecret(t *testing.T) {
+	l := newLab(t, "a")
+	site := l.play(`
+tasks:
+- {set_fact: {db_password: "{{ given }}", plain: visible}}
+- {command: "echo {{ given }}", register: out, no_log: true}
+- {set_fact: {quiet: "{{ given }}"}, no_log: true}
+- ` + writeConf + "\n- " + gate + `
+handlers: [{name: restart, ` + echo("{{ db_password }} {{ out.stdout }} {{ quiet }} {{ plain }}") + `}]
+vars: {given: "{{ lookup('file', 'word') }}"}`)
+	var notes []string
+	for _, word := range []string{"hunter2", "swordfish"} {
+		l.write("word", word)
+		l.write("a/conf", "")
+		_ = os.RemoveAll(filepath.Join(l.dir, "a/state/owed"))
+		l.fails("gate", site)
+		_, note, _ := strings.Cut(l.records(), "{")
+		notes = append(notes, note)
+	}
+	if l.expect(notes[0], notes[1]); notes[0] == "" || strings.Contains(notes[0], "visible") {
+		t.Errorf("the note is %q", notes[0])
+	}
+	if info, err := os.Stat(filepath.Join(l.dir, "a/state/owed/to-restart")); err != nil || info.Mode().Perm() != 0o600 {
+		t.Errorf("the record is not private: %v, %v", info, err)
+	}
+	l.write("a/fixed", "")
+	l.apply(site)
+	l.expect(l.read("a/log"), "swordfish swordfish swordfish visible")
+}
+
+// The records are those of a release that wrote no notes.
+func TestRecordsWithoutNotes(t *testing.T) {
+	const content = "0e6f7c5e-6a3b-4d0c-9d55-1f0f3c1c2b7a 123456\n"
+	for name, c := range map[string]struct{ file, play, want string }{
+		"plain":     {"to-restart", "handlers: [{name: restart, " + echo("ran") + "}]", "ran"},
+		"one use":   {"to-instance+%3A+restart+%7B%7B+inst+%7D%7D", "roles: [{role: instance, inst: two}]", "two"},
+		"two uses":  {"to-instance+%3A+restart+%7B%7B+inst+%7D%7D", "roles: [{role: instance, inst: one}, {role: instance, inst: two}]", ""},
+		"condition": {"to-restart", "tasks: [" + writeConf + "]\nhandlers: [{name: restart, when: conf.changed, " + echo("ran") + "}]", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			instanceRole(l, "restart {{ inst }}")
+			for _, file := range []string{"two", "conf", "fixed"} {
+				l.write("a/"+file, "x")
+			}
+			l.write("a/state/owed/"+c.file, content)
+			warnings := l.apply(l.play("\n" + c.play)).Warnings
+			if l.expect(l.read("a/log"), c.want); (c.want == "") != (len(warnings) == 1) || (c.want == "") != (l.records() != "") {
+				t.Errorf("warnings %q, records %q", warnings, l.records())
+			}
+		})
+	}
+}
