@@ -7,7 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/ansiblevault"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes/playbook"
 )
 
 // extra sets the values of -e for the next runs.
@@ -170,6 +172,17 @@ func TestPendingHandlerTakesTheProjectAsItIsNow(t *testing.T) {
 	l.expect(l.read("a/log")+l.records(), "web")
 }
 
+func TestFailedHandlerSaysThatAnEarlierRunHasLeftIt(t *testing.T) {
+	l := newLab(t, "a")
+	site := l.play("\ntasks: [" + writeConf + "]\nhandlers: [{name: restart, command: 'false'}]")
+	for _, want := range []bool{false, true} {
+		result, err := l.client().Apply(t.Context(), site)
+		if warnings := fmt.Sprint(result.Warnings); err == nil || strings.Contains(warnings, "remove "+filepath.Join(l.dir, "a/state/owed/to-restart")) != want {
+			t.Errorf("error %v, warnings %s", err, warnings)
+		}
+	}
+}
+
 func TestRecordHasNoTextAndNoTraceOfASecret(t *testing.T) {
 	l := newLab(t, "a")
 	site := l.play(`
@@ -198,6 +211,47 @@ vars: {given: "{{ lookup('file', 'word') }}"}`)
 	l.write("a/fixed", "")
 	l.apply(site)
 	l.expect(l.read("a/log"), "swordfish swordfish swordfish visible")
+}
+
+func TestRecordHasNoTraceOfAVaultValue(t *testing.T) {
+	const tasks = `
+tasks:
+- {set_fact: {word: "{{ sealed }}", longer: "x{{ sealed }}", nested: {list: ["{{ sealed | b64encode }}"]}}}
+- {command: "echo {{ sealed }}", register: out}
+- {include_role: {name: instance}, vars: {inst: "{{ sealed }}"}}`
+	for name, words := range map[string][]string{"text": {"hunter2", "swordfish"}, "short": {"ab", "cd"}, "number": {"17", "42"}} {
+		t.Run(name, func(t *testing.T) {
+			l := newLab(t, "a")
+			sources := inventory.Sources{VaultPasswords: func() ([]inventory.Password, error) { return []inventory.Password{"key"}, nil }}
+			var err error
+			if l.inv, err = sources.Load(filepath.Join(l.dir, "hosts")); err != nil {
+				t.Fatal(err)
+			}
+			l.write("roles/instance/tasks/main.yml", "["+writeConf+", "+gate+"]")
+			l.write("roles/instance/handlers/main.yml", "[{name: restart, "+echo("{{ inst }} {{ word }} {{ longer }} {{ nested.list[0] | b64decode }} {{ out.stdout }}")+"}]")
+			var site playbook.Playbook
+			var records []string
+			for _, word := range words {
+				sealed, err := ansiblevault.Encrypt(word, "key", []byte("salt"), "")
+				if err != nil {
+					t.Fatal(err)
+				}
+				site = l.play(fmt.Sprintf("\nvars: {sealed: !vault %q}", sealed) + tasks)
+				l.write("a/conf", "")
+				_ = os.RemoveAll(filepath.Join(l.dir, "a/state/owed"))
+				l.fails("gate", site)
+				file, rest, _ := strings.Cut(l.records(), "\n")
+				_, note, _ := strings.Cut(rest, "{")
+				records = append(records, file+note)
+			}
+			if l.expect(records[0], records[1]); !strings.Contains(records[0], "longer") {
+				t.Errorf("the record is %q", records[0])
+			}
+			l.write("a/fixed", "")
+			l.apply(site)
+			l.expect(l.read("a/log")+l.records(), strings.ReplaceAll("W W xW W W", "W", words[1]))
+		})
+	}
 }
 
 // The records are those of a release that wrote no notes.

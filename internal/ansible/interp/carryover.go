@@ -168,6 +168,10 @@ func (w *walker) settleCarryover(i int, left *carryover, ran bool) {
 		why = fmt.Sprintf("this run lacks a value for it, so it stays pending (%v); pass the value with -e", left.lacks)
 	}
 	w.handlers[i].stranded = extend(w.handlers[i].stranded, left.earlierRun)
+	w.warnOfCarryover(left, why)
+}
+
+func (w *walker) warnOfCarryover(left *carryover, why string) {
 	w.driver.Warn(warning.LeftoverHandler.Labelf("%s: an earlier run left the handler %q pending, but %s; to drop it, remove %s",
 		w.host, left.scope.qualified(handlerName(left.task)), why, left.path))
 }

@@ -261,6 +261,9 @@ func (w *walker) runHandler(i int, at *scope) error {
 		}
 		if left.lacks == nil {
 			if err := run(left.scope, place, left, left.values); err != nil {
+				if _, failed := err.(*failure); failed && !h.notified {
+					w.warnOfCarryover(left, "it has failed, so it stays pending")
+				}
 				return err
 			}
 		}

@@ -165,7 +165,10 @@ func instanceValue(view *vars.View, h *handler, name string) (any, error) {
 
 func hasNoLog(h *handler) bool { return h.task.NoLog != nil || h.scope.keywords.NoLog != nil }
 
-func (w *walker) isSecret(text string) bool { return w.driver.Mask(text) != text }
+// isSecret also finds the secrets that are too short to be masked, since a digest would reveal them.
+func (w *walker) isSecret(text string) bool {
+	return w.driver.Mask(text) != text || w.run.vars.HoldsSecret(text)
+}
 
 // notification returns what the call records of a handler. That is before its change, so it
 // assumes the result.

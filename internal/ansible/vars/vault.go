@@ -1,6 +1,20 @@
 package vars
 
-import "github.com/hrun-dev/hrun/internal/value"
+import (
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// HoldsSecret reports whether a text is a secret, or contains a long one or a !vault value of any length.
+func (r *Run) HoldsSecret(text string) bool {
+	for plain := range r.decrypted.all.Range {
+		if plain != "" && strings.Contains(text, plain.(string)) {
+			return true
+		}
+	}
+	return len(r.secrets.within(text)) > 0
+}
 
 func (r *Run) isDecrypted(text string) bool {
 	_, ok := r.decrypted.get(text)
