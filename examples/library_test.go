@@ -20,7 +20,7 @@ import (
 	"github.com/hrun-dev/hrun/tasks/file"
 )
 
-// These functions are the code in docs/library.md.
+// These functions do what docs/library.md describes, and include its code.
 
 func deploy(ctx context.Context, inv *inventory.Inventory, site recipes.Recipe) error {
 	c := runner.New(inv, runner.Options{Reporter: report.Log(slog.Default())})
