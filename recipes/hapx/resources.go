@@ -32,7 +32,7 @@ func (r Recipe) resources(p *recipes.Play, nodes []inventory.Host) error {
 func (r Recipe) serving(p *recipes.Play, nodes, removed []inventory.Host) {
 	served := []pacemaker.Served{{ID: r.Pacemaker.Proxy.ID, Process: "haproxy"}}
 	for _, v := range r.VirtualIPs() {
-		served = append(served, pacemaker.Served{ID: v.ID, Address: v.Address.Addr(), NIC: v.NIC})
+		served = append(served, pacemaker.Served{ID: v.ID, Address: v.Address.Addr(), Bits: v.Address.Bits(), NIC: v.NIC})
 	}
 	for _, f := range r.Pacemaker.Fencing {
 		served = append(served, pacemaker.Served{ID: f.ID, Optional: true})

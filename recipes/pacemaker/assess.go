@@ -1,6 +1,8 @@
 package pacemaker
 
 import (
+	"strconv"
+
 	"github.com/hrun-dev/hrun/recipes/internal/link"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -19,7 +21,7 @@ func (s Serving) assess() sh.Script {
 			script += "require\n"
 		}
 		if r.Address.IsValid() {
-			script += sh.Cmd("address", r.Address.String()) + "\n"
+			script += sh.Cmd("address", r.Address.String(), strconv.Itoa(r.Bits), r.NIC) + "\n"
 		}
 		if r.Process != "" {
 			script += sh.Cmd("process", r.Process) + "\n"
@@ -29,10 +31,11 @@ func (s Serving) assess() sh.Script {
 }
 
 // assessment defines the functions of assess, with builtins only. The OCF statuses
-// 2 to 6 ban a resource from a node, whatever its fail count.
+// 2 to 6 ban a resource from a node, whatever its fail count. The agent does not see an
+// address with another prefix length or interface, so no retry removes such a stray one.
 const assessment sh.Script = `has() { case $line in *" $1=\"$2\""*) ;; *) return 1 ;; esac; }
 get() { case $line in *" $1=\""*) got=${line#*" $1=\""}; got=${got%%\"*} ;; *) got= ;; esac; }
-retry= wrong= refused= waiting=
+retry= wrong= refused= waiting= stray=
 again() {
 	if [ $managed = no ]; then refused="$1, and pacemaker may not repair it (maintenance mode or is-managed=false)"; return; fi
 	case "$retry " in *" $id "*) ;; *) retry="$retry $id" wrong="${wrong:+$wrong; }$1" ;; esac
@@ -88,10 +91,22 @@ require() {
 }
 address() {
 	case $here,$role,$addresses in
-	no,*" $1/"*) again "$1 is on this node, which does not run $id" ;;
+	no,*" $1/"*) misplaced "$@" ;;
 	*" $1/"*) ;;
 	yes,Started,*) again "$1 is missing from this node, which runs $id" ;;
 	esac
+}
+misplaced() {
+	while IFS=' ' read -r index nic family held rest; do
+		case $held in "$1"/*) ;; *) continue ;; esac
+		if { [ "$2" = 0 ] || [ "$held" = "$1/$2" ]; } && [ "$nic" = "${3:-$nic}" ]; then
+			again "$1 is on this node, which does not run $id"
+		else
+			stray="${stray:+$stray; }pacemaker does not manage $held on $nic, and runs no $id here; on $node, run: ip addr del $held dev $nic"
+		fi
+	done <<ADDRESSES
+$addresses
+ADDRESSES
 }
 process() {
 	[ "$here,$role" = yes,Started ] || return 0
@@ -106,7 +121,9 @@ conclude() {
 	elif [ -n "$refused" ]; then verdict="refused $refused"
 	elif [ -n "$retry" ]; then verdict="failed $wrong"
 	elif [ -n "$waiting" ]; then verdict="waiting $waiting"
+	elif [ -n "$stray" ]; then verdict="refused $stray" stray=
 	else verdict=started
 	fi
+	[ -z "$stray" ] || verdict="$verdict; $stray"
 }
 `

@@ -21,7 +21,8 @@ import (
 // If pacemaker has given up on a resource on this node, or is wrong about its
 // state, Serving clears its history here so that pacemaker tries again. Failures
 // that pacemaker has recovered from stay on record. A resource that an
-// administrator has stopped is not started; Plan fails instead.
+// administrator has stopped is not started, and a copy of a VIP that pacemaker cannot
+// have added is not removed; Plan fails instead.
 type Serving struct {
 	Node      string // the host's name in the cluster
 	Resources []Served
@@ -32,6 +33,7 @@ type Serving struct {
 type Served struct {
 	ID       string
 	Address  netip.Addr // the VIP that it manages, if any
+	Bits     int        // the VIP's prefix length; 0 means any
 	NIC      string     // the VIP's interface; while it is down here, this node does not wait for the VIP
 	Process  string     // the name of the process that it runs, if any
 	Optional bool       // retry it, but do not wait for it to start

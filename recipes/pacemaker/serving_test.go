@@ -62,3 +62,33 @@ func TestServing(t *testing.T) {
 		}
 	}
 }
+
+// A wait cannot cure an address that the agent does not see.
+func TestServingNamesStrayAddresses(t *testing.T) {
+	task := pacemaker.Serving{Node: "cibx2", Resources: []pacemaker.Served{
+		{ID: "haproxy-resource"}, {ID: "virtual-ip-resource", Address: netip.MustParseAddr("192.0.2.9"), Bits: 24, NIC: "eth0"},
+	}}
+	for _, c := range []struct{ status, shown, word, ends string }{
+		{"active", "2: eth0 inet 192.0.2.9/32 scope global", "refused", "on cibx2, run: ip addr del 192.0.2.9/32 dev eth0"},
+		{"active", "3: eth1 inet 192.0.2.9/24 scope global", "refused", "on cibx2, run: ip addr del 192.0.2.9/24 dev eth1"},
+		{"starting", "2: eth0 inet 192.0.2.9/32 scope global", "waiting", "run: ip addr del 192.0.2.9/32 dev eth0"},
+		{"active", "2: eth0 inet 192.0.2.9/24\n1: lo inet 192.0.2.9/32", "failed", "run: ip addr del 192.0.2.9/32 dev lo"},
+		{"active", "2: eth0 inet 192.0.2.9/24 scope global", "failed", "which does not run virtual-ip-resource"},
+		{"active", "2: eth0 inet 192.0.2.99/32 scope global", "started", "started"},
+	} {
+		status, err := os.ReadFile("testdata/" + c.status + ".xml")
+		if err != nil {
+			t.Fatal(err)
+		}
+		commands := map[string]string{"crm_mon": "printf %s " + sh.Quote(string(status)), "ip": "echo " + sh.Quote(c.shown)}
+		for _, shell := range taskstest.Kinds() {
+			r := taskstest.NewHost(t, shell, commands).Run(task.Probe())
+			if r.Status != 0 || !strings.HasPrefix(r.Stdout, c.word) || !strings.HasSuffix(r.Stdout, c.ends+"\n") {
+				t.Errorf("%s, %s: %+v, want %s ... %s", c.shown, shell, r, c.word, c.ends)
+			}
+			if _, err := task.Plan(r.Stdout); (err != nil) != (c.word == "refused") {
+				t.Errorf("%s: %v", c.shown, err)
+			}
+		}
+	}
+}
