@@ -21,6 +21,9 @@ const (
 	maxKey = 4096
 )
 
+// minRetransmit is the shortest interval between retransmits that corosync accepts.
+const minRetransmit = 30 * time.Millisecond
+
 // What corosync.conf(5) lists.
 var (
 	ciphers = []string{"none", "aes128", "aes192", "aes256"}
@@ -79,6 +82,9 @@ func (m Member) Validate() error {
 	fault(m.Key.Len() < minKey || m.Key.Len() > maxKey, "the key has %d bytes, want %d to %d", m.Key.Len(), minKey, maxKey)
 	fault(m.Token < time.Millisecond, "token timeout of %v is less than 1 ms", m.Token)
 	fault(m.TokenRetransmits < 1, "%d token retransmits, want at least 1", m.TokenRetransmits)
+	// corosync spreads them over the timeout, with a fifth of an interval to spare.
+	fault(m.Token >= time.Millisecond && m.Token < time.Duration(m.TokenRetransmits)*minRetransmit+minRetransmit/5,
+		"token timeout of %v is too short for %d retransmits, which must be %v apart", m.Token, m.TokenRetransmits, minRetransmit)
 	fault(!slices.Contains(ciphers, m.CryptoCipher), "cipher %q, want one of %q", m.CryptoCipher, ciphers)
 	fault(!slices.Contains(hashes, m.CryptoHash), "hash %q, want one of %q", m.CryptoHash, hashes)
 	fault(m.CryptoCipher != "none" && m.CryptoHash == "none", "cipher %s needs a hash too", m.CryptoCipher)

@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -89,6 +90,7 @@ func TestFaults(t *testing.T) {
 		`cipher "rot13"`:                              func(m *Member) { m.CryptoCipher = "rot13" },
 		`hash "crc"`:                                  func(m *Member) { m.CryptoHash = "crc" },
 		"cipher aes256 needs a hash too":              func(m *Member) { m.CryptoHash = "none" },
+		"305ms is too short for 10 retransmits":       func(m *Member) { m.Token = 305 * time.Millisecond },
 		"token timeout of 3ns":                        func(m *Member) { m.Token = 3 },
 		"-1 token retransmits":                        func(m *Member) { m.TokenRetransmits = -1 },
 		"link 1 has no address for node hapx-node02":  func(m *Member) { m.Links = []Link{link("10.0.0.1")} },

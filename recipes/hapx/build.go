@@ -42,6 +42,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	}
 	r.warn(p, names)
 	available := availability.Of(nodes, r.VIP.Addr(), r.Pacemaker, r.Proxy, r.Instance)
+	from := len(p.Stages)
 	r.awake(p, nodes)
 	available.Before(p)
 	first := len(p.Stages)
@@ -68,5 +69,6 @@ func (r Recipe) Build(p *recipes.Play) error {
 	r.serving(p, nodes, removed)
 	r.vote(p, nodes)
 	preflight.Packages(p.Stages[first:])
+	r.successor(nodes, removed, member, trust(trusted)).Precede(p, from)
 	return nil
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/corosync"
-	"github.com/hrun-dev/hrun/recipes/internal/manager"
 	"github.com/hrun-dev/hrun/recipes/internal/partition"
 	"github.com/hrun-dev/hrun/recipes/pacemaker"
 	"github.com/hrun-dev/hrun/recipes/preflight"
@@ -16,8 +15,8 @@ import (
 // preflight adds the read-only stages. The arbiter's clock is checked too, because
 // skew makes it reject certificates.
 func (r Recipe) preflight(p *recipes.Play, nodes, removed []inventory.Host, member corosync.Member) {
-	sole := manager.Sole{Manager: manager.Pacemaker, Group: r.GroupName(), Nodes: slices.Concat(nodes, removed), VIPs: r.VIPs()}
-	preflight.First(p, nodes, sole, r.fit(slices.Concat(nodes, removed)), corosync.Membership{Member: member, Removed: r.Removed},
+	all := slices.Concat(nodes, removed)
+	preflight.First(p, nodes, r.sole(all, member), r.fit(all), corosync.Membership{Member: member, Removed: r.Removed},
 		pacemaker.Takeover{Service: r.service()}, r.Proxy.Preflight(), r.Proxy.Bindable(r.kernel()), r.firewall(nodes).Preflight())
 	r.participants(p, nodes, removed, member)
 	split := partition.Check{Nodes: nodes, VIPs: r.VIPs(), Tries: 2, Repairs: true, Addresses: map[string]netip.Addr{}}

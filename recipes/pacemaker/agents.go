@@ -50,6 +50,9 @@ const agentInstalled = "installed\n"
 
 func (a agent) String() string { return "agent " + a.Name }
 
+// InstallsAgent marks the task as one that may precede the retirement of another cluster.
+func (agent) InstallsAgent() {}
+
 func (a agent) set(ubuntu bool) packages.Set {
 	if ubuntu && a.Ubuntu != "" {
 		return packages.Portable(a.Ubuntu)

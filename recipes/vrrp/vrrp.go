@@ -14,7 +14,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes/haproxy"
 	"github.com/hrun-dev/hrun/recipes/internal/failover"
 	"github.com/hrun-dev/hrun/recipes/internal/instance"
-	"github.com/hrun-dev/hrun/recipes/internal/manager"
 	"github.com/hrun-dev/hrun/recipes/keepalived"
 	"github.com/hrun-dev/hrun/recipes/preflight"
 	"github.com/hrun-dev/hrun/recipes/vip"
@@ -149,7 +148,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	filter := firewall.Node{Parameters: r.Firewall, Nodes: nodes, Proxy: r.Proxy, VRRP: true, VIPNetworks: r.VIPNetworks}
 	from := len(p.Stages)
 	all := slices.Concat(nodes, removed)
-	sole := manager.Sole{Manager: manager.Keepalived, Group: r.GroupName(), Nodes: all, VIPs: r.VIPs()}
+	sole := r.sole(all, routers)
 	preflight.First(p, nodes, sole, of(routers, func(n keepalived.Named) recipes.Role { return r.fit(n, all) }),
 		agreement{r, routers, all}, r.Proxy.Preflight(), r.Proxy.Bindable(r.kernel()), filter.Preflight())
 	r.leave(p, removed)
@@ -168,6 +167,7 @@ func (r Recipe) Build(p *recipes.Play) error {
 	}
 	r.holders(p, nodes, routers)
 	preflight.Packages(p.Stages[from:])
+	r.successor(sole, nodes, routers, filter.Preflight(), r.trust(p)).Precede(p, from)
 	return nil
 }
 

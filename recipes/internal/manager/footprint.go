@@ -14,6 +14,8 @@ const (
 	scripts = "/usr/libexec/keepalived/"
 	state   = `"$hrun_state"/`
 	pending = state + "owed/to-"
+
+	firewallRules = "/etc/hrun-firewall.nft" // a retirement keeps them
 )
 
 // footprint is what a recipe leaves on a node. Paths are shell patterns.

@@ -1,5 +1,5 @@
-// Package manager keeps pacemaker and keepalived off each other's nodes, and retires
-// either from them.
+// Package manager keeps pacemaker and keepalived off each other's nodes, retires
+// either from them, and tries its successor first.
 package manager
 
 import (

@@ -78,6 +78,14 @@ func TestSoleHeedsPeersThatAnswer(t *testing.T) {
 	}
 }
 
+func TestSoleIgnoresNodesThatTheRunRetires(t *testing.T) {
+	s := Sole{Manager: Keepalived, retiring: map[Manager][]string{Pacemaker: {"a", "b"}, Keepalived: {"c"}}}
+	answers := []recipes.Answer{{Host: "a", Printed: "hrun\n"}, {Host: "b", Printed: "hrun\n", Excluded: true}, {Host: "c", Printed: "hrun\n"}}
+	if faults, err := s.judge("a", answers); err != nil || !strings.HasSuffix(faults.Error(), "already manages b, c") {
+		t.Errorf("got %q, %v", faults, err)
+	}
+}
+
 // planned returns the fields that a role would change, and its errors.
 func planned(t *testing.T, run func(sh.Script) (string, error), role recipes.RoleFunc) (fields string) {
 	t.Helper()

@@ -82,7 +82,7 @@ const otherResources = `$1 == "<primitive" && !/ class="stonith"| type="haproxy"
 
 // stop ends the helpers first, because they may start a daemon again.
 func (r Retirement) stop(h *recipes.Host) error {
-	h.Do(sweep{Name: string(r.Manager) + " is stopped", List: r.survey() + sh.Lines(
+	h.Do(sweep{Name: string(r.Manager) + " is stopped", Stops: r.Manager, List: r.survey() + sh.Lines(
 		each("running", r.Manager.footprint().helpers()),
 		when("ours", each("running", []string{string(r.Manager)})),
 	)})
@@ -109,7 +109,7 @@ func (r Retirement) retire(h *recipes.Host) error {
 			each("present", own.paths()),
 			when("found", "echo reload"),
 			when("ours", each("present", []string{r.Manager.config()})),
-			when("alone", "[ ! -e /etc/hrun-firewall.nft ] || echo firewall"),
+			when("alone", "[ ! -e "+firewallRules+" ] || echo firewall"),
 		)},
 	)
 	return nil

@@ -3,6 +3,7 @@ package manager
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/inventory"
@@ -22,6 +23,14 @@ type Sole struct {
 	Group   string           // of the nodes, for the hint
 	Nodes   []inventory.Host // all that may hold the VIPs
 	VIPs    []vip.Address
+
+	Instance string // for the hint
+
+	// Trials are run on a node of the other recipe, so that a refusal also lists what
+	// would fail after a move.
+	Trials func(inventory.Host) []Trial
+
+	retiring map[Manager][]string // the nodes that the run is about to retire
 }
 
 // On adds the check.
@@ -32,6 +41,9 @@ func (s Sole) On(h *recipes.Host) error {
 		Source: s.Manager.rival().claim(s.VIPs, "exit") + `echo "$claim"`,
 		Make: func(answers []recipes.Answer) (recipes.Resolved, error) {
 			faults, err := s.judge(h.Name, answers)
+			if s.retiring == nil && slices.ContainsFunc(answers, func(a recipes.Answer) bool { return a.Host == h.Name && a.Printed == "hrun\n" }) {
+				return recipes.Resolved{Task: rehearsal{Name: settled.String(), Trials: s.Trials(h.Host), Faults: faults}}, err
+			}
 			return recipes.Resolved{Task: health.Verdict{Name: settled.String(), Faults: faults}}, err
 		},
 	})
@@ -44,21 +56,23 @@ func (settled) Joint() {}
 // judge ignores a peer that does not answer, because an unreachable node does not hold
 // up the others.
 func (s Sole) judge(self string, answers []recipes.Answer) (faults health.Faults, err error) {
-	claimed := map[string][]string{}
+	claimed, rival := map[string][]string{}, s.Manager.rival()
 	for _, a := range answers {
 		if a.Err != nil && a.Host == self {
 			return nil, a.Err
 		}
+		if !a.Excluded && slices.Contains(s.retiring[rival], a.Host) {
+			continue
+		}
 		claim := strings.TrimSpace(a.Printed)
 		claimed[claim] = append(claimed[claim], a.Host)
 	}
-	rival := s.Manager.rival()
 	found := func(hosts []string) string {
 		return fmt.Sprintf("a node can have only one manager, but %s already manages %s", rival, strings.Join(hosts, ", "))
 	}
 	if hosts := claimed["hrun"]; hosts != nil {
-		faults.Add(found(hosts), fmt.Sprintf("to retire that cluster, which stops its service, run: hrun apply %[1]s/retire; "+
-			"if the inventory no longer describes it, add -e %[1]s.group=%[2]s", rival.recipe(), s.Group))
+		faults.Add(found(hosts), fmt.Sprintf("to replace that cluster, which interrupts its service, run: hrun apply %[1]s/retire %[3]s; "+
+			"if the inventory no longer describes it, add -e %[1]s.group=%[2]s", rival.recipe(), s.Group, strings.TrimSuffix(s.Manager.recipe()+"@"+s.Instance, "@")))
 	}
 	if hosts := claimed["other"]; hosts != nil {
 		faults.Add(found(hosts), rival.dismiss())

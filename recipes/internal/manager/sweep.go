@@ -14,6 +14,8 @@ import (
 type sweep struct {
 	Name string
 	List sh.Script // read-only; see listing
+
+	Stops Manager // if this is where its service ends; see [Successor.Precede]
 }
 
 var _ tasks.Sampler = sweep{}

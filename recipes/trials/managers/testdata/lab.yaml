@@ -37,7 +37,7 @@ all:
       vip: 192.168.4.20/27
       addresses: [{vip: 192.168.4.18/27}]
       nic: eth0
-      proxy:
+      proxy: # of hapx
         servers: [{name: api, address: "192.168.4.11:6443"}]
         stats: {password: not-the-default}
     vrrp:
@@ -45,5 +45,5 @@ all:
       vip: 192.168.4.20/27
       addresses: [{vip: 192.168.4.18/27}]
       nic: eth0
-      proxy:
+      proxy: # of vrrp
         servers: [{name: api, address: "192.168.4.11:6443"}]
