@@ -78,17 +78,7 @@ func (p Pause) Script() sh.Script {
 }
 
 func (p Pause) enter() sh.Script {
-	return maintenance.Enter(p.Leaving) + saved(Paused+` && grep 'name="maintenance-mode"' `+cibPath+` | grep -q 'value="true"'`)
-}
-
-// saved waits for a condition on the copy on disk, which pacemaker writes in the
-// background.
-func saved(condition sh.Script) sh.Script {
-	return `tries=150
-until ` + condition + `; do
-	[ $((tries -= 1)) -gt 0 ] || { ` + maintenance.Unsaved + `; }
-	sleep 0.2
-done`
+	return maintenance.Enter(p.Leaving) + maintenance.AwaitSaved(Paused+` && grep 'name="maintenance-mode"' `+cibPath+` | grep -q 'value="true"'`)
 }
 
 // Resume undoes [Pause] once the cluster has quorum and all nodes are online: a
@@ -162,5 +152,5 @@ func (r Resume) Do() sh.Script {
 	echo 'the change is unfinished, and maintenance mode is still on, so the service cannot fail over: make sure that all nodes reach each other (corosync-cfgtool -s), or list the missing ones in removed if two others remain, and apply again' >&2
 	exit 1
 }
-` + maintenance.Property + maintenance.Leave + "timeout 70 crm_resource --wait --timeout=60s >/dev/null 2>&1\n" + saved("! "+Paused)
+` + maintenance.Property + maintenance.Leave + "timeout 70 crm_resource --wait --timeout=60s >/dev/null 2>&1\n" + maintenance.AwaitSaved("! "+Paused)
 }

@@ -52,7 +52,7 @@ func (Saved) Plan(got string) (c tasks.Change, err error) {
 	switch got {
 	case "saved\n":
 	case "stale\n":
-		c.Differ("cib.xml", "out of date since a write failed", "up to date", resave+"\n"+await(100)+`[ $tries -gt 0 ] || { `+Unsaved+`; }`)
+		c.Differ("cib.xml", "out of date since a write failed", "up to date", resave+"\n"+await(100)+`[ $tries -gt 0 ] || { `+unsaved+`; }`)
 	default:
 		err = fmt.Errorf("probe printed %q", got)
 	}
@@ -70,7 +70,18 @@ done
 timeout 20 cibadmin --create --scope crm_config --xml-text '<cluster_property_set id="hrun-save"/>'
 timeout 20 cibadmin --delete --scope crm_config --xml-text '<cluster_property_set id="hrun-save"/>' || exit`
 
-// Unsaved ends the shell with the error for a configuration that does not reach the disk.
-const Unsaved sh.Script = `df -h /var/lib/pacemaker/cib >&2
+// AwaitSaved waits for a condition on [CIB]. After 5 s it turns the writes back on: [Saved]
+// cannot tell that they are off until the configuration changes.
+func AwaitSaved(condition sh.Script) sh.Script {
+	return `tries=150
+until ` + condition + `; do
+	[ $((tries -= 1)) -gt 0 ] || { ` + unsaved + `; }
+	[ $tries -ne 125 ] || ` + sh.Subshell(resave) + `
+	sleep 0.2
+done`
+}
+
+// unsaved ends the shell with the error for a configuration that does not reach the disk.
+const unsaved sh.Script = `df -h /var/lib/pacemaker/cib >&2
 echo 'pacemaker cannot save ` + CIB + `: make sure that this file system is writable and has space, and apply again, which turns the writes back on' >&2
 exit 1`
