@@ -1,6 +1,7 @@
 package pacemaker
 
 import (
+	"strconv"
 	"strings"
 	"time"
 
@@ -20,6 +21,15 @@ func Formed(nodes []string, within time.Duration) wait.Until {
 		Holds:  look(silent) + settled + member + present(nodes),
 		Within: bound(within),
 	}
+}
+
+// complete ends corosync's wait_for_all once all nodes have joined. corosync would also wait
+// for the arbiter, which may be down or not set up yet. It must not be part of a probe.
+func complete(nodes []string) sh.Script {
+	return `case $(timeout 10 corosync-quorumtool -s 2>/dev/null | tr -s ' \n' '  ') in
+*' Nodes: ` + sh.Script(strconv.Itoa(len(nodes))) + ` '*' Quorate: No '*' WaitForAll '*) timeout 10 corosync-cmapctl -s quorum.cancel_wait_for_all u8 1 ;;
+esac
+`
 }
 
 // Healthy waits until Formed holds and every resource runs. A resource that an

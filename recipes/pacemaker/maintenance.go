@@ -141,7 +141,7 @@ exit 1`
 // running. It then ends maintenance mode, and lets pacemaker recover what has failed.
 func (r Resume) Do() sh.Script {
 	idle := Formed(r.Nodes, r.Within)
-	idle.Holds += probed
+	idle.Holds = complete(r.Nodes) + idle.Holds + probed
 	formed, _ := idle.Plan("not yet\n") // fails only for other output
 	ready := sh.Subshell(formed.Script())
 	for _, node := range r.Removed {

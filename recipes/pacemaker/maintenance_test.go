@@ -92,6 +92,28 @@ func TestResumeWaitsOnlyForProbes(t *testing.T) {
 	}
 }
 
+func TestWaitForAllEndsOnceAllNodesHaveJoined(t *testing.T) {
+	for _, tc := range []struct {
+		nodes, quorate, flags string
+		ends                  bool
+	}{
+		{"2", "No", "WaitForAll", true},
+		{"2", "No", "WaitForAll Qdevice", true},
+		{"1", "No", "WaitForAll Qdevice", false},
+		{"2", "Yes", "Quorate WaitForAll", false},
+		{"2", "No", "Qdevice", false},
+	} {
+		host := taskstest.NewHost(t, "dash", map[string]string{
+			"corosync-quorumtool": `printf 'Quorum provider:  corosync_votequorum\nNodes:            %s\nNode ID:          2\nQuorate:          %s\n\nFlags:            %s \n' ` +
+				tc.nodes + " " + tc.quorate + " '" + tc.flags + "'; exit 2",
+			"corosync-cmapctl": `echo "$@"`,
+		})
+		if r := host.Run(complete([]string{"a", "b"})); strings.Contains(r.Stdout, "cancel_wait_for_all") != tc.ends {
+			t.Errorf("%+v: %+v", tc, r)
+		}
+	}
+}
+
 // Their configuration must not win over that of the nodes that serve.
 func TestPauseSkipsNewcomersAndMinorities(t *testing.T) {
 	for resources, running := range map[string]string{"<resources/>": "1", storedResources: "0"} {

@@ -48,6 +48,12 @@ type ready struct {
 	Primitive string // the id of a resource that a configured cluster has
 }
 
+// Plan waits, but not for the arbiter.
+func (r ready) Plan(got string) (tasks.Change, error) {
+	r.Holds = complete(r.Nodes) + r.Holds
+	return r.Until.Plan(got)
+}
+
 // Question implements [tasks.Questioner]. It is answered if the cluster is
 // configured and all nodes are online.
 func (r ready) Question() tasks.Question {
