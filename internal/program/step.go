@@ -60,6 +60,7 @@ type Step struct {
 	Optional bool   // if On cannot be reached, that fails neither host
 	Handles  bool   // it belongs to a handler
 	Guarded  bool   // if it always runs, its probe still tells whether an interrupted try has to be repeated
+	ReadOnly bool   // if it always runs, it is declared to change nothing, so an interrupted try is repeated
 	Chains   bool   // if it always runs, it may share a round trip with others; see [Certain]
 
 	probing   Probing // see [ProbingOf]

@@ -69,6 +69,11 @@ type Worker struct {
 	Queue   string
 	Request Request
 	Journal Journal
+
+	// OnStop, if not nil, is given the function that the engine calls before it shuts the worker
+	// down on purpose. From then on, the worker starts no change. The function returns once the
+	// results of those under way are stored, or soon after its context is done.
+	OnStop func(drain func(grace context.Context))
 }
 
 // Run is a client's access to a run.

@@ -18,12 +18,13 @@ func TestWithoutAServer(t *testing.T) {
 	m := keyless.project("eu")
 	keyless.start("worker").expect(64, "no key: pass --key-file")
 	for line, want := range map[string]string{
-		"atach":            `"attach"`,
-		"attach":           "missing run ID",
-		"cancel a b":       `unexpected argument "b"`,
-		"worker --qeue eu": "did you mean --queue",
-		"runs -n 0":        "at least 1",
-		"apply":            "missing recipe",
+		"atach":              `"attach"`,
+		"attach":             "missing run ID",
+		"cancel a b":         `unexpected argument "b"`,
+		"worker --qeue eu":   "did you mean --queue",
+		"worker --grace -1s": "is negative",
+		"runs -n 0":          "at least 1",
+		"apply":              "missing recipe",
 		"apply wipe -i hosts.yaml --vault-id prompt": "cannot prompt",
 		"apply wipe --id a/b":                        "--id must",
 		"apply wipe --failover 1s":                   "at least 3s",
@@ -112,6 +113,21 @@ func TestCommands(t *testing.T) {
 	attached := elsewhere.start("attach left")
 	m.write("first", "")
 	attached.expect(0, "Wait for the gate")
+
+	// A worker that is stopped lets its script finish, unless that takes too long.
+	client = m.start(apply + "--id restarted -e gate=restart")
+	atGate("restart")
+	us.signal(syscall.SIGTERM).await("have 1m0s to finish")
+	m.write("restart", "")
+	us.expect(0)
+	us = m.start("worker --queue us --grace 100ms").await("serves queue us")
+	client.expect(0)
+	client = m.start(apply + "-e gate=overdue")
+	atGate("overdue")
+	us.signal(syscall.SIGTERM).expect(0)
+	m.write("overdue", "")
+	m.start("worker --queue us")
+	client.expect(2, "killed the script when its grace period ended")
 
 	client = m.start(apply + "-e gate=second")
 	script := atGate("second")

@@ -99,6 +99,7 @@ func (c *call) withoutOutput() error {
 	t := c.task
 	if !c.readsResult() {
 		c.message = guardSatisfied
+		c.warn(guardSatisfied)
 		return nil
 	}
 	return fatalError{c.driver.Report(program.Verdict{
@@ -180,6 +181,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	program.SetLogin(&template, &to.login)
 	template.Optional = to.on != nil && k.bool(c.scope.keywords.IgnoreUnreachable, false)
 	template.Chains, template.Handles = c.chains(), c.scope.handler
+	template.ReadOnly = c.run.worker && c.declaredReadOnly(&k, c.run.modules[c.task.Module])
 	template.Terse = !k.bool(c.scope.keywords.Diff, true)
 	if !isConstant(c.task.ChangedWhen) {
 		program.SetUndecided(&template)

@@ -155,8 +155,14 @@ func (c *call) dispatch() (module.Result, error) {
 
 // onlyReads reports whether a check may run the call's command.
 func (c *call) onlyReads(k *keywords, m module.Module) bool {
+	return c.driver != nil && c.driver.Check() && c.declaredReadOnly(k, m)
+}
+
+// declaredReadOnly reports whether the playbook says that the task changes nothing. It takes more
+// than changed_when, which often only hides a change.
+func (c *call) declaredReadOnly(k *keywords, m module.Module) bool {
 	switch {
-	case c.driver == nil || !c.driver.Check() || !isFalse(c.task.ChangedWhen):
+	case !isFalse(c.task.ChangedWhen):
 		return false
 	case !k.bool(c.scope.keywords.CheckMode, true):
 		return true

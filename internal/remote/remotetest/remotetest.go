@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/remote"
 )
@@ -20,6 +21,7 @@ type Engine struct {
 	Dies func(queue string, n int) bool
 
 	workers sync.WaitGroup
+	current sync.Map // the latest *worker of each queue
 }
 
 // Client returns a context for a command whose runs go to the engine.
@@ -27,6 +29,16 @@ func (e *Engine) Client(ctx context.Context) context.Context {
 	return remote.WithClient(ctx, &remote.Client{Start: func(_ context.Context, req remote.Request) (remote.Run, error) {
 		return e.Start(req).Reader(), nil
 	}})
+}
+
+// Restart stops the worker of a queue on purpose, and has another one take over. The worker
+// must have joined its run.
+func (e *Engine) Restart(grace context.Context, queue string) {
+	found, _ := e.current.Load(queue)
+	w := found.(*worker)
+	w.drain(grace)
+	w.dead.Store(true)
+	w.stop()
 }
 
 // Wait returns once all workers have.
@@ -41,8 +53,12 @@ func (e *Engine) Start(req remote.Request) *Run {
 			for pages, dead := 0, true; dead; {
 				ctx, stop := context.WithCancel(r.ctx)
 				w := &worker{reader: reader{run: r}, engine: e, queue: queue, pages: &pages, stop: stop}
-				err := e.Work(remote.WithWorker(ctx, &remote.Worker{Queue: queue, Request: req, Journal: w}), queue)
-				if stop(); w.dead {
+				onStop := func(drain func(context.Context)) {
+					w.drain = drain
+					e.current.Store(queue, w)
+				}
+				err := e.Work(remote.WithWorker(ctx, &remote.Worker{Queue: queue, Request: req, Journal: w, OnStop: onStop}), queue)
+				if stop(); w.dead.Load() {
 					continue
 				}
 				last := remote.Page{Queue: queue, Last: true}
@@ -123,15 +139,16 @@ type worker struct {
 	queue  string
 	pages  *int // that the queue's workers have tried to store
 	stop   func()
-	dead   bool
+	drain  func(context.Context)
+	dead   atomic.Bool
 }
 
 func (w *worker) Append(_ context.Context, data []byte) error {
-	if !w.dead && w.engine.Dies != nil {
-		w.dead = w.engine.Dies(w.queue, *w.pages)
+	if !w.dead.Load() && w.engine.Dies != nil {
+		w.dead.CompareAndSwap(false, w.engine.Dies(w.queue, *w.pages))
 		*w.pages++
 	}
-	if w.dead {
+	if w.dead.Load() {
 		w.stop()
 		return errors.New("the worker has died")
 	}

@@ -45,7 +45,7 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 				return err
 			}
 		}
-		if !plans[0].settled() {
+		if !plans[0].settled() || plans[0].inDoubt() {
 			break
 		}
 		plans[0].reportInSync()

@@ -47,8 +47,10 @@ func (it *item) addRemote() {
 func (it *item) visit(work func(remote *item) error) error {
 	h, away := it.host, it.away
 	if it.step.Exclusive {
-		_ = h.pause(pause{why: delegating}) // only barriers fail
-		defer h.pause(pause{why: delegated})
+		_ = h.pause(pause{why: delegating})    // only barriers fail
+		if h.mirror == nil || it.held == nil { // see [recorder.Do]
+			defer h.pause(pause{why: delegated})
+		}
 	}
 	if away.remote == nil {
 		if err := h.fleet.Host(*it.step.On).outOfReach(); err != nil {

@@ -195,14 +195,28 @@ func (it *item) intended() bool {
 }
 
 // inDoubt reports whether the change always runs, and an earlier worker may have run it. A handler is
-// pending until it is known to have run, so it does run again. So does a step whose guard asks for it.
+// pending until it is known to have run, so it does run again. So does a step that only reads, or whose
+// guard asks for it. But a guard that a killed command has satisfied proves nothing.
 func (p plan) inDoubt() bool {
-	return p.change.Always && !p.item.step.Handles && !p.item.step.Guarded && p.item.intended()
+	it, s := p.item, p.item.step
+	if s.Guarded {
+		return it.cutOff() && p.inSync()
+	}
+	return p.change.Always && !s.Handles && !s.ReadOnly && it.intended()
+}
+
+// cutOff reports whether an earlier worker has killed the item's script when it was stopped.
+func (it *item) cutOff() bool {
+	return it.owner.recovered() && it.owner.mirror.past.Intents[it.journalKey()].CutOff
 }
 
 var (
 	errWorkerLost  = errors.New("its worker was lost during a command")
 	errOutcomeLost = errors.New("the worker was lost, so it is not known whether the script has run; hrun does not repeat it")
+
+	errWorkerStopped = errors.New("its worker was stopped during a command")
+	errCutOff        = errors.New("the worker was stopped, and killed the script when its grace period ended; hrun does not repeat it")
+	errGuardCutOff   = errors.New("the worker was stopped, and killed the command when its grace period ended; its creates or removes is satisfied, so undo that before you run it again")
 )
 
 // abandonInDoubt returns the error that ends the host's work, if the first plan is in doubt.
@@ -211,11 +225,21 @@ func abandonInDoubt(plans []plan) error {
 		return nil
 	}
 	for _, p := range plans {
-		if p.inDoubt() {
-			p.item.lastErr = errOutcomeLost
+		switch it := p.item; {
+		case !p.inDoubt():
+		case it.step.Guarded:
+			it.lastErr = errGuardCutOff
+		case it.cutOff():
+			it.lastErr = errCutOff
+		default:
+			it.lastErr = errOutcomeLost
 		}
 	}
-	return &unrepeatable{&fault.HostError{Host: plans[0].item.host.Name, Lost: true, Err: errWorkerLost}}
+	first, why := plans[0].item, errWorkerLost
+	if first.cutOff() {
+		why = errWorkerStopped
+	}
+	return &unrepeatable{&fault.HostError{Host: first.host.Name, Lost: true, Err: why}}
 }
 
 // remember notes that an item has its verdict, for the host's next progress.
@@ -263,21 +287,20 @@ func announce(ctx context.Context, plans []plan, links []session.Link) error {
 		return nil
 	}
 	progress := owner.progress()
-	if owner.recovered() { // these are still open
-		progress.Intents = slices.Collect(maps.Values(owner.mirror.past.Intents))
+	var open, starting []journal.Intent
+	if owner.recovered() {
+		open = slices.Collect(maps.Values(owner.mirror.past.Intents))
 	}
 	target := plans[0].item.host
 	listed, _ := owner.fleet.peers.Lookup(target.Name)
 	account := journal.AccountOf(plans[0].item.connectsAs(), listed)
 	for i, l := range links {
 		if !l.Change.Empty() {
-			progress.Intents = append(progress.Intents, journal.Intent{Key: plans[i].item.journalKey(), Seen: l.Seen, Reboots: l.Change.Reboots, Account: account})
+			starting = append(starting, journal.Intent{Key: plans[i].item.journalKey(), Seen: l.Seen, Reboots: l.Change.Reboots, Account: account})
 		}
 	}
-	log := owner.fleet.peers.Log
-	log.Save(progress, false)
-	if err := log.Commit(ctx); err != nil {
-		<-ctx.Done() // a log that fails cancels the run
+	if !owner.fleet.peers.Log.Announce(ctx, progress, open, starting) {
+		<-ctx.Done() // the log has failed, or will once the worker has stopped, and that cancels the run
 		return ctx.Err()
 	}
 	return nil

@@ -44,6 +44,7 @@ type Log struct {
 	held     map[string][]event // by host; see [Log.Report]
 	activity map[activity]event // the latest of each
 	rounds   rounds
+	underWay underWay
 }
 
 // activity identifies progress events that replace each other: those of a host that say nothing
@@ -58,9 +59,13 @@ func Open(ctx context.Context, w *remote.Worker, audience fault.Audience) (*Log,
 	l := &Log{
 		ID: rand.Text(), Past: Past{Hosts: map[string]*HostPast{}}, queue: w.Queue, others: len(w.Request.Queues) - 1, journal: w.Journal, audience: audience,
 		urgent: make(chan struct{}, 1), open: newDraft(), held: map[string][]event{}, activity: map[activity]event{}, rounds: newRounds(),
+		underWay: underWay{byHost: map[string]map[Key]bool{}},
 	}
 	l.ctx, l.fail = context.WithCancelCause(context.WithoutCancel(ctx))
 	l.running.Go(func() { l.fail(l.write()) })
+	if w.OnStop != nil {
+		w.OnStop(l.drain)
+	}
 	l.hurry() // the first page marks the end of the past
 	for past := true; past; {
 		var err error
@@ -242,6 +247,7 @@ func (l *Log) Save(p Progress, urgent bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.release(p.Host)
+	l.underWay.settle(p)
 	if l.open.progress = append(l.open.progress, p); urgent {
 		l.hurry()
 	}

@@ -17,6 +17,8 @@ type page struct {
 	Worker string // new for each worker that takes up the queue
 	Ending *Ending
 
+	CutsOff bool // the worker is about to kill the scripts that have no result
+
 	Events   []byte // for the client
 	Shared   []byte // for all workers
 	Progress []byte // for the queue's next worker
@@ -25,6 +27,7 @@ type page struct {
 // draft is a page that is still being filled.
 type draft struct {
 	ending   *Ending
+	cutsOff  bool
 	events   []event
 	shared   []shared
 	progress []Progress
@@ -43,7 +46,7 @@ type encoder struct {
 }
 
 func (e *encoder) encode(d *draft) ([]byte, error) {
-	p := page{Worker: e.worker, Ending: d.ending}
+	p := page{Worker: e.worker, Ending: d.ending, CutsOff: d.cutsOff}
 	if err := errors.Join(compress(e, d.events, &p.Events), compress(e, d.shared, &p.Shared), compress(e, d.progress, &p.Progress)); err != nil {
 		return nil, err
 	}

@@ -69,6 +69,14 @@ func (past *Past) add(p page) error {
 		}
 		past.Hosts[progress.Host].add(progress)
 	}
+	if p.CutsOff {
+		for _, h := range past.Hosts {
+			for key, in := range h.Intents {
+				in.CutOff = true
+				h.Intents[key] = in
+			}
+		}
+	}
 	return err
 }
 

@@ -137,6 +137,7 @@ type Intent struct {
 	Seen    string // the output of the probe that it was planned from
 	Reboots time.Duration
 	Account Account
+	CutOff  bool // its worker was stopped, and has killed its script
 }
 
 // Call is what the engine has answered when a flow has called it.

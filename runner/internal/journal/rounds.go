@@ -141,6 +141,7 @@ func (l *Log) Publish(round int, s Status, p *Progress) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.release(s.Host)
+	l.underWay.rest(s.Host)
 	if p != nil {
 		l.open.progress = append(l.open.progress, *p)
 	}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -29,15 +30,20 @@ worker for a queue takes over if the first one dies.
 Anyone who has the key and can reach the server may run any apply command
 here, as this user.
 
-On SIGINT or SIGTERM, the worker stops its scripts and leaves its runs to
-another worker, or to itself after a restart.`,
+On SIGINT or SIGTERM, the worker starts no more changes, and waits for those
+under way. It then leaves its runs to another worker, or to itself after a
+restart. Scripts that outlast --grace are killed.`,
 		Args: takes(""),
 	}
 	server := addServer(cmd)
 	queue := cmd.Flags().String("queue", remote.DefaultQueue, "serve the hosts whose "+remote.QueueVariable+" is this `name`")
+	grace := cmd.Flags().Duration("grace", time.Minute, "how long running scripts may go on after SIGINT or SIGTERM")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if *queue == "" {
+		switch {
+		case *queue == "":
 			return usage(cmd, "--queue is empty")
+		case *grace < 0:
+			return usage(cmd, "--grace is negative")
 		}
 		options, key, err := server.settings(cmd)
 		if err != nil {
@@ -50,7 +56,7 @@ another worker, or to itself after a restart.`,
 			return err
 		}
 		defer conn.Close()
-		return worker.Serve(cmd.Context(), conn, *queue, p.unattended)
+		return worker.Serve(cmd.Context(), conn, *queue, *grace, p.unattended)
 	}
 	return cmd
 }

@@ -136,7 +136,7 @@ func (f *fixture) serveWith(key *seal.Key, queue string, c command) *node {
 	ctx, cancel := context.WithCancel(f.ctx)
 	var serving sync.WaitGroup
 	serving.Go(func() {
-		err := worker.Serve(ctx, n.Conn, queue, func(ctx context.Context, args []string) error {
+		err := worker.Serve(ctx, n.Conn, queue, patient, func(ctx context.Context, args []string) error {
 			if strings.Join(args, " ") != "site.yml -e "+secret {
 				f.Errorf("the command has the arguments %q", args)
 			}

@@ -2,6 +2,7 @@ package worker
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/journal"
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
@@ -20,6 +21,9 @@ type session struct {
 	run     *journal.Run
 	queue   string
 	journal *journal.Writer
+	cancel  context.CancelCauseFunc // the journal
+
+	drain atomic.Pointer[func(context.Context)] // nil until the command has joined the run
 
 	done chan struct{}
 	end  *supervisor.End // once done; nil if the work is left to another worker
@@ -34,7 +38,8 @@ func (s *session) work(apply Apply, notify func(string, ...any)) {
 		// could still record its interruption would end the run.
 		ctx, cancel := context.WithCancelCause(context.Background())
 		go func() { cancel(s.journal.AwaitCancel()) }()
-		err = apply(remote.WithWorker(ctx, &remote.Worker{Queue: s.queue, Request: s.run.Request, Journal: s.journal}), s.run.Args)
+		onStop := func(drain func(context.Context)) { s.drain.Store(&drain) }
+		err = apply(remote.WithWorker(ctx, &remote.Worker{Queue: s.queue, Request: s.run.Request, Journal: s.journal, OnStop: onStop}), s.run.Args)
 	}
 	switch stopped := context.Cause(s.journal.Context()); stopped {
 	case errShutdown, journal.ErrReplaced, journal.ErrEnded:
@@ -53,4 +58,12 @@ func (s *session) work(apply Apply, notify func(string, ...any)) {
 	}
 	notify("run %s: %s", s.run.ID, outcome)
 	s.end = new(s.run.End(s.queue, failure))
+}
+
+// stop leaves the work to another worker, once the changes under way have ended or grace is done.
+func (s *session) stop(grace context.Context) {
+	if drain := s.drain.Load(); drain != nil {
+		(*drain)(grace)
+	}
+	s.cancel(errShutdown)
 }

@@ -28,19 +28,20 @@ type worker struct {
 	queue string
 	name  string // of the process, and of the task queue that only it polls
 	apply Apply
-	ctx   context.Context // of all journals
+	ctx   context.Context // of all journals, which outlast Serve's
 
 	mu       sync.Mutex
 	sessions map[supervisor.Hold]*session
+	stopping bool
 	running  sync.WaitGroup
 }
 
-// Serve works until ctx is done. It then stops its sessions, which other workers take over,
-// and returns nil.
-func Serve(ctx context.Context, conn *connect.Conn, queue string, apply Apply) error {
+// Serve works until ctx is done. It then gives the changes under way the grace period to end,
+// leaves its sessions to other workers, and returns nil.
+func Serve(ctx context.Context, conn *connect.Conn, queue string, grace time.Duration, apply Apply) error {
 	host, _ := os.Hostname() // only for people to read
 	journals, shutdown := context.WithCancelCause(context.WithoutCancel(ctx))
-	defer shutdown(nil)
+	defer shutdown(errShutdown)
 	w := &worker{
 		conn: conn, queue: queue, name: fmt.Sprintf("%d@%s/%s", os.Getpid(), host, rand.Text()[:8]), apply: apply,
 		ctx: journals, sessions: map[supervisor.Hold]*session{},
@@ -68,10 +69,17 @@ func Serve(ctx context.Context, conn *connect.Conn, queue string, apply Apply) e
 	var err error
 	select {
 	case <-ctx.Done():
+		conn.Notify("stopping; scripts that are running have %s to finish", grace)
 	case err = <-fatal:
+		grace = 0
 	}
+	period, cancel := context.WithTimeout(journals, grace)
+	defer cancel()
 	w.mu.Lock()
-	shutdown(errShutdown)
+	w.stopping = true
+	for _, s := range w.sessions {
+		w.running.Go(func() { s.stop(period) })
+	}
 	w.mu.Unlock()
 	claims.Stop()
 	w.running.Wait()
@@ -81,7 +89,7 @@ func Serve(ctx context.Context, conn *connect.Conn, queue string, apply Apply) e
 // claim implements [supervisor.ClaimActivity].
 func (w *worker) claim(ctx context.Context, c supervisor.Claim) (supervisor.Session, error) {
 	key := supervisor.Hold{Run: c.Run, Queue: w.queue, Number: c.Current.Number}
-	if c.Current.Worker == w.name && w.session(key) != nil && w.ctx.Err() == nil {
+	if s := w.session(key); c.Current.Worker == w.name && s != nil && context.Cause(s.journal.Context()) != errShutdown {
 		return c.Current, nil
 	}
 	run, err := journal.Open(ctx, w.conn, activity.GetInfo(ctx).WorkflowExecution.ID, c.Run)
@@ -93,17 +101,19 @@ func (w *worker) claim(ctx context.Context, c supervisor.Claim) (supervisor.Sess
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if err := context.Cause(w.ctx); err != nil {
-		return supervisor.Session{}, err
+	if w.stopping {
+		return supervisor.Session{}, errShutdown
 	}
 	key.Number = c.Number
 	id := supervisor.Session{Number: c.Number, Worker: w.name}
 	if w.sessions[key] == nil {
-		s := &session{run: run, queue: w.queue, journal: run.Writer(w.ctx, w.queue, id), done: make(chan struct{})}
+		ctx, cancel := context.WithCancelCause(w.ctx)
+		s := &session{run: run, queue: w.queue, journal: run.Writer(ctx, w.queue, id), cancel: cancel, done: make(chan struct{})}
 		w.sessions[key] = s
 		w.running.Go(func() {
 			s.work(w.apply, w.conn.Notify)
 			<-s.journal.Context().Done()
+			cancel(nil)
 			time.AfterFunc(run.Failover, func() { w.forget(key) }) // a hold may be on its way
 		})
 	}
