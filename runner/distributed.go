@@ -108,5 +108,5 @@ func (j *Job) serve(ctx context.Context, w *remote.Worker) error {
 	if !asked.Check {
 		build = j.askLate(build, asked.Consented)
 	}
-	return newRunError(j.request.engine(ctx, asked.Check, j.approver(nil), nil).Serve(ctx, w, asked.Digest, inv, build))
+	return newRunError(j.request.engine(ctx, asked.Check, j.request.options.Approve, nil).Serve(ctx, w, asked.Digest, inv, build))
 }

@@ -137,8 +137,9 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 
 // ApplyPlan makes the changes of a plan, of which it uses the tasks and CheckCommands. It
 // checks all hosts first, and changes nothing if one differs from the plan: that is a
-// [*plan.StaleError]. If the run then misses planned tasks, and the plan has no reason for that,
-// the error is a [*plan.UnreachedError].
+// [*plan.StaleError]. So is the cause of a task that only differs once the run is underway;
+// see Options.BeyondPlan. If the run misses planned tasks, and the plan has no reason for
+// that, the error is a [*plan.UnreachedError].
 func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Reporter) (Result, error) {
 	if remote.ClientOf(ctx) != nil || remote.WorkerOf(ctx) != nil {
 		return Result{}, j.request.abort(errDistributedPlan)
@@ -183,7 +184,7 @@ type jobBuild func(context.Context, recipes.Facts) (*recipes.Play, error)
 type jobPass struct {
 	check   bool
 	build   jobBuild
-	planned func(report.Event) error // refuses changes that a plan lacks; may be nil
+	planned func(change report.Event, next bool) error // refuses changes that a plan lacks; may be nil
 }
 
 // run hands the job to the engine.
@@ -193,12 +194,13 @@ func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Resul
 	}
 	defer j.cleanups.Run()
 	var warnings inbox[string]
-	engine := j.request.engine(ctx, pass.check, j.approver(pass.planned), report.Func(func(e report.Event) {
+	engine := j.request.engine(ctx, pass.check, j.request.options.Approve, report.Func(func(e report.Event) {
 		if e.Kind == report.Warning {
 			warnings.add(e.Warning)
 		}
 		out.Report(e)
 	}))
+	engine.Planned = pass.planned
 	summary, err := engine.Apply(ctx, func(known recipes.Facts) (*recipes.Play, error) { return pass.build(ctx, known) })
 	j.warnOfNewCAs()
 	return newResult(summary, slices.Concat(j.request.warnings, warnings.all()), err), newRunError(err)

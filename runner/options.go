@@ -11,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes/secrets"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/runner/transport/pool"
@@ -72,6 +73,12 @@ type Options struct {
 	// report. An error fails the task with a [*RefusedError]. It may be asked several
 	// times about one change.
 	Approve func(planned report.Event) error
+
+	// BeyondPlan is asked, one call at a time, if a task turns out to differ from the plan that
+	// [Job.ApplyPlan] has begun to apply. If it returns true, the change is made, and listed in a
+	// warning at the end. Otherwise, or if it is nil, the task fails with a [*RefusedError], and its
+	// host is left half done. It is not asked about a plan that is out of date from the start.
+	BeyondPlan func(ctx context.Context, surprise *plan.StaleError) bool
 
 	// Signers and HostKeys replace key files and known_hosts; see [sshx.Dialer].
 	Signers  func(context.Context, inventory.Host) ([]ssh.Signer, error)

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/oldplan"
 	"github.com/hrun-dev/hrun/runner/internal/reach"
+	"github.com/hrun-dev/hrun/runner/internal/surprise"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -52,21 +54,40 @@ func sourcesOf(s *recipes.Stage) (all []string) {
 	return all
 }
 
-// runPlan applies a plan that the hosts have just been compared with. Before the summary of a
-// run that has succeeded, it accounts for the planned tasks that got no result.
+// runPlan applies a plan that the hosts have just been compared with. Before the summary, it lists
+// what went beyond the plan and, if the run has succeeded, the planned tasks that got no result.
 func (j *Job) runPlan(ctx context.Context, made plan.Plan, out report.Reporter) (Result, error) {
 	tracker := reach.New(made.Tasks)
+	gate := surprise.NewGate(ctx, made, j.request.options.BeyondPlan, j.request.options.audience())
 	var warnings inbox[string]
 	var unreached atomic.Pointer[plan.UnreachedError]
-	pass := jobPass{build: j.askLate(j.frozen(), j.losses(j.hasHosts)), planned: made.Approver()}
+	pass := jobPass{build: j.askLate(j.frozen(), j.losses(j.hasHosts)), planned: gate.Approve}
 	result, err := j.run(ctx, pass, report.Func(func(e report.Event) {
 		tracker.Report(e)
-		if e.Kind == report.Done && !e.Summary.Failed {
-			explained, unexplained := tracker.Missed()
-			for _, text := range j.unreachedWarnings(explained) {
+		if e.Kind != report.Done {
+			out.Report(e)
+			return
+		}
+		warn := func(name warning.Name, notes []taskNote, format string) {
+			for _, text := range j.taskWarnings(name, notes, format) {
 				warnings.add(text)
-				out.Report(report.Event{Kind: report.Warning, Time: e.Time, Warning: text, WarningName: string(warning.UnreachedTask)})
+				out.Report(report.Event{Kind: report.Warning, Time: e.Time, Warning: text, WarningName: string(name)})
 			}
+		}
+		var beyond, missed []taskNote
+		for _, s := range gate.Accepted() {
+			beyond = append(beyond, taskNote{s.Task, s.Lines})
+		}
+		warn(warning.BeyondPlan, beyond, "%s went beyond the plan on %s; %s")
+		if !e.Summary.Failed {
+			explained, unexplained := tracker.Missed()
+			if beyond != nil { // what followed was free to go another way
+				explained, unexplained = append(explained, unexplained...), nil
+			}
+			for _, t := range explained {
+				missed = append(missed, taskNote{t, "an earlier task turned out differently"})
+			}
+			warn(warning.UnreachedTask, missed, "%s was planned on %s, but not reached: %s")
 			if unexplained != nil {
 				unreached.Store(&plan.UnreachedError{Tasks: unexplained})
 				e.Summary = new(*e.Summary)
@@ -82,23 +103,32 @@ func (j *Job) runPlan(ctx context.Context, made plan.Plan, out report.Reporter) 
 	return result, err
 }
 
-// unreachedWarnings returns a warning for each of the tasks, which its hosts share.
-func (j *Job) unreachedWarnings(missed []plan.Task) (texts []string) {
-	var titles []string
-	hosts := map[string][]string{}
-	for _, t := range missed {
-		title := report.Event{Task: t.Task}.Title() + " (stage " + t.Stage + ")"
-		if j.request.accepts(t.Host, warning.UnreachedTask) || slices.Contains(hosts[title], t.Host) {
+// taskNote is what a warning says about a task.
+type taskNote struct {
+	task plan.Task
+	text string
+}
+
+// taskWarnings returns a warning for each of the notes, which its hosts share. The format takes the
+// task, the hosts and the text.
+func (j *Job) taskWarnings(name warning.Name, notes []taskNote, format string) (texts []string) {
+	type subject struct{ title, text string }
+	var subjects []subject
+	hosts := map[subject][]string{}
+	for _, n := range notes {
+		t := n.task
+		s := subject{report.Event{Task: t.Task}.Title() + " (stage " + t.Stage + ")", n.text}
+		if j.request.accepts(t.Host, name) || slices.Contains(hosts[s], t.Host) {
 			continue
 		}
-		if hosts[title] == nil {
-			titles = append(titles, title)
+		if hosts[s] == nil {
+			subjects = append(subjects, s)
 		}
-		hosts[title] = append(hosts[title], t.Host)
+		hosts[s] = append(hosts[s], t.Host)
 	}
-	for _, title := range titles {
-		on := strings.Join(hosts[title], ", ")
-		texts = append(texts, title+" was planned on "+on+", but not reached: an earlier task turned out differently")
+	for _, s := range subjects {
+		slices.Sort(hosts[s])
+		texts = append(texts, fmt.Sprintf(format, s.title, strings.Join(hosts[s], ", "), s.text))
 	}
 	return texts
 }
@@ -134,18 +164,4 @@ func (j *Job) maskNames(planned []plan.Task) []plan.Task {
 		}
 	}
 	return planned
-}
-
-// approver asks the plan, if there is one, and then Options.Approve.
-func (j *Job) approver(planned func(report.Event) error) func(report.Event) error {
-	own := j.request.options.Approve
-	if planned == nil {
-		return own
-	}
-	return func(e report.Event) error {
-		if err := planned(e); err != nil || own == nil {
-			return err
-		}
-		return own(e)
-	}
 }

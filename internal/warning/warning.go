@@ -23,6 +23,7 @@ const (
 	AnsibleDifference    Name = "ansible-difference"
 	AnsibleVersion       Name = "ansible-version"
 	BastionKey           Name = "bastion-key"
+	BeyondPlan           Name = "beyond-plan"
 	CAExpiry             Name = "ca-expiry"
 	ClusterOverride      Name = "cluster-override"
 	CorosyncChange       Name = "corosync-change"
@@ -82,7 +83,7 @@ const (
 // Names returns all names, sorted.
 func Names() []Name {
 	return []Name{
-		AnsibleDifference, AnsibleVersion, BastionKey, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
+		AnsibleDifference, AnsibleVersion, BastionKey, BeyondPlan, CAExpiry, ClusterOverride, CorosyncChange, DatabaseEncoding, DecimalMode,
 		DefaultStatsPassword, DuplicateKey, ExperimentalProvider, FactCache, FenceRace, FencingOff, FilePermissions,
 		FirewalldClients, FirewalldConflict, ForeignLink, GitOverHTTP, HAProxyDuplicateName, HAProxyFragments, IgnoredInventory,
 		IgnoredSetting, LeftoverHandler, LinkDown, MaintenanceMode, MissingHandler, MissingValue, NameResolution, NoCrashTest,

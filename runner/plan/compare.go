@@ -29,8 +29,7 @@ type StaleError struct {
 
 func (e *StaleError) Error() string {
 	if e.Underway { // the task that it is about is named already
-		d := e.Differences[0]
-		return fmt.Sprintf("not as planned; then: %s; now: %s", d.Then.text(), d.Now.text())
+		return "not as planned\n" + strings.Join(e.Differences[0].lines(), "\n")
 	}
 	var b strings.Builder
 	b.WriteString("the plan is out of date, and nothing was changed; plan again")
@@ -46,7 +45,7 @@ func (e *StaleError) Error() string {
 			of = d.Now
 		}
 		fmt.Fprintf(&b, "\n  %s: %s: %s", of.Host, of.Stage, report.Event{Task: of.stored().Task}.Title())
-		fmt.Fprintf(&b, "\n    planned then: %s\n    planned now:  %s", d.Then.text(), d.Now.text())
+		fmt.Fprintf(&b, "\n    planned then: %s\n    planned now:  %s", d.Then.text(d.Now), d.Now.text(d.Then))
 	}
 	return b.String()
 }
@@ -62,56 +61,6 @@ func (e *StaleError) done() bool {
 		done = done || d.Now != nil
 	}
 	return done
-}
-
-// text says in one line what was found out about a task.
-func (t *Task) text() string {
-	if t == nil {
-		return "no such task"
-	}
-	t = new(t.stored())
-	s := string(t.Result)
-	for i, step := range t.Steps {
-		s += []string{"; ", ", "}[min(i, 1)] + step.text()
-	}
-	if t.Why != "" {
-		s += ": " + t.Why
-	}
-	if t.Digest != "" {
-		s += " [" + t.Digest[:min(8, len(t.Digest))] + "]"
-	}
-	return s
-}
-
-// text says what differs: of values of several lines, which lines go and come.
-func (s Step) text() string {
-	if planned, _ := (report.Step{Field: s.Field, Was: s.Was, Want: s.Want}).Marker(); planned != "" {
-		return planned
-	}
-	if strings.Count(s.Was, "\n")+strings.Count(s.Want, "\n") <= 2 {
-		return fmt.Sprintf("%s %s -> %s", s.Field, brief(s.Was), brief(s.Want))
-	}
-	return s.Field + first(" -", without(s.Was, s.Want)) + first(" +", without(s.Want, s.Was))
-}
-
-// first shows the first lines, each after a sign.
-func first(sign string, lines []string) string {
-	text := ""
-	for i, line := range lines {
-		if i == 3 {
-			return text + fmt.Sprintf(" (%s%d more)", strings.TrimSpace(sign), len(lines)-i)
-		}
-		text += sign + brief(strings.TrimSuffix(line, "\n"))
-	}
-	return text
-}
-
-// brief shows the beginning of a value.
-func brief(s string) string {
-	if r := []rune(s); len(r) > 60 {
-		return fmt.Sprintf("%q…", string(r[:60]))
-	}
-	return fmt.Sprintf("%q", s)
 }
 
 // key is what a task is found by; a stage may have a task of one name once for

@@ -94,7 +94,7 @@ func TestApprover(t *testing.T) {
 	if err := approve(planned); !errors.As(err, &drift) || !drift.Underway {
 		t.Error(err)
 	}
-	if got := drift.Error(); !strings.Contains(got, `not as planned; then: planned; mode "600" -> "644" [00000000]`) || !strings.Contains(got, `mode "640" -> "644"`) {
+	if got := drift.Error(); got != "not as planned\nplanned: mode: 600 -> 644\nneeded:  mode: 640 -> 644" {
 		t.Error(got)
 	}
 	planned.Task = "x"
@@ -198,7 +198,7 @@ func TestStepsAreToldByTheirLines(t *testing.T) {
 		{Step{"content", "1\n2\n3\n4\n5\n", ""}, `content -"1" -"2" -"3" (-2 more)`},
 		{Step{"content", strings.Repeat("x", 70), ""}, `content "` + strings.Repeat("x", 60) + `"… -> ""`},
 	} {
-		if got := c.step.text(); got != c.want {
+		if got := c.step.text(Step{}); got != c.want {
 			t.Errorf("%s, want %s", got, c.want)
 		}
 	}

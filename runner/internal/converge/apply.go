@@ -101,7 +101,7 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 			set(&written, w.Path, true)
 			l.Writer = it.writer()
 		}
-		if err = p.approve(seen); err == nil {
+		if err = p.approve(seen, i == 0); err == nil {
 			err = h.session.Prepare(ctx, &l, it.progress)
 		}
 		if err != nil && i == 0 {

@@ -14,17 +14,26 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// approve asks [Config.Approve] about the change, which was planned from seen.
+// reviewed reports whether changes need approval.
+func (f *Fleet) reviewed() bool { return f.cfg.Planned != nil || f.cfg.Approve != nil }
+
+// approve asks [Config.Planned] and [Config.Approve] about the change, which was planned from seen.
 // Clearing a handler that is no longer needed takes no approval.
-func (p plan) approve(seen string) error {
+func (p plan) approve(seen string, next bool) (err error) {
 	h := p.item.host
-	if h.fleet.cfg.Approve == nil || p.change.Empty() || p.item.silent() || p.item.marker() != nil && seen == program.Satisfied {
+	if !h.fleet.reviewed() || p.change.Empty() || p.item.silent() || p.item.marker() != nil && seen == program.Satisfied {
 		return nil
 	}
 	e := p.event(report.Planned)
 	e.Digest = p.digest()
 	h.events.Mask.Event(&e)
-	if err := h.fleet.cfg.Approve(e); err != nil {
+	if planned := h.fleet.cfg.Planned; planned != nil {
+		err = planned(e, next)
+	}
+	if approve := h.fleet.cfg.Approve; approve != nil && err == nil {
+		err = approve(e)
+	}
+	if err != nil {
 		return &fault.RefusedError{Err: err}
 	}
 	return nil

@@ -66,6 +66,10 @@ type Config struct {
 	LimitText   string // the pattern that Limit matches, for playbooks
 	Approve     func(planned report.Event) error
 
+	// Planned holds the run to a saved plan, and is asked before Approve. Unless next is set, earlier
+	// changes are still to be made, and a refusal only means that it is asked again after them.
+	Planned func(change report.Event, next bool) error
+
 	Peers *Peers // nil unless the run is distributed
 
 	// Sequential does all work in the caller's goroutine, even that of hosts

@@ -95,7 +95,7 @@ func (d *driver) Conceal(secret string)     { d.host.fleet.conceal(sh.NewSecret(
 func (d *driver) Login(in inventory.Host)   { d.host.redirect(in) }
 
 func (d *driver) Expire()        { d.host.fleet.expire() }
-func (d *driver) Reviewed() bool { return d.host.fleet.cfg.Approve != nil }
+func (d *driver) Reviewed() bool { return d.host.fleet.reviewed() }
 
 func (d *driver) TaskTimeout() time.Duration { return d.host.fleet.cfg.TaskTimeout }
 

@@ -82,7 +82,10 @@ func (d *driver) Report(v program.Verdict) error {
 			e.Type = report.TypeHandler
 		}
 		if v.Hidden {
-			e.Found, e.Stdout, e.Stderr, e.Hint = "", "", "", ""
+			e.Found, e.Stdout, e.Stderr = "", "", ""
+		}
+		if v.Hidden && !fault.Is[*fault.RefusedError](e.Err) {
+			e.Hint = ""
 		}
 		if v.Hidden && e.Result == report.Waiting {
 			e.Err = errHidden

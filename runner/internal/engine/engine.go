@@ -26,6 +26,7 @@ type Engine struct {
 	Secrets   func() []sh.Secret // to mask, besides those of the play; may grow
 	Learned   *secret.Set        // gets each secret that a run masks; may be nil
 	Approve   func(planned report.Event) error
+	Planned   func(change report.Event, next bool) error // see [converge.Config]
 	Limit     func(host string) bool
 	LimitText string
 	Accepted  func(host string, name warning.Name) bool // see [event.Emitter]

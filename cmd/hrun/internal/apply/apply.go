@@ -37,6 +37,7 @@ type applyFlags struct {
 	listTags         bool
 	yes              bool
 	unsigned         bool
+	finish           bool
 	lockWait         time.Duration
 	retries          flags.Retries
 	taskTimeout      time.Duration
@@ -71,6 +72,11 @@ any has drifted. Each change is compared with the plan again just before it
 is applied. Tasks that were waiting could not be planned, and may make any
 change that they need. So may tasks that follow a command, a bridged module
 or a change of packages.
+
+If another task differs once the run is underway, apply shows the lines that
+differ, and asks whether to finish. --finish does so without asking. Without
+a terminal or that flag, the host stops half done, and apply prints a command
+that finishes the work.
 
 Plans are signed with the inventory's secret "plan-key", and rejected if
 they were altered. Pass -i if the inventory has moved. If the secret does
@@ -112,6 +118,7 @@ not exist, pass -i and repeat each -e.
 	addFilter(cmd, &f.filter)
 	fs.BoolVarP(&f.yes, "yes", "y", false, "do not ask for confirmation before destructive changes")
 	fs.BoolVar(&f.unsigned, "unsigned", false, "skip the plan's signature check; an untrusted plan can run programs on this machine")
+	fs.BoolVar(&f.finish, "finish", false, "if a task differs from the saved plan once the run is underway, make its change anyway and list it")
 	fs.DurationVar(&f.lockWait, "lock-wait", 0, "how long to wait for a host that another run has locked, such as 30s or 5m (default: do not wait)")
 	fs.Var(&f.serial, "serial", "number or percentage of hosts to run at a time in each stage (`N|N%[,...]`), such as 1,25%; the last value repeats. Ignored by stages with their own batches or a rolling update")
 	fs.Var(&f.maxFail, "max-fail-percentage", "stop once more than `N` percent of a stage's hosts have failed or are unreachable; 0 stops at the first failure. Recipes can override it (default: 0 with --serial, otherwise no limit)")
@@ -159,6 +166,9 @@ func applyRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags,
 	}
 	if f.unsigned {
 		return cmderr.Usagef("--unsigned requires a plan file, and %s is not one", names[0])
+	}
+	if f.finish {
+		return cmderr.Usagef("--finish requires a plan file, and %s is not one", names[0])
 	}
 	if err := in.SwitchProgram(ctx, names); err != nil {
 		return err

@@ -3,10 +3,14 @@ package apply
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/runner/plan"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/runner/report/human"
 )
 
 // These report that the user declined a destructive run, before or after its first change.
@@ -31,5 +35,27 @@ func confirm(in *invocation.Invocation, out *output.Display) func(context.Contex
 			return errDeclinedLate
 		}
 		return errDeclined
+	}
+}
+
+// beyondPlan returns the function that decides whether a run goes on after a task has differed from its
+// plan. The first answer holds for all hosts.
+func beyondPlan(in *invocation.Invocation, f *applyFlags, out *output.Display) func(context.Context, *plan.StaleError) bool {
+	decided, finish := f.finish || !in.OnTerminal(), f.finish
+	return func(ctx context.Context, surprise *plan.StaleError) bool {
+		if decided {
+			return finish
+		}
+		decided = true
+		t := surprise.Differences[0].Now
+		text := fmt.Sprintf("%s: %s (stage %s) is %v", t.Host, report.Event{Task: t.Task}.Title(), t.Stage, surprise)
+		out.Pause(func() {
+			yes, err := in.Confirm(ctx, "\n"+human.Wrap(report.Excerpt(in.Masked(text)), 0)+`
+If you finish, hrun makes this change and any others that the plan lacks, and
+lists them. If not, the hosts that need one stay half done.
+Finish the run? [y/N] `)
+			finish = yes && err == nil
+		})
+		return finish
 	}
 }

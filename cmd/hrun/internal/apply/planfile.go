@@ -15,12 +15,14 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/printable"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/plan"
+	"github.com/hrun-dev/hrun/runner/report/human"
 )
 
 // planAmong returns the argument that is a plan file, or "".
@@ -88,7 +90,7 @@ var withPlan = []string{
 	"output", "verbose", "no-color", "diff", "report",
 	"extra-vars", // those that the plan withholds or already has
 	"inventory",  // it may have moved
-	"unsigned",
+	"unsigned", "finish",
 	"connection", "flush-cache", "force-handlers", "legacy-values", "list-differences", // a plan that they alter is stale
 }
 
@@ -115,11 +117,11 @@ func applyPlan(ctx context.Context, in *invocation.Invocation, f *applyFlags, fi
 		f.inventory.UsePlan(saved, f.unsigned || !signature.IsZero())
 	}
 	var w *work
-	load := func(guarded context.Context) (*inventory.Inventory, error) {
+	var names []string
+	load := func(guarded context.Context) (_ *inventory.Inventory, err error) {
 		// Only what the plan refers to is restricted, not the programs on the command line.
 		f.inventory.Watch = restrictions(guarded)
-		names, err := plannedRecipes(ctx, in, f, saved, signature)
-		if err != nil {
+		if names, err = plannedRecipes(ctx, in, f, saved, signature); err != nil {
 			return nil, err
 		}
 		ctx, _ = maskByName(ctx, in, names, extra)
@@ -148,7 +150,12 @@ func applyPlan(ctx context.Context, in *invocation.Invocation, f *applyFlags, fi
 		return &plan.StaleError{Hosts: fmt.Sprintf("the inventory's hosts were: %s; now: %s", strings.Join(saved.Hosts, ", "), strings.Join(now, ", "))}
 	}
 	defer func() { err = errors.Join(err, w.out.Close()) }()
-	_, err = w.ApplyPlan(ctx, saved, w.out)
+	done := newProgress(saved.Tasks, f.output.Policy(outlet.Plan, false))
+	result, err := w.ApplyPlan(ctx, saved, done.before(w.out))
+	if err != nil && !result.Check && done.begun() && !cmderr.Is[*plan.UnreachedError](err) {
+		text := done.describe(result, ctx.Err() != nil) + withoutPlan(in, f, names, saved, extra, given)
+		in.Defer(func() { _, _ = fmt.Fprint(in.Stderr, "\n"+in.Name+": "+human.Clean(in.Masked(text))) })
+	}
 	return err
 }
 

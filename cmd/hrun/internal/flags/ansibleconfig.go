@@ -30,6 +30,14 @@ func (f *Inventory) SaveProject(saved *plan.Plan) {
 	}
 }
 
+// Project returns the directory whose variables are read, and the ansible.cfg. Either may be empty.
+func (f *Inventory) Project() (dir, config string) {
+	if f.project == nil {
+		return "", ""
+	}
+	return f.project.dir, f.project.config
+}
+
 // UsePlan selects the inventory of a plan and, if the plan is trusted, its project.
 func (f *Inventory) UsePlan(saved plan.Plan, trusted bool) {
 	f.Files, f.project = saved.Inventory, &project{}

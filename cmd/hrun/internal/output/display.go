@@ -1,6 +1,7 @@
 package output
 
 import (
+	"cmp"
 	"sync"
 
 	"github.com/hrun-dev/hrun/runner/report"
@@ -14,8 +15,11 @@ type Display struct {
 	Also     report.Reporter          // gets every event too; may be nil
 	Observe  func(report.Event)       // likewise
 
-	mu  sync.Mutex
-	out Reporter
+	mu     sync.Mutex
+	out    Reporter
+	paused bool
+	held   []report.Event // while it is paused
+	failed error          // of a reporter that a pause has closed
 }
 
 // Opened returns a display whose reporter is already open, so that Close always closes it.
@@ -27,9 +31,6 @@ func Opened(out Reporter, withName func(hint string) string) *Display {
 func (d *Display) Report(e report.Event) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.out == nil {
-		d.out = d.Open()
-	}
 	e.Hint = d.WithName(e.Hint)
 	if d.Observe != nil {
 		d.Observe(e)
@@ -37,18 +38,49 @@ func (d *Display) Report(e report.Event) {
 	if d.Also != nil {
 		d.Also.Report(e) // first, since a terminal may block
 	}
+	switch {
+	case !d.paused:
+		d.show(e)
+	case e.Kind != report.Progress:
+		d.held = append(d.held, e)
+	}
+}
+
+func (d *Display) show(e report.Event) {
+	if d.out == nil {
+		d.out = d.Open()
+	}
 	d.out.Report(e)
+}
+
+// Pause frees the terminal for a prompt while other hosts go on. Their results are shown afterwards.
+func (d *Display) Pause(prompt func()) {
+	d.mu.Lock()
+	d.paused, d.failed = true, d.close()
+	d.mu.Unlock()
+	defer func() {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		for _, e := range d.held {
+			d.show(e)
+		}
+		d.paused, d.held = false, nil
+	}()
+	prompt()
 }
 
 // Close returns a [*cmderr.ReportError] if the report could not be written.
 func (d *Display) Close() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	out := d.out
-	if out == nil {
-		return nil
+	return d.close()
+}
+
+func (d *Display) close() error {
+	out, err := d.out, d.failed
+	if d.out, d.failed = nil, nil; out == nil {
+		return err
 	}
-	d.out = nil
 	out.Close()
-	return WriteError(out)
+	return cmp.Or(err, WriteError(out))
 }
