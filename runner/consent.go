@@ -98,15 +98,16 @@ func hasResults(known recipes.Facts) bool {
 	return false
 }
 
-// review checks all hosts, compares them with the plan if there is one, and gets consent to
-// what would be destroyed. It reports progress and failures, but leaves the rest to the run
-// that follows. It returns the tasks as a plan would have them.
-func (j *Job) review(ctx context.Context, out report.Reporter, made *plan.Plan) ([]plan.Task, Result, error) {
-	if j.request.options.Confirm == nil { // refuse before any host is contacted
-		if err := j.confirm(ctx, j.losses(j.hasHosts)); err != nil {
-			return nil, Result{}, err
-		}
-	}
+// survey is a check that precedes a run.
+type survey struct {
+	tasks   []plan.Task // as a plan would have them
+	result  Result
+	summary *report.Event // not reported yet; may be nil
+	err     error
+}
+
+// survey checks all hosts. It reports progress and failures, but leaves the rest to the run that follows.
+func (j *Job) survey(ctx context.Context, out report.Reporter) survey {
 	var found plan.Recorder
 	var summary atomic.Pointer[report.Event]
 	result, err := j.run(ctx, jobPass{check: true, build: j.build}, report.Func(func(e report.Event) {
@@ -119,23 +120,26 @@ func (j *Job) review(ctx context.Context, out report.Reporter, made *plan.Plan) 
 			out.Report(e)
 		}
 	}))
-	seen := found.Tasks()
-	if err == nil && made != nil {
-		var differences []plan.Difference
-		seen, differences = j.compare(*made, seen)
-		if differences != nil {
-			err = newRunError(&plan.StaleError{Differences: differences})
+	return survey{found.Tasks(), result, summary.Load(), err}
+}
+
+// review makes a check, and gets consent to what would be destroyed.
+func (j *Job) review(ctx context.Context, out report.Reporter, check func() survey) (Result, error) {
+	if j.request.options.Confirm == nil { // refuse before any host is contacted
+		if err := j.confirm(ctx, j.losses(j.hasHosts)); err != nil {
+			return Result{}, err
 		}
 	}
-	if err != nil {
-		if e := summary.Load(); e != nil {
+	found := check()
+	if err := found.err; err != nil {
+		if e := found.summary; e != nil {
 			e.Summary.Failed = true
 			err = newRunError(err, j.request.engine(ctx, true, nil, out).Resend(ctx, *e))
 		}
-		return nil, result, err
+		return found.result, err
 	}
-	return seen, result, j.confirm(ctx, j.losses(func(s *recipes.Stage) bool {
-		return slices.ContainsFunc(seen, func(t plan.Task) bool {
+	return found.result, j.confirm(ctx, j.losses(func(s *recipes.Stage) bool {
+		return slices.ContainsFunc(found.tasks, func(t plan.Task) bool {
 			return t.Result != report.OK && (t.Stage == s.Name || strings.Contains(t.Stage, sh.Masked)) || // a masked name may be any
 				j.mayAddWork(t, s)
 		})

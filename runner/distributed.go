@@ -50,7 +50,8 @@ func (j *Job) describe(check bool, consented []string) (req remote.Request, err 
 func (j *Job) applyDistributed(ctx context.Context, out report.Reporter) (Result, error) {
 	losses := j.losses(j.hasHosts)
 	if losses != nil {
-		if _, result, err := j.review(remote.WithPreview(ctx), out, nil); errors.Is(err, remote.ErrDetached) {
+		previewing := remote.WithPreview(ctx)
+		if result, err := j.review(previewing, out, func() survey { return j.survey(previewing, out) }); errors.Is(err, remote.ErrDetached) {
 			return result, j.request.abort(errors.New("detached before the question about destructive changes, so nothing is applied"))
 		} else if err != nil {
 			return result, err

@@ -104,13 +104,42 @@ func (j *Job) Secrets() []sh.Secret {
 	return j.request.mask.Known()
 }
 
-// Check finds what Apply would change. A [plan.Recorder] among the reporters keeps that
-// for [Job.ApplyPlan].
+// Check finds what Apply would change. With a [*plan.Recorder] among the reporters, it is the
+// check of [Job.Plan], and the recorder has that plan's tasks.
 func (j *Job) Check(ctx context.Context, also ...report.Reporter) (Result, error) {
+	if isRecorder(j.request.options.Reporter) || slices.ContainsFunc(also, isRecorder) {
+		ctx = program.WithPlan(ctx)
+	}
 	if err := j.prepareLogins(ctx); err != nil {
 		return Result{Check: true}, err
 	}
 	return j.run(ctx, jobPass{check: true, build: j.build}, j.request.reporter(also))
+}
+
+func isRecorder(r report.Reporter) bool {
+	_, is := r.(*plan.Recorder)
+	return is
+}
+
+// Plan checks the hosts as "hrun plan" does, and returns the plan for [Job.ApplyPlan]. There is
+// none if the check fails. To let "hrun apply" read the plan from a file, fill in its Recipes and
+// Inventory, and its Limit and Extra if it has any.
+func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Result, error) {
+	filter := j.request.options.Filter
+	made := plan.Plan{
+		Format: plan.Format, Made: time.Now().UTC().Truncate(time.Second), CheckCommands: program.CheckCommands(ctx),
+		Tags: filter.Tags, SkipTags: filter.SkipTags, Stages: filter.Stages,
+	}
+	for _, h := range j.request.inv.Hosts() {
+		made.Hosts = append(made.Hosts, h.Name)
+	}
+	var found plan.Recorder
+	result, err := j.Check(ctx, append([]report.Reporter{&found}, also...)...)
+	if err != nil {
+		return plan.Plan{}, result, err
+	}
+	made.Tasks = found.Tasks()
+	return made, result, nil
 }
 
 // Apply brings the hosts to the state that the recipes describe. A play that destroys
@@ -129,7 +158,7 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 	if result, err := j.applyHarmless(ctx, out); !errors.Is(err, errNeedsConsent) {
 		return result, err
 	}
-	if _, result, err := j.review(ctx, out, nil); err != nil {
+	if result, err := j.review(ctx, out, func() survey { return j.survey(ctx, out) }); err != nil {
 		return result, err
 	}
 	return j.run(ctx, jobPass{build: j.askLate(j.build, j.losses(j.hasHosts))}, out)
@@ -155,11 +184,14 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 	}
 	out := j.request.reporter(also)
 	made.Tasks = j.maskNames(made.Tasks)
-	found, result, err := j.review(ctx, out, &made)
+	result, err := j.review(ctx, out, func() (s survey) {
+		ctx, s = j.verify(ctx, made, out)
+		made.Tasks = s.tasks // the same, and with what older plans lack
+		return s
+	})
 	if err != nil {
 		return result, err
 	}
-	made.Tasks = found // the same, and with what older plans lack
 	return j.runPlan(ctx, made, out)
 }
 

@@ -19,6 +19,36 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
+// verify checks the hosts in the way that the plan was made, and compares them with it. It also returns the
+// context for the run.
+func (j *Job) verify(ctx context.Context, made plan.Plan, out report.Reporter) (context.Context, survey) {
+	against := func(ctx context.Context) (s survey, stale bool) {
+		if s = j.survey(ctx, out); s.err != nil {
+			return s, false
+		}
+		var differences []plan.Difference
+		if s.tasks, differences = j.compare(made, s.tasks); differences != nil {
+			s.err = newRunError(&plan.StaleError{Differences: differences})
+		}
+		return s, differences != nil
+	}
+	planning := ctx
+	if made.Format == 0 || made.Format >= 4 { // earlier ones come from a plain check
+		planning = program.WithPlan(ctx)
+	}
+	s, stale := against(planning)
+	// So do the tasks of a recorder that was behind another reporter. Only playbooks can tell.
+	if stale && made.Made.IsZero() && planning != ctx && slices.ContainsFunc(j.play.Stages, hasFlows) {
+		if plain, stale := against(ctx); !stale {
+			return ctx, plain
+		}
+	}
+	return planning, s
+}
+
+// hasFlows reports whether a stage runs a playbook or an Ansible role.
+func hasFlows(s *recipes.Stage) bool { return sourcesOf(s) != nil }
+
 // compare returns how a check differs from a plan, and the tasks that the run is to be held to.
 func (j *Job) compare(made plan.Plan, found []plan.Task) ([]plan.Task, []plan.Difference) {
 	if !oldplan.Is(made) {

@@ -22,7 +22,13 @@ func PlanAge(ctx context.Context) time.Duration {
 type forPlanKey struct{}
 
 // WithPlan returns a context for building a play whose check is saved as a plan, or compared with one.
-func WithPlan(ctx context.Context) context.Context { return context.WithValue(ctx, forPlanKey{}, true) }
+// A runner.Job does that itself. If it is prepared in such a context, it need not build the play again.
+func WithPlan(ctx context.Context) context.Context {
+	if ForPlan(ctx) {
+		return ctx
+	}
+	return context.WithValue(ctx, forPlanKey{}, true)
+}
 
 // ForPlan reports whether the context comes from [WithPlan].
 func ForPlan(ctx context.Context) bool { return ctx.Value(forPlanKey{}) != nil }

@@ -46,7 +46,7 @@ type Playbook struct {
 	// "{{ 1 + 1 }}" is text. ListDifferences warns of each expression for which that matters.
 	LegacyValues, ListDifferences bool
 
-	Diff      bool // the value of ansible_diff_mode
+	Diff      bool // the value of ansible_diff_mode; always true for a saved plan
 	Verbosity int  // the value of ansible_verbosity, which debug tasks go by
 
 	// Ask gets the answers to vars_prompt, pause and Step. A private one must not be echoed. If
@@ -59,6 +59,7 @@ func (b Playbook) Build(p *recipes.Play) error {
 	if len(b.Files) == 0 {
 		return errors.New("no playbook is named")
 	}
+	b.Diff = b.Diff || program.ForPlan(p.Context())
 	run := b.start(p)
 	var trees []*project.Play
 	var faults error

@@ -17,7 +17,6 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
 	"github.com/hrun-dev/hrun/runner"
-	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // applyFlags are the flags of apply.
@@ -203,7 +202,7 @@ func applyRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags,
 func (f *applyFlags) listing() bool { return f.listHosts || f.listTasks || f.listTags || f.syntaxCheck }
 
 // run checks or applies the job, and reports it.
-func (w *work) run(ctx context.Context, f *applyFlags, also ...report.Reporter) (err error) {
+func (w *work) run(ctx context.Context, f *applyFlags) (err error) {
 	defer func() { err = errors.Join(err, w.out.Close()) }()
 	w.draft = nil // the job builds its play again, and both may be large
 	var result runner.Result
@@ -211,7 +210,7 @@ func (w *work) run(ctx context.Context, f *applyFlags, also ...report.Reporter) 
 	case remote.WorkerOf(ctx) != nil: // one pass, which is a check if the client asks for that
 		_, err = w.Apply(ctx)
 	case f.check:
-		result, err = w.Check(ctx, append(also, w.out)...)
+		result, err = w.Check(ctx, w.out)
 	case f.assertIdempotent:
 		result, err = applyAndCheck(ctx, w.Job, w.out)
 	default:

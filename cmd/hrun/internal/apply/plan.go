@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -91,17 +90,16 @@ func planRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, 
 	if err != nil {
 		return err
 	}
-	saved := plan.Plan{
-		Hrun: gotool.Version(), Made: time.Now().UTC().Truncate(time.Second), Recipes: savedNames(in.Config.Catalog, names, f.inventory.Files),
-		Limit: limitOf(w, f.limit), Hosts: hostNames(w),
-		Tags: f.filter.Tags, SkipTags: f.filter.SkipTags, Stages: f.filter.Stages, CheckCommands: f.checkCommands,
-		Verbosity: f.output.Verbosity(),
-	}
-	var found plan.Recorder
-	err = w.run(ctx, f, &found)
-	if err != nil && !cmderr.Is[*cmderr.PendingError](err) || file == "" {
+	w.draft = nil // the job builds its play again, and both may be large
+	saved, result, err := w.Plan(ctx, w.out)
+	if err = errors.Join(err, w.out.Close()); err != nil {
 		return err
 	}
+	if err = f.exitCode.Err(result); file == "" {
+		return err
+	}
+	saved.Hrun, saved.Recipes = gotool.Version(), savedNames(in.Config.Catalog, names, f.inventory.Files)
+	saved.Limit, saved.Verbosity = limitOf(w, f.limit), f.output.Verbosity()
 	var failed error
 	if saved.Inventory, failed = absolute(f.inventory.Files); failed != nil {
 		return failed
@@ -110,7 +108,6 @@ func planRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, 
 		return failed
 	}
 	f.inventory.SaveProject(&saved)
-	saved.Tasks = found.Tasks()
 	hideValues(saved.Tasks, f.output.Policy(outlet.Plan, true))
 	key, unsigned := in.Secrets(f.inventory.Files).Create(ctx, plan.KeyName, keySize)
 	if unsigned != nil {

@@ -18,7 +18,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/printable"
-	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/plan"
@@ -128,8 +127,8 @@ func applyPlan(ctx context.Context, in *invocation.Invocation, f *applyFlags, fi
 		printHeader(in, f, saved)
 		f.filter.Tags, f.filter.SkipTags, f.filter.Stages = saved.Tags, saved.SkipTags, saved.Stages
 		f.playbook.Diff = true // as when the plan was made: it decides what some modules read and return
-		if saved.Format >= 4 { // earlier ones were made without either
-			ctx, f.planVerbosity = program.WithPlan(ctx), &saved.Verbosity
+		if saved.Format >= 4 { // earlier ones do not have it
+			f.planVerbosity = &saved.Verbosity
 		}
 		f.limit, f.inventory.Extra = saved.Limit, slices.Concat(saved.Extra, extra)
 		if w, err = prepare(ctx, in, f, names, false); err != nil {

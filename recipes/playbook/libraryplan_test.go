@@ -1,0 +1,47 @@
+package playbook_test
+
+import (
+	"path/filepath"
+	"reflect"
+	"testing"
+
+	"github.com/hrun-dev/hrun/runner/plan"
+)
+
+const modeDependent = `
+tasks:
+- {name: first, copy: {content: "{{ ansible_diff_mode }}", dest: "{{ dir }}/first"}}
+- {name: rehearsal, debug: {}, when: ansible_check_mode}`
+
+func TestEveryWayToPlanGivesTheSamePlan(t *testing.T) {
+	l := newLab(t, "a")
+	site := l.play(modeDependent + `
+- {name: second, copy: {content: "2", dest: "{{ dir }}/second"}, when: not ansible_check_mode}
+- {name: third, copy: {content: "3", dest: "{{ dir }}/third"}}`)
+	job, recorded := l.plan(site)
+	made, _, err := job.Plan(t.Context())
+	if err != nil || !reflect.DeepEqual(made.Tasks, recorded.Tasks) || made.Made.IsZero() || len(made.Hosts) != 1 {
+		t.Fatalf("the plan is %+v, with error %v; the recorder has %+v", made, err, recorded.Tasks)
+	}
+	file := filepath.Join(t.TempDir(), "plan")
+	if err := made.Write(file); err != nil {
+		t.Fatal(err)
+	}
+	if made, err = plan.Read(file); err != nil {
+		t.Fatal(err)
+	}
+	if err := l.applyPlan(made, site); err != nil {
+		t.Fatal(err)
+	}
+	l.expect(l.read("a/first")+l.read("a/second")+l.read("a/third"), "True23")
+}
+
+// A job cannot see a recorder that gets its events from another reporter.
+func TestPlanOfAPlainCheckStillApplies(t *testing.T) {
+	l := newLab(t, "a")
+	site := l.play(modeDependent)
+	if err := l.applyPlan(l.saved(site), site); err != nil {
+		t.Fatal(err)
+	}
+	l.expect(l.read("a/first"), "False")
+}
