@@ -23,14 +23,18 @@ func (b *batches) Set(text string) error {
 	return b.Validate()
 }
 
+// String returns what Set accepts, so that a command line can be rebuilt.
 func (b *batches) String() string {
-	if b.Batches == nil {
-		return ""
+	var words []string
+	for _, size := range b.Batches {
+		words = append(words, formatSize(size))
 	}
-	return b.Batches.String()
+	return strings.Join(words, ",")
 }
 
 func (*batches) Type() string { return "N|N%" }
+
+func formatSize(size recipes.Size) string { return strings.ReplaceAll(size.String(), " ", "") }
 
 func parseSize(word string) (recipes.Size, error) {
 	number, isPercent := strings.CutSuffix(word, "%")
@@ -56,4 +60,5 @@ func (f *failures) Set(text string) error {
 	return nil
 }
 
-func (*failures) Type() string { return "N" }
+func (f *failures) String() string { return formatSize(f.Size) }
+func (*failures) Type() string     { return "N" }
