@@ -14,7 +14,12 @@ import (
 // fetches nothing. If a repository has no cached list yet, it prints "lists
 // old" and retries without it. dnf exits non-zero after a simulated
 // transaction.
-func AskDNF(arguments sh.Script) sh.Script {
+func AskDNF(arguments sh.Script) sh.Script { return askDNF("dnf", arguments) }
+
+// AskChosenDNF is like [AskDNF], for the program in $dnf.
+func AskChosenDNF(arguments sh.Script) sh.Script { return "dnf=$dnf " + askDNF(`"$dnf"`, arguments) }
+
+func askDNF(program string, arguments sh.Script) sh.Script {
 	return sh.Cmd("unshare", "-m", "sh", "-c", `mount -n -t tmpfs tmpfs /var/log && cd /var/log || exit
 for dir in cache/dnf cache/libdnf5 lib/dnf; do
 	[ ! -d "/var/$dir" ] || {
@@ -23,7 +28,7 @@ for dir in cache/dnf cache/libdnf5 lib/dnf; do
 	} || exit
 done
 ask() {
-	said=$(dnf -C "$@" 2>errors) || case $said in *'Transaction Summary'*) ;; *) return 1 ;; esac
+	said=$(`+program+` -C "$@" 2>errors) || case $said in *'Transaction Summary'*) ;; *) return 1 ;; esac
 }
 ask "$@" || { echo 'lists old' && ask '--setopt=*.skip_if_unavailable=True' "$@"; } || { cat errors >&2; exit 1; }
 printf '%s\n' "$said"`, "sh") + " " + arguments

@@ -115,7 +115,7 @@ func (c *call) dispatch() (module.Result, error) {
 	}
 	var result module.Result
 	h := &host{call: c, args: args, limit: limit, readOnly: readOnly}
-	request := &module.Call{Host: h, Args: args, ReadOnly: readOnly}
+	request := &module.Call{Host: h, Args: args, Name: name, ReadOnly: readOnly}
 	if c.ahead != nil {
 		request.Expect = h.probeAhead
 	}

@@ -114,6 +114,9 @@ type Call struct {
 	Host
 	*Args
 
+	// Name is the one of the module's names that it was called by.
+	Name string
+
 	// ReadOnly is set in check mode for a task with changed_when: false, if it also has
 	// check_mode: false or the user has asked for it. It is said to only read, so a command may run as a probe.
 	ReadOnly bool

@@ -21,7 +21,9 @@ func delegate(c *module.Call, managers []module.Module, params []module.Param) (
 	if err != nil {
 		return nil, err
 	}
-	i := slices.IndexFunc(managers, func(m module.Module) bool { return slices.Contains(m.Names, name[strings.LastIndexByte(name, '.')+1:]) })
+	inner := *c
+	inner.Name = name[strings.LastIndexByte(name, '.')+1:]
+	i := slices.IndexFunc(managers, func(m module.Module) bool { return slices.Contains(m.Names, inner.Name) })
 	if i < 0 {
 		return nil, module.Unsupportedf("the package manager %q is not supported; hrun has apt, dnf, apk, zypper and pacman", name)
 	}
@@ -31,7 +33,6 @@ func delegate(c *module.Call, managers []module.Module, params []module.Param) (
 			given.Set(p.Name, c.Value(p.Name))
 		}
 	}
-	inner := *c
 	if inner.Args, err = managers[i].Bind(given); err != nil {
 		return nil, err
 	}

@@ -45,7 +45,7 @@ func (h *Host) Module(name string, args Args) (module.Result, error) {
 		return nil, err
 	}
 	c, e := h.Call, &engine{on: h, args: bound}
-	c.Host, c.Args = e, bound
+	c.Host, c.Args, c.Name = e, bound, name
 	result, err := m.Run(&c)
 	if result == nil {
 		result = module.Result{}

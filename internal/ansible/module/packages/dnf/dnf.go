@@ -4,6 +4,7 @@ package dnf
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,13 +24,12 @@ var comparison = lazyregexp.New(`^([^\s<>=]+)\s*([<>]=?|=)\s*(\S+)$`)
 
 func dnf(c *module.Call) (module.Result, error) {
 	c.Exclusive("best", "nobest")
-	c.Choice("use_backend", "auto", "yum", "yum4", "dnf", "dnf4", "dnf5")
 	t := transaction{
 		Root: strings.TrimSuffix(c.String("installroot"), "/"), Options: readOptions(c), LockTimeout: c.Int("lock_timeout", 30),
 		Refresh: c.Bool("update_cache", false), UpdateOnly: c.Bool("update_only", false), Autoremove: c.Bool("autoremove", false),
 		Downgrade: c.Bool("allow_downgrade", false), Verify: c.Bool("validate_certs", true),
 		DownloadOnly: c.Bool("download_only", false), Directory: c.String("download_dir"), Erase: c.Bool("allowerasing", false),
-		Settings: readSettings(c),
+		Settings: readSettings(c), Version: version(c),
 	}
 	for _, flag := range []string{"security", "bugfix"} {
 		if c.Bool(flag, false) {
@@ -60,6 +60,9 @@ func dnf(c *module.Call) (module.Result, error) {
 			c.Invalid("%q is not a package: give several as a list, or with commas between them", name)
 		}
 		t.Specs = append(t.Specs, name)
+	}
+	if err := t.leaveToAnsible(c); err != nil {
+		return nil, err
 	}
 
 	o, err := installer.WithCopies(c, t.Specs, ".rpm", t.Verify, func(copies installer.Copies) (module.Outcome, error) {
@@ -94,9 +97,39 @@ func dnf(c *module.Call) (module.Result, error) {
 	return module.Result{"changed": changed, "rc": 0, "results": results, "msg": message}, nil
 }
 
+// version returns the major version of dnf that the call asks for, or 0 for the host's usual one.
+func version(c *module.Call) int {
+	switch backend := c.String("use_backend"); {
+	case c.Name == "dnf5" || backend == "dnf5":
+		return 5
+	case backend == "yum4" || backend == "dnf4" || backend == "dnf":
+		return 4
+	}
+	return 0
+}
+
+// leaveToAnsible returns an error if the host has dnf 5, and its command would not do what Ansible's
+// module does. That also knows groups by their names, and fails for an excluded package that is installed.
+func (t transaction) leaveToAnsible(c *module.Call) error {
+	i := slices.IndexFunc(t.Specs, func(spec string) bool {
+		return isGroup(spec) || slices.ContainsFunc(list(c, "exclude"), func(pattern string) bool {
+			excluded, _ := path.Match(pattern, spec)
+			return excluded && !t.upgradesAll()
+		})
+	})
+	if i < 0 {
+		return nil
+	}
+	o, err := c.Do(installer.Read{Title: "version of dnf", Script: t.findDNF() + "! dnf5 || echo 5"})
+	if err == nil && o.Before != "" {
+		return module.Unsupportedf("with dnf 5, hrun takes no group or excluded package, such as %s", t.Specs[i])
+	}
+	return err
+}
+
 // remarks returns the results that concern modules, and the packages that update_only leaves out.
 func (t transaction) remarks(o module.Outcome) (all []string) {
-	is, _ := parse(strings.Split(o.Before, upgradesFollow)[0]) // Plan has read it
+	is, _ := parse(o.Before) // Plan has read it
 	for i, spec := range t.Specs {
 		name, _, _ := strings.Cut(strings.ReplaceAll(spec[1:], "/", ":"), ":")
 		enabled := " module " + name + " enabled "
@@ -146,8 +179,7 @@ func list(c *module.Call, param string) (items []string) {
 func readOptions(c *module.Call) (options []string) {
 	for _, o := range [][2]string{
 		{"disablerepo", "--disablerepo="}, {"enablerepo", "--enablerepo="}, {"exclude", "--exclude="},
-		{"disable_plugin", "--disableplugin="}, {"enable_plugin", "--enableplugin="}, {"disable_excludes", "--setopt=disable_excludes="},
-		{"conf_file", "--config="}, {"releasever", "--releasever="},
+		{"disable_excludes", "--setopt=disable_excludes="}, {"conf_file", "--config="}, {"releasever", "--releasever="},
 	} {
 		for _, item := range list(c, o[0]) {
 			options = append(options, o[1]+item)

@@ -1,8 +1,11 @@
 package dnf
 
 import (
+	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -20,21 +23,35 @@ func (t transaction) inquiry(spec string, n sh.Script) sh.Script {
 		provides = `[ -n "$(` + t.rpm() + " -qa " + sh.Word("providename="+spec) + `)" ]`
 	}
 	provided, settled := "echo 'provided|"+n+"'\n", " && echo 'settled|"+n+"'\n"
+	installed := t.ask("--assumeno install "+sh.Word(spec)) + " && " + nothingToDo
 	switch listed := t.ask("-q repoquery " + sh.Word(spec)); {
 	case isPath(spec) && !wild(spec) || t.Refresh || t.Root != "":
 	case t.State == absent: // dnf 5 looks only at what is installed
-		provided += "[ ! -d /var/cache/libdnf5 ] && " + listed + ` && [ -n "$said" ]` + settled
+		provided += "! dnf5 && " + listed + ` && [ -n "$said" ]` + settled
 	case !wild(spec):
-		provided += listed + ` && [ -z "$said" ]` + settled
+		provided += listed + ` && { [ -z "$said" ] || { ` + installed + "; }; }" + settled
 	default:
 		return "if " + provides + "; then " + provided + "fi\n" + `if [ -n "$rpm_found" ] && ! ` + pkglists.OldDNF(time.Hour) + "; then\n" +
-			t.ask("--assumeno install "+sh.Word(spec)) + ` && case $said in *'Nothing to do'*) ;; *) false ;; esac` + settled + ":\nfi\n"
+			installed + settled + ":\nfi\n"
 	}
 	return named(spec) + " || if " + provides + "; then\n" + provided + ":\nfi\n"
 }
 
+// upToDate returns the part of the probe that prints "current" if recent lists have nothing that
+// upgrades or replaces the packages.
+func (t transaction) upToDate() sh.Script {
+	if t.State != latest || t.Refresh || t.Root != "" || t.DownloadOnly || slices.ContainsFunc(t.Specs, isFile) {
+		return ""
+	}
+	upgrade := "--assumeno upgrade" + installer.Words(t.Filters) + module.If(!t.upgradesAll(), installer.Words(t.Specs))
+	return "if ! " + pkglists.OldDNF(time.Hour) + " && " + t.ask(upgrade) + " && " + nothingToDo + "; then echo current; fi\n"
+}
+
+// nothingToDo tests whether $said is dnf's answer for an empty transaction.
+const nothingToDo sh.Script = `case $said in *'Nothing to do'*) ;; *) false ;; esac`
+
 // ask sets $said to dnf's answer. It fails unless each repository has a cached list.
 func (t transaction) ask(command sh.Script) sh.Script {
-	return "said=$(" + pkglists.AskDNF("'--setopt=*.skip_if_unavailable=False'"+t.options(false)+" "+command) + ` 2>/dev/null) &&
+	return "said=$(" + pkglists.AskChosenDNF("'--setopt=*.skip_if_unavailable=False'"+t.options(false)+" "+command) + ` 2>/dev/null) &&
 case $said in 'lists old'*) false ;; esac`
 }

@@ -30,7 +30,13 @@ func (t transaction) script(w work) sh.Script {
 		steps = append(steps, t.installation(w)...)
 	}
 	locks := []string{t.Root + "/var/lib/rpm/.rpm.lock", t.Root + "/usr/lib/sysimage/rpm/.rpm.lock"}
-	return sh.Group(packages.Await(locks, time.Duration(max(t.LockTimeout, 1))*time.Second)) + "\n" + findDNF + `if dnf5
+	missing := "this host has neither dnf nor yum"
+	if t.Version == 5 {
+		missing = "this host does not have dnf5"
+	}
+	return sh.Group(packages.Await(locks, time.Duration(max(t.LockTimeout, 1))*time.Second)) + "\n" + t.findDNF() +
+		`[ -n "$dnf" ] || { echo ` + sh.Word(missing) + ` >&2; exit 1; }
+if dnf5
 then run() { "$dnf" -y` + t.options(true) + ` "$@"; }
 else run() { "$dnf" -y` + t.options(false) + ` "$@"; }
 fi
@@ -70,10 +76,17 @@ func (t transaction) installation(w work) (steps []sh.Script) {
 		}
 	}
 	for _, spec := range w.virtual { // install would upgrade the provider; yum 3 has no repoquery
+		install, otherwise := `set -- "$@" `+sh.Word(spec), sh.Script(":")
+		if t.State == latest { // only the module for dnf 4 takes a provider for the package
+			otherwise = "if dnf5; then " + install + "; else run upgrade" + options + installer.Words(t.Filters) + " " + sh.Word(spec) + "; fi"
+		}
 		steps = append(steps, "listed=$(yum3 || run -q repoquery "+sh.Word(spec)+")",
-			sh.Group(`[ -z "$listed" ] || set -- "$@" `+sh.Word(spec)))
+			`if [ -n "$listed" ]; then `+install+"; else "+otherwise+"; fi")
 	}
 	if w.change != nil || w.virtual != nil {
+		if t.Filters != nil { // the module for dnf 4 filters only upgrades
+			steps = append(steps, sh.Group(`[ $# = 0 ] || ! dnf5 || set --`+installer.Words(t.Filters)+` "$@"`))
+		}
 		steps = append(steps, sh.Group(`[ $# = 0 ] || run install`+options+` "$@"`))
 	}
 	upgrade := "run upgrade" + options + installer.Words(t.Filters) + module.If(!t.upgradesAll(), installer.Words(w.upgrade))
@@ -103,7 +116,25 @@ func (t transaction) removal(w work) (steps []sh.Script) {
 			sh.Group(`[ -n "$listed" ] || set -- "$@" `+providers))
 	}
 	if w.change != nil || w.virtual != nil {
-		steps = append(steps, `set -- "$@"`+installer.Words(w.change), sh.Group(`[ $# = 0 ] || run remove "$@"`))
+		steps = append(steps, `set -- "$@"`+installer.Words(w.change), sh.Group(`[ $# = 0 ] || `+t.remove()))
 	}
 	return append(append(steps, resets...), module.If(t.Autoremove, "run autoremove"))
+}
+
+// remove removes the packages in $@. The command of that name also removes what depends on them,
+// like Ansible's module for dnf 4. That for dnf 5 needs allowerasing for it, like the command "do".
+// In releases without that command, a dry run finds the dependents.
+func (t transaction) remove() sh.Script {
+	if t.Erase {
+		return `run remove "$@"`
+	}
+	return `if ! dnf5; then run remove "$@"
+elif "$dnf" do --help >/dev/null 2>&1; then run do --action=remove "$@"
+else
+	table=$(export LC_ALL=C; run --assumeno remove "$@" 2>&1)
+	dependents=$(printf '%s\n' "$table" | awk '/^[^ ]/ { on = /^Removing dependent/ } on && /^ [^ ]/ { printf " %s", $1 }')
+	if [ -z "$dependents" ]; then run remove "$@"
+	else echo "Error: installed packages depend on what is to be removed:$dependents; set allowerasing to remove them too" >&2; false
+	fi
+fi`
 }

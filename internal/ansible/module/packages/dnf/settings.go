@@ -25,12 +25,20 @@ func usualSettings() settings {
 	return settings{Signatures: true, Certificates: true, WeakDependencies: true}
 }
 
-// findDNF sets $dnf to the program, and defines dnf5 and yum3 to test for those versions.
-const findDNF sh.Script = `dnf=$(command -v dnf || command -v dnf5 || command -v yum) ||
-	{ echo 'this host has neither dnf nor yum' >&2; exit 1; }
+// findDNF sets $dnf to the program or to nothing, and defines dnf5 and yum3 to test for those versions.
+func (t transaction) findDNF() sh.Script {
+	find := sh.Script("command -v dnf || command -v dnf5 || command -v yum")
+	switch t.Version {
+	case 4:
+		find = "command -v dnf-3 || " + find
+	case 5:
+		find = "command -v dnf5"
+	}
+	return `dnf=$(` + find + `)
 dnf5() { case $(readlink -f "$dnf") in */dnf5) ;; *) false ;; esac; }
 yum3() { case $(readlink -f "$dnf") in */yum) ;; *) false ;; esac; }
 `
+}
 
 // options returns the options that precede the command of dnf 4 or, if five is set, of dnf 5.
 func (t transaction) options(five bool) sh.Script {

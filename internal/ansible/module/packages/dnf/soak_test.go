@@ -47,6 +47,15 @@ func TestSoakRealPackageWinsOverProvider(t *testing.T) {
 	h.Expect("dnf", args{"name": "cc", "installroot": "/opt/root"}, did("Installed: cc-1.0-1.noarch"))
 }
 
+func TestSoakLatestOfWhatIsReplaced(t *testing.T) {
+	h := rocky(t)
+	h.Expect("dnf", args{"name": "aa-1.0,cc"}, want{"changed": true})
+	rpmtest.Publish(t, h.Host, "repo", rpmtest.Package{Name: "dd", Version: "1.0-1", Provides: []string{"cc"}, Obsoletes: []string{"cc < 2"}})
+	h.Expect("dnf", args{"update_cache": true}, did())
+	h.Expect("dnf", args{"name": "cc", "state": "latest"}, did("Installed: dd-1.0-1.noarch", "Removed: cc-1.0-1.noarch"))
+	h.Expect("dnf", args{"name": "cc,virtual", "state": "latest"}, did("Installed: aa-2.0-1.noarch", "Removed: aa-1.0-1.noarch"))
+}
+
 func TestSoakModuleStreams(t *testing.T) {
 	h := rocky(t)
 	streams := "---\ndocument: modulemd-defaults\nversion: 1\ndata: {module: mod, profiles: {'1': [default], '2': [default]}}\n...\n"

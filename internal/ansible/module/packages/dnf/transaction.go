@@ -9,7 +9,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/web"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -20,6 +19,7 @@ type transaction struct {
 	Root        string
 	Directory   string // for downloads
 	LockTimeout int    // in seconds
+	Version     int    // of dnf, unless it is the host's usual one
 
 	Settings         settings
 	Options, Filters []string // for all commands, and for upgrading
@@ -45,24 +45,9 @@ func (t transaction) listed() sh.Script {
 	return `rpm_found=$(` + t.rpm() + ` -qa --qf ` + sh.Word(rpmFormat) + ` "$@") && rpm_found=$(printf '%s\n' "$rpm_found" | sort -u)`
 }
 
-// upgrades returns a task that is in sync if recent lists have nothing newer, or nil.
-func (t transaction) upgrades() tasks.Task {
-	set := packages.Set{Latest: t.Specs, Manager: packages.DNF}
-	switch {
-	case t.State != latest || t.Refresh || t.Root != "" || len(t.Options) > 0 || t.Settings != usualSettings():
-	case t.upgradesAll():
-		return packages.Upgraded{}
-	case set.Validate() == nil:
-		return set
-	}
-	return nil
-}
-
-const upgradesFollow = "upgrades:\n"
-
 // Probe prints the installed packages that the specs may mean. For the spec at position N it
 // adds "provided|N" if another package provides it, "settled|N" if only dnf's lists show that it
-// needs no change, and "file|N|..." or "unreadable|N" for a file.
+// needs no change, and "file|N|..." or "unreadable|N" for a file. See also [transaction.upToDate].
 func (t transaction) Probe() sh.Script {
 	var script sh.Script
 	var patterns []string
@@ -88,10 +73,7 @@ else echo "unreadable|` + n + "\"\nfi\n"
 	}
 	script += "set --" + installer.Words(patterns) + "\n" + files + "rpm_found=\n[ $# = 0 ] || " + sh.Group(t.listed()) + ` || exit
 [ -z "$rpm_found" ] || printf '%s\n' "$rpm_found"
-` + others
-	if u := t.upgrades(); u != nil { // it needs a mount namespace, which containers may lack
-		script += "printf %s " + sh.Word(upgradesFollow) + "\n" + sh.Subshell(u.Probe()) + " 2>/dev/null || echo unknown"
-	}
+` + t.findDNF() + others + t.upToDate()
 	return script
 }
 
@@ -151,6 +133,7 @@ type findings struct {
 	installed                     []rpm
 	files                         map[string]rpm
 	provided, settled, unreadable map[string]bool
+	current                       bool
 }
 
 func parse(got string) (findings, error) {
@@ -167,6 +150,8 @@ func parse(got string) (findings, error) {
 			is.settled[f[1]] = true
 		case len(f) == 2 && f[0] == "unreadable":
 			is.unreadable[f[1]] = true
+		case line == "current\n":
+			is.current = true
 		default:
 			return is, fmt.Errorf("the probe printed %q, want a package", line)
 		}
@@ -175,16 +160,11 @@ func parse(got string) (findings, error) {
 }
 
 func (t transaction) Plan(got string) (c tasks.Change, err error) {
-	got, offers, asked := strings.Cut(got, upgradesFollow)
 	is, err := parse(got)
 	if err != nil {
 		return c, err
 	}
-	current := t.State != latest && !t.UpdateOnly
-	if asked {
-		left, err := t.upgrades().Plan(offers)
-		current = err == nil && left.Empty()
-	}
+	current := is.current || t.State != latest && !t.UpdateOnly
 	var d installer.Difference
 	var w work
 	for i, given := range t.Specs {
@@ -216,6 +196,10 @@ func (t transaction) Plan(got string) (c tasks.Change, err error) {
 		case !has:
 			d.Add(spec, "not-installed", "installed")
 			w.change = append(w.change, given)
+		case virtual && t.State == latest && !t.UpdateOnly && !wild(spec):
+			if !current || !is.settled[n] {
+				w.virtual = append(w.virtual, given)
+			}
 		default:
 			if open := !is.settled[n] && !t.UpdateOnly && !t.upgradesAll(); open && wild(spec) {
 				w.change = append(w.change, given)
