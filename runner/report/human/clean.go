@@ -1,46 +1,8 @@
 package human
 
-import (
-	"fmt"
-	"strings"
-	"unicode/utf8"
-)
+import "github.com/hrun-dev/hrun/internal/describe"
 
 // Clean makes a host's output safe for a terminal. It escapes control characters,
 // bidirectional overrides and invalid UTF-8, keeps tabs and newlines, and turns CRLF
 // into LF.
-func Clean(s string) string {
-	s = strings.ReplaceAll(s, "\r\n", "\n")
-	var b strings.Builder
-	for len(s) > 0 {
-		r, size := utf8.DecodeRuneInString(s)
-		switch {
-		case r == utf8.RuneError && size == 1:
-			fmt.Fprintf(&b, `\x%02x`, s[0])
-		case r == '\n', r == '\t':
-			b.WriteRune(r)
-		case r < ' ', r >= 0x7f && r <= 0x9f:
-			fmt.Fprintf(&b, `\x%02x`, r)
-		case r >= 0x202a && r <= 0x202e, r >= 0x2066 && r <= 0x2069, r == 0x2028, r == 0x2029:
-			fmt.Fprintf(&b, `\u%04x`, r)
-		default:
-			b.WriteRune(r)
-		}
-		s = s[size:]
-	}
-	return b.String()
-}
-
-// cleanLine is [Clean] for text that must stay on one line.
-func cleanLine(s string) string {
-	return strings.ReplaceAll(strings.ReplaceAll(Clean(s), "\n", `\n`), "\t", " ")
-}
-
-// lines cleans text and splits it into lines, dropping trailing empty ones.
-func lines(s string) []string {
-	s = strings.TrimRight(Clean(s), "\n")
-	if s == "" {
-		return nil
-	}
-	return strings.Split(s, "\n")
-}
+func Clean(s string) string { return describe.Clean(s) }

@@ -1,12 +1,11 @@
 package human
 
 import (
-	"crypto/sha256"
-	"fmt"
 	"slices"
 	"strconv"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -16,20 +15,9 @@ const (
 	maxHold = 10 * time.Second
 )
 
-// digest identifies text without keeping it in memory.
-type digest [sha256.Size]byte
-
-func digestOf(texts ...string) digest {
-	h := sha256.New()
-	for _, text := range texts {
-		_, _ = fmt.Fprintf(h, "%d:%s", len(text), text)
-	}
-	return digest(h.Sum(nil))
-}
-
 // row is a result that one or more hosts share.
 type row struct {
-	key     digest
+	key     describe.Digest
 	event   report.Event // of the first host
 	summary string
 
@@ -51,22 +39,22 @@ func (r *row) follows(other *row, seen map[*row]bool) bool {
 // folder merges equal results into rows, keeping each host's results in order.
 type folder struct {
 	rows  []*row // oldest first
-	byKey map[digest]*row
-	last  map[string]*row // by host
-	seen  map[digest]int  // how often a host has had a result since takeAll
+	byKey map[describe.Digest]*row
+	last  map[string]*row         // by host
+	seen  map[describe.Digest]int // how often a host has had a result since takeAll
 }
 
 // add holds one host's result, and returns the row that now includes it.
 func (f *folder) add(result row, now time.Time) *row {
 	if f.byKey == nil {
-		f.byKey, f.last, f.seen = map[digest]*row{}, map[string]*row{}, map[digest]int{}
+		f.byKey, f.last, f.seen = map[describe.Digest]*row{}, map[string]*row{}, map[describe.Digest]int{}
 	}
 	host := result.event.Host
 	// If a result repeats, the hosts' second ones share a row. IDs cannot pair them: they
 	// are positions, which differ between hosts with different tasks.
-	own := digestOf(host, string(result.key[:]))
+	own := describe.DigestOf(host, string(result.key[:]))
 	f.seen[own]++
-	result.key = digestOf(string(result.key[:]), strconv.Itoa(f.seen[own]))
+	result.key = describe.DigestOf(string(result.key[:]), strconv.Itoa(f.seen[own]))
 	r, previous := f.byKey[result.key], f.last[host]
 	if r == nil || !slices.Contains(r.after, previous) && previous.follows(r, map[*row]bool{}) {
 		r = &result

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -54,17 +55,18 @@ type Reporter struct {
 	ended   bool
 
 	// Not printed yet.
-	waiting  []waiting
-	folder   folder
-	met      []report.Event // new host keys
-	answers  answers
-	problems problems
-	notes    notes
+	waiting     []waiting
+	folder      folder
+	met         []report.Event // new host keys
+	answers     answers
+	problems    describe.Problems
+	unannounced []news
+	notes       describe.Notes
 
 	// Already printed.
 	warnings   []string
-	blocks     map[digest]string // diffs and script output, with the first host of each
-	acceptable bool              // a warning had a name
+	blocks     map[describe.Digest]string // diffs and script output, with the first host of each
+	acceptable bool                       // a warning had a name
 }
 
 const (
@@ -78,7 +80,8 @@ func New(w io.Writer, o Options) *Reporter {
 	stopped := make(chan struct{})
 	r := &Reporter{
 		options: o, styles: newStyles(w, o.Color), width: hostColumn(o), screen: screen{w: w},
-		stop: sync.OnceFunc(func() { close(stopped) }), printed: time.Now(), blocks: map[digest]string{},
+		stop: sync.OnceFunc(func() { close(stopped) }), printed: time.Now(), blocks: map[describe.Digest]string{},
+		problems: describe.Problems{Verbose: o.Verbose, Diff: o.Diff},
 	}
 	r.live = newLive(r.styles, r.width, o.Tasks)
 	if !o.Whole && (o.Size != nil || len(o.Hosts) > 0) {
@@ -101,7 +104,7 @@ func (r *Reporter) Report(e report.Event) {
 		text = r.flush()
 	}
 	r.live.note(e)
-	r.notes.add(e)
+	r.notes.Add(e)
 	text += r.release(e)
 	switch {
 	case r.hold(e):
@@ -133,7 +136,7 @@ func (r *Reporter) Report(e report.Event) {
 func (r *Reporter) Note(text string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.print(r.flush() + r.paragraph("", "  ", r.styles.wait, cleanLine(text)))
+	r.print(r.flush() + r.paragraph("", "  ", r.styles.wait, describe.Line(text)))
 }
 
 // Interrupt prints the results that are waiting to share a line, and makes later ones
@@ -242,5 +245,5 @@ func (r *Reporter) heading(stage string) string {
 		return ""
 	}
 	r.stage = stage
-	return r.paragraph("", "", r.styles.strong, cleanLine(stage))
+	return r.paragraph("", "", r.styles.strong, describe.Line(stage))
 }

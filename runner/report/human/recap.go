@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/lipgloss"
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -48,14 +49,14 @@ func (r *Reporter) totals(s *report.Summary) (all []total) {
 	same := map[report.Counts][]string{}
 	for host, c := range s.Hosts {
 		if r.options.Verbose {
-			all = append(all, total{cleanLine(host), c})
+			all = append(all, total{describe.Line(host), c})
 			continue
 		}
 		c.Trips = 0
 		same[c] = append(same[c], host)
 	}
 	for c, hosts := range same {
-		for _, name := range ranges(hosts) {
+		for _, name := range describe.Ranges(hosts) {
 			all = append(all, total{name, c})
 		}
 	}
@@ -81,7 +82,7 @@ func (r *Reporter) cells(c report.Counts, check bool) (cells []string) {
 	add(report.Planned, c.Planned, inSync && check)
 	add(report.Waiting, c.Waiting, false)
 	add(report.Unreachable, number(c.Unreachable && !c.Locked), false)
-	add(locked, number(c.Locked), false)
+	add(describe.Locked, number(c.Locked), false)
 	add(report.Rescued, c.Rescued, false)
 	add(report.Failed, c.Failed, false)
 	add(report.Skipped, c.Skipped, false)

@@ -6,13 +6,14 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // task takes a result, and returns the lines that are now due.
 func (r *Reporter) task(e report.Event) string {
 	if routine(e) && !r.options.Verbose {
-		if endsUpdate(e) && len(e.Steps) > 0 { // see rolled
+		if describe.EndsUpdate(e) && len(e.Steps) > 0 { // see rolled
 			return r.rows(r.folder.takeHost(e.Host))
 		}
 		return ""
@@ -27,19 +28,13 @@ func (r *Reporter) task(e report.Event) string {
 			visible = append(visible, s.Field, s.Was, s.Want)
 		}
 	}
-	shared := r.folder.add(row{key: digestOf(visible...), event: e, summary: summary}, time.Now())
+	shared := r.folder.add(row{key: describe.DigestOf(visible...), event: e, summary: summary}, time.Now())
 	// Folding a rolling update would suggest that its hosts were drained together.
-	rolled := endsUpdate(e) && (e.Result == report.Changed || e.Result == report.OK && len(e.Steps) > 0)
+	rolled := describe.EndsUpdate(e) && (e.Result == report.Changed || e.Result == report.OK && len(e.Steps) > 0)
 	if rolled || len(shared.hosts) >= len(r.options.Hosts) || r.options.Verbose || r.options.Whole || r.urgent || r.ended {
 		return r.rows(r.folder.takeHost(e.Host))
 	}
 	return ""
-}
-
-// endsUpdate reports whether the event ends a host's rolling update. Only its title can
-// tell if it has no type.
-func endsUpdate(e report.Event) bool {
-	return e.Type == report.TypeRollingUpdate || e.Type == "" && strings.HasPrefix(e.Title(), "rolling update ")
 }
 
 // routine reports whether a result is only counted, unless the output is verbose.
@@ -65,7 +60,7 @@ func (r *Reporter) rows(rows []*row) string {
 			b.WriteString(r.labeled("hosts: ", r.styles.plain, list))
 		}
 		if e.Result == report.Rescued {
-			b.WriteString(r.output(indent, r.excerpt(e)))
+			b.WriteString(r.output(indent, describe.ExcerptOf(e, r.options.Verbose)))
 		}
 		if e.Result != report.Failed {
 			b.WriteString(r.details(e))
@@ -82,7 +77,7 @@ func (r *Reporter) preview(n int) (all []string) {
 		return nil
 	}
 	if stage := rows[0].event.Stage; stage != r.stage {
-		all = append(all, r.styles.strong.Render(cleanLine(stage)))
+		all = append(all, r.styles.strong.Render(describe.Line(stage)))
 	}
 	for _, row := range rows[max(0, len(rows)-n+len(all)):] {
 		hosts, _ := hostLabel(row.hosts)
@@ -117,7 +112,7 @@ func (r *Reporter) subject(e report.Event, hosts string) string {
 	if e.Task == "" {
 		return hosts
 	}
-	return pad(hosts, r.width) + "  " + cleanLine(e.Title())
+	return pad(hosts, r.width) + "  " + describe.Line(e.Title())
 }
 
 // details returns the diffs and expected side effects of a task.
@@ -127,7 +122,7 @@ func (r *Reporter) details(e report.Event) string {
 		if r.options.Diff {
 			b.WriteString(r.diff(e, s))
 		}
-		for _, line := range lines(s.Expect) {
+		for _, line := range describe.Lines(s.Expect) {
 			b.WriteString(r.labeled("note: ", r.styles.wait, line))
 		}
 	}
@@ -137,7 +132,7 @@ func (r *Reporter) details(e report.Event) string {
 // shownFor returns the host for which the same text was already printed under this
 // task. If there is none, it records the event's host and returns "".
 func (r *Reporter) shownFor(e report.Event, texts ...string) string {
-	key := digestOf(append(texts, e.Stage, e.Task)...)
+	key := describe.DigestOf(append(texts, e.Stage, e.Task)...)
 	if host, ok := r.blocks[key]; ok && host != e.Host {
 		return host
 	}

@@ -3,6 +3,7 @@ package human
 import (
 	"slices"
 
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -19,7 +20,7 @@ func (r *Reporter) warn(e report.Event) string {
 		text, r.acceptable = warning.Name(e.WarningName).Label(text), true
 	}
 	const label = "warning: "
-	return r.paragraph(r.styles.change.Render(label), pad("", len(label)), r.styles.plain, cleanLine(text))
+	return r.paragraph(r.styles.change.Render(label), pad("", len(label)), r.styles.plain, describe.Line(text))
 }
 
 // howToAccept explains the names after the warnings, if there were any.

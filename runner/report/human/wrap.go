@@ -7,6 +7,8 @@ import (
 
 	"github.com/charmbracelet/lipgloss"
 	"github.com/charmbracelet/x/ansi"
+
+	"github.com/hrun-dev/hrun/internal/describe"
 )
 
 // The details of a task start at indent. Text that continues a line may come from a
@@ -21,7 +23,7 @@ const (
 // host cannot pass for a new message.
 func Wrap(message string, columns int) string {
 	var all []string
-	for i, line := range lines(message) {
+	for i, line := range describe.Lines(message) {
 		text := strings.TrimLeft(line, " \t")
 		margin := line[:len(line)-len(text)]
 		if i > 0 && margin == "" {
@@ -65,12 +67,12 @@ func (r *Reporter) paragraph(head, margin string, style lipgloss.Style, text str
 
 // labeled returns a detail of a task, such as a hint.
 func (r *Reporter) labeled(label string, style lipgloss.Style, text string) string {
-	return r.paragraph(indent+style.Render(label), indent+pad("", len(label)), style, cleanLine(text))
+	return r.paragraph(indent+style.Render(label), indent+pad("", len(label)), style, describe.Line(text))
 }
 
 // remark returns a detail that says what was left out.
 func (r *Reporter) remark(text string) string {
-	return r.paragraph(indent, hanging, r.styles.quiet, "("+cleanLine(text)+")")
+	return r.paragraph(indent, hanging, r.styles.quiet, "("+describe.Line(text)+")")
 }
 
 // quoted returns a line from a host behind a bar, with its spacing intact. If the

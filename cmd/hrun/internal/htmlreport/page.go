@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/transcript"
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -62,8 +62,43 @@ type share struct {
 }
 
 type problem struct {
-	transcript.Problem
+	*describe.Problem
 	Tone tone
+}
+
+// field is a labeled part of a problem. One without a name is a script's output.
+type field struct {
+	Name  string
+	Lines []string
+}
+
+// Names abbreviates the hosts.
+func (p problem) Names() string { return describe.Hosts(p.Hosts) }
+
+// Fields returns the parts that are not empty, in the terminal's order.
+func (p problem) Fields() (all []field) {
+	add := func(name string, lines ...string) {
+		if strings.Join(lines, "") != "" {
+			all = append(all, field{name, lines})
+		}
+	}
+	add("cause", describe.Lines(p.Cause)...)
+	if p.Output.Hidden > 0 {
+		add("", append([]string{"…"}, p.Output.Lines...)...)
+	} else {
+		add("", p.Output.Lines...)
+	}
+	add("found", describe.Line(p.Found))
+	for _, site := range p.Sites {
+		add("task", describe.Line(p.Title(site)))
+		add("source", describe.Line(describe.Source(site.Event.Source)))
+		for _, s := range site.Event.Steps {
+			add("diff", describe.Diff(site.Event, s)...)
+			add("note", describe.Lines(s.Expect)...)
+		}
+	}
+	add("hint", describe.Lines(p.Hint)...)
+	return all
 }
 
 func newPage(run *record.Run) page {
@@ -81,24 +116,25 @@ func newPage(run *record.Run) page {
 	default:
 		p.Tone = failed
 	}
-	var events, failures []report.Event
+	var notes describe.Notes
+	problems := describe.Problems{Diff: true}
 	for _, e := range run.Entries {
-		events = append(events, e.Event)
+		notes.Add(e.Event)
 		switch {
 		case e.Kind == report.Warning && !slices.Contains(p.Warnings, e.Warning):
 			p.Warnings = append(p.Warnings, e.Warning)
 		case e.Kind != record.Exec && (e.Failed() || e.Result == report.Skipped):
 			e.Steps = slices.DeleteFunc(slices.Clone(e.Steps), func(s report.Step) bool { return s.Op == tasks.Run }) // a script has no diff
-			failures = append(failures, e.Event)
+			problems.Add(e.Event)
 		}
 	}
 	if run.Summary != nil && run.Check {
-		p.Notes = append(p.Notes, transcript.Remarks(events, *run.Summary)...)
+		p.Notes = append(p.Notes, notes.Remarks(run.Summary)...)
 	}
 	p.Notes = append(p.Notes, record.WithheldNotes(run.Entries)...)
 	var heldUp []problem
-	for _, found := range transcript.Problems(failures) {
-		if found.Result == string(report.Skipped) {
+	for _, found := range problems.All {
+		if found.Result == report.Skipped {
 			heldUp = append(heldUp, problem{found, skipped})
 		} else {
 			p.Problems = append(p.Problems, problem{found, failed})
@@ -147,7 +183,7 @@ func diffLines(lines []string) (all []diffLine) {
 		all = append(all, diffLine{class, line})
 	}
 	if more := len(lines) - most; more > 0 {
-		all = append(all, diffLine{"hunk", "and " + record.Plural(more, "more line")})
+		all = append(all, diffLine{"hunk", "and " + describe.Plural(more, "more line")})
 	}
 	return all
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/transcript"
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -41,7 +41,7 @@ type variant struct {
 }
 
 // Hosts abbreviates the names of the hosts.
-func (v *variant) Hosts() string { return transcript.Hosts(v.hosts) }
+func (v *variant) Hosts() string { return describe.Hosts(v.hosts) }
 
 func sections(run *record.Run) []section {
 	all := []section{{Title: "Started, without a result"}, {Title: "Output"}, {Title: "Changes"}, {Title: "Findings"}}
@@ -69,7 +69,7 @@ func sections(run *record.Run) []section {
 			in.Cards = append(in.Cards, cards[id])
 		}
 		if keys[e.Shared] == "" {
-			keys[e.Shared] = fmt.Sprintf("%q %v", []string{e.Found, why(e), e.Stdout, e.Stderr}, e.Steps)
+			keys[e.Shared] = fmt.Sprintf("%q %v", []string{e.Found, describe.Cause(e.Event), e.Stdout, e.Stderr}, e.Steps)
 		}
 		cards[id].add(e, keys[e.Shared])
 	}
@@ -94,30 +94,20 @@ func (c *card) add(e record.Entry, key string) {
 
 func newVariant(e record.Entry) *variant {
 	v := &variant{Stdout: strings.TrimRight(e.Stdout, "\n"), Stderr: strings.TrimRight(e.Stderr, "\n")}
-	var words []string
+	words := describe.Changes(e.Event)
 	for _, s := range e.Steps {
-		said, complete := transcript.Step(e.Event, s)
-		words = append(words, said)
 		switch diff := s.Diff(); {
 		case diff != "":
 			v.Diffs = append(v.Diffs, diffLines(strings.Split(strings.TrimSuffix(diff, "\n"), "\n")))
-		case !complete && s.Was != s.Want:
+		case !describe.IsComplete(e.Event, s) && s.Was != s.Want:
 			v.Diffs = append(v.Diffs, []diffLine{{"del", "-" + s.Was}, {"add", "+" + s.Want}})
 		}
 		if s.Expect != "" {
 			v.Notes = append(v.Notes, strings.Split(strings.TrimSpace(s.Expect), "\n")...)
 		}
 	}
-	v.Words = strings.Join(slices.DeleteFunc(append(words, e.Found, why(e)), func(s string) bool { return s == "" }), ", ")
+	v.Words = strings.Join(slices.DeleteFunc(append(words, e.Found, describe.Cause(e.Event)), func(s string) bool { return s == "" }), ", ")
 	return v
-}
-
-// why returns the error without the names that the page has already.
-func why(e record.Entry) string {
-	if e.Err == nil {
-		return ""
-	}
-	return strings.TrimPrefix(strings.TrimPrefix(e.Err.Error(), e.Host+": "), e.Stage+": "+e.Task+": ")
 }
 
 // label names an entry's result.

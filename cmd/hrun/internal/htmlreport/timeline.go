@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/transcript"
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -92,7 +92,7 @@ func (r *row) Hosts() string {
 	if r.hosts == nil {
 		return ""
 	}
-	return transcript.Hosts(r.hosts)
+	return describe.Hosts(r.hosts)
 }
 
 func (r *row) add(t tone, n int, from, to time.Time) {

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/record"
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/transcript"
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -77,11 +77,11 @@ func newCase(e record.Entry) testCase {
 	c := testCase{Name: text(e.Title()), Class: text(strings.TrimSuffix(e.Host+"."+e.Stage, ".")), Time: seconds(e.Took), Stderr: text(e.Stderr)}
 	why := ""
 	if e.Err != nil {
-		why = strings.TrimPrefix(strings.TrimPrefix(e.Err.Error(), e.Host+": "), e.Stage+": "+e.Task+": ")
+		why = describe.Cause(e.Event)
 	} else if e.Status != 0 {
 		why = fmt.Sprintf("exit status %d", e.Status)
 	}
-	words, diffs := describe(e)
+	words, diffs := changes(e)
 	c.Stdout = lines(words, diffs, e.Stdout)
 	problem := &outcome{Type: string(e.Result), Message: text(cmp.Or(why, words)), Text: lines(why, e.Stderr, labeled("source", e.Source), labeled("hint", e.Hint))}
 	switch {
@@ -101,15 +101,11 @@ func newCase(e record.Entry) testCase {
 	return c
 }
 
-// describe returns what a task has changed or found, and its diffs.
-func describe(e record.Entry) (words, diffs string) {
-	var all []string
+// changes returns what a task has changed or found, and its diffs.
+func changes(e record.Entry) (words, diffs string) {
+	all := describe.Changes(e.Event)
 	for _, s := range e.Steps {
-		said, complete := transcript.Step(e.Event, s)
-		if said != "" {
-			all = append(all, said)
-		}
-		if !complete {
+		if !describe.IsComplete(e.Event, s) {
 			diffs += cmp.Or(s.Diff(), s.Field+": "+s.Was+" -> "+s.Want+"\n")
 		}
 	}

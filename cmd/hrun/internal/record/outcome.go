@@ -3,10 +3,9 @@ package record
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/transcript"
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -67,7 +66,7 @@ func (r *Run) Caveats() (all []string) {
 		all = append(all, "The run ended early. Workers may have made changes that are not shown.")
 	}
 	if r.Omitted > 0 {
-		all = append(all, "The run was too large to record in full. The counts include "+Plural(r.Omitted, "result")+" that cannot be shown.")
+		all = append(all, "The run was too large to record in full. The counts include "+describe.Plural(r.Omitted, "result")+" that cannot be shown.")
 	}
 	return all
 }
@@ -95,21 +94,14 @@ func (r *Run) Verdict() (verdict, size string) {
 			s.Hosts[h.Name] = h.Counts
 		}
 	}
-	s.Failed, s.Interrupted = s.Failed || r.Result() == "failed", s.Interrupted || r.Interrupted || r.State != Ended
-	verdict, size = transcript.Verdict(s)
-	switch rest := strings.TrimPrefix(verdict, "Interrupted"); {
+	s.Failed, s.Interrupted = s.Failed || r.Result() == "failed", s.Interrupted || r.Interrupted
+	v := describe.VerdictOf(&s)
+	switch verdict = v.Text; {
 	case r.State != Ended:
-		verdict = map[State]string{Killed: "Killed", Running: "Still running", Incomplete: "Outcome unknown", Detached: "Outcome unknown"}[r.State] + rest
+		verdict = map[State]string{Killed: "Killed", Running: "Still running", Incomplete: "Outcome unknown", Detached: "Outcome unknown"}[r.State]
+		verdict = strings.TrimSuffix(verdict+": "+v.Counts, ": ")
 	case r.Result() == "ok" && slices.ContainsFunc(r.Entries, func(e Entry) bool { return e.Kind == Exec }):
 		verdict = "The command succeeded" // whether it changed anything is unknown
 	}
-	return cmp.Or(verdict, "No host was contacted"), size
-}
-
-// Plural returns a count with its noun, such as "2 hosts".
-func Plural(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return strconv.Itoa(n) + " " + noun
+	return cmp.Or(verdict, "No host was contacted"), v.Size
 }

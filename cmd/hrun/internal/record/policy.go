@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/cmd/hrun/internal/transcript"
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -58,7 +58,8 @@ func (p Policy) apply(e Entry) event {
 			e.Withheld = true
 		}
 		if large := max(len(s.Was), len(s.Want)) > maxText; large || !p.Diffs {
-			if words, complete := transcript.Step(e.Event, s); !complete {
+			if !describe.IsComplete(e.Event, s) {
+				words, _ := describe.Step(e.Event, s)
 				s.Op, e.Withheld = tasks.Step{Op: s.Op, Was: s.Was, Want: s.Want}.Operation(), true
 				e.TooLarge = e.TooLarge || large
 				s.Was, s.Want, s.Summary = notRecorded, "(changed)", tasks.Summary{Planned: words, Done: words, Complete: true}

@@ -1,4 +1,4 @@
-package human
+package describe
 
 import (
 	"strings"
@@ -27,7 +27,7 @@ func TestChangesInWords(t *testing.T) {
 	} {
 		for result, want := range map[report.Result]string{report.Planned: c.planned, report.Changed: c.changed} {
 			e := report.Event{Task: c.task, Result: result}
-			if text, _ := describe(e, report.Step{Field: c.field, Was: c.was, Want: c.want}); e.Title()+": "+text != want {
+			if text, _ := Step(e, report.Step{Field: c.field, Was: c.was, Want: c.want}); e.Title()+": "+text != want {
 				t.Errorf("got %s: %s, want %s", e.Title(), text, want)
 			}
 		}
@@ -53,7 +53,7 @@ func TestOpChoosesTheWords(t *testing.T) {
 		{report.Step{Field: "state", Was: "begun", Want: "ended"}, "state: begun -> ended"},
 	} {
 		e := report.Event{Task: "turn at b", Type: report.TypeTask, Result: report.Planned}
-		if text, _ := describe(e, c.step); text != c.want || e.Title() != e.Task {
+		if text, _ := Step(e, c.step); text != c.want || e.Title() != e.Task {
 			t.Errorf("%+v: got %s: %s, want %s", c.step, e.Title(), text, c.want)
 		}
 	}
@@ -94,7 +94,7 @@ func TestBuiltInTasksInWords(t *testing.T) {
 		s := change.Steps[0]
 		for result, want := range map[report.Result]string{report.Planned: c.planned, report.Changed: c.changed} {
 			e := report.Event{Task: c.task.String(), Result: result}
-			if text, complete := describe(e, report.Step{Field: s.Field, Was: s.Was, Want: s.Want, Op: s.Op, Summary: s.Summary}); text != want || complete != c.complete {
+			if text, complete := Step(e, report.Step{Field: s.Field, Was: s.Was, Want: s.Want, Op: s.Op, Summary: s.Summary}); text != want || complete != c.complete {
 				t.Errorf("%s: got %q, %t, want %q, %t", c.task, text, complete, want, c.complete)
 			}
 		}

@@ -1,4 +1,4 @@
-package human
+package describe
 
 import (
 	"slices"
@@ -8,8 +8,8 @@ import (
 	"github.com/hrun-dev/hrun/tasks"
 )
 
-// notes is what a reader must know about a check, besides its results.
-type notes struct {
+// Notes are what a reader must know about a check, besides its results.
+type Notes struct {
 	ran []string // the distinct titles of the commands that it has run
 
 	commands, bridged bool // it has opaque tasks of these kinds
@@ -17,7 +17,8 @@ type notes struct {
 	unrun             bool // it has left out a command that does not count as a change
 }
 
-func (n *notes) add(e report.Event) {
+// Add takes note of an event.
+func (n *Notes) Add(e report.Event) {
 	runs := func(s report.Step) bool { return s.Op == tasks.Run }
 	switch {
 	case e.Ran && !slices.Contains(n.ran, e.Title()):
@@ -29,12 +30,11 @@ func (n *notes) add(e report.Event) {
 	n.commands, n.bridged = n.commands || e.Opaque && !e.Bridged, n.bridged || e.Opaque && e.Bridged
 }
 
-// remarks returns the notes, a paragraph for each.
-func (r *Reporter) remarks(s *report.Summary) (text string) {
-	n := r.notes
-	add := func(note string) { text += r.paragraph("", "  ", r.styles.quiet, cleanLine(note)) }
+// Remarks returns a paragraph for each note. The summary may be nil.
+func (n *Notes) Remarks(s *report.Summary) (all []string) {
+	add := func(note string) { all = append(all, Line(note)) }
 	if len(n.ran) > 0 {
-		add("The check ran " + plural(len(n.ran), "command") + ": " + strings.Join(n.ran, "; "))
+		add("The check ran " + Plural(len(n.ran), "command") + ": " + strings.Join(n.ran, "; "))
 	}
 	var opaque []string
 	if n.commands {
@@ -52,7 +52,7 @@ func (r *Reporter) remarks(s *report.Summary) (text string) {
 	if n.unrun && s != nil && inconclusive(s) {
 		add(`Commands with "changed_when: false" were not run. If they only read, pass --check-commands to use their output.`)
 	}
-	return text
+	return all
 }
 
 // inconclusive reports whether a check has found no change, but has tasks that are waiting.

@@ -1,4 +1,4 @@
-package human
+package describe
 
 import (
 	"strings"
@@ -15,7 +15,7 @@ func TestRanges(t *testing.T) {
 		"n101 n103 n105 n107 n109 n111 n113":  "n[101,103,105,107,109] n[111,113]",
 		"n99999999999999999999 n1":            "n1 n99999999999999999999",
 	} {
-		if got := strings.Join(ranges(strings.Fields(hosts)), " "); got != want {
+		if got := strings.Join(Ranges(strings.Fields(hosts)), " "); got != want {
 			t.Errorf("%s: got %s, want %s", hosts, got, want)
 		}
 	}

@@ -1,4 +1,4 @@
-package human
+package describe
 
 import (
 	"strings"
@@ -29,7 +29,7 @@ func TestClean(t *testing.T) {
 func TestCleanLeavesNothingThatMovesTheCursor(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		in := string(rapid.SliceOf(rapid.Byte()).Draw(t, "in"))
-		got := cleanLine(in)
+		got := Line(in)
 		if i := strings.IndexFunc(got, unicode.IsControl); i >= 0 {
 			t.Fatalf("%q has a control character at %d", got, i)
 		}
@@ -40,10 +40,10 @@ func TestCleanLeavesNothingThatMovesTheCursor(t *testing.T) {
 }
 
 func TestLines(t *testing.T) {
-	if got := lines("a\n\nb\n\n"); strings.Join(got, "|") != "a||b" {
+	if got := Lines("a\n\nb\n\n"); strings.Join(got, "|") != "a||b" {
 		t.Errorf("got %q", got)
 	}
-	if got := lines("\n"); len(got) != 0 {
+	if got := Lines("\n"); len(got) != 0 {
 		t.Errorf("got %q", got)
 	}
 }

@@ -1,4 +1,4 @@
-package human
+package describe
 
 import (
 	"os"
@@ -9,8 +9,8 @@ import (
 // ownModule starts the source paths of the built-in recipes.
 const ownModule = "github.com/hrun-dev/hrun/"
 
-// relative shortens a FILE:LINE that is below the working directory, or in hrun itself.
-func relative(source string) string {
+// Source shortens a FILE:LINE that is below the working directory, or in hrun itself.
+func Source(source string) string {
 	if rest, ok := strings.CutPrefix(source, ownModule); ok {
 		return rest + " (built in)"
 	}
