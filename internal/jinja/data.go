@@ -42,7 +42,10 @@ func dataFilters() map[string]filterFunc {
 // toJSON is Python's json.dumps. A nil indent gives one line.
 func toJSON(v, indent, sortKeys any, c *call) Text {
 	w := jsonWriter{comma: ", ", colon: ": ", sortKeys: truth(sortKeys), ascii: truth(c.keyword("ensure_ascii", true))}
-	for _, name := range []string{"vault_to_text", "preprocess_unsafe", "check_circular", "skipkeys"} {
+	if !truth(c.keyword("vault_to_text", true)) && c.env.Legacy { // current Ansible ignores it
+		w.vaulted = c.env.Vaulted
+	}
+	for _, name := range []string{"preprocess_unsafe", "check_circular", "skipkeys"} {
 		c.keyword(name, nil) // no value here is of the kinds that these are about
 	}
 	w.finiteOnly, w.margins = !truth(c.keyword("allow_nan", true)), new(int64)
@@ -62,7 +65,8 @@ func toJSON(v, indent, sortKeys any, c *call) Text {
 type jsonWriter struct {
 	indent, comma, colon        string
 	sortKeys, ascii, finiteOnly bool
-	margins                     *int64 // bytes of all indentation so far; may be nil if there is none
+	margins                     *int64   // bytes of all indentation so far; may be nil if there is none
+	vaulted                     *Vaulted // the strings to write encrypted; may be nil
 }
 
 // value encodes v. margin starts each of its lines, and is empty if there is only one.
@@ -83,6 +87,9 @@ func (w jsonWriter) value(v any, margin string) string {
 	case nil:
 		return "null"
 	case string:
+		if text := w.vaulted.Ciphertext(v); text != "" {
+			return w.value(DictOf("__ansible_vault", strings.Clone(text)), margin)
+		}
 		return w.quote(v)
 	case datetime:
 		return w.quote(v.iso("T", "auto"))
@@ -178,29 +185,48 @@ func toYAML(v any, indent int64, flow any, c *call) Text {
 	if !slices.Contains([]string{"", "'", `"`, "|", ">"}, o.Style) {
 		panic(failf(`the default_style must be ', ", | or >`))
 	}
-	if how := c.text("vault_behavior", "decrypt"); how != "decrypt" {
-		panic(failf("only the vault_behavior decrypt is supported"))
+	w := yamlWriter{vaulted: c.env.Vaulted}
+	switch c.text("vault_behavior", "keep_encrypted") {
+	case "keep_encrypted":
+	case "decrypt":
+		w.vaulted = nil
+	default:
+		panic(failf("the vault_behavior must be keep_encrypted or decrypt"))
 	}
-	return Text(pyyaml.Dump(yamlValue(v, truth(c.keyword("sort_keys", true))), o))
+	w.sortKeys = truth(c.keyword("sort_keys", true))
+	return Text(pyyaml.Dump(w.value(v), o))
 }
 
-func yamlValue(v any, sortKeys bool) any {
+type yamlWriter struct {
+	sortKeys bool
+	vaulted  *Vaulted // nil if all is written in clear
+}
+
+func (w yamlWriter) value(v any) any {
 	switch v := defined(known(v)).(type) {
-	case nil, bool, int64, float64, string:
+	case nil, bool, int64, float64:
+		return v
+	case string:
+		if text := w.vaulted.Ciphertext(v); text != "" {
+			return pyyaml.Vault(text)
+		}
 		return v
 	case BigInt:
 		return pyyaml.Digits(repr(v))
 	case datetime:
 		return pyyaml.Timestamp(str(v))
 	case []any, Tuple, view:
-		return mapped(items(v), func(item any) any { return yamlValue(item, sortKeys) })
+		return mapped(items(v), w.value)
 	case Mapping:
 		keys := keysOf(v)
-		if sortKeys {
+		if w.sortKeys {
 			_ = try(func() { keys = sorted(keys, false, plain) }) // keys of several types keep their order
 		}
 		return pyyaml.Map(mapped(keys, func(key any) pyyaml.Pair {
-			return pyyaml.Pair{Key: yamlValue(key, false), Value: yamlValue(get(v, key), sortKeys)}
+			if text, _ := ciphertextAt(v, key); text != "" && w.vaulted != nil { // this needs no password
+				return pyyaml.Pair{Key: w.value(key), Value: pyyaml.Vault(text)}
+			}
+			return pyyaml.Pair{Key: w.value(key), Value: w.value(get(v, key))}
 		}))
 	}
 	panic(failf("%s cannot be written as YAML", describe(v)))

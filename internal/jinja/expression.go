@@ -30,6 +30,14 @@ func (e *evaluation) evalAll(all []syntax.Expr, s *scope) []any {
 // made accounts for a value that an operator has made.
 func (e *evaluation) made(v any) any { return e.box(e.env.Budget.charge(v)) }
 
+// computed is like made, for an operator whose text is no !vault value even if its operand is.
+func (e *evaluation) computed(v any) any {
+	if is[string](v) {
+		v = e.env.Vaulted.unmarked(v)
+	}
+	return e.made(v)
+}
+
 // list returns new items, which are already boxed if need be, as a list.
 func (e *evaluation) list(items []any) any {
 	if e.mutable {
@@ -142,7 +150,8 @@ func (e *evaluation) slice(n *syntax.Slice, s *scope) any {
 			bounds[i] = e.value(x, s)
 		}
 	}
-	return e.made(e.tolerate(n.Of, s, of, func(of any) any { return slice(of, bounds[0], bounds[1], bounds[2]) }))
+	v := e.tolerate(n.Of, s, of, func(of any) any { return slice(of, bounds[0], bounds[1], bounds[2]) })
+	return e.computed(v)
 }
 
 func unary(operator string, v any) any {
@@ -168,7 +177,7 @@ func (e *evaluation) binary(n *syntax.Binary, s *scope) any {
 	if n.Operator == "+" && is[string](plain(left)) != is[string](plain(right)) {
 		left, right = e.addends(n, s, left, right)
 	}
-	return e.made(operate(n.Operator, left, right))
+	return e.computed(operate(n.Operator, left, right))
 }
 
 func (e *evaluation) comparison(n *syntax.Comparison, s *scope) bool {

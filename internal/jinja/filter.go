@@ -73,6 +73,9 @@ func applyFilter(name string, v any, c *call) any {
 			result = []any(all)
 		}
 		given.derived(v, result)
+		if c.makesText(name, v) {
+			return c.env.Vaulted.unmarked(result)
+		}
 		return result
 	})
 }

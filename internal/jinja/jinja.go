@@ -60,9 +60,8 @@ type Environment struct {
 	// Conceal is told what the filter unvault decrypts. It may be nil.
 	Conceal func(secret string)
 
-	// Decrypted reports whether a text is that of a value that ansible-vault has encrypted. It
-	// may be nil.
-	Decrypted func(text string) bool
+	// Vaulted knows the strings that are !vault values. It may be nil.
+	Vaulted *Vaulted
 
 	// Volatile is called when a value comes from random numbers or the clock. It may be nil.
 	Volatile func()

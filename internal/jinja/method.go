@@ -73,7 +73,9 @@ func (e *evaluation) callMethod(m *method, c *call) any {
 	c.run("method "+m.name+" of "+describe(m.of), func() any {
 		given := *c
 		v = e.dispatch(m, c)
-		given.derived(m.of, v)
+		if given.derived(m.of, v); is[string](plain(m.of)) {
+			v = e.env.Vaulted.unmarked(v)
+		}
 		return nil
 	})
 	if _, inner := contents(v); is[string](v) || inner != nil && m.name != "get" && !isMutator(m.name) {

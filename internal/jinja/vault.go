@@ -1,6 +1,7 @@
 package jinja
 
 import (
+	"cmp"
 	"crypto/rand"
 	"strings"
 
@@ -48,6 +49,11 @@ func (e *evaluation) ciphertext(x syntax.Expr, s *scope) (text string, ok bool) 
 			of, key = e.eval(x.Of, s), e.value(x.Key, s)
 		}
 	}
+	return ciphertextAt(of, key)
+}
+
+// ciphertextAt is [Vault.Ciphertext] for any value.
+func ciphertextAt(of, key any) (text string, ok bool) {
 	if t, boxed := of.(*table); boxed {
 		of = t.base
 	}
@@ -71,20 +77,25 @@ func isPath(x syntax.Expr) bool {
 // vaultEncrypted is the test for a value that has passed through a template, a loop or set_fact.
 func vaultEncrypted(v any, c *call) bool {
 	text, ok := defined(v).(string)
-	return ok && c.env.Decrypted != nil && c.env.Decrypted(text)
+	return ok && c.env.Vaulted.Ciphertext(text) != ""
 }
 
 func vaultFilter(v any, c *call) any {
 	random := recorded(c, "salt", func() (string, error) { return rand.Text(), nil })
 	password, salt, id := as[string](c.required("secret")), str(c.optional("salt", random)), c.text("vault_id", "filter_default")
-	if c.flag("wrap_object") || salt == "" {
-		panic(failf("wrap_object and an empty salt are not supported"))
+	if salt == "" {
+		panic(failf("the salt is empty"))
 	}
-	return must(ansiblevault.Encrypt(as[string](v), password, []byte(salt), id))
+	text := must(ansiblevault.Encrypt(as[string](v), password, []byte(salt), id))
+	if c.flag("wrap_object") { // anywhere but in YAML, current Ansible would give the password
+		return c.env.Vaulted.Mark(text, text)
+	}
+	return text
 }
 
 func unvaultFilter(v any, c *call) any {
 	text, password := as[string](v), as[string](c.required("secret"))
+	text = cmp.Or(c.env.Vaulted.Ciphertext(text), text)
 	if c.optional("vault_id", nil); !strings.HasPrefix(text, ansiblevault.Header) {
 		return text
 	}

@@ -78,7 +78,10 @@ func (e *encoder) texts(all []string) *encoder {
 // every worker.
 func (e *encoder) traced(text string) *encoder {
 	o := e.vars.Origin(text)
-	return e.text(text).flags(o.Decrypted, o.Authored).texts(o.Secrets)
+	if e.text(text).flags(false, o.Authored, o.Ciphertext != "").texts(o.Secrets); o.Ciphertext != "" {
+		e.text(o.Ciphertext)
+	}
+	return e
 }
 
 // value writes a final value or a node. A lazy mapping is evaluated.
@@ -263,10 +266,12 @@ func (d *decoder) texts() (all []string) {
 
 func (d *decoder) traced() string {
 	text, o := d.text(), vars.Origin{}
-	d.flags(&o.Decrypted, &o.Authored)
-	o.Secrets = d.texts()
-	d.vars.Adopt(text, o)
-	return text
+	var retired, encrypted bool // older journals may have the first set
+	d.flags(&retired, &o.Authored, &encrypted)
+	if o.Secrets = d.texts(); encrypted {
+		o.Ciphertext = d.text()
+	}
+	return d.vars.Adopt(text, o)
 }
 
 func (d *decoder) value() any {

@@ -20,7 +20,10 @@ func (v *View) scalar(n value.Node, of naming) (any, error) {
 		}
 		v.run.secrets.add(plain)
 		v.run.decrypted.add(plain, true)
-		return plain, nil
+		if of.clear {
+			return plain, nil
+		}
+		return v.run.vaulted.Mark(plain, text), nil
 	}
 	sealed := of.name != "" && n.IsSealed(of.name)
 	if isTemplate(n) && !of.final {

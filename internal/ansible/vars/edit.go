@@ -72,26 +72,28 @@ func (e Edit) Change() (func(State) State, error) {
 
 // Origin is what a run remembers about a text, since a final value does not say where it is from.
 type Origin struct {
-	Secrets   []string // in it
-	Decrypted bool     // it is a !vault value
-	Authored  bool     // it may become an expression
+	Secrets    []string // in it
+	Ciphertext string   // if it is a !vault value
+	Authored   bool     // it may become an expression
 }
 
 // Origin returns what the run knows of a text.
 func (r *Run) Origin(text string) Origin {
 	_, authored := r.authored.get(text)
-	return Origin{Secrets: r.secrets.within(text), Decrypted: r.isDecrypted(text), Authored: authored}
+	return Origin{Secrets: r.secrets.within(text), Ciphertext: r.vaulted.Ciphertext(text), Authored: authored}
 }
 
-// Adopt records what another process knows of a text.
-func (r *Run) Adopt(text string, o Origin) {
+// Adopt records what another process knows of a text, and returns the string to use for it.
+func (r *Run) Adopt(text string, o Origin) string {
 	for _, secret := range o.Secrets {
 		r.secrets.add(secret)
-	}
-	if o.Decrypted {
-		r.decrypted.add(text, true)
 	}
 	if o.Authored {
 		r.authored.add(text, true)
 	}
+	if o.Ciphertext == "" {
+		return text
+	}
+	r.decrypted.add(text, true)
+	return r.vaulted.Mark(text, o.Ciphertext)
 }

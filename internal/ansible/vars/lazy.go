@@ -18,6 +18,7 @@ type naming struct {
 	name  string // of the variable; empty for the argument of a task
 	key   string // the path within it, for messages
 	final bool   // it has no templates, whatever it looks like
+	clear bool   // its !vault values are plain text; see [View.inClear]
 }
 
 func (n naming) secret() bool { return secret.IsName(n.name + n.key) }

@@ -59,6 +59,7 @@ type Run struct {
 	settings   []string // the connection variables
 	python     func() string
 	secrets    secrets
+	vaulted    jinja.Vaulted
 	gaps       gaps
 	cache      factCache
 

@@ -60,11 +60,11 @@ func (v *View) environment(at value.Place) jinja.Environment {
 		Plugin: func(name string, isTest, builtin bool) (jinja.Plugin, error) {
 			return v.plugin(at, name, isTest, builtin)
 		},
-		Printed:   v.isPrinted,
-		Derived:   v.run.secrets.derive,
-		Absent:    func(of *jinja.Dict, key string) { v.noteAbsent(at, of, key) },
-		Conceal:   v.run.secrets.add,
-		Decrypted: v.run.isDecrypted,
+		Printed: v.isPrinted,
+		Derived: v.run.secrets.derive,
+		Absent:  func(of *jinja.Dict, key string) { v.noteAbsent(at, of, key) },
+		Conceal: v.run.secrets.add,
+		Vaulted: &v.run.vaulted,
 		Unaltered: func(path string, tree bool) error {
 			if tree {
 				return v.Unaltered(effect.Tree, path)
@@ -85,6 +85,9 @@ func (v *View) template(n value.Node) (any, error) {
 		return nil, err
 	}
 	got, err := v.execute(n.Place, func(env jinja.Environment) (any, error) { return env.Value(t) })
+	if v.legacy && !v.run.config.Native {
+		got = v.inClear(got)
+	}
 	if _, isList := jinja.List(got); isList {
 		v.lent++
 	} else if _, isMapping := got.(jinja.Mapping); isMapping {

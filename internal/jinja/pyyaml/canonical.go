@@ -40,6 +40,8 @@ func tagOf(scalar any) string {
 		return "!!str"
 	case Timestamp:
 		return "!!timestamp"
+	case Vault:
+		return "!vault"
 	case bool:
 		return "!!bool"
 	case int64, Digits:

@@ -24,6 +24,9 @@ type Options struct {
 // Timestamp is a date or a time, which [Dump] writes without quotes.
 type Timestamp string
 
+// Vault is the text of ansible-vault, which [Dump] tags with !vault.
+type Vault string
+
 // Digits is an integer of any size.
 type Digits string
 
@@ -130,9 +133,9 @@ func (w *writer) node(v any, as role) {
 			w.node(item, asItem)
 		}
 	case Map:
-		values := make([]any, len(v))
-		for i, p := range v {
-			values[i] = p.Value
+		values := make([]any, 0, 2*len(v))
+		for _, p := range v {
+			values = append(values, p.Key, p.Value)
 		}
 		if w.flows(values) {
 			w.flow("{", "}", len(v), func(i int) { w.pair(v[i]) })
@@ -157,12 +160,12 @@ func (w *writer) flows(values []any) bool {
 	if w.Flow != nil {
 		return *w.Flow
 	}
-	return w.Style == "" && !slices.ContainsFunc(values, isCollection)
+	return w.Style == "" && !slices.ContainsFunc(values, needsBlock)
 }
 
-func isCollection(v any) bool {
+func needsBlock(v any) bool {
 	switch v.(type) {
-	case []any, Map:
+	case []any, Map, Vault:
 		return true
 	}
 	return false
@@ -207,6 +210,8 @@ func spell(v any) string {
 	case string:
 		return v
 	case Timestamp:
+		return string(v)
+	case Vault:
 		return string(v)
 	case Digits:
 		return string(v)

@@ -53,7 +53,13 @@ func (w *writer) scalar(v any, as role) {
 	_, isText := v.(string)
 	s := spell(v)
 	style := w.style(s, isText, as)
-	if style != "" && !isText {
+	if _, encrypted := v.(Vault); encrypted {
+		if w.indicator("!vault", true); w.inFlow || as == asSimpleKey || s == "" {
+			style = `"`
+		} else {
+			style = "|"
+		}
+	} else if style != "" && !isText {
 		w.indicator("!", true)
 	}
 	w.indicator(style, true)
