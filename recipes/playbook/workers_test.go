@@ -61,6 +61,12 @@ func TestPlaybooksMeanTheSameOnWorkers(t *testing.T) {
   tasks:
   - say: never`,
 			want: []string{"a2: batch ['a1', 'a2', 'b2']=ok, play all=skipped"}},
+		"end_host": {site: `
+- hosts: all
+  tasks:
+  - {meta: end_host, when: ansible_play_hosts | length > 2}
+  - say: left {{ ansible_play_hosts }}`,
+			want: []string{"a2: left ['a2', 'b2']=ok"}},
 		"any_errors_fatal": {site: `
 - hosts: all
   any_errors_fatal: true

@@ -157,7 +157,7 @@ func meta(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 		if c.ahead != nil {
 			return nil, fatalError{program.ErrEnough}
 		}
-		return nil, c.run.vars.RefreshInventory()
+		return nil, c.batch.refresh()
 	case "clear_host_errors":
 		if c.ahead == nil && c.tree.Hosts == nil {
 			c.run.warn(c.task.Place.String() + ": clear_host_errors has no effect in a role that a recipe uses")
@@ -172,7 +172,10 @@ func meta(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	case "clear_facts":
 		c.define(vars.State.WithoutFacts)
 	case "end_host":
-		c.then = func(*walker) error { return errEndHost }
+		c.then = func(w *walker) error {
+			w.leave("")
+			return errEndHost
+		}
 	case "end_role":
 		if c.scope.role() == nil {
 			return nil, invalidError{errEndRole}

@@ -17,13 +17,13 @@ type batch struct {
 
 	mu        sync.Mutex
 	failed    map[string]bool
-	ended     bool       // by end_batch
-	endedAt   []int      // see [batch.end]
-	exceeded  bool       // max_fail_percentage
-	clearings int        // by clear_host_errors
-	hostLists *hostLists // nil after a host has failed
-	shared    map[string]*shared
-	failures  map[string]error // see [batch.firstFailure]
+	ended     bool  // by end_batch
+	endedAt   []int // see [batch.end]
+	exceeded  bool  // max_fail_percentage
+	clearings int   // by clear_host_errors
+	members
+	shared   map[string]*shared
+	failures map[string]error // see [batch.firstFailure]
 
 	deciding  sync.Mutex
 	decisions map[string]bool
@@ -31,9 +31,6 @@ type batch struct {
 	adding    sync.Mutex
 	additions map[string][]*addition // by the ID of their call; see [call.changeInventory]
 }
-
-// hostLists are the values of ansible_play_hosts_all, ansible_play_hosts and ansible_play_batch.
-type hostLists struct{ all, healthy, batch []any }
 
 // shared is a task that runs once for the batch.
 type shared struct {
@@ -51,7 +48,7 @@ func (p *Play) batchOf(d program.Driver) *batch {
 		b = &batch{
 			Batch: d.Batch(), play: p, selected: d.Selected,
 			rank: map[string]int{}, failed: map[string]bool{}, shared: map[string]*shared{}, decisions: map[string]bool{},
-			failures: map[string]error{},
+			failures: map[string]error{}, members: members{matched: p.matchAgain(), left: map[string]bool{}},
 		}
 		for i, host := range b.Hosts {
 			b.rank[host] = i
@@ -61,36 +58,6 @@ func (p *Play) batchOf(d program.Driver) *batch {
 		b.ended, p.batches[d.Batch()] = p.ended, b
 	}
 	return b
-}
-
-func (b *batch) lists() hostLists {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.hostLists != nil {
-		return *b.hostLists
-	}
-	l, hosts := hostLists{[]any{}, []any{}, []any{}}, b.play.hosts
-	if hosts == nil { // a role in a Go recipe
-		hosts = b.Hosts
-	}
-	for _, host := range hosts {
-		if !b.selected(host) {
-			continue
-		}
-		l.all = append(l.all, host)
-		b.play.run.with(host, func(h *hostState) {
-			if !h.failed {
-				l.healthy = append(l.healthy, host)
-			}
-		})
-	}
-	for _, host := range b.Hosts {
-		if !b.failed[host] {
-			l.batch = append(l.batch, host)
-		}
-	}
-	b.hostLists = &l
-	return l
 }
 
 // countFailure records that the host has failed for good, and stops the run if that is one
@@ -131,6 +98,7 @@ func (w *walker) clearErrors() {
 	for _, host := range hosts {
 		w.run.with(host.(string), func(h *hostState) {
 			if h.failed {
+				b.left[host.(string)] = true
 				w.driver.Pardon(host.(string), true)
 			}
 			h.failed = false

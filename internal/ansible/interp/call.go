@@ -385,6 +385,9 @@ func isUnknown(err error) bool {
 func (c *call) mayDirect(v program.Verdict) {
 	switch c.task.Module {
 	case "meta":
+		if metaAction(c.task) == "end_host" {
+			c.leave(c.title())
+		}
 		if strings.HasPrefix(metaAction(c.task), "end_") && c.doubt == nil {
 			c.doubt = &program.Waiting{Why: fmt.Errorf("it is not known whether %s is reached", metaAction(c.task))}
 		}

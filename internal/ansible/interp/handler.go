@@ -227,6 +227,9 @@ func (w *walker) flush(sc *scope, last bool) error {
 			}
 		}
 	}
+	if last {
+		return w.dropWithdrawn()
+	}
 	return nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
+	"maps"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
@@ -22,7 +23,9 @@ func (c *call) invoke() (*jinja.Dict, error) {
 		err = c.mayBeFixed()
 	}
 	if c.unrun && err == nil {
-		raw = module.Result{"changed": false, "skipped": true, "msg": "the command does not run in check mode"}
+		skipped := module.Result{"changed": false, "skipped": true, "msg": "the command does not run in check mode"}
+		maps.Copy(skipped, raw)
+		raw = skipped
 	}
 	result := jinja.FromGo(map[string]any(raw)).(*jinja.Dict)
 	if raw != nil && !c.planned {

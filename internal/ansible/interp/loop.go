@@ -84,7 +84,7 @@ func itemsOf(t *project.Task, view *vars.View) ([]any, error) {
 // run does the items from the i-th on, after those that have the results.
 func (l *loop) run(w *walker, i int, results []any) *outcome {
 	t, sc := l.template.task, l.template.scope
-	all := &outcome{skipped: true}
+	all, notifier := &outcome{skipped: true}, w.notifierOf(sc)
 	failed, invalid := false, error(nil) // an error of break_when goes to the next item
 	defer w.expect(func(a *walker) error {
 		guess := &partial{Dict: jinja.DictOf("changed", false), cause: t.Name}
@@ -121,6 +121,7 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 		c.observeItem(o, result)
 		w.register(t, c.scope, c.locals, result)
 		c.checkLabel(result)
+		notifier.add(&c, o)
 		results, failed = append(results, result), failed || c.failed
 		all.changed, all.skipped = all.changed || o.changed, all.skipped && o.skipped
 		all.err, all.waits = cmp.Or(all.err, o.err), cmp.Or(all.waits, o.waits)
@@ -138,6 +139,7 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 		}
 	}
 	all.result = all.summary(slices.Clip(results), failed)
+	notifier.finish(w, all, failed)
 	return all
 }
 

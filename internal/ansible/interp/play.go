@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -41,8 +42,12 @@ type Play struct {
 	selects func(tags []string) bool
 	skipped bool
 
+	outdated atomic.Bool // the inventory has changed since the pattern was matched
+
 	mu       sync.Mutex
-	hosts    []string
+	pattern  string
+	matched  []string // see [members]
+	hosts    []string // the same at the start, in the play's order
 	assigned []string // see [Play.Assign]
 	batches  map[*program.Batch]*batch
 	ended    bool // by end_play
@@ -157,6 +162,9 @@ func (p *Play) match() ([]string, error) {
 	if len(names) == 0 && p.run.engine() != nil && !p.run.hostsPending.Load() {
 		p.run.warn(warning.NoMatch.Labelf("%s: no host matches %q, so the play is skipped", p.tree.Place, pattern))
 	}
+	p.mu.Lock()
+	p.pattern, p.matched = pattern, names
+	p.mu.Unlock()
 	switch names = slices.Clone(names); order {
 	case "", "inventory", "reverse_inventory":
 	case "sorted", "reverse_sorted":

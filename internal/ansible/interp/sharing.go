@@ -36,6 +36,7 @@ const (
 	sentAddition             // see [call.changeInventory]
 	sentCommit               // of the additions of a call
 	sentValue                // only to the next worker of the queue; see [walker.recorded]
+	sentLeaving              // see [walker.leave]
 )
 
 var _ program.Sharing = (*Play)(nil)
@@ -68,6 +69,9 @@ func (w *walker) read(kind int, m *decoder) func() {
 		return func() { r.affectAll([]string{host}, effects) }
 	case sentFailure:
 		return w.noteFailure
+	case sentLeaving:
+		doubt := m.text()
+		return func() { b.leave(w.host, doubt) }
 	case sentRescue:
 		key := m.text()
 		return func() { b.firstFailure(key, fmt.Errorf("the task has failed on %s", w.host)) }
@@ -242,7 +246,7 @@ func (a *addition) apply(to *vars.Run) {
 // first, and make them in the order of the batch.
 func (c *call) changeInventory(a *addition) (changed bool, err error) {
 	if !c.onWorker() {
-		a.apply(c.run.vars)
+		c.batch.add(a)
 		return a.changed, a.err
 	}
 	a.by = c.host
@@ -275,6 +279,6 @@ func (b *batch) commit(id string) {
 	delete(b.additions, id)
 	slices.SortStableFunc(all, func(x, y *addition) int { return b.rank[x.by] - b.rank[y.by] })
 	for _, a := range all {
-		a.apply(b.play.run.vars)
+		b.add(a)
 	}
 }

@@ -44,7 +44,11 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	if err := w.wait(sc, once != nil); err != nil {
 		return err
 	}
-	if err := w.throttle(sc, int(k.number(sc.keywords.Throttle, 0))); err != nil {
+	atOnce := int(k.number(sc.keywords.Throttle, 0))
+	if w.leavesInTurn(t, sc) {
+		atOnce = 1
+	}
+	if err := w.throttle(sc, atOnce); err != nil {
 		return err
 	}
 	if w.run.options.Step && w.ahead == nil && !sc.unreported && t.Module != "meta" {

@@ -108,6 +108,11 @@ func (r *Run) Match(pattern string) ([]string, error) {
 	return hosts, err
 }
 
+// MatchQuietly is like [Run.Match], but returns the parts that name nothing.
+func (r *Run) MatchQuietly(pattern string) (hosts, unmatched []string, err error) {
+	return r.roster.Match(pattern)
+}
+
 // Host returns a host of the inventory, one that was added, the implicit localhost, or else
 // a host without groups.
 func (r *Run) Host(name string) inventory.Host {

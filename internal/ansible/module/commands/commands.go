@@ -92,7 +92,9 @@ func execute(c *module.Call, words sh.Script, r report) (module.Result, error) {
 		return startJob(c, p, r)
 	}
 	e, err := p.run(c)
-	if e == nil {
+	if e == nil && err == nil && c.DryRun {
+		return r.unstarted("Command would have run if not in check mode"), nil
+	} else if e == nil {
 		return module.Result{"cmd": r.cmd()}, err
 	}
 	result, failure := r.result(*e)

@@ -43,9 +43,15 @@ func (r report) title() string {
 	return strings.Join(r.Argv, " ")
 }
 
+// unstarted returns the result of a command that has not run.
+func (r report) unstarted(message string) module.Result {
+	return module.Result{"cmd": r.cmd(), "rc": 0, "stdout": "", "stderr": "", "start": nil, "end": nil, "delta": nil, "msg": message}
+}
+
 // result returns the result of command or shell, and an error if that is a failure.
 func (r report) result(e ending) (module.Result, error) {
-	result := module.Result{"changed": false, "cmd": r.cmd(), "rc": 0, "stdout": "", "stderr": "", "start": nil, "end": nil, "delta": nil, "msg": ""}
+	result := r.unstarted("")
+	result["changed"] = false
 	fail := func(rc any, message string) (module.Result, error) {
 		result["rc"], result["msg"] = rc, message
 		return result, errors.New(message)

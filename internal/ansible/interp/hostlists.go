@@ -1,0 +1,130 @@
+package interp
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/jinja"
+)
+
+// members is what the lists of a play's hosts are made from, besides the failures. As in Ansible, it
+// starts anew with each batch.
+type members struct {
+	matched  []string        // by the play's pattern, whatever its order says; nil for a role in a Go recipe
+	added    []string        // by add_host, even if they do not match
+	left     map[string]bool // by end_host, or by a failure that has been cleared
+	mayLeave string          // check mode: the title of an end_host that waits
+
+	hostLists *hostLists // nil after a change
+}
+
+// hostLists are the values of ansible_play_hosts_all, ansible_play_hosts and ansible_play_batch.
+type hostLists struct {
+	all            []any
+	healthy, batch any // lists, or unknown
+}
+
+func (b *batch) lists() hostLists {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.hostLists != nil {
+		return *b.hostLists
+	}
+	hosts := b.matched
+	if hosts == nil {
+		hosts = b.Hosts
+	}
+	hosts = slices.DeleteFunc(slices.Clone(hosts), func(host string) bool { return !b.selected(host) })
+	all, healthy, batch, seen := []any{}, []any{}, []any{}, map[string]bool{}
+	for _, host := range append(hosts, b.added...) {
+		if seen[host] {
+			continue
+		}
+		all, seen[host] = append(all, host), true
+		b.play.run.with(host, func(h *hostState) {
+			if !h.failed && !b.left[host] {
+				healthy = append(healthy, host)
+			}
+		})
+	}
+	for _, host := range b.Hosts {
+		if !b.failed[host] && !b.left[host] {
+			batch = append(batch, host)
+		}
+	}
+	b.hostLists = &hostLists{all, healthy, batch}
+	if b.mayLeave != "" {
+		b.hostLists.healthy, b.hostLists.batch = jinja.Unknown{Cause: b.mayLeave}, jinja.Unknown{Cause: b.mayLeave}
+	}
+	return *b.hostLists
+}
+
+func (b *batch) changeMembers(change func(*members)) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	change(&b.members)
+	b.hostLists = nil
+}
+
+// leave takes the host out of the lists. Unless doubt is empty, a check only knows that it may leave.
+func (w *walker) leave(doubt string) {
+	if w.ahead != nil {
+		return
+	}
+	if w.batch.leave(w.host, doubt); w.driver.Shared() {
+		w.publish(w.run.message(sentLeaving).text(doubt))
+	}
+}
+
+func (b *batch) leave(host, doubt string) {
+	b.changeMembers(func(m *members) {
+		m.left[host], m.mayLeave = m.left[host] || doubt == "", cmp.Or(m.mayLeave, doubt)
+	})
+}
+
+// leavesInTurn reports whether a task is an end_host whose condition may depend on who has left.
+// Ansible decides that for one host after the other.
+func (w *walker) leavesInTurn(t *project.Task, sc *scope) bool {
+	if t.Module != "meta" || w.free || metaAction(t) != "end_host" {
+		return false
+	}
+	names, view := map[string]bool{}, w.quietly(sc, nil)
+	for _, n := range sc.keywords.When {
+		view.Mention(names, n, true)
+	}
+	return names["ansible_play_hosts"] || names["ansible_play_batch"] || names["play_hosts"]
+}
+
+// add makes an addition to the inventory.
+func (b *batch) add(a *addition) {
+	a.apply(b.play.run.vars)
+	b.play.outdated.Store(true)
+	if a.changed && a.variables != nil {
+		b.changeMembers(func(m *members) { m.added = append(m.added, a.host) })
+	}
+}
+
+// refresh reads the inventory again.
+func (b *batch) refresh() error {
+	p := b.play
+	if err := p.run.vars.RefreshInventory(); err != nil {
+		return err
+	}
+	p.outdated.Store(true)
+	p.mu.Lock()
+	matched := p.matchAgain()
+	p.mu.Unlock()
+	b.changeMembers(func(m *members) { m.matched, m.added = matched, nil })
+	return nil
+}
+
+// matchAgain returns the hosts of the play's pattern as the inventory is now. The caller holds p.mu.
+func (p *Play) matchAgain() []string {
+	if p.outdated.Swap(false) && p.matched != nil {
+		if names, _, err := p.run.vars.MatchQuietly(p.pattern); err == nil {
+			p.matched = append([]string{}, names...)
+		}
+	}
+	return p.matched
+}

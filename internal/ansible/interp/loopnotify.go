@@ -1,0 +1,84 @@
+package interp
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+)
+
+// loopNotifier makes a loop notify as a whole, as in Ansible: if any item has changed, for each
+// item that has run, and for none if any has failed. An item that changes still writes its
+// records first, so that they survive the end of the run.
+type loopNotifier struct {
+	before    []handler // nil if the task notifies nothing
+	unchanged []*call
+	mayFail   error // check mode: an item may, and the play would go on
+}
+
+func (w *walker) notifierOf(sc *scope) *loopNotifier {
+	if len(sc.keywords.Notify) == 0 {
+		return &loopNotifier{}
+	}
+	return &loopNotifier{before: slices.Clone(w.handlers)}
+}
+
+// add notes an item that is done.
+func (n *loopNotifier) add(c *call, o *outcome) {
+	if len(c.scope.keywords.Notify) == 0 {
+		return
+	}
+	if (c.fallible || o.waits != nil) && c.mayFail() && !isFalse(c.task.FailedWhen) {
+		n.mayFail = cmp.Or[error](n.mayFail, jinja.Unknown{Cause: c.title()})
+	}
+	if !o.changed && o.waits == nil && (c.missing != nil || c.notifiesAnew()) {
+		n.unchanged = append(n.unchanged, c)
+	}
+}
+
+func (c *call) notifiesAnew() bool {
+	return slices.ContainsFunc(c.notify, func(i int) bool { return !c.handlers[i].notified })
+}
+
+// finish follows the last item, and adds any error to the loop's outcome.
+func (n *loopNotifier) finish(w *walker, all *outcome, failed bool) {
+	for _, c := range n.unchanged {
+		switch {
+		case failed || !all.changed && all.waits == nil || all.err != nil || all.fatal != nil:
+		case c.missing != nil && all.changed && w.ahead == nil:
+			all.err = w.driver.Report(program.Verdict{
+				ID: c.scope.id(), Title: c.title(), Handler: c.scope.handler, Hidden: c.hidden(), Rescued: c.scope.rescuable,
+				Place: c.task.Place.String(), Err: c.missing,
+			})
+		case !c.notifiesAnew():
+		case all.changed:
+			c.marked = false
+			all.fatal = c.record(&outcome{changed: true, result: all.result})
+		default:
+			all.fatal = c.record(&outcome{waits: all.waits, result: all.result})
+		}
+	}
+	for i, before := range n.before {
+		switch h := &w.handlers[i]; {
+		case failed: // see [walker.dropWithdrawn]
+			h.notified, h.maybe, h.inherited = before.notified, before.maybe, before.inherited
+		case n.mayFail != nil && h.notified && !before.notified:
+			h.notified, h.maybe = false, cmp.Or(h.maybe, n.mayFail)
+		}
+	}
+}
+
+// dropWithdrawn removes the records of the items that have changed in a failed loop. They are kept
+// up to the end of the play, so that a run that stops leaves their handlers pending.
+func (w *walker) dropWithdrawn() error {
+	for i := range w.handlers {
+		h := &w.handlers[i]
+		done := notifications{own: h.own}
+		h.own = nil
+		if err := w.clearRecords(i, done); err != nil {
+			return err
+		}
+	}
+	return nil
+}
