@@ -3,6 +3,7 @@ package interp
 import (
 	"cmp"
 	"errors"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	effects "github.com/hrun-dev/hrun/internal/effect"
@@ -13,7 +14,8 @@ import (
 )
 
 // exports returns the script that sets the task's environment.
-func (c *call) exports(k *keywords) (script sh.Script) {
+func (h *host) exports(k *keywords) (script sh.Script) {
+	c := h.call
 	for _, n := range c.environment() {
 		own := keywords{view: k.view}
 		pairs := own.mapping(&n)
@@ -21,7 +23,12 @@ func (c *call) exports(k *keywords) (script sh.Script) {
 			continue
 		}
 		for key, v := range pairs.All {
-			if name := own.print(key); identifier().MatchString(name) {
+			if v == nil {
+				v = "None" // as Python prints it
+			}
+			if name := own.print(key); name == "HOME" && h.expandsHomeFirst() {
+				continue
+			} else if identifier().MatchString(name) {
 				script += "export " + sh.Script(name) + "=" + sh.Word(own.print(v)) + "\n"
 				if name == "LC_ALL" { // or commands would take C for hrun's own setting
 					script += "hrun_locale=$LC_ALL\n"
@@ -35,6 +42,28 @@ func (c *call) exports(k *keywords) (script sh.Script) {
 		k.err = cmp.Or(k.err, own.err)
 	}
 	return script
+}
+
+// expandsHomeFirst reports whether the call has a path with ~ that Ansible expands before it starts the
+// module, and so without the task's environment.
+func (h *host) expandsHomeFirst() bool {
+	inHome := func(name string) bool { return strings.HasPrefix(h.args.String(name), "~") }
+	if h.call.bridged != nil {
+		return false
+	}
+	switch h.call.task.Module {
+	case "copy":
+		return inHome("dest") && !h.args.Bool("remote_src", false)
+	case "assemble":
+		return inHome("dest") && !h.args.Bool("remote_src", true)
+	case "template":
+		return inHome("dest")
+	case "unarchive":
+		return inHome("dest") || inHome("creates")
+	case "fetch":
+		return inHome("src")
+	}
+	return false
 }
 
 // environment returns the call's mappings of variables, one for each that the playbook declares.

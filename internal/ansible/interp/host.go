@@ -187,7 +187,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		program.SetUndecided(&template)
 	}
 	k.checkTimeout(c.scope.keywords.Timeout)
-	exports := c.exports(&k)
+	exports := h.exports(&k)
 	strict := h.refusesForeignLinks(&k)
 	if err := cmp.Or(h.args.Err(), k.err); err != nil {
 		return nil, invalidError{err}

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // outcome is what a task, or one item of its loop, has come to.
@@ -223,13 +224,24 @@ func (w *walker) fail(t *project.Task, sc *scope, o *outcome) error {
 	return f
 }
 
-// describe returns the value of ansible_failed_task. Arguments that cannot be evaluated, or
-// that no_log hides, are left out.
+// describe returns the value of ansible_failed_task. An argument that cannot be evaluated, such as
+// one with a loop's item, is as it is written. Those that no_log hides are left out.
 func describe(t *project.Task, sc *scope, view *vars.View) *jinja.Dict {
 	k, args := keywords{view: view}, &jinja.Dict{}
 	if hidden := k.bool(sc.keywords.NoLog, false); !hidden && k.err == nil {
-		for i := range t.Args {
-			args = withLocals(args, k.mapping(&t.Args[i]))
+		for _, n := range t.Args {
+			if n.Kind != value.Mapping {
+				args = withLocals(args, k.mapping(&n))
+			}
+			for _, e := range n.Pairs {
+				v, err := view.Value(e.Value)
+				if err != nil {
+					v, _ = e.Value.Python()
+				}
+				if v != (jinja.Omit{}) {
+					args = withLocals(args, jinja.DictOf(e.Key, jinja.FromGo(v)))
+				}
+			}
 		}
 	}
 	return jinja.DictOf("name", k.title(t.Name, t.Place), "action", t.Action, "args", args, "tags", jinja.FromGo(k.tags(sc)))
