@@ -15,7 +15,7 @@ var licenseFile = regexp.MustCompile(`(?i)^[_-]?(licen[cs]e|copying|notice)([.-]
 
 // licenses returns the licenses of hrun, of Go and of the modules, most of which require
 // that a binary comes with a copy. It fails if one of them has none.
-func licenses(ctx context.Context, t tag, modules []*debug.Module) ([]byte, error) {
+func licenses(ctx context.Context, t tag, p program, modules []*debug.Module) ([]string, error) {
 	goroot, err := run(ctx, t.goFor(native, "env", "GOROOT")...)
 	if err != nil {
 		return nil, err
@@ -26,13 +26,13 @@ func licenses(ctx context.Context, t tag, modules []*debug.Module) ([]byte, erro
 		paths = append(paths, m.Path)
 	}
 	if slices.Sort(paths); len(paths) > 0 {
-		listed, err := run(ctx, append(t.goFor(native, "list", "-m", "-f", "{{.Path}} {{.Dir}}"), slices.Compact(paths)...)...)
+		listed, err := runIn(ctx, p.module, append(t.goFor(native, "list", "-m", "-f", "{{.Path}} {{.Dir}}"), slices.Compact(paths)...)...)
 		if err != nil {
 			return nil, err
 		}
 		dirs += listed
 	}
-	var all []byte
+	var all []string
 	for line := range strings.Lines(dirs) {
 		name, dir, _ := strings.Cut(strings.TrimSpace(line), " ")
 		text, err := licensesIn(dir)
@@ -45,7 +45,7 @@ func licenses(ctx context.Context, t tag, modules []*debug.Module) ([]byte, erro
 		if text == nil {
 			return nil, fmt.Errorf("%s has no license in %s", name, dir)
 		}
-		all = fmt.Appendf(all, "%s\n%s\n\n%s", name, strings.Repeat("=", len(name)), text)
+		all = append(all, fmt.Sprintf("%s\n%s\n\n%s", name, strings.Repeat("=", len(name)), text))
 	}
 	return all, nil
 }

@@ -1,6 +1,7 @@
 // Release tags the current commit and builds the files of a release in bin/VERSION:
-// binaries, packages, SBOMs, licenses, SHA256SUMS and SHA256SUMS.sig. The tag and the
-// checksums are signed with an SSH key. Nothing is pushed or uploaded.
+// binaries of hrun and hrun-temporal, packages of hrun, SBOMs, licenses, SHA256SUMS and
+// SHA256SUMS.sig. The tag and the checksums are signed with an SSH key. Nothing is
+// pushed or uploaded.
 //
 // Usage, in the root of the repository:
 //

@@ -19,7 +19,7 @@ var nfpmConfig []byte
 // tools is the module that pins nfpm.
 const tools = "cmd/internal/release/tools"
 
-// pack writes a package in each format for each binary for Linux.
+// pack writes a package in each format for each binary of hrun for Linux.
 func (r release) pack(ctx context.Context, t tag, licenses []byte) error {
 	if len(r.formats) == 0 {
 		return nil
@@ -48,7 +48,7 @@ func (r release) pack(ctx context.Context, t tag, licenses []byte) error {
 		if !linux {
 			continue
 		}
-		binary, err := filepath.Abs(r.binary(platform))
+		binary, err := filepath.Abs(r.binary(hrun(), platform))
 		if err != nil {
 			return err
 		}
@@ -73,7 +73,7 @@ func (r release) contents(ctx context.Context, t tag) (map[string][]byte, error)
 		"changelog.gz": compress(debianChangelog(t)),
 		"lintian":      []byte("# Go links statically.\nhrun: statically-linked-binary\n"),
 	}
-	m, pages := manual{binary: r.binary(native), tag: t}, map[string]string{}
+	m, pages := manual{binary: r.binary(hrun(), native), tag: t}, map[string]string{}
 	if err := m.pages(ctx, pages, "Configure servers over SSH"); err != nil {
 		return nil, err
 	}

@@ -24,8 +24,8 @@ var semanticVersion = regexp.MustCompile(`^v(0|[1-9]\d*)(\.(0|[1-9]\d*)){2}(-[0-
 func (r release) dir() string  { return filepath.Join("bin", r.version) }
 func (r release) sums() string { return filepath.Join(r.dir(), "SHA256SUMS") }
 
-func (r release) binary(platform string) string {
-	return filepath.Join(r.dir(), "hrun-"+r.version+"-"+platform)
+func (r release) binary(p program, platform string) string {
+	return filepath.Join(r.dir(), p.name+"-"+r.version+"-"+platform)
 }
 
 // create makes the tag and the signed files, or neither.

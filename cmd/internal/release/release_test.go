@@ -23,18 +23,21 @@ func shell(t *testing.T, script string) string {
 	return string(out)
 }
 
-// repository changes to a new repository with a tiny program and a throwaway key.
+// repository changes to a new repository with two tiny programs and a throwaway key.
 func repository(t *testing.T) release {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 	t.Setenv("SSH_AUTH_SOCK", "")
-	shell(t, `mkdir -p bin cmd/hrun
+	shell(t, `mkdir -p bin cmd/hrun cmd/hrun-temporal lib
 ssh-keygen -q -t ed25519 -N '' -f bin/key
 echo /bin/ >.gitignore
 echo 'Do as you like.' >LICENSE
 printf 'module example.com/hrun\ngo 1.26\n' >go.mod
 echo 'package main; func main() {}' >cmd/hrun/main.go
+echo 'package lib' >lib/lib.go
+printf 'module example.com/hrun/cmd/hrun-temporal\ngo 1.26\nrequire example.com/hrun v0.0.0\nreplace example.com/hrun => ../..\n' >cmd/hrun-temporal/go.mod
+echo 'package main; import _ "example.com/hrun/lib"; func main() {}' >cmd/hrun-temporal/main.go
 git init -q; git config user.name Ann; git config user.email ann@example.com
 git add .; git commit -qm Start`)
 	return release{version: "v1.0.0", key: "bin/key", platforms: []string{native}}
@@ -59,6 +62,9 @@ func TestReleaseVerifiesAsDocumented(t *testing.T) {
 	t.Chdir(r.dir())
 	if info, err := buildinfo.ReadFile("hrun-v1.0.0-" + r.platforms[0]); err != nil || info.Main.Version != r.version {
 		t.Errorf("the binary is not of version %s: %v, %v", r.version, info, err)
+	}
+	if sbom := shell(t, "cat hrun-temporal-v1.0.0-"+native+".cdx.json"); !strings.Contains(sbom, "/hrun-temporal@v1.0.0") || !strings.Contains(sbom, "/hrun@v1.0.0") {
+		t.Errorf("the modules of the repository are not of version %s:\n%s", r.version, sbom)
 	}
 	shell(t, "cp ../key.pub maintainer.pub\n"+verifyFiles)
 	shell(t, verifyTag)
@@ -125,7 +131,7 @@ func TestRebuild(t *testing.T) {
 	if err := r.rebuild(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if got := shell(t, "cat "+r.sums()); got != want || strings.Count(got, "\n") != 3 {
+	if got := shell(t, "cat "+r.sums()); got != want || strings.Count(got, "\n") != 5 {
 		t.Errorf("the checksums are\n%swant\n%s", got, want)
 	}
 	for _, c := range []struct{ change, want string }{

@@ -24,11 +24,11 @@ func TestSoakRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Log(shell(t, "ls -l "+r.dir()))
-	sums, packages := shell(t, "cat "+r.sums()), filepath.Join(first, r.binary(native))
+	sums, packages := shell(t, "cat "+r.sums()), filepath.Join(first, r.binary(hrun(), native))
 
 	t.Run("files", func(t *testing.T) {
 		for _, platform := range r.platforms {
-			info, err := buildinfo.ReadFile(r.binary(platform))
+			info, err := buildinfo.ReadFile(r.binary(hrun(), platform))
 			goos, goarch, _ := strings.Cut(platform, "-")
 			if err != nil || !slices.Contains(info.Settings, debug.BuildSetting{Key: "GOOS", Value: goos}) ||
 				!slices.Contains(info.Settings, debug.BuildSetting{Key: "GOARCH", Value: goarch}) {
@@ -39,10 +39,13 @@ func TestSoakRelease(t *testing.T) {
 				suffixes = append(suffixes, ".deb", ".rpm")
 			}
 			for _, suffix := range suffixes {
-				contains(t, sums, "  "+filepath.Base(r.binary(platform))+suffix+"\n")
+				contains(t, sums, "  "+filepath.Base(r.binary(hrun(), platform))+suffix+"\n")
 			}
+			name := "  " + filepath.Base(r.binary(temporal(), platform))
+			contains(t, sums, name+"\n", name+".cdx.json\n")
 		}
-		contains(t, shell(t, "cat "+r.dir()+"/LICENSES.txt"), "\nfilippo.io/age\n", "\nGo\n")
+		contains(t, shell(t, "cat "+r.dir()+"/LICENSES.txt"), "\nfilippo.io/age\n", "\nGo\n", "\ngo.temporal.io/sdk\n")
+		contains(t, shell(t, r.binary(temporal(), native)+" version"), " v1.0.0 ")
 	})
 
 	t.Run("reproducible", func(t *testing.T) {
@@ -51,8 +54,8 @@ func TestSoakRelease(t *testing.T) {
 		t.Setenv("TZ", "Asia/Tokyo")
 		shell(t, "umask 077; unshare --uts sh -c 'hostname elsewhere && go run ./cmd/internal/release -platforms "+native+" v1.0.0'")
 		again := slices.Collect(strings.Lines(shell(t, "grep -v LICENSES "+r.sums()))) // other platforms may have more modules
-		if contains(t, sums, again...); len(again) != 4 {
-			t.Errorf("rebuilt %q, want the binary, its SBOM and two packages", again)
+		if contains(t, sums, again...); len(again) != 6 {
+			t.Errorf("rebuilt %q, want two binaries, their SBOMs and two packages", again)
 		}
 	})
 
