@@ -13,7 +13,7 @@ type Manager string
 // The package managers that a [Set] works with.
 const (
 	APT Manager = "apt" // Debian and its derivatives
-	DNF Manager = "dnf" // Fedora and Red Hat Enterprise Linux 8 and later; version 4 is what is tested
+	DNF Manager = "dnf" // Fedora and Red Hat Enterprise Linux 8 and later; versions 4 and 5 are tested
 	APK Manager = "apk" // Alpine
 
 	Zypper Manager = "zypper" // openSUSE and SUSE Linux Enterprise
