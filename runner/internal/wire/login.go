@@ -84,10 +84,3 @@ func (b *Batch) Recheck(outdated func()) {
 		return a.expect("outdated")
 	})
 }
-
-// guestState moves the state directory out of the home, where it would be in the way of a task that
-// needs that empty or removes it. One that a login of that user has created stays in use.
-const guestState = `
-if [ "$hrun_state" != /var/lib/hrun ] && [ ! -O "$hrun_state" ]; then
-` + privateState + `
-fi`

@@ -44,7 +44,7 @@ type Options struct {
 //	_v NAME SCRIPT DIGEST as _r, and succeed if the script does, and prints anything else
 //
 // Each script runs in its own subshell, so that it can exit, without the nonce, the
-// locks (descriptors 9, 5 and 4) or our standard input. sha256sum computes the digests,
+// locks (descriptors 9, 5, 4 and 3) or our standard input. sha256sum computes the digests,
 // and exit statuses bypass it on descriptor 7.
 //
 // In _v, tee writes to our output and to the pipe to sha256sum. It opens the pipe by
@@ -61,7 +61,7 @@ umask 022
 cd /
 _s=$(date +%%s)
 case $_s in '' | *[!0-9]*) hrun_ahead= ;; *) hrun_ahead=$((_s-%d)) ;; esac
-%s_e() { _s=$1; set --; unset _N; exec 4>&- 5>&-; eval "$_s"; }
+%s_e() { _s=$1; set --; unset _N; exec 3<&- 4>&- 5>&-; eval "$_s"; }
 _r() { _m "start $1"; ( _e "$2" ) </dev/null 9>&-; _rc=$?; _m "end $1 $_rc"; }
 _g() {
   _d=$( { { ( _e "$1" ) </dev/null 7>&-; echo $? >&7; } | sha256sum 7>&-; } 7>&1 2>/dev/null 9>&- )

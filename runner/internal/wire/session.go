@@ -91,7 +91,7 @@ func (s *Session) Do(b *Batch, each func(Result)) error {
 		program = s.options.program(s.nonce, time.Now()) + program
 	}
 	if s.options.Guest {
-		program += "exit\n"
+		program += guestEnd
 	}
 	s.Trips++
 	s.batch.Store(b)
