@@ -46,7 +46,8 @@ cd -P ` + sh.Word(dir) + ` && { [ "$PWD" = ` + sh.Word(dir) + ` ] || ` + sh.Grou
 
 // private is the part of [Enter] that starts in "$d".
 func private(last sh.Script) sh.Script {
-	return sweep + "\n" + Note(`"$d"`) + `t=$(mktemp -d ./` + Template + `) || { ` + Forget + `; exit 1; }
+	return sweep + "\n" + Note(`"$d"`) + `t=$(mktemp -d ./` + Template + ` 2>&1) || { printf 'cannot write to %s: %s\n' "$d" "${t##*: }" >&2; ` + Forget + `; exit 1; }
+t=./${t##*/}
 ` + Trapped(`cd -P "$d" && rmdir "$t"; `+Forget+"; "+last) +
 		`cd -P "$t" && { [ -O . ] 2>/dev/null || [ "$(stat -c %u .)" = "$(id -u)" ]; } && [ "$(pwd -P)" = "${d%/}/${t#./}" ] ||
 	{ echo "another process is modifying $d" >&2; exit 1; }

@@ -17,6 +17,13 @@ func TestReasonOfAFailure(t *testing.T) {
 		"ERROR:  no column a\nLINE 1: select a\n               ^\n":                             "ERROR:  no column a",
 		"No match for argument: x\nYou can try to add to command line:\n  --skip-unavailable\n": "No match for argument: x",
 		"": "",
+
+		"You (app) are not allowed to use this program (crontab)\nSee crontab(1) for more information\n": "You (app) are not allowed to use this program (crontab)",
+		"useradd: Permission denied.\nuseradd: cannot lock /etc/passwd; try again later.\n":              "useradd: Permission denied; useradd: cannot lock /etc/passwd; try again later.",
+		"\"-\":1: bad minute\nerrors in crontab file, can't install.\n":                                  "\"-\":1: bad minute; errors in crontab file, can't install.",
+		"chown: invalid option -- 'x'\nTry 'chown --help' for more information.\n":                       "chown: invalid option -- 'x'",
+		"usermod: unrecognized option '--x'\nUsage: usermod [options] LOGIN\n\nOptions:\n  -a\n":         "usermod: unrecognized option '--x'",
+		"sh: 48: eval: cannot open /a: Permission denied\n":                                              "cannot open /a: Permission denied",
 	} {
 		if got := Reason(stderr); got != want {
 			t.Errorf("%q: got %q, want %q", stderr, got, want)

@@ -79,22 +79,6 @@ func LoginUserHint(err error, a Audience) string {
 	return "hrun runs as the login user: to run as root, set ansible_become: true or " + a.Setting("use --become", "Connection.Become")
 }
 
-// Reason returns the line of a program's standard error that best explains its
-// failure: the first one that apt or PostgreSQL marks as an error, or else the
-// last one before dnf's advice.
-func Reason(stderr string) string {
-	for _, advice := range []string{"\n(try to add ", "\nYou can try to add to command line"} {
-		stderr, _, _ = strings.Cut(stderr, advice)
-	}
-	lines := strings.Split(strings.TrimSpace(stderr), "\n")
-	for _, line := range lines {
-		if strings.HasPrefix(line, "E: ") || strings.HasPrefix(line, "ERROR:  ") {
-			return line
-		}
-	}
-	return lines[len(lines)-1]
-}
-
 // Tail returns the last 20 lines.
 func Tail(text string) string {
 	lines := strings.SplitAfter(text, "\n")
