@@ -77,9 +77,7 @@ func standalone(file string, t Task, r relay, scope Scope) (any, error) {
 		}
 		command = interpreter + " " + command
 	}
-	// The home directory comes first, because /tmp is often mounted with noexec.
-	e, err := r.run(relayed{Script: `hrun_copy=$(mktemp -d "$HOME/.hrun-module.XXXXXX" 2>/dev/null || mktemp -d) || exit
-trap 'rm -rf "$hrun_copy"' 0
+	e, err := r.run(relayed{Script: login.ProgramDirectory + `trap 'rm -rf "$hrun_copy"' 0
 trap 'exit 143' HUP TERM PIPE
 ` + sh.Feed(body, "cat >"+program) + " && chmod 700 " + program + " || exit\n" +
 		sh.Feed(arguments, `cat >"$hrun_copy/.arguments"`) + " || exit\n" +

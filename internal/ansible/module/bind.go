@@ -88,7 +88,9 @@ func (a *Args) fault(p Param) error {
 	items := []any{a.Value(p.Name)}
 	switch p.Type {
 	case Boolean:
-		trial.Bool(p.Name, false)
+		if trial.Bool(p.Name, false) && p.OnlyFalse {
+			trial.Unsupported("hrun does not implement %s=true", p.Name)
+		}
 	case Integer:
 		trial.Int(p.Name, 0)
 	case List:

@@ -26,6 +26,9 @@ type Param struct {
 	Secret   bool // its value is masked
 	NoEffect bool // it is accepted with a warning, and changes nothing
 
+	// OnlyFalse marks a boolean that goes to the bridge if it is true.
+	OnlyFalse bool
+
 	// Full marks a path on the host that the module gets expanded and absolute, since it hands it
 	// to a program that starts elsewhere. Other paths are completed by the scripts that use them.
 	Full bool

@@ -102,6 +102,8 @@ func (d Doc) describe(p module.Param) string {
 	switch {
 	case p.NoEffect:
 		values = "has no effect in hrun"
+	case p.OnlyFalse:
+		values = "false; with ansible-core also true"
 	case d.entry.Params[p.Name] != "":
 		values = d.entry.Params[p.Name]
 	case p.Choices != nil && p.Type == module.List:

@@ -122,7 +122,8 @@ func TestParams(t *testing.T) {
 		"user password":      "string; masked",
 		"uri timeout":        "integer; default 30",
 		"copy backup":        "boolean; default false",
-		"copy unsafe_writes": "has no effect in hrun",
+		"copy unsafe_writes": "false; with ansible-core also true; default false",
+		"user login_class":   "has no effect in hrun",
 		"debug verbosity":    "integer; default 0",
 	} {
 		if got[name] != want {

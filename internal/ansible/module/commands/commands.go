@@ -118,6 +118,11 @@ func raw(c *module.Call) (module.Result, error) {
 	return plain(p.run(c))
 }
 
+// storedDirectory stands for [login.ProgramDirectory] at the start of a process's script. Saved plans
+// have digests of this text.
+const storedDirectory = `hrun_copy=$(mktemp -d "$HOME/.hrun-script.XXXXXX" 2>/dev/null || mktemp -d) || exit
+`
+
 func script(c *module.Call) (module.Result, error) {
 	name, arguments, err := firstWord(line(c))
 	if err != nil {
@@ -141,9 +146,7 @@ func script(c *module.Call) (module.Result, error) {
 	if decrypted && !c.Bool("decrypt", true) {
 		c.Invalid("%s is encrypted, and cannot run with decrypt: false", name)
 	}
-	// The home directory comes first, because /tmp is often mounted with noexec.
-	p.Script = `hrun_copy=$(mktemp -d "$HOME/.hrun-script.XXXXXX" 2>/dev/null || mktemp -d) || exit
-trap 'rm -rf "$hrun_copy"' 0
+	p.Script = storedDirectory + `trap 'rm -rf "$hrun_copy"' 0
 trap 'exit 143' HUP TERM
 hrun_script=$hrun_copy/` + sh.Word(filepath.Base(path)) + "\n" +
 		sh.Feed(body, `cat >"$hrun_script"`) + ` && chmod 700 "$hrun_script" || exit

@@ -87,7 +87,11 @@ func complain(message string) sh.Script {
 
 // started is the script in its directory.
 func (p process) started() sh.Script {
-	return enter(p.Directory, complain(cannotEnter)+"; exit 1") + p.Script
+	script := p.Script
+	if rest, ok := strings.CutPrefix(string(script), storedDirectory); ok {
+		script = login.ProgramDirectory + sh.Script(rest)
+	}
+	return enter(p.Directory, complain(cannotEnter)+"; exit 1") + script
 }
 
 // piped is the script with pipes of its own.

@@ -2,9 +2,19 @@ package fileattr
 
 import "github.com/hrun-dev/hrun/internal/ansible/module"
 
-// Params adds the common parameters to a module's own.
+// Params adds the common parameters to those of a module that replaces files. A file that is a mount
+// point is written in place even without unsafe_writes.
 func Params(own []module.Param) []module.Param {
-	return append(own, []module.Param{
+	return append(own, common(module.Param{Name: "unsafe_writes", Type: module.Boolean, Default: false, OnlyFalse: true})...)
+}
+
+// PathParams is like [Params] for a module that writes no content.
+func PathParams(own []module.Param) []module.Param {
+	return append(own, common(module.Param{Name: "unsafe_writes", Type: module.Boolean, NoEffect: true})...)
+}
+
+func common(unsafeWrites module.Param) []module.Param {
+	return []module.Param{
 		{Name: "mode", Type: module.Raw},
 		{Name: "owner"},
 		{Name: "group"},
@@ -13,6 +23,6 @@ func Params(own []module.Param) []module.Param {
 		{Name: "serole"},
 		{Name: "setype"},
 		{Name: "selevel"},
-		{Name: "unsafe_writes", Type: module.Boolean, NoEffect: true}, // a file that is a mount point is always written in place
-	}...)
+		unsafeWrites,
+	}
 }

@@ -19,6 +19,7 @@ func runAssemble(c *module.Call) (module.Result, error) {
 		return failed(failf("src and dest are required"))
 	}
 	p, hidden := putOf(c), !c.Bool("ignore_hidden", false)
+	p.Blind = !c.Bool("remote_src", true) // Ansible then copies the file
 	re, err := pyregexp.Compile(c.String("regexp"), 0)
 	if err != nil {
 		return failed(failf("invalid regexp %q: %s", c.String("regexp"), err))

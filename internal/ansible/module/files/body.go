@@ -144,6 +144,8 @@ func (b body) diff(f hostfile.File) (was, want string) {
 		return describe(f.Final.Kind, f.Target), want
 	case b.Secret:
 		return "(another secret)", want
+	case old.SHA256 == "":
+		return "(unreadable)", want
 	case b.printable() && old.printable():
 		return old.Text, want
 	case !b.Hidden && b.HasText && old.HasText && utf8.ValidString(old.Text+b.Text) && !strings.Contains(old.Text+b.Text, "\x00"):

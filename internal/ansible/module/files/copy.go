@@ -18,7 +18,7 @@ func putOf(c *module.Call) put {
 	a := fileattr.ReadWithoutMode(c.Args)
 	p := put{
 		Dest: pathArg(c, "dest"), Follow: c.Bool("follow", false), Keep: !c.Bool("force", true),
-		Preserve: c.String("mode") == "preserve", Checksum: c.String("checksum"),
+		Preserve: c.String("mode") == "preserve", Checksum: c.String("checksum"), Blind: true,
 	}
 	directories := a
 	directories.Mode = fileattr.ReadMode(c.Args, "directory_mode")

@@ -20,6 +20,7 @@ type put struct {
 	Writer writer
 	Follow bool // write to what a link at Dest leads to, in place of replacing the link
 	Keep   bool // leave an existing file alone
+	Blind  bool `definition:"-"` // replace a file that cannot be read
 
 	From     hostfile.Path // a file on the host, in place of Body
 	Preserve bool          // take the mode of From
@@ -47,7 +48,7 @@ func (p put) look() hostfile.Look {
 	l.Into, l.Follow = p.Into, p.Follow
 	if !p.Keep {
 		l.Sums, l.Unless, l.Preview = []string{"sha256"}, p.Body.SHA256, p.remote() || p.Body.printable() && !p.Body.Secret
-		l.Size = p.Body.Size
+		l.Size, l.Blind = p.Body.Size, p.Blind
 	}
 	return l
 }
@@ -149,6 +150,9 @@ func (p put) Plan(got string) (c tasks.Change, err error) {
 		c, settles = p.Writer.Attributes.Plan(f)
 	default:
 		c, settles = p.writer(f).plan(probe, f, p.Body)
+		if old.Kind == hostfile.Regular && f.Sums["sha256"] == "" { // the new file is the user's, but may be as unreadable
+			c.Write, settles = nil, settles && p.writer(f).mode(f)&0o400 != 0
+		}
 		c.Steps[0].Do = sh.Lines(c.Steps[0].Do, module.If(p.Modified != "", "TZ=UTC0 "+sh.Cmd("touch", "-d", p.Modified, old.At)))
 	}
 	if !settles {

@@ -19,7 +19,7 @@ func Modules() []module.Module {
 func fileModule() module.Module {
 	return module.Module{
 		Names: []string{"file"}, Run: runFile,
-		Params: fileattr.Params([]module.Param{
+		Params: fileattr.PathParams([]module.Param{
 			{Name: "path", Aliases: []string{"dest", "name"}, Type: module.Path, Required: true},
 			{Name: "state", Choices: []string{"absent", "directory", "file", "hard", "link", "touch"}},
 			{Name: "src", Type: module.Path},

@@ -42,6 +42,7 @@ type Look struct {
 	Unless  string
 	Backups bool // the names of its backups
 	Account bool // see [File.Account]
+	Blind   bool // a file that cannot be read is no error, and then has neither Sums nor a preview
 }
 
 // status is the format of stat(1) that [ParseStatus] reads. Names come last, because they
@@ -152,6 +153,7 @@ func (l Look) content() sh.Script {
 	s := module.If(l.Backups, `for x in "$p".[0-9]*@??:??:??~; do case $x in *'
 '*) continue ;; esac; [ ! -f "$x" ] || printf 'backup %s\n' "${x#"$p"}"; done`+"\n")
 	s += module.If(l.Account, own+` || echo "account $(id -u) $(id -G)"`+"\n")
+	s += module.If(l.Blind && len(l.Sums) > 0, `[ -r "$p" ] || exit 0`+"\n")
 	for _, sum := range l.Sums {
 		s += `h=$(` + checksum.Command(sum, sh.Script(`"$p"`), l.Size) + `) || exit; echo "sum ` + sh.Word(sum) + ` ${h%% *}"` + "\n"
 	}
