@@ -247,11 +247,15 @@ func (f File) Preview(text string) sh.Script {
 	if f.Verify == "" {
 		return ""
 	}
+	var chmod sh.Script
+	if f.Mode != "" {
+		chmod = f.chmod()
+	}
 	return `(
 umask 077
 t=$(mktemp -d) || exit
 ` + Trapped(`rm -rf "$t"`) + `n=` + sh.Word(path.Base(f.Path)) + ` d=` + sh.Word(path.Dir(f.Path)) + `
-` + sh.Lines(`cd "$t"`, Text(text), f.verify()) + `
+` + sh.Lines(`cd "$t"`, Text(text), chmod, f.verify()) + `
 rc=$?
 case $rc in 126|127) echo 'not verified: the verifier cannot be run yet' ;; *) exit $rc ;; esac
 )`

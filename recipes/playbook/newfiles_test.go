@@ -211,6 +211,17 @@ tasks:
 	}
 }
 
+func TestValidatorSeesTheModeInACheck(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("note.sh", `stat -c %a "$1" >>modes`)
+	play := l.play(`
+tasks:
+  - copy: {dest: f, content: x, mode: "0644", validate: sh note.sh %s}`)
+	l.check(play)
+	l.apply(play)
+	l.expect(l.read("modes"), "644 644")
+}
+
 func TestRemovalIgnoresAttributes(t *testing.T) {
 	l := newLab(t, "a")
 	l.write("f", "x")
