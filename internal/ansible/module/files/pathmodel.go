@@ -51,7 +51,7 @@ func (r removal) Predict(got string, s effect.State) (string, error) {
 
 func (r removal) Apply(got string, s effect.State) error {
 	f, _, err := hostfile.Parse(got)
-	if err != nil || !f.Exists() {
+	if err != nil || !r.finds(f) {
 		return err
 	}
 	return s.Remove(f.At)

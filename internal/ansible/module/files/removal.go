@@ -1,6 +1,8 @@
 package files
 
 import (
+	"strings"
+
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
@@ -12,17 +14,31 @@ import (
 type removal struct{ Path hostfile.Path }
 
 func (r removal) String() string           { return "absent " + r.Path.String() }
-func (r removal) look() hostfile.Look      { return hostfile.Look{Path: r.Path, Parents: true} }
 func (r removal) Probe() sh.Script         { return r.look().Probe() }
 func (r removal) Question() tasks.Question { return r.look().Question(r.Probe(), "") }
+
+func (r removal) look() hostfile.Look {
+	return hostfile.Look{Path: r.Path, Parents: true, Follow: r.onlyDirectory()}
+}
+
+// onlyDirectory reports whether the path ends in a slash, and so names nothing but a directory.
+func (r removal) onlyDirectory() bool { return strings.HasSuffix(r.Path.String(), "/") }
+
+// finds reports whether the path names the file.
+func (r removal) finds(f hostfile.File) bool {
+	return f.Exists() && (!r.onlyDirectory() || f.Final.Kind == hostfile.Directory)
+}
 
 func (r removal) Plan(got string) (c tasks.Change, err error) {
 	f, _, err := hostfile.Parse(got)
 	if err != nil {
 		return c, err
 	}
-	if !f.Exists() {
+	switch {
+	case !r.finds(f):
 		return tasks.Change{Tentative: "a planned change may create " + f.Path}, nil
+	case f.Kind == hostfile.Link && r.onlyDirectory(): // Ansible fails too, but only after it has emptied the directory
+		return c, failf("%s leads through a link, and cannot be removed; without the slash, it names the link itself", f.Path)
 	}
 	step, err := remove(f.At, f.Kind, f.Target)
 	if err != nil {

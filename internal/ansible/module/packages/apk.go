@@ -32,6 +32,8 @@ func apk(c *module.Call) (module.Result, error) {
 	o, err := c.Do(all...)
 	result := output(o, err)
 	switch {
+	case o.Status > 0 && !o.Change.Empty() && o.Change.Steps[0].Field == "packages":
+		result["packages"] = matches(apkProgress(), o.Stdout)
 	case err != nil || o.Planned:
 	case w.Refresh && len(w.Names) == 0:
 		result["msg"] = "updated repository indexes"

@@ -105,6 +105,7 @@ esac`)
 	if got := h.Run("cat /opt/calls").Stdout; got != calls {
 		t.Errorf("apk was called with %q, want %q", got, calls)
 	}
+	h.Expect("apk", args{"name": "needed", "state": "absent"}, want{"failed": true, "packages": []string{"needed"}})
 	h.Shell.Env = append(h.Shell.Env, "hrun_login=/opt")
 	h.Run(`printf '#!/bin/sh\npwd\n' >/opt/apk`)
 	h.Expect("apk", args{"name": "./tool.apk"}, want{"stdout": "/opt\n"})
