@@ -173,6 +173,14 @@ func (a *Args) List(name string) []any {
 	return []any{a.String(name)}
 }
 
+// Dicts is like [Args.List] for a list of mappings.
+func (a *Args) Dicts(name string) (all []*jinja.Dict) {
+	for _, item := range a.List(name) {
+		all = append(all, cmp.Or(a.dict(name, item), &jinja.Dict{}))
+	}
+	return all
+}
+
 // Strings is like [Args.List], with each item as text.
 func (a *Args) Strings(name string) (all []string) {
 	for _, item := range a.List(name) {
@@ -182,8 +190,13 @@ func (a *Args) Strings(name string) (all []string) {
 }
 
 // Dict returns a mapping argument, or nil.
-func (a *Args) Dict(name string) *jinja.Dict {
-	switch v := a.Value(name).(type) {
+func (a *Args) Dict(name string) *jinja.Dict { return a.dict(name, a.Value(name)) }
+
+func (a *Args) dict(name string, value any) *jinja.Dict {
+	if text, ok := value.(jinja.Text); ok {
+		value = string(text)
+	}
+	switch v := value.(type) {
 	case nil:
 		return nil
 	case *jinja.Dict:

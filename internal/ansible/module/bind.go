@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 )
@@ -95,8 +96,18 @@ func (a *Args) fault(p Param) error {
 		trial.Int(p.Name, 0)
 	case List:
 		items = trial.List(p.Name)
+		for _, item := range items {
+			one := &Args{module: a.module, values: map[string]any{p.Name: item}}
+			trial.err = cmp.Or(trial.err, one.fault(Param{Name: p.Name, Type: p.Items, Keys: p.Keys}))
+		}
 	case Mapping:
-		trial.Dict(p.Name)
+		if d := trial.Dict(p.Name); d != nil && p.Keys != nil {
+			for key := range d.All {
+				if !slices.Contains(p.Keys, fmt.Sprint(key)) {
+					trial.Invalid("%s has the key %q, but takes only: %s", p.Name, fmt.Sprint(key), strings.Join(p.Keys, ", "))
+				}
+			}
+		}
 	}
 	if p.Choices != nil {
 		for _, item := range items {

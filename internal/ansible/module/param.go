@@ -14,6 +14,11 @@ type Param struct {
 	Aliases []string // of two names in one call, the later one here wins, as in Ansible
 	Type    Type
 
+	// Items is the type of a list's items, if that is Integer or Mapping. Keys has the only keys that
+	// a mapping, or each one in a list, may have.
+	Items Type
+	Keys  []string
+
 	// Default is what the methods of [Args] return if the argument is not given. It is nil if
 	// there is none, or if it depends on other arguments or on the host.
 	Default any
@@ -117,7 +122,11 @@ func (p Param) nullFault() error {
 // Ansible has it.
 func (p Param) choose(v any, text string) (string, error) {
 	all := slices.Concat(p.Choices, p.Bridged)
-	if b, ok := v.(bool); ok { // YAML has read yes or on
+	b, isBool := v.(bool)                                                                     // YAML has read yes or on
+	if (text == "True" || text == "False") && p.Type != List && !slices.Contains(all, text) { // a template has printed that
+		b, isBool = text == "True", true
+	}
+	if isBool {
 		for _, choice := range all {
 			if meant, ok := Bool(choice); ok && meant == b {
 				text = choice

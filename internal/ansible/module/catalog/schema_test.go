@@ -37,7 +37,7 @@ func read(call *ast.CallExpr) (method, name string) {
 	if !ok || len(call.Args) == 0 || !slices.Contains([]string{"c", "args"}, types.ExprString(selector.X)) {
 		return "", ""
 	}
-	methods := strings.Fields("Has Value String Strings List Dict Bool BoolOr Int IntOr Choice Require")
+	methods := strings.Fields("Has Value String Strings List Dict Dicts Bool BoolOr Int IntOr Choice Require")
 	if _, constant := call.Args[0].(*ast.BasicLit); !constant || !slices.Contains(methods, selector.Sel.Name) {
 		return "", ""
 	}
@@ -90,6 +90,32 @@ func TestSchemasAreConsistent(t *testing.T) {
 					t.Errorf("%s has a rule about %s, which is not the name of a parameter", m.Names[0], name)
 				}
 			}
+		}
+	}
+}
+
+// TestConversions has values that Ansible's validator accepts or refuses beyond the documented types.
+func TestConversions(t *testing.T) {
+	for _, c := range []struct{ module, arguments, fault string }{
+		{"apt", `{"upgrade": "True"}`, ""},
+		{"apt", `{"upgrade": "False"}`, ""},
+		{"apt", `{"upgrade": "true"}`, "must be one of"},
+		{"apt", `{"state": "True"}`, "must be one of"},
+		{"ufw", `{"logging": "True"}`, ""},
+		{"uri", `{"url": "u", "status_code": "200, 201"}`, ""},
+		{"uri", `{"url": "u", "status_code": [200, "x"]}`, "must be an integer"},
+		{"ini_file", `{"path": "p", "section_has_values": [1]}`, "must be a mapping"},
+		{"iptables", `{"chain": "c", "tcp_flags": {"flag": "ALL"}}`, `the key "flag"`},
+	} {
+		all := Modules()
+		m := all[slices.IndexFunc(all, func(m module.Module) bool { return m.Names[0] == c.module })]
+		given, _ := jinja.FromJSON(c.arguments)
+		args, err := m.Bind(given.(*jinja.Dict))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err = args.Err(); (err == nil) != (c.fault == "") || err != nil && !strings.Contains(err.Error(), c.fault) {
+			t.Errorf("%s %s: got %v, want %q", c.module, c.arguments, err, c.fault)
 		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/files/edit"
-	"github.com/hrun-dev/hrun/internal/jinja"
 )
 
 // rewriteOf reads the arguments that the editing modules share.
@@ -126,12 +125,7 @@ func runINI(c *module.Call) (module.Result, error) {
 	if ini.Section == "" && ini.Option == "" {
 		c.Unsupported("hrun needs a section or an option")
 	}
-	for _, v := range c.List("section_has_values") {
-		condition, ok := v.(*jinja.Dict)
-		if !ok {
-			c.Invalid("section_has_values must be a list of mappings")
-			break
-		}
+	for _, condition := range c.Dicts("section_has_values") {
 		args, err := sectionCondition().Bind(condition)
 		if err != nil {
 			return nil, err

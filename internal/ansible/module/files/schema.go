@@ -156,7 +156,7 @@ func iniModule() module.Module {
 		Params: fileattr.Params([]module.Param{
 			{Name: "path", Aliases: []string{"dest"}, Type: module.Path, Required: true},
 			{Name: "section"},
-			{Name: "section_has_values", Type: module.List},
+			{Name: "section_has_values", Type: module.List, Items: module.Mapping},
 			{Name: "option"},
 			{Name: "value"},
 			{Name: "values", Type: module.List},

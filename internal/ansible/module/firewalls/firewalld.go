@@ -1,14 +1,12 @@
 package firewalls
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/firewalld"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -98,10 +96,9 @@ func manageZone(c *module.Call, s firewalld.Setting) error {
 }
 
 func forwardedPorts(c *module.Call) (values []string) {
-	for _, item := range c.List("port_forward") {
-		given, _ := item.(*jinja.Dict)
+	for _, given := range c.Dicts("port_forward") {
 		fields := map[string]string{}
-		for name, value := range cmp.Or(given, &jinja.Dict{}).All {
+		for name, value := range given.All {
 			if value != nil {
 				fields[fmt.Sprint(name)] = fmt.Sprint(value)
 			}

@@ -20,7 +20,7 @@ func uriModule() module.Module {
 			{Name: "body_format", Default: "raw", Choices: []string{"raw", "form-urlencoded", "json", "form-multipart"}},
 			{Name: "src", Type: module.Path},
 			{Name: "remote_src", Type: module.Boolean, Default: false},
-			{Name: "status_code", Type: module.List, Default: "200"},
+			{Name: "status_code", Type: module.List, Items: module.Integer, Default: "200"},
 			{Name: "return_content", Type: module.Boolean, Default: false},
 			{Name: "follow_redirects", Default: "safe", Choices: []string{"safe", "all", "none", "urllib2", "yes", "no"}},
 			{Name: "creates", Type: module.Path},

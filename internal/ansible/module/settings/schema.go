@@ -54,7 +54,7 @@ func alternativesModule() module.Module {
 			{Name: "link", Type: module.Path},
 			{Name: "priority", Type: module.Integer},
 			{Name: "state", Default: "selected", Choices: []string{"selected", "present", "auto", "absent"}},
-			{Name: "subcommands", Aliases: []string{"slaves"}, Type: module.List},
+			{Name: "subcommands", Aliases: []string{"slaves"}, Type: module.List, Items: module.Mapping, Keys: []string{"name", "link", "path"}},
 		},
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
-	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/tasks/alternatives"
 )
 
@@ -18,13 +17,10 @@ func setAlternative(c *module.Call) (module.Result, error) {
 	if c.Has("priority") {
 		a.Priority = new(c.Int("priority", 0))
 	}
-	for _, item := range c.List("subcommands") {
+	for _, item := range c.Dicts("subcommands") {
 		var fields [3]string
 		for i, key := range []string{"name", "link", "path"} {
-			var v any
-			if d, ok := item.(*jinja.Dict); ok {
-				v, _ = d.Lookup(key)
-			}
+			v, _ := item.Lookup(key)
 			if fields[i] = fmt.Sprint(v); v == nil {
 				c.Invalid("each of the subcommands needs a name, a link and a path")
 			}
