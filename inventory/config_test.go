@@ -138,9 +138,8 @@ func TestSettingsWithoutEffect(t *testing.T) {
 		{"paramiko_connection", "private_key_file", "", "key"},
 		{"paramiko_connection", "host_key_checking", "", "no"},
 		{"paramiko_connection", "proxy_command", "", "nc %h %p"},
-		{"defaults", "any_errors_fatal", "False", "True"},
-		{"tags", "run", "all", "web"},
-		{"tags", "skip", "never", "reboot"},
+		{"defaults", "run_vars_plugins", "demand", "start"},
+		{"vars_host_group_vars", "stage", "all", "inventory"},
 		{"defaults", "playbook_dir", "", "playbooks"},
 		{"defaults", "playbook_vars_root", "top", "all"},
 		{"defaults", "precedence", "", "groups_inventory, all_inventory"},
@@ -164,11 +163,11 @@ func TestSettingsWithoutEffect(t *testing.T) {
 	}
 	write(t, "hosts", "a ansible_become_flags=-H\nb ansible_become_flags='-g adm' ansible_sudo_flags=-i ansible_ssh_pkcs11_provider=p")
 	write(t, "vars_plugins/own.py", "")
-	_, said := configured(t, "[defaults]\nstdout_callback = yaml\npipelining = true", "ANSIBLE_SKIP_TAGS=x")
+	_, said := configured(t, "[defaults]\nstdout_callback = yaml\npipelining = true", "ANSIBLE_SU=1")
 	for i, w := range said {
 		said[i], _, _ = strings.Cut(w, " has no effect")
 	}
-	if want := []string{"ANSIBLE_SKIP_TAGS: skip", "vars_plugins: " + ansiblecfg.NoVarsPlugins + " [ansible-difference]", "hosts:2: ansible_ssh_pkcs11_provider"}; !slices.Equal(said, want) {
+	if want := []string{"ANSIBLE_SU: su", "vars_plugins: " + ansiblecfg.NoVarsPlugins + " [ansible-difference]", "hosts:2: ansible_ssh_pkcs11_provider"}; !slices.Equal(said, want) {
 		t.Errorf("got %q, want %q", said, want)
 	}
 }

@@ -114,6 +114,9 @@ type Become struct {
 	// Exe replaces the method's program, and Flags are more options for it. Both are split
 	// into words as by a shell, without any expansion.
 	Exe, Flags string
+
+	// Always runs the method even if User is the login user, who then gets new groups and limits.
+	Always bool `json:",omitempty"`
 }
 
 // Password is a string that prints as "(secret)".

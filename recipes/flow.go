@@ -48,13 +48,14 @@ func (s *Stage) checkFlows() error {
 	return nil
 }
 
-// filtered returns the flow with the play's filter, for tasks that also have the tags of
-// the work and the stage.
+// filtered returns the flow with the play's filter added to its own, for tasks that also have
+// the tags of the work and the stage.
 func (s *Stage) filtered(flow program.Flow, w Work) *program.Flow {
 	var f Filter
 	if s.play != nil {
 		f = s.play.filter
 	}
+	f.Tags, f.SkipTags = slices.Concat(flow.Filter.Tags, f.Tags), slices.Concat(flow.Filter.SkipTags, f.SkipTags)
 	outer := slices.Concat(s.Tags, w.Tags())
 	flow.Filter = program.Filter{Tags: f.Tags, SkipTags: f.SkipTags, Selects: func(tags []string) bool {
 		return f.selects(slices.Concat(outer, tags))

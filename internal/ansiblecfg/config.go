@@ -1,5 +1,5 @@
 // Package ansiblecfg reads ansible.cfg and the ANSIBLE_* environment variables, and knows
-// which of Ansible's settings hrun ignores.
+// which of Ansible's settings hrun ignores or refuses.
 package ansiblecfg
 
 import (

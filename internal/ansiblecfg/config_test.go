@@ -50,3 +50,44 @@ func TestPlaybookSettingsDoNotConcernRecipes(t *testing.T) {
 		t.Errorf("the warnings are %q", p.Warnings)
 	}
 }
+
+func TestOnlyValuesThatDifferAreRefused(t *testing.T) {
+	t.Chdir(t.TempDir())
+	read := func(text, waived string) Playbook {
+		if err := os.WriteFile(configName, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		getenv := func(name string) string { return map[string]string{"HRUN_IGNORE_SETTINGS": waived}[name] }
+		c, err := Reader{Context: t.Context(), Getenv: getenv}.Read(configName)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return c.Defaults.Playbook
+	}
+	for _, c := range []struct{ before, key, same, other string }{
+		{"[defaults]", "fact_caching", "ansible.builtin.memory", "redis"},
+		{"[defaults]", "executable", "/bin/bash", "/bin/bash -l"},
+		{"[defaults]", "poll_interval", "5", "0"},
+		{"[defaults]", "playbook_vars_root", "top", "all"},
+		{"[defaults]", "vars_plugins_enabled", "host_group_vars", "host_group_vars,community.sops.sops"},
+		{"[defaults]", "allow_embedded_templates", "yes", "no"},
+		{"[defaults]", "python_module_rlimit_nofile", "0", "100"},
+		{"[sudo_become_plugin]", "chdir", "", "/srv"},
+		{"[ssh_connection]", "ssh_executable", "/usr/bin/ssh", "tsh"},
+		{"[defaults]\ntransport = paramiko\n[paramiko_connection]", "remote_user", "", "ann"},
+	} {
+		setting := c.before + "\n" + c.key + " = "
+		if err := read(setting+c.same, "").Err; err != nil {
+			t.Errorf("%s = %s: %v", c.key, c.same, err)
+		}
+		if err := read(setting+c.other, "other").Err; err == nil || !strings.Contains(err.Error(), c.key+" is not supported") {
+			t.Errorf("%s = %s: %v", c.key, c.other, err)
+		}
+		if err := read(setting+c.other, "other, "+c.key).Err; err != nil {
+			t.Errorf("%s is refused although it is to be ignored: %v", c.key, err)
+		}
+	}
+	if p := read("[defaults]\nallow_unsafe_lookups = yes\n[paramiko_connection]\nremote_user = ann", ""); p.Err != nil || p.LegacyErr == nil {
+		t.Errorf("the errors are %v and, with legacy values, %v", p.Err, p.LegacyErr)
+	}
+}

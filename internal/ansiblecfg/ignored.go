@@ -1,6 +1,7 @@
 package ansiblecfg
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,67 +11,89 @@ import (
 	"github.com/hrun-dev/hrun/internal/warning"
 )
 
-// ignoredSetting is a setting that decides which hosts, user or values Ansible works with, and
-// that hrun does not honor.
+// ignoredSetting is a setting that makes a difference in Ansible, and that hrun does not honor.
 type ignoredSetting struct {
 	sections, key, variables string // as in [option]
 
 	instead string                  // what hrun does, or what to use
 	matters func(n value.Node) bool // nil if every value does
+	refusal refusal
 }
+
+// refusal says which playbooks do not start with a setting, because they would do something else
+// than in Ansible. Otherwise, and for Go recipes, there is a warning.
+type refusal int
+
+const (
+	never refusal = iota // only the output differs, or hrun fails where the setting would count
+	always
+	withLegacy   // only Ansible 2.18 and earlier go by it
+	withParamiko // if that is the transport
+)
 
 // NoVarsPlugins is the warning about vars plugins.
 const NoVarsPlugins = "hrun runs no vars plugins, and reads only group_vars and host_vars"
 
+// ignoredSettings concern the hosts, the user or the variables, and so Go recipes too.
 func ignoredSettings() []ignoredSetting {
 	const (
 		paramiko = "paramiko_connection"
 		order    = "all_inventory, groups_inventory, all_plugins_inventory, all_plugins_play, groups_plugins_inventory, groups_plugins_play"
 		varsDirs = "hrun reads group_vars and host_vars beside a playbook or, for a recipe, in its directory and the working directory"
 		formats  = "hrun reads .yml, .yaml and .json as YAML"
+		moveIt   = "set it under [defaults]"
 	)
 	like := func(variable string) func(value.Node) bool {
 		return func(n value.Node) bool { return IgnoredVariables[variable].Matters(n.Text) }
 	}
-	other := func(usual string) func(value.Node) bool {
-		return func(n value.Node) bool { return !slices.Equal(configList(n.Text), configList(usual)) }
-	}
-	otherSet := func(usual ...string) func(value.Node) bool {
-		return func(n value.Node) bool {
-			names := configList(n.Text)
-			for i, name := range names {
-				names[i] = builtin(name)
-			}
-			slices.Sort(names)
-			return !slices.Equal(names, usual)
-		}
-	}
 	return []ignoredSetting{
-		{"defaults", "su", "SU", "set become_method = su under [privilege_escalation]", is(true)},
-		{"ssh_connection", "ssh_executable", "SSH_EXECUTABLE", onlySSH, like("ansible_ssh_executable")},
-		{"ssh_connection", "pkcs11_provider", "PKCS11_PROVIDER", useAgent, nil},
-		{paramiko, "remote_user", "PARAMIKO_REMOTE_USER", "set it under [defaults]", nil},
-		{paramiko, "remote_port", "REMOTE_PARAMIKO_PORT", "set it under [defaults]", nil},
-		{paramiko, "private_key_file", "PARAMIKO_PRIVATE_KEY_FILE", "set it under [defaults]", nil},
-		{paramiko, "host_key_checking", "PARAMIKO_HOST_KEY_CHECKING", "set it under [defaults]", nil},
-		{paramiko, "proxy_command", "PARAMIKO_PROXY_COMMAND", useProxyCommand, nil},
-		{"defaults", "any_errors_fatal", "ANY_ERRORS_FATAL", "use --max-fail-percentage 0, or the keyword in a playbook", is(true)},
-		{"tags", "run", "RUN_TAGS", "use --tags", other("all")},
-		{"tags", "skip", "SKIP_TAGS", "use --skip-tags", other("never")},
-		{"defaults", "playbook_dir", "PLAYBOOK_DIR", varsDirs, nil},
-		{"defaults", "playbook_vars_root", "PLAYBOOK_VARS_ROOT", varsDirs, other("top")},
-		{"defaults", "precedence", "PRECEDENCE", "hrun has a fixed order of variables", other(order)},
-		{"defaults", "vars_plugins_enabled", "VARS_ENABLED", NoVarsPlugins, otherSet("host_group_vars")},
+		{"defaults", "su", "SU", "set become_method = su under [privilege_escalation]", is(true), never},
+		{"ssh_connection", "ssh_executable", "SSH_EXECUTABLE", onlySSH, like("ansible_ssh_executable"), always},
+		{"ssh_connection", "pkcs11_provider", "PKCS11_PROVIDER", useAgent, nil, never},
+		{"", "private_key", "PRIVATE_KEY", "set the variable ansible_private_key", nil, never},
+		{"", "private_key_passphrase", "PRIVATE_KEY_PASSPHRASE", "set the variable ansible_private_key_passphrase", nil, never},
+		{paramiko, "remote_user", "PARAMIKO_REMOTE_USER", moveIt, nil, withParamiko},
+		{paramiko, "remote_port", "REMOTE_PARAMIKO_PORT", moveIt, nil, withParamiko},
+		{paramiko, "private_key_file", "PARAMIKO_PRIVATE_KEY_FILE", moveIt, nil, never},
+		{paramiko, "host_key_checking", "PARAMIKO_HOST_KEY_CHECKING", moveIt, nil, never},
+		{paramiko, "proxy_command", "PARAMIKO_PROXY_COMMAND", useProxyCommand, nil, withParamiko},
+		{"defaults", "playbook_dir", "PLAYBOOK_DIR", varsDirs, nil, never},
+		{"defaults", "playbook_vars_root", "PLAYBOOK_VARS_ROOT", varsDirs, otherThan("top"), always},
+		{"defaults", "run_vars_plugins", "RUN_VARS_PLUGINS", varsDirs, otherThan("demand"), always},
+		{"vars_host_group_vars", "stage", "VARS_PLUGIN_STAGE", varsDirs, otherThan("all"), always},
+		{"defaults", "precedence", "PRECEDENCE", "hrun has a fixed order of variables", func(n value.Node) bool {
+			return !slices.Equal(configList(n.Text), configList(order))
+		}, always},
+		{"defaults", "vars_plugins_enabled", "VARS_ENABLED", NoVarsPlugins, otherSet("host_group_vars"), always},
 		{"defaults", "vars_plugins", "VARS_PLUGINS", NoVarsPlugins, func(n value.Node) bool {
 			dirs, _ := configPaths(":")(n)
 			return slices.ContainsFunc(dirs, HasPlugins)
-		}},
-		{"defaults", "yaml_valid_extensions", "YAML_FILENAME_EXT", formats, otherSet(".json", ".yaml", ".yml")},
-		{"inventory_plugin_yaml", "yaml_valid_extensions", "INVENTORY_PLUGIN_EXTS", formats, otherSet(".json", ".yaml", ".yml")},
-		{"defaults", "error_on_undefined_vars", "ERROR_ON_UNDEFINED_VARS", "an undefined variable is always an error", is(false)},
-		{"defaults", "allow_unsafe_lookups", "", "the result of a lookup is never a template", is(true)},
-		{"defaults", "null_representation", "NULL_REPRESENTATION", "templates treat null as Ansible does by default", nil},
-		{"jinja2", "dont_type_filters", "STRING_TYPE_FILTERS", "templates convert text as Ansible does by default", otherSet("json", "ppretty", "string", "to_json", "to_nice_json", "to_nice_yaml", "to_yaml")},
+		}, always},
+		{"defaults", "yaml_valid_extensions", "YAML_FILENAME_EXT", formats, otherSet(".json", ".yaml", ".yml"), always},
+		{"inventory_plugin_yaml", "yaml_valid_extensions", "INVENTORY_PLUGIN_EXTS", formats, otherSet(".json", ".yaml", ".yml"), always},
+		{"defaults", "error_on_undefined_vars", "ERROR_ON_UNDEFINED_VARS", "an undefined variable is always an error", is(false), withLegacy},
+		{"defaults", "allow_unsafe_lookups", "", "the result of a lookup is never a template", is(true), withLegacy},
+		{"defaults", "null_representation", "NULL_REPRESENTATION", "templates treat null as Ansible does by default", nil, withLegacy},
+		{"jinja2", "dont_type_filters", "STRING_TYPE_FILTERS", "templates convert text as Ansible does by default", otherSet("json", "ppretty", "string", "to_json", "to_nice_json", "to_nice_yaml", "to_yaml"), withLegacy},
+	}
+}
+
+// ignoredByPlaybooks do not concern Go recipes.
+func ignoredByPlaybooks() []ignoredSetting {
+	return []ignoredSetting{
+		{"defaults", "fact_caching", "CACHE_PLUGIN", "only jsonfile keeps facts between runs", otherThan("memory", "jsonfile"), always},
+		{"defaults", "invalid_task_attribute_failed", "INVALID_TASK_ATTRIBUTE_FAILED", "an unknown keyword is an error", is(false), never},
+		{"defaults", "jinja2_extensions", "JINJA2_EXTENSIONS", "hrun loads no extensions of Jinja", nil, never},
+		{"defaults", "allow_embedded_templates", "ALLOW_EMBEDDED_TEMPLATES", "hrun evaluates such templates", is(false), always},
+		{"defaults", "executable", "EXECUTABLE", "name only the program, without arguments", hasArguments, always},
+		{"defaults", "plugin_filters_cfg", "", "hrun runs the modules that the file rejects", nil, always},
+		{"defaults", "poll_interval", "POLL_INTERVAL", "give each task that must not be waited for poll: 0", func(n value.Node) bool { return n.Text == "0" }, always},
+		{"defaults", "python_module_rlimit_nofile", "PYTHON_MODULE_RLIMIT_NOFILE", "tasks have the limits of their login", otherThan("0"), always},
+		{"defaults", "vault_encrypt_salt", "VAULT_ENCRYPT_SALT", "pass the salt to the filter vault", nil, always},
+		{"defaults", "enable_task_debugger", "ENABLE_TASK_DEBUGGER", "hrun has no debugger", is(true), never},
+		{"selinux", "special_context_filesystems", "SELINUX_SPECIAL_FS", "hrun has no list of such file systems", otherSet("9p", "fuse", "nfs", "ramfs", "vboxsf", "vfat"), never},
+		{"sudo_become_plugin", "chdir", "SUDO_CHDIR", useChdir, nil, always},
+		{"diff", "always", "DIFF_ALWAYS", "use --diff", is(true), never},
 	}
 }
 
@@ -78,12 +101,54 @@ func is(want bool) func(value.Node) bool {
 	return func(n value.Node) bool { value, _ := value.ParseBool(n.Text); return value == want }
 }
 
+func otherThan(usual ...string) func(value.Node) bool {
+	return func(n value.Node) bool { return !slices.Contains(usual, builtin(n.Text)) }
+}
+
+// otherSet takes the usual names in sorted order.
+func otherSet(usual ...string) func(value.Node) bool {
+	return func(n value.Node) bool {
+		names := configList(n.Text)
+		for i, name := range names {
+			names[i] = builtin(name)
+		}
+		slices.Sort(names)
+		return !slices.Equal(names, usual)
+	}
+}
+
+func hasArguments(n value.Node) bool { return len(strings.Fields(n.Text)) > 1 }
+
+// find returns the setting and its name, if it has a value that matters.
+func (u ignoredSetting) find(written map[configKey]value.Node, getenv func(string) string) (value.Node, string, bool) {
+	n, key, ok := option{sections: u.sections, key: u.key, variables: u.variables}.find(written, getenv)
+	return n, key, ok && (u.matters == nil || u.matters(n))
+}
+
 // warnOfIgnored names each such setting that has a value that matters.
 func (r Reader) warnOfIgnored(written map[configKey]value.Node, settings []ignoredSetting) {
 	for _, u := range settings {
-		n, key, ok := option{sections: u.sections, key: u.key, variables: u.variables}.find(written, r.Getenv)
-		if ok && (u.matters == nil || u.matters(n)) {
+		if n, key, ok := u.find(written, r.Getenv); ok {
 			r.warn(warning.IgnoredSetting, n.Place, "%s has no effect: %s", key, u.instead)
+		}
+	}
+}
+
+// refuseIgnored keeps playbooks from starting with a setting that would change what they do.
+func (r Reader) refuseIgnored(c *Config, written map[configKey]value.Node) {
+	p := &c.Defaults.Playbook
+	transport, _ := c.Defaults.Connection.Get("ansible_connection")
+	for _, u := range slices.Concat(ignoredSettings(), ignoredByPlaybooks()) {
+		n, key, ok := u.find(written, r.Getenv)
+		if !ok || slices.Contains(p.waived, key) {
+			continue
+		}
+		err := n.Place.Errorf("%s is not supported: %s; to run without it, set HRUN_IGNORE_SETTINGS=%s", key, u.instead, key)
+		switch {
+		case u.refusal == always, u.refusal == withParamiko && strings.Contains(transport.Text, "paramiko"):
+			p.Err = errors.Join(p.Err, err)
+		case u.refusal == withLegacy:
+			p.LegacyErr = errors.Join(p.LegacyErr, err)
 		}
 	}
 }
@@ -97,6 +162,7 @@ func HasPlugins(dir string) bool {
 const (
 	onlySSH         = "only ssh is supported"
 	useAgent        = "add the key to your SSH agent"
+	useChdir        = "give the commands that need it the argument chdir"
 	useProxyCommand = "use -o ProxyCommand in ansible_ssh_common_args"
 )
 
@@ -110,6 +176,7 @@ type IgnoredVariable struct {
 var IgnoredVariables = map[string]IgnoredVariable{
 	"ansible_ssh_executable":         {onlySSH, otherProgram("ssh")},
 	"ansible_ssh_pkcs11_provider":    {useAgent, notEmpty},
+	"ansible_sudo_chdir":             {useChdir, notEmpty},
 	"ansible_paramiko_proxy_command": {useProxyCommand, notEmpty},
 }
 

@@ -1,7 +1,6 @@
 package ansiblecfg
 
 import (
-	"cmp"
 	"strconv"
 
 	"github.com/hrun-dev/hrun/internal/value"
@@ -53,12 +52,15 @@ func namedSettings(home string) map[string]named {
 // Named returns a setting such as DEFAULT_FORKS from the environment, from an ansible.cfg
 // unless file is empty, or else its default, which may be nil. Flags do not count.
 func (r Reader) Named(file, name string) (v any, known bool, err error) {
-	s, known := namedSettings(cmp.Or(r.Getenv("ANSIBLE_HOME"), "~/.ansible"))[name]
+	written, err := r.readConfigFile(file)
+	home := "~/.ansible"
+	if n, _, set := (option{sections: "defaults", key: "home", variables: "HOME"}).find(written, r.Getenv); set {
+		home, _ = configPath(n)
+	}
+	s, known := namedSettings(home)[name]
 	if !known {
 		return nil, false, nil
-	}
-	written, err := r.readConfigFile(file)
-	if err != nil {
+	} else if err != nil {
 		return nil, true, err
 	}
 	n, _, set := option{sections: s.section, key: s.key, variables: s.variable}.find(written, r.Getenv)

@@ -3,6 +3,7 @@ package ansiblecfg
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -26,9 +27,17 @@ type Playbook struct {
 	FactCache                  FactCache
 	FactModules                []string            // that gather facts; empty means setup
 	PluginPaths                map[string][]string // by the name of the setting, such as library
+	Tags, SkipTags             []string            // besides those of the command line
+	BecomeSameUser             bool                // the become method also runs for the login user
+	UniqueKeys                 bool                // a duplicate key in YAML is an error
+	PatternsMustMatch          bool                // a part of a play's hosts that names nothing is an error
+	Variables                  map[string]string   // what modules use if a variable such as ansible_async_dir is not set
 
-	Warnings []string // about settings that have no effect
-	Err      error    // about settings that are invalid or cannot be honored
+	Warnings  []string // about settings that have no effect
+	Err       error    // about settings that are invalid or cannot be honored
+	LegacyErr error    // the same, if templates have the values of Ansible 2.18
+
+	waived []string // settings that are ignored, and not refused
 }
 
 // FactCache says where facts are kept between runs.
@@ -76,6 +85,17 @@ func (p *Playbook) options() []option {
 			p.NoInjectedFacts = !inject
 			return err
 		}},
+		{"defaults", "any_errors_fatal", "ANY_ERRORS_FATAL", asKeyword(p, "any_errors_fatal", configBool)},
+		{"tags", "run", "RUN_TAGS", store(&p.Tags, configNames)},
+		{"tags", "skip", "SKIP_TAGS", store(&p.SkipTags, configNames)},
+		{"privilege_escalation", "become_allow_same_user", "BECOME_ALLOW_SAME_USER", store(&p.BecomeSameUser, configBool)},
+		{"defaults", "duplicate_dict_key", "DUPLICATE_YAML_DICT_KEY", store(&p.UniqueKeys, configStrict("warn"))},
+		{"inventory", "host_pattern_mismatch", "HOST_PATTERN_MISMATCH", store(&p.PatternsMustMatch, configStrict("warning"))},
+		{"defaults", "executable", "EXECUTABLE", p.variable("ansible_shell_executable", configProgram)},
+		{"defaults", "interpreter_python", "PYTHON_INTERPRETER", p.variable("ansible_python_interpreter", configPython)},
+		{"defaults", "async_dir", "ASYNC_DIR", p.variable("ansible_async_dir", configText)},
+		{"defaults", "home", "HOME", p.setHome},
+		{"hrun", "ignore_settings", "HRUN_IGNORE_SETTINGS", store(&p.waived, configNames)},
 		{"hrun", "legacy_values", "HRUN_LEGACY_VALUES", store(&p.LegacyValues, configBool)},
 		{"hrun", "ansible_version", "HRUN_ANSIBLE_VERSION", store(&p.AnsibleVersion, configRelease)},
 	}
@@ -91,18 +111,41 @@ func (p *Playbook) pluginPath(key string) option {
 	}}
 }
 
-func ignoredByPlaybooks() []ignoredSetting {
-	otherThan := func(usual ...string) func(value.Node) bool {
-		return func(n value.Node) bool { return !slices.Contains(usual, builtin(n.Text)) }
+// variable returns the setter of a variable's default, which it sets if parse returns a text.
+func (p *Playbook) variable(name string, parse func(value.Node) (string, error)) func(value.Node) error {
+	return func(n value.Node) error {
+		text, err := parse(n)
+		if p.Variables == nil {
+			p.Variables = map[string]string{}
+		}
+		if text != "" {
+			p.Variables[name] = text
+		}
+		return err
 	}
-	return []ignoredSetting{
-		{"defaults", "fact_caching", "CACHE_PLUGIN", "only jsonfile keeps facts between runs", otherThan("memory", "jsonfile")},
-		{"defaults", "invalid_task_attribute_failed", "INVALID_TASK_ATTRIBUTE_FAILED", "an unknown keyword is an error", is(false)},
-		{"defaults", "jinja2_extensions", "JINJA2_EXTENSIONS", "hrun loads no extensions of Jinja", nil},
-		{"defaults", "executable", "EXECUTABLE", "scripts run in sh, unless a task names its executable", otherThan("/bin/sh")},
-		{"defaults", "plugin_filters_cfg", "", "hrun runs the modules that the file rejects", nil},
-		{"diff", "always", "DIFF_ALWAYS", "use --diff", is(true)},
+}
+
+// setHome moves the default directories of roles, collections and plugins. It follows their own settings.
+func (p *Playbook) setHome(n value.Node) error {
+	home, err := configPath(n)
+	shared := func(dir string) []string {
+		return []string{filepath.Join(home, dir), filepath.Join("/usr/share/ansible", dir)}
 	}
+	if len(p.RolesPath) == 0 {
+		p.RolesPath = append(shared("roles"), "/etc/ansible/roles")
+	}
+	if len(p.CollectionsPath) == 0 {
+		p.CollectionsPath = shared("collections")
+	}
+	if p.PluginPaths == nil {
+		p.PluginPaths = map[string][]string{}
+	}
+	for key, dir := range map[string]string{"library": "modules", "action_plugins": "action", "filter_plugins": "filter", "test_plugins": "test", "lookup_plugins": "lookup"} {
+		if len(p.PluginPaths[key]) == 0 {
+			p.PluginPaths[key] = shared("plugins/" + dir)
+		}
+	}
+	return err
 }
 
 func (r Reader) readPlaybook(c *Config, written map[configKey]value.Node) {
@@ -121,6 +164,7 @@ func (r Reader) readPlaybook(c *Config, written map[configKey]value.Node) {
 	if p.FactCache.Enabled && p.FactCache.Dir == "" {
 		p.Err = errors.Join(p.Err, errors.New("fact_caching = jsonfile needs a directory in fact_caching_connection"))
 	}
+	r.refuseIgnored(c, written)
 	r.Warn = func(warning string) { p.Warnings = append(p.Warnings, warning) }
 	r.warnOfIgnored(written, ignoredByPlaybooks())
 }
@@ -136,6 +180,37 @@ func asKeyword[T any](p *Playbook, keyword string, parse func(value.Node) (T, er
 		p.Keywords.Set(keyword, parsed.At(n.Place))
 		return err
 	}
+}
+
+func configNames(n value.Node) ([]string, error) {
+	_, err := configText(n)
+	return configList(strings.Trim(n.Text, "[]")), err
+}
+
+// configStrict returns a parser that reports whether something is an error, and not a warning or ignored.
+func configStrict(warn string) func(value.Node) (bool, error) {
+	return func(n value.Node) (bool, error) {
+		if !slices.Contains([]string{"error", warn, "ignore"}, n.Text) {
+			return false, fmt.Errorf("%q is not error, %s or ignore", n.Text, warn)
+		}
+		return n.Text == "error", nil
+	}
+}
+
+// configProgram leaves out a program with arguments, which is refused.
+func configProgram(n value.Node) (string, error) {
+	if hasArguments(n) {
+		return "", nil
+	}
+	return n.Text, nil
+}
+
+// configPython leaves out the values that ask for discovery.
+func configPython(n value.Node) (string, error) {
+	if strings.HasPrefix(n.Text, "auto") {
+		return "", nil
+	}
+	return withoutComment(n.Text), nil
 }
 
 // configGathering reports whether plays gather facts.

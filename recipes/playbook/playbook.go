@@ -100,6 +100,9 @@ func (b Playbook) start(p *recipes.Play) *interp.Run {
 	if settings.Err != nil {
 		p.AddError(settings.Err)
 	}
+	if settings.LegacyErr != nil && (b.LegacyValues || settings.LegacyValues) {
+		p.AddError(settings.LegacyErr)
+	}
 	if len(b.RolesPath) == 0 {
 		b.RolesPath = settings.RolesPath
 	}

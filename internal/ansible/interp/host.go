@@ -280,11 +280,15 @@ func (h *host) Find(kind, name string) (string, error) { return h.call.view.Find
 func (h *host) Conceal(secret string)                  { h.call.run.conceal(secret) }
 
 func (h *host) Var(name string) (any, bool, error) {
-	c := h.call
+	c, view := h.call, h.call.view
 	if to := c.scope.delegate; to != "" && to != c.host && strings.HasPrefix(name, "ansible_") {
-		return c.run.vars.View(to, c.run.vars.State(to), c.delegateLayers(c.scope, c.locals)).Var(name)
+		view = c.run.vars.View(to, c.run.vars.State(to), c.delegateLayers(c.scope, c.locals))
 	}
-	return c.view.Var(name)
+	v, defined, err := view.Var(name)
+	if setting, set := c.run.options.Settings.Variables[name]; set && !defined && err == nil {
+		return setting, true, nil
+	}
+	return v, defined, err
 }
 
 func (h *host) Read(path string) ([]byte, bool, error) {

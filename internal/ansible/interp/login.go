@@ -87,6 +87,9 @@ func shellOf(l vars.Login, current inventory.Connection) (shell inventory.Host, 
 
 // needsNoMethod reports whether a task becomes the user that it logs in as.
 func needsNoMethod(l vars.Login) bool {
+	if l.Host.Connection.Become.Always {
+		return false
+	}
 	if l.BecomeUser == "" {
 		return isRoot(l.Host)
 	}

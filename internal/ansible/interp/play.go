@@ -153,7 +153,13 @@ func (p *Play) match() ([]string, error) {
 	} else if k.err != nil {
 		return nil, k.err
 	}
-	p.run.muted.Store(p.number > 1 && p.run.engine() == nil || p.run.hostsPending.Load()) // an earlier play may add the hosts
+	early := p.number > 1 && p.run.engine() == nil || p.run.hostsPending.Load() // an earlier play may add the hosts
+	if p.run.options.Settings.PatternsMustMatch && !early {
+		if _, unmatched, _ := p.run.vars.MatchQuietly(pattern); len(unmatched) > 0 {
+			return nil, p.tree.Place.Errorf("the pattern %q matches no host, and host_pattern_mismatch is error", unmatched[0])
+		}
+	}
+	p.run.muted.Store(early)
 	names, err := p.run.vars.Match(pattern)
 	p.run.muted.Store(false)
 	if err != nil {
@@ -182,7 +188,8 @@ func (p *Play) match() ([]string, error) {
 
 // Flow returns the work of any of the play's hosts.
 func (p *Play) Flow() program.Flow {
-	return program.Flow{Name: "play " + p.Name, Run: p.start, First: p.first, Roster: p.recruit, Sharing: p, Source: p.run.source}
+	filter := program.Filter{Tags: p.run.options.Settings.Tags, SkipTags: p.run.options.Settings.SkipTags}
+	return program.Flow{Name: "play " + p.Name, Filter: filter, Run: p.start, First: p.first, Roster: p.recruit, Sharing: p, Source: p.run.source}
 }
 
 // first returns the steps that gather a host's facts, if they will run as the shell's user.

@@ -2,6 +2,7 @@ package vars
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -55,9 +56,17 @@ func (r *Run) ReadYAML(path string) (value.Node, error) {
 	if err != nil {
 		return value.Node{}, err
 	}
-	duplicate := func(text string) { r.warn(warning.DuplicateKey.Label(text)) }
+	var refused error
+	duplicate := func(text string) {
+		if !r.config.Playbook.UniqueKeys {
+			r.warn(warning.DuplicateKey.Label(text))
+		} else if refused == nil {
+			found, _, _ := strings.Cut(text, "; its last")
+			refused = errors.New(found + ", and duplicate_dict_key is error")
+		}
+	}
 	root, err := value.ParseLenientYAML(input.Text(content), value.Place{File: path, Base: filepath.Dir(path), Sealed: decrypted}, duplicate)
-	if err != nil {
+	if err = cmp.Or(err, refused); err != nil {
 		return value.Node{}, err
 	}
 	for _, e := range root.Pairs {

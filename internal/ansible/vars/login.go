@@ -72,6 +72,7 @@ func (v *View) Login(keywords LoginKeywords) (Login, error) {
 		login.Host, login.BecomeMethod, err = v.run.roster.Connect(v.host, set, fallback)
 		become := login.Host.Connection.Become
 		login.Become, login.BecomeUser = become.Enabled, cmp.Or(become.User, "root")
+		login.Host.Connection.Become.Always = become.Enabled && v.run.config.Playbook.BecomeSameUser
 		if err == nil {
 			v.run.logins.set(key, login)
 		}

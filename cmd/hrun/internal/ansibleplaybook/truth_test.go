@@ -56,7 +56,8 @@ func TestNothingIsIgnoredSilently(t *testing.T) {
 		"[WARNING]: Unable to parse "+p.path("absent"), "only on localhost")
 	p.expect("ANSIBLE_INVENTORY_UNPARSED_FAILED=1 ansible-playbook local.yml", 1, "[ERROR]: no inventory was found")
 	p.write("filters.cfg", "[defaults]\nplugin_filters_cfg = rejected.yml\n")
-	p.expect("ANSIBLE_CONFIG=filters.cfg ansible-playbook local.yml", 0, "plugin_filters_cfg has no effect")
+	p.expect("ANSIBLE_CONFIG=filters.cfg ansible-playbook local.yml", 4, "plugin_filters_cfg is not supported")
+	p.expect("HRUN_IGNORE_SETTINGS=plugin_filters_cfg ANSIBLE_CONFIG=filters.cfg ansible-playbook local.yml", 0, "plugin_filters_cfg has no effect")
 	p.expect("ansible-playbook -f 0 local.yml", 2, "forks")
 	p.expect("ansible-playbook local.yml >/dev/full", 1, "could not be written")
 }

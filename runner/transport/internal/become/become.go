@@ -80,6 +80,7 @@ type attempt struct {
 	exe, flags []string
 	user       string
 	password   string
+	always     bool // even for the login user
 	withheld   bool // the host must not get the password
 	terminal   bool // the program gets one, to ask for the password or because of requiretty
 	knownWrong bool // there is a password, but the host has refused it before
@@ -89,7 +90,7 @@ type attempt struct {
 }
 
 func newAttempt(b inventory.Become, withheld bool) (*attempt, error) {
-	s := &attempt{method: b.Method, user: cmp.Or(b.User, "root"), password: string(b.Password), withheld: withheld, nonce: rand.Text()}
+	s := &attempt{method: b.Method, user: cmp.Or(b.User, "root"), password: string(b.Password), always: b.Always, withheld: withheld, nonce: rand.Text()}
 	if s.method == "sudo" {
 		s.method = ""
 	}

@@ -12,7 +12,11 @@ import (
 // user is the right one. LC_ALL makes the messages those that classify knows.
 // No word may hold what quotes do not keep from every login shell.
 func (s *attempt) words() []string {
-	script := fmt.Sprintf(`read -r question; if %s; then %s; exec sh; fi; shift; %s; `, s.same(), s.mark(ready), s.mark(asking))
+	arrived := s.same()
+	if s.always {
+		arrived = "false"
+	}
+	script := fmt.Sprintf(`read -r question; if %s; then %s; exec sh; fi; shift; %s; `, arrived, s.mark(ready), s.mark(asking))
 	if s.method != "" && (s.password != "" || s.method == "su") {
 		script += s.mark(asking) + " >&2; " // nothing before it is a prompt
 	}
