@@ -7,7 +7,8 @@ import "github.com/hrun-dev/hrun/internal/effect"
 // hold up only the tasks that read what it alters. Apply does not use the declaration.
 //
 // A task without one is taken to manage a single thing, which its name identifies, and to have
-// side effects that nothing describes.
+// side effects that nothing describes. Once it is planned, later tasks on all hosts are provisional.
+// A declared change to anything but files has that effect on its own machine.
 type Declarer interface {
 	// Effects must be a pure function of the task and of got, the probe's output. Got is empty
 	// if the probe has failed or has not run. Most tasks can ignore it.

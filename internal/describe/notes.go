@@ -47,7 +47,7 @@ func (n *Notes) Remarks(s *report.Summary) (all []string) {
 		what := strings.Join(opaque, " and ")
 		add("What " + what + " will alter cannot be known. Tasks after them may do more than shown, even in a saved plan.")
 	} else if n.provisional && s != nil && s.Check {
-		add("Not all effects of these changes are known, such as what a package brings. Later tasks may do more than shown, even in a saved plan.")
+		add("Not all effects of these changes are known, such as what a package or a service does. Later tasks may do more than shown, even in a saved plan.")
 	}
 	if n.unrun && s != nil && inconclusive(s) {
 		add(`Commands with "changed_when: false" were not run. If they only read, pass --check-commands to use their output.`)

@@ -2,7 +2,8 @@
 // uses it to tell which planned changes matter to which later tasks.
 //
 // Package tasks exports the declarations. The rest is for built-in tasks: further kinds of
-// resource, and the [Model] with which a task is planned from a state that is only forecast.
+// resource, a task's [Trait] and [Reach], and the [Model] with which it is planned from a state that
+// is only forecast.
 package effect
 
 import "slices"
@@ -21,7 +22,7 @@ const (
 	Anything Kind = "anything"
 )
 
-// The kinds that only built-in tasks use. Only [Mentioned], [Matching] and [Packaged] have names.
+// The kinds that only built-in tasks use.
 const (
 	// PackageLists is what a package manager knows of its repositories. Altering it matters
 	// only to tasks that name it, and not even to those that read [Anything].
@@ -34,25 +35,6 @@ const (
 	// Matching is a [Tree] of which a task reads only the files whose names match a pattern. Its name
 	// is the directory, joined with a pattern of [path.Match].
 	Matching Kind = "matching"
-
-	// Installation is what new packages bring along; see [Manifest]. A task reads it if a package
-	// may create one of its other reads first, such as a directory or an account.
-	Installation Kind = "installation"
-
-	// Packaged is a missing file, by its path, that a task would create unless a package brings it.
-	// That is expected only of a package whose name shows in the path.
-	Packaged Kind = "packaged"
-
-	// Removal is altered by a task that alters packages, but installs none.
-	Removal Kind = "removal"
-
-	// Command is what planned commands alter without naming it. The forecast alters it for
-	// every planned task that alters [Anything]. A task reads it if it returns a value.
-	Command Kind = "command"
-
-	// SideEffects is all that tasks may create without naming it: with a command, a package or a
-	// service. A task reads it if it reports that one of its other reads is missing.
-	SideEffects Kind = "side effects"
 )
 
 // Wildcard stands for a part of a name that is not known.
@@ -89,6 +71,8 @@ type Effects struct {
 	modeled []Resource
 
 	manifest *Manifest
+	traits   Trait
+	consults []Resource
 }
 
 // Manages returns the effects of a task that reads and alters the same resources.
@@ -109,5 +93,5 @@ func ModelOf(e Effects) (Model, Effects) {
 	rest := func(all []Resource) []Resource {
 		return slices.DeleteFunc(slices.Clone(all), func(r Resource) bool { return slices.Contains(e.modeled, r) })
 	}
-	return e.model, Effects{Reads: rest(e.Reads), Alters: rest(e.Alters)}
+	return e.model, Effects{Reads: rest(e.Reads), Alters: rest(e.Alters), traits: e.traits}
 }

@@ -8,8 +8,9 @@ type Manifest struct {
 	// One that would be removed has a minus before its name.
 	Packages string
 
-	// Contents prints the absolute path of all that those packages ship, one to a line. After an
-	// empty line, it prints the scripts that run when they are installed, and their sysusers.d(5) lines.
+	// Contents may download $budget bytes, and first prints a line with the number that it needs. Then
+	// it prints the absolute path of all that those packages ship, one to a line. After an empty line, it
+	// prints the scripts that run when they are installed, and their sysusers.d(5) and tmpfiles.d(5) lines.
 	Contents string
 
 	// Sources decide the answers, which do not hold if a planned change alters one.

@@ -24,12 +24,12 @@ func Of(script string) effect.Effects { return In("", script) }
 func In(dir, script string) effect.Effects {
 	f := finder{dir: dir}
 	f.script(script, maxNesting)
-	e := effect.Effects{Reads: append(f.reads, effect.Command.All()...), Alters: append(f.alters, effect.Anything.All()...)}
+	e := effect.With(effect.Effects{Reads: f.reads, Alters: append(f.alters, effect.Anything.All()...)}, effect.Value)
 	if f.opaque {
 		e.Reads = append(e.Reads, effect.Anything.All()...)
 	}
 	if f.lists {
-		e.Reads = append(e.Reads, effect.Installation.All()...)
+		e = effect.With(e, effect.Preempted)
 	}
 	return e
 }
@@ -101,7 +101,7 @@ func (f *finder) call(argv []string, depth int) {
 	walks := program == "ls" || program == "find" || strings.HasSuffix(program, "grep") && (hasOption(args, "rR") || has("--recursive"))
 	f.lists = f.lists || walks || slices.Contains([]string{"test", "[", "id", "groups"}, program)
 	switch program {
-	case "true", "false", ":", "exit", "sleep", "date", "tr":
+	case "true", "false", ":", "exit", "sleep", "date", "tr", "read", "break", "continue", "return", "shift", "expr", "seq":
 	case "echo", "printf", "set", "basename", "dirname":
 		f.globs(operands)
 	case "uname":

@@ -28,6 +28,9 @@ type Undefined struct {
 
 func (u Undefined) Error() string { return u.Reason }
 
+// Variable returns the name of the variable that is not set, or "" if something else is missing.
+func (u Undefined) Variable() string { return u.variable }
+
 // Mapping is a Python dictionary, whose values may be computed on demand.
 type Mapping interface {
 	// Keys returns the keys in order.

@@ -90,8 +90,8 @@ type Driver interface {
 	// certain says that it will change the host all the same. Opaque is as in [Verdict].
 	Suppose(s *Step, certain bool) (opaque bool)
 
-	// Assumed returns the title of a waiting task that may create something which the host has since
-	// reported as missing, or "".
+	// Assumed returns the title of a planned or waiting task that may falsify the steps since the last
+	// report, or an earlier result that the flow has used; or "".
 	Assumed() string
 
 	// AlteredLocally returns the title of a planned task that alters a resource of the control
@@ -240,6 +240,7 @@ type Verdict struct {
 	Opaque      bool  // check mode: it will or may run a script whose effects cannot be known
 	Contingent  bool  // check mode: it is ok, but stands for work that a saved plan has to allow
 	Provisional bool  // check mode: the tasks around it may turn out otherwise than they were reported
+	Kept        bool  // check mode: later tasks may go by its result
 	Ran         bool  // check mode: it has run a command or sent a request
 	Waits       error // check mode: why it cannot be told
 	Err         error

@@ -166,14 +166,14 @@ handlers: [{name: notified, debug: {}}]`, "run=planned known=ok include=waiting 
 - {name: later, file: {path: "{{ dir }}/sub", state: directory}}`, "run=planned end=waiting later=waiting"},
 		"a change that is not counted": {`
 - {name: conf, copy: {content: x, dest: "{{ dir }}/conf"}, changed_when: false}
-- {name: read, slurp: {src: "{{ dir }}/conf"}}`, "conf=ok read=waiting"},
+- {name: read, stat: {path: "{{ dir }}/conf"}}`, "conf=ok read=waiting"},
 		"the removal of what a change may create": {run + `
 - {name: remove, file: {path: "{{ dir }}/default", state: absent}}`, "run=planned remove=waiting"},
 		"the state of a touched file, which is known": {`
 - {name: touch, file: {path: "{{ dir }}/log", state: touch}, register: r, changed_when: r.state != "file"}`, "touch=ok"},
 		"a change by another host": {`
 - {copy: {content: x, dest: "{{ dir }}/../common"}, when: inventory_hostname == "b"}
-- {name: read, slurp: {src: "{{ dir }}/../common"}}
+- {name: read, stat: {path: "{{ dir }}/../common"}}
 - {name: copy, copy: {src: "{{ dir }}/../common", dest: "{{ dir }}/conf"}}`, "read=waiting copy=waiting"},
 	} {
 		t.Run(name, func(t *testing.T) {

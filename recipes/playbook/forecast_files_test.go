@@ -91,6 +91,11 @@ func TestCheckPlansFromEarlierChanges(t *testing.T) {
 - {name: write, copy: {content: new, dest: "{{ dir }}/old/f"}, delegate_to: localhost}
 - {name: send, copy: {src: "{{ dir }}/old/f", dest: "{{ dir }}/sent"}}`,
 			"write=planned send=waiting"},
+		"planned content": {`
+- {name: write, copy: {content: new, dest: "{{ dir }}/old/f"}}
+- {name: read, slurp: {src: "{{ dir }}/old/f"}, register: r}
+- {name: use, assert: {that: r.content | b64decode == 'new'}}`,
+			"write=planned read=ok use=ok"},
 		"temporary file": {`
 - {name: make, tempfile: {path: "{{ dir }}/old"}}
 - {name: find, find: {paths: "{{ dir }}/old"}}`,

@@ -44,7 +44,7 @@ tasks:
 - {name: own group, group: {name: staffers}}
 - {name: its user, user: {name: proxy, create_home: false}}`),
 		"web=planned not pulled in=ok facts=ok is absent=ok may be there=waiting all names=waiting other=planned pulled in=waiting "+
-			"shipped=waiting scripted=waiting unrelated=ok unrelated too=ok own directory=planned optional=ok own group=planned its user=waiting",
+			"shipped=waiting scripted=waiting unrelated=ok unrelated too=ok own directory=planned optional=waiting own group=planned its user=waiting",
 		"web=changed not pulled in=ok facts=ok is absent=ok may be there=ok all names=ok other=changed pulled in=ok "+
 			"shipped=changed scripted=ok unrelated=ok unrelated too=ok own directory=changed optional=ok own group=changed its user=ok")
 	if left, _ := filepath.Glob(filepath.Join(s.host.Root, "tmp/tmp.*")); len(left) > 0 {

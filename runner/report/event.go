@@ -45,8 +45,8 @@ type Event struct {
 	Bridged bool
 
 	// Opaque is set in check mode for a task that will or may run, and whose effects cannot be
-	// known: a command, or a bridged module. Provisional is set for a task that follows one on
-	// its machine, or follows a change of packages. Its result holds unless that alters its subject.
+	// known: a command, or a bridged module. Provisional is set for a task that an earlier change
+	// may reach in a way that a check cannot foresee. Its result holds unless that happens.
 	Opaque, Provisional bool
 
 	// Ran is set in check mode for a command that was run, or a request that was sent, because its

@@ -17,5 +17,5 @@ func (t That) Effects(string) tasks.Effects {
 	case condition.Unit:
 		return tasks.Effects{Reads: tasks.Unit.Of(c.Name)}
 	}
-	return effect.Manages(effect.Undeclared.Of(t.String()))
+	return effect.With(effect.Manages(effect.Undeclared.Of(t.String())), effect.Confined)
 }

@@ -71,7 +71,7 @@ func (t Tree) Effects(got string) tasks.Effects {
 // may create it first.
 func creating(got string, e tasks.Effects) tasks.Effects {
 	if strings.HasPrefix(got, "absent\n") {
-		e.Reads = append(e.Reads, effect.Installation.All()...)
+		e = effect.With(e, effect.Preempted)
 	}
 	return e
 }
@@ -80,7 +80,7 @@ func creating(got string, e tasks.Effects) tasks.Effects {
 func (a Absent) Effects(got string) tasks.Effects {
 	e := model{view{path: a.Path, deep: true, more: printFullness}, a.change}.effects()
 	if got == "absent\n" || got == "missing\n" {
-		e.Reads = append(e.Reads, effect.Installation.All()...)
+		e = effect.With(e, effect.Preempted)
 	}
 	return e
 }

@@ -15,6 +15,8 @@ func (c Checkout) Effects(string) tasks.Effects {
 	e.Reads = append(e.Reads, owner.Accounts(c.User)...)
 	if local := strings.TrimPrefix(c.URL, "file://"); path.IsAbs(local) {
 		e.Reads = append(e.Reads, tasks.Tree.Of(local)...)
+	} else if !c.pinned() {
+		e = effect.With(e, effect.Remote)
 	}
 	return e
 }

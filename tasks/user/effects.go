@@ -60,7 +60,7 @@ func (u User) Effects(got string) tasks.Effects {
 		e.Reads = append(e.Reads, gids.Of(u.Group)...)
 	}
 	if !now.there && !u.Absent {
-		e.Reads = append(e.Reads, effect.Installation.All()...)
+		e = effect.With(e, effect.Preempted)
 	}
 	home := cmp.Or(u.Home, now.home, "/home/"+u.Name)
 	if u.CreateHome && now.there {
@@ -93,7 +93,7 @@ func (g Group) Effects(got string) tasks.Effects {
 	case g.Absent && strings.Contains(got, "\nprimary "):
 		e.Reads = append(e.Reads, tasks.User.All()...)
 	case !g.Absent && !there:
-		e.Reads = append(e.Reads, effect.Installation.All()...)
+		e = effect.With(e, effect.Preempted)
 	case there && g.GID != 0: // groupmod(8) updates the users whose primary group it is
 		e.Alters = append(e.Alters, databases(g.etc, "passwd")...)
 	}

@@ -173,6 +173,11 @@ func (l line) Plan(got string) (c tasks.Change, err error) {
 	return c, nil
 }
 
+// Effects leaves out the scribble, so that it comes as a surprise.
+func (l line) Effects(string) tasks.Effects {
+	return tasks.Effects{Reads: tasks.Path.Of(l.path), Alters: tasks.Path.Of(l.path)}
+}
+
 // sleep is done when it has slept.
 type sleep struct {
 	dir      string

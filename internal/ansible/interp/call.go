@@ -105,6 +105,7 @@ func (c *call) execute() *outcome {
 		k.err = c.differsInRun(holds)
 	}
 	if !holds && k.err == nil {
+		c.noteSkip()
 		return &outcome{skipped: true, result: jinja.DictOf(
 			"changed", false, "skipped", true, "skip_reason", "Conditional result was False", "false_condition", written(because))}
 	}
@@ -134,7 +135,9 @@ func (c *call) execute() *outcome {
 		if retries < 0 {
 			return c.settle(result, c.judge(result, err), 0)
 		}
-		result.Set("attempts", int64(attempt))
+		if !c.planned { // or else it is not known
+			result.Set("attempts", int64(attempt))
+		}
 		err = c.judge(result, err)
 		done, why := c.done(result, err)
 		if !done {
@@ -256,7 +259,7 @@ var errUndecided = errors.New("it would run, and only its result tells whether t
 func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	k := keywords{view: c.view}
 	v := program.Verdict{ID: c.id, Handler: c.scope.handler, Hidden: c.hidden(), Source: c.source, Message: c.message, Tries: attempts, Bridged: c.bridged}
-	v.Opaque, v.Ran = c.opaque, c.ran
+	v.Opaque, v.Ran, v.Kept = c.opaque, c.ran, c.task.Register != nil || len(c.effects) > 0 || len(c.notify) > 0
 	o := &outcome{effects: c.effects, secret: c.secret}
 	switch {
 	case errors.As(err, new(*program.Unreachable)) && k.bool(c.scope.keywords.IgnoreUnreachable, false):
@@ -392,6 +395,7 @@ func (c *call) mayDirect(v program.Verdict) {
 			c.doubt = &program.Waiting{Why: fmt.Errorf("it is not known whether %s is reached", metaAction(c.task))}
 		}
 	case "add_host", "group_by":
+		c.mayRegroup()
 		c.mayAddHosts(v)
 	}
 }

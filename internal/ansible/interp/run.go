@@ -80,6 +80,8 @@ type Run struct {
 	// Check mode: a change of the control node, or of the inventory, is only planned.
 	localPending, hostsPending atomic.Bool
 
+	mayDefine sync.Map // check mode: the hosts that may have more variables in the real run
+
 	// For a run on workers; see sharing.go.
 	worker      bool
 	several     bool // the run has more than one queue, as [Play.Distributable] was told

@@ -197,7 +197,7 @@ func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 	}
 	if w.ahead == nil && w.driver != nil && w.driver.Check() {
 		l.Ahead = sc.unknown != nil // apply may never run these lookups
-		l.Altered = w.driver.AlteredLocally
+		l.Altered, l.Regrouped = w.driver.AlteredLocally, w.regrouped
 	}
 	if w.tree.Vars != nil {
 		l.Play = append(l.Play, *w.tree.Vars)

@@ -230,9 +230,3 @@ func (h *collector) Render(path string, options map[string]any) (string, error) 
 	text, _ := h.call.view.Render(path, options)
 	return cmp.Or(text, effects.Wildcard), nil
 }
-
-// mayBeMistaken reports whether a failure of the playbook's own making, such as that of assert, may
-// rest on a file that a waiting command would have created.
-func (c *call) mayBeMistaken(err error) bool {
-	return err != nil && c.ahead == nil && c.driver.Check() && !c.failedStep && !errors.As(err, new(invalidError)) && c.driver.Assumed() != ""
-}

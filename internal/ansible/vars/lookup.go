@@ -155,6 +155,9 @@ func (s *surroundings) Creatable() error {
 }
 
 func (s *surroundings) Hosts(pattern string) ([]string, error) {
+	if err := s.sameGroups(); err != nil {
+		return nil, err
+	}
 	hosts, _, err := s.run.roster.Match(pattern)
 	return hosts, err
 }

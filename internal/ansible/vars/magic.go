@@ -1,6 +1,7 @@
 package vars
 
 import (
+	"errors"
 	"fmt"
 	"net/netip"
 	"path/filepath"
@@ -32,7 +33,7 @@ func (v *View) magic(name string) (any, error) {
 	case HostVars:
 		return hostVars{v.evaluation}, nil
 	case "groups":
-		return groups{v.run.roster}, nil
+		return groups{v.run.roster}, v.sameGroups()
 	case "ansible_version":
 		return version(v.run.release()), nil
 	case "ansible_playbook_python":
@@ -69,6 +70,9 @@ func (v *View) hostMagic(name string) (any, error) {
 		short, _, _ := strings.Cut(h.Name, ".")
 		return short, nil
 	case "group_names":
+		if err := v.sameGroups(); err != nil {
+			return nil, err
+		}
 		if len(h.Groups) == 0 && v.listed() {
 			return []any{"ungrouped"}, nil
 		}
@@ -85,6 +89,16 @@ func (v *View) hostMagic(name string) (any, error) {
 		return filepath.Abs(file)
 	}
 	return jinja.Undefined{}, nil
+}
+
+// sameGroups returns a [jinja.Unknown] if a waiting task may add hosts or groups.
+func (e *evaluation) sameGroups() error {
+	if regrouped := e.root.scope.Regrouped; regrouped != nil {
+		if cause := regrouped(); cause != "" {
+			return jinja.Unknown{Cause: cause}
+		}
+	}
+	return nil
 }
 
 func (v *View) listed() bool {
@@ -107,7 +121,7 @@ func (v *View) magicNames() (names []string, err error) {
 		candidates = append(candidates, ofTheRun()...)
 	}
 	for _, name := range candidates {
-		if got, err := v.magic(name); err == nil && !isMissing(got) {
+		if got, err := v.magic(name); err == nil && !isMissing(got) || errors.As(err, new(jinja.Unknown)) {
 			names = append(names, name)
 		}
 	}
@@ -140,13 +154,13 @@ const HostVars = "hostvars"
 // hostVars is that variable.
 type hostVars struct{ of *evaluation }
 
-func (h hostVars) Keys() ([]any, error) { return h.of.run.roster.Names(), nil }
+func (h hostVars) Keys() ([]any, error) { return h.of.run.roster.Names(), h.of.sameGroups() }
 
 func (h hostVars) Get(key any) (any, error) {
 	name, _ := key.(string)
 	host, listed := h.of.run.roster.Host(name)
 	if !listed && !roster.IsLocal(name) {
-		return jinja.Undefined{}, nil
+		return jinja.Undefined{}, h.of.sameGroups()
 	}
 	if visible := h.of.run.options.Visible; visible != nil {
 		if err := visible(host.Name); err != nil {

@@ -43,6 +43,9 @@ type Scope struct {
 	// "". It may be nil.
 	Altered func(effect.Resource) string
 
+	// Regrouped returns, in check mode, the waiting task that may add hosts or groups, or "". It may be nil.
+	Regrouped func() string
+
 	// Record is asked for each value from the clock, a random number or a lookup that may differ
 	// the next time. It calls compute, or returns what that has returned for the same name in an
 	// earlier evaluation. If a replay lacks an optional value, the error is [ErrNotRecorded].

@@ -137,7 +137,7 @@ func postponeRescue(rescue []*item, why error) {
 func allowRescue(rescue []*item) {
 	for _, it := range descendants(rescue) {
 		if it.step.Kind != program.Try && it.step.Kind != program.Barrier && !it.silent() {
-			p := plan{item: it, skipped: true, provisional: new(true), change: tasks.Change{Found: "it runs only if a planned change fails"}}
+			p := plan{item: it, skipped: true, contingent: true, change: tasks.Change{Found: "it runs only if a planned change fails"}}
 			p.report(report.OK)
 		}
 	}

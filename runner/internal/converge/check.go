@@ -71,7 +71,7 @@ func (p plan) check(ctx context.Context) error {
 // repeated if the connection breaks while it reads the host.
 func (p plan) conclude(ctx context.Context, result report.Result) error {
 	it := p.item
-	p.provisional = new(it.forecast().Provisional())
+	p.doubt = new(p.uncertainty())
 	if it.away != nil {
 		it.suppose()
 	} else if err := p.record(ctx, result == report.Planned); err != nil {

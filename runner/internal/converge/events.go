@@ -75,7 +75,11 @@ func (p plan) report(r report.Result) {
 		e.Tries++
 	}
 	if h.fleet.cfg.Check {
-		e.Digest, e.Provisional = p.digest(), *cmp.Or(p.provisional, new(it.forecast().Provisional()))
+		p.doubt = new(p.uncertainty())
+		e.Digest, e.Provisional = p.digest(), p.contingent || *p.doubt != ""
+		if it.held == nil && (it.step.Name != "" || len(it.step.Notify) > 0) && !it.unknown {
+			it.owner.relyOn(*p.doubt)
+		}
 		e.Opaque = (r == report.Planned || r == report.Waiting) && p.opaque()
 	}
 	p.discount(&e)

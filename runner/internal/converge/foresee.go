@@ -60,48 +60,62 @@ func (h *Host) consultAll(ctx context.Context, items []*item) error {
 // foresee returns what becomes of a plan once the planned changes are made.
 func (p plan) foresee() plan {
 	it, h := p.item, p.item.host
-	if !h.fleet.cfg.Check || it.forecast().Empty() && !h.pending {
+	switch {
+	case !h.fleet.cfg.Check || it.forecast().Empty() && !h.pending:
 		p.predicted = true
 		return p
-	}
-	if it.marker() != nil { // see [markerForecast]
+	case it.marker() != nil: // see [markerForecast]
 		return p.excused()
 	}
-	view, got := it.view(), p.from
-	e := it.effects(got)
-	model, rest := effect.ModelOf(e)
-	var cause string
-	if model != nil && it.seen.Err == nil {
-		p, cause = p.predict(model, view)
-	}
-	if p.predicted {
-		e = it.effects(p.from)
-		_, rest = effect.ModelOf(e)
-	} else {
-		rest = e
-	}
-	cause = cmp.Or(cause, view.Cause(rest.Reads))
-	switch runs := p.err == nil && p.change.Always && model == nil && !it.step.Guarded; {
-	case runs || p.err != nil && !p.fixable() && (cause == "" || !fault.Is[*tasks.FinalError](p.err) || model == nil):
+	p, e, cause := p.revised()
+	model, _ := effect.ModelOf(e)
+	runsAnyway := p.err == nil && p.change.Always && model == nil && !it.step.Guarded
+	mayBeSpared := cause != "" && model != nil && fault.Is[*tasks.FinalError](p.err)
+	switch {
+	case runsAnyway || p.err != nil && !p.fixable() && !mayBeSpared:
 		return p
 	case cause != "":
 		return plan{item: it, from: p.from, err: waitError{overlaps, cause, p.err}}
 	case p.err != nil:
 		return p.excused()
 	}
-	if has(e.Reads, effect.SideEffects) {
-		cause = view.MayCreate(e.Reads)
-		it.owner.forecasts.assumed = cmp.Or(it.forecast().SideEffects(), it.owner.forecasts.assumed)
-	} else if has(e.Reads, effect.Installation) {
-		cause = view.MayBring(e.Reads)
-	}
-	if cause != "" { // its result is the same, whichever of the two comes first
+	if cause := it.likelyCause(e); cause != "" { // its result is the same, whichever of the two comes first
 		return plan{item: it, from: p.from, predicted: p.predicted, inSyncNow: p.change.Empty(), err: waitError{why: mayOverlap, step: cause}}
 	}
 	if why := p.whyTentative(e); why != nil {
 		p.err, p.inSyncNow = why, true
 	}
 	return p
+}
+
+// revised returns the plan as far as its model can predict it, its effects, and the title of a change
+// that leaves one of its reads unknown.
+func (p plan) revised() (_ plan, e effect.Effects, cause string) {
+	it, view := p.item, p.item.view()
+	e = it.effects(p.from)
+	if model, _ := effect.ModelOf(e); model != nil && it.seen.Err == nil {
+		p, cause = p.predict(model, view)
+	}
+	rest := e
+	if p.predicted {
+		e = it.effects(p.from)
+		_, rest = effect.ModelOf(e)
+	}
+	return p, e, cmp.Or(cause, view.Awaited(rest), view.Packager(e))
+}
+
+// likelyCause returns the title of a change that does not name what the task reads, but is too likely
+// to alter it for a provisional result to be of use, or "".
+func (it *item) likelyCause(e effect.Effects) (cause string) {
+	if effect.Has(e, effect.Missing) {
+		cause = it.view().MayCreate(e.Reads)
+	} else if effect.Has(e, effect.Preempted) {
+		cause = it.view().MayBring(e.Reads)
+	}
+	if cause == "" && effect.Has(e, effect.Script) {
+		return it.asked()
+	}
+	return cause
 }
 
 // predict returns the plan that the task will make, or else the cause of what is not known.
@@ -157,19 +171,11 @@ func (p plan) excused() plan {
 		p.err = waitError{overlaps, cause, p.err}
 		return p
 	}
-	cause = it.forecast().MayFix()
-	if p.predicted && it.local() && it.forecast().SideEffects() == "" { // a model's task fails only over what it reads
-		cause = it.view().MayBring(it.effects(p.from).Reads)
-	}
-	switch {
-	case cause != "":
-	case p.predicted && h.fleet.peers == nil: // all changes to what it reads are accounted for
-		cause = h.fleet.machines.sideEffects.String()
-	case h.pending || !it.forecast().Empty():
+	if !p.predicted && (h.pending || !it.forecast().Empty()) { // a model's task fails only over what it reads
 		cause = it.owner.lastChange()
 	}
-	if cause != "" {
-		p.err = waitError{mayOverlap, cause, p.err}
+	if cause = cmp.Or(cause, it.uncertainty(p.from)); cause != "" {
+		p.err = waitError{mayOverlap, cmp.Or(it.forecast().LikelyFix(), cause), p.err}
 	}
 	return p
 }
@@ -203,10 +209,13 @@ func (p plan) record(ctx context.Context, planned bool) error {
 		Predicted: p.predicted && it.changing == "" && !p.hidesContent() && (planned || errors.Unwrap(p.err) == nil),
 		Certain:   planned && !(program.IsUndecided(it.step) && p.opaque()),
 	}
+	if p.change.Waits || it.housekeeping() {
+		c.Effects = effect.With(c.Effects, effect.Confined)
+	}
 	if !planned && !c.InSync && it.seen != nil {
 		c.InSync = it.planTask().inSync()
 	}
-	return it.online(ctx, func() { it.addToForecast(it.view(), c) })
+	return it.online(ctx, func() { it.addToForecast(it.view(), it.host.machine(), c) })
 }
 
 // hidesContent reports whether the plan writes content that must not show, as it would in the diff
@@ -225,15 +234,15 @@ func (it *item) assume(certain bool) {
 	if it.seen != nil && it.seen.Err == nil && it.away == nil {
 		got = it.seen.Stdout
 	}
-	view := it.view()
+	view, machine := it.view(), it.host.machine()
 	if on := it.step.On; on != nil && it.owner == it.host {
-		view = it.host.viewOf(*on, it.step.Title)
+		view, machine = it.host.viewOf(*on, it.step.Title), machineOf(*on)
 	}
-	it.addToForecast(view, forecast.Change{Effects: it.effects(got), Got: got, Certain: certain, Harmless: it.step.Harmless})
+	it.addToForecast(view, machine, forecast.Change{Effects: it.effects(got), Got: got, Certain: certain, Harmless: it.step.Harmless})
 }
 
 // addToForecast records a change, and tells the rest of the check that one is pending.
-func (it *item) addToForecast(view *forecast.View, c forecast.Change) {
+func (it *item) addToForecast(view *forecast.View, machine string, c forecast.Change) {
 	h := it.host
 	if it.silent() || it.endsUpdate() { // hrun's own records
 		c.Effects = effect.Effects{}
@@ -241,6 +250,7 @@ func (it *item) addToForecast(view *forecast.View, c forecast.Change) {
 	var s forecast.Summary
 	_ = fault.Protect(func() error { s = view.Record(c); return nil }) // Plan has not panicked, so a model should not
 	it.exact = s.Exact
+	it.owner.noteReach(it.step.Title, machine, s)
 	if len(c.Effects.Alters) > 0 {
 		it.owner.noteChange(it.step.Title)
 	}

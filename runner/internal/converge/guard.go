@@ -49,7 +49,7 @@ func mayDecide(view *forecast.View, guard []effect.Resource) string {
 			continue
 		}
 		if f, _ := view.Lstat(r.Name); f.Type == effect.Absent { // or not known
-			cause = cmp.Or(view.Cause(effect.Command.All()), view.MayBring([]effect.Resource{r}))
+			cause = cmp.Or(view.LastCommand(), view.MayBring([]effect.Resource{r}))
 		}
 	}
 	return cause

@@ -25,13 +25,16 @@ type machines struct {
 	dirty  []*Host // that have recorded a change since the last commit
 
 	// As of the last commit:
-	last        change // the last planned change
-	sideEffects change // the last one that may create anything
-	fresh       bool   // last is from the current round of a distributed run
+	last    change // the last planned change
+	fresh   bool   // last is from the current round of a distributed run
+	doubts  doubts
+	ofRound doubts // those that this worker has added in the current round
+
+	beforeStage elsewhere // the last changes of the earlier stages
 }
 
 // change names a planned task. The zero value names none.
-type change struct{ title, host string }
+type change struct{ title, host, machine string }
 
 func (c change) String() string {
 	if c.host == "" {
@@ -46,7 +49,8 @@ type hostForecasts struct {
 	disks     map[diskKey]*forecast.Disk
 	remote    string // its machine, unless it connects locally
 	last      string // the title of its last planned change
-	assumed   string // see [driver.Assumed]
+	doubts    doubts
+	unshared  doubts // since the last commit
 	dirty     bool
 }
 
@@ -102,6 +106,11 @@ func (it *item) forecast() *forecast.Forecast { return it.owner.forecastOf(it.ho
 // noteChange says that the host has added the change of a task to a forecast.
 func (h *Host) noteChange(title string) {
 	h.forecasts.last = title
+	h.markDirty()
+}
+
+// markDirty says that the host has something to commit.
+func (h *Host) markDirty() {
 	if h.forecasts.dirty {
 		return
 	}
@@ -115,10 +124,12 @@ func (h *Host) noteChange(title string) {
 func (m *machines) commit() {
 	slices.SortFunc(m.dirty, func(a, b *Host) int { return cmp.Compare(a.Name, b.Name) })
 	for _, h := range m.dirty {
-		if cause := h.forecast().MayFix(); cause != "" {
-			m.sideEffects = change{cause, h.Name}
+		if h.forecasts.last != "" {
+			m.last, m.fresh = change{title: h.forecasts.last, host: h.Name}, true
 		}
-		m.last, m.fresh, h.forecasts.dirty = change{h.forecasts.last, h.Name}, true, false
+		m.doubts.add(h.forecasts.unshared)
+		m.ofRound.add(h.forecasts.unshared)
+		h.forecasts.unshared, h.forecasts.dirty = doubts{}, false
 		for _, f := range h.forecasts.byMachine {
 			f.Commit()
 		}

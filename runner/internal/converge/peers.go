@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -77,7 +78,7 @@ func (p *peers) exchange(digest string, due []*member, failed func(h *Host, unre
 	var err error
 	var listening sync.WaitGroup
 	changes, sleeps := f.changes.Load(), f.sleeps.Load()
-	f.machines.fresh = false
+	f.machines.fresh, f.machines.ofRound = false, doubts{}
 	own := p.catchUp(due, earlier, note)
 	listening.Go(func() {
 		arrivals, err = p.Log.Listen(p.Context, p.round,
@@ -89,6 +90,7 @@ func (p *peers) exchange(digest string, due []*member, failed func(h *Host, unre
 	if last := f.machines.last; f.machines.fresh {
 		mine.PlannedTask, mine.PlannedHost = f.cfg.Events.Mask.Text(last.title), last.host
 	}
+	mine.Doubts = f.machines.ofRound.published(f.cfg.Events.Mask.Text)
 	mine.Slept = f.sleeps.Load() > sleeps
 	mine.Changed = f.changes.Load()-changes > f.sleeps.Load()-sleeps
 	p.arrive(mine, earlier)
@@ -127,7 +129,8 @@ func (p *peers) arrive(mine journal.Arrival, earlier journal.Earlier) {
 
 // adopt takes in what the other workers have published in a round.
 func (p *peers) adopt(mine journal.Arrival, arrivals map[string]journal.Arrival, due []*member, theirs []*journal.Status) error {
-	for queue, a := range arrivals {
+	for _, queue := range slices.Sorted(maps.Keys(arrivals)) {
+		a := arrivals[queue]
 		if a.Job != mine.Job || a.Digest != mine.Digest {
 			return &DisagreementError{Queues: slices.Sorted(slices.Values([]string{queue, p.Queue}))}
 		}
@@ -161,10 +164,23 @@ func (p *peers) learn(a journal.Arrival) {
 	if a.Planned {
 		f.planned.Store(true)
 	}
-	f.machines.learn(change{a.PlannedTask, a.PlannedHost})
+	f.machines.learn(change{title: a.PlannedTask, host: a.PlannedHost})
+	f.machines.doubts.add(doubtsFrom(a.Doubts))
 	if a.Halted {
 		f.halted.Store(true)
 	}
+}
+
+// published returns the doubts as other workers get them.
+func (d doubts) published(mask func(string) string) journal.Doubts {
+	of := func(c change) journal.Change { return journal.Change{Task: mask(c.title), Host: c.host} }
+	return journal.Doubts{Spill: of(d.spill), Assumed: of(d.assumed), Altered: of(d.altered[0])}
+}
+
+// doubtsFrom returns the doubts of another worker, whose machines are none of this one's.
+func doubtsFrom(d journal.Doubts) doubts {
+	of := func(c journal.Change) change { return change{title: c.Task, host: c.Host} }
+	return doubts{spill: of(d.Spill), assumed: of(d.Assumed), altered: elsewhere{of(d.Altered)}}
 }
 
 // DisagreementError says that two workers have come to different plays in mid-run.

@@ -20,11 +20,12 @@ type plan struct {
 	skipped bool          // the task's condition is not met
 
 	// In check mode:
-	previews    []string // by step
-	rejected    error    // by a preview
-	predicted   bool     // from is what the probe will print when the run gets here
-	inSyncNow   bool     // it waits, but has nothing to do at present
-	provisional *bool    // see [report.Event]; nil means as the forecast says now
+	previews   []string // by step
+	rejected   error    // by a preview
+	predicted  bool     // from is what the probe will print when the run gets here
+	inSyncNow  bool     // it waits, but has nothing to do at present
+	doubt      *string  // see [plan.uncertainty]; nil means as the forecast says now
+	contingent bool     // it is provisional, whatever comes before it
 }
 
 // plan plans the task from its last observation. It does no I/O.

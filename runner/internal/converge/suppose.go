@@ -25,8 +25,6 @@ func (d *driver) Suppose(s *program.Step, certain bool) (opaque bool) {
 
 func (d *driver) Earlier() string { return d.host.lastChange() }
 
-func (d *driver) Assumed() string { return d.host.forecasts.assumed }
-
 func (d *driver) AlteredLocally(r effect.Resource) (cause string) {
 	h := d.host
 	if !d.Check() || h.forecastOf(controlNode).Empty() {

@@ -15,6 +15,7 @@ import (
 type held struct {
 	event   report.Event
 	outcome program.Outcome
+	doubt   string // check mode: see [plan.uncertainty]
 }
 
 // outcome returns what a flow learns from a plan that is in sync, or is only planned.
@@ -41,7 +42,10 @@ func (p plan) hold(e report.Event) {
 		o.End = time.Now()
 		o.Start = o.End.Add(-p.took)
 	}
-	*it.held = held{e, o}
+	*it.held = held{event: e, outcome: o}
+	if p.doubt != nil {
+		it.held.doubt = *p.doubt
+	}
 }
 
 var errHidden = errors.New("the reason is hidden, because the task has no_log")
@@ -51,6 +55,9 @@ func (d *driver) Report(v program.Verdict) error {
 	// A bridged module that has skipped its task is not reported.
 	d.held = slices.DeleteFunc(d.held, func(s held) bool { return s.event.Bridged && s.event.ID != v.ID })
 	h, events := d.host, d.events(v)
+	if v.Kept && v.Waits == nil {
+		h.relyOn(d.doubt())
+	}
 	d.held = nil
 	if v.Hidden && v.Err != nil && !fault.Is[*fault.RefusedError](v.Err) {
 		v.Err = errHidden
@@ -107,7 +114,7 @@ func (d *driver) Report(v program.Verdict) error {
 // they count as changes.
 func (d *driver) events(v program.Verdict) (events []report.Event) {
 	one := report.Event{Kind: report.Task, Stage: d.flow.stage, Host: d.host.Name, ID: v.ID, Task: v.Title, Result: report.OK}
-	one.Provisional = d.Check() && (len(d.held) == 0 && d.host.forecast().Provisional() ||
+	one.Provisional = d.Check() && (len(d.held) == 0 && d.host.uncertainty(d.host.forecast()) != "" ||
 		slices.ContainsFunc(d.held, func(step held) bool { return step.event.Provisional }))
 	if v.Bridged != nil {
 		return []report.Event{d.bridged(one, v)}

@@ -1,6 +1,7 @@
 package forecast
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -19,22 +20,94 @@ type Change struct {
 
 // Summary says how far a recorded change reaches.
 type Summary struct {
-	Alters bool // something other than the package lists
-	Exact  bool // its whole result is known
+	Alters bool         // something other than the package lists
+	Exact  bool         // all that it declares is known
+	Reach  effect.Reach // beyond that
 }
 
-// provisional is altered by the changes after which no result is quite certain.
-const provisional effect.Kind = "provisional"
+// latest has the title of the last change of each sort, or "".
+type latest struct {
+	change  string // planned or waiting
+	planned string
+	command string // planned, and it may alter anything
+	unit    string // planned; a service creates files of its own
+	removal string // of packages
+	creator string // it may create things without naming them, and is no installation
+	spill   string // it may alter more than the forecast knows
+}
+
+// over returns the changes of l, and those of earlier where it has none.
+func (l latest) over(earlier latest) latest {
+	return latest{
+		change: cmp.Or(l.change, earlier.change), planned: cmp.Or(l.planned, earlier.planned), command: cmp.Or(l.command, earlier.command),
+		unit: cmp.Or(l.unit, earlier.unit), removal: cmp.Or(l.removal, earlier.removal), spill: cmp.Or(l.spill, earlier.spill),
+		creator: cmp.Or(l.creator, earlier.creator),
+	}
+}
+
+func (f *Forecast) latest() latest { return f.own.latest.over(f.machine.shared.latest) }
+
+// LastChange returns the title of the last task that may change the machine, or "".
+func (f *Forecast) LastChange() string { return f.latest().change }
+
+// LastCommand returns the title of the last planned task that may alter anything, or "".
+func (f *Forecast) LastCommand() string { return f.latest().command }
+
+// LastSpill returns the title of the last task that may alter more of the machine than the forecast
+// knows, or "". No result after it is certain.
+func (f *Forecast) LastSpill() string { return f.latest().spill }
+
+// LikelyFix returns the title of the task that is most likely to bring what a failing one lacks, or "".
+func (f *Forecast) LikelyFix() string {
+	return cmp.Or(f.lastInstallation(func(installation) bool { return true }), f.latest().creator)
+}
 
 // Record adds the change of the view's task to the forecast.
 func (v *View) Record(c Change) (s Summary) {
-	model, rest := effect.ModelOf(c.Effects)
-	s.Exact = model != nil && c.Predicted && model.Apply(c.Got, v) == nil
-	unknown := c.Effects.Alters
-	if s.Exact {
-		unknown, s.Exact = rest.Alters, len(rest.Alters) == 0
+	e, accounts := c.Effects, v.accountsVersion()
+	exact, bounded := v.apply(c)
+	s.Exact, s.Reach = exact, effect.Altering(e, c.Harmless)
+	if !bounded && !c.Harmless || v.accountsVersion() != accounts {
+		s.Reach = max(s.Reach, effect.Machine)
 	}
-	bounded := true
+	note := func(sort *string, applies bool) {
+		if applies {
+			*sort = v.title
+		}
+	}
+	last := &v.own.latest
+	note(&last.spill, s.Reach > effect.Declared)
+	note(&last.removal, effect.Has(e, effect.Removes))
+	alters := func(kind effect.Kind) bool {
+		return slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind == kind })
+	}
+	if c.Harmless && !alters(effect.Package) {
+		return s
+	}
+	s.Alters = slices.ContainsFunc(e.Alters, func(r effect.Resource) bool { return r.Kind != effect.PackageLists })
+	installs := alters(effect.Package) && !effect.Has(e, effect.Removes) && !c.InSync
+	if installs || effect.Has(e, effect.Installs) {
+		v.install(e)
+	}
+	note(&last.change, s.Alters)
+	note(&last.planned, c.Certain && s.Alters || installs)
+	command, unit := alters(effect.Anything) || alters(effect.Undeclared), c.Certain && alters(effect.Unit)
+	note(&last.command, c.Certain && command)
+	note(&last.unit, unit)
+	note(&last.creator, command || unit || !bounded)
+	return s
+}
+
+// apply stores as much of a change's result as is known, and makes the rest unknown. Bounded is false
+// if too little is known of a name for that.
+func (v *View) apply(c Change) (exact, bounded bool) {
+	model, rest := effect.ModelOf(c.Effects)
+	exact = model != nil && c.Predicted && model.Apply(c.Got, v) == nil
+	unknown := c.Effects.Alters
+	if exact {
+		unknown, exact = rest.Alters, len(rest.Alters) == 0
+	}
+	bounded = true
 	for _, r := range unknown {
 		if r.Kind != effect.Anything && !(c.Harmless && r.Kind == effect.Mentioned) {
 			bounded = v.doubt(r) && bounded
@@ -45,53 +118,15 @@ func (v *View) Record(c Change) (s Summary) {
 		_ = model.Apply(c.Got, v) // see [effect.Model]
 		v.doubting = false
 	}
-
-	alters := func(kind effect.Kind) bool {
-		return slices.ContainsFunc(c.Effects.Alters, func(r effect.Resource) bool { return r.Kind == kind })
-	}
-	if c.Harmless && !alters(effect.Package) {
-		return s
-	}
-	s.Alters = slices.ContainsFunc(c.Effects.Alters, func(r effect.Resource) bool { return r.Kind != effect.PackageLists })
-	command, installs, undeclared := alters(effect.Anything), alters(effect.Package) && !alters(effect.Removal) && !c.InSync, alters(effect.Undeclared)
-	if installs || alters(effect.Installation) {
-		v.install(c.Effects)
-	}
-	for kind, altered := range map[effect.Kind]bool{
-		effect.Anything:     c.Certain && s.Alters || installs,
-		effect.Command:      c.Certain && (command || undeclared),
-		effect.Installation: installs,
-		effect.SideEffects:  command || undeclared || !bounded || c.Certain && alters(effect.Unit),
-		provisional:         command || alters(effect.Package) || !bounded,
-		started:             c.Certain && alters(effect.Unit),
-	} {
-		if altered {
-			v.mark(effect.Resource{Kind: kind}, mark{cause: v.title})
-		}
-	}
-	return s
+	return exact, bounded
 }
 
-// started is altered by planned changes to units, since a service creates files of its own.
-const started effect.Kind = "started"
-
-// Provisional reports whether an earlier change may alter things that the forecast does not know of.
-func (f *Forecast) Provisional() bool {
-	return f.markOf(effect.Resource{Kind: provisional}).cause != ""
-}
-
-// SideEffects returns the title of the last task that may create things without naming them, even if
-// it only waits, or "". That leaves out installations.
-func (f *Forecast) SideEffects() string { return f.first(effect.SideEffects) }
-
-// MayFix is like SideEffects, but includes installations.
-func (f *Forecast) MayFix() string { return f.first(effect.Installation, effect.SideEffects) }
-
-func (f *Forecast) first(kinds ...effect.Kind) string {
-	for _, kind := range kinds {
-		if cause := f.markOf(effect.Resource{Kind: kind}).cause; cause != "" {
-			return cause
-		}
+// accountsVersion returns a text that changes when the host replaces one of [effect.AccountFiles], or
+// may. Their modes and owners do not matter.
+func (f *Forecast) accountsVersion() (version string) {
+	for _, name := range effect.AccountFiles() {
+		e := f.own.entries[name]
+		version += e.key + "\n" + e.cause + "\n"
 	}
-	return ""
+	return version
 }

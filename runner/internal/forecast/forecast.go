@@ -28,6 +28,8 @@ type Forecast struct {
 	machine *Machine
 	own     layer
 	answers map[string]answer // by the script of a manifest
+
+	downloaded int // bytes, by those scripts
 }
 
 // New returns a forecast without changes of its own.
@@ -50,6 +52,7 @@ func (f *Forecast) Commit() {
 	merge(&shared.kinds, f.own.kinds)
 	shared.patterns = append(shared.patterns, f.own.patterns...)
 	shared.installations = append(shared.installations, f.own.installations...)
+	shared.latest = f.latest()
 	f.own = layer{}
 }
 
@@ -62,6 +65,7 @@ type layer struct {
 
 	patterns      []pattern // of unknown paths
 	installations []installation
+	latest        latest
 }
 
 // entry is a name in a directory that a change creates, replaces or removes.
@@ -90,7 +94,9 @@ type mark struct {
 	id    int // of an account that is created
 }
 
-func (l *layer) empty() bool { return len(l.entries)+len(l.nodes)+len(l.marks)+len(l.patterns) == 0 }
+func (l *layer) empty() bool {
+	return len(l.entries)+len(l.nodes)+len(l.marks)+len(l.patterns) == 0 && l.latest == latest{}
+}
 
 // clear drops what the layer has below a directory.
 func (l *layer) clear(dir string) {

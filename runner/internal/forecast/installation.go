@@ -2,8 +2,10 @@ package forecast
 
 import (
 	"cmp"
+	"fmt"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -41,15 +43,22 @@ func (f *Forecast) lastInstallation(concerns func(installation) bool) string {
 	return ""
 }
 
-// packager returns the title of a task that asks for a package with a word of the path in its name, or "".
-func (f *Forecast) packager(path string) string {
-	return f.lastInstallation(func(in installation) bool { return slices.Contains(in.names, "") || namedAfter(path, in.names) })
+// Packager returns the title of a task that asks for a package which is named like the missing file of a
+// task, or ""; see [effect.Packaged].
+func (f *Forecast) Packager(e effect.Effects) string {
+	i := slices.IndexFunc(e.Reads, func(r effect.Resource) bool { return r.Kind == effect.Path })
+	if i < 0 || !effect.Has(e, effect.Packaged) {
+		return ""
+	}
+	return f.lastInstallation(func(in installation) bool {
+		return slices.Contains(in.names, "") || namedAfter(e.Reads[i].Name, in.names)
+	})
 }
 
 // Packages implements [effect.State].
 func (v *View) Packages() (map[string]string, error) {
 	causes := map[string]string{}
-	cause := cmp.Or(v.first(effect.Removal), v.lastInstallation(func(in installation) bool {
+	cause := cmp.Or(v.latest().removal, v.lastInstallation(func(in installation) bool {
 		if in.manifest == nil {
 			return len(in.names) > 0 // pip and npm have none of the system's packages
 		}
@@ -83,7 +92,7 @@ func (v *View) MayBring(reads []effect.Resource) string {
 
 // MayCreate is like MayBring, but includes planned commands, and services that create files of their own.
 func (v *View) MayCreate(reads []effect.Resource) string {
-	if cause := v.first(effect.Command); cause != "" {
+	if cause := v.LastCommand(); cause != "" {
 		return cause
 	}
 	return cmp.Or(v.mayWrite(things(reads)), v.MayBring(reads))
@@ -93,7 +102,7 @@ func (v *View) MayCreate(reads []effect.Resource) string {
 func things(reads []effect.Resource) (all []effect.Resource) {
 	for _, r := range reads {
 		switch r.Kind {
-		case effect.Installation, effect.Packaged, effect.Command, effect.SideEffects, effect.PackageLists:
+		case effect.PackageLists:
 		case effect.Matching:
 			all = append(all, effect.Resource{Kind: effect.Tree, Name: path.Dir(r.Name)})
 		default:
@@ -105,7 +114,7 @@ func things(reads []effect.Resource) (all []effect.Resource) {
 
 // mayWrite returns the title of a planned change to a unit whose service may create one of the resources, or "".
 func (v *View) mayWrite(reads []effect.Resource) string {
-	cause := v.first(started)
+	cause := v.latest().unit
 	if cause == "" || len(reads) == 0 {
 		return cause
 	}
@@ -135,7 +144,7 @@ func (v *View) brings(m *effect.Manifest, r effect.Resource) bool {
 	}
 	name := canonical(r).Name
 	ifContents := func(holds func(contents) bool) bool {
-		listing, known := v.ask(m.Contents)
+		listing, known := v.contents(m)
 		return !known || holds(parseContents(listing))
 	}
 	switch r.Kind {
@@ -168,7 +177,7 @@ func (v *View) brings(m *effect.Manifest, r effect.Resource) bool {
 
 // transaction returns the packages that a manifest installs or upgrades, and whether it removes any.
 func (v *View) transaction(m *effect.Manifest) (names []string, removes, known bool) {
-	text, known := v.ask(m.Packages)
+	text, known := v.ask("", m.Packages)
 	for name := range strings.FieldsSeq(text) {
 		if strings.HasPrefix(name, "-") {
 			removes = true
@@ -179,17 +188,31 @@ func (v *View) transaction(m *effect.Manifest) (names []string, removes, known b
 	return names, removes, known
 }
 
+// maxDownload is how many bytes of packages a host fetches in one check, to list their files.
+const maxDownload = 64 << 20
+
+// contents returns the listing of a manifest's packages, as long as the host may download them.
+func (v *View) contents(m *effect.Manifest) (listing string, known bool) {
+	_, asked := v.answers[m.Contents]
+	text, known := v.ask(fmt.Sprintf("budget=%d\n", maxDownload-v.downloaded), m.Contents)
+	first, listing, _ := strings.Cut(text, "\n")
+	if size, _ := strconv.Atoi(first); !asked && size <= maxDownload-v.downloaded {
+		v.downloaded += size
+	}
+	return listing, known
+}
+
 // answer is the output of a manifest's script.
 type answer struct {
 	text  string
 	known bool
 }
 
-// ask runs a script of a manifest, unless the host has done so before.
-func (v *View) ask(script string) (text string, known bool) {
+// ask runs a script of a manifest after some assignments, unless the host has run it before.
+func (v *View) ask(assignments, script string) (text string, known bool) {
 	a, asked := v.answers[script]
 	if !asked && v.disk.Run != nil {
-		a.text, a.known = v.disk.Run(sh.Script(script))
+		a.text, a.known = v.disk.Run(sh.Script(assignments + script))
 		put(&v.answers, script, a)
 	}
 	return a.text, a.known

@@ -26,6 +26,15 @@ func (f *Forecast) For(title string, d *Disk) *View { return &View{Forecast: f, 
 // Cause returns the title of a task whose change concerns one of the resources, or "".
 func (v *View) Cause(reads []effect.Resource) string { return v.firstCause(reads, false) }
 
+// Awaited returns the title of a task whose change a task with these effects has to wait for, or "".
+func (v *View) Awaited(e effect.Effects) string {
+	cause := v.Cause(e.Reads)
+	if cause == "" && effect.Has(e, effect.Value) {
+		return v.LastCommand()
+	}
+	return cause
+}
+
 // CauseOnTheWay is like Cause, but includes a missing file whose directory is created or removed.
 func (v *View) CauseOnTheWay(reads []effect.Resource) string { return v.firstCause(reads, true) }
 
@@ -43,10 +52,8 @@ func (v *View) Alters(r effect.Resource) (bool, error) { return v.cause(r, true)
 
 func (v *View) cause(r effect.Resource, onTheWay bool) string {
 	switch {
-	case r.Kind == effect.Installation || r.Kind == effect.SideEffects: // see [View.MayBring] and [View.MayCreate]
-		return ""
-	case r.Kind == effect.Packaged:
-		return v.packager(r.Name)
+	case r.Kind == effect.Anything:
+		return v.latest().planned
 	case r.Kind == effect.Matching:
 		return v.causeOfMatching(path.Dir(r.Name), path.Base(r.Name), onTheWay)
 	case r.Kind != effect.Path && r.Kind != effect.Tree:

@@ -76,7 +76,19 @@ type Arrival struct {
 
 	// The last change that a check has planned in the round, if any.
 	PlannedTask, PlannedHost string `json:",omitempty"`
+
+	Doubts Doubts `json:",omitzero"`
 }
+
+// Doubts are the changes that a check has planned in a round, as far as they concern other machines.
+type Doubts struct {
+	Spill   Change `json:",omitzero"` // it may alter any machine
+	Assumed Change `json:",omitzero"` // it may falsify a result that the play has used
+	Altered Change `json:",omitzero"` // the last one of any sort
+}
+
+// Change names a planned task. The zero value names none.
+type Change struct{ Task, Host string }
 
 // Question asks a host of another worker for the input of a deferred task.
 type Question struct {

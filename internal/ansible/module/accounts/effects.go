@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/ansible/module/sshkeys"
+	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/effect"
 )
 
@@ -86,8 +86,8 @@ func (a account) Effects(got string) effect.Effects {
 	if a.SetGroups && !a.Append {
 		e.Alters = append(e.Alters, Members.Of(now.member...)...)
 	}
-	if now.exists && home != now.home {
-		e.Alters = append(e.Alters, sshkeys.Homes.Of(a.Name)...)
+	if !now.exists || home != now.home {
+		e.Alters = append(e.Alters, hostfile.Homes.Of(a.Name)...)
 	}
 	if renumbers {
 		e.Alters = append(e.Alters, effect.User.Of(a.UID, now.uid)...)
@@ -108,7 +108,7 @@ func (a account) Effects(got string) effect.Effects {
 		e.Alters = slices.Concat(e.Alters, files, effect.Path.Of(path.Dir(files[0].Name)))
 	}
 	if !now.exists {
-		e.Reads = append(e.Reads, effect.Installation.All()...)
+		e = effect.With(e, effect.Preempted)
 	}
 	return e
 }
@@ -198,6 +198,7 @@ func (r removal) Effects(got string) effect.Effects {
 	now, _ := parse(got)
 	e := effect.Effects{Reads: effect.User.Of(r.Name), Alters: slices.Concat(
 		effect.User.Of(r.Name, now.uid), effect.Group.Of(r.Name), Members.Of(now.member...), primaries.Of(now.gid), accountFiles(),
+		hostfile.Homes.Of(r.Name),
 	)}
 	if r.Home {
 		e.Alters = append(e.Alters, effect.Tree.Of(cmp.Or(now.home, "/home/"+r.Name))...)
@@ -214,7 +215,7 @@ func (g group) Effects(got string) effect.Effects {
 	e := effect.Manages(effect.Group.Of(g.Name))
 	if !exists && !g.Absent {
 		e = effect.WithModel(e, g)
-		e.Reads = append(e.Reads, effect.Installation.All()...)
+		e = effect.With(e, effect.Preempted)
 	}
 	e.Reads = append(e.Reads, effect.Group.Of(g.GID)...)
 	e.Alters = slices.Concat(e.Alters, effect.Group.Of(g.GID, old.gid), groupFiles())

@@ -30,7 +30,7 @@ func (p process) Effects(got string) effect.Effects {
 		}
 	}
 	if p.Declared.Creates != "" && found == due {
-		e.Reads = append(e.Reads, effect.Installation.All()...)
+		e = effect.With(e, effect.Preempted)
 	}
 	if !p.ReadOnly {
 		e.Alters = append(e.Alters, script.Alters...)
@@ -38,9 +38,10 @@ func (p process) Effects(got string) effect.Effects {
 	}
 	if e.Alters = nil; found == due {
 		e.Reads = append(e.Reads, script.Reads...)
+		e = effect.With(e, effect.TraitsOf(script)|effect.Script)
 	}
 	if found == due && !strings.HasSuffix(got, "\n0") { // what it lacks may yet be created
-		e.Reads = append(e.Reads, effect.SideEffects.All()...)
+		e = effect.With(e, effect.Missing)
 	}
 	return e
 }

@@ -10,12 +10,26 @@ import (
 )
 
 func (r reading) Effects(string) effect.Effects {
-	if !path.IsAbs(r.Local) {
-		return effect.Effects{Reads: r.Reads}
+	var e effect.Effects
+	if path.IsAbs(r.Local) {
+		e = effect.WithModel(effect.Effects{Reads: effect.Tree.Of(r.Local)}, localFacts(r.Local))
 	}
-	e := effect.WithModel(effect.Effects{Reads: effect.Tree.Of(r.Local)}, localFacts(r.Local))
 	e.Reads = append(e.Reads, r.Reads...)
-	return e
+	return effect.Consulting(e, r.Sources)
+}
+
+// sources returns the files that the facts of some subsets come from, apart from the local ones.
+func sources(chosen []subset) []effect.Resource {
+	names := []string{"/etc/hostname", "/etc/hosts", "/etc/resolv.conf", "/etc/environment", "/etc/localtime"} // programs read these
+	for _, s := range chosen {
+		for name := range strings.FieldsSeq(s.files + " " + s.paths + " " + s.links) {
+			if at := strings.IndexAny(name, "*?["); at >= 0 {
+				name = name[:at] + effect.Wildcard + name[strings.LastIndexAny(name, "*?]")+1:]
+			}
+			names = append(names, name)
+		}
+	}
+	return effect.Path.Of(names...)
 }
 
 // localFacts is the model of setup, and names the directory of the local facts. A change there

@@ -24,7 +24,8 @@ type reading struct {
 	Script    sh.Script
 	Tentative string // see [tasks.Change]
 	Reads     []effect.Resource
-	Local     string // the directory of the local facts, if it prints them
+	Sources   []effect.Resource `definition:"-"` // see [effect.Consulting]
+	Local     string            // the directory of the local facts, if it prints them
 }
 
 func (r reading) String() string               { return r.Title }

@@ -24,9 +24,7 @@ func (packageList) Plan(string) (tasks.Change, error) { return tasks.Change{}, n
 const uncertain = "uncertain packages"
 
 func (l packageList) Effects(string) effect.Effects {
-	e := effect.WithModel(effect.Effects{Reads: effect.Package.All()}, l)
-	e.Reads = append(e.Reads, effect.Command.All()...)
-	return e
+	return effect.With(effect.WithModel(effect.Effects{Reads: effect.Package.All()}, l), effect.Value|effect.Isolated)
 }
 
 func (packageList) Predict(got string, s effect.State) (string, error) {

@@ -130,6 +130,7 @@ func setup(c *module.Call) (module.Result, error) {
 	directory := cmp.Or(c.String("fact_path"), "/etc/ansible/facts.d")
 	task := reading{Title: "facts", Script: probe(chosen, sh.Script("limit="+strconv.Itoa(max(1, c.Int("gather_timeout", 10))))+
 		" python="+sh.Word(python)+" local_facts="+login.Word(directory))}
+	task.Sources = sources(chosen)
 	filters := slices.DeleteFunc(c.Strings("filter"), func(pattern string) bool { return pattern == "" })
 	if slices.ContainsFunc(filters, func(pattern string) bool { return strings.Contains(pattern, "local") }) {
 		task.Tentative, task.Reads = "an earlier task may add local facts", effect.Tree.Of(directory)

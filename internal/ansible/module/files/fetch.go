@@ -2,6 +2,7 @@ package files
 
 import (
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"os"
 	"path"
@@ -12,6 +13,8 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -20,12 +23,33 @@ const chunk = 8 << 20
 
 // source looks at a file of the host that is to be read. It has the text unless it is large.
 func source(c *module.Call, p hostfile.Path, sums ...string) (hostfile.File, error) {
-	f, err := doer(c.Do).look(hostfile.Look{Path: p, Follow: true, Sums: sums, Text: true, Limit: chunk})
+	l := hostfile.Look{Path: p, Follow: true, Sums: sums, Text: true, Limit: chunk}
+	f, err := doer(c.Do).found(contentReading{readingOf("read "+p.String(), l), l})
 	if err != nil && strings.Contains(err.Error(), "Permission denied") {
 		return f, fmt.Errorf("%w: %w", failf("%s is not readable", p), err)
 	}
 	return f, err
 }
+
+// contentReading is the reading of [source]. A check answers it from the planned content, if that is known.
+type contentReading struct {
+	reading
+	Look hostfile.Look `definition:"-"`
+}
+
+func (r contentReading) Effects(got string) effect.Effects {
+	return effect.WithModel(r.reading.Effects(got), r)
+}
+
+func (r contentReading) Predict(got string, s effect.State) (string, error) {
+	predicted, err := r.Look.PredictAll(got, s)
+	if f, _, _ := hostfile.Parse(predicted); err == nil && predicted != got && !f.HasText { // the host has only the old content
+		return "", effect.ErrUnpredictable
+	}
+	return predicted, err
+}
+
+func (contentReading) Apply(string, effect.State) error { return nil }
 
 // download returns the content of a file of the host.
 func download(c *module.Call, b body) (string, error) {
@@ -82,6 +106,8 @@ func runFetch(c *module.Call) (module.Result, error) {
 	f, err := source(c, pathArg(c, "src"), "sha256")
 	var problem string
 	switch {
+	case errors.Is(err, errSupposed):
+		return nil, supposeFetch(c, flat)
 	case err != nil && !required && strings.Contains(err.Error(), "Permission denied"):
 		f.Path, problem = c.String("src"), "file is not readable"
 	case err != nil:
@@ -120,6 +146,19 @@ func runFetch(c *module.Call) (module.Result, error) {
 		result["remote_checksum"], result["remote_md5sum"] = b.SHA1, nil
 	}
 	return result, nil
+}
+
+// supposeFetch names the file on the control node that a waiting call may write.
+func supposeFetch(c *module.Call, flat bool) error {
+	src := c.String("src")
+	if !path.IsAbs(src) || strings.Contains(src, "$") { // only the host can complete it
+		src = effect.Wildcard + "/" + path.Base(src)
+	}
+	dest, err := fetchDest(c, src, flat)
+	if err == nil {
+		_, err = c.DoLocal(program.Declaration{Alters: effect.Path.Of(dest)})
+	}
+	return err
 }
 
 // fetched returns the body for a local copy of a host's file. It is not transferred if the

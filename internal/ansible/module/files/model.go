@@ -17,7 +17,7 @@ import (
 // unlessPackaged adds that a package may bring a missing file, with content that is not known.
 func unlessPackaged(e effect.Effects, got string) effect.Effects {
 	if f, _, err := hostfile.Parse(got); err == nil && !f.Final.Exists() {
-		e.Reads = append(e.Reads, effect.Packaged.Of(f.Final.At)...)
+		e = effect.With(e, effect.Packaged)
 	}
 	return e
 }

@@ -15,7 +15,7 @@ import (
 // unlessInstalled adds that a package may create a missing path first.
 func unlessInstalled(e effect.Effects, got string) effect.Effects {
 	if f, _, err := hostfile.Parse(got); err == nil && !f.Exists() {
-		e.Reads = append(e.Reads, effect.Installation.All()...)
+		e = effect.With(e, effect.Preempted)
 	}
 	return e
 }

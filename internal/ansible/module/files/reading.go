@@ -1,6 +1,7 @@
 package files
 
 import (
+	"errors"
 	"path"
 	"slices"
 	"strings"
@@ -56,7 +57,7 @@ func (r reading) Effects(got string) effect.Effects {
 	if len(r.Of) == 0 {
 		return effect.Effects{}
 	}
-	reads := slices.Clone(r.Of)
+	reads, traits := slices.Clone(r.Of), effect.Value
 	f, _, err := hostfile.Parse(got)
 	for i, of := range r.Of {
 		switch {
@@ -67,13 +68,13 @@ func (r reading) Effects(got string) effect.Effects {
 			reads[i] = effect.Resource{Kind: effect.Anything}
 		}
 		if of.Kind != effect.Path {
-			reads = append(reads, effect.Installation.All()...)
+			traits |= effect.Preempted
 		}
 	}
 	if got == "" || hostfile.Missing(got) {
-		reads = append(reads, effect.SideEffects.All()...)
+		traits |= effect.Missing
 	}
-	return effect.Effects{Reads: append(reads, effect.Command.All()...)}
+	return effect.With(effect.Effects{Reads: reads}, traits)
 }
 
 // doer is Do or DoLocal.
@@ -81,7 +82,18 @@ type doer func(...tasks.Task) (module.Outcome, error)
 
 // look returns what is at a path.
 func (do doer) look(l hostfile.Look) (hostfile.File, error) {
-	o, err := do(readingOf("read "+l.Path.String(), l))
+	return do.found(readingOf("read "+l.Path.String(), l))
+}
+
+// errSupposed is the error of a reading while a check only collects the tasks of a waiting call.
+var errSupposed = errors.New("the path has not been read")
+
+// found returns the file that the probe of a reading prints.
+func (do doer) found(r tasks.Task) (hostfile.File, error) {
+	o, err := do(r)
+	if err == nil && o.Planned {
+		err = errSupposed
+	}
 	if err != nil {
 		return hostfile.File{}, err
 	}

@@ -74,7 +74,8 @@ func (s *synchronization) run() (module.Result, error) {
 			return s.result(foreseen), nil
 		}
 	}
-	altered := s.alters(t.Items)
+	t.Refilters = s.refilters(t.Items)
+	altered := append(s.alters(t), unlisted.All()...)
 	elsewhere := s.route == overHrun && s.pull || s.route == overSSH && !s.pull
 	if !elsewhere {
 		t.Alters = altered
@@ -95,8 +96,58 @@ func (s *synchronization) run() (module.Result, error) {
 	result := s.result(o.Stdout)
 	if len(t.Items) > 0 { // a worker that was lost may have done it all
 		result["changed"] = true
+		if more := beyond(t.Items, o.Stdout); len(more) > 0 {
+			s.c.Warn("rsync has done more than its dry run has listed: " + strings.Join(more, ", "))
+		}
 	}
 	return result, nil
+}
+
+// unlisted stands for what rsync does beyond its dry run, which is not exact.
+const unlisted effect.Kind = "rsync"
+
+// itemName returns the path in an item of rsync's output.
+func itemName(item string) string {
+	_, name, _ := strings.Cut(item, " ")
+	name, _, _ = strings.Cut(strings.TrimLeft(name, " "), " -> ")
+	return name
+}
+
+// refilters reports whether the transfer deletes by the rules of a file that it changes. A dry run obeys
+// the old rules.
+func (s *synchronization) refilters(items []string) bool {
+	options := slices.Concat(s.options, s.extra)
+	if !slices.ContainsFunc(options, func(option string) bool { return strings.HasPrefix(option, "--del") && option != "--delay-updates" }) {
+		return false
+	}
+	return slices.ContainsFunc(items, func(item string) bool {
+		name := path.Base(itemName(item))
+		merges := func(option string) bool { return mergeRule().MatchString(option) && strings.HasSuffix(option, name) }
+		return name == filterFile || name == ".cvsignore" || slices.ContainsFunc(s.extra, merges)
+	})
+}
+
+// mergeRule matches a filter rule that names a file with the rules of each directory.
+var mergeRule = lazyregexp.New(`^(--filter=|-f)?(:|dir-merge)`)
+
+// beyond returns the items of rsync's output whose paths are not among the foreseen ones. It leaves out
+// the attributes of directories, which follow from the rest.
+func beyond(foreseen []string, output string) (more []string) {
+	const shown = 100
+	listed := map[string]bool{}
+	for _, item := range foreseen {
+		listed[itemName(item)] = true
+	}
+	_, done, _ := parseDryRun(output)
+	for _, item := range done {
+		if !listed[itemName(item)] && !strings.HasPrefix(item, ".d") {
+			more = append(more, strings.Join(strings.Fields(item), " "))
+		}
+	}
+	if n := len(more); n > shown {
+		more = append(more[:shown], fmt.Sprintf("and %d more", n-shown))
+	}
+	return more
 }
 
 // parseDryRun returns the output as a real run would print it, the items in that, and their digest.
@@ -153,22 +204,20 @@ func (s *synchronization) reads() (trees []effect.Resource) {
 	return trees
 }
 
-// alters returns what a transfer of the items changes. Without any, that may be all of dest.
-func (s *synchronization) alters(items []string) []effect.Resource {
+// alters returns what a transfer changes. Without items, that may be all of dest.
+func (s *synchronization) alters(t transfer) []effect.Resource {
 	dest := s.onHost
 	if s.pull {
 		dest = s.atOrigin
 	}
 	var tops []string
-	for _, item := range items {
-		_, name, _ := strings.Cut(item, " ")
-		name, _, _ = strings.Cut(strings.TrimLeft(name, " "), " -> ")
-		top, _, _ := strings.Cut(name, "/")
+	for _, item := range t.Items {
+		top, _, _ := strings.Cut(itemName(item), "/")
 		tops = append(tops, path.Join(dest, top))
 	}
 	slices.Sort(tops)
 	// One item may be dest itself, and rsync escapes unusual names.
-	if tops = slices.Compact(tops); len(items) < 2 || !path.IsAbs(dest) || strings.ContainsAny(strings.Join(tops, ""), `\$`) {
+	if tops = slices.Compact(tops); len(t.Items) < 2 || t.Refilters || !path.IsAbs(dest) || strings.ContainsAny(strings.Join(tops, ""), `\$`) {
 		return login.Resources(effect.Tree, dest)
 	}
 	return effect.Tree.Of(tops...)
@@ -181,7 +230,7 @@ func (installed) Effects(got string) effect.Effects {
 	if got != "" {
 		return effect.Effects{}
 	}
-	return effect.Effects{Reads: effect.Installation.All()}
+	return effect.With(effect.Effects{}, effect.Preempted)
 }
 
 // dryRun is the reading that lists what rsync would do.
@@ -201,7 +250,8 @@ type transfer struct {
 	Items  []string // that the dry run has listed, if there was one
 	Digest string   // of those
 
-	Alters []effect.Resource `definition:"-"`
+	Refilters bool              `definition:"-"` // see [synchronization.refilters]
+	Alters    []effect.Resource `definition:"-"`
 }
 
 func (t transfer) String() string                { return "synchronize " + t.Dest }
@@ -220,6 +270,11 @@ func (t transfer) Plan(string) (tasks.Change, error) {
 		step.Op, step.Field, step.Was, step.Want = tasks.Update, "changes", "", strings.Join(t.Items, "\n")+"\n"
 		what := fmt.Sprintf("%d of its entries", len(t.Items))
 		step.Summary = tasks.Summary{Planned: "would change " + what, Done: "changed " + what}
+	}
+	if t.Refilters {
+		step.Want += "(and the deletions that follow from the new filter rules)\n"
+		step.Summary.Planned += ", and may delete others: the filter rules change"
+		step.Summary.Done += ", including filter rules"
 	}
 	return tasks.Change{Always: true, Steps: []tasks.Step{step}}, nil
 }

@@ -53,7 +53,10 @@ case $p in /*) printf %s "$p" ;; *) printf %s "${PWD%/}/$p" ;; esac`
 }
 
 func (expansion) Plan(string) (tasks.Change, error) { return tasks.Change{}, nil }
-func (expansion) Effects(string) effect.Effects     { return effect.Effects{} }
+
+func (e expansion) Effects(string) effect.Effects {
+	return effect.With(effect.Effects{Reads: Path{Name: e.Name}.home()}, effect.Isolated)
+}
 
 func (e expansion) Sample() (before, after string) {
 	full := path.Join("/root", e.Name)

@@ -8,6 +8,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -58,6 +59,17 @@ func (p Path) Word() sh.Script {
 		word += "/"
 	}
 	return word + sh.Word(p.Below)
+}
+
+// Homes says where the home of a user is, by the user's name.
+const Homes effect.Kind = "home"
+
+// home returns the one that the path starts in, if it names its user.
+func (p Path) home() []effect.Resource {
+	if m := tilde().FindStringSubmatch(p.Name); m != nil {
+		return Homes.Of(m[1])
+	}
+	return nil
 }
 
 // plain returns the path without a trailing slash, if it is absolute, clean and has nothing

@@ -38,6 +38,11 @@ func (l Look) Predict(got string, s effect.State) (predicted, rest string, err e
 	if err != nil {
 		return "", "", err
 	}
+	for _, home := range l.Path.home() {
+		if _, _, err := s.Value(home); err != nil {
+			return "", "", err
+		}
+	}
 	name := was.name()
 	if given, ok := strings.CutSuffix(name, "/"+l.Into); ok && l.Into != "" && l.Entered(was) {
 		name = cmp.Or(given, "/")

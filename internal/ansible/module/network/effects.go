@@ -31,8 +31,12 @@ func (d download) Effects(got string) effect.Effects {
 // that the server controls, and a response may depend on any host.
 func (e exchange) Effects(string) effect.Effects {
 	all := effect.Manages(e.Into.files(e.Request))
-	if e.ReadOnly || e.Request.Method != "GET" && e.Request.Method != "HEAD" {
+	safe := e.Request.Method == "GET" || e.Request.Method == "HEAD"
+	if e.ReadOnly || !safe {
 		all = effect.Manages(all.Alters, effect.Undeclared.Of(e.String()))
+	}
+	if safe {
+		all = effect.With(all, effect.Confined)
 	}
 	all.Reads = slices.Concat(all.Reads, login.Resources(effect.Path, e.Creates), login.Resources(effect.Path, e.Removes))
 	all.Alters = slices.Concat(all.Alters, login.Resources(effect.Path, e.Creates), login.Resources(effect.Path, e.Removes))

@@ -37,3 +37,12 @@ func TestWhatRequestsAlter(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyRequestsThatWriteReachOtherMachines(t *testing.T) {
+	for method, want := range map[string]effect.Reach{"GET": effect.Declared, "HEAD": effect.Declared, "POST": effect.Network} {
+		request := exchange{Request: web.Request{Method: method, URL: "http://server/api"}, ReadOnly: true}
+		if got := effect.Altering(request.Effects(""), false); got != want {
+			t.Errorf("the reach of %s is %d, want %d", method, got, want)
+		}
+	}
+}

@@ -99,10 +99,10 @@ func (w wish) effects(got string, repositories ...string) (e effect.Effects) {
 		e.Alters = append(e.Alters, installer.Unnamed()...)
 	}
 	if all != nil || w.State == absent { // another transaction may bring a package along as a dependency
-		e.Reads = append(e.Reads, effect.Installation.All()...)
+		e = effect.With(e, effect.Preempted)
 	}
 	if w.State == absent {
-		e.Alters = append(e.Alters, effect.Removal.All()...)
+		e = effect.With(e, effect.Removes)
 	}
 	if w.Refresh && all == nil { // a refresh is all that is planned
 		e.Alters = nil

@@ -1,6 +1,7 @@
 package services
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -57,6 +58,7 @@ func (s service) Predict(got string, state effect.State) (string, error) {
 	if p["LoadState"] == "not-found" { // a generator may make the unit from any file
 		return "", effect.ErrUnpredictable
 	}
+	edited := ""
 	for _, file := range s.definitions() {
 		if altered, err := state.Alters(effect.Resource{Kind: effect.Path, Name: file}); err == nil && !altered {
 			continue
@@ -69,12 +71,10 @@ func (s service) Predict(got string, state effect.State) (string, error) {
 		if f.Type != effect.Regular || p["LoadState"] != "loaded" {
 			return "", effect.ErrUnpredictable
 		}
+		edited = forecastMark
 	}
-	changes, planned, err := state.Value(s.resource(got))
-	if planned {
-		got += changes
-	}
-	return got, err
+	changes, _, err := state.Value(s.resource(got))
+	return got + cmp.Or(changes, edited), err
 }
 
 func (s service) Apply(got string, state effect.State) error {

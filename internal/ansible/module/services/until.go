@@ -57,7 +57,7 @@ func (u Until) Effects(string) effect.Effects { return awaitedEffects(u.String()
 // Anything else may depend on other hosts, and so remains undeclared.
 func awaitedEffects(task, path string) effect.Effects {
 	if path == "" {
-		return effect.Manages(effect.Undeclared.Of(task))
+		return effect.With(effect.Manages(effect.Undeclared.Of(task)), effect.Confined)
 	}
 	return effect.Manages(login.Resources(effect.Path, path))
 }

@@ -6,11 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/effect"
 )
-
-// Homes says where the home of a user is, by the user's name.
-const Homes effect.Kind = "home"
 
 // keyLists has the text of a file of authorized keys, by its path. The forecast cannot hold the
 // file itself, because the probe does not print the group that it gets.
@@ -26,8 +24,8 @@ func (a authorization) Effects(got string) effect.Effects {
 	file := a.file(f)
 	e := effect.Manages(keyLists.Of(file))
 	e.Reads = slices.Concat(e.Reads, effect.User.Of(a.User), effect.Path.Of(file))
-	e = effect.WithModel(e, a)
-	e.Reads, e.Alters = append(e.Reads, Homes.Of(a.User)...), append(e.Alters, effect.Tree.Of(file)...)
+	e = effect.With(effect.WithModel(e, a), effect.Confined|effect.Isolated)
+	e.Reads, e.Alters = append(e.Reads, hostfile.Homes.Of(a.User)...), append(e.Alters, effect.Tree.Of(file)...)
 	if a.Directory {
 		e.Alters = append(e.Alters, effect.Path.Of(path.Dir(file))...)
 	}
@@ -90,7 +88,7 @@ func (k keypair) Effects(got string) effect.Effects {
 	p, _ := readPair(got)
 	e := effect.Manages(effect.Path.Of(cmp.Or(p.private.At, k.Path), cmp.Or(p.public.At, k.Path+".pub")))
 	if p.private.Kind == "" || !p.private.Exists() { // the package of the SSH server makes host keys
-		e.Reads = append(e.Reads, effect.Installation.All()...)
+		e = effect.With(e, effect.Preempted)
 	}
 	return e
 }

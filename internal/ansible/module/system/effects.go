@@ -30,7 +30,7 @@ func (t crontab) Effects(got string) effect.Effects {
 	e.Reads = append(e.Reads, effect.User.Of(t.User)...)
 	e = effect.WithModel(e, t)
 	e.Alters = append(e.Alters, effect.Tree.Of("/var/spool/cron")...)
-	return e
+	return effect.With(e, effect.Confined)
 }
 
 func (t crontab) resource(got string) effect.Resource {
@@ -85,7 +85,7 @@ func (b atBoot) Effects(got string) effect.Effects {
 		file, _, _ := strings.Cut(line, ":")
 		files = append(files, file)
 	}
-	return effect.Manages(bootLines.Of(b.Name), effect.Path.Of(files...))
+	return effect.With(effect.Manages(bootLines.Of(b.Name), effect.Path.Of(files...)), effect.Confined)
 }
 
 func (p parameter) resource() effect.Resource {

@@ -51,13 +51,13 @@ func (s selection) Effects(got string) effect.Effects {
 	c, _ := s.Plan(got)
 	onlyMarks := !c.Empty() && c.Steps[0].Field == marked
 	if s.State == absent || !c.Empty() && !onlyMarks {
-		e.Reads = append(e.Reads, effect.Installation.All()...)
+		e = effect.With(e, effect.Preempted)
 	}
 	if onlyMarks && !slices.ContainsFunc(s.Specs, s.needsLists) {
 		e.Alters = manual.Of(s.names(all)...)
 	}
 	if s.State == absent {
-		e.Alters = append(e.Alters, effect.Removal.All()...)
+		e = effect.With(e, effect.Removes)
 	}
 	var words []string
 	for _, p := range s.Specs {
@@ -124,6 +124,7 @@ func (k trustedKey) Effects(got string) effect.Effects {
 	id, _, _ := k.wanted(got)
 	own, target := []effect.Resource{{Kind: signingKey, Name: id[max(len(id)-8, 0):]}}, k.target(got, id)
 	e := effect.Effects{Reads: slices.Concat(own, effect.Path.Of(k.Keyring), installer.Files(k.Source))}
+	e = effect.With(e, effect.Confined)
 	for _, ring := range parseKeyrings(got) {
 		if !holds([]keyring{ring}, id) {
 			continue
@@ -143,7 +144,7 @@ func (k trustedKey) Effects(got string) effect.Effects {
 func (s source) Effects(got string) effect.Effects {
 	codename, files := parseSources(got)
 	line, target := s.entry(codename)
-	e := effect.Manages(sourceLine.Of(line))
+	e := effect.With(effect.Manages(sourceLine.Of(line)), effect.Confined)
 	holders := source{Repo: s.Repo, Absent: true}.edit(files, line, target)
 	for _, file := range slices.Sorted(maps.Keys(holders)) {
 		e.Reads = append(e.Reads, effect.Path.Of(file)...)

@@ -7,11 +7,9 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// maxDownload is how many bytes of packages a check fetches to list the files of one installation.
-const maxDownload = "67108864"
-
 // manifest returns how to find out what a command of apt-get installs, going by the present lists.
 // The lists do not name a package's files, so the packages are downloaded to a temporary directory.
+// apt drops its privileges for that only if its own user can write there.
 func (o options) manifest(verb string, arguments sh.Script) effect.Manifest {
 	simulate := "simulated=$(" + o.simulate(verb) + arguments + " 2>/dev/null) || exit\n"
 	awk := func(program string) sh.Script { return `printf '%s\n' "$simulated" | ` + sh.Cmd("awk", program) }
@@ -22,16 +20,20 @@ func (o options) manifest(verb string, arguments sh.Script) effect.Manifest {
 dir=$(mktemp -d) || exit
 trap 'rm -rf "$dir"' EXIT
 trap exit HUP INT TERM
-cd "$dir" && ` + download + ` --print-uris "$@" | awk '{ size += $3 } END { exit !NR || size > ` + maxDownload + ` }' &&
-	` + download + ` "$@" >/dev/null 2>&1 || exit
+cd "$dir" && ` + download + ` --print-uris "$@" | awk '{ size += $3 } END { printf "%.0f\n", size; exit !NR || size > '"$budget"' }' || exit
+chown _apt . 2>/dev/null
+` + download + ` "$@" >/dev/null 2>&1 || exit
+[ -O . ] || chown 0 . || exit
 for deb in *.deb; do
 	files=$(dpkg-deb --fsys-tarfile "$deb" | tar -tf -) || exit
 	case $files in */sysusers.d/*) : >"$deb.users" ;; esac
+	case $files in */tmpfiles.d/*) : >"$deb.paths" ;; esac
 	printf '%s\n' "$files" | sed -n 's,/$,,; /^[.]\/usr\/share\//d; s,^[.]/,/,p'
 done
 echo
 for deb in *.deb; do
 	[ ! -e "$deb.users" ] || dpkg-deb --fsys-tarfile "$deb" | tar -xOf - --wildcards '*/sysusers.d/*' | sed '/^#/d; s/^/systemd-sysusers /'
+	[ ! -e "$deb.paths" ] || dpkg-deb --fsys-tarfile "$deb" | tar -xOf - --wildcards '*/tmpfiles.d/*' | sed '/^#/d'
 	dpkg-deb --control "$deb" "$deb.d" || exit
 	for script in "$deb.d/preinst" "$deb.d/config" "$deb.d/postinst"; do
 		[ ! -e "$script" ] || sed '/^[[:space:]]*#/d' "$script" || exit

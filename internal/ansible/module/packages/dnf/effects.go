@@ -40,7 +40,7 @@ func (t transaction) Effects(got string) (e effect.Effects) {
 	case !c.Empty() && c.Steps[0].Field != "packages": // dnf runs whatever the earlier tasks do
 		e.Reads = nil
 	case !c.Empty() || t.State == absent: // another transaction may bring a package along as a dependency
-		e.Reads = append(e.Reads, effect.Installation.All()...)
+		e = effect.With(e, effect.Preempted)
 	case t.State == latest || strings.Contains(got, "settled|"):
 		e.Reads = slices.Concat(e.Reads, effect.PackageLists.All(), effect.Tree.Of("/etc/yum.repos.d"))
 	}

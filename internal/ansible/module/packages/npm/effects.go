@@ -2,7 +2,6 @@ package npm
 
 import (
 	"path"
-	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -14,7 +13,7 @@ const global effect.Kind = "global npm package"
 func (r request) Effects(string) effect.Effects {
 	if r.Path == "" {
 		own := []effect.Resource{{Kind: global, Name: r.Name}}
-		return installer.Conditional(effect.Effects{Reads: own, Alters: slices.Concat(own, effect.Installation.All())})
+		return installer.Conditional(effect.With(effect.Manages(own), effect.Installs))
 	}
 	modules, manifest := path.Join(r.Path, "node_modules"), path.Join(r.Path, "package.json")
 	e := effect.Effects{

@@ -49,7 +49,7 @@ func (r request) Effects(got string) effect.Effects {
 			e.Alters = append(e.Alters, effect.Tree.Of(path.Join(venv, "lib"))...)
 		}
 	case installs: // the host's packages and pip's share their dependencies and directories
-		e.Reads, e.Alters = append(e.Reads, effect.Installation.All()...), append(e.Alters, effect.Installation.All()...)
+		e = effect.With(e, effect.Preempted|effect.Installs)
 	}
 	if !installs && !c.Empty() { // pip runs whatever the earlier tasks do
 		return e

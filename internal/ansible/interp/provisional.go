@@ -1,0 +1,57 @@
+package interp
+
+import (
+	"errors"
+	"strings"
+
+	effects "github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+)
+
+// assumes reports whether a check has come this far by a provisional result.
+func (c *call) assumes() bool {
+	return c.ahead == nil && c.driver != nil && c.driver.Check() && c.driver.Assumed() != ""
+}
+
+// noteSkip accounts for a skipped call that may define variables if a provisional result turns out otherwise.
+func (c *call) noteSkip() {
+	if name := c.task.Module; (name == "set_fact" || name == "include_vars" || c.includes(c.task)) && c.assumes() {
+		c.run.mayDefine.Store(c.host, true)
+	}
+}
+
+// mayBeMistaken reports whether a failure of the playbook's own making, such as that of assert, may
+// rest on a provisional result. A misspelled variable does not.
+func (c *call) mayBeMistaken(err error) bool {
+	if err == nil || c.failedStep || !c.assumes() {
+		return false
+	}
+	undefined, ok := errors.AsType[jinja.Undefined](err)
+	if !ok {
+		return !errors.As(err, new(invalidError))
+	}
+	_, mayDefine := c.run.mayDefine.Load(c.host)
+	return mayDefine || undefined.Variable() == "" || strings.HasPrefix(undefined.Variable(), "ansible_")
+}
+
+// inventoryKind is the hosts and groups of the run. It counts as a resource of the control node, because
+// all hosts share it.
+const inventoryKind effects.Kind = "inventory"
+
+// mayRegroup accounts for a waiting call that may add hosts or groups. A group may bring variables.
+func (c *call) mayRegroup() {
+	c.supposeTask(program.Declaration{Alters: inventoryKind.All()}, true, false)
+	c.run.mayDefine.Store(c.host, true)
+}
+
+// regrouped returns the title of a waiting task that may add hosts or groups, or "".
+func (w *walker) regrouped() string {
+	switch {
+	case !w.run.hostsPending.Load():
+		return ""
+	case w.driver.Shared(): // each worker has its own control node
+		return "add_host or group_by"
+	}
+	return w.driver.AlteredLocally(effects.Resource{Kind: inventoryKind})
+}

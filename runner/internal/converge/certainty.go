@@ -1,0 +1,145 @@
+package converge
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/forecast"
+)
+
+// No forecast is complete, so a result counts as certain only if no earlier change can reach the task
+// in a way that the forecast does not model; see [effect.Reach]. Otherwise it is provisional, and an
+// error makes the task wait.
+
+// doubts are the changes that concern more machines than their own. The zero value has none.
+type doubts struct {
+	spill   change    // the last one that may alter any machine
+	assumed change    // one that may falsify a result which the play has used
+	altered elsewhere // the last ones of any sort
+}
+
+// add takes in later doubts.
+func (d *doubts) add(later doubts) {
+	d.spill, d.assumed = cmp.Or(later.spill, d.spill), cmp.Or(later.assumed, d.assumed)
+	d.altered.add(later.altered[1])
+	d.altered.add(later.altered[0])
+}
+
+// elsewhere has the last change, and the last one on any other machine than that.
+type elsewhere [2]change
+
+func (e *elsewhere) add(c change) {
+	switch {
+	case c.host == "":
+	case c.machine == e[0].machine:
+		e[0] = c
+	default:
+		e[0], e[1] = c, e[0]
+	}
+}
+
+// than returns the last change on another machine, or none.
+func (e elsewhere) than(machine string) change {
+	if e[0].machine != machine {
+		return e[0]
+	}
+	return e[1]
+}
+
+// name returns the first of the changes as the host refers to it, or "".
+func (h *Host) name(changes ...change) string {
+	c := cmp.Or(changes...)
+	if c.host == h.Name {
+		return c.title
+	}
+	return c.String()
+}
+
+// noteReach says that the host has added a change to the forecast of a machine.
+func (h *Host) noteReach(title, machine string, s forecast.Summary) {
+	c, d := change{title: title, host: h.Name, machine: machine}, doubts{}
+	if s.Alters {
+		d.altered.add(c)
+	}
+	// The tasks of all hosts read the files of the control node.
+	if s.Reach == effect.Network || s.Reach == effect.Machine && machine == controlNode {
+		d.spill = c
+	}
+	h.addDoubts(d)
+}
+
+func (h *Host) addDoubts(d doubts) {
+	if d != (doubts{}) {
+		h.forecasts.doubts.add(d)
+		h.forecasts.unshared.add(d)
+		h.markDirty()
+	}
+}
+
+// relyOn says that the play goes by the result of a task, which a change may falsify. Cause may be empty.
+// Variables and facts can take that result to any host.
+func (h *Host) relyOn(cause string) {
+	if cause != "" && h.forecasts.doubts.assumed.host == "" {
+		h.addDoubts(doubts{assumed: change{title: cause, host: h.Name}})
+	}
+}
+
+// assumed returns the title of a change that may falsify a result which the play has used, or "".
+func (h *Host) assumed() string {
+	return h.name(h.forecasts.doubts.assumed, h.fleet.machines.doubts.assumed)
+}
+
+// uncertainty returns the title of a change that leaves none of the host's results on a machine
+// certain, or "".
+func (h *Host) uncertainty(f *forecast.Forecast) string {
+	return cmp.Or(f.LastSpill(), h.name(h.forecasts.doubts.spill, h.fleet.machines.doubts.spill), h.assumed())
+}
+
+// uncertainty returns the title of a change that may reach the task unforeseen, or "". Got is the
+// output of its probe.
+func (it *item) uncertainty(got string) string {
+	h, f := it.owner, it.forecast()
+	if cause := h.uncertainty(f); cause != "" || it.marker() != nil || it.task == nil {
+		return cause
+	}
+	machine := it.host.machine()
+	here, there := f.LastChange(), h.name(h.forecasts.doubts.altered.than(machine), h.fleet.machines.doubts.altered.than(machine))
+	if here == "" && there == "" {
+		return ""
+	}
+	e := it.effects(got)
+	switch reach := effect.Reading(e); {
+	case reach == effect.Network || program.ProbingOf(it.step).Outbound:
+		return cmp.Or(here, there)
+	case reach == effect.Machine:
+		return here
+	}
+	return it.view().Cause(effect.Consulted(e))
+}
+
+// asked returns the title of a change on another machine that a script is likely to ask about, or "".
+// That leaves out the other hosts of the stage, or one that has drifted would make all of them wait.
+func (it *item) asked() string {
+	h, machine := it.owner, it.host.machine()
+	return h.name(h.forecasts.doubts.altered.than(machine), h.fleet.machines.beforeStage.than(machine))
+}
+
+// uncertainty is that of the plan's task, before its own change was recorded.
+func (p plan) uncertainty() string {
+	if p.doubt != nil {
+		return *p.doubt
+	}
+	return p.item.uncertainty(p.from)
+}
+
+// doubt returns the title of a change that may falsify the flow's last steps, or "".
+func (d *driver) doubt() string {
+	if i := slices.IndexFunc(d.held, func(step held) bool { return step.doubt != "" }); i >= 0 {
+		return d.held[i].doubt
+	}
+	return ""
+}
+
+func (d *driver) Assumed() string { return cmp.Or(d.doubt(), d.host.assumed()) }
