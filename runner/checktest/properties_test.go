@@ -20,6 +20,7 @@ const (
 	planApplies    property = "a saved plan applies to its end"
 	planEqual      property = "a saved plan leaves what apply leaves"
 	stateIsKnown   property = "the state of files does not wait"
+	stateIsCertain property = "the state of files is not provisional"
 	namesCause     property = "what waits names an earlier task"
 )
 
@@ -35,7 +36,7 @@ func judge(s scenario, tr trial) violations {
 	for _, line := range difference(tr.before, tr.check.state) {
 		v.add(changesNothing, "%s", line)
 	}
-	v.compareResults(tr.check, tr.apply)
+	v.compareResults(s, tr.check, tr.apply)
 	v.inspectWaits(s, tr.check.tasks)
 	switch {
 	case tr.saved == nil:
@@ -49,7 +50,7 @@ func judge(s scenario, tr trial) violations {
 	return v
 }
 
-func (v violations) compareResults(check, apply run) {
+func (v violations) compareResults(s scenario, check, apply run) {
 	if check.err != nil && apply.err == nil {
 		v.add(failsAsApply, "%v", check.err)
 	}
@@ -59,6 +60,7 @@ func (v violations) compareResults(check, apply run) {
 		switch {
 		case failed(said) && (did.Result == report.OK || did.Result == report.Changed):
 			v.add(failsAsApply, "%s, but apply: %s", show(said), did.Result)
+		case s.unmodeled && said.Provisional:
 		case said.Result == report.OK && did.Result == report.Changed:
 			v.add(okHolds, "%s", show(said))
 		case said.Result == report.Planned && did.Result == report.OK:
@@ -70,7 +72,8 @@ func (v violations) compareResults(check, apply run) {
 	for _, did := range apply.tasks {
 		said, listed := find(check.tasks, did)
 		listed = listed && said.Result != report.Skipped
-		if did.Result == report.Changed && !listed && !slices.ContainsFunc(check.tasks, func(e report.Event) bool { return covers(e, did) }) {
+		allows := func(e report.Event) bool { return covers(e, did) || s.unmodeled && e.Provisional && e.Host == did.Host }
+		if did.Result == report.Changed && !listed && !slices.ContainsFunc(check.tasks, allows) {
 			v.add(listsAll, "%s", show(did))
 		}
 	}
@@ -78,6 +81,10 @@ func (v violations) compareResults(check, apply run) {
 
 func (v violations) inspectWaits(s scenario, check []report.Event) {
 	for i, e := range check {
+		// A recipe's rescue that is not expected to run is always provisional.
+		if s.stateOnly && e.Provisional && e.Found == "" && !slices.ContainsFunc(check, failed) {
+			v.add(stateIsCertain, "%s", show(e))
+		}
 		if e.Result != report.Waiting {
 			continue
 		}

@@ -13,6 +13,7 @@ type scenario struct {
 	converged bool     // the work has been applied once
 	drift     []string // shell commands that follow that
 	stateOnly bool     // all tasks describe the state of files
+	unmodeled bool     // tasks have effects that no forecast knows, so a provisional result may not hold
 
 	stages   []stage
 	handlers []step

@@ -23,9 +23,11 @@ func TestLabSystem(t *testing.T) {
 type machine struct {
 	dice
 	toy string
+
+	unmodeled bool // units depend on each other, and accounts are renumbered
 }
 
-func newMachine(d dice) machine { return machine{d, pick(d, "toyweb", "toydb")} }
+func newMachine(d dice) machine { return machine{d, pick(d, "toyweb", "toydb"), d.percent(50)} }
 
 func (m machine) pkg() string { return pick(m.dice, m.toy, m.toy, m.toy, "toyweb", "toydb") }
 
@@ -34,6 +36,14 @@ func (m machine) user() string { return pick(m.dice, "alice", "alice", "bob", m.
 func (m machine) group() string { return pick(m.dice, "crew", "crew", "alice", m.toy) }
 
 func (m machine) unit() string { return pick(m.dice, "toyjob", m.toy) }
+
+// uid returns a number for alice, or 0 to leave it alone.
+func (m machine) uid() int64 {
+	if !m.unmodeled {
+		return 0
+	}
+	return pick[int64](m.dice, 2400, 2500)
+}
 
 func (m machine) shell() string { return pick(m.dice, "/bin/sh", "/bin/bash") }
 
@@ -49,7 +59,7 @@ func (m machine) file(home string) string {
 
 // scenario returns one that has no work yet.
 func (m machine) scenario() scenario {
-	s := scenario{converged: m.percent(15)}
+	s := scenario{converged: m.percent(15), unmodeled: m.unmodeled}
 	for _, command := range []string{
 		"groupadd crew",
 		"useradd -m -s /bin/sh alice",
@@ -63,6 +73,13 @@ func (m machine) scenario() scenario {
 		if m.percent(60) {
 			s.start = append(s.start, command)
 		}
+	}
+	if m.unmodeled { // toyjob stops with the package's unit, and starts it
+		dropIn := "/etc/systemd/system/toyjob.service.d"
+		s.start = append(s.start, "dpkg -i /opt/toys/"+m.toy+".deb",
+			fmt.Sprintf("printf %q >/etc/systemd/system/toyjob.service", m.unitFile()),
+			fmt.Sprintf(`mkdir %s; printf '[Unit]\nRequires=%s.service\n' >%[1]s/needs.conf`, dropIn, m.toy),
+			"systemctl daemon-reload; systemctl start toyjob")
 	}
 	if s.converged {
 		s.drift = []string{pick(m.dice, "true", "userdel alice", "systemctl stop "+m.unit(), "dpkg --purge "+m.toy)}

@@ -2,6 +2,8 @@
 
 package checktest_test
 
+import "strconv"
+
 // systemModules generates the tasks of a playbook about accounts, units, cron and packages.
 type systemModules struct{ machine }
 
@@ -31,6 +33,9 @@ func systemPlaybook(d dice, _ string) scenario {
 func (m systemModules) state() string { return maybe(m.dice, 25, "absent") }
 
 func (m systemModules) account() string {
+	if uid := m.uid(); uid != 0 && m.percent(40) {
+		return call("user", "name", "alice", "uid", strconv.FormatInt(uid, 10))
+	}
 	return pick(m.dice,
 		call("group", "name", m.group(), "state", m.state()),
 		call("group", "name", "crew", "gid", maybe(m.dice, 50, "2001")),

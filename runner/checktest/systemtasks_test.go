@@ -18,7 +18,9 @@ func systemRecipe(d dice, root string) scenario {
 	s := m.scenario()
 	s.handlers = []step{{name: "h01", action: "cron"}, {name: "h02"}}
 	p := &programmer{dice: d, handlers: s.handlers, tolerant: 95}
-	p.task = func(d dice, host string) tasks.Task { return systemTask(machine{d, m.toy}, path.Join(root, host)) }
+	p.task = func(d dice, host string) tasks.Task {
+		return systemTask(machine{d, m.toy, m.unmodeled}, path.Join(root, host))
+	}
 	stages := layout(d)
 	for i, hosts := range stages {
 		p.delegate = neighbor(stages, i)
@@ -35,6 +37,7 @@ func systemTask(m machine, home string) tasks.Task {
 		user.User{Name: m.user(), Shell: maybe(m.dice, 60, m.shell()), CreateHome: m.percent(50)},
 		user.User{Name: m.user(), Groups: pick(m.dice, user.In(m.group()), user.OnlyIn(m.group()))},
 		user.User{Name: m.user(), Group: m.group()},
+		user.User{Name: "alice", UID: m.uid()},
 		user.User{Name: m.user(), Absent: true, RemoveHome: m.percent(50)},
 	)
 	unit := pick[tasks.Task](m.dice,
