@@ -8,3 +8,18 @@ const DefaultState = `if [ -n "$hrun_state" ]; then :
 elif [ "$(id -u)" = 0 ]; then hrun_state=/var/lib/hrun
 else hrun_state=$HOME/.local/state/hrun
 fi`
+
+// PythonLocale is for a program that Ansible starts from Python. If there is no locale, Python
+// chooses UTF-8 for itself and its children (PEP 538).
+const PythonLocale = `case ${LC_ALL:+set}${LC_CTYPE:-${LANG:-C}} in (C | POSIX)
+	if [ -d /usr/lib/locale/C.utf8 ] || [ -d /usr/lib/locale/C.UTF-8 ]; then export LC_CTYPE=C.UTF-8; fi
+esac
+`
+
+// Untranslated goes in front of LANGUAGE while sudo, su or doas runs, since hrun reads their messages.
+// gettext stops at the C. Unlike a change to LC_ALL, this can be undone in the shell that they start.
+const Untranslated = "C:hrun"
+
+// RestoreLanguage removes [Untranslated].
+const RestoreLanguage = `case ${LANGUAGE-} in ` + Untranslated + `) unset LANGUAGE ;; ` + Untranslated + `:*) LANGUAGE=${LANGUAGE#` + Untranslated + `:} ;; esac
+`

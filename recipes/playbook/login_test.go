@@ -129,3 +129,22 @@ handlers:
 		t.Errorf("handlers are pending: %q", pending)
 	}
 }
+
+func TestModulesStartProgramsAsTheLoginWould(t *testing.T) {
+	l := newLab(t, "a")
+	for name, script := range map[string]string{
+		"crontab": `[ "$1" = - ] || exec /bin/cat $dir/table; /bin/cat >$dir/table; echo "$PATH $LC_ALL" >$dir/log`,
+		"stat":    "exit 9",
+	} {
+		if err := os.Chmod(l.write("a/bin/"+name, "#!/bin/sh\n"+script+"\n"), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	l.write("a/table", "")
+	l.logsIn("export dir PATH=$dir/bin:/usr/bin LC_ALL=C.UTF-8")
+	l.apply(l.play(`
+tasks:
+- cron: {name: job, job: "true"}
+- copy: {content: x, dest: "{{ dir }}/copied"}`))
+	l.expect(l.read("a/log"), filepath.Join(l.dir, "a/bin")+":/usr/bin C.UTF-8")
+}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
@@ -97,6 +98,15 @@ type remoteShell struct {
 	timeout time.Duration
 }
 
+// interpreter returns the shell for a command. sshd uses the login user's. A plain rsync means the same
+// to any shell, and so does not have to run the start-up files of that one again.
+func interpreter(command string) sh.Script {
+	if strings.HasPrefix(command, "rsync ") {
+		return "sh"
+	}
+	return `"$([ -n "${SSH_CONNECTION-}" ] && [ -z "${SUDO_USER-}" ] && printenv SHELL || echo sh)"`
+}
+
 // serve reads a command, and connects it to the rest of the input and to the output. It returns the
 // command's status and standard error.
 func (r remoteShell) serve(ctx context.Context, input *os.File, output io.Writer) (status int, stderr string) {
@@ -123,7 +133,8 @@ func (r remoteShell) serve(ctx context.Context, input *os.File, output io.Writer
 
 	// As for [receiver], the input follows the mark, when the shell has read all of its program.
 	mark, out := rand.Text(), bufio.NewReader(shell.Stdout)
-	_, _ = fmt.Fprintf(shell.Stdin, "{ printf '\\n%%s\\n' %s; exec sh -c %s\n}\n", mark, sh.Word(strings.TrimSuffix(command, "\x00")))
+	command = strings.TrimSuffix(command, "\x00")
+	_, _ = fmt.Fprintf(shell.Stdin, "{ %sexec %s -c %s\n}\n", as.RestoreLanguage, interpreter(command), sh.Word("echo; echo "+mark+"; "+command))
 	if _, err := marked(out, mark); err == nil {
 		go func() {
 			_, _ = io.Copy(shell.Stdin, in)

@@ -31,11 +31,11 @@ const recently = 100 * time.Millisecond
 
 // needsLogin reports whether any script of the batch expects a new login.
 func (b *Batch) needsLogin() bool {
-	return slices.ContainsFunc(b.Probes, func(p Probe) bool { return p.login() != nil }) ||
-		slices.ContainsFunc(b.Scripts, func(s Script) bool { return s.Login != nil })
+	return slices.ContainsFunc(b.Probes, Probe.hasLogin) || slices.ContainsFunc(b.Scripts, func(s Script) bool { return s.Login != nil })
 }
 
 func (p Probe) login() *program.Login { return program.LoginOf(p.Step) }
+func (p Probe) hasLogin() bool        { return p.login() != nil }
 
 // begin writes the start of a batch's program.
 // Chains is how many the run has sent to any host.

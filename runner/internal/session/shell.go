@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -22,6 +23,7 @@ type shell struct {
 	lock    Lock        // that it takes with its first batch
 	defined map[int]int // see [Batch.encode]
 	login   freshness
+	entered bool // see [wire.Batch.Enter]
 	guest   bool
 	broken  error // why it cannot run another batch
 	watch   atomic.Pointer[watchdog]
@@ -47,6 +49,10 @@ func (s *shell) run(ctx context.Context, host string, b *Batch, chains *atomic.I
 	before := chains.Load()
 	if len(b.Chain) > 0 {
 		defer chains.Add(1)
+	}
+	if !s.entered && (b.needsLogin() || slices.ContainsFunc(b.Then, Probe.hasLogin)) {
+		program.Enter()
+		s.entered = true
 	}
 	s.login.begin(b, program, s.guest, before)
 	b.encode(program, s.defined)

@@ -23,7 +23,7 @@ func (b *Batch) Holds(probes int) { b.crowded = probes > crowded }
 func newShell() string {
 	return fmt.Sprintf(`_sh() {
   { printf '_N=%%s _tag=%%s\n{ %%s\n} </dev/null\n' "${_N-}" "${_tag-}" "$1" || echo 'exit %d'; } |
-    hrun_state=$hrun_state hrun_ahead=$hrun_ahead hrun_umask=$hrun_umask \
+    hrun_state=$hrun_state hrun_ahead=$hrun_ahead hrun_umask=$hrun_umask hrun_enter=${hrun_enter-} \
     hrun_login=$hrun_login hrun_locale=$hrun_locale hrun_path=$hrun_path sh
 }
 `, series.Declined)

@@ -1,23 +1,6 @@
 package wire
 
-import (
-	"errors"
-
-	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/tasks/sh"
-)
-
-// Prologue returns what the scripts of a step start with. The login may be nil.
-func Prologue(l *program.Login) sh.Script {
-	const umask = "umask $hrun_umask\n"
-	switch {
-	case l == nil:
-		return ""
-	case l.RootHome:
-		return "HOME=~root\n" + umask
-	}
-	return umask
-}
+import "errors"
 
 // ErrOutdated says that a new shell might start with other limits, groups or variables than this
 // one. The rest of the batch has not run, and the shell only keeps its lock until it is closed.

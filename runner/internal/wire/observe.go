@@ -76,12 +76,14 @@ _ask() {
 }
 `
 
-// answering defines the shell functions of the program for questions.
+// answering defines the shell functions of the program for questions. A [Prologue] changes PATH, so
+// each query starts from $_path.
 //
 //	_q QUERY SUBJECT...      run a query
 //	_a TASK ANSWER POSITION  run an answer, then print "TAG TASK STATUS"
 //	_c TASK ANSWER POSITION  run an answer, and print it as one field; see [confirming]
-const answering = `_q() { _s=$1; shift; unset IFS; set +f; umask 022; eval "$_s"; }
+const answering = `_path=$PATH
+_q() { _s=$1; shift; unset IFS; set +f; umask 022; eval "$_s"; }
 _a() { _q "$2" "$3"; printf '\n%s %s %s\n' "$_tag" "$1" $?; }
 _c() { printf '%s %s ' "$_tag" "$1"; _q "$2" "$3"; printf ' %s %s\036' $? "$_tag"; }
 `
@@ -186,7 +188,7 @@ func questionProgram(function string, questions []question) string {
 				}
 				fmt.Fprintf(&answers, "%s %d %s %d\n", function, q.task, sh.Quote(string(q.Answer)), position[q.Subject])
 			}
-			fmt.Fprintf(&program, "if _q %s%s >/dev/null; then\n%sfi\n", sh.Quote(string(query)), &subjects, &answers)
+			fmt.Fprintf(&program, "if PATH=$_path; _q %s%s >/dev/null; then\n%sfi\n", sh.Quote(string(query)), &subjects, &answers)
 		}
 	}
 	return program.String()

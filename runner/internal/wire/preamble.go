@@ -34,9 +34,8 @@ type Options struct {
 // preamble defines the functions that batches use. It must not read standard input.
 // Before anything can block, it records how many seconds the host's clock is ahead of
 // the control node's; the offset is unknown on hosts without date +%s. It also keeps
-// the login's directory, LC_ALL, PATH and umask for the tasks of playbooks. After sudo,
-// LC_ALL=C is the transport's and not the login's. On a control node without /proc, the local
-// transport sets hrun_tools to a directory of substitutes, followed by a colon.
+// the login's directory, LC_ALL, PATH and umask for the tasks of playbooks. On a control node
+// without /proc, the local transport sets hrun_tools to a directory of substitutes, followed by a colon.
 //
 //	_m TEXT               print a mark on both outputs
 //	_r NAME SCRIPT        run a script between two marks; its status is left in _rc
@@ -53,8 +52,7 @@ type Options struct {
 // confirmed by probing again, as a guard.
 const preamble = `_N=%s
 hrun_login=$PWD hrun_locale=${LC_ALL-} hrun_path=$PATH hrun_umask=$(umask)
-case ${SUDO_USER:+sudo}$hrun_locale in sudoC) hrun_locale= ;; esac
-LC_ALL=C PATH=${hrun_tools-}` + as.SystemPath + `:$PATH
+` + as.RestoreLanguage + `LC_ALL=C PATH=${hrun_tools-}` + as.SystemPath + `:$PATH
 export LC_ALL PATH
 unset CDPATH ENV
 umask 022

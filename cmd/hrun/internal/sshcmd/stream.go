@@ -15,15 +15,15 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // launcher runs a script with the rest of the shell's input. A shell may read ahead, so it gets
 // one command, and that input only after it has printed the mark. The mark also separates the
-// output from what the login shell has printed. After sudo, LC_ALL=C is the transport's.
-const launcher = `{ case ${SUDO_USER:+sudo}${LC_ALL-} in sudoC) unset LC_ALL ;; esac
-echo %s
+// output from what the login shell has printed.
+const launcher = `{ ` + as.RestoreLanguage + `echo %s
 eval %s
 exit
 }

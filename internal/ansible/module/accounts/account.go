@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -102,11 +103,11 @@ func (a account) add(c *tasks.Change, now state) {
 		args.flag("-M", true)
 	}
 	want := describe("uid", a.UID, "group", a.Group, "groups", groups, "home", dir, "shell", text(a.Shell), "comment", text(a.Comment))
-	c.Differ("user", "absent", want, sh.Lines(a.Home.parents(dir), sh.Cmd("useradd", append(args, a.Name)...)))
+	c.Differ("user", "absent", want, sh.Lines(a.Home.parents(dir), login.Start+sh.Cmd("useradd", append(args, a.Name)...)))
 }
 
 func (a account) usermod(args ...string) sh.Script {
-	return sh.Cmd("usermod", append(args, a.Name)...)
+	return login.Start + sh.Cmd("usermod", append(args, a.Name)...)
 }
 
 func (a account) modify(c *tasks.Change, now state) {
@@ -200,7 +201,7 @@ func (r removal) Plan(got string) (c tasks.Change, err error) {
 	if r.Home {
 		was = describe("with the files in", now.home)
 	}
-	c.Differ("user", was, "absent", sh.Cmd("userdel", append(args, r.Name)...))
+	c.Differ("user", was, "absent", login.Start+sh.Cmd("userdel", append(args, r.Name)...))
 	return equipped(c, now, err)
 }
 

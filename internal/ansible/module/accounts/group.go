@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/user"
@@ -77,15 +78,15 @@ func (g group) Plan(got string) (c tasks.Change, err error) {
 			err = &user.PrimaryError{Group: g.Name, User: now.more["primary"]}
 		}
 		args.flag("-f", g.Force)
-		c.Differ("group", "present", "absent", sh.Cmd("groupdel", append(args, g.Name)...))
+		c.Differ("group", "present", "absent", login.Start+sh.Cmd("groupdel", append(args, g.Name)...))
 		return equipped(c, now, err)
 	}
 	args.value("-g", g.GID)
 	args.flag("-o", g.Shared)
 	if !exists {
-		c.Differ("group", "absent", describe("gid", g.GID), sh.Cmd("groupadd", append(append(args, g.New...), g.Name)...))
+		c.Differ("group", "absent", describe("gid", g.GID), login.Start+sh.Cmd("groupadd", append(append(args, g.New...), g.Name)...))
 	} else if g.GID != "" {
-		c.Differ("gid", old.gid, g.GID, sh.Cmd("groupmod", append(args, g.Name)...))
+		c.Differ("gid", old.gid, g.GID, login.Start+sh.Cmd("groupmod", append(args, g.Name)...))
 	}
 	if other, taken := now.group(g.GID); taken && !c.Empty() && !g.Shared {
 		err = fmt.Errorf("GID %s already exists: it belongs to the group %s", g.GID, other.name)

@@ -1,6 +1,7 @@
 package accounts
 
 import (
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -33,7 +34,7 @@ func (a account) finishMove() sh.Script {
 { read -r version; IFS= read -r old; IFS= read -r new; read -r copied; } <"$record"
 [ "$version" = 1 ] || { echo "$record is from a later release of hrun" >&2; exit 1; }
 parent=$(dirname -- "$new"); stage=$parent/.hrun-$(basename -- "$new")
-usermod -d "$new" ` + sh.Word(a.Name) + ` >/dev/null && mkdir -p -- "$parent" || exit
+` + login.Start + `usermod -d "$new" ` + sh.Word(a.Name) + ` >/dev/null && mkdir -p -- "$parent" || exit
 if [ -z "$copied" ] && [ -e "$old" ]; then
 	if [ "$(stat -c %d -- "$old")" = "$(stat -Lc %d -- "$parent")" ]; then mv -T -- "$old" "$new"
 	else rm -rf -- "$stage" && cp -aT -- "$old" "$stage" && sync -f "$stage" && echo copied >>"$record" && copied=yes

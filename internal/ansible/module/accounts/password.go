@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -104,15 +105,15 @@ func (p password) plan(c *tasks.Change, user string, now state) {
 		} else if p.Unlock && bare != "" {
 			hash = bare
 		}
-		step := tasks.Step{Op: tasks.Update, Field: "password", Was: "none", Want: sh.Masked, Do: sh.Feed([]byte(user+":"+hash+"\n"), "chpasswd -e")}
+		step := tasks.Step{Op: tasks.Update, Field: "password", Was: "none", Want: sh.Masked, Do: sh.Feed([]byte(user+":"+hash+"\n"), login.Start+"chpasswd -e")}
 		if is != "none" {
 			step.Was = "(another secret)"
 		}
 		c.Add(step)
 	case p.Lock && locks == 0 && now.exists:
-		c.Differ("password", "unlocked", "locked", sh.Cmd("usermod", "-L", user))
+		c.Differ("password", "unlocked", "locked", login.Start+sh.Cmd("usermod", "-L", user))
 	case p.Unlock && locks > 0 && is != "none": // usermod(8) does not unlock an empty password
-		c.Differ("password", "locked", "unlocked", sh.Script(strings.Repeat(string(sh.Cmd("usermod", "-U", user))+" && ", locks))+":")
+		c.Differ("password", "locked", "unlocked", sh.Script(strings.Repeat(string(login.Start+sh.Cmd("usermod", "-U", user))+" && ", locks))+":")
 	}
 	for i, field := range []string{"minimum password age", "maximum password age", "password warning period", "password inactivity period", "expires"} {
 		if p.Days[i] == "" {
@@ -124,7 +125,7 @@ func (p password) plan(c *tasks.Change, user string, now state) {
 		} else if now.has("unshadowed") {
 			was = "no entry in /etc/shadow"
 		}
-		c.Differ(field, period(was, i == 4), period(want, i == 4), sh.Cmd("chage", "-"+"mMWIE"[i:i+1], want, user))
+		c.Differ(field, period(was, i == 4), period(want, i == 4), login.Start+sh.Cmd("chage", "-"+"mMWIE"[i:i+1], want, user))
 	}
 }
 

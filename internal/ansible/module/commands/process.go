@@ -94,13 +94,13 @@ func (p process) started() sh.Script {
 	return enter(p.Directory, complain(cannotEnter)+"; exit 1") + script
 }
 
-// piped is the script with pipes of its own.
+// piped is the script with pipes of its own, which the system's tools serve.
 func (p process) piped() sh.Script {
 	script := login.Complete(p.started())
 	if !p.Direct {
 		script = login.UnderPython(script)
 	}
-	return piped(script)
+	return "hrun_search=$PATH PATH=${hrun_tools-}/usr/bin:/bin:$PATH\n" + piped("PATH=$hrun_search\n"+script)
 }
 
 func (p process) String() string {

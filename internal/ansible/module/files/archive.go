@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -28,7 +29,7 @@ func (s selection) tar(action sh.Script) sh.Script {
 	for _, pattern := range s.Exclude {
 		words = append(words, "--exclude="+pattern)
 	}
-	return `<"$a" tar ` + action + " $z " + sh.Cmd("-f", slices.Concat([]string{"-"}, words, []string{"--"}, s.Include)...)
+	return `<"$a" ` + login.Parsable + `tar ` + action + " $z " + sh.Cmd("-f", slices.Concat([]string{"-"}, words, []string{"--"}, s.Include)...)
 }
 
 // unzip returns the command for the archive $a. In the C locale, it would escape names.

@@ -61,7 +61,7 @@ func (s *synchronization) run() (module.Result, error) {
 	var foreseen string
 	if s.predictable() {
 		// Sizes and times tell a saved plan whether the files are still the same.
-		script := s.script("%l %M ", "--dry-run")
+		script := login.UnderPython(login.Complete(s.script("%l %M ", "--dry-run")))
 		if s.c.Direct { // rsync copies what it can before it fails
 			script = sh.Subshell(script) + " || " + sh.Cmd("printf", "%s", dryRunFailed)
 		}
@@ -264,7 +264,7 @@ func (t transfer) Effects(string) effect.Effects { return effect.Effects{Alters:
 func (transfer) Guarded() bool { return true }
 
 func (t transfer) Plan(string) (tasks.Change, error) {
-	step := tasks.Step{Op: tasks.Run, Field: "rsync", Was: "due", Want: "done", Do: t.Script}
+	step := tasks.Step{Op: tasks.Run, Field: "rsync", Was: "due", Want: "done", Do: login.UnderPython(login.Complete(t.Script))}
 	step.Summary = tasks.Summary{Planned: "would run rsync", Done: "ran rsync", Complete: true}
 	if len(t.Items) > 0 {
 		step.Op, step.Field, step.Was, step.Want = tasks.Update, "changes", "", strings.Join(t.Items, "\n")+"\n"

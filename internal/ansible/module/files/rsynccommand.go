@@ -147,5 +147,5 @@ func (r rsyncCommand) script(format string, last ...string) sh.Script {
 	for _, word := range words[1:] {
 		command += " " + login.Word(word)
 	}
-	return s + login.Directory + login.Environment + "exec " + login.Word(words[0]) + command
+	return s + login.Directory + login.StoredWithoutTools + "exec " + login.Word(words[0]) + command
 }

@@ -18,15 +18,24 @@ const Directory sh.Script = `cd "${hrun_login:-$HOME}" 2>/dev/null || cd "$HOME"
 
 // Environment undoes hrun's settings of LC_ALL and PATH, unless the task has replaced them.
 // Afterwards, hrun's usual tools may not be in PATH. In a task's field, use [StoredEnvironment].
-const Environment = `PATH=${PATH#"${hrun_tools-}"}; unset hrun_tools
+const Environment = withoutTools + `case $PATH in "${hrun_path:-none}":*) PATH=$hrun_path ;; esac
 ` + StoredEnvironment
 
-// PythonLocale follows [Environment] for a program that Ansible starts from Python. If there is no
-// locale, Python chooses UTF-8 for itself and its children (PEP 538).
-const PythonLocale sh.Script = `case ${LC_ALL:+set}${LC_CTYPE:-${LANG:-C}} in (C | POSIX)
-	if [ -d /usr/lib/locale/C.utf8 ] || [ -d /usr/lib/locale/C.UTF-8 ]; then export LC_CTYPE=C.UTF-8; fi
-esac
+const withoutTools sh.Script = `PATH=${PATH#"${hrun_tools-}"}; unset hrun_tools
 `
+
+// PythonLocale follows [Environment] for a program that Ansible starts from Python.
+const PythonLocale sh.Script = as.PythonLocale
+
+// A module's script has the login's PATH, but its locale is C. These go in front of a command whose
+// program Ansible's module starts too. Outside a playbook's shell they have no effect.
+const (
+	// Start gives the program the login's environment. Its messages may be translated.
+	Start sh.Script = "${hrun_start-} "
+
+	// Parsable is [Start] for the modules that choose a locale without translations.
+	Parsable sh.Script = "${hrun_parsable-} "
+)
 
 // These scripts go into the fields of tasks, and saved plans have digests of those, so their
 // text must never change. The task passes them through [Complete] before it runs them.
@@ -43,13 +52,16 @@ fi
 case $PATH in "` + as.SystemPath + `:${hrun_path-}" | "${hrun_path-}:` + as.SystemPath + `") PATH=$hrun_path ;; esac
 unset hrun_login hrun_locale hrun_path OLDPWD
 `
+
+	// StoredWithoutTools is the form of [StoredEnvironment] that npm and synchronize store.
+	StoredWithoutTools = withoutTools + StoredEnvironment
 )
 
-// Complete makes [KeepTools] and [StoredEnvironment] in a script handle hrun_tools, the
-// substitutes for Linux tools on a Mac. None of these texts has a single quote, so this also
-// works in a nested, quoted script.
+// Complete makes [KeepTools] and [StoredEnvironment] in a script work with the PATH of a playbook's
+// shell, which on a Mac starts with hrun_tools, the substitutes for Linux tools. None of these texts
+// has a single quote, so this also works in a nested, quoted script.
 func Complete(stored sh.Script) sh.Script {
-	s := strings.ReplaceAll(string(stored), string(KeepTools), string(KeepTools)+"PATH=${hrun_tools-}$PATH\n")
+	s := strings.ReplaceAll(string(stored), string(KeepTools), string(KeepTools)+`PATH=${hrun_tools-}$PATH; eval "${hrun_enter-}"`+"\n")
 	return sh.Script(strings.ReplaceAll(s, string(StoredEnvironment), string(Environment)))
 }
 

@@ -13,7 +13,7 @@ import (
 // prepare defines g, which is git, and makes the paths absolute.
 func (g checkout) prepare() sh.Script {
 	s := login.Directory + "program=" + login.Word(g.Program) + `
-g() { "$program" "$@"; }
+g() { ` + login.Parsable + `"$program" "$@"; }
 absolute() { case $1 in /* | '') printf %s "$1" ;; *) printf %s "$PWD/$1" ;; esac; }
 ` + g.address()
 	for _, p := range [][2]string{{"dest", g.Dest}, {"gitdir", g.GitDir}, {"archive", g.Archive}, {"hrun_key", g.KeyFile}} {

@@ -77,7 +77,7 @@ func (s service) observeScript(got string) observed {
 func (s service) detached(command sh.Script) sh.Script {
 	return sh.Subshell(`out=$(mktemp) && log=$(mktemp) || exit
 session=$(command -v setsid)
-( ` + login.Environment + `$session /bin/sh -c ` + sh.Word(string(command)+" "+s.Arguments) + ` ) >"$out" 2>"$log"
+( ` + login.Environment + login.PythonLocale + `$session /bin/sh -c ` + sh.Word(string(command)+" "+s.Arguments) + ` ) >"$out" 2>"$log"
 rc=$?
 if [ $rc = 0 ]; then cat "$out"; else cat "$out" >&2; fi
 cat "$log" >&2

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -46,7 +47,11 @@ func (s service) act(verb, unit string, flags ...string) sh.Script {
 	if s.NoBlock {
 		flags = append(flags, "--no-block")
 	}
-	return s.systemctl(append(flags, verb, unit)...)
+	command := s.systemctl(append(flags, verb, unit)...)
+	if s.Scope != "system" { // it starts with an assignment, and runs no init scripts
+		return command
+	}
+	return login.Start + command
 }
 
 // daemon returns the task for daemon_reload or daemon_reexec. No probe can tell whether it

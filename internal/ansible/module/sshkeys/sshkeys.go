@@ -4,6 +4,7 @@ package sshkeys
 import (
 	"strconv"
 
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -53,9 +54,9 @@ func (g Generator) Script() sh.Script {
 		keygen += " -b " + sh.Script(strconv.Itoa(g.Bits))
 	}
 	if phrase := g.Passphrase.Reveal() + "\n"; g.Passphrase.IsZero() {
-		keygen += " -N ''"
+		keygen = login.Start + keygen + " -N ''"
 	} else {
-		keygen = sh.Feed([]byte(phrase+phrase), "DISPLAY= SSH_ASKPASS_REQUIRE=never setsid "+keygen)
+		keygen = sh.Feed([]byte(phrase+phrase), "export DISPLAY= SSH_ASKPASS_REQUIRE=never; "+login.Start+"setsid "+keygen)
 	}
 	// The directory may be another user's, who could swap the stage until the shell is in it.
 	return sh.Subshell(`stage=` + staging + `

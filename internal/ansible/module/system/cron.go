@@ -10,6 +10,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
@@ -197,13 +198,13 @@ func (t crontab) file() textfile.Edit {
 	return textfile.Edit{Path: t.File, Editor: t.Entry, Prune: !t.Entry.Variable, NewMode: 0o644}
 }
 
-// command defines "tab", which runs crontab(1). Only root may use -u, even for itself.
-func (t crontab) command() sh.Script {
+// command defines "tab", which runs the command for crontab(1). Only root may use -u, even for itself.
+func (t crontab) command(crontab sh.Script) sh.Script {
 	if t.User == "" {
-		return `tab() { crontab "$@"; }` + "\n"
+		return "tab() { " + crontab + ` "$@"; }` + "\n"
 	}
 	return `u=` + sh.Word(t.User) + `
-tab() { if [ -w /etc/passwd ] || [ "$u" != "$(id -un)" ]; then crontab -u "$u" "$@"; else crontab "$@"; fi; }
+tab() { if [ -w /etc/passwd ] || [ "$u" != "$(id -un)" ]; then ` + crontab + ` -u "$u" "$@"; else ` + crontab + ` "$@"; fi; }
 `
 }
 
@@ -214,7 +215,7 @@ func (t crontab) Probe() sh.Script {
 		return t.file().Probe()
 	}
 	owner := module.If(t.User == "", `echo "of $(id -un 2>/dev/null)"`+"\n")
-	return owner + "u=\n" + t.command() + `command -v crontab >/dev/null || { echo nocrontab; exit; }
+	return owner + "u=\n" + t.command("crontab") + `command -v crontab >/dev/null || { echo nocrontab; exit; }
 if text=$(tab -l 2>/dev/null && echo .); then printf 'text\n%s' "${text%.}"; exit; fi
 [ -z "$u" ] || id -- "$u" >/dev/null 2>&1 || { echo nouser; exit; }
 said=$(tab -l 2>&1)
@@ -263,7 +264,7 @@ func (t crontab) Plan(got string) (c tasks.Change, err error) {
 	default:
 		var text string
 		text, err = t.Entry.Edit(old)
-		c.Add(tasks.Step{Op: tasks.Update, Field: "content", Was: old, Want: text, Do: t.command() + sh.Feed([]byte(text), "tab -")})
+		c.Add(tasks.Step{Op: tasks.Update, Field: "content", Was: old, Want: text, Do: t.command(login.Start+"crontab") + sh.Feed([]byte(text), "tab -")})
 	}
 	if t.Backup && !c.Empty() {
 		c.Always = true

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/shellwords"
@@ -67,14 +68,14 @@ func (l loaded) Question() tasks.Question {
 func (l loaded) Plan(got string) (c tasks.Change, err error) {
 	switch now := strings.TrimSpace(got); {
 	case l.Absent && now == "loaded":
-		c.Differ("module", now, "not loaded", sh.Cmd("modprobe", "-r", l.Name))
+		c.Differ("module", now, "not loaded", login.Start+sh.Cmd("modprobe", "-r", l.Name))
 	case l.Absent || now == "loaded":
 	case now == "nomodprobe":
 		err = fmt.Errorf("the host has no modprobe(8) to load %s: install kmod", l.Name)
 	case now == "missing":
 		err = fmt.Errorf("the running kernel has no module %s", l.Name)
 	default:
-		c.Differ("module", "not loaded", "loaded", sh.Cmd("modprobe", append([]string{l.Name}, l.Params...)...))
+		c.Differ("module", "not loaded", "loaded", login.Start+sh.Cmd("modprobe", append([]string{l.Name}, l.Params...)...))
 		c.Always = now == "replaced"
 	}
 	return c, err

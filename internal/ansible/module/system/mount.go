@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/ansible/module/textfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -153,16 +154,16 @@ func (p mountPoint) command() sh.Script {
 		return `mount -T "$table"`
 	}
 	if p.Table == "" {
-		return "mount"
+		return login.Start + "mount"
 	}
-	return "mount -T " + hostfile.Path{Name: p.Table}.Word()
+	return login.Start + "mount -T " + hostfile.Path{Name: p.Table}.Word()
 }
 
 // mount removes the directories that it has made if it fails.
 func (p mountPoint) mount() sh.Script {
 	command := p.command()
 	if e := p.Entry; p.State == "ephemeral" {
-		command = sh.Cmd("mount", "-t", e.Type, "-o", e.Options, "--", e.Source)
+		command = login.Start + sh.Cmd("mount", "-t", e.Type, "-o", e.Options, "--", e.Source)
 	}
 	return `top=$point; until [ -e "$top" ]; do top=$(dirname "$top"); done
 mkdir -p "$point" && ` + command + ` "$point" || {
@@ -175,7 +176,7 @@ func (p mountPoint) remount() sh.Script {
 	if p.State != "mounted" && p.Entry.Options != "defaults" {
 		return p.command() + " -o " + sh.Word("remount,"+p.Entry.Options) + ` "$point"`
 	}
-	return p.command() + ` -o remount "$point" || { umount "$point" && ` + sh.Group(p.mount()) + "; }"
+	return p.command() + ` -o remount "$point" || { ` + login.Start + `umount "$point" && ` + sh.Group(p.mount()) + "; }"
 }
 
 // Probe prints "mounted" or "unmounted", or "other" if an ephemeral mount has another source.
@@ -192,7 +193,7 @@ func (p mountPoint) Plan(got string) (c tasks.Change, err error) {
 	case now == "other":
 		return c, fmt.Errorf("%s is already mounted from another source than %s", p.Entry.Point, p.Entry.Source)
 	case p.State == "unmounted":
-		c.Differ("state", now, "unmounted", sh.Cmd("umount", p.Entry.Point))
+		c.Differ("state", now, "unmounted", login.Start+sh.Cmd("umount", p.Entry.Point))
 	case p.State == "remounted" || p.State == "ephemeral" && now == "mounted":
 		c.Always = true
 		c.Add(tasks.Step{Op: tasks.Run, Field: "state", Was: now, Want: "remounted", Do: p.prelude() + p.remount()})

@@ -87,7 +87,8 @@ func works(t *testing.T, stdout, stderr string, err error) {
 }
 
 func TestWithoutPassword(t *testing.T) {
-	dir := standIn(t, `[ "$LC_ALL" = C ] || exit 9`+"\n"+obey)
+	t.Setenv("LANGUAGE", "de")
+	dir := standIn(t, `[ "$LANGUAGE" = C:hrun:de ] || exit 9`+"\n"+obey)
 	stdout, stderr, err := run(t, inventory.Become{Enabled: true, User: other}, program)
 	works(t, stdout, stderr, err)
 	arguments, _ := os.ReadFile(filepath.Join(dir, "arguments"))

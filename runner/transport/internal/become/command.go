@@ -5,11 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
 // words is the command. It skips the question, and needs no other program if the login
-// user is the right one. LC_ALL makes the messages those that classify knows.
+// user is the right one.
 // No word may hold what quotes do not keep from every login shell.
 func (s *attempt) words() []string {
 	arrived := s.same()
@@ -20,6 +21,7 @@ func (s *attempt) words() []string {
 	if s.method != "" && (s.password != "" || s.method == "su") {
 		script += s.mark(asking) + " >&2; " // nothing before it is a prompt
 	}
+	script += untranslated
 	command := s.command()
 	switch {
 	case s.typed():
@@ -29,8 +31,12 @@ func (s *attempt) words() []string {
 	default:
 		script += `exec "$@"`
 	}
-	return slices.Concat([]string{"sh", "-c", script, "sh", s.user, "env", "LC_ALL=C"}, command)
+	return slices.Concat([]string{"sh", "-c", script, "sh", s.user, "env"}, command)
 }
+
+// untranslated makes the messages those that classify knows, unless they are already.
+const untranslated = `case ${LANGUAGE-}/${LC_ALL:-${LC_MESSAGES:-${LANG-}}} in /|/C|/C.*|/POSIX|/en_US*) ;; ` +
+	`*) export LANGUAGE="` + as.Untranslated + `${LANGUAGE:+:$LANGUAGE}" ;; esac; `
 
 // command returns the method's program with its arguments.
 func (s *attempt) command() []string {
@@ -41,9 +47,9 @@ func (s *attempt) command() []string {
 	how := []string{"-n"}
 	switch s.method {
 	case "su": // the user's own shell runs this, whatever its family
-		return slices.Concat(s.exe, s.flags, []string{s.user, "-c", `exec sh -c "unset LC_ALL; ` + run + `"`})
+		return slices.Concat(s.exe, s.flags, []string{s.user, "-c", `exec sh -c "` + run + `"`})
 	case "doas":
-		if run = "unset LC_ALL; " + run; s.terminal {
+		if s.terminal {
 			how = nil
 		}
 	default:
@@ -78,17 +84,19 @@ func interactive(flags []string) (kept []string) {
 // is not waited for if there is no prompt.
 const typist = withScript + `{ head -n 1 <&3 2>/dev/null 4>&- 5>&- & } | "$@" >&2`
 
-// withScript makes sure of script(1), and saves the three streams for [inTerminal].
-const withScript = `command -v script >/dev/null || { echo a tty is required >&2; exit 1; }; exec 3<&0 4>&1 5>&2; `
+// withScript makes sure of script(1), and saves SHELL and the three streams for [inTerminal].
+const withScript = `command -v script >/dev/null || { echo a tty is required >&2; exit 1; }; export hrun_shell="${SHELL-}"; exec 3<&0 4>&1 5>&2; `
 
 // inTerminal returns the arguments of env(1) that run script(1). The command gets a controlling
 // terminal but keeps the three streams, so the shell's bytes pass unchanged. Its words are
-// variables, which need no quoting.
+// variables, which need no quoting. It inherits none of those.
 func inTerminal(command []string) []string {
-	words, line := []string{"SHELL=/bin/sh"}, ""
+	words, values, names := []string{"SHELL=/bin/sh"}, "", ""
 	for i, word := range command {
 		words = append(words, fmt.Sprintf("hrun_%d=%s", i, word))
-		line += fmt.Sprintf(`"$hrun_%d" `, i)
+		values += fmt.Sprintf(` "$hrun_%d"`, i)
+		names += fmt.Sprintf(" hrun_%d", i)
 	}
+	line := "set --" + values + `; SHELL=$hrun_shell; [ -n "$SHELL" ] || unset SHELL; unset hrun_shell` + names + `; "$@" `
 	return append(words, "script", "-q", "-e", "-c", line+"<&3 >&4 2>&5 3<&- 4>&- 5>&-; exit", "/dev/null")
 }

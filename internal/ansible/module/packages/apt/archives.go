@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/internal/ansible/module/web"
 	"github.com/hrun-dev/hrun/tasks"
@@ -92,7 +93,7 @@ func (a archives) install(own []string) sh.Script {
 	return `said=$(` + ask.simulate("install") + ` "$scratch"/*.deb 2>&1) || ` + onFailure + `
 needed=$(printf '%s\n' "$said" | ` + sh.Cmd("awk", "-v", "own= "+strings.Join(own, " ")+" ",
 		`$1 == "Inst" { name = $2; sub(/:.*/, "", name); if (!index(own, " " name " ")) print $2 }`) + `)
-[ -z "$needed" ] || ` + get.aptGet("install") + ` -o APT::Get::Mark-Auto=true -- $needed || exit
+[ -z "$needed" ] || ` + login.Parsable + get.aptGet("install") + ` -o APT::Get::Mark-Auto=true -- $needed || exit
 ` + a.Options.dpkg() + force + ` -i "$scratch"/*.deb`
 }
 

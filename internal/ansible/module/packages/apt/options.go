@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/tasks/packages"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -96,7 +97,7 @@ func (o options) locked(script sh.Script) sh.Script {
 
 // dpkg returns the start of a dpkg command.
 func (o options) dpkg() sh.Script {
-	script := sh.Script("dpkg")
+	script := login.Parsable + "dpkg"
 	for _, option := range o.Dpkg {
 		script += " " + sh.Word("--"+option)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -229,7 +230,7 @@ dpkg --compare-versions "$version" ge ` + sh.Word(p.Version) + " || { " + sh.Cmd
 // transaction returns the change that runs apt-get. Its preview never fails, because the
 // lists may be stale, or lack a repository that is only planned.
 func (s selection) transaction(d installer.Difference, verb string, arguments, guards sh.Script) tasks.Change {
-	c := d.Change(s.Options.unattended(guards + s.Options.aptGet(verb) + arguments))
+	c := d.Change(s.Options.unattended(guards + login.Parsable + s.Options.aptGet(verb) + arguments))
 	if !c.Empty() {
 		c.Steps[0].Preview = s.Options.simulate(verb) + arguments + " 2>&1 | " + sh.Cmd("awk", "-v", "asked= "+strings.Join(s.names(all), " ")+" ", `
 sub(/^E: /, "") { print "with the current package lists: " $0 }

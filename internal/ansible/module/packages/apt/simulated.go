@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
@@ -57,7 +58,7 @@ func (s simulated) Plan(got string) (tasks.Change, error) {
 	if d.Empty() {
 		return tasks.Change{Output: out}, nil
 	}
-	return d.Change(s.Options.unattended(s.Options.aptGet(s.Verb) + installer.Words(s.Arguments))), nil
+	return d.Change(s.Options.unattended(login.Parsable + s.Options.aptGet(s.Verb) + installer.Words(s.Arguments))), nil
 }
 
 func (s simulated) converge(c *module.Call) (module.Result, error) {

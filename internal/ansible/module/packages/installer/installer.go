@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
@@ -57,7 +58,7 @@ func (Work) Sample() (before, after string) { return "", "" }
 // Plan always runs the command.
 func (w Work) Plan(string) (tasks.Change, error) {
 	return tasks.Change{Always: true, Steps: []tasks.Step{{
-		Op: tasks.Run, Field: "command", Was: "due", Want: "done", Do: w.Do,
+		Op: tasks.Run, Field: "command", Was: "due", Want: "done", Do: login.UnderPython(login.Complete(w.Do)),
 		Summary: tasks.Summary{Planned: "would run " + w.Title, Done: "ran " + w.Title, Complete: true},
 	}}}, nil
 }

@@ -43,7 +43,7 @@ func npm(c *module.Call) (module.Result, error) {
 		return nil, c.Err()
 	}
 	if c.Bool("ci", false) {
-		_, err := c.Do(installer.Work{Title: "npm ci", Do: r.run("ci"), Alters: r.Effects("").Alters})
+		_, err := c.Do(installer.Work{Title: "npm ci", Do: r.stored("ci"), Alters: r.Effects("").Alters})
 		return nil, err
 	}
 	_, err := c.Do(r)
@@ -68,11 +68,16 @@ func (r request) npm(words ...string) sh.Script {
 }
 
 func (r request) run(words ...string) sh.Script {
+	return login.UnderPython(login.Complete(r.stored(words...)))
+}
+
+// stored is the form of [request.run] for the field of a task.
+func (r request) stored(words ...string) sh.Script {
 	script := login.Directory
 	if r.Path != "" {
 		script += "mkdir -p -- " + login.Word(r.Path) + " && cd -- " + login.Word(r.Path) + " || exit\n"
 	}
-	return script + login.Environment + r.npm(words...)
+	return script + login.StoredWithoutTools + r.npm(words...)
 }
 
 const outdatedFollow = "\noutdated:\n"
@@ -87,7 +92,7 @@ func (r request) Probe() sh.Script {
 		script += "[ -e " + dir + " ] || { " + hostfile.Visible(dir) + " && echo {}; exit; }\ncd -- " + dir + " || exit\n"
 	}
 	ask := func(words ...string) sh.Script {
-		return sh.Accept(sh.Subshell(login.Environment+r.npm(words...)+` --json --no-update-notifier --cache "$scratch"`), 0, 1, 254)
+		return sh.Accept(sh.Subshell(login.Environment+login.PythonLocale+r.npm(words...)+` --json --no-update-notifier --cache "$scratch"`), 0, 1, 254)
 	}
 	script += ask("list", "--depth=0")
 	if r.State == "latest" {

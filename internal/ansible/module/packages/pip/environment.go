@@ -28,11 +28,9 @@ const (
 )
 
 // find sets $found to one of those words, $python to the interpreter, and $@ to pip.
-// Like Ansible, it prefers the login's PATH. Without chdir it ends in /, because Python
-// imports modules from the current directory.
+// Without chdir it ends in /, because Python imports modules from the current directory.
 func (e environment) find() sh.Script {
-	script := login.Directory + `PATH=${hrun_path:+$hrun_path:}$PATH found=` + readable + "\n"
-	script = `case $PATH in /usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:*) ;; *) hrun_path= ;; esac` + "\n" + script
+	script := login.Directory + "found=" + readable + "\n"
 	if e.Directory != "" {
 		script += "cd -- " + login.Word(e.Directory) + " 2>/dev/null || found=" + noDirectory + "\n"
 	}
