@@ -7,36 +7,89 @@ import "errors"
 var ErrOutdated = errors.New("the shell's login is outdated")
 
 // watching notes the state of the files that sshd, PAM, the become methods and the login shells
-// read, and of those that the start-up files of a shell name. Of the user database, only the lines
-// of the shell's own users count, since playbooks add many others.
+// read, and of those that they name in turn. Of the user database, only the lines of the shell's own
+// users count, since playbooks add many others. Of a directory, it only counts that it exists.
 //
 //	_fresh  succeed if none of them has changed since
-const watching = `_sourced=$(
-  exec 2>/dev/null </dev/null
-  for _d in "$HOME" "$hrun_login"; do
-    for _s in .bashrc .bash_profile .profile .zshenv; do [ ! -f "$_d/$_s" ] || set -- "$@" "$_d/$_s"; done
-  done
-  sed -n -E 's/^(.*[;&|[:space:]\\])?(\.|source)[[:space:]]+"?([^[:space:]";]+).*/\3/p' /etc/bash.bashrc "$@"
-)
+const watching = `_watched=$(
+` + watchedPaths + `)
 _login() {
-  set -- /etc/environment /etc/default/locale /etc/locale.conf /etc/login.defs /etc/pam.d/* /etc/security/*.conf \
-    /etc/security/limits.d/* /etc/sudo.conf /etc/sudoers /etc/sudoers.d/* /etc/doas.conf /etc/doas.d/* /etc/ssh/sshrc \
-    /etc/profile /etc/profile.d/* /etc/bash.bashrc /etc/bashrc /etc/zshenv /etc/zsh/zshenv /etc/csh.cshrc
-  for _d in "$HOME" "$hrun_login"; do
-    for _s in .bashrc .bash_profile .bash_login .profile .zshenv .zprofile .cshrc .tcshrc .config/fish/config.fish \
-      .pam_environment .ssh/environment .ssh/rc; do set -- "$@" "$_d/$_s"; done
-    set -- "$@" "$_d"/.bashrc.d/*
-    for _s in $_sourced; do
-      case $_s in '~/'* | '$HOME/'* | '${HOME}/'*) _s=$_d/${_s#*/} ;; esac
-      set -- "$@" "$_s"
-    done
-  done
+  IFS='
+'
+  set --
+  for _s in $_watched; do if [ -d "$_s" ]; then echo "$_s"; elif [ -e "$_s" ]; then set -- "$@" "$_s"; fi; done
   stat -L -c '%n %i %s %z' -- "$@"
-  grep -s -w -F -e "${USER:-root}" -e "${SUDO_USER:-root}" /etc/passwd /etc/group
+  grep -s -w -F -e "${USER:-root}" -e "${SUDO_USER:-${DOAS_USER:-root}}" /etc/passwd /etc/group /var/lib/extrausers/group
 } 2>/dev/null </dev/null
 _fresh() { [ "$(_login)" = "$_was" ]; }
 _was=$(_login)
 `
+
+// watchedPaths prints a pattern on each line. It starts from the usual files, and in each round reads
+// those that the last one has found. An entry starts with + if its files are read too, and otherwise
+// with -. Shell completions name many files that playbooks change, and export nothing.
+const watchedPaths = `  exec 2>/dev/null </dev/null
+  set -f
+  _found=$(printf '%s\n' +/etc/sudo.conf +/etc/sudoers +/etc/sudoers-rs +/etc/sudoers.d/* +/usr/etc/sudoers +/etc/pam.d/* \
+    -/etc/environment -/etc/environment.d/* -/etc/default/locale -/etc/default/su -/etc/locale.conf -/etc/login.defs \
+    -/etc/login.defs.d/* -/etc/nsswitch.conf -/etc/security/*.conf -/etc/security/*.d/* -/etc/doas.conf -/etc/doas.d/* \
+    +/etc/ssh/sshrc +/etc/profile +/etc/profile.d/* +/etc/bash.bashrc +/etc/bashrc +/etc/zshenv +/etc/zsh/zshenv +/etc/csh.cshrc \
+    +~/.bashrc +~/.bashrc.d/* +~/.bash_profile +~/.bash_login +~/.profile +~/.zshenv +~/.zprofile +~/.cshrc +~/.tcshrc \
+    +~/.config/fish/config.fish -~/.config/fish/conf.d/* -~/.pam_environment -~/.ssh/environment +~/.ssh/rc "+${BASH_ENV-}")
+  IFS='
+' _read= _listed=
+  for _round in 1 2 3 4 5 6 7 8; do
+    set --
+    for _s in $_found; do
+      _p=${_s#?}
+      case $_p in
+      ('~/'*) _p=$HOME${_p#?}$IFS$hrun_login${_p#?} ;;
+      ('$'[A-Za-z_]*/*)
+        _d=${_p%%/*}
+        case ${_d#?} in (*[!A-Za-z0-9_]*) continue ;; esac
+        eval "_d=$_d"
+        _p=${_d:+$_d/${_p#*/}} ;;
+      esac
+      for _p in $_p; do
+        case $_p in (/dev/* | /proc/* | /sys/* | [!/]*) continue ;; esac
+        case $IFS$_listed in (*"$IFS$_p$IFS"*) ;; (*) _listed=$_listed$_p$IFS ;; esac
+        case $_s in (-*) continue ;; esac
+        set +f
+        for _d in $_p; do
+          case $_d in (*completion*) continue ;; esac
+          case $IFS$_read in (*"$IFS$_d$IFS"*) continue ;; esac
+          if [ -f "$_d" ] && [ -r "$_d" ]; then set -- "$@" "$_d"; _read=$_read$_d$IFS; fi
+        done
+        set -f
+      done
+    done
+    [ $# != 0 ] || break
+    _found=$(grep -H -o -E ` + references + ` "$@" | sed -E ` + asEntries + `)
+  done
+  printf %s "$_listed"
+`
+
+// references is the pattern for grep(1) that finds where a file names another one:
+//
+//   - an include of sudoers or PAM
+//   - a setting of sudo or of a PAM module, other than a log
+//   - a file that a shell sources
+//   - one that it reads or tests, or a stack of PAM
+//   - a pattern for the files in a directory, over which a shell loops
+const references = `'^[[:space:]]*[@#]include(dir)?[[:space:]]+.+` +
+	`|(env_?file|conf(file|ig)?|sudoers_file)[[:space:]]*=[[:space:]]*("[^"]+|[^[:space:],]+)` +
+	`|(^|[;&|[:space:]\\])(\.|source)[[:space:]]+[^[:space:];&|)]+` +
+	`|(cat|<|-[defrsx]|include|substack)[[:space:]]*["'\'']?[/~$][^[:space:];&|)]+` +
+	`|[/~$][^[:space:];]*(\.d"?/\*|/\*\.)[^[:space:];]*'`
+
+// asEntries is the script for sed(1) that turns FILE:REFERENCE into an entry of [watchedPaths]. A relative
+// include starts at its file, and any other relative path at the home directory.
+const asEntries = `'s/["'\'']//g; s/[[:space:]]+$//; s/\\ / /g; s/%h/*/; /[@#]includedir/s,$,/*,
+      s,^([^:]*/)[^:]*:[[:space:]]*[@#]include(dir)?[[:space:]]+([^/[:space:]]),+\1\3,
+      s,^/[^:]*:([[:space:]]*[@#]?include(dir)?|substack|sudoers_file[^=]*=|.?(\.|source)[[:space:]])[[:space:]]*,+,
+      s,^/[^:]*:([a-z_]+[[:space:]]*=|cat|<|-.)[[:space:]]*,-,
+      s,^/[^:]*:,+,
+      s,^(.)\$\{([A-Za-z0-9_]+)\},\1$\2,; s,^(.)\$HOME/,\1~/,; s,^(.)([^/~$]),\1~/\2,'`
 
 // Watch has the shell note what its login depends on. It must come before [Batch.Fresh],
 // [Batch.Recheck] and [Link.Fresh], in this batch or an earlier one.
