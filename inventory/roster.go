@@ -78,6 +78,8 @@ func (r *liveRoster) Variable(h *Host, name string) (value.Node, bool) {
 	return v.node, ok
 }
 
+func (r *liveRoster) Written(h *Host, name string) value.Node { return h.Vars[name].node }
+
 func (r *liveRoster) File(h *Host) string { return h.file }
 
 func (r *liveRoster) Match(pattern string) (hosts, unmatched []string, err error) {

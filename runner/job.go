@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -37,6 +38,7 @@ type Job struct {
 
 	cleanups *program.Cleanups // of its plays
 	answers  program.Answers   // to their prompts
+	book     pin.Book          // of what they read, for a plan
 
 	// Playbooks are slow to read. So the first run takes the play of Prepare, if it has only
 	// playbooks and the context is this one.
@@ -105,7 +107,7 @@ func (j *Job) Secrets() []sh.Secret {
 }
 
 // Check finds what Apply would change. With a [*plan.Recorder] among the reporters, it is the
-// check of [Job.Plan], and the recorder has that plan's tasks.
+// check of [Job.Plan], and the recorder has that plan's tasks, but not its pins.
 func (j *Job) Check(ctx context.Context, also ...report.Reporter) (Result, error) {
 	if isRecorder(j.request.options.Reporter) || slices.ContainsFunc(also, isRecorder) {
 		ctx = program.WithPlan(ctx)
@@ -124,6 +126,8 @@ func isRecorder(r report.Reporter) bool {
 // Plan checks the hosts as "hrun plan" does, and returns the plan for [Job.ApplyPlan]. There is
 // none if the check fails. To let "hrun apply" read the plan from a file, fill in its Recipes and
 // Inventory, and its Limit and Extra if it has any.
+//
+// For the plan's [plan.Pins], the job creates the secret [plan.KeyName], unless it is a preview.
 func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Result, error) {
 	filter := j.request.options.Filter
 	made := plan.Plan{
@@ -134,12 +138,15 @@ func (j *Job) Plan(ctx context.Context, also ...report.Reporter) (plan.Plan, Res
 		made.Hosts = append(made.Hosts, h.Name)
 	}
 	var found plan.Recorder
+	ctx = program.WithPlan(ctx)
+	j.book.Open(j.preparedIn == ctx)
 	result, err := j.Check(ctx, append([]report.Reporter{&found}, also...)...)
+	sources := j.book.Close()
 	if err != nil {
 		return plan.Plan{}, result, err
 	}
 	made.Tasks = found.Tasks()
-	return made, result, nil
+	return j.pinned(ctx, made, sources), result, nil
 }
 
 // Apply brings the hosts to the state that the recipes describe. A play that destroys
@@ -164,7 +171,7 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 	return j.run(ctx, jobPass{build: j.askLate(j.build, j.losses(j.hasHosts))}, out)
 }
 
-// ApplyPlan makes the changes of a plan, of which it uses the tasks and CheckCommands. It
+// ApplyPlan makes the changes of a plan, of which it uses the tasks, Pins and CheckCommands. It
 // checks all hosts first, and changes nothing if one differs from the plan: that is a
 // [*plan.StaleError]. So is the cause of a task that only differs once the run is underway;
 // see Options.BeyondPlan. If the run misses planned tasks, and the plan has no reason for
@@ -249,7 +256,7 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 			e.Value, err = j.request.mask.Text(e.Value), e
 		}
 	}()
-	building := program.WithSelection(j.answers.In(j.cleanups.In(ctx)), j.request.includes)
+	building := program.WithSelection(j.book.Building(j.answers.In(j.cleanups.In(ctx))), j.request.includes)
 	play, err = j.request.options.Filter.Build(building, known, j.request.inventory(ctx), j.request.playSecrets(ctx), j.recipes...)
 	if err == nil {
 		j.play, j.facts = play, known

@@ -23,14 +23,16 @@ import (
 // context for the run.
 func (j *Job) verify(ctx context.Context, made plan.Plan, out report.Reporter) (context.Context, survey) {
 	against := func(ctx context.Context) (s survey, stale bool) {
-		if s = j.survey(ctx, out); s.err != nil {
+		if made.Pins.Inputs != nil {
+			j.book.Open(j.preparedIn == ctx)
+		}
+		s = j.survey(ctx, out)
+		sources := j.book.Close()
+		if s.err != nil {
 			return s, false
 		}
-		var differences []plan.Difference
-		if s.tasks, differences = j.compare(made, s.tasks); differences != nil {
-			s.err = newRunError(&plan.StaleError{Differences: differences})
-		}
-		return s, differences != nil
+		s.tasks, s.err = j.comparePinned(ctx, made, s.tasks, sources)
+		return s, s.err != nil
 	}
 	planning := ctx
 	if made.Format == 0 || made.Format >= 4 { // earlier ones come from a plain check

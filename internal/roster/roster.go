@@ -51,6 +51,9 @@ type Roster[H any] interface {
 	// Variable returns a variable of a host. Its place says whether it is from -e.
 	Variable(h *H, name string) (value.Node, bool)
 
+	// Written is like Variable, but does not count as a use.
+	Written(h *H, name string) value.Node
+
 	// File returns the inventory that names a host, or "".
 	File(h *H) string
 

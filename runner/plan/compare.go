@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/printable"
 	"github.com/hrun-dev/hrun/runner/internal/terse"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -21,6 +22,8 @@ type Difference struct {
 type StaleError struct {
 	Differences []Difference
 	Hosts       string // how the inventory has other hosts; empty if it has the same
+
+	Inputs []string // see [Plan.ChangedInputs]
 
 	// Underway says that a change was refused during the run. Otherwise no host was
 	// changed.
@@ -38,6 +41,9 @@ func (e *StaleError) Error() string {
 	}
 	if e.Hosts != "" {
 		b.WriteString("\n  " + e.Hosts)
+	}
+	for _, change := range e.Inputs {
+		b.WriteString("\n  " + printable.Text(change))
 	}
 	for _, d := range e.Differences {
 		of := d.Then

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -40,21 +41,7 @@ type file struct {
 
 // Is reports whether the path is a regular file that starts like a plan. It does not
 // validate the content.
-func Is(path string) bool {
-	info, err := os.Stat(path)
-	if err != nil || !info.Mode().IsRegular() {
-		return false
-	}
-	f, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer func() { _ = f.Close() }() // it was only read
-	head := make([]byte, 256)
-	n, _ := f.Read(head) // what cannot be read is no plan
-	rest, ok := bytes.CutPrefix(bytes.TrimSpace(input.Text(head[:n])), []byte("{"))
-	return ok && bytes.HasPrefix(bytes.TrimSpace(rest), []byte(`"hrun_plan"`))
-}
+func Is(path string) bool { return pin.IsPlan(path) }
 
 // Read reads a plan without checking its signature. Unknown fields are errors.
 // Digests of an incompatible version are dropped, so only the diffs of such a plan are

@@ -49,6 +49,8 @@ type Plan struct {
 	// with its [Digest].
 	Files map[string]string `json:"files,omitempty"`
 
+	Pins Pins `json:"pins,omitzero"`
+
 	Dir    string `json:"dir,omitempty"`         // the working directory, whose group_vars and host_vars were read
 	Config string `json:"ansible_cfg,omitempty"` // the ansible.cfg that was read
 }

@@ -27,7 +27,7 @@ func (s Step) covers(now Step) bool {
 
 // stored returns the plan as a file has it.
 func (p Plan) stored() Plan {
-	p.Format, p.Tasks = Format, slices.Clone(p.Tasks)
+	p.Format, p.Tasks, p.Pins = Format, slices.Clone(p.Tasks), p.Pins.without(p.Withheld)
 	for i, t := range p.Tasks {
 		p.Tasks[i] = t.stored()
 	}

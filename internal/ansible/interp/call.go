@@ -106,6 +106,9 @@ func (c *call) execute() *outcome {
 	}
 	if !holds && k.err == nil {
 		c.noteSkip()
+		if c.ahead == nil && c.driver.Pending() { // the condition may turn out otherwise
+			c.traceReads()
+		}
 		return &outcome{skipped: true, result: jinja.DictOf(
 			"changed", false, "skipped", true, "skip_reason", "Conditional result was False", "false_condition", written(because))}
 	}
@@ -360,6 +363,7 @@ func (c *call) postpone(v program.Verdict, why error) *outcome {
 	}
 	v.Title, v.Waits, v.Changed = c.title(), why, c.changes
 	v.Opaque = c.suppose()
+	c.traceReads()
 	if !c.scope.unreported {
 		o.err = c.driver.Report(v)
 	}

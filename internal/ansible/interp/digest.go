@@ -68,9 +68,17 @@ type scan struct {
 	writes bool                // a task may write on the control node
 }
 
-func (r *Run) scanFiles() (projectFiles, error) {
-	s := &scan{run: r, top: paths.Abs(r.plays[0].tree.Dir), sums: map[string]string{}, entries: map[string]bool{}, visited: map[[2]string]bool{}}
-	s.files, s.read = map[string][]string{}, map[string]string{}
+// newScan returns an empty scan, which adds to the sums.
+func (r *Run) newScan(sums map[string]string) *scan {
+	return &scan{
+		run: r, top: paths.Abs(r.plays[0].tree.Dir), sums: sums, entries: map[string]bool{}, visited: map[[2]string]bool{},
+		files: map[string][]string{}, read: map[string]string{},
+	}
+}
+
+// scan finds the files of the run.
+func (r *Run) scan(sums map[string]string) *scan {
+	s := r.newScan(sums)
 	r.mu.Lock()
 	sources := slices.Collect(maps.Keys(r.sources))
 	r.mu.Unlock()
@@ -87,13 +95,18 @@ func (r *Run) scanFiles() (projectFiles, error) {
 			s.below(fmt.Sprint("inventory ", i), dir, "group_vars", "host_vars")
 		}
 	}
-	s.inventory()
-	s.settings()
 	for setting, dirs := range r.options.Settings.PluginPaths {
 		for _, dir := range dirs {
 			s.add(setting, dir)
 		}
 	}
+	return s
+}
+
+func (r *Run) scanFiles() (projectFiles, error) {
+	s := r.scan(map[string]string{})
+	s.inventory()
+	s.settings()
 	if inline := r.caller().Play; inline != nil {
 		s.node(*inline)
 	}

@@ -87,9 +87,26 @@ func (s *scan) roles(label, dir string) {
 
 // task adds the files that a task names, and its module if that is not hrun's.
 func (s *scan) task(p *Play, t *project.Task, sc *scope) {
+	if _, native := s.run.modules[t.Module]; !native {
+		if file, _ := s.run.bridge.Custom(t.Action, t.Collections); file != "" {
+			s.add("module "+t.Action, file)
+		}
+	}
+	if t.Module == "synchronize" { // workers may write its files
+		return
+	}
+	kind, names := sourcesOf(t)
+	for _, n := range names {
+		s.named(p, sc, kind, n)
+	}
+}
+
+// sourcesOf returns the arguments of a task that name files on the control node, and the subdirectory
+// in which they are looked up.
+func sourcesOf(t *project.Task) (kind string, names []value.Node) {
 	kind, keys := "files", []string{"src"}
 	switch t.Module {
-	case "copy", "unarchive", "assemble":
+	case "copy", "unarchive", "assemble", "synchronize":
 	case "template":
 		kind = "templates"
 	case "script":
@@ -99,29 +116,24 @@ func (s *scan) task(p *Play, t *project.Task, sc *scope) {
 	case "include_tasks":
 		kind, keys = "tasks", []string{"file", project.FreeForm}
 	default:
-		if _, native := s.run.modules[t.Module]; !native {
-			if file, _ := s.run.bridge.Custom(t.Action, t.Collections); file != "" {
-				s.add("module "+t.Action, file)
-			}
-		}
-		return
+		return "", nil
 	}
 	for _, args := range t.Args {
-		if there, ok := args.Get("remote_src"); ok && !isFalse([]value.Node{there}) {
-			return
+		there, remote := args.Get("remote_src")
+		if mode, _ := args.Get("mode"); remote && !isFalse([]value.Node{there}) || mode.Text == "pull" {
+			return "", nil
 		}
-	}
-	for _, args := range t.Args {
 		for _, key := range keys {
 			n, ok := args.Get(key)
 			if t.Module == "script" {
 				n.Text = firstWord().FindString(n.Text)
 			}
 			if ok {
-				s.named(p, sc, kind, n)
+				names = append(names, n)
 			}
 		}
 	}
+	return kind, names
 }
 
 var (

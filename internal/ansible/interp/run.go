@@ -32,6 +32,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -77,6 +78,10 @@ type Run struct {
 	handlers map[string]int // by name: how many plays have a handler of their own with it
 	source   func() string  // see [program.Verdict.Source]
 
+	// For a saved plan; see pins.go.
+	book  *pin.Book // may be nil
+	reads reads
+
 	// Check mode: a change of the control node, or of the inventory, is only planned.
 	localPending, hostsPending atomic.Bool
 
@@ -115,6 +120,9 @@ func New(o Options) *Run {
 	r.observeLoad()
 	r.source, r.files = sync.OnceValue(r.digestSources), sync.OnceValues(r.scanFiles)
 	r.worker = o.Context != nil && remote.WorkerOf(o.Context) != nil
+	if o.Context != nil {
+		r.book = pin.Enlist(o.Context, r)
+	}
 	r.bridge = newBridge(o)
 	r.bridge.Limit = r.taskTimeout
 	r.vars = vars.New(vars.Options{

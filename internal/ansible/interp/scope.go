@@ -198,6 +198,9 @@ func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 	if w.ahead == nil && w.driver != nil && w.driver.Check() {
 		l.Ahead = sc.unknown != nil // apply may never run these lookups
 		l.Altered, l.Regrouped = w.driver.AlteredLocally, w.regrouped
+		if w.run.book.IsOpen() {
+			l.Reads = &w.run.reads
+		}
 	}
 	if w.tree.Vars != nil {
 		l.Play = append(l.Play, *w.tree.Vars)

@@ -104,7 +104,10 @@ func (v *View) Find(kind, name string) (string, error) {
 			return "", err
 		}
 		if _, err := os.Stat(path); err == nil {
-			return filepath.Abs(path)
+			if path, err = filepath.Abs(path); err == nil {
+				v.noteFile(path)
+			}
+			return path, err
 		} else if errors.Is(err, fs.ErrPermission) {
 			return "", err
 		}

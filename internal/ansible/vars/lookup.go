@@ -109,6 +109,7 @@ func (s *surroundings) answer(q request) ([]any, error) {
 		}
 		return s.bridgedLookup(q.at, q.plugin, q.terms, q.options)
 	}
+	s.noteLookup(q, found)
 	return found, cmp.Or(s.err, err)
 }
 

@@ -46,6 +46,8 @@ type Scope struct {
 	// Regrouped returns, in check mode, the waiting task that may add hosts or groups, or "". It may be nil.
 	Regrouped func() string
 
+	Reads Reads // may be nil
+
 	// Record is asked for each value from the clock, a random number or a lookup that may differ
 	// the next time. It calls compute, or returns what that has returned for the same name in an
 	// earlier evaluation. If a replay lacks an optional value, the error is [ErrNotRecorded].

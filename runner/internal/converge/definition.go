@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -99,4 +100,11 @@ func isSet(field reflect.StructField, v reflect.Value) bool {
 		}
 	}
 	return false
+}
+
+// Definition returns a text that says what a step does with its task or its handler. It is not whole if
+// that has secrets.
+func Definition(s *program.Step) (text string, whole bool) {
+	texts := describe(s, s.Task)
+	return strings.Join(texts, "\n"), len(texts) > 1 || len(texts) == 1 && s.User == ""
 }

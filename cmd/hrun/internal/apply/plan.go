@@ -85,19 +85,20 @@ func planRecipes(ctx context.Context, in *invocation.Invocation, f *applyFlags, 
 		f.inventory.Watch.File = read.Add
 		ctx, byName = maskByName(ctx, in, names, f.inventory.Extra)
 	}
-	ctx = program.WithPlan(f.building(ctx))
+	ctx = program.WithPlan(f.building(withCode(ctx, in, names)))
 	w, err := prepare(ctx, in, f, names, file == "")
 	if err != nil {
 		return err
+	}
+	if file == "" {
+		return w.run(ctx, f)
 	}
 	w.draft = nil // the job builds its play again, and both may be large
 	saved, result, err := w.Plan(ctx, w.out)
 	if err = errors.Join(err, w.out.Close()); err != nil {
 		return err
 	}
-	if err = f.exitCode.Err(result); file == "" {
-		return err
-	}
+	err = f.exitCode.Err(result)
 	saved.Hrun, saved.Recipes = gotool.Version(), savedNames(in.Config.Catalog, names, f.inventory.Files)
 	saved.Limit, saved.Verbosity = limitOf(w, f.limit), f.output.Verbosity()
 	var failed error

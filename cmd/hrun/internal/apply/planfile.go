@@ -123,7 +123,7 @@ func applyPlan(ctx context.Context, in *invocation.Invocation, f *applyFlags, fi
 		if names, err = plannedRecipes(ctx, in, f, saved, signature); err != nil {
 			return nil, err
 		}
-		ctx, _ = maskByName(ctx, in, names, extra)
+		ctx, _ = maskByName(withCode(ctx, in, names), in, names, extra)
 		printHeader(in, f, saved)
 		f.filter.Tags, f.filter.SkipTags, f.filter.Stages = saved.Tags, saved.SkipTags, saved.Stages
 		f.playbook.Diff = true // as when the plan was made: it decides what some modules read and return

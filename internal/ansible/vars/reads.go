@@ -1,0 +1,158 @@
+package vars
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// Reads is told what a task reads on the control node, for a saved plan.
+type Reads interface {
+	File(path string)        // it may also be a directory that is only searched
+	Value(name, text string) // such as "environment variable HOME"
+}
+
+func (v *View) noteFile(path string) {
+	if reads := v.root.scope.Reads; reads != nil && !v.login {
+		reads.File(path)
+	}
+}
+
+// noteLookup notes the answers that do not follow from the files that a lookup has found.
+func (v *View) noteLookup(q request, found []any) {
+	reads := v.root.scope.Reads
+	if reads == nil || v.login {
+		return
+	}
+	switch q.plugin[strings.LastIndexByte(q.plugin, '.')+1:] {
+	case "env":
+		for i, term := range q.terms {
+			if name := fmt.Sprint(term); len(found) == len(q.terms) && !secret.IsName(name) {
+				reads.Value("environment variable "+name, fmt.Sprint(found[i]))
+			}
+		}
+	case "fileglob":
+		for _, path := range found {
+			reads.File(fmt.Sprint(path))
+		}
+	}
+}
+
+// Trace tells [Scope.Reads] what some templates would read, although evaluating them stops at a value
+// that is not known. It follows their variables and includes by their text, and runs only the lookups
+// that read the control node. The view must be one that looks ahead.
+func (v *View) Trace(nodes []value.Node, templateFiles ...string) {
+	t := tracer{v, map[string]bool{}}
+	t.nodes(nodes...)
+	for _, path := range templateFiles {
+		t.file(path)
+	}
+}
+
+type tracer struct {
+	*View
+	seen map[string]bool // variables and paths
+}
+
+var (
+	tags       = lazyregexp.New(`(?s)\{\{.*?\}\}|\{%.*?%\}`)
+	readers    = lazyregexp.New(`\b(?:lookup|query|q)\(\s*['"](?:\w+\.\w+\.)?(env|file|unvault|template|fileglob|first_found|ini|csvfile)['"]\s*,`)
+	includeTag = lazyregexp.New(`(?s)^\{%[-+]?\s*(?:include|import|from|extends)\s+(.*?)(?:\s+(?:as|import|ignore|with|without)\b.*?)?\s*[-+]?%\}$`)
+)
+
+func (t tracer) first(key string) bool {
+	seen := t.seen[key]
+	t.seen[key] = true
+	return !seen
+}
+
+func (t tracer) nodes(nodes ...value.Node) {
+	for _, n := range nodes {
+		if n.Kind == value.Text {
+			t.text(n.Text, "")
+		}
+		t.nodes(n.Items...)
+		for _, e := range n.Pairs {
+			t.nodes(e.Value)
+		}
+	}
+}
+
+// text follows a template. Dir is that of its file, or empty.
+func (t tracer) text(text, dir string) {
+	for _, tag := range tags().FindAllString(text, -1) {
+		for _, name := range identifier().FindAllString(tag, -1) {
+			if t.first(name) {
+				for d := range t.declarations(name) {
+					t.nodes(d.node)
+				}
+			}
+		}
+		for _, at := range readers().FindAllStringSubmatchIndex(tag, -1) {
+			if terms := tag[at[1]:]; tag[at[2]:at[3]] == "template" {
+				t.templates(terms[:endOf(terms, ",)")], "")
+			} else {
+				t.try(tag[at[0]:at[1]] + terms[:endOf(terms, ")")] + ")")
+			}
+		}
+		if match := includeTag().FindStringSubmatch(tag); match != nil {
+			t.templates(match[1], dir)
+		}
+	}
+}
+
+// try returns the value of an expression, or nil if it has none yet.
+func (t tracer) try(expression string) any {
+	got, _ := t.Expression(value.Node{Kind: value.Text, Text: expression})
+	return got
+}
+
+// templates follows the template files that an expression names.
+func (t tracer) templates(expression, dir string) {
+	got := t.try(expression)
+	names, isList := jinja.List(got)
+	if !isList {
+		names = []any{got}
+	}
+	for _, name := range names {
+		if name, ok := asText(name); ok {
+			if _, path, err := t.loader(dir)(name); err == nil {
+				t.file(path)
+			}
+		}
+	}
+}
+
+func (t tracer) file(path string) {
+	if t.first(path) {
+		content, _, _ := t.run.Read(path) // what cannot be read includes nothing
+		t.text(string(content), filepath.Dir(path))
+	}
+}
+
+// endOf returns the position of the first of some characters that is outside quotes and brackets.
+func endOf(text, characters string) int {
+	depth, quote := 0, rune(0)
+	for i, c := range text {
+		switch {
+		case quote != 0:
+			if c == quote {
+				quote = 0
+			}
+		case c == '\'' || c == '"':
+			quote = c
+		case depth == 0 && strings.ContainsRune(characters, c):
+			return i
+		case strings.ContainsRune("([{", c):
+			depth++
+		case strings.ContainsRune(")]}", c):
+			depth--
+		}
+	}
+	return len(text)
+}

@@ -1,0 +1,55 @@
+package pin
+
+import (
+	"context"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+type codeKey struct{}
+
+// WithCode returns a context for a job whose recipes were compiled from these directories.
+func WithCode(ctx context.Context, dirs []string) context.Context {
+	return context.WithValue(ctx, codeKey{}, dirs)
+}
+
+// AddCode adds the Go files in the directories of [WithCode], and the files that they embed.
+func (in *Inputs) AddCode(ctx context.Context) {
+	dirs, _ := ctx.Value(codeKey{}).([]string)
+	for _, dir := range dirs {
+		root := os.DirFS(dir)
+		add := func(name string, entry fs.DirEntry, err error) error {
+			if err == nil && entry.Type().IsRegular() {
+				in.AddFile(filepath.Join(".", name), filepath.Join(dir, name))
+			}
+			return nil // the recipe was compiled, so it needs nothing that cannot be read
+		}
+		for _, pattern := range codePatterns(root) {
+			names, _ := fs.Glob(root, pattern)
+			for _, name := range names {
+				_ = fs.WalkDir(root, name, add)
+			}
+		}
+	}
+}
+
+func codePatterns(root fs.FS) (patterns []string) {
+	names, _ := fs.Glob(root, "*.go") // the pattern is valid
+	for _, name := range names {
+		code, err := fs.ReadFile(root, name)
+		if err != nil || strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		patterns = append(patterns, name)
+		for line := range strings.Lines(string(code)) {
+			if list, embeds := strings.CutPrefix(strings.TrimSpace(line), "//go:embed "); embeds {
+				for pattern := range strings.FieldsSeq(list) {
+					patterns = append(patterns, strings.TrimPrefix(strings.Trim(pattern, "\"`"), "all:"))
+				}
+			}
+		}
+	}
+	return patterns
+}

@@ -1,0 +1,25 @@
+package pin
+
+import (
+	"bytes"
+	"os"
+
+	"github.com/hrun-dev/hrun/internal/input"
+)
+
+// IsPlan reports whether the path is a regular file that starts like a saved plan.
+func IsPlan(path string) bool {
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = f.Close() }() // it was only read
+	head := make([]byte, 256)
+	n, _ := f.Read(head) // what cannot be read is no plan
+	rest, ok := bytes.CutPrefix(bytes.TrimSpace(input.Text(head[:n])), []byte("{"))
+	return ok && bytes.HasPrefix(bytes.TrimSpace(rest), []byte(`"hrun_plan"`))
+}

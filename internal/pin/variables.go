@@ -1,0 +1,59 @@
+package pin
+
+import (
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// Variable starts the name of a variable's input.
+const Variable = "variable "
+
+// Variables are those of an inventory, as they are written: of a value source, only the reference counts.
+type Variables map[string]map[string]value.Node // by name and host
+
+// VariablesOf returns the variables of some hosts. It leaves out those for logging in, which may differ
+// between the job that plans and the one that applies.
+func VariablesOf(all roster.Roster[inventory.Host], hosts []inventory.Host) Variables {
+	login := map[string]bool{}
+	for _, name := range all.Settings() {
+		for _, alias := range all.Aliases(name) {
+			login[alias] = true
+		}
+	}
+	vars := Variables{}
+	for _, h := range hosts {
+		for name := range h.Vars {
+			if login[name] {
+				continue
+			}
+			if vars[name] == nil {
+				vars[name] = map[string]value.Node{}
+			}
+			vars[name][h.Name] = all.Written(&h, name)
+		}
+	}
+	return vars
+}
+
+// Generated reports whether a dynamic inventory has set the variable. It may then differ each time, as
+// the uptime of a machine does.
+func (vars Variables) Generated(name string) bool {
+	for _, n := range vars[name] {
+		if n.Place.Generated {
+			return true
+		}
+	}
+	return false
+}
+
+// AddVariable adds the values of a variable.
+func (in *Inputs) AddVariable(name string, byHost map[string]value.Node) {
+	for host, n := range byHost {
+		var text strings.Builder
+		n.At(value.Place{}).Fingerprint(&text)
+		in.Add(Variable+name, host+"\x00"+text.String())
+	}
+}

@@ -1,0 +1,116 @@
+package playbook_test
+
+import (
+	"errors"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/runner/plan"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// pinned makes a plan, and returns it as it is read from its file.
+func (l *lab) pinned(rs ...recipes.Recipe) plan.Plan {
+	l.Helper()
+	job, err := l.client().Prepare(l.Context(), rs...)
+	l.must(err)
+	made, _, err := job.Plan(l.Context())
+	path := filepath.Join(l.dir, "the.plan")
+	l.must(err, made.Write(path))
+	made, err = plan.Read(path)
+	l.must(err)
+	return made
+}
+
+// refuses expects that a plan is out of date because of these inputs.
+func (l *lab) refuses(inputs string, made plan.Plan, rs ...recipes.Recipe) {
+	l.Helper()
+	err := l.applyPlan(made, rs...)
+	stale, ok := errors.AsType[*plan.StaleError](err)
+	if !ok || stale.Underway {
+		l.Fatalf("the error is %v", err)
+	}
+	l.expect(strings.Join(stale.Inputs, "; "), inputs)
+}
+
+type scripted struct{ Script sh.Script }
+
+func (r scripted) Do() sh.Script { return r.Script }
+func (scripted) Paid() sh.Script { return "exit 1" }
+
+func TestPlanPinsGoTasksThatItDoesNotShow(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("a/version", "1")
+	site := func(word string) recipe {
+		return func(p *recipes.Play) error {
+			return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+				h.Task(command.Run{Name: "upgrade", Script: "echo 2 >" + sh.Word(l.dir+"/a/version")})
+				h.DoThen(file.Content{Path: l.dir + "/a/version", Body: "1"}, h.Handler("restart", scripted{"echo " + sh.Word(word) + " >" + sh.Word(l.dir+"/a/log")}))
+				return nil
+			}))
+		}
+	}
+	made := l.pinned(site("reviewed"))
+	l.refuses("the definition of handler restart has changed", made, site("edited"))
+	l.must(l.applyPlan(made, site("reviewed")))
+	l.expect(l.read("a/log"), "reviewed")
+}
+
+func TestPlanPinsTheVariablesOfGoTasksThatAreBuiltLater(t *testing.T) {
+	l := newLab(t, "a")
+	site := recipe(func(p *recipes.Play) error {
+		return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+			h.After(h.Task(command.Run{Name: "version", Script: "echo 2"}), func(h *recipes.Host, _ recipes.Result) error {
+				return l.logs(h.Vars["word"].String())(h)
+			})
+			return nil
+		}))
+	})
+	set := func(word string) {
+		l.write("group_vars/all.yml", "word: "+word)
+		l.load()
+	}
+	set("reviewed")
+	made := l.pinned(site)
+	set("edited")
+	l.refuses("variable word has changed", made, site)
+	set("reviewed")
+	l.must(l.applyPlan(made, site))
+	l.expect(l.read("a/log"), "reviewed")
+}
+
+func TestPlanPinsARoleOfAGoRecipe(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("roles/web/tasks/main.yml", `
+- {command: echo 2, register: version}
+- template: {src: log.j2, dest: "{{ dir }}/log"}`)
+	l.write("roles/web/templates/log.j2", "{{ version.stdout }} {{ word }}")
+	site := func(vars string) recipe {
+		return func(p *recipes.Play) error {
+			return p.On("all", playbook.Role{Name: "web", Dir: l.dir, Vars: vars}.In(p))
+		}
+	}
+	made := l.pinned(site("word: reviewed"))
+	l.refuses("the parameter list of a role has changed", made, site("word: edited"))
+	l.write("roles/web/templates/log.j2", "{{ version.stdout }} edited")
+	l.refuses("file roles/web/templates/log.j2 has changed", made, site("word: reviewed"))
+}
+
+func TestPlanPinsTheAnswersToPrompts(t *testing.T) {
+	l := newLab(t, "a")
+	book := l.play(`
+vars_prompt: [{name: word, private: false}]
+tasks:
+  - {command: echo 2, register: version}
+  - shell: echo {{ version.stdout }} {{ word }} >{{ dir }}/log`)
+	answer := "reviewed"
+	book.Ask = func(string, bool) (string, error) { return answer, nil }
+	made := l.pinned(book)
+	answer = "other"
+	l.refuses("the answer for word has changed", made, book)
+}

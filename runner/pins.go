@@ -1,0 +1,139 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/runner/internal/seal"
+	"github.com/hrun-dev/hrun/runner/plan"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// planKeySize is the size in bytes of a new secret [plan.KeyName].
+const planKeySize = 32
+
+// pinned completes a plan, given the sources of the check that has found its tasks.
+func (j *Job) pinned(ctx context.Context, made plan.Plan, sources []pin.Source) plan.Plan {
+	key := j.planKey(ctx, !j.preview)
+	if slices.ContainsFunc(made.Tasks, leavesRoom) {
+		made.Pins = plan.Pins{Key: key.ID(), Inputs: j.inputs(ctx, key, made.Tasks, sources)}
+	}
+	return made
+}
+
+// comparePinned compares a plan with the tasks and the sources of the check that has just ended. It
+// returns the tasks that the run is to be held to, or a [*plan.StaleError].
+func (j *Job) comparePinned(ctx context.Context, made plan.Plan, found []plan.Task, sources []pin.Source) ([]plan.Task, error) {
+	var stale plan.StaleError
+	if key, known := j.keyOf(ctx, made); known {
+		if made.Pins.Inputs != nil {
+			stale.Inputs = made.ChangedInputs(plan.Pins{Inputs: j.inputs(ctx, key, made.Tasks, sources)})
+		}
+	} else {
+		j.request.warn(errNoPlanKey)
+	}
+	if found, stale.Differences = j.compare(made, found); stale.Differences != nil || stale.Inputs != nil {
+		return nil, newRunError(&stale)
+	}
+	return found, nil
+}
+
+// planKey returns the secret of plans, or none if it is out of reach.
+func (j *Job) planKey(ctx context.Context, create bool) seal.Key {
+	key, err := j.request.secrets.Read(ctx, plan.KeyName)
+	if err != nil && create {
+		key, _ = j.request.secrets.ForRecipes(ctx).Secret(plan.KeyName, planKeySize)
+	}
+	return seal.Key{Secret: key}
+}
+
+var errNoPlanKey = errors.New(`the secret "` + plan.KeyName + `" that the plan was made with is not available, ` +
+	"so hrun cannot tell whether its files and variables have been edited since")
+
+// keyOf returns the key of a plan's pins, and whether the job has it.
+func (j *Job) keyOf(ctx context.Context, made plan.Plan) (seal.Key, bool) {
+	if made.Pins.Key == "" {
+		return seal.Key{}, true
+	}
+	key := j.planKey(ctx, false)
+	return key, key.ID() == made.Pins.Key
+}
+
+// leavesRoom reports whether a task, or work that follows from it, may do more than a plan shows.
+func leavesRoom(t plan.Task) bool {
+	unshown := t.Digest != "" && (t.Result != report.Planned || t.Steps == nil)
+	return t.Result == report.Waiting || t.Result == report.Rescued || t.Provisional || t.Opaque || t.Ran || unshown
+}
+
+// inputs returns the digests for [plan.Pins.Inputs], given the plan's tasks and the sources of a check.
+func (j *Job) inputs(ctx context.Context, key seal.Key, planned []plan.Task, sources []pin.Source) map[string]string {
+	var in pin.Inputs
+	for _, s := range sources {
+		s.Pin(&in)
+	}
+	if j.pinTasks(&in, planned) {
+		inv := j.request.inventory(ctx)
+		variables := pin.VariablesOf(roster.Unwrap(inv.Roster(inventory.Host{})), inv.Hosts())
+		for name, byHost := range variables {
+			if !variables.Generated(name) {
+				in.AddVariable(name, byHost)
+			}
+		}
+		in.AddCode(ctx)
+	}
+	digests, known := map[string]string{}, j.Secrets()
+	for name, sum := range in.All {
+		if key.ID() != "" || !strings.HasPrefix(name, pin.Variable) || !secret.IsName(name) {
+			shown := Mask(name, known...)
+			for digests[shown] != "" { // they differ only in a secret
+				shown += "'"
+			}
+			digests[shown] = key.Digest("input", name+"\x00"+sum)[:32]
+		}
+	}
+	return digests
+}
+
+// pinTasks adds the definitions of the Go tasks that a run may come to, although the plan does not say what
+// they do: those that wait, and the handlers and rescues that follow a task which leaves room. It reports
+// whether that is not enough, as when a recipe builds tasks during the run.
+func (j *Job) pinTasks(in *pin.Inputs, planned []plan.Task) (unknown bool) {
+	shown, room := map[[3]string]bool{}, map[string]bool{}
+	for _, t := range planned {
+		shown[[3]string{t.Host, t.Stage, t.ID}] = t.Result != report.Waiting
+		room[t.Host] = room[t.Host] || leavesRoom(t)
+		unknown = unknown || t.Result == report.Waiting && (t.ID == program.RestOfPlay || t.ID == program.RestOfHost) && t.Digest == ""
+	}
+	policy, own := outlet.Plan.Policy(outlet.Request{}), slices.Concat(j.play.Concealed(), j.play.KnownSecrets())
+	add := func(host string, s *program.Step) {
+		unknown = unknown || s.Query != nil || s.Branch != nil
+		if s.Kind == program.Task && s.Task != nil || s.Marker != nil {
+			text, whole := converge.Definition(s)
+			in.Add("the definition of "+policy.Title(Mask(s.Title, own...), false), host+"\x00"+Mask(text, own...))
+			unknown = unknown || !whole
+		}
+	}
+	for _, stage := range j.play.Stages {
+		name := Mask(stage.Name, j.Secrets()...)
+		for _, segment := range stage.Program() {
+			for host, part := range segment.Parts {
+				for s := range program.Walk(slices.Concat(part.Before, part.Work, part.After, part.Gate)...) {
+					// A handler or a rescue is ok as long as nothing calls for it.
+					if room[host] && (!shown[[3]string{host, name, s.ID}] || s.Marker != nil || s.If != nil || strings.Contains(s.ID, ".")) {
+						add(host, s)
+					}
+				}
+			}
+		}
+	}
+	return unknown
+}

@@ -1,0 +1,63 @@
+package plan
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/pin"
+)
+
+// Pins is what a plan was made from, besides the state of its hosts. A runner.Job fills it in when it
+// makes a plan, and goes by it when it applies one.
+type Pins struct {
+	// Key identifies the secret [KeyName] with which the digests are keyed. It is empty if the job had none.
+	Key string `json:"key,omitempty"`
+
+	// Inputs has a digest of each file, variable and task definition that the run can use, by a name such
+	// as "file templates/app.j2". It is empty if the tasks show all that the run may do.
+	Inputs map[string]string `json:"inputs,omitempty"`
+}
+
+// without returns the pins without those of some variables, which may be paths such as "db.password".
+func (p Pins) without(variables []string) Pins {
+	p.Inputs = maps.Clone(p.Inputs)
+	for _, name := range variables {
+		name, _, _ = strings.Cut(name, ".")
+		delete(p.Inputs, pin.Variable+name)
+	}
+	return p
+}
+
+// ChangedInputs says, in one line each, how the inputs of a check differ from those of the plan. The
+// variables that the plan has withheld do not count.
+func (p Plan) ChangedInputs(now Pins) (changes []string) {
+	was, is := p.Pins.without(p.Withheld).Inputs, now.without(p.Withheld).Inputs
+	was, is = unmatched(was, is), unmatched(is, was)
+	for name := range was {
+		if is[name] == "" {
+			changes = append(changes, name+" is no longer used")
+		} else {
+			changes = append(changes, name+" has changed")
+		}
+	}
+	for name := range is {
+		if was[name] == "" {
+			changes = append(changes, name+" is new")
+		}
+	}
+	slices.Sort(changes)
+	return changes
+}
+
+// unmatched returns the inputs whose digests the others lack. Those cover the whole names, of which
+// one run may mask more than another.
+func unmatched(inputs, others map[string]string) map[string]string {
+	has := map[string]bool{}
+	for _, digest := range others {
+		has[digest] = true
+	}
+	inputs = maps.Clone(inputs)
+	maps.DeleteFunc(inputs, func(_, digest string) bool { return has[digest] })
+	return inputs
+}
