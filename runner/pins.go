@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -27,7 +28,7 @@ func (j *Job) pinned(ctx context.Context, made plan.Plan, sources []pin.Source) 
 	if slices.ContainsFunc(made.Tasks, leavesRoom) {
 		made.Pins = plan.Pins{Key: key.ID(), Inputs: j.inputs(ctx, key, made.Tasks, sources)}
 	}
-	return made
+	return made.Keyed(key.Secret)
 }
 
 // comparePinned compares a plan with the tasks and the sources of the check that has just ended. It
@@ -35,6 +36,7 @@ func (j *Job) pinned(ctx context.Context, made plan.Plan, sources []pin.Source) 
 func (j *Job) comparePinned(ctx context.Context, made plan.Plan, found []plan.Task, sources []pin.Source) ([]plan.Task, error) {
 	var stale plan.StaleError
 	if key, known := j.keyOf(ctx, made); known {
+		made.Tasks = withDigests(made.Tasks, found, key)
 		if made.Pins.Inputs != nil {
 			stale.Inputs = made.ChangedInputs(plan.Pins{Inputs: j.inputs(ctx, key, made.Tasks, sources)})
 		}
@@ -47,6 +49,24 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, found []plan.Ta
 	return found, nil
 }
 
+// withDigests replaces keyed digests with the plain ones that a check has found. One that it has not
+// found matches no task.
+func withDigests(planned, found []plan.Task, key seal.Key) []plan.Task {
+	plain := map[string]string{}
+	for _, t := range found {
+		if t.Digest != "" {
+			plain[key.Task(t.Digest)] = t.Digest
+		}
+	}
+	planned = slices.Clone(planned)
+	for i, t := range planned {
+		if t.KeyedDigest != "" {
+			planned[i].Digest, planned[i].KeyedDigest = cmp.Or(plain[t.KeyedDigest], t.KeyedDigest), ""
+		}
+	}
+	return planned
+}
+
 // planKey returns the secret of plans, or none if it is out of reach.
 func (j *Job) planKey(ctx context.Context, create bool) seal.Key {
 	key, err := j.request.secrets.Read(ctx, plan.KeyName)
@@ -57,7 +77,7 @@ func (j *Job) planKey(ctx context.Context, create bool) seal.Key {
 }
 
 var errNoPlanKey = errors.New(`the secret "` + plan.KeyName + `" that the plan was made with is not available, ` +
-	"so hrun cannot tell whether its files and variables have been edited since")
+	"so hrun cannot tell whether its inputs, or the content of private files, have changed since")
 
 // keyOf returns the key of a plan's pins, and whether the job has it.
 func (j *Job) keyOf(ctx context.Context, made plan.Plan) (seal.Key, bool) {

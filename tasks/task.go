@@ -137,6 +137,10 @@ type Step struct {
 	// may move it; otherwise it is removed afterwards. Only one step of a
 	// change may have an upload.
 	Upload *Upload
+
+	// Private means that the step concerns a file that only its owner may read,
+	// before or after the change. A saved plan leaves out that file's content.
+	Private bool
 }
 
 // Op says what a [Step] does. Its values appear in JSON output.

@@ -2,7 +2,9 @@ package playbook_test
 
 import (
 	"errors"
+	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -113,4 +115,30 @@ tasks:
 	made := l.pinned(book)
 	answer = "other"
 	l.refuses("the answer for word has changed", made, book)
+}
+
+func TestPlanLeavesOutPrivateFilesOfGoTasks(t *testing.T) {
+	l := newLab(t, "a")
+	l.must(os.Chmod(l.write("a/old", "hush-old\n"), 0o600), os.Chmod(l.write("a/lines", "hush-context\n"), 0o600))
+	site := func(word string) recipe {
+		return func(p *recipes.Play) error {
+			return p.On("all", recipes.RoleFunc(func(h *recipes.Host) error {
+				h.Do(
+					file.Content{Path: l.dir + "/a/new", Body: word, Mode: 0o600},
+					file.Content{Path: l.dir + "/a/old", Body: "open\n"},
+					file.Line{Path: l.dir + "/a/lines", Line: "hush-line"},
+					file.Tree{Path: l.dir + "/a/tree", Entries: []file.Entry{{Name: "key", Body: "hush-tree", Mode: 0o600}, {Name: "readme", Body: "plain"}}},
+				)
+				return nil
+			}))
+		}
+	}
+	made := l.pinned(site("hush-new"))
+	stored := l.read("the.plan")
+	if strings.Contains(stored, `"digest"`) || !strings.Contains(stored, "plain") || regexp.MustCompile(`"(was|want)": "[^"]*hush`).MatchString(stored) {
+		t.Errorf("the plan is %s", stored)
+	}
+	l.refuses("", made, site("hush-other"))
+	l.must(l.applyPlan(made, site("hush-new")))
+	l.expect(l.read("a/new"), "hush-new")
 }

@@ -100,7 +100,8 @@ func indexed(tasks []Task) index {
 // followed by new tasks. It ignores the reason why a task is waiting.
 //
 // Today's check may judge the tasks of a plan before format 5 more exactly. Those count as
-// differences here; a runner.Job accepts the ones that are safe.
+// differences here; a runner.Job accepts the ones that are safe. Only a job can also compare the
+// content behind [Task.KeyedDigest].
 func (p Plan) Compare(now []Task) []Difference {
 	var ds []Difference
 	now = slices.Clone(now)
@@ -129,6 +130,7 @@ func (p Plan) Compare(now []Task) []Difference {
 func (t Task) same(now Task) bool {
 	t, now = t.current(), t.alike(now).current()
 	t.Why, now.Why, now.ID, now.After, now.notes = "", "", t.ID, t.After, t.notes
+	now.KeyedDigest = t.KeyedDigest
 	now.Opaque, now.Provisional = t.Opaque, t.Provisional // they follow from the other tasks, and only a check sets them
 	if t.Digest == "" {
 		now.Digest = ""
@@ -167,7 +169,7 @@ func (t Task) alike(now Task) Task {
 
 // shown tells whether now is the same step, in which more secrets may be masked.
 func (s Step) shown(now Step) bool {
-	return s.Field == now.Field && shows(now.Was, s.Was) && shows(now.Want, s.Want)
+	return s.Field == now.Field && (s.leavesOut(now) || shows(now.Was, s.Was) && shows(now.Want, s.Want))
 }
 
 // shows tells whether masking secrets in the text gives the masked one.

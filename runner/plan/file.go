@@ -89,7 +89,7 @@ func (p Plan) Write(path string) error { return p.WriteSigned(path, sh.Secret{})
 
 // WriteSigned is like [Plan.Write], and signs the plan unless the key is empty.
 func (p Plan) WriteSigned(path string, key sh.Secret) (err error) {
-	text, err := json.MarshalIndent(file{Plan: p.stored(), Digests: digests}, "", "  ")
+	text, err := json.MarshalIndent(file{Plan: p.Keyed(key).stored(), Digests: digests}, "", "  ")
 	if err != nil {
 		return fmt.Errorf("writing a plan: %w", err)
 	}

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/pin"
+	"github.com/hrun-dev/hrun/runner/internal/seal"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Pins is what a plan was made from, besides the state of its hosts. A runner.Job fills it in when it
@@ -17,6 +19,22 @@ type Pins struct {
 	// Inputs has a digest of each file, variable and task definition that the run can use, by a name such
 	// as "file templates/app.j2". It is empty if the tasks show all that the run may do.
 	Inputs map[string]string `json:"inputs,omitempty"`
+}
+
+// Keyed returns the plan with a [Task.KeyedDigest] for each task that needs one. It changes nothing if
+// the key is empty, or if the plan's pins have another. [Plan.WriteSigned] and a runner.Job call it.
+func (p Plan) Keyed(key sh.Secret) Plan {
+	k := seal.Key{Secret: key}
+	if k.ID() == "" || p.Pins.Key != k.ID() && (p.Pins.Key != "" || p.Pins.Inputs != nil) {
+		return p
+	}
+	p.Tasks = slices.Clone(p.Tasks)
+	for i, t := range p.Tasks {
+		if t.private != nil && t.Digest != "" {
+			p.Tasks[i].KeyedDigest, p.Pins.Key = k.Task(t.Digest), k.ID()
+		}
+	}
+	return p
 }
 
 // without returns the pins without those of some variables, which may be paths such as "db.password".

@@ -4,7 +4,8 @@
 // A plan holds no secrets, and nothing to guess them from: it consists of masked
 // events and of digests that leave secrets out (see [report.Event]). As a
 // consequence, a plan does not notice that a secret has changed. What only looks
-// like a secret is masked in the file, but counts for the digests.
+// like a secret is masked in the file, but counts for the digests. So does the
+// content of a file that only its owner may read, which is left out.
 package plan
 
 import (
@@ -65,6 +66,10 @@ type Task struct {
 	Why    string        `json:"why,omitempty"`    // of a Waiting task: what cannot be judged
 	Digest string        `json:"digest,omitempty"` // of what would be done, see [report.Event]
 
+	// KeyedDigest takes the place of Digest in the file, for a task whose file only its owner may read. It
+	// is keyed with the secret of [Pins.Key], so that the content cannot be guessed from it.
+	KeyedDigest string `json:"keyed_digest,omitempty"`
+
 	ID string `json:"id,omitempty"` // see [report.Event]
 
 	// See [report.Event]. A provisional task may do whatever turns out to be needed.
@@ -85,6 +90,8 @@ type notes struct {
 	terse    bool // it is from a plan that does not show the mode and owner of new files
 	inexact  bool // it is from a plan whose check did not consider the changes of earlier tasks
 	playbook bool // see [report.Event]
+
+	private []int // the positions of the steps that are; see [report.Step]
 }
 
 // Step is one difference as shown.
@@ -101,7 +108,10 @@ func of(e report.Event) Task {
 	if e.Bridged { // its diff is only known once it has run, too late to refuse it
 		e.Steps = nil
 	}
-	for _, s := range e.Steps {
+	for i, s := range e.Steps {
+		if s.Private {
+			t.private = append(t.private, i)
+		}
 		t.Steps = append(t.Steps, Step{s.Field, s.Was, s.Want})
 	}
 	if e.Result == report.Waiting && e.Err != nil {

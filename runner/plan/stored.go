@@ -6,8 +6,8 @@ import (
 	"github.com/hrun-dev/hrun/internal/outlet"
 )
 
-// stored returns the task as a file has it, without what looks like a secret. Its digest still
-// covers that.
+// stored returns the task as a file has it, without private content and what looks like a secret. Its
+// digest still covers those.
 func (t Task) stored() Task {
 	policy := outlet.Plan.Policy(outlet.Request{})
 	t.Why, t.Task = policy.Error(t.Why, t.Task), policy.Title(t.Task, t.playbook)
@@ -15,14 +15,26 @@ func (t Task) stored() Task {
 	for i, s := range t.Steps {
 		t.Steps[i].Field = policy.Message(s.Field)
 		t.Steps[i].Was, t.Steps[i].Want = policy.Sides(s.Was, s.Want)
+		if slices.Contains(t.private, i) && outlet.IsContent(s.Field, s.Was, s.Want) {
+			t.Steps[i].Was, t.Steps[i].Want = outlet.WithoutContent(s.Was, s.Want)
+		}
+	}
+	if t.KeyedDigest != "" {
+		t.Digest = ""
 	}
 	return t
+}
+
+// leavesOut reports whether a step of a plan is the one found now, without its content.
+func (s Step) leavesOut(now Step) bool {
+	was, want := outlet.WithoutContent(now.Was, now.Want)
+	return s.Was == was && s.Want == want
 }
 
 // covers reports whether a step of a plan can be the one found now, given that either may hide a part.
 func (s Step) covers(now Step) bool {
 	withheld := now.Was == outlet.NotShown && now.Want == outlet.Changed
-	return shows(s.Field, now.Field) && (withheld || shows(s.Was, now.Was) && shows(s.Want, now.Want))
+	return shows(s.Field, now.Field) && (withheld || s.leavesOut(now) || shows(s.Was, now.Was) && shows(s.Want, now.Want))
 }
 
 // stored returns the plan as a file has it.

@@ -117,6 +117,7 @@ type Step struct {
 	Op               tasks.Op // what the step does
 
 	Summary tasks.Summary // the task's own words for the step; may be empty
+	Private bool          // see [tasks.Step.Private]
 }
 
 // Summary is the outcome of a run.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/hrun-dev/hrun/internal/newfile"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/mode"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -76,6 +77,9 @@ func (b body) replace(was state) (c tasks.Change, err error) {
 		owned: was.kind == "file" && was.owned(b.owner),
 	}
 	c.Warning = mode.Warning(b.path, b.mode)
+	if !b.secret { // whose diff has no content anyway
+		defer func() { markPrivate(c.Steps, was, b.mode) }()
+	}
 	switch was.kind {
 	case "absent", "link":
 		first := write.step(tasks.Create, was.String(), b.show())
@@ -121,6 +125,16 @@ func (b body) unusual() bool {
 		usual = 0o600
 	}
 	return b.mode != usual || withOwner("", b.owner) != ""
+}
+
+// markPrivate marks the steps if only the owner may read the file, as it was or with its new mode.
+func markPrivate(steps []tasks.Step, was state, want ...fs.FileMode) {
+	if old, err := strconv.ParseUint(was.mode, 8, 32); err == nil && was.kind == "file" {
+		newfile.MarkPrivate(steps, uint32(old))
+	}
+	for _, mode := range want {
+		newfile.MarkPrivate(steps, uint32(mode.Perm()))
+	}
 }
 
 // withOwner adds the owner to a mode for display, unless it is the usual one.

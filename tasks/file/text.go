@@ -102,6 +102,7 @@ func (x Text) edit(was state, rewrite func(old string) (string, error)) (c tasks
 	default:
 		replaced = tasks.OldFile{SHA256: digest(old), Mode: was.mode, IDs: was.ids, Owner: was.owner}
 		c.Steps = []tasks.Step{r.step(tasks.Update, old, text)}
+		markPrivate(c.Steps, was)
 	}
 	c.Write = r.describe(x.Probe(), c, replaced)
 	return c, nil

@@ -27,7 +27,7 @@ func (p plan) event(r report.Result) report.Event {
 		return e
 	}
 	for i, s := range p.change.Steps {
-		e.Steps = append(e.Steps, report.Step{Field: s.Field, Was: s.Was, Want: s.Want, Op: s.Operation(), Summary: s.Summary})
+		e.Steps = append(e.Steps, report.Step{Field: s.Field, Was: s.Was, Want: s.Want, Op: s.Operation(), Summary: s.Summary, Private: s.Private})
 		if own := &e.Steps[i].Summary; strings.Contains(own.Done, as.DefaultOwner) && it.account() != "" {
 			named := strings.NewReplacer(as.DefaultOwner, "owner "+it.account())
 			own.Planned, own.Done = named.Replace(own.Planned), named.Replace(own.Done)

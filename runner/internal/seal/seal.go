@@ -28,3 +28,6 @@ func (k Key) Digest(kind, text string) string {
 	h.Write([]byte("seal\x00" + kind + "\x00" + text))
 	return hex.EncodeToString(h.Sum(nil))
 }
+
+// Task returns the keyed form of a task's digest.
+func (k Key) Task(digest string) string { return k.Digest("task", digest) }

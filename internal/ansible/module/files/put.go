@@ -148,6 +148,7 @@ func (p put) Plan(got string) (c tasks.Change, err error) {
 		return c, failf("dest %s is not a regular file", f.Path)
 	case old.Kind == hostfile.Regular && f.Sums["sha256"] == p.Body.SHA256:
 		c, settles = p.Writer.Attributes.Plan(f)
+		p.Writer.markPrivate(c.Steps, f, p.Body)
 	default:
 		c, settles = p.writer(f).plan(probe, f, p.Body)
 		if old.Kind == hostfile.Regular && f.Sums["sha256"] == "" { // the new file is the user's, but may be as unreadable

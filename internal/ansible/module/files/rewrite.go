@@ -87,6 +87,7 @@ func (r rewrite) Plan(got string) (c tasks.Change, err error) {
 		settles = settles && err == nil && again.Text == e.Text
 	case f.Final.Exists():
 		c, settles = r.Writer.Attributes.Plan(f)
+		r.Writer.markPrivate(c.Steps, f, body{})
 	default:
 		return tasks.Change{Tentative: f.Path + " does not exist"}, nil
 	}

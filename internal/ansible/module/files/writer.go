@@ -83,6 +83,7 @@ func (w writer) plan(probe func() sh.Script, f hostfile.File, b body) (c tasks.C
 		first.Preview = file.Preview(b.Text)
 	}
 	c.Steps = slices.Insert(c.Steps, 0, first)
+	w.markPrivate(c.Steps, f, b)
 	plain := b.inline() && w.Verify == "" && file.Mode != "" && file.Inherit == stage.Everything && !file.OverLink
 	if plain && first.Do == replace && f.Path == old.At && (!old.Exists() || old.Kind == hostfile.Regular) {
 		c.Write = &tasks.Write{
@@ -91,6 +92,17 @@ func (w writer) plan(probe func() sh.Script, f hostfile.File, b body) (c tasks.C
 		}
 	}
 	return c, a.Mode.Under(f.Umask).Apply(mode, false) == mode
+}
+
+// markPrivate marks the steps if only the owner may read the file. The diff of a secret has no content anyway.
+func (w writer) markPrivate(steps []tasks.Step, f hostfile.File, b body) {
+	switch {
+	case b.Secret:
+	case f.Final.Kind == hostfile.Regular:
+		newfile.MarkPrivate(steps, f.Final.Mode, w.mode(f))
+	default:
+		newfile.MarkPrivate(steps, w.mode(f))
+	}
 }
 
 // inherits reports whether there is a file whose attributes the new one gets.

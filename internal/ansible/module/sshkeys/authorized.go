@@ -173,7 +173,8 @@ func (a authorization) Plan(got string) (c tasks.Change, err error) {
 	}
 	at := path.Clean(cmp.Or(f.at, f.path))
 	write := textfile.Replace(at, text, "600")
-	step := tasks.Step{Op: tasks.Update, Field: "content", Was: f.text, Want: text, Do: sh.Lines(a.prepare(at), write, sh.Subshell(a.enter(at)+give+relabel))}
+	step := tasks.Step{Op: tasks.Update, Field: "content", Was: f.text, Want: text, Private: true}
+	step.Do = sh.Lines(a.prepare(at), write, sh.Subshell(a.enter(at)+give+relabel))
 	if !f.exists {
 		step.Op, step.Was = tasks.Create, "absent"
 	}

@@ -264,7 +264,7 @@ func (t crontab) Plan(got string) (c tasks.Change, err error) {
 	default:
 		var text string
 		text, err = t.Entry.Edit(old)
-		c.Add(tasks.Step{Op: tasks.Update, Field: "content", Was: old, Want: text, Do: t.command(login.Start+"crontab") + sh.Feed([]byte(text), "tab -")})
+		c.Add(tasks.Step{Op: tasks.Update, Field: "content", Was: old, Want: text, Private: true, Do: t.command(login.Start+"crontab") + sh.Feed([]byte(text), "tab -")})
 	}
 	if t.Backup && !c.Empty() {
 		c.Always = true

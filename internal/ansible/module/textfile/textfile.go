@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/newfile"
 	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/file"
@@ -105,6 +106,11 @@ func (e Edit) Plan(got string) (c tasks.Change, err error) {
 	}
 	step.Do = c.Script()
 	c.Steps = []tasks.Step{step}
+	if f.Final.Exists() {
+		newfile.MarkPrivate(c.Steps, f.Final.Mode)
+	} else {
+		newfile.MarkPrivate(c.Steps, e.newMode(f))
+	}
 	if f.Final.Orphan {
 		return c, &file.MissingError{Directory: path.Dir(at)}
 	}
