@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
@@ -136,6 +137,8 @@ func (c *call) dispatch() (module.Result, error) {
 	}
 	_, background := m.Param(module.Background)
 	switch {
+	case request.DryRun && slices.Contains([]string{"fetch", "wait_for", "wait_for_connection"}, m.Names[0]):
+		result = module.Result{"skipped": true, "msg": m.Names[0] + " does not run in check mode"}
 	case a.run != nil:
 		result, err = a.run(c, args, given)
 	case limit > 0 && poll == 0 && !background:

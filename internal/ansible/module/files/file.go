@@ -66,6 +66,9 @@ func runFile(c *module.Call) (module.Result, error) {
 		return failed(err)
 	}
 	result := fileResult(key, state, src.Name, o)
+	if before, _, known := looked(o); !known && c.DryRun && before.Exists() && before.Kind != hostfile.Link {
+		before.Describe(result) // it stays as it is
+	}
 	if diff, ok := result["diff"].(map[string]any); !c.Diff {
 		delete(result, "diff")
 	} else if ok && inside != nil {

@@ -15,3 +15,11 @@
         msg: "{{ [item.rc, item.stdout, item.stdout_lines, item.stderr, item.stderr_lines, item.cmd, item.start, item.delta, item.msg, item is skipped, item is changed] | to_json }}."
       loop: ["{{ bare }}", "{{ guarded }}", "{{ looped.results[0] }}", "{{ judged }}"]
     - {name: raw has none of that, assert: {that: direct is skipped and direct.rc is undefined}}
+    - {name: no waiting, wait_for: {path: /nosuch, timeout: 1}, check_mode: true, register: waited}
+    - {name: no connecting, wait_for_connection: , check_mode: true, register: connected}
+    - {name: no fetching, fetch: {src: /nosuch, dest: "{{ dir }}/"}, check_mode: true, register: fetched}
+    - {name: all three are skipped, assert: {that: [waited is skipped, connected is skipped, fetched is skipped]}}
+    - {name: a file, copy: {content: x, dest: "{{ dir }}/file", mode: "0640"}}
+    - {name: another mode, file: {path: "{{ dir }}/file", mode: "0600"}, check_mode: true, register: private}
+    - {name: a removal, file: {path: "{{ dir }}/file", state: absent}, check_mode: true, register: removed}
+    - {name: both describe it as it is, debug: {msg: "{{ private.mode }} {{ private.state }}, {{ removed.size }} {{ removed.state }}"}}
