@@ -32,15 +32,14 @@ func deploy(ctx context.Context, inv *inventory.Inventory, site recipes.Recipe) 
 }
 
 func applyReviewed(ctx context.Context, job *runner.Job, review func(plan.Plan) error) error {
-	var found plan.Recorder
-	if _, err := job.Check(ctx, &found); err != nil {
+	made, _, err := job.Plan(ctx)
+	if err != nil {
 		return err
 	}
-	made := plan.Plan{Tasks: found.Tasks()}
 	if err := review(made); err != nil {
 		return err
 	}
-	_, err := job.ApplyPlan(ctx, made)
+	_, err = job.ApplyPlan(ctx, made)
 	return err
 }
 
