@@ -103,7 +103,11 @@ done </proc/self/mountinfo; exit 1); then
 else
 	mv -fT "./$n" "../$n"
 fi; } &&
-sync ..`
+` + syncParent
+
+// syncParent syncs the directory above. That takes the right to read it, so a user who may only write
+// there syncs the whole file system.
+const syncParent sh.Script = `if [ -r .. ]; then sync ..; else sync -f .; fi`
 
 // HasDefaultACL succeeds in a staging directory that has inherited a default ACL.
 const HasDefaultACL sh.Script = `case $(ls -ld .) in ??????????+*) ;; *) false ;; esac`

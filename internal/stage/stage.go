@@ -70,7 +70,7 @@ func Directory(p string, keep sh.Script, steps ...sh.Script) sh.Script {
 		keep,
 		`mv -T "./$n" "../$n"`,
 		Relabel(`"../$n"`),
-		`sync ..`,
+		syncParent,
 	)...)
 }
 

@@ -28,7 +28,7 @@ func Script(files []File) sh.Script {
 	}
 	unchanged := sh.Cmd("test", "-e", "./"+files[0].name())
 	prepare := sh.Lines(
-		"kinds", withoutDefaultACL(files), fill(files), inherit(files), attributes(files), label(files),
+		"[ -r .. ]", "kinds", withoutDefaultACL(files), fill(files), inherit(files), attributes(files), label(files),
 		command("sync", staged(files)), "kinds", compare(files),
 	)
 	return `trap '` + decline + `' EXIT

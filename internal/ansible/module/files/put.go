@@ -49,6 +49,7 @@ func (p put) look() hostfile.Look {
 	if !p.Keep {
 		l.Sums, l.Unless, l.Preview = []string{"sha256"}, p.Body.SHA256, p.remote() || p.Body.printable() && !p.Body.Secret
 		l.Size, l.Blind = p.Body.Size, p.Blind
+		l.Caller = p.Blind && p.Writer.Attributes.Mode.OfNew(hostfile.UsualUmask, false)&0o400 == 0
 	}
 	return l
 }
@@ -151,8 +152,12 @@ func (p put) Plan(got string) (c tasks.Change, err error) {
 		p.Writer.markPrivate(c.Steps, f, p.Body)
 	default:
 		c, settles = p.writer(f).plan(probe, f, p.Body)
-		if old.Kind == hostfile.Regular && f.Sums["sha256"] == "" { // the new file is the user's, but may be as unreadable
-			c.Write, settles = nil, settles && p.writer(f).mode(f)&0o400 != 0
+		unread := old.Kind == hostfile.Regular && f.Sums["sha256"] == ""
+		if (unread || len(f.Account) > 0) && p.writer(f).mode(f)&0o400 == 0 { // only root could read the new file
+			settles = false
+		}
+		if unread || !settles {
+			c.Write = nil
 		}
 		c.Steps[0].Do = sh.Lines(c.Steps[0].Do, module.If(p.Modified != "", "TZ=UTC0 "+sh.Cmd("touch", "-d", p.Modified, old.At)))
 	}

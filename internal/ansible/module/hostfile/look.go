@@ -24,6 +24,9 @@ type Look struct {
 	// when an earlier task creates some of them.
 	Parents bool
 
+	// Caller asks for [File.Account] whatever is at the path, unless that is root.
+	Caller bool
+
 	// User and Group are resolved to numbers, unless the file belongs to them.
 	User, Group string
 
@@ -81,6 +84,10 @@ if [ -f "$p" ] && [ "${z%% *}" -gt 65536 ] && [ -n "$(find "$p" -prune -mmin -1)
 // own succeeds if the shell is root's, who owns "/", or if $p has the shell's user and group.
 const own sh.Script = `{ [ -O / ] || { [ -O "$p" ] && [ -G "$p" ]; }; }`
 
+// account prints [File.Account].
+const account sh.Script = `echo "account $(id -u) $(id -G)"
+`
+
 // resolve follows the link $p, whose target is $l, although it may dangle.
 const resolve = `vet "$p"
 i=0
@@ -113,7 +120,7 @@ oneline "$l"
 printf 'link %s\n' "$l"
 [ -e "$p" ] || echo dangling
 ` + module.If(l.Follow, resolve) + "fi\n"
-	return s + l.owners() + l.details() + l.content()
+	return s + module.If(l.Caller, "[ -O / ] || "+account) + l.owners() + l.details() + l.content()
 }
 
 func (l Look) missing() sh.Script {
@@ -152,7 +159,7 @@ stat -c 'context %C' "$p" || exit; echo "default $(matchpathcon -n "$p" 2>/dev/n
 func (l Look) content() sh.Script {
 	s := module.If(l.Backups, `for x in "$p".[0-9]*@??:??:??~; do case $x in *'
 '*) continue ;; esac; [ ! -f "$x" ] || printf 'backup %s\n' "${x#"$p"}"; done`+"\n")
-	s += module.If(l.Account, own+` || echo "account $(id -u) $(id -G)"`+"\n")
+	s += module.If(l.Account && !l.Caller, own+" || "+account)
 	s += module.If(l.Blind && len(l.Sums) > 0, `[ -r "$p" ] || exit 0`+"\n")
 	for _, sum := range l.Sums {
 		s += `h=$(` + checksum.Command(sum, sh.Script(`"$p"`), l.Size) + `) || exit; echo "sum ` + sh.Word(sum) + ` ${h%% *}"` + "\n"

@@ -103,6 +103,7 @@ func (l Look) Question(probe, then sh.Script) tasks.Question {
 		module.If(!digest && !l.Text, `[ "$size" -le 65536 ]`), // see busy
 		module.If(named(l.User), "case $s in "+user+") ;; *) false ;; esac"),
 		module.If(named(l.Group), "case $s in "+group+") ;; *) false ;; esac"),
+		module.If(l.Caller, "[ -O / ]"),
 		module.If(l.Backups, "look_backups"),
 		module.If(l.Account, "case $s in 8*) "+own+" ;; esac"),
 		module.If(digest, "look_digest "+module.If(l.Preview, sh.Word(l.Unless))),
