@@ -41,6 +41,9 @@ func (j *Job) describe(check bool, consented []string) (req remote.Request, err 
 	if err != nil {
 		return req, err
 	}
+	if req.Manifests, err = spread.Manifests(j.play); err != nil {
+		return req, err
+	}
 	req.Data, err = journal.Request{Check: check, Digest: digest, Secrets: j.request.usedSecrets(), Consented: consented}.Marshal()
 	return req, err
 }

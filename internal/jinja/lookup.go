@@ -34,6 +34,11 @@ func (e *evaluation) lookup(c *call, wantList bool) any {
 	return join(",", mapped(found, str))
 }
 
+// Fatal is an error of a lookup that errors='ignore' does not hide.
+type Fatal struct{ Err error }
+
+func (e Fatal) Error() string { return e.Err.Error() }
+
 // query runs a playbook's lookup plugin. It is not ok if the plugin fails and that is ignored.
 func (e *evaluation) query(name string, terms []any, onError string, c *call) (found []any, ok bool) {
 	x := exporter{legacy: e.env.Legacy, keepUndefined: builtinName(name) == "first_found"}
@@ -48,7 +53,7 @@ func (e *evaluation) query(name string, terms []any, onError string, c *call) (f
 		return items(found), true
 	}
 	check(e.env.Budget.interrupted())
-	if onError != "ignore" && onError != "warn" || isUndefined(err) || errors.As(err, new(Unknown)) {
+	if onError != "ignore" && onError != "warn" || isUndefined(err) || errors.As(err, new(Unknown)) || errors.As(err, new(Fatal)) {
 		check(err)
 	}
 	if onError == "warn" {

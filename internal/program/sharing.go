@@ -8,6 +8,10 @@ type Sharing interface {
 	// Digest identifies all that the flow reads on the control node, wherever that is stored.
 	Digest() (string, error)
 
+	// Manifest returns what the workers need to verify the files that the digest cannot foresee, or
+	// nil. They get it in their request, under the digest.
+	Manifest() ([]byte, error)
+
 	// Distributable returns why the flow cannot run on workers, or nil. Queue returns the task
 	// queue of a host, and several says whether the run has more than one.
 	Distributable(queue func(inventory.Host) string, several bool) error

@@ -28,6 +28,10 @@ type Request struct {
 	// Secrets are those that the inventory names and the client has read, by name. A worker
 	// needs them for the parameters of its recipes, before it looks into Data.
 	Secrets map[string][]byte
+
+	// Manifests list the client's files, by the digest of the playbooks that may read them. A
+	// worker without them verifies only what that digest covers.
+	Manifests map[string][]byte
 }
 
 // Page is an entry of a journal.

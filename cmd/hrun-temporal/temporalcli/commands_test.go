@@ -1,6 +1,7 @@
 package temporalcli_test
 
 import (
+	"os"
 	"strconv"
 	"strings"
 	"syscall"
@@ -101,6 +102,12 @@ func TestCommands(t *testing.T) {
 	elsewhere.write("lost.ini", m.read("lost.ini"))
 	elsewhere.write("site.yml", strings.ReplaceAll(playbook, "Record", "Save"))
 	m.start("apply site.yml -i lost.ini").expect(1, "builds a different play", "hint: give the worker the same")
+	for text, at := range map[string]machine{"new": m, "old": elsewhere} {
+		at.must(os.Mkdir(at.path("plays"), 0o755))
+		at.write("plays/copy.yml", `[{hosts: all, gather_facts: false, tasks: [{copy: {src: "{{ item }}", dest: `+m.path("deployed")+`}, loop: [../app.conf]}]}]`)
+		at.write("app.conf", text)
+	}
+	m.start("apply plays/copy.yml -i lost.ini").expect(2, "../app.conf is different")
 	lost.signal(syscall.SIGKILL)
 	m.start("apply site.yml -i lost.ini --failover 3s --id dead").expect(1, name+": no worker has taken queue lost")
 	m.start("cancel dead").expect(0)

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/paths"
@@ -35,6 +36,9 @@ func (p *Play) Digest() (string, error) {
 type projectFiles struct {
 	digest   string
 	hostVars bool // one of them may read that variable
+
+	dirs             map[string]bool // whose files the digest covers
+	writes, produces bool            // see [scan]
 }
 
 // contentDirs returns the subdirectories that count, both in a role and beside a playbook.
@@ -43,12 +47,6 @@ func contentDirs() []string {
 		"tasks", "handlers", "defaults", "vars", "meta", "files", "templates", "library", "module_utils",
 		"action_plugins", "filter_plugins", "test_plugins", "lookup_plugins",
 	}
-}
-
-// isClutter reports whether tools leave a file or a directory of that name in a checkout.
-func isClutter(name string) bool {
-	return slices.Contains([]string{".git", ".hg", ".svn", ".hrun", ".ansible", ".cache", ".DS_Store", ".galaxy_install_info", "__pycache__"}, name) ||
-		slices.Contains([]string{".retry", ".pyc", ".swp"}, filepath.Ext(name)) || strings.HasSuffix(name, "~")
 }
 
 // scan hashes the files of a run.
@@ -66,6 +64,8 @@ type scan struct {
 	lookup string              // the plugin whose file is being added
 	read   map[string]string   // by absolute path: the plugin that reads it
 	writes bool                // a task may write on the control node
+
+	produces bool // it is meant to, since its host is not the control node, or is localhost
 }
 
 // newScan returns an empty scan, which adds to the sums.
@@ -118,7 +118,11 @@ func (r *Run) scanFiles() (projectFiles, error) {
 		}
 	}
 	sum := sha256.Sum256([]byte(strings.Join(slices.Sorted(maps.Keys(s.entries)), "\n")))
-	return projectFiles{digest: fmt.Sprintf("%x", sum), hostVars: s.hostVars}, s.err
+	dirs := map[string]bool{}
+	for path := range s.files {
+		dirs[filepath.Dir(path)] = true
+	}
+	return projectFiles{digest: fmt.Sprintf("%x", sum), hostVars: s.hostVars, dirs: dirs, writes: s.writes, produces: s.produces}, s.err
 }
 
 // portable names a file without the place of the checkout. The role may be nil.
@@ -231,7 +235,7 @@ func (s *scan) add(label, path string) {
 		entries, err := os.ReadDir(path)
 		s.open, s.err = append(s.open, paths.Real(path)), errors.Join(s.err, err)
 		for _, e := range entries {
-			if !isClutter(e.Name()) {
+			if !checkout.IsClutter(e.Name()) {
 				s.add(label+"/"+e.Name(), filepath.Join(path, e.Name()))
 			}
 		}

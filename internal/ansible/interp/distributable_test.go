@@ -17,16 +17,16 @@ import (
 
 type files = map[string]string
 
-// checkout is a project whose site.yml has been read. The first letter of a host is its queue.
-type checkout struct {
+// workingCopy is a project whose site.yml has been read. The first letter of a host is its queue.
+type workingCopy struct {
 	dir       string
 	run       *Run
 	concealed []string
 }
 
-func newCheckout(t *testing.T, content files, adjust ...func(*Options)) *checkout {
+func newCheckout(t *testing.T, content files, adjust ...func(*Options)) *workingCopy {
 	t.Helper()
-	c, all := &checkout{dir: t.TempDir()}, files{
+	c, all := &workingCopy{dir: t.TempDir()}, files{
 		"inventory/hosts": "[a]\na1 peer=a2\na2 peer=a1\n[b]\nb1 peer=b2\nb2 peer=b1\n[all:vars]\nanswer=yes\n",
 		"site.yml":        "- hosts: all\n",
 	}
@@ -64,7 +64,7 @@ func newCheckout(t *testing.T, content files, adjust ...func(*Options)) *checkou
 }
 
 // refusals returns those of all plays, for a run with two queues or with one.
-func (c *checkout) refusals(several bool) string {
+func (c *workingCopy) refusals(several bool) string {
 	var all []string
 	for _, p := range c.run.plays {
 		queue := func(h inventory.Host) string { return map[bool]string{true: h.Name[:1]}[several] }

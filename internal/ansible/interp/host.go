@@ -276,7 +276,7 @@ func (h *host) Sleep(pause time.Duration) error {
 	return classify(c.driver.Sleep(pause, c.title(), "waiting for "+pause.String()))
 }
 
-func (h *host) Find(kind, name string) (string, error) { return h.call.view.Find(kind, name) }
+func (h *host) Find(kind, name string) (string, error) { return h.call.view.FindTree(kind, name) }
 func (h *host) Conceal(secret string)                  { h.call.run.conceal(secret) }
 
 func (h *host) Var(name string) (any, bool, error) {

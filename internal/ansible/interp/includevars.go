@@ -78,7 +78,7 @@ func variableFiles(c *call, args *module.Args) (files []string, err error) {
 	if !args.Has("dir") {
 		return nil, c.task.Place.Errorf("neither file nor dir is set; a template may have given null")
 	}
-	root, err := c.view.Find("vars", args.String("dir"))
+	root, err := c.view.FindTree("vars", args.String("dir"))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("the directory does not exist: %w", err)
 	} else if err != nil {

@@ -7,9 +7,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -52,9 +54,12 @@ func (s *scan) play(p *Play, loader *project.Loader) {
 	}
 	s.lookups(p, p.scope(), extendBy(nil, p.tree.Vars)...)
 	s.writes = s.writes || slices.ContainsFunc(slices.Concat(p.hosts, p.assigned), s.run.isLocal)
+	s.produces = s.produces || slices.ContainsFunc(slices.Concat(p.hosts, p.assigned), roster.IsLocal)
 	p.forEachTask(loader, func(v foundTask) {
 		t := v.task
-		s.writes = s.writes || p.mayWriteLocally(v)
+		if p.mayWriteLocally(v) {
+			s.writes, s.produces = true, s.produces || !v.opaque
+		}
 		s.lookups(p, v.scope, extendBy(t.Args, t.Vars)...)
 		if t.Loop != nil {
 			s.lookups(p, v.scope, t.Loop.Items)
@@ -79,7 +84,7 @@ func (s *scan) roles(label, dir string) {
 	}
 	entries, _ := os.ReadDir(dir) // most playbooks have none
 	for _, e := range entries {
-		if !isClutter(e.Name()) {
+		if !checkout.IsClutter(e.Name()) {
 			s.below("role "+e.Name(), filepath.Join(dir, e.Name()), contentDirs()...)
 		}
 	}
@@ -195,7 +200,7 @@ func (s *scan) matches(dir, pattern string) {
 	}
 	found, _ := filepath.Glob(filepath.Join(dir, pattern)) // a bad pattern finds nothing
 	for _, path := range found {
-		if info, err := os.Stat(path); err == nil && !info.IsDir() && !isClutter(info.Name()) {
+		if info, err := os.Stat(path); err == nil && !info.IsDir() && !checkout.IsClutter(info.Name()) {
 			relative, _ := filepath.Rel(dir, path)
 			s.add("named/"+relative, path)
 		}

@@ -316,7 +316,7 @@ func (w *walker) readVarsFiles(sc *scope) (err error) {
 		var found string
 		var missing error
 		for _, name := range k.strings(&entry) {
-			if found, missing = k.view.Find("vars", name); missing == nil || isUnknown(missing) {
+			if found, missing = k.view.Find("vars", name); missing == nil || isUnknown(missing) || errors.As(missing, new(jinja.Fatal)) {
 				break
 			}
 		}

@@ -27,11 +27,13 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
+	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/catalog"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/remote"
@@ -91,6 +93,7 @@ type Run struct {
 	worker      bool
 	several     bool // the run has more than one queue, as [Play.Distributable] was told
 	files       func() (projectFiles, error)
+	verifier    func() (*checkout.Verifier, error)
 	searched    sync.Once
 	crossReads  bool        // see [Run.readsHostVars]
 	unpublished atomic.Bool // hosts keep their variables to their own worker
@@ -123,12 +126,14 @@ func New(o Options) *Run {
 	if o.Context != nil {
 		r.book = pin.Enlist(o.Context, r)
 	}
+	started := time.Now()
+	r.verifier = sync.OnceValues(func() (*checkout.Verifier, error) { return r.newVerifier(started) })
 	r.bridge = newBridge(o)
 	r.bridge.Limit = r.taskTimeout
 	r.vars = vars.New(vars.Options{
 		Context: o.Context, Inventory: o.Inventory, Localhost: o.Localhost, Bridge: r.bridge,
 		FlushCache: o.FlushCache, Legacy: o.LegacyValues, ListDifferences: o.ListDifferences, Warn: r.warn, Conceal: r.conceal,
-		Acted: r.expire,
+		Acted: r.expire, Verifier: r.clientFiles,
 		Check: func() bool { d := r.engine(); return d == nil || d.Check() }, Visible: r.checkVisible, Creatable: r.checkCreatable,
 	})
 	r.concealCallerSecrets()
@@ -244,6 +249,13 @@ func (r *Run) readSource(path string) (value.Node, error) {
 	r.mu.Lock()
 	r.sources[path] = true
 	r.mu.Unlock()
+	files, err := r.clientFiles()
+	if files != nil {
+		err = files.File(paths.Abs(path))
+	}
+	if err != nil {
+		return value.Node{}, err
+	}
 	return r.vars.ReadYAML(path)
 }
 

@@ -1,6 +1,7 @@
 package lookup
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -98,6 +99,9 @@ func fileglob(c Context, pattern string, _ *options) ([]any, error) {
 	dir, name := pypath.Split(pattern)
 	dirs, err := globDirs(c, dir)
 	for _, dir := range dirs {
+		if err := c.Verify(dir, cmp.Or(name, ".")); err != nil {
+			return nil, err
+		}
 		if found := pypath.Files(dir, name); len(found) > 0 {
 			return listOf(found), nil
 		}
@@ -218,6 +222,9 @@ func filetree(c Context, terms []any, o *options) ([]any, error) {
 	}
 	return eachText(func(c Context, term string, _ *options) ([]any, error) {
 		root, err := c.Find("files", term)
+		if err == nil {
+			err = c.Verify(root, "")
+		}
 		if err != nil {
 			return nil, ignoreAbsent(err)
 		}

@@ -19,6 +19,9 @@ type Context interface {
 	// none. If it fails for "/", no plugin may read the control node.
 	Find(kind, name string) (string, error)
 
+	// Verify must precede listing the files in a directory that match a pattern, or else all below it.
+	Verify(dir, pattern string) error
+
 	// Read returns a file, and whether it was encrypted with ansible-vault.
 	Read(path string) (content []byte, decrypted bool, err error)
 

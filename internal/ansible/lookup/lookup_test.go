@@ -38,6 +38,8 @@ func (t *task) Find(kind, name string) (string, error) {
 	return "", fs.ErrNotExist
 }
 
+func (*task) Verify(_, _ string) error { return nil }
+
 func (t *task) Read(path string) ([]byte, bool, error) {
 	content, err := os.ReadFile(path)
 	return content, strings.HasSuffix(path, ".vault"), err

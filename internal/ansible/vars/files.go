@@ -11,10 +11,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/filestamp"
 	"github.com/hrun-dev/hrun/internal/input"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/source"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -103,6 +105,9 @@ func (v *View) Find(kind, name string) (string, error) {
 		if err := v.Unaltered(effect.Tree, path); err != nil && path != "/" { // lookups ask for that to learn if they may read
 			return "", err
 		}
+		if err := v.verify(path, (*checkout.Verifier).File); err != nil {
+			return "", err
+		}
 		if _, err := os.Stat(path); err == nil {
 			if path, err = filepath.Abs(path); err == nil {
 				v.noteFile(path)
@@ -113,6 +118,32 @@ func (v *View) Find(kind, name string) (string, error) {
 		}
 	}
 	return "", notFound{name, slices.Compact(tried)}
+}
+
+// FindTree is like [View.Find], for a caller that reads all of a directory.
+func (v *View) FindTree(kind, name string) (string, error) {
+	path, err := v.Find(kind, name)
+	if err != nil {
+		return "", err
+	}
+	return path, v.Verify(path, "")
+}
+
+// Verify fails on a worker whose files in a directory are not the client's. The pattern selects
+// some of them; an empty one stands for the whole tree.
+func (v *View) Verify(dir, pattern string) error {
+	return v.verify(dir, func(c *checkout.Verifier, dir string) error { return c.Below(dir, pattern) })
+}
+
+func (v *View) verify(path string, compare func(*checkout.Verifier, string) error) error {
+	if v.run.options.Verifier == nil || v.login { // each worker has its own credentials
+		return nil
+	}
+	c, err := v.run.options.Verifier()
+	if c == nil {
+		return err
+	}
+	return compare(c, paths.Abs(path))
 }
 
 // Unaltered returns a [jinja.Unknown] if a planned change alters a path or a tree of the control node.

@@ -15,6 +15,7 @@ import (
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
+	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/roster"
@@ -39,6 +40,10 @@ type Options struct {
 	// new password. Both may be nil.
 	Visible   func(host string) error
 	Creatable func() error
+
+	// Verifier returns what compares files with those of the client of a distributed run. It may be
+	// nil, or return nil.
+	Verifier func() (*checkout.Verifier, error)
 
 	// Acted is called after a lookup that may have changed the control node or a host. It may be nil.
 	Acted func()

@@ -111,13 +111,22 @@ func matching(dir, pattern string) (all []string) {
 		return []string{pattern}
 	}
 	entries, _ := os.ReadDir(cmp.Or(dir, ".")) // what cannot be read has no matches
-	translated := strings.NewReplacer(`\`, `\\`, "[!", "[^", "[^", `[\^`).Replace(pattern)
+	matches := Matcher(pattern)
 	for _, e := range entries {
-		if ok, _ := filepath.Match(translated, e.Name()); (ok || e.Name() == pattern) && (e.Name()[0] != '.' || pattern[0] == '.') {
+		if matches(e.Name()) {
 			all = append(all, e.Name())
 		}
 	}
 	return all
+}
+
+// Matcher returns a function that tells whether [Files] finds a name with one part of a pattern.
+func Matcher(pattern string) func(name string) bool {
+	translated := strings.NewReplacer(`\`, `\\`, "[!", "[^", "[^", `[\^`).Replace(pattern)
+	return func(name string) bool {
+		ok, _ := filepath.Match(translated, name)
+		return (ok || name == pattern) && (name[0] != '.' || pattern[0] == '.')
+	}
 }
 
 // SplitDrive cuts off the drive letter or the share of a Windows path.

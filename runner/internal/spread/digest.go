@@ -69,6 +69,26 @@ func Digest(play *recipes.Play, selected func(string) bool) (string, error) {
 	return hex.EncodeToString(sum.Sum(nil)), nil
 }
 
+// Manifests returns those of the play's playbooks, by their digests; see [program.Sharing].
+func Manifests(play *recipes.Play) (map[string][]byte, error) {
+	all := map[string][]byte{}
+	for _, s := range play.Stages {
+		late := lateStep(s)
+		if late == nil || program.FlowOf(late).Sharing == nil {
+			continue
+		}
+		sharing := program.FlowOf(late).Sharing
+		digest, err := sharing.Digest()
+		if err == nil && all[digest] == nil {
+			all[digest], err = sharing.Manifest()
+		}
+		if err != nil {
+			return nil, fmt.Errorf("stage %s: %w", s.Name, err)
+		}
+	}
+	return all, nil
+}
+
 // localPaths rewords the paths that differ between control nodes. They occur in the work of
 // hosts with a local connection, such as recording a key in known_hosts.
 func localPaths(inv *inventory.Inventory) *strings.Replacer {

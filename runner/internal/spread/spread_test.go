@@ -172,6 +172,7 @@ type sharing struct {
 
 var errShares = errors.New("it shares too much")
 
+func (*sharing) Manifest() ([]byte, error) { return nil, nil }
 func (s *sharing) Digest() (string, error) { return s.digest, nil }
 
 func (s *sharing) Distributable(queue func(inventory.Host) string, several bool) error {

@@ -92,10 +92,15 @@ func (w *walk) run() error {
 // lowered is how many hosts are lowered at a time. The steps of 100,000 take a gigabyte.
 const lowered = 64
 
+// lateStep returns the flow that chooses a stage's hosts when it starts, or nil. It lowers no host.
+func lateStep(s *recipes.Stage) *program.Step {
+	bare := *s
+	bare.Hosts = nil
+	return bare.Program()[0].Late
+}
+
 func (w *walk) visitStage(s *recipes.Stage) error {
-	some := *s
-	some.Hosts = nil
-	late := some.Program()[0].Late
+	some, late := *s, lateStep(s)
 	if w.stage != nil {
 		w.stage(s, late)
 	}

@@ -54,7 +54,8 @@ type request struct {
 	Queues []string  `json:"queues"`
 	Data   []byte    `json:"data"`
 
-	Secrets map[string][]byte `json:"secrets,omitempty"`
+	Secrets   map[string][]byte `json:"secrets,omitempty"`
+	Manifests map[string][]byte `json:"manifests,omitempty"`
 }
 
 // Spec describes a run to start.
@@ -69,8 +70,13 @@ type Spec struct {
 
 // Start starts a run. Its ID must be new, unless it replaces another.
 func Start(ctx context.Context, conn *connect.Conn, spec Spec) (*Run, error) {
-	r := request{rand.Text(), time.Now().UTC(), spec.Args, spec.Request.Queues, spec.Request.Data, spec.Request.Secrets}
+	r := request{rand.Text(), time.Now().UTC(), spec.Args, spec.Request.Queues, spec.Request.Data, spec.Request.Secrets, spec.Request.Manifests}
 	text, err := json.Marshal(r)
+	if len(text) > maxRequest && len(r.Manifests) > 0 {
+		conn.Notify("The list of the project's files does not fit into the request, so workers compare only those that the playbooks name.")
+		r.Manifests = nil
+		text, err = json.Marshal(r)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +135,8 @@ func Open(ctx context.Context, conn *connect.Conn, id, runID string) (*Run, erro
 
 func newRun(conn *connect.Conn, id, first string, s supervisor.State, r request) *Run {
 	return &Run{
-		ID: id, First: first, Args: r.Args, Request: remote.Request{Queues: r.Queues, Data: r.Data, Secrets: r.Secrets}, Started: r.Time, Failover: s.Failover,
+		ID: id, First: first, Args: r.Args, Request: remote.Request{Queues: r.Queues, Data: r.Data, Secrets: r.Secrets, Manifests: r.Manifests},
+		Started: r.Time, Failover: s.Failover,
 		conn: conn, limits: s.Limits, salt: r.Salt,
 	}
 }

@@ -1,0 +1,53 @@
+package interp
+
+import (
+	"path/filepath"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/ansible/checkout"
+	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/remote"
+)
+
+// The digest of a run refuses a worker before anything changes, but covers only the files whose
+// names are known beforehand. The others are verified as the run reads them.
+
+// Manifest lists the files around the playbooks of the run. A Go recipe has other things there.
+func (p *Play) Manifest() ([]byte, error) {
+	r := p.run
+	files, err := r.files()
+	var roots []string
+	for _, p := range r.plays {
+		if p.tree.Hosts == nil {
+			continue
+		}
+		if roots = append(roots, paths.Abs(p.tree.Dir)); filepath.IsLocal(p.tree.Playbook) { // workers run in the project's directory
+			roots = append(roots, paths.Abs("."))
+		}
+	}
+	if err != nil || roots == nil {
+		return nil, err
+	}
+	return checkout.List(paths.Abs(r.plays[0].tree.Dir), roots, func(dir string) bool { return files.dirs[dir] })
+}
+
+// newVerifier returns nil unless the client has sent a manifest.
+func (r *Run) newVerifier(started time.Time) (*checkout.Verifier, error) {
+	files, err := r.files()
+	listed := remote.WorkerOf(r.options.Context).Request.Manifests[files.digest]
+	if err != nil || listed == nil {
+		return nil, err
+	}
+	return checkout.NewVerifier(listed, checkout.Options{
+		Top: paths.Abs(r.plays[0].tree.Dir), Started: started, Writes: files.writes, Produces: files.produces, Warn: r.warn,
+	})
+}
+
+// clientFiles implements [vars.Options.Verifier]. What is read before the first host starts shows
+// in the play, which workers compare as a whole.
+func (r *Run) clientFiles() (*checkout.Verifier, error) {
+	if !r.worker || r.engine() == nil {
+		return nil, nil
+	}
+	return r.verifier()
+}
