@@ -109,3 +109,14 @@ func TestWhatIsMadeOfASecretIsMaskedByTheReceiver(t *testing.T) {
 		t.Errorf("concealed %q, want %q (%v)", to.concealed, want, err)
 	}
 }
+
+func TestVaultValueStaysEncryptedForTheReceiver(t *testing.T) {
+	from, to := newCheckout(t, nil), newCheckout(t, nil)
+	vaulted := from.run.vars.Adopt("hunter22", vars.Origin{Ciphertext: "sealed\n"})
+	_, m := to.run.open(from.run.message(sentGreeting).value([]any{vaulted, "hunter22"}).data)
+	view := to.run.vars.View("", vars.State{}, vars.Scope{Locals: jinja.DictOf("both", m.value())})
+	got, err := view.Text(value.Node{Kind: value.Text, Text: "{{ both | to_yaml }}"})
+	if want := "- !vault |\n  sealed\n- hunter22\n"; err != nil || got != want {
+		t.Errorf("got %q, want %q (%v)", got, want, err)
+	}
+}
