@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/unitfiles"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -13,7 +14,7 @@ import (
 // and, if the unit is missing, the other units. For one that should be stopped,
 // it prints the active triggers.
 func (u Unit) Probe() sh.Script {
-	return "s=$(" + show(u.stays()) + sh.Word(u.Name) + `) && [ -n "$s" ] ` + orElsewhere + "\n" + u.describe()
+	return "s=$(" + show(u.stays()) + sh.Word(u.Name) + `) && [ -n "$s" ] ` + orElsewhere + "\n" + u.describe("on_disk=")
 }
 
 // show returns the start of the command that prints the properties of units.
@@ -25,8 +26,9 @@ func show(triggeredBy bool) sh.Script {
 	return "systemctl show -p " + list + " "
 }
 
-// describe returns the rest of the probe, which finds the unit's properties in $s.
-func (u Unit) describe() sh.Script {
+// describe returns the rest of the probe, which finds the unit's properties in $s. Known
+// sets $on_disk for [unitfiles.Correct].
+func (u Unit) describe(known sh.Script) sh.Script {
 	missing := u.owner(show(u.stays()))
 	if u.runs() {
 		// ls is faster than systemctl list-unit-files, which also checks which
@@ -37,7 +39,11 @@ func (u Unit) describe() sh.Script {
 	s := `case $s in *LoadState=not-found*)
 	` + missing + ` ;;
 esac
-printf '%s\n' "$s"`
+`
+	if u.Boot != "" || u.Mask != "" {
+		s += known + "\n" + unitfiles.Correct("systemctl") + "\n"
+	}
+	s += `printf '%s\n' "$s"`
 	if u.Boot != "" {
 		s += "\n" + u.install()
 	}

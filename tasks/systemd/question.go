@@ -3,11 +3,13 @@ package systemd
 import (
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/unitfiles"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Question implements [tasks.Questioner]: one systemctl shows all units.
+// Question implements [tasks.Questioner]: one systemctl shows all units, and
+// another says which are enabled.
 func (u Unit) Question() tasks.Question {
 	if u.Validate() != nil || strings.Trim(u.Name, "0123456789") == "" { // systemctl takes a number for a job
 		return tasks.Question{}
@@ -18,7 +20,7 @@ func (u Unit) Question() tasks.Question {
 	}
 	return tasks.Question{
 		Probe: u.Probe(), Query: queryUnits(), Subject: full(u.Name),
-		Answer: `eval "s=\$` + shown + `$1"` + "\n" + `[ -n "$s" ] || return` + "\n" + u.describe(),
+		Answer: `eval "s=\$` + shown + `$1"` + "\n" + `[ -n "$s" ] || return` + "\n" + u.describe(unitfiles.Answer),
 	}
 }
 
@@ -27,6 +29,7 @@ func (u Unit) Question() tasks.Question {
 // empty unless that lists the subject among the unit's names.
 func queryUnits() sh.Script {
 	return `shown=$(` + show(true) + `-- "$@") || return
+` + unitfiles.Query + `
 nl='
 '
 n=0

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/unitfiles"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/writable"
@@ -183,7 +184,11 @@ func (u Unit) Plan(got string) (tasks.Change, error) {
 func (u Unit) planMask(c *tasks.Change, now status) {
 	switch {
 	case u.Mask == Masked:
-		c.Differ("mask", now.mask(), string(Masked), sh.Cmd("systemctl", "mask", u.Name))
+		was := now.mask()
+		if unitfiles.Unmasked(now.load, now.file) {
+			was = string(Unmasked)
+		}
+		c.Differ("mask", was, string(Masked), sh.Cmd("systemctl", "mask", u.Name))
 		preview(c, "mask", maskable(u.Name))
 	case u.Mask == Unmasked:
 		c.Differ("mask", now.mask(), string(Unmasked), u.unmask(now))

@@ -161,3 +161,24 @@ func TestUnknownStatusIsNotStopped(t *testing.T) {
 		}
 	}
 }
+
+func TestLinksCountThatSystemdHasNotNoticed(t *testing.T) {
+	for _, c := range []struct {
+		load, cached, onDisk string
+		given                args
+		changed              bool
+	}{
+		{"loaded", "enabled", "disabled", args{"enabled": true}, true},
+		{"loaded", "disabled", "enabled", args{"enabled": false}, true},
+		{"loaded", "disabled", "enabled", args{"enabled": true}, false},
+		{"masked", "masked", "not-found", args{"masked": true}, true},
+		{"loaded", "enabled", "masked", args{"masked": false}, true},
+	} {
+		h := scratchtest.New(t, "dash", Modules(), map[string]string{"systemctl": `case $* in
+'is-enabled -- web.service') echo ` + c.onDisk + ` ;;
+show*) printf '%s\n' 'ExecStart={ argv[]=web -DnodeId=3 }' Id=web.service LoadState=` + c.load + ` ActiveState=active UnitFileState=` + c.cached + ` ;;
+esac`})
+		h.Check, c.given["name"] = true, "web"
+		h.Expect("systemd", c.given, want{"changed": c.changed})
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/login"
+	"github.com/hrun-dev/hrun/internal/unitfiles"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -66,17 +67,20 @@ func (s service) probeUnit() sh.Script {
 		return ""
 	}
 	return "if s=$(" + s.systemctl("show", "-p", shown, s.unit()) + ` 2>/dev/null) && [ -n "$s" ]; then
-` + s.describeUnit() + "\nexit\nfi\n"
+` + s.describeUnit("on_disk=") + "\nexit\nfi\n"
 }
 
 // describeUnit prints $s. The properties do not say whether an init script is enabled, or
-// the units that an indirect one lists in Also=.
-func (s service) describeUnit() sh.Script {
-	script := `printf '` + systemd + `\n%s\n' "$s"`
-	if s.Enabled == "" {
-		return sh.Script(script)
+// the units that an indirect one lists in Also=. Known sets $on_disk for [unitfiles.Correct].
+func (s service) describeUnit(known sh.Script) sh.Script {
+	script := sh.Script(`printf '` + systemd + `\n%s\n' "$s"`)
+	if s.Enabled != "" || s.Masked != "" {
+		script = known + "\n" + unitfiles.Correct(s.systemctl()) + "\n" + script
 	}
-	return sh.Script(script) + `
+	if s.Enabled == "" {
+		return script
+	}
+	return script + `
 case $s in
 *UnitFileState=generated*) echo "is-enabled=$(` + s.systemctl("is-enabled", s.unit()) + ` 2>/dev/null)" ;;
 *UnitFileState=indirect*)
@@ -92,23 +96,24 @@ echo "UnitFileState=$(` + s.systemctl("is-enabled", s.unit()) + ` 2>/dev/null)"
 if said=$(` + s.systemctl("show", "-p", "Id", s.unit()) + ` 2>&1); then echo ignores-commands=yes; else printf 'cannot-control=%s\n' "$said"; fi`
 }
 
-// Question lets one systemctl show all units.
+// Question lets one systemctl show all units, and another say which are enabled.
 func (s service) Question() tasks.Question {
 	if s.Manager == sysv || s.Scope != "system" || strings.Contains(s.unit(), "@.") {
 		return tasks.Question{}
 	}
 	return tasks.Question{
 		Probe: s.Probe(), Query: queryUnits, Subject: s.unit(),
-		Answer: `eval "s=\$service$1"` + "\n" + `[ -n "$s" ] || return` + "\n" + s.describeUnit(),
+		Answer: `eval "s=\$service$1"` + "\n" + `[ -n "$s" ] || return` + "\n" + s.describeUnit(unitfiles.Answer),
 	}
 }
 
 // queryUnits sets serviceN to the paragraph about unit N, if that lists it among its names,
 // and leaves those out.
-const queryUnits sh.Script = `rest=$(systemctl show -p Names,` + shown + ` -- "$@") || return
+const queryUnits sh.Script = `shown=$(systemctl show -p Names,` + shown + ` -- "$@") || return
+` + unitfiles.Query + `
 nl='
 '
-n=0 rest=$rest$nl$nl
+n=0 rest=$shown$nl$nl
 for name; do
 	n=$((n + 1)) s=${rest%%"$nl$nl"*}
 	rest=${rest#"$s$nl$nl"} names=${s#*"$nl"Names=}
@@ -186,7 +191,7 @@ func (s service) planUnit(got string) (c tasks.Change, err error) {
 		now.enabled = toggleOf(s.Enabled == off) // the mask hides it
 	}
 	s.planBoot(&c, now)
-	if !masked && s.Masked == on {
+	if (!masked || unitfiles.Unmasked(p["LoadState"], file)) && s.Masked == on {
 		c.Differ("mask", "unmasked", "masked", s.act("mask", name))
 	}
 	s.planState(&c, now)

@@ -1,0 +1,47 @@
+// Package unitfiles has the scripts with which probes learn whether a unit is enabled or masked.
+// systemd caches UnitFileState until its next reload, so "systemctl show" misses links that were
+// added or removed by other means. "systemctl is-enabled" looks at the links.
+package unitfiles
+
+import (
+	"strings"
+
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// Correct returns a script that replaces UnitFileState among the properties in $s with the state on disk.
+// It asks systemctl unless $on_disk has that. A unit whose file or mask is gone counts as disabled.
+func Correct(systemctl sh.Script) sh.Script {
+	return `case $s in *UnitFileState=generated*|*UnitFileState=transient*) ;; *UnitFileState=[a-z]*)
+	rest=${s#*UnitFileState=} id=${s#*[[:cntrl:]]Id=}
+	cached=${rest%%[[:cntrl:]]*} id=${id#Id=}
+	case $on_disk in ''|alias) on_disk=$(` + systemctl + ` is-enabled -- "${id%%[[:cntrl:]]*}" 2>&1) ;; esac
+	case $on_disk in
+	enabled|enabled-runtime|disabled|masked|masked-runtime|static|indirect|linked|linked-runtime) ;;
+	not-found|*'No such file'*) case $cached in enabled*|masked*) on_disk=disabled ;; *) on_disk=$cached ;; esac ;;
+	*) on_disk=$cached ;;
+	esac
+	s=${s%%UnitFileState=*}UnitFileState=$on_disk${rest#"$cached"} ;;
+esac`
+}
+
+// Query sets on_diskN to the state of unit N in "$@", or to nothing. The properties of all units are in
+// $shown. With a missing unit or an init script among them, the answers would not be in order.
+const Query sh.Script = `states=
+case $shown in *UnitFileState=generated*|*LoadState=not-found*) ;; *) states=$(systemctl is-enabled -- "$@" 2>/dev/null) ;; esac
+n=0
+for name; do
+	n=$((n + 1)) on_disk=${states%%[[:cntrl:]]*}
+	states=${states#"$on_disk"}
+	states=${states#?}
+	eval "on_disk$n=\$on_disk"
+done`
+
+// Answer sets $on_disk to what [Query] has found for unit $1.
+const Answer sh.Script = `eval "on_disk=\$on_disk$1"`
+
+// Unmasked reports whether systemd still takes a unit for masked although its mask is gone. File is
+// the corrected UnitFileState.
+func Unmasked(load, file string) bool {
+	return load == "masked" && file != "" && file != "bad" && !strings.HasPrefix(file, "masked")
+}
