@@ -55,11 +55,11 @@ func (n *Notes) Remarks(s *report.Summary) (all []string) {
 	return all
 }
 
-// inconclusive reports whether a check has found no change, but has tasks that are waiting.
+// inconclusive reports whether a check has found no change, but has tasks that are waiting or unchecked.
 func inconclusive(s *report.Summary) bool {
 	waiting := false
 	for _, c := range s.Hosts {
-		waiting = waiting || c.Waiting > 0
+		waiting = waiting || c.Waiting+c.Unchecked > 0
 	}
 	return waiting && s.Drift() == report.DriftUnknown
 }

@@ -28,6 +28,7 @@ func VerdictOf(s *report.Summary) Verdict {
 	for _, c := range s.Hosts {
 		all.OK, all.Changed, all.Planned, all.Waiting = all.OK+c.OK, all.Changed+c.Changed, all.Planned+c.Planned, all.Waiting+c.Waiting
 		all.Failed, all.Rescued, all.Skipped = all.Failed+c.Failed, all.Rescued+c.Rescued, all.Skipped+c.Skipped
+		all.Unchecked += c.Unchecked
 		switch {
 		case c.Failed > 0:
 			failing++
@@ -50,6 +51,9 @@ func VerdictOf(s *report.Summary) Verdict {
 	add(all.Changed, "change", "made")
 	add(all.Planned, "change", "planned")
 	add(all.Waiting, "task", "waiting")
+	if inconclusive(s) && all.Waiting == 0 {
+		add(all.Unchecked, "task", "not checked")
+	}
 	add(all.Rescued, "failure", "rescued")
 
 	text := strings.Join(words, ", ")

@@ -247,6 +247,11 @@ type Verdict struct {
 	Rescued     bool   // the flow goes on after Err
 	Place       string // of the task that has failed, as FILE:LINE; may be empty
 
+	// Unchecked is why a check has not looked at a task that is not planned and does not wait.
+	// Skipped says that the check has left the task out altogether.
+	Unchecked string
+	Skipped   bool
+
 	// Source identifies the text that the flow runs. It is the digest of a step that waits or
 	// is hidden, so that a saved plan does not approve what was edited since.
 	Source string

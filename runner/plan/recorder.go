@@ -17,7 +17,7 @@ var _ report.Reporter = (*Recorder)(nil)
 
 // Report keeps the event of a task.
 func (r *Recorder) Report(e report.Event) {
-	if e.Kind != report.Task {
+	if e.Kind != report.Task || e.Unchecked && e.Result == report.Skipped { // a plan has no task whose condition is false
 		return
 	}
 	t := of(e)

@@ -53,6 +53,10 @@ type Event struct {
 	// task has changed_when: false.
 	Ran bool
 
+	// Unchecked is set in check mode for a task that is OK or Skipped although nothing has looked at
+	// it, such as a command that was not run. Found says why.
+	Unchecked bool
+
 	Locked      bool     // Host events: it is Unreachable because another run holds its lock
 	Warning     string   // Warning events: a risk in the configuration
 	WarningName string   // Warning events: by which an inventory can accept it; may be empty
@@ -139,6 +143,8 @@ type Counts struct {
 
 	Locked  bool // it is Unreachable because another run holds its lock
 	Rescued int  // failed tasks that the recipe has handled; Failed does not include them
+
+	Unchecked int // the tasks among OK and Skipped that a check has not looked at
 }
 
 // Reporter receives the events of a run, one at a time and in order.

@@ -87,6 +87,7 @@ type task struct {
 	Opaque      bool `json:"opaque,omitempty"`
 	Provisional bool `json:"provisional,omitempty"`
 	Ran         bool `json:"ran,omitempty"`
+	Unchecked   bool `json:"unchecked,omitempty"`
 }
 
 // step is one difference. Diff is set for multi-line values, and Expect if the task
@@ -104,7 +105,7 @@ func newTask(e Event) task {
 	t := task{
 		head: newHead(e), Stage: e.Stage, Host: e.Host, Task: e.Task, ID: e.ID, Type: e.Type, Source: e.Source, Result: e.Result, Found: e.Found, Digest: e.Digest,
 		Error: text(e.Err), Stdout: e.Stdout, Stderr: e.Stderr, Hint: e.Hint, TookMS: e.Took.Milliseconds(), Bridged: e.Bridged,
-		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran,
+		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked,
 	}
 	if e.Tries > 1 {
 		t.Tries = e.Tries
@@ -175,6 +176,7 @@ type counts struct {
 	Trips       int  `json:"trips"`
 	Locked      bool `json:"locked,omitempty"`
 	Rescued     int  `json:"rescued,omitempty"`
+	Unchecked   int  `json:"unchecked,omitempty"`
 }
 
 func newSummary(e Event) summary {

@@ -101,8 +101,10 @@ func (c *call) execute() *outcome {
 	holds, because := k.all(c.scope.keywords.When)
 	if isUnknown(k.err) {
 		because = c.ruledOut(because, &k)
-	} else if k.err == nil {
+	} else if k.err == nil && c.run.options.ForPlan {
 		k.err = c.differsInRun(holds)
+	} else if k.err == nil && !holds {
+		c.reportLeftOut()
 	}
 	if !holds && k.err == nil {
 		c.noteSkip()
@@ -318,7 +320,7 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	if c.ahead != nil || !c.failed && (c.directs() || o.skipped && (c.steps == 0 || c.bridged != nil)) {
 		return o
 	}
-	v.Title = c.title()
+	v.Title, v.Unchecked = c.title(), c.unchecked()
 	if reported := c.driver.Report(v); o.err != nil {
 		o.err = reported
 	}

@@ -72,12 +72,12 @@ func (w *walker) quietly(sc *scope, locals *jinja.Dict) *vars.View {
 
 func (c *call) quietView() *vars.View { return c.quietly(c.scope, c.locals) }
 
-// differsInRun returns why a plan cannot go by the call's conditions, if ansible_check_mode decides
+// differsInRun returns why a check cannot go by the call's conditions, if ansible_check_mode decides
 // them. Holds is their result in the check.
 func (c *call) differsInRun(holds bool) error {
 	const name = "ansible_check_mode"
 	conditions := c.scope.keywords.When
-	if len(conditions) == 0 || !c.run.options.ForPlan || !c.driver.Check() {
+	if len(conditions) == 0 || !c.driver.Check() {
 		return nil
 	}
 	evaluate := func(mode any) (bool, error) {

@@ -82,6 +82,12 @@ func (d *driver) Report(v program.Verdict) error {
 			last.Digest = v.Bridged.Digest
 		}
 	}
+	if v.Unchecked != "" && last.Result == report.OK {
+		if last.Unchecked, last.Found = true, "not checked: "+v.Unchecked; v.Skipped {
+			last.Result = report.Skipped
+		}
+		h.Outcome.counts.Unchecked++
+	}
 	last.Opaque, last.Provisional, last.Ran = last.Opaque || v.Opaque, last.Provisional || v.Provisional, v.Ran
 	for i, e := range events {
 		e.Playbook = true
@@ -89,7 +95,10 @@ func (d *driver) Report(v program.Verdict) error {
 			e.Type = report.TypeHandler
 		}
 		if v.Hidden {
-			e.Found, e.Stdout, e.Stderr = "", "", ""
+			e.Stdout, e.Stderr = "", ""
+		}
+		if v.Hidden && !e.Unchecked {
+			e.Found = ""
 		}
 		if v.Hidden && !fault.Is[*fault.RefusedError](e.Err) {
 			e.Hint = ""

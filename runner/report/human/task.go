@@ -39,7 +39,7 @@ func (r *Reporter) task(e report.Event) string {
 
 // routine reports whether a result is only counted, unless the output is verbose.
 func routine(e report.Event) bool {
-	return e.Result == report.Skipped || e.Result == report.OK && e.Found == "" && !e.Bridged
+	return e.Result == report.Skipped && !e.Unchecked || e.Result == report.OK && e.Found == "" && !e.Bridged
 }
 
 func (r *Reporter) rows(rows []*row) string {

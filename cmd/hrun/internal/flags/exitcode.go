@@ -36,7 +36,7 @@ func (f ExitCode) Given() string {
 func (f ExitCode) Err(result runner.Result) error {
 	if f.detailed && result.Drift() == report.DriftUnknown {
 		unchecked := slices.DeleteFunc(slices.Sorted(maps.Keys(result.Hosts)), func(name string) bool {
-			return result.Hosts[name].Waiting == 0 && !result.Hosts[name].Unreachable
+			return result.Hosts[name].Waiting+result.Hosts[name].Unchecked == 0 && !result.Hosts[name].Unreachable
 		})
 		if len(unchecked) > 0 {
 			return &cmderr.PendingError{Hosts: unchecked, Unknown: true}

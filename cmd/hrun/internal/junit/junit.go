@@ -91,7 +91,7 @@ func newCase(e record.Entry) testCase {
 		c.Failure = problem
 	case e.Result == report.Planned:
 		c.pending = problem
-	case e.Result == report.Waiting:
+	case e.Result == report.Waiting, e.Unchecked:
 		c.Skipped, c.pending = problem, problem
 	case e.Result == report.Skipped:
 		c.Skipped = problem

@@ -70,6 +70,7 @@ type event struct {
 	Opaque      bool          `json:"opaque,omitempty"`
 	Provisional bool          `json:"provisional,omitempty"`
 	Ran         bool          `json:"ran,omitempty"`
+	Unchecked   bool          `json:"unchecked,omitempty"`
 	Locked      bool          `json:"locked,omitempty"`
 	Warning     string        `json:"warning,omitempty"`
 	WarningName string        `json:"warning_name,omitempty"`
@@ -135,6 +136,7 @@ type counts struct {
 	Trips       int  `json:"trips,omitempty"`
 	Locked      bool `json:"locked,omitempty"`
 	Rescued     int  `json:"rescued,omitempty"`
+	Unchecked   int  `json:"unchecked,omitempty"`
 }
 
 // tally counts the results of a task that are not kept one by one.
@@ -153,7 +155,7 @@ func store(e Entry) event {
 		Stderr: e.Stderr, Tries: e.Tries, Bridged: e.Bridged, Locked: e.Locked, Warning: e.Warning, HostKey: (*hostKey)(e.HostKey),
 		Playbook: e.Playbook,
 		Source:   e.Source, WarningName: e.WarningName, Status: e.Status, Withheld: e.Withheld, TooLarge: e.TooLarge,
-		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran,
+		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked,
 	}
 	if e.Err != nil {
 		s.Error, s.OfHost = strings.CutPrefix(e.Err.Error(), e.Host+": ")
@@ -170,7 +172,7 @@ func (s event) load() Entry {
 		Kind: s.Kind, Stage: s.Stage, Task: s.Task, ID: s.ID, Type: s.Type, Result: s.Result, Found: s.Found, Hint: s.Hint, Stdout: s.Stdout,
 		Stderr: s.Stderr, Tries: s.Tries, Bridged: s.Bridged, Locked: s.Locked, Warning: s.Warning, HostKey: (*report.HostKey)(s.HostKey),
 		Playbook: s.Playbook,
-		Source:   s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran,
+		Source:   s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran, Unchecked: s.Unchecked,
 	}}
 	if s.Error != "" {
 		e.Err = errors.New(s.Error)

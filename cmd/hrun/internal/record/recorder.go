@@ -138,7 +138,7 @@ func (r *Recorder) add(e Entry) {
 	case report.Task:
 		t := r.tally(e.Event, at)
 		switch _, ran := h.started.end(e.Event); {
-		case ran:
+		case ran, e.Unchecked:
 		case e.Result == report.OK && e.Found == "" && !e.Bridged && !e.Opaque && !e.Ran:
 			t.OK++
 			return

@@ -1,0 +1,30 @@
+package interp
+
+import "github.com/hrun-dev/hrun/internal/program"
+
+// A check says that a host is in sync only if it has looked at every task.
+
+// reportLeftOut reports a call whose conditions are false, if they may hold in a run. Only a check that
+// is not for a plan skips such a task, as Ansible does.
+func (c *call) reportLeftOut() {
+	onlyPrints := c.task.Module == "debug" && len(c.task.ChangedWhen)+len(c.task.FailedWhen) == 0
+	if c.ahead != nil || onlyPrints {
+		return
+	}
+	if why := c.differsInRun(false); why != nil {
+		_ = c.driver.Report(program.Verdict{ // which returns only the verdict's own error
+			ID: c.id, Title: c.title(), Handler: c.scope.handler, Hidden: c.hidden(), Unchecked: why.Error(), Skipped: true,
+		})
+	}
+}
+
+// unchecked returns why the check cannot tell whether the call would succeed, or "". It matters if the
+// call does not count as a change.
+func (c *call) unchecked() string {
+	switch name := c.task.Module; {
+	case !c.planned:
+	case c.run.modules[name].Command, name == "uri", name == "wait_for":
+		return "only a run tells whether it succeeds"
+	}
+	return ""
+}
