@@ -20,6 +20,7 @@ type row struct {
 	key     describe.Digest
 	event   report.Event // of the first host
 	summary string
+	names   []string // of the tasks, if it stands for several
 
 	hosts          []string
 	after          []*row // the previous rows of those hosts

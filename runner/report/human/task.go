@@ -11,7 +11,10 @@ import (
 )
 
 // task takes a result, and returns the lines that are now due.
-func (r *Reporter) task(e report.Event) string {
+func (r *Reporter) task(e report.Event) string { return r.tasks(e, nil) }
+
+// tasks is like task for a result that stands for the named tasks.
+func (r *Reporter) tasks(e report.Event, names []string) string {
 	if routine(e) && !r.options.Verbose {
 		if describe.EndsUpdate(e) && len(e.Steps) > 0 { // see rolled
 			return r.rows(r.folder.takeHost(e.Host))
@@ -19,7 +22,7 @@ func (r *Reporter) task(e report.Event) string {
 		return ""
 	}
 	summary := r.summary(e)
-	visible := []string{e.Stage, e.Task, string(e.Result), summary}
+	visible := append([]string{e.Stage, e.Task, string(e.Result), summary}, names...)
 	if e.Result == report.Rescued {
 		visible = append(visible, e.Stdout, e.Stderr)
 	}
@@ -28,7 +31,7 @@ func (r *Reporter) task(e report.Event) string {
 			visible = append(visible, s.Field, s.Was, s.Want)
 		}
 	}
-	shared := r.folder.add(row{key: describe.DigestOf(visible...), event: e, summary: summary}, time.Now())
+	shared := r.folder.add(row{key: describe.DigestOf(visible...), event: e, summary: summary, names: names}, time.Now())
 	// Folding a rolling update would suggest that its hosts were drained together.
 	rolled := describe.EndsUpdate(e) && (e.Result == report.Changed || e.Result == report.OK && len(e.Steps) > 0)
 	if rolled || len(shared.hosts) >= len(r.options.Hosts) || r.options.Verbose || r.options.Whole || r.urgent || r.ended {
@@ -58,6 +61,9 @@ func (r *Reporter) rows(rows []*row) string {
 		}
 		if list != "" {
 			b.WriteString(r.labeled("hosts: ", r.styles.plain, list))
+		}
+		for _, name := range row.names {
+			b.WriteString(r.labeled("- ", r.styles.plain, name))
 		}
 		if e.Result == report.Rescued {
 			b.WriteString(r.output(indent, describe.ExcerptOf(e, r.options.Verbose)))

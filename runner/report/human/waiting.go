@@ -12,20 +12,20 @@ import (
 // waiting is consecutive tasks of one host that wait for the same reason. They share a line.
 type waiting struct {
 	first report.Event
-	count int
+	names []string // of all tasks
 	since time.Time
 }
 
-// hold adds a waiting task to its host's count, and reports whether it did.
+// hold adds a waiting task to its host's series, and reports whether it did.
 func (r *Reporter) hold(e report.Event) bool {
 	if e.Kind != report.Task || e.Result != report.Waiting || len(e.Steps) > 0 || r.options.Verbose || r.urgent {
 		return false
 	}
 	if i := r.held(e.Host); i >= 0 {
-		r.waiting[i].count++
+		r.waiting[i].names = append(r.waiting[i].names, e.Title())
 		return true
 	}
-	r.waiting = append(r.waiting, waiting{e, 1, time.Now()})
+	r.waiting = append(r.waiting, waiting{e, []string{e.Title()}, time.Now()})
 	return true
 }
 
@@ -71,8 +71,9 @@ func (w waiting) includes(e report.Event) bool {
 
 // waits reports the tasks as one result.
 func (r *Reporter) waits(w waiting) string {
-	if w.count > 1 {
-		w.first.Task, w.first.Tries = fmt.Sprintf("%d tasks", w.count), 0
+	if len(w.names) == 1 {
+		return r.task(w.first)
 	}
-	return r.task(w.first)
+	w.first.Task, w.first.Tries = fmt.Sprintf("%d tasks", len(w.names)), 0
+	return r.tasks(w.first, w.names)
 }

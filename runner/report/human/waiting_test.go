@@ -41,13 +41,20 @@ func TestTasksThatWaitForOneReasonAreOneLine(t *testing.T) {
 	}
 	const want = `nodes
   waiting  a  3 tasks  a is not made yet: the stage machines would make it
+           - file 1
+           - file 2
+           - file 4
   waiting  a  unit x  x is not installed
   planned  a  file 5  mode: 1 -> 2
   waiting  b  2 tasks  b is not made yet: the stage machines would make it
+           - file 1
+           - file 2
   waiting  b  file 3  mode: 1 -> 2, b is not made yet: the stage machines would make it
   waiting  b  file 4  b is not made yet: the stage machines would make it
 more
   waiting  b  2 tasks  b is not made yet: the stage machines would make it
+           - file 1
+           - file 2
 
 b  waiting=6
 
@@ -60,7 +67,7 @@ Could not tell whether anything would change: 6 tasks waiting. 1 host, 6 tasks, 
 		t.Error(got)
 	}
 	events = events[:len(events)-1] // a run that was cut short
-	if got := show(human.Options{}); !strings.HasSuffix(got, "  waiting  b  2 tasks  b"+unmade+"\n") {
+	if got := show(human.Options{}); !strings.HasSuffix(got, "  waiting  b  2 tasks  b"+unmade+"\n           - file 1\n           - file 2\n") {
 		t.Error(got)
 	}
 }
