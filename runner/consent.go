@@ -108,9 +108,13 @@ type survey struct {
 
 // survey checks all hosts. It reports progress and failures, but leaves the rest to the run that follows.
 func (j *Job) survey(ctx context.Context, out report.Reporter) survey {
+	return j.surveyAs(ctx, jobPass{check: true, build: j.build}, out)
+}
+
+func (j *Job) surveyAs(ctx context.Context, pass jobPass, out report.Reporter) survey {
 	var found plan.Recorder
 	var summary atomic.Pointer[report.Event]
-	result, err := j.run(ctx, jobPass{check: true, build: j.build}, report.Func(func(e report.Event) {
+	result, err := j.run(ctx, pass, report.Func(func(e report.Event) {
 		found.Report(e)
 		switch {
 		case e.Kind == report.Done:

@@ -112,5 +112,7 @@ func (j *Job) serve(ctx context.Context, w *remote.Worker) error {
 	if !asked.Check {
 		build = j.askLate(build, asked.Consented)
 	}
-	return newRunError(j.request.engine(ctx, asked.Check, j.request.options.Approve, nil).Serve(ctx, w, asked.Digest, inv, build))
+	e := j.request.engine(ctx, asked.Check, j.request.options.Approve, nil)
+	e.DriftOnly = asked.Check && j.losses(j.hasHosts) == nil // otherwise the client may ask for consent
+	return newRunError(e.Serve(ctx, w, asked.Digest, inv, build))
 }

@@ -115,7 +115,7 @@ func (j *Job) Check(ctx context.Context, also ...report.Reporter) (Result, error
 	if err := j.prepareLogins(ctx); err != nil {
 		return Result{Check: true}, err
 	}
-	return j.run(ctx, jobPass{check: true, build: j.build}, j.request.reporter(also))
+	return j.run(ctx, jobPass{check: true, drift: !program.ForPlan(ctx), build: j.build}, j.request.reporter(also))
 }
 
 func isRecorder(r report.Reporter) bool {
@@ -222,6 +222,7 @@ type jobBuild func(context.Context, recipes.Facts) (*recipes.Play, error)
 // jobPass describes one run of a job.
 type jobPass struct {
 	check   bool
+	drift   bool // the check only looks for that
 	build   jobBuild
 	planned func(change report.Event, next bool) error // refuses changes that a plan lacks; may be nil
 }
@@ -239,7 +240,7 @@ func (j *Job) run(ctx context.Context, pass jobPass, out report.Reporter) (Resul
 		}
 		out.Report(e)
 	}))
-	engine.Planned = pass.planned
+	engine.Planned, engine.DriftOnly = pass.planned, pass.drift
 	summary, err := engine.Apply(ctx, func(known recipes.Facts) (*recipes.Play, error) { return pass.build(ctx, known) })
 	j.warnOfNewCAs()
 	return newResult(summary, slices.Concat(j.request.warnings, warnings.all()), err), newRunError(err)

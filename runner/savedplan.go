@@ -22,11 +22,13 @@ import (
 // verify checks the hosts in the way that the plan was made, and compares them with it. It also returns the
 // context for the run.
 func (j *Job) verify(ctx context.Context, made plan.Plan, out report.Reporter) (context.Context, survey) {
+	// A job cannot see a recorder behind another reporter, so its tasks come from a check for drift.
+	drift := slices.ContainsFunc(made.Tasks, func(t plan.Task) bool { return t.Result == report.OK && t.Why != "" })
 	against := func(ctx context.Context) (s survey, stale bool) {
 		if made.Pins.Inputs != nil {
 			j.book.Open(j.preparedIn == ctx)
 		}
-		s = j.survey(ctx, out)
+		s = j.surveyAs(ctx, jobPass{check: true, drift: drift, build: j.build}, out)
 		sources := j.book.Close()
 		if s.err != nil {
 			return s, false
@@ -34,12 +36,18 @@ func (j *Job) verify(ctx context.Context, made plan.Plan, out report.Reporter) (
 		s.tasks, s.err = j.comparePinned(ctx, made, s.tasks, sources)
 		return s, s.err != nil
 	}
+	if drift {
+		if s, _ := against(ctx); s.err != nil {
+			return ctx, s
+		}
+		return ctx, j.survey(ctx, out) // with the refresh of package lists that the plan mentions
+	}
 	planning := ctx
 	if made.Format == 0 || made.Format >= 4 { // earlier ones come from a plain check
 		planning = program.WithPlan(ctx)
 	}
 	s, stale := against(planning)
-	// So do the tasks of a recorder that was behind another reporter. Only playbooks can tell.
+	// So may the tasks of such a recorder. Only playbooks can tell.
 	if stale && made.Made.IsZero() && planning != ctx && slices.ContainsFunc(j.play.Stages, hasFlows) {
 		if plain, stale := against(ctx); !stale {
 			return ctx, plain

@@ -9,6 +9,14 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
+// A change that would only refresh package lists has one of these as its Found. A check for drift
+// plans no such change, since lists grow old on every host.
+const (
+	Old = "judged by package lists that a run would refresh" // and by those, there is nothing else to do
+
+	Unknown = "not checked: the package lists are old or missing"
+)
+
 // AskDNF returns a dnf query that runs in a mount namespace where all writes go to
 // memory, because dnf writes logs, locks and caches even for queries. It
 // fetches nothing. If a repository has no cached list yet, it prints "lists

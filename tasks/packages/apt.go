@@ -50,7 +50,7 @@ var readOnly = []string{"-o", "Dir::Cache::pkgcache=", "-o", "Dir::Cache::srcpkg
 func (apt) offers(s Set) sh.Script {
 	return `policy=$(TMPDIR=/dev/shm ` + sh.Cmd("apt-cache", append(slices.Clone(readOnly), "policy", "--")...) + ` "$@") &&
 printf '%s\n' "$policy" | awk '/^[^ ]/ { name = substr($1, 1, length($1) - 1) } $1 == "Candidate:" && $2 != "(none)" { print name "|" $2 }' &&
-if ` + oldLists(s.age()) + `; then echo 'lists old'; fi`
+` + tellAge(s.age())
 }
 
 // transaction makes all changes at once.

@@ -28,6 +28,14 @@ func oldLists(age time.Duration) sh.Script {
 	[ -n "$(find /etc/apt -newer /var/lib/apt/lists '(' -name '*.list' -o -name '*.sources' -o -name sources.list.d ')')" ]`
 }
 
+// tellAge prints "lists old" if they are, and then "lists exist" unless there are none to judge by.
+func tellAge(age time.Duration) sh.Script {
+	return `if ` + oldLists(age) + `; then
+	echo 'lists old'
+	for list in /var/lib/apt/lists/*_Packages*; do [ ! -e "$list" ] || { echo 'lists exist'; break; }; done
+fi`
+}
+
 // fetch updates the package lists, and touches their directory even if nothing
 // changed. apt before 2.1.16 has no Error-Mode, and only warns about
 // unreachable sources.

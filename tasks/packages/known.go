@@ -20,6 +20,7 @@ type known struct {
 	auto     map[string]bool   // may be removed; by name, and by name:architecture
 	offers   map[string]string // newest version that the lists offer
 	old      bool              // the lists are stale
+	listed   bool              // but they are known to exist
 }
 
 // pkg is a package in one architecture.
@@ -52,6 +53,8 @@ func parse(got string) (known, error) {
 		switch f := strings.Split(line, "|"); {
 		case line == "lists old":
 			k.old = true
+		case line == "lists exist":
+			k.listed = true
 		case len(f) == 2 && f[0] != "":
 			k.offers[f[0]] = f[1]
 		case len(f) == 3 && f[0] == "automatic" && f[1] != "":

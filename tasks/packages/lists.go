@@ -58,6 +58,7 @@ func (l Lists) Plan(got string) (c tasks.Change, err error) {
 		return c, fmt.Errorf("the probe printed %q, want old or new", got)
 	}
 	c.Differ("age", fmt.Sprintf("more than %v, or than the sources", l.age()), "less", do)
+	c.Found = pkglists.Old
 	return c, nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -41,6 +42,11 @@ func (s Set) Plan(got string) (c tasks.Change, err error) {
 		c.Steps = append(c.Steps, step)
 	}
 	c.Steps = append(c.Steps, d.holds(m, held, s.Held)...)
+	if d.old && len(s.Latest) > 0 && len(d.want) == 1 && len(c.Steps) == 1 {
+		if c.Found = pkglists.Unknown; d.listed {
+			c.Found = pkglists.Old
+		}
+	}
 	return c, nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -143,7 +144,7 @@ $1 == "Inst" || $1 == "Remv" {
 	if ($1 == "Inst") now = substr($at, 2)
 	if (was != now) print $2 "|" was "|" now
 }' | sort -u`) + `
-if ` + oldLists(u.age()) + `; then echo 'lists old'; fi`
+` + tellAge(u.age())
 }
 
 // look sets $packages to one "source selection state name" line per selected
@@ -192,11 +193,16 @@ func (u Upgraded) Plan(got string) (c tasks.Change, err error) {
 		return c, &tasks.FinalError{Err: fmt.Errorf("%s does not support Sources or Autoremove; leave them unset", m)}
 	}
 	var was, want []string
+	old, found := false, pkglists.Unknown
 	for line := range strings.Lines(rest) {
 		line = strings.TrimSuffix(line, "\n")
 		f := strings.Split(line, "|")
 		switch {
+		case line == "lists exist":
+			found = pkglists.Old
+			continue
 		case line == "lists old":
+			old = true
 			was = append(was, fmt.Sprintf("lists of packages older than %v", u.age()))
 			want = append(want, "newer lists, and what they offer")
 			continue
@@ -214,6 +220,9 @@ func (u Upgraded) Plan(got string) (c tasks.Change, err error) {
 		was, want = append(was, f[0]+" "+f[1]), append(want, f[0]+" "+f[2])
 	}
 	c.Add(transactionStep(was, want, upgraders[i].upgrade()))
+	if old && len(want) == 1 {
+		c.Found = found
+	}
 	return c, nil
 }
 

@@ -58,7 +58,7 @@ func (c *chain) ran(i int, r session.Result) {
 	case p.change.Always:
 		p.item.output = &r
 		c.finish(i)
-		p.reportChanged(p.change.Found)
+		p.reportChanged(p.foundAfter())
 	case c.links[i].InSeries(): // its series may end before it is verified
 		p.item.started = cmp.Or(p.item.started, p)
 		set(&c.written, i, true)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/as"
 	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
@@ -86,6 +87,9 @@ func (p plan) report(r report.Result) {
 	if explain(h, &e); it.held != nil {
 		p.hold(e)
 		return
+	}
+	if e.Unchecked = e.Result == report.OK && e.Found == pkglists.Unknown; e.Unchecked {
+		it.owner.Outcome.counts.Unchecked++
 	}
 	it.owner.Outcome.count(e.Result)
 	h.events.Emit(e)

@@ -70,6 +70,9 @@ type Config struct {
 	// changes are still to be made, and a refusal only means that it is asked again after them.
 	Planned func(change report.Event, next bool) error
 
+	// DriftOnly says that no run is held to this check, and none gets its consent from it.
+	DriftOnly bool
+
 	Peers *Peers // nil unless the run is distributed
 
 	// Sequential does all work in the caller's goroutine, even that of hosts

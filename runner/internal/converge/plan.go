@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/tasks"
@@ -62,10 +63,21 @@ func (it *item) planFrom(output string) (p plan) {
 	if err := p.change.Validate(); err != nil {
 		p.err = fmt.Errorf("the task returned an invalid plan: %w", err)
 	}
+	if it.host.fleet.cfg.DriftOnly && (p.change.Found == pkglists.Old || p.change.Found == pkglists.Unknown) {
+		p.change = tasks.Change{Found: p.change.Found}
+	}
 	if p.change.Tentative == "" && it.changing != "" {
 		p.change.Tentative = "it was built from the output of " + it.changing
 	}
 	return p
+}
+
+// foundAfter returns what still holds of the probe's finding once work that always runs has run.
+func (p plan) foundAfter() string {
+	if p.change.Found == pkglists.Old {
+		return ""
+	}
+	return p.change.Found
 }
 
 func planAll(items []*item) []plan {

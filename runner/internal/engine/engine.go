@@ -42,7 +42,7 @@ type Engine struct {
 	Audience fault.Audience
 	Timing   session.Timing
 
-	NoLookahead bool // see [converge.Config]
+	NoLookahead, DriftOnly bool // see [converge.Config]
 
 	// Patient waits for callbacks that block, even after the run is canceled.
 	Patient bool

@@ -24,7 +24,7 @@ func apk(c *module.Call) (module.Result, error) {
 	}
 	var all []tasks.Task
 	if w.Refresh {
-		all = append(all, refresh("apk update", sh.Lines(awaitAPK(), "apk update")))
+		all = append(all, refresh("apk update", sh.Lines(awaitAPK(), "apk update"), "/var/cache/apk/APKINDEX.* /etc/apk/cache/APKINDEX.*"))
 	}
 	if len(w.Names) > 0 {
 		all = append(all, apkRequest{w})

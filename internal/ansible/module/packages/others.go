@@ -115,9 +115,9 @@ func (w wish) effects(got string, repositories ...string) (e effect.Effects) {
 
 var plainName = lazyregexp.New(`^\w[\w+.-]*$`)
 
-// refresh returns the task that updates the lists.
-func refresh(title string, do sh.Script) installer.Work {
-	return installer.Work{Title: title, Do: do, Alters: effect.PackageLists.All()}
+// refresh returns the task that updates the lists, whose files match a pattern.
+func refresh(title string, do, lists sh.Script) installer.Work {
+	return installer.Work{Title: title, Do: do, Alters: effect.PackageLists.All(), Lists: lists}
 }
 
 // output returns the result keys for what a package manager has printed. The message of a failure has

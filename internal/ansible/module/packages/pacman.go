@@ -33,7 +33,7 @@ func pacman(c *module.Call) (module.Result, error) {
 	var o module.Outcome
 	var err error
 	if r.Refresh {
-		o, err = c.Do(refresh("pacman --sync --refresh", pacmanRefresh))
+		o, err = c.Do(refresh("pacman --sync --refresh", pacmanRefresh, "/var/lib/pacman/sync/*.db"))
 		if result = output(o, err); err != nil {
 			return result, err
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -47,6 +48,9 @@ const (
 	stamped = "current, with a hook that stamps every update\n" // so each counts as a change
 )
 
+// aged is the probe's output for any other lists. It prints nothing if there are none.
+const aged = "old\n"
+
 // Probe prints the time of the last update and "new" if the lists are still valid.
 func (l lists) Probe() sh.Script {
 	script := stamp + "[ -e $stamp ] || exit 0\n"
@@ -56,7 +60,8 @@ func (l lists) Probe() sh.Script {
 	}
 	minutes := sh.Script(strconv.Itoa(60 + l.Grace/60))
 	return script + `set -- /var/lib/apt/lists/*_Packages*
-[ -e "$1" ] && [ -n "$(find -H $stamp -maxdepth 0 -mmin -` + minutes + `)" ] && [ -z "$(find /etc/apt -newer $stamp 2>/dev/null)" ] || exit 0
+[ -e "$1" ] || exit 0
+[ -n "$(find -H $stamp -maxdepth 0 -mmin -` + minutes + `)" ] && [ -z "$(find /etc/apt -newer $stamp 2>/dev/null)" ] || { printf %s ` + sh.Word(aged) + `; exit; }
 if [ -d $stamp ]; then printf %s ` + sh.Word(current) + "; else printf %s " + sh.Word(stamped) + "; fi"
 }
 
@@ -73,11 +78,15 @@ func (l lists) Plan(got string) (tasks.Change, error) {
 	if strings.HasSuffix(got, " new\n") {
 		return tasks.Change{Output: got}, nil
 	}
-	return installer.Work{Title: "apt-get update", Do: stamp + `before=$(stat -L -c %y $stamp 2>/dev/null)
+	c, err := installer.Work{Title: "apt-get update", Do: stamp + `before=$(stat -L -c %y $stamp 2>/dev/null)
 ` + l.Update + ` || exit
 ` + stamp + `verdict=updated
 [ "$(stat -L -c %y $stamp)" != "$before" ] || { verdict=same; touch $stamp; }
 stat -L -c "%Y $verdict" $stamp`}.Plan("")
+	if got == aged || got == stamped {
+		c.Found = pkglists.Old
+	}
+	return c, err
 }
 
 func (l lists) converge(c *module.Call) (module.Result, error) {
@@ -87,7 +96,7 @@ func (l lists) converge(c *module.Call) (module.Result, error) {
 		return report(o, err), err
 	case o.Planned:
 		return module.Result{"changed": o.Before != current, "cache_updated": o.Before != current}, nil
-	case o.Stdout == justUpdated:
+	case o.Stdout == justUpdated, !o.Changed && o.Change.Found == pkglists.Old:
 		return module.Result{"changed": false, "cache_updated": false, "cache_update_time": jinja.Unknown{Cause: "apt-get update"}}, nil
 	}
 	when, verdict, _ := strings.Cut(strings.TrimSpace(o.Stdout), " ")

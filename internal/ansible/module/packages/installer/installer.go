@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -42,6 +43,9 @@ type Work struct {
 	Do    sh.Script
 
 	Alters []effect.Resource `definition:"-"`
+
+	// Lists is set if the command only refreshes package lists. It is a pattern for their files.
+	Lists sh.Script `definition:"-"`
 }
 
 // Effects implements [tasks.Declarer].
@@ -49,18 +53,24 @@ func (w Work) Effects(string) effect.Effects { return effect.Effects{Alters: w.A
 
 func (w Work) String() string { return w.Title }
 
-// Probe is empty.
-func (Work) Probe() sh.Script { return "" }
+// Probe is empty, unless it has to tell whether there are lists.
+func (w Work) Probe() sh.Script {
+	return module.If(w.Lists != "", "for list in "+w.Lists+`; do [ ! -e "$list" ] || { echo lists; break; }; done`)
+}
 
 // Sample is empty.
 func (Work) Sample() (before, after string) { return "", "" }
 
 // Plan always runs the command.
-func (w Work) Plan(string) (tasks.Change, error) {
-	return tasks.Change{Always: true, Steps: []tasks.Step{{
+func (w Work) Plan(got string) (tasks.Change, error) {
+	c := tasks.Change{Always: true, Steps: []tasks.Step{{
 		Op: tasks.Run, Field: "command", Was: "due", Want: "done", Do: login.UnderPython(login.Complete(w.Do)),
 		Summary: tasks.Summary{Planned: "would run " + w.Title, Done: "ran " + w.Title, Complete: true},
-	}}}, nil
+	}}}
+	if w.Lists != "" && got != "" {
+		c.Found = pkglists.Old
+	}
+	return c, nil
 }
 
 // Read is a task that only runs a probe, whose output no planned change affects.

@@ -1,0 +1,74 @@
+package playbook_test
+
+import (
+	"strconv"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/packages"
+	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
+)
+
+// upToDate has the Go tasks that refresh old lists.
+type upToDate struct{}
+
+func (u upToDate) Build(p *recipes.Play) error {
+	p.Stage("packages", p.Inventory.Hosts(), u)
+	return nil
+}
+
+func (upToDate) On(h *recipes.Host) error {
+	h.Task(packages.Lists{})
+	h.Task(packages.Set{Latest: []string{"other"}})
+	h.Task(packages.Upgraded{})
+	return nil
+}
+
+func TestOldPackageListsAreNoDrift(t *testing.T) {
+	s := newPackagedSystem(t)
+	const tasks = `
+handlers: [{name: note, copy: {content: "", dest: /opt/upgraded}}]
+tasks:
+- {name: valid, apt: {update_cache: true, cache_valid_time: 3600}}
+- {name: always, apt: {update_cache: true}}
+- {name: present, apt: {name: other, update_cache: true}}
+- {name: latest, apt: {name: other, state: latest, update_cache: true}, notify: note}
+- {name: upgrade, apt: {upgrade: true, update_cache: true}}`
+	do := func(script string) { s.apply(s.play("\ntasks:\n- shell: " + script)) }
+	drifts := func(want ...report.Drift) {
+		t.Helper()
+		for i, r := range []recipes.Recipe{s.play(tasks), upToDate{}} {
+			if got := s.check(r).Drift(); got != want[i] {
+				t.Errorf("the check finds %s, want %s: %s", got, want[i], s.verdicts())
+			}
+		}
+	}
+	const age = "touch -d '1 day ago' /var/lib/apt/lists"
+	s.apply(s.play(tasks))
+	do(age)
+	drifts(report.InSync, report.InSync)
+
+	// A plan still allows for what newer lists offer, whichever check it comes from.
+	for i, plan := range []func() error{
+		func() error { _, made := s.plan(s.play(tasks)); return s.applyPlan(made, s.play(tasks)) },
+		func() error { return s.applyPlan(s.saved(s.play(tasks)), s.play(tasks)) },
+	} {
+		version := strconv.Itoa(2 + i)
+		debiantest.Publish(t, s.host, debiantest.Package{Name: "other", Version: version})
+		do(age)
+		if err := plan(); err != nil {
+			t.Fatal(err)
+		}
+		do("dpkg-query -W other | grep " + version + " && rm /opt/upgraded")
+	}
+
+	// An upgrade that the old lists know of is drift.
+	debiantest.Publish(t, s.host, debiantest.Package{Name: "other", Version: "4"})
+	do("apt-get update && " + age)
+	drifts(report.Drifted, report.Drifted)
+
+	// Without lists, there is nothing to judge by.
+	do("rm /var/lib/apt/lists/*_Packages* && " + age)
+	drifts(report.Drifted, report.DriftUnknown)
+}
