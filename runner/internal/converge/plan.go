@@ -63,7 +63,7 @@ func (it *item) planFrom(output string) (p plan) {
 	if err := p.change.Validate(); err != nil {
 		p.err = fmt.Errorf("the task returned an invalid plan: %w", err)
 	}
-	if it.host.fleet.cfg.DriftOnly && (p.change.Found == pkglists.Old || p.change.Found == pkglists.Unknown) {
+	if it.host.fleet.cfg.DriftOnly && onlyRefreshes(p.change) {
 		p.change = tasks.Change{Found: p.change.Found}
 	}
 	if p.change.Tentative == "" && it.changing != "" {
@@ -72,9 +72,14 @@ func (it *item) planFrom(output string) (p plan) {
 	return p
 }
 
+// onlyRefreshes reports whether the age of package lists is the only known reason for a change.
+func onlyRefreshes(c tasks.Change) bool {
+	return c.Found == pkglists.Old || c.Found == pkglists.Unknown
+}
+
 // foundAfter returns what still holds of the probe's finding once work that always runs has run.
 func (p plan) foundAfter() string {
-	if p.change.Found == pkglists.Old {
+	if onlyRefreshes(p.change) {
 		return ""
 	}
 	return p.change.Found

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -83,7 +84,10 @@ func (d *driver) Report(v program.Verdict) error {
 		}
 	}
 	if v.Unchecked != "" && last.Result == report.OK {
-		if last.Unchecked, last.Found = true, "not checked: "+v.Unchecked; v.Skipped {
+		last.Found = "not checked: " + v.Unchecked
+	}
+	if last.Unchecked = last.Result == report.OK && (v.Unchecked != "" || last.Found == pkglists.Unknown); last.Unchecked {
+		if v.Skipped {
 			last.Result = report.Skipped
 		}
 		h.Outcome.counts.Unchecked++

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/web"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -48,6 +49,9 @@ type finding struct {
 	argument        string // for the package manager
 }
 
+// oldLists is the state of a finding that only newer lists can decide.
+const oldLists = "old-lists"
+
 // report defines the shell function with which a probe prints a [finding].
 const report sh.Script = `report() { printf '%s\t%s\t%s\t%s\n' "$1" "$2" "$3" "${4-$1}"; }
 `
@@ -81,7 +85,13 @@ func plan(got, program string, always bool, script func(arguments []string) sh.S
 	case !d.Empty():
 		return d.Change(script(arguments)), nil
 	case all != nil || always:
-		return installer.Work{Title: program, Do: script(arguments)}.Plan("")
+		c, err := installer.Work{Title: program, Do: script(arguments)}.Plan("")
+		if all == nil { // it only refreshes the lists
+			c.Found = pkglists.Old
+		} else if !slices.ContainsFunc(all, func(f finding) bool { return f.was != oldLists }) {
+			c.Found = pkglists.Unknown
+		}
+		return c, err
 	}
 	return tasks.Change{}, nil
 }

@@ -113,14 +113,15 @@ then printf ` + sh.Word(transactional) + `; exit; fi
 installed=$(rpm --nodigest --nosignature -qa --qf ' %{NAME} ') || exit
 has() { case $installed in *" $1 "*) ;; *) false ;; esac; }
 provided() { rpm --nodigest --nosignature -q --whatprovides -- "$1" >/dev/null 2>&1; }
+doubt=` + module.If(r.Refresh, oldLists) + `
 settled() {
-	! ` + sh.Group(pkglists.OldZypper(time.Hour)) + ` &&
+	! ` + sh.Group(pkglists.OldZypper(time.Hour)) + ` || { doubt=` + oldLists + `; return 1; }
 	said=$(` + pkglists.AskZypper(` "$@"`, append(r.command(), "--dry-run")...) + ` 2>/dev/null) &&
 	case $said in *'` + solvable + `'*) false ;; esac
 }
 `
 	if r.Verb == distUpgrade || r.Verb == "update" {
-		return script + module.If(!r.Refresh, "settled || ") + "report '*' '' ''"
+		return script + module.If(!r.Refresh, "settled || ") + `report '*' "$doubt" ''`
 	}
 	script += "set --\n"
 	for _, given := range r.Names {
@@ -146,7 +147,7 @@ settled() {
 		}
 		script += "\n"
 	}
-	return script + "[ $# = 0 ] || " + module.If(!r.Refresh, `settled -- "$@" || `) + `for name; do report "${name#+}" '' '' "$name"; done`
+	return script + "[ $# = 0 ] || " + module.If(!r.Refresh, `settled -- "$@" || `) + `for name; do report "${name#+}" "$doubt" '' "$name"; done`
 }
 
 // Plan runs zypper again if it has upgraded itself first, which the status 103 says.

@@ -38,13 +38,16 @@ func (t transaction) inquiry(spec string, n sh.Script) sh.Script {
 }
 
 // upToDate returns the part of the probe that prints "current" if recent lists have nothing that
-// upgrades or replaces the packages.
+// upgrades or replaces the packages, and "old" if only newer lists can tell.
 func (t transaction) upToDate() sh.Script {
-	if t.State != latest || t.Refresh || t.Root != "" || t.DownloadOnly || slices.ContainsFunc(t.Specs, isFile) {
+	if t.State != latest || t.Root != "" || t.DownloadOnly || slices.ContainsFunc(t.Specs, isFile) {
 		return ""
 	}
+	if t.Refresh {
+		return "echo old\n"
+	}
 	upgrade := "--assumeno upgrade" + installer.Words(t.Filters) + module.If(!t.upgradesAll(), installer.Words(t.Specs))
-	return "if ! " + pkglists.OldDNF(time.Hour) + " && " + t.ask(upgrade) + " && " + nothingToDo + "; then echo current; fi\n"
+	return "if " + pkglists.OldDNF(time.Hour) + "; then echo old; elif " + t.ask(upgrade) + " && " + nothingToDo + "; then echo current; fi\n"
 }
 
 // nothingToDo tests whether $said is dnf's answer for an empty transaction.

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/packages/installer"
 	"github.com/hrun-dev/hrun/internal/ansible/module/web"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -133,7 +134,7 @@ type findings struct {
 	installed                     []rpm
 	files                         map[string]rpm
 	provided, settled, unreadable map[string]bool
-	current                       bool
+	current, old                  bool
 }
 
 func parse(got string) (findings, error) {
@@ -152,6 +153,8 @@ func parse(got string) (findings, error) {
 			is.unreadable[f[1]] = true
 		case line == "current\n":
 			is.current = true
+		case line == "old\n":
+			is.old = true
 		default:
 			return is, fmt.Errorf("the probe printed %q, want a package", line)
 		}
@@ -215,9 +218,14 @@ func (t transaction) Plan(got string) (c tasks.Change, err error) {
 	case !d.Empty():
 		return d.Change(do), nil
 	case w.change != nil || w.virtual != nil || w.upgrade != nil || t.Autoremove || t.onlyRefreshes():
-		return installer.Work{Title: "dnf", Do: do}.Plan("")
+		c, err = installer.Work{Title: "dnf", Do: do}.Plan("")
 	}
-	return c, nil
+	if t.onlyRefreshes() {
+		c.Found = pkglists.Old
+	} else if is.old && w.upgrade != nil && w.change == nil && !t.Autoremove {
+		c.Found = pkglists.Unknown
+	}
+	return c, err
 }
 
 // match returns the position of an installed package that satisfies a spec, or -1.
