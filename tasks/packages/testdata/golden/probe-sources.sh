@@ -45,7 +45,10 @@ $1 == "Inst" || $1 == "Remv" {
 fi
 if [ ! -d /var/lib/apt/lists ] ||
 	[ -z "$(find /var/lib/apt/lists -maxdepth 0 -mmin -60)" ] ||
-	[ -n "$(find /etc/apt -newer /var/lib/apt/lists '(' -name '*.list' -o -name '*.sources' -o -name sources.list.d ')')" ]; then echo 'lists old'; fi
+	[ -n "$(find /etc/apt -newer /var/lib/apt/lists '(' -name '*.list' -o -name '*.sources' -o -name sources.list.d ')')" ]; then
+	echo 'lists old'
+	for list in /var/lib/apt/lists/*_Packages*; do [ ! -e "$list" ] || { echo 'lists exist'; break; }; done
+fi
 ;;
 pacman)
 echo pacman

@@ -14,6 +14,18 @@ case $s in *LoadState=not-found*)
 	[ -z "$owner" ] || s=$(systemctl show -p Id,Names,LoadState,ActiveState,SubState,UnitFileState,NeedDaemonReload,FragmentPath,DropInPaths "${owner##*/}") || exit
 	case $s in *LoadState=not-found*) ls $dirs 2>/dev/null | grep '\.service$' ;; esac ;;
 esac
+on_disk=
+case $s in *UnitFileState=generated*|*UnitFileState=transient*) ;; *UnitFileState=[a-z]*)
+	rest=${s#*UnitFileState=} id=${s#*[[:cntrl:]]Id=}
+	cached=${rest%%[[:cntrl:]]*} id=${id#Id=}
+	case $on_disk in ''|alias) on_disk=$(systemctl is-enabled -- "${id%%[[:cntrl:]]*}" 2>&1) ;; esac
+	case $on_disk in
+	enabled|enabled-runtime|disabled|masked|masked-runtime|static|indirect|linked|linked-runtime) ;;
+	not-found|*'No such file'*) case $cached in enabled*|masked*) on_disk=disabled ;; *) on_disk=$cached ;; esac ;;
+	*) on_disk=$cached ;;
+	esac
+	s=${s%%UnitFileState=*}UnitFileState=$on_disk${rest#"$cached"} ;;
+esac
 printf '%s\n' "$s"
 case $s in *UnitFileState=generated*|*UnitFileState=indirect*) id=$(printf '%s\n' "$s" | sed -n 's/^Id=//p') ;; esac
 case $s in
