@@ -27,9 +27,9 @@ type Set struct {
 	Names []string
 
 	// Latest lists packages to keep at the newest available version. Probes
-	// fetch nothing, so lists older than CacheAge count as a difference: apply
-	// refreshes them and installs in one step. Installed packages that are
-	// newer than the lists, or missing from them, are kept.
+	// fetch nothing, so lists older than CacheAge count as a difference, though
+	// not as drift: apply refreshes them and installs in one step. Installed
+	// packages that are newer than the lists, or missing from them, are kept.
 	Latest []string
 
 	// Absent lists packages to remove. Their dependents are removed too; check

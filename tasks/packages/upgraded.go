@@ -15,8 +15,9 @@ import (
 
 // Upgraded upgrades all packages to the newest available version with apt, dnf,
 // zypper or pacman, installing new dependencies as needed. Lists older than
-// CacheAge count as a difference: apply refreshes them and then upgrades. Held
-// packages, and those that the package manager cannot upgrade, are skipped.
+// CacheAge count as a difference, though not as drift: apply refreshes them and
+// then upgrades. Held packages, and those that the package manager cannot
+// upgrade, are skipped.
 // With apt, it also completes failed or interrupted installations. Use package
 // reboot to reboot afterwards if needed.
 //
@@ -117,7 +118,8 @@ func (u Upgraded) upgraders() []upgrader {
 
 // Probe prints the package manager, "name|state" for each half-installed
 // package, "name|version|new version" for each that would change, and "lists
-// old" if they are stale. An empty version means not installed.
+// old" if they are stale, after which apt adds "lists exist" if it has any. An
+// empty version means not installed.
 func (u Upgraded) Probe() sh.Script {
 	var all []branch
 	for _, m := range u.upgraders() {
