@@ -19,7 +19,7 @@ type Notes struct {
 
 // Add takes note of an event.
 func (n *Notes) Add(e report.Event) {
-	runs := func(s report.Step) bool { return s.Op == tasks.Run }
+	runs := func(s report.Step) bool { return s.Op == tasks.Run && s.Field == "command" }
 	switch {
 	case e.Ran && !slices.Contains(n.ran, e.Title()):
 		n.ran = append(n.ran, e.Title())

@@ -65,7 +65,7 @@ case $d in /*) ;; *) d=$PWD/$d ;; esac
 set -- $(od -An -N4 -tx1 /dev/urandom) && [ $# = 4 ] || exit
 t=${d%/}/` + sh.Word(t.Prefix) + `$1$2$3$4` + sh.Word(t.Suffix) + `
 ` + create + " || exit\n" + hostfile.Look{}.ProbeAt("$t")
-	step := tasks.Step{Op: tasks.Create, Field: "run", Want: "create a temporary " + kind, Do: do}
+	step := tasks.Step{Op: tasks.Run, Field: "run", Want: "create a temporary " + kind, Do: do}
 	step.Summary = tasks.Summary{Planned: "would create a temporary " + kind, Done: "created a temporary " + kind, Complete: true}
 	return tasks.Change{Always: true, Steps: []tasks.Step{step}}, nil
 }
