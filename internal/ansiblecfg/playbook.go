@@ -127,6 +127,9 @@ func (p *Playbook) variable(name string, parse func(value.Node) (string, error))
 
 // setHome moves the default directories of roles, collections and plugins. It follows their own settings.
 func (p *Playbook) setHome(n value.Node) error {
+	if n.Place.Line == 0 { // ANSIBLE_HOME, which the defaults follow anyway, may differ between workers
+		return nil
+	}
 	home, err := configPath(n)
 	shared := func(dir string) []string {
 		return []string{filepath.Join(home, dir), filepath.Join("/usr/share/ansible", dir)}
