@@ -71,13 +71,15 @@ mkdir -p /srv/site/a /srv/site/b
 `
 
 // system prints the state of all but files. It leaves out the dates in the shadow file, and the
-// comments in which crontab names the time and its temporary file.
+// comments in which crontab names the time and its temporary file. UnitFileState would depend on when
+// it was first asked for, because systemd caches it.
 const system = `
 cat /etc/passwd /etc/group
 cut -d: -f1,2 /etc/shadow
 grep -rv '^# ' /var/spool/cron/crontabs
 dpkg-query -W -f '${Package} ${Status}\n' toyweb toydb 2>/dev/null | grep -v not-installed
-systemctl show -p Id,LoadState,ActiveState,UnitFileState ` + allUnits + ` | paste -s
+systemctl show -p Id,LoadState,ActiveState ` + allUnits + ` | paste -s
+for unit in ` + allUnits + `; do echo "$unit $(systemctl is-enabled $unit 2>/dev/null)"; done
 `
 
 // containerSite returns hosts that are containers with systemd.
