@@ -1,6 +1,10 @@
 package effect
 
-import "slices"
+import (
+	"net/netip"
+	"slices"
+	"strings"
+)
 
 // Reach is how far a task's effects may go beyond its declaration. Only files are modeled well enough
 // to rule that out: a unit stops others, an account owns files, and a script can reach any host.
@@ -27,6 +31,9 @@ func Altering(e Effects, harmless bool) (reach Reach) {
 			reach = Machine
 		}
 	}
+	if reach == Machine && Has(e, Remote) {
+		return Network
+	}
 	return reach
 }
 
@@ -45,6 +52,20 @@ func Reading(e Effects) (reach Reach) {
 		return Network
 	}
 	return reach
+}
+
+// IsOtherMachine reports whether the address of a server, which may be a socket, leads off the host.
+func IsOtherMachine(address string) bool {
+	ip, _ := netip.ParseAddr(address) // a host name does not count as loopback
+	return address != "" && address != "localhost" && !strings.HasPrefix(address, "/") && !ip.IsLoopback()
+}
+
+// OnServer returns the effects of a task that works on the server at an address.
+func OnServer(e Effects, address string) Effects {
+	if IsOtherMachine(address) {
+		return With(e, Remote)
+	}
+	return e
 }
 
 // AccountFiles returns the files that decide what the name of a user or a group means.

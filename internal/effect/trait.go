@@ -11,7 +11,7 @@ const (
 	// Script is for a task that returns the output of a user's script, which may ask other machines.
 	Script
 
-	// Remote is for a task whose probe asks a server.
+	// Remote is for a task whose probe asks a server. What it alters is there too, unless that is files.
 	Remote
 
 	// Missing is for a task that reports that one of its reads is missing. It waits if a command,

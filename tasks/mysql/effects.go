@@ -1,6 +1,8 @@
 package mysql
 
 import (
+	"cmp"
+
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -12,7 +14,11 @@ const (
 )
 
 // Effects implements [tasks.Declarer].
-func (d Database) Effects(string) tasks.Effects { return effect.Manages(databases.Of(d.Name)) }
+func (d Database) Effects(string) tasks.Effects { return d.Login.manages(databases.Of(d.Name)) }
 
 // Effects implements [tasks.Declarer].
-func (u User) Effects(string) tasks.Effects { return effect.Manages(users.Of(u.account())) }
+func (u User) Effects(string) tasks.Effects { return u.Login.manages(users.Of(u.account())) }
+
+func (l Login) manages(resources []tasks.Resource) tasks.Effects {
+	return effect.OnServer(effect.Manages(resources), cmp.Or(l.Socket, l.Host))
+}

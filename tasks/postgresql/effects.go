@@ -1,6 +1,7 @@
 package postgresql
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -15,19 +16,23 @@ const (
 )
 
 // Effects implements [tasks.Declarer].
-func (d Database) Effects(string) tasks.Effects { return effect.Manages(databases.Of(d.Name)) }
+func (d Database) Effects(string) tasks.Effects { return d.Login.manages(databases.Of(d.Name)) }
 
 // Effects implements [tasks.Declarer].
-func (r Role) Effects(string) tasks.Effects { return effect.Manages(roles.Of(r.Name)) }
+func (r Role) Effects(string) tasks.Effects { return r.Login.manages(roles.Of(r.Name)) }
 
 // Effects implements [tasks.Declarer].
 func (g Grant) Effects(string) tasks.Effects {
-	e := effect.Manages(privileges.Of(g.Roles...))
+	e := g.Login.manages(privileges.Of(g.Roles...))
 	e.Reads = slices.Concat(e.Reads, roles.Of(g.Roles...), databases.Of(g.Database), databases.Of(g.Objects...))
 	return e
 }
 
 // Effects implements [tasks.Declarer]. A statement may concern anything on the server.
-func (Statement) Effects(string) tasks.Effects {
-	return effect.Manages(databases.All(), roles.All(), privileges.All())
+func (s Statement) Effects(string) tasks.Effects {
+	return s.Login.manages(databases.All(), roles.All(), privileges.All())
+}
+
+func (l Login) manages(resources ...[]tasks.Resource) tasks.Effects {
+	return effect.OnServer(effect.Manages(resources...), cmp.Or(l.Host, l.Defaults["PGHOST"]))
 }

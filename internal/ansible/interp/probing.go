@@ -1,10 +1,8 @@
 package interp
 
 import (
-	"net/netip"
-	"strings"
-
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	effects "github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -17,19 +15,13 @@ func (h *host) probing(t tasks.Task) (p program.Probing) {
 	if o, ok := t.(module.Outbound); ok {
 		p.Outbound = o.Outbound()
 	}
-	p.Outbound = p.Outbound || m.Server != "" && c.bridged == nil && isOtherMachine(h.args.String(m.Server))
+	p.Outbound = p.Outbound || m.Server != "" && c.bridged == nil && effects.IsOtherMachine(h.args.String(m.Server))
 	p.Value = h.readOnly || m.Reports && c.task != c.gather
 	if pair, ok := t.(module.Paired); ok && pair.Paired() {
 		p.Paired, p.Outbound = true, true
 	}
 	_, p.Awaits = t.(module.Wait)
 	return p
-}
-
-// isOtherMachine reports whether the address of a server may be anything but the host itself.
-func isOtherMachine(address string) bool {
-	ip, _ := netip.ParseAddr(address) // a host name does not count as loopback
-	return address != "" && address != "localhost" && !strings.HasPrefix(address, "/") && !ip.IsLoopback()
 }
 
 // expire drops all that was probed so far, after something that may have changed any host.
