@@ -111,6 +111,8 @@ func (j *Job) Secrets() []sh.Secret {
 func (j *Job) Check(ctx context.Context, also ...report.Reporter) (Result, error) {
 	if isRecorder(j.request.options.Reporter) || slices.ContainsFunc(also, isRecorder) {
 		ctx = program.WithPlan(ctx)
+		j.book.Values().Record()
+		defer j.book.Values().Rest()
 	}
 	if err := j.prepareLogins(ctx); err != nil {
 		return Result{Check: true}, err
@@ -191,6 +193,10 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 	}
 	out := j.request.reporter(also)
 	made.Tasks = j.maskNames(made.Tasks)
+	if err := j.replay(ctx, made); err != nil {
+		return Result{}, j.request.abort(err)
+	}
+	defer j.book.Values().Rest()
 	result, err := j.review(ctx, out, func() (s survey) {
 		ctx, s = j.verify(ctx, made, out)
 		made.Tasks = s.tasks // the same, and with what older plans lack

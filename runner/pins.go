@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -25,10 +27,31 @@ const planKeySize = 32
 // pinned completes a plan, given the sources of the check that has found its tasks.
 func (j *Job) pinned(ctx context.Context, made plan.Plan, sources []pin.Source) plan.Plan {
 	key := j.planKey(ctx, !j.preview)
+	made.Pins.Values = key.Encrypt(j.book.Values().Recorded(key.ID() == ""))
 	if slices.ContainsFunc(made.Tasks, leavesRoom) {
-		made.Pins = plan.Pins{Key: key.ID(), Inputs: j.inputs(ctx, key, made.Tasks, sources)}
+		made.Pins.Inputs = j.inputs(ctx, key, made.Tasks, sources)
+	}
+	if made.Pins.Values != "" || made.Pins.Inputs != nil {
+		made.Pins.Key = key.ID()
 	}
 	return made.Keyed(key.Secret)
+}
+
+// replay makes the job's templates get the clock and the random values of a plan.
+func (j *Job) replay(ctx context.Context, made plan.Plan) (err error) {
+	var values map[string][]byte
+	if key, known := j.keyOf(ctx, made); known && made.Pins.Values != "" {
+		if values, err = key.Decrypt(made.Pins.Values); err != nil {
+			return fmt.Errorf("the recorded values of the plan are damaged: %w", err)
+		}
+		// Without a key, only the job that has made the plan has its random values.
+		if own := j.book.Values().Recorded(false); key.ID() == "" && own != nil {
+			maps.Copy(own, values)
+			values = own
+		}
+	}
+	j.book.Values().Replay(values)
+	return nil
 }
 
 // comparePinned compares a plan with the tasks and the sources of the check that has just ended. It
@@ -77,7 +100,7 @@ func (j *Job) planKey(ctx context.Context, create bool) seal.Key {
 }
 
 var errNoPlanKey = errors.New(`the secret "` + plan.KeyName + `" that the plan was made with is not available, ` +
-	"so hrun cannot tell whether its inputs, or the content of private files, have changed since")
+	"so hrun cannot tell whether its inputs, or the content of private files, have changed since, and cannot repeat its times and random values")
 
 // keyOf returns the key of a plan's pins, and whether the job has it.
 func (j *Job) keyOf(ctx context.Context, made plan.Plan) (seal.Key, bool) {

@@ -127,7 +127,11 @@ func passwordHash(v any, c *call) any {
 	if o.Salt != "" {
 		return must(hash())
 	}
-	return recorded(c, "password_hash", hash)
+	name := "password_hash"
+	if c.env.RecordsInputs {
+		name += " " + digest(fmt.Sprintf("%q %v", password, o), "sha256")
+	}
+	return recorded(c, name, hash)
 }
 
 // toUUID returns a UUID of version 5.

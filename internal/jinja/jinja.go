@@ -70,6 +70,10 @@ type Environment struct {
 	// compute, or returns what that has returned in an earlier evaluation.
 	Record func(name string, compute func() (any, error)) (any, error)
 
+	// RecordsInputs makes the name of a recorded value cover what that was computed from, for a
+	// later evaluation that may have other variables.
+	RecordsInputs bool
+
 	// Legacy selects the values of Ansible 2.18 and earlier.
 	Legacy bool
 

@@ -19,7 +19,7 @@ func draw[T any](c *call, name string, seed any, f func(*pyrandom.Generator) T) 
 // holds even if the list has changed by the time of a replay, as a list of hosts may. Only
 // strings are sure to come back as they were.
 func recordsItems(c *call, seed any, all []any) bool {
-	return seed == nil && c.env.Record != nil && !slices.ContainsFunc(all, func(item any) bool { return !is[string](plain(item)) })
+	return seed == nil && c.env.Record != nil && !c.env.RecordsInputs && !slices.ContainsFunc(all, func(item any) bool { return !is[string](plain(item)) })
 }
 
 func generatorFor(seed any) *pyrandom.Generator {

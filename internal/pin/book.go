@@ -15,6 +15,15 @@ type Book struct {
 	mu      sync.Mutex
 	open    bool
 	sources []Source
+	values  Values
+}
+
+// Values returns those of the job, or nil without a book.
+func (b *Book) Values() *Values {
+	if b == nil {
+		return nil
+	}
+	return &b.values
 }
 
 // Source is a part of a play that has inputs of its own, such as a playbook.

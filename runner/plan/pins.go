@@ -19,13 +19,17 @@ type Pins struct {
 	// Inputs has a digest of each file, variable and task definition that the run can use, by a name such
 	// as "file templates/app.j2". It is empty if the tasks show all that the run may do.
 	Inputs map[string]string `json:"inputs,omitempty"`
+
+	// Values has the readings of the clock and the random values that templates have used, encrypted with
+	// that secret. Without one, it has only the former.
+	Values string `json:"values,omitempty"`
 }
 
 // Keyed returns the plan with a [Task.KeyedDigest] for each task that needs one. It changes nothing if
 // the key is empty, or if the plan's pins have another. [Plan.WriteSigned] and a runner.Job call it.
 func (p Plan) Keyed(key sh.Secret) Plan {
 	k := seal.Key{Secret: key}
-	if k.ID() == "" || p.Pins.Key != k.ID() && (p.Pins.Key != "" || p.Pins.Inputs != nil) {
+	if k.ID() == "" || p.Pins.Key != k.ID() && (p.Pins.Key != "" || p.Pins.Inputs != nil || p.Pins.Values != "") {
 		return p
 	}
 	p.Tasks = slices.Clone(p.Tasks)

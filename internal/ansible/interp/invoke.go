@@ -54,6 +54,7 @@ func (c *call) invoke() (*jinja.Dict, error) {
 	}
 	found, _ := result.Lookup("ansible_facts")
 	if facts, ok := found.(*jinja.Dict); ok && err == nil && (c.run.actions[c.task.Module].run == nil || c.bridged != nil) {
+		c.repeatDateTime(facts)
 		c.define(func(s vars.State) vars.State { return s.WithFacts(facts) })
 	}
 	return result, err

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
@@ -176,7 +175,7 @@ func (p *Play) match() ([]string, error) {
 	case "sorted", "reverse_sorted":
 		slices.Sort(names)
 	case "shuffle":
-		rand.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+		p.shuffle(names)
 	default:
 		return nil, p.tree.Order.Place.Errorf("order must be inventory, reverse_inventory, sorted, reverse_sorted or shuffle")
 	}

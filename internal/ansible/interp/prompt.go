@@ -78,7 +78,7 @@ func (p *Play) answer(q project.Prompt, k *keywords) (any, error) {
 	}
 	locals := jinja.DictOf("answer", answer, "scheme", k.text(q.Encrypt), "salt", k.value(q.Salt), "size", k.value(q.SaltSize))
 	hash := value.Node{Place: q.Place, Kind: value.Text, Text: "answer | password_hash(scheme, salt, size)"}
-	hashed, err := p.run.vars.View("", vars.State{}, vars.Scope{Locals: locals}).Expression(hash)
+	hashed, err := p.run.vars.View("", vars.State{}, vars.Scope{Locals: locals, Repeat: (&walker{Play: p}).repeater(p.scope())}).Expression(hash)
 	return hashed, cmp.Or(k.err, err)
 }
 

@@ -187,7 +187,7 @@ func (w *walker) variables(sc *scope, locals *jinja.Dict) *vars.View {
 
 func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 	l := vars.Scope{Params: sc.params, Locals: withLocals(sc.locals, locals), Magic: magic{w, sc, locals}, Delegate: sc.delegate, Ahead: w.ahead != nil}
-	l.NoLog = sc.keywords.NoLog
+	l.NoLog, l.Repeat = sc.keywords.NoLog, w.repeater(sc)
 	if w.ahead != nil {
 		l.Volatile, l.Acts = w.unsure, w.ahead.end
 	} else if w.onWorker() {
@@ -200,6 +200,9 @@ func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 		l.Altered, l.Regrouped = w.driver.AlteredLocally, w.regrouped
 		if w.run.book.IsOpen() {
 			l.Reads = &w.run.reads
+		}
+		if l.Repeat != nil {
+			l.CurrentFacts = w.currentFacts()
 		}
 	}
 	if w.tree.Vars != nil {

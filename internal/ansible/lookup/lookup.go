@@ -6,10 +6,12 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
 // Context is what a plugin can reach from the task that calls it.
@@ -108,6 +110,27 @@ func Pure(plugin string) bool { return plugins[shortName(plugin)].traits&impure 
 // Acts reports whether a plugin runs a command or sends a request, whose effects are not known.
 // Other plugins call [Context.Acted] if they have any.
 func Acts(plugin string) bool { return plugins[shortName(plugin)].traits&acts != 0 }
+
+var generators = lazyregexp.New(`^\s*(/usr)?(/bin/)?(date|uuidgen|pwgen|openssl +rand)( [^;&|<>$\x60\n]*)?$`)
+
+// Varies reports whether a lookup only reads the clock or makes something up, and so differs each time.
+func Varies(plugin string, terms []any) bool {
+	all := func(is func(term string) bool) bool {
+		return !slices.ContainsFunc(spread(terms), func(term any) bool {
+			text, err := asText(term)
+			return err != nil || !is(text)
+		})
+	}
+	switch shortName(plugin) {
+	case "random_choice":
+		return true
+	case "password":
+		return all(func(term string) bool { return strings.HasPrefix(strings.TrimSpace(term)+" ", os.DevNull+" ") })
+	case "pipe":
+		return all(func(term string) bool { return generators().MatchString(term) && !strings.Contains(term, " -out") })
+	}
+	return false
+}
 
 // Run returns what a plugin finds for the terms. The options may be nil; the caller handles
 // wantlist and errors. The error may wrap a [jinja.Undefined] or a [jinja.Unknown].

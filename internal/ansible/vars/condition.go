@@ -23,7 +23,7 @@ func (v *View) Condition(n value.Node) (bool, error) {
 		v.warn(warning.AnsibleVersion, n.Place, "an empty condition is true here, but an error in Ansible 2.19 and later")
 		return true, nil
 	}
-	got, err := v.expression(n)
+	got, err := v.present(n.Text).expression(n)
 	if err != nil {
 		return false, located(n.Place, err)
 	}

@@ -45,6 +45,9 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 		if v.recorder() != nil && (bridged || lookup.Outside(plugin) || !lookup.Pure(plugin)) {
 			return v.recordedLookup(q)
 		}
+		if v.repeatsLookup(q) {
+			return v.repeatedLookup(q)
+		}
 		return (&surroundings{View: v}).answer(q)
 	}
 	if lookup.Pure(plugin) && !bridged {

@@ -44,7 +44,7 @@ func (v *View) plugin(at value.Place, name string, isTest, builtin bool) (jinja.
 			return nil, errDeferred
 		}
 		e := bridge.Evaluation{Kind: k, Name: name, Subject: subject, Positional: positional, Named: named}
-		if record := v.recorder(); record != nil && strings.Contains(name, "random") { // such as random_mac
+		if record := v.volatiles(at); record != nil && strings.Contains(name, "random") { // such as random_mac
 			v.read.data = true
 			return record(name, func() (any, error) { return v.unrecorded().bridged(at, e) })
 		}

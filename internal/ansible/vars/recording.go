@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/lookup"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // ErrNotRecorded says that a replay lacks an optional value; see [Scope.Record].
@@ -21,6 +22,15 @@ func (v *View) recorder() func(string, func() (any, error)) (any, error) {
 		return nil
 	}
 	return func(name string, compute func() (any, error)) (any, error) { return record(name, false, compute) }
+}
+
+// volatiles returns what records the clock and the random values of a template, for a worker or for a
+// plan, or nil.
+func (v *View) volatiles(at value.Place) func(string, func() (any, error)) (any, error) {
+	if record := v.recorder(); record != nil {
+		return record
+	}
+	return v.repeater(at)
 }
 
 // unrecorded returns a view in which to compute a value that is recorded as a whole. A replay

@@ -147,7 +147,11 @@ func (t templateVariables) Get(key any) (any, error) {
 	case "template_uid":
 		return fileowner.Name(fileowner.Of(t.path)), nil
 	case "template_run_date":
-		return time.Now().Format(timestamp), nil
+		now := func() (any, error) { return time.Now().Format(timestamp), nil }
+		if repeat := t.outer.repeater(value.Place{File: t.path}); repeat != nil {
+			return repeat("clock as text", now)
+		}
+		return now()
 	case "template_mtime":
 		info, err := os.Stat(t.path)
 		if err != nil {

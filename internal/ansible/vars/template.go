@@ -74,7 +74,9 @@ func (v *View) environment(at value.Place) jinja.Environment {
 		Load:     v.loader(""),
 		Warn:     func(text string) { v.warn(warning.PlaybookTask, at, "%s", text) },
 		Volatile: v.volatile,
-		Record:   v.recorder(),
+		Record:   v.volatiles(at),
+
+		RecordsInputs: v.root.scope.Repeat != nil,
 	}
 }
 

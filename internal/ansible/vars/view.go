@@ -48,6 +48,13 @@ type Scope struct {
 
 	Reads Reads // may be nil
 
+	// Repeat is like Record, for the check and the run of a saved plan. It is only asked for values that
+	// differ by themselves, with the place of their template. It may be nil.
+	Repeat func(name string, at value.Place, compute func() (any, error)) (any, error)
+
+	// CurrentFacts replaces repeated facts in conditions that name the time. It may be nil.
+	CurrentFacts *jinja.Dict
+
 	// Record is asked for each value from the clock, a random number or a lookup that may differ
 	// the next time. It calls compute, or returns what that has returned for the same name in an
 	// earlier evaluation. If a replay lacks an optional value, the error is [ErrNotRecorded].

@@ -2,9 +2,13 @@
 package seal
 
 import (
+	"crypto/aes"
+	"crypto/cipher"
 	"crypto/hmac"
 	"crypto/sha256"
+	"encoding/base64"
 	"encoding/hex"
+	"encoding/json"
 
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -31,3 +35,31 @@ func (k Key) Digest(kind, text string) string {
 
 // Task returns the keyed form of a task's digest.
 func (k Key) Task(digest string) string { return k.Digest("task", digest) }
+
+// Encrypt returns the values as one text, which is empty if there are none.
+func (k Key) Encrypt(values map[string][]byte) string {
+	if len(values) == 0 {
+		return ""
+	}
+	plain, _ := json.Marshal(values) // never fails
+	return base64.StdEncoding.EncodeToString(k.cipher().Seal(nil, nil, plain, nil))
+}
+
+// Decrypt reverses [Key.Encrypt].
+func (k Key) Decrypt(text string) (values map[string][]byte, err error) {
+	data, err := base64.StdEncoding.DecodeString(text)
+	if err == nil {
+		data, err = k.cipher().Open(nil, nil, data, nil)
+	}
+	if err == nil {
+		err = json.Unmarshal(data, &values)
+	}
+	return values, err
+}
+
+func (k Key) cipher() cipher.AEAD {
+	key, _ := hex.DecodeString(k.Digest("values", "")) // none of these fails with 32 bytes
+	block, _ := aes.NewCipher(key)
+	gcm, _ := cipher.NewGCMWithRandomNonce(block)
+	return gcm
+}

@@ -44,9 +44,14 @@ task failed.
 
 The file contains no secrets and nothing from which to guess one, so apply
 writes the current value of each secret. What only looks like a secret, such
-as a private key in a plain file, is masked but compared by a digest. Saving
-a plan creates any missing secrets that the recipes need, so that apply uses
-the same values. It also creates the secret "plan-key", which signs the file.
+as a private key in a plain file, is masked but compared by a digest. So is
+the content of a file that only its owner may read. Saving a plan creates any
+missing secrets that the recipes need, so that apply uses the same values. It
+also creates the secret "plan-key", which signs the file.
+
+If some tasks could not be planned exactly, editing a file or a variable that
+they can read makes the plan out of date. Times and random values in templates
+are saved, encrypted, and apply repeats them.
 
 ` + cmderr.ExitCodes,
 		Example: `  hrun plan hapx -i hosts.yaml -o monday.plan
