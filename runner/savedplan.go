@@ -22,9 +22,7 @@ import (
 // verify checks the hosts in the way that the plan was made, and compares them with it. It also returns the
 // context for the run.
 func (j *Job) verify(ctx context.Context, made plan.Plan, out report.Reporter) (context.Context, survey) {
-	// A job cannot see a recorder behind another reporter, so its tasks come from a check for drift.
-	drift := slices.ContainsFunc(made.Tasks, func(t plan.Task) bool { return t.Result == report.OK && t.Why != "" })
-	against := func(ctx context.Context) (s survey, stale bool) {
+	against := func(ctx context.Context, drift bool) (s survey, stale bool) {
 		if made.Pins.Inputs != nil {
 			j.book.Open(j.preparedIn == ctx)
 		}
@@ -36,22 +34,23 @@ func (j *Job) verify(ctx context.Context, made plan.Plan, out report.Reporter) (
 		s.tasks, s.err = j.comparePinned(ctx, made, s.tasks, sources)
 		return s, s.err != nil
 	}
-	if drift {
-		if s, _ := against(ctx); s.err != nil {
-			return ctx, s
-		}
-		return ctx, j.survey(ctx, out) // with the refresh of package lists that the plan mentions
-	}
 	planning := ctx
 	if made.Format == 0 || made.Format >= 4 { // earlier ones come from a plain check
 		planning = program.WithPlan(ctx)
 	}
-	s, stale := against(planning)
-	// So may the tasks of such a recorder. Only playbooks can tell.
-	if stale && made.Made.IsZero() && planning != ctx && slices.ContainsFunc(j.play.Stages, hasFlows) {
-		if plain, stale := against(ctx); !stale {
+	s, stale := against(planning, false)
+	if !stale || !made.Made.IsZero() {
+		return planning, s
+	}
+	// A job cannot see a recorder behind another reporter, whose tasks therefore come from a plain check.
+	// That treats playbooks differently, and leaves out the refresh of old package lists.
+	if planning != ctx && slices.ContainsFunc(j.play.Stages, hasFlows) {
+		if plain, stale := against(ctx, false); !stale {
 			return ctx, plain
 		}
+	}
+	if plain, _ := against(ctx, true); plain.err == nil {
+		return ctx, j.survey(ctx, out)
 	}
 	return planning, s
 }

@@ -63,6 +63,13 @@ tasks:
 		do("dpkg-query -W other | grep " + version + " && rm /opt/upgraded")
 	}
 
+	// Such a check may not even mention the lists.
+	do(age)
+	install := s.play("\ntasks: [apt: {name: engine, update_cache: true}]")
+	if err := s.applyPlan(s.saved(install), install); err != nil {
+		t.Fatal(err)
+	}
+
 	// An upgrade that the old lists know of is drift.
 	debiantest.Publish(t, s.host, debiantest.Package{Name: "other", Version: "4"})
 	do("apt-get update && " + age)

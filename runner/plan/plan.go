@@ -11,7 +11,6 @@ package plan
 import (
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -64,7 +63,7 @@ type Task struct {
 	Task   string        `json:"task"`
 	Result report.Result `json:"result"` // OK, Planned, Waiting or Rescued
 	Steps  []Step        `json:"steps,omitempty"`
-	Why    string        `json:"why,omitempty"`    // what cannot be judged, as of a Waiting task
+	Why    string        `json:"why,omitempty"`    // of a Waiting task: what cannot be judged
 	Digest string        `json:"digest,omitempty"` // of what would be done, see [report.Event]
 
 	// KeyedDigest takes the place of Digest in the file, for a task whose file only its owner may read. It
@@ -117,9 +116,6 @@ func of(e report.Event) Task {
 	}
 	if e.Result == report.Waiting && e.Err != nil {
 		t.Why = e.Err.Error()
-	}
-	if e.Result == report.OK && (e.Found == pkglists.Old || e.Found == pkglists.Unknown) && e.Steps == nil {
-		t.Why = e.Found
 	}
 	return t
 }
