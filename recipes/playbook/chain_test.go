@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/ansible/observe"
 	"github.com/hrun-dev/hrun/internal/soak"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -49,25 +50,43 @@ func TestCommandsShareARoundTrip(t *testing.T) {
 	const first = "\ntasks:\n- {file: {path: /srv, state: directory}}\n- {command: first, register: first, changed_when: false}\n"
 	l := newLab(t, "a")
 	for between, more := range map[string]int{
-		`{command: x, loop: [1, 2, 3], failed_when: false}`:             0,
-		`{file: {path: /srv, state: directory}}`:                        0,
-		`{command: x, loop: "{{ missing }}", when: missing is defined}`: 0,
-		`{file: {path: /opt, state: directory}}`:                        0,
-		`{set_fact: {n: 1}}`:                                            0,
-		`{command: x, when: first is changed}`:                          0,
-		`{command: x, when: "false and first.stdout"}`:                  0,
-		`{block: [{shell: x}], always: [{raw: x}]}`:                     0,
-		`{command: "x {{ first.stdout }}"}`:                             1,
-		`{command: x, register: r, failed_when: r.rc > 1}`:              1,
-		`{command: x, register: r, changed_when: r.rc == 0}`:            1,
-		`{command: x, register: r, until: r.rc == 0}`:                   1,
-		`{debug: {var: first.stdout}}`:                                  1,
-		`{set_fact: {n: "{{ 9 | random }}"}}`:                           1,
-		`{set_fact: {n: "{{ now() | string }}"}}`:                       1,
-		`{set_fact: {n: "{{ '/' is exists }}"}}`:                        1,
-		`{set_fact: {n: "{{ lookup('fileglob', '/none') }}"}}`:          1,
-		`{meta: flush_handlers}`:                                        1,
-		`{command: x, ignore_unreachable: true}`:                        2,
+		`{command: x, loop: [1, 2, 3], failed_when: false}`:                                0,
+		`{file: {path: /srv, state: directory}}`:                                           0,
+		`{command: x, loop: "{{ missing }}", when: missing is defined}`:                    0,
+		`{file: {path: /opt, state: directory}}`:                                           0,
+		`{set_fact: {n: 1}}`:                                                               0,
+		`{command: x, when: first is changed}`:                                             0,
+		`{command: x, when: "false and first.stdout"}`:                                     0,
+		`{block: [{shell: x}], always: [{raw: x}]}`:                                        0,
+		`{command: "x {{ first.stdout }}"}`:                                                1,
+		`{command: x, register: r, failed_when: r.rc > 1}`:                                 1,
+		`{command: x, register: r, changed_when: r.rc == 0}`:                               1,
+		`{command: x, register: r, until: r.rc == 0}`:                                      1,
+		`{debug: {var: first.stdout}}`:                                                     1,
+		`{set_fact: {n: "{{ 9 | random }}"}}`:                                              1,
+		`{set_fact: {n: "{{ now() | string }}"}}`:                                          1,
+		`{set_fact: {n: "{{ '/' is exists }}"}}`:                                           1,
+		`{set_fact: {n: "{{ lookup('fileglob', '/none') }}"}}`:                             1,
+		`{meta: flush_handlers}`:                                                           1,
+		`{command: x, ignore_unreachable: true}`:                                           2,
+		`{copy: {content: x, dest: /x}}`:                                                   0,
+		`{set_fact: {n: "{{ ['/a'] | map('basename') | select('match', 'a') | first }}"}}`: 0,
+		`{copy: {src: hosts, dest: /x}}`:                                                   1,
+		`{template: {src: hosts, dest: /x}}`:                                               1,
+		`{file: {path: /srv, state: directory}, delegate_to: localhost}`:                   1,
+		`{set_fact: {n: 1}, delegate_to: localhost}`:                                       1,
+		`{command: x, retries: 2}`:                                                         1,
+		`{command: x, with_random_choice: [1, 2], when: false}`:                            1,
+		`{set_fact: {n: "{{ first }}"}}`:                                                   1,
+		`{debug: {var: first}}`:                                                            1,
+		`{debug: {msg: "{{ [first] }}"}}`:                                                  1,
+		`{systemd: {name: x, state: started}}`:                                             0,
+		`{systemd: {name: x, state: started}, register: unit}`:                             1,
+		`{wait_for: {timeout: 0}}`:                                                         1,
+		`{command: x, loop: [1, 2], loop_control: {pause: 0}}`:                             3,
+		`{command: x, loop: [1, 2], loop_control: {break_when: false}}`:                    3,
+		`{command: x, become: true, become_user: nobody}`:                                  2,
+		`{command: x, async: 9}`:                                                           2,
 	} {
 		if got, want := l.trips(first+"- "+between+"\n- {command: last}"), 1+more; got != want {
 			t.Errorf("%s: %d round trips, want %d", between, got, want)
@@ -77,9 +96,52 @@ func TestCommandsShareARoundTrip(t *testing.T) {
 
 func TestOnlyLoopsAreChainedWhileHostsAreInStep(t *testing.T) {
 	l := newLab(t, "a", "b")
-	if got := l.trips("\ntasks: [{command: x, loop: [1, 2, 3]}, {command: y}]"); got != 2 {
+	if got := l.trips("\ntasks: [{command: w}, {command: x, loop: [1, 2, 3]}, {command: y}]"); got != 3 {
+		t.Errorf("%d round trips, want 3", got)
+	}
+}
+
+func TestOnlyLoopsAreChainedForAnObserver(t *testing.T) {
+	l := newLab(t, "a")
+	ctx := observe.With(l.Context(), observe.Nothing{})
+	var ran []string
+	l.watch = func(e report.Event) {
+		if e.Kind == report.Task {
+			ran = append(ran, l.read("a/log"))
+		}
+	}
+	if _, err := l.client().Apply(ctx, l.play(`
+tasks:
+- {shell: "echo w >>{{ dir }}/log"}
+- {shell: "echo {{ item }} >>{{ dir }}/log", loop: [x]}
+- {shell: "echo y >>{{ dir }}/log"}`)); err != nil {
+		t.Fatal(err)
+	}
+	l.expect(strings.Join(ran, ", "), "w, w x, w x y")
+}
+
+func TestChainEndsAtHandlers(t *testing.T) {
+	l := newLab(t, "a")
+	if got := l.trips("\ntasks: [{command: x, notify: h}]\nhandlers: [{name: h, command: y}]"); got != 2 {
 		t.Errorf("%d round trips, want 2", got)
 	}
+}
+
+func TestChainEndsAtAFailedItemOfAPendingHandler(t *testing.T) {
+	l := newLab(t, "a")
+	l.fails("point", leavePending(l, `loop: [{point: first}, {}, {point: never}], register: r, when: "item.get('point') != 'never' or r is not failed"`))
+	l.expect(l.read("a/log"), "first")
+}
+
+func TestChainRunsNoModuleThatReplacesACommand(t *testing.T) {
+	l := newLab(t, "a")
+	l.write("library/shell", "#!/bin/sh\n. \"$1\"\necho own >>\"$chdir/log\"\necho '{\"changed\": true}'\n")
+	l.apply(l.play(`
+tasks:
+- {name: first, command: "true"}
+- {name: own, shell: {cmd: x, chdir: "{{ dir }}"}}`))
+	l.expect(l.read("a/log"), "own")
+	l.expect(l.results(), "first=changed own=changed")
 }
 
 // A play with ignore_unreachable chains nothing, so it shows what a chain has to come to.
@@ -205,16 +267,22 @@ tasks:
 func TestChainRunsNothingThatThePlayWouldNot(t *testing.T) {
 	const first, never = `{shell: "echo out; echo first >>{{ dir }}/log", register: r}`, `shell: "echo never >>{{ dir }}/log"`
 	for name, tasks := range map[string]string{
-		"failed block":     `{block: [{fail: }], always: [` + first + `]}, {` + never + `}`,
-		"failed rescue":    `{block: [{fail: }], rescue: [{fail: }], always: [` + first + `]}, {` + never + `}`,
-		"skipped loop":     first + `, {command: x, loop: "{{ r.stdout_lines }}", when: false, register: s}, {` + never + `, when: s.results is undefined}`,
-		"invalid keyword":  first + `, {` + never + `, run_once: "{{ undefined_name }}"}`,
-		"include result":   `{include_tasks: first.yml, register: r}, {` + never + `, when: r.rc is undefined}`,
-		"templated action": first + `, {action: "{{ 'group_by' }} key=web"}, {` + never + `, when: "'web' not in group_names"}`,
+		"failed block":      `{block: [{fail: }], always: [` + first + `]}, {` + never + `}`,
+		"failed rescue":     `{block: [{fail: }], rescue: [{fail: }], always: [` + first + `]}, {` + never + `}`,
+		"skipped loop":      first + `, {command: x, loop: "{{ r.stdout_lines }}", when: false, register: s}, {` + never + `, when: s.results is undefined}`,
+		"invalid keyword":   first + `, {` + never + `, run_once: "{{ undefined_name }}"}`,
+		"include result":    `{include_tasks: first.yml, register: r}, {` + never + `, when: r.rc is undefined}`,
+		"role that has run": `{import_role: {name: once, allow_duplicates: false}}, {import_role: {name: once, allow_duplicates: false}}`,
+		"broken loop":       `{shell: "echo {{ item }} >>{{ dir }}/log", loop: [first, never], register: r, loop_control: {break_when: r.rc == 0}}`,
+		"loop result":       `{shell: "echo {{ item }} >>{{ dir }}/log", loop: [first], register: r}, {` + never + `, when: r is not changed}`,
+		"unknown message":   first + `, {fail: {msg: "{{ r }}"}}, {` + never + `}`,
+		"missing handler":   `{shell: "echo first >>{{ dir }}/log", notify: "{{ 'nobody' }}"}, {` + never + `}`,
+		"templated action":  first + `, {action: "{{ 'group_by' }} key=web"}, {` + never + `, when: "'web' not in group_names"}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "a")
 			l.write("first.yml", "["+first+"]")
+			l.write("roles/once/tasks/main.yml", "["+first+"]")
 			_, _ = l.client().Apply(l.Context(), l.play("\ntasks: ["+tasks+"]")) // some of the plays fail
 			l.expect(l.read("a/log"), "first")
 		})
