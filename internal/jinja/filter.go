@@ -59,7 +59,6 @@ func TestNames() []string { return slices.Sorted(maps.Keys(tests())) }
 
 // applyFilter evaluates "v | name(arguments)".
 func applyFilter(name string, v any, c *call) any {
-	c.noteVolatile(name)
 	return c.run("filter "+name, func() any {
 		f := filters()[builtinName(name)]
 		if own := c.plugin(name, false, f != nil); own != nil {
@@ -67,6 +66,7 @@ func applyFilter(name string, v any, c *call) any {
 		} else if f == nil {
 			check(unknownName(name, FilterNames()))
 		}
+		c.noteVolatile(name, isPureFilter)
 		given := *c
 		result := f(v, c)
 		if all, ok := result.(view); ok {

@@ -80,7 +80,7 @@ func (e *evaluation) call(n *syntax.Call, s *scope) any {
 	case *method:
 		return e.propagate(func() any { return e.callMethod(f, c) })
 	case global:
-		c.noteVolatile(string(f))
+		c.noteVolatile(string(f), isPureFunction)
 		return e.propagate(func() any { return c.run(string(f)+"()", func() any { return e.callGlobal(f, c) }) })
 	case Undefined:
 		if !e.env.Legacy {

@@ -63,7 +63,7 @@ type Environment struct {
 	// Vaulted knows the strings that are !vault values. It may be nil.
 	Vaulted *Vaulted
 
-	// Volatile is called when a value comes from random numbers or the clock. It may be nil.
+	// Volatile is called for each filter, test and function that is not known to be pure. It may be nil.
 	Volatile func()
 
 	// Record, if not nil, is asked for each reading of the clock and each random value. It calls

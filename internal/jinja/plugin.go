@@ -23,6 +23,7 @@ func (c *call) plugin(name string, isTest, builtin bool) filterFunc {
 		return nil
 	}
 	return func(v any, c *call) any {
+		c.noteVolatile(name, func(string) bool { return false }) // even if it replaces one that is pure
 		x, named := exporter{legacy: c.env.Legacy, keepUndefined: !c.env.Legacy, keepDeferred: true}, &Dict{}
 		export := func(v any) any {
 			defined(v)

@@ -21,6 +21,7 @@ func applyTest(name string, v any, c *call) bool {
 		} else if f == nil {
 			check(unknownName(name, TestNames()))
 		}
+		c.noteVolatile(name, isPureTest)
 		result := f(plain(v), c)
 		if is[Undefined](v) && !strings.HasSuffix(name, "defined") {
 			c.tolerate("the test " + name + " is given an undefined value, which Ansible no longer accepts")

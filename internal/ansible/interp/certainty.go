@@ -3,7 +3,6 @@ package interp
 import (
 	"reflect"
 
-	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
 )
@@ -13,6 +12,7 @@ import (
 // those commands in one round trip. Certainty ends for good at whatever the lookahead cannot
 // repeat exactly: an unknown or random value, a file on the control node, a failure, a pause,
 // handlers, or a task at which other hosts have to meet or that an observer has to see start.
+// What each keyword means for it is in [chainRules].
 
 // unsure ends the certainty of a lookahead. It does nothing in the real walk.
 func (w *walker) unsure() {
@@ -36,7 +36,7 @@ func (c *call) chains() bool {
 	if c.bridged != nil { // it may have the name of a command
 		return false
 	}
-	return c.run.modules[c.task.Module].Chains && c.task.Async == nil && c.scope.keywords.IgnoreUnreachable == nil && !c.run.options.Step
+	return c.run.modules[c.task.Module].Chains && !c.limited(runsAlone) && !c.run.options.Step
 }
 
 // foreseeable reports whether the lookahead knows all that follows from the call, which has
@@ -44,10 +44,10 @@ func (c *call) chains() bool {
 func (c *call) foreseeable(runs bool) bool {
 	t := c.task
 	switch {
-	case len(t.Until) > 0 || t.Retries != nil || c.scope.keywords.DelegateTo != nil || jinja.IsTemplate(t.Module):
+	case c.limited(last):
 		return false
 	case runs:
-		return c.chains() && c.missing == nil && isConstant(t.ChangedWhen) && (len(t.FailedWhen) == 0 || isFalse(t.FailedWhen))
+		return c.chains() && !c.limited(lastIfItRuns)
 	case c.run.actions[t.Module].run != nil:
 		return t.Module == "set_fact" || t.Module == "debug" || t.Module == "assert"
 	}
