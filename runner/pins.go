@@ -15,7 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/runner/internal/definition"
 	"github.com/hrun-dev/hrun/runner/internal/seal"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -160,7 +160,7 @@ func (j *Job) pinTasks(in *pin.Inputs, planned []plan.Task) (unknown bool) {
 	add := func(host string, s *program.Step) {
 		unknown = unknown || s.Query != nil || s.Branch != nil
 		if s.Kind == program.Task && s.Task != nil || s.Marker != nil {
-			text, whole := converge.Definition(s)
+			text, whole := definition.Lasting(s)
 			in.Add("the definition of "+policy.Title(Mask(s.Title, own...), false), host+"\x00"+Mask(text, own...))
 			unknown = unknown || !whole
 		}

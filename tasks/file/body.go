@@ -128,12 +128,11 @@ func (b body) unusual() bool {
 }
 
 // markPrivate marks the steps if only the owner may read the file, as it was or with its new mode.
-func markPrivate(steps []tasks.Step, was state, want ...fs.FileMode) {
-	if old, err := strconv.ParseUint(was.mode, 8, 32); err == nil && was.kind == "file" {
-		newfile.MarkPrivate(steps, uint32(old))
-	}
-	for _, mode := range want {
-		newfile.MarkPrivate(steps, uint32(mode.Perm()))
+func markPrivate(steps []tasks.Step, was state, want fs.FileMode) {
+	old, err := strconv.ParseUint(was.mode, 8, 32)
+	private := newfile.Private(uint32(want.Perm())) || err == nil && was.kind == "file" && newfile.Private(uint32(old))
+	for i := range steps {
+		steps[i].Private = private
 	}
 }
 

@@ -2,6 +2,7 @@ package file
 
 import (
 	"fmt"
+	"io/fs"
 	"path"
 	"strconv"
 	"strings"
@@ -102,7 +103,7 @@ func (x Text) edit(was state, rewrite func(old string) (string, error)) (c tasks
 	default:
 		replaced = tasks.OldFile{SHA256: digest(old), Mode: was.mode, IDs: was.ids, Owner: was.owner}
 		c.Steps = []tasks.Step{r.step(tasks.Update, old, text)}
-		markPrivate(c.Steps, was)
+		markPrivate(c.Steps, was, fs.ModePerm) // it keeps its mode
 	}
 	c.Write = r.describe(x.Probe(), c, replaced)
 	return c, nil

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/as"
-	"github.com/hrun-dev/hrun/internal/newfile"
 	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/internal/marked"
@@ -220,7 +219,9 @@ func (d dotFile) plan(got string, rewrite, second func(string) string) (c tasks.
 	other.name += "2"
 	text := second(now.second)
 	c.Differ("content of "+other.name, now.second, text, other.as(write(text)))
-	newfile.MarkPrivate(c.Steps, 0o600)
+	for i := range c.Steps {
+		c.Steps[i].Private = true
+	}
 	return c, nil
 }
 

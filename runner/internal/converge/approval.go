@@ -4,14 +4,12 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"slices"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/internal/definition"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/terse"
 	"github.com/hrun-dev/hrun/runner/report"
-	"github.com/hrun-dev/hrun/tasks"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // reviewed reports whether changes need approval.
@@ -58,9 +56,9 @@ func (p plan) digest() string {
 			texts = append(texts, s.Field, was, want)
 		}
 	}
-	texts = append(texts, describe(p.item.step, p.item.task)...)
+	texts = append(texts, definition.Texts(p.item.step, p.item.task)...)
 	for _, s := range p.item.step.Covers { // a check cannot show them all
-		texts = append(append(texts, s.Title), describe(s, s.Task)...)
+		texts = append(append(texts, s.Title), definition.Texts(s, s.Task)...)
 	}
 	sum := sha256.New()
 	for _, text := range texts {
@@ -68,21 +66,4 @@ func (p plan) digest() string {
 		_, _ = fmt.Fprintf(sum, "%d %s\n", len(text), text)
 	}
 	return hex.EncodeToString(sum.Sum(nil))
-}
-
-// describe returns the texts that say what a step does with its task, which may be nil.
-// Login passwords do not count as secrets: one run may need them, and the next one not.
-func describe(s *program.Step, task tasks.Task) (texts []string) {
-	work := any(task)
-	if s.Marker != nil {
-		work = s.Marker.Action
-	}
-	holder, ok := work.(tasks.Secretive)
-	if !ok || !slices.ContainsFunc(holder.Secrets(), func(secret sh.Secret) bool { return !secret.IsZero() }) {
-		texts = append(texts, definition(work))
-	}
-	if s.User != "" {
-		texts = append(texts, "as "+s.User)
-	}
-	return texts
 }

@@ -96,12 +96,9 @@ func (w writer) plan(probe func() sh.Script, f hostfile.File, b body) (c tasks.C
 
 // markPrivate marks the steps if only the owner may read the file. The diff of a secret has no content anyway.
 func (w writer) markPrivate(steps []tasks.Step, f hostfile.File, b body) {
-	switch {
-	case b.Secret:
-	case f.Final.Kind == hostfile.Regular:
-		newfile.MarkPrivate(steps, f.Final.Mode, w.mode(f))
-	default:
-		newfile.MarkPrivate(steps, w.mode(f))
+	private := newfile.Private(w.mode(f)) || f.Final.Kind == hostfile.Regular && newfile.Private(f.Final.Mode)
+	for i := range steps {
+		steps[i].Private = private && !b.Secret
 	}
 }
 

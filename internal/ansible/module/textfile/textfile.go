@@ -105,12 +105,11 @@ func (e Edit) Plan(got string) (c tasks.Change, err error) {
 		}
 	}
 	step.Do = c.Script()
-	c.Steps = []tasks.Step{step}
+	step.Private = newfile.Private(e.newMode(f))
 	if f.Final.Exists() {
-		newfile.MarkPrivate(c.Steps, f.Final.Mode)
-	} else {
-		newfile.MarkPrivate(c.Steps, e.newMode(f))
+		step.Private = newfile.Private(f.Final.Mode)
 	}
+	c.Steps = []tasks.Step{step}
 	if f.Final.Orphan {
 		return c, &file.MissingError{Directory: path.Dir(at)}
 	}

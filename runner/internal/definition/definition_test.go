@@ -1,9 +1,10 @@
-package converge
+package definition
 
 import (
 	"sync"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -47,8 +48,21 @@ func TestDefinition(t *testing.T) {
 		`thing {Part:{Old:true } }`:                 thing{Part: part{Old: true, Added: true}},
 		`thing {Client: }`:                          thing{Client: &client{calls: 3}},
 	} {
-		if got := definition(task); got != want {
+		if got := definition(task, false); got != want {
 			t.Errorf("%s, want %s", got, want)
 		}
+	}
+}
+
+type renewal struct {
+	tasks.Task
+	Path string
+	Now  int `digest:"-"`
+}
+
+func TestLastingLeavesOutTheClock(t *testing.T) {
+	of := func(r renewal) string { text, _ := Lasting(&program.Step{Task: r}); return text }
+	if first := of(renewal{Path: "a", Now: 1}); first != of(renewal{Path: "a", Now: 2}) || first == of(renewal{Path: "b", Now: 1}) {
+		t.Errorf("the text is %s", first)
 	}
 }

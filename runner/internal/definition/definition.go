@@ -1,4 +1,5 @@
-package converge
+// Package definition puts a task into words, for the digests of a saved plan.
+package definition
 
 import (
 	"fmt"
@@ -9,8 +10,43 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
+
+// Texts says what a step does with its task, which may be nil. Login passwords do not count as
+// secrets: one run may need them, and the next one not.
+func Texts(s *program.Step, task tasks.Task) (texts []string) {
+	if work := workOf(s, task); !hasSecrets(work) {
+		texts = append(texts, definition(work, false))
+	}
+	if s.User != "" {
+		texts = append(texts, "as "+s.User)
+	}
+	return texts
+}
+
+// Lasting is like [Texts], without the fields that follow the clock, which have the tag `digest:"-"`.
+// The text is not whole if the task has secrets.
+func Lasting(s *program.Step) (text string, whole bool) {
+	work := workOf(s, s.Task)
+	if whole = !hasSecrets(work); whole {
+		text = definition(work, true)
+	}
+	return text + " as " + s.User, whole
+}
+
+func workOf(s *program.Step, task tasks.Task) any {
+	if s.Marker != nil {
+		return s.Marker.Action
+	}
+	return task
+}
+
+func hasSecrets(work any) bool {
+	holder, ok := work.(tasks.Secretive)
+	return ok && slices.ContainsFunc(holder.Secrets(), func(secret sh.Secret) bool { return !secret.IsZero() })
+}
 
 // definition returns the fields of a task or an action as text: equal tasks have equal
 // definitions. Secrets are left out, and so are fields with the tag `definition:"-"`.
@@ -18,8 +54,8 @@ import (
 // Unlike the scripts that a task makes of its fields, the definition is the
 // same in the next release of hrun: fields that are not set are left out, so
 // that new ones change nothing.
-func definition(work any) string {
-	d := definer{seen: map[uintptr]bool{}}
+func definition(work any, lasting bool) string {
+	d := definer{seen: map[uintptr]bool{}, lasting: lasting}
 	d.value(reflect.ValueOf(&work).Elem())
 	return d.String()
 }
@@ -28,7 +64,8 @@ func definition(work any) string {
 // unexported fields cannot be called.
 type definer struct {
 	strings.Builder
-	seen map[uintptr]bool // pointers that were followed: a value may hold itself
+	seen    map[uintptr]bool // pointers that were followed: a value may hold itself
+	lasting bool             // see [Lasting]
 }
 
 func (d *definer) value(v reflect.Value) {
@@ -52,7 +89,7 @@ func (d *definer) value(v reflect.Value) {
 		}
 		d.WriteString("{")
 		for field, f := range v.Fields() {
-			if !secret.HasLock(f.Type()) && isSet(field, f) {
+			if !secret.HasLock(f.Type()) && isSet(field, f) && !(d.lasting && field.Tag.Get("digest") == "-") {
 				d.WriteString(field.Name + ":")
 				d.value(f)
 				d.WriteString(" ")
@@ -100,11 +137,4 @@ func isSet(field reflect.StructField, v reflect.Value) bool {
 		}
 	}
 	return false
-}
-
-// Definition returns a text that says what a step does with its task or its handler. It is not whole if
-// that has secrets.
-func Definition(s *program.Step) (text string, whole bool) {
-	texts := describe(s, s.Task)
-	return strings.Join(texts, "\n"), len(texts) > 1 || len(texts) == 1 && s.User == ""
 }
