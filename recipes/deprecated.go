@@ -193,6 +193,11 @@ func Owe(notify []*Handler, change, unchanged sh.Script) sh.Script {
 	return program.MarkPending(markers(notify), change, unchanged)
 }
 
+// Program returns the stage's work in the form that the engine runs.
+//
+// Deprecated: It is part of the engine, and its types are internal.
+func (s *Stage) Program() []program.Segment { return s.lower() }
+
 // Segments splits the stage into segments, in execution order.
 //
 // Deprecated: It is part of the engine.

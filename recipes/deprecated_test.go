@@ -57,3 +57,41 @@ func TestDoOn(t *testing.T) {
 		t.Errorf("got %+v", h.Work)
 	}
 }
+
+// The list of exports leaves out the types behind Stage.Program, so this keeps the members that
+// programs could already read.
+func TestProgramCanStillBeRead(t *testing.T) {
+	var p recipes.Play
+	task := note{Name: "out"}
+	segments := p.Stage("web", []inventory.Host{{Name: "web"}}, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(task)
+		return nil
+	})).Program()
+	segment := segments[0]
+	part := segment.Parts["web"]
+	s := part.Work[0]
+	if len(segments) != 1 || segment.Rolling || segment.Late != nil || s.ID != "1" || s.Title != task.String() {
+		t.Errorf("got the segments %+v and the step %+v", segments, s)
+	}
+	_ = func() []any { // it only has to compile
+		m, b, q := s.Marker, s.Branch, s.Query
+		result, expansion := signatureOf(b.Expand)
+		answer := elementOf(q.Resolve)
+		return []any{
+			part.Before, part.After, part.Gate, part.End, part.Rank, part.Batches.Size, part.MaxFail.ExceededBy,
+			s.Attempts, s.Bridged, s.Caller.String, s.Chains, s.Covers, s.Delay, s.DryRun, s.Exclusive, s.Guarded, s.Handles,
+			s.Harmless, s.Hidden, s.If, s.IgnoreFailure, s.Kind, s.Name, s.Notify, s.On, s.Optional, s.Repeatable, s.Similar,
+			s.Source, s.Task, s.Terse, s.Timeout, s.User,
+			s.Block.Body, s.Block.Rescue, s.Block.Always, s.Block.Recovers,
+			m.Name, m.Action, m.File, m.IsCondition, m.IsUpdate, m.Plan, m.Probe, m.Question, m.Remove, m.Sample, m.String,
+			b.Of, b.OfTitle, expansion.Steps, expansion.Secrets, expansion.Warnings,
+			result.Changed, result.Cut, result.Err, result.Fact, result.Skipped, result.Status, result.Stderr, result.Stdout,
+			q.From, q.Source, q.Unless, answer.Host, answer.Printed, answer.Err, answer.Unasked, answer.Excluded,
+		}
+	}
+}
+
+// These give values of types that a program cannot name.
+
+func signatureOf[In, Out any](func(In) (Out, error)) (in In, out Out) { return in, out }
+func elementOf[E, A, B any](func([]E) (A, B, error)) (element E)      { return element }

@@ -11,9 +11,11 @@ import (
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
-// Program returns the stage's work in the form that the engine runs. It is for hrun's own
-// packages: the types of its result are internal, and may change.
-func (s *Stage) Program() []program.Segment {
+// Handle returns the stage's work in the form that the engine runs. Only hrun itself can use
+// the result.
+func (s *Stage) Handle() program.Handle { return program.Wrap(s.lower()) }
+
+func (s *Stage) lower() []program.Segment {
 	segments := s.segments()
 	lowered := make([]program.Segment, len(segments))
 	for i, seg := range segments {
@@ -122,7 +124,7 @@ func (l *lowering) step(w Work) *program.Step {
 		s.Task = t.Task
 		l.delegate(s, t.Host)
 	case program.Flow:
-		program.SetFlow(s, l.stage.filtered(t, w))
+		s.Kind, s.Flow = program.Stream, l.stage.filtered(t, w)
 	case Deferred:
 		s.Query = &program.Query{From: t.From, Source: t.Source, Unless: t.Unless, Resolve: t.resolve}
 	default:

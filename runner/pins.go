@@ -167,7 +167,7 @@ func (j *Job) pinTasks(in *pin.Inputs, planned []plan.Task) (unknown bool) {
 	}
 	for _, stage := range j.play.Stages {
 		name := Mask(stage.Name, j.Secrets()...)
-		for _, segment := range stage.Program() {
+		for _, segment := range program.Unwrap(stage.Handle()) {
 			for host, part := range segment.Parts {
 				for s := range program.Walk(slices.Concat(part.Before, part.Work, part.After, part.Gate)...) {
 					// A handler or a rescue is ok as long as nothing calls for it.

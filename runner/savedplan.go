@@ -78,9 +78,9 @@ func sourcesOf(s *recipes.Stage) (all []string) {
 			all = append(all, flow.Source())
 		}
 	}
-	for _, segment := range s.Program() {
+	for _, segment := range program.Unwrap(s.Handle()) {
 		if segment.Late != nil {
-			add(program.FlowOf(segment.Late))
+			add(segment.Late.Flow)
 		}
 	}
 	for _, h := range s.Hosts {

@@ -45,12 +45,6 @@ type Listed struct {
 	Tags  []string
 }
 
-// SetFlow makes a step the Stream of a flow.
-func SetFlow(s *Step, f *Flow) { s.Kind, s.flow = Stream, f }
-
-// FlowOf returns the flow of a Stream. It is not a field, because programs can reach those.
-func FlowOf(s *Step) *Flow { return s.flow }
-
 // Filter is the run's choice of tags.
 type Filter struct {
 	Tags, SkipTags []string

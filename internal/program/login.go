@@ -16,14 +16,3 @@ type Login struct {
 	// RootHome means that HOME is root's, even if sudo has kept the login user's in the shell.
 	RootHome bool
 }
-
-// SetLogin gives a step a login.
-func SetLogin(s *Step, l *Login) { s.login = l }
-
-// LoginOf returns the login of a step, or nil. It is not a field, because programs can reach those.
-func LoginOf(s *Step) *Login {
-	if s == nil {
-		return nil
-	}
-	return s.login
-}

@@ -18,9 +18,3 @@ type Probing struct {
 	// [RemoteShell]. A change must be one that always runs.
 	Paired bool
 }
-
-// SetProbing says how a step is probed.
-func SetProbing(s *Step, p Probing) { s.probing = p }
-
-// ProbingOf returns how a step is probed. It is not a field, because programs can reach those.
-func ProbingOf(s *Step) Probing { return s.probing }

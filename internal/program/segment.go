@@ -19,6 +19,16 @@ type Segment struct {
 	Late *Step
 }
 
+// Handle carries the segments of a stage through the public API, and offers nothing outside
+// this module.
+type Handle struct{ segments []Segment }
+
+// Wrap returns the handle of a stage's segments.
+func Wrap(segments []Segment) Handle { return Handle{segments} }
+
+// Unwrap returns the segments of a handle.
+func Unwrap(h Handle) []Segment { return h.segments }
+
 // Part is one host's work in a segment.
 type Part struct {
 	Work []*Step

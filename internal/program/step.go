@@ -48,7 +48,7 @@ type Step struct {
 	Covers []*Step // of the marker of a rolling update: the steps around the work
 	Block  *Block  // of a Try
 	Branch *Branch // of an After
-	flow   *Flow   // of a Stream; see [FlowOf]
+	Flow   *Flow   // of a Stream
 
 	// For the steps of a flow:
 	Hidden   bool   // its diff and its output are not shown
@@ -63,21 +63,14 @@ type Step struct {
 	ReadOnly bool   // if it always runs, it is declared to change nothing, so an interrupted try is repeated
 	Chains   bool   // if it always runs, it may share a round trip with others; see [Certain]
 
-	probing   Probing // see [ProbingOf]
-	login     *Login  // see [LoginOf]
-	undecided bool    // see [IsUndecided]
+	Probing   Probing
+	Login     *Login // nil if its scripts run with hrun's own settings
+	Undecided bool   // only its output tells whether it has changed anything
 
 	// Similar may be a task whose probe, if it was sent ahead of time, can show that this one
 	// is in sync.
 	Similar tasks.Task
 }
-
-// SetUndecided marks a step for [IsUndecided].
-func SetUndecided(s *Step) { s.undecided = true }
-
-// IsUndecided reports whether only the output of a step tells if it has changed anything. It is not
-// a field, because programs can reach those.
-func IsUndecided(s *Step) bool { return s.undecided }
 
 // The IDs of facts that check mode cannot get. They stand for the work that the recipe
 // would add once it knows them.

@@ -53,7 +53,7 @@ func workOf(play *recipes.Play) map[[2]string][]place {
 func partsOf(play *recipes.Play) iter.Seq2[string, *program.Part] {
 	return func(yield func(string, *program.Part) bool) {
 		for _, s := range play.Stages {
-			for _, seg := range s.Program() {
+			for _, seg := range program.Unwrap(s.Handle()) {
 				for _, h := range s.Hosts {
 					if part := seg.Parts[h.Name]; part != nil && !yield(h.Name, part) {
 						return

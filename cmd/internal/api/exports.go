@@ -62,12 +62,15 @@ func (l *lister) object(in export, obj types.Object) {
 }
 
 // value lists something that has a type. A program can also use the members of the
-// hidden types in it, so those are listed below its name. Open has the hidden types that
-// are being listed.
+// hidden types in it, so those are listed below its name, unless its deprecation notice
+// disclaims them. Open has the hidden types that are being listed.
 func (l *lister) value(e export, kind string, t types.Type, open []types.Type) {
 	p := printer{names: l.names}
 	e.signature = kind + p.print(t)
 	l.exports = append(l.exports, e)
+	if strings.Contains(l.deprecated[e.pos], "its types are internal") {
+		return
+	}
 	for _, hidden := range p.hidden {
 		if !slices.Contains(open, hidden) {
 			l.members(e, hidden, append(slices.Clip(open), hidden))

@@ -119,7 +119,7 @@ func classify(err error) error {
 // peek is do for a lookahead. It names all steps, even if the outcome of one is not known.
 func (h *host) peek(a *walker, steps []*program.Step) (o module.Outcome, first error) {
 	for _, s := range steps {
-		if a.ahead.ended || program.ProbingOf(s).Awaits {
+		if a.ahead.ended || s.Probing.Awaits {
 			return o, fatalError{program.ErrEnough}
 		}
 		if s.On != nil || h.readOnly {
@@ -178,14 +178,12 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		Hidden: c.hidden(), Source: c.source, Harmless: isFalse(c.task.ChangedWhen), DryRun: k.bool(c.scope.keywords.CheckMode, false),
 		Timeout: cmp.Or(k.seconds(c.scope.keywords.Timeout, 0), h.limit),
 	}
-	program.SetLogin(&template, &to.login)
+	template.Login = &to.login
 	template.Optional = to.on != nil && k.bool(c.scope.keywords.IgnoreUnreachable, false)
 	template.Chains, template.Handles = c.chains(), c.scope.handler
 	template.ReadOnly = c.run.worker && c.declaredReadOnly(&k, c.run.modules[c.task.Module])
 	template.Terse = !k.bool(c.scope.keywords.Diff, true)
-	if !isConstant(c.task.ChangedWhen) {
-		program.SetUndecided(&template)
-	}
+	template.Undecided = !isConstant(c.task.ChangedWhen)
 	k.checkTimeout(c.scope.keywords.Timeout)
 	exports := h.exports(&k)
 	strict := h.refusesForeignLinks(&k)
@@ -237,7 +235,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		if similar, ok := t.(module.Similar); ok {
 			s.Similar = wrap(similar.Similar())
 		}
-		program.SetProbing(&s, h.probing(t))
+		s.Probing = h.probing(t)
 		if g, ok := t.(module.Guarded); ok {
 			s.Guarded = g.Guarded()
 		}

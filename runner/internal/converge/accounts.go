@@ -205,13 +205,13 @@ func (d *driver) mark(pending bool, records []program.Record) error {
 
 // preview returns a read-only script that runs as the item's own scripts do.
 func (it *item) preview(body sh.Script, timeout time.Duration) session.Script {
-	return session.Script{Purpose: session.Preview, Body: body, User: it.step.User, Login: program.LoginOf(it.step), Timeout: timeout}
+	return session.Script{Purpose: session.Preview, Body: body, User: it.step.User, Login: it.step.Login, Timeout: timeout}
 }
 
 // connectsAs returns the host as it connects for the item's scripts.
 func (it *item) connectsAs() inventory.Host {
 	in := it.host.inventory
-	if login := program.LoginOf(it.step); login != nil && login.Become.Enabled {
+	if login := it.step.Login; login != nil && login.Become.Enabled {
 		in.Connection.Become, in.Connection.State = login.Become, ""
 	}
 	return in

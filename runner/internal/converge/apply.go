@@ -3,7 +3,6 @@ package converge
 import (
 	"context"
 
-	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 )
@@ -93,7 +92,7 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 			break
 		}
 		l := session.Link{ID: it.id, Seen: seen, Change: p.change, User: it.step.User, Notify: h.withUnclaimed(it.notify), Early: it.early}
-		l.Login = program.LoginOf(it.step)
+		l.Login = it.step.Login
 		if w := p.change.Write; w != nil {
 			if written[w.Path] {
 				break

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/forecast"
 )
 
@@ -111,7 +110,7 @@ func (it *item) uncertainty(got string) string {
 	}
 	e := it.effects(got)
 	switch reach := effect.Reading(e); {
-	case reach == effect.Network || program.ProbingOf(it.step).Outbound:
+	case reach == effect.Network || it.step.Probing.Outbound:
 		return cmp.Or(here, there)
 	case reach == effect.Machine:
 		return here

@@ -34,10 +34,10 @@ func (h *Host) addFlow(it *item) {
 	if m := h.mirror; m != nil {
 		set(&m.flows, it.journalKey(), append(m.flows[it.journalKey()], it))
 	}
-	if it.lazy || program.FlowOf(it.step).First == nil || h.Elsewhere() {
+	if it.lazy || it.step.Flow.First == nil || h.Elsewhere() {
 		return
 	}
-	for _, s := range program.FlowOf(it.step).First(h.Name) {
+	for _, s := range it.step.Flow.First(h.Name) {
 		if first := it.child(s); h.holder(first, 0) == nil {
 			h.hold(first)
 		}
@@ -54,10 +54,10 @@ func (it *item) child(s *program.Step) *item {
 // runFlow runs the flow to its end. It connects only if a step needs that.
 func (h *Host) runFlow(ctx context.Context, it *item) {
 	d := &driver{ctx: ctx, host: h, flow: it, home: h.inventory}
-	if program.FlowOf(it.step).Roster == nil { // other work follows
+	if it.step.Flow.Roster == nil { // other work follows
 		defer h.redirect(h.inventory)
 	}
-	err := fault.Protect(func() error { return program.FlowOf(it.step).Run(ctx, d.forFlow()) })
+	err := fault.Protect(func() error { return it.step.Flow.Run(ctx, d.forFlow()) })
 	d.reportRest(err != nil)
 	if unreachable, ok := errors.AsType[*program.Unreachable](err); ok {
 		err = unreachable.Err
@@ -86,7 +86,7 @@ func (d *driver) Limit() string             { return d.host.fleet.cfg.LimitText 
 func (d *driver) Forks() int                { return d.host.fleet.cfg.Forks }
 func (d *driver) Check() bool               { return d.host.fleet.cfg.Check }
 func (d *driver) Pending() bool             { return d.host.pending }
-func (d *driver) Filter() program.Filter    { return program.FlowOf(d.flow.step).Filter }
+func (d *driver) Filter() program.Filter    { return d.flow.step.Flow.Filter }
 func (d *driver) Mask(text string) string   { return d.host.events.Mask.Text(text) }
 func (d *driver) Stop()                     { d.host.fleet.halted.Store(true) }
 func (d *driver) Resume()                   { d.host.fleet.halted.Store(false) }

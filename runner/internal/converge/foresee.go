@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/effect"
-	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/forecast"
 	"github.com/hrun-dev/hrun/tasks"
@@ -207,7 +206,7 @@ func (p plan) record(ctx context.Context, planned bool) error {
 	c := forecast.Change{
 		Effects: it.effects(p.from), Got: p.from, Harmless: it.step.Harmless, InSync: p.inSyncNow,
 		Predicted: p.predicted && it.changing == "" && !p.hidesContent() && (planned || errors.Unwrap(p.err) == nil),
-		Certain:   planned && !(program.IsUndecided(it.step) && p.opaque()),
+		Certain:   planned && !(it.step.Undecided && p.opaque()),
 	}
 	if p.change.Waits || it.housekeeping() {
 		c.Effects = effect.With(c.Effects, effect.Confined)

@@ -14,7 +14,7 @@ import (
 // one of [driver.Do].
 func (d *driver) awaitGuard(it *item) error {
 	h, s := d.host, it.step
-	if !d.Check() || !s.Guarded || !program.ProbingOf(s).Value {
+	if !d.Check() || !s.Guarded || !s.Probing.Value {
 		return nil
 	}
 	var cause string

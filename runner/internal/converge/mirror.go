@@ -164,7 +164,7 @@ func (k *member) follow(s *journal.Status) error {
 		}
 		it := namesakes[m.Nth]
 		d := &driver{ctx: h.fleet.peers.Context, host: h, flow: it}
-		if err := fault.Protect(func() error { return program.FlowOf(it.step).Sharing.Receive(d, m.Data) }); err != nil {
+		if err := fault.Protect(func() error { return it.step.Flow.Sharing.Receive(d, m.Data) }); err != nil {
 			return err
 		}
 	}

@@ -25,8 +25,8 @@ type probeKey struct {
 
 func (it *item) probeKey() probeKey {
 	if it.key == nil {
-		it.key = &probeKey{user: it.step.User, probe: it.task.Probe(), value: program.ProbingOf(it.step).Value}
-		if login := program.LoginOf(it.step); login != nil {
+		it.key = &probeKey{user: it.step.User, probe: it.task.Probe(), value: it.step.Probing.Value}
+		if login := it.step.Login; login != nil {
 			it.key.login = *login
 		}
 	}
@@ -70,7 +70,7 @@ func (h *Host) spend(it *item) {
 // prepareProbe sees to it that a step that is due leaves no outdated answers behind. It returns
 // the lookahead to use, and a function to call once the step is done.
 func (d *driver) prepareProbe(it *item, ahead program.Lookahead) (program.Lookahead, func()) {
-	switch how, local := program.ProbingOf(it.step), it.step.On == nil; {
+	switch how, local := it.step.Probing, it.step.On == nil; {
 	case how.Awaits && local && len(d.Batch().Hosts) <= 1: // the probes that share its trip run after it
 		d.Expire()
 	case how.Awaits:
@@ -147,7 +147,7 @@ func (d *driver) inSyncBySimilar(it *item) bool {
 func standIn(s *program.Step) *program.Step {
 	similar := *s
 	similar.Task, similar.Similar = s.Similar, nil
-	program.SetProbing(&similar, program.Probing{})
+	similar.Probing = program.Probing{}
 	return &similar
 }
 
@@ -194,7 +194,7 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 			if left--; left < 0 {
 				return program.Outcome{}, program.ErrEnough
 			}
-			if program.ProbingOf(s).Outbound {
+			if s.Probing.Outbound {
 				chain.open = false
 				if s.Similar == nil {
 					return program.Outcome{}, &program.Waiting{Why: errNotObserved}
@@ -207,7 +207,7 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 				return predict(it, how)
 			}
 			turn := 0
-			if program.ProbingOf(s).Value {
+			if s.Probing.Value {
 				turn = turns[it.probeKey()]
 				turns[it.probeKey()]++
 			}

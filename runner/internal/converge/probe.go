@@ -6,7 +6,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/tasks"
@@ -35,7 +34,7 @@ func (h *Host) observeAhead(ctx context.Context, wanted, later []*item) (probed 
 		b, stage = newBatch(due), due[0].stage
 	}
 	for i, it := range due {
-		b.Probes[i].Ahead = program.LoginOf(it.step) != nil && !slices.Contains(wanted, it)
+		b.Probes[i].Ahead = it.step.Login != nil && !slices.Contains(wanted, it)
 	}
 	var checked []*item
 	if first {

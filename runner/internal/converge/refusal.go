@@ -42,8 +42,7 @@ func asLogin(in inventory.Host) inventory.Host {
 
 // hasOwnShell reports whether a step runs as its user, whichever account the host is in.
 func hasOwnShell(s *program.Step) bool {
-	login := program.LoginOf(s)
-	return login != nil && login.Become.Enabled
+	return s.Login != nil && s.Login.Become.Enabled
 }
 
 // inAnyAccount is for work that needs a shell, but no particular user. If the current account is

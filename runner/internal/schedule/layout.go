@@ -19,7 +19,7 @@ type segment struct {
 // newStage applies the run's defaults to a stage, and hands its work to the hosts.
 func newStage(s *Scheduler, spec *recipes.Stage) *stage {
 	st := &stage{scheduler: s, fleet: s.Fleet, spec: spec, batches: spec.Serial, maxFail: spec.MaxFail, creates: spec.Creates}
-	segments := spec.Program()
+	segments := program.Unwrap(spec.Handle())
 	switch {
 	case spec.ReadOnly():
 		st.batches, st.creates, segments = nil, nil, []program.Segment{program.Flatten(segments)}
@@ -67,7 +67,7 @@ func (st *stage) recruit() (joined bool) {
 	if st.late == nil || st.stopped() {
 		return false
 	}
-	roster, err := program.FlowOf(st.late).Roster()
+	roster, err := st.late.Flow.Roster()
 	if err != nil {
 		st.scheduler.err, st.scheduler.stopped = err, true
 		return false

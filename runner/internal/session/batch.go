@@ -201,7 +201,7 @@ func questions(of []Probe) []wire.Probe {
 
 func (p Probe) awaits() bool {
 	_, until := p.Task.(wait.Until)
-	return until || p.Step != nil && program.ProbingOf(p.Step).Awaits
+	return until || p.Step != nil && p.Step.Probing.Awaits
 }
 
 // describe returns what errors call a script of the batch, and its timeout.

@@ -12,7 +12,7 @@ func (b *Batch) exposeMissing(w wire.Result) wire.Result {
 	if w.Kind != Probed || w.Status != 0 || w.Stderr == "" {
 		return w
 	}
-	ofModule := func(p Probe) bool { return p.ID == w.Task && program.LoginOf(p.Step) != nil }
+	ofModule := func(p Probe) bool { return p.ID == w.Task && p.hasLogin() }
 	if said := program.MissingProgram(w.Stderr); said != "" && slices.ContainsFunc(slices.Concat(b.Probes, b.Then), ofModule) {
 		w.Status, w.Stderr = 127, said+"\n"
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // paired reports whether the task's scripts run on the control node; see [program.Probing].
-func (p Probe) paired() bool { return p.Step != nil && program.ProbingOf(p.Step).Paired }
+func (p Probe) paired() bool { return p.Step != nil && p.Step.Probing.Paired }
 
 // dispatch is like run, for a batch that may have paired tasks.
 func (s *shell) dispatch(ctx context.Context, host string, b *Batch, chains *atomic.Int64, each func(Result)) error {

@@ -34,8 +34,14 @@ func (b *Batch) needsLogin() bool {
 	return slices.ContainsFunc(b.Probes, Probe.hasLogin) || slices.ContainsFunc(b.Scripts, func(s Script) bool { return s.Login != nil })
 }
 
-func (p Probe) login() *program.Login { return program.LoginOf(p.Step) }
-func (p Probe) hasLogin() bool        { return p.login() != nil }
+func (p Probe) login() *program.Login {
+	if p.Step == nil {
+		return nil
+	}
+	return p.Step.Login
+}
+
+func (p Probe) hasLogin() bool { return p.login() != nil }
 
 // begin writes the start of a batch's program.
 // Chains is how many the run has sent to any host.

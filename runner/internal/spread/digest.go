@@ -74,10 +74,10 @@ func Manifests(play *recipes.Play) (map[string][]byte, error) {
 	all := map[string][]byte{}
 	for _, s := range play.Stages {
 		late := lateStep(s)
-		if late == nil || program.FlowOf(late).Sharing == nil {
+		if late == nil || late.Flow.Sharing == nil {
 			continue
 		}
-		sharing := program.FlowOf(late).Sharing
+		sharing := late.Flow.Sharing
 		digest, err := sharing.Digest()
 		if err == nil && all[digest] == nil {
 			all[digest], err = sharing.Manifest()

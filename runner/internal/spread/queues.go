@@ -52,7 +52,7 @@ func Queues(play *recipes.Play, selected func(host string) bool) ([]string, erro
 	}
 	w.stage = func(s *recipes.Stage, late *program.Step) {
 		if late != nil && s != play.Stages[0] && !w.inventory {
-			sharing := program.FlowOf(late).Sharing
+			sharing := late.Flow.Sharing
 			w.inventory = sharing == nil || sharing.HostsMayChange()
 		}
 	}

@@ -96,7 +96,7 @@ const lowered = 64
 func lateStep(s *recipes.Stage) *program.Step {
 	bare := *s
 	bare.Hosts = nil
-	return bare.Program()[0].Late
+	return program.Unwrap(bare.Handle())[0].Late
 }
 
 func (w *walk) visitStage(s *recipes.Stage) error {
@@ -107,7 +107,7 @@ func (w *walk) visitStage(s *recipes.Stage) error {
 	hosts := slices.DeleteFunc(slices.Clone(s.Hosts), func(h *recipes.Host) bool { return !w.selected(h.Name) })
 	if late != nil { // it chooses their order when it starts, perhaps at random
 		slices.SortFunc(hosts, func(a, b *recipes.Host) int { return strings.Compare(a.Name, b.Name) })
-		if err := w.visitFlow(s.Name, program.FlowOf(late)); err != nil {
+		if err := w.visitFlow(s.Name, late.Flow); err != nil {
 			return err
 		}
 	}
@@ -117,7 +117,7 @@ func (w *walk) visitStage(s *recipes.Stage) error {
 		}
 	}
 	for some.Hosts = range slices.Chunk(hosts, lowered) {
-		segments := some.Program()
+		segments := program.Unwrap(some.Handle())
 		for _, h := range some.Hosts {
 			if err := w.visitWork(contact{purpose: works, host: &h.Host, stage: s.Name}, segments); err != nil {
 				return err
@@ -187,7 +187,7 @@ func (w *walk) visitStep(owner *contact, s *program.Step) error {
 			return err
 		}
 	}
-	return w.visitFlow(owner.stage, program.FlowOf(s))
+	return w.visitFlow(owner.stage, s.Flow)
 }
 
 func (w *walk) visitFlow(stage string, f *program.Flow) error {

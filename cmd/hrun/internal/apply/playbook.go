@@ -110,8 +110,8 @@ func (w *work) ask(ctx context.Context, in *invocation.Invocation, question stri
 
 // flowOf returns the play of a playbook that a stage runs, or nil.
 func flowOf(s *recipes.Stage) *program.Flow {
-	if segments := s.Program(); len(segments) > 0 && segments[0].Late != nil {
-		return program.FlowOf(segments[0].Late)
+	if segments := program.Unwrap(s.Handle()); len(segments) > 0 && segments[0].Late != nil {
+		return segments[0].Late.Flow
 	}
 	return nil
 }
