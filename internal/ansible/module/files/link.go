@@ -92,7 +92,8 @@ func (s symlink) Plan(got string) (c tasks.Change, err error) {
 	case strings.ContainsAny(want, "\x00\n"):
 		return refuse("the target %q contains a newline or NUL", want)
 	case f.Exists() && f.Kind != hostfile.Link && !s.Force && target.Final.Exists():
-		return refuse("refusing to convert from %s to symlink for %s", f.State(), f.Path)
+		// A playbook can tell this failure from others only by the words that Ansible has too.
+		return refuse("%s is in the way: refusing to convert from %s to symlink without force: true", f.Path, f.State())
 	case full && s.Force:
 		return refuse("directory %s is not empty, so a link cannot take its place", f.Path)
 	}

@@ -112,7 +112,7 @@ func (g checkout) archive() sh.Script {
 func (g checkout) verify() sh.Script {
 	tag := sh.Word("refs/tags/" + g.Version)
 	s := `if [ "$(g cat-file -t ` + tag + ` 2>/dev/null)" = tag ]; then set -- verify-tag --raw ` + tag + `; else set -- verify-commit --raw HEAD; fi
-said=$(g "$@" 2>&1) || { printf '%s\n' "$said" ` + sh.Word(`Failed to verify GPG signature of commit/tag "`+g.Version+`"`) + ` >&2; exit 1; }`
+said=$(g "$@" 2>&1) || { printf '%s\n' "$said" ` + sh.Word("verify_commit found no valid signature on "+g.Version) + ` >&2; exit 1; }`
 	if len(g.Signers) == 0 {
 		return s
 	}
