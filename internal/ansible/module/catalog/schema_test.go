@@ -76,6 +76,9 @@ func TestSchemasAreConsistent(t *testing.T) {
 				}
 				names = append(names, name)
 			}
+			if strings.HasPrefix(p.Name, "_") && p.Name != module.FreeForm && p.Name != module.Background {
+				t.Errorf("%s declares %s, which is internal to Ansible", m.Names[0], p.Name)
+			}
 			alone := module.Module{Names: m.Names, Params: []module.Param{p}}
 			if args, _ := alone.Bind(jinja.DictOf(p.Name, jinja.FromGo(p.Default))); p.Default != nil && (p.Required || args.Err() != nil) {
 				t.Errorf("%s: the default of %s is invalid, or never applies", m.Names[0], p.Name)

@@ -14,7 +14,6 @@ import (
 // existing is the task that sets the attributes and times of a path.
 type existing struct {
 	Path       hostfile.Path
-	Into       string
 	State      string // "file" and "directory" require one, "touch" creates one, and "" accepts whatever exists
 	Attributes fileattr.Attributes
 	Times      times
@@ -25,7 +24,7 @@ func (e existing) String() string { return "attributes of " + e.Path.String() }
 
 func (e existing) look() hostfile.Look {
 	l := e.Times.look(e.Attributes.Look(e.Path))
-	l.Into, l.Follow = e.Into, e.Follow
+	l.Follow = e.Follow
 	return l
 }
 

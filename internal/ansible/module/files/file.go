@@ -28,8 +28,6 @@ func runFile(c *module.Call) (module.Result, error) {
 	switch {
 	case c.Err() != nil:
 		return nil, c.Err()
-	case c.Has("_diff_peek"):
-		return peek(c, p)
 	case recurse && state != "directory":
 		return failed(failf("recurse works only with state=directory").with("path", p.Name))
 	case src.Name != "" && state != "link" && state != "hard" && state != "":
@@ -52,7 +50,7 @@ func runFile(c *module.Call) (module.Result, error) {
 		key = "dest"
 		fallthrough
 	default:
-		task = existing{Path: p, Into: c.String("_original_basename"), State: state, Attributes: a, Times: times, Follow: follow}
+		task = existing{Path: p, State: state, Attributes: a, Times: times, Follow: follow}
 	}
 	var inside map[string]any
 	if state == "absent" && c.Diff {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/hostfile"
-	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -80,20 +79,4 @@ echo
 		names[kind] = append(names[kind], hostfile.Join(f.Path, name))
 	}
 	return map[string]any{"directories": append([]any{}, names["directories"]...), "files": append([]any{}, names["files"]...)}, nil
-}
-
-// peek says what is at a path and whether a diff could show it, and changes nothing.
-func peek(c *module.Call, p hostfile.Path) (module.Result, error) {
-	o, err := c.Do(reading{Name: "read " + p.String(), Of: effect.Path.Of(p.String()), Script: hostfile.Look{Path: p}.Probe() + `echo
-[ ! -f "$p" ] || [ "$(head -c 8192 "$p" | tr -dc '\000' | wc -c)" -eq 0 ] || echo binary`})
-	if err != nil {
-		return nil, err
-	}
-	f, rest, err := hostfile.Parse(o.After)
-	if err != nil {
-		return nil, err
-	}
-	result := module.Result{"path": f.Path, "appears_binary": strings.TrimSpace(rest) == "binary"}
-	f.Describe(result)
-	return result, nil
 }

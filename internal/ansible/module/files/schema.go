@@ -26,8 +26,6 @@ func fileModule() module.Module {
 			{Name: "force", Type: module.Boolean, Default: false},
 			{Name: "follow", Type: module.Boolean, Default: true},
 			{Name: "recurse", Type: module.Boolean, Default: false},
-			{Name: "_original_basename"},
-			{Name: "_diff_peek", Type: module.Raw},
 			{Name: "modification_time"},
 			{Name: "modification_time_format", Default: "%Y%m%d%H%M.%S"},
 			{Name: "access_time"},

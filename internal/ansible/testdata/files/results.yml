@@ -3,7 +3,7 @@
   gather_facts: false
   tasks:
     - name: prepare
-      shell: cd {{ dir }} && mkdir -p old/sub deep/a/b/c parts && echo x >old/sub/x && ln -s sub old/link && echo one >f && printf 'a\0' >binary && echo part >parts/1 && touch deep/a/b/c/d deep/a/e
+      shell: cd {{ dir }} && mkdir -p old/sub deep/a/b/c parts && echo x >old/sub/x && ln -s sub old/link && echo one >f && echo part >parts/1 && touch deep/a/b/c/d deep/a/e
     - {name: file, file: {path: "{{ dir }}/f", mode: "600"}, register: quiet}
     - {name: file with a diff, file: {path: "{{ dir }}/f", mode: "640"}, register: shown, diff: true}
     - {name: file has one in diff mode, debug: {msg: "{{ quiet.diff is defined }} {{ shown.diff.before.mode }} {{ shown.diff.after.mode }}"}}
@@ -20,8 +20,6 @@
     - name: what it held
       debug: {msg: "{{ (held.directories | sort + ['and'] + held.files) | join(' ') | replace(dir, '') }}"}
       vars: {held: "{{ shown.diff.before.path_content }}"}
-    - {name: peek, file: {path: "{{ dir }}/{{ item }}", _diff_peek: true, mode: "700"}, loop: [f, binary, none], register: peeked}
-    - {name: peeking changes nothing, debug: {msg: "{{ peeked.results | map(attribute='appears_binary') | join(' ') }} {{ peeked.results[0].mode }}"}}
     - {name: find to a depth, find: {paths: "{{ dir }}/deep", recurse: true, depth: 2, file_type: any}, register: found}
     - {name: it examines one more level, debug: {msg: "{{ found.matched }} {{ found.examined }}"}}
     - {name: find in an unknown encoding, find: {paths: "{{ dir }}/parts", contains: part, encoding: klingon}, register: found}
