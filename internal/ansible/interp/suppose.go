@@ -1,12 +1,10 @@
 package interp
 
 import (
-	"cmp"
 	"errors"
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -39,14 +37,14 @@ func (c *call) suppose() (opaque bool) {
 		return false
 	}
 	all, known := guess.sketchArguments(m)
-	var steps []supposedStep
+	var steps []module.Collected
 	for _, given := range []*jinja.Dict{all, known} {
 		if args, err := m.Bind(given); err == nil && len(steps) == 0 {
 			steps = guess.collect(m, args)
 		}
 	}
-	alters := func(s supposedStep) bool {
-		e, _ := effects.Of(s.task, "")
+	alters := func(s module.Collected) bool {
+		e, _ := effects.Of(s.Task, "")
 		return len(e.Alters) > 0
 	}
 	dest, _ := all.Lookup(m.Dest)
@@ -58,7 +56,7 @@ func (c *call) suppose() (opaque bool) {
 		return c.supposeTask(program.Declaration{Alters: effects.Path.All()}, false, false)
 	}
 	for _, s := range steps[min(c.reached, len(steps)):] {
-		opaque = c.supposeTask(s.task, s.local, false) || opaque
+		opaque = c.supposeTask(s.Task, s.Local, false) || opaque
 	}
 	return opaque
 }
@@ -182,51 +180,13 @@ func sketch(view *vars.View, n value.Node) any {
 	return text
 }
 
-type supposedStep struct {
-	task  tasks.Task
-	local bool
-}
-
-// collect returns the tasks that a module asks for if each of them is planned.
-func (c *call) collect(m module.Module, args *module.Args) (steps []supposedStep) {
-	h := &collector{host: &host{call: c, args: args}}
-	defer func() {
-		_ = recover() // a module need not cope with outcomes that say nothing
-		steps = h.steps
-	}()
-	_, _ = m.Run(&module.Call{Host: h, Args: args})
-	return nil
-}
-
-// collector is a [module.Host] that does nothing.
-type collector struct {
-	*host
-	steps []supposedStep
-	calls int
-}
-
-// maxCalls ends a module that polls.
-const maxCalls = 32
-
-var errCollected = errors.New("the tasks of the call are known")
-
-func (h *collector) add(ts []tasks.Task, local bool) (module.Outcome, error) {
-	if h.calls++; h.calls > maxCalls || h.args.Err() != nil {
-		return module.Outcome{}, errCollected
+// collect returns the tasks that a module asks for if each of them is planned. If the module panics,
+// the call is taken for one that declares nothing, so no later result is certain.
+func (c *call) collect(m module.Module, args *module.Args) []module.Collected {
+	steps, err := m.Collect(&host{call: c, args: args}, args)
+	if err != nil { // it is not shown, since it may quote a value of a task with no_log
+		c.run.warn(c.task.Place.String() + ": because of a bug in hrun, the check cannot tell what " + m.Names[0] + " will alter")
+		c.supposeTask(program.Declaration{Alters: effects.Undeclared.Of(m.Names[0])}, false, false)
 	}
-	for _, t := range ts {
-		h.steps = append(h.steps, supposedStep{t, local})
-	}
-	return module.Outcome{Changed: true, Planned: true}, nil
-}
-
-func (h *collector) Do(ts ...tasks.Task) (module.Outcome, error)      { return h.add(ts, false) }
-func (h *collector) DoLocal(ts ...tasks.Task) (module.Outcome, error) { return h.add(ts, true) }
-func (*collector) Reconnect(time.Duration) error                      { return errCollected }
-func (*collector) Sleep(time.Duration) error                          { return errCollected }
-func (*collector) Warn(string)                                        {}
-
-func (h *collector) Render(path string, options map[string]any) (string, error) {
-	text, _ := h.call.view.Render(path, options)
-	return cmp.Or(text, effects.Wildcard), nil
+	return steps
 }

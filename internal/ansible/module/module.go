@@ -49,7 +49,8 @@ type Module struct {
 
 	// Run is also called ahead of time, to find out which probes will be needed. So it must
 	// touch the host and the control node only through the call, and return their errors
-	// unchanged. It may return a result with an error, such as a command's output.
+	// unchanged. It may return a result with an error, such as a command's output. It must also
+	// cope with the outcomes of [Module.Collect].
 	Run func(*Call) (Result, error)
 }
 
