@@ -1,6 +1,7 @@
 package main
 
 import (
+	"maps"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -36,7 +37,10 @@ func pools() []pool {
 	}
 }
 
+// members leaves out the tests that show a claim of SECURITY.md, so that those always run.
 func (p pool) members(tests []declaration) (members [][]declaration) {
+	always := slices.Concat(slices.Collect(maps.Values(securityClaims()))...)
+	tests = slices.DeleteFunc(slices.Clone(tests), func(d declaration) bool { return slices.Contains(always, d.String()) })
 	for _, pattern := range p.patterns {
 		matches := regexp.MustCompile("^(" + pattern + ")$").MatchString
 		members = append(members, slices.DeleteFunc(slices.Clone(tests), func(d declaration) bool { return !matches(d.String()) }))

@@ -1,0 +1,58 @@
+package main
+
+import (
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// scriptRunners has the test that runs all scripts of a directory.
+var scriptRunners = map[string]string{"cmd/hrun/clitest/testdata": "TestScripts", "cmd/hrun/clitest/testdata/ssh": "TestSSHScripts"}
+
+// Each claim has tests, and "go tool mage test" runs them whatever its sample. Since it takes a
+// skipped test for a failure, it cannot pass unless they do.
+func TestSecurityClaimsHaveTests(t *testing.T) {
+	const root = "../../.."
+	text, err := os.ReadFile(filepath.Join(root, "SECURITY.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(string(text), "\n## What hrun protects against\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	tests, claimed := securityClaims(), map[string]bool{}
+	for _, m := range regexp.MustCompile(`(?m)^- (.+)$`).FindAllStringSubmatch(section, -1) {
+		if claimed[m[1]] = true; tests[m[1]] == nil {
+			t.Errorf("security.txt names no test for %q", m[1])
+		}
+	}
+
+	s, err := read(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	none := pools()
+	for i := range none {
+		none[i].n = 0
+	}
+	always, _ := sample(s.declared(plain, lab), none, rand.New(rand.NewPCG(0, 0)))
+	for claim, names := range tests {
+		if !claimed[claim] {
+			t.Errorf("SECURITY.md no longer says %q", claim)
+		}
+		for _, name := range names {
+			if dir, _, isScript := strings.Cut(name, "/testdata/"); isScript {
+				if _, err := os.Stat(filepath.Join(root, name)); err != nil {
+					t.Error(err)
+				}
+				name = dir + "." + scriptRunners[filepath.Dir(name)]
+			}
+			if !slices.ContainsFunc(always, func(d declaration) bool { return d.String() == name }) {
+				t.Errorf("%s does not exist, or is not part of every run; it should show %q", name, claim)
+			}
+		}
+	}
+}
