@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"github.com/hrun-dev/hrun/internal/effect"
@@ -12,7 +13,8 @@ import (
 // output, and arguments of which parts are unknown.
 func TestEveryModuleCanBeCollected(t *testing.T) {
 	for _, m := range Modules() {
-		random, collected := rand.New(rand.NewPCG(1, 2)), false
+		random := rand.New(rand.NewPCG(1, 2))
+		collected := strings.HasPrefix(m.Names[0], "wait_for") // these begin with a pause, which ends them
 		for round := 0; round < 600 || !collected && round < 20000; round++ {
 			given := arbitrary(m, random)
 			if round%2 == 1 {
@@ -22,7 +24,7 @@ func TestEveryModuleCanBeCollected(t *testing.T) {
 			if err != nil {
 				continue
 			}
-			all, err := m.Collect(offline{}, args)
+			all, err := m.Collect(withSources{}, args)
 			if err != nil {
 				t.Errorf("%s with %v: %v", m.Names[0], given, err)
 				break
@@ -32,7 +34,7 @@ func TestEveryModuleCanBeCollected(t *testing.T) {
 				effect.Of(c.Task, "") // it must not panic either
 			}
 		}
-		if !collected && m.Names[0] != "wait_for_connection" {
+		if !collected {
 			t.Errorf("the arguments never lead %s to a task", m.Names[0])
 		}
 	}
@@ -49,3 +51,8 @@ func withWildcards(given *jinja.Dict, random *rand.Rand) *jinja.Dict {
 	}
 	return sketched
 }
+
+// withSources is a host whose control node has every file that a call names.
+type withSources struct{ offline }
+
+func (withSources) Find(_, _ string) (string, error) { return "collect_test.go", nil }

@@ -50,7 +50,10 @@ func aptKey(c *module.Call) (module.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	id, _, _ := k.wanted(o.Before)
+	id, _, err := k.wanted(o.Before)
+	if err != nil {
+		return nil, err
+	}
 	result := module.Result{"id": cmp.Or(c.String("id"), long(id)), "key_id": id, "fp": long(id), "short_id": id[len(id)-8:], "before": keyIDs(o.Before)}
 	if o.Changed && !o.Planned {
 		result["after"] = keyIDs(o.After)
