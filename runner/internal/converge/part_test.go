@@ -8,7 +8,15 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
+
+type thing struct{}
+
+func (thing) String() string                    { return "thing" }
+func (thing) Probe() sh.Script                  { return "" }
+func (thing) Plan(string) (tasks.Change, error) { return tasks.Change{}, nil }
 
 // Work without a result has failed, whatever the reason.
 func TestWorkWithoutOutcomeHasFailed(t *testing.T) {
