@@ -98,7 +98,7 @@ func (it *item) supposeBranch() {
 			if s.Task != nil && s.Marker == nil {
 				step := *s
 				step.Title = it.step.Title
-				(&item{step: &step, task: s.Task, host: it.host, owner: it.owner}).suppose()
+				(&item{step: &step, task: s.Task, host: it.host, owner: it.owner}).suppose(false)
 			}
 		}
 	}
@@ -117,7 +117,7 @@ func (it *item) settleBlock() {
 	failing := false // a failure would leave the rest of the body undone
 	for _, step := range leaves(it.body) {
 		if failing && step.differs && !step.directs() {
-			step.suppose()
+			step.suppose(false)
 		}
 		failing = failing || step.unknown && !step.step.IgnoreFailure
 	}
@@ -128,7 +128,7 @@ func postponeRescue(rescue []*item, why error) {
 		if it.step.Kind != program.Try && it.step.Kind != program.Barrier {
 			it.report(report.Waiting, why)
 			it.host.markers.mayRun(it, why)
-			it.suppose()
+			it.suppose(false)
 		}
 	}
 }

@@ -18,7 +18,7 @@ func check(ctx context.Context, h *Host, plans []plan) error {
 		return err
 	}
 	for _, first := range plans {
-		p, err := first.item.consult(ctx)
+		p, err := first.item.planOnline(ctx)
 		if err != nil {
 			return err
 		}
@@ -73,7 +73,7 @@ func (p plan) conclude(ctx context.Context, result report.Result) error {
 	it := p.item
 	p.doubt = new(p.uncertainty())
 	if it.away != nil {
-		it.suppose()
+		it.suppose(false)
 	} else if err := p.record(ctx, result == report.Planned); err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (p plan) conclude(ctx context.Context, result report.Result) error {
 // postpone reports, in check mode, that the item waits for a planned change.
 func (it *item) postpone(why error) {
 	it.report(report.Waiting, why)
-	it.suppose()
+	it.suppose(false)
 	it.host.markPending()
 	it.host.markers.add(it)
 }

@@ -41,7 +41,7 @@ func (h *Host) convergeOnce(ctx context.Context, items, beyond []*item) error {
 	for ; len(plans) > 0; plans = plans[1:] {
 		if h.fleet.cfg.Check && !plans[0].item.forecast().Empty() {
 			var err error
-			if plans[0], err = plans[0].item.consult(ctx); err != nil {
+			if plans[0], err = plans[0].item.planOnline(ctx); err != nil {
 				return err
 			}
 		}

@@ -32,8 +32,8 @@ const (
 	mayOverlap = "it may depend on the earlier change of"
 )
 
-// consult returns the item's plan in check mode, and reads what the forecast needs for that.
-func (it *item) consult(ctx context.Context) (p plan, err error) {
+// planOnline returns the item's plan in check mode, and reads what the forecast needs for that.
+func (it *item) planOnline(ctx context.Context) (p plan, err error) {
 	if !it.local() || it.forecast().Empty() {
 		return it.plan(), nil
 	}
@@ -41,14 +41,14 @@ func (it *item) consult(ctx context.Context) (p plan, err error) {
 	return p, err
 }
 
-// consultAll prepares for [item.plan], which reads nothing.
-func (h *Host) consultAll(ctx context.Context, items []*item) error {
+// readForPlans prepares for [item.plan], which reads nothing.
+func (h *Host) readForPlans(ctx context.Context, items []*item) error {
 	if !h.fleet.cfg.Check {
 		return nil
 	}
 	for _, it := range items {
 		if it.local() && it.seen != nil {
-			if _, err := it.consult(ctx); err != nil {
+			if _, err := it.planOnline(ctx); err != nil {
 				return err
 			}
 		}
@@ -224,11 +224,9 @@ func (p plan) hidesContent() bool {
 	return (p.item.step.Hidden || p.item.step.Terse) && slices.ContainsFunc(p.change.Steps, writes)
 }
 
-// suppose adds a task that may or may not run to the forecast, without contacting the host.
-func (it *item) suppose() { it.assume(false) }
-
-// assume is like suppose. Certain says that the task will change the host.
-func (it *item) assume(certain bool) {
+// suppose adds a task that has no plan to the forecast. Certain says that it will change the host;
+// otherwise it may not even run.
+func (it *item) suppose(certain bool) {
 	got := ""
 	if it.seen != nil && it.seen.Err == nil && it.away == nil {
 		got = it.seen.Stdout

@@ -182,8 +182,8 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 	left, listed := d.window.next(), map[int]bool{current.id: true}
 	turns := map[probeKey]int{current.probeKey(): 1}
 	pastCommand := false
-	predict := func(it *item, how program.Confidence) (program.Outcome, error) {
-		o, p, err := d.predict(it, how, chain)
+	peek := func(it *item, how program.Confidence) (program.Outcome, error) {
+		o, p, err := d.peek(it, how, chain)
 		if err == program.ErrEnough && p.chains() && len(d.Batch().Hosts) <= 1 && !changing {
 			pastCommand, o, err = true, p.outcome(true), nil
 		}
@@ -204,7 +204,7 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 			it := d.flow.child(s)
 			if it.probeKey().probe == "" {
 				it.seen = &session.Result{}
-				return predict(it, how)
+				return peek(it, how)
 			}
 			turn := 0
 			if s.Probing.Value {
@@ -224,7 +224,7 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 				due, listed[holder.id] = append(due, holder), true
 			}
 			it.seen = holder.seen
-			return predict(it, how)
+			return peek(it, how)
 		})
 		return nil
 	})
@@ -233,8 +233,8 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 
 var errNotObserved = errors.New("it is not probed yet")
 
-// predict returns the outcome and the plan that the item's last observation suggests.
-func (d *driver) predict(it *item, how program.Confidence, chain *commandChain) (program.Outcome, plan, error) {
+// peek returns the outcome and the plan that the item's last observation suggests.
+func (d *driver) peek(it *item, how program.Confidence, chain *commandChain) (program.Outcome, plan, error) {
 	if it.seen == nil {
 		chain.open = false
 		return program.Outcome{}, plan{}, &program.Waiting{Why: errNotObserved}

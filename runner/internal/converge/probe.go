@@ -16,7 +16,7 @@ func (h *Host) observe(ctx context.Context, wanted []*item) error {
 	if _, err := h.observeAhead(ctx, wanted, nil); err != nil {
 		return err
 	}
-	return h.consultAll(ctx, wanted)
+	return h.readForPlans(ctx, wanted)
 }
 
 // observeAhead is like observe. If that takes a round trip, it reports true, and the trip

@@ -177,7 +177,7 @@ func (it *item) restore() {
 	}}
 	if it.differs {
 		h.markers.add(it)
-		it.assume(v.Changed)
+		it.suppose(v.Changed)
 	}
 }
 

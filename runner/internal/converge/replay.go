@@ -103,7 +103,7 @@ func (r recorder) Do(s *program.Step, ahead program.Lookahead) (o program.Outcom
 	if _, waits := err.(*program.Waiting); r.Check() && !s.DryRun && (c.Planned || waits) { // the forecast was lost with the worker
 		it := r.flow.child(s)
 		it.seen = &session.Result{Stdout: c.Before}
-		it.assume(c.Planned)
+		it.suppose(c.Planned)
 	}
 	_ = fault.Protect(func() error { // a plan is pure, so it need not be stored
 		if change, err := s.Task.Plan(c.Before); err == nil {

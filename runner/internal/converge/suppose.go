@@ -14,7 +14,7 @@ func (d *driver) Suppose(s *program.Step, certain bool) (opaque bool) {
 	if s.DryRun {
 		return false
 	}
-	record := func() { it.assume(certain) }
+	record := func() { it.suppose(certain) }
 	if !h.seen.primed || s.On != nil || h.recovered() && len(h.mirror.past.Calls) > 0 {
 		record()
 	} else if err := it.online(d.ctx, record); fault.Is[*fault.HostError](err) {

@@ -7,6 +7,15 @@
 //
 // Several hosts may be one machine. Each has a layer of its own while it works, and they see each
 // other's changes only after [Forecast.Commit]. So a check does not depend on which host is faster.
+//
+// Here and in the engine, each of these verbs means one thing:
+//
+//   - To predict is to compute what a probe will print after the planned changes; see [effect.Model].
+//   - To foresee is to judge a task's plan by the forecast: it holds, or is made again from the
+//     predicted output, or the task waits.
+//   - To suppose is to record a task that has no plan, so that what it may alter becomes unknown.
+//   - To assume is to go on with a result that may be wrong. What follows from it is provisional.
+//   - To consult is to read a resource that is not worth waiting for; see [effect.Consulting].
 package forecast
 
 import (
