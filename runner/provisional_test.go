@@ -3,6 +3,7 @@ package runner_test
 import (
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
@@ -30,6 +31,26 @@ func TestResultAfterAnUndeclaredChangeIsProvisional(t *testing.T) {
 	rec, _, err = l.run(true, l.stage("own", func(h *recipes.Host) { h.Do(made, other) }))
 	if e := rec.find(other.String()); err != nil || e.Result != report.OK || e.Provisional {
 		t.Errorf("without it: %s, provisional %t, %v", e.Result, e.Provisional, err)
+	}
+}
+
+// badlyModeled is a task whose model panics.
+type badlyModeled struct{ cell }
+
+func (b badlyModeled) Effects(string) effect.Effects {
+	return effect.WithModel(effect.Manages(effect.Path.Of(b.Path)), b)
+}
+func (badlyModeled) Predict(got string, _ effect.State) (string, error) { return got, nil }
+func (badlyModeled) Apply(string, effect.State) error                   { panic("bug") }
+
+func TestResultAfterAModelThatPanicsIsProvisional(t *testing.T) {
+	t.Parallel()
+	l := newLab(t, "a")
+	made := badlyModeled{cell{Path: l.path("a", "conf"), Want: "a=1"}}
+	other := file.Absent{Path: l.path("a", "other")}
+	rec, _, err := l.run(true, l.stage("own", func(h *recipes.Host) { h.Do(made, other) }))
+	if e := rec.find(other.String()); err != nil || e.Result != report.OK || !e.Provisional {
+		t.Errorf("%s, provisional %t, %v", e.Result, e.Provisional, err)
 	}
 }
 

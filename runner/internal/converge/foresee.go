@@ -245,7 +245,11 @@ func (it *item) addToForecast(view *forecast.View, machine string, c forecast.Ch
 		c.Effects = effect.Effects{}
 	}
 	var s forecast.Summary
-	_ = fault.Protect(func() error { s = view.Record(c); return nil }) // Plan has not panicked, so a model should not
+	if fault.Protect(func() error { s = view.Record(c); return nil }) != nil {
+		// Its model has panicked halfway, so no later result is certain.
+		c.Effects = effect.Effects{Alters: slices.Concat(c.Effects.Alters, ofHost(h.Name, effect.Undeclared.Of(it.step.Title)))}
+		s = view.Record(c)
+	}
 	it.exact = s.Exact
 	it.owner.noteReach(it.step.Title, machine, s)
 	if len(c.Effects.Alters) > 0 {

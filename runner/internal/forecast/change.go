@@ -115,8 +115,8 @@ func (v *View) apply(c Change) (exact, bounded bool) {
 	}
 	if model != nil && !c.Predicted {
 		v.doubting = true
+		defer func() { v.doubting = false }()
 		_ = model.Apply(c.Got, v) // see [effect.Model]
-		v.doubting = false
 	}
 	return exact, bounded
 }
