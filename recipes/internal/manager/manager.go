@@ -5,6 +5,7 @@ package manager
 import (
 	"net/netip"
 
+	"github.com/hrun-dev/hrun/internal/unitfiles"
 	"github.com/hrun-dev/hrun/recipes/internal/maintenance"
 	"github.com/hrun-dev/hrun/recipes/vip"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -71,10 +72,18 @@ func (m Manager) claim(vips []vip.Address, leave sh.Script) sh.Script {
 	return `claim=
 if ` + m.ours() + `; then claim=hrun; elif ` + m.mentions(addresses) + `; then claim=other; fi
 if [ -n "$claim" ]; then
-	state=$(systemctl show -p ActiveState -p UnitFileState ` + sh.Word(string(m)) + `) || ` + leave + ` 2
+	state=` + unitState(sh.Word(string(m))) + ` || ` + leave + ` 2
 	case $state in *UnitFileState=enabled*) ;; *ActiveState=inactive*|*ActiveState=failed*) claim= ;; esac
 fi
 `
+}
+
+// unitState expands to the properties of a unit, with the UnitFileState that its links give it.
+func unitState(unit sh.Script) sh.Script {
+	return `$(s=$(systemctl show -p Id -p ActiveState -p UnitFileState ` + unit + `) || exit
+on_disk=
+` + unitfiles.Correct("systemctl") + `
+printf '%s\n' "$s")`
 }
 
 // dismiss is the remedy for a manager that hrun has not set up.

@@ -24,10 +24,14 @@ func vips() []vip.Address { return []vip.Address{{VIP: netip.MustParsePrefix("19
 // node returns a function that runs scripts on a scratch host, whose units are all in one
 // state. Its results have no scratch directory in their paths.
 func node(t *testing.T, active, boot string, files map[string]string) func(sh.Script) (string, error) {
+	cached := "enabled" // what systemd remembers is always wrong
+	if boot == cached {
+		cached = "disabled"
+	}
 	h := taskstest.NewHost(t, "dash", map[string]string{"systemctl": `case $* in
 *--value*ActiveState*) echo ` + active + ` ;;
-*--value*) echo ` + boot + ` ;;
-*) printf 'ActiveState=` + active + `\nUnitFileState=` + boot + `\n'; [ ` + active + ` != silent ] ;;
+"is-enabled -- unit.service") echo ` + boot + ` ;;
+*) printf 'Id=unit.service\nActiveState=` + active + `\nUnitFileState=` + cached + `\n'; [ ` + active + ` != silent ] ;;
 esac`})
 	taskstest.Files(files)(t, h.Root)
 	inside := strings.NewReplacer("/etc/", h.Root+"/etc/", "/var/lib/", h.Root+"/var/lib/",
@@ -62,6 +66,14 @@ func TestClaim(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%+v: got %q, %v", c, got, err)
+		}
+	}
+}
+
+func TestSweepGoesByTheLinksOfAUnit(t *testing.T) {
+	for boot, want := range map[string]string{"enabled": "enabled haproxy\n", "disabled": "", "enabled-runtime": ""} {
+		if got, err := node(t, "inactive", boot, nil)(listing() + "enabled haproxy"); err != nil || got != want {
+			t.Errorf("%s: got %q, %v; want %q", boot, got, err, want)
 		}
 	}
 }

@@ -121,7 +121,7 @@ func (r Retirement) retire(h *recipes.Host) error {
 //	found  that, or the recipe has left a file
 //	alone  that, and the other manager does not claim the node
 func (r Retirement) survey() sh.Script {
-	return listing + `ours= found= alone= cluster=
+	return listing() + `ours= found= alone= cluster=
 if ` + r.Manager.ours() + `; then
 	ours=yes
 	cluster=$(sed -n 's/^[[:space:]]*cluster_name: *//p' ` + sh.Word(r.Manager.config()) + `) || exit

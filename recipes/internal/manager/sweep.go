@@ -22,7 +22,8 @@ var _ tasks.Sampler = sweep{}
 
 // listing defines the functions that print the lines of a sweep. unmanaged finds a haproxy
 // that pacemaker has started and left behind, as it does in maintenance mode.
-const listing sh.Script = `set +f
+func listing() sh.Script {
+	return `set +f
 running() {
 	for unit; do
 		state=$(systemctl show --value -p ActiveState "$unit") || exit
@@ -31,8 +32,8 @@ running() {
 }
 enabled() {
 	for unit; do
-		state=$(systemctl show --value -p UnitFileState "$unit") || exit
-		[ "$state" != enabled ] || echo "enabled $unit"
+		state=` + unitState(`"$unit"`) + ` || exit
+		case $state in *UnitFileState=enabled-runtime*) ;; *UnitFileState=enabled*) echo "enabled $unit" ;; esac
 	done
 }
 present() {
@@ -45,6 +46,7 @@ unmanaged() {
 	! ` + proxyRuns + ` || [ -n "$(running haproxy)" ] || echo unmanaged
 }
 `
+}
 
 // proxyRuns sets $master. A zombie has no executable.
 const proxyRuns sh.Script = `{ read -r master </run/haproxy.pid && grep -qx haproxy "/proc/$master/comm" &&
