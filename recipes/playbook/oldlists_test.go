@@ -1,6 +1,8 @@
 package playbook_test
 
 import (
+	"os"
+	"path/filepath"
 	"strconv"
 	"testing"
 
@@ -78,4 +80,28 @@ tasks:
 	// Without lists, there is nothing to judge by.
 	do("rm /var/lib/apt/lists/*_Packages* && " + age)
 	drifts(report.Drifted, report.DriftUnknown)
+}
+
+func TestOldPackageListsDoNotFailACheck(t *testing.T) {
+	s := newPackagedSystem(t)
+	debiantest.Publish(t, s.host, debiantest.Package{Name: "newcomer", Version: "1"})
+	s.apply(s.play("\ntasks:\n- shell: touch -d '1 day ago' /var/lib/apt/lists"))
+	site := s.play("\ntasks: [{name: refresh, apt: {update_cache: true}}, {name: install, apt: {name: 'newcom*'}}]")
+	s.check(site)
+	s.expect(s.verdicts(), "refresh=ok install=waiting")
+	s.apply(site)
+}
+
+func TestOldPackageListsLeaveAHiddenTaskUnchecked(t *testing.T) {
+	s := newScratchSystem(t)
+	debiantest.Write(t, s.host, "fakes/rpm", "#!/bin/sh\n")
+	if err := os.Chmod(filepath.Join(s.host.Root, "fakes/rpm"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for _, hidden := range []string{"false", "true"} {
+		site := s.play("\ntasks: [{zypper: {name: '*', state: latest, update_cache: true}, no_log: " + hidden + "}]")
+		if got := s.check(site).Drift(); got != report.DriftUnknown {
+			t.Errorf("with no_log %s, the check finds %s: %s", hidden, got, s.verdicts())
+		}
+	}
 }

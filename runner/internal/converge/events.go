@@ -24,7 +24,9 @@ func (p plan) event(r report.Result) report.Event {
 		Result: r, Found: p.change.Found, Err: p.err, Took: p.took,
 	}
 	if e.Bridged = it.step.Bridged; it.step.Hidden || e.Bridged {
-		e.Found = ""
+		if !onlyRefreshes(p.change) { // that reveals nothing, and decides whether the host is in sync
+			e.Found = ""
+		}
 		return e
 	}
 	for i, s := range p.change.Steps {
@@ -76,6 +78,9 @@ func (p plan) report(r report.Result) {
 		e.Tries++
 	}
 	if h.fleet.cfg.Check {
+		if r == report.OK && onlyRefreshes(p.change) {
+			it.owner.forecasts.refresh = it.step.Title
+		}
 		p.doubt = new(p.uncertainty())
 		e.Digest, e.Provisional = p.digest(), p.contingent || *p.doubt != ""
 		if it.held == nil && (it.step.Name != "" || len(it.step.Notify) > 0) && !it.unknown {

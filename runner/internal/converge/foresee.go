@@ -179,6 +179,16 @@ func (p plan) excused() plan {
 	return p
 }
 
+// excusedByOldLists makes a failed task wait if it reads package lists that a run would have refreshed
+// by then. A check for drift does not plan that, so the forecast lacks it.
+func (p plan) excusedByOldLists() plan {
+	cause := p.item.owner.forecasts.refresh
+	if cause != "" && p.fixable() && !p.waiting() && has(p.item.effects(p.from).Reads, effect.PackageLists) {
+		p.err, p.predicted = waitError{overlaps, cause, p.err}, false
+	}
+	return p
+}
+
 // waiting reports whether the plan's error is that check mode cannot tell what the task will do.
 func (p plan) waiting() bool {
 	return fault.Is[waitError](p.err) || p.item.host.pending && fault.Is[*fault.NotCreatedError](p.err)

@@ -39,7 +39,7 @@ func (it *item) plan() plan {
 	case it.away != nil:
 		return it.away.plan
 	}
-	return it.planTask().foresee()
+	return it.planTask().foresee().excusedByOldLists()
 }
 
 // planTask plans a local task, whatever its condition and the forecast.
