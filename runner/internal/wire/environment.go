@@ -27,6 +27,7 @@ func (b *Batch) Enter() { b.define(entering + starting) }
 //
 // A module of Ansible has Python in place of those tools, so it works even if the login's PATH has
 // something else by their names. A function then leads to the system's, also through find and xargs.
+// A relative entry may have any of them, since scripts enter the directories of other users.
 // A task that sets PATH itself runs the script again, and gets no further functions.
 const entering = `hrun_enter='umask $hrun_umask
 if [ "$PATH" != "${_entered-}" ]; then
@@ -37,7 +38,8 @@ if [ "$PATH" != "${_entered-}" ]; then
   while _s=${_d%%:*} _d=${_d#*:}; [ "$_s$_d" ] && [ "$_s" != /usr/bin ]; do
     case :` + as.SystemPath + `: in *:"$_s":*) continue ;; esac
     for _t in ` + basicTools + `; do
-      [ ! -x "$_s/$_t" ] || for _t in $_t find xargs; do
+      case $_s in /*) [ -x "$_s/$_t" ] || continue ;; esac
+      for _t in $_t find xargs; do
         eval "$_t() { PATH=\${hrun_tools-}/usr/bin:/bin:\$PATH command $_t \"\$@\"; }"
       done
     done

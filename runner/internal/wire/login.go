@@ -51,7 +51,7 @@ const watchedPaths = `  exec 2>/dev/null </dev/null
         _p=${_d:+$_d/${_p#*/}} ;;
       esac
       for _p in $_p; do
-        case $_p in (/dev/* | /proc/* | /sys/* | [!/]*) continue ;; esac
+        case $_p in (/dev/* | /proc/* | /sys/* | /var/log/* | [!/]*) continue ;; esac
         case $IFS$_listed in (*"$IFS$_p$IFS"*) ;; (*) _listed=$_listed$_p$IFS ;; esac
         case $_s in (-*) continue ;; esac
         set +f
@@ -76,7 +76,11 @@ const watchedPaths = `  exec 2>/dev/null </dev/null
 //   - a file that a shell sources
 //   - one that it reads or tests, or a stack of PAM
 //   - a pattern for the files in a directory, over which a shell loops
+//
+// It also finds the definitions of aliases, which hides the paths in them. No login reads those, and
+// they are often logs or large files.
 const references = `'^[[:space:]]*[@#]include(dir)?[[:space:]]+.+` +
+	`|^[[:space:]]*alias[[:space:]]+[^=]+=("[^"]*"|'\''[^'\'']*'\'')` +
 	`|(env_?file|conf(file|ig)?|sudoers_file)[[:space:]]*=[[:space:]]*("[^"]+|[^[:space:],]+)` +
 	`|(^|[;&|[:space:]\\])(\.|source)[[:space:]]+[^[:space:];&|)]+` +
 	`|(cat|<|-[defrsx]|include|substack)[[:space:]]*["'\'']?[/~$][^[:space:];&|)]+` +
@@ -84,7 +88,8 @@ const references = `'^[[:space:]]*[@#]include(dir)?[[:space:]]+.+` +
 
 // asEntries is the script for sed(1) that turns FILE:REFERENCE into an entry of [watchedPaths]. A relative
 // include starts at its file, and any other relative path at the home directory.
-const asEntries = `'s/["'\'']//g; s/[[:space:]]+$//; s/\\ / /g; s/%h/*/; /[@#]includedir/s,$,/*,
+const asEntries = `'/^[^:]*:[[:space:]]*alias[[:space:]]/d
+      s/["'\'']//g; s/[[:space:]]+$//; s/\\ / /g; s/%h/*/; /[@#]includedir/s,$,/*,
       s,^([^:]*/)[^:]*:[[:space:]]*[@#]include(dir)?[[:space:]]+([^/[:space:]]),+\1\3,
       s,^/[^:]*:([[:space:]]*[@#]?include(dir)?|substack|sudoers_file[^=]*=|.?(\.|source)[[:space:]])[[:space:]]*,+,
       s,^/[^:]*:([a-z_]+[[:space:]]*=|cat|<|-.)[[:space:]]*,-,

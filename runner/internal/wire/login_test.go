@@ -1,0 +1,80 @@
+package wire_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/runner/internal/wire"
+	"github.com/hrun-dev/hrun/runner/transport/local"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// logIn returns a function that runs a batch in a shell that has run the profile, and returns the output.
+func logIn(t *testing.T, home string, profile sh.Script) func(*wire.Batch) string {
+	conn, err := local.Dialer{}.Dial(t.Context(), inventory.Host{Name: "here"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = conn.Close() })
+	shell, err := conn.Shell(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, _ = fmt.Fprintf(shell.Stdin, "HOME=%s; cd; %s\n", sh.Word(home), profile) // an error shows below
+	s := wire.New(shell, wire.Options{})
+	t.Cleanup(func() { s.Finish(time.Minute) })
+	return func(b *wire.Batch) (output string) {
+		t.Helper()
+		if err := s.Do(b, func(r wire.Result) { output += r.Stdout + r.Stderr }); err != nil {
+			t.Fatal(err)
+		}
+		return output
+	}
+}
+
+func TestRelativePathSuppliesNoTools(t *testing.T) {
+	inEveryShell(t, func(t *testing.T) {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, "basename"), []byte("#!/bin/sh\necho wrong\n"), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		for _, profile := range []sh.Script{"PATH=.:$PATH", "PATH=:$PATH"} {
+			var b wire.Batch
+			b.Enter()
+			b.Run(0, wire.Prologue(&program.Login{})+sh.Cmd("cd", dir)+" && basename /right")
+			if got := logIn(t, t.TempDir(), profile)(&b); got != "right\n" {
+				t.Errorf("%s: got %q, want the system's basename", profile, got)
+			}
+		}
+	})
+}
+
+func TestAliasesNameNothingToWatch(t *testing.T) {
+	inEveryShell(t, func(t *testing.T) {
+		home := t.TempDir()
+		const startUp = `alias follow='tail -f ~/app.log'; . ~/settings
+  alias logs="less $HOME/*.log"
+`
+		if err := os.WriteFile(filepath.Join(home, ".bashrc"), []byte(startUp), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		do := logIn(t, home, ":")
+		var first wire.Batch
+		first.Watch()
+		do(&first)
+		for _, file := range []string{"app.log", "settings"} {
+			var b wire.Batch
+			outdated := false
+			b.Run(0, "echo >>"+sh.Word(filepath.Join(home, file)))
+			b.Recheck(func() { outdated = true })
+			if do(&b); outdated != (file == "settings") {
+				t.Errorf("after a change to %s, outdated is %t", file, outdated)
+			}
+		}
+	})
+}
