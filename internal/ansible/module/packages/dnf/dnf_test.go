@@ -8,6 +8,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/module/scratchtest"
+	"github.com/hrun-dev/hrun/tasks/sh"
 	"github.com/hrun-dev/hrun/tasks/taskstest/debiantest"
 	"github.com/hrun-dev/hrun/tasks/taskstest/rpmtest"
 )
@@ -78,6 +79,24 @@ func TestDownloadOnlyRemovesNothing(t *testing.T) {
 		a["name"], a["download_only"] = "aa", true
 		if _, err := h.Module("dnf", a); err == nil || !strings.Contains(err.Error(), "download_only cannot") {
 			t.Errorf("%v: got %v, want a refusal", a, err)
+		}
+	}
+}
+
+func TestRemovalNeedsItsDryRun(t *testing.T) {
+	h := scratchtest.New(t, "dash", Modules(), nil)
+	for answer, want := range map[string]string{
+		"Transaction Summary:": "removed\n",
+		"Removing dependent packages:\n bb\nTransaction Summary:": "",
+		"Failed to open the database":                             "",
+	} {
+		r := h.Host.Run("dnf=false answer=" + sh.Word(answer) + `
+dnf5() { :; }
+run() { if [ "$1" = --assumeno ]; then echo "$answer"; false; else echo removed; fi; }
+set -- aa
+` + transaction{}.remove())
+		if r.Stdout != want || (r.Err() == nil) != (want != "") {
+			t.Errorf("after %q: got %q and %v, want %q", answer, r.Stdout, r.Err(), want)
 		}
 	}
 }

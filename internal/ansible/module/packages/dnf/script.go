@@ -123,7 +123,8 @@ func (t transaction) removal(w work) (steps []sh.Script) {
 
 // remove removes the packages in $@. The command of that name also removes what depends on them,
 // like Ansible's module for dnf 4. That for dnf 5 needs allowerasing for it, like the command "do".
-// In releases without that command, a dry run finds the dependents.
+// In releases without that command, a dry run finds the dependents. Its status is never 0 if there is
+// work, so only its output shows that it has succeeded.
 func (t transaction) remove() sh.Script {
 	if t.Erase {
 		return `run remove "$@"`
@@ -132,6 +133,7 @@ func (t transaction) remove() sh.Script {
 elif "$dnf" do --help >/dev/null 2>&1; then run do --action=remove "$@"
 else
 	table=$(export LC_ALL=C; run --assumeno remove "$@" 2>&1)
+	case $table in *'Transaction Summary'* | *'Nothing to do'*) ;; *) printf '%s\n' "$table" >&2; exit 1 ;; esac
 	dependents=$(printf '%s\n' "$table" | awk '/^[^ ]/ { on = /^Removing dependent/ } on && /^ [^ ]/ { printf " %s", $1 }')
 	if [ -z "$dependents" ]; then run remove "$@"
 	else echo "Error: installed packages depend on what is to be removed:$dependents; set allowerasing to remove them too" >&2; false
