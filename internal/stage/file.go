@@ -177,7 +177,7 @@ func (f File) chown() sh.Script {
 	if f.Inherit != WhatIsAllowed {
 		return chown
 	}
-	formats := strings.Split(f.Owner, ":")
+	formats := strings.SplitN(f.Owner, ":", 2)
 	for i, name := range formats {
 		if _, err := strconv.Atoi(name); err == nil {
 			formats[i] = "%" + "ug"[i:i+1]

@@ -30,3 +30,11 @@ func TestSetIDBitsGoWithTheOwner(t *testing.T) {
 		replace("taken", "", "755 65534")
 	}
 }
+
+func TestOwnerWithTwoColonsFails(t *testing.T) {
+	h := taskstest.NewHost(t, taskstest.Kinds()[0], nil)
+	f := stage.File{Path: h.Root + "/file", Fill: stage.Text("new"), Owner: "root:root:root", Inherit: stage.WhatIsAllowed}
+	if r := h.Run(f.Script()); r.Err() == nil {
+		t.Error("the file was written, want an error from chown")
+	}
+}
