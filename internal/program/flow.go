@@ -66,9 +66,8 @@ func (Flow) Plan(string) (tasks.Change, error) {
 // Sample returns the probe's empty output.
 func (Flow) Sample() (before, after string) { return "", "" }
 
-// Driver is the engine, as the flow of one host sees it. Unless a method says otherwise,
-// its error ends the flow: the host is lost, or the run is canceled or has stopped.
-type Driver interface {
+// Status is the part of a [Driver] that has no effects.
+type Status interface {
 	Host() string
 	Batch() *Batch
 	Filter() Filter
@@ -80,10 +79,6 @@ type Driver interface {
 	Pending() bool   // check mode: an earlier change is only planned
 	Earlier() string // the title of the last such change
 
-	// Suppose tells a check that what a step alters is unknown from here on. The step is not probed;
-	// certain says that it will change the host all the same. Opaque is as in [Verdict].
-	Suppose(s *Step, certain bool) (opaque bool)
-
 	// Assumed returns the title of a planned or waiting task that may falsify the steps since the last
 	// report, or an earlier result that the flow has used; or "".
 	Assumed() string
@@ -91,6 +86,25 @@ type Driver interface {
 	// AlteredLocally returns the title of a planned task that alters a resource of the control
 	// node, or "".
 	AlteredLocally(effect.Resource) (cause string)
+
+	// Reviewed reports whether each change needs approval, such as that of a saved plan.
+	Reviewed() bool
+
+	// Shared reports whether the run has other workers, and Elsewhere whether one of them has the host.
+	Shared() bool
+	Elsewhere(host string) bool
+
+	Mask(text string) string
+}
+
+// Driver is the engine, as the flow of one host sees it. Unless a method says otherwise,
+// its error ends the flow: the host is lost, or the run is canceled or has stopped.
+type Driver interface {
+	Status
+
+	// Suppose tells a check that what a step alters is unknown from here on. The step is not probed;
+	// certain says that it will change the host all the same. Opaque is as in [Verdict].
+	Suppose(s *Step, certain bool) (opaque bool)
 
 	// Do converges a task, and reports nothing until Report is called. The error is a
 	// [*Failure] or a [*Waiting] if the flow may go on. If Do needs a round trip, it calls
@@ -107,9 +121,6 @@ type Driver interface {
 	// Expire drops the observations of all hosts, because something other than a step may have
 	// changed them. It may be called at any time, on behalf of any host.
 	Expire()
-
-	// Reviewed reports whether each change needs approval, such as that of a saved plan.
-	Reviewed() bool
 
 	// Wait returns once no other host of the batch is at an earlier position, or at once if
 	// that is nil.
@@ -134,11 +145,8 @@ type Driver interface {
 	Login(inventory.Host)
 	Reconnect(within time.Duration) error
 
-	// Shared reports whether the run has other workers, and Elsewhere whether one of them has
-	// the host. Publish sends them a message; see [Sharing.Receive]. They get it once all
+	// Publish sends the other workers a message; see [Sharing.Receive]. They get it once all
 	// hosts of the batch are in Wait or have finished, and before any goes on.
-	Shared() bool
-	Elsewhere(host string) bool
 	Publish(message []byte)
 
 	// Record calls compute for a value that may differ the next time, and stores it. While a
@@ -149,7 +157,6 @@ type Driver interface {
 
 	Warn(warning string)
 	Conceal(secret string)
-	Mask(text string) string
 }
 
 // Batch is the hosts that work on a stage together.

@@ -154,15 +154,12 @@ func meta(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	switch what := strings.TrimSpace(args.String(module.FreeForm)); what {
 	case "noop":
 	case "refresh_inventory":
-		if c.ahead != nil {
-			return nil, fatalError{program.ErrEnough}
-		}
-		return nil, c.batch.refresh()
+		return nil, c.others.refresh(c.walker)
 	case "clear_host_errors":
-		if c.ahead == nil && c.tree.Hosts == nil {
-			c.run.warn(c.task.Place.String() + ": clear_host_errors has no effect in a role that a recipe uses")
-		} else if c.ahead == nil {
-			c.clearErrors()
+		if c.tree.Hosts == nil {
+			c.notice(c.task.Place.String() + ": clear_host_errors has no effect in a role that a recipe uses")
+		} else {
+			c.others.clearErrors(c.walker)
 		}
 	case "flush_handlers":
 		if c.scope.handler {
@@ -173,7 +170,7 @@ func meta(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 		c.define(vars.State.WithoutFacts)
 	case "end_host":
 		c.then = func(w *walker) error {
-			w.leave("")
+			w.others.leave(w, "")
 			return errEndHost
 		}
 	case "end_role":
@@ -183,17 +180,10 @@ func meta(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 		c.then = func(*walker) error { return errEndRole }
 	case "end_play", "end_batch":
 		c.then = func(w *walker) error {
-			if w.ahead == nil {
-				if w.batch.end(what == "end_play", w.at); w.driver.Shared() {
-					w.publish(w.run.message(sentEnd).flags(what == "end_play"))
-				}
-			}
+			w.others.end(w, what == "end_play")
 			return errEndHost
 		}
 	case "reset_connection":
-		if c.ahead != nil {
-			return nil, fatalError{program.ErrEnough}
-		}
 		return nil, classify(c.driver.Reconnect(0))
 	}
 	return nil, nil
@@ -211,20 +201,20 @@ func addHost(c *call, args *module.Args, given *jinja.Dict) (module.Result, erro
 			variables.Set(key, v)
 		}
 	}
-	if args.Err() != nil || c.ahead != nil {
+	if args.Err() != nil {
 		return nil, args.Err()
 	}
-	changed, err := c.changeInventory(&addition{host: name, groups: groups, variables: variables})
+	changed, err := c.others.add(c, &addition{host: name, groups: groups, variables: variables})
 	return module.Result{"changed": changed, "add_host": map[string]any{"host_name": name, "groups": groups, "host_vars": variables}}, err
 }
 
 func groupBy(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	args.Require("key")
 	group, parents := strings.ReplaceAll(args.String("key"), " ", "-"), trimmed(args.Strings("parents"))
-	if args.Err() != nil || c.ahead != nil {
+	if args.Err() != nil {
 		return nil, args.Err()
 	}
-	changed, err := c.changeInventory(&addition{host: c.host, group: group, groups: parents})
+	changed, err := c.others.add(c, &addition{host: c.host, group: group, groups: parents})
 	return module.Result{"changed": changed, "add_group": group, "parent_groups": parents}, err
 }
 

@@ -39,23 +39,33 @@ func (l *lookahead) advance() error {
 
 // expect says what follows the work that the walker starts now, until done is called.
 func (w *walker) expect(rest func(*walker) error) (done func()) {
-	if w.ahead != nil {
-		return func() {}
-	}
 	w.rest = append(w.rest, rest)
 	return func() { w.rest = w.rest[:len(w.rest)-1] }
 }
 
+// fork returns a copy of the walker that looks ahead, and can act on nothing.
+func (w *walker) fork(peek program.Peek) *walker {
+	a := *w
+	a.ahead, a.others, a.check = &lookahead{peek: peek}, unseen{}, nil
+	a.handlers, a.rest = slices.Clone(w.handlers), nil
+	if w.driver != nil {
+		a.driver = idle{w.driver}
+	}
+	return &a
+}
+
 // lookAhead runs first, and then all that is expected, on a copy of the walker.
 func (w *walker) lookAhead(peek program.Peek, first func(*walker) error) {
-	a := *w
-	a.ahead, a.handlers = &lookahead{peek: peek}, slices.Clone(w.handlers)
-	err := first(&a)
+	if w.checked().doubt != nil { // all that follows waits
+		return
+	}
+	a := w.fork(peek)
+	err := first(a)
 	for _, rest := range slices.Backward(w.rest) {
 		if err != nil && err != errEndRole {
 			return
 		}
-		err = rest(&a)
+		err = rest(a)
 	}
 }
 

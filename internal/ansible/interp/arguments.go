@@ -84,10 +84,8 @@ func (c *call) tolerateEmpty(m module.Module, given *jinja.Dict) *jinja.Dict {
 	if refuses(m, older) {
 		return given
 	}
-	if c.ahead == nil {
-		c.run.warn(warning.AnsibleVersion.Labelf(`%s: a template that prints nothing is used as text for %s; in Ansible 2.19 and later `+
-			`it is null, and needs "| default('', true)"`, c.task.Place, strings.Join(empty, ", ")))
-	}
+	c.notice(warning.AnsibleVersion.Labelf(`%s: a template that prints nothing is used as text for %s; in Ansible 2.19 and later `+
+		`it is null, and needs "| default('', true)"`, c.task.Place, strings.Join(empty, ", ")))
 	return older
 }
 

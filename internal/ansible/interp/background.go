@@ -10,7 +10,7 @@ import (
 func (c *call) startBridgedJob(action string, given *jinja.Dict) (module.Result, error) {
 	result, err := c.handOver(action, given, module.NoBackground(action))
 	k := keywords{view: c.view}
-	if err != nil || c.ahead != nil || !c.driver.Check() || k.bool(c.scope.keywords.CheckMode, false) {
+	if err != nil || c.check == nil || k.bool(c.scope.keywords.CheckMode, false) {
 		return result, err
 	}
 	// Starting a job always counts as a change, and its ID is not known yet.

@@ -29,7 +29,7 @@ type batch struct {
 	decisions map[string]bool
 
 	adding    sync.Mutex
-	additions map[string][]*addition // by the ID of their call; see [call.changeInventory]
+	additions map[string][]*addition // by the ID of their call; see [call.addInOrder]
 }
 
 // shared is a task that runs once for the batch.
@@ -63,15 +63,12 @@ func (p *Play) batchOf(d program.Driver) *batch {
 // countFailure records that the host has failed for good, and stops the run if that is one
 // too many. As in Ansible, a batch in which all hosts fail always is.
 func (w *walker) countFailure(err error) {
-	if err == w.stopped {
-		return
-	}
-	if w.noteFailure(); w.driver.Shared() {
-		w.publish(w.run.message(sentFailure))
+	if err != w.stopped {
+		w.others.fail(w)
 	}
 }
 
-func (w *walker) noteFailure() {
+func (local) fail(w *walker) {
 	b := w.batch
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -87,7 +84,7 @@ func (w *walker) noteFailure() {
 
 // clearErrors forgets the failures of the play's hosts, unless they are too many. Those that
 // are in an always section go on after it, and the others with the next play.
-func (w *walker) clearErrors() {
+func (local) clearErrors(w *walker) {
 	b := w.batch
 	hosts := b.lists().all
 	b.mu.Lock()
@@ -110,7 +107,7 @@ func (w *walker) clearErrors() {
 	w.driver.Resume()
 }
 
-// cleared returns how often [walker.clearErrors] has had an effect.
+// cleared returns how often [local.clearErrors] has had an effect.
 func (b *batch) cleared() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -63,7 +63,7 @@ func (c *call) bridgesArguments(action string, m module.Module, given *jinja.Dic
 
 // handOver gives the bridge a call that hrun's own module has found that it cannot carry out.
 func (c *call) handOver(action string, given *jinja.Dict, why error) (module.Result, error) {
-	if c.changes && c.ahead == nil { // Ansible's module would report only the rest of the change
+	if c.changes { // Ansible's module would report only the rest of the change
 		return nil, invalidError{why}
 	}
 	if err := c.run.bridge.TakesOver(action, c.task.Collections, why); err != nil {
@@ -130,7 +130,7 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 		c.fallible, c.opaque = true, c.supposeBridged(action, given, true)
 	}
 	if c.planned && t.Target.Local && !isFalse(c.task.ChangedWhen) {
-		c.setPending(&c.run.localPending)
+		c.others.setPending(c.walker, &c.run.localPending)
 	}
 	return result, err
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
@@ -108,7 +107,7 @@ func (c *call) execute() *outcome {
 	}
 	if !holds && k.err == nil {
 		c.noteSkip()
-		if c.ahead == nil && c.driver.Pending() { // the condition may turn out otherwise
+		if c.driver.Pending() { // the condition may turn out otherwise
 			c.traceReads()
 		}
 		return &outcome{skipped: true, result: jinja.DictOf(
@@ -117,7 +116,7 @@ func (c *call) execute() *outcome {
 	if c.ahead != nil && isUnknown(k.err) && !c.directs() {
 		c.ahead.guessed, c.ahead.certain, k.err = true, false, nil
 	}
-	cause := cmp.Or(c.early, k.err, c.scope.doubt, c.doubt)
+	cause := cmp.Or(c.early, k.err, c.scope.doubt, c.checked().doubt)
 	k.bool(c.scope.keywords.NoLog, false) // only to find errors
 	k.bool(c.scope.keywords.DelegateFacts, false)
 	c.notify, c.missing = c.notified(&k)
@@ -287,7 +286,7 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	changed, _ := result.Lookup("changed")
 	if unknown, ok := changed.(jinja.Unknown); ok {
 		o.waits, v.Changed = unknown, c.changes
-		if c.changes && c.ahead == nil {
+		if c.changes {
 			v.Waits = errUndecided
 		}
 	} else {
@@ -313,7 +312,7 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	if skipped, _ := result.Lookup("skipped"); skipped == true {
 		o.skipped = true
 	}
-	if c.ahead != nil && (c.failed || o.waits != nil || !c.foreseeable(c.changes)) {
+	if c.failed || o.waits != nil || !c.foreseeable(c.changes) {
 		c.unsure()
 	}
 	o.fatal = c.record(o)
@@ -340,40 +339,6 @@ func (c *call) locate(err error) error {
 	return c.task.Place.Errorf("%w", err)
 }
 
-// postpone reports, in check mode, that the call depends on a change that was not made.
-func (c *call) postpone(v program.Verdict, why error) *outcome {
-	c.unsure()
-	unknown := jinja.Unknown{Cause: c.title()}
-	if original, ok := errors.AsType[jinja.Unknown](why); ok {
-		why = original
-	} else if waiting, ok := errors.AsType[*program.Waiting](why); ok {
-		why = waiting.Why
-	}
-	result := &jinja.Dict{}
-	o := &outcome{waits: unknown, result: &partial{Dict: result, cause: c.title(), loops: c.task.Loop != nil && c.item == nil}, effects: c.effects}
-	if c.ahead != nil && !c.driver.Check() { // after a change, everything is probed again anyway
-		result.Set("changed", false)
-		o.waits = nil
-	}
-	if forget := c.forgetting(unknown); forget != nil {
-		c.affect(forget)
-		o.effects = append(o.effects, forget)
-	}
-	o.fatal = c.record(o)
-	if c.ahead != nil {
-		return o
-	}
-	v.Title, v.Waits, v.Changed = c.title(), why, c.changes
-	v.Opaque = c.suppose()
-	c.traceReads()
-	if !c.scope.unreported {
-		o.err = c.driver.Report(v)
-	}
-	c.mayDirect(v)
-	c.mayInclude(o)
-	return o
-}
-
 // invalidError is a fault of the task itself, which failed_when cannot excuse.
 type invalidError struct{ error }
 
@@ -388,26 +353,4 @@ func isFatal(err error) bool { return errors.As(err, new(fatalError)) }
 
 func isUnknown(err error) bool {
 	return err != nil && (errors.As(err, new(jinja.Unknown)) || errors.As(err, new(*program.Waiting)))
-}
-
-// mayDirect accounts for a waiting call that may end the play, or add hosts to later ones.
-func (c *call) mayDirect(v program.Verdict) {
-	switch c.task.Module {
-	case "meta":
-		if metaAction(c.task) == "end_host" {
-			c.leave(c.title())
-		}
-		if strings.HasPrefix(metaAction(c.task), "end_") && c.doubt == nil {
-			c.doubt = &program.Waiting{Why: fmt.Errorf("it is not known whether %s is reached", metaAction(c.task))}
-		}
-	case "add_host", "group_by":
-		c.mayRegroup()
-		c.mayAddHosts(v)
-	}
-}
-
-func (c *call) mayAddHosts(v program.Verdict) {
-	c.setPending(&c.run.hostsPending)
-	v.ID, v.Title = program.RestOfPlay, "hosts of later plays"
-	_ = c.driver.Report(v) // only a failure is an error
 }

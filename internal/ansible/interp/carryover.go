@@ -160,7 +160,7 @@ func (w *walker) literals(f func(any)) {
 
 // settleCarryover keeps a carryover pending, with a warning, unless it is done.
 func (w *walker) settleCarryover(i int, left *carryover, ran bool) {
-	if w.ahead != nil || left.lacks == nil && (ran || !left.held) {
+	if left.lacks == nil && (ran || !left.held) {
 		return
 	}
 	why := "its condition is false in this run, so it stays pending"

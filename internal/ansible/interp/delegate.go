@@ -42,8 +42,8 @@ func (c *call) reviewDelegate(delegate *inventory.Host) {
 	if borrowed(got.State, own.State, listed.State) {
 		got.State = listed.State
 	}
-	if c.ahead == nil && got.Kind != inventory.Local && borrowed(got.Address, own.Address, listed.Address) {
-		c.run.warn(c.task.Place.String() + ": the task is delegated to " + delegate.Name +
+	if got.Kind != inventory.Local && borrowed(got.Address, own.Address, listed.Address) {
+		c.notice(c.task.Place.String() + ": the task is delegated to " + delegate.Name +
 			", but connects to its own host, as in Ansible; the delegate's ansible_host must not depend on inventory_hostname")
 	}
 }

@@ -136,7 +136,7 @@ func (d *placement) checkPlay() {
 // previewWalker returns a walker that evaluates templates without effects. It is no longer certain
 // after one whose value may differ the next time.
 func (p *Play) previewWalker(host string) *walker {
-	w := &walker{Play: p, host: host, public: p.tree.Public, ahead: &lookahead{}}
+	w := (&walker{Play: p, host: host, public: p.tree.Public}).fork(nil)
 	_ = w.readVarsFiles(p.scope()) // the play reports what is wrong with them
 	w.ahead.certain = true
 	return w

@@ -115,8 +115,8 @@ func (c *call) notified(k *keywords) (all []int, missing error) {
 		k.err = cmp.Or(k.err, own.err)
 	}
 	if missing != nil && c.run.options.Settings.MissingHandlersWarn {
-		if c.ahead == nil && !c.hidden() {
-			c.run.warn(warning.MissingHandler.Label(missing.Error()))
+		if !c.hidden() {
+			c.notice(warning.MissingHandler.Label(missing.Error()))
 		}
 		return all, nil
 	}
@@ -172,7 +172,7 @@ func (c *call) record(o *outcome) error {
 	}
 	for _, i := range c.notify {
 		h := &c.handlers[i]
-		if c.ahead == nil && o.err == nil {
+		if o.err == nil {
 			c.claim(i)
 		}
 		if changed && !h.notified {
@@ -200,9 +200,6 @@ func (c *call) record(o *outcome) error {
 		}
 		h.notified = h.notified || changed
 	}
-	if c.ahead != nil {
-		return nil
-	}
 	c.leaveTrace(o, first)
 	return cmp.Or(c.driver.Mark(true, mark...), c.driver.Mark(false, unmark...))
 }
@@ -211,7 +208,7 @@ func (c *call) record(o *outcome) error {
 // whole play also runs those that an earlier run has left pending.
 func (w *walker) flush(sc *scope, last bool) error {
 	w.unsure() // only the real walk knows what earlier runs have left pending
-	if last && w.ahead == nil && len(w.filter.Tags)+len(w.filter.SkipTags) == 0 && w.run.options.StartAt == "" {
+	if last && len(w.filter.Tags)+len(w.filter.SkipTags) == 0 && w.run.options.StartAt == "" {
 		for i := range w.handlers {
 			w.claim(i)
 		}

@@ -67,7 +67,7 @@ func (h *host) do(to *target, ts []tasks.Task) (o module.Outcome, err error) {
 		}
 		c.unrun = c.unrun || o.Planned && s.DryRun && s.Task.Probe() == ""
 		if to.local && (o.Planned && (!o.Exact || c.driver.Shared()) && !s.DryRun && !s.Harmless || isUnknown(err)) {
-			c.setPending(&c.run.localPending)
+			c.others.setPending(c.walker, &c.run.localPending)
 		}
 		if text, _ := warning.Split(o.Change.Warning); text != "" {
 			c.warnings = append(c.warnings, text)
@@ -247,9 +247,6 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 
 func (h *host) Reconnect(within time.Duration) error {
 	c := h.call
-	if c.ahead != nil {
-		return fatalError{program.ErrEnough}
-	}
 	if to, err := c.connection(); err != nil {
 		return err
 	} else if to.Host.Name != c.host {
@@ -268,7 +265,7 @@ func (h *host) Reconnect(within time.Duration) error {
 
 func (h *host) Sleep(pause time.Duration) error {
 	c := h.call
-	if c.unsure(); pause <= 0 || c.ahead != nil || c.driver.Check() {
+	if c.unsure(); pause <= 0 || c.driver.Check() {
 		return nil
 	}
 	return classify(c.driver.Sleep(pause, c.title(), "waiting for "+pause.String()))
@@ -304,7 +301,7 @@ func (h *host) Warn(warning string) { h.call.warn(warning) }
 // warn shows a warning, and adds it to the call's result.
 func (c *call) warn(warning string) {
 	c.warnings = append(c.warnings, warning)
-	if c.ahead == nil && !c.hidden() {
-		c.run.warn(c.task.Place.String() + ": " + warning)
+	if !c.hidden() {
+		c.notice(c.task.Place.String() + ": " + warning)
 	}
 }

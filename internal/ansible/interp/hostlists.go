@@ -67,16 +67,7 @@ func (b *batch) changeMembers(change func(*members)) {
 	b.hostLists = nil
 }
 
-// leave takes the host out of the lists. Unless doubt is empty, a check only knows that it may leave.
-func (w *walker) leave(doubt string) {
-	if w.ahead != nil {
-		return
-	}
-	if w.batch.leave(w.host, doubt); w.driver.Shared() {
-		w.publish(w.run.message(sentLeaving).text(doubt))
-	}
-}
-
+// leave takes a host out of the lists. Unless doubt is empty, a check only knows that it may leave.
 func (b *batch) leave(host, doubt string) {
 	b.changeMembers(func(m *members) {
 		m.left[host], m.mayLeave = m.left[host] || doubt == "", cmp.Or(m.mayLeave, doubt)

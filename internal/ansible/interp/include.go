@@ -1,17 +1,14 @@
 package interp
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
-	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	effects "github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
-	"github.com/hrun-dev/hrun/internal/program"
 )
 
 // maxIncludes is how deep dynamic includes may nest. Playbooks use recursion for loops.
@@ -91,49 +88,4 @@ func (c *call) include(included *project.Included, public bool) error {
 		return w.list(included.Tasks, sc, 0)
 	}
 	return nil
-}
-
-// mayInclude has the tasks of a waiting include run like those of an import whose condition is
-// unknown: each is waiting, and so is what it would define, notify or end. If they cannot be
-// read, they may do anything.
-func (c *call) mayInclude(o *outcome) {
-	if !c.includes(c.task) || slices.Contains(c.outer.guessed, c.task.Place) { // a recursion adds nothing
-		return
-	}
-	unknown := jinja.Unknown{Cause: c.title()}
-	guess := *c
-	guess.outer = c.outer.enter(&project.Keywords{Place: c.outer.keywords.Place}).onlyIf(unknown, c.task.Place)
-	guess.outer.guessed = extend(c.outer.guessed, c.task.Place)
-	if _, err := guess.dispatch(); err != nil {
-		c.affect(func(s vars.State) vars.State { return s.WithUnknownTasks(unknown.Cause) })
-		c.doubt = cmp.Or[error](c.doubt, &program.Waiting{Why: fmt.Errorf("it is not known what %s includes", unknown.Cause)})
-		for i, h := range c.handlers {
-			c.handlers[i].maybe = cmp.Or[error](h.maybe, unknown)
-		}
-		c.mayAddHosts(program.Verdict{Waits: unknown, Source: c.source})
-		c.setPending(&c.run.localPending)
-		c.supposeTask(program.Declaration{Alters: effects.Anything.All()}, false, false)
-		return
-	}
-	o.then = append(o.then, func(w *walker) error {
-		public, finished := w.public, w.finished
-		err := guess.then(w)
-		w.forgetRoles(w.public[len(public):], unknown)
-		w.finished = finished
-		return err
-	})
-}
-
-// forgetRoles makes the variables of roles unknown, because the play may or may not see them.
-func (w *walker) forgetRoles(roles []*project.Role, unknown jinja.Unknown) {
-	for _, r := range roles {
-		for _, declared := range extendBy(extendBy(nil, r.Defaults), r.Vars) {
-			w.affect(func(s vars.State) vars.State {
-				for _, e := range declared.Pairs {
-					s = s.WithSet(e.Key, unknown)
-				}
-				return s
-			})
-		}
-	}
 }

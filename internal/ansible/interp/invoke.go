@@ -67,7 +67,7 @@ func (c *call) mayBeFixed() error {
 
 // mayFail reports whether the play goes on if the task fails, so that a check cannot assume
 // that it has succeeded.
-func (c *call) mayFail() bool { return c.scope.keywords.IgnoreErrors != nil && c.ahead == nil }
+func (c *call) mayFail() bool { return c.scope.keywords.IgnoreErrors != nil }
 
 func (c *call) dispatch() (module.Result, error) {
 	if err := c.refusal(); err != nil {
@@ -114,8 +114,8 @@ func (c *call) dispatch() (module.Result, error) {
 		return nil, err
 	}
 	for _, p := range m.Params {
-		if p.NoEffect && args.Has(p.Name) && c.ahead == nil {
-			c.run.warn(warning.IgnoredSetting.Labelf("the argument %s of %s has no effect in hrun", p.Name, m.Names[0]))
+		if p.NoEffect && args.Has(p.Name) {
+			c.notice(warning.IgnoredSetting.Labelf("the argument %s of %s has no effect in hrun", p.Name, m.Names[0]))
 		}
 	}
 	var result module.Result
@@ -191,10 +191,8 @@ func (c *call) define(e effect) {
 		c.effects = append(c.effects, e)
 	case delegate == c.host: // and no other host, even if the task runs once for all
 		c.affect(e)
-	case c.ahead == nil:
-		if c.run.affect(delegate, e); c.driver.Shared() {
-			c.publish(c.run.message(sentVariables).text(delegate).effects(e))
-		}
+	default:
+		c.others.set(c.walker, delegate, e)
 	}
 }
 
@@ -204,7 +202,7 @@ func (c *call) forgetting(unknown jinja.Unknown) effect {
 	switch name := c.task.Module; {
 	case name == "include_vars" && c.driver.Check():
 		return c.forgetFile(unknown)
-	case c.includes(c.task) && c.ahead == nil: // see [call.mayInclude]
+	case c.includes(c.task) && c.check != nil: // see [call.mayInclude]
 		return nil
 	case name == "include_vars" || name == "setup" || name == "gather_facts" || c.includes(c.task):
 		return anything

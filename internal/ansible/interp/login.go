@@ -177,27 +177,11 @@ func (c *call) locateTarget() (*target, error) {
 	c.run.with(l.Host.Name, func(h *hostState) { shell, to.login = shellOf(l, h.shell) })
 	if to.shell = shell.Connection; l.Host.Name != c.host {
 		to.on = &shell
-	} else if err := c.useShell(shell); err != nil {
+	} else if err := c.others.useShell(c.walker, shell); err != nil {
 		return nil, err
 	}
 	c.target = to
 	return to, nil
-}
-
-// useShell has the call's own host use a shell. A lookahead ends there if that is another one,
-// since its probes would run as the wrong user.
-func (c *call) useShell(shell inventory.Host) (err error) {
-	c.run.with(c.host, func(h *hostState) {
-		if c.ahead == nil {
-			h.shell = shell.Connection
-		} else if !sameConnection(h.shell, shell.Connection) {
-			err = fatalError{program.ErrEnough}
-		}
-	})
-	if c.ahead == nil {
-		c.driver.Login(shell)
-	}
-	return err
 }
 
 // useLoginShell is for work on the control node, if that is the call's own host. It is never
@@ -208,7 +192,7 @@ func (c *call) useLoginShell() error {
 		return err
 	}
 	l.Become, c.target = false, nil
-	return c.useShell(firstShell(l))
+	return c.others.useShell(c.walker, firstShell(l))
 }
 
 // userOf returns whom a connection logs in as, or "" for its default.

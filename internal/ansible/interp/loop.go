@@ -49,7 +49,7 @@ func (c *call) refuse(names ...string) *outcome {
 	if isUnknown(c.early) {
 		c.unsure()
 	}
-	if c.ahead == nil && c.driver.Check() && !isUnknown(c.early) {
+	if c.check != nil && !isUnknown(c.early) {
 		k := keywords{view: c.view}
 		if k.all(c.scope.keywords.When); isUnknown(k.err) {
 			c.early = k.err
@@ -107,7 +107,7 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 		if t.Loop.Pause != nil || len(t.Loop.BreakWhen) > 0 {
 			w.unsure()
 		}
-		if pause := k.seconds(t.Loop.Pause, 0); pause > 0 && i > 0 && w.ahead == nil && !w.driver.Check() {
+		if pause := k.seconds(t.Loop.Pause, 0); pause > 0 && i > 0 && !w.driver.Check() {
 			if err := w.driver.Sleep(pause, c.title(), "pausing between items"); err != nil {
 				return &outcome{fatal: err}
 			}

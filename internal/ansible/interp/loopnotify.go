@@ -46,7 +46,7 @@ func (n *loopNotifier) finish(w *walker, all *outcome, failed bool) {
 	for _, c := range n.unchanged {
 		switch {
 		case failed || !all.changed && all.waits == nil || all.err != nil || all.fatal != nil:
-		case c.missing != nil && all.changed && w.ahead == nil:
+		case c.missing != nil && all.changed:
 			all.err = w.driver.Report(program.Verdict{
 				ID: c.scope.id(), Title: c.title(), Handler: c.scope.handler, Hidden: c.hidden(), Rescued: c.scope.rescuable,
 				Place: c.task.Place.String(), Err: c.missing,

@@ -314,9 +314,6 @@ func (ns *notifications) current(name string) (program.Record, bool) {
 
 // clearRecords removes from the host what a handler has just done.
 func (w *walker) clearRecords(i int, done notifications) error {
-	if w.ahead != nil {
-		return nil
-	}
 	var names []string
 	for _, n := range done.own {
 		names = append(names, n.name)

@@ -197,10 +197,10 @@ func (p *Play) first(host string) (steps []*program.Step) {
 	if err != nil || !w.gathers() || l.Become && l.BecomeUser != "" {
 		return nil
 	}
-	w.ahead = &lookahead{peek: func(s *program.Step, _ program.Confidence) (program.Outcome, error) {
+	w = w.fork(func(s *program.Step, _ program.Confidence) (program.Outcome, error) {
 		steps = append(steps, s)
 		return program.Outcome{}, program.ErrEnough
-	}}
+	})
 	sc := p.scope().below(0).enter(&p.gather.Keywords)
 	if c := (&call{walker: w, task: p.gather, scope: sc, view: w.variables(sc, nil)}); !c.gathersOtherwise() {
 		_, _ = c.invoke() // peek ends it
@@ -219,25 +219,27 @@ func (p *Play) Role(params value.Node) program.Flow {
 
 // start runs the play on one host.
 func (p *Play) start(ctx context.Context, d program.Driver) error {
-	w := &walker{Play: p, ctx: ctx, driver: d, host: d.Host(), batch: p.batchOf(d), filter: d.Filter(), public: p.tree.Public}
+	w := &walker{Play: p, ctx: ctx, driver: d, others: local{}, host: d.Host(), batch: p.batchOf(d), filter: d.Filter(), public: p.tree.Public}
 	p.run.with(w.host, func(h *hostState) {
 		p.run.driver = d
 		w.started = p.run.options.StartAt == "" || p.run.startedIn != 0 && p.run.startedIn < p.number
 	})
 	w.source = p.run.source() // before any include is read
 	w.state = p.run.vars.State(w.host)
+	if d.Check() {
+		w.check = &check{}
+	}
 	if d.Shared() {
-		w.join()
-		defer w.publishEdits()
+		workers := w.join()
+		w.others = workers
+		defer workers.publishEdits(w)
 	}
 	err := w.play(p.scope())
 	if err == errEndHost {
 		err = nil
 	}
 	if w.started && p.run.options.StartAt != "" {
-		if w.noteStart(); d.Shared() {
-			w.publish(p.run.message(sentStart))
-		}
+		w.others.start(w)
 	}
 	if err != nil {
 		w.countFailure(err)
@@ -246,11 +248,6 @@ func (p *Play) start(ctx context.Context, d program.Driver) error {
 		return f.err
 	}
 	return err
-}
-
-// noteStart records that the host has reached Options.StartAt, so that later plays run whole.
-func (w *walker) noteStart() {
-	w.run.with(w.host, func(*hostState) { w.run.startedIn = cmp.Or(w.run.startedIn, w.number) })
 }
 
 func (w *walker) play(sc *scope) error {

@@ -25,7 +25,7 @@ type trace struct {
 
 // leaveTrace records the outcome of a call, and the handlers that it was the first to notify.
 func (c *call) leaveTrace(o *outcome, notified []int) {
-	if !c.scope.inBlock || c.ahead != nil || !c.driver.Check() {
+	if !c.scope.inBlock || c.check == nil {
 		return
 	}
 	t := trace{steps: c.plannedSteps, notified: notified}
@@ -42,7 +42,7 @@ func (c *call) leaveTrace(o *outcome, notified []int) {
 	if k := (keywords{view: c.view}); (c.fallible || o.waits != nil) && !isFalse(c.task.FailedWhen) && !k.bool(c.scope.keywords.IgnoreErrors, false) {
 		t.risk = c.title()
 	}
-	c.trail = append(c.trail, t)
+	c.check.trail = append(c.check.trail, t)
 }
 
 // afterRisk makes the results of a block's calls unknown, from the first that may fail. It returns

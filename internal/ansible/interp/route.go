@@ -43,13 +43,13 @@ func (h *host) Reroute(own, become bool) {
 
 func (h *host) Expose(local bool, altered []effects.Resource) {
 	c := h.call
-	if c.ahead != nil || !c.planned {
+	if !c.planned {
 		return
 	}
 	own := *c
 	(&host{call: &own}).Reroute(true, true)
 	own.supposeTask(program.Declaration{Alters: altered}, local, true)
 	if local {
-		c.setPending(&c.run.localPending)
+		c.others.setPending(c.walker, &c.run.localPending)
 	}
 }

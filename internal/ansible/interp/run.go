@@ -5,12 +5,13 @@
 // until no other host is at an earlier one.
 //
 // When the engine needs a round trip, a copy of the walker runs ahead with the same code, but
-// only names the tasks that it expects, so that their probes share that trip (ahead.go).
+// only names the tasks that it expects, so that their probes share that trip (ahead.go). It cannot
+// act: its driver is [idle], and what other hosts can notice goes through [others].
 //
 // In check mode, what only a change would show is a [jinja.Unknown]. A task that reads one is
-// reported as waiting, and what it would define is unknown in turn.
+// reported as waiting, and what it would define is unknown in turn (check.go).
 //
-// On the workers of a distributed run, hosts publish what others can observe (sharing.go), and
+// On the workers of a distributed run, hosts publish what others can observe (published.go), and
 // what cannot mean the same there is refused (distributable.go).
 package interp
 

@@ -195,7 +195,7 @@ func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
 			return w.recorded(sc.id(), name, optional, compute)
 		}
 	}
-	if w.ahead == nil && w.driver != nil && w.driver.Check() {
+	if w.check != nil {
 		l.Ahead = sc.unknown != nil // apply may never run these lookups
 		l.Altered, l.Regrouped = w.driver.AlteredLocally, w.regrouped
 		if w.run.book.IsOpen() {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
@@ -26,17 +25,17 @@ import (
 const (
 	sentGreeting  = iota + 1 // gives a worker without hosts a driver
 	sentVariables            // of the sender, or of its delegate
-	sentFailure              // see [walker.countFailure]
-	sentRescue               // see [walker.failTogether]
+	sentFailure              // see [local.fail]
+	sentRescue               // see [local.failTogether]
 	sentArrival              // at a task that runs once
 	sentOutcome              // of such a task
 	sentEnd                  // of the batch or the play
 	sentStart                // the sender has reached Options.StartAt
-	sentPending              // see [walker.setPending]
-	sentAddition             // see [call.changeInventory]
+	sentPending              // see [local.setPending]
+	sentAddition             // see [call.addInOrder]
 	sentCommit               // of the additions of a call
 	sentValue                // only to the next worker of the queue; see [walker.recorded]
-	sentLeaving              // see [walker.leave]
+	sentLeaving              // see [batch.leave]
 )
 
 var _ program.Sharing = (*Play)(nil)
@@ -68,7 +67,7 @@ func (w *walker) read(kind int, m *decoder) func() {
 		host, effects := m.text(), m.effects()
 		return func() { r.affectAll([]string{host}, effects) }
 	case sentFailure:
-		return w.noteFailure
+		return func() { local{}.fail(w) }
 	case sentLeaving:
 		doubt := m.text()
 		return func() { b.leave(w.host, doubt) }
@@ -92,7 +91,7 @@ func (w *walker) read(kind int, m *decoder) func() {
 		m.flags(&play)
 		return func() { b.end(play, nil) }
 	case sentStart:
-		return w.noteStart
+		return func() { local{}.start(w) }
 	case sentPending:
 		var local, hosts bool
 		m.flags(&local, &hosts)
@@ -109,29 +108,6 @@ func (w *walker) read(kind int, m *decoder) func() {
 		return func() { b.commit(id) }
 	}
 	return nil
-}
-
-func (w *walker) publish(m *encoder) { w.driver.Publish(m.data) }
-
-// join prepares a host's walk in a run with other workers.
-func (w *walker) join() {
-	r := w.run
-	if w.exposed = r.readsHostVars(); !w.exposed {
-		r.unpublished.Store(true)
-	}
-	w.exposed = w.exposed || r.isControlNode(w.host) // every worker delegates to it
-	if w.batch.rank[w.host] == 0 {
-		w.publish(r.message(sentGreeting))
-	}
-}
-
-// publishEdits sends the changes to the host's variables since the last call. A task often
-// registers its result several times.
-func (w *walker) publishEdits() {
-	if len(w.edits) > 0 {
-		w.publish(w.run.message(sentVariables).text(w.host).edits(w.edits))
-		w.edits = nil
-	}
 }
 
 // readsHostVars reports whether a host may read the variables of another.
@@ -180,15 +156,6 @@ func (r *Run) checkCreatable() error {
 		return nil
 	}
 	return errors.New("each worker would generate a different password; put the file on all workers first, or use ansible-vault")
-}
-
-// setPending sets Run.localPending or Run.hostsPending.
-func (w *walker) setPending(flag *atomic.Bool) {
-	flag.Store(true)
-	if r := w.run; w.driver.Shared() && !slices.Contains(w.announced, flag) {
-		w.announced = append(w.announced, flag)
-		w.publish(r.message(sentPending).flags(flag == &r.localPending, flag == &r.hostsPending))
-	}
 }
 
 // outcome writes what [walker.follow] reads of an outcome.
@@ -241,14 +208,10 @@ func (a *addition) apply(to *vars.Run) {
 	}
 }
 
-// changeInventory makes an addition. The order of additions decides that of groups, and so of
+// addInOrder makes an addition on a worker. The order of additions decides that of groups, and so of
 // the hosts of later plays. Workers, and those that take over from them, therefore collect them
 // first, and make them in the order of the batch.
-func (c *call) changeInventory(a *addition) (changed bool, err error) {
-	if !c.onWorker() {
-		c.batch.add(a)
-		return a.changed, a.err
-	}
+func (c *call) addInOrder(a *addition) (changed bool, err error) {
 	a.by = c.host
 	c.batch.propose(c.id, a)
 	c.publish(c.run.message(sentAddition).text(c.id).text(a.host).texts(a.groups).text(a.group).value(a.variables))

@@ -37,10 +37,8 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 		return nil
 	}
 	var once *shared
-	if w.runsOnce(t, sc, &k) && w.ahead == nil {
-		if once = w.batch.arrive(w.taskKey(t, sc), w.host); w.driver.Shared() {
-			w.publish(w.run.message(sentArrival).text(once.key))
-		}
+	if w.runsOnce(t, sc, &k) {
+		once = w.others.arrive(w, w.taskKey(t, sc))
 	}
 	if err := w.wait(sc, once != nil); err != nil {
 		return err
@@ -70,8 +68,8 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	default:
 		o = w.follow(once, t, sc)
 	}
-	if sc.rescuable && w.ahead == nil && !w.free && o.fatal == nil && fatal {
-		w.failTogether(t, sc, o)
+	if sc.rescuable && !w.free && o.fatal == nil && fatal {
+		w.others.failTogether(w, w.taskKey(t, sc), sc, o)
 	}
 	return w.conclude(t, sc, o)
 }
@@ -92,18 +90,6 @@ func metaAction(t *project.Task) string {
 		}
 	}
 	return ""
-}
-
-// failTogether sends all hosts to the rescue if the task has failed on one of them.
-func (w *walker) failTogether(t *project.Task, sc *scope, o *outcome) {
-	key := w.taskKey(t, sc)
-	if o.err != nil {
-		if w.batch.firstFailure(key, o.err); w.batch.spans {
-			w.publish(w.run.message(sentRescue).text(key))
-		}
-	} else if o.fatal = w.wait(sc.below(0), true); o.fatal == nil {
-		o.err = w.batch.firstFailure(key, nil)
-	}
 }
 
 // selects reports whether the run's tags and its first task let the task run.
@@ -136,7 +122,7 @@ func (k *keywords) tags(sc *scope) (tags []string) {
 
 // throttle lets n hosts at a time go on, or all if n is 0.
 func (w *walker) throttle(sc *scope, n int) error {
-	if n <= 0 || w.ahead != nil {
+	if n <= 0 {
 		return nil
 	}
 	return w.wait(sc.below(-2, w.batch.rank[w.host]/n), true)
@@ -146,13 +132,10 @@ func (w *walker) throttle(sc *scope, n int) error {
 // as those outside its include.
 func (w *walker) share(once *shared, t *project.Task, sc *scope) {
 	var effects []effect
-	if absent := w.batch.absent(once); len(absent) > 0 && t.Module != "meta" {
+	if len(w.batch.absent(once)) > 0 && t.Module != "meta" {
 		effects = extend(once.outcome.effects, w.registered(t, sc, nil, once.outcome.result)...)
-		w.run.affectAll(absent, effects)
 	}
-	if w.driver.Shared() && (w.batch.spans || len(effects) > 0) {
-		w.publish(w.run.message(sentOutcome).text(once.key).outcome(once.outcome).effects(effects...))
-	}
+	w.others.lead(w, once, effects)
 }
 
 // follow waits for the host that runs a task for all, and takes over its outcome.
@@ -165,7 +148,7 @@ func (w *walker) follow(once *shared, t *project.Task, sc *scope) *outcome {
 	led := cmp.Or(once.outcome, &outcome{fatal: errEndHost})
 	o := &outcome{result: led.result, skipped: led.skipped}
 	if t.Module == "meta" && led.waits != nil {
-		w.doubt = cmp.Or(w.doubt, led.waits)
+		w.check.mayEnd(led.waits)
 	}
 	for _, e := range led.effects {
 		w.affect(e)

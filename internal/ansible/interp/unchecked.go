@@ -8,7 +8,7 @@ import "github.com/hrun-dev/hrun/internal/program"
 // is not for a plan skips such a task, as Ansible does.
 func (c *call) reportLeftOut() {
 	onlyPrints := c.task.Module == "debug" && len(c.task.ChangedWhen)+len(c.task.FailedWhen) == 0
-	if c.ahead != nil || onlyPrints {
+	if c.check == nil || onlyPrints {
 		return
 	}
 	if why := c.differsInRun(false); why != nil {

@@ -1,13 +1,10 @@
 package interp
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
-	"sync/atomic"
 
-	"github.com/hrun-dev/hrun/internal/ansible/observe"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -22,6 +19,7 @@ type walker struct {
 	ctx    context.Context
 	host   string
 	driver program.Driver
+	others others
 	batch  *batch
 	filter program.Filter
 	source string // see [program.Verdict.Source]
@@ -32,19 +30,14 @@ type walker struct {
 	finished       []string        // the keys of the roles that have run
 	handlers       []handler
 
-	started  bool    // it has reached Options.StartAt
-	at       []int   // the position of its latest wait
-	executed int     // tasks that were not skipped
-	trail    []trace // check mode: the calls in the blocks that it is in
-	doubt    error   // check mode: why the play may have ended for the host
-	stopped  error   // why it must not go on, as the driver has said
-
-	exposed   bool           // other workers get the host's variables
-	edits     []vars.Edit    // that they have yet to get
-	announced []*atomic.Bool // that they have been told of; see [walker.setPending]
+	started  bool  // it has reached Options.StartAt
+	at       []int // the position of its latest wait
+	executed int   // tasks that were not skipped
+	stopped  error // why it must not go on, as the driver has said
 
 	rest  []func(*walker) error // see [walker.expect]
 	ahead *lookahead            // nil in the real walk
+	check *check                // nil in an apply, and in a lookahead
 }
 
 // These end a part of the play without a failure.
@@ -107,11 +100,11 @@ func (w *walker) block(b *project.Block, sc *scope) error {
 	body, rescue, always := sc.below(1), sc.below(2), sc.below(3)
 	body.rescuable = sc.rescuable || len(b.Rescue) > 0
 	body.inBlock, rescue.inBlock = true, true
-	start, executed := len(w.trail), w.executed
+	start, executed := len(w.checked().trail), w.executed
 
 	done := w.expect(func(a *walker) error { return a.list(b.Always, always, 0) })
 	err := w.list(b.Tasks, body, 0)
-	trail := slices.Clone(w.trail[start:])
+	trail := slices.Clone(w.checked().trail[start:])
 	risk, names := w.afterRisk(trail)
 	if f, failed := err.(*failure); failed && len(b.Rescue) > 0 {
 		w.affect(func(s vars.State) vars.State {
@@ -125,11 +118,11 @@ func (w *walker) block(b *project.Block, sc *scope) error {
 	}
 	done()
 	if len(b.Rescue) > 0 {
-		risk, names = w.afterRisk(w.trail[start+len(trail):])
+		risk, names = w.afterRisk(w.checked().trail[start+len(trail):])
 	}
 	always = always.withUnknown(names, risk)
-	if !sc.inBlock {
-		w.trail = nil
+	if !sc.inBlock && len(w.checked().trail) > 0 {
+		w.check.trail = nil
 	}
 
 	if _, failed := err.(*failure); err != nil && !failed && (err != w.stopped || w.executed == executed) {
@@ -148,35 +141,14 @@ func (w *walker) block(b *project.Block, sc *scope) error {
 
 // wait returns when no other host is at an earlier position. Unless must is set, the free
 // strategy does not wait.
-func (w *walker) wait(sc *scope, must bool) error {
-	if w.ahead != nil {
-		if w.ahead.certain && (len(w.driver.Batch().Hosts) > 1 || observe.From(w.run.options.Context) != nil) {
-			w.unsure()
-		}
-		return w.ahead.advance()
-	}
-	w.publishEdits()
-	position := sc.position
-	if w.free && !must {
-		position = nil
-	}
-	if err := w.driver.Wait(position); err != nil && (!sc.cleansUp || w.ctx.Err() != nil) {
-		w.stopped = err
-		return err
-	}
-	w.at = sc.position
-	if ended, err := w.hasEnded(); ended || err != nil {
-		return cmp.Or(err, errEndHost)
-	}
-	w.state = w.run.vars.State(w.host) // another host may have delegated facts to it
-	return nil
-}
+func (w *walker) wait(sc *scope, must bool) error { return w.others.wait(w, sc, must) }
 
 // affect changes the host's variables.
-func (w *walker) affect(e effect) {
-	if w.ahead != nil {
-		w.state = e(w.state)
-	} else if w.state = w.run.affect(w.host, e); w.exposed {
-		w.edits = vars.Record(w.edits, e)
+func (w *walker) affect(e effect) { w.others.set(w, w.host, e) }
+
+// notice shows a warning. A lookahead leaves that to the real walk.
+func (w *walker) notice(text string) {
+	if w.ahead == nil {
+		w.run.warn(text)
 	}
 }

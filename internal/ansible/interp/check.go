@@ -1,0 +1,133 @@
+package interp
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	effects "github.com/hrun-dev/hrun/internal/effect"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+)
+
+// check is what a walker keeps only in check mode.
+type check struct {
+	trail []trace // the calls in the blocks that it is in
+	doubt error   // why the play may have ended for the host
+}
+
+// mayEnd makes the rest of the play wait.
+func (k *check) mayEnd(why error) { k.doubt = cmp.Or(k.doubt, why) }
+
+// checked returns the state of the check, which is empty in an apply.
+func (w *walker) checked() check {
+	if w.check == nil {
+		return check{}
+	}
+	return *w.check
+}
+
+// postpone reports, in check mode, that the call depends on a change that was not made.
+func (c *call) postpone(v program.Verdict, why error) *outcome {
+	c.unsure()
+	unknown := jinja.Unknown{Cause: c.title()}
+	if original, ok := errors.AsType[jinja.Unknown](why); ok {
+		why = original
+	} else if waiting, ok := errors.AsType[*program.Waiting](why); ok {
+		why = waiting.Why
+	}
+	result := &jinja.Dict{}
+	o := &outcome{waits: unknown, result: &partial{Dict: result, cause: c.title(), loops: c.task.Loop != nil && c.item == nil}, effects: c.effects}
+	if c.ahead != nil && !c.driver.Check() { // after a change, everything is probed again anyway
+		result.Set("changed", false)
+		o.waits = nil
+	}
+	if forget := c.forgetting(unknown); forget != nil {
+		c.affect(forget)
+		o.effects = append(o.effects, forget)
+	}
+	o.fatal = c.record(o)
+	if c.check == nil {
+		return o
+	}
+	v.Title, v.Waits, v.Changed = c.title(), why, c.changes
+	v.Opaque = c.suppose()
+	c.traceReads()
+	if !c.scope.unreported {
+		o.err = c.driver.Report(v)
+	}
+	c.mayDirect(v)
+	c.mayInclude(o)
+	return o
+}
+
+// mayDirect accounts for a waiting call that may end the play, or add hosts to later ones.
+func (c *call) mayDirect(v program.Verdict) {
+	switch c.task.Module {
+	case "meta":
+		if metaAction(c.task) == "end_host" {
+			c.others.leave(c.walker, c.title())
+		}
+		if strings.HasPrefix(metaAction(c.task), "end_") {
+			c.check.mayEnd(&program.Waiting{Why: fmt.Errorf("it is not known whether %s is reached", metaAction(c.task))})
+		}
+	case "add_host", "group_by":
+		c.mayRegroup()
+		c.mayAddHosts(v)
+	}
+}
+
+func (c *call) mayAddHosts(v program.Verdict) {
+	c.others.setPending(c.walker, &c.run.hostsPending)
+	v.ID, v.Title = program.RestOfPlay, "hosts of later plays"
+	_ = c.driver.Report(v) // only a failure is an error
+}
+
+// mayInclude has the tasks of a waiting include run like those of an import whose condition is
+// unknown: each is waiting, and so is what it would define, notify or end. If they cannot be
+// read, they may do anything.
+func (c *call) mayInclude(o *outcome) {
+	if !c.includes(c.task) || slices.Contains(c.outer.guessed, c.task.Place) { // a recursion adds nothing
+		return
+	}
+	unknown := jinja.Unknown{Cause: c.title()}
+	guess := *c
+	guess.outer = c.outer.enter(&project.Keywords{Place: c.outer.keywords.Place}).onlyIf(unknown, c.task.Place)
+	guess.outer.guessed = extend(c.outer.guessed, c.task.Place)
+	if _, err := guess.dispatch(); err != nil {
+		c.affect(func(s vars.State) vars.State { return s.WithUnknownTasks(unknown.Cause) })
+		c.check.mayEnd(&program.Waiting{Why: fmt.Errorf("it is not known what %s includes", unknown.Cause)})
+		for i, h := range c.handlers {
+			c.handlers[i].maybe = cmp.Or[error](h.maybe, unknown)
+		}
+		c.mayAddHosts(program.Verdict{Waits: unknown, Source: c.source})
+		c.others.setPending(c.walker, &c.run.localPending)
+		c.supposeTask(program.Declaration{Alters: effects.Anything.All()}, false, false)
+		return
+	}
+	o.then = append(o.then, func(w *walker) error {
+		public, finished := w.public, w.finished
+		err := guess.then(w)
+		w.forgetRoles(w.public[len(public):], unknown)
+		w.finished = finished
+		return err
+	})
+}
+
+// forgetRoles makes the variables of roles unknown, because the play may or may not see them.
+func (w *walker) forgetRoles(roles []*project.Role, unknown jinja.Unknown) {
+	for _, r := range roles {
+		for _, declared := range extendBy(extendBy(nil, r.Defaults), r.Vars) {
+			w.affect(func(s vars.State) vars.State {
+				for _, e := range declared.Pairs {
+					s = s.WithSet(e.Key, unknown)
+				}
+				return s
+			})
+		}
+	}
+}

@@ -1,0 +1,143 @@
+package interp
+
+import (
+	"cmp"
+	"sync/atomic"
+
+	"github.com/hrun-dev/hrun/internal/ansible/observe"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// others is all that a walker does which other hosts can notice. [local] does it, [published] also
+// tells the other workers, and [unseen] serves a lookahead.
+type others interface {
+	wait(w *walker, sc *scope, must bool) error // see [walker.wait]
+	set(w *walker, host string, e effect)       // changes the variables of any host
+	useShell(w *walker, shell inventory.Host) error
+
+	// arrive registers the host for a task that runs once; with nil, it runs the task by itself.
+	// The leader then gives effects to the hosts that have not arrived.
+	arrive(w *walker, key string) *shared
+	lead(w *walker, once *shared, effects []effect)
+
+	fail(w *walker) // for good
+	failTogether(w *walker, key string, sc *scope, o *outcome)
+	clearErrors(w *walker)
+
+	start(w *walker)               // the host has reached Options.StartAt
+	leave(w *walker, doubt string) // see [batch.leave]
+	end(w *walker, play bool)      // or only the batch
+
+	add(c *call, a *addition) (changed bool, err error)
+	refresh(w *walker) error // reads the inventory again
+	setPending(w *walker, flag *atomic.Bool)
+}
+
+// local acts on the hosts of this process.
+type local struct{}
+
+func (local) wait(w *walker, sc *scope, must bool) error {
+	position := sc.position
+	if w.free && !must {
+		position = nil
+	}
+	if err := w.driver.Wait(position); err != nil && (!sc.cleansUp || w.ctx.Err() != nil) {
+		w.stopped = err
+		return err
+	}
+	w.at = sc.position
+	if ended, err := w.hasEnded(); ended || err != nil {
+		return cmp.Or(err, errEndHost)
+	}
+	w.state = w.run.vars.State(w.host) // another host may have delegated facts to it
+	return nil
+}
+
+func (local) set(w *walker, host string, e effect) {
+	if state := w.run.affect(host, e); host == w.host {
+		w.state = state
+	}
+}
+
+func (local) useShell(w *walker, shell inventory.Host) error {
+	w.run.with(w.host, func(h *hostState) { h.shell = shell.Connection })
+	w.driver.Login(shell)
+	return nil
+}
+
+func (local) arrive(w *walker, key string) *shared { return w.batch.arrive(key, w.host) }
+
+func (local) lead(w *walker, once *shared, effects []effect) {
+	if len(effects) > 0 {
+		w.run.affectAll(w.batch.absent(once), effects)
+	}
+}
+
+// failTogether sends all hosts to the rescue if the task has failed on one of them.
+func (local) failTogether(w *walker, key string, sc *scope, o *outcome) {
+	if o.err != nil {
+		w.batch.firstFailure(key, o.err)
+	} else if o.fatal = w.wait(sc.below(0), true); o.fatal == nil {
+		o.err = w.batch.firstFailure(key, nil)
+	}
+}
+
+// start lets later plays run whole.
+func (local) start(w *walker) {
+	w.run.with(w.host, func(*hostState) { w.run.startedIn = cmp.Or(w.run.startedIn, w.number) })
+}
+
+func (local) leave(w *walker, doubt string) { w.batch.leave(w.host, doubt) }
+func (local) end(w *walker, play bool)      { w.batch.end(play, w.at) }
+func (local) refresh(w *walker) error       { return w.batch.refresh() }
+
+func (local) add(c *call, a *addition) (bool, error) {
+	if c.onWorker() {
+		return c.addInOrder(a)
+	}
+	c.batch.add(a)
+	return a.changed, a.err
+}
+
+// setPending sets Run.localPending or Run.hostsPending.
+func (local) setPending(_ *walker, flag *atomic.Bool) { flag.Store(true) }
+
+// unseen changes only the lookahead itself.
+type unseen struct{}
+
+func (unseen) wait(w *walker, _ *scope, _ bool) error {
+	if w.ahead.certain && (len(w.driver.Batch().Hosts) > 1 || observe.From(w.run.options.Context) != nil) {
+		w.unsure()
+	}
+	return w.ahead.advance()
+}
+
+func (unseen) set(w *walker, host string, e effect) {
+	if host == w.host {
+		w.state = e(w.state)
+	}
+}
+
+// useShell ends the lookahead at another shell, since its probes would run as the wrong user.
+func (unseen) useShell(w *walker, shell inventory.Host) (err error) {
+	w.run.with(w.host, func(h *hostState) {
+		if !sameConnection(h.shell, shell.Connection) {
+			err = fatalError{program.ErrEnough}
+		}
+	})
+	return err
+}
+
+func (unseen) refresh(*walker) error { return fatalError{program.ErrEnough} }
+
+func (unseen) arrive(*walker, string) *shared                 { return nil }
+func (unseen) lead(*walker, *shared, []effect)                {}
+func (unseen) fail(*walker)                                   {}
+func (unseen) failTogether(*walker, string, *scope, *outcome) {}
+func (unseen) clearErrors(*walker)                            {}
+func (unseen) start(*walker)                                  {}
+func (unseen) leave(*walker, string)                          {}
+func (unseen) end(*walker, bool)                              {}
+func (unseen) add(*call, *addition) (bool, error)             { return false, nil }
+func (unseen) setPending(*walker, *atomic.Bool)               {}

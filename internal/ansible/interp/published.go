@@ -1,0 +1,103 @@
+package interp
+
+import (
+	"slices"
+	"sync/atomic"
+
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+)
+
+// published is [others] for one host in a run with other workers. [walker.read] repeats its messages there.
+type published struct {
+	local
+	exposed   bool           // other workers get the host's variables
+	edits     []vars.Edit    // that they have yet to get
+	announced []*atomic.Bool // that they have been told of
+}
+
+func (w *walker) publish(m *encoder) { w.driver.Publish(m.data) }
+
+// join introduces a host to the other workers.
+func (w *walker) join() *published {
+	r := w.run
+	read := r.readsHostVars()
+	if !read {
+		r.unpublished.Store(true)
+	}
+	if w.batch.rank[w.host] == 0 {
+		w.publish(r.message(sentGreeting))
+	}
+	return &published{exposed: read || r.isControlNode(w.host)} // every worker delegates to it
+}
+
+// publishEdits sends the changes to the host's variables since the last call. A task often
+// registers its result several times.
+func (p *published) publishEdits(w *walker) {
+	if len(p.edits) > 0 {
+		w.publish(w.run.message(sentVariables).text(w.host).edits(p.edits))
+		p.edits = nil
+	}
+}
+
+func (p *published) wait(w *walker, sc *scope, must bool) error {
+	p.publishEdits(w)
+	return p.local.wait(w, sc, must)
+}
+
+func (p *published) set(w *walker, host string, e effect) {
+	p.local.set(w, host, e)
+	if host != w.host {
+		w.publish(w.run.message(sentVariables).text(host).effects(e))
+	} else if p.exposed {
+		p.edits = vars.Record(p.edits, e)
+	}
+}
+
+func (p *published) arrive(w *walker, key string) *shared {
+	once := p.local.arrive(w, key)
+	w.publish(w.run.message(sentArrival).text(key))
+	return once
+}
+
+func (p *published) lead(w *walker, once *shared, effects []effect) {
+	p.local.lead(w, once, effects)
+	if w.batch.spans || len(effects) > 0 {
+		w.publish(w.run.message(sentOutcome).text(once.key).outcome(once.outcome).effects(effects...))
+	}
+}
+
+func (p *published) fail(w *walker) {
+	p.local.fail(w)
+	w.publish(w.run.message(sentFailure))
+}
+
+func (p *published) failTogether(w *walker, key string, sc *scope, o *outcome) {
+	failed := o.err != nil
+	p.local.failTogether(w, key, sc, o)
+	if failed && w.batch.spans {
+		w.publish(w.run.message(sentRescue).text(key))
+	}
+}
+
+func (p *published) start(w *walker) {
+	p.local.start(w)
+	w.publish(w.run.message(sentStart))
+}
+
+func (p *published) leave(w *walker, doubt string) {
+	p.local.leave(w, doubt)
+	w.publish(w.run.message(sentLeaving).text(doubt))
+}
+
+func (p *published) end(w *walker, play bool) {
+	p.local.end(w, play)
+	w.publish(w.run.message(sentEnd).flags(play))
+}
+
+func (p *published) setPending(w *walker, flag *atomic.Bool) {
+	p.local.setPending(w, flag)
+	if r := w.run; !slices.Contains(p.announced, flag) {
+		p.announced = append(p.announced, flag)
+		w.publish(r.message(sentPending).flags(flag == &r.localPending, flag == &r.hostsPending))
+	}
+}
