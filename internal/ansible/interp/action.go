@@ -20,14 +20,18 @@ import (
 // action is a module that works on the play instead of on a host.
 type action struct {
 	module.Module
-	run  func(c *call, args *module.Args, given *jinja.Dict) (module.Result, error)
-	raw  []string // parameters that are expressions, and so are not evaluated as templates
-	once bool     // it runs on the first host, for all
+	run func(c *call, args *module.Args, given *jinja.Dict) (module.Result, error)
+	raw []string // parameters that are expressions, and so are not evaluated as templates
+
+	once      bool // it runs on the first host, for all
+	includes  bool // it adds tasks
+	defines   bool // it sets variables
+	addsHosts bool // or groups
+	pure      bool // a lookahead can repeat it exactly
+	speaks    bool // its result is shown even if it succeeds
 }
 
-func (*walker) includes(t *project.Task) bool {
-	return t.Module == "include_tasks" || t.Module == "include_role"
-}
+func (p *Play) includes(t *project.Task) bool { return p.run.actions[t.Module].includes }
 
 // directs reports whether the call only decides what runs next, and so has no result to show.
 func (c *call) directs() bool { return c.includes(c.task) || c.task.Module == "meta" }

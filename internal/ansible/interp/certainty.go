@@ -49,7 +49,7 @@ func (c *call) foreseeable(runs bool) bool {
 	case runs:
 		return c.chains() && !c.limited(lastIfItRuns)
 	case c.run.actions[t.Module].run != nil:
-		return t.Module == "set_fact" || t.Module == "debug" || t.Module == "assert"
+		return c.run.actions[t.Module].pure
 	}
 	return true
 }

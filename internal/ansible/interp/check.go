@@ -67,15 +67,15 @@ func (c *call) postpone(v program.Verdict, why error) *outcome {
 
 // mayDirect accounts for a waiting call that may end the play, or add hosts to later ones.
 func (c *call) mayDirect(v program.Verdict) {
-	switch c.task.Module {
-	case "meta":
+	switch {
+	case c.task.Module == "meta":
 		if metaAction(c.task) == "end_host" {
 			c.others.leave(c.walker, c.title())
 		}
 		if strings.HasPrefix(metaAction(c.task), "end_") {
 			c.check.mayEnd(&program.Waiting{Why: fmt.Errorf("it is not known whether %s is reached", metaAction(c.task))})
 		}
-	case "add_host", "group_by":
+	case c.run.actions[c.task.Module].addsHosts:
 		c.mayRegroup()
 		c.mayAddHosts(v)
 	}

@@ -85,7 +85,7 @@ func (p *Play) HostsMayChange() bool {
 func (r *Run) mayAddHostsIn(n int) (may bool) {
 	loader := r.quietLoader(nil)
 	for _, p := range r.plays[:n] {
-		p.forEachTask(loader, func(v foundTask) { may = may || v.opaque || v.task.Module == "add_host" || v.task.Module == "group_by" })
+		p.forEachTask(loader, func(v foundTask) { may = may || v.opaque || p.run.actions[v.task.Module].addsHosts })
 	}
 	return may
 }

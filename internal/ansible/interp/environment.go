@@ -3,6 +3,7 @@ package interp
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module/login"
@@ -48,22 +49,8 @@ func (h *host) exports(k *keywords) (script sh.Script) {
 // module, and so without the task's environment.
 func (h *host) expandsHomeFirst() bool {
 	inHome := func(name string) bool { return strings.HasPrefix(h.args.String(name), "~") }
-	if h.call.bridged != nil {
-		return false
-	}
-	switch h.call.task.Module {
-	case "copy":
-		return inHome("dest") && !h.args.Bool("remote_src", false)
-	case "assemble":
-		return inHome("dest") && !h.args.Bool("remote_src", true)
-	case "template":
-		return inHome("dest")
-	case "unarchive":
-		return inHome("dest") || inHome("creates")
-	case "fetch":
-		return inHome("src")
-	}
-	return false
+	expands := h.call.run.modules[h.call.task.Module].ExpandsHome
+	return h.call.bridged == nil && expands != nil && slices.ContainsFunc(expands(h.args), inHome)
 }
 
 // environment returns the call's mappings of variables, one for each that the playbook declares.

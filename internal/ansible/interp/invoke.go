@@ -5,15 +5,12 @@ import (
 	"errors"
 	"io/fs"
 	"maps"
-	"slices"
-	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/warning"
 )
 
@@ -138,7 +135,7 @@ func (c *call) dispatch() (module.Result, error) {
 	}
 	_, background := m.Param(module.Background)
 	switch {
-	case request.DryRun && slices.Contains([]string{"fetch", "wait_for", "wait_for_connection"}, m.Names[0]):
+	case request.DryRun && m.SkipsDryRun:
 		result = module.Result{"skipped": true, "msg": m.Names[0] + " does not run in check mode"}
 	case a.run != nil:
 		result, err = a.run(c, args, given)
@@ -193,44 +190,5 @@ func (c *call) define(e effect) {
 		c.affect(e)
 	default:
 		c.others.set(c.walker, delegate, e)
-	}
-}
-
-// forgetting returns the effect of a call that may or may not define variables, or nil.
-func (c *call) forgetting(unknown jinja.Unknown) effect {
-	anything := func(s vars.State) vars.State { return s.WithUnknownNames(unknown.Cause) }
-	switch name := c.task.Module; {
-	case name == "include_vars" && c.driver.Check():
-		return c.forgetFile(unknown)
-	case c.includes(c.task) && c.check != nil: // see [call.mayInclude]
-		return nil
-	case name == "include_vars" || name == "setup" || name == "gather_facts" || c.includes(c.task):
-		return anything
-	case name == "getent":
-		k := keywords{view: c.view}
-		database, _ := c.arguments(&k, c.run.modules[name], nil).Lookup("database")
-		return func(s vars.State) vars.State { return s.WithFacts(jinja.DictOf("getent_"+k.print(database), unknown)) }
-	case name == "package_facts" || name == "service_facts":
-		return func(s vars.State) vars.State {
-			return s.WithFacts(jinja.DictOf(strings.TrimSuffix(name, "_facts")+"s", unknown))
-		}
-	case strings.HasSuffix(name, "_facts") && c.run.modules[name].Run == nil:
-		return anything
-	case name != "set_fact":
-		return nil
-	}
-	return func(s vars.State) vars.State {
-		for _, args := range c.task.Args {
-			for _, e := range args.Pairs {
-				key, err := c.view.Text(value.Node{Place: e.Place, Kind: value.Text, Text: e.Key})
-				if s = s.WithSet(cmp.Or(key, e.Key), unknown); err != nil {
-					s = anything(s)
-				}
-			}
-			if args.Kind != value.Mapping {
-				s = anything(s)
-			}
-		}
-		return s
 	}
 }

@@ -30,7 +30,7 @@ func (s *scan) mayChange(path string) bool {
 // mayWriteLocally reports whether a task may write on the control node, although its host is
 // another machine.
 func (p *Play) mayWriteLocally(v foundTask) bool {
-	if t := v.task; v.opaque || t.Module == "fetch" || t.Module == "synchronize" {
+	if t := v.task; v.opaque || p.run.modules[t.Module].WritesLocally {
 		return true
 	} else if t.Block != nil || !p.connects(t) {
 		return false
@@ -97,10 +97,10 @@ func (s *scan) task(p *Play, t *project.Task, sc *scope) {
 			s.add("module "+t.Action, file)
 		}
 	}
-	if t.Module == "synchronize" { // workers may write its files
+	if s.run.modules[t.Module].WritesLocally { // workers may write its files
 		return
 	}
-	kind, names := sourcesOf(t)
+	kind, names := s.run.sourcesOf(t)
 	for _, n := range names {
 		s.named(p, sc, kind, n)
 	}
@@ -108,29 +108,16 @@ func (s *scan) task(p *Play, t *project.Task, sc *scope) {
 
 // sourcesOf returns the arguments of a task that name files on the control node, and the subdirectory
 // in which they are looked up.
-func sourcesOf(t *project.Task) (kind string, names []value.Node) {
-	kind, keys := "files", []string{"src"}
-	switch t.Module {
-	case "copy", "unarchive", "assemble", "synchronize":
-	case "template":
-		kind = "templates"
-	case "script":
-		keys = []string{"cmd", project.FreeForm}
-	case "include_vars":
-		kind, keys = "vars", []string{"file", "dir", project.FreeForm}
-	case "include_tasks":
-		kind, keys = "tasks", []string{"file", project.FreeForm}
-	default:
-		return "", nil
-	}
+func (r *Run) sourcesOf(t *project.Task) (kind string, names []value.Node) {
+	m := r.modules[t.Module]
 	for _, args := range t.Args {
 		there, remote := args.Get("remote_src")
 		if mode, _ := args.Get("mode"); remote && !isFalse([]value.Node{there}) || mode.Text == "pull" {
 			return "", nil
 		}
-		for _, key := range keys {
+		for _, key := range m.Sources.Params {
 			n, ok := args.Get(key)
-			if t.Module == "script" {
+			if m.Command {
 				n.Text = firstWord().FindString(n.Text)
 			}
 			if ok {
@@ -138,7 +125,7 @@ func sourcesOf(t *project.Task) (kind string, names []value.Node) {
 			}
 		}
 	}
-	return kind, names
+	return m.Sources.Dir, names
 }
 
 var (

@@ -117,7 +117,7 @@ func (c *call) manner() observe.Result {
 	k := keywords{view: c.view}
 	r := observe.Result{
 		Hidden: c.hidden(), Diff: k.bool(c.scope.keywords.Diff, c.run.options.Diff), Delegate: c.driver.Mask(c.scope.delegate),
-		Speaks: c.task.Module == "debug" || c.task.Module == "assert",
+		Speaks: c.run.actions[c.task.Module].speaks,
 	}
 	for _, args := range c.task.Args {
 		if quiet, ok := args.Get("quiet"); ok && c.task.Module == "assert" {
@@ -140,9 +140,9 @@ func (c *call) withOutcome(r observe.Result, o *outcome, result jinja.Mapping) o
 	known, _ := result.(*jinja.Dict)
 	if p, ok := result.(*partial); ok {
 		known = p.Dict
-		r.Skipped = r.Skipped || !o.changed && slices.Contains([]string{"uri", "async_status"}, c.task.Module)
+		r.Skipped = r.Skipped || !o.changed && c.run.modules[c.task.Module].Asks
 	}
-	if strings.HasPrefix(c.task.Module, "wait_for") && c.driver.Check() { // a check never waits
+	if c.run.modules[c.task.Module].Waits && c.driver.Check() {
 		r.Skipped = true
 	}
 	switch {

@@ -40,7 +40,7 @@ func (c *call) traceReads() {
 	}
 	view := c.quietView()
 	var templates []string
-	kind, names := sourcesOf(c.task)
+	kind, names := c.run.sourcesOf(c.task)
 	for _, n := range names {
 		if name, err := view.Text(n); err == nil && name != "" {
 			if path, err := view.Find(kind, name); err == nil && kind == "templates" {

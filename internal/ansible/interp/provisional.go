@@ -16,7 +16,7 @@ func (c *call) assumes() bool {
 
 // noteSkip accounts for a skipped call that may define variables if a provisional result turns out otherwise.
 func (c *call) noteSkip() {
-	if name := c.task.Module; (name == "set_fact" || name == "include_vars" || c.includes(c.task)) && c.assumes() {
+	if a := c.run.actions[c.task.Module]; (a.defines || a.includes) && c.assumes() {
 		c.run.mayDefine.Store(c.host, true)
 	}
 }

@@ -17,9 +17,13 @@ func actions() []action {
 		m.Rules = []module.Rule{module.Exclusive(names...)}
 		return m
 	}
+	reading := func(m module.Module, dir string, params ...string) module.Module {
+		m.Sources = module.Sources{Dir: dir, Params: params}
+		return m
+	}
 	type param = module.Param
 	return []action{
-		{run: setFact, Module: named("set_fact",
+		{run: setFact, pure: true, defines: true, Module: named("set_fact",
 			param{Name: "cacheable", Type: module.Boolean, Default: false},
 			param{Name: module.Any},
 		)},
@@ -28,12 +32,12 @@ func actions() []action {
 			param{Name: "per_host", Type: module.Boolean, Default: false, Lenient: true},
 			param{Name: "aggregate", Type: module.Boolean, Default: true, Lenient: true},
 		)},
-		{run: debug, raw: []string{"var"}, Module: exclusive(named("debug",
+		{run: debug, pure: true, speaks: true, raw: []string{"var"}, Module: exclusive(named("debug",
 			param{Name: "msg", Type: module.Raw, Default: "Hello world!"},
 			param{Name: "var", Type: module.Raw},
 			param{Name: "verbosity", Type: module.Integer, Default: 0},
 		), "msg", "var")},
-		{run: assert, raw: []string{"that"}, Module: named("assert",
+		{run: assert, pure: true, speaks: true, raw: []string{"that"}, Module: named("assert",
 			param{Name: "that", Type: module.Raw, Required: true},
 			param{Name: "fail_msg", Aliases: []string{"msg"}, Type: module.Raw},
 			param{Name: "success_msg", Type: module.Raw},
@@ -47,18 +51,20 @@ func actions() []action {
 			param{Name: "echo", Type: module.Boolean, Default: true},
 		), "seconds", "minutes")},
 		{run: meta, Module: metaModule()},
-		{run: addHost, once: true, Module: named("add_host",
+		{run: addHost, addsHosts: true, once: true, Module: named("add_host",
 			param{Name: "name", Aliases: []string{"host", "hostname"}, Required: true},
 			param{Name: "groups", Aliases: []string{"group", "groupname"}, Type: module.List},
 			param{Name: module.Any},
 		)},
-		{run: groupBy, Module: named("group_by",
+		{run: groupBy, addsHosts: true, Module: named("group_by",
 			param{Name: "key", Required: true},
 			param{Name: "parents", Type: module.List},
 		)},
-		{run: includeTasks, Module: named("include_tasks", param{Name: "file", Aliases: []string{module.FreeForm}, Required: true})},
-		{run: includeRole, Module: named("include_role", append(RoleParams(), param{Name: "public", Type: module.Boolean})...)},
-		{run: includeVars, Module: named("include_vars",
+		{run: includeTasks, includes: true, Module: reading(named("include_tasks",
+			param{Name: "file", Aliases: []string{module.FreeForm}, Required: true},
+		), "tasks", "file", module.FreeForm)},
+		{run: includeRole, includes: true, Module: named("include_role", append(RoleParams(), param{Name: "public", Type: module.Boolean})...)},
+		{run: includeVars, defines: true, Module: reading(named("include_vars",
 			param{Name: "file", Aliases: []string{module.FreeForm}},
 			param{Name: "dir"},
 			param{Name: "name"},
@@ -68,7 +74,7 @@ func actions() []action {
 			param{Name: "extensions", Type: module.Raw},
 			param{Name: "ignore_unknown_extensions", Type: module.Boolean, Default: false, Lenient: true},
 			param{Name: "hash_behaviour", Choices: []string{"replace", "merge"}},
-		)},
+		), "vars", "file", "dir", module.FreeForm)},
 		{run: validateArguments, Module: named("validate_argument_spec",
 			param{Name: "argument_spec", Type: module.Mapping, Required: true},
 			param{Name: "provided_arguments", Type: module.Mapping},

@@ -21,9 +21,7 @@ func (c *call) reportLeftOut() {
 // unchecked returns why the check cannot tell whether the call would succeed, or "". It matters if the
 // call does not count as a change.
 func (c *call) unchecked() string {
-	switch name := c.task.Module; {
-	case !c.planned:
-	case c.run.modules[name].Command, name == "uri", name == "wait_for":
+	if m := c.run.modules[c.task.Module]; c.planned && (m.Command || m.Asks) {
 		return "only a run tells whether it succeeds"
 	}
 	return ""

@@ -45,7 +45,7 @@ func (s *visitor) tasks(tasks []*project.Task, outer *scope, selected bool) {
 		if t.Block != nil {
 			s.visit(v)
 			s.tasks(slices.Concat(t.Block.Tasks, t.Block.Rescue, t.Block.Always), sc, selected)
-		} else if t.Module == "include_tasks" || t.Module == "include_role" {
+		} else if s.play.includes(t) {
 			s.include(v, outer)
 		} else {
 			s.visit(v)

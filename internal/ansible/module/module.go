@@ -47,11 +47,32 @@ type Module struct {
 	// Such calls may share a round trip.
 	Chains bool
 
+	// Facts names the facts that it defines, with "*" for any, and {NAME} for the value of a parameter.
+	Facts []string
+
+	// Sources says where it reads on the control node, and WritesLocally that it may write there.
+	Sources       Sources
+	WritesLocally bool
+
+	// Asks says that it asks another program, so a check cannot tell whether it succeeds. Waits says
+	// that it only waits, which a check leaves out. SkipsDryRun says that check_mode: true skips it.
+	Asks, Waits, SkipsDryRun bool
+
+	// ExpandsHome may return the parameters whose ~ Ansible expands before it starts the module, and
+	// so without the task's environment.
+	ExpandsHome func(*Args) []string
+
 	// Run is also called ahead of time, to find out which probes will be needed. So it must
 	// touch the host and the control node only through the call, and return their errors
 	// unchanged. It may return a result with an error, such as a command's output. It must also
 	// cope with the outcomes of [Module.Collect].
 	Run func(*Call) (Result, error)
+}
+
+// Sources are the parameters that name files on the control node. Of a command, the first word does.
+type Sources struct {
+	Dir    string // of a role, in which they are looked up
+	Params []string
 }
 
 // Result is what register stores. Its values are those of package jinja, or Go values

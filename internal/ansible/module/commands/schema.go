@@ -41,6 +41,7 @@ func rawModule() module.Module {
 func scriptModule() module.Module {
 	return module.Module{
 		Names: []string{"script"}, Run: script, Command: true,
+		Sources: module.Sources{Dir: "files", Params: []string{"cmd", module.FreeForm}},
 		Params: []module.Param{
 			{Name: module.FreeForm},
 			{Name: "cmd"},
@@ -56,6 +57,7 @@ func scriptModule() module.Module {
 func asyncStatusModule() module.Module {
 	return module.Module{
 		Names: []string{"async_status"}, Run: asyncStatus,
+		Asks: true,
 		Params: []module.Param{
 			{Name: "jid", Required: true},
 			{Name: "mode", Default: "status", Choices: []string{"status", "cleanup"}},

@@ -10,6 +10,7 @@ func Modules() []module.Module {
 func setupModule() module.Module {
 	return module.Module{
 		Names: []string{"setup", "gather_facts"}, Reports: true, Run: setup,
+		Facts: []string{"*"},
 		Params: []module.Param{
 			{Name: "gather_subset", Type: module.List},
 			{Name: "gather_timeout", Type: module.Integer, Default: 10},
@@ -32,6 +33,7 @@ func pingModule() module.Module {
 func getentModule() module.Module {
 	return module.Module{
 		Names: []string{"getent"}, Reports: true, Run: getent,
+		Facts: []string{"getent_{database}"},
 		Params: []module.Param{
 			{Name: "database", Required: true},
 			{Name: "key"},
@@ -45,6 +47,7 @@ func getentModule() module.Module {
 func packageFactsModule() module.Module {
 	return module.Module{
 		Names: []string{"package_facts"}, Reports: true, Run: packageFacts,
+		Facts: []string{"packages"},
 		Params: []module.Param{
 			{Name: "manager", Type: module.List},
 			{Name: "strategy", Default: "first", Choices: []string{"first", "all"}},
@@ -55,5 +58,6 @@ func packageFactsModule() module.Module {
 func serviceFactsModule() module.Module {
 	return module.Module{
 		Names: []string{"service_facts"}, Reports: true, Run: serviceFacts,
+		Facts: []string{"services"},
 	}
 }

@@ -37,6 +37,7 @@ func fileModule() module.Module {
 func copyModule() module.Module {
 	return module.Module{
 		Names: []string{"copy"}, Run: runCopy, Dest: "dest", Missing: "dest is required",
+		Sources: srcIn("files"), ExpandsHome: destUnlessRemote(false),
 		Params: fileattr.Params([]module.Param{
 			{Name: "src", Type: module.Path},
 			{Name: "content", Type: module.Raw},
@@ -71,6 +72,7 @@ func copyModule() module.Module {
 func templateModule() module.Module {
 	return module.Module{
 		Names: []string{"template"}, Run: runTemplate, Dest: "dest", Missing: "src and dest are required",
+		Sources: srcIn("templates"), ExpandsHome: inAnyCall("dest"),
 		Params: fileattr.Params([]module.Param{
 			{Name: "block_start_string"},
 			{Name: "block_end_string"},
@@ -246,6 +248,7 @@ func tempfileModule() module.Module {
 func fetchModule() module.Module {
 	return module.Module{
 		Names: []string{"fetch"}, Run: runFetch, Missing: "src and dest are required",
+		WritesLocally: true, SkipsDryRun: true, ExpandsHome: inAnyCall("src"),
 		Params: []module.Param{
 			{Name: "src", Type: module.Path, Required: true},
 			{Name: "dest", Type: module.Path, Required: true},
@@ -260,6 +263,7 @@ func fetchModule() module.Module {
 func unarchiveModule() module.Module {
 	return module.Module{
 		Names: []string{"unarchive"}, Run: runUnarchive, Dest: "dest", Missing: "both src and dest are required",
+		Sources: srcIn("files"), ExpandsHome: inAnyCall("dest", "creates"),
 		Lacks: []string{"extract_results.cmd", "extract_results.out", "extract_results.err"},
 		Params: []module.Param{
 			{Name: "src", Type: module.Path, Required: true},
@@ -290,6 +294,7 @@ func unarchiveModule() module.Module {
 func synchronizeModule() module.Module {
 	return module.Module{
 		Names: []string{"synchronize"}, Run: runSynchronize, Dest: "dest",
+		Sources: srcIn("files"), WritesLocally: true,
 		Params: []module.Param{
 			{Name: "src", Type: module.Path, Required: true},
 			{Name: "dest", Type: module.Path, Required: true},
@@ -326,6 +331,7 @@ func synchronizeModule() module.Module {
 func assembleModule() module.Module {
 	return module.Module{
 		Names: []string{"assemble"}, Run: runAssemble, Dest: "dest", Missing: "src and dest are required",
+		Sources: srcIn("files"), ExpandsHome: destUnlessRemote(true),
 		Params: fileattr.Params([]module.Param{
 			{Name: "src", Type: module.Path, Required: true},
 			{Name: "dest", Type: module.Path, Required: true},
@@ -356,5 +362,21 @@ func sectionCondition() module.Module {
 		Names:  []string{"section_has_values"},
 		Params: []module.Param{{Name: "option", Required: true}, {Name: "value"}, {Name: "values", Type: module.List}},
 		Rules:  []module.Rule{module.Exclusive("value", "values")},
+	}
+}
+
+func srcIn(dir string) module.Sources { return module.Sources{Dir: dir, Params: []string{"src"}} }
+
+func inAnyCall(params ...string) func(*module.Args) []string {
+	return func(*module.Args) []string { return params }
+}
+
+// destUnlessRemote names dest, except in a call with remote_src, which has that default.
+func destUnlessRemote(fallback bool) func(*module.Args) []string {
+	return func(a *module.Args) []string {
+		if a.Bool("remote_src", fallback) {
+			return nil
+		}
+		return []string{"dest"}
 	}
 }

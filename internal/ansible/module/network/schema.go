@@ -13,6 +13,7 @@ func Modules() []module.Module {
 func uriModule() module.Module {
 	return module.Module{
 		Names: []string{"uri"}, Run: uri,
+		Asks: true,
 		Params: requestParams([]module.Param{
 			{Name: "url_username", Aliases: []string{"user"}},
 			{Name: "method", Default: "GET"},

@@ -82,6 +82,7 @@ func rebootModule() module.Module {
 func waitForModule() module.Module {
 	return module.Module{
 		Names: []string{"wait_for"}, Run: waitFor,
+		Asks: true, Waits: true, SkipsDryRun: true,
 		Lacks: []string{"uid", "gid", "owner", "group", "mode", "size"},
 		Params: []module.Param{
 			{Name: "active_connection_states", Type: module.List},
@@ -103,6 +104,7 @@ func waitForModule() module.Module {
 func waitForConnectionModule() module.Module {
 	return module.Module{
 		Names: []string{"wait_for_connection"}, Run: waitForConnection,
+		Waits: true, SkipsDryRun: true,
 		Params: []module.Param{
 			{Name: "connect_timeout", Type: module.Integer, NoEffect: true, Lenient: true},
 			{Name: "delay", Type: module.Integer, Default: 0, Lenient: true},
