@@ -231,6 +231,17 @@ type Unreachable struct{ Err error }
 func (u *Unreachable) Error() string { return u.Err.Error() }
 func (u *Unreachable) Unwrap() error { return u.Err }
 
+// Refusal is an error of [Driver.Do] whose cause is that sudo, su or doas has not started the step.
+type Refusal struct {
+	Err      error // as it would be otherwise, such as an [*Unreachable]
+	Cause    error
+	Password bool   // it was missing or wrong
+	Stderr   string // of the program
+}
+
+func (r *Refusal) Error() string { return r.Err.Error() }
+func (r *Refusal) Unwrap() error { return r.Err }
+
 // Verdict is what a flow makes of its last steps, of which there may be none.
 type Verdict struct {
 	ID, Title string

@@ -57,7 +57,7 @@ func (h *Host) runFlow(ctx context.Context, it *item) {
 	if it.step.Flow.Roster == nil { // other work follows
 		defer h.redirect(h.inventory)
 	}
-	err := fault.Protect(func() error { return it.step.Flow.Run(ctx, d.forFlow()) })
+	err := fault.Protect(func() error { return it.step.Flow.Run(ctx, explaining{d.forFlow()}) })
 	d.reportRest(err != nil)
 	if unreachable, ok := errors.AsType[*program.Unreachable](err); ok {
 		err = unreachable.Err

@@ -8,6 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
+	"github.com/hrun-dev/hrun/runner/transport"
 )
 
 // A host that does not let the login user become root is of no use to a recipe, but a flow goes on
@@ -17,6 +18,19 @@ import (
 func accountRefused(err error) bool {
 	e, ok := errors.AsType[*fault.HostError](err)
 	return ok && session.Refused(e)
+}
+
+// explaining is a driver that tells a flow which of its errors are refusals.
+type explaining struct{ program.Driver }
+
+func (d explaining) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, error) {
+	o, err := d.Driver.Do(s, ahead)
+	_, waits := err.(*program.Waiting)
+	if e, ok := errors.AsType[*transport.BecomeError](err); ok && !waits {
+		password := e.Reason == transport.PasswordNeeded || e.Reason == transport.PasswordWrong
+		err = &program.Refusal{Err: err, Cause: e, Password: password, Stderr: e.Stderr}
+	}
+	return o, err
 }
 
 // noteRefusal remembers whether work in the current account has ended with a refusal.
