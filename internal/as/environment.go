@@ -15,11 +15,3 @@ const PythonLocale = `case ${LC_ALL:+set}${LC_CTYPE:-${LANG:-C}} in (C | POSIX)
 	if [ -d /usr/lib/locale/C.utf8 ] || [ -d /usr/lib/locale/C.UTF-8 ]; then export LC_CTYPE=C.UTF-8; fi
 esac
 `
-
-// Untranslated goes in front of LANGUAGE while sudo, su or doas runs, since hrun reads their messages.
-// gettext stops at the C. Unlike a change to LC_ALL, this can be undone in the shell that they start.
-const Untranslated = "C:hrun"
-
-// RestoreLanguage removes [Untranslated].
-const RestoreLanguage = `case ${LANGUAGE-} in ` + Untranslated + `) unset LANGUAGE ;; ` + Untranslated + `:*) LANGUAGE=${LANGUAGE#` + Untranslated + `:} ;; esac
-`

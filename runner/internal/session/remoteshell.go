@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/language"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/wire"
 	"github.com/hrun-dev/hrun/runner/transport"
@@ -134,7 +134,7 @@ func (r remoteShell) serve(ctx context.Context, input *os.File, output io.Writer
 	// As for [receiver], the input follows the mark, when the shell has read all of its program.
 	mark, out := rand.Text(), bufio.NewReader(shell.Stdout)
 	command = strings.TrimSuffix(command, "\x00")
-	_, _ = fmt.Fprintf(shell.Stdin, "{ %sexec %s -c %s\n}\n", as.RestoreLanguage, interpreter(command), sh.Word("echo; echo "+mark+"; "+command))
+	_, _ = fmt.Fprintf(shell.Stdin, "{ %sexec %s -c %s\n}\n", language.Restore, interpreter(command), sh.Word("echo; echo "+mark+"; "+command))
 	if _, err := marked(out, mark); err == nil {
 		go func() {
 			_, _ = io.Copy(shell.Stdin, in)

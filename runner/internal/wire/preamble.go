@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/language"
 	"github.com/hrun-dev/hrun/internal/stage"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -52,7 +53,7 @@ type Options struct {
 // confirmed by probing again, as a guard.
 const preamble = `_N=%s
 hrun_login=$PWD hrun_locale=${LC_ALL-} hrun_path=$PATH hrun_umask=$(umask)
-` + as.RestoreLanguage + `LC_ALL=C PATH=${hrun_tools-}` + as.SystemPath + `:$PATH
+` + language.Restore + `LC_ALL=C PATH=${hrun_tools-}` + as.SystemPath + `:$PATH
 export LC_ALL PATH
 unset CDPATH ENV
 umask 022

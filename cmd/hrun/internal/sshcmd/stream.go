@@ -15,7 +15,7 @@ import (
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
-	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/language"
 	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -23,7 +23,7 @@ import (
 // launcher runs a script with the rest of the shell's input. A shell may read ahead, so it gets
 // one command, and that input only after it has printed the mark. The mark also separates the
 // output from what the login shell has printed.
-const launcher = `{ ` + as.RestoreLanguage + `echo %s
+const launcher = `{ ` + language.Restore + `echo %s
 eval %s
 exit
 }

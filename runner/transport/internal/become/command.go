@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/language"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 )
 
@@ -36,7 +36,7 @@ func (s *attempt) words() []string {
 
 // untranslated makes the messages those that classify knows, unless they are already.
 const untranslated = `case ${LANGUAGE-}/${LC_ALL:-${LC_MESSAGES:-${LANG-}}} in /|/C|/C.*|/POSIX|/en_US*) ;; ` +
-	`*) export LANGUAGE="` + as.Untranslated + `${LANGUAGE:+:$LANGUAGE}" ;; esac; `
+	`*) export LANGUAGE="` + language.Untranslated + `${LANGUAGE:+:$LANGUAGE}" ;; esac; `
 
 // command returns the method's program with its arguments.
 func (s *attempt) command() []string {
