@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Is reports whether the plan has one of these formats. One that was never saved has none.
@@ -51,7 +52,7 @@ func Compare(p plan.Plan, now []plan.Task, sources Sources) (approved []plan.Tas
 		switch {
 		case doubts.has(d.Now) && d.Then != nil:
 			then := *d.Then
-			then.ID = cmp.Or(then.ID, d.Now.ID)
+			then.ID, then.Task = cmp.Or(then.ID, d.Now.ID), d.Now.Task // the file may mask a part of the name
 			instead[d.Now] = append(instead[d.Now], then)
 		case d.Now == nil && doubts.hiding(*d.Then) != nil:
 			above := doubts.hiding(*d.Then)
@@ -159,14 +160,22 @@ func (c comparison) approves(t plan.Task) bool {
 	return c.approve(e) == nil
 }
 
+// hasName reports whether the name of a plan's task, of which the file masks a part, can be that of another.
+func hasName(then, now plan.Task) bool {
+	return same(plan.Task{Task: then.Task}, plan.Task{Task: now.Task})
+}
+
 // pair returns the tasks of the plan in order, each with what it is now, followed by the new
 // ones. New tasks may come between two of the same name, so IDs are matched first.
 func pair(then, now []plan.Task) []plan.Difference {
 	pairs, taken := make([]plan.Difference, len(then)), make([]bool, len(now))
-	for _, byID := range []bool{true, false} {
+	for _, by := range []struct{ id, mask bool }{{true, false}, {true, true}, {false, false}, {false, true}} {
 		key := func(t plan.Task) [4]string {
-			if !byID {
+			if !by.id {
 				t.ID = ""
+			}
+			if by.mask {
+				t.Task = ""
 			}
 			return [4]string{t.Host, t.Stage, t.Task, t.ID}
 		}
@@ -178,8 +187,12 @@ func pair(then, now []plan.Task) []plan.Difference {
 		}
 		for i, t := range then {
 			pairs[i].Then = &then[i]
-			if found := free[key(t)]; pairs[i].Now == nil && len(found) > 0 {
-				pairs[i].Now, taken[found[0]], free[key(t)] = &now[found[0]], true, found[1:]
+			if pairs[i].Now != nil || by.mask && !strings.Contains(t.Task, sh.Masked) {
+				continue
+			}
+			found := free[key(t)]
+			if at := slices.IndexFunc(found, func(n int) bool { return !taken[n] && (!by.mask || hasName(t, now[n])) }); at >= 0 {
+				pairs[i].Now, taken[found[at]] = &now[found[at]], true
 			}
 		}
 	}

@@ -116,3 +116,24 @@ func TestTasksKeepTheFreedomThatThePlanShowed(t *testing.T) {
 		t.Errorf("the run is held to %+v; the differences are %v", approved, differences)
 	}
 }
+
+func TestTasksAreFoundByMaskedNames(t *testing.T) {
+	for name, c := range map[string]struct {
+		then, now string
+		holds     bool
+	}{
+		"with IDs":     {"1 use:(secret) planned d1; 2 use:(secret) ok", "1 use:a planned d1; 2 use:b ok", true},
+		"without IDs":  {"- use:(secret) planned d1; - use:(secret) ok", "1 use:a planned d1; 2 use:b ok", true},
+		"it now waits": {"1 copy planned d1; 2 use:(secret) planned d2", "1 copy planned d1; 2 use:a waiting src", true},
+		"another name": {"1 use:(secret) planned d1", "1 drop:a planned d1", false},
+		"other work":   {"1 use:(secret) planned d1", "1 use:a planned d2", false},
+	} {
+		now := tasksOf(c.now)
+		approved, differences := Compare(plan.Plan{Format: 4, Tasks: tasksOf(c.then)}, now, Sources{"site": {"src"}})
+		if (differences == nil) != c.holds {
+			t.Errorf("%s: %v", name, &plan.StaleError{Differences: differences})
+		} else if c.holds && approved[1].Task != now[1].Task {
+			t.Errorf("%s: the run is held to %+v", name, approved)
+		}
+	}
+}
