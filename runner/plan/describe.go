@@ -25,6 +25,8 @@ func (d Difference) lines() []string {
 	case now != nil:
 	case len(d.Now.Steps) == 0:
 		now = []string{"a change that is not shown"}
+	case then == nil && d.Now.private != nil:
+		now = []string{"other content or other arguments; the content of a private file is not shown"}
 	case then == nil:
 		now = []string{"the same lines, but in other places or with other arguments, such as the path"}
 	}

@@ -10,6 +10,11 @@ func TestRefusalShowsTheLinesThatDiffer(t *testing.T) {
 	content := func(was, want string) *Task {
 		return &Task{Result: "planned", Digest: "d", Steps: []Step{{"content", was, want}, {"mode", "600", "644"}}}
 	}
+	private := func(want string) *Task {
+		task := content("", want)
+		task.private = []int{0}
+		return task
+	}
 	for name, c := range map[string]struct {
 		then, now *Task
 		want      string
@@ -18,6 +23,7 @@ func TestRefusalShowsTheLinesThatDiffer(t *testing.T) {
 		"only more":      {content("", shared), content("x\n", shared), "needed:  content -x"},
 		"ok":             {&Task{Result: "ok"}, content("", "a\n"), "planned: no change|needed:  content +a|needed:  mode: 600 -> 644"},
 		"new and hidden": {nil, &Task{Result: "planned", Digest: "d"}, "planned: no such task|needed:  a change that is not shown"},
+		"a private file": {private("a\n"), private("b\n"), "needed:  other content or other arguments; the content of a private file is not shown"},
 		"the digest":     {content("", shared), content("", shared), "needed:  the same lines, but in other places or with other arguments, such as the path"},
 	} {
 		got := (&StaleError{Differences: []Difference{{c.then, c.now}}, Underway: true}).Error()
