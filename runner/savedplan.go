@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/oldplan"
@@ -156,7 +157,8 @@ func (j *Job) taskWarnings(name warning.Name, notes []taskNote, format string) (
 	hosts := map[subject][]string{}
 	for _, n := range notes {
 		t := n.task
-		s := subject{report.Event{Task: t.Task}.Title() + " (stage " + t.Stage + ")", n.text}
+		// An outlet takes the warning for prose, and would not search the item of a loop as it does in a title.
+		s := subject{report.Event{Task: redact.Title(t.Task)}.Title() + " (stage " + t.Stage + ")", n.text}
 		if j.request.accepts(t.Host, name) || slices.Contains(hosts[s], t.Host) {
 			continue
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/warning"
 )
 
 // Outlet is a place where the results of a run end up.
@@ -78,9 +79,23 @@ func (p Policy) Title(s string, playbook bool) string {
 // Message is like Text for hrun's own words, such as a warning.
 func (p Policy) Message(s string) string { return p.hide(s, redact.Message) }
 
+// Warning is like Message for a warning of some name. One about a change beyond a plan ends with the lines
+// that differ, which are a diff.
+func (p Policy) Warning(text, name string) string {
+	if name == string(warning.BeyondPlan) && !p.Diffs && !p.Verbatim {
+		text, _, _ = strings.Cut(text, "; planned: ")
+		text, _, _ = strings.Cut(text, "; needed: ")
+	}
+	return p.Message(text)
+}
+
 // Error is like Message for an error, which may be only what a program has said. It may start with the
 // name of its stage or task: a stage named "secrets" must not make the rest look like a value.
 func (p Policy) Error(text, name string) string {
+	const refusal = "refused: not as planned" // the lines that follow it are a diff
+	if before, _, found := strings.Cut(text, refusal+"\n"); found && !p.Diffs && !p.Verbatim {
+		text = before + refusal
+	}
 	if strings.HasPrefix(text, name+": ") {
 		return p.Message(text)
 	}

@@ -51,7 +51,7 @@ func (h hiding) Report(e report.Event) {
 		}
 	}
 	e.Stage, e.Task = h.policy.Name(e.Stage), h.policy.Title(e.Task, e.Playbook)
-	e.Hint, e.Warning = h.policy.Message(e.Hint), h.policy.Message(e.Warning)
+	e.Hint, e.Warning = h.policy.Message(e.Hint), h.policy.Warning(e.Warning, e.WarningName)
 	for _, text := range []*string{&e.Found, &e.Stdout, &e.Stderr} {
 		*text = h.policy.Text(*text)
 	}

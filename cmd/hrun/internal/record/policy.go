@@ -69,7 +69,7 @@ func (p Policy) apply(e Entry) event {
 	}
 	s, o := store(e), outlet.Policy(p)
 	s.Error, s.Stage, s.Task = o.Error(s.Error, cmp.Or(s.Stage, s.Task)), o.Name(s.Stage), o.Title(s.Task, s.Playbook)
-	s.Found, s.Hint, s.Warning = o.Text(s.Found), o.Message(s.Hint), o.Message(s.Warning)
+	s.Found, s.Hint, s.Warning = o.Text(s.Found), o.Message(s.Hint), o.Warning(s.Warning, e.WarningName)
 	for _, text := range []*string{&s.Error, &s.Stage, &s.Task, &s.Found, &s.Hint, &s.Warning} {
 		*text = report.Excerpt(*text)
 	}
