@@ -104,7 +104,7 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 		c.newView()
 		c.chooseDelegate()
 		k := keywords{view: c.view}
-		if t.Loop.Pause != nil || len(t.Loop.BreakWhen) > 0 {
+		if c.limited(betweenItems) {
 			w.unsure()
 		}
 		if pause := k.seconds(t.Loop.Pause, 0); pause > 0 && i > 0 && !w.driver.Check() {
