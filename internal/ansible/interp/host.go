@@ -123,7 +123,6 @@ func (h *host) peek(a *walker, steps []*program.Step) (o module.Outcome, first e
 			return o, fatalError{program.ErrEnough}
 		}
 		if s.On != nil || h.readOnly {
-			a.unsure()
 			return o, &program.Waiting{Why: errors.New("it is not probed ahead of time")}
 		}
 		var err error
@@ -140,7 +139,6 @@ func (h *host) peek(a *walker, steps []*program.Step) (o module.Outcome, first e
 // probeAhead has a lookahead probe for a task whose outcome is of no use.
 func (h *host) probeAhead(t tasks.Task) {
 	h.call.ahead.guessed = true
-	h.call.unsure()
 	_, _ = h.Do(t)
 }
 
@@ -287,12 +285,10 @@ func (h *host) Var(name string) (any, bool, error) {
 }
 
 func (h *host) Read(path string) ([]byte, bool, error) {
-	h.call.unsure()
 	return h.call.run.vars.Read(path)
 }
 
 func (h *host) Render(path string, options map[string]any) (string, error) {
-	h.call.unsure()
 	return h.call.view.Render(path, options)
 }
 

@@ -104,7 +104,8 @@ type Host interface {
 	Sleep(time.Duration) error
 
 	// Find returns the path of a file or a directory on the control node, searching as
-	// Ansible does in subdirectories of that kind: "files", "templates" or "vars".
+	// Ansible does in subdirectories of that kind: "files", "templates" or "vars". It ends a
+	// chain of commands, which may alter the file, so call it before Read and Render.
 	Find(kind, name string) (string, error)
 
 	// Read returns a file of the control node, and whether it was encrypted with ansible-vault.
