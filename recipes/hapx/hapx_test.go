@@ -182,7 +182,7 @@ func TestAddressOfVersion6(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := cib.Values{"ip": "2001:db8::20", "cidr_netmask": "64", "nic": "enp0s3.41"}
+	want := cib.Values{"ip": "2001:db8::20", "cidr_netmask": "64", "nodad": "true", "nic": "enp0s3.41"}
 	if diff := cmp.Diff(want, configuration(t, p).Primitives[0].Params); diff != "" {
 		t.Error(diff)
 	}

@@ -37,6 +37,9 @@ func (v VirtualIP) Primitive() (cib.Primitive, error) {
 	if broadcast, ok := vip.Broadcast(v.Address); ok {
 		params["broadcast"] = broadcast.String()
 	}
+	if v.Address.Addr().Is6() { // a failed node holds the address until this one has it, and would defend it
+		params["nodad"] = "true"
+	}
 	if v.NIC != "" {
 		params["nic"] = v.NIC
 	}

@@ -17,7 +17,7 @@ func TestAddresses(t *testing.T) {
 		"192.0.2.129/25":  {"ip": "192.0.2.129", "cidr_netmask": "25", "broadcast": "192.0.2.255"},
 		"192.0.2.1/31":    {"ip": "192.0.2.1", "cidr_netmask": "31"},
 		"192.0.2.1/32":    {"ip": "192.0.2.1", "cidr_netmask": "32"},
-		"2001:db8::20/64": {"ip": "2001:db8::20", "cidr_netmask": "64"},
+		"2001:db8::20/64": {"ip": "2001:db8::20", "cidr_netmask": "64", "nodad": "true"},
 	} {
 		p, err := pacemaker.VirtualIP{ID: "a", Address: netip.MustParsePrefix(address)}.Primitive()
 		if err != nil {

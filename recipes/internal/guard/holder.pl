@@ -2,7 +2,7 @@
 #
 # Asks on the link who else has the addresses, and listens for a second, which also catches
 # the announcement of a new holder. Prints "NIC PREFIX MAC" for the first that it hears of.
-# It cannot ask on a link other than Ethernet, and assumes that there is a holder.
+# It cannot ask on a link other than Ethernet.
 use Socket qw(AF_INET AF_INET6 SOCK_DGRAM SOCK_RAW MSG_DONTWAIT IPPROTO_IPV6 IPV6_MULTICAST_HOPS IPV6_MULTICAST_LOOP inet_pton pack_sockaddr_in6);
 my ($AF_PACKET, $ARP, $ICMPV6) = (17, 0x806, 58);
 my $links = `ip -o link` or die "cannot list the interfaces\n";
@@ -34,7 +34,7 @@ sub solicit {
 my ($all, @questions) = "";
 while (my ($index, $nic, $prefix) = splice @ARGV, 0, 3) {
 	my ($ip) = split m{/}, $prefix;
-	my ($hex) = $links =~ m{^$index: .* link/ether (\S+)}m or print "$nic $prefix unknown\n" and exit;
+	my ($hex) = $links =~ m{^$index: .* link/ether (\S+)}m or next;
 	my $mac = pack "(H2)*", split /:/, $hex;
 	my ($socket, $holder) = $ip =~ /:/ ? solicit($index, $mac, inet_pton AF_INET6, $ip) : arp($index, $mac, inet_pton AF_INET, $ip);
 	push @questions, [$socket, $holder, "$nic $prefix"];

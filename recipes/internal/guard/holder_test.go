@@ -25,10 +25,11 @@ func TestYieldsOnlyToAnotherMachine(t *testing.T) {
 			}
 			yield := "set +e; vips=" + vip + " cib=/dev/null handover=20\nstop_proxy() { echo stopped; }\n" +
 				"holder() { perl -e " + sh.Quote(holder) + ` "$@"; }` + "\n" + vips
-			node.Run(add)
+			node.Run(add + "\nip address add " + vip + " dev lo") // where it cannot ask
 			if out := node.Run(yield + "yield"); out != "" || !node.Holds(vip) {
 				t.Fatalf("the only holder has released the VIP, or failed to ask: %s", out)
 			}
+			node.Run("ip address del " + vip + " dev lo")
 			peer.Run(add)
 			mac := strings.Fields(peer.Run("ip -brief link show eno1"))[2]
 			want := "releasing " + prefix + ": its new holder is " + mac + "\nstopped\n"

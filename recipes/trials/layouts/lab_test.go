@@ -59,7 +59,7 @@ func TestSoakLayouts(t *testing.T) {
 		name string
 		test func(*testing.T)
 	}{
-		{"Up", s.up}, {"Refused", s.refused}, {"PacemakerAddresses", s.pacemakerAddresses}, {"VRRPAddresses", s.vrrpAddresses},
+		{"Up", s.up}, {"IPv6Takeover", s.ipv6Takeover}, {"Refused", s.refused}, {"PacemakerAddresses", s.pacemakerAddresses}, {"VRRPAddresses", s.vrrpAddresses},
 		{"Instances", s.instances}, {"VRRPHolders", s.vrrpHolders}, {"VRRPMainVIP", s.vrrpMainVIP},
 		{"Links", s.links}, {"FormerVIP", s.formerVIP}, {"VRRPChanges", s.vrrpChanges},
 	} {
@@ -151,6 +151,24 @@ func (s site) up(t *testing.T) {
 	if key := "sha256sum /etc/corosync/authkey"; s.On(t, "hapx-node01", key) == s.On(t, "edge1", key) {
 		t.Error("the clusters share their key")
 	}
+}
+
+// The failed node still has the VIP when the other one adds it.
+func (s site) ipv6Takeover(t *testing.T) {
+	const vip, usable = "fd41::20", "ip -o address show to fd41::20 -tentative -dadfailed"
+	active, passive := "edge1", "edge2"
+	if s.On(t, active, usable) == "" {
+		active, passive = passive, active
+	}
+	s.On(t, active, "systemctl mask --runtime pacemaker && systemctl kill --signal=KILL corosync")
+	s.Eventually(t, passive, usable+" | grep .")
+	s.gone(t, vip, active)
+	s.serves(t, vip)
+	if status := s.On(t, passive, "crm_mon --one-shot"); strings.Contains(status, "Failed Resource Actions") {
+		t.Errorf("%s has failed to start a resource: %s", passive, status)
+	}
+	s.On(t, active, "systemctl unmask --runtime pacemaker")
+	s.Apply(t, "hapx@edge")
 }
 
 func (s site) refused(t *testing.T) {
