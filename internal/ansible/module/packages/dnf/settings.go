@@ -21,10 +21,6 @@ func readSettings(c *module.Call) settings {
 	}
 }
 
-func usualSettings() settings {
-	return settings{Signatures: true, Certificates: true, WeakDependencies: true}
-}
-
 // findDNF sets $dnf to the program or to nothing, and defines dnf5 and yum3 to test for those versions.
 func (t transaction) findDNF() sh.Script {
 	find := sh.Script("command -v dnf || command -v dnf5 || command -v yum")
