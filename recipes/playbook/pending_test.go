@@ -69,6 +69,45 @@ func TestPendingHandlerIsThatOfItsInstance(t *testing.T) {
 	}
 }
 
+// A password neither shows in a record, nor keeps it from telling the instances apart.
+func TestPendingHandlerOfAnInstanceWithAPassword(t *testing.T) {
+	l := newLab(t, "a")
+	sources := inventory.Sources{VaultPasswords: func() ([]inventory.Password, error) { return []inventory.Password{"key"}, nil }}
+	var err error
+	if l.inv, err = sources.Load(filepath.Join(l.dir, "hosts")); err != nil {
+		t.Fatal(err)
+	}
+	sealed, err := ansiblevault.Encrypt("swordfish", "key", []byte("salt"), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	l.write("a/one", "x")
+	l.write("roles/instance/tasks/main.yml", `
+- {copy: {content: x, dest: "{{ dir }}/{{ db.name }}"}, notify: restart}
+- {name: gate, command: "test {{ db.name }} = one -o -e {{ dir }}/fixed", changed_when: false}
+- meta: flush_handlers`)
+	l.write("roles/instance/handlers/main.yml", `[{name: restart, `+echo("{{ db.name }} {{ copied | length }}")+`}]`)
+	var site playbook.Playbook
+	var records []string
+	for _, password := range []string{"ab", "cd", fmt.Sprintf("!vault %q", sealed)} {
+		site = l.play(strings.ReplaceAll(`
+pre_tasks: [set_fact: {copied: {logins: [password: WORD]}}]
+roles:
+- {role: instance, db: {name: one, logins: [password: WORD]}}
+- {role: instance, db: {name: two, logins: [password: WORD]}}`, "WORD", password))
+		l.write("a/two", "")
+		_ = os.RemoveAll(filepath.Join(l.dir, "a/state/owed"))
+		l.fails("gate", site)
+		file, rest, _ := strings.Cut(l.records(), "\n")
+		_, note, _ := strings.Cut(rest, "{")
+		records = append(records, file+note)
+	}
+	l.expect(records[0], records[1])
+	l.write("a/fixed", "")
+	l.apply(site)
+	l.expect(l.read("a/log")+l.records(), "two 1")
+}
+
 func TestPendingHandlerHasTheValuesOfItsRun(t *testing.T) {
 	for name, c := range map[string]struct{ tasks, handlers, want string }{
 		"condition":       {writeConf, `{name: restart, when: conf is changed, ` + echo("ran") + `}`, "ran"},

@@ -160,6 +160,7 @@ func instanceValue(view *vars.View, h *handler, name string) (any, error) {
 		return view.Text(value.Node{Place: h.task.Place, Kind: value.Text, Text: h.task.Name})
 	}
 	v, _, err := view.Var(name)
+	v, _ = memento.WithoutSecrets(v)
 	return v, err
 }
 

@@ -89,15 +89,49 @@ func (k Keeper) mapping(m jinja.Mapping, hidden bool, depth int) any {
 	if len(kept) > 0 || len(keys) == 0 {
 		return kept
 	}
-	if text, _ := jinja.String(m); hidden || k.Secret(text) || slices.ContainsFunc(keys, isSecretKey) {
+	_, hasSecrets := WithoutSecrets(m)
+	if text, _ := jinja.String(m); hidden || hasSecrets || k.Secret(text) {
 		return withheld
 	}
 	return Digest(m)
 }
 
-func isSecretKey(key any) bool {
-	name, _ := key.(string)
-	return secret.IsName(name)
+// WithoutSecrets returns a value without the keys, at any depth, that are named like secrets, and
+// whether it had any. The digest of a value that has them would let a weak password be guessed.
+func WithoutSecrets(v any) (_ any, had bool) { return withoutSecrets(v, 0) }
+
+func withoutSecrets(v any, depth int) (_ any, had bool) {
+	if depth > maxDepth {
+		return withheld, true
+	}
+	var rest any
+	if items, ok := jinja.List(v); ok {
+		all := make([]any, len(items))
+		for i, item := range items {
+			var within bool
+			all[i], within = withoutSecrets(item, depth+1)
+			had = had || within
+		}
+		rest = all
+	} else if m, ok := v.(jinja.Mapping); ok {
+		all := &jinja.Dict{}
+		keys, _ := m.Keys()
+		for _, key := range keys {
+			if name, _ := key.(string); secret.IsName(name) {
+				had = true
+				continue
+			}
+			item, _ := m.Get(key)
+			item, within := withoutSecrets(item, depth+1)
+			all.Set(key, item)
+			had = had || within
+		}
+		rest = all
+	}
+	if !had {
+		return v, false
+	}
+	return rest, true
 }
 
 // Restorer turns mementos back into values.
