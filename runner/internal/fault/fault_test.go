@@ -18,6 +18,9 @@ func TestReasonOfAFailure(t *testing.T) {
 		"No match for argument: x\nYou can try to add to command line:\n  --skip-unavailable\n": "No match for argument: x",
 		"": "",
 
+		"Job for a.service failed.\nSee \"systemctl status a.service\" for details.\nFailed to start a.service.\n": "Failed to start a.service.",
+		"unknown action\nUsage: /etc/init.d/a {start|stop}\nUnable to reload service a\n":                          "Unable to reload service a",
+
 		"You (app) are not allowed to use this program (crontab)\nSee crontab(1) for more information\n": "You (app) are not allowed to use this program (crontab)",
 		"useradd: Permission denied.\nuseradd: cannot lock /etc/passwd; try again later.\n":              "useradd: Permission denied; useradd: cannot lock /etc/passwd; try again later.",
 		"\"-\":1: bad minute\nerrors in crontab file, can't install.\n":                                  "\"-\":1: bad minute; errors in crontab file, can't install.",

@@ -8,8 +8,9 @@ import (
 )
 
 var (
-	// advice starts the text with which a program tells its own user what to try next.
-	advice = lazyregexp.New(`\n(\(try to add |You can try to add to command line|[Uu]sage:|Please make sure you have the correct access|(See|Try|Use|Run) .*(more information|details|--help))`)
+	// advice starts the text with which a program tells its own user what to try next. A hint of
+	// one line counts only at the end.
+	advice = lazyregexp.New(`\n(\(try to add |You can try to add to command line|[Uu]sage:|Please make sure you have the correct access|(See|Try|Use|Run) .*(more information|details|--help).*$)`)
 
 	// denial is the cause of whatever a program reports after it.
 	denial = lazyregexp.New(`(?i)permission denied|access denied|not (allowed|permitted)|read-only file system`)
@@ -33,7 +34,8 @@ func Reason(stderr string) string {
 			return line
 		}
 	}
-	if at := advice().FindStringIndex(stderr); at != nil {
+	own := strings.HasPrefix(lines[len(lines)-1], "Unable to ") // a module's, which playbooks look for
+	if at := advice().FindStringIndex(stderr); at != nil && !own {
 		lines = strings.Split(stderr[:at[0]], "\n")
 	}
 	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.TrimSpace(line) == "" })
