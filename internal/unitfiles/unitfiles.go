@@ -26,12 +26,23 @@ esac`
 }
 
 // Query sets on_diskN to the state of unit N in "$@", or to nothing. The properties of all units are in
-// $shown. With a missing unit or an init script among them, the answers would not be in order.
-const Query sh.Script = `states=
-case $shown in *UnitFileState=generated*|*LoadState=not-found*) ;; *) states=$(systemctl is-enabled -- "$@" 2>/dev/null) ;; esac
-n=0
-for name; do
-	n=$((n + 1)) on_disk=${states%%[[:cntrl:]]*}
+// $shown. It leaves out missing units and init scripts, after which the answers would not be in order.
+const Query sh.Script = `n=1 asked= words= ask=yes states=
+while IFS= read -r line; do
+	case $line in
+	UnitFileState=generated | LoadState=not-found) ask= ;;
+	'')
+		[ -z "$ask" ] || asked="$asked $n" words="$words \"\${$n}\""
+		eval "on_disk$n="
+		n=$((n + 1)) ask=yes
+	esac
+done <<UNITS
+$shown
+
+UNITS
+[ -z "$asked" ] || states=$(eval "exec systemctl is-enabled -- $words" 2>/dev/null)
+for n in $asked; do
+	on_disk=${states%%[[:cntrl:]]*}
 	states=${states#"$on_disk"}
 	states=${states#?}
 	eval "on_disk$n=\$on_disk"
