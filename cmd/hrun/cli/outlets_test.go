@@ -62,6 +62,9 @@ func newProject(t *testing.T) project {
 	p.write("tree/leaf", "PLAIN-2")
 	p.write("out/short", "old")
 	p.write("out/terse", "old")
+	if err := os.Chmod(filepath.Join(p.dir, "out/short"), 0o644); err != nil { // a plan leaves out private files
+		t.Fatal(err)
+	}
 	p.writeKey("NEVER-4")
 	return p
 }
