@@ -66,6 +66,20 @@ func (f *fleet) restart(inTime bool, hosts ...string) (got, atStop string, err e
 	return got, atStop, err
 }
 
+// In one process, the two commands would share a round trip.
+func TestStoppingWorkerStartsNoFurtherCommand(t *testing.T) {
+	f := newFleet(t, map[string]string{"site.yml": site(`
+- hosts: b1
+  tasks:
+  - file: {path: /, state: directory}
+  - {` + gated + `}
+  - shell: echo next >>{{ dir }}/log`)})
+	got, atStop, err := f.restart(true, "b1")
+	if log := f.read("hosts.d/b1/log"); err != nil || atStop != "start end; " || log != "start end next" {
+		t.Errorf("the log is %q, and was %q after the stop\n%s\n%v", log, atStop, got, err)
+	}
+}
+
 func TestWorkersFinishTheirScriptsBeforeARestart(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

@@ -30,11 +30,10 @@ func (d *driver) chainAfter(p plan) *commandChain {
 	return &commandChain{open: !d.Check() && p.chains()}
 }
 
-// chains reports whether the plan is a command whose exit status is all that matters. A guarded one
-// runs alone on a worker: a takeover can finish it, but would be in doubt about the rest of its chain.
+// chains reports whether the plan is a command whose exit status is all that matters. On a worker, each
+// runs alone: a stopping worker could not hold back the rest of a chain, and a takeover would be in doubt about it.
 func (p plan) chains() bool {
-	return p.err == nil && p.change.Always && p.item.step.Chains && !p.item.step.DryRun && p.item.tries() == 1 &&
-		(!p.item.step.Guarded || p.item.owner.mirror == nil)
+	return p.err == nil && p.change.Always && p.item.step.Chains && !p.item.step.DryRun && p.item.tries() == 1 && p.item.owner.mirror == nil
 }
 
 // add reports whether the plan of the flow's next step has joined the chain. If not, no
