@@ -55,4 +55,8 @@ func TestWhatIsCompared(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", name, said, want)
 		}
 	}
+	v.Started = time.Now().Add(-time.Hour)
+	if err := v.File(worker + "/project/conf/a"); err != nil || !strings.Contains(said, "../conf/a is different on the worker, but has changed since") {
+		t.Errorf("a file that has changed during the run: got %q, %v", said, err)
+	}
 }

@@ -139,13 +139,14 @@ func (v *Verifier) warnUnlisted(dir string) {
 	v.Warn(v.name(dir) + " is not compared with the client's copy, because the client could not list all of the project")
 }
 
-// differs returns the error for a difference, unless the run may have made it.
+// differs returns the error for a difference, or only warns if the run may have made it.
 func (v *Verifier) differs(path, how string) error {
 	var st unix.Stat_t
 	for nearest := path; unix.Stat(nearest, &st) != nil && v.Writes && nearest != filepath.Dir(nearest); {
 		nearest = filepath.Dir(nearest) // removing a file changes its directory
 	}
 	if time.Unix(st.Ctim.Unix()).After(v.Started) {
+		v.Warn(v.name(path) + " " + how + " on the worker, but has changed since the run began, so it is taken for the run's own work")
 		return nil
 	}
 	return jinja.Fatal{Err: fmt.Errorf("the worker's copy of the project is not the client's: %s %s; update it, and run again", v.name(path), how)}
