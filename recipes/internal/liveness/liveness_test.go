@@ -41,7 +41,8 @@ func TestFrozenWorkerIsSeenAndResumed(t *testing.T) {
 	if err := exec.Command("haproxy", "-W", "-D", "-f", config, "-p", pidfile).Run(); err != nil {
 		t.Fatal(err)
 	}
-	worker := "read -r master <" + sh.Word(pidfile) + "\nuntil worker=$(pgrep -P $master); do sleep 0.1; done\n"
+	// The daemon may not have replaced the stale pid file yet.
+	worker := "until read -r master <" + sh.Word(pidfile) + " && worker=$(pgrep -P $master); do sleep 0.1; done\n"
 	t.Cleanup(func() { h.Run(worker + "kill -s KILL $master $worker") })
 	h.Run(worker)
 	expect("after the start", "", true)
