@@ -153,6 +153,13 @@ func TestRetirementTakesOnlyItsOwn(t *testing.T) {
 	}
 }
 
+func TestRetirementLeavesNoFailedUnit(t *testing.T) {
+	run := node(t, "failed", "disabled", map[string]string{Keepalived.config(): header})
+	if got := planned(t, run, Retirement{Manager: Keepalived}.retire); !strings.Contains(got, "|vrrp-health.service|") {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestRetirementSparesOtherResources(t *testing.T) {
 	const cib = `<primitive id="main" class="ocf" type="IPaddr2">
 <primitive class="ocf" id="hrun-vip-1" type="IPaddr2">

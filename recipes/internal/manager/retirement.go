@@ -105,6 +105,7 @@ func (r Retirement) retire(h *recipes.Host) error {
 		sweep{Name: "nothing is left of " + r.Manager.recipe(), List: r.survey() + sh.Lines(
 			when("alone", each("enabled", shared.helpers()), when(proxied, each("enabled", shared.daemons)), each("present", shared.paths())),
 			when("ours", each("enabled", daemons), each("present", own.data), each("filled", own.emptied)),
+			each("failed", own.helpers()), // as is a check that was stopped midway
 			each("enabled", own.helpers()),
 			each("present", own.paths()),
 			when("found", "echo reload"),

@@ -30,6 +30,12 @@ running() {
 		case $state in inactive|failed) ;; *) echo "running $unit" ;; esac
 	done
 }
+failed() {
+	for unit; do
+		state=$(systemctl show --value -p ActiveState "$unit") || exit
+		[ "$state" != failed ] || echo "failed $unit"
+	done
+}
 enabled() {
 	for unit; do
 		state=` + unitState(`"$unit"`) + ` || exit
@@ -70,6 +76,8 @@ func (sweep) Plan(got string) (c tasks.Change, err error) {
 			c.Differ(subject, "active", "inactive", stopUnit(subject))
 		case "enabled":
 			c.Differ(subject+" at boot", "enabled", "disabled", sh.Cmd("systemctl", "disable", "--no-reload", subject))
+		case "failed":
+			c.Differ(subject, "failed", "inactive", sh.Cmd("systemctl", "reset-failed", subject))
 		case "unmanaged":
 			c.Differ("haproxy of pacemaker", "active", "inactive", killProxy)
 		case "present":
