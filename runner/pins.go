@@ -61,7 +61,8 @@ func (j *Job) comparePinned(ctx context.Context, made plan.Plan, found []plan.Ta
 	if key, known := j.keyOf(ctx, made); known {
 		made.Tasks = withDigests(made.Tasks, found, key)
 		if made.Pins.Inputs != nil {
-			stale.Inputs = made.ChangedInputs(plan.Pins{Inputs: j.inputs(ctx, key, made.Tasks, sources)})
+			now := j.inputs(ctx, key, made.Tasks, sources)
+			stale.Inputs = pin.Changes(pin.Without(made.Pins.Inputs, made.Withheld), pin.Without(now, made.Withheld))
 		}
 	} else {
 		j.request.warn(errNoPlanKey)

@@ -23,7 +23,7 @@ type StaleError struct {
 	Differences []Difference
 	Hosts       string // how the inventory has other hosts; empty if it has the same
 
-	Inputs []string // see [Plan.ChangedInputs]
+	Inputs []string // how the pinned inputs differ, one line each
 
 	// Underway says that a change was refused during the run. Otherwise no host was
 	// changed.

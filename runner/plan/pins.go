@@ -1,11 +1,8 @@
 package plan
 
 import (
-	"maps"
 	"slices"
-	"strings"
 
-	"github.com/hrun-dev/hrun/internal/pin"
 	"github.com/hrun-dev/hrun/runner/internal/seal"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -39,47 +36,4 @@ func (p Plan) Keyed(key sh.Secret) Plan {
 		}
 	}
 	return p
-}
-
-// without returns the pins without those of some variables, which may be paths such as "db.password".
-func (p Pins) without(variables []string) Pins {
-	p.Inputs = maps.Clone(p.Inputs)
-	for _, name := range variables {
-		name, _, _ = strings.Cut(name, ".")
-		delete(p.Inputs, pin.Variable+name)
-	}
-	return p
-}
-
-// ChangedInputs says, in one line each, how the inputs of a check differ from those of the plan. The
-// variables that the plan has withheld do not count.
-func (p Plan) ChangedInputs(now Pins) (changes []string) {
-	was, is := p.Pins.without(p.Withheld).Inputs, now.without(p.Withheld).Inputs
-	was, is = unmatched(was, is), unmatched(is, was)
-	for name := range was {
-		if is[name] == "" {
-			changes = append(changes, name+" is no longer used")
-		} else {
-			changes = append(changes, name+" has changed")
-		}
-	}
-	for name := range is {
-		if was[name] == "" {
-			changes = append(changes, name+" is new")
-		}
-	}
-	slices.Sort(changes)
-	return changes
-}
-
-// unmatched returns the inputs whose digests the others lack. Those cover the whole names, of which
-// one run may mask more than another.
-func unmatched(inputs, others map[string]string) map[string]string {
-	has := map[string]bool{}
-	for _, digest := range others {
-		has[digest] = true
-	}
-	inputs = maps.Clone(inputs)
-	maps.DeleteFunc(inputs, func(_, digest string) bool { return has[digest] })
-	return inputs
 }

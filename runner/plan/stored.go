@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/pin"
 )
 
 // stored returns the task as a file has it, without private content and what looks like a secret. Its
@@ -39,7 +40,7 @@ func (s Step) covers(now Step) bool {
 
 // stored returns the plan as a file has it.
 func (p Plan) stored() Plan {
-	p.Format, p.Tasks, p.Pins = Format, slices.Clone(p.Tasks), p.Pins.without(p.Withheld)
+	p.Format, p.Tasks, p.Pins.Inputs = Format, slices.Clone(p.Tasks), pin.Without(p.Pins.Inputs, p.Withheld)
 	for i, t := range p.Tasks {
 		p.Tasks[i] = t.stored()
 	}
