@@ -98,20 +98,20 @@ func hasResults(known recipes.Facts) bool {
 	return false
 }
 
-// survey is a check that precedes a run.
-type survey struct {
+// checked is the outcome of a check that precedes a run.
+type checked struct {
 	tasks   []plan.Task // as a plan would have them
 	result  Result
 	summary *report.Event // not reported yet; may be nil
 	err     error
 }
 
-// survey checks all hosts. It reports progress and failures, but leaves the rest to the run that follows.
-func (j *Job) survey(ctx context.Context, out report.Reporter) survey {
-	return j.surveyAs(ctx, jobPass{check: true, build: j.build}, out)
+// precheck checks all hosts. It reports progress and failures, but leaves the rest to the run that follows.
+func (j *Job) precheck(ctx context.Context, out report.Reporter) checked {
+	return j.precheckAs(ctx, jobPass{check: true, build: j.build}, out)
 }
 
-func (j *Job) surveyAs(ctx context.Context, pass jobPass, out report.Reporter) survey {
+func (j *Job) precheckAs(ctx context.Context, pass jobPass, out report.Reporter) checked {
 	var found plan.Recorder
 	var summary atomic.Pointer[report.Event]
 	result, err := j.run(ctx, pass, report.Func(func(e report.Event) {
@@ -124,11 +124,11 @@ func (j *Job) surveyAs(ctx context.Context, pass jobPass, out report.Reporter) s
 			out.Report(e)
 		}
 	}))
-	return survey{found.Tasks(), result, summary.Load(), err}
+	return checked{found.Tasks(), result, summary.Load(), err}
 }
 
 // review makes a check, and gets consent to what would be destroyed.
-func (j *Job) review(ctx context.Context, out report.Reporter, check func() survey) (Result, error) {
+func (j *Job) review(ctx context.Context, out report.Reporter, check func() checked) (Result, error) {
 	if j.request.options.Confirm == nil { // refuse before any host is contacted
 		if err := j.confirm(ctx, j.losses(j.hasHosts)); err != nil {
 			return Result{}, err

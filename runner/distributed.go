@@ -54,7 +54,7 @@ func (j *Job) applyDistributed(ctx context.Context, out report.Reporter) (Result
 	losses := j.losses(j.hasHosts)
 	if losses != nil {
 		previewing := remote.WithPreview(ctx)
-		if result, err := j.review(previewing, out, func() survey { return j.survey(previewing, out) }); errors.Is(err, remote.ErrDetached) {
+		if result, err := j.review(previewing, out, func() checked { return j.precheck(previewing, out) }); errors.Is(err, remote.ErrDetached) {
 			return result, j.request.abort(errors.New("detached before the question about destructive changes, so nothing is applied"))
 		} else if err != nil {
 			return result, err

@@ -167,7 +167,7 @@ func (j *Job) Apply(ctx context.Context, also ...report.Reporter) (Result, error
 	if result, err := j.applyHarmless(ctx, out); !errors.Is(err, errNeedsConsent) {
 		return result, err
 	}
-	if result, err := j.review(ctx, out, func() survey { return j.survey(ctx, out) }); err != nil {
+	if result, err := j.review(ctx, out, func() checked { return j.precheck(ctx, out) }); err != nil {
 		return result, err
 	}
 	return j.run(ctx, jobPass{build: j.askLate(j.build, j.losses(j.hasHosts))}, out)
@@ -197,7 +197,7 @@ func (j *Job) ApplyPlan(ctx context.Context, made plan.Plan, also ...report.Repo
 		return Result{}, j.request.abort(err)
 	}
 	defer j.book.Values().Rest()
-	result, err := j.review(ctx, out, func() (s survey) {
+	result, err := j.review(ctx, out, func() (s checked) {
 		ctx, s = j.verify(ctx, made, out)
 		made.Tasks = s.tasks // the same, and with what older plans lack
 		return s

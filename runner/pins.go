@@ -28,7 +28,7 @@ const planKeySize = 32
 func (j *Job) pinned(ctx context.Context, made plan.Plan, sources []pin.Source) plan.Plan {
 	key := j.planKey(ctx, !j.preview)
 	made.Pins.Values = key.Encrypt(j.book.Values().Recorded(key.ID() == ""))
-	if slices.ContainsFunc(made.Tasks, leavesRoom) {
+	if slices.ContainsFunc(made.Tasks, isInexact) {
 		made.Pins.Inputs = j.inputs(ctx, key, made.Tasks, sources)
 	}
 	if made.Pins.Values != "" || made.Pins.Inputs != nil {
@@ -112,8 +112,8 @@ func (j *Job) keyOf(ctx context.Context, made plan.Plan) (seal.Key, bool) {
 	return key, key.ID() == made.Pins.Key
 }
 
-// leavesRoom reports whether a task, or work that follows from it, may do more than a plan shows.
-func leavesRoom(t plan.Task) bool {
+// isInexact reports whether a task, or work that follows from it, may do more than a plan shows.
+func isInexact(t plan.Task) bool {
 	unshown := t.Digest != "" && (t.Result != report.Planned || t.Steps == nil)
 	return t.Result == report.Waiting || t.Result == report.Rescued || t.Provisional || t.Opaque || t.Ran || unshown
 }
@@ -154,7 +154,7 @@ func (j *Job) pinTasks(in *pin.Inputs, planned []plan.Task) (unknown bool) {
 	shown, room := map[[3]string]bool{}, map[string]bool{}
 	for _, t := range planned {
 		shown[[3]string{t.Host, t.Stage, t.ID}] = t.Result != report.Waiting
-		room[t.Host] = room[t.Host] || leavesRoom(t)
+		room[t.Host] = room[t.Host] || isInexact(t)
 		unknown = unknown || t.Result == report.Waiting && (t.ID == program.RestOfPlay || t.ID == program.RestOfHost) && t.Digest == ""
 	}
 	policy, own := outlet.Plan.Policy(outlet.Request{}), slices.Concat(j.play.Concealed(), j.play.KnownSecrets())

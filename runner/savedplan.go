@@ -22,12 +22,12 @@ import (
 
 // verify checks the hosts in the way that the plan was made, and compares them with it. It also returns the
 // context for the run.
-func (j *Job) verify(ctx context.Context, made plan.Plan, out report.Reporter) (context.Context, survey) {
-	against := func(ctx context.Context, drift bool) (s survey, stale bool) {
+func (j *Job) verify(ctx context.Context, made plan.Plan, out report.Reporter) (context.Context, checked) {
+	against := func(ctx context.Context, drift bool) (s checked, stale bool) {
 		if made.Pins.Inputs != nil {
 			j.book.Open(j.preparedIn == ctx)
 		}
-		s = j.surveyAs(ctx, jobPass{check: true, drift: drift, build: j.build}, out)
+		s = j.precheckAs(ctx, jobPass{check: true, drift: drift, build: j.build}, out)
 		sources := j.book.Close()
 		if s.err != nil {
 			return s, false
@@ -51,7 +51,7 @@ func (j *Job) verify(ctx context.Context, made plan.Plan, out report.Reporter) (
 		}
 	}
 	if plain, _ := against(ctx, true); plain.err == nil {
-		return ctx, j.survey(ctx, out)
+		return ctx, j.precheck(ctx, out)
 	}
 	return planning, s
 }

@@ -14,8 +14,8 @@ func hostRow(e report.Event) report.Event {
 	return report.Event{Host: e.Host, Result: describe.HostResult(e)}
 }
 
-// news is a problem whose cause has not been printed yet.
-type news struct {
+// unannounced is a problem whose cause has not been printed yet.
+type unannounced struct {
 	*describe.Problem
 	since time.Time
 }
@@ -23,7 +23,7 @@ type news struct {
 // record keeps a failure for the end of the run.
 func (r *Reporter) record(e report.Event) {
 	if p := r.problems.Add(e); p != nil && p.Result != report.Skipped {
-		r.unannounced = append(r.unannounced, news{p, time.Now()})
+		r.unannounced = append(r.unannounced, unannounced{p, time.Now()})
 	}
 }
 

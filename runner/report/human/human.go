@@ -60,7 +60,7 @@ type Reporter struct {
 	met         []report.Event // new host keys
 	answers     answers
 	problems    describe.Problems
-	unannounced []news
+	unannounced []unannounced
 	notes       describe.Notes
 
 	// Already printed.

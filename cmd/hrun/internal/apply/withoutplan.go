@@ -93,7 +93,7 @@ func repeatedFlags(given *pflag.FlagSet, moves bool) (args []string) {
 	return args
 }
 
-// absoluteIf leaves alone what is no file, such as "none" or "prompt".
+// absoluteIf does not change a value that is not a file, such as "none" or "prompt".
 func absoluteIf(moves bool, path string) string {
 	if moves && paths.FirstExisting([]string{path}) != "" {
 		return paths.Abs(path)

@@ -50,7 +50,7 @@ type Invocation struct {
 	*console.Console
 	Config Config
 
-	// Detached says that the command has left a distributed run on purpose, which is no error.
+	// Detached says that the command has left a distributed run on purpose, which is not an error.
 	Detached bool
 
 	person  *secrets.Person // prompts for the identity's passphrase; may be nil
