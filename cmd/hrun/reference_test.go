@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/pflag"
+
 	"github.com/hrun-dev/hrun/cmd/hrun/builtin"
 	"github.com/hrun-dev/hrun/cmd/hrun/cli"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/doccmd"
@@ -191,5 +193,28 @@ func TestReferenceExamplesWork(t *testing.T) {
 		if err != nil {
 			t.Errorf("%s: %v", r.Name, err)
 		}
+	}
+}
+
+func TestReferenceStatesEachFlagOnce(t *testing.T) {
+	page := generateReference(t).Pages["commands.md"]
+	for _, row := range regexp.MustCompile("(?m)^\\| `--.*\n").FindAllString(page, -1) {
+		if n := strings.Count(page, row); n > 1 {
+			t.Errorf("%d times: %s", n, row)
+		}
+	}
+	sections := regexp.MustCompile(`(?m)^##+ `).Split(page, -1)
+	for _, cmd := range (&cli.Program{Compile: true, Recipes: builtin.Recipes()}).Command().Commands() {
+		var own string
+		for _, section := range sections {
+			if heading, text, _ := strings.Cut(section, "\n"); slices.Contains(strings.Split(heading, ", "), cmd.Name()) {
+				own += text
+			}
+		}
+		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			if !f.Hidden && !regexp.MustCompile("\\| `--"+f.Name+"[ `]").MatchString(own) {
+				t.Errorf("no section about %s has --%s", cmd.Name(), f.Name)
+			}
+		})
 	}
 }

@@ -3,6 +3,7 @@ package reference
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -23,21 +24,59 @@ func (g *generator) root() *cobra.Command {
 	return root
 }
 
-// commands returns an index of the commands, and a section for each.
+// commands returns an index of the commands, a section for each, and one for the flags that
+// several have.
 func (g *generator) commands() string {
+	all := g.root().Commands()
+	users := map[string][]string{} // the commands that have a flag's row
+	for _, cmd := range all {
+		for _, flag := range flags(cmd) {
+			if !slices.Contains(users[flag], cmd.Name()) {
+				users[flag] = append(users[flag], cmd.Name())
+			}
+		}
+	}
 	index, sections := header("Command", "Purpose"), ""
-	for _, cmd := range g.root().Commands() {
+	for _, cmd := range all {
 		index += row(fmt.Sprintf("[%[1]s](#%[1]s)", cmd.Name()), escape(cmd.Short))
 		help, _, _ := strings.Cut(cmp.Or(cmd.Long, cmd.Short+"."), exitHeading)
 		sections += fmt.Sprintf("\n## %s\n\n```text\nUsage: %s\n\n%s\n```\n", cmd.Name(), cmd.UseLine(), strings.TrimSpace(help))
 		if cmd.HasSubCommands() {
 			sections += "\n" + header("Subcommand", "Purpose") + subcommands(cmd, "")
 		}
-		if rows := slices.Compact(flags(cmd)); rows != nil {
-			sections += "\n" + header("Flag", "Description") + strings.Join(rows, "")
+		own, shares := "", false
+		for _, flag := range flags(cmd) {
+			if len(users[flag]) > 1 {
+				shares = true
+			} else if !strings.Contains(own, flag) { // subcommands repeat some
+				own += flag
+			}
+		}
+		if own != "" {
+			sections += "\n" + header("Flag", "Description") + own
+		}
+		if shares {
+			sections += "\nSee also [shared flags](#shared-flags).\n"
 		}
 	}
-	return index + sections
+	return index + sections + sharedFlags(users)
+}
+
+// sharedFlags returns a table for each set of commands that have flags in common, the largest first.
+func sharedFlags(users map[string][]string) string {
+	tables := map[string]string{}
+	for _, flag := range slices.Sorted(maps.Keys(users)) {
+		if len(users[flag]) > 1 {
+			tables[strings.Join(users[flag], ", ")] += flag
+		}
+	}
+	text := "\n## Shared flags\n"
+	for _, commands := range slices.SortedFunc(maps.Keys(tables), func(a, b string) int {
+		return cmp.Or(strings.Count(b, ",")-strings.Count(a, ","), strings.Compare(a, b))
+	}) {
+		text += "\n### " + commands + "\n\n" + header("Flag", "Description") + tables[commands]
+	}
+	return text
 }
 
 func subcommands(parent *cobra.Command, prefix string) (rows string) {
