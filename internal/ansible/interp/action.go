@@ -14,7 +14,6 @@ import (
 	"github.com/hrun-dev/hrun/internal/hostrange"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
-	"github.com/hrun-dev/hrun/internal/program"
 )
 
 // action is a module that works on the play instead of on a host.
@@ -127,17 +126,16 @@ func pause(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 	answer, err := "", args.Err()
 	switch {
 	case err != nil:
-	case c.ahead != nil:
-		return nil, fatalError{program.ErrEnough}
-	case timed && c.driver.Check():
-		c.message = "would pause for " + length.String()
 	case timed:
-		err = classify(c.driver.Sleep(length, c.title(), cmp.Or(args.String("prompt"), "pausing for "+length.String())))
+		slept, stopped := c.sleep(length, cmp.Or(args.String("prompt"), "pausing for "+length.String()))
+		if err = classify(stopped); !slept {
+			c.message = "would pause for " + length.String()
+		}
 	case c.onWorker(): // its time is omitted
 		err = invalidError{errPause(c.task.Place)}
 	default:
-		if answer, err = c.run.ask(cmp.Or(args.String("prompt"), "Press enter to continue"), !echo); err == errNoTerminal {
-			c.run.warn(c.task.Place.String() + ": not pausing, because " + err.Error())
+		if answer, err = c.others.ask(c.walker, cmp.Or(args.String("prompt"), "Press enter to continue"), !echo); err == errNoTerminal {
+			c.notice(c.task.Place.String() + ": not pausing, because " + err.Error())
 			err = nil
 		}
 		if !echo {

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -12,7 +14,7 @@ import (
 // maxAhead is how many tasks a lookahead visits at most, including those that it skips.
 const maxAhead = 4096
 
-// lookahead is the state of a walker that only finds out which steps will be needed. It
+// lookahead is the [mode] of a walker that only finds out which steps will be needed. It
 // changes nothing outside itself and reports nothing. Where it lacks a value it guesses, and
 // it ignores failures: the real walk decides everything again, except for the commands that it
 // is certain of.
@@ -36,6 +38,37 @@ func (l *lookahead) advance() error {
 	}
 	return nil
 }
+
+func (l *lookahead) equip(w *walker, _ *scope, s *vars.Scope) {
+	s.Ahead, s.Volatile, s.Acts = true, w.unsure, l.end
+}
+
+func (l *lookahead) guess() bool {
+	l.guessed, l.certain = true, false
+	return true
+}
+
+func (l *lookahead) do(h *host, to *target, steps []*program.Step) (module.Outcome, error) {
+	l.certain = l.certain && l.sameShell(to)
+	return h.peek(h.call.walker, steps)
+}
+
+func (l *lookahead) postpone(c *call, _ program.Verdict, _ error) *outcome {
+	l.certain = false
+	known := &jinja.Dict{}
+	o := c.unknownOutcome(known)
+	if !c.driver.Check() { // after a change, everything is probed again anyway
+		known.Set("changed", false)
+		o.waits = nil
+	}
+	o.fatal = c.record(o)
+	return o
+}
+
+func (*lookahead) skip(*call)                                            {}
+func (*lookahead) remember(*call, *outcome, []int)                       {}
+func (*lookahead) report(*call, program.Verdict, *outcome)               {}
+func (*lookahead) finish(*walker, *project.Task, *scope, *outcome) error { return nil }
 
 // expect says what follows the work that the walker starts now, until done is called.
 func (w *walker) expect(rest func(*walker) error) (done func()) {
@@ -69,9 +102,9 @@ func (w *walker) lookAhead(peek program.Peek, first func(*walker) error) {
 	}
 }
 
-// guess runs a module without the arguments that the lookahead does not know. Most probes
+// sketch runs a module without the arguments that the lookahead does not know. Most probes
 // depend on few of them. The real walk will refuse a call whose other arguments have an error.
-func (c *call) guess(m module.Module) {
+func (c *call) sketch(m module.Module) {
 	if slices.ContainsFunc(m.Params, func(p module.Param) bool { return p.Secret }) || c.ahead.ended { // it may log in somewhere
 		return
 	}
@@ -86,7 +119,6 @@ func (c *call) guess(m module.Module) {
 		}
 	}
 	if args, err := m.Bind(given); err == nil {
-		c.ahead.guessed, c.ahead.certain = true, false
 		_, _ = m.Run(&module.Call{Host: &host{call: c, args: args}, Args: args})
 		c.try = try{}
 	}

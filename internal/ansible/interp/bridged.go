@@ -95,12 +95,13 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 	if given == nil {
 		given = c.arguments(&k, m, nil)
 	}
-	t, err := c.bridgedTask(&k, action, given)
+	checking := c.driver.Check()
+	t, err := c.bridgedTask(&k, action, given, checking)
 	if err != nil {
 		return nil, err
 	}
 	h.limit, c.bridged = t.Timeout, &program.Bridged{Digest: c.digestOf(t)}
-	if named := pathsIn(given); len(named) > 0 && c.driver.Check() { // its own check cannot see planned changes
+	if named := pathsIn(given); len(named) > 0 && checking { // its own check cannot see planned changes
 		if _, err := h.Do(program.Declaration{Reads: effects.Tree.Of(named...)}); err != nil {
 			return nil, err
 		}
@@ -116,7 +117,7 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 	if t.Diff {
 		c.bridged.Steps = bridge.Differences(result)
 	}
-	if !t.Check || !c.driver.Check() || isFatal(err) || isUnknown(err) || k.bool(c.scope.keywords.CheckMode, false) {
+	if !t.Check || !checking || isFatal(err) || isUnknown(err) || k.bool(c.scope.keywords.CheckMode, false) {
 		return result, err
 	}
 	switch {
@@ -136,15 +137,15 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 }
 
 // bridgedTask returns the call as the bridge needs it.
-func (c *call) bridgedTask(k *keywords, action string, given *jinja.Dict) (bridge.Task, error) {
+func (c *call) bridgedTask(k *keywords, action string, given *jinja.Dict, checking bool) (bridge.Task, error) {
 	own := &c.scope.keywords
 	readOnly := isFalse(c.task.ChangedWhen) && !k.bool(own.CheckMode, true)
 	t := bridge.Task{
 		Name: action, Collections: c.task.Collections, Arguments: given,
-		Check: c.driver.Check() && !readOnly || k.bool(own.CheckMode, false),
+		Check: checking && !readOnly || k.bool(own.CheckMode, false),
 		Diff:  k.bool(own.Diff, c.run.options.Diff), NoLog: c.hidden(), Timeout: k.seconds(own.Timeout, 0),
 	}
-	t.Probes = t.Check || c.driver.Check()
+	t.Probes = t.Check || checking
 	if limit := k.seconds(c.task.Async, 0); k.number(c.task.Poll, 1) != 0 {
 		t.Timeout = cmp.Or(t.Timeout, limit)
 	} else if !t.Probes {

@@ -106,15 +106,12 @@ func (c *call) execute() *outcome {
 		c.reportLeftOut()
 	}
 	if !holds && k.err == nil {
-		c.noteSkip()
-		if c.driver.Pending() { // the condition may turn out otherwise
-			c.traceReads()
-		}
+		c.mode().skip(c)
 		return &outcome{skipped: true, result: jinja.DictOf(
 			"changed", false, "skipped", true, "skip_reason", "Conditional result was False", "false_condition", written(because))}
 	}
-	if c.ahead != nil && isUnknown(k.err) && !c.directs() {
-		c.ahead.guessed, c.ahead.certain, k.err = true, false, nil
+	if isUnknown(k.err) && !c.directs() && c.mode().guess() {
+		k.err = nil
 	}
 	cause := cmp.Or(c.early, k.err, c.scope.doubt, c.checked().doubt)
 	k.bool(c.scope.keywords.NoLog, false) // only to find errors
@@ -272,13 +269,15 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	case isFatal(err):
 		fatal, _ := errors.AsType[fatalError](err)
 		return &outcome{fatal: fatal.error}
-	case isUnknown(err) && (c.ahead != nil || c.driver.Check()):
+	case isUnknown(err):
 		if changed, _ := result.Lookup("changed"); changed == false { // its earlier steps do not count
 			c.changes = false
 		}
-		return c.postpone(v, err)
+		if postponed := c.mode().postpone(c, v, err); postponed != nil {
+			return postponed
+		}
 	case c.mayBeMistaken(err):
-		return c.postpone(v, &program.Waiting{Why: errors.New("it may depend on the earlier change of " + c.driver.Assumed())})
+		return c.check.postpone(c, v, &program.Waiting{Why: errors.New("it may depend on the earlier change of " + c.driver.Assumed())})
 	case c.strands(err):
 		c.unsure()
 		return &outcome{skipped: true, result: jinja.DictOf("changed", false, "skipped", true)}
@@ -316,12 +315,8 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 		c.unsure()
 	}
 	o.fatal = c.record(o)
-	if c.ahead != nil || !c.failed && (c.directs() || o.skipped && (c.steps == 0 || c.bridged != nil)) {
-		return o
-	}
-	v.Title, v.Unchecked = c.title(), c.unchecked()
-	if reported := c.driver.Report(v); o.err != nil {
-		o.err = reported
+	if silent := c.directs() || o.skipped && (c.steps == 0 || c.bridged != nil); c.failed || !silent {
+		c.mode().report(c, v, o)
 	}
 	return o
 }

@@ -21,6 +21,9 @@ func (w *walker) unsure() {
 	}
 }
 
+// sure reports whether the walker is the real one, or a lookahead that is certain.
+func (w *walker) sure() bool { return w.ahead == nil || w.ahead.certain }
+
 func (l *lookahead) confidence() program.Confidence {
 	switch {
 	case l.guessed:

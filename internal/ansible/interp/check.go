@@ -14,14 +14,16 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 )
 
-// check is what a walker keeps only in check mode.
+// check is the [mode] that only plans changes, and what a walker keeps for it.
 type check struct {
+	applying // the engine leaves out the changes
+
 	trail []trace // the calls in the blocks that it is in
 	doubt error   // why the play may have ended for the host
 }
 
 // mayEnd makes the rest of the play wait.
-func (k *check) mayEnd(why error) { k.doubt = cmp.Or(k.doubt, why) }
+func (ck *check) mayEnd(why error) { ck.doubt = cmp.Or(ck.doubt, why) }
 
 // checked returns the state of the check, which is empty in an apply.
 func (w *walker) checked() check {
@@ -31,29 +33,53 @@ func (w *walker) checked() check {
 	return *w.check
 }
 
-// postpone reports, in check mode, that the call depends on a change that was not made.
-func (c *call) postpone(v program.Verdict, why error) *outcome {
-	c.unsure()
+func (ck *check) equip(w *walker, sc *scope, l *vars.Scope) {
+	ck.applying.equip(w, sc, l)
+	l.Ahead = sc.unknown != nil // apply may never run these lookups
+	l.Altered, l.Regrouped = w.driver.AlteredLocally, w.regrouped
+	if w.run.book.IsOpen() {
+		l.Reads = &w.run.reads
+	}
+	if l.Repeat != nil {
+		l.CurrentFacts = w.currentFacts()
+	}
+}
+
+func (*check) skip(c *call) {
+	c.noteSkip()
+	if c.driver.Pending() { // the condition may turn out otherwise
+		c.traceReads()
+	}
+}
+
+// finish leaves the records of handlers alone, since a check has written none.
+func (*check) finish(w *walker, t *project.Task, sc *scope, o *outcome) error {
+	if o.err == nil {
+		return nil
+	}
+	return w.fail(t, sc, o)
+}
+
+// unknownOutcome returns the outcome of a call that is postponed, and makes what it may define unknown.
+func (c *call) unknownOutcome(known *jinja.Dict) *outcome {
 	unknown := jinja.Unknown{Cause: c.title()}
+	o := &outcome{waits: unknown, result: &partial{Dict: known, cause: c.title(), loops: c.task.Loop != nil && c.item == nil}, effects: c.effects}
+	if forget := c.forgetting(unknown); forget != nil {
+		c.affect(forget)
+		o.effects = append(o.effects, forget)
+	}
+	return o
+}
+
+// postpone reports that the call depends on a change that was not made.
+func (*check) postpone(c *call, v program.Verdict, why error) *outcome {
 	if original, ok := errors.AsType[jinja.Unknown](why); ok {
 		why = original
 	} else if waiting, ok := errors.AsType[*program.Waiting](why); ok {
 		why = waiting.Why
 	}
-	result := &jinja.Dict{}
-	o := &outcome{waits: unknown, result: &partial{Dict: result, cause: c.title(), loops: c.task.Loop != nil && c.item == nil}, effects: c.effects}
-	if c.ahead != nil && !c.driver.Check() { // after a change, everything is probed again anyway
-		result.Set("changed", false)
-		o.waits = nil
-	}
-	if forget := c.forgetting(unknown); forget != nil {
-		c.affect(forget)
-		o.effects = append(o.effects, forget)
-	}
+	o := c.unknownOutcome(&jinja.Dict{})
 	o.fatal = c.record(o)
-	if c.check == nil {
-		return o
-	}
 	v.Title, v.Waits, v.Changed = c.title(), why, c.changes
 	v.Opaque = c.suppose()
 	c.traceReads()

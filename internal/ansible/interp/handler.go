@@ -200,7 +200,7 @@ func (c *call) record(o *outcome) error {
 		}
 		h.notified = h.notified || changed
 	}
-	c.leaveTrace(o, first)
+	c.mode().remember(c, o, first)
 	return cmp.Or(c.driver.Mark(true, mark...), c.driver.Mark(false, unmark...))
 }
 

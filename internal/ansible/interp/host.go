@@ -43,18 +43,17 @@ func (h *host) DoLocal(ts ...tasks.Task) (module.Outcome, error) {
 	return h.do(to, ts)
 }
 
-func (h *host) do(to *target, ts []tasks.Task) (o module.Outcome, err error) {
-	c := h.call
+func (h *host) do(to *target, ts []tasks.Task) (module.Outcome, error) {
 	steps, err := h.steps(to, ts)
 	if err != nil {
-		return o, err
+		return module.Outcome{}, err
 	}
-	if c.ahead != nil {
-		if !c.ahead.sameShell(to) {
-			c.unsure()
-		}
-		return h.peek(c.walker, steps)
-	}
+	return h.call.mode().do(h, to, steps)
+}
+
+// converge hands the steps to the engine, until one fails.
+func (h *host) converge(to *target, steps []*program.Step) (o module.Outcome, err error) {
+	c := h.call
 	for i, s := range steps {
 		o, err = c.attempt(to, s, func(changing bool, peek program.Peek) {
 			c.lookAhead(peek, func(a *walker) error { return h.assume(a, to, steps[i+1:], changing) })
@@ -116,7 +115,7 @@ func classify(err error) error {
 	return fatalError{err}
 }
 
-// peek is do for a lookahead. It names all steps, even if the outcome of one is not known.
+// peek is converge for a lookahead. It names all steps, even if the outcome of one is not known.
 func (h *host) peek(a *walker, steps []*program.Step) (o module.Outcome, first error) {
 	for _, s := range steps {
 		if a.ahead.ended || s.Probing.Awaits {
@@ -227,7 +226,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		if c.bridged != nil { // a saved plan approves all its scripts or none
 			s.ID, s.Bridged, s.Source = c.id, true, c.bridged.Digest
 		}
-		if s.Title = c.task.Action; c.ahead == nil || c.ahead.certain {
+		if s.Title = c.task.Action; c.sure() {
 			s.Title = c.title()
 		}
 		if similar, ok := t.(module.Similar); ok {
@@ -263,10 +262,11 @@ func (h *host) Reconnect(within time.Duration) error {
 
 func (h *host) Sleep(pause time.Duration) error {
 	c := h.call
-	if c.unsure(); pause <= 0 || c.driver.Check() {
+	if c.unsure(); pause <= 0 {
 		return nil
 	}
-	return classify(c.driver.Sleep(pause, c.title(), "waiting for "+pause.String()))
+	_, err := c.sleep(pause, "waiting for "+pause.String())
+	return classify(err)
 }
 
 func (h *host) Find(kind, name string) (string, error) { return h.call.view.FindTree(kind, name) }

@@ -84,8 +84,8 @@ func (c *call) dispatch() (module.Result, error) {
 	limit, poll := k.seconds(c.task.Async, 0), k.number(c.task.Poll, 1)
 	readOnly := c.onlyReads(&k, m)
 	if k.err != nil {
-		if c.ahead != nil && a.run == nil && isUnknown(k.err) {
-			c.guess(m)
+		if a.run == nil && isUnknown(k.err) && c.mode().guess() {
+			c.sketch(m)
 		}
 		return nil, invalidError{k.err}
 	}

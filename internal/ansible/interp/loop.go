@@ -107,8 +107,8 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 		if c.limited(betweenItems) {
 			w.unsure()
 		}
-		if pause := k.seconds(t.Loop.Pause, 0); pause > 0 && i > 0 && !w.driver.Check() {
-			if err := w.driver.Sleep(pause, c.title(), "pausing between items"); err != nil {
+		if pause := k.seconds(t.Loop.Pause, 0); pause > 0 && i > 0 {
+			if _, err := c.sleep(pause, "pausing between items"); err != nil {
 				return &outcome{fatal: err}
 			}
 		}

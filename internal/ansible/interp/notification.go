@@ -179,7 +179,7 @@ func (c *call) notification(i int) notification {
 		return n
 	}
 	n := notification{name: h.marker}
-	if c.ahead != nil && !c.ahead.certain || len(c.usageOf(h).names) == 0 {
+	if !c.sure() || len(c.usageOf(h).names) == 0 {
 		return n
 	}
 	n.note = note{Version: noteVersion, Instance: c.instanceOf(h)}
@@ -246,7 +246,7 @@ func (w *walker) hide(names ...string) {
 
 // updateRecords follows a task that may have set variables of the handlers that are notified.
 func (w *walker) updateRecords(t *project.Task, sc *scope, o *outcome) error {
-	if w.ahead != nil || t.Register == nil && len(o.effects) == 0 || w.driver.Check() {
+	if t.Register == nil && len(o.effects) == 0 {
 		return nil
 	}
 	if sc.keywords.NoLog != nil || o.secret {

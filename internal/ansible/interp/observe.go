@@ -13,12 +13,7 @@ import (
 )
 
 // watcher returns the run's observer, or nil if it has none or the walker only looks ahead.
-func (w *walker) watcher() observe.Observer {
-	if w.ahead != nil {
-		return nil
-	}
-	return observe.From(w.run.options.Context)
-}
+func (w *walker) watcher() observe.Observer { return w.others.observer(w) }
 
 func (p *Play) observed() observe.Play {
 	return observe.Play{Number: p.number, Name: p.Name, Tree: p.tree, Tags: p.listedTags, Patterns: p.listedPatterns}

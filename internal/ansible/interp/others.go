@@ -5,12 +5,13 @@ import (
 	"sync/atomic"
 
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// others is all that a walker does which other hosts can notice. [local] does it, [published] also
-// tells the other workers, and [unseen] serves a lookahead.
+// others is all that a walker does which other hosts or the user can notice. [local] does it,
+// [published] also tells the other workers, and [unseen] serves a lookahead.
 type others interface {
 	wait(w *walker, sc *scope, must bool) error // see [walker.wait]
 	set(w *walker, host string, e effect)       // changes the variables of any host
@@ -32,6 +33,11 @@ type others interface {
 	add(c *call, a *addition) (changed bool, err error)
 	refresh(w *walker) error // reads the inventory again
 	setPending(w *walker, flag *atomic.Bool)
+
+	warn(w *walker, text string)
+	ask(w *walker, question string, private bool) (string, error)
+	confirm(w *walker, t *project.Task, sc *scope) (bool, error) // see [walker.confirmed]
+	observer(w *walker) observe.Observer                         // may be nil
 }
 
 // local acts on the hosts of this process.
@@ -103,6 +109,17 @@ func (local) add(c *call, a *addition) (bool, error) {
 // setPending sets Run.localPending or Run.hostsPending.
 func (local) setPending(_ *walker, flag *atomic.Bool) { flag.Store(true) }
 
+func (local) warn(w *walker, text string)         { w.run.warn(text) }
+func (local) observer(w *walker) observe.Observer { return observe.From(w.run.options.Context) }
+
+func (local) ask(w *walker, question string, private bool) (string, error) {
+	return w.run.ask(question, private)
+}
+
+func (local) confirm(w *walker, t *project.Task, sc *scope) (bool, error) {
+	return w.confirmed(sc, titleOf(t, sc, w.variables(sc, nil)))
+}
+
 // unseen changes only the lookahead itself.
 type unseen struct{}
 
@@ -131,6 +148,12 @@ func (unseen) useShell(w *walker, shell inventory.Host) (err error) {
 
 func (unseen) refresh(*walker) error { return fatalError{program.ErrEnough} }
 
+func (unseen) ask(*walker, string, bool) (string, error) { return "", fatalError{program.ErrEnough} }
+
+func (unseen) confirm(*walker, *project.Task, *scope) (bool, error) { return true, nil }
+
+func (unseen) warn(*walker, string)                           {}
+func (unseen) observer(*walker) observe.Observer              { return nil }
 func (unseen) arrive(*walker, string) *shared                 { return nil }
 func (unseen) lead(*walker, *shared, []effect)                {}
 func (unseen) fail(*walker)                                   {}

@@ -35,7 +35,7 @@ func (r *reads) Value(name, text string) { r.values.Store([2]string{name, text},
 
 // traceReads notes what a call would read that the check does not carry out, although the run may.
 func (c *call) traceReads() {
-	if c.check == nil || !c.run.book.IsOpen() {
+	if !c.run.book.IsOpen() {
 		return
 	}
 	view := c.quietView()

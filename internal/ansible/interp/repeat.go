@@ -16,7 +16,7 @@ import (
 
 // repeater returns [vars.Scope.Repeat] for one view, or nil if no plan is made or applied.
 func (w *walker) repeater(sc *scope) func(string, value.Place, func() (any, error)) (any, error) {
-	if w.ahead != nil || !w.run.book.Values().Active() {
+	if !w.run.book.Values().Active() {
 		return nil
 	}
 	var counts map[string]int
@@ -50,7 +50,7 @@ func (p *Play) identity() string {
 
 // repeatDateTime gives facts that were just gathered the time of the plan.
 func (c *call) repeatDateTime(facts *jinja.Dict) {
-	repeat := c.repeater(c.scope)
+	repeat := c.layers(c.scope, c.locals).Repeat
 	for _, name := range []string{"date_time", "ansible_date_time"} {
 		now, has := facts.Lookup(name)
 		if !has || repeat == nil {

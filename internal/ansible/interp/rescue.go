@@ -23,9 +23,9 @@ type trace struct {
 	notified []int           // the handlers that it was the first to notify
 }
 
-// leaveTrace records the outcome of a call, and the handlers that it was the first to notify.
-func (c *call) leaveTrace(o *outcome, notified []int) {
-	if !c.scope.inBlock || c.check == nil {
+// remember adds the call to the trail of the blocks that it is in.
+func (ck *check) remember(c *call, o *outcome, notified []int) {
+	if !c.scope.inBlock {
 		return
 	}
 	t := trace{steps: c.plannedSteps, notified: notified}
@@ -42,7 +42,7 @@ func (c *call) leaveTrace(o *outcome, notified []int) {
 	if k := (keywords{view: c.view}); (c.fallible || o.waits != nil) && !isFalse(c.task.FailedWhen) && !k.bool(c.scope.keywords.IgnoreErrors, false) {
 		t.risk = c.title()
 	}
-	c.check.trail = append(c.check.trail, t)
+	ck.trail = append(ck.trail, t)
 }
 
 // afterRisk makes the results of a block's calls unknown, from the first that may fail. It returns

@@ -186,25 +186,9 @@ func (w *walker) variables(sc *scope, locals *jinja.Dict) *vars.View {
 }
 
 func (w *walker) layers(sc *scope, locals *jinja.Dict) vars.Scope {
-	l := vars.Scope{Params: sc.params, Locals: withLocals(sc.locals, locals), Magic: magic{w, sc, locals}, Delegate: sc.delegate, Ahead: w.ahead != nil}
-	l.NoLog, l.Repeat = sc.keywords.NoLog, w.repeater(sc)
-	if w.ahead != nil {
-		l.Volatile, l.Acts = w.unsure, w.ahead.end
-	} else if w.onWorker() {
-		l.Record = func(name string, optional bool, compute func() (any, error)) (any, error) {
-			return w.recorded(sc.id(), name, optional, compute)
-		}
-	}
-	if w.check != nil {
-		l.Ahead = sc.unknown != nil // apply may never run these lookups
-		l.Altered, l.Regrouped = w.driver.AlteredLocally, w.regrouped
-		if w.run.book.IsOpen() {
-			l.Reads = &w.run.reads
-		}
-		if l.Repeat != nil {
-			l.CurrentFacts = w.currentFacts()
-		}
-	}
+	l := vars.Scope{Params: sc.params, Locals: withLocals(sc.locals, locals), Magic: magic{w, sc, locals}, Delegate: sc.delegate}
+	l.NoLog = sc.keywords.NoLog
+	w.mode().equip(w, sc, &l)
 	if w.tree.Vars != nil {
 		l.Play = append(l.Play, *w.tree.Vars)
 	}

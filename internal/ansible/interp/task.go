@@ -50,8 +50,8 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	if err := w.throttle(sc, atOnce); err != nil {
 		return err
 	}
-	if w.run.options.Step && w.ahead == nil && !sc.unreported && t.Module != "meta" {
-		if yes, err := w.confirmed(sc, titleOf(t, sc, k.view)); !yes {
+	if w.run.options.Step && !sc.unreported && t.Module != "meta" {
+		if yes, err := w.others.confirm(w, t, sc); !yes {
 			return err
 		}
 	}
@@ -180,11 +180,8 @@ func (w *walker) conclude(t *project.Task, sc *scope, o *outcome) error {
 		w.executed++
 	}
 	w.register(t, sc, nil, o.result)
-	if err := w.updateRecords(t, sc, o); err != nil && o.err == nil {
+	if err := w.mode().finish(w, t, sc, o); err != nil {
 		return err
-	}
-	if o.err != nil && w.ahead == nil {
-		return w.fail(t, sc, o)
 	}
 	for i, then := range o.then {
 		done := w.expect(func(a *walker) error { return a.conclude(t, sc, &outcome{then: o.then[i+1:]}) })

@@ -147,8 +147,4 @@ func (w *walker) wait(sc *scope, must bool) error { return w.others.wait(w, sc, 
 func (w *walker) affect(e effect) { w.others.set(w, w.host, e) }
 
 // notice shows a warning. A lookahead leaves that to the real walk.
-func (w *walker) notice(text string) {
-	if w.ahead == nil {
-		w.run.warn(text)
-	}
-}
+func (w *walker) notice(text string) { w.others.warn(w, text) }
