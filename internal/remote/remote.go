@@ -98,6 +98,9 @@ type Client struct {
 	// [ErrDetached] if the user does not want to follow the run.
 	Start func(context.Context, Request) (Run, error)
 
+	// Latest, if not nil, returns the ID of the run that Start has started last, or "".
+	Latest func() string
+
 	// Attached, if not nil, is a run that was started earlier, with Request. The command then
 	// only shows it, and reads no inventory.
 	Attached Run

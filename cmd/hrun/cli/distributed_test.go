@@ -173,6 +173,18 @@ func TestHistoryOfAnUnknownOutcome(t *testing.T) {
 	}
 }
 
+func TestHistoryNamesTheRunThatWasLeft(t *testing.T) {
+	f := newFleet(t, "")
+	f.apply(remote.WithClient(f.Context(), &remote.Client{
+		ID:     "rollout",
+		Start:  func(context.Context, remote.Request) (remote.Run, error) { return nil, remote.ErrDetached },
+		Latest: func() string { return "rollout.check" },
+	}), f.client)
+	if _, shown := f.command(f.Context(), "log", "last"); !strings.Contains(shown, "attach rollout.check") {
+		t.Errorf("want the ID of the preview:\n%s", shown)
+	}
+}
+
 // Exit code 1 promises that nothing was changed.
 func TestExitCodeOfARunThatEndsEarly(t *testing.T) {
 	for name, c := range map[string]struct {

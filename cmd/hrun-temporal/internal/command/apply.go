@@ -66,7 +66,7 @@ only detaches. The run also goes on if this process is killed.
 		name := index(p.Args, flags, cmd.Name()) // flags may precede it
 		args := without(slices.Concat(p.Args[:name], p.Args[min(name+1, len(p.Args)):]), flags, "address", "key-file", "detach", "id", "failover")
 		s.args = without(args, flags, "report") // that file belongs on this machine
-		return p.apply(remote.WithClient(detachingOn(cmd.Context(), syscall.SIGHUP), &remote.Client{ID: s.id, Start: s.start}), args)
+		return p.apply(remote.WithClient(detachingOn(cmd.Context(), syscall.SIGHUP), &remote.Client{ID: s.id, Start: s.start, Latest: s.latest}), args)
 	}
 }
 
@@ -108,6 +108,13 @@ func (s *starter) start(ctx context.Context, request remote.Request) (_ remote.R
 		return nil, remote.ErrDetached
 	}
 	return run, nil // despite --detach, the command cancels it, or shows why a queue has no worker
+}
+
+func (s *starter) latest() string {
+	if len(s.runs) == 0 {
+		return ""
+	}
+	return s.runs[len(s.runs)-1].ID
 }
 
 func (s *starter) close() {

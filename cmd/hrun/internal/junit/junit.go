@@ -147,7 +147,7 @@ func (r *Report) Write(w io.Writer, head record.Head, now time.Time, how record.
 		run.Error = &outcome{Type: "error", Message: text(first), Text: lines(errs...)}
 	}
 	if how.Detached && run.Error == nil {
-		run.Skipped = &outcome{Type: "detached", Message: text("detached from run " + head.Distributed + ", whose outcome is unknown")}
+		run.Skipped = &outcome{Type: "detached", Message: text("detached from run " + cmp.Or(how.Attach, head.Distributed) + ", whose outcome is unknown")}
 	}
 	if run.Error != nil || run.Skipped != nil || run.Stderr != "" || len(doc.Suites) == 0 {
 		doc.add("hrun", head.Started, []testCase{run})

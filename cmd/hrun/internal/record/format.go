@@ -106,6 +106,7 @@ type end struct {
 	Stopped bool     `json:"interrupted,omitempty"`
 	Pending bool     `json:"pending,omitempty"`
 	Left    bool     `json:"detached,omitempty"`
+	Attach  string   `json:"attach,omitempty"`
 	Partial bool     `json:"partial,omitempty"`
 	Errors  []string `json:"errors,omitempty"`
 	Omitted int      `json:"omitted,omitempty"` // results for which there was no room

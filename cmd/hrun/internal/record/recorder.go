@@ -25,6 +25,7 @@ type Ending struct {
 	Interrupted bool     // by a signal, or canceled by someone else
 	Pending     bool     // the status only says that changes are pending
 	Detached    bool     // it has left a distributed run that may go on
+	Attach      string   // the ID of that run, if it is not that of the head
 	Partial     bool     // workers may have made changes that they have not reported
 	Errors      []string // that belong to no host
 }
@@ -81,7 +82,7 @@ func (r *Recorder) End(at time.Time, how Ending) {
 	defer r.mu.Unlock()
 	last := r.end
 	last.Status, last.Stopped, last.Pending, last.Elapsed = how.Status, how.Interrupted, how.Pending, r.since(at)
-	last.Left, last.Partial = how.Detached, how.Partial
+	last.Left, last.Attach, last.Partial = how.Detached, how.Attach, how.Partial
 	for _, text := range how.Errors {
 		last.Errors = append(last.Errors, r.policy.Error(text))
 	}

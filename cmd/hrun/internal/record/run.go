@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -197,7 +198,7 @@ func (h *Host) note(e Entry, started *starts[Entry]) Entry {
 
 func (r *Run) finish(e *end) {
 	r.State, r.Elapsed, r.Omitted = Ended, milliseconds(e.Elapsed), e.Omitted
-	r.Ending = Ending{Status: e.Status, Interrupted: e.Stopped, Pending: e.Pending, Detached: e.Left, Partial: e.Partial, Errors: e.Errors}
+	r.Ending = Ending{Status: e.Status, Interrupted: e.Stopped, Pending: e.Pending, Detached: e.Left, Attach: e.Attach, Partial: e.Partial, Errors: e.Errors}
 	for i, span := range e.Spans[:min(len(e.Spans), len(r.Hosts))] {
 		if span != [2]int64{} {
 			r.Hosts[i].From, r.Hosts[i].To = r.at(span[0]), r.at(span[1])
@@ -209,7 +210,7 @@ func (r *Run) finish(e *end) {
 		}
 	}
 	if e.Left { // a summary would cover only what the client has seen
-		r.State = Detached
+		r.State, r.Distributed = Detached, cmp.Or(e.Attach, r.Distributed)
 		return
 	}
 	if e.Summary == nil {

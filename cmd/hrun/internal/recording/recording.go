@@ -152,6 +152,9 @@ func (r *Recording) ending(ctx context.Context, err error, status func(error) in
 	all := cmderr.Flatten(err)
 	how := record.Ending{Status: status(err), Interrupted: err != nil && ctx.Err() != nil || errors.Is(err, remote.ErrCanceled)}
 	how.Detached, how.Partial = r.in.Detached || errors.Is(err, remote.ErrUnobserved), errors.Is(err, remote.ErrIncomplete)
+	if client := remote.ClientOf(ctx); how.Detached && client != nil && client.Latest != nil {
+		how.Attach = client.Latest() // a preview and a second pass have IDs of their own
+	}
 	how.Pending = err != nil && !slices.ContainsFunc(all, func(e error) bool { return !cmderr.Is[*cmderr.PendingError](e) })
 	for _, e := range all {
 		ofHosts := cmderr.Reported(e) || cmderr.Is[*runner.StoppedError](e) || cmderr.Is[*runner.NotCreatedError](e) || cmderr.Is[*cmderr.CommandError](e)
