@@ -4,7 +4,7 @@
 // docs/performance.md, which describes the method. It needs root and an idle machine.
 // Mage runs it in the top directory of the module:
 //
-//	go run ./cmd/internal/bench [-run PATTERN] [-limit 1m] [-small]
+//	go run ./cmd/internal/bench [-run PATTERN] [-limit 5m] [-small]
 //
 // Progress goes to standard error. A missed goal is not an error; a command that fails or
 // leaves the wrong result is.
@@ -32,7 +32,7 @@ func main() {
 	var s settings
 	pattern := flag.String("run", "", "run only the cases whose names match this regular expression")
 	flag.StringVar(&s.hrun, "hrun", "bin/hrun", "the binary to measure")
-	flag.DurationVar(&s.limit, "limit", time.Minute, "stop a command after this time")
+	flag.DurationVar(&s.limit, "limit", 5*time.Minute, "stop a command after this time")
 	flag.BoolVar(&s.small, "small", false, "use tiny sizes and one round, to test the benchmark itself")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -58,6 +58,18 @@ func benchmarks() []benchmark {
 		{"upload/50ms", upload(farAway)},
 		{"hapx", hapx},
 		{"playbook", playbook},
+		{"projects/files", changedFiles},
+		{"projects/hardening/0ms", hardening(0)},
+		{"projects/hardening/50ms", hardening(farAway)},
+		{"projects/deploy", tiers},
+		{"delegation", delegation},
+		{"growth/local-copy", tenfold("local hosts with a `copy`", 50, 12, localCopies)},
+		{"growth/local-fact", tenfold("local hosts with a `set_fact`", 100, 12, localFacts)},
+		{"growth/vault", tenfold("vault values through `b64encode`", 200, 12, vaultValues)},
+		{"growth/combine", tenfold("items added with `combine`", 300, 20, accumulate("all | default({}) | combine({item: 1})"))},
+		{"growth/append", tenfold("items appended to a list", 500, 20, accumulate("all | default([]) + [item]"))},
+		{"growth/edits", tenfold("checked edits of one file", 100, 12, checkedEdits)},
+		{"growth/inventory", tenfold("hosts in an inventory", 10_000, 12, largeInventory)},
 		{"simulated", simulated},
 		{"temporal/simulated", temporal("simulated")},
 		{"temporal/ssh", temporal("ssh")},

@@ -66,7 +66,7 @@ func (t *trial) ansibles() []tool {
 		return slices.Concat([]string{"env", "ANSIBLE_PIPELINING=1", "ANSIBLE_TIMEOUT=120", "ANSIBLE_HOME=" + t.path("ansible"),
 			"ANSIBLE_SSH_CONTROL_PATH_DIR=" + t.dir, "ANSIBLE_SSH_ARGS=-o ControlMaster=auto -o ControlPersist=10m"}, settings, []string{path})
 	}
-	tools := []tool{{"ansible-core " + version, with(), 10}}
+	tools := []tool{{"ansible-core " + version, with(), 30}}
 	_, dir, err := t.execute(t.ctx, []string{python, "-c", "import ansible_mitogen as m; print(m.__path__[0])"})
 	if err != nil {
 		log.Print("  Mitogen is not installed")
