@@ -35,16 +35,18 @@ func (t Tiers) Groups() string {
 
 // Verify returns an error unless the hosts with those root directories serve a release.
 func (t Tiers) Verify(roots []string, release int) error {
-	var pool strings.Builder
 	for i := 4; i < t.Hosts; i++ {
-		fmt.Fprintf(&pool, "host%d up\n", i+1)
 		if err := holds(roots[i], "/var/log/shop/running", fmt.Sprintf("server %d\n", release)); err != nil {
 			return err
 		}
 	}
 	for _, root := range roots[:2] {
-		if err := holds(root, "/etc/shop/pool", pool.String()); err != nil {
+		log, err := os.ReadFile(filepath.Join(root, "/var/log/shop/pool"))
+		if err != nil {
 			return err
+		}
+		if got, want := strings.Count(string(log), fmt.Sprintf(" %d\n", release)), 2*(t.Hosts-4); got != want {
+			return fmt.Errorf("a load balancer has got %d commands, want %d", got, want)
 		}
 	}
 	return holds(roots[2], fmt.Sprint("/var/log/shop/schema-", release), fmt.Sprintln(release))
