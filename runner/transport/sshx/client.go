@@ -25,6 +25,9 @@ type client struct {
 
 	granted atomic.Bool                            // a session
 	another func(context.Context) (*client, error) // dials the host once more; nil for a bastion
+	dialing chan struct{}                          // held while another is called
+	spareMu sync.Mutex
+	spare   *spare
 
 	arrivals  *arrivals
 	interval  time.Duration // of keepalives
@@ -41,6 +44,8 @@ func newClient(c *ssh.Client, h hop, arrivals *arrivals, keepAlive time.Duration
 		host:   h.host,
 		ended:  make(chan struct{}),
 		after:  func() {},
+
+		dialing: make(chan struct{}, 1),
 
 		arrivals:  arrivals,
 		interval:  keepAlive,

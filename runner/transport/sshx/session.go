@@ -4,12 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 
 	"golang.org/x/crypto/ssh"
 )
 
 // session opens a channel for one program. An sshd that grants no more of them
-// on this connection is asked on another, which ends with the program.
+// on this connection is asked on another, which ends with its last program.
 func (c *client) session(ctx context.Context) (ssh.Channel, *exit, error) {
 	channel, requests, err := c.open(ctx)
 	if err == nil {
@@ -22,24 +23,81 @@ func (c *client) session(ctx context.Context) (ssh.Channel, *exit, error) {
 	if c.another == nil || !c.granted.Load() { // it would refuse the first one there, too
 		return nil, nil, &sessionError{refused: err}
 	}
-	spare, err2 := c.another(ctx)
+	channel, exit, err2 := c.spareSession(ctx)
 	if err2 != nil {
 		return nil, nil, &sessionError{err, err2}
 	}
-	channel, requests, err2 = spare.open(ctx)
-	if err2 != nil {
-		_ = spare.Close()
-		return nil, nil, &sessionError{err, err2}
+	return channel, exit, nil
+}
+
+// spare is a further connection, which has the sessions that a client was refused. Those that it is
+// refused itself go to its own spare, so there are no more logins than MaxSessions demands.
+type spare struct {
+	*client
+	users int // guarded by the first client's spareMu
+}
+
+func (c *client) spareSession(ctx context.Context) (ssh.Channel, *exit, error) {
+	select {
+	case c.dialing <- struct{}{}:
+	case <-ctx.Done():
+		return nil, nil, context.Cause(ctx)
 	}
-	exit := follow(requests, spare.lost)
+	dialed := sync.OnceFunc(func() { <-c.dialing })
+	defer dialed()
+	s := c.joinSpare()
+	if s != nil {
+		dialed()
+	} else { // the others wait until it has granted a session
+		another, err := c.another(ctx)
+		if err != nil {
+			return nil, nil, err
+		}
+		another.another, s = c.another, &spare{client: another, users: 1}
+	}
+	channel, exit, err := s.session(ctx)
+	if err != nil {
+		c.leaveSpare(s)
+		return nil, nil, err
+	}
+	c.spareMu.Lock()
+	c.spare = s
+	c.spareMu.Unlock()
 	go func() {
 		select {
 		case <-exit.closed:
 		case <-c.ended:
 		}
-		_ = spare.Close()
+		c.leaveSpare(s)
 	}()
 	return channel, exit, nil
+}
+
+// joinSpare returns nil unless there is a spare connection that works.
+func (c *client) joinSpare() *spare {
+	c.spareMu.Lock()
+	defer c.spareMu.Unlock()
+	s := c.spare
+	if s == nil || s.users == 0 {
+		return nil
+	}
+	select {
+	case <-s.ended:
+		return nil
+	default:
+		s.users++
+		return s
+	}
+}
+
+func (c *client) leaveSpare(s *spare) {
+	c.spareMu.Lock()
+	s.users--
+	unused := s.users == 0
+	c.spareMu.Unlock()
+	if unused {
+		_ = s.Close()
+	}
 }
 
 // uploadSession is an [upload.Opener].

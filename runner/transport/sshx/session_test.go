@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -70,6 +71,29 @@ func TestMoreSessionsThanTheHostGrants(t *testing.T) {
 		if err := s.Wait(); err == nil || errors.As(err, new(*transport.ExitError)) {
 			t.Errorf("after the end: %v", err)
 		}
+	}
+}
+
+func TestSessionsBeyondTheLimitShareLogins(t *testing.T) {
+	w := newWorld(t)
+	conn, d := w.node(t, "MaxSessions 3")
+	open := func() {
+		if s, err := conn.Shell(t.Context()); err != nil {
+			t.Error(err)
+		} else {
+			speaks(t, s, "here")
+		}
+	}
+	open()
+	var all sync.WaitGroup
+	for range 8 {
+		all.Go(open)
+	}
+	all.Wait()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if n := strings.Count(d.log.String(), "Accepted publickey"); n > 3 {
+		t.Errorf("%d logins for 9 sessions", n)
 	}
 }
 
