@@ -34,12 +34,33 @@ func In(dir, script string) effect.Effects {
 	return e
 }
 
+// Claims returns the files that a script visibly writes. It shares those that it only creates or
+// appends to, since no update is lost if several scripts do that at once.
+func Claims(dir, script string) (claims []effect.Claim) {
+	f := finder{dir: dir}
+	f.script(script, maxNesting)
+	others := map[string]int{} // how often each is named, other than to add to it
+	for _, r := range f.reads {
+		others[r.Name]++
+	}
+	for _, name := range f.added {
+		others[name]--
+	}
+	for _, r := range f.alters {
+		if r.Kind != effect.Mentioned {
+			claims = append(claims, effect.Claim{Resource: r, Shared: others[r.Name] <= 0 && slices.Contains(f.added, r.Name)})
+		}
+	}
+	return claims
+}
+
 // maxNesting is how deep the scripts of sh -c are followed.
 const maxNesting = 3
 
 type finder struct {
 	dir           string
 	reads, alters []effect.Resource
+	added         []string // the files that it creates or appends to
 	opaque        bool
 	lists         bool // it looks at things that a new package adds to, such as a directory or the accounts
 }
@@ -80,7 +101,9 @@ func (f *finder) walk(root syntax.Node, depth int) {
 
 func (f *finder) redirect(r *syntax.Redirect) {
 	switch r.Op {
-	case syntax.RdrOut, syntax.AppOut, syntax.RdrClob, syntax.RdrAll, syntax.AppAll, syntax.RdrInOut:
+	case syntax.AppOut, syntax.AppAll:
+		f.add(words([]*syntax.Word{r.Word}))
+	case syntax.RdrOut, syntax.RdrClob, syntax.RdrAll, syntax.RdrInOut:
 		f.write(effect.Path, words([]*syntax.Word{r.Word}))
 	case syntax.RdrIn:
 		f.read(words([]*syntax.Word{r.Word}))
@@ -158,8 +181,14 @@ func (f *finder) call(argv []string, depth int) {
 			operands = operands[1:]
 		}
 		f.write(kind, operands)
-	case "mkdir", "touch", "tee", "truncate", "shred":
-		f.write(effect.Path, operands)
+	case "mkdir", "touch":
+		f.add(operands)
+	case "tee", "truncate", "shred":
+		if program == "tee" && (hasOption(args, "a") || has("--append")) {
+			f.add(operands)
+		} else {
+			f.write(effect.Path, operands)
+		}
 	case "rm", "rmdir", "mv", "unlink":
 		f.write(effect.Tree, operands)
 	case "sh", "bash", "dash":
@@ -242,6 +271,11 @@ func (f *finder) read(names []string) {
 func (f *finder) write(kind effect.Kind, names []string) {
 	f.read(names)
 	f.alters = append(f.alters, kind.Of(f.resolve(names)...)...)
+}
+
+func (f *finder) add(names []string) {
+	f.write(effect.Path, names)
+	f.added = append(f.added, f.resolve(names)...)
 }
 
 // unknown takes the arguments of a program that may do anything with the paths among them.

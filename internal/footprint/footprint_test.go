@@ -73,3 +73,25 @@ func TestWhatAScriptReads(t *testing.T) {
 		}
 	}
 }
+
+func TestScriptsThatEditOneFileConflict(t *testing.T) {
+	for _, c := range []struct {
+		a, b string
+		want bool
+	}{
+		{"sleep 1", "sleep 1", false},
+		{"drain --config /etc/lb a", "drain --config /etc/lb b", false},
+		{"echo a >>/log", "echo b | tee -a /log", false},
+		{"mkdir -p /d; dump >/d/a", "mkdir -p /d; dump >/d/b", false},
+		{"echo a >/dev/null", "echo b >/dev/null", false},
+		{"sed -i /a/d /f", "sed -i /b/d /d/../f", true},
+		{"sed -i /a/d /f", "echo b >>/f", true},
+		{"grep -q a /f || echo a >>/f", "grep -q a /f || echo a >>/f", true},
+		{"rm -r /d", "touch /d/a", true},
+		{"echo a >/d/$name", "echo b >/d/b", true},
+	} {
+		if got := effect.Conflict(Claims("", c.a), Claims("", c.b)); got != c.want {
+			t.Errorf("%q and %q: got %v", c.a, c.b, got)
+		}
+	}
+}

@@ -6,6 +6,7 @@ package program
 import (
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -62,6 +63,10 @@ type Step struct {
 	Guarded  bool   // if it always runs, its probe still tells whether an interrupted try has to be repeated
 	ReadOnly bool   // if it always runs, it is declared to change nothing, so an interrupted try is repeated
 	Chains   bool   // if it always runs, it may share a round trip with others; see [Certain]
+
+	// Overlaps lets a delegated step run at the same time as others that do, unless their Claims conflict.
+	Overlaps bool
+	Claims   []effect.Claim
 
 	Probing   Probing
 	Login     *Login // nil if its scripts run with hrun's own settings

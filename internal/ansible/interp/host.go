@@ -233,6 +233,9 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 			s.Similar = wrap(similar.Similar())
 		}
 		s.Probing = h.probing(t)
+		if o, ok := t.(module.Overlapping); ok && to.on != nil && c.ahead == nil {
+			s.Claims, s.Overlaps = o.Overlaps()
+		}
 		if g, ok := t.(module.Guarded); ok {
 			s.Guarded = g.Guarded()
 		}

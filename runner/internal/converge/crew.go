@@ -23,7 +23,8 @@ type member struct {
 	// For the barrier that it leaves:
 	err, stop error
 
-	failed bool // in this job, if anybody watches
+	failed bool    // in this job, if anybody watches
+	ticket *ticket // while it delegates in a wave
 
 	// In the current round of a distributed run:
 	mirrored bool            // its work is not done here
@@ -39,6 +40,8 @@ type pause struct {
 	barrier  string
 	ahead    []string // the barriers that follow
 	position []int    // in a flow
+
+	step *program.Step // that it delegates
 }
 
 type reason int
@@ -115,8 +118,19 @@ func newCrew(hosts []*Host, work func(*Host), failed func(*Host, bool)) []*membe
 // job runs the hosts in rounds, between which all of them are paused. Others may be nil.
 func (f *Fleet) job(w Width, hosts []*Host, work func(*Host), failed func(*Host, bool), others *peers) {
 	crew := newCrew(hosts, work, failed)
+	visited := map[*Host]bool{}
+	defer func() {
+		for h := range visited {
+			h.lanes.close()
+		}
+	}()
 	round := func(due []*member) {
-		for ; len(due) > 0; due = delegations(crew) {
+		for ; len(due) > 0; due = f.delegations(w, crew) {
+			for _, k := range due {
+				if k.ticket != nil {
+					visited[k.ticket.desk.delegate] = true
+				}
+			}
 			began := f.changes.Load()
 			f.parallel(w, len(due), func(i int) {
 				since := began
@@ -170,12 +184,15 @@ func paused(crew []*member, match func(pause) bool) (due []*member) {
 }
 
 // delegations returns the members that go on next because of a delegated task, if any.
-func delegations(crew []*member) []*member {
-	// One at a time, because the owner of one task may be the delegate of another.
-	if i := slices.IndexFunc(crew, func(k *member) bool { return k.paused.why == delegating }); i >= 0 {
+func (f *Fleet) delegations(w Width, crew []*member) []*member {
+	switch i := slices.IndexFunc(crew, func(k *member) bool { return k.paused.why == delegating }); {
+	case i < 0:
+		return paused(crew, func(p pause) bool { return p.why == delegated })
+	case crew[i].paused.step.Overlaps && !f.cfg.Check && f.width(w) != 1:
+		return f.wave(paused(crew[i:], func(p pause) bool { return p.why == delegating }))
+	default: // one at a time, so that no edit of a file is lost
 		return []*member{crew[i]}
 	}
-	return paused(crew, func(p pause) bool { return p.why == delegated })
 }
 
 // release returns the members that go on next. All of them wait for others.

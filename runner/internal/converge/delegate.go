@@ -15,20 +15,20 @@ type delegation struct {
 	remote   *item // of a task that is added during the run: nil until the first visit
 	plan     plan  // from the last observation
 	outdated bool  // the task has to be probed again
+	desk     *desk // during a visit in a wave
 }
 
 func (h *Host) addDelegation(it *item) {
 	it.away = &delegation{}
 	h.pauses = h.pauses || it.step.Exclusive
 	if !it.dynamic {
-		it.addRemote()
+		it.addRemote(h.fleet.Host(*it.step.On))
 	}
 	it.lazy = true
 }
 
 // addRemote adds the task to the other host, which must not be at work.
-func (it *item) addRemote() {
-	d := it.host.fleet.Host(*it.step.On)
+func (it *item) addRemote(d *Host) {
 	d.Lock.Cover(it.step.On.Connection.Scope)
 	remote := &item{step: it.step, scope: it.scope, task: it.task, host: d, owner: it.host, held: it.held}
 	remote.notify = nil // see notifyNow
@@ -42,30 +42,38 @@ func (it *item) addRemote() {
 	it.away.remote = remote
 }
 
-// visit calls work while the other host does nothing else. Delegated work never
+// visit calls work while the other host, or a lane of it, does nothing else. Delegated work never
 // delegates, so holding that host's mutex cannot deadlock.
-func (it *item) visit(work func(remote *item) error) error {
-	h, away := it.host, it.away
+func (it *item) visit(ctx context.Context, work func(remote *item) error) error {
+	h, away, d := it.host, it.away, it.host.fleet.Host(*it.step.On)
+	if away.remote == nil {
+		if err := d.outOfReach(); err != nil {
+			return err
+		}
+	}
 	if it.step.Exclusive {
-		_ = h.pause(pause{why: delegating})    // only barriers fail
-		if h.mirror == nil || it.held == nil { // see [recorder.Do]
+		_ = h.pause(pause{why: delegating, step: it.step}) // only barriers fail
+		if h.mirror == nil || it.held == nil {             // see [recorder.Do]
 			defer h.pause(pause{why: delegated})
 		}
 	}
+	d.noteVisit()
+	if k := h.member; it.step.Exclusive && k.ticket != nil {
+		away.desk, d, k.ticket = k.ticket.desk, k.ticket.take(ctx), nil
+		defer away.desk.giveBack(d)
+	}
 	if away.remote == nil {
-		if err := h.fleet.Host(*it.step.On).outOfReach(); err != nil {
-			return err
-		}
-		it.addRemote()
-		if lock := &away.remote.host.Lock; !it.independent {
-			lock.Require(true)
+		// Once there are lanes, the lock is settled, and a change would close them.
+		if it.addRemote(d); !it.independent && (away.desk == nil || away.desk.newLane == nil) {
+			d.Lock.Require(true)
 		}
 	}
-	remote, d := away.remote, away.remote.host
-	d.noteVisit()
+	remote := away.remote
 	d.delegation.Lock()
 	defer d.delegation.Unlock()
-	if it.held != nil {
+	if remote.overlaps = away.desk != nil; d.isLane {
+		defer d.unlist(remote)
+	} else if it.held != nil {
 		own, to := d.inventory, *it.step.On
 		if hasOwnShell(it.step) && d.refuses(to) {
 			to = asLogin(to)
@@ -93,14 +101,15 @@ func (it *item) delegate(ctx context.Context) error {
 	if err := h.fleet.Host(*it.step.On).outOfReach(); err != nil {
 		return it.fail(err)
 	}
-	return it.visit(func(remote *item) error {
+	return it.visit(ctx, func(remote *item) error {
 		d := remote.host
 		defer func() {
 			if remote.reported {
 				it.verdict = remote.verdict
 			}
 		}()
-		err := remote.serve(ctx, d.observe)
+		observe, converge := it.away.work(d)
+		err := remote.serve(ctx, observe)
 		switch {
 		case fault.Is[*fault.NotCreatedError](err):
 			it.postpone(err)
@@ -119,7 +128,7 @@ func (it *item) delegate(ctx context.Context) error {
 				return err
 			}
 		}
-		if err := remote.serve(ctx, d.converge); err != nil {
+		if err := remote.serve(ctx, converge); err != nil {
 			if differs && it.contained() { // the host goes on, and its markers have changed
 				h.seen.touch()
 			}
@@ -134,6 +143,33 @@ func (it *item) delegate(ctx context.Context) error {
 		}
 		return nil
 	})
+}
+
+// work returns how a host probes the remote item, and how it then converges it.
+func (away *delegation) work(d *Host) (observe, converge func(context.Context, []*item) error) {
+	if away.desk == nil {
+		return d.observe, d.converge
+	}
+	observed := false
+	observe = func(ctx context.Context, items []*item) error {
+		if !d.isLane {
+			if err := away.desk.offer(ctx); err != nil {
+				return err
+			}
+		}
+		observed = true
+		return d.observe(ctx, items)
+	}
+	converge = func(ctx context.Context, items []*item) error {
+		if observed { // the changes of the wave's other steps are no reason to probe again; the chain has a guard
+			observed = false
+			if err := d.convergeOnce(ctx, items, nil); err != nil {
+				return err
+			}
+		}
+		return d.converge(ctx, items)
+	}
+	return observe, converge
 }
 
 // serve calls work for a remote item. A failed task only concerns its owner; a failed
@@ -195,7 +231,7 @@ func (it *item) notifyNow(ctx context.Context) error {
 
 // observeRemote probes and plans the task on the other host.
 func (it *item) observeRemote(ctx context.Context) error {
-	return it.visit(func(remote *item) error {
+	return it.visit(ctx, func(remote *item) error {
 		if err := remote.serve(ctx, remote.host.observe); err != nil {
 			return err
 		}

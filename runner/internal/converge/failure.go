@@ -49,7 +49,9 @@ func (h *Host) failHost(stage, task string, err error) {
 	if o.unreached && h.conn.policy.Skips() {
 		o.excused, e.Hint = true, "the recipe allows this host to be down; it is not counted as failed"
 	}
-	h.events.Emit(e)
+	if !h.isLane { // only its task fails; whether the host is lost shows in its own shell
+		h.events.Emit(e)
+	}
 }
 
 // failUnfinished reports the task whose apply script was running, and those that were

@@ -50,25 +50,32 @@ type Host struct {
 
 	delegation sync.Mutex // held while the host works for another one
 	visits     int        // by the steps of other hosts' flows
+	lanes      lanes
+	isLane     bool // it is only a further shell of the host of that name
 	atBarrier  struct{ failed, changing bool }
 
 	mirror *mirror // nil unless the run is distributed
 }
 
 func newHost(f *Fleet, in inventory.Host) *Host {
-	h := &Host{Name: in.Name, fleet: f, events: f.cfg.Events, inventory: in, session: f.cfg.Open(in), markers: &markerForecast{}, named: map[string]*item{}}
-	h.conn.host, h.seen.clock, h.seen.expired = h, &f.changes, &f.expired
-	h.Lock = Lock{host: h, scope: in.Connection.Scope}
+	h := hostWith(f, in, f.cfg.Open(in))
 	if f.peers != nil {
 		f.peers.join(h)
 	}
 	return h
 }
 
+func hostWith(f *Fleet, in inventory.Host, s Session) *Host {
+	h := &Host{Name: in.Name, fleet: f, events: f.cfg.Events, inventory: in, session: s, markers: &markerForecast{}, named: map[string]*item{}}
+	h.conn.host, h.seen.clock, h.seen.expired = h, &f.changes, &f.expired
+	h.Lock = Lock{host: h, scope: in.Connection.Scope}
+	return h
+}
+
 func (h *Host) counts() report.Counts {
 	c := h.Outcome.counts
 	if m := h.mirror; m == nil || !h.Elsewhere() && h.fleet.peers.caughtUp {
-		if c.Trips = h.session.Status().Trips; h.recovered() {
+		if c.Trips = h.session.Status().Trips + h.lanes.trips(); h.recovered() {
 			c.Trips += m.trips
 		}
 	}

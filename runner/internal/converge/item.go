@@ -54,6 +54,8 @@ type item struct {
 	key   *probeKey // see [item.probeKey]
 	early bool      // it is chained before the flow has come to it
 
+	overlaps bool // it is delegated, and runs in a wave; see lanes.go
+
 	verdict
 }
 

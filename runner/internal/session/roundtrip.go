@@ -28,9 +28,11 @@ func (s *Session) Do(ctx context.Context, b Batch, each func(Result)) error {
 	case s.shell.broken != nil: // perhaps by another host's query, so its type must not leak
 		return &fault.HostError{Host: s.host.Name, Lost: true, Err: errors.New(s.shell.broken.Error())}
 	}
-	machine := s.manager.machine(s.lock.id)
-	machine.Lock()
-	defer machine.Unlock()
+	if !b.Overlaps {
+		machine := s.manager.machine(s.lock.id)
+		machine.Lock()
+		defer machine.Unlock()
+	}
 	shares, ordered := s.split(b)
 	var err error
 	if ordered || len(shares) == 1 {

@@ -4,6 +4,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/footprint"
 )
@@ -44,6 +45,22 @@ func (p process) Effects(got string) effect.Effects {
 		e = effect.With(e, effect.Missing)
 	}
 	return e
+}
+
+// Overlaps implements [module.Overlapping]. Of the commands that share a guard, only the first may be due.
+func (p process) Overlaps() ([]effect.Claim, bool) {
+	claims := footprint.Claims(p.Directory, p.Declared.Line)
+	for _, pattern := range []string{p.Declared.Creates, p.Declared.Removes} {
+		if pattern == "" {
+			continue
+		}
+		guarded := p.guarded(pattern)
+		if guarded.Kind == effect.Anything {
+			guarded = effect.Resource{Kind: effect.Path, Name: effect.Wildcard}
+		}
+		claims = append(claims, effect.Claim{Resource: guarded})
+	}
+	return claims, !p.Job && len(p.Script) <= module.MaxOverlapping
 }
 
 // guarded returns what a pattern of creates or removes depends on.

@@ -79,7 +79,7 @@ if [ "$hrun_found" = ` + due + ` ]; then
 	printf %s ` + sh.Word(string(supervisor(p, c.Async))) + ` | setsid sh || exit
 fi
 printf %s "$hrun_job"`
-	o, err := c.Do(process{Title: p.Title, Script: start, Declared: declared{Line: p.Declared.Line}})
+	o, err := c.Do(process{Title: p.Title, Script: start, Declared: declared{Line: p.Declared.Line}, Job: true})
 	if err != nil || o.Planned {
 		return nil, err
 	}

@@ -24,6 +24,7 @@ type process struct {
 
 	Declared declared `definition:"-"`
 	Direct   bool     `definition:"-"` // Ansible starts it without Python
+	Job      bool     `definition:"-"` // Script has the guard, and starts the program in the background
 }
 
 // What a guard prints.

@@ -15,6 +15,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module/fileattr"
 	"github.com/hrun-dev/hrun/internal/ansible/module/login"
 	"github.com/hrun-dev/hrun/internal/ansible/module/web"
+	"github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
 	"github.com/hrun-dev/hrun/tasks"
@@ -184,6 +185,11 @@ const (
 func (e exchange) String() string { return e.Request.Method + " " + e.Request.Shown() }
 
 func (e exchange) Outbound() bool { return e.ReadOnly }
+
+// Overlaps implements [module.Overlapping]. What a server does may satisfy creates or removes.
+func (e exchange) Overlaps() ([]effect.Claim, bool) {
+	return nil, e.Into.Path+e.Creates+e.Removes == "" && len(e.script()) <= module.MaxOverlapping
+}
 
 func (e exchange) Probe() sh.Script {
 	s := module.If(e.Creates != "", "if [ -e "+login.Word(e.Creates)+" ]; then echo created; exit; fi\n") +

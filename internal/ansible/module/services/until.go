@@ -29,6 +29,9 @@ func (u Until) String() string { return u.task().String() }
 // Awaits implements [module.Wait].
 func (Until) Awaits() {}
 
+// Overlaps implements [module.Overlapping].
+func (Until) Overlaps() ([]effect.Claim, bool) { return nil, true }
+
 // Validate checks the name, the condition and the times.
 func (u Until) Validate() error { return u.task().Validate() }
 

@@ -1,0 +1,13 @@
+package module
+
+import "github.com/hrun-dev/hrun/internal/effect"
+
+// Overlapping is implemented by tasks that several hosts may delegate at the same time, unless
+// their claims conflict. Other delegated tasks run one at a time.
+type Overlapping interface {
+	Overlaps() (claims []effect.Claim, ok bool)
+}
+
+// MaxOverlapping is the length of the longest script that may overlap. A longer one may need an
+// upload, which removes the unused uploads of other shells.
+const MaxOverlapping = 256 << 10

@@ -1,0 +1,101 @@
+package playbook_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// newCrowd returns a lab with n hosts in the group web, and the host lb.
+func newCrowd(t *testing.T, n int) (l *lab, web []string) {
+	for i := range n {
+		web = append(web, fmt.Sprintf("web%02d", i))
+	}
+	return newLab(t, append(slices.Clone(web), "lb")...), web
+}
+
+func (l *lab) onWeb(tasks string) string {
+	return "\n- hosts: web*\n  vars: {there: '{{ hostvars.lb.dir }}'}\n  tasks:" + strings.ReplaceAll(tasks, "\n", "\n  ")
+}
+
+// meet is a command that ends only once so many of them have started.
+func meet(n int) string {
+	return fmt.Sprintf(`touch {{ there }}/at.{{ inventory_hostname }}; until [ $(ls {{ there }} | grep -c ^at) -ge %d ]; do sleep 0.05; done`, n)
+}
+
+func TestDelegatedCommandsRunAtTheSameTime(t *testing.T) {
+	for _, delegate := range []string{"lb", "localhost"} {
+		t.Run(delegate, func(t *testing.T) {
+			l, web := newCrowd(t, 6)
+			l.apply(l.plays(l.onWeb(`
+- {shell: '` + meet(6) + `; echo {{ inventory_hostname }}', delegate_to: ` + delegate + `, timeout: 100, register: r, notify: note}
+- assert: {that: r.stdout == inventory_hostname}
+- {shell: 'touch {{ there }}/{{ item }}.{{ inventory_hostname }}', loop: [x, y], delegate_to: ` + delegate + `}
+handlers: [{name: note, shell: 'echo handled >>{{ dir }}/log'}]`)))
+			for _, host := range web {
+				l.expect(l.read(host+"/log"), "handled")
+			}
+		})
+	}
+}
+
+func TestHostsThatDelegateToEachOther(t *testing.T) {
+	l, web := newCrowd(t, 4)
+	l.apply(l.plays(l.onWeb(`
+- shell: 'sleep 0.1; echo {{ inventory_hostname }} >>{{ dir }}/log'
+  delegate_to: '{{ ansible_play_hosts[(ansible_play_hosts.index(inventory_hostname) + 1) % 4] }}'`)))
+	for _, host := range web {
+		l.expect(l.read(host+"/log"), host)
+	}
+}
+
+func TestDelegatedCommandsKeepToThrottleAndForks(t *testing.T) {
+	for keyword, forks := range map[string]int{"throttle: 2": 0, "throttle: 0": 2} {
+		t.Run(keyword, func(t *testing.T) {
+			l, _ := newCrowd(t, 4)
+			l.options.Forks = forks
+			l.apply(l.plays(l.onWeb(`
+- {shell: 'echo + >>{{ there }}/log; ` + meet(2) + `; sleep 0.2; echo - >>{{ there }}/log', delegate_to: lb, timeout: 100, ` + keyword + `}`)))
+			running, most := 0, 0
+			for sign := range strings.FieldsSeq(l.read("lb/log")) {
+				running += map[string]int{"+": 1, "-": -1}[sign]
+				most = max(most, running)
+			}
+			l.expect(fmt.Sprint(most), "2")
+		})
+	}
+}
+
+func TestDelegatedEditsLoseNoUpdate(t *testing.T) {
+	l, web := newCrowd(t, 20)
+	l.write("lb/count", "0")
+	l.apply(l.plays(l.onWeb(`
+- {lineinfile: {path: '{{ there }}/log', line: '{{ inventory_hostname }}'}, delegate_to: lb}
+- {blockinfile: {path: '{{ there }}/blocks', create: true, block: x, marker: '{mark}{{ inventory_hostname }}'}, delegate_to: lb}
+- {shell: 'n=$(cat {{ there }}/count); sleep 0.06; echo $((n+1)) >{{ there }}/count', delegate_to: lb}`)))
+	l.expect(l.read("lb/log"), strings.Join(web, " "))
+	l.expect(fmt.Sprint(strings.Count(l.read("lb/blocks"), " x ")), "20")
+	l.expect(l.read("lb/count"), "20")
+}
+
+func TestDelegatedCommandsThatShareAGuardRunOnce(t *testing.T) {
+	l, _ := newCrowd(t, 4)
+	l.write("lb/make", "sleep 0.2; echo $1 >>log; touch made")
+	l.apply(l.plays(l.onWeb(`
+- {command: {cmd: 'sh make {{ inventory_hostname }}', chdir: '{{ there }}', creates: made}, delegate_to: lb}
+- {shell: {cmd: '` + meet(4) + `', creates: '{{ there }}/at.{{ inventory_hostname }}'}, delegate_to: lb, timeout: 100}`)))
+	l.expect(l.read("lb/log"), "web00")
+}
+
+func TestDelegatedCommandFailsOnlyItsOwnHost(t *testing.T) {
+	for name, end := range map[string]string{"status": "exit 1", "lost shell": "kill -KILL 0"} {
+		t.Run(name, func(t *testing.T) {
+			l, _ := newCrowd(t, 3)
+			l.fails("web02", l.plays(l.onWeb(`
+- {shell: '`+meet(3)+`; [ {{ inventory_hostname }} != web02 ] || `+end+`', delegate_to: lb, timeout: 100}
+- {shell: 'echo next >>{{ dir }}/log', delegate_to: lb}`)))
+			l.expect(l.read("web00/log")+" "+l.read("web01/log")+" "+l.read("web02/log"), "next next ")
+		})
+	}
+}
