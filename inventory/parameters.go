@@ -49,6 +49,9 @@ func (h Host) Decode(variable string, into any) error {
 // If into has a method ParameterGroups, as in recipes.Uniform, the hosts of those groups
 // must have the value too. Otherwise [Sources.Warn] is told about hosts that lack it.
 func (inv *Inventory) Parameters(recipe string, into any) error {
+	if t := reflect.TypeOf(into); t != nil && t.Kind() == reflect.Pointer && decode.IsFlat(t.Elem()) {
+		return nil // each of its fields is a variable of its own
+	}
 	if c := inv.chosen; c != nil && c.variable == recipe {
 		return c.host.Decode(recipe, into)
 	}

@@ -1,9 +1,12 @@
 package recipes
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -139,6 +142,16 @@ func (p *Play) Fact(host inventory.Host, name string, probe sh.Script) (printed 
 		p.AddError(fmt.Errorf("host %s: %w", host.Name, err))
 	}
 	return printed, known
+}
+
+// dropConsequences removes [program.ErrIncomplete] and the errors that it may have caused, and
+// reports whether the host had it. The next build finds those that are real.
+func (h *Host) dropConsequences() (incomplete bool) {
+	h.errs = slices.DeleteFunc(h.errs, func(err error) bool {
+		incomplete = incomplete || errors.Is(err, program.ErrIncomplete)
+		return incomplete && !errors.As(err, new(*program.InputError))
+	})
+	return incomplete
 }
 
 // RefuseFact rejects the host's output for a fact. The host fails as if the

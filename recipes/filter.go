@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/tasks"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -33,7 +34,10 @@ func (p *Play) Filtered() bool { return !p.filter.IsZero() }
 // Build is like [BuildContext], and removes what the filter does not select. A stage that
 // is left out stays in the play, without hosts. See also [Play.CheckFilter].
 func (f Filter) Build(ctx context.Context, known Facts, inv *inventory.Inventory, secrets Secrets, rs ...Recipe) (*Play, error) {
-	p := &Play{ctx: ctx, Inventory: inv, Secrets: remembered(secrets), known: known, filter: f}
+	if ctx == nil {
+		ctx = context.Background()
+	}
+	p := &Play{ctx: program.WithBuild(ctx), Inventory: inv, Secrets: remembered(secrets), known: known, filter: f}
 	if err := p.build(rs); err != nil {
 		return nil, err
 	}

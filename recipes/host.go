@@ -74,6 +74,9 @@ type validator interface{ Validate() error }
 
 func newHost(in inventory.Host) *Host { return &Host{Host: in} }
 
+// Play returns the play that the host belongs to, or nil if there is none.
+func (h *Host) Play() *Play { return h.play }
+
 // AddError is like [Play.AddError], and adds the host's name to the error.
 func (h *Host) AddError(err error) {
 	if err != nil {

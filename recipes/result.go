@@ -159,6 +159,7 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	h.dropRolling()
 	h.merge()
 	h.checkHandlers()
+	h.dropConsequences()
 	switch {
 	case len(h.Handlers) > len(handlers) || h.Rolling != rolling:
 		h.AddError(errors.New("declare handlers and rolling updates outside After, so that the next run finds them after a crash"))

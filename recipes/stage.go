@@ -103,6 +103,9 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 func (p *Play) checkHost(s *Stage, h *Host) {
 	h.checkHandlers()
 	p.know(h)
+	if h.dropConsequences() && !program.Listing(p.Context()) {
+		h.Work = nil // it has made-up values
+	}
 	for _, err := range h.errs {
 		if text := err.Error(); !h.reported[text] {
 			if h.reported == nil {

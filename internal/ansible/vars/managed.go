@@ -3,7 +3,6 @@ package vars
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
@@ -17,7 +16,7 @@ func (t templateVariables) managed() (any, error) {
 	if !strings.ContainsAny(text, "{}%") {
 		return text, nil
 	}
-	info, err := os.Stat(t.path)
+	info, err := t.stat()
 	if err != nil {
 		return nil, err
 	}

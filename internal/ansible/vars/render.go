@@ -2,6 +2,7 @@ package vars
 
 import (
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -55,7 +56,7 @@ func (v *View) templateFile(path string, options map[string]any, run func(jinja.
 	inner := v.fresh()
 	inner.depth++
 	v.read.data = true
-	inner.scope.Magic = templateVariables{v, inner, path, options}
+	inner.scope.Magic = templateVariables{outer: v, inner: inner, path: path, options: options}
 	if more, ok := options["template_vars"].(*jinja.Dict); ok {
 		inner.scope.Locals = &jinja.Dict{}
 		for _, d := range []*jinja.Dict{v.scope.Locals, more} {
@@ -118,6 +119,14 @@ type templateVariables struct {
 	outer, inner *View // of the task, and of the template
 	path         string
 	options      map[string]any
+	fsys         fs.FS // nil means that of the control node
+}
+
+func (t templateVariables) stat() (fs.FileInfo, error) {
+	if t.fsys != nil {
+		return fs.Stat(t.fsys, t.path)
+	}
+	return os.Stat(t.path)
 }
 
 func (t templateVariables) Keys() ([]any, error) {
@@ -153,7 +162,7 @@ func (t templateVariables) Get(key any) (any, error) {
 		}
 		return now()
 	case "template_mtime":
-		info, err := os.Stat(t.path)
+		info, err := t.stat()
 		if err != nil {
 			return nil, err
 		}

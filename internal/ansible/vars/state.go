@@ -169,7 +169,10 @@ func factKey(name string) string {
 	return strings.TrimPrefix(name, factPrefix)
 }
 
-func (f facts) Keys() ([]any, error) {
+func (f facts) Keys() (_ []any, err error) {
+	if f.State, err = f.view.withFacts(f.State); err != nil {
+		return nil, err
+	}
 	if f.unknown != "" {
 		return nil, jinja.Unknown{Cause: f.unknown}
 	}
@@ -181,7 +184,10 @@ func (f facts) Keys() ([]any, error) {
 	return listOf(slices.Compact(names)), nil
 }
 
-func (f facts) Get(key any) (any, error) {
+func (f facts) Get(key any) (_ any, err error) {
+	if f.State, err = f.view.withFacts(f.State); err != nil {
+		return nil, err
+	}
 	wanted, _ := key.(string)
 	for _, name := range []string{factPrefix + wanted, wanted} {
 		if v, ok := f.facts.get(name); ok && factKey(name) == wanted {

@@ -48,6 +48,10 @@ type Scope struct {
 
 	Reads Reads // may be nil
 
+	// Gather returns the facts of a host when a template reads one, in place of those of its state.
+	// It may be nil.
+	Gather func(*inventory.Host) (State, error)
+
 	// Repeat is like Record, for the check and the run of a saved plan. It is only asked for values that
 	// differ by themselves, with the place of their template. It may be nil.
 	Repeat func(name string, at value.Place, compute func() (any, error)) (any, error)
@@ -272,6 +276,9 @@ func (v *View) variable(name string) (any, error) {
 		return got, err
 	}
 	if got, err = v.connectionVariable(name); err != nil || !isMissing(got) {
+		return got, err
+	}
+	if got, err = v.gatheredVariable(name); err != nil || !isMissing(got) {
 		return got, err
 	}
 	v.noteMissing(name, false)

@@ -149,17 +149,22 @@ func (d *decoder) decodeStruct(n value.Node, into reflect.Value, name string) {
 			given[i] = true
 		} else if val.Kind != value.Null {
 			given[i] = true
-			faults := len(d.faults)
-			d.decode(val, fields[i].value, join(name, e.Key))
-			if fields[i].required && fields[i].isEmptyText() && len(d.faults) == faults { // as from an unset environment variable
-				d.fault(e.Place, join(name, e.Key), "", fmt.Errorf("%w, and must not be empty", ErrRequired))
-			}
+			d.assign(fields[i], val, e.Place, join(name, e.Key))
 		}
 	}
 	for i, f := range fields {
 		if !given[i] {
 			d.omitted(f, n.Place, join(name, f.name))
 		}
+	}
+}
+
+// assign decodes the value that a field was given at some place.
+func (d *decoder) assign(f field, n value.Node, at value.Place, name string) {
+	faults := len(d.faults)
+	d.decode(n, f.value, name)
+	if f.required && f.isEmptyText() && len(d.faults) == faults { // as from an unset environment variable
+		d.fault(at, name, "", fmt.Errorf("%w, and must not be empty", ErrRequired))
 	}
 }
 

@@ -13,14 +13,19 @@ import (
 // FieldName returns the key that sets a field, and whether there is one: its yaml tag, or
 // else its name in snake_case.
 func FieldName(f reflect.StructField) (name string, ok bool) {
-	tag, _, _ := strings.Cut(f.Tag.Get("yaml"), ",")
+	tag := yamlName(f)
 	switch {
-	case !f.IsExported() || tag == "-" || f.Anonymous && tag == "" && f.Type.Kind() == reflect.Struct:
+	case !f.IsExported() || tag == "-" || IsFlat(f.Type) || f.Anonymous && tag == "" && f.Type.Kind() == reflect.Struct:
 		return "", false
 	case tag != "":
 		return tag, true
 	}
 	return snakeCase(joinWords(f.Name)), true
+}
+
+func yamlName(f reflect.StructField) string {
+	name, _, _ := strings.Cut(f.Tag.Get("yaml"), ",")
+	return name
 }
 
 // IsRequired reports whether a field has the tag `hrun:"required"`.
@@ -50,11 +55,11 @@ func fieldsOf(v reflect.Value) []field {
 	for f, value := range v.Fields() {
 		if name, ok := FieldName(f); ok {
 			alias := name
-			if tag, _, _ := strings.Cut(f.Tag.Get("yaml"), ","); tag == "" {
+			if yamlName(f) == "" {
 				alias = snakeCase(f.Name)
 			}
 			fields = append(fields, field{name, alias, IsRequired(f), value})
-		} else if f.IsExported() && f.Anonymous && f.Tag.Get("yaml") == "" {
+		} else if f.IsExported() && f.Anonymous && f.Tag.Get("yaml") == "" && !IsFlat(f.Type) {
 			fields = append(fields, fieldsOf(value)...)
 		}
 	}

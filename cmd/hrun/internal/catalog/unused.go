@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/parameter"
+	"github.com/hrun-dev/hrun/internal/spelling"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -47,6 +48,8 @@ type settings struct {
 	base     string   // the variable without the instance
 	names    []string // of the parameters, with dots
 	given    []string // the outermost ones that the inventory sets
+	flat     []string // the variables of its flat structs
+	unset    []string // those of them that some host lacks
 }
 
 func settingsOf(r Recipe, inv *inventory.Inventory) settings {
@@ -54,6 +57,14 @@ func settingsOf(r Recipe, inv *inventory.Inventory) settings {
 	s.base, _, _ = strings.Cut(strings.ReplaceAll(r.Name, "@", "/"), "/")
 	for _, a := range parameter.List(r.Defaults) {
 		s.names = append(s.names, a.Name)
+	}
+	for _, a := range parameter.Flat(r.Defaults) {
+		if strings.Contains(a.Name, ".") {
+			continue
+		}
+		if s.flat = append(s.flat, a.Name); slices.ContainsFunc(inv.Hosts(), func(h inventory.Host) bool { _, set := h.Vars[a.Name]; return !set }) {
+			s.unset = append(s.unset, a.Name)
+		}
 	}
 	seen := map[string]bool{}
 	for _, h := range inv.Hosts() {
@@ -80,6 +91,9 @@ func keysOf(v inventory.Value) (keys []string) {
 // inventory also serves other tools, so it gets the benefit of the doubt.
 func (s settings) suggest(name string, v inventory.Value) string {
 	extra, keys := v.Source == "-e", keysOf(v)
+	if near := inventory.Nearest(name, s.flat); near != "" && !slices.Contains(s.flat, name) && (extra || slices.Contains(s.unset, near) && spelling.Distance(name, near) <= 2) {
+		return near
+	}
 	flat := strings.NewReplacer(".", "_", "-", "_").Replace
 	written := flat(strings.ToLower(name))
 	fits := slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(s.names, key) })

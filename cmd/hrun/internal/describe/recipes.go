@@ -58,7 +58,7 @@ const longList = 40
 
 // printParameters prints all parameters, or the section of one.
 func printParameters(ctx context.Context, in *invocation.Invocation, r catalog.Recipe, only string) (err error) {
-	text, all := strings.TrimSuffix(r.Name+": "+r.Doc, ": ")+"\n\n", parameter.List(r.Defaults)
+	text, all := strings.TrimSuffix(r.Name+": "+r.Doc, ": ")+"\n\n", append(parameter.List(r.Defaults), parameter.Flat(r.Defaults)...)
 	if len(all) == 0 {
 		_, err := fmt.Fprintln(in.Stdout, text+"It has no parameters.")
 		return err
@@ -82,9 +82,10 @@ func printParameters(ctx context.Context, in *invocation.Invocation, r catalog.R
 		}
 		return fmt.Sprintf("  %-*s  %s\n", names, name, kind) + indented("default: "+value)
 	}
-	text += fmt.Sprintf("Set parameters under \"all: vars: %[1]s:\" in the inventory,\nor with -e %[1]s.NAME=VALUE:\n", r.Variable())
-	text += row("NAME", "TYPE", "DEFAULT")
-	for _, a := range all {
+	for i, a := range all {
+		if i == 0 || a.Flat != all[i-1].Flat {
+			text += strings.Repeat("\n", min(i, 1)) + howToSet(r, a) + row("NAME", "TYPE", "DEFAULT")
+		}
 		d := a.Describe(comments[a.Key()])
 		value := cmp.Or(r.DefaultTexts[a.Name], a.Default, d.Default, d.DefaultText, "-")
 		if inventory.ParameterRequired(a.Field) && (value == "-" || value == "false") {
@@ -97,6 +98,14 @@ func printParameters(ctx context.Context, in *invocation.Invocation, r catalog.R
 	}
 	_, err = fmt.Fprint(in.Stdout, text)
 	return err
+}
+
+// howToSet returns the heading for the parameters that are set like p.
+func howToSet(r catalog.Recipe, p parameter.Parameter) string {
+	if p.Flat {
+		return "Set these variables in the inventory, or with -e NAME=VALUE:\n"
+	}
+	return fmt.Sprintf("Set parameters under \"all: vars: %[1]s:\" in the inventory,\nor with -e %[1]s.NAME=VALUE:\n", r.Variable())
 }
 
 // indented wraps the text below a row at 80 columns.

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"net/netip"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 	"unicode"
 
+	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 )
@@ -23,6 +25,7 @@ type Parameter struct {
 	Default string       // on one line; empty if there is none
 	Struct  reflect.Type // the type that declares the field
 	Field   reflect.StructField
+	Flat    bool // its name is that of a variable, and not of a key in the recipe's; see [Flat]
 }
 
 // List returns the parameters in declaration order, each followed by its nested ones.
@@ -30,8 +33,21 @@ func List(defaults recipes.Recipe) []Parameter {
 	return fieldsOf("", reflect.Indirect(reflect.ValueOf(defaults)))
 }
 
+// Flat is like [List], for the fields of the recipe's flat structs; see package recipes/vars.
+func Flat(defaults recipes.Recipe) (all []Parameter) {
+	for _, f := range decode.FlatFields(reflect.Indirect(reflect.ValueOf(defaults))) {
+		if !slices.ContainsFunc(all, func(p Parameter) bool { return p.Name == f.Name }) { // roles may share one
+			all = append(all, withNested(f.Name, f.Struct, f.Field, f.Value)...)
+		}
+	}
+	for i := range all {
+		all[i].Flat = true
+	}
+	return all
+}
+
 func fieldsOf(prefix string, v reflect.Value) []Parameter {
-	if v.Kind() != reflect.Struct || isText(v.Type()) {
+	if v.Kind() != reflect.Struct || isText(v.Type()) || decode.IsFlat(v.Type()) {
 		return nil
 	}
 	var all []Parameter
@@ -43,13 +59,18 @@ func fieldsOf(prefix string, v reflect.Value) []Parameter {
 			}
 			continue
 		}
-		all = append(all, Parameter{prefix + name, typeOf(field.Type), defaultOf(value), v.Type(), field})
-		if value.Kind() == reflect.Slice {
-			value, name = reflect.Zero(field.Type.Elem()), name+"[]"
-		}
-		all = append(all, fieldsOf(prefix+name+".", value)...)
+		all = append(all, withNested(prefix+name, v.Type(), field, value)...)
 	}
 	return all
+}
+
+// withNested returns the parameter of a field, followed by those inside it.
+func withNested(name string, of reflect.Type, field reflect.StructField, value reflect.Value) []Parameter {
+	own := Parameter{Name: name, Type: typeOf(field.Type), Default: defaultOf(value), Struct: of, Field: field}
+	if value.Kind() == reflect.Slice {
+		value, name = reflect.Zero(field.Type.Elem()), name+"[]"
+	}
+	return append([]Parameter{own}, fieldsOf(name+".", value)...)
 }
 
 // isText reports whether the type parses itself from a string.

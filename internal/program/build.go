@@ -1,0 +1,39 @@
+package program
+
+import (
+	"context"
+	"errors"
+	"sync"
+)
+
+// ErrIncomplete is recorded for a host whose role has used a value that depends on an unknown
+// fact. The build drops it with the host's work, and with the later errors that may follow from it.
+var ErrIncomplete = errors.New("a fact has yet to be gathered; return this error as it is, or wrap it with %w")
+
+// InputError is an error in a variable or a template, which [ErrIncomplete] cannot have caused.
+type InputError struct{ Err error }
+
+func (e *InputError) Error() string { return e.Err.Error() }
+func (e *InputError) Unwrap() error { return e.Err }
+
+type buildKey struct{}
+
+// WithBuild returns a context for one build of a play, in which [PerBuild] keeps its values.
+func WithBuild(ctx context.Context) context.Context {
+	return context.WithValue(ctx, buildKey{}, &sync.Map{})
+}
+
+// PerBuild returns the value of type T that a build has for a key, and creates it on first use.
+// It lets the hosts share what is costly to set up.
+func PerBuild[T any, K comparable](ctx context.Context, key K, create func() T) T {
+	all, ok := ctx.Value(buildKey{}).(*sync.Map)
+	if !ok {
+		return create()
+	}
+	type typed struct {
+		key K
+		_   *T
+	}
+	get, _ := all.LoadOrStore(typed{key: key}, sync.OnceValue(create))
+	return get.(func() T)()
+}
