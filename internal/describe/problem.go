@@ -75,11 +75,13 @@ func (ps *Problems) Add(e report.Event) (added *Problem) {
 	}
 	found := &Problem{Result: e.Result, Cause: Cause(e), Found: e.Found, Hint: e.Hint, Output: ExcerptOf(e, ps.Verbose)}
 	found.dropRepetition()
-	key := DigestOf(append([]string{string(found.Result), found.Cause, found.Found, found.Hint}, found.Output.Lines...)...)
+	key := DigestOf(append([]string{string(found.Result), found.Cause, found.Found, forAnyHost(e)}, found.Output.Lines...)...)
 	p := ps.byKey[key]
 	if p == nil {
 		p, added = found, found
 		ps.All, ps.byKey[key] = append(ps.All, p), p
+	} else if p.Hint != found.Hint {
+		p.Hint = forAnyHost(e)
 	}
 	if h := (hit{p, e.Host}); !ps.hit[h] {
 		ps.hit[h], p.Hosts = true, append(p.Hosts, e.Host)

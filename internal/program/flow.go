@@ -268,6 +268,8 @@ type Verdict struct {
 	// is hidden, so that a saved plan does not approve what was edited since.
 	Source string
 
+	Leftover *Record // of the earlier run that a handler runs for; nil if this run has notified it
+
 	Message string
 	Tries   int
 	Bridged *Bridged // nil unless the steps were those of a bridged module

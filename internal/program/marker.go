@@ -19,10 +19,11 @@ import (
 //
 // The markers are files in $hrun_state/owed. Each holds the boot ID and the uptime at
 // which the change finished, or "-" while the change is in progress. Further lines are the
-// notes of a [Record].
+// notes of a [Record], and the [Origin].
 type Marker struct {
 	Name   string
 	Action tasks.Action
+	Origin Origin // written unless the file has one
 
 	notes string // each ends with a newline
 }
@@ -31,11 +32,16 @@ type Marker struct {
 type Record struct {
 	Name  string
 	Notes []string // lines that only the flow understands, one for each run that has notified it
-	Path  string   // on the host; set by [Driver.Claim]
+
+	Origin Origin
+
+	// These are set by [Driver.Claim].
+	Path string // on the host
+	Drop string // what a user does to drop it, such as "remove PATH"
 }
 
 // Marker returns the marker that writes the record.
-func (r Record) Marker() Marker { return WithNotes(Marker{Name: r.Name}, r.Notes) }
+func (r Record) Marker() Marker { return WithNotes(Marker{Name: r.Name, Origin: r.Origin}, r.Notes) }
 
 // WithNotes puts notes before those of a marker, except for those that it has.
 func WithNotes(m Marker, notes []string) Marker {
@@ -91,6 +97,14 @@ func (m Marker) String() string {
 		return "turn at " + strings.TrimPrefix(m.Name, UpdatePrefix)
 	}
 	return "handler " + m.Name
+}
+
+// Label returns the name by which users list and drop the marker.
+func (m Marker) Label() string {
+	if update, ok := strings.CutPrefix(m.Name, UpdatePrefix); ok {
+		return "rolling update " + update
+	}
+	return m.Name
 }
 
 // Probe prints [Pending], [NotPending] or [Satisfied].
@@ -167,14 +181,15 @@ stat -c %d:%i . 2>/dev/null || pwd
 pwd
 for hrun_debt in to-*; do if [ -e "$hrun_debt" ]; then echo "$hrun_debt"; fi; done`
 
-// ListRecords is like [ListMarkers], but each name is followed by its notes, which start with a space.
+// ListRecords is like [ListMarkers], but each name is followed by its notes, which start with a space,
+// and by its [Origin], which starts with a plus sign.
 const ListRecords sh.Script = `cd "$hrun_state"/owed 2>/dev/null || exit 0
 stat -c %d:%i . 2>/dev/null || pwd
 pwd
 for hrun_debt in to-*; do
   [ -e "$hrun_debt" ] || continue
   echo "$hrun_debt"
-  [ ! -r "$hrun_debt" ] || { read -r hrun_note; while read -r hrun_note; do printf ' %s\n' "$hrun_note"; done; } <"$hrun_debt"
+  [ ! -r "$hrun_debt" ] || { read -r hrun_note; while read -r hrun_note; do printf ' %s\n' "$hrun_note"; done; printf '+%s\n' "$hrun_note"; } <"$hrun_debt"
 done`
 
 // now prints the uptime in hundredths of a second, as the start time of its own
@@ -223,7 +238,7 @@ done`),
 
 // notesOf returns the definitions that the markers' notes need, and a function that writes the
 // marker $hrun_debt to a temporary file, given the command that prints its first line. A file with
-// notes is private.
+// notes or an origin is private.
 func notesOf(markers []Marker) (define sh.Script, write func(first sh.Script) sh.Script) {
 	const temporary = `"$hrun_state"/owed/.new`
 	for _, m := range markers {
@@ -231,10 +246,17 @@ func notesOf(markers []Marker) (define sh.Script, write func(first sh.Script) sh
 			define += sh.Word(m.File()) + `) printf %s ` + sh.Word(m.notes) + " ;;\n"
 		}
 	}
+	var rest sh.Script
+	if define != "" {
+		define, rest = "hrun_notes() { case $hrun_debt in\n"+define+"esac; }\n", " && hrun_notes"
+	}
+	if origins := originsOf(markers); origins != "" {
+		define, rest = define+origins, rest+" && hrun_origin"
+	}
 	if define == "" {
 		return "", func(first sh.Script) sh.Script { return first + " >" + temporary }
 	}
-	return "hrun_notes() { case $hrun_debt in\n" + define + "esac; }\n", func(first sh.Script) sh.Script {
-		return "(umask 077; { " + first + " && hrun_notes; } >" + temporary + ")"
+	return define, func(first sh.Script) sh.Script { // every script starts with umask 022, so this needs no subshell
+		return "umask 077 && { " + first + rest + "; } >" + temporary + " && umask 022"
 	}
 }

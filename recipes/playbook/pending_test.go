@@ -1,6 +1,7 @@
 package playbook_test
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansiblevault"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // extra sets the values of -e for the next runs.
@@ -21,12 +23,13 @@ func (l *lab) extra(all ...string) {
 	}
 }
 
-// records returns the content of the host's records of pending handlers.
+// records returns the content of the host's records of pending handlers, without the last line,
+// which has the time.
 func (l *lab) records() (text string) {
 	files, _ := filepath.Glob(filepath.Join(l.dir, "a/state/owed/to-*"))
 	for _, file := range files {
 		content, _ := os.ReadFile(file)
-		text += filepath.Base(file) + "\n" + string(content)
+		text += filepath.Base(file) + "\n" + string(content[:bytes.LastIndexByte(content, '\n')+1])
 	}
 	return text
 }
@@ -215,9 +218,18 @@ func TestFailedHandlerSaysThatAnEarlierRunHasLeftIt(t *testing.T) {
 	l := newLab(t, "a")
 	site := l.play("\ntasks: [" + writeConf + "]\nhandlers: [{name: restart, command: 'false'}]")
 	for _, want := range []bool{false, true} {
-		result, err := l.client().Apply(t.Context(), site)
-		if warnings := fmt.Sprint(result.Warnings); err == nil || strings.Contains(warnings, "remove "+filepath.Join(l.dir, "a/state/owed/to-restart")) != want {
-			t.Errorf("error %v, warnings %s", err, warnings)
+		job, err := l.client().Prepare(t.Context(), site)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var failed report.Event
+		_, err = job.Apply(t.Context(), report.Func(func(e report.Event) {
+			if e.Result == report.Failed {
+				failed = e
+			}
+		}))
+		if err == nil || (failed.Leftover != nil) != want || strings.HasSuffix(failed.Hint, "remove "+filepath.Join(l.dir, "a/state/owed/to-restart")) != want {
+			t.Errorf("error %v, event %+v", err, failed)
 		}
 	}
 }

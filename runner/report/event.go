@@ -57,6 +57,10 @@ type Event struct {
 	// it, such as a command that was not run. Found says why.
 	Unchecked bool
 
+	// Leftover is set in Task events of a handler, or of a task with IfChanged, that runs only because an
+	// earlier run has left it pending.
+	Leftover *Leftover
+
 	Locked      bool     // Host events: it is Unreachable because another run holds its lock
 	Warning     string   // Warning events: a risk in the configuration
 	WarningName string   // Warning events: by which an inventory can accept it; may be empty

@@ -82,6 +82,8 @@ type task struct {
 	Type   Type   `json:"type,omitempty"`
 	Source string `json:"source,omitempty"`
 
+	Leftover *Leftover `json:"leftover,omitempty"`
+
 	Bridged bool `json:"bridged,omitempty"` // the result is the word of a module that hrun does not implement
 
 	Opaque      bool `json:"opaque,omitempty"`
@@ -107,7 +109,7 @@ func newTask(e Event) task {
 		Error: text(e.Err), Stdout: e.Stdout, Stderr: e.Stderr, Hint: e.Hint, TookMS: e.Took.Milliseconds(), Bridged: e.Bridged,
 		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked,
 	}
-	if e.Tries > 1 {
+	if t.Leftover = e.Leftover; e.Tries > 1 {
 		t.Tries = e.Tries
 	}
 	for _, s := range e.Steps {

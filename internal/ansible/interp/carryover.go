@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -17,9 +18,10 @@ import (
 
 // earlierRun is what one failed run has left in a handler's record.
 type earlierRun struct {
-	record, path string
-	line         string // empty if the record has no notes
-	scope        *scope // of the handler, when the record was claimed
+	record  string
+	claimed *program.Record // as it was found on the host
+	line    string          // empty if the record has no notes
+	scope   *scope          // of the handler, when the record was claimed
 }
 
 // carryover is a handler as an earlier run has notified it. If this run cannot do the same, it stays
@@ -36,6 +38,14 @@ type carryover struct {
 	lacks error // what it lacks to run; nil if nothing
 }
 
+// leftover returns the record of the earlier run that the scope's tasks run for, or nil.
+func (sc *scope) leftover() *program.Record {
+	if sc.carryover == nil {
+		return nil
+	}
+	return sc.carryover.claimed
+}
+
 // isPlain reports whether it runs with today's values.
 func (left *carryover) isPlain() bool { return left.values == nil && left.lacks == nil }
 
@@ -49,7 +59,7 @@ func (w *walker) claim(i int) {
 		for _, line := range r.Notes {
 			same := func(e earlierRun) bool { return e.record == r.Name && e.line == line }
 			if !slices.ContainsFunc(h.earlier, same) && !slices.ContainsFunc(h.stranded, same) {
-				h.earlier = extend(h.earlier, earlierRun{r.Name, r.Path, line, h.scope})
+				h.earlier = extend(h.earlier, earlierRun{r.Name, &r, line, h.scope})
 			}
 		}
 	}
@@ -172,8 +182,8 @@ func (w *walker) settleCarryover(i int, left *carryover, ran bool) {
 }
 
 func (w *walker) warnOfCarryover(left *carryover, why string) {
-	w.driver.Warn(warning.LeftoverHandler.Labelf("%s: an earlier run left the handler %q pending, but %s; to drop it, remove %s",
-		w.host, left.scope.qualified(handlerName(left.task)), why, left.path))
+	w.driver.Warn(warning.LeftoverHandler.Labelf("%s: an earlier run left the handler %q pending, but %s; to drop it, %s",
+		w.host, left.scope.qualified(handlerName(left.task)), why, cmp.Or(left.claimed.Drop, "remove "+left.claimed.Path)))
 }
 
 // strands reports whether the call is a [carryover] that fails for an undefined variable before

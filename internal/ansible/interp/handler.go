@@ -186,7 +186,7 @@ func (c *call) record(o *outcome) error {
 		case changed:
 			n := c.notification(i)
 			if isNew := h.add(n); isNew && (!c.marked || c.failedStep) {
-				mark = append(mark, h.record(n.name, n.line()))
+				mark = append(mark, c.recordOf(h, n))
 			}
 		case c.marked && goesOn: // a step has written the record in vain
 			if r, needed := h.current(c.notification(i).name); !needed {
@@ -261,9 +261,6 @@ func (w *walker) runHandler(i int, at *scope) error {
 		}
 		if left.lacks == nil {
 			if err := run(left.scope, place, left, left.values); err != nil {
-				if _, failed := err.(*failure); failed && !h.notified {
-					w.warnOfCarryover(left, "it has failed, so it stays pending")
-				}
 				return err
 			}
 		}

@@ -190,7 +190,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	if !template.Harmless && !template.DryRun {
 		for _, i := range c.notify {
 			n := c.notification(i)
-			template.Notify = append(template.Notify, c.handlers[i].record(n.name, n.line()).Marker())
+			template.Notify = append(template.Notify, c.recordOf(&c.handlers[i], n).Marker())
 			template.Chains = template.Chains && !n.varies // a lookahead would write another record
 		}
 	}

@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -300,6 +301,14 @@ func (ns *notifications) record(name, line string) program.Record {
 			r.Notes = append(r.Notes, e.line)
 		}
 	}
+	return r
+}
+
+// recordOf returns the record by which the call notifies a handler. It names the task as it is written,
+// since its values may be secret.
+func (c *call) recordOf(h *handler, n notification) program.Record {
+	r := h.record(n.name, n.line())
+	r.Origin = program.Origin{Task: c.scope.qualified(cmp.Or(c.task.Name, c.task.Action)), Source: c.task.Place.String()}
 	return r
 }
 

@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -64,22 +65,13 @@ func (h *Host) found(l leftover) {
 	h.leftover = l
 	for _, file := range l.files {
 		if m, ok := program.MarkerOf(file); ok && len(h.notePending(h.inventory, []program.Marker{m})) > 0 {
-			set(&h.unclaimed, file, program.Record{Name: m.Name, Notes: slices.Concat(h.unclaimed[file].Notes, l.notes[file]), Path: l.path + "/" + file})
+			known := h.unclaimed[file]
+			set(&h.unclaimed, file, program.Record{
+				Name: m.Name, Notes: slices.Concat(known.Notes, l.notes[file]), Origin: cmp.Or(known.Origin, l.origins[file]), Path: l.path + "/" + file,
+			})
 		}
 	}
 	h.leftover.files = slices.DeleteFunc(l.files, func(file string) bool { _, ok := h.unclaimed[file]; return !ok })
-}
-
-// withUnclaimed returns markers that keep the notes of earlier runs when they are written.
-func (h *Host) withUnclaimed(markers []program.Marker) []program.Marker {
-	if len(h.unclaimed) == 0 {
-		return markers
-	}
-	markers = slices.Clone(markers)
-	for i, m := range markers {
-		markers[i] = program.WithNotes(m, h.unclaimed[m.File()].Notes)
-	}
-	return markers
 }
 
 // notePending notes that an account has markers, and returns those that it did not have.
@@ -103,6 +95,7 @@ func (d *driver) Claim(_ string, belongs func(program.Record) bool) (claimed []p
 	}
 	for _, file := range slices.Sorted(maps.Keys(h.unclaimed)) {
 		if r := h.unclaimed[file]; belongs(r) {
+			r.Drop = h.howToDrop(r)
 			claimed = append(claimed, r)
 			h.claim(file)
 		}
@@ -140,7 +133,7 @@ func (d *driver) recordAtHome(markers []program.Marker) error {
 		return nil
 	}
 	if markers = h.notePending(d.home, markers); len(markers) > 0 {
-		d.runAs(d.home, session.Script{Body: ":", Notify: h.withUnclaimed(markers)}, "record a pending handler")
+		d.runAs(d.home, session.Script{Body: ":", Notify: h.toWrite(markers)}, "record a pending handler")
 	}
 	return d.ctx.Err()
 }
@@ -169,7 +162,7 @@ func (d *driver) mark(pending bool, records []program.Record) error {
 		m := r.Marker()
 		others := slices.DeleteFunc(slices.Clone(h.pendingIn[m.File()]), func(in inventory.Host) bool { return sameAccount(in, h.inventory) })
 		if pending {
-			written := h.withUnclaimed([]program.Marker{m})
+			written := h.toWrite([]program.Marker{m})
 			script.Notify = append(script.Notify, written...)
 			for _, in := range others {
 				d.runAs(in, session.Script{Body: ":", Notify: written}, "update the record of handler "+r.Name)

@@ -91,8 +91,10 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		if unverified != nil && !p.change.Empty() && (p.needsOrder() || unverified.needsOrder()) {
 			break
 		}
-		l := session.Link{ID: it.id, Seen: seen, Change: p.change, User: it.step.User, Notify: h.withUnclaimed(it.notify), Early: it.early}
-		l.Login = it.step.Login
+		l := session.Link{ID: it.id, Seen: seen, Change: p.change, User: it.step.User, Early: it.early}
+		if l.Login, l.Notify = it.step.Login, it.notify; !p.change.Empty() {
+			l.Notify = it.markersToWrite()
+		}
 		if w := p.change.Write; w != nil {
 			if written[w.Path] {
 				break

@@ -222,7 +222,7 @@ func (it *item) notifyNow(ctx context.Context) error {
 		return nil
 	}
 	h := it.host
-	results, err := h.run(ctx, session.Script{Purpose: session.Notification, Body: ":", Notify: h.withUnclaimed(it.notify), Timeout: h.fleet.cfg.TaskTimeout})
+	results, err := h.run(ctx, session.Script{Purpose: session.Notification, Body: ":", Notify: it.markersToWrite(), Timeout: h.fleet.cfg.TaskTimeout})
 	if err == nil && results[0].Err != nil {
 		return it.fail(results[0].Err)
 	}

@@ -93,6 +93,12 @@ func (p plan) report(r report.Result) {
 		p.hold(e)
 		return
 	}
+	if len(e.Steps) > 0 || failed {
+		it.owner.labelLeftover(&e, it.leftBehind())
+	}
+	if r == report.Changed || r == report.Planned {
+		it.noteNotified()
+	}
 	if e.Unchecked = e.Result == report.OK && e.Found == pkglists.Unknown; e.Unchecked {
 		it.owner.Outcome.counts.Unchecked++
 	}

@@ -67,7 +67,9 @@ func (h *Host) runFlow(ctx context.Context, it *item) {
 		err = it.fail(err)
 	}
 	it.reported, it.result, it.differs = true, d.result, h.pending
-	it.unknown = it.unknown && !it.result.Changed
+	if it.unknown = it.unknown && !it.result.Changed; it.result.Changed {
+		it.noteNotified()
+	}
 	switch {
 	case err == nil && ctx.Err() == nil || h.Failed():
 	case ctx.Err() == nil && fault.Is[*fault.StoppedError](err):

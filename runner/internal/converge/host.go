@@ -36,7 +36,8 @@ type Host struct {
 	noSeries   bool // a series of files has timed out, so each file gets its own time
 	leftover   leftover
 	pendingIn  map[string][]inventory.Host // flows: the accounts that have a marker, by its file
-	unclaimed  map[string]program.Record   // flows: the markers of earlier runs in any account, by file
+	unclaimed  map[string]program.Record   // the markers of earlier runs in any account, by file
+	notified   map[string]bool             // recipes: the markers that this run has notified, by file
 	refused    []inventory.Host            // flows: see [Host.refuses]
 
 	pauses  bool                    // it may have to wait for others in the middle of its work

@@ -12,10 +12,11 @@ import (
 
 // leftover lists the handlers that were pending when a host was first probed.
 type leftover struct {
-	dir   directory
-	path  string
-	files []string
-	notes map[string][]string // by file
+	dir     directory
+	path    string
+	files   []string
+	notes   map[string][]string       // by file
+	origins map[string]program.Origin // likewise
 }
 
 // directory identifies a directory, also among several names of one machine.
@@ -31,6 +32,8 @@ func parseLeftover(output string) leftover {
 	for _, line := range lines[2:] {
 		if note, ok := strings.CutPrefix(line, " "); ok {
 			set(&l.notes, file, append(l.notes[file], note))
+		} else if origin, ok := strings.CutPrefix(line, "+"); ok {
+			set(&l.origins, file, program.ParseOrigin(origin))
 		} else {
 			l.files, file = append(l.files, line), line
 		}
@@ -52,7 +55,7 @@ func (f *Fleet) WarnOfLeftovers() {
 			known[file{h.leftover.dir, m.File()}] = true
 		}
 	}
-	hosts := map[string][]string{} // by path
+	hosts, become := map[string][]string{}, map[string]bool{} // by path
 	for _, h := range f.Hosts() {
 		if h.recovered() { // it was probed in the middle of this run
 			continue
@@ -62,13 +65,15 @@ func (f *Fleet) WarnOfLeftovers() {
 				known[at] = true
 				path := h.leftover.path + "/" + name
 				hosts[path] = append(hosts[path], h.Name)
+				become[path] = become[path] || h.inventory.Connection.Become.Enabled
 			}
 		}
 	}
 	for _, path := range slices.Sorted(maps.Keys(hosts)) {
 		if m, ok := program.MarkerOf(path[strings.LastIndexByte(path, '/')+1:]); ok {
-			f.cfg.Events.Warn(warning.LeftoverHandler.Labelf("%s: %s is pending from an earlier run, but is not part of this one: apply the recipe that it belongs to, with all its tags and stages; if it was renamed or removed, do its work by hand and remove %s",
-				strings.Join(hosts[path], ", "), report.Event{Task: m.String()}.Title(), path))
+			f.cfg.Events.Warn(warning.LeftoverHandler.Labelf("%s: %s is pending from an earlier run, but is not part of this one: apply the recipe that it belongs to, with all its tags and stages; if it was renamed or removed, do its work by hand and %s",
+				strings.Join(hosts[path], ", "), report.Event{Task: m.String()}.Title(),
+				f.cfg.Events.Audience.Setting("run: "+dropCommand(hosts[path], m, become[path]), "remove "+path)))
 		}
 	}
 }

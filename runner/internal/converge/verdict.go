@@ -110,6 +110,7 @@ func (d *driver) Report(v program.Verdict) error {
 		if v.Hidden && e.Result == report.Waiting {
 			e.Err = errHidden
 		}
+		h.labelLeftover(&e, v.Leftover)
 		d.result.Changed = d.result.Changed || e.Result == report.Changed || e.Result == report.Planned
 		// The steps are one task, which is not also ok if it fails or waits.
 		if (i == 0 || e.Result != events[i-1].Result) && (e.Result != report.OK || last.Result == report.OK) {

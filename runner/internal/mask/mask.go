@@ -37,6 +37,9 @@ func (m *Mask) Event(e *report.Event) {
 	for _, s := range []*string{&e.Stage, &e.Task, &e.Found, &e.Hint, &e.Stdout, &e.Stderr, &e.Line, &e.Warning, &e.Source} {
 		*s = m.Text(*s)
 	}
+	if l := e.Leftover; l != nil {
+		e.Leftover = &report.Leftover{Since: l.Since, Task: m.Text(l.Task), Source: m.Text(l.Source)}
+	}
 	e.Err = m.Error(e.Err)
 	e.Steps = slices.Clone(e.Steps)
 	for i, s := range e.Steps {

@@ -102,6 +102,7 @@ func (r *Reporter) explanation(p *describe.Problem, hint string) string {
 	for _, s := range p.Sites {
 		field("task", p.Title(s))
 		field("source", describe.Source(s.Event.Source))
+		field("why", describe.Leftover(s.Event))
 		if details := r.details(s.Event); details != "" {
 			b.WriteString("  diff:\n" + details)
 		}

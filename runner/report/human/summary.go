@@ -21,6 +21,9 @@ func (r *Reporter) summary(e report.Event) string {
 	if e.Err != nil {
 		words = append(words, describe.Cause(e))
 	}
+	if left := describe.Leftover(e); left != "" {
+		words = append(words, left)
+	}
 	text := strings.Join(words, ", ")
 	if e.Bridged {
 		text += " (bridged)"

@@ -42,7 +42,7 @@ func (r *Reporter) tasks(e report.Event, names []string) string {
 
 // routine reports whether a result is only counted, unless the output is verbose.
 func routine(e report.Event) bool {
-	return e.Result == report.Skipped && !e.Unchecked || e.Result == report.OK && e.Found == "" && !e.Bridged
+	return e.Result == report.Skipped && !e.Unchecked || e.Result == report.OK && e.Found == "" && !e.Bridged && e.Leftover == nil
 }
 
 func (r *Reporter) rows(rows []*row) string {

@@ -17,6 +17,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/doccmd"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/handlerscmd"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/logcmd"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/scaffold"
@@ -61,6 +62,7 @@ POSIX shell.
 		root.AddCommand(cmd)
 	}
 	root.AddCommand(adhoc.FactsCommand(), adhoc.ExecCommand(), sshcmd.Command(), logcmd.Command(), describe.InventoryCommand(), doccmd.Command(), secretcmd.Command(), vaultcmd.Command(), certificate.Command(), describe.VersionCommand())
+	root.AddCommand(handlerscmd.Command())
 	if settings.Catalog.Compile {
 		root.AddCommand(scaffold.Command())
 		root.Example = "  hrun init --example hapx lab\n" + strings.Replace(root.Example, "RECIPE", "hapx", 1)

@@ -92,6 +92,7 @@ func (p problem) Fields() (all []field) {
 	for _, site := range p.Sites {
 		add("task", describe.Line(p.Title(site)))
 		add("source", describe.Line(describe.Source(site.Event.Source)))
+		add("why", describe.Leftover(site.Event))
 		for _, s := range site.Event.Steps {
 			add("diff", describe.Diff(site.Event, s)...)
 			add("note", describe.Lines(s.Expect)...)

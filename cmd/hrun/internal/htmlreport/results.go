@@ -58,7 +58,7 @@ func sections(run *record.Run) []section {
 			in = &all[1]
 		case t == changed || t == planned:
 			in = &all[2]
-		case t == unchanged && e.Found != "":
+		case t == unchanged && (e.Found != "" || e.Leftover != nil):
 			in = &all[3]
 		default:
 			continue
@@ -69,7 +69,7 @@ func sections(run *record.Run) []section {
 			in.Cards = append(in.Cards, cards[id])
 		}
 		if keys[e.Shared] == "" {
-			keys[e.Shared] = fmt.Sprintf("%q %v", []string{e.Found, describe.Cause(e.Event), e.Stdout, e.Stderr}, e.Steps)
+			keys[e.Shared] = fmt.Sprintf("%q %v", []string{e.Found, describe.Cause(e.Event), describe.Leftover(e.Event), e.Stdout, e.Stderr}, e.Steps)
 		}
 		cards[id].add(e, keys[e.Shared])
 	}
@@ -106,7 +106,7 @@ func newVariant(e record.Entry) *variant {
 			v.Notes = append(v.Notes, strings.Split(strings.TrimSpace(s.Expect), "\n")...)
 		}
 	}
-	v.Words = strings.Join(slices.DeleteFunc(append(words, e.Found, describe.Cause(e.Event)), func(s string) bool { return s == "" }), ", ")
+	v.Words = strings.Join(slices.DeleteFunc(append(words, e.Found, describe.Cause(e.Event), describe.Leftover(e.Event)), func(s string) bool { return s == "" }), ", ")
 	return v
 }
 

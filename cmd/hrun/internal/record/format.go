@@ -76,6 +76,8 @@ type event struct {
 	WarningName string        `json:"warning_name,omitempty"`
 	HostKey     *hostKey      `json:"host_key,omitempty"`
 
+	Leftover *report.Leftover `json:"leftover,omitempty"`
+
 	Status   int  `json:"rc,omitempty"`
 	Withheld bool `json:"withheld,omitempty"`  // diffs or output were left out
 	TooLarge bool `json:"too_large,omitempty"` // because of a size limit
@@ -154,8 +156,8 @@ func store(e Entry) event {
 	s := event{
 		Kind: e.Kind, Stage: e.Stage, Task: e.Task, ID: e.ID, Type: e.Type, Result: e.Result, Found: e.Found, Hint: e.Hint, Stdout: e.Stdout,
 		Stderr: e.Stderr, Tries: e.Tries, Bridged: e.Bridged, Locked: e.Locked, Warning: e.Warning, HostKey: (*hostKey)(e.HostKey),
-		Playbook: e.Playbook,
-		Source:   e.Source, WarningName: e.WarningName, Status: e.Status, Withheld: e.Withheld, TooLarge: e.TooLarge,
+		Playbook: e.Playbook, Leftover: e.Leftover,
+		Source: e.Source, WarningName: e.WarningName, Status: e.Status, Withheld: e.Withheld, TooLarge: e.TooLarge,
 		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked,
 	}
 	if e.Err != nil {
@@ -172,8 +174,8 @@ func (s event) load() Entry {
 	e := Entry{Status: s.Status, Withheld: s.Withheld, TooLarge: s.TooLarge, Event: report.Event{
 		Kind: s.Kind, Stage: s.Stage, Task: s.Task, ID: s.ID, Type: s.Type, Result: s.Result, Found: s.Found, Hint: s.Hint, Stdout: s.Stdout,
 		Stderr: s.Stderr, Tries: s.Tries, Bridged: s.Bridged, Locked: s.Locked, Warning: s.Warning, HostKey: (*report.HostKey)(s.HostKey),
-		Playbook: s.Playbook,
-		Source:   s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran, Unchecked: s.Unchecked,
+		Playbook: s.Playbook, Leftover: s.Leftover,
+		Source: s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran, Unchecked: s.Unchecked,
 	}}
 	if s.Error != "" {
 		e.Err = errors.New(s.Error)

@@ -139,7 +139,7 @@ func (r *Recorder) add(e Entry) {
 	case report.Task:
 		t := r.tally(e.Event, at)
 		switch _, ran := h.started.end(e.Event); {
-		case ran, e.Unchecked:
+		case ran, e.Unchecked, e.Leftover != nil:
 		case e.Result == report.OK && e.Found == "" && !e.Bridged && !e.Opaque && !e.Ran:
 			t.OK++
 			return

@@ -49,6 +49,8 @@ func jsonType(goType string) string {
 		return "object"
 	case strings.HasPrefix(goType, "int"):
 		return "integer"
+	case strings.HasPrefix(goType, "*"):
+		return "object"
 	case goType == "bool":
 		return "boolean"
 	}

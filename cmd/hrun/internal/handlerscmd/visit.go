@@ -1,0 +1,103 @@
+package handlerscmd
+
+import (
+	"context"
+	"errors"
+	"path"
+	"slices"
+	"strconv"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// visit is a recipe that calls a function for each pending handler of the hosts, in the account that
+// has its record. A playbook records a handler in two accounts, and either record makes it run.
+type visit struct {
+	stage string
+	hosts []inventory.Host
+	each  func(program.Driver, program.Record) error
+}
+
+func (v visit) Build(p *recipes.Play) error {
+	p.Stage(v.stage, v.hosts, recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Do(program.Flow{Name: v.stage, Run: func(_ context.Context, d program.Driver) error { return v.on(d, h.Host) }})
+		return nil
+	}))
+	return nil
+}
+
+func (v visit) on(d program.Driver, in inventory.Host) error {
+	accounts := []inventory.Host{in}
+	if c := &in.Connection; c.Become.Enabled && c.State == "" { // with hrun_state, they share one directory
+		c.Become = inventory.Become{}
+		accounts = append(accounts, in)
+	}
+	for i, account := range accounts {
+		d.Login(account)
+		// The first round trip in an account lists its records.
+		if _, err := d.Do(&program.Step{ID: strconv.Itoa(i + 1), Title: v.stage, Task: nothing{}}, nil); err != nil {
+			return err
+		}
+		for _, r := range d.Claim("", func(program.Record) bool { return true }) {
+			if err := v.each(d, r); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// nothing is a task that is always in sync.
+type nothing struct{}
+
+func (nothing) String() string                    { return "nothing" }
+func (nothing) Probe() sh.Script                  { return ":" }
+func (nothing) Sample() (before, after string)    { return "", "" }
+func (nothing) Plan(string) (tasks.Change, error) { return tasks.Change{}, nil }
+
+// dropping returns the function that removes the records with the names, which are by host.
+func dropping(names map[string][]string) func(program.Driver, program.Record) error {
+	return func(d program.Driver, r program.Record) error {
+		m := program.Marker{Name: r.Name}
+		if !slices.Contains(names[d.Host()], m.Label()) {
+			return nil
+		}
+		t := removal{m, path.Dir(r.Path)}
+		o, err := d.Do(&program.Step{ID: r.Path, Title: t.String(), Task: t}, nil)
+		v := program.Verdict{ID: r.Path, Title: t.String(), Changed: o.Changed}
+		if failure, ok := errors.AsType[*program.Failure](err); ok {
+			v.Err = failure.Err
+		} else if err != nil {
+			return err
+		}
+		return d.Report(v)
+	}
+}
+
+// removal is a task that removes a marker without doing its work.
+type removal struct {
+	marker program.Marker
+	dir    string
+}
+
+func (r removal) String() string { return r.marker.Label() }
+
+func (r removal) Probe() sh.Script {
+	return `[ ! -e "$hrun_state"/owed/` + sh.Word(r.marker.File()) + ` ] || echo pending`
+}
+
+func (removal) Sample() (before, after string) { return "pending\n", "" }
+
+func (r removal) Plan(got string) (c tasks.Change, err error) {
+	if got != "" {
+		c.Steps = []tasks.Step{{
+			Field: "state", Was: "pending", Want: "dropped", Op: tasks.Remove, Do: r.marker.Remove(),
+			Summary: tasks.Summary{Planned: "would drop from " + r.dir, Done: "dropped from " + r.dir, Complete: true},
+		}}
+	}
+	return c, nil
+}
