@@ -37,6 +37,17 @@ func (f Filter) Build(ctx context.Context, known Facts, inv *inventory.Inventory
 	if ctx == nil {
 		ctx = context.Background()
 	}
+	if program.Listing(ctx) {
+		assumed := false
+		if p, err := f.build(program.WithAssumptions(ctx, &assumed), known, inv, secrets, rs); err == nil || !assumed {
+			return p, err
+		}
+		// The recipe may only have refused the made-up facts.
+	}
+	return f.build(ctx, known, inv, secrets, rs)
+}
+
+func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory, secrets Secrets, rs []Recipe) (*Play, error) {
 	p := &Play{ctx: program.WithBuild(ctx), Inventory: inv, Secrets: remembered(secrets), known: known, filter: f}
 	if err := p.build(rs); err != nil {
 		return nil, err

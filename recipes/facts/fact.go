@@ -11,7 +11,8 @@
 //	}
 //
 // A fact describes the start of the run and does not change during it. For
-// values that the run itself produces, see [Use].
+// values that the run itself produces, see [Use]. For --list-tasks, which contacts no
+// host, the built-in facts are those of a typical Debian server.
 //
 // To define your own fact, create a [Fact] of any type.
 package facts
@@ -47,7 +48,7 @@ type Fact[T any] struct {
 func (f Fact[T]) Of(h *recipes.Host) (value T, known bool) {
 	printed, known := h.Fact(f.Name, f.Probe)
 	if !known {
-		return value, false
+		return f.assumed(h.Play())
 	}
 	value, secrets, err := f.parse(printed)
 	h.Conceal(secrets...)
@@ -63,7 +64,7 @@ func (f Fact[T]) Of(h *recipes.Host) (value T, known bool) {
 func (f Fact[T]) On(p *recipes.Play, host inventory.Host) (value T, known bool) {
 	printed, known := p.Fact(host, f.Name, f.Probe)
 	if !known {
-		return value, false
+		return f.assumed(p)
 	}
 	value, secrets, err := f.parse(printed)
 	p.Conceal(secrets...)

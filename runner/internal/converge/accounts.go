@@ -19,9 +19,12 @@ import (
 // handler is recorded in the account that makes the change, and in the one that the flow starts
 // in, since the next run may never enter the other. It is removed from all.
 
-// RestoreLogin has the host connect as a recipe expects, whatever flows have asked for.
+// RestoreLogin has the host connect as a recipe expects, whatever flows have asked for, and whether
+// or not an earlier stage has become another user.
 func (h *Host) RestoreLogin(in inventory.Host) {
-	if h.probes != nil {
+	other := h.inventory
+	other.Connection.Become.Enabled = !other.Connection.Become.Enabled
+	if h.probes != nil || sameAccount(in, other) {
 		h.redirect(in)
 	}
 }

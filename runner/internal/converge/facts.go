@@ -3,6 +3,7 @@ package converge
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -22,6 +23,9 @@ func (h *Host) Gather(ctx context.Context, needs []recipes.Need, independent boo
 	facts := recipes.Facts{}
 	if h.Failed() || ctx.Err() != nil {
 		return facts
+	}
+	if i := slices.IndexFunc(needs, func(n recipes.Need) bool { return n.Host.Connection.Become.Enabled }); i >= 0 {
+		h.RestoreLogin(needs[i].Host)
 	}
 	h.events.Progress(factStage, h.Name, "gathering facts", "")
 	defer h.events.Progress("", h.Name, "", "")

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/report/human"
@@ -69,6 +70,9 @@ func printTasks(in *invocation.Invocation, play *recipes.Play, limit func(string
 	}
 	for _, n := range play.Needs() {
 		fmt.Fprintf(&b, "# incomplete until a run gathers the fact %s\n", n)
+	}
+	if program.Assumed(play.Context()) {
+		b.WriteString("# the list assumes the facts of a typical Debian server\n")
 	}
 	_, err := fmt.Fprint(in.Stdout, human.Clean(in.Masked(b.String())))
 	return err

@@ -1,0 +1,69 @@
+package program
+
+import (
+	"context"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// SourceDir returns the directory of a recipe's Go file, which -trimpath names by its import path,
+// or else that of the executable. The inventory, which may be nil, knows where the project is.
+func SourceDir(ctx context.Context, inv *inventory.Inventory, source string) string {
+	type key string
+	return PerBuild(ctx, key(source), func() string { return findSource(inv, source) })
+}
+
+func findSource(inv *inventory.Inventory, source string) string {
+	executable, _ := os.Executable()
+	candidates := []string{source}
+	if !filepath.IsAbs(source) {
+		var starts []string
+		if inv != nil {
+			starts = roster.Unwrap(inv.Roster(inventory.Host{})).Resolver().PlayDirs()
+		}
+		candidates = nil
+		for _, start := range append(starts, ".", filepath.Dir(executable)) {
+			candidates = append(candidates, inModulesAround(start, source)...)
+		}
+	}
+	for _, file := range candidates {
+		if _, err := os.Stat(file); err == nil {
+			return filepath.Dir(file)
+		}
+	}
+	return filepath.Dir(executable)
+}
+
+// inModulesAround returns where a file with that import path would be in the modules that contain
+// a directory, or in those that they replace with a directory.
+func inModulesAround(dir, source string) (files []string) {
+	dir, _ = filepath.Abs(dir)
+	if module, rest, versioned := strings.Cut(source, "@"); versioned {
+		_, rest, _ = strings.Cut(rest, "/")
+		source = path.Join(module, rest)
+	}
+	for last := ""; dir != last; last, dir = dir, filepath.Dir(dir) {
+		text, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
+		for line := range strings.Lines(string(text)) {
+			line, _, _ = strings.Cut(strings.ReplaceAll(line, `"`, ""), "//")
+			var module, root string
+			switch words := strings.Fields(strings.TrimPrefix(line, "replace ")); {
+			case len(words) == 2 && words[0] == "module":
+				module, root = words[1], dir
+			case len(words) > 2 && words[len(words)-2] == "=>":
+				if module, root = words[0], words[len(words)-1]; !filepath.IsAbs(root) {
+					root = filepath.Join(dir, root)
+				}
+			}
+			if rest, ok := strings.CutPrefix(source, module+"/"); ok && module != "" {
+				files = append(files, filepath.Join(root, rest))
+			}
+		}
+	}
+	return files
+}

@@ -1,0 +1,82 @@
+package recipes_test
+
+import (
+	"fmt"
+	"log"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks/command"
+	"github.com/hrun-dev/hrun/tasks/file"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// stagePerRole gives each role a stage on all hosts.
+type stagePerRole []recipes.RoleFunc
+
+func (roles stagePerRole) Build(p *recipes.Play) error {
+	for i, r := range roles {
+		p.Stage(fmt.Sprint("stage ", i), p.Inventory.Hosts(), r)
+	}
+	return nil
+}
+
+func ExampleHost_Become() {
+	h, err := recipestest.Host("web1", recipes.RoleFunc(func(h *recipes.Host) error {
+		h.Become()
+		h.Do(file.Content{Path: "/etc/motd", Body: "Welcome\n"})
+		return nil
+	}))
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(h.Connection.Become.Enabled)
+	// Output: true
+}
+
+func ExamplePlay_Path() {
+	h, err := recipestest.Host("web1", recipes.RoleFunc(func(h *recipes.Host) error {
+		source, err := file.Local(h.Play().Path("../LICENSE"))
+		h.Do(file.Upload{Path: "/usr/share/doc/LICENSE", Source: source})
+		return err
+	}))
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Print(recipestest.Outline(h))
+	// Output: file /usr/share/doc/LICENSE
+}
+
+func TestBecomeHoldsForItsStage(t *testing.T) {
+	for variables, want := range map[string]string{"": "login sudo sudo login", "ansible_become=false": "login login login login"} {
+		dir := t.TempDir()
+		sudo, record := filepath.Join(dir, "sudo"), filepath.Join(dir, "log")
+		if err := os.WriteFile(sudo, []byte("while [ \"$1\" != -- ]; do shift; done; shift; VIA=sudo exec \"$@\"\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		inv := recipestest.Inventory(t, fmt.Sprintf("a ansible_connection=local hrun_state=%s/state ansible_become_user=nobody ansible_become_exe='sh %s' %s\n", dir, sudo, variables))
+		const via = `echo "${VIA:-login}"`
+		logs := func(h *recipes.Host) error {
+			h.Task(command.Run{Name: "log", Script: via + " >>" + sh.Word(record)})
+			return nil
+		}
+		becomes := func(h *recipes.Host) error {
+			h.Become()
+			if gathered, known := h.Fact("via", via); known {
+				h.Task(command.Run{Name: "log the fact", Script: "printf %s " + sh.Word(gathered) + " >>" + sh.Word(record)})
+			}
+			return logs(h)
+		}
+		if _, err := runner.New(inv, runner.Options{}).Apply(t.Context(), stagePerRole{logs, becomes, logs}); err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := os.ReadFile(record); strings.Join(strings.Fields(string(got)), " ") != want {
+			t.Errorf("with %q: got %q, want %q", variables, got, want)
+		}
+	}
+}
