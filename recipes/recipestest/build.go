@@ -1,12 +1,15 @@
 package recipestest
 
 import (
+	"context"
 	"crypto/sha256"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -27,7 +30,8 @@ func Inventory(t testing.TB, text string) *inventory.Inventory {
 }
 
 // Build builds the recipes, and fails the test on any error. Their secrets come from
-// [Secrets].
+// [Secrets]. If a recipe asks for a [recipes.Play.Result], the play ends there, and a [World]
+// builds the rest as a run does.
 func Build(t testing.TB, inv *inventory.Inventory, rs ...recipes.Recipe) *recipes.Play {
 	t.Helper()
 	return BuildKnowing(t, nil, inv, rs...)
@@ -37,12 +41,28 @@ func Build(t testing.TB, inv *inventory.Inventory, rs ...recipes.Recipe) *recipe
 // of each fact's probe, by host and name. A missing fact fails the test.
 func BuildKnowing(t testing.TB, known recipes.Facts, inv *inventory.Inventory, rs ...recipes.Recipe) *recipes.Play {
 	t.Helper()
-	play, err := recipes.BuildKnowing(known, inv, Secrets(), rs...)
+	var build program.Rebuild[*recipes.Play]
+	build = func(results map[string]map[string]string) (*recipes.Play, error) {
+		all := recipes.Facts{}
+		for _, facts := range []recipes.Facts{known, results} {
+			for host, byName := range facts {
+				for name, printed := range byName {
+					all.Add(host, name, printed)
+				}
+			}
+		}
+		play, err := recipes.BuildContext(program.WithRebuild(context.Background(), build), all, inv, Secrets(), rs...)
+		if err != nil {
+			return nil, err
+		}
+		if needs := slices.DeleteFunc(slices.Clone(play.Needs()), func(n recipes.Need) bool { return program.IsResult(n.Name) }); len(needs) > 0 {
+			return nil, &recipes.NeedsError{Needs: needs}
+		}
+		return play, nil
+	}
+	play, err := build(nil)
 	if err != nil {
 		t.Fatal(err)
-	}
-	if needs := play.Needs(); len(needs) > 0 {
-		t.Fatal(&recipes.NeedsError{Needs: needs})
 	}
 	return play
 }

@@ -3,6 +3,7 @@ package recipestest
 import (
 	"context"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/simulation"
 )
@@ -45,7 +46,11 @@ func (w *World) Apply() string {
 func (w *World) run(h *hosts) string {
 	w.t.Helper()
 	h.story.heldBack = map[string]bool{}
-	if err := simulation.Run(context.Background(), w.play, h, h.check, h); err != nil {
+	ctx := context.Background()
+	if w.rebuild != nil {
+		ctx = program.WithRebuild(ctx, w.extend)
+	}
+	if err := simulation.Run(ctx, w.play, h, h.check, h); err != nil {
 		w.t.Fatal(err)
 	}
 	if h.misuse != nil {

@@ -20,11 +20,16 @@ import (
 // exists once that stage has been applied.
 //
 // Naming a task that the host does not have fails the test, unless [recipes.Host.After]
-// may add it. A World is not safe for concurrent use.
+// or [recipes.Play.Result] may add it. A World is not safe for concurrent use.
 type World struct {
 	t    testing.TB
-	play *recipes.Play
+	play *recipes.Play                // as far as a run has built it
 	work func() map[[2]string][]place // by host and name; only tests that name a task need it
+
+	rebuild program.Rebuild[*recipes.Play] // nil unless the play depends on results
+	stages  []*recipes.Stage               // of all builds
+	earlier *recipes.Play                  // see [SimulateAfter]; may be nil
+	matched map[[2]string]bool             // by host and name: the tasks that have seen what it has left
 
 	handlers map[string][]program.Marker // by host
 	dynamic  map[string]bool             // hosts that may get tasks during a run
@@ -59,11 +64,22 @@ const (
 func Simulate(t testing.TB, play *recipes.Play) *World {
 	t.Helper()
 	w := &World{
-		t: t, play: play, work: sync.OnceValue(func() map[[2]string][]place { return workOf(play) }), memory: newMemory(),
+		t: t, memory: newMemory(), matched: map[[2]string]bool{},
 		handlers: map[string][]program.Marker{}, dynamic: map[string]bool{},
 		outputs: map[[2]string]string{}, unplaced: map[[2]string]string{}, creators: map[string][]string{},
 		then: map[[2]string][]func(){}, fails: map[[2]string]failing{}, lived: map[string]bool{}, made: map[string]bool{},
 	}
+	if len(play.Needs()) > 0 {
+		w.rebuild = program.RebuildOf[*recipes.Play](play.Context())
+	}
+	w.adopt(play)
+	return w
+}
+
+// adopt takes note of the steps of a play, of which it may know some.
+func (w *World) adopt(play *recipes.Play) {
+	w.stages = append(w.stages, play.Stages...)
+	w.play, w.work = play, sync.OnceValue(func() map[[2]string][]place { return workOf(play) })
 	for host, part := range partsOf(play) {
 		for s := range stepsOf(part) {
 			w.add(host, s, s.Marker != nil || slices.Contains(slices.Concat(part.Before, part.After, part.Gate), s))
@@ -74,13 +90,24 @@ func Simulate(t testing.TB, play *recipes.Play) *World {
 			w.creators[h.Name] = append(w.creators[h.Name], s.Name)
 		}
 	}
-	return w
+	if w.earlier != nil {
+		w.inherit()
+	}
+}
+
+// extend builds the play again during a run.
+func (w *World) extend(results map[string]map[string]string) (*recipes.Play, error) {
+	play, err := w.rebuild(results)
+	if err == nil {
+		w.adopt(play)
+	}
+	return play, err
 }
 
 // add records a step. Those that may undo each other share their probe's output.
 func (w *World) add(host string, s *program.Step, undoes bool) {
 	w.dynamic[host] = w.dynamic[host] || s.Kind == program.After
-	if s.Marker != nil {
+	if s.Marker != nil && !slices.ContainsFunc(w.handlers[host], func(m program.Marker) bool { return m.Name == s.Marker.Name }) {
 		w.handlers[host] = append(w.handlers[host], *s.Marker)
 	}
 	if undoes {
@@ -95,13 +122,25 @@ func (w *World) add(host string, s *program.Step, undoes bool) {
 // are matched by name.
 func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 	t.Helper()
+	if len(earlier.Needs()) > 0 { // only a run shows all its stages
+		before := Simulate(t, earlier)
+		before.Apply()
+		earlier = before.play
+	}
 	w := Simulate(t, play)
 	for _, s := range earlier.Stages {
 		for _, h := range s.Creates {
 			w.made[h.Name] = true
 		}
 	}
-	for host, part := range partsOf(earlier) {
+	w.earlier = earlier
+	w.inherit()
+	return w
+}
+
+// inherit lets the tasks that are new to the world see what the earlier play has left.
+func (w *World) inherit() {
+	for host, part := range partsOf(w.earlier) {
 		skipped := map[*program.Step]bool{}
 		for s := range stepsOf(part) {
 			w.lived[host] = true
@@ -110,12 +149,16 @@ func SimulateAfter(t testing.TB, earlier, play *recipes.Play) *World {
 					skipped[rescue] = true
 				}
 			}
-			if !skipped[s] {
+			if !skipped[s] && !w.matched[[2]string{host, s.Title}] {
 				w.applied(host, s)
 			}
 		}
 	}
-	return w
+	if w.rebuild != nil {
+		for key := range w.work() {
+			w.matched[key] = true
+		}
+	}
 }
 
 // applied lets the tasks with the name of an earlier play's step see what that has left.
@@ -214,7 +257,7 @@ func (w *World) Ranks(host, word string) {
 func (w *World) Pending(host string) []string {
 	var pending []string
 	seen := map[string]bool{}
-	for _, s := range w.play.Stages {
+	for _, s := range w.stages {
 		for _, h := range s.Hosts {
 			for _, hd := range h.Handlers {
 				marker := program.Marker{Name: hd.Name, Action: hd.Action}
@@ -232,7 +275,7 @@ func (w *World) Pending(host string) []string {
 func (w *World) find(host, task string) []place {
 	w.t.Helper()
 	found := w.work()[[2]string{host, task}]
-	if len(found) == 0 && !w.dynamic[host] {
+	if len(found) == 0 && !w.dynamic[host] && w.rebuild == nil {
 		var names []string
 		for key := range w.work() {
 			if key[0] == host {

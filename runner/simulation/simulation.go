@@ -11,9 +11,11 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
+	"github.com/hrun-dev/hrun/runner/internal/engine"
 	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/schedule"
@@ -82,7 +84,12 @@ func run(ctx context.Context, play *recipes.Play, hosts Hosts, cfg converge.Conf
 	cfg.Events, cfg.Timing, cfg.Assume = events, session.Timing{MaxPause: 1}, hosts.Assume
 	cfg.Forks, cfg.Sequential = 1, true
 	fleet := converge.NewFleet(cfg)
-	(&schedule.Scheduler{Fleet: fleet}).Run(ctx, play.Stages, nil)
+	scheduler := &schedule.Scheduler{Fleet: fleet}
+	if rebuild := program.RebuildOf[*recipes.Play](ctx); rebuild == nil {
+		scheduler.Run(ctx, play.Stages, nil)
+	} else if err := engine.RunOn(ctx, scheduler, events, func(results recipes.Facts) (*recipes.Play, error) { return rebuild(results) }); err != nil {
+		return err
+	}
 	for _, h := range fleet.Hosts() {
 		if e, ok := errors.AsType[*fault.PanicError](errors.Join(h.Outcome.Errors()...)); ok {
 			return fmt.Errorf("%s: %w\n%s", h.Name, e, e.Stack)

@@ -11,7 +11,9 @@ import (
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/internal/event"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
+	"github.com/hrun-dev/hrun/runner/internal/schedule"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/transport"
@@ -59,6 +61,15 @@ func (e Engine) Apply(ctx context.Context, build func(recipes.Facts) (*recipes.P
 }
 
 func (r *run) apply(ctx context.Context, build func(recipes.Facts) (*recipes.Play, error)) (report.Summary, error) {
+	done, err := r.buildAndRun(ctx, build)
+	if err != nil && len(r.fleet.Hosts()) == 0 { // nothing was contacted, so there is no summary
+		return report.Summary{Check: r.engine.Check}, cmp.Or(r.events.Mask.Err(), r.events.Mask.Error(err))
+	}
+	return r.finish(ctx, done, err)
+}
+
+// buildAndRun returns the stages that it has run, and what has ended the run early.
+func (r *run) buildAndRun(ctx context.Context, build func(recipes.Facts) (*recipes.Play, error)) ([]*recipes.Stage, error) {
 	b := newBuilder(r, build)
 	err := r.follow(nil, nil)
 	for more := true; more && err == nil; more = b.advance(ctx) {
@@ -68,10 +79,14 @@ func (r *run) apply(ctx context.Context, build func(recipes.Facts) (*recipes.Pla
 			r.stages(ctx, now, later)
 		}
 	}
-	if err != nil && len(r.fleet.Hosts()) == 0 { // nothing was contacted, so there is no summary
-		return report.Summary{Check: r.engine.Check}, cmp.Or(r.events.Mask.Err(), r.events.Mask.Error(err))
-	}
-	return r.finish(ctx, b.done, err)
+	return b.done, err
+}
+
+// RunOn is like [Engine.Apply] for hosts that the caller has set up, as a simulation does. Their
+// failures are only events.
+func RunOn(ctx context.Context, s *schedule.Scheduler, events *event.Emitter, build func(recipes.Facts) (*recipes.Play, error)) error {
+	_, err := (&run{events: events, fleet: s.Fleet, scheduler: s}).buildAndRun(ctx, build)
+	return err
 }
 
 // Run runs stages of plays that need no facts.
