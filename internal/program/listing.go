@@ -34,3 +34,13 @@ func Assumed(ctx context.Context) bool {
 	made, may := ctx.Value(assumedKey{}).(*bool)
 	return may && *made
 }
+
+type syntaxCheckKey struct{}
+
+// WithSyntaxCheck returns a context for building a play only to find its mistakes.
+func WithSyntaxCheck(ctx context.Context) context.Context {
+	return context.WithValue(ctx, syntaxCheckKey{}, true)
+}
+
+// SyntaxCheck reports whether the context comes from [WithSyntaxCheck].
+func SyntaxCheck(ctx context.Context) bool { return ctx.Value(syntaxCheckKey{}) != nil }

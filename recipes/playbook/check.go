@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/spelling"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
@@ -20,25 +21,29 @@ import (
 
 // preflight reads plays before any host is contacted.
 type preflight struct {
-	walker lint.Walker
-	run    *interp.Run
-	filter program.Filter
-	plays  []*project.Play
-	hosts  map[*project.Play][]inventory.Host // that the run selects
-	tags   []string
-	names  []string // of the tasks, with and without their roles
-	opaque bool     // there may be more tags and names
+	walker   lint.Walker
+	run      *interp.Run
+	filter   program.Filter
+	plays    []*project.Play
+	hosts    map[*project.Play][]inventory.Host // that the run selects
+	patterns map[*project.Play]string
+	tags     []string
+	names    []string // of the tasks, with and without their roles
+	opaque   bool     // there may be more tags and names
 }
 
 // newPreflight uses a loader of its own, because a task may yet write what is included.
 func newPreflight(run *interp.Run) *preflight {
-	return &preflight{walker: lint.Walker{Loader: run.NewLoader(nil)}, run: run, hosts: map[*project.Play][]inventory.Host{}}
+	return &preflight{
+		walker: lint.Walker{Loader: run.NewLoader(nil)}, run: run,
+		hosts: map[*project.Play][]inventory.Host{}, patterns: map[*project.Play]string{},
+	}
 }
 
 // add returns a play's flow, which reports to the preflight once a stage adopts it.
 func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.Host, play *interp.Play) program.Flow {
 	flow := play.Flow()
-	f.plays = append(f.plays, tree)
+	f.plays, f.patterns[tree] = append(f.plays, tree), play.Pattern()
 	flow.Adopted = func(flow *program.Flow, selected bool) {
 		play.Adopt(flow.Filter, selected)
 		f.filter, f.walker.Selects = flow.Filter, flow.Filter.Selects
@@ -77,6 +82,16 @@ func (f *preflight) report(p *recipes.Play, startAt string) error {
 	}.Check(f.plays))
 	for _, doubt := range doubts {
 		p.Warn("%s", warning.PlaybookCheck.Label(doubt))
+	}
+	if program.SyntaxCheck(p.Context()) {
+		for _, mistake := range (lint.Reviewer{
+			Walker: f.walker, Modules: interp.Modules(), Constant: f.run.Constant, Partial: startAt != "",
+			Roster:  roster.Unwrap(p.Inventory.Roster(localhost(p.Inventory))),
+			Hosts:   func(tree *project.Play) []inventory.Host { return f.hosts[tree] },
+			Pattern: func(tree *project.Play) string { return f.patterns[tree] },
+		}).Review(f.plays) {
+			p.Warn("%s", mistake)
+		}
 	}
 	for _, tag := range f.filter.Tags {
 		if !f.opaque && !slices.Contains(f.tags, tag) && !slices.Contains([]string{"all", "tagged", "untagged", recipes.Always, recipes.Never}, tag) {

@@ -119,8 +119,9 @@ func (b Playbook) start(p *recipes.Play) *interp.Run {
 		LegacyValues: b.LegacyValues, ListDifferences: b.ListDifferences, Diff: b.Diff, Verbosity: b.Verbosity,
 		CheckCommands: b.CheckCommands || program.CheckCommands(p.Context()), FirstStage: len(p.Stages),
 		PlanAge: program.PlanAge(p.Context()), ForPlan: program.ForPlan(p.Context()),
-		Warn:    func(warning string) { p.Warn("%s", warning) },
-		Conceal: func(secret string) { p.Conceal(sh.NewSecret(secret)) },
+		Reviewed: program.SyntaxCheck(p.Context()) && len(p.Inventory.Hosts()) > 0,
+		Warn:     func(warning string) { p.Warn("%s", warning) },
+		Conceal:  func(secret string) { p.Conceal(sh.NewSecret(secret)) },
 	})
 }
 

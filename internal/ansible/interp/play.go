@@ -143,6 +143,13 @@ func (p *Play) Hosts() ([]inventory.Host, error) {
 	return hosts, nil
 }
 
+// Pattern returns the pattern that [Play.Hosts] has matched, or "".
+func (p *Play) Pattern() string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.pattern
+}
+
 func (p *Play) match() ([]string, error) {
 	k := keywords{view: p.view()}
 	pattern, order := strings.Join(k.strings(p.tree.Hosts), ","), k.text(p.tree.Order)
@@ -158,7 +165,7 @@ func (p *Play) match() ([]string, error) {
 			return nil, p.tree.Place.Errorf("the pattern %q matches no host, and host_pattern_mismatch is error", unmatched[0])
 		}
 	}
-	p.run.muted.Store(early)
+	p.run.muted.Store(early || p.run.options.Reviewed)
 	names, err := p.run.vars.Match(pattern)
 	p.run.muted.Store(false)
 	if err != nil {

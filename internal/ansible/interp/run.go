@@ -59,6 +59,7 @@ type Options struct {
 	FlushCache, CheckCommands     bool
 	LegacyValues, ListDifferences bool
 	ForPlan                       bool // see [program.WithPlan]
+	Reviewed                      bool // the caller reports the patterns that match nothing
 	Verbosity                     int
 	PlanAge                       time.Duration // of the saved plan that is applied, or 0
 	Ask                           func(question string, private bool) (string, error)

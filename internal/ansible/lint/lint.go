@@ -1,5 +1,5 @@
 // Package lint reads plays before any host is contacted: it finds invalid arguments and what
-// hrun does not support, and lists tasks and tags.
+// hrun does not support, finds names that refer to nothing, and lists tasks and tags.
 package lint
 
 import (

@@ -22,6 +22,13 @@ type source struct {
 	file       string // of a template file
 }
 
+func (s source) parse() (*jinja.Template, error) {
+	if s.expression {
+		return jinja.ParseExpression(s.text, jinja.Syntax{})
+	}
+	return jinja.Parse(s.text, jinja.Syntax{File: s.file, IsFile: s.file != ""})
+}
+
 // problem is a fault of a source.
 type problem struct {
 	text    string
@@ -37,11 +44,7 @@ func (k *check) problems(s source) []problem {
 	if known {
 		return all
 	}
-	parse := jinja.Parse
-	if s.expression {
-		parse = jinja.ParseExpression
-	}
-	t, err := parse(s.text, jinja.Syntax{File: s.file, IsFile: s.file != ""})
+	t, err := s.parse()
 	if err != nil {
 		all = append(all, s.problem(err, true))
 	} else {

@@ -13,6 +13,11 @@ type Walker struct {
 
 	// Selects reports whether the run selects a task with these tags. If nil, it selects all.
 	Selects func(tags []string) bool
+
+	// Both may be nil. A visit lacks the leading conditions that hold. Guess returns the files
+	// or roles that an include may mean by a template, and whether it means exactly those.
+	holds func(condition value.Node) bool
+	guess func(Visit) (names []string, exact bool)
 }
 
 // Visit is a task in its place: a call, a block or a role.
@@ -34,6 +39,12 @@ type Visit struct {
 	// because of Err.
 	Opaque bool
 	Err    error
+
+	roles   []*project.Role // around it, outermost first
+	loops   []*project.Loop // its own and those of the includes around it
+	guessed bool            // an include around it may not mean its file at all
+
+	conditional, delegated bool // by what is around it; the latter also by itself
 }
 
 // Certain reports whether the task runs on every host that has not failed.
@@ -41,8 +52,8 @@ func (v Visit) Certain() bool { return v.Reached && len(v.When) == 0 && v.Loop =
 
 // Walk visits the tasks of a play in order, and then its handlers.
 func (w Walker) Walk(play *project.Play, visit func(Visit)) {
-	k := walk{Walker: w, play: play, visit: visit, ran: map[string]bool{}}
-	top := frame{selected: true, certain: true}.with(play.Keywords)
+	k := walk{Walker: w, play: play, visit: visit, ran: map[string]bool{}, guesses: map[*project.Included]bool{}}
+	top := frame{selected: true, certain: true}.with(k.unsettled(play.Keywords))
 	for _, tasks := range [][]*project.Task{play.PreTasks, play.Roles, play.Tasks, play.PostTasks} {
 		k.tasks(tasks, top)
 	}
@@ -61,6 +72,7 @@ type walk struct {
 	ran      map[string]bool // the keys of roles that are certain to have run
 	mayEnd   bool            // an earlier task may have ended the play
 	visits   int
+	guesses  map[*project.Included]bool // that have been visited
 }
 
 // frame is what a task inherits.
@@ -70,6 +82,12 @@ type frame struct {
 	vars, defaults                     []value.Node
 	includes                           []value.Place // that lead here
 	handler, selected, certain, hidden bool
+
+	roles   []*project.Role
+	loops   []*project.Loop
+	guessed bool
+
+	conditional, delegated bool
 }
 
 func (f frame) with(k project.Keywords) frame {
@@ -81,7 +99,8 @@ func (f frame) with(k project.Keywords) frame {
 		f.vars = append(slices.Clip(f.vars), *k.Vars)
 	}
 	f.defaults, f.hidden = slices.Concat(f.defaults, k.ModuleDefaults), f.hidden || mayBeTrue(k.NoLog)
-	f.certain = f.certain && len(k.When) == 0 && !mayBeTrue(k.IgnoreErrors) && !slices.ContainsFunc(k.Tags, value.Node.IsTemplate)
+	f.conditional = f.conditional || len(k.When) > 0 || mayBeTrue(k.IgnoreErrors) || slices.ContainsFunc(k.Tags, value.Node.IsTemplate)
+	f.certain, f.delegated = f.certain && !f.conditional, f.delegated || k.DelegateTo != nil || k.Connection != nil
 	return f
 }
 
@@ -93,17 +112,32 @@ func mayBeTrue(n *value.Node) bool {
 	return b || !ok
 }
 
+// unsettled returns keywords without the leading conditions that are known to hold.
+func (k *walk) unsettled(w project.Keywords) project.Keywords {
+	for k.holds != nil && len(w.When) > 0 && k.holds(w.When[0]) {
+		w.When = w.When[1:]
+	}
+	return w
+}
+
 func (k *walk) tasks(tasks []*project.Task, outer frame) {
 	for _, t := range tasks {
 		if k.visits++; k.visits > project.MaxTasks { // includes can multiply
 			return
+		}
+		if w := k.unsettled(t.Keywords); len(w.When) < len(t.When) {
+			t = new(*t)
+			t.Keywords = w
 		}
 		unconditional := t.Keywords
 		unconditional.When = nil
 		f := outer.with(unconditional)
 		v := Visit{Task: t, In: f.role, AllTags: slices.Compact(slices.Sorted(slices.Values(f.tags))), Handler: f.handler}
 		v.Selected = f.selected && (f.handler || k.Selects == nil || k.Selects(v.AllTags))
-		v.Defaults, v.Hidden = f.defaults, f.hidden
+		v.Defaults, v.Hidden, v.conditional, v.delegated = f.defaults, f.hidden, f.conditional, f.delegated
+		if v.roles, v.loops, v.guessed = f.roles, f.loops, f.guessed; t.Loop != nil {
+			v.loops = append(slices.Clip(v.loops), t.Loop)
+		}
 		v.Reached = f.certain && v.Selected && !k.mayEnd
 		switch {
 		case t.Block != nil:
@@ -122,7 +156,7 @@ func (k *walk) block(v Visit, f frame) {
 		if k.ran[r.Key] && !f.handler {
 			return
 		}
-		if f.role = r; r.Params != nil {
+		if f.role, f.roles = r, append(slices.Clip(f.roles), r); r.Params != nil {
 			f.vars = append(slices.Clip(f.vars), *r.Params)
 		}
 		if r.Key != "" && v.Certain() {
@@ -145,25 +179,46 @@ func (k *walk) block(v Visit, f frame) {
 func (k *walk) include(v Visit, outer frame) {
 	f := outer.with(project.Keywords{Vars: v.Vars})
 	f.selected, f.certain, f.includes = v.Selected, v.Certain(), append(slices.Clip(f.includes), v.Place)
-	if v.Apply != nil {
+	if f.loops = v.loops; v.Apply != nil {
 		f = f.with(*v.Apply)
 	}
 	from := project.Origin{Play: k.play, Role: f.role, File: v.Place.File, Vars: f.vars, Handlers: f.handler}
 	options, constant := v.RoleOptions()
-	var included *project.Included
-	switch name := v.Target(); {
-	case !constant || name.IsTemplate():
-		v.Opaque = true
-	case slices.Contains(outer.includes, v.Place): // it recurses
-	case v.Module == "include_role":
-		included, v.Err = k.Loader.Role(name.Text, options, from)
-	default:
-		included, v.Err = k.Loader.Tasks(name.Text, from)
+	load := func(name string) (*project.Included, error) {
+		if v.Module == "include_role" {
+			return k.Loader.Role(name, options, from)
+		}
+		return k.Loader.Tasks(name, from)
 	}
-	v.Opaque = v.Opaque || v.Err != nil
+	var all []*project.Included
+	switch name := v.Target(); {
+	case slices.Contains(outer.includes, v.Place): // it recurses
+		v.Opaque = !constant || name.IsTemplate()
+	case constant && !name.IsTemplate():
+		var included *project.Included
+		included, v.Err = load(name.Text)
+		all, v.Opaque = append(all, included), v.Err != nil
+	case k.guess == nil:
+		v.Opaque = true
+	default:
+		names, exact := k.guess(v)
+		if !constant {
+			options, exact = project.RoleOptions{}, false
+		}
+		v.Opaque, f.certain, f.guessed = !exact, false, f.guessed || !exact
+		for _, name := range names {
+			if included, err := load(name); err != nil {
+				v.Opaque = true
+			} else if exact || !k.guesses[included] {
+				all, k.guesses[included] = append(all, included), true
+			}
+		}
+	}
 	k.visit(v)
-	if included != nil {
-		k.tasks(included.Tasks, f)
-		k.handlers = append(k.handlers, included.Handlers...)
+	for _, included := range all {
+		if included != nil {
+			k.tasks(included.Tasks, f)
+			k.handlers = append(k.handlers, included.Handlers...)
+		}
 	}
 }

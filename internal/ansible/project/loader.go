@@ -147,6 +147,9 @@ func (l *Loader) Playbook(file string) ([]*Play, error) {
 	return r.plays, r.err
 }
 
+// File parses any YAML file as the loader would.
+func (l *Loader) File(path string) (value.Node, error) { return l.parse(path) }
+
 // Tasks loads the file of include_tasks.
 func (l *Loader) Tasks(name string, from Origin) (*Included, error) {
 	return l.include(request{kind: "tasks", name: name}, from, func(ld *load, s scope) []*Task {

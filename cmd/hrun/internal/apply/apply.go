@@ -110,7 +110,7 @@ not exist, pass -i and repeat each -e.
 	fs.BoolVar(&f.listHosts, "list-hosts", false, "list the hosts of the run, without connecting")
 	fs.BoolVar(&f.listTasks, "list-tasks", false, "list stages, hosts, tasks and handlers, without connecting")
 	fs.BoolVar(&f.listTags, "list-tags", false, "list the tags of the recipes, without connecting")
-	fs.BoolVar(&f.syntaxCheck, "syntax-check", false, "report errors and what is not supported, without connecting")
+	fs.BoolVar(&f.syntaxCheck, "syntax-check", false, "report errors, undefined names and what is not supported, without connecting")
 	fs.StringVar(&f.playbook.StartAt, "start-at-task", "", "playbooks: skip the tasks before the one with this `name`")
 	fs.BoolVar(&f.playbook.Step, "step", false, "playbooks: ask before each task")
 	addPlaybookFlags(cmd, f)

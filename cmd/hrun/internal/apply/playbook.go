@@ -32,6 +32,9 @@ func (f *applyFlags) building(ctx context.Context) context.Context {
 	if f.listHosts || f.listTasks || f.listTags {
 		return program.WithListing(ctx)
 	}
+	if f.syntaxCheck {
+		return program.WithSyntaxCheck(ctx)
+	}
 	if f.checkCommands {
 		return program.WithCheckCommands(ctx)
 	}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -154,6 +155,12 @@ func TestSetup(t *testing.T) {
 				"ansible_local": {"j": {"b": [1, true], "a": "{{ x }}"}, "i": {"s": {"key": "v\nmore"}}, "x": {"ran": 1},
 					"bad": "error loading facts: %[1]s/bad.fact is neither JSON nor INI", "xfails": "could not read or run %[1]s/xfails.fact"}}`, h.Root))
 			all := asJSON(facts).(object)
+			for name := range all {
+				name, own := strings.CutPrefix(name, "ansible_")
+				if own && !slices.Contains(Names(), name) && !slices.Contains(all["ansible_interfaces"].([]any), any(name)) {
+					t.Errorf("Names lacks %s", name)
+				}
+			}
 			mounts := all["ansible_mounts"].([]any)
 			expect(t, mounts[len(mounts)-1], fmt.Sprintf(`{"mount": "%s/a b", "device": "/dev/fake", "size_total": 1048576, "uuid": "N/A"}`, h.Root))
 			for _, name := range []string{"memtotal_mb", "processor_vcpus", "processor_nproc", "uptime_seconds"} {
