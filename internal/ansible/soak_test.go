@@ -20,6 +20,13 @@ func TestSoakPlaybooks(t *testing.T) {
 	playbooktest.Replay(t, playbooktest.Load(t, "testdata", func(c playbooktest.Case) bool { return c.Soak }))
 }
 
+func TestSoakReturnValues(t *testing.T) {
+	cases := playbooktest.Load(t, "testdata", func(c playbooktest.Case) bool {
+		return !slices.Contains([]string{"firewall", "language", "logins", "variables"}, c.Area)
+	})
+	compareReturnValues(t, cases, func(string) bool { return true })
+}
+
 // Only these cases are recorded on a hardened host. The others must match their ordinary recordings.
 func TestSoakHardenedRecordings(t *testing.T) {
 	others := []string{"files/archives", "network/git", "packages/sources", "system/openssh_keypair"}

@@ -1,5 +1,5 @@
-// Package moduledoc describes the modules for "hrun doc". Summaries and examples are in
-// modules.yaml. The parameters come from the schemas of the modules.
+// Package moduledoc describes the modules for "hrun doc". Summaries, examples and return values
+// are in modules.yaml. The parameters come from the schemas of the modules.
 package moduledoc
 
 import (
@@ -26,6 +26,10 @@ type entry struct {
 	// "common" has those that mean the same in all modules.
 	Params map[string]string
 	Only   bool // no other parameters are shown
+
+	// Returns maps the keys of its result, separated by commas, to their meaning. It is a node to keep
+	// their order.
+	Returns yaml.Node
 }
 
 // Doc describes a module.
@@ -81,6 +85,15 @@ func (d Doc) Params() (all []Param) {
 		if (noted || !d.entry.Only) && (p.Name == module.FreeForm || !strings.HasPrefix(p.Name, "_")) {
 			all = append(all, Param{title(p), d.describe(p)})
 		}
+	}
+	return all
+}
+
+// Returns describes the keys of the result that not every module has. A name may list several.
+// In it, a.b is a key of the mapping a, or of each mapping in the list a.
+func (d Doc) Returns() (all []Param) {
+	for pair := range slices.Chunk(d.entry.Returns.Content, 2) {
+		all = append(all, Param{pair[0].Value, pair[1].Value})
 	}
 	return all
 }

@@ -1,5 +1,6 @@
 # An example is the block below the module's name, or the text behind it. The params describe
-# the values for which the module's schema says too little.
+# the values for which the module's schema says too little. TestSoakReturnValues in internal/ansible
+# compares the returns with the results of the recorded playbooks.
 
 common:
   params:
@@ -44,24 +45,40 @@ apt:
   params:
     install_recommends: boolean; default is the host's setting
     dpkg_options: list; default force-confdef, force-confold
+  returns:
+    cache_updated, cache_update_time: whether and when apt's lists were updated
+    stdout, stderr, stdout_lines, stderr_lines: the package manager's output, if it has run
+    diff: before and after, in diff mode
 
 apt_key:
   summary: Add or remove a key that apt trusts
   example: |
     url: https://example.com/apt/signing.asc
     keyring: /etc/apt/keyrings/example.gpg
+  returns:
+    before, after: the IDs of the trusted keys
+    id, key_id, short_id, fp: forms of this key's ID
 
 apt_repository:
   summary: Add or remove a line in apt's sources
   example: |
     repo: deb https://example.com/apt stable main
     filename: example
+  returns:
+    sources_added, sources_removed: the files that it has created and deleted
+    repo, state: as given
 
 assemble:
   summary: Join the files of a directory into one file
   example: |
     src: /etc/app/conf.d
     dest: /etc/app/app.conf
+  returns:
+    dest, path: the file on the host
+    src: its source
+    checksum, md5sum: SHA-1 and MD5 of the content
+    mode, owner, group, uid, gid, size, state: the attributes of the path, and its kind
+    diff: before and after, in diff mode
 
 assert:
   summary: Fail unless all conditions hold
@@ -75,12 +92,20 @@ async_status:
   summary: Ask how a background task is doing
   example: |
     jid: "{{ backup.ansible_job_id }}"
+  returns:
+    finished, started: the state of the job
+    ansible_job_id, results_file: the job, and its file on the host
+    erased: with mode cleanup, the deleted file
+    rc, cmd, start, end, delta, stdout, stderr, stdout_lines, stderr_lines: the result of a finished command
 
 authorized_key:
   summary: Let an SSH key log in as a user, or revoke it
   example: |
     user: deploy
     key: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGb7GQ2p7DbFPuhVpzOSVQXHDzUF1rhHnUg5bW8hVt3D ann@laptop
+  returns:
+    keyfile: the file with the keys
+    user, key, key_options, comment, state, exclusive, path, manage_dir, follow, validate_certs: as given
 
 blockinfile:
   summary: Keep a block of lines between two markers in a file
@@ -89,6 +114,8 @@ blockinfile:
     block: |
       192.0.2.11 db1
       192.0.2.12 db2
+  returns:
+    diff: before and after, in diff mode
 
 command:
   summary: Run a program, without a shell
@@ -98,6 +125,14 @@ command:
     creates: /usr/local/bin/app
   params:
     _raw_params: the command line
+  returns:
+    rc: the exit status
+    stdout, stderr: the output, without its last newline
+    stdout_lines, stderr_lines: the same, as lists
+    cmd: the command
+    start, end, delta: when it ran, and for how long
+    ansible_job_id, started, finished: with async, the job and its state
+    results_file: with async, the job's file on the host
 
 copy:
   summary: Write a file from the control node, the host or a text
@@ -107,6 +142,13 @@ copy:
     mode: "0644"
   params:
     local_follow: boolean; default true, or false with remote_src
+  returns:
+    dest, path: the file on the host
+    src: its source
+    checksum, md5sum: SHA-1 and MD5 of the content
+    mode, owner, group, uid, gid, size, state: the attributes of the path, and its kind
+    diff: before and after, in diff mode
+    backup_file: with backup, the copy of the old file
 
 cron:
   summary: Keep a job or a variable in a crontab
@@ -115,6 +157,10 @@ cron:
     hour: "3"
     minute: "15"
     job: /usr/local/bin/backup
+  returns:
+    jobs, envs: the names of the crontab's jobs and variables
+    cron_file, state: as given
+    backup_file: with backup, the copy of the old file
 
 deb822_repository:
   summary: Write an apt source in the deb822 format
@@ -124,6 +170,11 @@ deb822_repository:
     suites: stable
     components: main
     signed_by: /etc/apt/keyrings/example.gpg
+  returns:
+    dest: the file of the source
+    repo: its text
+    key_filename: the file of its key
+    mode, size, state: the attributes of dest
 
 debconf:
   summary: Answer a question that a Debian package asks
@@ -132,6 +183,8 @@ debconf:
     question: postfix/mailname
     vtype: string
     value: mail.example.com
+  returns:
+    current, previous: the answers, by question
 
 debug:
   summary: Print a message or a variable
@@ -151,6 +204,8 @@ dpkg_selections:
   example: |
     name: postgresql-15
     selection: hold
+  returns:
+    before, after: the package's selection
 
 fail:
   summary: Fail the host with a message
@@ -162,6 +217,11 @@ fetch:
   example: |
     src: /var/log/app.log
     dest: logs/
+  returns:
+    dest: the file on the control node
+    file: the file on the host
+    checksum, md5sum: SHA-1 and MD5 of the copy
+    remote_checksum, remote_md5sum: those of the original
 
 file:
   summary: Create or remove a directory or a link, or set attributes
@@ -170,6 +230,11 @@ file:
     state: directory
     owner: app
     mode: "0750"
+  returns:
+    path: the path; dest for a link and for touch
+    dest, src: a link and its target
+    mode, owner, group, uid, gid, size, state: the attributes of the path, and its kind
+    diff: before and after, in diff mode
 
 find:
   summary: List the files on the host that match some criteria
@@ -177,6 +242,19 @@ find:
     paths: /var/log/app
     patterns: "*.gz"
     age: 30d
+  returns:
+    files: a list with an entry for each match
+    matched, examined: how many have matched, and were looked at
+    skipped_paths: why paths could not be searched
+    files.path: the path
+    files.isreg, files.isdir, files.islnk, files.issock, files.isfifo, files.isblk, files.ischr: its kind
+    files.mode: octal text, such as "0644"
+    files.rusr, files.wusr, files.xusr, files.rgrp, files.wgrp, files.xgrp, files.roth, files.woth, files.xoth, files.isuid, files.isgid: the bits of the mode
+    files.pw_name, files.gr_name, files.uid, files.gid: the owner and the group
+    files.size: in bytes
+    files.mtime, files.atime, files.ctime: in seconds since 1970
+    files.inode, files.dev, files.nlink: the inode, its device and its number of links
+    files.checksum: of the content, with get_checksum
 
 firewalld:
   summary: Change a zone of firewalld
@@ -194,12 +272,22 @@ get_url:
     url: https://example.com/app-1.2.tar.gz
     dest: /usr/src/app-1.2.tar.gz
     mode: "0644"
+  returns:
+    dest: the file on the host
+    status_code: of the response
+    url, src: the URL, and the temporary file
+    checksum_src, checksum_dest, md5sum: SHA-1 of the download and of the old file, and MD5 of the new one
+    elapsed: in seconds
+    mode, owner, group, uid, gid, size, state: the attributes of the path, and its kind
+    backup_file: with backup, the copy of the old file
 
 getent:
   summary: Read a name service database into the fact getent_DATABASE
   example: |
     database: passwd
     key: deploy
+  returns:
+    ansible_facts: getent_DATABASE, such as getent_passwd, maps each key to its fields
 
 git:
   summary: Check out a version of a Git repository
@@ -207,12 +295,19 @@ git:
     repo: https://example.com/app.git
     dest: /srv/app
     version: v1.2.0
+  returns:
+    before, after: the commit that was and is checked out
+    remote_url_changed: whether the remote had another URL
+    git_dir_before, git_dir_now: with separate_git_dir, the old and the new one
 
 group:
   summary: Create or remove a group of users
   example: |
     name: app
     system: true
+  returns:
+    gid: the group's ID
+    name, state, system: as given
 
 group_by:
   summary: Put the host into a group for the rest of the run
@@ -225,6 +320,9 @@ hostname:
   summary: Set the host's name
   example: |
     name: web1.example.com
+  returns:
+    name: the new name
+    ansible_facts: ansible_hostname, ansible_nodename, ansible_fqdn and ansible_domain
 
 import_playbook:
   summary: Insert the plays of another playbook, in place of a play
@@ -273,6 +371,10 @@ ini_file:
     value: "8080"
   params:
     section_has_values: list of mappings with option, and value or values
+  returns:
+    path: the file
+    mode, owner, group, uid, gid, size, state: the attributes of the path, and its kind
+    diff: before and after, in diff mode
 
 iptables:
   summary: Add or remove a rule of the running iptables firewall
@@ -289,6 +391,11 @@ known_hosts:
   example: |
     name: old.example.com
     state: absent
+  returns:
+    path: the file
+    name, key, hash_host: as given
+    mode, owner, group, uid, gid, size, state: the attributes of the path, and its kind
+    diff: before and after, in diff mode
 
 lineinfile:
   summary: Keep one line in a file, or remove matching lines
@@ -297,11 +404,18 @@ lineinfile:
     regexp: ^#?PermitRootLogin
     line: PermitRootLogin no
     validate: sshd -t -f %s
+  returns:
+    found: with state absent, the number of removed lines
+    backup: with backup, the copy of the old file
+    diff: before and after, in diff mode
 
 locale_gen:
   summary: Generate or remove a locale
   example: |
     name: de_DE.UTF-8
+  returns:
+    name: the locales
+    mechanism: how the host generates them
 
 meta:
   summary: "Direct the play: run its handlers, end it, and the like"
@@ -324,12 +438,19 @@ mount:
     state: mounted
   params:
     fstab: string; default /etc/fstab
+  returns:
+    name: the mount point
+    src, fstype, opts, dump, passno, boot, fstab: the entry, and its file
+    backup_file: with backup, the copy of the old file
 
 mysql_db:
   summary: Create, drop, dump or import a MySQL or MariaDB database
   example: |
     name: shop
     encoding: utf8mb4
+  returns:
+    db, db_list: the databases, as text and as a list
+    executed_commands: the statements that it has run
 
 mysql_user:
   summary: Keep a MySQL or MariaDB account and its privileges
@@ -339,6 +460,10 @@ mysql_user:
     priv: shop.*:ALL
   params:
     host: string; default localhost
+  returns:
+    user: the user
+    password_changed: whether it has set the password
+    attributes: the user's attributes
 
 npm:
   summary: Install or remove Node.js packages
@@ -351,12 +476,20 @@ openssh_keypair:
   example: |
     path: /root/.ssh/id_ed25519
     type: ed25519
+  returns:
+    public_key, fingerprint: the public key, and its SHA-256 fingerprint
+    filename: of the private key
+    type, size, comment: those of the key
 
 openssl_privatekey:
   summary: Generate a private key for TLS on the host
   example: |
     path: /etc/ssl/private/app.key
     size: 3072
+  returns:
+    filename: of the key
+    fingerprint: digests of the public key, by algorithm
+    type, size, curve: those of the key
 
 package:
   summary: Call the module of the host's package manager, with the same arguments
@@ -368,11 +501,16 @@ package:
     name: list
     state: present, absent, or another state of that module
     use: the module's name; default auto
+  returns:
+    cache_updated, cache_update_time: whether and when apt's lists were updated
+    stdout, stderr, stdout_lines, stderr_lines: the package manager's output, if it has run
 
 package_facts:
   summary: List the installed packages in the fact packages
   example: |
     manager: auto
+  returns:
+    ansible_facts.packages: a list of installed versions for each name
 
 pacman:
   summary: Install or remove packages on Arch Linux
@@ -396,6 +534,9 @@ pamd:
     module_path: pam_pwquality.so
     module_arguments: minlen=14
     state: args_present
+  returns:
+    change_count: the number of changed rules
+    backupdest: with backup, the copy of the old file
 
 pause:
   summary: Wait for some time, or for the user
@@ -406,6 +547,8 @@ ping:
   summary: Check that hrun can log in and run a script
   example: |
     data: pong
+  returns:
+    ping: '"pong", or the argument data'
 
 pip:
   summary: Install or remove Python packages
@@ -413,24 +556,40 @@ pip:
     name: gunicorn
     virtualenv: /srv/app/venv
     virtualenv_command: python3 -m venv
+  returns:
+    cmd: the command
+    stdout, stderr, stdout_lines, stderr_lines: its output
+    name, version, requirements, virtualenv, state: as given
 
 postgresql_db:
   summary: Create, drop, dump or restore a PostgreSQL database
   example: |
     name: shop
     owner: shop
+  returns:
+    db: the database
+    executed_commands: the statements that it has run
+    cmd, rc, stderr, stderr_lines: of a dump or a restore
 
 postgresql_ext:
   summary: Add an extension to a PostgreSQL database, or drop it
   example: |
     login_db: shop
     name: pg_trgm
+  returns:
+    version, prev_version: the extension's new and old version
+    db, ext: as given
+    queries: the statements that it has run
 
 postgresql_membership:
   summary: Make PostgreSQL roles members of other roles
   example: |
     groups: readers
     target_roles: [ann, bob]
+  returns:
+    granted, revoked: the affected roles, by group
+    groups, target_roles, state: as given
+    queries: the statements that it has run
 
 postgresql_privs:
   summary: Grant or revoke privileges in PostgreSQL
@@ -439,30 +598,50 @@ postgresql_privs:
     roles: readers
     objs: ALL_IN_SCHEMA
     privs: SELECT
+  returns:
+    queries: the statements that it has run
 
 postgresql_query:
   summary: Run SQL in PostgreSQL
   example: |
     login_db: shop
     query: SELECT count(*) FROM orders
+  returns:
+    query_result: the rows of the last query, as mappings
+    query_all_results: those of each query
+    rowcount: the number of rows that were returned or affected
+    statusmessage: the server's last status
+    query, query_list: the last query, and all
+    execution_time_ms: of each query
 
 postgresql_schema:
   summary: Create or drop a schema in PostgreSQL
   example: |
     login_db: shop
     name: reports
+  returns:
+    schema: the schema
+    queries: the statements that it has run
 
 postgresql_user:
   summary: Create, change or drop a PostgreSQL role
   example: |
     name: shop
     password: "{{ shop_password }}"
+  returns:
+    user: the role
+    user_removed: whether it was dropped
+    queries: the statements that it has run
 
 raw:
   summary: Run a line in the host's shell, as it is
   example: uptime
   params:
     _raw_params: the line
+  returns:
+    rc: the exit status
+    stdout, stderr: the output, without its last newline
+    stdout_lines, stderr_lines: the same, as lists
 
 reboot:
   summary: Reboot the host, and wait until it is back
@@ -475,6 +654,8 @@ replace:
     path: /etc/app.conf
     regexp: old\.example\.com
     replace: new.example.com
+  returns:
+    rc: '0'
 
 rpm_key:
   summary: Add or remove a key that rpm trusts
@@ -488,6 +669,10 @@ script:
     creates: /var/lib/app/migrated
   params:
     _raw_params: the script and its arguments
+  returns:
+    rc: the exit status
+    stdout, stderr: the output, without its last newline
+    stdout_lines, stderr_lines: the same, as lists
 
 seboolean:
   summary: Turn an SELinux boolean on or off
@@ -511,9 +696,15 @@ service:
   params:
     enabled: boolean; unchanged by default
     masked: boolean; unchanged by default
+  returns:
+    name: the service
+    state, enabled: its new state, if that was requested
+    status: under systemd, the unit's properties before the change
 
 service_facts:
   summary: List the services and their states in the fact services
+  returns:
+    ansible_facts.services: the state of each service, by name
 
 set_fact:
   summary: Set variables of the host for the rest of the run
@@ -521,6 +712,8 @@ set_fact:
     app_url: https://{{ inventory_hostname }}:8443
   params:
     "*": a variable to set
+  returns:
+    ansible_facts: the variables that it has set
 
 set_stats:
   summary: Return statistics in the task's result
@@ -535,6 +728,8 @@ setup:
   params:
     filter: list of patterns
     gather_subset: list; default all
+  returns:
+    ansible_facts: the facts; see "hrun doc facts"
 
 shell:
   summary: Run a command line in a shell
@@ -545,16 +740,42 @@ shell:
     _raw_params: the command line
     executable: string; default /bin/sh
     expand_argument_vars: an error; only command takes it
+  returns:
+    rc: the exit status
+    stdout, stderr: the output, without its last newline
+    stdout_lines, stderr_lines: the same, as lists
+    cmd: the command
+    start, end, delta: when it ran, and for how long
+    ansible_job_id, started, finished: with async, the job and its state
 
 slurp:
   summary: Return the content of a host's file, in base64
   example: |
     src: /etc/machine-id
+  returns:
+    content: the file, in Base64; decode it with b64decode
+    encoding: '"base64"'
+    source: the path
 
 stat:
   summary: Return the type, owner, mode and checksum of a path
   example: |
     path: /etc/app.conf
+  returns:
+    stat.exists: if it is false, the other keys are missing
+    stat.path: the path
+    stat.isreg, stat.isdir, stat.islnk, stat.issock, stat.isfifo, stat.isblk, stat.ischr: its kind
+    stat.mode: octal text, such as "0644"
+    stat.rusr, stat.wusr, stat.xusr, stat.rgrp, stat.wgrp, stat.xgrp, stat.roth, stat.woth, stat.xoth, stat.isuid, stat.isgid: the bits of the mode
+    stat.pw_name, stat.gr_name, stat.uid, stat.gid: the owner and the group
+    stat.size: in bytes
+    stat.mtime, stat.atime, stat.ctime: in seconds since 1970
+    stat.inode, stat.dev, stat.nlink: the inode, its device and its number of links
+    stat.checksum: of the content, with get_checksum
+    stat.lnk_target, stat.lnk_source: a link's target, as written and resolved
+    stat.readable, stat.writeable, stat.executable: for the task's user
+    stat.mimetype, stat.charset: with get_mime
+    stat.attributes, stat.attr_flags: with get_attributes, those of lsattr
 
 synchronize:
   summary: Copy a tree between the control node and the host
@@ -562,6 +783,9 @@ synchronize:
     src: site/
     dest: /var/www/site/
     delete: true
+  returns:
+    cmd, rc: the command and its exit status
+    stdout_lines: the changes, as rsync lists them
 
 sysctl:
   summary: Set a kernel parameter, now and for the next boot
@@ -578,6 +802,11 @@ systemd:
   params:
     enabled: boolean; unchanged by default
     masked: boolean; unchanged by default
+  returns:
+    name: the service
+    state, enabled: its new state, if that was requested
+    status: the unit's properties before the change
+    status.ActiveState, status.FragmentPath: for example
 
 sysvinit:
   summary: Start, stop or enable a service that has an init script
@@ -586,12 +815,19 @@ sysvinit:
     state: started
   params:
     enabled: boolean; unchanged by default
+  returns:
+    name: the service
+    state, enabled: its new state, if that was requested
+    status: what it has done
 
 tempfile:
   summary: Create a temporary file or directory on the host
   example: |
     state: directory
     suffix: .build
+  returns:
+    path: the new file or directory
+    mode, owner, group, uid, gid, size, state: the attributes of the path, and its kind
 
 template:
   summary: Render a Jinja template into a file on the host
@@ -608,6 +844,12 @@ template:
     variable_end_string: "string; default }}"
     comment_start_string: "string; default {#"
     comment_end_string: "string; default #}"
+  returns:
+    dest, path: the file on the host
+    src: its source
+    checksum, md5sum: SHA-1 and MD5 of the content
+    mode, owner, group, uid, gid, size, state: the attributes of the path, and its kind
+    diff: before and after, in diff mode
 
 timezone:
   summary: Set the time zone
@@ -627,6 +869,11 @@ unarchive:
     src: /usr/src/app-1.2.tar.gz
     dest: /opt
     remote_src: true
+  returns:
+    files: with list_files, the archive's paths
+    dest, src: the directory and the archive
+    handler, extract_results: the kind of archive, and the outcome of extracting it
+    mode, owner, group, uid, gid, size, state: the attributes of the path, and its kind
 
 uri:
   summary: Send an HTTP request from the host
@@ -635,6 +882,16 @@ uri:
     status_code: [200, 204]
   params:
     body: string, or any value with body_format
+  returns:
+    status: the HTTP status
+    json: the body, parsed, if it is JSON
+    content: the body, with return_content
+    url, redirected: the final URL, and whether that is another
+    cookies, cookies_string: as a mapping, and as a header
+    elapsed: in seconds
+    content_type, content_length, content_disposition, date, location, server, set_cookie: headers; each other header has such a key too
+    path, mode, owner, group, uid, gid, size, state: with dest, the file and its attributes
+    stdout, stdout_lines: why creates or removes has skipped the request
 
 user:
   summary: Create, change or remove a user
@@ -645,6 +902,12 @@ user:
     shell: /bin/bash
   params:
     ssh_key_file: string; default .ssh/id_TYPE
+  returns:
+    uid, group: the IDs of the user and the primary group
+    home, shell, comment: those of the account
+    ssh_public_key, ssh_key_file, ssh_fingerprint: with generate_ssh_key, the key
+    password: a placeholder, if one was given
+    name, state, groups, append, system, create_home, move_home, remove, force: as given
 
 validate_argument_spec:
   summary: Check variables against the specification of a role's arguments
@@ -657,11 +920,17 @@ wait_for:
   example: |
     port: 5432
     timeout: 60
+  returns:
+    elapsed: in seconds
+    match_groups, match_groupdict: the groups of search_regex
+    path, port, search_regex, state: as given
 
 wait_for_connection:
   summary: Wait until hrun can log in
   example: |
     timeout: 300
+  returns:
+    elapsed: in seconds
 
 yum_repository:
   summary: Add or remove a repository of dnf
@@ -670,6 +939,8 @@ yum_repository:
     description: Example packages
     baseurl: https://example.com/rpm/
     gpgcheck: true
+  returns:
+    repo, state: the repository's name, and its state
 
 zypper:
   summary: Install or remove packages on SUSE

@@ -23,12 +23,14 @@ const width = 80
 func Command() *cobra.Command {
 	return &cobra.Command{
 		Use:   "doc [NAME]",
-		Short: "Explain a task type or an Ansible module",
+		Short: "Explain a task type, an Ansible module or a topic",
 		Long: `Print the arguments and an example of a task type for Go recipes, or of a
-module for playbooks and "hrun exec -m". Without a name, list them all. The
-name of a Go package lists its task types.`,
+module for playbooks and "hrun exec -m", with its return values. Without a
+name, list them all, and topics such as filters and facts. The name of a Go
+package lists its task types.`,
 		Example: `  hrun doc file.Content
-  hrun doc ansible.builtin.apt`,
+  hrun doc ansible.builtin.apt
+  hrun doc filters`,
 		Args: cobra.MaximumNArgs(1),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, typed string) (names []string, _ cobra.ShellCompDirective) {
 			if all, err := load(); err == nil && len(args) == 0 {
@@ -80,6 +82,9 @@ func (x index) names(like string) (names []string) {
 	for _, t := range x.tasks {
 		names = append(names, t.Name)
 	}
+	for _, t := range topics() {
+		names = append(names, t.name)
+	}
 	return names
 }
 
@@ -87,6 +92,10 @@ func (x index) list() string {
 	text := "Task types, for Go recipes:\n" + x.listTasks("") + "\nModules, for playbooks and \"hrun exec -m\":\n"
 	for _, m := range x.modules {
 		text += listRow(m.Names[0], m.Summary)
+	}
+	text += "\nTopics:\n" + listRow("recipes.Host", "What a role in Go can do: tasks, handlers and variables")
+	for _, t := range topics() {
+		text += listRow(t.name, t.summary)
 	}
 	return text
 }
@@ -102,13 +111,26 @@ func (x index) listTasks(prefix string) (text string) {
 
 func listRow(name, summary string) string { return fmt.Sprintf("  %-23s %s\n", name, summary) }
 
+// task returns the entry of a Go name, or the zero value.
+func (x index) task(name string) Task {
+	if i := slices.IndexFunc(x.tasks, func(t Task) bool { return strings.EqualFold(t.Name, name) }); i >= 0 {
+		return x.tasks[i]
+	}
+	return Task{}
+}
+
 func (x index) explain(written string) (string, error) {
 	name := project.ShortName(written)
 	if _, inTasks, ok := strings.Cut("/"+name, "/tasks/"); ok { // an import path
 		name = inTasks
 	}
-	if i := slices.IndexFunc(x.tasks, func(t Task) bool { return strings.EqualFold(t.Name, name) }); i >= 0 {
-		return x.tasks[i].page(), nil
+	if t := x.task(name); t.Name != "" {
+		return t.page(), nil
+	}
+	for _, t := range topics() {
+		if t.name == name {
+			return t.page(x), nil
+		}
 	}
 	var pages []string
 	if i := slices.IndexFunc(x.modules, func(m moduledoc.Doc) bool { return slices.Contains(m.Names, name) }); i >= 0 {
@@ -116,6 +138,9 @@ func (x index) explain(written string) (string, error) {
 	}
 	if rows := x.listTasks(name + "."); rows != "" && (pages == nil || name == written) {
 		pages = append(pages, "Task types in package "+name+", for Go recipes:\n"+rows)
+	}
+	if note := pluginNote(written); pages == nil && note != "" {
+		return note, nil
 	}
 	if pages != nil {
 		return strings.Join(pages, "\n"), nil
@@ -136,23 +161,36 @@ func modulePage(m moduledoc.Doc) string {
 	if len(m.Names) > 1 {
 		text += "Other names: " + strings.Join(m.Names[1:], ", ") + "\n"
 	}
-	column, params := 0, m.Params()
-	for _, p := range params {
-		column = max(column, len(p.Name))
-	}
-	if column == 0 {
+	if params := m.Params(); len(params) == 0 {
 		text += "\nIt has no arguments.\n"
 	} else {
-		text += "\nArguments:\n"
-	}
-	for _, p := range params {
-		lines := wrap(p.Text, strings.Repeat(" ", column+4))
-		text += fmt.Sprintf("  %-*s  %s", column, p.Name, strings.TrimLeft(lines, " "))
+		text += "\nArguments:\n" + table(params)
 	}
 	if rules := m.Rules(); rules != nil {
 		text += "\n" + wrap(strings.Join(rules, " "), "  ")
 	}
+	if returns := m.Returns(); len(returns) > 0 {
+		text += "\nReturn values, besides changed, failed and msg:\n" + table(returns)
+	}
 	return text + "\nExample:\n" + indent(m.Example, "  ")
+}
+
+// table returns names and their texts in two columns. A row of several names takes a line of its own.
+func table(rows []moduledoc.Param) (text string) {
+	column := 0
+	for _, p := range rows {
+		if !strings.Contains(p.Name, ",") {
+			column = max(column, len(p.Name))
+		}
+	}
+	for _, p := range rows {
+		if lines := wrap(p.Text, strings.Repeat(" ", column+4)); len(p.Name) > column {
+			text += wrap(p.Name, "  ") + lines
+		} else {
+			text += fmt.Sprintf("  %-*s  %s", column, p.Name, strings.TrimLeft(lines, " "))
+		}
+	}
+	return text
 }
 
 // wrap breaks lines only at spaces, because names may contain hyphens.

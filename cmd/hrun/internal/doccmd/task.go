@@ -11,7 +11,7 @@ import (
 //go:embed tasks.json
 var tasksJSON string
 
-// Task is the documentation of a type or a function in one of the packages of tasks.
+// Task is the documentation of a type or a function that roles use.
 type Task struct {
 	Name      string  `json:"name"` // such as file.Content
 	Import    string  `json:"import"`
@@ -20,6 +20,7 @@ type Task struct {
 	Doc       string  `json:"doc"`                 // wrapped
 	Signature string  `json:"signature,omitempty"` // unless it is a struct
 	Fields    []Field `json:"fields,omitempty"`
+	Methods   []Field `json:"methods,omitempty"`   // each name has the signature
 	Constants string  `json:"constants,omitempty"` // of the type and of its fields' types, as Go
 	Example   string  `json:"example,omitempty"`   // Go statements
 }
@@ -27,7 +28,7 @@ type Task struct {
 // Field is a line of a struct, which may declare several names.
 type Field struct {
 	Name string `json:"name"`
-	Type string `json:"type"`
+	Type string `json:"type,omitempty"`
 	Doc  string `json:"doc,omitempty"`
 }
 
@@ -41,17 +42,22 @@ func (t Task) page() string {
 	if t.Signature != "" {
 		text += "\n" + indent(t.Signature, "  ")
 	}
-	if t.Fields != nil {
-		text += "\nFields:\n"
-	}
-	for _, f := range t.Fields {
-		text += "  " + strings.TrimSpace(f.Name+" "+f.Type) + "\n" + wrap(f.Doc, "      ")
-	}
+	text += members("Fields", t.Fields) + members("Methods", t.Methods)
 	if t.Constants != "" {
 		text += "\nConstants:\n" + indent(t.Constants, "  ")
 	}
 	if t.Example != "" {
-		text += "\nExample:\n" + indent(t.Example, "  ")
+		text += "\nExample, in a role with h *recipes.Host:\n" + indent(t.Example, "  ")
 	}
 	return text
+}
+
+func members(heading string, all []Field) (text string) {
+	for _, f := range all {
+		text += "  " + strings.TrimSpace(f.Name+" "+f.Type) + "\n" + wrap(f.Doc, "      ")
+	}
+	if text == "" {
+		return ""
+	}
+	return "\n" + heading + ":\n" + text
 }

@@ -8,6 +8,7 @@ import (
 	"go/printer"
 	"go/token"
 	"go/types"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -17,39 +18,83 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/doccmd"
 )
 
-// Tasks returns what "hrun doc" knows of the packages in root/tasks: their comments and
-// their Example functions. It lists the types with a plan, and all that docs/tasks.md names.
+// usageFile has the examples, as a map from names to functions.
+const usageFile = "cmd/hrun/internal/doccmd/usage_test.go"
+
+// Tasks returns what "hrun doc" knows of Go: the comments and examples of the packages in root/tasks,
+// and of what else a role needs. It lists the types with a plan, and all that docs/tasks.md names.
 func Tasks(root string) (all []doccmd.Task, err error) {
 	overview, err := os.ReadFile(filepath.Join(root, "docs", "tasks.md"))
 	if err != nil {
 		return nil, err
 	}
-	dirs, err := os.ReadDir(filepath.Join(root, "tasks"))
+	usages, err := readUsages(filepath.Join(root, usageFile))
 	if err != nil {
 		return nil, err
 	}
-	for _, dir := range dirs {
-		if name := dir.Name(); !dir.IsDir() || name == "internal" || strings.HasSuffix(name, "test") || name == "testdata" {
-			continue
+	entries, err := os.ReadDir(filepath.Join(root, "tasks"))
+	if err != nil {
+		return nil, err
+	}
+	dirs := []string{"files", "recipes", "recipes/facts"}
+	for _, dir := range entries {
+		if name := dir.Name(); dir.IsDir() && name != "internal" && !strings.HasSuffix(name, "test") && name != "testdata" {
+			dirs = append(dirs, "tasks/"+name)
 		}
-		p, err := parseTasks(root, "tasks/"+dir.Name())
+	}
+	for _, dir := range dirs {
+		p, err := parseTasks(root, dir)
 		if err != nil {
 			return nil, err
 		}
+		if dir == "files" {
+			all = append(all, doccmd.Task{Name: p.Name, Import: p.ImportPath, Doc: p.text(p.Doc)})
+		}
 		for _, t := range p.entries() {
-			if t.Listed = t.Listed || strings.Contains(string(overview), "`"+t.Name+"`"); !strings.Contains(t.Doc, "\nDeprecated:") {
-				all = append(all, t)
+			if isDeprecated(t.Doc) || dir == "recipes" && usages[t.Name] == "" {
+				continue
 			}
+			t.Listed = strings.HasPrefix(dir, "tasks/") && (t.Listed || strings.Contains(string(overview), "`"+t.Name+"`"))
+			t.Example = exampleOf(t.Name, usages)
+			all = append(all, t)
 		}
 	}
 	slices.SortFunc(all, func(a, b doccmd.Task) int { return strings.Compare(a.Name, b.Name) })
 	return all, nil
 }
 
+func isDeprecated(comment string) bool { return strings.Contains(comment, "\nDeprecated:") }
+
+// readUsages returns the examples by name.
+func readUsages(path string) (map[string]string, error) {
+	source, err := os.ReadFile(path)
+	usages := map[string]string{}
+	for _, m := range regexp.MustCompile(`(?ms)^\t\t"([\w. ]+)": func[^\n]*\n(.*?)^\t\t\treturn nil\n\t\t},`).FindAllStringSubmatch(string(source), -1) {
+		body := strings.ReplaceAll(regexp.MustCompile(`(?m)^\t\t\t`).ReplaceAllString(m[2], ""), "\t", "  ")
+		for name := range strings.FieldsSeq(m[1]) {
+			usages[name] = body
+		}
+	}
+	return usages, err
+}
+
+// exampleOf returns the example for a name, or else the shortest one that uses it.
+func exampleOf(name string, usages map[string]string) (best string) {
+	if own := usages[name]; own != "" {
+		return own
+	}
+	uses := regexp.MustCompile(`\b` + regexp.QuoteMeta(name) + `\b`)
+	for _, body := range slices.Sorted(maps.Values(usages)) {
+		if uses.MatchString(body) && len(body) <= len(cmp.Or(best, body)) {
+			best = body
+		}
+	}
+	return best
+}
+
 type taskPackage struct {
 	*doc.Package
 	positions *token.FileSet
-	examples  []*doc.Example
 }
 
 func parseTasks(root, dir string) (p taskPackage, err error) {
@@ -57,15 +102,14 @@ func parseTasks(root, dir string) (p taskPackage, err error) {
 	paths, _ := filepath.Glob(filepath.Join(root, dir, "*.go"))
 	var files []*ast.File
 	for _, path := range paths {
+		if strings.HasSuffix(path, "_test.go") {
+			continue
+		}
 		file, err := parser.ParseFile(p.positions, path, nil, parser.ParseComments)
 		if err != nil {
 			return p, err
 		}
-		if strings.HasSuffix(path, "_test.go") {
-			p.examples = append(p.examples, doc.Examples(file)...)
-		} else {
-			files = append(files, file)
-		}
+		files = append(files, file)
 	}
 	p.Package, err = doc.NewFromFiles(p.positions, files, module+dir)
 	return p, err
@@ -77,6 +121,9 @@ func (p taskPackage) entries() (all []doccmd.Task) {
 		functions = append(functions, t.Funcs...)
 		e, spec := p.entry(t.Name, t.Doc), t.Decl.Specs[0].(*ast.TypeSpec)
 		e.Listed = slices.ContainsFunc(t.Methods, func(m *doc.Func) bool { return m.Name == "Plan" })
+		if p.Name == "recipes" {
+			e.Methods = p.methods(t)
+		}
 		used := []string{t.Name}
 		if s, ok := spec.Type.(*ast.StructType); ok {
 			for _, f := range s.Fields.List {
@@ -109,30 +156,26 @@ func (p taskPackage) entries() (all []doccmd.Task) {
 }
 
 func (p taskPackage) entry(name, comment string) doccmd.Task {
-	text := p.Printer()
-	text.TextWidth, text.TextCodePrefix = 80, "  "
 	return doccmd.Task{
-		Name: p.Name + "." + name, Import: p.ImportPath, Example: p.example(name),
+		Name: p.Name + "." + name, Import: p.ImportPath, Doc: p.text(comment),
 		Summary: strings.TrimSuffix(p.Synopsis(strings.TrimPrefix(comment, name+" ")), "."),
-		Doc:     string(text.Text(p.Parser().Parse(comment))),
 	}
 }
 
-// example returns the body of the example that is named after a declaration, or else of the
-// shortest one that uses it.
-func (p taskPackage) example(name string) (best string) {
-	uses := regexp.MustCompile(`\b` + p.Name + `\.` + name + `\b`)
-	for _, e := range p.examples {
-		body := strings.TrimSuffix(strings.TrimPrefix(p.source(&printer.CommentedNode{Node: e.Code, Comments: e.Comments}), "{\n"), "}")
-		body = regexp.MustCompile(`(?m)^  `).ReplaceAllString(body, "")
-		if e.Name == name {
-			return body
-		}
-		if uses.MatchString(body) && len(body) <= len(cmp.Or(best, body)) {
-			best = body
+func (p taskPackage) text(comment string) string {
+	text := p.Printer()
+	text.TextWidth, text.TextCodePrefix = 80, "  "
+	return string(text.Text(p.Parser().Parse(comment)))
+}
+
+// methods returns the signature and the first sentence of each method.
+func (p taskPackage) methods(t *doc.Type) (all []doccmd.Field) {
+	for _, m := range t.Methods {
+		if !isDeprecated(m.Doc) {
+			all = append(all, doccmd.Field{Name: m.Name + strings.TrimPrefix(p.source(m.Decl.Type), "func"), Doc: p.Synopsis(m.Doc)})
 		}
 	}
-	return best
+	return all
 }
 
 func (p taskPackage) source(node any) string {
