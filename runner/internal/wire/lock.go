@@ -35,6 +35,9 @@ type Shells struct {
 // group is read again afterwards. The group of the machine's lock is the run, or
 // [scoped] if the run has a scope, in which case it also holds the scope's lock.
 //
+// The file has a line for each shell, and a machine may have hundreds of names. So a shell stops
+// reading at the first line of its group, unless an earlier try may have added its own further down.
+//
 // A nested run joins the group of an enclosing one (_inherit). It then takes one more lock,
 // for which only the runs at its depth compete, whatever their scopes.
 //
@@ -75,6 +78,7 @@ _joins() {
   while IFS=$_tab read -r _o _g _r _p _i; do
     [ "$_g" = "$2" ] && _ok=0
     [ "$_i" = $$ ] && _mine=1
+    case $_ok,$_mine,$_tries in 0,1,* | 0,,0) break ;; esac
   done <"$1"
   return $_ok
 }
@@ -117,7 +121,7 @@ _within=%[7]s
 _inherit() {
   [ -n "$_within" ] || return 0
   while IFS=$_tab read -r _o _g _r _p _i; do
-    case $_within in *"$_tab${_r:-none}$_tab"*) _group=$_g _nested=1 ;; esac
+    case $_within in *"$_tab${_r:-none}$_tab"*) _group=$_g _nested=1; break ;; esac
   done <"$_in"
 }
 _announced() {

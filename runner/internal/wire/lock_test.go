@@ -381,3 +381,27 @@ func TestLockOfAnEarlierVersion(t *testing.T) {
 		}
 	})
 }
+
+// A machine may have hundreds of names, each with a line in the file.
+func TestLockIsJoinedWithoutReadingAllOfIt(t *testing.T) {
+	inEveryShell(t, func(t *testing.T) {
+		o := wire.Options{State: t.TempDir(), Owner: "me", Run: "one"}
+		if err := take(open(t, o)); err != nil {
+			t.Fatal(err)
+		}
+		file := filepath.Join(o.State, "lock")
+		text, _ := os.ReadFile(file)
+		text = append(text, strings.Repeat("me\tone\tone\t0\t0\n", 1<<16)...)
+		if err := os.WriteFile(file, text, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		var read, shell int
+		said := probe(t, open(t, o), "echo $$; cat /proc/$$/io")[0].Stdout
+		if _, err := fmt.Sscanf(said, "%d\nrchar: %d", &shell, &read); err != nil || read > len(text)/2 {
+			t.Errorf("the shell has read %d bytes, and the file has %d: %v", read, len(text), err)
+		}
+		if text, _ = os.ReadFile(file); wire.RunOf(string(text), shell) != "one" {
+			t.Error("the shell has not added its line")
+		}
+	})
+}
