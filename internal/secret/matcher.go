@@ -8,19 +8,24 @@ import (
 
 // matcher finds the forms of secrets in text, however their characters are escaped.
 type matcher struct {
-	forms []string // sorted, so that those with a common prefix are adjacent
+	// Each run is sorted, so that forms with a common prefix are adjacent. Each has at least twice as
+	// many as the next, so there are few, and a new secret seldom moves the forms of earlier ones.
+	runs [][]string
 
 	// starts has a bit for each pair of bytes that a match can begin with. It rules out
 	// most positions without a search.
 	starts [256][4]uint64
 }
 
-func newMatcher(forms []string) *matcher {
-	slices.Sort(forms)
-	m := &matcher{forms: slices.Compact(forms)}
+// with returns a matcher that also finds these forms. The receiver, which may be in use, stays as it is.
+func (old *matcher) with(forms []string) *matcher {
+	if len(forms) == 0 {
+		return old
+	}
+	m := &matcher{starts: old.starts}
 	allow := func(first, second byte) { m.starts[first][second/64] |= 1 << (second % 64) }
 	all := [4]uint64{^uint64(0), ^uint64(0), ^uint64(0), ^uint64(0)}
-	for _, form := range m.forms {
+	for _, form := range forms {
 		if form[0] == ' ' {
 			m.starts['+'] = all
 		}
@@ -32,13 +37,19 @@ func newMatcher(forms []string) *matcher {
 	for _, lead := range []byte(`\&%`) { // these escapes may stand for any character
 		m.starts[lead] = all
 	}
+	kept := old.runs
+	for ; len(kept) > 0 && len(kept[len(kept)-1]) < 2*len(forms); kept = kept[:len(kept)-1] {
+		forms = append(forms, kept[len(kept)-1]...)
+	}
+	slices.Sort(forms)
+	m.runs = append(slices.Clip(kept), slices.Compact(forms))
 	return m
 }
 
 // replace masks the leftmost matches, and of those the longest: one secret may be a
 // prefix of another. Masking twice changes nothing, even if a secret is "secret".
 func (m *matcher) replace(text string) string {
-	if len(m.forms) == 0 {
+	if len(m.runs) == 0 {
 		return text
 	}
 	var out strings.Builder
@@ -47,7 +58,9 @@ func (m *matcher) replace(text string) string {
 	for at := 0; at+1 < len(text); {
 		end := at
 		if second := text[at+1]; m.starts[text[at]][second/64]&(1<<(second%64)) != 0 {
-			end = s.longest(m.forms, at)
+			for _, forms := range m.runs {
+				end = max(end, s.longest(forms, at))
+			}
 		}
 		switch kept := placeholder(text[at:]); {
 		case end <= at+kept:

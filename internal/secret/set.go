@@ -16,7 +16,8 @@ type Set struct {
 	mu      sync.Mutex
 	values  []string
 	has     map[string]bool
-	matcher *matcher  // nil if the set has grown since it was built
+	matcher *matcher  // nil until the first use
+	matched int       // how many of the values it finds
 	lists   []*func() // each adds what is new in a list that the set follows
 	blind   atomic.Bool
 }
@@ -33,7 +34,7 @@ func (s *Set) Add(secrets ...string) {
 	}
 	for _, secret := range secrets {
 		if secret != "" && !s.has[secret] {
-			s.has[secret], s.values, s.matcher = true, append(s.values, secret), nil
+			s.has[secret], s.values = true, append(s.values, secret)
 		}
 	}
 }
@@ -105,11 +106,12 @@ func (s *Set) current() *matcher {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.matcher == nil {
-		var all []string
-		for _, secret := range s.values {
-			all = append(all, forms(secret)...)
-		}
-		s.matcher = newMatcher(all)
+		s.matcher = &matcher{}
 	}
+	var added []string
+	for _, secret := range s.values[s.matched:] {
+		added = append(added, forms(secret)...)
+	}
+	s.matcher, s.matched = s.matcher.with(added), len(s.values)
 	return s.matcher
 }
