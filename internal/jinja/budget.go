@@ -45,6 +45,9 @@ func (b *Budget) Spend(bytes int) error {
 	return b.interrupted()
 }
 
+// SpendEach is like [Budget.Spend] for so many values without text.
+func (b *Budget) SpendEach(values int) error { return b.Spend((values - 1) * valueBytes) }
+
 // output accounts for one piece of output. Only its own bytes count towards the size of the
 // result, so that the limit does not depend on how many pieces there are.
 func (b *Budget) output(bytes int) {
@@ -96,7 +99,11 @@ func (m *size) add(v any, depth int) {
 		check(errTooDeep)
 	}
 	for _, item := range inner {
-		m.add(item, depth+1)
+		if s, ok := item.(string); (ok || is[int64](item)) && depth < maxNesting && m.bytes+valueBytes+len(s) <= maxBytes {
+			m.values, m.bytes = m.values+1, m.bytes+valueBytes+len(s) // most items, so without a call
+		} else {
+			m.add(item, depth+1)
+		}
 	}
 	if t, ok := v.(*table); ok && t.base != nil {
 		m.add(t.base, depth)

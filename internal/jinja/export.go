@@ -31,11 +31,17 @@ func (d *Dict) Lookup(key string) (any, bool) {
 	if d == nil {
 		return nil, false
 	}
-	if i, ok := d.index[key]; ok {
+	if i, ok := d.find(key); ok {
 		return d.values[i], true
 	}
 	return nil, false
 }
+
+// Values returns the values in the order of the keys. Callers must not modify them.
+func (d *Dict) Values() []any { return d.values }
+
+// WithValues returns a Dict with the same keys, and one of the values for each.
+func (d *Dict) WithValues(values []any) *Dict { return d.withValues(values) }
 
 // All yields the pairs in order. The Dict may be nil.
 func (d *Dict) All(yield func(key, value any) bool) {

@@ -137,8 +137,16 @@ func merge(base, over Mapping, recursive bool, lists string) Mapping {
 		return over
 	}
 	d := &Dict{}
-	for _, key := range keysOf(base) {
-		d.set(key, get(base, key))
+	if whole, ok := base.(*Dict); ok {
+		values := make([]any, len(whole.values), len(whole.values)+len(keysOf(over)))
+		for i, v := range whole.values {
+			values[i] = known(v)
+		}
+		d = whole.withValues(values)
+	} else {
+		for _, key := range keysOf(base) {
+			d.set(key, get(base, key))
+		}
 	}
 	for _, key := range keysOf(over) {
 		old, value := get(d, key), get(over, key)

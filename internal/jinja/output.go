@@ -167,11 +167,7 @@ func (x exporter) convert(v any) (_ any, changed bool) {
 		return all, true
 	case *Dict:
 		if values, changed := x.each(t.values); changed {
-			d := &Dict{}
-			for i, key := range t.keys {
-				d.set(key, values[i])
-			}
-			return d, true
+			return t.withValues(values), true
 		}
 	case *table:
 		if !modified(t) {

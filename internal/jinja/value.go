@@ -1,6 +1,7 @@
 package jinja
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -49,7 +50,39 @@ type Placeholder interface {
 // Dict is a Mapping that keeps the order of its keys. The zero value is empty.
 type Dict struct {
 	keys, values []any
-	index        map[any]int
+	index        map[any]int // of the keys that shared lacks
+	shared       map[any]int // of the first keys; copies have it too, so it never changes
+}
+
+// find returns the position of a key that [hashKey] has returned.
+func (d *Dict) find(key any) (int, bool) {
+	if i, ok := d.index[key]; ok || d.shared == nil {
+		return i, ok
+	}
+	i, ok := d.shared[key]
+	return i, ok
+}
+
+// withValues returns a Dict with the same keys. It hashes few of them, since a loop that adds one
+// key at a time makes a copy for each.
+func (d *Dict) withValues(values []any) *Dict {
+	const mostUnshared = 32
+	c := &Dict{keys: slices.Clip(d.keys), values: values, shared: d.shared}
+	if len(d.index) <= mostUnshared {
+		c.index = maps.Clone(d.index)
+		return c
+	}
+	c.shared = d.wholeIndex()
+	return c
+}
+
+func (d *Dict) wholeIndex() map[any]int {
+	if d.shared == nil {
+		return maps.Clone(d.index)
+	}
+	all := maps.Clone(d.shared)
+	maps.Copy(all, d.index)
+	return all
 }
 
 func DictOf(pairs ...any) *Dict {
@@ -63,7 +96,7 @@ func DictOf(pairs ...any) *Dict {
 func (d *Dict) Keys() ([]any, error) { return d.keys, nil }
 
 func (d *Dict) Get(key any) (any, error) {
-	if i, ok := d.index[hashKey(key)]; ok {
+	if i, ok := d.find(hashKey(key)); ok {
 		return d.values[i], nil
 	}
 	return Undefined{}, nil
@@ -73,7 +106,7 @@ func (d *Dict) set(key, value any) {
 	if isNaN(key) { // it could never be found again
 		key = "nan"
 	}
-	if i, ok := d.index[hashKey(key)]; ok {
+	if i, ok := d.find(hashKey(key)); ok {
 		d.values[i] = value
 		return
 	}
@@ -86,6 +119,9 @@ func (d *Dict) set(key, value any) {
 
 // remove deletes a key that the Dict has.
 func (d *Dict) remove(key any) {
+	if d.shared != nil {
+		d.index, d.shared = d.wholeIndex(), nil
+	}
 	at := d.index[hashKey(key)]
 	delete(d.index, hashKey(key))
 	d.keys, d.values = slices.Concat(d.keys[:at], d.keys[at+1:]), slices.Delete(d.values, at, at+1) // a loop may hold the keys

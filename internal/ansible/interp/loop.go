@@ -123,9 +123,10 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 		c.checkLabel(result)
 		notifier.add(&c, o)
 		results, failed = append(results, result), failed || c.failed
+		l.dropOldFacts(results)
 		all.changed, all.skipped = all.changed || o.changed, all.skipped && o.skipped
 		all.err, all.waits = cmp.Or(all.err, o.err), cmp.Or(all.waits, o.waits)
-		all.effects, all.then = append(all.effects, o.effects...), append(all.then, o.then...)
+		all.effects, all.then = andThen(all.effects, o.effects), append(all.then, o.then...)
 		if c.endsCarryover(o) {
 			break
 		}

@@ -158,6 +158,9 @@ func (c *call) observeItem(o *outcome, result jinja.Mapping) {
 	if watcher := c.watcher(); watcher != nil {
 		r := c.manner()
 		r.Label = c.observedLabel()
+		if terse, ok := watcher.(observe.Terse); ok && terse.Terse() && c.task.Module == "set_fact" && !c.failed {
+			result = withoutFacts(result)
+		}
 		watcher.Item(c.host, c.withOutcome(r, o, result))
 	}
 }

@@ -28,6 +28,10 @@ type Observer interface {
 	Result(host string, r Result)
 }
 
+// Terse is implemented by an [Observer] that may have no use for the facts of an item that has
+// succeeded. Each item of a loop may have a longer copy of a list among them.
+type Terse interface{ Terse() bool }
+
 // Nothing is an [Observer] that ignores all calls, for embedding in one that needs only some.
 type Nothing struct{}
 

@@ -215,6 +215,9 @@ func (f finishing) finish(v any) (any, error) {
 			return nil, v
 		}
 	case jinja.Mapping:
+		if d, ok := v.(*jinja.Dict); ok {
+			return f.finishDict(d)
+		}
 		keys, err := v.Keys()
 		if err != nil {
 			return nil, err
@@ -241,17 +244,55 @@ func (f finishing) finish(v any) (any, error) {
 	if !ok {
 		return v, nil
 	}
-	list := make([]any, 0, len(items))
+	list, err := f.finishEach(items, f.keeps)
+	if err != nil {
+		return nil, err
+	}
+	return list, nil
+}
+
+// finishEach returns the final values of those items that are to be kept.
+func (f finishing) finishEach(items []any, keep func(any) bool) ([]any, error) {
+	list, scalars := make([]any, 0, len(items)), 0
 	for _, item := range items {
+		switch item.(type) {
+		case nil, bool, int64, float64, string:
+			if f.depth < value.MaxDepth {
+				list, scalars = append(list, item), scalars+1
+				continue
+			}
+		}
 		item, err := f.finish(item)
 		if err != nil {
 			return nil, err
 		}
-		if f.keeps(item) {
+		if keep(item) {
 			list = append(list, item)
 		}
 	}
-	return list, nil
+	return list, f.budget.SpendEach(scalars)
+}
+
+// finishDict is finish for a mapping whose keys need not be hashed again.
+func (f finishing) finishDict(d *jinja.Dict) (any, error) {
+	dropped := false
+	values, err := f.finishEach(d.Values(), func(item any) bool {
+		dropped = dropped || !f.keeps(item)
+		return true
+	})
+	if err != nil {
+		return nil, err
+	}
+	if d = d.WithValues(values); !dropped {
+		return d, nil
+	}
+	kept := &jinja.Dict{}
+	for key, item := range d.All {
+		if f.keeps(item) {
+			kept.Set(key, item)
+		}
+	}
+	return kept, nil
 }
 
 func isUndefined(v any) bool {

@@ -63,6 +63,9 @@ func (v *View) keepPrinted(variable string, n value.Node, final any) {
 	if variable == "" { // the item of an outer loop is still in use
 		maps.Copy(kept, earlier)
 	}
+	if len(kept) == 0 && !v.hasPrintedScalars() { // a long list need not be searched
+		final = []any{}
+	}
 	for part := range rereadable(final) {
 		if templated && v.printed[printout{anyVariable, part}] {
 			kept[part] = true
@@ -71,6 +74,15 @@ func (v *View) keepPrinted(variable string, n value.Node, final any) {
 		}
 	}
 	v.run.printed.set(key, kept)
+}
+
+func (v *View) hasPrintedScalars() bool {
+	for p := range v.printed {
+		if p.value != (borrowed{}) {
+			return true
+		}
+	}
+	return false
 }
 
 // rereadable yields the scalars in a final value for which [jinja.Rereadable] holds.

@@ -129,6 +129,9 @@ func (r *Run) Include(name string, i observe.Include) {
 	r.at(name, func(h *host) { h.includes = append(h.includes, i) })
 }
 
+// Terse implements [observe.Terse].
+func (r *Run) Terse() bool { return !r.options.JSON && r.options.Verbosity == 0 }
+
 // Item implements [observe.Observer].
 func (r *Run) Item(name string, got observe.Result) {
 	r.at(name, func(h *host) {

@@ -1,0 +1,49 @@
+package interp
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+)
+
+// Playbooks build a list or a mapping with a loop over set_fact, each item of which has a longer copy.
+// Keeping them all would take memory in proportion to the square of the items.
+
+// keptFacts is how many of the latest items keep their facts, for the variable _task.
+const keptFacts = 32
+
+var droppedFacts = jinja.Undefined{Reason: "a long loop over set_fact keeps the facts of its earlier items only if it has register"}
+
+// dropOldFacts follows each item. The result of the whole loop is seen only by register and by a rescue.
+func (l *loop) dropOldFacts(results []any) {
+	c, at := &l.template, len(results)-1-keptFacts
+	if at < 0 || c.task.Module != "set_fact" || c.task.Register != nil || c.scope.rescuable {
+		return
+	}
+	old, _ := results[at].(*jinja.Dict)
+	if _, has := old.Lookup("ansible_facts"); has {
+		results[at] = withLocals(old, jinja.DictOf("ansible_facts", droppedFacts))
+	}
+}
+
+// andThen appends the effects of an item. They replace the last one if they set the same variables.
+func andThen(effects, more []effect) []effect {
+	if n := len(effects); n > 0 && len(more) == 1 {
+		overwrites := func(a, b vars.Edit) bool { return a.Kind == vars.EditSet && b.Kind == vars.EditSet && a.Name == b.Name }
+		if slices.EqualFunc(vars.Record(nil, effects[n-1]), vars.Record(nil, more[0]), overwrites) {
+			effects = effects[:n-1]
+		}
+	}
+	return append(effects, more...)
+}
+
+func withoutFacts(result jinja.Mapping) jinja.Mapping {
+	d, _ := result.(*jinja.Dict)
+	if _, has := d.Lookup("ansible_facts"); !has {
+		return result
+	}
+	d = withLocals(&jinja.Dict{}, d)
+	d.Delete("ansible_facts")
+	return d
+}
