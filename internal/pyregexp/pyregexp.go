@@ -44,6 +44,7 @@ type Regexp struct {
 	groups int
 	names  map[string]int
 	limit  time.Duration
+	needle string // see [needle]
 
 	anywhere, atStart, whole, nonEmpty engine
 }
@@ -72,7 +73,7 @@ func compile(pattern string, flags Flags, limit time.Duration) (*Regexp, error) 
 		})
 	}
 	re := &Regexp{
-		source: pattern, groups: t.groups, names: t.names, limit: limit,
+		source: pattern, groups: t.groups, names: t.names, limit: limit, needle: needle(pattern, t.global),
 		anywhere: between("", ""), atStart: between(`\A`, ""), whole: between(`\A`, `\z`), nonEmpty: between(`\G`, `(?!\G)`),
 	}
 	if _, err := re.anywhere(); err != nil {
@@ -99,7 +100,12 @@ func (re *Regexp) Names() []string {
 }
 
 // Search returns the first match in s, or nil.
-func (re *Regexp) Search(s string) (*Match, error) { return re.find(re.anywhere, newSubject(s), 0) }
+func (re *Regexp) Search(s string) (*Match, error) {
+	if !strings.Contains(s, re.needle) {
+		return nil, nil
+	}
+	return re.find(re.anywhere, newSubject(s), 0)
+}
 
 // Match returns the match at the start of s, or nil.
 func (re *Regexp) Match(s string) (*Match, error) { return re.find(re.atStart, newSubject(s), 0) }

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/lazyregexp"
+	"github.com/hrun-dev/hrun/internal/samelines"
 )
 
 // What files call a password, and how they set one: password = x, "token": "x",
@@ -29,13 +30,23 @@ var (
 // withoutRemoved hides passwords that appear only in the old text. The run does not
 // know them, and they may still be in use elsewhere. Both texts are already masked.
 func withoutRemoved(was, want string) string {
-	stays := map[string]bool{}
+	head := samelines.Head(was, want)
+	end := len(was) - samelines.Tail(was[head:], want[head:])
+	if head == end {
+		return was
+	}
+	stays := make(map[string]bool)
+	for line := range strings.Lines(was[head:end]) {
+		stays[strings.TrimSpace(line)] = false
+	}
 	for line := range strings.Lines(want) {
-		stays[strings.TrimSpace(line)] = true
+		if _, asked := stays[strings.TrimSpace(line)]; asked {
+			stays[strings.TrimSpace(line)] = true
+		}
 	}
 	open := sync.OnceValue(func() map[string]bool { return setOpenly(want) }) // few texts have a password
 	var out strings.Builder
-	for line := range strings.Lines(was) {
+	for line := range strings.Lines(was[head:end]) {
 		if !stays[strings.TrimSpace(line)] {
 			for _, s := range settings {
 				line = hideValues(line, s, open)
@@ -43,7 +54,7 @@ func withoutRemoved(was, want string) string {
 		}
 		out.WriteString(line)
 	}
-	return out.String()
+	return was[:head] + out.String() + was[end:]
 }
 
 // setOpenly returns what a text sets to passwords that are not masked.

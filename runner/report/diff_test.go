@@ -1,7 +1,11 @@
 package report_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
+
+	"github.com/aymanbagabas/go-udiff"
 
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -21,6 +25,20 @@ func TestStepDiff(t *testing.T) {
 		got := report.Step{Field: "content", Was: c.was, Want: c.want}.Diff()
 		if got != c.diff {
 			t.Errorf("%s: got\n%s\nwant\n%s", c.name, got, c.diff)
+		}
+	}
+}
+
+func TestDiffOfALongFileIsThatOfAllItsLines(t *testing.T) {
+	var head string
+	for i := range 600 {
+		head += fmt.Sprintln("line", i)
+	}
+	for _, c := range [][2]string{{"", "new\n"}, {"old\n", ""}, {"a\nb\nc\n", "x\nb\nc\n"}, {"a", "a\n"}, {"", ""}, {"a\n" + head + "b\n", head}} {
+		s := report.Step{Field: "f", Was: head + c[0], Want: head + c[1]}
+		want, _ := udiff.ToUnified("f (was)", "f (want)", s.Was, udiff.Lines(s.Was, s.Want), 3)
+		if got := s.Diff(); got != want || strings.Contains(got, "\n \n") {
+			t.Errorf("got\n%s\nwant\n%s", got, want)
 		}
 	}
 }

@@ -128,10 +128,22 @@ func (p plan) predict(model effect.Model, view *forecast.View) (_ plan, cause st
 		return p, unknown.Cause
 	}
 	if err == nil && output != p.from {
-		p = p.item.planFrom(output)
+		p = p.item.planForeseen(output)
 	}
 	p.predicted = err == nil
 	return p, ""
+}
+
+// planForeseen is like planFrom. A step of a flow is planned several times from the same prediction,
+// which may hold a whole file.
+func (it *item) planForeseen(output string) plan {
+	if it.held == nil {
+		return it.planFrom(output)
+	}
+	if last := it.held.foreseen; last == nil || last.from != output {
+		it.held.foreseen = new(it.planFrom(output))
+	}
+	return *it.held.foreseen
 }
 
 // whyTentative returns why a task that is in sync only because something is missing may not stay so, or nil.

@@ -17,6 +17,8 @@ type held struct {
 	event   report.Event
 	outcome program.Outcome
 	doubt   string // check mode: see [plan.uncertainty]
+
+	foreseen *plan // until there is a result; see [item.planForeseen]
 }
 
 // outcome returns what a flow learns from a plan that is in sync, or is only planned.

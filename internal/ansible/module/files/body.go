@@ -41,6 +41,11 @@ func bodyOf(text string) body {
 	return b
 }
 
+// editedBody is like bodyOf, without the slow sums that only the result of a copy has.
+func editedBody(text string) body {
+	return body{Text: text, HasText: true, Size: int64(len(text)), SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(text)))}
+}
+
 func digest(r io.Reader) (body, error) {
 	strong, checksum, old := sha256.New(), sha1.New(), md5.New()
 	n, err := io.Copy(io.MultiWriter(strong, checksum, old), r)

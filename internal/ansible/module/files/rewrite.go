@@ -82,7 +82,7 @@ func (r rewrite) Plan(got string) (c tasks.Change, err error) {
 		if r.ReplaceLink {
 			f.Final.At = f.At
 		}
-		c, settles = r.Writer.plan(r.Probe, f, bodyOf(e.data))
+		c, settles = r.Writer.plan(r.Probe, f, editedBody(e.data))
 		again, err := r.Editor.Edit(e.Text)
 		settles = settles && err == nil && again.Text == e.Text
 	case f.Final.Exists():

@@ -27,7 +27,9 @@ type Optional struct {
 }
 
 // linesOf splits a text after each newline.
-func linesOf(text string) []string { return slices.Collect(strings.Lines(text)) }
+func linesOf(text string) []string {
+	return slices.AppendSeq(make([]string, 0, strings.Count(text, "\n")+2), strings.Lines(text))
+}
 
 func join(lines []string) string { return strings.Join(lines, "") }
 
