@@ -303,7 +303,7 @@ func (k *review) readVariables(v Visit, names value.Node, found func(value.Node)
 		patterns, exact := k.expand(v, n)
 		for _, pattern := range patterns {
 			files = append(files, k.find(v, "vars", pattern)...)
-			complete = complete && (exact || strings.Trim(pattern, "*/") != "" || v.Loop != nil && project.ShortName(v.Loop.Lookup) == "first_found")
+			complete = complete && (exact || filepath.Base(pattern) != "*" || argument(v, "dir").Text != "" || v.Loop != nil && project.ShortName(v.Loop.Lookup) == "first_found")
 		}
 	}
 	for _, file := range files {

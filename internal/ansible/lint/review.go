@@ -170,7 +170,7 @@ func (k *review) after(v Visit, local bool) {
 			k.unlisted, k.gathered = true, true
 		}
 	case v.Module == "include_vars":
-		k.unlisted = !k.includeVars(v) || k.unlisted
+		k.unlisted = !k.includeVars(v) || k.unlisted || k.creates || len(k.created) > 0
 	case v.Module == "set_fact":
 		k.unlisted = k.unlisted || slices.ContainsFunc(v.Args, hasUnknownKeys)
 	case v.Module == "add_host" || v.Module == "group_by" || v.Module == "meta" && v.Target().Text == "refresh_inventory":

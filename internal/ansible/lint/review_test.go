@@ -202,6 +202,21 @@ in_role: 1
 `)
 }
 
+func TestVariablesFromFilesThatAreNotThereYet(t *testing.T) {
+	for _, tasks := range []string{
+		`{include_vars: "vars/{{ listed }}"}`,
+		`{get_url: {url: x, dest: vars/urls.yml}, delegate_to: localhost}, {include_vars: urls.yml}`,
+		`{include_vars: missing.yml}`,
+	} {
+		expectWarnings(t, `
+-- site.yml --
+- {hosts: web, vars: {http_port: 80}, tasks: [`+tasks+`, {debug: {msg: "{{ download_url }}"}}]}
+-- vars/urls.yml --
+other: 1
+`)
+	}
+}
+
 func TestMissingHandlersTemplatesAndHosts(t *testing.T) {
 	expectWarnings(t, `
 -- site.yml --
