@@ -61,7 +61,8 @@ func pluginNote(written string) (text string) {
 }
 
 func templatesPage(x index) string {
-	return "In Go recipes:\n\n" + indent(x.task("files").Doc, "") + "\nExample:\n" + indent(x.task("files.RenderFile").Example, "  ") +
+	return "In Go recipes:\n\n" + x.task("files").Doc + "\nExample:\n" + indent(x.task("files.RenderFile").Example, "  ") +
+		"\nA role can also render the Jinja templates of an Ansible role:\n" + indent(x.task("vars.Render").Example, "  ") +
 		"\nIn playbooks:\n\n" + wrap(`Templates are Jinja, with the values of ansible-core 2.19 and later. `+
 		`"hrun doc template" explains the module that renders a file. "hrun doc filters", "hrun doc tests" and `+
 		`"hrun doc lookups" list what a template can use, and --syntax-check finds its undefined variables.`, "")

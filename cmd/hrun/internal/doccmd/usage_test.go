@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/facts"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
+	"github.com/hrun-dev/hrun/recipes/vars"
 	"github.com/hrun-dev/hrun/tasks/alternatives"
 	"github.com/hrun-dev/hrun/tasks/apt"
 	"github.com/hrun-dev/hrun/tasks/archive"
@@ -592,6 +593,19 @@ func usages() map[string]recipes.RoleFunc {
 			h.Do(file.Content{Path: "/etc/motd", Body: body})
 			return nil
 		},
+		"vars.Bind vars.Render": func(h *recipes.Host) error {
+			shop := struct {
+				vars.Flat `prefix:"shop_"`
+
+				Workers int // shop_workers
+			}{Workers: 2}
+			if err := vars.Bind(h, &shop); err != nil {
+				return err
+			}
+			body := vars.Render(h, os.DirFS("roles/shop"), "shop.ini.j2", &shop)
+			h.Do(file.Content{Path: "/etc/shop.ini", Body: body})
+			return nil
+		},
 		"facts.CPUs": func(h *recipes.Host) error {
 			cpus, known := facts.CPUs().Of(h)
 			if !known {
@@ -613,8 +627,8 @@ func TestUsagesBuild(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Chdir(dir)
-	for _, name := range []string{"bin/shop", "site/index.html", "motd.tmpl"} {
-		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(name, []byte("{{.Host | upper}}"), 0o644)); err != nil {
+	for _, name := range []string{"bin/shop", "site/index.html", "motd.tmpl", "roles/shop/templates/shop.ini.j2"} {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(name, []byte("text\n"), 0o644)); err != nil {
 			t.Fatal(err)
 		}
 	}

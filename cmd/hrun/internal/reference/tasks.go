@@ -36,7 +36,7 @@ func Tasks(root string) (all []doccmd.Task, err error) {
 	if err != nil {
 		return nil, err
 	}
-	dirs := []string{"files", "recipes", "recipes/facts"}
+	dirs := []string{"files", "recipes", "recipes/facts", "recipes/vars"}
 	for _, dir := range entries {
 		if name := dir.Name(); dir.IsDir() && name != "internal" && !strings.HasSuffix(name, "test") && name != "testdata" {
 			dirs = append(dirs, "tasks/"+name)
