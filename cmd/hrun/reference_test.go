@@ -144,7 +144,7 @@ func TestProxyPageHasTheDefaultsOfBothRecipes(t *testing.T) {
 func TestReferenceListsEveryVariable(t *testing.T) {
 	page, module, found := generateReference(t).Pages["variables.md"], os.DirFS("../.."), 0
 	variable := regexp.MustCompile(`"((?:ansible|hrun|hapx|vrrp|vm|busybox|sshca|HRUN|ANSIBLE)_\w*[a-zA-Z])"|(?:Getenv\(|LookupEnv\(|\.Decode\(|Vars\[)"(\w+)"`)
-	others := []string{"hrun_plan", "hrun_record", "ansible_stats", "hrun_gate", "hrun_haproxy", "hrun_keepalived"} // JSON keys, an nftables table and SELinux modules
+	others := []string{"hrun_plan", "hrun_record", "ansible_stats", "hrun_gate", "hrun_haproxy", "hrun_keepalived", "ansible_facts"} // JSON keys, a fact, an nftables table and SELinux modules
 	visit := func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || strings.Contains(path, "test/") {
 			return err
