@@ -181,8 +181,10 @@ const (
 	Guessed Confidence = iota // the step depends on a value that is not known
 	Likely
 
-	// Certain means that exactly this step is next, if the steps that always run succeed and
-	// the others are in sync. The engine may then run it early, and [Driver.Do] finds it done.
+	// Certain means that exactly this step is next, if the steps that chain succeed, the others are
+	// in sync, and none alters its [Step.Sources]. The engine may then run it early, and [Driver.Do]
+	// finds it done. If the step has a later [Step.Position], that also holds if an edit turns out
+	// otherwise than expected, and whatever the edits of other hosts come to.
 	Certain
 )
 

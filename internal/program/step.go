@@ -62,7 +62,18 @@ type Step struct {
 	Handles  bool   // it belongs to a handler
 	Guarded  bool   // if it always runs, its probe still tells whether an interrupted try has to be repeated
 	ReadOnly bool   // if it always runs, it is declared to change nothing, so an interrupted try is repeated
-	Chains   bool   // if it always runs, it may share a round trip with others; see [Certain]
+	Chains   bool   // if it always runs or has an Edit, it may share a round trip with others; see [Certain]
+
+	// Edit, if not nil, says what the step does to its one path, given the output of its probe. It
+	// reports false if there is more to it.
+	Edit func(got string) (Edit, bool)
+
+	// Sources are the paths on the control node that a lookahead has read or sought since its last step.
+	Sources []string
+
+	// Position is as in [Driver.Wait], and nil if the host is alone. Free says that it need not wait there.
+	Position []int
+	Free     bool
 
 	// Overlaps lets a delegated step run at the same time as others that do, unless their Claims conflict.
 	Overlaps bool

@@ -83,8 +83,8 @@ func TestCommandsShareARoundTrip(t *testing.T) {
 		`{systemd: {name: x, state: started}}`:                                             0,
 		`{systemd: {name: x, state: started}, register: unit}`:                             1,
 		`{wait_for: {timeout: 0}}`:                                                         1,
-		`{command: x, loop: [1, 2], loop_control: {pause: 0}}`:                             3,
-		`{command: x, loop: [1, 2], loop_control: {break_when: false}}`:                    3,
+		`{command: x, loop: [1, 2], loop_control: {pause: 0}}`:                             2,
+		`{command: x, loop: [1, 2], loop_control: {break_when: false}}`:                    2,
 		`{command: x, become: true, become_user: nobody}`:                                  2,
 		`{command: x, async: 9}`:                                                           2,
 	} {
@@ -94,7 +94,7 @@ func TestCommandsShareARoundTrip(t *testing.T) {
 	}
 }
 
-func TestOnlyLoopsAreChainedWhileHostsAreInStep(t *testing.T) {
+func TestOnlyLoopsOfCommandsAreChainedWhileHostsAreInStep(t *testing.T) {
 	l := newLab(t, "a", "b")
 	if got := l.trips("\ntasks: [{command: w}, {command: x, loop: [1, 2, 3]}, {command: y}]"); got != 3 {
 		t.Errorf("%d round trips, want 3", got)

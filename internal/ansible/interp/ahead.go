@@ -16,7 +16,7 @@ const maxAhead = 4096
 
 // lookahead is the [mode] of a walker that only finds out which steps will be needed. It
 // changes nothing outside itself and reports nothing. Where it lacks a value it guesses, and
-// it ignores failures: the real walk decides everything again, except for the commands that it
+// it ignores failures: the real walk decides everything again, except for the changes that it
 // is certain of.
 type lookahead struct {
 	peek    program.Peek
@@ -24,8 +24,10 @@ type lookahead struct {
 	ended   bool
 	guessed bool // a condition of the current task is only assumed to hold
 
-	certain bool    // see certainty.go
-	from    *target // of the command that it has started at, if it is certain
+	certain bool     // see certainty.go
+	from    *target  // of the change that it has started at, if it is certain
+	passed  bool     // it has come to a task that other hosts have yet to reach
+	sources []string // see [program.Step.Sources]
 }
 
 // end stops the lookahead at the next task, because the real walk will drop all observations there.
@@ -41,6 +43,13 @@ func (l *lookahead) advance() error {
 
 func (l *lookahead) equip(w *walker, _ *scope, s *vars.Scope) {
 	s.Ahead, s.Volatile, s.Acts = true, w.unsure, l.end
+	s.Sought, s.Foreign = l.seek, w.readOthers
+}
+
+func (l *lookahead) seek(path string) {
+	if l.certain {
+		l.sources = append(l.sources, path)
+	}
 }
 
 func (l *lookahead) guess() bool {
@@ -65,10 +74,21 @@ func (l *lookahead) postpone(c *call, _ program.Verdict, _ error) *outcome {
 	return o
 }
 
-func (*lookahead) skip(*call)                                            {}
-func (*lookahead) remember(*call, *outcome, []int)                       {}
-func (*lookahead) report(*call, program.Verdict, *outcome)               {}
-func (*lookahead) finish(*walker, *project.Task, *scope, *outcome) error { return nil }
+func (*lookahead) skip(*call)                              {}
+func (*lookahead) remember(*call, *outcome, []int)         {}
+func (*lookahead) report(*call, program.Verdict, *outcome) {}
+
+// finish hides a result from the later tasks while other hosts rely on what those do.
+func (l *lookahead) finish(w *walker, t *project.Task, sc *scope, o *outcome) error {
+	if l.certain && !o.skipped && o.result != nil && w.hasCompany() {
+		w.register(t, sc, nil, unknownResult(t))
+	}
+	return nil
+}
+
+func unknownResult(t *project.Task) *partial {
+	return &partial{Dict: &jinja.Dict{}, cause: t.Name, loops: t.Loop != nil}
+}
 
 // expect says what follows the work that the walker starts now, until done is called.
 func (w *walker) expect(rest func(*walker) error) (done func()) {

@@ -52,6 +52,7 @@ type try struct {
 	opaque     bool // a bridged module would change the host
 	ran        bool // the check has run its command
 	fallible   bool // a planned step may fail
+	edits      bool // its only step has a [program.Edit]
 	asLogin    bool // see [host.Reroute]
 	failedStep bool // a step has failed, which may have withdrawn that record
 

@@ -7,17 +7,32 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// A lookahead that starts at a command is certain as long as the real walk is bound to do the
-// same, provided that the commands succeed and the other tasks are in sync. The engine runs
-// those commands in one round trip. Certainty ends for good at whatever the lookahead cannot
-// repeat exactly: an unknown or random value, a file on the control node, a failure, a pause,
-// handlers, or a task at which other hosts have to meet or that an observer has to see start.
-// What each keyword means for it is in [chainRules].
+// A lookahead that starts at a command or an edit is certain as long as the real walk is bound to do the
+// same, provided that those succeed and the other tasks are in sync. The engine makes these changes
+// in one round trip. Certainty ends for good at whatever the lookahead cannot repeat exactly: an
+// unknown or random value, a lookup, a failure, a pause, handlers, or a task at which other hosts
+// have to meet or that an observer has to see start. What each keyword means for it is in [chainRules].
 
 // unsure ends the certainty of a lookahead. It does nothing in the real walk.
 func (w *walker) unsure() {
 	if w.ahead != nil {
 		w.ahead.certain = false
+	}
+}
+
+func (w *walker) hasCompany() bool { return w.driver != nil && len(w.driver.Batch().Hosts) > 1 }
+
+// meet ends the certainty of a lookahead where the next step depends on how the other hosts have fared.
+func (w *walker) meet() {
+	if w.ahead != nil && w.hasCompany() {
+		w.unsure()
+	}
+}
+
+// readOthers accounts for a value that the tasks of other hosts may alter.
+func (w *walker) readOthers() {
+	if w.ahead != nil && w.ahead.passed {
+		w.unsure()
 	}
 }
 
@@ -34,12 +49,12 @@ func (l *lookahead) confidence() program.Confidence {
 	return program.Likely
 }
 
-// chains reports whether the call's command may run before the real walk gets to it.
+// chains reports whether the call's change may be made before the real walk gets to it.
 func (c *call) chains() bool {
 	if c.bridged != nil { // it may have the name of a command
 		return false
 	}
-	return c.run.modules[c.task.Module].Chains && !c.limited(runsAlone) && !c.run.options.Step
+	return (c.run.modules[c.task.Module].Chains || c.edits) && !c.limited(runsAlone) && !c.run.options.Step
 }
 
 // foreseeable reports whether the lookahead knows all that follows from the call, which has

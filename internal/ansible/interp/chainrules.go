@@ -2,12 +2,12 @@ package interp
 
 import "github.com/hrun-dev/hrun/internal/jinja"
 
-// A limit says how a keyword restricts a chain of commands.
+// A limit says how a keyword restricts a chain of changes.
 type limit int
 
 const (
 	unlimited    limit = iota // the lookahead does what the real walk does
-	runsAlone                 // the task's command joins no chain
+	runsAlone                 // the task's change joins no chain
 	lastIfItRuns              // unless the task is in sync, the chain ends after it
 	last                      // the chain ends after the task
 	betweenItems              // the chain ends before each item of the loop
@@ -51,11 +51,11 @@ var chainRules = [...]chainRule{
 	{fields: "Keywords.Connection Keywords.RemoteUser Keywords.Port"},
 
 	// They only matter with something that ends a chain anyway.
-	{fields: "Keywords.RunOnce Keywords.Throttle"},            // other hosts
-	{fields: "Keywords.IgnoreErrors Keywords.AnyErrorsFatal"}, // a failure
-	{fields: "Task.Listen"},                                   // handlers
-	{fields: "Task.Apply"},                                    // an include
-	{fields: "Task.Poll"},                                     // async
+	{fields: "Keywords.RunOnce Keywords.Throttle Keywords.AnyErrorsFatal"}, // other hosts; see [walker.meet]
+	{fields: "Keywords.IgnoreErrors"},                                      // a failure
+	{fields: "Task.Listen"},                                                // handlers
+	{fields: "Task.Apply"},                                                 // an include
+	{fields: "Task.Poll"},                                                  // async
 }
 
 // limited reports whether one of the call's keywords sets the limit.

@@ -21,6 +21,7 @@ import (
 type host struct {
 	call     *call
 	args     *module.Args
+	request  *module.Call  // may be nil
 	limit    time.Duration // of async
 	readOnly bool          // its probe may be a command, which must not run ahead of time
 }
@@ -150,7 +151,7 @@ func (h *host) assume(a *walker, to *target, left []*program.Step, changing bool
 	}
 	guess := &jinja.Dict{}
 	changed := (changing || c.changes) && !isFalse(c.task.ChangedWhen)
-	if !a.driver.Check() {
+	if !a.driver.Check() && !(a.ahead.certain && c.edits && a.hasCompany()) { // see [lookahead.finish]
 		guess.Set("changed", changed)
 	}
 	for _, i := range c.notify {
@@ -177,6 +178,15 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	}
 	template.Login = &to.login
 	template.Optional = to.on != nil && k.bool(c.scope.keywords.IgnoreUnreachable, false)
+	if editor, ok := soleEditor(ts); ok && c.steps == 0 && h.request != nil && h.request.Sole {
+		template.Edit, c.edits = editor.Edit, true
+	}
+	if c.hasCompany() {
+		template.Position, template.Free = c.scope.position, c.free
+	}
+	if c.ahead != nil {
+		template.Sources, c.ahead.sources = c.ahead.sources, nil
+	}
 	template.Chains, template.Handles = c.chains(), c.scope.handler
 	template.ReadOnly = c.run.worker && c.declaredReadOnly(&k, c.run.modules[c.task.Module])
 	template.Terse = !k.bool(c.scope.keywords.Diff, true)
@@ -243,6 +253,13 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		steps = append(steps, &s)
 	}
 	return steps, nil
+}
+
+func soleEditor(ts []tasks.Task) (e module.Editor, ok bool) {
+	if len(ts) == 1 {
+		e, ok = ts[0].(module.Editor)
+	}
+	return e, ok
 }
 
 func (h *host) Reconnect(within time.Duration) error {

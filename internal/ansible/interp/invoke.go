@@ -20,6 +20,9 @@ func (c *call) invoke() (*jinja.Dict, error) {
 	if errors.Is(err, fs.ErrNotExist) && c.run.localPending.Load() { // an earlier task may create it
 		err = c.mayBeFixed()
 	}
+	if c.edits && c.planned && err == nil && c.ahead != nil && c.ahead.certain { // some keys are only what a check would show
+		raw = nil
+	}
 	if c.unrun && err == nil {
 		skipped := module.Result{"changed": false, "skipped": true, "msg": "the command does not run in check mode"}
 		maps.Copy(skipped, raw)
@@ -118,7 +121,7 @@ func (c *call) dispatch() (module.Result, error) {
 	var result module.Result
 	h := &host{call: c, args: args, limit: limit, readOnly: readOnly}
 	request := &module.Call{Host: h, Args: args, Name: name, ReadOnly: readOnly}
-	if c.ahead != nil {
+	if h.request = request; c.ahead != nil {
 		request.Expect = h.probeAhead
 	}
 	request.Diff = c.task.Register != nil && k.bool(c.scope.keywords.Diff, c.run.options.Diff)

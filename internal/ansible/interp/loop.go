@@ -92,7 +92,11 @@ func (l *loop) run(w *walker, i int, results []any) *outcome {
 			guess.Delete("changed")
 		}
 		o := l.run(a, i+1, extend(results, any(l.label(guess, i))))
-		a.unsure() // the outcome lacks the earlier items
+		if failed || notifier.missing || o.fatal != nil {
+			a.unsure()
+		} else if a.ahead.certain { // the outcome lacks the earlier items
+			o.result = unknownResult(t)
+		}
 		return a.conclude(t, sc, o)
 	})()
 	for ; i < len(l.items); i++ {

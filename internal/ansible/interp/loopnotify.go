@@ -14,6 +14,7 @@ import (
 type loopNotifier struct {
 	before    []handler // nil if the task notifies nothing
 	unchanged []*call
+	missing   bool  // an item names a handler that does not exist
 	mayFail   error // check mode: an item may, and the play would go on
 }
 
@@ -28,6 +29,10 @@ func (w *walker) notifierOf(sc *scope) *loopNotifier {
 func (n *loopNotifier) add(c *call, o *outcome) {
 	if len(c.scope.keywords.Notify) == 0 {
 		return
+	}
+	if c.missing != nil { // the loop fails if any item changes
+		n.missing = true
+		c.unsure()
 	}
 	if (c.fallible || o.waits != nil) && c.mayFail() && !isFalse(c.task.FailedWhen) {
 		n.mayFail = cmp.Or[error](n.mayFail, jinja.Unknown{Cause: c.title()})

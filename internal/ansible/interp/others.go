@@ -124,8 +124,9 @@ func (local) confirm(w *walker, t *project.Task, sc *scope) (bool, error) {
 type unseen struct{}
 
 func (unseen) wait(w *walker, _ *scope, _ bool) error {
-	if w.ahead.certain && (len(w.driver.Batch().Hosts) > 1 || observe.From(w.run.options.Context) != nil) {
-		w.unsure()
+	if w.ahead.certain {
+		w.ahead.passed = w.hasCompany()
+		w.ahead.certain = observe.From(w.run.options.Context) == nil && (!w.ahead.passed || w.limit == nil)
 	}
 	return w.ahead.advance()
 }

@@ -37,7 +37,8 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 		return nil
 	}
 	var once *shared
-	if w.runsOnce(t, sc, &k) {
+	forAll := w.runsOnce(t, sc, &k)
+	if forAll {
 		once = w.others.arrive(w, w.taskKey(t, sc))
 	}
 	if err := w.wait(sc, once != nil); err != nil {
@@ -57,6 +58,10 @@ func (w *walker) task(t *project.Task, outer *scope) error {
 	}
 
 	fatal := k.bool(sc.keywords.AnyErrorsFatal, false)
+	if fatal || atOnce > 0 || forAll {
+		w.meet()
+		defer w.expect(func(a *walker) error { a.meet(); return nil })()
+	}
 	var o *outcome
 	switch {
 	case once == nil:

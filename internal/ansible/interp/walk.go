@@ -102,8 +102,9 @@ func (w *walker) block(b *project.Block, sc *scope) error {
 	body.inBlock, rescue.inBlock = true, true
 	start, executed := len(w.checked().trail), w.executed
 
-	done := w.expect(func(a *walker) error { return a.list(b.Always, always, 0) })
+	done := w.expect(func(a *walker) error { a.meet(); return a.list(b.Always, always, 0) })
 	err := w.list(b.Tasks, body, 0)
+	w.meet() // another host may have failed
 	trail := slices.Clone(w.checked().trail[start:])
 	risk, names := w.afterRisk(trail)
 	if f, failed := err.(*failure); failed && len(b.Rescue) > 0 {

@@ -104,8 +104,8 @@ type Host interface {
 	Sleep(time.Duration) error
 
 	// Find returns the path of a file or a directory on the control node, searching as
-	// Ansible does in subdirectories of that kind: "files", "templates" or "vars". It ends a
-	// chain of commands, which may alter the file, so call it before Read and Render.
+	// Ansible does in subdirectories of that kind: "files", "templates" or "vars". It keeps the
+	// call out of a chain that may alter the file, so call it before Read and Render.
 	Find(kind, name string) (string, error)
 
 	// Read returns a file of the control node, and whether it was encrypted with ansible-vault.
@@ -128,6 +128,11 @@ type Host interface {
 
 // Similar is a task that can tell that it is in sync from the probe of another one.
 type Similar interface{ Similar() tasks.Task }
+
+// Editor is a task that manages one path; see [program.Step.Edit] and [Call.Sole].
+type Editor interface {
+	Edit(got string) (program.Edit, bool)
+}
 
 // Guarded is implemented by commands that a condition such as creates may skip.
 type Guarded interface{ Guarded() bool }
@@ -164,6 +169,10 @@ type Call struct {
 
 	// Ran is set by a module that has run a command, or sent a request, because of ReadOnly.
 	Ran bool
+
+	// Sole is set by a module before it passes its only task to Do, if it succeeds whenever that does.
+	// If the task is an [Editor], its change may then share a round trip.
+	Sole bool
 
 	// Async is the task's time limit if it has the keyword async and poll: 0, and so is to be
 	// started in the background. Only modules that list [Background] among their Params get it.

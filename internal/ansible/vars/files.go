@@ -82,7 +82,6 @@ func (r *Run) ReadYAML(path string) (value.Node, error) {
 // directory of the scope: first in its subdirectory of that kind, such as "files". If there is
 // none, the error wraps [fs.ErrNotExist].
 func (v *View) Find(kind, name string) (string, error) {
-	v.volatile()
 	if v.run.resolver.Confined {
 		return "", fmt.Errorf("%s: %w", name, source.ErrConfined)
 	}
@@ -102,6 +101,9 @@ func (v *View) Find(kind, name string) (string, error) {
 		}
 	}
 	for _, path := range tried {
+		if sought := v.root.scope.Sought; sought != nil {
+			sought(paths.Abs(path))
+		}
 		if err := v.Unaltered(effect.Tree, path); err != nil && path != "/" { // lookups ask for that to learn if they may read
 			return "", err
 		}

@@ -167,6 +167,9 @@ func (h hostVars) Get(key any) (any, error) {
 			return nil, err
 		}
 	}
+	if tell := h.of.root.scope.Foreign; tell != nil && host.Name != h.of.root.host.Name {
+		tell()
+	}
 	return variables{h.of.other(host)}, nil
 }
 

@@ -156,6 +156,7 @@ func (t templateVariables) Get(key any) (any, error) {
 	case "template_uid":
 		return fileowner.Name(fileowner.Of(t.path)), nil
 	case "template_run_date":
+		t.outer.volatile()
 		now := func() (any, error) { return time.Now().Format(timestamp), nil }
 		if repeat := t.outer.repeater(value.Place{File: t.path}); repeat != nil {
 			return repeat("clock as text", now)

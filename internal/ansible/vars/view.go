@@ -32,9 +32,14 @@ type Scope struct {
 	// there are no warnings.
 	Ahead bool
 
-	// Volatile is called when a value is unknown or may differ the next time, as one from a
-	// file on the control node may. It may be nil.
+	// Volatile is called when a value is unknown or may differ the next time, as that of a
+	// lookup may. It may be nil.
 	Volatile func()
+
+	// Sought is called for each absolute path at which [View.Find] looks, and Foreign when the
+	// variables of another host are read. They may be nil.
+	Sought  func(path string)
+	Foreign func()
 
 	// Acts is called when a walk ahead skips a lookup that will lead to [Options.Acted]. It may be nil.
 	Acts func()

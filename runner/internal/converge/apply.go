@@ -66,11 +66,13 @@ func idle(h *Host, plans []plan) {
 // or a second write to a file. It also ends before an upload, which may take long.
 //
 // The host cannot tell that a change has had the wrong effect, so it would go on after it.
-// Where that matters (see [plan.needsOrder]), such a change is the last one of its chain.
+// Where that matters (see [plan.needsOrder]), such a change is the last one of its chain. The edits
+// of a flow say how the host can tell.
 func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err error) {
 	var handlers markerForecast
 	var unverified *plan // the last change that only hrun can verify
 	var written map[string]bool
+	timed := false // the chain has a command, which may take long
 	for i := range plans {
 		p, it := &plans[i], plans[i].item
 		if p.skipped && it.due(&handlers) {
@@ -91,7 +93,11 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		if unverified != nil && !p.change.Empty() && (p.needsOrder() || unverified.needsOrder()) {
 			break
 		}
-		l := session.Link{ID: it.id, Seen: seen, Change: p.change, User: it.step.User, Early: it.early}
+		timed = timed || !p.change.Empty() && (it.edit == nil || it.edit.Wide)
+		l := session.Link{ID: it.id, Seen: seen, Change: p.change, User: it.step.User, Early: it.early && timed}
+		if len(plans) > 1 {
+			l.Edit = it.edit
+		}
 		if l.Login, l.Notify = it.step.Login, it.notify; !p.change.Empty() {
 			l.Notify = it.markersToWrite()
 		}
@@ -100,7 +106,9 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 				break
 			}
 			set(&written, w.Path, true)
-			l.Writer = it.writer()
+			if l.Edit == nil && !it.early || l.Edit != nil && l.Edit.Status != "" && !l.Edit.Wide {
+				l.Writer = it.writer()
+			}
 		}
 		if err = p.approve(seen, i == 0); err == nil {
 			err = h.session.Prepare(ctx, &l, it.progress)
@@ -113,7 +121,7 @@ func link(ctx context.Context, h *Host, plans []plan) (links []session.Link, err
 		links = append(links, l)
 		if !p.change.Empty() {
 			handlers.add(it)
-			if !p.change.Always {
+			if !p.change.Always && (l.Edit == nil || l.Edit.Status == "") {
 				unverified = p
 			}
 		}

@@ -41,7 +41,10 @@ func (c *chain) handle(r session.Result) {
 	case r.Kind == session.Probed && !c.ended:
 		c.verify(c.position[r.ID], r)
 	case c.failure == nil || c.then && c.ended: // a new observation, or a guard that timed out
-		h.seen.record(h.items[r.ID], r, h.seen.now())
+		it := h.items[r.ID]
+		if h.seen.record(it, r, h.seen.now()); it.early && !it.reported && !r.TimedOut() {
+			h.seen.spend(it) // the chain may have ended because the shell's login is outdated
+		}
 	}
 	c.plans[0].item.owner.save(r.Kind == session.Applied)
 }

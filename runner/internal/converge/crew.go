@@ -23,8 +23,9 @@ type member struct {
 	// For the barrier that it leaves:
 	err, stop error
 
-	failed bool    // in this job, if anybody watches
-	ticket *ticket // while it delegates in a wave
+	failed  bool    // in this job, if anybody watches
+	ticket  *ticket // while it delegates in a wave
+	invited bool    // see [grant]
 
 	// In the current round of a distributed run:
 	mirrored bool            // its work is not done here
@@ -40,6 +41,7 @@ type pause struct {
 	barrier  string
 	ahead    []string // the barriers that follow
 	position []int    // in a flow
+	offer    *offer   // may be nil
 
 	step *program.Step // that it delegates
 }
@@ -201,6 +203,7 @@ func (f *Fleet) release(crew []*member) []*member {
 		return nil
 	}
 	if due := earliest(crew); len(due) > 0 {
+		grant(crew, due)
 		return due
 	}
 	f.snapshot()

@@ -25,6 +25,9 @@ type driver struct {
 	done   []*item // by a chain, before the flow has come to them
 	window window
 	result program.Result // of the whole flow
+
+	granted *offer // the last one; may be nil
+	claims  window // limits the next one
 }
 
 func (h *Host) addFlow(it *item) {
@@ -134,7 +137,7 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 	})
 	finish()
 	if it.held = nil; it.reported && it.result.Err == nil && len(d.done) > chained && fault.Is[*fault.TaskError](err) {
-		err = nil // a later command of the chain has failed
+		err = nil // a later link of the chain has failed
 	}
 	if it.reported && (d.ctx.Err() != nil || fault.Is[*fault.HostError](err) && s.Chains) {
 		it.held, d.done = got, slices.Insert(d.done, chained, it) // the flow ends without reporting it
@@ -190,8 +193,9 @@ func (d *driver) converge(it *item, ahead program.Lookahead) error {
 	h.Outcome.unreached = false
 	var enlisted []*item
 	defer func() { d.keep(enlisted) }()
-	err := h.conn.retry(d.ctx, func() error {
-		for !it.reported && !d.inSyncBySimilar(it) {
+	var proposed *offer
+	work := func() error {
+		for proposed = nil; !it.reported && !d.inSyncBySimilar(it); {
 			if err := d.observe(it, ahead); err != nil {
 				return err
 			}
@@ -200,19 +204,27 @@ func (d *driver) converge(it *item, ahead program.Lookahead) error {
 				p.report(report.Planned)
 				break
 			}
+			if proposed = d.propose(p, ahead); proposed != nil {
+				break
+			}
 			if err := d.beforeChange(p); err != nil {
 				return err
 			}
 			chain := d.chainAfter(p)
-			beyond := d.afterChange(p, ahead, chain)
-			enlisted = append(enlisted, d.enlist(chain)...)
+			beyond := d.enlist(chain, d.afterChange(p, ahead, chain))
+			enlisted = append(enlisted, chain.items...)
 			err := h.convergeOnce(d.ctx, append([]*item{it}, chain.items...), beyond)
 			if d.afterChain(chain.items); err != nil {
 				return err
 			}
 		}
 		return nil
-	})
+	}
+	err := h.conn.retry(d.ctx, work)
+	if err == nil && proposed != nil {
+		d.await(proposed)
+		err = h.conn.retry(d.ctx, work)
+	}
 	if _, ok := err.(*fault.PanicError); ok {
 		return it.fail(err)
 	}

@@ -50,9 +50,10 @@ type item struct {
 	output   *session.Result // of its last apply script, if that failed or always runs
 
 	// Only for the steps of a flow:
-	held  *held     // takes its result, instead of the reporter
-	key   *probeKey // see [item.probeKey]
-	early bool      // it is chained before the flow has come to it
+	held  *held         // takes its result, instead of the reporter
+	key   *probeKey     // see [item.probeKey]
+	early bool          // it is chained before the flow has come to it
+	edit  *program.Edit // of its change, if that is part of a chain
 
 	overlaps bool // it is delegated, and runs in a wave; see lanes.go
 

@@ -11,8 +11,8 @@ import (
 
 // A flow decides each step only when it is due. To save round trips, it is asked which
 // steps it expects, and their probes are sent early. An observation is then found by the
-// text of its probe, so a wrong guess costs time and nothing else. Commands are never guessed:
-// see commands.go.
+// text of its probe, so a wrong guess costs time and nothing else. Changes are never guessed:
+// see flowchain.go.
 
 // probeKey finds the items that hold the observations of a probe. A state has one. A value has a
 // queue with one for each step that is expected, so that they still share a round trip.
@@ -45,6 +45,7 @@ func (h *Host) holder(it *item, turn int) *item {
 func (h *Host) hold(it *item) {
 	if old := h.holder(it, 0); old != nil {
 		it.id, it.seen, it.seenAt, h.items[old.id] = old.id, old.seen, old.seenAt, it
+		it.resume(old)
 		return
 	}
 	h.enqueue(it)
@@ -114,7 +115,7 @@ func (d *driver) observe(it *item, ahead program.Lookahead) error {
 	}
 	h.events.Progress(it.stage, h.Name, "probing", "")
 	defer h.events.Progress("", h.Name, "", "")
-	b := newBatch(append([]*item{it}, d.expect(it, ahead, false, &commandChain{})...))
+	b := newBatch(append([]*item{it}, d.expect(it, ahead, false, &flowChain{})...))
 	for i := range b.Probes {
 		b.Probes[i].Ahead = i > 0
 	}
@@ -153,7 +154,7 @@ func standIn(s *program.Step) *program.Step {
 
 // afterChange fills the chain that applies a plan, and returns the items to probe after it.
 // With other hosts in step there are none, since their changes would make the probes useless.
-func (d *driver) afterChange(p plan, ahead program.Lookahead, chain *commandChain) []*item {
+func (d *driver) afterChange(p plan, ahead program.Lookahead, chain *flowChain) []*item {
 	switch alone := len(d.Batch().Hosts) <= 1; {
 	case d.Check() || p.err != nil || p.change.Empty() || p.change.Reboots > 0:
 	case alone:
@@ -172,20 +173,20 @@ func (d *driver) afterChange(p plan, ahead program.Lookahead, chain *commandChai
 }
 
 // expect returns the items after the current one that have to be probed, up to the next
-// change. If the host is about to change, that is all of them. Past a command, it goes on while
-// they have never been probed, because a chain needs an observation for each guard.
-func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, chain *commandChain) (due []*item) {
+// change. If the host is about to change, that is all of them. Past a change that may start a chain,
+// it goes on while they have never been probed, because a chain needs an observation for each link.
+func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, chain *flowChain) (due []*item) {
 	h := d.host
 	if ahead == nil || h.fleet.cfg.NoLookahead {
 		return nil
 	}
 	left, listed := d.window.next(), map[int]bool{current.id: true}
 	turns := map[probeKey]int{current.probeKey(): 1}
-	pastCommand := false
+	pastChange := false
 	peek := func(it *item, how program.Confidence) (program.Outcome, error) {
 		o, p, err := d.peek(it, how, chain)
-		if err == program.ErrEnough && p.chains() && len(d.Batch().Hosts) <= 1 && !changing {
-			pastCommand, o, err = true, p.outcome(true), nil
+		if err == program.ErrEnough && p.chains() && (it.step.Edit != nil || len(d.Batch().Hosts) <= 1 && !changing) {
+			pastChange, o, err = true, p.outcome(true), nil
 		}
 		return o, err
 	}
@@ -212,7 +213,7 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 				turns[it.probeKey()]++
 			}
 			holder := h.holder(it, turn)
-			if pastCommand && holder != nil && holder.seen != nil && !listed[holder.id] {
+			if pastChange && holder != nil && holder.seen != nil && !listed[holder.id] {
 				return program.Outcome{}, program.ErrEnough
 			}
 			if holder == nil {
@@ -224,6 +225,7 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 				due, listed[holder.id] = append(due, holder), true
 			}
 			it.seen = holder.seen
+			it.resume(holder)
 			return peek(it, how)
 		})
 		return nil
@@ -234,12 +236,12 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 var errNotObserved = errors.New("it is not probed yet")
 
 // peek returns the outcome and the plan that the item's last observation suggests.
-func (d *driver) peek(it *item, how program.Confidence, chain *commandChain) (program.Outcome, plan, error) {
+func (d *driver) peek(it *item, how program.Confidence, chain *flowChain) (program.Outcome, plan, error) {
 	if it.seen == nil {
 		chain.open = false
 		return program.Outcome{}, plan{}, &program.Waiting{Why: errNotObserved}
 	}
-	p := it.planTask()
+	p := chain.expected(it.planTask())
 	switch chained := chain.add(p, how); {
 	case p.err != nil:
 		return program.Outcome{}, p, &program.Waiting{Why: p.err}

@@ -35,6 +35,9 @@ func (c *chain) noteDeclined() {
 		c.declined.declines = maxDeclines
 		return
 	}
+	if c.plans[c.done].item.early { // an earlier link may have ended the chain, and the next one starts here
+		return
+	}
 	dir, end, stale := path.Dir(c.links[c.done].Change.Write.Path), c.done, false
 	for ; end < len(c.links) && c.links[end].InSeries() && path.Dir(c.links[end].Change.Write.Path) == dir; end++ {
 		if it := c.plans[end].item; it.seen.Err != nil || it.seen.Stdout != c.links[end].Seen {
@@ -53,7 +56,7 @@ func (c *chain) noteDeclined() {
 func (c *chain) leaveUnverified() {
 	for i := range c.plans {
 		switch it := c.plans[i].item; {
-		case !c.links[i].InSeries() || it.reported:
+		case it.reported || !c.links[i].InSeries() && (c.links[i].Edit == nil || c.plans[i].change.Always):
 		case c.written[i]:
 			it.lastErr = cmp.Or(it.lastErr, errUnverified)
 		case !c.ended && c.failure == nil:

@@ -29,11 +29,11 @@ func Script(files []File) sh.Script {
 	unchanged := sh.Cmd("test", "-e", "./"+files[0].name())
 	prepare := sh.Lines(
 		"[ -r .. ]", "kinds", withoutDefaultACL(files), fill(files), inherit(files), attributes(files), label(files),
-		command("sync", staged(files)), "kinds", compare(files),
+		command("sync", staged(files)), "kinds", compare(files), statuses(files),
 	)
 	return `trap '` + decline + `' EXIT
 case $hrun_state in /*) ;; *) hrun_state=$PWD/$hrun_state ;; esac
-` + stage.Enter(path.Dir(files[0].Path), decline) + `trap '` + empty + `rmdir "../$t"; ` + stage.Forget + "; " + decline + `' EXIT
+` + premises(files) + stage.Enter(path.Dir(files[0].Path), decline) + `trap '` + empty + `rmdir "../$t"; ` + stage.Forget + "; " + decline + `' EXIT
 trap 'exit 141' PIPE
 ` + defineKinds(files) + `
 ` + prepare + ` || exit
@@ -45,6 +45,34 @@ sync .. || exit
 trap - EXIT
 rmdir "../$t" || exit
 ` + stage.Forget
+}
+
+// premises exits unless the umask is what the edits were planned under, and no link leads to their directory.
+func premises(files []File) (s sh.Script) {
+	umasks := map[uint32]bool{}
+	for _, f := range files {
+		if e := f.Edit; e != nil && !umasks[e.Umask] {
+			umasks[e.Umask] = true
+			s += sh.Script(fmt.Sprintf("[ $((0$(umask))) = %d ] || exit\n", e.Umask))
+		}
+	}
+	if dir := sh.Word(path.Dir(files[0].Path)); s != "" {
+		s += "cd -P " + dir + ` && [ "$PWD" = ` + dir + " ] || exit\n"
+	}
+	return s
+}
+
+// statuses fails unless the staged files of the edits will be in sync, which chmod and chown do not prove.
+func statuses(files []File) sh.Script {
+	edits := slices.DeleteFunc(slices.Clone(files), func(f File) bool { return f.Edit == nil })
+	if len(edits) == 0 {
+		return ""
+	}
+	var test strings.Builder
+	for _, f := range edits {
+		fmt.Fprintf(&test, "read -r s; case $s in %s) ;; *) exit 1 ;; esac\n", f.Edit.Status)
+	}
+	return sh.Group(command(sh.Cmd("stat", "-c", program.StatusFormat), staged(edits)) + " | (" + sh.Script(test.String()) + ")")
 }
 
 // defineKinds defines the function "kinds", which fails unless the old files are regular, and

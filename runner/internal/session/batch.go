@@ -74,6 +74,7 @@ type Link struct {
 	Login  *program.Login   // of its step
 	Notify []program.Marker // recorded as pending before the change starts
 	Early  bool             // see [wire.Link.Early]
+	Edit   *program.Edit    // see [wire.Link.Edit]
 
 	// Writer is the task if a series may apply its change, and nil otherwise. See [Link.InSeries].
 	Writer tasks.Task

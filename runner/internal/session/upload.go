@@ -24,7 +24,7 @@ const uploadAbove = 1 << 20
 // Prepare must be called for every link of a chain. It uploads what the link needs,
 // and reports how far that is. Uploads that no chain uses are removed later.
 func (s *Session) Prepare(ctx context.Context, l *Link, progress func(line string)) error {
-	l.wire = wire.Link{Task: l.ID, Guard: wire.Guard(l.Seen), Seen: l.Seen, Always: l.Change.Always, Early: l.Early}
+	l.wire = wire.Link{Task: l.ID, Guard: wire.Guard(l.Seen), Seen: l.Seen, Always: l.Change.Always, Early: l.Early, Edit: l.Edit}
 	if l.Change.Empty() {
 		return nil
 	}

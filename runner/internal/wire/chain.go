@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -32,6 +33,9 @@ type Link struct {
 	// Early means that the results of the links before it are not shown until the chain ends. Its
 	// guard fails once the chain has taken [earlySeconds].
 	Early bool
+
+	// Edit, if not nil, describes the change. The chain only goes on if that has left its status.
+	Edit *program.Edit
 
 	Fresh bool // its guard fails if the shell's login is outdated; see [Batch.Watch]
 }
@@ -184,6 +188,11 @@ func (c *chain) change(i int) {
 		}
 		return a.endsAt(c.failed) // as it does after an apply script that has no effect
 	})
+	if e := l.Edit; e != nil && !l.Always && i+1 < len(c.links) {
+		status := sh.Cmd("stat", "-c", program.StatusFormat, e.Path)
+		fmt.Fprintf(&c.b, "case $(exec %s </dev/null 2>/dev/null 9>&-) in %s) ;; *) %s ;; esac\n", status, cmp.Or(e.Status, "-"), stop(i+1))
+		c.parts = append(c.parts, func(a *answers) (int, error) { return a.endsAt(i + 1) })
+	}
 }
 
 // verified takes what _v leads to, and returns the status of the probe.

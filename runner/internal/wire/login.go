@@ -25,6 +25,26 @@ _fresh() { [ "$(_login)" = "$_was" ]; }
 _was=$(_login)
 `
 
+// deciding defines a shell function, in addition to [watching].
+//
+//	_decides DIR NAME...  succeed if one of the files is watched, or would be
+const deciding = `_decides() (
+  _d=$1 IFS='
+'
+  shift; set -f
+  for _p in $_watched; do
+    set +f
+    for _s in ${_p%/*}/.; do
+      if [ "$_s" -ef "$_d" ]; then for _s; do case $_s in ${_p##*/}) exit 0 ;; esac; done; fi
+    done
+    for _p in $_p; do
+      if [ -L "$_p" ]; then for _s; do [ ! "$_p" -ef "$_d/$_s" ] || exit 0; done; fi
+    done
+  done
+  exit 1
+) </dev/null 2>/dev/null 9>&-
+`
+
 // watchedPaths prints a pattern on each line. It starts from the usual files, and in each round reads
 // those that the last one has found. An entry starts with + if its files are read too, and otherwise
 // with -. Shell completions name many files that playbooks change, and export nothing.

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"fmt"
+	"path"
 	"time"
 
 	"github.com/hrun-dev/hrun/runner/internal/series"
@@ -17,18 +18,25 @@ func (c *chain) series(first int) int {
 		if l.Write == nil {
 			break
 		}
-		files = append(files, series.File{Write: l.Write, Notify: l.Notify, Announce: sh.Cmd("_m", script{Applied, l.Task}.start())})
+		files = append(files, series.File{Write: l.Write, Notify: l.Notify, Edit: l.Edit, Announce: sh.Cmd("_m", script{Applied, l.Task}.start())})
 	}
 	files = files[:series.Len(files)]
 	links := c.links[first : first+len(files)]
 	guarded := script{Guarded, links[0].Task}
 	c.runs(guarded)
 	fmt.Fprintf(&c.b, "_m '%s'\n", guarded.start())
+	c.keepLogin(first, links)
 	c.runSeries(links[0].Prologue+series.Script(files), len(files))
 	fmt.Fprintf(&c.b, "_rc=$? _ok=1 _s=; _m \"end series $_rc\"\ncase $_rc in 0) ;; %d) %s ;; *) %s ;; esac\n", series.Declined, stop(first), stop(c.failed))
 	verified := c.observe(probesOf(links), func(int) string { return "_ok=$((_ok && !_rc)); " })
 	fmt.Fprintf(&c.b, "[ $((_ok && !_rc)) = 1 ] || %s\n", stop(c.failed))
 	c.parts = append(c.parts, func(a *answers) (int, error) {
+		if err := a.start(guarded); err != nil {
+			return 0, err
+		}
+		if at, err := a.endsAt(first); err != nil || at != goesOn {
+			return at, err
+		}
 		status, err := a.series(links)
 		switch {
 		case err != nil:
@@ -46,12 +54,25 @@ func (c *chain) series(first int) int {
 	return len(links)
 }
 
-// series takes the marks of a series, and returns its status. A link is applied once the next
+// keepLogin ends the chain before a series in which a file would be written under an outdated login.
+func (c *chain) keepLogin(first int, links []Link) {
+	if links[0].Fresh {
+		fmt.Fprintf(&c.b, "_fresh || %s\n", stop(first))
+	}
+	if len(links) < 2 || !links[1].Fresh {
+		return
+	}
+	words := []string{path.Dir(links[0].Write.Path)}
+	for _, l := range links[:len(links)-1] {
+		words = append(words, path.Base(l.Write.Path))
+	}
+	c.define(deciding)
+	fmt.Fprintf(&c.b, "! %s || %s\n", sh.Cmd("_decides", words...), stop(first))
+}
+
+// series takes the marks of a series after its first, and returns its status. A link is applied once the next
 // one starts. The last one to start has the outcome of the whole script.
 func (a *answers) series(links []Link) (int, error) {
-	if err := a.start(script{Guarded, links[0].Task}); err != nil {
-		return 0, err
-	}
 	began, started := time.Now(), 0
 	finish := func(status int, out, errs part) {
 		a.each(result(script{Applied, links[max(started-1, 0)].Task}, status, out, errs, time.Since(began)))

@@ -32,6 +32,7 @@ func TestBudgets(t *testing.T) {
 		{"200-files-in-sync", files(200, workload.InSync)},
 		{"100-files-changed", files(100, workload.Changed)},
 		{"100-files-new", files(100, workload.New)},
+		{"playbook-100-files", tasksFor(100)},
 		{"playbook-first-run", site(0)},
 		{"playbook-in-sync", site(1)},
 		{"100-simulated-hosts", simulated(100)},
@@ -68,6 +69,19 @@ func files(n int, before workload.State) func(*testing.T) counts {
 		host, f := start(t), workload.Files{Dir: "/srv/files", Count: n}
 		must(t, f.Prepare(host.Root(), before))
 		c := apply(t, host, f, before != workload.InSync)
+		must(t, f.Verify(host.Root()))
+		return c
+	}
+}
+
+// tasksFor counts a playbook that changes that many files.
+func tasksFor(n int) func(*testing.T) counts {
+	return func(t *testing.T) counts {
+		host, f := start(t), workload.Files{Dir: "/srv/files", Count: n}
+		must(t, f.Prepare(host.Root(), workload.Changed))
+		file, err := f.WritePlaybook(t.TempDir())
+		must(t, err)
+		c := apply(t, host, playbook.Playbook{Files: []string{file}}, true)
 		must(t, f.Verify(host.Root()))
 		return c
 	}

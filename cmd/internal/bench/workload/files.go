@@ -33,6 +33,21 @@ func (f Files) Build(p *recipes.Play) error {
 	return nil
 }
 
+// WritePlaybook writes a playbook for the same files into dir, and returns its path. Half of them have a
+// task of their own, and the others are a loop. All notify a handler.
+func (f Files) WritePlaybook(dir string) (string, error) {
+	text := "- hosts: all\n  handlers: [{name: reload, command: 'true'}]\n  gather_facts: false\n  tasks:\n"
+	for i := range f.Count / 2 {
+		text += fmt.Sprintf("  - {copy: {dest: %q, content: %q}, notify: reload, register: copied}\n", f.path(i), f.body(i))
+	}
+	text += fmt.Sprintf("  - {template: {dest: '%s/f{{ item }}', src: f.j2}, notify: reload, loop: '{{ range(%d, %d) | list }}'}\n", f.Dir, f.Count/2, f.Count)
+	if err := os.WriteFile(filepath.Join(dir, "f.j2"), fmt.Appendf(nil, "file {{ item }}, version %d\n", f.Version), 0o644); err != nil {
+		return "", err
+	}
+	file := filepath.Join(dir, "files.yml")
+	return file, os.WriteFile(file, []byte(text), 0o644)
+}
+
 // Write creates the directory and the files below root, without hrun. They get the owner
 // of the directory's parent.
 func (f Files) Write(root string) error {

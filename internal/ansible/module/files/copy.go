@@ -78,6 +78,7 @@ func runCopy(c *module.Call) (module.Result, error) {
 		if p.Body = bodyOf(text); p.Preserve {
 			p.Writer.Attributes.Mode = "600" // that of Ansible's temporary file
 		}
+		c.Sole = true
 		return doPut(c, p, "")
 	case remote:
 		return copyRemote(c, p, pathArg(c, "src"), followLocal)
@@ -96,6 +97,7 @@ func runCopy(c *module.Call) (module.Result, error) {
 	if p.Body, err = localBody(c, found, decrypt); err != nil {
 		return nil, err
 	}
+	c.Sole = true
 	return doPut(c, p.named(filepath.Base(found)).preserving(info), found)
 }
 

@@ -59,6 +59,7 @@ func runFile(c *module.Call) (module.Result, error) {
 			return nil, err
 		}
 	}
+	c.Sole = true
 	o, err := c.Do(task)
 	if err != nil {
 		return failed(err)

@@ -113,6 +113,7 @@ func (r rewrite) do(c *module.Call) (w rewritten, result module.Result, err erro
 	if c.Err() != nil {
 		return w, nil, c.Err()
 	}
+	c.Sole = true
 	if w.outcome, err = c.Do(r); err != nil {
 		if _, ok := rejected(w.outcome); ok {
 			return w, module.Result{"msg": fmt.Sprintf("failed to validate: rc:%d error:%s", w.outcome.Status, w.outcome.Stderr)}, err

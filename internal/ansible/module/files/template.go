@@ -62,5 +62,6 @@ func runTemplate(c *module.Call) (module.Result, error) {
 	}
 	p.Body = bodyOf(text)
 	p.Body.Secret = decrypted
+	c.Sole = true
 	return doPut(c, p.named(filepath.Base(found)).preserving(info), found)
 }

@@ -192,6 +192,11 @@ func leadsToDirectory(link effect.File, s effect.State) bool {
 	return target.Type == effect.Directory
 }
 
+// Type returns the kind as a forecast has it.
+func (k Kind) Type() effect.Type {
+	return map[Kind]effect.Type{Regular: effect.Regular, Directory: effect.Directory, Link: effect.Link, Special: effect.Special}[k]
+}
+
 // StatusOf converts a file of a forecast.
 func StatusOf(f effect.File) Status {
 	kinds := map[effect.Type]Kind{effect.Absent: Absent, effect.Regular: Regular, effect.Directory: Directory, effect.Link: Link, effect.Special: Special}

@@ -1,0 +1,203 @@
+package converge
+
+import (
+	"path"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/runner/report"
+)
+
+// A flow's commands and edits share a round trip if the flow is certain to reach each of them once the
+// earlier ones have succeeded. The tasks between them are in sync, and the chain guards
+// that. The flow then comes to these steps as usual, and finds them done.
+
+// If a link fails, the rest of its chain was sent in vain.
+const (
+	maxCommands = 64
+	maxBytes    = 8 << 20 // of the scripts
+	maxGuards   = 16      // between two changes; more cost the host more than a round trip saves
+)
+
+// flowChain collects the steps that follow a change in its round trip. The zero value
+// accepts none.
+type flowChain struct {
+	open   bool
+	items  []*item // up to the last change
+	guards []*item // after it
+
+	position []int                                  // of the first step
+	passes   func(*program.Step, program.Edit) bool // whether a step at a later one may join; nil means none
+
+	commands, bytes int
+	wide            bool // a change may have altered anything
+	edited          places
+	altered         alterations
+}
+
+// chainAfter returns the chain that starts with a plan.
+func (d *driver) chainAfter(p plan) *flowChain {
+	s := p.item.step
+	c := &flowChain{open: !d.Check() && p.chains(), position: s.Position}
+	if p.item.edit = nil; !c.open {
+		return c
+	}
+	if c.passes = d.granted.covers; s.Free {
+		c.passes = func(*program.Step, program.Edit) bool { return true }
+	}
+	if c.position == nil || !d.mayPass() {
+		c.passes = nil
+	}
+	c.note(p)
+	return c
+}
+
+// chains reports whether the host can tell that the plan's change has succeeded: it is a command, whose exit status
+// is all that matters, or an edit. On a worker, each runs alone: a stopping worker could not hold back the rest
+// of a chain, and a takeover would be in doubt about it.
+func (p plan) chains() bool {
+	it := p.item
+	return p.err == nil && (p.change.Always || it.step.Edit != nil && !p.change.Empty()) &&
+		it.step.Chains && !it.step.DryRun && it.tries() == 1 && it.owner.mirror == nil
+}
+
+func (p plan) edit() (e program.Edit, ok bool) {
+	if describe := p.item.step.Edit; describe != nil && p.from != "" {
+		return describe(p.from)
+	}
+	return e, false
+}
+
+// note accounts for a change that is part of the chain.
+func (c *flowChain) note(p plan) {
+	e, ok := p.edit()
+	if !ok || e.Wide {
+		c.wide, c.passes = true, nil
+		c.commands++
+	}
+	for _, s := range p.change.Steps {
+		c.bytes += len(s.Do)
+	}
+	if c.open = p.change.Always || ok && e.Status != ""; !ok {
+		return
+	}
+	p.item.edit = &e
+	c.altered.add(e)
+	c.edited.add(ancestry(e.Path), !e.Directory)
+}
+
+// outdates reports whether the chain alters what an edit was planned from. Its guard would fail.
+func (c *flowChain) outdates(e program.Edit) bool {
+	return slices.ContainsFunc(e.Names, func(name string) bool { return c.edited.overlaps(ancestry(name)) })
+}
+
+// expected returns the plan that a step will have once the chain has created its directory.
+func (c *flowChain) expected(p plan) plan {
+	if e, ok := p.edit(); ok && c.open && p.fixable() && p.change.Expected != "" && c.edited.all[path.Dir(e.Path)] {
+		return p.item.planFrom(p.change.Expected)
+	}
+	return p
+}
+
+// add reports whether the plan of the flow's next step has joined the chain. If not, no
+// later one does.
+func (c *flowChain) add(p plan, how program.Confidence) bool {
+	switch {
+	case !c.open || how != program.Certain || !c.admits(p):
+	case p.chains() && p.change.Upload() == nil && c.commands < maxCommands && c.bytes < maxBytes:
+		c.items, c.guards = append(append(c.items, c.guards...), p.item), nil
+		c.note(p)
+		return true
+	case p.inSync() && len(c.guards) < maxGuards:
+		c.guards = append(c.guards, p.item)
+		return true
+	}
+	c.open = false
+	return false
+}
+
+// admits reports whether a step is the same now as after the chain, and may run before its turn.
+func (c *flowChain) admits(p plan) bool {
+	s := p.item.step
+	e, ok := p.edit()
+	switch {
+	case p.item.started != nil || ok && c.outdates(e):
+		return false
+	case len(s.Sources) > 0 && (c.wide || c.altered.concern(s.Sources)):
+		return false
+	}
+	return slices.Equal(s.Position, c.position) || ok && c.passes != nil && !e.Wide && c.passes(s, e)
+}
+
+// enlist makes the items of a chain ready to run, and returns the other items that are to be probed after it.
+func (d *driver) enlist(c *flowChain, due []*item) []*item {
+	h, verified := d.host, map[int]bool{}
+	for _, it := range c.items {
+		it.held, it.early = &held{}, true
+		if h.events.Mask.AddTask(it.task); it.edit == nil {
+			h.list(it)
+			continue
+		}
+		h.hold(it)
+		verified[it.id] = true
+	}
+	return slices.DeleteFunc(due, func(it *item) bool { return verified[it.id] })
+}
+
+// resume takes over what a chain has left of the same step without finishing it.
+func (it *item) resume(old *item) {
+	if !old.early || old.step.ID != it.step.ID || old.result.Changed || old.result.Err != nil {
+		return
+	}
+	if it.declines = old.declines; old.started != nil {
+		it.started = new(*old.started)
+		it.started.item = it
+	}
+}
+
+// keep remembers which of the enlisted items are done. The others never run, unless the
+// flow asks for them.
+func (d *driver) keep(enlisted []*item) {
+	for _, it := range enlisted {
+		switch {
+		case it.reported:
+			d.done = append(d.done, it)
+		case it.lastErr != nil || d.host.applying.Load() == it: // [Host.Fail] reports it
+			it.held = nil
+		default:
+			it.reported = true
+		}
+	}
+}
+
+// take returns the item that an earlier chain has done for the same step, or nil.
+func (d *driver) take(it *item) *item {
+	i := slices.IndexFunc(d.done, func(done *item) bool { return done.step.ID == it.step.ID })
+	if i < 0 {
+		return nil
+	}
+	done := d.done[i]
+	d.done = slices.Delete(d.done, i, i+1)
+	d.window.used++
+	if done.guarded() && (done.probeKey() != it.probeKey() || !it.planFrom(done.seen.Stdout).inSync()) {
+		return nil
+	}
+	return done
+}
+
+// guarded reports whether an item of a chain was only found to be in sync.
+func (it *item) guarded() bool { return it.held.event.Result == report.OK }
+
+// reportRest reports the changes that were made although the flow has ended before it came
+// to them, as it does if the run is canceled.
+func (d *driver) reportRest(failed bool) {
+	for _, it := range slices.DeleteFunc(d.done, (*item).guarded) {
+		s := it.step
+		d.held = []held{*it.held}
+		_ = d.Report(program.Verdict{ // the flow's own error decides what becomes of the host
+			ID: s.ID, Title: s.Title, Handler: s.Handles, Hidden: s.Hidden,
+			Changed: !s.Harmless, Err: it.held.event.Err, Rescued: !failed,
+		})
+	}
+	d.done = nil
+}
