@@ -24,6 +24,10 @@ func TestSoakPluginsInEachRelease(t *testing.T) {
 			"kinds": pluginsOfEveryKind, "check": checkOfBridgedModules, "deaths": deathsOfTheBridge, "background": bridgedJob,
 			"untrusted": untrustedValues, "limit": limitOfTheRun, "interrupt": interruptedPlugin, "rare": rareRoutes,
 			"imports": importsOfAModule, "lazy": lazyArguments,
+			"fresh": forksAreFresh, "login": forksSeeTheLogin, "installed": forksSeeWhatIsInstalled, "ends": forksEndLikeProcesses,
+			"daemons": daemonsOutliveTheResident, "replaced": residentsAreReplaced, "checks": checksUseAResident,
+			"utils": ownModuleUtilsAreNotShared, "private": residentsArePrivate, "users": otherUsersHaveNoResident,
+			"name": forksSeeTheHostName, "actions": actionPluginsStartAfresh,
 		} {
 			t.Run(release+"/"+name, func(t *testing.T) {
 				t.Setenv("PATH", bin+":"+os.Getenv("PATH"))

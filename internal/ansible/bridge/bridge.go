@@ -3,9 +3,10 @@
 // through the script in the directory python.
 //
 // One server process serves a run. It imports ansible-core once, and forks a worker for each
-// task and lookup; workers for filters and tests are reused. A worker gets values that are
-// already evaluated, asks for the variables that it reads, and reaches the host only through
-// the task's [module.Call] (relay.go).
+// action plugin and lookup; workers for filters, tests and plain modules are reused. A worker gets
+// values that are already evaluated, asks for the variables that it reads, and reaches the host
+// only through the task's [module.Call] (relay.go). There, Python modules are forks of one process
+// too (resident.go).
 package bridge
 
 import (
@@ -32,9 +33,11 @@ type Bridge struct {
 
 	mu     sync.Mutex
 	server *server
-	idle   []*worker // that have run a filter or a test
+	idle   map[pool][]*worker
 
+	fleet   fleet
 	pythons sync.Map // the interpreters that Ansible has discovered, by [Target]
+	plain   sync.Map // the modules that are known to have no action plugin; see [Bridge.workerFor]
 	styles  sync.Map // of modules, by path
 	own     sync.Map // see [Bridge.Overrides]
 }
@@ -43,7 +46,7 @@ type Bridge struct {
 // Started gets the function that ends each process that the bridge starts. Without that call,
 // the process ends with this one.
 func New(index *plugins.Index, config string, started func(stop func())) *Bridge {
-	return &Bridge{Index: index, Limit: func() time.Duration { return 0 }, codec: newCodec(), config: config, started: started}
+	return &Bridge{Index: index, Limit: func() time.Duration { return 0 }, codec: newCodec(), config: config, started: started, idle: map[pool][]*worker{}}
 }
 
 // Scope is what a plugin can reach on the control node.
@@ -98,32 +101,40 @@ func (b *Bridge) fork(ctx context.Context, p preparation) (*worker, error) {
 	return s.fork(p, b.codec)
 }
 
+// A pool has the idle workers for one kind of request.
+type pool int
+
+const (
+	forFilters pool = iota // and tests
+	forModules             // these have run no code but that of ansible-core
+)
+
 // borrow returns an idle worker that knows the current playbooks and roles, or a new one.
-func (b *Bridge) borrow(ctx context.Context) (*worker, error) {
+func (b *Bridge) borrow(ctx context.Context, from pool, p preparation) (*worker, error) {
 	owners, _ := b.Owners()
 	b.mu.Lock()
-	for len(b.idle) > 0 {
-		w := b.idle[len(b.idle)-1]
-		if b.idle = b.idle[:len(b.idle)-1]; w.owners == len(owners) && w.server.usable() {
+	for idle := b.idle[from]; len(idle) > 0; idle = b.idle[from] {
+		w := idle[len(idle)-1]
+		if b.idle[from] = idle[:len(idle)-1]; w.owners == len(owners) && w.server.usable() {
 			b.mu.Unlock()
 			return w, nil
 		}
 		w.close()
 	}
 	b.mu.Unlock()
-	return b.fork(ctx, preparation{})
+	return b.fork(ctx, p)
 }
 
-// maxIdle is how many workers wait for the next filter. Each takes some megabytes.
+// maxIdle is how many workers wait in a pool. Each takes some megabytes.
 const maxIdle = 8
 
-// giveBack keeps a worker for the next filter or test, if it can be used again.
-func (b *Bridge) giveBack(w *worker) {
+// giveBack keeps a worker for the next request, if it can be used again.
+func (b *Bridge) giveBack(to pool, w *worker) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if w.spent || !w.server.usable() || len(b.idle) == maxIdle {
+	if w.spent || !w.server.usable() || len(b.idle[to]) == maxIdle {
 		w.close()
 	} else {
-		b.idle = append(b.idle, w)
+		b.idle[to] = append(b.idle[to], w)
 	}
 }

@@ -60,14 +60,19 @@ func (r relayed) Sample() (before, after string) {
 
 // relay does a plugin's work on the host of a call.
 type relay struct {
-	host   module.Host
-	probes bool // nothing may be changed
+	host      module.Host
+	probes    bool       // nothing may be changed
+	residents *residents // may be nil
 }
 
 // output is what a script has printed, and its exit status.
 type output struct {
 	status         int
 	stdout, stderr string
+}
+
+func (o output) fields() fields {
+	return fields{"status": o.status, "data": []byte(o.stdout), "stderr": []byte(o.stderr)}
 }
 
 func (r relay) run(task relayed) (output, error) {
@@ -81,12 +86,31 @@ func (r relay) run(task relayed) (output, error) {
 	if err != nil {
 		return output{}, err
 	}
-	nul, last := strings.LastIndexByte(o.Stdout, 0), strings.LastIndexByte(o.Stdout, '\n')
-	status, err := strconv.Atoi(o.Stdout[last+1:])
-	if err != nil || nul < 0 || last < nul {
+	got, complete := unframe(o.Stdout)
+	if !complete {
 		return output{}, errors.New("the output of the module is incomplete")
 	}
-	return output{status, o.Stdout[:nul], o.Stdout[nul+1 : last]}, nil
+	return got, nil
+}
+
+// unframe reads what [relayed.framed] prints.
+func unframe(text string) (o output, complete bool) {
+	nul, last := strings.LastIndexByte(text, 0), strings.LastIndexByte(text, '\n')
+	status, err := strconv.Atoi(text[last+1:])
+	if err != nil || nul < 0 || last < nul {
+		return output{}, false
+	}
+	return output{status, text[:nul], text[nul+1 : last]}, true
+}
+
+// command returns the script that runs a plugin's command. With eval and printf, which are
+// builtins, no process list shows the command or its input.
+func command(text string, input []byte) sh.Script {
+	script := login.Directory + login.Environment + "eval " + sh.Word(text)
+	if len(input) > 0 {
+		script = sh.Feed(input, sh.Subshell(script))
+	}
+	return script
 }
 
 // must is like run for a script of our own, whose failure is the plugin's to handle.
@@ -107,19 +131,17 @@ func (r relay) answer(m message) (fields, error) {
 		return fields{}, r.put(m.Local, m.Remote)
 	case "fetch":
 		return fields{}, r.fetch(m.Remote, m.Local)
+	case "module":
+		o, err := r.module(payload{command: m.Text, before: m.Data, library: m.Library, after: m.Rest})
+		return o.fields(), err
 	}
-	// With eval and printf, which are builtins, no process list shows the command or its input.
-	script := login.Directory + login.Environment + "eval " + sh.Word(m.Text)
-	if len(m.Data) > 0 {
-		script = sh.Feed(m.Data, sh.Subshell(script))
-	}
-	e, err := r.run(relayed{Script: script})
+	e, err := r.run(relayed{Script: command(m.Text, m.Data)})
 	// Ansible finds its temporary directory by a random label. A worker that takes over a run gets
 	// the output of an earlier process, and has to go on in that one's directory.
 	if label := tempLabel().FindString(m.Text); label != "" {
 		e.stdout = tempLabel().ReplaceAllLiteralString(e.stdout, label)
 	}
-	return fields{"status": e.status, "data": []byte(e.stdout), "stderr": []byte(e.stderr)}, err
+	return e.fields(), err
 }
 
 // chunk is how many bytes of a file one script carries.

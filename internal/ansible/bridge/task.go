@@ -105,9 +105,9 @@ func (b *Bridge) Run(ctx context.Context, t Task, host module.Host, scope Scope)
 	var got any
 	var err error
 	if file := b.Standalone(t.Name, t.Collections); file != "" {
-		got, err = standalone(file, t, relay{host, t.Probes}, scope)
+		got, err = standalone(file, t, relay{host: host, probes: t.Probes}, scope)
 	} else {
-		got, err = b.inAnsible(ctx, t, relay{host, t.Probes}, scope)
+		got, err = b.inAnsible(ctx, t, relay{host, t.Probes, b.fleet.of(t.Target)}, scope)
 	}
 	if err != nil {
 		return module.Result{"changed": false}, err
@@ -120,11 +120,12 @@ func (b *Bridge) inAnsible(ctx context.Context, t Task, r relay, scope Scope) (a
 	if err != nil {
 		return nil, err
 	}
-	w, err := b.fork(ctx, preparation{Op: "task", Name: t.Name, Collections: t.Collections})
+	w, release, err := b.workerFor(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	defer w.close()
+	var reply message
+	defer func() { release(reply.Plain) }()
 	limit := b.Limit()
 	if t.Timeout > 0 {
 		limit = 0
@@ -138,7 +139,7 @@ func (b *Bridge) inAnsible(ctx context.Context, t Task, r relay, scope Scope) (a
 	if python, ok := b.pythons.Load(key); ok {
 		t.Target.Python = python.(string)
 	}
-	reply, err := w.do(ctx, limit, fields{
+	reply, err = w.do(ctx, limit, fields{
 		"op": "task", "name": t.Name, "collections": t.Collections, "arguments": arguments, "role": t.Role, "target": t.Target,
 		"check": t.Check, "diff": t.Diff, "no_log": t.NoLog, "async": int(t.Async.Seconds()),
 	}, scope, r.answer)
@@ -149,6 +150,27 @@ func (b *Bridge) inAnsible(ctx context.Context, t Task, r relay, scope Scope) (a
 		b.pythons.Store(key, reply.Text)
 	}
 	return b.codec.decode(reply.Value, false)
+}
+
+// workerFor returns a worker for a task. An action plugin may leave any state behind, so it gets a
+// new one. Release takes [message.Plain] of the reply.
+func (b *Bridge) workerFor(ctx context.Context, t Task) (w *worker, release func(plain bool), err error) {
+	p := preparation{Op: "task", Name: t.Name, Collections: t.Collections}
+	owners, _ := b.Owners() // another role may bring an action plugin
+	key := fmt.Sprint(len(owners), t.Collections, t.Name)
+	if _, plain := b.plain.Load(key); plain {
+		w, err = b.borrow(ctx, forModules, p)
+	} else {
+		w, err = b.fork(ctx, p)
+	}
+	return w, func(plain bool) {
+		if !plain {
+			w.close()
+			return
+		}
+		b.plain.Store(key, true)
+		b.giveBack(forModules, w)
+	}, err
 }
 
 // judge completes what a module has returned, as Ansible does.

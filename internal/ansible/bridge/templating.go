@@ -37,10 +37,10 @@ func (b *Bridge) Evaluate(ctx context.Context, e Evaluation, scope Scope) (_ any
 		}
 		defer w.close()
 	} else {
-		if w, err = b.borrow(ctx); err != nil {
+		if w, err = b.borrow(ctx, forFilters, preparation{}); err != nil {
 			return nil, err
 		}
-		defer b.giveBack(w)
+		defer b.giveBack(forFilters, w)
 	}
 	var unreadable error // the last lazy value that could not be computed
 	reply, err := w.do(ctx, b.Limit(), request, scope, func(m message) (fields, error) {
@@ -85,11 +85,11 @@ func (b *Bridge) Overrides(ctx context.Context, k plugins.Kind, name string, ask
 	if !ask {
 		return false, jinja.Unknown{Cause: "the " + string(k) + " " + name}
 	}
-	w, err := b.borrow(ctx)
+	w, err := b.borrow(ctx, forFilters, preparation{})
 	if err != nil {
 		return false, err
 	}
-	defer b.giveBack(w)
+	defer b.giveBack(forFilters, w)
 	reply, err := w.do(ctx, b.Limit(), fields{"op": "own", "kind": k, "name": name}, scope, nil)
 	if err != nil {
 		return false, err

@@ -46,12 +46,14 @@ type message struct {
 	Path          []string
 	Number        int
 	Text          string
-	Data          []byte
+	Data, Rest    []byte
+	Library       string // comes between Data and Rest
 	Local, Remote string
 
 	Value     json.RawMessage
 	Error     string
 	Undefined bool
+	Plain     bool // the task has run only the code of ansible-core on the control node
 	Warnings  []string
 }
 

@@ -131,6 +131,48 @@ func TestInterruptEndsABridgedTask(t *testing.T) {
 	p.haveEnded(p.read("host.pids") + p.read("bridge.pids"))
 }
 
+// The host's Python is idle, or its fork goes on until hrun is gone. The host only sees its
+// connection drop.
+func TestKilledRunLeavesNoPython(t *testing.T) {
+	for name, tasks := range map[string]string{
+		"idle": "[note: , note: , shell: echo >~/ready, pause: {minutes: 60}]",
+		"busy": "[note: , shell: echo >~/ready, note: {wait: true}]",
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newProject(t)
+			port, login := p.listen()
+			p.write("remote", "default ansible_host=127.0.0.1 ansible_user="+login+" ansible_port="+port+" ansible_python_interpreter=/usr/bin/python3\n")
+			p.write("library/note.py", `#!/usr/bin/python
+import os, time
+from ansible.module_utils.basic import AnsibleModule
+module = AnsibleModule({"wait": {}})
+home = os.environ["HOME"]
+if os.path.exists("/proc/%d/fd/102" % os.getppid()):
+    with open(home + "/host.pids", "w") as f:
+        f.write("%d %d\n" % (os.getppid(), os.getpid()))
+while module.params["wait"] and os.path.exists(home + "/hold"):
+    time.sleep(0.01)
+module.exit_json()
+`)
+			p.write("hold", "")
+			p.must(os.Mkdir(p.path("temporary"), 0o755))
+			p.write("kill.yml", "- {hosts: all, gather_facts: false, environment: {TMPDIR: "+p.path("temporary")+"}, tasks: "+tasks+"}\n")
+			cmd := p.command("ANSIBLE_HOST_KEY_CHECKING=false exec ansible-playbook -i remote --key-file key kill.yml")
+			p.must(cmd.Start())
+			for deadline := time.Now().Add(2 * time.Minute); (p.read("host.pids") == "" || p.read("ready") == "") && time.Now().Before(deadline); {
+				time.Sleep(10 * time.Millisecond)
+			}
+			p.must(cmd.Process.Kill())
+			_ = cmd.Wait() // it was killed
+			p.must(os.Remove(p.path("hold")))
+			p.haveEnded(p.read("host.pids"))
+			if left, _ := os.ReadDir(p.path("temporary")); len(left) > 0 || p.read("host.pids") == "" {
+				t.Errorf("the processes were %q, and the files %v are left", p.read("host.pids"), left)
+			}
+		})
+	}
+}
+
 // lingering returns a playbook whose bridged task does not end. Its module writes its own
 // process ID and a child's to a file on the host. Those of the bridge go to bridge.pids.
 func (p project) lingering(pids string) string {

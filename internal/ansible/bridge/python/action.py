@@ -126,7 +126,8 @@ def run(channel, request):
             loader.cleanup_all_tmp_files()
     if not isinstance(result, dict):
         raise AnsibleError("the action plugin has returned %s instead of a dict" % type(result).__name__)
-    return {"value": to_wire(tidy(result, target)), "text": of_target["ansible_facts"].get(DISCOVERED) or ""}
+    plain = plugin_name == PLAIN and runtime.is_ansibles(plugin._original_path)
+    return {"value": to_wire(tidy(result, target)), "text": of_target["ansible_facts"].get(DISCOVERED) or "", "plain": plain}
 
 
 def result_of(error):

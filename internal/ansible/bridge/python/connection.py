@@ -22,6 +22,10 @@ _hrun_prelude()
 """
 PAYLOAD = re.compile(br"#!.*\n(?:.*\n){0,40}?_ANSIBALLZ_WRAPPER\b.*\n")  # up to a place for it
 
+# The ZIP file in a payload, which is the same for all calls of a module. Arguments cannot pose as
+# it, since their line breaks are escaped.
+LIBRARY = re.compile(br"""\n *(?:ZIPDATA = |zip_data=)(?P<quote>"{3}|')(?P<zip>[A-Za-z0-9+/=]+)(?P=quote)""")
+
 
 class Connection(ConnectionBase):
     transport = "ssh"
@@ -49,7 +53,13 @@ class Connection(ConnectionBase):
     def exec_command(self, cmd, in_data=None, sudoable=True):
         if isinstance(in_data, str):
             in_data = in_data.encode("utf-8", "surrogateescape")
-        answer = self._channel.ask("exec", text=cmd, data=base64.b64encode(_with_prelude(in_data or b"")).decode())
+        data = _with_prelude(in_data or b"")
+        library = PAYLOAD.match(data) and not runtime.replaces_module_utils and LIBRARY.search(data)
+        if library:
+            answer = self._channel.ask("module", text=cmd, data=_encoded(data[:library.start("quote")]),
+                                       library=library.group("zip").decode(), rest=_encoded(data[library.end():]))
+        else:
+            answer = self._channel.ask("exec", text=cmd, data=_encoded(data))
         return answer["status"], base64.b64decode(answer.get("data") or ""), base64.b64decode(answer.get("stderr") or "")
 
     def put_file(self, in_path, out_path):
@@ -68,6 +78,10 @@ class Connection(ConnectionBase):
 def _with_prelude(data):
     head = PAYLOAD.match(data)
     return head.group() + PRELUDE + data[head.end():] if head else data
+
+
+def _encoded(data):
+    return base64.b64encode(data).decode()
 
 
 def _text(path):

@@ -1,6 +1,7 @@
 """ansible-core itself: its loaders, and everything that differs between its releases."""
 import base64
 import contextlib
+import functools
 import importlib
 import os
 import sys
@@ -40,6 +41,7 @@ if not TAGS_TRUST:
     from ansible.utils.unsafe_proxy import wrap_var
 
 warnings = []  # of the current request
+replaces_module_utils = False  # the project has its own version of one of Ansible's, which may do anything on import
 _owners = []
 _playbooks = []
 
@@ -50,6 +52,12 @@ def _collect(_display, msg, *_args, **_kwargs):
 
 Display.warning = _collect
 Display.deprecated = lambda *_args, **_kwargs: None  # they are meant for the authors of plugins
+
+
+@functools.lru_cache(None)
+def is_ansibles(path):
+    """Returns whether a file is a part of ansible-core."""
+    return os.path.realpath(path).startswith(os.path.dirname(os.path.realpath(constants.__file__)) + os.sep)
 
 
 def final(text):
@@ -68,6 +76,7 @@ def undefined(name):
 
 def search(owners, playbooks):
     """Makes the plugins of these playbooks and roles available."""
+    global replaces_module_utils
     if playbooks != _playbooks:
         _playbooks[:] = playbooks
         AnsibleCollectionConfig.playbook_paths = playbooks
@@ -75,6 +84,15 @@ def search(owners, playbooks):
         if directory not in _owners:
             _owners.append(directory)
             loaders.add_all_plugin_dirs(directory)
+    own = os.path.join(os.path.dirname(constants.__file__), "module_utils")
+    others = [path for path in loaders.module_utils_loader._get_paths(subdirs=False) if os.path.isdir(path) and not os.path.samefile(path, own)]
+    replaces_module_utils = any(_names_in(path) & _names_in(own) for path in others)
+
+
+def _names_in(directory):
+    with contextlib.suppress(OSError):
+        return {os.path.splitext(name)[0] for name in os.listdir(directory) if not name.startswith(("__", "."))}
+    return set()
 
 
 class _Vault:

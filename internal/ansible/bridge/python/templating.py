@@ -1,5 +1,4 @@
 """Runs one call of a filter, a test or a lookup."""
-import os
 import re
 
 from ansible.errors import AnsibleError
@@ -35,5 +34,4 @@ def is_own(_channel, request):
     except (AnsibleError, KeyError):
         plugin = None
     path = getattr(plugin, "_original_path", None)
-    package = os.path.dirname(os.path.realpath(runtime.constants.__file__)) + os.sep
-    return {"value": bool(path) and not os.path.realpath(path).startswith(package) and "/ansible_collections/" not in path}
+    return {"value": bool(path) and not runtime.is_ansibles(path) and "/ansible_collections/" not in path}
