@@ -62,6 +62,7 @@ func benchmarks() []benchmark {
 		{"projects/hardening/0ms", hardening(0)},
 		{"projects/hardening/50ms", hardening(farAway)},
 		{"projects/deploy", tiers},
+		{"bridged", bridged},
 		{"delegation", delegation},
 		{"growth/local-copy", tenfold("local hosts with a `copy`", 50, 12, localCopies)},
 		{"growth/local-fact", tenfold("local hosts with a `set_fact`", 100, 12, localFacts)},

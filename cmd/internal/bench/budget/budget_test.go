@@ -35,6 +35,7 @@ func TestBudgets(t *testing.T) {
 		{"playbook-100-files", tasksFor(100)},
 		{"playbook-first-run", site(0)},
 		{"playbook-in-sync", site(1)},
+		{"20-bridged-calls", bridged(20)},
 		{"100-simulated-hosts", simulated(100)},
 	} {
 		want := budgets.find(c.name)
@@ -98,6 +99,17 @@ func site(earlier int) func(*testing.T) counts {
 		}
 		must(t, workload.VerifySite(host.Root()))
 		return c
+	}
+}
+
+func bridged(calls int) func(*testing.T) counts {
+	return func(t *testing.T) counts {
+		host, project := start(t), workload.Bridged{Calls: calls}
+		file, err := project.Write(t.TempDir())
+		must(t, err)
+		c := apply(t, host, playbook.Playbook{Files: []string{file}}, true)
+		must(t, project.Verify(host.Root()))
+		return counts{trips: c[trips], sent: c[sent]}
 	}
 }
 
