@@ -112,7 +112,7 @@ def run(channel, request):
     context.check_mode, context.diff, context.no_log = task.check_mode, task.diff, task.no_log
     context.remote_addr, context.remote_user, context.become = target["address"], None, False
     context.connection = "local" if target["local"] else "ssh"
-    with runtime.task_context(task):
+    with runtime.task_context(task, target["name"]):
         plugin = loaders.action_loader.get(
             plugin_name, task=task, connection=make_connection(channel, context, target, of_target), play_context=context,
             loader=loader, templar=runtime.template.Templar(loader=loader, variables=variables), shared_loader_obj=loaders,

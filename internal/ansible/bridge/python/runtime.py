@@ -3,6 +3,7 @@ import base64
 import contextlib
 import functools
 import importlib
+import inspect
 import os
 import sys
 import tempfile
@@ -128,12 +129,15 @@ def evaluate(templar, expression, names):
     return kept[0]
 
 
-def task_context(task):
+def task_context(task, host):
     """Returns the context in which newer releases expect an action to run."""
     if not TAGS_TRUST:
         return contextlib.nullcontext()
     context = importlib.import_module("ansible._internal._task").TaskContext
-    return context.create(task=task, task_vars={}) if hasattr(context, "create") else context(task)
+    if not hasattr(context, "create"):
+        return context(task)
+    named = {"host_name": host} if "host_name" in inspect.signature(context.create).parameters else {}
+    return context.create(task=task, task_vars={}, **named)
 
 
 def _teach_templar():
