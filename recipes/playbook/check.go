@@ -71,7 +71,7 @@ func (f *preflight) add(p *recipes.Play, tree *project.Play, hosts []inventory.H
 func (f *preflight) report(p *recipes.Play, startAt string) error {
 	hostless := !slices.ContainsFunc(f.plays, func(tree *project.Play) bool { return len(f.hosts[tree]) > 0 })
 	doubts, err := lint.Report(lint.Checker{
-		Walker: f.walker, Modules: interp.Modules(), Lookup: lookup.Exists, Bridge: f.run.Bridge(),
+		Walker: f.walker, Modules: f.run.Modules(), Lookup: lookup.Exists, Bridge: f.run.Bridge(),
 		Constant: f.run.Constant, Listing: program.Listing(p.Context()),
 		BecomeMethods: []string{"sudo", "su", "doas"}, Connections: []string{"ssh", "local", "smart", "paramiko", "paramiko_ssh", "docker", "podman"},
 		// Without any hosts, this can only be a check of the syntax.
@@ -85,7 +85,7 @@ func (f *preflight) report(p *recipes.Play, startAt string) error {
 	}
 	if program.SyntaxCheck(p.Context()) {
 		for _, mistake := range (lint.Reviewer{
-			Walker: f.walker, Modules: interp.Modules(), Constant: f.run.Constant, Partial: startAt != "",
+			Walker: f.walker, Modules: f.run.Modules(), Constant: f.run.Constant, Partial: startAt != "",
 			Roster:  roster.Unwrap(p.Inventory.Roster(localhost(p.Inventory))),
 			Hosts:   func(tree *project.Play) []inventory.Host { return f.hosts[tree] },
 			Pattern: func(tree *project.Play) string { return f.patterns[tree] },

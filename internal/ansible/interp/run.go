@@ -76,6 +76,7 @@ type Run struct {
 	options Options
 	vars    *vars.Run
 	bridge  *bridge.Bridge
+	catalog []module.Module
 	modules map[string]module.Module
 	actions map[string]action
 	plays   []*Play // that Play has returned
@@ -145,7 +146,8 @@ func New(o Options) *Run {
 	for _, a := range actions() {
 		r.actions[a.Names[0]] = a
 	}
-	for _, m := range Modules() {
+	r.catalog = Modules()
+	for _, m := range r.catalog {
 		for _, name := range m.Names {
 			r.modules[name] = m
 		}
@@ -188,6 +190,9 @@ func Modules() []module.Module {
 	}
 	return all
 }
+
+// Modules returns what the function of that name does. Callers must not modify it.
+func (r *Run) Modules() []module.Module { return r.catalog }
 
 // Module returns the module that has a short name.
 func (r *Run) Module(name string) (module.Module, bool) {

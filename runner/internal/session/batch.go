@@ -41,6 +41,7 @@ type Batch struct {
 	Slow     func(id int)              // its probe takes a while; called from other goroutines
 
 	timeouts map[int]time.Duration // by ID
+	alone    bool                  // the run has no other session
 	outdated bool                  // the chain has changed the shell's login, so the results of Then are void
 }
 

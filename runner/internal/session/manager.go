@@ -63,6 +63,7 @@ type Manager struct {
 	presence presence
 	within   []string     // see [enclosingRuns]
 	chains   atomic.Int64 // that have ended, on all hosts
+	sessions atomic.Int64 // that it has created
 	machines sync.Map     // lock ID to *sync.Mutex
 }
 
@@ -75,6 +76,7 @@ func NewManager(cfg Config) *Manager {
 
 // Session returns a session that is not connected yet.
 func (m *Manager) Session(host inventory.Host) *Session {
+	m.sessions.Add(1)
 	return &Session{manager: m, cfg: &m.cfg, account: m.account(host), lock: lockState{want: Lock{Scope: host.Connection.Scope}}}
 }
 

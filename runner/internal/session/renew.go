@@ -50,6 +50,9 @@ func (f *freshness) begin(b *Batch, out *wire.Batch, guest bool, chains int64) {
 	case guest && len(b.Chain) < 2 && len(b.Then) == 0: // nothing in its only batch follows a change
 	case f.watched && b.needsLogin() && chains > 0 && (chains != f.chains || time.Since(f.checked) > recently):
 		out.Fresh()
+	case !f.watched && b.Watch && b.alone && chains == 0 && len(b.Chain) == 0 && !slices.ContainsFunc(b.Probes, Probe.awaits):
+		out.WatchAfter() // nothing changes the login meanwhile
+		f.watched = true
 	case !f.watched && (b.Watch || b.needsLogin()):
 		out.Watch()
 		f.watched = true

@@ -48,6 +48,7 @@ func (s *Session) Do(ctx context.Context, b Batch, each func(Result)) error {
 
 // do runs a batch in the session's own shell.
 func (s *Session) do(ctx context.Context, b Batch, each func(Result)) error {
+	b.alone = !s.isGuest && s.manager.sessions.Load() == 1
 	for ctx.Err() == nil {
 		if s.shell.login.stale(&b) {
 			if b.onlyAhead() { // see [Session.split]

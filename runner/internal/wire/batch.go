@@ -16,7 +16,8 @@ type Batch struct {
 	scripts   map[string]script      // by the mark that they start with
 	probes    dictionary
 	functions []string
-	crowded   bool // see [Batch.Holds]
+	epilogue  string // runs once the batch is answered, and prints nothing
+	crowded   bool   // see [Batch.Holds]
 
 	questionSeconds int // replaces the time limit of the questions, for tests
 }
@@ -41,7 +42,9 @@ func (b *Batch) define(functions string) {
 }
 
 // program returns the text to send.
-func (b *Batch) program() string { return strings.Join(b.functions, "") + b.b.String() + "_m done\n" }
+func (b *Batch) program() string {
+	return strings.Join(b.functions, "") + b.b.String() + "_m done\n" + b.epilogue
+}
 
 // runs notes a script that the program may run.
 func (b *Batch) runs(s script) {

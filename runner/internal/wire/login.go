@@ -120,6 +120,10 @@ const asEntries = `'/^[^:]*:[[:space:]]*alias[[:space:]]/d
 // [Batch.Recheck] and [Link.Fresh], in this batch or an earlier one.
 func (b *Batch) Watch() { b.define(watching) }
 
+// WatchAfter is like [Batch.Watch] for later batches. The shell does it once it has answered this one, so
+// that it takes no time of the run's own.
+func (b *Batch) WatchAfter() { b.epilogue = watching }
+
 // Fresh ends the batch with [ErrOutdated] if the shell's login is outdated. The shell then ignores
 // all further input.
 func (b *Batch) Fresh() {

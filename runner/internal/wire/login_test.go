@@ -78,3 +78,22 @@ func TestAliasesNameNothingToWatch(t *testing.T) {
 		}
 	})
 }
+
+func TestWatchAfterABatchSeesTheChangesOfTheNext(t *testing.T) {
+	inEveryShell(t, func(t *testing.T) {
+		home := t.TempDir()
+		do := logIn(t, home, ":")
+		var first wire.Batch
+		first.WatchAfter()
+		do(&first)
+		for _, file := range []string{"notes", ".profile"} {
+			var b wire.Batch
+			outdated := false
+			b.Run(0, "echo >>"+sh.Word(filepath.Join(home, file)))
+			b.Recheck(func() { outdated = true })
+			if do(&b); outdated != (file == ".profile") {
+				t.Errorf("after a change to %s, outdated is %t", file, outdated)
+			}
+		}
+	})
+}

@@ -28,7 +28,9 @@ func (c completer) register(cmd *cobra.Command) {
 		"limit": c.pattern, "host": c.host, "extra-vars": c.parameter,
 		"tags": c.tag, "skip-tags": c.tag, "stage": c.stage,
 	} {
-		_ = cmd.RegisterFlagCompletionFunc(flag, complete) // fails if the command lacks the flag
+		if hasFlag(cmd, flag) {
+			_ = cmd.RegisterFlagCompletionFunc(flag, complete) // fails only if it is registered already
+		}
 	}
 	switch rest := cmd.ValidArgsFunction; {
 	case strings.Contains(cmd.Use, "PATTERN"):
@@ -55,6 +57,11 @@ func (c completer) register(cmd *cobra.Command) {
 	case cmd.HasParent() && cmd.Parent().Name() == "secret" && strings.Contains(cmd.Use, "NAME"):
 		cmd.ValidArgsFunction = c.secret
 	}
+}
+
+// hasFlag is much cheaper than [cobra.Command.Flag] if the flag is missing, which every run pays for.
+func hasFlag(cmd *cobra.Command, name string) bool {
+	return cmd.Flags().Lookup(name) != nil || cmd.PersistentFlags().Lookup(name) != nil
 }
 
 // candidates completes the part of typed after the last of the separators.

@@ -72,6 +72,9 @@ var commandInText = lazyregexp.New(`\bhrun\s(apply|certificate|doc|exec|facts|ha
 
 // WithName puts the program's name into the commands that a text suggests, if it has them.
 func (c *Console) WithName(text string) string {
+	if c.Name == "hrun" {
+		return text
+	}
 	var b strings.Builder
 	done := 0
 	for _, at := range commandInText().FindAllStringIndex(text, -1) {

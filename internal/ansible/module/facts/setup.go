@@ -85,7 +85,7 @@ func choose(words []string) ([]subset, error) {
 // Ansible does, but the tools that read files must work.
 func probe(chosen []subset, variables sh.Script) sh.Script {
 	var files, paths, links, programs []string
-	scripts := pythonScript
+	var scripts sh.Script
 	for _, s := range chosen {
 		files, paths, links = append(files, strings.Fields(s.files)...), append(paths, strings.Fields(s.paths)...), append(links, strings.Fields(s.links)...)
 		programs, scripts = append(programs, strings.Fields(s.programs)...), scripts+s.script
@@ -94,10 +94,12 @@ func probe(chosen []subset, variables sh.Script) sh.Script {
 		slices.Sort(all)
 		return sh.Script(strings.Join(slices.Compact(all), " "))
 	}
+	// Python takes as long to start as all the rest does, so they run side by side.
 	script := sectioned + variables + `
 has grep || { echo 'grep is missing' >&2; exit 127; }
 exec 2>/dev/null
 if has timeout; then limited() { timeout -s KILL "$limit" "$@"; }; else limited() { "$@"; }; fi
+{ ` + pythonScript + `} | { { :
 `
 	if len(files) > 0 {
 		script += "section files\ngrep -sH '' " + list(files) + "\n"
@@ -111,7 +113,9 @@ if has timeout; then limited() { timeout -s KILL "$limit" "$@"; }; else limited(
 	if len(programs) > 0 {
 		script += "section programs\nfor p in " + list(programs) + "; do has \"$p\" && echo \"$p\"; done\n"
 	}
-	return script + scripts + "section end"
+	return script + scripts + `} </dev/null
+while IFS= read -r p; do printf '%s\n' "$p"; done
+section end; }`
 }
 
 func setup(c *module.Call) (module.Result, error) {
