@@ -18,6 +18,7 @@ import (
 var (
 	templatePart = lazyregexp.New(`(?s)\{%.*%\}|\{\{.*?\}\}`)
 	plainRead    = lazyregexp.New(`\{\{\s*(\w+)(?:\.(\w+))?\s*\}\}`)
+	indexedRead  = lazyregexp.New(`\{\{\s*(\w+)(?:\[[^}]*\])?\s*\}\}`)
 )
 
 // maxCandidates limits the search for the files of one pattern.
@@ -160,11 +161,19 @@ func (k *review) includable(v Visit) (names []string, exact bool) {
 	}), false
 }
 
-// substitutions returns a text with each constant value of its only variable.
+// substitutions returns a text with each constant value of its only variable, or of that one's items.
 func (k *review) substitutions(text string) (all []string) {
-	if m := plainRead().FindStringSubmatch(text); m != nil && m[2] == "" {
-		for _, d := range k.variables[m[1]] {
-			if filled := strings.Replace(text, m[0], d.value.Text, 1); d.value.Text != "" && wildcards(filled) == filled {
+	m := indexedRead().FindStringSubmatch(text)
+	if m == nil {
+		return nil
+	}
+	for _, d := range k.variables[m[1]] {
+		values := append([]value.Node{d.value}, d.value.Items...)
+		for _, e := range d.value.Pairs {
+			values = append(values, e.Value)
+		}
+		for _, n := range values {
+			if filled := strings.Replace(text, m[0], n.Text, 1); n.Text != "" && wildcards(filled) == filled {
 				all = append(all, filled)
 			}
 		}

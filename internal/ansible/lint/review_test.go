@@ -217,6 +217,21 @@ other: 1
 	}
 }
 
+func TestRolesThatAVariableNames(t *testing.T) {
+	expectWarnings(t, `
+-- site.yml --
+- hosts: web
+  vars: {engine: a, engines: {x: b}}
+  tasks:
+  - include_role: {name: "engine_{{ engine }}"}
+  - include_role: {name: "engine_{{ engines[engine] }}"}
+-- roles/engine_a/tasks/main.yml --
+- debug: msg={{ enigne }} # warns "engine"
+-- roles/engine_b/tasks/main.yml --
+- debug: msg={{ engiens }} # warns "engines"
+`)
+}
+
 func TestMissingHandlersTemplatesAndHosts(t *testing.T) {
 	expectWarnings(t, `
 -- site.yml --
