@@ -49,6 +49,7 @@ func (f Filter) Build(ctx context.Context, known Facts, inv *inventory.Inventory
 
 func (f Filter) build(ctx context.Context, known Facts, inv *inventory.Inventory, secrets Secrets, rs []Recipe) (*Play, error) {
 	p := &Play{ctx: program.WithBuild(ctx), Inventory: inv, Secrets: remembered(secrets), known: known, filter: f}
+	defer program.EndBuild(p.ctx)
 	if err := p.build(rs); err != nil {
 		return nil, err
 	}

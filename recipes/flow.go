@@ -9,9 +9,10 @@ import (
 
 // Package playbook adds its work to hosts as a [program.Flow], in place of a task.
 
+// isFlow reports whether the work is a flow of many tasks, and not the call of one module.
 func (w Work) isFlow() bool {
-	_, ok := w.Task.(program.Flow)
-	return ok
+	flow, ok := w.Task.(program.Flow)
+	return ok && flow.Call == nil
 }
 
 // adoptFlow records the flow of a role that also chooses the stage's hosts.
@@ -36,12 +37,12 @@ func (p *Play) declareFlow(f program.Flow) {
 func (s *Stage) checkFlows() error {
 	for _, h := range s.Hosts {
 		for _, w := range h.Work {
-			switch {
-			case !w.isFlow():
+			switch flow, ok := w.Task.(program.Flow); {
+			case !ok:
 			case s.ReadOnly() || h.Rolling != nil:
-				return errors.New("an Ansible role cannot be part of a read-only stage or a rolling update; use Stage.Serial")
-			default:
-				s.play.declareFlow(w.Task.(program.Flow))
+				return errors.New("an Ansible role or module cannot be part of a read-only stage or a rolling update; use Stage.Serial")
+			case flow.Call == nil:
+				s.play.declareFlow(flow)
 			}
 		}
 	}
@@ -51,6 +52,10 @@ func (s *Stage) checkFlows() error {
 // filtered returns the flow with the play's filter added to its own, for tasks that also have
 // the tags of the work and the stage.
 func (s *Stage) filtered(flow program.Flow, w Work) *program.Flow {
+	if flow.Call != nil { // it is selected like any task
+		flow.Filter.Selects = func([]string) bool { return true }
+		return &flow
+	}
 	var f Filter
 	if s.play != nil {
 		f = s.play.filter

@@ -160,6 +160,9 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	h.merge()
 	h.checkHandlers()
 	h.dropConsequences()
+	if rolling != nil && slices.ContainsFunc(h.Work, func(w Work) bool { _, is := w.Task.(program.Flow); return is }) {
+		h.AddError(errors.New("an Ansible role or module cannot be part of a rolling update; use Stage.Serial"))
+	}
 	switch {
 	case len(h.Handlers) > len(handlers) || h.Rolling != rolling:
 		h.AddError(errors.New("declare handlers and rolling updates outside After, so that the next run finds them after a crash"))

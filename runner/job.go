@@ -276,7 +276,8 @@ func (j *Job) build(ctx context.Context, known recipes.Facts) (play *recipes.Pla
 // isInterpreted reports whether a host's work in a stage is a play or a role of a playbook.
 func isInterpreted(h *recipes.Host) (is bool) {
 	if len(h.Work) == 1 {
-		_, is = h.Work[0].Task.(program.Flow)
+		flow, ok := h.Work[0].Task.(program.Flow)
+		is = ok && flow.Call == nil
 	}
 	return is
 }

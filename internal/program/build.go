@@ -23,6 +23,23 @@ func WithBuild(ctx context.Context) context.Context {
 	return context.WithValue(ctx, buildKey{}, &sync.Map{})
 }
 
+type builtKey struct{}
+
+// EndBuild notes that the play is built, so that all further work is added during its run.
+func EndBuild(ctx context.Context) {
+	if all, ok := ctx.Value(buildKey{}).(*sync.Map); ok {
+		all.Store(builtKey{}, true)
+	}
+}
+
+// Built reports whether [EndBuild] was called.
+func Built(ctx context.Context) (built bool) {
+	if all, ok := ctx.Value(buildKey{}).(*sync.Map); ok {
+		_, built = all.Load(builtKey{})
+	}
+	return built
+}
+
 // PerBuild returns the value of type T that a build has for a key, and creates it on first use.
 // It lets the hosts share what is costly to set up.
 func PerBuild[T any, K comparable](ctx context.Context, key K, create func() T) T {

@@ -20,6 +20,8 @@ type Flow struct {
 	// driver has returned.
 	Run func(context.Context, Driver) error
 
+	Call *Call // nil unless it stands for one task
+
 	First func(host string) []*Step // probed with the host's first round trip; may be nil
 	Tags  []string                  // that it is known to have; it may have others
 

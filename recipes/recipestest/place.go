@@ -23,6 +23,9 @@ func places(host string, s *program.Step) (all []place) {
 	if s.On != nil {
 		on = s.On.Name
 	}
+	if s.Flow != nil && s.Flow.Call != nil {
+		task = s.Flow.Call.StandIn
+	}
 	if q := s.Query; q != nil {
 		task = q.Unless
 		for _, in := range q.From {

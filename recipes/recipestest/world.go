@@ -167,7 +167,9 @@ func (w *World) applied(host string, s *program.Step) {
 		if sampler, ok := done.task.(tasks.Sampler); ok {
 			_, after := sampler.Sample()
 			for _, p := range w.work()[[2]string{host, s.Title}] {
-				w.done(p.at, p.name(), after)
+				if s.Flow == nil || p.at == done.at { // a module's call is the same only with the same arguments
+					w.done(p.at, p.name(), after)
+				}
 			}
 		}
 	}
@@ -188,8 +190,8 @@ func (w *World) Prints(host, task, text string) {
 	}
 }
 
-// Outputs sets what a task that always runs, such as command.Run, prints on the host. For
-// one that only reads, use [World.Prints].
+// Outputs sets what a task that always runs, such as command.Run, prints on the host, or
+// the result of a playbook.Call, in JSON. For a task that only reads, use [World.Prints].
 func (w *World) Outputs(host, task, stdout string) {
 	w.t.Helper()
 	w.find(host, task)

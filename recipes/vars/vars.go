@@ -31,7 +31,6 @@ import (
 	"strings"
 
 	ansible "github.com/hrun-dev/hrun/internal/ansible/vars"
-	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
@@ -155,7 +154,11 @@ func Render(h *recipes.Host, templates fs.FS, name string, values ...Struct) str
 		h.AddError(err)
 		return ""
 	}
-	text, err := render(s, templates, name, values)
+	var text string
+	view, _, err := s.With(scope.Fields(values...))
+	if err == nil {
+		text, err = view.RenderFS(templates, name)
+	}
 	switch {
 	case s.Incomplete:
 		h.AddError(program.ErrIncomplete)
@@ -165,16 +168,4 @@ func Render(h *recipes.Host, templates fs.FS, name string, values ...Struct) str
 		return text
 	}
 	return fmt.Sprintf("# %s is not rendered\n", name) // an empty body would be a second error
-}
-
-func render(s *scope.Scope, templates fs.FS, name string, values []Struct) (string, error) {
-	own, err := s.Values(scope.Fields(values...))
-	if err != nil {
-		return "", err
-	}
-	locals, err := s.Plain(own)
-	if err != nil {
-		return "", err
-	}
-	return s.View(ansible.Scope{Locals: locals.(*jinja.Dict)}).RenderFS(templates, name)
 }

@@ -83,6 +83,12 @@ func run(ctx context.Context, play *recipes.Play, hosts Hosts, cfg converge.Conf
 	cfg.Open = func(h inventory.Host) converge.Session { return &memorySession{host: h.Name, hosts: hosts} }
 	cfg.Events, cfg.Timing, cfg.Assume = events, session.Timing{MaxPause: 1}, hosts.Assume
 	cfg.Forks, cfg.Sequential = 1, true
+	ctx = program.WithOutputs(ctx, func(host, title string) string {
+		if printer, ok := hosts.(Printer); ok {
+			return printer.Output(Task{Host: host, Owner: host, Name: title})
+		}
+		return ""
+	})
 	fleet := converge.NewFleet(cfg)
 	scheduler := &schedule.Scheduler{Fleet: fleet}
 	if rebuild := program.RebuildOf[*recipes.Play](ctx); rebuild == nil {

@@ -107,6 +107,11 @@ func (r *Run) scanFiles() (projectFiles, error) {
 	s := r.scan(map[string]string{})
 	s.inventory()
 	s.settings()
+	for _, p := range r.plays {
+		if p.single != nil {
+			s.entries[p.fingerprint()] = true
+		}
+	}
 	if inline := r.caller().Play; inline != nil {
 		s.node(*inline)
 	}

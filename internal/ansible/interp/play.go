@@ -31,6 +31,7 @@ type Play struct {
 	number int
 	gather *project.Task // nil if the play gathers no facts
 	params []value.Node  // see [Play.Role]
+	single *Single       // nil unless it is from [Run.Single]
 	free   bool          // hosts do not wait for each other
 	limit  *float64      // max_fail_percentage
 
@@ -53,9 +54,15 @@ type Play struct {
 }
 
 // Play adds a play to the run.
-func (r *Run) Play(tree *project.Play) (*Play, error) {
-	p := &Play{run: r, tree: tree, number: len(r.plays) + 1, batches: map[*program.Batch]*batch{}}
-	r.plays = append(r.plays, p)
+func (r *Run) Play(tree *project.Play) (*Play, error) { return r.newPlay(tree, true) }
+
+// newPlay returns a play. Once hosts are at work, it must not be listed among those of the run.
+func (r *Run) newPlay(tree *project.Play, listed bool) (*Play, error) {
+	p := &Play{run: r, tree: tree, batches: map[*program.Batch]*batch{}}
+	if listed {
+		r.plays = append(r.plays, p)
+	}
+	p.number = len(r.plays)
 	p.namesakes = map[string]int{}
 	p.countHandlers(tree.Handlers)
 	p.prompted = sync.OnceValues(p.prompt)
@@ -226,6 +233,11 @@ func (p *Play) Role(params value.Node) program.Flow {
 
 // start runs the play on one host.
 func (p *Play) start(ctx context.Context, d program.Driver) error {
+	return p.walk(ctx, d, func(w *walker) error { return w.play(p.scope()) })
+}
+
+// walk gives work a walker for the driver's host.
+func (p *Play) walk(ctx context.Context, d program.Driver, work func(*walker) error) error {
 	w := &walker{Play: p, ctx: ctx, driver: d, others: local{}, host: d.Host(), batch: p.batchOf(d), filter: d.Filter(), public: p.tree.Public}
 	p.run.with(w.host, func(h *hostState) {
 		p.run.driver = d
@@ -241,7 +253,7 @@ func (p *Play) start(ctx context.Context, d program.Driver) error {
 		w.others = workers
 		defer workers.publishEdits(w)
 	}
-	err := w.play(p.scope())
+	err := work(w)
 	if err == errEndHost {
 		err = nil
 	}

@@ -80,9 +80,6 @@ func (s *Scope) Variable(name string) value.Node {
 	return n
 }
 
-// Plain returns the value of a node from [Scope.Values], and conceals its secrets.
-func (s *Scope) Plain(n value.Node) (any, error) { return s.run.Plain(n) }
-
 // Open reads a value source, and returns other nodes unchanged.
 func (s *Scope) Open(n value.Node) (value.Node, error) { return s.roster.Resolver().Open(n) }
 
@@ -122,6 +119,29 @@ func (s *Scope) Values(fields []decode.FlatField) (value.Node, error) {
 		all.Pairs = append(slices.DeleteFunc(all.Pairs, func(e value.Entry) bool { return e.Key == f.Name }), value.Entry{Key: f.Name, Value: n})
 	}
 	return all, nil
+}
+
+// With returns the host's variables and facts with the fields above them, and the fields as a mapping.
+func (s *Scope) With(fields []decode.FlatField) (*vars.View, value.Node, error) {
+	own, err := s.Values(fields)
+	if err != nil {
+		return nil, own, err
+	}
+	locals, err := s.run.Plain(own) // which conceals the secrets
+	if err != nil {
+		return nil, own, err
+	}
+	return s.View(vars.Scope{Locals: locals.(*jinja.Dict)}), own, nil
+}
+
+// Facts returns all of the host's facts, or nil if they have yet to be gathered.
+func (s *Scope) Facts() (*jinja.Dict, error) {
+	printed, known := s.host.Fact(factName, s.probe)
+	if !known {
+		s.Incomplete = true
+		return nil, nil
+	}
+	return s.parse(printed)
 }
 
 // gather implements [vars.Scope.Gather].

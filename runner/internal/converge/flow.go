@@ -25,6 +25,7 @@ type driver struct {
 	done   []*item // by a chain, before the flow has come to them
 	window window
 	result program.Result // of the whole flow
+	acted  bool           // a step has changed the host, and so has recorded its handlers
 
 	granted *offer // the last one; may be nil
 	claims  window // limits the next one
@@ -33,6 +34,9 @@ type driver struct {
 func (h *Host) addFlow(it *item) {
 	if h.pauses = true; h.probes == nil {
 		h.probes = map[probeKey][]int{}
+	}
+	if it.call() != nil {
+		h.named[it.step.Name] = it
 	}
 	if m := h.mirror; m != nil {
 		set(&m.flows, it.journalKey(), append(m.flows[it.journalKey()], it))
@@ -60,7 +64,7 @@ func (h *Host) runFlow(ctx context.Context, it *item) {
 	if it.step.Flow.Roster == nil { // other work follows
 		defer h.redirect(h.inventory)
 	}
-	err := fault.Protect(func() error { return it.step.Flow.Run(ctx, explaining{d.forFlow()}) })
+	err := fault.Protect(d.run)
 	d.reportRest(err != nil)
 	if unreachable, ok := errors.AsType[*program.Unreachable](err); ok {
 		err = unreachable.Err
@@ -70,7 +74,7 @@ func (h *Host) runFlow(ctx context.Context, it *item) {
 		err = it.fail(err)
 	}
 	it.reported, it.result, it.differs = true, d.result, h.pending
-	if it.unknown = it.unknown && !it.result.Changed; it.result.Changed {
+	if it.unknown = it.unknown && (!it.result.Changed || it.call() != nil); it.result.Changed {
 		it.noteNotified()
 	}
 	switch {
@@ -97,7 +101,12 @@ func (d *driver) Stop()                     { d.host.fleet.halted.Store(true) }
 func (d *driver) Resume()                   { d.host.fleet.halted.Store(false) }
 func (d *driver) Warn(warning string)       { d.host.events.Warn(warning) }
 func (d *driver) Conceal(secret string)     { d.host.fleet.conceal(sh.NewSecret(secret)) }
-func (d *driver) Login(in inventory.Host)   { d.host.redirect(in) }
+
+func (d *driver) Login(in inventory.Host) {
+	if s, b := d.flow.step, d.home.Connection.Become; d.flow.call() == nil || s.User == "root" && (!b.Enabled || b.User != "") {
+		d.host.redirect(in)
+	}
+}
 
 func (d *driver) Expire()        { d.host.fleet.expire() }
 func (d *driver) Reviewed() bool { return d.host.fleet.reviewed() }
@@ -157,7 +166,7 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 // conclude returns what the flow learns of an item that is done.
 func (d *driver) conclude(it *item, got held, err error) (program.Outcome, error) {
 	s := it.step
-	d.held = append(d.held, got)
+	d.held, d.acted = append(d.held, got), d.acted || got.outcome.Changed && !got.outcome.Planned
 	switch e := got.event; {
 	case err != nil && !it.rescuable:
 		return got.outcome, d.Report(program.Verdict{ID: s.ID, Title: s.Title, Hidden: s.Hidden, Err: e.Err})

@@ -18,7 +18,7 @@ func (h *Host) do(ctx context.Context, items []*item) {
 				skip(o.skipped)
 				h.conclude(ctx, o.failed)
 				return
-			case o.next.step.Kind == program.Stream:
+			case o.next.startsFlow():
 				h.runFlow(ctx, o.next)
 				continue
 			}
@@ -59,7 +59,7 @@ func (h *Host) follow(ctx context.Context, items []*item) (*outlook, error) {
 	for {
 		o := h.look(items)
 		skip(o.skipped)
-		if o.next == nil || o.next.step.Kind == program.Stream || h.Failed() { // it may have been lost while it worked for another host
+		if o.next == nil || o.next.startsFlow() || h.Failed() { // it may have been lost while it worked for another host
 			return o, nil
 		}
 		if err := ctx.Err(); err != nil {
@@ -94,6 +94,8 @@ func (h *Host) advance(ctx context.Context, o *outlook, all []*item) error {
 		return err
 	case !needed:
 		return h.convergeOnce(ctx, []*item{it}, nil)
+	case it.step.Kind == program.Stream: // it starts next
+		return nil
 	case it.deferred():
 		return resolveAll(ctx, h, leading(o.chain, (*item).deferred))
 	}

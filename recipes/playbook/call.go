@@ -1,0 +1,170 @@
+package playbook
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"runtime"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/interp"
+	"github.com/hrun-dev/hrun/internal/ansible/plugins"
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	ansible "github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/scope"
+	"github.com/hrun-dev/hrun/recipes/vars"
+	"github.com/hrun-dev/hrun/tasks"
+)
+
+// Call appends a call of an Ansible module to the host's work, like [recipes.Host.Task]. The module
+// runs as in a playbook: in hrun if that implements it, and otherwise in ansible-core.
+//
+//	playbook.Call(h, "community.general.ufw", `{rule: allow, port: "{{ app_port }}"}`, &r).Notify(reload)
+//
+// Args is the YAML that would follow the module's name. Its templates are evaluated as by
+// [vars.Render], so pass Go values in a struct, and do not format them into the text. Local files
+// are looked for next to the calling Go file, as next to a playbook.
+//
+// The task is called "module NAME", followed by its argument name, path or dest. The Stdout of its
+// [recipes.Result] is what a playbook would register, in JSON, and Status is its rc. A check does
+// not know the result of a call that would change something. [recipes.Step.Retry] keeps its delay
+// constant. The call cannot be part of a read-only stage, or of [recipes.Host.RollingUpdate].
+//
+// On a simulated host, a call changes something the first time and whenever its arguments differ,
+// unless its module only reads or runs a command. World.Outputs sets its result.
+func Call(h *recipes.Host, module, args string, values ...vars.Struct) recipes.Step {
+	_, file, line, _ := runtime.Caller(1)
+	task, err := newCall(h, interp.Single{Action: module, Place: value.Place{File: file, Line: line}}, args, values)
+	switch {
+	case err == nil:
+		return h.Task(task)
+	case errors.Is(err, program.ErrIncomplete):
+		h.AddError(err)
+	default:
+		h.AddError(&program.InputError{Err: fmt.Errorf("module %s: %w", module, err)})
+	}
+	return h.Task(program.Flow{Name: "module " + module, Call: &program.Call{}}) // it never runs
+}
+
+// calls is what the calls of one play share. As for any Go task, there are always diffs, and the
+// reporter decides whether to show them.
+type calls struct {
+	run   *interp.Run
+	plays map[string]*interp.Play // by the key of their stand-in
+}
+
+func newCall(h *recipes.Host, s interp.Single, args string, values []vars.Struct) (tasks.Task, error) {
+	sc, err := scope.Of(h)
+	if err != nil {
+		return nil, err
+	}
+	p := h.Play()
+	s.Dir = program.SourceDir(p.Context(), p.Inventory, s.Place.File)
+	s.Place.File = filepath.Join(s.Dir, filepath.Base(s.Place.File))
+	s.Become, s.Late = h.Connection.Become.Enabled, program.Built(p.Context())
+	given, err := evaluate(sc, &s, args, values)
+	if sc.Incomplete {
+		return nil, program.ErrIncomplete
+	} else if err != nil {
+		return nil, err
+	}
+
+	all := program.PerBuild(p.Context(), p, func() *calls { return &calls{Playbook{Diff: true}.start(p), map[string]*interp.Play{}} })
+	stand := all.standIn(s, given)
+	key := fmt.Sprint(stand.Key, s.Place, s.Become, s.Late)
+	if s.Facts != nil {
+		key += h.Name
+	}
+	play := all.plays[key]
+	if play == nil {
+		if play, err = all.add(p, s); err != nil {
+			return nil, err
+		}
+		all.plays[key] = play
+	}
+	play.Assign(h.Name)
+	run := func(ctx context.Context, d program.Driver, step *program.Step) (program.Result, bool, error) {
+		if output := program.Outputs(ctx); output != nil {
+			return stand.run(d, step, output(d.Host(), step.Title))
+		}
+		return play.Call(ctx, d, step)
+	}
+	return program.Flow{Name: stand.Title, Sharing: play, Call: &program.Call{Run: run, StandIn: stand}}, nil
+}
+
+// evaluate sets the arguments of a call, and what its module needs to evaluate templates itself.
+func evaluate(sc *scope.Scope, s *interp.Single, args string, values []vars.Struct) (*jinja.Dict, error) {
+	written, err := value.ParseYAML([]byte(unindented(args)), value.Place{File: "the arguments"})
+	switch {
+	case err != nil:
+	case written.Kind == value.Null:
+		written.Kind = value.Mapping
+	case written.Kind == value.Text:
+		written, err = project.ParseFreeForm(s.Action, written.Text, s.Place)
+	case written.Kind != value.Mapping:
+		err = fmt.Errorf("the arguments must be a mapping, not %s", written.Kind)
+	}
+	if err != nil {
+		return nil, err
+	}
+	view, own, err := sc.With(scope.Fields(values...))
+	if err != nil {
+		return nil, err
+	}
+	given, err := view.Value(written.At(s.Place))
+	if err != nil {
+		return nil, err
+	}
+	if s.Args = ansible.Written(given).At(s.Place); project.ShortName(s.Action) == "template" {
+		s.Vars = own
+		s.Facts, err = sc.Facts()
+	}
+	return given.(*jinja.Dict), err
+}
+
+// unindented removes the tabs by which the lines of a Go string are indented, since YAML has none.
+func unindented(text string) string {
+	_, rest, _ := strings.Cut(text, "\n")
+	indent := rest[:len(rest)-len(strings.TrimLeft(rest, "\t"))]
+	return strings.TrimRight(strings.ReplaceAll(text, "\n"+indent, "\n"), "\t")
+}
+
+// add checks a call, as the preflight does a playbook, and adds it to the run.
+func (all *calls) add(p *recipes.Play, s interp.Single) (*interp.Play, error) {
+	all.run.Bridge().Add(s.Dir, true)
+	play, err := all.run.Single(s)
+	if err != nil {
+		return nil, err
+	}
+	if _, native := all.run.Module(project.ShortName(s.Action)); !native && program.RebuildOf[*recipes.Play](p.Context()) != nil {
+		if err := all.run.Bridge().Available(s.Action, nil); !errors.Is(err, plugins.ErrUnknown) {
+			return play, nil // a unit test needs neither ansible-core nor the collection
+		}
+	}
+	checks := newPreflight(all.run)
+	checks.plays, checks.walker.Selects = []*project.Play{s.Tree()}, func([]string) bool { return true }
+	return play, checks.report(p, "")
+}
+
+func (all *calls) standIn(s interp.Single, given *jinja.Dict) standIn {
+	name := project.ShortName(s.Action)
+	m, _ := all.run.Module(name)
+	stand := standIn{Title: "module " + name, Always: m.Command, Reads: m.Reports || m.Facts != nil || name == "debug"}
+	for _, key := range []string{"name", "path", "dest"} {
+		if subject, _ := s.Args.Get(key); subject.Text != "" && !strings.ContainsAny(subject.Text, "\n{") {
+			stand.Title += " " + subject.Text
+			break
+		}
+	}
+	sum := sha256.New()
+	value.Node{Kind: value.List, Items: []value.Node{ansible.Written(s.Action), s.Args, s.Vars}}.At(value.Place{}).Fingerprint(sum)
+	stand.Key = fmt.Sprintf("%x", sum.Sum(nil))
+	stand.Args, _ = jinja.ToJSON(given) // they are final values
+	return stand
+}
