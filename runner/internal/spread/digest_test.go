@@ -1,6 +1,7 @@
 package spread
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -22,7 +23,6 @@ import (
 	hapxfailover "github.com/hrun-dev/hrun/recipes/hapx/failover"
 	"github.com/hrun-dev/hrun/recipes/hapx/upgrade"
 	"github.com/hrun-dev/hrun/recipes/hapx/verify"
-	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/recipes/sshca"
 	"github.com/hrun-dev/hrun/recipes/vm"
 	"github.com/hrun-dev/hrun/recipes/vrrp"
@@ -184,7 +184,7 @@ func builtInDigests(t *testing.T, dir string) map[string]string {
 				known := recipes.Facts{}
 				for round, needs := 0, true; err == nil && needs; round++ {
 					var p *recipes.Play
-					if p, err = recipes.BuildKnowing(known, inv, recipestest.Secrets(), r); err == nil {
+					if p, err = recipes.BuildKnowing(known, inv, fixedSecrets{}, r); err == nil {
 						sums[fmt.Sprintf("%s, %d (%T), %s, build %d", name, i, r, provider, round)] = digest(t, p, nil)
 						needs = len(p.Needs()) > 0
 						built[i] = built[i] || !needs
@@ -242,4 +242,11 @@ func BenchmarkLargePlay(b *testing.B) {
 			}
 		})
 	}
+}
+
+// fixedSecrets derives each secret from its name. Package recipestest imports this one.
+type fixedSecrets struct{}
+
+func (fixedSecrets) Secret(name string, size int) (sh.Secret, error) {
+	return sh.NewSecret(strings.Repeat(fmt.Sprintf("%x", sha256.Sum256([]byte(name))), size)[:size]), nil
 }

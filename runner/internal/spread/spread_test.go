@@ -12,7 +12,6 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
-	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/tasks/file"
 )
@@ -50,7 +49,15 @@ func (p play) on(pattern string, role func(*recipes.Host)) *recipes.Stage {
 
 func build(t testing.TB, text string, r recipes.Recipe) *recipes.Play {
 	t.Helper()
-	p, err := recipes.BuildKnowing(nil, recipestest.Inventory(t, text), nil, r)
+	path := filepath.Join(t.TempDir(), "inventory")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	inv, err := inventory.Load(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := recipes.BuildKnowing(nil, inv, nil, r)
 	if err != nil {
 		t.Fatal(err)
 	}
