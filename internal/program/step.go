@@ -75,7 +75,7 @@ type Step struct {
 	Position []int
 	Free     bool
 
-	// Overlaps lets a delegated step run at the same time as others that do, unless their Claims conflict.
+	// Overlaps lets the step run at the same time as others of its machine that do, unless their Claims conflict.
 	Overlaps bool
 	Claims   []effect.Claim
 

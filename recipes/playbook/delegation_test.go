@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hrun-dev/hrun/internal/remote/remotetest"
 )
 
 // newCrowd returns a lab with n hosts in the group web, and the host lb.
@@ -97,5 +99,37 @@ func TestDelegatedCommandFailsOnlyItsOwnHost(t *testing.T) {
 - {shell: 'echo next >>{{ dir }}/log', delegate_to: lb}`)))
 			l.expect(l.read("web00/log")+" "+l.read("web01/log")+" "+l.read("web02/log"), "next next ")
 		})
+	}
+}
+
+func TestNamesOfOneMachineOverlapOnlyWhereNothingIsLost(t *testing.T) {
+	l, _ := newCrowd(t, 5)
+	l.write("hosts", fmt.Sprintf("web[1:5] ansible_connection=local hrun_state=%s/state\nlb dir=%[1]s/lb\n", l.dir))
+	l.load()
+	l.write("lb/count", "0")
+	l.apply(l.plays(l.onWeb(`
+- {shell: '` + meet(5) + `', timeout: 100}
+- {lineinfile: {path: '{{ there }}/log', line: '{{ inventory_hostname }}'}}
+- {shell: 'n=$(cat {{ there }}/count); sleep 0.06; echo $((n+1)) >{{ there }}/count'}
+- {shell: {cmd: 'sleep 0.1; echo ran >>{{ there }}/runs; touch {{ there }}/made', creates: '{{ there }}/made'}}`)))
+	l.expect(fmt.Sprint(len(strings.Fields(l.read("lb/log"))), " ", l.read("lb/count"), " ", l.read("lb/runs")), "5 5 ran")
+}
+
+func TestDelegatedCommandsOverlapOnAWorker(t *testing.T) {
+	f := newFleet(t, map[string]string{"site.yml": site(`
+- hosts: b1,b2
+  vars: {there: "{{ root }}"}
+  tasks:
+  - {name: meet, shell: '` + meet(2) + `; echo ran >>{{ dir }}/log', delegate_to: localhost, timeout: 100}
+  - {name: next, shell: 'echo next >>{{ dir }}/log', delegate_to: localhost}`)})
+	f.write("client/host_vars/localhost.yml", "hrun_state: "+f.dir+"/state")
+	f.write("b/host_vars/localhost.yml", "hrun_state: "+f.dir+"/state")
+	f.agree(&remotetest.Engine{}, "b1: meet=changed, next=changed", "b2: meet=changed, next=changed")
+
+	got, _ := f.takeOver("log") // a command whose result was lost fails its host
+	for _, host := range []string{"b1", "b2"} {
+		if log := f.read("hosts.d/" + host + "/log"); !strings.HasPrefix("ran next", log) || log != "ran next" && !strings.Contains(got, "failed") {
+			t.Errorf("%s has logged %q:\n%s", host, log, got)
+		}
 	}
 }

@@ -243,7 +243,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 			s.Similar = wrap(similar.Similar())
 		}
 		s.Probing = h.probing(t)
-		if o, ok := t.(module.Overlapping); ok && to.on != nil && c.ahead == nil {
+		if o, ok := t.(module.Overlapping); ok && c.ahead == nil && len(c.driver.Batch().Hosts) > 1 {
 			s.Claims, s.Overlaps = o.Overlaps()
 		}
 		if g, ok := t.(module.Guarded); ok {

@@ -2,8 +2,8 @@ package module
 
 import "github.com/hrun-dev/hrun/internal/effect"
 
-// Overlapping is implemented by tasks that several hosts may delegate at the same time, unless
-// their claims conflict. Other delegated tasks run one at a time.
+// Overlapping is implemented by tasks that several hosts may run on one machine at the same time,
+// unless their claims conflict. Other changes of a machine are made one at a time.
 type Overlapping interface {
 	Overlaps() (claims []effect.Claim, ok bool)
 }

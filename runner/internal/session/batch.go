@@ -32,7 +32,7 @@ type Batch struct {
 	// Watch means that this or a later batch has steps with a [program.Login].
 	Watch bool
 
-	// Overlaps means that the batch does not wait for those of other sessions on the same machine.
+	// Overlaps means that the caller keeps conflicting work away, so the batch does not wait for its [machine].
 	Overlaps bool
 
 	// These may be nil. They get the ID of a task, and must not call the session.

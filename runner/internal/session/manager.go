@@ -64,7 +64,7 @@ type Manager struct {
 	within   []string     // see [enclosingRuns]
 	chains   atomic.Int64 // that have ended, on all hosts
 	sessions atomic.Int64 // that it has created
-	machines sync.Map     // lock ID to *sync.Mutex
+	machines sync.Map     // lock ID to *machine
 }
 
 // NewManager returns a manager, which must be closed after its sessions.
@@ -94,14 +94,13 @@ func (m *Manager) account(host inventory.Host) account {
 // Close lets other runs on the control node see that this one is over.
 func (m *Manager) Close() { m.presence.close() }
 
-// machine returns the mutex that is held while a batch runs on a machine. Hosts with
-// the same lock are the same machine, and share it.
-func (m *Manager) machine(lockID string) *sync.Mutex {
+// machine returns the machine that has a lock. Without one, a host counts as a machine of its own.
+func (m *Manager) machine(lockID string) *machine {
 	if lockID == "" {
-		return new(sync.Mutex)
+		return newMachine()
 	}
-	mu, _ := m.machines.LoadOrStore(lockID, new(sync.Mutex))
-	return mu.(*sync.Mutex)
+	known, _ := m.machines.LoadOrStore(lockID, newMachine())
+	return known.(*machine)
 }
 
 // owner describes this run to a person who finds a host locked.

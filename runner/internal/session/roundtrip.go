@@ -29,9 +29,7 @@ func (s *Session) Do(ctx context.Context, b Batch, each func(Result)) error {
 		return &fault.HostError{Host: s.host.Name, Lost: true, Err: errors.New(s.shell.broken.Error())}
 	}
 	if !b.Overlaps {
-		machine := s.manager.machine(s.lock.id)
-		machine.Lock()
-		defer machine.Unlock()
+		defer s.manager.machine(s.lock.id).enter(b.use())()
 	}
 	shares, ordered := s.split(b)
 	var err error
