@@ -119,7 +119,7 @@ func (j *Job) precheckAs(ctx context.Context, pass jobPass, out report.Reporter)
 		switch {
 		case e.Kind == report.Done:
 			summary.Store(&e)
-		case e.Kind == report.Warning:
+		case e.Kind == report.Warning, e.Kind == report.Skip:
 		case e.Kind != report.Task || e.Result == report.Failed:
 			out.Report(e)
 		}

@@ -62,7 +62,7 @@ func TestProblems(t *testing.T) {
 	both := []string{"web1", "web2"}
 	want := []*Problem{
 		{
-			Result: report.Failed, Cause: "rejected", Hint: "fix it", Hosts: both, Sites: []*Site{{site, both}},
+			Result: report.Failed, Cause: "rejected", Hint: "fix it", Hosts: both, Sites: []*Site{{Event: site, Hosts: both}},
 			Output: Excerpt{Lines: []string{"checking", "bad line"}, Reason: "bad line"},
 		},
 		{Result: Locked, Cause: "another run holds the lock", Hosts: []string{"db"}},

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // DiffHeader is the number of lines that name the two sides of a unified diff.
@@ -13,6 +14,9 @@ const DiffHeader = 2
 // and the one line "field: was -> want" for others.
 func Diff(e report.Event, s report.Step) []string {
 	if planned, _ := marker(e, s); planned != "" {
+		return nil
+	}
+	if e.Command != nil && e.Command.Line != "" && s.Op == tasks.Run && s.Summary.Complete { // the command says more
 		return nil
 	}
 	field := Line(s.Field) + ": "

@@ -4,6 +4,7 @@ package describe
 
 import (
 	"errors"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -37,6 +38,8 @@ type Problem struct {
 type Site struct {
 	Event report.Event // of the first host, without its output
 	Hosts []string
+
+	Varies bool // other hosts have another command, or other values
 }
 
 // Problems folds the errors of a run. The zero value is ready for use.
@@ -73,7 +76,8 @@ func (ps *Problems) Add(e report.Event) (added *Problem) {
 	if ps.byKey == nil {
 		ps.byKey, ps.sites, ps.hit = map[Digest]*Problem{}, map[Digest]*Site{}, map[hit]bool{}
 	}
-	found := &Problem{Result: e.Result, Cause: Cause(e), Found: e.Found, Hint: e.Hint, Output: ExcerptOf(e, ps.Verbose)}
+	f := e.Failure()
+	found := &Problem{Result: e.Result, Cause: f.Cause, Found: f.Found, Hint: f.Hint, Output: ExcerptOf(e, ps.Verbose)}
 	found.dropRepetition()
 	key := DigestOf(append([]string{string(found.Result), found.Cause, found.Found, forAnyHost(e)}, found.Output.Lines...)...)
 	p := ps.byKey[key]
@@ -106,6 +110,7 @@ func (ps *Problems) addSite(p *Problem, key Digest, e report.Event) {
 		s = &Site{Event: e}
 		p.Sites, ps.sites[key] = append(p.Sites, s), s
 	}
+	s.Varies = s.Varies || e.Host != s.Event.Host && !(reflect.DeepEqual(e.Command, s.Event.Command) && reflect.DeepEqual(e.Condition, s.Event.Condition))
 	if len(s.Hosts) == 0 || s.Hosts[len(s.Hosts)-1] != e.Host {
 		s.Hosts = append(s.Hosts, e.Host)
 	}
@@ -129,18 +134,21 @@ func (p *Problem) dropRepetition() {
 }
 
 // Cause returns the text of the event's error, without the host, task and place that it is about.
-func Cause(e report.Event) string {
-	if e.Err == nil {
-		return ""
+func Cause(e report.Event) string { return e.Failure().Cause }
+
+// Fields returns what there is to say about one of the problem's tasks, except for its diffs.
+func (p *Problem) Fields(s *Site, verbose bool) []Field {
+	f := s.Event.Failure()
+	f.Cause = p.Cause
+	var all fields
+	all.add("task", false, Line(p.Title(s)))
+	all.add("source", false, Line(Source(f.Source)))
+	all.add("why", false, Line(Leftover(s.Event)))
+	evidence := Evidence(f, verbose)
+	if all = append(all, evidence...); s.Varies && evidence != nil {
+		all.add("note", false, "that was on "+Line(s.Event.Host)+"; other hosts differ")
 	}
-	text := e.Err.Error()
-	for _, known := range []string{e.Host + ": " + e.Stage + ": " + e.Task, e.Host, e.Source} {
-		text = strings.TrimPrefix(text, known+": ")
-	}
-	if rest, ok := strings.CutPrefix(text, e.Host+" does not exist"); ok {
-		return "the host does not exist" + rest // so that hosts can share the line
-	}
-	return text
+	return all
 }
 
 // Title names a site's task, and its hosts unless they are all those of the problem.

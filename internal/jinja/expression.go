@@ -12,7 +12,9 @@ import (
 func (e *evaluation) eval(x syntax.Expr, s *scope) any {
 	e.enter()
 	v := e.compute(x, s)
-	e.depth--
+	if e.depth--; e.env.Readings != nil {
+		e.noteReading(x, v, s)
+	}
 	return v
 }
 

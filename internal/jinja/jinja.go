@@ -57,6 +57,9 @@ type Environment struct {
 	// Absent is told of each key that an expression looks for in a Dict, and does not find. It may be nil.
 	Absent func(of *Dict, key string)
 
+	// Readings collects the variables that are read, to explain a result. It may be nil.
+	Readings *[]Reading
+
 	// Conceal is told what the filter unvault decrypts. It may be nil.
 	Conceal func(secret string)
 

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/hrun-dev/hrun/internal/jinja/syntax"
+	"github.com/hrun-dev/hrun/internal/quote/mark"
 )
 
 // Syntax says where a template comes from and how it is written. The zero value describes
@@ -93,9 +94,10 @@ func isReference(tree *syntax.Tree) bool {
 func (t *Template) errorAt(line int, err error) error {
 	switch {
 	case t.file != "":
-		return fmt.Errorf("%s:%d: %w", t.file, t.line+max(line, 1)-1, err)
+		line = t.line + max(line, 1) - 1
+		return mark.At(t.file, line, fmt.Errorf("%s:%d: %w", t.file, line, err))
 	case line > 1:
-		return fmt.Errorf("line %d of the template: %w", line, err)
+		return mark.Within(line, fmt.Errorf("line %d of the template: %w", line, err))
 	}
 	return err
 }

@@ -32,6 +32,8 @@ type Request struct {
 	Page bool // --report
 	Full bool // HRUN_HISTORY=full
 
+	Printed bool // -vv
+
 	Secrets *secret.Set // values of -e whose names suggest a secret; may be nil
 }
 
@@ -39,6 +41,7 @@ type Request struct {
 type Policy struct {
 	Diffs   bool        // the content of files; otherwise a summary, such as "content +2 -1"
 	Output  bool        // of exec; otherwise only the last lines of a command that failed
+	Printed bool        // the commands of tasks that have not failed, and their output
 	Secrets *secret.Set // to mask besides those that the run has masked; may be nil
 
 	// Verbatim is for an outlet that its user reads at once. Of what only looks like a secret, it
@@ -50,19 +53,22 @@ type Policy struct {
 func (o Outlet) Policy(r Request) Policy {
 	switch o {
 	case Terminal:
-		return Policy{Diffs: r.Diff, Output: true, Verbatim: true}
+		return Policy{Diffs: r.Diff, Output: true, Printed: r.Printed, Verbatim: true}
 	case Callback: // each task has its own keyword diff
 		return Policy{Diffs: true, Output: true, Verbatim: true}
 	case JSON, JUnit:
-		return Policy{Diffs: r.Diff, Output: true, Secrets: r.Secrets}
+		return Policy{Diffs: r.Diff, Output: true, Printed: r.Printed, Secrets: r.Secrets}
 	case Plan, Page:
-		return Policy{Diffs: true, Output: true, Secrets: r.Secrets}
+		return Policy{Diffs: true, Output: true, Printed: r.Printed, Secrets: r.Secrets}
 	}
-	return Policy{Diffs: r.Diff || r.Page || r.Full, Output: r.Full, Secrets: r.Secrets}
+	return Policy{Diffs: r.Diff || r.Page || r.Full, Output: r.Full, Printed: r.Printed || r.Full, Secrets: r.Secrets}
 }
 
 // Text returns the content of a file or the output of a program without secrets.
 func (p Policy) Text(s string) string { return p.hide(s, redact.Text) }
+
+// Code is like Text for a command, a condition or YAML.
+func (p Policy) Code(s string) string { return p.hide(s, redact.Code) }
 
 // Name is like Text for the name of a stage, which is not searched for settings.
 func (p Policy) Name(s string) string { return p.hide(s, redact.Name) }

@@ -117,6 +117,10 @@ type Driver interface {
 	// error that the flow should end with, if it does.
 	Report(Verdict) error
 
+	// Skip reports a task that does not apply. It goes by the verdict's ID, Title, Handler, Place,
+	// Message and Condition.
+	Skip(Verdict)
+
 	// Sleep drops the steps that are not reported yet, and all observations, and waits.
 	Sleep(d time.Duration, title, why string) error
 
@@ -274,7 +278,13 @@ type Verdict struct {
 
 	Leftover *Record // of the earlier run that a handler runs for; nil if this run has notified it
 
+	Command   *Command   // may be nil
+	Condition *Condition // that has decided; may be nil
+	Quote     *Quote     // may be nil
+	Path      string     // that a bridged module works on; may be empty
+
 	Message string
+	YAML    string // the message on several lines; may be empty
 	Tries   int
 	Bridged *Bridged // nil unless the steps were those of a bridged module
 }

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/hrun-dev/hrun/internal/quote/mark"
 )
 
 // Place is a source position.
@@ -38,6 +40,14 @@ func (p Place) Errorf(format string, args ...any) error {
 		return err
 	}
 	return fmt.Errorf("%s: %w", p, err)
+}
+
+// Quoting marks an error, so that it may be shown with the line of the place.
+func (p Place) Quoting(err error) error {
+	if p.File == "" || p.Line == 0 || p.Sealed || p.Generated {
+		return err
+	}
+	return mark.At(p.File, p.Line, err)
 }
 
 // Resolve expands "~" and resolves a relative path against the inventory's directory.

@@ -105,6 +105,8 @@ func yamlFault(err error, data []byte, at Place) error {
 		message = "undefined anchor; text that begins with * needs quotes"
 	} else if at.Sealed {
 		message = "the decrypted content is not YAML"
+	} else {
+		return at.Quoting(at.Errorf("%s", message))
 	}
 	return at.Errorf("%s", message)
 }
@@ -300,7 +302,7 @@ func (r *yamlReader) readMapping(n *yaml.Node, at Place, depth int) (Node, error
 			key.Text = n.Content[i].Value // as it is written, like other keys
 		}
 		if key.Kind >= List {
-			return Node{}, keyAt.Errorf("a key must be a single value, not %s%s", key.Kind, templateHint(n.Content[i]))
+			return Node{}, keyAt.Quoting(keyAt.Errorf("a key must be a single value, not %s%s", key.Kind, templateHint(n.Content[i])))
 		}
 		if e := (Entry{Place: keyAt, Key: key.Text, KeyKind: key.Kind, Value: value}); !own.add(e) {
 			if r.warn == nil {

@@ -130,7 +130,7 @@ func (p Plan) Compare(now []Task) []Difference {
 func (t Task) same(now Task) bool {
 	t, now = t.current(), t.alike(now).current()
 	t.Why, now.Why, now.ID, now.After, now.notes = "", "", t.ID, t.After, t.notes
-	now.KeyedDigest = t.KeyedDigest
+	now.KeyedDigest, now.Path = t.KeyedDigest, t.Path
 	now.Opaque, now.Provisional = t.Opaque, t.Provisional // they follow from the other tasks, and only a check sets them
 	if t.Digest == "" {
 		now.Digest = ""

@@ -9,6 +9,7 @@
 package plan
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/hrun-dev/hrun/runner/report"
@@ -72,6 +73,9 @@ type Task struct {
 
 	ID string `json:"id,omitempty"` // see [report.Event]
 
+	// Path is the file or directory that the steps concern. It is only shown, and never compared.
+	Path string `json:"path,omitempty"`
+
 	// See [report.Event]. A provisional task may do whatever turns out to be needed.
 	Opaque      bool `json:"opaque,omitempty"`
 	Provisional bool `json:"provisional,omitempty"`
@@ -112,7 +116,7 @@ func of(e report.Event) Task {
 		if s.Private {
 			t.private = append(t.private, i)
 		}
-		t.Steps = append(t.Steps, Step{s.Field, s.Was, s.Want})
+		t.Steps, t.Path = append(t.Steps, Step{s.Field, s.Was, s.Want}), cmp.Or(t.Path, s.Path)
 	}
 	if e.Result == report.Waiting && e.Err != nil {
 		t.Why = e.Err.Error()

@@ -12,7 +12,7 @@ import (
 func (t Task) stored() Task {
 	policy := outlet.Plan.Policy(outlet.Request{})
 	t.Why, t.Task = policy.Error(t.Why, t.Task), policy.Title(t.Task, t.playbook)
-	t.Steps = slices.Clone(t.Steps)
+	t.Steps, t.Path = slices.Clone(t.Steps), policy.Name(t.Path)
 	for i, s := range t.Steps {
 		t.Steps[i].Field = policy.Message(s.Field)
 		t.Steps[i].Was, t.Steps[i].Want = policy.Sides(s.Was, s.Want)

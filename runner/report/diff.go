@@ -12,17 +12,24 @@ import (
 const absent = "absent"
 
 // Diff returns a unified diff with three lines of context, or "" if neither side contains
-// a newline. A Was of "absent" counts as empty.
+// a newline. A Was of "absent" counts as empty. The header names the step's Path, if it has one.
 func (s Step) Diff() string {
 	if !strings.Contains(s.Was, "\n") && !strings.Contains(s.Want, "\n") {
 		return ""
 	}
-	was, old := s.Was, s.Field+" (was)"
+	name := s.Field
+	if s.Path != "" && s.Field == "content" {
+		name = s.Path
+	} else if !strings.Contains(s.Field, s.Path) {
+		name = s.Path + ": " + s.Field
+	}
+	name = strings.ReplaceAll(name, "\n", `\n`)
+	was, old := s.Was, name+" (was)"
 	if was == absent {
-		was, old = "", s.Field+" (absent)"
+		was, old = "", name+" (absent)"
 	}
 	was, edits := lineEdits(was, s.Want)
-	diff, err := udiff.ToUnified(old, s.Field+" (want)", was, edits, udiff.DefaultContextLines)
+	diff, err := udiff.ToUnified(old, name+" (want)", was, edits, udiff.DefaultContextLines)
 	if err != nil { // only for edits that do not fit the text
 		return ""
 	}

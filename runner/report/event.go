@@ -15,7 +15,7 @@ type Event struct {
 	Stage  string
 	Host   string // inventory name
 	Task   string // empty for Host and Done events; in Progress events also an activity such as "probing", or empty for an idle host
-	Result Result // Task and Host events only
+	Result Result // Task, Skip and Host events only
 	Found  string // Task events: what the probe found, in one line; may be empty
 	Steps  []Step // Task events: the differences, if any
 	Digest string // Task events in check mode: identifies the planned change, excluding secrets; 64 hex digits
@@ -30,11 +30,22 @@ type Event struct {
 	// ID identifies a task within its host and stage, even if its name occurs twice.
 	// It is a position, such as "4". "4.1" is a task that depends on how "4" turns out.
 	ID   string
-	Type Type // Task events only
+	Type Type // Task and Skip events only
 
-	// Source is where the recipe or the playbook has a task that has failed, as FILE:LINE.
-	// It may be empty.
+	// Source is where the recipe or the playbook has a task that has failed, or that of a Skip
+	// event, as FILE:LINE. It may be empty.
 	Source string
+
+	Command   *Command   // what the task has run, or would run; may be nil
+	Condition *Condition // why the task was skipped or has failed; may be nil
+	Quote     *Quote     // the line of a template that has failed; may be nil
+
+	// YAML is a list or a mapping that a task prints, on several lines. Found has it on one.
+	YAML string
+
+	// Continued says that the host's next event has more steps of this task, with the same result. A
+	// module of a playbook may do its work in several parts, each with its own ID and Digest.
+	Continued bool
 
 	// Playbook is set in Task events of a playbook or an Ansible role. Their authors expect the
 	// content of files to be shown only on request.
@@ -80,6 +91,10 @@ const (
 	Done     Kind = "summary" // the last event of a run, always sent
 
 	NewHostKey Kind = "host_key" // the key of a host or bastion was recorded on first contact
+
+	// Skip is a task of a playbook that does not apply, because its condition is false or for the
+	// reason in Found. It has no Task event.
+	Skip Kind = "skip"
 )
 
 // Type says what kind of work a Task event is about.
@@ -126,6 +141,8 @@ type Step struct {
 
 	Summary tasks.Summary // the task's own words for the step; may be empty
 	Private bool          // see [tasks.Step.Private]
+
+	Path string // the file or directory that it concerns; may be empty, as when a recipe's task is named after that
 }
 
 // Summary is the outcome of a run.
@@ -149,6 +166,8 @@ type Counts struct {
 	Rescued int  // failed tasks that the recipe has handled; Failed does not include them
 
 	Unchecked int // the tasks among OK and Skipped that a check has not looked at
+
+	Inapplicable int // the tasks with a [Skip] event; Skipped does not include them
 }
 
 // Reporter receives the events of a run, one at a time and in order.

@@ -25,6 +25,8 @@ func (e Event) object() any {
 	switch e.Kind {
 	case Host:
 		return newHost(e)
+	case Skip:
+		return skip{newHead(e), e.Stage, e.Host, e.Task, e.Result, e.ID, e.Type, e.Source, e.Found, newCondition(e.Condition)}
 	case Progress:
 		return progress{newHead(e), e.Stage, e.Host, e.Task, e.Line}
 	case Warning:
@@ -51,6 +53,14 @@ func text(err error) string {
 		return ""
 	}
 	return err.Error()
+}
+
+// cause returns the cause of a failure, or "" if its message says no more.
+func cause(f Failure) string {
+	if f.Cause == f.Message {
+		return ""
+	}
+	return f.Cause
 }
 
 // progress is what a host is doing now.
@@ -90,6 +100,55 @@ type task struct {
 	Provisional bool `json:"provisional,omitempty"`
 	Ran         bool `json:"ran,omitempty"`
 	Unchecked   bool `json:"unchecked,omitempty"`
+
+	Cause     string     `json:"cause,omitempty"`
+	Command   *command   `json:"command,omitempty"`
+	Condition *condition `json:"condition,omitempty"`
+	Quote     *quote     `json:"quote,omitempty"`
+	YAML      string     `json:"yaml,omitempty"`
+}
+
+type command struct {
+	Line   string `json:"line,omitempty"`
+	Status int    `json:"rc"`
+	Stdout string `json:"stdout,omitempty"`
+	Stderr string `json:"stderr,omitempty"`
+}
+
+type condition struct {
+	Keyword string            `json:"keyword"`
+	Text    string            `json:"text"`
+	Values  map[string]string `json:"values,omitempty"`
+}
+
+func newCondition(c *Condition) *condition {
+	if c == nil {
+		return nil
+	}
+	values := make(map[string]string, len(c.Values))
+	for _, v := range c.Values {
+		values[v.Name] = v.Text
+	}
+	return &condition{c.Keyword, c.Text, values}
+}
+
+type quote struct {
+	Source string `json:"source"`
+	Text   string `json:"text"`
+}
+
+// skip is a task that does not apply to a host.
+type skip struct {
+	head
+	Stage     string     `json:"stage"`
+	Host      string     `json:"host"`
+	Task      string     `json:"task"`
+	Result    Result     `json:"result"`
+	ID        string     `json:"id,omitempty"`
+	Type      Type       `json:"type,omitempty"`
+	Source    string     `json:"source,omitempty"`
+	Reason    string     `json:"reason,omitempty"`
+	Condition *condition `json:"condition,omitempty"`
 }
 
 // step is one difference. Diff is set for multi-line values, and Expect if the task
@@ -101,19 +160,32 @@ type step struct {
 	Diff   string   `json:"diff,omitempty"`
 	Expect string   `json:"expect,omitempty"`
 	Op     tasks.Op `json:"op,omitempty"`
+
+	Path    string `json:"path,omitempty"`
+	Summary string `json:"summary,omitempty"`
 }
 
 func newTask(e Event) task {
+	f := e.Failure()
 	t := task{
-		head: newHead(e), Stage: e.Stage, Host: e.Host, Task: e.Task, ID: e.ID, Type: e.Type, Source: e.Source, Result: e.Result, Found: e.Found, Digest: e.Digest,
-		Error: text(e.Err), Stdout: e.Stdout, Stderr: e.Stderr, Hint: e.Hint, TookMS: e.Took.Milliseconds(), Bridged: e.Bridged,
+		head: newHead(e), Stage: e.Stage, Host: e.Host, Task: e.Task, ID: e.ID, Type: e.Type, Source: f.Source, Result: e.Result, Found: f.Found, Digest: e.Digest,
+		Error: f.Message, Stdout: f.Stdout, Stderr: f.Stderr, Hint: f.Hint, TookMS: e.Took.Milliseconds(), Bridged: e.Bridged,
 		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked,
+		Cause: cause(f), Command: (*command)(f.Command), Condition: newCondition(f.Condition), Quote: (*quote)(f.Quote), YAML: e.YAML,
 	}
 	if t.Leftover = e.Leftover; e.Tries > 1 {
 		t.Tries = e.Tries
 	}
 	for _, s := range e.Steps {
-		t.Steps = append(t.Steps, step{s.Field, s.Was, s.Want, s.Diff(), s.Expect, s.Op})
+		summary := ""
+		switch {
+		case !e.Playbook || s.Op == tasks.Run: // its values are never withheld
+		case e.Result == Changed || e.Result == OK && e.Took > 0:
+			summary = s.Summary.Done
+		default:
+			summary = s.Summary.Planned
+		}
+		t.Steps = append(t.Steps, step{s.Field, s.Was, s.Want, s.Diff(), s.Expect, s.Op, s.Path, summary})
 	}
 	return t
 }
@@ -128,10 +200,12 @@ type host struct {
 	Error  string `json:"error"`
 	Stderr string `json:"stderr,omitempty"`
 	Hint   string `json:"hint,omitempty"`
+	Cause  string `json:"cause,omitempty"`
 }
 
 func newHost(e Event) host {
-	return host{newHead(e), e.Stage, e.Host, e.Result, e.Locked, text(e.Err), e.Stderr, e.Hint}
+	f := e.Failure()
+	return host{newHead(e), e.Stage, e.Host, e.Result, e.Locked, f.Message, f.Stderr, f.Hint, cause(f)}
 }
 
 // hostKey is a key recorded on first contact.
@@ -179,6 +253,8 @@ type counts struct {
 	Locked      bool `json:"locked,omitempty"`
 	Rescued     int  `json:"rescued,omitempty"`
 	Unchecked   int  `json:"unchecked,omitempty"`
+
+	Inapplicable int `json:"inapplicable,omitempty"`
 }
 
 func newSummary(e Event) summary {

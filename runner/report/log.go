@@ -43,7 +43,7 @@ func (e Event) LogValue() slog.Value {
 }
 
 // Log returns a reporter that logs every event: failures at level Error, warnings and
-// rescued failures at Warn, progress and tasks that are ok at Debug, and the rest at Info.
+// rescued failures at Warn, progress and tasks that are ok or do not apply at Debug, and the rest at Info.
 // It is safe for concurrent use.
 func Log(l *slog.Logger) Reporter {
 	return Func(func(e Event) {
@@ -53,7 +53,7 @@ func Log(l *slog.Logger) Reporter {
 			level = slog.LevelError
 		case e.Kind == Warning, e.Result == Rescued:
 			level = slog.LevelWarn
-		case e.Result == OK, e.Kind == Progress:
+		case e.Result == OK, e.Kind == Progress, e.Kind == Skip:
 			level = slog.LevelDebug
 		}
 		l.LogAttrs(context.Background(), level, "hrun", slog.Any("", e))

@@ -96,6 +96,7 @@ func setFact(c *call, args *module.Args, given *jinja.Dict) (module.Result, erro
 		return nil, errors.New("set_fact needs at least one name and value")
 	}
 	cacheable := args.Bool("cacheable", false)
+	c.cacheable = cacheable
 	c.define(func(s vars.State) vars.State {
 		if cacheable {
 			s = s.WithFacts(facts)

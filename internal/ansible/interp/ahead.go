@@ -75,6 +75,7 @@ func (l *lookahead) postpone(c *call, _ program.Verdict, _ error) *outcome {
 }
 
 func (*lookahead) skip(*call)                              {}
+func (*lookahead) reportSkip(*call, *value.Node, string)   {}
 func (*lookahead) remember(*call, *outcome, []int)         {}
 func (*lookahead) report(*call, program.Verdict, *outcome) {}
 

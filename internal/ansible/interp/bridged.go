@@ -100,6 +100,7 @@ func (c *call) dispatchBridged(action string, given *jinja.Dict) (module.Result,
 	if err != nil {
 		return nil, err
 	}
+	c.path = cmp.Or(textAt(given, "dest"), textAt(given, "path"))
 	h.limit, c.bridged = t.Timeout, &program.Bridged{Digest: c.digestOf(t)}
 	if named := pathsIn(given); len(named) > 0 && checking { // its own check cannot see planned changes
 		if _, err := h.Do(program.Declaration{Reads: effects.Tree.Of(named...)}); err != nil {

@@ -28,7 +28,10 @@ type call struct {
 	item   *any // nil outside a loop
 	index  int
 	locals *jinja.Dict
-	early  error // of a keyword or of the loop's items; it counts only if the task is not skipped
+
+	withheldItem bool // it may come from a task with no_log
+
+	early error // of a keyword or of the loop's items; it counts only if the task is not skipped
 
 	name    string // see [call.title]
 	notify  []int  // the handlers that a change notifies
@@ -64,6 +67,11 @@ type try struct {
 	then     func(*walker) error
 	target   *target
 	bridged  *program.Bridged // nil if hrun implements the module
+
+	// These only explain its result; see [call.addEvidence].
+	commandLine, path, yaml string
+	cacheable               bool // its variables are facts, too
+	decision                decision
 }
 
 // newView gives the call a view that has evaluated nothing yet.
@@ -99,15 +107,18 @@ func (c *call) title() string {
 func (c *call) execute() *outcome {
 	k := keywords{view: c.view}
 	holds, because := k.all(c.scope.keywords.When)
+	reported := false
 	if isUnknown(k.err) {
 		because = c.ruledOut(because, &k)
 	} else if k.err == nil && c.run.options.ForPlan {
 		k.err = c.differsInRun(holds)
 	} else if k.err == nil && !holds {
-		c.reportLeftOut()
+		reported = c.reportLeftOut()
 	}
 	if !holds && k.err == nil {
-		c.mode().skip(c)
+		if c.mode().skip(c); !reported {
+			c.mode().reportSkip(c, because, "")
+		}
 		return &outcome{skipped: true, result: jinja.DictOf(
 			"changed", false, "skipped", true, "skip_reason", "Conditional result was False", "false_condition", written(because))}
 	}
@@ -234,6 +245,7 @@ func (c *call) judge(result *jinja.Dict, failed error) error {
 	if result.Set("failed_when_result", fails); !fails {
 		return nil
 	}
+	c.decision = decision{"failed_when", c.task.FailedWhen, k.view}
 	return cmp.Or(failed, c.task.FailedWhen[0].Place.Errorf("failed_when holds: %s", c.task.FailedWhen[0].Text))
 }
 
@@ -245,8 +257,11 @@ func (c *call) done(result *jinja.Dict, failed error) (bool, error) {
 	done := failed == nil
 	if len(c.task.Until) > 0 {
 		k := c.after(result)
-		if done, _ = k.all(c.task.Until); k.err != nil {
+		var because *value.Node
+		if done, because = k.all(c.task.Until); k.err != nil {
 			return true, k.err
+		} else if !done {
+			c.decision = decision{"until", []value.Node{*because}, k.view}
 		}
 	}
 	if !done && c.driver.Pending() {
@@ -317,7 +332,10 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	}
 	o.fatal = c.record(o)
 	if silent := c.directs() || o.skipped && (c.steps == 0 || c.bridged != nil); c.failed || !silent {
+		c.addEvidence(&v, result, cmp.Or(k.err, err))
 		c.mode().report(c, v, o)
+	} else if o.skipped && !c.directs() {
+		c.mode().reportSkip(c, nil, skipReason(result))
 	}
 	return o
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/jinja/pyyaml"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -32,6 +33,7 @@ func debug(c *call, args *module.Args, _ *jinja.Dict) (result module.Result, err
 			message = "Hello world!"
 		}
 		c.message, err = show(message)
+		c.yaml = c.asYAML("", message)
 		return module.Result{"msg": message}, err
 	}
 	if expression.Kind == value.Mapping {
@@ -53,8 +55,57 @@ func debug(c *call, args *module.Args, _ *jinja.Dict) (result module.Result, err
 		c.warn(name + " is omit, and could not be omitted")
 	}
 	text, err := show(v)
-	c.message = name + ": " + text
+	c.message, c.yaml = name+": "+text, c.asYAML(name, v)
 	return module.Result{name: v}, err
+}
+
+// asYAML returns a list or a mapping in block style, below its name unless that is empty. For other
+// values, and empty ones, it returns "".
+func (c *call) asYAML(name string, v any) string {
+	if c.ahead != nil {
+		return ""
+	}
+	doc := c.forYAML(v, 0)
+	list, _ := doc.([]any)
+	if pairs, _ := doc.(pyyaml.Map); len(list)+len(pairs) == 0 {
+		return ""
+	}
+	if name != "" {
+		doc = pyyaml.Map{{Key: name, Value: doc}}
+	}
+	return pyyaml.Dump(doc, pyyaml.Options{Width: -1, Flow: new(false), Blocks: true})
+}
+
+// forYAML converts a final value. It masks each text before YAML escapes it.
+func (c *call) forYAML(v any, depth int) any {
+	if depth > value.MaxDepth {
+		return "..."
+	}
+	switch v := v.(type) {
+	case nil, bool:
+		return v
+	case int64, float64, jinja.BigInt:
+		text, _ := jinja.String(v)
+		if masked := c.driver.Mask(text); masked != text {
+			return masked
+		}
+		return pyyaml.Digits(text)
+	case *jinja.Dict:
+		pairs := pyyaml.Map{}
+		for key, item := range v.All {
+			pairs = append(pairs, pyyaml.Pair{Key: c.forYAML(key, depth+1), Value: c.forYAML(item, depth+1)})
+		}
+		return pairs
+	}
+	if items, ok := jinja.List(v); ok {
+		list := make([]any, len(items))
+		for i, item := range items {
+			list[i] = c.forYAML(item, depth+1)
+		}
+		return list
+	}
+	text, _ := jinja.String(v)
+	return c.driver.Mask(text)
 }
 
 func assert(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
@@ -80,6 +131,7 @@ func assert(c *call, args *module.Args, _ *jinja.Dict) (module.Result, error) {
 		return module.Result{"msg": orElse(args.Value("success_msg"), "All assertions passed")}, nil
 	}
 	c.view.ExplainVersion(because.Place)
+	c.decision = decision{"assert", []value.Node{*because}, c.view}
 	result := module.Result{"assertion": written(because), "evaluated_to": false, "msg": orElse(args.Value("fail_msg"), "Assertion failed")}
 	if args.Has("fail_msg") {
 		return result, errors.New(args.String("fail_msg"))

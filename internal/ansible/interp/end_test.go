@@ -35,6 +35,8 @@ func (*pacer) Pending() bool                { return false }
 func (*pacer) Report(program.Verdict) error { return nil }
 func (p *pacer) Wait(position []int) error  { p.pause(position); return nil }
 
+func (*pacer) Skip(program.Verdict)                                     {}
+func (*pacer) Mask(text string) string                                  { return text }
 func (*pacer) Claim(string, func(program.Record) bool) []program.Record { return nil }
 func (*pacer) Mark(bool, ...program.Record) error                       { return nil }
 

@@ -22,6 +22,7 @@ func (idle) Reconnect(time.Duration) error             { return program.ErrEnoug
 
 func (idle) Suppose(*program.Step, bool) bool                         { return false }
 func (idle) Report(v program.Verdict) error                           { return v.Err }
+func (idle) Skip(program.Verdict)                                     {}
 func (idle) Expire()                                                  {}
 func (idle) Wait([]int) error                                         { return nil }
 func (idle) Stop()                                                    {}

@@ -92,7 +92,9 @@ func (c *call) dispatch() (module.Result, error) {
 		}
 		return nil, invalidError{k.err}
 	}
-	given = c.tolerateEmpty(m, given)
+	if given = c.tolerateEmpty(m, given); m.Command {
+		c.commandLine = commandLine(given)
+	}
 	args, err := a.bind(m, given)
 	switch {
 	case err == nil:

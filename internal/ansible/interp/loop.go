@@ -40,6 +40,12 @@ func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome
 	if c.early = cmp.Or(c.early, k.err); c.early != nil {
 		return c.refuse(l.name, l.index, "ansible_loop")
 	}
+	if l.template.withheldItem = c.view.ReadsWithheld(); l.template.withheldItem && c.includes(t) {
+		w.run.vars.Withhold(l.name) // the included tasks see it
+	}
+	if len(l.items) == 0 {
+		w.mode().reportSkip(&c, nil, "the loop has no items")
+	}
 	return l.run(w, 0, nil)
 }
 

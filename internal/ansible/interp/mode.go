@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // mode is where an apply, a check and a lookahead differ on the way through a task, in the order of
@@ -20,6 +21,9 @@ type mode interface {
 
 	// skip accounts for a call whose conditions are false.
 	skip(c *call)
+
+	// reportSkip shows a call that does not apply: because of a false condition, or else for a reason.
+	reportSkip(c *call, because *value.Node, reason string)
 
 	// do carries out the steps that a module has asked for.
 	do(h *host, to *target, steps []*program.Step) (module.Outcome, error)
@@ -73,6 +77,10 @@ func (applying) report(c *call, v program.Verdict, o *outcome) {
 	if reported := c.driver.Report(v); o.err != nil {
 		o.err = reported
 	}
+}
+
+func (applying) reportSkip(c *call, because *value.Node, reason string) {
+	c.reportSkip(because, reason)
 }
 
 func (applying) finish(w *walker, t *project.Task, sc *scope, o *outcome) error {

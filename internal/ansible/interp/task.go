@@ -152,6 +152,9 @@ func (w *walker) follow(once *shared, t *project.Task, sc *scope) *outcome {
 	}
 	led := cmp.Or(once.outcome, &outcome{fatal: errEndHost})
 	o := &outcome{result: led.result, skipped: led.skipped}
+	if (&call{scope: sc, view: w.quietly(sc, nil)}).hidden() { // the leader may be on another worker
+		w.withholdResult(t)
+	}
 	if t.Module == "meta" && led.waits != nil {
 		w.check.mayEnd(led.waits)
 	}

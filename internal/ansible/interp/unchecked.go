@@ -6,16 +6,18 @@ import "github.com/hrun-dev/hrun/internal/program"
 
 // reportLeftOut reports a call whose conditions are false, if they may hold in a run. Only a check that
 // is not for a plan skips such a task, as Ansible does.
-func (c *call) reportLeftOut() {
+func (c *call) reportLeftOut() (reported bool) {
 	onlyPrints := c.task.Module == "debug" && len(c.task.ChangedWhen)+len(c.task.FailedWhen) == 0
 	if c.check == nil || onlyPrints {
-		return
+		return false
 	}
-	if why := c.differsInRun(false); why != nil {
+	why := c.differsInRun(false)
+	if why != nil {
 		_ = c.driver.Report(program.Verdict{ // which returns only the verdict's own error
 			ID: c.id, Title: c.title(), Handler: c.scope.handler, Hidden: c.hidden(), Unchecked: why.Error(), Skipped: true,
 		})
 	}
+	return why != nil
 }
 
 // unchecked returns why the check cannot tell whether the call would succeed, or "". It matters if the

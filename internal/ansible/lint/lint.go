@@ -13,6 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansiblecore"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/quote/mark"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -27,6 +28,9 @@ type Finding struct {
 }
 
 func (f Finding) Error() string { return f.Place.Errorf("%s", f.Problem).Error() }
+
+// Unwrap lets the finding be shown with its line.
+func (f Finding) Unwrap() error { return f.Place.Quoting(mark.Within(0, errors.New(f.Problem))) }
 
 // Checker finds what hrun does not support.
 type Checker struct {

@@ -23,7 +23,7 @@ func (v *View) Condition(n value.Node) (bool, error) {
 		v.warn(warning.AnsibleVersion, n.Place, "an empty condition is true here, but an error in Ansible 2.19 and later")
 		return true, nil
 	}
-	got, err := v.present(n.Text).expression(n)
+	got, err := v.noting(n)
 	if err != nil {
 		return false, located(n.Place, err)
 	}
@@ -105,6 +105,7 @@ var quotedText = lazyregexp.New(`'[^']*'|"[^"]*"`)
 func (v *View) splice(n value.Node, template string) (string, error) {
 	n.Text = template
 	own := v.fresh() // to see what this alone reads
+	own.readings = v.readings
 	got, err := own.template(n)
 	if err != nil {
 		return "", err

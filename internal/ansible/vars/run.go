@@ -71,6 +71,8 @@ type Run struct {
 	states    table[string, State]
 	warned    table[string, bool]
 	decrypted table[string, bool] // the text of each !vault value that has been read
+	withheld  table[string, bool] // see [Run.Withhold]
+	private   table[string, bool] // see [Run.suggestsSecret]
 	authored  table[string, bool] // texts in loops and arguments that hold nothing from a host
 	templates table[templateKey, parsed]
 	constants table[identity, any] // nil for a collection that needs evaluation

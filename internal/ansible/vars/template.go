@@ -100,10 +100,10 @@ func (v *View) template(n value.Node) (any, error) {
 
 // execute runs a template, and lists it if its value depends on the mode.
 func (v *View) execute(at value.Place, run func(jinja.Environment) (any, error)) (any, error) {
-	outer := v.at
-	v.at = &at
-	got, err := run(v.environment(at))
-	v.at = outer
+	outer, env := v.at, v.environment(at)
+	v.at, env.Readings, v.readings = &at, v.readings, nil // not those of the variables that it reads
+	got, err := run(env)
+	v.at, v.readings = outer, env.Readings
 	if isUnknown(err) { // the caller may drop the error
 		v.volatile()
 	}

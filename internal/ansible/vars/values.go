@@ -12,7 +12,7 @@ func located(at value.Place, err error) error {
 	if err == nil {
 		return nil
 	}
-	return at.Errorf("%w", err)
+	return at.Quoting(at.Errorf("%w", err))
 }
 
 // undefinedOr turns the error of using an undefined value into such a value, so that whoever

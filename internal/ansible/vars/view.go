@@ -82,12 +82,14 @@ type View struct {
 	foreign  bool          // it is an item of hostvars
 	keywords LoginKeywords // of the last call of Login
 	memo     memo
+	decided  []decision // see [View.Values]
 }
 
 // evaluation is what a view shares with those in its hostvars.
 type evaluation struct {
 	run  *Run
 	root *View
+	task *evaluation // the one that fresh views descend from
 
 	legacy bool
 	quiet  bool // warns of nothing
@@ -100,6 +102,9 @@ type evaluation struct {
 	unsafe  []string // the texts tagged !unsafe that it has read, if it vouches
 
 	printed map[printout]bool
+
+	readings *[]jinja.Reading // of the condition that is being evaluated; may be nil
+	withheld bool             // see [View.ReadsWithheld]
 
 	at      *value.Place // of the template that is running; may be nil
 	read    provenance
@@ -121,6 +126,7 @@ func (r *Run) View(host string, st State, sc Scope) *View {
 	h, _ := r.roster.Host(host)
 	v := &View{host: h, state: st, scope: sc}
 	v.evaluation = &evaluation{run: r, root: v, legacy: r.options.Legacy, quiet: sc.Ahead, ahead: sc.Ahead}
+	v.task = v.evaluation
 	if r.options.ListDifferences {
 		v.answers = map[string][]any{}
 	}
@@ -135,7 +141,7 @@ func (v *View) fresh() *View {
 		return c
 	}
 	c.evaluation = &evaluation{
-		run: v.run, root: c, legacy: v.legacy, quiet: v.quiet, ahead: v.ahead, second: v.second,
+		run: v.run, root: c, task: v.task, legacy: v.legacy, quiet: v.quiet, ahead: v.ahead, second: v.second,
 		login: v.login, wary: v.wary, depth: v.depth, answers: v.answers,
 	}
 	return c
@@ -267,6 +273,7 @@ func (v *View) variable(name string) (any, error) {
 		return known(got)
 	}
 	got, err := v.remember(&v.memo, name, name, func() (any, error) {
+		v.noteWithheld(name)
 		if got, err := v.magic(name); err != nil || !isMissing(got) {
 			v.read.data = true
 			return got, err

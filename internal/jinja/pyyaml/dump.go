@@ -19,6 +19,8 @@ type Options struct {
 	Canonical     bool   // tag and quote everything, and ignore Flow and Style
 	ExplicitStart bool
 	ExplicitEnd   bool
+
+	Blocks bool // write text of several lines in literal style, which PyYAML never chooses
 }
 
 // Timestamp is a date or a time, which [Dump] writes without quotes.

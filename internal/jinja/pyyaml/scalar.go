@@ -41,6 +41,8 @@ func (w *writer) style(s string, isText bool, as role) string {
 			return `"`
 		}
 		return w.Style
+	case w.Blocks && multiline && !strings.HasSuffix(s, " ") && !w.inFlow && as != asSimpleKey:
+		return "|"
 	case breakThenSpace().MatchString(s):
 		return `"`
 	case w.Style == "'" || multiline || isText && isAmbiguous(s) || indicatorInBlock().MatchString(s) || w.inFlow && strings.ContainsAny(s, ",?[]{}:"):

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/as"
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/pkglists"
 	"github.com/hrun-dev/hrun/internal/program"
@@ -31,6 +32,9 @@ func (p plan) event(r report.Result) report.Event {
 	}
 	for i, s := range p.change.Steps {
 		e.Steps = append(e.Steps, report.Step{Field: s.Field, Was: s.Was, Want: s.Want, Op: s.Operation(), Summary: s.Summary, Private: s.Private})
+		if s.Field == "packages" && s.Summary.Done == "" {
+			e.Steps[i].Summary = describe.Packages(s.Was, s.Want)
+		}
 		if own := &e.Steps[i].Summary; strings.Contains(own.Done, as.DefaultOwner) && it.account() != "" {
 			named := strings.NewReplacer(as.DefaultOwner, "owner "+it.account())
 			own.Planned, own.Done = named.Replace(own.Planned), named.Replace(own.Done)
@@ -42,6 +46,7 @@ func (p plan) event(r report.Result) report.Event {
 			e.Steps[i].Expect = p.previews[i]
 		}
 	}
+	p.addPaths(e.Steps)
 	return e
 }
 
@@ -99,6 +104,7 @@ func (p plan) report(r report.Result) {
 	if r == report.Changed || r == report.Planned {
 		it.noteNotified()
 	}
+	e.Command = p.command(e)
 	if e.Unchecked = e.Result == report.OK && e.Found == pkglists.Unknown; e.Unchecked {
 		it.owner.Outcome.counts.Unchecked++
 	}

@@ -124,6 +124,19 @@ func (r recorder) Report(v program.Verdict) error {
 	return err
 }
 
+// Skip is not recorded, since the flow learns nothing from it. In a replay, the events up to the last
+// record have been reported already.
+func (r recorder) Skip(v program.Verdict) {
+	if !r.replaying() {
+		r.driver.Skip(v)
+	}
+}
+
+func (r recorder) replaying() bool {
+	h := r.host
+	return h.recovered() && len(h.mirror.past.Calls) > 0 || h.member.recorded != nil
+}
+
 // Wait pauses in a replay, too, since that is where the rounds end.
 func (r recorder) Wait(position []int) error {
 	err := r.driver.Wait(position)
@@ -170,7 +183,7 @@ func (r recorder) Record(id string, optional bool, compute func() []byte) ([]byt
 		h.mirror.past.Values[key] = values[1:]
 		return values[0], true, nil
 	}
-	if h.recovered() && len(h.mirror.past.Calls) > 0 || h.member.recorded != nil {
+	if r.replaying() {
 		if optional {
 			return nil, true, nil
 		}

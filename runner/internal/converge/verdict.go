@@ -95,8 +95,11 @@ func (d *driver) Report(v program.Verdict) error {
 		h.Outcome.counts.Unchecked++
 	}
 	last.Opaque, last.Provisional, last.Ran = last.Opaque || v.Opaque, last.Provisional || v.Provisional, v.Ran
+	if !v.Hidden {
+		addEvidence(last, v)
+	}
 	for i, e := range events {
-		e.Playbook = true
+		e.Playbook, e.Continued = true, i+1 < len(events) && events[i+1].Result == e.Result
 		if e.Type = report.TypeTask; v.Handler {
 			e.Type = report.TypeHandler
 		}
@@ -193,7 +196,7 @@ func (d *driver) bridged(e report.Event, v program.Verdict) report.Event {
 	}
 	for _, s := range v.Bridged.Steps {
 		if !v.Hidden {
-			e.Steps = append(e.Steps, report.Step{Field: s.Field, Was: s.Was, Want: s.Want, Op: s.Op})
+			e.Steps = append(e.Steps, report.Step{Field: s.Field, Was: s.Was, Want: s.Want, Op: s.Op, Path: v.Path})
 		}
 	}
 	return e

@@ -223,7 +223,7 @@ func (l *Log) Report(e report.Event) {
 			key.task = e.Task
 		}
 		l.activity[key] = stored
-	case report.Task, report.Host:
+	case report.Task, report.Skip, report.Host:
 		l.held[e.Host] = append(l.held[e.Host], stored)
 	default:
 		l.open.events = append(l.open.events, stored)

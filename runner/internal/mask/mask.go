@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -41,10 +42,11 @@ func (m *Mask) Event(e *report.Event) {
 		e.Leftover = &report.Leftover{Since: l.Since, Task: m.Text(l.Task), Source: m.Text(l.Source)}
 	}
 	e.Err = m.Error(e.Err)
+	describe.Censor(e, m.Text)
 	e.Steps = slices.Clone(e.Steps)
 	for i, s := range e.Steps {
 		s.Was, s.Want = m.Sides(s.Was, s.Want)
-		s.Field, s.Expect = m.Text(s.Field), m.Text(s.Expect)
+		s.Field, s.Expect, s.Path = m.Text(s.Field), m.Text(s.Expect), m.Text(s.Path)
 		s.Summary.Planned, s.Summary.Done = m.Text(s.Summary.Planned), m.Text(s.Summary.Done)
 		e.Steps[i] = s
 	}

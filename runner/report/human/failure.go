@@ -100,9 +100,9 @@ func (r *Reporter) explanation(p *describe.Problem, hint string) string {
 	b.WriteString(r.output(hanging, p.Output))
 	field("found", p.Found)
 	for _, s := range p.Sites {
-		field("task", p.Title(s))
-		field("source", describe.Source(s.Event.Source))
-		field("why", describe.Leftover(s.Event))
+		for _, f := range p.Fields(s, r.options.Verbose) {
+			b.WriteString(r.field(pad("  "+f.Name+":", len(hanging)), r.styles.plain, f))
+		}
 		if details := r.details(s.Event); details != "" {
 			b.WriteString("  diff:\n" + details)
 		}

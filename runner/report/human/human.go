@@ -17,6 +17,7 @@ import (
 // live area.
 type Options struct {
 	Verbose bool // show ok and skipped tasks, durations and round trips, with a line per host
+	Printed bool // with Verbose, also show the command of each task, and what it has printed
 	Diff    bool // show every difference in full
 	Color   bool // use the terminal's colors
 	Tasks   int  // expected number of tasks on all hosts; 0 hides the progress bar
@@ -55,6 +56,7 @@ type Reporter struct {
 	ended   bool
 
 	// Not printed yet.
+	parts       describe.Parts
 	waiting     []waiting
 	folder      folder
 	met         []report.Event // new host keys
@@ -96,7 +98,8 @@ func New(w io.Writer, o Options) *Reporter {
 func (r *Reporter) Report(e report.Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.meet(e) {
+	e, complete := r.parts.Join(e)
+	if !complete || e.Kind == report.Skip && !r.options.Verbose || r.meet(e) {
 		return
 	}
 	text := ""
@@ -110,6 +113,8 @@ func (r *Reporter) Report(e report.Event) {
 	case r.hold(e):
 	case e.Kind == report.Task:
 		r.record(e)
+		text += r.task(e)
+	case e.Kind == report.Skip:
 		text += r.task(e)
 	case e.Kind == report.Host && e.Err != nil:
 		if r.record(e); !r.options.Whole {

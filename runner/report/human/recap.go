@@ -76,7 +76,7 @@ func (r *Reporter) cells(c report.Counts, check bool) (cells []string) {
 			cells = append(cells, r.styles.quiet.Render(string(result)+"=0"))
 		}
 	}
-	inSync := c == report.Counts{OK: c.OK, Trips: c.Trips, Unchecked: c.Unchecked}
+	inSync := c == report.Counts{OK: c.OK, Trips: c.Trips, Unchecked: c.Unchecked, Inapplicable: c.Inapplicable}
 	add(report.OK, c.OK, false)
 	add(report.Changed, c.Changed, inSync && !check)
 	add(report.Planned, c.Planned, inSync && check)
@@ -85,7 +85,7 @@ func (r *Reporter) cells(c report.Counts, check bool) (cells []string) {
 	add(describe.Locked, number(c.Locked), false)
 	add(report.Rescued, c.Rescued, false)
 	add(report.Failed, c.Failed, false)
-	add(report.Skipped, c.Skipped, false)
+	add(report.Skipped, c.Skipped+c.Inapplicable, false)
 	if r.options.Verbose {
 		cells = append(cells, r.styles.quiet.Render(fmt.Sprintf("trips=%d", c.Trips)))
 	}

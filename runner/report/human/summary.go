@@ -9,13 +9,23 @@ import (
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
+// listsFiles reports whether a task changes too many files for one line, so that they are listed below it.
+func listsFiles(e report.Event) bool { return !describe.IsFailure(e) && describe.Files(e) > 2 }
+
 // summary says in a few words what the task changed, would change or found.
 func (r *Reporter) summary(e report.Event) string {
 	if e.Result == report.Failed { // see [Reporter.explanations]
 		return ""
 	}
+	if e.Kind == report.Skip {
+		reason, _ := describe.WhySkipped(e)
+		return reason
+	}
 	words := describe.Changes(e)
-	if e.Found != "" {
+	if listsFiles(e) {
+		words = []string{describe.Plural(describe.Files(e), "file")}
+	}
+	if e.Found != "" && e.YAML == "" {
 		words = append(words, e.Found)
 	}
 	if e.Err != nil {

@@ -22,13 +22,16 @@ func (r *Reporter) tasks(e report.Event, names []string) string {
 		return ""
 	}
 	summary := r.summary(e)
-	visible := append([]string{e.Stage, e.Task, string(e.Result), summary}, names...)
+	if listsFiles(e) {
+		names = describe.Changes(e)
+	}
+	visible := append([]string{e.Stage, e.Task, string(e.Result), summary, e.YAML}, names...)
 	if e.Result == report.Rescued {
 		visible = append(visible, e.Stdout, e.Stderr)
 	}
 	for _, s := range e.Steps {
 		if visible = append(visible, s.Expect); r.options.Diff {
-			visible = append(visible, s.Field, s.Was, s.Want)
+			visible = append(visible, s.Path, s.Field, s.Was, s.Want)
 		}
 	}
 	shared := r.folder.add(row{key: describe.DigestOf(visible...), event: e, summary: summary, names: names}, time.Now())
@@ -65,12 +68,36 @@ func (r *Reporter) rows(rows []*row) string {
 		for _, name := range row.names {
 			b.WriteString(r.labeled("- ", r.styles.plain, name))
 		}
-		if e.Result == report.Rescued {
-			b.WriteString(r.output(indent, describe.ExcerptOf(e, r.options.Verbose)))
-		}
+		b.WriteString(r.explained(e))
 		if e.Result != report.Failed {
 			b.WriteString(r.details(e))
 		}
+	}
+	return b.String()
+}
+
+// explained returns what a task has printed, and in verbose output why it has its result.
+func (r *Reporter) explained(e report.Event) string {
+	var b strings.Builder
+	var fields []describe.Field
+	switch {
+	case e.Kind == report.Skip:
+		_, values := describe.WhySkipped(e)
+		for _, line := range values {
+			b.WriteString(r.paragraph(indent, hanging, r.styles.quiet, line))
+		}
+	case e.Result == report.Rescued:
+		if b.WriteString(r.output(indent, describe.ExcerptOf(e, r.options.Verbose))); r.options.Verbose {
+			fields = describe.Evidence(e.Failure(), true)
+		}
+	case r.options.Printed:
+		fields = describe.Printed(e)
+	}
+	for _, line := range describe.Lines(e.YAML) {
+		b.WriteString(r.quoted(indent, r.styles.plain, line))
+	}
+	for _, f := range fields {
+		b.WriteString(r.field(indent+pad(f.Name+":", len("command:"))+" ", r.styles.plain, f))
 	}
 	return b.String()
 }
@@ -124,6 +151,11 @@ func (r *Reporter) subject(e report.Event, hosts string) string {
 // details returns the diffs and expected side effects of a task.
 func (r *Reporter) details(e report.Event) string {
 	var b strings.Builder
+	if r.options.Diff {
+		for _, path := range describe.Paths(e) {
+			b.WriteString(r.labeled("path: ", r.styles.plain, path))
+		}
+	}
 	for _, s := range e.Steps {
 		if r.options.Diff {
 			b.WriteString(r.diff(e, s))

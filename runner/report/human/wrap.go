@@ -70,6 +70,21 @@ func (r *Reporter) labeled(label string, style lipgloss.Style, text string) stri
 	return r.paragraph(indent+style.Render(label), indent+pad("", len(label)), style, describe.Line(text))
 }
 
+// field returns the lines of a field one below the other, the first after head.
+func (r *Reporter) field(head string, style lipgloss.Style, f describe.Field) string {
+	var b strings.Builder
+	margin := pad("", len(head))
+	for _, line := range f.Lines {
+		if f.Quoted {
+			b.WriteString(head + strings.TrimPrefix(r.quoted(margin, style, line), margin))
+		} else {
+			b.WriteString(r.paragraph(head, margin, style, describe.Line(line)))
+		}
+		head = margin
+	}
+	return b.String()
+}
+
 // remark returns a detail that says what was left out.
 func (r *Reporter) remark(text string) string {
 	return r.paragraph(indent, hanging, r.styles.quiet, "("+describe.Line(text)+")")

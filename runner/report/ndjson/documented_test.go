@@ -30,11 +30,12 @@ func TestEveryKeyIsDocumented(t *testing.T) {
 	r := New(&out)
 	r.Exec(time.Time{}, report.Exec{Err: io.EOF, Hint: "x"})
 	r.Facts(time.Time{}, report.Facts{})
-	for _, kind := range []report.Kind{report.Task, report.Host, report.Progress, report.Warning, report.NewHostKey, report.Done} {
+	for _, kind := range []report.Kind{report.Task, report.Skip, report.Host, report.Progress, report.Warning, report.NewHostKey, report.Done} {
 		r.write(report.Event{
 			Kind: kind, Stage: "x", Task: "x", ID: "1", Type: report.TypeTask, Found: "x", Digest: "x", Err: io.EOF, Hint: "x", Stdout: "x", Stderr: "x", Tries: 2, Line: "x",
-			Opaque: true, Provisional: true, Ran: true,
-			Steps: []report.Step{{Want: "x\n", Expect: "x", Op: tasks.Run}}, Summary: &report.Summary{Hosts: map[string]report.Counts{"": {Locked: true, Rescued: 1}}},
+			Opaque: true, Provisional: true, Ran: true, YAML: "x", Quote: &report.Quote{},
+			Command: &report.Command{Line: "x", Stdout: "x", Stderr: "x"}, Condition: &report.Condition{},
+			Steps: []report.Step{{Want: "x\n", Expect: "x", Op: tasks.Run, Path: "x"}}, Summary: &report.Summary{Hosts: map[string]report.Counts{"": {Locked: true, Rescued: 1}}},
 		})
 	}
 	for line := range strings.Lines(out.String()) {

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -18,6 +19,7 @@ const Version = report.JSONVersion
 type Reporter struct {
 	mu      sync.Mutex
 	encoder *json.Encoder
+	parts   *describe.Parts
 	err     error
 }
 
@@ -25,14 +27,21 @@ type Reporter struct {
 func New(w io.Writer) *Reporter {
 	e := json.NewEncoder(w)
 	e.SetEscapeHTML(false) // diffs of configuration are full of < and &
-	return &Reporter{encoder: e}
+	return &Reporter{encoder: e, parts: &describe.Parts{}}
 }
 
 // Report writes the event. Progress events are for live displays and are
-// left out.
+// left out. The parts of a task become one object.
 func (r *Reporter) Report(e report.Event) {
 	switch e.Kind {
-	case report.Task, report.Host, report.Warning, report.NewHostKey, report.Done:
+	case report.Task:
+		r.mu.Lock()
+		whole, complete := r.parts.Join(e)
+		r.mu.Unlock()
+		if complete {
+			r.write(whole)
+		}
+	case report.Skip, report.Host, report.Warning, report.NewHostKey, report.Done:
 		r.write(e)
 	}
 }

@@ -110,7 +110,7 @@ func (r *results) Result(host string, got observe.Result) {
 		return
 	}
 	if r.module == "debug" {
-		last.Found = "" // it is the result, on one line
+		last.Found, last.YAML = "", "" // they repeat the result
 	}
 	r.send(events)
 	maps.DeleteFunc(data, func(key string, _ any) bool { // what has been said

@@ -24,7 +24,7 @@ func applyAndCheck(ctx context.Context, job *runner.Job, out report.Reporter) (r
 	if err == nil && result.Changed() != nil {
 		applied := result
 		result, err = job.Check(ctx, report.Func(func(e report.Event) {
-			if e.Kind != report.Done && e.Kind != report.Warning && (e.Result != report.OK && !e.Unchecked || e.Ran) {
+			if e.Kind != report.Done && e.Kind != report.Warning && e.Kind != report.Skip && (e.Result != report.OK && !e.Unchecked || e.Ran) {
 				out.Report(e)
 			}
 		}))

@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/quote"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -23,10 +25,18 @@ func (c *Console) PrintErrors(err error) {
 			_, _ = fmt.Fprintf(c.Stderr, "%s: internal error, a bug in hrun or in a recipe: %s\n%s", c.Name, c.Masked(e.Error()), panicked.Stack)
 		} else if !cmderr.Reported(e) {
 			c.printError(cmp.Or(c.ErrorPrefix, c.Name+": ") + report.Excerpt(c.WithName(c.Masked(e.Error()))))
+			c.printQuote(e)
 		}
 	}
 	if line := lockSummary(err); line != "" && !c.Concluded {
 		c.printError(cmp.Or(c.ErrorPrefix, c.Name+": ") + line)
+	}
+}
+
+// printQuote prints the line of YAML or of a template that an error is about, unless it holds a secret.
+func (c *Console) printQuote(err error) {
+	if _, line := quote.Of(err); line != "" && c.Masked(line) == line {
+		_, _ = fmt.Fprintln(c.Stderr, "    | "+describe.Clean(line))
 	}
 }
 

@@ -66,20 +66,14 @@ type problem struct {
 	Tone tone
 }
 
-// field is a labeled part of a problem. One without a name is a script's output.
-type field struct {
-	Name  string
-	Lines []string
-}
-
 // Names abbreviates the hosts.
 func (p problem) Names() string { return describe.Hosts(p.Hosts) }
 
 // Fields returns the parts that are not empty, in the terminal's order.
-func (p problem) Fields() (all []field) {
+func (p problem) Fields() (all []describe.Field) {
 	add := func(name string, lines ...string) {
 		if strings.Join(lines, "") != "" {
-			all = append(all, field{name, lines})
+			all = append(all, describe.Field{Name: name, Lines: lines, Quoted: name == ""})
 		}
 	}
 	add("cause", describe.Lines(p.Cause)...)
@@ -90,9 +84,10 @@ func (p problem) Fields() (all []field) {
 	}
 	add("found", describe.Line(p.Found))
 	for _, site := range p.Sites {
-		add("task", describe.Line(p.Title(site)))
-		add("source", describe.Line(describe.Source(site.Event.Source)))
-		add("why", describe.Leftover(site.Event))
+		all = append(all, p.Problem.Fields(site, true)...)
+		for _, path := range describe.Paths(site.Event) {
+			add("path", describe.Line(path))
+		}
 		for _, s := range site.Event.Steps {
 			add("diff", describe.Diff(site.Event, s)...)
 			add("note", describe.Lines(s.Expect)...)
@@ -133,6 +128,7 @@ func newPage(run *record.Run) page {
 		p.Notes = append(p.Notes, notes.Remarks(run.Summary)...)
 	}
 	p.Notes = append(p.Notes, record.WithheldNotes(run.Entries)...)
+	p.Notes = append(p.Notes, run.SkipNotes()...)
 	var heldUp []problem
 	for _, found := range problems.All {
 		if found.Result == report.Skipped {
@@ -172,8 +168,10 @@ func diffLines(lines []string) (all []diffLine) {
 	for _, line := range lines[:min(len(lines), most)] {
 		class := ""
 		switch {
-		case header && (strings.HasPrefix(line, "--- ") || strings.HasPrefix(line, "+++ ")):
+		case header && strings.HasPrefix(line, "--- "):
 			continue
+		case header && strings.HasPrefix(line, "+++ "):
+			class, line = "hunk", strings.TrimSuffix(strings.TrimPrefix(line, "+++ "), " (want)")
 		case strings.HasPrefix(line, "@@"), strings.HasPrefix(line, `\`):
 			class, header = "hunk", false
 		case strings.HasPrefix(line, "+"):

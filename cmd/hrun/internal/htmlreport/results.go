@@ -35,6 +35,7 @@ type variant struct {
 	Words          string
 	Notes          []string
 	Diffs          [][]diffLine
+	Fields         []describe.Field
 	Stdout, Stderr string
 
 	hosts []string
@@ -44,7 +45,7 @@ type variant struct {
 func (v *variant) Hosts() string { return describe.Hosts(v.hosts) }
 
 func sections(run *record.Run) []section {
-	all := []section{{Title: "Started, without a result"}, {Title: "Output"}, {Title: "Changes"}, {Title: "Findings"}}
+	all := []section{{Title: "Started, without a result"}, {Title: "Output"}, {Title: "Changes"}, {Title: "Findings"}, {Title: "Skipped"}}
 	if run.Check {
 		all[2].Title = "Planned changes"
 	}
@@ -58,8 +59,10 @@ func sections(run *record.Run) []section {
 			in = &all[1]
 		case t == changed || t == planned:
 			in = &all[2]
-		case t == unchanged && (e.Found != "" || e.Leftover != nil):
+		case t == unchanged && (e.Found != "" || e.Leftover != nil || e.Command != nil):
 			in = &all[3]
+		case e.Kind == report.Skip:
+			in = &all[4]
 		default:
 			continue
 		}
@@ -69,7 +72,7 @@ func sections(run *record.Run) []section {
 			in.Cards = append(in.Cards, cards[id])
 		}
 		if keys[e.Shared] == "" {
-			keys[e.Shared] = fmt.Sprintf("%q %v", []string{e.Found, describe.Cause(e.Event), describe.Leftover(e.Event), e.Stdout, e.Stderr}, e.Steps)
+			keys[e.Shared] = fmt.Sprintf("%q %v %v %v", []string{e.Found, e.YAML, describe.Cause(e.Event), describe.Leftover(e.Event), e.Stdout, e.Stderr}, e.Steps, e.Command, e.Condition)
 		}
 		cards[id].add(e, keys[e.Shared])
 	}
@@ -94,6 +97,17 @@ func (c *card) add(e record.Entry, key string) {
 
 func newVariant(e record.Entry) *variant {
 	v := &variant{Stdout: strings.TrimRight(e.Stdout, "\n"), Stderr: strings.TrimRight(e.Stderr, "\n")}
+	if e.Kind == report.Skip {
+		v.Words, v.Notes = describe.WhySkipped(e.Event)
+		return v
+	}
+	if v.Fields = describe.Printed(e.Event); describe.IsFailure(e.Event) {
+		v.Fields = describe.Evidence(e.Failure(), true)
+	}
+	if e.YAML != "" {
+		v.Stdout, e.Found = strings.TrimRight(e.YAML, "\n"), ""
+	}
+	v.Notes = describe.Paths(e.Event)
 	words := describe.Changes(e.Event)
 	for _, s := range e.Steps {
 		switch diff := s.Diff(); {

@@ -114,7 +114,7 @@ func (r *row) add(t tone, n int, from, to time.Time) {
 func newTimeline(run *record.Run) timeline {
 	t := timeline{run: run, Ticks: ticks(run.Elapsed), tones: map[string]tone{}}
 	entries := slices.DeleteFunc(slices.Concat(run.Entries, run.Unfinished), func(e record.Entry) bool {
-		return e.Kind == report.Warning || e.Kind == report.NewHostKey
+		return e.Kind == report.Warning || e.Kind == report.NewHostKey || e.Kind == report.Skip
 	})
 	for i, e := range entries {
 		if e.Kind == report.Progress { // it may have run to the end

@@ -30,6 +30,7 @@ type Report struct {
 
 	mu       sync.Mutex
 	hosts    map[string][]testCase
+	parts    describe.Parts
 	warnings []string
 	size     int  // of the text in all cases
 	cut      bool // a limit has been applied
@@ -53,9 +54,13 @@ func (r *Report) Exec(at time.Time, e report.Exec) { r.add(record.FromExec(at, e
 func (r *Report) add(e record.Entry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	var complete bool
+	if e.Event, complete = r.parts.Join(e.Event); !complete {
+		return
+	}
 	policy := r.policy
 	if r.size > maxDetailed {
-		if policy.Diffs, policy.Output = false, false; !r.cut {
+		if policy.Diffs, policy.Output, policy.Printed = false, false, false; !r.cut {
 			r.cut, r.warnings = true, append(r.warnings, "warning: the report is too large, so later test cases lack diffs and output")
 		}
 	}
@@ -74,16 +79,18 @@ func (r *Report) add(e record.Entry) {
 }
 
 func newCase(e record.Entry) testCase {
-	c := testCase{Name: text(e.Title()), Class: text(strings.TrimSuffix(e.Host+"."+e.Stage, ".")), Time: seconds(e.Took), Stderr: text(e.Stderr)}
-	why := ""
-	if e.Err != nil {
-		why = describe.Cause(e.Event)
-	} else if e.Status != 0 {
+	f := e.Failure()
+	c := testCase{Name: text(e.Title()), Class: text(strings.TrimSuffix(e.Host+"."+e.Stage, ".")), Time: seconds(e.Took), Stderr: text(f.Stderr)}
+	why, evidence := f.Cause, ""
+	if describe.IsFailure(e.Event) {
+		evidence = fields(describe.Evidence(f, false))
+	}
+	if e.Err == nil && e.Status != 0 {
 		why = fmt.Sprintf("exit status %d", e.Status)
 	}
 	words, diffs := changes(e)
-	c.Stdout = lines(words, diffs, e.Stdout)
-	problem := &outcome{Type: string(e.Result), Message: text(cmp.Or(why, words)), Text: lines(why, e.Stderr, labeled("source", e.Source), labeled("hint", e.Hint))}
+	c.Stdout = lines(words, diffs, f.Stdout, fields(describe.Printed(e.Event)))
+	problem := &outcome{Type: string(e.Result), Message: text(cmp.Or(why, words)), Text: lines(why, f.Stderr, labeled("source", f.Source), evidence, labeled("hint", f.Hint))}
 	switch {
 	case e.Kind == report.Host:
 		c.Name, c.Class, c.Error = "connection", text(e.Host), problem
@@ -96,7 +103,7 @@ func newCase(e record.Entry) testCase {
 	case e.Result == report.Skipped:
 		c.Skipped = problem
 	case e.Result == report.Rescued:
-		c.Stdout = lines("rescued: "+why, e.Stdout)
+		c.Stdout = lines("rescued: "+why, f.Stdout, evidence)
 	}
 	return c
 }
@@ -153,6 +160,14 @@ func (r *Report) Write(w io.Writer, head record.Head, now time.Time, how record.
 		doc.add("hrun", head.Started, []testCase{run})
 	}
 	return doc.write(w)
+}
+
+func fields(all []describe.Field) string {
+	var texts []string
+	for _, f := range all {
+		texts = append(texts, labeled(f.Name, strings.Join(f.Lines, "\n  ")))
+	}
+	return strings.Join(texts, "\n")
 }
 
 func labeled(label, value string) string {

@@ -61,7 +61,7 @@ records nothing.`,
 	fs.IntVarP(&f.most, "max-count", "n", 20, "list at most this `number` of runs; 0 lists all")
 	fs.BoolVarP(&f.diff, "diff", "D", false, "show the recorded diffs")
 	f.output.Register(cmd)
-	fs.Lookup("verbose").Usage = "show a line for each host, with durations"
+	fs.Lookup("verbose").Usage = "show a line for each host, with durations and skipped tasks; -vv adds commands and their output"
 	f.output.RegisterPage(cmd)
 	return cmd
 }

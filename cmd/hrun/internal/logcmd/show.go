@@ -86,6 +86,12 @@ func (f *logFlags) footer(run *record.Run) string {
 	}
 	asked := slices.DeleteFunc(slices.Clone(run.Entries), func(e record.Entry) bool { return !f.diff && e.Kind != record.Exec })
 	notes := append(run.Caveats(), record.WithheldNotes(asked)...)
+	if f.output.Verbosity() > 0 {
+		notes = append(notes, run.SkipNotes()...)
+	}
+	if f.output.Printed() && !run.Printed && run.ID != "" && run.Summary != nil {
+		notes = append(notes, "The commands of tasks that succeeded were not recorded. -vv keeps them for one run, with their output, and HRUN_HISTORY=full for all.")
+	}
 	for _, text := range run.Errors {
 		notes = append(notes, "error: "+human.Clean(text))
 	}

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
 )
@@ -18,7 +20,7 @@ func (f *Flags) Hiding(out Reporter, o outlet.Outlet, diff bool) Reporter {
 
 // Policy returns what an outlet shows of the run that is being recorded.
 func (f *Flags) Policy(o outlet.Outlet, diff bool) outlet.Policy {
-	return o.Policy(outlet.Request{Diff: diff, Secrets: f.secrets})
+	return o.Policy(outlet.Request{Diff: diff, Printed: f.Printed(), Secrets: f.secrets})
 }
 
 // hidingAdHoc is like Hiding. It leaves facts and the output of commands alone, since they are
@@ -55,6 +57,12 @@ func (h hiding) Report(e report.Event) {
 	for _, text := range []*string{&e.Found, &e.Stdout, &e.Stderr} {
 		*text = h.policy.Text(*text)
 	}
+	if !h.policy.Printed && !describe.IsFailure(e) {
+		e.Command = nil
+	}
+	if describe.Censor(&e, h.policy.Code); h.policy.Verbatim && e.Command != nil { // a failure shows it unasked
+		e.Command.Line = redact.Code(e.Command.Line)
+	}
 	e.Steps = slices.Clone(e.Steps)
 	for i, s := range e.Steps {
 		if e.Playbook && h.withholds(s) {
@@ -63,6 +71,7 @@ func (h hiding) Report(e report.Event) {
 		}
 		s.Was, s.Want = h.policy.Sides(s.Was, s.Want)
 		s.Field, s.Expect = h.policy.Message(s.Field), h.policy.Text(s.Expect)
+		s.Path, s.Summary.Planned, s.Summary.Done = h.policy.Name(s.Path), h.policy.Message(s.Summary.Planned), h.policy.Message(s.Summary.Done)
 		e.Steps[i] = s
 	}
 	h.Reporter.Report(e)

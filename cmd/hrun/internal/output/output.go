@@ -36,7 +36,7 @@ func (f *Flags) RegisterAs(cmd *cobra.Command, letter string) {
 	f.format = "human"
 	fs := cmd.Flags()
 	fs.VarP(&f.format, "output", letter, "output `format`: human, or json (one object per line)")
-	fs.CountVarP(&f.verbose, "verbose", "v", "show every task of every host, with durations and round trips")
+	fs.CountVarP(&f.verbose, "verbose", "v", "show every task of every host, with durations, round trips and why it was skipped; -vv adds commands and their output")
 	_ = cmd.RegisterFlagCompletionFunc("output", completeFormat)
 	fs.BoolVar(&f.noColor, "no-color", false, "disable colors (or set NO_COLOR); a terminal still shows live progress")
 }
@@ -46,6 +46,9 @@ func (f *Flags) JSON() bool { return f.format == "json" }
 
 // Verbosity returns how often -v is given.
 func (f *Flags) Verbosity() int { return f.verbose }
+
+// Printed reports whether the commands of all tasks are asked for, with their output.
+func (f *Flags) Printed() bool { return f.verbose > 1 }
 
 // SetVerbosity stands for that many -v.
 func (f *Flags) SetVerbosity(n int) { f.verbose = n }
@@ -85,7 +88,7 @@ func (f *Flags) Reporter(ctx context.Context, in *invocation.Invocation, o human
 
 // human fills in the options that depend on the flags and the terminal.
 func (f *Flags) human(in *invocation.Invocation, o human.Options) human.Options {
-	o.Verbose = f.verbose > 0
+	o.Verbose, o.Printed = f.verbose > 0, f.Printed()
 	file, ok := in.Stdout.(*os.File)
 	if !ok || in.Config.Getenv("TERM") == "dumb" || !term.IsTerminal(int(file.Fd())) {
 		return o

@@ -30,6 +30,8 @@ type Head struct {
 	Inventory []string  `json:"inventory,omitempty"`
 	Check     bool      `json:"check,omitempty"`
 
+	Printed bool `json:"printed,omitempty"` // it has the commands of all tasks, and their output
+
 	Distributed string `json:"distributed,omitempty"` // the ID of the run, if workers do it
 }
 
@@ -78,6 +80,11 @@ type event struct {
 
 	Leftover *report.Leftover `json:"leftover,omitempty"`
 
+	Command   *command   `json:"command,omitempty"`
+	Condition *condition `json:"condition,omitempty"`
+	Quote     *quote     `json:"quote,omitempty"`
+	YAML      string     `json:"yaml,omitempty"`
+
 	Status   int  `json:"rc,omitempty"`
 	Withheld bool `json:"withheld,omitempty"`  // diffs or output were left out
 	TooLarge bool `json:"too_large,omitempty"` // because of a size limit
@@ -92,6 +99,25 @@ type step struct {
 	Planned  string   `json:"planned,omitempty"`
 	Done     string   `json:"done,omitempty"`
 	Complete bool     `json:"complete,omitempty"`
+	Path     string   `json:"path,omitempty"`
+}
+
+type command struct {
+	Line   string `json:"line,omitempty"`
+	Status int    `json:"rc,omitempty"`
+	Stdout string `json:"stdout,omitempty"`
+	Stderr string `json:"stderr,omitempty"`
+}
+
+type condition struct {
+	Keyword string      `json:"keyword"`
+	Text    string      `json:"text"`
+	Values  [][2]string `json:"values,omitempty"` // name and text
+}
+
+type quote struct {
+	Source string `json:"source"`
+	Text   string `json:"text"`
 }
 
 type hostKey struct {
@@ -112,6 +138,8 @@ type end struct {
 	Partial bool     `json:"partial,omitempty"`
 	Errors  []string `json:"errors,omitempty"`
 	Omitted int      `json:"omitted,omitempty"` // results for which there was no room
+
+	OmittedSkips int `json:"omitted_skips,omitempty"` // likewise
 
 	Summary *summary   `json:"summary,omitempty"`
 	Spans   [][2]int64 `json:"spans,omitempty"` // by host: its first and last activity
@@ -140,6 +168,8 @@ type counts struct {
 	Locked      bool `json:"locked,omitempty"`
 	Rescued     int  `json:"rescued,omitempty"`
 	Unchecked   int  `json:"unchecked,omitempty"`
+
+	Inapplicable int `json:"inapplicable,omitempty"`
 }
 
 // tally counts the results of a task that are not kept one by one.
@@ -159,12 +189,19 @@ func store(e Entry) event {
 		Playbook: e.Playbook, Leftover: e.Leftover,
 		Source: e.Source, WarningName: e.WarningName, Status: e.Status, Withheld: e.Withheld, TooLarge: e.TooLarge,
 		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked,
+		Command: (*command)(e.Command), Quote: (*quote)(e.Quote), YAML: e.YAML,
+	}
+	if c := e.Condition; c != nil {
+		s.Condition = &condition{Keyword: c.Keyword, Text: c.Text}
+		for _, v := range c.Values {
+			s.Condition.Values = append(s.Condition.Values, [2]string{v.Name, v.Text})
+		}
 	}
 	if e.Err != nil {
 		s.Error, s.OfHost = strings.CutPrefix(e.Err.Error(), e.Host+": ")
 	}
 	for _, d := range e.Steps {
-		s.Steps = append(s.Steps, step{d.Field, d.Was, d.Want, d.Expect, d.Op, d.Summary.Planned, d.Summary.Done, d.Summary.Complete})
+		s.Steps = append(s.Steps, step{d.Field, d.Was, d.Want, d.Expect, d.Op, d.Summary.Planned, d.Summary.Done, d.Summary.Complete, d.Path})
 	}
 	return s
 }
@@ -176,13 +213,20 @@ func (s event) load() Entry {
 		Stderr: s.Stderr, Tries: s.Tries, Bridged: s.Bridged, Locked: s.Locked, Warning: s.Warning, HostKey: (*report.HostKey)(s.HostKey),
 		Playbook: s.Playbook, Leftover: s.Leftover,
 		Source: s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran, Unchecked: s.Unchecked,
+		Command: (*report.Command)(s.Command), Quote: (*report.Quote)(s.Quote), YAML: s.YAML,
 	}}
+	if c := s.Condition; c != nil {
+		e.Condition = &report.Condition{Keyword: c.Keyword, Text: c.Text}
+		for _, v := range c.Values {
+			e.Condition.Values = append(e.Condition.Values, report.Value{Name: v[0], Text: v[1]})
+		}
+	}
 	if s.Error != "" {
 		e.Err = errors.New(s.Error)
 	}
 	for _, d := range s.Steps {
 		e.Steps = append(e.Steps, report.Step{
-			Field: d.Field, Was: d.Was, Want: d.Want, Expect: d.Expect, Op: d.Op, Summary: tasks.Summary{Planned: d.Planned, Done: d.Done, Complete: d.Complete},
+			Field: d.Field, Was: d.Was, Want: d.Want, Expect: d.Expect, Op: d.Op, Path: d.Path, Summary: tasks.Summary{Planned: d.Planned, Done: d.Done, Complete: d.Complete},
 		})
 	}
 	return e

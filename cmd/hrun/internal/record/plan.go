@@ -3,7 +3,9 @@ package record
 import (
 	"errors"
 	"slices"
+	"strings"
 
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/redact"
 	"github.com/hrun-dev/hrun/runner/plan"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -15,20 +17,23 @@ import (
 func OfPlan(p plan.Plan, policy Policy) (*Run, error) {
 	r := NewRecorder(p.Made, nil, policy)
 	totals := map[string]*Host{}
-	for _, t := range p.Tasks {
+	for i, t := range p.Tasks {
 		e := report.Event{Kind: report.Task, Time: p.Made, Host: t.Host, Stage: t.Stage, Task: t.Task, ID: t.ID, Result: t.Result}
 		e.Opaque, e.Provisional, e.Ran = t.Opaque, t.Provisional, t.Ran
 		e.Playbook = true // so that its name stays as the plan has it
 		for _, s := range t.Steps {
-			e.Steps = append(e.Steps, stepOf(s))
+			e.Steps = append(e.Steps, stepOf(s, t.Path))
 		}
+		e.Continued = i+1 < len(p.Tasks) && continues(p.Tasks[i+1], t)
 		if t.Why != "" {
 			e.Err = errors.New(t.Why)
 		}
 		if totals[t.Host] == nil {
 			totals[t.Host] = &Host{}
 		}
-		totals[t.Host].note(Entry{Event: e}, new(starts[Entry]))
+		if !e.Continued {
+			totals[t.Host].note(Entry{Event: e}, new(starts[Entry]))
+		}
 		r.Report(e)
 	}
 	s := &report.Summary{Check: true, Hosts: map[string]report.Counts{}}
@@ -44,11 +49,21 @@ func OfPlan(p plan.Plan, policy Policy) (*Run, error) {
 	return run, err
 }
 
-// stepOf restores the words for a command, which a plan does not keep.
-func stepOf(s plan.Step) report.Step {
+// continues reports whether a task of a plan is a further part of the one before it. The ID of
+// a part ends in its number, as in "4[#1]".
+func continues(t, before plan.Task) bool {
+	whole, _, isPart := strings.Cut(t.ID, "[#")
+	other, _, _ := strings.Cut(before.ID, "[#")
+	return isPart && whole == other && t.Host == before.Host && t.Stage == before.Stage && t.Result == before.Result
+}
+
+// stepOf restores the words for a command and for packages, which a plan does not keep.
+func stepOf(s plan.Step, path string) report.Step {
 	step := report.Step{Field: s.Field, Was: s.Was, Want: s.Want}
 	if step == (report.Step{Field: "command", Was: "due", Want: "done"}) {
 		step.Op, step.Summary = tasks.Run, tasks.Summary{Planned: "would run", Done: "ran", Complete: true}
+	} else if step.Path = path; s.Field == "packages" {
+		step.Summary = describe.Packages(s.Was, s.Want)
 	}
 	return step
 }

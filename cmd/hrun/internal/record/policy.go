@@ -52,12 +52,17 @@ func (p Policy) apply(e Entry) event {
 	e = p.withoutOutput(e)
 	steps := e.Steps
 	e.Steps = nil
+	size := 0 // a task may write a whole tree
 	for _, s := range steps {
 		if e.Playbook && !p.Diffs && outlet.IsContent(s.Field, s.Was, s.Want) && !strings.Contains(s.Was+s.Want, "\n") {
 			s.Was, s.Want = outlet.WithoutContent(s.Was, s.Want) // its summary would quote it
 			e.Withheld = true
 		}
-		if large := max(len(s.Was), len(s.Want)) > maxText; large || !p.Diffs {
+		large := max(len(s.Was), len(s.Want)) > maxText || size > maxDetailed
+		if !large {
+			size += len(s.Was) + len(s.Want)
+		}
+		if large || !p.Diffs {
 			if !describe.IsComplete(e.Event, s) {
 				words, _ := describe.Step(e.Event, s)
 				s.Op, e.Withheld = tasks.Step{Op: s.Op, Was: s.Was, Want: s.Want}.Operation(), true
@@ -67,7 +72,12 @@ func (p Policy) apply(e Entry) event {
 		}
 		e.Steps = append(e.Steps, p.step(s))
 	}
-	s, o := store(e), outlet.Policy(p)
+	o := outlet.Policy(p)
+	if len(e.YAML) > maxText { // Found has its beginning
+		e.YAML, e.Withheld, e.TooLarge = "", true, true
+	}
+	describe.Censor(&e.Event, o.Code)
+	s := store(e)
 	s.Error, s.Stage, s.Task = o.Error(s.Error, cmp.Or(s.Stage, s.Task)), o.Name(s.Stage), o.Title(s.Task, s.Playbook)
 	s.Found, s.Hint, s.Warning = o.Text(s.Found), o.Message(s.Hint), o.Warning(s.Warning, e.WarningName)
 	for _, text := range []*string{&s.Error, &s.Stage, &s.Task, &s.Found, &s.Hint, &s.Warning} {
@@ -84,6 +94,9 @@ func (p Policy) apply(e Entry) event {
 
 // withoutOutput drops the output of a command that has succeeded, unless it is to be kept.
 func (p Policy) withoutOutput(e Entry) Entry {
+	if !p.Printed && !describe.IsFailure(e.Event) {
+		e.Command = nil
+	}
 	if e.Kind == Exec && !p.Output && !e.Failed() && len(e.Stdout)+len(e.Stderr) > 0 {
 		e.Withheld, e.Stdout, e.Stderr = true, "", ""
 	}
@@ -93,7 +106,7 @@ func (p Policy) withoutOutput(e Entry) Entry {
 func (p Policy) step(s report.Step) report.Step {
 	o := outlet.Policy(p)
 	s.Was, s.Want = onlyHunks(o.Sides(s.Was, s.Want))
-	s.Expect = o.Text(s.Expect)
+	s.Expect, s.Path = o.Text(s.Expect), o.Name(s.Path)
 	for _, text := range []*string{&s.Field, &s.Summary.Planned, &s.Summary.Done} {
 		*text = o.Message(*text)
 	}

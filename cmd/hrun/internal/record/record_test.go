@@ -61,8 +61,9 @@ func TestEveryFieldSurvives(t *testing.T) {
 	summary.Elapsed, summary.Hosts = time.Second, map[string]report.Counts{"x": counts}
 	e.Digest, e.Line, e.Summary = "", "", nil
 	e.Steps[0].Private = false // only for plans
+	e.Continued = false        // the parts of a task are stored as one
 	e.Kind, e.Time, e.Took, e.Err = report.Task, at(30), 20*time.Millisecond, errors.New("x: broken")
-	r := NewRecorder(at(0), nil, Policy{Diffs: true})
+	r := NewRecorder(at(0), nil, Policy{Diffs: true, Printed: true})
 	r.Report(e)
 	r.Report(report.Event{Kind: report.Done, Summary: summary})
 	r.End(at(40), Ending{})

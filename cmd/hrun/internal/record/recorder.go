@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/runner/report"
 )
@@ -17,6 +18,10 @@ const (
 	maxDistinct = 24 << 20 // and after which new ones are only counted
 	maxSeen     = 500_000  // results, after which only failures are kept
 	maxTallies  = 5000
+
+	// Tasks that do not apply have limits of their own, so that they crowd out nothing else.
+	maxSkips     = 100_000
+	maxSkipBytes = 2 << 20
 )
 
 // Ending is how a command ended.
@@ -45,6 +50,8 @@ type Recorder struct {
 	end     end
 	size    int // of the distinct events
 	seen    int
+	parts   describe.Parts
+	skips   skips
 }
 
 // activity is what a host has been doing.
@@ -69,7 +76,7 @@ func NewRecorder(started time.Time, hosts []string, policy Policy) *Recorder {
 }
 
 // Report implements [report.Reporter].
-func (r *Recorder) Report(e report.Event) { r.add(Entry{Event: e}) }
+func (r *Recorder) Report(e report.Event) { r.add(r.policy.withoutOutput(Entry{Event: e})) }
 
 // Exec records the result of a command.
 func (r *Recorder) Exec(at time.Time, e report.Exec) {
@@ -114,7 +121,10 @@ func (r *Recorder) add(e Entry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	at := r.since(e.Time)
-	switch {
+	var complete bool
+	switch e.Event, complete = r.parts.Join(e.Event); {
+	case !complete:
+		return
 	case e.Kind == report.Done:
 		r.summarize(e.Summary)
 		return
@@ -136,10 +146,13 @@ func (r *Recorder) add(e Entry) {
 		if e.Line != "" || !isTask(e.Task) || !h.started.add(e.Event, struct{}{}) {
 			return
 		}
+	case report.Skip:
+		r.keepSkip(e, h.number, at)
+		return
 	case report.Task:
 		t := r.tally(e.Event, at)
 		switch _, ran := h.started.end(e.Event); {
-		case ran, e.Unchecked, e.Leftover != nil:
+		case ran, e.Unchecked, e.Leftover != nil, e.Command != nil:
 		case e.Result == report.OK && e.Found == "" && !e.Bridged && !e.Opaque && !e.Ran:
 			t.OK++
 			return
@@ -183,17 +196,23 @@ func (r *Recorder) number(e Entry) (n int, ok bool) {
 	}
 	policy := r.policy
 	if r.size > maxDetailed {
-		policy.Diffs, policy.Output = false, false
+		policy.Diffs, policy.Output, policy.Printed = false, false, false
 	}
 	kept := policy.apply(e)
 	if wanted := e.Kind == Exec && r.policy.Output || e.Kind != Exec && r.policy.Diffs; wanted && kept.Withheld {
 		kept.TooLarge = true
 	}
+	if e.Command != nil && kept.Command == nil {
+		kept.Withheld, kept.TooLarge = true, true
+	}
 	text, _ := json.Marshal(kept)
-	n, r.size = len(r.events), r.size+len(text)
+	n, r.size = r.distinct(), r.size+len(text)
 	r.events[key], r.batch.Events = n, append(r.batch.Events, kept)
 	return n, true
 }
+
+// distinct returns how many events have a number.
+func (r *Recorder) distinct() int { return len(r.events) + len(r.skips.numbers) }
 
 func (r *Recorder) tally(e report.Event, at int64) *tally {
 	key := [2]string{e.Stage, e.Task}

@@ -21,7 +21,7 @@ type Run struct {
 	Elapsed time.Duration // until the end, or else the last entry
 
 	Hosts   []Host
-	Entries []Entry // in order, without tasks that were in sync or skipped
+	Entries []Entry // in order, without tasks that were in sync, or skipped after a failure
 	Tasks   []Task  // in order of their first result; only if the run has ended
 	Omitted int     // entries for which the record had no room
 
@@ -30,6 +30,8 @@ type Run struct {
 
 	// Summary is nil for a command of exec, and for a run that has not ended.
 	Summary *report.Summary
+
+	omittedSkips int
 }
 
 // State says whether a record has an end, or why it has none.
@@ -169,8 +171,10 @@ func Assemble(head Head, batches ...Batch) (*Run, error) {
 func (h *Host) note(e Entry, started *starts[Entry]) Entry {
 	if e.Kind == report.Progress {
 		started.add(e.Event, e)
-	} else if first, ok := started.end(e.Event); ok {
-		e.Began = first.Time
+	} else if e.Kind != report.Skip { // a task of the same name may have started in a chain
+		if first, ok := started.end(e.Event); ok {
+			e.Began = first.Time
+		}
 	}
 	if h.To = e.Time; h.From.IsZero() {
 		h.From = e.Began
@@ -187,7 +191,11 @@ func (h *Host) note(e Entry, started *starts[Entry]) Entry {
 	case report.Rescued:
 		c.Rescued++
 	case report.Skipped:
-		c.Skipped++
+		if e.Kind == report.Skip {
+			c.Inapplicable++
+		} else {
+			c.Skipped++
+		}
 	case report.Failed, report.Lost:
 		c.Failed++
 	case report.Unreachable:
@@ -197,7 +205,7 @@ func (h *Host) note(e Entry, started *starts[Entry]) Entry {
 }
 
 func (r *Run) finish(e *end) {
-	r.State, r.Elapsed, r.Omitted = Ended, milliseconds(e.Elapsed), e.Omitted
+	r.State, r.Elapsed, r.Omitted, r.omittedSkips = Ended, milliseconds(e.Elapsed), e.Omitted, e.OmittedSkips
 	r.Ending = Ending{Status: e.Status, Interrupted: e.Stopped, Pending: e.Pending, Detached: e.Left, Attach: e.Attach, Partial: e.Partial, Errors: e.Errors}
 	for i, span := range e.Spans[:min(len(e.Spans), len(r.Hosts))] {
 		if span != [2]int64{} {

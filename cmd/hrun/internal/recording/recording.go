@@ -32,6 +32,7 @@ type Options struct {
 	Inventory   []string
 	Extra       []string // the arguments of -e
 	Check, Diff bool
+	Printed     bool // -vv
 
 	// IsSecret, if set, reports whether the keys lead to a variable whose type is a secret.
 	IsSecret func(keys []string) bool
@@ -75,7 +76,7 @@ func Begin(ctx context.Context, in *invocation.Invocation, o Options) (*Recordin
 	if !recorded && o.Page == "" && !o.JUnit {
 		return r, nil
 	}
-	asked := outlet.Request{Diff: o.Diff, Page: o.Page != "", Full: store.Full, Secrets: secrets}
+	asked := outlet.Request{Diff: o.Diff, Page: o.Page != "", Full: store.Full, Printed: o.Printed, Secrets: secrets}
 	dir, _ := os.Getwd() // it may be gone
 	r.head = record.Head{
 		Format: record.Format, Hrun: gotool.Version(), Started: time.Now(), User: in.Actor(), Dir: dir, Command: command, Inventory: inventory, Check: o.Check,
@@ -97,6 +98,7 @@ func Begin(ctx context.Context, in *invocation.Invocation, o Options) (*Recordin
 	if recorded {
 		r.head.ID = history.NewID()
 		policy := record.Policy(outlet.History.Policy(asked))
+		r.head.Printed = policy.Printed
 		r.journal = store.Begin(r.head, record.NewRecorder(r.head.Started, o.Hosts, policy))
 		r.sinks = append(r.sinks, r.journal)
 	}

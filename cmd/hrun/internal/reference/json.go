@@ -45,7 +45,7 @@ func jsonType(goType string) string {
 	switch {
 	case strings.HasPrefix(goType, "[]"):
 		return "array"
-	case strings.HasPrefix(goType, "map["):
+	case strings.HasPrefix(goType, "map["), strings.HasPrefix(goType, "*"):
 		return "object"
 	case strings.HasPrefix(goType, "int"):
 		return "integer"
