@@ -188,8 +188,8 @@ const (
 	Likely
 
 	// Certain means that exactly this step is next, if the steps that chain succeed, the others are
-	// in sync, and none alters its [Step.Sources]. The engine may then run it early, and [Driver.Do]
-	// finds it done. If the step has a later [Step.Position], that also holds if an edit turns out
+	// in sync, and none alters its [Ordering.Sources]. The engine may then run it early, and [Driver.Do]
+	// finds it done. If the step has a later [Ordering.Position], that also holds if an edit turns out
 	// otherwise than expected, and whatever the edits of other hosts come to.
 	Certain
 )

@@ -32,10 +32,11 @@ type Step struct {
 	Timeout, Delay time.Duration // 0 means the run's default
 	Attempts       int           // 0 means the run's default
 	User           string        // that the task's scripts run as; empty means the shell's
-	IgnoreFailure  bool
-	Caller         Caller // that has added the step
 
 	On *inventory.Host // runs the task instead of its owner; may be nil
+
+	Caller        Caller // that has added the step
+	IgnoreFailure bool
 
 	// Exclusive means that On may be at work itself, so the task has to wait until all
 	// hosts have paused or finished.
@@ -52,8 +53,8 @@ type Step struct {
 	Flow   *Flow   // of a Stream
 
 	// For the steps of a flow:
-	Hidden   bool   // its diff and its output are not shown
 	Source   string // of a hidden step: stands for its digest; see [Verdict.Source]
+	Hidden   bool   // its diff and its output are not shown
 	Terse    bool   // its diff shows no values
 	Harmless bool   // if it always runs, that leaves the host as it is, so check mode need not wait for it
 	DryRun   bool   // its change is only planned, also when the run applies changes
@@ -62,8 +63,21 @@ type Step struct {
 	Handles  bool   // it belongs to a handler
 	Guarded  bool   // if it always runs, its probe still tells whether an interrupted try has to be repeated
 	ReadOnly bool   // if it always runs, it is declared to change nothing, so an interrupted try is repeated
-	Chains   bool   // if it always runs or has an Edit, it may share a round trip with others; see [Certain]
+	Chains   bool   // if it always runs or has an [Ordering.Edit], it may share a round trip with others; see [Certain]
 
+	Undecided bool // only its output tells whether it has changed anything
+	Probing   Probing
+	Login     *Login // nil if its scripts run with hrun's own settings
+
+	ordering *Ordering // apart, since a large fleet has many steps without one
+
+	// Similar may be a task whose probe, if it was sent ahead of time, can show that this one
+	// is in sync.
+	Similar tasks.Task
+}
+
+// Ordering is what decides whether a step of a flow may run ahead of others, or at the same time.
+type Ordering struct {
 	// Edit, if not nil, says what the step does to its one path, given the output of its probe. It
 	// reports false if there is more to it.
 	Edit func(got string) (Edit, bool)
@@ -78,15 +92,18 @@ type Step struct {
 	// Overlaps lets the step run at the same time as others of its machine that do, unless their Claims conflict.
 	Overlaps bool
 	Claims   []effect.Claim
-
-	Probing   Probing
-	Login     *Login // nil if its scripts run with hrun's own settings
-	Undecided bool   // only its output tells whether it has changed anything
-
-	// Similar may be a task whose probe, if it was sent ahead of time, can show that this one
-	// is in sync.
-	Similar tasks.Task
 }
+
+// Ordering returns what [Step.SetOrdering] has set, or the zero value.
+func (s *Step) Ordering() Ordering {
+	if s.ordering == nil {
+		return Ordering{}
+	}
+	return *s.ordering
+}
+
+// SetOrdering does not affect copies of the step.
+func (s *Step) SetOrdering(o Ordering) { s.ordering = &o }
 
 // The IDs of facts that check mode cannot get. They stand for the work that the recipe
 // would add once it knows them.

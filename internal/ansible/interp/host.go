@@ -178,14 +178,15 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	}
 	template.Login = &to.login
 	template.Optional = to.on != nil && k.bool(c.scope.keywords.IgnoreUnreachable, false)
+	var ordering program.Ordering
 	if editor, ok := soleEditor(ts); ok && c.steps == 0 && h.request != nil && h.request.Sole {
-		template.Edit, c.edits = editor.Edit, true
+		ordering.Edit, c.edits = editor.Edit, true
 	}
 	if c.hasCompany() {
-		template.Position, template.Free = c.scope.position, c.free
+		ordering.Position, ordering.Free = c.scope.position, c.free
 	}
 	if c.ahead != nil {
-		template.Sources, c.ahead.sources = c.ahead.sources, nil
+		ordering.Sources, c.ahead.sources = c.ahead.sources, nil
 	}
 	template.Chains, template.Handles = c.chains(), c.scope.handler
 	template.ReadOnly = c.run.worker && c.declaredReadOnly(&k, c.run.modules[c.task.Module])
@@ -243,9 +244,11 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 			s.Similar = wrap(similar.Similar())
 		}
 		s.Probing = h.probing(t)
+		own := ordering
 		if o, ok := t.(module.Overlapping); ok && c.ahead == nil && len(c.driver.Batch().Hosts) > 1 {
-			s.Claims, s.Overlaps = o.Overlaps()
+			own.Claims, own.Overlaps = o.Overlaps()
 		}
+		s.SetOrdering(own)
 		if g, ok := t.(module.Guarded); ok {
 			s.Guarded = g.Guarded()
 		}

@@ -129,7 +129,7 @@ type Host interface {
 // Similar is a task that can tell that it is in sync from the probe of another one.
 type Similar interface{ Similar() tasks.Task }
 
-// Editor is a task that manages one path; see [program.Step.Edit] and [Call.Sole].
+// Editor is a task that manages one path; see [program.Ordering.Edit] and [Call.Sole].
 type Editor interface {
 	Edit(got string) (program.Edit, bool)
 }

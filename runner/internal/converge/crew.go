@@ -190,7 +190,7 @@ func (f *Fleet) delegations(w Width, crew []*member) []*member {
 	switch i := slices.IndexFunc(crew, func(k *member) bool { return k.paused.why == delegating }); {
 	case i < 0:
 		return paused(crew, func(p pause) bool { return p.why == delegated })
-	case crew[i].paused.step.Overlaps && !f.cfg.Check && f.width(w) != 1:
+	case crew[i].paused.step.Ordering().Overlaps && !f.cfg.Check && f.width(w) != 1:
 		return f.wave(paused(crew[i:], func(p pause) bool { return p.why == delegating }))
 	default: // one at a time, so that no edit of a file is lost
 		return []*member{crew[i]}

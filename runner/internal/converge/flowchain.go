@@ -38,11 +38,11 @@ type flowChain struct {
 // chainAfter returns the chain that starts with a plan.
 func (d *driver) chainAfter(p plan) *flowChain {
 	s := p.item.step
-	c := &flowChain{open: !d.Check() && p.chains(), position: s.Position}
+	c := &flowChain{open: !d.Check() && p.chains(), position: s.Ordering().Position}
 	if p.item.edit = nil; !c.open {
 		return c
 	}
-	if c.passes = d.granted.covers; s.Free {
+	if c.passes = d.granted.covers; s.Ordering().Free {
 		c.passes = func(*program.Step, program.Edit) bool { return true }
 	}
 	if c.position == nil || !d.mayPass() {
@@ -57,12 +57,12 @@ func (d *driver) chainAfter(p plan) *flowChain {
 // of a chain, and a takeover would be in doubt about it.
 func (p plan) chains() bool {
 	it := p.item
-	return p.err == nil && (p.change.Always || it.step.Edit != nil && !p.change.Empty()) &&
+	return p.err == nil && (p.change.Always || it.step.Ordering().Edit != nil && !p.change.Empty()) &&
 		it.step.Chains && !it.step.DryRun && it.tries() == 1 && it.owner.mirror == nil
 }
 
 func (p plan) edit() (e program.Edit, ok bool) {
-	if describe := p.item.step.Edit; describe != nil && p.from != "" {
+	if describe := p.item.step.Ordering().Edit; describe != nil && p.from != "" {
 		return describe(p.from)
 	}
 	return e, false
@@ -123,10 +123,10 @@ func (c *flowChain) admits(p plan) bool {
 	switch {
 	case p.item.started != nil || ok && c.outdates(e):
 		return false
-	case len(s.Sources) > 0 && (c.wide || c.altered.concern(s.Sources)):
+	case len(s.Ordering().Sources) > 0 && (c.wide || c.altered.concern(s.Ordering().Sources)):
 		return false
 	}
-	return slices.Equal(s.Position, c.position) || ok && c.passes != nil && !e.Wide && c.passes(s, e)
+	return slices.Equal(s.Ordering().Position, c.position) || ok && c.passes != nil && !e.Wide && c.passes(s, e)
 }
 
 // enlist makes the items of a chain ready to run, and returns the other items that are to be probed after it.

@@ -25,12 +25,12 @@ func (f *Fleet) wave(waiting []*member) (due []*member) {
 	var claimed []effect.Claim // also by those that have to wait, which keeps edits in the order of the hosts
 	for _, k := range waiting {
 		s := k.paused.step
-		if !s.Overlaps {
+		if !s.Ordering().Overlaps {
 			continue
 		}
 		to := f.Host(*s.On)
-		at, conflict := desks[to], effect.Conflict(s.Claims, claimed)
-		claimed = append(claimed, s.Claims...)
+		at, conflict := desks[to], effect.Conflict(s.Ordering().Claims, claimed)
+		claimed = append(claimed, s.Ordering().Claims...)
 		if conflict || owners[to] || desks[k.host] != nil || at != nil && !at.serves(s) {
 			continue
 		}

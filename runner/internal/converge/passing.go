@@ -31,7 +31,7 @@ type offer struct {
 
 // covers reports whether a granted offer lets a step run before the other hosts have come to it.
 func (o *offer) covers(s *program.Step, e program.Edit) bool {
-	return o != nil && slices.Compare(s.Position, o.horizon) <= 0 && slices.Equal(o.claims[s.ID].Names, e.Names)
+	return o != nil && slices.Compare(s.Ordering().Position, o.horizon) <= 0 && slices.Equal(o.claims[s.ID].Names, e.Names)
 }
 
 // mayPass reports whether the host would go on whatever becomes of the others. With one fork, the hosts
@@ -43,8 +43,8 @@ func (d *driver) mayPass() bool {
 
 // propose returns the host's offer, or nil if it need not wait for a horizon before it goes on with a plan.
 func (d *driver) propose(p plan, ahead program.Lookahead) *offer {
-	h, at := d.host, p.item.step.Position
-	if at == nil || p.item.step.Free || ahead == nil || h.fleet.cfg.NoLookahead || d.Check() || h.mirror != nil || !p.chains() && !h.member.invited {
+	h, at := d.host, p.item.step.Ordering().Position
+	if at == nil || p.item.step.Ordering().Free || ahead == nil || h.fleet.cfg.NoLookahead || d.Check() || h.mirror != nil || !p.chains() && !h.member.invited {
 		return nil
 	}
 	if last := d.granted; last != nil && (slices.Equal(at, last.from) || slices.Compare(at, last.horizon) < 0) || !d.mayPass() {
@@ -55,17 +55,17 @@ func (d *driver) propose(p plan, ahead program.Lookahead) *offer {
 	var current []claim
 	add := func(p plan) bool {
 		s := p.item.step
-		if !slices.Equal(s.Position, o.horizon) {
+		if !slices.Equal(s.Ordering().Position, o.horizon) {
 			if !earlier.extend(current, 1) { // the horizon will be before that task
 				return false
 			}
-			o.horizon, current = s.Position, nil
+			o.horizon, current = s.Ordering().Position, nil
 		}
 		e, ok := p.edit()
 		if !ok || e.Wide || p.err != nil {
 			return false
 		}
-		c := claim{e, o, s.Position, s.Sources}
+		c := claim{e, o, s.Ordering().Position, s.Ordering().Sources}
 		current = append(current, c)
 		set(&o.claims, s.ID, c)
 		return len(o.claims) < d.claims.size
@@ -79,7 +79,7 @@ func (d *driver) propose(p plan, ahead program.Lookahead) *offer {
 				return program.Outcome{}, program.ErrEnough
 			}
 			p := plan{item: d.flow.child(s), err: errNotObserved}
-			if holder := h.holder(p.item, 0); s.Edit != nil && holder != nil && holder.seen != nil {
+			if holder := h.holder(p.item, 0); s.Ordering().Edit != nil && holder != nil && holder.seen != nil {
 				p.item.seen = holder.seen
 				p = p.item.planTask()
 			}

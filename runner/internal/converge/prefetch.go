@@ -185,7 +185,7 @@ func (d *driver) expect(current *item, ahead program.Lookahead, changing bool, c
 	pastChange := false
 	peek := func(it *item, how program.Confidence) (program.Outcome, error) {
 		o, p, err := d.peek(it, how, chain)
-		if err == program.ErrEnough && p.chains() && (it.step.Edit != nil || len(d.Batch().Hosts) <= 1 && !changing) {
+		if err == program.ErrEnough && p.chains() && (it.step.Ordering().Edit != nil || len(d.Batch().Hosts) <= 1 && !changing) {
 			pastChange, o, err = true, p.outcome(true), nil
 		}
 		return o, err

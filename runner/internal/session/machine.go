@@ -52,8 +52,8 @@ func (b *Batch) use() *use {
 		if !p.hasLogin() {
 			return &use{}
 		}
-		if u.claims = append(u.claims, p.Step.Claims...); i < len(b.Chain) && !b.Chain[i].Change.Empty() {
-			u.shared = u.shared && p.Step.Overlaps && len(b.Chain[i].Notify) == 0
+		if u.claims = append(u.claims, p.Step.Ordering().Claims...); i < len(b.Chain) && !b.Chain[i].Change.Empty() {
+			u.shared = u.shared && p.Step.Ordering().Overlaps && len(b.Chain[i].Notify) == 0
 		}
 	}
 	return u

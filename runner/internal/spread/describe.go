@@ -34,7 +34,7 @@ func choices() map[reflect.Type]choice {
 		reflect.TypeFor[recipes.Handler]():      only("Name", "Action"),
 		reflect.TypeFor[recipes.Need]():         without("Refused"),
 		reflect.TypeFor[program.Part]():         without("Work", "Before", "After", "Gate", "End"),
-		reflect.TypeFor[program.Step]():         without("Caller", "Exclusive", "Overlaps", "Claims", "If", "Covers"),
+		reflect.TypeFor[program.Step]():         without("Caller", "Exclusive", "ordering", "If", "Covers"),
 		reflect.TypeFor[program.Block]():        without("Body", "Rescue", "Always"),
 		reflect.TypeFor[program.Flow]():         only("Name", "Filter"),
 		reflect.TypeFor[tasks.Upload]():         without("Path"),
