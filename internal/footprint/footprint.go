@@ -34,26 +34,6 @@ func In(dir, script string) effect.Effects {
 	return e
 }
 
-// Claims returns the files that a script visibly writes. It shares those that it only creates or
-// appends to, since no update is lost if several scripts do that at once.
-func Claims(dir, script string) (claims []effect.Claim) {
-	f := finder{dir: dir}
-	f.script(script, maxNesting)
-	others := map[string]int{} // how often each is named, other than to add to it
-	for _, r := range f.reads {
-		others[r.Name]++
-	}
-	for _, name := range f.added {
-		others[name]--
-	}
-	for _, r := range f.alters {
-		if r.Kind != effect.Mentioned {
-			claims = append(claims, effect.Claim{Resource: r, Shared: others[r.Name] <= 0 && slices.Contains(f.added, r.Name)})
-		}
-	}
-	return claims
-}
-
 // maxNesting is how deep the scripts of sh -c are followed.
 const maxNesting = 3
 
@@ -61,6 +41,7 @@ type finder struct {
 	dir           string
 	reads, alters []effect.Resource
 	added         []string // the files that it creates or appends to
+	claiming      bool     // see [finder.claim]
 	opaque        bool
 	lists         bool // it looks at things that a new package adds to, such as a directory or the accounts
 }
@@ -116,6 +97,9 @@ func (f *finder) call(argv []string, depth int) {
 	}
 	program, args := path.Base(argv[0]), argv[1:]
 	operands := slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return strings.HasPrefix(arg, "-") })
+	if f.claiming && f.claim(program, args, operands, depth) {
+		return
+	}
 	has := func(prefixes ...string) bool {
 		return slices.ContainsFunc(args, func(arg string) bool {
 			return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(arg, prefix) })

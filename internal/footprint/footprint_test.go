@@ -89,6 +89,22 @@ func TestScriptsThatEditOneFileConflict(t *testing.T) {
 		{"grep -q a /f || echo a >>/f", "grep -q a /f || echo a >>/f", true},
 		{"rm -r /d", "touch /d/a", true},
 		{"echo a >/d/$name", "echo b >/d/b", true},
+		{"sudo -u lb sed -i /a/d /f", "env LANG=C timeout 5 sed -i /b/d /f", true},
+		{"echo a | sudo tee -a /log", "echo b | sudo tee -a /log", false},
+		{"sudo drain --config /etc/lb a", "sudo drain --config /etc/lb b", false},
+		{"bash -ec 'sed -i /a/d /f'", "sudo su - lb -c 'sed -i /b/d /f'", true},
+		{"sed --in-place --expression=s/a//g f", "perl -pi -e s/b//g f", true},
+		{"perl -pi -e s/x//g /a", "perl -pi -e s/x//g /b", false},
+		{"perl -ne print /f", "awk 1 /f", false},
+		{"yq -i .a=1 /f", "awk -i inplace 1 /f", true},
+		{"jq .a=1 /f | sponge /f", "dd if=/b of=/f", true},
+		{"htpasswd -b /f a x", "htpasswd -b /f b x", true},
+		{"patch /f </a", "patch /f </b", true},
+		{"find /d -exec sed -i /a/d {} +", "ls | xargs sed -i /b/d", true},
+		{"ssh-keygen -R a", "ssh-keyscan b >>~/.ssh/known_hosts", true},
+		{"ssh-keygen -f /keys/a", "ssh-keygen -f /keys/b", false},
+		{"(crontab -l; echo a) | crontab -", "(crontab -l; echo b) | crontab -", true},
+		{"crontab -l", "crontab -l", false},
 	} {
 		if got := effect.Conflict(Claims("", c.a), Claims("", c.b)); got != c.want {
 			t.Errorf("%q and %q: got %v", c.a, c.b, got)

@@ -42,6 +42,25 @@ handlers: [{name: note, shell: 'echo handled >>{{ dir }}/log'}]`)))
 	}
 }
 
+func TestDelegatedCommandsSeeANewLogin(t *testing.T) {
+	l, _ := newCrowd(t, 3)
+	l.write("a/.bashrc", "export COLOR=red")
+	l.logsIn(`export HOME=$dir; . $dir/.bashrc`)
+	l.apply(l.plays(l.onWeb(`
+- {shell: '` + meet(3) + `', delegate_to: lb, timeout: 100}
+- {shell: 'echo export COLOR=green >~/.bashrc; rm {{ there }}/at.*', delegate_to: lb, run_once: true}
+- {shell: '` + meet(3) + `; echo $COLOR >>{{ there }}/log', delegate_to: lb, timeout: 100}`)))
+	l.expect(l.read("lb/log"), "green green green")
+}
+
+func TestDelegateServesOnAfterCommandsHaveTimedOut(t *testing.T) {
+	l, _ := newCrowd(t, 3)
+	l.apply(l.plays(l.onWeb(`
+- {shell: sleep 600, delegate_to: lb, timeout: 1, ignore_errors: true}
+- {shell: '` + meet(3) + `; echo next >>{{ there }}/log', delegate_to: lb, timeout: 100}`)))
+	l.expect(l.read("lb/log"), "next next next")
+}
+
 func TestHostsThatDelegateToEachOther(t *testing.T) {
 	l, web := newCrowd(t, 4)
 	l.apply(l.plays(l.onWeb(`
@@ -75,10 +94,11 @@ func TestDelegatedEditsLoseNoUpdate(t *testing.T) {
 	l.apply(l.plays(l.onWeb(`
 - {lineinfile: {path: '{{ there }}/log', line: '{{ inventory_hostname }}'}, delegate_to: lb}
 - {blockinfile: {path: '{{ there }}/blocks', create: true, block: x, marker: '{mark}{{ inventory_hostname }}'}, delegate_to: lb}
-- {shell: 'n=$(cat {{ there }}/count); sleep 0.06; echo $((n+1)) >{{ there }}/count', delegate_to: lb}`)))
+- {shell: 'n=$(cat {{ there }}/count); sleep 0.06; echo $((n+1)) >{{ there }}/count', delegate_to: lb}
+- {command: "env LANG=C sh -ec 'n=$(cat count); sleep 0.06; echo $((n+1)) >count'", args: {chdir: '{{ there }}'}, delegate_to: lb}`)))
 	l.expect(l.read("lb/log"), strings.Join(web, " "))
 	l.expect(fmt.Sprint(strings.Count(l.read("lb/blocks"), " x ")), "20")
-	l.expect(l.read("lb/count"), "20")
+	l.expect(l.read("lb/count"), "40")
 }
 
 func TestDelegatedCommandsThatShareAGuardRunOnce(t *testing.T) {
