@@ -88,7 +88,7 @@ func TestWorkersFinishTheirScriptsBeforeARestart(t *testing.T) {
 	}{
 		"command":   {"", "start end; start end", []string{"b1", "b2"}},
 		"guarded":   {`, args: {creates: "{{ dir }}/made"}`, "start end; start end", []string{"b1", "b2"}},
-		"delegated": {", delegate_to: localhost", "start end; ", []string{"b1"}},
+		"delegated": {", delegate_to: localhost", "start end; start end", []string{"b1", "b2"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFleet(t, map[string]string{"site.yml": site(`
