@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,7 +16,8 @@ import (
 
 // Listing prints hosts and groups in the formats of ansible-inventory. Like that program,
 // it prints templates and !vault values as they are written; [Listing.Explain] adds the
-// results of templates. It is not safe for concurrent use.
+// results of templates. Where Go recipes give a variable another value than Ansible, it prints
+// Ansible's, and Explain prints both. It is not safe for concurrent use.
 type Listing struct {
 	// ShowSecrets prints passwords and the values of encrypted files instead of "(secret)".
 	ShowSecrets bool
@@ -27,6 +29,8 @@ type Listing struct {
 	hosts []Host
 	tree  groupTree
 	top   string // the root of the graph
+
+	roster *liveRoster // nil until a host needs it
 }
 
 // Listing returns the listing of the hosts that match a pattern, with their groups. "all"
@@ -116,27 +120,46 @@ func (l *Listing) WriteList(w io.Writer) error {
 }
 
 func (l *Listing) writeHostVars(j *jsonWriter) {
-	varsOf := func(name string) Vars { return l.inv.hosts[l.inv.byName[name]].Vars }
-	names := slices.DeleteFunc(namesOf(l.hosts), func(name string) bool { return len(varsOf(name)) == 0 })
-	j.object(names, func(name string) { j.vars(varsOf(name)) })
+	host := func(name string) Host { return l.inv.hosts[l.inv.byName[name]] }
+	names := slices.DeleteFunc(namesOf(l.hosts), func(name string) bool { return len(host(name).Vars) == 0 })
+	j.object(names, func(name string) { j.vars(l.inPlaybooks(host(name)).Vars) })
+}
+
+// inPlaybooks returns a host with the variables that it has in Ansible, except for those that a
+// program has set; see [precedence].
+func (l *Listing) inPlaybooks(h Host) Host {
+	if _, disputed := l.inv.env.origin.disputed[h.Name]; !disputed {
+		return h
+	}
+	if l.roster == nil {
+		l.roster = newRoster(l.inv, Host{})
+	}
+	settled, _ := l.roster.Host(h.Name)
+	h.Vars = maps.Clone(h.Vars)
+	for name, v := range h.Vars {
+		if theirs, ok := settled.Vars[name]; ok && v.owner != nil {
+			h.Vars[name] = theirs
+		}
+	}
+	return h
 }
 
 // WriteHost writes a host's variables as JSON, like ansible-inventory --host.
 func (l *Listing) WriteHost(w io.Writer, h Host) error {
 	j := l.jsonWriter(w)
-	j.vars(h.Vars)
+	j.vars(l.inPlaybooks(h).Vars)
 	return j.end()
 }
 
 // Explain writes each variable of a host with its file and line, its evaluated templates,
 // and the values that it overrides. Connection settings from the [Config] come last.
 func (l *Listing) Explain(w io.Writer, h Host) error {
-	results, faults := map[string]value.Node{}, map[string]error{}
-	for _, name := range h.Vars.Names() { // first, since this finds secrets
-		if h.Vars[name].node.HasTemplate() {
-			v, err := h.Evaluate(name)
-			results[name], faults[name] = v.node, err
-		}
+	ours := h
+	h = l.inPlaybooks(h)
+	results, faults := evaluateAll(h) // first, since this finds secrets
+	ourResults := results
+	if _, disputed := l.inv.env.origin.disputed[h.Name]; disputed {
+		ourResults, _ = evaluateAll(ours)
 	}
 	j := l.jsonWriter(w)
 	j.oneLine = true
@@ -154,8 +177,16 @@ func (l *Listing) Explain(w io.Writer, h Host) error {
 		} else if result, ok := results[name]; ok {
 			line("  evaluates to", name, result)
 		}
-		for old := v.overridden; old != nil; old = old.overridden {
+		for _, old := range v.chain()[1:] {
 			line("  overrides "+old.origin(), name, old.node)
+		}
+		own := ours.Vars[name]
+		if !own.node.Same(v.node) {
+			line("  for Go recipes", name, own.node)
+			j.write("    from " + escaped(own.origin()) + "\n")
+		}
+		if result, ok := ourResults[name]; ok && !result.Same(results[name]) {
+			line("  for Go recipes, evaluates to", name, result)
 		}
 	}
 	reader := variableReader{host: &h, env: h.environment()}
@@ -166,4 +197,20 @@ func (l *Listing) Explain(w io.Writer, h Host) error {
 		}
 	}
 	return j.out.Flush()
+}
+
+// evaluateAll returns the values of the variables that have templates, or their errors.
+func evaluateAll(h Host) (results map[string]value.Node, faults map[string]error) {
+	results, faults = map[string]value.Node{}, map[string]error{}
+	for _, name := range h.Vars.Names() {
+		if !h.Vars[name].node.HasTemplate() {
+			continue
+		}
+		if v, err := h.Evaluate(name); err != nil {
+			faults[name] = err
+		} else {
+			results[name] = v.node
+		}
+	}
+	return results, faults
 }

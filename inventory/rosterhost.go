@@ -108,7 +108,7 @@ func (r *liveRoster) rebuilt(old Host, own value.Layer) (Host, error) {
 			if merge {
 				v.node = value.Merge(h.Vars[name].node, v.node)
 			}
-			v.name = name
+			v.name, v.overridden = name, v.overridden.above(h.Vars, name)
 			h.Vars[name] = v
 		}
 	}

@@ -54,6 +54,16 @@ type Roster[H any] interface {
 	// Written is like Variable, but does not count as a use.
 	Written(h *H, name string) value.Node
 
+	// Definitions returns a variable of a host, followed by the values that it overrides.
+	Definitions(h *H, name string) []Definition
+
+	// Disputed returns the names of the variables that have another value for Go recipes.
+	Disputed(host string) []string
+
+	// GroupVars returns the variables of the groups whose names match a pattern of [path.Match],
+	// also of those that only exist in group_vars, and those of their ancestors.
+	GroupVars(pattern string) (map[string]value.Layer, error)
+
 	// File returns the inventory that names a host, or "".
 	File(h *H) string
 
@@ -67,6 +77,12 @@ type Roster[H any] interface {
 	// replaced some and fallback has added those that it lacks. As in Ansible, variables
 	// override the flags of the command line. It also returns the method of become.
 	Connect(h *H, set, fallback value.Layer) (_ H, method string, _ error)
+}
+
+// Definition is one value of a variable.
+type Definition struct {
+	Node  value.Node
+	Group string // empty for a host, and for -e
 }
 
 // Handle carries a roster through the public API, and offers nothing outside this module.

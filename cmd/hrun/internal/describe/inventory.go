@@ -3,7 +3,9 @@
 package describe
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -11,6 +13,8 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/printable"
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/inventory"
 )
 
@@ -34,7 +38,8 @@ contacting them.
 --list, --graph and --host print what ansible-inventory prints, except that
 secrets are masked. As in every command, the templates of connection variables
 other than passwords are evaluated, which runs their lookups. --explain
-evaluates all templates of the host.
+evaluates all templates of the host. Where Go recipes get another value than
+playbooks, the JSON has that of playbooks, and a note or --explain has both.
 
 ` + cmderr.ExitCodes,
 		Example: `  hrun inventory 'web:!web2' -i hosts.yaml
@@ -92,7 +97,7 @@ func printInventory(ctx context.Context, in *invocation.Invocation, f *hostsFlag
 	l.ShowSecrets = f.showSecrets
 	switch h, known := inv.Host(f.host); {
 	case f.list:
-		err = l.WriteList(in.Stdout)
+		err = cmp.Or(l.WriteList(in.Stdout), noteDisputes(in, inv, l.Hosts()...))
 	case f.graph:
 		return l.WriteGraph(in.Stdout)
 	case f.host == "":
@@ -102,10 +107,33 @@ func printInventory(ctx context.Context, in *invocation.Invocation, f *hostsFlag
 	case f.explain:
 		return l.Explain(in.Stdout, h)
 	default:
-		err = l.WriteHost(in.Stdout, h)
+		err = cmp.Or(l.WriteHost(in.Stdout, h), noteDisputes(in, inv, h.Name))
 	}
 	if l.Masked { // the output may be saved as an inventory
 		in.Warn("secrets are masked; --show-secrets prints them")
 	}
 	return err
+}
+
+// noteDisputes prints both values of each variable that differs between playbooks and Go recipes,
+// once for each pair of lines.
+func noteDisputes(in *invocation.Invocation, inv *inventory.Inventory, hosts ...string) error {
+	r, told := roster.Unwrap(inv.Roster(inventory.Host{})), map[[3]string]bool{}
+	shown := func(h *inventory.Host, name string) string {
+		text, _ := json.Marshal(r.Written(h, name).Typed().Plain(name, true)) // cannot fail for what was read from YAML
+		return printable.Text(in.Masked(string(text)) + " (" + h.Vars[name].Source + ")")
+	}
+	for _, host := range hosts {
+		for _, name := range r.Disputed(host) {
+			theirs, _ := r.Host(host)
+			ours, _ := inv.Host(host)
+			if pair := [...]string{name, theirs.Vars[name].Source, ours.Vars[name].Source}; !told[pair] {
+				told[pair] = true
+				if err := in.Note("%s of %s is %s for playbooks, but %s for Go recipes", printable.Text(name), printable.Text(host), shown(theirs, name), shown(&ours, name)); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
 }
