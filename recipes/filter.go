@@ -170,24 +170,7 @@ func flushed(w Work) *Handler {
 }
 
 // selects reports whether a task with these tags runs.
-func (f Filter) selects(tags []string) bool {
-	has := func(tag string) bool { return slices.Contains(tags, tag) }
-	class := "tagged"
-	if len(tags) == 0 {
-		class = "untagged"
-	}
-	switch {
-	case slices.ContainsFunc(f.SkipTags, has) || slices.Contains(f.SkipTags, class):
-		return false
-	case has(Always):
-		return true
-	case slices.Contains(f.SkipTags, "all"):
-		return false
-	case slices.ContainsFunc(f.Tags, has):
-		return true
-	}
-	return !has(Never) && (len(f.Tags) == 0 || slices.Contains(f.Tags, "all") || slices.Contains(f.Tags, class))
-}
+func (f Filter) selects(tags []string) bool { return program.Selects(f.Tags, f.SkipTags, tags) }
 
 func isWildcard(tag string) bool { return tag == "all" || tag == "tagged" || tag == "untagged" }
 

@@ -129,3 +129,6 @@ func TypeName(v any) (name string) {
 	}
 	return name
 }
+
+// IsFunction reports whether a name is that of a built-in function, such as range.
+func IsFunction(name string) bool { return isGlobal(name) }

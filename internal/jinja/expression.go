@@ -184,6 +184,9 @@ func (e *evaluation) binary(n *syntax.Binary, s *scope) any {
 
 func (e *evaluation) comparison(n *syntax.Comparison, s *scope) bool {
 	left := e.value(n.Operands[0], s)
+	if found, decided := e.partlyContains(n, s, left); decided {
+		return found == (n.Operators[0] == "in")
+	}
 	for i, operator := range n.Operators {
 		right := e.value(n.Operands[i+1], s)
 		e.line = n.Line
@@ -198,6 +201,18 @@ func (e *evaluation) comparison(n *syntax.Comparison, s *scope) bool {
 		left = right
 	}
 	return true
+}
+
+// partlyContains asks [Environment.Contains] about a comparison of the form "item in name".
+func (e *evaluation) partlyContains(n *syntax.Comparison, s *scope, item any) (found, decided bool) {
+	name, ok := n.Operands[1].(*syntax.Name)
+	if e.env.Contains == nil || !ok || len(n.Operators) > 1 || n.Operators[0] != "in" && n.Operators[0] != "not in" {
+		return false, false
+	}
+	if _, local := s.local(name.Name); local {
+		return false, false
+	}
+	return e.env.Contains(name.Name, plain(item))
 }
 
 // arguments evaluates the arguments of a call, and keeps their boxes.

@@ -68,7 +68,7 @@ func explain(what string, f func() any) (value any) {
 // suggest adds the nearest name to the error about a variable that is not set.
 func (e *evaluation) suggest(err error) error {
 	u, _ := err.(Undefined)
-	if u.variable == "" {
+	if u.variable == "" || e.env.NoSuggestions {
 		return err
 	}
 	var names []string

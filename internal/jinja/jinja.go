@@ -60,6 +60,10 @@ type Environment struct {
 	// Readings collects the variables that are read, to explain a result. It may be nil.
 	Readings *[]Reading
 
+	// Contains may decide whether a variable has an item, although the variable is [Unknown] as a
+	// whole. It may be nil.
+	Contains func(variable string, item any) (found, decided bool)
+
 	// Conceal is told what the filter unvault decrypts. It may be nil.
 	Conceal func(secret string)
 
@@ -76,6 +80,9 @@ type Environment struct {
 	// RecordsInputs makes the name of a recorded value cover what that was computed from, for a
 	// later evaluation that may have other variables.
 	RecordsInputs bool
+
+	// NoSuggestions leaves the nearest name out of the error about an undefined variable.
+	NoSuggestions bool
 
 	// Legacy selects the values of Ansible 2.18 and earlier.
 	Legacy bool

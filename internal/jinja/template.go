@@ -81,6 +81,9 @@ func (t *Template) adopt(tree *syntax.Tree, err error) (*Template, error) {
 	return t, nil
 }
 
+// Tree returns the syntax of the template, which must not be modified.
+func (t *Template) Tree() *syntax.Tree { return t.tree }
+
 // isReference reports whether a template is {{ name }}.
 func isReference(tree *syntax.Tree) bool {
 	if len(tree.Body) != 1 {

@@ -85,6 +85,9 @@ func (c *call) include(included *project.Included, public bool) error {
 		handlers := *sc
 		handlers.keywords.When = nil
 		w.addHandlers(included.Handlers, &handlers)
+		if w.divert != nil {
+			return w.divert(included.Tasks, sc)
+		}
 		return w.list(included.Tasks, sc, 0)
 	}
 	return nil

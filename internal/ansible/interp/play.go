@@ -327,25 +327,29 @@ func (w *walker) forcesHandlers(sc *scope) bool {
 func (w *walker) readVarsFiles(sc *scope) (err error) {
 	w.files = nil
 	for _, entry := range w.tree.VarsFiles {
-		k := keywords{view: w.variables(sc, nil)}
-		var found string
-		var missing error
-		for _, name := range k.strings(&entry) {
-			if found, missing = k.view.Find("vars", name); missing == nil || isUnknown(missing) || errors.As(missing, new(jinja.Fatal)) {
-				break
-			}
-		}
-		if unknown, ok := errors.AsType[jinja.Unknown](missing); ok {
-			w.affect(func(s vars.State) vars.State { return s.WithUnknownFile(unknown.Cause) })
-			continue
-		}
-		if k.err != nil || missing != nil {
-			err = cmp.Or(err, k.err, entry.Place.Errorf("%w", missing))
-			continue
-		}
-		read, failed := w.run.readVariables(found)
-		w.files, err = append(slices.Clip(w.files), read), cmp.Or(err, failed)
+		err = cmp.Or(err, w.readVarsFile(sc, entry))
 	}
+	return err
+}
+
+func (w *walker) readVarsFile(sc *scope, entry value.Node) error {
+	k := keywords{view: w.variables(sc, nil)}
+	var found string
+	var missing error
+	for _, name := range k.strings(&entry) {
+		if found, missing = k.view.Find("vars", name); missing == nil || isUnknown(missing) || errors.As(missing, new(jinja.Fatal)) {
+			break
+		}
+	}
+	if unknown, ok := errors.AsType[jinja.Unknown](missing); ok {
+		w.affect(func(s vars.State) vars.State { return s.WithUnknownFile(unknown.Cause) })
+		return nil
+	}
+	if k.err != nil || missing != nil {
+		return cmp.Or(k.err, entry.Place.Errorf("%w", missing))
+	}
+	read, err := w.run.readVariables(found)
+	w.files = append(slices.Clip(w.files), read)
 	return err
 }
 

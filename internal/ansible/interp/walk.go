@@ -38,6 +38,8 @@ type walker struct {
 	rest  []func(*walker) error // see [walker.expect]
 	ahead *lookahead            // nil in the real walk
 	check *check                // nil in an apply, and in a lookahead
+
+	divert func([]*project.Task, *scope) error // gets the tasks of an include in a survey
 }
 
 // These end a part of the play without a failure.

@@ -13,6 +13,14 @@ import (
 
 // scalar returns the value of a node that is no collection.
 func (v *View) scalar(n value.Node, of naming) (any, error) {
+	got, err := v.anyScalar(n, of)
+	if s := v.run.survey; s != nil && s.watched != nil && of.isNamedSecret() {
+		v.Conceal(got)
+	}
+	return got, err
+}
+
+func (v *View) anyScalar(n value.Node, of naming) (any, error) {
 	if text, encrypted := n.Ciphertext(); encrypted {
 		plain, err := v.run.resolver.Vaulted(text)
 		if err != nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/secret"
@@ -22,6 +23,11 @@ type naming struct {
 }
 
 func (n naming) secret() bool { return secret.IsName(n.name + n.key) }
+
+// isNamedSecret reports whether the variable, or a key on the way to the node, is named like a secret.
+func (n naming) isNamedSecret() bool {
+	return slices.ContainsFunc(strings.Split(n.name+n.key, "."), secret.IsName)
+}
 
 // memo holds the values of a view's variables, or of a mapping's keys.
 type memo struct {

@@ -159,7 +159,7 @@ func (s *surroundings) Creatable() error {
 }
 
 func (s *surroundings) Hosts(pattern string) ([]string, error) {
-	if err := s.sameGroups(); err != nil {
+	if err := cmp.Or(s.sameGroups(), s.run.survey.sameGroups()); err != nil {
 		return nil, err
 	}
 	hosts, _, err := s.run.roster.Match(pattern)
@@ -182,6 +182,9 @@ func (s *surroundings) Var(name string) (any, bool, error) {
 }
 
 func (s *surroundings) VarNames(containing string) []string {
+	if s.run.survey != nil {
+		s.run.survey.noteListing()
+	}
 	names, err := s.names(containing)
 	s.err = errors.Join(s.err, err)
 	return names

@@ -15,6 +15,11 @@ import (
 
 // magic returns a variable that Ansible itself defines, or the zero [jinja.Undefined].
 func (v *View) magic(name string) (any, error) {
+	if v.run.survey != nil {
+		if got, ok := v.surveyedMagic(name); ok {
+			return known(got)
+		}
+	}
 	if v.scope.Magic != nil {
 		if got, err := v.scope.Magic.Get(name); err != nil {
 			return nil, err
@@ -93,6 +98,9 @@ func (v *View) hostMagic(name string) (any, error) {
 
 // sameGroups returns a [jinja.Unknown] if a waiting task may add hosts or groups.
 func (e *evaluation) sameGroups() error {
+	if s := e.run.survey; s != nil && s.Regrouping("all") != "" {
+		return jinja.Unknown{Cause: s.Regrouping("all")}
+	}
 	if regrouped := e.root.scope.Regrouped; regrouped != nil {
 		if cause := regrouped(); cause != "" {
 			return jinja.Unknown{Cause: cause}

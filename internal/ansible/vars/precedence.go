@@ -12,12 +12,19 @@ type declaration struct {
 	isFinal bool
 	listed  bool          // in the inventory, or on the command line
 	weaker  []declaration // that it is merged with, the strongest first
+
+	// For a [Survey]:
+	entry, layer *value.Entry // in a mapping of the scope, and the first of that mapping
+	setter       *Setter      // of the others
+	replaced     bool         // by a later task, so that it is not merged either
 }
 
 // declared returns the strongest value of a variable.
 func (v *View) declared(name string) (d declaration, ok bool) {
 	for next := range v.declarations(name) {
-		if ok {
+		if next.replaced {
+			continue
+		} else if ok {
 			d.weaker = append(d.weaker, next)
 		} else if d, ok = next, true; !v.run.config.Merge {
 			break
@@ -34,7 +41,7 @@ func (v *View) declarations(name string) func(func(declaration) bool) {
 			for i := len(mappings) - 1; i >= 0; i-- {
 				pairs := mappings[i].Pairs
 				for j := len(pairs) - 1; j >= 0; j-- {
-					if pairs[j].Key == name && !yield(declaration{node: pairs[j].Value}) {
+					if pairs[j].Key == name && !yield(declaration{node: pairs[j].Value, entry: &pairs[j], layer: &pairs[0]}) {
 						return false
 					}
 				}
@@ -42,7 +49,17 @@ func (v *View) declarations(name string) func(func(declaration) bool) {
 			return true
 		}
 		final := func(got any, ok bool) bool { return !ok || yield(declaration{final: got, isFinal: true}) }
+		surveyed := v.run.survey != nil // it also has the values that a run forgets
+		set := func() bool {
+			if surveyed {
+				return v.state.ledger().sets(name, yield)
+			}
+			return final(v.state.set.get(name))
+		}
 		included := func() bool {
+			if surveyed {
+				return v.state.ledger().includes(name, yield)
+			}
 			in, _ := v.state.included.get(name)
 			for ; in != nil; in = in.earlier {
 				if !yield(declaration{node: in.node}) {
@@ -53,11 +70,14 @@ func (v *View) declarations(name string) func(func(declaration) bool) {
 		}
 		own, has := v.run.roster.Variable(v.host, name)
 		listed := func(extra bool) bool {
+			if surveyed {
+				return v.listings(name, extra, yield)
+			}
 			return !has || own.Place.Extra != extra || yield(declaration{node: own, listed: true})
 		}
 		_ = listed(true) &&
 			layers(v.scope.Params) &&
-			final(v.state.set.get(name)) &&
+			set() &&
 			final(jinja.Unknown{Cause: v.state.replaced}, v.state.replaced != "" && !value.IsConnectionVariable(name)) &&
 			included() &&
 			layers(v.scope.Play) &&
@@ -69,6 +89,11 @@ func (v *View) declarations(name string) func(func(declaration) bool) {
 
 // evaluate returns the value of a declaration.
 func (v *View) evaluate(name string, d declaration) (got any, err error) {
+	if v.run.survey != nil {
+		if doubts := v.doubts(d); len(doubts) > 0 {
+			return nil, jinja.Unknown{Cause: doubts[0].Cause}
+		}
+	}
 	if d.isFinal {
 		v.read.data = true
 		got, err = known(d.final)

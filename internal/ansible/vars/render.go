@@ -37,7 +37,7 @@ func (v *View) evaluateFile(path string, options map[string]any) (any, error) {
 	return v.finish(got, finishing{})
 }
 
-func (v *View) templateFile(path string, options map[string]any, run func(jinja.Environment, *jinja.Template) (any, error)) (any, error) {
+func (v *View) parseFile(path string, options map[string]any) (*jinja.Template, error) {
 	syntax, err := syntaxOf(path, options)
 	if err != nil {
 		return nil, err
@@ -46,7 +46,11 @@ func (v *View) templateFile(path string, options map[string]any, run func(jinja.
 	if err != nil {
 		return nil, err
 	}
-	t, err := v.run.parse(templateKey{source: string(content), syntax: syntax})
+	return v.run.parse(templateKey{source: string(content), syntax: syntax})
+}
+
+func (v *View) templateFile(path string, options map[string]any, run func(jinja.Environment, *jinja.Template) (any, error)) (any, error) {
+	t, err := v.parseFile(path, options)
 	if err != nil {
 		return nil, err
 	}

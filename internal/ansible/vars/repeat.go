@@ -13,6 +13,11 @@ import (
 
 // repeater returns [Scope.Repeat] for a template at some place, or nil.
 func (v *View) repeater(at value.Place) func(string, func() (any, error)) (any, error) {
+	if v.run.survey != nil {
+		return func(string, func() (any, error)) (any, error) {
+			return nil, jinja.Unknown{Cause: "the clock or a random number"}
+		}
+	}
 	repeat := v.root.scope.Repeat
 	if repeat == nil || v.login {
 		return nil

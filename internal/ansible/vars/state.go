@@ -18,6 +18,8 @@ type State struct {
 	replaced string // the step that may have included any variable
 	connects bool   // included or set may have a connection variable
 
+	surveyed *ledger // nil outside a [Survey]
+
 	edits *[]Edit // if not nil, changes are only listed here; see [Record]
 }
 
@@ -45,7 +47,9 @@ func (s State) WithoutFacts() State {
 	if s.edits != nil {
 		return s.record(Edit{Kind: EditWithoutFacts})
 	}
-	s.facts = nil
+	if s.facts = nil; s.surveyed != nil {
+		return s.WithUnknownFacts("")
+	}
 	return s
 }
 
@@ -67,6 +71,9 @@ func (s State) WithIncluded(mapping value.Node) State {
 		}
 		s.included, s.connects = s.included.with(e.Key, in), s.connects || value.IsConnectionVariable(e.Key)
 	}
+	if s.surveyed != nil {
+		s.surveyed = s.surveyed.withIncluded(mapping)
+	}
 	return s
 }
 
@@ -76,6 +83,9 @@ func (s State) WithSet(name string, v any) State {
 		return s.record(Edit{Kind: EditSet, Name: name, Value: v})
 	}
 	s.set, s.connects = s.set.with(name, v), s.connects || value.IsConnectionVariable(name)
+	if s.surveyed != nil {
+		s.surveyed = s.surveyed.withSet(name, v)
+	}
 	return s
 }
 
@@ -135,11 +145,18 @@ func (r *Run) injected(s State, name string) (any, bool) {
 		return nil, false
 	}
 	v, ok := s.facts.get(name)
-	if ok && (slices.Contains(r.settings, name) || isPluginSetting(name) || strings.HasPrefix(name, "hrun_") || strings.HasPrefix(name, "ansible_become") ||
-		strings.HasPrefix(name, "ansible_") && strings.HasSuffix(name, "_interpreter")) {
+	if l := s.surveyed; l != nil && l.facts != "" && (ok && strings.HasPrefix(name, factPrefix) || usualFact().MatchString(name)) {
+		v, ok = jinja.Unknown{Cause: l.facts}, true
+	}
+	if ok && r.isSetting(name) {
 		return nil, false
 	}
 	return v, ok
+}
+
+func (r *Run) isSetting(name string) bool {
+	return slices.Contains(r.settings, name) || isPluginSetting(name) || strings.HasPrefix(name, "hrun_") || strings.HasPrefix(name, "ansible_become") ||
+		strings.HasPrefix(name, "ansible_") && strings.HasSuffix(name, "_interpreter")
 }
 
 // isPluginSetting reports whether a variable decides which program or module runs, where Ansible

@@ -60,11 +60,12 @@ func (v *View) environment(at value.Place) jinja.Environment {
 		Plugin: func(name string, isTest, builtin bool) (jinja.Plugin, error) {
 			return v.plugin(at, name, isTest, builtin)
 		},
-		Printed: v.isPrinted,
-		Derived: v.run.secrets.derive,
-		Absent:  func(of *jinja.Dict, key string) { v.noteAbsent(at, of, key) },
-		Conceal: v.run.secrets.add,
-		Vaulted: &v.run.vaulted,
+		Printed:  v.isPrinted,
+		Derived:  v.run.secrets.derive,
+		Absent:   func(of *jinja.Dict, key string) { v.noteAbsent(at, of, key) },
+		Conceal:  v.run.secrets.add,
+		Contains: v.membership(),
+		Vaulted:  &v.run.vaulted,
 		Unaltered: func(path string, tree bool) error {
 			if tree {
 				return v.Unaltered(effect.Tree, path)
@@ -77,6 +78,7 @@ func (v *View) environment(at value.Place) jinja.Environment {
 		Record:   v.volatiles(at),
 
 		RecordsInputs: v.root.scope.Repeat != nil,
+		NoSuggestions: v.run.survey != nil, // it meets many names that are not defined yet
 	}
 }
 

@@ -124,6 +124,7 @@ type provenance struct {
 // View returns the variables of a task. The host "" has none of its own.
 func (r *Run) View(host string, st State, sc Scope) *View {
 	h, _ := r.roster.Host(host)
+	sc.Ahead = sc.Ahead || r.survey != nil
 	v := &View{host: h, state: st, scope: sc}
 	v.evaluation = &evaluation{run: r, root: v, legacy: r.options.Legacy, quiet: sc.Ahead, ahead: sc.Ahead}
 	v.task = v.evaluation
@@ -268,6 +269,9 @@ func (v *View) All() jinja.Mapping { return variables{v} }
 
 // variable returns a variable, whose parts may still be lazy, or [jinja.Undefined].
 func (v *View) variable(name string) (any, error) {
+	if s := v.run.survey; s != nil {
+		s.noteRead(v, name)
+	}
 	if got, ok := v.scope.Locals.Lookup(name); ok {
 		v.read.locals = true
 		return known(got)
@@ -293,6 +297,9 @@ func (v *View) variable(name string) (any, error) {
 	if got, err = v.gatheredVariable(name); err != nil || !isMissing(got) {
 		return got, err
 	}
+	if v.mayBeFact(name) {
+		return nil, jinja.Unknown{Cause: v.state.surveyed.facts}
+	}
 	v.noteMissing(name, false)
 	return known(v.state.missing())
 }
@@ -301,6 +308,9 @@ func (v *View) variable(name string) (any, error) {
 func (v *View) names(containing string) (names []string, err error) {
 	if v.state.unknown != "" {
 		return nil, jinja.Unknown{Cause: v.state.unknown}
+	}
+	if s := v.run.survey; s != nil && v.foreign {
+		s.noteListing()
 	}
 	v.read.data = true
 	add := func(name string) {

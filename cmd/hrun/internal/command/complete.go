@@ -47,6 +47,13 @@ func (c completer) register(cmd *cobra.Command) {
 			}
 			return c.host(cmd, args, typed)
 		}
+	case cmd.Name() == "explain":
+		cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+			if len(args) != 1 {
+				return nil, cobra.ShellCompDirectiveDefault
+			}
+			return c.host(cmd, args, typed)
+		}
 	case cmd.Name() == "recipes":
 		cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
 			if len(args) == 0 {

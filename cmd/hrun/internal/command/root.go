@@ -62,7 +62,7 @@ POSIX shell.
 		root.AddCommand(cmd)
 	}
 	root.AddCommand(adhoc.FactsCommand(), adhoc.ExecCommand(), sshcmd.Command(), logcmd.Command(), describe.InventoryCommand(), doccmd.Command(), secretcmd.Command(), vaultcmd.Command(), certificate.Command(), describe.VersionCommand())
-	root.AddCommand(handlerscmd.Command())
+	root.AddCommand(handlerscmd.Command(), describe.ExplainCommand())
 	if settings.Catalog.Compile {
 		root.AddCommand(scaffold.Command())
 		root.Example = "  hrun init --example hapx lab\n" + strings.Replace(root.Example, "RECIPE", "hapx", 1)

@@ -41,6 +41,13 @@ func (f *Flags) RegisterAs(cmd *cobra.Command, letter string) {
 	fs.BoolVar(&f.noColor, "no-color", false, "disable colors (or set NO_COLOR); a terminal still shows live progress")
 }
 
+// RegisterFormat adds only --output, to a command that prints one answer.
+func (f *Flags) RegisterFormat(cmd *cobra.Command) {
+	f.format = "human"
+	cmd.Flags().VarP(&f.format, "output", "o", "output `format`: human or json")
+	_ = cmd.RegisterFlagCompletionFunc("output", completeFormat)
+}
+
 // JSON reports whether the output is JSON.
 func (f *Flags) JSON() bool { return f.format == "json" }
 

@@ -1,0 +1,109 @@
+package describe
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
+	"github.com/hrun-dev/hrun/internal/ansible/explain"
+	"github.com/hrun-dev/hrun/internal/outlet"
+	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// explainFlags are the flags of explain.
+type explainFlags struct {
+	inventory flags.Inventory
+	output    output.Flags
+	question  explain.Question
+	verbose   int
+}
+
+// ExplainCommand returns "hrun explain".
+func ExplainCommand() *cobra.Command {
+	var f explainFlags
+	cmd := &cobra.Command{
+		Use:   "explain PLAYBOOK HOST NAME",
+		Short: "Print a playbook variable's value, and where it comes from",
+		Long: `Print the value that a variable has for a host, the file and line that set it,
+the definitions that it overrides, and the same for each variable that it uses.
+If that differs between tasks, each result is printed.
+
+NAME may also be a part such as app.port, an expression, or a template file.
+
+No host is contacted, and no lookup with effects runs. A value that depends on
+one, on facts or on a task's result is shown as known only in a run. Secrets
+are masked.
+
+` + cmderr.ExitCodes,
+		Example: `  hrun explain site.yml web1 http_port -i hosts.yaml
+  hrun explain site.yml web1 'workers * 2' --task 'Configure nginx'
+  hrun explain site.yml web1 nginx.conf.j2`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) != 3 {
+				return errors.New("expected a playbook, a host and a variable; quote an expression as one argument")
+			}
+			return nil
+		},
+		RunE: invocation.Action(func(ctx context.Context, in *invocation.Invocation, args []string) error {
+			f.question.Playbook, f.question.Host, f.question.Subject = args[0], args[1], args[2]
+			return printExplanation(ctx, in, &f)
+		}),
+	}
+	f.inventory.Register(cmd)
+	f.output.RegisterFormat(cmd)
+	fs, q := cmd.Flags(), &f.question
+	fs.StringVar(&q.Task, "task", "", "only explain the tasks with this `name`, which may have wildcards, or the one at FILE:LINE")
+	fs.StringSliceVarP(&q.Tags, "tags", "t", nil, "assume a run of only the tasks with these comma-separated `tags`")
+	fs.StringSliceVar(&q.SkipTags, "skip-tags", nil, "assume a run without the tasks with these comma-separated `tags`")
+	fs.BoolVar(&q.LegacyValues, "legacy-values", false, "playbooks: give templates the values of ansible-core 2.18 and earlier")
+	fs.CountVarP(&f.verbose, "verbose", "v", "list all tasks, and do not shorten values")
+	return cmd
+}
+
+func printExplanation(ctx context.Context, in *invocation.Invocation, f *explainFlags) error {
+	q := f.question
+	if !in.Config.Catalog.IsPlaybook(q.Playbook) {
+		return cmderr.Usagef("%s is not a playbook; for the variables of a recipe, use \"hrun inventory --host %s --explain\"", q.Playbook, q.Host)
+	}
+	f.inventory.Playbooks, f.inventory.OnlyPlaybooks = []string{q.Playbook}, true
+	f.inventory.Watch.Program = refusePipes
+	var err error
+	if q.Inventory, err = f.inventory.Load(ctx, in); err != nil {
+		return err
+	}
+	var found secret.Set
+	q.Conceal = func(text string) { found.Add(text) }
+	answer, err := explain.Ask(ctx, q)
+	mask := func(text string) string { return found.Text(text) }
+	found.Add(secret.Convert(in.Known(), sh.Secret.Reveal)...)
+	if f.output.JSON() && err == nil {
+		policy := outlet.JSON.Policy(outlet.Request{})
+		return answer.WriteJSON(in.Stdout, func(text string) string { return policy.Text(mask(text)) })
+	}
+	if err == nil {
+		err = answer.WriteText(in.Stdout, mask, f.verbose > 0)
+	}
+	for _, gap := range answer.Gaps {
+		in.Warn(mask(gap))
+	}
+	if cmderr.Is[*explain.QuestionError](err) {
+		return &cmderr.UsageError{Err: err}
+	}
+	return err
+}
+
+// refusePipes keeps the lookup pipe from running in the connection variables of an inventory.
+// Inventory scripts and password programs still run.
+func refusePipes(args []string) error {
+	if len(args) == 3 && slices.Equal(args[:2], []string{"/bin/sh", "-c"}) {
+		return errors.New("explain runs no lookup with effects")
+	}
+	return nil
+}

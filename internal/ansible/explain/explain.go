@@ -1,0 +1,252 @@
+// Package explain says what value a variable has in the tasks of a playbook, and why.
+//
+// It runs nothing. An [interp.Survey] finds the variables of each task, and package vars ranks and
+// evaluates them as it does in a run. This package follows their templates, groups the tasks that
+// get the same answer, and prints it.
+package explain
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/interp"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/spelling"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/inventory"
+)
+
+// Question is what to explain.
+type Question struct {
+	Inventory *inventory.Inventory
+	Playbook  string
+	Host      string
+	Subject   string // a variable, an expression or a template file
+	Task      string // a name, a pattern for one, or FILE:LINE; empty means all
+
+	Tags, SkipTags []string
+	LegacyValues   bool
+
+	Conceal func(secret string) // gets what must be masked in the answer
+}
+
+// Answer has a result for each way in which the subject gets a value, in the order of the run.
+type Answer struct {
+	Host    string
+	Results []*Result
+
+	// Gaps has the tasks that could not be followed. Each may define any variable.
+	Gaps []string
+
+	names []string // of all variables, for suggestions
+}
+
+// Result is the subject as some tasks see it.
+type Result struct {
+	Tasks []Task
+	*Variable
+}
+
+// Task identifies a task.
+type Task struct {
+	Name  string
+	Place value.Place
+}
+
+// QuestionError says that the playbook has nothing that the question names.
+type QuestionError struct{ Why string }
+
+func (e *QuestionError) Error() string { return e.Why }
+
+func questionErrorf(format string, args ...any) error {
+	return &QuestionError{fmt.Sprintf(format, args...)}
+}
+
+// Ask answers a question. For an unknown host, the error is an [*inventory.NoMatchError]. The
+// answer has at least its Gaps if the error is a [*QuestionError].
+func Ask(ctx context.Context, q Question) (*Answer, error) {
+	s, err := parseSubject(q.Subject)
+	if err != nil {
+		return &Answer{}, err
+	}
+	in, err := inquire(ctx, q, s, s.file != "")
+	if err == nil && s.file != "" && len(in.answer.Results) == 0 && isFile(s.file) { // another template may include it
+		in, err = inquire(ctx, q, s, false)
+	}
+	if err != nil {
+		return &Answer{}, err
+	}
+	return in.answer, in.verdict()
+}
+
+// inquiry is one walk through the playbook.
+type inquiry struct {
+	Question
+	subject   subject
+	rendering bool // only the tasks that render the subject count
+
+	survey *interp.Survey
+	watch  *vars.Watch
+	known  map[string]*Variable // by the key of the watch
+	pool   pool
+
+	answer    *Answer
+	titles    []string // of all tasks of the host
+	templates []string // the names of those that they render
+	selected  int
+}
+
+func inquire(ctx context.Context, q Question, s subject, rendering bool) (*inquiry, error) {
+	local := inventory.Host{Name: "localhost", Connection: inventory.Connection{Kind: inventory.Local}}
+	_, config := roster.Unwrap(q.Inventory.Roster(local)).Config()
+	settings := config.Playbook
+	if settings.Err != nil {
+		return nil, settings.Err
+	}
+	run := interp.New(interp.Options{
+		Context: ctx, Inventory: q.Inventory, Localhost: local,
+		RolesPath: settings.RolesPath, CollectionsPath: settings.CollectionsPath, Settings: settings,
+		LegacyValues: q.LegacyValues || settings.LegacyValues, Conceal: q.Conceal, Warn: func(string) {}, // a run has the warnings
+	})
+	filter := program.Filter{Tags: slices.Concat(settings.Tags, q.Tags), SkipTags: slices.Concat(settings.SkipTags, q.SkipTags)}
+	filter.Selects = func(tags []string) bool { return program.Selects(filter.Tags, filter.SkipTags, tags) }
+	in := &inquiry{
+		Question: q, subject: s, rendering: rendering, survey: run.NewSurvey(q.Host, filter),
+		known: map[string]*Variable{}, pool: pool{}, answer: &Answer{Host: q.Host},
+	}
+	in.watch = in.survey.Watch()
+	plays, err := run.Playbook(q.Playbook)
+	if err == nil {
+		err = in.survey.Walk(plays, in.visit)
+	}
+	in.answer.Gaps, in.answer.names = in.survey.Gaps, in.survey.Names(q.Host)
+	return in, err
+}
+
+func (in *inquiry) visit(stop interp.Stop) {
+	if in.titles = append(in.titles, stop.Title); !in.selects(stop) {
+		return
+	}
+	in.selected++
+	if in.rendering {
+		in.visitTemplate(stop)
+		return
+	}
+	if v := in.explain(stop); !v.usesAny(stop.LoopVars) || !in.eachItem(stop, in.explain) {
+		in.add(stop, stop.Title, v)
+	}
+}
+
+func (in *inquiry) visitTemplate(stop interp.Stop) {
+	if !stop.Renders() {
+		return
+	}
+	in.eachItem(stop, func(item interp.Stop) (v *Variable) {
+		file, options := item.Template()
+		if file == "" {
+			return nil
+		}
+		if in.templates = append(in.templates, filepath.Base(file)); in.subject.isFile(file) {
+			in.watch.During(func() { v = newTracer(in.pool).file(item.View, in.subject.text, file, options) })
+		}
+		return v
+	})
+}
+
+// eachItem adds the results for the items of a task, and reports whether it has any. Explain may
+// return nil.
+func (in *inquiry) eachItem(stop interp.Stop, explain func(interp.Stop) *Variable) bool {
+	items := stop.Items()
+	var results []*Variable
+	for _, item := range items {
+		results = append(results, explain(item))
+	}
+	differ := slices.ContainsFunc(results, func(v *Variable) bool { return v != results[0] })
+	for i, v := range results {
+		if v != nil && differ {
+			in.add(stop, fmt.Sprintf("%s, item %d", stop.Title, i+1), v)
+		} else if v != nil {
+			in.add(stop, stop.Title, v)
+		}
+	}
+	return len(items) > 0
+}
+
+func (in *inquiry) explain(stop interp.Stop) *Variable {
+	v := in.known[in.watch.Key(stop.View)]
+	if v == nil {
+		in.watch.During(func() { v = newTracer(in.pool).subject(stop.View, in.subject) })
+		in.known[in.watch.Key(stop.View)] = v // the watch may have learned more
+	}
+	return v
+}
+
+func (in *inquiry) add(stop interp.Stop, title string, v *Variable) {
+	a, task := in.answer, Task{title, stop.Place}
+	i := slices.IndexFunc(a.Results, func(r *Result) bool { return r.Variable == v })
+	if i < 0 {
+		a.Results = append(a.Results, &Result{[]Task{task}, v})
+	} else if r := a.Results[i]; !slices.Contains(r.Tasks, task) {
+		r.Tasks = append(r.Tasks, task)
+	}
+}
+
+func (in *inquiry) selects(stop interp.Stop) bool {
+	if in.Task == "" || strings.HasSuffix("/"+stop.Place.String(), "/"+strings.TrimPrefix(in.Task, "./")) {
+		return true
+	}
+	_, short, _ := strings.Cut(stop.Title, " : ")
+	return slices.ContainsFunc([]string{stop.Title, short}, func(name string) bool {
+		matches, _ := path.Match(strings.ReplaceAll(in.Task, "/", "\x00"), strings.ReplaceAll(name, "/", "\x00")) // * also matches a slash
+		return name != "" && (matches || name == in.Task)
+	})
+}
+
+// verdict returns why there is nothing to explain, or nil.
+func (in *inquiry) verdict() error {
+	a := in.answer
+	hosts, listed := in.survey.Listed(in.Host)
+	switch {
+	case !listed && !roster.IsLocal(in.Host):
+		return &inventory.NoMatchError{Pattern: in.Host, Nearest: spelling.Nearest(in.Host, hosts)}
+	case len(in.titles) == 0:
+		return questionErrorf("no play of %s runs on %s", in.Playbook, in.Host)
+	case in.selected == 0:
+		return questionErrorf("%s has no task %q%s", in.Host, in.Task, spelling.Suggestion(nearestTask(in.Task, in.titles)))
+	case len(a.Results) == 0:
+		return questionErrorf("no task renders %s for %s, and there is no such file%s", in.Subject, in.Host,
+			spelling.Suggestion(spelling.Nearest(filepath.Base(in.Subject), in.templates)))
+	case in.subject.variable != nil && !slices.ContainsFunc(a.Results, func(r *Result) bool { return !r.isMissing() }):
+		name, where := in.subject.variable.name, "any task"
+		if in.Task != "" {
+			where = "that task"
+		}
+		return questionErrorf("%s is not defined for %s in %s%s", name, in.Host, where, spelling.Suggestion(spelling.Nearest(name, a.names)))
+	}
+	return nil
+}
+
+// nearestTask returns the title that a misspelled or partial name stands for, or "".
+func nearestTask(name string, titles []string) string {
+	names := slices.Clone(titles)
+	for _, title := range titles {
+		if _, short, ok := strings.Cut(title, " : "); ok {
+			names = append(names, short)
+		}
+	}
+	if near := spelling.Nearest(name, names); near != "" {
+		return near
+	}
+	for _, title := range titles {
+		if strings.Contains(strings.ToLower(title), strings.ToLower(name)) {
+			return title
+		}
+	}
+	return ""
+}

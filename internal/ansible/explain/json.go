@@ -1,0 +1,86 @@
+package explain
+
+import (
+	"encoding/json"
+	"io"
+)
+
+// The keys of these types are permanent.
+type (
+	jsonAnswer struct {
+		Host    string       `json:"host"`
+		Results []jsonResult `json:"results"`
+		Gaps    []string     `json:"warnings,omitempty"`
+	}
+
+	jsonResult struct {
+		Tasks []jsonTask `json:"tasks"`
+		jsonVariable
+	}
+
+	jsonTask struct {
+		Name   string `json:"name"`
+		Source string `json:"source"`
+	}
+
+	jsonVariable struct {
+		Name        string           `json:"name"`
+		Status      Status           `json:"status"`
+		Value       *any             `json:"value,omitempty"`
+		Reason      string           `json:"reason,omitempty"`
+		Definitions []jsonDefinition `json:"definitions,omitempty"`
+		Uses        []jsonVariable   `json:"uses,omitempty"`
+	}
+
+	jsonDefinition struct {
+		Level      string   `json:"level"`
+		Source     string   `json:"source,omitempty"`
+		Value      *any     `json:"value,omitempty"`
+		Conditions []string `json:"conditions,omitempty"`
+		Overridden bool     `json:"overridden"`
+	}
+)
+
+// WriteJSON writes the answer as one line. Within a result, a variable has its definitions and uses
+// only where it first appears.
+func (a *Answer) WriteJSON(w io.Writer, mask Mask) error {
+	out := jsonAnswer{Host: a.Host}
+	for _, gap := range a.Gaps {
+		out.Gaps = append(out.Gaps, mask(gap))
+	}
+	for _, r := range a.Results {
+		result := jsonResult{jsonVariable: r.json(mask, map[*Variable]bool{})}
+		for _, t := range r.Tasks {
+			result.Tasks = append(result.Tasks, jsonTask{mask(t.Name), source(t.Place)})
+		}
+		out.Results = append(out.Results, result)
+	}
+	e := json.NewEncoder(w)
+	e.SetEscapeHTML(false)
+	return e.Encode(out)
+}
+
+func (v *Variable) json(mask Mask, seen map[*Variable]bool) jsonVariable {
+	out := jsonVariable{Name: v.Name, Status: v.Status, Reason: mask(v.why())}
+	if v.Status == Known {
+		out.Value = new(mask.plain(v.Value, v.secret))
+	}
+	if seen[v] {
+		return out
+	}
+	seen[v] = true
+	for _, d := range v.Definitions {
+		shown := jsonDefinition{Level: d.Level, Source: source(d.Place), Overridden: !d.Counts}
+		if d.Value != nil {
+			shown.Value = new(mask.plain(*d.Value, v.secret || d.hidden))
+		}
+		for _, doubt := range d.Doubts {
+			shown.Conditions = append(shown.Conditions, mask(doubt.Text))
+		}
+		out.Definitions = append(out.Definitions, shown)
+	}
+	for _, used := range v.Uses {
+		out.Uses = append(out.Uses, used.json(mask, seen))
+	}
+	return out
+}

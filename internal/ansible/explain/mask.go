@@ -1,0 +1,43 @@
+package explain
+
+import (
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// Mask returns a text without secrets.
+type Mask func(string) string
+
+// plain returns a value for encoding/json, without secrets. If hidden is set, all of it is one,
+// except for switches and the names of other variables.
+func (m Mask) plain(n value.Node, hidden bool) any {
+	if n.Form == value.Omitted {
+		return "(omit)"
+	}
+	return m.node(n, hidden).Plain("", false)
+}
+
+func (m Mask) node(n value.Node, hidden bool) value.Node {
+	n = n.Typed()
+	_, encrypted := n.Ciphertext()
+	switch {
+	case n.Kind <= value.Boolean:
+	case encrypted, n.Kind < value.List && (n.Secret || n.Place.Sealed || hidden && jinja.Reference(n.Text) == ""):
+		return value.Node{Kind: value.Verbatim, Text: secret.Placeholder}
+	case n.Kind < value.List:
+		if shown := m(n.Text); shown != n.Text {
+			return value.Node{Kind: value.Verbatim, Text: shown}
+		}
+	}
+	n.Items, n.Pairs = slices.Clone(n.Items), slices.Clone(n.Pairs)
+	for i, item := range n.Items {
+		n.Items[i] = m.node(item, hidden)
+	}
+	for i, e := range n.Pairs {
+		n.Pairs[i].Key, n.Pairs[i].Value = m(e.Key), m.node(e.Value, hidden || secret.IsName(e.Key))
+	}
+	return n
+}

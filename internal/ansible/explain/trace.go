@@ -1,0 +1,260 @@
+package explain
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/jinja/syntax"
+	"github.com/hrun-dev/hrun/internal/paths"
+	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// Status says whether something has a value. The words are part of the JSON output.
+type Status string
+
+// The statuses.
+const (
+	Known     Status = "known"
+	Unknown   Status = "unknown" // until a run
+	Undefined Status = "undefined"
+	Failed    Status = "error"
+)
+
+// Variable is a variable, a part of one, an expression or a template file. Equal ones are the same.
+type Variable struct {
+	Name   string
+	Status Status
+	Value  value.Node // if it is known
+	Reason string     // what an unknown one depends on, or why another has no value; may be empty
+
+	Definitions []Definition // the strongest first
+	Uses        []*Variable
+
+	root   string // the name of the variable that it is part of
+	secret bool   // by its name or by no_log
+
+	outcome digest // equal for those that are sure to have the same value, from the same place
+}
+
+type digest [sha256.Size]byte
+
+// Definition is a value that something gives to a variable.
+type Definition struct {
+	Level  string
+	Place  value.Place
+	Value  *value.Node // as it is written; nil if it is not
+	Doubts []vars.Doubt
+	Counts bool // it may be the value, or be merged into it
+
+	hidden bool // by no_log
+}
+
+// isMissing reports whether nothing defines the variable.
+func (v *Variable) isMissing() bool {
+	return v.Status == Undefined && v.root != "" && len(v.Definitions) == 0
+}
+
+// usesAny reports whether the value may depend on one of the named variables.
+func (v *Variable) usesAny(names []string) bool {
+	seen := map[*Variable]bool{}
+	var uses func(*Variable) bool
+	uses = func(v *Variable) bool {
+		first := !seen[v]
+		seen[v] = true
+		return first && (slices.Contains(names, v.root) || slices.ContainsFunc(v.Uses, uses))
+	}
+	return len(names) > 0 && uses(v)
+}
+
+// set notes the outcome of an evaluation.
+func (v *Variable) set(got any, err error) {
+	if unknown, ok := errors.AsType[jinja.Unknown](err); ok {
+		v.Status, v.Reason = Unknown, unknown.Cause
+	} else if undefined, ok := errors.AsType[jinja.Undefined](err); ok && undefined.Variable() == v.root && v.root != "" {
+		v.Status = Undefined
+	} else if ok {
+		v.Status, v.Reason = Undefined, err.Error()
+	} else if err != nil {
+		v.Status, v.Reason = Failed, err.Error()
+	} else {
+		v.Status, v.Value = Known, vars.Written(got)
+	}
+}
+
+// pool holds one of each set of equal variables.
+type pool map[digest]*Variable
+
+func (p pool) intern(v *Variable) *Variable {
+	outcome, rest := sha256.New(), sha256.New()
+	_, _ = fmt.Fprintf(outcome, "%q%s%q%t", v.Name, v.Status, v.Reason, v.secret)
+	v.Value.Fingerprint(outcome)
+	for _, d := range v.Definitions {
+		h := rest
+		if d.Counts {
+			h = outcome
+		}
+		_, _ = fmt.Fprintf(h, "%s %s;", d.Level, d.Place)
+		for _, doubt := range d.Doubts {
+			_, _ = fmt.Fprintf(h, "%q%s%q", doubt.Text, doubt.Place, doubt.Cause)
+		}
+	}
+	for _, used := range v.Uses {
+		if _, _ = fmt.Fprintf(rest, "%p", used); v.Status == Unknown {
+			outcome.Write(used.outcome[:])
+		}
+	}
+	v.outcome = digest(outcome.Sum(nil))
+	rest.Write(v.outcome[:])
+	key := digest(rest.Sum(nil))
+	if p[key] == nil {
+		p[key] = v
+	}
+	return p[key]
+}
+
+// tracer explains the subject for one task.
+type tracer struct {
+	pool pool
+	done map[visit]*Variable // nil while it is being explained
+	open []value.Place       // of the set_fact tasks whose variables are being explained
+}
+
+type visit struct {
+	view *vars.View
+	name string
+}
+
+func newTracer(p pool) *tracer { return &tracer{pool: p, done: map[visit]*Variable{}} }
+
+func (t *tracer) subject(view *vars.View, s subject) *Variable {
+	switch {
+	case s.variable != nil:
+		return t.variable(view, *s.variable)
+	case s.file != "":
+		return t.file(view, s.text, paths.Abs(s.file), nil)
+	}
+	v := &Variable{Name: s.text}
+	t.follow(v, view, *s.expression, nil)
+	v.set(s.expression.evaluate(view))
+	return t.pool.intern(v)
+}
+
+// file explains a template file. The options are the arguments of its task.
+func (t *tracer) file(view *vars.View, name, path string, options map[string]any) *Variable {
+	v, loaded := &Variable{Name: name}, map[string]bool{}
+	parse := func(path string) *syntax.Tree {
+		if loaded[path] {
+			return nil
+		}
+		loaded[path] = true
+		return view.ParseFile(path, options)
+	}
+	f := finder{load: func(name string) *syntax.Tree {
+		found, err := view.Find("templates", name)
+		if err != nil {
+			found = filepath.Join(filepath.Dir(path), name)
+		}
+		return parse(found)
+	}}
+	if tree := parse(path); tree != nil {
+		f.statements(tree.Body)
+	}
+	render := func() { v.set(view.Render(path, options)) }
+	t.use(v, view, f.references, render, view.TemplateNames())
+	return t.pool.intern(v)
+}
+
+func (t *tracer) variable(view *vars.View, r reference) *Variable {
+	v := &Variable{Name: r.String(), root: r.name, secret: secret.IsName(r.name)}
+	if host := view.Foreign(); host != "" {
+		v.Name = reference{vars.HostVars, slices.Concat([]any{host, r.name}, r.path)}.String()
+	}
+	for _, key := range r.path {
+		v.secret = v.secret || secret.IsName(fmt.Sprint(key))
+	}
+	at := visit{view, v.Name}
+	if done, started := t.done[at]; done != nil {
+		return done
+	} else if started {
+		v.Status, v.Reason = Failed, "it refers to itself"
+		return t.pool.intern(v)
+	}
+	t.done[at] = nil
+	for _, d := range view.Definitions(r.name) {
+		t.definition(v, view, r, d)
+	}
+	got, err := view.Expression(value.Node{Kind: value.Text, Text: r.String()})
+	if v.set(got, err); v.secret {
+		view.Conceal(got)
+	}
+	t.done[at] = t.pool.intern(v)
+	return t.done[at]
+}
+
+// definition adds a definition and, if it counts, the variables that it uses.
+func (t *tracer) definition(v *Variable, view *vars.View, r reference, d vars.Definition) {
+	shown := Definition{Level: d.Level, Place: d.Place, Doubts: d.Doubts, Counts: d.Counts, hidden: d.Hidden}
+	var templates []code
+	if d.Value != nil {
+		part, at, whole := r.within(*d.Value, d.Place)
+		if shown.Value = &part; at.File != "" {
+			shown.Place = at
+		}
+		if whole || part.Kind < value.List {
+			templates = templatesIn(part)
+		}
+	}
+	v.Definitions, v.secret = append(v.Definitions, shown), v.secret || d.Hidden && d.Counts
+	if !d.Counts {
+		return
+	}
+	if d.Loop != nil {
+		templates = append(templates, templatesIn(*d.Loop)...)
+	}
+	if d.Written != nil || d.View != nil { // it was evaluated when its task ran
+		if d.View == nil || slices.Contains(t.open, d.Place) { // an include in a loop repeats it many times
+			return
+		}
+		view, t.open = d.View, append(t.open, d.Place)
+		defer func() { t.open = t.open[:len(t.open)-1] }()
+	}
+	for _, c := range templates {
+		t.follow(v, view, c, d.Items)
+	}
+}
+
+// follow adds the variables that a template uses, except for some.
+func (t *tracer) follow(v *Variable, view *vars.View, c code, except []string) {
+	var f finder
+	if tree, err := c.parse(); err == nil { // evaluating it reports the error
+		f.statements(tree.Body)
+	}
+	t.use(v, view, f.references, func() { _, _ = c.evaluate(view) }, except)
+}
+
+// use adds the variables that a template names, and those that it turns out to read in other ways,
+// as through hostvars. The named ones come first, so that secrets are known before filters get them.
+func (t *tracer) use(v *Variable, view *vars.View, named []reference, evaluate func(), except []string) {
+	add := func(view *vars.View, r reference) {
+		if r.isOpaque() || r.name == "omit" || jinja.IsFunction(r.name) || slices.Contains(except, r.name) {
+			return
+		}
+		if used := t.variable(view, r); !slices.Contains(v.Uses, used) {
+			v.Uses = append(v.Uses, used)
+		}
+	}
+	for _, r := range named {
+		add(view, r)
+	}
+	for _, read := range view.Reads(evaluate) {
+		if read.View != view || !slices.ContainsFunc(named, func(r reference) bool { return r.name == read.Name }) {
+			add(read.View, reference{name: read.Name})
+		}
+	}
+}

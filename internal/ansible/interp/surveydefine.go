@@ -1,0 +1,292 @@
+package interp
+
+import (
+	"cmp"
+	"errors"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// broadcast is a change to the hosts of a play. It is applied to each when its variables are read.
+type broadcast struct {
+	hosts  map[string]bool
+	except string
+	setter *vars.Setter
+	effect effect
+}
+
+func (s *Survey) broadcast(except string, setter *vars.Setter, e effect) {
+	s.Announce(e)
+	s.log = append(s.log, broadcast{s.member, except, setter, e})
+}
+
+func (s *Survey) catchUp(host string) {
+	news := s.log[s.applied[host]:]
+	if len(news) == 0 {
+		return
+	}
+	s.applied[host] = len(s.log)
+	state := s.run.vars.State(host)
+	for _, b := range news {
+		if b.hosts[host] && b.except != host {
+			state = b.effect(state.By(b.setter))
+		}
+	}
+	s.run.vars.Publish(host, state)
+}
+
+// apply changes the variables of one host.
+func (s *Survey) apply(host string, setter *vars.Setter, e effect) {
+	s.Announce(e)
+	s.run.vars.Publish(host, e(s.run.vars.State(host).By(setter)))
+}
+
+// register makes names unknown. A task registers its result even if it is skipped.
+func (s *Survey) register(names []string, cause string, place value.Place, at site) {
+	unknown := func(st vars.State) vars.State {
+		for _, name := range names {
+			st = st.WithSet(name, jinja.Unknown{Cause: cause})
+		}
+		return st
+	}
+	if !at.others {
+		doubts, _ := s.judge(s.w, site{sc: at.sc, guards: at.settled()}, nil)
+		s.apply(s.w.host, &vars.Setter{Level: "register", Place: place, Doubts: doubts}, unknown)
+	}
+	if len(s.hosts) > 1 {
+		s.broadcast(s.w.host, &vars.Setter{Level: "register", Place: place}, unknown)
+	}
+}
+
+func (s *Survey) gathersFacts(t *project.Task) bool {
+	m := s.run.modules[t.Module]
+	return len(m.Facts) > 0 || m.Run == nil && strings.HasSuffix(t.Module, "_facts")
+}
+
+// definition is what a call may define.
+type definition struct {
+	host    string
+	effect  effect
+	doubt   *guard // may be nil
+	written map[string]value.Entry
+}
+
+// collector keeps the definitions of an action instead of making them.
+type collector struct {
+	unseen
+	all []definition
+}
+
+func (c *collector) set(_ *walker, host string, e effect) {
+	c.all = append(c.all, definition{host: host, effect: e})
+}
+
+// define follows a task that sets variables or gathers facts.
+func (s *Survey) define(t *project.Task, at site) {
+	general := s.call(s.w, t, at, at.anyItem(), s.assumed(at))
+	k := keywords{view: general.view}
+	setter := vars.Setter{Level: t.Module, Place: t.Place, Hidden: general.hidden()}
+	if t.Module == "set_fact" {
+		setter.View = s.call(s.w, t, at, general.locals, s.assumed(at)).view
+	}
+	if t.Module == "set_fact" && t.Loop != nil {
+		setter.Loop, setter.Items = &t.Loop.Items, at.loop.names()
+	}
+	once, delegated := k.bool(at.sc.keywords.RunOnce, false), k.bool(at.sc.keywords.DelegateFacts, false) && at.sc.keywords.DelegateTo != nil
+	actors := []string{s.w.host}
+	if once && (s.w.Serial == nil || s.w.host == s.hosts[0]) {
+		actors = s.hosts[:1]
+	} else if once { // the first of each batch runs it
+		at = at.with(doubtful("the host is the first of its batch", t.Place, "the batch"))
+	} else if delegated {
+		actors = s.hosts
+	}
+	for _, host := range actors {
+		if host == s.w.host && at.others {
+			continue
+		}
+		for c, doubts := range s.calls(s.as(host), t, at) {
+			for _, d := range s.definitions(c, true) {
+				o := setter
+				if o.Doubts, o.Written = doubts, d.written; d.doubt != nil {
+					o.Doubts = extend(doubts, vars.Doubt{Guard: &d.doubt.Guard, Cause: d.doubt.cause})
+				}
+				if host != s.w.host && o.View != nil {
+					o.View = s.call(s.as(host), t, at, general.locals, s.assumed(at)).view
+				}
+				if _, cacheable := d.written["cacheable"]; cacheable && len(doubts) > 0 { // a fact has no doubts of its own
+					s.apply(d.host, &o, func(st vars.State) vars.State { return st.WithUnknownFacts(theFacts) })
+				}
+				if once && !delegated {
+					s.broadcast("", &o, d.effect)
+				} else {
+					s.apply(d.host, &o, d.effect)
+				}
+			}
+		}
+	}
+	if len(s.hosts) == 1 || once || delegated || s.told[t] {
+		return
+	}
+	s.told[t], setter.View, setter.Loop = true, nil, nil
+	setter.Doubts = []vars.Doubt{{Guard: &vars.Guard{Text: "the task runs on that host", Place: t.Place}, Cause: theOtherHost}}
+	for _, d := range s.definitions(general, false) {
+		o := setter
+		o.Written = d.written
+		s.broadcast(s.w.host, &o, d.effect)
+	}
+}
+
+// definitions returns what a call may define. Unless it is exact, its variables are not
+// evaluated, so that it stands for the call of any host.
+func (s *Survey) definitions(c *call, exact bool) []definition {
+	t, found := c.task, &collector{}
+	c.others = found
+	k := keywords{view: c.view}
+	if k.bool(c.scope.keywords.DelegateFacts, false) {
+		if k.text(c.scope.keywords.DelegateTo); k.err != nil {
+			s.gap(t.Place, t.Module, k.err)
+			return nil
+		}
+	}
+	var err error
+	switch m := s.run.modules[t.Module]; {
+	case t.Module == "set_fact":
+		var written map[string]value.Entry
+		written, err = c.surveySetFact(exact)
+		for i := range found.all {
+			found.all[i].written = written
+		}
+	case t.Module == "include_vars":
+		err = s.includeVars(c, found, exact)
+	case len(m.Facts) == 0 || slices.Contains(m.Facts, "*"):
+		c.define(func(st vars.State) vars.State { return st.WithUnknownFacts(theFacts) })
+	default:
+		facts := c.unknownFacts(m, jinja.Unknown{Cause: theFacts})
+		c.define(func(st vars.State) vars.State { return st.WithFacts(facts).WithUnknownFacts(theFacts) })
+	}
+	if err != nil && exact {
+		s.gap(t.Place, t.Module, err)
+	}
+	return found.all
+}
+
+// perform runs the call's action with some arguments.
+func (c *call) perform(given *jinja.Dict) error {
+	a := c.run.actions[c.task.Module]
+	args, err := a.bind(a.Module, given)
+	if err == nil {
+		_, err = a.run(c, args, given)
+	}
+	return err
+}
+
+// knownArguments evaluates each argument by itself, and leaves out those that fail.
+func (c *call) knownArguments() (given *jinja.Dict, err error) {
+	given = &jinja.Dict{}
+	for _, args := range slices.Concat(c.defaults(&keywords{view: c.view}, c.run.modules[c.task.Module]), c.task.Args) {
+		for _, part := range eachArgument(args) {
+			k := keywords{view: c.view}
+			k.merge(given, part, nil)
+			err = cmp.Or(err, k.err)
+		}
+	}
+	return given, err
+}
+
+// eachArgument splits a mapping of arguments, and leaves a template of them whole.
+func eachArgument(args value.Node) (parts []value.Node) {
+	if args.Kind != value.Mapping {
+		return []value.Node{args}
+	}
+	for i := range args.Pairs {
+		part := args
+		part.Pairs = args.Pairs[i : i+1]
+		parts = append(parts, part)
+	}
+	return parts
+}
+
+// surveySetFact runs set_fact, where a value that fails does not affect the others. It returns
+// the values as they are written.
+func (c *call) surveySetFact(exact bool) (written map[string]value.Entry, err error) {
+	given, written := &jinja.Dict{}, map[string]value.Entry{}
+	for _, args := range c.task.Args {
+		for _, part := range eachArgument(args) {
+			k := keywords{view: c.view}
+			if part.Kind != value.Mapping {
+				k.merge(given, part, nil)
+				err = cmp.Or(err, k.err)
+				continue
+			}
+			e := part.Pairs[0]
+			name := k.text(&value.Node{Place: e.Place, Kind: value.Text, Text: e.Key})
+			if k.err != nil {
+				err = cmp.Or(err, k.err)
+				continue
+			}
+			if written[name] = e; exact || name == "cacheable" {
+				k.merge(given, part, nil)
+			} else {
+				given.Set(name, jinja.Unknown{Cause: theOtherHost})
+			}
+			if unknown, ok := errors.AsType[jinja.Unknown](k.err); ok && name != "cacheable" {
+				given.Set(name, unknown)
+			} else if k.err != nil && name != "cacheable" {
+				given.Set(name, jinja.Undefined{Reason: "set_fact fails: " + k.err.Error()})
+			}
+		}
+	}
+	return written, cmp.Or(err, c.perform(given))
+}
+
+// includeVars reads the file of include_vars or, if that is not known, each one that it may be.
+func (s *Survey) includeVars(c *call, found *collector, exact bool) error {
+	given, err := c.knownArguments()
+	file := fileArgument(c.task)
+	if err == nil && (exact || !file.IsTemplate()) {
+		return c.perform(given)
+	}
+	files := c.candidates("vars", file, exact)
+	if len(files) == 0 || exact && !isUnknown(err) {
+		return err
+	}
+	given.Delete(project.FreeForm)
+	for _, path := range files {
+		before := len(found.all)
+		if given.Set("file", path); c.perform(given) == nil && len(found.all) > before {
+			found.all[before].doubt = doubtful("the file is "+filepath.Base(path), c.task.Place, causeOf(err))
+		}
+	}
+	return nil
+}
+
+// varsFile reads an entry of vars_files or, if its name is not known, each file that it may be.
+func (s *Survey) varsFile(entry value.Node, at site) {
+	w := s.w
+	w.state = s.run.vars.State(w.host)
+	err := w.readVarsFile(at.sc, entry)
+	if err == nil {
+		s.Label(&w.files[len(w.files)-1], vars.Setter{Level: "vars_files"})
+		return
+	}
+	files := s.call(w, &project.Task{}, at, nil, nil).candidates("vars", entry, true)
+	if len(files) == 0 || !isUnknown(err) {
+		s.gap(entry.Place, "this entry of vars_files", err)
+		return
+	}
+	for _, path := range files {
+		if read, failed := s.run.readVariables(path); failed == nil {
+			read.Pairs = slices.Clone(read.Pairs) // another entry may name the file for certain
+			doubt := vars.Doubt{Guard: &vars.Guard{Text: "the file is " + filepath.Base(path), Place: entry.Place}, Cause: causeOf(err)}
+			s.Label(&read, vars.Setter{Level: "vars_files", Doubts: []vars.Doubt{doubt}})
+			w.files = extend(w.files, read)
+		}
+	}
+}

@@ -1,0 +1,211 @@
+package interp
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/project"
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/value"
+)
+
+// What an unknown value of a survey depends on.
+const (
+	theFacts     = "the facts"
+	theRun       = "how the tasks turn out"
+	theOtherHost = "what the play does on that host"
+)
+
+// guard is something that must hold for a task to run.
+type guard struct {
+	vars.Guard
+	when  *value.Node // evaluated for each task; nil if there is no condition
+	cause string      // why it is in doubt, if that is settled
+
+	// host has settled it, on entering an include. For other hosts, it is evaluated or in doubt.
+	host string
+
+	endsRole bool
+}
+
+func doubtful(text string, at value.Place, cause string) *guard {
+	return &guard{Guard: vars.Guard{Text: text, Place: at}, cause: cause}
+}
+
+func (at site) with(guards ...*guard) site {
+	at.guards = extend(at.guards, guards...)
+	return at
+}
+
+// under returns the site with more conditions.
+func (at site) under(conditions []value.Node) site {
+	for i, c := range conditions {
+		at = at.with(&guard{Guard: vars.Guard{Text: strings.Join(strings.Fields(c.Text), " "), Place: c.Place}, when: &conditions[i]})
+	}
+	return at
+}
+
+// settled returns the guards that decide whether a task is reached, and not only whether it is skipped.
+func (at site) settled() []*guard {
+	return slices.DeleteFunc(slices.Clone(at.guards), func(g *guard) bool { return g.when != nil && g.host == "" })
+}
+
+// causeOf returns what a failed evaluation depends on, or "" if there is no error.
+func causeOf(err error) string {
+	if unknown, ok := errors.AsType[jinja.Unknown](err); ok {
+		return unknown.Cause
+	} else if err != nil {
+		return "a value that cannot be evaluated (" + err.Error() + ")"
+	}
+	return ""
+}
+
+// judge reports whether a task may run on the walker's host, and what is in doubt about that.
+func (s *Survey) judge(w *walker, at site, locals *jinja.Dict) (doubts []vars.Doubt, runs bool) {
+	var view *vars.View
+	for _, g := range slices.Concat(s.endings, at.guards) {
+		cause := g.cause
+		switch {
+		case g.host == w.host:
+		case g.when != nil:
+			if view == nil {
+				view = s.view(w, at, locals, guardsOf(doubts))
+			}
+			holds, err := view.Condition(*g.when)
+			if err == nil && !holds {
+				return nil, false
+			}
+			cause = causeOf(err)
+		case g.host != "":
+			cause = theOtherHost
+		}
+		if cause != "" {
+			doubts, view = append(doubts, vars.Doubt{Guard: &g.Guard, Cause: cause}), nil
+		}
+	}
+	return doubts, true
+}
+
+func guardsOf(doubts []vars.Doubt) (guards []*vars.Guard) {
+	for _, d := range doubts {
+		guards = append(guards, d.Guard)
+	}
+	return guards
+}
+
+// view returns the variables of the walker's host, where the guards hold.
+func (s *Survey) view(w *walker, at site, locals *jinja.Dict, assumed []*vars.Guard) *vars.View {
+	w.state = s.run.vars.State(w.host).Assuming(assumed, at.loops)
+	return w.variables(at.sc, locals)
+}
+
+// call returns a call of a task that runs. Its walker is a copy, whose lists stay as they are now.
+func (s *Survey) call(w *walker, t *project.Task, at site, locals *jinja.Dict, assumed []*vars.Guard) *call {
+	w = new(*w)
+	return &call{walker: w, task: t, outer: at.sc, scope: at.sc, locals: locals, view: s.view(w, at, locals, assumed)}
+}
+
+// assumed returns all guards of a site.
+func (s *Survey) assumed(at site) (guards []*vars.Guard) {
+	for _, g := range slices.Concat(s.endings, at.guards) {
+		guards = append(guards, &g.Guard)
+	}
+	return guards
+}
+
+// looping returns the site with the loop of its task, if that has one.
+func (s *Survey) looping(t *project.Task, at site) site {
+	if at.loop = nil; t.Loop == nil {
+		return at
+	}
+	c := s.call(s.w, t, at, nil, s.assumed(at))
+	k := keywords{view: c.view}
+	at.loop = &loop{
+		name: cmp.Or(k.text(t.Loop.Var), "item"), index: k.text(t.Loop.IndexVar),
+		extended: k.bool(t.Loop.Extended, false), full: k.bool(t.Loop.ExtendedAllItems, true),
+	}
+	setter := &vars.Setter{Level: "loop", Place: t.Loop.Items.Place, Hidden: c.hidden(), View: c.view, Loop: &t.Loop.Items}
+	loops := map[string]*vars.Setter{}
+	maps.Copy(loops, at.loops)
+	for _, name := range at.loop.names() {
+		loops[name] = setter
+	}
+	at.loops = loops
+	return at
+}
+
+// names returns the variables that differ between the items.
+func (l *loop) names() []string {
+	names := []string{l.name}
+	if l.index != "" {
+		names = append(names, l.index)
+	}
+	if l.extended {
+		names = append(names, "ansible_loop")
+	}
+	return names
+}
+
+func (l *loop) unknownItem(cause string) *jinja.Dict {
+	locals := jinja.DictOf("ansible_loop_var", l.name)
+	for _, name := range l.names() {
+		locals.Set(name, jinja.Unknown{Cause: cause})
+	}
+	return locals
+}
+
+// anyItem returns the locals that stand for all items of a task's loop, or nil if it has none.
+func (at site) anyItem() *jinja.Dict {
+	if at.loop == nil {
+		return nil
+	}
+	return at.loop.unknownItem("the item of the loop")
+}
+
+// items returns the locals of each call of a task. If the items are not known, one call stands
+// for them all, and there is a guard.
+func (s *Survey) items(w *walker, t *project.Task, at site) (all []*jinja.Dict, doubt *guard) {
+	if t.Loop == nil {
+		return []*jinja.Dict{nil}, nil
+	}
+	c := s.call(w, t, at, nil, s.assumed(at))
+	l := *at.loop
+	var err error
+	if l.items, err = itemsOf(t, c.view); err != nil {
+		return []*jinja.Dict{l.unknownItem(causeOf(err))}, doubtful("the loop has items", t.Loop.Items.Place, causeOf(err))
+	}
+	for i := range l.items {
+		all = append(all, l.locals(i))
+	}
+	if len(t.Loop.BreakWhen) > 0 {
+		doubt = doubtful("break_when does not end the loop first", t.Loop.BreakWhen[0].Place, theRun)
+	}
+	return all, doubt
+}
+
+// calls yields the calls of a task that may run on the walker's host. Each is made when the
+// earlier ones have had their effects.
+func (s *Survey) calls(w *walker, t *project.Task, at site) func(func(*call, []vars.Doubt) bool) {
+	return func(yield func(*call, []vars.Doubt) bool) {
+		items, doubt := s.items(w, t, at)
+		if doubt != nil {
+			at = at.with(doubt)
+		}
+		for _, locals := range items {
+			if doubts, runs := s.judge(w, at, locals); runs && !yield(s.call(w, t, at, locals, guardsOf(doubts)), doubts) {
+				return
+			}
+		}
+	}
+}
+
+// as returns a copy of the walker for a host of the play.
+func (s *Survey) as(host string) *walker {
+	w := *s.w
+	w.host = host
+	return &w
+}
