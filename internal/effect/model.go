@@ -117,8 +117,8 @@ type Attributes struct {
 	Touched      bool   // something else about the file changes too, such as its times
 }
 
-// Content is what a regular file holds. Digests are hexadecimal; SHA1 and MD5 may be empty if
-// the text is not known.
+// Content is what a regular file holds. Digests are hexadecimal; SHA1 and MD5 may be empty, so
+// use [Content.Sum].
 type Content struct {
 	Text    string
 	HasText bool
@@ -129,9 +129,19 @@ type Content struct {
 
 // Text returns the content that is a text.
 func Text(text string) Content {
-	data := []byte(text)
-	return Content{
-		Text: text, HasText: true, Size: int64(len(data)),
-		SHA256: fmt.Sprintf("%x", sha256.Sum256(data)), SHA1: fmt.Sprintf("%x", sha1.Sum(data)), MD5: fmt.Sprintf("%x", md5.Sum(data)),
+	return Content{Text: text, HasText: true, Size: int64(len(text)), SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(text)))}
+}
+
+// Sum returns the digest that an algorithm such as "sha1" gives, or "" if that is not known. Few
+// tasks ask for the older ones, so they are computed only then.
+func (c Content) Sum(algorithm string) string {
+	known := map[string]string{"sha256": c.SHA256, "sha1": c.SHA1, "md5": c.MD5}[algorithm]
+	switch {
+	case known != "" || !c.HasText:
+	case algorithm == "sha1":
+		return fmt.Sprintf("%x", sha1.Sum([]byte(c.Text)))
+	case algorithm == "md5":
+		return fmt.Sprintf("%x", md5.Sum([]byte(c.Text)))
 	}
+	return known
 }

@@ -108,3 +108,12 @@ tasks:
 - block: [{set_fact: {x: "{{ 1 // (39 - item) }}"}, loop: "{{ range(40) | list }}"}]
   rescue: [{assert: {that: "ansible_failed_result.results[0].ansible_facts.x == 0"}}]`))
 }
+
+func TestCheckKnowsTheChecksumOfAnEditedFile(t *testing.T) {
+	l := newLab(t, "a")
+	l.check(l.play(`
+tasks:
+- {name: edit, lineinfile: {path: "{{ dir }}/log", line: x}}
+- {name: copy, copy: {src: "{{ dir }}/log", remote_src: true, dest: "{{ dir }}/copy", checksum: 6fcf9dfbd479ed82697fee719b9f8c610a11ff2a}}`))
+	l.expect(l.results(), "edit=planned copy=planned")
+}

@@ -222,7 +222,7 @@ func (l Look) forecastContent(f *File, final effect.File, was File, s effect.Sta
 	f.Sums = map[string]string{}
 	sum := ""
 	for _, name := range l.Sums {
-		sum = map[string]string{"sha256": c.SHA256, "sha1": c.SHA1, "md5": c.MD5}[name]
+		sum = c.Sum(name)
 		if f.Sums[name] = sum; sum == "" {
 			return effect.ErrUnpredictable
 		}
