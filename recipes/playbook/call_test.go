@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/remote/remotetest"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/playbook"
@@ -223,4 +224,22 @@ func TestSimulatedCall(t *testing.T) {
 	if got := recipestest.SimulateAfter(t, site("80"), site("81")).Apply(); strings.Count(got, "arguments:") != 1 || !strings.Contains(got, "handler restart") {
 		t.Errorf("after a change:\n%s", got)
 	}
+}
+
+func TestCallsSurviveTakeovers(t *testing.T) {
+	f := newFleet(t, map[string]string{"site.yml": ""})
+	f.recipe = func(string) recipes.Recipe {
+		return onAll(func(h *recipes.Host) error {
+			wrote := playbook.Call(h, "lineinfile", `{dest: "{{ dir }}/log", line: one}`).Notify(h.Handler("restart", scripted{":"}))
+			h.After(wrote, func(h *recipes.Host, r recipes.Result) error {
+				playbook.Call(h, "debug", `{msg: "{{ word }}"}`, &word{Word: fmt.Sprint("changed: ", r.Changed)})
+				return nil
+			})
+			pinged := playbook.Call(h, "ping", "").IfChanged(wrote)
+			playbook.Call(h, "fail", "").IfChanged(pinged)
+			return nil
+		})
+	}
+	f.agree(&remotetest.Engine{Dies: func(queue string, n int) bool { return n < 40 && n%8 == map[string]int{"a": 3, "b": 7}[queue] }},
+		"module ping=ok, module fail=ok, handler restart=changed")
 }

@@ -21,18 +21,32 @@ func (it *item) call() *program.Call {
 
 // startsFlow reports whether the item is a flow whose condition, if it has one, is known to be met.
 func (it *item) startsFlow() bool {
-	return it.step.Kind == program.Stream && (it.when == nil || it.when.seen != nil && it.when.seen.Err == nil && it.due(it.host.markers))
+	switch {
+	case it.step.Kind != program.Stream:
+		return false
+	case it.when == nil || it.host.replays(): // if it was skipped, it has that verdict
+		return true
+	}
+	return it.when.seen != nil && it.when.seen.Err == nil && it.due(it.host.markers)
 }
+
+// replays reports whether the journal has answers for the host's next flow.
+func (h *Host) replays() bool { return h.recovered() && len(h.mirror.past.Calls) > 0 }
 
 // run runs the flow or the call.
 func (d *driver) run() error {
-	it, h, own := d.flow, d.host, explaining{d.forFlow()}
+	it, h := d.flow, d.host
+	replayed := h.replays()
+	own := explaining{d.forFlow()}
 	if it.call() == nil {
 		return it.step.Flow.Run(d.ctx, own)
 	}
-	idle, err := d.idleMarkers()
-	if err != nil {
-		return err
+	var idle []program.Marker
+	if len(it.notify) > 0 && !d.Check() && !replayed {
+		var err error
+		if idle, err = d.idleMarkers(); err != nil {
+			return err
+		}
 	}
 	before := markerForecast{maps.Clone(h.markers.pending), maps.Clone(h.markers.maybe)}
 	result, known, err := it.call().Run(d.ctx, own, it.step)
@@ -46,7 +60,7 @@ func (d *driver) run() error {
 				h.markPending()
 			}
 		}
-	case err != nil || h.recovered(): // the handlers stay pending
+	case err != nil || replayed: // the handlers stay pending
 	case result.Changed && !d.acted:
 		return d.markCall(true, it.notify)
 	case !result.Changed && d.acted:
@@ -58,9 +72,6 @@ func (d *driver) run() error {
 // idleMarkers returns those that the call notifies and that are not pending yet.
 func (d *driver) idleMarkers() (idle []program.Marker, err error) {
 	it, h := d.flow, d.host
-	if len(it.notify) == 0 || d.Check() || h.recovered() {
-		return nil, nil
-	}
 	var watchers []*item
 	for _, m := range it.notify {
 		if i := slices.IndexFunc(h.items, func(other *item) bool {

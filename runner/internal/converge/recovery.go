@@ -162,10 +162,18 @@ func (h *Host) relock(ctx context.Context) {
 // restore gives a new item the verdict that it had with an earlier worker.
 func (it *item) restore() {
 	h := it.host
-	if !h.recovered() || it.step.Kind == program.Stream {
+	if !h.recovered() {
 		return
 	}
 	v, ok := h.mirror.past.Verdicts[it.journalKey()]
+	if it.step.Kind == program.Stream {
+		// A flow is replayed, unless its condition was not met. The verdict may be that of the
+		// condition's marker, which has the same key, and has changed if the flow has run.
+		if !ok || it.step.If == nil || v.Changed || v.Err.Unpack() != nil {
+			return
+		}
+		v.Skipped = !v.Unknown
+	}
 	if !ok {
 		if source := it.sourceIfBranch(); source != nil && source.restored && !source.unknown && it.expand(source.outcome()).err == nil {
 			it.take()
