@@ -24,7 +24,7 @@ func (s standIn) Sample() (before, after string) { return "", "called" }
 
 func (s standIn) Plan(got string) (c tasks.Change, err error) {
 	if !s.Reads && (s.Always || got == "") {
-		c.Steps, c.Always = []tasks.Step{{Field: "arguments", Was: "absent", Want: s.Args, Do: ":"}}, s.Always
+		c.Steps, c.Always = []tasks.Step{{Field: "arguments", Was: "absent", Want: s.Args, Op: tasks.Run, Do: ":"}}, s.Always
 	}
 	return c, nil
 }
