@@ -85,6 +85,15 @@ func TestChangedFilesShareARoundTrip(t *testing.T) {
 	}
 }
 
+func TestEditsOfOneFileTakeOneRoundTripEach(t *testing.T) {
+	l := newSeriesLab(t, "a")
+	site := l.play("\ntasks: [{lineinfile: {path: '{{ dir }}/log', line: '{{ item }}', backup: true}, loop: [x, y, z]}" +
+		", {file: {path: '{{ dir }}/log', mode: '0600'}}, {file: {path: '{{ dir }}/log', state: absent}}]")
+	if a := l.apply(site).Hosts["a"]; a.Changed != 5 || a.Trips != 7 {
+		t.Errorf("%+v", a.Counts)
+	}
+}
+
 func TestHostThatIsInSyncHoldsUpNoChain(t *testing.T) {
 	l := newSeriesLab(t, "a", "b")
 	body := "\ntasks:"
@@ -131,7 +140,7 @@ func TestEditSeesWhatTheChainHasDone(t *testing.T) {
 		"linked file":   "\n- copy: {content: new, dest: '{{ playbook_dir }}/part'}\n- copy: {src: link, dest: '{{ dir }}/out'}",
 		"command":       "\n- shell: echo new >{{ playbook_dir }}/part" + show,
 		"validator":     "\n- copy: {content: new, dest: '{{ dir }}/x', validate: 'cp %s {{ playbook_dir }}/part'}" + show,
-		"result":        "\n- {copy: {content: abc, dest: '{{ dir }}/x'}, register: r}\n- copy: {content: \"{{ 'new' if r.size | default(0) == 3 }}\", dest: '{{ dir }}/out'}",
+		"result":        "\n- {file: {path: '{{ dir }}/log', owner: '4321'}, register: r, diff: true}\n- {copy: {content: new, dest: '{{ dir }}/out'}}\n- {copy: {content: old, dest: '{{ dir }}/never'}, when: r.diff.after.owner is string}",
 		"loop result":   "\n- {copy: {content: x, dest: '{{ dir }}/{{ item }}'}, loop: [x], register: r}\n- copy: {content: \"{{ 'new' if r is changed else 'old' }}\", dest: '{{ dir }}/out'}",
 		"same file":     "\n- copy: {content: new, dest: '{{ dir }}/out'}\n- copy: {content: old, dest: '{{ dir }}/out', force: false}",
 	} {
@@ -141,35 +150,51 @@ func TestEditSeesWhatTheChainHasDone(t *testing.T) {
 			l.write("part", "old")
 			l.write("templates/other", "")
 			l.must(os.Symlink("part", filepath.Join(l.dir, "link")))
-			l.apply(l.play("\ntasks:" + tasks))
-			l.expect(l.read("a/out"), "new")
+			l.apply(l.play("\ntasks:" + put("first") + tasks))
+			l.expect(l.read("a/out")+l.read("a/never"), "new")
 		})
 	}
 }
 
 func TestEditFollowsAChangeOfTheLogin(t *testing.T) {
 	const profile = "\n- copy: {content: umask 077, dest: '{{ dir }}/.profile'}"
-	for name, tasks := range map[string]string{
-		"same series": profile,
-		"next series": "\n- file: {path: '{{ dir }}/sub', state: directory}" + profile + put("sub/f"),
-		"later chain": profile + "\n- meta: noop",
+	for name, c := range map[string]struct{ tasks, files string }{
+		"same series": {profile, "y, z"},
+		"next series": {profile, "sub/y, sub/z"},
+		"last link":   {profile, "sub/z"},
+		"later chain": {profile + "\n- meta: noop", "x, y, z"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newSeriesLab(t, "a")
-			l.apply(l.play("\ntasks:" + tasks + "\n- {copy: {content: x, dest: '{{ dir }}/{{ item }}'}, loop: [x, z]}"))
-			for _, file := range []string{"a/x", "a/z"} {
-				if info, err := os.Stat(filepath.Join(l.dir, file)); err != nil || info.Mode() != 0o600 {
-					t.Errorf("%s: %v, %v", file, info.Mode(), err)
+			l.write("a/sub/other", "")
+			l.apply(l.play("\ntasks:" + c.tasks + "\n- {copy: {content: x, dest: '{{ dir }}/{{ item }}'}, loop: [" + c.files + "]}"))
+			for file := range strings.SplitSeq(c.files, ", ") {
+				info, err := os.Stat(filepath.Join(l.dir, "a", file))
+				if l.must(err); info.Mode() != 0o600 {
+					t.Errorf("%s: %v", file, info.Mode())
 				}
 			}
 		})
 	}
 }
 
+func TestEditWhoseOutputIsLostCountsAsAChange(t *testing.T) {
+	l := newLab(t, "a")
+	l.logsIn(`mkdir $dir/once 2>/dev/null && { "$@" | while IFS= read -r line; do
+case $line in *"start apply"*) [ -z "$seen" ] || { until [ -d $dir/two ]; do sleep 0.05; done; exit; }; seen=1 ;; esac
+printf '%s\n' "$line"; done; kill 0; }`)
+	l.apply(l.play(tell + `
+tasks:
+- {name: one, file: {path: "{{ dir }}/one", state: directory}}
+- {name: two, file: {path: "{{ dir }}/two", state: directory}, notify: tell}`))
+	l.expect(l.results(), "one=changed two=changed tell=changed")
+}
+
 func TestSeriesThatEndsHalfwayLosesNoChange(t *testing.T) {
 	l := newSeriesLab(t, "a")
-	l.program("a", "mv", `case $* in *../three*) mkdir ~/once 2>/dev/null && exit 1 ;; esac; real "$@"`)
-	l.apply(l.play("\ntasks:" + put("one") + put("two", "register: two") + put("three") + put("four", "when: two is changed")))
+	l.program("a", "mv", `case $* in *../three*) mkdir ~/once 2>/dev/null && echo other >~/one && exit 1 ;; esac; real "$@"`)
+	l.apply(l.play("\ntasks:" + put("one") + put("two", "register: two") + put("three") + put("four", "when: two is changed") + put("never", "when: two is not changed")))
+	l.expect(l.read("a/one")+l.read("a/never"), "one")
 	l.expect(l.results(), "one=changed two=changed three=changed four=changed")
 }
 
@@ -191,6 +216,14 @@ func TestKilledChainLosesNoHandler(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAccountOfTheStartKnowsOfAnEditBeforeItIsMade(t *testing.T) {
+	l := newSeriesLab(t, "a")
+	l.program("a", "mv", `real "$@" || exit; case $* in *../two*) kill -s KILL 0 ;; esac`)
+	l.fails("a", l.play(tell+"\ntasks:"+put("first", otherAccount)+put("one", otherAccount)+put("two", otherAccount, "notify: tell")))
+	l.apply(l.play(tell + "\ntasks: [command: 'true']"))
+	l.expect(l.read("a/two")+" "+l.read("a/log"), "two told")
 }
 
 // Host b is slow, and cannot write the file "fails".
@@ -215,7 +248,7 @@ func TestNoHostPassesATaskThatItCouldTellFrom(t *testing.T) {
 		"validator of another":  {"", put("first") + "\n- {copy: {content: x, dest: '{{ dir }}/x', validate: \"sh -c 'cat {{ dir }}/../a/later >{{ dir }}/../a/log; :' %s\"}, " + onB + "}" + later, ""},
 		"rescue of another":     {"", "\n- {block: [{copy: {content: x, dest: '{{ dir }}/fails'}}], rescue: [{" + look + "}]}" + later, ""},
 		"later rescue":          {"", put("first") + "\n- {block: [{copy: {content: x, dest: '{{ dir }}/fails'}}], rescue: [{" + look + "}]}" + later, ""},
-		"ignored failure":       {"", fails("ignore_errors: true, register: r") + "\n- {" + look + ", when: r is failed}" + later, ""},
+		"ignored failure":       {"", fails("ignore_errors: true, register: r") + "\n- {copy: {content: b, dest: '{{ playbook_dir }}/a/log'}, when: not r.changed}" + put("log", onA), "log"},
 		"later ignored failure": {"", put("first") + fails("ignore_errors: true, register: r") + "\n- {" + look + ", when: r is failed}" + later, ""},
 		"hostvars":              {"", put("first", "register: r") + "\n- copy: {content: \"{{ 'set' if hostvars.b.r is defined else 'unset' }}\", dest: '{{ dir }}/log'}", "set"},
 		"ansible_play_hosts":    {"", fails("") + "\n- copy: {content: '{{ ansible_play_hosts | join }}', dest: '{{ dir }}/log'}", "a"},
@@ -231,7 +264,7 @@ func TestNoHostPassesATaskThatItCouldTellFrom(t *testing.T) {
 			if name == "limit of the run" {
 				l.options.MaxFail = recipes.Hosts(0)
 			}
-			_, _ = l.client().Apply(l.Context(), l.play(c.play+"\ntasks:"+c.tasks)) // some of the plays fail
+			_, _ = l.client().Apply(l.Context(), l.play(c.play+"\ntasks:"+c.tasks+put("last"))) // some of the plays fail
 			if l.expect(l.read("a/log"), c.want); !strings.Contains(l.results(), "=changed") {
 				t.Error("nothing has run")
 			}

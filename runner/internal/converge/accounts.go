@@ -132,13 +132,24 @@ func (d *driver) afterChain(items []*item) {
 func (d *driver) recordAtHome(markers []program.Marker) error {
 	h := d.host
 	h.notePending(h.inventory, markers)
-	if len(markers) == 0 || h.refuses(d.home) || !session.SameLogin(d.home.Connection, h.inventory.Connection) {
+	if len(markers) == 0 {
 		return nil
 	}
-	if markers = h.notePending(d.home, markers); len(markers) > 0 {
-		d.runAs(d.home, session.Script{Body: ":", Notify: h.toWrite(markers)}, "record a pending handler")
+	if d.lacksAtHome(markers) {
+		d.runAs(d.home, session.Script{Body: ":", Notify: h.toWrite(h.notePending(d.home, markers))}, "record a pending handler")
 	}
 	return d.ctx.Err()
+}
+
+// lacksAtHome reports whether one of the markers has yet to be recorded in another account than the current one.
+func (d *driver) lacksAtHome(markers []program.Marker) bool {
+	h := d.host
+	if len(markers) == 0 || sameAccount(d.home, h.inventory) || h.refuses(d.home) || !session.SameLogin(d.home.Connection, h.inventory.Connection) {
+		return false
+	}
+	return slices.ContainsFunc(markers, func(m program.Marker) bool {
+		return !slices.ContainsFunc(h.pendingIn[m.File()], func(in inventory.Host) bool { return sameAccount(in, d.home) })
+	})
 }
 
 // runAs only warns of an error: the current account has its own record, and the other one may

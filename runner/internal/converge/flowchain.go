@@ -29,6 +29,8 @@ type flowChain struct {
 	position []int                                  // of the first step
 	passes   func(*program.Step, program.Edit) bool // whether a step at a later one may join; nil means none
 
+	lacksAtHome func([]program.Marker) bool // see [driver.lacksAtHome]
+
 	commands, bytes int
 	wide            bool // a change may have altered anything
 	edited          places
@@ -38,7 +40,7 @@ type flowChain struct {
 // chainAfter returns the chain that starts with a plan.
 func (d *driver) chainAfter(p plan) *flowChain {
 	s := p.item.step
-	c := &flowChain{open: !d.Check() && p.chains(), position: s.Ordering().Position}
+	c := &flowChain{open: !d.Check() && p.chains(), position: s.Ordering().Position, lacksAtHome: d.lacksAtHome}
 	if p.item.edit = nil; !c.open {
 		return c
 	}
@@ -121,7 +123,11 @@ func (c *flowChain) admits(p plan) bool {
 	s := p.item.step
 	e, ok := p.edit()
 	switch {
-	case p.item.started != nil || ok && c.outdates(e):
+	case p.item.started != nil && p.inSync(): // it will count as changed
+		return false
+	case s.Ordering().Edit != nil && !p.change.Empty() && c.lacksAtHome(p.item.notify): // that happens only before a chain
+		return false
+	case ok && c.outdates(e):
 		return false
 	case len(s.Ordering().Sources) > 0 && (c.wide || c.altered.concern(s.Ordering().Sources)):
 		return false

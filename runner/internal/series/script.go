@@ -33,7 +33,7 @@ func Script(files []File) sh.Script {
 	)
 	return `trap '` + decline + `' EXIT
 case $hrun_state in /*) ;; *) hrun_state=$PWD/$hrun_state ;; esac
-` + premises(files) + stage.Enter(path.Dir(files[0].Path), decline) + `trap '` + empty + `rmdir "../$t"; ` + stage.Forget + "; " + decline + `' EXIT
+` + sameUmask(files) + stage.Enter(path.Dir(files[0].Path), decline) + `trap '` + empty + `rmdir "../$t"; ` + stage.Forget + "; " + decline + `' EXIT
 trap 'exit 141' PIPE
 ` + defineKinds(files) + `
 ` + prepare + ` || exit
@@ -47,17 +47,14 @@ rmdir "../$t" || exit
 ` + stage.Forget
 }
 
-// premises exits unless the umask is what the edits were planned under, and no link leads to their directory.
-func premises(files []File) (s sh.Script) {
+// sameUmask exits unless the umask is what the edits were planned under, perhaps by an earlier login.
+func sameUmask(files []File) (s sh.Script) {
 	umasks := map[uint32]bool{}
 	for _, f := range files {
 		if e := f.Edit; e != nil && !umasks[e.Umask] {
 			umasks[e.Umask] = true
 			s += sh.Script(fmt.Sprintf("[ $((0$(umask))) = %d ] || exit\n", e.Umask))
 		}
-	}
-	if dir := sh.Word(path.Dir(files[0].Path)); s != "" {
-		s += "cd -P " + dir + ` && [ "$PWD" = ` + dir + " ] || exit\n"
 	}
 	return s
 }

@@ -32,7 +32,7 @@ const (
 type File struct {
 	*tasks.Write
 	Notify   []program.Marker // recorded as pending before any file is renamed
-	Edit     *program.Edit    // if not nil, its umask and its path still have to hold, and the staged file needs its status
+	Edit     *program.Edit    // if not nil, its umask still has to hold, and the staged file needs its status
 	Announce sh.Script        // runs before its rename
 }
 

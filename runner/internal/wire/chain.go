@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -34,7 +33,8 @@ type Link struct {
 	// guard fails once the chain has taken [earlySeconds].
 	Early bool
 
-	// Edit, if not nil, describes the change. The chain only goes on if that has left its status.
+	// Edit, if not nil, describes the change. The chain only goes on if that has left its status,
+	// so a link without one must be the last, or always run.
 	Edit *program.Edit
 
 	Fresh bool // its guard fails if the shell's login is outdated; see [Batch.Watch]
@@ -190,7 +190,7 @@ func (c *chain) change(i int) {
 	})
 	if e := l.Edit; e != nil && !l.Always && i+1 < len(c.links) {
 		status := sh.Cmd("stat", "-c", program.StatusFormat, e.Path)
-		fmt.Fprintf(&c.b, "case $(exec %s </dev/null 2>/dev/null 9>&-) in %s) ;; *) %s ;; esac\n", status, cmp.Or(e.Status, "-"), stop(i+1))
+		fmt.Fprintf(&c.b, "case $(exec %s </dev/null 2>/dev/null 9>&-) in %s) ;; *) %s ;; esac\n", status, e.Status, stop(i+1))
 		c.parts = append(c.parts, func(a *answers) (int, error) { return a.endsAt(i + 1) })
 	}
 }

@@ -89,6 +89,7 @@ func TestUsualTasksAreAnsweredWithoutTheirProbes(t *testing.T) {
 	root := fileattr.Attributes{Owner: "root", Mode: "644"}
 	all := []tasks.Task{
 		put{Dest: at(h.Root, "/d/f"), Into: "f", Body: bodyOf("a=1\n"), Writer: writer{Attributes: root, Backup: true}},
+		put{Dest: at(h.Root, "/d/f"), Body: bodyOf("other\n")},
 		part{put{Dest: hostfile.Path{Name: h.Root + "/", Below: "e/y"}, Body: bodyOf("y\n")}},
 		rewrite{Path: at(h.Root, "/d/f"), Editor: edit.Line{Line: "a=1"}},
 		directory{Path: at(h.Root, "/d/"), Follow: true},

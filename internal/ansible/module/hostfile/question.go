@@ -67,7 +67,9 @@ look_backups() {
 '*) continue ;; esac; [ ! -f "$x" ] || printf 'backup %s\n' "${x#"$p"}"; done ;; esac
 }
 look_digest() {
-	case $s in 8*) [ -n "$h" ] && [ "$h" = "${1:-$h}" ] && echo "sum sha256 $h" ;; esac
+	case $s in 8*) ;; *) return 0 ;; esac
+	[ -n "$h" ] && echo "sum sha256 $h" || return
+	[ "$h" = "${1:-$h}" ] || look_text "preview $size"
 }
 look_text() {
 	case $s in 8*) ;; *) return 0 ;; esac
@@ -79,7 +81,7 @@ look_text() {
 		text=$text$line
 		eval "look_text$n=\$text"
 	fi
-	[ ${#text} = "$size" ] && printf 'text\n%s' "$text"
+	[ ${#text} = "$size" ] && printf '%s\n%s' "${1:-text}" "$text"
 }`
 
 // Question returns the question for a probe that starts with that of the look. The test then
