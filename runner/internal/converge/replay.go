@@ -124,11 +124,12 @@ func (r recorder) Report(v program.Verdict) error {
 	return err
 }
 
-// Skip is not recorded, since the flow learns nothing from it. In a replay, the events up to the last
-// record have been reported already.
+// Skip is recorded, so that a successor counts it once. Older journals lack such calls.
 func (r recorder) Skip(v program.Verdict) {
-	if !r.replaying() {
-		r.driver.Skip(v)
+	h := r.host
+	recorded := h.recovered() && len(h.mirror.past.Calls) > 0 && h.mirror.past.Calls[0].Method == journal.CallSkip
+	if recorded || !r.replaying() {
+		_, _ = r.call(journal.CallSkip, v.ID, func(*journal.Call) error { r.driver.Skip(v); return nil }) // the next call fails, too
 	}
 }
 

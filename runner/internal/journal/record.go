@@ -176,6 +176,7 @@ const (
 	CallStart     = "start"
 	CallDo        = "do"
 	CallReport    = "report"
+	CallSkip      = "skip"
 	CallWait      = "wait"
 	CallSleep     = "sleep"
 	CallClaim     = "claim"
