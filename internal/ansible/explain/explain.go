@@ -118,7 +118,7 @@ func inquire(ctx context.Context, q Question, s subject, rendering bool) (*inqui
 	filter.Selects = func(tags []string) bool { return program.Selects(filter.Tags, filter.SkipTags, tags) }
 	in := &inquiry{
 		Question: q, subject: s, rendering: rendering, survey: run.NewSurvey(q.Host, filter),
-		known: map[string]*Variable{}, pool: pool{}, answer: &Answer{Host: q.Host},
+		known: map[string]*Variable{}, pool: newPool(), answer: &Answer{Host: q.Host},
 	}
 	in.watch = in.survey.Watch()
 	plays, err := run.Playbook(q.Playbook)

@@ -3,6 +3,8 @@ package explain
 import (
 	"encoding/json"
 	"io"
+
+	"github.com/hrun-dev/hrun/internal/outlet"
 )
 
 // The keys of these types are permanent.
@@ -42,16 +44,18 @@ type (
 )
 
 // WriteJSON writes the answer as one line. Within a result, a variable has its definitions and uses
-// only where it first appears.
+// only where it first appears. As in all JSON output, values also lose what looks like a secret.
 func (a *Answer) WriteJSON(w io.Writer, mask Mask) error {
-	out := jsonAnswer{Host: a.Host}
+	out, policy := jsonAnswer{Host: a.Host}, outlet.JSON.Policy(outlet.Request{})
+	values := func(text string) string { return policy.Text(mask(text)) }
+	words := func(text string) string { return policy.Title(mask(text), true) }
 	for _, gap := range a.Gaps {
-		out.Gaps = append(out.Gaps, mask(gap))
+		out.Gaps = append(out.Gaps, words(gap))
 	}
 	for _, r := range a.Results {
-		result := jsonResult{jsonVariable: r.json(mask, map[*Variable]bool{})}
+		result := jsonResult{jsonVariable: r.json(values, words, map[*Variable]bool{})}
 		for _, t := range r.Tasks {
-			result.Tasks = append(result.Tasks, jsonTask{mask(t.Name), source(t.Place)})
+			result.Tasks = append(result.Tasks, jsonTask{words(t.Name), source(t.Place)})
 		}
 		out.Results = append(out.Results, result)
 	}
@@ -60,10 +64,10 @@ func (a *Answer) WriteJSON(w io.Writer, mask Mask) error {
 	return e.Encode(out)
 }
 
-func (v *Variable) json(mask Mask, seen map[*Variable]bool) jsonVariable {
-	out := jsonVariable{Name: v.Name, Status: v.Status, Reason: mask(v.why())}
+func (v *Variable) json(values, words Mask, seen map[*Variable]bool) jsonVariable {
+	out := jsonVariable{Name: v.Name, Status: v.Status, Reason: words(v.why())}
 	if v.Status == Known {
-		out.Value = new(mask.plain(v.Value, v.secret))
+		out.Value = new(values.plain(v.Value, v.secret))
 	}
 	if seen[v] {
 		return out
@@ -72,15 +76,15 @@ func (v *Variable) json(mask Mask, seen map[*Variable]bool) jsonVariable {
 	for _, d := range v.Definitions {
 		shown := jsonDefinition{Level: d.Level, Source: source(d.Place), Overridden: !d.Counts}
 		if d.Value != nil {
-			shown.Value = new(mask.plain(*d.Value, v.secret || d.hidden))
+			shown.Value = new(values.plain(*d.Value, v.secret || d.hidden))
 		}
 		for _, doubt := range d.Doubts {
-			shown.Conditions = append(shown.Conditions, mask(doubt.Text))
+			shown.Conditions = append(shown.Conditions, words(doubt.Text))
 		}
 		out.Definitions = append(out.Definitions, shown)
 	}
 	for _, used := range v.Uses {
-		out.Uses = append(out.Uses, used.json(mask, seen))
+		out.Uses = append(out.Uses, used.json(values, words, seen))
 	}
 	return out
 }

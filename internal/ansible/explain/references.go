@@ -122,6 +122,7 @@ func onlyReference(tree *syntax.Tree) (reference, bool) {
 type finder struct {
 	own        []string
 	references []reference
+	indirect   bool // the template may read other variables too
 
 	load func(name string) *syntax.Tree // returns an included template, or nil; may be nil
 }

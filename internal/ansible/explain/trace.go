@@ -87,8 +87,46 @@ func (v *Variable) set(got any, err error) {
 	}
 }
 
-// pool holds one of each set of equal variables.
-type pool map[digest]*Variable
+// pool holds one of each set of equal variables, and what else the tasks of an inquiry can share.
+type pool struct {
+	variables map[digest]*Variable
+	constants map[string]*Variable // by [Variable.constantKey]
+	templates map[string]*finder   // by their text
+}
+
+func newPool() pool {
+	return pool{map[digest]*Variable{}, map[string]*Variable{}, map[string]*finder{}}
+}
+
+// constantKey identifies a variable whose value is written out in a file, which may be a large table.
+// It returns "" for any other.
+func (v *Variable) constantKey() string {
+	key := v.Name
+	for i, d := range v.Definitions {
+		if d.Counts != (i == 0) || len(d.Doubts) > 0 || d.Place.Line == 0 || d.Value == nil || d.Place.Extra || d.Level == "set_fact" {
+			return ""
+		}
+		key += fmt.Sprintf(";%s %s %t", d.Level, d.Place, d.hidden)
+	}
+	if len(v.Definitions) == 0 || v.Definitions[0].Level == "add_host" || v.Definitions[0].Value.Typed().HasTemplate() {
+		return ""
+	}
+	return key
+}
+
+// references returns what a template refers to.
+func (p pool) references(c code) *finder {
+	f := p.templates[c.Text]
+	if f == nil {
+		f = &finder{}
+		if tree, err := c.parse(); err == nil { // evaluating it reports the error
+			f.statements(tree.Body)
+			f.indirect = tree.Loads || slices.ContainsFunc(tree.Calls, (*syntax.Call).Lookup) || slices.ContainsFunc(f.references, reference.isOpaque)
+		}
+		p.templates[c.Text] = f
+	}
+	return f
+}
 
 func (p pool) intern(v *Variable) *Variable {
 	outcome, rest := sha256.New(), sha256.New()
@@ -112,10 +150,10 @@ func (p pool) intern(v *Variable) *Variable {
 	v.outcome = digest(outcome.Sum(nil))
 	rest.Write(v.outcome[:])
 	key := digest(rest.Sum(nil))
-	if p[key] == nil {
-		p[key] = v
+	if p.variables[key] == nil {
+		p.variables[key] = v
 	}
-	return p[key]
+	return p.variables[key]
 }
 
 // tracer explains the subject for one task.
@@ -182,6 +220,7 @@ func (t *tracer) variable(view *vars.View, r reference) *Variable {
 	if done, started := t.done[at]; done != nil {
 		return done
 	} else if started {
+		_, _, _ = view.Var(r.name) // so that the errors of the cycle start here
 		v.Status, v.Reason = Failed, "it refers to itself"
 		return t.pool.intern(v)
 	}
@@ -189,11 +228,17 @@ func (t *tracer) variable(view *vars.View, r reference) *Variable {
 	for _, d := range view.Definitions(r.name) {
 		t.definition(v, view, r, d)
 	}
+	key := v.constantKey()
+	if t.done[at] = t.pool.constants[key]; t.done[at] != nil {
+		return t.done[at]
+	}
 	got, err := view.Expression(value.Node{Kind: value.Text, Text: r.String()})
 	if v.set(got, err); v.secret {
 		view.Conceal(got)
 	}
-	t.done[at] = t.pool.intern(v)
+	if t.done[at] = t.pool.intern(v); key != "" {
+		t.pool.constants[key] = t.done[at]
+	}
 	return t.done[at]
 }
 
@@ -231,11 +276,12 @@ func (t *tracer) definition(v *Variable, view *vars.View, r reference, d vars.De
 
 // follow adds the variables that a template uses, except for some.
 func (t *tracer) follow(v *Variable, view *vars.View, c code, except []string) {
-	var f finder
-	if tree, err := c.parse(); err == nil { // evaluating it reports the error
-		f.statements(tree.Body)
-	}
-	t.use(v, view, f.references, func() { _, _ = c.evaluate(view) }, except)
+	f := t.pool.references(c)
+	t.use(v, view, f.references, func() {
+		if f.indirect || len(t.open) > 0 { // what filters have made of secrets for set_fact must be concealed too
+			_, _ = c.evaluate(view)
+		}
+	}, except)
 }
 
 // use adds the variables that a template names, and those that it turns out to read in other ways,

@@ -12,7 +12,6 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/internal/ansible/explain"
-	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -84,12 +83,12 @@ func printExplanation(ctx context.Context, in *invocation.Invocation, f *explain
 	mask := func(text string) string { return found.Text(text) }
 	found.Add(secret.Convert(in.Known(), sh.Secret.Reveal)...)
 	if f.output.JSON() && err == nil {
-		policy := outlet.JSON.Policy(outlet.Request{})
-		return answer.WriteJSON(in.Stdout, func(text string) string { return policy.Text(mask(text)) })
+		return answer.WriteJSON(in.Stdout, mask)
 	}
 	if err == nil {
 		err = answer.WriteText(in.Stdout, mask, f.verbose > 0)
 	}
+	in.Mask(func() []sh.Secret { return secret.Convert(found.All(), sh.NewSecret) }) // for the messages
 	for _, gap := range answer.Gaps {
 		in.Warn(mask(gap))
 	}
