@@ -29,6 +29,7 @@ type Playbook struct {
 	PluginPaths                map[string][]string // by the name of the setting, such as library
 	Tags, SkipTags             []string            // besides those of the command line
 	BecomeSameUser             bool                // the become method also runs for the login user
+	Profile                    bool                // a callback asks for the slowest tasks
 	UniqueKeys                 bool                // a duplicate key in YAML is an error
 	PatternsMustMatch          bool                // a part of a play's hosts that names nothing is an error
 	Variables                  map[string]string   // what modules use if a variable such as ansible_async_dir is not set
@@ -170,6 +171,7 @@ func (r Reader) readPlaybook(c *Config, written map[configKey]value.Node) {
 	r.refuseIgnored(c, written)
 	r.Warn = func(warning string) { p.Warnings = append(p.Warnings, warning) }
 	r.warnOfIgnored(written, ignoredByPlaybooks())
+	r.readCallbacks(p, written)
 }
 
 // asKeyword returns the setter of a play keyword's default.

@@ -10,7 +10,8 @@ import (
 
 // Notes are what a reader must know about a check, besides its results.
 type Notes struct {
-	ran []string // the distinct titles of the commands that it has run
+	ran  []string          // the titles of the commands that it has run, one for each task
+	runs map[[4]string]int // how often each has run, by stage, title, place and host; without a host, the most on any
 
 	commands, bridged bool // it has opaque tasks of these kinds
 	provisional       bool // some tasks follow a change whose effects are not all known
@@ -21,13 +22,24 @@ type Notes struct {
 func (n *Notes) Add(e report.Event) {
 	runs := func(s report.Step) bool { return s.Op == tasks.Run && s.Field == "command" }
 	switch {
-	case e.Ran && !slices.Contains(n.ran, e.Title()):
-		n.ran = append(n.ran, e.Title())
-	case !e.Ran && e.Type == report.TypeTask && e.Result == report.OK && slices.ContainsFunc(e.Steps, runs):
+	case e.Ran:
+		n.addRun(e)
+	case e.Type == report.TypeTask && e.Result == report.OK && slices.ContainsFunc(e.Steps, runs):
 		n.unrun = true
 	}
 	n.provisional = n.provisional || e.Provisional
 	n.commands, n.bridged = n.commands || e.Opaque && !e.Bridged, n.bridged || e.Opaque && e.Bridged
+}
+
+// addRun counts a task once, on however many hosts it runs. Two tasks may have one name.
+func (n *Notes) addRun(e report.Event) {
+	if n.runs == nil {
+		n.runs = map[[4]string]int{}
+	}
+	task, own := [4]string{e.Stage, e.Task, e.Place}, [4]string{e.Stage, e.Task, e.Place, e.Host}
+	if n.runs[own]++; n.runs[own] > n.runs[task] {
+		n.runs[task], n.ran = n.runs[own], append(n.ran, e.Title())
+	}
 }
 
 // Remarks returns a paragraph for each note. The summary may be nil.

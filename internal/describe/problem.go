@@ -154,6 +154,7 @@ func (p *Problem) Fields(s *Site, verbose bool) []Field {
 // Title names a site's task, and its hosts unless they are all those of the problem.
 func (p *Problem) Title(s *Site) string {
 	e := s.Event
+	e.Unnamed = e.Unnamed && e.Source == "" // which is shown too
 	var notes []string
 	if e.Stage != "" {
 		notes = append(notes, "stage "+e.Stage)

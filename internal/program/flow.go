@@ -253,6 +253,7 @@ func (r *Refusal) Unwrap() error { return r.Err }
 // Verdict is what a flow makes of its last steps, of which there may be none.
 type Verdict struct {
 	ID, Title string
+	Site      Site
 	Handler   bool
 	Hidden    bool // see [Step.Hidden]
 

@@ -53,6 +53,7 @@ type Step struct {
 	Flow   *Flow   // of a Stream
 
 	// For the steps of a flow:
+	Site     *Site  // may be nil; see [Step.Where]
 	Source   string // of a hidden step: stands for its digest; see [Verdict.Source]
 	Hidden   bool   // its diff and its output are not shown
 	Terse    bool   // its diff shows no values

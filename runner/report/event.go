@@ -47,6 +47,15 @@ type Event struct {
 	// module of a playbook may do its work in several parts, each with its own ID and Digest.
 	Continued bool
 
+	// These are set in Task events of a playbook. Place is where it has the task, as FILE:LINE, and
+	// may be empty, like Role. Unnamed says that Task is only the name of a module.
+	Place, Role string
+	Unnamed     bool
+
+	// Spent is set in Task events: the time that the host has spent on the task, including its probe
+	// and all its tries. Took covers only its last change.
+	Spent time.Duration
+
 	// Playbook is set in Task events of a playbook or an Ansible role. Their authors expect the
 	// content of files to be shown only on request.
 	Playbook bool
@@ -154,6 +163,8 @@ type Summary struct {
 	Failed      bool // the run has an error, which need not be that of a host
 	Interrupted bool // it was canceled
 	ReadOnly    bool // all its stages are read-only
+
+	Slowest *Slowest // set by the command line, on request
 }
 
 // Counts is the outcome of a run on one host.

@@ -92,6 +92,8 @@ type task struct {
 	Type   Type   `json:"type,omitempty"`
 	Source string `json:"source,omitempty"`
 
+	Place    string    `json:"place,omitempty"`
+	Role     string    `json:"role,omitempty"`
 	Leftover *Leftover `json:"leftover,omitempty"`
 
 	Bridged bool `json:"bridged,omitempty"` // the result is the word of a module that hrun does not implement
@@ -173,7 +175,8 @@ func newTask(e Event) task {
 		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked,
 		Cause: cause(f), Command: (*command)(f.Command), Condition: newCondition(f.Condition), Quote: (*quote)(f.Quote), YAML: e.YAML,
 	}
-	if t.Leftover = e.Leftover; e.Tries > 1 {
+	t.Place, t.Role, t.Leftover = e.Place, e.Role, e.Leftover
+	if e.Tries > 1 {
 		t.Tries = e.Tries
 	}
 	for _, s := range e.Steps {
@@ -239,6 +242,9 @@ type summary struct {
 	ElapsedMS int64             `json:"elapsed_ms"`
 	Hosts     map[string]counts `json:"hosts"`
 	Drift     Drift             `json:"drift,omitempty"`
+
+	SlowestTasks []timing `json:"slowest_tasks,omitempty"`
+	SlowestRoles []timing `json:"slowest_roles,omitempty"`
 }
 
 type counts struct {
@@ -263,6 +269,9 @@ func newSummary(e Event) summary {
 		return s
 	}
 	s.Check, s.ElapsedMS, s.Drift = e.Summary.Check, e.Summary.Elapsed.Milliseconds(), e.Summary.Drift()
+	if ranked := e.Summary.Slowest; ranked != nil {
+		s.SlowestTasks, s.SlowestRoles = newTimings(ranked.Tasks), newTimings(ranked.Roles)
+	}
 	for name, c := range e.Summary.Hosts {
 		s.Hosts[name] = counts(c)
 	}

@@ -3,9 +3,12 @@ package report
 import "strings"
 
 // Title returns the name of the event's task as it is shown to people, such as
-// "handler restart corosync" or "rolling update proxy". Its wording may
+// "handler restart corosync" or "rolling update proxy". An unnamed task has its place. The wording may
 // change; programs should use Task, which saved plans depend on.
 func (e Event) Title() string {
+	if e.Unnamed && e.Place != "" {
+		return e.Task + " (" + e.Place + ")"
+	}
 	if name, ok := strings.CutPrefix(e.Task, "turn at "); ok && e.couldBe(TypeRollingUpdate) {
 		return "rolling update " + name
 	}

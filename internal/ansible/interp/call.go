@@ -207,7 +207,7 @@ func (c *call) after(result *jinja.Dict) *keywords {
 func (c *call) known(result *jinja.Dict) jinja.Mapping {
 	copied := withLocals(&jinja.Dict{}, result)
 	if c.planned {
-		return &partial{Dict: copied, cause: c.title()}
+		return &partial{Dict: copied, cause: c.mention()}
 	}
 	return copied
 }

@@ -62,8 +62,8 @@ func (*check) finish(w *walker, t *project.Task, sc *scope, o *outcome) error {
 
 // unknownOutcome returns the outcome of a call that is postponed, and makes what it may define unknown.
 func (c *call) unknownOutcome(known *jinja.Dict) *outcome {
-	unknown := jinja.Unknown{Cause: c.title()}
-	o := &outcome{waits: unknown, result: &partial{Dict: known, cause: c.title(), loops: c.task.Loop != nil && c.item == nil}, effects: c.effects}
+	unknown := jinja.Unknown{Cause: c.mention()}
+	o := &outcome{waits: unknown, result: &partial{Dict: known, cause: c.mention(), loops: c.task.Loop != nil && c.item == nil}, effects: c.effects}
 	if forget := c.forgetting(unknown); forget != nil {
 		c.affect(forget)
 		o.effects = append(o.effects, forget)
@@ -80,7 +80,7 @@ func (*check) postpone(c *call, v program.Verdict, why error) *outcome {
 	}
 	o := c.unknownOutcome(&jinja.Dict{})
 	o.fatal = c.record(o)
-	v.Title, v.Waits, v.Changed = c.title(), why, c.changes
+	v.Title, v.Site, v.Waits, v.Changed = c.title(), c.site(), why, c.changes
 	v.Opaque = c.suppose()
 	c.traceReads()
 	if !c.scope.unreported {
@@ -109,7 +109,7 @@ func (c *call) mayDirect(v program.Verdict) {
 
 func (c *call) mayAddHosts(v program.Verdict) {
 	c.others.setPending(c.walker, &c.run.hostsPending)
-	v.ID, v.Title = program.RestOfPlay, "hosts of later plays"
+	v.ID, v.Title, v.Site = program.RestOfPlay, "hosts of later plays", program.Site{}
 	_ = c.driver.Report(v) // only a failure is an error
 }
 
@@ -120,7 +120,7 @@ func (c *call) mayInclude(o *outcome) {
 	if !c.includes(c.task) || slices.Contains(c.outer.guessed, c.task.Place) { // a recursion adds nothing
 		return
 	}
-	unknown := jinja.Unknown{Cause: c.title()}
+	unknown := jinja.Unknown{Cause: c.mention()}
 	guess := *c
 	guess.outer = c.outer.enter(&project.Keywords{Place: c.outer.keywords.Place}).onlyIf(unknown, c.task.Place)
 	guess.outer.guessed = extend(c.outer.guessed, c.task.Place)

@@ -168,7 +168,7 @@ func (c *call) record(o *outcome) error {
 	var first []int
 	changed, goesOn, waits := o.changed && !c.failed, o.err == nil || c.scope.rescuable, o.waits
 	if changed && c.fallible && c.mayFail() && !isFalse(c.task.FailedWhen) { // a failure would notify nothing
-		changed, waits = false, jinja.Unknown{Cause: c.title()}
+		changed, waits = false, jinja.Unknown{Cause: c.mention()}
 	}
 	for _, i := range c.notify {
 		h := &c.handlers[i]

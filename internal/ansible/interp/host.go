@@ -103,7 +103,7 @@ func (c *call) withoutOutput() error {
 		return nil
 	}
 	return fatalError{c.driver.Report(program.Verdict{
-		ID: c.id, Title: c.title(), Handler: c.scope.handler, Hidden: c.hidden(), Place: t.Place.String(), Err: c.locate(errOutputLost),
+		ID: c.id, Title: c.title(), Site: c.site(), Handler: c.scope.handler, Hidden: c.hidden(), Place: t.Place.String(), Err: c.locate(errOutputLost),
 	})}
 }
 
@@ -157,13 +157,13 @@ func (h *host) assume(a *walker, to *target, left []*program.Step, changing bool
 	for _, i := range c.notify {
 		a.handlers[i].notified = a.handlers[i].notified || changed
 	}
-	if forget := c.forgetting(jinja.Unknown{Cause: c.title()}); forget != nil {
+	if forget := c.forgetting(jinja.Unknown{Cause: c.mention()}); forget != nil {
 		if c.task.Module == "setup" && !a.state.Gathered() { // nearly everything depends on them
 			return program.ErrEnough
 		}
 		a.affect(forget)
 	}
-	a.register(c.task, c.scope, c.locals, &partial{Dict: guess, cause: c.title()})
+	a.register(c.task, c.scope, c.locals, &partial{Dict: guess, cause: c.mention()})
 	return nil
 }
 
@@ -238,7 +238,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 			s.ID, s.Bridged, s.Source = c.id, true, c.bridged.Digest
 		}
 		if s.Title = c.task.Action; c.sure() {
-			s.Title = c.title()
+			s.Title, s.Site = c.title(), new(c.site())
 		}
 		if similar, ok := t.(module.Similar); ok {
 			s.Similar = wrap(similar.Similar())

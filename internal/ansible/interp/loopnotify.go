@@ -35,7 +35,7 @@ func (n *loopNotifier) add(c *call, o *outcome) {
 		c.unsure()
 	}
 	if (c.fallible || o.waits != nil) && c.mayFail() && !isFalse(c.task.FailedWhen) {
-		n.mayFail = cmp.Or[error](n.mayFail, jinja.Unknown{Cause: c.title()})
+		n.mayFail = cmp.Or[error](n.mayFail, jinja.Unknown{Cause: c.mention()})
 	}
 	if !o.changed && o.waits == nil && (c.missing != nil || c.notifiesAnew()) {
 		n.unchanged = append(n.unchanged, c)
@@ -53,7 +53,7 @@ func (n *loopNotifier) finish(w *walker, all *outcome, failed bool) {
 		case failed || !all.changed && all.waits == nil || all.err != nil || all.fatal != nil:
 		case c.missing != nil && all.changed:
 			all.err = w.driver.Report(program.Verdict{
-				ID: c.scope.id(), Title: c.title(), Handler: c.scope.handler, Hidden: c.hidden(), Rescued: c.scope.rescuable,
+				ID: c.scope.id(), Title: c.title(), Site: c.site(), Handler: c.scope.handler, Hidden: c.hidden(), Rescued: c.scope.rescuable,
 				Place: c.task.Place.String(), Err: c.missing,
 			})
 		case !c.notifiesAnew():

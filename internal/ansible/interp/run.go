@@ -74,6 +74,7 @@ type Run struct {
 	Loader *project.Loader
 
 	options Options
+	workDir string // empty if it is not known
 	vars    *vars.Run
 	bridge  *bridge.Bridge
 	catalog []module.Module
@@ -125,6 +126,7 @@ type hostState struct {
 // New returns a run without plays.
 func New(o Options) *Run {
 	r := &Run{options: o, modules: map[string]module.Module{}, actions: map[string]action{}, hosts: map[string]*hostState{}, stepping: o.Step, sources: map[string]bool{}, handlers: map[string]int{}}
+	r.workDir, _ = os.Getwd()
 	r.observeLoad()
 	r.source, r.files = sync.OnceValue(r.digestSources), sync.OnceValues(r.scanFiles)
 	r.worker = o.Context != nil && remote.WorkerOf(o.Context) != nil

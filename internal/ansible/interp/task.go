@@ -164,7 +164,7 @@ func (w *walker) follow(once *shared, t *project.Task, sc *scope) *outcome {
 	if led.err != nil || led.fatal != nil {
 		o.result = cmp.Or[jinja.Mapping](o.result, jinja.DictOf("failed", true, "changed", false))
 		o.err = w.driver.Report(program.Verdict{
-			ID: sc.id(), Title: titleOf(t, sc, w.variables(sc, nil)), Rescued: sc.rescuable, Place: t.Place.String(),
+			ID: sc.id(), Title: titleOf(t, sc, w.variables(sc, nil)), Site: w.run.siteOf(t, sc), Rescued: sc.rescuable, Place: t.Place.String(),
 			Err: fmt.Errorf("the task runs once for all hosts, and has failed on %s", once.leader),
 		})
 	}

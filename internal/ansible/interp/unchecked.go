@@ -14,7 +14,7 @@ func (c *call) reportLeftOut() (reported bool) {
 	why := c.differsInRun(false)
 	if why != nil {
 		_ = c.driver.Report(program.Verdict{ // which returns only the verdict's own error
-			ID: c.id, Title: c.title(), Handler: c.scope.handler, Hidden: c.hidden(), Unchecked: why.Error(), Skipped: true,
+			ID: c.id, Title: c.title(), Site: c.site(), Handler: c.scope.handler, Hidden: c.hidden(), Unchecked: why.Error(), Skipped: true,
 		})
 	}
 	return why != nil

@@ -54,6 +54,8 @@ func (c *chain) ran(i int, r session.Result) {
 	p := &c.plans[i]
 	c.host.seen.touch()
 	c.applied, p.took, p.item.output = r, r.Took, nil
+	p.item.applied += r.Took
+	p.item.noteScript(r.Took)
 	switch {
 	case r.Err != nil:
 		p.item.output = &r

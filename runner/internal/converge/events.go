@@ -76,7 +76,7 @@ func (p plan) report(r report.Result) {
 		h.events.WarnOf(it.owner.Name, p.change.Warning)
 	}
 	e := p.event(r)
-	e.Tries = it.failures
+	e.Tries, e.Spent = it.failures, it.spent()
 	if failed {
 		e.Source = it.step.Caller.String()
 	} else {
@@ -84,7 +84,7 @@ func (p plan) report(r report.Result) {
 	}
 	if h.fleet.cfg.Check {
 		if r == report.OK && onlyRefreshes(p.change) {
-			it.owner.forecasts.refresh = it.step.Title
+			it.owner.forecasts.refresh = it.step.Mention()
 		}
 		p.doubt = new(p.uncertainty())
 		e.Digest, e.Provisional = p.digest(), p.contingent || *p.doubt != ""

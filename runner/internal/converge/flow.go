@@ -24,6 +24,7 @@ type driver struct {
 	held   []held  // the steps that the flow has not reported yet
 	done   []*item // by a chain, before the flow has come to them
 	window window
+	clock  taskClock
 	result program.Result // of the whole flow
 	acted  bool           // a step has changed the host, and so has recorded its handlers
 
@@ -60,7 +61,7 @@ func (it *item) child(s *program.Step) *item {
 
 // runFlow runs the flow to its end. It connects only if a step needs that.
 func (h *Host) runFlow(ctx context.Context, it *item) {
-	d := &driver{ctx: ctx, host: h, flow: it, home: h.inventory}
+	d := &driver{ctx: ctx, host: h, flow: it, home: h.inventory, clock: taskClock{since: time.Now(), scripts: h.scriptTime}}
 	if it.step.Flow.Roster == nil { // other work follows
 		defer h.redirect(h.inventory)
 	}
@@ -167,9 +168,12 @@ func (d *driver) Do(s *program.Step, ahead program.Lookahead) (program.Outcome, 
 func (d *driver) conclude(it *item, got held, err error) (program.Outcome, error) {
 	s := it.step
 	d.held, d.acted = append(d.held, got), d.acted || got.outcome.Changed && !got.outcome.Planned
+	if it.away == nil {
+		d.clock.own += got.event.Spent
+	}
 	switch e := got.event; {
 	case err != nil && !it.rescuable:
-		return got.outcome, d.Report(program.Verdict{ID: s.ID, Title: s.Title, Hidden: s.Hidden, Err: e.Err})
+		return got.outcome, d.Report(program.Verdict{ID: s.ID, Title: s.Title, Site: s.Where(), Hidden: s.Hidden, Err: e.Err})
 	case err != nil:
 		failure := &program.Failure{Err: e.Err}
 		if timeout, ok := errors.AsType[*fault.TimeoutError](e.Err); ok {
@@ -253,6 +257,7 @@ func (d *driver) Sleep(pause time.Duration, title, why string) error {
 }
 
 func (d *driver) Wait(position []int) error {
+	defer d.clock.exclude(time.Now())
 	h := d.host
 	if len(h.member.batch.Hosts) > 1 && position != nil {
 		_ = h.pause(pause{why: inStep, position: position}) // only barriers fail

@@ -199,9 +199,9 @@ func (it *item) guarded() bool { return it.held.event.Result == report.OK }
 func (d *driver) reportRest(failed bool) {
 	for _, it := range slices.DeleteFunc(d.done, (*item).guarded) {
 		s := it.step
-		d.held = []held{*it.held}
+		d.held, d.clock.own = []held{*it.held}, it.held.event.Spent
 		_ = d.Report(program.Verdict{ // the flow's own error decides what becomes of the host
-			ID: s.ID, Title: s.Title, Handler: s.Handles, Hidden: s.Hidden,
+			ID: s.ID, Title: s.Title, Site: s.Where(), Handler: s.Handles, Hidden: s.Hidden,
 			Changed: !s.Harmless, Err: it.held.event.Err, Rescued: !failed,
 		})
 	}

@@ -255,7 +255,7 @@ func (it *item) suppose(certain bool) {
 	}
 	view, machine := it.view(), it.host.machine()
 	if on := it.step.On; on != nil && it.owner == it.host {
-		view, machine = it.host.viewOf(*on, it.step.Title), machineOf(*on)
+		view, machine = it.host.viewOf(*on, it.step.Mention()), machineOf(*on)
 	}
 	it.addToForecast(view, machine, forecast.Change{Effects: it.effects(got), Got: got, Certain: certain, Harmless: it.step.Harmless})
 }
@@ -269,16 +269,16 @@ func (it *item) addToForecast(view *forecast.View, machine string, c forecast.Ch
 	var s forecast.Summary
 	if fault.Protect(func() error { s = view.Record(c); return nil }) != nil {
 		// Its model has panicked halfway, so no later result is certain.
-		c.Effects = effect.Effects{Alters: slices.Concat(c.Effects.Alters, ofHost(h.Name, effect.Undeclared.Of(it.step.Title)))}
+		c.Effects = effect.Effects{Alters: slices.Concat(c.Effects.Alters, ofHost(h.Name, effect.Undeclared.Of(it.step.Mention())))}
 		s = view.Record(c)
 	}
 	it.exact = s.Exact
-	it.owner.noteReach(it.step.Title, machine, s)
+	it.owner.noteReach(it.step.Mention(), machine, s)
 	if len(c.Effects.Alters) > 0 {
-		it.owner.noteChange(it.step.Title)
+		it.owner.noteChange(it.step.Mention())
 	}
 	if s.Alters || len(it.notify) > 0 || it.marker() != nil {
-		it.pends, it.owner.forecasts.last = true, it.step.Title
+		it.pends, it.owner.forecasts.last = true, it.step.Mention()
 		h.markPending()
 	}
 }

@@ -21,7 +21,7 @@ func (d *driver) awaitGuard(it *item) error {
 	var err error
 	guard := it.effects("").Reads
 	if s.On != nil {
-		cause = mayDecide(h.viewOf(*s.On, s.Title), guard)
+		cause = mayDecide(h.viewOf(*s.On, s.Mention()), guard)
 	} else if !it.forecast().Empty() {
 		err = h.conn.retry(d.ctx, func() error {
 			if err := d.prime(); err != nil {

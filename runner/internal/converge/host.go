@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/inventory"
@@ -32,8 +33,9 @@ type Host struct {
 	seen       observations
 	applying   atomic.Pointer[item] // whose apply script is running
 	lastFailed *item
-	eager      bool // a stage has given it a task that is worth probing ahead of time
-	noSeries   bool // a series of files has timed out, so each file gets its own time
+	eager      bool          // a stage has given it a task that is worth probing ahead of time
+	noSeries   bool          // a series of files has timed out, so each file gets its own time
+	scriptTime time.Duration // of the probes and changes of its own items
 	leftover   leftover
 	pendingIn  map[string][]inventory.Host // flows: the accounts that have a marker, by its file
 	unclaimed  map[string]program.Record   // the markers of earlier runs in any account, by file

@@ -44,6 +44,7 @@ type item struct {
 	stale    int             // failed guards in a row
 	declines int             // see [chain.noteDeclined]
 	failures int             // failed tries
+	applied  time.Duration   // by the apply scripts of all tries
 	lastErr  error           // of the last one
 	started  *plan           // the first change that was started and did not complete
 	rebooted bool            // that change has rebooted the host

@@ -161,7 +161,7 @@ func (it *item) disk() *forecast.Disk {
 
 // view returns the forecast for the item, which must not be delegated. Outside [item.online], it
 // has only those files of the host that were read before.
-func (it *item) view() *forecast.View { return it.forecast().For(it.step.Title, it.disk()) }
+func (it *item) view() *forecast.View { return it.forecast().For(it.step.Mention(), it.disk()) }
 
 // expectedFiles returns the resources of the tasks that have been probed since the last call.
 func (h *Host) expectedFiles(user string) (all []effect.Resource) {

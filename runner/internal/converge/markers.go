@@ -25,7 +25,7 @@ func set[K comparable, V any](m *map[K]V, key K, value V) {
 func (f *markerForecast) add(it *item) {
 	for _, m := range it.notify {
 		if it.mayChange() && !m.IsUpdate() {
-			set(&f.maybe, m.Name, dependsOn(it.step.Title))
+			set(&f.maybe, m.Name, dependsOn(it.step.Mention()))
 		} else {
 			set(&f.pending, m.Name, true)
 		}

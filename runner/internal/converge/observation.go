@@ -49,6 +49,7 @@ func (o *observations) record(it *item, r session.Result, at int64) {
 		at = justTimedOut
 	}
 	it.seen, it.seenAt = &r, at
+	it.noteScript(r.Took)
 }
 
 // settleTimeout dates a probe that has just timed out, if the work at hand needs it. Otherwise

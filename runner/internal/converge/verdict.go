@@ -100,6 +100,9 @@ func (d *driver) Report(v program.Verdict) error {
 	}
 	for i, e := range events {
 		e.Playbook, e.Continued = true, i+1 < len(events) && events[i+1].Result == e.Result
+		if e.Place, e.Role, e.Unnamed, e.Spent = v.Site.Place, v.Site.Role, v.Site.Unnamed, 0; i == len(events)-1 {
+			e.Spent = d.clock.lap(h)
+		}
 		if e.Type = report.TypeTask; v.Handler {
 			e.Type = report.TypeHandler
 		}

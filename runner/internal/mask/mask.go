@@ -35,7 +35,7 @@ func (m *Mask) Error(err error) error { return fault.Masked(err, m) }
 
 // Event masks every text of the event.
 func (m *Mask) Event(e *report.Event) {
-	for _, s := range []*string{&e.Stage, &e.Task, &e.Found, &e.Hint, &e.Stdout, &e.Stderr, &e.Line, &e.Warning, &e.Source} {
+	for _, s := range []*string{&e.Stage, &e.Task, &e.Found, &e.Hint, &e.Stdout, &e.Stderr, &e.Line, &e.Warning, &e.Source, &e.Place, &e.Role} {
 		*s = m.Text(*s)
 	}
 	if l := e.Leftover; l != nil {

@@ -66,7 +66,8 @@ type Reporter struct {
 	notes       describe.Notes
 
 	// Already printed.
-	warnings   []string
+	warnings   describe.Warnings
+	repeats    int                        // of warnings, for other places; those are left out
 	blocks     map[describe.Digest]string // diffs and script output, with the first host of each
 	acceptable bool                       // a warning had a name
 }
@@ -127,7 +128,7 @@ func (r *Reporter) Report(e report.Event) {
 		if r.options.BeforeRecap != nil {
 			r.options.BeforeRecap()
 		}
-		text = r.sections(r.howToAccept(), r.recap(e.Summary), r.explanations(), r.remarks(e.Summary), r.conclusion(e.Summary))
+		text = r.sections(r.repeatedWarnings()+r.howToAccept(), r.slowest(e.Summary), r.recap(e.Summary), r.explanations(), r.remarks(e.Summary), r.conclusion(e.Summary))
 	}
 	if r.urgent && !r.ended {
 		text += r.announce(time.Now())

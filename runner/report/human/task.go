@@ -25,7 +25,7 @@ func (r *Reporter) tasks(e report.Event, names []string) string {
 	if listsFiles(e) {
 		names = describe.Changes(e)
 	}
-	visible := append([]string{e.Stage, e.Task, string(e.Result), summary, e.YAML}, names...)
+	visible := append([]string{e.Stage, e.Title(), string(e.Result), summary, e.YAML}, names...)
 	if e.Result == report.Rescued {
 		visible = append(visible, e.Stdout, e.Stderr)
 	}

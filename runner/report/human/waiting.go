@@ -74,6 +74,6 @@ func (r *Reporter) waits(w waiting) string {
 	if len(w.names) == 1 {
 		return r.task(w.first)
 	}
-	w.first.Task, w.first.Tries = fmt.Sprintf("%d tasks", len(w.names)), 0
+	w.first.Task, w.first.Tries, w.first.Unnamed = fmt.Sprintf("%d tasks", len(w.names)), 0, false
 	return r.tasks(w.first, w.names)
 }

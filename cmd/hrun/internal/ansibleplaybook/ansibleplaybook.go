@@ -25,6 +25,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/runner/report/human"
 )
 
@@ -63,7 +64,7 @@ func Run(ctx context.Context, in *invocation.Invocation, args []string) (status 
 	switch err := books.Prepare(ctx, line.playbooks, settings.Verbosity); {
 	case cmderr.Is[*runner.NoHostError](err):
 		out.SkipAll()
-		return finish(out, nil)
+		return finish(out, nil, nil)
 	case err != nil && out.Reading():
 		return loadStatus(err), err
 	case err != nil:
@@ -71,7 +72,8 @@ func Run(ctx context.Context, in *invocation.Invocation, args []string) (status 
 	case !line.connects():
 		return list(in, line, books, out)
 	}
-	return finish(out, books.Run(ctx, out))
+	err = books.Run(ctx, out)
+	return finish(out, books.Slowest(), err)
 }
 
 // configure reads the settings, finds the inventories, and asks for the passwords. The log is nil
@@ -126,13 +128,14 @@ func list(in *invocation.Invocation, line commandLine, books *apply.Playbooks, o
 	return runStatus(err), err
 }
 
-// finish prints the recap of a run that has started.
-func finish(out *callback.Run, err error) (int, error) {
+// finish prints the recap of a run that has started. Slowest may be nil.
+func finish(out *callback.Run, slowest *report.Slowest, err error) (int, error) {
 	rest := slices.CompactFunc(cmderr.Flatten(err), func(a, b error) bool { // one host says why the run has stopped
 		return cmderr.Is[*runner.StoppedError](a) && cmderr.Is[*runner.StoppedError](b)
 	})
 	if out.Started() {
 		out.Finish()
+		out.Slowest(slowest)
 	}
 	if !cmderr.Is[*cmderr.ReportError](err) {
 		rest = append(rest, output.WriteError(out))

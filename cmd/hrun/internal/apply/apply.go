@@ -127,6 +127,7 @@ not exist, pass -i and repeat each -e.
 	f.connection.Register(cmd)
 	f.output.Register(cmd)
 	f.output.RegisterReports(cmd)
+	f.output.RegisterSlowest(cmd)
 	return cmd
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/runner/report"
 )
 
 // Playbooks is "hrun apply" in steps, for a front end with its own flags and output.
@@ -50,6 +51,9 @@ func (p *Playbooks) Selection(s *recipes.Stage) (hosts []string, filter program.
 	}
 	return hosts, flowOf(s).Filter
 }
+
+// Slowest ranks the tasks of the run, or returns nil unless ansible.cfg asks for that.
+func (p *Playbooks) Slowest() *report.Slowest { return p.flags.output.Ranked() }
 
 // Run checks or applies what Prepare has built.
 func (p *Playbooks) Run(ctx context.Context, out output.Reporter) error {

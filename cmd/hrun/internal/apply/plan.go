@@ -71,6 +71,7 @@ are saved, encrypted, and apply repeats them.
 	f.connection.Register(cmd)
 	f.output.RegisterAs(cmd, "")
 	f.output.RegisterReports(cmd)
+	f.output.RegisterSlowest(cmd)
 	return cmd
 }
 

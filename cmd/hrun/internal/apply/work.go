@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/output"
 	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner"
@@ -85,6 +86,8 @@ func prepare(ctx context.Context, in *invocation.Invocation, f *applyFlags, name
 	shown := human.Options{Diff: f.diff, Hosts: w.Hosts(), Tasks: expected(w.Play(), w.Includes)}
 	if len(f.inventory.Playbooks) > 0 {
 		shown.Tasks = 0 // a play finds its tasks as it runs
+		_, config := roster.Unwrap(inv.Roster(inventory.Host{})).Config()
+		f.output.Slowest = f.output.Slowest || config.Playbook.Profile
 	}
 	w.out.Open = func() output.Reporter { return f.output.Reporter(ctx, in, shown) }
 	if f.listing() || remote.WorkerOf(ctx) != nil { // the client keeps the record

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/ansible/observe"
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/runner/report"
 )
 
@@ -40,12 +41,13 @@ type Run struct {
 	screen  *screen
 	format  format
 
-	mu      sync.Mutex
-	plays   []observe.Play
-	hosts   map[string]*host
-	working map[string]int  // how many hosts are at each task, by [key]
-	begun   map[string]bool // the IDs of the batch's tasks
-	stats   stats
+	mu       sync.Mutex
+	plays    []observe.Play
+	hosts    map[string]*host
+	working  map[string]int  // how many hosts are at each task, by [key]
+	begun    map[string]bool // the IDs of the batch's tasks
+	stats    stats
+	warnings describe.Warnings
 
 	reading, started bool
 }
@@ -171,7 +173,12 @@ func (r *Run) conclude(whole result) {
 func (r *Run) Report(e report.Event) {
 	switch e.Kind {
 	case report.Warning:
-		r.options.Warn(e.Warning)
+		r.mu.Lock()
+		_, first := r.warnings.Add(e.Warning)
+		r.mu.Unlock()
+		if first || r.options.Verbosity > 0 {
+			r.options.Warn(e.Warning)
+		}
 	case report.Progress:
 		r.at(e.Host, func(h *host) {
 			if e.Task == "waiting for the lock" && !h.lockWait {

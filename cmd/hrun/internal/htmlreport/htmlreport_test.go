@@ -68,7 +68,8 @@ func TestPage(t *testing.T) {
 		`<span class="hosts">web[004,012]</span>`:                     1,
 		"unknown directive":                                           1,
 		`<span class="add">&#43;workers 4;`:                           2, // of the change, and of the failure
-		`<details class="item" data-tones="failed">`:                  3,
+		`<details class="item" data-tones="failed">`:                  2,
+		`<details class="item" data-tones="unreachable">`:             1,
 		"default-src &#39;none&#39;":                                  1,
 	} {
 		if got := strings.Count(page, text); got != want {

@@ -18,7 +18,8 @@ type page struct {
 	Notes         []string
 	Shares        []share
 	Problems      []problem
-	Warnings      []string
+	Warnings      describe.Warnings
+	Rankings      []describe.Ranking
 	Sections      []section
 	Timeline      timeline
 }
@@ -27,19 +28,25 @@ type page struct {
 type tone string
 
 const (
-	failed    tone = "failed"
-	unknown   tone = "unknown"
-	changed   tone = "changed"
-	planned   tone = "planned"
-	skipped   tone = "skipped"
-	unchanged tone = "ok"
+	failed      tone = "failed"
+	locked      tone = "locked" // this and the next are only for hosts
+	unreachable tone = "unreachable"
+	unknown     tone = "unknown"
+	changed     tone = "changed"
+	planned     tone = "planned"
+	skipped     tone = "skipped"
+	unchanged   tone = "ok"
 )
 
 // tones returns all tones, the worst first.
-func tones() []tone { return []tone{failed, unknown, changed, planned, skipped, unchanged} }
+func tones() []tone {
+	return []tone{failed, locked, unreachable, unknown, changed, planned, skipped, unchanged}
+}
 
 func toneOf(e record.Entry) tone {
 	switch {
+	case e.Result == report.Unreachable:
+		return tone(describe.HostResult(e.Event))
 	case e.Failed():
 		return failed
 	case e.Kind == report.Progress:
@@ -98,7 +105,7 @@ func (p problem) Fields() (all []describe.Field) {
 }
 
 func newPage(run *record.Run) page {
-	p := page{Run: run, Notes: run.Caveats(), Sections: sections(run), Timeline: newTimeline(run)}
+	p := page{Run: run, Notes: run.Caveats(), Sections: sections(run), Timeline: newTimeline(run), Rankings: describe.Rankings(run.Slowest)}
 	p.Verdict, p.Size = run.Verdict()
 	switch run.Result() {
 	case "ok":
@@ -117,8 +124,8 @@ func newPage(run *record.Run) page {
 	for _, e := range run.Entries {
 		notes.Add(e.Event)
 		switch {
-		case e.Kind == report.Warning && !slices.Contains(p.Warnings, e.Warning):
-			p.Warnings = append(p.Warnings, e.Warning)
+		case e.Kind == report.Warning:
+			p.Warnings.Add(e.Warning)
 		case e.Kind != record.Exec && (e.Failed() || e.Result == report.Skipped):
 			e.Steps = slices.DeleteFunc(slices.Clone(e.Steps), func(s report.Step) bool { return s.Op == tasks.Run }) // a script has no diff
 			problems.Add(e.Event)
@@ -133,6 +140,8 @@ func newPage(run *record.Run) page {
 	for _, found := range problems.All {
 		if found.Result == report.Skipped {
 			heldUp = append(heldUp, problem{found, skipped})
+		} else if found.Result == report.Unreachable || found.Result == describe.Locked {
+			p.Problems = append(p.Problems, problem{found, tone(found.Result)})
 		} else {
 			p.Problems = append(p.Problems, problem{found, failed})
 		}

@@ -66,7 +66,7 @@ func sections(run *record.Run) []section {
 		default:
 			continue
 		}
-		id := [3]string{e.Stage, e.Task, label(e)}
+		id := [3]string{e.Stage, e.Title(), label(e)}
 		if cards[id] == nil {
 			cards[id] = &card{Stage: e.Stage, Title: e.Title(), Label: label(e), Tone: toneOf(e), hosts: map[string]bool{}, byKey: map[string]*variant{}}
 			in.Cards = append(in.Cards, cards[id])

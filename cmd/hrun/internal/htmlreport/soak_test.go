@@ -90,7 +90,7 @@ func TestSoakPageInBrowser(t *testing.T) {
 	click("#hosts .show")
 	expect(hosts, "201")
 	click("nav button.failed")
-	expect(counts, "3,3,0")
+	expect(counts, "2,2,0")
 	click("nav button.failed")
 	filter("WEB008") // which is inside a range
 	expect(counts, "1,1,0")

@@ -55,6 +55,8 @@ type row struct {
 	counts   map[tone]int
 	hosts    []string // that have an entry for the task
 	from, to time.Time
+	periods  []record.Period // of a task; nil if only its entries tell
+	entries  []record.Period
 }
 
 // step is an entry of a host.
@@ -150,19 +152,41 @@ func (t *timeline) addTasks(entries []record.Entry) {
 	}
 	for _, task := range t.run.Tasks {
 		add(task.Stage, task.Title, unchanged, task.OK, task.From, task.To)
-		add(task.Stage, task.Title, skipped, task.Skipped, task.From, task.To)
+		r := add(task.Stage, task.Title, skipped, task.Skipped, task.Periods[0].From, task.To)
+		r.periods = append(r.periods, task.Periods...)
 	}
 	for _, e := range entries {
 		if e.Kind != report.Host {
 			task := add(e.Stage, e.Title(), toneOf(e), 1, e.Began, e.Time)
-			task.hosts = append(task.hosts, e.Host)
+			task.hosts, task.entries = append(task.hosts, e.Host), append(task.entries, record.Period{From: e.Began, To: e.Time})
 		}
 	}
 	for _, s := range t.Stages {
-		for _, r := range append([]*row{s}, s.Tasks...) {
-			r.Bars = []bar{t.bar(r.Tone, r.from, r.to, r.Name)}
+		var all []record.Period
+		for _, r := range s.Tasks {
+			if r.periods == nil || t.run.State != record.Ended {
+				r.periods = append(r.periods, r.entries...)
+			}
+			r.Bars, all = t.bars(r, r.periods), append(all, r.periods...)
 		}
+		s.Bars = t.bars(s, all)
 	}
+}
+
+// bars returns a bar for each time at which some host was at a task. Gaps that are too narrow to
+// be seen are closed.
+func (t *timeline) bars(r *row, periods []record.Period) (all []bar) {
+	slices.SortFunc(periods, func(a, b record.Period) int { return a.From.Compare(b.From) })
+	for i := 0; i < len(periods); {
+		p := periods[i]
+		for i++; i < len(periods) && periods[i].From.Sub(p.To) <= t.run.Elapsed/200; i++ {
+			if periods[i].To.After(p.To) {
+				p.To = periods[i].To
+			}
+		}
+		all = append(all, t.bar(r.Tone, p.From, p.To, r.Name))
+	}
+	return all
 }
 
 func (t *timeline) addHosts(entries []record.Entry) {
@@ -208,7 +232,11 @@ func hostRow(h record.Host, entries []record.Entry, ended bool) *row {
 		}
 	}
 	switch all := r.Counts(); {
-	case c.Unreachable || slices.ContainsFunc(entries, record.Entry.Failed):
+	case c.Failed == 0 && c.Locked: // as the verdict counts it
+		r.Tone = locked
+	case c.Failed == 0 && c.Unreachable:
+		r.Tone = unreachable
+	case slices.ContainsFunc(entries, record.Entry.Failed):
 		r.Tone = failed
 	case all != nil && (ended || all[0].Tone != unchanged):
 		r.Tone = all[0].Tone

@@ -79,6 +79,7 @@ func (r *Report) add(e record.Entry) {
 }
 
 func newCase(e record.Entry) testCase {
+	e.Unnamed = false // CI follows a test by its name, which must not move with its line
 	f := e.Failure()
 	c := testCase{Name: text(e.Title()), Class: text(strings.TrimSuffix(e.Host+"."+e.Stage, ".")), Time: seconds(e.Took), Stderr: text(f.Stderr)}
 	why, evidence := f.Cause, ""

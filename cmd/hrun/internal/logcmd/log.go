@@ -63,6 +63,7 @@ records nothing.`,
 	f.output.Register(cmd)
 	fs.Lookup("verbose").Usage = "show a line for each host, with durations and skipped tasks; -vv adds commands and their output"
 	f.output.RegisterPage(cmd)
+	f.output.RegisterSlowest(cmd)
 	return cmd
 }
 
@@ -70,6 +71,8 @@ func (f *logFlags) run(in *invocation.Invocation, args []string) error {
 	switch {
 	case f.most < 0:
 		return cmderr.Usagef("--max-count %d is negative", f.most)
+	case f.output.Slowest && (len(args) == 0 || f.hosts != nil):
+		return cmderr.Usagef(`--slowest needs a run, such as "last", and covers all its hosts`)
 	case len(args) == 0 && (f.diff || f.output.Page() != ""):
 		return cmderr.Usagef(`--diff and --report need a run: name its ID, or "last"`)
 	}
@@ -96,6 +99,9 @@ func (f *logFlags) run(in *invocation.Invocation, args []string) error {
 		if run = run.Only(match); len(run.Hosts) == 0 {
 			return fmt.Errorf("%s has no host that matches %s", args[0], strings.Join(f.hosts, ", "))
 		}
+	}
+	if f.output.Slowest && run.Slowest == nil {
+		return fmt.Errorf("%s has no times of its tasks: it is a plan, has not ended, or is from an earlier release", args[0])
 	}
 	if f.output.Page() != "" {
 		return written(htmlreport.Save(f.output.Page(), run))

@@ -39,6 +39,9 @@ func (f *logFlags) replay(in *invocation.Invocation, run *record.Run) error {
 		}
 	}
 	if run.Summary != nil {
+		if f.output.Slowest {
+			run.Summary.Slowest = run.Slowest
+		}
 		out.Report(report.Event{Kind: report.Done, Time: run.Started.Add(run.Elapsed), Summary: run.Summary})
 	}
 	out.Close()

@@ -15,7 +15,7 @@ import (
 
 // Hiding returns a reporter that passes on only what an outlet may show.
 func (f *Flags) Hiding(out Reporter, o outlet.Outlet, diff bool) Reporter {
-	return hiding{out, o, f.Policy(o, diff)}
+	return hiding{f.ranking(out), o, f.Policy(o, diff)}
 }
 
 // Policy returns what an outlet shows of the run that is being recorded.

@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/flags"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/invocation"
+	"github.com/hrun-dev/hrun/internal/describe"
 	"github.com/hrun-dev/hrun/internal/outlet"
 	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/runner/report"
@@ -21,6 +22,9 @@ import (
 
 // Flags control how a run is reported.
 type Flags struct {
+	Slowest bool // rank the tasks by their time
+
+	timings *describe.Timings
 	format  format
 	verbose int
 	noColor bool

@@ -78,6 +78,9 @@ type event struct {
 	WarningName string        `json:"warning_name,omitempty"`
 	HostKey     *hostKey      `json:"host_key,omitempty"`
 
+	Place    string           `json:"place,omitempty"`
+	Role     string           `json:"role,omitempty"`
+	Unnamed  bool             `json:"unnamed,omitempty"`
 	Leftover *report.Leftover `json:"leftover,omitempty"`
 
 	Command   *command   `json:"command,omitempty"`
@@ -144,6 +147,7 @@ type end struct {
 	Summary *summary   `json:"summary,omitempty"`
 	Spans   [][2]int64 `json:"spans,omitempty"` // by host: its first and last activity
 	Tasks   []*tally   `json:"tasks,omitempty"`
+	Slowest *slowest   `json:"slowest,omitempty"`
 }
 
 type summary struct {
@@ -180,13 +184,15 @@ type tally struct {
 	OK      int         `json:"ok,omitempty"`
 	Skipped int         `json:"skipped,omitempty"`
 	Span    [2]int64    `json:"span"`
+	Periods periods     `json:"periods,omitempty"`
+	Place   string      `json:"place,omitempty"` // of an unnamed task
 }
 
 func store(e Entry) event {
 	s := event{
 		Kind: e.Kind, Stage: e.Stage, Task: e.Task, ID: e.ID, Type: e.Type, Result: e.Result, Found: e.Found, Hint: e.Hint, Stdout: e.Stdout,
 		Stderr: e.Stderr, Tries: e.Tries, Bridged: e.Bridged, Locked: e.Locked, Warning: e.Warning, HostKey: (*hostKey)(e.HostKey),
-		Playbook: e.Playbook, Leftover: e.Leftover,
+		Playbook: e.Playbook, Leftover: e.Leftover, Place: e.Place, Role: e.Role, Unnamed: e.Unnamed,
 		Source: e.Source, WarningName: e.WarningName, Status: e.Status, Withheld: e.Withheld, TooLarge: e.TooLarge,
 		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked,
 		Command: (*command)(e.Command), Quote: (*quote)(e.Quote), YAML: e.YAML,
@@ -211,7 +217,7 @@ func (s event) load() Entry {
 	e := Entry{Status: s.Status, Withheld: s.Withheld, TooLarge: s.TooLarge, Event: report.Event{
 		Kind: s.Kind, Stage: s.Stage, Task: s.Task, ID: s.ID, Type: s.Type, Result: s.Result, Found: s.Found, Hint: s.Hint, Stdout: s.Stdout,
 		Stderr: s.Stderr, Tries: s.Tries, Bridged: s.Bridged, Locked: s.Locked, Warning: s.Warning, HostKey: (*report.HostKey)(s.HostKey),
-		Playbook: s.Playbook, Leftover: s.Leftover,
+		Playbook: s.Playbook, Leftover: s.Leftover, Place: s.Place, Role: s.Role, Unnamed: s.Unnamed,
 		Source: s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran, Unchecked: s.Unchecked,
 		Command: (*report.Command)(s.Command), Quote: (*report.Quote)(s.Quote), YAML: s.YAML,
 	}}

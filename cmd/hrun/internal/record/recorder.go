@@ -46,7 +46,8 @@ type Recorder struct {
 	batch   Batch
 	hosts   map[string]*activity
 	events  map[[sha256.Size]byte]int
-	tallies map[[2]string]*tally
+	tallies map[[3]string]*tally
+	timings describe.Timings
 	end     end
 	size    int // of the distinct events
 	seen    int
@@ -60,14 +61,14 @@ type activity struct {
 	span    [2]int64
 	active  bool
 	heldUp  bool // it has said why it skips its tasks
-	started starts[struct{}]
+	started starts[int64]
 }
 
 // NewRecorder returns a recorder for a run on the hosts. Others may join later.
 func NewRecorder(started time.Time, hosts []string, policy Policy) *Recorder {
 	r := &Recorder{
 		started: started, policy: policy, updated: make(chan struct{}, 1),
-		hosts: make(map[string]*activity, len(hosts)), events: map[[sha256.Size]byte]int{}, tallies: map[[2]string]*tally{},
+		hosts: make(map[string]*activity, len(hosts)), events: map[[sha256.Size]byte]int{}, tallies: map[[3]string]*tally{},
 	}
 	for _, name := range hosts {
 		r.host(name)
@@ -99,7 +100,12 @@ func (r *Recorder) End(at time.Time, how Ending) {
 	}
 	last.Tasks = nil
 	for _, t := range r.end.Tasks {
-		last.Tasks = append(last.Tasks, new(*t))
+		kept := *t
+		kept.Periods = slices.Clone(t.Periods)
+		last.Tasks = append(last.Tasks, &kept)
+	}
+	if last.Summary != nil && at.After(r.started) { // a saved plan has no times
+		last.Slowest = r.policy.slowest(r.timings.Slowest())
 	}
 	r.batch.End = &last
 	r.notify()
@@ -143,7 +149,7 @@ func (r *Recorder) add(e Entry) {
 	h.span[1] = at
 	switch e.Kind {
 	case report.Progress:
-		if e.Line != "" || !isTask(e.Task) || !h.started.add(e.Event, struct{}{}) {
+		if e.Line != "" || !isTask(e.Task) || !h.started.add(e.Event, at) {
 			return
 		}
 	case report.Skip:
@@ -151,7 +157,9 @@ func (r *Recorder) add(e Entry) {
 		return
 	case report.Task:
 		t := r.tally(e.Event, at)
-		switch _, ran := h.started.end(e.Event); {
+		began, ran := h.started.end(e.Event)
+		t.Periods.add(periodOf(e.Event, at, began, ran))
+		switch {
 		case ran, e.Unchecked, e.Leftover != nil, e.Command != nil:
 		case e.Result == report.OK && e.Found == "" && !e.Bridged && !e.Opaque && !e.Ran:
 			t.OK++
@@ -215,14 +223,18 @@ func (r *Recorder) number(e Entry) (n int, ok bool) {
 func (r *Recorder) distinct() int { return len(r.events) + len(r.skips.numbers) }
 
 func (r *Recorder) tally(e report.Event, at int64) *tally {
-	key := [2]string{e.Stage, e.Task}
+	r.timings.Add(e)
+	key := [3]string{e.Stage, e.Task}
+	if e.Unnamed {
+		key[2] = e.Place
+	}
 	t := r.tallies[key]
 	if t == nil {
 		if len(r.tallies) >= maxTallies {
 			return &tally{}
 		}
 		o := outlet.Policy(r.policy)
-		t = &tally{Stage: o.Name(e.Stage), Task: o.Title(e.Task, e.Playbook), Type: e.Type, Span: [2]int64{at, at}}
+		t = &tally{Stage: o.Name(e.Stage), Task: o.Title(e.Task, e.Playbook), Type: e.Type, Span: [2]int64{at, at}, Place: key[2]}
 		r.tallies[key], r.end.Tasks = t, append(r.end.Tasks, t)
 	}
 	t.Span[1] = at

@@ -30,6 +30,7 @@ type Run struct {
 
 	// Summary is nil for a command of exec, and for a run that has not ended.
 	Summary *report.Summary
+	Slowest *report.Slowest // nil if the record has no such times
 
 	omittedSkips int
 }
@@ -68,6 +69,7 @@ type Task struct {
 	Stage, Title string
 	OK, Skipped  int
 	From, To     time.Time
+	Periods      []Period // of all its results
 }
 
 // FromExec returns the entry for the result of a command.
@@ -214,7 +216,8 @@ func (r *Run) finish(e *end) {
 	}
 	for _, t := range e.Tasks {
 		if t != nil {
-			r.Tasks = append(r.Tasks, Task{t.Stage, report.Event{Task: t.Task, Type: t.Type}.Title(), t.OK, t.Skipped, r.at(t.Span[0]), r.at(t.Span[1])})
+			title := report.Event{Task: t.Task, Type: t.Type, Place: t.Place, Unnamed: true}.Title()
+			r.Tasks = append(r.Tasks, Task{t.Stage, title, t.OK, t.Skipped, r.at(t.Span[0]), r.at(t.Span[1]), r.periodsOf(t)})
 		}
 	}
 	if e.Left { // a summary would cover only what the client has seen
@@ -225,6 +228,7 @@ func (r *Run) finish(e *end) {
 		return
 	}
 	s := e.Summary
+	r.Slowest = e.Slowest.load()
 	r.Summary = &report.Summary{Check: s.Check, Elapsed: milliseconds(s.Elapsed), Hosts: map[string]report.Counts{}, Failed: s.Failed, Interrupted: s.Interrupted, ReadOnly: s.ReadOnly}
 	for i, c := range s.Hosts[:min(len(s.Hosts), len(r.Hosts))] {
 		if c != nil {
@@ -233,14 +237,14 @@ func (r *Run) finish(e *end) {
 	}
 }
 
-// Only returns the part of the run that concerns some hosts. It has no Tasks, which are
+// Only returns the part of the run that concerns some hosts. It has no Tasks and no Slowest, which are
 // counted over all hosts.
 func (r *Run) Only(match func(host string) bool) *Run {
 	part := *r
 	other := func(e Entry) bool { return e.Host != "" && !match(e.Host) }
 	part.Entries, part.Unfinished = slices.DeleteFunc(slices.Clone(r.Entries), other), slices.DeleteFunc(slices.Clone(r.Unfinished), other)
 	part.Hosts, part.Tasks = slices.DeleteFunc(slices.Clone(r.Hosts), func(h Host) bool { return !match(h.Name) }), nil
-	if r.Summary != nil {
+	if part.Slowest = nil; r.Summary != nil {
 		part.Summary = new(*r.Summary)
 		part.Summary.Hosts = maps.Clone(r.Summary.Hosts)
 		maps.DeleteFunc(part.Summary.Hosts, func(name string, _ report.Counts) bool { return !match(name) })
