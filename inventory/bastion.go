@@ -13,10 +13,10 @@ import (
 )
 
 // Bastion resolves an entry of [Connection.Via] to an inventory host, falling back to
-// [ParseBastion].
+// [ParseBastion]. One that ssh arguments name has its own address, port and user, whatever -e says.
 func (inv *Inventory) Bastion(hop string) (Host, bool) {
 	if h, ok := inv.Host(hop); ok {
-		return h, true
+		return inv.asProxyJump(h), true
 	}
 	return ParseBastion(hop)
 }

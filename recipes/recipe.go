@@ -130,7 +130,10 @@ func (p *Play) build(rs []Recipe) error {
 		name, r := unwrap(r)
 		p.give(r)
 		if err := p.buildRecipe(r); err != nil {
-			p.faults = multierror.Append(p.faults, fmt.Errorf("recipe %s: %w", name, err))
+			if !strings.HasSuffix(name, ".yml") && !strings.HasSuffix(name, ".yaml") { // a playbook's errors name their own file
+				err = fmt.Errorf("recipe %s: %w", name, err)
+			}
+			p.faults = multierror.Append(p.faults, err)
 		}
 		for _, s := range p.Stages[from:] {
 			p.finish(s)

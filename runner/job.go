@@ -81,7 +81,7 @@ func (c *Client) job(ctx context.Context, preview bool, rs []recipes.Recipe) (*J
 	all := j.playHosts()
 	j.hosts = slices.DeleteFunc(slices.Clone(all), func(host string) bool { return !q.includes(host) })
 	if len(j.hosts) == 0 {
-		return nil, q.abort(&NoHostError{Limit: q.options.Limit, Hosts: all})
+		return nil, q.abort(j.noHost(all))
 	}
 	if !j.cleanups.Run() && onlyPlaybooks(j.play) && reflect.ValueOf(ctx).Comparable() {
 		j.preparedIn = ctx

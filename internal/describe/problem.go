@@ -19,8 +19,11 @@ func IsFailure(e report.Event) bool { return e.Result == report.Failed || e.Resu
 
 // HostResult returns the result of a host that has dropped out.
 func HostResult(e report.Event) report.Result {
-	if e.Locked {
+	switch {
+	case e.Locked:
 		return Locked
+	case e.BecomeFailed: // it has answered
+		return report.Failed
 	}
 	return e.Result
 }

@@ -30,7 +30,7 @@ func VerdictOf(s *report.Summary) Verdict {
 		all.Failed, all.Rescued, all.Skipped = all.Failed+c.Failed, all.Rescued+c.Rescued, all.Skipped+c.Skipped
 		all.Unchecked += c.Unchecked
 		switch {
-		case c.Failed > 0:
+		case c.Failed > 0, c.BecomeFailed:
 			failing++
 		case c.Locked:
 			held++

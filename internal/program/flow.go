@@ -29,6 +29,8 @@ type Flow struct {
 	// the stage's only work.
 	Roster func() ([]inventory.Host, error)
 
+	WhyNoHosts func() string // explains that it has none before the run; may be nil
+
 	// Adopted, if not nil, is called when a flow with a Roster becomes a stage, which the run
 	// may not select. It gets the flow with its Filter, and may set Tags and Outline.
 	Adopted func(f *Flow, selected bool)
@@ -117,7 +119,7 @@ type Driver interface {
 	// error that the flow should end with, if it does.
 	Report(Verdict) error
 
-	// Skip reports a task that does not apply. It goes by the verdict's ID, Title, Handler, Place,
+	// Skip reports a task that does not apply. It goes by the verdict's ID, Title, Site, Handler, Place,
 	// Message and Condition.
 	Skip(Verdict)
 

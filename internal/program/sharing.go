@@ -2,6 +2,12 @@ package program
 
 import "github.com/hrun-dev/hrun/inventory"
 
+// Comparer is a [Sharing] that can tell why its digest is not the client's.
+type Comparer interface {
+	// Differences names the files that are not as in the client's manifest. It may find none.
+	Differences(manifest []byte) []string
+}
+
 // Sharing lets the hosts of a [Flow] run on different workers. Each worker builds the flow,
 // and runs it only for its own hosts.
 type Sharing interface {

@@ -78,6 +78,10 @@ type Worker struct {
 	// down on purpose. From then on, the worker starts no change. The function returns once the
 	// results of those under way are stored, or soon after its context is done.
 	OnStop func(drain func(grace context.Context))
+
+	// Decline, if not nil, is called by a worker that should take over a queue, but has built another
+	// play. It has done no work, and does not end the run: the engine leaves that to another worker.
+	Decline func()
 }
 
 // Run is a client's access to a run.

@@ -47,7 +47,7 @@ type Event struct {
 	// module of a playbook may do its work in several parts, each with its own ID and Digest.
 	Continued bool
 
-	// These are set in Task events of a playbook. Place is where it has the task, as FILE:LINE, and
+	// These are set in Task and Skip events of a playbook. Place is where it has the task, as FILE:LINE, and
 	// may be empty, like Role. Unnamed says that Task is only the name of a module.
 	Place, Role string
 	Unnamed     bool
@@ -81,11 +81,12 @@ type Event struct {
 	// earlier run has left it pending.
 	Leftover *Leftover
 
-	Locked      bool     // Host events: it is Unreachable because another run holds its lock
-	Warning     string   // Warning events: a risk in the configuration
-	WarningName string   // Warning events: by which an inventory can accept it; may be empty
-	HostKey     *HostKey // NewHostKey events only
-	Summary     *Summary // Done events only
+	Locked       bool     // Host events: it is Unreachable because another run holds its lock
+	BecomeFailed bool     // Host events: it is Unreachable because sudo, su or doas has refused
+	Warning      string   // Warning events: a risk in the configuration
+	WarningName  string   // Warning events: by which an inventory can accept it; may be empty
+	HostKey      *HostKey // NewHostKey events only
+	Summary      *Summary // Done events only
 }
 
 // Kind is the type of an event.
@@ -179,6 +180,8 @@ type Counts struct {
 	Unchecked int // the tasks among OK and Skipped that a check has not looked at
 
 	Inapplicable int // the tasks with a [Skip] event; Skipped does not include them
+
+	BecomeFailed bool // it is Unreachable because sudo, su or doas has refused
 }
 
 // Reporter receives the events of a run, one at a time and in order.

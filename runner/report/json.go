@@ -196,19 +196,20 @@ func newTask(e Event) task {
 // host is a host that has dropped out of the run.
 type host struct {
 	head
-	Stage  string `json:"stage,omitempty"`
-	Host   string `json:"host"`
-	Result Result `json:"result"`
-	Locked bool   `json:"locked,omitempty"`
-	Error  string `json:"error"`
-	Stderr string `json:"stderr,omitempty"`
-	Hint   string `json:"hint,omitempty"`
-	Cause  string `json:"cause,omitempty"`
+	Stage        string `json:"stage,omitempty"`
+	Host         string `json:"host"`
+	Result       Result `json:"result"`
+	Locked       bool   `json:"locked,omitempty"`
+	BecomeFailed bool   `json:"become_failed,omitempty"`
+	Error        string `json:"error"`
+	Stderr       string `json:"stderr,omitempty"`
+	Hint         string `json:"hint,omitempty"`
+	Cause        string `json:"cause,omitempty"`
 }
 
 func newHost(e Event) host {
 	f := e.Failure()
-	return host{newHead(e), e.Stage, e.Host, e.Result, e.Locked, f.Message, f.Stderr, f.Hint, cause(f)}
+	return host{newHead(e), e.Stage, e.Host, e.Result, e.Locked, e.BecomeFailed, f.Message, f.Stderr, f.Hint, cause(f)}
 }
 
 // hostKey is a key recorded on first contact.
@@ -261,6 +262,8 @@ type counts struct {
 	Unchecked   int  `json:"unchecked,omitempty"`
 
 	Inapplicable int `json:"inapplicable,omitempty"`
+
+	BecomeFailed bool `json:"become_failed,omitempty"`
 }
 
 func newSummary(e Event) summary {

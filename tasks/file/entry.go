@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 )
@@ -63,7 +65,21 @@ func Entries(fsys fs.FS) ([]Entry, error) {
 		entries = append(entries, e)
 		return nil
 	})
-	return entries, err
+	return entries, withRoot(err, fsys)
+}
+
+// withRoot completes the path of an error, since a file system leaves out its own directory.
+func withRoot(err error, fsys fs.FS) error {
+	e, ok := err.(*fs.PathError)
+	switch {
+	case !ok:
+		return err
+	case reflect.TypeOf(fsys) == reflect.TypeOf(os.DirFS("")):
+		return &fs.PathError{Op: e.Op, Path: path.Join(fmt.Sprint(fsys), e.Path), Err: e.Err}
+	case e.Path == ".":
+		return fmt.Errorf("cannot read the directory that holds the entries: %w", err)
+	}
+	return err
 }
 
 func (e Entry) tooLarge(size int64) error {

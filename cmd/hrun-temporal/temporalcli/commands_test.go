@@ -101,7 +101,7 @@ func TestCommands(t *testing.T) {
 	m.start("apply site.yml -i lost.ini").expect(1, "the worker of queue lost: inventory: ", "looks for the project in "+elsewhere.dir)
 	elsewhere.write("lost.ini", m.read("lost.ini"))
 	elsewhere.write("site.yml", strings.ReplaceAll(playbook, "Record", "Save"))
-	m.start("apply site.yml -i lost.ini").expect(1, "builds a different play", "hint: give the worker the same")
+	m.start("apply site.yml -i lost.ini").expect(1, "builds a different play (site.yml is different)", "hint: give the worker the same")
 	for text, at := range map[string]machine{"new": m, "old": elsewhere} {
 		at.must(os.Mkdir(at.path("plays"), 0o755))
 		at.write("plays/copy.yml", `[{hosts: all, gather_facts: false, tasks: [{copy: {src: "{{ item }}", dest: `+m.path("deployed")+`}, loop: [../app.conf]}]}]`)

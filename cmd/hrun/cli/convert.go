@@ -73,12 +73,24 @@ type convertedError struct {
 
 func (e *convertedError) Unwrap() []error { return append([]error{e.error}, e.causes...) }
 
+// rewordedError is an error with another text.
+type rewordedError struct {
+	cause error
+	text  string
+}
+
+func (e *rewordedError) Error() string { return e.text }
+func (e *rewordedError) Unwrap() error { return e.cause }
+
 // withFlagNames rewords the client's errors that name its options.
 func withFlagNames(err error) error {
 	if e, ok := errors.AsType[*runner.ConsentError](err); ok {
 		return cmderr.Usagef("this run %s; hrun cannot ask for confirmation without a terminal: to confirm, add --yes", e.Losses[0])
 	}
 	if e, ok := errors.AsType[*runner.NoHostError](err); ok {
+		if len(e.Hosts) == 0 { // the limit is not the cause, and the text may say what is
+			return &rewordedError{&NoHostError{}, err.Error()}
+		}
 		return &NoHostError{Limit: e.Limit, Hosts: e.Hosts}
 	}
 	return err

@@ -62,7 +62,7 @@ echo "$password" >>DIR/tried
 			if n := strings.Count(string(tried), "\n"); n != c.tried {
 				t.Errorf("sudo was given %q", tried)
 			}
-			if n := strings.Count(out.String(), c.says); c.says != "" && (n != 1 || !strings.Contains(out.String(), "unreachable  a, b, c")) {
+			if n := strings.Count(out.String(), c.says); c.says != "" && (n != 1 || !strings.Contains(out.String(), "failed       a, b, c")) {
 				t.Errorf("said %d times %q:\n%s", n, c.says, out.String())
 			}
 			if c.status == 0 && !strings.Contains(out.String(), "a, b, c  rc=0\n  | done") {

@@ -37,6 +37,7 @@ type projectFiles struct {
 	digest   string
 	hostVars bool // one of them may read that variable
 
+	paths            []string        // absolute, of the files that the digest covers
 	dirs             map[string]bool // whose files the digest covers
 	writes, produces bool            // see [scan]
 }
@@ -127,7 +128,7 @@ func (r *Run) scanFiles() (projectFiles, error) {
 	for path := range s.files {
 		dirs[filepath.Dir(path)] = true
 	}
-	return projectFiles{digest: fmt.Sprintf("%x", sum), hostVars: s.hostVars, dirs: dirs, writes: s.writes, produces: s.produces}, s.err
+	return projectFiles{digest: fmt.Sprintf("%x", sum), hostVars: s.hostVars, paths: slices.Collect(maps.Keys(s.files)), dirs: dirs, writes: s.writes, produces: s.produces}, s.err
 }
 
 // portable names a file without the place of the checkout. The role may be nil.

@@ -78,6 +78,7 @@ func (c *call) reportSkip(because *value.Node, reason string) {
 			v.Message = "a condition is false"
 		}
 	}
+	v.Site = c.site()
 	c.driver.Skip(v)
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/checkout"
 	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/remote"
+	"github.com/hrun-dev/hrun/internal/roster"
 )
 
 // The digest of a run refuses a worker before anything changes, but covers only the files whose
@@ -29,6 +30,18 @@ func (p *Play) Manifest() ([]byte, error) {
 		return nil, err
 	}
 	return checkout.List(paths.Abs(r.plays[0].tree.Dir), roots, func(dir string) bool { return files.dirs[dir] })
+}
+
+// Differences implements [program.Comparer].
+func (p *Play) Differences(manifest []byte) []string {
+	r := p.run
+	files, _ := r.files() // Digest has reported an error
+	top := paths.Abs(r.plays[0].tree.Dir)
+	if found := checkout.Differences(manifest, top, files.paths); found != nil {
+		return found
+	}
+	// Only now, since the logins in an inventory may differ.
+	return checkout.Differences(manifest, top, roster.Unwrap(r.options.Inventory.Roster(r.options.Localhost)).Sources())
 }
 
 // newVerifier returns nil unless the client has sent a manifest.

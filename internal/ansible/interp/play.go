@@ -199,10 +199,26 @@ func (p *Play) match() ([]string, error) {
 	return names, nil
 }
 
+// whyNoHosts names the pattern that [Play.Hosts] has found nothing for.
+func (p *Play) whyNoHosts() string {
+	p.mu.Lock()
+	pattern := p.pattern
+	p.mu.Unlock()
+	place := p.tree.Place
+	if p.tree.Hosts != nil {
+		place = p.tree.Hosts.Place
+	}
+	_, err := p.run.options.Inventory.Match(pattern) // for its suggestion
+	if !errors.As(err, new(*inventory.NoMatchError)) {
+		err = &inventory.NoMatchError{Pattern: pattern}
+	}
+	return place.Errorf("%w", err).Error()
+}
+
 // Flow returns the work of any of the play's hosts.
 func (p *Play) Flow() program.Flow {
 	filter := program.Filter{Tags: p.run.options.Settings.Tags, SkipTags: p.run.options.Settings.SkipTags}
-	return program.Flow{Name: "play " + p.Name, Filter: filter, Run: p.start, First: p.first, Roster: p.recruit, Sharing: p, Source: p.run.source}
+	return program.Flow{Name: "play " + p.Name, Filter: filter, Run: p.start, First: p.first, Roster: p.recruit, Sharing: p, Source: p.run.source, WhyNoHosts: p.whyNoHosts}
 }
 
 // first returns the steps that gather a host's facts, if they will run as the shell's user.

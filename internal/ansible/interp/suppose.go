@@ -122,7 +122,7 @@ func (c *call) supposeTask(t tasks.Task, local, certain bool) (opaque bool) {
 	guess := *c
 	guess.view = c.quietView()
 	k := keywords{view: guess.view}
-	s := &program.Step{ID: c.id, Title: c.title(), Site: c.site(), Task: t, Harmless: isFalse(c.task.ChangedWhen), DryRun: k.bool(c.scope.keywords.CheckMode, false)}
+	s := &program.Step{ID: c.id, Title: c.title(), Site: new(c.site()), Task: t, Harmless: isFalse(c.task.ChangedWhen), DryRun: k.bool(c.scope.keywords.CheckMode, false)}
 	switch l, err := guess.connection(); {
 	case local:
 		s.On = &c.run.options.Localhost

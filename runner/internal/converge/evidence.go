@@ -129,6 +129,7 @@ func (d *driver) Skip(v program.Verdict) {
 	e := report.Event{
 		Kind: report.Skip, Stage: d.flow.stage, Host: d.host.Name, ID: v.ID, Type: report.TypeTask, Task: v.Title, Result: report.Skipped,
 		Found: v.Message, Source: v.Place, Condition: conditionOf(v), Playbook: true,
+		Place: v.Site.Place, Role: v.Site.Role, Unnamed: v.Site.Unnamed,
 	}
 	if v.Handler {
 		e.Type = report.TypeHandler

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/runner/transport"
 )
 
 var (
@@ -42,6 +43,8 @@ func (h *Host) failHost(stage, task string, err error) {
 		if lost {
 			e.Result = report.Lost
 		}
+		e.BecomeFailed = !lost && fault.Is[*transport.BecomeError](err)
+		o.counts.BecomeFailed = e.BecomeFailed
 		e.Err = h.events.Mask.Error(fault.WithoutHost(err))
 		o.err = &fault.HostError{Host: h.Name, Lost: lost, Task: task, Err: e.Err}
 	}

@@ -77,6 +77,7 @@ func (o *Outcome) clear() {
 	}
 	o.err, o.later, o.unreached, o.excused = nil, nil, false, false
 	o.counts.Rescued, o.counts.Failed, o.counts.Unreachable = o.counts.Rescued+o.counts.Failed, 0, false
+	o.counts.BecomeFailed = false
 }
 
 // EnforceFindings fails the host if a read-only stage has found a problem.

@@ -45,9 +45,6 @@ func (e Engine) start(ctx context.Context) *run {
 	if e.share != nil {
 		peers = &e.share.peers
 		shells.ID, shells.Succeeds = peers.Log.ID, peers.Log.Past.Workers
-		if len(shells.Succeeds) > 0 {
-			r.events.Warn(warning.WorkerLost.Labelf("the worker of queue %s was lost, and another has taken over", peers.Queue))
-		}
 	}
 	r.sessions = session.NewManager(shells)
 	r.fleet = converge.NewFleet(converge.Config{

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hrun-dev/hrun/internal/remote"
 	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/converge"
@@ -19,9 +21,10 @@ import (
 
 // share is a worker's part in a distributed run.
 type share struct {
-	peers  converge.Peers
-	queues []string
-	digest string // that the next play must have; empty after the first
+	peers     converge.Peers
+	queues    []string
+	digest    string // that the next play must have; empty after the first
+	manifests map[string][]byte
 }
 
 // Serve is like [Engine.Apply] for one worker of a distributed run. The client has built the
@@ -39,13 +42,20 @@ func (e Engine) Serve(ctx context.Context, w *remote.Worker, digest string, inv 
 	run, cancel := log.Guard(ctx)
 	defer cancel(nil)
 	queues := w.Request.Queues
-	e.share = &share{queues: queues, digest: digest, peers: converge.Peers{
+	e.share = &share{queues: queues, digest: digest, manifests: w.Request.Manifests, peers: converge.Peers{
 		Context: run, Abort: func(why error) { cancel(&abortedError{why}) }, Log: log, Queue: w.Queue, Several: len(queues) > 1, Lookup: inv.Host,
 		QueueOf: func(h inventory.Host) (string, bool) { return QueueOf(h, queues) },
 	}}
 	e.Dialer, e.Reporter, e.Patient = withinQueues{e.Dialer, queues}, log, true
 	r := e.start(run)
 	summary, err := r.apply(run, func(known recipes.Facts) (*recipes.Play, error) { return build(ctx, known) })
+	if other, ok := errors.AsType[*otherPlayError](err); ok && other.begun && w.Decline != nil && run.Err() == nil {
+		r.events.Warn(warning.WorkerLost.Labelf("a worker cannot take over queue %s, because it builds a different play%s; the run waits for one that matches: %s",
+			w.Queue, other.detail(), other.Hint()))
+		r.close()
+		defer w.Decline()
+		return log.Commit(context.WithoutCancel(ctx))
+	}
 	cleanup, stop := log.Guard(context.WithoutCancel(ctx))
 	defer stop(nil)
 	orphans := r.stopOrphans(cleanup)
@@ -83,7 +93,9 @@ func (r *run) agree(play *recipes.Play) error {
 	case err != nil:
 		return err
 	case s.digest != "" && s.digest != digest:
-		return &otherPlayError{s.peers.Queue, s.peers.Log.Past.Begun}
+		return &otherPlayError{s.peers.Queue, s.peers.Log.Past.Begun, spread.Differences(play, s.manifests)}
+	case len(s.peers.Log.Past.Workers) > 0:
+		r.events.Warn(warning.WorkerLost.Labelf("the worker of queue %s was lost, and another has taken over", s.peers.Queue))
 	}
 	s.digest = ""
 	return r.fleet.Agree(digest)
@@ -92,14 +104,27 @@ func (r *run) agree(play *recipes.Play) error {
 // otherPlayError says that a worker has built a different play from the client.
 type otherPlayError struct {
 	queue string
-	begun bool // an earlier worker of the queue has taken part in the run
+	begun bool     // an earlier worker of the queue has taken part in the run
+	files []string // how they differ; may be empty
+}
+
+// detail returns the first differences in parentheses, after a space.
+func (e *otherPlayError) detail() string {
+	const most = 3
+	switch n := len(e.files); {
+	case n == 0:
+		return ""
+	case n > most:
+		return fmt.Sprintf(" (%s, and %d more)", strings.Join(e.files[:most], ", "), n-most)
+	}
+	return " (" + strings.Join(e.files, ", ") + ")"
 }
 
 func (e *otherPlayError) Error() string {
 	if e.begun {
-		return "the run cannot be resumed, because the worker that takes over queue " + e.queue + " builds a different play from the client's: run it again"
+		return "the run cannot be resumed, because the worker that takes over queue " + e.queue + " builds a different play from the client's" + e.detail() + ": run it again"
 	}
-	return "the worker of queue " + e.queue + " refuses the run, because it builds a different play; nothing was changed"
+	return "the worker of queue " + e.queue + " refuses the run, because it builds a different play" + e.detail() + "; nothing was changed"
 }
 
 func (*otherPlayError) Hint() string {

@@ -3,6 +3,7 @@ package fault
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/runner/report"
@@ -73,7 +74,8 @@ func scriptName(what string) string {
 // LoginUserHint is the hint for an error on a host where hrun does not run as
 // root. It is empty unless a script was denied permission.
 func LoginUserHint(err error, a Audience) string {
-	if e, ok := errors.AsType[*ScriptError](err); !ok || !strings.Contains(e.Stderr, "Permission denied") {
+	denials := []string{"Permission denied", "cannot look into ", "Operation not permitted", "are you root?", "must be root", "authentication required"}
+	if e, ok := errors.AsType[*ScriptError](err); !ok || !slices.ContainsFunc(denials, func(text string) bool { return strings.Contains(e.Stderr, text) }) {
 		return ""
 	}
 	return "hrun runs as the login user: to run as root, set ansible_become: true or " + a.Setting("use --become", "Connection.Become")

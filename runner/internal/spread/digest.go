@@ -4,8 +4,10 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/program"
@@ -87,6 +89,26 @@ func Manifests(play *recipes.Play) (map[string][]byte, error) {
 		}
 	}
 	return all, nil
+}
+
+// Differences names the files of a worker's playbooks that are not the client's, as far as its
+// manifests tell.
+func Differences(play *recipes.Play, manifests map[string][]byte) []string {
+	unmatched := maps.Clone(manifests)
+	var suspect program.Comparer
+	for _, s := range play.Stages {
+		if late := lateStep(s); late != nil && late.Flow.Sharing != nil {
+			digest, _ := late.Flow.Sharing.Digest() // Digest has reported an error
+			delete(unmatched, digest)
+			if _, same := manifests[digest]; !same {
+				suspect, _ = late.Flow.Sharing.(program.Comparer)
+			}
+		}
+	}
+	if suspect == nil || len(unmatched) != 1 { // or it is not known which manifest to compare
+		return nil
+	}
+	return suspect.Differences(slices.Collect(maps.Values(unmatched))[0])
 }
 
 // localPaths rewords the paths that differ between control nodes. They occur in the work of

@@ -81,10 +81,10 @@ func (r *Reporter) cells(c report.Counts, check bool) (cells []string) {
 	add(report.Changed, c.Changed, inSync && !check)
 	add(report.Planned, c.Planned, inSync && check)
 	add(report.Waiting, c.Waiting, false)
-	add(report.Unreachable, number(c.Unreachable && !c.Locked), false)
+	add(report.Unreachable, number(c.Unreachable && !c.Locked && !c.BecomeFailed), false)
 	add(describe.Locked, number(c.Locked), false)
 	add(report.Rescued, c.Rescued, false)
-	add(report.Failed, c.Failed, false)
+	add(report.Failed, max(c.Failed, number(c.BecomeFailed)), false)
 	add(report.Skipped, c.Skipped+c.Inapplicable, false)
 	if r.options.Verbose {
 		cells = append(cells, r.styles.quiet.Render(fmt.Sprintf("trips=%d", c.Trips)))

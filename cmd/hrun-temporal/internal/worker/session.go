@@ -25,6 +25,8 @@ type session struct {
 
 	drain atomic.Pointer[func(context.Context)] // nil until the command has joined the run
 
+	declined atomic.Bool // see [remote.Worker.Decline]
+
 	done chan struct{}
 	end  *supervisor.End // once done; nil if the work is left to another worker
 }
@@ -39,7 +41,13 @@ func (s *session) work(apply Apply, notify func(string, ...any)) {
 		ctx, cancel := context.WithCancelCause(context.Background())
 		go func() { cancel(s.journal.AwaitCancel()) }()
 		onStop := func(drain func(context.Context)) { s.drain.Store(&drain) }
-		err = apply(remote.WithWorker(ctx, &remote.Worker{Queue: s.queue, Request: s.run.Request, Journal: s.journal, OnStop: onStop}), s.run.Args)
+		w := &remote.Worker{Queue: s.queue, Request: s.run.Request, Journal: s.journal, OnStop: onStop, Decline: func() { s.declined.Store(true) }}
+		err = apply(remote.WithWorker(ctx, w), s.run.Args)
+	}
+	if s.declined.Load() {
+		notify("run %s: left to another worker, because this one builds a different play; the attach command shows why", s.run.ID)
+		s.cancel(errShutdown)
+		return
 	}
 	switch stopped := context.Cause(s.journal.Context()); stopped {
 	case errShutdown, journal.ErrReplaced, journal.ErrEnded:

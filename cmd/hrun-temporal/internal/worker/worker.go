@@ -21,7 +21,10 @@ import (
 	"github.com/hrun-dev/hrun/cmd/hrun-temporal/internal/supervisor"
 )
 
-var errShutdown = errors.New("the worker is shutting down")
+var (
+	errShutdown = errors.New("the worker is shutting down")
+	errDeclined = errors.New("the worker builds a different play")
+)
 
 type worker struct {
 	conn  *connect.Conn
@@ -92,6 +95,9 @@ func (w *worker) claim(ctx context.Context, c supervisor.Claim) (supervisor.Sess
 	if s := w.session(key); c.Current.Worker == w.name && s != nil && context.Cause(s.journal.Context()) != errShutdown {
 		return c.Current, nil
 	}
+	if w.hasDeclined(c.Run) {
+		return supervisor.Session{}, errDeclined
+	}
 	run, err := journal.Open(ctx, w.conn, activity.GetInfo(ctx).WorkflowExecution.ID, c.Run)
 	if _, ok := errors.AsType[*journal.UnreadableError](err); ok {
 		w.conn.Notify("refused: %v", err)
@@ -124,6 +130,19 @@ func (w *worker) session(key supervisor.Hold) *session {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.sessions[key]
+}
+
+// hasDeclined reports whether the worker has just left a run to others. It tries again once it has
+// forgotten that session, since its files may have been updated by then.
+func (w *worker) hasDeclined(run string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for key, s := range w.sessions {
+		if key.Run == run && s.declined.Load() {
+			return true
+		}
+	}
+	return false
 }
 
 func (w *worker) forget(key supervisor.Hold) {

@@ -16,6 +16,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/oneoff"
 	"github.com/hrun-dev/hrun/runner"
 	"github.com/hrun-dev/hrun/runner/report"
+	"github.com/hrun-dev/hrun/runner/transport"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -184,7 +185,7 @@ func hostEvent(in *invocation.Invocation, res runner.ExecResult) report.Event {
 	var he *runner.HostError
 	if errors.As(res.Err, &he) {
 		e.Err = he.Err
-		if he.Lost {
+		if e.BecomeFailed = !he.Lost && cmderr.Is[*transport.BecomeError](he.Err); he.Lost {
 			e.Result = report.Lost
 		}
 	}

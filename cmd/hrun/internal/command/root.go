@@ -84,8 +84,11 @@ func SuggestFlag(cmd *cobra.Command, err error) error {
 	var names []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
 	name := strings.TrimLeft(unknown.GetSpecifiedName(), "-")
-	if name == "start-at" && slices.Contains(names, "start-at-task") {
-		return fmt.Errorf("%w (did you mean --start-at-task?)", err)
+	synonyms := map[string]string{
+		"start-at": "start-at-task", "dry-run": "check", "dryrun": "check", "noop": "check", "profile": "slowest", "sudo": "become",
+	}
+	if meant := synonyms[name]; slices.Contains(names, meant) {
+		return fmt.Errorf("%w (did you mean --%s?)", err, meant)
 	}
 	if near := inventory.Nearest(name, names); near != "" {
 		return fmt.Errorf("%w (did you mean --%s?)", err, near)

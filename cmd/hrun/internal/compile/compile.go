@@ -136,7 +136,10 @@ func (b *builder) link(ctx context.Context, digest string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	build := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-s", "-overlay", b.path("overlay.json"), "-o", b.path("hrun")}
+	build := []string{"build", "-buildvcs=false", "-ldflags=-s", "-overlay", b.path("overlay.json"), "-o", b.path("hrun")}
+	if gotool.OwnSettings().TrimPath {
+		build = append(build, "-trimpath")
+	}
 	_, err = gotool.Run(ctx, b.dirs[0], slices.Concat(build, b.flags, []string{main})...)
 	return b.path("hrun"), err
 }

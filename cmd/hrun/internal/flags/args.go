@@ -3,6 +3,7 @@ package flags
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -35,7 +36,18 @@ func KnownCommand(root *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
-	if near := inventory.Nearest(args[0], CommandNames(root)); near != "" {
+	names := CommandNames(root)
+	near := inventory.Nearest(args[0], names)
+	switch name := args[0]; {
+	case !slices.Contains(names, "apply"):
+	case strings.HasSuffix(name, ".yml"), strings.HasSuffix(name, ".yaml"), name == ".", strings.Contains(name, "/"):
+		near = root.CommandPath() + " apply " + name
+	case slices.Contains([]string{"run", "play", "playbook", "deploy"}, name):
+		near = "apply"
+	case name == "check":
+		near = "apply --check"
+	}
+	if near != "" {
 		return fmt.Errorf("unknown command %q (did you mean %q?)", args[0], near)
 	}
 	return fmt.Errorf("unknown command %q; \"%s --help\" lists them", args[0], root.CommandPath())

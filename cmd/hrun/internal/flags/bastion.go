@@ -11,11 +11,8 @@ type bastions func(name string) (inventory.Host, bool)
 // to cover every connection.
 func (f *Connection) bastions(given *inventory.Inventory, password inventory.Password) bastions {
 	return func(name string) (inventory.Host, bool) {
-		h, known := given.Host(name)
-		ok := known
-		if !known {
-			h, ok = inventory.ParseBastion(name)
-		}
+		_, known := given.Host(name)
+		h, ok := given.Bastion(name)
 		if ready, err := h.WithPasswords(); err == nil { // an error was reported before anything was dialled
 			h = ready
 		}

@@ -26,8 +26,10 @@ func Run(ctx context.Context, dir string, args ...string) (string, error) {
 	var stderr strings.Builder
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Stderr = dir, &stderr
-	// Like hrun's own build, this needs no C compiler unless the user asks for one.
-	cmd.Env = slices.Concat([]string{"CGO_ENABLED=0"}, cmd.Environ(), []string{"GOOS=" + runtime.GOOS, "GOARCH=" + runtime.GOARCH})
+	cmd.Env = append(cmd.Environ(), "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH)
+	if !OwnSettings().CGO { // otherwise go uses a C compiler if there is one; the user's setting wins
+		cmd.Env = slices.Insert(cmd.Env, 0, "CGO_ENABLED=0")
+	}
 	// An interrupted go command leaves its work directory behind.
 	work, err := os.MkdirTemp(os.Getenv("GOTMPDIR"), "hrun-go-")
 	if err != nil {

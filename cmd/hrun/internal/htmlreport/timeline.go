@@ -232,9 +232,11 @@ func hostRow(h record.Host, entries []record.Entry, ended bool) *row {
 		}
 	}
 	switch all := r.Counts(); {
-	case c.Failed == 0 && c.Locked: // as the verdict counts it
+	case c.Failed > 0, c.BecomeFailed: // as the verdict counts it
+		r.Tone = failed
+	case c.Locked:
 		r.Tone = locked
-	case c.Failed == 0 && c.Unreachable:
+	case c.Unreachable:
 		r.Tone = unreachable
 	case slices.ContainsFunc(entries, record.Entry.Failed):
 		r.Tone = failed

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/catalog"
 	"github.com/hrun-dev/hrun/cmd/hrun/internal/cmderr"
@@ -29,8 +30,12 @@ func (in *Invocation) SwitchProgram(ctx context.Context, names []string) error {
 	program, cached := compile.Cached(catalog.Dirs(dirs))
 	if !cached {
 		_ = in.Note("compiling %s", strings.Join(dirs, " "))
+		slow := time.AfterFunc(5*time.Second, func() {
+			_ = in.Note("the first build also compiles hrun itself, which can take a few minutes; later ones take seconds")
+		})
 		var err error
-		if program, err = compile.Build(ctx, catalog.Dirs(dirs)); errors.Is(err, compile.ErrNoRecipe) {
+		program, err = compile.Build(ctx, catalog.Dirs(dirs))
+		if slow.Stop(); errors.Is(err, compile.ErrNoRecipe) {
 			return &cmderr.SourceError{Path: strings.Join(dirs, " "), Why: err.Error()}
 		} else if err != nil {
 			return fmt.Errorf("cannot compile %s: %w", strings.Join(dirs, " "), err)

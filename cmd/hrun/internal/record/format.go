@@ -88,6 +88,8 @@ type event struct {
 	Quote     *quote     `json:"quote,omitempty"`
 	YAML      string     `json:"yaml,omitempty"`
 
+	BecomeFailed bool `json:"become_failed,omitempty"`
+
 	Status   int  `json:"rc,omitempty"`
 	Withheld bool `json:"withheld,omitempty"`  // diffs or output were left out
 	TooLarge bool `json:"too_large,omitempty"` // because of a size limit
@@ -174,6 +176,8 @@ type counts struct {
 	Unchecked   int  `json:"unchecked,omitempty"`
 
 	Inapplicable int `json:"inapplicable,omitempty"`
+
+	BecomeFailed bool `json:"become_failed,omitempty"`
 }
 
 // tally counts the results of a task that are not kept one by one.
@@ -192,7 +196,7 @@ func store(e Entry) event {
 	s := event{
 		Kind: e.Kind, Stage: e.Stage, Task: e.Task, ID: e.ID, Type: e.Type, Result: e.Result, Found: e.Found, Hint: e.Hint, Stdout: e.Stdout,
 		Stderr: e.Stderr, Tries: e.Tries, Bridged: e.Bridged, Locked: e.Locked, Warning: e.Warning, HostKey: (*hostKey)(e.HostKey),
-		Playbook: e.Playbook, Leftover: e.Leftover, Place: e.Place, Role: e.Role, Unnamed: e.Unnamed,
+		Playbook: e.Playbook, Leftover: e.Leftover, Place: e.Place, Role: e.Role, Unnamed: e.Unnamed, BecomeFailed: e.BecomeFailed,
 		Source: e.Source, WarningName: e.WarningName, Status: e.Status, Withheld: e.Withheld, TooLarge: e.TooLarge,
 		Opaque: e.Opaque, Provisional: e.Provisional, Ran: e.Ran, Unchecked: e.Unchecked,
 		Command: (*command)(e.Command), Quote: (*quote)(e.Quote), YAML: e.YAML,
@@ -217,7 +221,7 @@ func (s event) load() Entry {
 	e := Entry{Status: s.Status, Withheld: s.Withheld, TooLarge: s.TooLarge, Event: report.Event{
 		Kind: s.Kind, Stage: s.Stage, Task: s.Task, ID: s.ID, Type: s.Type, Result: s.Result, Found: s.Found, Hint: s.Hint, Stdout: s.Stdout,
 		Stderr: s.Stderr, Tries: s.Tries, Bridged: s.Bridged, Locked: s.Locked, Warning: s.Warning, HostKey: (*report.HostKey)(s.HostKey),
-		Playbook: s.Playbook, Leftover: s.Leftover, Place: s.Place, Role: s.Role, Unnamed: s.Unnamed,
+		Playbook: s.Playbook, Leftover: s.Leftover, Place: s.Place, Role: s.Role, Unnamed: s.Unnamed, BecomeFailed: s.BecomeFailed,
 		Source: s.Source, WarningName: s.WarningName, Opaque: s.Opaque, Provisional: s.Provisional, Ran: s.Ran, Unchecked: s.Unchecked,
 		Command: (*report.Command)(s.Command), Quote: (*report.Quote)(s.Quote), YAML: s.YAML,
 	}}

@@ -201,7 +201,7 @@ func (h *Host) note(e Entry, started *starts[Entry]) Entry {
 	case report.Failed, report.Lost:
 		c.Failed++
 	case report.Unreachable:
-		c.Unreachable, c.Locked = true, e.Locked
+		c.Unreachable, c.Locked, c.BecomeFailed = true, e.Locked, e.BecomeFailed
 	}
 	return e
 }
