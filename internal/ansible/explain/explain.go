@@ -1,6 +1,6 @@
 // Package explain says what value a variable has in the tasks of a playbook, and why.
 //
-// It runs nothing. An [interp.Survey] finds the variables of each task, and package vars ranks and
+// It runs nothing. An [interp.Analysis] finds the variables of each task, and package vars ranks and
 // evaluates them as it does in a run. This package follows their templates, groups the tasks that
 // get the same answer, and prints it.
 package explain
@@ -91,10 +91,10 @@ type inquiry struct {
 	subject   subject
 	rendering bool // only the tasks that render the subject count
 
-	survey *interp.Survey
-	watch  *vars.Watch
-	known  map[string]*Variable // by the key of the watch
-	pool   pool
+	analysis *interp.Analysis
+	watch    *vars.Watch
+	known    map[string]*Variable // by the key of the watch
+	pool     pool
 
 	answer    *Answer
 	titles    []string // of all tasks of the host
@@ -117,15 +117,15 @@ func inquire(ctx context.Context, q Question, s subject, rendering bool) (*inqui
 	filter := program.Filter{Tags: slices.Concat(settings.Tags, q.Tags), SkipTags: slices.Concat(settings.SkipTags, q.SkipTags)}
 	filter.Selects = func(tags []string) bool { return program.Selects(filter.Tags, filter.SkipTags, tags) }
 	in := &inquiry{
-		Question: q, subject: s, rendering: rendering, survey: run.NewSurvey(q.Host, filter),
+		Question: q, subject: s, rendering: rendering, analysis: run.NewAnalysis(q.Host, filter),
 		known: map[string]*Variable{}, pool: newPool(), answer: &Answer{Host: q.Host},
 	}
-	in.watch = in.survey.Watch()
+	in.watch = in.analysis.Watch()
 	plays, err := run.Playbook(q.Playbook)
 	if err == nil {
-		err = in.survey.Walk(plays, in.visit)
+		err = in.analysis.Walk(plays, in.visit)
 	}
-	in.answer.Gaps, in.answer.names = in.survey.Gaps, in.survey.Names(q.Host)
+	in.answer.Gaps, in.answer.names = in.analysis.Gaps, in.analysis.Names(q.Host)
 	return in, err
 }
 
@@ -211,7 +211,7 @@ func (in *inquiry) selects(stop interp.Stop) bool {
 // verdict returns why there is nothing to explain, or nil.
 func (in *inquiry) verdict() error {
 	a := in.answer
-	hosts, listed := in.survey.Listed(in.Host)
+	hosts, listed := in.analysis.Listed(in.Host)
 	switch {
 	case !listed && !roster.IsLocal(in.Host):
 		return &inventory.NoMatchError{Pattern: in.Host, Nearest: spelling.Nearest(in.Host, hosts)}

@@ -39,7 +39,7 @@ type walker struct {
 	ahead *lookahead            // nil in the real walk
 	check *check                // nil in an apply, and in a lookahead
 
-	divert func([]*project.Task, *scope) error // gets the tasks of an include in a survey
+	divert func([]*project.Task, *scope) error // gets the tasks of an include in an analysis
 }
 
 // These end a part of the play without a failure.

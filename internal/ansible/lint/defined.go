@@ -141,7 +141,7 @@ func (k *review) uses(s source) *jinja.Uses {
 // commentedGroup matches an optional group in a sample inventory, as INI or YAML.
 var commentedGroup = lazyregexp.New(`(?m)^\s*[#;]\s*(?:\[([\w-]+)|([\w-]+):\s*$)`)
 
-func (k *review) surveyInventory() {
+func (k *review) readInventory() {
 	files := map[string]bool{"": true}
 	for _, name := range append(k.Roster.Names(), "localhost") {
 		h, _ := k.Roster.Host(fmt.Sprint(name))
@@ -160,8 +160,8 @@ func (k *review) surveyInventory() {
 	}
 }
 
-// surveyGroups reads the group_vars of the groups that have no hosts yet.
-func (k *review) surveyGroups(plays []*project.Play) {
+// scanGroups reads the group_vars of the groups that have no hosts yet.
+func (k *review) scanGroups(plays []*project.Play) {
 	dirs := map[string]bool{}
 	for _, source := range k.Roster.Sources() {
 		dirs[source], dirs[filepath.Dir(source)] = true, true
@@ -185,8 +185,8 @@ func (k *review) surveyGroups(plays []*project.Play) {
 	}
 }
 
-// survey finds what a play defines.
-func (k *review) survey(p *project.Play) {
+// scan finds what a play defines.
+func (k *review) scan(p *project.Play) {
 	k.play = p
 	k.defineAll(fromPlay, p.Vars)
 	for _, prompt := range p.Prompts {
@@ -217,7 +217,7 @@ func (k *review) survey(p *project.Play) {
 		}
 		k.note(value.Node{Items: v.When}, true)
 		k.note(value.Node{Items: v.Args}, false)
-		k.surveyCall(v)
+		k.scanCall(v)
 	})
 }
 
@@ -229,7 +229,7 @@ func loopVariables(l *project.Loop) []string {
 	return names
 }
 
-func (k *review) surveyCall(v Visit) {
+func (k *review) scanCall(v Visit) {
 	for _, fact := range k.modules[v.Module].Facts {
 		if before, _, found := strings.Cut(fact, "{"); found {
 			fact = before + "{{ any }}"

@@ -46,10 +46,10 @@ func (r Reviewer) Review(plays []*project.Play) (warnings []string) {
 	for known := -1; known != len(k.variables); { // a variable may name a role that defines more
 		known = len(k.variables)
 		for _, play := range plays {
-			k.survey(play)
+			k.scan(play)
 		}
 	}
-	k.surveyGroups(plays)
+	k.scanGroups(plays)
 	for _, play := range plays {
 		k.examine(play)
 	}
@@ -109,7 +109,7 @@ func newReview(r Reviewer) *review {
 	}
 	_, config := r.Roster.Config()
 	k.unlisted, k.gathered, k.guess = config.Playbook.FactCache.Enabled, config.Playbook.FactCache.Enabled, k.includable
-	k.surveyInventory()
+	k.readInventory()
 	return k
 }
 

@@ -14,7 +14,7 @@ import (
 // scalar returns the value of a node that is no collection.
 func (v *View) scalar(n value.Node, of naming) (any, error) {
 	got, err := v.anyScalar(n, of)
-	if s := v.run.survey; s != nil && s.watched != nil && of.isNamedSecret() {
+	if s := v.run.analysis; s != nil && s.watched != nil && of.isNamedSecret() {
 		v.Conceal(got)
 	}
 	return got, err

@@ -8,7 +8,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// Definition is one value of a variable in a [Survey].
+// Definition is one value of a variable in an [Analysis].
 type Definition struct {
 	Setter             // its Doubts are those that the view's task does not settle
 	Value  *value.Node // as it is written; nil if it is not, as for a fact
@@ -18,9 +18,9 @@ type Definition struct {
 // ExtraVars is the level of the variables from -e.
 const ExtraVars = "extra vars"
 
-// Definitions returns those of a variable, the strongest first. The view must be of a [Survey].
+// Definitions returns those of a variable, the strongest first. The view must be of an [Analysis].
 func (v *View) Definitions(name string) (all []Definition) {
-	v.run.survey.noteRead(v, name)
+	v.run.analysis.noteRead(v, name)
 	counts := true
 	add := func(d Definition, merges bool) {
 		// A role's variables are in the scope twice, and a loop assigns for each item.
@@ -106,9 +106,9 @@ type reads struct {
 }
 
 // Reads returns the variables that an evaluation reads itself, but not those behind them. The
-// view must be of a [Survey].
+// view must be of an [Analysis].
 func (v *View) Reads(evaluate func()) []Read {
-	s := v.run.survey
+	s := v.run.analysis
 	s.reads = &reads{depth: value.MaxDepth}
 	defer func() { s.reads = nil }()
 	evaluate()
@@ -120,7 +120,7 @@ func (v *View) Reads(evaluate func()) []Read {
 	return s.reads.all
 }
 
-func (s *Survey) noteRead(v *View, name string) {
+func (s *Analysis) noteRead(v *View, name string) {
 	if s.watched != nil {
 		s.watched.add(name)
 	}

@@ -82,7 +82,7 @@ func (r *Run) ReadYAML(path string) (value.Node, error) {
 // directory of the scope: first in its subdirectory of that kind, such as "files". If there is
 // none, the error wraps [fs.ErrNotExist].
 func (v *View) Find(kind, name string) (string, error) {
-	if s := v.run.survey; s != nil && s.watched != nil {
+	if s := v.run.analysis; s != nil && s.watched != nil {
 		s.watched.searches = true
 	}
 	if v.run.resolver.Confined {

@@ -6,7 +6,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// ledger is what a [State] has only in a [Survey]. It is immutable.
+// ledger is what a [State] has only in an [Analysis]. It is immutable.
 type ledger struct {
 	setter  *Setter  // of the next change
 	assumed []*Guard // of the current task, which hold wherever it runs
@@ -32,16 +32,16 @@ type prospect struct {
 }
 
 func (s State) ledger() ledger {
-	if s.surveyed == nil {
+	if s.analyzed == nil {
 		return ledger{}
 	}
-	return *s.surveyed
+	return *s.analyzed
 }
 
 func (s State) withLedger(change func(*ledger)) State {
 	l := s.ledger()
 	change(&l)
-	s.surveyed = &l
+	s.analyzed = &l
 	return s
 }
 
@@ -116,8 +116,8 @@ func (v *View) listings(name string, extra bool, yield func(declaration) bool) b
 		next := declaration{node: d.Node, listed: true, setter: &Setter{Level: "host vars"}}
 		switch {
 		case d.Node.Place.Extra != extra:
-		case d.Node.Place.File == "" && v.run.survey.added[v.host.Name] != nil:
-			next.setter = v.run.survey.added[v.host.Name]
+		case d.Node.Place.File == "" && v.run.analysis.added[v.host.Name] != nil:
+			next.setter = v.run.analysis.added[v.host.Name]
 			own = append(own, next)
 		case d.Group != "" && !extra:
 			next.setter.Level = "group vars"
@@ -142,7 +142,7 @@ func (v *View) listings(name string, extra bool, yield func(declaration) bool) b
 // setterOf returns the setter of a declaration, or nil.
 func (v *View) setterOf(d declaration) *Setter {
 	if d.layer != nil {
-		return v.run.survey.layers[d.layer].setter
+		return v.run.analysis.layers[d.layer].setter
 	}
 	return d.setter
 }

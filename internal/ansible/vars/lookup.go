@@ -159,7 +159,7 @@ func (s *surroundings) Creatable() error {
 }
 
 func (s *surroundings) Hosts(pattern string) ([]string, error) {
-	if err := cmp.Or(s.sameGroups(), s.run.survey.sameGroups()); err != nil {
+	if err := cmp.Or(s.sameGroups(), s.run.analysis.sameGroups()); err != nil {
 		return nil, err
 	}
 	hosts, _, err := s.run.roster.Match(pattern)
@@ -182,8 +182,8 @@ func (s *surroundings) Var(name string) (any, bool, error) {
 }
 
 func (s *surroundings) VarNames(containing string) []string {
-	if s.run.survey != nil {
-		s.run.survey.noteListing()
+	if s.run.analysis != nil {
+		s.run.analysis.noteListing()
 	}
 	names, err := s.names(containing)
 	s.err = errors.Join(s.err, err)

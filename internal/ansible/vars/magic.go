@@ -15,8 +15,8 @@ import (
 
 // magic returns a variable that Ansible itself defines, or the zero [jinja.Undefined].
 func (v *View) magic(name string) (any, error) {
-	if v.run.survey != nil {
-		if got, ok := v.surveyedMagic(name); ok {
+	if v.run.analysis != nil {
+		if got, ok := v.analyzedMagic(name); ok {
 			return known(got)
 		}
 	}
@@ -98,7 +98,7 @@ func (v *View) hostMagic(name string) (any, error) {
 
 // sameGroups returns a [jinja.Unknown] if a waiting task may add hosts or groups.
 func (e *evaluation) sameGroups() error {
-	if s := e.run.survey; s != nil && s.Regrouping("all") != "" {
+	if s := e.run.analysis; s != nil && s.Regrouping("all") != "" {
 		return jinja.Unknown{Cause: s.Regrouping("all")}
 	}
 	if regrouped := e.root.scope.Regrouped; regrouped != nil {

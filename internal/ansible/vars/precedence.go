@@ -13,7 +13,7 @@ type declaration struct {
 	listed  bool          // in the inventory, or on the command line
 	weaker  []declaration // that it is merged with, the strongest first
 
-	// For a [Survey]:
+	// For an [Analysis]:
 	entry, layer *value.Entry // in a mapping of the scope, and the first of that mapping
 	setter       *Setter      // of the others
 	replaced     bool         // by a later task, so that it is not merged either
@@ -49,15 +49,15 @@ func (v *View) declarations(name string) func(func(declaration) bool) {
 			return true
 		}
 		final := func(got any, ok bool) bool { return !ok || yield(declaration{final: got, isFinal: true}) }
-		surveyed := v.run.survey != nil // it also has the values that a run forgets
+		analyzed := v.run.analysis != nil // it also has the values that a run forgets
 		set := func() bool {
-			if surveyed {
+			if analyzed {
 				return v.state.ledger().sets(name, yield)
 			}
 			return final(v.state.set.get(name))
 		}
 		included := func() bool {
-			if surveyed {
+			if analyzed {
 				return v.state.ledger().includes(name, yield)
 			}
 			in, _ := v.state.included.get(name)
@@ -70,7 +70,7 @@ func (v *View) declarations(name string) func(func(declaration) bool) {
 		}
 		own, has := v.run.roster.Variable(v.host, name)
 		listed := func(extra bool) bool {
-			if surveyed {
+			if analyzed {
 				return v.listings(name, extra, yield)
 			}
 			return !has || own.Place.Extra != extra || yield(declaration{node: own, listed: true})
@@ -89,7 +89,7 @@ func (v *View) declarations(name string) func(func(declaration) bool) {
 
 // evaluate returns the value of a declaration.
 func (v *View) evaluate(name string, d declaration) (got any, err error) {
-	if v.run.survey != nil {
+	if v.run.analysis != nil {
 		if doubts := v.doubts(d); len(doubts) > 0 {
 			return nil, jinja.Unknown{Cause: doubts[0].Cause}
 		}

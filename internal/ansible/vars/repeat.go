@@ -13,7 +13,7 @@ import (
 
 // repeater returns [Scope.Repeat] for a template at some place, or nil.
 func (v *View) repeater(at value.Place) func(string, func() (any, error)) (any, error) {
-	if v.run.survey != nil {
+	if v.run.analysis != nil {
 		return func(string, func() (any, error)) (any, error) {
 			return nil, jinja.Unknown{Cause: "the clock or a random number"}
 		}

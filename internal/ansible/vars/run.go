@@ -67,7 +67,7 @@ type Run struct {
 	vaulted    jinja.Vaulted
 	gaps       gaps
 	cache      factCache
-	survey     *Survey // nil in a real run
+	analysis   *Analysis // nil in a real run
 
 	states    table[string, State]
 	warned    table[string, bool]
@@ -149,8 +149,8 @@ func (r *Run) RefreshInventory() error { return r.roster.Reload() }
 
 // State returns what a host has last published, or else its cached facts.
 func (r *Run) State(host string) State {
-	if r.survey != nil {
-		r.survey.update(host)
+	if r.analysis != nil {
+		r.analysis.update(host)
 	}
 	if s, ok := r.states.get(host); ok {
 		return s

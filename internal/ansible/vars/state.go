@@ -18,7 +18,7 @@ type State struct {
 	replaced string // the step that may have included any variable
 	connects bool   // included or set may have a connection variable
 
-	surveyed *ledger // nil outside a [Survey]
+	analyzed *ledger // nil outside an [Analysis]
 
 	edits *[]Edit // if not nil, changes are only listed here; see [Record]
 }
@@ -47,7 +47,7 @@ func (s State) WithoutFacts() State {
 	if s.edits != nil {
 		return s.record(Edit{Kind: EditWithoutFacts})
 	}
-	if s.facts = nil; s.surveyed != nil {
+	if s.facts = nil; s.analyzed != nil {
 		return s.WithUnknownFacts("")
 	}
 	return s
@@ -71,8 +71,8 @@ func (s State) WithIncluded(mapping value.Node) State {
 		}
 		s.included, s.connects = s.included.with(e.Key, in), s.connects || value.IsConnectionVariable(e.Key)
 	}
-	if s.surveyed != nil {
-		s.surveyed = s.surveyed.withIncluded(mapping)
+	if s.analyzed != nil {
+		s.analyzed = s.analyzed.withIncluded(mapping)
 	}
 	return s
 }
@@ -83,8 +83,8 @@ func (s State) WithSet(name string, v any) State {
 		return s.record(Edit{Kind: EditSet, Name: name, Value: v})
 	}
 	s.set, s.connects = s.set.with(name, v), s.connects || value.IsConnectionVariable(name)
-	if s.surveyed != nil {
-		s.surveyed = s.surveyed.withSet(name, v)
+	if s.analyzed != nil {
+		s.analyzed = s.analyzed.withSet(name, v)
 	}
 	return s
 }
@@ -145,7 +145,7 @@ func (r *Run) injected(s State, name string) (any, bool) {
 		return nil, false
 	}
 	v, ok := s.facts.get(name)
-	if l := s.surveyed; l != nil && l.facts != "" && (ok && strings.HasPrefix(name, factPrefix) || usualFact().MatchString(name)) {
+	if l := s.analyzed; l != nil && l.facts != "" && (ok && strings.HasPrefix(name, factPrefix) || usualFact().MatchString(name)) {
 		v, ok = jinja.Unknown{Cause: l.facts}, true
 	}
 	if ok && r.isSetting(name) {

@@ -78,7 +78,7 @@ func (v *View) environment(at value.Place) jinja.Environment {
 		Record:   v.volatiles(at),
 
 		RecordsInputs: v.root.scope.Repeat != nil,
-		NoSuggestions: v.run.survey != nil, // it meets many names that are not defined yet
+		NoSuggestions: v.run.analysis != nil, // it meets many names that are not defined yet
 	}
 }
 

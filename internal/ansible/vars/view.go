@@ -124,7 +124,7 @@ type provenance struct {
 // View returns the variables of a task. The host "" has none of its own.
 func (r *Run) View(host string, st State, sc Scope) *View {
 	h, _ := r.roster.Host(host)
-	sc.Ahead = sc.Ahead || r.survey != nil
+	sc.Ahead = sc.Ahead || r.analysis != nil
 	v := &View{host: h, state: st, scope: sc}
 	v.evaluation = &evaluation{run: r, root: v, legacy: r.options.Legacy, quiet: sc.Ahead, ahead: sc.Ahead}
 	v.task = v.evaluation
@@ -269,7 +269,7 @@ func (v *View) All() jinja.Mapping { return variables{v} }
 
 // variable returns a variable, whose parts may still be lazy, or [jinja.Undefined].
 func (v *View) variable(name string) (any, error) {
-	if s := v.run.survey; s != nil {
+	if s := v.run.analysis; s != nil {
 		s.noteRead(v, name)
 	}
 	if got, ok := v.scope.Locals.Lookup(name); ok {
@@ -298,7 +298,7 @@ func (v *View) variable(name string) (any, error) {
 		return got, err
 	}
 	if v.mayBeFact(name) {
-		return nil, jinja.Unknown{Cause: v.state.surveyed.facts}
+		return nil, jinja.Unknown{Cause: v.state.analyzed.facts}
 	}
 	v.noteMissing(name, false)
 	return known(v.state.missing())
@@ -309,7 +309,7 @@ func (v *View) names(containing string) (names []string, err error) {
 	if v.state.unknown != "" {
 		return nil, jinja.Unknown{Cause: v.state.unknown}
 	}
-	if s := v.run.survey; s != nil && v.foreign {
+	if s := v.run.analysis; s != nil && v.foreign {
 		s.noteListing()
 	}
 	v.read.data = true

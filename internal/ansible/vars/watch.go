@@ -13,7 +13,7 @@ import (
 // asked again for each of thousands of tasks. While it watches, values that are named like secrets
 // are concealed.
 type Watch struct {
-	survey   *Survey
+	analysis *Analysis
 	names    []string
 	has      map[string]bool
 	relevant map[*value.Entry]bool // whether a mapping has one of the names
@@ -23,14 +23,14 @@ type Watch struct {
 }
 
 // Watch returns a watch that has seen nothing yet.
-func (s *Survey) Watch() *Watch {
-	return &Watch{survey: s, has: map[string]bool{}, relevant: map[*value.Entry]bool{}}
+func (s *Analysis) Watch() *Watch {
+	return &Watch{analysis: s, has: map[string]bool{}, relevant: map[*value.Entry]bool{}}
 }
 
 // During watches the evaluations of f.
 func (w *Watch) During(f func()) {
-	w.survey.watched = w
-	defer func() { w.survey.watched = nil }()
+	w.analysis.watched = w
+	defer func() { w.analysis.watched = nil }()
 	f()
 }
 
@@ -41,7 +41,7 @@ func (w *Watch) add(name string) {
 	}
 }
 
-func (s *Survey) noteListing() {
+func (s *Analysis) noteListing() {
 	if s.watched != nil {
 		s.watched.lists = true
 	}
@@ -55,7 +55,7 @@ func (w *Watch) Key(v *View) string {
 	var key strings.Builder
 	versions := 0
 	for _, name := range w.names {
-		versions += w.survey.versions[name]
+		versions += w.analysis.versions[name]
 		got, ok := v.scope.Locals.Lookup(name)
 		if !ok && v.scope.Magic != nil {
 			got, _ = v.scope.Magic.Get(name)
@@ -64,7 +64,7 @@ func (w *Watch) Key(v *View) string {
 			text, _ := jinja.String(got)
 			fmt.Fprintf(&key, "%s=%T%q%v", name, got, text, v.state.ledger().loops[name].place())
 		}
-		if w.survey.versions[name] > 0 {
+		if w.analysis.versions[name] > 0 {
 			for _, t := range []*tree[*assignment]{v.state.ledger().set, v.state.ledger().included} {
 				for a, _ := t.get(name); a != nil; a = a.earlier {
 					if len(a.setter.Doubts) > 0 {
@@ -74,7 +74,7 @@ func (w *Watch) Key(v *View) string {
 			}
 		}
 	}
-	fmt.Fprint(&key, " ", len(w.names), versions, w.survey.epoch)
+	fmt.Fprint(&key, " ", len(w.names), versions, w.analysis.epoch)
 	for _, mappings := range [][]value.Node{v.scope.Defaults, v.scope.Play, v.scope.Params} {
 		for i := range mappings {
 			if pairs := mappings[i].Pairs; w.concerns(pairs) {

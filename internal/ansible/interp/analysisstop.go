@@ -9,7 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// Stop is a task that the host of a [Survey] comes to. It is only valid during the visit.
+// Stop is a task that the host of an [Analysis] comes to. It is only valid during the visit.
 type Stop struct {
 	Title string
 	Place value.Place
@@ -19,14 +19,14 @@ type Stop struct {
 	// [Stop.Items].
 	LoopVars []string
 
-	survey *Survey
-	call   *call
-	at     site
+	analysis *Analysis
+	call     *call
+	at       site
 }
 
-func (s *Survey) stop(t *project.Task, at site) {
+func (s *Analysis) stop(t *project.Task, at site) {
 	s.stops++
-	stop := Stop{Place: t.Place, survey: s, at: at}
+	stop := Stop{Place: t.Place, analysis: s, at: at}
 	if at.loop != nil {
 		stop.LoopVars = at.loop.names()
 	}
@@ -41,7 +41,7 @@ func (s *Survey) stop(t *project.Task, at site) {
 
 // Items returns a stop for each item of the task's loop, or the stop itself if there is no loop.
 func (p Stop) Items() (all []Stop) {
-	s, t := p.survey, p.call.task
+	s, t := p.analysis, p.call.task
 	if t.Loop == nil {
 		return []Stop{p}
 	}

@@ -21,12 +21,12 @@ type broadcast struct {
 	effect effect
 }
 
-func (s *Survey) broadcast(except string, setter *vars.Setter, e effect) {
+func (s *Analysis) broadcast(except string, setter *vars.Setter, e effect) {
 	s.Announce(e)
 	s.log = append(s.log, broadcast{s.member, except, setter, e})
 }
 
-func (s *Survey) catchUp(host string) {
+func (s *Analysis) catchUp(host string) {
 	news := s.log[s.applied[host]:]
 	if len(news) == 0 {
 		return
@@ -42,13 +42,13 @@ func (s *Survey) catchUp(host string) {
 }
 
 // apply changes the variables of one host.
-func (s *Survey) apply(host string, setter *vars.Setter, e effect) {
+func (s *Analysis) apply(host string, setter *vars.Setter, e effect) {
 	s.Announce(e)
 	s.run.vars.Publish(host, e(s.run.vars.State(host).By(setter)))
 }
 
 // register makes names unknown. A task registers its result even if it is skipped.
-func (s *Survey) register(names []string, cause string, place value.Place, at site) {
+func (s *Analysis) register(names []string, cause string, place value.Place, at site) {
 	unknown := func(st vars.State) vars.State {
 		for _, name := range names {
 			st = st.WithSet(name, jinja.Unknown{Cause: cause})
@@ -64,7 +64,7 @@ func (s *Survey) register(names []string, cause string, place value.Place, at si
 	}
 }
 
-func (s *Survey) gathersFacts(t *project.Task) bool {
+func (s *Analysis) gathersFacts(t *project.Task) bool {
 	m := s.run.modules[t.Module]
 	return len(m.Facts) > 0 || m.Run == nil && strings.HasSuffix(t.Module, "_facts")
 }
@@ -88,7 +88,7 @@ func (c *collector) set(_ *walker, host string, e effect) {
 }
 
 // define follows a task that sets variables or gathers facts.
-func (s *Survey) define(t *project.Task, at site) {
+func (s *Analysis) define(t *project.Task, at site) {
 	general := s.call(s.w, t, at, at.anyItem(), s.assumed(at))
 	k := keywords{view: general.view}
 	setter := vars.Setter{Level: t.Module, Place: t.Place, Hidden: general.hidden()}
@@ -145,7 +145,7 @@ func (s *Survey) define(t *project.Task, at site) {
 
 // definitions returns what a call may define. Unless it is exact, its variables are not
 // evaluated, so that it stands for the call of any host.
-func (s *Survey) definitions(c *call, exact bool) []definition {
+func (s *Analysis) definitions(c *call, exact bool) []definition {
 	t, found := c.task, &collector{}
 	c.others = found
 	k := keywords{view: c.view}
@@ -159,7 +159,7 @@ func (s *Survey) definitions(c *call, exact bool) []definition {
 	switch m := s.run.modules[t.Module]; {
 	case t.Module == "set_fact":
 		var written map[string]value.Entry
-		written, err = c.surveySetFact(exact)
+		written, err = c.analyzeSetFact(exact)
 		for i := range found.all {
 			found.all[i].written = written
 		}
@@ -213,9 +213,9 @@ func eachArgument(args value.Node) (parts []value.Node) {
 	return parts
 }
 
-// surveySetFact runs set_fact, where a value that fails does not affect the others. It returns
+// analyzeSetFact runs set_fact, where a value that fails does not affect the others. It returns
 // the values as they are written.
-func (c *call) surveySetFact(exact bool) (written map[string]value.Entry, err error) {
+func (c *call) analyzeSetFact(exact bool) (written map[string]value.Entry, err error) {
 	given, written := &jinja.Dict{}, map[string]value.Entry{}
 	for _, args := range c.task.Args {
 		for _, part := range eachArgument(args) {
@@ -247,7 +247,7 @@ func (c *call) surveySetFact(exact bool) (written map[string]value.Entry, err er
 }
 
 // includeVars reads the file of include_vars or, if that is not known, each one that it may be.
-func (s *Survey) includeVars(c *call, found *collector, exact bool) error {
+func (s *Analysis) includeVars(c *call, found *collector, exact bool) error {
 	given, err := c.knownArguments()
 	file := fileArgument(c.task)
 	if err == nil && (exact || !file.IsTemplate()) {
@@ -268,7 +268,7 @@ func (s *Survey) includeVars(c *call, found *collector, exact bool) error {
 }
 
 // varsFile reads an entry of vars_files or, if its name is not known, each file that it may be.
-func (s *Survey) varsFile(entry value.Node, at site) {
+func (s *Analysis) varsFile(entry value.Node, at site) {
 	w := s.w
 	w.state = s.run.vars.State(w.host)
 	err := w.readVarsFile(at.sc, entry)

@@ -17,14 +17,14 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// Survey goes through plays without running them, and stops at each task of one host. It follows
+// Analysis goes through plays without running them, and stops at each task of one host. It follows
 // the tasks that define variables, include others or add to groups. Where only a run decides
 // whether they do, it follows them all the same, and notes the doubt.
 //
 // In each play, it evaluates the tasks for one host: its own, or else the first. What they define for
 // the others is unknown, so that the work does not grow with the inventory.
-type Survey struct {
-	*vars.Survey
+type Analysis struct {
+	*vars.Analysis
 
 	// Gaps has the tasks that could not be followed, and that may define any variable.
 	Gaps []string
@@ -40,11 +40,11 @@ type Survey struct {
 
 	groupVars map[string]map[string]value.Layer // by pattern and group
 
-	*surveyedPlay
+	*analyzedPlay
 }
 
-// surveyedPlay is the state of a survey within a play.
-type surveyedPlay struct {
+// analyzedPlay is the state of an analysis within a play.
+type analyzedPlay struct {
 	w      *walker
 	hosts  []string
 	member map[string]bool
@@ -69,15 +69,15 @@ type site struct {
 	loops map[string]*vars.Setter // by name, for the variables of that loop and of those around it
 }
 
-// NewSurvey makes the run a survey for a host. It cannot run a play afterwards.
-func (r *Run) NewSurvey(host string, filter program.Filter) *Survey {
-	s := &Survey{run: r, host: host, filter: filter, applied: map[string]int{}, groupVars: map[string]map[string]value.Layer{}}
-	s.Survey = r.vars.Survey(s.catchUp)
+// NewAnalysis makes the run an analysis for a host. It cannot run a play afterwards.
+func (r *Run) NewAnalysis(host string, filter program.Filter) *Analysis {
+	s := &Analysis{run: r, host: host, filter: filter, applied: map[string]int{}, groupVars: map[string]map[string]value.Layer{}}
+	s.Analysis = r.vars.Analysis(s.catchUp)
 	return s
 }
 
 // Walk calls visit for each task that the host comes to, even if it is skipped.
-func (s *Survey) Walk(plays []*project.Play, visit func(Stop)) error {
+func (s *Analysis) Walk(plays []*project.Play, visit func(Stop)) error {
 	s.visit = visit
 	for _, tree := range plays {
 		p, err := s.run.Play(tree)
@@ -91,7 +91,7 @@ func (s *Survey) Walk(plays []*project.Play, visit func(Stop)) error {
 	return nil
 }
 
-func (s *Survey) gap(at value.Place, what string, err error) {
+func (s *Analysis) gap(at value.Place, what string, err error) {
 	why := err.Error()
 	if unknown, ok := errors.AsType[jinja.Unknown](err); ok {
 		why = "it depends on " + unknown.Cause
@@ -102,7 +102,7 @@ func (s *Survey) gap(at value.Place, what string, err error) {
 	}
 }
 
-func (s *Survey) play(p *Play) error {
+func (s *Analysis) play(p *Play) error {
 	at := site{sc: p.scope()}
 	hosts, doubt := s.hostsOf(p)
 	if doubt != nil {
@@ -111,7 +111,7 @@ func (s *Survey) play(p *Play) error {
 	if len(hosts) == 0 {
 		return nil
 	}
-	s.surveyedPlay = &surveyedPlay{
+	s.analyzedPlay = &analyzedPlay{
 		hosts: hosts, member: map[string]bool{}, told: map[*project.Task]bool{}, followed: map[*project.Task]bool{},
 		unsure: map[string]bool{}, notified: map[int]bool{},
 	}
@@ -142,9 +142,9 @@ func (s *Survey) play(p *Play) error {
 	return nil
 }
 
-// hostsOf returns the hosts of a play. If the survey's own may or may not be among them, it is
+// hostsOf returns the hosts of a play. If the analysis's own may or may not be among them, it is
 // included, and there is a guard.
-func (s *Survey) hostsOf(p *Play) ([]string, *guard) {
+func (s *Analysis) hostsOf(p *Play) ([]string, *guard) {
 	k := keywords{view: p.view()}
 	pattern := strings.Join(k.strings(p.tree.Hosts), ",")
 	hosts, err := p.match()
@@ -168,7 +168,7 @@ func (s *Survey) hostsOf(p *Play) ([]string, *guard) {
 }
 
 // begin does what precedes the tasks of a play.
-func (s *Survey) begin(at site) {
+func (s *Analysis) begin(at site) {
 	w, tree := s.w, s.w.tree
 	s.Label(tree.Vars, vars.Setter{Level: "play vars"})
 	for _, r := range tree.Public {
@@ -195,13 +195,13 @@ func (s *Survey) begin(at site) {
 	}
 }
 
-func (s *Survey) selects(sc *scope) bool {
+func (s *Analysis) selects(sc *scope) bool {
 	k := keywords{view: s.view(s.w, site{sc: sc}, nil, nil)}
 	return sc.handler || s.filter.Selects(k.tags(sc)) || k.err != nil
 }
 
 // labelRole names the setter of a role's variables.
-func (s *Survey) labelRole(role *project.Role, doubts []vars.Doubt) {
+func (s *Analysis) labelRole(role *project.Role, doubts []vars.Doubt) {
 	withDependencies(role, func(r *project.Role) {
 		if !s.unsure[r.Dir] {
 			s.Label(r.Defaults, vars.Setter{Level: "role defaults", Doubts: doubts})
@@ -211,7 +211,7 @@ func (s *Survey) labelRole(role *project.Role, doubts []vars.Doubt) {
 	s.Label(role.Params, vars.Setter{Level: "role parameters"})
 }
 
-func (s *Survey) list(tasks []*project.Task, at site) error {
+func (s *Analysis) list(tasks []*project.Task, at site) error {
 	for _, t := range tasks {
 		if err := s.node(t, at); err != nil {
 			return err
@@ -220,7 +220,7 @@ func (s *Survey) list(tasks []*project.Task, at site) error {
 	return nil
 }
 
-func (s *Survey) node(t *project.Task, outer site) error {
+func (s *Analysis) node(t *project.Task, outer site) error {
 	if s.tasks++; s.tasks > project.MaxTasks {
 		return t.Place.Errorf("the playbook has more than %d tasks, with its includes", project.MaxTasks)
 	}
@@ -245,8 +245,8 @@ func (s *Survey) node(t *project.Task, outer site) error {
 	return s.block(t, at)
 }
 
-// role is like [walker.role]. One that only may have run is surveyed again.
-func (s *Survey) role(t *project.Task, at site) error {
+// role is like [walker.role]. One that only may have run is analyzed again.
+func (s *Analysis) role(t *project.Task, at site) error {
 	w := s.w
 	if slices.Contains(w.finished, t.Role.Key) && !t.Role.Repeats {
 		return nil
@@ -266,7 +266,7 @@ func (s *Survey) role(t *project.Task, at site) error {
 }
 
 // block assumes that no task fails, unless there is a rescue for that.
-func (s *Survey) block(t *project.Task, at site) error {
+func (s *Analysis) block(t *project.Task, at site) error {
 	body, mayFail := at, false
 	for _, inner := range t.Block.Tasks {
 		if err := s.node(inner, body); err != nil {
@@ -286,7 +286,7 @@ func (s *Survey) block(t *project.Task, at site) error {
 	return s.list(t.Block.Always, at)
 }
 
-func (s *Survey) task(t *project.Task, outer, at site) (err error) {
+func (s *Analysis) task(t *project.Task, outer, at site) (err error) {
 	w := s.w
 	if !s.selects(at.sc) {
 		return nil
@@ -323,7 +323,7 @@ func (s *Survey) task(t *project.Task, outer, at site) (err error) {
 }
 
 // arrive accounts for a task that the host of the walker comes to.
-func (s *Survey) arrive(t *project.Task, at site) {
+func (s *Analysis) arrive(t *project.Task, at site) {
 	w := s.w
 	if w.host == s.host {
 		s.stop(t, at)
@@ -345,7 +345,7 @@ func (s *Survey) arrive(t *project.Task, at site) {
 }
 
 // flush goes through the handlers that may have been notified.
-func (s *Survey) flush(at site) error {
+func (s *Analysis) flush(at site) error {
 	for i := 0; i < len(s.w.handlers); i++ {
 		if h := s.w.handlers[i]; s.notified[i] {
 			inner := site{sc: h.scope, guards: at.settled()}.with(doubtful("the handler is notified", h.task.Place, theRun))
@@ -358,7 +358,7 @@ func (s *Survey) flush(at site) error {
 	return nil
 }
 
-func (s *Survey) meta(t *project.Task, at site) error {
+func (s *Analysis) meta(t *project.Task, at site) error {
 	doubts, runs := s.judge(s.w, at, nil)
 	if !runs || at.others {
 		return nil

@@ -16,7 +16,7 @@ import (
 
 // include follows include_tasks and include_role, first for the host of the walker and then for
 // the others, which may include something else.
-func (s *Survey) include(t *project.Task, outer, at site) error {
+func (s *Analysis) include(t *project.Task, outer, at site) error {
 	if t.Apply != nil {
 		s.Label(t.Apply.Vars, vars.Setter{Level: "block vars"})
 	}
@@ -54,7 +54,7 @@ func (s *Survey) include(t *project.Task, outer, at site) error {
 
 // settle returns the guards of the tasks in an include: its own conditions, which are not
 // evaluated again, and what else is in doubt about it.
-func (s *Survey) settle(own []*guard, doubts []vars.Doubt, outer site) (all []*guard) {
+func (s *Analysis) settle(own []*guard, doubts []vars.Doubt, outer site) (all []*guard) {
 	for _, g := range own {
 		settled := &guard{Guard: g.Guard, when: g.when, host: s.w.host}
 		if i := slices.IndexFunc(doubts, func(d vars.Doubt) bool { return d.Guard == &g.Guard }); i >= 0 {
@@ -72,7 +72,7 @@ func (s *Survey) settle(own []*guard, doubts []vars.Doubt, outer site) (all []*g
 }
 
 // follow goes through what a call includes or, if that is not known, through each file that it may.
-func (s *Survey) follow(c *call, at site, inDoubt bool) error {
+func (s *Analysis) follow(c *call, at site, inDoubt bool) error {
 	t := c.task
 	given, err := c.knownArguments()
 	if (inDoubt || err != nil) && slices.Contains(at.sc.guessed, t.Place) { // nothing would end the recursion
@@ -113,7 +113,7 @@ func (s *Survey) follow(c *call, at site, inDoubt bool) error {
 }
 
 // enter goes through the tasks that a call has included.
-func (s *Survey) enter(c *call, at site) error {
+func (s *Analysis) enter(c *call, at site) error {
 	w := s.w
 	public, handlers := w.public, w.handlers
 	if at.others {

@@ -11,12 +11,12 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// Survey is a walk through a playbook that runs nothing, to learn where each value comes from.
+// Analysis is a walk through a playbook that runs nothing, to learn where each value comes from.
 // Its views run no lookup with effects. They keep the definitions that a run would forget, and
 // also those that only some runs have: a variable is unknown where one of these may win.
 //
 // It is not safe for concurrent use.
-type Survey struct {
+type Analysis struct {
 	run    *Run
 	update func(host string)
 
@@ -66,22 +66,22 @@ type Doubt struct {
 	Cause string // what it depends on
 }
 
-// Survey turns the run into a survey. Update is called before the state of a host is read, and
+// Analysis turns the run into an analysis. Update is called before the state of a host is read, and
 // may publish a newer one.
-func (r *Run) Survey(update func(host string)) *Survey {
-	r.survey = &Survey{run: r, update: update, layers: map[*value.Entry]labeled{}, added: map[string]*Setter{}, versions: map[string]int{}}
-	return r.survey
+func (r *Run) Analysis(update func(host string)) *Analysis {
+	r.analysis = &Analysis{run: r, update: update, layers: map[*value.Entry]labeled{}, added: map[string]*Setter{}, versions: map[string]int{}}
+	return r.analysis
 }
 
 // Label says where a mapping of a [Scope] comes from. The mapping may be nil.
-func (s *Survey) Label(mapping *value.Node, o Setter) {
+func (s *Analysis) Label(mapping *value.Node, o Setter) {
 	if mapping != nil && len(mapping.Pairs) > 0 {
 		s.layers[&mapping.Pairs[0]] = labeled{&o, mapping.Pairs}
 	}
 }
 
 // Announce must be called for each change that is, or will be, made to the state of any host.
-func (s *Survey) Announce(change func(State) State) {
+func (s *Analysis) Announce(change func(State) State) {
 	changed := change(State{}.By(&Setter{}))
 	names := changed.set.names(changed.included.names(nil))
 	for _, name := range names {
@@ -93,17 +93,17 @@ func (s *Survey) Announce(change func(State) State) {
 }
 
 // Regrouped says that the inventory has changed.
-func (s *Survey) Regrouped() { s.epoch++ }
+func (s *Analysis) Regrouped() { s.epoch++ }
 
 // MayRegroup makes the groups whose names match a pattern of [path.Match] unknown.
-func (s *Survey) MayRegroup(pattern, cause string) {
+func (s *Analysis) MayRegroup(pattern, cause string) {
 	if !slices.ContainsFunc(s.regroupings, func(r regrouping) bool { return r.pattern == pattern }) {
 		s.regroupings, s.epoch = append(s.regroupings, regrouping{pattern, cause}), s.epoch+1
 	}
 }
 
 // Regrouping returns what the members of a group depend on, or "" if they are known.
-func (s *Survey) Regrouping(group string) string { return causeFor(s.regroupings, group) }
+func (s *Analysis) Regrouping(group string) string { return causeFor(s.regroupings, group) }
 
 func causeFor(all []regrouping, group string) string {
 	for _, r := range all {
@@ -114,8 +114,8 @@ func causeFor(all []regrouping, group string) string {
 	return ""
 }
 
-// sameGroups returns a [jinja.Unknown] if any group is unknown. The survey may be nil.
-func (s *Survey) sameGroups() error {
+// sameGroups returns a [jinja.Unknown] if any group is unknown. The analysis may be nil.
+func (s *Analysis) sameGroups() error {
 	if s == nil || len(s.regroupings) == 0 {
 		return nil
 	}
@@ -140,15 +140,15 @@ func (v *View) membership() func(string, any) (found, decided bool) {
 }
 
 // LabelHost says which task has added variables to a host.
-func (s *Survey) LabelHost(host string, by Setter) { s.added[host] = &by }
+func (s *Analysis) LabelHost(host string, by Setter) { s.added[host] = &by }
 
 // GroupVars returns the variables of the groups whose names match a pattern of [path.Match].
-func (s *Survey) GroupVars(pattern string) (map[string]value.Layer, error) {
+func (s *Analysis) GroupVars(pattern string) (map[string]value.Layer, error) {
 	return s.run.roster.GroupVars(pattern)
 }
 
 // Names returns the sorted names that a host has in the inventory, or that the playbook has defined so far.
-func (s *Survey) Names(host string) []string {
+func (s *Analysis) Names(host string) []string {
 	names, _ := s.run.View(host, s.run.State(host), Scope{}).names("")
 	names = slices.AppendSeq(names, maps.Keys(s.versions))
 	for _, l := range s.layers {
@@ -161,18 +161,18 @@ func (s *Survey) Names(host string) []string {
 }
 
 // Listed reports whether the inventory has a host by now, and returns the names of all hosts.
-func (s *Survey) Listed(host string) (all []string, listed bool) {
+func (s *Analysis) Listed(host string) (all []string, listed bool) {
 	for _, name := range s.run.roster.Names() {
 		all = append(all, name.(string))
 	}
 	return all, slices.Contains(all, host)
 }
 
-// surveyedMagic returns those of Ansible's own variables that a survey does not know, or only in part.
-func (v *View) surveyedMagic(name string) (any, bool) {
+// analyzedMagic returns those of Ansible's own variables that an analysis does not know, or only in part.
+func (v *View) analyzedMagic(name string) (any, bool) {
 	switch {
 	case name == "groups":
-		return surveyedGroups{groups{v.run.roster}, v}, true
+		return analyzedGroups{groups{v.run.roster}, v}, true
 	case name == "group_names" && len(v.state.ledger().joins) > 0:
 		return jinja.Unknown{Cause: v.state.ledger().joins[0].cause}, true
 	case name == "ansible_forks":
@@ -183,19 +183,19 @@ func (v *View) surveyedMagic(name string) (any, bool) {
 	return nil, false
 }
 
-// surveyedGroups is the variable groups, of which some may be unknown.
-type surveyedGroups struct {
+// analyzedGroups is the variable groups, of which some may be unknown.
+type analyzedGroups struct {
 	groups
 	view *View
 }
 
-func (g surveyedGroups) Keys() ([]any, error) {
-	return g.roster.Groups(), g.view.run.survey.sameGroups()
+func (g analyzedGroups) Keys() ([]any, error) {
+	return g.roster.Groups(), g.view.run.analysis.sameGroups()
 }
 
-func (g surveyedGroups) Get(key any) (any, error) {
+func (g analyzedGroups) Get(key any) (any, error) {
 	name, _ := key.(string)
-	if cause := g.view.run.survey.Regrouping(name); cause != "" {
+	if cause := g.view.run.analysis.Regrouping(name); cause != "" {
 		return nil, jinja.Unknown{Cause: cause}
 	}
 	return g.groups.Get(key)
@@ -208,7 +208,7 @@ var usualFact = lazyregexp.New(`^(module_setup|gather_subset|ansible_(all_ipv[46
 	`mounts|nodename|os_family|pkg_mgr|processor_(cores|count|vcpus)|python|python_version|selinux|service_mgr|system|user_(dir|gid|id|uid)|` +
 	`virtualization_(role|type)))$`)
 
-// mayBeFact reports whether a name that nothing defines may be among the facts that a survey lacks.
+// mayBeFact reports whether a name that nothing defines may be among the facts that an analysis lacks.
 func (v *View) mayBeFact(name string) bool {
 	if v.state.ledger().facts == "" || v.run.config.Playbook.NoInjectedFacts || v.run.isSetting(name) {
 		return false

@@ -13,7 +13,7 @@ import (
 )
 
 // regroup follows add_host and group_by, for all hosts that run them.
-func (s *Survey) regroup(t *project.Task, at site) {
+func (s *Analysis) regroup(t *project.Task, at site) {
 	actors := s.hosts
 	if t.Module == "add_host" {
 		actors = actors[:1]
@@ -50,7 +50,7 @@ func (adder) add(c *call, a *addition) (bool, error) {
 }
 
 // mayRegroup accounts for an add_host or a group_by that is in doubt, or whose arguments are.
-func (s *Survey) mayRegroup(c *call, given *jinja.Dict, doubts []vars.Doubt, err error) {
+func (s *Analysis) mayRegroup(c *call, given *jinja.Dict, doubts []vars.Doubt, err error) {
 	t, cause := c.task, causeOf(err)
 	if cause == "" {
 		cause = doubts[0].Cause
@@ -89,7 +89,7 @@ func (s *Survey) mayRegroup(c *call, given *jinja.Dict, doubts []vars.Doubt, err
 	}
 }
 
-func (s *Survey) mayJoin(host, pattern, cause string) {
+func (s *Analysis) mayJoin(host, pattern, cause string) {
 	s.MayRegroup(pattern, cause)
 	s.apply(host, &vars.Setter{}, func(st vars.State) vars.State { return st.WithUnknownGroups(pattern, cause) })
 }

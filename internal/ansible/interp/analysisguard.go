@@ -13,7 +13,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
-// What an unknown value of a survey depends on.
+// What an unknown value of an analysis depends on.
 const (
 	theFacts     = "the facts"
 	theRun       = "how the tasks turn out"
@@ -65,7 +65,7 @@ func causeOf(err error) string {
 }
 
 // judge reports whether a task may run on the walker's host, and what is in doubt about that.
-func (s *Survey) judge(w *walker, at site, locals *jinja.Dict) (doubts []vars.Doubt, runs bool) {
+func (s *Analysis) judge(w *walker, at site, locals *jinja.Dict) (doubts []vars.Doubt, runs bool) {
 	var view *vars.View
 	for _, g := range slices.Concat(s.endings, at.guards) {
 		cause := g.cause
@@ -98,19 +98,19 @@ func guardsOf(doubts []vars.Doubt) (guards []*vars.Guard) {
 }
 
 // view returns the variables of the walker's host, where the guards hold.
-func (s *Survey) view(w *walker, at site, locals *jinja.Dict, assumed []*vars.Guard) *vars.View {
+func (s *Analysis) view(w *walker, at site, locals *jinja.Dict, assumed []*vars.Guard) *vars.View {
 	w.state = s.run.vars.State(w.host).Assuming(assumed, at.loops)
 	return w.variables(at.sc, locals)
 }
 
 // call returns a call of a task that runs. Its walker is a copy, whose lists stay as they are now.
-func (s *Survey) call(w *walker, t *project.Task, at site, locals *jinja.Dict, assumed []*vars.Guard) *call {
+func (s *Analysis) call(w *walker, t *project.Task, at site, locals *jinja.Dict, assumed []*vars.Guard) *call {
 	w = new(*w)
 	return &call{walker: w, task: t, outer: at.sc, scope: at.sc, locals: locals, view: s.view(w, at, locals, assumed)}
 }
 
 // assumed returns all guards of a site.
-func (s *Survey) assumed(at site) (guards []*vars.Guard) {
+func (s *Analysis) assumed(at site) (guards []*vars.Guard) {
 	for _, g := range slices.Concat(s.endings, at.guards) {
 		guards = append(guards, &g.Guard)
 	}
@@ -118,7 +118,7 @@ func (s *Survey) assumed(at site) (guards []*vars.Guard) {
 }
 
 // looping returns the site with the loop of its task, if that has one.
-func (s *Survey) looping(t *project.Task, at site) site {
+func (s *Analysis) looping(t *project.Task, at site) site {
 	if at.loop = nil; t.Loop == nil {
 		return at
 	}
@@ -168,7 +168,7 @@ func (at site) anyItem() *jinja.Dict {
 
 // items returns the locals of each call of a task. If the items are not known, one call stands
 // for them all, and there is a guard.
-func (s *Survey) items(w *walker, t *project.Task, at site) (all []*jinja.Dict, doubt *guard) {
+func (s *Analysis) items(w *walker, t *project.Task, at site) (all []*jinja.Dict, doubt *guard) {
 	if t.Loop == nil {
 		return []*jinja.Dict{nil}, nil
 	}
@@ -189,7 +189,7 @@ func (s *Survey) items(w *walker, t *project.Task, at site) (all []*jinja.Dict, 
 
 // calls yields the calls of a task that may run on the walker's host. Each is made when the
 // earlier ones have had their effects.
-func (s *Survey) calls(w *walker, t *project.Task, at site) func(func(*call, []vars.Doubt) bool) {
+func (s *Analysis) calls(w *walker, t *project.Task, at site) func(func(*call, []vars.Doubt) bool) {
 	return func(yield func(*call, []vars.Doubt) bool) {
 		items, doubt := s.items(w, t, at)
 		if doubt != nil {
@@ -204,7 +204,7 @@ func (s *Survey) calls(w *walker, t *project.Task, at site) func(func(*call, []v
 }
 
 // as returns a copy of the walker for a host of the play.
-func (s *Survey) as(host string) *walker {
+func (s *Analysis) as(host string) *walker {
 	w := *s.w
 	w.host = host
 	return &w
