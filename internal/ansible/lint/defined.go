@@ -309,7 +309,9 @@ func (k *review) readVariables(v Visit, names value.Node, found func(value.Node)
 	for _, file := range files {
 		if slices.Contains([]string{".yml", ".yaml", ".json", ""}, filepath.Ext(file)) || len(files) == 1 {
 			root, err := k.Loader.File(file)
-			found(root)
+			if root.Kind == value.Mapping { // a pattern may also match the playbook itself
+				found(root)
+			}
 			complete = complete && err == nil
 		}
 	}

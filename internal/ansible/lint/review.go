@@ -17,7 +17,8 @@ import (
 	"github.com/hrun-dev/hrun/inventory"
 )
 
-// Reviewer finds names that refer to nothing: variables, handlers, templates and hosts.
+// Reviewer finds names that refer to nothing: variables, handlers, templates and hosts. It also finds
+// settings that have no effect because they are misspelled.
 //
 // Working projects have many such names, in the parts that a user has to switch on and configure. So
 // a name is only reported if the run is sure to need it, or if it looks like a slip for one that exists.
@@ -54,6 +55,7 @@ func (r Reviewer) Review(plays []*project.Play) (warnings []string) {
 		k.examine(play)
 	}
 	k.reportUndefined()
+	k.reportUnused()
 	for _, m := range k.mistakes {
 		text := fmt.Sprintf("%s: %s", m.places[0], m.problem)
 		if more := len(m.places) - 1; more > 0 {

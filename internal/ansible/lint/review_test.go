@@ -275,3 +275,40 @@ func TestMissingHandlersTemplatesAndHosts(t *testing.T) {
 - {name: reload, ping: }
 `)
 }
+
+func TestAPlaybookIsNoFileOfVariables(t *testing.T) {
+	expectWarnings(t, `
+-- site.yml --
+- hosts: wbe # warns "web"
+  tasks:
+  - include_vars: {file: "{{ ansible_os_family }}.yml", name: os_vars}
+`)
+}
+
+func TestMisspelledSettings(t *testing.T) {
+	expectWarnings(t, `
+-- site.yml --
+- {hosts: web, vars: {http_port: 80}, roles: [app]}
+-- group_vars/web.yml --
+app_tiemout: 5 # warns app_tiemout "app_timeout"
+for_another_playbook: 1
+app_min_age: 1
+app_address6: "::1"
+app_worker: 1
+app_workers: 2
+app_groups: [a]
+app_limits: 1
+app_spares: 1
+-- roles/app/defaults/main.yml --
+app_timeout: 1
+app_max_age: 1
+app_address: a
+app_workers: 1
+app_group: a
+app_limit: 1
+app_spare: 1
+-- roles/app/tasks/main.yml --
+- debug: msg={{ [app_timeout, app_max_age, app_address, app_workers, app_group, app_groups, app_limit] }}
+- debug: msg={{ lookup('vars', 'app_limits') }}
+`)
+}
