@@ -24,7 +24,8 @@ func Changes(e report.Event) (words []string) {
 // the step before it includes.
 func repeats(s, before report.Step) bool {
 	field := s.Field[strings.LastIndexByte(s.Field, ' ')+1:] // in a tree, it follows the file's name
-	return (field == "mode" || field == "attributes") && s.Was == "none" && strings.Contains(before.Summary.Done, "mode ")
+	isNew := s.Was == "none" || s.Op == tasks.Create         // the history may lack the values
+	return (field == "mode" || field == "attributes") && isNew && strings.Contains(before.Summary.Done, "mode ")
 }
 
 // longest is the longest value, in bytes, that a summary includes.
