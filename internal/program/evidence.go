@@ -1,13 +1,6 @@
 package program
 
-import "github.com/hrun-dev/hrun/tasks/sh"
-
-// Scripted is a task or an action that runs scripts of the recipe's author. Either may be empty.
-type Scripted interface {
-	Scripts() (probe, apply sh.Script)
-}
-
-// The other types in this file explain a [Verdict]. Package report documents their fields.
+// The types in this file explain a [Verdict]. Package report documents their fields.
 
 // Command is what a task has run.
 type Command struct {

@@ -42,6 +42,3 @@ func (Action) Paid() sh.Script { return "" }
 
 // Secrets returns the values of SecretEnvironment.
 func (a Action) Secrets() []sh.Secret { return a.command().Secrets() }
-
-// Scripts returns Script, which output shows if it fails.
-func (a Action) Scripts() (probe, apply sh.Script) { return "", a.Script }

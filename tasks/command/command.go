@@ -102,9 +102,6 @@ func (c Command) checkProbe() error {
 // path returns Creates or Removes, if either is set.
 func (c Command) path() string { return cmp.Or(c.Creates, c.Removes) }
 
-// Scripts returns Unless and Script, which output shows if they fail.
-func (c Command) Scripts() (probe, apply sh.Script) { return c.Unless, c.Script }
-
 func (c Command) String() string { return "command " + c.Name }
 
 // Probe prints "done" or "due" for Unless, or the output of [file.Look] for

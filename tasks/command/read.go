@@ -40,9 +40,6 @@ func (r Read) Validate() error { return r.command().checkScript() }
 // Secrets returns the values of SecretEnvironment.
 func (r Read) Secrets() []sh.Secret { return r.command().Secrets() }
 
-// Scripts returns Script, which output shows if it fails.
-func (r Read) Scripts() (probe, apply sh.Script) { return r.Script, "" }
-
 func (r Read) String() string { return r.command().String() }
 
 // Probe returns the script, with its user, directory and environment. The exit

@@ -43,9 +43,6 @@ func (r Run) Validate() error { return r.command().checkScript() }
 // Secrets returns Input and the values of SecretEnvironment.
 func (r Run) Secrets() []sh.Secret { return r.command().Secrets() }
 
-// Scripts returns Script, which output shows if it fails.
-func (r Run) Scripts() (probe, apply sh.Script) { return "", r.Script }
-
 func (r Run) String() string { return r.command().String() }
 
 // Probe prints "due", or reports a missing User or Directory.

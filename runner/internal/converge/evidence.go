@@ -12,6 +12,7 @@ import (
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/report"
 	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
@@ -62,14 +63,7 @@ func (p plan) addPaths(steps []report.Step) {
 // command returns what a task of a recipe has run, or would run, or nil.
 func (p plan) command(e report.Event) *report.Command {
 	c := report.Command{Status: -1}
-	var probe, apply sh.Script
-	own, ok := p.item.task.(program.Scripted)
-	if m := p.item.marker(); m != nil {
-		own, ok = m.Action.(program.Scripted)
-	}
-	if ok {
-		_ = fault.Protect(func() error { probe, apply = own.Scripts(); return nil })
-	}
+	probe, apply := p.item.scripts()
 	if slices.ContainsFunc(p.change.Steps, func(s tasks.Step) bool { return s.Op == tasks.Run }) {
 		c.Line = string(apply)
 	}
@@ -84,6 +78,24 @@ func (p plan) command(e report.Event) *report.Command {
 		return nil
 	}
 	return &c
+}
+
+// scripts returns those that the recipe's author has written. Either may be empty.
+func (it *item) scripts() (probe, apply sh.Script) {
+	switch t := it.task.(type) {
+	case command.Command:
+		return t.Unless, t.Script
+	case command.Read:
+		return t.Script, ""
+	case command.Run:
+		return "", t.Script
+	}
+	if m := it.marker(); m != nil {
+		if a, ok := m.Action.(command.Action); ok {
+			return "", a.Script
+		}
+	}
+	return "", ""
 }
 
 // addEvidence adds what a flow knows about its task to the last event of that.
