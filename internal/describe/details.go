@@ -120,7 +120,7 @@ func Censor(e *report.Event, hide func(string) string) {
 	if c := e.Condition; c != nil {
 		e.Condition = &report.Condition{Keyword: c.Keyword, Text: hide(c.Text), Values: slices.Clone(c.Values)}
 		for i, v := range c.Values {
-			e.Condition.Values[i] = report.Value{Name: hide(v.Name), Text: hide(v.Text)}
+			e.Condition.Values[i] = report.Value{Name: hide(v.Name), Text: hide(v.Text), Private: v.Private}
 		}
 	}
 	if q := e.Quote; q != nil && (hide(q.Text) != q.Text || hide(q.Source) != q.Source) {
@@ -128,5 +128,23 @@ func Censor(e *report.Event, hide func(string) string) {
 	}
 	if e.YAML != "" {
 		e.YAML = hide(e.YAML)
+	}
+}
+
+// WithoutOutput removes from an event what a task that has not failed has run and printed, and what the
+// condition of a skipped task has read of that.
+func WithoutOutput(e *report.Event) {
+	if !IsFailure(*e) {
+		e.Command = nil
+	}
+	c := e.Condition
+	if e.Kind != report.Skip || c == nil || !slices.ContainsFunc(c.Values, func(v report.Value) bool { return v.Private }) {
+		return
+	}
+	e.Condition = &report.Condition{Keyword: c.Keyword, Text: c.Text, Values: slices.Clone(c.Values)}
+	for i, v := range c.Values {
+		if v.Private {
+			e.Condition.Values[i] = report.Value{Name: v.Name, Text: "(left out without -vv)"}
+		}
 	}
 }

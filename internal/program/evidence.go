@@ -16,7 +16,10 @@ type Condition struct {
 }
 
 // Value is a variable, as it is shown.
-type Value struct{ Name, Text string }
+type Value struct {
+	Name, Text string
+	Private    bool
+}
 
 // Quote is a line of a file.
 type Quote struct{ Source, Text string }

@@ -22,6 +22,9 @@ type Condition struct {
 type Value struct {
 	Name string // such as "result.rc"
 	Text string // on one line, and shortened; a string is in quotes
+
+	// Private says that Text may have the output of a program or the content of a file.
+	Private bool
 }
 
 // Quote is a line of a file on the control node.

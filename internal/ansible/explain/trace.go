@@ -190,7 +190,7 @@ func (t *tracer) file(view *vars.View, name, path string, options map[string]any
 		if loaded[path] {
 			return nil
 		}
-		loaded[path] = true
+		loaded[path], v.secret = true, v.secret || view.IsEncrypted(path)
 		return view.ParseFile(path, options)
 	}
 	f := finder{load: func(name string) *syntax.Tree {

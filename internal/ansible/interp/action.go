@@ -202,6 +202,7 @@ func addHost(c *call, args *module.Args, given *jinja.Dict) (module.Result, erro
 	for key, v := range given.All {
 		if p, _ := c.run.modules["add_host"].Param(fmt.Sprint(key)); p.Name != "name" && p.Name != "groups" {
 			variables.Set(key, v)
+			c.defined = append(c.defined, fmt.Sprint(key))
 		}
 	}
 	if args.Err() != nil {

@@ -30,6 +30,7 @@ type call struct {
 	locals *jinja.Dict
 
 	withheldItem bool // it may come from a task with no_log
+	outputItem   bool // it may come from a program or a file
 
 	early error // of a keyword or of the loop's items; it counts only if the task is not skipped
 
@@ -70,7 +71,8 @@ type try struct {
 
 	// These only explain its result; see [call.addEvidence].
 	commandLine, path, yaml string
-	cacheable               bool // its variables are facts, too
+	cacheable               bool     // its variables are facts, too
+	defined                 []string // the variables of include_vars and add_host
 	decision                decision
 }
 

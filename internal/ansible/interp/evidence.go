@@ -40,7 +40,7 @@ func (c *call) condition(d decision) *program.Condition {
 	if len(texts) > 1 {
 		text = "(" + strings.Join(texts, ") and (") + ")"
 	}
-	values := d.view.Values(c.driver.Mask, d.conditions...)
+	values := d.view.Values(c.driver.Mask, c.readsOutput(d.view), d.conditions...)
 	if c.readsWithheld(d.view) {
 		for i := range values {
 			values[i].Text = withheld
@@ -53,6 +53,8 @@ func (c *call) condition(d decision) *program.Condition {
 const withheld = "(hidden by no_log)"
 
 func (c *call) readsWithheld(view *vars.View) bool { return c.withheldItem || view.ReadsWithheld() }
+
+func (c *call) readsOutput(view *vars.View) bool { return c.outputItem || view.ReadsOutput() }
 
 // reportSkip reports a call that does not apply: because of a false condition, or else for a reason.
 func (c *call) reportSkip(because *value.Node, reason string) {
@@ -68,6 +70,8 @@ func (c *call) reportSkip(because *value.Node, reason string) {
 	if c.withheldItem {
 		shown.item = nil
 		c.withhold(nil)
+	} else if c.outputItem && c.task.Loop.Label == nil { // the titles would add up to all of the output
+		shown.item = nil
 	}
 	v := program.Verdict{ID: c.id, Title: shown.title(), Handler: c.scope.handler, Place: c.task.Place.String(), Message: reason}
 	if shown.hidden() {
@@ -93,6 +97,12 @@ func textAt(result *jinja.Dict, key string) string {
 	return text
 }
 
+func dictAt(result *jinja.Dict, key string) *jinja.Dict {
+	v, _ := result.Lookup(key)
+	d, _ := v.(*jinja.Dict)
+	return d
+}
+
 // addEvidence adds what explains the call's result to its verdict. Failed is its error, if it has one.
 func (c *call) addEvidence(v *program.Verdict, result *jinja.Dict, failed error) {
 	if c.ahead != nil {
@@ -101,11 +111,19 @@ func (c *call) addEvidence(v *program.Verdict, result *jinja.Dict, failed error)
 	if v.Hidden || c.readsWithheld(c.view) {
 		c.withhold(result)
 	}
+	if c.task.Module == "set_fact" || c.commandLine != "" {
+		c.view.NotePasswords()
+	}
+	if c.task.Module == "set_fact" && c.readsOutput(c.view) {
+		for name := range dictAt(result, "ansible_facts").All {
+			c.run.vars.NoteOutput(fmt.Sprint(name))
+		}
+	}
 	if v.Hidden {
 		return
 	}
 	v.YAML, v.Path = c.yaml, c.path
-	command := program.Command{Line: c.commandLine, Status: -1, Stdout: textAt(result, "stdout"), Stderr: textAt(result, "stderr")}
+	command := program.Command{Line: c.run.vars.WithoutPasswords(c.commandLine), Status: -1, Stdout: textAt(result, "stdout"), Stderr: textAt(result, "stderr")}
 	rc, _ := result.Lookup("rc")
 	if status, ok := rc.(int64); ok {
 		command.Status = int(status)
@@ -135,9 +153,10 @@ func (c *call) withhold(result *jinja.Dict) {
 	if c.failed {
 		c.run.vars.Withhold("ansible_failed_result")
 	}
-	found, _ := result.Lookup("ansible_facts")
-	facts, _ := found.(*jinja.Dict)
-	for name := range facts.All {
+	for _, name := range c.defined {
+		c.run.vars.Withhold(name)
+	}
+	for name := range dictAt(result, "ansible_facts").All {
 		c.run.vars.Withhold(fmt.Sprint(name))
 		if c.run.actions[c.task.Module].run == nil || c.cacheable {
 			c.run.vars.Withhold("ansible_facts")

@@ -40,6 +40,9 @@ func includeVars(c *call, args *module.Args, _ *jinja.Dict) (module.Result, erro
 			all.Pairs[i].Value = value.Merge(vars.Written(old), e.Value)
 		}
 	}
+	for _, e := range all.Pairs {
+		c.defined = append(c.defined, e.Key)
+	}
 	c.define(func(s vars.State) vars.State { return s.WithIncluded(all) })
 	result := module.Result{"ansible_included_var_files": files}
 	if c.task.Register != nil { // evaluating them is of no other use, and may fail

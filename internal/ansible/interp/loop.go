@@ -43,6 +43,9 @@ func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome
 	if l.template.withheldItem = c.view.ReadsWithheld(); l.template.withheldItem && c.includes(t) {
 		w.run.vars.Withhold(l.name) // the included tasks see it
 	}
+	if l.template.outputItem = c.view.ReadsOutput(); l.template.outputItem && c.includes(t) {
+		w.run.vars.NoteOutput(l.name)
+	}
 	if len(l.items) == 0 {
 		w.mode().reportSkip(&c, nil, "the loop has no items")
 	}

@@ -160,6 +160,12 @@ func (v *View) ParseFile(path string, options map[string]any) *syntax.Tree {
 	return t.Tree()
 }
 
+// IsEncrypted reports whether a file is encrypted with ansible-vault.
+func (v *View) IsEncrypted(path string) bool {
+	_, decrypted, _ := v.run.Read(path) // [View.Render] reports the error
+	return decrypted
+}
+
 // TemplateNames returns the names of the variables that only a template file has.
 func (v *View) TemplateNames() []string {
 	names := []string{"template_path", "template_fullpath", "template_destpath", "template_host", "template_uid", "template_run_date", "template_mtime"}

@@ -40,6 +40,7 @@ func (v *View) query(at value.Place, plugin string, terms []any, options *jinja.
 	if err != nil {
 		return nil, err
 	}
+	v.task.output = v.task.output || bridged || lookup.Outside(plugin) || !lookup.Pure(plugin)
 	run := func() ([]any, error) {
 		q := request{at: at, plugin: plugin, terms: terms, options: options, bridged: bridged}
 		if v.recorder() != nil && (bridged || lookup.Outside(plugin) || !lookup.Pure(plugin)) {

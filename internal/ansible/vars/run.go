@@ -19,6 +19,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansiblecfg"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/source"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -67,12 +68,14 @@ type Run struct {
 	vaulted    jinja.Vaulted
 	gaps       gaps
 	cache      factCache
-	analysis   *Analysis // nil in a real run
+	analysis   *Analysis  // nil in a real run
+	passwords  secret.Set // see [View.NotePasswords]
 
 	states    table[string, State]
 	warned    table[string, bool]
 	decrypted table[string, bool] // the text of each !vault value that has been read
 	withheld  table[string, bool] // see [Run.Withhold]
+	outputs   table[string, bool] // see [Run.NoteOutput]
 	private   table[string, bool] // see [Run.suggestsSecret]
 	authored  table[string, bool] // texts in loops and arguments that hold nothing from a host
 	templates table[templateKey, parsed]

@@ -40,13 +40,26 @@ func (v *View) noting(n value.Node) (any, error) {
 // Withhold keeps a variable out of all explanations, because a task with no_log has defined it.
 func (r *Run) Withhold(name string) { r.withheld.set(name, true) }
 
-func (v *View) noteWithheld(name string) {
-	if _, withheld := v.run.withheld.get(name); withheld {
-		v.task.withheld = true
+// NoteOutput says that a variable may hold the output of a program or the content of a file.
+func (r *Run) NoteOutput(name string) {
+	if _, noted := r.outputs.get(name); !noted {
+		r.outputs.set(name, true)
 	}
 }
 
-// ReadsWithheld reports whether the view has read such a variable. Any of its values may then be made of that.
+func (v *View) noteOrigin(name string) {
+	if _, withheld := v.run.withheld.get(name); withheld {
+		v.task.withheld = true
+	}
+	if _, output := v.run.outputs.get(name); output || name == "ansible_failed_result" {
+		v.task.output = true
+	}
+}
+
+// ReadsOutput reports whether the view has read such a variable, or has looked something up outside the playbook.
+func (v *View) ReadsOutput() bool { return v.task.output }
+
+// ReadsWithheld reports whether the view has read a withheld variable. Any of its values may then be made of that.
 func (v *View) ReadsWithheld() bool { return v.task.withheld }
 
 // maxShown is how many characters of a value are shown.
@@ -55,8 +68,9 @@ const maxShown = 200
 var namePart = lazyregexp.New(`[\w-]+`)
 
 // Values returns the variables that the view has read for the conditions, each once. See
-// [View.ReadsWithheld] before showing them.
-func (v *View) Values(mask func(string) string, conditions ...value.Node) (all []program.Value) {
+// [View.ReadsWithheld] before showing them. If they may be made of output, those with text are private.
+func (v *View) Values(mask func(string) string, output bool, conditions ...value.Node) (all []program.Value) {
+	v.NotePasswords()
 	for _, d := range v.decided {
 		if !slices.ContainsFunc(conditions, func(n value.Node) bool { return n.Place == d.at && n.Text == d.text }) {
 			continue
@@ -67,7 +81,7 @@ func (v *View) Values(mask func(string) string, conditions ...value.Node) (all [
 			}
 			s := renderer{run: v.run, mask: mask}
 			s.value(r.Value, r.Name, false)
-			all = append(all, program.Value{Name: r.Name, Text: shorten(s.String())})
+			all = append(all, program.Value{Name: r.Name, Text: shorten(s.String()), Private: output && s.hasText})
 		}
 	}
 	return all
@@ -98,6 +112,8 @@ type renderer struct {
 	strings.Builder
 	run  *Run
 	mask func(string) string
+
+	hasText bool // it has written a string or a key
 }
 
 // value writes a variable or the value of a key. Private says that it is part of one with a secret's name.
@@ -137,6 +153,7 @@ func (s *renderer) value(v any, name string, private bool) {
 func (s *renderer) other(v any, private bool) {
 	if text, ok := asText(v); ok {
 		if text = s.hide(text, private); text != secret.Placeholder {
+			s.hasText = s.hasText || text != ""
 			text = strconv.Quote(shorten(text))
 		}
 		s.WriteString(text)
@@ -151,6 +168,7 @@ func (s *renderer) pairs(keys []any, private bool, valueOf func(int) any) {
 	s.list("{", "}", len(keys), func(i int) {
 		key, _ := jinja.String(keys[i]) // keys are scalars
 		s.WriteString(s.hide(key, false) + ": ")
+		s.hasText = true
 		s.value(valueOf(i), key, private)
 	})
 }
@@ -170,7 +188,7 @@ func (s *renderer) hide(text string, private bool) string {
 	if text != "" && (private || s.run.HoldsSecret(text)) {
 		return secret.Placeholder
 	}
-	text = s.mask(text)
+	text = s.run.WithoutPasswords(s.mask(text))
 	if len(text) > 64*maxShown { // the rest is not shown
 		text = text[:64*maxShown]
 	}

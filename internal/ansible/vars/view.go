@@ -105,6 +105,7 @@ type evaluation struct {
 
 	readings *[]jinja.Reading // of the condition that is being evaluated; may be nil
 	withheld bool             // see [View.ReadsWithheld]
+	output   bool             // see [View.ReadsOutput]
 
 	at      *value.Place // of the template that is running; may be nil
 	read    provenance
@@ -277,7 +278,7 @@ func (v *View) variable(name string) (any, error) {
 		return known(got)
 	}
 	got, err := v.remember(&v.memo, name, name, func() (any, error) {
-		v.noteWithheld(name)
+		v.noteOrigin(name)
 		if got, err := v.magic(name); err != nil || !isMissing(got) {
 			v.read.data = true
 			return got, err

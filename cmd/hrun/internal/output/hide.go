@@ -57,8 +57,8 @@ func (h hiding) Report(e report.Event) {
 	for _, text := range []*string{&e.Found, &e.Stdout, &e.Stderr} {
 		*text = h.policy.Text(*text)
 	}
-	if !h.policy.Printed && !describe.IsFailure(e) {
-		e.Command = nil
+	if asked := h.policy.Verbatim && e.Kind == report.Skip; !h.policy.Printed && !asked { // a terminal shows those only with -v
+		describe.WithoutOutput(&e)
 	}
 	if describe.Censor(&e, h.policy.Code); h.policy.Verbatim && e.Command != nil { // a failure shows it unasked
 		e.Command.Line = redact.Code(e.Command.Line)

@@ -94,8 +94,8 @@ func (p Policy) apply(e Entry) event {
 
 // withoutOutput drops the output of a command that has succeeded, unless it is to be kept.
 func (p Policy) withoutOutput(e Entry) Entry {
-	if !p.Printed && !describe.IsFailure(e.Event) {
-		e.Command = nil
+	if !p.Printed {
+		describe.WithoutOutput(&e.Event)
 	}
 	if e.Kind == Exec && !p.Output && !e.Failed() && len(e.Stdout)+len(e.Stderr) > 0 {
 		e.Withheld, e.Stdout, e.Stderr = true, "", ""
