@@ -36,7 +36,7 @@ func Of(err error) (source, text string) {
 	case style != nil, within > 1: // the value's lines are not those of the file
 		return "", ""
 	}
-	if n > len(lines) || len(lines[n-1]) > maxLine || strings.TrimSpace(lines[n-1]) == "" || mayBeSecret(lines[:n]) {
+	if n > len(lines) || len(lines[n-1]) > maxLine || strings.TrimSpace(lines[n-1]) == "" || mayBeSecret(lines[:n]) || underNoLog(lines, n-1) {
 		return "", ""
 	}
 	return fmt.Sprintf("%s:%d", file, n), strings.TrimRight(lines[n-1], "\r")
@@ -97,5 +97,39 @@ func mayBeSecret(lines []string) bool {
 	}
 	return false
 }
+
+// underNoLog reports whether a line is in a task, a block or a play that has the keyword no_log. It goes
+// by the indentation, since the file may not parse.
+func underNoLog(lines []string, at int) bool {
+	margin := keyColumn(lines[at])
+	for _, line := range slices.Backward(lines[:at+1]) {
+		if column := keyColumn(line); column <= margin && !isBlank(line) {
+			if strings.Contains(line, "no_log") {
+				return true
+			}
+			if margin = column; indentation(line) < column { // the keys above are those of another item
+				margin--
+			}
+		}
+	}
+	margin = keyColumn(lines[at])
+	for _, line := range lines[at+1:] {
+		if isBlank(line) {
+			continue
+		}
+		if margin = min(margin, indentation(line)); keyColumn(line) == margin && strings.Contains(line, "no_log") {
+			return true
+		}
+	}
+	return false
+}
+
+func isBlank(line string) bool {
+	line = strings.TrimSpace(line)
+	return line == "" || line[0] == '#'
+}
+
+// keyColumn is like indentation, but counts the dash of a list's item too.
+func keyColumn(line string) int { return len(line) - len(strings.TrimLeft(line, " \t-")) }
 
 func indentation(line string) int { return len(line) - len(strings.TrimLeft(line, " \t")) }

@@ -16,6 +16,12 @@ func TestOf(t *testing.T) {
 		want             string
 	}{
 		{"plain", "a.yml", "a: 1\nb: c: d\r\n", 2, 1, "b: c: d"},
+		{"no_log on the line", "a.yml", "- {shell: x, no_log: true}\n", 1, 1, ""},
+		{"no_log above", "a.yml", "- no_log: true\n  shell: x\n", 2, 1, ""},
+		{"no_log below", "a.yml", "- shell: |\n    x\n\n  name: y\n  no_log: true\n", 1, 1, ""},
+		{"no_log after the block", "a.yml", "- block:\n  - shell: x\n  - shell: y\n  no_log: true\n", 2, 1, ""},
+		{"no_log of the play", "a.yml", "- no_log: true\n  tasks:\n  - shell: x\n  - shell: y\n", 4, 1, ""},
+		{"no_log of other tasks", "a.yml", "- shell: w\n  no_log: true\n- shell: x\n- no_log: true\n  shell: y\n", 3, 1, "- shell: x"},
 		{"literal block", "a.yml", "a: |\n  one\n  {{ two\n", 1, 2, "  {{ two"},
 		{"folded block", "a.yml", "a: >-\n  one\n  {{ two\n", 1, 1, ""},
 		{"beyond the end", "a.yml", "a: 1", 2, 1, ""},
