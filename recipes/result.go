@@ -144,6 +144,7 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	p := h.play
 	p.expansion.Lock()
 	defer p.expansion.Unlock()
+	defer program.Reopen(p.Context(), h)()
 	state, outer, handlers, rolling := h.draft, h.Work, h.Handlers, h.Rolling
 	faults, needs, warnings, secrets := p.faults, p.asked.needs, p.Warnings, len(p.Concealed())
 	defer func() {

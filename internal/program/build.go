@@ -40,6 +40,27 @@ func Built(ctx context.Context) (built bool) {
 	return built
 }
 
+type reopenedKey struct{ host any }
+
+// Reopen lets a host take more work after [EndBuild], until done is called.
+func Reopen[H any](ctx context.Context, host *H) (done func()) {
+	all, ok := ctx.Value(buildKey{}).(*sync.Map)
+	if !ok {
+		return func() {}
+	}
+	all.Store(reopenedKey{host}, true)
+	return func() { all.Delete(reopenedKey{host}) }
+}
+
+// Closed reports whether a host takes no more work, so that its errors and secrets would be lost.
+func Closed[H any](ctx context.Context, host *H) bool {
+	if !Built(ctx) {
+		return false
+	}
+	_, reopened := ctx.Value(buildKey{}).(*sync.Map).Load(reopenedKey{host})
+	return !reopened
+}
+
 // PerBuild returns the value of type T that a build has for a key, and creates it on first use.
 // It lets the hosts share what is costly to set up.
 func PerBuild[T any, K comparable](ctx context.Context, key K, create func() T) T {

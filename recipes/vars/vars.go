@@ -147,10 +147,13 @@ func conceal(h *recipes.Host, fields []decode.FlatField) {
 //
 // An error, such as an undefined name, fails the build. Until the facts that the template needs
 // are known, the text is a placeholder, and none of the host's work runs. So use it only for the
-// tasks of that host.
+// tasks of that host. Render panics if it is called neither by a role nor by a function of
+// [recipes.Host.After], such as for a [recipes.Deferred] task, where nothing could report its error.
 func Render(h *recipes.Host, templates fs.FS, name string, values ...Struct) string {
 	s, err := scope.Of(h)
-	if err != nil {
+	if errors.Is(err, scope.ErrTooLate) {
+		panic(fmt.Errorf("vars.Render of %s: %w", name, err))
+	} else if err != nil {
 		h.AddError(err)
 		return ""
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -15,6 +16,9 @@ import (
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/recipes/vars"
+	"github.com/hrun-dev/hrun/runner"
+	"github.com/hrun-dev/hrun/tasks"
+	"github.com/hrun-dev/hrun/tasks/command"
 	"github.com/hrun-dev/hrun/tasks/file"
 	"github.com/hrun-dev/hrun/tasks/sh"
 )
@@ -193,5 +197,48 @@ func TestFlatStructsAreNotParameters(t *testing.T) {
 	}
 	if err := errors.Join(inv.Parameters("shop", &outer), inv.Parameters("shop", &Shop{})); err != nil || outer.Replicas != 3 {
 		t.Errorf("got %+v, %v", outer, err)
+	}
+}
+
+// late renders a template during the run.
+type late struct {
+	path, template string
+	deferred       bool
+}
+
+func (l late) Build(p *recipes.Play) error { return p.On("a", l) }
+
+func (l late) On(h *recipes.Host) error {
+	task := func() tasks.Task {
+		return file.Content{Path: l.path, Body: vars.Render(h, fstest.MapFS{"t.j2": {Data: []byte(l.template)}}, "t.j2")}
+	}
+	if l.deferred {
+		h.Do(recipes.Deferred{Name: "late", From: []inventory.Host{h.Host}, Source: ":", Make: func([]recipes.Answer) (recipes.Resolved, error) {
+			return recipes.Resolved{Task: task()}, nil
+		}})
+	} else {
+		h.After(h.Task(command.Run{Name: "first", Script: ":"}), func(h *recipes.Host, _ recipes.Result) error { h.Do(task()); return nil })
+	}
+	return nil
+}
+
+func TestNoPlaceholderReachesAHost(t *testing.T) {
+	for _, c := range []struct {
+		late
+		content, fault string
+	}{
+		{late{template: "{{ inventory_hostname }}"}, "a", "<nil>"},
+		{late{template: "{{ missing }}"}, "", "'missing' is undefined"},
+		{late{template: "{{ ansible_hostname }}"}, "", "ask for it outside After"},
+		{late{template: "{{ missing }}", deferred: true}, "", "only in a role"},
+		{late{template: "{{ ansible_hostname }}", deferred: true}, "", "only in a role"},
+	} {
+		dir := t.TempDir()
+		c.path = dir + "/file"
+		inv := recipestest.Inventory(t, "a ansible_connection=local hrun_state="+dir+"/state\n")
+		_, err := runner.New(inv, runner.Options{}).Apply(t.Context(), c.late)
+		if got, _ := os.ReadFile(c.path); string(got) != c.content || !strings.Contains(fmt.Sprint(err), c.fault) {
+			t.Errorf("%+v: the file has %q, and the error is %v", c, got, err)
+		}
 	}
 }

@@ -65,11 +65,17 @@ type Scope struct {
 	standIn *vars.State // the facts of some other host
 }
 
+// ErrTooLate is for an evaluation whose errors, facts and secrets would not reach the run.
+var ErrTooLate = errors.New("variables and templates can be evaluated only in a role, or in a function of Host.After")
+
 // Of starts an evaluation.
 func Of(h *recipes.Host) (*Scope, error) {
 	p := h.Play()
 	if p == nil || p.Inventory == nil {
 		return nil, errors.New("the host is not part of a play with an inventory")
+	}
+	if program.Closed(p.Context(), h) {
+		return nil, ErrTooLate
 	}
 	return &Scope{shared: program.PerBuild(p.Context(), p, func() *shared { return newShared(p) }), host: h}, nil
 }
