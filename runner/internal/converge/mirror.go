@@ -181,7 +181,15 @@ func pauseOf(p journal.Pause) pause {
 	return pause{}
 }
 
-func (it *item) journalKey() journal.Key { return journal.Key{Stage: it.stage, ID: it.step.ID} }
+// journalKey tells the marker of a condition from its task, whose ID it has. Older journals have no
+// such key, so the marker is probed again, which is safe.
+func (it *item) journalKey() journal.Key {
+	key := journal.Key{Stage: it.stage, ID: it.step.ID}
+	if it.silent() {
+		key.ID += "/condition"
+	}
+	return key
+}
 
 func (d *driver) Shared() bool { return d.host.mirror != nil && d.host.fleet.peers.Several }
 

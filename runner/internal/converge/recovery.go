@@ -166,13 +166,8 @@ func (it *item) restore() {
 		return
 	}
 	v, ok := h.mirror.past.Verdicts[it.journalKey()]
-	if it.step.Kind == program.Stream {
-		// A flow is replayed, unless its condition was not met. The verdict may be that of the
-		// condition's marker, which has the same key, and has changed if the flow has run.
-		if !ok || it.step.If == nil || v.Changed || v.Err.Unpack() != nil {
-			return
-		}
-		v.Skipped = !v.Unknown
+	if it.step.Kind == program.Stream && (!ok || it.step.If == nil || v.Err.Unpack() != nil) {
+		return // a flow is replayed, unless its condition was not met
 	}
 	if !ok {
 		if source := it.sourceIfBranch(); source != nil && source.restored && !source.unknown && it.expand(source.outcome()).err == nil {

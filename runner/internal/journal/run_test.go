@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/hrun-dev/hrun/internal/soak"
+	"github.com/hrun-dev/hrun/recipes"
 )
 
 func TestWorkersDoWhatOneProcessDoes(t *testing.T) {
@@ -74,5 +75,30 @@ func TestWorkersThatKeepDyingFinishTheRun(t *testing.T) {
 				t.Error("no worker has died")
 			}
 		})
+	}
+}
+
+// A conditional task and the marker that follows it have one ID, but each has its own verdict.
+func TestATakeoverKeepsTheResultOfAConditionalTask(t *testing.T) {
+	t.Parallel()
+	conditional := scenario{"conditional", "", func(l *lab) setup {
+		return stages(func(p *recipes.Play) {
+			p.Stage("one", l.hosts[:1], role(func(h *recipes.Host) {
+				wrote := h.Task(word{l.path(h.Name, "conf"), "new"})
+				ran := h.Task(l.command(h.Name, "migrate")).IfChanged(wrote)
+				h.Task(l.command(h.Name, "between"))
+				h.After(ran, func(h *recipes.Host, r recipes.Result) error {
+					h.Do(word{l.path(h.Name, "printed"), strings.TrimSpace(r.Stdout) + "."})
+					return nil
+				})
+			}))
+		})
+	}}
+	n := 0
+	for !t.Failed() && takeOver(t, conditional, false, func(queue string, page int) bool { return queue == "a" && page == n }) {
+		n++
+	}
+	if n == 0 {
+		t.Error("no worker has died")
 	}
 }
