@@ -5,7 +5,8 @@ import "errors"
 // Become runs all of the host's work in this stage as root, like the flag --become or a play's
 // "become: true". Call it before asking for facts that only root can read. The inventory's
 // settings still apply: ansible_become_user chooses another user, and ansible_become: false turns
-// it off. A delegated task runs as its own host does.
+// it off. A task that is delegated to the host in this stage runs as root, too; one that the host
+// delegates does not.
 func (h *Host) Become() {
 	_, set := h.Vars["ansible_become"]
 	_, setAsSudo := h.Vars["ansible_sudo"]

@@ -1,6 +1,7 @@
 package recipes_test
 
 import (
+	"errors"
 	"fmt"
 	"log"
 	"os"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/recipestest"
 	"github.com/hrun-dev/hrun/runner"
@@ -52,15 +54,25 @@ func ExamplePlay_Path() {
 	// Output: file /usr/share/doc/LICENSE
 }
 
+// via prints how its shell was started on the hosts of [sudoLab].
+const via = `echo "${VIA:-login}"`
+
+// sudoLab returns the hosts a and b, which have a mock of sudo, and the path of a log.
+func sudoLab(t *testing.T, variables string) (inv *inventory.Inventory, record string) {
+	dir, hosts := t.TempDir(), ""
+	sudo := filepath.Join(dir, "sudo")
+	if err := os.WriteFile(sudo, []byte("while [ \"$1\" != -- ]; do shift; done; shift; VIA=sudo exec \"$@\"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"a", "b"} {
+		hosts += fmt.Sprintf("%s ansible_connection=local hrun_state=%s/%[1]s ansible_become_user=nobody ansible_become_exe='sh %[3]s' %s\n", name, dir, sudo, variables)
+	}
+	return recipestest.Inventory(t, hosts), filepath.Join(dir, "log")
+}
+
 func TestBecomeHoldsForItsStage(t *testing.T) {
 	for variables, want := range map[string]string{"": "login sudo sudo login", "ansible_become=false": "login login login login"} {
-		dir := t.TempDir()
-		sudo, record := filepath.Join(dir, "sudo"), filepath.Join(dir, "log")
-		if err := os.WriteFile(sudo, []byte("while [ \"$1\" != -- ]; do shift; done; shift; VIA=sudo exec \"$@\"\n"), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		inv := recipestest.Inventory(t, fmt.Sprintf("a ansible_connection=local hrun_state=%s/state ansible_become_user=nobody ansible_become_exe='sh %s' %s\n", dir, sudo, variables))
-		const via = `echo "${VIA:-login}"`
+		inv, record := sudoLab(t, variables)
 		logs := func(h *recipes.Host) error {
 			h.Task(command.Run{Name: "log", Script: via + " >>" + sh.Word(record)})
 			return nil
@@ -72,11 +84,38 @@ func TestBecomeHoldsForItsStage(t *testing.T) {
 			}
 			return logs(h)
 		}
-		if _, err := runner.New(inv, runner.Options{}).Apply(t.Context(), stagePerRole{logs, becomes, logs}); err != nil {
+		if _, err := runner.New(inv, runner.Options{Limit: "a"}).Apply(t.Context(), stagePerRole{logs, becomes, logs}); err != nil {
 			t.Fatal(err)
 		}
 		if got, _ := os.ReadFile(record); strings.Join(strings.Fields(string(got)), " ") != want {
 			t.Errorf("with %q: got %q, want %q", variables, got, want)
 		}
+	}
+}
+
+// delegating has a delegate a task to b before, while and after b has a stage in which it becomes root.
+type delegating struct{ log command.Run }
+
+func (d delegating) Build(p *recipes.Play) error {
+	b, _ := p.Inventory.Host("b")
+	role := recipes.RoleFunc(func(h *recipes.Host) error {
+		if h.Name == b.Name {
+			h.Become()
+			h.Task(command.Run{Name: "work", Script: ":"})
+		} else {
+			h.Task(d.log).On(b)
+		}
+		return nil
+	})
+	return errors.Join(p.On("a", role), p.On("all", role), p.On("a", role))
+}
+
+func TestBecomeHoldsForNoTaskThatAnotherStageDelegates(t *testing.T) {
+	inv, record := sudoLab(t, "")
+	if _, err := runner.New(inv, runner.Options{}).Apply(t.Context(), delegating{command.Run{Name: "log", Script: via + " >>" + sh.Word(record)}}); err != nil {
+		t.Fatal(err)
+	}
+	if got, _ := os.ReadFile(record); string(got) != "login\nsudo\nlogin\n" {
+		t.Errorf("got %q", got)
 	}
 }

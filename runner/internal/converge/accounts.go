@@ -10,6 +10,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/runner/internal/fault"
 	"github.com/hrun-dev/hrun/runner/internal/session"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -19,14 +20,29 @@ import (
 // handler is recorded in the account that makes the change, and in the one that the flow starts
 // in, since the next run may never enter the other. It is removed from all.
 
-// RestoreLogin has the host connect as a recipe expects, whatever flows have asked for, and whether
+// BeginStage has the hosts of a recipe's stage connect as it expects. No host may be at work.
+func (f *Fleet) BeginStage(hosts []*recipes.Host) {
+	f.staged = make(map[string]bool, len(hosts))
+	for _, in := range hosts {
+		if h := f.Lookup(in.Name); h != nil {
+			f.staged[in.Name] = true
+			h.restoreLogin(in.Host)
+		}
+	}
+}
+
+// restoreLogin has the host connect as a recipe expects, whatever flows have asked for, and whether
 // or not an earlier stage has become another user.
-func (h *Host) RestoreLogin(in inventory.Host) {
-	other := h.inventory
-	other.Connection.Become.Enabled = !other.Connection.Become.Enabled
-	if h.probes != nil || sameAccount(in, other) {
+func (h *Host) restoreLogin(in inventory.Host) {
+	if h.probes != nil || h.differsInBecome(in) {
 		h.redirect(in)
 	}
+}
+
+// differsInBecome reports whether [recipes.Host.Become] is all that sets the host's account apart from in.
+func (h *Host) differsInBecome(in inventory.Host) bool {
+	in.Connection.Become.Enabled = !in.Connection.Become.Enabled
+	return sameAccount(in, h.inventory)
 }
 
 // redirect has the host connect in another way from now on, if that is what in says.

@@ -82,6 +82,8 @@ func (it *item) visit(ctx context.Context, work func(remote *item) error) error 
 			defer d.redirect(own) // both shells stay open
 		}
 		defer d.unlist(remote)
+	} else if !h.fleet.staged[d.Name] && d.differsInBecome(*it.step.On) { // that was for another stage
+		d.redirect(*it.step.On)
 	}
 	if it.step.Query != nil && !remote.reported { // the owner has resolved it
 		remote.task, remote.changing, remote.revision = it.task, it.changing, it.revision

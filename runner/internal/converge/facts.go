@@ -25,7 +25,7 @@ func (h *Host) Gather(ctx context.Context, needs []recipes.Need, independent boo
 		return facts
 	}
 	if i := slices.IndexFunc(needs, func(n recipes.Need) bool { return n.Host.Connection.Become.Enabled }); i >= 0 {
-		h.RestoreLogin(needs[i].Host)
+		h.restoreLogin(needs[i].Host)
 	}
 	h.events.Progress(factStage, h.Name, "gathering facts", "")
 	defer h.events.Progress("", h.Name, "", "")

@@ -101,7 +101,8 @@ type Fleet struct {
 	pardons sync.Map     // see [program.Driver.Pardon]
 	peers   *peers       // nil unless the run is distributed
 
-	machines machines // check mode
+	machines machines        // check mode
+	staged   map[string]bool // see [Fleet.BeginStage]
 }
 
 // NewFleet returns a fleet without hosts.

@@ -29,10 +29,8 @@ type stage struct {
 }
 
 func (st *stage) run(ctx context.Context) {
-	for _, in := range st.spec.Hosts {
-		if h := st.fleet.Lookup(in.Name); h != nil && st.late == nil {
-			h.RestoreLogin(in.Host)
-		}
+	if st.late == nil {
+		st.fleet.BeginStage(st.spec.Hosts)
 	}
 	before := st.differences()
 	hosts := st.workers()
