@@ -60,9 +60,10 @@ func TestEveryFieldSurvives(t *testing.T) {
 	summary := e.Summary
 	summary.Elapsed, summary.Hosts = time.Second, map[string]report.Counts{"x": counts}
 	e.Digest, e.Line, e.Summary = "", "", nil
-	summary.Slowest = nil      // a run has it apart
-	e.Steps[0].Private = false // only for plans
-	e.Continued = false        // the parts of a task are stored as one
+	summary.Slowest = nil                 // a run has it apart
+	e.Steps[0].Private = false            // only for plans
+	e.Continued = false                   // the parts of a task are stored as one
+	e.Condition.Values[0].Private = false // it only decides whether the text is stored
 	e.Kind, e.Time, e.Took, e.Err = report.Task, at(30), 20*time.Millisecond, errors.New("x: broken")
 	r := NewRecorder(at(0), nil, Policy{Diffs: true, Printed: true})
 	r.Report(e)
