@@ -9,6 +9,7 @@ import (
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // maxAhead is how many tasks a lookahead visits at most, including those that it skips.
@@ -57,8 +58,10 @@ func (l *lookahead) guess() bool {
 	return true
 }
 
+func (l *lookahead) order(_ *call, _ tasks.Task, o *program.Ordering) { o.Sources = l.sources }
+
 func (l *lookahead) do(h *host, to *target, steps []*program.Step) (module.Outcome, error) {
-	l.certain = l.certain && l.sameShell(to)
+	l.certain, l.sources = l.certain && l.sameShell(to), nil
 	return h.peek(h.call.walker, steps)
 }
 
@@ -74,10 +77,11 @@ func (l *lookahead) postpone(c *call, _ program.Verdict, _ error) *outcome {
 	return o
 }
 
-func (*lookahead) skip(*call)                              {}
-func (*lookahead) reportSkip(*call, *value.Node, string)   {}
-func (*lookahead) remember(*call, *outcome, []int)         {}
-func (*lookahead) report(*call, program.Verdict, *outcome) {}
+func (*lookahead) skip(*call, *value.Node)                             {}
+func (*lookahead) reportSkip(*call, string)                            {}
+func (*lookahead) explain(*call, *program.Verdict, *jinja.Dict, error) {}
+func (*lookahead) remember(*call, *outcome, []int)                     {}
+func (*lookahead) report(*call, program.Verdict, *outcome)             {}
 
 // finish hides a result from the later tasks while other hosts rely on what those do.
 func (l *lookahead) finish(w *walker, t *project.Task, sc *scope, o *outcome) error {

@@ -69,11 +69,12 @@ type try struct {
 	target   *target
 	bridged  *program.Bridged // nil if hrun implements the module
 
-	// These only explain its result; see [call.addEvidence].
-	commandLine, path, yaml string
-	cacheable               bool     // its variables are facts, too
-	defined                 []string // the variables of include_vars and add_host
-	decision                decision
+	// These only explain its result; see [applying.explain].
+	commandLine, path string
+	printed           printed
+	cacheable         bool     // its variables are facts, too
+	defined           []string // the variables of include_vars and add_host
+	decision          decision
 }
 
 // newView gives the call a view that has evaluated nothing yet.
@@ -109,18 +110,13 @@ func (c *call) title() string {
 func (c *call) execute() *outcome {
 	k := keywords{view: c.view}
 	holds, because := k.all(c.scope.keywords.When)
-	reported := false
 	if isUnknown(k.err) {
 		because = c.ruledOut(because, &k)
 	} else if k.err == nil && c.run.options.ForPlan {
 		k.err = c.differsInRun(holds)
-	} else if k.err == nil && !holds {
-		reported = c.reportLeftOut()
 	}
 	if !holds && k.err == nil {
-		if c.mode().skip(c); !reported {
-			c.mode().reportSkip(c, because, "")
-		}
+		c.mode().skip(c, because)
 		return &outcome{skipped: true, result: jinja.DictOf(
 			"changed", false, "skipped", true, "skip_reason", "Conditional result was False", "false_condition", written(because))}
 	}
@@ -334,10 +330,10 @@ func (c *call) settle(result *jinja.Dict, err error, attempts int) *outcome {
 	}
 	o.fatal = c.record(o)
 	if silent := c.directs() || o.skipped && (c.steps == 0 || c.bridged != nil); c.failed || !silent {
-		c.addEvidence(&v, result, cmp.Or(k.err, err))
+		c.mode().explain(c, &v, result, cmp.Or(k.err, err))
 		c.mode().report(c, v, o)
 	} else if o.skipped && !c.directs() {
-		c.mode().reportSkip(c, nil, skipReason(result))
+		c.mode().reportSkip(c, skipReason(result))
 	}
 	return o
 }

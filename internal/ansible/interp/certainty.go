@@ -24,7 +24,7 @@ func (w *walker) hasCompany() bool { return w.driver != nil && len(w.driver.Batc
 
 // meet ends the certainty of a lookahead where the next step depends on how the other hosts have fared.
 func (w *walker) meet() {
-	if w.ahead != nil && w.hasCompany() {
+	if w.hasCompany() {
 		w.unsure()
 	}
 }

@@ -12,6 +12,7 @@ import (
 	effects "github.com/hrun-dev/hrun/internal/effect"
 	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/value"
 )
 
 // check is the [mode] that only plans changes, and what a walker keeps for it.
@@ -45,7 +46,10 @@ func (ck *check) equip(w *walker, sc *scope, l *vars.Scope) {
 	}
 }
 
-func (*check) skip(c *call) {
+func (*check) skip(c *call, because *value.Node) {
+	if c.run.options.ForPlan || !c.reportLeftOut() {
+		c.reportSkip(because, "")
+	}
 	c.noteSkip()
 	if c.driver.Pending() { // the condition may turn out otherwise
 		c.traceReads()

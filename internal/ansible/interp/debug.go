@@ -33,7 +33,7 @@ func debug(c *call, args *module.Args, _ *jinja.Dict) (result module.Result, err
 			message = "Hello world!"
 		}
 		c.message, err = show(message)
-		c.yaml = c.asYAML("", message)
+		c.printed = printed{value: message}
 		return module.Result{"msg": message}, err
 	}
 	if expression.Kind == value.Mapping {
@@ -55,16 +55,19 @@ func debug(c *call, args *module.Args, _ *jinja.Dict) (result module.Result, err
 		c.warn(name + " is omit, and could not be omitted")
 	}
 	text, err := show(v)
-	c.message, c.yaml = name+": "+text, c.asYAML(name, v)
+	c.message, c.printed = name+": "+text, printed{name, v}
 	return module.Result{name: v}, err
+}
+
+// printed is what debug has shown. Only a variable has a name.
+type printed struct {
+	name  string
+	value any
 }
 
 // asYAML returns a list or a mapping in block style, below its name unless that is empty. For other
 // values, and empty ones, it returns "".
 func (c *call) asYAML(name string, v any) string {
-	if c.ahead != nil {
-		return ""
-	}
 	doc := c.forYAML(v, 0)
 	list, _ := doc.([]any)
 	if pairs, _ := doc.(pyyaml.Map); len(list)+len(pairs) == 0 {

@@ -103,11 +103,7 @@ func dictAt(result *jinja.Dict, key string) *jinja.Dict {
 	return d
 }
 
-// addEvidence adds what explains the call's result to its verdict. Failed is its error, if it has one.
-func (c *call) addEvidence(v *program.Verdict, result *jinja.Dict, failed error) {
-	if c.ahead != nil {
-		return
-	}
+func (applying) explain(c *call, v *program.Verdict, result *jinja.Dict, failed error) {
 	if v.Hidden || c.readsWithheld(c.view) {
 		c.withhold(result)
 	}
@@ -122,7 +118,7 @@ func (c *call) addEvidence(v *program.Verdict, result *jinja.Dict, failed error)
 	if v.Hidden {
 		return
 	}
-	v.YAML, v.Path = c.yaml, c.path
+	v.YAML, v.Path = c.asYAML(c.printed.name, c.printed.value), c.path
 	command := program.Command{Line: c.run.vars.WithoutPasswords(c.commandLine), Status: -1, Stdout: textAt(result, "stdout"), Stderr: textAt(result, "stderr")}
 	rc, _ := result.Lookup("rc")
 	if status, ok := rc.(int64); ok {

@@ -185,9 +185,6 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 	if c.hasCompany() {
 		ordering.Position, ordering.Free = c.scope.position, c.free
 	}
-	if c.ahead != nil {
-		ordering.Sources, c.ahead.sources = c.ahead.sources, nil
-	}
 	template.Chains, template.Handles = c.chains(), c.scope.handler
 	template.ReadOnly = c.run.worker && c.declaredReadOnly(&k, c.run.modules[c.task.Module])
 	template.Terse = !k.bool(c.scope.keywords.Diff, true)
@@ -245,9 +242,7 @@ func (h *host) steps(to *target, ts []tasks.Task) (steps []*program.Step, err er
 		}
 		s.Probing = h.probing(t)
 		own := ordering
-		if o, ok := t.(module.Overlapping); ok && c.ahead == nil && len(c.driver.Batch().Hosts) > 1 {
-			own.Claims, own.Overlaps = o.Overlaps()
-		}
+		c.mode().order(c, t, &own)
 		s.SetOrdering(own)
 		if g, ok := t.(module.Guarded); ok {
 			s.Guarded = g.Guarded()

@@ -85,7 +85,8 @@ func (c *call) dispatch() (module.Result, error) {
 	a := c.run.actions[name]
 	given := c.arguments(&k, m, a.raw)
 	limit, poll := k.seconds(c.task.Async, 0), k.number(c.task.Poll, 1)
-	readOnly := c.onlyReads(&k, m)
+	checking := c.driver != nil && c.driver.Check()
+	readOnly := checking && c.declaredReadOnly(&k, m) // the check may run its command
 	if k.err != nil {
 		if a.run == nil && isUnknown(k.err) && c.mode().guess() {
 			c.sketch(m)
@@ -129,7 +130,7 @@ func (c *call) dispatch() (module.Result, error) {
 	request.Diff = c.task.Register != nil && k.bool(c.scope.keywords.Diff, c.run.options.Diff)
 	request.Kept = c.readsResult()
 	request.DryRun = k.bool(c.scope.keywords.CheckMode, false)
-	request.Direct = !request.DryRun && c.driver != nil && !c.driver.Check() && !c.driver.Reviewed()
+	request.Direct = !request.DryRun && !checking && c.driver != nil && !c.driver.Reviewed()
 	request.PlanAge = c.run.options.PlanAge
 	request.Defaults = func(other module.Module) (*jinja.Dict, error) {
 		defaults := &jinja.Dict{}
@@ -160,11 +161,6 @@ func (c *call) dispatch() (module.Result, error) {
 		return c.handOver(action, given, err)
 	}
 	return result, err
-}
-
-// onlyReads reports whether a check may run the call's command.
-func (c *call) onlyReads(k *keywords, m module.Module) bool {
-	return c.driver != nil && c.driver.Check() && c.declaredReadOnly(k, m)
 }
 
 // declaredReadOnly reports whether the playbook says that the task changes nothing. It takes more

@@ -47,7 +47,7 @@ func (w *walker) loop(t *project.Task, outer, sc *scope, invalid error) *outcome
 		w.run.vars.NoteOutput(l.name)
 	}
 	if len(l.items) == 0 {
-		w.mode().reportSkip(&c, nil, "the loop has no items")
+		w.mode().reportSkip(&c, "the loop has no items")
 	}
 	return l.run(w, 0, nil)
 }

@@ -6,8 +6,10 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/module"
 	"github.com/hrun-dev/hrun/internal/ansible/project"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/tasks"
 )
 
 // mode is where an apply, a check and a lookahead differ on the way through a task, in the order of
@@ -19,17 +21,23 @@ type mode interface {
 	// guess reports whether the walker goes on although a condition or an argument is unknown.
 	guess() bool
 
-	// skip accounts for a call whose conditions are false.
-	skip(c *call)
+	// skip accounts for a call that has a false condition, and shows it.
+	skip(c *call, because *value.Node)
 
-	// reportSkip shows a call that does not apply: because of a false condition, or else for a reason.
-	reportSkip(c *call, because *value.Node, reason string)
+	// reportSkip shows a call that does not apply for another reason.
+	reportSkip(c *call, reason string)
+
+	// order completes what the engine must know to order a step among others.
+	order(c *call, t tasks.Task, o *program.Ordering)
 
 	// do carries out the steps that a module has asked for.
 	do(h *host, to *target, steps []*program.Step) (module.Outcome, error)
 
 	// postpone settles a call that depends on an unknown value. With nil, the call fails.
 	postpone(c *call, v program.Verdict, why error) *outcome
+
+	// explain adds the evidence for a result to its verdict. Failed is the call's error, if it has one.
+	explain(c *call, v *program.Verdict, result *jinja.Dict, failed error)
 
 	// remember keeps the outcome of a call, and the handlers that it was the first to notify.
 	remember(c *call, o *outcome, notified []int)
@@ -64,9 +72,15 @@ func (applying) equip(w *walker, sc *scope, l *vars.Scope) {
 }
 
 func (applying) guess() bool                                     { return false }
-func (applying) skip(*call)                                      {}
+func (applying) skip(c *call, because *value.Node)               { c.reportSkip(because, "") }
 func (applying) postpone(*call, program.Verdict, error) *outcome { return nil }
 func (applying) remember(*call, *outcome, []int)                 {}
+
+func (applying) order(c *call, t tasks.Task, o *program.Ordering) {
+	if overlapping, ok := t.(module.Overlapping); ok && c.hasCompany() {
+		o.Claims, o.Overlaps = overlapping.Overlaps()
+	}
+}
 
 func (applying) do(h *host, to *target, steps []*program.Step) (module.Outcome, error) {
 	return h.converge(to, steps)
@@ -79,9 +93,7 @@ func (applying) report(c *call, v program.Verdict, o *outcome) {
 	}
 }
 
-func (applying) reportSkip(c *call, because *value.Node, reason string) {
-	c.reportSkip(because, reason)
-}
+func (applying) reportSkip(c *call, reason string) { c.reportSkip(nil, reason) }
 
 func (applying) finish(w *walker, t *project.Task, sc *scope, o *outcome) error {
 	if err := w.updateRecords(t, sc, o); o.err == nil {

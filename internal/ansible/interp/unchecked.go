@@ -8,7 +8,7 @@ import "github.com/hrun-dev/hrun/internal/program"
 // is not for a plan skips such a task, as Ansible does.
 func (c *call) reportLeftOut() (reported bool) {
 	onlyPrints := c.task.Module == "debug" && len(c.task.ChangedWhen)+len(c.task.FailedWhen) == 0
-	if c.check == nil || onlyPrints {
+	if onlyPrints {
 		return false
 	}
 	why := c.differsInRun(false)
