@@ -186,14 +186,15 @@ func factKey(name string) string {
 	return strings.TrimPrefix(name, factPrefix)
 }
 
-func (f facts) Keys() (_ []any, err error) {
-	if f.State, err = f.view.withFacts(f.State); err != nil {
+func (f facts) Keys() ([]any, error) {
+	s, err := f.view.withFacts(f.State)
+	if err != nil {
 		return nil, err
 	}
-	if f.unknown != "" {
-		return nil, jinja.Unknown{Cause: f.unknown}
+	if s.unknown != "" {
+		return nil, jinja.Unknown{Cause: s.unknown}
 	}
-	names := f.facts.names(nil)
+	names := s.facts.names(nil)
 	for i, name := range names {
 		names[i] = factKey(name)
 	}
