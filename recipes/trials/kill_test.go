@@ -41,7 +41,7 @@ func (l lab) killedAtAnyMoment(t *testing.T) {
 	for i := range soak.Cases(2, 100) {
 		described := l.describe(t, 3+i)
 		moment, began := time.Duration(random.Float64()*float64(whole)), time.Now()
-		reached := l.killed(t, moment)
+		reached := l.killed(t, moment, l.applied())
 		moments[reached]++
 		if reached == all {
 			whole = time.Since(began) // it is faster by now
@@ -92,10 +92,10 @@ func (l lab) apply(t *testing.T, args ...string) (string, int) {
 
 // killed begins a run, kills it after some time, and returns the kind of task
 // that it has told of last.
-func (l lab) killed(t *testing.T, moment time.Duration) string {
+func (l lab) killed(t *testing.T, moment time.Duration, args []string) string {
 	t.Helper()
 	var out bytes.Buffer
-	run := l.Command(t.Context(), l.applied("-o", "json")...)
+	run := l.Command(t.Context(), append(args, "-o", "json")...)
 	run.Stdout = &out
 	if err := run.Start(); err != nil {
 		t.Fatal(err)
