@@ -30,37 +30,13 @@ type entry struct{ name, kind, value, text string }
 
 // parameters returns the tables of a recipe's own parameters.
 func (g *generator) parameters(recipe string) (string, error) {
-	own, err := g.ownEntries(recipe)
-	return tables(own, ""), err
-}
-
-// ownEntries returns a recipe's parameters, with a link in place of the shared ones.
-func (g *generator) ownEntries(recipe string) ([]entry, error) {
 	all, err := g.entries(recipe)
 	for i, e := range all {
 		if e.name == shared {
 			all[i].kind = fmt.Sprintf("[%s](%s.md)", e.kind, shared)
 		}
 	}
-	return slices.DeleteFunc(all, entry.isShared), err
-}
-
-// parametersBeside is like parameters, but only names the nested ones that another recipe has in the same form.
-func (g *generator) parametersBeside(recipe, other string) (string, error) {
-	own, err := g.ownEntries(recipe)
-	if err != nil {
-		return "", err
-	}
-	theirs, err := g.ownEntries(other)
-	var same []string
-	own = slices.DeleteFunc(own, func(e entry) bool {
-		if !strings.ContainsAny(e.name, ".[") || !slices.Contains(theirs, e) {
-			return false
-		}
-		same = append(same, code(e.name))
-		return true
-	})
-	return fmt.Sprintf("%s\n## As in %s\n\n[%[2]s](%[2]s.md) describes these: %s.\n", tables(own, ""), other, strings.Join(same, ", ")), err
+	return tables(slices.DeleteFunc(all, entry.isShared), ""), err
 }
 
 // sharedParameters returns the tables of what two recipes have in common. Where their

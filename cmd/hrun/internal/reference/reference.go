@@ -37,8 +37,7 @@ func Generate(root string, recipes []cli.Recipe) (Reference, error) {
 	g := &generator{source: parameter.NewSource(locate), comments: map[string]string{}, recipes: recipes}
 	all, err := template.New("").Funcs(template.FuncMap{
 		"commands": g.commands, "exitCodes": g.exitCodes, "object": g.object,
-		"modules": modules, "recipes": g.family, "parameters": g.parameters, "parametersBeside": g.parametersBeside,
-		"sharedParameters": g.sharedParameters,
+		"modules": modules, "recipes": g.family, "parameters": g.parameters, "sharedParameters": g.sharedParameters,
 	}).ParseFS(templates, "templates/*.tmpl")
 	if err != nil {
 		return Reference{}, err
