@@ -26,7 +26,7 @@ func TestWhatInvalidatesAnObservation(t *testing.T) {
 		"a timeout of a probe sent early": {func(own, _ *observations, it *item) { timeOut(own, it); own.settleTimeout(it, false) }, false},
 	} {
 		var clock, expired atomic.Int64
-		own, other, it := &observations{clock: &clock, expired: &expired}, &observations{clock: &clock, expired: &expired}, &item{}
+		own, other, it := &observations{clock: &clock, expired: &expired}, &observations{clock: &clock, expired: &expired}, &item{host: &Host{}}
 		own.record(it, session.Result{}, own.now())
 		c.then(own, other, it)
 		if own.valid(it) != c.valid {
