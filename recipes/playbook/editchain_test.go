@@ -181,7 +181,7 @@ func TestEditFollowsAChangeOfTheLogin(t *testing.T) {
 func TestEditWhoseOutputIsLostCountsAsAChange(t *testing.T) {
 	l := newLab(t, "a")
 	l.logsIn(`mkdir $dir/once 2>/dev/null && { "$@" | while IFS= read -r line; do
-case $line in *"start apply"*) [ -z "$seen" ] || { until [ -d $dir/two ]; do sleep 0.05; done; exit; }; seen=1 ;; esac
+case $line in *"start apply"*) [ -z "$seen" ] || { until [ -d $dir/two ]; do sleep 0.05; done; kill -s KILL 0; }; seen=1 ;; esac
 printf '%s\n' "$line"; done; kill 0; }`)
 	l.apply(l.play(tell + `
 tasks:
