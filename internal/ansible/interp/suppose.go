@@ -82,7 +82,10 @@ func (c *call) differsInRun(holds bool) error {
 		other := *c
 		other.locals = withLocals(c.locals, jinja.DictOf(name, mode))
 		k := keywords{view: other.quietView()}
-		holds, _ := k.all(conditions)
+		holds, because := k.all(conditions)
+		if mode == false && isUnknown(k.err) {
+			other.ruledOut(because, &k)
+		}
 		return holds, k.err
 	}
 	// A lookup with effects may end the evaluation before it gets to the variable.
