@@ -1,0 +1,3 @@
+package typed
+
+func systemRules() map[string]Rule { return map[string]Rule{} }
