@@ -40,7 +40,7 @@ func (d *draft) assemble(dir string) (*Inventory, error) {
 // assemble applies the hosts' variables and returns the inventory, or the given errors
 // followed by any new ones.
 func assemble(dir string, tree groupTree, declared []Host, faults *multierror.Error, env *environment) (*Inventory, error) {
-	inv := &Inventory{dir: dir, tree: tree, declared: declared, hosts: slices.Clone(declared), byName: map[string]int{}, env: env}
+	inv := &Inventory{dir: dir, tree: tree, declared: declared, hosts: slices.Clone(declared), byName: map[string]int{}, env: env, hook: env.hook()}
 	for i, h := range declared {
 		if _, twice := inv.byName[h.Name]; h.Name == "" || twice {
 			faults = multierror.Append(faults, fmt.Errorf("host name %q is empty or a duplicate", h.Name))

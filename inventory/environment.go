@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value/source"
 )
 
@@ -35,6 +36,8 @@ func (e *environment) derived() *environment {
 }
 
 func (e *environment) secrets() []Password { return convert[Password](e.Secrets.All()) }
+
+func (e *environment) hook() hook { return secret.NewHook(e.Secrets) }
 
 // environment returns that of the host's inventory or, for a standalone host, one with the
 // zero [Sources].

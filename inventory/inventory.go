@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/hrun-dev/hrun/internal/input"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/spelling"
 	"github.com/hrun-dev/hrun/internal/value/source"
 )
@@ -20,7 +21,13 @@ type Inventory struct {
 	env      *environment
 	chosen   *choice           // set in the inventory of a [Variant]
 	maps     []func(Host) Host // what [Inventory.Map] has applied, for the hosts that a playbook adds
+
+	//lint:ignore U1000 package secret calls its unexported method
+	hook
 }
+
+// hook has the set that [Inventory.Secrets] copies.
+type hook = secret.Hook
 
 // New returns an inventory of the given hosts, in order. Variables apply as they do in a
 // file: ansible_user in Vars overrides Connection.User. It returns a [*multierror.Error]

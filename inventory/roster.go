@@ -25,7 +25,7 @@ func newRoster(inv *Inventory, local Host) *liveRoster {
 	r.inv, r.hosts, r.others, r.members, r.fixed = inv, map[string]*Host{}, map[string]*Host{}, map[string][]any{}, map[string]int{}
 	r.settled = map[string]bool{}
 	order := inv.env.order.tree
-	r.index = Inventory{env: inv.env, byName: maps.Clone(inv.byName), tree: groupTree{
+	r.index = Inventory{env: inv.env, hook: inv.hook, byName: maps.Clone(inv.byName), tree: groupTree{
 		names: slices.Clone(order.names), hosts: map[string][]string{}, children: map[string][]string{},
 	}}
 	r.layers = &draft{env: inv.env, groups: map[string]*draftGroup{}}

@@ -3,6 +3,7 @@ package inventory
 import (
 	"context"
 	"slices"
+	"sync"
 
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/warning"
@@ -87,15 +88,20 @@ func (s Sources) Load(paths ...string) (*Inventory, error) {
 func (inv *Inventory) Secrets() []Password { return inv.env.secrets() }
 
 // SecretsOf returns a function that lists the current [Inventory.Secrets] of the hosts'
-// inventories.
+// inventories. New ones come last. Its lists share their memory.
 func SecretsOf(hosts ...Host) func() []Password {
 	envs := environmentsOf(hosts)
+	var mu sync.Mutex
+	var all []Password
+	listed := make([]int, len(envs))
 	return func() []Password {
-		var all []Password
-		for _, env := range envs {
-			all = append(all, env.secrets()...)
+		mu.Lock()
+		defer mu.Unlock()
+		for i, env := range envs {
+			added := env.Secrets.All()[listed[i]:]
+			all, listed[i] = append(all, convert[Password](added)...), listed[i]+len(added)
 		}
-		return all
+		return slices.Clip(all)
 	}
 }
 

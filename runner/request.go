@@ -11,6 +11,7 @@ import (
 
 	"github.com/hrun-dev/hrun/internal/oneoff"
 	"github.com/hrun-dev/hrun/internal/roster"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/warning"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
@@ -59,7 +60,7 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 	for _, h := range c.inv.Hosts() {
 		q.mask.AddHost(h)
 	}
-	q.mask.FollowInventory(c.inv.Secrets)
+	q.mask.FollowSet(secret.Of(c.inv))
 	if oneoff.From(ctx).MaskStore {
 		q.secrets.ReadAll(ctx)
 	}
@@ -90,7 +91,7 @@ func (c *Client) request(ctx context.Context, dryRun bool) (*request, error) {
 func (q *request) engine(ctx context.Context, check bool, approve func(report.Event) error, out report.Reporter) engine.Engine {
 	o := q.options
 	return engine.Engine{
-		Dialer: q.dialer(ctx), Reporter: out, Secrets: q.secrets.Known, Learned: &q.mask.Set, Check: check, Approve: approve,
+		Dialer: q.dialer(ctx), Reporter: out, Known: q.secrets.Known(), Learned: &q.mask.Set, Check: check, Approve: approve,
 		Limit: q.limit, LimitText: o.Limit, Forks: o.Forks, Tries: o.Tries, Serial: o.Serial, MaxFail: o.MaxFail,
 		DialTimeout: o.DialTimeout, LockWait: o.LockWait, FactTimeout: o.FactTimeout, TaskTimeout: max(0, o.TaskTimeout),
 		Audience: o.audience(), Patient: o.CommandLine, Timing: o.timing, Accepted: q.accepts,
@@ -103,8 +104,8 @@ func (q *request) inventory(ctx context.Context) *inventory.Inventory {
 		Context: ctx,
 		Kinds:   slices.Collect(maps.Keys(q.options.Dialers)),
 		Secret: func(name string) (string, error) {
-			secret, err := q.secrets.Read(ctx, name)
-			return secret.Reveal(), err
+			value, err := q.secrets.Read(ctx, name)
+			return value.Reveal(), err
 		},
 	})
 }

@@ -40,15 +40,32 @@ func (s *Set) Add(secrets ...string) {
 }
 
 // Follow adds the secrets of a list that only grows, before each use of the set. It is for
-// what outlives a run, such as an inventory or a store. Stop reads the list a last time.
+// what outlives a run, such as a store. Stop reads the list a last time.
 func Follow[S any](s *Set, list func() []S, reveal func(S) string) (stop func()) {
 	var seen atomic.Int64
-	add := func() {
+	return s.poll(func() {
 		if all := list(); int64(len(all)) != seen.Load() {
 			s.Add(Convert(all, reveal)...)
 			seen.Store(int64(len(all)))
 		}
-	}
+	})
+}
+
+// FollowTail is like [Follow] for a list that only grows at its end. It reads each secret once, so
+// the length of the list does not slow down masking unless the list is copied for each call.
+func FollowTail[S ~string](s *Set, list func() []S) (stop func()) {
+	var seen atomic.Int64
+	return s.poll(func() {
+		from := seen.Load() // first, so that it is never beyond the list
+		if added := list()[from:]; len(added) > 0 {
+			s.Add(Convert(added, func(secret S) string { return string(secret) })...)
+			seen.Store(from + int64(len(added)))
+		}
+	})
+}
+
+// poll calls add before each use of the set, and a last time when it is stopped.
+func (s *Set) poll(add func()) (stop func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.lists = append(s.lists, &add)

@@ -64,3 +64,18 @@ func BenchmarkGrowingSet(b *testing.B) {
 		})
 	}
 }
+
+func TestASetFollowsTheTailOfAnother(t *testing.T) {
+	var source, s Set
+	source.Add("alpha")
+	stop := FollowTail(&s, source.All)
+	if got := s.Text("alpha bravo"); got != "(secret) bravo" {
+		t.Errorf("at first, got %q", got)
+	}
+	source.Add("bravo")
+	stop()
+	source.Add("charlie")
+	if got := s.Text("alpha bravo charlie"); got != "(secret) (secret) charlie" {
+		t.Errorf("after the stop, got %q", got)
+	}
+}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/hrun-dev/hrun/cmd/internal/bench/table"
-	"github.com/hrun-dev/hrun/internal/ansiblevault"
+	"github.com/hrun-dev/hrun/cmd/internal/bench/workload"
 )
 
 // tenfold compares hrun on the control node alone at a size and at ten times that, in time and in memory.
@@ -53,15 +53,10 @@ func localCopies(t *trial, n int) []string {
 func localFacts(t *trial, n int) []string { return t.locally(n, "set_fact: {seen: true}") }
 
 func vaultValues(t *trial, n int) []string {
-	const password = "benchmark"
-	text := "passwords:\n"
-	for i := range n {
-		text += fmt.Sprintf("- secret-number-%d\n", i)
-	}
-	vault, err := ansiblevault.Encrypt(text, password, make([]byte, 32), "")
+	vault, err := workload.Vault(n)
 	must(err)
-	return append(t.locally(1, `{set_fact: {encoded: "{{ item | b64encode }}"}, loop: "{{ passwords }}"}`),
-		"-e", "@"+t.write("*.yml", vault), "--vault-password-file", t.write("password", password))
+	return append(t.locally(1, workload.VaultLoop),
+		"-e", "@"+t.write("*.yml", vault), "--vault-password-file", t.write("password", workload.VaultPassword))
 }
 
 // accumulate returns a case in which each item of a loop adds to the variable all.

@@ -46,8 +46,8 @@ func NewSecrets(source secrets.Source, dryRun bool, known []sh.Secret, masked *s
 	return s
 }
 
-// Known returns the secrets to mask. The list only grows.
-func (s *Secrets) Known() []sh.Secret { return secret.Convert(s.known.All(), sh.NewSecret) }
+// Known returns the secrets to mask.
+func (s *Secrets) Known() *secret.Set { return &s.known }
 
 func (s *Secrets) learn(values ...sh.Secret) {
 	s.known.Add(secret.Convert(values, sh.Secret.Reveal)...)

@@ -26,6 +26,7 @@ type Engine struct {
 	Dialer    transport.Dialer
 	Reporter  report.Reporter
 	Secrets   func() []sh.Secret // to mask, besides those of the play; may grow
+	Known     *secret.Set        // likewise; may be nil
 	Learned   *secret.Set        // gets each secret that a run masks; may be nil
 	Approve   func(planned report.Event) error
 	Planned   func(change report.Event, next bool) error // see [converge.Config]

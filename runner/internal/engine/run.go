@@ -40,6 +40,9 @@ func (e Engine) start(ctx context.Context) *run {
 	if e.Secrets != nil {
 		r.events.Mask.Follow(e.Secrets)
 	}
+	if e.Known != nil {
+		r.events.Mask.FollowSet(e.Known)
+	}
 	shells := session.Config{Dialer: e.Dialer, Events: r.events, Timing: e.Timing, DialTimeout: cmp.Or(max(e.DialTimeout, 0), DefaultDialTimeout)}
 	var peers *converge.Peers
 	if e.share != nil {

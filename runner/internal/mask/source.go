@@ -12,24 +12,22 @@ import (
 
 // Follow masks the secrets of a list that only grows. If the list panics, all text is
 // hidden from then on; see [Mask.Err].
-func (m *Mask) Follow(list func() []sh.Secret) { follow(m, list, sh.Secret.Reveal) }
+func (m *Mask) Follow(list func() []sh.Secret) { m.follow(list) }
 
-// FollowInventory masks what an inventory has read, and what it reads later.
-func (m *Mask) FollowInventory(list func() []inventory.Password) { follow(m, list, reveal) }
-
-func reveal(p inventory.Password) string { return string(p) }
+// FollowSet masks what is in the set, now or later.
+func (m *Mask) FollowSet(s *secret.Set) (stop func()) { return secret.FollowTail(&m.Set, s.All) }
 
 // FollowPlays masks what the plays conceal, and what their secret stores and inventories,
 // and those of the hosts, hand out. It stops following those of its last call, since a run
 // may build its play many times; their secrets stay masked. Calls must not overlap.
 func (m *Mask) FollowPlays(plays []*recipes.Play, hosts []inventory.Host) {
 	earlier := m.stops
-	m.stops = []func(){follow(m, inventory.SecretsOf(hosts...), reveal)}
+	m.stops = []func(){secret.FollowTail(&m.Set, inventory.SecretsOf(hosts...))}
 	for _, p := range plays {
 		m.Add(p.Concealed()...)
-		m.stops = append(m.stops, follow(m, p.KnownSecrets, sh.Secret.Reveal))
+		m.stops = append(m.stops, m.follow(p.KnownSecrets))
 		if p.Inventory != nil {
-			m.stops = append(m.stops, follow(m, p.Inventory.Secrets, reveal))
+			m.stops = append(m.stops, m.FollowSet(secret.Of(p.Inventory)))
 		}
 	}
 	for _, h := range hosts {
@@ -40,8 +38,8 @@ func (m *Mask) FollowPlays(plays []*recipes.Play, hosts []inventory.Host) {
 	}
 }
 
-func follow[S any](m *Mask, list func() []S, reveal func(S) string) (stop func()) {
-	return secret.Follow(&m.Set, func() []S {
+func (m *Mask) follow(list func() []sh.Secret) (stop func()) {
+	return secret.Follow(&m.Set, func() []sh.Secret {
 		if m.broken.Load() != nil {
 			return nil
 		}
@@ -52,7 +50,7 @@ func follow[S any](m *Mask, list func() []S, reveal func(S) string) (stop func()
 			}
 		}()
 		return list()
-	}, reveal)
+	}, sh.Secret.Reveal)
 }
 
 // Err returns the panic of a list, or nil. After an error a run must not start, since it

@@ -5,12 +5,15 @@ package budget
 import (
 	"flag"
 	"os"
+	"path/filepath"
 	"runtime"
 	"testing"
 
 	"github.com/hrun-dev/hrun/cmd/internal/bench/sandbox"
 	"github.com/hrun-dev/hrun/cmd/internal/bench/workload"
+	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes/playbook"
+	"github.com/hrun-dev/hrun/runner"
 )
 
 var update = flag.Bool("update", false, "rewrite the budgets")
@@ -37,6 +40,7 @@ func TestBudgets(t *testing.T) {
 		{"playbook-in-sync", site(1)},
 		{"20-bridged-calls", bridged(20)},
 		{"100-simulated-hosts", simulated(100)},
+		{"1000-vault-values", vaultValues(1000)},
 	} {
 		want := budgets.find(c.name)
 		t.Run(c.name, func(t *testing.T) {
@@ -116,12 +120,43 @@ func bridged(calls int) func(*testing.T) counts {
 func simulated(hosts int) func(*testing.T) counts {
 	return func(t *testing.T) counts {
 		workload.Simulate(t, 1) // whatever is initialized once
-		var before, after runtime.MemStats
-		runtime.ReadMemStats(&before)
-		workload.Simulate(t, hosts)
-		runtime.ReadMemStats(&after)
-		return counts{allocations: int(after.Mallocs - before.Mallocs), allocated: int(after.TotalAlloc - before.TotalAlloc)}
+		return allocating(func() { workload.Simulate(t, hosts) })
 	}
+}
+
+// vaultValues counts a loop that derives another secret from each value of an encrypted file.
+func vaultValues(n int) func(*testing.T) counts {
+	return func(t *testing.T) counts {
+		dir := t.TempDir()
+		write := func(name, text string) string {
+			must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
+			return filepath.Join(dir, name)
+		}
+		vault, err := workload.Vault(n)
+		must(t, err)
+		inv, err := inventory.Sources{
+			VaultPasswords: func() ([]inventory.Password, error) { return []inventory.Password{workload.VaultPassword}, nil },
+			Extra:          []string{"@" + write("vault.yml", vault), "hrun_state=" + filepath.Join(dir, "state")},
+		}.Load(write("hosts.ini", "host1 ansible_connection=local\n"))
+		must(t, err)
+		file := write("site.yml", "- {hosts: all, gather_facts: false, tasks: ["+workload.VaultLoop+"]}\n")
+		return allocating(func() {
+			result, err := runner.New(inv, runner.Options{}).Apply(t.Context(), playbook.Playbook{Files: []string{file}})
+			must(t, err)
+			if got := result.Hosts["host1"].OK; got != n {
+				t.Fatalf("the loop has %d items, want %d", got, n)
+			}
+		})
+	}
+}
+
+// allocating counts what work allocates on the control node.
+func allocating(work func()) counts {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	work()
+	runtime.ReadMemStats(&after)
+	return counts{allocations: int(after.Mallocs - before.Mallocs), allocated: int(after.TotalAlloc - before.TotalAlloc)}
 }
 
 func start(t *testing.T) *sandbox.Host {
