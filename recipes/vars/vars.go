@@ -66,6 +66,9 @@ func Bind(h *recipes.Host, into Struct) error {
 		return err
 	}
 	fields := scope.Fields(into)
+	if s.Walk != nil {
+		s.Walk.Bound(fields)
+	}
 	defaults, err := s.Values(slices.DeleteFunc(slices.Clone(fields), func(f decode.FlatField) bool { return decode.IsRequired(f.Field) && f.Value.IsZero() }))
 	if err != nil {
 		return err
@@ -89,6 +92,8 @@ func Bind(h *recipes.Host, into Struct) error {
 	}
 	conceal(h, fields)
 	switch {
+	case s.Walk != nil && s.Walk.Lenient:
+		return nil
 	case faults != nil:
 		return &program.InputError{Err: errors.Join(faults...)}
 	case !s.Incomplete:

@@ -23,6 +23,22 @@ func (r *Run) ViewOf(h *inventory.Host, sc Scope) *View {
 	return v
 }
 
+// AboveDefaults returns a variable as it is written, or else a template that reads it. It is null
+// if only a role's defaults may have it.
+func (v *View) AboveDefaults(name string) value.Node {
+	above := v.fresh()
+	above.scope.Defaults = nil
+	d, declared := above.declared(name)
+	_, local := v.scope.Locals.Lookup(name)
+	if !declared && !local && v.state.unknown == "" {
+		return value.Node{}
+	}
+	if declared && !local && !d.isFinal && d.weaker == nil {
+		return d.node
+	}
+	return value.Node{Place: value.Place{File: "the playbook"}, Kind: value.Text, Text: "{{ " + name + " }}"}
+}
+
 // Final returns a node of a variable with its templates evaluated. Encrypted values and value
 // sources are left for the caller to read. With an error, it returns the template that failed.
 func (v *View) Final(name string, n value.Node) (_ value.Node, err error) {

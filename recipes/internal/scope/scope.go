@@ -38,6 +38,10 @@ type shared struct {
 func newShared(p *recipes.Play) *shared {
 	ctx, local := p.Context(), inventory.Host{Name: "localhost", Connection: inventory.Connection{Kind: inventory.Local}}
 	s := &shared{roster: roster.Unwrap(p.Inventory.Roster(local)), probe: facts.Probe(), facts: map[string]vars.State{}}
+	if w := walkOf(ctx); w != nil {
+		s.run = w.Run
+		return s
+	}
 	file, config := s.roster.Config()
 	python := bridge.New(plugins.New(ctx, config.Playbook.PluginPaths, config.Playbook.CollectionsPath), file, func(stop func()) { program.AtEnd(ctx, stop) })
 	for _, dir := range s.roster.Resolver().PlayDirs() {
@@ -58,6 +62,7 @@ func newShared(p *recipes.Play) *shared {
 type Scope struct {
 	*shared
 	host *recipes.Host
+	Walk *Walk // nil unless a playbook has called the role
 
 	// Incomplete says that a fact was not known, so that no result or error can be trusted.
 	Incomplete bool
@@ -77,11 +82,14 @@ func Of(h *recipes.Host) (*Scope, error) {
 	if program.Closed(p.Context(), h) {
 		return nil, ErrTooLate
 	}
-	return &Scope{shared: program.PerBuild(p.Context(), p, func() *shared { return newShared(p) }), host: h}, nil
+	return &Scope{shared: program.PerBuild(p.Context(), p, func() *shared { return newShared(p) }), host: h, Walk: walkOf(p.Context())}, nil
 }
 
 // Variable returns a variable of the host as it is written, or null.
 func (s *Scope) Variable(name string) value.Node {
+	if s.Walk != nil {
+		return s.Walk.View(vars.Scope{}).AboveDefaults(name)
+	}
 	n, _ := s.roster.Variable(&s.host.Host, name)
 	return n
 }
@@ -91,6 +99,9 @@ func (s *Scope) Open(n value.Node) (value.Node, error) { return s.roster.Resolve
 
 // View returns the host's variables and facts, with those of a scope.
 func (s *Scope) View(sc vars.Scope) *vars.View {
+	if s.Walk != nil {
+		return s.Walk.View(sc)
+	}
 	sc.Gather, sc.Search = s.gather, s.roster.Resolver().PlayDirs()
 	if dir, err := filepath.Abs(sc.Search[0]); err == nil {
 		sc.Magic = jinja.DictOf("playbook_dir", dir)
