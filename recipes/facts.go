@@ -147,11 +147,24 @@ func (p *Play) Fact(host inventory.Host, name string, probe sh.Script) (printed 
 // dropConsequences removes [program.ErrIncomplete] and the errors that it may have caused, and
 // reports whether the host had it. The next build finds those that are real.
 func (h *Host) dropConsequences() (incomplete bool) {
+	var guessed bool
 	h.errs = slices.DeleteFunc(h.errs, func(err error) bool {
 		incomplete = incomplete || errors.Is(err, program.ErrIncomplete)
-		return incomplete && !errors.As(err, new(*program.InputError))
+		guessed = guessed || errors.Is(err, program.ErrGuessed)
+		return guessed || incomplete && !errors.As(err, new(*program.InputError))
 	})
 	return incomplete
+}
+
+// addWork calls a role, and records its error. Once the role has gone on with a zero value in
+// place of a fact, a panic only ends it. The next build repeats one that is real.
+func (h *Host) addWork(role func() error) {
+	defer func() {
+		if slices.ContainsFunc(h.errs, func(err error) bool { return errors.Is(err, program.ErrGuessed) }) {
+			_ = recover()
+		}
+	}()
+	h.AddError(role())
 }
 
 // RefuseFact rejects the host's output for a fact. The host fails as if the

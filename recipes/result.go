@@ -156,7 +156,7 @@ func (h *Host) expand(b *branch, r Result, stageTags []string) (work []Work, e p
 	h.Work, h.Handlers = nil, slices.Clone(handlers)
 	p.faults, p.asked.needs, p.Warnings = nil, nil, nil
 
-	h.AddError(b.then(h, r))
+	h.addWork(func() error { return b.then(h, r) })
 	h.dropRolling()
 	h.merge()
 	h.checkHandlers()

@@ -87,7 +87,7 @@ func (p *Play) Stage(name string, hosts []inventory.Host, roles ...Role) *Stage 
 		}
 		seen[in.Name] = true
 		for _, r := range roles {
-			h.AddError(r.On(h))
+			h.addWork(func() error { return r.On(h) })
 		}
 		h.building = false
 		h.dropRolling()

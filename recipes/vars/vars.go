@@ -16,164 +16,74 @@
 //		return nil
 //	}
 //
-// Both evaluate Jinja as a playbook does, but while the play is built. If a template reads a
-// fact, hrun gathers Ansible's facts of that host and builds the play again. A function of
-// [recipes.Host.After] can only use facts that were read outside it. In a test, give
+// They evaluate Jinja as a playbook does, and so do [Eval] and [When], but while the play is built.
+// Lookups, plugins and role_path work as in a role whose directory is that of the calling Go file.
+// If a template reads a fact, hrun gathers Ansible's facts of that host and builds the play again.
+// A function of [recipes.Host.After] can only use facts that were read outside it. In a test, give
 // recipestest.BuildKnowing the fact "ansible_facts" as a JSON object.
+//
+// # Tags
+//
+// The value that a field has before Bind ranks like one in a role's defaults/main.yml. A nil
+// pointer is undefined. Tags change that, and those of hrun combine with commas:
+//
+//	yaml:"NAME"      the variable's whole name
+//	default:"YAML"   the default of a zero field, which may have templates
+//	hrun:"required"  it must be set, and not be null or empty text
+//	hrun:"fixed"     ranks like vars/main.yml: above the inventory, below parameters and -e
+//	hrun:"assigned"  the role assigns it after Bind, like set_fact; zero is no default
+//
+// A default that starts with {{, or is not valid YAML, is text. A zero field that is named after a
+// fact, such as `yaml:"ansible_os_family"`, has no default.
+//
+// # What templates see
+//
+// A field that has not changed since Bind is the variable itself, with its type, its nulls and the
+// order of its keys. Other fields outrank all variables, as do those of a struct that was never
+// bound. Go strings are never evaluated, unless they are [YAML].
 package vars
 
 import (
-	"errors"
-	"fmt"
-	"io/fs"
 	"reflect"
-	"slices"
-	"strings"
 
-	ansible "github.com/hrun-dev/hrun/internal/ansible/vars"
-	"github.com/hrun-dev/hrun/internal/program"
-	"github.com/hrun-dev/hrun/internal/secret"
-	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/internal/value/decode"
-	"github.com/hrun-dev/hrun/inventory"
-	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/recipes/internal/scope"
-	"github.com/hrun-dev/hrun/tasks/sh"
 )
 
 // Flat, embedded in a struct, makes each exported field a variable of its own, where a recipe's
-// parameters are the keys of one variable. The names are those of [inventory.ParameterName]. The
-// tag `prefix:"app_"` on Flat puts a prefix before all that have no yaml tag.
+// parameters are the keys of one variable. The names are those of inventory.ParameterName. The
+// tag `prefix:"app_"` on Flat puts a prefix before all that have no yaml tag. A struct that embeds
+// a flat one is a [Struct] too, and its own fields have no prefix.
 //
 // "hrun recipes" lists the variables if the struct is the recipe, or one of its fields.
 type Flat struct{ _ decode.FlatMarker }
 
 func (*Flat) flat() {}
 
-// Struct is a pointer to a struct that embeds [Flat].
+// Struct is a pointer to a struct that embeds [Flat], or the result of [Named].
 type Struct interface{ flat() }
 
-// Bind sets the fields of a struct from the host's variables, by the rules of
-// [inventory.Host.Decode]. The values that the fields have are their defaults, and the templates
-// in variables can refer to them. Secrets are masked in all output.
+// YAML is a variable as it is written, for which there is no Go type. Its templates are evaluated
+// only when something reads it, and [Bind] leaves such a field of a flat struct alone. It ranks as
+// a default, unless the field is fixed, or assigned like include_vars. Empty text is undefined.
+// Lines may be indented with tabs.
 //
-// It is an error if a value does not fit its field, or if a field with the tag `hrun:"required"`
-// has neither a default nor a value. Bind also returns an error if a value needs a fact that has
-// yet to be gathered. The role should return either.
-func Bind(h *recipes.Host, into Struct) error {
-	s, err := scope.Of(h)
-	if err != nil {
-		return err
-	}
-	fields := scope.Fields(into)
-	if s.Walk != nil {
-		s.Walk.Bound(fields)
-	}
-	defaults, err := s.Values(slices.DeleteFunc(slices.Clone(fields), func(f decode.FlatField) bool { return decode.IsRequired(f.Field) && f.Value.IsZero() }))
-	if err != nil {
-		return err
-	}
-	r := resolver{s, s.View(ansible.Scope{Defaults: []value.Node{defaults}})}
-	others := func() []string {
-		return slices.DeleteFunc(h.Vars.Names(), func(name string) bool {
-			return slices.ContainsFunc(fields, func(f decode.FlatField) bool { return f.Name == name })
-		})
-	}
-	var faults []error
-	for _, f := range fields {
-		n := s.Variable(f.Name)
-		for _, fault := range f.Decode(n, r, others) {
-			if !s.Incomplete || !n.HasTemplate() {
-				faults = append(faults, &inventory.ParameterError{
-					File: fault.Place.File, Line: fault.Place.Line, Variable: f.Name, Name: fault.Name, Nearest: fault.Nearest, Cause: fault.Cause,
-				})
-			}
-		}
-	}
-	conceal(h, fields)
-	switch {
-	case s.Walk != nil && s.Walk.Lenient:
-		return nil
-	case faults != nil:
-		return &program.InputError{Err: errors.Join(faults...)}
-	case !s.Incomplete:
-		return nil
-	}
-	if h.AddError(program.ErrIncomplete); program.Listing(h.Play().Context()) {
-		return nil
-	}
-	return program.ErrIncomplete
+// Within another value, or from [Eval], it holds the evaluated value, which is not evaluated again.
+type YAML string
+
+// Rest, embedded in a struct within a variable, accepts and keeps the keys that have no field.
+// Templates see the whole mapping in its original order. With or without Rest, a nil pointer in
+// such a struct is a missing key.
+type Rest struct{ kept }
+
+type kept = decode.Rest
+
+// Named returns one more variable, such as the item of a loop. It outranks the host's variables,
+// and the structs before it in a list. A nil pointer is null.
+func Named[T any](name string, value T) Struct {
+	return named{scope.Named{Name: name, Value: reflect.ValueOf(&value).Elem()}}
 }
 
-// resolver evaluates templates as a playbook does, and reads value sources as a parameter does.
-type resolver struct {
-	*scope.Scope
-	view *ansible.View
-}
+type named struct{ scope.Named }
 
-func (r resolver) Expand(name string, n value.Node) (value.Node, error) {
-	n, err := r.view.Final(name, n)
-	if err == nil {
-		return n, nil
-	}
-	// The caller adds the place and the name.
-	text := strings.TrimPrefix(err.Error(), n.Place.Errorf("%s: ", name).Error())
-	return n, secret.Reword(err, text)
-}
-
-// conceal masks the secrets in the fields. Like a recipe's parameter, one that equals a plain
-// field is not masked, because that would hide nothing.
-func conceal(h *recipes.Host, fields []decode.FlatField) {
-	var secrets []sh.Secret
-	plain := map[string]bool{"": true}
-	for _, f := range fields {
-		secret.Walk(f.Value.Interface(), func(part secret.Part) bool {
-			switch v := part.Value; {
-			case !v.IsValid() || !v.CanInterface():
-				return false
-			case v.Type() == reflect.TypeFor[sh.Secret]():
-				secrets = append(secrets, v.Interface().(sh.Secret))
-				return false
-			case v.Kind() == reflect.String:
-				plain[v.String()] = true
-			}
-			return true
-		})
-	}
-	h.Conceal(slices.DeleteFunc(secrets, func(s sh.Secret) bool { return plain[s.Reveal()] })...)
-}
-
-// Render returns the text of a Jinja template, as Ansible's template module would write it for
-// the host. The file system is an [embed.FS], or an [os.DirFS]; as in a role, a name is first
-// looked for in its directory "templates".
-//
-// The template sees the host's variables and facts, and above them the fields of the structs.
-// Their text is never evaluated, and a field that is a nil pointer is left out.
-//
-// An error, such as an undefined name, fails the build. Until the facts that the template needs
-// are known, the text is a placeholder, and none of the host's work runs. So use it only for the
-// tasks of that host. Render panics if it is called neither by a role nor by a function of
-// [recipes.Host.After], such as for a [recipes.Deferred] task, where nothing could report its error.
-func Render(h *recipes.Host, templates fs.FS, name string, values ...Struct) string {
-	s, err := scope.Of(h)
-	if errors.Is(err, scope.ErrTooLate) {
-		panic(fmt.Errorf("vars.Render of %s: %w", name, err))
-	} else if err != nil {
-		h.AddError(err)
-		return ""
-	}
-	var text string
-	view, _, err := s.With(scope.Fields(values...))
-	if err == nil {
-		text, err = view.RenderFS(templates, name)
-	}
-	switch {
-	case s.Incomplete:
-		h.AddError(program.ErrIncomplete)
-	case err != nil:
-		h.AddError(&program.InputError{Err: err})
-	default:
-		return text
-	}
-	return fmt.Sprintf("# %s is not rendered\n", name) // an empty body would be a second error
-}
+func (named) flat() {}

@@ -86,12 +86,12 @@ func TestRender(t *testing.T) {
 	known := recipes.Facts{"a": {"ansible_facts": `{"processor_vcpus": 4, "motd": "{{ 1 }}"}`}}
 	for _, c := range []struct{ variables, template, want string }{
 		{``, "{{ app_user }} {{ app_workers * 2 }} {{ app_debug }} {{ app_sites }} {{ app_env }}\n", "shop 4 False [] {}\n"},
-		{`app_workers: "8", app_debug: "yes"`, "{{ app_workers * 2 }} {{ app_debug }}", "16 True"},
+		{`app_workers: "8", app_debug: "yes"`, "{{ app_workers * 2 }} {{ app_debug }}", "88 yes"},
 		{`app_home: "/srv/{{ app_user }}"`, "{{ app_home }}", "/srv/shop"},
 		{`app_home: "/srv/{{ app_user }}", app_user: "{{ inventory_hostname }}"`, "{{ app_home }}", "/srv/a"},
 		{`app_home: {env: APP_HOME}`, "{{ app_home }}", "/from/env"},
 		{`app_home: !unsafe "{{ x }}"`, "{{ app_home }}", "{{ x }}"},
-		{`app_user: null`, "{{ app_user }}", "shop"},
+		{`app_user: null`, "{{ app_user is none }}", "True"},
 		{`other: "{{ app_workers + 1 }}"`, "{{ other }} {{ groups.all | length }}", "3 4"},
 		{``, "{{ app_limit | default('none') }}", "none"},
 		{`app_limit: 0`, "{{ app_limit | default('none') }}", "0"},

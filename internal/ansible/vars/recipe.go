@@ -5,11 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/secret"
 	"github.com/hrun-dev/hrun/internal/value"
 	"github.com/hrun-dev/hrun/inventory"
 )
@@ -17,62 +20,153 @@ import (
 // This file serves Go recipes, which evaluate templates while their play is built.
 
 // ViewOf is like [Run.View], for a host that need not be in the inventory.
-func (r *Run) ViewOf(h *inventory.Host, sc Scope) *View {
-	v := r.View("", State{}, sc)
+func (r *Run) ViewOf(h *inventory.Host, st State, sc Scope) *View {
+	v := r.View("", st, sc)
 	v.host = h
 	return v
 }
 
-// AboveDefaults returns a variable as it is written, or else a template that reads it. It is null
-// if only a role's defaults may have it.
-func (v *View) AboveDefaults(name string) value.Node {
-	above := v.fresh()
-	above.scope.Defaults = nil
-	d, declared := above.declared(name)
+// Open reads a value source, and returns other nodes unchanged.
+func (r *Run) Open(n value.Node) (value.Node, error) { return r.roster.Resolver().Open(n) }
+
+// Declaration returns a variable as it is written, or else its final value, and whether it is set.
+func (v *View) Declaration(name string) (value.Node, bool, error) {
 	_, local := v.scope.Locals.Lookup(name)
-	if !declared && !local && v.state.unknown == "" {
-		return value.Node{}
+	magic, err := v.magic(name)
+	if err != nil {
+		return value.Node{}, false, err
 	}
-	if declared && !local && !d.isFinal && d.weaker == nil {
-		return d.node
+	d, declared := v.declared(name)
+	merges := d.weaker != nil && (d.node.Typed().Kind == value.Mapping || isTemplate(d.node))
+	switch {
+	case local || !isMissing(magic) || !declared || d.isFinal || merges:
+	case d.listed && d.node.Place.File == "": // a program may have its strings from anyone
+		return verbatim(d.node), true, nil
+	default:
+		return d.node, true, nil
 	}
-	return value.Node{Place: value.Place{File: "the playbook"}, Kind: value.Text, Text: "{{ " + name + " }}"}
+	got, err := v.variable(name)
+	if err != nil || isMissing(got) {
+		return value.Node{}, false, err
+	}
+	got, err = v.finish(got, finishing{})
+	return v.run.marked(Written(got)), true, err
 }
 
-// Final returns a node of a variable with its templates evaluated. Encrypted values and value
-// sources are left for the caller to read. With an error, it returns the template that failed.
-func (v *View) Final(name string, n value.Node) (_ value.Node, err error) {
-	if !n.HasTemplate() || n.Place.File == "" { // a program may have its strings from anyone
-		return n, nil
+// mapScalars returns a copy of a node with its scalars replaced.
+func mapScalars(n value.Node, replace func(value.Node) value.Node) value.Node {
+	if n.Kind < value.List {
+		return replace(n)
 	}
-	if n = n.Typed(); n.Kind == value.Text {
-		got, err := v.scalar(n, naming{name: name})
+	n.Items, n.Pairs = slices.Clone(n.Items), slices.Clone(n.Pairs)
+	for i, item := range n.Items {
+		n.Items[i] = mapScalars(item, replace)
+	}
+	for i, e := range n.Pairs {
+		n.Pairs[i].Value = mapScalars(e.Value, replace)
+	}
+	return n
+}
+
+func verbatim(n value.Node) value.Node {
+	return mapScalars(n, func(n value.Node) value.Node {
+		if isTemplate(n) {
+			n.Kind = value.Verbatim
+		}
+		return n
+	})
+}
+
+// marked marks the parts of a final value that hold a secret.
+func (r *Run) marked(n value.Node) value.Node {
+	return mapScalars(n, func(n value.Node) value.Node {
+		n.Secret = n.Kind > value.Boolean && r.secrets.within(n.Text) != nil
+		return n
+	})
+}
+
+// Outranked returns the value that would outrank an assignment to a variable, if there is one: an
+// extra variable, or the parameter of a role.
+func (v *View) Outranked(name string) (value.Node, bool) {
+	if n, ok := v.run.roster.Variable(v.host, name); ok && n.Place.Extra {
+		return n, true
+	}
+	for _, params := range slices.Backward(v.scope.Params) {
+		if n, ok := params.Get(name); ok {
+			return n, true
+		}
+	}
+	return value.Node{}, false
+}
+
+// IsSetting reports whether a variable configures a connection or a plugin, and so is never a fact.
+func (r *Run) IsSetting(name string) bool { return r.isSetting(name) }
+
+// Final returns a node of a variable with its templates evaluated, and without what they omit.
+// Encrypted values and value sources are left for the caller to read. With an error, it returns
+// the template that failed, and the error has neither its place nor the variable's name.
+func (v *View) Final(name string, n value.Node) (value.Node, error) {
+	return v.final(n, naming{name: name})
+}
+
+func (v *View) final(n value.Node, of naming) (value.Node, error) {
+	if n = n.Typed(); n.Kind < value.List && !isTemplate(n) {
+		if n.Form == value.Sexagesimal {
+			return Written(sexagesimal(n.Text)).At(n.Place), nil
+		}
+		return n, pending(n)
+	} else if n.Kind < value.List {
+		got, err := v.scalar(n, of)
 		if err == nil {
 			got, err = v.finish(got, finishing{})
 		}
 		if err != nil {
-			return n, err
+			text := strings.TrimPrefix(err.Error(), n.Place.Errorf("").Error())
+			return n, secret.Reword(err, strings.TrimPrefix(text, of.name+of.key+": "))
 		}
-		return Written(got).At(n.Place), nil
+		return v.run.marked(Written(got)).At(n.Place), nil
 	}
-	n.Items, n.Pairs = slices.Clone(n.Items), slices.Clone(n.Pairs)
-	for i, item := range n.Items {
-		if n.Items[i], err = v.Final(name, item); err != nil {
-			return n.Items[i], err
+	items, pairs := n.Items, n.Pairs
+	n.Items, n.Pairs = nil, nil
+	for _, item := range items {
+		item, err := v.final(item, of)
+		if err != nil {
+			return item, err
+		} else if item.Form != value.Omitted {
+			n.Items = append(n.Items, item)
 		}
 	}
-	for i, e := range n.Pairs {
-		if n.Pairs[i].Value, err = v.Final(name, e.Value); err != nil {
-			return n.Pairs[i].Value, err
+	for _, e := range pairs {
+		var err error
+		if e.Value, err = v.final(e.Value, naming{name: of.name, key: of.key + "." + e.Key}); err != nil {
+			return e.Value, err
+		} else if e.Value.Form != value.Omitted {
+			n.Pairs = append(n.Pairs, e)
 		}
+	}
+	if len(n.Pairs) != len(pairs) {
+		n.Form = value.Computed // what is left is no value source
 	}
 	return n, nil
 }
 
-// RenderFS is like [View.Render], for a template in a file system. What it includes is looked for
-// as in a role: in the directory "templates", at the top, and next to the template.
-func (v *View) RenderFS(fsys fs.FS, name string) (string, error) {
-	name, source, err := v.run.readFS(fsys, name, "templates", ".")
+// RenderFS is like [View.Render], for a template in a file system that stands for the role's
+// directory. It and what it includes are looked for as in a role: in the directory "templates", at
+// the top, and next to the template. What the file system lacks is looked for with [View.Find].
+func (v *View) RenderFS(fsys fs.FS, src string) (string, error) {
+	variables := templateVariables{outer: v, options: map[string]any{"src": src}}
+	name, source, err := v.run.readFS(fsys, src, "templates", ".")
+	if errors.Is(err, fs.ErrNotExist) {
+		var missing error
+		if source, name, missing = v.loader("")(src); !errors.Is(missing, fs.ErrNotExist) {
+			variables.path, err = name, missing
+		}
+	} else if err == nil {
+		variables.path = filepath.Join(v.search()[0], name)
+		if _, err := os.Stat(variables.path); err != nil { // an embedded file has no time, and no owner
+			variables.path, variables.fsys = name, fsys
+		}
+	}
 	if err != nil {
 		return "", err
 	}
@@ -81,10 +175,14 @@ func (v *View) RenderFS(fsys fs.FS, name string) (string, error) {
 		return "", err
 	}
 	inner := v.fresh()
-	inner.scope.Magic = templateVariables{outer: v, inner: inner, path: name, fsys: fsys}
+	variables.inner = inner
+	inner.scope.Magic = variables
 	got, err := inner.execute(value.Place{File: name}, func(env jinja.Environment) (any, error) {
 		env.Load = func(included string) (string, string, error) {
 			file, source, err := v.run.readFS(fsys, included, "templates", ".", path.Dir(name))
+			if errors.Is(err, fs.ErrNotExist) {
+				return inner.loader(filepath.Dir(variables.path))(included)
+			}
 			return source, file, err
 		}
 		return env.Render(t)
@@ -96,7 +194,7 @@ func (v *View) RenderFS(fsys fs.FS, name string) (string, error) {
 // readFS returns the first file of that name in some directories, decrypted.
 func (r *Run) readFS(fsys fs.FS, name string, dirs ...string) (file, text string, err error) {
 	for _, dir := range dirs {
-		if file = path.Join(dir, name); !fs.ValidPath(file) {
+		if file = path.Join(dir, name); !fs.ValidPath(file) || path.IsAbs(name) {
 			continue
 		}
 		content, err := fs.ReadFile(fsys, file)

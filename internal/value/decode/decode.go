@@ -55,6 +55,10 @@ type decoder struct {
 	variable string   // for the messages
 	resolver Resolver // nil disables templates and value sources
 	faults   []Fault
+
+	// flat selects the rules for the variables of a role: the templates are evaluated already, null
+	// is the zero value, and text is what Jinja would print.
+	flat bool
 }
 
 func (d *decoder) fault(at value.Place, name, nearest string, cause error) {
@@ -64,6 +68,9 @@ func (d *decoder) fault(at value.Place, name, nearest string, cause error) {
 // evaluated evaluates the templates of a node, and reports whether that worked. It leaves
 // those inside lists and mappings for later, so that errors name their parameter.
 func (d *decoder) evaluated(n value.Node, into reflect.Value, name string) (value.Node, bool) {
+	if d.flat {
+		return n.Typed(), true
+	}
 	if d.resolver == nil || n.Kind != value.Text && !n.IsSource() && into.Kind() != reflect.Interface {
 		return n, true
 	}
@@ -78,6 +85,10 @@ func (d *decoder) evaluated(n value.Node, into reflect.Value, name string) (valu
 func (d *decoder) decode(n value.Node, into reflect.Value, name string) {
 	n, ok := d.evaluated(n, into, name)
 	if !ok {
+		return
+	}
+	if d.flat && IsYAML(into.Type()) {
+		into.SetString(flowYAML(n))
 		return
 	}
 	if n.Kind == value.Null {
@@ -123,7 +134,11 @@ func (d *decoder) decode(n value.Node, into reflect.Value, name string) {
 			return
 		}
 	}
-	if err := decodeScalar(n, into); err != nil {
+	scalar := decodeScalar
+	if d.flat {
+		scalar = decodeFlatScalar
+	}
+	if err := scalar(n, into); err != nil {
 		if (n.Secret || n.Place.Sealed || secret.IsName(name) || secret.IsName(d.variable)) && n.Kind < value.List && err != value.ErrVault && err != value.ErrTemplate {
 			err = ErrSecretValue
 		}
@@ -141,13 +156,20 @@ func (d *decoder) decodeStruct(n value.Node, into reflect.Value, name string) {
 	}
 	fields := fieldsOf(into)
 	given := make([]bool, len(fields))
+	rest := restOf(into)
+	keeps := rest != nil && d.flat
+	if keeps {
+		rest.mapping = &n
+	}
 	for _, e := range n.Pairs {
 		i := fieldNamed(fields, e.Key)
-		if i < 0 {
+		if i < 0 && keeps {
+			continue
+		} else if i < 0 {
 			d.fault(e.Place, join(name, e.Key), nearestField(e.Key, fields), nil)
 		} else if val, ok := d.evaluated(e.Value, fields[i].value, join(name, e.Key)); !ok {
 			given[i] = true
-		} else if val.Kind != value.Null {
+		} else if val.Kind != value.Null || d.flat && IsYAML(fields[i].value.Type()) {
 			given[i] = true
 			d.assign(fields[i], val, e.Place, join(name, e.Key))
 		}

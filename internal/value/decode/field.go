@@ -29,8 +29,10 @@ func yamlName(f reflect.StructField) string {
 }
 
 // IsRequired reports whether a field has the tag `hrun:"required"`.
-func IsRequired(f reflect.StructField) bool {
-	return slices.Contains(strings.Split(f.Tag.Get("hrun"), ","), "required")
+func IsRequired(f reflect.StructField) bool { return hasOption(f, "required") }
+
+func hasOption(f reflect.StructField, option string) bool {
+	return slices.Contains(strings.Split(f.Tag.Get("hrun"), ","), option)
 }
 
 // field is a struct field that an inventory can set.
@@ -43,7 +45,7 @@ type field struct {
 
 // isEmptyText reports whether the field is an empty string or secret.
 func (f field) isEmptyText() bool {
-	if secret, ok := f.value.Addr().Interface().(interface{ Reveal() string }); ok {
+	if secret, ok := f.value.Addr().Interface().(revealer); ok {
 		return secret.Reveal() == ""
 	}
 	return f.value.Kind() == reflect.String && f.value.IsZero()

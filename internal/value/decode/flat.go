@@ -3,6 +3,7 @@ package decode
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/spelling"
@@ -35,17 +36,88 @@ func flatPrefix(t reflect.Type) (prefix string, flat bool) {
 	return "", false
 }
 
+// embedsFlat reports whether a struct is flat, or embeds one that is, at any depth.
+func embedsFlat(t reflect.Type) bool {
+	if t.Kind() != reflect.Struct {
+		return false
+	}
+	for f := range t.Fields() {
+		if isMarker(f) || f.Anonymous && (embedsFlat(f.Type) || pointsToFlat(f)) {
+			return true
+		}
+	}
+	return false
+}
+
+func pointsToFlat(f reflect.StructField) bool {
+	return f.Anonymous && f.Type.Kind() == reflect.Pointer && IsFlat(f.Type.Elem())
+}
+
 // FlatField is a field that is a variable of its own.
 type FlatField struct {
 	Name   string
 	Value  reflect.Value
-	Struct reflect.Type // that declares the field
+	Struct reflect.Type // that declares the field; nil for a variable that is no field
 	Field  reflect.StructField
+}
+
+// Fixed reports whether the field has the tag `hrun:"fixed"`.
+func (f FlatField) Fixed() bool { return hasOption(f.Field, "fixed") }
+
+// Assigned reports whether the field has the tag `hrun:"assigned"`.
+func (f FlatField) Assigned() bool { return hasOption(f.Field, "assigned") }
+
+// OfAnsible reports whether the field is named after a fact or another of Ansible's own variables.
+// The prefix of a role does not make it one.
+func (f FlatField) OfAnsible() bool {
+	own, _ := FieldName(f.Field)
+	return own == f.Name && (strings.HasPrefix(own, "ansible_") || slices.Contains([]string{
+		"inventory_hostname", "inventory_hostname_short", "inventory_dir", "inventory_file", "group_names", "groups", "hostvars",
+		"playbook_dir", "play_hosts", "role_name", "role_names", "role_path",
+	}, own))
+}
+
+// Written returns the field's value if that is YAML text: a vars.YAML, or the default tag of a
+// zero field. Otherwise it is empty.
+func (f FlatField) Written() string {
+	switch {
+	case f.Value.IsZero():
+		return f.Field.Tag.Get("default")
+	case IsYAML(f.Value.Type()):
+		return f.Value.String()
+	}
+	return ""
+}
+
+// HasSecret reports whether the field's type has room for a secret.
+func (f FlatField) HasSecret() bool { return hasSecret(f.Value.Type(), map[reflect.Type]bool{}) }
+
+func hasSecret(t reflect.Type, seen map[reflect.Type]bool) bool {
+	if seen[t] || isSecret(t) {
+		return isSecret(t)
+	}
+	switch seen[t] = true; t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Map:
+		return hasSecret(t.Elem(), seen)
+	case reflect.Struct:
+		for f := range t.Fields() {
+			if f.IsExported() && hasSecret(f.Type, seen) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // FlatFields returns the fields of the flat structs in a value, which may be one itself. It looks
 // into structs, but not into collections or behind pointers.
 func FlatFields(v reflect.Value) []FlatField { return flatFields(v, "", false) }
+
+// BoundFields is like [FlatFields] for a struct that is given to package vars. If that embeds a flat
+// struct, its own fields are variables too.
+func BoundFields(v reflect.Value) []FlatField {
+	return flatFields(v, "", v.IsValid() && embedsFlat(v.Type()))
+}
 
 func flatFields(v reflect.Value, prefix string, flat bool) (all []FlatField) {
 	if v.Kind() != reflect.Struct {
@@ -57,6 +129,10 @@ func flatFields(v reflect.Value, prefix string, flat bool) (all []FlatField) {
 	for f, inner := range v.Fields() {
 		switch name, named := FieldName(f); {
 		case !f.IsExported() && !f.Anonymous, yamlName(f) == "-", isMarker(f):
+		case flat && pointsToFlat(f):
+			all = append(all, flatFields(inner.Elem(), "", true)...)
+		case f.Anonymous && embedsFlat(f.Type):
+			all = append(all, flatFields(inner, "", flat)...)
 		case !named || !flat:
 			all = append(all, flatFields(inner, prefix, flat)...)
 		case yamlName(f) != "":
@@ -68,24 +144,39 @@ func flatFields(v reflect.Value, prefix string, flat bool) (all []FlatField) {
 	return all
 }
 
-// Decode sets the field from its variable, which is null if it is not set. Others returns the
-// names that the user may have written instead.
-func (f FlatField) Decode(n value.Node, r Resolver, others func() []string) []Fault {
-	d := decoder{variable: f.Name, resolver: r}
+// Opener reads a value source, and returns other nodes unchanged.
+type Opener func(value.Node) (value.Node, error)
+
+// Expand implements [Resolver] for nodes that are evaluated already.
+func (Opener) Expand(_ string, n value.Node) (value.Node, error) { return n, nil }
+
+// Open implements [Resolver].
+func (open Opener) Open(n value.Node) (value.Node, error) { return open(n) }
+
+// Decode replaces the field's value with that of its variable, whose templates are evaluated.
+func (f FlatField) Decode(n value.Node, open Opener) []Fault {
+	d := decoder{variable: f.Name, resolver: open, flat: true}
 	target := field{f.Name, f.Name, IsRequired(f.Field), f.Value}
-	n, ok := d.evaluated(n, f.Value, "")
-	switch {
-	case !ok:
-	case n.Kind != value.Null:
+	if f.Value.SetZero(); n.Typed().Kind == value.Null && target.required {
+		d.fault(n.Place, "", "", fmt.Errorf("%w, and must not be null", ErrRequired))
+	} else {
 		d.assign(target, n, n.Place, "")
-	case target.required && f.Value.IsZero():
+	}
+	return d.faults
+}
+
+// Unset returns the faults of a field whose variable is not set. Others returns the names that the
+// user may have written instead.
+func (f FlatField) Unset(others func() []string) []Fault {
+	d := decoder{variable: f.Name}
+	if IsRequired(f.Field) && f.Value.IsZero() {
 		hint := spelling.Suggestion(spelling.Nearest(f.Name, others()))
 		if hint = strings.Replace(hint, "did you mean", "is it misspelled as", 1); hint == "" {
 			hint = fmt.Sprintf("; set it in the inventory, or with -e %s=VALUE", f.Name)
 		}
-		d.fault(n.Place, "", "", fmt.Errorf("%w, but not set%s", ErrRequired, hint))
-	default:
-		d.omitted(target, n.Place, "")
+		d.fault(value.Place{}, "", "", fmt.Errorf("%w, but not set%s", ErrRequired, hint))
+	} else {
+		d.omitted(field{value: f.Value}, value.Place{}, "")
 	}
 	return d.faults
 }

@@ -4,12 +4,14 @@ import (
 	"encoding"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/netip"
 	"reflect"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/hrun-dev/hrun/internal/jinja"
 	"github.com/hrun-dev/hrun/internal/value"
 )
 
@@ -69,6 +71,46 @@ func decodeScalar(n value.Node, into reflect.Value) error {
 		return fmt.Errorf("a %s cannot be set from an inventory", into.Type())
 	}
 	return nil
+}
+
+// decodeFlatScalar is like [decodeScalar], for the variables of a role.
+func decodeFlatScalar(n value.Node, into reflect.Value) error {
+	if mode, ok := into.Addr().Interface().(*fs.FileMode); ok && n.Kind < value.Vault {
+		return decodeMode(n, mode)
+	}
+	return decodeScalar(asPrinted(n, into), into)
+}
+
+// decodeMode reads a mode as Ansible does: text is octal, and a number is what YAML makes of it.
+func decodeMode(n value.Node, into *fs.FileMode) error {
+	digits, base := strings.TrimPrefix(strings.TrimSpace(n.Text), "0o"), 8
+	if n.Kind == value.Number {
+		digits, base = n.Digits(), 0
+	}
+	bits, err := strconv.ParseUint(digits, base, 12)
+	if err != nil {
+		return fmt.Errorf(`%q is not an octal mode, such as "0644"`, n.Text)
+	}
+	*into = fs.FileMode(bits)
+	return nil
+}
+
+// asPrinted returns a number or a switch as Jinja prints it, if it is meant for a string or a secret.
+func asPrinted(n value.Node, into reflect.Value) value.Node {
+	if n.Kind != value.Number && n.Kind != value.Boolean || into.Kind() != reflect.String && !isSecret(into.Type()) {
+		return n
+	}
+	if v, err := n.Python(); err == nil {
+		n.Kind = value.Verbatim
+		n.Text, _ = jinja.String(v)
+	}
+	return n
+}
+
+type revealer interface{ Reveal() string }
+
+func isSecret(t reflect.Type) bool {
+	return reflect.PointerTo(t).Implements(reflect.TypeFor[revealer]())
 }
 
 func numberFault(s, want string, err error) error {

@@ -4,10 +4,7 @@ package scope
 
 import (
 	"errors"
-	"fmt"
 	"path/filepath"
-	"reflect"
-	"slices"
 	"strings"
 
 	"github.com/hrun-dev/hrun/internal/ansible/bridge"
@@ -15,10 +12,10 @@ import (
 	"github.com/hrun-dev/hrun/internal/ansible/plugins"
 	"github.com/hrun-dev/hrun/internal/ansible/vars"
 	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/paths"
 	"github.com/hrun-dev/hrun/internal/program"
 	"github.com/hrun-dev/hrun/internal/roster"
 	"github.com/hrun-dev/hrun/internal/value"
-	"github.com/hrun-dev/hrun/internal/value/decode"
 	"github.com/hrun-dev/hrun/inventory"
 	"github.com/hrun-dev/hrun/recipes"
 	"github.com/hrun-dev/hrun/tasks/sh"
@@ -29,26 +26,29 @@ const factName = "ansible_facts"
 
 // shared is what the hosts of one play have in common.
 type shared struct {
-	roster roster.Roster[inventory.Host]
 	run    *vars.Run
+	python *bridge.Bridge // nil with a [Walk]
+	dirs   []string       // of the playbooks
 	probe  sh.Script
 	facts  map[string]vars.State // by host
 }
 
 func newShared(p *recipes.Play) *shared {
 	ctx, local := p.Context(), inventory.Host{Name: "localhost", Connection: inventory.Connection{Kind: inventory.Local}}
-	s := &shared{roster: roster.Unwrap(p.Inventory.Roster(local)), probe: facts.Probe(), facts: map[string]vars.State{}}
+	s := &shared{probe: facts.Probe(), facts: map[string]vars.State{}}
 	if w := walkOf(ctx); w != nil {
 		s.run = w.Run
 		return s
 	}
-	file, config := s.roster.Config()
-	python := bridge.New(plugins.New(ctx, config.Playbook.PluginPaths, config.Playbook.CollectionsPath), file, func(stop func()) { program.AtEnd(ctx, stop) })
-	for _, dir := range s.roster.Resolver().PlayDirs() {
-		python.Add(dir, true)
+	hosts := roster.Unwrap(p.Inventory.Roster(local))
+	file, config := hosts.Config()
+	s.python = bridge.New(plugins.New(ctx, config.Playbook.PluginPaths, config.Playbook.CollectionsPath), file, func(stop func()) { program.AtEnd(ctx, stop) })
+	s.dirs = hosts.Resolver().PlayDirs()
+	for _, dir := range s.dirs {
+		s.python.Add(dir, true)
 	}
 	s.run = vars.New(vars.Options{
-		Context: ctx, Inventory: p.Inventory, Localhost: local, Bridge: python, Legacy: config.Playbook.LegacyValues,
+		Context: ctx, Inventory: p.Inventory, Localhost: local, Bridge: s.python, Legacy: config.Playbook.LegacyValues,
 		Creatable: func() error {
 			return errors.New("a Go recipe cannot write it, since a check must change nothing; use Play.Secrets")
 		},
@@ -61,6 +61,8 @@ func newShared(p *recipes.Play) *shared {
 // Scope is one evaluation for a host.
 type Scope struct {
 	*shared
+	*memory
+	source
 	host *recipes.Host
 	Walk *Walk // nil unless a playbook has called the role
 
@@ -82,73 +84,48 @@ func Of(h *recipes.Host) (*Scope, error) {
 	if program.Closed(p.Context(), h) {
 		return nil, ErrTooLate
 	}
-	return &Scope{shared: program.PerBuild(p.Context(), p, func() *shared { return newShared(p) }), host: h, Walk: walkOf(p.Context())}, nil
+	ctx := p.Context()
+	return &Scope{
+		shared: program.PerBuild(ctx, p, func() *shared { return newShared(p) }), memory: memoryOf(h),
+		host: h, Walk: walkOf(ctx), source: source{ctx, value.Place{File: "the role"}},
+	}, nil
 }
 
-// Variable returns a variable of the host as it is written, or null.
-func (s *Scope) Variable(name string) value.Node {
-	if s.Walk != nil {
-		return s.Walk.View(vars.Scope{}).AboveDefaults(name)
-	}
-	n, _ := s.roster.Variable(&s.host.Host, name)
-	return n
-}
-
-// Open reads a value source, and returns other nodes unchanged.
-func (s *Scope) Open(n value.Node) (value.Node, error) { return s.roster.Resolver().Open(n) }
-
-// View returns the host's variables and facts, with those of a scope.
-func (s *Scope) View(sc vars.Scope) *vars.View {
-	if s.Walk != nil {
-		return s.Walk.View(sc)
-	}
-	sc.Gather, sc.Search = s.gather, s.roster.Resolver().PlayDirs()
-	if dir, err := filepath.Abs(sc.Search[0]); err == nil {
-		sc.Magic = jinja.DictOf("playbook_dir", dir)
-	}
-	return s.run.ViewOf(&s.host.Host, sc)
-}
-
-// Fields returns the fields of the flat structs that some pointers lead to.
-func Fields[T any](structs ...T) (all []decode.FlatField) {
-	for _, s := range structs {
-		all = append(all, decode.FlatFields(reflect.Indirect(reflect.ValueOf(s)))...)
-	}
-	return all
-}
-
-// Values returns the fields of flat structs as a mapping. A nil pointer is left out.
-func (s *Scope) Values(fields []decode.FlatField) (value.Node, error) {
-	all := value.Node{Kind: value.Mapping}
-	for _, f := range fields {
-		if f.Value.Kind() == reflect.Pointer && f.Value.IsNil() {
-			continue
+// From names the Go file that evaluates. Without a [Walk], its directory stands for a role's.
+func (s *Scope) From(file string, line int) {
+	p := s.host.Play()
+	dir := paths.Abs(program.SourceDir(p.Context(), p.Inventory, file))
+	s.at = value.Place{File: filepath.Join(dir, filepath.Base(file)), Line: line, Base: dir}
+	if s.python != nil {
+		type role struct {
+			*shared
+			dir string
 		}
-		like, _ := s.roster.Variable(&s.host.Host, f.Name)
-		if kind := reflect.Indirect(f.Value).Kind(); like.HasTemplate() && (kind == reflect.Map || kind == reflect.Slice || kind == reflect.Struct) {
-			// Only its shape matters, so this gathers nothing and runs no command.
-			like, _ = s.run.ViewOf(&s.host.Host, vars.Scope{Defaults: []value.Node{all}, Ahead: true}).Final(f.Name, like)
-		}
-		n, err := decode.Encode(f.Value, like)
-		if err != nil {
-			return all, fmt.Errorf("%s: %w", f.Name, err)
-		}
-		all.Pairs = append(slices.DeleteFunc(all.Pairs, func(e value.Entry) bool { return e.Key == f.Name }), value.Entry{Key: f.Name, Value: n})
+		program.PerBuild(p.Context(), role{s.shared, dir}, func() bool { s.python.Add(dir, false); return true })
 	}
-	return all, nil
 }
 
-// With returns the host's variables and facts with the fields above them, and the fields as a mapping.
-func (s *Scope) With(fields []decode.FlatField) (*vars.View, value.Node, error) {
-	own, err := s.Values(fields)
-	if err != nil {
-		return nil, own, err
+// View returns the host's variables and facts, with those of a role.
+func (s *Scope) View(r vars.Ranked) *vars.View {
+	if s.run.Mask(r); s.Walk != nil {
+		return s.Walk.View(r)
 	}
-	locals, err := s.run.Plain(own) // which conceals the secrets
-	if err != nil {
-		return nil, own, err
+	sc, magic := vars.Scope{Gather: s.gather, Search: s.dirs, Ahead: s.guessed}, jinja.DictOf("playbook_dir", paths.Abs(s.dirs[0]))
+	if dir := s.at.Base; dir != "" {
+		sc.Search = append([]string{dir}, s.dirs...)
+		magic.Set("role_path", dir)
+		magic.Set("role_name", filepath.Base(dir))
+		magic.Set("ansible_role_name", filepath.Base(dir))
 	}
-	return s.View(vars.Scope{Locals: locals.(*jinja.Dict)}), own, nil
+	sc.Magic = magic
+	return s.run.ViewOf(&s.host.Host, r.Assign(vars.State{}), r.Over(sc))
+}
+
+// Guess notes that the role goes on with a made-up value. From then on, its errors are dropped, and
+// no lookup with effects runs for it.
+func (s *Scope) Guess() {
+	s.guessed = true
+	s.host.AddError(program.ErrGuessed)
 }
 
 // Facts returns all of the host's facts, or nil if they have yet to be gathered.

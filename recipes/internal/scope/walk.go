@@ -12,8 +12,8 @@ import (
 type Walk struct {
 	Run *vars.Run
 
-	// View returns the variables there. Own adds the role's defaults, its variables as Play, and locals.
-	View func(own vars.Scope) *vars.View
+	// View returns the variables there, with the role's own.
+	View func(vars.Ranked) *vars.View
 
 	// Bound is told of the fields of each struct before it is bound.
 	Bound func([]decode.FlatField)

@@ -1,0 +1,206 @@
+package scope
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/hrun-dev/hrun/internal/ansible/vars"
+	"github.com/hrun-dev/hrun/internal/jinja"
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/internal/secret"
+	"github.com/hrun-dev/hrun/internal/value"
+	"github.com/hrun-dev/hrun/internal/value/decode"
+	"github.com/hrun-dev/hrun/inventory"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/tasks/sh"
+)
+
+// memory is what the evaluations for one host of a stage have in common.
+type memory struct {
+	bindings map[string][]*binding // by variable, the latest last
+	guessed  bool                  // see [Scope.Guess]
+}
+
+func memoryOf(h *recipes.Host) *memory {
+	return program.PerBuild(h.Play().Context(), h, func() *memory { return &memory{bindings: map[string][]*binding{}} })
+}
+
+// binding is what [Scope.Bind] has done to a field.
+type binding struct {
+	field decode.FlatField
+	declaration
+
+	found  bool       // the variable is set, if only by the field
+	value  value.Node // of the variable, evaluated
+	opened bool       // it has a value source, which templates do not read
+	left   value.Node // the field's value afterwards
+}
+
+// bindingOf returns the binding of a field, or of the one that it may be a copy of, or nil.
+func (m *memory) bindingOf(f decode.FlatField) (found *binding, changed bool) {
+	var now *value.Node
+	changed = true
+	for _, b := range slices.Backward(m.bindings[f.Name]) {
+		if b.field.Struct != f.Struct || b.field.Field.Name != f.Field.Name {
+			continue
+		}
+		if now == nil {
+			n, _ := decode.Encode(f.Value, value.Node{}) // the caller meets the error again
+			now = &n
+		}
+		same := reflect.DeepEqual(*now, b.left)
+		if f.Value.CanAddr() && f.Value.Addr().Equal(b.field.Value.Addr()) {
+			return b, !same
+		}
+		if found == nil || changed && same {
+			found, changed = b, !same
+		}
+	}
+	return found, changed
+}
+
+// Bind sets fields from their variables, and returns the faults that no missing fact explains.
+func (s *Scope) Bind(fields []decode.FlatField) error {
+	var r vars.Ranked
+	all := make([]*binding, len(fields))
+	for i, f := range fields {
+		d, err := s.declare(f)
+		if err != nil {
+			return err
+		}
+		d.addTo(&r, f)
+		all[i] = &binding{field: f, declaration: d}
+	}
+	others := func() []string {
+		return slices.DeleteFunc(s.host.Vars.Names(), func(name string) bool { return hasField(fields, name) })
+	}
+	bindAll := func() (faults []error) {
+		view := s.View(r)
+		for _, b := range all {
+			for _, fault := range s.bind(view, b, others) {
+				faults = append(faults, &inventory.ParameterError{
+					File: fault.Place.File, Line: fault.Place.Line, Variable: b.field.Name, Name: fault.Name, Nearest: fault.Nearest, Cause: fault.Cause,
+				})
+			}
+		}
+		return faults
+	}
+	faults := bindAll()
+	if r.Secrets = s.conceal(fields); faults != nil && r.Secrets != nil {
+		faults = bindAll() // now without quoting what a template has made of them
+	}
+	for _, b := range all {
+		if !decode.IsYAML(b.field.Value.Type()) {
+			b.left, _ = decode.Encode(b.field.Value, value.Node{}) // its type was good for the declaration, or has a fault
+			s.bindings[b.field.Name] = append(s.bindings[b.field.Name], b)
+		}
+	}
+	return errors.Join(faults...)
+}
+
+func (s *Scope) bind(view *vars.View, b *binding, others func() []string) []decode.Fault {
+	f := b.field
+	if n, outranked := view.Outranked(f.Name); outranked && f.Assigned() {
+		by := "a role parameter"
+		if n.Place.Extra {
+			by = "an extra variable"
+		}
+		return []decode.Fault{{Place: n.Place, Cause: fmt.Errorf("it cannot be %s: the role assigns it in Go, which would override that; set it in the inventory", by)}}
+	}
+	lazy := decode.IsYAML(f.Value.Type())
+	if lazy && !decode.IsRequired(f.Field) {
+		return nil
+	}
+	n, found, err := view.Declaration(f.Name)
+	own := found && b.defined && reflect.DeepEqual(n, b.node)
+	if b.found = found; found && err == nil && !lazy {
+		b.value, err = view.Final(f.Name, n)
+	}
+	switch {
+	case s.Incomplete && (err != nil || n.HasTemplate() || f.OfAnsible()):
+		return nil
+	case own && isOptional(f) && errors.As(err, new(jinja.Undefined)):
+		b.found = false
+		return nil
+	case err != nil:
+		if f.HasSecret() && !errors.As(err, new(jinja.Undefined)) && !strings.HasPrefix(b.value.Text, "{{") {
+			err = errors.New("its template cannot be evaluated (not shown because it may be secret); if the braces are literal, tag it !unsafe")
+		}
+		return []decode.Fault{{Place: b.value.Place, Cause: err}}
+	case !found && f.OfAnsible() && !isOptional(f) && !f.Assigned() && !s.run.IsSetting(f.Name):
+		return []decode.Fault{{Cause: errors.New("the host has no such fact; a pointer field would be nil")}}
+	case !found || own && !b.written:
+		return f.Unset(others)
+	case lazy:
+		return nil
+	}
+	return f.Decode(b.value, func(n value.Node) (value.Node, error) {
+		_, encrypted := n.Ciphertext()
+		b.opened = b.opened || n.IsSource() && !encrypted
+		return s.run.Open(n)
+	})
+}
+
+// Eval sets a settable value from a template, as [Scope.Bind] would.
+func (s *Scope) Eval(view *vars.View, template string, into reflect.Value) error {
+	n, err := view.Final("", s.Source(template))
+	if err != nil || s.Incomplete {
+		return s.at.Quoting(s.at.Errorf("%w", cmp.Or(err, program.ErrIncomplete)))
+	}
+	f := decode.FlatField{Name: "result", Value: into}
+	var faults []error
+	for _, fault := range f.Decode(n, s.run.Open) {
+		faults = append(faults, &inventory.ParameterError{
+			File: s.at.File, Line: s.at.Line, Variable: f.Name, Name: fault.Name, Nearest: fault.Nearest, Cause: fault.Cause,
+		})
+	}
+	s.run.Mask(vars.Ranked{Secrets: secretsIn(f)})
+	return errors.Join(faults...)
+}
+
+// Source returns text that the calling Go file has written.
+func (s *Scope) Source(text string) value.Node {
+	return value.Node{Place: s.at, Kind: value.Text, Text: text}
+}
+
+// conceal masks the secrets in the fields, and returns them. Like a recipe's parameter, one that
+// equals a plain field is not masked, because that would hide nothing.
+func (s *Scope) conceal(fields []decode.FlatField) (secrets []string) {
+	plain := map[string]bool{}
+	for _, f := range fields {
+		walk(f, func(text string) { secrets = append(secrets, text) }, func(text string) { plain[text] = true })
+	}
+	for _, text := range secrets {
+		if !plain[text] {
+			s.host.Conceal(sh.NewSecret(text))
+		}
+	}
+	return secrets
+}
+
+func secretsIn(f decode.FlatField) (secrets []string) {
+	walk(f, func(text string) { secrets = append(secrets, text) }, func(string) {})
+	return secrets
+}
+
+// walk visits the secrets in a field, and its strings.
+func walk(f decode.FlatField, hidden, plain func(string)) {
+	secret.Walk(f.Value.Interface(), func(part secret.Part) bool {
+		switch v := part.Value; {
+		case !v.IsValid() || !v.CanInterface():
+			return false
+		case v.Type() == reflect.TypeFor[sh.Secret]():
+			if text := v.Interface().(sh.Secret).Reveal(); text != "" {
+				hidden(text)
+			}
+			return false
+		case v.Kind() == reflect.String:
+			plain(v.String())
+		}
+		return true
+	})
+}

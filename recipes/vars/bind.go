@@ -1,0 +1,47 @@
+package vars
+
+import (
+	"runtime"
+
+	"github.com/hrun-dev/hrun/internal/program"
+	"github.com/hrun-dev/hrun/recipes"
+	"github.com/hrun-dev/hrun/recipes/internal/scope"
+)
+
+// Bind sets the fields of a struct from the variables that a template would see, which include
+// facts and Ansible's own. The values that the fields have are their defaults, and the templates in
+// variables can refer to them. As in Ansible, a variable replaces its default whole, and so does
+// null, which makes the field zero. Secrets are masked in all output.
+//
+// A value is converted if nothing is lost: "8080" fits an int, yes a bool, and "0644" an
+// fs.FileMode. A string gets the text that Jinja would print. Value sources such as {env: NAME} are read.
+//
+// It is an error if a value does not fit its field, if a required field is not set, if the host
+// lacks the fact for a field that is no pointer, or if an extra variable or a role parameter sets an
+// assigned field. Bind also returns an error if a value needs a fact that has yet to be gathered.
+// The role should return either.
+func Bind(h *recipes.Host, into Struct) error {
+	s, err := scope.Of(h)
+	if err != nil {
+		return err
+	}
+	_, file, line, _ := runtime.Caller(1)
+	s.From(file, line)
+	fields := scope.Fields(into)
+	if s.Walk != nil {
+		s.Walk.Bound(fields)
+	}
+	switch err := s.Bind(fields); {
+	case s.Walk != nil && s.Walk.Lenient:
+		return nil
+	case err != nil:
+		return &program.InputError{Err: err}
+	case !s.Incomplete:
+		return nil
+	case program.Listing(h.Play().Context()):
+		s.Guess()
+		return nil
+	}
+	h.AddError(program.ErrIncomplete)
+	return program.ErrIncomplete
+}
